@@ -1,3 +1,4 @@
+/* The HTTP requests that api-svc makes to pods, for metrics, stage reports and documents. */
 #include "api-svc/follow/follow.h"
 #include "api-svc/stage/reports.h"
 #include "api-svc/workload/metrics.h"
@@ -8,12 +9,13 @@
 #include "lib/plan/world.h"
 
 enum {
-	MAX_TIMEOUTS = 3, /* a NetworkPolicy that drops these drops the others, too */
+	/* Further pods are not asked, because a NetworkPolicy would block them too. */
+	MAX_TIMEOUTS = 3,
 	MAX_DOCUMENT = 2 * 1024 * 1024,
 	DOCUMENT_MS = 5000,
 };
 
-/* The series that matter stand first, so the rest may be cut off. */
+/* The series that matter come first, so the rest may be cut off. */
 static const struct http_options options = {
 	.agent = "api-svc", .timeout_ms = 1000, .max_body = 65536, .gives_way = true
 };
@@ -55,7 +57,8 @@ static void metrics_get(const struct world *w, struct json *observed)
 	json_set(w->arena, observed, "metrics", texts);
 }
 
-/* A proxy of a service mesh may respond in the gateway's place. */
+/* Parses a pod's report, or returns an error. A proxy of a service mesh may respond in the
+ * gateway's place. */
 static struct json *report_parse(struct arena *a, const struct http_response *response)
 {
 	struct err ignored;
@@ -89,7 +92,8 @@ static void reports_get(const struct world *w, struct json *responses)
 	}
 }
 
-/* The Host is the one that the gateway sends: frameworks refuse names that they do not know. */
+/* Fetches the document with the Host that the gateway sends, because frameworks refuse unknown
+ * hosts. */
 static struct json *document_get(struct arena *a, const struct source *s)
 {
 	AUTO(arena_auto) struct arena *scratch = arena_new();

@@ -25,7 +25,8 @@ enum {
 	RENEW_BEFORE_S = 45 * 24 * 60 * 60,
 };
 
-/* With a dot, because <api>-mgw-ca would be the copy of a document in ConfigMap "ca". */
+/* Names one of the three objects. The name has a dot, because <api>-mgw-ca would collide with the
+ * copy of a document from a ConfigMap named "ca". */
 static struct ref child_ref(const struct inputs *in, enum kind kind)
 {
 	const char *suffix = kind == KIND_SECRET ? "-tls" : kind == KIND_CONFIG_MAP ? "-ca" : "";
@@ -56,7 +57,8 @@ static bool is_wanted(const struct inputs *in)
 	       str_eq(in->conf.http_route.port, "https");
 }
 
-/* The pods keep their certificate until the HTTPRoute has changed or is deleted. */
+/* Returns whether the pods need their certificate. They keep it until the HTTPRoute has changed or
+ * is deleted. */
 static bool is_used(const struct inputs *in)
 {
 	return is_wanted(in) || httproute_live_calls_https(in);
@@ -116,7 +118,7 @@ void backend_tls_fill(const struct inputs *in, struct pod *pod)
 	pod_add_variable(pod, "GATEWAY_TLS_DIR", "/etc/gateway/backend-tls");
 }
 
-/* Seconds until the certificate is to be renewed; 0: now. */
+/* Returns the seconds until the certificate must be renewed, or 0 if that is due. */
 static int64_t renewal_in_s(
 	const struct inputs *in, const struct authority *ca, const struct issued *x)
 {
@@ -130,7 +132,7 @@ static int64_t renewal_in_s(
 	return cert.not_after - RENEW_BEFORE_S - in->world->now_s;
 }
 
-/* The Secret's present contents, or new ones if they are missing, damaged or old. */
+/* Gets the Secret's current certificate, or issues a new one if it is missing, damaged or old. */
 static bool certificate_get(struct plan *p, const struct inputs *in, struct issued *ret)
 {
 	const struct json *live = child_get(in, KIND_SECRET);

@@ -2,9 +2,9 @@
  *
  *   Secret <api>.mgw-tls          the pods' key and certificate, for <api>.<namespace>.svc
  *   ConfigMap <api>.mgw-ca        the certificate of the installation's authority
- *   BackendTLSPolicy <api>.mgw    makes the Gateway verify the one with the other
+ *   BackendTLSPolicy <api>.mgw    makes the Gateway verify the pods with that authority
  *
- * The authority's key follows from Secret apim-api-keys (ADR 91).
+ * The authority's key is derived from the Secret apim-api-keys (ADR 91).
  */
 #ifndef API_SVC_EXPOSE_BACKEND_TLS_H
 #define API_SVC_EXPOSE_BACKEND_TLS_H
@@ -25,10 +25,11 @@ void backend_tls_fill(const struct inputs *in, struct pod *pod);
 /* Renews the certificate even while the API is invalid, because its pods keep running. */
 void backend_tls_apply(struct plan *p, const struct inputs *in, bool rolled_out);
 
-/* The HTTPRoute is to call https, and the cluster has no kind BackendTLSPolicy. */
+/* Returns whether the HTTPRoute needs a BackendTLSPolicy, but the cluster lacks that CRD. */
 bool backend_tls_is_unserved(const struct inputs *in);
 
-/* The policy's part of condition Exposed; no result if it is accepted or not wanted. */
+/* Returns the policy's part of the condition Exposed, or CHECK_NONE if it is accepted or not
+ * wanted. */
 struct check backend_tls_check(const struct inputs *in);
 
 #endif

@@ -33,7 +33,8 @@ static const char *selector(struct arena *a, const struct route *r, const char *
 	return arena_printf(a, "%s=true", claim_key(a, r->host, path));
 }
 
-/* The route's own paths; then, with tenant isolation, those above them except the root. */
+/* Returns the route's own paths, followed under tenant isolation by their ancestors except the
+ * root. */
 static struct vec contested_paths(const struct inputs *in, const struct route *r)
 {
 	struct arena *a = in->arena;
@@ -67,7 +68,8 @@ static bool has_claim(const struct json *object, const char *key)
 	return meta_label(object, key) != NULL;
 }
 
-/* A claim that is added to an existing object gets its time as an annotation. */
+/* Adds the labels for one host. A claim that is added to an existing object gets its time as an
+ * annotation. */
 static void host_claims_add(
 	struct plan *p, const struct inputs *in, const struct route *r, struct json *meta)
 {
@@ -88,7 +90,7 @@ static void host_claims_add(
 	}
 }
 
-/* When the object made the last of the route's claims. */
+/* Returns when the object made the last of the route's claims. */
 static const char *claimed_at(struct arena *a, const struct object *o, const struct route *r)
 {
 	const char *last = json_str(json_path(o->json, "metadata", "creationTimestamp", NULL));
@@ -102,7 +104,7 @@ static const char *claimed_at(struct arena *a, const struct object *o, const str
 	return last ? last : "";
 }
 
-/* The route with only that path, or with only those below it. */
+/* Returns the route reduced to that path or, if is_above is set, to the paths below it. */
 static struct route route_part(
 	struct arena *a, const struct route *r, const char *path, bool is_above)
 {
@@ -127,7 +129,7 @@ static struct ref owner(const struct object *o, const char **ret_uid)
 	return (struct ref){ KIND_NONE, NULL, NULL };
 }
 
-/* Our object, if it has all claims of the route already. */
+/* Returns our object, if it has all claims of the route already. */
 static const struct object *holder_of_paths(const struct inputs *in, const struct route *r)
 {
 	const struct object *o = world_find(in->world, r->kind, in->ns, r->name);
@@ -138,13 +140,13 @@ static const struct object *holder_of_paths(const struct inputs *in, const struc
 	return o;
 }
 
-/* Somebody else's object with one of the same claims that goes before ours. */
+/* Another API's object with an earlier claim on one of our paths. */
 struct rival {
 	const struct object *object;
 	const char *path;
 };
 
-/* Of two claims of the same second, that of the object whose name comes first. */
+/* Returns whether the other claim is older than ours. Object names break a tie. */
 static bool claim_is_earlier(struct arena *a, const struct object *other, const char *path,
 	const struct object *ours, const struct route *part)
 {
@@ -191,7 +193,8 @@ static bool has_owner(const struct inputs *in UNUSED, const struct object *o)
 	return owner(o, &uid).kind == KIND_API;
 }
 
-/* An object outlives its API for a moment. */
+/* Returns whether the object belongs to another API that still exists. An object briefly outlives
+ * its API. */
 static bool is_alive(const struct inputs *in, const struct object *o)
 {
 	const char *uid = NULL;

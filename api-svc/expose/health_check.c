@@ -14,7 +14,8 @@ static struct ref policy_ref(const struct inputs *in)
 		arena_printf(in->arena, "%s-mgw", in->name) };
 }
 
-/* By the class, so that other clusters are not asked for the kind in every reconcile. */
+/* Decides by the Gateway's class, so that other clusters are not asked for the kind in every
+ * reconcile. */
 static bool is_wanted(const struct inputs *in)
 {
 	const char *class = httproute_gateway_class(in);
@@ -28,7 +29,7 @@ void health_check_need(const struct inputs *in, struct needs *n)
 		need_child(n, KIND_HEALTH_CHECK_POLICY, in->ns, policy_ref(in).name);
 }
 
-/* The https port is open whichever port the route calls. */
+/* Builds the policy. It probes the https port, which is open whichever port the route calls. */
 static struct json *policy_manifest(const struct inputs *in)
 {
 	return json_format(in->arena,
@@ -39,7 +40,8 @@ static struct json *policy_manifest(const struct inputs *in)
 		policy_ref(in).name, in->name, in->conf.https_port);
 }
 
-/* The policy stays as long as the HTTPRoute, which serves until its successor does. */
+/* The policy is kept as long as the HTTPRoute, which serves calls until its replacement is
+ * ready. */
 void health_check_apply(struct plan *p, const struct inputs *in)
 {
 	const struct ref ref = policy_ref(in);

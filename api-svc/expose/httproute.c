@@ -27,7 +27,8 @@ bool httproute_calls_http(const struct inputs *in)
 	return str_eq(in->conf.http_route.port, "http");
 }
 
-/* Without a host, a route would also get calls for the hosts of other namespaces. */
+/* Under allowedHosts, "any host" is not shared, because a route without a host would also get calls
+ * for the hosts of other namespaces. */
 const char *httproute_common_host(const struct inputs *in)
 {
 	if (in->conf.http_route.host)
@@ -59,7 +60,7 @@ static struct ref gateway_ref(const struct inputs *in)
 	return route_gateway_ref(in, KIND_GATEWAY, in->conf.http_route.gateway);
 }
 
-/* The administrator's listener is one of the administrator's Gateway. */
+/* Returns the listener's name. The configured default applies only to the configured Gateway. */
 static const char *section_name(const struct inputs *in)
 {
 	const struct api_http_route *own = &in->api.http_route;
@@ -80,7 +81,8 @@ static struct json *hostnames(const struct inputs *in)
 	return json_len(list) > 0 ? list : NULL;
 }
 
-/* The lists are atomic, so they contain the defaults that the API server would add. */
+/* Builds the route's rule. Its lists are atomic in server-side apply, so they spell out the
+ * defaults that the API server would add. */
 static struct json *rule(const struct inputs *in, const char *const *paths, size_t n)
 {
 	struct arena *a = in->arena;
@@ -167,7 +169,7 @@ static bool listener_serves(const struct json *listener, const char *host)
 	       (own[0] == '*' && str_ends(host, own + 1));
 }
 
-/* Prefers HTTPS. Returns NULL if no listener fits. */
+/* Finds a listener for the host, preferably with HTTPS. Returns NULL if none fits. */
 static const struct json *listener_find(const struct inputs *in, const char *host)
 {
 	const char *section = section_name(in);
@@ -242,7 +244,8 @@ static const char *attachment_text(struct arena *a, const struct json *route)
 			   json_get(spec, "parentRefs"), json_get(spec, "hostnames"))));
 }
 
-/* The status of a route that is about to get another parent or host does not count. */
+/* Returns the existing route, or NULL if its parent or hosts are about to change, which outdates
+ * its status. */
 static const struct json *live_route(const struct inputs *in, const struct route *r)
 {
 	const struct json *live = world_get(in->world, r->kind, in->ns, r->name);

@@ -14,7 +14,7 @@ struct needs;
 /* The host of an HTTPRoute without hostnames. */
 #define HTTPROUTE_ANY_HOST "*"
 
-/* On an HTTPRoute: the name of the port that it calls by number. */
+/* The annotation of an HTTPRoute with the name of the port that its backendRef gives by number. */
 #define ANNOTATION_PORT "apim.wso2.com/port"
 
 bool httproute_is_wanted(const struct inputs *in);
@@ -24,30 +24,31 @@ bool httproute_calls_http(const struct inputs *in);
 const char *httproute_common_host(const struct inputs *in);
 const char *httproute_port(const struct json *object);
 
-/* The API's existing HTTPRoute calls the https port. */
+/* Returns whether the API's existing HTTPRoute calls the https port. */
 bool httproute_live_calls_https(const struct inputs *in);
 
 struct route httproute_make(const struct inputs *in, const char *const *paths, size_t n);
 struct route httproute_read(struct arena *a, const struct json *object);
 
-/* The Gateway is no dependency: its status counts its routes, so each new API would reconcile all
- * others. */
+/* Reads the Gateway without depending on it. Its status counts its routes, so each new API would
+ * otherwise reconcile all others. */
 void httproute_need(const struct inputs *in, struct needs *n);
 
-/* NULL unless the Gateway was needed and exists. */
+/* Returns the Gateway's class, or NULL if the Gateway was not read or does not exist. */
 const char *httproute_gateway_class(const struct inputs *in);
 
-/* The route's first host; without one, the listener's host or the Gateway's address. */
+/* Returns the route's first host, or else the listener's host, or else the Gateway's address. */
 const char *httproute_endpoint(const struct inputs *in, const struct route *r);
 
-/* "https://api.example.com", with the listener's protocol and port. */
+/* Returns a URL such as "https://api.example.com", with the listener's protocol and port. */
 const char *httproute_origin(const struct inputs *in, const struct route *r);
 
-/* Condition Exposed of a route that the operator does not refuse. policy: the result of its
+/* Checks the condition Exposed for a route that the operator allows. `policy` is the result for its
  * BackendTLSPolicy. */
 struct check httproute_check(const struct inputs *in, const struct route *r, struct check policy);
 
-/* No result if a controller has accepted the HTTPRoute or BackendTLSPolicy. */
+/* Returns CHECK_NONE if a controller has accepted the HTTPRoute or BackendTLSPolicy, and otherwise
+ * a failure. */
 struct check httproute_status_check(
 	const struct inputs *in, struct ref ref, const struct json *live, const char *remedy);
 

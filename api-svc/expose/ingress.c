@@ -27,7 +27,8 @@ bool ingress_calls_https(const struct inputs *in)
 	return ingress_is_wanted(in) && !ingress_calls_http(in);
 }
 
-/* Ingress controllers have annotations such as "nginx.ingress.kubernetes.io/ssl-passthrough". */
+/* Passthrough is recognised by annotations such as
+ * "nginx.ingress.kubernetes.io/ssl-passthrough". */
 bool ingress_ends_tls(const struct inputs *in)
 {
 	json_foreach (annotation, in->conf.ingress.annotations)
@@ -61,7 +62,7 @@ struct route ingress_make(const struct inputs *in, const char *const *paths, siz
 		"'metadata':{'name':%s,'labels':{'app':%s},'annotations':%j},"
 		"'spec':{'rules':[{'host':%s,'http':{'paths':%j}}]}}",
 		name, arena_printf(a, "%.63s", in->name), c->annotations, host, list);
-	/* The administrator's annotations are for the port that httpsOnly has closed. */
+	/* The configured annotations assume the http port, which httpsOnly has closed. */
 	if (!str_eq(port, c->port))
 		json_set_str(a, json_sub(a, json_sub(a, body, "metadata"), "annotations"),
 			"nginx.ingress.kubernetes.io/backend-protocol", "HTTPS");

@@ -10,7 +10,7 @@ struct needs;
 bool ingress_is_wanted(const struct inputs *in);
 bool ingress_calls_http(const struct inputs *in);
 
-/* The API has an Ingress, whose backend is the gateway's https port. */
+/* Returns whether the API has an Ingress whose backend is the gateway's https port. */
 bool ingress_calls_https(const struct inputs *in);
 
 bool ingress_ends_tls(const struct inputs *in);

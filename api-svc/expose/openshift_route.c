@@ -32,8 +32,8 @@ const char *openshift_route_common_host(const struct inputs *in)
 	return in->conf.route.host;
 }
 
-/* `<resource>-<api><base path with / as ->`; what a name cannot hold becomes "-", and then digits
- * of the path's hash tell such names apart. */
+/* Returns the stem followed by the base path, with "-" for each "/". If that is not a valid name, a
+ * hash of the path follows the stem instead. */
 static const char *route_name(struct arena *a, const char *stem, const char *path)
 {
 	char *name = arena_printf(a, "%s%s", stem, str_eq(path, "/") ? "" : path);
@@ -52,26 +52,27 @@ static const char *route_name(struct arena *a, const char *stem, const char *pat
 	return arena_printf(a, "%.200s-%.8s", stem, sha256_hex(a, path, strlen(path)));
 }
 
-/* Passing TLS through, a router sees the server's name alone. */
+/* With TLS passthrough the router sees only the server name, so the Route has no path. */
 struct route openshift_route_make(const struct inputs *in, const char *const *path, size_t n UNUSED)
 {
 	struct arena *a = in->arena;
 	const struct conf_route *c = &in->conf.route;
-	bool blind = !openshift_route_ends_tls(in);
+	bool is_passthrough = !openshift_route_ends_tls(in);
 	const char *stem = arena_printf(a, "%s-%s", c->resource, in->name);
-	const char *name = blind ? stem : route_name(a, stem, *path);
+	const char *name = is_passthrough ? stem : route_name(a, stem, *path);
 	struct json *body = json_format(a,
 		"{'apiVersion':'route.openshift.io/v1','kind':'Route',"
 		"'metadata':{'name':%s,'labels':{'app':%s},'annotations':%j},"
 		"'spec':{'host':%s,'path':%s,'to':{'kind':'Service','name':%s,'weight':100},"
 		"'port':{'targetPort':%s},'wildcardPolicy':'None'}}",
 		name, arena_printf(a, "%.63s", in->name), c->annotations, c->host,
-		blind ? NULL : *path, in->name, c->port);
+		is_passthrough ? NULL : *path, in->name, c->port);
 
 	if (c->termination)
 		json_set_str(a, json_sub(a, json_sub(a, body, "spec"), "tls"), "termination",
 			c->termination);
-	return (struct route){ KIND_ROUTE, name, c->host, blind ? route_all_paths : path, 1, body };
+	return (struct route){ KIND_ROUTE, name, c->host, is_passthrough ? route_all_paths : path,
+		1, body };
 }
 
 const char *openshift_route_port(const struct json *object)

@@ -56,9 +56,9 @@ static void limits_check(struct inputs *in, enum kind kind)
 					kind_info(kind)->kind);
 }
 
-/* Why the client's address is not the caller's, and the remedy; NULL if it is. kind: of the route,
- * or KIND_NONE. Without a route, a number of proxies that somebody has set stands for a proxy of
- * their own in front of a ClusterIP Service. */
+/* Returns a message if the gateway cannot rely on the caller's address, or NULL. `kind` is the
+ * route's kind or KIND_NONE. Without a route, an explicit number of trusted proxies means that the
+ * user runs a proxy in front of a ClusterIP Service. */
 static const char *address_flaw(const struct inputs *in, enum kind kind)
 {
 	const bool is_balanced = in->conf.mode == OPERATOR_DEFAULT;

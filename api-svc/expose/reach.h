@@ -1,12 +1,13 @@
-/* Whether calls through an Ingress, Route or VirtualService can reach the documents. The proxy
- * reports no error of these kinds, and the gateway's own address still works. */
+/* Checks whether calls through an Ingress, Route or VirtualService can reach the API. Such mistakes
+ * are easy to miss, because the proxy reports no error and the gateway's own address still
+ * works. */
 #ifndef API_SVC_EXPOSE_REACH_H
 #define API_SVC_EXPOSE_REACH_H
 
 struct contract;
 struct inputs;
 
-/* Adds findings that are warnings. */
+/* Adds warnings to the inputs' findings. */
 void reach_check(struct inputs *in, const struct contract *c);
 
 #endif

@@ -13,8 +13,9 @@ struct json;
 struct route {
 	enum kind kind;
 	const char *name;
-	const char *host;	  /* an HTTPRoute may have more: see routes_by_host */
-	const char *const *paths; /* base paths, "/" for the root; "" alone: all of the host */
+	const char *host; /* an HTTPRoute may have more: see routes_by_host */
+	/* Base paths, with "/" for the root; a single "" means the whole host. */
+	const char *const *paths;
 	size_t n_paths;
 	const struct json *body; /* the manifest */
 };
@@ -22,16 +23,16 @@ struct route {
 /* The paths of a route that passes TLS through. */
 extern const char *const route_all_paths[1];
 
-/* A base path as it stands in a URL. */
+/* Percent-encodes a base path for a URL. */
 char *route_url_path(struct arena *a, const char *base_path);
 
-/* text: "name", in the API's namespace, or "namespace/name". */
+/* Parses "namespace/name", or "name" for a Gateway in the API's namespace. */
 struct ref route_gateway_ref(const struct inputs *in, enum kind kind, const char *text);
 
-/* Host and paths of an existing Ingress, Route or VirtualService. */
+/* Reads the host and paths of an existing Ingress, Route or VirtualService. */
 struct route route_read(struct arena *a, const struct json *object);
 
-/* The child_state of its live object. */
+/* Returns the child_state of the route's live object. */
 const char *route_state(const struct inputs *in, const struct route *r);
 
 #endif

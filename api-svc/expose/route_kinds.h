@@ -13,34 +13,36 @@ struct route_kind {
 	enum kind kind;
 	bool has_one_path; /* each base path is an object of its own */
 
-	/* The configuration. */
+	/* These functions read the configuration. */
 	bool (*is_wanted)(const struct inputs *in);
-	bool (*calls_http)(const struct inputs *in); /* and not the gateway's https port */
+	bool (*calls_http)(const struct inputs *in); /* rather than the gateway's https port */
 	bool (*ends_tls)(const struct inputs *in);
-	const char *(*common_host)(const struct inputs *in); /* that of all APIs */
+	const char *(*common_host)(const struct inputs *in); /* the host that all APIs share */
 	struct route (*make)(const struct inputs *in, const char *const *paths, size_t n);
 
-	/* An existing object. */
+	/* These functions read an existing object. */
 	struct route (*read)(struct arena *a, const struct json *object);
 	const char *(*port)(const struct json *object); /* of the Service: "https" or "http" */
 
-	/* Condition Exposed. With a result of served_check or refs_check, `check` is not asked. */
+	/* These functions check the condition Exposed. `check` runs only if served_check and
+	 * refs_check return CHECK_NONE. */
 	struct check (*served_check)(const struct inputs *in, const struct route *r);
 	void (*need)(const struct inputs *in, struct needs *n); /* may be NULL */
 	struct check (*refs_check)(
 		const struct inputs *in, const struct route *r); /* may be NULL */
 	struct check (*check)(const struct inputs *in, const struct route *r);
 	const char *(*endpoint)(
-		const struct inputs *in, const struct route *r); /* NULL: its host */
+		const struct inputs *in, const struct route *r); /* if NULL, the host is used */
 };
 
-/* Ends with a row of KIND_NONE. */
+/* The table ends with a row of KIND_NONE. */
 extern const struct route_kind route_kinds[];
 
-/* NULL: no kind of route. */
+/* Returns the row of a kind, or NULL if it is not a kind of route. */
 const struct route_kind *route_kind_find(enum kind kind);
 
-/* Known only after the object was needed. */
+/* Returns whether the cluster serves the route's kind, which is known once the object has been
+ * read. */
 bool route_kind_is_served(const struct inputs *in, const struct route *r);
 
 #endif

@@ -28,14 +28,15 @@ const char *virtual_service_common_host(const struct inputs *in)
 	return in->conf.istio.host;
 }
 
-/* A short name is one of the VirtualService's namespace. */
+/* Names the gateway's Service. Istio resolves a short name in the VirtualService's namespace. */
 static struct json *destination(const struct inputs *in, int64_t port)
 {
 	return json_format(
 		in->arena, "[{'destination':{'host':%s,'port':{'number':%l}}}]", in->name, port);
 }
 
-/* Istio's prefix is one of characters: "/store" would also take "/storefront". */
+/* Matches each base path exactly and with a slash. Istio compares prefixes by character, so
+ * "/store" alone would also match "/storefront". */
 static struct json *http_route(const struct inputs *in, const char *const *paths, size_t n)
 {
 	struct arena *a = in->arena;

@@ -74,7 +74,8 @@ static bool input_is_unchanged(const struct world *w, enum kind kind, const char
 		version ? version : "");
 }
 
-/* Most reconciles have other causes, and need no list of pods. */
+/* Returns whether nothing has changed since the last successful fetch. That is true for most
+ * reconciles, which then need no list of pods. */
 static bool status_is_current(const struct world *w, const char *service)
 {
 	const struct json *c = status_condition(w->root, COND_DOCUMENT_FETCHED);
@@ -99,7 +100,7 @@ void follow_need(const struct inputs *in, struct needs *n)
 		need_list(n, KIND_POD, in->ns, s.selector);
 }
 
-/* It covers the content, so that an edit by hand is undone. */
+/* Hashes the source together with the content, so that a manual edit is undone. */
 static const char *source_hash(struct arena *a, const struct source *s, struct span bytes)
 {
 	return json_sha256(
@@ -107,7 +108,7 @@ static const char *source_hash(struct arena *a, const struct source *s, struct s
 			   s->revision, sha256_hex(a, bytes.at, bytes.n)));
 }
 
-/* CHECK_NONE: a pod has to be asked. */
+/* Checks whether the stored document is current. Returns CHECK_NONE if it has to be fetched. */
 static struct check stored_check(const struct world *w, const char *service, struct source *ret)
 {
 	const struct check current = check_ok(w->arena, COND_DOCUMENT_FETCHED, REASON_FETCHED,
@@ -142,7 +143,8 @@ static const char *source_text(struct arena *a, const struct source *s)
 	return arena_printf(a, "GET %s of Service \"%s\"", s->path, s->name);
 }
 
-/* No event follows when a NetworkPolicy is corrected. */
+/* Reports a failed fetch and schedules a retry, because correcting a NetworkPolicy causes no
+ * event. */
 static struct check failed_fetch_check(
 	const struct world *w, const struct source *s, const struct json *response)
 {
@@ -163,7 +165,7 @@ static struct check failed_fetch_check(
 		str_eq(before, REASON_FETCH_FAILED) ? RETRY_S : PLAN_POLL_S);
 }
 
-/* Returns why the document is refused, or NULL. */
+/* Validates and stores the document. Returns why it is refused, or NULL. */
 static const char *document_store(
 	struct plan *p, const struct inputs *in, const struct source *s, const char *body)
 {

@@ -17,8 +17,9 @@ struct plan;
 void follow_read(struct inputs *in);
 void follow_need(const struct inputs *in, struct needs *n);
 
-/* For the effect: ret->url is to be asked. The result belongs into w->observed as "document":
- * {"status", "body"}, {"error"} without a response, or {"limit"} with the bytes that it exceeds. */
+/* Returns whether the service's effect has to fetch ret->url. The effect stores the result in
+ * w->observed as "document": {"status", "body"}, or {"error"} if there was no response, or
+ * {"limit"} with the size limit that the response exceeded. */
 bool follow_fetch_is_due(const struct world *w, struct source *ret);
 
 /* Stores a fetched document, and checks DocumentFetched. While none is stored, the cause becomes a

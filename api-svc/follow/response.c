@@ -24,7 +24,8 @@ static const char *setting_remedy(struct arena *a, const char *extension, bool i
 	return "add it with an overlay in spec.definition.overlays";
 }
 
-/* Two of our extensions only describe the service. The portal grants scopes by the bindings. */
+/* Returns whether an extension configures the gateway or the portal. Two of ours only describe the
+ * service. x-scopes-bindings counts, because the portal grants scopes by it. */
 static bool key_is_setting(const char *key)
 {
 	if (str_eq(key, "x-apim-multi-segment") || str_eq(key, "x-apim-json-types"))
@@ -57,7 +58,8 @@ static void member_remove(const struct json *object, const char *key)
 		json_remove((struct json *)(uintptr_t)object, key);
 }
 
-/* Generators write the address at which they were asked, or that of the pod. */
+/* Removes the server addresses, because generators write the request's or the pod's address
+ * there. */
 static void servers_remove(const struct json *root)
 {
 	member_remove(root, "servers");
@@ -89,7 +91,7 @@ const char *response_document(
 	if (!settings_are_absent(scratch, fetched.root, true, err))
 		return NULL;
 	servers_remove(fetched.root);
-	/* json_equal takes twice as long for each level of nesting. */
+	/* Compare hashes, because json_equal takes twice as long for each level of nesting. */
 	if (stored.n > 0 && toolkit_parse(scratch, &before, &ignored) &&
 		str_eq(json_sha256(scratch, before.root), json_sha256(scratch, fetched.root)))
 		return document_text(a, &before, err);

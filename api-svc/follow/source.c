@@ -14,7 +14,8 @@ enum {
 	MAX_PATH = 256,
 };
 
-/* A Service and its pods may be applied after their API. */
+/* Returns a failure with a grace period, because a Service and its pods may be applied after their
+ * API. */
 static struct check source_failure(
 	const struct world *w, const struct source *s, const char *reason, const char *text)
 {
@@ -69,7 +70,8 @@ struct check source_read(const struct world *w, const char *name, struct source 
 	return CHECK_NONE;
 }
 
-/* A Deployment has a ReplicaSet for each revision. StatefulSets and DaemonSets set the label. */
+/* Identifies a pod's revision by its owner and controller-revision-hash. A Deployment has a
+ * ReplicaSet for each revision. StatefulSets and DaemonSets set the label. */
 static const char *pod_revision(struct arena *a, const struct json *pod)
 {
 	const struct json *first = json_first(json_path(pod, "spec", "containers", NULL));
@@ -79,7 +81,7 @@ static const char *pod_revision(struct arena *a, const struct json *pod)
 				    meta_label(pod, "controller-revision-hash")));
 }
 
-/* 0: the pod has no port of that name. */
+/* Resolves the Service's targetPort for a pod. Returns 0 if the pod has no port of that name. */
 static int64_t pod_port(const struct json *pod, const struct source *s)
 {
 	int64_t number;

@@ -13,16 +13,16 @@ struct source {
 	const char *name;
 	const char *selector;
 	const char *path;
-	int64_t port; /* of the Service; 0: not known */
+	int64_t port; /* the Service's port, or 0 if it is unknown */
 	const struct json *target_port;
 
-	/* Of source_choose_pod. */
+	/* source_choose_pod sets these members. */
 	const char *url;
 	const char *revision; /* the same for all pods of one release */
 };
 
-/* Both return the reason why no pod can be asked, or CHECK_NONE. The second needs the list of the
- * selector's pods. */
+/* These functions fill in the source. They return CHECK_NONE, or the reason why no pod can be
+ * asked. The second needs the list of the selector's pods. */
 struct check source_read(const struct world *w, const char *name, struct source *ret);
 struct check source_choose_pod(const struct world *w, struct source *s);
 

@@ -18,8 +18,8 @@ enum {
 	HASH_DIGITS = 16,
 };
 
-/* The entry that spec.image names. Another API's image does not match, even with an equal digest.
- */
+/* Returns the history entry of spec.image, or NULL. Another API's image does not match, even with
+ * an equal digest. */
 static const struct json *entry_of_image(const struct inputs *in)
 {
 	const char *at = strchr(in->api.image, '@');
@@ -32,7 +32,8 @@ static const struct json *entry_of_image(const struct inputs *in)
 		       : NULL;
 }
 
-/* A former image needs the Securities and backends that its own documents name. */
+/* A rollback uses the saved documents, because the former image needs the Securities and backends
+ * that they name. */
 void history_read(struct inputs *in)
 {
 	in->rollback = in->api.image ? entry_of_image(in)
@@ -44,7 +45,7 @@ void history_read(struct inputs *in)
 	vec_foreach (char *, map, &in->api.overlays)
 		vec_add(in->arena, &in->sources, map);
 	if (in->rollback) {
-		in->api.overlays.n = 0; /* the saved documents contain theirs */
+		in->api.overlays.n = 0; /* they were applied before the documents were saved */
 		in->api.definitions = json_texts(in->arena, json_get(in->rollback, "documents"));
 	} else if (in->api.rollback_to && !in->api.image) {
 		finding_add(&in->findings, FINDING_INVALID_FIELD, "spec.rollbackTo",
@@ -76,7 +77,7 @@ static const char *sources_hash(const struct inputs *in)
 	return arena_dupn(in->arena, json_sha256(in->arena, hashes), HASH_DIGITS);
 }
 
-/* What ends the rollback, to follow "until you". */
+/* Describes how to end the rollback, as words that follow "until you". */
 static const char *rollback_end(const struct inputs *in)
 {
 	return in->api.image ? "remove spec.image"
@@ -103,7 +104,8 @@ struct check history_edits_check(const struct inputs *in)
 	return c;
 }
 
-/* A quota of ConfigMaps must not stop an API for the sake of its history. */
+/* Saves the documents in ConfigMaps and returns their names. The writes are optional, so that a
+ * quota on ConfigMaps cannot stop the API. */
 static struct json *save_documents(
 	struct plan *p, const struct inputs *in, const char *digest, const char *suffix)
 {
@@ -134,8 +136,8 @@ static const struct json *entry_of_digest(const struct json *history, const char
 	return NULL;
 }
 
-/* An edit of descriptions or tags changes the sources, but not the image. A rollback needs the last
- * tags, because rules can hide operations by them. */
+/* Returns whether the sources have changed without changing the image, as an edit of descriptions
+ * or tags does. A rollback needs the latest tags, because rules can hide operations by them. */
 static bool entry_is_stale(const struct inputs *in, const struct json *entry)
 {
 	const char *saved = json_get_str(entry, "sourcesHash");
@@ -143,7 +145,8 @@ static bool entry_is_stale(const struct inputs *in, const struct json *entry)
 	return saved && !str_eq(saved, sources_hash(in));
 }
 
-/* known: the image's entry, or NULL. A saved document is never overwritten. */
+/* Saves the documents and deletes those of `known`, the image's existing entry or NULL. Changed
+ * documents get new names, because saved ones are never overwritten. */
 static struct json *documents_replace(
 	struct plan *p, const struct inputs *in, const char *digest, const struct json *known)
 {

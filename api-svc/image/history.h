@@ -1,5 +1,5 @@
-/* status.history and spec.rollbackTo. A rollback reads the documents that were saved with the
- * image, so that routes, sidecars and credentials fit it. */
+/* Maintains status.history and implements spec.rollbackTo. A rollback reads the documents that were
+ * saved with the image, so that routes, sidecars and credentials fit it. */
 #ifndef API_SVC_IMAGE_HISTORY_H
 #define API_SVC_IMAGE_HISTORY_H
 
@@ -14,13 +14,13 @@ struct plan;
 void history_read(struct inputs *in);
 void history_need(const struct inputs *in, struct needs *n);
 
-/* RolledBack. */
+/* Returns the condition RolledBack, or CHECK_NONE if there is no rollback. */
 struct check history_check(const struct inputs *in);
 
 /* Fails if there is a rollback, and the API's documents or hooks are not those of its image. */
 struct check history_edits_check(const struct inputs *in);
 
-/* Call after status.image is set. */
+/* Writes status.history. Call it after status.image is set. */
 void history_record(struct plan *p, const struct inputs *in, bool rolled_out);
 
 #endif

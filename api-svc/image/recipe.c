@@ -8,7 +8,8 @@
 #include "lib/base/arena.h"
 #include "lib/json/json.h"
 
-/* A document's text must not become an instruction or a variable. */
+/* Sanitizes a document's text, so that it cannot become an instruction or a variable in the
+ * Dockerfile. */
 static char *label_value(struct arena *a, const char *text)
 {
 	char *value = arena_printf(a, "%.200s", text ? text : "");
@@ -26,7 +27,7 @@ const struct build_recipe *recipe_make(const struct inputs *in, const char *docu
 	struct build_recipe *r = arena_alloc(a, sizeof(*r));
 	struct json *labels = json_object(a);
 
-	/* Their order is part of the input hash. */
+	/* The order of the labels is part of the input hash. */
 	json_set_str(a, labels, IMAGE_LABEL "title", label_value(a, first->title));
 	json_set_str(a, labels, IMAGE_LABEL "version", label_value(a, first->version));
 	json_set_str(a, labels, IMAGE_LABEL "revision", documents_sha256);

@@ -1,4 +1,4 @@
-/* What an API's image is made of, beside its documents. */
+/* The inputs of an API's image, other than its documents. */
 #ifndef API_SVC_IMAGE_RECIPE_H
 #define API_SVC_IMAGE_RECIPE_H
 
@@ -9,7 +9,7 @@
 struct build_recipe;
 struct inputs;
 
-/* The configured images, and labels that name the first document. */
+/* Returns the configured images, and labels that name the first document. */
 const struct build_recipe *recipe_make(const struct inputs *in, const char *documents_sha256);
 
 #endif

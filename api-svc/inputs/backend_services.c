@@ -34,8 +34,8 @@ struct service_call {
 
 /* ---- hosts ---- */
 
-/* NAME, NAME.NAMESPACE, NAME.NAMESPACE.svc or NAME.NAMESPACE.svc.cluster.local. Another domain
- * after "svc" may be that of another cluster. */
+/* Parses NAME, NAME.NAMESPACE, NAME.NAMESPACE.svc or NAME.NAMESPACE.svc.cluster.local. Another
+ * domain after "svc" may be that of another cluster. */
 static bool host_parse(const struct inputs *in, const char *host, struct service_host *ret)
 {
 	const char *name = arena_dupn(in->arena, host, strcspn(host, "."));
@@ -53,8 +53,8 @@ static bool host_parse(const struct inputs *in, const char *host, struct service
 		       str_eq(rest, ".svc.cluster.local."));
 }
 
-/* The Services of TargetEndpoints have another check. An isolated tenant learns nothing about other
- * namespaces. */
+/* Excludes the Services of TargetEndpoints, which have their own check, and under tenant isolation
+ * those of other namespaces. */
 static bool service_is_checked(const struct inputs *in, struct ref ref)
 {
 	vec_foreach (const struct backend *, b, &in->backends)
@@ -136,8 +136,8 @@ void backend_services_record(struct plan *p, const struct inputs *in, bool rolle
 
 /* ---- Services ---- */
 
-/* For a Service that is missing in another namespace: any one Service there shows that the
- * namespace exists and may be read. NULL until it has been read. */
+/* Returns a list with at most one Service of another namespace, or NULL if it has not been read.
+ * Any Service proves that the namespace exists and is readable. */
 static const struct world_list *namespace_sample(const struct inputs *in, const char *ns)
 {
 	return str_eq(ns, in->ns) ? NULL : world_list(in->world, KIND_SERVICE, ns, NULL);
@@ -148,7 +148,7 @@ static void service_need(const struct inputs *in, struct ref ref, struct needs *
 	const struct object *service = world_find(in->world, ref.kind, ref.ns, ref.name);
 	const struct world_list *sample = namespace_sample(in, ref.ns);
 
-	/* As a dependency, the watcher would compare it with a version that was never read. */
+	/* Record no dependency, or the watcher would compare a version that was never read. */
 	if (sample && sample->is_denied)
 		return;
 	need_optional_input(n, ref);
@@ -184,8 +184,8 @@ static bool port_is_tcp(const struct json *port)
 	return !protocol || str_eq(protocol, "TCP");
 }
 
-/* The name of a headless or ExternalName Service resolves to addresses where any port may be open.
- */
+/* Returns whether the port may be open. The name of a headless or ExternalName Service resolves to
+ * addresses where any port may be open. */
 static bool service_has_port(const struct json *spec, int64_t number)
 {
 	json_foreach (port, json_get(spec, "ports"))
@@ -207,7 +207,8 @@ static const char *ports_text(struct arena *a, const struct json *spec)
 	return n > MAX_PORTS_SHOWN ? arena_printf(a, "%s and others", text) : text;
 }
 
-/* One document may call another through the gateway's own ports. */
+/* Checks a call to the gateway's own Service. Its own ports are allowed, because one document may
+ * call another. */
 static struct check own_call_check(const struct inputs *in, const struct service_call *call)
 {
 	if (call->port == in->conf.http_port || call->port == in->conf.https_port)

@@ -15,12 +15,12 @@ struct inputs;
 struct needs;
 struct plan;
 
-/* Fills in->service_calls. c has the URLs that the gateway calls; it is not kept. */
+/* Fills in->service_calls from the contract's URLs, without keeping pointers into the contract. */
 void backend_services_collect(struct inputs *in, const struct contract *c);
 
 void backend_services_need(const struct inputs *in, struct needs *n);
 
-/* BackendsReady, if a Service or a port is missing. */
+/* Fails the condition BackendsReady if a Service or a port is missing. */
 struct check backend_services_check(const struct inputs *in);
 
 /* Writes status.backendHosts. */

@@ -29,7 +29,7 @@ enum {
 struct parsed {
 	struct toolkit_document *documents;
 	struct toolkit_scan scan;
-	const char *error; /* NULL: they were scanned */
+	const char *error; /* NULL if the documents were scanned */
 	bool is_ambiguous;
 };
 
@@ -76,13 +76,14 @@ static bool overlays_are_found(struct inputs *in)
 	return ok;
 }
 
-/* Builds and the history get a document with several files or with overlays as one text. */
+/* Returns whether the document has several files or overlays, in which case builds and the history
+ * get the merged text. */
 static bool document_is_rewritten(const struct inputs *in, size_t i)
 {
 	return !in->definitions[i].bytes || in->api.overlays.n > 0;
 }
 
-/* In diagnostics. */
+/* Returns the ConfigMap's name for diagnostics. */
 static const char *source_name(struct arena *a, const struct inputs *in, const char *map)
 {
 	const char *file = json_get_str(json_get(in->world->env, ENV_FILES), map);
@@ -90,7 +91,8 @@ static const char *source_name(struct arena *a, const struct inputs *in, const c
 	return file ? arena_printf(a, "%s#%s", file, map) : arena_dup(a, map);
 }
 
-/* Returns an error, or NULL. The scan reports those inside documents and overlays. */
+/* Applies the overlays and serializes rewritten documents. Returns an error or NULL. Errors inside
+ * documents and overlays are left to the scan. */
 static const char *documents_finish(
 	struct arena *a, const struct inputs *in, struct toolkit_document *documents)
 {
@@ -224,13 +226,13 @@ const char *definitions_try(const struct inputs *in, const char *text)
 		.n_documents = 1 };
 	const struct parsed *parsed;
 
-	/* The overlay may correct it. Until it exists, nothing is built. */
+	/* A missing overlay may correct the document, and nothing is built until it exists. */
 	if (!overlays_are_found(&trial))
 		return NULL;
 	parsed = parse_documents(a, &trial, toolkit_check_inputs);
 	if (parsed->error || parsed->scan.diagnostics.errors == 0)
 		return arena_dup(in->arena, parsed->error);
-	/* No ConfigMap has this text. */
+	/* Drop the locations, because no ConfigMap has this text. */
 	vec_foreach (struct toolkit_diagnostic *, x, &parsed->scan.diagnostics.list)
 		if (!x->file) {
 			x->document = "";

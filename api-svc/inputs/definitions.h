@@ -4,7 +4,7 @@
 
 #include <stddef.h>
 
-/* In world->env, only without a cluster: the file of each ConfigMap, by its name. */
+/* The key in world->env that maps ConfigMap names to files. It exists only without a cluster. */
 #define ENV_FILES "files"
 
 struct inputs;
@@ -14,17 +14,17 @@ struct needs;
 void definitions_read(struct inputs *in);
 void definitions_need(const struct inputs *in, struct needs *n);
 
-/* The errors that the API would have with this text as its only document; NULL: none. */
+/* Returns the errors that the API would have with this text as its only document, or NULL. */
 const char *definitions_try(const struct inputs *in, const char *text);
 
-/* A ConfigMap with document i and its descriptions, in gzip. */
+/* Returns a ConfigMap with document i and its descriptions, in gzip. */
 struct json *definitions_packed(const struct inputs *in, size_t i, const char *name);
 
-/* ConfigMap store-v2 is named after APIs store and store-v2. The later one gets the long name for
- * its copy, and keeps it. */
+/* Returns the name for the copy of a document. The APIs "store" and "store-v2" would get the same
+ * name for ConfigMap "store-v2", so the later API uses the long form and keeps it. */
 const char *definitions_copy_name(const struct inputs *in, const char *config_map);
 
-/* The ConfigMap from which a build reads document i. */
+/* Returns the ConfigMap from which a build reads document i. */
 struct json *definitions_copy(const struct inputs *in, size_t i, const char **ret_entry);
 
 #endif

@@ -33,9 +33,9 @@ char *diagnostics_text(struct arena *a, const struct toolkit_diagnostic *d)
 	return s.ptr;
 }
 
-/* What may let in callers whom the author meant to keep out, or gives a password away. It comes
- * first: the text has a limit. */
-static bool is_grave(const struct toolkit_diagnostic *d)
+/* Returns whether the mistake may admit unwanted callers or reveal a password. Such diagnostics
+ * come first, because the message may be truncated. */
+static bool is_serious(const struct toolkit_diagnostic *d)
 {
 	static const char *const codes[] = { "UnknownExtension", "ExtensionIgnored",
 		"PasswordInDocument", "SecurityNotUsable", "GuardDropped" };
@@ -46,8 +46,8 @@ static bool is_grave(const struct toolkit_diagnostic *d)
 	return false;
 }
 
-/* Condition PoliciesResolved has the missing tiers. */
-static bool is_told_elsewhere(const struct toolkit_diagnostic *d)
+/* Detects missing tiers, which the condition PoliciesResolved already reports. */
+static bool is_reported_elsewhere(const struct toolkit_diagnostic *d)
 {
 	return d->severity == TOOLKIT_WARNING && str_eq(d->code, "PolicyNotFound");
 }
@@ -57,10 +57,10 @@ static struct vec ordered(
 {
 	struct vec ret = { 0 };
 
-	for (int grave = 1; grave >= 0; grave--)
+	for (int serious = 1; serious >= 0; serious--)
 		vec_foreach (struct toolkit_diagnostic *, x, &d->list)
-			if (x->severity == severity && is_grave(x) == grave &&
-				!is_told_elsewhere(x))
+			if (x->severity == severity && is_serious(x) == serious &&
+				!is_reported_elsewhere(x))
 				vec_add(a, &ret, x);
 	return ret;
 }
@@ -84,7 +84,7 @@ static char *joined(struct arena *a, const struct vec *list, size_t not_kept)
 	return s.ptr;
 }
 
-/* Of diagnostics the first TOOLKIT_MAX_DIAGNOSTICS are kept, and all are counted. */
+/* Counts the diagnostics that were dropped beyond TOOLKIT_MAX_DIAGNOSTICS. */
 static size_t not_kept(const struct toolkit_diagnostics *d, enum toolkit_severity severity)
 {
 	size_t n = severity == TOOLKIT_ERROR ? d->errors : d->warnings;

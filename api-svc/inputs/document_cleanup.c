@@ -25,8 +25,8 @@ static bool is_copy_of_definition(const struct inputs *in, const char *copy)
 	return false;
 }
 
-/* The ConfigMap that a recorded child was copied from; NULL: the child is no copy of a document, or
- * of one that the API names. */
+/* Returns the ConfigMap that a recorded child was copied from, if the API no longer names it.
+ * Otherwise returns NULL. */
 static const char *former_document(const struct inputs *in, const struct json *child)
 {
 	const char *name = json_get_str(child, "name");
@@ -83,8 +83,8 @@ void documents_apply(struct plan *p, const struct inputs *in, bool rolled_out)
 
 /* ---- an API that was deleted ---- */
 
-/* The i-th name of a document that goes with the API: the fetched one, apictl's only one, then
- * those of several. */
+/* Returns the i-th possible name of a generated document: first the fetched one, then apictl's name
+ * for a single document, and then its numbered names. */
 static const char *candidate(const struct world *w, size_t i)
 {
 	if (i == 0)
@@ -103,7 +103,8 @@ static const struct json *orphan(const struct world *w, size_t i)
 		       : NULL;
 }
 
-/* Numbers have no gaps: so many candidates, the first that does not exist included. */
+/* Counts the candidates before the first missing numbered one. apictl leaves no gaps in its
+ * numbers. */
 static size_t count_candidates(const struct world *w)
 {
 	size_t n = 2;
@@ -119,7 +120,7 @@ void documents_need_orphans(const struct world *w, struct needs *n)
 
 	need_child(
 		n, KIND_CONFIG_MAP, w->root_ref.ns, names_dockerfile(w->arena, w->root_ref.name));
-	/* Twice as many in each round, since there are few rounds. */
+	/* Double the number in each round, because a reconcile has only a few rounds of reads. */
 	for (size_t i = 0; i < 2 * count; i++)
 		need_child(n, KIND_CONFIG_MAP, w->root_ref.ns, candidate(w, i));
 	for (size_t i = 0; i < count; i++)
@@ -140,7 +141,7 @@ static bool is_named(const struct world *w, const char *config_map)
 	return false;
 }
 
-/* After `kubectl delete --cascade=orphan` what was made for the API stays, without an owner. */
+/* Detects `kubectl delete --cascade=orphan`, which leaves the API's children without an owner. */
 static bool is_kept_on_purpose(const struct world *w)
 {
 	const struct json *made = world_get(

@@ -1,4 +1,4 @@
-/* The ConfigMaps that hold an API's documents, and what remains of those that it no longer names.
+/* Cleans up the ConfigMaps that hold an API's documents, and their copies.
  *
  * A ConfigMap that a person created is never deleted. One that `apictl add api` created, or that
  * has a fetched document, is deleted after the API, by this service: an owner reference would
@@ -15,19 +15,18 @@ struct needs;
 struct plan;
 struct world;
 
-/* ConfigMaps that the API named before and of which there is still a copy. */
+/* Reads the ConfigMaps that the API named before and of which there is still a copy. */
 void documents_need(const struct inputs *in, struct needs *n);
 
-/* Removes the owner references that earlier releases wrote. rolled_out: no gateway or build of an
- * earlier state remains, so copies of former documents are deleted. */
+/* Removes the owner references that earlier releases wrote. If rolled_out is true, no gateway or
+ * build of an earlier state remains, so copies of former documents are deleted. */
 void documents_apply(struct plan *p, const struct inputs *in, bool rolled_out);
 
-/* ---- of an API that was deleted ---- */
+/* ---- after an API was deleted ---- */
 
 void documents_need_orphans(const struct world *w, struct needs *n);
 
-/* Deletes what apictl created for the API, unless the API is there again or another API names it.
- */
+/* Deletes what apictl created for the API, unless the API was recreated or another API names it. */
 void documents_delete_orphans(struct plan *p);
 
 #endif

@@ -18,7 +18,7 @@ int stage_version_of_image(const struct inputs *in, bool is_own_build)
 		return STAGE_VERSION;
 	if (in->api.image_stage_version > 0)
 		return (int)in->api.image_stage_version;
-	/* An upgrade of the operator changes the tags that it would give. */
+	/* Trust the recorded version, because an operator upgrade changes the expected tag. */
 	if (str_eq(json_get_str(running, "ref"), in->api.image))
 		return (int)json_get_int(running, "stageVersion", 1);
 	return 1;

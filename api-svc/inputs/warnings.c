@@ -20,8 +20,8 @@ static void add_ignored(struct str *s, size_t *left_out, enum kind kind, const c
 	*left_out += s->len == before;
 }
 
-/* What an image has in it when the operator builds it. Credentials are mounted, but the URL of the
- * key manager that gets them is in the image. */
+/* Lists the objects that an image of an earlier release has built in, and whose edits it therefore
+ * ignores. Its credentials are mounted, but the key manager's URL is in the image. */
 static const char *ignored_objects(struct arena *a, const struct inputs *in)
 {
 	size_t left_out = 0;

@@ -1,4 +1,4 @@
-/* Condition DocumentWarnings. */
+/* Reports the compiler's warnings in the condition DocumentWarnings. */
 #ifndef API_SVC_INPUTS_WARNINGS_H
 #define API_SVC_INPUTS_WARNINGS_H
 

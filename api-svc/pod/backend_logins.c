@@ -10,7 +10,8 @@
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 
-/* On pods. Versions and not a hash of the contents, against which passwords could be guessed. */
+/* The pod annotation that triggers a rollout when a Secret changes. It has resourceVersions,
+ * because a hash of the contents would let readers test guessed passwords. */
 #define ANNOTATION_LOGINS "apim.wso2.com/backend-secrets"
 
 static const struct json *secret_of(const struct inputs *in, const char *name)
@@ -109,7 +110,7 @@ struct named_login {
 	struct login login;
 };
 
-/* The last Secret that gives the endpoint a part that `rival` has, too. NULL: none does. */
+/* Returns the last Secret that applies to the endpoint and overlaps with `rival`, or NULL. */
 static const struct named_login *winner_find(struct arena *a, const struct vec *logins,
 	const struct contract_endpoint *e, const struct login *rival)
 {
@@ -139,7 +140,7 @@ static void secret_note_unused(struct inputs *in, const struct vec *logins,
 			winner, l->name);
 }
 
-/* A mount or "$(NAME)" may supply a password that is not known here. */
+/* Returns false if a mount or "$(NAME)" may supply a password that is not known here. */
 static bool variables_are_known(const struct inputs *in)
 {
 	vec_foreach (const struct conf_mount *, m, &in->conf.mounts)

@@ -18,7 +18,7 @@ void logins_need(const struct inputs *in, struct needs *n);
 void logins_fill(const struct inputs *in, struct pod *pod);
 
 /* Adds a finding for each Secret that no endpoint gets, and each login that is replaced or
- * incomplete. The URLs of the contract are final. */
+ * incomplete. The URLs of the contract must be final. */
 void logins_note_unused(struct inputs *in, const struct contract *contract);
 
 #endif

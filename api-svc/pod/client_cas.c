@@ -42,7 +42,8 @@ static const char *clients_problem(const struct inputs *in, const char *mode, co
 		effect, in->ns);
 }
 
-/* Returns false if the entry is damaged. The launcher joins the files, so that spoils all. */
+/* Reads one entry, and returns false if it is damaged. That breaks all entries, because the
+ * launcher concatenates them. */
 static bool entry_read(struct inputs *in, const char *key)
 {
 	const char *text = data_entry(in->arena, clients_secret(in), key, NULL);
@@ -80,7 +81,7 @@ void clients_need(const struct inputs *in, struct needs *n)
 		need_input(n, KIND_SECRET, in->ns, CLIENT_TRUST_SECRET);
 }
 
-/* Without the Secret the gateway runs, and trusts no client. */
+/* The mount is optional. Without the Secret the gateway runs, and trusts no client. */
 void clients_fill(const struct inputs *in, struct pod *pod)
 {
 	if (in->scan.asks_for_client_certificates)

@@ -14,7 +14,8 @@ void clients_read(struct inputs *in);
 void clients_need(const struct inputs *in, struct needs *n);
 void clients_fill(const struct inputs *in, struct pod *pod);
 
-/* CertificatesValid is False if client certificates are mandatory and none can be trusted. */
+/* Fails the condition CertificatesValid if client certificates are mandatory and none can be
+ * trusted. */
 struct check clients_check(const struct inputs *in);
 
 #endif

@@ -1,4 +1,4 @@
-/* The pod template of a gateway in the making. Each aspect adds its share. */
+/* A builder for the gateway's pod template, to which each aspect of the reconcile adds its part. */
 #ifndef API_SVC_POD_POD_H
 #define API_SVC_POD_POD_H
 
@@ -12,13 +12,13 @@ struct json;
 
 struct pod {
 	struct arena *arena;
-	/* Objects. */
+	/* These members are JSON objects. */
 	struct json *labels;
 	struct json *annotations;
 	struct json *spec;
 	struct json *gateway; /* its container */
-	struct json *stage;   /* the volume of its stage's Secret; NULL: none */
-	/* Lists. */
+	struct json *stage;   /* the volume of the stage's Secret, or NULL */
+	/* These members are JSON arrays. */
 	struct json *sidecars;
 	struct json *volumes;
 	struct json *mounts;
@@ -28,8 +28,8 @@ struct pod {
 
 bool pod_has_variable(const struct pod *pod, const char *name);
 
-/* The first value of a name counts, so the API's own go before the operator's. NULL adds nothing.
- */
+/* Adds a variable unless the value is NULL or the name is already set. So the API's own variables
+ * take precedence over the operator's. */
 void pod_add_variable(struct pod *pod, const char *name, const char *value);
 
 /* Adds the volume, and mounts it read-only in the gateway. sub_path may be NULL. */
@@ -38,18 +38,18 @@ void pod_mount(struct pod *pod, struct json *volume, const char *path, const cha
 /* Mounts a Secret at /etc/gateway/<name>. */
 void pod_mount_secret(struct pod *pod, const char *name, const char *secret, bool optional);
 
-/* Of all that the pod has so far. */
+/* Returns a hash of everything that has been added so far. */
 const char *pod_sha256(const struct pod *pod);
 
-/* {"metadata":…,"spec":…}; takes the members of pod. */
+/* Returns the finished template, and moves the builder's members into it. */
 struct json *pod_template(struct pod *pod);
 
 /* ---- a live pod or pod template ---- */
 
-/* The element of spec.<list> with that name; NULL: none. */
+/* Returns the element of spec.<list> with that name, or NULL. */
 const struct json *pod_member(const struct json *pod, const char *list, const char *name);
 
-/* The name of the Secret with its stage; NULL: it mounts none. */
+/* Returns the name of the Secret with the pod's stage, or NULL if it mounts none. */
 const char *pod_stage_secret(const struct json *pod);
 
 #endif

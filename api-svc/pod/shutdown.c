@@ -17,7 +17,8 @@ enum {
 	EXIT_S = 16, /* to publish the last usage, and for sidecars to end */
 };
 
-/* As the API or an administrator's mount sets it; NULL: neither does. */
+/* Returns a variable's value from the API or an administrator's mount, or NULL if neither sets
+ * it. */
 static const char *variable_text(const struct inputs *in, const char *name)
 {
 	const char *text = NULL;
@@ -32,7 +33,7 @@ static const char *variable_text(const struct inputs *in, const char *name)
 	return text;
 }
 
-/* The gateway's default, if text is NULL or no number. */
+/* Parses a variable's value. Returns the gateway's default if the text is NULL or not a number. */
 static int seconds_read(const char *name, const char *text)
 {
 	unsigned int seconds = 0;
@@ -49,8 +50,8 @@ static int variable_seconds(const struct inputs *in, const char *name)
 	return seconds_read(name, variable_text(in, name));
 }
 
-/* With externalTrafficPolicy Local, a load balancer sends connections to the old pod's node until
- * its health checks of that node have failed. */
+/* With externalTrafficPolicy Local the pod has to accept for longer, because a load balancer sends
+ * connections to the old pod's node until its health checks of that node have failed. */
 struct shutdown shutdown_of(const struct inputs *in)
 {
 	struct shutdown s = { variable_seconds(in, VARIABLE_ACCEPT),

@@ -13,7 +13,8 @@ struct shutdown {
 
 struct shutdown shutdown_of(const struct inputs *in);
 
-/* How long a rollout waits for a deleted pod at most. Only long calls and streams outlast that. */
+/* Returns how long a rollout waits for a deleted pod at most. Only long calls and streams outlast
+ * that. */
 int shutdown_awaited_s(const struct inputs *in);
 
 /* Warns if a variable overrides spec.drainSeconds. */

@@ -18,7 +18,8 @@ struct lookup {
 	struct json *asked; /* the names that a gateway reads, as keys */
 };
 
-/* Kubernetes replaces "$(NAME)" in a value when it starts the container. */
+/* Returns false for a value with "$(NAME)", which Kubernetes expands only when the container
+ * starts. */
 static bool value_is_known(const struct api_env *e)
 {
 	return !strstr(e->value, "$(");
@@ -36,7 +37,8 @@ static const char *variable_get(const void *self, const char *name)
 	return NULL;
 }
 
-/* err may quote a password, so only the variable's name is taken from it. */
+/* Reports an invalid value. err may quote a password, so only the variable's name is taken from
+ * it. */
 static void variable_refuse(struct inputs *in, const struct err *err)
 {
 	const char *name = arena_dupn(in->arena, err->msg, strcspn(err->msg, ":"));
@@ -65,7 +67,7 @@ const struct json *variables_of_mount(const struct inputs *in, const struct conf
 		       : json_get(world_get(in->world, m->kind, m->ns, m->name), "data");
 }
 
-/* The message quotes no value, because it may come from a Secret. */
+/* Validates a mount's variables. The message quotes no value, because it may come from a Secret. */
 static void mount_check(struct inputs *in, const struct conf_mount *m)
 {
 	json_foreach (entry, variables_of_mount(in, m)) {

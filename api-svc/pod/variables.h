@@ -1,4 +1,5 @@
-/* spec.environmentVariables, applied to the contract as the gateway applies them at its start. */
+/* Validates spec.environmentVariables by applying them to the contract, as the gateway does at its
+ * start. */
 #ifndef API_SVC_POD_VARIABLES_H
 #define API_SVC_POD_VARIABLES_H
 
@@ -9,7 +10,8 @@ struct contract;
 struct inputs;
 struct json;
 
-/* The entries of a mount that become variables of the gateway; NULL: there are none. */
+/* Returns the entries of a mount that become variables of the gateway, or NULL if there are
+ * none. */
 const struct json *variables_of_mount(const struct inputs *in, const struct conf_mount *m);
 
 /* Refuses values, of the API or of a mount, with which the gateway would not start. */

@@ -17,14 +17,14 @@ enum {
 	MAX_DESCRIPTION = 32 * 1024,
 };
 
-/* An entry in the making. */
+/* The sources from which an entry is built. */
 struct entry {
 	struct arena *a;
 	const struct inputs *in;
 	const struct toolkit_scanned *scanned;
 	const struct json *root; /* of the document */
 	const struct contract *contract;
-	const struct contract_api *api; /* what the contract has of the document; NULL: nothing */
+	const struct contract_api *api; /* the document's part of the contract, or NULL */
 };
 
 static void add_once(struct arena *a, struct json *list, const char *text)
@@ -33,7 +33,7 @@ static void add_once(struct arena *a, struct json *list, const char *text)
 		json_add_str(a, list, text);
 }
 
-/* ---- how callers prove who they are ---- */
+/* ---- authentication ---- */
 
 static struct json *security(const struct entry *e, const struct json *operations)
 {
@@ -43,7 +43,7 @@ static struct json *security(const struct entry *e, const struct json *operation
 	json_foreach (operation, operations)
 		json_foreach (way, json_get(operation, "security"))
 			add_once(e->a, list, json_str(way));
-	/* Without a contract, what all documents name together. */
+	/* Without a contract, list the types of all the API's Securities. */
 	for (size_t i = 0; !e->api && i < e->in->n_securities; i++) {
 		const char *type = e->in->securities[i].type;
 
@@ -54,7 +54,7 @@ static struct json *security(const struct entry *e, const struct json *operation
 
 /* ---- scopes ---- */
 
-/* "admin, partner" */
+/* Splits a list such as "admin, partner". */
 static struct json *roles(struct arena *a, const char *text)
 {
 	static const char between[] = ", ";
@@ -84,7 +84,7 @@ static void add_scope(struct arena *a, struct json *list, const char *name, cons
 	json_add(list, scope);
 }
 
-/* A flow of OpenAPI 3, or a scheme of Swagger 2. */
+/* Adds the scopes of an OpenAPI 3 flow or a Swagger 2 scheme. */
 static void add_declared(struct arena *a, const struct json *flow, struct json *list)
 {
 	json_foreach (s, json_get(flow, "scopes"))
@@ -131,7 +131,8 @@ static const char *description(const struct entry *e)
 						      : text;
 }
 
-/* `version: 1.10` was meant as a text. */
+/* Returns the document to publish. Title and version become strings, so `version: 1.10` keeps its
+ * spelling. */
 static const char *document(struct arena *a, const struct entry *e)
 {
 	struct json *copy = published_document(a, e->root, e->scanned->base_path);
@@ -155,7 +156,7 @@ static void set_list(struct arena *a, struct json *spec, const char *key, struct
 		json_set(a, spec, key, list);
 }
 
-/* Where the gateway serves it; nothing is said of the usual https and 9095. */
+/* Sets the scheme and port, unless they are the defaults https and 9095. */
 static void set_listener(const struct entry *e, struct json *spec)
 {
 	const bool is_http = e->api && e->api->transport.only == TRANSPORT_HTTP;

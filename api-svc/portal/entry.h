@@ -1,4 +1,4 @@
-/* What the portal lists of one document: spec of kind PortalAPI. */
+/* Builds the spec of the PortalAPI that describes one document to the portal. */
 #ifndef API_SVC_PORTAL_ENTRY_H
 #define API_SVC_PORTAL_ENTRY_H
 
@@ -13,9 +13,8 @@ enum {
 	ENTRY_MAX_BYTES = 1300 * 1000, /* as JSON; the API server stores objects of up to 1.5 MB */
 };
 
-/* number: of the document. contract: what the documents were compiled to; NULL: nothing is
- * compiled, since spec.image is used. An entry that would be too large comes without the text of
- * its document. */
+/* Returns the spec for the document with that index. `contract` is NULL if nothing was compiled
+ * because spec.image is used. The document's text is left out if the entry would be too large. */
 struct json *entry_spec(const struct inputs *in, size_t number, const struct contract *contract);
 
 #endif

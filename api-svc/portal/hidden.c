@@ -12,9 +12,10 @@
 /* A member of the document that is left out as a whole, or not at all. */
 struct part {
 	const struct json *at;
-	const char *pointer; /* of a component: "#/components/schemas/Order"; else NULL */
-	bool is_hidden;	     /* it is hidden, or a hidden part refers to it */
-	bool is_used;	     /* a part that stays refers to it */
+	/* Such as "#/components/schemas/Order"; NULL unless it is a component. */
+	const char *pointer;
+	bool is_hidden; /* it is hidden, or a hidden part refers to it */
+	bool is_used;	/* a visible part refers to it */
 };
 
 struct filter {
@@ -66,7 +67,7 @@ static void components_add(struct filter *f, const char *prefix, const struct js
 	}
 }
 
-/* The component that a `$ref` or a discriminator's mapping points to, or into. */
+/* Returns the component that a `$ref` or a discriminator's mapping points to, or into. */
 static struct part *component_find(const struct filter *f, const char *text)
 {
 	char *pointer = text && str_starts(text, "#/") ? arena_dup(f->a, text) : NULL;

@@ -1,4 +1,4 @@
-/* A document without its hidden operations. */
+/* Removes hidden operations from a document before it is published. */
 #ifndef API_SVC_PORTAL_HIDDEN_H
 #define API_SVC_PORTAL_HIDDEN_H
 
@@ -6,8 +6,8 @@ struct arena;
 struct json;
 struct vec;
 
-/* hidden: const struct json *, the operations and path items of root to leave out. The copy also
- * lacks the components and tags that only they use. Without any, the result is root itself. */
+/* Returns a copy of root without the hidden operations and path items (const struct json *), and
+ * without the components and tags that only they use. Returns root itself if nothing is hidden. */
 const struct json *hidden_remove(
 	struct arena *a, const struct json *root, const struct vec *hidden);
 

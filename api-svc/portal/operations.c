@@ -48,7 +48,7 @@ static const char *text_cut(struct arena *a, const char *text, size_t n)
 	return arena_dupn(a, text, n);
 }
 
-/* The summary, or the first line of the description. */
+/* Returns the summary, or the first line of the description. */
 static const char *summary(struct arena *a, const struct json *operation)
 {
 	const char *text = json_get_str(operation, "summary");
@@ -58,7 +58,7 @@ static const char *summary(struct arena *a, const struct json *operation)
 	return str_empty(text) ? NULL : text_cut(a, text, MIN(strcspn(text, "\r\n"), MAX_SUMMARY));
 }
 
-/* Its beginning, for the search. NULL: the summary has all of it. */
+/* Returns the start of the description for the search, or NULL if the summary has all of it. */
 static const char *description(struct arena *a, const struct json *operation)
 {
 	const char *text = json_get_str(operation, "description");
@@ -99,7 +99,7 @@ static void set_security(struct arena *a, const struct contract *c,
 	json_set(a, json, "security", ways);
 }
 
-/* NULL: it accepts the portal's tokens, or no JWT. */
+/* Returns the operation's issuers, or NULL if it accepts the portal's tokens or no JWT at all. */
 static struct json *other_issuers(
 	struct arena *a, const struct operations_source *from, const struct contract_operation *op)
 {
@@ -115,7 +115,7 @@ static struct json *other_issuers(
 	return op->n_issuers > 0 ? list : NULL;
 }
 
-/* "id passenger_name", for the search. */
+/* Returns the operation's field names for the search, such as "id passenger_name". */
 static const char *field_names(
 	struct arena *a, const struct json *root, const char *method, const char *path)
 {
@@ -171,7 +171,7 @@ static struct json *listed(struct arena *a, const struct operations_source *from
 /* A key of the document's paths. Those of one shape match the same requests. */
 struct key {
 	const char *text;
-	const char *shape; /* NULL: it is no path */
+	const char *shape; /* NULL if the key is not a valid path */
 };
 
 static struct vec keys_read(struct arena *a, const struct json *root)
@@ -190,7 +190,8 @@ static struct vec keys_read(struct arena *a, const struct json *root)
 	return keys;
 }
 
-/* The gateway has one operation where the document may have several, as "/a" and "/a#copy". */
+/* Lists each operation of the document that the gateway has joined into this one, such as "/a" and
+ * "/a#copy". */
 static void operation_list(struct arena *a, const struct operations_source *from,
 	const struct vec *keys, const char *path, const struct contract_operation *op,
 	struct json *list)

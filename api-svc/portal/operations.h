@@ -1,5 +1,5 @@
-/* The operations of an API as the portal lists them: what the gateway enforces, beside the words of
- * the document. */
+/* The operations of an API as the portal lists them: what the gateway enforces, together with the
+ * document's descriptions. */
 #ifndef API_SVC_PORTAL_OPERATIONS_H
 #define API_SVC_PORTAL_OPERATIONS_H
 
@@ -20,10 +20,11 @@ struct operations_source {
 	bool has_fields; /* with descriptions, and the names of parameters and properties */
 };
 
-/* spec.operations of a PortalAPI, in the order of the contract. */
+/* Returns spec.operations of a PortalAPI, in the order of the contract. */
 struct json *operations_listed(struct arena *a, const struct operations_source *from);
 
-/* {name, count, seconds, months, bytes, per, perName}; NULL: there is no limit. */
+/* Returns the limit as {name, count, seconds, months, bytes, per, perName}, or NULL if there is
+ * none. */
 struct json *operations_limit(struct arena *a, const struct tier *tier, const struct tiers *listed);
 
 #endif

@@ -8,7 +8,7 @@
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 
-/* URLs between blanks. A Deployment of an earlier release has none. */
+/* The space-separated URLs. A Deployment of an earlier release lacks this annotation. */
 #define ANNOTATION_BACKENDS "apim.wso2.com/backends"
 
 enum {
@@ -21,7 +21,7 @@ void backends_annotate(const struct inputs *in, struct json *deployment)
 	struct str s;
 
 	if (!in->compiled)
-		return; /* nobody knows what that calls */
+		return; /* the backends of an unknown image are unknown */
 	str_init(&s, in->arena, URLS_TEXT);
 	vec_foreach (const struct backend *, b, &in->backends)
 		str_addf(&s, "%s%s", s.len > 0 ? " " : "", b->url);
@@ -48,7 +48,8 @@ static bool is_ready(const struct json *target_endpoint)
 	       str_eq(json_get_str(c, "status"), "True");
 }
 
-/* A message may quote the backend's log, which is not for another namespace. */
+/* Returns the condition's message, or only its reason for another namespace, because the message
+ * may quote the backend's log. */
 static const char *backend_message(
 	const struct inputs *in, const struct backend *b, const struct json *condition)
 {

@@ -1,9 +1,8 @@
-/* Backends outside of the gateway's pod.
+/* Delays a rollout until its new TargetEndpoints are ready.
  *
- * A gateway that runs is not replaced by one that calls a backend which has never answered: the API
- * would be down until the backend is there. Which URLs the running one calls is written on its
- * Deployment. A backend that it calls already holds nothing up: while that is rolled out, its
- * former pods serve.
+ * Replacing a running gateway with one whose backend is not ready would take the API down. An
+ * annotation on the Deployment lists the URLs that the running gateway calls. Those backends never
+ * delay a rollout, because their former pods keep serving during their own rollouts.
  */
 #ifndef API_SVC_ROLLOUT_BACKEND_WAIT_H
 #define API_SVC_ROLLOUT_BACKEND_WAIT_H
@@ -16,11 +15,11 @@ struct json;
 /* Writes the URLs on the Deployment to be applied. */
 void backends_annotate(const struct inputs *in, struct json *deployment);
 
-/* live: the Deployment, or NULL. A result is Programmed, and names the backend that is not ready.
- * The Deployment then has to stay as it is. */
+/* Returns the condition Programmed if a new backend is not ready, and the Deployment must then stay
+ * unchanged. Otherwise returns CHECK_NONE. `live` is the Deployment, or NULL. */
 struct check backends_wait_check(const struct inputs *in, const struct json *live);
 
-/* Condition BackendsReady, if one has failed. */
+/* Fails the condition BackendsReady if a TargetEndpoint has failed. */
 struct check backends_check(const struct inputs *in);
 
 #endif

@@ -45,14 +45,14 @@ static const struct json *gateway_container(const struct inputs *in, const struc
 		"name", names_gateway_container(in->arena, in->name));
 }
 
-/* Tools such as Reloader add variables that no gateway reads. */
+/* Returns whether the gateway reads the variable. Tools such as Reloader add harmless others. */
 static bool variable_has_effect(const char *name)
 {
 	return name && (str_starts(name, "GATEWAY_") || strstr(name, "_endpoint_") ||
 			       strstr(name, "_basic_"));
 }
 
-/* Returns NULL if the live container has no such addition. */
+/* Describes an addition to the live container that affects the gateway, or returns NULL. */
 static const char *addition_find(
 	struct arena *a, const struct json *live, const struct json *wanted)
 {

@@ -25,7 +25,8 @@ struct comparison {
 	const struct json *files;  /* hashes by path, as reported */
 };
 
-/* As it will be after the plan. NULL: not known. A missing object has no entries. */
+/* Returns an object as it will be after the plan, or NULL if it was not read. A missing object is
+ * returned as an empty one. */
 static const struct json *source_get(const struct comparison *c, enum kind kind, const char *name)
 {
 	const struct plan_apply *copy = plan_apply_find(c->plan, kind, name);
@@ -45,14 +46,15 @@ static bool file_is_current(
 	size_t n = 0;
 	const char *bytes = data_entry(a, source, entry, &n);
 
+	/* A subPath mount hides this file, and its edits roll the pods. */
 	json_foreach (mount, c->mounts)
 		if (str_eq(json_get_str(mount, "mountPath"), path))
-			return true; /* a single file hides this one, and its edits roll the pods */
+			return true;
 	return bytes && str_eq(json_get_str(c->files, path),
 				arena_dupn(a, sha256_hex(a, bytes, n), HASH_DIGITS));
 }
 
-/* A gateway loads such a file as soon as it appears. */
+/* Returns whether a gateway loads such a file as soon as it appears. */
 static bool file_is_expected(const char *folder, const char *entry)
 {
 	if (str_eq(folder, "/etc/gateway/trust/") || str_eq(folder, "/etc/gateway/clients/"))
@@ -60,7 +62,7 @@ static bool file_is_expected(const char *folder, const char *entry)
 	return str_eq(folder, "/etc/gateway/revoked/") && str_eq(entry, "list");
 }
 
-/* folder ends with a slash. */
+/* Returns a stale file in the folder, whose name must end with a slash, or NULL. */
 static const char *folder_find_stale(
 	const struct comparison *c, const char *folder, const struct json *source)
 {
@@ -98,7 +100,8 @@ static const char *mount_find_stale(
 		arena_printf(c->in->arena, "%s%s", path, str_ends(path, "/") ? "" : "/"), source);
 }
 
-/* labels: the version of each <security>.json. A pod omits them while its workers differ. */
+/* Returns a stale credentials file, or NULL. `labels` has the version of each <security>.json. A
+ * pod omits them while its workers differ. */
 static const char *credentials_find_stale(const struct comparison *c, const struct json *labels)
 {
 	static const char key_path[] = CREDENTIALS_FOLDER "/" CREDENTIALS_SIGNING_KEY;
@@ -125,7 +128,8 @@ static const char *credentials_find_stale(const struct comparison *c, const stru
 	return NULL;
 }
 
-/* A pod reports only those of the Securities that it uses. */
+/* Returns a stale deny list, or NULL. A pod reports only the lists of the Securities that it
+ * uses. */
 static const char *deny_lists_find_stale(const struct comparison *c)
 {
 	const struct json *secret =

@@ -6,7 +6,7 @@ struct inputs;
 struct plan;
 struct report;
 
-/* The path of a file whose present contents the pod does not use; NULL: there is none. The report
+/* Returns the path of a file whose current contents the pod has not loaded, or NULL. The report
  * must have a body. Call it after all copies are in the plan. */
 const char *loaded_files_find_stale(
 	const struct plan *p, const struct inputs *in, const struct report *r);

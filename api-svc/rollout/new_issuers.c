@@ -17,7 +17,7 @@ static bool lines_contain(struct arena *a, const char *lines, const char *line)
 }
 
 /* Adds {<name and source of the keys>: <name>} for each issuer that is not among the lines of
- * except. False: there is no such stage. */
+ * `except`. Returns false if the stage is missing or unreadable. */
 static bool issuers_collect(struct arena *a, const char *text, const char *except, struct json *ret)
 {
 	struct toolkit_inputs stage = { .policies = NULL };

@@ -6,8 +6,9 @@
 struct inputs;
 struct vec;
 
-/* The issuers of a stage whose keys are fetched, and that no pod has served: one on each line.
- * secrets: the names of the API's stage Secrets. NULL: none, or no gateway has served yet. */
+/* Lists the stage's issuers whose keys have to be fetched and that no pod has served yet, one on
+ * each line. `secrets` has the names of the API's stage Secrets. Returns NULL if there are none, or
+ * if no gateway has served yet. */
 const char *new_issuers_list(const struct inputs *in, const char *stage, const struct vec *secrets);
 
 #endif

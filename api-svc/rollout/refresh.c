@@ -38,8 +38,8 @@ void refresh_need(const struct inputs *in, struct needs *n)
 		deployment_need_all_pods(in->world, n);
 }
 
-/* The kubelet may see the pod change before the Secret, so the annotation changes again after 2, 4,
- * 8 and more seconds. */
+/* Returns the number of the current attempt. The kubelet may see the pod change before the Secret,
+ * so the annotation changes again after 2, 4, 8 and more seconds. */
 static int attempt_at(int64_t age_s)
 {
 	int attempt = 1;

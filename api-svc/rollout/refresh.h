@@ -24,7 +24,7 @@ void refresh_need(const struct inputs *in, struct needs *n);
  * since_s. */
 void refresh_pod(struct plan *p, const struct report *r, const char *version, int64_t since_s);
 
-/* c, repeated quickly while the change is recent. */
+/* Schedules the check to be repeated, every second while the change is recent. */
 struct check refresh_poll(const struct world *w, struct check c, int64_t since_s);
 
 #endif

@@ -21,7 +21,8 @@ enum {
 	HASH_DIGITS = 16,
 };
 
-/* kubelet stops watching an immutable object, and gives its cached contents to new pods, too. */
+/* Warns of an immutable object. The kubelet stops watching it, and gives its cached contents to new
+ * pods, too. */
 static void immutable_warn(struct inputs *in, enum kind kind, const char *name)
 {
 	if (name && json_get_bool(world_get(in->world, kind, in->ns, name), "immutable", false))
@@ -53,7 +54,8 @@ void volumes_need(const struct inputs *in, struct needs *n)
 		deployment_need_all_pods(in->world, n);
 }
 
-/* Readers of the status cannot read the salt, so they cannot test a guessed password. */
+/* Returns a salted hash. Readers of the status cannot read the salt, so they cannot test a guessed
+ * password. */
 static const char *contents_hash(struct arena *a, const struct json *object, const char *salt)
 {
 	const struct json *contents = json_format(
@@ -62,7 +64,8 @@ static const char *contents_hash(struct arena *a, const struct json *object, con
 	return arena_dupn(a, json_sha256(a, contents), HASH_DIGITS);
 }
 
-/* An object of the operator keeps its hash while the plan does not write it. */
+/* Adds the hash of a mounted object. An object of the operator keeps its hash while the plan does
+ * not write it. */
 static void source_add(const struct plan *p, const struct inputs *in, enum kind kind,
 	const char *name, struct json *hashes)
 {
@@ -82,7 +85,8 @@ static void source_add(const struct plan *p, const struct inputs *in, enum kind 
 		json_set_str(a, hashes, key, json_get_str(recorded(in, "hashes"), key));
 }
 
-/* Old pods keep their volumes until the rollout ends, and stay if the edit is undone. */
+/* Hashes all mounted objects. Former ones are kept until the rollout ends, because old pods still
+ * mount them, and remain if the edit is undone. */
 static struct json *volumes_hash(const struct plan *p, const struct inputs *in, bool rolled_out)
 {
 	const struct plan_apply *wanted = plan_apply_find(p, KIND_DEPLOYMENT, in->name);
@@ -105,7 +109,8 @@ static struct json *volumes_hash(const struct plan *p, const struct inputs *in, 
 	return hashes;
 }
 
-/* A volume that is new comes with new pods. */
+/* Returns whether a known volume has new contents. A new volume does not count, because it comes
+ * with new pods. */
 static bool contents_have_changed(const struct inputs *in, const struct json *hashes)
 {
 	json_foreach (before, recorded(in, "hashes")) {
@@ -117,7 +122,7 @@ static bool contents_have_changed(const struct inputs *in, const struct json *ha
 	return false;
 }
 
-/* For pods that cannot be asked. */
+/* Waits for the kubelet's periodic sync, for pods that cannot be asked. */
 static struct check timer_check(const struct inputs *in, int64_t since_s)
 {
 	const int64_t until_s = since_s + REFRESH_CERTAIN_S;
@@ -167,7 +172,7 @@ static bool pod_is_newer(const struct json *pod, int64_t than_s)
 	       created_s > than_s;
 }
 
-/* No result: the pod uses the contents that changed at since_s. */
+/* Returns CHECK_NONE if the pod uses the contents that changed at since_s. */
 static struct check pod_check(
 	const struct plan *p, const struct inputs *in, const struct report *r, int64_t since_s)
 {
@@ -181,14 +186,14 @@ static struct check pod_check(
 	return r->error ? refresh_poll(in->world, timer, since_s) : loading_check(in, since_s);
 }
 
-/* Returns false once all pods use the present contents. */
+/* Refreshes and awaits stale pods. Returns false once all pods use the present contents. */
 static bool pods_await(
 	struct plan *p, const struct inputs *in, const struct json *hashes, int64_t since_s)
 {
 	const struct vec reports = reports_read(in->world);
 	bool is_pending = false;
 
-	/* The next reconcile lists the pods, and those that were created meanwhile. */
+	/* Wait for the next reconcile, which also lists the pods that are created meanwhile. */
 	if (contents_have_changed(in, hashes)) {
 		plan_check(p, loading_check(in, since_s));
 		is_pending = true;
@@ -207,13 +212,13 @@ static bool pods_await(
 	return is_pending;
 }
 
-/* When the contents changed; 0: all pods were found to have the present ones. */
+/* Returns when the contents changed, or 0 if all pods are known to have the current ones. */
 static int64_t changed_at_s(
 	const struct plan *p, const struct inputs *in, const struct json *hashes)
 {
 	int64_t since_s;
 
-	/* Times are in seconds, and the pods of this rollout have to count as newer. */
+	/* Subtract a second, so that the pods of this rollout count as newer. */
 	if (contents_have_changed(in, hashes))
 		return rollout_is_starting(p) ? in->world->now_s - 1 : in->world->now_s;
 	return clock_parse(json_str(recorded(in, "changedAt")), &since_s) ? since_s : 0;

@@ -31,7 +31,8 @@ static struct report *report_read(const struct world *w, const struct object *po
 	return r;
 }
 
-/* An evicted pod stays in the list, and another pod may have its address. */
+/* Returns whether the pod has terminated. An evicted pod is still listed, and another pod may have
+ * its address. */
 static bool pod_has_ended(const struct json *pod)
 {
 	const char *phase = json_get_str(json_get(pod, "status"), "phase");

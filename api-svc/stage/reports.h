@@ -9,23 +9,25 @@
 struct json;
 struct world;
 
-/* A pod that is neither deleted nor ended. Without body and error, it was not asked. */
+/* The report of a pod that is neither deleted nor finished. If body and error are NULL, the pod was
+ * not asked. */
 struct report {
 	const struct json *pod;
 	const char *name;
-	const char *address; /* NULL: it has none yet */
-	const char *secret;  /* of its stage; NULL: the stage is in its template */
+	const char *address; /* NULL if the pod has no IP address yet */
+	const char *secret;  /* the stage's Secret, or NULL if the stage is in the template */
 	bool is_ready;
 	const struct json *body;
 	const char *error; /* why it has not responded */
 	bool is_too_old;   /* its gateway has no /stage, and reads the Secret only at its start */
 };
 
-/* struct report *. Empty without deployment_need_all_pods. The responses are in w->observed:
- * {"reports": {<pod>: {"status": 200, "body": {…}} or {"error": text}}}. */
+/* Returns the reports (struct report *), or none unless deployment_need_all_pods was called. The
+ * responses are in w->observed: {"reports": {<pod>: {"status": 200, "body": {…}} or {"error":
+ * text}}}. */
 struct vec reports_read(const struct world *w);
 
-/* Pods are asked only while the API waits for something. */
+/* Returns whether to ask the pod, which happens only while the API is Reconciling or Stalled. */
 bool report_is_wanted(const struct world *w, const struct report *r);
 
 #endif

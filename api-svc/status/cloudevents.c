@@ -48,7 +48,7 @@ static const char *service_origin(const struct inputs *in, const char *host, boo
 		(long long)(http ? in->conf.http_port : in->conf.https_port));
 }
 
-/* NULL: callers reach the Service itself. */
+/* Returns the origin of the API's route, or NULL if callers reach the Service directly. */
 static const char *route_origin(const struct inputs *in)
 {
 	struct vec routes = { 0 };
@@ -113,7 +113,7 @@ static void add_addresses(struct json *data, const struct plan *p, const struct 
 	json_set(a, data, "clusterUrls", list_urls(in, contract, inside, NULL));
 }
 
-/* Until an edit is rolled out, the gateway answers at the URLs that it had. */
+/* Sets status.urls. The former URLs are kept until an edit is rolled out. */
 static void set_status_urls(
 	struct plan *p, const struct inputs *in, const struct contract *contract)
 {
@@ -153,7 +153,7 @@ static bool revision_has_changed(const struct plan *p)
 	return before && !str_eq(json_get_str(p->status, "revision"), before);
 }
 
-/* NULL: the rollout has not changed. */
+/* Returns the type of the rollout's event, or NULL if nothing has changed. */
 static const char *rollout_event(const struct plan *p, const struct condition *programmed)
 {
 	const bool ready = str_eq(programmed->status, "True");
@@ -172,7 +172,8 @@ static const char *rollout_event(const struct plan *p, const struct condition *p
 	return str_eq(programmed->status, "Unknown") ? "deploy.progressing" : "deploy.degraded";
 }
 
-/* Another error is another rejection. */
+/* Returns whether the condition Accepted has changed. A different error counts as a new
+ * rejection. */
 static bool acceptance_has_changed(const struct plan *p, const struct condition *accepted)
 {
 	const char *before =

@@ -1,4 +1,4 @@
-/* The CloudEvents of an API: whether it is accepted, how its rollout goes, where it answers. */
+/* The CloudEvents that report an API's acceptance, rollouts and addresses. */
 #ifndef API_SVC_STATUS_CLOUDEVENTS_H
 #define API_SVC_STATUS_CLOUDEVENTS_H
 
@@ -6,7 +6,8 @@ struct contract;
 struct inputs;
 struct plan;
 
-/* After conditions and status are decided. contract is NULL if nothing was compiled. */
+/* Queues the events and sets status.urls. Call it after conditions and status are decided. contract
+ * is NULL if nothing was compiled. */
 void cloudevents_publish(struct plan *p, const struct inputs *in, const struct contract *contract);
 
 #endif

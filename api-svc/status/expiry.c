@@ -15,11 +15,11 @@
 
 enum {
 	DAY_S = 24 * 60 * 60,
-	WARN_S = 30 * DAY_S, /* as security-svc has it */
+	WARN_S = 30 * DAY_S, /* the same as in security-svc */
 };
 
 struct expiry {
-	int64_t at_s; /* 0: never */
+	int64_t at_s; /* 0 if nothing expires */
 	const char *kind;
 	const char *name;
 };
@@ -30,7 +30,8 @@ static void keep_earlier(struct expiry *first, struct expiry other)
 		*first = other;
 }
 
-/* NULL: the API has no Ingress, or its Secret is missing or that of spec.tlsSecretName. */
+/* Returns the Ingress's TLS Secret, or NULL if there is no Ingress, the Secret is missing, or
+ * spec.tlsSecretName is set. */
 static const struct json *ingress_secret(const struct inputs *in)
 {
 	const char *name = in->conf.ingress.tls_secret;
@@ -73,7 +74,7 @@ static struct expiry first_expiry(const struct inputs *in)
 	return first;
 }
 
-/* Of the first certificate; 0: it cannot be read. */
+/* Returns notBefore of the first certificate, or 0 if it cannot be read. */
 static int64_t certificate_start_s(struct arena *a, const char *pem)
 {
 	struct err ignored;
@@ -82,7 +83,8 @@ static int64_t certificate_start_s(struct arena *a, const char *pem)
 	return cert_read(a, pem, strlen(pem), &read, &ignored) ? read.not_before : 0;
 }
 
-/* Since when one of its keys is valid. A rotation may add the next key early. */
+/* Returns the earliest time at which one of the issuer's keys is valid. A rotation may add the next
+ * key early. */
 static int64_t issuer_start_s(const struct toolkit_issuer *issuer)
 {
 	int64_t start_s = issuer->n_keys > 0 && !issuer->jwks_url ? INT64_MAX : 0;
@@ -93,7 +95,8 @@ static int64_t issuer_start_s(const struct toolkit_issuer *issuer)
 	return start_s;
 }
 
-/* Since when one of the clients' authorities is valid. An entry may have several. */
+/* Returns the earliest time at which one of the clients' authorities is valid. An entry may have
+ * several. */
 static int64_t authorities_start_s(const struct inputs *in)
 {
 	int64_t start_s = in->client_authorities.n > 0 ? INT64_MAX : 0;
@@ -141,8 +144,8 @@ static struct check starts_check(const struct inputs *in)
 	return c;
 }
 
-/* The message changes once a day, and each change is an Event. Until the certificate expires, it
- * has more patience than any failure that affects callers, so it hides none of them. */
+/* Checks the certificate that expires first. The message changes once a day, which emits an Event.
+ * The warning never stalls the API, so it cannot hide a failure that affects callers. */
 static struct check first_expiry_check(const struct inputs *in)
 {
 	struct arena *a = in->arena;

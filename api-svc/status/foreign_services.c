@@ -10,7 +10,7 @@
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 
-/* The operator's own Services select by its own labels. */
+/* The operator's own Services are excluded, because they select by the operator's labels. */
 #define FOREIGN_SERVICES LABEL_MANAGED_BY "!=api-svc"
 
 enum {
@@ -37,7 +37,7 @@ static bool has_deployment(const struct inputs *in)
 	return world_child(in->world, KIND_DEPLOYMENT, in->name, &recorded);
 }
 
-/* While a rollout goes on, the check at its start holds. */
+/* Returns whether a rollout is in progress that already passed the check at its start. */
 static bool is_checked(const struct inputs *in)
 {
 	const struct json *root = in->world->root;
@@ -48,7 +48,7 @@ static bool is_checked(const struct inputs *in)
 		       "False");
 }
 
-/* An API's name can be too long for a label's value; another check refuses it. */
+/* Skips an API whose name is too long for a label's value. Another check refuses that name. */
 void foreign_services_need(const struct inputs *in, struct needs *n)
 {
 	if (!in->conf.deploy || !name_is_service(in->name) || is_checked(in) ||
@@ -59,7 +59,7 @@ void foreign_services_need(const struct inputs *in, struct needs *n)
 		need_recent_list(n, KIND_SERVICE, in->ns, FOREIGN_SERVICES, NULL);
 }
 
-/* Returns the message for users, or NULL. */
+/* Returns a message about the first conflicting Service, or NULL if there is none. */
 static const char *conflict_find(const struct inputs *in)
 {
 	const struct world_list *services =

@@ -1,4 +1,4 @@
-/* Services of other workloads that would send their calls to the gateway, too.
+/* Detects Services of other workloads that would send their calls to the gateway, too.
  *
  * Gateway pods have the label `app: <api>`, which scripts rely on and which is part of the
  * Deployment's immutable selector. Their other labels are the operator's own. So a Service is in
@@ -14,10 +14,11 @@ struct needs;
 
 void foreign_services_need(const struct inputs *in, struct needs *n);
 
-/* A conflict is a problem for an API without a Deployment, so that no pod starts. */
+/* Records a conflict as a problem if the API has no Deployment yet, so that no pod starts. */
 void foreign_services_read(struct inputs *in);
 
-/* A gateway that exists keeps running, and gets condition ConfigurationValid. */
+/* Reports a conflict in the condition ConfigurationValid if the gateway exists. It keeps
+ * running. */
 struct check foreign_services_check(const struct inputs *in);
 
 #endif

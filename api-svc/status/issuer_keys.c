@@ -24,7 +24,8 @@ static const char *issuer_key(struct arena *a, const struct toolkit_issuer *i)
 	return json_text(a, json_format(a, "[%s,%s,%s]", i->issuer, i->jwks_url, i->jwks_ca));
 }
 
-/* The set of issuers whose keys the gateway fetches. It gets the portal's keys with its pods. */
+/* Returns the set of issuers whose keys the gateway fetches. The portal is excluded, because its
+ * keys are in the pod template. */
 static struct json *fetched_issuers(const struct inputs *in)
 {
 	const struct json *map =
@@ -58,7 +59,8 @@ void issuers_need(const struct inputs *in, struct needs *n)
 		metrics_need(in->world, n);
 }
 
-/* A label's value is escaped like a JSON string. */
+/* Extracts the fetch error from the metrics, or returns NULL. A label's value is escaped like a
+ * JSON string. */
 static const char *fetch_error(struct arena *a, const char *metrics)
 {
 	static const char series[] = "\ngateway_issuer_keys_error{error=";

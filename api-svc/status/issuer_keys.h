@@ -1,5 +1,6 @@
-/* Condition KeysAvailable. Only a gateway knows whether it can fetch the keys of an issuer: it has
- * its own network policies and trusted certificates. So api-svc reads the metrics of one pod.
+/* Checks the condition KeysAvailable. Only a gateway knows whether it can fetch the keys of an
+ * issuer: it has its own network policies and trusted certificates. So api-svc reads the metrics of
+ * one pod.
  *
  * Only an API whose fetch fails is requeued. For the others, the watcher requests checks (ADR 103).
  */
@@ -19,8 +20,9 @@ void issuers_need(const struct inputs *in, struct needs *n);
 struct check issuers_check(const struct inputs *in);
 void issuers_record(struct plan *p, const struct inputs *in, bool rolled_out);
 
-/* For world.is_key_check. They read no document and write nothing. If the pod contradicts the
- * stored condition, the message is redelivered, and that delivery is an ordinary reconcile. */
+/* These functions replace the reconcile if world.is_key_check is set. They read no document and
+ * write nothing. If the pod contradicts the stored condition, the message is redelivered, and that
+ * delivery is an ordinary reconcile. */
 void issuers_recheck_need(const struct world *w, struct needs *n);
 void issuers_recheck(struct plan *p);
 

@@ -17,7 +17,7 @@ static bool pod_is_old(const struct inputs *in, const struct json *pod)
 	return !deny_lists_are_mounted(in, pod) || stage_image_has_proved_old(pod);
 }
 
-/* The pods are listed during a rollout, when they may differ from the template. */
+/* Returns whether the template or a ready pod is too old. They may differ during a rollout. */
 static bool gateway_is_old(const struct inputs *in)
 {
 	const struct json *template = json_path(
@@ -30,7 +30,7 @@ static bool gateway_is_old(const struct inputs *in)
 	return template && pod_is_old(in, template);
 }
 
-/* NULL: none of the Securities has such a rule. */
+/* Names a `deny` or `consumers` field of the API's Securities, or returns NULL if there is none. */
 static const char *rule_find(const struct inputs *in)
 {
 	struct vec names = deny_lists_securities(in);

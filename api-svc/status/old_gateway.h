@@ -1,4 +1,4 @@
-/* Condition AccessEnforced: it exists, and is False, while gateways run that are too old for `deny`
+/* The condition AccessEnforced exists, and is False, while gateways run that are too old for `deny`
  * or `consumers` of their Securities. It does not depend on a valid API (ADR 106). */
 #ifndef API_SVC_STATUS_OLD_GATEWAY_H
 #define API_SVC_STATUS_OLD_GATEWAY_H

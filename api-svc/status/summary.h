@@ -7,7 +7,8 @@
 struct contract;
 struct plan;
 
-/* Until the contract is rolled out, the last summary stays. c is NULL for an unknown image. */
+/* Writes the summary, or keeps the last one until the contract is rolled out. `c` is NULL for an
+ * unknown image. */
 void summary_record(struct plan *p, const struct contract *c, bool rolled_out);
 
 #endif

@@ -16,8 +16,8 @@ static const char *env(const struct world *w, const char *name)
 	return json_get_str(w->env, name);
 }
 
-/* No valid operatorMode is known, not even a former one: the configuration was deleted as a whole,
- * perhaps with its namespace. A gateway that has no public address must not get one by that. */
+/* Infers operatorMode from the API's existing objects. This is needed if the whole configuration
+ * was deleted, which must not give a private gateway a public address. */
 static enum operator_mode mode_in_use(const struct inputs *in)
 {
 	const struct json *service = world_get(in->world, KIND_SERVICE, in->ns, in->name);
@@ -39,8 +39,8 @@ static enum operator_mode mode_in_use(const struct inputs *in)
 	return inputs_have_child(in, KIND_INGRESS) ? OPERATOR_INGRESS : OPERATOR_CLUSTER_IP;
 }
 
-/* Otherwise people who may create an API could read any Secret that gateways mount, with an image
- * of their own. */
+/* Keeps Secrets away from a spec.image that is not approved. Otherwise people who may create an API
+ * could read any Secret that gateways mount, with an image of their own. */
 static void withhold_credentials(struct inputs *in)
 {
 	struct vec mounts = { 0 };
@@ -62,8 +62,8 @@ static void withhold_credentials(struct inputs *in)
 	in->conf.portal_usage = false;
 }
 
-/* The namespace's own mgw-deployment-configs replaces the operator's. With tenant isolation it adds
- * to it. */
+/* Reads the namespace's own mgw-deployment-configs. It replaces the operator's, or extends it under
+ * tenant isolation. */
 static void read_own_mounts(struct inputs *in, struct conf_input input, const struct json *own)
 {
 	struct findings found;
@@ -85,7 +85,8 @@ static void read_own_mounts(struct inputs *in, struct conf_input input, const st
 	}
 }
 
-/* builder-svc takes them from the namespace of builds. A copy would show them to every team. */
+/* Drops the mounts for Kaniko, which builder-svc takes from the build namespace. A copy would
+ * expose them to every team. */
 static void drop_build_mounts(struct inputs *in)
 {
 	struct vec mounts = { 0 };
@@ -124,14 +125,14 @@ static void read_conf(const struct world *w, struct inputs *in)
 		drop_build_mounts(in);
 	if (!in->conf.mode_is_known)
 		in->conf.mode = mode_in_use(in);
-	/* Beside a load balancer, callers could forge the address that the Gateway reports. */
+	/* Create no load balancer, through which callers could forge their forwarded address. */
 	if (in->api.http_route.is_set && in->conf.mode == OPERATOR_DEFAULT)
 		in->conf.mode = OPERATOR_GATEWAY;
 	withhold_credentials(in);
 }
 
-/* The gateway's Service has the API's name, and Kubernetes would refuse it only after the build.
- * One that exists has a name that this server accepts. */
+/* Checks early that the API's name is valid for a Service, which Kubernetes would refuse only after
+ * the build. An existing Service proves that the name is accepted. */
 static void check_name(struct inputs *in)
 {
 	struct child service;
@@ -165,7 +166,7 @@ void configuration_need(const struct inputs *in, struct needs *n)
 	need_input(n, KIND_CONFIG_MAP, in->world->system_ns, CONF_STATUS);
 }
 
-/* The gateway's own words for logLevel; NULL: what it does anyway. */
+/* Translates logLevel for the gateway. Returns NULL to keep the gateway's default. */
 static const char *log_level(const struct conf *c)
 {
 	static const char *const levels[][2] = { { "ERROR", "error" }, { "WARN", "warn" },

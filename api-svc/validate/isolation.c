@@ -15,7 +15,8 @@
 
 /* ---- variables ---- */
 
-/* None of these moves a file, a secret or a check of the gateway. */
+/* Returns whether a tenant may set the variable. None of these affects the gateway's files, secrets
+ * or checks. */
 static bool variable_is_allowed(const char *name)
 {
 	static const char *const allowed[] = { "GATEWAY_DRAIN_SECONDS", "GATEWAY_LIMIT_COUNTERS",
@@ -59,7 +60,8 @@ static void check_variables(struct inputs *in)
 
 /* ---- passwords ---- */
 
-/* A document with the right title would get that password for a backend of its choice. */
+/* Refuses backend passwords in shared mounts. Any document with the right title would get them for
+ * a backend of its choice. */
 static void check_mounted_passwords(struct inputs *in)
 {
 	vec_foreach (const struct conf_mount *, m, &in->conf.mounts)
@@ -86,7 +88,8 @@ static void check_document_passwords(struct inputs *in)
 
 /* ---- hosts and ports ---- */
 
-/* ExternalDNS points these names at the gateway's Service. */
+/* Checks the host names that ExternalDNS would point at the gateway's Service against
+ * allowedHosts. */
 static void check_dns_names(struct inputs *in)
 {
 	json_foreach (annotation, in->api.service_annotations) {
@@ -108,7 +111,8 @@ static void check_dns_names(struct inputs *in)
 	}
 }
 
-/* The gateway would be ready and never answer. */
+/* Refuses an http-only document under httpsOnly, because its gateway would be ready but
+ * unreachable. */
 static void check_transports(struct inputs *in)
 {
 	for (size_t i = 0; in->scanned && i < in->n_documents; i++) {
@@ -134,7 +138,8 @@ static bool names_namespaces(const struct json *v)
 	return false;
 }
 
-/* The scheduler keeps other pods away from a pod's anti-affinity, too. */
+/* Refuses affinity to other namespaces, because the scheduler applies a pod's anti-affinity to
+ * other pods too. */
 static void check_affinity(struct inputs *in)
 {
 	if (names_namespaces(in->api.affinity))
@@ -151,7 +156,8 @@ static bool annotation_is_allowed(const struct conf *c, const char *key)
 	return false;
 }
 
-/* Load balancers take addresses, certificates and firewall rules from annotations. */
+/* Refuses Service annotations that are not allowed, because load balancers take addresses,
+ * certificates and firewall rules from annotations. */
 static void check_annotations(struct inputs *in)
 {
 	json_foreach (annotation, in->api.service_annotations)
@@ -173,7 +179,7 @@ static void check_image(struct inputs *in)
 
 /* ---- the rows of the API's fields ---- */
 
-/* One for each row with TENANTS_CHECKED. */
+/* Each field with TENANTS_CHECKED has a row here. */
 static const struct field_check {
 	const char *field;
 	void (*run)(struct inputs *in);
@@ -183,8 +189,9 @@ static const struct field_check {
 	{ "definition.fromService", check_document_passwords },
 	{ "environmentVariables", check_variables },
 	{ "image", check_image },
-	{ "ingressHostname", NULL }, /* expose.c: a refused host must not hold back the gateway */
-	{ "httpRoute.hostnames", NULL }, /* the same */
+	/* expose/claims.c checks hosts, because a refused host must not hold back the gateway. */
+	{ "ingressHostname", NULL },
+	{ "httpRoute.hostnames", NULL },
 	{ "placement.affinity", check_affinity },
 	{ "service.annotations", check_annotations },
 };

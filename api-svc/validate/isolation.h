@@ -1,4 +1,4 @@
-/* What the administrator's strict settings refuse in an API (docs/security.md).
+/* Enforces the administrator's restrictions on an API (docs/security.md).
  *
  * tenantIsolation is also read by lib/conf (mounts, hosts) and expose.c (claims).
  */
@@ -8,10 +8,10 @@
 struct inputs;
 struct spec_field;
 
-/* Each refusal is a finding or a problem. Call it after documents and mounts are read. */
+/* Records each refusal as a finding or a problem. Call it after documents and mounts are read. */
 void isolation_check(struct inputs *in);
 
-/* The part of it that follows from the rows' rules for tenants (lib/api/field.h). */
+/* Checks only the API's fields, by the table's rules for tenants (lib/api/field.h). */
 void isolation_check_fields(struct inputs *in, const struct spec_field *table);
 
 #endif

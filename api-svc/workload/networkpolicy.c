@@ -7,10 +7,10 @@
 #include "lib/plan/plan.h"
 #include "lib/plan/world.h"
 
-/* On namespaces whose pods may read metrics. */
+/* The label of namespaces whose pods may read metrics. */
 #define LABEL_MONITORING "apim.wso2.com/monitoring"
 
-/* api-svc reads from the same port whether a gateway has its issuers' keys. */
+/* Opens the metrics port to monitoring, and to api-svc, which reads the gateway's state there. */
 static struct json *metrics_rule(const struct inputs *in)
 {
 	return json_format(in->arena,
@@ -21,7 +21,7 @@ static struct json *metrics_rule(const struct inputs *in)
 		GATEWAY_METRICS_PORT, in->world->system_ns);
 }
 
-/* Not the API's own name, which a team may have given to a policy of its own. */
+/* Returns a name with a suffix, because a team may have its own policy with the API's name. */
 static const char *policy_name(const struct inputs *in)
 {
 	return arena_printf(in->arena, "%s-mgw", in->name);

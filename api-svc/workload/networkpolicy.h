@@ -1,6 +1,5 @@
 /* The NetworkPolicy of a gateway, if networkPolicies of controller-config asks for it. It admits
- * callers to the gateway's ports only, so none can pass it on the way to a sidecar.
- */
+ * callers to the gateway's ports only, so nobody can bypass the gateway to reach a sidecar. */
 #ifndef API_SVC_WORKLOAD_NETWORKPOLICY_H
 #define API_SVC_WORKLOAD_NETWORKPOLICY_H
 

@@ -10,16 +10,18 @@
 #include "lib/plan/plan.h"
 #include "lib/plan/world.h"
 
-/* Kubernetes takes a limit of 0 for no limit. */
+/* Lowers a quantity to the administrator's maximum. A limit of 0 is capped too, because to
+ * Kubernetes it means unlimited. */
 static void cap_quantity(
 	struct inputs *in, const char **value, const char *path, const char *max, const char *key)
 {
-	double asked;
-	double most;
+	double requested;
+	double allowed;
 
-	if (!*value || !quantity_parse(*value, &asked) || !quantity_parse(max, &most) || most == 0)
+	if (!*value || !quantity_parse(*value, &requested) || !quantity_parse(max, &allowed) ||
+		allowed == 0)
 		return;
-	if (asked <= most && (asked > 0 || !str_starts(path, "spec.resources.limits")))
+	if (requested <= allowed && (requested > 0 || !str_starts(path, "spec.resources.limits")))
 		return;
 	finding_add(&in->findings, FINDING_ADJUSTED, path,
 		"is %s, but %s of ConfigMap controller-config allows at most %s, which is used instead",
@@ -43,7 +45,8 @@ static void read_resources(struct inputs *in)
 	c->gateway = r;
 }
 
-/* With less, kubelet reports a full disk or a process that has stopped. */
+/* Refuses a memory limit below 16Mi, for which the kubelet would only report a full disk or a
+ * stopped process. */
 static void check_memory(struct inputs *in)
 {
 	const char *limit = in->api.resources.limit_memory;
@@ -114,7 +117,8 @@ void sizing_fill(const struct inputs *in, struct pod *pod)
 	json_set(a, pod->spec, "tolerations", json_dup(a, in->api.tolerations));
 }
 
-/* AlwaysAllow: a gateway that crashes must not block the drain of a node. */
+/* Writes the PodDisruptionBudget. It has AlwaysAllow, so that a crashing gateway cannot block the
+ * drain of a node. */
 void sizing_apply(struct plan *p, const struct inputs *in)
 {
 	struct child recorded;
