@@ -98,7 +98,7 @@ static void decode_secrets(const struct json *k, struct client_key *ret)
 					{ json_get_str(s, "name"), json_get_str(s, "suffix") } };
 	if (json_get(k, "secrets"))
 		return;
-	/* As earlier versions stored it. */
+	/* Earlier versions stored no list, only the generation and the time of its change. */
 	if (ret->generation > 1)
 		ret->secrets[ret->n_secrets++] = (struct key_secret){ ret->generation - 1, 0,
 			changed_s + SECRET_GRACE_S, { 0 } };
@@ -325,10 +325,11 @@ bool subscription_is_active(const struct subscription *s, enum key_type type)
 
 /* ---- client ids ----
  *
- * Clients of the original know consumer keys of 28 characters [A-Za-z0-9_] that end in "a". Ours
- * carry the application's UUID, so that any replica finds the application without an index:
- * type (P or S), underscore, the UUID's 128 bits in base 32 (26 digits) shortened to 25 by its
- * fixed version nibble, and the "a". */
+ * Clients of WSO2 API Manager expect consumer keys of 28 characters [A-Za-z0-9_] that end in "a".
+ * Ours contain the application's UUID, so that any replica finds the application without an index.
+ * An id consists of the key type (P or S), an underscore, 25 base 32 digits and the "a". The digits
+ * encode the UUID without its constant version nibble.
+ */
 
 enum {
 	UUID_TEXT = 36,
@@ -347,7 +348,7 @@ static int nibble_of(char c)
 	return at ? (int)(at - hex) : -1;
 }
 
-/* The 31 nibbles that vary; false: no UUID of version 4 in lower case. */
+/* Splits a UUID into nibbles. Returns false unless it is a version 4 UUID in lower case. */
 static bool uuid_read(const char *text, unsigned char ret[UUID_NIBBLES])
 {
 	size_t n = 0;
@@ -422,6 +423,6 @@ bool client_id_parse(
 	}
 	*ret_application_id = arena_dup(a, uuid);
 	*ret_type = text[0] == 'P' ? KEY_PRODUCTION : KEY_SANDBOX;
-	/* One spelling for each client: spare bits and the last letter count. */
+	/* Accept only the canonical spelling, including the padding bits and the last letter. */
 	return str_eq(client_id(a, uuid, *ret_type), text);
 }

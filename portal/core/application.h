@@ -1,7 +1,7 @@
-/* An application of the portal: who owns it, its keys, the APIs that it subscribed to.
+/* An application of the portal, with its owner, its keys and its subscriptions to APIs.
  *
- * One PortalApplication object each, named by the application's id. Changes are made on a decoded
- * copy, which application_json turns into the object to be written.
+ * Each application is stored as a PortalApplication whose name is the application's id. To change
+ * one, edit a decoded copy and write the result of application_json.
  */
 #ifndef PORTAL_CORE_APPLICATION_H
 #define PORTAL_CORE_APPLICATION_H
@@ -31,45 +31,50 @@ enum key_type {
 	KEY_TYPES,
 };
 
-const char *key_type_name(enum key_type t);		   /* "PRODUCTION" */
-bool key_type_parse(const char *text, enum key_type *ret); /* any case */
+const char *key_type_name(enum key_type t);		   /* such as "PRODUCTION" */
+bool key_type_parse(const char *text, enum key_type *ret); /* case-insensitive */
 
-/* How people recognise a secret or an API key. Either may be NULL. */
+/* Helps users to recognise a secret or an API key. Both members may be NULL. */
 struct key_label {
 	const char *name;
-	const char *suffix; /* its last characters */
+	const char *suffix; /* the last characters of the secret or key */
 };
 
 struct key_secret {
-	int64_t generation; /* from 1 */
+	int64_t generation; /* starts at 1 */
 	int64_t issued_s;
-	int64_t expires_s; /* 0: never */
+	int64_t expires_s; /* 0 if it never expires */
 	struct key_label label;
 };
 
-/* An OAuth client: its id names application and type, its secret is derived (token/keys/seal.h). */
+/* An OAuth client. Its id encodes the application and the key type. Its secrets are derived, and
+ * never stored (keys/seal.h). */
 struct client_key {
 	bool exists;
-	int64_t generation;			    /* the last one that was issued */
+	int64_t generation;			    /* of the latest secret */
 	struct key_secret secrets[KEY_MAX_SECRETS]; /* not revoked, oldest first */
 	size_t n_secrets;
-	int64_t validity_s; /* of tokens */
+	int64_t validity_s; /* the lifetime of its tokens */
 	const char *callback;
-	struct vec groups; /* const char *: the owner's, when the secret was last changed; for
-			      scopes that need one */
-	int64_t revoked_before_s; /* tokens that were issued earlier are refused; 0: none */
+	/* The owner's groups (const char *) at the last change of a secret. They decide on scopes
+	 * that require a group. */
+	struct vec groups;
+	int64_t revoked_before_s; /* if not 0, tokens that were issued earlier are refused */
 };
 
 bool secret_is_live(const struct key_secret *s, int64_t now_s);
 
-/* Takes the place of an expired one if need be. False: all places have live secrets. */
+/* Adds a secret, replacing an expired one if necessary. Returns false if the client already has
+ * KEY_MAX_SECRETS live secrets. */
 bool key_add_secret(struct client_key *k, int64_t now_s, int64_t expires_s);
 void key_remove_secret(struct client_key *k, size_t i);
 
-/* Adds one without an end. Of the others the newest stays, for SECRET_GRACE_S at most. */
+/* Adds a secret that never expires. The newest earlier secret remains valid for at most
+ * SECRET_GRACE_S. */
 void key_replace_secret(struct client_key *k, int64_t now_s);
 
-/* Changes revoked_before_s, also within one second: new tokens get ids that are not revoked. */
+/* Increases revoked_before_s, even if it is called twice in one second, so that new tokens get an
+ * id that is not revoked. */
 void key_advance_id(struct client_key *k, int64_t now_s);
 
 /* A long-lived key for APIs whose document accepts them. */
@@ -77,15 +82,15 @@ struct long_key {
 	const char *id; /* the key's jti */
 	enum key_type type;
 	int64_t issued_s;
-	int64_t expires_s; /* 0: never */
+	int64_t expires_s; /* 0 if it never expires */
 	struct key_label label;
 };
 
 /* A publisher's response to the last request of a subscription. */
 struct plan_decision {
-	const char *policy; /* that was requested; NULL: there is no decision */
+	const char *policy; /* the requested plan, or NULL if there is no decision */
 	bool is_approved;
-	const char *reason; /* the publisher's; NULL: none */
+	const char *reason; /* the publisher's reason, or NULL */
 	int64_t time_s;
 };
 
@@ -93,21 +98,21 @@ struct subscription {
 	const char *id;
 	const char *api;	      /* id of the entry in the catalog */
 	const char *policy;	      /* the plan */
-	const char *requested_policy; /* another plan that waits for approval; NULL: none */
-	int64_t policy_changed_s;     /* 0: never */
+	const char *requested_policy; /* another plan that waits for approval, or NULL */
+	int64_t policy_changed_s;     /* 0 if the plan has never changed */
 	const char *status;	      /* UNBLOCKED, BLOCKED, PROD_ONLY_BLOCKED, ON_HOLD, REJECTED */
 	int64_t since_s;
-	const char *former_policy; /* before policy_changed_s; NULL: none */
-	const char *user;	   /* who subscribed, or made the last request; NULL: not known */
-	const char *reason;	   /* for the request that waits; NULL: none */
-	int64_t requested_s;	   /* of that request; 0: not known */
+	const char *former_policy; /* the plan before policy_changed_s, or NULL */
+	const char *user;	   /* the user who subscribed or made the last request, if known */
+	const char *reason;	   /* the reason for the pending request, or NULL */
+	int64_t requested_s;	   /* the time of that request, or 0 if it is unknown */
 	struct plan_decision decision;
 };
 
 struct application {
 	const char *id;
 	const char *owner;   /* see owner.h */
-	const char *contact; /* an email address; NULL: none */
+	const char *contact; /* an email address, or NULL */
 	const char *name;
 	int64_t number; /* unique in the installation: gateways count limits by it */
 	const char *policy;
@@ -117,49 +122,50 @@ struct application {
 	struct client_key keys[KEY_TYPES];
 	struct vec long_keys;	   /* struct long_key * */
 	struct vec subscriptions;  /* struct subscription * */
-	const struct json *object; /* what it was decoded from; NULL: new */
+	const struct json *object; /* the stored object, or NULL for a new application */
 };
 
-/* Total: what is missing in the object gets its default. */
+/* Decodes a PortalApplication. This cannot fail, because missing fields get their defaults. */
 void application_decode(struct arena *a, const struct json *object, struct application *ret);
 
-/* The object to be written, in namespace ns. */
+/* Encodes the application as a PortalApplication in namespace ns. */
 struct json *application_json(struct arena *a, const struct application *app, const char *ns);
 
-/* Calls fn for each application of the owner (NULL: of all) whose object contains the text. The
- * application is valid only during the call. */
+/* Calls fn for each application of the owner whose JSON contains the text. A NULL owner selects all
+ * owners. The application is valid only during the call. */
 typedef void application_fn(void *arg, const struct application *app);
 void applications_each(const struct indexer *x, const char *owner, const char *text,
 	application_fn *fn, void *arg);
 
-/* The group under which an indexer keeps applications. */
+/* Returns the owner of a PortalApplication. The indexer groups applications by it. */
 const char *application_owner(const struct json *object);
 
 struct subscription *application_subscription(const struct application *app, const char *api);
 
-/* Whether the subscription, or another plan for it, waits for a publisher. */
+/* Returns whether the subscription, or a change of its plan, is waiting for approval. */
 bool subscription_is_waiting(const struct subscription *s);
 
 /* Records the time of a request, and forgets the last decision. */
 void subscription_request(struct subscription *s, const char *reason, int64_t now_s);
 
-/* Records the decision on what waits. The caller then changes the status or the plan. */
+/* Records the decision on the pending request. The caller then changes the status or the plan. */
 void subscription_decide(
 	struct subscription *s, bool is_approved, const char *reason, int64_t now_s);
 
-/* {policy, approved, reason, time}; NULL: there is none. */
+/* Returns {policy, approved, reason, time}, or NULL if there is no decision. */
 struct json *plan_decision_json(struct arena *a, const struct plan_decision *d);
 
-/* Whether calls are let through: with a blocked one they are not. */
+/* Returns whether the subscription allows calls with keys of that type. */
 bool subscription_is_active(const struct subscription *s, enum key_type type);
 
-/* The client id of an application's key: 28 characters, of which everybody can read application
- * and type. NULL text or another one: false. */
+/* Returns the OAuth client id of an application's key. Its 28 characters encode the application's
+ * id and the key type, and are not secret. */
 const char *client_id(struct arena *a, const char *application_id, enum key_type type);
+/* Decodes a client id. Returns false if the text is NULL or is not a valid id. */
 bool client_id_parse(struct arena *a, const char *text, const char **ret_application_id,
 	enum key_type *ret_type);
 
-/* How pages and usage name a secret: "<client id>.<generation>". */
+/* Returns "<client id>.<generation>", which identifies a secret on pages and in usage reports. */
 const char *secret_id(
 	struct arena *a, const char *application_id, enum key_type type, int64_t generation);
 

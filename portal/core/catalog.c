@@ -12,15 +12,15 @@
 #include "portal/core/indexer.h"
 
 enum {
-	GATEWAY_PORT = 9095, /* httpsPort of apim-config, unless it was changed */
+	GATEWAY_PORT = 9095, /* the default of httpsPort in apim-config */
 };
 
 struct catalog {
 	const struct indexer *apis;
-	const char *ns; /* of imports */
+	const char *ns; /* the namespace that contains the imports */
 	struct arena *arena;
 	struct vec entries;
-	uint64_t changes; /* of the indexer, when the entries were computed */
+	uint64_t changes; /* indexer_changes at the time when the entries were computed */
 	bool computed;
 };
 
@@ -88,7 +88,7 @@ const char *lifecycle_actions(struct arena *a, enum lifecycle from)
 
 /* ---- one entry ---- */
 
-/* A UUID of version 4 in form; equal texts give equal ones. */
+/* Formats a hash of the namespace and name as a version 4 UUID. */
 char *catalog_id(struct arena *a, struct ref portal_api)
 {
 	const char *text = arena_printf(a, "%s/%s", portal_api.ns, portal_api.name);
@@ -124,7 +124,8 @@ static enum visibility visibility_of(const struct json *spec)
 	return str_eq_nocase(word, "roles") ? VISIBLE_TO_ROLES : VISIBLE_SIGNED_IN;
 }
 
-/* The uid is that of the API, which owns the PortalAPI: another API of the same name differs. */
+/* Returns "<uid> <state>". The uid is that of the API that owns the PortalAPI, so a recreated API
+ * does not inherit the state that a publisher chose for its predecessor. */
 static const char *own_state(struct arena *a, const struct json *object, enum lifecycle state)
 {
 	const struct json *owner =
@@ -175,7 +176,7 @@ void entry_decode(struct arena *a, const struct json *object, struct entry *e)
 	(void)lifecycle_parse(json_get_str(spec, "state"), &e->state);
 	if (e->api.name)
 		e->own_state = own_state(a, object, e->state);
-	if (e->policies.n == 0) /* a client of the original crashes without one */
+	if (e->policies.n == 0) /* a WSO2 client crashes on an API without a tier */
 		vec_add(a, &e->policies, arena_dup(a, "Unlimited"));
 }
 
@@ -191,7 +192,7 @@ bool entry_is_deprecated(const struct entry *e)
 	return e->state == STATE_DEPRECATED || e->state == STATE_RETIRED;
 }
 
-/* ---- what publishers set ---- */
+/* ---- overrides by publishers ---- */
 
 struct json *entry_settings(struct arena *a, const struct entry *e)
 {
@@ -226,7 +227,7 @@ static void apply_overrides(struct arena *a, struct entry *e)
 		e->sunset_s = 0;
 }
 
-/* ---- all of them ---- */
+/* ---- the catalog ---- */
 
 struct gathering {
 	struct catalog *catalog;
@@ -269,8 +270,8 @@ static bool same_api(const struct entry *x, const struct entry *y)
 	return str_eq(x->title, y->title) && str_eq(x->version, y->version);
 }
 
-/* The running API that an import is about; NULL: none, or several. */
-static struct entry *partner(const struct gathering *g, const struct entry *import)
+/* Returns the running API that an import describes, or NULL unless there is exactly one. */
+static struct entry *find_running_api(const struct gathering *g, const struct entry *import)
 {
 	struct entry *found = NULL;
 
@@ -286,7 +287,8 @@ static struct entry *partner(const struct gathering *g, const struct entry *impo
 	return found;
 }
 
-/* What the gateway does is as it runs; what people read about it is as they imported it. */
+/* Merges an import into the entry of its running API. Descriptive fields come from the import, and
+ * the gateway's behaviour from the running API. */
 static void join(struct entry *running, const struct entry *import)
 {
 	running->id = import->id;
@@ -326,7 +328,7 @@ static void compute(struct catalog *c)
 	c->entries = (struct vec){ .n = 0 };
 	indexer_each(c->apis, NULL, gather, &g);
 	vec_foreach (struct entry *, import, &g.imported) {
-		struct entry *running = partner(&g, import);
+		struct entry *running = find_running_api(&g, import);
 
 		if (running)
 			join(running, import);

@@ -3,8 +3,8 @@
  *
  * api-svc writes a PortalAPI beside each API; an import writes one into the portal's namespace. An
  * import joins the running API of the same title and version if there is exactly one: the entry
- * then has the import's id, state and description, and the gateway of the API. Computed anew when
- * an object has changed; entries are valid until then.
+ * then has the import's id, state and description, and the gateway of the API. The catalog is
+ * recomputed after a PortalAPI has changed, which invalidates its entries.
  */
 #ifndef PORTAL_CORE_CATALOG_H
 #define PORTAL_CORE_CATALOG_H
@@ -16,21 +16,21 @@
 #include "lib/api/object.h"
 #include "lib/base/vec.h"
 
-/* Annotation of a PortalAPI of the portal that only has the state of a running API,
- * "<namespace>/<name>": without that API it is not listed. */
+/* Marks a PortalAPI in the portal's namespace that only stores the state of a running API. The
+ * value is "<namespace>/<name>" of that API. Such a PortalAPI is never listed by itself. */
 #define CATALOG_STATE_OF "apim.wso2.com/state-of"
 
-/* Annotation of a PortalAPI of the portal: own_state of the running API when its state changed in
- * the portal. That change holds until the API has another own_state. */
+/* Records the own_state that the running API had when a publisher changed its state in the portal.
+ * The publisher's choice applies until own_state changes. */
 #define CATALOG_STATE_OVER "apim.wso2.com/state-over"
 
-/* Annotation of a PortalAPI of the portal, JSON: what publishers have set, as {"<setting>":
- * {"value": …, "over": …}}. A value holds while that of spec.portal, or of the import, equals
- * "over". */
+/* Stores the settings that publishers have overridden in the portal, as the JSON {"<setting>":
+ * {"value": …, "over": …}}. An override applies as long as spec.portal, or the import, still has
+ * the value in "over". */
 #define CATALOG_SETTINGS "apim.wso2.com/settings"
 
-/* Annotation of an import that has joined a running API, whose visibility it then has. Without
- * that API only publishers see it: its own visibility may be wider. */
+/* Marks an import that has joined a running API and so has that API's visibility. If the API is
+ * deleted, only publishers see the import, because its own visibility may be wider. */
 #define CATALOG_JOINED "apim.wso2.com/joined"
 
 struct arena;
@@ -55,7 +55,7 @@ enum visibility {
 };
 
 struct entry {
-	const char *id; /* UUID, the same as long as the API exists */
+	const char *id; /* a UUID that is stable as long as the API exists */
 	const char *title;
 	const char *version;
 	const char *context; /* base path at the gateway */
@@ -63,68 +63,72 @@ struct entry {
 	int64_t port;	     /* of the gateway */
 	const char *provider;
 	const char *description;
-	const char *category; /* NULL: none */
+	const char *category; /* may be NULL */
 	enum lifecycle state;
-	const char *own_state; /* "<uid> <state>" of the API that runs; of an import alone:
-				  CATALOG_STATE_OVER, or NULL */
+	/* "<uid> <state>" as the running API declares it. An import without a running API has its
+	 * annotation CATALOG_STATE_OVER here, or NULL. */
+	const char *own_state;
 	enum visibility visibility;
-	struct vec roles;	       /* const char *, of VISIBLE_TO_ROLES */
-	bool approval;		       /* a subscription waits for the publisher */
+	struct vec roles;	       /* const char *, used with VISIBLE_TO_ROLES */
+	bool approval;		       /* subscriptions need a publisher's approval */
 	struct vec policies;	       /* const char *: subscription tiers, never empty */
-	const struct json *plans;      /* as kind PortalAPI has them, or NULL; see plans.h */
+	const struct json *plans;      /* spec.plans of the PortalAPI, or NULL; see plans.h */
 	struct vec tags;	       /* const char * */
 	struct vec security;	       /* const char *: jwt, oauth, basic, apiKey */
 	const struct json *scopes;     /* [{name, description, roles}] or NULL */
-	const struct json *limit;      /* of all operations together, or NULL */
-	const struct json *operations; /* as kind PortalAPI has them, or NULL */
-	struct ref api;		       /* whose gateway serves it; name NULL: none yet */
+	const struct json *limit;      /* the rate limit that all operations share, or NULL */
+	const struct json *operations; /* spec.operations of the PortalAPI, or NULL */
+	struct ref api;		       /* the running API; its name is NULL if there is none */
 	struct ref document;	       /* the PortalAPI whose spec.document is the OpenAPI text */
-	struct ref import;	       /* the imported PortalAPI; name NULL: none */
-	bool is_state;		       /* the import is one of CATALOG_STATE_OF */
-	const char *usage_id;	       /* as id, but an import does not change it */
-	const char *digest;	       /* of the gateway's image; NULL: not known */
+	struct ref import;    /* the imported PortalAPI; its name is NULL if there is none */
+	bool is_state;	      /* the import has the annotation CATALOG_STATE_OF */
+	const char *usage_id; /* like id, but an import does not change it */
+	const char *digest;   /* of the gateway's image, or NULL if it is unknown */
 	const char *auth_header;
-	const char *errors; /* the gateway's format; NULL: wso2 */
+	const char *errors; /* the gateway's error format, or NULL for "wso2" */
 	bool has_limit_headers;
 	const char *mcp_path;
-	int64_t deprecated_s;	      /* 0: it is not, or the time is not known */
-	int64_t sunset_s;	      /* 0: none */
-	const char *successor;	      /* id or usage_id of an entry; NULL: none */
+	int64_t deprecated_s;	      /* the time of the deprecation, or 0 if none is known */
+	int64_t sunset_s;	      /* 0 if there is no sunset date */
+	const char *successor;	      /* the id or usage_id of another entry, or NULL */
 	const struct json *overrides; /* CATALOG_SETTINGS, or NULL */
-	const struct json *declared;  /* entry_settings without them; NULL: the same */
+	const struct json *declared;  /* entry_settings before the overrides, if there are any */
 };
 
-/* An entry as the PortalAPI alone has it. */
+/* Decodes a single PortalAPI, without joining an import or applying overrides. */
 void entry_decode(struct arena *a, const struct json *object, struct entry *e);
 
-/* {audience: {visibility, roles}, approval, sunset, successor}; the last two may be "". */
+/* Returns the settings that publishers can override: {audience: {visibility, roles}, approval,
+ * sunset, successor}. The last two may be "". */
 struct json *entry_settings(struct arena *a, const struct entry *e);
 
-/* The key that an item of entry.operations has in the document's paths. */
+/* Returns the key that an item of entry.operations has in the document's paths. */
 const char *operation_document_path(const struct json *operation);
 
-bool entry_is_deprecated(const struct entry *e); /* or retired */
+bool entry_is_deprecated(const struct entry *e); /* also true if it is retired */
 
-const char *visibility_name(enum visibility v); /* "signedIn" */
-const char *lifecycle_name(enum lifecycle s);	/* "PUBLISHED" */
+const char *visibility_name(enum visibility v); /* such as "signedIn" */
+const char *lifecycle_name(enum lifecycle s);	/* such as "PUBLISHED" */
 bool lifecycle_parse(const char *text, enum lifecycle *ret);
 
-/* The state after an action as clients name it: "Deploy as a Prototype", "Re-Publish". False: not
- * allowed in this state; lifecycle_actions lists those that are. */
+/* Finds the state that follows an action such as "Deploy as a Prototype" or "Re-Publish". Returns
+ * false if the current state does not allow the action. lifecycle_actions lists the allowed
+ * ones. */
 bool lifecycle_next(enum lifecycle from, const char *action, enum lifecycle *ret);
 const char *lifecycle_actions(struct arena *a, enum lifecycle from);
 
 struct catalog *catalog_new(const struct indexer *apis, const char *ns);
 void catalog_free(struct catalog *c); /* accepts NULL */
 
-/* All entries, struct entry *, by title and version. */
+/* Returns all entries (struct entry *), sorted by title and version. */
 const struct vec *catalog_entries(struct catalog *c);
-const struct entry *catalog_by_id(struct catalog *c, const char *id); /* NULL: none */
+/* Returns the entry with that id, or NULL if there is none. */
+const struct entry *catalog_by_id(struct catalog *c, const char *id);
 
 /* Returns NULL if the entry names no successor, or one that is not listed. */
 const struct entry *catalog_successor(struct catalog *c, const struct entry *e);
 
-/* The id of an entry that has no import. */
+/* Returns the id of an entry that has no import. */
 char *catalog_id(struct arena *a, struct ref portal_api);
 
 #endif

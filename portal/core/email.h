@@ -4,8 +4,8 @@
 
 #include <stdbool.h>
 
-/* One address, which stays one in a mailto: link, a list, a header and an SMTP command. Accepts
- * NULL. */
+/* Returns whether the text is a single address that is safe to use in a mailto: link, a list, a
+ * header and an SMTP command. Accepts NULL. */
 bool email_is_valid(const char *text);
 
 #endif

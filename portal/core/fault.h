@@ -1,5 +1,5 @@
-/* Refusals of the REST API: {code, message, description, moreInfo, error}, as clients of the
- * original read them. */
+/* Error responses of the REST API, in the format of WSO2 API Manager: {code, message, description,
+ * moreInfo, error}. */
 #ifndef PORTAL_CORE_FAULT_H
 #define PORTAL_CORE_FAULT_H
 
@@ -7,10 +7,10 @@
 
 struct txn;
 
-/* The description is a sentence for people: what is wrong, and what to do. */
+/* Sets an error response. The description should explain what is wrong and what to do. */
 void fault_reply(struct txn *t, int status, const char *fmt, ...) PRINTF_LIKE(3, 4);
 
-/* "Not Found"; "Error" for a status that has no name here. */
+/* Returns a reason phrase such as "Not Found", or "Error" for an unknown status. */
 const char *fault_reason(int status);
 
 #endif

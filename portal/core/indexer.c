@@ -27,7 +27,7 @@ struct item {
 	UT_hash_handle hh;
 	TAILQ_ENTRY(item) sibling; /* in its group */
 	struct group *group;
-	uint32_t list; /* number of the list that it was last seen in or since */
+	uint32_t list; /* the value of indexer.list when the item was last stored */
 	size_t n;
 	char *text;
 	char key[]; /* "ns/name" */
@@ -71,7 +71,7 @@ static struct group *group_find(const struct indexer *x, const char *key)
 }
 
 // NOLINTNEXTLINE(readability-function-size): the macro of uthash has some hundred statements
-static void join(struct indexer *x, struct item *it, const char *key)
+static void group_join(struct indexer *x, struct item *it, const char *key)
 {
 	struct group *g = group_find(x, key);
 
@@ -87,7 +87,7 @@ static void join(struct indexer *x, struct item *it, const char *key)
 	TAILQ_INSERT_TAIL(&g->items, it, sibling);
 }
 
-static void leave(struct indexer *x, struct item *it)
+static void group_leave(struct indexer *x, struct item *it)
 {
 	struct group *g = it->group;
 
@@ -107,9 +107,9 @@ static void regroup(struct indexer *x, struct item *it, const struct json *objec
 
 	if (it->group && str_eq(it->group->key, key))
 		return;
-	leave(x, it);
+	group_leave(x, it);
 	if (key)
-		join(x, it, key);
+		group_join(x, it, key);
 }
 
 /* ---- items ---- */
@@ -138,7 +138,7 @@ static struct item *add(struct indexer *x, const char *ns, const char *name)
 
 static void discard(struct indexer *x, struct item *it)
 {
-	leave(x, it);
+	group_leave(x, it);
 	HASH_DEL(x->items, it);
 	free(it->text);
 	free(it);
@@ -151,7 +151,7 @@ static const struct json *parse(struct arena *a, const struct item *it)
 	const struct json *object = json_parse(a, it->text, it->n, &impossible);
 
 	if (!object)
-		abort(); /* json_text wrote it */
+		abort(); /* cannot happen, because json_text wrote the text */
 	return object;
 }
 

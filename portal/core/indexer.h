@@ -1,9 +1,9 @@
-/* The objects of one kind, as the API server last had them.
+/* A cache of the Kubernetes objects of one kind, like the Indexer of client-go.
  *
- * A watch keeps it up to date; an object that a request has read or written is put as well, so that
- * the next request sees it before the watch does. Objects are kept as compact text and parsed where
- * they are used: 10,000 of them take little more than their bytes. binaryData of ConfigMaps is not
- * kept: read the object for it. Process lifetime, one thread.
+ * A watch keeps it up to date. Objects that a request reads or writes are stored too, so that the
+ * next request sees them before the watch does. Objects are kept as compact JSON text and parsed on
+ * use, which saves memory. The binaryData of ConfigMaps is not cached. An indexer is not
+ * thread-safe.
  */
 #ifndef PORTAL_CORE_INDEXER_H
 #define PORTAL_CORE_INDEXER_H
@@ -17,36 +17,38 @@ struct indexer;
 struct json;
 
 struct indexer_options {
-	/* Under what an object can be found besides its name, as its owner; borrowed from the
-	 * object. NULL: no groups. */
+	/* Returns a secondary key of the object, such as its owner. The key may point into the
+	 * object. This function is optional. */
 	const char *(*group)(const struct json *object);
 
-	/* A member of spec that is too large to be kept; NULL: none. Read the object for it. */
+	/* A field of spec that is too large to be cached, or NULL. */
 	const char *leave_out;
 };
 
 struct indexer *indexer_new(struct indexer_options options);
 void indexer_free(struct indexer *x); /* accepts NULL */
 
-/* A version older than the known one changes nothing. */
+/* Stores an object, unless the cache has a newer version of it. */
 void indexer_put(struct indexer *x, const struct json *object);
 void indexer_remove(struct indexer *x, const char *ns, const char *name);
 
-/* Around the objects of a complete list: what was not put in between is removed at the end. */
+/* Call these before and after storing a complete list. indexer_list_ends removes the objects that
+ * were not stored in between. */
 void indexer_list_begins(struct indexer *x);
 void indexer_list_ends(struct indexer *x);
 
-/* NULL: there is none. */
+/* Returns a parsed copy of the object, or NULL if it is not cached. */
 const struct json *indexer_get(
 	const struct indexer *x, struct arena *a, const char *ns, const char *name);
 
-/* Calls fn with each object's text, until it returns false. group NULL: all. */
+/* Calls fn with the text of each object in the group, until fn returns false. A NULL group selects
+ * all objects. */
 typedef bool indexer_fn(void *arg, const char *text, size_t n);
 void indexer_each(const struct indexer *x, const char *group, indexer_fn *fn, void *arg);
 
 size_t indexer_count(const struct indexer *x);
 
-/* Grows with every change: what was computed from the objects is out of date when it differs. */
+/* Returns a counter that grows with every change, so that callers can detect stale results. */
 uint64_t indexer_changes(const struct indexer *x);
 
 #endif

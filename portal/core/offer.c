@@ -12,7 +12,8 @@
 
 /* ---- the address ---- */
 
-/* An Ingress, Route or VirtualService has the host, and its controller the usual port. */
+/* Returns whether the API is behind an Ingress, Route or VirtualService, and so on the default
+ * port. */
 static bool is_routed(const struct json *status)
 {
 	json_foreach (child, json_get(status, "children")) {
@@ -54,10 +55,11 @@ struct rewrite {
 	const struct entry *entry;
 	bool is_swagger;
 	const struct json *written; /* the author's schemes */
-	struct json *schemes;	    /* those that the rewritten document names */
+	struct json *schemes;	    /* the schemes of the rewritten document */
 };
 
-/* Returns the name: `wanted`, with a number if a different scheme has that. */
+/* Adds a security scheme and returns its name. That is `wanted`, with a number appended if a
+ * different scheme already has the name. */
 static const char *scheme_add(struct rewrite *r, const char *wanted, struct json *scheme)
 {
 	const char *name = wanted;
@@ -76,7 +78,8 @@ static bool has_usual_header(const struct rewrite *r)
 	return str_eq_nocase(r->entry->auth_header, "Authorization");
 }
 
-/* OpenAPI has no other way to name a header, and Swagger 2 no bearer scheme. */
+/* Describes the credentials as an API key in a header. OpenAPI has no other way to name a custom
+ * header, and Swagger 2 has no bearer scheme. */
 static struct json *header_scheme(const struct rewrite *r, const char *description)
 {
 	return json_format(r->arena, "{'type':'apiKey','in':'header','name':%s,'description':%s}",
@@ -130,18 +133,19 @@ static struct json *basic_scheme(const struct rewrite *r)
 
 /* ---- security requirements ---- */
 
-/* NULL: the way is not a token or a password. */
-static struct json *requirement_of(struct rewrite *r, const struct json *operation, const char *way)
+/* Returns the security requirement for "basic", "jwt" or "oauth", and NULL for other types. */
+static struct json *requirement_of(
+	struct rewrite *r, const struct json *operation, const char *auth_type)
 {
 	const struct json *issuers = json_get(operation, "issuers");
 	const struct json *scopes = NULL;
 	const char *name;
 
-	if (str_eq(way, "basic")) {
+	if (str_eq(auth_type, "basic")) {
 		name = scheme_add(r, "basicAuth", basic_scheme(r));
-	} else if (str_eq(way, "jwt") && json_len(issuers) > 0) {
+	} else if (str_eq(auth_type, "jwt") && json_len(issuers) > 0) {
 		name = scheme_add(r, "bearerAuth", other_token_scheme(r, issuers));
-	} else if (str_eq(way, "jwt") || str_eq(way, "oauth")) {
+	} else if (str_eq(auth_type, "jwt") || str_eq(auth_type, "oauth")) {
 		name = scheme_add(r, "accessToken", portal_token_scheme(r));
 		scopes = has_usual_header(r) ? json_get(operation, "scopes") : NULL;
 	} else {
@@ -158,11 +162,11 @@ static bool list_has(const struct json *list, const struct json *item)
 	return false;
 }
 
-/* operation: as spec.operations has it. */
+/* Returns the security requirements for an item of the PortalAPI's spec.operations. */
 static struct json *security_of(struct rewrite *r, const struct json *operation)
 {
 	struct arena *a = r->arena;
-	const struct json *ways = json_get(operation, "security");
+	const struct json *auth_types = json_get(operation, "security");
 	const struct json *key = json_get(operation, "apiKey");
 	const bool needs_key = json_get_bool(key, "required", false);
 	struct json *list = json_array(a);
@@ -174,8 +178,8 @@ static struct json *security_of(struct rewrite *r, const struct json *operation)
 		key_name = scheme_add(r, "apiKey",
 			json_format(a, "{'type':'apiKey','in':%s,'name':%s}",
 				json_get_str(key, "in"), json_get_str(key, "name")));
-	json_foreach (way, ways ? ways : json_of_texts(a, &r->entry->security)) {
-		struct json *requirement = requirement_of(r, operation, json_str(way));
+	json_foreach (auth_type, auth_types ? auth_types : json_of_texts(a, &r->entry->security)) {
+		struct json *requirement = requirement_of(r, operation, json_str(auth_type));
 
 		if (requirement && needs_key)
 			json_set(a, requirement, key_name, json_array(a));
@@ -187,7 +191,7 @@ static struct json *security_of(struct rewrite *r, const struct json *operation)
 	return list;
 }
 
-/* Webhooks and callbacks do not pass the gateway: they keep the author's schemes. */
+/* Keeps the author's schemes for a webhook or callback, which does not pass through the gateway. */
 static void path_item_keep_schemes(struct rewrite *r, const struct json *item)
 {
 	json_foreach (operation, item)
@@ -199,7 +203,8 @@ static void path_item_keep_schemes(struct rewrite *r, const struct json *item)
 							json_get(r->written, json_key(scheme))));
 }
 
-/* Paths that share an item may differ in their security, so each gets a copy. */
+/* Returns the paths with each $ref replaced by a copy, because paths that share an item may differ
+ * in their security. */
 static struct json *paths_resolve(struct arena *a, const struct json *document)
 {
 	struct json *paths = json_object(a);
@@ -211,9 +216,9 @@ static struct json *paths_resolve(struct arena *a, const struct json *document)
 						    : NULL;
 		struct json *copy = json_dup(a, target ? target : item);
 
-		json_foreach (beside, json_is_object(target) ? item : NULL)
-			if (!str_eq(json_key(beside), "$ref"))
-				json_set(a, copy, json_key(beside), json_dup(a, beside));
+		json_foreach (sibling, json_is_object(target) ? item : NULL)
+			if (!str_eq(json_key(sibling), "$ref"))
+				json_set(a, copy, json_key(sibling), json_dup(a, sibling));
 		if (path)
 			json_append(a, paths, path, copy);
 	}

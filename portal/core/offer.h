@@ -10,7 +10,7 @@ struct json;
 struct portal;
 
 struct offer_address {
-	const char *host;    /* with the port; NULL: not known, as the URL */
+	const char *host;    /* includes the port; host and url are NULL if they are unknown */
 	const char *url;     /* with the base path, without a slash at its end */
 	bool is_self_signed; /* callers see the certificate that the gateway generated */
 };
@@ -18,7 +18,7 @@ struct offer_address {
 struct offer_address offer_address(struct arena *a, const struct portal *p, const struct entry *e);
 
 /* Replaces the author's servers and security by those of the gateway, so that a generated client
- * works. document: OpenAPI 3 or Swagger 2, in the arena. */
+ * works. The document is OpenAPI 3 or Swagger 2, and must be in the arena. */
 void offer_rewrite_document(
 	struct arena *a, const struct portal *p, const struct entry *e, struct json *document);
 

@@ -11,7 +11,8 @@
 #include "portal/core/txn.h"
 
 #define GROUP_PREFIX "group:"
-#define DELETED "portal-deleted" /* its entry has lines "<application> <owner>", latest first */
+/* The ConfigMap with a line "<application> <owner>" for each recent deletion, latest first. */
+#define DELETED "portal-deleted"
 
 enum {
 	MAX_DELETED_BYTES = 32 * 1024,

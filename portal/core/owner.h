@@ -1,9 +1,10 @@
 /* The owner of an application: a user's name, or "group:<name>" for a group of the identity
  * provider.
  *
- * Sign-in refuses names with a colon. A user who has such a name by other means owns nothing by it.
- * Customers own nothing through groups: accounts that registered themselves share the provider's
- * default groups, and a colleague may have subscribed a group's application to any API.
+ * Sign-in refuses names with a colon. A user who gets such a name in another way still has no
+ * access to the group's applications. Customers own nothing through groups: accounts that
+ * registered themselves share the provider's default groups, and a colleague may have subscribed a
+ * group's application to any API.
  */
 #ifndef PORTAL_CORE_OWNER_H
 #define PORTAL_CORE_OWNER_H
@@ -23,14 +24,15 @@ const char *owner_of_group(struct arena *a, const char *group);
 /* Returns the group's name, or NULL if the owner is a user. */
 const char *owner_group(const char *owner);
 
-/* Whether the caller is that user, or a member of that group. */
+/* Returns whether the caller is that user, or a member of that group. */
 bool owner_includes(const char *owner, const struct caller *c);
 
-/* const char *: each owner that includes the caller, once. */
+/* Returns the owners (const char *) that include the caller, without duplicates. */
 struct vec owners_of_caller(struct arena *a, const struct caller *c);
 
-/* The last calls of an application are counted after its deletion, so a ConfigMap keeps the owners
- * of the latest deleted ones. False: it has to be read first; return at once. */
+/* Records the owner of a deleted application in a ConfigMap, because the application's last calls
+ * are counted after its deletion. Returns false if the ConfigMap has to be read first, in which
+ * case the handler must return at once. */
 bool owner_remember(struct txn *t, const char *application, const char *owner) MUST_CHECK;
 const char *owner_remembered(struct arena *a, const struct portal *p, const char *application);
 

@@ -32,7 +32,7 @@ bool plans_admit_customers(const struct entry *e)
 	return false;
 }
 
-static bool caller_is_outside(const struct entry *e, const struct caller *c)
+static bool caller_is_external(const struct entry *e, const struct caller *c)
 {
 	return c->role == ROLE_CUSTOMER || (c->role == ROLE_NONE && plans_admit_customers(e));
 }
@@ -45,7 +45,7 @@ struct json *plans_offered(struct arena *a, const struct entry *e, const struct 
 		struct json *copy;
 
 		if (!json_get_str(plan, "name") || json_get_bool(plan, "unavailable", false) ||
-			(caller_is_outside(e, c) && !plan_is_for_customers(plan)))
+			(caller_is_external(e, c) && !plan_is_for_customers(plan)))
 			continue;
 		copy = json_dup(a, plan);
 		json_set_bool(
@@ -59,7 +59,7 @@ struct json *plans_names(struct arena *a, const struct entry *e, const struct ca
 {
 	struct json *names = json_array(a);
 
-	if (!caller_is_outside(e, c))
+	if (!caller_is_external(e, c))
 		return json_of_texts(a, &e->policies);
 	json_foreach (plan, plans_offered(a, e, c))
 		json_add_str(a, names, json_get_str(plan, "name"));

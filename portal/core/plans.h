@@ -18,11 +18,12 @@ struct json;
 
 bool plans_admit_customers(const struct entry *e);
 
-/* Those of kind PortalAPI that the gateway enforces and the caller may choose, the default first.
- * approval is also true if all subscriptions to the API need it. The list may be empty. */
+/* Returns the plans that the gateway enforces and the caller may choose, with the default first.
+ * The list may be empty. A plan's `approval` is also true if all subscriptions to the API need
+ * approval. */
 struct json *plans_offered(struct arena *a, const struct entry *e, const struct caller *c);
 
-/* The names of the tiers that the caller may know of. */
+/* Returns the names of the tiers that the caller may see. */
 struct json *plans_names(struct arena *a, const struct entry *e, const struct caller *c);
 
 /* Returns the element with that name, or NULL. */

@@ -1,4 +1,4 @@
-/* What a replica of the portal knows: the objects that it watches, and what is computed from them.
+/* The state of a portal replica: the objects that it watches, and the data derived from them.
  *
  * Everything here can be read again from the API server: a replica keeps nothing of its own.
  */
@@ -10,7 +10,7 @@
 
 #include "lib/api/object.h"
 
-#define PORTAL_TLS_SECRET "wso2apim-tls" /* the certificate that people see */
+#define PORTAL_TLS_SECRET "wso2apim-tls" /* the certificate of the portal's public URL */
 
 struct arena;
 struct catalog;
@@ -22,18 +22,18 @@ struct marks_cache;
 struct watch_spec;
 
 struct portal {
-	const char *ns;	       /* its own: "wso2" */
-	const char *system_ns; /* the operator's: "wso2-system" */
-	const char *url;       /* as people reach it: "https://wso2apim:32001" */
+	const char *ns;	       /* the portal's namespace, such as "wso2" */
+	const char *system_ns; /* the operator's namespace, such as "wso2-system" */
+	const char *url;       /* the public URL, such as "https://wso2apim:32001" */
 
 	struct indexer *applications; /* PortalApplication, by owner */
 	struct indexer *portal_apis;  /* PortalAPI of all namespaces, without their documents */
-	struct indexer *apis;	  /* API of all namespaces: whether a gateway is ready, and where */
-	struct indexer *settings; /* ConfigMaps of its namespace with label part-of */
-	struct indexer *secrets;  /* Secrets of its namespace with label part-of */
+	struct indexer *apis;	      /* API of all namespaces, for readiness and addresses */
+	struct indexer *settings;     /* ConfigMaps of its namespace with label part-of */
+	struct indexer *secrets;      /* Secrets of its namespace with label part-of */
 	struct catalog *catalog;
 
-	/* What portal/token keeps of these objects; NULL: nothing yet. In an arena that lives as
+	/* The caches of keys and tokens, which are NULL until their first use. Their arena lives as
 	 * long as the portal. */
 	struct arena *arena;
 	struct keyring_cache *keyring;
@@ -44,10 +44,10 @@ struct portal {
 void portal_init(struct portal *p, const char *ns, const char *system_ns, const char *url);
 void portal_fini(struct portal *p);
 
-/* An object was read or written, or (NULL) does not exist. */
+/* Caches an object that was read or written. A NULL object removes it from the cache. */
 void portal_learn(struct portal *p, struct ref ref, const struct json *object);
 
-/* The indexer of a kind; NULL: the portal keeps none. */
+/* Returns the indexer of a kind, or NULL if the portal does not cache that kind. */
 struct indexer *portal_indexer(const struct portal *p, enum kind kind);
 
 #endif

@@ -12,15 +12,16 @@ enum {
 	MAX_SEGMENT = 512,
 };
 
-/* ---- finding ---- */
+/* ---- matching ---- */
 
-static size_t segment(const char *path)
+static size_t segment_length(const char *path)
 {
 	return strcspn(path, "/");
 }
 
-/* "{version:v0.15|v0.16}" takes one of its words, "{id}" any text. */
-static bool parameter_takes(const char *parameter, size_t n, const char *text, size_t text_n)
+/* Matches a segment against a parameter. "{version:v0.15|v0.16}" accepts the listed values, and
+ * "{id}" any text that is not empty. */
+static bool parameter_matches(const char *parameter, size_t n, const char *text, size_t text_n)
 {
 	const char *word = memchr(parameter, ':', n);
 	const char *end = parameter + n - 1;
@@ -44,15 +45,15 @@ static bool matches(
 
 	memset(params, 0, TXN_MAX_PARAMS * sizeof(*params));
 	while (*pattern && *path) {
-		size_t n = segment(++pattern);
-		size_t text_n = *path == '/' ? segment(++path) : 0;
+		size_t n = segment_length(++pattern);
+		size_t text_n = *path == '/' ? segment_length(++path) : 0;
 
 		if (str_eq(pattern, ROUTE_ALL_BELOW))
 			return true;
 		if (text_n > MAX_SEGMENT)
 			return false;
 		if (*pattern == '{') {
-			if (!parameter_takes(pattern, n, path, text_n))
+			if (!parameter_matches(pattern, n, path, text_n))
 				return false;
 			params[found++] = arena_dupn(a, path, text_n);
 		} else if (n != text_n || memcmp(pattern, path, n) != 0) {
@@ -68,7 +69,7 @@ const struct route *router_find(const struct router *r, struct arena *a, const c
 	const char *path, const char *params[TXN_MAX_PARAMS], const char **ret_allow)
 {
 	const bool head = str_eq(method, "HEAD");
-	bool exists = false; /* as a path of its own */
+	bool exists = false; /* a route without ROUTE_ALL_BELOW has this path */
 	struct str allow;
 
 	str_init(&allow, a, MAX_SEGMENT);
@@ -109,7 +110,7 @@ static bool word_in(const char *list, const char *word, size_t n)
 	return false;
 }
 
-/* A REST token may do what one of the route's scopes allows; a session has no scopes. */
+/* Returns whether the caller's token has one of the wanted scopes. Scopes do not limit sessions. */
 static bool has_scope(const struct caller *c, const char *wanted)
 {
 	if (!wanted || !c->scope)
@@ -132,7 +133,7 @@ const char *role_name(enum role r)
 	return names[r];
 }
 
-static bool may(struct txn *t, const struct route *route)
+static bool authorize(struct txn *t, const struct route *route)
 {
 	if (route->role == ROLE_NONE)
 		return true;
@@ -197,18 +198,18 @@ void router_handle(struct txn *t)
 		fault_reply(t, 404, "path %s not found", t->request->path);
 		return;
 	}
-	if ((t->router->identify && !t->router->identify(t)) || t->incomplete || !may(t, route) ||
-		!read_json(t, route))
+	if ((t->router->identify && !t->router->identify(t)) || t->incomplete ||
+		!authorize(t, route) || !read_json(t, route))
 		return;
 	route->handle(t);
 }
 
 /* ---- the portal's own document ---- */
 
-static struct json *parameter(struct arena *a, const char *name, const char *in, bool is_needed)
+static struct json *parameter(struct arena *a, const char *name, const char *in, bool is_required)
 {
 	return json_format(a, "{'name':%s,'in':%s,'required':%b,'schema':{'type':'string'}}", name,
-		in, is_needed);
+		in, is_required);
 }
 
 static struct json *path_parameters(struct arena *a, const char *path)
@@ -224,32 +225,32 @@ static struct json *path_parameters(struct arena *a, const char *path)
 	return list;
 }
 
-/* Those of the query become parameters, the others members of the body's schema. */
+/* Adds a route's query fields to `parameters`, and its other fields to the body's schema. */
 static void add_fields(
 	struct arena *a, const char *fields, struct json *parameters, struct json *schema)
 {
-	struct json *needed = json_array(a);
+	struct json *required = json_array(a);
 
 	while (fields && *fields) {
 		const bool is_query = *fields == '?';
 		const size_t n = strcspn(fields, " ");
-		const bool is_needed = fields[n - 1] == '!';
-		const char *name = arena_dupn(a, fields + is_query, n - is_query - is_needed);
+		const bool is_required = fields[n - 1] == '!';
+		const char *name = arena_dupn(a, fields + is_query, n - is_query - is_required);
 
 		if (is_query)
-			json_add(parameters, parameter(a, name, "query", is_needed));
+			json_add(parameters, parameter(a, name, "query", is_required));
 		else
 			json_set(a, json_sub(a, schema, "properties"), name, json_object(a));
-		if (!is_query && is_needed)
-			json_add_str(a, needed, name);
+		if (!is_query && is_required)
+			json_add_str(a, required, name);
 		fields += n;
 		fields += *fields == ' ';
 	}
-	if (json_len(needed) > 0)
-		json_set(a, schema, "required", needed);
+	if (json_len(required) > 0)
+		json_set(a, schema, "required", required);
 }
 
-/* The path without the words that a parameter takes. */
+/* Returns the path as an OpenAPI template: "{version:v0.15|v0.16}" becomes "{version}". */
 static const char *template(struct arena *a, const char *path)
 {
 	struct str s;

@@ -1,9 +1,9 @@
-/* Which handler answers a request, and who may ask: tables that are also the portal's own OpenAPI
- * document.
+/* Routing tables, which give each request its handler and the role that it requires. The portal's
+ * own OpenAPI document is generated from them.
  *
  * A path is made of literal segments and parameters: "/api/am/store/v1/applications/{id}". A
- * parameter is one segment; "{version:v0.15|v0.16}" is one of those words. A path that ends in
- * ROUTE_ALL_BELOW stands for all that begin so and that no earlier route has.
+ * parameter matches one segment, and "{version:v0.15|v0.16}" matches only the listed values. A path
+ * that ends in ROUTE_ALL_BELOW matches all paths with that prefix that no earlier route has.
  */
 #ifndef PORTAL_CORE_ROUTE_H
 #define PORTAL_CORE_ROUTE_H
@@ -25,22 +25,24 @@ enum body_type {
 
 enum {
 	ROUTE_MAX_BODY = 64 * 1024,
-	ROUTE_MAX_DOCUMENT = 2 * 1024 * 1024, /* of JSON that carries an OpenAPI document */
+	ROUTE_MAX_DOCUMENT = 2 * 1024 * 1024, /* for JSON that contains an OpenAPI document */
 	ROUTE_MAX_FILE = 9 * 1024 * 1024,     /* an archive unpacks to 8 MB at most */
 };
 
 struct route {
 	const char *method;
 	const char *path;
-	enum role role; /* the least that a caller needs; ROLE_NONE: everybody, the handler checks
-			   credentials itself if it wants any */
-	const char *scope; /* words, of which a REST token needs one; NULL: none */
+	/* The minimum role of the caller. With ROLE_NONE the route is open, or its handler checks
+	 * credentials itself. */
+	enum role role;
+	const char *scope; /* a REST token needs one of these space-separated scopes; may be NULL */
 	enum body_type body;
-	bool large;	     /* BODY_JSON up to ROUTE_MAX_DOCUMENT */
-	const char *summary; /* NULL: not in the OpenAPI document */
+	bool large;	     /* allows a BODY_JSON of up to ROUTE_MAX_DOCUMENT */
+	const char *summary; /* NULL leaves the route out of the OpenAPI document */
 	txn_fn *handle;
-	const char *fields; /* for the OpenAPI document, words: "name!" is needed, "?limit" is one
-			       of the query, others are of the body; NULL: none */
+	/* The space-separated fields for the OpenAPI document, or NULL. "name!" is required,
+	 * "?limit" is a query parameter, and fields without "?" are in the body. */
+	const char *fields;
 };
 
 struct route_table {
@@ -48,8 +50,8 @@ struct route_table {
 	size_t n;
 };
 
-/* Finds out who asks: fills t->caller from a session or a REST token. False: credentials were sent
- * and are invalid; the response is set. */
+/* Fills t->caller from a session or a REST token. Sets the response and returns false if the
+ * request has invalid credentials. */
 typedef bool route_identify_fn(struct txn *t);
 
 struct router {
@@ -58,19 +60,21 @@ struct router {
 	route_identify_fn *identify;
 };
 
-/* NULL: none; *ret_allow names the methods that the path has (NULL: no such path). */
+/* Returns the matching route, or NULL. In that case *ret_allow lists the methods that the path
+ * supports, or is NULL if the path is unknown. */
 const struct route *router_find(const struct router *r, struct arena *a, const char *method,
 	const char *path, const char *params[TXN_MAX_PARAMS], const char **ret_allow);
 
-const char *role_name(enum role r); /* "publisher" */
+const char *role_name(enum role r); /* such as "publisher" */
 
-/* NULL: there is no route. What is ignored may be sent, too: the answer is about the path. */
+/* Returns the size limit of a request's body. A small body is allowed even if the route is NULL or
+ * takes none, so that a wrong path gets 404 rather than 413. */
 size_t router_max_body(const struct route *route);
 
-/* Handles t->request by t->router: finds the route, checks access and body, calls the handler. */
+/* Finds the route of t->request, checks the caller's access and the body, and calls the handler. */
 void router_handle(struct txn *t);
 
-/* The OpenAPI 3 document of all routes. */
+/* Generates the OpenAPI 3 document of all routes. */
 struct json *router_openapi(const struct router *r, struct arena *a, const char *url);
 
 #endif

@@ -8,11 +8,11 @@
 #define MANAGER "portal-svc"
 
 enum {
-	MAX_RUNS = 20, /* of a handler, reads and lost races included */
+	MAX_RUNS = 20, /* runs of one handler, including the repeats after reads and conflicts */
 };
 
-/* For the next request, and for who looks at this transaction when it is over. */
-static void learn(struct txn *t, struct ref ref, const struct json *object)
+/* Stores an object in the transaction, and in the cache for later requests. */
+static void remember_object(struct txn *t, struct ref ref, const struct json *object)
 {
 	struct txn_read *r = txn_read_entry(t, ref);
 
@@ -28,7 +28,7 @@ static bool read_all(struct txn *t, const struct kube_ops *kube, struct err *err
 			continue;
 		if (!kube->get(kube->self, t->arena, &r->object, 1, err))
 			return false;
-		learn(t, r->object.ref, r->object.json);
+		remember_object(t, r->object.ref, r->object.json);
 	}
 	return true;
 }
@@ -55,12 +55,12 @@ static bool write_one(
 	if (c->type == CHANGE_DELETE) {
 		if (!kube->remove(kube->self, t->arena, c->ref, c->uid, err))
 			return false;
-		learn(t, c->ref, NULL);
+		remember_object(t, c->ref, NULL);
 		return true;
 	}
 	if (!kube->apply(kube->self, t->arena, &apply, 1, err))
 		return false;
-	learn(t, c->ref, apply.live);
+	remember_object(t, c->ref, apply.live);
 	return true;
 }
 
@@ -68,7 +68,7 @@ static bool write_all(struct txn *t, const struct kube_ops *kube, struct err *er
 {
 	vec_foreach (const struct txn_change *, c, &t->changes)
 		if (!write_one(t, c, kube, err)) {
-			/* What the handler decided from is out of date. */
+			/* The handler used a stale object, so read it again. */
 			if (err->code == ERR_CONFLICT)
 				txn_read_entry(t, c->ref)->done = false;
 			return false;
@@ -76,7 +76,7 @@ static bool write_all(struct txn *t, const struct kube_ops *kube, struct err *er
 	return true;
 }
 
-static void begin(struct txn *t)
+static void reset_results(struct txn *t)
 {
 	t->response = (struct web_response){ .status = 500 };
 	t->changes = (struct vec){ .n = 0 };
@@ -84,21 +84,21 @@ static void begin(struct txn *t)
 	t->incomplete = false;
 }
 
-static void refuse(struct txn *t, const struct err *err)
+static void reply_with_error(struct txn *t, const struct err *err)
 {
-	const bool later = err->code == ERR_TIMEOUT || err->code == ERR_UNAVAILABLE;
+	const bool is_transient = err->code == ERR_TIMEOUT || err->code == ERR_UNAVAILABLE;
 
 	t->events = t->notices = (struct vec){ .n = 0 };
 	t->response = (struct web_response){ .status = 0 };
 	if (err->code == ERR_CONFLICT)
 		fault_reply(t, 409,
 			"the object was changed by other requests at the same time: try again");
-	else if (later)
+	else if (is_transient)
 		fault_reply(t, 503, "the Kubernetes API server is unavailable: try again");
 	else
 		fault_reply(t, err->code == ERR_LIMIT ? 413 : 500, "cannot save the change: %s",
 			err->msg);
-	if (later)
+	if (is_transient)
 		web_reply_header(t->arena, &t->response, "Retry-After", "5");
 }
 
@@ -107,7 +107,7 @@ void txn_run(struct txn *t, txn_fn *handler, const struct kube_ops *kube)
 	struct err err = { .code = ERR_CONFLICT };
 
 	for (int run = 0; run < MAX_RUNS; run++) {
-		begin(t);
+		reset_results(t);
 		handler(t);
 		if (!t->incomplete) {
 			if (write_all(t, kube, &err))
@@ -120,5 +120,5 @@ void txn_run(struct txn *t, txn_fn *handler, const struct kube_ops *kube)
 		fetch_all(t);
 		err.code = ERR_CONFLICT;
 	}
-	refuse(t, &err);
+	reply_with_error(t, &err);
 }

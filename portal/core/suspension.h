@@ -1,6 +1,7 @@
-/* An owner whose keys and tokens gateways refuse until a publisher resumes them.
+/* Suspended owners. Gateways refuse their keys and tokens until a publisher resumes them.
  *
- * A ConfigMap for each has {owner, reason, user, since}, so it outlasts the owner's applications.
+ * Each suspension is a ConfigMap with {owner, reason, user, since}, so it outlasts the owner's
+ * applications.
  */
 #ifndef PORTAL_CORE_SUSPENSION_H
 #define PORTAL_CORE_SUSPENSION_H
@@ -12,15 +13,17 @@
 struct json;
 struct txn;
 
+/* Returns the name of the owner's ConfigMap. */
 const char *suspension_object(struct txn *t, const char *owner);
 
-/* The ConfigMap's data, from the cache. NULL: the owner is not suspended. */
+/* Returns the cached data of that ConfigMap, or NULL if the owner is not suspended. */
 const struct json *suspension_of(struct txn *t, const char *owner);
 
-/* The same for all owners, as a list. */
+/* Returns a list with the data of all suspensions. */
 const struct json *suspensions_all(struct txn *t);
 
-/* New credentials would work until gateways have the next list. False: the response is 403. */
+/* Responds with 403 and returns false if the owner is suspended. Call it before issuing
+ * credentials, which would otherwise work until the gateways fetch the next deny list. */
 bool suspension_require_none(struct txn *t, const char *owner) MUST_CHECK;
 
 #endif

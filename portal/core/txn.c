@@ -69,7 +69,7 @@ static struct txn_change *change(struct txn *t, enum change_type type, struct re
 
 void txn_create(struct txn *t, struct json *body)
 {
-	/* A version that no object has: the write succeeds only if there is no object. */
+	/* No object has this version, so the write conflicts if the object exists. */
 	json_set_str(t->arena, json_sub(t->arena, body, "metadata"), "resourceVersion", "1");
 	change(t, CHANGE_CREATE, ref_of(body))->body = body;
 }

@@ -1,10 +1,13 @@
 /* One request, handled as an optimistic transaction over Kubernetes objects.
  *
- * A handler is a pure function of a struct txn: it reads the portal's state, notes the objects that
- * it wants to read or write, and fills the response. txn_run carries that out. If an object was not
- * known yet, or somebody else changed it first, it is read and the handler runs again from the
- * beginning: what an earlier run noted is forgotten. The response is sent when everything is
- * written. Requests to other servers are noted like reads, and each is made once.
+ * A handler is a pure function of a struct txn. It reads the portal's cache, records the objects
+ * that it wants to read or write, and fills the response. txn_run then does the I/O. If an object
+ * has not been read yet, or a write conflicts, txn_run reads the object, discards the handler's
+ * results and runs the handler again. The response is sent when everything is written. Requests to
+ * other servers are recorded like reads, and each is made only once.
+ *
+ * Many functions that take a transaction return false or NULL if "the handler must return". They
+ * have then either set an error response, or requested a read and set t->incomplete.
  */
 #ifndef PORTAL_CORE_TXN_H
 #define PORTAL_CORE_TXN_H
@@ -28,7 +31,7 @@ struct txn;
 
 typedef void txn_fn(struct txn *t);
 
-/* Who asks, as far as the request proves it. */
+/* The roles of callers, in ascending order of privilege. */
 enum role {
 	ROLE_NONE,     /* nobody has signed in */
 	ROLE_CUSTOMER, /* from outside the company: see plans.h */
@@ -38,25 +41,26 @@ enum role {
 };
 
 struct caller {
-	const char *user; /* NULL: nobody */
+	const char *user; /* NULL for an anonymous caller */
 	enum role role;
-	struct vec groups; /* const char *: for APIs that only some may see */
-	const char *scope; /* of the REST token, words between blanks; NULL: a session, which may
-			      all that its role may */
+	struct vec groups; /* const char *, for APIs with restricted visibility */
+	/* The space-separated scopes of the REST token. This is NULL for a session, which is
+	 * limited only by its role. */
+	const char *scope;
 };
 
 enum {
 	TXN_MAX_PARAMS = 4
 };
 
-/* Stored totals of usage: see portal/usage/total.h. */
+/* A query for stored usage totals, and its result. See portal/usage/total.h. */
 struct txn_totals {
-	const char *filter; /* of subjects; NULL: none are wanted */
+	const char *filter; /* a NATS subject filter, or NULL if there is no query */
 	int64_t since_s;
 
 	bool done;
-	const char *failure; /* why they are not there, for people; NULL: they are */
-	struct vec texts;    /* const char *, by subject */
+	const char *failure; /* an error message for the user, or NULL on success */
+	struct vec texts;    /* const char *, sorted by subject */
 };
 
 struct totals_ops {
@@ -66,25 +70,25 @@ struct totals_ops {
 };
 
 struct txn {
-	/* for handlers */
+	/* Handlers use these members directly. */
 	struct arena *arena;
 	struct portal *portal;
 	const struct router *router;
 	const struct web_request *request;
 	const struct json *json;	    /* the body of a route that takes JSON: an object */
-	const char *params[TXN_MAX_PARAMS]; /* of the route's path, in order */
+	const char *params[TXN_MAX_PARAMS]; /* the path parameters, in order */
 	struct caller caller;
 	int64_t now_s;
 	struct web_response response;
 
-	/* noted by handlers, through the functions below */
+	/* Handlers fill these members through the functions below. */
 	struct vec reads;   /* struct txn_read * */
 	struct vec fetches; /* struct txn_fetch * */
 	struct vec changes; /* struct txn_change * */
 	struct vec events;  /* struct txn_event * */
 	struct vec notices; /* struct json *: see portal/mail/notice.h */
 	struct txn_totals totals;
-	bool incomplete; /* something has to be read first */
+	bool incomplete; /* the handler has to run again after a read */
 
 	const struct clock_ops *clock;
 	const struct fetch_ops *fetch;
@@ -99,23 +103,25 @@ struct txn_read {
 /* An HTTP request to another server, and its response. */
 struct txn_fetch {
 	const char *url;
-	const char *method;	    /* NULL: POST with a body, else GET */
-	const char *const *headers; /* "Name: value", ended by NULL; NULL: those of the default */
-	const char *form; /* the body, urlencoded unless headers say otherwise; NULL: none */
-	size_t form_n;	  /* 0: up to its first NUL */
-	const char *authorization; /* value of that header; NULL: none */
-	const char *ca;		   /* PEM: trusted beside the system's certificates; NULL: none */
-	bool plain_http;	   /* may go without TLS */
-	bool any_certificate;	   /* inside the cluster: gateways have certificates of their own */
-	int max_age_s;		   /* a response to a GET that is not older may serve again */
-	const char *console_user;  /* calls an API from the portal's pages; NULL: the portal's own
-				      request */
+	const char *method; /* defaults to POST if there is a body, and otherwise to GET */
+	/* A NULL-terminated list of "Name: value", or NULL for the default headers. */
+	const char *const *headers;
+	const char *form; /* the body, or NULL; urlencoded unless the headers name another type */
+	size_t form_n;	  /* 0 if the body is a C string */
+	const char *authorization; /* the value of that header, or NULL */
+	const char *ca;	      /* a PEM certificate to trust in addition to the system's, or NULL */
+	bool plain_http;      /* allows a URL without TLS */
+	bool any_certificate; /* skips verification, for self-signed gateways in the cluster */
+	int max_age_s;	      /* allows a cached response to a GET up to this age */
+	/* The user who calls an API from the portal's console, or NULL for the portal's own
+	 * requests. */
+	const char *console_user;
 
 	bool done;
-	int status;	  /* 0: there was no response, and body says why */
+	int status;	  /* 0 if there was no response, and body then has the reason */
 	const char *body; /* never NULL once done */
 	size_t body_n;
-	struct vec lines; /* char *, headers of the response as they came */
+	struct vec lines; /* char *, the raw header lines of the response */
 	int took_ms;
 };
 
@@ -126,8 +132,8 @@ struct fetch_ops {
 };
 
 enum change_type {
-	CHANGE_CREATE, /* there must be none of that name */
-	CHANGE_UPDATE, /* of exactly the version that body was made from */
+	CHANGE_CREATE, /* conflicts if the object exists */
+	CHANGE_UPDATE, /* conflicts if the object has changed since it was read */
 	CHANGE_DELETE,
 };
 
@@ -145,20 +151,21 @@ struct txn_event {
 	struct json *data;
 };
 
-/* The object as the API server has it. False: it has to be read first; return at once, the handler
- * runs again. *ret NULL: there is none. */
+/* Gets an object from the API server. *ret is NULL if it does not exist. Returns false if the
+ * object has to be read first: the handler must then return at once, and runs again. */
 bool txn_get(struct txn *t, struct ref ref, const struct json **ret) MUST_CHECK;
 
-/* The response to an HTTP request. NULL: it has to be made first; return at once, the handler runs
- * again. It is known again by url and form. */
+/* Returns the response to an HTTP request, which is identified by its url and form. Returns NULL if
+ * the request has to be made first: the handler must then return at once, and runs again. */
 const struct txn_fetch *txn_fetch(struct txn *t, struct txn_fetch wanted);
 
-/* The totals that were written since then; one filter for a transaction. NULL: t->totals.failure
- * has the reason, or else the handler returns at once and runs again. */
+/* Returns the usage totals that were written since since_s. A transaction can use only one filter.
+ * Returns NULL on a failure, which t->totals.failure describes, or if the totals have to be read
+ * first: the handler must then return at once, and runs again. */
 const struct vec *txn_totals(struct txn *t, const char *filter, int64_t since_s);
 
-/* Writes, carried out in this order after the handler has returned. body has kind, apiVersion,
- * metadata.namespace and name. */
+/* These functions queue writes, which are carried out in order after the handler has returned. A
+ * body needs kind, apiVersion, metadata.namespace and metadata.name. */
 void txn_create(struct txn *t, struct json *body);
 void txn_update(struct txn *t, const struct json *from, struct json *body);
 void txn_delete(struct txn *t, const struct json *object);
@@ -169,14 +176,14 @@ void txn_put_config_map(
 
 void txn_event(struct txn *t, const char *what, const char *subject, struct json *data);
 
-/* A new UUID of version 4. */
+/* Returns a new version 4 UUID. */
 char *txn_uuid(struct txn *t);
 
-/* For txn_run: the transaction's entry for an object, added if there is none. */
+/* Returns the entry of t->reads for an object, and adds one if necessary. txn_run uses it. */
 struct txn_read *txn_read_entry(struct txn *t, struct ref ref);
 
-/* Runs the handler and writes what it decided. Trouble becomes the response: 503 with Retry-After
- * if the API server does not answer, 409 if others keep changing the same object. */
+/* Runs the handler and carries out its writes. Responds with 503 and Retry-After if the API server
+ * is unavailable, and with 409 if the writes keep conflicting. */
 void txn_run(struct txn *t, txn_fn *handler, const struct kube_ops *kube);
 
 #endif

@@ -47,7 +47,7 @@ char *keygen_rsa(struct arena *a, int64_t now_s)
 	char *text;
 	long n;
 
-	/* It fails without memory or without random bits: neither can be waited for. */
+	/* These calls fail only without memory or entropy, and a retry would not help. */
 	if (!key || !x || !pem || !sign(x, key, now_s) ||
 		PEM_write_bio_PrivateKey(pem, key, NULL, NULL, 0, NULL, NULL) != 1 ||
 		PEM_write_bio_X509(pem, x) != 1)

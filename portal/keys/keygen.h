@@ -1,6 +1,5 @@
-/* New RSA keys. The one place of the portal's handlers where chance does not come from txn.clock:
- * OpenSSL draws its own.
- */
+/* Generates RSA keys. This is the only place where a handler's randomness comes from OpenSSL rather
+ * than from txn.clock. */
 #ifndef PORTAL_KEYS_KEYGEN_H
 #define PORTAL_KEYS_KEYGEN_H
 
@@ -10,11 +9,11 @@ struct arena;
 
 enum {
 	KEYGEN_RSA_BITS = 2048,
-	KEYGEN_DAYS = 3652, /* of the certificate */
+	KEYGEN_DAYS = 3652, /* the validity of the certificate */
 };
 
-/* A private key and a certificate that it signed itself, both PEM in one text: for verifiers that
- * are configured with certificates. Takes about 100 ms. */
+/* Returns a new private key and a self-signed certificate as one PEM text. The certificate is for
+ * verifiers that cannot use a bare key. This takes about 100 ms. */
 char *keygen_rsa(struct arena *a, int64_t now_s);
 
 #endif

@@ -23,10 +23,10 @@ static const char *const entries[KEYRING_ROLES] = { "current.pem", "next.pem", "
 struct keyring_cache {
 	struct keyring keyring;
 	struct arena *arena; /* of the keyring */
-	const char *version; /* of the Secret; NULL: none was read */
-	uint64_t changes;    /* of the indexer, when the version was compared */
-	const struct json
-		*proposal; /* made here because there is no Secret; the keyring is of it */
+	const char *version; /* the Secret's resourceVersion, or NULL if none has been read */
+	uint64_t changes;    /* indexer_changes at the last comparison of the version */
+	/* A generated Secret that is not stored yet, from which the keyring was read. */
+	const struct json *proposal;
 };
 
 static void cache_free(void *arg)
@@ -134,7 +134,7 @@ static bool read_secret(struct keyring_cache *c, const struct json *secret)
 	return read_keys(c->arena, secret, &c->keyring);
 }
 
-static bool is_noted(const struct txn *t)
+static bool write_is_queued(const struct txn *t)
 {
 	vec_foreach (const struct txn_change *, change, &t->changes)
 		if (ref_eq(change->ref, secret_ref(t)))
@@ -142,15 +142,16 @@ static bool is_noted(const struct txn *t)
 	return false;
 }
 
-/* The response is sent after the write, so nobody gets a token of keys that lost. */
+/* Generates a keyring and queues the creation of its Secret. Responses are sent after the write, so
+ * no client gets a token from keys that lose the race. */
 static const struct keyring *propose(struct txn *t, struct keyring_cache *c)
 {
 	if (!c->proposal) {
 		c->proposal = new_secret(t, t->portal->arena);
 		if (!read_secret(c, c->proposal))
-			abort(); /* we made it */
+			abort(); /* cannot happen, because new_secret made it */
 	}
-	if (!is_noted(t))
+	if (!write_is_queued(t))
 		txn_create(t, json_dup(t->arena, c->proposal));
 	return &c->keyring;
 }

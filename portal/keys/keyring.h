@@ -1,7 +1,7 @@
 /* The secrets of the installation: Secret KEYRING_SECRET in the portal's namespace.
  *
  * It has a random master secret, from which all other secrets are derived, and the keys that sign
- * tokens. Whichever replica needs it first makes it, by a write that succeeds for one of them only.
+ * tokens. The first replica that needs the Secret creates it, and concurrent attempts conflict.
  * Keys are parsed once and kept in memory as long as the Secret does not change.
  */
 #ifndef PORTAL_KEYS_KEYRING_H
@@ -18,17 +18,17 @@ struct txn;
 
 enum {
 	KEYRING_MASTER_BYTES = 32,
-	KEYRING_ROTATION_S = 90 * 24 * 3600, /* how long a key signs, and is published before it
-						does, and afterwards */
+	/* A key spends this long in each of the roles next, current and previous. */
+	KEYRING_ROTATION_S = 90 * 24 * 3600,
 };
 
-/* All are published, so that verifiers know a key long before the first token that it signs, and
- * until the last one has expired. */
+/* The keys of all roles are published, so that verifiers know a key long before the first token
+ * that it signs, and until the last one has expired. */
 enum keyring_role {
 	KEYRING_CURRENT,  /* signs access tokens */
-	KEYRING_NEXT,	  /* will */
-	KEYRING_PREVIOUS, /* did; there is none before the first rotation */
-	KEYRING_API_KEYS, /* signs API keys, which may be valid for years: it stays */
+	KEYRING_NEXT,	  /* becomes current at the next rotation */
+	KEYRING_PREVIOUS, /* was current until the last rotation, if there was one */
+	KEYRING_API_KEYS, /* never rotates, because API keys may be valid for years */
 	KEYRING_ROLES,
 };
 
@@ -39,12 +39,12 @@ struct keyring {
 	const char *jwks;  /* the document that publishes them (RFC 7517, 5) */
 };
 
-/* Valid until the handler returns. NULL: return at once; the Secret has to be read first, or it is
- * damaged, and the response is set. */
+/* Returns the keyring, which is valid until the handler returns. Returns NULL if the Secret has to
+ * be read first, or if it is damaged, in which case an error response is set. */
 const struct keyring *keyring_get(struct txn *t);
 
-/* A txn_fn to be run now and then: makes the Secret if it is missing, and rotates the keys when it
- * is time. Its write fails if another replica was first. */
+/* Creates the Secret if it is missing, and rotates the keys when they are due. The write conflicts
+ * if another replica was faster. */
 void keyring_keep(struct txn *t);
 
 #endif

@@ -15,17 +15,17 @@
 #include "portal/core/txn.h"
 
 enum {
-	OWNER_BYTES = 9, /* too many to choose a name with the hash of another */
+	OWNER_BYTES = 9, /* long enough that nobody can find a name with another user's hash */
 };
 
-/* Entries of the ConfigMap. Each line is "<id> <value> <end>[ <owner>]": one text is cheap for the
- * API server, which keeps an owner for each entry. */
+/* The ConfigMap's keys. Each has lines "<id> <value> <expiry>[ <owner>]". A key for each mark would
+ * be expensive, because the API server tracks a field manager for every key. */
 static const char *const entries[MARK_TYPES] = { "revoked", "grants" };
 
 struct marks_cache {
 	struct arena *arena;
-	const char *version; /* of the ConfigMap; NULL: there was none */
-	uint64_t changes;    /* of the indexer, when the version was compared */
+	const char *version; /* the ConfigMap's resourceVersion, or NULL if it did not exist */
+	uint64_t changes;    /* indexer_changes at the last comparison of the version */
 	struct vec marks[MARK_TYPES];
 };
 
@@ -60,7 +60,7 @@ const char *marks_owner(struct arena *a, const char *user)
 
 /* ---- reading ---- */
 
-/* One line; false: it is damaged, and left out. */
+/* Parses one line. Returns false if it is malformed. */
 static bool read_mark(char *line, struct mark *ret)
 {
 	char *value = strchr(line, ' ');
@@ -123,8 +123,8 @@ static struct json *map_of(struct txn *t, const struct json *data)
 		t->portal->ns, MARKS_CONFIG_MAP, LABEL_PART_OF, PART_OF, data);
 }
 
-/* What this transaction writes already; NULL: nothing. */
-static struct json *noted(const struct txn *t)
+/* Returns the ConfigMap that this transaction has queued for writing, or NULL. */
+static struct json *queued_body(const struct txn *t)
 {
 	vec_foreach (const struct txn_change *, change, &t->changes)
 		if (ref_eq(change->ref, map_ref(t)))
@@ -143,7 +143,7 @@ static const struct marks_cache *marks_of(struct txn *t)
 	map = indexer_get(settings, t->arena, t->portal->ns, MARKS_CONFIG_MAP);
 	if (!map && !txn_get(t, map_ref(t), &map))
 		return NULL;
-	if (!map && !noted(t))
+	if (!map && !queued_body(t))
 		txn_create(t, map_of(t, json_object(t->arena)));
 	c->changes = indexer_changes(settings);
 	if (!map || !str_eq(c->version, meta_version(map)))
@@ -197,7 +197,7 @@ static struct json *body_to_write(struct txn *t)
 
 	if (!marks_of(t))
 		return NULL;
-	body = noted(t);
+	body = queued_body(t);
 	if (body)
 		return body;
 	map = indexer_get(t->portal->settings, t->arena, t->portal->ns, MARKS_CONFIG_MAP);

@@ -1,8 +1,11 @@
-/* What has to be remembered about tokens, which are not stored themselves: ConfigMap
- * MARKS_CONFIG_MAP in the portal's namespace.
+/* Tokens are not stored, but their revocations and refreshes are, as marks in the ConfigMap
+ * MARKS_CONFIG_MAP of the portal's namespace.
  *
- * A mark is an id with a value and an end. Marks are written with the response's transaction, so a
- * replica that decided from older marks decides again. Expired ones go away with the next write.
+ * A mark is an id with a value and an expiry time. Marks are written in the request's transaction,
+ * so a handler that used stale marks runs again. Each write drops the expired marks.
+ *
+ * The functions that take a transaction return false or NULL if the handler must return (see
+ * txn.h).
  */
 #ifndef PORTAL_KEYS_MARKS_H
 #define PORTAL_KEYS_MARKS_H
@@ -19,9 +22,10 @@ struct txn;
 #define MARKS_CONFIG_MAP "wso2apim-tokens"
 
 enum mark_type {
-	MARK_REVOKED, /* a token for APIs by its jti, or "<key id>.*": gateways are told */
-	MARK_GRANT,   /* a sign-in with a password by its id: the last refresh token that was used,
-			 or MARK_ENDED; and "user:<owner>", see rest.c */
+	MARK_REVOKED, /* The jti of a revoked token, or "<key id>.*". Gateways get these marks. */
+	/* The id of a password grant. The value is the serial of the last refresh token that was
+	 * used, or MARK_ENDED. rest.c also stores "user:<owner>". */
+	MARK_GRANT,
 	MARK_TYPES,
 };
 
@@ -33,32 +37,30 @@ enum {
 struct mark {
 	const char *id;
 	int64_t value;
-	int64_t expires_s; /* 0: never */
-	const char *owner; /* see marks_owner; NULL: the line has none */
+	int64_t expires_s; /* 0 if it never expires */
+	const char *owner; /* see marks_owner; NULL if the stored line has none */
 };
 
-/* A user as a mark names one: short, and without spaces. */
+/* Returns the short hash by which marks identify a user. */
 const char *marks_owner(struct arena *a, const char *user);
 
-/* All that have not expired when they were read, by id: struct mark *, until the handler returns.
- * NULL: they have to be read first; return at once. */
+/* Returns the marks (struct mark *) that had not expired when they were read, sorted by id. They
+ * are valid until the handler returns. */
 const struct vec *marks_all(struct txn *t, enum mark_type type);
 
-/* *ret 0: there is no such mark. False: return at once. */
+/* Sets *ret to the value of a mark, or to 0 if there is none. */
 bool marks_get(struct txn *t, enum mark_type type, const char *id, int64_t *ret) MUST_CHECK;
 
-/* A copy of the unexpired marks as this transaction leaves them so far, by id. False: return at
- * once. */
+/* Copies the unexpired marks, sorted by id, including this transaction's changes. */
 bool marks_copy(struct txn *t, enum mark_type type, struct vec *ret) MUST_CHECK;
 
-/* Replaces all marks of the type in this transaction. False: return at once; the response is set if
- * they exceed MARKS_MAX_BYTES. */
+/* Replaces all marks of the type. Responds with 503 if they exceed MARKS_MAX_BYTES. */
 bool marks_write(struct txn *t, enum mark_type type, const struct vec *marks) MUST_CHECK;
 
 void marks_sort(struct vec *marks); /* by id */
 
-/* Whether a token of that jti is revoked: itself, or all of its key or secret. False: return at
- * once. */
+/* Sets *ret to whether the jti is revoked, either directly or by a wildcard for its key or
+ * secret. */
 bool marks_revoked(struct txn *t, const char *jti, bool *ret) MUST_CHECK;
 
 #endif

@@ -21,7 +21,7 @@ enum {
 
 /* ---- clients ---- */
 
-/* 28 characters [A-Za-z0-9_] that end in "a", as clients of the original know them. */
+/* The id has the form that WSO2's clients expect: 28 characters [A-Za-z0-9_] that end in "a". */
 char *rest_client_id(struct txn *t, const char *user, const char *name)
 {
 	char *mac = seal_mac(
@@ -60,10 +60,10 @@ static bool has_word(const char *list, const char *word, size_t n)
 	return false;
 }
 
-/* Those of the REST API; without any the token opens what needs no scope. */
-static const char *granted_scope(struct arena *a, const char *asked)
+/* Returns the requested "apim:" scopes, or "default", which opens only routes without a scope. */
+static const char *granted_scope(struct arena *a, const char *requested)
 {
-	char *rest = arena_dup(a, asked ? asked : "");
+	char *rest = arena_dup(a, requested ? requested : "");
 	struct str s;
 	char *word;
 
@@ -84,13 +84,14 @@ static bool is_part_of(const char *scope, const char *whole)
 
 /* ---- marks of grants ---- */
 
-/* The value of this mark is a time: the user's grants that expire until then have ended. */
+/* Returns the id of a user's cutoff mark. Its value is a time, and all of the user's grants that
+ * expire up to that time count as ended. */
 static const char *cutoff_id(struct txn *t, const char *owner)
 {
 	return arena_printf(t->arena, "user:%s", owner);
 }
 
-/* *ret: the serial of the last refresh token that was used, or MARK_ENDED. */
+/* Sets *ret to the serial of the last refresh token that was used, or MARK_ENDED. */
 static bool grant_get_mark(struct txn *t, const struct json *grant, int64_t *ret)
 {
 	const char *owner = marks_owner(t->arena, json_get_str(grant, "user"));
@@ -157,13 +158,13 @@ static bool grant_set_mark(struct txn *t, const struct json *grant, int64_t valu
 
 /* ---- tokens ---- */
 
-static int64_t least(int64_t x, int64_t y)
+static int64_t min_of(int64_t x, int64_t y)
 {
 	return x < y ? x : y;
 }
 
-/* grant: what a refresh token has: user, role, groups, scope, client, grant (its id), serial, end.
- */
+/* Issues an access token and a refresh token. `grant` is the refresh token's content: {user, role,
+ * groups, scope, client, grant, serial, end}. */
 static bool issue(struct txn *t, const struct json *grant, const char *scope, int64_t life_s,
 	struct rest_tokens *ret)
 {
@@ -173,7 +174,7 @@ static bool issue(struct txn *t, const struct json *grant, const char *scope, in
 	json_remove(access, "serial");
 	json_set_str(t->arena, access, "scope", scope);
 	ret->scope = scope;
-	ret->expires_in_s = least(life_s > 0 ? life_s : REST_TOKEN_LIFE_S, end_s - t->now_s);
+	ret->expires_in_s = min_of(life_s > 0 ? life_s : REST_TOKEN_LIFE_S, end_s - t->now_s);
 	ret->access = seal_text(t, SEAL_REST_TOKEN, access, t->now_s + ret->expires_in_s);
 	ret->refresh = seal_text(t, SEAL_REFRESH_TOKEN, grant, end_s);
 	return ret->access && ret->refresh;
@@ -209,7 +210,7 @@ enum rest_refresh rest_refresh(struct txn *t, const char *client, const char *to
 	if (!grant_get_mark(t, old, &used))
 		return REFRESH_LATER;
 	if (serial <= used) {
-		/* Two have it: the client and a thief. Nobody knows which one asks now. */
+		/* Reuse means theft, and the client cannot be told from the thief. */
 		if (!grant_set_mark(t, old, MARK_ENDED))
 			return REFRESH_LATER;
 		return REFRESH_INVALID;

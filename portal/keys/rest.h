@@ -1,8 +1,10 @@
-/* Programs at the REST API: their clients, made by /client-registration, and their tokens.
+/* The OAuth clients and tokens with which programs use the REST API. Such clients are created by
+ * /client-registration.
  *
- * A password opens a grant. It has one access token and one refresh token at a time that may be
- * used; a refresh token that comes again was stolen from somebody, so the grant ends (RFC 9700,
- * 4.14.2). Nothing is stored but a mark for each grant that was refreshed or has ended.
+ * A sign-in with a password starts a grant, which has one usable refresh token at a time. If a
+ * refresh token is used twice, it must have been stolen, so the grant ends (RFC 9700, 4.14.2).
+ * Nothing is stored except a mark (marks.h) for each grant that was refreshed or has
+ * ended.
  */
 #ifndef PORTAL_KEYS_REST_H
 #define PORTAL_KEYS_REST_H
@@ -20,7 +22,8 @@ enum {
 	REST_GRANT_LIFE_S = 24 * 3600, /* then the password is needed again */
 };
 
-/* The client that belongs to a user and a name: equal ones have equal ids. NULL: as seal_mac. */
+/* Derives a client id from the user and the client's name. Returns NULL if the handler must return
+ * (see txn.h). */
 char *rest_client_id(struct txn *t, const char *user, const char *name);
 char *rest_client_secret(struct txn *t, const char *id);
 bool rest_client_is_valid(struct txn *t, const char *id, const char *secret) MUST_CHECK;
@@ -32,29 +35,30 @@ struct rest_tokens {
 	int64_t expires_in_s;
 };
 
-/* After a password. life_s: of the access token; 0: the usual one. False: return at once. */
+/* Starts a grant after the password has been checked. life_s is the access token's lifetime, or 0
+ * for the default. Returns false if the handler must return (see txn.h). */
 bool rest_grant(struct txn *t, const char *client, const struct caller *caller, const char *scope,
 	int64_t life_s, struct rest_tokens *ret) MUST_CHECK;
 
 enum rest_refresh {
 	REFRESH_OK,
-	REFRESH_INVALID, /* not of this client, expired, used or revoked */
-	REFRESH_SCOPE,	 /* more is asked for than was granted */
-	REFRESH_LATER,	 /* return at once */
+	REFRESH_INVALID, /* the token is expired, used, revoked or another client's */
+	REFRESH_SCOPE,	 /* a requested scope was not granted originally */
+	REFRESH_LATER,	 /* the handler must return (see txn.h) */
 };
 
-/* scope NULL: as before. */
+/* Exchanges a refresh token for new tokens. A NULL scope keeps the granted scopes. */
 enum rest_refresh rest_refresh(struct txn *t, const char *client, const char *token,
 	const char *scope, int64_t life_s, struct rest_tokens *ret) MUST_CHECK;
 
-/* The caller of an access token for the REST API. False: it is not valid, or t->incomplete is set.
- */
+/* Finds the caller of a REST access token. Returns false if the token is invalid or t->incomplete
+ * is set. */
 bool rest_token_read(struct txn *t, const char *text, struct caller *ret) MUST_CHECK;
 
 enum rest_revocation {
 	REVOKE_DONE,
-	REVOKE_UNKNOWN,	    /* no token of the REST API */
-	REVOKE_NOT_CLIENTS, /* another client's */
+	REVOKE_UNKNOWN,	    /* it is not a token of the REST API */
+	REVOKE_NOT_CLIENTS, /* the token belongs to another client */
 	REVOKE_LATER,
 };
 

@@ -12,8 +12,8 @@
 #include "portal/core/txn.h"
 #include "portal/keys/keyring.h"
 
-/* salt · iv · ciphertext · tag. Each text has a key of its own, made from the salt: so random ivs
- * never repeat under one key, however many texts there are (NIST SP 800-38D, 8.3, allows 2^32). */
+/* A sealed text consists of salt, IV, ciphertext and tag. Its key is derived from the salt, so the
+ * limit of 2^32 random IVs for one key (NIST SP 800-38D, 8.3) is never reached. */
 enum {
 	SALT_BYTES = 16,
 	IV_BYTES = 12,
@@ -81,7 +81,7 @@ char *seal_text(struct txn *t, enum seal_use use, const struct json *content, in
 	return base64url_encode(t->arena, out, HEAD_BYTES + (size_t)n + TAG_BYTES);
 }
 
-/* The text; NULL: it was changed, or has another key. */
+/* Returns the plaintext, or NULL if authentication fails. */
 static char *decrypt(struct arena *a, const unsigned char key[SHA256_BYTES], char *sealed, size_t n)
 {
 	unsigned char *in = (unsigned char *)sealed;

@@ -1,9 +1,7 @@
-/* Texts that only the portal can read, and texts that only it can make: by the master secret of the
- * installation (keyring.h), so that every replica reads what another has made and nothing is
- * stored.
+/* Encrypts and authenticates texts with the installation's master secret (keyring.h). Any replica
+ * can open what another has sealed, so nothing has to be stored.
  *
- * All three return NULL if the secret is not known yet, with t->incomplete set: the handler returns
- * at once and runs again. (If the Secret is damaged, the response is set instead.)
+ * All three functions return NULL if keyring_get does, and the handler must then return.
  */
 #ifndef PORTAL_KEYS_SEAL_H
 #define PORTAL_KEYS_SEAL_H
@@ -15,13 +13,13 @@
 struct json;
 struct txn;
 
-/* A text of one use is unreadable for all others. */
+/* A text that was sealed for one use cannot be opened for another. */
 enum seal_use {
 	SEAL_REST_TOKEN, /* opens the REST API: {user, role, groups, scope, …} */
 	SEAL_REFRESH_TOKEN,
-	SEAL_API_TOKEN, /* opaque, for calls of APIs */
+	SEAL_API_TOKEN, /* an opaque access token for APIs */
 	SEAL_SESSION,	/* of the portal's pages */
-	SEAL_SIGN_IN,	/* between the portal and the OpenID provider */
+	SEAL_SIGN_IN,	/* the state parameter of an OpenID sign-in */
 };
 
 enum {
@@ -29,14 +27,15 @@ enum {
 	SEAL_MAC_CHARACTERS = 43,
 };
 
-/* Encrypted and authenticated (AES-256-GCM); characters of base64url. */
+/* Encrypts and authenticates the content with AES-256-GCM, and returns it in base64url. */
 char *seal_text(struct txn *t, enum seal_use use, const struct json *content, int64_t expires_s);
 
-/* NULL also if the text is not ours, for another use, or has expired. */
+/* Returns the content of a sealed text, or NULL if it is forged, expired or meant for another
+ * use. */
 const struct json *seal_open(struct txn *t, enum seal_use use, const char *text);
 
-/* A MAC of the text (HMAC-SHA-256), for a purpose that nothing else uses; characters of base64url.
- */
+/* Returns the text's HMAC-SHA-256 in base64url. Each purpose has its own key, and must be
+ * unique. */
 char *seal_mac(struct txn *t, const char *purpose, const char *text);
 
 #endif

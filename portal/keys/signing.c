@@ -136,7 +136,7 @@ const struct json *signing_verify(struct arena *a, const struct signing_key *k, 
 	struct err ignored;
 	size_t n;
 
-	/* Its header is one of ours, byte for byte: no algorithm to choose (RFC 8725, 3.1). */
+	/* The header must equal ours, so a token cannot choose its algorithm (RFC 8725, 3.1). */
 	if (!k->key || !payload || payload == last ||
 		(size_t)(payload - token) != strlen(k->header) ||
 		memcmp(token, k->header, strlen(k->header)) != 0)

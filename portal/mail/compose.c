@@ -48,7 +48,8 @@ static const char *binding_address(const struct composer *c, const struct bindin
 	return str_eq(b->issuer, c->provider.issuer) && email_is_valid(b->email) ? b->email : NULL;
 }
 
-/* NULL: the user has no verified address. Bindings are watched, so this reads nothing. */
+/* Returns the user's verified address, or NULL. The cache is enough, because bindings are
+ * watched. */
 static const char *user_address(const struct composer *c, const char *user)
 {
 	AUTO(arena_auto) struct arena *scratch = arena_new();
@@ -73,7 +74,7 @@ static struct vec publisher_addresses(const struct composer *c)
 
 struct subscribers {
 	const struct composer *composer;
-	const char *api; /* NULL: any */
+	const char *api; /* NULL selects all APIs */
 	struct vec addresses;
 };
 
@@ -193,6 +194,8 @@ static void suspension_compose(const struct composer *c, const struct json *noti
 			reason_text(c->t->arena, "The publisher wrote:", notice)));
 }
 
+/* Warns a subscriber that a quota of a day or longer is nearly or fully used. Each of the two
+ * warnings is sent once in a period. */
 static void quota_compose(struct composer *c, const struct entry *e, const struct json *notice)
 {
 	struct txn *t = c->t;
@@ -254,9 +257,10 @@ static void expiry_compose(void *arg, const struct application *app)
 	struct arena *a = c->t->arena;
 	struct json *days = json_object(a);
 
+	/* Skips replaced secrets. */
 	for (const struct client_key *k = app->keys; k < app->keys + KEY_TYPES; k++)
 		for (const struct key_secret *s = k->secrets; s < k->secrets + k->n_secrets; s++)
-			if (s->expires_s > c->t->now_s + SECRET_GRACE_S) /* not replaced */
+			if (s->expires_s > c->t->now_s + SECRET_GRACE_S)
 				expiry_add(c->t, days, s->issued_s, s->expires_s, s->label);
 	vec_foreach (const struct long_key *, k, &app->long_keys)
 		expiry_add(c->t, days, k->issued_s, k->expires_s, k->label);
@@ -272,7 +276,8 @@ static void expiry_compose(void *arg, const struct application *app)
 					json_str(keys), application_text(c, app->name, app->id)));
 }
 
-/* The successor is not named: only its page knows whether the reader may see it. */
+/* Describes a deprecation or its end. The text does not name the successor, because the recipient
+ * may not be allowed to see it. */
 static const char *deprecation_text(struct arena *a, const struct entry *e)
 {
 	if (e->state != STATE_DEPRECATED)

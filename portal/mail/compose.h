@@ -15,10 +15,11 @@ struct txn;
 struct mailing {
 	struct mail_settings settings;
 	struct vec mails;      /* struct mail *; none without a server, or with invalid settings */
-	bool lacks_publishers; /* a request had no recipient */
+	bool lacks_publishers; /* an approval request had no recipient */
 };
 
-/* notices: a list. The mails may be sent once the transaction has ended with status 204. */
+/* Composes the mails for a list of notices. They may be sent once the transaction has ended with
+ * status 204. */
 void mail_compose(struct txn *t, const struct json *notices, struct mailing *ret);
 
 #endif

@@ -46,11 +46,11 @@ bool ledger_open(struct txn *t, struct ledger *ret)
 	return true;
 }
 
-static bool count_take(struct ledger *l, const char *key, int64_t most)
+static bool count_take(struct ledger *l, const char *key, int64_t max)
 {
 	const int64_t n = json_get_int(l->counts, key, 0);
 
-	if (n >= most)
+	if (n >= max)
 		return false;
 	json_set_int(l->t->arena, l->counts, key, n + 1);
 	l->is_changed = true;

@@ -1,6 +1,6 @@
-/* What all replicas have mailed, in ConfigMap MAIL_LEDGER: today's counts, and the deprecations
- * and warnings that subscribers know of. Of two replicas only one can write it, so nothing is
- * mailed twice. */
+/* A record of sent mail that all replicas share, in the ConfigMap MAIL_LEDGER. It contains today's
+ * counts, and the deprecations and warnings that were sent. Concurrent writes conflict, so nothing
+ * is mailed twice. */
 #ifndef PORTAL_MAIL_LEDGER_H
 #define PORTAL_MAIL_LEDGER_H
 
@@ -15,7 +15,8 @@
 struct json;
 struct txn;
 
-/* For each day in UTC. Anybody may be able to register, so accounts also have a common limit. */
+/* Limits per UTC day. All accounts also share one limit, because registration may be open to
+ * anybody. */
 enum {
 	LEDGER_MAX_ACCOUNT_REQUESTS = 5,
 	LEDGER_MAX_REQUESTS = 200,
@@ -24,27 +25,28 @@ enum {
 
 struct ledger {
 	struct txn *t;
-	const struct json *object; /* NULL: none yet */
+	const struct json *object; /* NULL if the ConfigMap does not exist yet */
 	struct json *counts;	   /* by "requests", "user <name>" and "api <id>" */
 	struct json *deprecations; /* by the id of the API: its end date and successor */
 	struct str warnings;	   /* lines "<Unix time until which it is kept> <hash>" */
 	bool is_changed;
 };
 
-/* False: it has to be read first; return at once. */
+/* Reads the ledger. Returns false if an object has to be read first (see txn_get). */
 bool ledger_open(struct txn *t, struct ledger *ret) MUST_CHECK;
 
-/* Counts a request of that user. False: a limit is reached. */
+/* Counts an approval request of that user. Returns false if a daily limit is reached. */
 bool ledger_take_request(struct ledger *l, const char *user) MUST_CHECK;
 
-/* Records the terms of a deprecation; NULL: there is none. False: they are known, or the limit is
- * reached. */
+/* Records the terms of an API's deprecation, which are NULL if it is not deprecated. Returns false
+ * if no mail is due, because the terms are unchanged or the daily limit is reached. */
 bool ledger_take_deprecation(struct ledger *l, const char *api, const char *terms) MUST_CHECK;
 
-/* Records a warning until then. False: it is known, or the ledger is full. */
+/* Records a warning, which is kept until until_s. Returns false if it was sent already or the
+ * ledger is full. */
 bool ledger_take_warning(struct ledger *l, const char *id, int64_t until_s);
 
-/* Notes the write, if anything has changed. */
+/* Queues a write of the ledger, if it has changed. */
 void ledger_write(const struct ledger *l);
 
 #endif

@@ -12,12 +12,14 @@
 enum {
 	MAX_MESSAGE = 64 * 1024,
 	MAX_PLAIN_SUBJECT = 200,
-	WORD_BYTES = 39, /* fit into a line of 76 characters after "Subject: " (RFC 2047) */
+	/* An encoded word of this size fits into 76 characters after "Subject: " (RFC 2047). */
+	WORD_BYTES = 39,
 	LINE_BYTES = 57, /* 76 characters of base64 */
 	MAX_DATE = 40,
 };
 
-/* Bytes of the control character or Unicode line break at c; 0: it is none. */
+/* Returns the length in bytes of the control character or Unicode line break at c, or 0 for any
+ * other character. */
 static size_t control_length(const char *c)
 {
 	if ((unsigned char)*c < ' ' || *c == 0x7f)

@@ -1,5 +1,5 @@
-/* A mail as RFC 5322 text. Subject and body are encoded, so no text of a user can add a header, a
- * recipient or markup. */
+/* Formats a mail as RFC 5322 text. Subject and body are encoded, so no text of a user can add a
+ * header, a recipient or markup. */
 #ifndef PORTAL_MAIL_MESSAGE_H
 #define PORTAL_MAIL_MESSAGE_H
 
@@ -7,19 +7,19 @@ struct arena;
 struct txn;
 
 struct mail {
-	const char *from; /* both have passed email_is_valid */
+	const char *from; /* both addresses have passed email_is_valid */
 	const char *to;
 	const char *subject;
 	const char *body;
 };
 
-/* Headers and body in ASCII, but for the addresses, with CRLF. */
+/* Returns the headers and the body, with CRLF line endings. All but the addresses is ASCII. */
 const char *message_text(struct txn *t, const struct mail *m);
 
-/* A name for use within a line: control characters become spaces. */
+/* Replaces control characters with spaces, so that the text stays on one line. */
 const char *message_inline(struct arena *a, const char *text);
 
-/* Each line begins with "> ", so that a reader does not take it for the portal's own. */
+/* Prefixes each line with "> ", so that a user's text cannot be mistaken for the portal's. */
 const char *message_quote(struct arena *a, const char *text);
 
 #endif

@@ -1,4 +1,5 @@
-/* What a request asks to be mailed. Notices become mails after the response: see compose.h.
+/* A handler queues a notice to have a mail sent. Notices become mails after the response (see
+ * compose.h).
  *
  * A notice is {kind, user, api, application, name, owner, plan, reason, approved}. Its user made
  * the request, or gets the decision.
@@ -8,22 +9,22 @@
 
 #define NOTICE_REQUEST "request"
 #define NOTICE_DECISION "decision"
-#define NOTICE_SUSPENSION "suspension" /* without a reason: its end */
+#define NOTICE_SUSPENSION "suspension" /* a notice without a reason means "resumed" */
 #define NOTICE_QUOTA "quota"	       /* has the members of total_quota_alert */
-#define NOTICE_EXPIRY "expiry"	       /* look for keys that expire soon */
+#define NOTICE_EXPIRY "expiry"	       /* triggers a search for keys that expire soon */
 
 struct application;
 struct subscription;
 struct txn;
 
-/* The caller has asked for a plan that needs approval. */
+/* Notifies the publishers that the caller has requested a plan that needs approval. */
 void notice_request(struct txn *t, const struct application *app, const struct subscription *s);
 
-/* Call it after subscription_decide. */
+/* Notifies the subscriber of a publisher's decision. Call it after subscription_decide. */
 void notice_decision(struct txn *t, const struct application *app, const struct subscription *s);
 
-/* The user who gets mail about a subscription: the owner, or for a group the member who made the
- * last request. NULL: not known. */
+/* Returns the user who gets mail about a subscription, or NULL if none is known. That is the owner
+ * or, for a group, the member who made the last request. */
 const char *notice_recipient(const struct application *app, const struct subscription *s);
 
 #endif

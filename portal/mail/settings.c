@@ -43,8 +43,8 @@ static const char *entries_check(struct arena *a, const struct mail_settings *s,
 	return NULL;
 }
 
-/* libcurl sends the URL's path with EHLO. Its default is the pod's name, which strict servers
- * refuse (RFC 5321, 4.1.4). */
+/* Appends the portal's host to the server's URL, because libcurl sends the URL's path as the EHLO
+ * domain. Its default is the pod's name, which strict servers refuse (RFC 5321, 4.1.4). */
 static const char *server_with_domain(const struct txn *t, const char *server)
 {
 	const char *path = strchrnul(strstr(server, "//") + 2, '/');

@@ -16,7 +16,7 @@ struct search {
 	struct txn *t;
 	const char *issuer;
 	const char *subject;
-	const char *quoted_subject; /* as the text of an object has it */
+	const char *quoted_subject; /* the subject as a JSON string, for a quick search */
 	const char *user;	    /* the result */
 };
 

@@ -1,12 +1,12 @@
-/* Which account of the OpenID provider has a user name (ADR 71).
+/* Binds each user name to an account of the OpenID provider (ADR 71).
  *
  * Applications and personal tokens belong to names, and a provider can give a name to another
  * person. So the first sign-in binds the name to the ID token's iss and sub, in a ConfigMap with
- * the entries user, issuer and subject. That of the local user has neither issuer nor subject.
- * Entry email is the address that the provider had verified at the last sign-in, and publisherGroup
- * the group that made the person a publisher or administrator then.
+ * the entries user, issuer and subject. The local user's binding has neither issuer nor subject.
+ * Each sign-in updates two more entries: email is the verified address, and publisherGroup is the
+ * group that makes the person a publisher or administrator.
  *
- * All functions that return false need an object to be read first: return at once.
+ * binding_get and binding_find return false if an object has to be read first (see txn_get).
  */
 #ifndef PORTAL_PEOPLE_BINDING_H
 #define PORTAL_PEOPLE_BINDING_H
@@ -20,32 +20,34 @@ struct json;
 struct txn;
 
 struct binding {
-	const char *user; /* NULL: there is no binding */
+	const char *user; /* NULL if there is no binding */
 	const char *issuer;
 	const char *subject;
-	const char *email;	     /* NULL: none */
-	const char *publisher_group; /* NULL: none */
-	const struct json *object;   /* NULL: it is not stored yet */
+	const char *email;	     /* may be NULL */
+	const char *publisher_group; /* may be NULL */
+	const struct json *object;   /* NULL if the binding is not stored yet */
 };
 
-/* "portal-user-", and the first 32 digits of the name's SHA-256. */
+/* Returns the ConfigMap's name: "portal-user-" and the first 32 digits of the user name's
+ * SHA-256. */
 const char *binding_object(struct txn *t, const char *user);
 
 bool binding_get(struct txn *t, const char *user, struct binding *ret) MUST_CHECK;
 
-/* The same from the cache alone, in the arena. */
+/* Returns the user's binding from the cache, without reading from the API server. */
 struct binding binding_watched(struct txn *t, struct arena *a, const char *user);
 
-/* The binding of an account, among those that this replica has seen. */
+/* Searches the cached bindings for that of an account. */
 bool binding_find(
 	struct txn *t, const char *issuer, const char *subject, struct binding *ret) MUST_CHECK;
 
-/* struct binding *: those with a publisher_group that this replica has seen. */
+/* Returns the cached bindings (struct binding *) that have a publisher_group. */
 struct vec bindings_of_publishers(struct txn *t);
 
 bool binding_is_for(const struct binding *b, const char *issuer, const char *subject);
 
-/* If another replica binds the name first, the handler runs again and gets that binding. */
+/* Queues a write of the binding. If another replica binds the name first, the handler runs again
+ * and gets that binding. */
 void binding_write(struct txn *t, const struct binding *b);
 
 #endif

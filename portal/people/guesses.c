@@ -9,15 +9,15 @@
 
 enum {
 	SETS = 512,
-	WAYS = 8, /* counts of a set: where a key may be */
+	WAYS = 8, /* the table is set-associative, with this many counters in each set */
 	NETWORK_BYTES = 8,
 	MAX_SHIFT = 6, /* 64 s: more than GUESSES_MAX_WAIT_S */
 };
 
 struct count {
-	uint64_t key; /* 0: free */
+	uint64_t key; /* 0 if the slot is free */
 	int64_t last_s;
-	int64_t until_s; /* the next attempt */
+	int64_t until_s; /* the earliest time of the next attempt */
 	int64_t n;
 };
 
@@ -43,7 +43,7 @@ void guesses_free(struct guesses *g)
 
 /* ---- keys ---- */
 
-/* Whoever has an IPv6 address usually has its whole /64. */
+/* Reduces an IPv6 address to its /64, because a client usually controls that whole network. */
 static const char *network(struct arena *a, const char *peer)
 {
 	struct in6_addr address;
@@ -81,8 +81,8 @@ static const struct count *find(const struct guesses *g, uint64_t key, int64_t n
 	return &none;
 }
 
-/* The count of that key, or a new one in place of the oldest. */
-static struct count *take(struct guesses *g, uint64_t key, int64_t now_s)
+/* Returns the counter of that key. A new counter evicts the oldest one of its set. */
+static struct count *find_or_create(struct guesses *g, uint64_t key, int64_t now_s)
 {
 	struct count *set = g->at[key % SETS];
 	struct count *oldest = set;
@@ -102,7 +102,7 @@ static struct count *take(struct guesses *g, uint64_t key, int64_t now_s)
 
 static void add(struct guesses *g, uint64_t key, int64_t free_guesses, int64_t now_s)
 {
-	struct count *c = take(g, key, now_s);
+	struct count *c = find_or_create(g, key, now_s);
 	int64_t over = ++c->n - free_guesses;
 	int64_t wait_s = 0;
 
@@ -112,7 +112,7 @@ static void add(struct guesses *g, uint64_t key, int64_t free_guesses, int64_t n
 	c->until_s = now_s + wait_s;
 }
 
-/* ---- the rule ---- */
+/* ---- the backoff ---- */
 
 int64_t guesses_wait_s(const struct guesses *g, const char *user, const char *peer, int64_t now_s)
 {

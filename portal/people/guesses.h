@@ -1,17 +1,16 @@
-/* How often passwords were guessed: each wrong one makes the next attempt wait longer.
+/* Slows down password guessing with an exponential backoff.
  *
- * After GUESSES_FREE wrong passwords for one user, an address waits 1 s, 2 s, 4 s … up to
- * GUESSES_MAX_WAIT_S before the next one. Other users of the address do not wait: only the local
- * user can have a password that is worth guessing.
+ * After GUESSES_FREE wrong passwords for one user, a client address waits 1 s, 2 s, 4 s … up to
+ * GUESSES_MAX_WAIT_S before its next attempt. Other users at that address do not wait, because only
+ * the local user can have a password that is worth guessing.
  *
- * A second count has the wrong passwords for the user from everywhere. Past GUESSES_FREE_USER an
- * address waits after its first wrong password already. The first attempt of an address is always
- * checked at once: nobody can lock a person out from another address.
+ * A second counter sums the user's wrong passwords over all addresses. Beyond GUESSES_FREE_USER, an
+ * address has to wait after its very first wrong password. The first attempt of an address is never
+ * delayed, so nobody can lock a person out from another address.
  *
- * The right password ends the waiting of that address for that user. Counts end after
- * GUESSES_FORGET_S without a wrong password. They are in the memory of the replica, of fixed size:
- * when it is full, the counts that grew longest ago are forgotten. The addresses of an IPv6 network
- * /64 count as one.
+ * The right password resets the counter of that address and user. Counters expire after
+ * GUESSES_FORGET_S without a wrong password. Each replica keeps them in a table of fixed size,
+ * which evicts the least recently incremented ones. An IPv6 /64 network counts as one address.
  */
 #ifndef PORTAL_PEOPLE_GUESSES_H
 #define PORTAL_PEOPLE_GUESSES_H
@@ -27,11 +26,13 @@ enum {
 	GUESSES_FORGET_S = 3600,
 };
 
-/* Process lifetime. secret: random, so that nobody can choose what is forgotten. */
+/* Creates a table. The secret keys its hash and must be random, so that an attacker cannot choose
+ * which counters are evicted. */
 struct guesses *guesses_new(uint64_t secret);
 void guesses_free(struct guesses *g); /* accepts NULL */
 
-/* Seconds until the password may be checked; 0: now. peer: address of the client; NULL: unknown. */
+/* Returns the seconds until the next attempt is allowed, or 0 if it is allowed now. `peer` is the
+ * client's address, or NULL if it is unknown. */
 int64_t guesses_wait_s(const struct guesses *g, const char *user, const char *peer, int64_t now_s);
 
 void guesses_add(struct guesses *g, const char *user, const char *peer, int64_t now_s);

@@ -34,7 +34,7 @@ static struct json *new_local_user(struct txn *t)
 		base64_encode(a, password, strlen(password)));
 }
 
-/* Without the line break that `echo` and editors add: nobody could type it. */
+/* Returns an entry of the Secret without the final line break that `echo` and editors add. */
 static const char *entry(struct txn *t, const struct json *secret, const char *key)
 {
 	const char *text = data_entry(t->arena, secret, key, NULL);
@@ -67,7 +67,7 @@ bool secret_eq(const char *x, const char *y)
 	unsigned char b[SHA256_BYTES];
 	unsigned int differ = 0;
 
-	/* Of equal length, and nobody can choose how much of them is equal. */
+	/* Hashes have equal lengths, and an attacker cannot control their common prefix. */
 	sha256(x, strlen(x), a);
 	sha256(y, strlen(y), b);
 	for (size_t i = 0; i < SHA256_BYTES; i++)
@@ -82,7 +82,8 @@ void people_chore(struct txn *t)
 
 	if (!local_user_get(t, &user) || !binding_get(t, user.name, &binding))
 		return;
-	/* After a rename, no person of the provider gets the applications of the former name. */
+	/* Reserve the name, so that no OpenID account gets its applications if the local user is
+	 * renamed. */
 	if (!binding.user)
 		binding_write(t, &(struct binding){ .user = user.name });
 	t->response.status = 200;

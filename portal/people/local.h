@@ -10,17 +10,17 @@ struct txn;
 
 struct local_user {
 	const char *name;
-	const char *password; /* empty: the user is turned off */
+	const char *password; /* empty if the user is disabled */
 };
 
-/* From Secret PEOPLE_ADMIN_SECRET, which is made if it is missing. False: it has to be read first;
- * return at once. */
+/* Reads the user from the Secret PEOPLE_ADMIN_SECRET, and creates the Secret if it is missing.
+ * Returns false if an object has to be read first (see txn_get). */
 bool local_user_get(struct txn *t, struct local_user *ret) MUST_CHECK;
 
-/* 192 random bits as 32 characters of base64url. */
+/* Returns 192 random bits as 32 characters of base64url. */
 char *secret_new(struct txn *t);
 
-/* Takes the same time whatever differs. */
+/* Compares two secrets in constant time. */
 bool secret_eq(const char *x, const char *y);
 
 #endif

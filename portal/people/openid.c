@@ -23,7 +23,8 @@ enum {
 
 /* ---- requests ---- */
 
-static const struct txn_fetch *ask(struct txn *t, const struct provider *p, struct txn_fetch f)
+static const struct txn_fetch *provider_fetch(
+	struct txn *t, const struct provider *p, struct txn_fetch f)
 {
 	const struct txn_fetch *r;
 
@@ -45,10 +46,11 @@ static const struct json *object_of(struct txn *t, const struct txn_fetch *r)
 	return json_is_object(v) ? v : NULL;
 }
 
-/* For requests that succeed unless something is set up wrongly. */
-static const struct json *ask_object(struct txn *t, const struct provider *p, struct txn_fetch f)
+/* Fetches a JSON object. Any other response means a misconfiguration, and sets an error page. */
+static const struct json *provider_fetch_object(
+	struct txn *t, const struct provider *p, struct txn_fetch f)
 {
-	const struct txn_fetch *r = ask(t, p, f);
+	const struct txn_fetch *r = provider_fetch(t, p, f);
 	const struct json *v = r && r->status == 200 ? object_of(t, r) : NULL;
 
 	if (r && !v)
@@ -68,7 +70,7 @@ const struct json *openid_metadata(struct txn *t, const struct provider *p)
 	const struct json *m;
 
 	n -= n > 0 && p->issuer[n - 1] == '/';
-	m = ask_object(t, p,
+	m = provider_fetch_object(t, p,
 		(struct txn_fetch){
 			.url = arena_printf(t->arena, "%.*s/.well-known/openid-configuration",
 				(int)n, p->issuer),
@@ -108,7 +110,7 @@ static const char *encoded(struct arena *a, const char *text)
 	return s.ptr;
 }
 
-/* RFC 6749, 2.3.1: both parts are encoded like a form. */
+/* Returns the client's Basic credentials, with both parts form-encoded (RFC 6749, 2.3.1). */
 static const char *basic(struct arena *a, const char *id, const char *secret)
 {
 	const char *pair = arena_printf(a, "%s:%s", encoded(a, id), encoded(a, secret));
@@ -116,7 +118,8 @@ static const char *basic(struct arena *a, const char *id, const char *secret)
 	return arena_printf(a, "Basic %s", base64_encode(a, pair, strlen(pair)));
 }
 
-/* Every provider knows client_secret_basic unless its metadata lists others (Discovery 1.0, 3). */
+/* Returns whether the provider needs client_secret_post instead of the default, client_secret_basic
+ * (Discovery 1.0, 3). */
 static bool wants_secret_in_form(const struct json *metadata)
 {
 	const struct json *methods = json_get(metadata, "token_endpoint_auth_methods_supported");
@@ -130,7 +133,7 @@ static bool wants_secret_in_form(const struct json *metadata)
 	return post;
 }
 
-/* secret NULL: a public client. */
+/* Builds the token request. The secret is NULL for a public client. */
 static struct txn_fetch token_request(struct txn *t, const struct provider *p, const char *secret,
 	const struct json *metadata, const struct openid_code *c)
 {
@@ -152,7 +155,7 @@ static struct txn_fetch token_request(struct txn *t, const struct provider *p, c
 	return f;
 }
 
-/* The token response for the code. */
+/* Exchanges the code for tokens, and returns the token response. */
 static const struct json *redeem(struct txn *t, const struct provider *p,
 	const struct json *metadata, const struct openid_code *c)
 {
@@ -163,7 +166,7 @@ static const struct json *redeem(struct txn *t, const struct provider *p,
 
 	if (!provider_secret(t, &secret))
 		return NULL;
-	r = ask(t, p, token_request(t, p, secret, metadata, c));
+	r = provider_fetch(t, p, token_request(t, p, secret, metadata, c));
 	if (!r)
 		return NULL;
 	v = object_of(t, r);
@@ -183,8 +186,8 @@ static const struct json *redeem(struct txn *t, const struct provider *p,
 
 /* ---- the ID token ---- */
 
-/* NULL if the token is the provider's, for us and for this sign-in; else a word for people who set
- * it up. */
+/* Verifies that the provider issued the ID token for this client and this sign-in. Returns NULL on
+ * success, and otherwise the name of the failed check. */
 static const char *verify(struct txn *t, const struct provider *p, const struct jwk_set *keys,
 	const char *token, const char *nonce, const struct json **ret)
 {
@@ -212,11 +215,11 @@ static const char *verify(struct txn *t, const struct provider *p, const struct 
 	return str_empty(parts.token.subject) ? "sub" : NULL;
 }
 
-static const struct json *verified(struct txn *t, const struct provider *p,
+static const struct json *verified_claims(struct txn *t, const struct provider *p,
 	const struct json *metadata, const char *token, const char *nonce)
 {
-	const struct txn_fetch *r =
-		ask(t, p, (struct txn_fetch){ .url = json_get_str(metadata, "jwks_uri") });
+	const struct txn_fetch *r = provider_fetch(
+		t, p, (struct txn_fetch){ .url = json_get_str(metadata, "jwks_uri") });
 	const struct json *claims = NULL;
 	struct jwk_set keys;
 	const char *why;
@@ -265,18 +268,18 @@ static bool claims_are_complete(struct txn *t, const struct provider *p, const s
 	return openid_claim(t, claims, p->groups_claim) && openid_claim(t, claims, p->user_claim);
 }
 
-/* Some providers keep the ID token short. */
+/* Adds the claims of the userinfo endpoint, because some providers keep the ID token short. */
 static const struct json *with_userinfo(struct txn *t, const struct provider *p, const char *url,
 	const char *token, const struct json *claims)
 {
 	struct json *all = json_dup(t->arena, claims);
-	const struct json *more = ask_object(t, p,
+	const struct json *more = provider_fetch_object(t, p,
 		(struct txn_fetch){
 			.url = url, .authorization = arena_printf(t->arena, "Bearer %s", token) });
 
 	if (!more)
 		return NULL;
-	/* Core 1.0, 5.3.2: it may be somebody else's otherwise. */
+	/* The subjects must match, or the claims may be somebody else's (Core 1.0, 5.3.2). */
 	if (!str_eq(json_get_str(more, "sub"), json_get_str(claims, "sub"))) {
 		page_refuse(t, BAD_GATEWAY,
 			"The OpenID provider's userinfo and ID token have different subjects (sub).");
@@ -285,7 +288,7 @@ static const struct json *with_userinfo(struct txn *t, const struct provider *p,
 	json_foreach (v, more)
 		if (!json_get(claims, json_key(v)))
 			json_set(t->arena, all, json_key(v), json_dup(t->arena, v));
-	/* That of userinfo is about the address in userinfo. */
+	/* The email_verified of userinfo applies only to the address in userinfo. */
 	if (!json_get(claims, "email_verified") &&
 		!str_eq(json_get_str(all, "email"), json_get_str(more, "email")))
 		json_remove(all, "email_verified");
@@ -298,7 +301,7 @@ const struct json *openid_claims(struct txn *t, const struct provider *p,
 	const struct json *metadata = openid_metadata(t, p);
 	const struct json *tokens = metadata ? redeem(t, p, metadata, c) : NULL;
 	const struct json *claims =
-		tokens ? verified(t, p, metadata, json_get_str(tokens, "id_token"), c->nonce)
+		tokens ? verified_claims(t, p, metadata, json_get_str(tokens, "id_token"), c->nonce)
 		       : NULL;
 	const char *token = json_get_str(tokens, "access_token");
 	const char *url = json_get_str(metadata, "userinfo_endpoint");

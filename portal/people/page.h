@@ -7,19 +7,20 @@
 struct arena;
 struct txn;
 
-/* html: below the heading. */
+/* Responds with a page that has the title as its heading, followed by the HTML. */
 void page_reply(struct txn *t, int status, const char *title, const char *html);
 
-/* A sentence that says what is wrong, and a link to begin again. */
+/* Responds with an error page that has the message and a link to sign in again. */
 void page_refuse(struct txn *t, int status, const char *fmt, ...) PRINTF_LIKE(3, 4);
 
-/* 303: the browser goes there with GET. */
+/* Redirects with 303, which the browser follows with a GET. */
 void page_redirect(struct txn *t, const char *url);
 
-/* For element content and for attributes in double quotes. */
+/* Escapes text for element content and for attributes in double quotes. */
 const char *html_text(struct arena *a, const char *text);
 
-/* Where to go after the sign-in, from a request: a path of the portal's own; else "/". */
+/* Returns `to` if it is a path on the portal, and otherwise "/". This prevents open redirects after
+ * the sign-in. */
 const char *page_own_path(const char *to);
 
 #endif

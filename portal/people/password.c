@@ -1,3 +1,4 @@
+/* Checks passwords and personal tokens, with a backoff against guessing. See people.h. */
 #include <string.h>
 
 #include "lib/base/clock.h"
@@ -7,8 +8,8 @@
 #include "portal/people/people.h"
 #include "portal/people/personal.h"
 
-/* Of this replica. The local user has a table of its own: guesses for other names cannot displace
- * the counts that protect its password. */
+/* Returns this replica's table of wrong guesses. The local user has a table of its own: guesses for
+ * other names cannot displace the counts that protect its password. */
 static struct guesses *guesses(const struct txn *t, bool is_local_user)
 {
 	static struct guesses *tables[2];

@@ -1,7 +1,7 @@
-/* People: who asks, and what they may see.
+/* Authenticates the portal's users, and decides which APIs they may see.
  *
- * A person has a session (a cookie) after signing in on the portal's page, programs have a REST
- * token of /oauth2/token. Passwords are accepted for two purposes only: the sign-in page of the
+ * A person has a session (a cookie) after signing in on the portal's page, and a program has a REST
+ * token from /oauth2/token. Passwords are accepted for two purposes only: the sign-in page of the
  * local user, and clients of /client-registration. docs/how-to/portal/set-up-sign-in.md is the
  * manual.
  *
@@ -23,42 +23,47 @@ struct route_table;
 
 #define PEOPLE_ADMIN_SECRET "wso2apim-admin"
 
-/* A route_identify_fn: fills t->caller from the session cookie or from a REST token
+/* Implements route_identify_fn. Fills t->caller from the session cookie or from a REST token
  * (SEAL_REST_TOKEN with members user, role, groups, scope). */
 bool people_identify(struct txn *t);
 
 enum {
-	PEOPLE_LONG_PASSWORD = 32, /* as generated passwords and personal tokens are */
+	/* Generated passwords and personal tokens are at least this long. */
+	PEOPLE_LONG_PASSWORD = 32,
 };
 
 enum people_answer {
 	PEOPLE_OK,
 	PEOPLE_WRONG,
-	PEOPLE_LATER, /* guessed too often: answer 429 with Retry-After: *ret_wait_s */
+	PEOPLE_LATER, /* too many wrong guesses: respond with 429 and Retry-After */
 };
 
-/* Whether the password is that of the user: the local user's, or a personal token. ret and
- * ret_wait_s are filled for PEOPLE_OK and PEOPLE_LATER. If t->incomplete is set afterwards, the
- * answer means nothing: return at once, the handler runs again. Each wrong password is counted, see
- * guesses.h: ask once for each request. A right password of PEOPLE_LONG_PASSWORD bytes or more
- * never gets PEOPLE_LATER. */
+/* Checks a password, which is the local user's or a personal token. Fills *ret for PEOPLE_OK, and
+ * *ret_wait_s for PEOPLE_THROTTLED. If t->incomplete is set afterwards, the handler must ignore the
+ * result and return.
+ *
+ * Call it once for each request, because every wrong password is counted (guesses.h). A correct
+ * password of at least PEOPLE_LONG_PASSWORD bytes is never throttled.
+ */
 enum people_answer people_password(struct txn *t, const char *user, const char *password,
 	struct caller *ret, int64_t *ret_wait_s) MUST_CHECK;
 
-/* The same for the local user alone: personal tokens do not open the portal's pages. */
+/* Works like people_password, but refuses personal tokens, which must not open the portal's
+ * pages. */
 enum people_answer people_local_password(
 	struct txn *t, const char *user, const char *password, int64_t *ret_wait_s) MUST_CHECK;
 
-/* At start and every minute: creates the Secret of the local user and the binding of its name. */
+/* Creates the local user's Secret and the binding of its name, if they are missing. This is a
+ * background task. */
 void people_chore(struct txn *t);
 
-/* Whether the portal shows the API to this caller. Publishers see all. Others see prototypes and
- * published APIs, if spec.visibility includes them; a deprecated API only serves those who have
- * subscribed to it already. For customers it also needs a plan that is offered to them. */
+/* Returns whether the portal lists the API for this caller. Publishers see all APIs. Others see
+ * prototyped and published APIs whose spec.visibility includes them. Customers also need a plan
+ * that is offered to them. */
 bool people_may_see(const struct caller *c, const struct entry *e);
 
-/* Whether the caller may read it by its id: also when it is deprecated or retired, so that
- * its subscribers learn of that. */
+/* Returns whether the caller may open the API by its id. This includes deprecated and retired APIs,
+ * so that their subscribers can see that state. */
 bool people_may_open(const struct caller *c, const struct entry *e);
 
 extern const struct route_table people_routes;

@@ -15,7 +15,7 @@
 #include "portal/people/local.h"
 #include "portal/people/session.h"
 
-/* ---- the object ---- */
+/* ---- storage ---- */
 
 const char *personal_object(struct txn *t, const char *user)
 {
@@ -23,7 +23,8 @@ const char *personal_object(struct txn *t, const char *user)
 		t->arena, "portal-tokens-%.32s", sha256_hex(t->arena, user, strlen(user)));
 }
 
-/* As the API server has it, not as the watch knew it: a token that was taken back ends at once. */
+/* Reads the ConfigMap from the API server rather than the cache, so that revocation is
+ * immediate. */
 static bool get(struct txn *t, const char *user, const struct json **ret)
 {
 	return txn_get(
@@ -97,7 +98,7 @@ static void put(struct txn *t, const char *user, const struct vec *all)
 		txn_update(t, live, object);
 }
 
-/* ---- its owner's ---- */
+/* ---- managing tokens ---- */
 
 static const char *mac(struct txn *t, const char *token)
 {
@@ -161,14 +162,14 @@ bool personal_renew(struct txn *t, const char *user, const struct json *session)
 	return !t->incomplete;
 }
 
-/* ---- programs ---- */
+/* ---- checking a token ---- */
 
 bool personal_check(struct txn *t, const char *user, const char *token, struct caller *ret)
 {
 	struct vec all;
 	const char *id;
 
-	/* Nothing is read for a guess. */
+	/* A password without the prefix causes no request to the API server. */
 	if (!str_starts(token, PERSONAL_PREFIX) || !(id = mac(t, token)) ||
 		!personal_list(t, user, &all))
 		return false;

@@ -1,7 +1,9 @@
-/* Personal tokens: passwords that people make for their programs, each with a name and an end.
+/* Personal tokens are passwords that users create for their programs. Each has a name and an expiry
+ * date.
  *
- * A ConfigMap for each person (personal_object) has them by their MAC, with what a session has
- * about its owner. Nothing in it opens anything. Who deletes it ends all tokens of that person.
+ * A ConfigMap for each user (personal_object) stores the MAC of each token, with a copy of the
+ * owner's session data. It contains no usable credential. Deleting it revokes all of the user's
+ * tokens.
  */
 #ifndef PORTAL_PEOPLE_PERSONAL_H
 #define PORTAL_PEOPLE_PERSONAL_H
@@ -22,7 +24,7 @@ enum {
 	PERSONAL_MAX_LIFE_S = 366 * 86400,
 };
 
-/* So that people and scanners recognise one. */
+/* The prefix lets people and secret scanners recognise a token. */
 #define PERSONAL_PREFIX "apim_pat_"
 
 struct personal_token {
@@ -33,24 +35,27 @@ struct personal_token {
 	const struct json *session; /* of the owner, see session_get */
 };
 
-/* "portal-tokens-", and the first 32 digits of the user's SHA-256. */
+/* Returns the ConfigMap's name: "portal-tokens-" and the first 32 digits of the user name's
+ * SHA-256. */
 const char *personal_object(struct txn *t, const char *user);
 
-/* Those that have not expired, struct personal_token *, the newest first. False: return at once. */
+/* Lists the user's unexpired tokens (struct personal_token *), newest first. Returns false if an
+ * object has to be read first (see txn_get). */
 bool personal_list(struct txn *t, const char *user, struct vec *ret) MUST_CHECK;
 
-/* A new one, for the owner of the session; all is the result of personal_list. NULL: return at
- * once. */
+/* Creates a token for the session's owner and returns its text. `all` is the result of
+ * personal_list. Returns NULL if the handler must return (see txn.h). */
 const char *personal_add(struct txn *t, const char *user, const struct json *session,
 	const struct vec *all, const char *name, int64_t life_s);
 
 void personal_remove(struct txn *t, const char *user, const struct vec *all, const char *id);
 
-/* At a sign-in: the person's tokens get the groups of the session. Tokens without a subject become
- * the person's, and those of a former owner of the name are deleted. False: return at once. */
+/* Copies the groups of a new session to the person's tokens. Tokens without a subject become the
+ * person's, and those of a former owner of the name are deleted. Returns false if an object has to
+ * be read first (see txn_get). */
 bool personal_renew(struct txn *t, const char *user, const struct json *session) MUST_CHECK;
 
-/* Whether it is a token of this user. If t->incomplete is set the answer means nothing. */
+/* Returns whether the token is valid for this user. Ignore the result if t->incomplete is set. */
 bool personal_check(
 	struct txn *t, const char *user, const char *token, struct caller *ret) MUST_CHECK;
 

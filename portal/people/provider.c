@@ -76,7 +76,7 @@ bool provider_offers_registration(const struct provider *p)
 	return p->issuer && role_by_default(p) == ROLE_CUSTOMER;
 }
 
-/* The name without letter case, separators and a final "s". */
+/* Returns the name in lower case, without separators and a final "s". */
 static const char *entry_stem(struct arena *a, const char *name)
 {
 	char *stem = arena_dup(a, name);
@@ -89,8 +89,8 @@ static const char *entry_stem(struct arena *a, const char *name)
 	return stem;
 }
 
-/* Without such an entry, a default applies that can admit more people. Other unknown entries are
- * allowed, as in the releases. */
+/* Reports an entry that looks like a misspelled setting, because the default of that setting may
+ * admit more people. Other unknown entries are allowed, as in earlier releases. */
 static const char *misspelling_error(struct arena *a, const struct json *entries)
 {
 	static const char *const names[] = { "clientId", "userClaim", "groupsClaim", "admins",

@@ -1,6 +1,5 @@
-/* The company's OpenID provider, as ConfigMap PROVIDER_SETTINGS of the portal's namespace names it.
- * docs/how-to/portal/set-up-sign-in.md lists the entries.
- */
+/* The settings of the OpenID provider, from the ConfigMap PROVIDER_SETTINGS in the portal's
+ * namespace. docs/how-to/portal/set-up-sign-in.md lists the entries. */
 #ifndef PORTAL_PEOPLE_PROVIDER_H
 #define PORTAL_PEOPLE_PROVIDER_H
 
@@ -13,52 +12,57 @@
 
 #define PROVIDER_NO_LOGOUT "none"
 
-/* A line "name=value". Of lines with the same name, one must match. */
+/* A line "name=value" of requiredClaims. If several lines have the same name, one must match. */
 struct required_claim {
 	const char *name;
-	const char *value; /* NULL: the line is invalid, and matches nothing */
+	const char *value; /* NULL for an invalid line, which matches nothing */
 };
 
 struct provider {
-	const char *issuer; /* NULL: there is no provider */
+	const char *issuer; /* NULL if no provider is configured */
 	const char *client_id;
-	const char *user_claim;	  /* never NULL, as groups_claim */
-	const char *groups_claim; /* a name or a path, see openid_claim */
-	const char *admins;	  /* groups, one a line, as publishers; NULL: none */
+	const char *user_claim;	  /* never NULL */
+	const char *groups_claim; /* a name or a path (see openid_claim); never NULL */
+	/* Each of these four lists has one group on each line, and may be NULL. */
+	const char *admins;
 	const char *publishers;
 	const char *subscribers;
 	const char *customers;
-	const char *default_role;   /* of people in none of these groups; never NULL */
+	const char *default_role;   /* for people in none of these groups; never NULL */
 	struct vec required_claims; /* struct required_claim * */
-	const char *trust_email;    /* "true": an address without email_verified gets mail */
-	const char *logout_url;	    /* NULL: the provider's own; or PROVIDER_NO_LOGOUT */
-	const char *hosts;	    /* besides that of PORTAL_URL, one a line; NULL: none */
-	const char *ca;		    /* PEM; NULL: none */
+	const char *trust_email;    /* if "true", an address without email_verified gets mail */
+	const char *logout_url;	    /* a URL, PROVIDER_NO_LOGOUT, or NULL to use discovery */
+	const char *hosts; /* hosts besides that of PORTAL_URL, one on each line, or NULL */
+	const char *ca;	   /* a PEM certificate, or NULL */
 	const struct json *entries; /* the ConfigMap's data */
 };
 
-/* False: it has to be read first; return at once. */
+/* Reads the settings. Returns false if an object has to be read first (see txn_get). */
 bool provider_get(struct txn *t, struct provider *ret) MUST_CHECK;
 
-/* Of the portal at the provider; NULL: a public client. False: return at once. */
+/* Reads the portal's client secret, which is NULL for a public client. Returns false if an object
+ * has to be read first (see txn_get). */
 bool provider_secret(struct txn *t, const char **ret) MUST_CHECK;
 
-/* What is wrong with the entries, to follow the ConfigMap's name in a sentence; NULL: nothing. */
+/* Validates the settings. Returns NULL, or the rest of a sentence that begins with the ConfigMap's
+ * name, such as "has no clientId". */
 const char *provider_error(struct arena *a, const struct provider *p);
 
-/* The highest role that a group gives, else the default. ROLE_NONE: no sign-in is allowed. */
+/* Returns the highest role of the groups, or else the default role. ROLE_NONE forbids the
+ * sign-in. */
 enum role provider_role(const struct provider *p, const struct vec *groups);
 
 bool provider_group_publishes(const struct provider *p, const char *group);
 
-/* Whether people may create their own accounts: only if those become customers. */
+/* Returns whether people may create their own accounts, which requires the default role
+ * "customer". */
 bool provider_offers_registration(const struct provider *p);
 
-/* Whether a text is one of the lines of a list; NULL: an empty list. */
+/* Returns whether the text is one of the lines of the list. A NULL list is empty. */
 bool list_has(const char *list, const char *text);
 
-/* Where the portal is for this request: "https://wso2apim:32001", from the Host header. NULL: that
- * host is not allowed. */
+/* Returns the portal's URL with the request's Host, such as "https://wso2apim:32001", or NULL if
+ * that host is not allowed. */
 const char *provider_own_url(const struct txn *t, const struct provider *p);
 
 #endif

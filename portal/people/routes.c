@@ -1,3 +1,4 @@
+/* The routes below /auth. */
 #include <string.h>
 
 #include "lib/base/arena.h"
@@ -13,7 +14,7 @@
 
 /* ---- the page of the local user ---- */
 
-static void show_form(struct txn *t, int status, const char *to, const char *trouble)
+static void show_form(struct txn *t, int status, const char *to, const char *error)
 {
 	struct arena *a = t->arena;
 
@@ -26,7 +27,7 @@ static void show_form(struct txn *t, int status, const char *to, const char *tro
 			"<label>Password<input name=\"password\" type=\"password\" "
 			"autocomplete=\"current-password\" required></label>\n"
 			"<button class=\"main\">Sign in</button></form>",
-			trouble ? arena_printf(a, "<p role=\"alert\">%s</p>\n", trouble) : "",
+			error ? arena_printf(a, "<p role=\"alert\">%s</p>\n", error) : "",
 			html_text(a, to)));
 }
 
@@ -41,7 +42,7 @@ static void password_sent(struct txn *t)
 	const char *to = page_own_path(web_get(form, "to"));
 	const char *user = web_get(form, "user");
 	const char *password = web_get(form, "password");
-	enum people_answer answer;
+	enum people_answer result;
 	int64_t wait_s;
 
 	if (!request_is_own(t)) {
@@ -49,13 +50,13 @@ static void password_sent(struct txn *t)
 			t, 403, "The form was submitted from another site. Sign in on this page.");
 		return;
 	}
-	answer = people_local_password(t, user ? user : "", password ? password : "", &wait_s);
+	result = people_local_password(t, user ? user : "", password ? password : "", &wait_s);
 	if (t->incomplete)
 		return;
-	if (answer == PEOPLE_OK) {
+	if (result == PEOPLE_OK) {
 		if (session_begin_local(t))
 			page_redirect(t, to);
-	} else if (answer == PEOPLE_WRONG) {
+	} else if (result == PEOPLE_WRONG) {
 		show_form(t, 401, to, "User or password is wrong.");
 	} else {
 		const char *seconds = arena_printf(t->arena, "%lld", (long long)wait_s);

@@ -32,8 +32,8 @@ bool session_begin(struct txn *t, const struct json *person)
 	return text != NULL;
 }
 
-/* Changes with the password, and does not tell it. */
-static const char *password_mark(struct txn *t, const struct local_user *local)
+/* Returns a value that changes with the password but does not reveal it. */
+static const char *password_mac(struct txn *t, const struct local_user *local)
 {
 	return seal_mac(t, "password of the local user", local->password);
 }
@@ -43,7 +43,7 @@ bool session_begin_local(struct txn *t)
 	struct local_user local;
 	const char *mark;
 
-	if (!local_user_get(t, &local) || !(mark = password_mark(t, &local)))
+	if (!local_user_get(t, &local) || !(mark = password_mac(t, &local)))
 		return false;
 	return session_begin(
 		t, json_format(t->arena, "{'user':%s,'password':%s}", local.name, mark));
@@ -61,7 +61,7 @@ bool session_read(struct txn *t, const struct json *session, struct caller *ret)
 
 	if (!mark)
 		return person_read(t, session, ret);
-	if (!local_user_get(t, &local) || !str_eq(password_mark(t, &local), mark))
+	if (!local_user_get(t, &local) || !str_eq(password_mac(t, &local), mark))
 		return false;
 	*ret = (struct caller){ .user = local.name, .role = ROLE_ADMIN };
 	return true;
@@ -89,13 +89,14 @@ bool request_is_own(const struct txn *t)
 	       str_eq(origin, arena_printf(t->arena, "%.*s://%s", (int)(end - url), url, host));
 }
 
-static bool changes_nothing(const char *method)
+static bool method_is_safe(const char *method)
 {
 	return str_eq(method, "GET") || str_eq(method, "HEAD") || str_eq(method, "OPTIONS");
 }
 
-/* A session without a subject may be that of anybody who had the name. Once the name is bound, it
- * must not create personal tokens, which the next sign-in would give to the name's owner. */
+/* Detects an old session without a subject whose name is now bound. Such a session may belong to
+ * anybody who had the name. It must not create personal tokens, which the next sign-in would give
+ * to the name's owner. */
 static bool session_is_superseded(struct txn *t, const struct json *session)
 {
 	struct binding binding;
@@ -110,10 +111,10 @@ static bool identify_session(struct txn *t)
 	const struct json *session = session_get(t);
 	struct caller caller;
 
-	/* One that is over is no mistake: the person is asked to sign in where it matters. */
+	/* An ended session is no error: routes that need a user ask for a new sign-in. */
 	if (!session || session_is_superseded(t, session) || !session_read(t, session, &caller))
 		return true;
-	if (!changes_nothing(t->request->method) && !request_is_own(t)) {
+	if (!method_is_safe(t->request->method) && !request_is_own(t)) {
 		fault_reply(t, 403,
 			"cross-site request refused: Origin is \"%s\"; a client that sends no Origin must "
 			"send the header X-Requested-With",
@@ -141,7 +142,8 @@ static bool identify_token(struct txn *t, const char *token)
 	return false;
 }
 
-/* Other paths check credentials themselves. */
+/* Detects an unauthenticated REST request with an Authorization header. Handlers outside /api/
+ * check such credentials themselves. */
 static bool wants_token(const struct txn *t)
 {
 	return str_starts(t->request->path, "/api/") && !t->caller.user && !t->incomplete &&

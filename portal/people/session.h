@@ -1,8 +1,9 @@
-/* Sessions: sealed texts in a cookie, so that every replica knows them and nothing is stored.
+/* A session is a sealed text (keys/seal.h) in a cookie, so every replica can verify it and
+ * nothing is stored.
  *
- * A session of the local user ends when the password changes, one of a person of the provider when
- * the issuer or the binding of the name does. The role is decided at each request, from the groups
- * at the sign-in.
+ * The local user's session ends when the password changes. An OpenID user's session ends when the
+ * issuer or the binding of the name changes. The role is computed for each request, from the groups
+ * that the user had at the sign-in.
  */
 #ifndef PORTAL_PEOPLE_SESSION_H
 #define PORTAL_PEOPLE_SESSION_H
@@ -22,27 +23,29 @@ enum {
 	SESSION_LIFE_S = 8 * 3600,
 };
 
-/* Sets the cookie of the local user. False: return at once. */
+/* Sets the cookie of the local user. Returns false if the handler must return (see txn.h). */
 bool session_begin_local(struct txn *t) MUST_CHECK;
 
-/* Sets the cookie of a person of the provider. False: return at once. */
+/* Sets the cookie of an OpenID user. Returns false if the handler must return (see txn.h). */
 bool session_begin(struct txn *t, const struct json *person) MUST_CHECK;
 
 void session_end(struct txn *t);
 
-/* What the caller's session has: a person (person.h), or {user, password} of the local
- * user, where password is a mark. NULL: there is no session, or it is over, or t->incomplete. */
+/* Returns the content of the caller's session: a person (person.h), or {user, password} for the
+ * local user, where `password` is a MAC of the password. Returns NULL if there is no valid session
+ * or t->incomplete is set. */
 const struct json *session_get(struct txn *t);
 
-/* Who that is now. False: the issuer or the password is another one by now, or t->incomplete. */
+/* Turns a session's content into a caller. Returns false if the session has ended as described
+ * above, or if t->incomplete is set. */
 bool session_read(struct txn *t, const struct json *session, struct caller *ret) MUST_CHECK;
 
-/* max_age_s 0: the browser forgets it. */
+/* Sets a cookie. A max_age_s of 0 deletes it. */
 void cookie_set(struct txn *t, const char *name, const char *value, int max_age_s);
 
-/* Whether a page of the portal sent the request, not one of another site: it has an Origin with the
- * host that it asks, or, without an Origin, the header X-Requested-With, which pages of other sites
- * cannot add. */
+/* Returns whether one of the portal's own pages sent the request, as a defence against CSRF. The
+ * Origin must match the Host. A request without an Origin needs X-Requested-With, which pages of
+ * other sites cannot add. */
 bool request_is_own(const struct txn *t);
 
 #endif

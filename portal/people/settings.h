@@ -11,15 +11,17 @@ struct arena;
 struct json;
 struct txn;
 
-/* What the watch knows; an object without LABEL_PART_OF is not watched and read each time. *ret
- * NULL: there is none. False: it has to be read first; return at once. */
+/* Gets an object from the cache, or from the API server if it lacks LABEL_PART_OF and so is not
+ * watched. *ret is NULL if it does not exist. Returns false if an object has to be read first (see
+ * txn_get). */
 bool settings_get(
 	struct txn *t, enum kind kind, const char *name, const struct json **ret) MUST_CHECK;
 
-/* The first line that is not empty, without the blanks around it; NULL: there is none. */
+/* Returns the first line that is not empty, without surrounding spaces, or NULL if there is
+ * none. */
 const char *settings_first_line(struct arena *a, const char *text);
 
-/* The same of an entry of a ConfigMap or Secret. */
+/* Applies settings_first_line to an entry of a ConfigMap or Secret. */
 const char *settings_line(struct arena *a, const struct json *settings, const char *key);
 
 #endif

@@ -21,7 +21,7 @@
 
 enum {
 	MAX_URL = 16 * 1024,
-	MAX_USER = 200, /* bytes; browsers keep cookies up to 4096 */
+	MAX_USER = 200, /* in bytes, because browsers limit cookies to 4096 */
 	MAX_ID_TOKEN = 4000,
 };
 
@@ -38,13 +38,13 @@ static const char *own_url(struct txn *t, const struct provider *p)
 	return url;
 }
 
-static void add(struct str *url, const char *name, const char *value)
+static void add_parameter(struct str *url, const char *name, const char *value)
 {
 	str_addf(url, "%c%s=", strchr(url->ptr, '?') ? '&' : '?', name);
 	str_add_url(url, value);
 }
 
-/* ---- to the provider ---- */
+/* ---- the redirect to the provider ---- */
 
 static const char *verifier_of(struct txn *t, const char *state)
 {
@@ -56,8 +56,9 @@ static const char *nonce_of(struct txn *t, const char *state)
 	return seal_mac(t, "OpenID nonce", state);
 }
 
-/* The same for all tabs: several sign-ins may be under way. */
-static const char *browser(struct txn *t)
+/* Returns the browser's random id. All tabs share it, because several sign-ins may be in
+ * progress. */
+static const char *browser_id(struct txn *t)
 {
 	const char *known = web_cookie(t->arena, t->request, SIGN_IN_COOKIE);
 	const char *fresh = secret_new(t);
@@ -65,10 +66,10 @@ static const char *browser(struct txn *t)
 	return known && strlen(known) == strlen(fresh) ? known : fresh;
 }
 
-static void go(struct txn *t, const struct provider *p, const struct json *metadata,
-	const char *own, const char *to, bool is_registration)
+static void redirect_to_provider(struct txn *t, const struct provider *p,
+	const struct json *metadata, const char *own, const char *to, bool is_registration)
 {
-	const char *mark = browser(t);
+	const char *mark = browser_id(t);
 	const char *state = seal_text(t, SEAL_SIGN_IN,
 		json_format(t->arena, "{'browser':%s,'to':%s}", mark, to),
 		t->now_s + SIGN_IN_LIFE_S);
@@ -82,22 +83,24 @@ static void go(struct txn *t, const struct provider *p, const struct json *metad
 	sha256(verifier, strlen(verifier), challenge);
 	str_init(&url, t->arena, MAX_URL);
 	str_add(&url, json_get_str(metadata, "authorization_endpoint"));
-	add(&url, "response_type", "code");
-	add(&url, "client_id", p->client_id);
-	add(&url, "redirect_uri", arena_printf(t->arena, "%s/auth/callback", own));
-	/* Where there is a scope for groups, the claim comes with it only. */
-	add(&url, "scope",
+	add_parameter(&url, "response_type", "code");
+	add_parameter(&url, "client_id", p->client_id);
+	add_parameter(&url, "redirect_uri", arena_printf(t->arena, "%s/auth/callback", own));
+	/* A provider that has the scope "groups" sends the groups claim only on request. */
+	add_parameter(&url, "scope",
 		json_has_str(json_get(metadata, "scopes_supported"), "groups")
 			? "openid profile email groups"
 			: "openid profile email");
-	/* Initiating User Registration 1.0. Other providers link to it from their sign-in page. */
+	/* See "Initiating User Registration 1.0". Other providers link to the registration from
+	 * their sign-in page. */
 	if (is_registration &&
 		json_has_str(json_get(metadata, "prompt_values_supported"), "create"))
-		add(&url, "prompt", "create");
-	add(&url, "state", state);
-	add(&url, "nonce", nonce_of(t, state));
-	add(&url, "code_challenge", base64url_encode(t->arena, challenge, sizeof(challenge)));
-	add(&url, "code_challenge_method", "S256");
+		add_parameter(&url, "prompt", "create");
+	add_parameter(&url, "state", state);
+	add_parameter(&url, "nonce", nonce_of(t, state));
+	add_parameter(
+		&url, "code_challenge", base64url_encode(t->arena, challenge, sizeof(challenge)));
+	add_parameter(&url, "code_challenge_method", "S256");
 	page_redirect(t, url.ptr);
 	cookie_set(t, SIGN_IN_COOKIE, mark, SIGN_IN_LIFE_S);
 }
@@ -121,7 +124,7 @@ static void begin(struct txn *t, bool is_registration)
 	if (!p.issuer) {
 		str_init(&url, t->arena, MAX_URL);
 		str_add(&url, "/auth/password");
-		add(&url, "to", to);
+		add_parameter(&url, "to", to);
 		page_redirect(t, url.ptr);
 		return;
 	}
@@ -131,7 +134,7 @@ static void begin(struct txn *t, bool is_registration)
 		return;
 	}
 	if ((own = own_url(t, &p)) && (metadata = openid_metadata(t, &p)))
-		go(t, &p, metadata, own, to, is_registration);
+		redirect_to_provider(t, &p, metadata, own, to, is_registration);
 }
 
 void sign_in(struct txn *t)
@@ -144,10 +147,11 @@ void sign_up(struct txn *t)
 	begin(t, true);
 }
 
-/* ---- and back ---- */
+/* ---- the callback ---- */
 
-/* {browser, to} of a sign-in that this browser began; NULL: return at once. */
-static const struct json *begun(struct txn *t, const char *state)
+/* Verifies that this browser began the sign-in, and returns the state's content {browser, to}.
+ * Returns NULL if the handler must return (see txn.h). */
+static const struct json *state_open(struct txn *t, const char *state)
 {
 	const char *mark = web_cookie(t->arena, t->request, SIGN_IN_COOKIE);
 	const struct json *content = mark ? seal_open(t, SEAL_SIGN_IN, state) : NULL;
@@ -160,7 +164,8 @@ static const struct json *begun(struct txn *t, const char *state)
 	return NULL;
 }
 
-/* The name that a person without a binding asks for. NULL: return at once. */
+/* Takes the name of a new user from the claims, and validates it. Returns NULL if the handler must
+ * return (see txn.h). */
 static const char *user_of(struct txn *t, const struct provider *p, const struct json *claims)
 {
 	const char *user = json_str(openid_claim(t, claims, p->user_claim));
@@ -180,7 +185,7 @@ static const char *user_of(struct txn *t, const struct provider *p, const struct
 		page_refuse(t, 403, "The user name is longer than %d bytes.", MAX_USER);
 		return NULL;
 	}
-	/* Programs send it with Basic authentication and as a form (portal/token/oauth/grant.c). */
+	/* Programs send the name in Basic credentials and in forms (portal/token/oauth/grant.c). */
 	if (strpbrk(user, " :") || !name_is_title(user)) {
 		page_refuse(t, 403,
 			"The user name \"%s\" contains a space, a colon or a control character. An "
@@ -192,8 +197,8 @@ static const char *user_of(struct txn *t, const struct provider *p, const struct
 	return user;
 }
 
-/* The person's name in the portal: the bound one, or a free one, for which *ret_bound has no
- * user. NULL: return at once. */
+/* Returns the name that is bound to the person, or else a free name, in which case ret_bound->user
+ * is NULL. Returns NULL if the handler must return (see txn.h). */
 static const char *user_resolve(struct txn *t, const struct provider *p, const struct json *claims,
 	struct binding *ret_bound)
 {
@@ -236,7 +241,8 @@ static bool groups_are_withheld(struct txn *t, const struct provider *p, const s
 	"The OpenID provider did not send your groups, because you have too many. An administrator " \
 	"can use application roles instead: groupsClaim in ConfigMap " PROVIDER_SETTINGS "."
 
-/* A person who is refused gets no more mail. */
+/* Stores the person's verified address and publisher group. A refused person loses both, and so
+ * gets no more mail. */
 static void binding_renew(struct txn *t, const struct provider *p, const struct json *claims,
 	const struct json *person, const struct binding *bound)
 {
@@ -275,7 +281,7 @@ static void begin_session(struct txn *t, const struct provider *p, const struct 
 	refusal = person_refusal(t, p, person);
 	if (!refusal || !is_new)
 		binding_renew(t, p, claims, person, &bound);
-	/* The owner of the name renews the tokens also when refused: they lose the groups, too. */
+	/* Update the tokens even if their owner is refused, so that they lose the groups too. */
 	if (!is_withheld && !(is_new && refusal) && !personal_renew(t, user, person))
 		return;
 	if (refusal) {
@@ -301,9 +307,9 @@ void sign_in_callback(struct txn *t)
 	const struct vec *query = &t->request->query;
 	const char *state = web_get(query, "state");
 	const char *code = web_get(query, "code");
-	const char *trouble = web_get(query, "error");
-	const char *more = web_get(query, "error_description");
-	const struct json *content = begun(t, state);
+	const char *error = web_get(query, "error");
+	const char *description = web_get(query, "error_description");
+	const struct json *content = state_open(t, state);
 	const struct json *claims;
 	const char *id_token;
 	struct provider p;
@@ -313,7 +319,8 @@ void sign_in_callback(struct txn *t)
 		return;
 	if (!code || !p.issuer || !p.client_id) {
 		page_refuse(t, 403, "The OpenID provider did not sign you in: %s. %s",
-			trouble ? trouble : "it sent no authorization code", more ? more : "");
+			error ? error : "it sent no authorization code",
+			description ? description : "");
 		return;
 	}
 	if (!(own = own_url(t, &p)))
@@ -328,10 +335,10 @@ void sign_in_callback(struct txn *t)
 		begin_session(t, &p, claims, id_token, page_own_path(json_get_str(content, "to")));
 }
 
-/* ---- the end ---- */
+/* ---- sign-out ---- */
 
-/* Where the provider ends its own session, so that the next sign-in asks for a password; NULL:
- * nowhere, or t->incomplete. */
+/* Returns the URL that ends the provider's own session, so that the next sign-in asks for a
+ * password. Returns NULL if there is none or t->incomplete is set. */
 static const char *end_url(struct txn *t, const struct provider *p)
 {
 	const char *id_token = web_cookie(t->arena, t->request, ID_TOKEN_COOKIE);
@@ -346,10 +353,11 @@ static const char *end_url(struct txn *t, const struct provider *p)
 		return NULL;
 	str_init(&url, t->arena, MAX_URL);
 	str_add(&url, at);
-	add(&url, "client_id", p->client_id);
-	add(&url, "post_logout_redirect_uri", arena_printf(t->arena, "%s/auth/logout", own));
+	add_parameter(&url, "client_id", p->client_id);
+	add_parameter(
+		&url, "post_logout_redirect_uri", arena_printf(t->arena, "%s/auth/logout", own));
 	if (!str_empty(id_token))
-		add(&url, "id_token_hint", id_token);
+		add_parameter(&url, "id_token_hint", id_token);
 	return url.ptr;
 }
 
@@ -365,13 +373,14 @@ void sign_out(struct txn *t)
 		url = end_url(t, &p);
 	if (t->incomplete)
 		return;
-	/* Whatever is wrong with the provider, the portal's session ends. */
+	/* The portal's session ends even if the provider fails. */
 	t->response = (struct web_response){ .status = 0 };
 	if (url)
 		page_redirect(t, url);
 	else
 		page_reply(t, 200, "Signed out", "<p><a href=\"/auth/login\">Sign in</a></p>");
-	/* The session last: curl 7.88 deletes only the last cookie of a response from its jar. */
+	/* End the session last: curl 7.88 deletes only the last cookie of a response from its
+	 * jar. */
 	cookie_set(t, ID_TOKEN_COOKIE, "", 0);
 	session_end(t);
 }

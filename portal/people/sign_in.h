@@ -1,8 +1,8 @@
 /* Sign-in at the company's OpenID provider: authorization code with PKCE (RFC 7636, RFC 9700).
  *
- * Nothing is stored between the redirect to the provider and the way back: state is a sealed text,
- * from which verifier and nonce are derived. It is good for the browser that began, which has a
- * cookie, so nobody can sign others in as somebody else.
+ * Nothing is stored between the redirect to the provider and the callback. The state parameter is a
+ * sealed text, from which the verifier and the nonce are derived. A cookie binds the state to the
+ * browser that began the sign-in, which prevents login CSRF.
  */
 #ifndef PORTAL_PEOPLE_SIGN_IN_H
 #define PORTAL_PEOPLE_SIGN_IN_H
@@ -10,7 +10,7 @@
 struct txn;
 
 enum {
-	SIGN_IN_LIFE_S = 1800, /* people look for a second factor, or choose a new password */
+	SIGN_IN_LIFE_S = 1800, /* leaves time to find a second factor or choose a new password */
 };
 
 #define SIGN_IN_COOKIE "__Host-apim-sign-in"

@@ -19,9 +19,9 @@ enum {
 	DATE_CHARACTERS = 10,
 };
 
-/* The caller's session; NULL: return at once. A program's token cannot make others that outlive
- * it. */
-static const struct json *session(struct txn *t)
+/* Returns the caller's session, or redirects to the sign-in and returns NULL. A REST token is not
+ * enough, because it must not create tokens that outlive it. */
+static const struct json *require_session(struct txn *t)
 {
 	const struct json *s = t->caller.user && !t->caller.scope ? session_get(t) : NULL;
 
@@ -41,7 +41,7 @@ static void show_token(struct txn *t, struct str *html, const struct personal_to
 		html_text(t->arena, token->id));
 }
 
-/* first: what has just happened, as HTML. */
+/* Responds with the form and the list of tokens. `first` is HTML for the top of the page. */
 static void show(struct txn *t, int status, const struct vec *all, const char *first)
 {
 	struct str html;
@@ -66,7 +66,7 @@ void token_page(struct txn *t)
 {
 	struct vec all;
 
-	if (session(t) && personal_list(t, t->caller.user, &all))
+	if (require_session(t) && personal_list(t, t->caller.user, &all))
 		show(t, 200, &all, "");
 }
 
@@ -79,7 +79,7 @@ static size_t utf8_characters(const char *text)
 	return n;
 }
 
-/* What is wrong with the form; NULL: nothing. */
+/* Validates the form. Returns an error message, or NULL if it is valid. */
 static const char *refusal(struct arena *a, const struct vec *all, const char *name, long days)
 {
 	if (str_empty(name) || utf8_characters(name) > PERSONAL_MAX_NAME)
@@ -97,7 +97,7 @@ void token_page_add(struct txn *t)
 	const char *name = web_get(&t->request->form, "name");
 	const char *days = web_get(&t->request->form, "days");
 	const long n = days ? strtol(days, NULL, 10) : 0;
-	const struct json *s = session(t);
+	const struct json *s = require_session(t);
 	const char *wrong;
 	const char *token;
 	struct vec all;
@@ -124,7 +124,7 @@ void token_page_revoke(struct txn *t)
 	const char *id = web_get(&t->request->form, "id");
 	struct vec all;
 
-	if (!session(t) || !personal_list(t, t->caller.user, &all))
+	if (!require_session(t) || !personal_list(t, t->caller.user, &all))
 		return;
 	personal_remove(t, t->caller.user, &all, id ? id : "");
 	if (!t->incomplete)

@@ -21,14 +21,14 @@ struct unpacking {
 	zip_t *zip;
 	const char *root; /* with its "/" */
 	size_t root_n;
-	size_t left; /* bytes that may still come */
+	size_t left; /* the bytes that are left of ARCHIVE_MAX_BYTES */
 	struct vec *files;
 	struct err *err;
 };
 
 /* ---- names ---- */
 
-/* Whether a name stays below the folder into which it is unpacked, on any system. */
+/* Returns whether a name stays below the folder into which it is unpacked, on any system. */
 static bool name_stays_inside(const char *name)
 {
 	if (*name == '/' || (*name && name[1] == ':')) /* "C:" */
@@ -52,7 +52,8 @@ bool archive_name_is_valid(const char *name)
 	return utf8_ok(name, strlen(name));
 }
 
-/* With "/" for the "\" that some programs of Windows write. NULL: refused. */
+/* Returns the name of entry i, or NULL if it is invalid. The "\" that some Windows programs write
+ * becomes "/". */
 static const char *name_of(struct unpacking *u, zip_uint64_t i)
 {
 	const char *raw = zip_get_name(u->zip, i, ZIP_FL_ENC_GUESS);
@@ -69,7 +70,7 @@ static const char *name_of(struct unpacking *u, zip_uint64_t i)
 	return NULL;
 }
 
-/* The first name decides which folder is the root. */
+/* Checks that a name is in the root folder, which the first name determines. */
 static bool has_root(struct unpacking *u, const char *name)
 {
 	size_t n = strcspn(name, "/");
@@ -150,7 +151,7 @@ static bool unpack(struct unpacking *u, zip_uint64_t i)
 	return ok;
 }
 
-/* ---- all ---- */
+/* ---- the whole archive ---- */
 
 static int by_name(const void *x, const void *y)
 {
@@ -227,7 +228,7 @@ bool archive_read(struct arena *a, const char *bytes, size_t n, struct vec *ret,
 	return ok;
 }
 
-/* ---- writing: from memory to memory, with valid names only allocation can fail ---- */
+/* ---- writing, in which only allocation can fail, because names are valid ---- */
 
 static void add(zip_t *zip, const char *name, const struct archive_file *f)
 {
@@ -240,7 +241,7 @@ static void add(zip_t *zip, const char *name, const struct archive_file *f)
 		source = zip_source_buffer(zip, f->bytes, f->n, 0);
 		i = source ? zip_file_add(zip, name, source, ZIP_FL_ENC_UTF_8) : -1;
 	}
-	/* A fixed time: nothing of ours depends on it. */
+	/* A fixed timestamp makes the archive reproducible. */
 	if (i < 0 || zip_file_set_dostime(zip, (zip_uint64_t)i, 0, 1 << 5 | 1, 0) != 0)
 		abort();
 }
@@ -261,7 +262,8 @@ static const char *written(struct arena *a, zip_source_t *source, size_t *ret_n)
 	return bytes;
 }
 
-/* Without what leads to another folder, or what libzip or other systems refuse in a name. */
+/* Makes a safe folder name: replaces path separators, a leading dot, and the characters that libzip
+ * or other systems refuse. */
 static const char *folder_name(struct arena *a, const char *text)
 {
 	char *name = arena_dupn(a, text, strnlen(text, ROOT_MAX_BYTES));

@@ -1,8 +1,8 @@
-/* Zip archives with one root folder, as clients send and get projects.
+/* Zip archives with one root folder, in which clients upload and download projects.
  *
- * An archive is refused if it could do harm where it is unpacked, here or by who exports it again:
- * names that lead out of the folder, links, duplicates, too many files or bytes. Bytes are counted
- * while they are unpacked, whatever the archive says about itself.
+ * An archive is refused if unpacking it could do harm, here or after a later export: if it has
+ * paths that leave the folder, links, duplicates, or too many files or bytes. Bytes are counted
+ * during unpacking, because the declared sizes may be false.
  */
 #ifndef PORTAL_PROJECT_ARCHIVE_H
 #define PORTAL_PROJECT_ARCHIVE_H
@@ -22,21 +22,21 @@ enum {
 };
 
 struct archive_file {
-	const char *name; /* below the root folder; that of a folder ends in "/" */
+	const char *name; /* relative to the root folder; a folder's name ends in "/" */
 	const char *bytes;
 	size_t n;
 };
 
-/* The files as struct archive_file *, in their order. */
+/* Unpacks an archive into a list of struct archive_file *, in the archive's order. */
 bool archive_read(
 	struct arena *a, const char *bytes, size_t n, struct vec *ret, struct err *err) MUST_CHECK;
 
-/* Whether a file of an archive can have this name: UTF-8 without control characters, but for tabs
- * and line breaks. The names from archive_read are valid. */
+/* Returns whether a file of an archive can have this name: UTF-8 without control characters, except
+ * for tabs and line breaks. The names from archive_read are valid. */
 bool archive_name_is_valid(const char *name);
 
-/* The files must have valid names. The same files give the same bytes. root: any text; what no
- * folder can be named becomes "-". */
+/* Packs files, which must have valid names, into a reproducible archive. `root` may be any text:
+ * characters that a folder name cannot have become "-". */
 const char *archive_write(
 	struct arena *a, const char *root, const struct vec *files, size_t *ret_n);
 

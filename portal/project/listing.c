@@ -1,4 +1,4 @@
-/* What a project says about its API → what the catalog lists. */
+/* Builds the catalog's description of an API from its project. */
 #include <string.h>
 
 #include "lib/api/document/openapi.h"
@@ -17,8 +17,8 @@ static const char *with_version(struct arena *a, const char *path, const char *v
 		  : path;
 }
 
-/* Where a gateway serves it, or will: the document decides. Without a path there, what the clients
- * put into api.yaml. */
+/* Returns the API's base path. The document takes precedence, because gateways use it, and the
+ * context in api.yaml is the fallback. */
 static const char *context_of(struct arena *a, const struct project *p)
 {
 	const char *path = json_get_str(p->document, "x-wso2-basePath");
@@ -33,7 +33,8 @@ static const char *context_of(struct arena *a, const struct project *p)
 	return *path == '/' ? path : arena_printf(a, "/%s", path);
 }
 
-/* A list of texts, or of objects with a name, or one text with commas. */
+/* Normalizes a list of strings, a list of objects with a name, or a comma-separated string to a
+ * list of names. Returns NULL if there are none. */
 static struct json *names(struct arena *a, const struct json *v)
 {
 	struct json *list = json_array(a);

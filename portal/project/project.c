@@ -38,7 +38,7 @@ static struct json *parse(struct arena *a, const char *file, const char *text, s
 	return NULL;
 }
 
-/* People forget the quotes of `version: 1.10`. */
+/* Restores a scalar's original text, so that an unquoted `version: 1.10` does not become 1.1. */
 static void keep_as_written(
 	struct arena *a, struct json *object, const char *key, const struct yaml_lines *lines)
 {
@@ -201,7 +201,7 @@ static struct archive_file *converted(
 	return f;
 }
 
-/* The project may have a file of the new name already, which nobody reads: it has to go. */
+/* Converts one file. If the project has an unused file with the new name, that file is dropped. */
 static void convert(struct arena *a, struct project *p, const char *prefix, const struct json *v,
 	enum project_format format)
 {

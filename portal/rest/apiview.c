@@ -50,7 +50,7 @@ const char *api_verb_member(const char *verb)
 
 #define OPEN "None"
 
-/* As gateways read it. */
+/* Returns an operation's authType, by the same rules that gateways apply. */
 static const char *auth_type(const struct json *document, const struct json *o)
 {
 	static const char disabled[] = "x-wso2-disable-security";
@@ -64,7 +64,7 @@ static const char *auth_type(const struct json *document, const struct json *o)
 	return type && !str_eq(type, OPEN) ? type : "Application & Application User";
 }
 
-/* Any one of them suffices. */
+/* Returns the scopes of an operation. A caller needs any one of them. */
 static struct json *scopes_of(struct arena *a, const struct json *document, const struct json *o)
 {
 	const char *scope = json_get_str(o, "x-scope");
@@ -94,7 +94,7 @@ static struct json *operation(struct arena *a, const struct json *document, cons
 		str_eq(auth, OPEN) ? json_array(a) : scopes_of(a, document, o));
 }
 
-/* {target, verb, authType, throttlingPolicy, scopes} for each operation. */
+/* Returns {target, verb, authType, throttlingPolicy, scopes} for each operation. */
 static struct json *operations(struct arena *a, const struct json *document)
 {
 	struct json *list = json_array(a);
@@ -126,8 +126,7 @@ struct json *api_details(
 		return v;
 	json_set(a, v, "securityScheme", json_of_texts(a, &e->security));
 	json_set(a, v, "businessInformation", json_object(a));
-	/* An object or null: clients refuse any other type. Where backends are, the portal does not
-	 * show. */
+	/* The portal does not reveal backends, and clients accept only an object or null here. */
 	json_set(a, v, "endpointConfig", json_null(a));
 	json_set(a, v, "operations", operations(a, document));
 	return v;

@@ -1,4 +1,4 @@
-/* APIs as clients read them. */
+/* The JSON representations of APIs in the REST API. */
 #ifndef PORTAL_REST_APIVIEW_H
 #define PORTAL_REST_APIVIEW_H
 
@@ -12,27 +12,30 @@ struct json;
 struct txn;
 struct vec;
 
-/* Whether the request is of the family v0.15, v0.16: the first parameter of all our paths is the
- * version, or the name of a part that has only that one. */
+/* Returns whether the request uses v0.15 or v0.16 of the REST API rather than v1. The first
+ * parameter of each path is the version, or "store" or "admin" in paths that exist only in
+ * v0.15. */
 bool is_old_family(const struct txn *t);
 
-/* One in a list. */
+/* Returns the short form of an API, for lists. */
 struct json *api_item(struct arena *a, const struct entry *e, bool is_old);
 
-/* The member of an OpenAPI path for an HTTP method in any case: "get"; NULL: there is none. */
+/* Returns the OpenAPI key of an HTTP method in any case, such as "get", or NULL for an unknown
+ * one. */
 const char *api_verb_member(const char *verb);
 
-/* Of the publisher; document: its OpenAPI document or NULL. */
+/* Returns the publisher's view of an API. `document` is its OpenAPI document, or NULL. */
 struct json *api_details(
 	const struct txn *t, const struct entry *e, const struct json *document, bool is_old);
 
-/* Of the store, whose tiers are objects; url: of the gateway, or NULL. */
+/* Returns the store's view of an API, in which tiers are objects. `url` is the gateway's, or
+ * NULL. */
 struct json *api_offer(const struct txn *t, const struct entry *e, const char *url);
 
-/* [{key, name, roles, description}]: what callers may ask for. */
+/* Adds the API's scopes to the list as {key, name, roles, description}, without duplicates. */
 void api_add_scopes(struct arena *a, struct json *list, const struct entry *e, bool is_old);
 
-/* {state, availableTransitions, checkItems}. */
+/* Returns the state and its allowed actions as {state, availableTransitions, checkItems}. */
 struct json *api_lifecycle(struct arena *a, enum lifecycle state);
 
 #endif

@@ -1,3 +1,4 @@
+/* The REST handlers with which publishers create and edit APIs. */
 #include <string.h>
 
 #include "lib/base/arena.h"
@@ -20,7 +21,8 @@ static const char *query_text(const struct txn *t, const char *name)
 	return web_get(&t->request->query, name);
 }
 
-/* The listed API and its project, to be changed. */
+/* Loads an API's record and project for editing. Returns NULL if the handler must return (see
+ * txn.h). */
 static const struct entry *open_project(
 	struct txn *t, const char *id, struct record *r, struct project *p)
 {
@@ -37,9 +39,9 @@ static bool save(struct txn *t, struct record *r, struct project *p)
 	return true;
 }
 
-/* ---- new ones ---- */
+/* ---- creating APIs ---- */
 
-static void take_new(struct txn *t, const struct json *api, const struct json *document)
+static void create_api(struct txn *t, const struct json *api, const struct json *document)
 {
 	struct project p;
 	struct record r;
@@ -55,10 +57,10 @@ void rest_api_create(struct txn *t)
 	const struct json *document = api ? sketch_document(t, t->json) : NULL;
 
 	if (document)
-		take_new(t, api, document);
+		create_api(t, api, document);
 }
 
-/* The document of an upload: part "file", or what the field has. */
+/* Parses the uploaded document, from the form field with that name or else from the part "file". */
 static struct json *read_document(struct txn *t, const char *field, struct err *err)
 {
 	const char *text = web_get(&t->request->form, field);
@@ -77,7 +79,8 @@ static struct json *read_document(struct txn *t, const char *field, struct err *
 	return project_document(t->arena, file->filename, file->bytes, file->n, err);
 }
 
-/* The form's additionalProperties, an object; NULL: the response is set. */
+/* Parses the form's additionalProperties. Sets an error response and returns NULL if it is not an
+ * object. */
 static const struct json *read_properties(struct txn *t)
 {
 	const char *text = web_get(&t->request->form, "additionalProperties");
@@ -109,7 +112,7 @@ void rest_api_import_document(struct txn *t)
 	fields = read_properties(t);
 	api = fields ? sketch_api(t, fields, document) : NULL;
 	if (api)
-		take_new(t, api, document);
+		create_api(t, api, document);
 }
 
 void rest_api_validate(struct txn *t)
@@ -169,7 +172,7 @@ void rest_api_update(struct txn *t)
 		intake_reply(t, &r, &p, 200);
 }
 
-/* Publishers get the project's own document, with backends. */
+/* Responds with the project's original document, which includes the backends. */
 void rest_api_document(struct txn *t)
 {
 	struct project p;
@@ -200,7 +203,8 @@ void rest_api_set_document(struct txn *t)
 
 /* ---- pictures ---- */
 
-/* By its first bytes: a browser must not take it for a page. NULL: no picture that is shown. */
+/* Detects an image type by its magic bytes, so that an upload is never served as a page. Returns
+ * NULL for an unsupported type. */
 static const char *picture_type(const char *bytes, size_t n)
 {
 	static const struct {

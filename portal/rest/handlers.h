@@ -1,12 +1,11 @@
-/* Handlers of the REST API's routes: see routes.c. The first parameter of each path is the family
- * (apiview.h), the second an id.
- */
+/* Handlers of the REST API's routes: see routes.c. The first parameter of each path selects the
+ * REST API's version (see is_old_family), and the second is an id. */
 #ifndef PORTAL_REST_HANDLERS_H
 #define PORTAL_REST_HANDLERS_H
 
 struct txn;
 
-/* publisher.c: APIs as those see them who publish them; subscribers see what the store shows */
+/* publisher.c: listing APIs, and their lifecycle. Subscribers see only what the store shows. */
 void rest_apis(struct txn *t);
 void rest_api(struct txn *t);
 void rest_api_delete(struct txn *t);
@@ -14,7 +13,7 @@ void rest_api_action(struct txn *t);
 void rest_api_lifecycle(struct txn *t);
 void rest_api_history(struct txn *t);
 
-/* design.c: what is in an API */
+/* design.c: creating and editing APIs */
 void rest_api_create(struct txn *t);
 void rest_api_update(struct txn *t);
 void rest_api_copy(struct txn *t);
@@ -25,7 +24,7 @@ void rest_api_set_document(struct txn *t);
 void rest_api_thumbnail(struct txn *t);
 void rest_api_set_thumbnail(struct txn *t);
 
-/* transfer.c: whole projects */
+/* transfer.c: importing and exporting projects */
 void rest_import_api(struct txn *t);
 void rest_export_api(struct txn *t);
 

@@ -12,8 +12,9 @@
 #include "portal/rest/apiview.h"
 #include "portal/rest/listed.h"
 
-/* Whole base paths are compared. Versions of one API may share theirs, and so may all that have
- * none. A running API has an address of its own, so its base path is free for others. */
+/* Checks that no other import has exactly this base path. Versions of one API may share theirs, and
+ * so may all that have none. A running API has an address of its own, so its base path is free for
+ * others. */
 static bool context_is_free(struct txn *t, const struct record *r, const char *title)
 {
 	const char *context = json_get_str(r->spec, "context");
@@ -29,7 +30,7 @@ static bool context_is_free(struct txn *t, const struct record *r, const char *t
 	return true;
 }
 
-static bool reaches(struct arena *a, enum lifecycle from, enum lifecycle to)
+static bool transition_exists(struct arena *a, enum lifecycle from, enum lifecycle to)
 {
 	json_foreach (next, json_get(api_lifecycle(a, from), "availableTransitions"))
 		if (str_eq(json_get_str(next, "targetState"), lifecycle_name(to)))
@@ -37,7 +38,8 @@ static bool reaches(struct arena *a, enum lifecycle from, enum lifecycle to)
 	return false;
 }
 
-/* The state that the project names, if the API's own allows it. */
+/* Finds the API's state after the import, which is the project's if the lifecycle allows that
+ * transition. */
 static bool state_after(
 	struct txn *t, const struct project *p, const struct entry *e, enum lifecycle *ret)
 {
@@ -57,7 +59,7 @@ static bool state_after(
 		return true;
 	}
 	/* A pipeline that imports the same project again must not undo a deprecation. */
-	if (reaches(t->arena, e->state, *ret) &&
+	if (transition_exists(t->arena, e->state, *ret) &&
 		!(e->state == STATE_DEPRECATED && *ret == STATE_PUBLISHED))
 		return true;
 	fault_reply(t, 409,
@@ -124,7 +126,7 @@ void intake_reply(struct txn *t, const struct record *r, const struct project *p
 			t->portal->ns, r->id, r->spec),
 		&e);
 	e.id = r->id;
-	if (r->entry && r->entry->api.name) { /* what its gateway does stays */
+	if (r->entry && r->entry->api.name) { /* the running gateway determines these fields */
 		e.context = r->entry->context;
 		e.scheme = r->entry->scheme;
 		e.security = r->entry->security;

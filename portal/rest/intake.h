@@ -1,4 +1,4 @@
-/* Taking a project into the portal, wherever it comes from. */
+/* Stores a project in the portal, whether it was imported or created through the REST API. */
 #ifndef PORTAL_REST_INTAKE_H
 #define PORTAL_REST_INTAKE_H
 
@@ -15,11 +15,11 @@ enum intake {
 	INTAKE_REPLACE, /* refused if there is no such API */
 };
 
-/* Notes the writes. An API that a gateway serves is joined: its state is not taken back to CREATED.
- * False: return at once; the response is set, or something has to be read first. */
+/* Validates the project and queues its writes. A project for a running API joins that API, and does
+ * not reset its state to CREATED. Returns false if the handler must return (see txn.h). */
 bool intake(struct txn *t, struct project *p, enum intake how, struct record *ret) MUST_CHECK;
 
-/* Answers with the API as it will be listed. */
+/* Responds with the API as it will be listed. */
 void intake_reply(struct txn *t, const struct record *r, const struct project *p, int status);
 
 #endif

@@ -9,18 +9,20 @@
 struct entry;
 struct txn;
 
-/* By its id, or as older clients name it: "<provider>-<name>-<version>". NULL: there is none that
- * the caller may see, and the response is 404; or it has to be read first. */
+/* Finds an API by its id, or by "<provider>-<name>-<version>" as older clients name it. Responds
+ * with 404 if there is none that the caller may open. Returns NULL if the handler must return (see
+ * txn.h). */
 const struct entry *api_listed(struct txn *t, const char *id);
 
-/* By name, whose case does not matter, and version. One that was imported is preferred. NULL: none,
- * or several gateways serve one and it is not clear which is meant. */
+/* Finds an API by its case-insensitive name and its version, and prefers an imported one. Returns
+ * NULL if there is none, or if several running APIs match. */
 const struct entry *api_named(struct txn *t, const char *name, const char *version);
 
-/* How many there are of that name and version, whoever may see them. */
+/* Counts the APIs with that name and version, regardless of their visibility. */
 size_t apis_named(struct txn *t, const char *name, const char *version);
 
-/* Whether the store offers it to the caller. A search_filter; arg: struct txn *. */
+/* Returns whether the store offers the API to the caller. This is a search_filter whose arg is the
+ * transaction. */
 bool api_is_offered(const void *arg, const struct entry *e);
 
 #endif

@@ -14,7 +14,9 @@ enum {
 	NAMES_MAX = 512,
 };
 
-/* "/api/am/store/{version:v1}/applications/{id}" → "applications"; NULL: of another part. */
+/* Returns a route's resource, such as "applications" for
+ * "/api/am/store/{version:v1}/applications/{id}". Returns NULL if the route is not in that part of
+ * the REST API (here "store"). */
 static const char *resource(struct arena *a, const char *path, const char *part, size_t n)
 {
 	const char *p = path + strlen(ROOT);
@@ -36,7 +38,8 @@ static void add_once(struct str *names, const char *name)
 	str_addf(names, "%s%s", names->len > 0 ? ", " : "", name);
 }
 
-/* The original has more. */
+/* Responds with 501 to a path of WSO2's REST API that the portal lacks, and lists the resources
+ * that it has. */
 void rest_missing(struct txn *t)
 {
 	const char *part = t->request->path + strlen(ROOT);

@@ -11,7 +11,7 @@
 
 enum {
 	URL_MAX = 16 * 1024,
-	NUMBER_MAX = INT32_MAX, /* what clients can read back */
+	NUMBER_MAX = INT32_MAX, /* the largest number that clients can parse */
 };
 
 static bool number(struct txn *t, const char *name, size_t otherwise, size_t *ret)
@@ -46,7 +46,7 @@ bool page_has(const struct page *p, size_t i)
 	return i >= p->offset && i - p->offset < p->limit;
 }
 
-/* The same request for another page. */
+/* Returns the URL of the current request with another offset. */
 static const char *link_to(struct txn *t, const struct page *p, size_t offset)
 {
 	struct str url;

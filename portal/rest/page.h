@@ -1,6 +1,6 @@
-/* Lists in pages: count, list, pagination.
+/* Paginated responses of the form {count, list, pagination}.
  *
- * count is that of the page: clients ask for the next page until it is 0.
+ * `count` is the size of this page, because clients request further pages until it is 0.
  */
 #ifndef PORTAL_REST_PAGE_H
 #define PORTAL_REST_PAGE_H
@@ -15,7 +15,7 @@ struct txn;
 
 enum {
 	PAGE_DEFAULT = 25,
-	PAGE_MAX = 1000, /* a larger limit gets so many */
+	PAGE_MAX = 1000, /* a larger limit is reduced to this */
 };
 
 struct page {
@@ -23,15 +23,16 @@ struct page {
 	size_t limit;
 };
 
-/* From the fields limit and offset of the query. False: the response is set. */
+/* Reads the query parameters limit and offset. Sets an error response and returns false if one is
+ * invalid. */
 bool page_read(struct txn *t, struct page *ret) MUST_CHECK;
 
 bool page_has(const struct page *p, size_t i);
 
-/* list: the items of this page, of total in all. */
+/* Responds with one page. `list` has its items, and `total` counts the items of all pages. */
 void page_of_items(struct txn *t, const struct page *p, size_t total, struct json *list);
 
-/* Everything on one page. */
+/* Responds with the whole list as a single page. */
 void page_of_all_items(struct txn *t, struct json *list);
 
 #endif

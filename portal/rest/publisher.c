@@ -39,7 +39,7 @@ void rest_apis(struct txn *t)
 	for (size_t i = page.offset; i < found.n && page_has(&page, i); i++) {
 		struct json *item = api_item(t->arena, found.at[i], is_old_family(t));
 
-		/* A search may find other things than APIs: clients look at the type. */
+		/* WSO2's search also finds other things than APIs, so clients check the type. */
 		if (is_search)
 			json_set_str(t->arena, item, "type", "API");
 		json_add(list, item);
@@ -57,8 +57,8 @@ void rest_api(struct txn *t)
 			t->arena, &t->response, 200, api_details(t, e, document, is_old_family(t)));
 }
 
-/* What runs in the cluster would be listed again. An import that nobody subscribed to may leave:
- * the running API stays as it was without it. */
+/* Checks that the API can be deleted, and otherwise responds with 409. A running API cannot,
+ * because it would be listed again. Its import can be deleted if it has no subscribers. */
 static bool may_delete(struct txn *t, const struct entry *e)
 {
 	const bool is_import = e->import.name && !e->is_state;

@@ -26,7 +26,7 @@ enum {
 	MS_PER_S = 1000,
 };
 
-static const char *store_name(struct txn *t, const char *id)
+static const char *project_map_name(struct txn *t, const char *id)
 {
 	return arena_printf(t->arena, "portal-project-%s", id);
 }
@@ -53,13 +53,15 @@ static struct json *history_of(struct arena *a, const struct json *object)
 	return json_is_array(list) ? list : json_array(a);
 }
 
-static bool open_id(struct txn *t, struct record *r)
+/* Reads the PortalAPI and the project's ConfigMap. Both are requested in the same run. */
+static bool read_objects(struct txn *t, struct record *r)
 {
 	const char *ns = t->portal->ns;
-	const bool have = txn_get(t, (struct ref){ KIND_PORTAL_API, ns, r->id }, &r->object);
+	const bool is_read = txn_get(t, (struct ref){ KIND_PORTAL_API, ns, r->id }, &r->object);
 
-	if (!txn_get(t, (struct ref){ KIND_CONFIG_MAP, ns, store_name(t, r->id) }, &r->store) ||
-		!have)
+	if (!txn_get(t, (struct ref){ KIND_CONFIG_MAP, ns, project_map_name(t, r->id) },
+		    &r->project_map) ||
+		!is_read)
 		return false;
 	r->history = history_of(t->arena, r->object);
 	r->overrides = meta_annotation(r->object, CATALOG_SETTINGS);
@@ -69,7 +71,7 @@ static bool open_id(struct txn *t, struct record *r)
 bool record_open(struct txn *t, const struct entry *e, struct record *ret)
 {
 	*ret = (struct record){ .id = e->id, .entry = e, .deprecated_s = e->deprecated_s };
-	if (!open_id(t, ret))
+	if (!read_objects(t, ret))
 		return false;
 	ret->spec = ret->object && !e->is_state ? json_dup(t->arena, json_get(ret->object, "spec"))
 						: spec_of(t->arena, e);
@@ -83,7 +85,7 @@ bool record_new(struct txn *t, const char *title, const char *version, struct re
 		arena_printf(t->arena, "%s/%s", title, version) };
 
 	*ret = (struct record){ .id = catalog_id(t->arena, name) };
-	if (!open_id(t, ret))
+	if (!read_objects(t, ret))
 		return false;
 	ret->spec = json_object(t->arena);
 	return true;
@@ -122,8 +124,9 @@ static const char *visibility_word(enum visibility v)
 	return words[v];
 }
 
-/* The keys of `apictl init`, in its order. */
-static struct json *api_of(struct arena *a, const struct entry *e)
+/* Builds api.yaml from a catalog entry, with the keys that `apictl init` writes, in the same
+ * order. */
+static struct json *api_yaml_of(struct arena *a, const struct entry *e)
 {
 	struct json *tiers = json_array(a);
 
@@ -141,14 +144,14 @@ static struct json *api_of(struct arena *a, const struct entry *e)
 bool record_project(struct txn *t, struct record *r, struct project *ret)
 {
 	size_t n = 0;
-	const char *archive = data_entry(t->arena, r->store, ARCHIVE, &n);
+	const char *archive = data_entry(t->arena, r->project_map, ARCHIVE, &n);
 	const struct json *document;
 	struct err err;
 
 	if (archive) {
 		if (project_read(t->arena, archive, n, ret, &err))
 			return true;
-		fault_reply(t, 500, "ConfigMap %s: %s", store_name(t, r->id), err.msg);
+		fault_reply(t, 500, "ConfigMap %s: %s", project_map_name(t, r->id), err.msg);
 		return false;
 	}
 	if (!record_document(t, r->entry, &document))
@@ -157,11 +160,12 @@ bool record_project(struct txn *t, struct record *r, struct project *ret)
 		document = json_format(t->arena,
 			"{'swagger':'2.0','info':{'title':%s,'version':%s},'paths':{}}",
 			r->entry->title, r->entry->version);
-	project_new(t->arena, api_of(t->arena, r->entry), document, ret);
+	project_new(t->arena, api_yaml_of(t->arena, r->entry), document, ret);
 	return true;
 }
 
-static bool fits(struct txn *t, const struct json *object, const char *what, const char *remedy)
+static bool check_size(
+	struct txn *t, const struct json *object, const char *what, const char *remedy)
 {
 	const size_t n = strlen(json_text(t->arena, object));
 
@@ -172,7 +176,7 @@ static bool fits(struct txn *t, const struct json *object, const char *what, con
 	return false;
 }
 
-/* A word with a typo would show an API to all that is meant for some. */
+/* Refuses an unknown visibility, because a typo would otherwise make a restricted API public. */
 static bool visibility_is_known(struct txn *t, const struct project *p)
 {
 	const char *word = json_get_str(p->api, "visibility");
@@ -184,7 +188,8 @@ static bool visibility_is_known(struct txn *t, const struct project *p)
 	return false;
 }
 
-/* Gateways refuse each call of a subscription with another one. */
+/* Refuses unknown tiers, because gateways would reject every call of a subscription with such a
+ * tier. */
 static bool tiers_exist(struct txn *t, const struct json *spec)
 {
 	json_foreach (tier, json_get(spec, "policies"))
@@ -197,8 +202,8 @@ static bool tiers_exist(struct txn *t, const struct json *spec)
 	return true;
 }
 
-/* An export lists the plans of the running API. They belong to spec.portal.plans, not to the
- * import. */
+/* Removes the running API's plans from an import's tiers. An exported project lists them, but they
+ * belong to spec.portal.plans. */
 static void plans_remove(struct arena *a, const struct entry *e, struct json *spec)
 {
 	struct json *tiers = json_array(a);
@@ -214,7 +219,7 @@ static void plans_remove(struct arena *a, const struct entry *e, struct json *sp
 bool record_set_project(struct txn *t, struct record *r, struct project *p)
 {
 	struct json *spec = project_listing(t->arena, p);
-	const char *name = store_name(t, r->id);
+	const char *name = project_map_name(t, r->id);
 	const char *state = json_get_str(r->spec, "state");
 	size_t n;
 	const char *archive = project_write(t->arena, p, &n);
@@ -224,20 +229,21 @@ bool record_set_project(struct txn *t, struct record *r, struct project *p)
 	json_set_str(t->arena, spec, "project", name);
 	plans_remove(t->arena, r->entry, spec);
 	r->spec = spec;
-	r->changed_store = json_format(t->arena,
+	r->new_project_map = json_format(t->arena,
 		"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'namespace':%s,'name':%s,"
 		"'labels':{%s:%s}},'binaryData':{'" ARCHIVE "':%s}}",
 		t->portal->ns, name, LABEL_PART_OF, PART_OF, base64_encode(t->arena, archive, n));
 	return visibility_is_known(t, p) && tiers_exist(t, spec) &&
-	       fits(t, spec, "the OpenAPI document",
+	       check_size(t, spec, "the OpenAPI document",
 		       "shorten descriptions and examples, or split the API") &&
-	       fits(t, r->changed_store, "the project",
+	       check_size(t, r->new_project_map, "the project",
 		       "remove what the portal does not need from Docs, Image and libs");
 }
 
 /* ---- state ---- */
 
-/* End date and successor belong to one deprecation. Those of spec.portal apply again. */
+/* Removes the sunset date and the successor that a publisher set, because they belong to one
+ * deprecation. The values of spec.portal then apply again. */
 static void deprecation_forget(struct arena *a, struct record *r)
 {
 	struct err ignored;
@@ -276,6 +282,7 @@ void record_set_state(struct txn *t, struct record *r, enum lifecycle state)
 
 /* ---- writing ---- */
 
+/* Serializes the last RECORD_MAX_HISTORY entries of the history. */
 static const char *history_text(struct txn *t, const struct json *history)
 {
 	const size_t n = json_len(history);
@@ -309,33 +316,35 @@ void record_write(struct txn *t, const struct record *r)
 	if (r->entry && r->entry->api.name)
 		json_set_str(t->arena, annotations, CATALOG_STATE_OVER, r->entry->own_state);
 	if ((r->entry && r->entry->api.name) ||
-		(!r->changed_store && meta_annotation(r->object, CATALOG_JOINED)))
+		(!r->new_project_map && meta_annotation(r->object, CATALOG_JOINED)))
 		json_set_str(t->arena, annotations, CATALOG_JOINED, "true");
-	/* First, as it decides who was first: the loser's project must not stay. */
+	/* Write the PortalAPI first, so that a conflict on it also skips the project's
+	 * ConfigMap. */
 	write_object(t, r->object,
 		json_format(t->arena,
 			"{'apiVersion':'wso2.com/v1alpha1','kind':'PortalAPI','metadata':"
 			"{'namespace':%s,'name':%s,'annotations':%j},'spec':%j}",
 			t->portal->ns, r->id, annotations, r->spec));
-	if (r->changed_store)
-		write_object(t, r->store, r->changed_store);
+	if (r->new_project_map)
+		write_object(t, r->project_map, r->new_project_map);
 }
 
 void record_delete(struct txn *t, const struct record *r)
 {
 	if (r->object)
 		txn_delete(t, r->object);
-	if (r->store)
-		txn_delete(t, r->store);
+	if (r->project_map)
+		txn_delete(t, r->project_map);
 }
 
-/* ---- what is left over ---- */
+/* ---- orphaned records ---- */
 
 struct search {
 	struct txn *t;
-	struct vec states; /* struct json *: those whose API is perhaps gone */
+	struct vec candidates; /* struct json *, the records whose API is not in the cache */
 };
 
+/* Returns the API in the annotation CATALOG_STATE_OF. Its name is NULL if there is none. */
 static struct ref api_of_state(struct arena *a, const struct json *object)
 {
 	const char *name = meta_annotation(object, CATALOG_STATE_OF);
@@ -345,7 +354,7 @@ static struct ref api_of_state(struct arena *a, const struct json *object)
 			       : (struct ref){ .name = NULL };
 }
 
-static bool find_state(void *arg, const char *text, size_t n)
+static bool collect_orphan(void *arg, const char *text, size_t n)
 {
 	struct search *s = arg;
 	struct arena *a = s->t->arena;
@@ -360,7 +369,7 @@ static bool find_state(void *arg, const char *text, size_t n)
 	api = api_of_state(a, object);
 	if (str_eq(ref_of(object).ns, p->ns) && api.name &&
 		!indexer_get(p->apis, a, api.ns, api.name))
-		vec_add(a, &s->states, object);
+		vec_add(a, &s->candidates, object);
 	return true;
 }
 
@@ -369,8 +378,8 @@ void record_chore(struct txn *t)
 	struct search s = { .t = t };
 	const struct json *live;
 
-	indexer_each(t->portal->portal_apis, NULL, find_state, &s);
-	vec_foreach (const struct json *, object, &s.states)
+	indexer_each(t->portal->portal_apis, NULL, collect_orphan, &s);
+	vec_foreach (const struct json *, object, &s.candidates)
 		if (txn_get(t, api_of_state(t->arena, object), &live) && !live)
 			txn_delete(t, object);
 	t->response.status = 204;

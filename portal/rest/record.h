@@ -1,8 +1,9 @@
-/* What the portal itself stores of an API: a PortalAPI in its own namespace, named by the API's id.
+/* A record is the portal's own data about an API: a PortalAPI in the portal's namespace, whose name
+ * is the API's id.
  *
- * One that was imported or made here also has its project, in ConfigMap "portal-project-<id>". One
- * that a gateway serves has a record only after somebody changed its state or imported a project
- * for it; api-svc's own PortalAPI is never written.
+ * An API that was imported or created in the portal also has a project, which is stored in the
+ * ConfigMap "portal-project-<id>". A running API has a record only after a publisher has changed
+ * its state or imported a project for it. The portal never writes the PortalAPIs of api-svc.
  */
 #ifndef PORTAL_REST_RECORD_H
 #define PORTAL_REST_RECORD_H
@@ -17,55 +18,56 @@ struct project;
 struct txn;
 
 enum {
-	RECORD_MAX_BYTES = 1024 * 1024, /* of an object, as JSON: Kubernetes stores no more */
+	RECORD_MAX_BYTES = 1024 * 1024, /* the limit that Kubernetes puts on an object's JSON */
 	RECORD_MAX_HISTORY = 50,
 };
 
 struct record {
 	const char *id;
-	const struct entry *entry; /* NULL: a new API */
+	const struct entry *entry; /* NULL for a new API */
 	struct json *spec;
-	struct json *history;  /* of states, the newest last */
-	const char *overrides; /* CATALOG_SETTINGS; NULL: none */
+	struct json *history;  /* the changes of the lifecycle state, newest last */
+	const char *overrides; /* the annotation CATALOG_SETTINGS, or NULL */
 	int64_t deprecated_s;
 
-	/* as it is stored; NULL: not yet */
+	/* The stored PortalAPI, the stored ConfigMap with the project, and that ConfigMap's new
+	 * version. Each is NULL if there is none. */
 	const struct json *object;
-	const struct json *store;
+	const struct json *project_map;
 
-	struct json *changed_store;
+	struct json *new_project_map;
 };
 
-/* All that return bool return false if the handler has to return: the response is set, or an object
- * has to be read first. */
+/* The functions below return false if the handler must return (see txn.h). */
 
-/* Of an API that is listed. */
+/* Loads the record of a listed API, or starts one if it has none. */
 bool record_open(struct txn *t, const struct entry *e, struct record *ret) MUST_CHECK;
 
-/* Of a new one. Its id follows from title and version, so that two replicas cannot make it twice.
- */
+/* Starts the record of a new API. Its id is derived from the title and version, so that two
+ * replicas cannot both create it. */
 bool record_new(
 	struct txn *t, const char *title, const char *version, struct record *ret) MUST_CHECK;
 
-/* The imported project, or one made of what is listed. */
+/* Loads the stored project, or builds one from the catalog entry if there is none. */
 bool record_project(struct txn *t, struct record *r, struct project *ret) MUST_CHECK;
 
-/* Title, tiers and all that a project says; the state stays. */
+/* Replaces the project and the spec that is derived from it. The lifecycle state is unchanged. */
 bool record_set_project(struct txn *t, struct record *r, struct project *p) MUST_CHECK;
 
 void record_set_state(struct txn *t, struct record *r, enum lifecycle state);
 
-/* Notes the writes; nothing is written before the handler has returned. */
+/* Queues the writes of the PortalAPI and, if it has changed, of the project. */
 void record_write(struct txn *t, const struct record *r);
 void record_delete(struct txn *t, const struct record *r);
 
-/* A txn_fn to be run now and then: deletes states of running APIs that are gone. */
+/* Deletes the records that only store the state of an API that no longer exists. This is a
+ * background task. */
 void record_chore(struct txn *t);
 
-/* The OpenAPI document as it is listed; *ret NULL: there is none. */
+/* Reads the published OpenAPI document. *ret is NULL if there is none. */
 bool record_document(struct txn *t, const struct entry *e, const struct json **ret) MUST_CHECK;
 
-/* The same in another arena, to be changed. */
+/* Reads a mutable copy of that document into another arena. */
 bool record_document_copy(
 	struct txn *t, struct arena *a, const struct entry *e, struct json **ret) MUST_CHECK;
 

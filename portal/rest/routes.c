@@ -52,7 +52,7 @@ static const struct route routes[] = {
 		"give an application to group:NAME; administrators also to a user",
 		rest_application_transfer, "?owner!"),
 
-	/* publisher; get-keys of subscribers begins here */
+	/* The publisher API. Subscribers may read it too, because `apictl get-keys` starts here. */
 	ROUTE("GET", PUBLISHER "/apis", ROLE_CUSTOMER, VIEW, BODY_NONE,
 		"search APIs: name, version, provider", rest_apis, "?query " PAGE),
 	ROUTE("GET", PUBLISHER_NEW "/search", ROLE_CUSTOMER, VIEW, BODY_NONE, "search APIs",
@@ -158,7 +158,7 @@ static const struct route routes[] = {
 	ROUTE("DELETE", STORE "/subscriptions/{id}", ROLE_CUSTOMER, SUBSCRIBE, BODY_NONE,
 		"end a subscription", rest_unsubscribe, NULL),
 
-	/* the same for clients of 3.0.x */
+	/* the store API for clients of 3.0.x */
 	ROUTE("GET", STORE_OLD "/apis", ROLE_CUSTOMER, SUBSCRIBE " " VIEW, BODY_NONE,
 		"search published APIs", rest_offers, "?query " PAGE),
 	ROUTE("GET", STORE_OLD "/applications", ROLE_CUSTOMER, SUBSCRIBE " " MOVE, BODY_NONE,
@@ -186,7 +186,7 @@ static const struct route routes[] = {
 		"subscribe an application to an API", rest_subscribe,
 		"applicationId! apiIdentifier! tier"),
 
-	/* a form: any body up to its size is taken and ignored */
+	/* All other paths get 501, and their bodies are ignored. */
 	MISSING("GET", BODY_NONE),
 	MISSING("POST", BODY_FORM),
 	MISSING("PUT", BODY_FORM),

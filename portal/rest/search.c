@@ -24,7 +24,7 @@ static const char *const keys[KEYS] = {
 };
 
 struct terms {
-	const char *of[KEYS]; /* patterns; NULL: any */
+	const char *of[KEYS]; /* a pattern for each key, or NULL to match anything */
 };
 
 /* ---- the query ---- */
@@ -37,8 +37,8 @@ static enum key key_at(const char *p)
 	return KEYS;
 }
 
-/* The text at *p, in quotes or up to a blank; *p is behind it afterwards. */
-static const char *take(struct arena *a, const char **p)
+/* Reads a quoted text or a single word, and advances *p past it. */
+static const char *read_value(struct arena *a, const char **p)
 {
 	const bool quoted = **p == '"';
 	const char *from = *p + quoted;
@@ -52,7 +52,7 @@ static const char *take(struct arena *a, const char **p)
 static struct terms parse(struct arena *a, const char *p)
 {
 	struct terms terms = { .of = { NULL } };
-	const char **open = NULL; /* a value that the next word belongs to */
+	const char **open = NULL; /* the unquoted value that the next word continues */
 	const char *words = NULL;
 
 	for (p += strspn(p, " "); *p; p += strspn(p, " ")) {
@@ -63,7 +63,7 @@ static struct terms parse(struct arena *a, const char *p)
 		if (k < KEYS)
 			p += strlen(keys[k]);
 		quoted = *p == '"';
-		text = take(a, &p);
+		text = read_value(a, &p);
 		if (k < KEYS) {
 			terms.of[k] = text;
 			open = quoted ? NULL : &terms.of[k];
@@ -85,8 +85,8 @@ static bool same_letter(char x, char y)
 	return tolower((unsigned char)x) == tolower((unsigned char)y);
 }
 
-/* "*" takes as little as it can, and more when the rest does not fit. */
-static bool fits(const char *pattern, const char *text)
+/* Matches a case-insensitive glob pattern, by backtracking to the last "*". */
+static bool glob_matches(const char *pattern, const char *text)
 {
 	const char *star = NULL;
 	const char *from = NULL;
@@ -107,7 +107,7 @@ static bool fits(const char *pattern, const char *text)
 	return pattern[strspn(pattern, "*")] == '\0';
 }
 
-static const char *squeezed(struct arena *a, const char *text)
+static const char *without_separators(struct arena *a, const char *text)
 {
 	char *copy = arena_dup(a, text);
 	size_t n = 0;
@@ -119,7 +119,7 @@ static const char *squeezed(struct arena *a, const char *text)
 	return copy;
 }
 
-/* "admin@carbon.super" is how the original names the user of its only tenant. */
+/* Removes "@carbon.super", which WSO2 appends to the users of its default tenant. */
 static const char *without_tenant(struct arena *a, const char *user)
 {
 	static const char tenant[] = "@carbon.super";
@@ -129,26 +129,28 @@ static const char *without_tenant(struct arena *a, const char *user)
 		       : user;
 }
 
-/* Clients send an empty value for what their user did not name. */
-static bool allows(const struct terms *q, enum key k, const char *text)
+/* Matches one term. An empty term matches anything, because clients send it for an omitted
+ * option. */
+static bool term_matches(const struct terms *q, enum key k, const char *text)
 {
-	return str_empty(q->of[k]) || fits(q->of[k], text);
+	return str_empty(q->of[k]) || glob_matches(q->of[k], text);
 }
 
-static bool allows_tags(const struct terms *q, const struct vec *tags)
+static bool tags_match(const struct terms *q, const struct vec *tags)
 {
 	vec_foreach (const char *, tag, tags)
-		if (allows(q, KEY_TAG, tag))
+		if (term_matches(q, KEY_TAG, tag))
 			return true;
 	return str_empty(q->of[KEY_TAG]);
 }
 
-static bool accepts(const struct terms *q, const struct entry *e, const char *title)
+static bool entry_matches(const struct terms *q, const struct entry *e, const char *title)
 {
-	return allows(q, KEY_NAME, title) && allows(q, KEY_VERSION, e->version) &&
-	       allows(q, KEY_PROVIDER, e->provider) && allows(q, KEY_CONTEXT, e->context) &&
-	       allows(q, KEY_STATUS, lifecycle_name(e->state)) && allows(q, KEY_ID, e->id) &&
-	       allows_tags(q, &e->tags);
+	return term_matches(q, KEY_NAME, title) && term_matches(q, KEY_VERSION, e->version) &&
+	       term_matches(q, KEY_PROVIDER, e->provider) &&
+	       term_matches(q, KEY_CONTEXT, e->context) &&
+	       term_matches(q, KEY_STATUS, lifecycle_name(e->state)) &&
+	       term_matches(q, KEY_ID, e->id) && tags_match(q, &e->tags);
 }
 
 struct vec search(struct arena *a, const struct vec *entries, const char *query,
@@ -159,15 +161,15 @@ struct vec search(struct arena *a, const struct vec *entries, const char *query,
 
 	terms.of[KEY_PROVIDER] = without_tenant(a, terms.of[KEY_PROVIDER]);
 	vec_foreach (struct entry *, e, entries)
-		if (accepts(&terms, e, e->title) && filter(arg, e))
+		if (entry_matches(&terms, e, e->title) && filter(arg, e))
 			vec_add(a, &found, e);
 	if (found.n > 0 || !terms.of[KEY_NAME])
 		return found;
-	terms.of[KEY_NAME] = squeezed(a, terms.of[KEY_NAME]);
+	terms.of[KEY_NAME] = without_separators(a, terms.of[KEY_NAME]);
 	if (!*terms.of[KEY_NAME])
 		return found;
 	vec_foreach (struct entry *, e, entries)
-		if (accepts(&terms, e, squeezed(a, e->title)) && filter(arg, e))
+		if (entry_matches(&terms, e, without_separators(a, e->title)) && filter(arg, e))
 			vec_add(a, &found, e);
 	return found;
 }

@@ -2,7 +2,7 @@
  *
  * Known keys are name, version, provider, context, status, tag and id. A value without quotes goes
  * on until the next key, as some clients send titles with blanks. Words without a key are part of
- * the name. "*" stands for any text, the case of ASCII letters does not matter. If no API has the
+ * the name. "*" matches any text, and the case of ASCII letters does not matter. If no API has the
  * name, it is searched once more without "-", "_" and blanks: people type "online-store" for
  * "Online Store".
  */
@@ -18,8 +18,8 @@ struct entry;
 
 typedef bool search_filter(const void *arg, const struct entry *e);
 
-/* Those of the entries (struct entry *) that the query and the filter accept, in their order. query
- * NULL: all. */
+/* Returns the entries (struct entry *) that match the query and the filter, in their original
+ * order. A NULL query matches all. */
 struct vec search(struct arena *a, const struct vec *entries, const char *query,
 	search_filter *filter, const void *arg);
 

@@ -36,7 +36,8 @@ static bool policies_are_names(struct txn *t, const struct json *policies)
 	return false;
 }
 
-/* What the original's REST API and its projects call differently. */
+/* Copies the editable fields to api.yaml, which spells some of them differently from the REST
+ * API. */
 static void set_access(struct arena *a, struct json *api, const struct json *fields)
 {
 	const struct json *policies = json_get(fields, "policies");
@@ -58,7 +59,7 @@ static void set_access(struct arena *a, struct json *api, const struct json *fie
 		json_set_str(a, api, "description", json_get_str(fields, "description"));
 }
 
-/* The version is the last part, as in projects of apictl. */
+/* Returns the context with the version as its last segment, as in apictl's projects. */
 static const char *context_of(struct arena *a, const struct json *fields, const char *version)
 {
 	const char *context = json_get_str(fields, "context");
@@ -195,7 +196,7 @@ const struct json *sketch_document(struct txn *t, const struct json *fields)
 
 /* ---- versions ---- */
 
-/* The last segment of a path that is this version: the name before it may contain the same text. */
+/* Finds the last path segment that equals the version. The API's name may contain the same text. */
 static const char *version_in(const char *path, const char *version)
 {
 	const size_t n = strlen(version);

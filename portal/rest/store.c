@@ -1,3 +1,4 @@
+/* The REST handlers of the store, in which subscribers find APIs and tiers. */
 #include "lib/api/limit/policies.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -40,7 +41,8 @@ void rest_offer(struct txn *t)
 			api_offer(t, e, offer_address(t->arena, t->portal, e).url));
 }
 
-/* A parsed document is several times as large as its text, so it does not outlive the handler. */
+/* Responds with the document, rewritten for the gateway. It is parsed in a scratch arena, because
+ * the parsed form is several times as large as the text. */
 void rest_offer_document(struct txn *t)
 {
 	AUTO(arena_auto) struct arena *scratch = arena_new();
@@ -67,7 +69,8 @@ static struct json *tier_view(struct txn *t, const char *name, const char *descr
 		!is_soft);
 }
 
-/* Namespaces may have plans of the same name: the list has the first. */
+/* Adds an API's plans to the tiers. If several APIs have a plan of the same name, the first is
+ * listed. */
 static void tiers_add_plans(struct txn *t, const struct entry *e, struct json *tiers)
 {
 	if (!e->plans || !api_is_offered(t, e))

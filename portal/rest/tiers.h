@@ -1,6 +1,5 @@
-/* Tiers of applications and subscriptions. "Unlimited" is the first: clients take the first for
- * what they make.
- */
+/* The built-in tiers of applications and subscriptions. "Unlimited" comes first, because clients
+ * use the first tier as their default. */
 #ifndef PORTAL_REST_TIERS_H
 #define PORTAL_REST_TIERS_H
 
@@ -13,13 +12,13 @@ struct vec;
 
 #define TIER_UNLIMITED "Unlimited"
 
-/* struct policy *, without those that only gateways use. */
+/* Returns the tiers (struct policy *), without those that only gateways use. */
 const struct vec *tiers_of(struct arena *a, enum policy_list list);
 
-/* "50 requests a minute" */
+/* Returns a description such as "50 requests a minute". */
 const char *tier_text(struct arena *a, const struct policy *p);
 
-/* "Unlimited, 50PerMin, …" */
+/* Returns a list for messages, such as "Unlimited, 50PerMin, …". */
 const char *tier_names(struct arena *a, enum policy_list list);
 bool tier_exists(struct arena *a, enum policy_list list, const char *name);
 

@@ -13,7 +13,8 @@
 
 /* ---- import ---- */
 
-/* The project's own provider, if the caller may speak for that user; else the caller. */
+/* Makes the caller the project's provider, unless preserveProvider keeps the project's own. Only
+ * administrators may import for another provider. */
 static bool set_provider(struct txn *t, struct project *p)
 {
 	const char *named = json_get_str(json_get(p->api, "id"), "providerName");
@@ -55,7 +56,8 @@ void rest_import_api(struct txn *t)
 
 /* ---- export ---- */
 
-/* The state of now, or that of a new API. */
+/* Writes the provider and the current state into the project, or CREATED if preserveStatus is
+ * false. */
 static void set_state(struct txn *t, struct project *p, const struct entry *e)
 {
 	const char *state =
@@ -86,7 +88,7 @@ static bool set_format(struct txn *t, struct project *p)
 	return true;
 }
 
-static const struct entry *exported(struct txn *t)
+static const struct entry *find_api_to_export(struct txn *t)
 {
 	const char *id = web_get(&t->request->query, "apiId");
 	const char *name = web_get(&t->request->query, "name");
@@ -119,7 +121,7 @@ static const struct entry *exported(struct txn *t)
 
 void rest_export_api(struct txn *t)
 {
-	const struct entry *e = exported(t);
+	const struct entry *e = find_api_to_export(t);
 	struct project p;
 	struct record r;
 	const char *bytes;

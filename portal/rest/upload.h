@@ -9,13 +9,13 @@
 struct txn;
 struct web_file;
 
-/* Part "file" of the form. NULL: there is none, and the response is set. */
+/* Returns the part "file" of the form. Sets an error response and returns NULL if it is missing. */
 const struct web_file *upload_file(struct txn *t);
 
-/* An option of an import or export, from the query: "true" in any case, or anything else. */
+/* Reads a boolean query parameter. Any value other than a case-insensitive "true" is false. */
 bool upload_option(const struct txn *t, const char *name, bool otherwise);
 
-/* A zip archive to be saved under an ASCII name. */
+/* Responds with a zip archive as a download. The name must be ASCII. */
 void upload_reply(struct txn *t, const char *name, const char *bytes, size_t n);
 
 #endif

@@ -22,7 +22,7 @@
 #define SERVICE "wso2apim"
 #define ANNOTATION_NAMES "apim.wso2.com/names"
 
-static void done(struct txn *t)
+static void set_success(struct txn *t)
 {
 	t->response.status = 204;
 }
@@ -44,7 +44,7 @@ static const char *service_names(const struct txn *t)
 		ns, ns, ns);
 }
 
-/* With the host of the portal's URL. */
+/* Returns the names for the public certificate: the Service's names and the host of the URL. */
 static const char *public_names(const struct txn *t)
 {
 	const char *names = service_names(t);
@@ -66,7 +66,8 @@ static const char *public_names(const struct txn *t)
 		       : arena_printf(t->arena, "%s%s", entry, names);
 }
 
-/* The annotation outlasts a kubectl apply of the administrator's own certificate. */
+/* Returns whether the portal generated this certificate, and for other names. The annotation alone
+ * is no proof, because it survives a kubectl apply of the administrator's own certificate. */
 static bool was_made_for_other_names(struct txn *t, const struct json *live, const char *names)
 {
 	const char *made_for = meta_annotation(live, ANNOTATION_NAMES);
@@ -114,7 +115,7 @@ static void certificate_ensure(struct txn *t, const char *secret, const char *na
 
 void chore_tls(struct txn *t)
 {
-	done(t);
+	set_success(t);
 	certificate_ensure(t, TLS_SECRET, public_names(t));
 	certificate_ensure(t, GATEWAYS_TLS_SECRET, service_names(t));
 }
@@ -132,7 +133,7 @@ const char *chore_tls_entry(struct txn *t, const char *secret, const char *key)
 
 static struct json *announcement(struct txn *t, const char *ca, const char *jwks)
 {
-	const char *inside =
+	const char *internal_url =
 		arena_printf(t->arena, "https://" SERVICE ".%s.svc:9443", t->portal->ns);
 
 	return json_format(t->arena,
@@ -141,8 +142,9 @@ static struct json *announcement(struct txn *t, const char *ca, const char *jwks
 		"'jwksURL':%s,'liveURL':%s,'jwks':%s,'ca.crt':%s}}",
 		t->portal->system_ns, ANNOUNCEMENT,
 		arena_printf(t->arena, "%s/oauth2/token", t->portal->url),
-		"http://org.wso2.apimgt/gateway", arena_printf(t->arena, "%s/oauth2/jwks", inside),
-		arena_printf(t->arena, "%s/gateway/live", inside), jwks, ca);
+		"http://org.wso2.apimgt/gateway",
+		arena_printf(t->arena, "%s/oauth2/jwks", internal_url),
+		arena_printf(t->arena, "%s/gateway/live", internal_url), jwks, ca);
 }
 
 void chore_announce(struct txn *t)
@@ -160,7 +162,7 @@ void chore_announce(struct txn *t)
 		fault_reply(t, 503, "waiting for Secret " GATEWAYS_TLS_SECRET);
 		return;
 	}
-	done(t);
+	set_success(t);
 	object_write(t, live, announcement(t, ca, keys->jwks));
 	object_write(t, live_ca,
 		json_format(t->arena,
@@ -182,5 +184,5 @@ const char *chore_bus_entry(struct txn *t, const char *key)
 void chore_bus(struct txn *t)
 {
 	(void)chore_bus_entry(t, "password");
-	done(t);
+	set_success(t);
 }

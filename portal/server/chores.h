@@ -1,6 +1,6 @@
-/* What the portal sees to by itself: its certificate, how gateways trust it, its account on the
- * message bus. Each is a transaction like a request, so that any replica may do it.
- */
+/* Background tasks that maintain the portal's certificates, announce the portal to gateways, and
+ * read its credentials for the message bus. Each runs as a transaction, like a request, so any
+ * replica may run it. */
 #ifndef PORTAL_SERVER_CHORES_H
 #define PORTAL_SERVER_CHORES_H
 
@@ -8,24 +8,26 @@
 
 struct txn;
 
-/* Two certificates, each in a Secret of the portal's namespace (tls.crt, tls.key). That of
- * TLS_SECRET is for people: their own, or made here. Gateways reach the portal by its name in the
- * cluster, and trust the other one alone, which is always made here: a new certificate for people
- * changes nothing for them. */
+/* The portal has two certificates, each in a Secret of its namespace (tls.crt, tls.key). TLS_SECRET
+ * is for the public URL, and is generated unless the administrator provides it. Gateways reach the
+ * portal by its Service name and trust only the second certificate, which is always generated.
+ * Replacing the public certificate therefore does not affect them. */
 #define TLS_SECRET PORTAL_TLS_SECRET
 #define GATEWAYS_TLS_SECRET "wso2apim-gateways-tls"
 void chore_tls(struct txn *t);
 
-/* A PEM text that chore_tls found or made; NULL: the Secret has none. */
+/* Returns a PEM entry of one of these Secrets, or NULL if it is missing. */
 const char *chore_tls_entry(struct txn *t, const char *secret, const char *key);
 
-/* ConfigMap ANNOUNCEMENT of the operator's namespace. CA_CONFIG_MAP has the same certificate in
- * the portal's, for a BackendTLSPolicy. */
+/* task_announce publishes the portal's issuer, keys and certificate in the ConfigMap ANNOUNCEMENT
+ * of the operator's namespace. It also writes the certificate to CA_CONFIG_MAP in the portal's
+ * namespace, for a BackendTLSPolicy. */
 #define CA_CONFIG_MAP "wso2apim-ca"
 #define ANNOUNCEMENT "portal"
 void chore_announce(struct txn *t);
 
-/* Reads our Secret for the message bus: chore_bus_entry has its entries then, or NULL. */
+/* Reads the portal's Secret for the message bus. Afterwards task_bus_entry returns its entries, or
+ * NULL for a missing one. */
 void chore_bus(struct txn *t);
 const char *chore_bus_entry(struct txn *t, const char *key);
 

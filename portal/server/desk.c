@@ -15,22 +15,22 @@
 
 enum {
 	MS_PER_S = 1000,
-	RETRY_S = 5, /* of a chore that has failed */
+	RETRY_S = 5, /* the delay before a failed task runs again */
 };
 
 struct job {
 	struct desk *desk;
 	struct fiber *fiber;
 	bool busy;
-	struct web_exchange *exchange; /* of a request, */
-	struct due_chore *chore;       /* or what runs without one */
+	struct web_exchange *exchange; /* NULL for a task */
+	struct due_chore *chore;       /* NULL for a request */
 	struct txn txn;
 };
 
 struct due_chore {
 	struct chore chore;
 	bool running;
-	bool failed; /* and it was logged */
+	bool failed; /* the last run failed, and the error has been logged */
 	int64_t due_s;
 };
 
@@ -77,7 +77,7 @@ static int64_t now_s(const struct desk *d)
 
 /* ---- one job ---- */
 
-static void run(void *arg)
+static void job_run(void *arg)
 {
 	struct job *j = arg;
 
@@ -88,7 +88,7 @@ static void end_request(struct job *j)
 {
 	struct txn *t = &j->txn;
 
-	/* 501 is the answer to a path that only the original has: anybody can ask for one. */
+	/* A 501 is no failure: anybody can request a WSO2 path that is not implemented. */
 	const bool failed = t->response.status >= 500 && t->response.status != 501;
 
 	j->desk->figures.failed += failed;
@@ -113,7 +113,7 @@ static void end_chore(struct job *j)
 		c->chore.then(c->chore.arg, &j->txn);
 }
 
-static void end(struct job *j)
+static void job_end(struct job *j)
 {
 	struct desk *d = j->desk;
 
@@ -129,7 +129,7 @@ static void end(struct job *j)
 	j->busy = false;
 }
 
-static struct job *free_job(struct desk *d)
+static struct job *find_idle_job(struct desk *d)
 {
 	for (struct job *j = d->jobs; j < d->jobs + DESK_MAX; j++)
 		if (!j->busy)
@@ -137,7 +137,7 @@ static struct job *free_job(struct desk *d)
 	return NULL;
 }
 
-static void begin(struct job *j, struct web_exchange *x, const struct web_request *request,
+static void job_begin(struct job *j, struct web_exchange *x, const struct web_request *request,
 	struct due_chore *chore)
 {
 	const struct desk *d = j->desk;
@@ -153,8 +153,8 @@ static void begin(struct job *j, struct web_exchange *x, const struct web_reques
 		.clock = &d->options.clock,
 		.usage = &d->options.usage,
 		.fetch = &d->options.fetch };
-	if (!fiber_start(j->fiber, run, j))
-		end(j);
+	if (!fiber_start(j->fiber, job_run, j))
+		job_end(j);
 }
 
 /* ---- requests ---- */
@@ -182,18 +182,18 @@ size_t desk_max_body(void *self, const char *method, const char *path)
 void desk_handle(void *self, struct web_exchange *x, const struct web_request *request)
 {
 	struct desk *d = self;
-	struct job *j = free_job(d);
+	struct job *j = find_idle_job(d);
 
 	d->figures.requests++;
 	if (j) {
-		begin(j, x, request, NULL);
+		job_begin(j, x, request, NULL);
 		return;
 	}
 	d->figures.failed++;
 	refuse(x);
 }
 
-/* ---- chores ---- */
+/* ---- background tasks ---- */
 
 void desk_set_chores(struct desk *d, const struct chore *chores, size_t n)
 {
@@ -206,16 +206,16 @@ void desk_set_chores(struct desk *d, const struct chore *chores, size_t n)
 static void begin_chores(struct desk *d)
 {
 	for (struct due_chore *c = d->chores; c < d->chores + d->n_chores; c++) {
-		struct job *j = c->running || now_s(d) < c->due_s ? NULL : free_job(d);
+		struct job *j = c->running || now_s(d) < c->due_s ? NULL : find_idle_job(d);
 
 		if (!j)
 			continue;
 		c->running = true;
-		begin(j, NULL, NULL, c);
+		job_begin(j, NULL, NULL, c);
 	}
 }
 
-/* ---- all of them ---- */
+/* ---- all jobs ---- */
 
 size_t desk_turn(struct desk *d)
 {
@@ -228,7 +228,7 @@ size_t desk_turn(struct desk *d)
 		if (fiber_resume(j->fiber))
 			left++;
 		else
-			end(j);
+			job_end(j);
 	}
 	return left;
 }

@@ -1,6 +1,5 @@
-/* Requests under way: each is a transaction in a fiber of its own, so that one that waits for the
- * API server holds up no other. One thread.
- */
+/* Runs requests and background tasks on one thread. Each is a transaction in its own fiber, so
+ * waiting for the API server does not block the others. */
 #ifndef PORTAL_SERVER_DESK_H
 #define PORTAL_SERVER_DESK_H
 
@@ -21,7 +20,7 @@ struct router;
 struct web_exchange;
 
 enum {
-	DESK_MAX = 64, /* at a time; others are refused with 503 */
+	DESK_MAX = 64, /* further concurrent requests are refused with 503 */
 	DESK_CHORES = 16,
 };
 
@@ -29,10 +28,10 @@ struct desk_options {
 	struct portal *portal;
 	const struct router *router;
 	struct kube_ops kube;
-	struct events *events; /* where those of successful requests go */
-	struct mailer *mailer; /* and their notices */
+	struct events *events; /* receives the events of successful transactions */
+	struct mailer *mailer; /* receives their notices */
 	struct clock_ops clock;
-	struct fetch_ops fetch; /* to other servers */
+	struct fetch_ops fetch; /* makes requests to other servers */
 	struct totals_ops usage;
 };
 
@@ -41,30 +40,30 @@ struct desk_figures {
 	uint64_t failed; /* answered with 5xx */
 };
 
-/* What the portal sees to by itself, as a transaction without a request: at once, and again every
- * every_s. A status below 400 is success; otherwise it runs again soon. */
+/* A background task, which is a transaction without a request. It runs at startup and then every
+ * every_s seconds. It is retried sooner if its status is 400 or higher. */
 struct chore {
 	const char *name;
 	int64_t every_s;
 	void (*handle)(struct txn *t);
-	void (*then)(void *arg, struct txn *t); /* after it has succeeded; NULL: nothing */
+	void (*then)(void *arg, struct txn *t); /* is called after a success; may be NULL */
 	void *arg;
 };
 
 struct desk *desk_new(const struct desk_options *options);
-void desk_free(struct desk *d); /* nothing may be under way; accepts NULL */
+void desk_free(struct desk *d); /* no job may be running; accepts NULL */
 
-/* Both fit struct web_handler; self is the desk. */
+/* The callbacks for struct web_handler. `self` is the dispatcher. */
 size_t desk_max_body(void *self, const char *method, const char *path);
 void desk_handle(void *self, struct web_exchange *x, const struct web_request *request);
 
-/* Starts the chores that are due. Copied: at most DESK_CHORES, set once. */
+/* Registers a copy of at most DISPATCHER_MAX_TASKS tasks. Call it only once. */
 void desk_set_chores(struct desk *d, const struct chore *chores, size_t n);
 
-/* Lets everything that waits go on. Returns how many are still under way. */
+/* Starts the tasks that are due and resumes all jobs. Returns the number of unfinished jobs. */
 size_t desk_turn(struct desk *d);
 
-/* Answers what is under way with 503, for the end of the process. */
+/* Aborts the unfinished jobs at shutdown. Their requests get 503. */
 void desk_abandon(struct desk *d);
 
 const struct desk_figures *desk_figures(const struct desk *d);

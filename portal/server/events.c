@@ -32,7 +32,7 @@ struct events {
 	size_t n;
 	uint64_t dropped;
 	int64_t due_us;
-	bool complained;
+	bool has_logged_failure;
 };
 
 struct events *events_new(void)
@@ -63,8 +63,8 @@ void events_free(struct events *e)
 	free(e);
 }
 
-/* A header is ASCII, and names have any letter: percent-encoded, as the NATS binding of CloudEvents
- * has it. */
+/* Percent-encodes a header value, as the NATS binding of CloudEvents requires. Headers are ASCII,
+ * but names may contain any character. */
 static const char *header_text(struct arena *a, const char *text)
 {
 	struct str s;
@@ -113,15 +113,15 @@ void events_publish(struct events *e, const struct bus_ops *bus, int64_t now_us)
 	while (e->n > 0) {
 		if (!bus->publish(bus->self, &STAILQ_FIRST(&e->list)->message, &err)) {
 			e->due_us = now_us + PAUSE_US;
-			if (!e->complained)
+			if (!e->has_logged_failure)
 				log_error("publish failed, events are queued",
 					kv_str("err", err.msg));
-			e->complained = true;
+			e->has_logged_failure = true;
 			return;
 		}
 		drop_first(e);
 	}
-	e->complained = false;
+	e->has_logged_failure = false;
 }
 
 size_t events_waiting(const struct events *e)

@@ -1,6 +1,5 @@
-/* CloudEvents of the portal, published in their order. While the bus does not take them they wait;
- * past EVENTS_MAX the oldest are dropped and counted.
- */
+/* A queue of the portal's CloudEvents, which are published in order. Events wait while the bus is
+ * unavailable. Beyond EVENTS_MAX, the oldest ones are dropped and counted. */
 #ifndef PORTAL_SERVER_EVENTS_H
 #define PORTAL_SERVER_EVENTS_H
 
@@ -21,7 +20,7 @@ void events_free(struct events *e); /* accepts NULL */
 
 void events_add(struct events *e, const struct txn_event *event, const struct clock_ops *clock);
 
-/* Publishes what waits, until it is done or one is refused: then again after a pause. */
+/* Publishes the queued events. After a failure it stops, and does nothing for a few seconds. */
 void events_publish(struct events *e, const struct bus_ops *bus, int64_t now_us);
 
 size_t events_waiting(const struct events *e);

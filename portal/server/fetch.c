@@ -11,13 +11,13 @@
 enum {
 	TIMEOUT_MS = 5000,
 	MAX_BODY = 256 * 1024,
-	KEPT = 4, /* responses */
+	CACHE_SIZE = 4, /* in responses */
 	US_PER_MS = 1000,
 	US_PER_S = 1000 * US_PER_MS,
 };
 
-struct kept {
-	struct arena *arena; /* NULL: free */
+struct cached {
+	struct arena *arena; /* NULL if the slot is free */
 	const char *url;
 	const char *ca;
 	const char *body;
@@ -27,10 +27,11 @@ struct kept {
 
 struct fetcher {
 	struct clock_ops clock;
-	size_t under_way;			      /* to the provider */
-	const char *console_users[FETCH_MAX_CONSOLE]; /* of the calls in progress; NULL: free */
-	struct kept kept[KEPT];
-	size_t next; /* to be replaced */
+	size_t in_flight; /* requests to the OpenID provider */
+	/* The user of each console call in progress, or NULL for a free slot. */
+	const char *console_users[FETCH_MAX_CONSOLE];
+	struct cached cached[CACHE_SIZE];
+	size_t next; /* the cache slot to be replaced next */
 };
 
 struct fetcher *fetcher_new(struct clock_ops clock)
@@ -47,18 +48,18 @@ void fetcher_free(struct fetcher *x)
 {
 	if (!x)
 		return;
-	for (struct kept *k = x->kept; k < x->kept + KEPT; k++)
+	for (struct cached *k = x->cached; k < x->cached + CACHE_SIZE; k++)
 		arena_free(k->arena);
 	free(x);
 }
 
-/* ---- responses that serve again ---- */
+/* ---- the response cache ---- */
 
-static bool find(const struct fetcher *x, struct arena *a, struct txn_fetch *f)
+static bool cache_find(const struct fetcher *x, struct arena *a, struct txn_fetch *f)
 {
 	const int64_t now_us = x->clock.monotonic_us(x->clock.self);
 
-	for (const struct kept *k = x->kept; k < x->kept + KEPT; k++) {
+	for (const struct cached *k = x->cached; k < x->cached + CACHE_SIZE; k++) {
 		if (!k->arena || !str_eq(k->url, f->url) || !str_eq(k->ca, f->ca) ||
 			now_us - k->since_us > (int64_t)f->max_age_s * US_PER_S)
 			continue;
@@ -70,11 +71,11 @@ static bool find(const struct fetcher *x, struct arena *a, struct txn_fetch *f)
 	return false;
 }
 
-static void keep(struct fetcher *x, const struct txn_fetch *f)
+static void cache_store(struct fetcher *x, const struct txn_fetch *f)
 {
-	struct kept *k = &x->kept[x->next];
+	struct cached *k = &x->cached[x->next];
 
-	x->next = (x->next + 1) % KEPT;
+	x->next = (x->next + 1) % CACHE_SIZE;
 	arena_free(k->arena);
 	k->arena = arena_new();
 	k->url = arena_dup(k->arena, f->url);
@@ -93,7 +94,7 @@ static void fail(struct txn_fetch *f, const char *why)
 	f->body_n = strlen(why);
 }
 
-static void ask(const struct fetcher *x, struct arena *a, struct txn_fetch *f)
+static void send_request(const struct fetcher *x, struct arena *a, struct txn_fetch *f)
 {
 	const struct http_options options = { .agent = "portal-svc",
 		.timeout_ms = TIMEOUT_MS,
@@ -145,30 +146,30 @@ static void console_call(struct fetcher *x, struct arena *a, struct txn_fetch *f
 		return;
 	}
 	*slot = f->console_user;
-	ask(x, a, f);
+	send_request(x, a, f);
 	*slot = NULL;
 }
 
 static void fetch(void *self, struct arena *a, struct txn_fetch *f)
 {
 	struct fetcher *x = self;
-	const bool may_serve_again = f->max_age_s > 0 && !f->form && !f->authorization;
+	const bool is_cacheable = f->max_age_s > 0 && !f->form && !f->authorization;
 
 	if (f->console_user) {
 		console_call(x, a, f);
 		return;
 	}
-	if (may_serve_again && find(x, a, f))
+	if (is_cacheable && cache_find(x, a, f))
 		return;
-	if (x->under_way >= FETCH_MAX) {
+	if (x->in_flight >= FETCH_MAX) {
 		fail(f, "too many requests to other servers at the same time: try again");
 		return;
 	}
-	x->under_way++;
-	ask(x, a, f);
-	x->under_way--;
-	if (may_serve_again && f->status == 200)
-		keep(x, f);
+	x->in_flight++;
+	send_request(x, a, f);
+	x->in_flight--;
+	if (is_cacheable && f->status == 200)
+		cache_store(x, f);
 }
 
 struct fetch_ops fetch_ops(struct fetcher *x)

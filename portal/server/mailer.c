@@ -15,7 +15,7 @@
 #include "portal/server/outbox.h"
 
 enum {
-	MAX_NOTICES = 1000, /* that wait for the API server */
+	MAX_NOTICES = 1000, /* further notices are dropped until the next run */
 	EVERY_S = 60,
 	EXPIRY_EVERY_S = 3600,
 	RETRY_S = 5,
@@ -23,7 +23,7 @@ enum {
 };
 
 struct run {
-	struct txn txn; /* first: the handler gets only this */
+	struct txn txn; /* must be first, because run_handle casts it to the run */
 	const struct json *notices;
 	struct mailing mailing;
 };
@@ -35,12 +35,12 @@ struct mailer {
 	struct outbox *outbox;
 	struct fiber *fiber;
 	struct run run;	     /* its arena is NULL between runs */
-	struct arena *arena; /* of the notices */
+	struct arena *arena; /* holds the notices */
 	struct json *notices;
-	uint64_t api_changes; /* that the last run has seen */
-	int64_t earliest_s;   /* of the next run */
+	uint64_t api_changes; /* indexer_changes of the PortalAPIs at the last run */
+	int64_t earliest_s;   /* the next run starts between earliest_s and latest_s */
 	int64_t latest_s;
-	int64_t expiry_s; /* of the next look at all keys */
+	int64_t expiry_s; /* when to check all keys for expiry next */
 };
 
 struct mailer *mailer_new(

@@ -18,7 +18,8 @@ void mailer_free(struct mailer *m); /* accepts NULL */
 
 void mailer_add(struct mailer *m, const struct json *notice);
 
-/* may_begin: the watches have listed everything. Returns whether it waits for the API server. */
+/* Continues the current run, or starts one that is due if may_begin is true, which requires synced
+ * watches. Returns whether a run is waiting for the API server. */
 bool mailer_turn(struct mailer *m, bool may_begin);
 
 #endif

@@ -16,7 +16,8 @@
 
 enum {
 	TIMEOUT_MS = 10 * 60 * 1000, /* RFC 5321, 4.5.3.2.6: giving up earlier duplicates mail */
-	LAST_MAIL_MS = 10000,	     /* with the last requests, less than the pod's grace period */
+	/* Together with draining the requests, this fits into the pod's grace period. */
+	LAST_MAIL_MS = 10000,
 	MAX_PAUSE_S = 300,
 };
 
@@ -29,22 +30,22 @@ struct waiting {
 
 STAILQ_HEAD(waiting_list, waiting);
 
-/* Belongs to the thread until is_done. */
+/* The mails that one thread sends. Only that thread may access the batch until is_done is set. */
 struct batch {
-	struct arena *arena; /* NULL: there is no thread */
+	struct arena *arena; /* NULL if no thread is running */
 	struct smtp_options server;
 	const char *from;
-	struct waiting_list mails; /* at the end: those to try again */
+	struct waiting_list mails; /* when the thread ends, only mails to retry are left */
 	uint64_t sent;
 	uint64_t refused;
-	struct err refusal; /* the last one of each */
+	struct err refusal; /* the last permanent error; `failure` is the last temporary one */
 	struct err failure;
 };
 
 struct outbox {
 	struct waiting_list mails;
 	struct outbox_counts counts;
-	int64_t pause_s; /* 0: the last batch had no failure */
+	int64_t pause_s; /* the current backoff, or 0 if the last batch had no failure */
 	int64_t due_s;
 	pthread_t thread;
 	struct batch batch;
@@ -151,7 +152,7 @@ void outbox_free(struct outbox *o)
 	if (o->counts.waiting > 0)
 		log_error("mail lost at shutdown", kv_int("mails", (int64_t)o->counts.waiting));
 	if (o->batch.arena)
-		return; /* the thread uses it until the process ends */
+		return; /* the thread still uses the outbox, so it cannot be freed */
 	while ((w = waiting_take(&o->mails)))
 		waiting_free(w);
 	free(o);

@@ -25,15 +25,17 @@ struct outbox_counts {
 
 struct outbox *outbox_new(void);
 
-/* At the end of the process: waits some seconds for the mail that is being sent. Accepts NULL. */
+/* Frees the outbox at shutdown, after waiting a few seconds for a mail that is being sent. Accepts
+ * NULL. */
 void outbox_free(struct outbox *o);
 
 void outbox_add(struct outbox *o, const char *to, const char *message, int64_t now_s);
 
-/* Takes the result of a thread that has ended. Returns whether it is time for outbox_send. */
+/* Collects the result of a thread that has ended. Returns whether it is time for outbox_send. */
 bool outbox_turn(struct outbox *o, int64_t now_s);
 
-/* Starts the thread, if mails wait and no pause after a failure lasts. Copies the settings. */
+/* Starts the sending thread with a copy of the settings, if mails are waiting and the backoff after
+ * the last failure is over. */
 void outbox_send(struct outbox *o, const struct mail_settings *settings, int64_t now_s);
 
 const struct outbox_counts *outbox_counts(const struct outbox *o);

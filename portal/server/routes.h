@@ -1,4 +1,4 @@
-/* Everything that the portal answers: the tables of its parts. */
+/* The router that combines the routing tables of all parts of the portal. */
 #ifndef PORTAL_SERVER_ROUTES_H
 #define PORTAL_SERVER_ROUTES_H
 

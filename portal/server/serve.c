@@ -36,9 +36,10 @@
 enum {
 	CALL_MS = 5000,
 	TURN_MS = 1000,
-	BUSY_MS = 5, /* while requests wait for the API server */
-	FIGURES_EVERY_US = 5 * 1000 * 1000,
-	LAST_REQUESTS_US = 8 * 1000 * 1000, /* after SIGTERM; Kubernetes waits longer */
+	BUSY_MS = 5, /* the poll interval while requests wait for the API server */
+	METRICS_EVERY_US = 5 * 1000 * 1000,
+	/* The time to drain requests after SIGTERM, which is less than the pod's grace period. */
+	LAST_REQUESTS_US = 8 * 1000 * 1000,
 	METRICS_MAX = 64 * 1024,
 	WATCHES = 5,
 	MINUTE_S = 60,
@@ -52,7 +53,7 @@ struct serving {
 	struct kube_watch *watch;
 	struct watch_spec specs[WATCHES];
 	struct bus *bus;
-	unsigned char bus_login[SHA256_BYTES]; /* of the password and CA in use */
+	unsigned char bus_login[SHA256_BYTES]; /* a hash of the password and CA in use */
 	struct portal portal;
 	struct events *events;
 	struct outbox *outbox;
@@ -61,7 +62,7 @@ struct serving {
 	struct totals *totals;
 	struct desk *desk;
 	struct web_server *server;
-	int64_t figures_us;
+	int64_t metrics_due_us;
 };
 
 static int64_t now_us(const struct serving *s)
@@ -109,52 +110,54 @@ static void watch_all(struct serving *s)
 
 /* ---- health ---- */
 
-static void add(struct str *text, const char *name, uint64_t n)
+static void add_metric(struct str *text, const char *name, uint64_t n)
 {
 	str_addf(text, "apim_portal_%s %llu\n", name, (unsigned long long)n);
 }
 
-static void publish_figures(struct serving *s)
+static void publish_metrics(struct serving *s)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct str text;
 
-	if (now_us(s) < s->figures_us)
+	if (now_us(s) < s->metrics_due_us)
 		return;
-	s->figures_us = now_us(s) + FIGURES_EVERY_US;
+	s->metrics_due_us = now_us(s) + METRICS_EVERY_US;
 	malloc_trim(0);
 	str_init(&text, a, METRICS_MAX);
 	str_addf(&text, "apim_build_info{service=\"portal-svc\",version=\"%s\"} 1\n", APIM_VERSION);
-	add(&text, "applications", indexer_count(s->portal.applications));
-	add(&text, "apis", indexer_count(s->portal.portal_apis));
-	add(&text, "requests_total", desk_figures(s->desk)->requests);
-	add(&text, "requests_failed_total", desk_figures(s->desk)->failed);
-	add(&text, "events_waiting", events_waiting(s->events));
-	add(&text, "events_dropped_total", events_dropped(s->events));
-	add(&text, "mails_waiting", outbox_counts(s->outbox)->waiting);
-	add(&text, "mails_sent_total", outbox_counts(s->outbox)->sent);
-	add(&text, "mails_dropped_total", outbox_counts(s->outbox)->dropped);
-	add(&text, "usage_failures_total", totals_failures(s->totals));
+	add_metric(&text, "applications", indexer_count(s->portal.applications));
+	add_metric(&text, "apis", indexer_count(s->portal.portal_apis));
+	add_metric(&text, "requests_total", desk_figures(s->desk)->requests);
+	add_metric(&text, "requests_failed_total", desk_figures(s->desk)->failed);
+	add_metric(&text, "events_waiting", events_waiting(s->events));
+	add_metric(&text, "events_dropped_total", events_dropped(s->events));
+	add_metric(&text, "mails_waiting", outbox_counts(s->outbox)->waiting);
+	add_metric(&text, "mails_sent_total", outbox_counts(s->outbox)->sent);
+	add_metric(&text, "mails_dropped_total", outbox_counts(s->outbox)->dropped);
+	add_metric(&text, "usage_failures_total", totals_failures(s->totals));
 	kube_metrics_add(s->kube, &text);
 	probe_metrics(s->probe, text.ptr, text.len);
 }
 
-/* The bus is needed for events and usage only: without it the portal stays ready. */
+/* Updates the probes. The portal is ready without the bus, which only events and usage need. */
 static void publish_health(struct serving *s)
 {
-	const char *trouble = kube_watch_error(s->watch);
+	const char *watch_error = kube_watch_error(s->watch);
 
 	probe_alive(s->probe);
 	if (kube_watch_synced(s->watch))
 		probe_ready(s->probe, true, NULL);
 	else
 		probe_ready(s->probe, false,
-			trouble ? trouble : "waiting for the initial lists from the API server");
+			watch_error ? watch_error
+				    : "waiting for the initial lists from the API server");
 }
 
 /* ---- the message bus ---- */
 
-/* The options go before what the portal's Secret has. */
+/* Returns the connection settings. The program's options take precedence over the Secret's
+ * values. */
 static struct bus_options bus_options_of(
 	const struct options *o, const char *password, const char *ca)
 {
@@ -174,7 +177,7 @@ static bool open_bus(struct serving *s, struct err *err)
 	return s->bus != NULL;
 }
 
-/* Chores have no request to answer: what they found is used here. */
+/* Reconnects to the bus if the background task has read a new password or CA. */
 static void use_bus_login(void *arg, struct txn *t)
 {
 	struct serving *s = arg;
@@ -241,7 +244,7 @@ static void set_chores(struct serving *s)
 
 static void turn(struct serving *s)
 {
-	/* Usage of APIs and applications that are not listed yet would be dropped. */
+	/* Wait for the watches to sync, or usage of uncached objects would be dropped. */
 	const bool is_adding =
 		totals_turn(s->totals, kube_watch_synced(s->watch) && bus_connected(s->bus));
 	const bool is_composing = mailer_turn(s->mailer, kube_watch_synced(s->watch));
@@ -257,10 +260,10 @@ static void turn(struct serving *s)
 	if (events_waiting(s->events) > 0 && bus_connected(s->bus))
 		publish_events(s);
 	publish_health(s);
-	publish_figures(s);
+	publish_metrics(s);
 }
 
-/* Requests that have begun are answered; new connections go to other replicas. */
+/* Drains the requests in progress at shutdown. New connections go to other replicas. */
 static void finish(struct serving *s)
 {
 	const int64_t end_us = now_us(s) + LAST_REQUESTS_US;
@@ -273,7 +276,7 @@ static void finish(struct serving *s)
 	web_server_run(s->server);
 }
 
-/* ---- beginning and end ---- */
+/* ---- startup and shutdown ---- */
 
 static bool open_probe(struct serving *s, struct err *err)
 {

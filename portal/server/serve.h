@@ -1,4 +1,5 @@
-/* The process: watches → portal, requests → desk, events → bus, in one loop. */
+/* The portal's process. One loop updates the cache from watches, dispatches requests, and publishes
+ * events to the bus. */
 #ifndef PORTAL_SERVER_SERVE_H
 #define PORTAL_SERVER_SERVE_H
 

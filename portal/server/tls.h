@@ -9,13 +9,13 @@
 
 struct err;
 
-/* Writes <name>.crt and <name>.key beside the socket, if they differ. A pair that no server could
- * use is refused, and the files stay. Without a socket (tests
- * listen on loopback) nothing is written. */
+/* Writes <name>.crt and <name>.key into the socket's directory, if they have changed. An invalid
+ * pair is refused and leaves the files unchanged. Nothing is written if the portal listens on
+ * loopback, as in tests. */
 bool tls_write(const char *socket, const char *name, const char *certificate, const char *key,
 	struct err *err) MUST_CHECK;
 
-/* Whether there are such files. */
+/* Returns whether tls_write has written the files with that name. */
 bool tls_is_written(const char *socket, const char *name);
 
 #endif

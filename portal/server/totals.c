@@ -18,15 +18,16 @@
 
 enum {
 	LEASE_S = 20,
-	LATE_EVENTS_S = 60, /* a month ends this much later */
+	LATE_EVENTS_S = 60, /* how long to wait for late events before closing a month */
 	MIN_PAUSE_US = 2 * 1000 * 1000,
 	MAX_PAUSE_US = 15 * 1000 * 1000,
-	PAUSE_PER_WORK =
-		10, /* each total is a write to the bus's disk: many make the pause longer */
-	ROUND_BYTES = 2 * 1024 * 1024, /* of events */
+	/* The pause grows with the duration of a round, because each total is a disk write on the
+	 * bus. */
+	PAUSE_PER_WORK = 10,
+	ROUND_BYTES = 2 * 1024 * 1024, /* of the events that one round reads */
 	REPORT_BYTES = 16 * 1024 * 1024,
-	MAX_READERS = 2,  /* at a time, for the sake of memory */
-	MAX_WAITING = 16, /* more would take the places of requests for tokens */
+	MAX_READERS = 2,  /* limits the memory of concurrent reports */
+	MAX_WAITING = 16, /* more waiting reports would crowd out token requests */
 };
 
 struct totals {
@@ -37,7 +38,7 @@ struct totals {
 	int64_t id; /* of this replica */
 	struct fiber *fiber;
 	bool is_running;
-	bool is_failing; /* and it was logged */
+	bool is_failing; /* the last round failed, and the error has been logged */
 	uint64_t failures;
 	int64_t due_us;
 	size_t readers;
@@ -84,11 +85,13 @@ static int64_t now_s(const struct totals *x)
 
 struct cursor {
 	struct bus_record record;
-	int64_t after; /* a sequence number of USAGE */
-	int64_t base;  /* plus a sequence number is a position; grows when USAGE is created anew */
+	int64_t after; /* the last sequence number of USAGE that has been added */
+	/* An event's position is base plus its sequence number. The base grows when USAGE is
+	 * recreated, so positions never decrease. */
+	int64_t base;
 	int64_t holder;
 	int64_t until_s;
-	const char *month; /* that has not ended; NULL: months were not counted so far */
+	const char *month; /* the month that is still open, or NULL before the first one */
 };
 
 static bool cursor_read(struct totals *x, struct arena *a, struct cursor *ret, struct err *err)
@@ -125,13 +128,14 @@ static bool cursor_write(struct totals *x, struct arena *a, struct cursor *c, st
 	return bus_write(x->bus, &one, err);
 }
 
+/* Takes or renews the lease, unless more than half of it is left. */
 static bool cursor_hold(struct totals *x, struct arena *a, struct cursor *c, struct err *err)
 {
 	return (c->holder == x->id && c->until_s > now_s(x) + LEASE_S / 2) ||
 	       cursor_write(x, a, c, err);
 }
 
-/* A conflict means that the month has this mark already. */
+/* Stores a mark of a month (portal/usage/month.h). A conflict means that it exists already. */
 static bool mark_write(
 	struct totals *x, struct arena *a, const char *month, const char *mark, struct err *err)
 {
@@ -153,7 +157,7 @@ static bool cursor_mark_gap(struct totals *x, struct arena *a, struct cursor *c,
 	       mark_write(x, a, month, MONTH_GAP, err);
 }
 
-/* Call it when all events are added up. */
+/* Closes the open month if it is over. Call it only when all events have been added. */
 static bool cursor_follow_month(
 	struct totals *x, struct arena *a, struct cursor *c, struct err *err)
 {
@@ -165,6 +169,7 @@ static bool cursor_follow_month(
 		       mark_write(x, a, c->month, MONTH_BEGIN, err) && cursor_write(x, a, c, err));
 }
 
+/* Restarts the cursor if USAGE was recreated, and records that events may have been lost. */
 static bool cursor_follow_new_stream(
 	struct totals *x, struct arena *a, struct cursor *c, struct err *err)
 {
@@ -214,7 +219,7 @@ static const char *day_add(
 	return total_add(a, stored, lines);
 }
 
-/* The lines from *next on, of up to BUS_MAX_BATCH subjects. */
+/* Adds the lines from *next on to their totals, for up to BUS_MAX_BATCH subjects. */
 static bool add_batch(struct totals *x, const struct vec *lines, size_t *next, struct err *err)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -246,7 +251,8 @@ static bool add_batch(struct totals *x, const struct vec *lines, size_t *next, s
 	return bus_write(x->bus, &changed, err);
 }
 
-/* The bus limits a gateway to the subjects of its namespace, but does not check headers. */
+/* Checks that the API in the event's header is in the namespace of the event's subject. The bus
+ * limits a gateway to the subjects of its namespace, but does not check headers. */
 static bool is_from_its_namespace(struct arena *a, const struct bus_record *event)
 {
 	const char *api = event->ce_subject;
@@ -255,6 +261,7 @@ static bool is_from_its_namespace(struct arena *a, const struct bus_record *even
 			      arena_printf(a, "evt.usage.%.*s.", (int)strcspn(api, "/"), api));
 }
 
+/* Adds the next events to the totals, unless another replica holds the lease. */
 static bool add_events(struct totals *x, bool *ret_more, struct err *err)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -265,7 +272,7 @@ static bool add_events(struct totals *x, bool *ret_more, struct err *err)
 	struct vec lines = { .n = 0 };
 	struct cursor c;
 	int64_t last;
-	bool is_whole;
+	bool is_complete;
 
 	if (!cursor_read(x, a, &c, err))
 		return false;
@@ -278,14 +285,14 @@ static bool add_events(struct totals *x, bool *ret_more, struct err *err)
 		return cursor_follow_new_stream(x, a, &c, err) &&
 		       cursor_follow_month(x, a, &c, err);
 	last = ((const struct bus_record *)events.at[events.n - 1])->sequence;
-	is_whole = c.month && last - c.after == (int64_t)events.n;
+	is_complete = c.month && last - c.after == (int64_t)events.n;
 	vec_foreach (const struct bus_record *, e, &events)
 		if (is_from_its_namespace(a, e))
-			is_whole &= usage_event_read(a, x->portal,
+			is_complete &= usage_event_read(a, x->portal,
 				&(struct usage_event){
 					e->ce_subject, e->text, c.base + e->sequence },
 				now_s(x), &lines);
-	if (!is_whole && !cursor_mark_gap(x, a, &c, err))
+	if (!is_complete && !cursor_mark_gap(x, a, &c, err))
 		return false;
 	month_lines_add(a, &lines);
 	if (lines.n > 0)
@@ -336,7 +343,7 @@ static int record_compare(const void *x, const void *y)
 	return order ? order : (a->sequence < b->sequence) - (a->sequence > b->sequence);
 }
 
-/* Returns the failure, or NULL. */
+/* Reads the wanted totals. Returns an error message, or NULL on success. */
 static const char *read_texts(struct totals *x, struct arena *a, struct txn_totals *wanted)
 {
 	AUTO(arena_auto) struct arena *scratch = arena_new();

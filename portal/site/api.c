@@ -25,7 +25,7 @@ bool site_lists(const struct txn *t, const struct entry *e)
 					    : people_may_see(&t->caller, e);
 }
 
-/* Namespaces and digests describe the cluster, which is no business of customers. */
+/* Returns whether the caller may see internal details, such as namespaces and image digests. */
 static bool sees_cluster(const struct txn *t)
 {
 	return t->caller.role >= ROLE_PUBLISHER;
@@ -75,8 +75,8 @@ static struct json *versions_of(struct txn *t, const struct entry *api)
 	return list;
 }
 
-/* The generated certificate is its own CA. A URL without a port leads to an Ingress, which has
- * another certificate. */
+/* Returns whether clients see the generated certificate, which is its own CA. A URL without a port
+ * leads to an Ingress, which has another certificate. */
 static bool portal_is_self_signed(struct txn *t)
 {
 	const struct json *data = json_get(

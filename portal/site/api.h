@@ -9,17 +9,17 @@ struct entry;
 struct json;
 struct txn;
 
-/* Whether the caller's catalogue has it. */
+/* Returns whether the catalogue page lists the API for the caller. */
 bool site_lists(const struct txn *t, const struct entry *e);
 
-/* Without operations, and with the beginning of its description. */
+/* Returns an API without its operations, and with a shortened description. */
 struct json *site_api_summary(struct txn *t, const struct entry *e);
 
-/* A copy of an item of spec.operations, without the words for the search. */
+/* Copies an item of spec.operations without the members that only the search uses. */
 struct json *site_operation(struct arena *a, const struct json *operation);
 
-/* {id, title, version} of the API that replaces a deprecated one. NULL: there is none that the
- * caller may see. */
+/* Returns {id, title, version} of the API that replaces a deprecated one, or NULL if there is none
+ * that the caller may see. */
 struct json *site_successor(struct txn *t, const struct entry *e);
 
 #endif

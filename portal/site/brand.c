@@ -1,5 +1,6 @@
 /* The company's name, colours, images, links and guides, from one ConfigMap. All of it is public.
- * nginx caches the responses, so each request here reads the ConfigMap. */
+ * nginx caches the responses, so each request that arrives here can afford to read the
+ * ConfigMap. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -38,11 +39,11 @@ static const char *file_type(const char *name)
 
 struct brand {
 	struct arena *arena;
-	const struct json *config_map; /* NULL: none */
+	const struct json *config_map; /* NULL if it does not exist */
 	struct json *warnings;
 };
 
-/* False: return at once. */
+/* Reads the ConfigMap. Returns false if an object has to be read first (see txn_get). */
 static bool brand_read(struct txn *t, struct brand *ret)
 {
 	*ret = (struct brand){ .arena = t->arena, .warnings = json_array(t->arena) };
@@ -57,7 +58,8 @@ static void brand_warn(
 			value, remedy));
 }
 
-/* The first line: an entry that was made from a file ends with a line break. NULL: none. */
+/* Returns the first line of an entry, or NULL if it is missing. An entry that was made from a file
+ * ends with a line break. */
 static const char *brand_line(const struct brand *b, const char *key)
 {
 	const char *text = data_entry(b->arena, b->config_map, key, NULL);
@@ -78,7 +80,8 @@ static const char *brand_color(const struct brand *b, const char *key)
 	return NULL;
 }
 
-/* Whether black has more contrast to it than white (WCAG 2, with a gamma of 2). */
+/* Returns whether black text has more contrast on this colour than white (WCAG 2, with a gamma of
+ * 2). */
 static bool color_is_light(const char *color)
 {
 	const long rgb = strtol(color + 1, NULL, 16);
@@ -116,7 +119,7 @@ static bool url_is_safe(const char *url)
 	       str_starts(url, "mailto:");
 }
 
-/* Lines such as "Support: https://help.example". */
+/* Parses lines such as "Support: https://help.example". */
 static struct json *brand_links(const struct brand *b)
 {
 	const char *text = data_entry(b->arena, b->config_map, "links", NULL);
@@ -143,7 +146,7 @@ static int text_compare(const void *x, const void *y)
 	return strcmp(*(const char *const *)x, *(const char *const *)y);
 }
 
-/* const char *, sorted. */
+/* Returns the ConfigMap's keys (const char *) in sorted order. */
 static struct vec brand_keys(const struct brand *b)
 {
 	struct vec keys = { .n = 0 };
@@ -157,7 +160,8 @@ static struct vec brand_keys(const struct brand *b)
 	return keys;
 }
 
-/* "10-first-call.md" has the name "first-call": the number only sets the order. */
+/* Describes a guide. The file "10-first-call.md" has the name "first-call": the number only sets
+ * the order. */
 static struct json *guide_of(const struct brand *b, const char *key)
 {
 	const size_t digits = strspn(key, "0123456789");

@@ -1,5 +1,6 @@
-/* Calls that a page makes to an API. A browser may not call the gateway from a page of another
- * address; the answer comes back as data, so that it never runs as a page of the portal. */
+/* Proxies the calls that the portal's console makes to an API, because browsers restrict
+ * cross-origin calls to the gateway. The response is wrapped in JSON, so that it never runs as a
+ * page of the portal. */
 #include <string.h>
 #include <strings.h>
 
@@ -21,10 +22,11 @@ enum {
 
 /* ---- the request ---- */
 
-static bool is_plain(const char *text, char least)
+/* Returns whether the text exists and has no DEL and no character below min_char. */
+static bool is_plain(const char *text, char min_char)
 {
 	for (; text && *text; text++)
-		if (*text < least || *text == 0x7f)
+		if (*text < min_char || *text == 0x7f)
 			return false;
 	return text != NULL;
 }
@@ -37,7 +39,8 @@ static bool is_method(const char *method)
 	return str_is_among(method, methods, ARRAY_LEN(methods));
 }
 
-/* libcurl resolves "..", which would reach other documents of the same gateway. */
+/* Detects ".." segments. libcurl resolves them, so they could reach other documents of the same
+ * gateway. */
 static bool leaves_base_path(struct arena *a, const char *path)
 {
 	static const char *const parents[] = { "/../", "/%2e./", "/.%2e/", "/%2e%2e/" };
@@ -49,16 +52,16 @@ static bool leaves_base_path(struct arena *a, const char *path)
 	return false;
 }
 
-/* Of the connection between portal and gateway, of the browser's own business, or of a proxy:
- * gateways trust the portal's statement of the caller's address. */
-static bool is_ours(const char *name)
+/* Returns whether the page must not set this header. These are connection headers, cookies, and the
+ * headers with the caller's address, which gateways trust if the portal sends them. */
+static bool header_is_reserved(const char *name)
 {
-	static const char *const ours[] = { "Connection", "Content-Length", "Cookie", "Expect",
+	static const char *const reserved[] = { "Connection", "Content-Length", "Cookie", "Expect",
 		"Forwarded", "Host", "Keep-Alive", "TE", "Trailer", "Transfer-Encoding", "Upgrade",
 		"X-Forwarded-For", "X-Real-IP" };
 
-	for (size_t i = 0; i < ARRAY_LEN(ours); i++)
-		if (strcasecmp(name, ours[i]) == 0)
+	for (size_t i = 0; i < ARRAY_LEN(reserved); i++)
+		if (strcasecmp(name, reserved[i]) == 0)
 			return true;
 	return false;
 }
@@ -73,7 +76,7 @@ static bool add_header(struct txn *t, const struct json *header, const char **he
 		return false;
 	}
 	if (!*name || strchr(name, ':') || !is_plain(name, '!') || !is_plain(value, ' ') ||
-		is_ours(name)) {
+		header_is_reserved(name)) {
 		fault_reply(t, 400, "headers: \"%.100s\" is invalid or reserved: remove it", name);
 		return false;
 	}
@@ -95,7 +98,7 @@ static const char *const *read_headers(struct txn *t)
 	return headers;
 }
 
-/* JSON cannot hold the bytes of a file, so these come in base64. */
+/* Reads the call's body. A file arrives in base64, because JSON cannot hold binary data. */
 static bool read_body(struct txn *t, struct txn_fetch *wanted)
 {
 	const char *encoded = json_get_str(t->json, "bodyBase64");
@@ -109,9 +112,9 @@ static bool read_body(struct txn *t, struct txn_fetch *wanted)
 	return true;
 }
 
-/* ---- the answer ---- */
+/* ---- the response ---- */
 
-static struct json *answered_headers(struct arena *a, const struct vec *lines)
+static struct json *response_headers(struct arena *a, const struct vec *lines)
 {
 	struct json *list = json_array(a);
 
@@ -136,13 +139,13 @@ static void reply(struct txn *t, const struct txn_fetch *f)
 	}
 	web_reply_json(t->arena, &t->response, 200,
 		json_format(t->arena, "{'status':%d,'ms':%d,'headers':%j,'body':%s}", f->status,
-			f->took_ms, answered_headers(t->arena, &f->lines), f->body));
+			f->took_ms, response_headers(t->arena, &f->lines), f->body));
 	web_reply_header(t->arena, &t->response, "Cache-Control", "no-store");
 }
 
-/* ---- both ---- */
+/* ---- the handler ---- */
 
-static const struct entry *called(struct txn *t)
+static const struct entry *find_called_api(struct txn *t)
 {
 	const struct entry *e = catalog_by_id(t->portal->catalog, t->params[0]);
 
@@ -159,7 +162,7 @@ void site_call(struct txn *t)
 {
 	const char *method = json_get_str(t->json, "method");
 	const char *path = json_get_str(t->json, "path");
-	const struct entry *e = called(t);
+	const struct entry *e = find_called_api(t);
 	struct txn_fetch wanted = { .method = method,
 		.console_user = t->caller.user,
 		.plain_http = true,

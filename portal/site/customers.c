@@ -26,7 +26,7 @@ enum {
 struct customers {
 	struct txn *t;
 	struct json *list;
-	struct map subscriptions; /* the list of each owner */
+	struct map subscriptions; /* maps each owner to a JSON list */
 };
 
 static const char *email_of(struct txn *t, const char *owner)
@@ -36,7 +36,7 @@ static const char *email_of(struct txn *t, const char *owner)
 	return arena_dup(t->arena, binding_watched(t, scratch, owner).email);
 }
 
-/* Returns the list for the owner's subscriptions. */
+/* Adds the owner if necessary, and returns the list for the owner's subscriptions. */
 static struct json *customer_add(struct customers *all, const char *owner)
 {
 	struct arena *a = all->t->arena;
@@ -86,13 +86,14 @@ void site_customers(struct txn *t)
 
 /* ---- suspensions ---- */
 
-static bool application_note(void *arg, const char *text UNUSED, size_t n UNUSED)
+static bool set_found(void *arg, const char *text UNUSED, size_t n UNUSED)
 {
 	*(bool *)arg = true;
 	return false;
 }
 
-/* Returns the request's owner. NULL: return at once. */
+/* Returns the owner that the request names, and reads the owner's suspension into *ret. Returns
+ * NULL if the handler must return (see txn.h). */
 static const char *suspension_open(struct txn *t, const struct json **ret)
 {
 	const char *owner = json_get_str(t->json, "owner");
@@ -106,14 +107,14 @@ static const char *suspension_open(struct txn *t, const struct json **ret)
 	if (!txn_get(t, (struct ref){ KIND_CONFIG_MAP, t->portal->ns, suspension_object(t, owner) },
 		    ret))
 		return NULL;
-	indexer_each(t->portal->applications, owner, application_note, &has_application);
+	indexer_each(t->portal->applications, owner, set_found, &has_application);
 	if (*ret || has_application || binding_watched(t, t->arena, owner).user)
 		return owner;
 	fault_reply(t, 404, "there is no owner \"%s\": use one from the list of customers", owner);
 	return NULL;
 }
 
-/* reason NULL: it ends. */
+/* Suspends the owner, or resumes the owner if the reason is NULL. */
 static void suspension_set(struct txn *t, const char *reason)
 {
 	const struct json *live = NULL;

@@ -1,4 +1,5 @@
-/* An application and its keys. Only the response that makes a secret contains it. */
+/* The handlers for the page that shows an application and its keys. Only the response that makes a
+ * secret contains it. */
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -82,7 +83,8 @@ void site_application(struct txn *t)
 				json_get_str(suspension_of(t, app.owner), "reason")));
 }
 
-/* A misspelt field would make a secret for production that never expires. */
+/* Refuses unknown fields, because a misspelt one would create a secret for production that never
+ * expires. */
 static bool fields_are_known(struct txn *t)
 {
 	json_foreach (v, t->json)

@@ -1,4 +1,4 @@
-/* What publishers set for an API, and the subscriptions that wait for them. */
+/* The handlers for the settings that publishers can change, and for pending subscriptions. */
 #include "lib/api/name.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
@@ -28,7 +28,7 @@ void site_settings(struct txn *t)
 		web_reply_json(t->arena, &t->response, 200, entry_settings(t->arena, e));
 }
 
-/* Each returns the remedy, or NULL for a valid value. */
+/* Each check_ function returns the remedy, or NULL for a valid value. */
 
 static const char *check_audience(const struct json *v)
 {
@@ -117,7 +117,7 @@ void site_settings_change(struct txn *t)
 	web_reply_json(a, &t->response, 200, settings);
 }
 
-/* ---- subscriptions that wait ---- */
+/* ---- pending subscriptions ---- */
 
 struct requests {
 	struct txn *t;

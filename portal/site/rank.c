@@ -10,7 +10,8 @@
 #include "lib/json/json.h"
 #include "portal/core/catalog.h"
 
-/* A score is the sum of weight times quality. */
+/* Each match of a query word scores the weight of the place in which it was found, multiplied by
+ * the quality of the match. The scores of all words are added up. */
 enum weight {
 	WEIGHT_FIELD = 1,
 	WEIGHT_DESCRIPTION = 1,
@@ -19,7 +20,7 @@ enum weight {
 	WEIGHT_RESOURCE = 3, /* the last segment of the path */
 	WEIGHT_SUMMARY = 4,
 	WEIGHT_METHOD = 4,
-	WEIGHT_WHOLE_SUMMARY = 12, /* by the share of its words that the query has */
+	WEIGHT_WHOLE_SUMMARY = 12, /* see summary_score */
 	WEIGHT_CALLED_PATH = 20,
 	WEIGHT_TITLE = 20,
 };
@@ -32,10 +33,11 @@ enum quality {
 };
 
 enum {
-	MIN_PLURAL = 4, /* letters */
+	MIN_PLURAL = 4, /* the minimum length of a word whose final "s" is dropped */
 	MIN_TYPO = 4,
 };
 
+/* Query words that imply HTTP methods. */
 static const struct verb {
 	const char *text;
 	const char *methods;
@@ -77,7 +79,7 @@ bool rank_query_allow_typos(struct rank_query *q)
 	return is_any;
 }
 
-/* Moves *at to the next word, and returns its length; 0: there is none. */
+/* Moves *at to the next word and returns its length, or 0 at the end of the text. */
 static size_t word_next(const char **at)
 {
 	size_t n = 0;
@@ -89,7 +91,8 @@ static size_t word_next(const char **at)
 	return n;
 }
 
-/* x has n letters, y has m. */
+/* Returns whether x (n letters) and y (m letters) have a Damerau-Levenshtein distance of at most 1.
+ * Without their common prefix and suffix, only one letter or a swapped pair may remain. */
 static bool words_differ_by_typo(const char *x, size_t n, const char *y, size_t m)
 {
 	for (; n > 0 && m > 0 && strncasecmp(x, y, 1) == 0; n--, m--) {
@@ -102,6 +105,7 @@ static bool words_differ_by_typo(const char *x, size_t n, const char *y, size_t 
 	       (n == 2 && m == 2 && strncasecmp(x, y + 1, 1) == 0 && strncasecmp(x + 1, y, 1) == 0);
 }
 
+/* Returns whether the query word is within one typo of the word at `at`, or of its singular. */
 static bool word_is_typo_of(const struct rank_word *w, const char *at, size_t n)
 {
 	return w->allows_typo && (words_differ_by_typo(at, n, w->text, strlen(w->text)) ||
@@ -109,6 +113,8 @@ static bool word_is_typo_of(const struct rank_word *w, const char *at, size_t n)
 								      w->text, strlen(w->text))));
 }
 
+/* Returns the best enum quality with which the word occurs in the text, which may be NULL. A match
+ * with a typo counts like a prefix. */
 static int quality_of(const char *text, const struct rank_word *w)
 {
 	const char *word = w->text;
@@ -152,7 +158,8 @@ int rank_api(const struct rank_query *q, const struct entry *e)
 	return sum;
 }
 
-/* A path as a program calls it, with or without the base path: "/store/products/501". */
+/* Returns whether a concrete path such as "/store/products/501" matches the operation's template,
+ * with or without the API's base path. */
 static bool template_matches(const struct entry *e, const char *template, const char *path)
 {
 	if (!template || *path != '/')
@@ -168,6 +175,7 @@ static bool template_matches(const struct entry *e, const char *template, const 
 	return !*template && !*path;
 }
 
+/* Scores one word against an operation's summary, method, tags and path. */
 static int word_score(const struct rank_word *w, const struct entry *e, const struct json *o)
 {
 	const char *path = json_get_str(o, "path");
@@ -189,7 +197,8 @@ static int word_score(const struct rank_word *w, const struct entry *e, const st
 	return score + WEIGHT_TAG * in_tag;
 }
 
-/* In a long text, a word inside another one is mostly chance. */
+/* Scores a word in the description. A match inside another word is ignored, because in a long text
+ * it is mostly chance. */
 static int description_score(const struct rank_word *w, const struct json *operation)
 {
 	const int quality = quality_of(json_get_str(operation, "description"), w);
@@ -205,11 +214,12 @@ static bool query_has(const struct rank_query *q, const char *at, size_t n)
 	return false;
 }
 
-/* "upload file" is all of "Upload a file", and a part of "Upload part of file". */
+/* Returns a bonus for the share of the summary's words that the query has, ignoring articles. So
+ * "upload file" ranks "Upload a file" above "Upload part of file". */
 static int summary_score(const struct rank_query *q, const char *summary)
 {
 	int words = 0;
-	int asked = 0;
+	int matched = 0;
 	size_t n;
 
 	for (const char *at = summary; at && (n = word_next(&at)) > 0; at += n) {
@@ -217,9 +227,10 @@ static int summary_score(const struct rank_query *q, const char *summary)
 			(n == strlen("the") && strncasecmp(at, "the", n) == 0))
 			continue;
 		words++;
-		asked += query_has(q, at, n);
+		matched += query_has(q, at, n);
 	}
-	return words > 0 ? WEIGHT_WHOLE_SUMMARY * MATCH_WORD * asked * asked / (words * words) : 0;
+	return words > 0 ? WEIGHT_WHOLE_SUMMARY * MATCH_WORD * matched * matched / (words * words)
+			 : 0;
 }
 
 struct rank_match rank_operation(

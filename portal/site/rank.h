@@ -1,4 +1,4 @@
-/* How well an API or an operation matches a search. */
+/* Scores how well an API or an operation matches a search. */
 #ifndef PORTAL_SITE_RANK_H
 #define PORTAL_SITE_RANK_H
 
@@ -15,28 +15,31 @@ enum {
 
 struct rank_query {
 	struct rank_word {
-		const char *text;    /* without the "s" of a plural */
-		const char *methods; /* that the word means, as "PUT PATCH"; NULL: none */
-		bool allows_typo;    /* one letter may be wrong, missing, added or swapped */
+		const char *text; /* without the "s" of a plural */
+		/* The HTTP methods that the word implies, such as "PUT PATCH", or NULL. */
+		const char *methods;
+		bool allows_typo; /* one letter may be wrong, missing, added or swapped */
 	} words[RANK_MAX_WORDS];
 	size_t n;
 };
 
 struct rank_query rank_query_parse(struct arena *a, const char *text);
 
-/* For a query that has found nothing. Returns false if all its words are too short for that. */
+/* Allows typos in a query that has found nothing. Returns false if all its words are too short for
+ * that. */
 bool rank_query_allow_typos(struct rank_query *q);
 
-/* 0: a word is missing. Without words, every API matches. */
+/* Returns the API's score, which is 0 unless every word matches. An empty query matches every
+ * API. */
 int rank_api(const struct rank_query *q, const struct entry *e);
 
 struct rank_match {
-	int score;	   /* 0: no match */
-	const char *field; /* a word that only a field's name has; NULL: none */
+	int score;	   /* 0 if the operation does not match */
+	const char *field; /* a query word that matched only a field's name, or NULL */
 };
 
-/* Each word must be in the operation, or in the title or base path of its API. At least one must be
- * in the operation. */
+/* Scores an operation. Each word must be in the operation, or in the title or base path of its API.
+ * At least one must be in the operation. */
 struct rank_match rank_operation(
 	const struct rank_query *q, const struct entry *e, const struct json *operation);
 

@@ -24,7 +24,7 @@ struct hit {
 	size_t position; /* decides between equal scores */
 	const struct entry *api;
 	const struct json *operation;
-	const char *category; /* the first key of the order; NULL: none */
+	const char *category; /* the primary sort key, or NULL */
 };
 
 static int hit_compare(const void *x, const void *y)
@@ -54,7 +54,7 @@ static void hits_sort(struct vec *hits)
 		qsort((void *)hits->at, hits->n, sizeof(*hits->at), hit_compare);
 }
 
-/* The whole name around a word in "id passenger_name". */
+/* Returns the full name of the field that matched, from a list such as "id passenger_name". */
 static const char *field_name(struct arena *a, const struct hit *hit)
 {
 	const char *names = json_get_str(hit->operation, "fields");
@@ -66,7 +66,7 @@ static const char *field_name(struct arena *a, const struct hit *hit)
 }
 
 static void operations_set(struct arena *a, struct json *api, const struct rank_query *q,
-	const struct entry *e, size_t most)
+	const struct entry *e, size_t max)
 {
 	struct json *list = json_array(a);
 	struct vec hits = { .n = 0 };
@@ -78,7 +78,7 @@ static void operations_set(struct arena *a, struct json *api, const struct rank_
 			hits_add(a, &hits, (struct hit){ .match = match, .operation = o });
 	}
 	hits_sort(&hits);
-	for (size_t i = 0; i < hits.n && i < most; i++) {
+	for (size_t i = 0; i < hits.n && i < max; i++) {
 		const struct hit *hit = hits.at[i];
 		struct json *operation = site_operation(a, hit->operation);
 
@@ -101,7 +101,8 @@ static int api_score(const struct rank_query *q, const struct entry *e)
 	return best + rank_api(q, e);
 }
 
-/* Counts the matching APIs of each category, also of those that the query excludes. */
+/* Returns the matching APIs, best first. Also counts the matches in each category, before the
+ * category filter is applied. */
 static struct vec apis_find(struct txn *t, const struct rank_query *q, struct json *categories)
 {
 	const char *id = web_get(&t->request->query, "api");

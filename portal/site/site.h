@@ -1,5 +1,5 @@
-/* What the pages need beside the REST API: search over operations, calls to gateways, keys, usage,
- * and the settings of publishers. */
+/* The routes that the portal's pages need in addition to the REST API: search over operations,
+ * calls to gateways, keys, usage, and the settings of publishers. */
 #ifndef PORTAL_SITE_SITE_H
 #define PORTAL_SITE_SITE_H
 

@@ -17,7 +17,7 @@ enum {
 	MAX_LINE = 300,
 };
 
-/* One line without what Markdown would take for a link or code. */
+/* Reduces a text to one line, without the characters that Markdown reads as links or code. */
 static const char *plain(struct arena *a, const char *text)
 {
 	char *copy = arena_dupn(a, text, strnlen(text, MAX_LINE));
@@ -149,7 +149,7 @@ void site_markdown(struct txn *t)
 	web_reply_text(&t->response, 200, "text/markdown; charset=utf-8", text.ptr);
 }
 
-/* "Online Store" → "online-store", as Backstage wants names. */
+/* Makes a Backstage name from the title and version, such as "online-store-v1". */
 static const char *name_of(struct arena *a, const struct entry *e)
 {
 	char *name = arena_printf(a, "%.40s-%.20s", e->title, e->version);
@@ -169,7 +169,8 @@ static const char *lifecycle_of(const struct entry *e)
 									: "experimental";
 }
 
-/* Each document is JSON, which is YAML. */
+/* Responds with a YAML stream of Backstage entities. Each is written as JSON, which is valid
+ * YAML. */
 void site_backstage(struct txn *t)
 {
 	struct str text;

@@ -22,7 +22,8 @@ enum {
 	DEFAULT_CLIENT_DAYS = 30,
 };
 
-/* NULL: return at once. */
+/* Builds the usage report for the query's `days`. Returns NULL if the handler must return (see
+ * txn.h). */
 static struct json *read_report(
 	struct txn *t, const char *api, const char *application, int64_t default_days)
 {
@@ -42,7 +43,8 @@ static struct json *read_report(
 	return totals ? report_make(t->arena, totals, t->now_s, days) : NULL;
 }
 
-/* A row with the names of today. Those of a deleted API stay; a deleted application has none. */
+/* Copies a row and adds the current names. A deleted API keeps its recorded name, and a deleted
+ * application has none. */
 static struct json *row_with_names(struct txn *t, const struct json *row, const struct entry *e)
 {
 	AUTO(arena_auto) struct arena *scratch = arena_new();
@@ -79,7 +81,8 @@ static void name_rows(struct txn *t, struct json *report, const struct entry *e)
 	json_set(t->arena, report, "rows", rows);
 }
 
-/* A token also counts at the gateway of an API that its owner may not know of. */
+/* Hides the rows of APIs that the caller may not know of. A gateway also counts the tokens that it
+ * refuses. */
 static bool row_is_visible(const struct txn *t, const struct application *app,
 	const struct json *row, const struct entry *e)
 {
@@ -117,7 +120,7 @@ void site_api_usage(struct txn *t)
 	web_reply_json(t->arena, &t->response, 200, report);
 }
 
-/* ---- before a change ---- */
+/* ---- the callers that a change affects ---- */
 
 static void clients_add(
 	struct arena *a, struct json *list, const struct json *row, const char *operation)
@@ -167,7 +170,7 @@ void site_clients(struct txn *t)
 	web_reply_json(a, &t->response, 200, json_format(a, "{'operations':%j}", list));
 }
 
-/* Callers do not notice the names of parameters: "/a/{id}" is "/a/{key}". */
+/* Compares path templates without their parameter names, so "/a/{id}" equals "/a/{key}". */
 static bool paths_are_alike(const char *x, const char *y)
 {
 	while (*x && *x == *y) {

@@ -16,14 +16,15 @@
 #include "portal/token/revocation/denylist.h"
 
 enum {
-	/* Header, signature and dots take 600 bytes; base64 makes four bytes of three. */
+	/* Header, signature and dots take 600 bytes, and base64 turns three bytes into four. */
 	MAX_CLAIMS = (ACCESS_MAX_BYTES - 600) / 4 * 3,
 	OTHER_CLAIMS = 400, /* scope, aud, iat, exp, jti */
 };
 
 /* ---- ids ---- */
 
-/* After a revocation the key gets another id, so that one line ends all its older tokens. */
+/* After a revocation the key gets another id, so that one line of the denylist covers all its older
+ * tokens. */
 const char *access_key_id(struct txn *t, const struct application *app, enum key_type type)
 {
 	const char *id = client_id(t->arena, app->id, type);
@@ -32,8 +33,8 @@ const char *access_key_id(struct txn *t, const struct application *app, enum key
 	return revoked_s == 0 ? id : arena_printf(t->arena, "%s-%lld", id, (long long)revoked_s);
 }
 
-/* The denylist revokes a key's id without a change of the application. The next token changes it.
- */
+/* Gives the key a new id if its current one is revoked. The denylist can revoke an id without
+ * updating the application. */
 static bool key_id_renew(struct txn *t, struct application *app, enum key_type type)
 {
 	bool is_revoked;
@@ -49,7 +50,7 @@ static bool key_id_renew(struct txn *t, struct application *app, enum key_type t
 	return true;
 }
 
-/* NULL: return at once. */
+/* Returns the jti for a new token. Returns NULL if the handler must return (see txn.h). */
 static char *access_new_id(
 	struct txn *t, const struct application *app, enum key_type type, int64_t generation)
 {
@@ -68,7 +69,7 @@ static int64_t life_of(const struct client_key *k, const struct access_request *
 {
 	int64_t life_s = request->life_s > 0 ? request->life_s : k->validity_s;
 
-	/* The original writes -1 for a token without an end. */
+	/* WSO2 uses -1 for a token that never expires. */
 	return life_s <= 0 || life_s > ACCESS_MAX_LIFE_S ? ACCESS_MAX_LIFE_S : life_s;
 }
 
@@ -148,7 +149,7 @@ static const struct json *signed_claims(struct txn *t, const struct keyring *k, 
 	return json_get_int(claims, "exp", 0) > t->now_s ? claims : NULL;
 }
 
-/* What an opaque token is about: the application as it is now. */
+/* Builds the claims of an opaque token from the current state of its application. */
 static const struct json *opaque_claims(struct txn *t, const struct application *app,
 	enum key_type type, const struct json *content)
 {

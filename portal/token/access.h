@@ -1,6 +1,5 @@
-/* Access tokens for APIs: JSON Web Tokens signed by the installation, or opaque texts, by the
- * application's token type. docs/reference/portal-tokens.md lists the claims.
- */
+/* Access tokens for APIs: JSON Web Tokens signed by the installation, or opaque texts, depending on
+ * the application's token type. docs/reference/portal-tokens.md lists the claims. */
 #ifndef PORTAL_TOKEN_ACCESS_H
 #define PORTAL_TOKEN_ACCESS_H
 
@@ -27,34 +26,34 @@ struct access_token {
 	int64_t expires_in_s;
 };
 
-/* For the subscriptions of the application: the newest that fit into ACCESS_MAX_BYTES. scope: words
- * between blanks, or NULL; the token gets those that its APIs declare and that need no group, or
- * one of the owner's. False: return at once. */
+/* Issues a token for the application's newest subscriptions that fit into ACCESS_MAX_BYTES. `scope`
+ * is a space-separated list or NULL, and claims_scope decides which scopes are granted. Returns
+ * false if the handler must return (see txn.h). */
 bool access_token_issue(struct txn *t, const struct application *app, enum key_type type,
 	const char *scope, struct access_token *ret) MUST_CHECK;
 
 struct access_request {
 	const char *scope;
-	struct vec resources; /* const char *: URLs of APIs that the token is for (RFC 8707); none:
-				 for all */
-	int64_t life_s;	      /* 0: the key's own */
-	int64_t generation;   /* of the secret whose revocation ends the token; 0: none */
+	/* The URLs (const char *) of the APIs that the token is for (RFC 8707). Empty means all. */
+	struct vec resources;
+	int64_t life_s;	    /* 0 for the key's default lifetime */
+	int64_t generation; /* of the secret whose revocation also revokes the token, or 0 */
 };
 
-/* The same, as a client asks. */
+/* Works like access_token_issue, with all the options of a token request. */
 bool access_token_issue_for(struct txn *t, const struct application *app, enum key_type type,
 	const struct access_request *request, struct access_token *ret) MUST_CHECK;
 
-/* Whether the application has a subscription to the API that the URL names. */
+/* Returns whether the application has a subscription to the API that the URL names. */
 bool access_has_resource(
 	struct txn *t, const struct application *app, enum key_type type, const char *url);
 
-/* What an access token of either kind is about now; NULL: it is none, has expired or was revoked,
- * or has to wait (t->incomplete). app and type are of its client. */
+/* Returns the claims of a signed or opaque access token, and its client's application and key type.
+ * Returns NULL if the token is invalid, expired or revoked, or if t->incomplete is set. */
 const struct json *access_token_read(
 	struct txn *t, const char *text, struct application *ret_app, enum key_type *ret_type);
 
-/* Tokens that the key gets now have the jti "<key id>.<generation>.<random>". */
+/* Returns the key's current id. New tokens have the jti "<key id>.<generation>.<random>". */
 const char *access_key_id(struct txn *t, const struct application *app, enum key_type type);
 
 #endif

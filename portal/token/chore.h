@@ -1,11 +1,11 @@
-/* What the token service sees to by itself. */
+/* The background task of the token service. */
 #ifndef PORTAL_TOKEN_CHORE_H
 #define PORTAL_TOKEN_CHORE_H
 
 struct txn;
 
-/* At start and every minute: makes the objects that tokens need, so that no client waits for them,
- * and rotates the keys when it is time. */
+/* Creates the objects that tokens need, so that no client has to wait for them, and rotates the
+ * signing keys when they are due. */
 void token_chore(struct txn *t);
 
 #endif

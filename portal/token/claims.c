@@ -9,11 +9,11 @@
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
 
-#define TENANT "carbon.super" /* of all users: the original's name for the only tenant */
+#define TENANT "carbon.super" /* WSO2's default tenant, to which all users belong */
 #define APPLICATION_SCOPE "am_application_scope"
 
 enum {
-	TIER_BYTES = 100, /* that a member of tierInfo takes */
+	TIER_BYTES = 100, /* the size of one member of tierInfo */
 };
 
 const char *claims_issuer(const struct txn *t)
@@ -23,7 +23,8 @@ const char *claims_issuer(const struct txn *t)
 
 /* ---- subscriptions ---- */
 
-/* The URL of an API at any gateway, or of something below it: gateways have many names. */
+/* Returns whether the URL is at or below the API's base path. The host is ignored, because a
+ * gateway has many names. */
 static bool resource_names(const char *url, const struct entry *e)
 {
 	const char *authority = strstr(url, "://");
@@ -68,7 +69,7 @@ struct vec claims_apis(struct txn *t, const struct application *app, enum key_ty
 
 /* ---- scopes ---- */
 
-static bool needs_no_other_group(const struct client_key *k, const struct json *roles)
+static bool has_required_group(const struct client_key *k, const struct json *roles)
 {
 	json_foreach (role, roles)
 		vec_foreach (const char *, group, &k->groups)
@@ -77,12 +78,12 @@ static bool needs_no_other_group(const struct client_key *k, const struct json *
 	return json_len(roles) == 0;
 }
 
-static bool may_have(const struct client_key *k, const struct vec *apis, const char *word)
+static bool scope_is_allowed(const struct client_key *k, const struct vec *apis, const char *word)
 {
 	vec_foreach (const struct subscribed *, s, apis)
 		json_foreach (scope, s->api->scopes)
 			if (str_eq(json_get_str(scope, "name"), word) &&
-				needs_no_other_group(k, json_get(scope, "roles")))
+				has_required_group(k, json_get(scope, "roles")))
 				return true;
 	return false;
 }
@@ -97,7 +98,7 @@ const char *claims_scope(
 	str_init(&granted, t->arena, strlen(rest) + sizeof(APPLICATION_SCOPE " default"));
 	str_add(&granted, APPLICATION_SCOPE);
 	while ((word = strsep(&rest, " ")))
-		if (*word && may_have(k, apis, word))
+		if (*word && scope_is_allowed(k, apis, word))
 			str_addf(&granted, " %s", word);
 	if (str_eq(granted.ptr, APPLICATION_SCOPE))
 		str_add(&granted, " default");

@@ -1,5 +1,4 @@
-/* What tokens say about an application: who owns it, and which APIs it may call.
- */
+/* The claims that describe an application: who owns it, and which APIs it may call. */
 #ifndef PORTAL_TOKEN_CLAIMS_H
 #define PORTAL_TOKEN_CLAIMS_H
 
@@ -19,25 +18,27 @@ struct subscribed {
 	const struct subscription *subscription;
 };
 
-/* struct subscribed *: the active subscriptions to APIs that resources name (const char *: URLs;
- * NULL or empty: to all), the newest first. */
+/* Returns the active subscriptions (struct subscribed *), newest first. If `resources` has URLs
+ * (const char *), only the subscriptions to those APIs are returned. */
 struct vec claims_apis(struct txn *t, const struct application *app, enum key_type type,
 	const struct vec *resources);
 
-/* The words of scope that those APIs declare, if they need no group or one of the owner's; with the
- * word that all tokens of applications have. */
+/* Returns the granted scopes. A requested scope is granted if one of the APIs declares it, and it
+ * needs no group or one that the owner has. Every token also gets "am_application_scope". */
 const char *claims_scope(
 	struct txn *t, const struct client_key *k, const struct vec *apis, const char *scope);
 
-/* The result of claims_scope for a token response. Clients such as oauthlib refuse scopes that they
- * did not request, so the common word is left out if the request names only others. */
+/* Adapts the result of claims_scope for a token response. Clients such as oauthlib refuse scopes
+ * that they did not request, so "am_application_scope" is left out if the request names only
+ * others. */
 const char *claims_response_scope(struct txn *t, const char *granted, const char *requested);
 
-/* All claims but scope, aud, iat, exp and jti; as many subscriptions as fit into max_bytes. */
+/* Returns all claims except scope, aud, iat, exp and jti, with as many subscriptions as fit into
+ * max_bytes. */
 struct json *claims_of(struct txn *t, const struct application *app, enum key_type type,
 	const struct vec *resources, size_t max_bytes);
 
-/* The issuer of all tokens. */
+/* Returns the issuer of all tokens. */
 const char *claims_issuer(const struct txn *t);
 
 #endif

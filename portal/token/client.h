@@ -11,20 +11,22 @@
 
 struct txn;
 
-/* The newest live secret of an application's key; 43 characters. NULL: as seal_mac. */
+/* Returns the newest live secret of an application's key, which has 43 characters. Returns NULL if
+ * the handler must return (see txn.h). */
 char *client_secret(struct txn *t, const struct application *app, enum key_type type);
 
-/* Which of the live secrets it is; 0: none. */
+/* Returns the generation of the live secret that equals `secret`, or 0 if none does. */
 int64_t client_secret_generation(struct txn *t, const struct application *app, enum key_type type,
 	const char *secret) MUST_CHECK;
 
-/* The application's key of that client id, as far as this replica knows it. False: there is none,
- * or t->incomplete is set. */
+/* Finds the application and key type of a client id, preferably in the cache. Returns false if
+ * there is no such client or t->incomplete is set. */
 bool client_find(struct txn *t, const char *id, struct application *ret_app,
 	enum key_type *ret_type) MUST_CHECK;
 
-/* The same, with the generation of the secret, or 0. A wrong one is looked at again with the
- * application as the API server has it: another replica may have changed it a moment ago. */
+/* Authenticates a client, and returns the generation of its secret or 0. If the secret does not
+ * match, the application is read again from the API server, because another replica may just have
+ * changed it. */
 int64_t client_find_by_secret(struct txn *t, const char *id, const char *secret,
 	struct application *ret_app, enum key_type *ret_type) MUST_CHECK;
 

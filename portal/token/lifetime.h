@@ -4,7 +4,8 @@
 
 enum {
 	ACCESS_LIFE_S = 3600,
-	ACCESS_MAX_LIFE_S = 30 * 24 * 3600, /* less than a key stays published after it signed */
+	/* Shorter than the time for which a retired signing key is still published. */
+	ACCESS_MAX_LIFE_S = 30 * 24 * 3600,
 };
 
 #endif

@@ -48,8 +48,9 @@ bool long_keys_forget_revoked(struct txn *t, struct application *app)
 
 /* ---- ids ---- */
 
-/* The first of "<client id>-k", "<client id>-1k", … that is not revoked. Access tokens have other
- * families, and gateways recognise an API key by the "k". NULL: return at once. */
+/* Returns the family (denylist.h) for a new key: the first of "<client id>-k", "<client id>-1k", …
+ * that is not revoked. Access tokens have other families, and gateways recognise an API key by the
+ * "k". Returns NULL if the handler must return (see txn.h). */
 static const char *family_choose(struct txn *t, const struct application *app, enum key_type type)
 {
 	const char *client = client_id(t->arena, app->id, type);
@@ -154,7 +155,8 @@ bool long_keys_revoke_for(struct txn *t, struct application *app, const struct s
 	return denylist_add(t, app, marks, n);
 }
 
-/* Of equal wildcards, the denylist keeps the one that lasts longest. */
+/* Adds a wildcard for each key's family. Among duplicates, the denylist keeps the one that expires
+ * last. */
 bool long_keys_revoke_all(struct txn *t, const struct application *app)
 {
 	struct mark *marks = arena_alloc(t->arena, app->long_keys.n * sizeof(*marks));

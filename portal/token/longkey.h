@@ -17,31 +17,31 @@ struct txn;
 
 #define API_KEY_AUDIENCE "http://org.wso2.apimgt/apikey"
 
-/* All but the last change app->long_keys: the caller writes the application. */
+/* All functions except the last change app->long_keys, so the caller must write the application.
+ * They return false or NULL if the handler must return (see txn.h). */
 
-/* ret_text: the key, which nobody can read again. validity_s: -1 for no end. NULL: return at once;
- * the response is set if the application has too many. */
+/* Issues a key, unless the application has too many. *ret_text is the key itself, which cannot be
+ * read again later. With a validity_s of -1 it never expires. */
 struct long_key *long_key_issue(struct txn *t, struct application *app, enum key_type type,
 	int64_t validity_s, const char **ret_text) MUST_CHECK;
 
-/* Leaves out the keys that a wildcard of the denylist has revoked. False: return at once. */
+/* Removes the keys that a wildcard in the denylist has revoked. */
 bool long_keys_forget_revoked(struct txn *t, struct application *app) MUST_CHECK;
 
-/* text: the key; returns its id. NULL: return at once; the response is set if the key is not the
+/* Revokes the key with that text and returns its id. Responds with 400 if the key is not the
  * application's. */
 const char *long_key_revoke(
 	struct txn *t, struct application *app, enum key_type type, const char *text) MUST_CHECK;
 
-/* The same for a key that is known to be the application's. False: return at once. */
+/* Revokes a key by its id. The caller has checked that it belongs to the application. */
 bool long_key_revoke_id(
 	struct txn *t, struct application *app, const char *id, int64_t expires_s) MUST_CHECK;
 
-/* Those that were made since the application subscribed, and so name the subscription. False:
- * return at once. */
+/* Revokes the keys that were issued since the subscription began, because they include it. */
 bool long_keys_revoke_for(
 	struct txn *t, struct application *app, const struct subscription *s) MUST_CHECK;
 
-/* Of an application that is deleted. False: return at once. */
+/* Revokes all keys of an application that is being deleted. */
 bool long_keys_revoke_all(struct txn *t, const struct application *app) MUST_CHECK;
 
 #endif

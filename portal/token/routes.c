@@ -2,7 +2,7 @@
 
 #include "portal/token/endpoints.h"
 
-/* Each path is known from one of the original's two ports; both serve all. */
+/* WSO2 divides these paths between two ports. The portal serves all of them on both. */
 static const struct route routes[] = {
 	{ .method = "POST",
 		.path = "/client-registration/{version:v0.15|v0.16|v0.17}/register",

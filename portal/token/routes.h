@@ -1,4 +1,4 @@
-/* The token service's part of the portal. */
+/* The routes of the token service. */
 #ifndef PORTAL_TOKEN_ROUTES_H
 #define PORTAL_TOKEN_ROUTES_H
 

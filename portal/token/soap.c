@@ -9,11 +9,11 @@
 
 enum {
 	FIELD_MAX = 16 * 1024,
-	ANSWER_MAX = 64 * 1024,
+	RESPONSE_MAX = 64 * 1024,
 	MS_PER_S = 1000,
 };
 
-/* ---- the question ---- */
+/* ---- the request ---- */
 
 static const char *const names[] = { "context", "version", "accessToken", "matchingResource",
 	"httpVerb" };
@@ -21,13 +21,13 @@ static const char *const names[] = { "context", "version", "accessToken", "match
 struct reading {
 	struct arena *a;
 	XML_Parser parser;
-	bool is_question; /* validateKey was there */
-	size_t field;	  /* ARRAY_LEN(names): none */
-	struct str text;  /* of that field */
+	bool is_validate_key; /* the element validateKey has been seen */
+	size_t field;	 /* the current index in `names`, or ARRAY_LEN(names) outside a field */
+	struct str text; /* of that field */
 	const char *values[ARRAY_LEN(names)];
 };
 
-/* Clients name the namespace as they like: expat puts it before the last blank. */
+/* Strips the namespace, which varies between clients. expat separates it with a space. */
 static const char *local_name(const char *name)
 {
 	const char *blank = strrchr(name, ' ');
@@ -41,8 +41,8 @@ static void XMLCALL on_start(void *data, const XML_Char *name, const XML_Char **
 
 	(void)attributes;
 	name = local_name(name);
-	if (!r->is_question) {
-		r->is_question = str_eq(name, "validateKey");
+	if (!r->is_validate_key) {
+		r->is_validate_key = str_eq(name, "validateKey");
 		return;
 	}
 	for (r->field = 0; r->field < ARRAY_LEN(names); r->field++)
@@ -55,7 +55,7 @@ static void XMLCALL on_text(void *data, const XML_Char *text, int n)
 {
 	struct reading *r = data;
 
-	if (r->is_question && r->field < ARRAY_LEN(names))
+	if (r->is_validate_key && r->field < ARRAY_LEN(names))
 		str_addn(&r->text, text, (size_t)n);
 }
 
@@ -64,12 +64,12 @@ static void XMLCALL on_end(void *data, const XML_Char *name)
 	struct reading *r = data;
 
 	(void)name;
-	if (r->is_question && r->field < ARRAY_LEN(names))
+	if (r->is_validate_key && r->field < ARRAY_LEN(names))
 		r->values[r->field] = r->text.ptr;
 	r->field = ARRAY_LEN(names);
 }
 
-/* Entities need one, and nobody else does. */
+/* Refuses a DOCTYPE, which rules out attacks through entities. */
 static void XMLCALL on_doctype(void *data, const XML_Char *name, const XML_Char *system_id,
 	const XML_Char *public_id, int has_internal_subset)
 {
@@ -91,7 +91,7 @@ bool soap_question_read(struct arena *a, const char *text, size_t n, struct soap
 		r.values[i] = "";
 	r.parser = XML_ParserCreateNS(NULL, ' ');
 	if (!r.parser)
-		abort(); /* as arenas do */
+		abort(); /* out of memory */
 	XML_SetUserData(r.parser, &r);
 	XML_SetElementHandler(r.parser, on_start, on_end);
 	XML_SetCharacterDataHandler(r.parser, on_text);
@@ -100,10 +100,10 @@ bool soap_question_read(struct arena *a, const char *text, size_t n, struct soap
 	XML_ParserFree(r.parser);
 	*ret = (struct soap_question){ r.values[0], r.values[1], r.values[2], r.values[3],
 		r.values[4] };
-	return ok && r.is_question && *ret->token;
+	return ok && r.is_validate_key && *ret->token;
 }
 
-/* ---- the answer ---- */
+/* ---- the response ---- */
 
 static void add(struct str *s, const char *name, const char *text)
 {
@@ -117,35 +117,35 @@ static void add_number(struct str *s, const char *name, int64_t n)
 	str_addf(s, "<x:%s>%lld</x:%s>", name, (long long)n, name);
 }
 
-static void add_authorized(struct str *s, const struct soap_answer *answer)
+static void add_authorized(struct str *s, const struct soap_answer *response)
 {
-	add(s, "tier", answer->tier);
-	add(s, "applicationTier", answer->application_tier);
-	add(s, "applicationId", answer->application_id);
-	add(s, "applicationName", answer->application);
-	add(s, "type", answer->key_type);
-	add(s, "endUserName", answer->user);
-	add(s, "subscriber", answer->user);
-	add(s, "consumerKey", answer->client);
+	add(s, "tier", response->tier);
+	add(s, "applicationTier", response->application_tier);
+	add(s, "applicationId", response->application_id);
+	add(s, "applicationName", response->application);
+	add(s, "type", response->key_type);
+	add(s, "endUserName", response->user);
+	add(s, "subscriber", response->user);
+	add(s, "consumerKey", response->client);
 	add(s, "stopOnQuotaReach", "true");
-	add_number(s, "issuedTime", answer->issued_s * MS_PER_S);
-	add_number(s, "validityPeriod", (answer->expires_s - answer->issued_s) * MS_PER_S);
+	add_number(s, "issuedTime", response->issued_s * MS_PER_S);
+	add_number(s, "validityPeriod", (response->expires_s - response->issued_s) * MS_PER_S);
 }
 
-char *soap_answer_text(struct arena *a, const struct soap_answer *answer)
+char *soap_answer_text(struct arena *a, const struct soap_answer *response)
 {
 	struct str s;
 
-	str_init(&s, a, ANSWER_MAX);
+	str_init(&s, a, RESPONSE_MAX);
 	str_add(&s,
 		"<?xml version=\"1.0\" encoding=\"UTF-8\"?>"
 		"<soapenv:Envelope xmlns:soapenv=\"http://schemas.xmlsoap.org/soap/envelope/\">"
 		"<soapenv:Body><ns:validateKeyResponse xmlns:ns=\"http://org.apache.axis2/xsd\">"
 		"<ns:return xmlns:x=\"http://dto.impl.apimgt.carbon.wso2.org/xsd\">");
-	add(&s, "authorized", answer->refused ? "false" : "true");
-	add_number(&s, "validationStatus", answer->refused);
-	if (!answer->refused)
-		add_authorized(&s, answer);
+	add(&s, "authorized", response->refused ? "false" : "true");
+	add_number(&s, "validationStatus", response->refused);
+	if (!response->refused)
+		add_authorized(&s, response);
 	str_add(&s, "</ns:return></ns:validateKeyResponse></soapenv:Body></soapenv:Envelope>");
 	return s.ptr;
 }

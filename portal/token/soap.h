@@ -1,6 +1,5 @@
-/* The original's way to ask about a token: SOAP, as gateways send it (gateway/core/auth/soap.h has
- * the other side).
- */
+/* The server side of WSO2's SOAP call validateKey, with which gateways check a token.
+ * gateway/core/auth/soap.h has the client side. */
 #ifndef PORTAL_TOKEN_SOAP_H
 #define PORTAL_TOKEN_SOAP_H
 
@@ -12,21 +11,23 @@
 
 struct arena;
 
-/* Texts are "" when absent. */
+/* A missing field is "". */
 struct soap_question {
-	const char *context; /* with the version in it */
+	const char *context; /* includes the version */
 	const char *version;
 	const char *token;
-	const char *path; /* template, as in the document */
+	const char *path; /* the path template in the document */
 	const char *method;
 };
 
-/* False: no validateKey. */
+/* Parses a request. Returns false unless it is a validateKey call with a token. */
 bool soap_question_read(
 	struct arena *a, const char *text, size_t n, struct soap_question *ret) MUST_CHECK;
 
 struct soap_answer {
-	int refused; /* 900901 …; 0: authorized, and the rest is known */
+	/* A WSO2 error code such as 900901, or 0 if the call is authorized. The other members are
+	 * used only in that case. */
+	int refused;
 	const char *tier;
 	const char *application_tier;
 	const char *application_id;
@@ -38,6 +39,6 @@ struct soap_answer {
 	int64_t expires_s;
 };
 
-char *soap_answer_text(struct arena *a, const struct soap_answer *answer);
+char *soap_answer_text(struct arena *a, const struct soap_answer *response);
 
 #endif

@@ -1,4 +1,5 @@
-/* POST /services/APIKeyValidationService: whether a token is good for one operation of an API. */
+/* POST /services/APIKeyValidationService checks whether a token is valid for one operation of an
+ * API. */
 #include "lib/api/document/published.h"
 #include "lib/api/object.h"
 #include "lib/base/arena.h"
@@ -16,23 +17,23 @@
 #include "portal/token/oauth/oauth.h"
 #include "portal/token/soap.h"
 
-/* What the original answers. */
+/* WSO2's error codes. */
 enum {
 	REFUSED_TOKEN = 900901,
 	REFUSED_SUBSCRIPTION = 900908,
 	REFUSED_SCOPE = 900910,
 };
 
-/* ---- which API ---- */
+/* ---- finding the subscription ---- */
 
-static bool is_asked(struct arena *a, const struct entry *e, const struct soap_question *q)
+static bool is_requested_api(struct arena *a, const struct entry *e, const struct soap_question *q)
 {
 	return str_eq(e->version, q->version) &&
 	       (str_eq(e->context, q->context) ||
 		       str_eq(arena_printf(a, "%s/%s", e->context, e->version), q->context));
 }
 
-/* A token may be for fewer APIs than the application. */
+/* Returns whether the token includes the API. A token may cover only some of the subscriptions. */
 static bool is_in_token(const struct json *claims, const struct entry *e)
 {
 	json_foreach (api, json_get(claims, "subscribedAPIs"))
@@ -48,12 +49,12 @@ static const struct subscribed *find(struct txn *t, const struct application *ap
 	const struct vec apis = claims_apis(t, app, type, NULL);
 
 	vec_foreach (const struct subscribed *, s, &apis)
-		if (is_asked(t->arena, s->api, q) && is_in_token(claims, s->api))
+		if (is_requested_api(t->arena, s->api, q) && is_in_token(claims, s->api))
 			return s;
 	return NULL;
 }
 
-/* ---- its scopes ---- */
+/* ---- scopes ---- */
 
 static bool has_word(const char *scope, const char *word)
 {
@@ -65,7 +66,7 @@ static bool has_word(const char *scope, const char *word)
 	return false;
 }
 
-/* Any one of them opens the operation, as at the gateway. */
+/* Checks the token's scopes. As at the gateway, any one of the operation's scopes is enough. */
 static bool scope_suffices(
 	const struct json *document, const struct json *operation, const char *scope)
 {
@@ -85,7 +86,7 @@ static bool scope_suffices(
 	return !needs_one;
 }
 
-/* False also if the document has to be read first. */
+/* Returns whether the scopes allow the operation, or false if the document has to be read first. */
 static bool may_use(
 	struct txn *t, const struct entry *e, const struct soap_question *q, const char *scope)
 {
@@ -104,16 +105,16 @@ static bool may_use(
 		json_path(document, "paths", q->path, str_lower(t->arena, q->method), NULL), scope);
 }
 
-/* ---- the answer ---- */
+/* ---- the response ---- */
 
-static void reply(struct txn *t, const struct soap_answer *answer)
+static void reply(struct txn *t, const struct soap_answer *result)
 {
 	web_reply_text(
-		&t->response, 200, "text/xml; charset=utf-8", soap_answer_text(t->arena, answer));
+		&t->response, 200, "text/xml; charset=utf-8", soap_answer_text(t->arena, result));
 	web_reply_header(t->arena, &t->response, "Cache-Control", "no-store");
 }
 
-static void judge(struct txn *t, const struct soap_question *q, struct soap_answer *answer)
+static void validate_token(struct txn *t, const struct soap_question *q, struct soap_answer *result)
 {
 	struct application app;
 	enum key_type type;
@@ -121,10 +122,10 @@ static void judge(struct txn *t, const struct soap_question *q, struct soap_answ
 	const struct subscribed *s = claims ? find(t, &app, type, claims, q) : NULL;
 
 	if (!s || suspension_of(t, app.owner)) {
-		answer->refused = claims ? REFUSED_SUBSCRIPTION : REFUSED_TOKEN;
+		result->refused = claims ? REFUSED_SUBSCRIPTION : REFUSED_TOKEN;
 		return;
 	}
-	*answer = (struct soap_answer){ .tier = s->subscription->policy,
+	*result = (struct soap_answer){ .tier = s->subscription->policy,
 		.application_tier = app.policy,
 		.application_id = arena_printf(t->arena, "%lld", (long long)app.number),
 		.application = app.name,
@@ -134,12 +135,12 @@ static void judge(struct txn *t, const struct soap_question *q, struct soap_answ
 		.issued_s = json_get_int(claims, "iat", 0),
 		.expires_s = json_get_int(claims, "exp", 0) };
 	if (!may_use(t, s->api, q, json_get_str(claims, "scope")))
-		answer->refused = REFUSED_SCOPE;
+		result->refused = REFUSED_SCOPE;
 }
 
 void endpoint_soap(struct txn *t)
 {
-	struct soap_answer answer = { .refused = 0 };
+	struct soap_answer result = { .refused = 0 };
 	struct soap_question q;
 
 	if (!inquirer_is_known(t))
@@ -149,7 +150,7 @@ void endpoint_soap(struct txn *t)
 			"the body is not a SOAP request validateKey with an accessToken");
 		return;
 	}
-	judge(t, &q, &answer);
+	validate_token(t, &q, &result);
 	if (!t->incomplete)
-		reply(t, &answer);
+		reply(t, &result);
 }

@@ -140,7 +140,8 @@ struct month_report month_report(struct arena *a, const char *month, const struc
 
 /* ---- CSV ---- */
 
-/* Spreadsheets run a cell that begins like a formula, and some begin a cell after a semicolon. */
+/* Appends a quoted cell and prevents formula injection. Spreadsheets run a cell that begins like a
+ * formula, and some begin a cell after a semicolon. */
 static void cell_add(struct str *s, const char *text)
 {
 	bool is_start = true;

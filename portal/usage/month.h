@@ -7,7 +7,7 @@
  *     <mark>.<day>                          {mark, day}
  *
  * A month is complete if it has the marks MONTH_BEGIN and MONTH_END, and no MONTH_GAP. The stream
- * drops the first of them before the month's totals.
+ * drops MONTH_BEGIN before the month's totals.
  */
 #ifndef PORTAL_USAGE_MONTH_H
 #define PORTAL_USAGE_MONTH_H
@@ -29,19 +29,19 @@ const char *month_of(struct arena *a, int64_t time_s); /* "2026-11" */
 /* Appends a copy of each struct usage_line * that has an owner, with the subject of its month. */
 void month_lines_add(struct arena *a, struct vec *lines);
 
-/* As total_add. */
+/* Adds lines to a monthly total, as total_add does for a daily one. */
 const char *month_add(struct arena *a, const char *stored, const struct vec *lines);
 
 struct month_report {
 	const char *month;
-	struct vec rows; /* struct json *, with the columns of the CSV but month, email and note */
-	struct json *missing; /* sentences; none if the month is complete */
+	struct vec rows; /* struct json *, with the CSV's columns except month, email and note */
+	struct json *missing; /* sentences about missing data; empty if the month is complete */
 };
 
-/* texts: of all those subjects. */
+/* Builds the report from the texts of all subjects of the month. */
 struct month_report month_report(struct arena *a, const char *month, const struct vec *texts);
 
-/* RFC 4180. NULL: it is too long. */
+/* Formats the report as CSV (RFC 4180). Returns NULL if it is too long. */
 const char *month_csv(struct arena *a, const struct month_report *report);
 
 #endif

@@ -25,8 +25,8 @@ struct report {
 	uint64_t series[TOTAL_DAYS][OUTCOMES];
 	struct json *keys;
 	struct json *rows;
-	struct arena *row_arena; /* each addition leaves a number behind */
-	struct json *row;	 /* NULL: none yet */
+	struct arena *row_arena; /* is reset after each row, because every addition allocates */
+	struct json *row;	 /* the current row, or NULL before the first */
 };
 
 int64_t report_since(int64_t now_s, int64_t days)
@@ -86,7 +86,7 @@ static void row_count_clients(struct report *r, const struct json *clients)
 			total_count(a, sums, json_key(c), n);
 }
 
-/* Days come in their order. */
+/* Updates the row's latest keys, quotas and errors. Totals arrive in chronological order. */
 static void row_keep_latest(struct report *r, const struct json *total)
 {
 	struct arena *a = r->row_arena;

@@ -1,4 +1,4 @@
-/* Totals added up over days, for people. docs/how-to/portal/see-usage.md describes the result. */
+/* Adds up daily totals to a usage report. docs/how-to/portal/see-usage.md describes the result. */
 #ifndef PORTAL_USAGE_REPORT_H
 #define PORTAL_USAGE_REPORT_H
 
@@ -8,11 +8,12 @@ struct arena;
 struct json;
 struct vec;
 
-/* The first second of a period of so many days, of which today is the last. */
+/* Returns the start of a period of that many days that ends with today. */
 int64_t report_since(int64_t now_s, int64_t days);
 
-/* {series, keys, rows}: one row for each pair of API and application. totals: const char *, by
- * subject. The series has hours for up to two days, else days. */
+/* Returns {series, keys, rows}, with one row for each pair of API and application. The totals
+ * (const char *) must be sorted by subject. The series is hourly for up to two days, and otherwise
+ * daily. */
 struct json *report_make(struct arena *a, const struct vec *totals, int64_t now_s, int64_t days);
 
 #endif

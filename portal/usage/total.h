@@ -11,7 +11,8 @@
  *     clients     {"GET /orders": {"<OpenID client or consumer>": calls}}: only for TOTAL_OTHERS
  *     recent      [{time, status, fault, operation, calls, requestId}]: errors, the latest first
  *     keys        {"<id of a secret or API key>": Unix time of its last call}
- *     quota       {limit, remaining, resets, time} at the last call; lowest: when least remained
+ *     quota       {limit, remaining, resets, time} at the last call
+ *     lowest      the same at the call with the lowest remainder
  *     planQuota   the same for the subscription's limit
  *     planQuotas  {"<limit>": the same}: for each plan that it had
  *
@@ -24,7 +25,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define TOTAL_OTHERS "others" /* callers without a key of the portal; names beyond the bounds */
+/* Stands for callers without a key of the portal, and for names that exceed the bounds. */
+#define TOTAL_OTHERS "others"
 
 enum {
 	TOTAL_DAYS = 90,
@@ -41,7 +43,7 @@ struct usage_line {
 	const char *subject; /* of its total */
 	const char *api;
 	const char *application;
-	const char *key;   /* NULL: none */
+	const char *key;   /* the id of the secret or API key, or NULL */
 	const char *owner; /* NULL for TOTAL_OTHERS */
 	const char *plan;
 	const char *gateway;
@@ -56,22 +58,24 @@ struct usage_event {
 	int64_t position; /* greater than that of every earlier event */
 };
 
-/* Appends struct usage_line * to ret. Skips what is damaged, older than TOTAL_DAYS, from the
- * future, or of an API that is not listed. False: the gateway could not count some calls. */
+/* Appends an event's lines (struct usage_line *) to ret. Skips data that is malformed, older than
+ * TOTAL_DAYS, from the future, or about an unlisted API. Returns false if the gateway reports calls
+ * that it could not count. */
 bool usage_event_read(struct arena *a, struct portal *p, const struct usage_event *event,
 	int64_t now_s, struct vec *ret);
 
-/* stored (NULL: none yet) with the lines of its subject, oldest first. NULL: it has them all. */
+/* Adds the lines of one subject, oldest first, to the stored total, which may be NULL. Returns the
+ * new total, or NULL if all lines were already counted. */
 const char *total_add(struct arena *a, const char *stored, const struct vec *lines);
 
-/* {application, api, percent, quota} if the lines bring the plan's quota to 80 or 100 percent for
- * the first time in this total. Otherwise NULL. */
+/* Returns {application, api, percent, quota} if the lines bring the plan's quota to 80 or 100
+ * percent for the first time in this total. Otherwise it returns NULL. */
 struct json *total_quota_alert(struct arena *a, const char *stored, const struct vec *lines);
 
-/* Of the totals of an API and an application; either may be "*". */
+/* Returns the subject filter for the totals of an API and an application. Either may be "*". */
 const char *total_filter(struct arena *a, const char *api, const char *application);
 
-/* The elements of both lists of recent errors, the newer list first, as far as the bounds allow. */
+/* Concatenates two lists of recent errors, the newer one first, up to the size limit. */
 struct json *total_recent_join(struct arena *a, const struct json *newer, const struct json *older);
 
 /* Adds n to a member of an object. */

@@ -57,7 +57,8 @@ const char *web_cookie(struct arena *a, const struct web_request *r, const char 
 	return NULL;
 }
 
-/* What follows the scheme, whose name has no case (RFC 9110, 11.1). */
+/* Returns the credentials in the Authorization header, or NULL if it has another scheme. Scheme
+ * names are case-insensitive (RFC 9110, 11.1). */
 static const char *credentials(const struct web_request *r, const char *scheme)
 {
 	const char *value = web_header(r, "authorization");

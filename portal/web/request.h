@@ -20,7 +20,7 @@ struct web_pair {
 
 /* A file of a multipart/form-data body. */
 struct web_file {
-	const char *name; /* of the field */
+	const char *name; /* the name of the form field */
 	const char *filename;
 	const char *bytes;
 	size_t n;
@@ -29,7 +29,7 @@ struct web_file {
 struct web_request {
 	const char *method;
 	const char *path;   /* percent-decoded, without the query */
-	struct vec headers; /* struct web_pair *, as all three */
+	struct vec headers; /* struct web_pair *, like query and form */
 	struct vec query;
 	struct vec form; /* fields of a urlencoded or multipart body, else empty */
 	struct vec files;
@@ -40,27 +40,28 @@ struct web_request {
 
 struct web_response {
 	int status;
-	const char *type;   /* Content-Type; NULL: application/json, unless the body is empty */
+	const char *type;   /* the Content-Type, or NULL for application/json */
 	struct vec headers; /* struct web_pair * */
-	const char *body;   /* NULL: empty */
+	const char *body;   /* may be NULL if the body is empty */
 	size_t body_n;
 };
 
 void web_add(struct arena *a, struct vec *pairs, const char *name, const char *value);
 
-/* The first of that name; NULL: none. */
+/* Returns the value of the first pair with that name, or NULL if there is none. */
 const char *web_get(const struct vec *pairs, const char *name);
 const char *web_header(const struct web_request *r, const char *name); /* case-insensitive */
 const char *web_cookie(struct arena *a, const struct web_request *r, const char *name);
 
-/* How often a field occurs: OAuth forbids to repeat one (RFC 6749, 3.2). */
+/* Counts the pairs with that name. OAuth forbids repeated fields (RFC 6749, 3.2). */
 size_t web_count(const struct vec *pairs, const char *name);
 
-/* Credentials of "Authorization: Basic" (RFC 7617). False: there are none, or they are damaged. */
+/* Reads the credentials of "Authorization: Basic" (RFC 7617). Returns false if they are missing or
+ * malformed. */
 bool web_basic(struct arena *a, const struct web_request *r, const char **ret_user,
 	const char **ret_password) MUST_CHECK;
 
-/* The token of "Authorization: Bearer" (RFC 6750); NULL: none. */
+/* Returns the token of "Authorization: Bearer" (RFC 6750), or NULL if there is none. */
 const char *web_bearer(const struct web_request *r);
 
 void web_reply_json(struct arena *a, struct web_response *r, int status, const struct json *body);

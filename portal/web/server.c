@@ -20,7 +20,7 @@ enum {
 	FORM_BUFFER = 4096,
 	BACKLOG = 511,
 	FIELD_MAX = 64 * 1024,
-	MAX_FIELDS = 200, /* of a form: handlers compare them with each other */
+	MAX_FIELDS = 200, /* in one form, because handlers compare all pairs of fields */
 	SMALL_BODY = 64 * 1024,
 	MAX_HELD = 32 * 1024 * 1024,
 };
@@ -28,11 +28,12 @@ enum {
 struct web_server {
 	struct MHD_Daemon *daemon;
 	struct web_handler handler;
-	size_t held;	  /* bytes of large bodies that are read or handled */
-	bool has_replies; /* to send: libmicrohttpd reports no time-out for them */
+	size_t held; /* bytes reserved for the large bodies of current requests */
+	/* Responses are waiting to be sent. libmicrohttpd reports no timeout for them. */
+	bool has_replies;
 };
 
-/* One request from its first line to its last byte. */
+/* The state of one request, from its first line until the response is sent. */
 struct web_exchange {
 	struct web_server *server;
 	struct MHD_Connection *connection;
@@ -43,7 +44,7 @@ struct web_exchange {
 	bool too_large;
 	bool too_busy;
 	size_t held;
-	bool handed_over;
+	bool is_dispatched;
 	bool suspended;
 	struct MHD_Response *response;
 	unsigned int status;
@@ -75,7 +76,7 @@ static enum MHD_Result add_query(
 	return MHD_YES;
 }
 
-/* Bytes that will come: as announced, or as many as there may be. */
+/* Returns the expected size of the body: its Content-Length, or the limit if it is chunked. */
 static size_t length_of(const struct web_exchange *x)
 {
 	const char *length = web_header(&x->request, "content-length");
@@ -85,7 +86,8 @@ static size_t length_of(const struct web_exchange *x)
 	return web_header(&x->request, "transfer-encoding") ? x->max_body : 0;
 }
 
-/* Anybody may send a body, also without credentials: all large ones together have a bound. */
+/* Reserves memory for the body, or marks the request for refusal. Large bodies share one limit,
+ * because clients can send them without credentials. */
 static void admit(struct web_exchange *x)
 {
 	const size_t n = length_of(x);
@@ -101,7 +103,7 @@ static void admit(struct web_exchange *x)
 	str_reserve(&x->body, n);
 }
 
-static struct web_exchange *begin(
+static struct web_exchange *exchange_new(
 	struct web_server *s, struct MHD_Connection *c, const char *method, const char *path)
 {
 	struct arena *a = arena_new();
@@ -160,7 +162,7 @@ static enum MHD_Result on_form(void *arg, enum MHD_ValueKind kind, const char *n
 	(void)encoding;
 	/* The offset is 0 again after a first call without bytes. */
 	if (offset == 0 && !(filename && x->file && x->part.len == 0)) {
-		/* A file reserves the size of the whole body. */
+		/* Allow only one file, because each file reserves the size of the whole body. */
 		if (x->request.form.n + x->request.files.n >= MAX_FIELDS ||
 			(filename && (x->file || x->request.files.n > 0)))
 			return MHD_NO;
@@ -170,7 +172,7 @@ static enum MHD_Result on_form(void *arg, enum MHD_ValueKind kind, const char *n
 	return x->part.overflow ? MHD_NO : MHD_YES;
 }
 
-/* False: it has the type of a form and is none. */
+/* Parses the body if its Content-Type is that of a form. Returns false if the form is invalid. */
 static bool read_form(struct web_exchange *x)
 {
 	struct MHD_PostProcessor *p =
@@ -178,7 +180,7 @@ static bool read_form(struct web_exchange *x)
 	bool ok;
 
 	if (!p)
-		return true; /* another type */
+		return true; /* the body is not a form */
 	ok = x->body.len == 0 || MHD_post_process(p, x->body.ptr, x->body.len) == MHD_YES;
 	ok = MHD_destroy_post_processor(p) == MHD_YES && ok;
 	end_part(x);
@@ -191,7 +193,7 @@ static struct MHD_Response *response_of(const struct web_response *r)
 {
 	union {
 		const char *in;
-		void *out; /* copied: the function's type is not const, its use is */
+		void *out; /* libmicrohttpd only copies the body, but its parameter is not const */
 	} body = { .in = r->body ? r->body : "" };
 	struct MHD_Response *m =
 		MHD_create_response_from_buffer(r->body_n, body.out, MHD_RESPMEM_MUST_COPY);
@@ -206,7 +208,7 @@ static struct MHD_Response *response_of(const struct web_response *r)
 	return m;
 }
 
-static enum MHD_Result queue(struct web_exchange *x)
+static enum MHD_Result queue_response(struct web_exchange *x)
 {
 	enum MHD_Result sent = MHD_queue_response(x->connection, x->status, x->response);
 
@@ -232,19 +234,19 @@ static enum MHD_Result refuse(struct web_exchange *x, int status, const char *te
 
 	web_reply_text(&r, status, "application/json", text);
 	web_server_reply(x, &r);
-	return queue(x);
+	return queue_response(x);
 }
 
 /* ---- libmicrohttpd ---- */
 
-static void take(struct web_exchange *x, const char *bytes, size_t n)
+static void append_body(struct web_exchange *x, const char *bytes, size_t n)
 {
 	if (!x->too_large && !x->too_busy)
 		str_addn(&x->body, bytes, n);
 	x->too_large = x->too_large || x->body.overflow;
 }
 
-static enum MHD_Result hand_over(struct web_exchange *x)
+static enum MHD_Result dispatch(struct web_exchange *x)
 {
 	const struct web_handler *h = &x->server->handler;
 
@@ -262,10 +264,10 @@ static enum MHD_Result hand_over(struct web_exchange *x)
 			"its Content-Type, or has more than 200 fields or more than one file\",\"moreInfo\":\"\",\"error\":[]}");
 	x->request.body = x->body.ptr;
 	x->request.body_n = x->body.len;
-	x->handed_over = true;
+	x->is_dispatched = true;
 	h->handle(h->self, x, &x->request);
 	if (x->response)
-		return queue(x);
+		return queue_response(x);
 	x->suspended = true;
 	MHD_suspend_connection(x->connection);
 	return MHD_YES;
@@ -278,17 +280,17 @@ static enum MHD_Result on_request(void *arg, struct MHD_Connection *c, const cha
 
 	(void)version;
 	if (!x) {
-		*state = begin(arg, c, method, path);
+		*state = exchange_new(arg, c, method, path);
 		return MHD_YES;
 	}
 	if (*n > 0) {
-		take(x, bytes, *n);
+		append_body(x, bytes, *n);
 		*n = 0;
 		return MHD_YES;
 	}
-	if (x->handed_over) /* resumed */
-		return x->response ? queue(x) : MHD_YES;
-	return hand_over(x);
+	if (x->is_dispatched) /* the connection was resumed */
+		return x->response ? queue_response(x) : MHD_YES;
+	return dispatch(x);
 }
 
 static void on_end(
@@ -345,14 +347,14 @@ void web_server_run(struct web_server *s)
 	(void)MHD_run(s->daemon);
 }
 
-int web_server_wait_ms(const struct web_server *s, int most_ms)
+int web_server_wait_ms(const struct web_server *s, int max_ms)
 {
 	MHD_UNSIGNED_LONG_LONG ms;
 
 	if (s->has_replies)
 		return 0;
-	if (MHD_get_timeout(s->daemon, &ms) != MHD_YES || ms > (MHD_UNSIGNED_LONG_LONG)most_ms)
-		return most_ms;
+	if (MHD_get_timeout(s->daemon, &ms) != MHD_YES || ms > (MHD_UNSIGNED_LONG_LONG)max_ms)
+		return max_ms;
 	return (int)ms;
 }
 
@@ -367,7 +369,7 @@ static int listen_unix(const char *path, struct err *err)
 		err_set(err, ERR_INVALID, "listen: the path is too long: %s", path);
 	} else {
 		memcpy(at.sun_path, path, strlen(path) + 1);
-		(void)unlink(path); /* of a process before us */
+		(void)unlink(path); /* an earlier process may have left its socket */
 		if (fd >= 0 && bind(fd, (struct sockaddr *)&at, sizeof(at)) == 0 &&
 			listen(fd, BACKLOG) == 0)
 			return fd;

@@ -1,8 +1,7 @@
-/* HTTP/1.1 on one socket, by libmicrohttpd, in the thread of whoever runs it.
+/* An HTTP/1.1 server on libmicrohttpd. It listens on one socket and runs in the caller's thread.
  *
- * A proxy in front ends TLS and waits for slow clients. Each complete request is handed over once;
- * its response may be given at once or later. Bodies are bounded by what `max_body` says of the
- * request line, before they are read.
+ * A proxy in front terminates TLS and buffers for slow clients. The handler is called once for each
+ * complete request, and may reply at once or later.
  */
 #ifndef PORTAL_WEB_SERVER_H
 #define PORTAL_WEB_SERVER_H
@@ -20,31 +19,33 @@ struct web_server;
 struct web_handler {
 	void *self;
 
-	/* How long the body of a request may be; bodies of others are refused with 413. */
+	/* Returns the size limit for a request's body, before the body is read. A larger body is
+	 * refused with 413. */
 	size_t (*max_body)(void *self, const char *method, const char *path);
 
-	/* A complete request. It lives until web_server_reply. */
+	/* Handles a complete request, which is valid until web_server_reply is called. */
 	void (*handle)(void *self, struct web_exchange *x, const struct web_request *request);
 };
 
-/* socket: listening; closed by web_server_free. */
+/* Starts a server on a listening socket. web_server_free closes the socket. */
 struct web_server *web_server_new(
 	int socket, const struct web_handler *handler, struct err *err) MUST_CHECK;
 
-/* Requests that are not answered yet are cut off. Accepts NULL. */
+/* Stops the server and aborts the requests that have no response yet. Accepts NULL. */
 void web_server_free(struct web_server *s);
 
-/* Readable when web_server_run has something to do, also when a time has come. */
+/* Returns a descriptor that becomes readable when web_server_run has work to do. */
 int web_server_fd(const struct web_server *s);
 void web_server_run(struct web_server *s);
 
-/* Milliseconds until web_server_run is due without anything readable; at most most_ms. */
-int web_server_wait_ms(const struct web_server *s, int most_ms);
+/* Returns how long the caller may wait for the descriptor before it has to call web_server_run
+ * anyway. The result is at most max_ms. */
+int web_server_wait_ms(const struct web_server *s, int max_ms);
 
 void web_server_reply(struct web_exchange *x, const struct web_response *response);
 
-/* A listening Unix socket at path ("/run/portal/http.sock"), or on loopback ("127.0.0.1:8000"; port
- * 0: any). -1 on failure. */
+/* Listens on a Unix socket ("/run/portal/http.sock") or on loopback ("127.0.0.1:8000", where port 0
+ * picks a free port). Returns the socket, or -1 on failure. */
 int web_listen(const char *where, struct err *err) MUST_CHECK;
 
 #endif

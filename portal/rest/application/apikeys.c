@@ -9,7 +9,7 @@
 #include "portal/token/longkey.h"
 
 enum {
-	LONGEST_S = 50 * 366 * 24 * 3600, /* fifty years */
+	MAX_VALIDITY_S = 50 * 366 * 24 * 3600, /* fifty years */
 };
 
 static bool open_application(struct txn *t, struct application *app, enum key_type *type)
@@ -17,24 +17,24 @@ static bool open_application(struct txn *t, struct application *app, enum key_ty
 	return key_type_read(t, t->params[2], type) && application_open(t, t->params[1], app);
 }
 
-/* -1: no end. */
+/* Reads validityPeriod in seconds. The default is -1, for a key that never expires. */
 static bool read_validity(struct txn *t, int64_t *ret)
 {
 	const struct json *v = json_get(t->json, "validityPeriod");
 
 	*ret = -1;
 	if (!v || json_is_null(v) ||
-		(json_int(v, ret) && *ret >= -1 && *ret != 0 && *ret <= LONGEST_S))
+		(json_int(v, ret) && *ret >= -1 && *ret != 0 && *ret <= MAX_VALIDITY_S))
 		return true;
 	fault_reply(t, 400,
 		"validityPeriod: expected seconds, up to %d, or -1 for a key that does not expire",
-		LONGEST_S);
+		MAX_VALIDITY_S);
 	return false;
 }
 
-/* Later versions of the original bind keys to addresses and web pages. A key without the limit that
- * was asked for would be worse than none. */
-static bool has_no_limits(struct txn *t)
+/* Refuses the restrictions to addresses and referrers that later WSO2 versions support. Ignoring
+ * them would issue a key with more access than was requested. */
+static bool has_no_restrictions(struct txn *t)
 {
 	json_foreach (v, json_get(t->json, "additionalProperties"))
 		if (!json_is_null(v) && !str_eq(json_str(v), "")) {
@@ -54,7 +54,7 @@ void rest_api_key_generate(struct txn *t)
 	int64_t validity_s;
 	const char *text;
 
-	if (!read_validity(t, &validity_s) || !has_no_limits(t) || !key_name_is_valid(t) ||
+	if (!read_validity(t, &validity_s) || !has_no_restrictions(t) || !key_name_is_valid(t) ||
 		!open_application(t, &app, &type))
 		return;
 	key = long_key_issue(t, &app, type, validity_s, &text);

@@ -24,7 +24,7 @@ struct listing {
 	struct json *list;
 };
 
-/* Only those of the page are parsed. */
+/* Counts an application, and parses and lists it only if it is on the requested page. */
 static bool list_one(void *arg, const char *text, size_t n)
 {
 	struct listing *l = arg;
@@ -39,7 +39,8 @@ static bool list_one(void *arg, const char *text, size_t n)
 	return true;
 }
 
-/* A name means exactly that one: `apictl delete app` deletes the first that it gets. */
+/* Lists only the application with exactly this name, because `apictl delete app` deletes the first
+ * result. */
 static void list_named(struct listing *l, const char *owner, const char *name)
 {
 	struct txn *t = l->t;
@@ -81,7 +82,7 @@ void rest_applications(struct txn *t)
 	page_of_items(t, &l.page, l.n, l.list);
 }
 
-/* ---- one ---- */
+/* ---- single applications ---- */
 
 static void reply(struct txn *t, const struct application *app, int status)
 {
@@ -99,7 +100,8 @@ void rest_application(struct txn *t)
 		reply(t, &app, 200);
 }
 
-/* An owner that is no group is ignored: scripts send applications as another portal listed them. */
+/* Creates an application. The field `owner` is ignored unless it is a group, because scripts send
+ * applications as another portal listed them. */
 void rest_application_create(struct txn *t)
 {
 	const char *owner = json_get_str(t->json, "owner");
@@ -139,16 +141,16 @@ void rest_application_transfer(struct txn *t)
 	web_reply_json(t->arena, &t->response, 200, application_item(t, &app, false));
 }
 
-/* Without owner and keys first: a key that somebody else made for it at this moment could never be
- * revoked. */
+/* Clears the owner and the keys, and then deletes the application. The update conflicts with a
+ * concurrent request that creates a key, which could otherwise never be revoked. */
 static void delete_one(struct txn *t, const struct application *app)
 {
-	struct application left = *app;
+	struct application cleared = *app;
 
-	left.owner = "";
+	cleared.owner = "";
 	for (int type = 0; type < KEY_TYPES; type++)
-		left.keys[type].exists = false;
-	application_write(t, &left);
+		cleared.keys[type].exists = false;
+	application_write(t, &cleared);
 	txn_delete(t, app->object);
 }
 

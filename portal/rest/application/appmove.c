@@ -21,11 +21,12 @@
 #include "portal/rest/listed.h"
 #include "portal/rest/upload.h"
 
-/* An archive with one file: {applicationInfo, subscribedAPIs: [{apiId: {providerName, apiName,
- * version}, throttlingPolicy}]}. Secrets are not in it: they follow from the application's id. */
+/* Exports and imports an application as an archive with one file: {applicationInfo, subscribedAPIs:
+ * [{apiId: {providerName, apiName, version}, throttlingPolicy}]}. It has no secrets, because they
+ * are derived from the application's id. */
 #define FILE_NAME "application.json"
 
-/* For another user only administrators may. */
+/* Responds with 403 and returns false unless the caller is that owner or an administrator. */
 static bool may_act_for(struct txn *t, const char *owner)
 {
 	if (owner_includes(owner, &t->caller) || t->caller.role == ROLE_ADMIN)
@@ -147,7 +148,7 @@ static const struct json *read_upload(struct txn *t)
 	return v;
 }
 
-/* The plan of that name, else the default. NULL: the API offers none. */
+/* Returns the plan of that name, or else the default plan, or NULL if the API offers none. */
 static const struct json *plan_for(struct txn *t, const struct entry *e, const char *name)
 {
 	const struct json *plans = plans_offered(t->arena, e, &t->caller);
@@ -165,7 +166,7 @@ static void subscribe_one(
 		notice_request(t, app, s);
 }
 
-/* Returns what the application cannot subscribe to here. */
+/* Subscribes the application to the listed APIs, and returns those that had to be skipped. */
 static struct json *subscribe_all(struct txn *t, struct application *app, const struct json *list)
 {
 	struct json *skipped = json_array(t->arena);

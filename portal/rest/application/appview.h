@@ -1,4 +1,5 @@
-/* Applications, keys and subscriptions as clients read them. */
+/* The JSON representations of applications, keys and subscriptions in the REST API. The functions
+ * that include secrets return NULL if the handler must return (see txn.h). */
 #ifndef PORTAL_REST_APPLICATION_APPVIEW_H
 #define PORTAL_REST_APPLICATION_APPVIEW_H
 
@@ -10,21 +11,22 @@ struct entry;
 struct json;
 struct txn;
 
-/* One in a list. */
+/* Returns the short form of an application, for lists. */
 struct json *application_item(struct txn *t, const struct application *app, bool is_old);
 
-/* With its keys, secrets included: older clients read them again. NULL: return at once. */
+/* Returns an application with its keys. It includes the secrets, because older clients read them
+ * here. */
 struct json *application_details(struct txn *t, const struct application *app, bool is_old);
 
-/* NULL: return at once. */
+/* Returns one OAuth client with its secret. */
 struct json *key_view(struct txn *t, const struct application *app, enum key_type type);
 
-/* Of all its keys. NULL: return at once. */
+/* Returns all OAuth clients of the application with their secrets. */
 struct json *keys_view(struct txn *t, const struct application *app);
 
 struct json *scopes_view(struct txn *t, const struct application *app, bool is_old);
 
-/* api NULL: it is not listed any more. */
+/* Returns a subscription. `api` is NULL if the API is no longer listed. */
 struct json *subscription_view(struct txn *t, const struct application *app,
 	const struct subscription *s, const struct entry *api, bool is_old);
 

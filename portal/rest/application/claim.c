@@ -25,7 +25,7 @@ struct claim {
 	const struct application *app;
 	const struct entry *api;
 	const char *plan;
-	const char *holder; /* the name of another application that has the plan; NULL: none */
+	const char *holder; /* the name of another application that has the plan, or NULL */
 };
 
 static void holder_find(void *arg, const struct application *other)

@@ -1,3 +1,4 @@
+/* The REST handlers for the OAuth clients of applications, which WSO2 calls keys. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -20,7 +21,7 @@ enum {
 
 /* ---- finding ---- */
 
-/* The key that the path names: .../applications/{id}/keys/{type}. */
+/* Loads the key that the path names: .../applications/{id}/keys/{type}. */
 static bool open_key(struct txn *t, struct application *app, enum key_type *type)
 {
 	if (!key_type_read(t, t->params[2], type) || !application_open(t, t->params[1], app))
@@ -34,8 +35,8 @@ static bool open_key(struct txn *t, struct application *app, enum key_type *type
 
 /* ---- fields ---- */
 
-/* A number, or a text with one. Some clients send another text by mistake, and -1 for "never": both
- * get the usual time, as no access token is valid for ever. */
+/* Reads a token lifetime from a number or a numeric string. Some clients send other text by
+ * mistake, or -1 for "never". Both get the default, because every access token expires. */
 static bool read_validity(struct txn *t, const struct json *v, int64_t otherwise, int64_t *ret)
 {
 	int64_t n = 0;
@@ -52,7 +53,8 @@ static bool read_validity(struct txn *t, const struct json *v, int64_t otherwise
 	return false;
 }
 
-/* Clients of the original name all that they know. */
+/* Checks that the requested grants include client_credentials. Others are ignored, because WSO2's
+ * clients list every grant that they know. */
 static bool grants_are_enough(struct txn *t)
 {
 	static const char *const fields[] = { "grantTypesToBeSupported", "supportedGrantTypes" };
@@ -79,7 +81,7 @@ static bool read_key(struct txn *t, struct client_key *k)
 	       read_validity(t, json_get(t->json, "validityTime"), k->validity_s, &k->validity_s);
 }
 
-/* A list of words, or one text. */
+/* Returns the scopes as one space-separated string. The request may have a list or a string. */
 static const char *scope_of(struct txn *t, const struct json *v)
 {
 	struct str s;
@@ -109,7 +111,7 @@ static struct json *words(struct arena *a, const char *text)
 	return list;
 }
 
-/* Both names of the time are in use. */
+/* Returns a token as JSON. The lifetime appears under both names that clients read. */
 static struct json *token_view(struct arena *a, const struct access_token *token)
 {
 	return json_format(a,
@@ -241,7 +243,7 @@ void rest_secret_regenerate(struct txn *t)
 		regenerate(t, &app, type);
 }
 
-/* The application whose consumer key the body has. */
+/* Loads the application to which the body's consumerKey belongs. */
 static bool open_by_key(struct txn *t, struct application *app, enum key_type *type)
 {
 	const char *key = json_get_str(t->json, "consumerKey");
@@ -270,8 +272,8 @@ void rest_secret_regenerate_by_key(struct txn *t)
 		regenerate(t, &app, type);
 }
 
-/* Consumer keys name their application: one that is this application's is mapped already, and no
- * other can be. */
+/* Handles map-keys without changing anything. A consumer key encodes its application, so it either
+ * belongs to this application already or never can. */
 void rest_key_map(struct txn *t)
 {
 	struct application app;

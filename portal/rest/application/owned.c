@@ -147,11 +147,11 @@ struct key_label key_label_make(const struct txn *t, const char *text)
 		text + strlen(text) - KEY_SUFFIX_BYTES };
 }
 
-/* ---- searching: most objects are passed over as text ---- */
+/* ---- searching ---- */
 
 struct scan {
 	struct txn *t;
-	const char *text; /* that an object must have */
+	const char *text; /* only objects whose JSON contains this text are parsed */
 	subscriber_fn *fn;
 	void *arg;
 	const char *id;
@@ -252,8 +252,8 @@ static bool read_number(const char *text, int64_t *ret)
 	return false;
 }
 
-/* One counter for the installation: a write that another replica was faster with is decided anew,
- * so no number is given twice. Without the counter it goes on above the highest known one. */
+/* Takes the next application number from a ConfigMap that all replicas share. Concurrent writes
+ * conflict, so no number is used twice. A lost counter restarts above the highest number in use. */
 static bool next_number(struct txn *t, int64_t *ret)
 {
 	const struct ref ref = { KIND_CONFIG_MAP, t->portal->ns, NUMBERS };
@@ -276,21 +276,22 @@ static bool application_count(void *arg, const char *text UNUSED, size_t n UNUSE
 	return ++*(size_t *)arg < APPLICATION_MAX_PER_OWNER;
 }
 
-/* Each application can add lines to the denylist, which all users share. */
+/* Checks the limit on an owner's applications. Each application can add lines to the denylist,
+ * which all users share. */
 static bool owner_has_room(struct txn *t, const char *owner)
 {
 	const char *group = owner_group(owner);
-	const size_t most = t->caller.role == ROLE_CUSTOMER ? APPLICATION_MAX_PER_CUSTOMER
-							    : APPLICATION_MAX_PER_OWNER;
+	const size_t max = t->caller.role == ROLE_CUSTOMER ? APPLICATION_MAX_PER_CUSTOMER
+							   : APPLICATION_MAX_PER_OWNER;
 	size_t n = 0;
 
 	if (t->caller.role == ROLE_ADMIN)
 		return true;
 	indexer_each(t->portal->applications, owner, application_count, &n);
-	if (n < most)
+	if (n < max)
 		return denylist_require_room(t, owner);
 	fault_reply(t, 409, "%s \"%s\" has %zu applications, which is the limit: delete one",
-		group ? "group" : "user", group ? group : owner, most);
+		group ? "group" : "user", group ? group : owner, max);
 	return false;
 }
 
@@ -326,7 +327,8 @@ bool application_new(struct txn *t, const char *owner, struct application *ret)
 	       next_number(t, &ret->number);
 }
 
-/* The groups that count for scopes. A shared key must not get the groups of one member. */
+/* Returns the groups that decide on a key's scopes. A shared key must not get the groups of one
+ * member. */
 static struct vec owner_groups(struct txn *t, const char *owner, struct vec stored)
 {
 	struct vec groups = { .n = 0 };
@@ -377,9 +379,10 @@ bool application_transfer(struct txn *t, struct application *app, const char *ow
 	       (t->caller.role == ROLE_ADMIN || plans_claim_all(t, app));
 }
 
-/* ---- what it has ---- */
+/* ---- subscriptions and keys ---- */
 
-/* Its id begins with that of the application, so any replica finds it. */
+/* A subscription's id begins with the application's id, so any replica finds it without an
+ * index. */
 struct subscription *subscription_add(
 	struct txn *t, struct application *app, const struct entry *api, const struct json *plan)
 {
@@ -404,7 +407,7 @@ struct client_key *key_prepare(struct txn *t, struct application *app, enum key_
 
 	if (!k->exists)
 		*k = (struct client_key){ .exists = true, .validity_s = TOKEN_LIFE_S };
-	/* Scopes may need a group of the owner, who is known only now. */
+	/* Store the owner's groups for scopes now, because they are unknown in token requests. */
 	k->groups = owner_groups(t, app->owner, k->groups);
 	return k;
 }

@@ -28,13 +28,14 @@ enum {
 
 struct listing {
 	struct txn *t;
-	const char *api; /* NULL: all */
+	const char *api; /* NULL selects all APIs */
 	struct page page;
 	size_t n;
 	struct json *list;
 };
 
-/* A subscription to an API that is gone counts again if the same API returns. */
+/* Lists an application's subscriptions. Those to a deleted API are hidden, but apply again if the
+ * API returns. */
 static void list_application(struct listing *l, const struct application *app)
 {
 	struct txn *t = l->t;
@@ -112,8 +113,9 @@ void rest_subscribers(struct txn *t)
 	page_of_items(t, &l.page, l.n, l.list);
 }
 
-/* ---- one: its id begins with that of the application, so any replica finds it ---- */
+/* ---- single subscriptions ---- */
 
+/* Loads a subscription and its application, whose id is the start of the subscription's id. */
 static bool open_subscription(struct txn *t, const char *id, bool is_publisher,
 	struct application *app, struct subscription **ret)
 {
@@ -181,7 +183,7 @@ static void delete_one(struct txn *t, struct application *app, const struct subs
 	announce(t, app, gone, "subscription.deleted");
 }
 
-/* A new subscription would not be blocked. */
+/* Refuses the removal of a blocked subscription, because subscribing again would lift the block. */
 static bool may_remove(struct txn *t, const struct subscription *s)
 {
 	const struct entry *e = catalog_by_id(t->portal->catalog, s->api);
@@ -221,7 +223,7 @@ static void add_subscriber(void *arg, const struct application *app, const struc
 	vec_add(all->arena, &all->ids, arena_dup(all->arena, app->id));
 }
 
-/* All applications are noted before the handler returns, so that they are read at once. */
+/* The loop continues past unread applications, so that all of them are read before the next run. */
 bool subscribers_delete(struct txn *t, const char *api)
 {
 	struct subscribers all = { .arena = t->arena };
@@ -261,7 +263,7 @@ bool reason_read(struct txn *t, const char **ret)
 	return false;
 }
 
-/* The action that publishes an API in this state; NULL: there is none. */
+/* Returns the action that publishes an API in this state, or NULL if there is none. */
 static const char *publishing_action(enum lifecycle from)
 {
 	static const char *const actions[] = { "Publish", "Re-Publish" };
@@ -273,7 +275,7 @@ static const char *publishing_action(enum lifecycle from)
 	return NULL;
 }
 
-static bool is_open(struct txn *t, const struct entry *e)
+static bool accepts_subscriptions(struct txn *t, const struct entry *e)
 {
 	const char *action = entry_is_deprecated(e) ? NULL : publishing_action(e->state);
 	const char *remedy = "use another version";
@@ -289,7 +291,8 @@ static bool is_open(struct txn *t, const struct entry *e)
 	return false;
 }
 
-/* An empty name selects the default. NULL: the response is set. */
+/* Returns the offered plan of that name, or the default plan for an empty name. Sets an error
+ * response and returns NULL if there is none. */
 static const struct json *plan_choose(struct txn *t, const struct entry *e, const char *name)
 {
 	const struct json *plans = plans_offered(t->arena, e, &t->caller);
@@ -324,7 +327,7 @@ void rest_subscribe(struct txn *t)
 		!application_open(t, json_get_str(t->json, "applicationId"), &app))
 		return;
 	s = application_subscription(&app, e->id);
-	/* Two pipelines may ask at a time. */
+	/* Subscribing is idempotent, because two pipelines may do it at the same time. */
 	if (s && (str_empty(policy) || str_eq(s->policy, policy))) {
 		reply(t, &app, s, 200);
 		return;
@@ -335,7 +338,7 @@ void rest_subscribe(struct txn *t)
 			app.name, s->policy, s->id);
 		return;
 	}
-	plan = is_open(t, e) ? plan_choose(t, e, policy) : NULL;
+	plan = accepts_subscriptions(t, e) ? plan_choose(t, e, policy) : NULL;
 	if (!plan)
 		return;
 	if (app.subscriptions.n >= APPLICATION_MAX_SUBSCRIPTIONS) {
@@ -356,10 +359,10 @@ void rest_subscribe(struct txn *t)
 	reply(t, &app, s, 201);
 }
 
-/* ---- another plan ---- */
+/* ---- changing the plan ---- */
 
-/* *ret NULL: it is the present plan, which the API may have stopped offering. False: the response
- * is set. */
+/* Finds the plan to change to. *ret is NULL for the current plan, which the API may no longer
+ * offer. Sets an error response and returns false if the name is invalid. */
 static bool plan_read(struct txn *t, const struct entry *e, const struct subscription *s,
 	const char *name, const struct json **ret)
 {
@@ -374,7 +377,7 @@ static bool plan_read(struct txn *t, const struct entry *e, const struct subscri
 	return *ret != NULL;
 }
 
-/* Gateways learn of it from token/revocation/live.c. */
+/* Changes the plan. Gateways learn of the change from token/revocation/live.c. */
 static void plan_set(struct txn *t, struct subscription *s, const char *name)
 {
 	s->former_policy = s->policy;
@@ -390,8 +393,8 @@ static void change_finish(
 	reply(t, app, s, 200);
 }
 
-/* WSO2's clients send the present plan, and the new one beside it. Choosing the present plan ends a
- * request. */
+/* Changes or requests a plan for the subscriber. WSO2's clients send both the current and the new
+ * plan. Choosing the current plan withdraws a pending request. */
 void rest_subscription_update(struct txn *t)
 {
 	const char *name = field(t, "requestedThrottlingPolicy", "throttlingPolicy");
@@ -424,7 +427,8 @@ void rest_subscription_update(struct txn *t)
 	change_finish(t, &app, s);
 }
 
-/* Any other plan than the requested one declines a request. */
+/* Lets a publisher change the plan. Choosing another plan than the requested one declines the
+ * request. */
 void rest_subscription_move(struct txn *t)
 {
 	const struct vec *query = &t->request->query;
@@ -450,9 +454,9 @@ void rest_subscription_move(struct txn *t)
 	change_finish(t, &app, s);
 }
 
-/* ---- publishers decide ---- */
+/* ---- blocking and approving ---- */
 
-static void change(struct txn *t, const char *status, bool is_end)
+static void change_status(struct txn *t, const char *status, bool is_block)
 {
 	const char *id = web_get(&t->request->query, "subscriptionId");
 	struct subscription *s;
@@ -461,13 +465,13 @@ static void change(struct txn *t, const char *status, bool is_end)
 
 	if (!reason_read(t, &reason) || !open_subscription(t, id, true, &app, &s))
 		return;
-	if (is_end && str_eq(s->status, "ON_HOLD"))
+	if (is_block && str_eq(s->status, "ON_HOLD"))
 		status = "REJECTED";
-	if (is_end && !subscription_revoke(t, &app, s))
+	if (is_block && !subscription_revoke(t, &app, s))
 		return;
-	if (is_end ? subscription_is_waiting(s)
-		   : str_eq(s->status, "ON_HOLD") || str_eq(s->status, "REJECTED")) {
-		subscription_decide(s, !is_end, reason, t->now_s);
+	if (is_block ? subscription_is_waiting(s)
+		     : str_eq(s->status, "ON_HOLD") || str_eq(s->status, "REJECTED")) {
+		subscription_decide(s, !is_block, reason, t->now_s);
 		notice_decision(t, &app, s);
 	}
 	s->status = status;
@@ -479,9 +483,9 @@ void rest_subscription_block(struct txn *t)
 	const char *state = web_get(&t->request->query, "blockState");
 
 	if (str_empty(state) || str_eq(state, "BLOCKED"))
-		change(t, "BLOCKED", true);
+		change_status(t, "BLOCKED", true);
 	else if (str_eq(state, "PROD_ONLY_BLOCKED"))
-		change(t, "PROD_ONLY_BLOCKED", true);
+		change_status(t, "PROD_ONLY_BLOCKED", true);
 	else
 		fault_reply(
 			t, 400, "blockState is \"%.50s\": use BLOCKED or PROD_ONLY_BLOCKED", state);
@@ -489,5 +493,5 @@ void rest_subscription_block(struct txn *t)
 
 void rest_subscription_unblock(struct txn *t)
 {
-	change(t, "UNBLOCKED", false);
+	change_status(t, "UNBLOCKED", false);
 }

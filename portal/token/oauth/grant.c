@@ -17,9 +17,9 @@ enum {
 	LIFE_DIGITS = 9,
 };
 
-/* Clients of the original send a letter of Thai (U+0E10) for 3600: what is no number asks for
- * nothing. */
-static int64_t asked_life_s(const struct txn *t)
+/* Returns validity_period, or 0 if it is not a number. Some WSO2 clients send the character U+0E10
+ * by mistake, whose code is 3600. */
+static int64_t requested_life_s(const struct txn *t)
 {
 	const char *text = oauth_field(t, "validity_period");
 	size_t n = text ? strspn(text, "0123456789") : 0;
@@ -33,7 +33,7 @@ static void grant_client_credentials(struct txn *t, const struct oauth_client *c
 {
 	struct access_request request = { .scope = oauth_field(t, "scope"),
 		.generation = c->generation,
-		.life_s = asked_life_s(t) };
+		.life_s = requested_life_s(t) };
 	struct access_token token;
 
 	if (suspension_of(t, c->app.owner)) {
@@ -60,7 +60,7 @@ static void grant_client_credentials(struct txn *t, const struct oauth_client *c
 				token.expires_in_s));
 }
 
-/* ---- programs at the REST API ---- */
+/* ---- clients of the REST API ---- */
 
 static void reply_tokens(struct txn *t, const struct rest_tokens *tokens)
 {
@@ -71,8 +71,8 @@ static void reply_tokens(struct txn *t, const struct rest_tokens *tokens)
 			   tokens->access, tokens->refresh, tokens->scope, tokens->expires_in_s));
 }
 
-/* Clients of the original send the name as it is, so that its plus signs arrive as blanks; no name
- * has a blank. */
+/* Restores the plus signs in a user name. WSO2's clients do not encode the name, so they arrive as
+ * spaces, which no name contains. */
 static const char *user_name(struct arena *a, const char *sent)
 {
 	char *name = arena_dup(a, sent);
@@ -88,7 +88,7 @@ static void grant_password(struct txn *t, const struct oauth_client *c)
 	const char *password = oauth_field(t, "password");
 	struct rest_tokens tokens;
 	struct caller caller;
-	enum people_answer answer;
+	enum people_answer result;
 	int64_t wait_s = 0;
 
 	if (!user || !password) {
@@ -96,14 +96,14 @@ static void grant_password(struct txn *t, const struct oauth_client *c)
 			t, 400, "invalid_request", "%s is missing", user ? "password" : "username");
 		return;
 	}
-	answer = people_password(t, user_name(t->arena, user), password, &caller, &wait_s);
+	result = people_password(t, user_name(t->arena, user), password, &caller, &wait_s);
 	if (t->incomplete)
 		return;
-	if (answer == PEOPLE_OK) {
-		if (rest_grant(
-			    t, c->id, &caller, oauth_field(t, "scope"), asked_life_s(t), &tokens))
+	if (result == PEOPLE_OK) {
+		if (rest_grant(t, c->id, &caller, oauth_field(t, "scope"), requested_life_s(t),
+			    &tokens))
 			reply_tokens(t, &tokens);
-	} else if (answer == PEOPLE_WRONG) {
+	} else if (result == PEOPLE_WRONG) {
 		oauth_refuse(t, 400, "invalid_grant", "wrong user name or password");
 	} else {
 		oauth_refuse(t, 429, "invalid_grant",
@@ -122,7 +122,8 @@ static void grant_refresh(struct txn *t, const struct oauth_client *c)
 		oauth_refuse(t, 400, "invalid_request", "refresh_token is missing");
 		return;
 	}
-	switch (rest_refresh(t, c->id, token, oauth_field(t, "scope"), asked_life_s(t), &tokens)) {
+	switch (rest_refresh(
+		t, c->id, token, oauth_field(t, "scope"), requested_life_s(t), &tokens)) {
 	case REFRESH_OK:
 		reply_tokens(t, &tokens);
 		break;
@@ -139,7 +140,7 @@ static void grant_refresh(struct txn *t, const struct oauth_client *c)
 	}
 }
 
-/* ---- all ---- */
+/* ---- the endpoint ---- */
 
 static const struct {
 	const char *type;

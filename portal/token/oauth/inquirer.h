@@ -1,6 +1,5 @@
-/* Servers that ask about tokens: gateways, with the key manager's user of their configuration, and
- * OAuth clients.
- */
+/* Authenticates the servers that introspect or validate tokens. They are OAuth clients, or gateways
+ * that use the key manager's user from their configuration. */
 #ifndef PORTAL_TOKEN_OAUTH_INQUIRER_H
 #define PORTAL_TOKEN_OAUTH_INQUIRER_H
 
@@ -10,8 +9,8 @@
 
 struct txn;
 
-/* By "Authorization: Basic" with a user's password, or with a client's id and secret (in the form,
- * too). False: the response is set, or t->incomplete. */
+/* Accepts Basic credentials with a user's password, or a client's id and secret in the header or
+ * the form. Returns false if the handler must return (see txn.h). */
 bool inquirer_is_known(struct txn *t) MUST_CHECK;
 
 #endif

@@ -1,5 +1,4 @@
-/* POST /oauth2/introspect (RFC 7662): what gateways and other servers ask about a token for APIs.
- */
+/* POST /oauth2/introspect (RFC 7662), with which gateways and other servers check access tokens. */
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "portal/core/suspension.h"

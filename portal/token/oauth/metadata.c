@@ -1,5 +1,4 @@
-/* What clients and gateways find out by themselves: the keys (RFC 7517), and where everything is
- * (RFC 8414). */
+/* The discovery endpoints: the key set (RFC 7517) and the server's metadata (RFC 8414). */
 #include "lib/base/arena.h"
 #include "lib/json/json.h"
 #include "portal/core/portal.h"
@@ -23,8 +22,8 @@ void endpoint_metadata(struct txn *t)
 	struct arena *a = t->arena;
 	const char *url = t->portal->url;
 
-	/* No grant here begins at an authorization endpoint, so there is none, and no response
-	 * type. The member is required all the same (section 2). */
+	/* No supported grant uses an authorization endpoint, so there are no response types.
+	 * Section 2 still requires response_types_supported. */
 	web_reply_json(a, &t->response, 200,
 		json_format(a,
 			"{'issuer':%s,'token_endpoint':%s,'jwks_uri':%s,'revocation_endpoint':%s,"

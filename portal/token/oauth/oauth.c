@@ -15,7 +15,7 @@ enum {
 	DESCRIPTION_MAX = 512,
 };
 
-/* ---- answers ---- */
+/* ---- responses ---- */
 
 static void reply(struct txn *t, int status, const struct json *body)
 {
@@ -29,7 +29,7 @@ void oauth_reply(struct txn *t, const struct json *body)
 	reply(t, 200, body);
 }
 
-/* Section 5.2 allows printable ASCII without quotes and backslashes. */
+/* Replaces the characters that RFC 6749, 5.2 forbids in an error description. */
 static void clean(char *text)
 {
 	for (char *c = text; *c; c++)

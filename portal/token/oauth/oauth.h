@@ -1,6 +1,5 @@
-/* What all endpoints for OAuth clients have in common (RFC 6749): fields, the client's credentials,
- * answers.
- */
+/* Form fields, client authentication and responses for all OAuth endpoints. Section numbers refer
+ * to RFC 6749. */
 #ifndef PORTAL_TOKEN_OAUTH_OAUTH_H
 #define PORTAL_TOKEN_OAUTH_OAUTH_H
 
@@ -14,21 +13,22 @@ struct txn;
 
 struct oauth_client {
 	const char *id;
-	bool is_rest; /* made by /client-registration, for the REST API; else an application's: */
+	/* True for a client of the REST API. The members below are set only for other clients. */
+	bool is_rest;
 	struct application app;
 	enum key_type type;
 	int64_t generation; /* of the secret that it sent */
 };
 
-/* NULL: absent or empty, which is the same (section 3.2). */
+/* Returns a form field, or NULL if it is absent or empty (section 3.2). */
 const char *oauth_field(const struct txn *t, const char *name);
 
-/* No field is repeated (section 3.2) but "resource" (RFC 8707, 2), and the client has shown its
- * secret, in the header or in the form (section 2.3). False: the response is set, or the handler
- * has to return and run again. */
+/* Authenticates the client by its secret in the header or the form (section 2.3). Also refuses
+ * repeated fields (section 3.2), except "resource" (RFC 8707, 2). Returns false if the handler must
+ * return (see txn.h). */
 bool oauth_client_read(struct txn *t, struct oauth_client *ret) MUST_CHECK;
 
-/* Error responses of section 5.2. */
+/* Sets an error response in the format of section 5.2. */
 void oauth_refuse(struct txn *t, int status, const char *error, const char *fmt, ...)
 	PRINTF_LIKE(4, 5);
 

@@ -1,5 +1,5 @@
-/* POST /client-registration/{version}/register: a client for the REST API, for whoever knows a
- * password. */
+/* POST /client-registration/{version}/register gives any user with a valid password a client for
+ * the REST API. */
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -33,7 +33,7 @@ void endpoint_register(struct txn *t)
 {
 	const char *name = json_get_str(t->json, "clientName");
 	struct caller caller = { .user = NULL };
-	enum people_answer answer = PEOPLE_WRONG;
+	enum people_answer result = PEOPLE_WRONG;
 	const char *password;
 	const char *user;
 	int64_t wait_s = 0;
@@ -43,12 +43,12 @@ void endpoint_register(struct txn *t)
 		return;
 	}
 	if (web_basic(t->arena, t->request, &user, &password))
-		answer = people_password(t, user, password, &caller, &wait_s);
+		result = people_password(t, user, password, &caller, &wait_s);
 	if (t->incomplete)
 		return;
-	if (answer == PEOPLE_OK) {
+	if (result == PEOPLE_OK) {
 		reply_client(t, caller.user, name);
-	} else if (answer == PEOPLE_WRONG) {
+	} else if (result == PEOPLE_WRONG) {
 		fault_reply(t, 401, "wrong user name or password");
 		web_reply_header(t->arena, &t->response, "WWW-Authenticate",
 			"Basic realm=\"wso2apim\", charset=\"UTF-8\"");

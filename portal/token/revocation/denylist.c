@@ -16,8 +16,8 @@
 enum {
 	MAX_LINES = 11000,
 	MAX_EXTRA_LINES = 6000,	 /* beyond the first of each family */
-	CROWDED_FAMILIES = 4000, /* from here on, */
-	OWNER_FAMILIES = 500,	 /* an owner with this many gets no more */
+	CROWDED_FAMILIES = 4000, /* with this many families in the list, OWNER_FAMILIES applies */
+	OWNER_FAMILIES = 500,	 /* an owner with this many families gets no more */
 };
 
 struct owner {
@@ -25,7 +25,7 @@ struct owner {
 	size_t extra_lines;
 };
 
-/* Two or more neighbours in the sorted list. */
+/* A family with two or more lines, which are adjacent in the sorted list. */
 struct family {
 	size_t first;
 	size_t extra_lines;
@@ -70,7 +70,7 @@ static void list_add(struct arena *a, struct vec *list, struct mark *added)
 
 /* ---- owners ---- */
 
-/* Marks of applications that are gone share one owner. */
+/* Finds the owner of a mark from its id. The marks of deleted applications share one owner. */
 static const char *owner_look_up(struct txn *t, const char *id)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -111,7 +111,7 @@ static struct owner *owner_get(struct arena *a, struct vec *owners, const char *
 
 /* ---- compaction ---- */
 
-/* Returns the number of extra lines in all of them. */
+/* Collects the families with several lines, and returns their total number of extra lines. */
 static size_t families_find(struct arena *a, const struct vec *list, struct vec *ret)
 {
 	struct vec owners = { .n = 0 };
@@ -145,8 +145,9 @@ static bool family_is_larger(const struct family *x, const struct family *y)
 	return x->extra_lines > y->extra_lines;
 }
 
-/* Its first line becomes the wildcard, the others NULL. The wildcard outlasts every member that
- * was issued: an API key (the family ends in "k") may be valid forever. */
+/* Replaces a family's first line with its wildcard, and its other lines with NULL. The wildcard
+ * outlasts every member that was issued: an API key (the family ends in "k") may be valid
+ * forever. */
 static void family_collapse(struct txn *t, struct vec *list, struct family *f)
 {
 	struct mark *wildcard = list->at[f->first];

@@ -1,4 +1,5 @@
-/* The revoked tokens and API keys (MARK_REVOKED), bounded so that a revocation finds room (ADR 70).
+/* The revoked tokens and API keys (MARK_REVOKED), bounded so that there is always room for a
+ * revocation (ADR 70).
  *
  * Ids that are equal up to their first dot are a family: the access tokens of one client since its
  * last revocation, or its API keys. The wildcard "<family>.*" revokes a whole family.
@@ -18,18 +19,19 @@ struct application;
 struct mark;
 struct txn;
 
-/* Revokes ids or wildcards of the application; reads only id and expires_s of each mark. False:
- * return at once. */
+/* Revokes ids or wildcards of the application. Only id and expires_s of each mark are read. Returns
+ * false if the handler must return (see txn.h). */
 bool denylist_add(struct txn *t, const struct application *app, const struct mark *marks,
 	size_t n) MUST_CHECK;
 
-/* Whether the list has the family's wildcard. False: return at once. */
+/* Sets *ret to whether the list has the family's wildcard. Returns false if the handler must return
+ * (see txn.h). */
 bool denylist_has_family(struct txn *t, const char *family, bool *ret) MUST_CHECK;
 
-/* Whether the user may begin another family. False also if t->incomplete is set. */
+/* Returns whether the user may begin another family, or false if t->incomplete is set. */
 bool denylist_has_room(struct txn *t, const char *user) MUST_CHECK;
 
-/* The same. False: return at once; the response is set if there is no room. */
+/* Works like denylist_has_room, and responds with 429 if there is no room. */
 bool denylist_require_room(struct txn *t, const char *user) MUST_CHECK;
 
 #endif

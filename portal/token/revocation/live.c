@@ -1,5 +1,5 @@
-/* GET /gateway/live: what every gateway asks every two seconds. gateway/core/auth/revoked.h has the
- * format. */
+/* GET /gateway/live lists revocations, API states and plan changes. Every gateway polls it every
+ * two seconds. gateway/core/auth/revoked.h has the format. */
 #include "gateway/core/auth/revoked.h"
 #include "lib/api/name.h"
 #include "lib/base/arena.h"
@@ -19,25 +19,26 @@
 #include "portal/token/endpoints.h"
 
 enum {
-	MAX_BYTES = 4 * 1024 * 1024, /* that gateways accept */
-	REFRESH_S = 60,		     /* marks that expire make the text shorter */
+	MAX_BYTES = 4 * 1024 * 1024, /* the largest list that gateways accept */
+	REFRESH_S = 60,		     /* the list is rebuilt this often, to drop expired marks */
 };
 
 struct live_cache {
 	struct arena *arena;
 	const char *text;
 	const char *etag;
-	uint64_t settings; /* changes of the indexers that the text was made of */
+	uint64_t settings; /* indexer_changes of the three indexers when the text was built */
 	uint64_t apis;
 	uint64_t applications;
 	int64_t made_s;
-	struct map plans; /* an application's lines, by the hash of its object: parsing is slow */
+	/* Caches each application's lines by the hash of its object, because parsing is slow. */
+	struct map plans;
 };
 
 struct draft {
 	struct txn *t;
 	struct str text;
-	struct map known_plans; /* of the last list */
+	struct map known_plans; /* live_cache.plans of the previous list */
 };
 
 static void cache_free(void *arg)
@@ -61,7 +62,8 @@ static bool is_blocked(const struct entry *e)
 	return e->state == STATE_BLOCKED || e->state == STATE_RETIRED;
 }
 
-/* An API with several documents has an entry for each: gateways know only the whole. */
+/* Returns whether all entries of the API are blocked. An API has an entry for each document, but
+ * gateways can only block it as a whole. */
 static bool api_is_blocked(const struct vec *entries, const struct entry *e)
 {
 	if (!e->api.name || !is_blocked(e))
@@ -83,7 +85,8 @@ static void add_apis(struct str *s, const struct vec *entries)
 	}
 }
 
-/* To released images, a suspension is a revocation that is taken back later. */
+/* Adds the lines of a suspended application. Older gateway images do not know "suspended", so its
+ * keys are also listed as revoked. */
 static void add_suspended(void *arg, const struct application *app)
 {
 	struct draft *d = arg;
@@ -150,7 +153,8 @@ static bool add_plans_cached(void *arg, const char *text, size_t n)
 	return true;
 }
 
-/* Independent of the order of lines, which differs between replicas. Cuts text into pieces. */
+/* Returns an ETag that ignores the order of lines, which differs between replicas. This modifies
+ * the text. */
 static const char *etag_make(struct arena *a, char *text)
 {
 	static const unsigned char key[SIPHASH_KEY_BYTES];
@@ -165,8 +169,9 @@ static const char *etag_make(struct arena *a, char *text)
 	return arena_printf(a, "\"%s\"", hex(a, sum, sizeof(sum)));
 }
 
-/* Plans come last, so that they cannot crowd a revocation out. */
-static void make(struct txn *t, struct live_cache *c, const struct vec *revoked)
+/* Rebuilds the list. Plans come last, so that the size limit cuts them off before any
+ * revocation. */
+static void rebuild(struct txn *t, struct live_cache *c, const struct vec *revoked)
 {
 	struct arena *last = c->arena;
 	struct draft d = { .t = t };
@@ -210,7 +215,7 @@ void endpoint_live(struct txn *t)
 		revoked = marks_all(t, MARK_REVOKED);
 		if (!revoked)
 			return;
-		make(t, c, revoked);
+		rebuild(t, c, revoked);
 	}
 	if (known && strstr(known, c->etag))
 		t->response.status = 304;

@@ -25,7 +25,7 @@ bool client_tokens_revoke(struct txn *t, struct application *app, enum key_type 
 		return true;
 	if (!revoke(t, app, all, t->now_s + ACCESS_MAX_LIFE_S))
 		return false;
-	/* Otherwise the key keeps its revoked id, and further revocations need no new line. */
+	/* Without room the key keeps its revoked id, so further revocations need no new line. */
 	if (denylist_has_room(t, app->owner))
 		key_advance_id(k, t->now_s);
 	return true;
@@ -60,7 +60,7 @@ static void revoke_rest(struct txn *t, const struct oauth_client *c, const char 
 {
 	switch (rest_revoke(t, c->id, token)) {
 	case REVOKE_DONE:
-	case REVOKE_UNKNOWN: /* section 2.2: the client wanted it to be invalid, and it is */
+	case REVOKE_UNKNOWN: /* an invalid token is no error (section 2.2) */
 		done(t);
 		break;
 	case REVOKE_NOT_CLIENTS:

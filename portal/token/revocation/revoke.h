@@ -1,5 +1,6 @@
-/* Ending tokens for APIs before their time. Gateways hear of it within seconds, see live.c.
- */
+/* Revokes access tokens. Gateways learn of a revocation within seconds (see live.c). Both functions
+ * change the application, which the caller must write. They return false if the handler must return
+ * (see txn.h). */
 #ifndef PORTAL_TOKEN_REVOCATION_REVOKE_H
 #define PORTAL_TOKEN_REVOCATION_REVOKE_H
 
@@ -10,12 +11,12 @@
 
 struct txn;
 
-/* All access tokens that the key has got; new ones are good. To be called, too, before an
- * application is deleted, and when a subscription is blocked or removed: tokens name the
- * subscriptions of their time. Changes app, which the caller writes. False: return at once. */
+/* Revokes all access tokens that were issued for the key so far. Also call it before an application
+ * is deleted and when a subscription is blocked or removed, because tokens list the subscriptions
+ * that existed when they were issued. */
 bool client_tokens_revoke(struct txn *t, struct application *app, enum key_type type) MUST_CHECK;
 
-/* Secret number i of the key, and the tokens that were fetched with it. Otherwise the same. */
+/* Revokes the key's secret at index i, and the tokens that were obtained with it. */
 bool client_secret_revoke(
 	struct txn *t, struct application *app, enum key_type type, size_t i) MUST_CHECK;
 
