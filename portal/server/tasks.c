@@ -1,4 +1,4 @@
-#include "portal/server/chores.h"
+#include "portal/server/tasks.h"
 
 #include <arpa/inet.h>
 #include <string.h>

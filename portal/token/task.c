@@ -1,4 +1,4 @@
-#include "portal/token/chore.h"
+#include "portal/token/task.h"
 
 #include "portal/core/txn.h"
 #include "portal/keys/keyring.h"

@@ -1,8 +1,8 @@
 /* Background tasks that maintain the portal's certificates, announce the portal to gateways, and
  * read its credentials for the message bus. Each runs as a transaction, like a request, so any
  * replica may run it. */
-#ifndef PORTAL_SERVER_CHORES_H
-#define PORTAL_SERVER_CHORES_H
+#ifndef PORTAL_SERVER_TASKS_H
+#define PORTAL_SERVER_TASKS_H
 
 #include "portal/core/portal.h"
 

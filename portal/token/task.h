@@ -1,6 +1,6 @@
 /* The background task of the token service. */
-#ifndef PORTAL_TOKEN_CHORE_H
-#define PORTAL_TOKEN_CHORE_H
+#ifndef PORTAL_TOKEN_TASK_H
+#define PORTAL_TOKEN_TASK_H
 
 struct txn;
 

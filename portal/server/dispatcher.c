@@ -1,4 +1,4 @@
-#include "portal/server/desk.h"
+#include "portal/server/dispatcher.h"
 
 #include <assert.h>
 #include <stdlib.h>

@@ -1,7 +1,7 @@
 /* Runs requests and background tasks on one thread. Each is a transaction in its own fiber, so
  * waiting for the API server does not block the others. */
-#ifndef PORTAL_SERVER_DESK_H
-#define PORTAL_SERVER_DESK_H
+#ifndef PORTAL_SERVER_DISPATCHER_H
+#define PORTAL_SERVER_DISPATCHER_H
 
 #include <stdbool.h>
 #include <stddef.h>
