@@ -184,7 +184,7 @@ const struct keyring *keyring_get(struct txn *t)
 	return &c->keyring;
 }
 
-void keyring_keep(struct txn *t)
+void keyring_maintain(struct txn *t)
 {
 	const struct keyring *k = keyring_get(t);
 	const struct json *secret;

@@ -45,6 +45,6 @@ const struct keyring *keyring_get(struct txn *t);
 
 /* Creates the Secret if it is missing, and rotates the keys when they are due. The write conflicts
  * if another replica was faster. */
-void keyring_keep(struct txn *t);
+void keyring_maintain(struct txn *t);
 
 #endif

@@ -75,7 +75,7 @@ bool secret_eq(const char *x, const char *y)
 	return differ == 0;
 }
 
-void people_chore(struct txn *t)
+void people_ensure_local_user(struct txn *t)
 {
 	struct local_user user;
 	struct binding binding;

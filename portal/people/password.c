@@ -35,7 +35,7 @@ static bool is_right(struct txn *t, const struct local_user *local, const char *
 	return true;
 }
 
-static enum people_answer check(struct txn *t, const char *user, const char *password,
+static enum people_result check(struct txn *t, const char *user, const char *password,
 	bool tokens_too, struct caller *ret, int64_t *ret_wait_s)
 {
 	const char *peer = t->request->peer;
@@ -53,7 +53,7 @@ static enum people_answer check(struct txn *t, const char *user, const char *pas
 		return strlen(password) >= PEOPLE_LONG_PASSWORD &&
 				       is_right(t, &local, user, password, tokens_too, ret)
 			       ? PEOPLE_OK
-			       : PEOPLE_LATER;
+			       : PEOPLE_THROTTLED;
 	ok = is_right(t, &local, user, password, tokens_too, ret);
 	if (ok)
 		guesses_end(g, user, peer);
@@ -62,13 +62,13 @@ static enum people_answer check(struct txn *t, const char *user, const char *pas
 	return ok ? PEOPLE_OK : PEOPLE_WRONG;
 }
 
-enum people_answer people_password(struct txn *t, const char *user, const char *password,
+enum people_result people_password(struct txn *t, const char *user, const char *password,
 	struct caller *ret, int64_t *ret_wait_s)
 {
 	return check(t, user, password, true, ret, ret_wait_s);
 }
 
-enum people_answer people_local_password(
+enum people_result people_local_password(
 	struct txn *t, const char *user, const char *password, int64_t *ret_wait_s)
 {
 	struct caller ignored;

@@ -32,10 +32,10 @@ enum {
 	PEOPLE_LONG_PASSWORD = 32,
 };
 
-enum people_answer {
+enum people_result {
 	PEOPLE_OK,
 	PEOPLE_WRONG,
-	PEOPLE_LATER, /* too many wrong guesses: respond with 429 and Retry-After */
+	PEOPLE_THROTTLED, /* too many wrong guesses: respond with 429 and Retry-After */
 };
 
 /* Checks a password, which is the local user's or a personal token. Fills *ret for PEOPLE_OK, and
@@ -45,17 +45,17 @@ enum people_answer {
  * Call it once for each request, because every wrong password is counted (guesses.h). A correct
  * password of at least PEOPLE_LONG_PASSWORD bytes is never throttled.
  */
-enum people_answer people_password(struct txn *t, const char *user, const char *password,
+enum people_result people_password(struct txn *t, const char *user, const char *password,
 	struct caller *ret, int64_t *ret_wait_s) MUST_CHECK;
 
 /* Works like people_password, but refuses personal tokens, which must not open the portal's
  * pages. */
-enum people_answer people_local_password(
+enum people_result people_local_password(
 	struct txn *t, const char *user, const char *password, int64_t *ret_wait_s) MUST_CHECK;
 
 /* Creates the local user's Secret and the binding of its name, if they are missing. This is a
  * background task. */
-void people_chore(struct txn *t);
+void people_ensure_local_user(struct txn *t);
 
 /* Returns whether the portal lists the API for this caller. Publishers see all APIs. Others see
  * prototyped and published APIs whose spec.visibility includes them. Customers also need a plan

@@ -42,7 +42,7 @@ static void password_sent(struct txn *t)
 	const char *to = page_own_path(web_get(form, "to"));
 	const char *user = web_get(form, "user");
 	const char *password = web_get(form, "password");
-	enum people_answer result;
+	enum people_result result;
 	int64_t wait_s;
 
 	if (!request_is_own(t)) {

@@ -373,7 +373,7 @@ static bool collect_orphan(void *arg, const char *text, size_t n)
 	return true;
 }
 
-void record_chore(struct txn *t)
+void record_delete_orphans(struct txn *t)
 {
 	struct search s = { .t = t };
 	const struct json *live;

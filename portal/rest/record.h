@@ -62,7 +62,7 @@ void record_delete(struct txn *t, const struct record *r);
 
 /* Deletes the records that only store the state of an API that no longer exists. This is a
  * background task. */
-void record_chore(struct txn *t);
+void record_delete_orphans(struct txn *t);
 
 /* Reads the published OpenAPI document. *ret is NULL if there is none. */
 bool record_document(struct txn *t, const struct entry *e, const struct json **ret) MUST_CHECK;

@@ -19,58 +19,58 @@ enum {
 };
 
 struct job {
-	struct desk *desk;
+	struct dispatcher *dispatcher;
 	struct fiber *fiber;
 	bool busy;
 	struct web_exchange *exchange; /* NULL for a task */
-	struct due_chore *chore;       /* NULL for a request */
+	struct due_task *task;	       /* NULL for a request */
 	struct txn txn;
 };
 
-struct due_chore {
-	struct chore chore;
+struct due_task {
+	struct task task;
 	bool running;
 	bool failed; /* the last run failed, and the error has been logged */
 	int64_t due_s;
 };
 
-struct desk {
-	struct desk_options options;
-	struct desk_figures figures;
-	struct job jobs[DESK_MAX];
-	struct due_chore chores[DESK_CHORES];
-	size_t n_chores;
+struct dispatcher {
+	struct dispatcher_options options;
+	struct dispatcher_counts counts;
+	struct job jobs[DISPATCHER_MAX_JOBS];
+	struct due_task tasks[DISPATCHER_MAX_TASKS];
+	size_t n_tasks;
 };
 
-struct desk *desk_new(const struct desk_options *options)
+struct dispatcher *dispatcher_new(const struct dispatcher_options *options)
 {
-	struct desk *d = calloc(1, sizeof(*d));
+	struct dispatcher *d = calloc(1, sizeof(*d));
 
 	if (!d)
 		abort();
 	d->options = *options;
-	for (struct job *j = d->jobs; j < d->jobs + DESK_MAX; j++) {
-		j->desk = d;
+	for (struct job *j = d->jobs; j < d->jobs + DISPATCHER_MAX_JOBS; j++) {
+		j->dispatcher = d;
 		j->fiber = fiber_new();
 	}
 	return d;
 }
 
-void desk_free(struct desk *d)
+void dispatcher_free(struct dispatcher *d)
 {
 	if (!d)
 		return;
-	for (struct job *j = d->jobs; j < d->jobs + DESK_MAX; j++)
+	for (struct job *j = d->jobs; j < d->jobs + DISPATCHER_MAX_JOBS; j++)
 		fiber_free(j->fiber);
 	free(d);
 }
 
-const struct desk_figures *desk_figures(const struct desk *d)
+const struct dispatcher_counts *dispatcher_counts(const struct dispatcher *d)
 {
-	return &d->figures;
+	return &d->counts;
 }
 
-static int64_t now_s(const struct desk *d)
+static int64_t now_s(const struct dispatcher *d)
 {
 	return d->options.clock.now_ms(d->options.clock.self) / MS_PER_S;
 }
@@ -81,7 +81,8 @@ static void job_run(void *arg)
 {
 	struct job *j = arg;
 
-	txn_run(&j->txn, j->chore ? j->chore->chore.handle : router_handle, &j->desk->options.kube);
+	txn_run(&j->txn, j->task ? j->task->task.handle : router_handle,
+		&j->dispatcher->options.kube);
 }
 
 static void end_request(struct job *j)
@@ -91,34 +92,34 @@ static void end_request(struct job *j)
 	/* A 501 is no failure: anybody can request a WSO2 path that is not implemented. */
 	const bool failed = t->response.status >= 500 && t->response.status != 501;
 
-	j->desk->figures.failed += failed;
+	j->dispatcher->counts.failed += failed;
 	if (failed)
 		log_error("request failed", kv_str("path", t->request->path),
 			kv_int("status", t->response.status));
 	web_server_reply(j->exchange, &t->response);
 }
 
-static void end_chore(struct job *j)
+static void end_task(struct job *j)
 {
-	struct due_chore *c = j->chore;
+	struct due_task *c = j->task;
 	const bool ok = j->txn.response.status < 400;
 
 	c->running = false;
-	c->due_s = now_s(j->desk) + (ok ? c->chore.every_s : RETRY_S);
+	c->due_s = now_s(j->dispatcher) + (ok ? c->task.every_s : RETRY_S);
 	if (!ok && !c->failed)
-		log_error("background task failed, will retry", kv_str("what", c->chore.name),
+		log_error("background task failed, will retry", kv_str("what", c->task.name),
 			kv_str("err", j->txn.response.body));
 	c->failed = !ok;
-	if (ok && c->chore.then)
-		c->chore.then(c->chore.arg, &j->txn);
+	if (ok && c->task.then)
+		c->task.then(c->task.arg, &j->txn);
 }
 
 static void job_end(struct job *j)
 {
-	struct desk *d = j->desk;
+	struct dispatcher *d = j->dispatcher;
 
-	if (j->chore)
-		end_chore(j);
+	if (j->task)
+		end_task(j);
 	else
 		end_request(j);
 	vec_foreach (const struct txn_event *, e, &j->txn.events)
@@ -129,22 +130,22 @@ static void job_end(struct job *j)
 	j->busy = false;
 }
 
-static struct job *find_idle_job(struct desk *d)
+static struct job *find_idle_job(struct dispatcher *d)
 {
-	for (struct job *j = d->jobs; j < d->jobs + DESK_MAX; j++)
+	for (struct job *j = d->jobs; j < d->jobs + DISPATCHER_MAX_JOBS; j++)
 		if (!j->busy)
 			return j;
 	return NULL;
 }
 
 static void job_begin(struct job *j, struct web_exchange *x, const struct web_request *request,
-	struct due_chore *chore)
+	struct due_task *task)
 {
-	const struct desk *d = j->desk;
+	const struct dispatcher *d = j->dispatcher;
 
 	j->busy = true;
 	j->exchange = x;
-	j->chore = chore;
+	j->task = task;
 	j->txn = (struct txn){ .arena = arena_new(),
 		.portal = d->options.portal,
 		.router = d->options.router,
@@ -169,43 +170,43 @@ static void refuse(struct web_exchange *x)
 	web_server_reply(x, &r);
 }
 
-size_t desk_max_body(void *self, const char *method, const char *path)
+size_t dispatcher_max_body(void *self, const char *method, const char *path)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	const struct desk *d = self;
+	const struct dispatcher *d = self;
 	const char *params[TXN_MAX_PARAMS];
 	const char *allow;
 
 	return router_max_body(router_find(d->options.router, a, method, path, params, &allow));
 }
 
-void desk_handle(void *self, struct web_exchange *x, const struct web_request *request)
+void dispatcher_handle(void *self, struct web_exchange *x, const struct web_request *request)
 {
-	struct desk *d = self;
+	struct dispatcher *d = self;
 	struct job *j = find_idle_job(d);
 
-	d->figures.requests++;
+	d->counts.requests++;
 	if (j) {
 		job_begin(j, x, request, NULL);
 		return;
 	}
-	d->figures.failed++;
+	d->counts.failed++;
 	refuse(x);
 }
 
 /* ---- background tasks ---- */
 
-void desk_set_chores(struct desk *d, const struct chore *chores, size_t n)
+void dispatcher_set_tasks(struct dispatcher *d, const struct task *tasks, size_t n)
 {
-	assert(n <= DESK_CHORES);
+	assert(n <= DISPATCHER_MAX_TASKS);
 	for (size_t i = 0; i < n; i++)
-		d->chores[i] = (struct due_chore){ .chore = chores[i] };
-	d->n_chores = n;
+		d->tasks[i] = (struct due_task){ .task = tasks[i] };
+	d->n_tasks = n;
 }
 
-static void begin_chores(struct desk *d)
+static void begin_tasks(struct dispatcher *d)
 {
-	for (struct due_chore *c = d->chores; c < d->chores + d->n_chores; c++) {
+	for (struct due_task *c = d->tasks; c < d->tasks + d->n_tasks; c++) {
 		struct job *j = c->running || now_s(d) < c->due_s ? NULL : find_idle_job(d);
 
 		if (!j)
@@ -217,12 +218,12 @@ static void begin_chores(struct desk *d)
 
 /* ---- all jobs ---- */
 
-size_t desk_turn(struct desk *d)
+size_t dispatcher_turn(struct dispatcher *d)
 {
 	size_t left = 0;
 
-	begin_chores(d);
-	for (struct job *j = d->jobs; j < d->jobs + DESK_MAX; j++) {
+	begin_tasks(d);
+	for (struct job *j = d->jobs; j < d->jobs + DISPATCHER_MAX_JOBS; j++) {
 		if (!j->busy)
 			continue;
 		if (fiber_resume(j->fiber))
@@ -233,9 +234,9 @@ size_t desk_turn(struct desk *d)
 	return left;
 }
 
-void desk_abandon(struct desk *d)
+void dispatcher_abandon(struct dispatcher *d)
 {
-	for (struct job *j = d->jobs; j < d->jobs + DESK_MAX; j++) {
+	for (struct job *j = d->jobs; j < d->jobs + DISPATCHER_MAX_JOBS; j++) {
 		if (!j->busy)
 			continue;
 		fiber_drop(j->fiber);

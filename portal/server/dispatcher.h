@@ -12,7 +12,7 @@
 #include "portal/core/txn.h"
 #include "portal/web/request.h"
 
-struct desk;
+struct dispatcher;
 struct events;
 struct mailer;
 struct portal;
@@ -20,11 +20,11 @@ struct router;
 struct web_exchange;
 
 enum {
-	DESK_MAX = 64, /* further concurrent requests are refused with 503 */
-	DESK_CHORES = 16,
+	DISPATCHER_MAX_JOBS = 64, /* further concurrent requests are refused with 503 */
+	DISPATCHER_MAX_TASKS = 16,
 };
 
-struct desk_options {
+struct dispatcher_options {
 	struct portal *portal;
 	const struct router *router;
 	struct kube_ops kube;
@@ -35,14 +35,14 @@ struct desk_options {
 	struct totals_ops usage;
 };
 
-struct desk_figures {
+struct dispatcher_counts {
 	uint64_t requests;
 	uint64_t failed; /* answered with 5xx */
 };
 
 /* A background task, which is a transaction without a request. It runs at startup and then every
  * every_s seconds. It is retried sooner if its status is 400 or higher. */
-struct chore {
+struct task {
 	const char *name;
 	int64_t every_s;
 	void (*handle)(struct txn *t);
@@ -50,22 +50,22 @@ struct chore {
 	void *arg;
 };
 
-struct desk *desk_new(const struct desk_options *options);
-void desk_free(struct desk *d); /* no job may be running; accepts NULL */
+struct dispatcher *dispatcher_new(const struct dispatcher_options *options);
+void dispatcher_free(struct dispatcher *d); /* no job may be running; accepts NULL */
 
 /* The callbacks for struct web_handler. `self` is the dispatcher. */
-size_t desk_max_body(void *self, const char *method, const char *path);
-void desk_handle(void *self, struct web_exchange *x, const struct web_request *request);
+size_t dispatcher_max_body(void *self, const char *method, const char *path);
+void dispatcher_handle(void *self, struct web_exchange *x, const struct web_request *request);
 
 /* Registers a copy of at most DISPATCHER_MAX_TASKS tasks. Call it only once. */
-void desk_set_chores(struct desk *d, const struct chore *chores, size_t n);
+void dispatcher_set_tasks(struct dispatcher *d, const struct task *tasks, size_t n);
 
 /* Starts the tasks that are due and resumes all jobs. Returns the number of unfinished jobs. */
-size_t desk_turn(struct desk *d);
+size_t dispatcher_turn(struct dispatcher *d);
 
 /* Aborts the unfinished jobs at shutdown. Their requests get 503. */
-void desk_abandon(struct desk *d);
+void dispatcher_abandon(struct dispatcher *d);
 
-const struct desk_figures *desk_figures(const struct desk *d);
+const struct dispatcher_counts *dispatcher_counts(const struct dispatcher *d);
 
 #endif

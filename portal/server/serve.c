@@ -60,7 +60,7 @@ struct serving {
 	struct mailer *mailer;
 	struct fetcher *fetcher;
 	struct totals *totals;
-	struct desk *desk;
+	struct dispatcher *dispatcher;
 	struct web_server *server;
 	int64_t metrics_due_us;
 };
@@ -128,8 +128,8 @@ static void publish_metrics(struct serving *s)
 	str_addf(&text, "apim_build_info{service=\"portal-svc\",version=\"%s\"} 1\n", APIM_VERSION);
 	add_metric(&text, "applications", indexer_count(s->portal.applications));
 	add_metric(&text, "apis", indexer_count(s->portal.portal_apis));
-	add_metric(&text, "requests_total", desk_figures(s->desk)->requests);
-	add_metric(&text, "requests_failed_total", desk_figures(s->desk)->failed);
+	add_metric(&text, "requests_total", dispatcher_counts(s->dispatcher)->requests);
+	add_metric(&text, "requests_failed_total", dispatcher_counts(s->dispatcher)->failed);
 	add_metric(&text, "events_waiting", events_waiting(s->events));
 	add_metric(&text, "events_dropped_total", events_dropped(s->events));
 	add_metric(&text, "mails_waiting", outbox_counts(s->outbox)->waiting);
@@ -182,7 +182,7 @@ static void use_bus_login(void *arg, struct txn *t)
 {
 	struct serving *s = arg;
 	const struct bus_options bus = bus_options_of(
-		&s->options, chore_bus_entry(t, "password"), chore_bus_entry(t, BUS_CA));
+		&s->options, task_bus_entry(t, "password"), task_bus_entry(t, BUS_CA));
 	unsigned char login[SHA256_BYTES];
 	const char *text;
 	struct err err;
@@ -203,8 +203,8 @@ static void use_certificate(
 {
 	struct err err;
 
-	if (!tls_write(s->options.portal_listen, file, chore_tls_entry(t, secret, "tls.crt"),
-		    chore_tls_entry(t, secret, "tls.key"), &err))
+	if (!tls_write(s->options.portal_listen, file, task_tls_entry(t, secret, "tls.crt"),
+		    task_tls_entry(t, secret, "tls.key"), &err))
 		log_error("invalid certificate, keeping the last valid one",
 			kv_str("secret", secret), kv_str("err", err.msg));
 }
@@ -226,18 +226,18 @@ static void publish_events(struct serving *s)
 	events_publish(s->events, &bus, now_us(s));
 }
 
-static void set_chores(struct serving *s)
+static void set_tasks(struct serving *s)
 {
-	const struct chore chores[] = {
-		{ "certificates", MINUTE_S, chore_tls, use_certificates, s },
-		{ "announcement", MINUTE_S, chore_announce, NULL, NULL },
-		{ "administrator password", MINUTE_S, people_chore, NULL, NULL },
-		{ "token signing keys", MINUTE_S, token_chore, NULL, NULL },
-		{ "API lifecycle states", MINUTE_S, record_chore, NULL, NULL },
-		{ "message bus credentials", MINUTE_S, chore_bus, use_bus_login, s },
+	const struct task tasks[] = {
+		{ "certificates", MINUTE_S, task_ensure_certificates, use_certificates, s },
+		{ "announcement", MINUTE_S, task_announce, NULL, NULL },
+		{ "administrator password", MINUTE_S, people_ensure_local_user, NULL, NULL },
+		{ "token signing keys", MINUTE_S, token_maintain_keys, NULL, NULL },
+		{ "API lifecycle states", MINUTE_S, record_delete_orphans, NULL, NULL },
+		{ "message bus credentials", MINUTE_S, task_read_bus_secret, use_bus_login, s },
 	};
 
-	desk_set_chores(s->desk, chores, ARRAY_LEN(chores));
+	dispatcher_set_tasks(s->dispatcher, tasks, ARRAY_LEN(tasks));
 }
 
 /* ---- the loop ---- */
@@ -248,7 +248,7 @@ static void turn(struct serving *s)
 	const bool is_adding =
 		totals_turn(s->totals, kube_watch_synced(s->watch) && bus_connected(s->bus));
 	const bool is_composing = mailer_turn(s->mailer, kube_watch_synced(s->watch));
-	const bool busy = desk_turn(s->desk) > 0 || is_adding || is_composing;
+	const bool busy = dispatcher_turn(s->dispatcher) > 0 || is_adding || is_composing;
 	const int wait_ms = web_server_wait_ms(s->server, busy ? BUSY_MS : TURN_MS);
 	struct err err;
 
@@ -268,11 +268,11 @@ static void finish(struct serving *s)
 {
 	const int64_t end_us = now_us(s) + LAST_REQUESTS_US;
 
-	while ((desk_turn(s->desk) > 0 || totals_turn(s->totals, false) ||
+	while ((dispatcher_turn(s->dispatcher) > 0 || totals_turn(s->totals, false) ||
 		       mailer_turn(s->mailer, false)) &&
 		now_us(s) < end_us)
 		kube_turn(s->kube, BUSY_MS);
-	desk_abandon(s->desk);
+	dispatcher_abandon(s->dispatcher);
 	web_server_run(s->server);
 }
 
@@ -304,7 +304,7 @@ static bool open_server(struct serving *s, struct err *err)
 	s->mailer = mailer_new(&s->portal, kube_ops(s->kube), s->clock, s->outbox);
 	s->fetcher = fetcher_new(s->clock);
 	s->totals = totals_new(s->bus, &s->portal, s->mailer, s->clock);
-	s->desk = desk_new(&(struct desk_options){ .portal = &s->portal,
+	s->dispatcher = dispatcher_new(&(struct dispatcher_options){ .portal = &s->portal,
 		.router = &portal_router,
 		.kube = kube_ops(s->kube),
 		.events = s->events,
@@ -312,7 +312,7 @@ static bool open_server(struct serving *s, struct err *err)
 		.clock = s->clock,
 		.usage = totals_ops(s->totals),
 		.fetch = fetch_ops(s->fetcher) });
-	handler = (struct web_handler){ s->desk, desk_max_body, desk_handle };
+	handler = (struct web_handler){ s->dispatcher, dispatcher_max_body, dispatcher_handle };
 	s->server = web_server_new(fd, &handler, err);
 	if (s->server)
 		kube_listen(s->kube, web_server_fd(s->server));
@@ -330,7 +330,7 @@ static bool open_all(struct serving *s, struct err *err)
 	if (!open_probe(s, err) || !(s->kube = kube_new(&kube, err)) || !open_bus(s, err) ||
 		!open_server(s, err))
 		return false;
-	set_chores(s);
+	set_tasks(s);
 	watch_all(s);
 	return true;
 }
@@ -338,7 +338,7 @@ static bool open_all(struct serving *s, struct err *err)
 static void close_all(struct serving *s)
 {
 	web_server_free(s->server);
-	desk_free(s->desk);
+	dispatcher_free(s->dispatcher);
 	mailer_free(s->mailer);
 	outbox_free(s->outbox);
 	totals_free(s->totals);

@@ -113,14 +113,14 @@ static void certificate_ensure(struct txn *t, const char *secret, const char *na
 			encoded(t->arena, key), encoded(t->arena, certificate)));
 }
 
-void chore_tls(struct txn *t)
+void task_ensure_certificates(struct txn *t)
 {
 	set_success(t);
 	certificate_ensure(t, TLS_SECRET, public_names(t));
 	certificate_ensure(t, GATEWAYS_TLS_SECRET, service_names(t));
 }
 
-const char *chore_tls_entry(struct txn *t, const char *secret, const char *key)
+const char *task_tls_entry(struct txn *t, const char *secret, const char *key)
 {
 	const struct json *live;
 
@@ -147,11 +147,11 @@ static struct json *announcement(struct txn *t, const char *ca, const char *jwks
 		arena_printf(t->arena, "%s/gateway/live", internal_url), jwks, ca);
 }
 
-void chore_announce(struct txn *t)
+void task_announce(struct txn *t)
 {
 	const struct ref ref = { KIND_CONFIG_MAP, t->portal->system_ns, ANNOUNCEMENT };
 	const struct json *live;
-	const char *ca = chore_tls_entry(t, GATEWAYS_TLS_SECRET, "tls.crt");
+	const char *ca = task_tls_entry(t, GATEWAYS_TLS_SECRET, "tls.crt");
 	const struct keyring *keys = keyring_get(t);
 	const struct ref ca_ref = { KIND_CONFIG_MAP, t->portal->ns, CA_CONFIG_MAP };
 	const struct json *live_ca;
@@ -173,7 +173,7 @@ void chore_announce(struct txn *t)
 
 /* ---- the message bus ---- */
 
-const char *chore_bus_entry(struct txn *t, const char *key)
+const char *task_bus_entry(struct txn *t, const char *key)
 {
 	const struct ref ref = { KIND_SECRET, t->portal->system_ns, BUS_PORTAL_SECRET };
 	const struct json *live;
@@ -181,8 +181,8 @@ const char *chore_bus_entry(struct txn *t, const char *key)
 	return txn_get(t, ref, &live) ? data_entry(t->arena, live, key, NULL) : NULL;
 }
 
-void chore_bus(struct txn *t)
+void task_read_bus_secret(struct txn *t)
 {
-	(void)chore_bus_entry(t, "password");
+	(void)task_bus_entry(t, "password");
 	set_success(t);
 }

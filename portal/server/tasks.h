@@ -14,21 +14,21 @@ struct txn;
  * Replacing the public certificate therefore does not affect them. */
 #define TLS_SECRET PORTAL_TLS_SECRET
 #define GATEWAYS_TLS_SECRET "wso2apim-gateways-tls"
-void chore_tls(struct txn *t);
+void task_ensure_certificates(struct txn *t);
 
 /* Returns a PEM entry of one of these Secrets, or NULL if it is missing. */
-const char *chore_tls_entry(struct txn *t, const char *secret, const char *key);
+const char *task_tls_entry(struct txn *t, const char *secret, const char *key);
 
 /* task_announce publishes the portal's issuer, keys and certificate in the ConfigMap ANNOUNCEMENT
  * of the operator's namespace. It also writes the certificate to CA_CONFIG_MAP in the portal's
  * namespace, for a BackendTLSPolicy. */
 #define CA_CONFIG_MAP "wso2apim-ca"
 #define ANNOUNCEMENT "portal"
-void chore_announce(struct txn *t);
+void task_announce(struct txn *t);
 
 /* Reads the portal's Secret for the message bus. Afterwards task_bus_entry returns its entries, or
  * NULL for a missing one. */
-void chore_bus(struct txn *t);
-const char *chore_bus_entry(struct txn *t, const char *key);
+void task_read_bus_secret(struct txn *t);
+const char *task_bus_entry(struct txn *t, const char *key);
 
 #endif

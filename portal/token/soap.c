@@ -82,7 +82,7 @@ static void XMLCALL on_doctype(void *data, const XML_Char *name, const XML_Char 
 	(void)XML_StopParser(r->parser, XML_FALSE);
 }
 
-bool soap_question_read(struct arena *a, const char *text, size_t n, struct soap_question *ret)
+bool soap_request_read(struct arena *a, const char *text, size_t n, struct soap_request *ret)
 {
 	struct reading r = { .a = a, .field = ARRAY_LEN(names) };
 	bool ok;
@@ -98,7 +98,7 @@ bool soap_question_read(struct arena *a, const char *text, size_t n, struct soap
 	XML_SetStartDoctypeDeclHandler(r.parser, on_doctype);
 	ok = XML_Parse(r.parser, text, (int)n, 1) == XML_STATUS_OK;
 	XML_ParserFree(r.parser);
-	*ret = (struct soap_question){ r.values[0], r.values[1], r.values[2], r.values[3],
+	*ret = (struct soap_request){ r.values[0], r.values[1], r.values[2], r.values[3],
 		r.values[4] };
 	return ok && r.is_validate_key && *ret->token;
 }
@@ -117,7 +117,7 @@ static void add_number(struct str *s, const char *name, int64_t n)
 	str_addf(s, "<x:%s>%lld</x:%s>", name, (long long)n, name);
 }
 
-static void add_authorized(struct str *s, const struct soap_answer *response)
+static void add_authorized(struct str *s, const struct soap_response *response)
 {
 	add(s, "tier", response->tier);
 	add(s, "applicationTier", response->application_tier);
@@ -132,7 +132,7 @@ static void add_authorized(struct str *s, const struct soap_answer *response)
 	add_number(s, "validityPeriod", (response->expires_s - response->issued_s) * MS_PER_S);
 }
 
-char *soap_answer_text(struct arena *a, const struct soap_answer *response)
+char *soap_response_text(struct arena *a, const struct soap_response *response)
 {
 	struct str s;
 

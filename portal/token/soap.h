@@ -12,7 +12,7 @@
 struct arena;
 
 /* A missing field is "". */
-struct soap_question {
+struct soap_request {
 	const char *context; /* includes the version */
 	const char *version;
 	const char *token;
@@ -21,10 +21,10 @@ struct soap_question {
 };
 
 /* Parses a request. Returns false unless it is a validateKey call with a token. */
-bool soap_question_read(
-	struct arena *a, const char *text, size_t n, struct soap_question *ret) MUST_CHECK;
+bool soap_request_read(
+	struct arena *a, const char *text, size_t n, struct soap_request *ret) MUST_CHECK;
 
-struct soap_answer {
+struct soap_response {
 	/* A WSO2 error code such as 900901, or 0 if the call is authorized. The other members are
 	 * used only in that case. */
 	int refused;
@@ -39,6 +39,6 @@ struct soap_answer {
 	int64_t expires_s;
 };
 
-char *soap_answer_text(struct arena *a, const struct soap_answer *response);
+char *soap_response_text(struct arena *a, const struct soap_response *response);
 
 #endif

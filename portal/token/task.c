@@ -4,8 +4,8 @@
 #include "portal/keys/keyring.h"
 #include "portal/keys/marks.h"
 
-void token_chore(struct txn *t)
+void token_maintain_keys(struct txn *t)
 {
 	if (marks_all(t, MARK_REVOKED))
-		keyring_keep(t);
+		keyring_maintain(t);
 }

@@ -6,6 +6,6 @@ struct txn;
 
 /* Creates the objects that tokens need, so that no client has to wait for them, and rotates the
  * signing keys when they are due. */
-void token_chore(struct txn *t);
+void token_maintain_keys(struct txn *t);
 
 #endif

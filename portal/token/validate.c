@@ -26,7 +26,7 @@ enum {
 
 /* ---- finding the subscription ---- */
 
-static bool is_requested_api(struct arena *a, const struct entry *e, const struct soap_question *q)
+static bool is_requested_api(struct arena *a, const struct entry *e, const struct soap_request *q)
 {
 	return str_eq(e->version, q->version) &&
 	       (str_eq(e->context, q->context) ||
@@ -44,7 +44,7 @@ static bool is_in_token(const struct json *claims, const struct entry *e)
 }
 
 static const struct subscribed *find(struct txn *t, const struct application *app,
-	enum key_type type, const struct json *claims, const struct soap_question *q)
+	enum key_type type, const struct json *claims, const struct soap_request *q)
 {
 	const struct vec apis = claims_apis(t, app, type, NULL);
 
@@ -88,7 +88,7 @@ static bool scope_suffices(
 
 /* Returns whether the scopes allow the operation, or false if the document has to be read first. */
 static bool may_use(
-	struct txn *t, const struct entry *e, const struct soap_question *q, const char *scope)
+	struct txn *t, const struct entry *e, const struct soap_request *q, const char *scope)
 {
 	const struct json *object;
 	const struct json *document;
@@ -107,14 +107,15 @@ static bool may_use(
 
 /* ---- the response ---- */
 
-static void reply(struct txn *t, const struct soap_answer *result)
+static void reply(struct txn *t, const struct soap_response *result)
 {
 	web_reply_text(
-		&t->response, 200, "text/xml; charset=utf-8", soap_answer_text(t->arena, result));
+		&t->response, 200, "text/xml; charset=utf-8", soap_response_text(t->arena, result));
 	web_reply_header(t->arena, &t->response, "Cache-Control", "no-store");
 }
 
-static void validate_token(struct txn *t, const struct soap_question *q, struct soap_answer *result)
+static void validate_token(
+	struct txn *t, const struct soap_request *q, struct soap_response *result)
 {
 	struct application app;
 	enum key_type type;
@@ -125,7 +126,7 @@ static void validate_token(struct txn *t, const struct soap_question *q, struct 
 		result->refused = claims ? REFUSED_SUBSCRIPTION : REFUSED_TOKEN;
 		return;
 	}
-	*result = (struct soap_answer){ .tier = s->subscription->policy,
+	*result = (struct soap_response){ .tier = s->subscription->policy,
 		.application_tier = app.policy,
 		.application_id = arena_printf(t->arena, "%lld", (long long)app.number),
 		.application = app.name,
@@ -140,12 +141,12 @@ static void validate_token(struct txn *t, const struct soap_question *q, struct 
 
 void endpoint_soap(struct txn *t)
 {
-	struct soap_answer result = { .refused = 0 };
-	struct soap_question q;
+	struct soap_response result = { .refused = 0 };
+	struct soap_request q;
 
 	if (!inquirer_is_known(t))
 		return;
-	if (!soap_question_read(t->arena, t->request->body, t->request->body_n, &q)) {
+	if (!soap_request_read(t->arena, t->request->body, t->request->body_n, &q)) {
 		oauth_refuse(t, 400, "invalid_request",
 			"the body is not a SOAP request validateKey with an accessToken");
 		return;

@@ -18,7 +18,7 @@ static char *keyring_create(struct memory *cluster, struct portal *portal)
 	char *text;
 
 	t.now_s = cluster->now_ms / 1000;
-	txn_run(&t, keyring_keep, &kube);
+	txn_run(&t, keyring_maintain, &kube);
 	assert_int_equal(t.response.status, 204);
 	text = strdup(json_text(a,
 		json_format(a,

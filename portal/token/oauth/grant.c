@@ -88,7 +88,7 @@ static void grant_password(struct txn *t, const struct oauth_client *c)
 	const char *password = oauth_field(t, "password");
 	struct rest_tokens tokens;
 	struct caller caller;
-	enum people_answer result;
+	enum people_result result;
 	int64_t wait_s = 0;
 
 	if (!user || !password) {

@@ -31,7 +31,7 @@ bool inquirer_is_known(struct txn *t)
 		if (!t->incomplete)
 			oauth_refuse(t, 401, "invalid_client", "wrong user name or password");
 		return false;
-	case PEOPLE_LATER:
+	case PEOPLE_THROTTLED:
 		oauth_refuse(t, 429, "invalid_client",
 			"too many wrong passwords: try again in %lld s", (long long)wait_s);
 		return false;

@@ -33,7 +33,7 @@ void endpoint_register(struct txn *t)
 {
 	const char *name = json_get_str(t->json, "clientName");
 	struct caller caller = { .user = NULL };
-	enum people_answer result = PEOPLE_WRONG;
+	enum people_result result = PEOPLE_WRONG;
 	const char *password;
 	const char *user;
 	int64_t wait_s = 0;

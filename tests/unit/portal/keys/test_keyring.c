@@ -42,7 +42,7 @@ static void note_kids_late(struct txn *t)
 	if (t->incomplete || !s)
 		return;
 	raced = NULL;
-	assert_int_equal(scene_run_on(s, other, keyring_keep).response.status, 204);
+	assert_int_equal(scene_run_on(s, other, keyring_maintain).response.status, 204);
 }
 
 static void replica_that_loses_the_race_has_the_keys_of_the_winner(void **state)
@@ -84,12 +84,12 @@ static void key_signs_only_after_it_was_published_for_a_rotation(void **state)
 	next = kids[KEYRING_NEXT];
 	api_keys = kids[KEYRING_API_KEYS];
 	s->memory.now_ms += (KEYRING_ROTATION_S - 1) * 1000LL;
-	(void)scene_run(s, keyring_keep);
+	(void)scene_run(s, keyring_maintain);
 	(void)scene_run(s, note_kids);
 	assert_string_equal(kids[KEYRING_CURRENT], current);
 
 	s->memory.now_ms += 1000;
-	assert_int_equal(scene_run(s, keyring_keep).response.status, 204);
+	assert_int_equal(scene_run(s, keyring_maintain).response.status, 204);
 	(void)scene_run(s, note_kids);
 	assert_string_equal(kids[KEYRING_PREVIOUS], current);
 	assert_string_equal(kids[KEYRING_CURRENT], next);

@@ -6,7 +6,7 @@
 
 static const char *user;
 static const char *password;
-static enum people_answer answer;
+static enum people_result answer;
 static int64_t wait_s;
 
 static void try(struct txn *t)
@@ -23,7 +23,7 @@ static void try(struct txn *t)
 	}
 }
 
-static enum people_answer ask(struct scene *s, const char *peer, const char *as, const char *with)
+static enum people_result ask(struct scene *s, const char *peer, const char *as, const char *with)
 {
 	s->request.peer = peer;
 	user = as;
@@ -43,11 +43,11 @@ static void password_is_generated_once(void **state)
 	struct scene *s = *state;
 	const char *first;
 
-	(void)scene_run(s, people_chore);
+	(void)scene_run(s, people_ensure_local_user);
 	assert_string_equal(stored(s, "username"), "admin");
 	first = stored(s, "password");
 	assert_int_equal(strlen(first), 32);
-	(void)scene_run(s, people_chore);
+	(void)scene_run(s, people_ensure_local_user);
 	assert_string_equal(stored(s, "password"), first);
 	assert_int_equal(ask(s, "10.2.0.1", "admin", first), PEOPLE_OK);
 	assert_int_equal(ask(s, "10.2.0.1", "Admin", first), PEOPLE_WRONG);
@@ -105,7 +105,7 @@ static void short_password_waits_after_guesses(void **state)
 		"'data':{'username':'YWRtaW4=','password':'c2VjcmV0'}}");
 	for (int i = 0; i < 5; i++)
 		assert_int_equal(ask(s, "10.2.0.4", "admin", "admin"), PEOPLE_WRONG);
-	assert_int_equal(ask(s, "10.2.0.4", "admin", right), PEOPLE_LATER);
+	assert_int_equal(ask(s, "10.2.0.4", "admin", right), PEOPLE_THROTTLED);
 	assert_int_equal(wait_s, 1);
 	assert_int_equal(ask(s, "10.2.0.5", "admin", right), PEOPLE_OK);
 	s->memory.now_ms += 1000;
@@ -117,10 +117,10 @@ static void generated_password_never_waits(void **state)
 {
 	struct scene *s = *state;
 
-	(void)scene_run(s, people_chore);
+	(void)scene_run(s, people_ensure_local_user);
 	for (int i = 0; i < 5; i++)
 		assert_int_equal(ask(s, "10.2.0.8", "admin", "admin"), PEOPLE_WRONG);
-	assert_int_equal(ask(s, "10.2.0.8", "admin", "admin"), PEOPLE_LATER);
+	assert_int_equal(ask(s, "10.2.0.8", "admin", "admin"), PEOPLE_THROTTLED);
 	assert_int_equal(ask(s, "10.2.0.8", "admin", stored(s, "password")), PEOPLE_OK);
 }
 
@@ -128,12 +128,12 @@ static void flood_of_other_names_does_not_end_a_pause(void **state)
 {
 	struct scene *s = *state;
 
-	(void)scene_run(s, people_chore);
+	(void)scene_run(s, people_ensure_local_user);
 	for (int i = 0; i < 5; i++)
 		assert_int_equal(ask(s, "10.2.0.9", "admin", "admin"), PEOPLE_WRONG);
 	for (int i = 0; i < 8000; i++)
 		(void)ask(s, "10.2.0.9", arena_printf(s->a, "user-%d", i), "guess");
-	assert_int_equal(ask(s, "10.2.0.9", "admin", "admin"), PEOPLE_LATER);
+	assert_int_equal(ask(s, "10.2.0.9", "admin", "admin"), PEOPLE_THROTTLED);
 }
 
 int main(void)

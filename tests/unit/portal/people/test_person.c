@@ -216,7 +216,7 @@ static void former_name_of_the_local_user_stays_reserved(void **state)
 {
 	struct scene *s = *state;
 
-	(void)scene_run(s, people_chore);
+	(void)scene_run(s, people_ensure_local_user);
 	memory_put(&s->memory,
 		"{'apiVersion':'v1','kind':'Secret','metadata':{'namespace':'wso2',"
 		"'name':'wso2apim-admin'},'data':{'username':'cm9vdA==','password':'bmV3'}}");

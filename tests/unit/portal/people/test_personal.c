@@ -100,7 +100,7 @@ static const char *first_id(struct scene *s)
 
 static const char *user;
 static const char *password;
-static enum people_answer answer;
+static enum people_result answer;
 static struct caller caller;
 
 static void try(struct txn *t)
@@ -120,7 +120,7 @@ static void try_page(struct txn *t)
 	t->response.status = 200;
 }
 
-static enum people_answer check(
+static enum people_result check(
 	struct scene *s, txn_fn *how, const char *peer, const char *as, const char *with)
 {
 	s->request.peer = peer;

@@ -57,7 +57,7 @@ static const char *sign_in(struct scene *s, const char *peer)
 {
 	struct web_response r;
 
-	(void)scene_run(s, people_chore);
+	(void)scene_run(s, people_ensure_local_user);
 	forget_headers(s);
 	s->request.peer = peer;
 	header(s, "Host", "portal");

@@ -202,14 +202,14 @@ static void state_of_a_running_api_is_kept_beside_it(void **state)
 	assert_int_equal(json_len(json_get(history.json, "availableTransitions")), 6);
 }
 
-static void run_chore(struct scene *s)
+static void delete_orphans(struct scene *s)
 {
 	struct txn t = { .arena = s->a,
 		.portal = &s->portal,
 		.clock = &s->clock,
 		.now_s = s->memory.now_ms / 1000 };
 
-	txn_run(&t, record_chore, &s->kube);
+	txn_run(&t, record_delete_orphans, &s->kube);
 	assert_int_equal(t.response.status, 204);
 }
 
@@ -222,11 +222,11 @@ static void state_goes_with_its_api(void **state)
 	       "'name':'a0'},'spec':{}}");
 	assert_int_equal(act(s, id, "Block"), 200);
 	assert_int_equal(act(s, id, "Re-Publish"), 200);
-	run_chore(s);
+	delete_orphans(s);
 	assert_non_null(memory_get(&s->memory, KIND_PORTAL_API, "wso2", id));
 	memory_delete(&s->memory, KIND_API, "shop", "a0");
 	indexer_remove(s->portal.apis, "shop", "a0");
-	run_chore(s);
+	delete_orphans(s);
 	assert_null(memory_get(&s->memory, KIND_PORTAL_API, "wso2", id));
 }
 

@@ -189,7 +189,7 @@ static void token_outlives_a_rotation_of_keys(void **state)
 	scene_write(s, &app);
 	before = get_token(s, "");
 	s->memory.now_ms += KEYRING_ROTATION_S * 1000LL;
-	assert_int_equal(scene_run(s, keyring_keep).response.status, 204);
+	assert_int_equal(scene_run(s, keyring_maintain).response.status, 204);
 	after = get_token(s, "");
 	assert_non_null(signer(s, before, &p));
 	assert_non_null(signer(s, after, &p));

@@ -111,7 +111,7 @@ static void scope_of_the_operation_is_looked_at(void **state)
 static void other_documents_are_no_questions(void **state)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct soap_question q;
+	struct soap_request q;
 	static const char *const texts[] = {
 		"", "<a/>", "<validateKey>", "<validateKey><version>1</version></validateKey>",
 		"<!DOCTYPE a [<!ENTITY b \"c\">]><validateKey><accessToken>&b;</accessToken></validateKey>"
@@ -119,7 +119,7 @@ static void other_documents_are_no_questions(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(texts); i++)
-		assert_false(soap_question_read(a, texts[i], strlen(texts[i]), &q));
+		assert_false(soap_request_read(a, texts[i], strlen(texts[i]), &q));
 }
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, scene_begin_shop, scene_end)
