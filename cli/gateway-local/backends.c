@@ -9,7 +9,7 @@
 #include "lib/base/vec.h"
 #include "lib/json/json.h"
 
-/* "orders" also names orders.shop and orders.shop.svc.cluster.local. */
+/* Matches a backend's host. "orders" also matches orders.shop and orders.shop.svc.cluster.local. */
 static bool target_has_name(struct arena *a, const struct contract_target *t, const char *name)
 {
 	return !name || str_eq(name, t->host) || str_eq(name, t->authority) ||

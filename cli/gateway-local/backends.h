@@ -1,4 +1,4 @@
-/* The flag --backend: sends calls to another address than the manifests say. */
+/* The flag --backend, which overrides the backend addresses of the manifests. */
 #ifndef CLI_GATEWAY_LOCAL_BACKENDS_H
 #define CLI_GATEWAY_LOCAL_BACKENDS_H
 
@@ -12,8 +12,9 @@ struct err;
 struct json;
 struct vec;
 
-/* flags: const char *, each "URL" for all backends or "HOST=URL"; the last one that matches counts.
- * A backend keeps its path unless URL has one. Sets variables of the object env. */
+/* Adds the gateway variables that redirect backends to the object env. Each flag is "URL" for all
+ * backends or "HOST=URL" for one, and the last match wins. A backend keeps its path unless the URL
+ * has one. */
 bool backends_redirect(struct arena *a, const struct vec *flags, const struct contract *c,
 	struct json *env, struct err *err) MUST_CHECK;
 

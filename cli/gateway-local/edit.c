@@ -52,7 +52,8 @@ static void names_add(struct arena *a, const char *dir, struct vec *names)
 	(void)closedir(d);
 }
 
-/* An unchanged file stays untouched: a new certificate would reload nginx. */
+/* Makes `to` a recursive copy of `from`. Unchanged files are not rewritten, because a new
+ * certificate file would reload nginx. */
 static bool path_mirror(struct arena *a, const char *from, const char *to, struct err *err)
 {
 	struct vec names = { 0 };
@@ -92,7 +93,7 @@ static bool mounts_mirror(struct arena *a, const struct edit *e, struct err *err
 
 /* ---- the gateway's report ---- */
 
-/* NULL: it has not responded within a second. */
+/* Fetches GET /stage from the gateway. Returns NULL if it does not respond within a second. */
 static const struct json *report_get(struct arena *a, int listener)
 {
 	static const char request[] = "GET /stage HTTP/1.0\r\n\r\n";

@@ -11,21 +11,21 @@ struct contract;
 struct err;
 struct json;
 
-/* What a pod template would have of a state that was compiled to dir. An edit that changes this
- * text needs a new gateway. */
+/* Returns the equivalent of a pod template for the configuration compiled to dir. An edit that
+ * changes this text needs a new gateway. */
 const char *edit_template(
 	struct arena *a, const struct contract *c, const struct json *env, const char *dir);
 
 /* Folders that source_compile has written. */
 struct edit {
-	const char *gateway_dir; /* that the gateway was started with */
+	const char *gateway_dir; /* the configuration that the gateway was started with */
 	const char *served_dir;
 	const char *dir;
 	int metrics_fd; /* the gateway's listening socket */
 };
 
-/* Returns when all workers serve the edit. Fails if they refuse it, or if a signal is pending that
- * ends the gateway. */
+/* Applies the edit, and waits until all workers serve it. Fails if they refuse it, or if a
+ * termination signal is pending. */
 bool edit_apply(const struct edit *e, struct err *err) MUST_CHECK;
 
 #endif

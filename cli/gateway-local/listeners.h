@@ -23,14 +23,16 @@ struct listeners {
 	size_t n;
 };
 
-/* Listens on these ports, and on no others; 0 is no port. address NULL: on all addresses. */
+/* Opens these ports and closes all others. Ports that are 0 are skipped. A NULL address means all
+ * addresses. */
 bool listeners_set(struct listeners *l, const char *address, const unsigned int *ports, size_t n,
 	struct err *err) MUST_CHECK;
 
-/* A socket of that port, or -1. */
+/* Returns a socket that listens on the port, or -1. */
 int listeners_find(const struct listeners *l, unsigned int port);
 
-/* The value of nginx's variable NGINX. */
+/* Formats the descriptors for the environment variable NGINX, through which nginx inherits
+ * sockets. */
 char *listeners_text(struct arena *a, const struct listeners *l);
 
 #endif

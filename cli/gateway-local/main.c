@@ -1,6 +1,8 @@
-/* gateway-local: what the launcher becomes for `gateway FOLDER`. It compiles the folder, and starts
- * the launcher on the result. With --watch, an edit applies in place. One that would replace a pod
- * starts a new gateway, and the old one drains.
+/* The launcher executes gateway-local for `gateway FOLDER`. It compiles the folder, and starts the
+ * launcher on the result.
+ *
+ * With --watch, edits apply in place. An edit that would replace a pod in a cluster starts a new
+ * gateway, while the old one drains.
  */
 #include <errno.h>
 #include <ftw.h>
@@ -36,9 +38,9 @@ enum {
 };
 
 struct gateway {
-	pid_t pid; /* 0: it has ended */
+	pid_t pid; /* 0 after the process has ended */
 	const char *dir;
-	const char *served_dir; /* that, or the folder of its last edit */
+	const char *served_dir; /* equals dir until an edit is applied */
 	const char *template;	/* see edit_template */
 };
 
@@ -47,12 +49,12 @@ struct local {
 	struct settings settings;
 	struct source source;
 	struct vec backends; /* const char *: the values of --backend */
-	const char *mode;    /* "--check" or "--prove"; NULL: serve */
+	const char *mode;    /* "--check", "--prove", or NULL to serve */
 	bool watch;
 	const char *dir; /* temporary, with a folder for each gateway */
 	struct listeners listeners;
 	struct vec gateways;	 /* struct gateway * */
-	struct gateway *current; /* NULL: no state was valid yet */
+	struct gateway *current; /* NULL until the files are valid for the first time */
 };
 
 static int fail(const struct err *err)
@@ -98,7 +100,8 @@ static bool listeners_share(struct arena *a, struct local *l, const struct contr
 	return true;
 }
 
-/* nginx writes its pid file when it has accepted its configuration. */
+/* Waits for nginx's pid file, which shows that it has accepted its configuration. Returns false if
+ * the process ends first. */
 static bool gateway_await(struct arena *a, const struct gateway *g)
 {
 	const char *pid_file = arena_printf(a, "%s/run/nginx.pid", g->dir);
@@ -212,7 +215,8 @@ static int roll_out(struct local *l)
 
 /* ---- all gateways ---- */
 
-/* As PID 1, this process also inherits orphans. *ret_status is that of the current gateway. */
+/* Reaps all children, including the orphans that PID 1 inherits. Sets *ret_status if the current
+ * gateway has ended. */
 static void children_reap(struct local *l, int *ret_status)
 {
 	int status;
@@ -229,7 +233,8 @@ static void children_reap(struct local *l, int *ret_status)
 		}
 }
 
-/* An edit counts when the files have not changed for one interval: editors save in steps. */
+/* Debounces edits. Editors save in several steps, so the files must be unchanged for one
+ * interval. */
 struct watch {
 	char seen[2 * SHA256_BYTES + 1];
 	bool is_pending;

@@ -12,8 +12,8 @@
 
 #define MOUNTS "/etc/gateway/"
 
-/* Where the launcher looks for mounted files, unless the pod says otherwise. */
-static const char *const usual_paths[][2] = {
+/* The launcher's default paths for mounted files. The pod's variables can override them. */
+static const char *const default_paths[][2] = {
 	{ "GATEWAY_TLS_DIR", "tls" },
 	{ "GATEWAY_TRUST_DIR", "trust" },
 	{ "GATEWAY_CREDENTIALS_DIR", "credentials" },
@@ -21,7 +21,7 @@ static const char *const usual_paths[][2] = {
 	{ "GATEWAY_REVOKED", "revoked/list" },
 };
 
-/* Of what a single gateway outside a cluster cannot reach. */
+/* Prefixes of the variables for peers, the bus and the portal, which exist only in a cluster. */
 static const char *const cluster_variables[] = { "GATEWAY_REPLICAS", "GATEWAY_QUOTAS_",
 	"GATEWAY_USAGE_", "PORTAL_" };
 
@@ -30,7 +30,7 @@ struct mount {
 	const char *ns;
 	const char *dir;
 	const char *path;     /* below dir */
-	const char *sub_path; /* the one entry that is mounted; NULL: all */
+	const char *sub_path; /* the only entry that is mounted, or NULL for all */
 };
 
 static bool entry_write(const struct mount *m, const struct json *object, const char *key,
@@ -53,7 +53,7 @@ static bool entry_write(const struct mount *m, const struct json *object, const 
 	return file_write(a, path, bytes, n, err);
 }
 
-/* A volume, or a source of a projected volume. */
+/* Writes the files of a volume, or of one source of a projected volume. */
 static bool source_write(const struct mount *m, const struct json *source, struct err *err)
 {
 	const bool is_secret = json_get(source, "secret") != NULL;
@@ -92,7 +92,8 @@ static bool variable_needs_cluster(const char *name)
 	return false;
 }
 
-/* NULL for a field of the pod, such as its address. */
+/* Resolves a container variable. Returns NULL if it refers to a field of the pod, such as its
+ * address. */
 static const char *variable_value(
 	const struct cluster *c, const char *ns, const char *dir, const struct json *variable)
 {
@@ -122,9 +123,9 @@ bool pod_unpack(const struct cluster *c, const char *ns, const struct pod *pod, 
 				volume_find(pod, json_get_str(mount, "name")), err))
 			return false;
 	}
-	for (size_t i = 0; i < ARRAY_LEN(usual_paths); i++)
-		json_set_str(a, env, usual_paths[i][0],
-			arena_printf(a, "%s/%s", dir, usual_paths[i][1]));
+	for (size_t i = 0; i < ARRAY_LEN(default_paths); i++)
+		json_set_str(a, env, default_paths[i][0],
+			arena_printf(a, "%s/%s", dir, default_paths[i][1]));
 	json_foreach (variable, pod->env)
 		if (!variable_needs_cluster(json_get_str(variable, "name")))
 			json_set_str(a, env, json_get_str(variable, "name"),

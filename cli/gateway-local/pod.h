@@ -1,4 +1,4 @@
-/* What a kubelet does for the gateway's container: its volumes and variables. */
+/* Sets up the volumes and variables of the gateway's container, as a kubelet would. */
 #ifndef CLI_GATEWAY_LOCAL_POD_H
 #define CLI_GATEWAY_LOCAL_POD_H
 
@@ -11,7 +11,8 @@ struct err;
 struct json;
 struct pod;
 
-/* Writes what the pod has in /etc/gateway to dir, and adds its variables to the object env. */
+/* Writes the files that the pod mounts in /etc/gateway to dir, and adds its variables to the object
+ * env. */
 bool pod_unpack(const struct cluster *c, const char *ns, const struct pod *pod, const char *dir,
 	struct json *env, struct err *err) MUST_CHECK;
 

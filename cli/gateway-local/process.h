@@ -6,11 +6,12 @@
 
 struct json;
 
-/* argv ends with NULL. env: an object of variables for those that are not set already, or NULL. The
- * process gets SIGINT if this one dies. Returns -1 if it cannot be started. */
+/* Starts a program and returns its pid, or -1. argv ends with NULL. env is NULL or an object of
+ * variables, which do not override those that are already set. The child gets SIGINT if this
+ * process dies. */
 pid_t process_start(const char *const *argv, const struct json *env);
 
-/* Of a status from waitpid, as a shell reports it. */
+/* Converts a status from waitpid to an exit status, as a shell does. */
 int process_exit_status(int status);
 
 /* Starts a program, and returns its exit status. */

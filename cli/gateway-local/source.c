@@ -20,13 +20,13 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
-/* The options of toolkit build: name, variable, usual file. */
+/* The file options of toolkit build: flag, environment variable and default path. */
 static const char *const option_files[][3] = {
 	{ "--conf", "GATEWAY_CONF", "/etc/gateway/conf.yaml" },
 	{ "--policy", "GATEWAY_POLICY", "/etc/gateway/policies.yaml" },
 };
 
-/* NULL: there is none. */
+/* Returns the path for option i, or NULL if there is no such file. */
 static const char *option_file(size_t i)
 {
 	const char *file = getenv(option_files[i][1]);

@@ -11,13 +11,13 @@ struct json;
 
 struct source {
 	const char *path;    /* a folder or one file */
-	const char *api;     /* the name of the API to serve; NULL: there must be only one */
-	const char *toolkit; /* the program */
-	const char *
-		key_seed; /* what API keys are signed with, unless the manifests have that Secret */
+	const char *api;     /* the API to serve; may be NULL if there is only one */
+	const char *toolkit; /* the path of the program */
+	const char
+		*key_seed; /* Signs API keys, unless the manifests contain the Secret for that. */
 };
 
-/* Another text after each edit of a file that source_compile reads. */
+/* Returns a fingerprint that changes whenever a file that source_compile reads is edited. */
 const char *source_version(struct arena *a, const struct source *s);
 
 /* Writes contract.json and the mounted files to dir, and the gateway's variables to the object env.

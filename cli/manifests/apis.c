@@ -17,10 +17,10 @@
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 
-/* No key that is derived from it leaves the process. */
+/* A fixed seed is safe here, because no key derived from it leaves the process. */
 #define KEY_SEED "0000000000000000000000000000000000000000000000000000000000000000"
 
-/* One API while it is checked. */
+/* The state of checking one API. */
 struct checked {
 	struct reader r;
 	struct place place;
@@ -85,7 +85,8 @@ static struct place field_place(const struct checked *k, const char *path)
 	return (struct place){ .path = arena_printf(k->r.a, "%s, %s", k->place.path, path) };
 }
 
-/* The gateway reads the login of an endpoint if it reads the endpoint's first URL. */
+/* Reports whether the gateway reads this variable. It reads an endpoint's credentials if it reads
+ * the endpoint's first URL. */
 static bool variable_is_read(struct arena *a, const struct toolkit_names *urls, const char *name)
 {
 	if (str_ends(name, "_basic_username") || str_ends(name, "_basic_password"))
@@ -94,7 +95,8 @@ static bool variable_is_read(struct arena *a, const struct toolkit_names *urls, 
 	return toolkit_names_contain(urls, name);
 }
 
-/* api-svc checks these against a contract, which needs all objects. */
+/* Checks the variables that override endpoints. api-svc's own check cannot be used, because it
+ * needs a contract and therefore all objects. */
 static void variables_check_endpoints(struct checked *k, const struct toolkit_inputs *in)
 {
 	AUTO(arena_auto) struct arena *scratch = arena_new();
@@ -129,7 +131,8 @@ static void diagnostics_add(
 	r->diagnostics->warnings += with_warnings ? more->warnings : 0;
 }
 
-/* Returns the number of errors. An API with an image of its own is not compiled. */
+/* Checks the API's documents, and returns the number of errors. An API with an image of its own is
+ * not compiled. */
 static size_t documents_check(struct checked *k, const struct cluster *c, bool has_image)
 {
 	const struct toolkit_inputs in = declared_inputs(c, &k->in);
@@ -156,7 +159,8 @@ static bool conf_is_given(const struct inputs *in)
 		       conf_object_name(CONF_CONTROLLER)) != NULL;
 }
 
-/* Otherwise the cluster may have what is missing. A Secret in a repository is often encrypted. */
+/* Reports whether the problem would also occur in the real cluster. That cluster may have objects
+ * that the files lack, and Secrets in a repository are often encrypted. */
 static bool problem_is_certain(const struct inputs *in, const struct problem *p)
 {
 	return p->kind == PROBLEM_INVALID || str_eq(p->reason, REASON_INVALID_POLICY) ||
@@ -169,7 +173,8 @@ static void problem_report(struct checked *k, const struct problem *p)
 {
 	const struct inputs *in = &k->in;
 
-	/* These are reported with their lines. Every cluster has the default Security. */
+	/* Skip errors in documents, which are reported elsewhere with line numbers, and a missing
+	 * default Security, which every cluster has. */
 	if (problem_is_of_documents(in, p) || str_eq(p->reason, REASON_DEFINITION_NOT_FOUND) ||
 		str_eq(p->message, diagnostics_errors(k->r.a, &in->scan.diagnostics)) ||
 		(str_eq(p->reason, REASON_SECURITY_NOT_FOUND) &&

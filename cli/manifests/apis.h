@@ -1,4 +1,5 @@
-/* The APIs among manifests, as api-svc reads them. A document is called "FILE#CONFIGMAP". */
+/* Resolves and checks the APIs in manifests with api-svc's own code. Diagnostics name a document
+ * "FILE#CONFIGMAP". */
 #ifndef CLI_MANIFESTS_APIS_H
 #define CLI_MANIFESTS_APIS_H
 
@@ -9,21 +10,22 @@
 struct manifest_set {
 	struct arena *a;
 	const struct vec *manifests;
-	struct json *notes;  /* a set of texts; NULL: they are not wanted */
+	struct json *notes;  /* a set of strings, or NULL to collect no notes */
 	struct map clusters; /* by namespace */
 };
 
-/* Sorts a list of struct toolkit_document into manifests, with ConfigMaps for the files that their
- * APIs name. Returns the other files. */
+/* Extracts the manifests from a list of struct toolkit_document, and generates ConfigMaps for the
+ * files that their APIs refer to. Returns the remaining files. */
 struct vec files_sort(struct arena *a, const struct vec *files, struct vec *manifests,
 	struct toolkit_diagnostics *ret);
 
-/* Returns the API's cluster. A document that is missing or cannot be read is an error in *d. */
+/* Reads the API's inputs, and returns its in-memory cluster. Missing or unreadable documents are
+ * reported in *d. */
 const struct cluster *api_resolve(struct manifest_set *set, const struct manifest *api,
 	struct inputs *ret, struct toolkit_diagnostics *d);
 
-/* Checks the documents and settings of each API, and returns their number. with_objects: also
- * against the objects that they name. One that the manifests lack is a note. */
+/* Checks the documents and settings of each API, and returns the number of APIs. If with_objects is
+ * set, referenced objects are checked too, and a missing one produces a note. */
 size_t apis_check(struct arena *a, const struct vec *manifests, bool with_objects,
 	struct toolkit_diagnostics *ret);
 

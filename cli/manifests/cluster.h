@@ -1,5 +1,5 @@
-/* A cluster in memory: the objects of a folder, and what the services' pure functions make of them.
- */
+/* An in-memory cluster: the objects of a folder, and those that the services' pure functions
+ * generate from them. */
 #ifndef CLI_MANIFESTS_CLUSTER_H
 #define CLI_MANIFESTS_CLUSTER_H
 
@@ -15,27 +15,28 @@ struct preview;
 
 struct cluster {
 	struct arena *arena;
-	struct vec objects; /* struct object *; of two with one name, the later counts */
+	struct vec objects; /* struct object *; the last one with a name wins */
 	const char *system_ns;
-	const struct json *env; /* of each world */
-	struct vec problems;	/* const char *: the conditions that have reported one */
-	/* For a view of a real cluster: reads an object instead. */
+	const struct json *env; /* passed to each struct world */
+	struct vec problems;	/* const char *: the messages of failed conditions */
+	/* If set, objects are read with this function from a real cluster. */
 	const struct json *(*fetch)(void *arg, struct ref ref);
 	void *arg;
 };
 
-/* What the APIs of one namespace see of a list of struct manifest, with all Securities and
- * RateLimitings reconciled. ns NULL: those that name none; every APIPolicy applies to them. */
+/* Builds the cluster for the APIs of one namespace from a list of struct manifest, and reconciles
+ * its Securities and RateLimitings. A NULL ns selects the APIs without a namespace, to which every
+ * APIPolicy applies. */
 struct cluster cluster_of_manifests(
 	struct arena *a, const struct vec *manifests, const char *ns, const char *key_seed);
 
-/* Where such a cluster has the object of a manifest. */
+/* Returns the reference under which the cluster stores a manifest's object. */
 struct ref cluster_ref(const struct json *manifest);
 
-/* NULL: there is no such object. */
+/* Returns the object, or NULL if it does not exist. */
 const struct json *cluster_get(const struct cluster *c, struct ref ref);
 
-/* What api-svc reads for the API. */
+/* Reads the API's inputs as api-svc does. */
 void cluster_read_api(const struct cluster *c, struct ref api, struct inputs *ret);
 
 /* Reconciles the API. ret->contract is NULL if it would not be rolled out. */

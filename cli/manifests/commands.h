@@ -16,21 +16,21 @@ enum {
 	EXIT_FILES = 3, /* something could not be read, written or reached */
 };
 
-/* Wrong content is the user's, a missing file the caller's. */
+/* Returns EXIT_WRONG for invalid content, and EXIT_FILES for other errors. */
 int exit_status_of(const struct err *err);
 
 struct file_options {
 	const char *program; /* for messages */
 	char *const *paths;  /* ends with NULL */
 	size_t n_paths;
-	const char *format; /* NULL: text */
+	const char *format; /* NULL means text */
 	bool strict;
 	const char *document;
 };
 
 bool format_is_known(const struct file_options *o);
 
-/* Returns the exit status. */
+/* Prints the diagnostics in the chosen format, and returns the exit status. */
 int diagnostics_report(
 	struct arena *a, const struct file_options *o, const struct toolkit_diagnostics *list);
 

@@ -99,7 +99,8 @@ bool compare_clusters(const struct cluster *before, struct cluster after, struct
 	return true;
 }
 
-/* Calls by client. An operation whose parameter was renamed has several entries. */
+/* Sums an operation's calls by client. Paths are compared by shape, because a renamed parameter
+ * gives an operation several entries. */
 static const struct json *callers_sum(
 	struct arena *a, const struct model_operation *op, const struct json *usage)
 {

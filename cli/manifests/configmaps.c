@@ -19,10 +19,10 @@ struct generator {
 	struct arena *a;
 	const struct vec *files;
 	struct vec *manifests;
-	struct vec used; /* of files */
+	struct vec used; /* the files that an API has used */
 };
 
-/* The ConfigMaps that one field of an API names, and the files that can stand for them. */
+/* The ConfigMaps that one field of an API names, and a test for the files that can replace them. */
 struct wanted {
 	const struct vec *names;
 	bool (*file_fits)(struct arena *a, struct toolkit_document *file);

@@ -1,15 +1,17 @@
 /* An API's inputs as its objects declare them. People who check or explain an API often lack its
- * Secrets, so these inputs have no credentials and no keys, and no gateway is made of them. */
+ * Secrets, so these inputs have no credentials and no keys, and are never used to run a gateway. */
 #ifndef CLI_MANIFESTS_DECLARED_H
 #define CLI_MANIFESTS_DECLARED_H
 
 #include "cli/manifests/cluster.h"
 #include "compiler/toolkit.h"
 
-/* NULL: the documents and policies are there, and valid by themselves. */
+/* Returns the first error in the API's documents or policies, or NULL if they exist and are
+ * valid. */
 const char *declared_error(const struct inputs *in);
 
-/* Rules keep their `match`. Without all ConfigMaps of hooks, scripts is NULL. */
+/* Builds the compiler's inputs. Rules keep their `match`. `scripts` is NULL if a ConfigMap with
+ * hooks is missing. */
 struct toolkit_inputs declared_inputs(const struct cluster *c, const struct inputs *in);
 
 /* Adds a placeholder for each object that is missing, so that the inputs compile. Adds its

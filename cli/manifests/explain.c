@@ -22,7 +22,7 @@ static const char *variable_get(const void *api, const char *name)
 	return NULL;
 }
 
-/* What somebody wrote, and what does not apply. */
+/* Adds notes about settings that were written but have no effect. */
 static void scan_note(struct arena *a, const struct toolkit_scan *scan, struct json *notes)
 {
 	vec_foreach (const struct toolkit_change *, change, &scan->changes)
@@ -41,7 +41,7 @@ static struct json *inputs_explain(const struct cluster *c, const struct inputs 
 	struct arena *a = c->arena;
 	struct toolkit_inputs declared = declared_inputs(c, in);
 	struct toolkit_diagnostics diagnostics = { 0 };
-	struct json *missing = json_array(a), *answer;
+	struct json *missing = json_array(a), *result;
 	struct policies limits;
 
 	if (declared_error(in)) {
@@ -56,16 +56,16 @@ static struct json *inputs_explain(const struct cluster *c, const struct inputs 
 				"%s is missing, not valid or not readable, so only its name is shown",
 				json_str(object)));
 	scan_note(a, &in->scan, notes);
-	answer = toolkit_explain(a, &declared,
+	result = toolkit_explain(a, &declared,
 		&(struct explain_question){
 			call->method, call->target, &limits, { variable_get, &in->api } },
 		&diagnostics);
-	if (!answer) {
+	if (!result) {
 		report_print(a, &diagnostics);
 		err_set(err, ERR_INVALID, "API %s is not valid; correct the errors above",
 			in->name);
 	}
-	return answer;
+	return result;
 }
 
 struct json *explain_cluster(const struct cluster *c, const struct explain_call *call,

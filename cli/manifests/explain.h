@@ -1,4 +1,4 @@
-/* toolkit_explain for an API of a cluster or of files. */
+/* Runs toolkit_explain on an API from a cluster or from files. */
 #ifndef CLI_MANIFESTS_EXPLAIN_H
 #define CLI_MANIFESTS_EXPLAIN_H
 
@@ -8,12 +8,12 @@
 struct err;
 
 struct explain_call {
-	struct ref api;	    /* among files, name and namespace may be NULL */
-	const char *method; /* NULL: all operations */
+	struct ref api;	    /* name and namespace may be NULL when reading files */
+	const char *method; /* NULL selects all operations */
 	const char *target;
 };
 
-/* Both add texts to the list `notes`, and print the errors of documents. */
+/* Both functions append strings to the array `notes`, and print the errors of documents. */
 struct json *explain_cluster(const struct cluster *c, const struct explain_call *call,
 	struct json *notes, struct err *err) MUST_CHECK;
 struct json *explain_paths(struct arena *a, const struct vec *paths,

@@ -12,8 +12,8 @@
 #include "lib/json/json.h"
 #include "lib/yaml/yaml.h"
 
-/* A broken manifest or document must not pass for a file that is not needed. Without manifests,
- * toolkit build reports the documents. */
+/* Parses a file, so that a broken manifest or document is not mistaken for an unused file. Without
+ * manifests, errors in documents are left to toolkit build. */
 static bool file_parse(
 	struct arena *a, struct toolkit_document *file, bool has_manifests, struct err *err)
 {
@@ -27,7 +27,7 @@ static bool file_parse(
 	return err_wrap(err, "%s", file->name);
 }
 
-/* The documents with their other files, and the scripts. */
+/* Returns the scripts, and the documents merged with the files that they refer to. */
 static struct vec files_assemble(struct arena *a, const struct vec *files)
 {
 	struct vec texts = { 0 };

@@ -4,8 +4,8 @@
 
 #include "compiler/toolkit.h"
 
-/* paths: of folders or files. Fills a list of struct manifest, with ConfigMaps for the other files,
- * and with an API if there is none. The list stays empty if no file is a manifest. */
+/* Reads folders or files into a list of struct manifest. Generates ConfigMaps for the plain files,
+ * and a default API if there is none. The list remains empty if no file is a manifest. */
 bool manifests_read(struct arena *a, const struct vec *paths, struct vec *manifests,
 	struct toolkit_diagnostics *ret, struct err *err) MUST_CHECK;
 

@@ -62,7 +62,8 @@ static bool candidates_read(struct arena *a, const char *folder, struct vec *ret
 	return err_set(err, ERR_INVALID, "%s: correct the errors above", folder);
 }
 
-/* kubectl may put a pod's name or a time before the JSON, and mixes in nginx's own lines. */
+/* Passes a log line to each learner. kubectl may put a pod's name or a time before the JSON, and
+ * includes nginx's own lines. */
 static void line_read(const char *text, const struct vec *candidates)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();

@@ -167,7 +167,7 @@ const struct manifest *manifests_choose_api(
 
 /* ---- all objects ---- */
 
-/* The operator's kind that the object has, or probably should have; else KIND_NONE. */
+/* Returns the operator's kind that was probably meant, allowing for typos, or KIND_NONE. */
 static enum kind kind_meant(struct arena *a, const char *version, const char *kind)
 {
 	const char *slash = strchr(version, '/');
@@ -180,7 +180,8 @@ static enum kind kind_meant(struct arena *a, const char *version, const char *ki
 	return word_is_close(kind, kind_info(KIND_API_POLICY)->kind) ? KIND_API_POLICY : KIND_NONE;
 }
 
-/* KIND_NONE: not an object of the operator. */
+/* Returns the manifest's kind, or KIND_NONE if it is not one of the operator's. Warns of near
+ * misses. */
 static enum kind manifest_kind(struct reader *r, const struct manifest *m)
 {
 	const char *version = json_get_str(m->object, "apiVersion");
@@ -200,7 +201,7 @@ static enum kind manifest_kind(struct reader *r, const struct manifest *m)
 	return KIND_NONE;
 }
 
-/* kubectl applies both without a warning. */
+/* Warns of two objects with one name and different specs, because kubectl silently applies both. */
 static void duplicate_check(struct reader *r, const struct vec *manifests, const struct manifest *m)
 {
 	for (size_t i = 0; manifests->at[i] != m; i++) {

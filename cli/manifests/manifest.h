@@ -1,4 +1,4 @@
-/* Rendered Kubernetes manifests, each by itself. cli/manifests resolves their references. */
+/* Reads and checks single Kubernetes manifests. apis.h resolves the references between them. */
 #ifndef CLI_MANIFESTS_MANIFEST_H
 #define CLI_MANIFESTS_MANIFEST_H
 
@@ -12,34 +12,35 @@ struct manifest {
 	const struct json *object;
 };
 
-/* Adds the file's objects to a list of struct manifest. False: it holds no Kubernetes objects. */
+/* Adds the file's objects to a list of struct manifest. Returns false if it holds no Kubernetes
+ * objects. */
 bool manifests_add(struct arena *a, const struct toolkit_document *file, struct vec *manifests);
 
-/* It has the kind, the apiVersion and a name. */
+/* Reports whether the manifest is an API with the right apiVersion and a name. */
 bool manifest_is_api(const struct manifest *m);
 
-/* "API store" */
+/* Returns the manifest's location for diagnostics, such as "API store". */
 struct place manifest_place(struct arena *a, const struct manifest *m);
 
-/* The APIPolicies among them, as the fields for documents without an API. NULL: none. */
+/* Returns the APIPolicies in the form of fields, for checking documents without an API, or NULL if
+ * there are none. */
 const struct json *manifests_policies(struct arena *a, const struct vec *manifests);
 
-/* Adds a note for each struct toolkit_change. subject: "API orders". */
+/* Adds a note for each struct toolkit_change. The subject is a text such as "API orders". */
 void changes_note(struct arena *a, const char *subject, const struct vec *changes,
 	struct toolkit_diagnostics *ret);
 
-/* Checks the operator's objects. unknown: the severity of an unknown field in a spec. kubectl
+/* Checks the operator's objects. `unknown` is the severity of an unknown field in a spec. kubectl
  * refuses such an object, while Helm and Argo CD apply it without the field. */
 void manifests_check(struct arena *a, const struct vec *manifests, enum toolkit_severity unknown,
 	struct toolkit_diagnostics *ret);
 
-/* Reports the API's ConfigMaps that are there twice, and documents and overlays that are missing.
- */
+/* Reports the API's duplicate ConfigMaps, and its missing documents and overlays. */
 void manifests_check_configmaps(
 	struct reader *r, const struct vec *manifests, const char *ns, const struct api *api);
 
-/* NULL unless exactly one API fits; a name or namespace that is NULL fits all. *ret_names lists all
- * APIs, or is NULL. */
+/* Returns the only API that matches, or NULL. A NULL name or namespace matches all. *ret_names
+ * lists all APIs, and is NULL if there are none. */
 const struct manifest *manifests_choose_api(
 	struct arena *a, const struct vec *manifests, struct ref wanted, const char **ret_names);
 

@@ -49,7 +49,7 @@ static void security_check(const struct json *object, struct findings *f)
 	}
 }
 
-/* Returns the fields of the kind. */
+/* Decodes the object for its findings, and returns the kind's table of fields. */
 static const struct spec_field *object_decode(
 	const struct json *object, enum kind kind, struct findings *f)
 {
@@ -73,7 +73,7 @@ static const struct spec_field *object_decode(
 	return target_endpoint_fields;
 }
 
-/* "ports[].name" becomes {ports: {name: {}}}. */
+/* Adds a field's path to the tree of known fields: "ports[].name" becomes {ports: {name: {}}}. */
 static void tree_add(struct arena *a, struct json *tree, const char *path)
 {
 	while (*path) {
@@ -128,7 +128,7 @@ static void unknown_fields_check(
 			unknown_field_report(r, place_member(r, p, v), json_key(v), tree, severity);
 }
 
-/* The readers of settings name no file for a field. */
+/* Checks an APIPolicy's settings, and adds the file name that their diagnostics lack. */
 static void policy_settings_check(struct reader *r, struct place object, const char *spec)
 {
 	const struct vec *list = &r->diagnostics->list;

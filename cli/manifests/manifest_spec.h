@@ -1,4 +1,4 @@
-/* The spec of an object among manifests, as the operator decodes it. */
+/* Checks the spec of a manifest with the operator's decoders. */
 #ifndef CLI_MANIFESTS_MANIFEST_SPEC_H
 #define CLI_MANIFESTS_MANIFEST_SPEC_H
 
@@ -7,11 +7,11 @@
 
 struct findings;
 
-/* object.path names the object in messages: "API store". */
+/* Turns findings into diagnostics. object.path names the object, as in "API store". */
 void findings_report(struct reader *r, struct place object, const struct findings *f);
 
-/* Reports the decoder's findings, and unknown fields with that severity. kind: one for which
- * kind_is_ours holds. */
+/* Reports the decoder's findings, and unknown fields with the severity `unknown`. The kind must be
+ * one of the operator's. */
 void spec_check(
 	struct reader *r, struct place object, enum kind kind, enum toolkit_severity unknown);
 

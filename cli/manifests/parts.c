@@ -17,7 +17,7 @@ struct disk {
 	const char *folder; /* "" or with a slash at its end */
 	const struct toolkit_document *root;
 	struct map files; /* struct toolkit_document *, by resolved name */
-	struct map parts; /* the same: those that a document refers to */
+	struct map parts; /* the subset of files that a document refers to */
 };
 
 bool name_is_of_document(const char *name)
@@ -28,7 +28,7 @@ bool name_is_of_document(const char *name)
 			      str_eq_nocase(end, ".json") || str_eq_nocase(end, ".gz"));
 }
 
-/* path has no symbolic links. */
+/* Reports whether a resolved path is inside the folder and has no hidden component there. */
 static bool path_is_visible_below(const char *path, const char *folder)
 {
 	char real[PATH_MAX];
@@ -80,7 +80,8 @@ static struct toolkit_document *file_find(void *arg, const char *path, const cha
 	return file;
 }
 
-/* A document with a syntax error or a misspelt "openapi" must not pass for an unused part. */
+/* Distinguishes documents from their parts. A file with a syntax error or a misspelt "openapi"
+ * counts as a document, so that its error is reported. */
 static bool file_is_document(const struct disk *d, const struct toolkit_document *file)
 {
 	const bool is_part = map_get(&d->parts, span_of(path_resolve(d->a, "", file->name)));

@@ -4,7 +4,8 @@
 
 #include "compiler/toolkit.h"
 
-/* The files that a `$ref` may lead to. A document may come from a stranger's pull request. */
+/* Limits the files that a `$ref` may read, because a document may come from a stranger's pull
+ * request. */
 enum reach {
 	REACH_GIVEN,
 	REACH_NEARBY, /* also YAML and JSON below the document's folder or the working directory,

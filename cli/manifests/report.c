@@ -27,7 +27,8 @@ char *report_json(struct arena *a, const struct toolkit_diagnostics *list)
 				      (int64_t)list->errors, (int64_t)list->warnings, all));
 }
 
-/* A line inside a manifest's document is not a line of the file. */
+/* Returns the diagnostic's line, or 1 for a document inside a manifest, whose lines are not those
+ * of the file. */
 static int64_t line_in_file(const struct toolkit_diagnostic *d)
 {
 	return d->line > 0 && !strchr(diagnostic_file(d), '#') ? (int64_t)d->line : 1;
@@ -62,7 +63,7 @@ char *report_sarif(struct arena *a, const struct toolkit_diagnostics *list)
 			APIM_VERSION, all));
 }
 
-/* special: the characters that would end this part of a workflow command. */
+/* Percent-encodes the characters in `special`, which would end this part of a workflow command. */
 static char *github_escape(struct arena *a, const char *text, size_t n, const char *special)
 {
 	struct str s;

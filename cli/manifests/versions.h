@@ -1,18 +1,18 @@
-/* The APIs among files, with their documents and overlays. */
+/* Finds the APIs in a set of files, with their documents and overlays. */
 #ifndef CLI_MANIFESTS_VERSIONS_H
 #define CLI_MANIFESTS_VERSIONS_H
 
 #include "compiler/toolkit.h"
 #include "lib/api/object.h"
 
-/* An API as one set of files has it. */
+/* One version of an API, as a set of files defines it. */
 struct version {
 	struct ref ref;	  /* without a name if the files have only documents */
-	const char *file; /* of its manifest */
+	const char *file; /* the file of its manifest */
 	struct toolkit_inputs inputs;
 };
 
-/* From a list of struct toolkit_document to one of struct version. */
+/* Returns a struct version for each API in a list of struct toolkit_document. */
 struct vec versions_find(struct arena *a, const struct vec *files, struct toolkit_diagnostics *ret);
 
 #endif

@@ -9,8 +9,8 @@
 	"published-version security override strict " CHANGE_FLAGS
 #define ONE_API "environment name version provider"
 
-/* The order is that of --help. Of several rows with the same verb, the first is shown for
- * `VERB --help`. */
+/* All commands, in the order in which --help lists them. If several rows have the same verb, `VERB
+ * --help` shows the first. */
 const struct command commands[] = {
 	{
 		.verb = "add",

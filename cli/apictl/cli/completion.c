@@ -1,4 +1,4 @@
-/* `apictl completion bash|zsh`: a script with the table of commands in it. */
+/* `apictl completion bash|zsh`: generates a completion script from the table of commands. */
 #include "cli/apictl/cli/commands.h"
 #include "cli/apictl/cli/help.h"
 #include "lib/base/arena.h"
@@ -8,7 +8,7 @@ enum {
 	MAX_LINE = 4096
 };
 
-/* What is completed in the same way by both shells; zsh has a layer for it. */
+/* Both shells get the same bash function. zsh runs it through bashcompinit. */
 static const char head[] =
 	"# Completion of apictl for bash and zsh. Made by `apictl completion`.\n"
 	"_apictl() {\n"
@@ -33,7 +33,7 @@ static void add_flag(void *arg, const struct flag_row *row)
 }
 
 /* Whether an earlier row has the same verb. */
-static bool is_listed(size_t row)
+static bool verb_is_repeated(size_t row)
 {
 	for (size_t i = 0; i < row; i++)
 		if (str_eq(commands[i].verb, commands[row].verb))
@@ -41,18 +41,19 @@ static bool is_listed(size_t row)
 	return false;
 }
 
-static const char *verbs(struct arena *a)
+static const char *verbs_join(struct arena *a)
 {
 	struct str s;
 
 	str_init(&s, a, MAX_LINE);
 	for (size_t i = 0; i < commands_n; i++)
-		if (!is_listed(i))
+		if (!verb_is_repeated(i))
 			str_addf(&s, "%s%s", i ? " " : "", commands[i].verb);
 	return s.ptr;
 }
 
-/* `2list) words='envs apis apps' ;;` */
+/* Prints the case that completes the word after a verb, such as `2list) words='envs apis apps'
+ * ;;`. */
 static void print_nouns(struct cli *cli, const char *verb)
 {
 	struct str nouns;
@@ -91,9 +92,9 @@ bool completion_run(struct cli *cli, const struct args *args, struct err *err)
 		print_flags(cli, &commands[i]);
 	(void)fprintf(cli->out, "	esac\n	case $COMP_CWORD${COMP_WORDS[1]} in\n");
 	for (size_t i = 0; i < commands_n; i++)
-		if (!is_listed(i))
+		if (!verb_is_repeated(i))
 			print_nouns(cli, commands[i].verb);
-	(void)fprintf(cli->out, "	1*) words='%s' ;;\n", verbs(cli->arena));
+	(void)fprintf(cli->out, "	1*) words='%s' ;;\n", verbs_join(cli->arena));
 	(void)fputs(tail, cli->out);
 	return true;
 }

@@ -12,7 +12,7 @@ enum {
 	MAX_LENGTH = 40,
 };
 
-/* Returns 0 if text begins with no unit. */
+/* Consumes a unit and returns its length in milliseconds, or 0 if *text does not begin with one. */
 static int64_t unit_read_ms(const char **text)
 {
 	static const struct {

@@ -35,7 +35,7 @@ void help_print(const struct command *c, FILE *out)
 	args_each(help_common_flags(c), print_flag, out);
 }
 
-/* A group reaches from its first command to the next group, in the order of the table. */
+/* The headings of --help. Each is printed before the command that its row names. */
 static const struct {
 	command_fn *first;
 	const char *heading;
@@ -64,7 +64,7 @@ void help_print_all(FILE *out)
 
 /* ---- the manual page ---- */
 
-/* A hyphen that can be copied, and no line that begins a request. */
+/* Prints text escaped for roff, so that hyphens can be copied and no line is read as a request. */
 static void print_roff(FILE *out, const char *text)
 {
 	for (const char *p = text; *p; p++) {

@@ -1,4 +1,4 @@
-/* Texts made from the table of commands. */
+/* Help texts, generated from the table of commands. */
 #ifndef CLI_APICTL_CLI_HELP_H
 #define CLI_APICTL_CLI_HELP_H
 
@@ -6,7 +6,7 @@
 
 struct command;
 
-/* Those of FLAGS_EVERYWHERE that have a meaning for the command. */
+/* Returns the flags of FLAGS_EVERYWHERE that apply to the command. */
 const char *help_common_flags(const struct command *c);
 
 void help_print_all(FILE *out);

@@ -1,5 +1,5 @@
-/* The original client's commands that install and configure the operator. Helm and kubectl do that
- * here. */
+/* WSO2's apictl has commands that install and configure the operator. Ours points to Helm and
+ * kubectl instead. */
 #ifndef CLI_APICTL_CLI_INSTALLER_H
 #define CLI_APICTL_CLI_INSTALLER_H
 

@@ -10,7 +10,7 @@
 
 enum {
 	MAX_ROW = 1024 * 1024,
-	MIN_WIDTH = 20, /* of the original's columns */
+	MIN_WIDTH = 20, /* of a column, as in WSO2's apictl */
 };
 
 struct listing {
@@ -19,7 +19,7 @@ struct listing {
 	size_t n;
 };
 
-/* What stands between {{ and }}. row NULL: the titles. */
+/* Expands one template action, the text between {{ and }}. A NULL row gives the column's title. */
 static bool add_action(const struct listing *l, struct str *out, const char *action,
 	const struct json *row, struct err *err)
 {
@@ -53,7 +53,7 @@ static const char *trimmed(struct arena *a, const char *text, size_t n)
 	return arena_dupn(a, text, n);
 }
 
-static bool expand(const struct listing *l, const char *format, const struct json *row,
+static bool template_expand(const struct listing *l, const char *format, const struct json *row,
 	const char **ret, struct err *err)
 {
 	struct str out;
@@ -96,13 +96,13 @@ static bool print_table(
 	struct table t = { .columns = 1, .min_width = MIN_WIDTH, .keeps_empty = true };
 	const char *line;
 
-	if (!expand(l, format, NULL, &line, err))
+	if (!template_expand(l, format, NULL, &line, err))
 		return false;
 	for (const char *p = line; *p; p++)
 		t.columns += *p == '\t';
 	add_cells(a, &t, line);
 	json_foreach (row, rows) {
-		if (!expand(l, format, row, &line, err))
+		if (!template_expand(l, format, row, &line, err))
 			return false;
 		add_cells(a, &t, line);
 	}
@@ -110,7 +110,7 @@ static bool print_table(
 	return true;
 }
 
-static const char *all_columns(const struct listing *l)
+static const char *default_template(const struct listing *l)
 {
 	struct str format;
 
@@ -127,7 +127,7 @@ bool listing_print(struct cli *cli, const struct column *columns, size_t n, cons
 	const char *line;
 
 	if (!format)
-		return print_table(&l, all_columns(&l), rows, err);
+		return print_table(&l, default_template(&l), rows, err);
 	if (!strstr(format, "}}"))
 		return cli_misused(cli, err,
 			"--format: \"%s\" is not a template, expected one such as '{{.%s}}' or '{{json .}}'",
@@ -136,10 +136,11 @@ bool listing_print(struct cli *cli, const struct column *columns, size_t n, cons
 		return print_table(&l,
 			format + strlen("table") + strspn(format + strlen("table"), " "), rows,
 			err);
-	if (!expand(&l, format, NULL, &line, err)) /* also if there is no row */
+	/* Validate the template even if there are no rows. */
+	if (!template_expand(&l, format, NULL, &line, err))
 		return false;
 	json_foreach (row, rows) {
-		if (!expand(&l, format, row, &line, err))
+		if (!template_expand(&l, format, row, &line, err))
 			return false;
 		(void)fprintf(cli->out, "%s\n", line);
 	}

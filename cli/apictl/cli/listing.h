@@ -1,6 +1,5 @@
-/* Rows as a table, or by a template of --format, in the form of the original clients:
- * '{{.Name}} {{.Version}}', 'table {{.Name}}\t{{.Version}}', '{{jsonPretty .}}'.
- */
+/* Prints rows as a table, or with a --format template in the syntax of WSO2's apictl: '{{.Name}}
+ * {{.Version}}', 'table {{.Name}}\t{{.Version}}', '{{jsonPretty .}}'. */
 #ifndef CLI_APICTL_CLI_LISTING_H
 #define CLI_APICTL_CLI_LISTING_H
 
@@ -14,11 +13,12 @@ struct err;
 struct json;
 
 struct column {
-	const char *key; /* of a row, as templates name it */
+	const char *key; /* the field of a row, and its name in templates */
 	const char *title;
 };
 
-/* rows: an array of objects whose members are texts. format NULL: all columns as a table. */
+/* Prints rows, an array of objects with string fields. If format is NULL, prints a table of all
+ * columns. */
 bool listing_print(struct cli *cli, const struct column *columns, size_t n, const struct json *rows,
 	const char *format, struct err *err) MUST_CHECK;
 

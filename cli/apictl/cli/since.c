@@ -11,7 +11,7 @@ enum {
 	DAY_S = 24 * 60 * 60,
 };
 
-/* A date, or RFC 3339. A fraction of a second is dropped. */
+/* Parses a date or an RFC 3339 time, and drops fractions of a second. */
 static bool time_parse(struct arena *a, const char *text, int64_t *ret_s)
 {
 	struct tm tm = { 0 };

@@ -4,7 +4,8 @@
 
 #include "cli/apictl/cli/cli.h"
 
-/* A duration before now, a date, or a time of RFC 3339. Fails with cli_misused. */
+/* Parses a duration before now, a date or an RFC 3339 time into Unix time. Anything else is a usage
+ * error. */
 bool since_parse(struct cli *cli, const char *text, int64_t *ret_s, struct err *err) MUST_CHECK;
 
 #endif

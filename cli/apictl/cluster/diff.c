@@ -1,3 +1,4 @@
+/* `apictl diff NAME --from-file=FILE`: compares local documents with those that an API serves. */
 #include "cli/apictl/cli/commands.h"
 #include "cli/apictl/cluster/document.h"
 #include "cli/apictl/cluster/view.h"
@@ -18,7 +19,8 @@ static const char *api_name(const struct args *args)
 	return str_starts(word, "api/") ? word + strlen("api/") : word;
 }
 
-/* With the documents that the history has for this digest; for NULL, with those of its spec. */
+/* Returns a copy of the API that uses the documents saved for this image digest, or those of its
+ * spec if digest is NULL. */
 static const struct json *api_at(struct arena *a, const struct json *api, const char *digest)
 {
 	struct json *copy = json_dup(a, api);
@@ -28,7 +30,8 @@ static const struct json *api_at(struct arena *a, const struct json *api, const 
 	return copy;
 }
 
-/* Adds the path of each document to `files`, by the ConfigMap that it replaces. */
+/* Substitutes local documents for the API's ConfigMaps in the view. Fills `files` with the path for
+ * each ConfigMap's name. */
 static bool documents_replace(
 	struct view *v, const struct vec *paths, struct json *files, struct err *err)
 {
@@ -55,6 +58,7 @@ static bool documents_replace(
 	return true;
 }
 
+/* Asks the portal which clients have called the broken operations, and adds them to `changes`. */
 static bool callers_add(struct cli *cli, const struct args *args, const struct vec *broken,
 	struct toolkit_diagnostics *changes, struct err *err)
 {

@@ -1,3 +1,4 @@
+/* `apictl explain`: prints the settings that apply to a call, and their sources. */
 #include "cli/manifests/explain.h"
 
 #include <ctype.h>
@@ -11,7 +12,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
-/* [NAME] [METHOD PATH]. The path may be a whole URL. */
+/* Parses the arguments [NAME] [METHOD PATH]. The path may be a whole URL. */
 static bool call_parse(
 	struct cli *cli, const struct args *args, struct explain_call *ret, struct err *err)
 {
@@ -44,7 +45,8 @@ static bool call_parse(
 
 /* ---- printing ---- */
 
-/* Documents must not send control characters to a terminal. */
+/* Adds a cell with its control characters replaced, so that a document cannot control the
+ * terminal. */
 static void cell_add(struct arena *a, struct table *t, const char *text)
 {
 	char *cell = arena_dup(a, text);
@@ -54,6 +56,7 @@ static void cell_add(struct arena *a, struct table *t, const char *text)
 	table_add(a, t, cell);
 }
 
+/* Joins the values that an operation has for one setting. */
 static const char *values_of(struct arena *a, const struct json *operation, const char *name)
 {
 	const char *text = NULL;

@@ -26,7 +26,7 @@ static void check_note_unseen(struct check *c, struct ref ref)
 		c->result->unseen = ref;
 }
 
-/* After a failed read. */
+/* Decides after a failed read whether the check can continue without the object. */
 static bool check_may_skip(struct check *c, struct ref ref)
 {
 	const bool is_local = str_eq(ref.ns, c->cli->ns);
@@ -42,6 +42,7 @@ static bool check_get(struct check *c, struct object *o)
 	return c->cli->kube.get(c->cli->kube.self, c->cli->arena, o, 1, c->err);
 }
 
+/* Notes the object as unseen if its status is behind its generation or its labels. */
 static void check_observed(struct check *c, const struct json *object)
 {
 	const struct json *status = json_get(object, "status");
@@ -52,7 +53,8 @@ static void check_observed(struct check *c, const struct json *object)
 		check_note_unseen(c, ref_of(object));
 }
 
-/* Others may add to these objects, so only the loss of one, or of its address, counts. */
+/* Reports whether a Service or route is gone or has lost its address. Versions are not compared,
+ * because other controllers also write to these objects. */
 static bool child_is_lost(struct arena *a, const struct object *live, const struct json *child)
 {
 	if (!live->json)
@@ -61,7 +63,8 @@ static bool child_is_lost(struct arena *a, const struct object *live, const stru
 	       str_empty(child_state(a, live->ref.kind, live->json));
 }
 
-/* A Deployment that was created again has the same version, but no pods yet. */
+/* Compares both version and state, because a recreated Deployment has the same version but no pods
+ * yet. */
 static bool deployment_is_as_recorded(
 	struct arena *a, const struct json *live, const struct json *child)
 {
@@ -81,7 +84,8 @@ static int64_t owner_min_replicas(struct arena *a, const struct json *owner)
 	return te.min_replicas;
 }
 
-/* The loss of some of its pods causes no change event. */
+/* Counts the Deployment's available pods. Losing some of them causes no change event, so the status
+ * would not show it. */
 static void check_replicas(struct check *c, const struct json *owner, const struct json *live)
 {
 	struct arena *a = c->cli->arena;
@@ -94,7 +98,8 @@ static void check_replicas(struct check *c, const struct json *owner, const stru
 			ref_text(a, ref_of(live)), available, minimum);
 }
 
-/* kubectl rollout restart, scale and delete change a child without an edit of its owner. */
+/* Compares a child with its owner's status. kubectl rollout restart, scale and delete change a
+ * child without editing its owner. */
 static bool check_child(struct check *c, const struct json *owner, const struct json *child)
 {
 	struct arena *a = c->cli->arena;
@@ -123,7 +128,7 @@ static bool check_children(struct check *c, const struct json *owner)
 	return true;
 }
 
-/* The Service of a TargetEndpoint without an image. */
+/* Checks the existing Service that a TargetEndpoint without an image refers to. */
 static bool check_service(struct check *c, const struct json *object)
 {
 	struct object o = { .ref = { KIND_SERVICE, ref_of(object).ns, ref_of(object).name } };
@@ -148,7 +153,8 @@ static struct ref dependency_ref(const struct json *dependency)
 		json_get_str(dependency, "namespace"), json_get_str(dependency, "name") };
 }
 
-/* A pipeline may have no right on the Services of other namespaces. */
+/* Services in other namespaces are not checked, because a pipeline may lack permission to read
+ * them. */
 static bool dependency_is_checked(const struct check *c, struct ref ref)
 {
 	if (ref.kind == KIND_SERVICE)
@@ -157,7 +163,8 @@ static bool dependency_is_checked(const struct check *c, struct ref ref)
 	       (ref.kind != KIND_API && kind_is_ours(ref.kind));
 }
 
-/* *ret: the object; NULL if it is missing, skipped, or no input that users edit. */
+/* Compares a dependency's resourceVersion with the recorded one. Sets *ret to the object, or to
+ * NULL if it is missing, skipped, or not of a kind that users edit. */
 static bool check_version(struct check *c, const struct json *dependency, const struct json **ret)
 {
 	const char *recorded = json_get_str(dependency, "resourceVersion");
@@ -183,8 +190,8 @@ static bool check_rate_limitings(struct check *c)
 		return check_may_skip(c, (struct ref){ query.kind, query.ns, ALL_NAMES });
 	vec_foreach (const struct object *, o, &all) {
 		check_observed(c, o->json);
-		/* Limits of callers apply to every API of the namespace, and so does one that was
-		 * meant to. */
+		/* Limits on callers apply to every API in the namespace. A RateLimiting with an
+		 * invalid type may have been meant as one. */
 		if (!str_eq_nocase(json_str(json_path(o->json, "spec", "type", NULL)), "advance") ||
 			str_eq_nocase(o->ref.name, POLICY_UNAUTHENTICATED))
 			vec_add(c->cli->arena, &c->result->inputs,
@@ -227,8 +234,8 @@ static bool check_endpoints(struct check *c, const struct json *dependency)
 	return true;
 }
 
-/* The Security records the version of the Secret that it wrote, so a user without the right to read
- * Secrets can compare it, too. */
+/* Checks a Security and its own dependencies. Its status has the version of the Secret that it
+ * wrote, so this works without permission to read Secrets. */
 static bool check_security(struct check *c, const struct json *security, const struct json *secret)
 {
 	const struct json *status = json_get(security, "status");
@@ -256,7 +263,8 @@ static bool is_owned_by_security(const struct json *object)
 	return false;
 }
 
-/* A source is read before its product: a service writes them in the opposite order. */
+/* Checks one entry of status.dependencies. A Security or RateLimiting is read before the object
+ * generated from it, because its service writes them in the opposite order. */
 static bool check_dependency(struct check *c, const struct json *dependency)
 {
 	struct arena *a = c->cli->arena;

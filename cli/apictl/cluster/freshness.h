@@ -1,4 +1,4 @@
-/* Whether an API's status is about the cluster as it is now.
+/* Checks whether an API's status reflects the current state of the cluster.
  *
  * Only an edit of the API itself changes its generation. Every other input is compared with the
  * version in status.dependencies. A Security or RateLimiting reaches the API through an object that
@@ -19,15 +19,16 @@ struct err;
 struct json;
 
 struct freshness {
-	struct ref
-		unseen; /* an object whose last edit is not in the status; kind KIND_NONE: none */
+	/* An object whose last edit the status does not reflect. Its kind is KIND_NONE if there is
+	 * none. */
+	struct ref unseen;
 	struct vec inputs; /* const struct json *: Securities, RateLimitings and TargetEndpoints */
 	bool denied[KIND_COUNT];      /* kinds of the API's namespace that the user may not read */
-	const char *too_few_replicas; /* a message about a Deployment; NULL: none */
+	const char *too_few_replicas; /* describes a Deployment that lacks pods, or is NULL */
 };
 
-/* An object that the user may not read is skipped, except a ConfigMap of the API's namespace.
- * Results live in cli->arena. */
+/* Compares the API's status with its live inputs and children. Objects that the user may not read
+ * are skipped, except ConfigMaps in the API's namespace. Results live in cli->arena. */
 bool freshness_check(
 	struct cli *cli, const struct json *api, struct freshness *ret, struct err *err) MUST_CHECK;
 

@@ -5,16 +5,17 @@
 #include "lib/base/str.h"
 #include "portal/core/indexer.h"
 
-/* portal-svc's PORTAL_NAMESPACE, if nobody changed it */
+/* The default of portal-svc's PORTAL_NAMESPACE. */
 #define PORTAL_NAMESPACE "wso2"
 
-static const char *text(struct arena *a, const char *s)
+static const char *copy_or_empty(struct arena *a, const char *s)
 {
 	return s ? arena_dup(a, s) : "";
 }
 
-/* As gateways see it: an API with several documents is blocked if all of them are. */
-static void find(struct arena *a, const struct vec *entries, struct ref api, struct entry *ret)
+/* Applies the gateway's rule: an API with several documents is blocked only if all of them are. */
+static void blocked_entry_find(
+	struct arena *a, const struct vec *entries, struct ref api, struct entry *ret)
 {
 	*ret = (struct entry){ .id = NULL };
 	vec_foreach (const struct entry *, e, entries) {
@@ -23,15 +24,15 @@ static void find(struct arena *a, const struct vec *entries, struct ref api, str
 		*ret = (struct entry){ .id = NULL };
 		if (e->state != STATE_BLOCKED && e->state != STATE_RETIRED)
 			return;
-		*ret = (struct entry){ .id = text(a, e->id),
-			.title = text(a, e->title),
-			.version = text(a, e->version),
+		*ret = (struct entry){ .id = copy_or_empty(a, e->id),
+			.title = copy_or_empty(a, e->title),
+			.version = copy_or_empty(a, e->version),
 			.state = e->state };
 	}
 }
 
-/* All namespaces: a state that was changed in the portal stands in the portal's, and which API it
- * is about depends on the titles of all. */
+/* Lists the PortalAPIs of all namespaces. A state that was changed in the portal is stored in the
+ * portal's namespace, and the catalog needs all titles to match it to its API. */
 bool lock_find(struct cli *cli, struct ref api, struct entry *ret, struct err *err)
 {
 	const struct kube_query all = { .kind = KIND_PORTAL_API, .recent = true };
@@ -51,7 +52,7 @@ bool lock_find(struct cli *cli, struct ref api, struct entry *ret, struct err *e
 	vec_foreach (const struct object *, o, &objects)
 		indexer_put(index, o->json);
 	catalog = catalog_new(index, PORTAL_NAMESPACE);
-	find(cli->arena, catalog_entries(catalog), api, ret);
+	blocked_entry_find(cli->arena, catalog_entries(catalog), api, ret);
 	catalog_free(catalog);
 	indexer_free(index);
 	return true;

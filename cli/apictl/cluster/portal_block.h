@@ -1,5 +1,5 @@
-/* Whether the portal keeps callers from an API: blocked or retired there, its gateway refuses every
- * call, and nothing in the API's own status shows it. */
+/* Finds out whether an API is blocked or retired in the portal. Its gateway then refuses every
+ * call, although the API's own status does not show it. */
 #ifndef CLI_APICTL_CLUSTER_PORTAL_BLOCK_H
 #define CLI_APICTL_CLUSTER_PORTAL_BLOCK_H
 
@@ -12,7 +12,8 @@
 
 struct err;
 
-/* *ret has the entry that the portal blocks; id NULL: calls pass, or there is no portal. */
+/* Sets *ret to the blocked catalog entry. Its id is NULL if the API is not blocked or there is no
+ * portal. */
 bool lock_find(struct cli *cli, struct ref api, struct entry *ret, struct err *err) MUST_CHECK;
 
 #endif

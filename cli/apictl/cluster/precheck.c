@@ -39,7 +39,8 @@ static bool findings_contain(const struct findings *all, const struct finding *w
 	return false;
 }
 
-/* *ret is the API as it will be after the write. */
+/* Fails if the write would add an error to the spec. Sets *ret to the API as it will be after the
+ * write. */
 static bool spec_check(struct arena *a, const struct json *body, const struct json *live,
 	struct api *ret, struct err *err)
 {
@@ -58,7 +59,7 @@ static bool spec_check(struct arena *a, const struct json *body, const struct js
 	return true;
 }
 
-/* The operator waits for an overlay that is missing. */
+/* Reads the API's overlays. A missing one is not an error, because the operator waits for it. */
 static bool overlays_get(struct cli *cli, const struct json *live, struct vec *ret, struct err *err)
 {
 	const struct vec names =

@@ -14,9 +14,9 @@ struct cli;
 struct err;
 struct json;
 
-/* body: the manifest to write. live: the API as it is, or NULL; its own errors are tolerated, so
- * that an edit can correct them one by one. documents: struct document *, may be empty. Their
- * errors and warnings go to standard error. */
+/* Checks the manifest `body` and its documents (struct document *, possibly none), and prints their
+ * diagnostics to standard error. `live` is the existing API, or NULL. Errors that it already has
+ * are tolerated, so that they can be corrected one at a time. */
 bool precheck_api(struct cli *cli, const struct json *body, const struct json *live,
 	const struct vec *documents, struct err *err) MUST_CHECK;
 

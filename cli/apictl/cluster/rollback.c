@@ -1,4 +1,5 @@
-/* rollback and history: the images that an API has run. */
+/* `apictl history` lists the images that an API has run, and `apictl rollback` returns to one of
+ * them. */
 #include <string.h>
 
 #include "cli/apictl/cli/commands.h"
@@ -17,14 +18,14 @@ static const struct json *running_entry(const struct json *api)
 
 bool history_run(struct cli *cli, const struct args *args, struct err *err)
 {
-	static const char *const heads[] = { "DIGEST", "RUNS", "ROLLED OUT", "TAG", "DOCUMENT" };
-	struct table t = { .columns = ARRAY_LEN(heads) };
+	static const char *const titles[] = { "DIGEST", "RUNS", "ROLLED OUT", "TAG", "DOCUMENT" };
+	struct table t = { .columns = ARRAY_LEN(titles) };
 	const struct json *api = NULL;
 
 	if (!api_name_check(args->name, err) || !publish_get_api(cli, args->name, &api, err))
 		return false;
-	for (size_t i = 0; i < ARRAY_LEN(heads); i++)
-		table_add(cli->arena, &t, heads[i]);
+	for (size_t i = 0; i < ARRAY_LEN(titles); i++)
+		table_add(cli->arena, &t, titles[i]);
 	json_foreach (entry, json_path(api, "status", "history", NULL)) {
 		const char *ref = json_get_str(entry, "ref");
 		const char *colon = ref ? strrchr(ref, ':') : NULL;
@@ -40,8 +41,8 @@ bool history_run(struct cli *cli, const struct args *args, struct err *err)
 	return true;
 }
 
-/* With a field manager of its own, so that `update api` and this command keep each other's fields.
- */
+/* Writes spec.rollbackTo. It uses a separate field manager, so that `update api` and this command
+ * do not remove each other's fields. */
 static bool set_rollback(
 	struct cli *cli, const struct json *api, const char *digest, struct err *err)
 {
@@ -58,9 +59,12 @@ static bool set_rollback(
 	return true;
 }
 
-/* An edit that is refused or still being built is undone by the image that runs. An image that
- * never became ready is not in the history: the one before it is the first there. */
-static const struct json *former_entry(const struct json *api)
+/* Chooses the history entry to roll back to, normally the one before the running image.
+ *
+ * If the last edit was refused or is still building, the running image itself undoes it. If the
+ * running image never became ready, it is not in the history, and the newest entry is chosen.
+ */
+static const struct json *rollback_target(const struct json *api)
 {
 	const struct json *running = running_entry(api);
 
@@ -104,7 +108,7 @@ bool rollback_run(struct cli *cli, const struct args *args, struct err *err)
 	if (!str_empty(json_str(json_path(api, "spec", "image", NULL))))
 		return err_set(err, ERR_INVALID, "api \"%s\" has spec.image: change that instead",
 			args->name);
-	entry = args->to ? api_history_find(api, args->to) : former_entry(api);
+	entry = args->to ? api_history_find(api, args->to) : rollback_target(api);
 	if (!entry)
 		return err_set(err, ERR_INVALID,
 			"api \"%s\" has no %s image; see apictl history %s -n %s", args->name,

@@ -1,4 +1,5 @@
-/* An API and the objects that it names, as far as the user may read them. */
+/* A read-only view of a live API and the objects that it refers to, limited by the user's
+ * permissions. */
 #ifndef CLI_APICTL_CLUSTER_VIEW_H
 #define CLI_APICTL_CLUSTER_VIEW_H
 
@@ -9,11 +10,12 @@
 struct view {
 	struct cli *cli;
 	const struct json *api;
-	bool is_served;			/* the pods serve these objects */
-	const struct json *config_maps; /* by name: they replace those of the API's namespace */
+	bool is_served; /* the pods serve these objects */
+	/* By name: substitutes for ConfigMaps in the API's namespace. */
+	const struct json *config_maps;
 	struct vec policies;
 	struct json *notes;
-	bool has_failed; /* a read, with err */
+	bool has_failed; /* a read has failed, and err has the cause */
 	struct err err;
 };
 

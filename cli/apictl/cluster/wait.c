@@ -18,18 +18,19 @@ enum {
 	MAX_PROBLEM = 2048, /* bytes */
 };
 
-/* What one poll has found. */
+/* The result of one poll. */
 struct outcome {
-	const char *state; /* ready, deleted, refused, or timeout while it is none of them */
+	const char *state; /* "ready", "deleted", "refused", or "timeout" while still waiting */
 	const char *reason;
 	const char *message;
-	const char *problem;	    /* NULL: the wait is for ordinary progress */
-	const struct json *api;	    /* NULL: it is deleted */
+	const char *problem;	    /* NULL while the rollout progresses normally */
+	const struct json *api;	    /* NULL if the API is deleted */
 	struct vec warnings;	    /* const struct json *: each has a reason and a message */
 	bool is_warned;		    /* refused only for a warning: the change is live */
 	struct freshness freshness; /* empty unless it was checked */
 };
 
+/* Returns the condition of this type if its field `member` has this value, and otherwise NULL. */
 static const struct json *condition_if(
 	const struct json *object, const char *type, const char *member, const char *value)
 {
@@ -38,7 +39,8 @@ static const struct json *condition_if(
 	return str_eq(json_get_str(c, member), value) ? c : NULL;
 }
 
-/* Objects of other namespaces are not the team's to correct. */
+/* Collects an object's warnings. Objects in other namespaces are skipped, because the team cannot
+ * correct them. */
 static void outcome_add_warnings(struct arena *a, struct outcome *o, const struct json *object)
 {
 	const struct ref ref = ref_of(object);
@@ -57,7 +59,7 @@ static void outcome_add_warnings(struct arena *a, struct outcome *o, const struc
 	}
 }
 
-/* The condition that only --strict waits for; NULL: none. */
+/* Returns a failed condition that only --strict waits for, or NULL. */
 static const struct json *api_pending(const struct json *api)
 {
 	for (const struct condition_rule *r = condition_rules(KIND_API); r->type; r++)
@@ -84,8 +86,8 @@ static void outcome_set(struct outcome *o, const char *state, const struct json 
 	o->message = json_get_str(condition, "message");
 }
 
-/* The API's conditions count a Security, but lack its cause. They do not count the rollout of a
- * backend. */
+/* Refines the outcome with the status of one input. The API's own conditions lack the reason why a
+ * Security is not ready, and ignore the rollout of a backend. */
 static void outcome_add_input(struct arena *a, struct outcome *o, const struct json *input)
 {
 	const struct ref ref = ref_of(input);
@@ -115,7 +117,8 @@ static char *denial_text(struct arena *a, const struct cli *cli, enum kind kind)
 		kind_info(kind)->plural, cli->ns);
 }
 
-/* Many pipelines are meant to have no right to Secrets. */
+/* Warns of kinds that the user may not read. Secrets are exempt, because many pipelines
+ * deliberately lack that permission. */
 static void outcome_add_denials(struct cli *cli, struct outcome *o)
 {
 	for (enum kind kind = KIND_NONE; kind < KIND_COUNT; kind++)
@@ -201,7 +204,7 @@ static bool deletion_poll(struct cli *cli, const char *name, struct outcome *ret
 	return true;
 }
 
-/* a: the arena of cli->report. */
+/* Prints the outcome, and copies it to cli->report, which lives in the arena `a`. */
 static void outcome_print(
 	struct cli *cli, struct arena *a, const char *name, const struct outcome *o)
 {
@@ -225,7 +228,7 @@ static void outcome_print(
 
 struct last_problem {
 	char text[MAX_PROBLEM];
-	int64_t polls; /* that found it in a row */
+	int64_t polls; /* consecutive polls that found this problem */
 };
 
 static void problem_print_once(struct last_problem *last, const char *problem)
@@ -248,7 +251,8 @@ bool wait_for(
 	struct last_problem last = { .polls = 0 };
 
 	for (;;) {
-		AUTO(arena_auto) struct arena *a = arena_new(); /* each poll reads the documents */
+		/* Each poll has its own arena, because it reads whole documents. */
+		AUTO(arena_auto) struct arena *a = arena_new();
 		const bool is_last = !cli->pause || time(NULL) >= end;
 		struct cli poll = *cli;
 		struct outcome o = { 0 };

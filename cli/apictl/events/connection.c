@@ -71,7 +71,7 @@ static void exec_kubectl(struct arena *a, const struct args *args, int output)
 	_exit(EXIT_FAILURE);
 }
 
-/* NULL at the end of the output, and after a timeout. */
+/* Reads one line. Returns NULL at the end of the output or after a timeout. */
 static const char *read_line(struct arena *a, int fd)
 {
 	struct pollfd ready = { .fd = fd, .events = POLLIN };

@@ -1,4 +1,4 @@
-/* A connection to the message bus: with a subscriber's variables, or else as user `observer`
+/* Connects to NATS with the environment variables of a subscriber, or else as user `observer`
  * through kubectl port-forward. */
 #ifndef CLI_APICTL_EVENTS_CONNECTION_H
 #define CLI_APICTL_EVENTS_CONNECTION_H
@@ -14,11 +14,11 @@ struct err;
 
 struct buslink {
 	struct bus *bus;
-	pid_t kubectl; /* 0: no tunnel */
-	int output;    /* of kubectl, which ends when it cannot write */
+	pid_t kubectl; /* 0 without a tunnel */
+	int output;    /* kubectl's output; closing it would end kubectl */
 };
 
-/* The link begins as zeros, and is to be closed after a failure too. */
+/* Opens a zero-initialized link. Call buslink_close even after a failure. */
 bool buslink_open(struct buslink *l, const struct args *args, struct err *err) MUST_CHECK;
 void buslink_close(struct buslink *l);
 

@@ -1,3 +1,4 @@
+/* `apictl events`: prints and follows the operator's CloudEvents. */
 #include "cli/apictl/cli/commands.h"
 #include "cli/apictl/cli/since.h"
 #include "cli/apictl/events/connection.h"
@@ -21,7 +22,7 @@ enum {
 struct reader {
 	struct cli *cli;
 	const struct args *args;
-	struct bus_range range; /* of the events that are not printed yet */
+	struct bus_range range; /* the events that are not printed yet */
 	size_t printed;
 	bool has_read;
 	bool is_reconnecting;
@@ -75,7 +76,8 @@ static const char *event_summary(struct arena *a, const struct json *data)
 	return "";
 }
 
-/* Messages quote documents and build logs, whose control characters must not reach a terminal. */
+/* Formats an event as one line. Control characters are replaced, because messages quote documents
+ * and build logs. */
 static const char *event_line(struct arena *a, const struct json *event)
 {
 	const char *type = attribute_get(event, "type");
@@ -111,7 +113,8 @@ static bool print_batch(struct reader *r, struct bus *bus, bool *ret_more, struc
 
 /* ---- following ---- */
 
-/* A bus that has lost its storage numbers its events from 1 again. */
+/* Rewinds the reader if its position no longer exists. A bus that has lost its storage numbers its
+ * events from 1 again. */
 static bool check_position(struct reader *r, struct bus *bus, struct err *err)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();

@@ -1,3 +1,4 @@
+/* `apictl events grant` and `revoke`: create and delete EventSubscribers. */
 #include "cli/apictl/cli/commands.h"
 #include "cli/apictl/cluster/publish.h"
 #include "lib/api/name.h"

@@ -33,7 +33,8 @@ static struct json *defaults(struct arena *a, const char *export_directory)
 		export_directory, false);
 }
 
-/* Else a command that writes the file would replace what it cannot read. */
+/* Validates the file's structure, so that a later write does not discard content that we cannot
+ * read. */
 static bool check_members(const struct config *c, struct err *err)
 {
 	static const char *const keys[] = { "config", "environments" };
@@ -110,15 +111,16 @@ const char *url_base(struct arena *a, const char *url)
 	return arena_dupn(a, url, n);
 }
 
-/* The key of 3.1.x or of 3.0.x. */
-static const char *base(struct arena *a, const struct json *e, const char *key, const char *old_key)
+/* Returns the base URL under the key of 3.1.x, or else under that of 3.0.x. */
+static const char *base_url_get(
+	struct arena *a, const struct json *e, const char *key, const char *old_key)
 {
 	const char *url = json_get_str(e, key);
 
 	return url_base(a, str_empty(url) ? json_get_str(e, old_key) : url);
 }
 
-/* A base URL has no path. */
+/* Returns the token endpoint. A URL without a path is a base URL, and gets the default path. */
 static const char *token_url(struct arena *a, const char *url, const char *apim)
 {
 	const char *host = url ? strstr(url, "://") : NULL;
@@ -163,11 +165,11 @@ bool config_environment(struct arena *a, const struct config *c, const char *nam
 			name, name);
 	*ret = (struct environment){
 		.name = name,
-		.apim = base(a, e, "apim", "api_manager_endpoint"),
-		.registration = base(a, e, "registration", "registration_endpoint"),
-		.publisher = base(a, e, "publisher", "api_list_endpoint"),
-		.devportal = base(a, e, "devportal", "application_list_endpoint"),
-		.admin = base(a, e, "admin", "admin_endpoint"),
+		.apim = base_url_get(a, e, "apim", "api_manager_endpoint"),
+		.registration = base_url_get(a, e, "registration", "registration_endpoint"),
+		.publisher = base_url_get(a, e, "publisher", "api_list_endpoint"),
+		.devportal = base_url_get(a, e, "devportal", "application_list_endpoint"),
+		.admin = base_url_get(a, e, "admin", "admin_endpoint"),
 	};
 	for (size_t i = 0; i < ARRAY_LEN(parts); i++)
 		if (!*parts[i])
@@ -190,7 +192,7 @@ static bool read_keys(struct arena *a, const char **ret_path, struct json **ret,
 		return false;
 	if (!path_exists(*ret_path))
 		return true;
-	(void)chmod(*ret_path, 0600); /* the original clients let everybody read it */
+	(void)chmod(*ret_path, 0600); /* WSO2's apictl leaves it world-readable */
 	if (!path_read(a, *ret_path, &text, &n, err))
 		return false;
 	*ret = json_parse(a, text, n, err);
@@ -201,7 +203,7 @@ static bool read_keys(struct arena *a, const char **ret_path, struct json **ret,
 	return *ret || err_wrap(err, "%s: remove it and run apictl login again", *ret_path);
 }
 
-static const char *plain(struct arena *a, const struct json *keys, const char *key)
+static const char *credential_decode(struct arena *a, const struct json *keys, const char *key)
 {
 	const char *text = json_get_str(keys, key);
 	size_t n;
@@ -220,17 +222,17 @@ bool config_credentials(
 		return false;
 	keys = json_get(json_get(root, "environments"), environment);
 	*ret = (struct credentials){
-		.username = plain(a, keys, "username"),
-		.password = plain(a, keys, "password"),
-		.client_id = plain(a, keys, "clientId"),
-		.client_secret = plain(a, keys, "clientSecret"),
+		.username = credential_decode(a, keys, "username"),
+		.password = credential_decode(a, keys, "password"),
+		.client_id = credential_decode(a, keys, "clientId"),
+		.client_secret = credential_decode(a, keys, "clientSecret"),
 	};
 	if (!ret->username || !ret->password || !ret->client_id || !ret->client_secret)
 		*ret = (struct credentials){ NULL };
 	return true;
 }
 
-static const char *hidden(struct arena *a, const char *text)
+static const char *credential_encode(struct arena *a, const char *text)
 {
 	return base64_encode(a, text, strlen(text));
 }
@@ -250,8 +252,10 @@ bool config_set_credentials(
 		json_set(a, environments, environment,
 			json_format(a,
 				"{'username':%s,'password':%s,'clientId':%s,'clientSecret':%s}",
-				hidden(a, c->username), hidden(a, c->password),
-				hidden(a, c->client_id), hidden(a, c->client_secret)));
+				credential_encode(a, c->username),
+				credential_encode(a, c->password),
+				credential_encode(a, c->client_id),
+				credential_encode(a, c->client_secret)));
 	else
 		json_remove(environments, environment);
 	text = json_pretty(a, root);

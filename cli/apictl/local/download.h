@@ -10,7 +10,8 @@
 struct arena;
 struct err;
 
-/* Trusts the certificates of trust.h, or with is_insecure any. Returns NULL on failure. */
+/* Downloads the document, and returns NULL on failure. The certificates of trust.h are trusted, or
+ * any certificate if is_insecure is set. */
 const char *download_document(struct arena *a, const char *url, bool is_insecure, size_t max_bytes,
 	size_t *ret_n, struct err *err) MUST_CHECK;
 

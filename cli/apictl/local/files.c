@@ -1,3 +1,4 @@
+/* Adapts the file commands of cli/manifests to apictl's table of commands. */
 #include "cli/apictl/cli/commands.h"
 #include "cli/manifests/commands.h"
 #include "lib/base/arena.h"

@@ -1,4 +1,4 @@
-/* apictl key new: a key for a consumer of a Security. */
+/* `apictl key new`: generates an API key for a consumer of a Security. */
 #include <errno.h>
 #include <string.h>
 #include <sys/random.h>
@@ -10,7 +10,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
-/* Scanners for leaked secrets need something to look for, and a key must not look like its hash. */
+/* The prefix lets secret scanners recognize a key, and distinguishes a key from its hash. */
 #define KEY_PREFIX "apim_"
 
 enum {

@@ -12,7 +12,7 @@
 #include "lib/base/file.h"
 #include "lib/base/str.h"
 
-static bool refuse(const char *path, struct err *err)
+static bool fail_with_errno(const char *path, struct err *err)
 {
 	const int why = errno;
 
@@ -34,7 +34,7 @@ bool path_read(struct arena *a, const char *path, const char **ret, size_t *ret_
 	size_t n;
 
 	if (!f || fstat(fileno(f), &st) != 0)
-		return refuse(path, err);
+		return fail_with_errno(path, err);
 	if (S_ISDIR(st.st_mode))
 		return err_set(err, ERR_INVALID, "%s: is a folder, expected a file", path);
 	str_init(&bytes, a, PATH_MAX_BYTES);
@@ -42,7 +42,7 @@ bool path_read(struct arena *a, const char *path, const char **ret, size_t *ret_
 	while (!bytes.overflow && (n = fread(part, 1, sizeof(part), f)) > 0)
 		str_addn(&bytes, part, n);
 	if (ferror(f))
-		return refuse(path, err);
+		return fail_with_errno(path, err);
 	if (bytes.overflow)
 		return err_set(err, ERR_LIMIT, "%s: larger than %d MB", path,
 			PATH_MAX_BYTES / 1024 / 1024);
@@ -66,10 +66,10 @@ bool path_make_folder(struct arena *a, const char *path, struct err *err)
 			continue;
 		*p = '\0';
 		if (mkdir(part, 0777) != 0 && errno != EEXIST)
-			return refuse(part, err);
+			return fail_with_errno(part, err);
 		*p = '/';
 	}
-	return mkdir(part, 0777) == 0 || errno == EEXIST || refuse(part, err);
+	return mkdir(part, 0777) == 0 || errno == EEXIST || fail_with_errno(part, err);
 }
 
 static bool write_all(int fd, const char *bytes, size_t n)
@@ -91,21 +91,21 @@ bool path_write(struct arena *a, const char *path, const char *bytes, size_t n, 
 	struct err *err)
 {
 	const char *slash = strrchr(path, '/');
-	char *draft = arena_printf(a, "%s.XXXXXX", path);
+	char *temporary = arena_printf(a, "%s.XXXXXX", path);
 	bool ok;
 	int fd;
 
 	if (slash && slash != path &&
 		!path_make_folder(a, arena_dupn(a, path, (size_t)(slash - path)), err))
 		return false;
-	fd = mkostemp(draft, O_CLOEXEC); /* for nobody else to read */
+	fd = mkostemp(temporary, O_CLOEXEC); /* only the owner can read it */
 	if (fd < 0)
-		return refuse(path, err);
+		return fail_with_errno(path, err);
 	ok = write_all(fd, bytes, n) && fchmod(fd, mode) == 0;
-	ok = close(fd) == 0 && ok && rename(draft, path) == 0;
+	ok = close(fd) == 0 && ok && rename(temporary, path) == 0;
 	if (ok)
 		return true;
-	(void)refuse(path, err);
-	(void)unlink(draft);
+	(void)fail_with_errno(path, err);
+	(void)unlink(temporary);
 	return false;
 }

@@ -1,4 +1,4 @@
-/* Files and folders of the user. */
+/* Reads and writes the user's files. */
 #ifndef CLI_APICTL_LOCAL_PATH_H
 #define CLI_APICTL_LOCAL_PATH_H
 
@@ -16,20 +16,20 @@ enum {
 
 bool path_exists(const char *path);
 
-/* Up to PATH_MAX_BYTES bytes of a file or pipe, with a NUL behind them. ERR_NOT_FOUND: there is no
- * such file. */
+/* Reads a file or pipe of up to PATH_MAX_BYTES, and appends a NUL. Fails with ERR_NOT_FOUND if it
+ * does not exist. */
 bool path_read(struct arena *a, const char *path, const char **ret, size_t *ret_n,
 	struct err *err) MUST_CHECK;
 
-/* Refuses what is not text in UTF-8, such as the UTF-16 that editors on Windows write. path: for
- * the message. */
+/* Fails unless the bytes are UTF-8 text; editors on Windows often write UTF-16. The path is used
+ * only in the message. */
 bool path_check_text(const char *path, const char *bytes, size_t n, struct err *err) MUST_CHECK;
 
-/* Makes the folders above it. A reader finds the former content or this one. */
+/* Replaces a file atomically, and creates its parent folders. */
 bool path_write(struct arena *a, const char *path, const char *bytes, size_t n, unsigned int mode,
 	struct err *err) MUST_CHECK;
 
-/* And the folders above it. */
+/* Creates a folder and its parents. */
 bool path_make_folder(struct arena *a, const char *path, struct err *err) MUST_CHECK;
 
 #endif

@@ -33,7 +33,7 @@ static void add_der(struct str *pem, const char *bytes, size_t n)
 	str_add(pem, "-----END CERTIFICATE-----");
 }
 
-static void add(struct str *pem, const char *bytes, size_t n)
+static void add_as_pem(struct str *pem, const char *bytes, size_t n)
 {
 	if (memmem(bytes, n, "-----BEGIN", strlen("-----BEGIN")))
 		str_addn(pem, bytes, n);
@@ -46,7 +46,7 @@ bool trust_read_file(
 	struct arena *a, const char *path, const char **ret, size_t *ret_n, struct err *err)
 {
 	static const char end[] = "CERTIFICATE-----";
-	const char sequence = 0x30; /* DER begins with it */
+	const char sequence = 0x30; /* the first byte of a DER certificate */
 
 	if (!path_read(a, path, ret, ret_n, err))
 		return false;
@@ -89,7 +89,7 @@ bool trust_read_certificates(struct arena *a, const char **ret, struct err *err)
 		if (!trust_read_file(
 			    a, arena_printf(a, "%s/%s", folder, entry->d_name), &bytes, &n, err))
 			return false;
-		add(&pem, bytes, n);
+		add_as_pem(&pem, bytes, n);
 	}
 	*ret = pem.len > 0 ? pem.ptr : NULL;
 	return str_ok(&pem, "certificates", err);

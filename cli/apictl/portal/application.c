@@ -1,4 +1,4 @@
-/* list apps, export-app, import-app, delete app: applications of a portal. */
+/* The commands for a portal's applications: list apps, export-app, import-app and delete app. */
 #include "cli/apictl/cli/commands.h"
 #include "cli/apictl/cli/listing.h"
 #include "cli/apictl/local/path.h"
@@ -10,10 +10,10 @@
 
 enum {
 	MAX_PATH = 4096,
-	LIMIT = 25, /* of the original clients */
+	LIMIT = 25, /* the default of --limit, as in WSO2's apictl */
 };
 
-static const char *groups(struct arena *a, const struct json *application)
+static const char *groups_join(struct arena *a, const struct json *application)
 {
 	const char *all = json_get_str(application, "groupId");
 
@@ -24,7 +24,7 @@ static const char *groups(struct arena *a, const struct json *application)
 	return all ? all : "";
 }
 
-static bool list(struct portal *p, const struct args *args, struct err *err)
+static bool applications_list(struct portal *p, const struct args *args, struct err *err)
 {
 	static const struct column columns[] = { { "Id", "ID" }, { "Name", "NAME" },
 		{ "Owner", "OWNER" }, { "Status", "STATUS" }, { "GroupId", "GROUP ID" } };
@@ -44,11 +44,11 @@ static bool list(struct portal *p, const struct args *args, struct err *err)
 			json_format(a, "{'Id':%s,'Name':%s,'Owner':%s,'Status':%s,'GroupId':%s}",
 				json_get_str(app, "applicationId"), json_get_str(app, "name"),
 				json_get_str(app, "owner"), json_get_str(app, "status"),
-				groups(a, app)));
+				groups_join(a, app)));
 	return listing_print(p->cli, columns, ARRAY_LEN(columns), rows, args->format, err);
 }
 
-static bool export(struct portal *p, const struct args *args, struct err *err)
+static bool application_export(struct portal *p, const struct args *args, struct err *err)
 {
 	struct arena *a = p->cli->arena;
 	struct portal_request q = { .part = ADMIN, .method = "GET" };
@@ -62,11 +62,11 @@ static bool export(struct portal *p, const struct args *args, struct err *err)
 	query_add(&path, "appOwner", args->owner);
 	query_add(&path, "withKeys", args->with_keys ? "true" : NULL);
 	q.path = path.ptr;
-	if (!portal_ask(p, &q, &r, err))
+	if (!portal_send(p, &q, &r, err))
 		return false;
 	file = arena_printf(a, "%s_%s.zip", args->owner, args->name);
 	for (char *c = file; *c; c++)
-		*c = *c == '/' ? '#' : *c; /* as the original clients do */
+		*c = *c == '/' ? '#' : *c; /* as WSO2's apictl does */
 	file = arena_printf(a, "%s/apps/%s/%s", p->exported, p->env.name, file);
 	if (!portal_save(p, &r, file, args->with_keys ? 0600 : 0644, err))
 		return false;
@@ -75,7 +75,7 @@ static bool export(struct portal *p, const struct args *args, struct err *err)
 	return true;
 }
 
-static bool import(struct portal *p, const struct args *args, struct err *err)
+static bool application_import(struct portal *p, const struct args *args, struct err *err)
 {
 	const char *slash = strrchr(args->file, '/');
 	struct portal_request q = {
@@ -94,7 +94,7 @@ static bool import(struct portal *p, const struct args *args, struct err *err)
 	query_add(&path, "skipApplicationKeys", args->skip_keys ? "true" : "false");
 	query_add(&path, "update", args->update ? "true" : "false");
 	q.path = path.ptr;
-	if (!portal_ask(p, &q, &r, err))
+	if (!portal_send(p, &q, &r, err))
 		return false;
 	(void)fprintf(p->cli->out,
 		"ZipFilePath: %s\n\nCompleted importing the Application '%s'\n%s Application%s\n",
@@ -107,7 +107,7 @@ static bool import(struct portal *p, const struct args *args, struct err *err)
 	return true;
 }
 
-static bool delete (struct portal *p, const struct args *args, struct err *err)
+static bool application_delete(struct portal *p, const struct args *args, struct err *err)
 {
 	struct portal_request q = { .part = STORE, .method = "DELETE" };
 	const struct json *application;
@@ -121,7 +121,7 @@ static bool delete (struct portal *p, const struct args *args, struct err *err)
 			args->name, p->env.name, p->env.name);
 	q.path = arena_printf(
 		p->cli->arena, "/applications/%s", json_get_str(application, "applicationId"));
-	if (!portal_ask(p, &q, &r, err))
+	if (!portal_send(p, &q, &r, err))
 		return false;
 	(void)fprintf(p->cli->out, "%s Application deleted successfully!\n", args->name);
 	return true;
@@ -129,20 +129,20 @@ static bool delete (struct portal *p, const struct args *args, struct err *err)
 
 bool list_apps_run(struct cli *cli, const struct args *args, struct err *err)
 {
-	return session_run(cli, args, list, err);
+	return session_run(cli, args, applications_list, err);
 }
 
 bool export_app_run(struct cli *cli, const struct args *args, struct err *err)
 {
-	return session_run(cli, args, export, err);
+	return session_run(cli, args, application_export, err);
 }
 
 bool import_app_run(struct cli *cli, const struct args *args, struct err *err)
 {
-	return session_run(cli, args, import, err);
+	return session_run(cli, args, application_import, err);
 }
 
 bool delete_app_run(struct cli *cli, const struct args *args, struct err *err)
 {
-	return session_run(cli, args, delete, err);
+	return session_run(cli, args, application_delete, err);
 }

@@ -31,9 +31,9 @@ void query_add(struct str *path, const char *name, const char *value)
 	str_add_url(path, value);
 }
 
-/* ---- what went wrong ---- */
+/* ---- error messages ---- */
 
-static const char *reason(struct arena *a, const struct str *body)
+static const char *error_text_of(struct arena *a, const struct str *body)
 {
 	enum {
 		SHOWN = 200
@@ -45,7 +45,7 @@ static const char *reason(struct arena *a, const struct str *body)
 	for (size_t i = 0; i < ARRAY_LEN(keys); i++)
 		if (!str_empty(json_get_str(v, keys[i])))
 			return json_get_str(v, keys[i]);
-	/* A page for browsers says nothing here. */
+	/* An HTML page or unknown JSON would not help in a message. */
 	return v || body->ptr[strspn(body->ptr, " \r\n\t")] == '<'
 		       ? ""
 		       : arena_printf(a, "%.*s", SHOWN, utf8_repair(a, body->ptr));
@@ -67,7 +67,7 @@ static const char *status_name(long status)
 	return "";
 }
 
-static const char *remedy(const struct portal *p, long status, const char *why)
+static const char *remedy_for(const struct portal *p, long status, const char *why)
 {
 	struct arena *a = p->cli->arena;
 
@@ -93,17 +93,17 @@ static enum err_code code_of(long status)
 	return status >= 500 ? ERR_UNAVAILABLE : ERR_INVALID;
 }
 
-static bool refused(const struct portal *p, const struct http_request *q,
+static bool fail_with_status(const struct portal *p, const struct http_request *q,
 	const struct http_response *r, struct err *err)
 {
-	const char *why = reason(p->cli->arena, &r->body);
+	const char *why = error_text_of(p->cli->arena, &r->body);
 	const char *location = http_header(r, "Location");
 
 	if (r->status >= 300 && r->status < 400 && location)
 		why = arena_printf(p->cli->arena, "redirects to %s", location);
 	return err_set(err, code_of(r->status), "%.*s answered %ld%s%s%.250s%s",
 		(int)strcspn(q->url, "?"), q->url, r->status, status_name(r->status),
-		*why ? ": " : "", why, remedy(p, r->status, why));
+		*why ? ": " : "", why, remedy_for(p, r->status, why));
 }
 
 static bool add_remedy(struct err *err, const char *text)
@@ -126,13 +126,13 @@ static bool is_address(const char *host)
 	return *host == '[' || !host[strspn(host, "0123456789.")];
 }
 
-static bool unreachable(const struct portal *p, const struct http_request *q,
+static bool fail_unreachable(const struct portal *p, const struct http_request *q,
 	const struct http_response *r, struct err *err)
 {
 	struct arena *a = p->cli->arena;
 	const char *host = host_of(a, q->url);
 
-	/* libcurl's words, which differ between its releases. */
+	/* Match only a part of libcurl's message, because its wording differs between releases. */
 	if (r->is_untrusted && strstr(err->msg, "subject name"))
 		return add_remedy(err,
 			arena_printf(a,
@@ -157,20 +157,20 @@ static bool unreachable(const struct portal *p, const struct http_request *q,
 
 /* ---- requests ---- */
 
-static const char *basic(struct arena *a, const char *user, const char *password)
+static const char *basic_auth_header(struct arena *a, const char *user, const char *password)
 {
 	const char *pair = arena_printf(a, "%s:%s", user, password);
 
 	return arena_printf(a, "Authorization: Basic %s", base64_encode(a, pair, strlen(pair)));
 }
 
-static bool ask(struct portal *p, struct http_request *q, long accepted, struct http_response *ret,
-	struct err *err)
+static bool request_send(struct portal *p, struct http_request *q, long accepted,
+	struct http_response *ret, struct err *err)
 {
 	q->whom = arena_dupn(p->cli->arena, q->url, strcspn(q->url, "?"));
 	q->plain_http = str_starts(q->url, "http://");
 	if (!http_ask(p->cli->arena, p->http, q, ret, err))
-		return unreachable(p, q, ret, err);
+		return fail_unreachable(p, q, ret, err);
 	if (p->verbose)
 		(void)fprintf(stderr, "[INFO]: %s %s: %ld\n",
 			q->method	     ? q->method
@@ -178,7 +178,7 @@ static bool ask(struct portal *p, struct http_request *q, long accepted, struct 
 					     : "GET",
 			q->url, ret->status);
 	return (ret->status >= 200 && ret->status < 300) || ret->status == accepted ||
-	       refused(p, q, ret, err);
+	       fail_with_status(p, q, ret, err);
 }
 
 static const char *part_url(const struct portal *p, enum portal_part part)
@@ -196,7 +196,7 @@ static const char *part_url(const struct portal *p, enum portal_part part)
 	return arena_printf(p->cli->arena, "%s/api/am/admin/v0.16", p->env.admin);
 }
 
-bool portal_ask(struct portal *p, const struct portal_request *q, struct portal_response *ret,
+bool portal_send(struct portal *p, const struct portal_request *q, struct portal_response *ret,
 	struct err *err)
 {
 	struct arena *a = p->cli->arena;
@@ -216,7 +216,7 @@ bool portal_ask(struct portal *p, const struct portal_request *q, struct portal_
 	struct err ignored = { .code = ERR_NONE };
 	struct http_response r;
 
-	if (!ask(p, &request, q->accepted, &r, err))
+	if (!request_send(p, &request, q->accepted, &r, err))
 		return false;
 	*ret = (struct portal_response){ .status = r.status, .body = r.body };
 	ret->json = json_parse(a, r.body.ptr, r.body.len, &ignored);
@@ -229,7 +229,7 @@ bool portal_get(struct portal *p, enum portal_part part, const char *path, const
 	const struct portal_request q = { .part = part, .method = "GET", .path = path };
 	struct portal_response r;
 
-	if (!portal_ask(p, &q, &r, err))
+	if (!portal_send(p, &q, &r, err))
 		return false;
 	*ret = r.json;
 	return json_is_object(r.json) ||
@@ -259,13 +259,13 @@ static bool get_token(struct portal *p, const char *client_id, const char *clien
 	const struct str *form, const char **ret, struct err *err)
 {
 	struct arena *a = p->cli->arena;
-	const char *const headers[] = { basic(a, client_id, client_secret),
+	const char *const headers[] = { basic_auth_header(a, client_id, client_secret),
 		"Content-Type: application/x-www-form-urlencoded", NULL };
 	struct http_request q = { .url = p->env.token, .headers = headers, .body = form->ptr };
 	struct err ignored = { .code = ERR_NONE };
 	struct http_response r;
 
-	if (!ask(p, &q, 0, &r, err))
+	if (!request_send(p, &q, 0, &r, err))
 		return false;
 	*ret = json_get_str(json_parse(a, r.body.ptr, r.body.len, &ignored), "access_token");
 	return !str_empty(*ret) ||
@@ -306,9 +306,10 @@ static bool get_bearer(struct portal *p, struct err *err)
 bool portal_register(struct portal *p, const char *username, const char *password, struct err *err)
 {
 	struct arena *a = p->cli->arena;
-	const char *const headers[] = { basic(a, username, password),
+	const char *const headers[] = { basic_auth_header(a, username, password),
 		"Content-Type: application/json", NULL };
-	/* A name of the user's own: another user's client is refused. */
+	/* The client's name includes the user's, because the portal refuses access to another
+	 * user's client. */
 	const struct json *body = json_format(a,
 		"{'clientName':%s,'callbackUrl':'http://localhost','grantType':'password refresh_token',"
 		"'saasApp':%b,'owner':%s,'tokenScope':'Production'}",
@@ -323,7 +324,7 @@ bool portal_register(struct portal *p, const char *username, const char *passwor
 	const struct json *client;
 	struct http_response r;
 
-	if (!ask(p, &q, 401, &r, err))
+	if (!request_send(p, &q, 401, &r, err))
 		return false;
 	if (r.status == 401)
 		return err_set(
@@ -339,7 +340,7 @@ bool portal_register(struct portal *p, const char *username, const char *passwor
 
 /* ---- a session ---- */
 
-/* 0: no limit, as with the original clients. */
+/* Reads the request timeout. As in WSO2's apictl, 0 means no limit. */
 static bool get_timeout(const struct config *c, int *ret, struct err *err)
 {
 	const int64_t ms = json_get_int(
@@ -378,7 +379,7 @@ bool portal_connect(struct cli *cli, const struct args *args, const char *enviro
 	return ret->http || err_set(err, ERR_BUG, "cannot initialize libcurl");
 }
 
-/* After a portal was set up anew it does not know the client any more. */
+/* Registers again and retries, because a reinstalled portal no longer knows the stored client. */
 static bool get_bearer_again(struct portal *p, struct err *err)
 {
 	return portal_register(p, p->who.username, p->who.password, err) &&

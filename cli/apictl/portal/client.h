@@ -1,7 +1,7 @@
-/* Requests to the REST API of a portal: ours, or an API Manager of 3.0 to 3.2.
+/* A client for the REST API of our portal, or of WSO2 API Manager 3.0 to 3.2.
  *
- * Each command asks for an access token of its own; it is not kept. Messages name the URL, the
- * status, the server's reason and what to do.
+ * Each command requests a new access token and does not store it. Errors name the URL, the status,
+ * the server's reason and a remedy.
  */
 #ifndef CLI_APICTL_PORTAL_CLIENT_H
 #define CLI_APICTL_PORTAL_CLIENT_H
@@ -23,7 +23,7 @@ struct portal {
 	struct cli *cli;
 	struct environment env;
 	struct credentials who;
-	const char *token_type; /* of the settings: "JWT" or "OAUTH" */
+	const char *token_type; /* "JWT" or "OAUTH", from the settings */
 	const char *exported;	/* folder for exports */
 	const char *bearer;
 	struct http *http;
@@ -40,21 +40,22 @@ enum portal_part {
 struct portal_request {
 	enum portal_part part;
 	const char *method;
-	const char *path;	 /* below that of the part, with its query */
-	const struct json *body; /* NULL: none */
-	const char *file_name;	 /* of an upload; NULL: none */
+	const char *path;	 /* relative to the part's base path; includes the query */
+	const struct json *body; /* may be NULL */
+	const char *file_name;	 /* NULL unless a file is uploaded */
 	const char *file;
 	size_t file_n;
-	long accepted; /* a status beside 200 to 299 that is no failure; 0: none */
+	long accepted; /* a status outside 2xx that also counts as success, or 0 */
 };
 
 struct portal_response {
 	long status;
 	struct str body;
-	const struct json *json; /* NULL: the body is something else */
+	const struct json *json; /* NULL if the body is not JSON */
 };
 
-/* Without credentials and token. On failure there is nothing to close. */
+/* Prepares a client for the environment, without signing in. After a failure there is nothing to
+ * close. */
 bool portal_connect(struct cli *cli, const struct args *args, const char *environment,
 	struct portal *ret, struct err *err) MUST_CHECK;
 
@@ -63,10 +64,10 @@ void portal_close(struct portal *p);
 /* Gets an access token with p->who. */
 bool portal_authorize(struct portal *p, struct err *err) MUST_CHECK;
 
-bool portal_ask(struct portal *p, const struct portal_request *q, struct portal_response *ret,
+bool portal_send(struct portal *p, const struct portal_request *q, struct portal_response *ret,
 	struct err *err) MUST_CHECK;
 
-/* GET of what is a JSON object, such as a list with its entries. */
+/* Sends a GET request whose response must be a JSON object. */
 bool portal_get(struct portal *p, enum portal_part part, const char *path, const struct json **ret,
 	struct err *err) MUST_CHECK;
 
@@ -74,15 +75,15 @@ bool portal_get(struct portal *p, enum portal_part part, const char *path, const
 bool portal_save(struct portal *p, const struct portal_response *r, const char *path,
 	unsigned int mode, struct err *err) MUST_CHECK;
 
-/* A client of this user's own, by which later commands get tokens. */
+/* Registers an OAuth client for this user. Later commands use it to get tokens. */
 bool portal_register(
 	struct portal *p, const char *username, const char *password, struct err *err) MUST_CHECK;
 
-/* A token for APIs, by the client credentials of an application. */
+/* Gets a token for calling APIs, with the client credentials of an application. */
 bool portal_api_token(struct portal *p, const char *client_id, const char *client_secret,
 	const char *scope, const char **ret, struct err *err) MUST_CHECK;
 
-/* "name=value" and "&name=value", value percent-encoded; NULL: left out. */
+/* Appends a percent-encoded query parameter. Does nothing if value is NULL. */
 void query_add(struct str *path, const char *name, const char *value);
 
 #endif

@@ -1,4 +1,4 @@
-/* add-env, remove-env, list envs. */
+/* The commands add-env, remove-env and list envs. */
 #include <unistd.h>
 
 #include "cli/apictl/cli/commands.h"
@@ -11,8 +11,8 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
-/* The name becomes part of paths. */
-static bool is_name(const char *name)
+/* Validates an environment's name, which becomes part of file paths. */
+static bool name_is_valid(const char *name)
 {
 	return name[strspn(name,
 		       "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.")] ==
@@ -20,7 +20,7 @@ static bool is_name(const char *name)
 	       name[0] != '.';
 }
 
-static bool are_urls(struct cli *cli, const struct args *args, struct err *err)
+static bool urls_check(struct cli *cli, const struct args *args, struct err *err)
 {
 	const struct {
 		const char *flag;
@@ -67,11 +67,11 @@ bool env_add_run(struct cli *cli, const struct args *args, struct err *err)
 	struct json *environments;
 	struct config c;
 
-	if (!is_name(args->environment))
+	if (!name_is_valid(args->environment))
 		return cli_misused(cli, err,
 			"--environment: \"%s\" is not a valid name: expected letters, digits, \"-\", \"_\" and \".\"",
 			args->environment);
-	if (!are_urls(cli, args, err) || !config_read(a, &c, err))
+	if (!urls_check(cli, args, err) || !config_read(a, &c, err))
 		return false;
 	environments = json_sub(a, c.root, "environments");
 	if (json_get(environments, args->environment))
@@ -87,7 +87,7 @@ bool env_add_run(struct cli *cli, const struct args *args, struct err *err)
 	if (!config_environment(a, &c, args->environment, &e, err) ||
 		!store_certificate(cli, args, err))
 		return false;
-	/* The original clients need it. */
+	/* WSO2's apictl, which shares this file, needs an explicit token endpoint. */
 	json_set_str(a, json_sub(a, environments, e.name), "token", e.token);
 	if (!config_write(a, &c, err))
 		return false;

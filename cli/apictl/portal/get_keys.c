@@ -1,4 +1,4 @@
-/* get-keys: from the name of an API to an access token for it. */
+/* `apictl get-keys`: subscribes an application to an API, and prints an access token for it. */
 #include "cli/apictl/cli/commands.h"
 #include "cli/apictl/portal/lookup.h"
 #include "cli/apictl/portal/session.h"
@@ -21,7 +21,7 @@ static bool post(struct portal *p, const char *path, const struct json *body,
 	};
 	struct portal_response r;
 
-	if (!portal_ask(p, &q, &r, err))
+	if (!portal_send(p, &q, &r, err))
 		return false;
 	*ret = r.json;
 	return true;
@@ -29,7 +29,7 @@ static bool post(struct portal *p, const char *path, const struct json *body,
 
 /* ---- the application ---- */
 
-/* Unlimited if there is such a tier, whatever the order of the list. */
+/* Chooses the tier Unlimited if it exists, and otherwise the first one. */
 static const char *application_tier(const struct json *tiers)
 {
 	json_foreach (tier, json_get(tiers, "list"))
@@ -38,7 +38,8 @@ static const char *application_tier(const struct json *tiers)
 	return json_get_str(json_at(json_get(tiers, "list"), 0), "name");
 }
 
-static bool attributes(struct cli *cli, const struct vec *given, struct json **ret, struct err *err)
+static bool attributes_parse(
+	struct cli *cli, const struct vec *given, struct json **ret, struct err *err)
 {
 	*ret = given->n ? json_object(cli->arena) : NULL;
 	vec_foreach (const char *, pair, given) {
@@ -59,7 +60,7 @@ static bool create_application(
 	struct json *given;
 	const struct json *tiers;
 
-	return attributes(p->cli, &args->attributes, &given, err) &&
+	return attributes_parse(p->cli, &args->attributes, &given, err) &&
 	       portal_get(p, STORE, "/throttling-policies/application", &tiers, err) &&
 	       post(p, "/applications",
 		       json_prune(json_format(a,
@@ -69,7 +70,7 @@ static bool create_application(
 		       ret, err);
 }
 
-/* After `apictl set --token-type` the application gets tokens of the other type. */
+/* Updates the application if `apictl set --token-type` has changed the type of token. */
 static bool set_token_type(
 	struct portal *p, const char *id, const struct json *application, struct err *err)
 {
@@ -89,12 +90,13 @@ static bool set_token_type(
 
 	return !p->token_type ||
 	       str_eq_nocase(p->token_type, json_get_str(application, "tokenType")) ||
-	       portal_ask(p, &q, &r, err);
+	       portal_send(p, &q, &r, err);
 }
 
 /* ---- the subscription ---- */
 
-static bool is_open(const struct portal *p, const struct json *subscription, struct err *err)
+static bool subscription_check_active(
+	const struct portal *p, const struct json *subscription, struct err *err)
 {
 	const char *status = json_get_str(subscription, "status");
 
@@ -120,14 +122,14 @@ static bool subscribe(
 		return false;
 	json_foreach (s, json_get(found, "list"))
 		if (str_eq(json_get_str(s, "applicationId"), application))
-			return is_open(p, s, err);
+			return subscription_check_active(p, s, err);
 	return portal_get(p, PUBLISHER, arena_printf(a, "/apis/%s", id), &details, err) &&
 	       post(p, "/subscriptions",
 		       json_format(a, "{'applicationId':%s,'apiId':%s,'throttlingPolicy':%s}",
 			       application, id,
 			       json_str(json_at(json_get(details, "policies"), 0))),
 		       &found, err) &&
-	       is_open(p, found, err);
+	       subscription_check_active(p, found, err);
 }
 
 /* ---- the keys ---- */
@@ -140,7 +142,8 @@ static const struct json *production_key(const struct json *list)
 	return NULL;
 }
 
-/* The secret stays as it is, if the portal shows it: another pipeline may be using it. */
+/* Fetches or generates the application's production key. The secret is regenerated only if the
+ * portal hides it, because another pipeline may be using it. */
 static bool get_key(struct portal *p, const char *application, const struct json *details,
 	const struct json **ret, struct err *err)
 {
@@ -201,7 +204,7 @@ static bool get_token(struct portal *p, const char *application, const char **re
 	return portal_api_token(p, id, secret, scopes_of(p->cli->arena, details), ret, err);
 }
 
-static void warn(struct portal *p, const struct json *api)
+static void warn_if_not_callable(struct portal *p, const struct json *api)
 {
 	if (str_eq(json_get_str(api, "lifeCycleStatus"), "BLOCKED"))
 		(void)fprintf(stderr,
@@ -230,7 +233,7 @@ static bool get_keys(struct portal *p, const struct args *args, struct err *err)
 			p->env.name);
 	if (!subscribe(p, api, id, err) || !get_token(p, id, &token, err))
 		return false;
-	warn(p, api);
+	warn_if_not_callable(p, api);
 	(void)fprintf(p->cli->out, "%s\n", token);
 	return true;
 }

@@ -1,4 +1,4 @@
-/* import-api, export-api, export-apis. */
+/* The commands import-api, export-api and export-apis. */
 #include "cli/apictl/cli/args.h"
 #include "cli/apictl/cli/commands.h"
 #include "cli/apictl/local/path.h"
@@ -17,8 +17,8 @@ enum {
 
 /* ---- import ---- */
 
-/* What portals expect and projects of `init` leave out. */
-static void complete(struct arena *a, struct project *p)
+/* Adds the fields that portals expect, but that `apictl init` does not write. */
+static void defaults_add(struct arena *a, struct project *p)
 {
 	struct json *api = json_dup(a, p->api);
 
@@ -33,8 +33,9 @@ static void complete(struct arena *a, struct project *p)
 	project_set_api(a, p, api);
 }
 
-/* *ret: whether there may be one to replace. */
-static bool look_for(struct portal *portal, const struct project *p, bool *ret, struct err *err)
+/* Sets *ret to whether the portal may already have this API. */
+static bool existing_api_find(
+	struct portal *portal, const struct project *p, bool *ret, struct err *err)
 {
 	const struct args wanted = { .name = project_name(p), .version = project_version(p) };
 	const struct json *api;
@@ -48,7 +49,7 @@ static bool look_for(struct portal *portal, const struct project *p, bool *ret, 
 		(void)fprintf(portal->cli->out,
 			"The specified API was not found.\nCreating: %s %s\n", wanted.name,
 			wanted.version);
-	/* Several run; the portal knows whether one was imported. */
+	/* Several APIs match. Only the portal knows whether one of them was imported. */
 	else if (err->code == ERR_CONFLICT)
 		*ret = true;
 	return *ret || err->code == ERR_NOT_FOUND;
@@ -66,7 +67,7 @@ static bool upload(struct portal *portal, const struct args *args, struct portal
 	query_add(&url, "preserveProvider", args->preserve_provider ? "true" : "false");
 	q->path = url.ptr;
 	q->accepted = replaces ? 404 : 0;
-	return portal_ask(portal, q, &r, err) &&
+	return portal_send(portal, q, &r, err) &&
 	       (!replaces || r.status != 404 || upload(portal, args, q, false, err));
 }
 
@@ -102,8 +103,8 @@ static bool import(struct portal *portal, const struct args *args, struct err *e
 	if (!folder_read(a, path, &p, &name, err) ||
 		!folder_apply_params(a, &p, path, args->params, args->environment, err))
 		return false;
-	complete(a, &p);
-	if (args->update && !look_for(portal, &p, &exists, err))
+	defaults_add(a, &p);
+	if (args->update && !existing_api_find(portal, &p, &exists, err))
 		return false;
 	q.file_name = arena_printf(a, "%s.zip", name);
 	q.file = archive_write(a, name, &p.files, &q.file_n);
@@ -134,11 +135,12 @@ static bool download(struct portal *portal, const struct args *args, struct port
 	query_add(url, "format", args->format);
 	q.method = "GET";
 	q.path = url->ptr;
-	return portal_ask(portal, &q, ret, err);
+	return portal_send(portal, &q, ret, err);
 }
 
-/* Older portals export by name and version: of several APIs it might be another one. */
-static bool is_exported_by_name(struct portal *portal, const struct json *api, struct err *err)
+/* Fails if several APIs share this name and version, because an older portal might export the wrong
+ * one. */
+static bool name_check_unique(struct portal *portal, const struct json *api, struct err *err)
 {
 	const struct args named = { .name = json_get_str(api, "name"),
 		.version = json_get_str(api, "version"),
@@ -157,7 +159,7 @@ static bool download_by_name(struct portal *portal, const struct args *args, con
 {
 	struct str url;
 
-	if (!is_exported_by_name(portal, api, err))
+	if (!name_check_unique(portal, api, err))
 		return false;
 	str_init(&url, portal->cli->arena, MAX_PATH);
 	str_add(&url, "/export/api");
@@ -167,7 +169,7 @@ static bool download_by_name(struct portal *portal, const struct args *args, con
 	return download(portal, args, (struct portal_request){ .part = ADMIN }, &url, ret, err);
 }
 
-static bool save(struct portal *portal, const struct args *args, const struct json *api,
+static bool archive_save(struct portal *portal, const struct args *args, const struct json *api,
 	const char *path, struct err *err)
 {
 	const struct portal_request by_id = { .part = PUBLISHER, .accepted = 404 };
@@ -181,7 +183,7 @@ static bool save(struct portal *portal, const struct args *args, const struct js
 	if (!download(portal, args, by_id, &url, &r, err) ||
 		(r.status == 404 && !download_by_name(portal, args, api, &r, err)))
 		return false;
-	/* It may have the password of a backend. */
+	/* The archive is private, because it may contain a backend's password. */
 	return portal_save(portal, &r, path, 0600, err);
 }
 
@@ -195,7 +197,7 @@ static bool export_one(struct portal *portal, const struct args *args, struct er
 		return false;
 	path = archive_path(
 		a, arena_printf(a, "%s/apis/%s", portal->exported, portal->env.name), api);
-	if (!save(portal, args, api, path, err))
+	if (!archive_save(portal, args, api, path, err))
 		return false;
 	(void)fprintf(portal->cli->out, "Successfully exported API!\nFind the exported API at %s\n",
 		path);
@@ -215,8 +217,8 @@ static bool get_batch(
 	return true;
 }
 
-/* Of several APIs with one name and version each gets its own archive. */
-static const char *own_path(
+/* Returns a path that is not taken yet. If APIs share a name and version, their id is appended. */
+static const char *unique_archive_path(
 	struct arena *a, const char *folder, const struct json *api, struct vec *taken)
 {
 	char *path = arena_dup(a, archive_path(a, folder, api));
@@ -236,7 +238,7 @@ static bool export_all(struct portal *portal, const struct args *args, struct er
 		a, "%s/migration/%s/tenant-default/apis", portal->exported, portal->env.name);
 	struct vec paths = { .n = 0 };
 	const struct json *batch;
-	const char *first = NULL; /* a server that ignores the offset sends it again */
+	const char *first = NULL; /* the first id, to detect a server that ignores the offset */
 	size_t exported = 0;
 
 	for (size_t offset = 0;; offset += BATCH) {
@@ -248,11 +250,11 @@ static bool export_all(struct portal *portal, const struct args *args, struct er
 			break;
 		first = first ? first : json_get_str(json_first(batch), "id");
 		json_foreach (api, batch) {
-			const char *path = own_path(a, folder, api, &paths);
+			const char *path = unique_archive_path(a, folder, api, &paths);
 
 			if (!args->force && path_exists(path))
 				continue;
-			if (!save(portal, args, api, path, err))
+			if (!archive_save(portal, args, api, path, err))
 				return false;
 			exported++;
 		}

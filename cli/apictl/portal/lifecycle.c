@@ -1,4 +1,4 @@
-/* list apis, change-status api, delete api -e: APIs of a portal. */
+/* The commands for a portal's APIs: list apis, change-status api and delete api -e. */
 #include "cli/apictl/cli/commands.h"
 #include "cli/apictl/cli/listing.h"
 #include "cli/apictl/portal/lookup.h"
@@ -9,10 +9,10 @@
 
 enum {
 	MAX_PATH = 4096,
-	LIMIT = 25, /* of the original clients */
+	LIMIT = 25, /* the default of --limit, as in WSO2's apictl */
 };
 
-static bool list(struct portal *p, const struct args *args, struct err *err)
+static bool apis_list(struct portal *p, const struct args *args, struct err *err)
 {
 	static const struct column columns[] = { { "Id", "ID" }, { "Name", "NAME" },
 		{ "Version", "VERSION" }, { "Context", "CONTEXT" }, { "LifeCycleStatus", "STATUS" },
@@ -47,7 +47,7 @@ static bool list(struct portal *p, const struct args *args, struct err *err)
 	return listing_print(p->cli, columns, ARRAY_LEN(columns), rows, args->format, err);
 }
 
-static bool change(struct portal *p, const struct args *args, struct err *err)
+static bool api_change_status(struct portal *p, const struct args *args, struct err *err)
 {
 	struct portal_request q = { .part = PUBLISHER, .method = "POST" };
 	struct portal_response r;
@@ -61,13 +61,13 @@ static bool change(struct portal *p, const struct args *args, struct err *err)
 	query_add(&path, "action", args->action);
 	query_add(&path, "apiId", json_get_str(api, "id"));
 	q.path = path.ptr;
-	if (!portal_ask(p, &q, &r, err))
+	if (!portal_send(p, &q, &r, err))
 		return false;
 	(void)fprintf(p->cli->out, "%s API state changed successfully!\n", args->name);
 	return true;
 }
 
-static bool delete (struct portal *p, const struct args *args, struct err *err)
+static bool api_delete(struct portal *p, const struct args *args, struct err *err)
 {
 	struct portal_request q = { .part = PUBLISHER, .method = "DELETE" };
 	struct portal_response r;
@@ -76,7 +76,7 @@ static bool delete (struct portal *p, const struct args *args, struct err *err)
 	if (!api_find(p, args, &api, err))
 		return false;
 	q.path = arena_printf(p->cli->arena, "/apis/%s", json_get_str(api, "id"));
-	if (!portal_ask(p, &q, &r, err))
+	if (!portal_send(p, &q, &r, err))
 		return false;
 	(void)fprintf(p->cli->out, "%s API deleted successfully!\n", args->name);
 	return true;
@@ -84,17 +84,17 @@ static bool delete (struct portal *p, const struct args *args, struct err *err)
 
 bool list_apis_run(struct cli *cli, const struct args *args, struct err *err)
 {
-	return session_run(cli, args, list, err);
+	return session_run(cli, args, apis_list, err);
 }
 
 bool change_status_run(struct cli *cli, const struct args *args, struct err *err)
 {
-	return session_run(cli, args, change, err);
+	return session_run(cli, args, api_change_status, err);
 }
 
 bool delete_portal_api_run(struct cli *cli, const struct args *args, struct err *err)
 {
 	if (!args->name)
 		return cli_misused(cli, err, "--name is missing: add --name=NAME");
-	return session_run(cli, args, delete, err);
+	return session_run(cli, args, api_delete, err);
 }

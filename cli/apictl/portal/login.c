@@ -26,40 +26,41 @@ static const char *read_line(struct arena *a, FILE *in)
 	return *line ? arena_dup(a, line) : NULL;
 }
 
-static struct termios shown; /* the terminal as it was */
-static int hidden = -1;	     /* its descriptor, while a password is typed */
+static struct termios saved_settings; /* the terminal's original settings */
+static int terminal_fd = -1;	      /* its descriptor, while a password is typed */
 
-/* Ctrl-C ends the program as usual, but the terminal has to show again what is typed. */
-static void show_and_end(int number)
+/* Handles Ctrl-C: turns the terminal's echo back on, and then ends the program as usual. */
+static void restore_and_exit(int number)
 {
-	(void)tcsetattr(hidden, TCSANOW, &shown);
+	(void)tcsetattr(terminal_fd, TCSANOW, &saved_settings);
 	(void)signal(number, SIG_DFL);
 	(void)raise(number); /* delivered when this function has returned */
 }
 
 static const char *read_hidden(struct arena *a, FILE *terminal)
 {
-	const struct sigaction ours = { .sa_handler = show_and_end };
+	const struct sigaction ours = { .sa_handler = restore_and_exit };
 	struct sigaction usual;
 	struct termios silent;
 	const char *line;
 
-	hidden = fileno(terminal);
-	if (tcgetattr(hidden, &shown) != 0)
+	terminal_fd = fileno(terminal);
+	if (tcgetattr(terminal_fd, &saved_settings) != 0)
 		return NULL;
 	(void)sigaction(SIGINT, &ours, &usual);
-	silent = shown;
+	silent = saved_settings;
 	silent.c_lflag &= ~(tcflag_t)ECHO;
-	(void)tcsetattr(hidden, TCSAFLUSH, &silent);
+	(void)tcsetattr(terminal_fd, TCSAFLUSH, &silent);
 	line = read_line(a, terminal);
-	(void)tcsetattr(hidden, TCSAFLUSH, &shown);
+	(void)tcsetattr(terminal_fd, TCSAFLUSH, &saved_settings);
 	(void)sigaction(SIGINT, &usual, NULL);
 	(void)fputc('\n', terminal);
 	return line;
 }
 
-/* What is NULL is asked for. */
-static bool ask(struct portal *p, const char **username, const char **password, struct err *err)
+/* Prompts for whichever of *username and *password is NULL. */
+static bool credentials_prompt(
+	struct portal *p, const char **username, const char **password, struct err *err)
 {
 	AUTO(file_auto) FILE *terminal = fopen("/dev/tty", "r+e");
 	struct arena *a = p->cli->arena;
@@ -97,7 +98,8 @@ bool login_ask(struct portal *p, struct err *err)
 	const char *password = NULL;
 
 	(void)fprintf(stderr, "Login to %s\n", p->env.name);
-	return ask(p, &username, &password, err) && sign_in(p, username, password, stderr, err);
+	return credentials_prompt(p, &username, &password, err) &&
+	       sign_in(p, username, password, stderr, err);
 }
 
 static bool given_password(
@@ -126,13 +128,13 @@ bool login_run(struct cli *cli, const struct args *args, struct err *err)
 	if (args->password)
 		(void)fprintf(stderr,
 			"Warning: Using --password in CLI is not secure. Use --password-stdin\n");
-	ok = ((username && password) || ask(&p, &username, &password, err)) &&
+	ok = ((username && password) || credentials_prompt(&p, &username, &password, err)) &&
 	     sign_in(&p, username, password, cli->out, err);
 	portal_close(&p);
 	return ok;
 }
 
-/* No token is kept that the portal would have to revoke. */
+/* Only deletes the stored credentials. Tokens are never stored, so none has to be revoked. */
 bool logout_run(struct cli *cli, const struct args *args, struct err *err)
 {
 	const char *name = args->environment;

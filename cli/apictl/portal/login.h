@@ -1,4 +1,4 @@
-/* Who uses a portal. */
+/* Interactive sign-in to a portal. */
 #ifndef CLI_APICTL_PORTAL_LOGIN_H
 #define CLI_APICTL_PORTAL_LOGIN_H
 
@@ -9,8 +9,8 @@
 struct err;
 struct portal;
 
-/* Asks for user and password at the terminal, signs in and keeps the credentials. Prints to stderr:
- * the command's own output may be read by a script. ERR_DENIED without a terminal. */
+/* Prompts for user name and password, signs in, and stores the credentials. Prints to standard
+ * error, because a script may read the command's output. Fails without a terminal. */
 bool login_ask(struct portal *p, struct err *err) MUST_CHECK;
 
 #endif

@@ -11,7 +11,7 @@
 
 enum {
 	MAX_PATH = 4096,
-	SHOWN = 4, /* APIs of one name: more do not fit into a message */
+	SHOWN = 4, /* the number of matches that fit into an error message */
 	UUID_CHARACTERS = 36,
 };
 
@@ -51,7 +51,7 @@ static const char *search_path(struct arena *a, const struct args *args)
 	return path.ptr;
 }
 
-/* Whether x is meant rather than y. */
+/* Reports whether x matches better than y: first by exact name, then by version. */
 static bool fits_better(const struct args *args, const struct json *x, const struct json *y)
 {
 	const char *version = args->version ? args->version : "1.0.0";
@@ -63,7 +63,7 @@ static bool fits_better(const struct args *args, const struct json *x, const str
 	       !str_eq(json_get_str(y, "version"), version);
 }
 
-static bool not_found(const struct portal *p, const struct args *args, struct err *err)
+static bool fail_not_found(const struct portal *p, const struct args *args, struct err *err)
 {
 	return err_set(err, ERR_NOT_FOUND,
 		"API \"%s\"%s%s is not in portal %s: see 'apictl list apis -e %s'", args->name,
@@ -86,14 +86,14 @@ static bool find_by_id(
 		.accepted = 404 };
 	struct portal_response r;
 
-	if (!portal_ask(p, &q, &r, err))
+	if (!portal_send(p, &q, &r, err))
 		return false;
 	*ret = r.json;
 	return (r.status != 404 && !str_empty(json_get_str(r.json, "id")) &&
 		       (!args->version || str_eq(json_get_str(r.json, "version"), args->version)) &&
 		       (!args->provider ||
 			       str_eq(json_get_str(r.json, "provider"), args->provider))) ||
-	       not_found(p, args, err);
+	       fail_not_found(p, args, err);
 }
 
 const char *api_address(struct portal *p, const struct json *api)
@@ -105,7 +105,7 @@ const char *api_address(struct portal *p, const struct json *api)
 	struct portal_response r;
 
 	/* Other portals show only published APIs there. */
-	if (!portal_ask(p, &q, &r, &ignored) || !json_is_array(json_get(r.json, "endpointURLs")))
+	if (!portal_send(p, &q, &r, &ignored) || !json_is_array(json_get(r.json, "endpointURLs")))
 		return NULL;
 	json_foreach (place, json_get(r.json, "endpointURLs"))
 		json_foreach (url, json_get(place, "URLs"))
@@ -125,7 +125,7 @@ void api_warn_if_idle(struct portal *p, const struct json *api, const char *file
 			json_get_str(api, "name"), json_get_str(api, "version"), file);
 }
 
-static bool several(
+static bool fail_ambiguous(
 	struct portal *p, const struct args *args, const struct matches *found, struct err *err)
 {
 	struct str list;
@@ -162,7 +162,7 @@ bool api_find_served(struct portal *p, const struct args *args, struct ref objec
 			str_eq(json_get_str(*ret, "object"), object.name))
 			return true;
 	}
-	return not_found(p, args, err);
+	return fail_not_found(p, args, err);
 }
 
 bool api_find(struct portal *p, const struct args *args, const struct json **ret, struct err *err)
@@ -175,7 +175,7 @@ bool api_find(struct portal *p, const struct args *args, const struct json **ret
 	if (!portal_get(p, PUBLISHER, search_path(p->cli->arena, args), &found, err))
 		return false;
 	json_foreach (api, json_get(found, "list")) {
-		/* Servers find parts of versions as well. */
+		/* The server's search also matches substrings. */
 		if (!names_match(json_get_str(api, "name"), args->name) ||
 			(args->version && !str_eq(json_get_str(api, "version"), args->version)))
 			continue;
@@ -188,11 +188,11 @@ bool api_find(struct portal *p, const struct args *args, const struct json **ret
 		best.n++;
 	}
 	if (!best.n)
-		return not_found(p, args, err);
+		return fail_not_found(p, args, err);
 	if (best.n > 1)
-		return several(p, args, &best, err);
+		return fail_ambiguous(p, args, &best, err);
 	*ret = best.at[0];
-	return !str_empty(json_get_str(*ret, "id")) || not_found(p, args, err);
+	return !str_empty(json_get_str(*ret, "id")) || fail_not_found(p, args, err);
 }
 
 bool application_find(struct portal *p, const char *name, const char *owner,

@@ -15,12 +15,13 @@
 #include "portal/project/archive.h"
 
 enum {
-	MAX_DEPTH = 16 /* a link may lead to a folder above */
+	MAX_DEPTH = 16 /* stops loops of symbolic links */
 };
 
 /* ---- files ---- */
 
-/* Bounded as an archive is: the folder may be a home directory. */
+/* A recursive read of a folder. The limits of an archive apply, because the user may have named a
+ * huge folder by mistake. */
 struct walk {
 	struct arena *arena;
 	const char *root;
@@ -28,7 +29,7 @@ struct walk {
 	size_t left;	   /* bytes that may still be read */
 };
 
-/* For a terminal: bytes outside of printable ASCII as \xNN. */
+/* Escapes bytes outside printable ASCII as \xNN, for a terminal. */
 static const char *name_escape(struct arena *a, const char *name)
 {
 	struct str s;
@@ -64,7 +65,7 @@ static bool add_file(struct walk *w, const char *name, const struct stat *st, st
 		w->arena, arena_printf(w->arena, "%s/%s", w->root, name), &f->bytes, &f->n, err);
 }
 
-/* below: "" or a path that ends in "/". */
+/* Reads a subfolder recursively. `below` is "" or a relative path that ends in "/". */
 static bool read_files(struct walk *w, const char *below, int depth, struct err *err)
 {
 	struct arena *a = w->arena;
@@ -107,7 +108,7 @@ static bool replace_variables(struct arena *a, struct archive_file *f, struct er
 
 /* ---- the project ---- */
 
-static const char *last_part(struct arena *a, const char *path)
+static const char *name_from_path(struct arena *a, const char *path)
 {
 	size_t n = strlen(path);
 	size_t start;
@@ -158,8 +159,9 @@ bool folder_read(struct arena *a, const char *path, struct project *ret, const c
 			    str_eq(f->name, "Docs/docs.yaml")) &&
 			!replace_variables(a, f, err))
 			return false;
-	*ret_name = last_part(a, path);
-	/* Read as the portal will, so that it refuses nothing that was not refused here. */
+	*ret_name = name_from_path(a, path);
+	/* Parse the archive with the portal's own code, so that errors are found before the
+	 * upload. */
 	bytes = archive_write(a, *ret_name, &files, &n);
 	return project_read(a, bytes, n, ret, err) || err_wrap(err, "%s", path);
 }

@@ -1,4 +1,4 @@
-/* A project of the user, as a folder or an archive, made ready for a portal. */
+/* Reads an API project from a folder or an archive, and prepares it for import into a portal. */
 #ifndef CLI_APICTL_PROJECT_FOLDER_H
 #define CLI_APICTL_PROJECT_FOLDER_H
 
@@ -10,13 +10,14 @@
 struct arena;
 struct err;
 
-/* ${NAME} in its texts is replaced by the environment variable; ERR_INVALID if one is not set.
- * *ret_name: of its folder. */
+/* Reads the project, and sets *ret_name to the name of its folder. Expands ${NAME} from the
+ * environment, and fails with ERR_INVALID if a variable is not set. */
 bool folder_read(struct arena *a, const char *path, struct project *ret, const char **ret_name,
 	struct err *err) MUST_CHECK;
 
-/* Merges what api_params.yaml has for the environment. The file is path, or if that is NULL the one
- * in the project, beside it or in the working folder; it is never sent. */
+/* Merges the environment's values from api_params.yaml into the project. If path is NULL, the file
+ * is looked up in the project, next to it, and in the working directory. The file itself is never
+ * uploaded. */
 bool folder_apply_params(struct arena *a, struct project *p, const char *folder, const char *path,
 	const char *environment, struct err *err) MUST_CHECK;
 

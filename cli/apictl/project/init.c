@@ -1,4 +1,5 @@
-/* init: a project folder from an OpenAPI document, in the form that portals import. */
+/* `apictl init`: creates a project folder from an OpenAPI document, in the format that portals
+ * import. */
 #include <limits.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -42,8 +43,8 @@ static const char *const folders[] = { "Docs/FileContents", "Image", "Intercepto
 
 /* ---- the document ---- */
 
-/* A title as part of a path. What paths do not take becomes a hyphen. */
-static const char *title_part(struct arena *a, const char *title)
+/* Turns a title into a URL path segment, with hyphens in place of unsafe characters. */
+static const char *title_slug(struct arena *a, const char *title)
 {
 	char *part = arena_dup(a, title);
 	char *end = part;
@@ -61,10 +62,10 @@ static const char *title_part(struct arena *a, const char *title)
 	return *part ? part : "api";
 }
 
-/* What a person can go on from. */
-static const char *sample(struct arena *a, const char *folder)
+/* Returns a minimal document for the user to extend. */
+static const char *sample_document(struct arena *a, const char *folder)
 {
-	const char *name = title_part(a, folder);
+	const char *name = title_slug(a, folder);
 
 	return yaml_text(a,
 		json_format(a,
@@ -73,7 +74,8 @@ static const char *sample(struct arena *a, const char *folder)
 			name, arena_printf(a, "/%s/{version}", name)));
 }
 
-/* *ret_text: as it is written to the project; a document in YAML keeps its comments. */
+/* Reads the document of --oas, or the sample. *ret_text is the YAML for the project; a YAML source
+ * keeps its comments. */
 static bool read_document(struct cli *cli, const struct args *args, const char *name,
 	const struct json **ret, const char **ret_text, struct err *err)
 {
@@ -81,7 +83,7 @@ static bool read_document(struct cli *cli, const struct args *args, const char *
 	size_t n = 0;
 
 	if (!args->oas) {
-		*ret_text = sample(cli->arena, name);
+		*ret_text = sample_document(cli->arena, name);
 		n = strlen(*ret_text);
 	} else if (strstr(args->oas, "://")) {
 		*ret_text = download_document(
@@ -101,7 +103,7 @@ static bool read_document(struct cli *cli, const struct args *args, const char *
 
 /* ---- api.yaml ---- */
 
-/* The path of a URL such as https://shop.example/v1. */
+/* Returns the path of the first server's URL, such as /v1 of https://shop.example/v1, or NULL. */
 static const char *server_path(struct arena *a, const struct json *document)
 {
 	const char *url = json_get_str(json_at(json_get(document, "servers"), 0), "url");
@@ -122,9 +124,10 @@ static const char *context_of(struct arena *a, const struct json *document)
 	if (str_empty(path))
 		path = server_path(a, document);
 	if (!path || !path[strspn(path, "/")])
-		/* The API's name keeps the title: gateways compare it with tokens. */
+		/* Only the path is sanitized. The API's name remains the title, because gateways
+		 * compare it with tokens. */
 		path = arena_printf(
-			a, "/%s", title_part(a, json_get_str(json_get(document, "info"), "title")));
+			a, "/%s", title_slug(a, json_get_str(json_get(document, "info"), "title")));
 	n = strlen(path);
 	while (path[n - 1] == '/')
 		n--;
@@ -205,8 +208,8 @@ static bool merge_file(struct arena *a, struct json *api, const char *path, stru
 	return true;
 }
 
-/* Members in the order of the original clients, then all others. */
-static struct json *ordered(struct arena *a, const struct json *api)
+/* Returns a copy with the fields in the order that WSO2's apictl writes, followed by all others. */
+static struct json *ordered_api(struct arena *a, const struct json *api)
 {
 	static const char *const keys[] = { "id", "description", "type", "context",
 		"contextTemplate", "availableTiers", "status", "visibility", "transports",
@@ -261,7 +264,7 @@ static bool make_api(struct cli *cli, const struct args *args, const struct json
 	if (args->definition && !merge_file(a, api, args->definition, err))
 		return err_wrap(err, "--definition");
 	json_set(a, api, "id", ordered_id(a, json_get(api, "id")));
-	*ret = ordered(a, api);
+	*ret = ordered_api(a, api);
 	return true;
 }
 
@@ -329,7 +332,7 @@ bool init_run(struct cli *cli, const struct args *args, struct err *err)
 			folder);
 	(void)fprintf(cli->out, "Initializing a new WSO2 API Manager project in %s\n",
 		absolute(a, folder));
-	/* Nothing is written before all is known to be right. */
+	/* Validate all inputs before writing any file. */
 	if (!read_document(cli, args, slash ? slash + 1 : folder, &document, &text, err) ||
 		!make_api(cli, args, document, &api, err) ||
 		!write_project(a, folder, api, text, err))

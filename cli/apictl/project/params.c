@@ -15,7 +15,7 @@
 #define PARAMS "api_params.yaml"
 
 /* Takes the file out of the project: it may have passwords of other environments. */
-static const struct archive_file *take(struct project *p)
+static const struct archive_file *params_file_take(struct project *p)
 {
 	const struct archive_file *found = project_file(p, PARAMS);
 	size_t n = 0;
@@ -46,8 +46,9 @@ static bool read_text(struct arena *a, const struct archive_file *inside, const 
 	return true;
 }
 
-/* What has another form would be left out without a word. */
-static bool check_forms(const struct json *v, const char *file, struct err *err)
+/* Checks the types of the known fields, because a value of another type would be silently
+ * ignored. */
+static bool check_types(const struct json *v, const char *file, struct err *err)
 {
 	static const struct {
 		const char *key;
@@ -70,7 +71,7 @@ static bool check_forms(const struct json *v, const char *file, struct err *err)
 	return true;
 }
 
-static const struct json *named(const struct json *root, const char *environment)
+static const struct json *environment_find(const struct json *root, const char *environment)
 {
 	json_foreach (e, json_get(root, "environments"))
 		if (str_eq(json_get_str(e, "name"), environment))
@@ -78,7 +79,7 @@ static const struct json *named(const struct json *root, const char *environment
 	return NULL;
 }
 
-/* api.yaml has a text that holds JSON. */
+/* Updates endpointConfig, which api.yaml stores as JSON inside a string. */
 static bool set_endpoints(struct arena *a, struct json *api, const struct json *endpoints,
 	const char *file, struct err *err)
 {
@@ -114,7 +115,7 @@ static bool set_endpoints(struct arena *a, struct json *api, const struct json *
 	return true;
 }
 
-/* Some documents of the original have a list with one entry. */
+/* Copies the backend's credentials. Some of WSO2's examples wrap them in a list with one entry. */
 static void set_security(struct arena *a, struct json *api, const struct json *security)
 {
 	if (json_is_array(security))
@@ -176,7 +177,8 @@ static bool add_certificates(struct arena *a, struct project *p, const char *fol
 	return true;
 }
 
-/* *ret: the values for the environment, variables replaced; NULL: there are none. */
+/* Sets *ret to the environment's values with variables expanded, or to NULL if the file has
+ * none. */
 static bool read_values(struct arena *a, const char *text, size_t n, const char *file,
 	const char *environment, struct json **ret, struct err *err)
 {
@@ -189,19 +191,19 @@ static bool read_values(struct arena *a, const char *text, size_t n, const char 
 	if (!json_is_object(root))
 		return err_set(err, ERR_INVALID, "%s: has type %s, expected environments", file,
 			json_type_name(root));
-	if (!check_forms(root, file, err))
+	if (!check_types(root, file, err))
 		return false;
-	found = named(root, environment);
+	found = environment_find(root, environment);
 	if (!found)
 		return true;
-	return check_forms(found, file, err) &&
+	return check_types(found, file, err) &&
 	       (variables_replace_all(a, found, ret, err) || err_wrap(err, "%s", file));
 }
 
 bool folder_apply_params(struct arena *a, struct project *p, const char *folder, const char *path,
 	const char *environment, struct err *err)
 {
-	const struct archive_file *inside = take(p);
+	const struct archive_file *inside = params_file_take(p);
 	const char *file = path ? path : PARAMS;
 	struct json *values = NULL;
 	struct json *api;

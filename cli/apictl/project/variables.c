@@ -18,14 +18,15 @@ static size_t name_length(const char *text)
 	return strspn(text, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_0123456789");
 }
 
-/* Length of "${NAME}" or "$NAME" at text, or 0. */
-static size_t reference(struct arena *a, const char *text, bool bare, const char **ret_name)
+/* Parses a leading "${NAME}", or also "$NAME" if allows_bare is set. Returns its length, or 0. */
+static size_t reference_parse(
+	struct arena *a, const char *text, bool allows_bare, const char **ret_name)
 {
 	const bool braces = text[0] == '$' && text[1] == '{';
 	const size_t start = braces ? 2 : 1;
 	size_t n;
 
-	if (text[0] != '$' || (!braces && !bare))
+	if (text[0] != '$' || (!braces && !allows_bare))
 		return 0;
 	n = name_length(text + start);
 	if (n == 0 || (braces && text[start + n] != '}'))
@@ -34,7 +35,8 @@ static size_t reference(struct arena *a, const char *text, bool bare, const char
 	return start + n + braces;
 }
 
-static bool replace(struct arena *a, const char *text, bool bare, const char **ret, struct err *err)
+static bool replace(
+	struct arena *a, const char *text, bool allows_bare, const char **ret, struct err *err)
 {
 	struct str out;
 
@@ -44,7 +46,7 @@ static bool replace(struct arena *a, const char *text, bool bare, const char **r
 	str_init(&out, a, MAX_TEXT);
 	while (*text) {
 		const char *name = NULL;
-		const size_t n = reference(a, text, bare, &name);
+		const size_t n = reference_parse(a, text, allows_bare, &name);
 		const char *value = n ? getenv(name) : NULL;
 
 		if (n && !value)

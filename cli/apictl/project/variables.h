@@ -1,4 +1,4 @@
-/* Environment variables that a project and its parameters name. */
+/* Expands environment variables in a project and its parameters. */
 #ifndef CLI_APICTL_PROJECT_VARIABLES_H
 #define CLI_APICTL_PROJECT_VARIABLES_H
 
@@ -10,11 +10,11 @@ struct arena;
 struct err;
 struct json;
 
-/* *ret: text with the values of ${NAME}. ERR_INVALID names the first that is not set. */
+/* Expands ${NAME} in the text. Fails with ERR_INVALID at the first variable that is not set. */
 bool variables_replace(
 	struct arena *a, const char *text, const char **ret, struct err *err) MUST_CHECK;
 
-/* *ret: v with the values of ${NAME} and $NAME in its strings. */
+/* Copies v, and expands both ${NAME} and $NAME in its strings. */
 bool variables_replace_all(
 	struct arena *a, const struct json *v, struct json **ret, struct err *err) MUST_CHECK;
 

@@ -16,38 +16,40 @@ enum call_group {
 	BY_CALLER,   /* a user, an application or an address; a user is qualified by the application
 		      */
 	BY_REFUSAL,  /* the reason, qualified by the limit */
-	BY_EJECTION, /* the backend that the call has caused to be ejected */
+	BY_EJECTION, /* the backend that was ejected because of this call */
 	CALL_GROUPS,
 };
 
 struct call_key {
-	const char *name;      /* NULL: the call is in no row of that group */
-	const char *qualifier; /* NULL: none */
+	const char *name;      /* NULL if the call does not belong to that group */
+	const char *qualifier; /* may be NULL */
 };
 
 struct logged_call {
 	int64_t time_s;
 	int status;
-	int64_t ms;	     /* -1: the gateway refused it, so its time is no latency */
-	int64_t upstream_ms; /* -1: no backend was called */
+	int64_t ms;	     /* -1 if the gateway refused the call */
+	int64_t upstream_ms; /* -1 if no backend was called */
 	struct call_key keys[CALL_GROUPS];
-	const char *refused; /* the key of the limit, or else the caller */
-	const char *detail;  /* of the reason; NULL: none */
+	const char *refused; /* who was refused: the limit's key, or else the caller */
+	const char *detail;  /* explains the refusal; may be NULL */
 };
 
-/* Zero-initialised is empty. */
+/* A zero-initialized struct is an empty collection. */
 struct calls {
 	struct call_batch *newest;
 	size_t n;
 };
 
-/* Skips a line that is not of the access log. ERR_LIMIT: there are too many calls. */
+/* Adds the call of one access log line, and ignores other lines. Fails with ERR_LIMIT if there are
+ * too many calls. */
 bool calls_add_line(struct calls *c, const char *text, size_t n, struct err *err) MUST_CHECK;
 
-/* Those from since_s on, as struct logged_call *. They live until the next calls_forget. */
+/* Returns the calls from since_s on (struct logged_call *). They are valid until the next
+ * calls_forget. */
 struct vec calls_since(struct arena *a, const struct calls *c, int64_t since_s);
 
-/* Frees most of the calls before since_s. */
+/* Frees the batches whose calls are all older than since_s. */
 void calls_forget(struct calls *c, int64_t since_s);
 void calls_clear(struct calls *c);
 

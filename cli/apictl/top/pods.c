@@ -10,11 +10,11 @@
 struct pod_reader {
 	const char *name;
 	struct kube_log *log;
-	bool reads_previous; /* the current container's log comes next */
+	bool reads_previous; /* reading the log from before a restart; the current one follows */
 	bool is_listed;
 };
 
-/* Its status. NULL: it has never started. */
+/* Returns the status of the gateway's container, or NULL if it has never started. */
 static const struct json *gateway_container(const struct json *pod)
 {
 	const char *name = NULL;

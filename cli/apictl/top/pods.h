@@ -1,4 +1,4 @@
-/* Reads the logs of all pods of an API's gateway, as they come, restart and go. */
+/* Reads the logs of all gateway pods of an API, while pods start, restart and end. */
 #ifndef CLI_APICTL_TOP_PODS_H
 #define CLI_APICTL_TOP_PODS_H
 
@@ -10,17 +10,17 @@ struct pods {
 	const char *api;
 	struct kube_logs *logs;
 	bool follows;
-	int64_t since_s; /* for the reads that begin from now on */
-	struct vec list; /* struct pod_reader *: those that exist and have started */
+	int64_t since_s; /* the start time for new reads */
+	struct vec list; /* struct pod_reader *: one for each pod that has started */
 };
 
 /* Lists the pods, and begins a read for each that has none. */
 bool pods_refresh(struct pods *p, struct err *err) MUST_CHECK;
 
-/* Moves the reads for at most timeout_ms. False: all have ended. */
+/* Processes log data for at most timeout_ms. Returns false when all reads have ended. */
 bool pods_turn(struct pods *p, int timeout_ms);
 
-/* The number of pods whose last read has failed. err has the cause for one of them. */
+/* Returns the number of pods whose last read failed, and sets err to the first cause. */
 size_t pods_failed(const struct pods *p, struct err *err);
 
 #endif

@@ -19,7 +19,7 @@ struct column {
 	enum {
 		SHOW_ALWAYS,
 		SHOW_IF_ANY,
-		SHOW_IF_SEVERAL, /* different values */
+		SHOW_IF_SEVERAL, /* only if the rows have different values */
 	} show;
 };
 
@@ -49,7 +49,8 @@ static const struct section {
 			      { "LAST DETAIL", "lastDetail", SHOW_IF_ANY } } },
 };
 
-/* Callers choose these texts, so no control character may reach the terminal, also none of C1. */
+/* Truncates the text and replaces control characters, including C1, because the API's callers
+ * control it. */
 static const char *text_for_terminal(struct arena *a, const char *text)
 {
 	char *copy = arena_dup(a, utf8_repair(a, arena_printf(a, "%.*s", MAX_CELL, text)));
@@ -141,7 +142,8 @@ void top_report_print(struct arena *a, const struct json *summary, size_t max_ro
 			section_print(a, s, json_get(summary, s->list), max_rows, out);
 }
 
-/* A table also has an empty line, its titles, and perhaps a line for the other rows. */
+/* Counts the report's lines. Each table adds a blank line, its titles, and possibly "... and N
+ * more". */
 static size_t report_lines(const struct json *summary, size_t max_rows)
 {
 	size_t lines = HEAD_LINES;

@@ -1,4 +1,4 @@
-/* A summary (summary.h) as tables for people. */
+/* Prints a summary (summary.h) as tables. */
 #ifndef CLI_APICTL_TOP_REPORT_H
 #define CLI_APICTL_TOP_REPORT_H
 
@@ -8,10 +8,10 @@
 struct arena;
 struct json;
 
-/* The summary also has "name", "since" and "pods". max_rows is for each table. */
+/* Prints at most max_rows rows per table. The summary must also have "name", "since" and "pods". */
 void top_report_print(struct arena *a, const struct json *summary, size_t max_rows, FILE *out);
 
-/* The most rows for each table with which the report has at most so many lines; at least 1. */
+/* Returns the largest max_rows, at least 1, with which the report fits into this many lines. */
 size_t report_rows_for(const struct json *summary, size_t lines);
 
 #endif

@@ -9,7 +9,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
-/* A call, as one group sees it. */
+/* A call with its key and latency in one grouping. */
 struct entry {
 	struct call_key key;
 	int status; /* 0, unless each status has its own row */
@@ -18,7 +18,7 @@ struct entry {
 };
 
 struct row {
-	struct entry *entries; /* by ms */
+	struct entry *entries; /* sorted by ms */
 	size_t n;
 	int64_t client_errors;
 	int64_t server_errors;
@@ -75,7 +75,7 @@ static int by_errors(const void *first, const void *second)
 	return order ? order : durations_compare(x, y);
 }
 
-/* Nearly every operation has some 4xx. They must not hide a slow one. */
+/* Sorts by 5xx only. Nearly every operation has some 4xx, which would push slow operations down. */
 static int by_server_errors(const void *first, const void *second)
 {
 	const struct row *x = first, *y = second;
@@ -84,7 +84,7 @@ static int by_server_errors(const void *first, const void *second)
 	return order ? order : durations_compare(x, y);
 }
 
-/* The row of the first of n sorted entries. */
+/* Builds a row from the leading entries that share a key. The entries must be sorted. */
 static struct row row_take(struct entry *entries, size_t n)
 {
 	struct row r = { .entries = entries };
@@ -99,7 +99,7 @@ static struct row row_take(struct entry *entries, size_t n)
 	return r;
 }
 
-/* Percentiles by nearest rank. */
+/* Adds the error counts, and latency percentiles by the nearest-rank method. */
 static void row_add_numbers(struct arena *a, const struct row *r, struct json *to)
 {
 	static const struct {
@@ -129,10 +129,11 @@ static const struct logged_call *row_last_call(const struct row *r)
 	return last;
 }
 
+/* Adds the status, and the caller who was refused most often. */
 static void row_add_refusal(struct arena *a, const struct row *r, struct json *to)
 {
 	const char *refused = NULL;
-	int64_t most = 0, run = 0;
+	int64_t longest_run = 0, run = 0;
 
 	qsort(r->entries, r->n, sizeof(*r->entries), refused_compare);
 	for (size_t i = 0; i < r->n; i++) {
@@ -140,14 +141,14 @@ static void row_add_refusal(struct arena *a, const struct row *r, struct json *t
 			i > 0 && refused_compare(&r->entries[i - 1], &r->entries[i]) == 0;
 
 		run = is_same ? run + 1 : 1;
-		if (run > most) {
-			most = run;
+		if (run > longest_run) {
+			longest_run = run;
 			refused = r->entries[i].call->refused;
 		}
 	}
 	json_set_int(a, to, "status", r->entries[0].status);
 	json_set_str(a, to, "mostRefused", refused);
-	json_set_int(a, to, "mostRefusedCalls", most);
+	json_set_int(a, to, "mostRefusedCalls", longest_run);
 	json_set_str(a, to, "lastDetail", row_last_call(r)->detail);
 }
 

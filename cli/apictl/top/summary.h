@@ -6,8 +6,8 @@ struct arena;
 struct json;
 struct vec;
 
-/* calls: struct logged_call *. The object has "total", and a list of rows for each call_group.
- * Rows with more errors come first, and then those whose calls took more time in total.
+/* Summarizes a list of struct logged_call *. The result has "total", and a list of rows for each
+ * call_group. Rows with more errors come first, and then those whose calls took more time in total.
  * For operations and backends, only 5xx count as errors. */
 struct json *summary_of(struct arena *a, const struct vec *calls);
 

@@ -1,3 +1,4 @@
+/* `apictl top`: summarizes the access logs of an API's pods, once or continuously. */
 #include <sys/ioctl.h>
 
 #include "cli/apictl/cli/commands.h"
@@ -19,7 +20,7 @@
 enum {
 	REFRESH_MS = 2000,
 	DEFAULT_ROWS = 10,
-	SPARE_LINES = 3, /* of a terminal: for a warning and the cursor */
+	SPARE_LINES = 3, /* terminal lines reserved for a warning and the cursor */
 };
 
 struct top {
@@ -75,7 +76,7 @@ static bool summary_print(const struct top *t, size_t failed_pods, struct err *e
 	       err_set(err, ERR_INVALID, "standard output cannot be written");
 }
 
-/* Reading on would not help. */
+/* Reports whether a retry would fail in the same way. */
 static bool failure_is_final(const struct err *err)
 {
 	return err->code == ERR_DENIED || err->code == ERR_LIMIT;
