@@ -20,7 +20,7 @@
 
 enum {
 	KEPT_LISTS = 2,
-	CALLS_AT_ONCE = 16, /* the Lease is renewed between two steps */
+	CALLS_AT_ONCE = 16, /* per step, so that the Lease is renewed in time */
 	/* A call that takes longer goes on in the background: an admission webhook may hang. */
 	FOREGROUND_US = 500 * 1000,
 	MAX_BACKGROUND = 8, /* leaves connections for the Lease */
@@ -31,7 +31,7 @@ enum {
 
 static const struct role {
 	const char *account;
-	uint64_t kinds; /* bit set: an object of these needs it */
+	uint64_t kinds; /* bit set of the kinds whose objects need this role */
 } roles[] = {
 	{ WATCHER, KIND_BIT(KIND_API) | KIND_BIT(KIND_SECURITY) },
 	{ "api-svc", KIND_BIT(KIND_API) },
@@ -44,16 +44,16 @@ static const struct role {
 
 struct binding {
 	bool is_present;
-	bool is_stale; /* the list under way has not had it yet */
+	bool is_stale; /* not yet seen in the list that is in progress */
 	bool was_deleted;
 	bool is_refused;
 	int64_t retry_us;
 	char uid[UID_SIZE]; /* empty unless the watcher created it */
 };
 
-struct space;
+struct ns_state;
 
-typedef void call_fn(struct bindings *b, struct arena *a, struct space *s, size_t role);
+typedef void call_fn(struct bindings *b, struct arena *a, struct ns_state *s, size_t role);
 
 /* The creation or deletion of one RoleBinding. */
 struct call {
@@ -61,24 +61,25 @@ struct call {
 	struct bindings *bindings;
 	size_t role;
 	struct arena *arena;
-	struct fiber *fiber; /* NULL: there is no call */
+	struct fiber *fiber; /* NULL unless a call is in progress */
 };
 
-struct space {
+struct ns_state {
 	UT_hash_handle hh;
 	struct call call;
-	bool is_slow;			 /* its last call went on in the background */
-	uint64_t used_until[KIND_COUNT]; /* compared with bindings.lists */
+	bool is_slow; /* its last call went on in the background */
+	/* A kind is in use until bindings.lists reaches this count. */
+	uint64_t used_until[KIND_COUNT];
 	struct binding bindings[ARRAY_LEN(roles)];
 	char ns[];
 };
 
 struct bindings {
 	struct bindings_options o;
-	struct space *spaces;
-	uint64_t lists[KIND_COUNT]; /* complete ones so far */
+	struct ns_state *namespaces;
+	uint64_t lists[KIND_COUNT]; /* the number of completed lists of each kind */
 	int64_t due_us;
-	size_t n_calls; /* in the background */
+	size_t n_calls; /* calls that run in the background */
 	bool leads;
 };
 
@@ -87,18 +88,18 @@ static int64_t now_us(const struct bindings *b)
 	return b->o.clock.monotonic_us(b->o.clock.self);
 }
 
-static struct space *space_find(const struct bindings *b, const char *ns)
+static struct ns_state *ns_state_find(const struct bindings *b, const char *ns)
 {
-	struct space *s = NULL;
+	struct ns_state *s = NULL;
 
-	HASH_FIND_STR(b->spaces, ns, s);
+	HASH_FIND_STR(b->namespaces, ns, s);
 	return s;
 }
 
 /* NOLINTNEXTLINE(readability-function-size): the statements are those of uthash's macros */
-static struct space *space_get(struct bindings *b, const char *ns)
+static struct ns_state *ns_state_ensure(struct bindings *b, const char *ns)
 {
-	struct space *s = space_find(b, ns);
+	struct ns_state *s = ns_state_find(b, ns);
 
 	if (s)
 		return s;
@@ -106,17 +107,17 @@ static struct space *space_get(struct bindings *b, const char *ns)
 	if (!s)
 		abort();
 	memcpy(s->ns, ns, strlen(ns) + 1);
-	HASH_ADD_STR(b->spaces, ns, s);
+	HASH_ADD_STR(b->namespaces, ns, s);
 	return s;
 }
 
-static void space_drop(struct bindings *b, struct space *s)
+static void ns_state_drop(struct bindings *b, struct ns_state *s)
 {
-	HASH_DEL(b->spaces, s);
+	HASH_DEL(b->namespaces, s);
 	free(s);
 }
 
-static bool role_is_needed(const struct bindings *b, const struct space *s, size_t role)
+static bool role_is_needed(const struct bindings *b, const struct ns_state *s, size_t role)
 {
 	for (enum kind k = KIND_API; k < KIND_COUNT; k++)
 		if (roles[role].kinds & KIND_BIT(k) && b->lists[k] < s->used_until[k])
@@ -133,14 +134,15 @@ static bool kinds_are_listed(const struct bindings *b, uint64_t times)
 	return b->lists[KIND_ROLE_BINDING] > 0;
 }
 
-static struct ref binding_ref(struct arena *a, const struct space *s, size_t role)
+static struct ref binding_ref(struct arena *a, const struct ns_state *s, size_t role)
 {
 	return (struct ref){ KIND_ROLE_BINDING, arena_dup(a, s->ns),
 		arena_printf(a, BINDING_PREFIX "%s", roles[role].account) };
 }
 
-/* live NULL: it is gone. */
-static void binding_set(struct bindings *b, struct space *s, size_t role, const struct json *live)
+/* Records the live RoleBinding, or its deletion if live is NULL. */
+static void binding_set(
+	struct bindings *b, struct ns_state *s, size_t role, const struct json *live)
 {
 	struct binding *x = &s->bindings[role];
 
@@ -154,7 +156,7 @@ static void binding_set(struct bindings *b, struct space *s, size_t role, const 
 
 /* ---- events ---- */
 
-static void see_binding(struct bindings *b, enum watch_event event, const struct json *object)
+static void on_binding_event(struct bindings *b, enum watch_event event, const struct json *object)
 {
 	const struct ref ref = ref_of(object);
 
@@ -162,13 +164,13 @@ static void see_binding(struct bindings *b, enum watch_event event, const struct
 		return;
 	for (size_t role = 0; role < ARRAY_LEN(roles); role++)
 		if (str_eq(ref.name + strlen(BINDING_PREFIX), roles[role].account))
-			binding_set(b, space_get(b, ref.ns), role,
+			binding_set(b, ns_state_ensure(b, ref.ns), role,
 				event == WATCH_UPSERT ? object : NULL);
 }
 
-static void see_list_of_bindings(struct bindings *b, enum watch_event event)
+static void on_bindings_list(struct bindings *b, enum watch_event event)
 {
-	for (struct space *s = b->spaces; s; s = s->hh.next)
+	for (struct ns_state *s = b->namespaces; s; s = s->hh.next)
 		for (size_t role = 0; role < ARRAY_LEN(roles); role++) {
 			struct binding *x = &s->bindings[role];
 
@@ -179,9 +181,9 @@ static void see_list_of_bindings(struct bindings *b, enum watch_event event)
 		}
 }
 
-static void see_object(struct bindings *b, enum kind kind, const char *ns)
+static void on_object_event(struct bindings *b, enum kind kind, const char *ns)
 {
-	uint64_t *until = ns ? &space_get(b, ns)->used_until[kind] : NULL;
+	uint64_t *until = ns ? &ns_state_ensure(b, ns)->used_until[kind] : NULL;
 
 	if (!until)
 		return;
@@ -198,13 +200,13 @@ void bindings_see(
 		b->due_us = 0;
 	}
 	if (kind == KIND_ROLE_BINDING && object)
-		see_binding(b, event, object);
+		on_binding_event(b, event, object);
 	else if (kind == KIND_ROLE_BINDING)
-		see_list_of_bindings(b, event);
+		on_bindings_list(b, event);
 	else if (kind == KIND_EVENT_SUBSCRIBER)
-		see_object(b, kind, json_get_str(json_get(object, "spec"), "secretNamespace"));
+		on_object_event(b, kind, json_get_str(json_get(object, "spec"), "secretNamespace"));
 	else if (kind_is_ours(kind) && object)
-		see_object(b, kind, ref_of(object).ns);
+		on_object_event(b, kind, ref_of(object).ns);
 }
 
 /* ---- calls ---- */
@@ -226,7 +228,7 @@ static struct json *binding_manifest(const struct bindings *b, struct arena *a, 
 		b->o.system_ns));
 }
 
-static void binding_create(struct bindings *b, struct arena *a, struct space *s, size_t role)
+static void binding_create(struct bindings *b, struct arena *a, struct ns_state *s, size_t role)
 {
 	const struct kube_ops *kube = &b->o.kube;
 	const char *account = roles[role].account;
@@ -264,8 +266,8 @@ static void binding_create(struct bindings *b, struct arena *a, struct space *s,
 	}
 }
 
-/* After a failure, the next list of RoleBindings leads to another attempt. */
-static void binding_delete(struct bindings *b, struct arena *a, struct space *s, size_t role)
+/* Deletes an unused RoleBinding. A failure is retried after the next list of RoleBindings. */
+static void binding_delete(struct bindings *b, struct arena *a, struct ns_state *s, size_t role)
 {
 	const struct ref ref = binding_ref(a, s, role);
 	struct binding *x = &s->bindings[role];
@@ -278,14 +280,14 @@ static void binding_delete(struct bindings *b, struct arena *a, struct space *s,
 	x->uid[0] = '\0';
 }
 
-static void call_run(void *space)
+static void call_run(void *ns_state)
 {
-	struct space *s = space;
+	struct ns_state *s = ns_state;
 
 	s->call.fn(s->call.bindings, s->call.arena, s, s->call.role);
 }
 
-static void call_free(struct bindings *b, struct space *s)
+static void call_free(struct bindings *b, struct ns_state *s)
 {
 	fiber_free(s->call.fiber);
 	arena_free(s->call.arena);
@@ -293,8 +295,9 @@ static void call_free(struct bindings *b, struct space *s)
 	b->n_calls--;
 }
 
-/* Waits briefly for the result, so that the next change events can name a refused RoleBinding. */
-static void call_start(struct bindings *b, struct space *s, size_t role, call_fn *fn)
+/* Starts a call in a fiber and waits briefly for the result, so that the next change events can
+ * name a refused RoleBinding. */
+static void call_start(struct bindings *b, struct ns_state *s, size_t role, call_fn *fn)
 {
 	const int64_t end_us = now_us(b) + (s->is_slow ? 0 : FOREGROUND_US);
 	bool is_waiting;
@@ -315,7 +318,7 @@ static void calls_resume(struct bindings *b)
 {
 	if (b->n_calls > 0)
 		kube_turn(b->o.client, 0);
-	for (struct space *s = b->spaces; s && b->n_calls > 0; s = s->hh.next) {
+	for (struct ns_state *s = b->namespaces; s && b->n_calls > 0; s = s->hh.next) {
 		if (!s->call.fiber || fiber_resume(s->call.fiber))
 			continue;
 		s->is_slow = !s->bindings[s->call.role].is_present;
@@ -330,8 +333,8 @@ struct step {
 	int64_t due_us;
 };
 
-/* Returns whether anything about the binding has to be remembered. */
-static bool binding_step(struct bindings *b, struct space *s, size_t role, struct step *step)
+/* Creates or deletes one RoleBinding if that is due. Returns whether its state must be kept. */
+static bool binding_step(struct bindings *b, struct ns_state *s, size_t role, struct step *step)
 {
 	struct binding *x = &s->bindings[role];
 
@@ -354,8 +357,8 @@ static bool binding_step(struct bindings *b, struct space *s, size_t role, struc
 bool bindings_step(struct bindings *b, bool leads)
 {
 	struct step step = { leads && kinds_are_listed(b, KEPT_LISTS), 0, INT64_MAX };
-	struct space *s;
-	struct space *next;
+	struct ns_state *s;
+	struct ns_state *next;
 
 	if (!kinds_are_listed(b, 1))
 		return false;
@@ -363,14 +366,14 @@ bool bindings_step(struct bindings *b, bool leads)
 	if (now_us(b) < b->due_us && leads == b->leads)
 		return true;
 	b->leads = leads;
-	HASH_ITER(hh, b->spaces, s, next)
+	HASH_ITER(hh, b->namespaces, s, next)
 	{
 		bool is_used = false;
 
 		for (size_t role = 0; role < ARRAY_LEN(roles); role++)
 			is_used |= binding_step(b, s, role, &step);
 		if (!is_used)
-			space_drop(b, s);
+			ns_state_drop(b, s);
 	}
 	b->due_us = step.calls > CALLS_AT_ONCE ? 0 : step.due_us;
 	return step.calls <= CALLS_AT_ONCE;
@@ -378,7 +381,7 @@ bool bindings_step(struct bindings *b, bool leads)
 
 void bindings_add_refused(const struct bindings *b, struct arena *a, struct msg *msg)
 {
-	const struct space *s = b ? space_find(b, msg->ref.ns) : NULL;
+	const struct ns_state *s = b ? ns_state_find(b, msg->ref.ns) : NULL;
 
 	for (size_t role = 0; s && role < ARRAY_LEN(roles); role++) {
 		struct ref *ref;
@@ -403,12 +406,12 @@ struct bindings *bindings_new(const struct bindings_options *options)
 
 void bindings_free(struct bindings *b)
 {
-	struct space *s = b ? b->spaces : NULL;
+	struct ns_state *s = b ? b->namespaces : NULL;
 
 	if (b)
-		HASH_CLEAR(hh, b->spaces);
+		HASH_CLEAR(hh, b->namespaces);
 	while (s) {
-		struct space *next = s->hh.next;
+		struct ns_state *next = s->hh.next;
 
 		if (s->call.fiber) {
 			fiber_drop(s->call.fiber);

@@ -37,7 +37,7 @@ void key_check_read(struct index *ix, struct root *r, const struct json *api)
 	const bool has_changed = reason && r->keys.reason && reason != r->keys.reason;
 
 	r->keys.reason = reason;
-	/* A full delay has to follow the last change. */
+	/* Restart the delay, so that it counts from the last change. */
 	graph_not_delayed(ix, r);
 	if (!issuers) {
 		graph_leave_group(ix, r);
@@ -54,7 +54,8 @@ void key_check_read(struct index *ix, struct root *r, const struct json *api)
 			check_later(ix, other);
 }
 
-/* The key spreads the groups over the period, and a new leader keeps their times. */
+/* Returns the number of the group's current period. The group's hash offsets it, which spreads the
+ * checks over time and gives a new leader the same schedule. */
 static uint64_t group_period(const struct key_group *g, int64_t at_s)
 {
 	return ((uint64_t)at_s + g->key % KEY_CHECK_EVERY_S) / KEY_CHECK_EVERY_S;

@@ -15,7 +15,7 @@ struct root;
 enum {
 	KEY_CHECK_EVERY_S = 300, /* as often as gateways fetch keys */
 	KEY_CHECK_DELAY_S = 20,	 /* after a change */
-	KEY_CHECKS_PER_S = 50,	 /* of those that follow a change */
+	KEY_CHECKS_PER_S = 50,	 /* limits the checks that follow a change */
 };
 
 void key_check_read(struct index *ix, struct root *r, const struct json *api);

@@ -9,7 +9,7 @@ enum {
 	VERSION_SIZE = 64,
 };
 
-struct space {
+struct ns_watch {
 	UT_hash_handle hh;
 	struct namespaced *all;
 	struct feed *feed; /* NULL until the next step */
@@ -20,40 +20,40 @@ struct space {
 
 struct namespaced {
 	struct kube_watch *set;
-	struct loop *turn;
+	struct loop *loop;
 	size_t number;
 	enum kind kind;
-	struct space *spaces;
-	bool has_work;		    /* a watch is to start or stop, or a list is under way */
-	char version[VERSION_SIZE]; /* of the last list */
+	struct ns_watch *watches;
+	bool has_work;		    /* a watch must start or stop, or a list is in progress */
+	char version[VERSION_SIZE]; /* the resourceVersion of the last list */
 };
 
 static void on_event(void *arg, size_t number, enum watch_event event, const struct json *json,
 	const char *version)
 {
-	struct space *x = arg;
+	struct ns_watch *x = arg;
 	struct namespaced *s = x->all;
 
 	if (json) {
-		loop_on_event(s->turn, number, event, json, version);
+		loop_on_event(s->loop, number, event, json, version);
 		return;
 	}
 	s->has_work = true;
 	x->is_listed = event == WATCH_SYNCED;
 	if (!x->is_listed) {
-		index_namespace_list_begins(s->turn->index, s->kind, x->ns);
+		index_namespace_list_begins(s->loop->index, s->kind, x->ns);
 		return;
 	}
-	index_namespace_list_ended(s->turn->index, s->kind, x->ns, version);
+	index_namespace_list_ended(s->loop->index, s->kind, x->ns, version);
 	(void)snprintf(s->version, sizeof(s->version), "%s", version);
 }
 
 /* NOLINTNEXTLINE(readability-function-size): the statements are those of uthash's macros */
 void namespaced_want(struct namespaced *s, const char *ns, bool is_wanted)
 {
-	struct space *x = NULL;
+	struct ns_watch *x = NULL;
 
-	HASH_FIND_STR(s->spaces, ns, x);
+	HASH_FIND_STR(s->watches, ns, x);
 	if (is_wanted == (x && x->is_wanted))
 		return;
 	if (!x) {
@@ -62,13 +62,13 @@ void namespaced_want(struct namespaced *s, const char *ns, bool is_wanted)
 			abort();
 		x->all = s;
 		memcpy(x->ns, ns, strlen(ns) + 1);
-		HASH_ADD_STR(s->spaces, ns, x);
+		HASH_ADD_STR(s->watches, ns, x);
 	}
 	x->is_wanted = is_wanted;
 	s->has_work = true;
 }
 
-static void space_start(struct namespaced *s, struct space *x)
+static void ns_watch_start(struct namespaced *s, struct ns_watch *x)
 {
 	size_t n;
 	struct watch_spec spec = loop_watches(&n)[s->number];
@@ -77,42 +77,42 @@ static void space_start(struct namespaced *s, struct space *x)
 	x->feed = kube_watch_add(s->set, &spec, s->number, on_event, x);
 }
 
-/* An empty list makes the index forget the namespace's objects. */
-static void space_stop(struct namespaced *s, struct space *x)
+/* Stops a watch, and reports an empty list so that the index forgets the namespace's objects. */
+static void ns_watch_stop(struct namespaced *s, struct ns_watch *x)
 {
 	if (x->feed)
 		kube_watch_remove(s->set, x->feed);
-	index_namespace_list_begins(s->turn->index, s->kind, x->ns);
-	index_namespace_list_ended(s->turn->index, s->kind, x->ns, s->version);
-	HASH_DEL(s->spaces, x);
+	index_namespace_list_begins(s->loop->index, s->kind, x->ns);
+	index_namespace_list_ended(s->loop->index, s->kind, x->ns, s->version);
+	HASH_DEL(s->watches, x);
 	free(x);
 }
 
 void namespaced_step(struct namespaced *s, bool namespaces_are_known)
 {
 	bool are_listed = namespaces_are_known;
-	struct space *x;
-	struct space *next;
+	struct ns_watch *x;
+	struct ns_watch *next;
 
-	/* Without any watch, no event ends a relist. */
-	if (!s->has_work && (s->spaces || !(s->turn->relisting & 1U << s->number)))
+	/* If there are no watches, no event would end a relist, so it is ended below. */
+	if (!s->has_work && (s->watches || !(s->loop->relisting & 1U << s->number)))
 		return;
-	HASH_ITER(hh, s->spaces, x, next)
+	HASH_ITER(hh, s->watches, x, next)
 	{
 		if (!x->is_wanted) {
-			space_stop(s, x);
+			ns_watch_stop(s, x);
 			continue;
 		}
 		if (!x->feed)
-			space_start(s, x);
+			ns_watch_start(s, x);
 		are_listed = are_listed && (x->is_listed || kube_watch_is_denied(x->feed));
 	}
 	s->has_work = !are_listed;
 	if (are_listed)
-		loop_on_event(s->turn, s->number, WATCH_SYNCED, NULL, s->version);
+		loop_on_event(s->loop, s->number, WATCH_SYNCED, NULL, s->version);
 }
 
-struct namespaced *namespaced_new(struct kube_watch *set, struct loop *turn, size_t number)
+struct namespaced *namespaced_new(struct kube_watch *set, struct loop *loop, size_t number)
 {
 	struct namespaced *s = calloc(1, sizeof(*s));
 	size_t n;
@@ -120,7 +120,7 @@ struct namespaced *namespaced_new(struct kube_watch *set, struct loop *turn, siz
 	if (!s)
 		abort();
 	*s = (struct namespaced){ .set = set,
-		.turn = turn,
+		.loop = loop,
 		.number = number,
 		.kind = loop_watches(&n)[number].kind,
 		.has_work = true };
@@ -129,12 +129,12 @@ struct namespaced *namespaced_new(struct kube_watch *set, struct loop *turn, siz
 
 void namespaced_free(struct namespaced *s)
 {
-	struct space *x = s ? s->spaces : NULL;
+	struct ns_watch *x = s ? s->watches : NULL;
 
 	if (s)
-		HASH_CLEAR(hh, s->spaces);
+		HASH_CLEAR(hh, s->watches);
 	while (x) {
-		struct space *next = x->hh.next;
+		struct ns_watch *next = x->hh.next;
 
 		free(x);
 		x = next;

@@ -1,4 +1,5 @@
-/* Watches one kind in chosen namespaces. To the turn, all of these watches are one. */
+/* Watches one kind in selected namespaces, and presents these watches to the main loop as a single
+ * one. */
 #ifndef WATCHER_NAMESPACED_H
 #define WATCHER_NAMESPACED_H
 
@@ -9,15 +10,16 @@ struct kube_watch;
 struct namespaced;
 struct loop;
 
-/* number: that of the kind in loop_watches. */
-struct namespaced *namespaced_new(struct kube_watch *set, struct loop *turn, size_t number);
-void namespaced_free(struct namespaced *s); /* after the set; accepts NULL */
+/* Creates an empty set. `number` is the kind's index in loop_watches. */
+struct namespaced *namespaced_new(struct kube_watch *set, struct loop *loop, size_t number);
+void namespaced_free(struct namespaced *s); /* call after freeing the kube_watch; accepts NULL */
 
-/* Takes effect in the next step, so a watch_fn may call it. */
+/* Adds or removes a namespace. The change takes effect in the next step, so a watch_fn may call
+ * this. */
 void namespaced_want(struct namespaced *s, const char *ns, bool is_wanted);
 
-/* Starts and stops watches. The turn learns that the kind is listed when the namespaces are known,
- * and each is listed or denied. */
+/* Starts and stops watches. Reports the kind as listed once the namespaces are known, and each is
+ * either listed or forbidden. */
 void namespaced_step(struct namespaced *s, bool namespaces_are_known);
 
 #endif

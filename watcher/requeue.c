@@ -6,7 +6,7 @@
 #include "watcher/graph.h"
 
 enum {
-	MAX_INTERVAL_S = 3600, /* a lost request for a distant date is repeated after so long */
+	MAX_INTERVAL_S = 3600, /* a lost request is repeated after at most this time */
 };
 
 void requeue_read(struct index *ix, struct root *r, const struct json *object)
@@ -28,24 +28,25 @@ void requeue_read(struct index *ix, struct root *r, const struct json *object)
 	}
 }
 
-/* Grows with the delay. A new failure goes before one that has lasted for hours. */
+/* Returns a priority that grows while an object is overdue and falls with each repeat, so that a
+ * new failure goes before one that has lasted for hours. */
 static double root_urgency(const struct root *r, int64_t now_s)
 {
 	const struct requeue *q = &r->requeue;
-	const double asked = (double)(q->repeats + 1);
+	const double attempts = (double)(q->repeats + 1);
 
-	return (double)(now_s - q->due_s + 1) / (double)q->interval_s / (asked * asked);
+	return (double)(now_s - q->due_s + 1) / (double)q->interval_s / (attempts * attempts);
 }
 
-/* most is sorted by urgency, and ends with NULL unless it is full. */
-static void keep_most_urgent(struct root *most[REQUEUES_PER_S], struct root *r, int64_t now_s)
+/* Inserts r into a top-N list that is sorted by urgency. Unused slots are NULL. */
+static void keep_most_urgent(struct root *urgent[REQUEUES_PER_S], struct root *r, int64_t now_s)
 {
 	for (size_t i = 0; r && i < REQUEUES_PER_S; i++) {
-		struct root *other = most[i];
+		struct root *other = urgent[i];
 
 		if (other && root_urgency(other, now_s) >= root_urgency(r, now_s))
 			continue;
-		most[i] = r;
+		urgent[i] = r;
 		r = other;
 	}
 }
@@ -53,7 +54,7 @@ static void keep_most_urgent(struct root *most[REQUEUES_PER_S], struct root *r, 
 void requeue_tick(struct index *ix)
 {
 	const int64_t now_s = ix->clock->now_ms(ix->clock->self) / 1000;
-	struct root *most[REQUEUES_PER_S] = { NULL };
+	struct root *urgent[REQUEUES_PER_S] = { NULL };
 	int64_t next_s = INT64_MAX;
 
 	if (now_s < ix->requeue_s)
@@ -67,13 +68,13 @@ void requeue_tick(struct index *ix)
 			if (r->requeue.due_s < next_s)
 				next_s = r->requeue.due_s;
 			if (r->requeue.due_s <= now_s)
-				keep_most_urgent(most, r, now_s);
+				keep_most_urgent(urgent, r, now_s);
 		}
 	ix->requeue_s = next_s > now_s ? next_s : now_s + 1;
-	for (size_t i = 0; i < REQUEUES_PER_S && most[i]; i++) {
-		most[i]->requeue.due_s = now_s + most[i]->requeue.interval_s;
-		most[i]->requeue.repeats++;
-		most[i]->forced = true;
-		compare_root(ix, most[i]);
+	for (size_t i = 0; i < REQUEUES_PER_S && urgent[i]; i++) {
+		urgent[i]->requeue.due_s = now_s + urgent[i]->requeue.interval_s;
+		urgent[i]->requeue.repeats++;
+		urgent[i]->forced = true;
+		compare_root(ix, urgent[i]);
 	}
 }

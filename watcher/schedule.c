@@ -17,7 +17,7 @@ enum {
 
 /* ---- leading and comparing ---- */
 
-static void forget_told(struct root *r)
+static void forget_published(struct root *r)
 {
 	r->told_generation = 0;
 	r->labels.told = 0;
@@ -26,9 +26,10 @@ static void forget_told(struct root *r)
 		r->edges[i].told = 0;
 }
 
-/* Its pass records the last valid configuration: after an upgrade from a version without that
- * record, too. */
-static bool keeps_configuration(const struct index *ix, const struct node *n)
+/* Reports whether this is the default Security. It is reconciled at every resync, because that
+ * records the last valid configuration, even after an upgrade from a version without this
+ * record. */
+static bool is_default_security(const struct index *ix, const struct node *n)
 {
 	return n->kind == KIND_SECURITY && strlen(ix->system_ns) == n->ns_len &&
 	       memcmp(ix->system_ns, n->key, n->ns_len) == 0 &&
@@ -41,15 +42,16 @@ static void resync_root(struct index *ix, struct root *r)
 
 	if (r->gone)
 		return;
-	forget_told(r);
+	forget_published(r);
 	for (size_t i = 0; i < r->n_edges; i++) {
 		enum verdict v = compare_edge(ix, &r->edges[i]);
 
 		unsure = unsure || v == VERDICT_UNSURE || v == VERDICT_IN_TURN;
 	}
-	/* If only something unsure is wrong, it is waited for as usual. */
+	/* A Ready object whose differences may be transient gets the usual delay instead of a
+	 * forced reconcile. */
 	r->forced = (!compare_is_settled(ix, r) && !(unsure && r->ready)) ||
-		    keeps_configuration(ix, r->node);
+		    is_default_security(ix, r->node);
 	compare_root(ix, r);
 }
 
@@ -63,8 +65,8 @@ static void compare_job(struct index *ix, struct job *j)
 	graph_due_job(ix, j);
 }
 
-/* A RateLimiting whose end nobody was told of has left its policies in the document of its
- * namespace. Any name will do to have that rendered again. */
+/* Has a namespace's policies rendered again, in case the deletion of a RateLimiting was missed.
+ * Reporting the deletion of any name causes that. */
 static void compare_policies(struct index *ix, const struct node *document)
 {
 	struct node *any = graph_node(ix, KIND_RATE_LIMITING,
@@ -97,7 +99,7 @@ void index_compare_all(struct index *ix)
 	arena_reset(ix->scratch);
 }
 
-/* All but the dead leave the queue. */
+/* Empties the queues, except for deletions, which a later resync could not find again. */
 static void stop_leading(struct index *ix)
 {
 	struct root *r, *next_root;
@@ -130,7 +132,7 @@ void index_lead(struct index *ix, bool leading)
 
 /* ---- time ---- */
 
-static void forget_the_dead(struct index *ix, int64_t now)
+static void tombstones_expire(struct index *ix, int64_t now)
 {
 	int64_t before = now - (int64_t)INDEX_TOMBSTONE_MS * US_PER_MS;
 	struct root *r;
@@ -142,7 +144,8 @@ static void forget_the_dead(struct index *ix, int64_t now)
 		graph_drop_job(ix, j);
 }
 
-static void tell_next_of_portal(struct index *ix, int64_t now)
+/* Requests the reconcile of one more API that has not seen the portal's installation or removal. */
+static void portal_change_publish_next(struct index *ix, int64_t now)
 {
 	const struct node *portal;
 	const struct edge *e;
@@ -170,7 +173,7 @@ int index_tick(struct index *ix, int most)
 	struct root *r;
 
 	if (!ix->leading)
-		forget_the_dead(ix, now);
+		tombstones_expire(ix, now);
 	while ((r = TAILQ_FIRST(&ix->waiting)) && r->waiting_until_us <= now) {
 		graph_not_waiting(ix, r);
 		r->patient = true;
@@ -179,7 +182,7 @@ int index_tick(struct index *ix, int most)
 	if (compare_is_active(ix)) {
 		if (upgrade_tick(ix) && most > UPGRADE_TICK_MS)
 			most = UPGRADE_TICK_MS;
-		tell_next_of_portal(ix, now);
+		portal_change_publish_next(ix, now);
 		requeue_tick(ix);
 		key_check_tick(ix);
 	}

@@ -60,15 +60,16 @@ static bool is_within(int64_t since_us, int64_t now_us, int ms)
 	return since_us != 0 && now_us - since_us < (int64_t)ms * US_PER_MS;
 }
 
-struct census {
+struct slot_usage {
 	size_t slots;
 	size_t builds;
 	size_t rolling;
 };
 
-static struct census census_take(struct index *ix, int64_t now)
+/* Counts the slots in use, and records in stopped_by an API whose rollout is overdue. */
+static struct slot_usage slots_count(struct index *ix, int64_t now)
 {
-	struct census c = { 0 };
+	struct slot_usage c = { 0 };
 
 	ix->upgrade.n_outdated = 0;
 	ix->upgrade.stopped_by[0] = '\0';
@@ -81,7 +82,7 @@ static struct census census_take(struct index *ix, int64_t now)
 		is_requested = u->is_outdated && is_within(u->requested_us, now, UPGRADE_REPEAT_MS);
 		ix->upgrade.n_outdated += u->is_outdated;
 		c.rolling += u->is_rolling;
-		if (u->is_rolling && !is_within(u->unready_us, now, UPGRADE_PATIENCE_MS))
+		if (u->is_rolling && !is_within(u->unready_us, now, UPGRADE_TIMEOUT_MS))
 			(void)snprintf(ix->upgrade.stopped_by, sizeof(ix->upgrade.stopped_by), "%s",
 				n->key);
 		if (is_requested || u->is_rolling ||
@@ -93,7 +94,8 @@ static struct census census_take(struct index *ix, int64_t now)
 	return c;
 }
 
-/* Those that were never asked for go first, so that one which never changes holds up no other. */
+/* Returns the outdated API that was requested least recently, so that a stuck one cannot block the
+ * others. */
 static struct root *outdated_next(const struct index *ix, int64_t now)
 {
 	struct root *next = NULL;
@@ -112,13 +114,13 @@ static struct root *outdated_next(const struct index *ix, int64_t now)
 bool upgrade_tick(struct index *ix)
 {
 	const int64_t now = graph_now_us(ix);
-	struct census c;
+	struct slot_usage c;
 	struct root *r;
 
 	if (!ix->upgrade.is_possible || is_within(ix->upgrade.ticked_us, now, UPGRADE_TICK_MS))
 		return ix->upgrade.is_possible;
 	ix->upgrade.ticked_us = now;
-	c = census_take(ix, now);
+	c = slots_count(ix, now);
 	while (!*ix->upgrade.stopped_by && c.slots++ < UPGRADE_SLOTS &&
 		c.builds++ < UPGRADE_BUILDS && (r = outdated_next(ix, now))) {
 		r->upgrade.requested_us = now;

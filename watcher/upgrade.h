@@ -1,9 +1,9 @@
-/* Paces the reconciles of APIs whose status names other images of the operator than the present
- * ones. Each of them is built and rolled out anew. Internal to the watcher's pure part.
+/* Paces the rebuild and rollout of APIs after an upgrade of the operator. An API is outdated if its
+ * status names other base images than the current ones. Internal to the watcher's pure part.
  *
- * A few APIs are upgraded at a time, and users' edits take slots from them. While a gateway that
- * was ready has not become ready again in time, no further API is upgraded. A standby keeps the
- * same state, so only a restart of all watchers forgets it.
+ * Only a few APIs are upgraded at a time, and users' edits count against the same slots. If a
+ * previously ready gateway does not become ready again in time, the upgrade pauses. A standby
+ * replica tracks the same state, so it is lost only if all watchers restart.
  */
 #ifndef WATCHER_UPGRADE_H
 #define WATCHER_UPGRADE_H
@@ -18,14 +18,15 @@ enum {
 	UPGRADE_SLOTS = 10,
 	UPGRADE_BUILDS = 3, /* of the four build slots, one stays free for users */
 	UPGRADE_TICK_MS = 50,
-	UPGRADE_REPEAT_MS = 5000,    /* an api-svc of the old version may have taken a request */
-	UPGRADE_EDIT_MS = 30 * 1000, /* how long an edit that is not ready holds a slot */
-	UPGRADE_PATIENCE_MS = 180 * 1000, /* a build, and a Deployment's progress deadline */
+	/* Requests are repeated, because an old api-svc may consume one. */
+	UPGRADE_REPEAT_MS = 5000,
+	UPGRADE_EDIT_MS = 30 * 1000,	 /* how long an edit that is not ready holds a slot */
+	UPGRADE_TIMEOUT_MS = 180 * 1000, /* covers a build and a Deployment's progress deadline */
 };
 
 void upgrade_read(struct index *ix, struct root *r, const struct json *api);
 
-/* Returns false while there is no upgrade. */
+/* Requests the next reconciles. Returns false if no upgrade is in progress. */
 bool upgrade_tick(struct index *ix);
 
 #endif

@@ -102,7 +102,7 @@ static void a_gateway_that_stays_unready_stops_the_upgrade(void **state)
 	upgrade_begin(s, 30);
 	assert_int_equal(ticks(s, ROLLING), UPGRADE_SLOTS);
 	assert_null(index_figures(s->index).upgrade_stopped_by);
-	passes(s, UPGRADE_PATIENCE_MS);
+	passes(s, UPGRADE_TIMEOUT_MS);
 	for (int i = 1; i < UPGRADE_SLOTS; i++)
 		api_put(s, arena_printf(s->arena, "api-%d", i), UPGRADED);
 	assert_int_equal(ticks(s, UPGRADED), 0);
@@ -118,7 +118,7 @@ static void an_api_that_was_not_ready_stops_nothing(void **state)
 
 	upgrade_begin(s, 0);
 	api_put(s, "edited", ROLLING);
-	passes(s, UPGRADE_PATIENCE_MS);
+	passes(s, UPGRADE_TIMEOUT_MS);
 	api_put(s, "late", OUTDATED);
 	assert_int_equal(ticks(s, UPGRADED), 1);
 }
