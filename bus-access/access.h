@@ -22,7 +22,7 @@ struct access {
 	const struct options *options;
 	struct kube_ops kube;
 	int64_t now_s;
-	int replicas;		/* of the server, and so of each stream */
+	int replicas;		/* the number of NATS servers, and of replicas of each stream */
 	struct vec subscribers; /* struct object * */
 	struct vec namespaces;	/* const char *: those that have APIs, or had some lately */
 
@@ -44,7 +44,7 @@ static inline int64_t monotonic_ms(void)
 
 /* Reads the settings, creates a certificate if none exists, writes it for the server, and publishes
  * the CA to the operator's clients. The server cannot reload whether TLS is required, so that
- * setting counts only `before_start`. */
+ * setting is read only if before_start is set. */
 bool tls_sync(struct access *x, bool before_start, struct err *err) MUST_CHECK;
 
 /* Writes the certificate for the routes between servers. All pods derive the same CA. */
@@ -65,36 +65,38 @@ struct account {
 
 struct account account_of(const struct access *x, const struct json *subscriber);
 
-/* The accounts of all subscribers, for the server's configuration. */
+/* Returns the server configuration for the accounts of all subscribers. */
 const char *accounts_text(const struct access *x);
 
 /* ---- gateways.c; pure ---- */
 
-const char *gateways_key(const struct access *x);  /* for entry BUS_GATEWAY_KEY */
-const char *gateways_text(const struct access *x); /* their users, for the server */
+/* The value of the Secret's entry BUS_GATEWAY_KEY. */
+const char *gateways_key(const struct access *x);
+const char *gateways_text(const struct access *x); /* the server configuration for their users */
 
 /* ---- subscriber.c ---- */
 
-/* To the server of this pod, as the user who manages an account's stream. */
+/* Connects to this pod's server as the administrator of an account. */
 struct bus *admin_connect(
 	const struct access *x, const char *user, const char *password, struct err *err) MUST_CHECK;
 
-/* Writes stream, Secret and status, and returns whether the subscriber is Ready. The server has the
- * account already. tls_failure is the error of tls_sync, or NULL. */
+/* Writes the subscriber's stream, Secret and status, and returns whether it is Ready. The server
+ * must have loaded its account. tls_failure is the error of tls_sync, or NULL. */
 bool subscriber_reconcile(
 	const struct access *x, const struct json *subscriber, const struct err *tls_failure);
 
-/* The server has the account still. */
+/* Deletes a subscriber's stream. Call it before the account is removed from the server. */
 bool subscriber_delete_stream(
 	const struct access *x, const struct json *subscriber, struct err *err) MUST_CHECK;
 
 /* ---- store.c ---- */
 
-/* Before the server starts: adopts streams of earlier releases, and deletes those of subscribers
- * that no longer exist and of namespaces without APIs. */
+/* Runs before the server starts. Adopts streams of earlier releases, and deletes those of
+ * subscribers that no longer exist and of namespaces without APIs. */
 bool store_prepare(const struct access *x, struct err *err) MUST_CHECK;
 
-/* The volume has the stream that an earlier release made for the namespace's quotas. */
+/* Reports whether the volume still has a quota stream that an earlier release created for the
+ * namespace. */
 bool store_has_earlier_quotas(const struct access *x, const char *ns);
 
 #endif

@@ -9,11 +9,11 @@
 
 enum {
 	MAX_CONNECTIONS = 100,
-	MAX_SUBSCRIPTIONS = 1000, /* of a connection */
+	MAX_SUBSCRIPTIONS = 1000, /* per connection */
 };
 
-/* Derived from our own password and the object's uid, so it needs no storage, and an object that
- * is created again has another. */
+/* Derives a password from our own and from the account's name, which contains the object's uid. It
+ * needs no storage, and a recreated object gets a new one. */
 static const char *derive_password(const struct access *x, const char *account, const char *role)
 {
 	return bus_derive(x->arena, x->options->nats_password,
@@ -25,7 +25,8 @@ static int text_compare(const void *x, const void *y)
 	return strcmp(*(const char *const *)x, *(const char *const *)y);
 }
 
-/* Sorted: another order of the namespaces must not replace the stream. */
+/* Lists the subscriber's subjects. They are sorted, so that reordering spec.namespaces does not
+ * replace the stream. */
 static struct json *list_subjects(struct arena *a, const struct json *subscriber, bool with_usage)
 {
 	struct vec namespaces = json_texts(a, json_path(subscriber, "spec", "namespaces", NULL));
@@ -92,7 +93,8 @@ static struct json *list_imports(struct arena *a, const struct account *c)
 	return imports;
 }
 
-/* The subscriber reads streams and manages consumers. It cannot reach the imported API. */
+/* Returns the account's administrator and its subscriber. The subscriber may read streams and
+ * manage consumers, but not call the imported JetStream API. */
 static struct json *list_users(struct arena *a, const struct account *c)
 {
 	return json_format(a,

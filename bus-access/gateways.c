@@ -1,4 +1,5 @@
-/* The users of gateways: one for each namespace, who can publish only its usage. */
+/* The NATS users of gateways. Each namespace has one, which may publish only that namespace's
+ * usage. */
 #include "bus-access/access.h"
 #include "lib/api/access/bus.h"
 #include "lib/base/arena.h"

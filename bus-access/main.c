@@ -1,4 +1,5 @@
-/* bus-access: gives the NATS server beside it a certificate and accounts, and stores quotas. */
+/* bus-access, the sidecar of the NATS server: it provides the server's certificate and accounts,
+ * and stores quotas. */
 #include <stdio.h>
 
 #include "bus-access/access.h"
@@ -20,7 +21,7 @@
 enum {
 	EXIT_USAGE = 2,
 	TURN_MS = 200,
-	WATCH_MS = 1, /* of a turn in which gateways are served */
+	WATCH_MS = 1, /* the time for watches in a turn that has served gateways */
 	RETRY_MS = 250,
 	RESYNC_MS = 30 * 1000,
 	CONNECT_MS = 2000,
@@ -39,13 +40,13 @@ struct loop {
 	struct options options;
 	struct kube *kube;
 	struct probe *probe;
-	struct bus *system;   /* with the system account */
-	struct access loaded; /* of the last reconcile that the server has loaded */
+	struct bus *system;   /* the connection to the system account */
+	struct access loaded; /* the last configuration that the server has loaded */
 	struct quota_store quotas;
 	int64_t due_ms; /* monotonic */
 	int64_t backoff_ms;
-	int64_t ready_at_ms;   /* at the latest; 0: not connected */
-	int64_t health_due_ms; /* the server logs each failed check */
+	int64_t ready_at_ms;   /* when to report ready at the latest; 0 while disconnected */
+	int64_t health_due_ms; /* limits health checks, because the server logs each failure */
 };
 
 static struct access access_new(const struct loop *l)
@@ -67,7 +68,8 @@ static void access_free(struct access *x)
 	arena_free(x->arena);
 }
 
-/* A cluster without the definition has no subscribers. */
+/* Lists the subscribers, and writes the server's account files. A missing CRD means that there are
+ * no subscribers. */
 static bool accounts_write(struct access *x, struct err *err)
 {
 	const struct kube_query query = { .kind = KIND_EVENT_SUBSCRIBER };
@@ -124,7 +126,8 @@ static bool server_reload(struct loop *l, const struct access *x, struct err *er
 	return true;
 }
 
-/* Returns whether all is done. Wrong settings for TLS do not delay the end of an access. */
+/* Updates TLS, accounts and subscribers, and returns false if a retry is needed. Accounts are
+ * updated even if the TLS settings are invalid, so that revocations are never delayed. */
 static bool reconcile(struct loop *l)
 {
 	struct access x = access_new(l);
@@ -175,7 +178,8 @@ static void on_api(void *arg, size_t watch UNUSED, enum watch_event event,
 	t->is_checked = event == WATCH_UPSERT;
 }
 
-/* The server recovers only the streams of accounts that it starts with. */
+/* Finds the namespaces with APIs before the server starts, because it recovers only the streams of
+ * accounts that exist at that time. */
 static bool namespaces_list(struct loop *l, struct err *err)
 {
 	struct kube_watch *watch = kube_watch_new(l->kube, &apis, 1, on_api, l);
@@ -212,7 +216,8 @@ static bool probe_open(struct loop *l, struct err *err)
 	return port < 0 || (l->probe = probe_new((int)port, err)) != NULL;
 }
 
-/* A server of three fails this until it has a leader, and its streams are current. */
+/* Queries the server's /healthz. In a cluster it fails until there is a leader and the streams have
+ * caught up. */
 static bool server_is_healthy(void)
 {
 	static const struct http_options options = {
@@ -229,9 +234,9 @@ static bool server_is_healthy(void)
 	return http && http_ask(a, http, &request, &response, &err) && response.status == 200;
 }
 
-/* A server that has caught up stays ready: an election must not take all three out of the Service.
- * The wait has a limit: a stream may be damaged, and a new cluster has no leader before the rollout
- * has reached its third server. */
+/* Reports whether the server has caught up. It then remains ready, so that an election cannot
+ * remove all three servers from the Service. The wait is limited, because a stream may be damaged,
+ * and a new cluster has no leader until the rollout reaches its third server. */
 static bool server_is_ready(struct loop *l, struct err *err)
 {
 	const int64_t now_ms = monotonic_ms();
@@ -251,7 +256,7 @@ static bool server_is_ready(struct loop *l, struct err *err)
 	       err_set(err, ERR_UNAVAILABLE, "the server is catching up: see its log");
 }
 
-/* The kubelet cannot reach the server's monitoring port, so it asks here. */
+/* Updates the probes on behalf of the server, whose monitoring port the kubelet cannot reach. */
 static void probe_update(struct loop *l)
 {
 	struct err err = { .code = ERR_NONE };
@@ -261,7 +266,8 @@ static void probe_update(struct loop *l)
 	probe_ready(l->probe, is_ready, is_ready ? NULL : err.msg);
 }
 
-/* False if it has not waited. */
+/* Serves quota requests for one turn. Returns false if it has not waited, in which case the caller
+ * must. */
 static bool quotas_turn(struct loop *l)
 {
 	if (!l->loaded.arena)

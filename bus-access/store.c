@@ -1,3 +1,4 @@
+/* Maintains JetStream's folders on the server's volume. */
 #include <errno.h>
 #include <ftw.h>
 #include <glob.h>
@@ -23,8 +24,8 @@ static const char *account_folder(const struct access *x, const char *account)
 	return arena_printf(x->arena, "%s/jetstream/%s", x->options->store_dir, account);
 }
 
-/* Earlier releases used the global account, which cannot export. If both folders exist, an earlier
- * release has run in between, and ours has the longer history. */
+/* Moves the streams of earlier releases out of the global account, which cannot export subjects. If
+ * both folders exist, as after a downgrade, ours is kept because it has the longer history. */
 static bool adopt_global_account(const struct access *x, struct err *err)
 {
 	const char *former = account_folder(x, GLOBAL_ACCOUNT);

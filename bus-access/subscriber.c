@@ -16,7 +16,7 @@
 
 enum {
 	CONNECT_MS = 2000,
-	BINDING_S = 3, /* that the watcher has to create the RoleBinding for a new subscriber */
+	BINDING_S = 3, /* the watcher's time to create the RoleBinding for a new subscriber */
 };
 
 /* ---- the stream ---- */
@@ -78,7 +78,8 @@ static struct json *secret_manifest(
 		c->user, c->password, x->ca));
 }
 
-/* We may not read Secrets of other namespaces, so `status` records the one that we created. */
+/* Creates or replaces the subscriber's Secret. We may not read Secrets in other namespaces, so its
+ * uid and hash are recorded in `status`. */
 static bool secret_ensure(const struct access *x, const struct json *manifest, struct json *status,
 	const struct json **ret_created, struct err *err)
 {
@@ -127,8 +128,8 @@ static struct plan *status_begin(const struct access *x, const struct json *subs
 	return p;
 }
 
-/* The replica that has created the Secret overwrites any status. All others have a precondition, so
- * that they cannot remove its record. */
+/* Writes the status. The replica that created the Secret writes unconditionally. The others use the
+ * resourceVersion as a precondition, so that they cannot erase its record. */
 static bool status_write(
 	const struct access *x, const struct plan *p, bool has_created, struct err *err)
 {
@@ -185,7 +186,8 @@ bool subscriber_reconcile(
 		return str_eq(plan_condition_get(p, COND_READY)->status, "True");
 	if (why.code != ERR_CONFLICT)
 		log_error("status update failed", kv_str("err", why.msg));
-	/* Without its record, the Secret would count as somebody else's. */
+	/* Delete the new Secret, because the next reconcile would not recognize it without the
+	 * record. */
 	if (created &&
 		!x->kube.remove(x->kube.self, x->arena, ref_of(secret), meta_uid(created), &why))
 		log_error("cannot delete an untracked Secret", kv_str("err", why.msg));

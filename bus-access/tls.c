@@ -18,7 +18,8 @@
 
 #define SETTINGS "bus-config"
 #define CERTIFICATE "apim-bus-tls"
-/* On a certificate that we generated: its names, and its hash, which a replacement changes. */
+/* These annotations record the names and the hash of a generated certificate. The hash reveals
+ * whether a user has replaced it. */
 #define ANNOTATION_NAMES "apim.wso2.com/generated-for"
 #define ANNOTATION_HASH "apim.wso2.com/generated-hash"
 #define ROUTE_HOSTS "*.nats-headless" /* as in deploy/bus/three/nats.yaml */
@@ -33,8 +34,8 @@ static const char *base64_text(struct arena *a, const char *text)
 	return base64_encode(a, text, strlen(text));
 }
 
-/* metadata has the members beside name and namespace. Creating fails if another replica was first.
- */
+/* Creates or updates a Secret or ConfigMap, adding its name and namespace to `metadata`. Fails if
+ * another replica wrote first. */
 static bool object_write(const struct access *x, struct object *o, struct json *metadata,
 	const struct json *data, struct err *err)
 {
@@ -73,7 +74,8 @@ static bool setting_check(const struct access *x, const struct object *settings,
 		       ref_text(x->arena, settings->ref), key, value, strict, lax);
 }
 
-/* The defaults are recorded, because the Secret that they come from can be created again. */
+/* Writes defaults for missing settings. They are stored because they depend on a Secret that may be
+ * recreated. */
 static bool settings_complete(const struct access *x, struct object *settings,
 	const struct json *credentials, struct err *err)
 {
@@ -91,7 +93,7 @@ static bool settings_complete(const struct access *x, struct object *settings,
 		json_format(x->arena, "{'tls':%s,'monitoring':%s}", tls, monitoring), err);
 }
 
-/* What the server cannot reload. */
+/* Reads the settings that the server applies only at its start. */
 static bool read_start_settings(
 	struct access *x, struct object *settings, const struct json *credentials, struct err *err)
 {
@@ -107,7 +109,7 @@ static bool read_start_settings(
 		err);
 }
 
-/* The host of host:port as a name in a certificate; NULL: the address is malformed. */
+/* Converts host:port to a subject alternative name. Returns NULL if the address is malformed. */
 static const char *address_to_name(struct arena *a, const char *address)
 {
 	const char *colon = strrchr(address, ':');
@@ -176,7 +178,8 @@ static bool certificate_ensure(
 		       err);
 }
 
-/* Certificate and key share a file, so the server never reads a mixed pair. */
+/* Writes the server's TLS files. Certificate and key share one file, so that the server never reads
+ * a mismatched pair. */
 static bool certificate_install(struct access *x, const struct json *secret, struct err *err)
 {
 	struct arena *a = x->arena;
@@ -199,7 +202,8 @@ static bool certificate_install(struct access *x, const struct json *secret, str
 		       err);
 }
 
-/* cnats 3.4 uses TLS only with a server that requires it. */
+/* Writes the CA, and optionally the gateways' key, to a Secret of clients. The CA is empty unless
+ * TLS is required, because cnats 3.4 uses TLS only then. */
 static bool entries_publish(
 	const struct access *x, struct object *secret, const char *gateway_key, struct err *err)
 {
@@ -215,7 +219,7 @@ static bool entries_publish(
 	return true;
 }
 
-/* Whether the server that runs was started with a requirement. */
+/* Reads from tls.conf whether the running server requires TLS. */
 static bool read_running_requirement(struct access *x, struct err *err)
 {
 	const char *path = arena_printf(x->arena, "%s/tls.conf", x->options->access_dir);

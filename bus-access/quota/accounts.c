@@ -27,7 +27,7 @@ static struct json *request_import(
 		arena_printf(a, QUOTA_REQUEST_PREFIX "%s.%s", ns, request), as);
 }
 
-/* A pod subscribes to the writes of its replicas. */
+/* Returns the account for a namespace's gateways. They may subscribe to each other's writes. */
 static struct json *gateway_account(const struct access *x, const char *ns)
 {
 	struct arena *a = x->arena;
@@ -41,7 +41,8 @@ static struct json *gateway_account(const struct access *x, const char *ns)
 		user, bus_derive(a, gateways_key(x), user), writes, writes, READ_SUBJECT);
 }
 
-/* It has no user for gateways, so its stream is at rest until it is moved. */
+/* Returns the account that holds an earlier release's stream. It has no user for gateways, so the
+ * stream cannot change during its migration. */
 static struct json *earlier_account(const struct access *x, const char *ns)
 {
 	return json_format(x->arena,

@@ -22,17 +22,17 @@ struct quota_store {
 	struct tenants tenants;
 	struct bus *bus;
 	int replicas;
-	unsigned int session; /* in which the stream was last ensured */
-	int64_t sequence;     /* up to which the tenants have accounted for the stream */
-	size_t credit_bytes;  /* may be written before the stream is read again */
+	unsigned int session; /* the connection in which the stream was last ensured */
+	int64_t sequence;     /* the last message that is counted in the tenants' sizes */
+	size_t credit_bytes;  /* how much may be written before sizes are read again */
 	int64_t retry_ms;     /* monotonic */
 };
 
 /* ---- accounts.c ---- */
 
-const char *quotas_text(const struct access *x); /* the accounts of namespaces, for the server */
+const char *quotas_text(const struct access *x); /* the server configuration for these accounts */
 
-/* To the account with the stream that an earlier release made for the namespace. */
+/* Connects to the account in which an earlier release stored the namespace's quotas. */
 struct bus *quotas_connect_earlier(
 	const struct access *x, const char *ns, struct err *err) MUST_CHECK;
 
@@ -40,16 +40,17 @@ struct bus *quotas_connect_earlier(
 
 bool quotas_open(struct quota_store *s, const struct options *o, struct err *err) MUST_CHECK;
 
-/* Serves gateways until that monotonic time. False if the stream is out of reach. */
+/* Serves gateways until the monotonic time until_ms. Returns false if the stream is unavailable. */
 bool quotas_serve(struct quota_store *s, int64_t until_ms);
 
-/* The subject in the stream for a gateway's "quotas.API"; NULL if it has another form. */
+/* Maps a gateway's subject "quotas.API" to the stream's subject. Returns NULL if it is
+ * malformed. */
 const char *quotas_subject(struct arena *a, const char *ns, const char *subject);
 
 /* ---- upkeep.c ---- */
 
-/* Until that time: moves the streams of earlier releases, and purges namespaces without APIs.
- * The server has loaded the accounts of x. */
+/* Migrates the streams of earlier releases and purges namespaces without APIs, at most until
+ * until_ms. The server must have loaded the accounts of x. */
 void quotas_reconcile(struct quota_store *s, const struct access *x, int64_t until_ms);
 
 #endif

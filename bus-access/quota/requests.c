@@ -1,5 +1,5 @@
-/* Serves the reads and writes of gateways. One at a time: the stream syncs each write anyway, and
- * the operator's streams then wait for the disk behind one write at most. */
+/* Serves the reads and writes of gateways, one at a time. The stream syncs each write to disk
+ * anyway, and this way the operator's streams wait behind at most one write. */
 #include "bus-access/quota/quota.h"
 #include "lib/api/name.h"
 #include "lib/base/arena.h"
@@ -17,7 +17,7 @@ enum {
 	 * a bound by this much, in this many writes. */
 	CREDIT_BYTES = 64 * 1024,
 	CREDIT_WRITES = 32,
-	MAX_RECEIVED = 4096, /* between two requests that are served */
+	MAX_RECEIVED = 4096, /* requests that are queued before the next one is served */
 	RETRY_MS = 1000,
 };
 
@@ -51,7 +51,7 @@ const char *quotas_subject(struct arena *a, const char *ns, const char *subject)
 					  : NULL;
 }
 
-/* The second token, in requests and in the stream. */
+/* Returns the namespace, which is the second token in subjects of both requests and the stream. */
 static struct span subject_namespace(const char *subject)
 {
 	const char *ns = subject + strcspn(subject, ".") + 1;
@@ -61,7 +61,8 @@ static struct span subject_namespace(const char *subject)
 
 /* ---- the stream ---- */
 
-/* After each connection: the server may have lost its disk, or have a restored stream. */
+/* Ensures the stream and resets the sizes after each reconnect, because the server may have lost
+ * its disk or been restored. */
 static bool stream_ensure(struct quota_store *s, struct err *err)
 {
 	const unsigned int session = bus_session(s->bus);
@@ -78,7 +79,7 @@ static bool stream_ensure(struct quota_store *s, struct err *err)
 	return true;
 }
 
-/* Reads one page. The last one renews the credit. */
+/* Adds one page of new messages to the tenants' sizes. The last page renews the write credit. */
 static bool stream_account(struct quota_store *s, struct err *err)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -164,7 +165,8 @@ static void requests_receive(struct quota_store *s, int timeout_ms)
 	}
 }
 
-/* The gateway logs the failure of its request. */
+/* Serves at most one request. A failed request is not logged here, because the gateway logs the
+ * error in the reply. */
 static bool store_step(struct quota_store *s, int timeout_ms, struct err *err)
 {
 	struct tenant *t = NULL;

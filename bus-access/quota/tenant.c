@@ -7,7 +7,8 @@
 #include "lib/bus/topology.h"
 
 enum {
-	/* For the subjects and headers of a log's messages. It also bounds the number of logs. */
+	/* Charged once per log for the subjects and headers of its messages. It also bounds the
+	 * number of logs. */
 	LOG_OVERHEAD_BYTES = 256 * BUS_QUOTA_BATCHES,
 	TENANT_QUEUE_BYTES = 2 * 1024 * 1024,
 	QUEUE_BYTES = 16 * 1024 * 1024,

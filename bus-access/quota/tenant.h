@@ -15,9 +15,9 @@
 struct tenant {
 	TAILQ_ENTRY(tenant) link;
 	bool has_apis;
-	bool is_checked;  /* has_apis is certain, and without APIs the logs are purged */
-	bool is_migrated; /* it has no stream of its own (upkeep.c) */
-	int64_t due_ms;	  /* monotonic: of a retry, or without APIs of its removal */
+	bool is_checked;  /* has_apis is confirmed; if it is false, the logs are purged */
+	bool is_migrated; /* no stream of an earlier release is left (upkeep.c) */
+	int64_t due_ms; /* monotonic time of the next retry, or of its removal if it has no APIs */
 	struct tenant_log *logs;
 	size_t stored_bytes;
 	struct bus_request *first, *last;
@@ -28,7 +28,7 @@ struct tenant {
 struct tenants {
 	TAILQ_HEAD(, tenant) all;
 	size_t n;
-	struct tenant *turn; /* NULL: the first */
+	struct tenant *turn; /* the next one to be served; NULL means the first */
 	size_t capacity_bytes;
 	size_t stored_bytes;
 	size_t queued_bytes;
@@ -36,22 +36,24 @@ struct tenants {
 
 void tenants_init(struct tenants *ts);
 void tenants_release(struct tenants *ts);
-struct tenant *tenants_find(const struct tenants *ts, struct span ns); /* NULL: unknown */
+struct tenant *tenants_find(const struct tenants *ts, struct span ns); /* NULL if unknown */
 struct tenant *tenants_ensure(struct tenants *ts, struct span ns);
 void tenants_remove(struct tenants *ts, struct tenant *t);
 
-/* A batch of n bytes was appended to the log of an API. */
+/* Records that a batch of n bytes was appended to the log of an API. */
 void tenant_account(struct tenants *ts, struct tenant *t, const char *subject, size_t n);
 void tenant_forget_logs(struct tenants *ts, struct tenant *t);
 
-/* Always true for a batch that is no larger than the one that it displaces. */
+/* Reports whether the tenant may write n bytes. A batch that is no larger than the one it displaces
+ * always fits. */
 bool tenant_has_room(
 	const struct tenants *ts, const struct tenant *t, const char *subject, size_t n);
 
-/* Takes the request, unless the queue is full. */
+/* Queues the request and takes ownership of it. Returns false if the queue is full. */
 bool tenant_enqueue(struct tenants *ts, struct tenant *t, struct bus_request *r);
 
-/* The oldest request of the next namespace that has one, or NULL. The caller frees it. */
+/* Returns the oldest request of the next namespace in round-robin order, or NULL. The caller frees
+ * it. */
 struct bus_request *tenants_dequeue(struct tenants *ts, struct tenant **ret_tenant);
 
 #endif

@@ -1,4 +1,4 @@
-/* The beginning and the end of a namespace in the store of quotas. */
+/* Migrates namespaces into the store of quotas, and removes those that have no APIs left. */
 #include "bus-access/quota/quota.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -27,7 +27,8 @@ static bool log_read(struct bus *b, struct arena *a, const char *subject, struct
 	return true;
 }
 
-/* No gateway writes either log meanwhile, so the copy continues where any replica has stopped. */
+/* Copies the batches that the destination lacks. No gateway writes either log meanwhile, so any
+ * replica can resume an interrupted copy. */
 static bool log_copy(struct bus *from, const char *from_subject, struct bus *to,
 	const char *to_subject, struct err *err)
 {
@@ -50,8 +51,8 @@ static bool log_copy(struct bus *from, const char *from_subject, struct bus *to,
 	return true;
 }
 
-/* Release 0.2.0 made a stream for each namespace. Moves one API's log, or deletes the empty stream.
- */
+/* Takes one step of the migration from release 0.2.0, which had a stream per namespace: moves one
+ * API's log, or deletes the empty stream. */
 static bool tenant_migrate(
 	struct quota_store *s, const struct access *x, struct tenant *t, struct err *err)
 {
