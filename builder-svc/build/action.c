@@ -49,7 +49,7 @@ void action_repeat_ready(const struct build *b, struct plan *p)
 
 /* ---- gateways cannot pull it ---- */
 
-/* The finished attempt would report the pruned digest again. */
+/* Discards the finished attempt first, because it would report the pruned digest again. */
 void action_rebuild(const struct build *b, struct plan *p)
 {
 	b->builder->discard(b, p);
@@ -63,7 +63,8 @@ void action_renew_secret(const struct build *b, struct plan *p)
 	auth_push_write(b, p);
 }
 
-/* Only a Job can log in, so a build is the only way to find out. */
+/* Rebuilds without knowing whether the image still exists, because only a Job can log in to this
+ * registry. */
 void action_rebuild_unseen(const struct build *b, struct plan *p)
 {
 	if (b->config.problem || b->w->now_s < b->record.result.retry_at) {
@@ -93,7 +94,7 @@ void action_report_pull(const struct build *b, struct plan *p)
 			b->w->system_ns, b->config.conf.registry.pull_secret));
 }
 
-/* The key that names the registry, and how to turn TLS off there. */
+/* Describes the configuration key that names the registry, and how to turn TLS off there. */
 static const char *registry_setting(const struct build *b)
 {
 	const char *ns = b->w->system_ns;
@@ -143,7 +144,7 @@ void action_report_blocked(const struct build *b, struct plan *p)
 		arena_printf(p->arena, "%s: %s", b->attempt.title, b->attempt.message));
 }
 
-/* Only to replace a result that is no longer true. */
+/* Writes a result only if the recorded one is outdated, which saves a write in most builds. */
 void action_report_running(const struct build *b, struct plan *p)
 {
 	if (queued_since(b) || (build_result_is(b, BUILD_WAITING) && b->attempt.has_started))
@@ -153,7 +154,7 @@ void action_report_running(const struct build *b, struct plan *p)
 
 /* ---- there is no request ---- */
 
-/* They have no owner reference, because all APIs of a namespace use them. */
+/* These objects have no owner reference, because all APIs of a namespace use them. */
 static const struct {
 	enum kind kind;
 	const char *name;
@@ -163,8 +164,8 @@ static const struct {
 	{ KIND_SERVICE, API_REPLICAS },
 };
 
-/* The builder's attempts are deleted first: the namespace may be gone, and the permissions with it.
- */
+/* Reads the shared objects only after the builder's attempts are deleted, because the namespace may
+ * be gone, and our permissions with it. */
 void action_clean_up_need(const struct build *b, struct needs *n)
 {
 	const char *ns = b->w->root_ref.ns;

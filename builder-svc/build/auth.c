@@ -70,7 +70,8 @@ static const char *key_version(const struct build *b)
 		b->arena, "%s/%s", b->config.conf.registry.secret, version ? version : "");
 }
 
-/* The push Secret's content, if it has a token that is still good. */
+/* Returns the push Secret's Docker configuration if its token is still usable, and otherwise
+ * NULL. */
 static const char *token_stored(const struct build *b)
 {
 	const struct json *live = secret_get(b, auth_push_secret(b));
@@ -84,7 +85,8 @@ static const char *token_stored(const struct build *b)
 	return config;
 }
 
-/* Without a password, the Job logs in as its ServiceAccount: Kaniko knows the clouds' ways. */
+/* Reports whether the Job logs in through the workload identity of its ServiceAccount instead of a
+ * password. */
 static bool job_has_identity(const struct build *b)
 {
 	const struct conf *conf = &b->config.conf;
@@ -108,13 +110,13 @@ static void push_read(struct build *b)
 		auth->lacks_token = !auth->push_config;
 	}
 	auth->login = auth_login(b, &b->config.image);
-	/* builder-svc lacks that identity, so its own refusal must not stop the Job. */
+	/* builder-svc lacks the Job's identity, so a denied lookup must not prevent the build. */
 	if (b->lookup.is_denied && job_has_identity(b))
 		b->lookup = (struct lookup){ .outcome = LOOKUP_HIDDEN };
 }
 
-/* Nodes need no password if they have a role at Amazon or the teams' own Secrets. A Secret without
- * entries declares the same. */
+/* Reads the pull credentials. None are required with ECR, where nodes have a role, with the teams'
+ * own pull Secrets, or if the administrator's Secret is empty. */
 static void pull_read(struct build *b)
 {
 	struct conf_registry r = b->config.conf.registry;

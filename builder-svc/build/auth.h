@@ -1,5 +1,5 @@
-/* The registry's credentials, from the administrator's Secrets to where builds and gateways use
- * them. A Secret that has one of the names below and is not the operator's is left as it is. */
+/* Copies the registry's credentials from the administrator's Secrets to those that builds and
+ * gateways use. An existing Secret that the operator did not create is never changed. */
 #ifndef BUILDER_SVC_BUILD_AUTH_H
 #define BUILDER_SVC_BUILD_AUTH_H
 
@@ -12,18 +12,20 @@ struct build;
 struct needs;
 struct plan;
 
-/* In the API's namespace. Gateways pull with it, and without buildNamespace builds push with it. */
+/* This Secret is in the API's namespace. Gateways pull with it, and without buildNamespace builds
+ * push with it. */
 #define CREDENTIALS_SECRET "docker-registry-credentials"
 #define PUSH_SECRET "docker-registry-push" /* in buildNamespace */
 
-/* On a Secret with a token of Amazon's: its expiry, and the version of the key that obtained it. */
+/* On a Secret with an Amazon ECR token, these record its expiry and the version of the key that
+ * obtained it. */
 #define ANNOTATION_EXPIRES_AT "apim.wso2.com/expires-at"
 #define ANNOTATION_GOT_WITH "apim.wso2.com/got-with"
 
 /* Sets b->auth. */
 void auth_read(struct build *b);
 
-/* What the push credentials have for that image's registry. */
+/* Returns the login for the image's registry from the push credentials. */
 struct login auth_login(const struct build *b, const struct image *image);
 
 /* The Secret that builds push with. */
@@ -31,8 +33,9 @@ struct ref auth_push_secret(const struct build *b);
 void auth_push_need(const struct build *b, struct needs *n);
 void auth_push_write(const struct build *b, struct plan *p);
 
-/* With buildNamespace, the API's namespace gets a password that can only pull. It replaces a push
- * password from before that key was set. The two functions below do nothing unless this is true. */
+/* Reports whether the API's namespace gets a pull-only password, which is the case with
+ * buildNamespace. It replaces any push password from before that key was set. Otherwise the two
+ * functions below do nothing. */
 bool auth_pull_is_managed(const struct build *b);
 void auth_pull_need(const struct build *b, struct needs *n);
 void auth_pull_write(const struct build *b, struct plan *p);

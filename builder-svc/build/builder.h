@@ -30,15 +30,16 @@ enum attempt_phase {
 
 /* The builder's attempt at the present request. */
 struct attempt {
-	bool is_read; /* the world has what the phase depends on */
+	bool is_read; /* all objects that determine the phase have been read */
 	enum attempt_phase phase;
-	const char *name;  /* in results and CloudEvents; in phase NONE that of the next attempt */
-	const char *title; /* in messages: "Job store-kaniko" */
-	const char *uid;   /* tells attempts of one name apart */
-	const char *builder; /* "kaniko", "append" or "direct"; NULL: not known yet */
+	/* Used in results and CloudEvents; in phase NONE, the next attempt's name. */
+	const char *name;
+	const char *title;   /* in messages: "Job store-kaniko" */
+	const char *uid;     /* distinguishes attempts with the same name */
+	const char *builder; /* "kaniko", "append", "direct", or NULL if not known yet */
 	bool has_started;    /* RUNNING: it is past the point at which it could be refused */
 	const char *digest;  /* SUCCEEDED; NULL if the builder has lost it */
-	const char *reason;  /* FAILED: of condition Built */
+	const char *reason;  /* FAILED: the reason for the condition Built */
 	const char *message; /* QUEUED, BLOCKED and FAILED: why */
 };
 
@@ -49,25 +50,28 @@ struct builder {
 	void (*read)(struct build *b);
 	void (*needs)(const struct build *b, struct needs *n);
 
-	/* Optional: the image that builder-svc has to push before `start`, which finds the outcome
-	 * in b->lookup.push. ERR_CONFLICT: the inputs are not those of the request yet. */
+	/* Optionally describes an image that builder-svc must push before `start`, which finds the
+	 * outcome in b->lookup.push. Fails with ERR_CONFLICT while the inputs do not match the
+	 * request. */
 	bool (*prepare)(const struct build *b, struct append *ret, struct err *err);
 
-	/* In phases NONE and ADMITTED. Calls result_started once the attempt runs, or
-	 * result_waiting if it cannot. It may take several reconciles, which it requests itself. */
+	/* Starts an attempt, in the phases NONE and ADMITTED. Calls result_started once the attempt
+	 * runs, or result_waiting if it cannot. It may take several reconciles, which it requests
+	 * itself. */
 	void (*start)(const struct build *b, struct plan *p);
 
-	/* The image is recorded: deletes the attempt's inputs. */
+	/* Deletes the attempt's inputs after its image is recorded. */
 	void (*release)(const struct build *b, struct plan *p);
 
 	/* Deletes the attempt, if there is one, and requests the reconcile that starts the next. */
 	void (*discard)(const struct build *b, struct plan *p);
 
-	/* Ends every reconcile: stops attempts at other requests, and passes on a free build slot.
-	 */
+	/* Runs at the end of every reconcile. Stops attempts for other requests, and passes on a
+	 * free build slot. */
 	void (*finish)(const struct build *b, struct plan *p);
 
-	/* The API server has refused a write. Returns false if the builder has no advice on it. */
+	/* Reports a write that the API server refused. Returns false if the builder has no advice
+	 * for it. */
 	bool (*explain_refusal)(const struct build *b, const char *refusal, struct plan *p);
 };
 

@@ -14,11 +14,12 @@
 enum {
 	RETRY_MIN_S = 10,
 	RETRY_MAX_S = 300,
-	REBUILD_S = 3600, /* pods may fail to pull for a reason that no build mends */
+	REBUILD_S = 3600, /* between rebuilds, because a rebuild does not fix every pull failure */
 };
 
-/* Returns false if the annotation has this value already. The uid keeps a deleted ConfigMap from
- * being created again, and the resourceVersion keeps a newer request from being answered. */
+/* Writes the result's annotation, and returns false if it is unchanged. The uid keeps a deleted
+ * ConfigMap from being created again, and the resourceVersion keeps a newer request from being
+ * answered. */
 static bool annotation_write(const struct build *b, struct plan *p, const struct build_result *r)
 {
 	const char *text = build_result_text(p->arena, r);
@@ -36,7 +37,8 @@ static bool annotation_write(const struct build *b, struct plan *p, const struct
 	return true;
 }
 
-/* Adds what identifies the request, and what outlasts it. */
+/* Writes a result, with the fields that identify the request and those that carry over to later
+ * requests. */
 static bool result_write(const struct build *b, struct plan *p, struct build_result r)
 {
 	const struct build_record *record = &b->record;
@@ -113,9 +115,9 @@ void result_found(const struct build *b, struct plan *p, const char *digest)
 		b->record.request.image, digest);
 }
 
-/* Only a new BuildRequested gets an ImageReady. A redelivery or a Job's change event needs none:
- * the watcher reports the change of the ConfigMap to api-svc, too. With spec.image, an api-svc that
- * does not withdraw requests would answer it with another request. */
+/* Only a new BuildRequested is answered with ImageReady. A redelivery or a Job's change event needs
+ * no response, because the watcher also reports the ConfigMap's change to api-svc. With spec.image,
+ * an older api-svc would respond with another request, in a loop. */
 static bool image_ready_is_expected(const struct build *b)
 {
 	return b->w->attempt <= 1 && b->w->moved.n == 0 && !build_image_is_provided(b);
@@ -137,7 +139,8 @@ static int64_t attempts_failed(const struct build *b)
 	return b->record.is_answered ? b->record.result.attempts : 0;
 }
 
-/* Doubles with each attempt. The jitter of up to a fifth is the same for every replica. */
+/* Exponential backoff with up to 20 % of jitter. The jitter is derived from the API's uid, so that
+ * all replicas agree. */
 static int64_t backoff_s(const struct build *b, int64_t attempts)
 {
 	const char *seed =

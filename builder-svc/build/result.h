@@ -1,6 +1,7 @@
 /* Reports a build: the result beside its request, the message for api-svc, and the events.
  *
- * The result is the record. It is written before the messages, and only if it has changed.
+ * The stored result is authoritative. It is written before the messages, and only if it has
+ * changed.
  */
 #ifndef BUILDER_SVC_BUILD_RESULT_H
 #define BUILDER_SVC_BUILD_RESULT_H
@@ -20,14 +21,16 @@ void result_repeat(const struct build *b, struct plan *p);
 /* Records b->attempt as failed, with the time of the retry, and publishes BuildFailed. */
 void result_failed(const struct build *b, struct plan *p);
 
-/* The build cannot start. api-svc repeats its request until it can. */
+/* Records why the build cannot start. api-svc repeats its request until it can. */
 void result_waiting(const struct build *b, struct plan *p, const char *reason, const char *message);
 
-/* queued_since: seconds since 1970; 0 if the build has a slot. */
+/* Records that the build is queued or running. queued_since is a Unix time, or 0 if the build has a
+ * slot. */
 void result_pending(
 	const struct build *b, struct plan *p, int64_t queued_since, const char *message);
 
-/* Events only. A result would cost each build a write, and api-svc a reconcile. */
+/* Emits the events for a started build. It stores no result, which would cost a write and a
+ * reconcile of api-svc. */
 void result_started(const struct build *b, struct plan *p);
 
 /* Records that the next attempt must not run as root. */

@@ -115,7 +115,8 @@ static bool request_is_forced(const struct build *b)
 	return *build_force(b->arena, &b->record.request);
 }
 
-/* An attempt from before the forced build may still exist, but the tag has left its digest. */
+/* Reports whether the recorded image is from a forced build of the same inputs. An older attempt
+ * may still exist, but the tag no longer points to its digest. */
 static bool force_has_ended(const struct build *b)
 {
 	const struct build_record *r = &b->record;

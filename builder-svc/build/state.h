@@ -37,8 +37,8 @@ enum state {
 
 struct transition {
 	enum state from;
-	unsigned int lookups; /* enum lookup_outcome: the answers that select it */
-	void (*action)(const struct build *b, struct plan *p); /* NULL: it only waits */
+	unsigned int lookups; /* bit set of the lookup outcomes that select this transition */
+	void (*action)(const struct build *b, struct plan *p); /* NULL if the state only waits */
 	/* One bit for each state that the action can lead to. Kubernetes, the clock and users cause
 	 * further changes, such as from RUNNING to BUILT. */
 	unsigned int to;
@@ -47,13 +47,13 @@ struct transition {
 enum state state_of(const struct build *b);
 const char *state_name(enum state s);
 
-/* What the state needs before its transition is chosen. */
+/* These report what must be read or done before the transition is chosen. */
 bool state_needs_auth(const struct build *b);
-bool state_needs_token(const struct build *b); /* of Amazon's, and b has none */
+bool state_needs_token(const struct build *b); /* an ECR token, which b lacks */
 bool state_needs_lookup(const struct build *b);
 bool state_needs_push(const struct build *b); /* after the lookup */
 
-/* Never NULL. */
+/* Returns the transition for a state and a lookup outcome. One always exists. */
 const struct transition *transition_find(enum state from, unsigned int lookup);
 
 /* The whole table, for tests. */

@@ -97,7 +97,7 @@ static bool direct_prepare(const struct build *b, struct append *ret, struct err
 	if (!recipe || !r->documents_sha256)
 		return err_set(err, ERR_CONFLICT, "%s", build_recipe_problem(b));
 	labels = recipe->labels ? json_dup(b->arena, recipe->labels) : json_object(b->arena);
-	/* A forced build replaces the pods, which takes another digest. */
+	/* The label changes the digest, so that a forced build replaces the pods. */
 	json_set_str(b->arena, labels, ANNOTATION_FORCE, *force ? force : NULL);
 	*ret = (struct append){ .image = b->config.image,
 		.login = b->auth.login,

@@ -18,7 +18,8 @@ enum {
 
 /* ---- arguments ---- */
 
-/* Kubernetes replaces "$(NAME)" in an argument, and "$$" by "$". */
+/* Builds a --label argument. Each "$" is doubled, because Kubernetes expands "$(NAME)" in
+ * arguments. */
 static const char *label_argument(struct arena *a, const char *key, const char *value)
 {
 	struct str s;
@@ -30,7 +31,7 @@ static const char *label_argument(struct arena *a, const char *key, const char *
 	return s.ptr;
 }
 
-/* The variables of the first stage: the hashes that the toolkit must arrive at. */
+/* Returns the variables with the hashes that the toolkit's output must match. */
 static struct json *expected_hashes(struct arena *a, const struct build_request *r)
 {
 	struct json *env = json_array(a);
@@ -44,7 +45,7 @@ static struct json *expected_hashes(struct arena *a, const struct build_request 
 	return env;
 }
 
-static struct json *arguments(struct arena *a, const struct job *j)
+static struct json *kaniko_arguments(struct arena *a, const struct job *j)
 {
 	struct json *args = json_array(a);
 
@@ -60,7 +61,7 @@ static struct json *arguments(struct arena *a, const struct job *j)
 	}
 	json_add_str(a, args, arena_printf(a, "--destination=%s", j->request->image));
 	json_add_str(a, args, "--digest-file=/dev/termination-log");
-	/* One look at names, sizes and times instead of one at every byte. */
+	/* Detect changed files by name, size and time instead of hashing them. */
 	json_add_str(a, args, "--snapshot-mode=redo");
 	json_foreach (hash, j->recipe ? NULL : expected_hashes(a, j->request))
 		json_add_str(a, args,
@@ -77,7 +78,7 @@ static struct json *arguments(struct arena *a, const struct job *j)
 	if (j->recipe)
 		json_foreach (label, j->recipe->labels)
 			json_add_str(a, args, label_argument(a, json_key(label), json_str(label)));
-	/* A forced build replaces the pods, which takes another digest. */
+	/* The label changes the digest, so that a forced build replaces the pods. */
 	if (j->recipe && *j->force)
 		json_add_str(a, args, label_argument(a, ANNOTATION_FORCE, j->force));
 	vec_foreach (const char *, argument, &j->arguments)
@@ -100,9 +101,9 @@ static void add_volume(struct arena *a, struct json *volumes, struct json *mount
 			name, path, sub_path)));
 }
 
-/* Nothing but the document: version 1.x of the operator left an entry of its own, which would be
- * compiled as well. */
-static struct json *document(struct arena *a, const char *config_map, const char *entry)
+/* Returns a volume source for a ConfigMap, or for one entry of it. Version 1.x of the operator left
+ * an extra entry, which must not be compiled. */
+static struct json *config_map_source(struct arena *a, const char *config_map, const char *entry)
 {
 	struct json *items = entry ? json_format(a, "[{'key':%s,'path':%s}]", entry, entry) : NULL;
 
@@ -110,7 +111,8 @@ static struct json *document(struct arena *a, const char *config_map, const char
 		json_prune(json_format(a, "{'name':%s,'items':%j}", config_map, items)));
 }
 
-/* Kubernetes refuses a pod with two mounts at one path, and the administrator's is a choice. */
+/* Reports whether the administrator mounts a Docker configuration. It then replaces ours, because
+ * Kubernetes refuses two mounts at one path. */
 static bool mounts_docker_config(const struct job *j)
 {
 	json_foreach (m, j->mounts) {
@@ -129,13 +131,14 @@ static void inputs_mount(
 
 	for (size_t i = 0; i < r->definitions.n; i++)
 		add_volume(a, volumes, mounts, arena_printf(a, "swagger-%zu", i + 1),
-			j->build_namespace ? document(a, job_copy_name(a, j->name, i), NULL)
-					   : document(a, r->definitions.at[i],
-						     i < r->entries.n ? r->entries.at[i] : NULL),
+			j->build_namespace
+				? config_map_source(a, job_copy_name(a, j->name, i), NULL)
+				: config_map_source(a, r->definitions.at[i],
+					  i < r->entries.n ? r->entries.at[i] : NULL),
 			arena_printf(a, "/usr/wso2/swagger/project-%zu", i + 1), NULL);
 	if (!j->recipe) {
 		add_volume(a, volumes, mounts, "dockerfile",
-			document(a, arena_printf(a, "%s-dockerfile", j->api), NULL),
+			config_map_source(a, arena_printf(a, "%s-dockerfile", j->api), NULL),
 			"/usr/wso2/dockerfile", NULL);
 		add_volume(a, volumes, mounts, "policy",
 			json_format(a, "{'configMap':{'name':'policy-configmap','optional':true}}"),
@@ -147,7 +150,8 @@ static void inputs_mount(
 		"/usr/wso2/mgwconf", NULL);
 }
 
-/* The text travels in an annotation of the pod, which no container can change. */
+/* Passes a file to the pod through an annotation and the downward API, so that no container can
+ * change it. */
 static struct json *annotation_file(
 	struct arena *a, struct json *pod, const char *key, const char *file, const char *text)
 {
@@ -177,7 +181,7 @@ static void push_files_mount(struct arena *a, const struct job *j, struct json *
 			DOCKER_CONFIG, NULL);
 }
 
-static struct json *mount_what_administrators_want(
+static struct json *configured_mounts_add(
 	struct arena *a, const struct job *j, struct json *volumes, struct json *mounts)
 {
 	struct json *env_from = json_array(a);
@@ -206,7 +210,8 @@ static struct json *mount_what_administrators_want(
 
 /* ---- containers ---- */
 
-/* A quota of limits.cpu admits no container without that limit. */
+/* Returns a container's resources. There is always a CPU limit, because a ResourceQuota on
+ * limits.cpu requires one. */
 static struct json *build_resources(struct arena *a, const struct job *j)
 {
 	struct resources r = j->resources;
@@ -217,8 +222,9 @@ static struct json *build_resources(struct arena *a, const struct job *j)
 	return resources_json(a, &r);
 }
 
-/* Kaniko unpacks images over its own root: it must be root there and may give files away, and a RUN
- * may change its user. Pod Security `baseline` admits that. */
+/* Kaniko must run as root with a few capabilities: it unpacks images over its own file system,
+ * changes the owners of files, and may switch users for a RUN. Pod Security `baseline` allows
+ * these. */
 static struct json *security_context(struct arena *a, const struct job *j, bool is_root)
 {
 	if (is_root)
@@ -236,7 +242,7 @@ static struct json *push_container(
 	struct json *c = json_format(a,
 		"{'name':%s,'image':%s,'imagePullPolicy':'IfNotPresent','args':%j,'volumeMounts':%j,"
 		"'terminationMessagePolicy':'FallbackToLogsOnError','resources':%j,'securityContext':%j}",
-		job_container_name(a, j->api), j->kaniko_image, arguments(a, j), mounts,
+		job_container_name(a, j->api), j->kaniko_image, kaniko_arguments(a, j), mounts,
 		build_resources(a, j), security_context(a, j, !j->rootless));
 
 	if (json_len(env_from) > 0)
@@ -252,7 +258,8 @@ static struct json *push_container(
 	return c;
 }
 
-/* It reads the documents, so it gets nothing under /kaniko: no credentials and no Dockerfile. */
+/* Builds the container that compiles the documents. It handles untrusted input, so it gets neither
+ * the credentials nor the Dockerfile under /kaniko. */
 static struct json *compile_container(
 	struct arena *a, const struct job *j, struct json *mounts, const struct json *push_mounts)
 {
@@ -284,7 +291,7 @@ void containers_add(struct arena *a, const struct job *j, struct json *pod)
 
 	inputs_mount(a, j, volumes, input_mounts);
 	push_files_mount(a, j, pod, volumes, push_mounts);
-	env_from = mount_what_administrators_want(a, j, volumes, push_mounts);
+	env_from = configured_mounts_add(a, j, volumes, push_mounts);
 	if (j->recipe) {
 		json_add(volumes, json_format(a, "{'name':'out','emptyDir':{}}"));
 		json_add(push_mounts, json_format(a, "{'name':'out','mountPath':'/out'}"));

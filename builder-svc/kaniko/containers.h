@@ -11,7 +11,7 @@ struct arena;
 struct job;
 struct json;
 
-/* Also adds the annotations that the pod's template needs for them. */
+/* Adds the containers and volumes to a pod template, with the annotations that they need. */
 void containers_add(struct arena *a, const struct job *j, struct json *pod);
 
 #endif

@@ -14,7 +14,8 @@
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 
-#define ANNOTATION_COPIED "apim.wso2.com/copied" /* on the Job: the inputs of earlier batches */
+/* On the Job: how many inputs earlier batches have copied. */
+#define ANNOTATION_COPIED "apim.wso2.com/copied"
 
 enum {
 	BATCH = 4, /* inputs in memory at a time: a request may name 64 of a megabyte each */
@@ -23,7 +24,7 @@ enum {
 struct input {
 	struct ref source;
 	struct ref copy;
-	const char *entry; /* NULL: all */
+	const char *entry; /* NULL copies all entries */
 };
 
 static const struct object *job_get(const struct build *b)
@@ -37,7 +38,7 @@ static size_t inputs_count(const struct build *b)
 							    : 0;
 }
 
-/* The documents, then the settings. */
+/* Returns input i. The documents come first, and the settings last. */
 static struct input input_at(const struct build *b, size_t i)
 {
 	const struct build_request *r = &b->record.request;
@@ -93,7 +94,8 @@ static const struct json *object_get(const struct build *b, struct ref ref)
 	return world_get(b->w, ref.kind, ref.ns, ref.name);
 }
 
-/* An attempt that has a result may have left copies, which have to be read first. */
+/* Reports whether a new Job can start at once. An earlier attempt rules that out, because it may
+ * have left copies that must be read first. */
 static bool new_job_may_start(const struct build *b)
 {
 	return b->config.conf.build_namespace && !job_get(b) && !b->record.is_answered &&
@@ -203,7 +205,7 @@ bool copies_complete(const struct build *b, struct plan *p)
 
 		if (copy_is_current(b, copy))
 			continue;
-		if (copy) { /* of an earlier Job of this name */
+		if (copy) { /* left by an earlier Job of this name */
 			plan_delete(p, in.copy, meta_uid(copy));
 			is_copied = false;
 		} else if (object_get(b, in.source)) {

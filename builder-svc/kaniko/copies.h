@@ -15,7 +15,8 @@ struct build;
 
 void copies_need(const struct build *b, struct needs *n);
 
-/* The plan that creates the Job can make all copies, too: it has a slot and all their sources. */
+/* Reports whether the plan that creates the Job can also create all copies, which needs a slot and
+ * all their sources. */
 bool copies_fit_new_job(const struct build *b);
 
 /* Plans the next copies, or reports what is missing. Returns true if none is left, so that this
@@ -24,8 +25,8 @@ bool copies_complete(const struct build *b, struct plan *p);
 
 void copies_delete(const struct build *b, struct plan *p);
 
-/* The build mounts of the operator's mgw-deployment-configs, as in struct build_request. The
- * administrator creates their objects in buildNamespace. */
+/* Returns the build mounts of the operator's mgw-deployment-configs, as in struct build_request.
+ * The administrator creates their objects in buildNamespace. */
 const struct json *copies_mounts(const struct build *b);
 
 #endif

@@ -39,7 +39,8 @@ static bool root_is_refused(const struct job_status *s)
 	return !job_is_rootless(s->job->json) && refusal_forbids_root(s->blocker);
 }
 
-/* The remedy for a pod that cannot start is often a setting, and a Job cannot be edited. */
+/* Reports whether the configuration has changed since the Job was created. A blocked Job is then
+ * replaced, because the change may be the fix and Jobs are immutable. */
 static bool config_has_changed(const struct build *b, const struct job_status *s)
 {
 	const char *config = meta_annotation(s->job->json, ANNOTATION_CONFIG);
@@ -47,7 +48,8 @@ static bool config_has_changed(const struct build *b, const struct job_status *s
 	return config && !str_eq(config, b->config.fingerprint);
 }
 
-/* A pod shows its digest before the Job controller has counted it. */
+/* Maps a Job to a phase. A digest counts as success, because the pod reports it before the Job's
+ * status is updated. */
 static enum attempt_phase phase_of_job(const struct build *b, const struct job_status *s)
 {
 	if (meta_deleting(s->job->json))
@@ -100,7 +102,8 @@ static struct attempt attempt_of_job(const struct build *b, const struct job_sta
 	return a;
 }
 
-/* No owner reference crosses namespaces, so the garbage collector leaves these Jobs. */
+/* Reports whether a deleted API has left Jobs in buildNamespace. They are not garbage collected,
+ * because owner references cannot cross namespaces. */
 static bool jobs_are_orphans(const struct build *b)
 {
 	return !b->w->root && b->config.conf.build_namespace && job_status_of(b)->others.n > 0;
@@ -136,7 +139,8 @@ static void kaniko_needs(const struct build *b, struct needs *n)
 
 /* ---- starting ---- */
 
-/* An installation without the key `builder` has a build namespace that refuses root. */
+/* Reports whether the build must run without root. In an installation without the key `builder`,
+ * the build namespace forbids root. */
 static bool root_is_avoided(const struct build *b)
 {
 	const struct conf *conf = &b->config.conf;
@@ -146,7 +150,8 @@ static bool root_is_avoided(const struct build *b)
 	       conf->cluster_user_ids || build_root_was_refused(b);
 }
 
-/* kanikoImg lacks the operator's commands, and an older api-svc wrote no recipe. */
+/* Reports whether Kaniko runs both stages of the Dockerfile. That is necessary with a custom
+ * kanikoImg, which lacks our commands, or if an older api-svc wrote no recipe. */
 static bool dockerfile_runs_whole(const struct build *b)
 {
 	const struct conf *conf = &b->config.conf;
@@ -156,8 +161,8 @@ static bool dockerfile_runs_whole(const struct build *b)
 		       !str_eq(conf->kaniko_image, json_get_str(b->w->env, "KANIKO_IMAGE")));
 }
 
-/* NULL: none may run. A team must not choose what runs beside the push password in
- * buildNamespace. */
+/* Returns the recipe to run, or NULL. In buildNamespace only a trusted recipe is allowed, because a
+ * team must not choose what runs next to the push password. */
 static const struct build_recipe *recipe_allowed(const struct build *b)
 {
 	const struct build_recipe *r = b->record.request.recipe;
@@ -165,8 +170,9 @@ static const struct build_recipe *recipe_allowed(const struct build *b)
 	return r && !b->config.conf.build_namespace ? r : build_recipe_trusted(b);
 }
 
-/* The kubelet notices the end of an init container up to a second late. But two containers have
- * twice the limits, which a team's quota may refuse, and a mgwToolkitImg may not know the pipe. */
+/* Reports whether compiling and pushing can run as parallel containers. That saves up to a second,
+ * which the kubelet needs to notice the end of an init container. But it doubles the limits, which
+ * a team's quota may refuse, and a custom mgwToolkitImg may not support the pipe between them. */
 static bool stages_can_overlap(const struct build *b)
 {
 	return b->config.conf.build_namespace &&
@@ -192,7 +198,8 @@ static struct job job_of(const struct build *b)
 		.plain_http = conf->registry.insecure,
 		.credentials = b->auth.push_config ? auth_push_secret(b).name : NULL,
 		.arguments = conf->kaniko_arguments,
-		/* Copies need the Job as their owner, so it waits for them. */
+		/* In buildNamespace the Job starts suspended, because it must exist before the
+		 * copies that it owns. */
 		.queued_at = queue_has_slot(b) && !conf->build_namespace ? 0 : b->w->now_s,
 		.config = b->config.fingerprint,
 		.ca = conf->registry.ca,
@@ -207,7 +214,8 @@ static struct job job_of(const struct build *b)
 	};
 }
 
-/* Saves a second reconcile. If a write fails, job_resume continues with the suspended Job. */
+/* Copies the inputs and resumes the Job in the plan that creates it, which saves a reconcile. If a
+ * write fails, job_resume continues later. */
 static void created_job_resume(const struct build *b, struct plan *p)
 {
 	const struct object job = { .ref = { KIND_JOB, b->config.ns, b->attempt.name },
@@ -223,7 +231,8 @@ static void created_job_resume(const struct build *b, struct plan *p)
 	result_started(&created, p);
 }
 
-/* The result about a queued Job follows in the next reconcile, because the Job may be refused. */
+/* Creates the Job. A queued Job is reported only in the next reconcile, because its creation may be
+ * refused. */
 static void job_create(const struct build *b, struct plan *p)
 {
 	const struct job j = job_of(b);
@@ -260,7 +269,8 @@ static void job_delete(struct plan *p, const struct object *job)
 		plan_delete(p, job->ref, meta_uid(job->json));
 }
 
-/* kaniko_finish deletes an unfinished Job, and the garbage collector that of an earlier API. */
+/* Frees the name of a Job by deleting it, if it is ours and finished. kaniko_finish deletes an
+ * unfinished one, and the garbage collector deletes that of an earlier API. */
 static void name_free(const struct build *b, struct plan *p, const struct object *job)
 {
 	if (job_is_ours(b, job) && !job_is_unfinished(b->arena, job->json))

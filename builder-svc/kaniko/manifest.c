@@ -13,7 +13,7 @@ enum {
 	KEEP_FINISHED_S = 3600,
 };
 
-/* Of the Job and of its pod: each says for which request it is. */
+/* Adds the annotations that identify the request, to the Job or to its pod. */
 static void annotate(struct arena *a, const struct job *j, struct json *annotations)
 {
 	json_set_str(a, annotations, ANNOTATION_IMAGE, j->request->image);

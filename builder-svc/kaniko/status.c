@@ -74,7 +74,8 @@ static const char *refusals_selector(struct arena *a, const struct object *job)
 
 /* ---- the Job ---- */
 
-/* A Job of no API of this name may never be deleted. */
+/* Reports whether an unrelated Job has this name. We must not delete it, so we need another
+ * name. */
 static bool name_is_foreign(const struct build *b, const char *name)
 {
 	const struct json *job = world_get(b->w, KIND_JOB, b->config.ns, name);
@@ -122,7 +123,8 @@ static void job_add(const struct build *b, struct job_status *s, struct object *
 		s->in_the_way = job;
 }
 
-/* A Job that was read by name goes before its entry in the list, which may be a moment old. */
+/* Collects the Jobs. One that was read by name takes precedence over its entry in the list, which
+ * may be stale. */
 static void jobs_read(const struct build *b, struct job_status *s)
 {
 	const struct world *w = b->w;
@@ -152,7 +154,7 @@ static bool pod_is_of_another_job(const struct json *pod, const struct json *job
 	return false;
 }
 
-/* The pods of an earlier Job of the same name remain for a while. */
+/* Returns the Job's pods, without those that an earlier Job of the same name has left. */
 static const struct world_list *pods_read(const struct build *b, const struct object *job)
 {
 	const struct world_list *all =

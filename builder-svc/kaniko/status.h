@@ -18,30 +18,31 @@ struct object;
 struct world_list;
 
 struct job_status {
-	/* The Job of that name was read. Without a request: the API's Jobs were listed. */
+	/* The Job of that name has been read or, without a request, the API's Jobs have been
+	 * listed. */
 	bool is_read;
 	const char *name;		 /* of the request's Job; NULL without a request */
-	const struct object *job;	 /* the request's Job; NULL: none */
+	const struct object *job;	 /* the request's Job, or NULL */
 	const struct object *in_the_way; /* another request's or API's Job of that name */
 	struct vec others;		 /* struct object *: this API's Jobs of other requests */
 
 	bool is_suspended;
-	const struct world_list *pods; /* NULL: not read */
-	const char *digest;	       /* that a pod has pushed; NULL: none */
-	const char *blocker;	       /* why no pod starts; NULL: one does, or it is too early */
+	const struct world_list *pods; /* NULL until they are read */
+	const char *digest;	       /* the digest that a pod has pushed, or NULL */
+	const char *blocker;	       /* why no pod starts, or NULL if no cause is known */
 	bool holds_slot;	       /* it runs, or waits for room on a node */
 };
 
 const struct job_status *job_status_read(const struct build *b);
 void job_status_need(const struct build *b, struct needs *n);
 
-/* What job_status_read returned for this build. */
+/* Returns the result of job_status_read for this build. */
 const struct job_status *job_status_of(const struct build *b);
 
 bool job_is_unfinished(struct arena *a, const struct json *job);
 bool job_is_complete(struct arena *a, const struct json *job);
 
-/* It belongs to this API, not to an earlier one of the same name. */
+/* Reports whether the Job belongs to this API, and not to an earlier one of the same name. */
 bool job_is_ours(const struct build *b, const struct object *job);
 
 #endif

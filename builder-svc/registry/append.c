@@ -16,7 +16,7 @@ enum {
 	MAX_REDIRECTS = 3,
 	MAX_PLATFORMS = 8,
 	WRITE_MS = 15 * 1000,
-	MIN_BYTES_PER_MS = 200, /* of a transfer */
+	MIN_BYTES_PER_MS = 200, /* the slowest transfer that does not time out */
 };
 
 struct push {
@@ -32,7 +32,7 @@ static int transfer_ms(size_t n)
 	return WRITE_MS + (int)(n / MIN_BYTES_PER_MS);
 }
 
-/* With the registry's own words: they name an immutable tag or a quota. */
+/* Sets an error that quotes the registry's message, which may name an immutable tag or a quota. */
 static bool response_refused(
 	const struct session *s, const struct http_response *r, const char *what, struct err *err)
 {
@@ -55,7 +55,8 @@ static bool response_refused(
 
 /* ---- reading the base ---- */
 
-/* reference: a tag, or a digest that the content must have. size 0: that of a manifest at most. */
+/* Fetches a manifest or blob by tag or digest, and verifies the digest. If size is 0, the size
+ * limit for manifests applies. */
 static bool content_get(struct session *s, struct arena *a, const char *kind, const char *reference,
 	size_t size, struct blob *ret, struct err *err)
 {
@@ -119,7 +120,8 @@ static const struct json *described_get(
 
 /* ---- writing ---- */
 
-/* Sets *ret_location to where the blob has to be sent; NULL: the repository has it now. */
+/* Starts an upload. Sets *ret_location to the URL for the blob, or to NULL if the repository
+ * already has it. */
 static bool upload_start(
 	struct push *p, const char *query, const char **ret_location, struct err *err)
 {
@@ -168,7 +170,7 @@ static bool blob_upload(struct push *p, const struct blob *b, struct err *err)
 	       (!location || upload_finish(p, location, b, err));
 }
 
-static size_t copies; /* in progress, in all fibers */
+static size_t copies; /* the layer copies in progress, in all fibers */
 
 static bool copy_has_room(void)
 {
@@ -192,6 +194,8 @@ static bool layer_copy(
 	return ok;
 }
 
+/* Ensures that the target repository has a layer of the base, by a cross-repository mount or else
+ * by copying. */
 static bool layer_provide(struct push *p, const struct json *descriptor, struct err *err)
 {
 	const struct image *base = &p->order->base;
@@ -223,7 +227,7 @@ static bool layer_provide(struct push *p, const struct json *descriptor, struct 
 	return !location || layer_copy(p, digest, (size_t)size, location, err);
 }
 
-/* reference NULL: it gets no tag. */
+/* Uploads a manifest under a tag, or only under its digest if reference is NULL. */
 static bool manifest_put(struct push *p, const char *reference, const struct json *base,
 	const struct blob *b, struct err *err)
 {
@@ -277,16 +281,17 @@ static bool index_push(struct push *p, const struct json *base, struct blob *ret
 	return manifest_put(p, p->order->image.tag, base, ret, err);
 }
 
-/* A base in another registry is asked with TLS first, as Kaniko's --insecure-pull does. */
+/* Fetches the base's manifest. Another registry is tried with TLS first, as with Kaniko's
+ * --insecure-pull. */
 static const struct json *base_get(struct push *p, struct err *err)
 {
 	const struct append *o = p->order;
-	const bool is_beside = str_eq(o->base.host, o->image.host);
+	const bool is_same_host = str_eq(o->base.host, o->image.host);
 	const struct json *base;
 
-	p->from = session_new(p->arena, &o->base, o->plain_http && is_beside, o->base_login);
+	p->from = session_new(p->arena, &o->base, o->plain_http && is_same_host, o->base_login);
 	base = document_get(p, "manifests", o->base.tag, err);
-	if (base || !o->plain_http || is_beside || err->code != ERR_UNAVAILABLE)
+	if (base || !o->plain_http || is_same_host || err->code != ERR_UNAVAILABLE)
 		return base;
 	p->from = session_new(p->arena, &o->base, true, o->base_login);
 	return document_get(p, "manifests", o->base.tag, err);

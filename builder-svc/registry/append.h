@@ -1,7 +1,6 @@
-/* Pushes an image that is another one and one more file, by the OCI distribution specification.
- * If the base is an index, so is the result. Layers of the base are mounted where the registry
- * allows it, and otherwise copied.
- */
+/* Pushes a base image plus one file, following the OCI distribution specification. If the base is
+ * an index, so is the result. Layers of the base are mounted where the registry allows it, and
+ * otherwise copied. */
 #ifndef BUILDER_SVC_REGISTRY_APPEND_H
 #define BUILDER_SVC_REGISTRY_APPEND_H
 
@@ -16,14 +15,15 @@ struct append {
 	struct login base_login;
 	struct image image;
 	struct login login;
-	bool plain_http; /* of image; a base elsewhere may then do without TLS, too */
+	/* For the target; also lets a base in another registry fall back to HTTP. */
+	bool plain_http;
 	const char *path;
 	const char *content;
 	const struct json *labels;
 };
 
-/* Sets ret->digest. ERR_INVALID: the base cannot be pulled, or the registry refuses the image.
- * Other errors are those of registry_look. */
+/* Pushes the image and sets ret->digest. Fails with ERR_INVALID if the base cannot be pulled or the
+ * registry refuses the image, and otherwise like registry_look. */
 bool registry_append(struct arena *a, const struct append *order, struct registry_answer *ret,
 	struct err *err) MUST_CHECK;
 

@@ -1,4 +1,4 @@
-/* What the registry has answered about an image, and its form in world->observed. */
+/* The result of looking up an image in the registry, and its encoding in world->observed. */
 #ifndef BUILDER_SVC_REGISTRY_LOOKUP_H
 #define BUILDER_SVC_REGISTRY_LOOKUP_H
 
@@ -18,24 +18,24 @@ enum lookup_outcome {
 	LOOKUP_ANY = (1 << 5) - 1,
 };
 
-/* Of a builder that has builder-svc push. */
+/* The result of a push by builder-svc itself, for the builder `direct`. */
 struct push_outcome {
-	const char *digest; /* NULL: nothing was pushed */
+	const char *digest; /* NULL if nothing was pushed */
 	const char *error;
-	bool is_premature; /* the inputs are not those of the request yet */
+	bool is_premature; /* the inputs do not match the request yet */
 };
 
 struct lookup {
 	enum lookup_outcome outcome;
-	const char *digest; /* PRESENT */
+	const char *digest; /* set for LOOKUP_PRESENT */
 
-	/* FAILED: */
+	/* Set for LOOKUP_FAILED: */
 	const char *error;
 	bool is_denied;	       /* the credentials were refused */
 	bool is_untrusted;     /* the registry's certificate was refused */
-	int64_t retry_after_s; /* 0: the registry named no time */
+	int64_t retry_after_s; /* 0 unless the registry asked for a delay */
 
-	const char *token; /* of Amazon's, obtained for this reconcile; NULL: none */
+	const char *token; /* an ECR token obtained in this reconcile, or NULL */
 	int64_t token_expires_at;
 
 	struct push_outcome push;
@@ -43,7 +43,7 @@ struct lookup {
 
 struct json *lookup_encode(struct arena *a, const struct lookup *l);
 
-/* observed may be NULL. */
+/* Decodes world->observed, which may be NULL. */
 struct lookup lookup_decode(const struct json *observed);
 
 #endif

@@ -1,6 +1,5 @@
-/* An image with one more file, by the OCI image specification. No time is recorded, so equal inputs
- * give equal digests. Docker's media types are kept where the base image has them.
- */
+/* Adds one file to an image, following the OCI image specification. No time is recorded, so equal
+ * inputs give equal digests. Docker's media types are kept where the base image has them. */
 #ifndef BUILDER_SVC_REGISTRY_OCI_H
 #define BUILDER_SVC_REGISTRY_OCI_H
 
@@ -23,16 +22,17 @@ struct layer {
 
 struct blob blob_of(struct arena *a, const char *bytes, size_t n);
 
-/* "sha256:" and 64 digits. Accepts NULL. */
+/* Reports whether the text is "sha256:" and 64 hex digits. Accepts NULL. */
 bool digest_is_valid(const char *text);
 
-/* path: absolute, of less than 100 characters. */
+/* Packs one file into a layer. The path must be absolute and shorter than 100 characters. */
 struct layer oci_layer(struct arena *a, const char *path, const char *content);
 
-/* Of a manifest or an index. */
+/* Returns the media type of a manifest or an index. */
 const char *oci_media_type(const struct json *document);
 
-/* The base image's configuration and manifest, with the layer added. labels: an object. */
+/* These return the base image's configuration and manifest with the layer added. `labels` is a JSON
+ * object. */
 struct blob oci_config(struct arena *a, const struct json *base, const struct layer *layer,
 	const struct json *labels);
 struct blob oci_manifest(struct arena *a, const struct json *base, const struct blob *config,
@@ -40,10 +40,10 @@ struct blob oci_manifest(struct arena *a, const struct json *base, const struct 
 
 struct json *oci_descriptor(struct arena *a, const char *media_type, const struct blob *b);
 
-/* An entry of an index is an image, and not an attestation about one. */
+/* Reports whether an entry of an index is a Linux image, as opposed to an attestation. */
 bool oci_entry_is_image(const struct json *entry);
 
-/* entries: descriptors with a platform. */
+/* Builds an index from descriptors that each have a platform. */
 struct blob oci_index(struct arena *a, const struct json *base, const struct json *entries);
 
 #endif

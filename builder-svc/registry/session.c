@@ -96,7 +96,7 @@ static bool exchange(struct session *s, struct arena *a, struct http_request q, 
 
 /* ---- credentials ---- */
 
-static const char *basic(const struct session *s)
+static const char *basic_authorization(const struct session *s)
 {
 	char *pair;
 
@@ -130,7 +130,7 @@ static const char *token_url(const struct session *s, const struct challenge *c)
 	str_init(&url, s->arena, MAX_URL);
 	str_add(&url, c->realm);
 	str_addc(&url, strchr(c->realm, '?') ? '&' : '?');
-	/* A mount names two repositories. */
+	/* A cross-repository mount needs two scopes. */
 	for (const char *separator = ""; *scope; separator = "&") {
 		const size_t n = strcspn(scope, " ");
 
@@ -145,15 +145,16 @@ static const char *token_url(const struct session *s, const struct challenge *c)
 	return url.overflow ? NULL : url.ptr;
 }
 
-/* An identity token is exchanged by OAuth2, with the query as a form. */
+/* Calls the token service. An identity token is exchanged through OAuth2, with the query sent as a
+ * form. */
 static bool request_token(struct session *s, const struct challenge *c, const char *url,
 	struct http_response *ret, struct err *err)
 {
 	struct str form;
 
 	if (str_empty(s->login.identity_token))
-		return exchange(
-			s, s->arena, (struct http_request){ .url = url }, NULL, basic(s), ret, err);
+		return exchange(s, s->arena, (struct http_request){ .url = url }, NULL,
+			basic_authorization(s), ret, err);
 	str_init(&form, s->arena, MAX_BODY);
 	str_addf(&form, "%s&client_id=builder-svc&grant_type=refresh_token&refresh_token=",
 		url + strlen(c->realm) + 1);
@@ -162,12 +163,12 @@ static bool request_token(struct session *s, const struct challenge *c, const ch
 		NULL, NULL, ret, err);
 }
 
-static bool bearer(struct session *s, const struct challenge *c, const char **ret_authorization,
-	struct err *err)
+static bool bearer_authorization(struct session *s, const struct challenge *c,
+	const char **ret_authorization, struct err *err)
 {
 	const char *url = token_url(s, c);
 	struct http_response r;
-	const struct json *answer;
+	const struct json *body_json;
 	const char *token;
 
 	if (!url)
@@ -181,10 +182,10 @@ static bool bearer(struct session *s, const struct challenge *c, const char **re
 	if (r.status != 200)
 		return err_set(err, ERR_UNAVAILABLE,
 			"token service of registry %s answered HTTP %ld", s->image->host, r.status);
-	answer = json_parse(s->arena, r.body.ptr, r.body.len, err);
-	token = json_get_str(answer, "token");
+	body_json = json_parse(s->arena, r.body.ptr, r.body.len, err);
+	token = json_get_str(body_json, "token");
 	if (!token)
-		token = json_get_str(answer, "access_token");
+		token = json_get_str(body_json, "access_token");
 	if (str_empty(token) || strpbrk(token, "\r\n"))
 		return err_set(err, ERR_UNAVAILABLE, "token service of registry %s sent no token",
 			s->image->host);
@@ -200,10 +201,10 @@ static bool answer_challenge(
 
 	switch (c.scheme) {
 	case CHALLENGE_BASIC:
-		*ret_authorization = basic(s);
+		*ret_authorization = basic_authorization(s);
 		return *ret_authorization ? true : session_denied(s, err);
 	case CHALLENGE_BEARER:
-		return bearer(s, &c, ret_authorization, err);
+		return bearer_authorization(s, &c, ret_authorization, err);
 	case CHALLENGE_NONE:
 		break;
 	}

@@ -27,26 +27,29 @@ struct session {
 	struct login login;
 
 	struct http *http;
-	const char *authorization; /* of the last challenge */
+	const char *authorization; /* the header that answered the last challenge */
 	bool has_token;		   /* the token service has accepted the login */
-	/* Of the last failure: */
+	/* Details of the last failure: */
 	bool is_untrusted; /* the certificate was refused */
-	int retry_after_s; /* the registry limits the rate; 0: not so */
+	int retry_after_s; /* the delay after a 429, or 0 */
 };
 
-/* It ends with the arena. */
+/* Creates a session, which is closed when the arena is freed. */
 struct session *session_new(
 	struct arena *a, const struct image *image, bool plain_http, struct login login);
 
-/* path: below /v2/<repository>/. */
+/* Returns the URL for a path below /v2/<repository>/. */
 char *session_url(const struct session *s, const char *path);
 
-/* The URL in the response's Location; NULL: it has none. */
+/* Returns the absolute URL of the response's Location header, or NULL. */
 const char *session_location(const struct session *s, const struct http_response *r);
 
-/* header: one more than Authorization, or NULL. The response is allocated in a. A URL of another
- * host gets no credentials. ERR_DENIED: no login could be made. ERR_TIMEOUT, ERR_UNAVAILABLE: there
- * was no response, or a 429. */
+/* Sends a request with an optional extra header, and logs in if challenged. The response is
+ * allocated in `a`. Credentials are never sent to a URL of another host.
+ *
+ * Fails with ERR_DENIED if the login fails, and with ERR_TIMEOUT or ERR_UNAVAILABLE if there is no
+ * response or a 429.
+ */
 bool session_send(struct session *s, struct arena *a, struct http_request q, const char *header,
 	struct http_response *ret, struct err *err) MUST_CHECK;
 
