@@ -31,7 +31,7 @@ bool announcement_read(
 		return false;
 	if (!ret->ca)
 		return true;
-	/* In one spelling: a blank line more would build every API again. */
+	/* Normalize the PEM text, so that a change of whitespace does not affect every API. */
 	ret->ca = chain_pem(a, ret->ca, strlen(ret->ca), err);
 	return ret->ca || err_wrap(err, "ca.crt");
 }

@@ -13,14 +13,15 @@ enum {
 	MAX_PATCH = 24 * 1024, /* a condition's message has at most 32 KiB */
 };
 
-/* Where the issuer publishes its keys; NULL: only the user knows. */
-static const char *keys_of(const struct compiled *c, const struct security_entry *e)
+/* Returns the issuer's JWKS URL if the issuer is our portal, and otherwise NULL. */
+static const char *known_jwks_url(const struct compiled *c, const struct security_entry *e)
 {
 	return c->portal && str_eq(e->issuer, c->portal->issuer) ? c->portal->jwks_url : NULL;
 }
 
-/* The earlier form, fields directly in the spec, has none for the address of keys. */
-static struct json *as_list(
+/* Returns a patch operation that converts a flat spec to securityConfig, because the flat form has
+ * no field jwksURL. */
+static struct json *flat_spec_replace(
 	struct arena *a, const struct compiled *c, const struct security_entry *e, const char *url)
 {
 	struct json *entry = json_prune(json_format(a,
@@ -34,8 +35,8 @@ static struct json *as_list(
 			c->policy.deny)));
 }
 
-/* "spec.securityConfig[2]" → "/spec/securityConfig/2" (RFC 6901) */
-static const char *pointer(struct arena *a, const char *path)
+/* Converts "spec.securityConfig[2]" to the JSON Pointer "/spec/securityConfig/2" (RFC 6901). */
+static const char *pointer_from_path(struct arena *a, const char *path)
 {
 	char *p = arena_printf(a, "/%s", path);
 
@@ -47,10 +48,10 @@ static const char *pointer(struct arena *a, const char *path)
 	return p;
 }
 
-static void exchange(
+static void certificate_replace(
 	struct arena *a, struct json *patch, const struct security_entry *e, const char *url)
 {
-	const char *entry = pointer(a, e->path);
+	const char *entry = pointer_from_path(a, e->path);
 
 	json_add(patch, json_format(a, "{'op':'remove','path':%s}",
 				arena_printf(a, "%s/certificate", entry)));
@@ -58,28 +59,29 @@ static void exchange(
 				arena_printf(a, "%s/jwksURL", entry), url));
 }
 
-/* RFC 6902. An entry without keys may be refused, and gateways would keep the present one. */
-static struct json *patch(struct arena *a, const struct compiled *c, bool *ret_is_complete)
+/* Builds a JSON Patch (RFC 6902) that replaces each sample certificate with a jwksURL. Removal
+ * alone could make the entry invalid, and gateways would then keep the old key. */
+static struct json *patch_build(struct arena *a, const struct compiled *c, bool *ret_is_complete)
 {
 	struct json *list = json_array(a);
 
 	*ret_is_complete = true;
 	vec_foreach (const struct security_entry *, e, &c->compromised) {
-		const char *known = keys_of(c, e);
+		const char *known = known_jwks_url(c, e);
 		const char *url = known ? known : "URL";
 
 		*ret_is_complete = *ret_is_complete && known;
 		if (str_eq(e->path, "spec"))
-			json_add(list, as_list(a, c, e, url));
+			json_add(list, flat_spec_replace(a, c, e, url));
 		else
-			exchange(a, list, e, url);
+			certificate_replace(a, list, e, url);
 	}
 	return list;
 }
 
-/* In single quotes a shell takes everything as it is but their end, and who wrote the issuer's name
- * may be somebody else than who copies the command. */
-static const char *quoted(struct arena *a, const char *json)
+/* Quotes JSON for a shell. Single quotes inside are escaped, so that an issuer's name cannot inject
+ * commands into the line that an administrator copies. */
+static const char *shell_quote(struct arena *a, const char *json)
 {
 	struct str s;
 
@@ -91,7 +93,7 @@ static const char *quoted(struct arena *a, const char *json)
 		else
 			str_addc(&s, *c);
 	str_add(&s, "'");
-	return s.overflow ? "''" : s.ptr; /* which kubectl refuses */
+	return s.overflow ? "''" : s.ptr; /* kubectl refuses an empty patch */
 }
 
 struct check compromised_check(const struct world *w, const struct compiled *c)
@@ -104,7 +106,7 @@ struct check compromised_check(const struct world *w, const struct compiled *c)
 	if (c->compromised.n == 0)
 		return CHECK_NONE;
 	first = c->compromised.at[0];
-	text = quoted(w->arena, json_text(w->arena, patch(w->arena, c, &is_complete)));
+	text = shell_quote(w->arena, json_text(w->arena, patch_build(w->arena, c, &is_complete)));
 	return check_failed(w->arena, COND_KEY_COMPROMISED, REASON_PRIVATE_KEY_IS_PUBLIC,
 		PATIENCE_NONE,
 		"Secret \"%s\" has the default certificate of WSO2 API Manager. Its private key is "

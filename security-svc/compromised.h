@@ -1,5 +1,5 @@
-/* Condition KeyCompromised of a Security that trusts the sample certificate, with the command that
- * removes it. It is no part of Ready. */
+/* Sets the condition KeyCompromised if a Security trusts WSO2's sample certificate. Its message has
+ * the command that removes the certificate. It does not affect Ready. */
 #ifndef SECURITY_SVC_COMPROMISED_H
 #define SECURITY_SVC_COMPROMISED_H
 

@@ -20,7 +20,8 @@ static bool consumer_has_key(const struct json *consumer, const struct map *hash
 	return false;
 }
 
-/* With only the keys that its invalid entry still lists. NULL: there is none. */
+/* Returns a consumer's last valid form with only the keys that its invalid entry still lists, or
+ * NULL if no key is left. */
 static struct json *consumer_keep(
 	struct arena *a, const struct json *last, const struct map *invalid)
 {
@@ -64,7 +65,8 @@ static struct json *consumers_merge(
 	return merged;
 }
 
-/* NULL: the policy stays as it is. */
+/* Returns the live policy with the new deny list and consumers applied, or NULL to leave it
+ * unchanged. */
 static const char *policy_restrict(
 	struct arena *a, const struct json *live, const struct security *s)
 {

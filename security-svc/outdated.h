@@ -1,8 +1,9 @@
-/* The Secret of a Security that is not Ready.
+/* Updates the Secret of a Security that is not Ready.
  *
- * It keeps its issuers, keys and passwords. But a mistake elsewhere in the object must not keep a
- * caller in: the valid entries of `deny` are added to the last ones, and `consumers` applies, where
- * an invalid entry keeps its last valid form, with the keys that it still lists.
+ * The Secret keeps its last valid issuers, keys and passwords. Revocations still apply, so that a
+ * mistake elsewhere in the object cannot preserve a caller's access. Valid entries of `deny` are
+ * added to the previous ones, and `consumers` is updated. An invalid consumer keeps its last valid
+ * form, but only with the keys that it still lists.
  */
 #ifndef SECURITY_SVC_OUTDATED_H
 #define SECURITY_SVC_OUTDATED_H
@@ -10,8 +11,8 @@
 struct plan;
 struct security;
 
-/* Does nothing without a live Secret. Its annotation tells api-svc, which reads the Secret and not
- * the Security. */
+/* Applies the revocations, and annotates the Secret as outdated for api-svc, which does not read
+ * the Security. Does nothing if the Secret does not exist. */
 void outdated_secret_apply(struct plan *p, const struct security *s);
 
 #endif
