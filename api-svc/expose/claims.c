@@ -21,6 +21,7 @@ enum {
 	MAX_DEPTH = 8, /* each path above a base path costs a request to the API server */
 };
 
+/* Returns the name of the label that claims a path on a host. */
 static const char *claim_key(struct arena *a, const char *host, const char *path)
 {
 	char *text = arena_printf(a, "%s %s", host, path);
@@ -161,6 +162,8 @@ static bool claim_is_earlier(struct arena *a, const struct object *other, const 
 	return order < 0;
 }
 
+/* Finds an object with an earlier claim on the path for which `counts` returns true. is_above means
+ * that the path is an ancestor of ours, where only other namespaces are rivals. */
 static bool find_rival(const struct inputs *in, const struct route *r, const char *path,
 	bool is_above, bool (*counts)(const struct inputs *, const struct object *),
 	struct rival *ret)

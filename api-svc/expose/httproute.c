@@ -27,8 +27,8 @@ bool httproute_calls_http(const struct inputs *in)
 	return str_eq(in->conf.http_route.port, "http");
 }
 
-/* Under allowedHosts, "any host" is not shared, because a route without a host would also get calls
- * for the hosts of other namespaces. */
+/* Returns the host that all APIs share. Under allowedHosts, "any host" is not shared, because a
+ * route without a host would also get calls for the hosts of other namespaces. */
 const char *httproute_common_host(const struct inputs *in)
 {
 	if (in->conf.http_route.host)

@@ -15,7 +15,7 @@ bool ingress_is_wanted(const struct inputs *in)
 	return in->conf.mode == OPERATOR_INGRESS || in->api.ingress_hostname;
 }
 
-/* httpsOnly closes the http port of a load balancer. */
+/* Returns whether the Ingress calls the http port, which httpsOnly closes on a load balancer. */
 bool ingress_calls_http(const struct inputs *in)
 {
 	return str_eq(in->conf.ingress.port, "http") &&
@@ -27,7 +27,7 @@ bool ingress_calls_https(const struct inputs *in)
 	return ingress_is_wanted(in) && !ingress_calls_http(in);
 }
 
-/* Passthrough is recognised by annotations such as
+/* Returns true unless an annotation enables TLS passthrough, such as
  * "nginx.ingress.kubernetes.io/ssl-passthrough". */
 bool ingress_ends_tls(const struct inputs *in)
 {

@@ -52,7 +52,8 @@ static const char *route_name(struct arena *a, const char *stem, const char *pat
 	return arena_printf(a, "%.200s-%.8s", stem, sha256_hex(a, path, strlen(path)));
 }
 
-/* With TLS passthrough the router sees only the server name, so the Route has no path. */
+/* Builds the Route for one base path. With TLS passthrough the router sees only the server name, so
+ * the Route has no path. */
 struct route openshift_route_make(const struct inputs *in, const char *const *path, size_t n UNUSED)
 {
 	struct arena *a = in->arena;

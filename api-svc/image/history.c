@@ -32,8 +32,8 @@ static const struct json *entry_of_image(const struct inputs *in)
 		       : NULL;
 }
 
-/* A rollback uses the saved documents, because the former image needs the Securities and backends
- * that they name. */
+/* Detects a rollback and switches to the saved documents, because the former image needs the
+ * Securities and backends that they name. */
 void history_read(struct inputs *in)
 {
 	in->rollback = in->api.image ? entry_of_image(in)

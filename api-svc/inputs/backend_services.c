@@ -170,6 +170,8 @@ void backend_services_need(const struct inputs *in, struct needs *n)
 	}
 }
 
+/* Returns whether a Service that was not found is really missing, rather than unreadable or an
+ * external host. */
 static bool absence_is_certain(const struct inputs *in, const struct service_host *h)
 {
 	const struct world_list *sample = namespace_sample(in, h->ref.ns);

@@ -47,7 +47,7 @@ static const char *ignored_objects(struct arena *a, const struct inputs *in)
 	return left_out > 0 ? arena_printf(a, "%s and %zu more", s.ptr, left_out) : s.ptr;
 }
 
-/* A reconcile that compiled nothing keeps the stored warnings. */
+/* Returns the condition. A reconcile that compiled nothing keeps the stored warnings. */
 struct check warnings_check(const struct inputs *in)
 {
 	const struct json *before = status_condition(in->world->root, COND_DOCUMENT_WARNINGS);

@@ -81,7 +81,7 @@ void clients_need(const struct inputs *in, struct needs *n)
 		need_input(n, KIND_SECRET, in->ns, CLIENT_TRUST_SECRET);
 }
 
-/* The mount is optional. Without the Secret the gateway runs, and trusts no client. */
+/* Mounts the Secret as optional. Without it the gateway runs, and trusts no client. */
 void clients_fill(const struct inputs *in, struct pod *pod)
 {
 	if (in->scan.asks_for_client_certificates)

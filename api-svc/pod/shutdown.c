@@ -50,8 +50,9 @@ static int variable_seconds(const struct inputs *in, const char *name)
 	return seconds_read(name, variable_text(in, name));
 }
 
-/* With externalTrafficPolicy Local the pod has to accept for longer, because a load balancer sends
- * connections to the old pod's node until its health checks of that node have failed. */
+/* Returns how long a pod accepts connections and then drains them. With externalTrafficPolicy Local
+ * the pod has to accept for longer, because a load balancer sends connections to the old pod's node
+ * until its health checks of that node have failed. */
 struct shutdown shutdown_of(const struct inputs *in)
 {
 	struct shutdown s = { variable_seconds(in, VARIABLE_ACCEPT),

@@ -25,6 +25,7 @@ static bool value_is_known(const struct api_env *e)
 	return !strstr(e->value, "$(");
 }
 
+/* Looks up a variable for contract_override, and records that a gateway would read it. */
 static const char *variable_get(const void *self, const char *name)
 {
 	const struct lookup *l = self;

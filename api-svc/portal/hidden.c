@@ -105,6 +105,7 @@ static void references_mark(struct filter *f, const struct json *v, bool as_used
 			references_mark(f, child, as_used, queue);
 }
 
+/* Marks all components that can be reached from a value, either as used or as hidden. */
 static void closure_mark(struct filter *f, const struct json *from, bool as_used)
 {
 	struct vec queue = { 0 };

@@ -49,8 +49,8 @@ static int attempt_at(int64_t age_s)
 	return attempt;
 }
 
-/* The annotation keeps the mark before this one, because a stage and a file may both be awaited.
- * The uid keeps the apply from creating a pod that was just deleted. */
+/* Writes a new mark into the pod's annotation. The previous mark is kept, because a stage and a
+ * file may both be awaited. The uid keeps the apply from creating a pod that was just deleted. */
 void refresh_pod(struct plan *p, const struct report *r, const char *version, int64_t since_s)
 {
 	struct arena *a = p->arena;

@@ -171,6 +171,7 @@ static const struct toolkit_security *security_of_name(
 	return s || n->is_of_policy ? s : security_find(in, scheme_object_name(a, n->name));
 }
 
+/* Finds the Security of one name, and falls back to the default Security where that is allowed. */
 static void name_resolve(struct reader *r, const struct toolkit_inputs *in, struct model_name *n)
 {
 	n->security = security_of_name(r->a, in, n);

@@ -53,6 +53,8 @@ static enum nullness alternatives_nullness(struct reader *r, const struct json *
 	return all;
 }
 
+/* Returns whether a schema allows null, following $ref and compositions for at most *steps
+ * schemas. */
 static enum nullness schema_nullness(struct reader *r, const struct json *s, int *steps)
 {
 	const char *ref = json_get_str(s, "$ref");
@@ -118,6 +120,8 @@ static const struct json *null_list_find(const struct vec *parts, size_t *ret)
 	return NULL;
 }
 
+/* Replaces a list of the alternatives X and null by the parts of X, unless the other schema also
+ * has an alternative for null. */
 static struct vec parts_unwrap(struct reader *r, const struct vec *parts, const struct vec *others)
 {
 	size_t at, unused;

@@ -137,6 +137,8 @@ static void keyword_move(struct arena *a, struct widening *k, const char *keywor
 	vec_add(a, &k->removed, arena_dup(a, keyword));
 }
 
+/* Adds the new values' types to `type`. An overlay appends to a list, but has to remove a single
+ * type before it can replace it. */
 static void type_widen(struct writer *w, struct widening *k)
 {
 	const struct json *type = json_get(k->schema, "type");
@@ -219,6 +221,8 @@ static void keywords_widen(struct writer *w, struct widening *k)
 		json_set(a, k->update, "anyOf", any);
 }
 
+/* Writes the actions that make the schema at `path` accept the values, including its allOf
+ * parts. */
 static void values_admit(
 	struct writer *w, const char *path, const struct json *schema, unsigned int values)
 {

@@ -233,6 +233,8 @@ static const char *cause_describe(const struct learner *l, const char *operation
 		member ? ", with the member " : "", member ? site_quote(l->a, member) : "");
 }
 
+/* Decides what to do about a cause. A safe correction becomes an action, and anything else a note
+ * for review. */
 static struct lesson *lesson_new(
 	struct learner *l, const char *operation, int status, const struct json *cause)
 {
@@ -261,6 +263,8 @@ static struct lesson *lesson_new(
 	return lesson;
 }
 
+/* Counts one cause of a violation. The decision for it is cached, because a log repeats few causes
+ * many times. */
 static void cause_read(
 	struct learner *l, const char *operation, int status, const struct json *cause)
 {
@@ -289,6 +293,8 @@ static void cause_read(
 
 /* ---- lines ---- */
 
+/* Adds a note for a call that the gateway could not route. Returns false if the call is outside the
+ * document's base path. */
 static bool refused_path_read(struct learner *l, const struct json *line, bool needs_slashes)
 {
 	AUTO(arena_auto) struct arena *scratch = arena_new();

@@ -119,6 +119,7 @@ static struct located step_take(
 	return resources_locate(all, s.resource, (struct place){ .path = "", .at = v });
 }
 
+/* Follows the logged schema location from root, and sets ret->schema and ret->use. */
 static void steps_follow(
 	struct resources *all, const struct json *root, struct vec steps, struct site *ret)
 {

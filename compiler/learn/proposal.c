@@ -12,6 +12,7 @@ struct json *proposal_update(
 	return json_format(r->a, "{'target':%s,'update':%j}", site_path(r->a, r->root, at), update);
 }
 
+/* Returns an action that adds a media type to the operation's request body. */
 static struct json *type_declare(const struct reader *r, const struct model_operation *op,
 	const char *type, const struct json *schema)
 {

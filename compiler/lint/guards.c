@@ -50,6 +50,7 @@ static void loss_warn(struct reader *r, struct place lost, const char *guard, st
 			guard, place_settle(r, by).path);
 }
 
+/* Returns the name of a guard in a weaker source's member that `kept` does not have, or NULL. */
 static const char *member_lacking(
 	struct arena *a, const char *field, const struct json *member, const struct json *kept)
 {
@@ -163,6 +164,7 @@ static bool body_is_enforced(const struct model *m, const struct model_operation
 	       validation_of(&m->contract, &op->contract).requests == VALIDATION_ENFORCE;
 }
 
+/* Describes a guard of the sibling that the wildcard operation lacks, or returns NULL. */
 static const char *guard_lacking(
 	struct model *m, const struct model_operation *sibling, const struct model_operation *wild)
 {

@@ -54,6 +54,7 @@ bool misplaced_warn(struct reader *r, struct place p)
 	return true;
 }
 
+/* Searches below p for settings. is_read means that p's own members are a valid place for them. */
 static void children_check(struct reader *r, struct place p, bool is_read)
 {
 	size_t i = 0;

@@ -32,6 +32,7 @@ static void opened_by_root_warn(struct reader *r, struct place p)
 		"add x-wso2-disable-security: false to the operation");
 }
 
+/* Warns of security settings that have no effect because the operation is open. */
 static void open_operation_check(struct reader *r, const struct model_operation *op)
 {
 	const struct place type = place_get(r, op->place, "x-auth-type");

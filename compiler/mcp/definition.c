@@ -190,6 +190,8 @@ static bool form_is_possible(const struct maker *k, const struct model_parameter
 	return is_listed && !str_eq(json_get_str(p->place.at, "type"), "file");
 }
 
+/* Adds a parameter as an argument. One that a tool cannot send is skipped, and sets k->why if it is
+ * required form data. */
 static void parameter_add(struct maker *k, const struct model_parameter *p)
 {
 	struct mcp_argument arg = { .name = p->name,

@@ -82,6 +82,7 @@ enum keyword_kind {
 	KEYWORD_SCHEMAS,
 };
 
+/* Decides whether a keyword is dropped, copied as a value, or exported as subschemas. */
 static enum keyword_kind keyword_kind(const struct export *e, const struct json *member)
 {
 	static const char *const of_shape[] = { "enum", "const" };
@@ -205,6 +206,7 @@ static struct target *target_of(struct export *e, struct located s)
 	return t;
 }
 
+/* Counts the schemas and the uses of each $ref target, which decide later whether it is inlined. */
 static void schema_count(struct export *e, struct located s)
 {
 	struct target *t;
@@ -250,6 +252,8 @@ static struct json *part_write(struct export *e, struct located s, int depth)
 	return to;
 }
 
+/* Reserves a unique name in $defs for the target, and returns it. export_finish writes the
+ * schema. */
 static const char *target_define(struct export *e, struct target *t)
 {
 	const char *slash = strrchr(t->ref, '/');
@@ -425,6 +429,7 @@ static struct json *reference_write(struct export *e, struct target *t, struct j
 	return to;
 }
 
+/* Translates `nullable` to a list of types, or to an anyOf if other keywords would refuse null. */
 static struct json *null_allow(struct export *e, struct json *schema)
 {
 	const char *type = json_get_str(schema, "type");

@@ -27,6 +27,7 @@ struct entries {
 	const char *syntax_error; /* of the first entry that is meant as YAML or JSON */
 };
 
+/* Implements file_finder. It refuses two different paths that map to the same entry. */
 static struct toolkit_document *entry_find(void *arg, const char *path, const char **ret_problem)
 {
 	struct entries *all = arg;

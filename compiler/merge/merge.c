@@ -454,6 +454,8 @@ static struct json *children_copy(struct merge *m, struct node n, enum kind kind
 	return copy;
 }
 
+/* Returns whether a reference is replaced by its target. For schemas that happens only where a
+ * component is declared by nothing but a $ref. */
 static bool target_is_copied(
 	const struct merge *m, struct node n, struct node target, enum kind kind)
 {
@@ -508,6 +510,7 @@ static struct json *tree_copy(struct merge *m)
 	return tree;
 }
 
+/* Returns whether the document refers to another file, and so needs merging. */
 static bool value_names_file(struct merge *m, const struct json *v)
 {
 	const struct node ref = { m->root, json_get(v, "$ref") };

@@ -222,6 +222,8 @@ static bool filter_parse(struct parser *p, struct expression *ret)
 	return ok;
 }
 
+/* Parses a comparison, or a test or parenthesized filter that may be negated. Without "!", the
+ * latter two become an AND with one operand. */
 static bool condition_parse(struct parser *p, struct expression *ret)
 {
 	struct expression *left = operand_add(p, ret);
@@ -240,6 +242,7 @@ static bool condition_parse(struct parser *p, struct expression *ret)
 	return value_check(p, left) && operand_parse(p, right) && value_check(p, right);
 }
 
+/* Parses a list of operands that are joined by "||" or by "&&", depending on `kind`. */
 static bool junction_parse(struct parser *p, enum expression_kind kind, struct expression *ret)
 {
 	ret->kind = kind;
@@ -255,6 +258,7 @@ static bool junction_parse(struct parser *p, enum expression_kind kind, struct e
 
 /* ---- segments ---- */
 
+/* Parses an index or start:end:step. The value `beyond` marks an omitted bound. */
 static bool slice_parse(struct parser *p, struct selector *ret)
 {
 	const int64_t beyond = MAX_INTEGER + 1;

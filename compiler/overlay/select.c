@@ -273,6 +273,8 @@ static void selector_apply(struct walk *w, const struct selector *s,
 	}
 }
 
+/* Applies segment s and its successors to a node. A node that passes the last segment is a
+ * match. */
 static void segment_apply(
 	struct walk *w, const struct query_segment *s, struct jsonpath_node at, struct matches *ret)
 {

@@ -156,6 +156,8 @@ static bool subtypes_warn(struct reader *r, struct place schema)
 
 /* ---- values ---- */
 
+/* Lets a value select a schema. The higher rank wins, and after a tie the value selects no single
+ * schema. */
 static void selection_add(struct reading *d, const char *value, struct located schema, int rank)
 {
 	struct selection *s = map_get(&d->by_value, span_of(value));

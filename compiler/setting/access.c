@@ -131,6 +131,8 @@ static void securities_put(
 			CONTRACT_MAX_REQUIREMENTS);
 }
 
+/* Gives the operation its own copy of `security`, with the API's Securities and its rules'
+ * scopes. */
 static void operation_apply(struct model *m, struct model_operation *op)
 {
 	const struct model_security *own = op->security;

@@ -13,6 +13,8 @@ enum {
 	DEFAULT_EJECTION_S = 30,
 };
 
+/* Reads a backend that has either a `url`, which must contain "://", or a `targetEndpoint`, which
+ * must not. */
 static struct model_target *target_read(const struct setting *s, struct place entry)
 {
 	const struct place url = place_get(s->r, entry, "url");

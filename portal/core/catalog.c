@@ -203,6 +203,7 @@ struct json *entry_settings(struct arena *a, const struct entry *e)
 		e->successor ? e->successor : "");
 }
 
+/* Returns a publisher's override, or the declared value if that has changed since. */
 static const struct json *setting_in_force(const struct entry *e, const char *name)
 {
 	const struct json *declared = json_get(e->declared, name);
@@ -235,6 +236,7 @@ struct gathering {
 	struct vec imported;
 };
 
+/* Decodes one PortalAPI and adds it to the running or the imported entries. */
 static bool gather(void *arg, const char *text, size_t n)
 {
 	struct gathering *g = arg;

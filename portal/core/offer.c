@@ -240,6 +240,8 @@ static void paths_clear_security(struct rewrite *r, struct json *paths)
 		}
 }
 
+/* Sets an operation's security. The first secured operation provides the document's default, and
+ * others get their own only if it differs. */
 static void operation_set_security(
 	struct rewrite *r, struct json *document, const struct json *operation)
 {

@@ -21,7 +21,8 @@ enum {
 
 /* ---- clients ---- */
 
-/* The id has the form that WSO2's clients expect: 28 characters [A-Za-z0-9_] that end in "a". */
+/* Derives an id of the form that WSO2's clients expect: 28 characters [A-Za-z0-9_] that end in
+ * "a". */
 char *rest_client_id(struct txn *t, const char *user, const char *name)
 {
 	char *mac = seal_mac(
@@ -130,6 +131,8 @@ static void grants_halve(struct txn *t, struct vec *own)
 	own->n = kept;
 }
 
+/* Stores a grant's mark, unless the grant has ended. A user with too many marks loses the older
+ * half of their grants. */
 static bool grant_set_mark(struct txn *t, const struct json *grant, int64_t value)
 {
 	struct mark added = { json_get_str(grant, "grant"), value, json_get_int(grant, "end", 0),

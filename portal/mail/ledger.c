@@ -46,6 +46,7 @@ bool ledger_open(struct txn *t, struct ledger *ret)
 	return true;
 }
 
+/* Increments one of today's counters, or returns false if it has reached max. */
 static bool count_take(struct ledger *l, const char *key, int64_t max)
 {
 	const int64_t n = json_get_int(l->counts, key, 0);

@@ -60,6 +60,8 @@ static bool subject_is_plain(const char *text)
 	return strlen(text) <= MAX_PLAIN_SUBJECT && !strstr(text, "=?");
 }
 
+/* Writes the Subject header, as encoded words unless it is short and plain. A word never ends
+ * inside a UTF-8 character. */
 static void subject_add(struct str *s, const char *text)
 {
 	str_add(s, "Subject:");

@@ -27,6 +27,8 @@ static bool group_has_application(const struct txn *t, const char *group)
 	return is_found;
 }
 
+/* Returns whether the group matters to the portal: it grants a role, may see an API, or owns an
+ * application. */
 static bool is_known(const struct txn *t, const struct provider *p, const char *group)
 {
 	if (list_has(p->admins, group) || list_has(p->publishers, group) ||
@@ -50,6 +52,8 @@ static struct vec groups_of(struct txn *t, const struct provider *p, const struc
 	return one;
 }
 
+/* Keeps as many groups as fit into a cookie. The first pass takes the known groups, and the second
+ * the rest. */
 static struct json *groups_select(struct txn *t, const struct provider *p, const struct vec *groups)
 {
 	struct json *kept = json_array(t->arena);

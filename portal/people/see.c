@@ -1,3 +1,4 @@
+/* Decides which APIs a caller may see. people.h describes the rules. */
 #include "lib/base/str.h"
 #include "portal/core/catalog.h"
 #include "portal/core/plans.h"

@@ -230,7 +230,8 @@ static const char *user_resolve(struct txn *t, const struct provider *p, const s
 	return user;
 }
 
-/* Entra ID sends a reference instead of more than 200 groups (OpenID Connect Core 1.0, 5.6.2). */
+/* Returns whether the provider left the groups out. Entra ID sends a reference instead of more than
+ * 200 groups (OpenID Connect Core 1.0, 5.6.2). */
 static bool groups_are_withheld(struct txn *t, const struct provider *p, const struct json *claims)
 {
 	return !openid_claim(t, claims, p->groups_claim) &&
@@ -265,6 +266,8 @@ static void binding_renew(struct txn *t, const struct provider *p, const struct 
 		binding_write(t, &b);
 }
 
+/* Completes a sign-in: binds the user name, updates the personal tokens, and sets the session's
+ * cookies unless the settings refuse the person. */
 static void begin_session(struct txn *t, const struct provider *p, const struct json *claims,
 	const char *id_token, const char *to)
 {

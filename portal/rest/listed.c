@@ -10,6 +10,7 @@
 #include "portal/core/txn.h"
 #include "portal/people/people.h"
 
+/* Returns whether the id is the entry's "<provider>-<name>-<version>". */
 static bool is_called(const struct entry *e, const char *id)
 {
 	const char *const parts[] = { e->provider, "-", e->title, "-", e->version };

@@ -1,3 +1,4 @@
+/* The REST handlers with which publishers list APIs, delete them and change their state. */
 #include <string.h>
 
 #include "lib/base/arena.h"

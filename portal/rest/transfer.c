@@ -1,3 +1,4 @@
+/* The REST handlers that import and export the projects of apictl. */
 #include "lib/api/name.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"

@@ -117,6 +117,7 @@ struct outbox *outbox_new(void)
 	return o;
 }
 
+/* Joins the thread, counts its results, and puts its unsent mails at the front of the queue. */
 static void batch_end(struct outbox *o, int64_t now_s)
 {
 	struct batch *b = &o->batch;
@@ -183,6 +184,7 @@ bool outbox_turn(struct outbox *o, int64_t now_s)
 	return !o->batch.arena && !STAILQ_EMPTY(&o->mails) && now_s >= o->due_s;
 }
 
+/* Moves the queued mails into the batch, and drops those from before since_s. */
 static void batch_fill(struct outbox *o, int64_t since_s)
 {
 	struct waiting *w;

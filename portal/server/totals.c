@@ -147,6 +147,7 @@ static bool mark_write(
 	return bus_write_one(x->bus, &r, err) || err->code == ERR_CONFLICT;
 }
 
+/* Marks the open month and the current one as incomplete. */
 static bool cursor_mark_gap(struct totals *x, struct arena *a, struct cursor *c, struct err *err)
 {
 	const char *month = month_of(a, now_s(x));
@@ -373,6 +374,7 @@ static const char *read_texts(struct totals *x, struct arena *a, struct txn_tota
 	return NULL;
 }
 
+/* Reads totals once fewer than MAX_READERS fibers are reading. */
 static void read_in_turn(void *self, struct arena *a, struct txn_totals *wanted)
 {
 	struct totals *x = self;

@@ -122,6 +122,8 @@ void site_api_usage(struct txn *t)
 
 /* ---- the callers that a change affects ---- */
 
+/* Lists a row's named clients of an operation, and attributes the remaining calls to the row's
+ * application. */
 static void clients_add(
 	struct arena *a, struct json *list, const struct json *row, const char *operation)
 {

@@ -23,8 +23,8 @@ enum {
 
 /* ---- ids ---- */
 
-/* After a revocation the key gets another id, so that one line of the denylist covers all its older
- * tokens. */
+/* Returns an id that changes after each revocation, so that one line of the denylist covers all its
+ * older tokens. */
 const char *access_key_id(struct txn *t, const struct application *app, enum key_type type)
 {
 	const char *id = client_id(t->arena, app->id, type);

@@ -84,6 +84,8 @@ const char *month_add(struct arena *a, const char *stored, const struct vec *lin
 
 /* ---- the report ---- */
 
+/* Adds the counts of one owner and plan to their row. `known` finds a row by the hash of its
+ * initial content. */
 static void row_add(struct arena *a, struct map *known, struct vec *rows, const struct json *total,
 	const struct json *counts)
 {

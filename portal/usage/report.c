@@ -49,6 +49,7 @@ static void row_end(struct report *r)
 	arena_reset(r->row_arena);
 }
 
+/* Starts a new row unless the total belongs to the current row's API and application. */
 static void row_choose(struct report *r, const struct json *total)
 {
 	const char *api = json_get_str(total, "api");

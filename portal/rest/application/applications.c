@@ -1,3 +1,4 @@
+/* The REST handlers that list, create, change and delete applications. */
 #include <string.h>
 
 #include "lib/base/arena.h"

@@ -381,7 +381,7 @@ bool application_transfer(struct txn *t, struct application *app, const char *ow
 
 /* ---- subscriptions and keys ---- */
 
-/* A subscription's id begins with the application's id, so any replica finds it without an
+/* Adds a subscription. Its id begins with the application's id, so any replica finds it without an
  * index. */
 struct subscription *subscription_add(
 	struct txn *t, struct application *app, const struct entry *api, const struct json *plan)

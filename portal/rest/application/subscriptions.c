@@ -1,3 +1,4 @@
+/* The REST handlers with which subscribers and publishers manage subscriptions. */
 #include <string.h>
 
 #include "lib/base/arena.h"
@@ -223,7 +224,8 @@ static void add_subscriber(void *arg, const struct application *app, const struc
 	vec_add(all->arena, &all->ids, arena_dup(all->arena, app->id));
 }
 
-/* The loop continues past unread applications, so that all of them are read before the next run. */
+/* Deletes the subscriptions. The loop continues past unread applications, so that all of them are
+ * read before the next run. */
 bool subscribers_delete(struct txn *t, const char *api)
 {
 	struct subscribers all = { .arena = t->arena };
@@ -456,6 +458,8 @@ void rest_subscription_move(struct txn *t)
 
 /* ---- blocking and approving ---- */
 
+/* Blocks or unblocks a subscription. Blocking also declines a pending request, and unblocking
+ * approves a subscription that is on hold or was rejected. */
 static void change_status(struct txn *t, const char *status, bool is_block)
 {
 	const char *id = web_get(&t->request->query, "subscriptionId");

@@ -46,6 +46,7 @@ static bool mark_outlasts(const struct mark *x, const struct mark *y)
 	return x->expires_s == 0 || (y->expires_s != 0 && x->expires_s >= y->expires_s);
 }
 
+/* Returns whether x makes y redundant, because it matches y's id and lasts at least as long. */
 static bool mark_covers(const struct mark *x, const struct mark *y)
 {
 	if (!mark_outlasts(x, y))
@@ -166,6 +167,8 @@ static void family_collapse(struct txn *t, struct vec *list, struct family *f)
 	f->extra_lines = 0;
 }
 
+/* Collapses families into wildcards until the list fits, beginning with the owner who has the most
+ * extra lines. */
 static void list_compact(struct txn *t, struct vec *list)
 {
 	struct vec families = { .n = 0 };

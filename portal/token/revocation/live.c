@@ -111,6 +111,8 @@ static void add_suspended(void *arg, const struct application *app)
 	}
 }
 
+/* Adds a line for each subscription whose plan has changed, because existing tokens still name the
+ * former plan. */
 static void add_plans(struct draft *d, const char *text, size_t n)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
