@@ -61,7 +61,8 @@ LDLIBS      := $(shell pkg-config --libs libcurl libcrypto libssl libcjson yaml-
 CORE_LDLIBS := $(shell pkg-config --libs libcrypto libcjson yaml-0.1 lua5.4 expat zlib libpcre2-8 2>/dev/null) -lm
 
 # A component's sources are in its folder and in the sub-folders of that.
-below   = $(if $(wildcard $1),$(sort $(shell find $(wildcard $1) -name '$2')))
+folders = $(foreach f,$1,$(or $(wildcard $f),$(error the folder $f does not exist: correct its name in the makefiles)))
+below   = $(sort $(shell find $(call folders,$1) -name '$2'))
 src     = $(filter-out %/main.c,$(call below,$1,*.c))
 obj     = $(patsubst %.c,$B/obj/%.o,$1)
 lib_obj := $(call obj,$(foreach l,$(LIBS),$(call src,lib/$l))) $B/gen/proto/bus.pb-c.o

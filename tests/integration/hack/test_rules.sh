@@ -12,7 +12,7 @@ repository() {
 	git init -q
 	(cd "$TREE" && tar c Makefile .clang-format hack tests/tests.mk gateway/nginx/module.mk) | tar x
 	printf '/build/\n/hack/\n' >.gitignore
-	mkdir -p lib/base deploy
+	git -C "$TREE" ls-files -z | xargs -0 dirname | sort -u | xargs -d '\n' mkdir -p
 	echo 'int a;' >lib/base/a.h
 	printf '#!/bin/bash\necho "%s"\n' one >deploy/one.sh
 	git add .
@@ -40,16 +40,41 @@ test_only_what_changed_is_checked_again() {
 
 test_a_reason_or_code_that_the_manual_lacks_is_found() {
 	repository reasons
-	mkdir -p docs/reference/messages compiler
 	echo '#define REASON_A "ByMacro"' >lib/base/a.h
 	echo 'plan_event(p, "Warning", "ByCall", "%s is gone", "Secret");' >lib/base/a.c
 	echo 'reader_warn(r, "OfCompiler", p, "is ignored");' >compiler/a.c
 	echo 'Only a row counts: `ByMacro`' | tee docs/reference/messages/conditions.md >docs/reference/messages/documents.md
 	fails make -s check-messages >"$TMP/out"
-	same 'ByCall ByMacro OfCompiler' "$(sed -n 's/.*: \(\w*\) is not in docs.*/\1/p' "$TMP/out" | xargs)"
+	same 'ByCall ByMacro OfCompiler' "$(sed -n 's/.*: \(\w*\) is not in docs.*/\1/p' "$TMP/out" | sort | xargs)"
 	echo '| `ByMacro`, `ByCall` | cause | remedy |' >docs/reference/messages/conditions.md
 	echo '| `OfCompiler` | cause | remedy |' >docs/reference/messages/documents.md
 	make -s check-messages
+}
+
+test_a_missing_folder_of_sources_is_an_error() {
+	repository missing
+	make -s check-headers
+	mv gateway/hook gateway/renamed
+	fails make -s check-headers 2>"$TMP/out"
+	grep -F 'the folder gateway/hook does not exist' "$TMP/out"
+}
+
+test_a_circle_between_folders_is_found() {
+	repository circle
+	echo '#include "api-svc/inputs/b.h"' >api-svc/pod/a.c
+	echo '#include "api-svc/pod/d.h"' >api-svc/status/c.c
+	make -s check-layers
+	echo '#include "api-svc/status/f.h"' >api-svc/inputs/e.c
+	fails make -s check-layers >"$TMP/out"
+	grep -F 'api-svc/inputs/e.c includes api-svc/status/f.h' "$TMP/out"
+}
+
+test_a_circle_between_files_is_found() {
+	repository files
+	echo '#include "lib/base/b.h"' >lib/base/a.c
+	echo '#include "lib/base/a.h"' >lib/base/b.c
+	fails make -s check-layers >"$TMP/out"
+	grep -F 'lib/base/b.c includes lib/base/a.h' "$TMP/out"
 }
 
 run_tests
