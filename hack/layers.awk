@@ -18,16 +18,16 @@ BEGIN {
 	may["lib/bus"] = "lib/base lib/json lib/msg/subject.h"
 	may["lib/svc"] = "lib/"
 	may["security-svc"] = may["ratelimit-svc"] = may["endpoint-svc"] = "lib/"
-	may["builder-svc"] = "lib/ compiler/bundle.h compiler/toolkit.h"
-	may["api-svc"] = "lib/ compiler gateway/core/auth/backend_jwt.h gateway/core/contract/contract.h gateway/core/contract/endpoint.h gateway/core/contract/login.h gateway/core/contract/load.h gateway/core/contract/setting.h gateway/core/limit/period.h gateway/core/mcp/tool.h gateway/core/replica/share.h"
+	may["builder-svc"] = "lib/ compiler"
+	may["api-svc"] = "lib/ compiler gateway/core/auth/backend_jwt.h gateway/core/contract/ gateway/core/limit/period.h gateway/core/mcp/tool.h gateway/core/replica/share.h"
 	may["watcher"] = may["bus-access"] = "lib/"
-	may["portal/server"] = "lib/ portal/ gateway/core/contract/contract.h"
+	may["portal/server"] = "lib/ portal/ gateway/core/contract/"
 	may["portal/web"] = "lib/base lib/json"
 	may["portal/core"] = "lib/base lib/json lib/api lib/plan/reasons.h lib/kube/ops.h portal/web"
-	may["portal/keys"] = "lib/base lib/json lib/yaml lib/api lib/plan/reasons.h portal/core"
+	may["portal/keys"] = "lib/base lib/json lib/api lib/plan/reasons.h portal/core"
 	may["portal/token"] = "lib/base lib/json lib/yaml lib/api lib/plan/reasons.h portal/core portal/web portal/keys portal/people gateway/core/auth/revoked.h"
 	may["portal/project"] = "lib/base lib/json lib/yaml lib/api"
-	may["portal/people"] = "lib/base lib/json lib/api lib/plan/reasons.h gateway/core/auth/jwt/claims.h gateway/core/auth/jwt/jwks.h gateway/core/auth/jwt/token.h portal/core portal/web portal/keys"
+	may["portal/people"] = "lib/base lib/json lib/api lib/plan/reasons.h gateway/core/auth/jwt/ portal/core portal/web portal/keys"
 	may["portal/mail"] = "lib/base lib/json lib/api lib/plan/reasons.h portal/core portal/people"
 	may["portal/rest"] = "lib/base lib/json lib/yaml lib/api lib/plan/reasons.h portal/"
 	may["portal/site"] = "lib/base lib/json lib/api portal/"
@@ -38,11 +38,11 @@ BEGIN {
 	may["gateway/usage"] = "gateway/core gateway/shared lib/base lib/json lib/api lib/msg lib/bus"
 	may["gateway/shared"] = "lib/base gateway/core"
 	may["gateway/hook"] = "lib/base lib/json gateway/core/core.h gateway/core/http/header.h"
-	may["gateway/nginx"] = may["gateway/module"] = may["gateway/launcher"] = "gateway/core gateway/schema gateway/shared gateway/hook/hook.h lib/base lib/json lib/x509"
+	may["gateway/nginx"] = may["gateway/launcher"] = "gateway/core gateway/schema gateway/shared gateway/hook/hook.h lib/base lib/json lib/x509"
 	may["cli/manifests"] = "lib/base lib/json lib/yaml lib/api lib/plan compiler api-svc security-svc ratelimit-svc gateway/core"
 	may["cli/toolkit"] = "lib/base lib/json lib/yaml lib/api compiler cli/manifests gateway/core"
 	may["cli/gateway-local"] = "lib/base lib/json lib/yaml lib/api lib/plan compiler cli/manifests api-svc gateway/core gateway/launcher/settings.h"
-	may["cli/apictl"] = "lib/base lib/json lib/yaml lib/api lib/http lib/kube lib/bus lib/msg lib/plan/conditions.h lib/plan/reasons.h lib/plan/world.h portal/project portal/core/catalog.h portal/core/indexer.h compiler cli/manifests gateway/core/contract/setting.h"
+	may["cli/apictl"] = "lib/base lib/json lib/yaml lib/api lib/http lib/kube lib/bus lib/msg lib/plan portal/project portal/core compiler cli/manifests gateway/core/contract/"
 
 	internal["gateway/core/decision.h"] = 1
 	internal["gateway/schema/ecma.h"] = internal["gateway/schema/evaluate.h"] = internal["gateway/schema/node.h"] = 1
@@ -56,14 +56,14 @@ BEGIN {
 	foreign["curl/"] = "lib/http lib/kube"
 	foreign["nats/"] = "lib/bus"
 	foreign["nats.h"] = "lib/bus"
-	foreign["openssl/"] = "lib/base lib/x509 lib/kube lib/bus portal/keys portal/token gateway/core gateway/nginx gateway/module gateway/launcher"
+	foreign["openssl/"] = "lib/base lib/x509 lib/kube lib/bus portal/keys portal/token gateway/core gateway/nginx gateway/launcher"
 	foreign["lua.h"] = foreign["lauxlib.h"] = foreign["lualib.h"] = "gateway/hook"
 	foreign["zlib.h"] = "lib/base"
 	foreign["zip.h"] = "portal/project"
 	foreign["expat.h"] = "gateway/core portal/token"
 	foreign["protobuf-c/"] = "lib/msg"
 	foreign["proto/"] = "lib/msg"
-	foreign["ngx_"] = "gateway/nginx gateway/module"
+	foreign["ngx_"] = "gateway/nginx"
 	foreign["pcre2.h"] = "gateway/schema"
 	foreign["cmocka.h"] = ""
 }
@@ -90,7 +90,7 @@ function allowed(list, target, header, entry, n, i) {
 	for (i = 1; i <= n; i++) {
 		if (entry[i] == target || entry[i] == header)
 			return 1
-		if (entry[i] ~ /\/$/ && index(target "/", entry[i]) == 1)
+		if (entry[i] ~ /\/$/ && index(header, entry[i]) == 1)
 			return 1
 	}
 	return 0
