@@ -1,6 +1,7 @@
 #include "api-svc/image/build.h"
 
 #include "api-svc/expose/reach.h"
+#include "api-svc/image/known_faults.h"
 #include "api-svc/image/recipe.h"
 #include "api-svc/inputs/api_policies.h"
 #include "api-svc/inputs/definitions.h"
@@ -158,6 +159,17 @@ static bool image_has_these_documents(const struct inputs *in, const struct buil
 	return str_ends(name, arena_printf(in->arena, "-%.12s", b->input_hash));
 }
 
+/* Assumes that the image has the API's documents. They need not be valid, since nothing is built.
+ */
+static struct check unknown_image_check(
+	const struct inputs *in, const struct toolkit_inputs *inputs)
+{
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	struct toolkit_diagnostics ignored = { 0 };
+
+	return known_faults_check(in, toolkit_compile(scratch, inputs, &ignored));
+}
+
 void build_compile(struct inputs *in, struct build *ret)
 {
 	const struct toolkit_inputs inputs = build_inputs(in);
@@ -177,6 +189,7 @@ void build_compile(struct inputs *in, struct build *ret)
 	}
 	if (in->api.image && !is_own_build && in->image_stage_version == 1) {
 		api_policies_refuse_image(in);
+		ret->known_faults = unknown_image_check(in, &inputs);
 		return;
 	}
 	c = toolkit_compile(in->arena, &inputs, &in->diagnostics);
@@ -190,6 +203,7 @@ void build_compile(struct inputs *in, struct build *ret)
 		return;
 	reach_check(in, c);
 	ret->contract = c;
+	ret->known_faults = known_faults_check(in, c);
 	if (r->type != REGISTRY_NONE && r->repository)
 		ret->image = conf_image(in->arena, r, in->world->root_ref,
 			api_tag_base(in->arena, &in->api, version(in)), ret->input_hash);

@@ -32,6 +32,7 @@ struct build {
 	const struct build_recipe *recipe;
 	const char *input_hash;
 	const char *image; /* full name with tag; NULL: no registry is configured */
+	struct check known_faults;
 };
 
 /* The note on <api>-dockerfile, once there is one. */

@@ -14,6 +14,7 @@ enum {
 	STAGE_VERSION_POLICIES = 3,
 	STAGE_VERSION_DENY = 3, /* and consumers */
 	STAGE_VERSION_LIVE_PLANS = 4,
+	STAGE_VERSION_TRANSPARENT = 5, /* has none of the faults in known_faults.c */
 };
 
 /* The newest version of a stage that the API's image is known to read. is_own_build: the tag of

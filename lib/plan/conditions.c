@@ -47,6 +47,9 @@ static const struct condition_rule api[] = {
 	 * nodes. */
 	{ COND_BACKENDS_READY, REASON_SERVICE_NOT_FOUND, .role = ROLE_ADVISORY, .event = EVENT_ON_MESSAGE,
 	  .flags = SHOW_PROBLEM | SHOW_WARNING | SHOW_OBSTACLE, .title = "backends" },
+	/* This is not a warning, so that an upgrade of the operator fails no pipeline. */
+	{ COND_IMAGE_OUTDATED, .role = ROLE_ADVISORY, .event = EVENT_ON_MESSAGE, .flags = SHOW_PROBLEM,
+	  .failed_status = "True", .title = "old image" },
 	/* This is not a warning, because pipelines with --strict may rely on the default. */
 	{ COND_DEFAULT_SECURITY, .role = ROLE_ADVISORY, .event = EVENT_ON_REASON, .flags = SHOW_PROBLEM,
 	  .failed_status = "True", .title = "default security" },

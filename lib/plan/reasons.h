@@ -19,6 +19,7 @@
 #define COND_ACCESS_ENFORCED "AccessEnforced"	      /* False or absent */
 #define COND_KEYS_AVAILABLE "KeysAvailable"	      /* of issuers with a jwksURL */
 #define COND_KEY_COMPROMISED "KeyCompromised"	      /* True or absent */
+#define COND_IMAGE_OUTDATED "ImageOutdated"	      /* True or absent */
 #define COND_DEFAULT_SECURITY "DefaultSecurity"	      /* True or absent */
 #define COND_ROLLED_BACK "RolledBack"		      /* True or absent */
 #define COND_POLICY_APPLIED "PolicyApplied"	/* absent unless an APIPolicy selects the API */
@@ -81,6 +82,7 @@
 #define REASON_GATEWAY_UNREACHABLE "GatewayUnreachable"
 #define REASON_FETCH_FAILED "FetchFailed"
 #define REASON_SERVICE_NOT_FOUND "ServiceNotFound"
+#define REASON_KNOWN_FAULTS "KnownFaults"
 #define REASON_IMAGE_TOO_OLD "ImageTooOld"
 #define REASON_IMAGE_MISMATCH "ImageMismatch"
 #define REASON_CONTAINER_FAILED "ContainerFailed"
