@@ -119,7 +119,8 @@ void pod_memory_retired_set(size_t n)
 	retired = n;
 }
 
-/* nginx's threads block all signals, so the wait is not interrupted. */
+/* Locks or unlocks this worker's validation slot. nginx's threads block all signals, so the wait is
+ * not interrupted. */
 static void validation_lock_set(short type)
 {
 	const struct flock lock = { .l_type = type, .l_start = validation_slot, .l_len = 1 };

@@ -335,7 +335,7 @@ static bool is_iri_reference(struct span s)
 
 /* ---- others ---- */
 
-/* RFC 9562, section 4 */
+/* Checks a UUID (RFC 9562, section 4). */
 static bool is_uuid(struct span s)
 {
 	unsigned char n_hex = 0;
@@ -353,7 +353,7 @@ static bool is_uuid(struct span s)
 	       s.at[23] == '-';
 }
 
-/* RFC 6901 */
+/* Checks a JSON pointer (RFC 6901). */
 static bool is_json_pointer(struct span s)
 {
 	for (size_t i = 0; i < s.n; i++)
@@ -367,7 +367,7 @@ static bool is_relative_json_pointer(struct span s)
 	return (char_take(&s, "0") || digits_take(&s)) && (span_is(s, "#") || is_json_pointer(s));
 }
 
-/* RFC 4648, section 4 */
+/* Checks base64 with padding (RFC 4648, section 4). */
 static bool is_base64(struct span s)
 {
 	if (s.n % 4 != 0)

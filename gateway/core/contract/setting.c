@@ -18,7 +18,8 @@ enum {
 	MAX_DIGITS = 9,
 };
 
-/* The launcher writes these texts into nginx.conf, so none may contain its syntax. */
+/* Accepts only the variable's allowed characters. The launcher writes these texts into nginx.conf,
+ * so none may contain its syntax. */
 static bool text_is_valid(const struct setting_variable *s, const char *text)
 {
 	return *text && text[strspn(text, s->characters)] == '\0';

@@ -6,7 +6,7 @@
 
 #include "gateway/nginx/context.h"
 
-/* A step of the response. */
+/* Starts the slicing if the client is still sending. It is a step of response.c. */
 ngx_int_t unread_body_slice(ngx_http_request_t *r, struct ctx *ctx);
 
 #endif

@@ -12,7 +12,7 @@ bool usage_configure(ngx_conf_t *cf, struct apim *m);
 void usage_tell(ngx_http_request_t *r, struct apim *m, const struct ctx *ctx, ngx_uint_t status,
 	uint64_t ms);
 void usage_stop(struct apim *m);
-/* NULL if usage is not published. */
+/* Returns the counts, or NULL if usage is not published. */
 const struct usage_counts *usage_counts_of(const struct apim *m);
 
 #endif
