@@ -1,5 +1,5 @@
 # The manual as a site: make docs. hack/site/hooks.py takes the navigation from docs/README.md.
-site_name: API management for Kubernetes
+site_name: apim-operator
 site_dir: build/site
 strict: true
 exclude_docs: /adr/
