@@ -211,7 +211,7 @@ demo: ## a cluster, the operator, a managed API, a secured answer
 	$(Q)hack/demo.sh
 up: ## the same up to the running operator, with metrics-server and the NATS CLI
 	$(Q)hack/up.sh
-down: ## stop the local cluster and leave nothing behind
+down: ## stop the local cluster; installed packages, kernel modules and images are kept
 	$(Q)deploy/local/down.sh
 
 # ---- packages: docs/install.md ----
