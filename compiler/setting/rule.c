@@ -56,6 +56,12 @@ static bool match_read(struct model *m, struct model_rule *rule)
 	return true;
 }
 
+/* Reports whether a member of a rule is a setting. The others select the operations. */
+static bool member_is_setting(const struct json *member)
+{
+	return !str_eq(json_key(member), "match") && !str_eq(json_key(member), "optional");
+}
+
 /* `tool` and `validation` apply member by member. */
 static bool value_replaces(const struct json *later, const struct json *earlier)
 {
@@ -72,7 +78,7 @@ static void order_check(struct model *m, const struct model_rule *all)
 {
 	vec_foreach (const struct model_rule *, rule, &m->rules)
 		json_foreach (v, all->place.at)
-			if (!str_eq(json_key(v), "match") &&
+			if (member_is_setting(v) &&
 				value_replaces(v, json_get(rule->place.at, json_key(v))))
 				reader_warn(&m->reader, "InvalidRule",
 					place_get(&m->reader, rule->place, json_key(v)),
@@ -83,13 +89,17 @@ static void settings_check(struct model *m, const struct model_rule *rule)
 {
 	struct reader *r = &m->reader;
 	const struct place open = place_get(r, rule->place, "open");
+	const struct place optional = place_get(r, rule->place, "optional");
 
+	if (optional.at && !json_is_bool(optional.at))
+		reader_refuse(r, "InvalidRule", optional, "is %.60s, expected true or false",
+			json_text(r->a, optional.at));
 	json_foreach (v, rule->place.at)
-		if (!str_eq(json_key(v), "match") &&
+		if (member_is_setting(v) &&
 			!setting_has_field(m, json_key(v), EXTENSION_AT_OPERATION))
 			reader_refuse(r, "InvalidRule", place_member(r, rule->place, v),
 				"is not a setting of operations; check its spelling with kubectl explain api.spec.operations");
-	if (json_len(rule->place.at) < 2)
+	if (json_len(rule->place.at) < (optional.at ? 3 : 2))
 		reader_warn(r, "InvalidRule", rule->place,
 			"has no setting, and so no effect; add one such as scopes, or remove the rule");
 	if (json_is_true(open.at) && rule->tag)
@@ -199,7 +209,7 @@ static bool rules_are_kept(const struct model_operation *x, const struct model_o
 		json_foreach (v, rule->place.at) {
 			const struct json *other = rules_value(y, json_key(v));
 
-			if (!str_eq(json_key(v), "match") &&
+			if (member_is_setting(v) &&
 				!(other && json_equal(rules_value(x, json_key(v)), other)))
 				return false;
 		}
@@ -246,7 +256,7 @@ static const char *match_remedy(struct arena *a, const struct vec *models, const
 				if (meant)
 					return arena_printf(a, "did you mean \"%.200s\"?", meant);
 			}
-	return "write an operationId, \"GET /path\" without the base path, \"tag:NAME\" or \"*\", or remove the rule";
+	return "write an operationId, \"GET /path\" without the base path, \"tag:NAME\" or \"*\".";
 }
 
 void rules_check_matches(const struct vec *models)
@@ -261,14 +271,16 @@ void rules_check_matches(const struct vec *models)
 
 		vec_foreach (const struct model *, m, models)
 			n += ((const struct model_rule *)m->rules.at[i])->operations.n;
-		if (n > 0 || str_empty(json_str(match.at)))
+		if (n > 0 || str_empty(json_str(match.at)) ||
+			json_get_bool(rule->place.at, "optional", false))
 			continue;
 		/* A suggestion costs a pass over all operations, so only the first rule gets one.
 		 */
-		remedy = remedy ? "correct or remove the rule"
+		remedy = remedy ? "correct it."
 				: match_remedy(first->reader.a, models, json_str(match.at));
 		reader_refuse(&first->reader, "OperationNotFound", match,
-			"\"%.200s\" matches no operation; %s", json_str(match.at), remedy);
+			"\"%.200s\" matches no operation; %s If only some releases have the operation, set optional: true",
+			json_str(match.at), remedy);
 	}
 }
 
@@ -308,6 +320,9 @@ struct json *rules_resolve(struct arena *a, const struct json *fields, const str
 
 		if (json_is_object(copy) && !rule->is_for_all)
 			json_set(a, copy, "match", match_resolve(a, models, rule_i));
+		/* A resolved match may be empty, so older images need not know this member. */
+		if (json_get(copy, "optional"))
+			json_remove(copy, "optional");
 		json_add(rules, copy);
 	}
 	json_set(a, resolved, "operations", rules);

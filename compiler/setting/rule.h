@@ -27,7 +27,7 @@ void rules_match(struct model *m, struct model_operation *op);
 /* The rules give both operations the same settings. */
 bool rules_are_equal(const struct model_operation *x, const struct model_operation *y);
 
-/* Refuses each rule that matches no operation of any model. */
+/* Refuses each rule that matches no operation of any model, unless the rule is optional. */
 void rules_check_matches(const struct vec *models);
 
 /* A copy of the fields in which each `match` is resolved. NULL stays NULL. */

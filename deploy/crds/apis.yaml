@@ -246,6 +246,7 @@ spec:
                     required: [match]
                     properties:
                       match: {type: string, description: "An operationId, METHOD /path without the base path, tag:NAME, or * for all operations."}
+                      optional: {type: boolean, description: "The rule may match no operation. Use it for an operation that only some releases have."}
                       open: {type: boolean, description: "Callers need no credentials. true is refused with tag:NAME."}
                       scopes: {type: array, items: {type: string}, description: "Replace the document's scopes. Callers need all of them."}
                       claims:

@@ -343,6 +343,30 @@ static void a_rollback_hides_by_the_last_tags_of_its_image(void **state UNUSED)
 	}
 }
 
+static void an_optional_rule_guards_an_operation_that_comes_back(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = generated(a);
+
+	generate(s, "0.4.18", "orders");
+	served_settle(s);
+	served_says(s, "Accepted", "set optional: true");
+	served_spec(s, "{'operations':[{'match':'*','open':true},{'match':'tag:internal','optional':true,'hidden':true}]}");
+	served_settle(s);
+	served_says(s, "Ready", "True");
+	served_assert_lacks(s, served_status(s, "conditions"), "InvalidRule");
+	assert_non_null(strstr(served_stage(s), "\"match\":{}"));
+	generate(s, "0.4.17", "internal");
+	served_settle(s);
+	served_says(s, "Ready", "True");
+	assert_non_null(strstr(served_stage(s), "{\"/orders/v1\":[\"GET /audit\"]}"));
+	assert_null(strstr(served_stage(s), "optional"));
+	assert_non_null(strstr(served_stage(s), "\"version\":3")); /* as for any rule with "*" */
+	served_spec(s, "{'operations':[{'match':'status','optional':'yes','hidden':true}]}");
+	served_settle(s);
+	served_says(s, "Accepted", "optional: is \"yes\", expected true or false");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -362,6 +386,7 @@ int main(void)
 		cmocka_unit_test(a_promoted_image_keeps_its_settings_through_an_upgrade),
 		cmocka_unit_test(a_rollback_needs_an_image_with_settings),
 		cmocka_unit_test(a_rollback_hides_by_the_last_tags_of_its_image),
+		cmocka_unit_test(an_optional_rule_guards_an_operation_that_comes_back),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
