@@ -175,6 +175,15 @@ static bool budget_check(const struct application *k, struct reader *r, struct p
 		       MAX_BYTES >> 20, JSON_MAX_DEPTH);
 }
 
+/* Reports whether x-apim-multi-segment occurs anywhere in the value. */
+static bool value_has_mark(const struct json *v)
+{
+	json_foreach (member, v)
+		if (str_eq(json_key(member), EXTENSION_MULTI_SEGMENT) || value_has_mark(member))
+			return true;
+	return false;
+}
+
 /* only: the number of a document, or SIZE_MAX for all. False: the budget is exhausted. */
 static bool action_run(struct application *k, struct reader *r, struct place p, size_t only)
 {
@@ -192,6 +201,10 @@ static bool action_run(struct application *k, struct reader *r, struct place p, 
 		if (!k->drafts[i].root)
 			draft_init(&k->drafts[i], k->a, &k->documents[i], &k->budget);
 		n += action_apply(&action, &k->drafts[i]);
+		if (value_has_mark(action.update.at)) {
+			removed_note_marks(&k->drafts[i], k->drafts[i].root);
+			k->budget.steps -= (int64_t)k->drafts[i].n_values;
+		}
 		if (!budget_check(k, r, p))
 			return false;
 	}

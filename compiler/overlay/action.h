@@ -3,6 +3,7 @@
 #define COMPILER_OVERLAY_ACTION_H
 
 #include "compiler/openapi/reader.h"
+#include "lib/base/map.h"
 
 struct jsonpath;
 
@@ -29,6 +30,7 @@ struct draft {
 	struct json *root;
 	struct yaml_lines *lines;
 	size_t n_values;
+	struct map marked_paths; /* by shape; see removed_note_marks */
 };
 
 void draft_init(struct draft *d, struct arena *a, const struct toolkit_document *from,

@@ -17,6 +17,8 @@ struct served_path {
 	const char *key; /* of `paths` */
 	const char *shape;
 	unsigned int methods;
+	const char *multi_segment; /* the parameter that takes several segments, or NULL */
+	const char *reach; /* with multi_segment: the shape with a wildcard from that segment on */
 };
 
 struct served_paths {
@@ -33,23 +35,92 @@ static const char *template_of(struct arena *a, const char *key)
 	return template && contract_template_ok(template, &ignored) ? template : NULL;
 }
 
+/* Returns the segment, from 1, that contains the parameter, or 0 if it cannot span segments. */
+static uint32_t parameter_segment(struct arena *a, const char *template, const char *name)
+{
+	const char *at = name ? strstr(template, arena_printf(a, "{%s}", name)) : NULL;
+
+	return at && !str_ends(template, "/*") ? contract_template_segment(template, at) : 0;
+}
+
 /* ---- recording ---- */
+
+/* Returns the multi-segment parameter of a path item or an operation, or NULL if it has none. */
+static const char *multi_segment_find(
+	struct arena *a, const struct json *root, const struct json *owner, const char *template)
+{
+	json_foreach (v, strchr(template, '{') ? json_get(owner, "parameters") : NULL) {
+		const struct json *parameter = reference_followed(a, root, v);
+		const char *name = json_get_str(parameter, "name");
+
+		if (json_get_bool(parameter, EXTENSION_MULTI_SEGMENT, false) &&
+			parameter_segment(a, template, name) > 0)
+			return name;
+	}
+	return NULL;
+}
+
+/* Replaces the segments from the given one on with a wildcard. */
+static const char *shape_cut(struct arena *a, const char *shape, uint32_t segment)
+{
+	size_t n = 0;
+
+	while (--segment > 0)
+		n += 1 + strcspn(shape + n + 1, "/");
+	return arena_printf(a, "%.*s/*", (int)n, shape);
+}
+
+/* Reads a member of `paths`. Returns NULL if the gateway would not serve it. */
+static struct served_path *path_read(
+	struct arena *a, const struct json *root, const struct json *member)
+{
+	const struct reader r = { .has_query = true };
+	const struct json *item = reference_followed(a, root, member);
+	const char *template = template_of(a, json_key(member));
+	struct served_path *p = arena_alloc(a, sizeof(*p));
+
+	if (!template)
+		return NULL;
+	p->key = json_key(member);
+	p->shape = contract_template_shape(a, template);
+	p->multi_segment = multi_segment_find(a, root, item, template);
+	json_foreach (v, item) {
+		p->methods |= model_method_of(&r, json_key(v)) & (METHOD_OTHER - 1);
+		if (!p->multi_segment)
+			p->multi_segment = multi_segment_find(a, root, v, template);
+	}
+	if (p->multi_segment)
+		p->reach = shape_cut(a, p->shape, parameter_segment(a, template, p->multi_segment));
+	return p->methods ? p : NULL;
+}
+
+void removed_note_marks(struct draft *d, const struct json *root)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+
+	json_foreach (item, json_get(root, "paths")) {
+		const struct served_path *p = path_read(a, root, item);
+		struct served_path *kept;
+
+		if (!p || !p->multi_segment || map_get(&d->marked_paths, span_of(p->shape)))
+			continue;
+		kept = arena_alloc(d->a, sizeof(*kept));
+		*kept = *p;
+		kept->shape = arena_dup(d->a, p->shape);
+		kept->reach = arena_dup(d->a, p->reach);
+		map_set(d->a, &d->marked_paths, span_of(p->shape), kept);
+	}
+}
 
 static struct served_paths paths_of(struct arena *a, const struct json *root)
 {
-	const struct reader r = { .has_query = true };
 	struct served_paths all = { 0 };
 
 	json_foreach (item, json_get(root, "paths")) {
-		const char *template = template_of(a, json_key(item));
-		struct served_path *p = arena_alloc(a, sizeof(*p)), *twin;
+		struct served_path *p = path_read(a, root, item), *twin;
 
-		json_foreach (v, reference_followed(a, root, item))
-			p->methods |= model_method_of(&r, json_key(v)) & (METHOD_OTHER - 1);
-		if (!template || p->methods == 0)
+		if (!p)
 			continue;
-		p->key = json_key(item);
-		p->shape = contract_template_shape(a, template);
 		twin = map_get(&all.by_shape, span_of(p->shape));
 		if (twin) {
 			twin->methods |= p->methods;
@@ -77,9 +148,21 @@ static bool shape_takes(const char *wide, const char *shape, bool all)
 	return str_eq(wide, "/*") || (!*wide && !*shape);
 }
 
-/* An added path takes the calls, and no path of the original goes before it. */
+/* Reports whether a path of the original may take a call of the shape before the added path. */
+static bool path_precedes(const struct served_path *p, const char *shape, const char *added)
+{
+	if (shape_takes(p->shape, shape, false) && !shape_takes(p->shape, added, true))
+		return true;
+	return p->multi_segment && shape_takes(p->reach, shape, false) &&
+	       shape_takes(added, p->reach, true) &&
+	       contract_template_segment(p->shape, strchr(p->shape, '\0')) <
+		       contract_template_segment(shape, strchr(shape, '\0'));
+}
+
+/* Reports whether an added path takes all calls of the removed one, ahead of the original's paths.
+ */
 static bool path_is_replaced(struct draft *d, const struct served_paths *before,
-	const struct served_paths *after, const char *shape)
+	const struct served_paths *after, const struct served_path *removed)
 {
 	const char *added = NULL;
 
@@ -87,55 +170,95 @@ static bool path_is_replaced(struct draft *d, const struct served_paths *before,
 	if (d->budget->steps < 0)
 		return false;
 	vec_foreach (const struct served_path *, p, &after->list)
-		if (shape_takes(p->shape, shape, true) &&
+		if (shape_takes(p->shape, removed->shape, true) &&
 			!map_get(&before->by_shape, span_of(p->shape)) &&
 			(!added || shape_takes(added, p->shape, true)))
 			added = p->shape;
-	if (!added)
+	if (!added || (removed->multi_segment && !str_eq(added, removed->reach)))
 		return false;
 	vec_foreach (const struct served_path *, p, &after->list)
-		if (shape_takes(p->shape, shape, false) && !shape_takes(p->shape, added, true) &&
+		if (path_precedes(p, removed->shape, added) &&
 			map_get(&before->by_shape, span_of(p->shape)))
 			return false;
 	return true;
 }
 
-static int texts_compare(const void *x, const void *y)
+/* An entry is "GET /export", or {operation: "GET /files/{name}", multiSegment: name}. */
+static const char *entry_operation(const struct json *entry)
 {
-	return strcmp(*(const char *const *)x, *(const char *const *)y);
+	return span_of(json_str(json_is_object(entry) ? json_get(entry, "operation") : entry)).at;
+}
+
+static struct json *entry_make(struct arena *a, enum method method, const struct served_path *p)
+{
+	const char *operation = arena_printf(a, "%s %s", method_name(method), p->key);
+
+	if (!p->multi_segment)
+		return json_string(a, operation);
+	return json_format(a, "{'operation':%s,'multiSegment':%s}", operation, p->multi_segment);
+}
+
+static int entries_compare(const void *x, const void *y)
+{
+	return strcmp(entry_operation(*(const struct json *const *)x),
+		entry_operation(*(const struct json *const *)y));
 }
 
 void removed_record(struct draft *d, const struct json *original)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	const struct served_paths before = paths_of(a, original), after = paths_of(a, d->root);
-	struct vec routes = json_texts(a, json_get(d->root, EXTENSION));
-	const size_t n_given = routes.n;
+	struct json *list = json_array(d->a);
+	struct vec entries = { 0 };
 
+	removed_note_marks(d, original);
 	vec_foreach (const struct served_path *, p, &before.list) {
 		const struct served_path *left = map_get(&after.by_shape, span_of(p->shape));
+		const struct served_path *marked = map_get(&d->marked_paths, span_of(p->shape));
+		struct served_path removed = marked ? *marked : *p;
 
-		if (!left && path_is_replaced(d, &before, &after, p->shape))
+		if (!left && path_is_replaced(d, &before, &after, &removed))
 			continue;
+		/* The remaining operations keep the mark, and older images can read such an entry.
+		 */
+		if (left && left->multi_segment)
+			removed.multi_segment = NULL;
 		for (unsigned int m = METHOD_GET; m < METHOD_OTHER; m <<= 1)
 			if (p->methods & m && !(left && left->methods & m))
-				vec_add(a, &routes,
-					arena_printf(d->a, "%s %s", method_name((enum method)m),
-						p->key));
+				vec_add(a, &entries, entry_make(d->a, (enum method)m, &removed));
 	}
-	if (routes.n == n_given)
+	if (entries.n == 0)
 		return;
+	json_foreach (given, json_get(d->root, EXTENSION))
+		vec_add(a, &entries, json_dup(d->a, given));
 	/* The order of a document's paths must cause no build. */
-	qsort(routes.at, routes.n, sizeof(void *), texts_compare);
-	json_set(d->a, d->root, EXTENSION, json_of_texts(d->a, &routes));
+	qsort(entries.at, entries.n, sizeof(void *), entries_compare);
+	vec_foreach (struct json *, entry, &entries)
+		json_add(list, entry);
+	json_set(d->a, d->root, EXTENSION, list);
 }
 
 /* ---- hiding ---- */
 
+static void multi_segment_restore(
+	struct model *m, struct place entry, const char *template, struct model_path *p)
+{
+	struct reader *r = &m->reader;
+	const struct place name = place_get(r, entry, "multiSegment");
+	const uint32_t segment = parameter_segment(r->a, template, json_str(name.at));
+
+	if (segment == 0)
+		reader_refuse(r, "InvalidSetting", name,
+			"expected the name of a parameter of %.200s", template);
+	else if (!p->spanning)
+		p->spanning = segment;
+	stage_need_raise(&m->need, 5, "a removed operation with " EXTENSION_MULTI_SEGMENT);
+}
+
 static void route_hide(struct model *m, struct place at, struct map *by_shape)
 {
 	struct arena *a = m->reader.a;
-	const char *text = span_of(json_str(at.at)).at;
+	const char *text = entry_operation(at.at);
 	const size_t n = strcspn(text, " ");
 	const enum method method = method_parse(text, n);
 	const char *template = text[n] ? template_of(a, text + n + 1) : NULL;
@@ -160,6 +283,8 @@ static void route_hide(struct model *m, struct place at, struct map *by_shape)
 			return;
 	p->hidden |= method;
 	p->removed |= method;
+	if (json_is_object(at.at))
+		multi_segment_restore(m, at, template, p);
 }
 
 static int paths_compare(const void *x, const void *y)

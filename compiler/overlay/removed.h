@@ -7,6 +7,10 @@
 
 struct draft;
 
+/* Remembers which paths of the document have x-apim-multi-segment, in case an action removes them.
+ */
+void removed_note_marks(struct draft *d, const struct json *root);
+
 /* After all actions. Leaves out a path whose calls go to a path that the overlays have added. */
 void removed_record(struct draft *d, const struct json *original);
 

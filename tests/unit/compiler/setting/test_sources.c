@@ -358,6 +358,46 @@ static void a_removed_operation_is_hidden_unless_an_added_path_takes_it(void **s
 	}
 }
 
+#define PARAMETER(more) "parameters: [{name: p, in: path, schema: {type: string}" more "}]"
+#define MARKED PARAMETER(", x-apim-multi-segment: true")
+#define ANY "/*: {get: {}}, "
+
+static void a_removed_operation_hides_all_segments_of_its_parameter(void **state)
+{
+	static const char *const cases[][3] = {
+		{ ANY "'/f/{p}': {get: {" MARKED "}}", REMOVE("['/f/{p}']"), "hidden" },
+		{ ANY "'/f/{p}': {get: {}, " MARKED "}", REMOVE("['/f/{p}'].get"), "hidden" },
+		{ ANY "'/f/{p}': {get: {" MARKED "}, put: {}}", REMOVE("['/f/{p}'].get"),
+			"hidden" },
+		{ ANY "'/f/{p}/c': {get: {" MARKED "}}", REMOVE("['/f/{p}/c']"), "hidden" },
+		{ ANY "'/f/{p}': {get: {" PARAMETER("") "}}",
+			"{target: '$..parameters[0]', update: {x-apim-multi-segment: true}}, " REMOVE(
+				"['/f/{p}']"),
+			"hidden" },
+		{ ANY "'/f/{p}': {get: {" MARKED "}}", REMOVE("['/f/{p}']") ADD("/{x}/{y}"),
+			"hidden" },
+		{ "'/f/{p}': {get: {" MARKED "}}, /f/a/b/c: {get: {}}",
+			REMOVE("['/f/a/b/c']") ADD("/*"), "hidden" },
+		{ ANY "'/f/{p}': {get: {" MARKED "}}", REMOVE("['/f/{p}']") ADD("/f/*"),
+			"GET /f/*" },
+		{ ANY "'/f/{p}': {get: {}}", REMOVE("['/f/{p}']"), "GET /*" },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		const struct result r =
+			compiled(*state, (struct api){ { [OVERLAY] = cases[i][1] }, cases[i][0] });
+		struct core *core = core_new(r.contract, NULL);
+		struct verdict v;
+
+		core_decide(core, *state,
+			&(struct core_request){ METHOD_GET, span_of("GET"), span_of("/t/f/a/b/c"),
+				.header = header_is_absent },
+			&v);
+		assert_string_equal(v.operation ? v.operation->id : given(v.detail), cases[i][2]);
+		core_free(core);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -368,6 +408,7 @@ int main(void)
 		WITH_ARENA(only_a_merge_that_old_images_get_wrong_needs_a_new_one),
 		WITH_ARENA(a_wildcard_that_is_weaker_than_its_sibling_warns),
 		WITH_ARENA(a_removed_operation_is_hidden_unless_an_added_path_takes_it),
+		WITH_ARENA(a_removed_operation_hides_all_segments_of_its_parameter),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
