@@ -199,6 +199,7 @@ static void manifest_apply(struct cluster *c, const struct json *manifest, const
 		json_remove(json_sub(a, copy, "spec"), "imageStageVersion");
 		json_remove(json_sub(a, copy, "spec"), "rollbackTo");
 		json_remove(json_sub(a, copy, "spec"), "namespaces");
+		json_remove(json_sub(a, copy, "spec"), "exceptNamespaces");
 	}
 	cluster_apply(c, copy ? copy : manifest, ns ? ns : DEFAULT_NAMESPACE);
 }

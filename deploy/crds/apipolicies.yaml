@@ -41,6 +41,11 @@ spec:
                   minItems: 1
                   maxItems: 256
                   items: {type: string, minLength: 1, maxLength: 63, pattern: '^([a-z0-9][-a-z0-9]*)?(\*|[a-z0-9]|\*[-a-z0-9]*[a-z0-9])$'}
+                exceptNamespaces:
+                  type: array
+                  description: The namespaces that are exempt from this policy, even if namespaces matches them. Each name may have one *.
+                  maxItems: 256
+                  items: {type: string, minLength: 1, maxLength: 63, pattern: '^([a-z0-9][-a-z0-9]*)?(\*|[a-z0-9]|\*[-a-z0-9]*[a-z0-9])$'}
                 mode:
                   type: string
                   enum: [enforce, report]

@@ -18,6 +18,7 @@ struct written {
 /* clang-format off */
 const struct spec_field api_policy_fields[] = {
 	SPEC_FIELD("namespaces", policy.namespaces, EFFECT_IN_PLACE, TENANTS_REFUSED, FIELD_STRINGS),
+	SPEC_FIELD("exceptNamespaces", policy.except_namespaces, EFFECT_IN_PLACE, TENANTS_REFUSED, FIELD_STRINGS),
 	SPEC_FIELD("defaults", policy.defaults, EFFECT_IN_PLACE, TENANTS_REFUSED, FIELD_OBJECT),
 	SPEC_FIELD("overrides", policy.overrides, EFFECT_IN_PLACE, TENANTS_REFUSED, FIELD_OBJECT),
 	SPEC_FIELD("openOperations", policy.open_operations, EFFECT_IN_PLACE, TENANTS_REFUSED, FIELD_LIST),
@@ -36,6 +37,16 @@ static bool pattern_is_valid(struct arena *a, const char *pattern)
 	return name_is_label(name);
 }
 
+static void patterns_check(
+	struct arena *a, struct findings *f, const char *path, const struct vec *patterns)
+{
+	vec_foreach (const char *, pattern, patterns)
+		if (!pattern_is_valid(a, pattern))
+			finding_add(f, FINDING_INVALID_FIELD, path,
+				"has \"%.64s\", expected the name of a namespace with at most one \"*\", such as team-*",
+				pattern);
+}
+
 void api_policy_decode(
 	struct arena *a, const struct json *object, struct api_policy *ret, struct findings *f)
 {
@@ -52,11 +63,8 @@ void api_policy_decode(
 	if (json_is_array(json_get(spec, "namespaces")) && ret->namespaces.n == 0)
 		finding_add(f, FINDING_INVALID_FIELD, "spec.namespaces",
 			"is empty; list namespaces, or remove it to select all");
-	vec_foreach (const char *, pattern, &ret->namespaces)
-		if (!pattern_is_valid(a, pattern))
-			finding_add(f, FINDING_INVALID_FIELD, "spec.namespaces",
-				"has \"%.64s\", expected the name of a namespace with at most one \"*\", such as team-*",
-				pattern);
+	patterns_check(a, f, "spec.namespaces", &ret->namespaces);
+	patterns_check(a, f, "spec.exceptNamespaces", &ret->except_namespaces);
 }
 
 static bool pattern_matches(const char *pattern, const char *ns)
@@ -68,12 +76,21 @@ static bool pattern_matches(const char *pattern, const char *ns)
 	return strncmp(pattern, ns, n) == 0 && str_ends(ns + n, pattern + n + 1);
 }
 
+static bool patterns_match(const struct vec *patterns, const char *ns)
+{
+	vec_foreach (const char *, pattern, patterns)
+		if (pattern_matches(pattern, ns))
+			return true;
+	return false;
+}
+
 bool api_policy_selects(const struct api_policy *policy, const char *ns)
 {
-	vec_foreach (const char *, pattern, &policy->namespaces)
-		if (ns && pattern_matches(pattern, ns))
-			return true;
-	return !ns || policy->namespaces.n == 0;
+	if (!ns)
+		return true;
+	if (patterns_match(&policy->except_namespaces, ns))
+		return false;
+	return policy->namespaces.n == 0 || patterns_match(&policy->namespaces, ns);
 }
 
 const char *api_policy_object(const char *name)

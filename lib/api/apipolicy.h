@@ -23,7 +23,8 @@ struct api_policy {
 	/* Patterns (const char *) with at most one "*" each. An empty list selects all
 	 * namespaces. */
 	struct vec namespaces;
-	bool is_report; /* mode: report */
+	struct vec except_namespaces; /* patterns of the namespaces that are exempt */
+	bool is_report;		      /* mode: report */
 
 	/* Each of these is NULL if the field is absent. */
 	const struct json *defaults;

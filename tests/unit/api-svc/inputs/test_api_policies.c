@@ -5,6 +5,7 @@
 #include "lib/msg/msg.h"
 #include "lib/plan/world.h"
 #include "lib/svc/cache.h"
+#include "tests/support/gateway.h"
 #include "tests/support/served.h"
 #include "tests/support/unit.h"
 
@@ -222,6 +223,24 @@ static void policies_are_listed_once_and_then_only_after_a_change(void **state U
 	object_cache_free(s->rt.cache);
 }
 
+static void an_exempt_namespace_loses_the_policy(void **state)
+{
+	struct served *s = running(*state);
+	const char *before = served_stage(s);
+
+	policy_put(s, PROBLEM);
+	policy_put(s, "{'namespaces':['s*'],'exceptNamespaces':['shop-*']}");
+	served_settle(s);
+	served_says(s, "PolicyApplied", "True Applied");
+	policy_put(s, "{'exceptNamespaces':['Shop']}");
+	served_settle(s);
+	served_says(s, "ResolvedRefs", "spec.exceptNamespaces: has \"Shop\"");
+	policy_put(s, "{'exceptNamespaces':['lab','*op']}");
+	served_settle(s);
+	has_no_condition(s);
+	assert_string_equal(served_stage(s), before);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -236,6 +255,7 @@ int main(void)
 		cmocka_unit_test(an_image_that_may_have_other_documents_never_complies),
 		cmocka_unit_test(a_rollback_keeps_the_present_policy),
 		cmocka_unit_test(policies_are_listed_once_and_then_only_after_a_change),
+		WITH_ARENA(an_exempt_namespace_loses_the_policy),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
