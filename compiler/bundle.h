@@ -24,6 +24,7 @@ struct err;
 enum {
 	BUNDLE_MAX_BYTES = JSON_MAX_TEXT,
 	STAGE_MAX_BYTES = 4 * 1024 * 1024,
+	STAGE_MAX_PACKED = 200 * 1024, /* all annotations of a pod may have 256 KiB */
 };
 
 /* NULL: a document cannot be parsed, or the result is too large. */

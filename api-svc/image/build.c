@@ -30,8 +30,7 @@
 #include "lib/plan/world.h"
 
 enum {
-	QUEUED_S = 60,		/* the end of another build usually comes first */
-	MAX_STAGE = 200 * 1024, /* all annotations of a pod may have 256 KiB */
+	QUEUED_S = 60, /* the end of another build usually comes first */
 };
 
 /* As the last pass left it. */
@@ -142,12 +141,13 @@ static bool bundle_and_stage_make(
 	}
 	ret->documents_sha256 = sha256_hex(in->arena, bundle, strlen(bundle));
 	ret->stage = arena_dup(in->arena, stage_text(scratch, inputs));
-	if (strlen(ret->stage) <= MAX_STAGE)
+	if (strlen(ret->stage) <= STAGE_MAX_PACKED)
 		return true;
 	inputs_problem(in, PROBLEM_INVALID, REASON_INVALID_FIELD,
 		"the API's settings, certificates, issuers and limits take %zu kB when packed, the limit is %d kB; "
 		"the largest part is %s",
-		strlen(ret->stage) / 1024, MAX_STAGE / 1024, stage_largest_part(scratch, inputs));
+		strlen(ret->stage) / 1024, STAGE_MAX_PACKED / 1024,
+		stage_largest_part(scratch, inputs));
 	return false;
 }
 
@@ -170,9 +170,24 @@ static struct check unknown_image_check(
 	return known_faults_check(in, toolkit_compile(scratch, inputs, &ignored));
 }
 
+/* Returns the compiler's inputs. The first scan has judged the policies' defaults without knowing
+ * how much of the stage the certificates, issuers and limits take, so it is repeated if the stage
+ * is too large. */
+static struct toolkit_inputs inputs_fit_stage(struct inputs *in)
+{
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	struct toolkit_inputs inputs = build_inputs(in);
+
+	if (in->api_policies.n == 0 || strlen(stage_text(scratch, &inputs)) <= STAGE_MAX_PACKED)
+		return inputs;
+	inputs.fields = in->api.settings;
+	toolkit_scan(in->arena, &inputs, &in->scan);
+	return build_inputs(in);
+}
+
 void build_compile(struct inputs *in, struct build *ret)
 {
-	const struct toolkit_inputs inputs = build_inputs(in);
+	const struct toolkit_inputs inputs = inputs_fit_stage(in);
 	const struct conf_registry *r = &in->conf.registry;
 	const struct contract *c;
 	bool is_own_build;

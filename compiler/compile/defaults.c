@@ -1,9 +1,13 @@
 #include "compiler/compile/defaults.h"
 
+#include "compiler/bundle.h"
 #include "compiler/compile/body.h"
 #include "compiler/compile/compile.h"
 #include "compiler/document/openapi.h"
+#include "compiler/mcp/descriptions.h"
+#include "compiler/policy/apply.h"
 #include "compiler/setting/headers.h"
+#include "compiler/setting/rule.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -57,14 +61,37 @@ static void candidates_add(struct arena *a, struct json *policy, struct vec *to)
 	}
 }
 
-/* The first error of the documents with these fields; NULL: none. */
-static const char *trial_error(
+/* The result of reading the documents with one choice of defaults. */
+struct trial {
+	const char *error;	 /* the first one, or NULL if the API is valid */
+	size_t n_sharing_cookie; /* documents that accept the token's cookie from other origins */
+};
+
+static void stage_check_size(struct reader *whole, const struct toolkit_inputs *in,
+	const struct json *fields, const struct vec *models)
+{
+	struct arena *a = whole->a;
+	struct toolkit_inputs stage = *in;
+	struct toolkit_scan unused = { 0 };
+	struct json *resolved = policy_export(a, rules_resolve(a, fields, models), models, &unused);
+	size_t n;
+
+	stage.fields = descriptions_export(whole, resolved, models);
+	n = strlen(stage_text(a, &stage));
+	if (n > STAGE_MAX_PACKED)
+		reader_refuse(whole, "LimitExceeded", (struct place){ .path = "" },
+			"its settings take %zu kB when packed, the limit is %d kB", n / 1024,
+			STAGE_MAX_PACKED / 1024);
+}
+
+static struct trial trial_run(
 	struct arena *a, const struct toolkit_inputs *in, const struct json *fields)
 {
 	AUTO(arena_auto) struct arena *scratch = arena_new();
 	struct toolkit_diagnostics found = { 0 };
 	struct reader whole = { .a = scratch, .diagnostics = &found, .document = "" };
 	struct vec models = { 0 };
+	struct trial t = { 0 };
 
 	for (size_t i = 0; i < in->n_documents && i < TOOLKIT_MAX_DOCUMENTS; i++) {
 		struct model *m = openapi_read(scratch, &in->documents[i], fields, &found);
@@ -72,38 +99,56 @@ static const char *trial_error(
 		if (!m)
 			continue;
 		headers_check_jwt(m, in->settings.jwt_header);
+		if (m->contract.token_cookie && m->contract.cors && m->contract.cors->credentials)
+			t.n_sharing_cookie++;
 		vec_add(scratch, &models, m);
 	}
 	compile_check_models(&whole, &models);
 	(void)bodies_read(scratch, &in->settings, &models);
+	stage_check_size(&whole, in, fields, &models);
 	vec_foreach (const struct toolkit_diagnostic *, d, &found.list)
-		if (d->severity == TOOLKIT_ERROR)
-			return toolkit_diagnostic_text(a, d);
+		if (d->severity == TOOLKIT_ERROR && !t.error)
+			t.error = toolkit_diagnostic_text(a, d);
+	return t;
+}
+
+/* Returns why the API is worse off with a default than without any, or NULL if it is not. */
+static const char *trials_compare(struct arena *a, struct trial without, struct trial with)
+{
+	if (with.error && !without.error)
+		return arena_printf(a, "the API would be invalid: %.400s", with.error);
+	if (with.n_sharing_cookie > without.n_sharing_cookie)
+		return "other origins could call the API with the cookie of tokenFrom";
 	return NULL;
 }
 
-/* Puts the candidates back one by one, the strongest first. */
+/* Removes the candidates that harm the API. To find them, it takes all of them out and puts them
+ * back one by one, the strongest first. */
 static void conflicts_remove(struct arena *a, const struct toolkit_inputs *in,
 	const struct json *fields, const struct vec *candidates, struct vec *skipped)
 {
-	bool is_valid_alone;
+	const struct trial with_all = trial_run(a, in, fields);
+	struct trial without;
+	bool is_harmed;
 
+	if (!with_all.error && with_all.n_sharing_cookie == 0)
+		return;
 	vec_foreach (const struct candidate *, c, candidates)
 		json_remove(c->defaults, c->field);
-	is_valid_alone = !trial_error(a, in, fields);
+	without = trial_run(a, in, fields);
+	is_harmed = trials_compare(a, without, with_all) != NULL;
 	for (size_t i = candidates->n; i-- > 0;) {
 		const struct candidate *c = candidates->at[i];
-		const char *error;
+		const char *harm;
 
 		json_set(a, c->defaults, c->field, c->value);
-		error = is_valid_alone ? trial_error(a, in, fields) : NULL;
-		if (!error)
+		harm = is_harmed ? trials_compare(a, without, trial_run(a, in, fields)) : NULL;
+		if (!harm)
 			continue;
 		json_remove(c->defaults, c->field);
 		skip_record(a, c->policy,
-			arena_printf(a,
-				"%s: the default does not apply, because the API would be invalid: %.400s",
-				c->field, error),
+			arena_printf(
+				a, "%s: the default does not apply, because %s", c->field, harm),
 			skipped);
 	}
 }
@@ -132,7 +177,7 @@ const struct json *defaults_settle(
 		if (!json_get_bool(policy, "report", false))
 			candidates_add(a, policy, &candidates);
 	}
-	if (candidates.n > 0 && trial_error(a, in, fields))
+	if (candidates.n > 0)
 		conflicts_remove(a, in, fields, &candidates, skipped);
 	return fields;
 }

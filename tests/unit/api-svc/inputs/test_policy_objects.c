@@ -4,6 +4,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/hash.h"
+#include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "tests/support/gateway/gateway.h"
 #include "tests/support/served.h"
@@ -222,6 +223,74 @@ static void an_image_that_would_ignore_them_is_refused(void **state)
 	}
 }
 
+static void a_default_cors_does_not_share_the_cookie_of_a_token(void **state)
+{
+	struct served *s =
+		company(*state, "security: [login: []]\nx-apim-token-from: {cookie: session}");
+
+	policy_put(s,
+		"{'defaults':{'errors':'problem','cors':{'allowOrigins':['https://*.example.com']}}}");
+	assert_non_null(contract_served(s)->apis->cors);
+	policy_put(s, "{'defaults':{'cors':{'allowCredentials':true}}}");
+	assert_null(contract_served(s)->apis->cors);
+	assert_int_equal(contract_served(s)->apis->errors, ERRORS_PROBLEM);
+	served_assert_has(s, served_status(s, "policies"), "cors: the default does not apply");
+	served_spec(
+		s, "{'cors':{'allowOrigins':['https://shop.example'],'allowCredentials':true}}");
+	assert_true(contract_served(s)->apis->cors->credentials);
+}
+
+/* Returns 1 KiB of text that compresses badly. */
+static const char *noise(struct arena *a, int seed)
+{
+	const char *text = "";
+
+	for (int i = 16 * seed; i < 16 * (seed + 1); i++)
+		text = arena_printf(a, "%s%s", text, sha256_hex(a, (const char *)&i, sizeof(i)));
+	return text;
+}
+
+static void operations_describe(struct served *s, int n)
+{
+	struct str paths;
+
+	str_init(&paths, s->arena, TOOLKIT_MAX_DOCUMENT_BYTES);
+	for (int i = 0; i < n; i++)
+		str_addf(&paths, "/p%d: {get: {operationId: p%d, description: %s}}, ", i, i,
+			noise(s->arena, i));
+	served_put(s, "ConfigMap", "large",
+		arena_printf(s->arena,
+			"'data':{'a.yaml':'{openapi: 3.0.0, info: {title: T, version: v1}, paths: {%s}}'}",
+			paths.ptr));
+	served_spec(s,
+		"{'definition':{'configmapName':'large'},'basePath':'/t','backends':[{'url':'http://t.example'}],'security':['login']}");
+}
+
+static void a_default_mcp_yields_if_the_stage_would_be_too_large(void **state)
+{
+	struct served *s = company(*state, "");
+	struct str issuers;
+
+	operations_describe(s, 400);
+	policy_put(s, "{'defaults':{'mcp':{'enabled':true}}}");
+	served_says(s, "Accepted", "True");
+	served_assert_has(s, served_status(s, "policies"), "mcp: the default does not apply");
+	operations_describe(s, 245);
+	served_settle(s);
+	served_assert_has(s, served_status(s, "policies"), "mcp.enabled: true");
+
+	/* These descriptions fit by themselves, but not beside a large Security. */
+	str_init(&issuers, *state, STAGE_MAX_BYTES);
+	for (int i = 0; i < 40; i++)
+		str_addf(&issuers, "%s{'issuer':'%s','jwksURL':'https://keys'}", i > 0 ? "," : "",
+			noise(*state, 1000 + i));
+	security_put(s, "shop", "login",
+		arena_printf(*state, "{'type':'jwt','entries':[%s]}", issuers.ptr));
+	served_settle(s);
+	served_says(s, "Accepted", "True");
+	served_assert_has(s, served_status(s, "policies"), "mcp: the default does not apply");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -233,6 +302,8 @@ int main(void)
 		WITH_ARENA(limits_of_an_override_come_beside_the_four_of_a_team),
 		WITH_ARENA(a_default_limit_replaces_only_the_built_in_ones),
 		WITH_ARENA(an_image_that_would_ignore_them_is_refused),
+		WITH_ARENA(a_default_cors_does_not_share_the_cookie_of_a_token),
+		WITH_ARENA(a_default_mcp_yields_if_the_stage_would_be_too_large),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
