@@ -4,7 +4,9 @@
 #include "api-svc/inputs/stage_version.h"
 #include "compiler/bundle.h"
 #include "compiler/policy/policy.h"
+#include "gateway/core/contract/setting.h"
 #include "lib/base/arena.h"
+#include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/conditions.h"
@@ -25,6 +27,36 @@ void api_policies_need(const struct inputs *in, struct needs *n)
 	need_input(n, KIND_API_POLICY, in->world->system_ns, ALL_NAMES);
 }
 
+const char *api_policies_correct_variable(
+	const struct inputs *in, const char *name, const char *value)
+{
+	unsigned int given, by_default;
+	struct err ignored;
+
+	if (!in->conf.tenant_isolation || !str_eq(name, "GATEWAY_LIMIT_COUNTERS") ||
+		policy_objects(in->arena, &in->api_policies, POLICY_OVERRIDES, "rateLimits").n == 0)
+		return NULL;
+	if (!setting_read_number(name, value, &given, &ignored) ||
+		!setting_read_number(name, NULL, &by_default, &ignored))
+		return NULL;
+	/* With few counters, callers evict each other's counts. */
+	return given < by_default ? arena_printf(in->arena, "%u", by_default) : NULL;
+}
+
+static void variables_correct(struct inputs *in)
+{
+	vec_foreach (struct api_env *, e, &in->api.env) {
+		const char *value = api_policies_correct_variable(in, e->name, e->value);
+
+		if (!value)
+			continue;
+		finding_add(&in->findings, FINDING_ADJUSTED, "spec.environmentVariables",
+			"%s is %s, which would weaken the rate limits of an APIPolicy, so %s is used; remove the variable",
+			e->name, e->value, value);
+		e->value = value;
+	}
+}
+
 void api_policies_read(struct inputs *in)
 {
 	const struct json *all =
@@ -37,6 +69,7 @@ void api_policies_read(struct inputs *in)
 			inputs_problem(in, PROBLEM_UNRESOLVED, REASON_INVALID_API_POLICY,
 				"APIPolicy \"%s\" is not valid, and only an administrator can correct it: %s",
 				p->spec.name, p->error);
+	variables_correct(in);
 	in->api.settings = policy_add_to_fields(in->arena, in->api.settings, &in->api_policies);
 }
 

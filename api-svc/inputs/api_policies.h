@@ -23,4 +23,9 @@ void api_policies_refuse_image(struct inputs *in);
 /* After the required checks. */
 void api_policies_record(struct plan *p, const struct inputs *in, bool rolled_out);
 
+/* Returns the value that a tenant's variable must have instead, because it would weaken a policy's
+ * rate limit. Returns NULL if the value may stay. */
+const char *api_policies_correct_variable(
+	const struct inputs *in, const char *name, const char *value);
+
 #endif

@@ -168,3 +168,32 @@ const struct json *policy_add_to_fields(
 	json_set(a, all, FIELD_API_POLICIES, policies);
 	return all;
 }
+
+/* ---- the objects that policies name ---- */
+
+static const struct json *part_get(const struct api_policy *p, enum policy_part part)
+{
+	return part == POLICY_DEFAULTS ? p->defaults : p->overrides;
+}
+
+const struct api_policy *policy_strongest(
+	const struct vec *list, enum policy_part part, const char *field)
+{
+	const struct api_policy *strongest = NULL;
+
+	vec_foreach (const struct selected_policy *, p, list)
+		if (!p->error && !p->spec.is_report && json_get(part_get(&p->spec, part), field))
+			strongest = &p->spec;
+	return strongest;
+}
+
+struct vec policy_objects(
+	struct arena *a, const struct vec *list, enum policy_part part, const char *field)
+{
+	const struct api_policy *p = policy_strongest(list, part, field);
+	struct vec names = { 0 };
+
+	json_foreach (name, p ? json_get(part_get(p, part), field) : NULL)
+		vec_add(a, &names, arena_printf(a, API_POLICY_PREFIX "%s", json_str(name)));
+	return names;
+}

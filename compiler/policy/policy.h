@@ -21,4 +21,18 @@ void policy_select(struct arena *a, const struct json *object, const char *ns, s
 const struct json *policy_add_to_fields(
 	struct arena *a, const struct json *fields, const struct vec *list);
 
+enum policy_part {
+	POLICY_DEFAULTS,
+	POLICY_OVERRIDES,
+};
+
+/* Returns the strongest enforced policy of the list that has the field in that part, or NULL. */
+const struct api_policy *policy_strongest(
+	const struct vec *list, enum policy_part part, const char *field);
+
+/* Returns the objects that this policy names in `security` or `rateLimits`, as const char * with
+ * API_POLICY_PREFIX. */
+struct vec policy_objects(
+	struct arena *a, const struct vec *list, enum policy_part part, const char *field);
+
 #endif

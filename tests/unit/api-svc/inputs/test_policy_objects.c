@@ -291,6 +291,24 @@ static void a_default_mcp_yields_if_the_stage_would_be_too_large(void **state)
 	served_assert_has(s, served_status(s, "policies"), "mcp: the default does not apply");
 }
 
+static void a_tenant_cannot_take_the_counters_from_an_overriding_limit(void **state)
+{
+	struct served *s = company(*state, "security: [login: []]");
+
+	served_configure(s, "controller-config", "{'tenantIsolation':'true'}");
+	policy_put(s, "{'defaults':{'rateLimits':['d']}}");
+	served_variable(s, "GATEWAY_LIMIT_COUNTERS=1");
+	served_assert_has(s, served_template(s), "COUNTERS\",\"value\":\"1\"");
+	policy_put(s, "{'overrides':{'rateLimits':['d']}}");
+	served_assert_has(s, served_template(s), "COUNTERS\",\"value\":\"65536\"");
+	served_says(s, "UnusedFields", "GATEWAY_LIMIT_COUNTERS is 1, which would weaken");
+	served_variable(s, "GATEWAY_LIMIT_COUNTERS=100000");
+	served_assert_has(s, served_template(s), "COUNTERS\",\"value\":\"100000\"");
+	served_configure(s, "controller-config", "{'tenantIsolation':'false'}");
+	served_variable(s, "GATEWAY_LIMIT_COUNTERS=1");
+	served_assert_has(s, served_template(s), "COUNTERS\",\"value\":\"1\"");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -304,6 +322,7 @@ int main(void)
 		WITH_ARENA(an_image_that_would_ignore_them_is_refused),
 		WITH_ARENA(a_default_cors_does_not_share_the_cookie_of_a_token),
 		WITH_ARENA(a_default_mcp_yields_if_the_stage_would_be_too_large),
+		WITH_ARENA(a_tenant_cannot_take_the_counters_from_an_overriding_limit),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
