@@ -57,6 +57,22 @@ static void variables_correct(struct inputs *in)
 	}
 }
 
+/* The schemes of a fetched document must not choose the Security, because each release can change
+ * them. */
+static void security_require(struct inputs *in)
+{
+	const struct vec *list = &in->api_policies;
+
+	vec_foreach (const struct selected_policy *, p, list)
+		if (p->error && !p->spec.is_report)
+			return; /* this policy may name one, and is reported already */
+	if (policy_strongest(list, POLICY_DEFAULTS, "security"))
+		in->api.settings = policy_pin_security(in->arena, in->api.settings, list);
+	else if (!policy_strongest(list, POLICY_OVERRIDES, "security"))
+		finding_add(&in->findings, FINDING_INVALID_FIELD, "spec.security",
+			"is required with definition.fromService, so that no release changes it; set it, or name a Security in an APIPolicy");
+}
+
 void api_policies_read(struct inputs *in)
 {
 	const struct json *all =
@@ -71,6 +87,8 @@ void api_policies_read(struct inputs *in)
 				p->spec.name, p->error);
 	variables_correct(in);
 	in->api.settings = policy_add_to_fields(in->arena, in->api.settings, &in->api_policies);
+	if (in->api.from_service && !json_get(in->api.settings, "security"))
+		security_require(in);
 }
 
 /* `APIPolicy "a" and "b"`, of those in mode enforce; NULL: none. */

@@ -24,6 +24,7 @@ struct model_policy {
 	const struct json *defaults;
 	const struct json *overrides;
 	const char *default_security; /* it is not merged, because a scheme may have its own */
+	const char *pinned_default;   /* the override that was written as a default, or NULL */
 	bool limits_open;
 	struct vec open; /* const char *: "GET /items/{}" */
 };
@@ -59,6 +60,7 @@ static void policies_attach(struct model *m)
 		p->default_security = json_str(json_first(json_get(defaults, "security")));
 		json_remove(defaults, "security");
 		p->defaults = defaults;
+		p->pinned_default = json_get_str(v, "pinnedDefault");
 		p->overrides = names_prefix(m, json_get(v, "overrides"));
 		p->limits_open = json_get(v, "openOperations") != NULL;
 		json_foreach (route, json_get(v, "openOperations"))
@@ -185,7 +187,9 @@ static const struct json *origin_add(
 	if (!value)
 		return NULL;
 	o = arena_alloc(s->m->reader.a, sizeof(*o));
-	*o = (struct setting_origin){ .value = value, .policy = p->name, .is_default = is_default };
+	*o = (struct setting_origin){ .value = value,
+		.policy = p->name,
+		.is_default = is_default || str_eq(p->pinned_default, s->row->field) };
 	vec_add(s->m->reader.a, &ret->origins, o);
 	return value;
 }

@@ -197,3 +197,26 @@ struct vec policy_objects(
 		vec_add(a, &names, arena_printf(a, API_POLICY_PREFIX "%s", json_str(name)));
 	return names;
 }
+
+const struct json *policy_pin_security(
+	struct arena *a, const struct json *fields, const struct vec *list)
+{
+	const struct api_policy *giver = policy_strongest(list, POLICY_DEFAULTS, "security");
+	struct json *copy = json_dup(a, fields), *policies = json_array(a);
+
+	if (!giver || policy_strongest(list, POLICY_OVERRIDES, "security"))
+		return copy;
+	json_foreach (given, json_get(fields, FIELD_API_POLICIES)) {
+		struct json *policy = json_dup(a, given);
+
+		json_add(policies, policy);
+		if (!str_eq(json_get_str(policy, "name"), giver->name))
+			continue;
+		/* As an override, it also works in images that do not know the mark. */
+		json_set(a, json_sub(a, policy, "overrides"), "security",
+			json_dup(a, json_get(giver->defaults, "security")));
+		json_set_str(a, policy, "pinnedDefault", "security");
+	}
+	json_set(a, copy, FIELD_API_POLICIES, policies);
+	return copy;
+}

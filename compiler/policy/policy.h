@@ -35,4 +35,9 @@ const struct api_policy *policy_strongest(
 struct vec policy_objects(
 	struct arena *a, const struct vec *list, enum policy_part part, const char *field);
 
+/* Returns a copy of the fields in which the policies' default Security replaces the documents'
+ * schemes, as spec.security would. It changes nothing if a policy overrides `security`. */
+const struct json *policy_pin_security(
+	struct arena *a, const struct json *fields, const struct vec *list);
+
 #endif

@@ -78,7 +78,7 @@ spec:
                       description: >-
                         A Service of the same namespace whose pods serve the document, at the path in its annotation
                         apim.wso2.com/openapi. The gateway follows each of its releases. It is also the backend, unless backends
-                        is set. Needs basePath, publishedVersion and security.
+                        is set. Needs basePath and publishedVersion, and security unless an APIPolicy names a Security.
                     overlays:
                       type: array
                       description: >-

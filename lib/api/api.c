@@ -139,7 +139,7 @@ char *api_fetched_name(struct arena *a, const char *api)
 static void from_service_decode(
 	struct arena *a, const struct json *object, struct api *ret, struct findings *f)
 {
-	static const char *const required[] = { "basePath", "publishedVersion", "security" };
+	static const char *const required[] = { "basePath", "publishedVersion" };
 	static const char path[] = "spec.definition.fromService";
 
 	for (size_t i = 0; i < ARRAY_LEN(required); i++)

@@ -309,6 +309,28 @@ static void a_tenant_cannot_take_the_counters_from_an_overriding_limit(void **st
 	served_assert_has(s, served_template(s), "COUNTERS\",\"value\":\"1\"");
 }
 
+static void the_security_of_a_policy_satisfies_a_followed_service(void **state)
+{
+	static const char *const policies[] = { LOGIN, "{'defaults':{'security':['login']}}" };
+
+	for (size_t i = 0; i < ARRAY_LEN(policies); i++) {
+		struct served *s = company(*state, "");
+
+		/* The release names the team's Security. */
+		served_put(s, "ConfigMap", "store-fetched",
+			"'data':{'openapi.json':'{openapi: 3.0.0, info: {title: T, version: v1}, security: [login: []], paths: {/x: {get: {}}}}'}");
+		served_spec(s,
+			"{'definition':{'configmapName':'','fromService':'app'},'basePath':'/s','publishedVersion':'v1'}");
+		policy_put(s, "{'mode':'report'}");
+		policy_put(s, policies[i]);
+		served_says(s, "Accepted", "False InvalidField: spec.security: is required");
+		policy_put(s, "{'mode':'enforce'}");
+		served_says(s, "Accepted", "True Valid");
+		served_says(s, "DocumentWarnings", "absent");
+		served_assert_has(s, served_status(s, "summary"), "\"security\":\"policy_login\"");
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -323,6 +345,7 @@ int main(void)
 		WITH_ARENA(a_default_cors_does_not_share_the_cookie_of_a_token),
 		WITH_ARENA(a_default_mcp_yields_if_the_stage_would_be_too_large),
 		WITH_ARENA(a_tenant_cannot_take_the_counters_from_an_overriding_limit),
+		WITH_ARENA(the_security_of_a_policy_satisfies_a_followed_service),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
