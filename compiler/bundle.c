@@ -5,7 +5,9 @@
 
 #include "compiler/conf.h"
 #include "compiler/toolkit.h"
+#include "lib/api/apipolicy.h"
 #include "lib/api/limit/policies.h"
+#include "lib/api/security.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/gzip.h"
@@ -331,6 +333,15 @@ static const char *setting_of_version_3(
 	return NULL;
 }
 
+static const char *setting_of_version_5(const struct toolkit_inputs *in)
+{
+	for (size_t i = 0; i < in->n_securities; i++)
+		if (api_policy_object(in->securities[i].name) &&
+			str_eq(in->securities[i].type, security_type_name(SECURITY_APIKEY)))
+			return "a Security of type apiKey in an APIPolicy";
+	return NULL;
+}
+
 struct stage_need stage_need_of(
 	struct arena *a, const struct toolkit_inputs *in, const struct toolkit_scan *scan)
 {
@@ -338,6 +349,7 @@ struct stage_need stage_need_of(
 
 	stage_need_raise(&need, 2, setting_of_version_2(a, in));
 	stage_need_raise(&need, 3, setting_of_version_3(a, in, scan));
+	stage_need_raise(&need, 5, setting_of_version_5(in));
 	stage_need_raise(&need, scan->need.version, scan->need.setting);
 	return need;
 }

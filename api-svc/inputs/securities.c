@@ -4,6 +4,7 @@
 
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/names.h"
+#include "compiler/policy/policy.h"
 #include "gateway/core/contract/contract.h"
 #include "lib/api/apipolicy.h"
 #include "lib/api/security.h"
@@ -100,37 +101,77 @@ static bool policy_trusts_sample(const struct security_policy *policy)
 	return false;
 }
 
+static struct toolkit_security security_of_policy(
+	const struct inputs *in, const char *name, const struct security_policy *policy)
+{
+	struct toolkit_issuer *issuers =
+		arena_alloc(in->arena, policy->entries.n * sizeof(*issuers) + 1);
+	struct toolkit_security s = { .name = name,
+		.type = security_type_name(policy->type),
+		.issuers = issuers,
+		.has_deny = policy->deny != NULL,
+		.has_consumers = policy->consumers != NULL };
+
+	if (policy->type == SECURITY_JWT)
+		vec_foreach (const struct security_policy_entry *, e, &policy->entries)
+			fill_issuer(in->arena, e, &issuers[s.n_issuers++]);
+	for (size_t i = 0; i < s.n_issuers; i++)
+		issuers[i].audience = securities_audience(in, name, issuers[i].audience);
+	if (policy->type == SECURITY_OAUTH && policy->entries.n > 0) {
+		const struct security_policy_entry *e = policy->entries.at[0];
+
+		s.endpoint = e->endpoint;
+		s.audience = e->audience;
+	}
+	return s;
+}
+
 static bool read_policy(struct inputs *in, const char *name, const struct json *secret,
 	struct toolkit_security *ret)
 {
-	const struct world *w = in->world;
 	struct security_policy policy;
-	struct toolkit_issuer *issuers;
-	size_t i = 0;
 
-	if (!policy_parse(w->arena, secret, &policy))
+	if (!policy_parse(in->arena, secret, &policy))
 		return false;
 	if (policy_trusts_sample(&policy))
-		vec_add(w->arena, &in->compromised, arena_dup(w->arena, name));
-	issuers = arena_alloc(w->arena, policy.entries.n * sizeof(*issuers) + 1);
-	if (policy.type == SECURITY_JWT)
-		vec_foreach (const struct security_policy_entry *, e, &policy.entries)
-			fill_issuer(w->arena, e, &issuers[i++]);
-	for (size_t k = 0; k < i; k++)
-		issuers[k].audience = securities_audience(in, name, issuers[k].audience);
-	*ret = (struct toolkit_security){ .name = name,
-		.type = security_type_name(policy.type),
-		.issuers = issuers,
-		.n_issuers = i,
-		.has_deny = policy.deny != NULL,
-		.has_consumers = policy.consumers != NULL };
-	if (policy.type == SECURITY_OAUTH && policy.entries.n > 0) {
-		const struct security_policy_entry *e = policy.entries.at[0];
-
-		ret->endpoint = e->endpoint;
-		ret->audience = e->audience;
-	}
+		vec_add(in->arena, &in->compromised, arena_dup(in->arena, name));
+	*ret = security_of_policy(in, name, &policy);
 	return true;
+}
+
+static bool policy_has_callers(const struct security_policy *policy)
+{
+	vec_foreach (const struct security_policy_entry *, e, &policy->entries)
+		if (e->username)
+			return true;
+	return policy->consumers != NULL;
+}
+
+/* Keys have no scopes, so as the default Security they would be a way around those of the
+ * documents. */
+static bool policy_admits_portal_keys(
+	const struct inputs *in, const char *name, const struct security_policy *policy)
+{
+	const struct vec defaults =
+		policy_objects(in->arena, &in->api_policies, POLICY_DEFAULTS, "security");
+
+	return api_policy_object(name) && policy->type == SECURITY_APIKEY &&
+	       !policy_has_callers(policy) && (defaults.n == 0 || !str_eq(name, defaults.at[0]));
+}
+
+bool securities_get_public(const struct inputs *in, const char *name, struct toolkit_security *ret)
+{
+	struct security_policy policy;
+
+	if (!securities_policy_get(in, name, &policy))
+		return false;
+	*ret = security_of_policy(in, name, &policy);
+	return policy.type == SECURITY_JWT || policy_admits_portal_keys(in, name, &policy);
+}
+
+bool security_has_secrets(const struct toolkit_security *s)
+{
+	return !str_eq(s->type, security_type_name(SECURITY_JWT)) && !api_policy_object(s->name);
 }
 
 /* A pod can only mount Secrets of its own namespace. */
@@ -181,7 +222,7 @@ static void missing_security(const struct world *w, struct inputs *in, const cha
 			missing_security_remedy(in, name));
 }
 
-/* Only an issuer has no secret that a team's pod would get. */
+/* A policy's Security must not bring a secret into a team's namespace. */
 static void policy_security_read(struct inputs *in, const char *name, const struct json *secret)
 {
 	const char *object = api_policy_object(name), *ns = in->world->system_ns;
@@ -191,9 +232,9 @@ static void policy_security_read(struct inputs *in, const char *name, const stru
 		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_SECURITY_NOT_FOUND,
 			"an APIPolicy names Security \"%s\", which is missing or not ready in namespace \"%s\"; ask an administrator to create or correct it",
 			object, ns);
-	else if (!str_eq(s->type, security_type_name(SECURITY_JWT)))
+	else if (!securities_get_public(in, name, s))
 		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_INVALID_API_POLICY,
-			"an APIPolicy names Security \"%s\" of namespace \"%s\", which is of type %s; ask an administrator to name one of type JWT",
+			"an APIPolicy names Security \"%s\" of namespace \"%s\", which is of type %s; ask an administrator to name one of type JWT, or in overrides one of type apiKey without credentials and consumers",
 			object, ns, s->type);
 	else
 		in->n_securities++;
@@ -331,7 +372,7 @@ void securities_read(struct inputs *in)
 	if (uses_default)
 		read_security(w, in, securities_default(in), true);
 	for (size_t i = 0; i < in->n_securities && in->no_credentials; i++)
-		if (!str_eq(in->securities[i].type, security_type_name(SECURITY_JWT)))
+		if (security_has_secrets(&in->securities[i]))
 			inputs_withhold(in, "Security", in->securities[i].name);
 }
 

@@ -11,6 +11,7 @@ struct inputs;
 struct needs;
 struct plan;
 struct security_policy;
+struct toolkit_security;
 
 void securities_read(struct inputs *in);
 void securities_need(const struct inputs *in, struct needs *n);
@@ -34,5 +35,13 @@ struct check securities_check(const struct inputs *in, const struct contract *co
 struct check securities_default_check(const struct inputs *in, const struct contract *contract);
 
 void securities_record(struct plan *p, const struct inputs *in, bool rolled_out);
+
+/* Looks up a Security that a gateway verifies with public keys alone: one of type JWT, or a
+ * policy's Security of type apiKey, which stands for the portal's keys. Returns false for any
+ * other, and for a missing one. */
+bool securities_get_public(const struct inputs *in, const char *name, struct toolkit_security *ret);
+
+/* Returns whether the pods must mount credentials for an element of in->securities. */
+bool security_has_secrets(const struct toolkit_security *s);
 
 #endif

@@ -1,6 +1,7 @@
 #include "api-svc/pod/credentials.h"
 
 #include "api-svc/inputs/inputs.h"
+#include "api-svc/inputs/securities.h"
 #include "api-svc/inputs/stage_version.h"
 #include "api-svc/names.h"
 #include "api-svc/pod/deny_lists.h"
@@ -48,7 +49,7 @@ static struct vec wanted(const struct inputs *in)
 	struct vec ret = { 0 };
 
 	for (size_t i = 0; i < in->n_securities && !in->no_credentials; i++)
-		if (!str_eq(in->securities[i].type, security_type_name(SECURITY_JWT)))
+		if (security_has_secrets(&in->securities[i]))
 			vec_add(in->arena, &ret, (void *)(uintptr_t)in->securities[i].name);
 	return ret;
 }

@@ -56,13 +56,15 @@ void deny_lists_need(const struct inputs *in, struct needs *n)
 static void entry_update(const struct inputs *in, const char *security, struct json *data)
 {
 	struct arena *a = in->arena;
+	struct toolkit_security s;
 	struct security_policy policy;
 	const char *text;
 
-	if (!securities_policy_get(in, security, &policy) || policy.type != SECURITY_JWT)
+	if (!securities_policy_get(in, security, &policy) ||
+		!securities_get_public(in, security, &s))
 		return;
-	text = json_canonical(a, json_prune(json_format(a, "{'type':%s,'deny':%j}",
-					 security_type_name(SECURITY_JWT), policy.deny)));
+	text = json_canonical(
+		a, json_prune(json_format(a, "{'type':%s,'deny':%j}", s.type, policy.deny)));
 	json_set_str(a, data, arena_printf(a, "%s" SUFFIX, security),
 		base64_encode(a, text, strlen(text)));
 }
@@ -76,7 +78,7 @@ static void secret_apply(struct plan *p, const struct inputs *in, bool keeps_unu
 	vec_foreach (const char *, name, &names)
 		entry_update(in, name, data);
 	for (size_t i = 0; i < in->n_securities; i++)
-		if (str_eq(in->securities[i].type, security_type_name(SECURITY_JWT)))
+		if (!security_has_secrets(&in->securities[i]))
 			entry_update(in, in->securities[i].name, data);
 	/* The next reconcile no longer depends on the Security of a dropped entry. */
 	json_foreach (entry, json_get(live_secret(in), "data"))

@@ -121,7 +121,8 @@ static const char *security_text(const struct writer *w)
 				w->a, one, " or ", issuer_text(w->a, &c->issuers[r->issuers[k]]));
 		for (size_t k = 0; k < r->n_schemes; k++)
 			if (r->is_key == (c->schemes[r->schemes[k]].type == SCHEME_API_KEY))
-				one = joined(w->a, one, " or ", c->schemes[r->schemes[k]].security);
+				one = joined(w->a, one, " or ",
+					object_name(c->schemes[r->schemes[k]].security));
 		if (!*one)
 			continue;
 		if (r->scopes.n < op->n_scopes)

@@ -117,6 +117,8 @@ enum refusal_id api_key_read(
 	size_t n;
 
 	*ret = token_empty();
+	if (set->n_rules == 0)
+		return REFUSAL_FOREIGN_KEY; /* such a set has no key for a MAC */
 	if (sent.n == 0 || sent.n > TOKEN_MAX_BYTES || !is_ours(a, set, sent, &payload))
 		return REFUSAL_FOREIGN_KEY;
 	text = base64url_decode(a, payload.at, payload.n, &n);

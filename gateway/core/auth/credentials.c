@@ -220,6 +220,8 @@ static bool read_rules(struct loader *l, const struct json *root, struct credent
 	set->has_consumers = json_get(root, "consumers") != NULL;
 	if (set->has_consumers)
 		return consumers_read(l, root, &set->consumers);
+	if (!json_get(root, "entries"))
+		return true; /* the set accepts only the portal's keys */
 	if (!field_list(l, root, "entries", CREDENTIALS_MAX_USERS, &n))
 		return false;
 	if (n == 0)

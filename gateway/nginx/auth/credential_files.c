@@ -76,8 +76,14 @@ static bool contents_read(struct watched_file *f, struct contents *c)
 	if (!text)
 		return false;
 	c->label = label ? arena_dupn(c->arena, label, strcspn(label, "\r\n")) : "";
-	if (f->kind == FILE_OF_SCHEME)
-		return credential_set_read(c->arena, f->type, text, n, &c->set, &f->err);
+	if (f->kind == FILE_OF_SCHEME) {
+		if (!credential_set_read(c->arena, f->type, text, n, &c->set, &f->err))
+			return false;
+		/* The file for the portal's keys has no secret, so its hash may be reported. */
+		if (f->type == SCHEME_API_KEY && !c->set.has_consumers && c->set.n_rules == 0)
+			c->sha256 = sha256_hex(c->arena, text, n);
+		return true;
+	}
 	c->sha256 = sha256_hex(c->arena, text, n);
 	if (f->kind == FILE_OF_ISSUER)
 		return credential_set_read_jwt(c->arena, text, n, &c->set, &f->err);

@@ -14,6 +14,8 @@
 #define JWT(issuer, more)                                                                          \
 	"{'type':'jwt','entries':[{'issuer':'" issuer                                              \
 	"','audience':'{namespace}/{api}','jwksURL':'https://keys'}]" more "}"
+#define KEYS "{'type':'apikey','entries':[{'key':'5ec2e7'}]}"
+#define LOGIN_OR_KEYS "{'overrides':{'security':['login','keys']}}"
 #define LOGIN "{'overrides':{'security':['login']}}"
 
 static void object_put(
@@ -331,6 +333,37 @@ static void the_security_of_a_policy_satisfies_a_followed_service(void **state)
 	}
 }
 
+static void an_override_admits_the_keys_of_the_portal_without_a_secret(void **state)
+{
+	struct served *s = company(*state, "");
+	const struct json *before;
+
+	security_put(s, SYSTEM, "keys", KEYS);
+	policy_put(s, LOGIN);
+	before = served_template(s);
+	policy_put(s, LOGIN_OR_KEYS);
+	assert_int_equal(contract_served(s)->n_schemes, 1);
+	assert_true(json_equal(before, served_template(s)));
+	assert_string_equal(data_entry(*state, served_get(s, KIND_SECRET, "store-deny-lists"),
+				    "policy_keys.json", NULL),
+		"{\"type\":\"apikey\"}");
+	served_spec(s, "{'image':'other:1','imageStageVersion':4}");
+	served_settle(s);
+	served_says(s, "Accepted", "in an APIPolicy needs an image with stageVersion 5");
+}
+
+static void keys_are_refused_as_a_default_and_with_users(void **state)
+{
+	struct served *s = company(*state, "");
+
+	security_put(s, SYSTEM, "keys", KEYS);
+	policy_put(s, "{'defaults':{'security':['keys']}}");
+	served_says(s, "ResolvedRefs", "False InvalidApiPolicy");
+	security_put(s, SYSTEM, "keys", "{'type':'apikey','entries':[{'username':'ann'}]}");
+	policy_put(s, "{'defaults':{'security':['login']},'overrides':{'security':['keys']}}");
+	served_says(s, "ResolvedRefs", "False InvalidApiPolicy");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -346,6 +379,8 @@ int main(void)
 		WITH_ARENA(a_default_mcp_yields_if_the_stage_would_be_too_large),
 		WITH_ARENA(a_tenant_cannot_take_the_counters_from_an_overriding_limit),
 		WITH_ARENA(the_security_of_a_policy_satisfies_a_followed_service),
+		WITH_ARENA(an_override_admits_the_keys_of_the_portal_without_a_secret),
+		WITH_ARENA(keys_are_refused_as_a_default_and_with_users),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
