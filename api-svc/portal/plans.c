@@ -3,14 +3,17 @@
 #include <string.h>
 
 #include "api-svc/inputs/inputs.h"
+#include "api-svc/inputs/securities.h"
 #include "api-svc/inputs/stage_version.h"
 #include "api-svc/stage/stage.h"
 #include "compiler/bundle.h"
+#include "compiler/policy/policy.h"
 #include "gateway/core/contract/contract.h"
 #include "lib/api/limit/policies.h"
 #include "lib/api/limit/ratelimiting.h"
 #include "lib/api/name.h"
 #include "lib/api/portal.h"
+#include "lib/api/security.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -140,6 +143,54 @@ static bool contract_excludes_portal(const struct contract *c, const char *porta
 	return is_secured;
 }
 
+static const char *portal_issuer_get(const struct inputs *in)
+{
+	const struct json *portal =
+		world_get(in->world, KIND_CONFIG_MAP, in->world->system_ns, PORTAL_CONFIG_MAP);
+
+	return json_get_str(json_get(portal, "data"), "issuer");
+}
+
+static bool override_excludes_portal(const struct inputs *in, const char *portal_issuer)
+{
+	const struct vec names =
+		policy_objects(in->arena, &in->api_policies, POLICY_OVERRIDES, "security");
+	struct toolkit_security s;
+
+	vec_foreach (const char *, name, &names) {
+		if (!securities_get_public(in, name, &s) ||
+			str_eq(s.type, security_type_name(SECURITY_APIKEY)))
+			return false;
+		for (size_t i = 0; i < s.n_issuers; i++)
+			if (str_eq(s.issuers[i].issuer, portal_issuer))
+				return false;
+	}
+	return names.n > 0;
+}
+
+/* An invalid API has no contract, but the policies still reach its gateway. */
+static bool gateway_excludes_portal(const struct inputs *in, const struct contract *contract)
+{
+	const char *issuer = portal_issuer_get(in);
+
+	if (!issuer)
+		return false;
+	return contract ? contract_excludes_portal(contract, issuer)
+			: override_excludes_portal(in, issuer);
+}
+
+static const char *exclusion_remedy(const struct inputs *in)
+{
+	const struct api_policy *policy =
+		policy_strongest(&in->api_policies, POLICY_OVERRIDES, "security");
+
+	if (!policy)
+		return "add default-security-jwt to spec.security";
+	return arena_printf(in->arena,
+		"ask an administrator to add a Security of type apiKey to overrides.security of APIPolicy \"%s\"",
+		policy->name);
+}
+
 static void image_require(struct inputs *in, int version, const char *otherwise)
 {
 	if (in->image_stage_version > 0 && in->image_stage_version < version)
@@ -153,15 +204,11 @@ static void image_require(struct inputs *in, int version, const char *otherwise)
 
 void plans_check_credentials(struct inputs *in, const struct contract *contract)
 {
-	const struct json *portal =
-		world_get(in->world, KIND_CONFIG_MAP, in->world->system_ns, PORTAL_CONFIG_MAP);
-	const char *issuer = json_get_str(json_get(portal, "data"), "issuer");
-
-	if (in->api.portal.plans.n > 0 && contract && issuer &&
-		contract_excludes_portal(contract, issuer))
+	if (in->api.portal.plans.n > 0 && gateway_excludes_portal(in, contract))
 		finding_add(&in->findings, FINDING_UNUSED, "spec.portal.plans",
-			"has no effect, because the gateway does not accept the portal's keys and tokens; add default-security-jwt to spec.security, or remove the plans");
-	if (issuer)
+			"has no effect, because the gateway does not accept the portal's keys and tokens; %s, or remove the plans",
+			exclusion_remedy(in));
+	if (portal_issuer_get(in))
 		image_require(in, STAGE_VERSION_SUSPENSIONS,
 			"the gateway may ignore the portal's suspensions and revocations");
 	if (in->api.portal.plans.n > 0)
@@ -215,17 +262,19 @@ static void flag_set(struct arena *a, struct json *plan, const char *name, bool 
 		json_remove(plan, name);
 }
 
-void plans_list(const struct inputs *in, bool is_current, struct json *spec)
+void plans_list(const struct inputs *in, const struct contract *contract, bool is_current,
+	struct json *spec)
 {
 	struct arena *a = in->arena;
 	struct json *plans = json_array(a);
 	struct json *names = json_array(a);
+	const bool is_excluded = gateway_excludes_portal(in, contract);
 
 	vec_foreach (const struct api_plan *, wanted, &in->api.portal.plans) {
 		struct json *plan = is_current ? plan_current(in, wanted->name)
 					       : plan_listed(a, spec, wanted->name);
 
-		if (!plan)
+		if (!plan || is_excluded)
 			plan = json_format(a, "{'name':%s,'unavailable':true}", wanted->name);
 		json_set_str(a, plan, "title", str_empty(wanted->title) ? NULL : wanted->title);
 		json_set_bool(a, plan, "approval", wanted->approval);

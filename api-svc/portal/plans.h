@@ -20,7 +20,9 @@ void plans_need(const struct inputs *in, struct needs *n);
 void plans_check_credentials(struct inputs *in, const struct contract *contract);
 
 /* Sets plans and policies in the spec of a PortalAPI. is_current: the gateway gets in->policies.
- * Otherwise, the limits stay as spec has them, and a new plan is unavailable. */
-void plans_list(const struct inputs *in, bool is_current, struct json *spec);
+ * Otherwise, the limits stay as spec has them, and a new plan is unavailable. All plans are
+ * unavailable if the gateway would refuse the portal's credentials. contract may be NULL. */
+void plans_list(const struct inputs *in, const struct contract *contract, bool is_current,
+	struct json *spec);
 
 #endif

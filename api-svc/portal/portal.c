@@ -91,11 +91,11 @@ static struct json *wanted(
 	if (!stage->is_valid || (live && !stage->is_built)) {
 		spec = json_dup(p->arena, json_get(live, "spec"));
 		if (spec)
-			plans_list(in, false, spec);
+			plans_list(in, NULL, false, spec);
 		return spec;
 	}
 	spec = entry_spec(in, i, stage->contract);
-	plans_list(in, true, spec);
+	plans_list(in, stage->contract, true, spec);
 	json_set_str(p->arena, spec, "digest", stage->digest);
 	if (!json_get(spec, "document"))
 		tell_without_document(p, in, i, live);

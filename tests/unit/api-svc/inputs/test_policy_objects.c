@@ -1,6 +1,7 @@
 /* The Securities and RateLimitings that APIPolicies name, as a gateway gets them. */
 #include "compiler/bundle.h"
 #include "gateway/core/contract/contract.h"
+#include "lib/api/portal.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/hash.h"
@@ -364,6 +365,24 @@ static void keys_are_refused_as_a_default_and_with_users(void **state)
 	served_says(s, "ResolvedRefs", "False InvalidApiPolicy");
 }
 
+static void plans_are_offered_only_while_the_gateway_accepts_their_keys(void **state)
+{
+	struct served *s = company(*state, "");
+
+	served_configure(s, PORTAL_CONFIG_MAP, "{'issuer':'portal'}");
+	served_spec(s, "{'portal':{'plans':[{'name':'Unlimited'}]}}");
+	security_put(s, SYSTEM, "keys", KEYS);
+	policy_put(s, LOGIN);
+	served_assert_has(s, served_get(s, KIND_PORTAL_API, "store"), "unavailable");
+	served_says(s, "UnusedFields", "to overrides.security of APIPolicy \"company\"");
+	policy_put(s, LOGIN_OR_KEYS);
+	served_assert_lacks(s, served_get(s, KIND_PORTAL_API, "store"), "unavailable");
+	served_says(s, "UnusedFields", "absent");
+	served_spec(s, "{'retries':99}");
+	policy_put(s, LOGIN);
+	served_assert_has(s, served_get(s, KIND_PORTAL_API, "store"), "unavailable");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -381,6 +400,7 @@ int main(void)
 		WITH_ARENA(the_security_of_a_policy_satisfies_a_followed_service),
 		WITH_ARENA(an_override_admits_the_keys_of_the_portal_without_a_secret),
 		WITH_ARENA(keys_are_refused_as_a_default_and_with_users),
+		WITH_ARENA(plans_are_offered_only_while_the_gateway_accepts_their_keys),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
