@@ -27,6 +27,7 @@
 #include "api-svc/portal/plans.h"
 #include "api-svc/portal/portal.h"
 #include "api-svc/rollout/backend_wait.h"
+#include "api-svc/rollout/policy_update.h"
 #include "api-svc/rollout/refresh.h"
 #include "api-svc/rollout/rollout.h"
 #include "api-svc/rollout/stage_secret.h"
@@ -38,6 +39,7 @@
 #include "api-svc/status/foreign_services.h"
 #include "api-svc/status/issuer_keys.h"
 #include "api-svc/status/old_gateway.h"
+#include "api-svc/status/policy_status.h"
 #include "api-svc/status/summary.h"
 #include "api-svc/validate/configuration.h"
 #include "api-svc/validate/isolation.h"
@@ -78,7 +80,7 @@ static const struct aspect aspects[] = {
 	{ .read = sizing_read, .apply = sizing_apply, .fill = sizing_fill },
 	{ .read = history_read, .need = history_need, .check = history_check, .finish = history_record },
 	{ .read = follow_read, .need = follow_need },
-	{ .read = api_policies_read, .need = api_policies_need, .finish = api_policies_record },
+	{ .read = api_policies_read, .need = api_policies_need, .finish = policy_status_record },
 	{ .read = definitions_read, .need = definitions_need, .check = warnings_check },
 	{ .need = documents_need, .finish = documents_apply },
 	{ .read = securities_read, .need = securities_need, .check = expiry_check, .finish = securities_record },
@@ -105,6 +107,7 @@ static const struct aspect aspects[] = {
 	{ .need = build_need },
 	{ .need = rollout_need },
 	{ .need = stage_secret_need, .finish = stage_secret_delete_unused },
+	{ .need = policy_update_need },
 	{ .need = refresh_need },
 	{ .need = expose_need },
 	{ .need = health_check_need, .apply = health_check_apply },
@@ -289,6 +292,7 @@ bool api_reconcile(const struct world *w, struct plan *p, struct err *err UNUSED
 		   plan_check_get(p, COND_BUILT)->state == CHECK_PROGRESSING) {
 		rollout_prepare(p, &in);
 	}
+	policy_update_apply(p, &in);
 	build_follow(p, &in);
 	gateway_add_checks(p, &in, &build, staged);
 	set_status(p, &in, &image);

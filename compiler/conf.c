@@ -311,6 +311,7 @@ static bool read_conf(struct conf *c, const struct json *root, struct toolkit_in
 		return err_set(c->err, ERR_INVALID,
 			"version: this gateway reads up to %d; build its image again",
 			STAGE_VERSION);
+	ret->stage_version = (int)json_get_int(root, "version", 1);
 	ret->fields = json_get(root, "api");
 	if (ret->fields && !json_is_object(ret->fields))
 		return err_set(c->err, ERR_INVALID, "api: expected fields of an API's spec");

@@ -9,15 +9,10 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "lib/plan/conditions.h"
-#include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 
-#define STATUS_HASH "policyHash"
-
 enum {
-	MAX_CHANGES = 50, /* of one policy, in the status */
 	MAX_TEXT = 1000,
 	HASH_DIGITS = 16,
 };
@@ -63,9 +58,8 @@ static void security_require(struct inputs *in)
 {
 	const struct vec *list = &in->api_policies;
 
-	vec_foreach (const struct selected_policy *, p, list)
-		if (p->error && !p->spec.is_report)
-			return; /* this policy may name one, and is reported already */
+	if (!api_policies_are_valid(in))
+		return; /* the invalid policy may name one, and is reported already */
 	if (policy_strongest(list, POLICY_DEFAULTS, "security"))
 		in->api.settings = policy_pin_security(in->arena, in->api.settings, list);
 	else if (!policy_strongest(list, POLICY_OVERRIDES, "security"))
@@ -91,8 +85,7 @@ void api_policies_read(struct inputs *in)
 		security_require(in);
 }
 
-/* `APIPolicy "a" and "b"`, of those in mode enforce; NULL: none. */
-static const char *enforced_names(const struct inputs *in)
+const char *api_policies_names(const struct inputs *in)
 {
 	struct str names;
 
@@ -106,15 +99,12 @@ static const char *enforced_names(const struct inputs *in)
 
 void api_policies_refuse_image(struct inputs *in)
 {
-	if (enforced_names(in))
+	if (api_policies_names(in))
 		stage_version_refuse(
-			in, (struct stage_need){ STAGE_VERSION_POLICIES, enforced_names(in) });
+			in, (struct stage_need){ STAGE_VERSION_POLICIES, api_policies_names(in) });
 }
 
-/* ---- the status ---- */
-
-/* NULL: none is enforced. */
-static const char *enforced_hash(const struct inputs *in)
+const char *api_policies_hash(const struct inputs *in)
 {
 	struct arena *a = in->arena;
 	struct json *all = json_array(a);
@@ -127,83 +117,27 @@ static const char *enforced_hash(const struct inputs *in)
 	return json_first(all) ? arena_dupn(a, json_sha256(a, all), HASH_DIGITS) : NULL;
 }
 
-static size_t changes_count(const struct inputs *in, const struct selected_policy *p)
+bool api_policies_govern(const struct inputs *in)
 {
-	size_t n = 0;
-
-	vec_foreach (const struct toolkit_change *, c, &in->scan.changes)
-		n += str_eq(c->policy, p->spec.name) && !c->is_skipped;
-	return n;
+	return api_policies_names(in) ||
+	       json_path(in->world->root, "status", STATUS_POLICY_HASH, NULL);
 }
 
-static struct json *policy_status(const struct inputs *in, const struct selected_policy *p)
+bool api_policies_are_valid(const struct inputs *in)
 {
-	struct arena *a = in->arena;
-	struct json *changes = json_array(a);
-	size_t n = 0;
-
-	vec_foreach (const struct toolkit_change *, c, &in->scan.changes)
-		if (str_eq(c->policy, p->spec.name) && n++ < MAX_CHANGES)
-			json_add_str(a, changes, utf8_repair(a, c->text));
-	if (n > MAX_CHANGES)
-		json_add_str(a, changes, arena_printf(a, "and %zu more", n - MAX_CHANGES));
-	return json_prune(json_format(a, "{'name':%s,'mode':%s,'changes':%j,'error':%s}",
-		p->spec.name, p->spec.is_report ? "report" : "enforce", n > 0 ? changes : NULL,
-		p->error ? utf8_repair(a, p->error) : NULL));
+	vec_foreach (const struct selected_policy *, p, &in->api_policies)
+		if (p->error && !p->spec.is_report)
+			return false;
+	return true;
 }
 
-static struct check applied_check(const struct inputs *in)
+struct vec api_policies_objects(const struct inputs *in, const char *field)
 {
-	struct str text;
+	const struct vec defaults =
+		policy_objects(in->arena, &in->api_policies, POLICY_DEFAULTS, field);
+	struct vec all = policy_objects(in->arena, &in->api_policies, POLICY_OVERRIDES, field);
 
-	str_init(&text, in->arena, MAX_TEXT);
-	vec_foreach (const struct selected_policy *, p, &in->api_policies) {
-		const size_t n = changes_count(in, p);
-
-		str_addf(&text, "APIPolicy \"%s\" ", p->spec.name);
-		if (p->error)
-			str_add(&text, "is not valid; ");
-		else if (!in->scanned)
-			str_add(&text, p->spec.is_report ? "only reports; " : "applies; ");
-		else
-			str_addf(&text, "%s %zu change%s; ",
-				p->spec.is_report ? "would make" : "makes", n, n == 1 ? "" : "s");
-	}
-	return check_ok(in->arena, COND_POLICY_APPLIED,
-		enforced_names(in) ? REASON_APPLIED : REASON_REPORT_ONLY, "%ssee status.policies",
-		text.ptr);
-}
-
-static struct check pending_check(const struct plan *p, const struct inputs *in)
-{
-	for (const struct condition_rule *r = condition_rules(KIND_API); r->type; r++) {
-		const struct check *c = plan_check_get(p, r->type);
-
-		if (r->role == ROLE_REQUIRED && c && c->state == CHECK_FAILED)
-			return check_failed(p->arena, COND_POLICY_APPLIED, c->reason, PATIENCE_NONE,
-				"the gateway keeps its last settings, and lacks the present version of %s; see condition %s",
-				enforced_names(in), c->type);
-	}
-	return check_progressing(p->arena, COND_POLICY_APPLIED, REASON_PROGRESSING,
-		"waiting for the gateway's pods to serve %s", enforced_names(in));
-}
-
-void api_policies_record(struct plan *p, const struct inputs *in, bool rolled_out)
-{
-	const char *wanted = enforced_hash(in);
-	const char *served =
-		rolled_out ? wanted
-			   : json_str(json_path(p->world->root, "status", STATUS_HASH, NULL));
-	struct json *list = json_array(p->arena);
-
-	json_set_str(p->arena, p->status, STATUS_HASH, served);
-	if (in->api_policies.n == 0)
-		return;
-	vec_foreach (const struct selected_policy *, policy, &in->api_policies)
-		json_add(list, policy_status(in, policy));
-	json_set(p->arena, p->status, "policies", list);
-	if (!wanted || str_eq(wanted, served))
-		plan_check(p, applied_check(in));
-	else if (world_get(p->world, KIND_DEPLOYMENT, in->ns, in->name))
-		plan_check(p, pending_check(p, in));
+	vec_foreach (char *, name, &defaults)
+		vec_add(in->arena, &all, name);
+	return all;
 }

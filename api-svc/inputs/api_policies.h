@@ -1,14 +1,15 @@
-/* The APIPolicies that select an API's namespace (ADR 105): reading them, status.policies, and
- * condition PolicyApplied. The toolkit applies them.
- */
+/* Reads the APIPolicies that select an API's namespace (ADR 105). The compiler applies them. */
 #ifndef API_SVC_INPUTS_API_POLICIES_H
 #define API_SVC_INPUTS_API_POLICIES_H
 
 #include <stdbool.h>
 
+#include "lib/base/vec.h"
+
 struct inputs;
 struct needs;
-struct plan;
+
+#define STATUS_POLICY_HASH "policyHash"
 
 void api_policies_need(const struct inputs *in, struct needs *n);
 
@@ -20,12 +21,24 @@ void api_policies_read(struct inputs *in);
  * it complies. Adds a problem if a policy is enforced. */
 void api_policies_refuse_image(struct inputs *in);
 
-/* After the required checks. */
-void api_policies_record(struct plan *p, const struct inputs *in, bool rolled_out);
-
 /* Returns the value that a tenant's variable must have instead, because it would weaken a policy's
  * rate limit. Returns NULL if the value may stay. */
 const char *api_policies_correct_variable(
 	const struct inputs *in, const char *name, const char *value);
+
+/* These describe the enforced policies, and return NULL if there is none. The names read `APIPolicy
+ * "a" and "b"`. The hash does not cover the objects that the policies name. */
+const char *api_policies_names(const struct inputs *in);
+const char *api_policies_hash(const struct inputs *in);
+
+/* Returns whether a policy is enforced, or the gateway still serves one that no longer is. */
+bool api_policies_govern(const struct inputs *in);
+
+/* Returns whether all enforced policies are valid. */
+bool api_policies_are_valid(const struct inputs *in);
+
+/* Returns the objects that the strongest override and the strongest default name in `security` or
+ * `rateLimits`, as const char * with API_POLICY_PREFIX. */
+struct vec api_policies_objects(const struct inputs *in, const char *field);
 
 #endif

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "api-svc/inputs/api_policies.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/inputs/securities.h"
 #include "api-svc/inputs/stage_version.h"
@@ -74,9 +75,14 @@ static void secret_apply(struct plan *p, const struct inputs *in, bool keeps_unu
 	const struct json *last = keeps_unused ? json_get(live_secret(in), "data") : NULL;
 	const struct vec names = last ? deny_lists_securities(in) : (struct vec){ 0 };
 	struct json *data = last ? json_dup(p->arena, last) : json_object(p->arena);
+	const struct vec of_policies = api_policies_objects(in, "security");
 
 	vec_foreach (const char *, name, &names)
 		entry_update(in, name, data);
+	/* A policy update needs these even if the documents cannot be read. */
+	vec_foreach (const char *, name, &of_policies)
+		if (!inputs_are_valid(in))
+			entry_update(in, name, data);
 	for (size_t i = 0; i < in->n_securities; i++)
 		if (!security_has_secrets(&in->securities[i]))
 			entry_update(in, in->securities[i].name, data);

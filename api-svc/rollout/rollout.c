@@ -10,6 +10,7 @@
 #include "api-svc/pod/shutdown.h"
 #include "api-svc/rollout/backend_wait.h"
 #include "api-svc/rollout/drift.h"
+#include "api-svc/rollout/policy_update.h"
 #include "api-svc/rollout/stage_secret.h"
 #include "api-svc/stage/stage.h"
 #include "api-svc/workload/workload.h"
@@ -155,7 +156,9 @@ struct check rollout_apply(struct plan *p, const struct inputs *in, const struct
 	drift_announce(p, in, live(p, KIND_DEPLOYMENT));
 	set_image(p, in, image, pod);
 	secret = stage_name_secret(in, pod);
-	staged = secret ? stage_secret_apply(p, in, secret, stage) : CHECK_NONE;
+	staged = secret ? policy_update_overtake(p, in, secret, stage) : CHECK_NONE;
+	if (secret && !staged.type)
+		staged = stage_secret_apply(p, in, secret, stage);
 	deployment = workload_deployment(in, pod, replicas(p, in));
 	backends_annotate(in, deployment);
 	json_set_str(p->arena,

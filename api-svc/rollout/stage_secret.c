@@ -56,7 +56,7 @@ static bool secret_has(const struct json *secret, const char *entry)
 }
 
 /* The status lacks the live Deployment's Secret if a reconcile has ended before recording it. */
-static struct vec secret_names(const struct inputs *in)
+struct vec stage_secret_names(const struct inputs *in)
 {
 	const char *prefix = names_stage(in->arena, in->name, "");
 	const char *live = stage_live_secret(in);
@@ -77,7 +77,7 @@ static struct vec secret_names(const struct inputs *in)
 void stage_secret_need(const struct inputs *in, struct needs *n)
 {
 	const struct json *live = secret_get(in, stage_live_secret(in));
-	const struct vec names = secret_names(in);
+	const struct vec names = stage_secret_names(in);
 
 	vec_foreach (const char *, name, &names)
 		need_kept_child(n, KIND_SECRET, in->ns, name);
@@ -164,9 +164,9 @@ static bool pods_serve(const struct trial *t)
 /* Pods may have refused a new issuer unseen. The pods of a rollout show that by their readiness. */
 static bool trial_needs_rollout(const struct trial *t)
 {
-	const struct vec names = secret_names(t->in);
+	const struct vec names = stage_secret_names(t->in);
 
-	return pods_serve(t) && t->n_serving == 0 &&
+	return !t->wanted->is_policy_update && pods_serve(t) && t->n_serving == 0 &&
 	       new_issuers_list(t->in, t->wanted->text, &names);
 }
 
@@ -177,6 +177,10 @@ static bool trial_is_open(const struct trial *t)
 		return false;
 	if (t->is_written && !secret_has(t->live, STAGE_CANDIDATE))
 		return t->has_stale_pod;
+	/* api-svc has not compiled a policy update. If no pod has either, accepting it could keep
+	 * all further pods from starting. */
+	if (t->wanted->is_policy_update)
+		return t->n_serving == 0 || !pods_serve(t);
 	return !template_is_down(t) && (!pods_serve(t) || trial_needs_rollout(t));
 }
 
@@ -221,7 +225,7 @@ static void entry_set(struct arena *a, struct json *data, const char *entry, con
 static const char *new_issuers(const struct trial *t)
 {
 	const struct inputs *in = t->in;
-	const struct vec names = secret_names(in);
+	const struct vec names = stage_secret_names(in);
 
 	if (t->n_ready > 0 || deployment_has_state(t, "Available") ||
 		deployment_has_state(t, REASON_SCALED_TO_ZERO))
@@ -253,16 +257,30 @@ static struct json *secret_data(const struct trial *t, bool is_open)
 	return data;
 }
 
+/* Returns the value of ANNOTATION_REPLACES, or NULL. */
+static const char *replaced_revision(const struct trial *t)
+{
+	if (t->is_written)
+		return meta_annotation(t->live, ANNOTATION_REPLACES);
+	if (!str_eq(meta_annotation(t->live, ANNOTATION_CANDIDATE), "refused"))
+		return NULL;
+	return stage_of_secret(t->in, t->live).revision;
+}
+
 static struct json *secret_annotations(const struct trial *t, bool is_open)
 {
 	struct arena *a = t->in->arena;
 	const char *state = t->is_refused ? "refused" : "offered";
+	struct json *all;
 
 	if (!is_open)
 		return json_format(a, "{%s:'none'}", ANNOTATION_CANDIDATE);
-	return json_format(a, "{%s:%s,%s:%s}", ANNOTATION_CANDIDATE,
+	all = json_format(a, "{%s:%s,%s:%s}", ANNOTATION_CANDIDATE,
 		trial_needs_rollout(t) ? CANDIDATE_UNCONFIRMED : state, ANNOTATION_OFFERED,
 		clock_rfc3339(a, t->since_s * 1000));
+	json_set_str(a, all, ANNOTATION_REPLACES, replaced_revision(t));
+	json_set_str(a, all, ANNOTATION_POLICY_UPDATE, t->wanted->is_policy_update ? "true" : NULL);
+	return all;
 }
 
 struct check stage_secret_apply(
@@ -275,7 +293,7 @@ struct check stage_secret_apply(
 		json_format(p->arena,
 			"{'apiVersion':'v1','kind':'Secret','metadata':{'name':%s,'annotations':%j},'type':'Opaque','data':%j}",
 			name, secret_annotations(&t, is_open), secret_data(&t, is_open)),
-		0);
+		wanted->is_policy_update ? PLAN_URGENT : 0);
 	if (is_open || !t.is_written || secret_has(t.live, STAGE_CANDIDATE)) {
 		vec_foreach (const struct report *, r, &t.awaited)
 			refresh_pod(p, r, wanted->revision, t.since_s);
@@ -288,14 +306,15 @@ struct check stage_secret_follow(struct plan *p, const struct inputs *in)
 	const char *name = stage_live_secret(in);
 	const struct stage newest = stage_of_secret(in, secret_get(in, name));
 
-	if (!newest.text || !newest.revision || plan_apply_find(p, KIND_SECRET, name))
+	if (!newest.text || !newest.revision || newest.is_policy_update ||
+		plan_apply_find(p, KIND_SECRET, name))
 		return CHECK_NONE;
 	return stage_secret_apply(p, in, name, &newest);
 }
 
 void stage_secret_delete_unused(struct plan *p, const struct inputs *in, bool rolled_out)
 {
-	const struct vec names = secret_names(in);
+	const struct vec names = stage_secret_names(in);
 
 	if (!rolled_out || deployment_drain_check(in->world, shutdown_awaited_s(in)).type)
 		return;

@@ -8,6 +8,7 @@
 
 #include <stdbool.h>
 
+#include "lib/base/vec.h"
 #include "lib/plan/check.h"
 
 struct inputs;
@@ -28,5 +29,8 @@ struct check stage_secret_follow(struct plan *p, const struct inputs *in);
 
 /* Deletes the Secrets of earlier templates once their pods have stopped. */
 void stage_secret_delete_unused(struct plan *p, const struct inputs *in, bool rolled_out);
+
+/* Returns the names of the Secrets of all pod templates, as const char *. */
+struct vec stage_secret_names(const struct inputs *in);
 
 #endif

@@ -24,7 +24,6 @@
 #define STAGE_FOLDER "/etc/gateway/stage"
 
 enum {
-	REVISION_DIGITS = 16,
 	TEMPLATE_DIGITS = 10,
 };
 
@@ -43,14 +42,14 @@ static const char *stage_revision(
 	vec_foreach (const struct api_env *, e, &in->api.env)
 		if (strstr(e->name, "_endpoint_"))
 			text = arena_printf(a, "%s\n%s=%s", text, e->name, e->value);
-	return arena_dupn(a, sha256_hex(a, text, strlen(text)), REVISION_DIGITS);
+	return arena_dupn(a, sha256_hex(a, text, strlen(text)), STAGE_REVISION_DIGITS);
 }
 
 /* A former image of this API has the scripts of its time, which the history does not keep. */
 struct stage stage_make(const struct inputs *in, const struct build *b, const struct image *image)
 {
 	return (struct stage){ b->stage, stage_revision(in, b, image),
-		in->rollback ? NULL : b->documents_sha256 };
+		in->rollback ? NULL : b->documents_sha256, .is_policy_update = false };
 }
 
 struct stage stage_of_secret(const struct inputs *in, const struct json *secret)
@@ -63,6 +62,7 @@ struct stage stage_of_secret(const struct inputs *in, const struct json *secret)
 		data_entry(a, secret, is_open ? STAGE_CANDIDATE_REVISION : STAGE_ACCEPTED_REVISION,
 			NULL),
 		data_entry(a, secret, STAGE_DOCUMENTS, NULL),
+		is_open && meta_annotation(secret, ANNOTATION_POLICY_UPDATE),
 	};
 }
 

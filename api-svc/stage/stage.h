@@ -26,10 +26,21 @@ struct pod;
 #define ANNOTATION_CANDIDATE "apim.wso2.com/candidate"
 #define CANDIDATE_UNCONFIRMED "unconfirmed"
 
+/* The Secret has this annotation while its candidate is a policy update. */
+#define ANNOTATION_POLICY_UPDATE "apim.wso2.com/policy-update"
+
+/* The revision of the refused candidate that the present candidate has replaced. */
+#define ANNOTATION_REPLACES "apim.wso2.com/replaces-refused"
+
+enum {
+	STAGE_REVISION_DIGITS = 16,
+};
+
 struct stage {
 	const char *text;
 	const char *revision;	      /* identifies the image and the stage together */
 	const char *documents_sha256; /* that the image must have; NULL: any */
+	bool is_policy_update;	      /* see policy_stage.h */
 };
 
 struct stage stage_make(const struct inputs *in, const struct build *b, const struct image *image);

@@ -193,6 +193,16 @@ static void policy_limit_read(struct inputs *in, const char *tier, struct polici
 	policies_put(in->arena, to, POLICY_RESOURCE, &p);
 }
 
+bool tiers_get_of_policy(const struct inputs *in, const char *tier, struct policy *ret)
+{
+	const char *why;
+
+	if (!read_object(in->world, in->world->system_ns, api_policy_object(tier), ret, &why))
+		return false;
+	ret->name = tier;
+	return true;
+}
+
 void tiers_read(struct inputs *in)
 {
 	const struct world *w = in->world;

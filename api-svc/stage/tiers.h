@@ -8,10 +8,13 @@
 #ifndef API_SVC_STAGE_TIERS_H
 #define API_SVC_STAGE_TIERS_H
 
+#include <stdbool.h>
+
 #include "lib/plan/check.h"
 
 struct inputs;
 struct needs;
+struct policy;
 
 /* Fills in->policies and in->missing_tiers from what documents name. A tier that the last build had
  * a policy for is a problem of ResolvedRefs when that is gone: the last image serves on. Any other
@@ -23,5 +26,9 @@ void tiers_need(const struct inputs *in, struct needs *n);
 
 /* Condition PoliciesResolved; none if documents name no tier. */
 struct check tiers_check(const struct inputs *in);
+
+/* Looks up a RateLimiting that an APIPolicy names. tier has API_POLICY_PREFIX. Returns false if the
+ * object is missing or invalid. */
+bool tiers_get_of_policy(const struct inputs *in, const char *tier, struct policy *ret);
 
 #endif

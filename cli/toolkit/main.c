@@ -8,6 +8,8 @@
 #include "cli/toolkit/prove.h"
 #include "cli/toolkit/show.h"
 #include "compiler/bundle.h"
+#include "compiler/compile/defaults.h"
+#include "compiler/policy/policy.h"
 #include "compiler/toolkit.h"
 #include "gateway/core/contract/contract.h"
 #include "gateway/core/contract/load.h"
@@ -233,6 +235,8 @@ static int compile_as(struct arena *a, struct options o)
 
 	if (!read_inputs(a, &o, &in, &err))
 		return fail(exit_status_of(&err), &err);
+	if (policy_defaults_are_unsettled(in.fields))
+		in.fields = defaults_settle(a, &in, &(struct vec){ 0 });
 	c = toolkit_compile(a, &in, &diagnostics);
 	report_print(a, &diagnostics);
 	if (!o.bundle)

@@ -1,6 +1,7 @@
 #include "compiler/policy/policy.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #include "compiler/setting/extension.h"
 #include "compiler/setting/rule.h"
@@ -9,6 +10,13 @@
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+
+/* The first version of a stage whose gateways have each ability. */
+enum {
+	SINCE_POLICIES = 3,
+	SINCE_OBJECTS = 4,  /* `security` and `rateLimits` in a policy */
+	SINCE_SETTLING = 5, /* deciding which defaults yield */
+};
 
 enum {
 	MAX_NAMES = 512, /* bytes of the list of all settings */
@@ -50,24 +58,28 @@ static void names_check(struct reader *r, struct place list)
 	}
 }
 
-static void settings_check(struct reader *r, struct place p)
+/* Checks defaults or overrides, and returns the version of a stage that they need. */
+static int settings_check(struct reader *r, struct place p)
 {
-	struct model unused = { .reader = *r };
+	struct model scratch = { .reader = *r };
 
-	extensions_attach(&unused);
+	extensions_attach(&scratch);
 	json_foreach (v, p.at) {
-		const struct setting_row *row = row_find(&unused, json_key(v));
+		const struct setting_row *row = row_find(&scratch, json_key(v));
 
-		if (row && row->levels & SETTING_NAMES_OBJECTS)
+		if (row && row->levels & SETTING_NAMES_OBJECTS) {
 			names_check(r, place_member(r, p, v));
+			stage_need_raise(&scratch.need, SINCE_OBJECTS, row->field);
+		}
 		if (row)
 			setting_read(
-				row, &(struct setting){ r, &unused, NULL, place_member(r, p, v) });
+				row, &(struct setting){ r, &scratch, NULL, place_member(r, p, v) });
 		else
 			reader_refuse(r, "InvalidSetting", place_member(r, p, v),
 				"is not a setting of policies; remove it, or write one of %s",
-				rows_text(r->a, &unused));
+				rows_text(r->a, &scratch));
 	}
+	return scratch.need.version;
 }
 
 /* The author of a document chooses its operationIds and tags, so those cannot grant anything. */
@@ -149,6 +161,13 @@ void policy_select(struct arena *a, const struct json *object, const char *ns, s
 	qsort(list->at, list->n, sizeof(void *), names_compare);
 }
 
+static struct json *policy_json(struct arena *a, const struct api_policy *p)
+{
+	return json_prune(json_format(a,
+		"{'name':%s,'report':%b,'defaults':%j,'overrides':%j,'openOperations':%j}", p->name,
+		p->is_report, p->defaults, p->overrides, p->open_operations));
+}
+
 const struct json *policy_add_to_fields(
 	struct arena *a, const struct json *fields, const struct vec *list)
 {
@@ -157,11 +176,7 @@ const struct json *policy_add_to_fields(
 
 	vec_foreach (const struct selected_policy *, p, list)
 		if (!p->error)
-			json_add(policies,
-				json_prune(json_format(a,
-					"{'name':%s,'report':%b,'defaults':%j,'overrides':%j,'openOperations':%j}",
-					p->spec.name, p->spec.is_report, p->spec.defaults,
-					p->spec.overrides, p->spec.open_operations)));
+			json_add(policies, policy_json(a, &p->spec));
 	if (!json_first(policies))
 		return fields;
 	all = fields ? json_dup(a, fields) : json_object(a);
@@ -219,4 +234,68 @@ const struct json *policy_pin_security(
 	}
 	json_set(a, copy, FIELD_API_POLICIES, policies);
 	return copy;
+}
+
+/* ---- replacing the policies of a stage ---- */
+
+static int settings_stage_version(struct arena *a, const struct json *settings)
+{
+	struct toolkit_diagnostics ignored = { 0 };
+	struct reader r = { .a = a, .diagnostics = &ignored, .document = "" };
+
+	return settings_check(
+		&r, (struct place){ .path = "spec", .at = settings, .is_field = true });
+}
+
+/* Returns whether the policy has a default that may have to yield, and that the stage lacks. */
+static bool policy_has_new_default(const struct api_policy *p, const struct json *fields)
+{
+	const struct json *known = NULL;
+
+	json_foreach (earlier, json_get(fields, FIELD_API_POLICIES))
+		if (str_eq(json_get_str(earlier, "name"), p->name))
+			known = json_get(earlier, "defaults");
+	json_foreach (v, p->defaults)
+		if (json_is_object(v) && !json_equal(v, json_get(known, json_key(v))))
+			return true;
+	return false;
+}
+
+static int policy_stage_version(
+	struct arena *a, const struct api_policy *p, const struct json *fields)
+{
+	const int of_defaults = settings_stage_version(a, p->defaults);
+	const int of_overrides = settings_stage_version(a, p->overrides);
+	const int of_settings = MAX(of_defaults, of_overrides);
+	const int min = policy_has_new_default(p, fields) ? SINCE_SETTLING : SINCE_POLICIES;
+
+	return MAX(min, of_settings);
+}
+
+void policy_replace_in_stage(struct arena *a, struct toolkit_inputs *stage, const struct vec *list)
+{
+	struct json *fields = stage->fields ? json_dup(a, stage->fields) : json_object(a);
+	struct json *policies = json_array(a);
+
+	vec_foreach (const struct selected_policy *, p, list) {
+		if (p->error || p->spec.is_report)
+			continue;
+		const int version = policy_stage_version(a, &p->spec, stage->fields);
+		struct json *policy = policy_json(a, &p->spec);
+
+		if (p->spec.defaults)
+			json_set_bool(a, policy, "unsettled", true);
+		json_add(policies, policy);
+		stage->stage_version = MAX(stage->stage_version, version);
+	}
+	json_set(a, fields, FIELD_API_POLICIES, json_first(policies) ? policies : NULL);
+	stage->fields = json_first(fields) ? fields : NULL;
+}
+
+bool policy_defaults_are_unsettled(const struct json *fields)
+{
+	json_foreach (policy, json_get(fields, FIELD_API_POLICIES))
+		if (json_get_bool(policy, "unsettled", false))
+			return true;
+	return false;
 }

@@ -40,4 +40,11 @@ struct vec policy_objects(
 const struct json *policy_pin_security(
 	struct arena *a, const struct json *fields, const struct vec *list);
 
+/* Replaces the policies in a stage without reading its documents, and raises the stage's version as
+ * far as they need. The gateway then decides which defaults yield. */
+void policy_replace_in_stage(struct arena *a, struct toolkit_inputs *stage, const struct vec *list);
+
+/* Returns whether these fields are from policy_replace_in_stage. */
+bool policy_defaults_are_unsettled(const struct json *fields);
+
 #endif

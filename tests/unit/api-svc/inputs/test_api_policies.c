@@ -5,7 +5,7 @@
 #include "lib/msg/msg.h"
 #include "lib/plan/world.h"
 #include "lib/svc/cache.h"
-#include "tests/support/gateway.h"
+#include "tests/support/gateway/gateway.h"
 #include "tests/support/served.h"
 #include "tests/support/unit.h"
 
@@ -107,7 +107,7 @@ static void mode_report_changes_only_the_status(void **state UNUSED)
 	assert_true(json_equal(before, served_stage_secret(s)));
 }
 
-static void an_invalid_edit_matters_only_when_the_policy_changes(void **state UNUSED)
+static void without_pods_a_policy_waits_for_a_valid_api(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct served *s = running(a);
@@ -248,7 +248,7 @@ int main(void)
 		cmocka_unit_test(the_status_has_no_new_field_without_a_policy_for_the_namespace),
 		cmocka_unit_test(a_default_yields_to_the_switch_of_the_cluster),
 		cmocka_unit_test(mode_report_changes_only_the_status),
-		cmocka_unit_test(an_invalid_edit_matters_only_when_the_policy_changes),
+		cmocka_unit_test(without_pods_a_policy_waits_for_a_valid_api),
 		cmocka_unit_test(an_invalid_policy_holds_back_every_edit),
 		cmocka_unit_test(
 			an_old_image_keeps_serving_and_gets_no_revision_without_the_policy),

@@ -1,0 +1,29 @@
+/* Brings the APIPolicies to pods that cannot get the API's new stage (ADR 105): because the API is
+ * invalid, its image is not built, its rollout is stuck, or the gateway refuses its edit. Otherwise
+ * a team would decide when a policy takes effect.
+ */
+#ifndef API_SVC_ROLLOUT_POLICY_UPDATE_H
+#define API_SVC_ROLLOUT_POLICY_UPDATE_H
+
+#include "lib/plan/check.h"
+
+struct inputs;
+struct needs;
+struct plan;
+struct stage;
+
+void policy_update_need(const struct inputs *in, struct needs *n);
+
+/* Lets a policy update go ahead of the wanted stage if the pods of Secret `name` refuse that stage.
+ * Returns condition Programmed if it does, and otherwise CHECK_NONE. */
+struct check policy_update_overtake(
+	struct plan *p, const struct inputs *in, const char *name, const struct stage *wanted);
+
+/* Offers a policy update to the running pods of each Secret that the plan does not write yet. */
+void policy_update_apply(struct plan *p, const struct inputs *in);
+
+/* Returns whether the ready pods serve, load or refuse the present policies, as condition
+ * PolicyApplied. Returns CHECK_NONE if no update can be made, or no pod is ready. */
+struct check policy_update_check(const struct plan *p, const struct inputs *in);
+
+#endif

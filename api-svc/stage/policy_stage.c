@@ -1,0 +1,187 @@
+#include "api-svc/stage/policy_stage.h"
+
+#include <string.h>
+
+#include "api-svc/inputs/api_policies.h"
+#include "api-svc/inputs/inputs.h"
+#include "api-svc/inputs/securities.h"
+#include "api-svc/stage/tiers.h"
+#include "compiler/bundle.h"
+#include "compiler/compile/requirement.h"
+#include "compiler/conf.h"
+#include "compiler/policy/policy.h"
+#include "lib/api/limit/policies.h"
+#include "lib/api/name.h"
+#include "lib/api/security.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/hash.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/world.h"
+
+void policy_stage_need(const struct inputs *in, struct needs *n)
+{
+	const struct vec securities = api_policies_objects(in, "security");
+	const struct vec limits = api_policies_objects(in, "rateLimits");
+
+	vec_foreach (const char *, name, &securities)
+		securities_need_policy(in, n, name);
+	vec_foreach (const char *, name, &limits)
+		need_input(n, KIND_RATE_LIMITING, in->world->system_ns, api_policy_object(name));
+	/* The scan of a valid API already names the Securities of its closed operations. */
+	if (!api_policies_govern(in) || inputs_are_valid(in))
+		return;
+	securities_need_policy(in, n, DEFAULT_SECURITY);
+	need_input(n, KIND_SECURITY, in->ns, DEFAULT_SECURITY);
+	json_foreach (name, json_get(in->api.settings, "security"))
+		if (json_is_str(name) && name_is_subdomain(json_str(name)))
+			securities_need_policy(in, n, json_str(name));
+}
+
+/* Adds a Security to the stage, or replaces it. Returns false if it is missing or needs a mount. */
+static bool security_put(const struct inputs *in, const char *name, struct toolkit_inputs *stage)
+{
+	struct toolkit_security *all =
+		arena_alloc(in->arena, (stage->n_securities + 1) * sizeof(*all));
+	size_t n = 1;
+
+	if (!securities_get_public(in, name, &all[0]))
+		return false;
+	for (size_t i = 0; i < stage->n_securities; i++)
+		if (!str_eq(stage->securities[i].name, name))
+			all[n++] = stage->securities[i];
+	stage->securities = all;
+	stage->n_securities = n;
+	return true;
+}
+
+/* Renews the policies' objects in the stage, and with may_add also adds those that it lacks.
+ * Returns false if one is missing or invalid. */
+static bool objects_put(const struct inputs *in, bool may_add, struct toolkit_inputs *stage)
+{
+	const struct vec securities = api_policies_objects(in, "security");
+	const struct vec tiers = api_policies_objects(in, "rateLimits");
+	struct policies *limits = arena_alloc(in->arena, sizeof(*limits));
+	struct policy limit;
+
+	vec_foreach (const char *, name, &securities)
+		if ((may_add || security_find(stage, name)) && !security_put(in, name, stage))
+			return false;
+	*limits = *stage->policies;
+	stage->policies = limits;
+	vec_foreach (const char *, name, &tiers) {
+		if (!may_add && !policies_get(limits, POLICY_RESOURCE, name))
+			continue;
+		if (!tiers_get_of_policy(in, name, &limit))
+			return false;
+		policies_put(in->arena, limits, POLICY_RESOURCE, &limit);
+	}
+	return true;
+}
+
+/* Adds the Securities that a newly closed operation needs, because a stage has only those in use.
+ * If one is not available and turns out to be needed, the gateway refuses the update. */
+static void own_securities_add(const struct inputs *in, struct toolkit_inputs *stage)
+{
+	const struct vec defaults =
+		policy_objects(in->arena, &in->api_policies, POLICY_DEFAULTS, "security");
+	const bool has_own_default =
+		world_get(in->world, KIND_SECURITY, in->ns, DEFAULT_SECURITY) != NULL;
+	struct vec names = json_texts(in->arena, json_get(stage->fields, "security"));
+
+	if (names.n == 0) {
+		stage->settings.default_security =
+			defaults.n > 0 && !has_own_default ? defaults.at[0] : DEFAULT_SECURITY;
+		vec_add(in->arena, &names, arena_dup(in->arena, stage->settings.default_security));
+	}
+	vec_foreach (const char *, name, &names)
+		if (!security_find(stage, name))
+			(void)security_put(in, name, stage);
+}
+
+static bool security_is_overridden(const struct toolkit_inputs *stage)
+{
+	json_foreach (policy, json_get(stage->fields, FIELD_API_POLICIES))
+		if (json_path(policy, "overrides", "security", NULL))
+			return true;
+	return false;
+}
+
+static bool policies_replace(const struct inputs *in, struct toolkit_inputs *stage)
+{
+	const bool relies_on_override =
+		security_is_overridden(stage) && !json_get(stage->fields, "security");
+
+	policy_replace_in_stage(in->arena, stage, &in->api_policies);
+	if (relies_on_override && in->api.from_service)
+		stage->fields = policy_pin_security(in->arena, stage->fields, &in->api_policies);
+	if (security_is_overridden(stage))
+		return true;
+	/* The stage lacks the Securities of the documents' schemes, so the default Security would
+	 * take their place unnoticed. */
+	if (relies_on_override)
+		return false;
+	if (api_policies_govern(in))
+		own_securities_add(in, stage);
+	return true;
+}
+
+/* Returns whether api-svc has compiled this revision with the present policies. Their objects may
+ * have changed since. */
+static bool revision_has_policies(const struct inputs *in, const char *revision)
+{
+	const struct json *status = json_get(in->world->root, "status");
+	const char *wanted = api_policies_hash(in);
+
+	return wanted && str_eq(wanted, json_get_str(status, STATUS_POLICY_HASH)) &&
+	       str_eq(revision, json_get_str(status, "revision"));
+}
+
+static bool stage_update(
+	const struct inputs *in, const char *revision, struct toolkit_inputs *stage)
+{
+	const bool is_outdated = !revision_has_policies(in, revision);
+	struct toolkit_scan scan = { 0 };
+
+	if (is_outdated && !policies_replace(in, stage))
+		return false;
+	if (!objects_put(in, is_outdated, stage))
+		return false;
+	scan.need = (struct stage_need){ stage->stage_version, "the accepted stage" };
+	stage->stage_version = stage_need_of(in->arena, stage, &scan).version;
+	return true;
+}
+
+enum policy_stage_result policy_stage_make(
+	const struct inputs *in, const struct json *secret, struct stage *ret)
+{
+	struct arena *a = in->arena;
+	struct toolkit_inputs stage = { 0 };
+	const char *before, *after;
+	struct err ignored;
+
+	if (!api_policies_are_valid(in))
+		return POLICY_STAGE_IMPOSSIBLE;
+	*ret = (struct stage){
+		.text = data_entry(a, secret, STAGE_ACCEPTED, NULL),
+		.revision = data_entry(a, secret, STAGE_ACCEPTED_REVISION, NULL),
+		.documents_sha256 = data_entry(a, secret, STAGE_DOCUMENTS, NULL),
+		.is_policy_update = true,
+	};
+	if (!ret->text || !ret->revision ||
+		!stage_read(a, ret->text, strlen(ret->text), &stage, &ignored) || !stage.policies)
+		return POLICY_STAGE_IMPOSSIBLE;
+	/* Another release may have written the same settings as another text. */
+	before = json_sha256(a, toolkit_conf_json(a, &stage));
+	if (!stage_update(in, ret->revision, &stage))
+		return POLICY_STAGE_IMPOSSIBLE;
+	after = json_sha256(a, toolkit_conf_json(a, &stage));
+	if (str_eq(before, after))
+		return POLICY_STAGE_CURRENT;
+	ret->text = stage_text(a, &stage);
+	ret->revision =
+		arena_dupn(a, json_sha256(a, json_format(a, "[%s,%s]", ref_of(secret).name, after)),
+			STAGE_REVISION_DIGITS);
+	return POLICY_STAGE_CHANGED;
+}
