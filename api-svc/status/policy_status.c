@@ -2,8 +2,11 @@
 
 #include "api-svc/inputs/api_policies.h"
 #include "api-svc/inputs/inputs.h"
+#include "api-svc/inputs/securities.h"
 #include "api-svc/rollout/policy_update.h"
+#include "api-svc/stage/tiers.h"
 #include "compiler/policy/policy.h"
+#include "lib/api/limit/policy.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -17,14 +20,83 @@ enum {
 	MAX_TEXT = 1000,
 };
 
-static size_t changes_count(const struct inputs *in, const struct selected_policy *p)
-{
-	size_t n = 0;
+/* ---- the objects of a policy, which a team may not read ---- */
 
-	vec_foreach (const struct toolkit_change *, c, &in->scan.changes)
-		n += str_eq(c->policy, p->spec.name) && !c->is_skipped;
-	return n;
+/* Describes an object. Returns NULL if it is missing, or is a default that the API does not use. */
+typedef struct json *describe_fn(const struct inputs *in, const char *name, enum policy_part part);
+
+static bool security_is_used(const struct inputs *in, const char *name)
+{
+	for (size_t i = 0; i < in->n_securities; i++)
+		if (str_eq(in->securities[i].name, name))
+			return true;
+	return false;
 }
+
+static struct json *security_describe(
+	const struct inputs *in, const char *name, enum policy_part part)
+{
+	struct arena *a = in->arena;
+	struct json *issuers = json_array(a);
+	struct toolkit_security s;
+
+	if ((part == POLICY_DEFAULTS && !security_is_used(in, name)) ||
+		!securities_get_public(in, name, &s))
+		return NULL;
+	for (const struct toolkit_issuer *i = s.issuers; i < s.issuers + s.n_issuers; i++)
+		json_add(issuers, json_format(a, "{'issuer':%s,'audience':%s,'claims':%j}",
+					  i->issuer, i->audience, i->claims));
+	return json_format(a, "{'name':%s,'type':%s,'securityConfig':%j}", api_policy_object(name),
+		s.type, s.n_issuers > 0 ? issuers : NULL);
+}
+
+static struct json *per_describe(struct arena *a, const struct policy *limit)
+{
+	if (limit->per == POLICY_PER_NOTHING)
+		return NULL;
+	if (limit->per == POLICY_PER_ADDRESS)
+		return json_format(a, "{'address':true}");
+	return json_format(
+		a, "{%s:%s}", limit->per == POLICY_PER_CLAIM ? "claim" : "header", limit->per_name);
+}
+
+/* The values in conditions and overrides are left out, because they identify callers. */
+static struct json *limit_describe(const struct inputs *in, const char *name, enum policy_part part)
+{
+	struct policy limit;
+
+	if ((part == POLICY_DEFAULTS && !toolkit_names_contain(&in->scan.rate_limits, name)) ||
+		!tiers_get_of_policy(in, name, &limit))
+		return NULL;
+	return json_format(in->arena,
+		"{'name':%s,'requestCount':{'limit':%l},'unitTime':%l,'timeUnit':%s,'per':%j,'stopOnQuotaReach':%b,'hasConditions':%b}",
+		api_policy_object(name), limit.count, limit.unit_time, limit.time_unit,
+		per_describe(in->arena, &limit), !limit.over_quota,
+		limit.header || limit.claim || limit.address_first || limit.n_overrides > 0);
+}
+
+/* Lists the objects of one field that apply to the API. Returns NULL if there is none. */
+static struct json *objects_describe(const struct inputs *in, const struct api_policy *p,
+	const char *field, describe_fn *describe)
+{
+	struct json *list = json_array(in->arena);
+
+	for (enum policy_part part = POLICY_DEFAULTS; part <= POLICY_OVERRIDES; part++) {
+		const struct vec names = policy_objects(in->arena, &in->api_policies, part, field);
+
+		if (policy_strongest(&in->api_policies, part, field) != p)
+			continue;
+		vec_foreach (const char *, name, &names) {
+			struct json *object = describe(in, name, part);
+
+			if (object)
+				json_add(list, json_prune(object));
+		}
+	}
+	return json_first(list) ? list : NULL;
+}
+
+/* ---- the status ---- */
 
 static struct json *policy_status(const struct inputs *in, const struct selected_policy *p)
 {
@@ -37,9 +109,21 @@ static struct json *policy_status(const struct inputs *in, const struct selected
 			json_add_str(a, changes, utf8_repair(a, c->text));
 	if (n > MAX_CHANGES)
 		json_add_str(a, changes, arena_printf(a, "and %zu more", n - MAX_CHANGES));
-	return json_prune(json_format(a, "{'name':%s,'mode':%s,'changes':%j,'error':%s}",
+	return json_prune(json_format(a,
+		"{'name':%s,'mode':%s,'changes':%j,'error':%s,'security':%j,'rateLimits':%j}",
 		p->spec.name, p->spec.is_report ? "report" : "enforce", n > 0 ? changes : NULL,
-		p->error ? utf8_repair(a, p->error) : NULL));
+		p->error ? utf8_repair(a, p->error) : NULL,
+		objects_describe(in, &p->spec, "security", security_describe),
+		objects_describe(in, &p->spec, "rateLimits", limit_describe)));
+}
+
+static size_t changes_count(const struct inputs *in, const struct selected_policy *p)
+{
+	size_t n = 0;
+
+	vec_foreach (const struct toolkit_change *, c, &in->scan.changes)
+		n += str_eq(c->policy, p->spec.name) && !c->is_skipped;
+	return n;
 }
 
 static struct check applied_check(const struct inputs *in)

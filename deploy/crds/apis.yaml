@@ -579,6 +579,14 @@ spec:
                       mode: {type: string, description: enforce or report.}
                       changes: {type: array, items: {type: string}, description: "What it changes, or in mode report would change."}
                       error: {type: string, description: Why the APIPolicy is not valid.}
+                      security:
+                        type: array
+                        description: The policy's Securities that apply to this API, each with name, type and the issuer, audience and claims of its securityConfig.
+                        items: {type: object, x-kubernetes-preserve-unknown-fields: true}
+                      rateLimits:
+                        type: array
+                        description: The policy's RateLimitings that apply to this API, each with name, requestCount, unitTime, timeUnit, per and stopOnQuotaReach. hasConditions is true if it also has conditions or overrides.
+                        items: {type: object, x-kubernetes-preserve-unknown-fields: true}
                 summary:
                   type: object
                   description: What guards the revision that all pods serve. apictl explain has the details.

@@ -8,6 +8,39 @@
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 
+/* Returns the description of a policy's object in the API's status, or NULL if there is none. */
+static const struct json *description_find(const struct json *api, struct ref ref)
+{
+	const char *field = ref.kind == KIND_SECURITY ? "security" : "rateLimits";
+
+	if (ref.kind != KIND_SECURITY && ref.kind != KIND_RATE_LIMITING)
+		return NULL;
+	json_foreach (policy, json_path(api, "status", "policies", NULL))
+		json_foreach (description, json_get(policy, field))
+			if (str_eq(json_get_str(description, "name"), ref.name))
+				return description;
+	return NULL;
+}
+
+/* Rebuilds a policy's Security or RateLimiting for a user who may not read the object itself. */
+static const struct json *object_from_status(struct view *v, struct ref ref)
+{
+	struct arena *a = v->cli->arena;
+	struct json *spec = json_dup(a, description_find(v->api, ref));
+
+	if (!spec)
+		return NULL;
+	if (ref.kind == KIND_RATE_LIMITING)
+		json_set_str(a, spec, "type", "advance");
+	if (json_get_bool(spec, "hasConditions", false))
+		json_add_str(a, v->notes,
+			arena_printf(a,
+				"RateLimiting %s has conditions or overrides, which you may not read",
+				ref.name));
+	return json_format(a, "{'kind':%s,'metadata':{'namespace':%s,'name':%s},'spec':%j}",
+		kind_info(ref.kind)->kind, ref.ns, ref.name, spec);
+}
+
 /* No Secret is read. What the user may not read in other namespaces counts as missing. */
 static const struct json *object_fetch(void *arg, struct ref ref)
 {
@@ -31,7 +64,7 @@ static const struct json *object_fetch(void *arg, struct ref ref)
 	if (!v->has_failed && str_eq(ref.name, "apim-config"))
 		json_add_str(cli->arena, v->notes,
 			"you may not read ConfigMap apim-config, so the cluster's switches for validation are not applied");
-	return NULL;
+	return object_from_status(v, ref);
 }
 
 static bool policies_fetch(struct view *v, struct err *err)

@@ -383,6 +383,24 @@ static void plans_are_offered_only_while_the_gateway_accepts_their_keys(void **s
 	served_assert_has(s, served_get(s, KIND_PORTAL_API, "store"), "unavailable");
 }
 
+static void the_status_has_the_effective_audience_and_limits(void **state)
+{
+	struct served *s = company(*state, "");
+
+	object_put(s, "RateLimiting", SYSTEM, "d",
+		"'spec':{'per':{'claim':'sub'},'overrides':[{'value':'sesame','limit':5}]}");
+	served_spec(s, "{'rateLimits':[]}");
+	policy_put(s,
+		"{'overrides':{'security':['login'],'rateLimits':['d']},'defaults':{'rateLimits':['cd']}}");
+	const struct json *policy = json_first(served_status(s, "policies"));
+
+	served_assert_has(s, json_get(policy, "security"), "\"audience\":\"shop/store\"");
+	assert_int_equal(json_len(json_get(policy, "rateLimits")), 1);
+	served_assert_has(s, policy, "\"requestCount\":{\"limit\":100}");
+	served_assert_has(s, policy, "\"hasConditions\":true");
+	served_assert_lacks(s, policy, "sesame");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -401,6 +419,7 @@ int main(void)
 		WITH_ARENA(an_override_admits_the_keys_of_the_portal_without_a_secret),
 		WITH_ARENA(keys_are_refused_as_a_default_and_with_users),
 		WITH_ARENA(plans_are_offered_only_while_the_gateway_accepts_their_keys),
+		WITH_ARENA(the_status_has_the_effective_audience_and_limits),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
