@@ -121,7 +121,9 @@ static void add_portal(
 	table_add(cli->arena, t, unknown ? "?" : "no");
 	table_add(cli->arena, t,
 		unknown ? arena_printf(cli->arena, "cannot read its state in the portal: %s",
-				  unknown->msg)
+				  unknown->code == ERR_DENIED
+					  ? "your role does not allow that; the portal's pages show it"
+					  : unknown->msg)
 			: arena_printf(cli->arena,
 				  "its state in the portal is %s: calls get 401 with code 900907",
 				  lifecycle_name(blocked->state)));
