@@ -216,8 +216,10 @@ now "toolkit check --strict tells the team" checked
 edit orders '{"security": ["keycloack", "partners"]}'
 reports 30 "a misspelt Security is named with its field" orders '*keycloack*spec.security*'
 policy enforce 2000
-within 30 "the API says that its gateway lacks the new policy" is orders PolicyApplied 'False *'
-now "and keeps serving" has_max_age 1000
+within 60 "a new policy reaches its gateway all the same" has_max_age 2000
+kubectl patch apipolicy "$NS" --type=merge -p 'spec: {overrides: {rateLimits: [missing]}}' >/dev/null
+within 30 "the API reports a policy that its gateway cannot get" is orders PolicyApplied 'False *'
+within 30 "and keeps serving" has_max_age 2000
 watcher_metrics() {
 	local pod
 	for pod in $(ks get pods -l app.kubernetes.io/name=watcher -o name); do
@@ -226,6 +228,7 @@ watcher_metrics() {
 }
 counts_it() { watcher_metrics | grep '^apim_watcher_policy_not_applied [1-9]'; }
 within 30 "the alert's metric counts it" counts_it
+kubectl patch apipolicy "$NS" --type=merge -p 'spec: {overrides: {rateLimits: null}}' >/dev/null
 
 deny() { k patch security keycloak --type=merge -p "{\"spec\": {\"deny\": $1}}" >/dev/null; }
 # The deadline is below the kubelet's own period.

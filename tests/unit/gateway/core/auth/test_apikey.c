@@ -2,6 +2,7 @@
 #include "gateway/core/auth/credentials.h"
 #include "gateway/core/auth/place.h"
 #include "lib/base/arena.h"
+#include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "tests/support/unit.h"
 
@@ -123,6 +124,21 @@ static void no_key_outlasts_the_administrators_limit(void **state UNUSED)
 	}
 }
 
+static void a_set_without_entries_accepts_no_key_with_a_mac(void **state UNUSED)
+{
+	static const char file[] = "{\"type\": \"apikey\"}";
+	const struct credential_set with_zero_key = { .rules = &rule, .n_rules = 1 };
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct credential_set empty;
+	struct span key;
+	struct token t;
+	struct err err;
+
+	assert_true(credential_set_read(a, SCHEME_API_KEY, file, strlen(file), &empty, &err));
+	assert_true(api_key_issue(a, &with_zero_key, &contract, "ann", span_of(""), NOW, &key));
+	assert_int_equal(api_key_read(a, &empty, key, &t), REFUSAL_FOREIGN_KEY);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -131,6 +147,7 @@ int main(void)
 		cmocka_unit_test(a_key_ends_when_it_was_asked_to),
 		cmocka_unit_test(no_bit_of_a_key_can_be_changed),
 		cmocka_unit_test(a_parameter_is_found_and_removed_however_it_is_written),
+		cmocka_unit_test(a_set_without_entries_accepts_no_key_with_a_mac),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

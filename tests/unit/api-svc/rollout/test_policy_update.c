@@ -1,0 +1,309 @@
+/* A change of an APIPolicy reaches pods that cannot get the API's new stage. The pod in these tests
+ * compiles each candidate with the document of its image, as a gateway does. */
+#include "api-svc/stage/reports.h"
+#include "compiler/bundle.h"
+#include "compiler/conf.h"
+#include "gateway/core/contract/contract.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/hash.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/world.h"
+#include "lib/svc/service.h"
+#include "tests/support/gateway/gateway.h"
+#include "tests/support/served.h"
+#include "tests/support/unit.h"
+
+#define SYSTEM "wso2-system"
+#define STRICT "{'openOperations':[],'overrides':{'security':['login'],'rateLimits':['all']}}"
+#define TYPO "{'operations':[{'match':'typo','open':true}]}"
+
+enum {
+	REFUSED_TIMEOUT_MS = 13000, /* stands for a setting that only a gateway can refuse */
+	RECONCILES = 8,		    /* enough for an edit, an update, and the edit again */
+};
+
+static struct pod_state {
+	const char *secret;
+	int stage_version;
+	struct json *response;
+	const struct contract *contract;
+} pod;
+
+static bool pod_respond(struct world *w, struct err *err UNUSED)
+{
+	const struct vec reports = reports_read(w);
+
+	if (reports.n > 0 && report_is_wanted(w, reports.at[0]))
+		w->observed = json_format(w->arena, "{'reports':{'a':%j}}", pod.response);
+	return true;
+}
+
+static const char *entry(struct served *s, const char *name)
+{
+	return data_entry(s->arena, served_get(s, KIND_SECRET, pod.secret), name, NULL);
+}
+
+/* Returns NULL if the pod refuses the stage. */
+static const struct contract *pod_compile(struct served *s, const char *stage)
+{
+	const char *text = served_text(s, "v1", "");
+	const struct toolkit_document d = { .name = "doc", .text = text, .n = strlen(text) };
+	struct toolkit_inputs in = { .documents = &d, .n_documents = 1 };
+	const struct contract *c;
+	struct err err;
+
+	assert_true(stage_read(s->arena, stage, strlen(stage), &in, &err));
+	if (in.stage_version > pod.stage_version)
+		return NULL;
+	c = toolkit_compile(s->arena, &in, &(struct toolkit_diagnostics){ 0 });
+	return c && c->apis->paths->operations->timeout_ms != REFUSED_TIMEOUT_MS ? c : NULL;
+}
+
+static void pod_load(struct served *s)
+{
+	const bool is_open = entry(s, "candidate") != NULL;
+	const char *revision = entry(s, is_open ? "candidate.revision" : "revision");
+	const struct contract *c = pod_compile(s, entry(s, is_open ? "candidate" : "conf"));
+	struct arena *a = s->arena;
+
+	if (c) {
+		pod.contract = c;
+		pod.response = json_format(
+			a, "{'body':{'revision':%s,'credentials':{},'files':{}}}", revision);
+	} else {
+		json_set(a, json_sub(a, pod.response, "body"), "refused",
+			json_format(a, "{'revision':%s,'message':'no'}", revision));
+	}
+}
+
+/* Lets api-svc and the pod take turns, and checks that the Secret then stays unchanged. */
+static void converge(struct served *s)
+{
+	const struct json *settled = NULL;
+
+	for (int i = 0; i < 2 * RECONCILES; i++) {
+		served_reconcile_after(s, 1);
+		pod_load(s);
+		if (i == RECONCILES)
+			settled = served_get(s, KIND_SECRET, pod.secret);
+	}
+	assert_true(json_equal(settled, served_get(s, KIND_SECRET, pod.secret)));
+}
+
+static void policy_put(struct served *s, const char *spec)
+{
+	memory_put(&s->memory,
+		arena_printf(s->arena,
+			"{'kind':'APIPolicy','metadata':{'name':'company'},'spec':%s}", spec));
+}
+
+static void limit_put(struct served *s, int count)
+{
+	memory_put(&s->memory,
+		arena_printf(s->arena,
+			"{'kind':'RateLimiting','metadata':{'namespace':'" SYSTEM "','name':'all'},"
+			"'spec':{'type':'advance','timeUnit':'min','unitTime':1,'requestCount':{'limit':%d}}}",
+			count));
+}
+
+static void issuer_put(struct served *s, const char *ns, const char *name)
+{
+	struct arena *a = s->arena;
+	const char *text = json_text(a,
+		json_format(a, "{'type':'jwt','entries':[{'issuer':%s,'jwksURL':'https://keys'}]}",
+			name));
+
+	memory_put(&s->memory,
+		arena_printf(a,
+			"{'kind':'Secret','metadata':{'namespace':'%s','name':'%s-security'},'data':{'security.json':'%s'}}",
+			ns, name, base64_encode(a, text, strlen(text))));
+}
+
+/* Returns an open API with one ready pod. */
+static struct served *running(struct arena *a, const char *spec)
+{
+	static struct service service;
+	struct served *s = served_isolated(a);
+
+	service = *s->rt.service;
+	service.observe = pod_respond;
+	s->rt.service = &service;
+	issuer_put(s, SYSTEM, "login");
+	issuer_put(s, SYSTEM, "default-security-jwt");
+	issuer_put(s, "shop", "staff");
+	limit_put(s, 100);
+	served_spec(s, spec);
+	served_settle(s);
+	pod = (struct pod_state){ .secret = ref_of(served_stage_secret(s)).name,
+		.stage_version = STAGE_VERSION };
+	pod_load(s);
+	memory_put(&s->memory,
+		json_text(a,
+			json_format(a,
+				"{'apiVersion':'v1','kind':'Pod','metadata':{'namespace':'shop','name':'a','labels':%j},'spec':%j,"
+				"'status':{'podIP':'192.0.2.1','conditions':[{'type':'Ready','status':'True'}]}}",
+				json_path(served_template(s), "metadata", "labels", NULL),
+				json_get(served_template(s), "spec"))));
+	return s;
+}
+
+static bool operation_is_open(void)
+{
+	return !pod.contract->apis->paths->operations->secured;
+}
+
+static void policies_reach_the_pods_whatever_holds_back_an_edit(void **state)
+{
+	static const char *const edits[] = {
+		TYPO,
+		"{'definition':{'configmapName':'gone'}}",
+		"{'rateLimits':['missing']}",
+		"{'rollbackTo':'unknown'}",
+		"{'definition':{'configmapName':'never-built'}}",
+		"{'placement':{'nodeSelector':{'no':'node'}}}",
+		"{'timeoutSeconds':13}",
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(edits); i++) {
+		struct served *s = running(*state, "{'retries':1}");
+
+		served_put(s, "ConfigMap", "never-built",
+			arena_printf(*state, "'data':{'a.yaml':%s}",
+				json_text(*state, json_string(*state, served_text(s, "v2", "")))));
+		served_spec(s, edits[i]);
+		served_spec(s, "{'retries':2}");
+		if (strstr(edits[i], "placement"))
+			served_put(s, "Deployment", "store", "'status':{'replicas':2}");
+		converge(s);
+		policy_put(s, STRICT);
+		converge(s);
+		if (operation_is_open())
+			fail_msg("the policy does not apply after %s", edits[i]);
+		assert_string_equal(pod.contract->issuers->issuer, "login");
+		served_assert_has(
+			s, served_get(s, KIND_SECRET, "store-deny-lists"), "policy_login");
+		served_says(s, "PolicyApplied", "True Applied");
+
+		limit_put(s, 50);
+		converge(s);
+		assert_int_equal(pod.contract->apis->rate_limits.at->limit->count, 50);
+		if (!strstr(entry(s, "conf"), "\"retries\":1"))
+			fail_msg("a part of the edit applies after %s", edits[i]);
+		served_says(s, "PolicyApplied", "True Applied");
+	}
+}
+
+static void an_invalid_edit_alone_changes_no_stage(void **state)
+{
+	struct served *s = running(*state, "{}");
+	const struct json *before;
+
+	policy_put(s, "{'openOperations':['GET /x'],'defaults':{'security':['login']}}");
+	converge(s);
+	before = served_stage_secret(s);
+	served_spec(s, TYPO);
+	converge(s);
+	assert_true(json_equal(before, served_stage_secret(s)));
+	served_says(s, "PolicyApplied", "True Applied");
+}
+
+static void a_closed_operation_gets_its_security_until_the_policy_is_deleted(void **state)
+{
+	static const char *const cases[][3] = {
+		{ "{}", "{}", "default-security-jwt" },
+		{ "{}", "{'defaults':{'security':['login']}}", "login" },
+		{ "{'security':['staff']}", "{'defaults':{'security':['login']}}", "staff" },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		struct served *s = running(*state, cases[i][0]);
+
+		served_spec(s, "{'definition':{'configmapName':'gone'}}");
+		policy_put(s, "{'openOperations':[]}");
+		policy_put(s, cases[i][1]);
+		converge(s);
+		assert_int_equal(pod.contract->n_issuers, 1);
+		assert_string_equal(pod.contract->issuers->issuer, cases[i][2]);
+		memory_delete(&s->memory, KIND_API_POLICY, NULL, "company");
+		converge(s);
+		assert_true(operation_is_open());
+		served_spec(s, "{'definition':{'configmapName':'doc'}}");
+		converge(s);
+		served_says(s, "Ready", "True");
+	}
+}
+
+static void a_lifted_override_does_not_fall_to_the_default_security(void **state)
+{
+	struct served *s = running(*state, "{}");
+
+	policy_put(s, STRICT);
+	converge(s);
+	served_spec(s, TYPO);
+	memory_delete(&s->memory, KIND_API_POLICY, NULL, "company");
+	policy_put(s, "{'openOperations':[]}");
+	converge(s);
+	assert_string_equal(pod.contract->issuers->issuer, "login");
+	served_says(s, "PolicyApplied", "False");
+}
+
+static void an_image_that_is_too_old_refuses_the_update(void **state)
+{
+	static const char *const edits[] = { TYPO, "{'timeoutSeconds':13}" };
+
+	for (size_t i = 0; i < ARRAY_LEN(edits); i++) {
+		struct served *s = running(*state, "{}");
+
+		pod.stage_version = 4;
+		served_spec(s, edits[i]);
+		policy_put(s, STRICT);
+		converge(s);
+		served_says(s, "PolicyApplied", "True Applied");
+		policy_put(s, "{'defaults':{'cors':{'allowOrigins':['https://a.example']}}}");
+		converge(s);
+		served_says(s, "PolicyApplied", "False RevisionRefused");
+		assert_null(strstr(entry(s, "conf"), "cors"));
+	}
+}
+
+static void an_update_that_no_pod_confirms_is_never_accepted(void **state)
+{
+	struct served *s = running(*state, "{}");
+
+	pod.response = json_format(*state, "{'error':'timeout'}");
+	served_spec(s, TYPO);
+	policy_put(s, STRICT);
+	for (int i = 0; i < 3; i++)
+		served_reconcile_after(s, 200);
+	assert_non_null(strstr(entry(s, "candidate"), "company"));
+	assert_null(strstr(entry(s, "conf"), "company"));
+	served_says(s, "PolicyApplied", "False");
+}
+
+static void a_pod_with_too_few_counters_does_not_count_as_complying(void **state)
+{
+	struct served *s = running(*state, "{'environmentVariables':['GATEWAY_LIMIT_COUNTERS=1']}");
+
+	served_spec(s, TYPO);
+	policy_put(s, STRICT);
+	converge(s);
+	assert_false(operation_is_open());
+	served_says(s, "PolicyApplied", "False");
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		WITH_ARENA(policies_reach_the_pods_whatever_holds_back_an_edit),
+		WITH_ARENA(an_invalid_edit_alone_changes_no_stage),
+		WITH_ARENA(a_closed_operation_gets_its_security_until_the_policy_is_deleted),
+		WITH_ARENA(a_lifted_override_does_not_fall_to_the_default_security),
+		WITH_ARENA(an_image_that_is_too_old_refuses_the_update),
+		WITH_ARENA(an_update_that_no_pod_confirms_is_never_accepted),
+		WITH_ARENA(a_pod_with_too_few_counters_does_not_count_as_complying),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
