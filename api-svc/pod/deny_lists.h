@@ -2,6 +2,8 @@
  *
  * It has an entry <security>.json for each, also without a list, and pods mount all of it beside
  * the credentials. So neither the first `deny` nor another Security needs a new pod or a valid API.
+ *
+ * An APIPolicy's Security for the portal's keys has no secret either, so it also has an entry.
  */
 #ifndef API_SVC_POD_DENY_LISTS_H
 #define API_SVC_POD_DENY_LISTS_H
