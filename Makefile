@@ -163,7 +163,7 @@ GOLDEN_LOGS := $(GOLDEN:%=$B/%$(some).log)
 
 # What these tests read, folders included: they change when a file comes or goes.
 $(UNIT_LOGS): $(shell find tests/data tests/golden/toolkit tests/released deploy/crds deploy/controller-configs deploy/samples)
-$(filter %/test_subject.c.log,$(UNIT_LOGS)): deploy/bus/nats.conf $(wildcard */main.c)
+$(filter %/test_subject.c.log,$(UNIT_LOGS)): deploy/bus/nats.conf $(wildcard */main.c) portal/server/main.c
 $B/tests/unit/docs/test_reference.c.log: $(addprefix docs/reference/,keys.md variables.md commands.md)
 $B/tests/unit/lib/api/test_tables.c.log: docs/reference/fields.md
 $B/tests/unit/compiler/setting/test_table.c.log: docs/reference/settings.md

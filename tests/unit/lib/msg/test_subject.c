@@ -129,7 +129,9 @@ static void each_main_lists_what_its_service_consumes_and_publishes(void **state
 	AUTO(arena_auto) struct arena *a = arena_new();
 
 	for (size_t i = 0; i < ARRAY_LEN(services); i++) {
-		const char *path = arena_printf(a, "%s/main.c", services[i]);
+		const char *folder =
+			str_eq(services[i], "portal-svc") ? "portal/server" : services[i];
+		const char *path = arena_printf(a, "%s/main.c", folder);
 		struct str text;
 
 		str_init(&text, a, SIZE_MAX);
