@@ -38,7 +38,7 @@ static void string_data_encode(struct arena *a, struct json *secret)
 				base64_encode(a, json_str(entry), strlen(json_str(entry))));
 }
 
-/* As kubectl apply: ns is for an object that names none. */
+/* Stores an object like kubectl apply. ns is the default namespace. */
 static void cluster_apply(struct cluster *c, const struct json *manifest, const char *ns)
 {
 	struct arena *a = c->arena;
@@ -48,7 +48,8 @@ static void cluster_apply(struct cluster *c, const struct json *manifest, const 
 
 	if (ref.kind == KIND_NONE || !ref.name)
 		return;
-	/* Documents are large, and each namespace has a cluster. */
+	/* Avoid copying ConfigMaps: documents are large, and each namespace gets its own
+	 * cluster. */
 	if (ref.kind == KIND_CONFIG_MAP && ref.ns) {
 		*o = (struct object){ .ref = ref, .json = manifest };
 		vec_add(a, &c->objects, o);
@@ -79,7 +80,7 @@ const struct json *cluster_get(const struct cluster *c, struct ref ref)
 	return last;
 }
 
-/* ns NULL: of all namespaces. */
+/* Lists the objects of a kind in one namespace, or in all if ns is NULL. */
 static struct vec cluster_list(const struct cluster *c, enum kind kind, const char *ns)
 {
 	struct vec items = { 0 };
@@ -109,7 +110,8 @@ static void world_add_objects(const struct cluster *c, struct world *w, const st
 	}
 }
 
-/* Selectors ask for pods, routes and other objects that only a running operator has. */
+/* Adds the requested lists. Those with a selector remain empty, because they ask for pods, routes
+ * and other objects of a running operator. */
 static void world_add_lists(const struct cluster *c, struct world *w, const struct needs *n)
 {
 	vec_foreach (struct world_list *, l, &n->lists) {
@@ -121,6 +123,7 @@ static void world_add_lists(const struct cluster *c, struct world *w, const stru
 	}
 }
 
+/* Gathers objects until `needs` asks for no more, and returns an empty plan for that world. */
 static struct plan *plan_begin(const struct cluster *c, struct ref root,
 	void (*needs)(const struct world *w, struct needs *n))
 {
@@ -147,6 +150,7 @@ static struct plan *plan_begin(const struct cluster *c, struct ref root,
 	return plan_new(c->arena, w);
 }
 
+/* Stores the plan's objects, and records its failed conditions. */
 static void plan_carry_out(struct cluster *c, const struct plan *p)
 {
 	const struct ref root = p->world->root_ref;

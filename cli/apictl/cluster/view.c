@@ -41,7 +41,8 @@ static const struct json *object_from_status(struct view *v, struct ref ref)
 		kind_info(ref.kind)->kind, ref.ns, ref.name, spec);
 }
 
-/* No Secret is read. What the user may not read in other namespaces counts as missing. */
+/* Reads an object for the in-memory cluster, but never a Secret. A forbidden object in another
+ * namespace counts as missing. */
 static const struct json *object_fetch(void *arg, struct ref ref)
 {
 	struct view *v = arg;
