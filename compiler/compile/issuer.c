@@ -436,6 +436,8 @@ static void put_key_place(struct issuers *s, struct contract_scheme *to)
 		to->in = n->in;
 		to->name = n->in == KEY_IN_QUERY ? arena_dup(s->a, n->place_name)
 						 : str_lower(s->a, n->place_name);
+		if (n->in == KEY_IN_COOKIE && !str_eq(to->name, n->place_name))
+			to->cookie = arena_dup(s->a, n->place_name);
 	}
 }
 

@@ -68,11 +68,10 @@ static bool name_is_auth_header(struct span name, const struct apim *m)
 	return false;
 }
 
-bool header_name_is_api_key(
-	struct span name, const struct apim *m, const struct contract_operation *op)
+bool header_name_is_api_key(struct span name, const struct apim *m)
 {
-	for (size_t i = 0; i < op->n_schemes; i++) {
-		const struct contract_scheme *s = &m->contract->schemes[op->schemes[i]];
+	for (size_t i = 0; i < m->contract->n_schemes; i++) {
+		const struct contract_scheme *s = &m->contract->schemes[i];
 
 		if ((s->in == KEY_IN_HEADER || s->in == KEY_IN_COOKIE) &&
 			header_name_is(name, s->name))
@@ -91,7 +90,7 @@ bool header_is_credential(const struct apim *m, const struct verdict *v, struct 
 {
 	return header_name_is(name, "authorization") ||
 	       header_name_is(name, m->contract->jwt_header) || name_is_auth_header(name, m) ||
-	       header_name_is_api_key(name, m, v->operation) ||
+	       header_name_is_api_key(name, m) ||
 	       (v->endpoint && endpoint_has_secret_header(v->endpoint, name));
 }
 

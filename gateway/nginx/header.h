@@ -46,8 +46,9 @@ static inline bool header_name_is(struct span name, const char *other)
 }
 
 bool header_name_is_listed(struct span name, struct span list);
-bool header_name_is_api_key(
-	struct span name, const struct apim *m, const struct contract_operation *op);
+
+/* Returns true if any operation of the gateway reads an API key from this header. */
+bool header_name_is_api_key(struct span name, const struct apim *m);
 
 /* Returns whether only the gateway may send this header, because backends trust it. */
 bool header_is_reserved(const struct apim *m, struct span name);

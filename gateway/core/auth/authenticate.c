@@ -122,7 +122,7 @@ static size_t key_find(const struct decision *d, const struct contract_scheme *s
 	if (s->in == KEY_IN_QUERY)
 		return query_find(d->a, d->target.query, s->name, ret);
 	if (s->in == KEY_IN_COOKIE && decision_header(d, "cookie", &cookies) > 0 &&
-		cookie_find(cookies, s->name, false, ret))
+		key_cookie_find(cookies, s, ret))
 		return 1;
 	return decision_header(d, s->name, ret);
 }

@@ -63,13 +63,28 @@ bool cookie_find(struct span cookies, const char *name, bool is_exact, struct sp
 	return false;
 }
 
-static struct span cookie_without(struct arena *a, struct span cookies, const char *name)
+static const char *key_cookie_name(const struct contract_scheme *s)
 {
+	return s->cookie ? s->cookie : s->name;
+}
+
+bool key_cookie_find(struct span cookies, const struct contract_scheme *s, struct span *ret)
+{
+	return cookie_find(cookies, key_cookie_name(s), true, ret) ||
+	       cookie_find(cookies, s->name, false, ret);
+}
+
+static struct span cookie_without(
+	struct arena *a, struct span cookies, const char *name, bool is_exact)
+{
+	struct span value;
 	struct str s;
 
+	if (!cookie_find(cookies, name, is_exact, &value))
+		return cookies;
 	str_init(&s, a, 2 * cookies.n + 1);
 	for (struct span cookie; span_next(&cookies, ';', &cookie);)
-		if (!span_is_nocase(span_before(cookie, '='), name))
+		if (!(is_exact ? span_is : span_is_nocase)(span_before(cookie, '='), name))
 			str_addf(&s, "%s%.*s", s.len > 0 ? "; " : "", (int)cookie.n, cookie.at);
 	return (struct span){ s.ptr, s.len };
 }
@@ -88,13 +103,51 @@ const char *place_name_next(
 	return in == KEY_IN_QUERY ? o.api->token_query : o.api->token_cookie;
 }
 
+static struct span token_strip(
+	struct arena *a, const struct contract_api *api, enum key_place in, struct span text)
+{
+	if (in == KEY_IN_QUERY)
+		return api->token_query ? query_without(a, text, api->token_query) : text;
+	return api->token_cookie ? cookie_without(a, text, api->token_cookie, true) : text;
+}
+
+/* Removes the scheme's key from *text, in the spelling in which it was read from `sent`. */
+static void key_strip(
+	struct arena *a, const struct contract_scheme *s, struct span sent, struct span *text)
+{
+	const char *cookie = key_cookie_name(s);
+	struct span value;
+
+	if (s->in == KEY_IN_QUERY)
+		*text = query_without(a, *text, s->name);
+	else
+		*text = cookie_without(a, *text, cookie, cookie_find(sent, cookie, true, &value));
+}
+
 struct span place_strip(struct arena *a, const struct contract *c, const struct verdict *v,
 	enum key_place in, struct span text)
 {
-	const struct api_operation o = { v->api, v->operation };
-	const char *name;
+	const struct contract_operation *op = v->operation;
+	struct span rest;
 
-	for (size_t at = 0; text.n > 0 && (name = place_name_next(c, o, in, &at));)
-		text = (in == KEY_IN_QUERY ? query_without : cookie_without)(a, text, name);
-	return text;
+	if (text.n == 0)
+		return text;
+	rest = token_strip(a, v->api, in, text);
+	for (size_t i = 0; i < op->n_schemes; i++)
+		if (c->schemes[op->schemes[i]].in == in)
+			key_strip(a, &c->schemes[op->schemes[i]], text, &rest);
+	return rest;
+}
+
+struct span place_strip_all(
+	struct arena *a, const struct contract *c, enum key_place in, struct span text)
+{
+	struct span rest = text;
+
+	for (size_t i = 0; i < c->n_apis; i++)
+		rest = token_strip(a, &c->apis[i], in, rest);
+	for (size_t i = 0; i < c->n_schemes; i++)
+		if (c->schemes[i].in == in)
+			key_strip(a, &c->schemes[i], text, &rest);
+	return rest;
 }

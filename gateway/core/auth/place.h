@@ -16,6 +16,9 @@ struct span query_without(struct arena *a, struct span query, const char *name);
  * token needs is_exact, or "__host-" would bypass what browsers guarantee for "__Host-". */
 bool cookie_find(struct span cookies, const char *name, bool is_exact, struct span *ret);
 
+/* Finds the cookie with an API key. The document's spelling is preferred to any other. */
+bool key_cookie_find(struct span cookies, const struct contract_scheme *s, struct span *ret);
+
 /* Iterates over the names of an operation's credentials in the query or in cookies. *at must start
  * at 0. Returns NULL at the end. */
 const char *place_name_next(
@@ -24,5 +27,11 @@ const char *place_name_next(
 /* Removes the operation's credentials from a query, or from the value of a Cookie header. */
 struct span place_strip(struct arena *a, const struct contract *c, const struct verdict *v,
 	enum key_place in, struct span text);
+
+/* Removes the credentials of every operation of the contract, because clients send theirs with all
+ * calls. Hooks and the authorization service see only the result, which is `text` itself if there
+ * are none. */
+struct span place_strip_all(
+	struct arena *a, const struct contract *c, enum key_place in, struct span text);
 
 #endif

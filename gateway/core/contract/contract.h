@@ -215,6 +215,7 @@ struct contract_scheme {
 	const char *audience;		    /* SCHEME_OAUTH; NULL: not checked */
 	enum key_place in;
 	const char *name;   /* SCHEME_API_KEY: of that header, lower case, or parameter */
+	const char *cookie; /* the document's spelling of a cookie, if it differs from name */
 	bool has_consumers; /* SCHEME_API_KEY: for people and the portal; its file decides */
 };
 

@@ -174,6 +174,7 @@ static const struct row scheme_rows[] = {
 	{ "audience", ROW_TEXT, ONE(audience) },
 	{ "in", ROW_WORD, ONE(in), WORDS(key_places, "header, query or cookie") },
 	{ "name", ROW_TEXT, ONE(name), .max = 128 },
+	{ "cookie", ROW_TEXT, ONE(cookie), .max = 128 },
 	{ "consumers", ROW_FLAG, ONE(has_consumers) },
 	{ 0 } };
 static const struct form scheme_form = { scheme_rows, sizeof(OF), scheme_finish };

@@ -59,7 +59,7 @@ static const char *header_text(const struct ctx *ctx, const char *name)
 	if (!value.at || header_is_credential(m, &ctx->verdict, span_of(name)))
 		return NULL;
 	if (str_eq(name, "cookie"))
-		value = place_strip(ctx->arena, m->contract, &ctx->verdict, KEY_IN_COOKIE, value);
+		value = place_strip_all(ctx->arena, m->contract, KEY_IN_COOKIE, value);
 	return arena_dupn(ctx->arena, value.at, value.n);
 }
 

@@ -16,8 +16,7 @@ static bool find_header(void *arg, const char *name, struct span *ret)
 		!header_find(l->r, name, ret, &n))
 		return false;
 	if (strcmp(name, "cookie") == 0)
-		*ret = place_strip(
-			l->ctx->arena, l->m->contract, &l->ctx->verdict, KEY_IN_COOKIE, *ret);
+		*ret = place_strip_all(l->ctx->arena, l->m->contract, KEY_IN_COOKIE, *ret);
 	return true;
 }
 
@@ -68,7 +67,7 @@ static struct span shown_query(const struct looked_at *l)
 	if (query.n == 0)
 		return query;
 	query = (struct span){ query.at - 1, query.n + 1 }; /* with its "?" */
-	query = place_strip(l->ctx->arena, l->m->contract, v, KEY_IN_QUERY, query);
+	query = place_strip_all(l->ctx->arena, l->m->contract, KEY_IN_QUERY, query);
 	return query.n > 0 ? (struct span){ query.at + 1, query.n - 1 } : query;
 }
 

@@ -191,18 +191,29 @@ static bool answer_says(ngx_http_request_t *r, const char *directive)
 	return false;
 }
 
+/* The backend of an open operation gets the caller's credentials, and may act on them. */
+static bool request_has_credentials(ngx_http_request_t *r, const struct ctx *ctx)
+{
+	const struct apim *m = apim_of(r);
+
+	header_foreach (h, &r->headers_in.headers) {
+		const struct span value = span_of_ngx(&h->value);
+
+		if (header_is(h, "authorization") || header_is(h, ctx->verdict.api->auth_header) ||
+			header_name_is_api_key(span_of_ngx(&h->key), m))
+			return true;
+		if (header_is(h, "cookie") &&
+			place_strip_all(ctx->arena, m->contract, KEY_IN_COOKIE, value).at !=
+				value.at)
+			return true;
+	}
+	return false;
+}
+
 /* RFC 9111, 3.5: an answer to somebody who said who he is is for him alone, unless it says more. */
 static bool is_for_all(ngx_http_request_t *r, const struct ctx *ctx)
 {
-	const char *cookie = ctx->verdict.api->token_cookie;
-	struct span value;
-	size_t n;
-
-	if (!ctx->verdict.operation->secured &&
-		!(cookie && header_find(r, "cookie", &value, &n) &&
-			cookie_find(value, cookie, true, &value)) &&
-		!header_find(r, ctx->verdict.api->auth_header, &value, &n) &&
-		!header_find(r, "authorization", &value, &n))
+	if (!ctx->verdict.operation->secured && !request_has_credentials(r, ctx))
 		return true;
 	return answer_says(r, "public") || answer_says(r, "s-maxage") ||
 	       answer_says(r, "must-revalidate");

@@ -20,8 +20,8 @@ static bool header_goes_to_backend(
 	const struct span name = span_of_ngx(&h->key);
 	const struct verdict *v = &ctx->verdict;
 
-	if (v->strip_auth && (header_name_is(name, v->api->auth_header) ||
-				     header_name_is_api_key(name, m, v->operation)))
+	if (v->strip_auth &&
+		(header_name_is(name, v->api->auth_header) || header_name_is_api_key(name, m)))
 		return false;
 	if (v->api && v->api->request_headers &&
 		header_rules_replace(v->api->request_headers, name))
