@@ -99,6 +99,7 @@ static ngx_int_t request_begin(ngx_http_request_t *r, struct apim *m, struct ctx
 	ctx->http_version = r->http_version;
 	ctx->id = request_id(r, ctx->arena);
 	ctx->client = client_address(r, ctx->arena);
+	ctx->is_https = client_uses_https(r, ctx->arena);
 	if (m->contract->caches_responses)
 		ctx->forwarded_for = header_list(r, ctx->arena, "x-forwarded-for");
 	if (m->contract->compresses)

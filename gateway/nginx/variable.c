@@ -1,5 +1,6 @@
 #include "gateway/nginx/variable.h"
 
+#include "gateway/nginx/client/client.h"
 #include "gateway/nginx/proxy/cache.h"
 
 static ngx_int_t give(ngx_http_variable_value_t *v, struct span s)
@@ -40,6 +41,11 @@ static struct span grpc_scheme(struct ctx *ctx)
 	return span_of(ctx->target->tls ? "grpcs" : "grpc");
 }
 
+static struct span scheme(struct ctx *ctx)
+{
+	return client_scheme(ctx);
+}
+
 static struct span id(struct ctx *ctx)
 {
 	return ctx->id;
@@ -54,6 +60,7 @@ static const struct {
 	{ "apim_upgrade", upgrade },
 	{ "apim_connection", connection },
 	{ "apim_grpc_scheme", grpc_scheme },
+	{ "apim_scheme", scheme },
 	{ "apim_id", id },
 	{ "apim_cache_key", cache_key },
 	{ "apim_cache_bypass", cache_bypass },

@@ -47,6 +47,31 @@ struct span client_address(ngx_http_request_t *r, struct arena *a)
 		       : address_of_client(peer, header_list(r, a, "x-forwarded-for"), proxies);
 }
 
+/* Most proxies replace X-Forwarded-Proto. If they append to it, the caller's own entries come
+ * first, and are skipped. */
+static struct span forwarded_scheme(struct span list, unsigned int proxies)
+{
+	const size_t untrusted = address_list_untrusted(list, proxies).n;
+
+	return span_trim(span_before(span_from(list, untrusted > 0 ? untrusted + 1 : 0), ','));
+}
+
+bool client_uses_https(ngx_http_request_t *r, struct arena *a)
+{
+	const unsigned int proxies = (unsigned int)apim_root_of(r)->proxies;
+	struct span scheme;
+
+	if (proxies == 0)
+		return client_is_tls(r);
+	scheme = forwarded_scheme(header_list(r, a, "x-forwarded-proto"), proxies);
+	/* Some proxies report a WebSocket's own scheme. */
+	if (span_is_nocase(scheme, "https") || span_is_nocase(scheme, "wss"))
+		return true;
+	if (span_is_nocase(scheme, "http") || span_is_nocase(scheme, "ws"))
+		return false;
+	return client_is_tls(r);
+}
+
 /* ---- the budget for handshakes ---- */
 
 static ngx_event_handler_pt handshake_begin; /* nginx' own */

@@ -96,7 +96,7 @@ static struct span key_build(const struct apim *m, const struct ctx *ctx)
 	const struct span parts[] = {
 		span_of_ngx(&r->method_name),
 		v->forward,
-		span_of(client_is_tls(r) ? "https" : "http"),
+		client_scheme(ctx),
 		r->headers_in.host ? span_of_ngx(&r->headers_in.host->value) : span_of(""),
 		address_list_untrusted(ctx->forwarded_for, (unsigned int)m->proxies),
 		v->backend_jwt,

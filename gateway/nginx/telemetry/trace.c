@@ -319,7 +319,7 @@ static void add_server_span(
 	}
 	begin_attributes(o);
 	add_method(o, r);
-	add_text(o, "url.scheme", span_of(client_is_tls(r) ? "https" : "http"));
+	add_text(o, "url.scheme", client_scheme(ctx));
 	add_path(o, "url.path", "", path_of(r));
 	add_text(o, "http.route", route);
 	add_server(o, r);

@@ -1,0 +1,72 @@
+"""A proxy in front of the gateway terminates TLS, and reports the caller's scheme."""
+import json
+import subprocess
+
+from documents.openapi import OPEN, call
+from proxy.endpoints import GrpcBackend
+from proxy.endpoints import call as grpc_call
+from proxy.traffic import ANY, CACHED, say, seen, serve, url
+from support.backend import Backend, Handler
+from support.world import running, wait
+from telemetry.tracing import attributes
+
+STORIES = []
+
+
+def story(function):
+    STORIES.append(function)
+    return function
+
+
+def behind(world, proxies, text="", environment=None, **conf):
+    return serve(world, OPEN + ANY + text, environment={"GATEWAY_TRUSTED_PROXIES": str(proxies)} | (environment or {}), **conf)
+
+
+def schemes_in(echo):
+    return [value for name, value in json.loads(echo)["headers"] if name.lower() == "x-forwarded-proto"]
+
+
+@story
+def the_backend_gets_the_scheme_that_a_trusted_proxy_reports(world, _):
+    """None stands for the scheme of the connection."""
+    rows = {0: {"https": None, "http": None},
+            1: {"https": "https", "HTTP": "http", "wss": "https", "other": None, "": None, "https, http": "http"},
+            2: {"https": "https", "https,http": "https", "https, http, https": "http"}}
+    for proxies, schemes in rows.items():
+        with running(behind(world, proxies)) as gateway:
+            for sent, scheme in schemes.items():
+                plain = call(gateway, "/a/x", {"X-Forwarded-Proto": sent, "X-Forwarded-Host": "forged.test", "Host": "api.test"})
+                tls = subprocess.check_output(["curl", "-sk", "--http2", "-H", f"X-Forwarded-Proto: {sent}", f"https://127.0.0.1:{gateway.https}/a/x"])
+                assert schemes_in(plain.body) + schemes_in(tls) == [scheme or "http", scheme or "https"], (proxies, sent)
+                assert ("x-forwarded-host", "api.test") in seen(plain)
+
+
+@story
+def a_grpc_backend_gets_the_reported_scheme(world, _):
+    gateway = behind(world, 1, api={"backends": [{"url": url(GrpcBackend(world, world.backend).port)}]})
+    assert schemes_in(grpc_call(gateway, "/a/x", "-H", "X-Forwarded-Proto: http")[2]) == ["http"]
+    return gateway
+
+
+@story
+def the_cache_keeps_reported_schemes_apart(world, _):
+    gateway, path = behind(world, 1, CACHED), "/a" + say("hello", "Cache-Control:max-age=60")
+    assert ["Age" in call(gateway, path, {"X-Forwarded-Proto": s}).headers for s in ("https", "http") * 2] == [False, False, True, True]
+    return gateway
+
+
+class Collector(Handler):
+    def do_POST(self):
+        export = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+        self.server.spans += export["resourceSpans"][0]["scopeSpans"][0]["spans"]
+        self.reply(200, b"{}", "application/json")
+
+
+@story
+def a_reported_scheme_is_traced_but_does_not_replace_tls(world, _):
+    with running(Backend()) as collector:
+        collector.RequestHandlerClass, collector.spans = Collector, []
+        with running(behind(world, 1, "x-wso2-transports: [https]", {"OTEL_EXPORTER_OTLP_ENDPOINT": url(collector.port)})) as gateway:
+            assert call(gateway, "/a/x", {"X-Forwarded-Proto": "https"}).status == 404
+            span, = wait("the span", lambda: [a for a in map(attributes, collector.spans) if a["url.path"] == "/a/x"])
+            assert span["url.scheme"] == "https"
