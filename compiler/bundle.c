@@ -333,8 +333,12 @@ static const char *setting_of_version_3(
 	return NULL;
 }
 
-static const char *setting_of_version_5(const struct toolkit_inputs *in)
+static const char *setting_of_version_5(struct arena *a, const struct toolkit_inputs *in)
 {
+	for (size_t i = 0; i < in->n_securities; i++)
+		if (in->securities[i].has_exact_endpoint)
+			return arena_printf(
+				a, "introspectionUrl of Security \"%s\"", in->securities[i].name);
 	for (size_t i = 0; i < in->n_securities; i++)
 		if (api_policy_object(in->securities[i].name) &&
 			str_eq(in->securities[i].type, security_type_name(SECURITY_APIKEY)))
@@ -349,7 +353,7 @@ struct stage_need stage_need_of(
 
 	stage_need_raise(&need, 2, setting_of_version_2(a, in));
 	stage_need_raise(&need, 3, setting_of_version_3(a, in, scan));
-	stage_need_raise(&need, 5, setting_of_version_5(in));
+	stage_need_raise(&need, 5, setting_of_version_5(a, in));
 	stage_need_raise(&need, scan->need.version, scan->need.setting);
 	return need;
 }

@@ -134,6 +134,7 @@ static const struct field security_fields[] = {
 	{ "type", FIELD_TEXT, offsetof(struct toolkit_security, type) },
 	{ "audience", FIELD_TEXT, offsetof(struct toolkit_security, audience) },
 	{ "endpoint", FIELD_TEXT, offsetof(struct toolkit_security, endpoint) },
+	{ "exactEndpoint", FIELD_FLAG, offsetof(struct toolkit_security, has_exact_endpoint) },
 	{ "deny", FIELD_FLAG, offsetof(struct toolkit_security, has_deny) },
 	{ "consumers", FIELD_FLAG, offsetof(struct toolkit_security, has_consumers) },
 };

@@ -129,9 +129,10 @@ struct toolkit_security {
 				 introspection endpoint, or SECURITY_SOAP_PATH of lib/api */
 	const struct toolkit_issuer *issuers;
 	size_t n_issuers;
-	const char *audience; /* "oauth"; NULL or "": not checked */
-	bool has_deny;	      /* its file has a deny list */
-	bool has_consumers;   /* "apikey": its file has consumers, whose keys have scopes */
+	const char *audience;	 /* "oauth"; NULL or "": not checked */
+	bool has_deny;		 /* its file has a deny list */
+	bool has_consumers;	 /* "apikey": its file has consumers, whose keys have scopes */
+	bool has_exact_endpoint; /* "oauth": endpoint is the Security's introspectionUrl */
 };
 
 /* A TargetEndpoint by the name documents use, "products" or "products.backends", and where it is.

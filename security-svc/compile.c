@@ -280,8 +280,11 @@ static void add_entry(struct compiler *c, const struct security *s, const struct
 		to->key = derived_key(c);
 		to->validate_allowed_apis = e->validate_allowed_apis;
 	}
-	if (s->type == SECURITY_OAUTH)
-		to->endpoint = endpoint_of(c->arena, e);
+	if (s->type == SECURITY_OAUTH) {
+		to->has_exact_endpoint = e->introspection_url != NULL;
+		to->endpoint =
+			e->introspection_url ? e->introspection_url : endpoint_of(c->arena, e);
+	}
 	if (e->certificate && (s->type == SECURITY_JWT || s->type == SECURITY_OAUTH))
 		add_key(c, e, to);
 	if (e->credentials && s->type != SECURITY_JWT)

@@ -121,6 +121,7 @@ static struct toolkit_security security_of_policy(
 		const struct security_policy_entry *e = policy->entries.at[0];
 
 		s.endpoint = e->endpoint;
+		s.has_exact_endpoint = e->has_exact_endpoint;
 		s.audience = e->audience;
 	}
 	return s;

@@ -391,9 +391,11 @@ static bool put_key_manager(
 	if (str_empty(from->endpoint))
 		return bad_scheme(s, from->name, "SecurityNotUsable",
 			"has no endpoint, expected the URL of the key manager");
-	if (!key_manager_of(s->a, from->endpoint, &m, &err))
+	if (from->has_exact_endpoint ? !key_manager_of_exact_url(s->a, from->endpoint, &m, &err)
+				     : !key_manager_of(s->a, from->endpoint, &m, &err))
 		return bad_scheme(s, from->name, "InvalidEndpoint", err.msg);
 	to->key_manager = m.asked;
+	to->has_exact_url = from->has_exact_endpoint;
 	to->is_soap = m.is_soap;
 	to->audience = str_empty(from->audience) || m.is_soap ? NULL : from->audience;
 	if (str_empty(from->audience) != m.is_soap)

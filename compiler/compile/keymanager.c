@@ -1,5 +1,6 @@
 #include "compiler/compile/keymanager.h"
 
+#include "gateway/core/auth/jwt/jwks.h"
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -32,4 +33,19 @@ bool key_manager_of(struct arena *a, const char *endpoint, struct key_manager *r
 	ret->tokens_url = arena_printf(a, "%.*s/oauth2", (int)n, e.url);
 	return contract_target_parse(
 		a, arena_printf(a, "%.*s%s", (int)n, e.url, path), &ret->asked, err);
+}
+
+bool key_manager_of_exact_url(
+	struct arena *a, const char *url, struct key_manager *ret, struct err *err)
+{
+	const char *target;
+
+	*ret = (struct key_manager){ 0 };
+	if (strlen(url) > CONTRACT_MAX_TEXT)
+		return err_set(err, ERR_LIMIT,
+			"introspectionUrl: is longer than %d bytes; shorten it", CONTRACT_MAX_TEXT);
+	if (!jwks_url_parse(a, url, &ret->asked, &target, err))
+		return err_wrap(err, "introspectionUrl");
+	ret->asked.url = url;
+	return true;
 }

@@ -25,4 +25,8 @@ struct key_manager {
 bool key_manager_of(
 	struct arena *a, const char *endpoint, struct key_manager *ret, struct err *err) MUST_CHECK;
 
+/* Parses a Security's introspectionUrl, which is requested exactly as it is written. */
+bool key_manager_of_exact_url(
+	struct arena *a, const char *url, struct key_manager *ret, struct err *err) MUST_CHECK;
+
 #endif

@@ -70,6 +70,9 @@ spec:
                       endpoint:
                         type: string
                         description: URL of the key manager. Oauth.
+                      introspectionUrl:
+                        type: string
+                        description: The URL for token introspection (RFC 7662), used exactly as written. Oauth, instead of endpoint.
                       external:
                         type: boolean
                         description: >-
@@ -107,6 +110,9 @@ spec:
                   type: string
                   description: Accepted without effect.
                 endpoint:
+                  type: string
+                  description: As in securityConfig, for a single entry.
+                introspectionUrl:
                   type: string
                   description: As in securityConfig, for a single entry.
                 external:

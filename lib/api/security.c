@@ -31,6 +31,8 @@ static const struct field entry_fields[] = {
 		0 },
 	{ "alias", offsetof(struct security_entry, alias), FIELD_STRING, 0, 0, 0 },
 	{ "endpoint", offsetof(struct security_entry, endpoint), FIELD_STRING, 0, 0, 0 },
+	{ "introspectionUrl", offsetof(struct security_entry, introspection_url), FIELD_STRING, 0,
+		0, 0 },
 	{ "external", offsetof(struct security_entry, external), FIELD_BOOL, 0, 0, 0 },
 	{ "credentials", offsetof(struct security_entry, credentials), FIELD_STRING, FIELD_NAME, 0,
 		0 },
@@ -68,6 +70,7 @@ static const struct use {
 	{ "certificate", JWT | OAUTH },
 	{ "alias", 0 },
 	{ "endpoint", OAUTH },
+	{ "introspectionUrl", OAUTH },
 	{ "external", OAUTH },
 	{ "credentials", OAUTH | BASIC | APIKEY },
 	{ "issuer", JWT | APIKEY },
@@ -120,6 +123,22 @@ bool security_entry_uses_discovery(enum security_type type, const struct securit
 	       security_is_url(e->issuer) && !strpbrk(e->issuer, "?#");
 }
 
+static void check_introspection_url(const struct security_entry *e, struct findings *f)
+{
+	const char *path = field_path(f, e->path, "introspectionUrl");
+
+	if (!security_is_url(e->introspection_url) || strchr(e->introspection_url, '#'))
+		finding_add(f, FINDING_INVALID_FIELD, path,
+			"is \"%.100s\", expected an http:// or https:// URL without spaces or a fragment",
+			e->introspection_url);
+	else if (e->endpoint)
+		finding_add(f, FINDING_INVALID_FIELD, path,
+			"cannot be combined with endpoint; remove one of them");
+	else if (!e->external)
+		finding_add(f, FINDING_INVALID_FIELD, path,
+			"cannot be combined with external: false, which selects SOAP; remove external, or use endpoint");
+}
+
 static void check_entry(enum security_type type, const struct security_entry *e, struct findings *f)
 {
 	const char *secret = "the name of a Secret with username and password";
@@ -131,7 +150,11 @@ static void check_entry(enum security_type type, const struct security_entry *e,
 				"the name of a Secret with the issuer's certificate; or set jwksURL, or an issuer that is a URL for OpenID discovery",
 				f);
 	} else if (type == SECURITY_OAUTH) {
-		need(e, e->endpoint, "endpoint", "the URL of the key manager", f);
+		if (e->introspection_url)
+			check_introspection_url(e, f);
+		else
+			need(e, e->endpoint, "endpoint",
+				"the URL of the key manager; or set introspectionUrl", f);
 		need(e, e->credentials, "credentials", secret, f);
 	} else if (type == SECURITY_BASIC) {
 		need(e, e->credentials, "credentials", secret, f);
@@ -262,6 +285,7 @@ static void check_one_key_manager(const struct security *s, struct findings *f)
 				"is ignored, because that of the last entry is used; use the same one in all entries");
 	vec_foreach (const struct security_entry *, e, &s->entries)
 		if (!str_eq(e->endpoint, first->endpoint) || e->external != first->external ||
+			!str_eq(e->introspection_url, first->introspection_url) ||
 			!str_eq(e->credentials, first->credentials)) {
 			finding_add(f, FINDING_INVALID_FIELD, e->path,
 				"names a different key manager than %s; use the same one in all entries",

@@ -33,9 +33,10 @@ struct security_entry {
 	const char *path;	 /* "spec" or "spec.securityConfig[2]" */
 	const char *certificate; /* Secret with the issuer's certificate as its only entry */
 	const char *alias;
-	const char *endpoint;	 /* URL of the key manager */
-	bool external;		 /* it is asked by RFC 7662; the default */
-	const char *credentials; /* Secret with username and password */
+	const char *endpoint;	       /* URL of the key manager */
+	const char *introspection_url; /* instead of endpoint; requested exactly as written */
+	bool external;		       /* it is asked by RFC 7662; the default */
+	const char *credentials;       /* Secret with username and password */
 	const char *issuer;
 	const char *audience;
 	const char *jwks_url;
@@ -104,6 +105,7 @@ struct security_policy_entry {
 	const char *audience;
 	const char *alias;
 	const char *endpoint;
+	bool has_exact_endpoint; /* endpoint is the Security's introspectionUrl */
 	const char *jwks_url;
 	const char *jwks_ca; /* PEM: what the certificate at that URL has to lead to */
 	const char *username;

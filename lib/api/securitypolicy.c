@@ -11,6 +11,10 @@ enum {
 	MAX_POLICY = 1024 * 1024, /* bytes; a Secret holds no more */
 };
 
+/* Ends an endpoint that is an introspectionUrl. Running gateways of earlier releases get this file,
+ * too. They ignore its endpoint, but would refuse a file with an unknown member. */
+#define EXACT_MARK "#exact"
+
 static const struct field entry_fields[] = {
 	{ "issuer", offsetof(struct security_policy_entry, issuer), FIELD_STRING, 0, 0, 0 },
 	{ "audience", offsetof(struct security_policy_entry, audience), FIELD_STRING, 0, 0, 0 },
@@ -84,10 +88,12 @@ static struct json *keys_json(struct arena *a, const struct vec *keys)
 static struct json *entry_json(
 	struct arena *a, enum security_type type, const struct security_policy_entry *e)
 {
+	const char *endpoint =
+		e->has_exact_endpoint ? arena_printf(a, "%s" EXACT_MARK, e->endpoint) : e->endpoint;
 	struct json *v = json_prune(json_format(a,
 		"{'issuer':%s,'audience':%s,'alias':%s,'endpoint':%s,'username':%s,'password':%s,"
 		"'scopes':%s,'jwksURL':%s,'jwksCA':%s,'claims':%j,'scopePrefix':%s}",
-		e->issuer, e->audience, e->alias, e->endpoint, e->username, e->password, e->scopes,
+		e->issuer, e->audience, e->alias, endpoint, e->username, e->password, e->scopes,
 		e->jwks_url, e->jwks_ca, e->claims, e->scope_prefix));
 
 	if (type == SECURITY_JWT)
@@ -126,6 +132,10 @@ static void read_entry(struct arena *a, const struct json *v, const char *path,
 	size_t i = 0;
 
 	fields_read(f, path, v, entry_fields, ARRAY_LEN(entry_fields), e);
+	if (e->endpoint && str_ends(e->endpoint, EXACT_MARK)) {
+		e->has_exact_endpoint = true;
+		e->endpoint = arena_dupn(a, e->endpoint, strlen(e->endpoint) - strlen(EXACT_MARK));
+	}
 	json_foreach (item, json_get(v, "keys")) {
 		struct security_key *k = arena_alloc(a, sizeof(*k));
 

@@ -218,8 +218,10 @@ static const char *verify(struct txn *t, const struct provider *p, const struct 
 static const struct json *verified_claims(struct txn *t, const struct provider *p,
 	const struct json *metadata, const char *token, const char *nonce)
 {
-	const struct txn_fetch *r = provider_fetch(
-		t, p, (struct txn_fetch){ .url = json_get_str(metadata, "jwks_uri") });
+	static const char *const headers[] = { JWKS_ACCEPT, NULL };
+	const struct txn_fetch *r = provider_fetch(t, p,
+		(struct txn_fetch){
+			.url = json_get_str(metadata, "jwks_uri"), .headers = headers });
 	const struct json *claims = NULL;
 	struct jwk_set keys;
 	const char *why;

@@ -43,6 +43,21 @@ bool issuer_finish(struct loader *l, void *object)
 	       err_wrap(l->err, "jwksUrl");
 }
 
+static bool key_manager_finish(struct loader *l, struct contract_scheme *s)
+{
+	struct contract_target *to = &s->key_manager;
+	const char *url = to->url;
+
+	if (!url)
+		return field_bad(l, "url", "a string");
+	if (!jwks_url_parse(l->a, url, to, &s->request_target, l->err))
+		return false;
+	to->url = url;
+	if (!s->has_exact_url && *to->path)
+		s->request_target = to->path;
+	return true;
+}
+
 bool scheme_finish(struct loader *l, void *object)
 {
 	struct contract_scheme *s = object;
@@ -53,11 +68,7 @@ bool scheme_finish(struct loader *l, void *object)
 		(str_empty(s->name) || (s->in == KEY_IN_HEADER && !header_name_is_lower(s->name))))
 		return field_bad(
 			l, "name", "the name of a parameter, or of a header in lower case");
-	if (s->type != SCHEME_OAUTH)
-		return true;
-	return s->key_manager.url
-		       ? contract_target_parse(l->a, s->key_manager.url, &s->key_manager, l->err)
-		       : field_bad(l, "url", "a string");
+	return s->type != SCHEME_OAUTH || key_manager_finish(l, s);
 }
 
 bool requirement_finish(struct loader *l, void *object)

@@ -212,7 +212,9 @@ struct contract_scheme {
 	const char *security;		    /* its name: also that of its credentials */
 	struct contract_target key_manager; /* SCHEME_OAUTH: what is asked about tokens, */
 	bool is_soap;			    /* by soap.h, else by RFC 7662 */
-	const char *audience;		    /* SCHEME_OAUTH; NULL: not checked */
+	bool has_exact_url;	    /* the key manager's URL keeps its query and last slash */
+	const char *request_target; /* for that URL; filled by the loader */
+	const char *audience;	    /* SCHEME_OAUTH; NULL: not checked */
 	enum key_place in;
 	const char *name;   /* SCHEME_API_KEY: of that header, lower case, or parameter */
 	const char *cookie; /* the document's spelling of a cookie, if it differs from name */

@@ -170,6 +170,7 @@ static const struct row scheme_rows[] = {
 	{ "security", ROW_TEXT, ONE(security), REQUIRED, .max = 253,
 		VALID(text_is_file_name, "a name of letters, digits, \"-\", \"_\" and \".\"") },
 	{ "url", ROW_TEXT, ONE(key_manager.url) },
+	{ "exactUrl", ROW_FLAG, ONE(has_exact_url) },
 	{ "soap", ROW_FLAG, ONE(is_soap) },
 	{ "audience", ROW_TEXT, ONE(audience) },
 	{ "in", ROW_WORD, ONE(in), WORDS(key_places, "header, query or cookie") },

@@ -131,7 +131,7 @@ static void question_send(struct question *q)
 	struct fetch_request call = {
 		.to = { .target = &s->key_manager, .keys = set->keys, .n_keys = set->n_keys },
 		.method = "POST",
-		.target = *s->key_manager.path ? s->key_manager.path : "/",
+		.target = s->request_target,
 		.headers = headers(q, s, set),
 		.body = s->is_soap ? soap_question(a, asked)
 				   : introspection_question(a, asked->token),

@@ -91,14 +91,14 @@ static bool response_is_ok(const struct answer *response, const char *why, struc
 		       response->status);
 }
 
-static void url_get(struct fetcher *f, const char *url,
+static void url_get(struct fetcher *f, const char *url, const char *headers,
 	void (*done)(void *arg, const struct answer *response, const char *why))
 {
 	struct contract_target *target = arena_alloc(f->arena, sizeof(*target));
 	struct fetch_request request = {
 		.to = { .target = target, .trust = f->trust },
 		.method = "GET",
-		.headers = "Accept: application/json\r\n",
+		.headers = headers,
 		.max_bytes = JWKS_MAX_BYTES,
 		.timeout_ms = TIMEOUT_MS,
 		.done = done,
@@ -139,7 +139,7 @@ static void configuration_on_response(void *fetcher, const struct answer *respon
 
 	f->call = NULL;
 	if (url)
-		url_get(f, arena_dup(f->arena, url), keys_on_response);
+		url_get(f, arena_dup(f->arena, url), JWKS_ACCEPT "\r\n", keys_on_response);
 	else
 		refresh_end(f, arena_printf(tmp, "OpenID discovery: %s", err.msg));
 }
@@ -153,7 +153,10 @@ static void refresh_start(struct fetcher *f)
 		return;
 	f->started = ngx_current_msec;
 	arena_reset(f->arena);
-	url_get(f, s->jwks_url, s->uses_discovery ? configuration_on_response : keys_on_response);
+	if (s->uses_discovery)
+		url_get(f, s->jwks_url, "Accept: application/json\r\n", configuration_on_response);
+	else
+		url_get(f, s->jwks_url, JWKS_ACCEPT "\r\n", keys_on_response);
 }
 
 /* A pod that starts while the portal is away has its keys all the same. */

@@ -12,6 +12,7 @@
 
 #define HASH(digit) "abcdef000000000000000000000000000000000000000000000000000000000" #digit
 #define JOB(name, digit) "{name: " #name ", keySha256: [" HASH(digit) "]}"
+#define OAUTH "type: Oauth, credentials: login, introspectionUrl: "
 #define JWT "type: JWT, issuer: 'https://i.example'"
 
 /* last: the policy of the live Secret, or NULL. */
@@ -65,6 +66,11 @@ static void a_mistake_names_its_field_and_the_remedy(void **state)
 		{ JWT ", deny: [{claim: sub, values: []}]", "spec.deny[0].values" },
 		{ JWT ", deny: [{claim: sub, values: ['']}]", "spec.deny[0].values" },
 		{ JWT ", consumers: []", "needs type apiKey" },
+		{ OAUTH "'i.example'", "spec.introspectionUrl" },
+		{ OAUTH "'https://i.example/#a'", "without spaces or a fragment" },
+		{ OAUTH "'https://i.example', endpoint: 'https://i.example'",
+			"remove one of them" },
+		{ OAUTH "'https://i.example', external: false", "remove external" },
 		{ "type: apiKey, consumers: [{name: a}]", "spec.consumers[0].keySha256" },
 		{ "type: apiKey, consumers: [{name: a, keySha256: [apim_secret]}]",
 			"apictl key new" },

@@ -190,6 +190,7 @@ bool jwks_url_parse(struct arena *a, const char *url, struct contract_target *re
 {
 	size_t n = strcspn(url, "?");
 	const char *query = url + n;
+	const char *slashes = query;
 
 	for (const char *p = query; *p; p++)
 		if (*p <= ' ' || *p >= 0x7f || *p == '#')
@@ -198,8 +199,10 @@ bool jwks_url_parse(struct arena *a, const char *url, struct contract_target *re
 	if (!contract_target_parse(a, arena_dupn(a, url, n), ret, err))
 		return false;
 	/* A target's path loses its last slash, but to an issuer that is another URL. */
-	*ret_path = arena_printf(
-		a, "%s%s%s", ret->path, !*ret->path || url[n - 1] == '/' ? "/" : "", query);
+	while (slashes[-1] == '/')
+		slashes--;
+	*ret_path =
+		arena_printf(a, "%s%s", *ret->path || *slashes == '/' ? ret->path : "/", slashes);
 	return true;
 }
 

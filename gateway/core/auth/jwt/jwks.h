@@ -14,6 +14,9 @@
 #include "gateway/core/auth/jwt/token.h"
 #include "lib/base/attr.h"
 
+/* Some issuers, such as Kubernetes, serve their keys only with the type of RFC 7517, 8.5. */
+#define JWKS_ACCEPT "Accept: application/jwk-set+json, application/json, */*;q=0.1"
+
 struct arena;
 struct contract;
 struct err;
