@@ -5,6 +5,7 @@
 
 #include "gateway/core/contract/finish.h"
 #include "gateway/core/http/header.h"
+#include "gateway/core/http/origin.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 
@@ -102,26 +103,44 @@ void cors_simple(const struct contract_cors *c, const struct core_request *r, st
 	ret->credentials = c->credentials;
 }
 
-/* Sec-Fetch-Site decides, because a proxy may have changed Host. It is missing for WebSockets and
- * without TLS. A proxy may also have ended TLS, so an https page of the same host always counts. */
-bool cors_is_same_origin(const struct core_request *r)
+/* A proxy may have terminated TLS, so an https page of the same host always counts. A page cannot
+ * forge X-Forwarded-Proto, so that header counts even without a trusted proxy. */
+static bool page_is_own(const struct origin *page, const struct core_request *r)
 {
-	const struct span site = only(r, "sec-fetch-site"), proto = only(r, "x-forwarded-proto");
+	const struct span proto = only(r, "x-forwarded-proto");
 	const bool is_plain = proto.n > 0 ? span_is(proto, "http") : !r->is_tls;
-	const struct span host = only(r, "host");
-	struct span page;
+	struct origin own;
+
+	if (!span_is_nocase(page->scheme, "https") &&
+		!(is_plain && span_is_nocase(page->scheme, "http")))
+		return false;
+	return origin_parse_authority(only(r, "host"), &own) && origin_has_host(page, own.host) &&
+	       origin_has_port(page, own.port);
+}
+
+/* Sec-Fetch-Site decides whether the page is the API's own, because a proxy may have changed Host.
+ * That header is missing for WebSockets and without TLS. Images and links send no Origin. */
+bool cors_admits_cookie(
+	struct arena *a, const struct contract_cors *c, const struct core_request *r)
+{
+	const struct span site = only(r, "sec-fetch-site");
+	const bool may_be_own = site.n == 0 || span_is(site, "none");
+	struct span url, path;
+	struct origin page;
 	size_t n;
 
-	if (site.n > 0 && !span_is(site, "none"))
-		return span_is(site, "same-origin");
-	if (!r->header(r->arg, "origin", &page, &n) && !r->header(r->arg, "referer", &page, &n))
+	if (span_is(site, "same-origin"))
 		return true;
-	if (!span_starts_nocase(page, "https://") &&
-		!(is_plain && span_starts_nocase(page, "http://")))
+	if (!r->header(r->arg, "origin", &url, &n) && !r->header(r->arg, "referer", &url, &n))
+		return may_be_own;
+	if (n > 1)
 		return false;
-	page = span_before(span_from(page, span_before(page, ':').n + strlen("://")), '/');
-	return n == 1 && host.n > 0 && page.n == host.n &&
-	       strncasecmp(page.at, host.at, host.n) == 0;
+	if (origin_parse(url, &page, &path)) {
+		if (may_be_own && page_is_own(&page, r))
+			return true;
+		url = origin_text(a, &page);
+	}
+	return c && c->credentials && origin_is_allowed(c, url);
 }
 
 /* Every name of the comma-separated list is allowed. */

@@ -27,7 +27,9 @@ void cors_simple(const struct contract_cors *c, const struct core_request *r, st
 void cors_preflight(struct arena *a, const struct contract_cors *c, unsigned int methods,
 	const struct core_request *r, struct cors *ret);
 
-/* False if a browser shows that a page of another origin has caused the request. */
-bool cors_is_same_origin(const struct core_request *r);
+/* Returns false if the request comes from a page whose origin is neither the API's own nor listed
+ * with credentials. c is NULL for an API without `cors`. */
+bool cors_admits_cookie(
+	struct arena *a, const struct contract_cors *c, const struct core_request *r);
 
 #endif

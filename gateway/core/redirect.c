@@ -2,6 +2,7 @@
  * host and path, which clients cannot reach. */
 #include "gateway/core/core.h"
 #include "gateway/core/decision.h"
+#include "gateway/core/http/origin.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 
@@ -20,15 +21,6 @@ static bool url_skip(struct span *url, const char *prefix)
 	return true;
 }
 
-/* Cuts off the target's origin. Either scheme is accepted, because backends take it from
- * X-Forwarded-Proto. */
-static bool url_skip_origin(struct arena *a, struct span *url, const struct contract_target *t)
-{
-	(void)(url_skip(url, "http:") || url_skip(url, "https:"));
-	return url_skip(url, arena_printf(a, "//%s", t->authority)) ||
-	       url_skip(url, arena_printf(a, "//%s:%u", t->host, t->port));
-}
-
 static bool path_is_documented(const struct core *core, struct arena *a, struct span url)
 {
 	struct route route = { 0 };
@@ -40,54 +32,89 @@ static bool path_is_documented(const struct core *core, struct arena *a, struct 
 	return route.path != NULL;
 }
 
-static struct span location_map(
-	const struct core *core, struct arena *a, const struct verdict *v, struct span location)
+/* A URL in a backend's response. */
+struct location {
+	bool has_origin;
+	bool is_https;
+	bool names_caller; /* its host is the one that `preserveHost` sent to the backend */
+	struct origin origin;
+	struct origin caller; /* zero without `preserveHost` */
+	struct span path;     /* with query and fragment; begins with a slash */
+};
+
+/* Returns false for a relative path, and for a scheme other than http and https. */
+static bool location_parse(
+	struct arena *a, struct span url, struct span caller, struct location *ret)
 {
-	const bool is_path =
-		span_starts_nocase(location, "/") && !span_starts_nocase(location, "//");
-	const char *base = v->api->base_path;
-
-	for (size_t i = 0; i < v->endpoint->n_urls; i++) {
-		const struct contract_target *t = &core->contract->targets[v->endpoint->targets[i]];
-		struct span rest = location, ours;
-
-		if ((!is_path && !url_skip_origin(a, &rest, t)) || !url_skip(&rest, t->path))
-			continue;
-		ours = span_of(arena_printf(a, "%s%.*s",
-			*base || span_starts_nocase(rest, "/") ? base : "/", (int)rest.n, rest.at));
-		/* Browsers would read "//x" and its relatives as another host. */
-		if (ours.n > 1 && strchr("/\\\t", ours.at[1]))
-			break;
-		/* A backend that insists on TLS would send the client in a circle. */
-		if (!t->tls && span_starts_nocase(location, "https:") && rest.n == v->forward.n &&
-			memcmp(rest.at, v->forward.at, rest.n) == 0)
-			break;
-		/* A bare path may already be meant for the outside. */
-		if (path_is_documented(core, a, ours) &&
-			!(is_path && path_is_documented(core, a, location)))
-			return ours;
-	}
-	return location;
+	*ret = (struct location){ .path = url };
+	ret->has_origin = origin_parse(url, &ret->origin, &ret->path);
+	if (!ret->has_origin)
+		return span_starts_nocase(url, "/") && !span_starts_nocase(url, "//");
+	if (!span_starts_nocase(ret->path, "/"))
+		ret->path = span_of(arena_printf(a, "/%.*s", (int)ret->path.n, ret->path.at));
+	ret->names_caller = origin_parse_authority(caller, &ret->caller) &&
+			    origin_has_host(&ret->origin, ret->caller.host);
+	ret->is_https = span_is_nocase(ret->origin.scheme, "https");
+	return ret->is_https || ret->origin.scheme.n == 0 ||
+	       span_is_nocase(ret->origin.scheme, "http");
 }
 
-/* With `preserveHost`, the backend's URL names the caller's host. An https origin is then kept,
- * because the backend may be redirecting to TLS. */
+static bool location_has_public_port(const struct location *l)
+{
+	return origin_has_port(&l->origin, 0) || origin_has_port(&l->origin, l->caller.port);
+}
+
+/* Backends mix the parts: nginx takes the host from the request, and adds its own port. */
+static bool location_names_target(const struct location *l, const struct contract_target *t)
+{
+	if (!l->has_origin)
+		return true;
+	return (l->names_caller || origin_has_host(&l->origin, span_of(t->host))) &&
+	       (location_has_public_port(l) || origin_has_port(&l->origin, t->port));
+}
+
+/* Returns the gateway's URL for a location below the target, or NULL if it must stay unchanged. */
+static const char *location_map(const struct core *core, struct arena *a, const struct verdict *v,
+	const struct location *l, const struct contract_target *t)
+{
+	const bool is_public = !l->has_origin || (l->names_caller && location_has_public_port(l));
+	const char *base = v->api->base_path;
+	struct span rest = l->path;
+	const char *ours;
+
+	if (!location_names_target(l, t) || !url_skip(&rest, t->path))
+		return NULL;
+	ours = arena_printf(a, "%s%.*s", *base || span_starts_nocase(rest, "/") ? base : "/",
+		(int)rest.n, rest.at);
+	/* Browsers would read "//x" and its relatives as another host. */
+	if (ours[1] && strchr("/\\\t", ours[1]))
+		return NULL;
+	/* A URL that callers can reach may already be meant for them. */
+	if (!path_is_documented(core, a, span_of(ours)) ||
+		(is_public && path_is_documented(core, a, l->path)))
+		return NULL;
+	/* The backend may be asking the caller to switch to TLS. */
+	if (l->is_https && is_public)
+		return arena_printf(a, "%s%s", origin_text(a, &l->origin).at, ours);
+	/* A backend that insists on TLS from the gateway would cause a redirect loop. */
+	if (l->is_https && !t->tls && rest.n == v->forward.n &&
+		memcmp(rest.at, v->forward.at, rest.n) == 0)
+		return NULL;
+	return ours;
+}
+
 struct span core_redirect(
 	const struct core *core, struct arena *a, const struct verdict *v, struct span location)
 {
-	struct span path = location, ours;
-	const bool is_tls = url_skip(&path, "https:");
+	const char *ours = NULL;
+	struct location l;
 
-	if (!is_tls)
-		(void)url_skip(&path, "http:");
-	if (v->host.n == 0 ||
-		!url_skip(&path, arena_printf(a, "//%.*s", (int)v->host.n, v->host.at)))
-		return location_map(core, a, v, location);
-	ours = location_map(core, a, v, path);
-	if (ours.at == path.at)
+	if (!location_parse(a, location, v->host, &l))
 		return location;
-	return span_of(arena_printf(
-		a, "%.*s%s", is_tls ? (int)(location.n - path.n) : 0, location.at, ours.at));
+	for (size_t i = 0; !ours && i < v->endpoint->n_urls; i++)
+		ours = location_map(
+			core, a, v, &l, &core->contract->targets[v->endpoint->targets[i]]);
+	return ours ? span_of(ours) : location;
 }
 
 struct span core_redirect_links(

@@ -1,0 +1,86 @@
+#include "gateway/core/http/origin.h"
+
+#include <ctype.h>
+
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+
+/* Returns the longest prefix that consists of letters, digits and the given punctuation. */
+static struct span prefix_of(struct span s, const char *punctuation)
+{
+	size_t n = 0;
+
+	while (n < s.n && s.at[n] &&
+		(isalnum((unsigned char)s.at[n]) || strchr(punctuation, s.at[n])))
+		n++;
+	return (struct span){ s.at, n };
+}
+
+static bool port_parse(struct span digits, uint16_t *ret)
+{
+	unsigned int port = 0;
+
+	for (size_t i = 0; i < digits.n; i++) {
+		if (!isdigit((unsigned char)digits.at[i]))
+			return false;
+		port = port * 10 + (unsigned int)(digits.at[i] - '0');
+		if (port > UINT16_MAX)
+			return false;
+	}
+	*ret = (uint16_t)port;
+	return port > 0 || digits.n == 0;
+}
+
+bool origin_parse_authority(struct span authority, struct origin *ret)
+{
+	struct span host = prefix_of(authority, "-._");
+	struct span rest;
+
+	if (span_starts_nocase(authority, "[")) {
+		host = prefix_of(authority, "[:.");
+		if (!span_starts_nocase(span_from(authority, host.n), "]"))
+			return false;
+		host.n++;
+	}
+	*ret = (struct origin){ .scheme = span_of(""), .host = host };
+	rest = span_from(authority, host.n);
+	if (host.n == 0 || (rest.n > 0 && rest.at[0] != ':'))
+		return false;
+	return port_parse(span_from(rest, 1), &ret->port);
+}
+
+bool origin_parse(struct span url, struct origin *ret, struct span *ret_rest)
+{
+	const struct span scheme = prefix_of(url, "+-.");
+	const char *separator = scheme.n > 0 ? "://" : "//";
+	const struct span rest = span_from(url, scheme.n + strlen(separator));
+	const struct span authority = span_before(span_before(span_before(rest, '/'), '?'), '#');
+
+	if (!span_starts_nocase(span_from(url, scheme.n), separator) ||
+		!origin_parse_authority(authority, ret))
+		return false;
+	ret->scheme = scheme;
+	*ret_rest = span_from(rest, authority.n);
+	return true;
+}
+
+bool origin_has_host(const struct origin *o, struct span host)
+{
+	return o->host.n == host.n && strncasecmp(o->host.at, host.at, host.n) == 0;
+}
+
+bool origin_has_port(const struct origin *o, uint16_t port)
+{
+	const uint16_t usual = span_is_nocase(o->scheme, "https") ? 443 : 80;
+
+	return (o->port ? o->port : usual) == (port ? port : usual);
+}
+
+struct span origin_text(struct arena *a, const struct origin *o)
+{
+	const char *port = origin_has_port(o, 0) ? "" : arena_printf(a, ":%u", o->port);
+	const char *text = arena_printf(a, "%.*s://%.*s%s", (int)o->scheme.n, o->scheme.at,
+		(int)o->host.n, o->host.at, port);
+
+	return span_of(str_lower(a, text));
+}

@@ -1,0 +1,41 @@
+"""What browsers send and follow: origins of pages, redirects and preflights."""
+import itertools
+
+from documents.openapi import OPEN, bearer, call
+from proxy.traffic import ANY, say, serve, url
+
+STORIES = []
+
+
+def story(function):
+    STORIES.append(function)
+    return function
+
+
+@story
+def the_cookie_counts_for_images_and_links_of_a_listed_page(world, _):
+    cors = {"allowOrigins": ["https://www.shop.test", "https://*.preview.test:8443", "capacitor://localhost"], "allowCredentials": True}
+    gateway = serve(world, "security: [staff: []]\n" + ANY, api={"tokenFrom": {"cookie": "id"}, "cors": cors})
+    cookie = {"Cookie": "id=" + bearer(world, "staff")["Authorization"].split()[1]}
+    listed = ["https://www.shop.test", "HTTPS://WWW.shop.test:443", "https://a.preview.test:8443", "capacitor://localhost"]
+    foreign = ["http://www.shop.test", "https://www.shop.test:444", "https://www.shop.test:65979", "https://www.shop.test.other.test", "//www.shop.test",
+               "https://www.shop.test@other.test", "https://other.test/.preview.test:8443", "https://a.preview.test", "null", "https://["]
+    for page, path, site in itertools.product(listed + foreign, ("", "/cart?a=b", "?a=/"), ({}, {"Sec-Fetch-Site": "cross-site"})):
+        assert call(gateway, "/a/x", cookie | site | {"Referer": page + path}).status == (200 if page in listed else 401), (page, path, site)
+    assert call(gateway, "/a/x", cookie | {"Origin": "null", "Referer": listed[0]}).status == 401
+    for host, origin, status in (("API.test:443", "https://api.test", 200), ("[::1]:81", "http://[::1]:81", 200), ("api.test:81", "http://api.test", 401)):
+        assert call(gateway, "/a/x", cookie | {"Host": host, "Origin": origin}).status == status, host
+    return gateway
+
+
+@story
+def a_redirect_may_mix_the_hosts_and_ports_of_caller_and_backend(world, _):
+    port = world.backend.port
+    gateway = serve(world, OPEN + ANY, api={"preserveHost": True, "backends": [{"url": url(port)}]})
+    rows = {f"http://{host}{p}/in/?x#y": "/a/in/?x#y" for host in ("shop.test", "SHOP.test", "127.0.0.1") for p in ("", ":80", ":8443", f":{port}")}
+    rows |= {"http://shop.test": "/a/", "//shop.test?x": "/a/?x", "https://shop.test:443/in": "https://shop.test/a/in", f"https://shop.test:{port}/in": "/a/in"}
+    rows |= {other: other for other in ("http://shop.test:81/in", "http://shop.test@other.test/in", "ftp://shop.test/in", "in", "http://shop.test/a/in")}
+    for inside, outside in rows.items():
+        response = call(gateway, "/a" + say("", "Location:" + inside, f"Link:<{inside}>", status=302), {"Host": "shop.test:8443"})
+        assert (response.getheader("Location"), response.getheader("Link")) == (outside, f"<{outside}>"), inside
+    return gateway
