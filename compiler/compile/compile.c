@@ -8,6 +8,7 @@
 #include "compiler/compile/trust.h"
 #include "compiler/document/openapi.h"
 #include "compiler/mcp/tools.h"
+#include "compiler/openapi/cors.h"
 #include "compiler/openapi/model.h"
 #include "compiler/setting/backends.h"
 #include "compiler/setting/headers.h"
@@ -483,6 +484,14 @@ static void put_endpoints(struct compiler *k, struct contract *c)
 	put_token_port(k, c);
 }
 
+static void put_cors_headers(struct arena *a, const struct contract *c, struct contract_api *api)
+{
+	cors_allow_credentials_in(a, api->cors, api->auth_header);
+	for (size_t i = 0; i < c->n_schemes; i++)
+		if (c->schemes[i].in == KEY_IN_HEADER)
+			cors_allow_credentials_in(a, api->cors, c->schemes[i].name);
+}
+
 static struct contract *emit(struct compiler *k)
 {
 	struct contract *c = arena_alloc(k->a, sizeof(*c));
@@ -506,6 +515,7 @@ static struct contract *emit(struct compiler *k)
 	c->apis = arena_alloc(k->a, k->models.n * sizeof(*c->apis));
 	vec_foreach (struct model *, m, &k->models) {
 		put_api(k, m, &c->apis[c->n_apis]);
+		put_cors_headers(k->a, c, &c->apis[c->n_apis]);
 		tools_put(m, c, &c->apis[c->n_apis++]);
 	}
 	return c;

@@ -326,6 +326,8 @@ static void models_compare(
 	d.fresh = &fresh->reader;
 	d.old_model = old;
 	d.fresh_model = fresh;
+	diff_complete_cors(a, d.before, old);
+	diff_complete_cors(a, d.after, fresh);
 	roots_compare(&d, old, fresh);
 	diff_traffic(&d, old, fresh);
 	diff_schemes(&d, old);

@@ -1,6 +1,7 @@
 #include "compiler/diff/security.h"
 
 #include "compiler/compile/requirement.h"
+#include "compiler/openapi/cors.h"
 #include "compiler/setting/security.h"
 #include "gateway/core/auth/claim_rule.h"
 #include "lib/base/str.h"
@@ -177,4 +178,21 @@ void diff_security(
 	else if (!claim_rules_imply(&fresh->contract.claims, &old->contract.claims))
 		reader_warn(d->fresh, "OperationOpened", fresh->place,
 			"accepts callers with other claims now; check that they may call it");
+}
+
+void diff_complete_cors(struct arena *a, const struct toolkit_inputs *in, struct model *m)
+{
+	const struct vec lists = model_security_lists(a, m, true);
+
+	cors_allow_credentials_in(a, m->contract.cors, m->contract.auth_header);
+	vec_foreach (const struct model_security *, list, &lists)
+		vec_foreach (const struct model_name *, n, &list->names) {
+			const struct toolkit_security *s = security_named(a, in, n);
+			const bool is_key = s ? security_is_key(s) : str_eq(n->scheme, "apiKey");
+
+			if (is_key && str_empty(n->place_name))
+				cors_allow_credentials_in(a, m->contract.cors, "api_key");
+			else if (is_key && n->in == KEY_IN_HEADER)
+				cors_allow_credentials_in(a, m->contract.cors, n->place_name);
+		}
 }

@@ -10,4 +10,8 @@ void diff_security(
 /* Compares the flows and token URLs of the schemes that the old operations name. */
 void diff_schemes(struct diff *d, const struct model *old);
 
+/* Adds the headers of the model's credentials to its default of allowHeaders, as the compiler does.
+ */
+void diff_complete_cors(struct arena *a, const struct toolkit_inputs *in, struct model *m);
+
 #endif

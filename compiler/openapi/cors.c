@@ -216,6 +216,7 @@ struct contract_cors *cors_of(struct reader *r, struct place p)
 	spellings_check(r, p);
 	add_defaults(r, default_origins, ARRAY_LEN(default_origins), &c->origins);
 	add_defaults(r, default_methods, ARRAY_LEN(default_methods) - !r->has_query, &c->methods);
+	c->has_default_headers = c->headers.n == 0;
 	add_defaults(r, default_headers, ARRAY_LEN(default_headers), &c->headers);
 	for (size_t i = 0; i < c->origins.n; i++)
 		if (is_on && errors == r->diagnostics->errors && c->credentials &&
@@ -225,6 +226,22 @@ struct contract_cors *cors_of(struct reader *r, struct place p)
 				"in %s",
 				origins);
 	return is_on ? c : NULL;
+}
+
+void cors_allow_credentials_in(struct arena *a, struct contract_cors *c, const char *header)
+{
+	const char **all;
+
+	if (!c || !c->has_default_headers || !header || c->headers.n == CONTRACT_MAX_CORS)
+		return;
+	all = arena_alloc(a, (c->headers.n + 1) * sizeof(*all));
+	for (size_t i = 0; i < c->headers.n; i++) {
+		if (str_eq_nocase(c->headers.at[i], header))
+			return;
+		all[i] = c->headers.at[i];
+	}
+	all[c->headers.n++] = header;
+	c->headers.at = all;
 }
 
 struct json *cors_as_field(struct reader *r, struct place p)

@@ -213,7 +213,7 @@ spec:
                   properties:
                     allowOrigins: {type: array, minItems: 1, maxItems: 100, items: {type: string}, description: "Such as https://shop.example, https://*.shop.example for its subdomains, or * for all."}
                     allowMethods: {type: array, minItems: 1, maxItems: 100, items: {type: string}, description: "Default GET, PUT, POST, DELETE, PATCH, OPTIONS; in OpenAPI 3.2 also QUERY."}
-                    allowHeaders: {type: array, minItems: 1, maxItems: 100, items: {type: string}, description: "Request headers. The default has Authorization and Content-Type."}
+                    allowHeaders: {type: array, minItems: 1, maxItems: 100, items: {type: string}, description: "Request headers. The default includes Authorization, Content-Type and the headers of the API's credentials."}
                     allowCredentials: {type: boolean, description: "Browsers may send cookies. Not with the origin *. Default false."}
                 compression: {type: boolean, description: Compress responses with gzip for callers that accept it. Default false.}
                 errors:

@@ -322,6 +322,7 @@ struct contract_cors {
 	struct contract_words methods;
 	struct contract_words headers; /* of requests; compared without regard to case */
 	bool credentials;	       /* never together with the origin "*" */
+	bool has_default_headers;      /* only for the compiler, which adds the API's credentials */
 };
 
 /* What backends are told about callers; see assertion.h. */

@@ -39,3 +39,17 @@ def a_redirect_may_mix_the_hosts_and_ports_of_caller_and_backend(world, _):
         response = call(gateway, "/a" + say("", "Location:" + inside, f"Link:<{inside}>", status=302), {"Host": "shop.test:8443"})
         assert (response.getheader("Location"), response.getheader("Link")) == (outside, f"<{outside}>"), inside
     return gateway
+
+
+@story
+def a_preflight_allows_the_headers_of_credentials_by_default(world, _):
+    def allows(base, header):
+        preflight = {"Origin": "https://app.test", "Access-Control-Request-Method": "GET", "Access-Control-Request-Headers": header}
+        return header in call(gateway, f"/{base}/x", preflight, "OPTIONS").getheader("Access-Control-Allow-Headers", "").lower()
+    text = ANY + "components: {securitySchemes: {keys: {type: apiKey, in: header, name: Shop-Key}}}\nsecurity: [keys: [], staff: []]\n"
+    documents = {"own": text + "x-wso2-cors: {}", "listed": text + "x-wso2-cors: {accessControlAllowHeaders: [x-other]}"}
+    policy = {"name": "company", "defaults": {"cors": {"allowOrigins": ["*"]}}}
+    gateway = serve(world, text, documents, api={"authHeader": {"name": "X-Token"}, "apiPolicies": [policy]})
+    for base, header in itertools.product(("a", "own", "listed"), ("shop-key", "x-token", "content-type", "x-other")):
+        assert allows(base, header) == ((base == "listed") == (header == "x-other")), (base, header)
+    return gateway

@@ -124,6 +124,8 @@ static void diff_reports_the_settings_that_lock_callers_out(void **state)
 		{ "{'authHeader':{'scheme':'token'}}", "{}", "get 401 now" },
 		{ "{}", "{'authHeader':{'name':'X-Token'}}", "another header" },
 		{ "{'encodedSemicolons':true}", "{}", "get 400 now" },
+		{ "{'authHeader':{'name':'X-Token'},'cors':{'allowOrigins':['*'],'allowHeaders':['x-token']}}",
+			"{'authHeader':{'name':'X-Token'},'cors':{'allowOrigins':['*']}}", NULL },
 		{ "{'mcp':{'enabled':true,'path':'/a'}}", "{'mcp':{'enabled':true,'path':'/b'}}",
 			"moved from /a to /b" },
 	};
