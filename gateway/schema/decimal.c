@@ -1,5 +1,7 @@
 #include "gateway/schema/decimal.h"
 
+#include <ctype.h>
+
 #include "lib/base/attr.h"
 
 __extension__ typedef unsigned __int128 uint128_t;
@@ -30,6 +32,15 @@ static bool char_skip(struct span text, size_t *i, char one, char other)
 	return true;
 }
 
+/* Returns true if the text from i on is empty or an exponent. */
+static inline bool exponent_is_valid(struct span text, size_t i)
+{
+	if (!char_skip(text, &i, 'e', 'E'))
+		return i == text.n;
+	(void)char_skip(text, &i, '+', '-');
+	return digits_skip(text, &i) && i == text.n;
+}
+
 bool decimal_is_valid(struct span text)
 {
 	size_t i = 0;
@@ -39,10 +50,24 @@ bool decimal_is_valid(struct span text)
 		return false;
 	if (char_skip(text, &i, '.', '.') && !digits_skip(text, &i))
 		return false;
-	if (!char_skip(text, &i, 'e', 'E'))
-		return i == text.n;
+	return exponent_is_valid(text, i);
+}
+
+bool decimal_find_lax(struct span text, struct span *ret)
+{
+	size_t i = 0;
+	bool has_digits;
+
+	while (text.n > 0 && isspace((unsigned char)text.at[0]))
+		text = span_from(text, 1);
+	while (text.n > 0 && isspace((unsigned char)text.at[text.n - 1]))
+		text.n--;
+	*ret = span_starts_nocase(text, "+") ? span_from(text, 1) : text;
 	(void)char_skip(text, &i, '+', '-');
-	return digits_skip(text, &i) && i == text.n;
+	has_digits = digits_skip(text, &i);
+	if (char_skip(text, &i, '.', '.'))
+		has_digits |= digits_skip(text, &i);
+	return has_digits && exponent_is_valid(text, i);
 }
 
 /* Parses an exponent. `at` points just after the "e". */

@@ -35,4 +35,9 @@ bool decimal_is_multiple(const struct decimal *x, const struct decimal *divisor)
 uint64_t decimal_hash(const struct decimal *x); /* equal numbers have equal hashes */
 double decimal_round(const struct decimal *x);
 
+/* Returns true if the text is a number for the parsers of common backends. Unlike JSON, they accept
+ * surrounding white space, a plus sign, leading zeros, ".5" and "5.". *ret is valid for decimal_of.
+ */
+bool decimal_find_lax(struct span text, struct span *ret);
+
 #endif

@@ -105,11 +105,11 @@ static bool bound_is_tolerated(struct evaluation *e, const struct bound *b, cons
 	return fabs(times - round(times)) <= 1e-12 * fmax(1, fabs(times));
 }
 
-static bool number_check(struct evaluation *e, const struct frame *f)
+static inline bool number_check(struct evaluation *e, const struct frame *f, struct span number)
 {
 	static const char *const words[] = { "at least", "greater than", "at most", "less than",
 		"a multiple of" };
-	const struct decimal x = decimal_of(value_span(f->value));
+	const struct decimal x = decimal_of(number);
 
 	for (const struct bound *b = f->schema->bounds; b; b = b->next) {
 		e->steps -= b->kind == BOUND_MULTIPLE_OF ? 10 + f->value->n : 1;
@@ -118,6 +118,17 @@ static bool number_check(struct evaluation *e, const struct frame *f)
 				b->text);
 	}
 	return true;
+}
+
+/* Applies the bounds to a string that a backend would convert to a number. */
+static bool numeral_check(struct evaluation *e, const struct frame *f)
+{
+	struct span number;
+
+	if (!e->is_from_text || !(f->schema->all_types & (VALUE_NUMBER | VALUE_INTEGER)))
+		return true;
+	e->steps -= f->value->n / 4;
+	return !decimal_find_lax(value_span(f->value), &number) || number_check(e, f, number);
 }
 
 /* ---- strings ---- */
@@ -203,9 +214,11 @@ static inline bool own_keywords_check(struct evaluation *e, const struct frame *
 
 	switch (f->value->type) {
 	case VALUE_STRING:
+		if (s->bounds && !numeral_check(e, f))
+			return false;
 		return !s->string || string_check(e, f);
 	case VALUE_NUMBER:
-		return !s->bounds || number_check(e, f);
+		return !s->bounds || number_check(e, f, value_span(f->value));
 	case VALUE_OBJECT:
 		return !s->object || object_check(e, f);
 	case VALUE_ARRAY:
@@ -279,6 +292,7 @@ enum schema_outcome schema_validate(struct arena *a, const struct schema *s, con
 		.steps = options->max_steps > 0 ? options->max_steps : SCHEMA_MAX_STEPS,
 		.hidden = options->is_response ? ACCESS_WRITE_ONLY : ACCESS_READ_ONLY,
 		.is_strict = !options->is_lenient,
+		.is_from_text = options->is_from_text,
 		.violations = ret,
 		.max_violations = VIOLATIONS_MAX,
 		.a = a,

@@ -17,6 +17,7 @@ struct evaluation {
 	 * responses. */
 	uint8_t hidden;
 	bool is_strict;
+	bool is_from_text;
 	bool is_condition; /* inside `not` or `if`, where `required` only tests for presence */
 	bool is_summary;   /* only the first violation of an alternative is wanted */
 	size_t n_excused;  /* counts the required members that were missing but hidden */

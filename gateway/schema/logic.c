@@ -156,6 +156,16 @@ static bool any_of_check(struct evaluation *e, const struct frame *f)
 	return ok || alternatives_refuse(e, f, list, "anyOf");
 }
 
+/* Generators make a type nullable by adding an alternative for null, even if the type has null
+ * already. Null then matches twice, but is clearly meant to be valid. */
+static bool null_has_own_alternative(const struct schema_list *list)
+{
+	for (size_t i = 0; i < list->n; i++)
+		if (list->at[i]->all_types == VALUE_NULL)
+			return true;
+	return false;
+}
+
 static bool one_of_check(struct evaluation *e, const struct frame *f)
 {
 	const struct schema_list *list = &f->schema->logic->one;
@@ -176,6 +186,8 @@ static bool one_of_check(struct evaluation *e, const struct frame *f)
 		return true;
 	if (n == 0)
 		return alternatives_refuse(e, f, list, "oneOf");
+	if (f->value->type == VALUE_NULL && null_has_own_alternative(list))
+		return true;
 	return violate_several(e, f, list->n);
 }
 

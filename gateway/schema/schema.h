@@ -53,6 +53,10 @@ struct schema_options {
 	int64_t *steps;		/* replaces max_steps, and loses the steps that were taken */
 	bool is_response;	/* writeOnly applies instead of readOnly */
 
+	/* The value was decoded from a parameter or a form, where numbers and strings look alike. A
+	 * string that reads as a number must then keep the bounds of a schema that allows both. */
+	bool is_from_text;
+
 	/* The object may get further members. Only the scalars that it has are checked, and only
 	 * against the schemas that apply whatever follows. */
 	bool is_partial;

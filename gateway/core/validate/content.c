@@ -92,11 +92,11 @@ static struct body_result form_validate(
 		.steps = check->max_steps > 0 ? check->max_steps : SCHEMA_MAX_STEPS,
 		.place = "",
 		.violations = &list };
-	const struct schema_options options = {
-		.steps = &d.steps, .media_type = check->media->type, .is_partial = check->is_partial
-	};
+	struct schema_options options = decoder_options(&d);
 	struct value value;
 
+	options.media_type = check->media->type;
+	options.is_partial = check->is_partial;
 	for (size_t i = 0; i < n; i++) {
 		const struct contract_encoding *e = &check->media->encodings[i];
 

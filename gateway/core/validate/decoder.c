@@ -29,8 +29,9 @@ bool decoder_spend(struct decoder *d, size_t steps)
 void decoder_validate(
 	struct decoder *d, const struct schema *s, const struct value *v, const char *place)
 {
-	const struct schema_options options = { .place = place, .steps = &d->steps };
+	struct schema_options options = decoder_options(d);
 
+	options.place = place;
 	if (s)
 		(void)schema_validate(d->a, s, v, &options, d->violations);
 }
@@ -39,7 +40,7 @@ void decoder_validate(
 
 static bool value_is_valid(struct decoder *d, const struct schema *s, const struct value *v)
 {
-	const struct schema_options options = { .steps = &d->steps };
+	const struct schema_options options = decoder_options(d);
 
 	return !s || schema_validate(d->a, s, v, &options, NULL) == SCHEMA_VALID;
 }
@@ -98,8 +99,9 @@ static bool literal_read(struct span text, unsigned int types, struct value *ret
 {
 	if ((types & (VALUE_NUMBER | VALUE_INTEGER)) && number_read(text, types, ret))
 		return true;
-	if ((types & VALUE_BOOLEAN) && (span_is(text, "true") || span_is(text, "false"))) {
-		*ret = value_boolean(text.at[0] == 't');
+	if ((types & VALUE_BOOLEAN) &&
+		(span_is_nocase(text, "true") || span_is_nocase(text, "false"))) {
+		*ret = value_boolean(text.n == strlen("true"));
 		return true;
 	}
 	*ret = value_null();

@@ -35,6 +35,12 @@ void decoder_report(struct decoder *d, const char *place);
 /* Subtracts work from the remaining steps. Returns false if they have run out. */
 bool decoder_spend(struct decoder *d, size_t steps) MUST_CHECK;
 
+/* Returns the options for validating a value that the decoder has produced. */
+static inline struct schema_options decoder_options(struct decoder *d)
+{
+	return (struct schema_options){ .steps = &d->steps, .is_from_text = true };
+}
+
 /* Adds the violations of the value at that place. */
 void decoder_validate(
 	struct decoder *d, const struct schema *s, const struct value *v, const char *place);

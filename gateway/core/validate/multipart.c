@@ -57,6 +57,8 @@ struct multipart {
 	struct str type;
 	unsigned int headers; /* enum part_header */
 	struct schema_size limits;
+	size_t start;		 /* its offset in the form */
+	bool is_absent_if_empty; /* it looks like a file input in which no file was chosen */
 };
 
 static struct span span_of_str(const struct str *s)
@@ -209,13 +211,18 @@ static void file_check_type(struct multipart *m)
 static void part_begin(struct multipart *m)
 {
 	const struct schema *s;
-	bool is_file;
+	bool is_forbidden, may_be_file, is_file;
 
 	m->declared_name = name_normalize(m);
 	s = part_schema(m, m->declared_name);
 	m->limits = (struct schema_size){ .max = SIZE_MAX };
-	is_file = (!s || schema_types(s) == 0 || schema_limits_only_size(s, &m->limits)) &&
-		  (m->limits.is_file || (m->headers & HAS_FILENAME));
+	is_forbidden = s && schema_types(s) == 0;
+	may_be_file = !s || is_forbidden || schema_limits_only_size(s, &m->limits);
+	is_file = may_be_file && (m->limits.is_file || (m->headers & HAS_FILENAME));
+	/* Some backends read such a part as an empty field, so a field's rules must still apply. */
+	m->is_absent_if_empty = (m->headers & HAS_EMPTY_FILENAME) && may_be_file && !is_forbidden &&
+				(is_file || m->limits.min == 0);
+	m->start = m->form.len;
 	if (!(m->headers & HAS_DISPOSITION))
 		syntax_fail(m, "must have a Content-Disposition in each part");
 	else if (is_file && !(m->headers & HAS_EMPTY_FILENAME))
@@ -265,6 +272,11 @@ static void part_end(struct multipart *m)
 	const size_t size = m->size - m->scanner.delimiter.n;
 	const size_t line_break = size >= 2 ? 2 : 0;
 
+	if (m->is_absent_if_empty && size == line_break && !m->form.overflow) {
+		str_cut(&m->form, m->start);
+		m->status.form = span_of_str(&m->form);
+		return;
+	}
 	if (m->state == STATE_FILE) {
 		file_end(m, size - line_break);
 	} else if (!m->form.overflow) {

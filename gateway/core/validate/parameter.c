@@ -133,7 +133,7 @@ static struct span path_capture(struct attempt *t, const struct contract_paramet
  * it. */
 static bool part_is_valid(struct decoder *d, const struct contract_parameter *p, struct span text)
 {
-	const struct schema_options options = { .steps = &d->steps };
+	const struct schema_options options = decoder_options(d);
 	struct value v;
 
 	return !p || !p->field.schema ||
