@@ -461,6 +461,7 @@ struct contract_validation bodies_levels(struct contract_validation v)
 	return (struct contract_validation){
 		v.requests == VALIDATION_NONE ? VALIDATION_COMPATIBLE : v.requests,
 		v.responses == VALIDATION_NONE ? VALIDATION_COMPATIBLE : v.responses,
+		v.read_only,
 	};
 }
 

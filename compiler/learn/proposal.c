@@ -67,7 +67,7 @@ static struct json *keyword_lift(
 		span_is_printable(span_of(member)))
 		return proposal_update(
 			r, schema, json_format(r->a, "{'properties':{%s:{}}}", member));
-	if (member && str_ends(keyword, "Only"))
+	if (member && str_eq(keyword, "writeOnly"))
 		schema = json_path(schema, "properties", member, NULL);
 	if (str_eq(keyword, "enum") && !json_get(schema, keyword))
 		keyword = "const";
@@ -90,7 +90,14 @@ void proposal_admit(const struct reader *r, const struct model_operation *op, co
 	const char *got = span_of(json_get_str(cause, "got")).at;
 	struct json *lifted = keyword_lift(r, s->schema, keyword, json_get_str(cause, "member"));
 
-	if (lifted) {
+	if (str_eq(keyword, "readOnly")) {
+		to->text = arena_printf(r->a, "%s in %.200s; the backend must ignore such members",
+			to->text, op->id);
+		to->is_rule = true;
+		json_add(to->actions,
+			json_format(
+				r->a, "{'match':%s,'validation':{'readOnly':'allow'}}", op->id));
+	} else if (lifted) {
 		json_add(to->actions, lifted);
 	} else if (str_eq(keyword, "content") && body_type_ok(got) && !strchr(got, '*')) {
 		type_propose(r, op, got, to);

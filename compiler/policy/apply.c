@@ -206,8 +206,8 @@ static void overrides_merge(
 		step(s, p, headers_without_cors(a, ret->value), ret);
 	own = ret->value;
 	for (size_t i = s->m->policies.n; (p = policy_next(s->m, trial, &i));) {
-		overrides = policy_merge(a, field, origin_add(s, p, false, ret), overrides);
-		step(s, p, policy_merge(a, field, own, overrides), ret);
+		overrides = policy_merge_authors(a, field, origin_add(s, p, false, ret), overrides);
+		step(s, p, policy_merge_authors(a, field, own, overrides), ret);
 	}
 }
 
@@ -218,8 +218,8 @@ static void defaults_merge(
 	const struct model_policy *p;
 
 	for (size_t i = s->m->policies.n; (p = policy_next(s->m, trial, &i));) {
-		const struct json *by_key =
-			policy_merge(a, s->row->field, origin_add(s, p, true, ret), ret->value);
+		const struct json *by_key = policy_merge_authors(
+			a, s->row->field, origin_add(s, p, true, ret), ret->value);
 
 		if (!ret->value || s->row->merge != MERGE_WHOLE_DEFAULT)
 			step(s, p, by_key, ret);

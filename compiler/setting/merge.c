@@ -121,6 +121,19 @@ const struct json *policy_merge(
 	return values_merge(a, field, weak, strong);
 }
 
+const struct json *policy_merge_authors(
+	struct arena *a, const char *field, const struct json *weak, const struct json *strong)
+{
+	if (str_eq(field, "validation") && json_get(strong, "requests") &&
+		str_eq(json_get_str(weak, "readOnly"), "allow")) {
+		struct json *rest = json_dup(a, weak);
+
+		json_remove(rest, "readOnly");
+		weak = rest;
+	}
+	return policy_merge(a, field, weak, strong);
+}
+
 /* ---- differences ---- */
 
 static const char *value_text(struct arena *a, const struct json *v)

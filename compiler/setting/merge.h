@@ -31,4 +31,9 @@ struct policy_difference {
 void policy_differences(struct arena *a, const char *path, const struct json *before,
 	const struct json *after, struct vec *ret);
 
+/* Merges values of different authors: an API's and a policy's, or those of two policies. The author
+ * who sets validation.requests also decides about readOnly, so the weaker "allow" is dropped. */
+const struct json *policy_merge_authors(
+	struct arena *a, const char *field, const struct json *weak, const struct json *strong);
+
 #endif

@@ -20,9 +20,24 @@ static void level_read(const struct setting *f, struct place p, enum validation_
 			json_text(f->r->a, p.at));
 }
 
+static void read_only_read(const struct setting *f, struct place p, enum read_only_mode *ret)
+{
+	if (str_eq(json_str(p.at), "allow"))
+		*ret = READ_ONLY_ALLOW;
+	else if (str_eq(json_str(p.at), "refuse"))
+		*ret = READ_ONLY_REFUSE;
+	else if (p.at)
+		reader_refuse(f->r, "InvalidDocument", p, "is %.60s: use allow or refuse",
+			json_text(f->r->a, p.at));
+	else if (f->r->is_after_policies) /* an override may have removed the API's own value */
+		*ret = READ_ONLY_UNSET;
+	if (p.at)
+		stage_need_raise(&f->m->need, 5, place_settle(f->r, p).path);
+}
+
 void validation_read(const struct setting *f)
 {
-	static const char *const known[] = { "requests", "responses" };
+	static const char *const known[] = { "requests", "responses", "readOnly" };
 	struct contract_validation *to =
 		f->op ? &f->op->contract.validation : &f->m->contract.validation;
 
@@ -32,6 +47,7 @@ void validation_read(const struct setting *f)
 	fields_check(f->r, f->p, known, ARRAY_LEN(known));
 	level_read(f, place_get(f->r, f->p, "requests"), &to->requests);
 	level_read(f, place_get(f->r, f->p, "responses"), &to->responses);
+	read_only_read(f, place_get(f->r, f->p, "readOnly"), &to->read_only);
 	if (f->op)
 		stage_need_raise(&f->m->need, 3, place_settle(f->r, f->p).path);
 }

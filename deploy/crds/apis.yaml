@@ -183,6 +183,7 @@ spec:
                   properties:
                     requests: {type: string, enum: [none, report, enforce], description: Default as the operator is configured.}
                     responses: {type: string, enum: [none, report, enforce], description: Default as the operator is configured.}
+                    readOnly: {type: string, enum: [refuse, allow], description: "With allow, a request may contain read-only members. Default refuse."}
                 sourceRanges:
                   type: object
                   description: IPv4 and IPv6 ranges, such as 10.0.0.0/8. Other callers get 403 before credentials and limits are checked.
@@ -264,6 +265,7 @@ spec:
                         properties:
                           requests: {type: string, enum: [none, report, enforce], description: Default as spec.validation.}
                           responses: {type: string, enum: [none, report, enforce], description: Default as spec.validation.}
+                          readOnly: {type: string, enum: [refuse, allow], description: Default as spec.validation.}
                       tool:
                         type: object
                         description: The operation as a tool of spec.mcp. With tag:NAME or *, a rule can only disable tools.

@@ -292,6 +292,7 @@ enum schema_outcome schema_validate(struct arena *a, const struct schema *s, con
 		.steps = options->max_steps > 0 ? options->max_steps : SCHEMA_MAX_STEPS,
 		.hidden = options->is_response ? ACCESS_WRITE_ONLY : ACCESS_READ_ONLY,
 		.is_strict = !options->is_lenient,
+		.allows_read_only = options->allows_read_only,
 		.is_from_text = options->is_from_text,
 		.violations = ret,
 		.max_violations = VIOLATIONS_MAX,

@@ -17,6 +17,7 @@ struct evaluation {
 	 * responses. */
 	uint8_t hidden;
 	bool is_strict;
+	bool allows_read_only;
 	bool is_from_text;
 	bool is_condition; /* inside `not` or `if`, where `required` only tests for presence */
 	bool is_summary;   /* only the first violation of an alternative is wanted */

@@ -121,7 +121,7 @@ static inline bool property_check(
 	const struct value_member *m = &f->value->members[i];
 
 	seen_set(f->seen, i);
-	if (!(s->access & e->hidden) || !e->is_strict || e->is_condition)
+	if (!(s->access & e->hidden) || !e->is_strict || e->is_condition || e->allows_read_only)
 		return schema_check(e, f, s, &m->value, NULL);
 	if (e->hidden == ACCESS_READ_ONLY)
 		return violate(e, f, &m->name, "readOnly", "is read-only: leave it out");

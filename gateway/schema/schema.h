@@ -52,6 +52,7 @@ struct schema_options {
 	int64_t max_steps;	/* 0: SCHEMA_MAX_STEPS */
 	int64_t *steps;		/* replaces max_steps, and loses the steps that were taken */
 	bool is_response;	/* writeOnly applies instead of readOnly */
+	bool allows_read_only; /* only for a request: read-only members are optional, not refused */
 
 	/* The value was decoded from a parameter or a form, where numbers and strings look alike. A
 	 * string that reads as a number must then keep the bounds of a schema that allows both. */

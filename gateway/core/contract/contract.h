@@ -254,9 +254,17 @@ struct contract_requirement {
 	bool is_key; /* filled by the loader: schemes[0] is an API key */
 };
 
+/* How validation treats read-only members in a request. */
+enum read_only_mode {
+	READ_ONLY_UNSET, /* an operation follows its API, and an API refuses them */
+	READ_ONLY_REFUSE,
+	READ_ONLY_ALLOW,
+};
+
 struct contract_validation {
 	enum validation_level requests;
 	enum validation_level responses;
+	enum read_only_mode read_only;
 };
 
 struct contract_operation {
@@ -402,7 +410,14 @@ static inline struct contract_validation validation_of(
 	return (struct contract_validation){
 		own.requests == VALIDATION_COMPATIBLE ? api->validation.requests : own.requests,
 		own.responses == VALIDATION_COMPATIBLE ? api->validation.responses : own.responses,
+		own.read_only == READ_ONLY_UNSET ? api->validation.read_only : own.read_only,
 	};
+}
+
+static inline bool read_only_is_allowed(
+	const struct contract_api *api, const struct contract_operation *op)
+{
+	return validation_of(api, op).read_only == READ_ONLY_ALLOW;
 }
 
 struct contract {

@@ -39,6 +39,7 @@ static const char *const scheme_types[] = { "basic", "oauth", "apikey" };
 static const char *const key_places[] = { NULL, "header", "query", "cookie" };
 static const char *const transports[] = { NULL, "http", "https" };
 static const char *const validation_levels[] = { NULL, "report", "enforce" };
+static const char *const read_only_modes[] = { NULL, "refuse", "allow" };
 static const char *const client_certs[] = { NULL, "optional", "mandatory" };
 static const char *const error_formats[] = { NULL, "problem" };
 static const char *const mcp_outputs[] = { NULL, "object", "wrapped" };
@@ -430,6 +431,8 @@ static const struct row operation_rows[] = {
 		WORDS(validation_levels, "report or enforce") },
 	{ "responseValidation", ROW_WORD, ONE(validation.responses),
 		WORDS(validation_levels, "report or enforce") },
+	{ "readOnly", ROW_WORD, ONE(validation.read_only),
+		WORDS(read_only_modes, "refuse or allow") },
 	{ "parameters", ROW_OBJECT, LIST(parameters, n_parameters, PARAMETERS_MAX),
 		.form = &parameter_form, SHARED },
 	{ "request", ROW_POINTER, ONE(request), .form = &request_form, SHARED },
@@ -544,6 +547,8 @@ static const struct row api_rows[] = {
 		WORDS(validation_levels, "report or enforce") },
 	{ "responseValidation", ROW_WORD, ONE(validation.responses),
 		WORDS(validation_levels, "report or enforce") },
+	{ "readOnly", ROW_WORD, ONE(validation.read_only),
+		WORDS(read_only_modes, "refuse or allow") },
 	{ "cacheSeconds", ROW_NUMBER, ONE(cache_s), RANGE(1, CONTRACT_MAX_CACHE_SECONDS) },
 	{ "sourceRanges", ROW_POINTER, ONE(source_ranges), .form = &source_ranges_form },
 	{ "requestHeaders", ROW_POINTER, ONE(request_headers), .form = &request_headers_form },

@@ -131,6 +131,7 @@ static struct body_check request_check(
 	if (header_get(r, "content-type", &type) == 1)
 		check = check_of_type(c, v->operation->request, type);
 	check.level = request_level(v);
+	check.allows_read_only = read_only_is_allowed(v->api, v->operation);
 	/* Released gateways did not validate forms. */
 	if (check.schema && check.format != MEDIA_JSON && check.level == VALIDATION_COMPATIBLE)
 		check.level = VALIDATION_REPORT;

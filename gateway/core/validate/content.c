@@ -59,7 +59,8 @@ static struct body_result json_validate(
 {
 	struct schema_options options = { .max_steps = check->max_steps,
 		.media_type = check->media ? check->media->type : NULL,
-		.is_response = check->is_response };
+		.is_response = check->is_response,
+		.allows_read_only = check->allows_read_only };
 	struct violations strict = { 0 };
 	struct violations lenient = { 0 };
 	enum schema_outcome first;
@@ -90,6 +91,7 @@ static struct body_result form_validate(
 	struct violations list = { 0 };
 	struct decoder d = { .a = scratch,
 		.steps = check->max_steps > 0 ? check->max_steps : SCHEMA_MAX_STEPS,
+		.allows_read_only = check->allows_read_only,
 		.place = "",
 		.violations = &list };
 	struct schema_options options = decoder_options(&d);

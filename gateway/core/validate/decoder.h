@@ -21,6 +21,7 @@ struct decoder {
 	struct arena *a;
 	int64_t steps; /* remaining, as in a validation; below 0 every function fails */
 	enum escaping escaping;
+	bool allows_read_only;
 	const char *place; /* of violations: "query seats", or "" for a body */
 	struct violations *violations;
 	const char *problem; /* why the last call failed, or NULL if that is already a violation */
@@ -38,7 +39,9 @@ bool decoder_spend(struct decoder *d, size_t steps) MUST_CHECK;
 /* Returns the options for validating a value that the decoder has produced. */
 static inline struct schema_options decoder_options(struct decoder *d)
 {
-	return (struct schema_options){ .steps = &d->steps, .is_from_text = true };
+	return (struct schema_options){
+		.steps = &d->steps, .allows_read_only = d->allows_read_only, .is_from_text = true
+	};
 }
 
 /* Adds the violations of the value at that place. */

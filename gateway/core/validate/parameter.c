@@ -289,7 +289,10 @@ static struct violations variants_validate(struct attempt *t, const struct contr
 
 static struct violations parameters_validate(const struct decision *d)
 {
-	struct attempt t = { .decision = d, .decoder = { .a = d->a, .steps = MAX_STEPS } };
+	const bool allows_read_only = read_only_is_allowed(d->verdict->api, d->verdict->operation);
+	struct attempt t = { .decision = d,
+		.decoder = {
+			.a = d->a, .steps = MAX_STEPS, .allows_read_only = allows_read_only } };
 	const struct violations found = variants_validate(&t, d->verdict->operation);
 
 	t.is_greedy = true;

@@ -67,6 +67,7 @@ static void each_refusal_and_warning_names_its_remedy(void **state)
 		{ "{'tokenFrom':{'cookie':'__Host-id','query':'token'}}", NULL },
 		{ "{'tokenFrom':{'cookie':'a=b'}}", "a name such as access_token" },
 		{ "{'tokenFrom':{'query':''}}", "a name such as access_token" },
+		{ "{'validation':{'readOnly':true}}", "is true: use allow or refuse" },
 		{ "{'authHeader':{'name':'Host'}}", "choose a name such as" },
 		{ "{'authHeader':{'scheme':'a b'}}", "one word such as token" },
 		{ "{'authHeader':{'scheme':'basic'}}", "needs no setting" },
