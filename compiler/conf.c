@@ -135,6 +135,7 @@ static const struct field security_fields[] = {
 	{ "audience", FIELD_TEXT, offsetof(struct toolkit_security, audience) },
 	{ "endpoint", FIELD_TEXT, offsetof(struct toolkit_security, endpoint) },
 	{ "exactEndpoint", FIELD_FLAG, offsetof(struct toolkit_security, has_exact_endpoint) },
+	{ "ownDefault", FIELD_FLAG, offsetof(struct toolkit_security, is_own_default) },
 	{ "deny", FIELD_FLAG, offsetof(struct toolkit_security, has_deny) },
 	{ "consumers", FIELD_FLAG, offsetof(struct toolkit_security, has_consumers) },
 };

@@ -31,6 +31,7 @@
  *     - name: default-security-jwt
  *       type: jwt
  *       deny: true                                         # its file has one; also: consumers
+ *       ownDefault: true                                   # forwardToken may pass its tokens on
  *       issuers:
  *         - issuer: https://wso2apim:32001/oauth2/token
  *           audience: http://org.wso2.apimgt/gateway      # absent or "": not checked

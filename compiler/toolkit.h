@@ -133,6 +133,8 @@ struct toolkit_security {
 	bool has_deny;		 /* its file has a deny list */
 	bool has_consumers;	 /* "apikey": its file has consumers, whose keys have scopes */
 	bool has_exact_endpoint; /* "oauth": endpoint is the Security's introspectionUrl */
+	bool is_own_default; /* the default Security is the namespace's, so an API may forward its
+				tokens */
 };
 
 /* A TargetEndpoint by the name documents use, "products" or "products.backends", and where it is.
@@ -252,6 +254,7 @@ struct toolkit_scan {
 	struct toolkit_names endpoints;	   /* TargetEndpoints, "name" or "name.namespace" */
 	struct toolkit_names tiers;	   /* throttling tiers but "Unlimited" */
 	struct toolkit_names rate_limits;  /* those of them that must exist: of rateLimits */
+	bool forwards_token;		   /* forwardToken applies to any document */
 	bool has_interceptors;		   /* also an error diagnostic */
 	bool asks_for_client_certificates; /* x-wso2-mutual-ssl of any document */
 	const struct json *fields; /* those of the inputs, with each `match` resolved for a stage */

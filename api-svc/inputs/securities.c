@@ -34,6 +34,12 @@ const char *securities_default(const struct inputs *in)
 		       : DEFAULT_SECURITY;
 }
 
+bool securities_is_own_default(const struct inputs *in, const char *name, const char *ns)
+{
+	return in->scan.forwards_token && str_eq(name, DEFAULT_SECURITY) &&
+	       !str_eq(ns, in->world->system_ns);
+}
+
 static const char *mark_replace(
 	struct arena *a, const char *text, const char *mark, const char *value)
 {
@@ -137,6 +143,7 @@ static bool read_policy(struct inputs *in, const char *name, const struct json *
 	if (policy_trusts_sample(&policy))
 		vec_add(in->arena, &in->compromised, arena_dup(in->arena, name));
 	*ret = security_of_policy(in, name, &policy);
+	ret->is_own_default = securities_is_own_default(in, name, ref_of(secret).ns);
 	return true;
 }
 

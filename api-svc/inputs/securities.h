@@ -44,4 +44,8 @@ bool securities_get_public(const struct inputs *in, const char *name, struct too
 /* Returns whether the pods must mount credentials for an element of in->securities. */
 bool security_has_secrets(const struct toolkit_security *s);
 
+/* Returns toolkit_security.is_own_default for a Security that was found in namespace `ns`. It is
+ * false without forwardToken, so that older images can still read the stage. */
+bool securities_is_own_default(const struct inputs *in, const char *name, const char *ns);
+
 #endif

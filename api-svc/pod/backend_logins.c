@@ -186,3 +186,33 @@ void logins_note_unused(struct inputs *in, const struct contract *contract)
 	for (size_t i = 0; i < contract->n_endpoints; i++)
 		endpoint_note_login(in, &logins, &contract->endpoints[i]);
 }
+
+/* Describes the source of the endpoint's Authorization header, or returns NULL if it has none. */
+static const char *authorization_source(const struct inputs *in, const struct contract_endpoint *e)
+{
+	struct login login;
+	struct err ignored;
+
+	vec_foreach (const char *, name, &in->api.backend_secrets)
+		if (login_of(in, name, &login, &ignored) && login_is_for(in->arena, &login, e) &&
+			login_sets_header(&login, span_of("authorization")))
+			return arena_printf(
+				in->arena, "Secret \"%s\" of spec.backendSecrets", name);
+	return e->username ? "a user name in spec.environmentVariables" : NULL;
+}
+
+bool logins_check_forward_token(
+	struct inputs *in, const struct contract *compiled, const struct contract *final)
+{
+	for (size_t i = 0; in->scan.forwards_token && i < final->n_endpoints; i++) {
+		const char *source = authorization_source(in, &final->endpoints[i]);
+
+		if (!source || !endpoint_needs_token(compiled, i))
+			continue;
+		inputs_problem(in, PROBLEM_INVALID, REASON_INVALID_FIELD,
+			"forwardToken needs the header Authorization, which %s sets too; remove one of them, or send the backend's login in another header",
+			source);
+		return false;
+	}
+	return true;
+}

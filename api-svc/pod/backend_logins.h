@@ -8,6 +8,8 @@
 #ifndef API_SVC_POD_BACKEND_LOGINS_H
 #define API_SVC_POD_BACKEND_LOGINS_H
 
+#include <stdbool.h>
+
 struct contract;
 struct inputs;
 struct needs;
@@ -20,5 +22,10 @@ void logins_fill(const struct inputs *in, struct pod *pod);
 /* Adds a finding for each Secret that no endpoint gets, and each login that is replaced or
  * incomplete. The URLs of the contract must be final. */
 void logins_note_unused(struct inputs *in, const struct contract *contract);
+
+/* Returns false, and adds a problem, if a Secret or a variable sets Authorization for a backend
+ * that needs the caller's token there. `final` is `compiled` with the API's variables applied. */
+bool logins_check_forward_token(
+	struct inputs *in, const struct contract *compiled, const struct contract *final);
 
 #endif

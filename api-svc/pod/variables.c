@@ -129,6 +129,8 @@ bool variables_check(struct inputs *in, const struct contract *c)
 		variable_refuse(in, &err);
 		return false;
 	}
+	if (!logins_check_forward_token(in, c, copy ? copy : c))
+		return false;
 	variables_note_unused(in, l.asked);
 	if (urls_are_known(in))
 		logins_note_unused(in, copy ? copy : c);

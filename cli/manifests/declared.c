@@ -45,6 +45,7 @@ static void security_declare(const struct cluster *c, const struct inputs *in, c
 	findings_init(&ignored, in->arena);
 	security_decode(in->arena, object, &s, &ignored);
 	ret.type = security_type_name(s.type);
+	ret.is_own_default = securities_is_own_default(in, name, ref_of(object).ns);
 	ret.has_consumers = s.consumers.valid != NULL;
 	ret.issuers = issuers = arena_alloc(in->arena, (s.entries.n + 1) * sizeof(*issuers));
 	vec_foreach (const struct security_entry *, e, &s.entries)

@@ -2,6 +2,7 @@
 #include "compiler/compile/compile.h"
 
 #include "compiler/compile/body.h"
+#include "compiler/compile/forward_token.h"
 #include "compiler/compile/issuer.h"
 #include "compiler/compile/limit.h"
 #include "compiler/compile/scripts.h"
@@ -516,8 +517,10 @@ static struct contract *emit(struct compiler *k)
 	vec_foreach (struct model *, m, &k->models) {
 		put_api(k, m, &c->apis[c->n_apis]);
 		put_cors_headers(k->a, c, &c->apis[c->n_apis]);
+		forward_token_put(k->in, m, c, &c->apis[c->n_apis]);
 		tools_put(m, c, &c->apis[c->n_apis++]);
 	}
+	forward_token_check_logins(&k->whole, c);
 	return c;
 }
 
@@ -560,6 +563,7 @@ struct contract *toolkit_compile(
 	struct arena *a, const struct toolkit_inputs *in, struct toolkit_diagnostics *ret)
 {
 	struct compiler k = { .a = a, .in = in, .diagnostics = ret };
+	struct contract *c;
 
 	k.whole = (struct reader){ .a = a, .diagnostics = ret, .document = "" };
 	read_documents(&k);
@@ -576,7 +580,10 @@ struct contract *toolkit_compile(
 	k.bodies = bodies_read(a, &in->settings, &k.models);
 	k.issuers = issuers_new(a, in, &k.whole, &k.models);
 	k.limits = limits_compile(a, &k.models, in->policies, issuers_name_tiers(k.issuers));
-	return ret->errors > 0 ? NULL : checked(&k, emit(&k));
+	if (ret->errors > 0)
+		return NULL;
+	c = emit(&k);
+	return ret->errors > 0 ? NULL : checked(&k, c);
 }
 
 char *toolkit_contract_text(struct arena *a, const struct contract *c)

@@ -163,7 +163,7 @@ static void key_scopes_warn(struct reader *r, const struct model_name *n)
 			"declare spec.consumers in the scheme's Security, or remove the scopes");
 }
 
-static const struct toolkit_security *security_of_name(
+const struct toolkit_security *security_of_name(
 	struct arena *a, const struct toolkit_inputs *in, const struct model_name *n)
 {
 	const struct toolkit_security *s = security_find(in, n->name);

@@ -12,6 +12,10 @@ const char *scheme_object_name(struct arena *a, const char *name);
 bool scheme_may_use_default(const struct model_name *n);
 
 const struct toolkit_security *security_find(const struct toolkit_inputs *in, const char *name);
+
+/* Returns the Security that a name in `security` refers to, or NULL if there is none. */
+const struct toolkit_security *security_of_name(
+	struct arena *a, const struct toolkit_inputs *in, const struct model_name *n);
 bool security_is_key(const struct toolkit_security *s);	       /* accepts NULL */
 bool security_has_consumers(const struct toolkit_security *s); /* accepts NULL */
 

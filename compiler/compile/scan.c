@@ -1,6 +1,7 @@
 #include "compiler/compile/body.h"
 #include "compiler/compile/compile.h"
 #include "compiler/compile/defaults.h"
+#include "compiler/compile/forward_token.h"
 #include "compiler/compile/requirement.h"
 #include "compiler/compile/scripts.h"
 #include "compiler/document/openapi.h"
@@ -91,6 +92,7 @@ static void add_model(
 		.hidden = m->hidden,
 	};
 	stage_need_raise(&ret->need, m->need.version, m->need.setting);
+	ret->forwards_token |= m->contract.forwards_token;
 	ret->has_interceptors = ret->has_interceptors || m->has_interceptors;
 	if (m->contract.transport.client_cert != CLIENT_CERT_NONE)
 		ret->asks_for_client_certificates = true;
@@ -161,6 +163,7 @@ void toolkit_check_inputs(
 
 		vec_foreach (const struct model_security *, s, &lists)
 			requirements_check(&m->reader, in, s);
+		forward_token_check(in, m);
 	}
 }
 

@@ -3,6 +3,7 @@
 #include "compiler/policy/apply.h"
 #include "compiler/setting/security.h"
 #include "gateway/core/auth/claim_rule.h"
+#include "gateway/core/contract/login.h"
 #include "lib/api/apipolicy.h"
 #include "lib/api/limit/policies.h"
 #include "lib/base/arena.h"
@@ -272,6 +273,22 @@ static void parts_add(const struct writer *w, const char *field, const char *pat
 		parts_add(w, field, path, (struct merged){ element, v.origins }, NULL);
 }
 
+static void withheld_tokens_add(const struct writer *w)
+{
+	const struct contract_operation *op = w->x->compiled;
+	const char *previous = NULL;
+
+	for (size_t i = 0; i < op->n_issuers; i++) {
+		const char *security = w->x->contract->issuers[op->issuers[i]].security;
+
+		if (!str_eq(security, previous) && !api_forwards_tokens_of(w->x->api, security))
+			line_add(w, "forwardToken",
+				arena_printf(w->a, "not for %s", object_name(security)),
+				"a shared Security, which needs an APIPolicy");
+		previous = security;
+	}
+}
+
 static void setting_add(const struct writer *w, const struct setting_row *row)
 {
 	static const char *const elsewhere[] = { "basePath", "publishedVersion", "security", "open",
@@ -292,6 +309,8 @@ static void setting_add(const struct writer *w, const struct setting_row *row)
 	parts_add(w, row->field, "", own, NULL);
 	if (str_eq(row->field, "rateLimits"))
 		tiers_add(w);
+	if (str_eq(row->field, "forwardToken") && w->x->api->forwards_token)
+		withheld_tokens_add(w);
 }
 
 /* What has no field. */

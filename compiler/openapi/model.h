@@ -181,8 +181,9 @@ struct model {
 	struct contract_api contract;	     /* what extension.c reads */
 	struct contract_operation inherited; /* what operations begin with */
 	bool has_interceptors;
-	bool has_default_limits; /* rateLimits is from the defaults of a policy */
-	struct vec rate_limits;	 /* struct model_tier *: of the root and of all operations */
+	bool forwards_shared_tokens; /* a policy sets forwardToken */
+	bool has_default_limits;     /* rateLimits is from the defaults of a policy */
+	struct vec rate_limits;	     /* struct model_tier *: of the root and of all operations */
 	struct vec hidden;    /* const struct json *: hidden operations, and paths with no others */
 	struct vec paths;     /* struct model_path *, by template */
 	struct vec targets;   /* struct model_target *: every one the document names, used or not */

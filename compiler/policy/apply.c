@@ -314,12 +314,35 @@ static void setting_govern(struct model *m, struct model_operation *op,
 			changes_add(&s, p, value, subject_merge(&silent, p).value);
 }
 
+/* Only a policy can forward the tokens of a shared Security. So its `forwardToken: true` is a
+ * change even for an API that has the same value. */
+static void token_forwarding_govern(struct model *m)
+{
+	const struct setting_row *row = setting_row_get(m, "x-apim-forward-token");
+	const bool is_own = json_is_true(setting_own_value(m, NULL, row));
+	const struct model_policy *p;
+	const struct model_policy *deciding = overrider(m, NULL, row->field);
+
+	m->contract.forwards_by_default = !deciding && !is_own;
+	for (size_t i = m->policies.n; !deciding && (p = policy_next(m, NULL, &i));) {
+		if (!json_get_bool(p->defaults, row->field, true))
+			return;
+		if (json_get(p->defaults, row->field))
+			deciding = p;
+	}
+	m->forwards_shared_tokens = deciding != NULL;
+	if (deciding && is_own)
+		change_add(m, deciding, "forwardToken: includes the tokens of shared Securities");
+}
+
 void policy_apply_to_root(struct model *m)
 {
 	policies_attach(m);
 	for (size_t i = 0; m->policies.n > 0 && i < m->n_settings; i++)
 		if (m->settings[i].levels & SETTING_IN_POLICY)
 			setting_govern(m, NULL, &m->settings[i], m->settings[i].field);
+	if (m->contract.forwards_token)
+		token_forwarding_govern(m);
 }
 
 /* ---- operations ---- */

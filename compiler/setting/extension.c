@@ -144,6 +144,7 @@ static const struct setting_row extensions[] = {
 	{ "x-wso2-owner", ROOT, DIFF_IGNORES, .since = 1 },
 	{ "x-wso2-auth-header", ROOT, DIFF_COMPARES, .since = 3, .field = "authHeader", .read = auth_header_read },
 	{ "x-apim-token-from", ROOT, DIFF_COMPARES, .since = 4, .field = "tokenFrom", .read = auth_header_read_token_from },
+	{ "x-apim-forward-token", ROOT | POLICY, DIFF_WARNS, .since = 5, .field = "forwardToken", FLAG(forwards_token) },
 	{ "x-wso2-endpoints", ROOT, DIFF_IGNORES, .since = 1 },
 	{ "x-wso2-production-endpoints", ROOT | OPERATION, DIFF_COMPARES, .since = 1 },
 	{ "x-wso2-sandbox-endpoints", ROOT | OPERATION, DIFF_COMPARES, .since = 1 },

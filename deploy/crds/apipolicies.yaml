@@ -131,12 +131,14 @@ spec:
                         outputSchemas: {type: boolean, description: "false leaves the schemas of results out of the list of tools. Default true."}
                         maxResultBytes: {type: integer, minimum: 1024, maximum: 1048576, description: A larger response becomes an error for the agent. Default 102400.}
                         tokenBudget: {type: integer, minimum: 1, maximum: 2147483647, description: A longer list of tools gets a warning. Default 10000.}
+                    forwardToken: {type: boolean, description: "The backend gets the caller's verified token in Authorization. Only an APIPolicy can forward tokens of the operator's or a policy's Security. Default false."}
                     validation:
                       type: object
                       description: Checks against the documents' schemas. With report a violation is logged and counted, and the call passes.
                       properties:
                         requests: {type: string, enum: [none, report, enforce], description: Default as the operator is configured.}
                         responses: {type: string, enum: [none, report, enforce], description: Default as the operator is configured.}
+                        readOnly: {type: string, enum: [refuse, allow], description: "With allow, a request may contain read-only members. Default refuse."}
                     cors:
                       type: object
                       description: The web pages that may call the API. Replaces x-wso2-cors.
@@ -144,7 +146,7 @@ spec:
                       properties:
                         allowOrigins: {type: array, minItems: 1, maxItems: 100, items: {type: string}, description: "Such as https://shop.example, https://*.shop.example for its subdomains, or * for all."}
                         allowMethods: {type: array, minItems: 1, maxItems: 100, items: {type: string}, description: "Default GET, PUT, POST, DELETE, PATCH, OPTIONS; in OpenAPI 3.2 also QUERY."}
-                        allowHeaders: {type: array, minItems: 1, maxItems: 100, items: {type: string}, description: "Request headers. The default has Authorization and Content-Type."}
+                        allowHeaders: {type: array, minItems: 1, maxItems: 100, items: {type: string}, description: "Request headers. The default includes Authorization, Content-Type and the headers of the API's credentials."}
                         allowCredentials: {type: boolean, description: "Browsers may send cookies. Not with the origin *. Default false."}
                 overrides:
                   type: object

@@ -164,6 +164,7 @@ spec:
                   properties:
                     cookie: {type: string, description: "A cookie's name. It counts only from the same origin, or from one that cors allows with credentials."}
                     query: {type: string, description: "A query parameter's name, such as access_token."}
+                forwardToken: {type: boolean, description: "The backend gets the caller's verified token in Authorization. Only an APIPolicy can forward tokens of the operator's or a policy's Security. Default false."}
                 authorization:
                   type: object
                   description: An outside service that decides about each call after authentication, in the form of OPA's data API.

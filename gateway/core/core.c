@@ -8,9 +8,11 @@
 #include "gateway/core/auth/jwt/token_cache.h"
 #include "gateway/core/auth/place.h"
 #include "gateway/core/auth/revoked.h"
+#include "gateway/core/contract/login.h"
 #include "gateway/core/cors.h"
 #include "gateway/core/decision.h"
 #include "gateway/core/fault.h"
+#include "gateway/core/http/header_rules.h"
 #include "gateway/core/http/reading.h"
 #include "gateway/core/http/settled.h"
 #include "gateway/core/http/source_ranges.h"
@@ -327,6 +329,27 @@ static const struct contract_when *when_find(
 	return NULL;
 }
 
+/* Returns the Authorization header with the caller's verified token, or NULL if the backend must
+ * not get it. MCP forbids a server to pass its clients' tokens on. */
+static const char *bearer_for_backend(const struct decision *d)
+{
+	const struct span name = span_of("authorization");
+	const struct verdict *v = d->verdict;
+	const char *security;
+
+	if (d->mcp || (!d->issuer && !d->is_opaque))
+		return NULL;
+	security = d->issuer ? d->issuer->security : d->core->contract->schemes[d->scheme].security;
+	/* A token from the query was decoded, and may contain a line break. */
+	if (!api_forwards_tokens_of(v->api, security) || !span_is_printable(d->credentials))
+		return NULL;
+	if (v->endpoint->username || endpoint_has_secret_header(v->endpoint, name))
+		return NULL;
+	if (v->api->request_headers && header_rules_replace(v->api->request_headers, name))
+		return NULL;
+	return arena_printf(d->a, "Bearer %.*s", (int)d->credentials.n, d->credentials.at);
+}
+
 static void forward(struct decision *d)
 {
 	const struct contract *c = d->core->contract;
@@ -351,6 +374,8 @@ static void forward(struct decision *d)
 		v->strip_auth ? place_strip(d->a, c, v, KEY_IN_QUERY, d->target.query)
 			      : d->target.query);
 	v->is_base_path = d->route.is_base_path;
+	if (v->api->forwards_token)
+		v->bearer = bearer_for_backend(d);
 	if (v->api->preserves_host)
 		(void)decision_header(d, "host", &v->host);
 }

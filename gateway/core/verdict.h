@@ -100,6 +100,7 @@ struct verdict {
 	bool is_base_path;   /* the client sent only the base path, and we added the "/" */
 	bool strip_auth;     /* remove the credentials header */
 	/* Parallel to api->request_headers->from_claims, or NULL. */
+	const char *bearer; /* Authorization for the backend, by `forwardToken`; NULL if none */
 	const struct span *claim_values;
 
 	struct cors cors; /* for every kind of verdict */

@@ -379,6 +379,9 @@ struct contract_api {
 	const char *auth_scheme;
 	const char *token_cookie; /* further places of a token; NULL: none */
 	const char *token_query;
+	bool forwards_token;	  /* Authorization is reserved for the caller's verified token */
+	bool forwards_by_default; /* only a policy's default asks for that. Never written */
+	struct contract_words forwarded; /* the Securities whose tokens the backend gets */
 	struct contract_transport transport;
 	struct contract_authorization *authorization; /* NULL: no service is asked */
 	struct contract_validation validation;

@@ -224,7 +224,7 @@ static bool shared_row_read(
 
 bool form_read(struct loader *l, const struct form *f, const struct json *v, void *object)
 {
-	const char *keys[32];
+	const char *keys[64];
 	size_t n = 0;
 
 	for (; f->rows[n].key && n < ARRAY_LEN(keys); n++)

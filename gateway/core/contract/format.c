@@ -533,6 +533,8 @@ static const struct row api_rows[] = {
 	{ "authScheme", ROW_TEXT, ONE(auth_scheme), .max = 128 },
 	{ "tokenCookie", ROW_TEXT, ONE(token_cookie), .max = 128 },
 	{ "tokenQuery", ROW_TEXT, ONE(token_query), .max = 128 },
+	{ "forwardToken", ROW_FLAG, ONE(forwards_token) },
+	{ "forwarded", ROW_TEXT, ALL(forwarded, CONTRACT_MAX_ISSUERS + CONTRACT_MAX_SCHEMES) },
 	{ "authorization", ROW_POINTER, ONE(authorization), .form = &authorization_form },
 	{ "cors", ROW_POINTER, ONE(cors), .form = &cors_form },
 	{ "tier", ROW_TEXT, ONE(tier.name) },

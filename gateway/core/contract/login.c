@@ -201,3 +201,34 @@ bool logins_assign(
 	}
 	return true;
 }
+
+/* ---- the caller's token as the login ---- */
+
+bool api_forwards_tokens_of(const struct contract_api *api, const char *security)
+{
+	for (size_t i = 0; i < api->forwarded.n; i++)
+		if (str_eq(api->forwarded.at[i], security))
+			return true;
+	return false;
+}
+
+static bool api_has_secured_calls_to(const struct contract_api *api, size_t endpoint)
+{
+	for (size_t i = 0; i < api->n_paths; i++)
+		for (size_t k = 0; k < api->paths[i].n_operations; k++) {
+			const struct contract_operation *op = &api->paths[i].operations[k];
+
+			if (op->secured && (op->endpoint == endpoint || op->sandbox == endpoint))
+				return true;
+		}
+	return false;
+}
+
+bool endpoint_needs_token(const struct contract *c, size_t endpoint)
+{
+	for (const struct contract_api *api = c->apis; api < c->apis + c->n_apis; api++)
+		if (api->forwarded.n > 0 && !api->forwards_by_default &&
+			api_has_secured_calls_to(api, endpoint))
+			return true;
+	return false;
+}

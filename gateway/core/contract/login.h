@@ -67,4 +67,11 @@ bool endpoint_has_secret_header(const struct contract_endpoint *e, struct span n
 bool logins_assign(struct arena *a, struct contract *c, const struct environment *env,
 	struct err *err) MUST_CHECK;
 
+/* Returns true if `forwardToken` passes the tokens of that Security on to the API's backends. */
+bool api_forwards_tokens_of(const struct contract_api *api, const char *security);
+
+/* Returns true if `forwardToken` needs the Authorization header of the endpoint with that number,
+ * so that a login there is an error. A policy's default yields to the login instead. */
+bool endpoint_needs_token(const struct contract *c, size_t endpoint);
+
 #endif

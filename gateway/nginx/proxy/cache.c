@@ -10,6 +10,7 @@
 #include "gateway/nginx/compat.h"
 #include "gateway/nginx/header.h"
 #include "gateway/nginx/send.h"
+#include "lib/base/hash.h"
 #include "lib/base/str.h"
 
 enum {
@@ -118,6 +119,8 @@ static struct span key_build(const struct apim *m, const struct ctx *ctx)
 	for (size_t i = 0; v->authorization && i < v->authorization->n_headers; i++)
 		str_addf(&key, "\r%s:%s", v->authorization->headers[i].name,
 			v->authorization->headers[i].value);
+	if (v->bearer) /* hashed, because nginx writes the key to disk */
+		str_addf(&key, "\r%s", sha256_hex(ctx->arena, v->bearer, strlen(v->bearer)));
 	return (struct span){ key.ptr, key.len };
 }
 

@@ -14,6 +14,13 @@ static bool response_is_inspected(const struct verdict *v)
 	return v->operation && (v->operation->n_answers > 0 || hook_asks_for_answer(v) > 0);
 }
 
+/* A backend that expects verified tokens must not get one that the gateway has not checked. */
+static bool authorization_is_reserved(const struct verdict *v)
+{
+	return v->endpoint->username ||
+	       (v->operation && v->operation->secured && v->api->forwards_token);
+}
+
 static bool header_goes_to_backend(
 	const struct apim *m, const struct ctx *ctx, const ngx_table_elt_t *h)
 {
@@ -26,7 +33,7 @@ static bool header_goes_to_backend(
 	if (v->api && v->api->request_headers &&
 		header_rules_replace(v->api->request_headers, name))
 		return false;
-	if (v->endpoint->username && header_name_is(name, "authorization"))
+	if (header_name_is(name, "authorization") && authorization_is_reserved(v))
 		return false;
 	if (response_is_inspected(v) &&
 		header_name_is_listed(name, span_of("accept-encoding,range,if-range")))
@@ -92,6 +99,7 @@ static bool secret_headers_set(ngx_http_request_t *r, const struct contract_endp
 bool headers_strip(ngx_http_request_t *r, const struct apim *m, const struct ctx *ctx)
 {
 	const struct stripping s = { m, ctx };
+	const char *bearer = ctx->verdict.bearer;
 	ngx_list_t *list = &r->headers_in.headers;
 
 	/* nginx's own range filter reads this pointer, and not the list of headers. */
@@ -99,7 +107,8 @@ bool headers_strip(ngx_http_request_t *r, const struct apim *m, const struct ctx
 		r->headers_in.range = NULL;
 	return headers_filter(r, header_is_kept, &s) && header_rules_add(list, &ctx->verdict) &&
 	       secret_headers_set(r, ctx->verdict.endpoint) &&
-	       header_add(list, "Authorization", upstream_login(m, ctx)) &&
+	       header_add(
+		       list, "Authorization", bearer ? span_of(bearer) : upstream_login(m, ctx)) &&
 	       header_add(list, m->contract->jwt_header, ctx->verdict.backend_jwt) &&
 	       header_add(list, "traceparent", trace_of_backend(ctx));
 }

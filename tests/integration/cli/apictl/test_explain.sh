@@ -84,6 +84,12 @@ validation' of_files -f "$TMP/company.yaml" GET /orders/debug
 	says 'per-user, 100 a minute by address' of_files -f "$TMP/company.yaml" GET /orders/status
 }
 
+test_a_token_that_is_not_forwarded_is_named() {
+	says 'forwardToken | true | spec.forwardToken
+validation' edited '/basePath/a\  forwardToken: true'
+	says 'forwardToken | not for default-security-jwt' edited 's/security: \[staff\]/forwardToken: true/'
+}
+
 test_what_is_written_and_does_not_apply_is_a_note() {
 	says 'note: APIPolicy company only reports: errors' edited 's/{defaults:/{mode: report, defaults:/'
 	says '"realm_access.roles" does not apply' edited '/tag:admin/a\    - {match: delete_user, claims: {tenant: [a]}}'

@@ -183,6 +183,27 @@ static void a_released_image_gets_no_claims_of_operations(void **state)
 	served_says(s, "Ready", "needs an image with stageVersion 3");
 }
 
+static void an_image_of_version_4_gets_no_later_settings(void **state)
+{
+	static const char *const cases[][3] = {
+		{ "{'forwardToken':true}", JWT, "spec.forwardToken" },
+		{ "{'validation':{'readOnly':'allow'}}", JWT, "spec.validation.readOnly" },
+		{ "{}", "{'type':'oauth','entries':[{'endpoint':'https://i/x/#exact'}]}",
+			"introspectionUrl of Security \"staff\"" },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		struct served *s =
+			running(*state, JWT, "{'image':'reg:5000/gw/old:1','imageStageVersion':4}");
+
+		served_spec(s, cases[i][0]);
+		security_set(s, "staff", cases[i][1]);
+		served_settle(s);
+		served_says(s, "Ready",
+			arena_printf(*state, "%s needs an image with stageVersion 5", cases[i][2]));
+	}
+}
+
 static void an_old_gateway_is_reported_until_it_is_replaced(void **state)
 {
 	struct served *s = running(*state, JWT, OLD_IMAGE);
@@ -209,6 +230,7 @@ int main(void)
 		WITH_ARENA(a_list_stays_until_no_pod_uses_its_security),
 		WITH_ARENA(a_released_image_ignores_no_rule_in_silence),
 		WITH_ARENA(a_released_image_gets_no_claims_of_operations),
+		WITH_ARENA(an_image_of_version_4_gets_no_later_settings),
 		WITH_ARENA(an_old_gateway_is_reported_until_it_is_replaced),
 	};
 

@@ -125,6 +125,7 @@ static void diff_reports_the_settings_that_lock_callers_out(void **state)
 		{ "{'authHeader':{'scheme':'token'}}", "{}", "get 401 now" },
 		{ "{}", "{'authHeader':{'name':'X-Token'}}", "another header" },
 		{ "{'encodedSemicolons':true}", "{}", "get 400 now" },
+		{ "{'forwardToken':true}", "{}", "changed" },
 		{ "{'authHeader':{'name':'X-Token'},'cors':{'allowOrigins':['*'],'allowHeaders':['x-token']}}",
 			"{'authHeader':{'name':'X-Token'},'cors':{'allowOrigins':['*']}}", NULL },
 		{ "{'mcp':{'enabled':true,'path':'/a'}}", "{'mcp':{'enabled':true,'path':'/b'}}",

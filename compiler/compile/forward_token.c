@@ -1,0 +1,88 @@
+#include "compiler/compile/forward_token.h"
+
+#include "compiler/compile/requirement.h"
+#include "compiler/setting/setting.h"
+#include "gateway/core/contract/login.h"
+#include "lib/api/apipolicy.h"
+#include "lib/api/security.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+
+static bool tokens_are_withheld(const struct model *m, const struct toolkit_security *s)
+{
+	if (m->forwards_shared_tokens)
+		return false;
+	return api_policy_object(s->name) ||
+	       (str_eq(s->name, DEFAULT_SECURITY) && !s->is_own_default);
+}
+
+static bool operation_accepts(struct arena *a, const struct toolkit_inputs *in,
+	const struct model_operation *op, const struct toolkit_security *s)
+{
+	const bool is_default = str_eq(s->name, in->settings.default_security);
+
+	if (!op->security || op->security->names.n == 0)
+		return is_default;
+	vec_foreach (const struct model_name *, n, &op->security->names) {
+		const struct toolkit_security *named = security_of_name(a, in, n);
+
+		if (named ? named == s : is_default && scheme_may_use_default(n))
+			return true;
+	}
+	return false;
+}
+
+static bool model_accepts(
+	const struct toolkit_inputs *in, const struct model *m, const struct toolkit_security *s)
+{
+	vec_foreach (const struct model_path *, p, &m->paths)
+		vec_foreach (const struct model_operation *, op, &p->operations)
+			if (op->secured && operation_accepts(m->reader.a, in, op, s))
+				return true;
+	return false;
+}
+
+void forward_token_check(const struct toolkit_inputs *in, struct model *m)
+{
+	for (size_t i = 0; m->contract.forwards_token && i < in->n_securities; i++) {
+		const struct toolkit_security *s = &in->securities[i];
+
+		if (!security_is_key(s) && tokens_are_withheld(m, s) && model_accepts(in, m, s))
+			reader_warn(&m->reader, "TokenNotForwarded",
+				setting_place(m, NULL, "x-apim-forward-token"),
+				"does not apply to the shared Security \"%.253s\", whose tokens may be valid at other APIs; "
+				"use a Security of your own, or ask an administrator to set forwardToken in an APIPolicy",
+				s->name);
+	}
+}
+
+static void security_forward(
+	const struct model *m, const struct toolkit_security *s, struct contract_api *api)
+{
+	if (!tokens_are_withheld(m, s) && !api_forwards_tokens_of(api, s->name))
+		api->forwarded.at[api->forwarded.n++] = s->name;
+}
+
+void forward_token_put(const struct toolkit_inputs *in, struct model *m, const struct contract *c,
+	struct contract_api *api)
+{
+	if (!api->forwards_token)
+		return;
+	forward_token_check(in, m);
+	api->forwarded.at = arena_alloc(m->reader.a, (in->n_securities + 1) * sizeof(char *));
+	for (size_t i = 0; i < c->n_issuers; i++)
+		security_forward(m, security_find(in, c->issuers[i].security), api);
+	for (size_t i = 0; i < c->n_schemes; i++)
+		if (c->schemes[i].type == SCHEME_OAUTH)
+			security_forward(m, security_find(in, c->schemes[i].security), api);
+}
+
+void forward_token_check_logins(struct reader *whole, const struct contract *c)
+{
+	for (size_t i = 0; i < c->n_endpoints; i++)
+		if (c->endpoints[i].username && endpoint_needs_token(c, i))
+			reader_refuse(whole, "InvalidSetting",
+				(struct place){ .path = "forwardToken" },
+				"needs the header Authorization, which the login of endpoint %.100s sets too; remove one of them",
+				c->endpoints[i].name);
+}
