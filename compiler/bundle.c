@@ -25,7 +25,7 @@ enum {
 struct writer {
 	struct str out;
 	const struct yaml_lines *lines;
-	bool has_query; /* OpenAPI 3.2 */
+	bool has_query; /* the document is OpenAPI 3.2, which has the QUERY method */
 };
 
 static bool word_is_among(const char *word, const char *const *words)
@@ -36,8 +36,8 @@ static bool word_is_among(const char *word, const char *const *words)
 	return false;
 }
 
-/* Below such a key every member and its order may matter. In doubt a member counts as data: that
- * costs a needless build at most. */
+/* Returns whether the key's value is data, in which every member and the order may matter. In doubt
+ * a member counts as data: that costs a needless build at most. */
 static bool key_holds_data(const char *parent, const char *key)
 {
 	static const char *const keys[] = { "example", "examples", "enum", "const", "scopes",
@@ -47,7 +47,7 @@ static bool key_holds_data(const char *parent, const char *key)
 	       (str_eq(key, "default") && !str_eq(parent, "responses"));
 }
 
-/* depth 0: a member of the document itself. */
+/* Returns whether a member is only documentation. Top-level members have depth 0. */
 static bool member_is_prose(
 	const struct writer *w, const char *parent, int depth, const struct json *m)
 {
@@ -64,7 +64,8 @@ static bool member_is_prose(
 	return json_is_str(m) && (str_eq(key, "description") || str_eq(key, "summary"));
 }
 
-/* Escapes what JSON does, and what YAML refuses or takes for a line break. text is UTF-8. */
+/* Writes UTF-8 text as a JSON string. Also escapes the characters that YAML refuses or reads as
+ * line breaks. */
 static void string_write(struct str *out, const char *text)
 {
 	str_addc(out, '"');
@@ -119,7 +120,7 @@ static void object_write(
 	str_addc(&w->out, '}');
 }
 
-/* `version: 1.10` is meant as a text, and would end as 1.1: a scalar keeps its spelling. */
+/* Writes a value. Scalars keep their spelling, or `version: 1.10` would become 1.1. */
 static void value_write(
 	struct writer *w, const struct json *v, const char *key, int depth, bool is_data)
 {
@@ -259,7 +260,7 @@ const char *stage_largest_part(struct arena *a, const struct toolkit_inputs *in)
 	};
 	struct json *conf = toolkit_conf_json(a, in);
 	size_t largest = 0;
-	size_t most = 0;
+	size_t largest_n = 0;
 
 	json_set(
 		a, conf, FIELD_DESCRIPTIONS, json_dup(a, json_get(in->fields, FIELD_DESCRIPTIONS)));
@@ -270,8 +271,8 @@ const char *stage_largest_part(struct arena *a, const struct toolkit_inputs *in)
 		size_t n;
 
 		(void)gzip_pack(a, text, strlen(text), &n);
-		largest = n > most ? i : largest;
-		most = n > most ? n : most;
+		largest = n > largest_n ? i : largest;
+		largest_n = n > largest_n ? n : largest_n;
 	}
 	return parts[largest].advice;
 }
@@ -299,7 +300,7 @@ static const char *setting_of_version_2(struct arena *a, const struct toolkit_in
 	return NULL;
 }
 
-/* NULL: it has none. */
+/* Returns a field of the Security that needs stage version 3, or NULL if it has none. */
 static const char *security_field_of_version_3(const struct toolkit_security *s)
 {
 	for (size_t i = 0; i < s->n_issuers; i++) {

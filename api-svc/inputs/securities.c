@@ -58,8 +58,8 @@ const char *securities_audience(const struct inputs *in, const char *name, const
 		"{api}", in->name);
 }
 
-/* The namespace's own, else, for a default Security that the namespace does not have, the
- * operator's. */
+/* Returns the Secret with a Security's compiled policy. The default Security falls back to the
+ * operator's namespace if the API's has none. */
 static const struct json *find_policy(const struct world *w, const char *ns, const char *security)
 {
 	const char *secret = policy_secret(w, security);
@@ -182,7 +182,8 @@ bool security_has_secrets(const struct toolkit_security *s)
 	return !str_eq(s->type, security_type_name(SECURITY_JWT)) && !api_policy_object(s->name);
 }
 
-/* A pod can only mount Secrets of its own namespace. */
+/* Refuses credentials from another namespace, because a pod can only mount Secrets of its own
+ * namespace. */
 static void check_mountable(
 	const struct world *w, struct inputs *in, const struct toolkit_security *s)
 {
@@ -303,7 +304,7 @@ static bool contract_trusts_default(const struct contract *c)
 	return false;
 }
 
-/* WSO2's documents call its scheme "default". */
+/* Returns whether the names include the default Security, which WSO2's documents call "default". */
 static bool names_have_default(const struct toolkit_names *names)
 {
 	for (size_t i = 0; i < names->n; i++)
@@ -312,7 +313,8 @@ static bool names_have_default(const struct toolkit_names *names)
 	return false;
 }
 
-/* A document with its own backends was written for this gateway, and may rely on the default. */
+/* Only APIs with spec.backends are checked. A document with its own backends was written for this
+ * gateway, and may rely on the default. */
 struct check securities_default_check(const struct inputs *in, const struct contract *contract)
 {
 	if (!json_get(in->api.settings, "backends") || api_names_securities(in) ||
@@ -330,7 +332,7 @@ static const struct json *bound_schemes(const struct inputs *in)
 	return json_path(in->world->root, "status", "boundSchemes", NULL);
 }
 
-/* A scheme that once had its own Security never falls back to the default. */
+/* Returns whether the scheme once had its own Security. It then never falls back to the default. */
 static bool scheme_is_bound(const struct inputs *in, const char *name)
 {
 	return json_has_str(bound_schemes(in), name);
@@ -396,7 +398,8 @@ void securities_need_policy(const struct inputs *in, struct needs *n, const char
 	need_input(n, KIND_SECRET, in->ns, secret);
 	if (str_eq(name, DEFAULT_SECURITY))
 		need_input(n, KIND_SECRET, w->system_ns, secret);
-	/* To explain why there is no policy. The default never replaces a broken Security. */
+	/* Read the Security to explain why it has no policy. The default never replaces a broken
+	 * Security. */
 	if (world_find(w, KIND_SECRET, in->ns, secret) &&
 		!world_get(w, KIND_SECRET, in->ns, secret))
 		need_input(n, KIND_SECURITY, in->ns, name);

@@ -53,7 +53,8 @@ void deny_lists_need(const struct inputs *in, struct needs *n)
 		securities_need_policy(in, n, name);
 }
 
-/* A Security that is gone, or has another type now, leaves its entry as it is. */
+/* Updates a Security's entry. The entry is unchanged if the Security is gone or now has another
+ * type. */
 static void entry_update(const struct inputs *in, const char *security, struct json *data)
 {
 	struct arena *a = in->arena;
@@ -86,7 +87,7 @@ static void secret_apply(struct plan *p, const struct inputs *in, bool keeps_unu
 	for (size_t i = 0; i < in->n_securities; i++)
 		if (!security_has_secrets(&in->securities[i]))
 			entry_update(in, in->securities[i].name, data);
-	/* The next reconcile no longer depends on the Security of a dropped entry. */
+	/* Reconcile again, to remove the dependency on the Security of a dropped entry. */
 	json_foreach (entry, json_get(live_secret(in), "data"))
 		if (!json_get(data, json_key(entry)))
 			plan_requeue(p, 1);

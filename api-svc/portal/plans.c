@@ -32,7 +32,7 @@ static bool plan_has_policy(const struct inputs *in, const char *name)
 	return str_eq(name, UNLIMITED) || policies_get(in->policies, POLICY_SUBSCRIPTION, name);
 }
 
-/* Returns false if there is no RateLimiting of that name. */
+/* Decodes the RateLimiting of that name. Returns false if there is none. */
 static bool object_read(
 	const struct inputs *in, const char *name, struct rate_limiting *ret, struct findings *f)
 {
@@ -77,7 +77,8 @@ static void policy_keep(struct inputs *in, const struct policy *policy)
 	in->policies = all;
 }
 
-/* A valid object is no problem: ratelimit-svc is about to publish it. */
+/* Reports why a plan has no policy. A valid RateLimiting is not reported, because ratelimit-svc is
+ * about to publish it. */
 static void plan_report(struct inputs *in, const char *name, bool is_kept)
 {
 	const char *effect =
@@ -232,7 +233,7 @@ static const char *plan_description(const struct inputs *in, const char *name)
 	return arena_dupn(in->arena, limiting.description, n);
 }
 
-/* Returns NULL if the plan has no policy. */
+/* Returns the plan with its current limit, or NULL if it has no policy. */
 static struct json *plan_current(const struct inputs *in, const char *name)
 {
 	struct json *plan = json_format(in->arena, "{'name':%s}", name);

@@ -18,7 +18,7 @@
 #include "lib/x509/chain.h"
 
 enum {
-	SERVED_MS = 10 * 60 * 1000, /* between two looks whether the kind is served by now */
+	CRD_POLL_MS = 10 * 60 * 1000, /* how often to check whether the CRD has been installed */
 };
 
 static const struct json *config_map(const struct inputs *in)
@@ -43,7 +43,7 @@ void portal_need(const struct inputs *in, struct needs *n)
 		need_kept_child(n, KIND_PORTAL_API, in->ns, name_of(in, i));
 }
 
-/* What spec.portal says has an effect whatever becomes of the documents. */
+/* Copies the fields of spec.portal, which apply even if the documents are invalid or not built. */
 static struct json *with_access(struct arena *a, struct json *spec, const struct api_portal *from)
 {
 	json_set_str(a, spec, "state", from->state);
@@ -57,7 +57,7 @@ static struct json *with_access(struct arena *a, struct json *spec, const struct
 	return spec;
 }
 
-/* The time when the state became DEPRECATED stays until the API is published again. */
+/* Records when the API was deprecated, and keeps that time until it is published again. */
 static void set_deprecated(struct json *spec, const struct inputs *in, size_t i)
 {
 	const struct json *live = world_get(in->world, KIND_PORTAL_API, in->ns, name_of(in, i));
@@ -70,8 +70,8 @@ static void set_deprecated(struct json *spec, const struct inputs *in, size_t i)
 		json_remove(spec, "deprecated");
 }
 
-/* Told once: as long as the listed API had the text of its document. */
-static void tell_without_document(
+/* Warns that the document is too large, unless the API was already listed without it. */
+static void warn_document_too_large(
 	struct plan *p, const struct inputs *in, size_t i, const struct json *live)
 {
 	if (!live || json_path(live, "spec", "document", NULL))
@@ -81,7 +81,7 @@ static void tell_without_document(
 			in->definitions[i].config_map);
 }
 
-/* NULL: the document is not to be listed yet. */
+/* Returns the PortalAPI's spec for document i, or NULL if it is not to be listed yet. */
 static struct json *wanted(
 	struct plan *p, const struct inputs *in, const struct portal_stage *stage, size_t i)
 {
@@ -98,7 +98,7 @@ static struct json *wanted(
 	plans_list(in, stage->contract, true, spec);
 	json_set_str(p->arena, spec, "digest", stage->digest);
 	if (!json_get(spec, "document"))
-		tell_without_document(p, in, i, live);
+		warn_document_too_large(p, in, i, live);
 	return spec;
 }
 
@@ -119,7 +119,7 @@ static void list(struct plan *p, const struct inputs *in, const struct portal_st
 	}
 }
 
-/* Listed for a document that the API no longer has, or for a portal that is gone. */
+/* Deletes the PortalAPIs of removed documents, or all of them if the portal is gone. */
 static void delete_others(struct plan *p, const struct inputs *in)
 {
 	size_t n = config_map(in) ? in->api.definitions.n : 0;
@@ -145,7 +145,7 @@ void portal_apply(struct plan *p, const struct inputs *in, const struct portal_s
 	if (findings_fatal(&in->findings))
 		return;
 	if (config_map(in) && first && first->no_kind) {
-		plan_requeue(p, SERVED_MS);
+		plan_requeue(p, CRD_POLL_MS);
 		return;
 	}
 	if (config_map(in))
@@ -154,7 +154,7 @@ void portal_apply(struct plan *p, const struct inputs *in, const struct portal_s
 		delete_others(p, in);
 }
 
-/* ---- what the gateway asks ---- */
+/* ---- the gateway's variables ---- */
 
 #define KEYS "PORTAL_KEYS"
 
@@ -180,22 +180,22 @@ static const char *live_value(const struct inputs *in, const char *name)
 	return NULL;
 }
 
-/* With them, pods that start while the portal is away know its keys. The next key is published long
- * before it signs, so what the pods have stays until the key that signs is not among it: most
- * rotations roll nothing. */
+/* Returns the portal's keys for pods that start while the portal is down. The live value is kept as
+ * long as it contains the signing key. The next key is published long before it signs, so that
+ * saves rollouts. */
 static const char *keys(const struct inputs *in, const char *announced)
 {
 	const char *live = live_value(in, KEYS);
 	struct err ignored;
 	const struct json *set =
 		announced ? json_parse(in->arena, announced, strlen(announced), &ignored) : NULL;
-	const char *signs = json_get_str(json_at(json_get(set, "keys"), 0), "kid");
+	const char *signing_kid = json_get_str(json_at(json_get(set, "keys"), 0), "kid");
 
-	return !signs || (live && strstr(live, signs)) ? live : announced;
+	return !signing_kid || (live && strstr(live, signing_kid)) ? live : announced;
 }
 
-/* New pods without a list of what is revoked would accept it. */
-static void keep(const struct inputs *in, struct pod *pod)
+/* Keeps the live variables, because new pods without them would accept revoked tokens. */
+static void keep_live_variables(const struct inputs *in, struct pod *pod)
 {
 	for (size_t i = 0; i < ARRAY_LEN(variables); i++)
 		pod_add_variable(pod, variables[i], live_value(in, variables[i]));
@@ -203,7 +203,7 @@ static void keep(const struct inputs *in, struct pod *pod)
 
 static bool read_trust(const struct inputs *in, struct portal_trust *ret)
 {
-	struct err ignored; /* condition ResolvedRefs of the default Security says what is wrong */
+	struct err ignored; /* the default Security reports it in ResolvedRefs */
 
 	if (!portal_trust_read(in->arena, config_map(in), ret, &ignored))
 		return false;
@@ -220,7 +220,7 @@ void portal_fill(const struct inputs *in, struct pod *pod)
 	if (!config_map(in))
 		return;
 	if (!read_trust(in, &t)) {
-		keep(in, pod);
+		keep_live_variables(in, pod);
 	} else if (t.live_url) {
 		const char *known = keys(in, t.jwks);
 		const char *const values[] = { t.live_url, t.ca, in->ns, in->name,

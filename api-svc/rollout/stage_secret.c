@@ -26,7 +26,7 @@
 struct trial {
 	const struct inputs *in;
 	const char *name;
-	const struct json *live; /* the Secret; NULL: it is missing */
+	const struct json *live; /* the Secret, or NULL if it is missing */
 	const struct stage *wanted;
 	bool is_mounted; /* by the live Deployment */
 	bool is_written; /* the Secret has the wanted stage, as its newest one */
@@ -35,12 +35,12 @@ struct trial {
 
 	size_t n_pods;
 	size_t n_ready;
-	size_t n_serving;		  /* of the ready pods */
-	size_t n_unreachable;		  /* of the ready pods */
-	bool has_stale_pod;		  /* a ready pod reports another revision */
-	struct vec awaited;		  /* struct report *: neither serve nor refuse it */
-	const struct report *refusing;	  /* NULL: none */
-	const struct report *unreachable; /* NULL: none */
+	size_t n_serving;     /* of the ready pods */
+	size_t n_unreachable; /* of the ready pods */
+	bool has_stale_pod;   /* a ready pod reports another revision */
+	struct vec awaited;   /* struct report *, the pods that neither serve nor refuse it */
+	const struct report *refusing;	  /* the first pod that refuses it, or NULL */
+	const struct report *unreachable; /* the first unreachable ready pod, or NULL */
 };
 
 /* ---- reading ---- */
@@ -55,7 +55,8 @@ static bool secret_has(const struct json *secret, const char *entry)
 	return json_path(secret, "data", entry, NULL) != NULL;
 }
 
-/* The status lacks the live Deployment's Secret if a reconcile has ended before recording it. */
+/* Returns the names of the API's stage Secrets. The live Deployment's is added separately, because
+ * an interrupted reconcile may not have recorded it in the status. */
 struct vec stage_secret_names(const struct inputs *in)
 {
 	const char *prefix = names_stage(in->arena, in->name, "");
@@ -139,7 +140,8 @@ static bool deployment_has_state(const struct trial *t, const char *state)
 		       state);
 }
 
-/* No pod will become ready with the accepted stage, so none could try a candidate. */
+/* Returns true if no pod will become ready with the accepted stage, so none could try a
+ * candidate. */
 static bool template_is_down(const struct trial *t)
 {
 	const struct world *w = t->in->world;
@@ -152,6 +154,8 @@ static bool template_is_down(const struct trial *t)
 					 deployment_failure(w).reason);
 }
 
+/* Returns whether all ready pods serve the stage. Unreachable pods are assumed to after
+ * REFRESH_CERTAIN_S. */
 static bool pods_serve(const struct trial *t)
 {
 	const bool is_certain =
@@ -161,7 +165,8 @@ static bool pods_serve(const struct trial *t)
 	       t->n_serving + (is_certain ? t->n_unreachable : 0) == t->n_ready;
 }
 
-/* Pods may have refused a new issuer unseen. The pods of a rollout show that by their readiness. */
+/* Returns whether the stage adds an issuer and no pod could be asked. The pods may have refused it
+ * unnoticed, whereas new pods show that by their readiness. */
 static bool trial_needs_rollout(const struct trial *t)
 {
 	const struct vec names = stage_secret_names(t->in);
@@ -170,7 +175,8 @@ static bool trial_needs_rollout(const struct trial *t)
 	       new_issuers_list(t->in, t->wanted->text, &names);
 }
 
-/* An undo is a candidate, too: pods may have taken the edit before it. */
+/* Returns whether the stage is still a candidate. Undoing an edit also needs a trial, because some
+ * pods may have loaded that edit. */
 static bool trial_is_open(const struct trial *t)
 {
 	if (!t->live && !t->is_mounted)
@@ -221,7 +227,8 @@ static void entry_set(struct arena *a, struct json *data, const char *entry, con
 		json_set_str(a, data, entry, base64_encode(a, text, strlen(text)));
 }
 
-/* Once a pod is ready, the issuers are known: their outage must not keep further pods away. */
+/* Returns the entry STAGE_NEW_ISSUERS. It is dropped once a pod is ready, so that an issuer's later
+ * outage does not keep further pods from starting. */
 static const char *new_issuers(const struct trial *t)
 {
 	const struct inputs *in = t->in;

@@ -45,7 +45,8 @@ static const char *stage_revision(
 	return arena_dupn(a, sha256_hex(a, text, strlen(text)), STAGE_REVISION_DIGITS);
 }
 
-/* A former image of this API has the scripts of its time, which the history does not keep. */
+/* A rollback does not check the documents' hash, because that covers the image's scripts, which the
+ * history does not keep. */
 struct stage stage_make(const struct inputs *in, const struct build *b, const struct image *image)
 {
 	return (struct stage){ b->stage, stage_revision(in, b, image),
@@ -97,8 +98,9 @@ static void template_fill(const struct stage *stage, struct pod *pod)
 	pod_add_variable(pod, "GATEWAY_REVISION", stage->revision);
 }
 
-/* mgwRuntimeImg may name the gateway of an earlier release, and spec.imageStageVersion may be
- * wrong. Such pods would ignore every edit. */
+/* Returns whether a pod has shown that the image cannot reload its stage. mgwRuntimeImg may name
+ * the gateway of an earlier release, and spec.imageStageVersion may be wrong. Such pods would
+ * ignore every edit. */
 static bool image_has_proved_old(const struct inputs *in, const struct image *image)
 {
 	const char *container = names_gateway_container(in->arena, in->name);
@@ -119,7 +121,7 @@ bool stage_image_has_proved_old(const struct json *pod)
 	return meta_annotation(pod, ANNOTATION_OLD_IMAGE) != NULL;
 }
 
-/* The name of the last Secret whose candidate needed a rollout; NULL: none did. */
+/* Returns the name of the last Secret whose candidate needed a rollout, or NULL. */
 static const char *unconfirmed_secret(const struct inputs *in)
 {
 	const char *name = stage_live_secret(in);

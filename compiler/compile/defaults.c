@@ -30,7 +30,8 @@ static void skip_record(
 	vec_add(a, skipped, c);
 }
 
-/* member: of `validation`, whose switch in the cluster is on. */
+/* Drops a default for validation.<member> that is weaker than the validation that the cluster has
+ * switched on. */
 static void switch_prefer(
 	struct arena *a, struct json *policy, const char *member, struct vec *skipped)
 {

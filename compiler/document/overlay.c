@@ -69,7 +69,8 @@ bool overlays_add(struct arena *a, const struct json *configmap, const char *nam
 
 /* ---- reading ---- */
 
-/* A misspelt field may have been meant to remove or protect an operation. */
+/* Refuses unknown fields, because a misspelt one may have been meant to remove or protect an
+ * operation. */
 static bool fields_are_known(struct reader *r, struct place p, const char *const *known, size_t n)
 {
 	const char *list = known[0];
@@ -134,7 +135,8 @@ static bool action_read(
 	       (!copy.at || path_read(a, r, copy, &ret->copy));
 }
 
-/* "specs/orders.yaml" names the file orders.yaml, the ConfigMap orders, or else shop-orders. */
+/* Finds the document that `extends` names. "specs/orders.yaml" matches the file orders.yaml, the
+ * ConfigMap orders, or else shop-orders. */
 static bool extended_find(
 	const struct application *k, struct reader *r, struct place p, size_t *ret)
 {
@@ -184,7 +186,8 @@ static bool value_has_mark(const struct json *v)
 	return false;
 }
 
-/* only: the number of a document, or SIZE_MAX for all. False: the budget is exhausted. */
+/* Applies an action to the document with the index `only`, or to all for SIZE_MAX. Returns false if
+ * the budget is exhausted. */
 static bool action_run(struct application *k, struct reader *r, struct place p, size_t only)
 {
 	AUTO(arena_auto) struct arena *scratch = arena_new();
@@ -229,7 +232,7 @@ static bool overlay_run(struct application *k, struct reader *r)
 			"is missing or not supported, expected 1.0.0 or 1.1.0");
 	if (!budget_check(k, r, root) || !fields_are_known(r, root, known, ARRAY_LEN(known)))
 		return false;
-	if (!json_is_array(actions.at) && !json_is_null(actions.at)) /* all may be comments */
+	if (!json_is_array(actions.at) && !json_is_null(actions.at)) /* null if all are comments */
 		return reader_refuse(r, "InvalidOverlay", actions, "%s, expected a list",
 			json_type_name(actions.at));
 	if (extends.at && k->names->n > 1 && !extended_find(k, r, extends, &only))

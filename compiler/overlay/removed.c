@@ -26,7 +26,7 @@ struct served_paths {
 	struct map by_shape;
 };
 
-/* NULL: the gateway could not route it. */
+/* Returns the path template of a key, or NULL if the gateway could not route it. */
 static const char *template_of(struct arena *a, const char *key)
 {
 	const char *template = key ? model_path_template(a, key) : NULL;
@@ -132,7 +132,8 @@ static struct served_paths paths_of(struct arena *a, const struct json *root)
 	return all;
 }
 
-/* With all: wide matches each call of the shape. Without: it may match one. */
+/* Returns whether `wide` matches every call of the shape or, if `all` is false, possibly some
+ * call. */
 static bool shape_takes(const char *wide, const char *shape, bool all)
 {
 	while (*wide && *shape && !str_eq(wide, "/*")) {
@@ -231,7 +232,7 @@ void removed_record(struct draft *d, const struct json *original)
 		return;
 	json_foreach (given, json_get(d->root, EXTENSION))
 		vec_add(a, &entries, json_dup(d->a, given));
-	/* The order of a document's paths must cause no build. */
+	/* Sort the list, so that reordering a document's paths causes no build. */
 	qsort(entries.at, entries.n, sizeof(void *), entries_compare);
 	vec_foreach (struct json *, entry, &entries)
 		json_add(list, entry);

@@ -15,7 +15,7 @@
 #define IS_OVERRIDDEN "APIPolicy \"%.253s\" overrides this (%s); remove it, or ask an administrator"
 
 enum {
-	MAX_COMPARED_CHANGES = 256, /* for repetitions among documents */
+	MAX_COMPARED_CHANGES = 256, /* limits the search for duplicates across documents */
 };
 
 struct model_policy {
@@ -70,8 +70,8 @@ static void policies_attach(struct model *m)
 	}
 }
 
-/* Steps through the policies in force, from the strongest. *i begins as their number.
- * trial: a policy in mode report that counts as enforced, or NULL. */
+/* Iterates over the enforced policies, strongest first. *i must start at m->policies.n. `trial` is
+ * a policy in report mode that is treated as enforced, or NULL. */
 static const struct model_policy *policy_next(
 	const struct model *m, const struct model_policy *trial, size_t *i)
 {
@@ -84,7 +84,7 @@ static const struct model_policy *policy_next(
 	return NULL;
 }
 
-/* The strongest that overrides the field; NULL: none. */
+/* Returns the strongest policy that overrides the field, or NULL. */
 static const struct model_policy *overrider(
 	const struct model *m, const struct model_policy *trial, const char *field)
 {
@@ -107,10 +107,10 @@ static void change_add(struct model *m, const struct model_policy *p, const char
 /* One setting of the root or of an operation, while policies are applied to it. */
 struct subject {
 	struct model *m;
-	const struct model_operation *op; /* NULL: the root */
+	const struct model_operation *op; /* NULL for the root */
 	const struct setting_row *row;
-	const char *path;    /* in the text of a change; NULL: none is recorded */
-	struct place source; /* the API's own */
+	const char *path;    /* names the setting in recorded changes; if NULL, none are recorded */
+	struct place source; /* the API's own source of the setting */
 };
 
 static void changes_add(const struct subject *s, const struct model_policy *p,
@@ -129,7 +129,8 @@ static void changes_add(const struct subject *s, const struct model_policy *p,
 
 /* ---- merging ---- */
 
-/* A document may write a header's value as a number. */
+/* Copies a value with its scalars as strings, because a document may write a header's value as a
+ * number. */
 static struct json *scalars_as_text(struct reader *r, const struct json *v)
 {
 	struct json *copy;
@@ -152,7 +153,8 @@ static const struct json *origin_as_field(const struct subject *s, const struct 
 						: o->value;
 }
 
-/* Rules for responses apply after CORS, and would undo it. */
+/* Drops the response rules for Access-Control-Allow headers. They apply after CORS, and so could
+ * undo a policy's override. */
 static const struct json *headers_without_cors(struct arena *a, const struct json *headers)
 {
 	const struct json *rules = json_get(headers, "response");
@@ -177,7 +179,7 @@ static void step(const struct subject *s, const struct model_policy *p, const st
 	ret->value = after;
 }
 
-/* Returns the policy's value, which may be NULL. */
+/* Records the policy as a source and returns its value, or NULL if it has none. */
 static const struct json *origin_add(
 	const struct subject *s, const struct model_policy *p, bool is_default, struct merged *ret)
 {
@@ -224,14 +226,14 @@ static void defaults_merge(
 		if (!ret->value || s->row->merge != MERGE_WHOLE_DEFAULT)
 			step(s, p, by_key, ret);
 		else if (s->path &&
-			 !json_equal(by_key, ret->value)) /* as older gateways merge it */
+			 !json_equal(by_key, ret->value)) /* older gateways merge by key */
 			stage_need_raise(&s->m->policy_need, 4,
 				arena_printf(a, "%s beside the default of APIPolicy \"%.253s\"",
 					s->row->field, p->name));
 	}
 }
 
-/* The API's list or else the strongest default, and besides that the strongest override. */
+/* Takes the API's list, or else the strongest default, and adds the strongest override to it. */
 static void lists_merge(
 	const struct subject *s, const struct model_policy *trial, struct merged *ret)
 {
@@ -248,7 +250,8 @@ static void lists_merge(
 			ret);
 }
 
-/* From the strongest source to the weakest, so that no step undoes a change that is recorded. */
+/* Merges all sources, from the strongest to the weakest, so that no step undoes a change that is
+ * recorded. */
 static struct merged subject_merge(const struct subject *s, const struct model_policy *trial)
 {
 	const struct vec own = setting_origins(s->m, s->op, s->row);
@@ -274,7 +277,8 @@ struct merged setting_merge(
 	return subject_merge(&(struct subject){ m, op, .row = row }, NULL);
 }
 
-/* Each part of the value was read before, so only an error of the combination is news. */
+/* Reads a merged value into the model. Its parts were validated before, so any new error is a
+ * conflict with the policies. */
 static void value_read(struct model *m, struct model_operation *op, const struct setting_row *row,
 	const struct json *value)
 {
@@ -299,6 +303,7 @@ static void value_read(struct model *m, struct model_operation *op, const struct
 				"is not valid together with the APIPolicies: %s", d->message);
 }
 
+/* Applies the policies to one setting, and records what each policy in report mode would change. */
 static void setting_govern(struct model *m, struct model_operation *op,
 	const struct setting_row *row, const char *path)
 {
@@ -352,7 +357,8 @@ static const char *route_text(struct model *m, const struct model_operation *op)
 	return arena_printf(m->reader.a, "%s %.200s", method_name(op->method), op->template);
 }
 
-/* The strongest with openOperations, unless it lists the shape; else NULL. */
+/* Returns the strongest policy that has openOperations, or NULL if there is none or it lists the
+ * shape. */
 static const struct model_policy *closer(
 	const struct model *m, const struct model_policy *trial, const char *shape)
 {
@@ -403,7 +409,8 @@ bool policy_closes(struct model *m, const struct model_operation *op)
 	return closing != NULL;
 }
 
-/* A backend's own timeout and retries are the document's, and so stronger than a default. */
+/* Drops a default timeout or retry count if the backend has its own, because the document takes
+ * precedence over defaults. */
 static void default_yield(
 	struct model *m, struct model_operation *op, const struct setting_row *row)
 {

@@ -82,7 +82,8 @@ static int settings_check(struct reader *r, struct place p)
 	return scratch.need.version;
 }
 
-/* The author of a document chooses its operationIds and tags, so those cannot grant anything. */
+/* Requires a method and a path in each entry. The author of a document chooses its operationIds and
+ * tags, so those cannot grant anything. */
 static void open_operations_check(struct reader *r, struct place p)
 {
 	size_t i = 0;

@@ -62,7 +62,8 @@ static bool member_is_setting(const struct json *member)
 	return !str_eq(json_key(member), "match") && !str_eq(json_key(member), "optional");
 }
 
-/* `tool` and `validation` apply member by member. */
+/* Returns whether the later value changes any part of the earlier one. `tool` and `validation`
+ * apply member by member. */
 static bool value_replaces(const struct json *later, const struct json *earlier)
 {
 	if (!json_is_object(later))
@@ -73,7 +74,8 @@ static bool value_replaces(const struct json *later, const struct json *earlier)
 	return false;
 }
 
-/* Those who expect the most specific rule to win would leave an operation open. */
+/* Warns if a rule for "*" overrides an earlier rule. Users who expect the most specific rule to win
+ * could leave an operation open. */
 static void order_check(struct model *m, const struct model_rule *all)
 {
 	vec_foreach (const struct model_rule *, rule, &m->rules)
@@ -223,6 +225,8 @@ bool rules_are_equal(const struct model_operation *x, const struct model_operati
 
 /* ---- all documents ---- */
 
+/* Returns the operation's tag, operationId or route if `match` was probably meant as that, or
+ * NULL. */
 static const char *operation_suggestion(
 	struct arena *a, const struct model *m, const struct model_operation *op, const char *match)
 {
@@ -289,7 +293,8 @@ static int routes_compare(const void *x, const void *y)
 	return strcmp(*(const char *const *)x, *(const char *const *)y);
 }
 
-/* Sorted, so that the order of a document's paths causes no rollout. */
+/* Returns the routes that rule i matches, by base path. They are sorted, so that the order of a
+ * document's paths causes no rollout. */
 static struct json *match_resolve(struct arena *a, const struct vec *models, size_t i)
 {
 	struct json *match = json_object(a);
