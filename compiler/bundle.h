@@ -27,22 +27,27 @@ enum {
 	STAGE_MAX_PACKED = 200 * 1024, /* all annotations of a pod may have 256 KiB */
 };
 
-/* NULL: a document cannot be parsed, or the result is too large. */
+/* Serializes the documents and scripts. Returns NULL if a document cannot be parsed or the result
+ * is too large. */
 char *bundle_text(struct arena *a, const struct toolkit_inputs *in, struct err *err) MUST_CHECK;
 
-/* A merged document as one file, with its descriptions. It has the same bundle as the document. */
+/* Serializes a merged document as one file, with its descriptions. It has the same bundle as the
+ * document. */
 char *document_text(struct arena *a, const struct toolkit_document *d, struct err *err) MUST_CHECK;
 
 /* Sets documents and scripts of *ret. They point into text. */
 bool bundle_read(
 	struct arena *a, const char *text, struct toolkit_inputs *ret, struct err *err) MUST_CHECK;
 
-/* The file of compiler/conf.h without scripts: compact JSON, or gzip in base64 if that is long. */
+/* Serializes the stage in the format of conf.h, without scripts. The result is compact JSON, or
+ * gzip in base64 if that is long. */
 const char *stage_text(struct arena *a, const struct toolkit_inputs *in);
 
-/* What takes most of the stage when it is packed, and how to make that smaller. */
+/* Returns a phrase for error messages that names the largest part of the compressed stage, and how
+ * to make it smaller. */
 const char *stage_largest_part(struct arena *a, const struct toolkit_inputs *in);
 
+/* Returns the stage version that an image must support, and the setting that requires it. */
 struct stage_need stage_need_of(
 	struct arena *a, const struct toolkit_inputs *in, const struct toolkit_scan *scan);
 

@@ -16,7 +16,8 @@ struct known_fault {
 	const char *effect;
 };
 
-/* The compiler leaves script->body unset: only the gateway's loader fills it. */
+/* Returns whether a hook asks for the body. It parses the script's text, because only the gateway's
+ * loader sets script->body. */
 static bool hook_reads_body(const struct contract_script *script)
 {
 	struct err ignored;
@@ -26,7 +27,8 @@ static bool hook_reads_body(const struct contract_script *script)
 	       bytes > 0;
 }
 
-/* Mode "report" streams a body of unknown length, so it is not affected. */
+/* Returns whether the gateway buffers the request's body. Mode "report" streams a body of unknown
+ * length, so it is not affected. */
 static bool request_is_buffered(const struct contract_api *api, const struct contract_operation *op)
 {
 	return (op->request && validation_of(api, op).requests != VALIDATION_REPORT) ||

@@ -52,8 +52,8 @@ static void variables_correct(struct inputs *in)
 	}
 }
 
-/* The schemes of a fetched document must not choose the Security, because each release can change
- * them. */
+/* Requires a Security from the API or a policy. The schemes of a fetched document must not choose
+ * the Security, because each release can change them. */
 static void security_require(struct inputs *in)
 {
 	const struct vec *list = &in->api_policies;

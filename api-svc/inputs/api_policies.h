@@ -13,12 +13,12 @@ struct needs;
 
 void api_policies_need(const struct inputs *in, struct needs *n);
 
-/* Adds them to in->api.settings. An invalid one in mode enforce is a problem, so that no revision
- * is made without it. */
+/* Adds the policies to in->api.settings. An invalid policy in mode enforce is a problem, so that no
+ * revision is made without it. */
 void api_policies_read(struct inputs *in);
 
-/* For an image that may have other documents than the API, and reads no policy: nothing shows that
- * it complies. Adds a problem if a policy is enforced. */
+/* Adds a problem if a policy is enforced. Call it for an image that ignores policies and may have
+ * other documents than the API, so that its compliance cannot be verified. */
 void api_policies_refuse_image(struct inputs *in);
 
 /* Returns the value that a tenant's variable must have instead, because it would weaken a policy's

@@ -231,7 +231,7 @@ static void missing_security(const struct world *w, struct inputs *in, const cha
 			missing_security_remedy(in, name));
 }
 
-/* A policy's Security must not bring a secret into a team's namespace. */
+/* Reads a Security that an APIPolicy names. It must not bring a secret into a team's namespace. */
 static void policy_security_read(struct inputs *in, const char *name, const struct json *secret)
 {
 	const char *object = api_policy_object(name), *ns = in->world->system_ns;
@@ -313,7 +313,7 @@ static bool names_have_default(const struct toolkit_names *names)
 	return false;
 }
 
-/* Only APIs with spec.backends are checked. A document with its own backends was written for this
+/* Checks only APIs with spec.backends. A document with its own backends was written for this
  * gateway, and may rely on the default. */
 struct check securities_default_check(const struct inputs *in, const struct contract *contract)
 {

@@ -16,22 +16,24 @@ struct toolkit_security;
 void securities_read(struct inputs *in);
 void securities_need(const struct inputs *in, struct needs *n);
 
-/* The name for operations without a Security: an APIPolicy's, unless the namespace has its own. */
+/* Returns the default Security's name. An APIPolicy can replace it, unless the namespace has its
+ * own. */
 const char *securities_default(const struct inputs *in);
 
-/* In the Security of an APIPolicy, {namespace} and {api} stand for those of the API. */
+/* Expands {namespace} and {api} in the audience of a Security that an APIPolicy names. */
 const char *securities_audience(const struct inputs *in, const char *name, const char *audience);
 
-/* The compiled policy of one Security, also if the documents no longer name it. */
+/* These functions request and get a Security's compiled policy, even if the documents no longer
+ * name it. */
 void securities_need_policy(const struct inputs *in, struct needs *n, const char *name);
 bool securities_policy_get(const struct inputs *in, const char *name, struct security_policy *ret);
 
-/* Condition KeyCompromised. contract may be NULL. A refused API keeps its gateway, and so the
- * condition.
- */
+/* Checks the condition KeyCompromised. `contract` may be NULL. An invalid API keeps the condition,
+ * because its gateway keeps running. */
 struct check securities_check(const struct inputs *in, const struct contract *contract);
 
-/* Condition DefaultSecurity: the default applies although neither API nor document names it. */
+/* Sets the condition DefaultSecurity if the default applies although neither API nor document names
+ * it. */
 struct check securities_default_check(const struct inputs *in, const struct contract *contract);
 
 void securities_record(struct plan *p, const struct inputs *in, bool rolled_out);

@@ -9,19 +9,19 @@ struct stage_need;
 
 /* The first version of an image that has each ability. */
 enum {
-	STAGE_VERSION_SUSPENSIONS = 2, /* of version 1, only later images poll the portal */
+	STAGE_VERSION_SUSPENSIONS = 2, /* only the later images of version 1 poll the portal */
 	STAGE_VERSION_IN_PLACE = 3,
 	STAGE_VERSION_POLICIES = 3,
-	STAGE_VERSION_DENY = 3, /* and consumers */
+	STAGE_VERSION_DENY = 3, /* also covers spec.consumers */
 	STAGE_VERSION_LIVE_PLANS = 4,
 	STAGE_VERSION_TRANSPARENT = 5, /* has none of the faults in known_faults.c */
 };
 
-/* The newest version of a stage that the API's image is known to read. is_own_build: the tag of
- * spec.image is the one that this operator would give it. */
+/* Returns the newest version of a stage that the API's image is known to read. is_own_build means
+ * that the tag of spec.image is the one that this operator would give it. */
 int stage_version_of_image(const struct inputs *in, bool is_own_build);
 
-/* Adds the problem that the image cannot have the setting. */
+/* Records the problem that the image is too old for a setting. */
 void stage_version_refuse(struct inputs *in, struct stage_need need);
 
 #endif

@@ -1,6 +1,6 @@
 /* The Secret with the deny lists of an API's JWT Securities (ADR 106).
  *
- * It has an entry <security>.json for each, also without a list, and pods mount all of it beside
+ * It has an entry <security>.json for each, even without a list, and pods mount all of it beside
  * the credentials. So neither the first `deny` nor another Security needs a new pod or a valid API.
  *
  * An APIPolicy's Security for the portal's keys has no secret either, so it also has an entry.
@@ -19,16 +19,17 @@ struct plan;
 
 void deny_lists_need(const struct inputs *in, struct needs *n);
 
-/* rolled_out: no pod uses other Securities than the documents name now. */
+/* Writes the Secret. Unused entries are dropped only if rolled_out is true, when no pod needs
+ * them. */
 void deny_lists_apply(struct plan *p, const struct inputs *in, bool rolled_out);
 
-/* const char *: the Securities that the live Secret has. */
+/* Returns the names (const char *) of the Securities in the live Secret. */
 struct vec deny_lists_securities(const struct inputs *in);
 
-/* The source of a projected volume; NULL for an image that does not read it. */
+/* Returns the source for a projected volume, or NULL if the image does not read deny lists. */
 struct json *deny_lists_source(const struct inputs *in);
 
-/* pod: a live pod or pod template. */
+/* Returns whether a live pod or pod template mounts the Secret. */
 bool deny_lists_are_mounted(const struct inputs *in, const struct json *pod);
 
 #endif

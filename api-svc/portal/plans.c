@@ -169,7 +169,8 @@ static bool override_excludes_portal(const struct inputs *in, const char *portal
 	return names.n > 0;
 }
 
-/* An invalid API has no contract, but the policies still reach its gateway. */
+/* Returns whether the gateway refuses the portal's credentials. An invalid API has no contract, but
+ * the policies still reach its gateway. */
 static bool gateway_excludes_portal(const struct inputs *in, const struct contract *contract)
 {
 	const char *issuer = portal_issuer_get(in);

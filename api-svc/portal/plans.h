@@ -9,14 +9,14 @@ struct inputs;
 struct json;
 struct needs;
 
-/* Runs after tiers_read. A plan without a policy sets ResolvedRefs to False, but does not stop a
- * rollout. If the gateway has a policy for it, in->policies keeps that one: subscribers have tokens
- * that name it. */
+/* Checks the plans, after tiers_read. A plan without a policy sets ResolvedRefs to False, but does
+ * not stop a rollout. If the running gateway still has the policy, in->policies keeps it, because
+ * subscribers have tokens that name it. */
 void plans_read(struct inputs *in);
 void plans_need(const struct inputs *in, struct needs *n);
 
-/* Adds a finding if the gateway needs credentials, but accepts none of the portal, and if its image
- * cannot follow a suspension or a change of plan. contract may be NULL. */
+/* Adds a finding if the gateway needs credentials, but accepts none of the portal's, and if its
+ * image cannot follow a suspension or a change of plan. contract may be NULL. */
 void plans_check_credentials(struct inputs *in, const struct contract *contract);
 
 /* Sets plans and policies in the spec of a PortalAPI. is_current: the gateway gets in->policies.

@@ -36,8 +36,8 @@ static bool candidate_has_state(const struct json *secret, const char *state)
 
 /* ---- offering ---- */
 
-/* A Secret has one candidate. An update gets one turn, and then the edit is offered again, because
- * the cause of its refusal may pass. */
+/* Offers a policy update in place of a refused edit. A Secret has only one candidate, so the update
+ * gets one turn, and then the edit is offered again, because the cause of its refusal may pass. */
 struct check policy_update_overtake(
 	struct plan *p, const struct inputs *in, const char *name, const struct stage *wanted)
 {
@@ -109,7 +109,7 @@ void policy_update_apply(struct plan *p, const struct inputs *in)
 
 /* ---- condition PolicyApplied ---- */
 
-/* Only a rollout changes a variable. */
+/* Returns whether the pod has a variable that the policies correct, which takes a rollout. */
 static bool pod_weakens_limits(const struct inputs *in, const struct json *pod)
 {
 	const struct json *gateway =

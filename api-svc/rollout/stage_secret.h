@@ -1,7 +1,7 @@
 /* The Secret with the stage of one pod template (ADR 100).
  *
  * An edit is written beside the accepted stage, as the candidate. It becomes the accepted stage
- * once every ready pod reports it. The Secret holds all state of that, so any replica continues.
+ * once every ready pod reports it. The Secret holds all of this state, so any replica can continue.
  */
 #ifndef API_SVC_ROLLOUT_STAGE_SECRET_H
 #define API_SVC_ROLLOUT_STAGE_SECRET_H
@@ -18,13 +18,13 @@ struct stage;
 
 void stage_secret_need(const struct inputs *in, struct needs *n);
 
-/* Takes the Secret one step towards that stage. A result is Programmed: the pods do not serve the
- * stage yet, or refuse it. */
+/* Takes the Secret one step towards the wanted stage. Returns the condition Programmed if the pods
+ * refuse the stage or do not serve it yet, and otherwise CHECK_NONE. */
 struct check stage_secret_apply(
 	struct plan *p, const struct inputs *in, const char *name, const struct stage *wanted);
 
-/* The same for the live Deployment's Secret and its own newest stage, unless the plan has it. So an
- * edit is completed while the next one is invalid or being built. */
+/* Takes the live Deployment's Secret towards its own newest stage, unless the plan already writes
+ * it. This completes an edit while the next one is invalid or being built. */
 struct check stage_secret_follow(struct plan *p, const struct inputs *in);
 
 /* Deletes the Secrets of earlier templates once their pods have stopped. */

@@ -45,8 +45,8 @@ static const char *stage_revision(
 	return arena_dupn(a, sha256_hex(a, text, strlen(text)), STAGE_REVISION_DIGITS);
 }
 
-/* A rollback does not check the documents' hash, because that covers the image's scripts, which the
- * history does not keep. */
+/* Builds the stage. A rollback does not check the documents' hash, because that covers the image's
+ * scripts, which the history does not keep. */
 struct stage stage_make(const struct inputs *in, const struct build *b, const struct image *image)
 {
 	return (struct stage){ b->stage, stage_revision(in, b, image),

@@ -1,7 +1,7 @@
-/* What a gateway gets from its namespace instead of its image: issuers, limits, backends and
- * settings (ADR 48). Each pod template mounts it from a Secret of its own, so an edit applies in
- * place (ADR 100). An image that cannot do that has it in the template, and an edit rolls its pods.
- */
+/* The stage is what a gateway gets from its namespace instead of its image: issuers, limits,
+ * backends and settings (ADR 48). Each pod template mounts it from a Secret of its own, so an edit
+ * applies in place (ADR 100). An image that cannot do that has it in the template, and an edit
+ * rolls its pods. */
 #ifndef API_SVC_STAGE_STAGE_H
 #define API_SVC_STAGE_STAGE_H
 
@@ -22,7 +22,8 @@ struct pod;
 #define STAGE_DOCUMENTS "documents.sha256"
 #define STAGE_NEW_ISSUERS "new-issuers"
 
-/* Of the Secret: "none", "offered", "refused", or this value, which asks for a rollout. */
+/* The candidate's state, on the Secret: "none", "offered", "refused", or CANDIDATE_UNCONFIRMED,
+ * which triggers a rollout. */
 #define ANNOTATION_CANDIDATE "apim.wso2.com/candidate"
 #define CANDIDATE_UNCONFIRMED "unconfirmed"
 
@@ -39,31 +40,33 @@ enum {
 struct stage {
 	const char *text;
 	const char *revision;	      /* identifies the image and the stage together */
-	const char *documents_sha256; /* that the image must have; NULL: any */
+	const char *documents_sha256; /* the hash that the image must have, or NULL for any */
 	bool is_policy_update;	      /* see policy_stage.h */
 };
 
 struct stage stage_make(const struct inputs *in, const struct build *b, const struct image *image);
 
-/* The candidate of a Secret, or else its accepted stage. text is NULL if it has neither. */
+/* Returns the candidate of a Secret, or else its accepted stage. text is NULL if it has neither. */
 struct stage stage_of_secret(const struct inputs *in, const struct json *secret);
 
 void stage_fill(
 	const struct inputs *in, const struct build *b, const struct image *image, struct pod *pod);
 
-/* Names the Secret after the pod, which must be complete. NULL: the pod mounts none. */
+/* Names the Secret after a hash of the pod, which must be complete. Returns the name, or NULL if
+ * the pod mounts no such Secret. */
 const char *stage_name_secret(const struct inputs *in, struct pod *pod);
 
-/* The name of the Secret that the live Deployment mounts; NULL: none. */
+/* Returns the name of the Secret that the live Deployment mounts, or NULL. */
 const char *stage_live_secret(const struct inputs *in);
 
-/* The newest stage of the live Deployment; NULL: there is none. */
+/* Returns the newest stage of the live Deployment, or NULL if there is none. */
 const char *stage_of_deployment(const struct inputs *in);
 
 /* Sets status.revision. rolled_out is NULL until all pods have the present revision. */
 void stage_record(struct plan *p, const char *rolled_out);
 
-/* pod: a live pod or pod template. Its image lacks what its stage version promises. */
+/* Returns whether a live pod or pod template has an image that proved older than its declared stage
+ * version. */
 bool stage_image_has_proved_old(const struct json *pod);
 
 #endif

@@ -60,7 +60,8 @@ static struct json *per_describe(struct arena *a, const struct policy *limit)
 		a, "{%s:%s}", limit->per == POLICY_PER_CLAIM ? "claim" : "header", limit->per_name);
 }
 
-/* The values in conditions and overrides are left out, because they identify callers. */
+/* Describes a policy's rate limit for the status. The values in conditions and overrides are left
+ * out, because they identify callers. */
 static struct json *limit_describe(const struct inputs *in, const char *name, enum policy_part part)
 {
 	struct policy limit;

@@ -1,4 +1,4 @@
-/* One action of an overlay on one document, for overlay.c. */
+/* Applies one action of an overlay to one document. */
 #ifndef COMPILER_OVERLAY_ACTION_H
 #define COMPILER_OVERLAY_ACTION_H
 
@@ -7,7 +7,7 @@
 
 struct jsonpath;
 
-/* What all overlays of an API have left. Below 0, the work stops. */
+/* The remaining budget of all overlays of an API. Work stops when either member is negative. */
 struct overlay_budget {
 	int64_t steps;
 	int64_t bytes;
@@ -17,13 +17,13 @@ struct overlay_action {
 	struct reader *overlay;
 	struct place place;
 	const struct jsonpath *target;
-	const struct jsonpath *copy; /* NULL: none */
+	const struct jsonpath *copy; /* may be NULL */
 	struct place update;
 	bool removes;
 	bool may_change_kind; /* version 1.0 lets a list replace a string */
 };
 
-/* A copy of a document that actions change. Its lines are not finished. */
+/* A mutable copy of a document. Call yaml_lines_finish on its lines before reading them. */
 struct draft {
 	struct arena *a;
 	struct overlay_budget *budget;
@@ -36,8 +36,8 @@ struct draft {
 void draft_init(struct draft *d, struct arena *a, const struct toolkit_document *from,
 	struct overlay_budget *budget);
 
-/* Returns the number of selected values. Errors go to the action's reader, except an exhausted
- * budget. */
+/* Applies the action and returns the number of selected values. Errors go to the action's reader,
+ * except an exhausted budget. */
 size_t action_apply(const struct overlay_action *action, struct draft *d);
 
 #endif

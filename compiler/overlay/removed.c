@@ -184,7 +184,8 @@ static bool path_is_replaced(struct draft *d, const struct served_paths *before,
 	return true;
 }
 
-/* An entry is "GET /export", or {operation: "GET /files/{name}", multiSegment: name}. */
+/* Returns an entry's method and path. An entry is "GET /export", or {operation: "GET
+ * /files/{name}", multiSegment: name}. */
 static const char *entry_operation(const struct json *entry)
 {
 	return span_of(json_str(json_is_object(entry) ? json_get(entry, "operation") : entry)).at;

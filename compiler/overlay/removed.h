@@ -1,5 +1,6 @@
-/* The backend still has an operation that an overlay removes, so no neighbour may take its calls.
- * The changed document lists such operations in x-apim-removed, and the gateway hides them. */
+/* The backend still has an operation that an overlay removes, so its calls must not reach the
+ * backend through another path that matches. The changed document lists such operations in
+ * x-apim-removed, and the gateway hides them. */
 #ifndef COMPILER_OVERLAY_REMOVED_H
 #define COMPILER_OVERLAY_REMOVED_H
 
@@ -11,10 +12,11 @@ struct draft;
  */
 void removed_note_marks(struct draft *d, const struct json *root);
 
-/* After all actions. Leaves out a path whose calls go to a path that the overlays have added. */
+/* Records the removed operations, after all actions have run. Leaves out a path whose calls go to a
+ * path that the overlays have added. */
 void removed_record(struct draft *d, const struct json *original);
 
-/* After access_apply. */
+/* Hides the recorded operations. Call it after access_apply. */
 void removed_hide(struct model *m);
 
 #endif

@@ -319,8 +319,8 @@ static void setting_govern(struct model *m, struct model_operation *op,
 			changes_add(&s, p, value, subject_merge(&silent, p).value);
 }
 
-/* Only a policy can forward the tokens of a shared Security. So its `forwardToken: true` is a
- * change even for an API that has the same value. */
+/* Applies the policies to forwardToken. Only a policy can forward the tokens of a shared Security.
+ * So its `forwardToken: true` is a change even for an API that has the same value. */
 static void token_forwarding_govern(struct model *m)
 {
 	const struct setting_row *row = setting_row_get(m, "x-apim-forward-token");

@@ -1,23 +1,24 @@
-/* APIPolicy objects on their way to the compiler. */
+/* Validates and selects APIPolicy objects, and passes them to the compiler. */
 #ifndef COMPILER_POLICY_POLICY_H
 #define COMPILER_POLICY_POLICY_H
 
 #include "compiler/openapi/reader.h"
 #include "lib/api/apipolicy.h"
 
-/* Checks the settings and openOperations of one policy by themselves. spec: their parent's path. */
+/* Checks the settings and openOperations of one policy without an API. `spec` is the path of its
+ * spec, for messages. */
 void policy_check(struct reader *r, const char *spec, const struct api_policy *policy);
 
 struct selected_policy {
 	struct api_policy spec;
-	const char *error; /* "spec.mode: is …"; NULL: it is valid */
+	const char *error; /* such as "spec.mode: is …", or NULL if the policy is valid */
 };
 
 /* Adds the object to a list of struct selected_policy if it selects the namespace. The list is
  * sorted by name, and the object replaces an earlier one of its name. */
 void policy_select(struct arena *a, const struct json *object, const char *ns, struct vec *list);
 
-/* An API's fields, with the valid policies of that list as FIELD_API_POLICIES. */
+/* Returns an API's fields, with the valid policies of that list as FIELD_API_POLICIES. */
 const struct json *policy_add_to_fields(
 	struct arena *a, const struct json *fields, const struct vec *list);
 

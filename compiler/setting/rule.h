@@ -12,25 +12,26 @@ enum {
 	RULES_MAX = 256,
 };
 
-/* "GET /items/{id}/" → "GET /items/{}". NULL if the text has another form. */
+/* Normalizes a route, so "GET /items/{id}/" becomes "GET /items/{}". Returns NULL if the text is
+ * not a method and a path. */
 char *rule_route_shape(struct arena *a, const char *text);
 
 /* Sets m->rules from m->fields. */
 void rules_read(struct model *m);
 
-/* A rule for "*" has open: true. Later rules may close operations again. */
+/* Returns whether a rule for "*" has open: true. Later rules may close operations again. */
 bool rules_open_all(const struct model *m);
 
 /* Sets op->rules. Needs the operation's method, template, operationId and tags. */
 void rules_match(struct model *m, struct model_operation *op);
 
-/* The rules give both operations the same settings. */
+/* Returns whether the rules give both operations the same settings. */
 bool rules_are_equal(const struct model_operation *x, const struct model_operation *y);
 
 /* Refuses each rule that matches no operation of any model, unless the rule is optional. */
 void rules_check_matches(const struct vec *models);
 
-/* A copy of the fields in which each `match` is resolved. NULL stays NULL. */
+/* Returns a copy of the fields in which each `match` is resolved, or NULL if `fields` is NULL. */
 struct json *rules_resolve(struct arena *a, const struct json *fields, const struct vec *models);
 
 #endif
