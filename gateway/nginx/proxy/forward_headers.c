@@ -18,7 +18,7 @@ static bool response_is_inspected(const struct verdict *v)
 static bool authorization_is_reserved(const struct verdict *v)
 {
 	return v->endpoint->username ||
-	       (v->operation && v->operation->secured && v->api->forwards_token);
+	       (v->api && v->api->forwards_token && v->operation && v->operation->secured);
 }
 
 static bool header_goes_to_backend(
