@@ -87,7 +87,7 @@ validation' of_files -f "$TMP/company.yaml" GET /orders/debug
 test_a_token_that_is_not_forwarded_is_named() {
 	says 'forwardToken | true | spec.forwardToken
 validation' edited '/basePath/a\  forwardToken: true'
-	says 'forwardToken | not for default-security-jwt' edited 's/security: \[staff\]/forwardToken: true/'
+	says 'forwardToken | not for default-security-jwt' edited 's/\[staff/[default-security-jwt/; /basePath/a\  forwardToken: true'
 }
 
 test_what_is_written_and_does_not_apply_is_a_note() {
