@@ -47,6 +47,7 @@ static const char cached_location[] = "location @cached {\n"
 				      "\t\t\tproxy_cache answers;\n"
 				      "\t\t\tproxy_cache_key $apim_cache_key;\n"
 				      "\t\t\tproxy_cache_convert_head off;\n"
+				      "\t\t\tif_modified_since before;\n"
 				      "\t\t\tproxy_cache_bypass $apim_cache_bypass;\n"
 				      "\t\t\tproxy_no_cache $apim_cache_no_store;\n"
 				      "\t\t}";

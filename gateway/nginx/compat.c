@@ -255,7 +255,14 @@ static ngx_int_t upstream_process_header(ngx_http_request_t *r)
 		head_buffer_grow(r, h->grows(r, (size_t)(u->buffer.end - u->buffer.start)));
 	h->process_header = u->process_header;
 	u->process_header = upstream_process_header;
-	return rc != NGX_OK || h->accepts(r) ? rc : NGX_HTTP_UPSTREAM_INVALID_HEADER;
+	if (rc != NGX_OK)
+		return rc;
+	if (!h->accepts(r))
+		return NGX_HTTP_UPSTREAM_INVALID_HEADER;
+	/* nginx would apply conditions and ranges even to a response without a lifetime. */
+	if (r->cache && r->cache->valid_sec == 0)
+		u->cacheable = 0;
+	return NGX_OK;
 }
 
 static ngx_int_t upstream_reinit_request(ngx_http_request_t *r)
@@ -300,8 +307,15 @@ void compat_upstream_tls_set(ngx_http_request_t *r, bool is_tls)
 
 bool compat_upstream_request_rebuild(ngx_http_request_t *r)
 {
-	r->upstream->request_bufs = r->request_body ? r->request_body->bufs : NULL;
-	return r->upstream->create_request(r) == NGX_OK;
+	ngx_http_upstream_t *u = r->upstream;
+	const bool is_cacheable = u->cacheable;
+	ngx_int_t rc;
+
+	u->request_bufs = r->request_body ? r->request_body->bufs : NULL;
+	u->cacheable = 0; /* otherwise the proxy module leaves out conditions and ranges */
+	rc = u->create_request(r);
+	u->cacheable = is_cacheable;
+	return rc == NGX_OK;
 }
 
 bool compat_upstream_has_sent_body(const ngx_http_request_t *r)
@@ -380,6 +394,13 @@ void compat_gzip_skip(ngx_http_request_t *r)
 time_t compat_cache_stored_at(const ngx_http_request_t *r)
 {
 	return r->cache->date;
+}
+
+void compat_cache_declare_length(ngx_http_request_t *r)
+{
+	if (r->method == NGX_HTTP_GET && r->headers_out.status == NGX_HTTP_OK &&
+		r->headers_out.content_length_n < 0)
+		r->headers_out.content_length_n = r->cache->length - (off_t)r->cache->body_start;
 }
 
 bool compat_cache_set_vary(ngx_http_request_t *r, struct span names)

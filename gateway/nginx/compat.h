@@ -116,6 +116,9 @@ void compat_gzip_skip(ngx_http_request_t *r);		   /* as if the client did not ac
 
 time_t compat_cache_stored_at(const ngx_http_request_t *r);
 
+/* Gives a length to a cached response that arrived without one. nginx needs it to serve a range. */
+void compat_cache_declare_length(ngx_http_request_t *r);
+
 /* Sets the comma-separated request headers by which nginx selects the response that it is about to
  * store. Returns false if the list is too long for a cache file. */
 bool compat_cache_set_vary(ngx_http_request_t *r, struct span names);

@@ -99,7 +99,11 @@ ngx_int_t compression_choose(ngx_http_request_t *r, struct ctx *ctx)
 		compat_gzip_skip(r);
 		return NGX_OK;
 	}
-	etag_mark(r, ctx);
+	/* The cache is about to serve a range, which refers to the backend's bytes. */
+	if (r->allow_ranges)
+		compat_gzip_skip(r);
+	else
+		etag_mark(r, ctx);
 	return response_lists(r, "vary", "accept-encoding") ||
 			       response_header_push(r, "Vary", span_of("Accept-Encoding"))
 		       ? NGX_OK

@@ -56,6 +56,20 @@ bool cache_configure(ngx_conf_t *cf, struct apim *m)
 
 /* ---- which request ---- */
 
+static ngx_table_elt_t *request_header(const ngx_http_request_t *r, const char *name)
+{
+	header_foreach (h, &r->headers_in.headers)
+		if (header_is(h, name))
+			return h;
+	return NULL;
+}
+
+/* nginx would ignore a range such as "items=0-9", and serve the whole cached response. */
+static bool range_has_unknown_unit(const ngx_table_elt_t *range)
+{
+	return range && !span_starts_nocase(span_of_ngx(&range->value), "bytes=");
+}
+
 /* A body is no part of the key, and neither is the backend. */
 bool cache_has(const struct ctx *ctx)
 {
@@ -63,7 +77,23 @@ bool cache_has(const struct ctx *ctx)
 
 	return ctx->verdict.api->cache_s > 0 && (r->method & (NGX_HTTP_GET | NGX_HTTP_HEAD)) &&
 	       r->headers_in.content_length_n <= 0 && !r->headers_in.chunked &&
-	       !ctx->is_websocket && !ctx->is_grpc && !ctx->verdict.when;
+	       !ctx->is_websocket && !ctx->is_grpc && !ctx->verdict.when &&
+	       !range_has_unknown_unit(request_header(r, "range"));
+}
+
+/* Makes nginx apply to a cached response the conditions and the range that the backend would
+ * receive. Its pointers still lead to the client's headers, which may have been changed since. */
+static void conditions_refresh(ngx_http_request_t *r)
+{
+	ngx_http_headers_in_t *in = &r->headers_in;
+
+	in->range = request_header(r, "range");
+	in->if_range = request_header(r, "if-range");
+	in->if_match = request_header(r, "if-match");
+	in->if_none_match = request_header(r, "if-none-match");
+	/* An entity tag takes precedence over a date (RFC 9110, 13.2.2). */
+	in->if_unmodified_since = in->if_match ? NULL : request_header(r, "if-unmodified-since");
+	in->if_modified_since = in->if_none_match ? NULL : request_header(r, "if-modified-since");
 }
 
 ngx_int_t cache_forward(ngx_http_request_t *r)
@@ -75,7 +105,21 @@ ngx_int_t cache_forward(ngx_http_request_t *r)
 	if (!header_add(&r->headers_in.headers, "X-Forwarded-For", ctx->client) ||
 		!header_add(&r->headers_in.headers, "X-Request-ID", ctx->id))
 		return NGX_HTTP_INTERNAL_SERVER_ERROR;
+	conditions_refresh(r);
 	return ngx_http_named_location(r, &location);
+}
+
+static bool request_is_conditional(const ngx_http_request_t *r)
+{
+	const ngx_http_headers_in_t *in = &r->headers_in;
+
+	return in->range || in->if_match || in->if_none_match || in->if_modified_since ||
+	       in->if_unmodified_since;
+}
+
+bool cache_forward_conditions(ngx_http_request_t *r)
+{
+	return !request_is_conditional(r) || compat_upstream_request_rebuild(r);
 }
 
 /* The path below the base path, whatever the query: a change concerns all of them. */
@@ -262,18 +306,49 @@ static bool variant_select(ngx_http_request_t *r, struct arena *a)
 	return compat_cache_set_vary(r, (struct span){ names.ptr, names.len });
 }
 
+/* Conditions and ranges are not part of the key, so their results must not be stored. */
+static bool response_is_unconditional(const ngx_http_request_t *r)
+{
+	return !request_is_conditional(r) || r->upstream->headers_in.status_n == NGX_HTTP_OK;
+}
+
 static void limit(ngx_http_request_t *r, const struct ctx *ctx)
 {
 	const bool may_store = r->headers_out.content_length_n <= MAX_ANSWER &&
-			       is_for_all(r, ctx) && variant_select(r, ctx->arena);
+			       response_is_unconditional(r) && is_for_all(r, ctx) &&
+			       variant_select(r, ctx->arena);
 
 	compat_cache_restrict(r, may_store, age_of(response_header(r, "age")),
 		ngx_time() + (time_t)ctx->verdict.api->cache_s);
 }
 
+/* For a response that it might store, nginx replaces Accept-Ranges, whatever its value, by its own
+ * support for ranges. Keeps that support only if there is a range to cut out, and otherwise
+ * restores the header. Returns false if memory is short. */
+static bool accept_ranges_restore(ngx_http_request_t *r)
+{
+	struct span units = span_of("");
+
+	header_foreach (h, &r->upstream->headers_in.headers)
+		if (header_is(h, "accept-ranges"))
+			units = span_of_ngx(&h->value);
+	r->allow_ranges = r->headers_in.range && r->headers_out.status == NGX_HTTP_OK &&
+			  r->headers_out.content_length_n >= 0 && span_is_nocase(units, "bytes");
+	if (!r->allow_ranges && !response_header_add(r, "Accept-Ranges", units))
+		return false;
+	r->headers_out.accept_ranges = response_header(r, "accept-ranges");
+	return true;
+}
+
 ngx_int_t cache_apply(ngx_http_request_t *r, struct ctx *ctx)
 {
-	if (r->cache && !r->cached)
+	if (!r->cache)
+		return NGX_OK;
+	if (r->cached)
+		compat_cache_declare_length(r);
+	else
 		limit(r, ctx);
-	return r->cache && r->cached ? add_age(r, ctx) : NGX_OK;
+	if (r->allow_ranges && !accept_ranges_restore(r))
+		return NGX_ERROR;
+	return r->cached ? add_age(r, ctx) : NGX_OK;
 }

@@ -17,6 +17,10 @@ bool cache_has(const struct ctx *ctx);		/* whether this request uses the cache *
 ngx_int_t cache_forward(ngx_http_request_t *r); /* a content handler */
 void cache_changed(struct apim *m, const struct ctx *ctx, ngx_uint_t status);
 
+/* Passes the request's conditions and range on to the backend after a cache miss. nginx would drop
+ * them, although the response may not be storable. Returns false if memory is short. */
+bool cache_forward_conditions(ngx_http_request_t *r);
+
 /* The values of the variables that nginx.conf uses. */
 struct span cache_key(struct ctx *ctx);
 struct span cache_bypass(struct ctx *ctx);

@@ -102,9 +102,6 @@ bool headers_strip(ngx_http_request_t *r, const struct apim *m, const struct ctx
 	const char *bearer = ctx->verdict.bearer;
 	ngx_list_t *list = &r->headers_in.headers;
 
-	/* nginx's own range filter reads this pointer, and not the list of headers. */
-	if (r->headers_in.range && response_is_inspected(&ctx->verdict))
-		r->headers_in.range = NULL;
 	return headers_filter(r, header_is_kept, &s) && header_rules_add(list, &ctx->verdict) &&
 	       secret_headers_set(r, ctx->verdict.endpoint) &&
 	       header_add(

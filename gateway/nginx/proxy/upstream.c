@@ -5,6 +5,7 @@
 #include "gateway/nginx/compat.h"
 #include "gateway/nginx/fetch/trust.h"
 #include "gateway/nginx/proxy/backends.h"
+#include "gateway/nginx/proxy/cache.h"
 #include "gateway/nginx/proxy/grpc.h"
 #include "gateway/nginx/send.h"
 #include "gateway/nginx/telemetry/metrics.h"
@@ -395,7 +396,7 @@ static ngx_int_t peer_init(ngx_http_request_t *r, ngx_http_upstream_srv_conf_t *
 	ngx_http_upstream_t *u = r->upstream;
 
 	(void)us;
-	if (!p)
+	if (!p || (r->cache && !cache_forward_conditions(r)))
 		return NGX_ERROR;
 	compat_upstream_intercept(r, response_is_accepted, head_grow);
 	u->peer.data = p;
