@@ -290,23 +290,43 @@ bool body_is_as_documented(struct arena *a, const struct contract *c, const stru
 
 /* ---- responses ---- */
 
-struct body_check body_response_check(
-	const struct contract *c, const struct verdict *v, unsigned int status, struct span type)
+/* Returns the response that the document describes for this status, or NULL. */
+static const struct contract_body *response_find(
+	const struct contract_operation *op, unsigned int status)
 {
-	const struct contract_operation *op = v->operation;
 	const struct contract_body *best = NULL;
-	struct body_check check = { 0 };
 
 	for (size_t i = 0; i < op->n_answers; i++) {
 		const struct contract_body *b = &op->answers[i];
 
-		if (b->status == status) {
-			best = b;
-			break;
-		}
+		if (b->status == status)
+			return b;
 		if (b->status == status / 100 || (b->status == 0 && !best))
 			best = b;
 	}
+	return best;
+}
+
+bool body_response_allows_ranges(const struct contract_operation *op)
+{
+	const struct contract_body *whole = response_find(op, 200);
+
+	for (size_t i = 0; whole && i < whole->n_types; i++)
+		if (whole->types[i].schema != SIZE_MAX)
+			return false;
+	return true;
+}
+
+struct body_check body_response_check(
+	const struct contract *c, const struct verdict *v, unsigned int status, struct span type)
+{
+	const struct contract_operation *op = v->operation;
+	const struct contract_body *best = response_find(op, status);
+	struct body_check check = { 0 };
+
+	/* A part of a file is not what "default" or "2XX" describes. */
+	if (status == 206 && best && best->status != status && body_response_allows_ranges(op))
+		best = NULL;
 	if (best)
 		check = check_of_type(c, best, type);
 	if (check.format != MEDIA_JSON)

@@ -57,6 +57,9 @@ bool body_result_apply(struct arena *a, const struct body_result *result, struct
 
 /* ---- responses ---- */
 
+/* Returns false if status 200 has a schema, which a caller could evade by asking for a range. */
+bool body_response_allows_ranges(const struct contract_operation *op);
+
 /* Its schema is NULL if a response of that status and type is not validated. */
 struct body_check body_response_check(
 	const struct contract *c, const struct verdict *v, unsigned int status, struct span type);

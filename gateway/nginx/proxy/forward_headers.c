@@ -3,12 +3,13 @@
 #include "gateway/core/auth/place.h"
 #include "gateway/core/contract/login.h"
 #include "gateway/core/http/header_rules.h"
+#include "gateway/core/validate/body.h"
 #include "gateway/nginx/body/hook.h"
 #include "gateway/nginx/header.h"
 #include "gateway/nginx/proxy/upstream.h"
 #include "gateway/nginx/telemetry/trace.h"
 
-/* A response that is validated or shown to a hook must arrive complete and uncompressed. */
+/* Returns whether validation or a hook may read the body of the response. */
 static bool response_is_inspected(const struct verdict *v)
 {
 	return v->operation && (v->operation->n_answers > 0 || hook_asks_for_answer(v) > 0);
@@ -19,6 +20,23 @@ static bool authorization_is_reserved(const struct verdict *v)
 {
 	return v->endpoint->username ||
 	       (v->api && v->api->forwards_token && v->operation && v->operation->secured);
+}
+
+static bool header_hinders_inspection(const struct verdict *v, struct span name)
+{
+	if (header_name_is(name, "range") || header_name_is(name, "if-range"))
+		return hook_asks_for_answer(v) > 0 || !body_response_allows_ranges(v->operation);
+	return header_name_is(name, "accept-encoding");
+}
+
+/* Asks for an uncompressed response, unless a header rule decides. A request without
+ * Accept-Encoding would allow any coding (RFC 9110, 12.5.3). */
+static bool identity_coding_add(ngx_list_t *list, const struct verdict *v)
+{
+	const struct header_rules *rules = v->api->request_headers;
+
+	return (rules && header_rules_replace(rules, span_of("accept-encoding"))) ||
+	       header_push(list, "Accept-Encoding", span_of("identity"));
 }
 
 static bool header_goes_to_backend(
@@ -35,8 +53,7 @@ static bool header_goes_to_backend(
 		return false;
 	if (header_name_is(name, "authorization") && authorization_is_reserved(v))
 		return false;
-	if (response_is_inspected(v) &&
-		header_name_is_listed(name, span_of("accept-encoding,range,if-range")))
+	if (response_is_inspected(v) && header_hinders_inspection(v, name))
 		return false;
 	/* nginx replaces framing headers only in their usual spelling, but PHP reads
 	 * Content.Encoding as Content-Encoding. */
@@ -103,6 +120,8 @@ bool headers_strip(ngx_http_request_t *r, const struct apim *m, const struct ctx
 	ngx_list_t *list = &r->headers_in.headers;
 
 	return headers_filter(r, header_is_kept, &s) && header_rules_add(list, &ctx->verdict) &&
+	       (!response_is_inspected(&ctx->verdict) ||
+		       identity_coding_add(list, &ctx->verdict)) &&
 	       secret_headers_set(r, ctx->verdict.endpoint) &&
 	       header_add(
 		       list, "Authorization", bearer ? span_of(bearer) : upstream_login(m, ctx)) &&

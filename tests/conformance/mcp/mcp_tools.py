@@ -305,3 +305,11 @@ paths:
     assert rpc(gateway, "tools/list", headers={"Authorization": "Bearer failing"}).status == 500
     assert len(world.backend.asked) == asked + 2
     return gateway
+
+
+@story
+def mcp_a_tool_with_response_validation_asks_for_no_compression(world, _):
+    gateway = shop(world, validation={"responses": "enforce"})
+    seen = use(gateway, "list_orders", {}, token(world) | {"Accept-Encoding": "gzip"})["structuredContent"]
+    assert [value for name, value in seen["headers"] if name.lower() == "accept-encoding"] == ["identity"], seen
+    return gateway

@@ -123,7 +123,7 @@ def say(**what):
 @story
 def a_hook_sees_and_replaces_the_body_of_an_answer(world, _):
     script = """--! body 4 kB
-assert(request.headers["Accept-Encoding"] == nil and request.headers.Range == nil)
+assert(request.headers["Accept-Encoding"] == "identity" and request.headers.Range == nil)
 if response.body then
   response.headers["X-Length"] = #response.body
   if response.headers["Content-Type"] == "application/json" then
