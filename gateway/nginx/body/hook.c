@@ -300,7 +300,6 @@ enum refusal_id hook_answer(ngx_http_request_t *r, struct apim *m, struct ctx *c
 	struct body_buffer *body, enum hook_sight sight)
 {
 	static const char stream[] = "the response is a stream";
-	static const char none[] = "this response has no body";
 	const struct contract_script *first = ctx->verdict.operation->hooks.response;
 	const struct contract_script *second = ctx->verdict.api->hooks.response;
 	struct looked_at l = { .r = r,
@@ -310,9 +309,7 @@ enum refusal_id hook_answer(ngx_http_request_t *r, struct apim *m, struct ctx *c
 		.body = { (const char *)body->at, body->n },
 		.most_body = script_least_body(first, second),
 		.body_hidden = sight == HOOK_SEES_STREAM ? stream : NULL,
-		.body_fixed = sight == HOOK_SEES_STREAM ? stream
-			      : sight == HOOK_SEES_NONE ? none
-							: NULL };
+		.body_fixed = sight == HOOK_SEES_STREAM ? stream : NULL };
 	struct hook_changes *changes;
 	enum hook_outcome outcome;
 
@@ -322,6 +319,9 @@ enum refusal_id hook_answer(ngx_http_request_t *r, struct apim *m, struct ctx *c
 	outcome = run_both(&l, first, second, changes);
 	if (outcome != HOOK_WENT_ON)
 		return refusal_of[outcome] ? refusal_of[outcome] : REFUSAL_HOOK_FAILED;
+	/* A script that rewrites every body must not fail on HEAD, 204 and 304. */
+	if (sight == HOOK_SEES_NONE)
+		changes->has_body = false;
 	if (change_response(r, changes) &&
 		(!changes->has_body || body_replace(ctx, body, changes->body)))
 		return REFUSAL_NONE;

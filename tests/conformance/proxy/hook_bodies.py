@@ -167,11 +167,10 @@ def an_answer_that_a_hook_cannot_see_is_a_fault(world, _):
                      operation("/files/special/big", None, "--! body\nlocal a = response.body"),
                      operation("/files/special/drip", None, "--! body\nif response.headers['Content-Type'] ~= 'text/event-stream' then response.body = '' end"),
                      operation("/files/special/created", None, "--! body\nresponse.headers['Location'] = nil while true do end"),
-                     operation("/files/a", None, "response.headers['X-A'] = response.body"),
-                     operation("/files/special/no-content", None, "--! body\nresponse.body = 'x'"))
+                     operation("/files/a", None, "response.headers['X-A'] = response.body"))
     assert ask(gateway, say(body="y" * 1023)).body == b"y" * 1023 + b"x"
     for path in (say(body="y" * 1024), say(body="y" * 1025), say(body="y", h=["Content-Encoding:br", "Set-Cookie:a=b"]), "/h/files/special/big",
-                 "/h/files/special/created", "/h/files/a", "/h/files/special/no-content"):
+                 "/h/files/special/created", "/h/files/a"):
         answer = ask(gateway, path)
         assert_fault(answer)
         assert answer.header("set-cookie") is None and answer.header("content-encoding") is None and answer.header("location") is None

@@ -150,9 +150,9 @@ static void a_body_that_is_not_shown_cannot_be_read_or_replaced(void **state UNU
 	hooked_fails(&f, "return response.body", "cannot be read: it was not asked for");
 	hooked_fails(&f, "response.body = 'x'", "cannot be replaced: it was not asked for");
 	hooked_show_body(&f, "", 10);
-	f.view.body_fixed = "this response has no body";
+	f.view.body_fixed = "the response is a stream";
 	hooked_true(&f, "response.body == nil");
-	hooked_fails(&f, "response.body = 'x'", "this response has no body");
+	hooked_fails(&f, "response.body = 'x'", "the response is a stream");
 }
 
 static void a_body_is_read_and_replaced_within_its_bound(void **state UNUSED)
