@@ -185,6 +185,8 @@ struct upstream_handlers {
 	ngx_int_t (*process_header)(ngx_http_request_t *r);
 	ngx_int_t (*reinit_request)(ngx_http_request_t *r);
 	void (*finalize_request)(ngx_http_request_t *r, ngx_int_t rc);
+	ngx_output_chain_filter_pt output_filter;
+	void *output_ctx;
 	bool (*accepts)(ngx_http_request_t *r);
 	size_t (*grows)(ngx_http_request_t *r, size_t bytes);
 	void (*ended)(ngx_http_request_t *r, ngx_int_t rc);
@@ -321,6 +323,35 @@ bool compat_upstream_request_rebuild(ngx_http_request_t *r)
 bool compat_upstream_has_sent_body(const ngx_http_request_t *r)
 {
 	return r->upstream->request_body_sent;
+}
+
+/* Writes to a backend that has begun its response. Progress restarts the read timeout. A failure
+ * only stops the upload, because the rest of the response may still be readable. */
+static ngx_int_t upload_write(void *request, ngx_chain_t *in)
+{
+	const ngx_http_request_t *r = request;
+	const struct upstream_handlers *h = handlers_of(r);
+	ngx_connection_t *c = r->upstream->peer.connection;
+	const off_t sent = c->sent;
+	const ngx_int_t rc = c->write->error ? NGX_ERROR : h->output_filter(h->output_ctx, in);
+
+	if (c->sent > sent && c->read->timer_set)
+		ngx_add_timer(c->read, r->upstream->conf->read_timeout);
+	return c->write->error ? NGX_AGAIN : rc;
+}
+
+void compat_upstream_upload_continue(ngx_http_request_t *r, struct arena *a)
+{
+	ngx_http_upstream_conf_t *conf = compat_upstream_conf_copy(r, a);
+	ngx_output_chain_ctx_t *output = &r->upstream->output;
+	struct upstream_handlers *h = handlers_of(r);
+
+	conf->preserve_output = 1;
+	conf->next_upstream = 0; /* a retry would begin a second response */
+	h->output_filter = output->output_filter;
+	h->output_ctx = output->filter_ctx;
+	output->output_filter = upload_write;
+	output->filter_ctx = r;
 }
 
 bool compat_upstream_is_at_last_bytes(const ngx_http_request_t *r)

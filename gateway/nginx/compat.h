@@ -90,6 +90,10 @@ bool compat_upstream_is_at_last_bytes(const ngx_http_request_t *r);
 /* Returns whether the request's body has been sent, so that no buffer of nginx refers to it. */
 bool compat_upstream_has_sent_body(const ngx_http_request_t *r);
 
+/* Makes proxy_pass send the rest of the request's body although the response has begun. nginx would
+ * stop as soon as the backend's socket is full. Call it once, from a header filter. */
+void compat_upstream_upload_continue(ngx_http_request_t *r, struct arena *a);
+
 /* Makes nginx stop reading an unbuffered response and close its connection. Call it from a body
  * filter. */
 void compat_upstream_abandon(ngx_http_request_t *r);

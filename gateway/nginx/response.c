@@ -95,6 +95,17 @@ static ngx_int_t limit_add(ngx_http_request_t *r, struct ctx *ctx)
 	return ctx->has_limit_headers ? NGX_OK : NGX_ERROR;
 }
 
+/* Frees the request's body if the backend has received it, and otherwise keeps sending it. The gRPC
+ * module does the latter by itself. */
+static ngx_int_t upload_finish(ngx_http_request_t *r, struct ctx *ctx)
+{
+	if (compat_upstream_has_sent_body(r))
+		body_drop_sent(ctx);
+	else if (!r->cached && !ctx->is_grpc)
+		compat_upstream_upload_continue(r, ctx->arena);
+	return NGX_OK;
+}
+
 static ngx_int_t location_rewrite(ngx_http_request_t *r, struct ctx *ctx)
 {
 	ngx_table_elt_t *h =
@@ -254,7 +265,7 @@ static const struct {
 	{ http09_refuse, ALL },
 	{ error_replace, ALL },
 	{ limit_add, ALL },
-	{ body_drop_sent, BACKENDS },
+	{ upload_finish, BACKENDS },
 	{ cache_apply, BACKENDS },
 	{ location_rewrite, BACKENDS },
 	{ links_rewrite, BACKENDS },

@@ -115,15 +115,14 @@ void body_drop(struct body_buffer *b)
 	*b = (struct body_buffer){ 0 };
 }
 
-ngx_int_t body_drop_sent(ngx_http_request_t *r, struct ctx *ctx)
+void body_drop_sent(struct ctx *ctx)
 {
 	struct body_state *s = ctx->features[FEATURE_BODY];
 
-	if (s && s->request_body.block && compat_upstream_has_sent_body(r)) {
+	if (s && s->request_body.block) {
 		body_drop(&s->request_body);
 		ctx->body = span_of("");
 	}
-	return NGX_OK;
 }
 
 static void block_release(void *arg)

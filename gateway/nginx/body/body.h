@@ -41,8 +41,8 @@ void body_expect(const struct ctx *ctx, struct body_buffer *b, size_t max_bytes)
 /* Frees the bytes before the request ends. No validation may be using them. */
 void body_drop(struct body_buffer *b);
 
-/* A step of the response: frees the request's body, which cannot be sent again. */
-ngx_int_t body_drop_sent(ngx_http_request_t *r, struct ctx *ctx);
+/* Frees the request's body once the backend has received all of it and has responded. */
+void body_drop_sent(struct ctx *ctx);
 
 /* Returns the block that holds these bytes, or NULL unless they are the request's body as it was
  * read. */
