@@ -106,6 +106,21 @@ static ngx_int_t upload_finish(ngx_http_request_t *r, struct ctx *ctx)
 	return NGX_OK;
 }
 
+/* Removes the headers that the backend's Connection names (RFC 9110, 7.6.1). HTTP/2 clients refuse
+ * a response with Upgrade, but status 426 requires that header in HTTP/1. */
+static ngx_int_t hop_by_hop_remove(ngx_http_request_t *r, struct ctx *ctx UNUSED)
+{
+	const ngx_table_elt_t *connection = r->upstream->headers_in.connection;
+
+	if (!connection || span_is(span_of_ngx(&connection->value), "keep-alive") ||
+		(r->headers_out.status == 426 && !r->stream))
+		return NGX_OK;
+	header_foreach (h, &r->headers_out.headers)
+		if (header_name_is_listed(span_of_ngx(&h->key), span_of_ngx(&connection->value)))
+			response_header_remove(&r->headers_out, h);
+	return NGX_OK;
+}
+
 static ngx_int_t location_rewrite(ngx_http_request_t *r, struct ctx *ctx)
 {
 	ngx_table_elt_t *h =
@@ -235,6 +250,10 @@ static ngx_int_t connection_drain(ngx_http_request_t *r, struct ctx *ctx)
 	(void)ctx;
 	if (ngx_exiting || apim_is_draining(apim_of(r)))
 		r->keepalive = 0;
+	/* nginx closes the connection after an unfinished upload, and after a filter's error such
+	 * as the cache's 412. A client that is not told would lose its next request. */
+	if (r->reading_body || r->filter_finalize)
+		r->keepalive = 0;
 	/* On HTTP/2, the connection's next request triggers a GOAWAY. That is skipped before a
 	 * reload, when clients would only reconnect to the old workers; drain.c sends it when those
 	 * exit. */
@@ -267,6 +286,7 @@ static const struct {
 	{ limit_add, ALL },
 	{ upload_finish, BACKENDS },
 	{ cache_apply, BACKENDS },
+	{ hop_by_hop_remove, BACKENDS },
 	{ location_rewrite, BACKENDS },
 	{ links_rewrite, BACKENDS },
 	{ cookies_rewrite, BACKENDS },
