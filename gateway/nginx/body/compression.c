@@ -82,6 +82,13 @@ static bool response_lists(const ngx_http_request_t *r, const char *header, cons
 	return false;
 }
 
+/* Compression would make a digest of the body wrong. */
+static bool response_has_digest(const ngx_http_request_t *r)
+{
+	return response_header(r, "content-digest") || response_header(r, "repr-digest") ||
+	       response_header(r, "digest") || response_header(r, "content-md5");
+}
+
 /* Returns whether the response may be compressed. A 304 has no type, but must repeat the Vary of
  * the response that it confirms. */
 static bool response_is_compressible(const ngx_http_request_t *r, const struct ctx *ctx)
@@ -90,7 +97,7 @@ static bool response_is_compressible(const ngx_http_request_t *r, const struct c
 		return false;
 	return (r->headers_out.status == NGX_HTTP_NOT_MODIFIED ||
 		       media_type_is_compressible(span_of_ngx(&r->headers_out.content_type))) &&
-	       !response_lists(r, "cache-control", "no-transform");
+	       !response_lists(r, "cache-control", "no-transform") && !response_has_digest(r);
 }
 
 ngx_int_t compression_choose(ngx_http_request_t *r, struct ctx *ctx)
