@@ -138,9 +138,16 @@ static void on_upstream_end(ngx_http_request_t *r, ngx_int_t rc)
 	}
 }
 
-static ngx_int_t hold(ngx_http_request_t *r, struct ctx *ctx, size_t most)
+/* The cache must not cut a range out of this body, even if a hook or a rule has asked for one. */
+static void whole_body_require(ngx_http_request_t *r)
 {
 	r->filter_need_in_memory = 1;
+	r->allow_ranges = 0;
+}
+
+static ngx_int_t hold(ngx_http_request_t *r, struct ctx *ctx, size_t most)
+{
+	whole_body_require(r);
 	buffer_of(ctx)->state = BUFFER_HELD;
 	buffer_of(ctx)->max_bytes = most;
 	compat_upstream_on_end(r, on_upstream_end);
@@ -176,7 +183,7 @@ ngx_int_t response_buffer_begin(ngx_http_request_t *r, struct ctx *ctx,
 		return NGX_OK;
 	if (buffer_of(ctx)->validation.check.level != VALIDATION_REPORT)
 		return hold(r, ctx, buffer_of(ctx)->validation.check.max_bytes);
-	r->filter_need_in_memory = 1;
+	whole_body_require(r);
 	buffer_of(ctx)->state = BUFFER_COPIED;
 	if (r->headers_out.content_length_n < 0)
 		ctx->response_violations = unfinished;
