@@ -7,7 +7,7 @@
 #   TEST_JOBS=N how many test files and scenarios run at once, in all stages together
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
-all_parts=(features outages upgrade helm faults registries exposure gateways fleet follow manual portal keycloak mcp frameworks applications flux keda envoy-gateway cert-manager cgroup2 versions release images debian13 container sanitizers sanitized-services soak fuzz)
+all_parts=(features outages upgrade helm faults registries exposure gateways fleet follow manual portal keycloak mcp frameworks transparency applications flux keda envoy-gateway cert-manager cgroup2 versions release images debian13 container sanitizers sanitized-services soak fuzz)
 [[ ${1:-} != --parts ]] || exec printf '%s\n' "${all_parts[@]}"
 case ${FULL:-} in
 '') parts=(every-change) STAGES=11 ;;
@@ -130,6 +130,12 @@ part_run() {
 	frameworks)
 		stage "Express, FastAPI and Go" deploy/local/counterparts.sh frameworks mux || return
 		stage "spellings of requests" make conformance CASES=frameworks
+		;;
+	transparency)
+		stage "the whole table of calls" make conformance CASES='whole table'
+		stage "the packages of Debian 13" deploy/dist/debian.sh amd64 || return
+		stage "the gateway as it is shipped" deploy/dist/compile.sh amd64 gateway || return
+		stage "the whole table on the shipped nginx" tests/packaging/conformance.sh 'whole table'
 		;;
 	applications)
 		stage "Gitea, Prefect and Alertmanager" deploy/local/counterparts.sh applications || return

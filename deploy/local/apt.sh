@@ -21,7 +21,7 @@ others=(
 	nginx-dev
 	# its tests
 	libcmocka-dev libcjose-dev libjansson-dev valgrind cppcheck shellcheck universal-ctags wrk nghttp2-client python3 python3-pip python3-yaml lua5.4 git
-	python3-pytest python3-pytest-xdist python3-venv
+	python3-pytest python3-pytest-xdist python3-hpack python3-venv
 )
 # Docker's own package has both programs, and conflicts with Debian's.
 for program in containerd runc; do command -v "$program" >/dev/null || others+=("$program"); done
