@@ -163,4 +163,5 @@ KEY_CASES = [
     ("range", "shared json"), ("range", "private file"), ("range accepts gzip", "shared file"), ("refuses gzip", "gzip"),
     ("has this version", "shared json"), ("demands an old version", "shared file"), ("accepts gzip", "digest"),
     ("get", "varies in two lines"), ("get", "varies by anything"), ("upload", "begins early"), ("upload", "refuses early"),
+    ("from a proxy", "hop-by-hop headers"), ("from a page", "unusual headers"),
 ]

@@ -31,6 +31,7 @@ class Call:
     client: Client
     backend: StrictBackend
     user: str
+    token: str
     request: Message
     resource: Resource
     received: list = dataclasses.field(default_factory=list)  # by the backend
@@ -98,7 +99,8 @@ class Run:
         def encode(value):
             return json.dumps(value).replace("@STRICT@", self.backend.address)
         issuer = {"issuer": CLAIMS["iss"], "keys": [{"pem": self.world.tokens.pem}]}
-        securities = [{"name": "default-security-jwt", "type": "JWT", "issuers": [issuer]}, {"name": "users", "type": "basic"}]
+        securities = [{"name": name, "type": "JWT", "issuers": [issuer]} for name in ("default-security-jwt", "staff")]
+        securities.append({"name": "users", "type": "basic"})
         contract = compile_documents(self.world, {f"{i}.json": encode(api.document()) for i, api in enumerate(apis)}, securities, CONF)
         gateway = self.world.gateway(contract, GATEWAY_CLIENT_BUDGET="0", **json.loads(encode(apis[0].settings["environment"])))
         gateway.write_credentials("users", users(*((user, "secret") for user in USERS)))
@@ -125,7 +127,7 @@ class Run:
         if api.has("cache"):
             turns.append(("ann", request))
         for user, template in turns:
-            call = Call(api, client, self.backend, user, self.build_request(api, user, template, path), resource)
+            call = Call(api, client, self.backend, user, self.tokens[user], self.build_request(api, user, template, path), resource)
             client.add_framing(call.request)
             self.backend.calls[call.request.get("x-call")] = call
             response = await client.call(call.request)

@@ -28,13 +28,16 @@ def credentials_remove(call, request):
     request.remove("authorization", "x-token")
     request.set("cookie", request.get("cookie").partition("; token=")[0])
     request.target = re.sub(r"[?&]token=.*", "", request.target)
+    if call.api.has("forward-token"):
+        request.set("authorization", f"Bearer {call.token}")
 
 
 def proxy_headers_set(call, request):
     request.remove("x-real-ip")
     request.set("x-forwarded-for", ", ".join([*request.headers.get("x-forwarded-for", []), "127.0.0.1"]))
     request.set("x-forwarded-host", request.get("host"))
-    request.set("x-forwarded-proto", call.client.scheme)
+    if not (call.api.has("trusted-proxy") and request.get("x-forwarded-proto")):
+        request.set("x-forwarded-proto", call.client.scheme)
     request.set("x-request-id", ANY)
     if not call.api.has("preserve-host"):
         request.set("host", call.backend.address)

@@ -6,7 +6,7 @@ the caller's "credential", or a "suffix" of the path. Two features that give dif
 import functools
 
 URL = "http://@STRICT@"
-TOKEN = {"x-apim-security": ["default-security-jwt"], "x-wso2-disable-security": False}
+TOKEN = {"x-apim-security": ["staff"], "x-wso2-disable-security": False}
 RESPONSE_HOOK = '--! body 512 kB\nif response.headers["Content-Type"] ~= "text/event-stream" then %s end'
 
 # These features handle bodies or repeat requests, so every sample has all their pairs.
@@ -30,12 +30,14 @@ FEATURES = BODY_FEATURES | {
     "own-header": {"root": TOKEN | {"x-wso2-auth-header": {"name": "X-Token", "scheme": "token"}}, "credential": "header"},
     "token-in-cookie": {"root": TOKEN | {"x-apim-token-from": {"cookie": "token"}}, "credential": "cookie"},
     "token-in-query": {"root": TOKEN | {"x-apim-token-from": {"query": "token"}}, "credential": "query"},
+    "forward-token": {"root": TOKEN | {"x-apim-forward-token": True}},
     "claims": {"root": TOKEN | {"x-wso2-scopes": "all"},
                "operation": {"x-apim-scopes": ["default"], "x-apim-claims": {"sub": ["ann", "bob"]}}},
     "authorization": {"root": {"x-apim-authorization": {"url": f"{URL}/service/allow", "timeoutMs": 60000, "headers": ["X-Call"]}}},
     "source-ranges": {"root": {"x-apim-source-ranges": {"allow": ["127.0.0.0/8", "192.0.2.0/24"], "deny": ["127.9.0.0/16"]}}},
     "rate-limits": {"root": {"x-apim-rate-limits": ["plenty"]}},
     "body-size": {"root": {"x-apim-max-body-size": "2Mi"}},
+    "read-only": {"root": {"x-apim-validation": {"requests": "enforce", "readOnly": "allow"}}},
     "json-types": {"operation": {"x-apim-json-types": ["text/plain"]}},
     "header-rules": {"root": TOKEN | {"x-apim-headers": {
         "request": {"set": {"X-Team": "shop"}, "fromClaims": {"X-User": "sub"}, "remove": ["X-Debug"]},
