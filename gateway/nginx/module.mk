@@ -43,6 +43,8 @@ $(GATEWAY_MODULE): $B/gateway/modules.o $(module_obj) $B/libgateway.a gateway/ng
 
 PKG_gateway/launcher := $(call pc,libcrypto)
 $B/obj/gateway/launcher/template.o: gateway/launcher/nginx.conf.in
+# ccache does not see the file that the assembler includes, and would return an older template.
+$B/obj/gateway/launcher/template.o: private CCACHE :=
 $B/bin/gateway: $(launcher_obj) $B/libgateway.a
 	@mkdir -p $(@D)
 	@echo "  LD   $@"
