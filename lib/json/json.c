@@ -165,9 +165,25 @@ const struct json *json_next(const struct json *member)
 	return (const struct json *)raw_const(member)->next;
 }
 
+/* cJSON_Compare visits each member of an object twice, which doubles the time with each level. */
 bool json_equal(const struct json *x, const struct json *y)
 {
-	return cJSON_Compare(raw_const(x), raw_const(y), 1);
+	const bool are_objects = json_is_object(x) && json_is_object(y);
+	const struct json *next = json_first(y);
+
+	if (!are_objects && !(json_is_array(x) && json_is_array(y)))
+		return cJSON_Compare(raw_const(x), raw_const(y), 1);
+	if (json_len(x) != json_len(y))
+		return false;
+	json_foreach (member, x) {
+		const bool is_in_order =
+			!are_objects || strcmp(json_key(member), json_key(next)) == 0;
+
+		if (!json_equal(member, is_in_order ? next : json_get(y, json_key(member))))
+			return false;
+		next = json_next(next);
+	}
+	return true;
 }
 
 bool json_has_str(const struct json *array, const char *text)

@@ -168,6 +168,20 @@ static void setting_replaces_and_null_removes(void **state UNUSED)
 	assert_string_equal(json_text(a, v), "{\"a\":\"x\",\"c\":{\"d\":true}}");
 }
 
+static void deeply_nested_objects_are_compared(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *nested = arena_new();
+	const struct json *x = json_object(nested), *same = x, *other = json_array(nested);
+
+	for (int level = 0; level < 90; level++) {
+		x = json_format(nested, "{'a':%j,'b':1}", x);
+		same = json_format(nested, "{'b':1,'a':%j}", same);
+		other = json_format(nested, "{'a':%j,'b':1}", other);
+	}
+	assert_true(json_equal(x, same));
+	assert_false(json_equal(x, other));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -186,6 +200,7 @@ int main(void)
 		cmocka_unit_test(a_template_quotes_what_it_is_given),
 		cmocka_unit_test(pruning_removes_null_members_at_every_depth),
 		cmocka_unit_test(setting_replaces_and_null_removes),
+		cmocka_unit_test(deeply_nested_objects_are_compared),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
