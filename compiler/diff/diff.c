@@ -1,6 +1,7 @@
 #include "compiler/diff/diff.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #include "compiler/diff/message.h"
 #include "compiler/diff/path.h"
@@ -15,6 +16,12 @@
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+
+enum {
+	DIFF_MAX_BYTES = 2000 * 1000 * 1000,
+	STEPS_PER_BYTE = 4, /* of the budget's memory */
+	STEPS_PER_TEMPLATE = 10,
+};
 
 /* ---- operations ---- */
 
@@ -55,6 +62,8 @@ static void settings_compare(
 static void operations_compare(
 	struct diff *d, const struct model_operation *old, const struct model_operation *fresh)
 {
+	if (!diff_spend(d, 1))
+		return;
 	diff_security(d, old, fresh);
 	backends_compare(d, old, fresh);
 	diff_body_size(d, old, fresh);
@@ -293,9 +302,30 @@ static void calls_compare(struct diff *d, const struct model_path *old,
 			: old->template;
 
 	vec_foreach (const struct model_path *, other, added)
-		if (template_shadows(other->template, template))
+		if (diff_spend(d, STEPS_PER_TEMPLATE) &&
+			template_shadows(other->template, template))
 			shadow_compare(d, old, other);
 	paths_compare(d, old, fresh);
+}
+
+static size_t value_width(const struct json *v)
+{
+	size_t width = json_len(v);
+
+	json_foreach (member, v) {
+		const size_t below = value_width(member);
+
+		width = MAX(width, below);
+	}
+	return width;
+}
+
+static void budget_fill(struct diff *d, size_t max_bytes)
+{
+	d->budget = (struct diff_budget){ .steps = (int64_t)max_bytes * STEPS_PER_BYTE,
+		.used = arena_used(d->a),
+		.max_used = arena_used(d->a) + max_bytes,
+		.width = d->budget.width };
 }
 
 /* A shared schema is reported once, so each operation is compared anew. */
@@ -306,6 +336,7 @@ static bool operation_breaks(struct diff d, const struct model_operation *op,
 
 	d.only = op;
 	d.compared = NULL;
+	budget_fill(&d, DIFF_MAX_BYTES);
 	d.old->diagnostics = d.fresh->diagnostics = &own;
 	calls_compare(&d, old, fresh, added);
 	d.old->diagnostics = d.fresh->diagnostics = all;
@@ -316,9 +347,12 @@ static bool operation_breaks(struct diff d, const struct model_operation *op,
 static void models_compare(
 	struct diff d, struct model *old, struct model *fresh, struct vec *ret_broken)
 {
+	struct toolkit_diagnostics *found = old->reader.diagnostics;
+	const size_t old_width = value_width(old->reader.root);
+	const size_t fresh_width = value_width(fresh->reader.root);
 	struct arena *a = d.a;
 	struct vec shapes = { 0 }, added;
-	const size_t errors = old->reader.diagnostics->errors;
+	const size_t errors = found->errors;
 	struct broken_document *broken = arena_alloc(a, sizeof(*broken));
 	bool breaks_all;
 
@@ -328,10 +362,11 @@ static void models_compare(
 	d.fresh_model = fresh;
 	diff_complete_cors(a, d.before, old);
 	diff_complete_cors(a, d.after, fresh);
+	d.budget.width = MAX(old_width, fresh_width);
 	roots_compare(&d, old, fresh);
 	diff_traffic(&d, old, fresh);
 	diff_schemes(&d, old);
-	breaks_all = old->reader.diagnostics->errors > errors;
+	breaks_all = found->errors > errors;
 	diff_tools(&d, old, fresh);
 	added = paths_added(a, old, fresh);
 	vec_foreach (const struct model_path *, path, &fresh->paths)
@@ -341,9 +376,17 @@ static void models_compare(
 			path_find(fresh, &shapes, contract_template_shape(a, path->template));
 
 		calls_compare(&d, path, now, &added);
+	}
+	d.old->diagnostics = d.fresh->diagnostics = found;
+	for (size_t i = 0;
+		ret_broken && found->errors > errors && !d.budget.is_spent && i < old->paths.n;
+		i++) {
+		const struct model_path *path = old->paths.at[i];
+		const struct model_path *now =
+			path_find(fresh, &shapes, contract_template_shape(a, path->template));
+
 		vec_foreach (struct model_operation *, op, &path->operations)
-			if (ret_broken &&
-				(breaks_all || operation_breaks(d, op, path, now, &added)))
+			if (breaks_all || operation_breaks(d, op, path, now, &added))
 				vec_add(a, &broken->operations, op);
 	}
 	broken->title = old->title;
@@ -385,7 +428,7 @@ void toolkit_diff(struct arena *a, const struct toolkit_inputs *before,
 	const struct toolkit_inputs *after, struct toolkit_diagnostics *ret, struct vec *ret_broken)
 {
 	const struct vec olds = models_read(a, before, ret), news = models_read(a, after, ret);
-	const struct diff d = { .a = a, .before = before, .after = after };
+	struct diff d = { .a = a, .before = before, .after = after };
 
 	if (ret->errors > 0)
 		return;
@@ -394,6 +437,7 @@ void toolkit_diff(struct arena *a, const struct toolkit_inputs *before,
 		struct model *fresh =
 			olds.n == 1 && news.n == 1 ? news.at[0] : successor_find(old, &news);
 
+		budget_fill(&d, DIFF_MAX_BYTES);
 		if (fresh)
 			models_compare(d, old, fresh, ret_broken);
 		else
@@ -401,4 +445,22 @@ void toolkit_diff(struct arena *a, const struct toolkit_inputs *before,
 				(struct place){ .path = "" },
 				"was removed, with all operations below %s/", old->base_path);
 	}
+}
+
+void toolkit_diff_release(struct arena *a, const struct toolkit_inputs *before,
+	const struct toolkit_inputs *after, size_t max_bytes, struct toolkit_diagnostics *ret)
+{
+	struct model *old = openapi_read(a, before->documents, before->fields, ret);
+	struct model *fresh = openapi_read(a, after->documents, after->fields, ret);
+	struct diff d = { .a = a, .before = before, .after = after };
+	const bool are_valid = old && fresh && ret->errors == 0;
+
+	*ret = (struct toolkit_diagnostics){ 0 };
+	budget_fill(&d, max_bytes);
+	if (are_valid)
+		models_compare(d, old, fresh, NULL);
+	else
+		reader_refuse(&(struct reader){ .a = a, .diagnostics = ret, .document = "" },
+			"NotCompared", (struct place){ .path = "" },
+			"one of the documents is not valid with the API's settings; review the changes yourself");
 }

@@ -26,6 +26,8 @@ static void contents_compare(
 	json_foreach (media, json_is_object(old) ? old : NULL) {
 		const struct place now = place_get(d->fresh, p, json_key(media));
 
+		if (!diff_spend(d, json_len(old) * json_len(p.at)))
+			return;
 		if (now.at)
 			media_compare(d, media, now, is_request);
 		else
@@ -147,6 +149,8 @@ static void parameters_compare(
 		const struct model_parameter *now = parameter_find(
 			d->a, fresh, parameter_key(d->a, old, before->in, before->name));
 
+		if (!diff_spend(d, 1))
+			return;
 		if (before->in == PARAMETER_UNKNOWN)
 			continue;
 		if (now)
@@ -158,7 +162,7 @@ static void parameters_compare(
 				"was removed; callers may still send it");
 	}
 	vec_foreach (const struct model_parameter *, now, &fresh->parameters)
-		if (now->in != PARAMETER_UNKNOWN &&
+		if (now->in != PARAMETER_UNKNOWN && diff_spend(d, 1) &&
 			!parameter_find(d->a, old, parameter_key(d->a, fresh, now->in, now->name)))
 			added_parameter_compare(
 				d, now, parameter_place(d, fresh, now->name, now->place.at));
@@ -190,6 +194,8 @@ static void headers_compare(struct diff *d, const struct json *old, struct place
 		struct place now = place_get(d->fresh, headers, json_key(header));
 		struct model_parameter after;
 
+		if (!diff_spend(d, 1))
+			return;
 		json_foreach (v, json_is_object(headers.at) ? headers.at : NULL)
 			if (str_eq_nocase(json_key(v), json_key(header)))
 				now.at = v;

@@ -12,6 +12,7 @@
 enum {
 	MAX_DEPTH = 100,
 	MAX_PARTS = 100,
+	BYTES_PER_LOOKUP = 512,
 };
 
 /* ---- visited pairs ---- */
@@ -45,6 +46,26 @@ static bool visit_is_first(struct arena *a, void **tree, const void *const *ids,
 void diff_release(struct diff *d)
 {
 	tdestroy(d->compared, visit_leave);
+}
+
+/* Each lookup of a name or a $ref allocates a little, and searches one value. So the memory is also
+ * a measure of the time that lookups take. */
+bool diff_spend(struct diff *d, size_t steps)
+{
+	struct diff_budget *b = &d->budget;
+	const size_t used = arena_used(d->a);
+
+	if (b->is_spent)
+		return false;
+	b->steps -= (int64_t)(steps + (used - b->used) * b->width / BYTES_PER_LOOKUP);
+	b->used = used;
+	if (b->steps >= 0 && used <= b->max_used)
+		return true;
+	reader_refuse(d->fresh, "NotCompared", (struct place){ .path = "paths" },
+		"the documents are too complex to compare completely; review the remaining changes yourself");
+	d->old->diagnostics = d->fresh->diagnostics = &b->discarded;
+	b->is_spent = true;
+	return false;
 }
 
 /* ---- keywords ---- */
@@ -110,7 +131,7 @@ struct schemas {
 };
 
 struct equality {
-	const struct diff *d;
+	struct diff *d;
 	void *seen;
 	/* Of struct schemas. Targets of `$ref` come last: subtypes share a large parent, and differ
 	 * in their own members. */
@@ -122,9 +143,11 @@ static bool objects_are_equal(struct equality *e, struct schemas p);
 static bool values_are_equal(
 	struct equality *e, const struct json *x, const struct json *y, int depth)
 {
-	const struct schemas p = { schema_followed(e->d->old, x), schema_followed(e->d->fresh, y),
+	struct schemas p = { schema_followed(e->d->old, x), schema_followed(e->d->fresh, y),
 		depth };
 
+	if (!diff_spend(e->d, json_len(x) * (json_is_object(x) ? json_len(y) : 1) + 1))
+		return false;
 	if (json_is_array(x) && json_is_array(y) && json_len(x) == json_len(y)) {
 		y = json_first(y);
 		json_foreach (v, x) {
@@ -134,12 +157,13 @@ static bool values_are_equal(
 		}
 		return true;
 	}
-	if (!p.old || !p.fresh || depth > MAX_DEPTH)
+	if (!p.old || !p.fresh)
 		return x == y || json_equal(x, y);
 	if (!visit_is_first(e->d->a, &e->seen, (const void *[]){ p.old, p.fresh }, 2))
 		return true;
-	if (p.old == x)
+	if (p.old == x && depth < MAX_DEPTH)
 		return objects_are_equal(e, p);
+	p.depth = 0; /* the queue continues with an empty stack */
 	vec_add(e->d->a, &e->targets, memcpy(arena_alloc(e->d->a, sizeof(p)), &p, sizeof(p)));
 	return true;
 }
@@ -157,7 +181,7 @@ static bool objects_are_equal(struct equality *e, struct schemas p)
 		schema_target(e->d->fresh, p.fresh), p.depth + 1);
 }
 
-bool diff_values_are_equal(const struct diff *d, const struct json *old, const struct json *fresh)
+bool diff_values_are_equal(struct diff *d, const struct json *old, const struct json *fresh)
 {
 	struct equality e = { .d = d };
 	bool are_equal = values_are_equal(&e, old, fresh, 0);
@@ -178,8 +202,14 @@ static void parts_add(struct reader *r, struct vec *parts, const struct json *sc
 	if (ref && !own)
 		reader_warn(r, "NotCompared", (struct place){ .path = ref, .at = schema },
 			"is not in this document; bundle the document into one file");
-	if (!own || parts->n >= MAX_PARTS || depth > MAX_DEPTH)
+	if (!own)
 		return;
+	if (parts->n >= MAX_PARTS || depth > MAX_DEPTH) {
+		reader_warn(r, "NotCompared", (struct place){ .path = "allOf", .at = schema },
+			"includes itself or has more than %d parts; review the changes of the others yourself",
+			MAX_PARTS);
+		return;
+	}
 	/* OpenAPI 3.1 allows keywords beside $ref. */
 	parts_add(r, parts, schema_target(r, own), depth + 1);
 	if (parts->n < MAX_PARTS)
@@ -336,5 +366,9 @@ bool comparison_is_new(const struct comparison *c)
 	ids[n++] = c->is_request ? c->d : NULL;
 	vec_foreach (const struct json *, part, &c->fresh)
 		ids[n++] = part;
-	return c->depth <= MAX_DEPTH && visit_is_first(c->d->a, &c->d->compared, ids, n);
+	if (c->depth > MAX_DEPTH)
+		return reader_refuse(c->d->fresh, "NotCompared", c->place,
+			"has more than %d levels of alternatives; review their changes yourself",
+			MAX_DEPTH);
+	return visit_is_first(c->d->a, &c->d->compared, ids, n);
 }

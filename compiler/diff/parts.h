@@ -5,11 +5,23 @@
 
 #include "compiler/openapi/model.h"
 
+/* The work that a comparison may still do. One step is about one comparison of two names. */
+struct diff_budget {
+	int64_t steps;
+	size_t max_used; /* of the arena */
+	size_t used;	 /* at the last call of diff_spend */
+	size_t width;	 /* the most members that a value of the documents has */
+	bool is_spent;
+	struct toolkit_diagnostics discarded; /* findings of the unfinished comparisons */
+};
+
 struct diff {
 	struct arena *a;
 	struct reader *old;
 	struct reader *fresh;
-	void *compared; /* a tree of tsearch(3): schemas may refer to themselves */
+	void *compared;	    /* a tree of tsearch(3): schemas may refer to themselves */
+	struct vec pending; /* struct comparison *: the queue of diff_schemas */
+	struct diff_budget budget;
 	struct model *old_model;
 	struct model *fresh_model;
 	const struct toolkit_inputs
@@ -20,8 +32,12 @@ struct diff {
 
 void diff_release(struct diff *d);
 
+/* Charges the steps, and the memory used since the last call. Returns false once the budget is
+ * spent. It then reports NotCompared, and the readers discard all later findings. */
+bool diff_spend(struct diff *d, size_t steps);
+
 /* Follows `$ref` and ignores descriptions and examples. */
-bool diff_values_are_equal(const struct diff *d, const struct json *old, const struct json *fresh);
+bool diff_values_are_equal(struct diff *d, const struct json *old, const struct json *fresh);
 bool diff_list_has(const struct json *list, const struct json *wanted);
 bool schema_is_false(const struct json *schema);
 bool part_is_nullable(const struct json *part);
@@ -49,7 +65,7 @@ struct comparison {
 	struct vec old;
 	struct vec fresh;
 	bool is_request;
-	int depth;
+	int depth;			/* of alternatives within alternatives */
 	const struct comparison *outer; /* of the schemas whose alternatives these are, or NULL */
 };
 

@@ -1,10 +1,16 @@
 #include "compiler/diff/schema.h"
 
+#include <string.h>
+
 #include "compiler/diff/null.h"
 #include "compiler/diff/variant.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+
+enum {
+	PATH_END = 200, /* bytes that are kept at each end of a long path */
+};
 
 static comparison_fn comparison_run;
 
@@ -109,11 +115,22 @@ static bool parts_allow(const struct vec *parts, const struct json *value)
 	return true;
 }
 
+static size_t enums_length(const struct vec *parts)
+{
+	size_t n = 0;
+
+	vec_foreach (const struct json *, part, parts)
+		n += json_len(json_get(part, "enum"));
+	return n;
+}
+
 static void enums_compare(const struct comparison *c)
 {
 	const struct json *sent = parts_values(c->d->a, SENDER(c));
 	struct arena *a = c->d->a;
 
+	if (!diff_spend(c->d, json_len(sent) * (enums_length(&c->old) + enums_length(&c->fresh))))
+		return;
 	if (!sent && parts_get(RECEIVER(c), "enum", NULL))
 		values_report(c, "now accepts only the values of its enum", "lost its enum");
 	json_foreach (v, sent)
@@ -270,11 +287,48 @@ static struct comparison comparison_below(
 {
 	struct comparison below = { c->d, place_get(c->d->fresh, c->place, name ? name : keyword),
 		parts_below(c->d->old, &c->old, keyword, name),
-		parts_below(c->d->fresh, &c->fresh, keyword, name), c->is_request, c->depth + 1,
-		NULL };
+		parts_below(c->d->fresh, &c->fresh, keyword, name), .is_request = c->is_request };
 
 	below.place.at = parts_first(&below.fresh);
 	return below;
+}
+
+/* Omits the middle of a long path, which would otherwise grow with each schema of a chain. */
+static const char *path_shorten(struct arena *a, const char *path)
+{
+	const size_t n = strlen(path);
+	const char *head_end, *tail;
+
+	if (n < 3 * (size_t)PATH_END)
+		return path;
+	head_end = memrchr(path, '.', PATH_END);
+	tail = strchr(path + n - PATH_END, '.');
+	return head_end && tail ? arena_printf(a, "%.*s.(…)%s", (int)(head_end - path), path, tail)
+				: path;
+}
+
+/* Reports whether both sides are the same schema without any schema in it, as most members are. */
+static bool comparison_is_trivial(const struct comparison *c)
+{
+	json_foreach (keyword, parts_first(&c->old))
+		if (json_is_object(keyword) || str_eq(json_key(keyword), "discriminator") ||
+			(json_is_array(keyword) && !str_eq(json_key(keyword), "enum")))
+			return false;
+	return c->old.n == 1 && c->fresh.n == 1 && json_equal(c->old.at[0], c->fresh.at[0]);
+}
+
+/* Members are compared breadth first. That needs no limit of depth, and finds the shortest path. */
+static void comparison_enqueue(const struct comparison *c)
+{
+	struct comparison *queued;
+
+	if (RECEIVER(c)->n == 0 || comparison_is_trivial(c))
+		return;
+	queued = arena_alloc(c->d->a, sizeof(*queued));
+	*queued = *c;
+	queued->place = place_settle(c->d->fresh, c->place);
+	queued->place.path = path_shorten(c->d->a, queued->place.path);
+	vec_add(c->d->a, &c->d->pending, queued);
 }
 
 /* A request has no readOnly property, and a response no writeOnly one. */
@@ -304,7 +358,7 @@ static void property_compare(const struct comparison *c, const char *name)
 			"is refused by additionalProperties: false, which knows only the properties beside it");
 	else if (parts_get(&c->fresh, "properties", name) &&
 		 !property_is_left_out(c, &property.fresh))
-		comparison_run(&property);
+		comparison_enqueue(&property);
 	else if (!c->is_request)
 		reader_refuse(c->d->fresh, "PropertyRemoved", property.place, "was removed");
 	else
@@ -316,7 +370,7 @@ static void former_rule_compare(struct comparison property, struct vec rule)
 {
 	property.old = rule;
 	if (json_len(parts_first(&rule)) > 0)
-		comparison_run(&property);
+		comparison_enqueue(&property);
 }
 
 static bool vec_holds(const struct vec *all, const void *item)
@@ -400,19 +454,19 @@ static void members_compare(const struct comparison *c)
 			"may now have other properties than its own");
 	vec_foreach (const struct json *, part, &c->old)
 		json_foreach (property, json_get(part, "properties"))
-			if (json_key(property))
+			if (json_key(property) && diff_spend(c->d, 1))
 				property_compare(c, json_key(property));
 	vec_foreach (const struct json *, part, &c->fresh)
 		json_foreach (property, json_get(part, "properties"))
-			if (json_key(property))
+			if (json_key(property) && diff_spend(c->d, 1))
 				added_property_compare(c, json_key(property));
 	vec_foreach (const struct json *, part, RECEIVER(c))
 		json_foreach (name, json_get(part, "required"))
-			if (json_str(name))
+			if (json_str(name) && diff_spend(c->d, 1))
 				required_compare(c, name);
-	comparison_run(&items);
+	comparison_enqueue(&items);
 	if (parts_closed(RECEIVER(c)) == 0)
-		comparison_run(&more);
+		comparison_enqueue(&more);
 }
 
 static void keywords_compare(const struct comparison *c)
@@ -435,7 +489,7 @@ static void keywords_compare(const struct comparison *c)
 
 static void comparison_run(const struct comparison *c)
 {
-	if (RECEIVER(c)->n == 0 || parts_allow_nothing(SENDER(c)))
+	if (RECEIVER(c)->n == 0 || parts_allow_nothing(SENDER(c)) || !diff_spend(c->d, 1))
 		return;
 	if (comparison_is_new(c)) {
 		const struct comparison plain = comparison_without_null(c);
@@ -453,4 +507,7 @@ void diff_schemas(struct diff *d, const struct json *old, struct place fresh, bo
 
 	c.place.at = parts_first(&c.fresh);
 	comparison_run(&c);
+	for (size_t i = 0; i < d->pending.n; i++)
+		comparison_run(d->pending.at[i]);
+	d->pending.n = 0;
 }

@@ -116,16 +116,19 @@ static size_t subtypes_compare(const struct comparison *c, comparison_fn *compar
 
 /* ---- oneOf: a value must not match two alternatives ---- */
 
-static bool lists_are_disjoint(const struct json *x, const struct json *y)
+static bool lists_are_disjoint(struct diff *d, const struct json *x, const struct json *y)
 {
+	if (!diff_spend(d, json_len(x) * json_len(y)))
+		return false;
 	json_foreach (v, x)
 		if (diff_list_has(y, v))
 			return false;
 	return json_len(x) > 0 && json_len(y) > 0;
 }
 
-static bool values_are_disjoint(struct arena *a, const struct vec *x, const struct vec *y)
+static bool values_are_disjoint(struct diff *d, const struct vec *x, const struct vec *y)
 {
+	struct arena *a = d->a;
 	struct json *types = parts_types(a, x);
 
 	if (diff_list_has(types, json_string(a, "number")) ||
@@ -133,12 +136,13 @@ static bool values_are_disjoint(struct arena *a, const struct vec *x, const stru
 		json_add_str(a, types, "number");
 		json_add_str(a, types, "integer");
 	}
-	return lists_are_disjoint(types, parts_types(a, y)) ||
-	       lists_are_disjoint(parts_values(a, x), parts_values(a, y));
+	return lists_are_disjoint(d, types, parts_types(a, y)) ||
+	       lists_are_disjoint(d, parts_values(a, x), parts_values(a, y));
 }
 
-static bool schemas_are_disjoint(struct reader *r, const struct json *one, const struct json *other)
+static bool schemas_are_disjoint(struct diff *d, const struct json *one, const struct json *other)
 {
+	struct reader *r = d->fresh;
 	const struct vec x = parts_of(r, one), y = parts_of(r, other);
 
 	vec_foreach (const struct json *, part, &x)
@@ -146,14 +150,14 @@ static bool schemas_are_disjoint(struct reader *r, const struct json *one, const
 			const struct vec in_x = parts_below(r, &x, "properties", json_str(name));
 			const struct vec in_y = parts_below(r, &y, "properties", json_str(name));
 
-			if (json_str(name) && values_are_disjoint(r->a, &in_x, &in_y))
+			if (json_str(name) && values_are_disjoint(d, &in_x, &in_y))
 				return true;
 		}
-	return values_are_disjoint(r->a, &x, &y);
+	return values_are_disjoint(d, &x, &y);
 }
 
 static const struct json *old_equal_to(
-	const struct diff *d, const struct json *old_list, const struct json *fresh)
+	struct diff *d, const struct json *old_list, const struct json *fresh)
 {
 	json_foreach (v, old_list)
 		if (diff_values_are_equal(d, v, fresh))
@@ -162,8 +166,8 @@ static const struct json *old_equal_to(
 }
 
 /* A second alternative of the same shape is new, too. */
-static bool alternative_is_kept(const struct diff *d, const struct json *old,
-	const struct json *fresh, const struct json *one)
+static bool alternative_is_kept(
+	struct diff *d, const struct json *old, const struct json *fresh, const struct json *one)
 {
 	const struct json *former = old_equal_to(d, old, one);
 	long more = 0;
@@ -178,12 +182,15 @@ static bool alternative_is_kept(const struct diff *d, const struct json *old,
 static void overlaps_check(
 	const struct comparison *c, const struct json *old, const struct json *fresh)
 {
-	json_foreach (changed, fresh)
-		json_foreach (other, alternative_is_kept(c->d, old, fresh, changed) ? NULL : fresh)
-			if (other != changed && !schemas_are_disjoint(c->d->fresh, changed, other))
+	json_foreach (changed, fresh) {
+		if (!diff_spend(c->d, 1) || alternative_is_kept(c->d, old, fresh, changed))
+			continue;
+		json_foreach (other, fresh)
+			if (other != changed && !schemas_are_disjoint(c->d, changed, other))
 				reader_warn(c->d->fresh, "NotCompared",
 					place_get(c->d->fresh, c->place, "oneOf"),
 					"has a new or changed alternative that may overlap with another; check that no request matches two");
+	}
 }
 
 /* ---- alternatives ---- */
@@ -211,7 +218,7 @@ static void alternatives_compare(const struct comparison *c, comparison_fn *comp
 	size_t i = 0;
 
 	json_foreach (one, sent)
-		if (!schema_is_null(one))
+		if (!schema_is_null(one) && diff_spend(c->d, 1))
 			variant_compare(c, compare, json_key(taken), one,
 				alternative_find(c, taken, one, i++));
 	if (!c->is_request || !str_eq(json_key(taken), "oneOf"))
