@@ -8,6 +8,7 @@
 
 enum {
 	SLOTS = 2 * TALLY_MAX_LINES,
+	DAY_S = 24 * 3600,
 };
 
 struct line {
@@ -97,12 +98,18 @@ static bool same(struct span x, struct span y)
 	return x.n == y.n && (x.n == 0 || memcmp(x.at, y.at, x.n) == 0);
 }
 
+/* Returns the day on which the request began, counted from 1970 in UTC. */
+static int64_t day_of(const struct usage *u)
+{
+	return u->began_s / DAY_S;
+}
+
 static bool is_about(const struct line *l, const struct usage *u, uint64_t hash)
 {
 	const struct usage *k = &l->key;
 
 	if (l->hash != hash || k->status != u->status || k->sandbox != u->sandbox ||
-		k->fault != u->fault)
+		k->fault != u->fault || day_of(k) != day_of(u))
 		return false;
 	for (size_t i = 0; i < USAGE_KEY_TEXTS; i++)
 		if (!same(usage_text(k, i), usage_text(u, i)))
@@ -274,13 +281,33 @@ static const char *line_text(struct arena *a, const struct line *l)
 	return arena_dupn(a, line, (size_t)(o.at - line));
 }
 
-static char *head_text(
-	const struct tally *t, struct arena *a, const char *gateway, int64_t now_ms, uint64_t lost)
-{
-	const char *text = json_text(
-		a, json_format(a, "{'gateway':%s,'from':%s,'to':%s,'lost':%l}", gateway,
-			   clock_rfc3339(a, t->since_ms), clock_rfc3339(a, now_ms), (int64_t)lost));
+/* The parameters of the events of one day. */
+struct report {
+	const char *gateway;
+	int64_t now_ms;
+	size_t max_bytes;
+	int64_t day;
+	uint64_t lost; /* not yet reported */
+};
 
+/* Returns the moment of the day that is nearest to the given one, in RFC 3339. */
+static const char *time_within_day(struct arena *a, int64_t ms, int64_t day)
+{
+	const int64_t first_ms = day * DAY_S * 1000, last_ms = (day + 1) * DAY_S * 1000 - 1;
+
+	if (ms < first_ms)
+		return clock_rfc3339(a, first_ms);
+	return clock_rfc3339(a, ms < last_ms ? ms : last_ms);
+}
+
+static char *head_text(const struct tally *t, struct arena *a, struct report *r)
+{
+	const char *text =
+		json_text(a, json_format(a, "{'gateway':%s,'from':%s,'to':%s,'lost':%l}",
+				     r->gateway, time_within_day(a, t->since_ms, r->day),
+				     time_within_day(a, r->now_ms, r->day), (int64_t)r->lost));
+
+	r->lost = 0;
 	return arena_printf(a, "%.*s,\"usage\":[", (int)(strlen(text) - 1), text);
 }
 
@@ -293,31 +320,50 @@ static void end_event(struct arena *a, struct str *s, uint64_t requests, struct 
 	vec_add(a, ret, e);
 }
 
-void tally_tell(const struct tally *t, struct arena *a, const char *gateway, int64_t now_ms,
-	size_t max_bytes, struct vec *ret)
+static void day_to_events(const struct tally *t, struct arena *a, struct report *r, struct vec *ret)
 {
 	uint64_t requests = 0;
-	bool is_first = true;
 	struct str s;
 
-	if (t->since_ms == 0)
-		return;
-	str_init(&s, a, max_bytes);
-	str_add(&s, head_text(t, a, gateway, now_ms, t->lost));
+	str_init(&s, a, r->max_bytes);
+	str_add(&s, head_text(t, a, r));
 	vec_foreach (const struct line *, l, &t->lines) {
-		const char *text = line_text(a, l);
+		const char *text;
 
-		if (!is_first && s.len + strlen(text) + strlen(",]}") > max_bytes) {
+		if (day_of(&l->key) != r->day)
+			continue;
+		text = line_text(a, l);
+		if (requests > 0 && s.len + strlen(text) + strlen(",]}") > r->max_bytes) {
 			end_event(a, &s, requests, ret);
-			str_init(&s, a, max_bytes);
-			/* What was lost is said once. */
-			str_add(&s, head_text(t, a, gateway, now_ms, 0));
-			is_first = true;
+			str_init(&s, a, r->max_bytes);
+			str_add(&s, head_text(t, a, r));
 			requests = 0;
 		}
-		str_addf(&s, "%s%s", is_first ? "" : ",", text);
-		is_first = false;
+		str_addf(&s, "%s%s", requests > 0 ? "," : "", text);
 		requests += l->count;
 	}
 	end_event(a, &s, requests, ret);
+}
+
+/* Returns the first later day that has a line, or INT64_MAX if there is none. */
+static int64_t day_after(const struct tally *t, int64_t day)
+{
+	int64_t next = INT64_MAX;
+
+	vec_foreach (const struct line *, l, &t->lines)
+		if (day_of(&l->key) > day && day_of(&l->key) < next)
+			next = day_of(&l->key);
+	return next;
+}
+
+void tally_tell(const struct tally *t, struct arena *a, const char *gateway, int64_t now_ms,
+	size_t max_bytes, struct vec *ret)
+{
+	struct report r = { gateway, now_ms, max_bytes, .lost = t->lost };
+
+	if (t->since_ms == 0)
+		return;
+	r.day = t->lines.n > 0 ? day_after(t, INT64_MIN) : t->since_ms / 1000 / DAY_S;
+	for (; r.day != INT64_MAX; r.day = day_after(t, r.day))
+		day_to_events(t, a, &r, ret);
 }

@@ -1,5 +1,5 @@
 /* Usage added up: one line for each API, version, operation, application, key, plan, status and
- * fault.
+ * fault. Each day (UTC) has its own lines and events, so that calls are billed in their month.
  *
  * What a tally needs of memory is bounded by TALLY_MAX_LINES, whatever the number of requests, so a
  * bus that is away for long costs the times of single requests and nothing else. Requests that

@@ -95,6 +95,20 @@ static void identify_caller(
 	l->key = dot[-1] == 'k' ? key : secret_id(a, application, type, strtoll(dot + 1, NULL, 10));
 }
 
+/* Reads the end of the event's period, limited to the day on which it began. Only the events of
+ * gateways up to 0.3.0 can span midnight. */
+static bool event_time(const struct json *event, int64_t *ret)
+{
+	int64_t from_s;
+
+	if (!clock_parse(json_get_str(event, "to"), ret))
+		return false;
+	if (clock_parse(json_get_str(event, "from"), &from_s) &&
+		from_s / TOTAL_DAY_S < *ret / TOTAL_DAY_S)
+		*ret = (from_s / TOTAL_DAY_S + 1) * TOTAL_DAY_S - 1;
+	return true;
+}
+
 bool usage_event_read(struct arena *a, struct portal *p, const struct usage_event *event,
 	int64_t now_s, struct vec *ret)
 {
@@ -103,7 +117,7 @@ bool usage_event_read(struct arena *a, struct portal *p, const struct usage_even
 	const struct vec entries = entries_of_gateway(a, p, event->gateway);
 	int64_t time_s;
 
-	if (!clock_parse(json_get_str(json, "to"), &time_s) || time_s > now_s + TOTAL_DAY_S ||
+	if (!event_time(json, &time_s) || time_s > now_s + TOTAL_DAY_S ||
 		time_s < now_s - TOTAL_DAYS * TOTAL_DAY_S)
 		return true;
 	json_foreach (line, json_get(json, "usage")) {

@@ -3,7 +3,7 @@
 #include <string.h>
 
 enum {
-	MAGIC = 0x75736736, /* the number at its end is the layout's */
+	MAGIC = 0x75736737, /* the number at its end is the layout's */
 	CLIENT_ID_BYTES = 28,
 };
 
@@ -23,11 +23,12 @@ static const size_t text_offsets[USAGE_TEXTS] = { offsetof(struct usage, api),
 struct record {
 	struct verdict_limit limit;
 	struct verdict_limit plan_limit;
+	uint32_t began_s;
 	uint32_t fault;
 	uint32_t ms;
 	uint32_t backend_ms;
-	uint16_t status;
-	uint16_t sandbox;
+	unsigned int status : 15;
+	unsigned int sandbox : 1;
 	uint16_t length[USAGE_TEXTS];
 };
 
@@ -79,10 +80,11 @@ size_t usage_write(const struct usage *u, char to[USAGE_MAX_DATAGRAM], size_t n)
 {
 	struct record r = { .limit = u->limit,
 		.plan_limit = u->plan_limit,
+		.began_s = u->began_s,
 		.fault = u->fault,
 		.ms = u->ms,
 		.backend_ms = u->backend_ms,
-		.status = u->status,
+		.status = u->status & 0x7fffU,
 		.sandbox = u->sandbox };
 	size_t size = sizeof(r);
 	char *at = to + n;
@@ -120,6 +122,7 @@ bool usage_next(struct usage_reader *r, struct usage *ret)
 	r->at += sizeof(record);
 	*ret = (struct usage){ .limit = record.limit,
 		.plan_limit = record.plan_limit,
+		.began_s = record.began_s,
 		.fault = record.fault,
 		.ms = record.ms,
 		.backend_ms = record.backend_ms,

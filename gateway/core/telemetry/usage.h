@@ -33,7 +33,8 @@ struct usage {
 	struct span request_id; /* only of a request that failed */
 	struct verdict_limit limit;
 	struct verdict_limit plan_limit;
-	uint32_t fault; /* 0: none */
+	uint32_t began_s; /* Unix time */
+	uint32_t fault;	  /* 0: none */
 	uint32_t ms;
 	uint32_t backend_ms;
 	uint16_t status;

@@ -102,6 +102,7 @@ void usage_tell(ngx_http_request_t *r, struct apim *m, const struct ctx *ctx, ng
 		.key_id = v->key_id,
 		.limit = v->limit,
 		.plan_limit = v->plan_limit,
+		.began_s = (uint32_t)r->start_sec,
 		.fault = (uint32_t)ctx->fault,
 		.status = (uint16_t)status,
 		.sandbox = v->sandbox,

@@ -174,6 +174,32 @@ static void hostile_names_are_text(void **state UNUSED)
 		"\"},{\"count\":9");
 }
 
+static void calls_are_reported_for_the_day_on_which_they_began(void **state UNUSED)
+{
+	static const int offsets_s[] = { -2, 0, -1, 3, -3600 };
+	static const char *const periods[][2] = { { "2026-11-30T23:59:58Z",
+							  "2026-11-30T23:59:59Z" },
+		{ "2026-12-01T00:00:00Z", "2026-12-01T02:00:00Z" } };
+	const int64_t december_s = 1796083200;
+	struct vec events = { 0 };
+
+	tally_lose(t, 7, (december_s - 2) * 1000);
+	for (size_t i = 0; i < ARRAY_LEN(offsets_s); i++)
+		tally_add(t, &(struct usage){ .began_s = (uint32_t)(december_s + offsets_s[i]) },
+			(december_s + 4) * 1000);
+	tally_tell(t, a, "pod", (december_s + 7200) * 1000, MAX_BYTES, &events);
+	assert_int_equal(events.n, 2);
+	for (size_t i = 0; i < ARRAY_LEN(periods); i++) {
+		const struct json *data = data_of(&events, i);
+
+		assert_string_equal(json_get_str(data, "from"), periods[i][0]);
+		assert_string_equal(json_get_str(data, "to"), periods[i][1]);
+		assert_int_equal(json_get_int(data, "lost", -1), i == 0 ? 7 : 0);
+		assert_int_equal(json_get_int(json_first(json_get(data, "usage")), "count", 0),
+			i == 0 ? 3 : 2);
+	}
+}
+
 int main(void)
 {
 #define WITH_A_TALLY(test) cmocka_unit_test_setup_teardown(test, set_up, tear_down)
@@ -185,6 +211,8 @@ int main(void)
 		WITH_A_TALLY(many_clients_leave_room_for_the_portals_callers),
 		WITH_A_TALLY(losses_alone_are_told),
 		WITH_A_TALLY(hostile_names_are_text),
+		cmocka_unit_test_setup_teardown(
+			calls_are_reported_for_the_day_on_which_they_began, set_up, tear_down),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

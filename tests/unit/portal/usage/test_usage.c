@@ -308,6 +308,24 @@ static void month_sums_outcomes_and_keeps_formulas_as_text(void **state)
 		s->memory.now_ms / 1000, NULL));
 }
 
+static void an_event_that_spans_midnight_counts_for_its_first_day(void **state)
+{
+	struct scene *s = *state;
+	const struct json *event = json_format(s->a,
+		"{'from':'2026-11-30T23:59:56Z','to':'2026-12-01T00:00:01Z','usage':[{" KEY
+		",'count':1}]}");
+	struct vec lines = { 0 };
+
+	put_both(s);
+	usage_event_read(s->a, &s->portal,
+		&(struct usage_event){ "shop/a0", json_text(s->a, event), 1 },
+		s->memory.now_ms / 1000, &lines);
+	month_lines_add(s->a, &lines);
+	assert_int_equal(lines.n, 2);
+	vec_foreach (const struct usage_line *, l, &lines)
+		assert_non_null(strstr(l->subject, ".2026-11"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -325,6 +343,7 @@ int main(void)
 		SCENE_TEST(foreign_keys_and_damaged_events_count_for_no_application),
 		SCENE_TEST(total_always_fits_into_a_message),
 		SCENE_TEST(removed_operation_names_its_callers),
+		SCENE_TEST(an_event_that_spans_midnight_counts_for_its_first_day),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
