@@ -3,6 +3,7 @@
 #include <time.h>
 
 enum {
+	HOUR_S = 3600,
 	DAY_S = 86400,
 	WEEK_S = 7 * DAY_S,
 	MONTH_S = 30 * DAY_S,
@@ -35,6 +36,16 @@ int64_t period_end_s(const struct limit *l, int64_t now_s)
 int64_t period_longest_s(const struct limit *l)
 {
 	return limit_window_s(l) + (period_months(l) > 0 ? l->units * DAY_S : 0);
+}
+
+int64_t period_largest_unit_s(const struct limit *l)
+{
+	static const int64_t units_s[] = { YEAR_S, MONTH_S, WEEK_S, DAY_S, HOUR_S };
+
+	for (size_t i = 0; l->units > 1 && i < ARRAY_LEN(units_s); i++)
+		if (limit_window_s(l) % units_s[i] == 0)
+			return units_s[i];
+	return l->unit_s;
 }
 
 bool period_is_fixed(const struct limit *l)

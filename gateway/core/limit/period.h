@@ -22,4 +22,8 @@ int64_t period_longest_s(const struct limit *l);
  * not, it must be read from the counter. */
 bool period_is_fixed(const struct limit *l);
 
+/* Returns the longest unit in which the period's seconds can be written: a month for 30 days, or a
+ * day for 24 hours. Units below an hour are not considered, because quotas alone are stored. */
+int64_t period_largest_unit_s(const struct limit *l);
+
 #endif

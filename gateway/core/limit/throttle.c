@@ -10,6 +10,7 @@
 #include "gateway/core/limit/condition.h"
 #include "gateway/core/limit/count.h"
 #include "gateway/core/limit/per.h"
+#include "gateway/core/limit/period.h"
 #include "gateway/core/limit/window.h"
 #include "gateway/core/replica/share.h"
 #include "lib/base/arena.h"
@@ -197,11 +198,22 @@ static bool is_unlimited(const char *tier)
 	return str_empty(tier) || str_eq(tier, "Unlimited");
 }
 
+/* Returns what distinguishes the key of "30 days" from that of "1 month". It is 0 for the largest
+ * unit, so that the usual periods have the same key in all releases. */
+static uint64_t unit_mark(const struct limit *limit)
+{
+	return period_largest_unit_s(limit) == limit->unit_s ? 0 : (uint64_t)limit->unit_s;
+}
+
 static void add(
 	struct levels *l, enum refusal_id refusal, const struct limit *limit, struct window_key key)
 {
 	/* Each period has its own counter, so a change of plan and back resets none. */
 	key.b ^= (uint64_t)limit_window_s(limit);
+	if (!l->is_former && unit_mark(limit) != 0) {
+		key.a ^= unit_mark(limit);
+		l->has_former = true;
+	}
 	l->uses[l->n] = (struct window_use){ .key = key, .limit = limit };
 	l->refusals[l->n++] = refusal;
 }
@@ -403,8 +415,37 @@ static bool former_may_exist(const struct core_counters *c, const struct levels 
 	return may_exist;
 }
 
-/* A quota's window that 0.2.0 began keeps its key, under which old pods still count. A pod uses
- * the present key until it learns of that window, so those calls come off the limit. */
+/* Reports whether the window belongs to the month from before an edit to "30 days", for example.
+ * A window of 30 days that an earlier release began has the same key, and may end on the 1st too.
+ */
+static bool window_is_of_larger_unit(const struct window_entry *e, const struct window_entry *own,
+	const struct limit *limit, int64_t now_s)
+{
+	const struct limit larger = { .unit_s = period_largest_unit_s(limit), .units = 1 };
+
+	if (unit_mark(limit) == 0 || period_end_s(&larger, e->end_s - 1) != e->end_s)
+		return false;
+	return e->has_largest_unit ||
+	       (own && own->end_s > now_s && window_others(own, WINDOW_CALLS) > 0);
+}
+
+/* Returns the running window under the key of 0.2.0, or else of 0.3.0, or NULL if there is none. */
+static const struct window_entry *former_find(struct window_table *table,
+	const struct window_use *u, struct window_key oldest, int64_t now_s)
+{
+	const struct window_key keys[] = { oldest, { u->key.a ^ unit_mark(u->limit), u->key.b } };
+
+	for (size_t i = 0; i < ARRAY_LEN(keys); i++) {
+		const struct window_entry *e = window_find(table, &keys[i]);
+
+		if (e && e->end_s > now_s)
+			return e;
+	}
+	return NULL;
+}
+
+/* A quota's window that an earlier release began keeps its key, under which old pods still count. A
+ * pod uses the present key until it learns of that window, so those calls come off the limit. */
 static void former_continue(struct throttle *t, struct levels *l, int64_t now_s)
 {
 	const struct core_counters *c = &t->counters;
@@ -416,11 +457,11 @@ static void former_continue(struct throttle *t, struct levels *l, int64_t now_s)
 	lock(c);
 	now_s = window_now_ms(c->table, now_s * 1000) / 1000;
 	for (size_t i = 0; i < l->n; i++) {
-		const struct window_entry *e = window_find(c->table, &former.uses[i].key);
 		struct window_use *u = &l->uses[i];
+		const struct window_entry *e = former_find(c->table, u, former.uses[i].key, now_s);
 		struct window_entry *own = window_find(c->table, &u->key);
 
-		if (!e || e->end_s <= now_s || e == own) {
+		if (!e || e == own || window_is_of_larger_unit(e, own, u->limit, now_s)) {
 			if (own)
 				own->searched = window_table_joins(c->table);
 			continue;

@@ -103,8 +103,9 @@ struct window_entry {
 	int64_t saved[WINDOW_MEASURES];	 /* the part of these two that was added to the store */
 	int64_t stored[WINDOW_MEASURES]; /* the store's total of all replicas, living or not */
 	bool is_quota;
-	bool has_fixed_end; /* see period_is_fixed */
-	uint32_t searched;  /* window_table_joins when it had no window under a former key */
+	bool has_fixed_end;    /* see period_is_fixed */
+	bool has_largest_unit; /* this pod has counted in it for a period in its largest unit */
+	uint32_t searched;     /* window_table_joins when it had no window under a former key */
 };
 
 static inline int64_t *window_own(struct window_entry *e, enum window_measure m)
