@@ -28,10 +28,9 @@ struct node {
 		*children; /* sorted by compare(): keys lie together, so a search reads one text */
 	size_t n;
 	size_t cap;
-	struct node **partly; /* "{x}.json", sorted by segment_compare() */
-	size_t n_partly;
-	struct node *any; /* "{x}" */
-	const void *here; /* what ends at this node: contract_path, or route_base of a base path */
+	struct vec partly; /* struct node *: "{x}.json", sorted by segment_compare() */
+	struct node *any;  /* "{x}" */
+	const void *here;  /* what ends at this node: contract_path, or route_base of a base path */
 	const struct contract_path *rest; /* "*" below this node */
 	struct vec tails; /* that begin below this node; only in an API with a spanning segment */
 };
@@ -122,27 +121,31 @@ static struct node *literal_made(struct arena *a, struct node *node, struct span
 	return child;
 }
 
-/* Templates with such segments are few: each growth is a new array. */
 static struct node *partly_made(struct arena *a, struct node *node, struct span segment)
 {
-	struct node **grown;
-	size_t i = 0;
-	int order = 1;
+	struct vec *sorted = &node->partly;
+	size_t low = 0, high = sorted->n;
+	struct node *child;
 
-	while (i < node->n_partly &&
-		(order = segment_compare(node->partly[i]->segment, segment)) < 0)
-		i++;
-	if (i < node->n_partly && order == 0)
-		return node->partly[i];
-	grown = arena_alloc(a, (node->n_partly + 1) * sizeof(struct node *));
-	for (size_t k = 0; k < node->n_partly; k++)
-		grown[k + (k >= i)] = node->partly[k];
-	grown[i] = arena_alloc(a, sizeof(struct node));
-	grown[i]->segment = segment;
-	grown[i]->lower = span_of(str_lower(a, arena_dupn(a, segment.at, segment.n)));
-	node->partly = grown;
-	node->n_partly++;
-	return grown[i];
+	while (low < high) {
+		const size_t mid = low + (high - low) / 2;
+		struct node *other = sorted->at[mid];
+		const int order = segment_compare(other->segment, segment);
+
+		if (order == 0)
+			return other;
+		if (order < 0)
+			low = mid + 1;
+		else
+			high = mid;
+	}
+	child = arena_alloc(a, sizeof(*child));
+	child->segment = segment;
+	child->lower = span_of(str_lower(a, arena_dupn(a, segment.at, segment.n)));
+	vec_add(a, sorted, child);
+	memmove(sorted->at + low + 1, sorted->at + low, (sorted->n - 1 - low) * sizeof(void *));
+	sorted->at[low] = child;
+	return child;
 }
 
 /* Cuts the first segment off a path that begins with "/". */
@@ -211,7 +214,7 @@ static bool child_shares_key(const struct node *node, size_t i)
 static void rivals_mark(const struct route_base *base, const struct node *node, bool has_fork)
 {
 	const struct contract_path *here = node->here;
-	const size_t n_texts = node->n + node->n_partly;
+	const size_t n_texts = node->n + node->partly.n;
 
 	if (here)
 		base->may_have_rival[here - base->api->paths] = has_fork;
@@ -220,8 +223,8 @@ static void rivals_mark(const struct route_base *base, const struct node *node, 
 			has_fork || n_texts > 0 || node->any;
 	for (size_t i = 0; i < node->n; i++)
 		rivals_mark(base, node->children[i].node, has_fork || child_shares_key(node, i));
-	for (size_t i = 0; i < node->n_partly; i++)
-		rivals_mark(base, node->partly[i], has_fork || n_texts > 1);
+	vec_foreach (const struct node *, partly, &node->partly)
+		rivals_mark(base, partly, has_fork || n_texts > 1);
 	if (node->any)
 		rivals_mark(base, node->any, has_fork || n_texts > 0);
 }
@@ -430,10 +433,13 @@ static const struct contract_path *match(const struct node *node, struct span le
 		const bool hides = bare.n < segment.n && literal(node, bare);
 
 		found = child ? match(child, below) : NULL;
-		for (size_t i = 0; !found && i < node->n_partly; i++)
-			if ((!hides || span_before(node->partly[i]->segment, '{').n == bare.n) &&
-				segment_matches(node->partly[i]->segment, segment))
-				found = match(node->partly[i], below);
+		for (size_t i = 0; !found && i < node->partly.n; i++) {
+			const struct node *partly = node->partly.at[i];
+
+			if ((!hides || span_before(partly->segment, '{').n == bare.n) &&
+				segment_matches(partly->segment, segment))
+				found = match(partly, below);
+		}
 		if (!found && node->any && !hides)
 			found = match(node->any, below);
 		if (!found && !hides)
@@ -585,9 +591,8 @@ static bool rivals_search(struct search s, const struct node *node, struct span 
 		if (spans_eq_nocase(node->children[i].node->segment, segment) &&
 			rivals_search(s, node->children[i].node, left))
 			return true;
-	for (size_t i = 0; i < node->n_partly; i++)
-		if (segment_matches(node->partly[i]->lower, segment) &&
-			rivals_search(s, node->partly[i], left))
+	vec_foreach (const struct node *, partly, &node->partly)
+		if (segment_matches(partly->lower, segment) && rivals_search(s, partly, left))
 			return true;
 	return node->any && rivals_search(s, node->any, left);
 }

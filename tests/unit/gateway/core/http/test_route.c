@@ -262,6 +262,34 @@ static void escapes_of_reserved_characters_are_forwarded_as_sent(void **state UN
 	assert_string_equal(forwarded(a, &c, "/b/5%3Astop"), "/5:stop");
 }
 
+/* Returns the memory of a table with n sibling templates, after checking some of their routes. */
+static size_t siblings_route(size_t n)
+{
+	AUTO(arena_auto) struct arena *own = arena_new();
+	struct contract_api api = { .base_path = "",
+		.n_paths = n,
+		.paths = arena_alloc(own, n * sizeof(struct contract_path)) };
+	const struct route_table *siblings;
+
+	for (size_t i = 0; i < n; i++)
+		api.paths[i].template = arena_printf(own, "/r/{id}%zu", i);
+	siblings = route_table_new(own, &(struct contract){ .apis = &api, .n_apis = 1 });
+	for (size_t i = 0; i < n; i += 97) {
+		struct route found;
+
+		route_find(siblings,
+			&(struct target){ .path = span_of(arena_printf(own, "/r/x%zu", i)) },
+			&found);
+		assert_ptr_equal(found.path, &api.paths[i]);
+	}
+	return arena_used(own);
+}
+
+static void a_table_grows_linearly_with_its_sibling_templates(void **state UNUSED)
+{
+	assert_true(siblings_route(2000) < 5 * siblings_route(500));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -273,6 +301,7 @@ int main(void)
 		cmocka_unit_test(ambiguous_targets_say_why),
 		cmocka_unit_test(escapes_of_reserved_characters_are_forwarded_as_sent),
 		cmocka_unit_test(forwarding_keeps_the_query_and_encodes_the_rest),
+		cmocka_unit_test(a_table_grows_linearly_with_its_sibling_templates),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
