@@ -6,6 +6,7 @@
 #include "compiler/explain/lines.h"
 #include "gateway/core/contract/load.h"
 #include "gateway/core/core.h"
+#include "gateway/core/forward.h"
 #include "gateway/core/http/route.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -17,7 +18,6 @@ struct call {
 	enum method method;
 	struct route route;
 	struct verdict verdict;
-	const char *forward;
 };
 
 static bool header_is_absent(
@@ -48,8 +48,8 @@ static void call_route(
 	if (!target_read(a, span_of(q->target), &target, &why))
 		return;
 	route_find(route_table_new(a, c), &target, &ret->route);
-	if (ret->route.path)
-		ret->forward = route_forward(a, &ret->route, target.query).at;
+	if (ret->verdict.operation)
+		verdict_set_forward(a, c, &ret->route, target.query, &ret->verdict);
 }
 
 static bool call_is_hidden(const struct call *call)
@@ -90,7 +90,6 @@ static void operation_add(struct explained x, const struct model_operation *op,
 
 	x.op = op;
 	x.compiled = compiled;
-	x.forward = x.forward ? x.forward : op->template;
 	json_set(a, entry, "settings", explained_lines(&x));
 	json_add(to, entry);
 }
@@ -152,7 +151,7 @@ struct json *toolkit_explain(struct arena *a, const struct toolkit_inputs *in,
 			.limits = q->limits,
 			.contract = c,
 			.api = c->apis,
-			.forward = call.forward };
+			.call = q->method ? &call.verdict : NULL };
 
 		while (!str_eq(x.api->base_path, x.m->base_path))
 			x.api++;

@@ -4,6 +4,7 @@
 #include "compiler/setting/security.h"
 #include "gateway/core/auth/claim_rule.h"
 #include "gateway/core/contract/login.h"
+#include "gateway/core/forward.h"
 #include "lib/api/apipolicy.h"
 #include "lib/api/limit/policies.h"
 #include "lib/base/arena.h"
@@ -342,6 +343,7 @@ static void others_add(const struct writer *w)
 static void backends_add(const struct writer *w)
 {
 	const struct contract *c = w->x->contract;
+	const struct verdict any_call = { .forward = span_of(w->x->op->template) };
 	const struct contract_endpoint *e;
 	const char *source;
 
@@ -361,8 +363,10 @@ static void backends_add(const struct writer *w)
 	for (size_t i = 0; i < e->n_urls; i++) {
 		const struct contract_target *t = &c->targets[e->targets[i]];
 		const struct model_target *written = w->x->op->production->targets.at[i];
-		const char *text = arena_printf(w->a, "%s://%s%s%s", t->tls ? "https" : "http",
-			t->authority, t->path, w->x->forward);
+		const struct span target =
+			verdict_backend_target(w->a, w->x->call ? w->x->call : &any_call, t);
+		const char *text = arena_printf(w->a, "%s://%s%.*s", t->tls ? "https" : "http",
+			t->authority, (int)target.n, target.at);
 
 		if (e->n_weights > 1)
 			text = arena_printf(w->a, "%s, weight %u", text, e->weights[i]);

@@ -4,6 +4,8 @@
 
 #include "compiler/openapi/model.h"
 
+struct verdict;
+
 struct explained {
 	struct model *m;
 	const struct model_operation *op;
@@ -12,7 +14,7 @@ struct explained {
 	const struct contract *contract; /* loaded */
 	const struct contract_api *api;
 	const struct contract_operation *compiled; /* NULL: the operation is hidden */
-	const char *forward;			   /* the path below the backend's own */
+	const struct verdict *call; /* NULL: the question is about the operation as a whole */
 };
 
 struct json *explained_lines(const struct explained *x);

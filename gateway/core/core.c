@@ -6,12 +6,12 @@
 #include "gateway/core/auth/claim_rule.h"
 #include "gateway/core/auth/jwt/jwks.h"
 #include "gateway/core/auth/jwt/token_cache.h"
-#include "gateway/core/auth/place.h"
 #include "gateway/core/auth/revoked.h"
 #include "gateway/core/contract/login.h"
 #include "gateway/core/cors.h"
 #include "gateway/core/decision.h"
 #include "gateway/core/fault.h"
+#include "gateway/core/forward.h"
 #include "gateway/core/http/header_rules.h"
 #include "gateway/core/http/reading.h"
 #include "gateway/core/http/settled.h"
@@ -369,11 +369,7 @@ static void forward(struct decision *d)
 	v->kind = VERDICT_FORWARD;
 	v->endpoint = &c->endpoints[i];
 	v->when = when_find(d, v->endpoint);
-	v->strip_auth = c->remove_auth_header && v->operation->secured;
-	v->forward = route_forward(d->a, &d->route,
-		v->strip_auth ? place_strip(d->a, c, v, KEY_IN_QUERY, d->target.query)
-			      : d->target.query);
-	v->is_base_path = d->route.is_base_path;
+	verdict_set_forward(d->a, c, &d->route, d->target.query, v);
 	if (v->api->forwards_token)
 		v->bearer = bearer_for_backend(d);
 	if (v->api->preserves_host)

@@ -1,6 +1,7 @@
 #include "gateway/nginx/proxy/upstream.h"
 
 #include "gateway/core/contract/endpoint.h"
+#include "gateway/core/forward.h"
 #include "gateway/nginx/body/body.h"
 #include "gateway/nginx/compat.h"
 #include "gateway/nginx/fetch/trust.h"
@@ -52,18 +53,13 @@ static void target_set(struct peer *p, size_t i)
 {
 	const struct contract_target *t = &p->apim->contract->targets[p->contract->targets[i]];
 	struct ctx *ctx = p->ctx;
-	struct span path = ctx->verdict.forward;
 
 	p->target = i;
 	p->tried |= UINT32_C(1) << i;
 	p->backend = &upstreams_of(p->apim)->backends[p->contract->targets[i]];
 	ctx->target = t;
-	if (*t->path) {
-		/* Do not add a trailing slash that neither the client nor the backend's URL has. */
-		path = span_from(path, ctx->verdict.is_base_path && !str_ends(t->url, "/"));
-		path = span_of(arena_printf(ctx->arena, "%s%.*s", t->path, (int)path.n, path.at));
-	}
-	compat_request_target_set(ctx->request, path);
+	compat_request_target_set(
+		ctx->request, verdict_backend_target(ctx->arena, &ctx->verdict, t));
 }
 
 static bool target_pick(struct peer *p)

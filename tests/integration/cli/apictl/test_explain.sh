@@ -105,6 +105,15 @@ test_a_call_without_an_operation_gets_the_reason() {
 	expect 'the gateway answers this call itself' of_files GET /health
 }
 
+test_the_url_is_the_one_that_the_backend_gets() {
+	cp -r "$TMP/api" "$TMP/root"
+	echo '  /: {get: {}}' >>"$TMP/root/orders.yaml"
+	sed -i '/^  basePath:/a\  tokenFrom: {query: token}' "$TMP/root/objects.yaml"
+	says 'backend | http://app:8000/v2 |' explain -f "$TMP/root" GET /orders
+	says 'backend | http://app:8000/v2/ |' explain -f "$TMP/root" GET /orders/
+	says 'backend | http://app:8000/v2?a=b |' explain -f "$TMP/root" GET '/orders?token=t&a=b'
+}
+
 test_without_a_call_all_operations_are_listed() {
 	says 'GET /orders/users/audit | hidden | - | -' of_files
 	same '/orders/debug /orders/status /orders/users/audit /orders/users/{id}' "$("$apictl" explain -f "$TMP/api" -o json | jq -r '.operations[].path' | xargs)"

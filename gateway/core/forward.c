@@ -1,0 +1,27 @@
+#include "gateway/core/forward.h"
+
+#include "gateway/core/auth/place.h"
+#include "gateway/core/http/route.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+
+void verdict_set_forward(struct arena *a, const struct contract *c, const struct route *route,
+	struct span query, struct verdict *v)
+{
+	v->strip_auth = c->remove_auth_header && v->operation->secured;
+	v->forward = route_forward(
+		a, route, v->strip_auth ? place_strip(a, c, v, KEY_IN_QUERY, query) : query);
+	v->is_base_path = route->is_base_path;
+}
+
+struct span verdict_backend_target(
+	struct arena *a, const struct verdict *v, const struct contract_target *t)
+{
+	struct span rest;
+
+	if (!*t->path)
+		return v->forward;
+	/* The target gets no slash that neither the client nor the backend's URL has. */
+	rest = span_from(v->forward, v->is_base_path && !str_ends(t->url, "/"));
+	return span_of(arena_printf(a, "%s%.*s", t->path, (int)rest.n, rest.at));
+}
