@@ -109,7 +109,8 @@ static struct json *document_get(struct arena *a, const struct source *s)
 	struct err why;
 
 	if (!pod_ask(scratch, &request, &response, &why))
-		return json_format(a, "{'error':%s}", why.msg);
+		return json_format(
+			a, "{'error':%s,'timedOut':%b}", why.msg, why.code == ERR_TIMEOUT);
 	if (response.body.overflow)
 		return json_format(a, "{'limit':%d}", MAX_DOCUMENT);
 	return json_format(a, "{'status':%d,'body':%s}", (int)response.status, response.body.ptr);

@@ -143,6 +143,30 @@ static const char *source_text(struct arena *a, const struct source *s)
 	return arena_printf(a, "GET %s of Service \"%s\"", s->path, s->name);
 }
 
+/* Returns the remedy for a response other than 200, or for a request that got none. */
+static const char *fetch_remedy(const struct world *w, const struct json *response)
+{
+	const int64_t status = json_get_int(response, "status", 0);
+
+	if (json_get_bool(response, "timedOut", false))
+		return arena_printf(w->arena,
+			"NetworkPolicies and a service mesh must admit api-svc in namespace %s, and the pod must respond in time",
+			w->system_ns);
+	if (status == 0)
+		return arena_printf(w->arena,
+			"the port must serve plain HTTP at the pod's address; a service mesh or NetworkPolicy may also reject api-svc in namespace %s",
+			w->system_ns);
+	if (status == 401 || status == 403)
+		return "api-svc sends no credentials, so let the service serve this path without a login";
+	if (status == 404 || status == 405)
+		return "enable the document in the service, or correct the path in the Service's annotation";
+	if (status / 100 == 3)
+		return "redirects are not followed, so annotate the final path, and serve it without a login or HTTPS";
+	if (status == 400 || status == 421 || status == 426)
+		return "the port must serve plain HTTP, and accept the Service's name as Host";
+	return "see the log of the service";
+}
+
 /* Reports a failed fetch and schedules a retry, because correcting a NetworkPolicy causes no
  * event. */
 static struct check failed_fetch_check(
@@ -153,15 +177,12 @@ static struct check failed_fetch_check(
 	const char *error = json_get_str(response, "error");
 	struct arena *a = w->arena;
 
-	return check_again(
-		check_failed(a, COND_DOCUMENT_FETCHED, REASON_FETCH_FAILED, PATIENCE_LATE,
-			"%s: %s; NetworkPolicies and a service mesh must admit plain HTTP from api-svc in namespace %s",
-			source_text(a, s),
-			error ? error
-			      : arena_printf(a,
-					"status %d, expected 200 without a login or a redirect",
-					(int)json_get_int(response, "status", 0)),
-			w->system_ns),
+	return check_again(check_failed(a, COND_DOCUMENT_FETCHED, REASON_FETCH_FAILED,
+				   PATIENCE_LATE, "%s: %s; %s", source_text(a, s),
+				   error ? error
+					 : arena_printf(a, "status %d",
+						   (int)json_get_int(response, "status", 0)),
+				   fetch_remedy(w, response)),
 		str_eq(before, REASON_FETCH_FAILED) ? RETRY_S : PLAN_POLL_S);
 }
 

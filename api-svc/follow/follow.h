@@ -18,7 +18,8 @@ void follow_read(struct inputs *in);
 void follow_need(const struct inputs *in, struct needs *n);
 
 /* Returns whether the service's effect has to fetch ret->url. The effect stores the result in
- * w->observed as "document": {"status", "body"}, or {"error"} if there was no response, or
+ * w->observed as "document": {"status", "body"}, or {"error", "timedOut"} if there was no response,
+ * or
  * {"limit"} with the size limit that the response exceeded. */
 bool follow_fetch_is_due(const struct world *w, struct source *ret);
 

@@ -84,22 +84,39 @@ static const char *pod_revision(struct arena *a, const struct json *pod)
 /* Resolves the Service's targetPort for a pod. Returns 0 if the pod has no port of that name. */
 static int64_t pod_port(const struct json *pod, const struct source *s)
 {
+	static const char *const lists[] = { "containers", "initContainers" };
 	int64_t number;
 
 	if (!json_is_str(s->target_port))
 		return json_int(s->target_port, &number) ? number : s->port;
-	json_foreach (container, json_path(pod, "spec", "containers", NULL))
-		json_foreach (port, json_get(container, "ports"))
-			if (str_eq(json_get_str(port, "name"), json_str(s->target_port)))
-				return json_get_int(port, "containerPort", 0);
+	for (size_t i = 0; i < ARRAY_LEN(lists); i++)
+		json_foreach (container, json_path(pod, "spec", lists[i], NULL)) {
+			/* An init container that keeps running is a sidecar. */
+			if (i > 0 && !str_eq(json_get_str(container, "restartPolicy"), "Always"))
+				continue;
+			json_foreach (port, json_get(container, "ports"))
+				if (str_eq(json_get_str(port, "name"), json_str(s->target_port)))
+					return json_get_int(port, "containerPort", 0);
+		}
 	return 0;
 }
 
 struct check source_choose_pod(const struct world *w, struct source *s)
 {
-	const struct vec pods = pods_ready(w, s->selector);
+	const struct vec ready = pods_ready(w, s->selector);
+	struct vec pods = { 0 };
 	const struct json *chosen;
 
+	/* Kubernetes sends no calls to a pod without the port, such as a worker with the same
+	 * labels. */
+	vec_foreach (void *, pod, &ready)
+		if (pod_port(pod, s) != 0)
+			vec_add(w->arena, &pods, pod);
+	if (pods.n == 0 && ready.n > 0)
+		return source_failure(w, s, REASON_INVALID_SERVICE,
+			arena_printf(w->arena,
+				"has the targetPort \"%s\", which no ready pod has; correct it, or see kubectl get pods -n %s -l %s",
+				json_str(s->target_port), w->root_ref.ns, s->selector));
 	if (pods.n == 0)
 		return source_failure(w, s, REASON_SERVICE_NOT_READY,
 			arena_printf(w->arena, "has no ready pod; see kubectl get pods -n %s -l %s",
@@ -112,13 +129,9 @@ struct check source_choose_pod(const struct world *w, struct source *s)
 				"selects pods on the host's network, which are never asked; put the document into a ConfigMap");
 		if (!str_eq(pod_revision(w->arena, pod), s->revision))
 			return source_failure(w, s, REASON_MIXED_REVISIONS,
-				"has ready pods of several revisions; its document is fetched when one remains");
+				"has ready pods of several revisions; its document is fetched when one remains. "
+				"If it also selects workers, narrow its selector or use a named targetPort");
 	}
-	if (pod_port(chosen, s) == 0)
-		return source_failure(w, s, REASON_INVALID_SERVICE,
-			arena_printf(w->arena,
-				"has the targetPort \"%s\", which its pods lack; correct it",
-				json_str(s->target_port)));
 	s->url = address_url(w->arena, json_get_str(json_get(chosen, "status"), "podIP"),
 		(int)pod_port(chosen, s), s->path);
 	return CHECK_NONE;

@@ -207,7 +207,7 @@ static void only_pods_of_a_consenting_service_are_asked(void **state UNUSED)
 		{ "/doc", "{'selector':{'app':'app','b':'c'},'ports':[{'port':8000}]}",
 			"has no ready pod" },
 		{ "/doc", "{'selector':{'app':'app'},'ports':[{'port':8000,'targetPort':'x'}]}",
-			"which its pods lack" },
+			"which no ready pod has" },
 	};
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct served *s = served_following(a, FIRST);
@@ -235,7 +235,7 @@ static void only_a_failed_fetch_is_repeated(void **state UNUSED)
 	struct served *s = served_following(a, FIRST);
 
 	assert_null(served_status(s, "requeue"));
-	pods.response = json_format(a, "{'error':'timed out'}");
+	pods.response = json_format(a, "{'error':'timed out','timedOut':true}");
 	pod_put(s, "one", "next", NULL);
 	served_reconcile(s);
 	served_says(s, "DocumentFetched", "timed out; NetworkPolicies and a service mesh");
@@ -290,6 +290,42 @@ static void wrong_fields_are_named(void **state UNUSED)
 	}
 }
 
+static void only_pods_with_the_named_port_count(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_following(a, FIRST);
+
+	pod_put(s, "worker", "workers",
+		"'spec':{'containers':[{}],'initContainers':[{'ports':[{'name':'web','containerPort':1}]}]}");
+	release(s, FIRST);
+	served_says(s, "DocumentFetched", "True Fetched");
+	pod_put(s, "one", "proxied",
+		"'spec':{'containers':[{}],'initContainers':[{'restartPolicy':'Always','ports':[{'name':'web','containerPort':81}]}]}");
+	served_reconcile(s);
+	assert_string_equal(pods.url, "http://192.0.2.1:81/doc");
+}
+
+static void the_remedy_for_a_failed_fetch_fits_its_cause(void **state UNUSED)
+{
+	static const char *const cases[][2] = {
+		{ "{'status':401}", "status 401; api-svc sends no credentials" },
+		{ "{'status':404}", "status 404; enable the document" },
+		{ "{'status':302}", "status 302; redirects are not followed" },
+		{ "{'status':400}", "status 400; the port must serve plain HTTP" },
+		{ "{'status':500}", "status 500; see the log" },
+		{ "{'error':'empty reply'}", "empty reply; the port must serve plain HTTP" },
+	};
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_following(a, FIRST);
+
+	pod_put(s, "one", "next", NULL);
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		pods.response = json_format(a, cases[i][0]);
+		served_reconcile(s);
+		served_says(s, "DocumentFetched", cases[i][1]);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -303,6 +339,8 @@ int main(void)
 		cmocka_unit_test(a_rollback_holds_releases_back),
 		cmocka_unit_test(many_releases_leave_no_more_objects),
 		cmocka_unit_test(wrong_fields_are_named),
+		cmocka_unit_test(only_pods_with_the_named_port_count),
+		cmocka_unit_test(the_remedy_for_a_failed_fetch_fits_its_cause),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
