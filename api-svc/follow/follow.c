@@ -1,5 +1,6 @@
 #include "api-svc/follow/follow.h"
 
+#include "api-svc/follow/breaking.h"
 #include "api-svc/follow/response.h"
 #include "api-svc/inputs/definitions.h"
 #include "api-svc/inputs/inputs.h"
@@ -17,6 +18,7 @@
 #define ENTRY "openapi.json"
 #define ANNOTATION_SOURCE "apim.wso2.com/source-hash"
 #define ANNOTATION_PORT "apim.wso2.com/service-port"
+#define ANNOTATION_PREFIX "apim.wso2.com/path-prefix"
 
 enum {
 	MAX_PLAIN = 256 * 1024,
@@ -192,10 +194,15 @@ static const char *document_store(
 {
 	struct arena *a = p->arena;
 	struct err err;
-	const char *text = response_document(a, body, stored_bytes(p->world), &err);
-	const char *errors = text ? definitions_try(in, text) : arena_dup(a, err.msg);
+	struct fetched fetched;
+
+	if (!response_read(a, body, stored_bytes(p->world), &fetched, &err))
+		return arena_dup(a, err.msg);
+	const char *text = fetched.text;
+	const char *errors = definitions_try(in, text);
 	struct span bytes = span_of(text);
 	const bool is_packed = bytes.n > MAX_PLAIN;
+	struct json *annotations = json_object(a);
 
 	if (errors)
 		return errors;
@@ -203,14 +210,17 @@ static const char *document_store(
 		bytes.at = gzip_pack(a, text, bytes.n, &bytes.n);
 	if (bytes.n > MAX_STORED)
 		return "the document does not fit into a ConfigMap even when compressed; leave out examples";
+	json_set_str(a, annotations, ANNOTATION_CREATED_BY, CREATED_BY_OPERATOR);
+	json_set_str(a, annotations, ANNOTATION_SOURCE, source_hash(a, s, bytes));
+	json_set_str(a, annotations, ANNOTATION_PORT, arena_printf(a, "%lld", (long long)s->port));
+	json_set_str(a, annotations, ANNOTATION_PREFIX, fetched.path_prefix);
+	json_set_str(a, annotations, ANNOTATION_COMPARISON,
+		breaking_compare(in, stored_map(p->world), stored_bytes(p->world), &fetched));
 	plan_apply(p,
 		json_format(a,
-			"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'name':%s,'annotations':{%s:%s,%s:%s,%s:%s}},"
+			"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'name':%s,'annotations':%j},"
 			"%s:{'" ENTRY "':%s}}",
-			stored_name(p->world), ANNOTATION_CREATED_BY, CREATED_BY_OPERATOR,
-			ANNOTATION_SOURCE, source_hash(a, s, bytes), ANNOTATION_PORT,
-			arena_printf(a, "%lld", (long long)s->port),
-			is_packed ? "binaryData" : "data",
+			stored_name(p->world), annotations, is_packed ? "binaryData" : "data",
 			is_packed ? base64_encode(a, bytes.at, bytes.n) : text),
 		PLAN_UNOWNED);
 	return NULL;
@@ -238,6 +248,25 @@ static struct check response_apply(struct plan *p, const struct inputs *in, cons
 		"the document of Service \"%s\" is being stored", s->name);
 }
 
+/* Returns a warning if the backend probably lacks the service's path prefix, and otherwise `ok`. */
+static struct check prefix_check(const struct world *w, const struct source *s, struct check ok)
+{
+	const char *prefix = meta_annotation(stored_map(w), ANNOTATION_PREFIX);
+	const struct json *spec = json_get(w->root, "spec");
+
+	if (!prefix || json_len(json_get(spec, "backends")) > 0)
+		return ok;
+	/* A service may know the base path under which the gateway publishes it, as FastAPI's
+	 * root_path. */
+	if (str_eq(prefix, json_get_str(spec, "basePath")) && !str_starts(s->path, prefix))
+		return ok;
+	return check_failed(w->arena, COND_DOCUMENT_FETCHED, REASON_PATH_PREFIX_DROPPED,
+		PATIENCE_NONE,
+		"the document of Service \"%s\" has the path prefix %.256s, but calls are forwarded without it; "
+		"set spec.backends to [{url: \"http://%s:%lld%.256s\"}], or to that URL without the path if the service expects none",
+		s->name, prefix, s->name, (long long)s->port, prefix);
+}
+
 void follow_apply(struct plan *p, struct inputs *in)
 {
 	struct source s;
@@ -248,7 +277,10 @@ void follow_apply(struct plan *p, struct inputs *in)
 	c = stored_check(p->world, in->api.from_service, &s);
 	if (!c.type)
 		c = response_apply(p, in, &s);
-	plan_check(p, c);
+	plan_check(p, c.state == CHECK_OK ? prefix_check(p->world, &s, c) : c);
+	/* While a new document is being stored, the result for the old one is obsolete. */
+	if (c.state != CHECK_PROGRESSING)
+		breaking_report(p, stored_map(p->world));
 	if (stored_map(p->world) || c.state != CHECK_FAILED)
 		return;
 	if (c.patience == PATIENCE_NONE)

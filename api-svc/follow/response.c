@@ -7,6 +7,10 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
+enum {
+	MAX_PREFIX = 256,
+};
+
 static const char *setting_remedy(struct arena *a, const char *extension, bool is_root)
 {
 	struct model m = { 0 };
@@ -72,8 +76,24 @@ static void servers_remove(const struct json *root)
 	}
 }
 
-const char *response_document(
-	struct arena *a, const char *body, struct span stored, struct err *err)
+/* Returns the path of the first server without a final slash, or NULL if it has none. */
+static const char *path_prefix(struct arena *a, const struct json *root)
+{
+	const char *url = json_get_str(json_first(json_get(root, "servers")), "url");
+	const char *host = url ? strstr(url, "//") : NULL;
+	struct span path = span_of(url ? url : json_get_str(root, "basePath"));
+
+	if (host)
+		path = span_of(strchr(host + 2, '/'));
+	if (str_ends(path.at, "/"))
+		path.n--;
+	return path.n > 0 && path.n <= MAX_PREFIX && *path.at == '/'
+		       ? arena_dupn(a, path.at, path.n)
+		       : NULL;
+}
+
+bool response_read(
+	struct arena *a, const char *body, struct span stored, struct fetched *ret, struct err *err)
 {
 	AUTO(arena_auto) struct arena *scratch = arena_new();
 	struct toolkit_document fetched = { .text = body, .n = strlen(body) };
@@ -86,14 +106,17 @@ const char *response_document(
 		err_set(err, ERR_INVALID,
 			"the response is not an OpenAPI document with paths, in JSON or YAML; correct the "
 			"service, or the path in its annotation");
-		return NULL;
+		return false;
 	}
 	if (!settings_are_absent(scratch, fetched.root, true, err))
-		return NULL;
+		return false;
+	*ret = (struct fetched){ .path_prefix = path_prefix(a, fetched.root) };
 	servers_remove(fetched.root);
-	/* Compare hashes, because json_equal takes twice as long for each level of nesting. */
+	ret->sha256 = arena_dup(a, json_sha256(scratch, fetched.root));
 	if (stored.n > 0 && toolkit_parse(scratch, &before, &ignored) &&
-		str_eq(json_sha256(scratch, before.root), json_sha256(scratch, fetched.root)))
-		return document_text(a, &before, err);
-	return document_text(a, &fetched, err);
+		json_get(before.root, "paths"))
+		ret->stored_sha256 = arena_dup(a, json_sha256(scratch, before.root));
+	ret->text =
+		document_text(a, str_eq(ret->sha256, ret->stored_sha256) ? &before : &fetched, err);
+	return ret->text != NULL;
 }

@@ -8,10 +8,16 @@
 struct arena;
 struct err;
 
-/* Returns the document as JSON without its servers, or the text of `stored` if that is equal.
- * Returns NULL if the document has an extension for a setting, or if the body is not a document, in
- * which case the error quotes none of it. */
-const char *response_document(
-	struct arena *a, const char *body, struct span stored, struct err *err) MUST_CHECK;
+struct fetched {
+	const char *text; /* JSON without the servers; the stored text if the documents are equal */
+	const char *sha256;
+	const char *stored_sha256; /* NULL: no document is stored */
+	const char *path_prefix;   /* of the server that the document named, or NULL */
+};
+
+/* Reads the body as a document. Fails if it is none, without quoting it, or if it has an extension
+ * for a setting. */
+bool response_read(struct arena *a, const char *body, struct span stored, struct fetched *ret,
+	struct err *err) MUST_CHECK;
 
 #endif

@@ -213,10 +213,11 @@ void definitions_read(struct inputs *in)
 		in->scan.n_documents == 1 ? in->scan.documents[0].mode : NULL, &in->findings);
 }
 
-const char *definitions_try(const struct inputs *in, const char *text)
+/* Parses the text as the API's only document. Returns NULL while an overlay is missing. */
+static const struct parsed *text_parse(struct arena *a, const struct inputs *in, struct span text,
+	void (*scan)(struct arena *, const struct toolkit_inputs *, struct toolkit_scan *))
 {
-	AUTO(arena_auto) struct arena *a = arena_new();
-	struct definition d = { in->api.definitions.at[0], MERGED_ENTRY, text, strlen(text) };
+	struct definition d = { in->api.definitions.at[0], MERGED_ENTRY, text.at, text.n };
 	struct inputs trial = { .world = in->world,
 		.arena = a,
 		.ns = in->ns,
@@ -224,12 +225,33 @@ const char *definitions_try(const struct inputs *in, const char *text)
 		.conf = in->conf,
 		.definitions = &d,
 		.n_documents = 1 };
-	const struct parsed *parsed;
 
-	/* A missing overlay may correct the document, and nothing is built until it exists. */
-	if (!overlays_are_found(&trial))
+	return overlays_are_found(&trial) ? parse_documents(a, &trial, scan) : NULL;
+}
+
+bool definitions_with_text(
+	struct arena *a, const struct inputs *in, struct span text, struct toolkit_inputs *ret)
+{
+	const struct parsed *parsed = text_parse(a, in, text, toolkit_scan);
+
+	if (!parsed || parsed->error)
+		return false;
+	*ret = (struct toolkit_inputs){ .documents = parsed->documents,
+		.n_documents = 1,
+		.securities = in->securities,
+		.n_securities = in->n_securities,
+		.fields = parsed->scan.fields };
+	return true;
+}
+
+const char *definitions_try(const struct inputs *in, const char *text)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const struct parsed *parsed = text_parse(a, in, span_of(text), toolkit_check_inputs);
+
+	/* The overlay may correct the document. Until it exists, nothing is built. */
+	if (!parsed)
 		return NULL;
-	parsed = parse_documents(a, &trial, toolkit_check_inputs);
 	if (parsed->error || parsed->scan.diagnostics.errors == 0)
 		return arena_dup(in->arena, parsed->error);
 	/* Drop the locations, because no ConfigMap has this text. */

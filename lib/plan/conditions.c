@@ -56,6 +56,13 @@ static const struct condition_rule api[] = {
 	/* A canary of the service may last for days. */
 	{ COND_DOCUMENT_FETCHED, REASON_MIXED_REVISIONS, .role = ROLE_ADVISORY, .flags = SHOW_PENDING,
 	  .failed_status = "Unknown", .title = "fetch" },
+	{ COND_DOCUMENT_FETCHED, REASON_PATH_PREFIX_DROPPED, .role = ROLE_ADVISORY, .event = EVENT_ON_REASON,
+	  .flags = SHOW_PROBLEM | SHOW_WARNING, .failed_status = "True", .title = "fetch" },
+	/* A breaking release may be intended, so it fails no pipeline with --strict. */
+	{ COND_BREAKING_CHANGES, .role = ROLE_ADVISORY, .event = EVENT_ON_MESSAGE, .failed_status = "True",
+	  .title = "breaking" },
+	{ COND_BREAKING_CHANGES, REASON_NOT_COMPARED, .role = ROLE_ADVISORY, .event = EVENT_ON_REASON,
+	  .failed_status = "Unknown", .title = "compared" },
 	/* Many clusters never assign an address. */
 	{ COND_EXPOSED, REASON_ADDRESS_PENDING, .role = ROLE_ADVISORY,
 	  .flags = SHOW_PROBLEM | SHOW_PENDING | SHOW_OBSTACLE },

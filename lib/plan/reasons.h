@@ -22,7 +22,8 @@
 #define COND_IMAGE_OUTDATED "ImageOutdated"	      /* True or absent */
 #define COND_DEFAULT_SECURITY "DefaultSecurity"	      /* True or absent */
 #define COND_ROLLED_BACK "RolledBack"		      /* True or absent */
-#define COND_POLICY_APPLIED "PolicyApplied"	/* absent unless an APIPolicy selects the API */
+#define COND_POLICY_APPLIED "PolicyApplied" /* absent unless an APIPolicy selects the API */
+#define COND_BREAKING_CHANGES "BreakingChanges"
 #define COND_DOCUMENT_FETCHED "DocumentFetched" /* only with spec.definition.fromService */
 #define COND_READY "Ready"
 #define COND_RECONCILING "Reconciling" /* kstatus */
@@ -52,6 +53,9 @@
 #define REASON_INVALID_API_POLICY "InvalidApiPolicy"
 /* DocumentFetched */
 #define REASON_FETCHED "Fetched"
+#define REASON_PATH_PREFIX_DROPPED "PathPrefixDropped"
+#define REASON_BREAKING_RELEASE "BreakingRelease"
+#define REASON_NOT_COMPARED "NotCompared"
 #define REASON_INVALID_SERVICE "InvalidService"
 #define REASON_SERVICE_NOT_READY "ServiceNotReady"
 #define REASON_MIXED_REVISIONS "MixedRevisions"

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "api-svc/follow/breaking.h"
 #include "builder-svc/kaniko/job.h"
 #include "lib/api/build.h"
 #include "lib/api/portal.h"
@@ -302,6 +303,8 @@ static struct json *plain_metadata(struct arena *a, const struct json *object)
 	json_remove(notes, ANNOTATION_GENERATION);
 	/* How the image came to be depends on what happened before. */
 	json_remove(notes, "apim.wso2.com/build-result");
+	/* So does the release with which a fetched document was compared. */
+	json_remove(notes, ANNOTATION_COMPARISON);
 	return meta;
 }
 
@@ -320,6 +323,7 @@ static struct json *plain_conditions(struct arena *a, const struct json *root)
 		}
 		json_set(a, list, json_get_str(c, "type"), copy);
 	}
+	json_remove(list, COND_BREAKING_CHANGES);
 	return list;
 }
 

@@ -100,6 +100,8 @@ static const struct flag_row rows[] = {
 	{ "timeout", 0, NUMBER(timeout), DURATION,
 		"how long to wait, as 90, 90s or 2m; default 10m" },
 	{ "strict", 0, YES(strict), "fail also on a warning; a wait also needs an address" },
+	{ "fail-on-breaking", 0, YES(fail_on_breaking),
+		"fail if the last release of a followed service breaks callers" },
 	{ "dry-run", 0, YES(dry_run), "show what would change, and change nothing" },
 	{ "wait", 0, YES(wait), "end when the change is rolled out or refused" },
 

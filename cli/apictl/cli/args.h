@@ -97,6 +97,7 @@ struct args {
 	bool follow;
 	bool dry_run;
 	bool strict;
+	bool fail_on_breaking;
 
 	const char *document; /* of learn */
 

@@ -117,7 +117,7 @@ const struct command commands[] = {
 		.run = wait_run,
 		.cluster = true,
 		.reports = true,
-		.flags = "name namespace timeout output strict",
+		.flags = "name namespace timeout output strict fail-on-breaking",
 		.required = "name",
 		.arguments = "NAME [--timeout=DURATION] [--strict] [-o json]",
 		.about = "wait until the last change of an API is rolled out or refused",

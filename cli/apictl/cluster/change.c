@@ -39,7 +39,7 @@ bool change_run(struct cli *cli, command_fn *run, const struct args *args, struc
 		cli->changes = json_array(a);
 	}
 	ok = run(cli, args, err) &&
-	     (!args->wait || wait_for(cli, args->name, change_goal(run, args), args->timeout, err));
+	     (!args->wait || wait_for(cli, args, change_goal(run, args), err));
 	if (ok && args->dry_run)
 		cli_print(cli, "dry run: nothing was changed");
 	if (!cli->report || cli->is_misused)

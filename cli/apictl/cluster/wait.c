@@ -27,6 +27,7 @@ struct outcome {
 	const struct json *api;	    /* NULL if the API is deleted */
 	struct vec warnings;	    /* const struct json *: each has a reason and a message */
 	bool is_warned;		    /* refused only for a warning: the change is live */
+	bool is_breaking;	    /* refused only by --fail-on-breaking */
 	struct freshness freshness; /* empty unless it was checked */
 };
 
@@ -183,6 +184,28 @@ static bool rollout_poll(struct cli *cli, const char *name, enum wait_goal goal,
 	return true;
 }
 
+/* For --fail-on-breaking: waits for the document of the present release, and refuses a breaking
+ * one. That does not wait for the gateway's rollout, because callers are failing already. */
+static bool release_poll(struct cli *cli, struct outcome *o, struct err *err)
+{
+	const struct json *fetched = api_condition(o->api, COND_DOCUMENT_FETCHED);
+	const struct json *breaking = api_condition(o->api, COND_BREAKING_CHANGES);
+
+	if (fetched && !str_eq(json_get_str(fetched, "status"), "True")) {
+		if (str_eq(o->state, "ready"))
+			outcome_set(o, "timeout", fetched);
+		return true;
+	}
+	if (!breaking)
+		return true;
+	if (!freshness_check(cli, o->api, &o->freshness, err))
+		return false;
+	o->is_breaking = o->freshness.unseen.kind == KIND_NONE;
+	if (o->is_breaking || str_eq(o->state, "ready"))
+		outcome_set(o, o->is_breaking ? "refused" : "timeout", breaking);
+	return true;
+}
+
 static bool deletion_poll(struct cli *cli, const char *name, struct outcome *ret, struct err *err)
 {
 	static const enum kind kinds[] = { KIND_SERVICE, KIND_DEPLOYMENT, KIND_API };
@@ -243,10 +266,10 @@ static void problem_print_once(struct last_problem *last, const char *problem)
 		(void)fprintf(stderr, "waiting: %s\n", problem);
 }
 
-bool wait_for(
-	struct cli *cli, const char *name, enum wait_goal goal, int64_t timeout_s, struct err *err)
+bool wait_for(struct cli *cli, const struct args *args, enum wait_goal goal, struct err *err)
 {
-	const int64_t seconds = timeout_s < 0 ? DEFAULT_TIMEOUT_S : timeout_s;
+	const char *name = args->name;
+	const int64_t seconds = args->timeout < 0 ? DEFAULT_TIMEOUT_S : args->timeout;
 	const time_t end = time(NULL) + seconds;
 	struct last_problem last = { .polls = 0 };
 
@@ -261,12 +284,17 @@ bool wait_for(
 		if (goal == WAIT_DELETION ? !deletion_poll(&poll, name, &o, err)
 					  : !rollout_poll(&poll, name, goal, is_last, &o, err))
 			return false;
+		if (args->fail_on_breaking && !release_poll(&poll, &o, err))
+			return false;
 		if (str_eq(o.state, "timeout") && !is_last) {
 			problem_print_once(&last, o.problem);
 			cli->pause(POLL_MS);
 			continue;
 		}
 		outcome_print(cli, cli->arena, name, &o);
+		if (o.is_breaking)
+			return err_set(
+				err, ERR_INVALID, "api \"%s\" (%s): %s", name, o.reason, o.message);
 		if (str_eq(o.state, "refused"))
 			return err_set(err, ERR_INVALID,
 				"the last change of api \"%s\" %s (%s): %s", name,
@@ -281,8 +309,9 @@ bool wait_for(
 
 bool wait_run(struct cli *cli, const struct args *args, struct err *err)
 {
-	const char *name = args->name + (str_starts(args->name, "api/") ? strlen("api/") : 0);
+	struct args own = *args;
 
-	return api_name_check(name, err) &&
-	       wait_for(cli, name, args->strict ? WAIT_STRICT : WAIT_EDIT, args->timeout, err);
+	own.name += str_starts(own.name, "api/") ? strlen("api/") : 0;
+	return api_name_check(own.name, err) &&
+	       wait_for(cli, &own, args->strict ? WAIT_STRICT : WAIT_EDIT, err);
 }

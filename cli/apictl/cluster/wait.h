@@ -3,10 +3,10 @@
 #define CLI_APICTL_CLUSTER_WAIT_H
 
 #include <stdbool.h>
-#include <stdint.h>
 
 #include "lib/base/attr.h"
 
+struct args;
 struct cli;
 struct err;
 
@@ -17,9 +17,9 @@ enum wait_goal {
 	WAIT_DELETION, /* the API and its gateway's Deployment and Service are gone */
 };
 
-/* Waits for the goal, and returns whether it was reached. Prints the result, or adds it to
- * cli->report. A negative timeout_s selects the default. */
-bool wait_for(struct cli *cli, const char *name, enum wait_goal goal, int64_t timeout_s,
-	struct err *err) MUST_CHECK;
+/* Waits for the API of args->name, and prints the result or adds it to cli->report. Returns false
+ * unless the goal is reached within args->timeout. */
+bool wait_for(
+	struct cli *cli, const struct args *args, enum wait_goal goal, struct err *err) MUST_CHECK;
 
 #endif

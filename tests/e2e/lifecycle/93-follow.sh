@@ -38,11 +38,12 @@ spec:
   selector: {app: orders-app}
   ports: [{port: 8000, targetPort: web}]
 END
-settings='"basePath": "/shop", "publishedVersion": "v1", "security": ["default-security-jwt"], "operations": [{"match": "GET /status", "open": true}]'
+settings='"basePath": "/shop", "publishedVersion": "v1", "security": ["default-security-jwt"], "operations": [{"match": "GET /status", "open": true},
+  {"match": "GET /refunds", "optional": true, "timeoutSeconds": 20}]'
 api orders "{$settings, \"definition\": {\"fromService\": \"orders-app\"}}"
 
 rolled_out() { k rollout status deployment/orders-app --timeout="${PATIENCE}s"; }
-settled() { "$B/bin/apictl" wait "api/$1" --namespace "$NS" --timeout "$PATIENCE"; }
+settled() { "$B/bin/apictl" wait "api/$1" --namespace "$NS" --timeout "$PATIENCE" --fail-on-breaking; }
 fetched() { k get configmap orders-fetched -o 'jsonpath={.data.openapi\.json}'; }
 # step COMMAND…: kubectl changes the service. heard PATTERN: the names of the events since then match.
 step() {
@@ -95,6 +96,7 @@ now "apictl wait covers the gateway's rollback" settled orders
 same "the first image is back" "$first" "$(digest orders)"
 within 30 "a subscriber sees the problem end, and the rollout" heard 'api.resolved.*deploy.ready'
 now "nothing was built for it" lacks build.started heard .
+now "the return to the preceding document is no breaking release" lacks api.breaking heard .
 no_request_failed "no call failed"
 
 k delete api orders >/dev/null

@@ -75,12 +75,33 @@ test_3_a_bad_response_is_a_problem_with_events() {
 	tests/event_schemas.py <"$TMP/events"
 }
 
-test_4_a_misspelt_backend_is_an_event() {
+test_4_a_breaking_release_fails_a_pipeline_until_it_is_rolled_back() {
+	reason() { { apictl wait api/orders -o json "$@" || true; } | jq -r '"\(.state) \(.reason)"'; }
+	reported() { problems . && same "$1" "$(grep -c 'api.breaking.*/third.get: was removed' "$TMP/events")"; }
+	local attempt
+	for attempt in 1 2; do
+		document /fourth
+		release "1$attempt"
+		same 'refused BreakingRelease' "$(reason --fail-on-breaking --timeout "$PATIENCE")"
+		eventually reported "$attempt"
+		eventually requested /fourth
+		reason --strict --timeout 0 | grep ^timeout
+		document /third
+		release "2$attempt"
+		reason --fail-on-breaking --timeout 0 | grep ^timeout
+		eventually requested /third
+		eventually condition api orders DocumentFetched True Fetched
+		same '' "$(k get api orders -o 'jsonpath={.status.conditions[?(@.type=="BreakingChanges")]}')"
+	done
+	tests/event_schemas.py <"$TMP/events"
+}
+
+test_5_a_misspelt_backend_is_an_event() {
 	apictl update api orders --backend=http://ap:8000
 	eventually problems 'problem:ServiceNotFound$'
 }
 
-test_5_apictl_changes_between_a_service_and_a_url() {
+test_6_apictl_changes_between_a_service_and_a_url() {
 	fails apictl update api orders "--from-file=http://127.0.0.1:$port/doc"
 	expect_failure 1 "error: http://127.0.0.1:$port/absent returned status 404 instead of the document: check the URL" \
 		apictl add api orders --override "--from-file=http://127.0.0.1:$port/absent"
@@ -91,7 +112,7 @@ test_5_apictl_changes_between_a_service_and_a_url() {
 	eventually condition api orders DocumentFetched True Fetched
 }
 
-test_6_document_and_watch_go_with_the_api() {
+test_7_document_and_watch_go_with_the_api() {
 	k delete api orders
 	eventually gone configmap orders-fetched
 	eventually watches 0

@@ -326,6 +326,82 @@ static void the_remedy_for_a_failed_fetch_fits_its_cause(void **state UNUSED)
 	}
 }
 
+#define WITH_Y DOCUMENT("paths: {/x: {get: {}}, /y: {get: {}}}")
+#define ONLY_Y DOCUMENT("paths: {/y: {get: {}}}")
+
+static void each_breaking_release_is_reported_once(void **state UNUSED)
+{
+	static const struct {
+		const char *document;
+		bool breaks;
+	} releases[] = {
+		{ WITH_Y, false },
+		{ WITH_Y, false },
+		{ FIRST, false }, /* a rollback, although it removes /y */
+		{ ONLY_Y, true },
+		{ FIRST, false },
+		{ ONLY_Y, true }, /* the second attempt */
+		{ ONLY_Y, false },
+	};
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_following(a, FIRST);
+	unsigned int events = 0;
+
+	for (size_t i = 0; i < ARRAY_LEN(releases); i++) {
+		release(s, releases[i].document);
+		pod_put(s, "starting", "other", "'status':{'conditions':[]}");
+		served_reconcile(s);
+		served_says(s, "Ready", "True");
+		assert_null(served_status(s, "problem"));
+		if (releases[i].breaks)
+			served_says(s, "BreakingChanges",
+				"True BreakingRelease: the last release of the service breaks callers: paths./x.get: was removed");
+		else
+			served_assert_lacks(s, served_status(s, "conditions"), "BreakingChanges");
+		events += releases[i].breaks;
+		assert_int_equal(memory_published(&s->memory, "evt.api.breaking"), events);
+	}
+}
+
+static void releases_are_compared_under_the_rules_of_the_api(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_following(a, FIRST);
+
+	served_spec(s,
+		"{'operations':[{'match':'GET /x','optional':true,'hidden':true},{'match':'GET /y','open':true}]}");
+	release(s, ONLY_Y);
+	served_says(s, "Ready", "True");
+	served_assert_lacks(s, served_status(s, "conditions"), "BreakingChanges");
+	release(s, "{swagger: '2.0', info: {title: t, version: v1}, paths: {/y: {get: {}}}}");
+	served_says(s, "Ready", "True");
+	served_says(s, "BreakingChanges", "Unknown NotCompared");
+	assert_int_equal(memory_published(&s->memory, "evt.api.breaking"), 0);
+}
+
+static void a_dropped_path_prefix_is_a_warning(void **state UNUSED)
+{
+	static const char *const cases[][2] = {
+		{ "http://app:8000/shop/", "[{url: \"http://app:8000/shop\"}]" },
+		{ "http://app:8000/", "True Fetched" },
+		{ "http://app:8000", "True Fetched" },
+		{ "/s", "True Fetched" },
+		{ "/shop", "True PathPrefixDropped" },
+	};
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_following(a, FIRST);
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		release(s, arena_printf(a, DOCUMENT("servers: [url: '%s'], paths: {/x: {get: {}}}"),
+				   cases[i][0]));
+		served_says(s, "DocumentFetched", cases[i][1]);
+		served_says(s, "Ready", "True");
+	}
+	served_spec(s, "{'backends':[{'url':'http://app:8000/shop'}]}");
+	served_settle(s);
+	served_says(s, "DocumentFetched", "True Fetched");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -341,6 +417,9 @@ int main(void)
 		cmocka_unit_test(wrong_fields_are_named),
 		cmocka_unit_test(only_pods_with_the_named_port_count),
 		cmocka_unit_test(the_remedy_for_a_failed_fetch_fits_its_cause),
+		cmocka_unit_test(each_breaking_release_is_reported_once),
+		cmocka_unit_test(releases_are_compared_under_the_rules_of_the_api),
+		cmocka_unit_test(a_dropped_path_prefix_is_a_warning),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,5 +1,6 @@
 #include <unistd.h>
 
+#include "cli/apictl/cli/args.h"
 #include "cli/apictl/cli/cli.h"
 #include "cli/apictl/cluster/wait.h"
 #include "lib/base/arena.h"
@@ -51,7 +52,7 @@ static void each_lasting_problem_is_printed_once_on_standard_error(void **state 
 	cli.kube = memory_kube(&memory);
 	cli.out = fmemopen(output, sizeof(output) - 1, "w");
 	assert_true(dup2(fileno(file), STDERR_FILENO) >= 0);
-	ok = wait_for(&cli, "store", WAIT_EDIT, 60, &err);
+	ok = wait_for(&cli, &(struct args){ .name = "store", .timeout = 60 }, WAIT_EDIT, &err);
 	assert_true(dup2(saved, STDERR_FILENO) >= 0);
 	assert_true(pread(fileno(file), errors, sizeof(errors) - 1, 0) >= 0);
 	(void)close(saved);

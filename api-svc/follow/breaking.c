@@ -1,0 +1,97 @@
+#include "api-svc/follow/breaking.h"
+
+#include "api-svc/follow/response.h"
+#include "api-svc/inputs/definitions.h"
+#include "api-svc/inputs/diagnostics.h"
+#include "api-svc/inputs/inputs.h"
+#include "compiler/diff/diff.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/plan.h"
+#include "lib/plan/reasons.h"
+#include "lib/plan/world.h"
+
+enum {
+	MAX_COMPARISON_BYTES = 64 * 1024 * 1024,
+};
+
+static const struct json *annotation_read(struct arena *a, const struct json *config_map)
+{
+	const char *text = meta_annotation(config_map, ANNOTATION_COMPARISON);
+	struct err ignored;
+
+	return text ? json_parse(a, text, strlen(text), &ignored) : NULL;
+}
+
+/* Returns the condition's message and sets its reason, or returns NULL if nothing breaks. */
+static const char *changes_find(
+	const struct inputs *in, struct span stored, const char *text, const char **ret_reason)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct toolkit_inputs before, after;
+	struct toolkit_diagnostics found = { 0 };
+
+	*ret_reason = REASON_NOT_COMPARED;
+	if (!definitions_with_text(a, in, stored, &before) ||
+		!definitions_with_text(a, in, span_of(text), &after))
+		return "the API's overlays cannot be applied to both documents; review the changes yourself";
+	toolkit_diff_release(a, &before, &after, MAX_COMPARISON_BYTES, &found);
+	vec_foreach (struct toolkit_diagnostic *, d, &found.list) {
+		if (d->severity == TOOLKIT_ERROR && !str_eq(d->code, REASON_NOT_COMPARED))
+			*ret_reason = REASON_BREAKING_RELEASE;
+		/* The lines are those of a text that the service's team never sees. */
+		d->document = "";
+		d->file = NULL;
+		d->line = 0;
+	}
+	return found.errors > 0 ? diagnostics_errors(in->arena, &found) : NULL;
+}
+
+const char *breaking_compare(const struct inputs *in, const struct json *config_map,
+	struct span stored, const struct fetched *fetched)
+{
+	struct arena *a = in->arena;
+	const char *previous = json_get_str(annotation_read(a, config_map), "previous");
+	const char *reason = NULL, *changes = NULL;
+	struct json *result = json_object(a);
+
+	if (str_eq(fetched->sha256, previous)) {
+		/* A second attempt at the release that was rolled back must be compared again. */
+		previous = NULL;
+	} else if (fetched->stored_sha256 && !str_eq(fetched->sha256, fetched->stored_sha256)) {
+		previous = fetched->stored_sha256;
+		changes = changes_find(in, stored, fetched->text, &reason);
+	}
+	json_set_str(a, result, "previous", previous);
+	if (changes) {
+		json_set_str(a, result, "reason", reason);
+		json_set_str(a, result, "message", utf8_repair(a, changes));
+	}
+	return json_text(a, result);
+}
+
+void breaking_report(struct plan *p, const struct json *config_map)
+{
+	struct arena *a = p->arena;
+	const struct json *result = annotation_read(a, config_map);
+	const struct json *reported = status_condition(p->world->root, COND_BREAKING_CHANGES);
+	const bool breaks = str_eq(json_get_str(result, "reason"), REASON_BREAKING_RELEASE);
+	struct check c;
+
+	if (!json_get_str(result, "message"))
+		return;
+	c = check_failed(a, COND_BREAKING_CHANGES,
+		breaks ? REASON_BREAKING_RELEASE : REASON_NOT_COMPARED, PATIENCE_NONE,
+		"the last release of the service %s callers: %.2000s",
+		breaks ? "breaks" : "may break", json_get_str(result, "message"));
+	plan_check(p, c);
+	/* Without the version, a second attempt would be dropped as a repetition of the event. */
+	if (breaks && !str_eq(json_get_str(reported, "message"), c.message))
+		plan_cloud_event(p, "api.breaking",
+			json_format(a,
+				"{'reason':%s,'message':%s,'configMap':%s,'resourceVersion':%s}",
+				c.reason, c.message, ref_of(config_map).name,
+				meta_version(config_map)));
+}
