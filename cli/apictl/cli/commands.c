@@ -69,7 +69,8 @@ const struct command commands[] = {
 		.about =
 			"show whether an API is built, deployed and reachable, and what to do next",
 		.more = "Also shows missing throttling tiers, warnings about the document, and whether the portal\n"
-			"blocks calls. The exit status is 1 while a row needs action. Backend URLs are not tested.\n\n"
+			"blocks calls. The exit status is 1 while a row needs action.\n"
+			"A backend's Service without a ready pod gets a row too, but does not change the exit status.\n\n"
 			"  apictl status online-store\n  apictl status online-store -n shop",
 	},
 	{

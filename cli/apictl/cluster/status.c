@@ -2,6 +2,7 @@
  */
 #include "cli/apictl/cli/commands.h"
 #include "cli/apictl/cli/table.h"
+#include "cli/apictl/cluster/backends.h"
 #include "cli/apictl/cluster/freshness.h"
 #include "cli/apictl/cluster/portal_block.h"
 #include "cli/apictl/cluster/publish.h"
@@ -129,6 +130,17 @@ static void add_portal(
 				  lifecycle_name(blocked->state)));
 }
 
+static void add_backends(struct cli *cli, struct table *t, const struct json *api)
+{
+	const struct vec messages = backends_without_pods(cli, api);
+
+	vec_foreach (const char *, message, &messages) {
+		table_add(cli->arena, t, "backends");
+		table_add(cli->arena, t, "no");
+		table_add(cli->arena, t, message);
+	}
+}
+
 static void add_conditions(struct cli *cli, struct table *t, const struct json *api)
 {
 	const struct json *status = json_get(api, "status");
@@ -202,6 +214,7 @@ bool status_run(struct cli *cli, const struct args *args, struct err *err)
 	c = obstacle(api);
 	is_known = lock_find(cli, ref_of(api), &blocked, &unknown);
 	add_conditions(cli, &t, api);
+	add_backends(cli, &t, api);
 	add_portal(cli, &t, &blocked, is_known ? NULL : &unknown);
 	table_print(&t, cli->out);
 	if (c)

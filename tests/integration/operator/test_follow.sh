@@ -96,9 +96,12 @@ test_4_a_breaking_release_fails_a_pipeline_until_it_is_rolled_back() {
 	tests/event_schemas.py <"$TMP/events"
 }
 
-test_5_a_misspelt_backend_is_an_event() {
+test_5_a_misspelt_backend_is_an_event_and_one_without_pods_is_in_the_status() {
 	apictl update api orders --backend=http://ap:8000
 	eventually problems 'problem:ServiceNotFound$'
+	k create service clusterip ap --tcp=8000
+	has_no_pod() { { apictl status orders || true; } | grep 'Service "ap" has no ready pod'; }
+	eventually has_no_pod
 }
 
 test_6_apictl_changes_between_a_service_and_a_url() {

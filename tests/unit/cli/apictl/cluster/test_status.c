@@ -25,7 +25,7 @@ static bool status_listed(
 		arena_printf(a,
 			"{'apiVersion':'wso2.com/v1alpha1','kind':'API','metadata':{'name':'store','namespace':'shop'},"
 			"'status':{'observedGeneration':%d,'endpoint':'172.30.1.10','image':{'ref':'reg/store:v1'},"
-			"'conditions':%s}}",
+			"'backendHosts':['app.other.svc'],'conditions':%s}}",
 			observed, conditions));
 	memset(output, 0, sizeof(output));
 	cli.kube = memory_kube(&memory);
@@ -255,6 +255,36 @@ static void an_expired_certificate_fails_and_an_unreachable_gateway_does_not(voi
 		1));
 }
 
+static void a_backend_without_a_ready_pod_has_a_row_and_no_error(void **state UNUSED)
+{
+	static const char dead[] = ALL_YES
+		"backends    no    Service \"app\" has no ready pod; see kubectl describe service app -n other\n";
+	static const char *const cases[][3] = {
+		{ "ClusterIP", "", dead },
+		{ "ClusterIP", "{'conditions':{'ready':false}}", dead },
+		{ "ClusterIP", "{'conditions':{'ready':false}},{'conditions':{'ready':true}}",
+			ALL_YES },
+		{ "ClusterIP", "{}", ALL_YES },
+		{ "ExternalName", "", ALL_YES },
+	};
+	AUTO(arena_auto) struct arena *a = arena_new();
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		const char *const objects[] = {
+			arena_printf(a,
+				"{'kind':'Service','metadata':{'namespace':'other','name':'app'},'spec':{'type':'%s'}}",
+				cases[i][0]),
+			arena_printf(a,
+				"{'kind':'EndpointSlice','metadata':{'namespace':'other','name':'app-1',"
+				"'labels':{'" LABEL_SERVICE_NAME "':'app'}},'endpoints':[%s]}",
+				cases[i][1]),
+		};
+
+		assert_true(status_listed(a, "[" FINISHED "]", 1, objects, ARRAY_LEN(objects)));
+		assert_string_equal(output, cases[i][2]);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -272,6 +302,7 @@ int main(void)
 		cmocka_unit_test(unknown_reason_leads_to_kubectl),
 		cmocka_unit_test(change_that_the_operator_has_not_seen_is_said),
 		cmocka_unit_test(an_expired_certificate_fails_and_an_unreachable_gateway_does_not),
+		cmocka_unit_test(a_backend_without_a_ready_pod_has_a_row_and_no_error),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
