@@ -3,10 +3,15 @@
 #include "api-svc/inputs/inputs.h"
 #include "compiler/bundle.h"
 #include "compiler/conf.h"
+#include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
+
+enum {
+	HASH_DIGITS = 12, /* at the end of an image's tag */
+};
 
 int stage_version_of_image(const struct inputs *in, bool is_own_build)
 {
@@ -24,6 +29,19 @@ int stage_version_of_image(const struct inputs *in, bool is_own_build)
 	return 1;
 }
 
+/* Reports whether spec.image is new to the API, and its tag ends in the hash of some build's
+ * inputs. The caller knows that they are not the inputs of this API. */
+static bool image_is_of_other_inputs(const struct inputs *in)
+{
+	const char *name = arena_dupn(in->arena, in->api.image, strcspn(in->api.image, "@"));
+	const char *dash = strrchr(name, '-');
+
+	return dash && strlen(dash + 1) == HASH_DIGITS &&
+	       strspn(dash + 1, "0123456789abcdef") == HASH_DIGITS &&
+	       !str_eq(json_str(json_path(in->world->root, "status", "image", "ref", NULL)),
+		       in->api.image);
+}
+
 void stage_version_refuse(struct inputs *in, struct stage_need need)
 {
 	if (in->rollback)
@@ -36,6 +54,12 @@ void stage_version_refuse(struct inputs *in, struct stage_need need)
 			"%s needs an image with stageVersion %d, and spec.imageStageVersion is %d; "
 			"build the image again with this operator, and copy its status.image.stageVersion",
 			need.setting, need.version, in->image_stage_version);
+	else if (image_is_of_other_inputs(in))
+		inputs_problem(in, PROBLEM_INVALID, REASON_IMAGE_MISMATCH,
+			"spec.image %s does not have the tag of this API's documents, overlays and hooks; apply those that it was built from. "
+			"If they are the same and another version of the operator built it, copy status.image.stageVersion "
+			"of that API to spec.imageStageVersion: %s needs an image with stageVersion %d",
+			in->api.image, need.setting, need.version);
 	else
 		inputs_problem(in, PROBLEM_INVALID, REASON_IMAGE_TOO_OLD,
 			"%s needs an image with stageVersion %d, which spec.image %s is not known to have; "

@@ -308,7 +308,7 @@ spec:
                   type: integer
                   minimum: 1
                   description: >-
-                    status.image.stageVersion of the API that built spec.image. Needed only if the API has reason ImageTooOld.
+                    status.image.stageVersion of the API that built spec.image. Needed only if a condition of the API asks for it.
                 apiEndPoint: {type: string, description: Deprecated and without effect. See status.endpoint.}
                 ingressHostname: {type: string, description: "Host of the Ingress. Asks for an Ingress, whatever the operator's mode is."}
                 httpRoute:

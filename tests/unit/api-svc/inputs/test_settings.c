@@ -367,6 +367,23 @@ static void an_optional_rule_guards_an_operation_that_comes_back(void **state UN
 	served_says(s, "Accepted", "optional: is \"yes\", expected true or false");
 }
 
+static void a_promoted_image_with_other_documents_is_a_mismatch(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *tested = generated(a), *s = served_new(a);
+
+	generate(s, "0.4.16", "internal");
+	served_spec(s, FIELDS);
+	served_spec(s, arena_printf(a, "{'image':'%s@%s'}", image_of(tested, "ref"),
+			       image_of(tested, "digest")));
+	served_settle(s);
+	served_says(s, "Stalled", "True ImageMismatch: spec.image");
+	assert_null(served_template(s));
+	generate(s, "0.4.17", "internal");
+	served_settle(s);
+	served_says(s, "Ready", "True");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -387,6 +404,7 @@ int main(void)
 		cmocka_unit_test(a_rollback_needs_an_image_with_settings),
 		cmocka_unit_test(a_rollback_hides_by_the_last_tags_of_its_image),
 		cmocka_unit_test(an_optional_rule_guards_an_operation_that_comes_back),
+		cmocka_unit_test(a_promoted_image_with_other_documents_is_a_mismatch),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
