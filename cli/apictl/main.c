@@ -242,6 +242,39 @@ static void settle_environment(struct arena *a, const struct command *c, struct 
 		args->environment = args->names.at[0];
 }
 
+static size_t kind_length(const char *word)
+{
+	return word && str_starts(word, "api/") && !str_eq(word, "api/") ? strlen("api/") : 0;
+}
+
+/* Turns api/NAME into NAME wherever the command expects an API. A path may begin with api/ too. */
+static void settle_api_names(const struct command *c, struct args *args)
+{
+	const bool takes_paths = c->run_offline && args->files.n == 0;
+	const bool is_for_portal_api = strstr(c->flags, ONE_API) != NULL;
+
+	if (args->api)
+		args->api += kind_length(args->api);
+	if ((!c->cluster && !is_for_portal_api) || c->operand || takes_paths)
+		return;
+	if (args->name)
+		args->name += kind_length(args->name);
+	vec_foreach (char *, word, &args->names)
+		args->names.at[word_i] = word + kind_length(word);
+}
+
+/* `delete api/NAME` is `delete api NAME`, unless the line is for kubectl. */
+static const struct command *find_by_kind(struct arena *a, int argc, char **argv, int *ret_words)
+{
+	const struct command *c;
+
+	if (argc < 2 || kind_length(argv[1]) == 0)
+		return NULL;
+	c = find(2, (char *[]){ argv[0], arena_dup(a, "api") }, ret_words);
+	*ret_words = 1;
+	return c && c->kubectl && set_mode_is_kubernetes(a) ? NULL : c;
+}
+
 static bool is_complete(const struct command *c, const struct args *args, struct err *err)
 {
 	if (c->required && !args_have(c->required, args, err))
@@ -311,6 +344,8 @@ static int apictl(struct arena *a, int argc, char **argv)
 		argv[0] = arena_dup(a, "version");
 	c = find(argc, argv, &words);
 	if (!c)
+		c = find_by_kind(a, argc, argv, &words);
+	if (!c)
 		return unknown(a, argc, argv);
 	if (words == 2 && is_help(argv[1]))
 		return print_verb_help(c->verb);
@@ -325,6 +360,7 @@ static int apictl(struct arena *a, int argc, char **argv)
 		return EXIT_SUCCESS;
 	}
 	settle_environment(a, c, &args);
+	settle_api_names(c, &args);
 	return is_complete(c, &args, &err) ? run(a, c, &args) : usage_error(err.msg, c);
 }
 

@@ -7,7 +7,6 @@
 #define API_FLAGS                                                                                  \
 	"name version namespace from-file backend base-path replicas mode env image hostname "     \
 	"published-version security override strict " CHANGE_FLAGS
-#define ONE_API "environment name version provider"
 
 /* All commands, in the order in which --help lists them. If several rows have the same verb, `VERB
  * --help` shows the first. */
@@ -154,6 +153,17 @@ const struct command commands[] = {
 			"  apictl delete api -n Online-Store -v v1.0.0 -e k8s",
 	},
 	{
+		.verb = "key",
+		.noun = "new",
+		.run = key_new_run,
+		.local = true,
+		.flags = "output",
+		.arguments = "[-o json]",
+		.about = "print a random API key and its hash",
+		.more = "Give the key to the caller, and put the hash into spec.consumers of a Security of type apiKey.\n"
+			"The hash is safe in git. The key is stored nowhere.",
+	},
+	{
 		.verb = "events",
 		.noun = "grant",
 		.run = grant_run,
@@ -189,6 +199,17 @@ const struct command commands[] = {
 			"With the variables of a subscriber's Secret (NATS_URL, NATS_USER, NATS_PASSWORD, NATS_CA_PEM),\n"
 			"it needs no cluster. Otherwise it runs kubectl port-forward, with an administrator's rights.\n\n"
 			"  apictl events --since 1h --follow --api shop",
+	},
+	{
+		.verb = "system",
+		.noun = "init",
+		.run = system_init_run,
+		.cluster = true,
+		.flags = "namespace",
+		.arguments = "",
+		.about = "create the passwords of the operator's message bus",
+		.more = "Makes the Secret apim-bus-credentials in the operator's namespace (SYSTEM_NAMESPACE, or\n"
+			"wso2-system), or what is missing in it. Does nothing when all is there.",
 	},
 	{
 		.verb = "check",
@@ -234,28 +255,6 @@ const struct command commands[] = {
 		.arguments = "FOLDER ACCESS_LOG|-...",
 		.about = "print an overlay that admits the violations of calls that succeeded",
 		.more = "",
-	},
-	{
-		.verb = "key",
-		.noun = "new",
-		.run = key_new_run,
-		.local = true,
-		.flags = "output",
-		.arguments = "[-o json]",
-		.about = "print a random API key and its hash",
-		.more = "Give the key to the caller, and put the hash into spec.consumers of a Security of type apiKey.\n"
-			"The hash is safe in git. The key is stored nowhere.",
-	},
-	{
-		.verb = "system",
-		.noun = "init",
-		.run = system_init_run,
-		.cluster = true,
-		.flags = "namespace",
-		.arguments = "",
-		.about = "create the passwords of the operator's message bus",
-		.more = "Makes the Secret apim-bus-credentials in the operator's namespace (SYSTEM_NAMESPACE, or\n"
-			"wso2-system), or what is missing in it. Does nothing when all is there.",
 	},
 	{
 		.verb = "add-env",

@@ -39,6 +39,9 @@ struct command {
 	const char *more; /* for --help of the command */
 };
 
+/* The flags of a command for one API of a portal. */
+#define ONE_API "environment name version provider"
+
 extern const struct command commands[];
 extern const size_t commands_n;
 

@@ -42,6 +42,7 @@ static const struct {
 } groups[] = {
 	{ add_run, "APIs on a cluster" },
 	{ grant_run, "Events and the message bus" },
+	{ files_check_run, "Documents and manifests" },
 	{ env_add_run, "Addresses of portals, and sign-in" },
 	{ init_run, "APIs in a portal" },
 	{ list_apps_run, "Applications in a portal" },

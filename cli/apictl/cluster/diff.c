@@ -12,13 +12,6 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
-static const char *api_name(const struct args *args)
-{
-	const char *word = args->names.at[0];
-
-	return str_starts(word, "api/") ? word + strlen("api/") : word;
-}
-
 /* Returns a copy of the API that uses the documents saved for this image digest, or those of its
  * spec if digest is NULL. */
 static const struct json *api_at(struct arena *a, const struct json *api, const char *digest)
@@ -72,7 +65,7 @@ static bool callers_add(struct cli *cli, const struct args *args, const struct v
 
 		ok = ok &&
 		     api_find_served(&p, &(struct args){ .name = d->title, .version = d->version },
-			     (struct ref){ KIND_API, cli->ns, api_name(args) }, &api, err) &&
+			     (struct ref){ KIND_API, cli->ns, args->names.at[0] }, &api, err) &&
 		     portal_get(&p, SITE,
 			     arena_printf(cli->arena, "/apis/%s/clients", json_get_str(api, "id")),
 			     &usage, err);
@@ -92,7 +85,7 @@ static bool changes_find(struct cli *cli, const struct args *args, struct toolki
 	struct cluster before;
 	bool ok;
 
-	if (!view_open(cli, api_name(args), &old, err))
+	if (!view_open(cli, args->names.at[0], &old, err))
 		return false;
 	fresh = old;
 	fresh.api = api_at(cli->arena, old.api, NULL);

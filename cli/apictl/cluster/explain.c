@@ -20,10 +20,7 @@ static bool call_parse(
 	const char *name = n % 2 == 1 ? args->names.at[0] : NULL;
 	const char *target;
 
-	*ret = (struct explain_call){
-		.api = { KIND_API, cli->ns,
-			name && str_starts(name, "api/") ? name + strlen("api/") : name }
-	};
+	*ret = (struct explain_call){ .api = { KIND_API, cli->ns, name } };
 	if (args->output && !str_eq(args->output, "json") && !str_eq(args->output, "text"))
 		return cli_misused(
 			cli, err, "--output is \"%s\", expected text or json", args->output);

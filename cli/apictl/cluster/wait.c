@@ -309,9 +309,6 @@ bool wait_for(struct cli *cli, const struct args *args, enum wait_goal goal, str
 
 bool wait_run(struct cli *cli, const struct args *args, struct err *err)
 {
-	struct args own = *args;
-
-	own.name += str_starts(own.name, "api/") ? strlen("api/") : 0;
-	return api_name_check(own.name, err) &&
-	       wait_for(cli, &own, args->strict ? WAIT_STRICT : WAIT_EDIT, err);
+	return api_name_check(args->name, err) &&
+	       wait_for(cli, args, args->strict ? WAIT_STRICT : WAIT_EDIT, err);
 }

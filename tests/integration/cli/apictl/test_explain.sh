@@ -158,4 +158,22 @@ test_a_cluster_gives_the_same_and_says_what_its_pods_serve() {
 	says 'staff, audience orders' explain orders --kubeconfig "$TMP/author"
 }
 
+test_each_command_accepts_the_kind_before_the_name() {
+	local command
+	output() { "$apictl" "$@" 2>&1 || echo "status $?"; }
+	k apply -f deploy/crds
+	eventually k get apis
+	for command in status history wait rollback top explain 'get api' 'delete api' "diff -f $TMP/api/orders.yaml" 'update api --replicas=2'; do
+		# shellcheck disable=SC2086 # a command may have several words
+		says '"absent" not found' output $command api/absent
+	done
+	says '"absent" not found' output get api/absent
+	says '"absent" not found' output delete api/absent
+	(cd "$TMP" && "$apictl" diff api/ api/.)
+}
+
+test_the_commands_for_files_have_their_own_heading() {
+	same 'check diff overlay learn' "$("$apictl" --help | sed -n '/^Documents and manifests:/,/^$/p' | awk '/^ / { print $1 }' | xargs)"
+}
+
 run_tests "$@"
