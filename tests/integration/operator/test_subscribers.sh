@@ -204,6 +204,24 @@ test_example_forward_delivers_once_to_a_server_that_was_down() { # full (outages
 	company stream get APIM --last-for 'evt.>' -j | jq -r '.hdrs | @base64d' | grep 'ce-subject: sent/fourth'
 }
 
+test_example_forward_sends_its_password_only_over_tls() {
+	local target scheme forwarder
+	target=$(free_port)
+	forward() { start "$1" env "${@:2}" "$clients/bin/python" examples/events/forward/forward.py && forwarder=$!; }
+	start_pod
+	subscribe careful
+	start plain nats-server -DV -a 127.0.0.1 -p "$target" --user company --pass test-value
+	for scheme in nats tls; do
+		forward "forward-$scheme" "TARGET_URL=$scheme://company:test-value@127.0.0.1:$target"
+		eventually grep -E 'SecureConnWantedError|\[CONNECT ' "$TMP/forward-$scheme.log" "$TMP/plain.log"
+		stop "$forwarder"
+		fails grep -F '[CONNECT ' "$TMP/plain.log"
+	done
+	# The operator's bus stands for a target with a private certificate authority.
+	forward forward-ca "TARGET_URL=nats://$NATS_USER:$NATS_PASSWORD@$bus" "TARGET_CA_PEM=$NATS_CA_PEM"
+	eventually client consumer info EVT forward
+}
+
 test_example_wait_ends_with_the_next_rollout() {
 	export NAMESPACE=pipeline API=store SINCE
 	start_pod
