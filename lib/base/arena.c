@@ -4,7 +4,7 @@
 #include <stdint.h>
 
 enum {
-	FIRST_BLOCK = 8 * 1024,
+	FIRST_BLOCK = 2 * 1024, /* each open call of a gateway has one */
 	LARGEST_BLOCK = 256 * 1024,
 };
 
