@@ -382,6 +382,16 @@ static bool path_is_no_endpoint_of_ours(struct decision *d)
 	       !(d->core->contract->serves_mcp && mcp_handle(d));
 }
 
+/* This step comes early, so that a call that is shed costs neither a login nor the caller's quota.
+ */
+static bool gateway_has_room(struct decision *d)
+{
+	const struct core_request *r = d->request;
+
+	return !r->admit || r->admit(r->arg, d->verdict->operation) ||
+	       decision_refuse(d, REFUSAL_OVERLOADED);
+}
+
 static bool caller_is_admitted(struct decision *d)
 {
 	const struct contract_api *api = d->route.api;
@@ -420,6 +430,7 @@ static bool (*const steps[])(struct decision *d) = {
 	path_is_no_endpoint_of_ours,
 	path_exists,
 	method_exists,
+	gateway_has_room,
 	client_is_known,
 	caller_is_admitted,
 	declared_length_fits,

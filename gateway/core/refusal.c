@@ -363,5 +363,6 @@ const struct refusal_row refusals[REFUSALS] = {
 
 	/* The gateway itself. */
 	[REFUSAL_UNAVAILABLE] = { .status = 503, .code = 503, .reason = "unavailable" },
+	[REFUSAL_OVERLOADED] = { .status = 503, .code = 503, .reason = "overloaded" },
 	[REFUSAL_INTERNAL_ERROR] = { .status = 500, .code = 500, .reason = "internal error" },
 };

@@ -139,6 +139,7 @@ enum refusal_id {
 
 	/* The gateway itself. */
 	REFUSAL_UNAVAILABLE,
+	REFUSAL_OVERLOADED,
 	REFUSAL_INTERNAL_ERROR,
 
 	REFUSALS,

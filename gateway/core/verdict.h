@@ -30,6 +30,8 @@ struct core_request {
 	 * callback is NULL, there are no budgets, key fetches or replicas, and bodies are validated
 	 * inline. */
 	bool (*poll)(void *arg, struct wait *w);
+	/* Returns false if the gateway has no room for a call of the operation. May be NULL. */
+	bool (*admit)(void *arg, const struct contract_operation *operation);
 	void *arg;
 	struct span client; /* the client's IP address; see address_of_client */
 	bool is_tls;

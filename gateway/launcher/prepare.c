@@ -2,7 +2,9 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <nginx.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
@@ -31,6 +33,15 @@ static bool write_file(const char *path, int truncate, const char *bytes, size_t
 	if (fd >= 0 && close(fd) != 0)
 		ok = false;
 	return ok || err_set(err, ERR_INVALID, "%s: %s", path, strerrordesc_np(errno));
+}
+
+static unsigned int max_files(void)
+{
+	struct rlimit limit;
+
+	if (getrlimit(RLIMIT_NOFILE, &limit) != 0 || limit.rlim_max > UINT_MAX)
+		return 0;
+	return (unsigned int)limit.rlim_max;
 }
 
 static bool has_ipv6(void)
@@ -71,6 +82,7 @@ static bool write_conf(struct arena *a, const struct settings *s, const struct c
 		.memory_mib = s->memory_mib
 				      ? s->memory_mib
 				      : cgroup_memory_mib("/sys/fs/cgroup", "/proc/self/cgroup"),
+		.max_files = max_files(),
 		.ipv6 = has_ipv6(),
 		.is_root = geteuid() == 0,
 		.user_key = has_key,

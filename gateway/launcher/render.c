@@ -11,8 +11,10 @@
 
 enum {
 	MAX_CONF = 256 * 1024,
-	UNLIMITED_WORKER_MIB = 128, /* in place of a memory limit */
-	LEAST_BUFFER_KB = 34,	    /* a token of 16 KiB, and the headers that follow it */
+	CONNECTIONS_PER_MIB = 40,
+	MIN_CONNECTIONS = 5120,
+	MAX_CONNECTIONS = 32768,
+	LEAST_BUFFER_KB = 34, /* a token of 16 KiB, and the headers that follow it */
 };
 
 /* 2 MB of keys are about 16,000 responses. */
@@ -105,6 +107,16 @@ static const char *clients_text(struct arena *a, const struct settings *s, bool 
 			: "");
 }
 
+/* Returns a worker's connection slots. They grow with the memory limit, so that raising the limit
+ * makes room for more calls. A sixteenth of the file descriptors is left for files. */
+static int64_t worker_connections(const struct surroundings *around)
+{
+	const int64_t wanted = (int64_t)around->memory_mib * CONNECTIONS_PER_MIB / around->workers;
+	const int64_t n = MIN(MAX(wanted, MIN_CONNECTIONS), MAX_CONNECTIONS);
+
+	return around->max_files > 0 ? MIN(n, around->max_files - around->max_files / 16) : n;
+}
+
 static char *template_fill(struct arena *a, const struct place *places, struct err *err)
 {
 	const char *at = template_text;
@@ -144,6 +156,7 @@ char *render(struct arena *a, const struct settings *s, const struct contract *c
 		{ "CLIENT_BUDGET", number_text(a, s->client_budget) },
 		{ "CLIENT_CERTIFICATES",
 			c->asks_for_certificates ? clients_text(a, s, around->client_trust) : "" },
+		{ "CONNECTIONS", number_text(a, worker_connections(around)) },
 		{ "CONTRACT", s->contract },
 		{ "COUNTERS", number_text(a, s->limit_counters) },
 		{ "CREDENTIALS", s->credentials_dir },
@@ -154,9 +167,7 @@ char *render(struct arena *a, const struct settings *s, const struct contract *c
 		{ "HTTP_SERVER", s->https_only ? "" : arena_printf(a, API_SERVER, http, cached) },
 		{ "LISTEN_METRICS", listen_text(a, s, ipv6, s->metrics_port, c->metrics_port, "") },
 		{ "LOG_LEVEL", s->log_level },
-		{ "MEMORY_MIB", number_text(a, around->memory_mib
-						       ? around->memory_mib
-						       : around->workers * UNLIMITED_WORKER_MIB) },
+		{ "MEMORY_MIB", number_text(a, around->memory_mib) },
 		{ "MODULE", s->module },
 		{ "MOUNTED", around->mounted ? around->mounted : "" },
 		{ "REPLICAS", !s->replicas ? ""

@@ -15,6 +15,7 @@ struct contract;
 struct surroundings {
 	unsigned int workers;
 	unsigned int memory_mib;  /* the limit; 0: none */
+	unsigned int max_files;	  /* the limit on file descriptors; 0: none */
 	bool ipv6;		  /* there is IPv6 to listen on */
 	bool is_root;		  /* nginx wants to be told whom to run as */
 	bool user_key;		  /* the TLS directory holds tls.crt and tls.key */

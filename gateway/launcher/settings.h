@@ -24,7 +24,7 @@
  * - PORTAL_ISSUER, PORTAL_KEYS: keys of an issuer that publishes them, as it did lately (a JWK
  * set); for tokens they count until its own are there, for API keys always
  * - GATEWAY_WORKERS: as many as the container may use processors
- * - GATEWAY_MEMORY_MIB: the container's memory limit; without one, 128 for each worker
+ * - GATEWAY_MEMORY_MIB: the container's memory limit; without one, only connections limit calls
  * - GATEWAY_PRE_STOP_SECONDS (4): how long requests are still taken after SIGTERM, until no one
  *   sends any
  * - GATEWAY_DRAIN_SECONDS (20): how long requests in progress may take after that

@@ -9,6 +9,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "gateway/core/contract/setting.h"
 #include "gateway/launcher/companion.h"
 #include "gateway/launcher/mounted.h"
 #include "gateway/launcher/prepare.h"
@@ -64,6 +65,7 @@ static _Noreturn void become_nginx(const struct settings *s)
 	(void)sigemptyset(&none);
 	(void)sigprocmask(SIG_SETMASK, &none, NULL);
 	allow_descriptors();
+	(void)setenv(SETTING_LAUNCHER_PID, arena_printf(a, "%d", (int)getppid()), 1);
 	if (s->quiet)
 		discard_output();
 	(void)execv(s->nginx, argv);

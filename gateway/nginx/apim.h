@@ -50,6 +50,11 @@ static inline void *pool_find(const ngx_pool_t *pool, ngx_pool_cleanup_pt handle
 enum feature {
 	FEATURE_LOG,
 	FEATURE_POD_MEMORY,
+	FEATURE_WORKERS,
+	FEATURE_FOOTPRINT,
+	FEATURE_HEADROOM,
+	FEATURE_RELIEF,
+	FEATURE_CALLS,
 	FEATURE_CONTEXTS,
 	FEATURE_COMPAT,
 	FEATURE_METRICS,
@@ -125,7 +130,7 @@ struct apim {
 	ngx_array_t *trust_files;	/* ngx_str_t */
 	ngx_array_t *mounted_files;	/* ngx_keyval_t: path and hash; NULL: none */
 	ngx_uint_t n_counters;
-	ngx_uint_t memory_mib;	   /* the pod's limit */
+	ngx_uint_t memory_mib;	   /* the pod's limit, or 0 if it has none */
 	ngx_uint_t proxies;	   /* trusted, in front of the gateway */
 	ngx_uint_t budget_percent; /* 0: clients have no budgets */
 	ngx_str_t *replicas_args;  /* name, address, port, key file; NULL: no others */

@@ -24,6 +24,23 @@ ngx_connection_t *compat_client_connection(const ngx_http_request_t *r);
 bool compat_connection_is_idle(const ngx_connection_t *c, bool is_http2);
 void compat_http2_end_after_next_request(ngx_connection_t *c); /* with GOAWAY */
 
+/* ---- overload ---- */
+
+/* Calls `turned` each time nginx has handled the ready sockets, before its timers run. */
+void compat_event_loop_intercept(void (*turned)(void));
+
+/* Closes a client's connection in any state. Call it outside of the connection's own events. */
+void compat_connection_close(ngx_connection_t *c);
+
+/* Returns the open streams of the request's connection, or 0 for HTTP/1. */
+size_t compat_http2_count_streams(const ngx_http_request_t *r);
+
+/* Returns the bytes that the request has sent to its client and its backend. */
+off_t compat_request_traffic(const ngx_http_request_t *r);
+
+/* Gives the memory of the request's empty buffers back. They remain usable. */
+void compat_request_buffers_release(ngx_http_request_t *r);
+
 /* ---- requests ---- */
 
 /* Returns whether nginx's status 400 was caused by headers that are too large. */

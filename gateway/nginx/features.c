@@ -15,6 +15,10 @@
 #include "gateway/nginx/fetch/trust.h"
 #include "gateway/nginx/limit/counters.h"
 #include "gateway/nginx/limit/replicas.h"
+#include "gateway/nginx/overload/footprint.h"
+#include "gateway/nginx/overload/headroom.h"
+#include "gateway/nginx/overload/relief.h"
+#include "gateway/nginx/overload/workers.h"
 #include "gateway/nginx/pod_memory.h"
 #include "gateway/nginx/proxy/backends.h"
 #include "gateway/nginx/proxy/cache.h"
@@ -50,6 +54,10 @@ static const struct {
 } features[FEATURES] = {
 	[FEATURE_LOG] = { .stop = log_stop },
 	[FEATURE_POD_MEMORY] = { pod_memory_configure, pod_memory_start, pod_memory_stop, NULL },
+	[FEATURE_WORKERS] = { workers_configure, workers_start, workers_stop, NULL },
+	[FEATURE_FOOTPRINT] = { .configure = footprint_configure, .start = footprint_start },
+	[FEATURE_HEADROOM] = { .start = headroom_start },
+	[FEATURE_RELIEF] = { .start = relief_start },
 	[FEATURE_CONTEXTS] = { .stop = contexts_stop },
 	[FEATURE_METRICS] = { .configure = metrics_configure },
 	[FEATURE_SERIES] = { .configure = series_configure },

@@ -4,10 +4,13 @@
 #include <sys/mman.h>
 
 enum {
-	DEFAULT_LIMIT_MIB = 128,
+	UNLIMITED_WORKER_MIB = 128, /* in place of a memory limit */
 	BASE_MIB = 16,
 	MIN_BUDGET_MIB = 4,
 	LIMIT_MIB_PER_VALIDATION = 128,
+	JSON_VALIDATION_FACTOR = 10,
+	FORM_VALIDATION_FACTOR = 50,
+	MAX_JSON_VALIDATION_BYTES = 24 * 1024 * 1024, /* a copy of the text, and a million values */
 };
 
 static struct {
@@ -27,7 +30,7 @@ bool pod_memory_configure(ngx_conf_t *cf, struct apim *m)
 {
 	void *memory = MAP_FAILED;
 
-	ngx_conf_init_uint_value(m->memory_mib, DEFAULT_LIMIT_MIB);
+	ngx_conf_init_uint_value(m->memory_mib, 0);
 	if (used)
 		return true;
 	used_fd = memfd_create("budget", MFD_CLOEXEC);
@@ -44,7 +47,10 @@ bool pod_memory_configure(ngx_conf_t *cf, struct apim *m)
 bool pod_memory_start(struct apim *m, ngx_cycle_t *cycle)
 {
 	const ngx_core_conf_t *core = (void *)ngx_get_conf(cycle->conf_ctx, ngx_core_module);
-	const size_t limit_mib = ngx_max(m->memory_mib, BASE_MIB + 2 * MIN_BUDGET_MIB);
+	const size_t pod_mib = m->memory_mib > 0
+				       ? m->memory_mib
+				       : (size_t)core->worker_processes * UNLIMITED_WORKER_MIB;
+	const size_t limit_mib = ngx_max(pod_mib, BASE_MIB + 2 * MIN_BUDGET_MIB);
 
 	budget = ((limit_mib - BASE_MIB) << 20) / 2;
 	n_workers = (size_t)core->worker_processes;
@@ -117,6 +123,15 @@ void pod_memory_retired_set(size_t n)
 		pod_memory_return(retired - n);
 	}
 	retired = n;
+}
+
+/* The estimate never exceeds the budget, or a small pod could validate no large body at all. */
+size_t pod_memory_validation_bytes(size_t body_bytes, bool is_json)
+{
+	const size_t json = ngx_min(JSON_VALIDATION_FACTOR * body_bytes, MAX_JSON_VALIDATION_BYTES);
+	const size_t bytes = is_json ? json : FORM_VALIDATION_FACTOR * body_bytes;
+
+	return ngx_min(bytes, budget);
 }
 
 /* Locks or unlocks this worker's validation slot. nginx's threads block all signals, so the wait is

@@ -16,11 +16,13 @@
 #include "gateway/nginx/header.h"
 #include "gateway/nginx/health.h"
 #include "gateway/nginx/limit/counters.h"
+#include "gateway/nginx/overload/calls.h"
 #include "gateway/nginx/proxy/cache.h"
 #include "gateway/nginx/proxy/forward_headers.h"
 #include "gateway/nginx/proxy/grpc.h"
 #include "gateway/nginx/proxy/upstream.h"
 #include "gateway/nginx/send.h"
+#include "gateway/nginx/telemetry/series.h"
 #include "gateway/nginx/telemetry/trace.h"
 #include "gateway/nginx/wait.h"
 
@@ -75,9 +77,14 @@ static ngx_int_t verdict_follow(struct ctx *ctx)
 {
 	switch (ctx->verdict.kind) {
 	case VERDICT_FORWARD:
-	case VERDICT_RELAY:
 		return NGX_OK;
+	case VERDICT_RELAY:
+		return call_admit(ctx, NO_OPERATION) ? NGX_OK
+						     : request_fail(ctx, REFUSAL_OVERLOADED);
 	case VERDICT_WAIT:
+		/* An MCP message waits for its body before it has an operation. */
+		if (!call_admit(ctx, NO_OPERATION))
+			return request_fail(ctx, REFUSAL_OVERLOADED);
 		return wait_begin(ctx, &ctx->verdict.wait);
 	case VERDICT_HEALTH:
 		ctx->request->content_handler = health_handler;
@@ -112,6 +119,13 @@ static ngx_int_t request_begin(ngx_http_request_t *r, struct apim *m, struct ctx
 	return fits ? NGX_OK : request_fail(ctx, REFUSAL_HEADERS_TOO_LARGE);
 }
 
+static bool request_admit(void *request, const struct contract_operation *operation)
+{
+	struct ctx *ctx = ctx_get(request);
+
+	return call_admit(ctx, series_of(ctx->apim)->operations[operation->number]->operation.id);
+}
+
 static struct core_request request_describe(ngx_http_request_t *r, struct ctx *ctx)
 {
 	return (struct core_request){
@@ -121,6 +135,7 @@ static struct core_request request_describe(ngx_http_request_t *r, struct ctx *c
 		.header = header_find,
 		.headers = headers_collect,
 		.poll = wait_poll,
+		.admit = request_admit,
 		.arg = r,
 		.is_tls = client_is_tls(r),
 		.is_for_key_manager = location_of(r)->tokens,
@@ -241,8 +256,10 @@ ngx_int_t request_access(ngx_http_request_t *r)
 	struct ctx *ctx = ctx_ensure(r);
 	struct apim *m = apim_of(r);
 
-	if (!ctx || !location_of(r)->gateway)
-		return ctx ? NGX_DECLINED : NGX_HTTP_INTERNAL_SERVER_ERROR;
+	if (!ctx)
+		return NGX_HTTP_INTERNAL_SERVER_ERROR;
+	if (!location_of(r)->gateway)
+		return call_answer(ctx) ? NGX_DECLINED : NGX_HTTP_CLOSE;
 	if (ctx->is_waiting)
 		return NGX_AGAIN;
 	while (ctx->step < ARRAY_LEN(steps)) {
@@ -255,6 +272,8 @@ ngx_int_t request_access(ngx_http_request_t *r)
 			return rc;
 		ctx->step = rc == NGX_OK ? ctx->step + 1 : ARRAY_LEN(steps);
 	}
+	if (!ctx->target && !call_answer(ctx))
+		return NGX_HTTP_CLOSE;
 	/* A refusal is sent in any case, but late: that slows a client which waits for it. */
 	if (refusals[ctx->verdict.refusal].status / 100 == 4)
 		(void)budget_spend(ctx, BUDGET_REFUSAL);

@@ -82,6 +82,7 @@ static ngx_int_t limit_add(ngx_http_request_t *r, struct ctx *ctx)
 	const struct verdict_limit *l = &ctx->verdict.limit;
 
 	if (ctx->refusal == REFUSAL_CLIENT_BUDGET || ctx->refusal == REFUSAL_UNAVAILABLE ||
+		ctx->refusal == REFUSAL_OVERLOADED ||
 		ctx->refusal == REFUSAL_REVOCATIONS_NOT_LOADED)
 		return number_add(r, ctx, "Retry-After", 5) ? NGX_OK : NGX_ERROR;
 	if (refusals[ctx->refusal].status == NGX_HTTP_TOO_MANY_REQUESTS &&

@@ -22,7 +22,8 @@ from support.world import PATIENCE, Tokens, make_certificates, name_matches, wai
 ON_REQUEST = {"applications": "real applications", "keycloak": "keycloak", "mcp_clients": "official", "many_edits": "many_edits",
               "frameworks": "frameworks", "whole_table": "whole table"}
 # These start first.
-LONG_FILES = {"calls", "hostile", "dialogs", "endpoints", "limits", "bodies", "replicas", "quotas", "edits", "fair", "live", "transport", "memory"}
+LONG_FILES = {"calls", "hostile", "dialogs", "endpoints", "limits", "bodies", "replicas", "quotas", "edits", "fair", "live", "transport", "memory",
+              "shedding"}
 LONG_TEST_S = 5
 DAY_S = 86400
 FILE_END = "afterwards: no complaints, a log of JSON, no secrets"

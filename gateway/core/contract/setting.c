@@ -87,7 +87,7 @@ const struct setting_variable setting_variables[] = {
 	NUMBER("GATEWAY_WORKERS", 0, 0, 256,
 		"nginx's workers. 0: one for each CPU of the limit; without a limit, up to 4."),
 	NUMBER("GATEWAY_MEMORY_MIB", 0, 0, 1048576,
-		"The memory from which the budget for bodies follows. 0: the cgroup's limit."),
+		"The memory limit in MiB, which sets the budget for bodies and the point at which calls are shed. 0: the cgroup's limit."),
 	NUMBER("GATEWAY_PRE_STOP_SECONDS", 4, 0, 3600, "How long it accepts after SIGTERM."),
 	NUMBER("GATEWAY_DRAIN_SECONDS", 20, 0, 3600, "How long open calls may then finish."),
 	NUMBER("GATEWAY_LIMIT_COUNTERS", 65536, 0, 16777216,

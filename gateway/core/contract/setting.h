@@ -11,6 +11,9 @@
 
 struct err;
 
+/* The launcher passes its process id to nginx in this variable. It is not a setting for users. */
+#define SETTING_LAUNCHER_PID "GATEWAY_LAUNCHER_PID"
+
 struct setting_variable {
 	const char *variable;
 	bool (*is_valid)(const struct setting_variable *s, const char *text);

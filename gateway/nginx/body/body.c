@@ -5,6 +5,7 @@
 #include "gateway/core/validate/content.h"
 #include "gateway/nginx/client/budget.h"
 #include "gateway/nginx/compat.h"
+#include "gateway/nginx/overload/headroom.h"
 #include "gateway/nginx/pod_memory.h"
 
 enum {
@@ -21,6 +22,7 @@ static ngx_queue_t paused = { &paused, &paused }; /* struct body_state; begun bo
 struct body_block {
 	u_char *bytes;
 	size_t counted;
+	size_t unwritten;  /* of the counted bytes */
 	size_t *of_client; /* the count of its address */
 	size_t n_users;
 };
@@ -49,7 +51,7 @@ static struct body_state *state_of(struct ctx *ctx)
 
 static bool share_take(size_t *of_client, size_t n, size_t spare)
 {
-	if (n > 0 && !pod_memory_take(n, spare))
+	if (n > 0 && !(headroom_has(n, HEADROOM_END_CALLS) && pod_memory_take(n, spare)))
 		return false;
 	*of_client += n;
 	return true;
@@ -100,12 +102,22 @@ static void body_release(void *arg)
 		ngx_del_timer(state_of(ctx)->progress);
 }
 
+/* Tells the overload protection how much of the block will become resident later. */
+static void block_promise(struct body_block *block, size_t written)
+{
+	const size_t unwritten = block->counted - ngx_min(written, block->counted);
+
+	headroom_promise((int64_t)unwritten - (int64_t)block->unwritten);
+	block->unwritten = unwritten;
+}
+
 static void block_empty(struct body_block *block)
 {
 	free(block->bytes);
 	share_return(block->of_client, block->counted);
 	block->bytes = NULL;
 	block->counted = 0;
+	block_promise(block, 0);
 }
 
 void body_drop(struct body_buffer *b)
@@ -179,6 +191,17 @@ static size_t buffer_spare(const struct body_buffer *b, size_t room)
 				   : others + for_responses + buffer_final_room(b, room) - room;
 }
 
+/* Open calls may have taken memory that the budget still offers. A request's body therefore grows
+ * only if its rest and its validation fit into the memory that is really free. */
+static bool buffer_has_headroom(const struct body_buffer *b, size_t room)
+{
+	const size_t expected = ngx_max(room, ngx_min(b->final_bytes, BODY_MAX_BYTES));
+
+	return b->final_bytes == 0 || room <= UNCOUNTED_BYTES ||
+	       headroom_has(expected - b->room + pod_memory_validation_bytes(expected, true),
+		       HEADROOM_REFUSE_BUSY);
+}
+
 static bool buffer_grow(struct ctx *ctx, struct body_buffer *b, size_t room)
 {
 	const size_t counted = room > UNCOUNTED_BYTES ? room : 0;
@@ -192,7 +215,9 @@ static bool buffer_grow(struct ctx *ctx, struct body_buffer *b, size_t room)
 		b->block->of_client = b->final_bytes > 0 ? &own->uploaded : &own->held;
 		body_block_share(b->block, ctx->arena);
 	}
-	if (!share_take(b->block->of_client, counted - b->block->counted, buffer_spare(b, room)))
+	if (!buffer_has_headroom(b, room) ||
+		!share_take(
+			b->block->of_client, counted - b->block->counted, buffer_spare(b, room)))
 		return false;
 	if (room > BODY_MAX_BYTES)
 		large_blocks_unmap_when_freed();
@@ -201,6 +226,7 @@ static bool buffer_grow(struct ctx *ctx, struct body_buffer *b, size_t room)
 		abort();
 	b->room = room;
 	b->block->counted = counted;
+	block_promise(b->block, b->n);
 	return true;
 }
 
@@ -226,6 +252,7 @@ static void buffer_shrink(struct body_buffer *b)
 		abort();
 	share_return(b->block->of_client, b->room - b->n);
 	b->room = b->block->counted = b->n;
+	block_promise(b->block, b->n);
 }
 
 bool body_append(struct ctx *ctx, struct body_buffer *b, struct span more)
@@ -236,6 +263,8 @@ bool body_append(struct ctx *ctx, struct body_buffer *b, struct span more)
 		return false;
 	ngx_memcpy(b->at + b->n, more.at, more.n);
 	b->n += more.n;
+	if (b->block)
+		block_promise(b->block, b->n);
 	return true;
 }
 

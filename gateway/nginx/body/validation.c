@@ -4,6 +4,7 @@
 
 #include "gateway/nginx/body/body.h"
 #include "gateway/nginx/client/budget.h"
+#include "gateway/nginx/overload/headroom.h"
 #include "gateway/nginx/pod_memory.h"
 
 enum {
@@ -77,6 +78,24 @@ static void job_validate(void)
 	violations_add_all(job.arena, &job.result.violations, &result.violations);
 }
 
+static bool job_has_memory(void)
+{
+	const size_t n = job.check.coding == CODING_GZIP ? BODY_MAX_BYTES : job.body.n;
+
+	return headroom_make(pod_memory_validation_bytes(n, job.check.format == MEDIA_JSON),
+		HEADROOM_REFUSE_ALL);
+}
+
+/* The mode `report` refuses nothing, so its body passes unchecked. */
+static void job_skip(void)
+{
+	job.result = (struct body_result){ 0 };
+	if (job.check.level != VALIDATION_REPORT)
+		job.result = body_result_of(job.arena, VALIDATION_ENFORCE, REFUSAL_UNAVAILABLE,
+			(struct violation){
+				"", "limit", "does not fit into the gateway's free memory" });
+}
+
 static void job_run(void *data UNUSED, ngx_log_t *log UNUSED)
 {
 	const bool is_large = job.body.n > MAX_UNLOCKED_BYTES || job.check.coding == CODING_GZIP;
@@ -84,7 +103,10 @@ static void job_run(void *data UNUSED, ngx_log_t *log UNUSED)
 
 	if (is_large)
 		pod_memory_validation_lock();
-	job_validate();
+	if (!is_large || job_has_memory())
+		job_validate();
+	else
+		job_skip();
 	if (is_large)
 		pod_memory_validation_unlock();
 	job.cpu_ns = budget_cpu_ns() - before_ns;

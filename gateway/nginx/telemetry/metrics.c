@@ -8,6 +8,8 @@
 #include "gateway/nginx/auth/jwks.h"
 #include "gateway/nginx/limit/counters.h"
 #include "gateway/nginx/limit/replicas.h"
+#include "gateway/nginx/overload/footprint.h"
+#include "gateway/nginx/overload/workers.h"
 #include "gateway/nginx/pod_memory.h"
 #include "gateway/nginx/send.h"
 #include "gateway/nginx/telemetry/series.h"
@@ -348,6 +350,25 @@ static void failures_add(struct out *o, const struct apim *m, const struct count
 					NULL);
 }
 
+static void overload_add(struct out *o, const struct apim *m)
+{
+	static const char *const actions[SHED_ACTIONS] = { "refused", "closed", "ended" };
+	int64_t n_calls = 0;
+
+	family_begin(o, "gateway_shed_total",
+		"New calls that were refused, connections that were closed, and open calls that were ended under overload.");
+	for (size_t i = 0; i < SHED_ACTIONS; i++)
+		sample_add(o, workers->shed[i], "action", actions[i], NULL);
+	for (size_t i = 0; i < workers->n; i++)
+		n_calls += workers->rows[i].n_calls;
+	single_add(o, "gateway_open_calls", (uint64_t)n_calls,
+		"Calls in progress, including WebSockets and streams.");
+	single_add(o, "gateway_memory_used_bytes", (uint64_t)footprint_measure(),
+		"Anonymous and shared memory of the gateway's processes, and their sockets.");
+	single_add(o, "gateway_memory_limit_bytes", (uint64_t)m->memory_mib << 20,
+		"The memory limit, or 0 if there is none.");
+}
+
 static bool endpoint_ejects(const struct contract_endpoint *e)
 {
 	return e->ejection != NULL;
@@ -527,6 +548,7 @@ ngx_int_t metrics_handler(ngx_http_request_t *r)
 	limits_add(&o, m);
 	requests_add(&o, m, c);
 	failures_add(&o, m, c);
+	overload_add(&o, m);
 	reports_add(&o, m);
 	backends_add(&o, m->contract, series_of(m)->backends);
 	ejections_add(&o, m->contract, series_of(m)->backends);

@@ -68,6 +68,15 @@ static union series *series_ensure(struct search *s, const char *name)
 	return &t->rows[t->n++].series;
 }
 
+static union series *operation_ensure(struct search *s, const char *name)
+{
+	union series *series = series_ensure(s, name);
+
+	if (series->operation.id == 0) /* it has just been added */
+		series->operation.id = s->table->n;
+	return series;
+}
+
 static void api_index(
 	struct search *s, const struct contract *c, size_t number, struct series_index *index)
 {
@@ -83,7 +92,7 @@ static void api_index(
 	index->apis[number] = series_ensure(s, name);
 	for (const struct contract_path *p = api->paths; p < api->paths + api->n_paths; p++)
 		for (size_t i = 0; i < p->n_operations; i++)
-			index->operations[p->operations[i].number] = series_ensure(
+			index->operations[p->operations[i].number] = operation_ensure(
 				s, arena_printf(tmp, "%s\n%s %s", name,
 					   method_name(p->operations[i].method), p->template));
 }

@@ -13,6 +13,7 @@ union series {
 	struct {
 		ngx_atomic_t requests[STATUS_CLASSES];
 		ngx_atomic_t reports[2]; /* requests and responses that passed with violations */
+		size_t id;		 /* the same in all workers and revisions */
 	} operation;
 	struct {
 		ngx_atomic_t responses[2]; /* from the cache, from the backend */

@@ -392,7 +392,8 @@ class Gateway:
         """What sanitizers and nginx itself complained about."""
         found = [p.read_text() for p in self.folder.glob("asan.*")]
         said = re.findall(r"^.*\[(?:alert|crit|emerg)\].*$|^.*runtime error.*$", self.err_path.read_text(errors="replace"), re.M)
-        return found + [line for line in said if "SSL_do_handshake() failed" not in line]
+        # A full session cache is harmless, but nginx before 1.23.2 logs it as an alert.
+        return found + [line for line in said if "SSL_do_handshake() failed" not in line and "could not allocate new session" not in line]
 
 
 def get(gateway, path, token=None, connection=None, headers=None):

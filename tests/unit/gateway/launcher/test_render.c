@@ -69,6 +69,19 @@ static void https_only_leaves_out_the_plain_listener(void **state)
 	contains("listen 9095 ssl");
 }
 
+static void connections_follow_the_memory_limit_and_the_descriptors(void **state)
+{
+	(void)state;
+	contains("apim_memory_mib 0;");
+	contains("worker_connections 5120;");
+	around.memory_mib = 512;
+	contains("worker_connections 10240;");
+	around.memory_mib = 1048576;
+	contains("worker_connections 32768;");
+	around.max_files = 1024;
+	contains("worker_connections 960;");
+}
+
 static void every_place_of_the_template_is_filled(void **state)
 {
 	char place[] = "@A";
@@ -246,6 +259,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(https_only_leaves_out_the_plain_listener),
+		TEST(connections_follow_the_memory_limit_and_the_descriptors),
 		TEST(every_place_of_the_template_is_filled),
 		TEST(a_key_manager_has_a_listener_of_its_own),
 		TEST(ports_are_the_contracts_unless_set),

@@ -1,0 +1,170 @@
+#include "gateway/nginx/overload/calls.h"
+
+#include "gateway/nginx/compat.h"
+#include "gateway/nginx/overload/headroom.h"
+#include "gateway/nginx/overload/workers.h"
+
+enum {
+	BUSY_CALLS = 32,		/* an operation with so many open calls is busy */
+	CALL_RESERVE_BYTES = 10 * 1024, /* stay free for each open call of the operation */
+	CALLS_PER_SAMPLE = 32,
+};
+
+struct calls calls = {
+	.open = { &calls.open, &calls.open },
+	.vacant = { &calls.vacant, &calls.vacant },
+};
+
+/* ---- connections ---- */
+
+static void vacancy_begin(struct client_connection *client)
+{
+	ngx_queue_insert_tail(&calls.vacant, &client->queue);
+	client->vacant_since_ms = ngx_current_msec;
+	calls.n_vacant++;
+	calls.has_traffic = true;
+}
+
+static void vacancy_end(struct client_connection *client)
+{
+	ngx_queue_remove(&client->queue);
+	calls.n_vacant--;
+	calls.has_traffic = true;
+}
+
+/* nginx frees a connection's requests first, so it is vacant by now. */
+static void connection_forget(void *client)
+{
+	vacancy_end(client);
+	calls.n_connections--;
+}
+
+void calls_add_connection(ngx_connection_t *c)
+{
+	ngx_pool_cleanup_t *cleanup =
+		ngx_pool_cleanup_add(c->pool, sizeof(struct client_connection));
+
+	if (!cleanup)
+		abort();
+	cleanup->handler = connection_forget;
+	*(struct client_connection *)cleanup->data = (struct client_connection){ .connection = c };
+	vacancy_begin(cleanup->data);
+	calls.n_connections++;
+}
+
+static struct client_connection *connection_of(const struct ctx *ctx)
+{
+	struct client_connection *client =
+		pool_find(compat_client_connection(ctx->request)->pool, connection_forget);
+
+	if (!client)
+		abort();
+	return client;
+}
+
+/* ---- admission ---- */
+
+/* Applies dynamic thresholds, as switches do with a shared buffer: the more calls an operation has
+ * open, the more memory must be free for its next one. The busiest operation thus stops first, and
+ * leaves room for the other operations, and for its own calls to grow. */
+static bool memory_admits(size_t operation_slot)
+{
+	static int64_t fewest_calls; /* since the last sample that was taken here */
+	const int64_t n = workers_count_calls(operation_slot);
+	const int64_t base = headroom_level_bytes(HEADROOM_REFUSE_ALL);
+	const int64_t step = headroom_level_bytes(HEADROOM_REFUSE_BUSY) - base;
+	const int64_t needed =
+		base + step * ngx_min(n, BUSY_CALLS) / BUSY_CALLS + n * CALL_RESERVE_BYTES;
+
+	/* With HTTP/2, one turn of the event loop can open thousands of calls. */
+	fewest_calls = ngx_min(fewest_calls, own_load->n_calls);
+	if (own_load->n_calls >= fewest_calls + CALLS_PER_SAMPLE) {
+		fewest_calls = own_load->n_calls;
+		headroom_sample();
+	}
+	if (headroom.available < needed + step)
+		calls.is_near_refusal = true;
+	return headroom.available >= needed;
+}
+
+/* Applies the same rule to the worker's connection slots, of which an eighth is kept for probes and
+ * refusals. Vacant connections do not count, because they are closed when slots run out. */
+static bool slots_admit(size_t operation_slot)
+{
+	const int64_t all = (int64_t)ngx_cycle->connection_n;
+	const int64_t unused = (int64_t)ngx_cycle->free_connection_n;
+	/* A call may not have connected to its backend yet. */
+	const int64_t taken =
+		ngx_max(all - unused, calls.n_connections + own_load->n_calls) - calls.n_vacant;
+
+	return unused > all / 32 &&
+	       all - taken > (all + own_load->calls_by_operation[operation_slot]) / 8;
+}
+
+void call_close(struct call *call)
+{
+	if (!call->client)
+		return;
+	ngx_queue_remove(&call->queue);
+	own_load->n_calls--;
+	own_load->calls_by_operation[call->operation_slot]--;
+	if (--call->client->n_calls == 0)
+		vacancy_begin(call->client);
+	call->client = NULL;
+}
+
+static void call_open(struct call *call, struct ctx *ctx, size_t operation_slot)
+{
+	call->client = connection_of(ctx);
+	call->ctx = ctx;
+	call->operation_slot = operation_slot;
+	call->opened_at_ms = ngx_current_msec;
+	ngx_queue_insert_tail(&calls.open, &call->queue);
+	own_load->n_calls++;
+	own_load->calls_by_operation[operation_slot]++;
+	if (call->client->n_calls++ == 0)
+		vacancy_end(call->client);
+	calls.has_traffic = true;
+}
+
+static void call_on_request_end(void *arg)
+{
+	const struct ctx *ctx = arg;
+
+	call_close(ctx->features[FEATURE_CALLS]);
+}
+
+bool call_admit(struct ctx *ctx, size_t operation_id)
+{
+	struct call *call = ctx_state(ctx, FEATURE_CALLS, sizeof(*call), call_on_request_end);
+	const size_t slot = operation_id % OPERATION_SLOTS;
+
+	if (call->client) {
+		if (operation_id == NO_OPERATION || call->operation_slot == slot)
+			return true;
+		call_close(call); /* an MCP message has turned into the call of a tool */
+	}
+	if (own_load->n_calls >= GUARANTEED_CALLS && !(memory_admits(slot) && slots_admit(slot))) {
+		workers_record_shed(SHED_REFUSED);
+		return false;
+	}
+	call_open(call, ctx, slot);
+	return true;
+}
+
+bool call_answer(struct ctx *ctx)
+{
+	struct client_connection *client = connection_of(ctx);
+
+	if (ctx->features[FEATURE_CALLS])
+		call_close(ctx->features[FEATURE_CALLS]);
+	if (client->n_calls == 0) { /* it is in use, so it becomes the youngest */
+		vacancy_end(client);
+		vacancy_begin(client);
+	}
+	/* Responses pile up on an HTTP/2 connection whose client does not take them. */
+	if (compat_http2_count_streams(ctx->request) <= client->n_calls + GUARANTEED_CALLS)
+		return true;
+	headroom_sample();
+	return !headroom_is_below(HEADROOM_REFUSE_ALL);
+}

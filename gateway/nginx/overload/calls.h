@@ -1,0 +1,59 @@
+/* Admits calls, and keeps track of a worker's open calls and client connections.
+ *
+ * A call is open from its admission until it ends. A connection without an open call is *vacant*:
+ * it is idle, or has an unfinished handshake or head, or a response of the gateway's own. */
+#ifndef GATEWAY_NGINX_OVERLOAD_CALLS_H
+#define GATEWAY_NGINX_OVERLOAD_CALLS_H
+
+#include "gateway/nginx/context.h"
+
+enum {
+	/* A worker always serves this many calls, so that a pod with a tight limit still works. */
+	GUARANTEED_CALLS = 16,
+	NO_OPERATION = 0, /* the id for a request that has no operation, or none yet */
+};
+
+struct client_connection {
+	ngx_queue_t queue; /* first, so that a link is its struct */
+	ngx_connection_t *connection;
+	ngx_msec_t vacant_since_ms;
+	size_t n_calls;
+};
+
+struct call {
+	ngx_queue_t queue;		  /* first, so that a link is its struct */
+	struct client_connection *client; /* NULL unless the call is open */
+	struct ctx *ctx;
+	size_t operation_slot;
+	ngx_msec_t opened_at_ms;
+	off_t released_at_bytes; /* its traffic when its buffers were last released */
+};
+
+/* Both queues begin with the oldest entry. */
+struct calls {
+	ngx_queue_t open;   /* struct call */
+	ngx_queue_t vacant; /* struct client_connection */
+	int64_t n_connections;
+	int64_t n_vacant;
+
+	/* relief.c clears these when it has acted on them. */
+	bool has_traffic;
+	bool is_near_refusal;
+};
+
+extern struct calls calls;
+
+void calls_add_connection(ngx_connection_t *c);
+
+/* Opens the request's call, or returns false if it must be shed. An operation has the same id in
+ * all workers. A call that is open already is not refused again for the same operation. */
+bool call_admit(struct ctx *ctx, size_t operation_id);
+
+/* Stops counting a call, which may be closed already. */
+void call_close(struct call *call);
+
+/* Records that the gateway responds to the request itself. Returns false if there is no memory
+ * even for that, and the request's HTTP/2 stream must be reset. */
+bool call_answer(struct ctx *ctx);
+
+#endif

@@ -1,0 +1,66 @@
+#include "gateway/nginx/overload/headroom.h"
+
+#include <malloc.h>
+
+#include "gateway/nginx/overload/footprint.h"
+#include "gateway/nginx/overload/workers.h"
+
+enum {
+	MAX_GROWTH_PER_MS = 1024 * 1024, /* of a worker; page faults limit it */
+	MAX_VALID_MS = 100,
+};
+
+struct headroom headroom;
+
+bool headroom_start(struct apim *m, ngx_cycle_t *cycle UNUSED)
+{
+	headroom.limit = (int64_t)m->memory_mib << 20;
+	headroom_sample();
+	return true;
+}
+
+static int64_t free_bytes_measure(void)
+{
+	return headroom.limit > 0 ? headroom.limit - footprint_measure() : INT64_MAX / 2;
+}
+
+static int64_t promised_bytes(void)
+{
+	int64_t bytes = 0;
+
+	for (size_t i = 0; i < workers->n; i++)
+		bytes += workers->rows[i].promised_bytes;
+	return bytes;
+}
+
+/* A sample is valid for as long as the workers would need to fill the pod at full speed. */
+void headroom_sample(void)
+{
+	int64_t ms;
+
+	own_load->n_sockets = (int64_t)(ngx_cycle->connection_n - ngx_cycle->free_connection_n);
+	headroom.free = free_bytes_measure();
+	headroom.available = headroom.free - promised_bytes();
+	ms = (headroom.available - headroom_level_bytes(HEADROOM_CLOSE_YOUNG)) /
+	     (MAX_GROWTH_PER_MS * (int64_t)workers->n);
+	headroom.valid_ms = (ngx_msec_t)ngx_min(ngx_max(ms, 0), MAX_VALID_MS);
+}
+
+bool headroom_make(size_t n, enum headroom_level level)
+{
+	const int64_t needed = (int64_t)n + headroom_level_bytes(level);
+
+	if (free_bytes_measure() - promised_bytes() >= needed)
+		return true;
+	(void)malloc_trim(0);
+	return free_bytes_measure() - promised_bytes() >= needed;
+}
+
+void headroom_promise(int64_t change)
+{
+	own_load->promised_bytes += change;
+	if (change >= MAX_GROWTH_PER_MS)
+		headroom_sample();
+	else if (change > 0)
+		headroom.available -= change;
+}

@@ -1,0 +1,52 @@
+/* The memory that is left below the pod's limit, and the levels at which the gateway acts. */
+#ifndef GATEWAY_NGINX_OVERLOAD_HEADROOM_H
+#define GATEWAY_NGINX_OVERLOAD_HEADROOM_H
+
+#include "gateway/nginx/apim.h"
+
+/* Levels of free memory, in 32nds of the limit. Each name says what happens below the level. */
+enum headroom_level {
+	HEADROOM_TRIM = 16,
+	HEADROOM_CLOSE_OLD = 8, /* connections without a call */
+	HEADROOM_CLOSE_YOUNG = 6,
+	HEADROOM_REFUSE_BUSY = 5, /* calls of busy operations, and large request bodies */
+	HEADROOM_REFUSE_ALL = 4,
+	HEADROOM_END_CALLS = 2,
+};
+
+/* A worker's last sample, in bytes. Without a limit, `free` is above all levels. */
+struct headroom {
+	int64_t limit; /* 0 if there is none */
+	int64_t free;
+	int64_t available; /* free, and not promised to a body */
+	ngx_msec_t valid_ms;
+};
+
+extern struct headroom headroom;
+
+bool headroom_start(struct apim *m, ngx_cycle_t *cycle);
+void headroom_sample(void);
+
+static inline int64_t headroom_level_bytes(enum headroom_level level)
+{
+	return (headroom.limit >> 5) * level;
+}
+
+static inline bool headroom_is_below(enum headroom_level level)
+{
+	return headroom.available < headroom_level_bytes(level);
+}
+
+/* Returns whether n more bytes would leave that level free, according to the last sample. */
+static inline bool headroom_has(size_t n, enum headroom_level level)
+{
+	return headroom.available - (int64_t)n >= headroom_level_bytes(level);
+}
+
+/* Does the same with a new measurement, and trims the heap if needed. Any thread may call it. */
+bool headroom_make(size_t n, enum headroom_level level);
+
+/* Changes the bytes that are allocated but not written yet, which no measurement would see. */
+void headroom_promise(int64_t change);
+
+#endif

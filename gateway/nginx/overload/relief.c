@@ -1,0 +1,215 @@
+#include "gateway/nginx/overload/relief.h"
+
+#include <malloc.h>
+
+#include "gateway/nginx/compat.h"
+#include "gateway/nginx/overload/calls.h"
+#include "gateway/nginx/overload/footprint.h"
+#include "gateway/nginx/overload/headroom.h"
+#include "gateway/nginx/overload/workers.h"
+#include "gateway/nginx/tick.h"
+
+enum {
+	/* The shorter intervals apply while more than half of the memory is in use. */
+	RECLAIM_MS = 200,
+	RELAXED_RECLAIM_MS = 1000,
+	SURVEY_MS = 1000,
+	RELAXED_SURVEY_MS = 60 * 1000,
+
+	OLD_MS = 2000,		      /* of a vacant connection */
+	OLD_HANDSHAKE_MS = 10 * 1000, /* before its first request: the timeout of a probe */
+	SPARED_CONNECTIONS = 32, /* the youngest vacant ones, since a probe may be among them */
+	BATCH = 32,		 /* connections or calls that end between two samples */
+};
+
+static ngx_event_t timer;
+static ngx_msec_t checked_at_ms;
+static ngx_msec_t reclaimed_at_ms;
+static int64_t most_free; /* since the last trim */
+
+/* ---- memory that nothing needs ---- */
+
+static void heap_trim(void)
+{
+	(void)malloc_trim(0);
+	headroom_sample();
+	most_free = headroom.free;
+}
+
+/* Returns whether any call had used its buffers since their last release. */
+static bool buffers_release(ngx_msec_t min_age_ms)
+{
+	bool has_released = false;
+
+	for (ngx_queue_t *q = calls.open.next; q != &calls.open; q = q->next) {
+		struct call *call = (struct call *)q;
+		/* One more, so that it differs from the initial 0. */
+		const off_t traffic = 1 + compat_request_traffic(call->ctx->request);
+
+		if (ngx_current_msec - call->opened_at_ms < min_age_ms)
+			break;
+		if (traffic == call->released_at_bytes)
+			continue;
+		call->released_at_bytes = traffic;
+		compat_request_buffers_release(call->ctx->request);
+		has_released = true;
+	}
+	return has_released;
+}
+
+/* While memory is plentiful, this spares short calls, which would only fault the pages in again. */
+static void memory_reclaim(bool is_tight)
+{
+	const ngx_msec_t interval_ms = is_tight ? RECLAIM_MS : RELAXED_RECLAIM_MS;
+	const bool has_grown = most_free - headroom.free > headroom.limit / 32;
+
+	most_free = ngx_max(most_free, headroom.free);
+	if (ngx_current_msec - reclaimed_at_ms < interval_ms && !(is_tight && has_grown))
+		return;
+	reclaimed_at_ms = ngx_current_msec;
+	if (buffers_release(is_tight ? 0 : interval_ms) || is_tight)
+		heap_trim();
+}
+
+/* ---- vacant connections ---- */
+
+static bool connection_has_had_request(const struct client_connection *client)
+{
+	return client->connection->requests > 0;
+}
+
+static bool connection_is_old(const struct client_connection *client)
+{
+	return ngx_current_msec - client->vacant_since_ms >=
+	       (connection_has_had_request(client) ? OLD_MS : OLD_HANDSHAKE_MS);
+}
+
+/* Closes a batch of the oldest vacant connections that match, or of all if `matches` is NULL.
+ * Returns whether there are fewer connections now. */
+static bool connections_close(bool (*matches)(const struct client_connection *client))
+{
+	static ngx_queue_t marker; /* keeps the place, since a request that ends may end others */
+	const int64_t before = calls.n_connections;
+	int64_t n_candidates = calls.n_vacant - SPARED_CONNECTIONS;
+	ngx_queue_t *q = calls.vacant.next;
+
+	while (q != &calls.vacant && n_candidates-- > 0 && before - calls.n_connections < BATCH) {
+		const struct client_connection *client = (struct client_connection *)q;
+
+		ngx_queue_insert_after(q, &marker);
+		if (!matches || matches(client)) {
+			workers_record_shed(SHED_CLOSED);
+			compat_connection_close(client->connection);
+		}
+		q = marker.next;
+		ngx_queue_remove(&marker);
+	}
+	return calls.n_connections < before;
+}
+
+/* A connection that is still in its handshake goes last, because each probe begins with one. */
+static bool connections_close_any(void)
+{
+	return connections_close(connection_is_old) ||
+	       connections_close(connection_has_had_request) || connections_close(NULL);
+}
+
+/* nginx itself closes idle connections at a sixteenth, but no unfinished heads. */
+static bool slots_are_short(void)
+{
+	return ngx_cycle->free_connection_n * 12 < ngx_cycle->connection_n;
+}
+
+/* ---- the last resort ---- */
+
+static bool kill_is_near(void)
+{
+	return headroom.free < headroom_level_bytes(HEADROOM_END_CALLS);
+}
+
+/* Returns the youngest call of the busiest operation. */
+static struct call *victim_find(void)
+{
+	struct call *victim = NULL;
+	int64_t most = 0;
+
+	for (ngx_queue_t *q = calls.open.prev; q != &calls.open; q = q->prev) {
+		const int64_t n = workers_count_calls(((struct call *)q)->operation_slot);
+
+		if (n > most) {
+			most = n;
+			victim = (struct call *)q;
+		}
+	}
+	return victim;
+}
+
+static void calls_end(void)
+{
+	for (int i = 0; i < BATCH && own_load->n_calls > GUARANTEED_CALLS; i++) {
+		struct call *call = victim_find();
+
+		if (!call)
+			return;
+		call_close(call);
+		call->ctx->reason = refusals[REFUSAL_OVERLOADED].reason;
+		workers_record_shed(SHED_ENDED);
+		compat_request_terminate(call->ctx->request);
+	}
+}
+
+/* ---- when it runs ---- */
+
+static void pressure_relieve(void)
+{
+	const bool is_tight = headroom_is_below(HEADROOM_TRIM) || calls.is_near_refusal;
+
+	if (calls.has_traffic)
+		footprint_survey(is_tight ? SURVEY_MS : RELAXED_SURVEY_MS);
+	memory_reclaim(is_tight);
+	if (headroom_is_below(HEADROOM_CLOSE_OLD) || calls.is_near_refusal)
+		(void)connections_close(connection_is_old);
+	while ((headroom_is_below(HEADROOM_CLOSE_YOUNG) || slots_are_short()) &&
+		connections_close_any())
+		heap_trim();
+	while (kill_is_near() && own_load->n_calls > GUARANTEED_CALLS) {
+		if (!buffers_release(0))
+			calls_end();
+		heap_trim();
+	}
+}
+
+/* A worker that holds connections also checks without traffic, because another worker may need the
+ * room. For the same reason, it trims its heap before it falls silent. */
+static void pressure_check(ngx_event_t *ev)
+{
+	checked_at_ms = ngx_current_msec;
+	headroom_sample();
+	pressure_relieve();
+	if (calls.has_traffic && headroom_is_below(HEADROOM_TRIM))
+		ngx_add_timer(ev, RECLAIM_MS);
+	else if (!calls.has_traffic && calls.n_connections == 0)
+		heap_trim();
+	else if (!ev->timer_set)
+		tick_schedule(ev, TICK_IDLE_MS);
+	calls.has_traffic = calls.is_near_refusal = false;
+}
+
+static void relief_on_loop_turn(void)
+{
+	if (ngx_current_msec - checked_at_ms < headroom.valid_ms && !slots_are_short())
+		return;
+	if (calls.n_connections > 0 || calls.has_traffic)
+		pressure_check(&timer);
+}
+
+bool relief_start(struct apim *m UNUSED, ngx_cycle_t *cycle)
+{
+	static ngx_connection_t none = { .fd = (ngx_socket_t)-1 }; /* for nginx's debug log */
+
+	timer = (ngx_event_t){
+		.handler = pressure_check, .data = &none, .log = cycle->log, .cancelable = 1
+	};
+	compat_event_loop_intercept(relief_on_loop_turn);
+	return true;
+}

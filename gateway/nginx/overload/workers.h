@@ -1,0 +1,58 @@
+/* The load of each worker, in shared memory that outlives reloads.
+ *
+ * A worker writes only its own row, so no lock is needed. If it crashes, its successor gets the
+ * same row and clears it. */
+#ifndef GATEWAY_NGINX_OVERLOAD_WORKERS_H
+#define GATEWAY_NGINX_OVERLOAD_WORKERS_H
+
+#include "gateway/nginx/apim.h"
+
+enum {
+	OPERATION_SLOTS = 4096, /* in a larger API, some operations share a count */
+};
+
+enum shed_action {
+	SHED_REFUSED, /* a new call */
+	SHED_CLOSED,  /* a connection without a call */
+	SHED_ENDED,   /* a call in progress */
+	SHED_ACTIONS,
+};
+
+struct worker_load {
+	ngx_pid_t pid; /* 0 if the row is unused */
+	int64_t n_sockets;
+	int64_t promised_bytes; /* allocated for bodies, but not written yet */
+	int64_t n_calls;
+	int32_t calls_by_operation[OPERATION_SLOTS];
+};
+
+struct worker_table {
+	ngx_atomic_t n; /* rows that have ever been used */
+	ngx_atomic_t n_starts;
+	ngx_atomic_t shed[SHED_ACTIONS];
+	struct worker_load rows[NGX_MAX_PROCESSES];
+};
+
+extern struct worker_table *workers;
+extern struct worker_load *own_load;
+
+bool workers_configure(ngx_conf_t *cf, struct apim *m);
+bool workers_start(struct apim *m, ngx_cycle_t *cycle);
+void workers_stop(struct apim *m);
+
+static inline void workers_record_shed(enum shed_action action)
+{
+	(void)ngx_atomic_fetch_add(&workers->shed[action], 1);
+}
+
+/* Returns the open calls of an operation in all workers. */
+static inline int64_t workers_count_calls(size_t operation_slot)
+{
+	int64_t n = 0;
+
+	for (size_t i = 0; i < workers->n; i++)
+		n += workers->rows[i].calls_by_operation[operation_slot];
+	return n;
+}
+
+#endif

@@ -1,0 +1,234 @@
+"""Near its memory limit, or short of connections, a gateway sheds calls and stays alive."""
+import collections
+import contextlib
+import json
+import os
+import signal
+import struct
+
+import pytest
+
+from overload import memory
+from overload.memory import MIB, limited
+from runtime.edits import marked, quota
+from support import crowd
+from support.crowd import FINE, SHED, Crowd, outcome, times
+from support.pod import Pod
+from support.world import in_parallel, running, wait
+
+STORIES = []
+API = memory.API | {"rateLimits": []}
+SMALL_MIB = 40
+OPEN_CALLS = "gateway_open_calls"
+REFUSED, CLOSED, ENDED = (rf'gateway_shed_total\{{action="{action}"\}}' for action in ("refused", "closed", "ended"))
+NO_WINDOW = struct.pack(">HI", 4, 0)  # SETTINGS_INITIAL_WINDOW_SIZE: the client takes no body
+
+
+def story(function):
+    STORIES.append(function)
+    return function
+
+
+def with_one_and_two_workers(function):
+    for workers, words in ((1, "one_worker"), (2, "two_workers")):
+        def variant(world, _, workers=workers):
+            return function(world, workers)
+        variant.__name__ = f"{function.__name__}_with_{words}"
+        STORIES.append(variant)
+
+
+def pod_of(world, backend, workers, conf=None):
+    return Pod(world, crowd.document(f"http://127.0.0.1:{backend.port}"), conf or {"api": API}, GATEWAY_WORKERS=str(workers))
+
+
+def check_recovery(gateway, backend):
+    wait("the end of all calls", lambda: gateway.metric(OPEN_CALLS) == backend.count() == 0)
+
+    def admits_all():
+        with Crowd(gateway.address, gateway.https) as clients:
+            return len(clients.websockets(50)) == 50
+    wait("room for new calls", admits_all)
+    assert not gateway.findings()
+
+
+@contextlib.contextmanager
+def short_of_memory(world, workers, mib=SMALL_MIB):
+    """Runs a gateway in a cgroup. The kernel must kill no process, and the gateway must recover when the crowd has left."""
+    if "LD_PRELOAD" in world.gateway().environment:
+        pytest.skip("a sanitizer takes more memory than the limit")
+    with running(crowd.Backend()) as backend:
+        gateway = pod_of(world, backend, workers).gateway
+        with limited(gateway, mib) as kills:
+            try:
+                with Crowd(gateway.address, gateway.https) as clients:
+                    yield gateway, backend, clients
+            finally:
+                assert kills() == 0, "the kernel has killed a process"
+            check_recovery(gateway, backend)
+
+
+@contextlib.contextmanager
+def short_of_connections(world, workers, conf=None):
+    """Runs a gateway whose workers may open 512 files each. This works with sanitizers, too."""
+    with running(crowd.Backend()) as backend:
+        pod = pod_of(world, backend, workers, conf)
+        gateway = pod.gateway
+        script = gateway.folder / "limited.sh"
+        script.write_text(f'#!/bin/sh\nulimit -n 512 && exec "{gateway.binary}"\n')
+        script.chmod(0o755)
+        gateway.binary = script
+        with Crowd(gateway.start().address, gateway.https) as clients:
+            yield pod, backend, clients
+
+
+def wait_for_decisions(gateway, backend, n):
+    """Returns how many of n hanging calls were admitted."""
+    wait("a decision about each call", lambda: gateway.findings() or backend.count() + gateway.metric(REFUSED) == n)
+    assert not gateway.findings()
+    return backend.count()
+
+
+def check_service(clients):
+    assert times(16, lambda: clients.call("/shop/fine")) == [FINE] * 16
+    assert clients.call("/health") == FINE
+
+
+# ---- memory ----
+
+@with_one_and_two_workers
+def calls_to_a_hanging_backend_are_shed_while_another_operation_passes(world, workers):
+    with short_of_memory(world, workers) as (gateway, backend, clients):
+        calls = clients.hanging_calls(1000)
+        admitted = wait_for_decisions(gateway, backend, 1000)
+        assert 100 < admitted < 1000 and gateway.metric(OPEN_CALLS) == admitted
+        assert SMALL_MIB * MIB / 2 < gateway.metric("gateway_memory_used_bytes") < gateway.metric("gateway_memory_limit_bytes") == SMALL_MIB * MIB
+        assert gateway.logged("/shop/hang")[0]["reason"] == "overloaded"
+        check_service(clients)
+        backend.release(40_000)
+        assert collections.Counter(map(outcome, calls)) == {FINE: admitted, SHED: 1000 - admitted}
+
+
+@with_one_and_two_workers
+def a_burst_of_http2_streams_is_shed(world, workers):
+    with short_of_memory(world, workers) as (gateway, backend, clients):
+        connections = clients.hanging_streams(3000)
+        admitted = wait_for_decisions(gateway, backend, 3000)
+        assert 200 < admitted < 3000
+        check_service(clients)
+        backend.release()
+        assert collections.Counter(s for c in connections for s in crowd.http2_outcomes(c)) == {200: admitted, 503: 3000 - admitted}
+
+
+@with_one_and_two_workers
+def websockets_are_shed_and_the_admitted_ones_carry_large_messages(world, workers):
+    with short_of_memory(world, workers) as (_, _, clients):
+        admitted = clients.websockets(700)
+        assert 100 < len(admitted) < 700
+        for websocket in admitted * 2:
+            crowd.echo(websocket, 40_000)
+        check_service(clients)
+
+
+@with_one_and_two_workers
+def unfinished_heads_and_idle_connections_make_room_for_calls(world, workers):
+    with short_of_memory(world, workers) as (gateway, _, clients):
+        websocket, = clients.websockets(1)
+        for n, connect in ((1500, clients.idle_connection), (400, clients.unfinished_head), (400, clients.unfinished_http2_head)):
+            closed = gateway.metric(CLOSED)
+            times(n, connect)
+            assert gateway.metric(CLOSED) > closed, connect.__name__
+            check_service(clients)
+        crowd.echo(websocket, 1)
+
+
+@with_one_and_two_workers
+def calls_are_ended_before_their_unread_responses_kill_the_pod(world, workers):
+    with short_of_memory(world, workers) as (gateway, backend, clients):
+        websocket, = clients.websockets(1)
+        clients.hanging_streams(3000, NO_WINDOW)
+        wait("a full pod", lambda: gateway.findings() or gateway.metric(REFUSED) > 0)
+        wait("ended calls", lambda: backend.release(40_000) or gateway.findings() or gateway.metric(ENDED) > 0)
+        crowd.echo(websocket, 1)
+
+
+@story
+def the_shipped_limit_holds_1200_websockets_and_validates_bodies_beside_them(world, _):
+    with short_of_memory(world, 2, 128) as (gateway, _, clients):
+        websockets = clients.websockets(1200)
+        assert len(websockets) == 1200
+        assert clients.upload(MIB) == FINE
+        assert set(in_parallel(6, lambda _: clients.upload(8 * MIB))) <= {FINE, SHED}
+        for websocket in websockets:
+            crowd.echo(websocket, 40_000)
+        assert gateway.metric(ENDED) == 0
+
+
+@story
+def a_body_is_refused_if_calls_have_taken_the_memory_for_its_validation(world, _):
+    with short_of_memory(world, 1, 64) as (gateway, backend, clients):
+        assert clients.upload(4 * MIB) == FINE
+        head = b"POST /shop/body HTTP/1.1\r\nHost: shop\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n" % (4 * MIB)
+        upload = clients.connect(head + (b"[" + b"1," * 900_000 + b"1]").ljust(3 * MIB))
+        wait("memory for the whole body", lambda: gateway.metric("gateway_memory_budget_used_bytes") == 4 * MIB)
+        clients.hanging_streams(2000)
+        wait_for_decisions(gateway, backend, 2000)
+        upload.sendall(b" " * MIB)
+        assert outcome(upload) == SHED
+
+
+# ---- connections ----
+
+@with_one_and_two_workers
+def connections_are_kept_for_probes_and_other_operations(world, workers):
+    with short_of_connections(world, workers) as (pod, backend, clients):
+        gateway = pod.gateway
+        websocket, = clients.websockets(1)
+        calls = clients.hanging_calls(600)
+        admitted = wait_for_decisions(gateway, backend, 600)
+        assert 150 < admitted < 600
+        for connect in (clients.unfinished_head, clients.unfinished_http2_head, lambda: clients.http2(b"")):
+            times(150, connect)
+            check_service(clients)
+        assert gateway.metric(CLOSED) > 0
+        crowd.echo(websocket, 40_000)
+        backend.release()
+        assert collections.Counter(map(outcome, calls)) == {FINE: admitted, SHED: 600 - admitted}
+        clients.close()
+        check_recovery(gateway, backend)
+    return gateway
+
+
+@story
+def a_shed_call_costs_no_quota(world, _):
+    with short_of_connections(world, 1, {"api": API | {"rateLimits": ["quota"]}, "policies": quota(450)}) as (pod, backend, clients):
+        clients.hanging_streams(600)
+        left = 450 - wait_for_decisions(pod.gateway, backend, 600)
+        assert [clients.call("/shop/fine")[0] for _ in range(left + 1)] == [200] * left + [429]
+    return pod.gateway
+
+
+@story
+def a_tool_call_is_shed_with_its_operation(world, _):
+    with short_of_connections(world, 1, {"api": API | {"mcp": {"enabled": True}}}) as (pod, backend, clients):
+        clients.hanging_streams(600)
+        wait_for_decisions(pod.gateway, backend, 600)
+        for tool, status in (("fine", 200), ("hang", 503)):
+            body = json.dumps({"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": {"name": f"get_{tool}"}}).encode()
+            head = b"POST /shop/mcp HTTP/1.1\r\nHost: shop\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n" % len(body)
+            assert outcome(clients.connect(head + body))[0] == 200
+            wait(f"status {status}", lambda t=tool, s=status: any(line.get("tool") == f"get_{t}" and line["status"] == s for line in pod.gateway.log()))
+    return pod.gateway
+
+
+@story
+def open_calls_count_across_an_edit_but_not_after_a_crash(world, _):
+    with short_of_connections(world, 1) as (pod, _, clients):
+        gateway = pod.gateway
+        assert len(clients.websockets(300)) < 300
+        pod.edit(api=API | marked("edited"))
+        assert len(clients.websockets(10)) < 10
+        check_service(clients)
+        old = gateway.workers()
+        os.kill(int(*old), signal.SIGKILL)
+        wait("another worker", lambda: gateway.workers() - old)
+        assert gateway.metric(OPEN_CALLS) == 0 and len(clients.websockets(100)) == 100
