@@ -47,6 +47,13 @@ groups:
         annotations:
           summary: API {{ $labels.namespace }}/{{ $labels.gateway }} gets no response from {{ $labels.backend }}.
           description: Mend that backend, or give it weight 0 in spec.backends.
+      - alert: ApiOverloaded
+        expr: sum by (namespace, gateway) (rate(gateway_shed_total{action=~"refused|ended"}[5m])) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: API {{ $labels.namespace }}/{{ $labels.gateway }} sheds calls because too many are open.
+          description: Find the reason overloaded in kubectl logs -n {{ $labels.namespace }} -l app={{ $labels.gateway }}. Repair that operation's backend if it hangs, or raise the replicas or the memory limit.
       - alert: ApiQuotaStoreFull
         expr: |
           max by (namespace, gateway) (gateway_quota_store_full) == 1

@@ -24,6 +24,9 @@ tests:
       - {series: 'gateway_upstream_errors_total{namespace="shop", gateway="dead"}', values: 0+60x30}
       - {series: 'gateway_backend_requests_total{namespace="shop", gateway="half", backend="a", status="error"}', values: 0+12x30}
       - {series: 'gateway_backend_requests_total{namespace="shop", gateway="half", backend="b", status="2xx"}', values: 0+600x30}
+      - {series: 'gateway_shed_total{namespace="shop", gateway="healthy", action="closed"}', values: 0+60x30}
+      - {series: 'gateway_shed_total{namespace="shop", gateway="healthy", action="refused"}', values: 7x30}
+      - {series: 'gateway_shed_total{namespace="shop", gateway="full", action="refused"}', values: 0+60x30}
       - {series: 'gateway_quota_store_up{namespace="shop", gateway="healthy"}', values: 1x30}
       - {series: 'gateway_quota_store_full{namespace="shop", gateway="healthy"}', values: 0x30}
       - {series: 'gateway_quota_store_up{namespace="shop", gateway="crowded"}', values: 0x30}
@@ -39,6 +42,7 @@ tests:
           - {labels: '{alertname="ApiRefusesCalls", gateway="refusing"}', value: 1}
           - {labels: '{alertname="ApiBackendDown", gateway="dead"}', value: 1}
           - {labels: '{alertname="ApiOneBackendDown", gateway="half"}', value: 1}
+          - {labels: '{alertname="ApiOverloaded", gateway="full"}', value: 1}
           - {labels: '{alertname="ApiQuotaStoreFull", gateway="crowded"}', value: 1}
           - {labels: '{alertname="ApiQuotaStoreDown", gateway="cut-off"}', value: 1}
   - name: a healthy operator has no alert, also after a burst
