@@ -33,7 +33,7 @@ static void blocked_entry_find(
 
 /* Lists the PortalAPIs of all namespaces. A state that was changed in the portal is stored in the
  * portal's namespace, and the catalog needs all titles to match it to its API. */
-bool lock_find(struct cli *cli, struct ref api, struct entry *ret, struct err *err)
+bool portal_block_find(struct cli *cli, struct ref api, struct entry *ret, struct err *err)
 {
 	const struct kube_query all = { .kind = KIND_PORTAL_API, .recent = true };
 	const struct json *listed = NULL;

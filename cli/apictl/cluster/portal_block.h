@@ -14,6 +14,7 @@ struct err;
 
 /* Sets *ret to the blocked catalog entry. Its id is NULL if the API is not blocked or there is no
  * portal. */
-bool lock_find(struct cli *cli, struct ref api, struct entry *ret, struct err *err) MUST_CHECK;
+bool portal_block_find(
+	struct cli *cli, struct ref api, struct entry *ret, struct err *err) MUST_CHECK;
 
 #endif

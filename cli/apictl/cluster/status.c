@@ -1,5 +1,5 @@
-/* status: how far an API is, from what the operator writes into its status and the portal blocks.
- */
+/* `apictl status`: summarizes an API's conditions and its state in the portal, and suggests the
+ * next step. */
 #include "cli/apictl/cli/commands.h"
 #include "cli/apictl/cli/table.h"
 #include "cli/apictl/cluster/backends.h"
@@ -13,7 +13,7 @@
 #include "lib/plan/conditions.h"
 #include "lib/plan/reasons.h"
 
-/* What a user can do about it: before, "NAME -n NAMESPACE" of the API, after. */
+/* The advice for each reason. "NAME -n NAMESPACE" is inserted between `before` and `after`. */
 static const struct step {
 	const char *reason;
 	const char *before;
@@ -38,7 +38,7 @@ static const struct step {
 	{ REASON_SERVICE_NOT_FOUND,
 		"correct the URL or the Service that \"backends\" names; see kubectl describe api ",
 		"" },
-	{ "Rejected", /* lib/svc/reconcile.c: such as an object of the gateway's name */
+	{ "Rejected", /* set by lib/svc/reconcile.c, as when the gateway's name is taken */
 		"correct what \"deployed\" names, then wait: kubectl wait --for=condition=Ready api/",
 		"" },
 	{ REASON_POLICY_NOT_FOUND,
@@ -67,8 +67,9 @@ static const char *next_step(struct arena *a, const struct json *c, struct ref a
 	return arena_printf(a, "%s%s -n %s%s", found->before, api.name, api.ns, found->after);
 }
 
-/* The condition that stands in the way; NULL: none. Those that wait for another one come last. */
-static const struct json *obstacle(const struct json *api)
+/* Returns the condition that needs attention first, or NULL. Conditions that only wait for another
+ * one come last. */
+static const struct json *blocking_condition(const struct json *api)
 {
 	const struct json *waiting = NULL;
 
@@ -85,46 +86,47 @@ static const struct json *obstacle(const struct json *api)
 	return waiting;
 }
 
-static void add_row(
-	struct cli *cli, struct table *t, const char *title, const struct json *c, const char *more)
+static void add_row(struct cli *cli, struct table *t, const char *title, const struct json *c,
+	const char *detail)
 {
 	table_add(cli->arena, t, title);
 	table_add(cli->arena, t, is_true(c) ? "yes" : "no");
-	table_add(
-		cli->arena, t, is_true(c) && !str_empty(more) ? more : json_get_str(c, "message"));
+	table_add(cli->arena, t,
+		is_true(c) && !str_empty(detail) ? detail : json_get_str(c, "message"));
 }
 
-/* Conditions that are shown only when they report something wrong. */
-static void add_remarks(struct cli *cli, struct table *t, const struct json *api)
+/* Adds rows for the conditions that are shown only when they report a problem. */
+static void add_problems(struct cli *cli, struct table *t, const struct json *api)
 {
 	for (const struct condition_rule *r = condition_rules(KIND_API); r->type; r++) {
 		const struct json *c = api_condition(api, r->type);
-		const char *more = NULL;
+		const char *detail = NULL;
 
 		if (!r->title || status_check(KIND_API, api, r).state != CHECK_FAILED)
 			continue;
 		if (str_eq(r->type, COND_DOCUMENT_WARNINGS) &&
 			!str_eq(json_get_str(c, "reason"), REASON_OBJECTS_IGNORED))
-			more = arena_printf(cli->arena,
+			detail = arena_printf(cli->arena,
 				"%s; to change the document: apictl update api %s -n %s --from-file=FILE",
 				json_get_str(c, "message"), ref_of(api).name, ref_of(api).ns);
-		add_row(cli, t, r->title, c, more);
+		add_row(cli, t, r->title, c, detail);
 	}
 }
 
-/* blocked: what the portal blocks, or id NULL. */
+/* Adds a row if the portal blocks the API, or if its state there could not be read. */
 static void add_portal(
-	struct cli *cli, struct table *t, const struct entry *blocked, const struct err *unknown)
+	struct cli *cli, struct table *t, const struct entry *blocked, const struct err *read_error)
 {
-	if (!blocked->id && !unknown)
+	if (!blocked->id && !read_error)
 		return;
 	table_add(cli->arena, t, "callable");
-	table_add(cli->arena, t, unknown ? "?" : "no");
+	table_add(cli->arena, t, read_error ? "?" : "no");
 	table_add(cli->arena, t,
-		unknown ? arena_printf(cli->arena, "cannot read its state in the portal: %s",
-				  unknown->code == ERR_DENIED
+		read_error
+			? arena_printf(cli->arena, "cannot read its state in the portal: %s",
+				  read_error->code == ERR_DENIED
 					  ? "your role does not allow that; the portal's pages show it"
-					  : unknown->msg)
+					  : read_error->msg)
 			: arena_printf(cli->arena,
 				  "its state in the portal is %s: calls get 401 with code 900907",
 				  lifecycle_name(blocked->state)));
@@ -147,7 +149,7 @@ static void add_conditions(struct cli *cli, struct table *t, const struct json *
 	const struct json *accepted = api_condition(api, COND_ACCEPTED);
 	const struct json *resolved = api_condition(api, COND_RESOLVED_REFS);
 
-	/* The others wait for these and only name them. */
+	/* Show these when they fail, because the later conditions only refer to them. */
 	if (accepted && !is_true(accepted))
 		add_row(cli, t, "accepted", accepted, NULL);
 	if (resolved && !is_true(resolved))
@@ -162,7 +164,7 @@ static void add_conditions(struct cli *cli, struct table *t, const struct json *
 		table_add(cli->arena, t, "");
 		table_add(cli->arena, t, json_str(url));
 	}
-	add_remarks(cli, t, api);
+	add_problems(cli, t, api);
 }
 
 /* Whether the operator has seen the last change. */
@@ -201,7 +203,7 @@ bool status_run(struct cli *cli, const struct args *args, struct err *err)
 	const struct json *c;
 	struct freshness freshness;
 	struct entry blocked;
-	struct err unknown;
+	struct err read_error;
 	bool is_known;
 
 	if (!api_name_check(args->name, err) || !publish_get_api(cli, args->name, &api, err))
@@ -209,13 +211,14 @@ bool status_run(struct cli *cli, const struct args *args, struct err *err)
 	if (!is_current(api))
 		return refuse_unseen(arena_printf(cli->arena, "api \"%s\"", args->name), err);
 	/* A user who may read only APIs still gets their status. */
-	if (freshness_check(cli, api, &freshness, &unknown) && freshness.unseen.kind != KIND_NONE)
+	if (freshness_check(cli, api, &freshness, &read_error) &&
+		freshness.unseen.kind != KIND_NONE)
 		return refuse_unseen(ref_text(cli->arena, freshness.unseen), err);
-	c = obstacle(api);
-	is_known = lock_find(cli, ref_of(api), &blocked, &unknown);
+	c = blocking_condition(api);
+	is_known = portal_block_find(cli, ref_of(api), &blocked, &read_error);
 	add_conditions(cli, &t, api);
 	add_backends(cli, &t, api);
-	add_portal(cli, &t, &blocked, is_known ? NULL : &unknown);
+	add_portal(cli, &t, &blocked, is_known ? NULL : &read_error);
 	table_print(&t, cli->out);
 	if (c)
 		return err_set(err, ERR_INVALID, "api \"%s\" has %s=%s (%s); %s", args->name,
