@@ -46,7 +46,8 @@ static struct span stored_bytes(const struct world *w)
 	return (struct span){ bytes ? bytes : "", n };
 }
 
-/* The stored port keeps the gateway unchanged while the Service or its annotation is missing. */
+/* Sets the backend. The stored port keeps the gateway unchanged while the Service or its annotation
+ * is missing. */
 void follow_read(struct inputs *in)
 {
 	struct arena *a = in->arena;
@@ -88,7 +89,8 @@ static bool status_is_current(const struct world *w, const char *service)
 	       input_is_unchanged(w, KIND_CONFIG_MAP, stored_name(w));
 }
 
-/* The pods are listed a round after the slices, so they are at least as new. */
+/* Reads the Service, its EndpointSlices and its pods. The pods are listed a round after the slices,
+ * so they are at least as new. */
 void follow_need(const struct inputs *in, struct needs *n)
 {
 	const char *service = in->api.from_service;

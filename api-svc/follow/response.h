@@ -11,7 +11,7 @@ struct err;
 struct fetched {
 	const char *text; /* JSON without the servers; the stored text if the documents are equal */
 	const char *sha256;
-	const char *stored_sha256; /* NULL: no document is stored */
+	const char *stored_sha256; /* NULL if no document is stored */
 	const char *path_prefix;   /* of the server that the document named, or NULL */
 };
 

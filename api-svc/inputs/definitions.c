@@ -172,6 +172,7 @@ static struct parsed *parse_documents(struct arena *a, const struct inputs *in,
 	return ret;
 }
 
+/* Parses and scans the documents, or reuses the result of an earlier round of this reconcile. */
 static void scan_documents(struct inputs *in)
 {
 	struct context own = { .arena = in->arena };

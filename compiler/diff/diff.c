@@ -41,7 +41,7 @@ static void backends_compare(
 			"has no sandbox backend any more");
 }
 
-/* old and fresh are NULL at the root. */
+/* Warns of changed settings of an operation, or of the root if old and fresh are NULL. */
 static void settings_compare(
 	struct diff *d, const struct model_operation *old, const struct model_operation *fresh)
 {
@@ -81,7 +81,8 @@ static const struct model_operation *path_operation(
 	return NULL;
 }
 
-/* Paths of one shape are joined, so there is at most one. */
+/* Finds the path with that shape. There is at most one, because paths of the same shape are
+ * merged. */
 static const struct model_path *path_find(
 	const struct model *m, const struct vec *shapes, const char *shape)
 {
@@ -91,7 +92,8 @@ static const struct model_path *path_find(
 	return NULL;
 }
 
-/* Until a path has its own, GET answers for HEAD, and the gateway answers OPTIONS for everybody. */
+/* Compares a new HEAD or OPTIONS operation with the implicit one that it replaces. Without them,
+ * GET serves HEAD, and the gateway answers OPTIONS without authentication. */
 static void implied_compare(
 	struct diff *d, const struct model_path *old, const struct model_path *fresh)
 {
@@ -120,7 +122,8 @@ static void takeover_compare(struct diff *d, const struct model_path *old,
 			old->template);
 }
 
-/* The first matching path decides, also if it lacks the method. */
+/* Compares an old path with a new one that takes some of its calls. The first matching path wins,
+ * even if it lacks the method. */
 static void shadow_compare(
 	struct diff *d, const struct model_path *old, const struct model_path *added)
 {
@@ -145,7 +148,7 @@ static void shadow_compare(
 		implied_compare(d, old, added);
 }
 
-/* fresh: NULL if the path was removed. */
+/* Compares the operations of a path. `fresh` is NULL if the path was removed. */
 static void paths_compare(
 	struct diff *d, const struct model_path *old, const struct model_path *fresh)
 {
@@ -207,7 +210,8 @@ static bool words_are_kept(const struct contract_words *old, const struct contra
 	return true;
 }
 
-/* A wildcard that matches one origin of another wildcard matches all of them. */
+/* Returns whether an origin is still allowed. One example is enough for a wildcard, because a
+ * wildcard that matches one origin of another wildcard matches all of them. */
 static bool origin_is_kept(struct arena *a, const char *old, const struct contract_words *fresh)
 {
 	char *example = arena_dup(a, old);
@@ -328,7 +332,8 @@ static void budget_fill(struct diff *d, size_t max_bytes)
 		.width = d->budget.width };
 }
 
-/* A shared schema is reported once, so each operation is compared anew. */
+/* Returns whether this operation has a breaking change. It is compared again on its own, because
+ * the full comparison reports a shared schema only once. */
 static bool operation_breaks(struct diff d, const struct model_operation *op,
 	const struct model_path *old, const struct model_path *fresh, const struct vec *added)
 {
@@ -412,7 +417,7 @@ static struct vec models_read(
 	return models;
 }
 
-/* The document with the same base path, else the one with the same title. */
+/* Finds the new version of a document by its base path, or else by its title. */
 static struct model *successor_find(const struct model *old, const struct vec *models)
 {
 	vec_foreach (struct model *, m, models)
@@ -432,7 +437,8 @@ void toolkit_diff(struct arena *a, const struct toolkit_inputs *before,
 
 	if (ret->errors > 0)
 		return;
-	*ret = (struct toolkit_diagnostics){ 0 }; /* warnings are for `check` */
+	/* Drops the readers' warnings, which `check` reports. */
+	*ret = (struct toolkit_diagnostics){ 0 };
 	vec_foreach (struct model *, old, &olds) {
 		struct model *fresh =
 			olds.n == 1 && news.n == 1 ? news.at[0] : successor_find(old, &news);

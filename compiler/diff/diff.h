@@ -1,4 +1,4 @@
-/* Which changes between two versions of an API break its callers. */
+/* Finds the changes between two versions of an API that break its callers. */
 #ifndef COMPILER_DIFF_DIFF_H
 #define COMPILER_DIFF_DIFF_H
 
@@ -10,9 +10,10 @@ struct broken_document {
 	struct vec operations; /* struct model_operation *: the old ones that have an error */
 };
 
-/* A change that breaks only some callers is a warning. An unreadable version is an error. Reads
- * documents and fields of the inputs, and names and types of their Securities. ret_broken, unless
- * NULL, gets a struct broken_document * for each old document with such operations. */
+/* Compares two versions. A breaking change or an unreadable version is an error, and a change that
+ * breaks only some callers is a warning. The comparison uses the inputs' documents and fields, and
+ * the names and types of their Securities. ret_broken, unless NULL, gets a struct broken_document *
+ * for each old document with broken operations. */
 void toolkit_diff(struct arena *a, const struct toolkit_inputs *before,
 	const struct toolkit_inputs *after, struct toolkit_diagnostics *ret,
 	struct vec *ret_broken);

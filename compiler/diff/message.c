@@ -19,7 +19,8 @@ static void media_compare(struct diff *d, const struct json *old, struct place n
 	diff_schemas(d, json_get(old, "schema"), place_get(d->fresh, now, "schema"), is_request);
 }
 
-/* The most specific media type applies, so a new one takes over from a range that has it. */
+/* Compares two `content` maps. The most specific media type applies, so a new type is also compared
+ * with an old range that includes it. */
 static void contents_compare(
 	struct diff *d, const struct json *old, struct place p, bool is_request)
 {
@@ -40,7 +41,7 @@ static void contents_compare(
 	}
 }
 
-/* Of a request body or a response. */
+/* Compares two request bodies or two responses. */
 static void payloads_compare(
 	struct diff *d, const struct json *old, struct place p, bool is_request)
 {
@@ -58,7 +59,7 @@ static void payloads_compare(
 
 /* ---- parameters ---- */
 
-/* Also for headers of responses. p names the new one in diagnostics. */
+/* Compares two parameters or response headers. `p` locates the new one for diagnostics. */
 static void parameter_values_compare(struct diff *d, const struct model_parameter *old,
 	const struct model_parameter *fresh, struct place p, bool is_request)
 {
@@ -77,7 +78,7 @@ static void parameter_values_compare(struct diff *d, const struct model_paramete
 	contents_compare(d, old->content.at, place_get(d->fresh, p, "content"), is_request);
 }
 
-/* Callers see where a path's parameter stands, not its name. */
+/* Returns the position of a path parameter, which matters to callers while its name does not. */
 static size_t parameter_position(
 	struct arena *a, const struct model_operation *op, const char *name)
 {
@@ -89,7 +90,7 @@ static size_t parameter_position(
 	return position;
 }
 
-/* The same for parameters that callers cannot tell apart. */
+/* Returns a key that is equal for parameters that are the same to callers. */
 static const char *parameter_key(
 	struct arena *a, const struct model_operation *op, enum parameter_in in, const char *name)
 {
@@ -209,7 +210,8 @@ static void headers_compare(struct diff *d, const struct json *old, struct place
 	}
 }
 
-/* The response that describes a status: its own, that of its range, or for an error the default. */
+/* Finds the response that describes a status: its own, that of its range, or for an error the
+ * default. */
 static const struct json *response_find(const struct json *responses, const char *status)
 {
 	const char range[] = { status[0], 'X', 'X', '\0' };
@@ -221,7 +223,8 @@ static const struct json *response_find(const struct json *responses, const char
 	return status[0] == '4' || status[0] == '5' ? json_get(responses, "default") : NULL;
 }
 
-/* Without a successful response, the default describes that, too. */
+/* Works like response_find, but the default also covers 2xx if no successful response is
+ * declared. */
 static const struct json *former_response_find(const struct json *responses, const char *status)
 {
 	const struct json *found = response_find(responses, status);
@@ -258,7 +261,7 @@ static void responses_compare(struct diff *d, const struct json *old, struct pla
 			response_compare(d, old, responses, json_key(v));
 }
 
-/* Of Swagger 2. Without a list, the type is JSON. */
+/* Compares Swagger 2's `consumes` or `produces`, which default to JSON. */
 static void media_lists_compare(struct diff *d, const struct json *before, struct place now)
 {
 	const struct json *implied = json_format(d->a, "['application/json']");

@@ -28,7 +28,7 @@ static int by_visit(const void *x, const void *y)
 
 static void visit_leave(void *visit)
 {
-	(void)visit; /* it is the arena's */
+	(void)visit; /* the arena owns it */
 }
 
 static bool visit_is_first(struct arena *a, void **tree, const void *const *ids, size_t n)
@@ -93,7 +93,8 @@ bool diff_list_has(const struct json *list, const struct json *wanted)
 	return json_equal(list, wanted);
 }
 
-/* A property may be named "title", but its value is then a schema. */
+/* Returns whether a member matters for equality. Annotations do not, but an object named like one
+ * is a property's schema. */
 static bool member_counts(const struct json *v)
 {
 	return !keyword_is_annotation(json_key(v)) || json_is_object(v);
@@ -107,7 +108,8 @@ static bool schema_has_constraint(const struct json *schema)
 	return false;
 }
 
-/* Follows `$ref` as far as no other keyword stands beside it. NULL: no object. */
+/* Follows `$ref` until a schema has a constraint of its own. Returns NULL if the references do not
+ * end at an object. */
 static const struct json *schema_followed(struct reader *r, const struct json *v)
 {
 	if (!reference_followed(r->a, r->root, v))
@@ -133,8 +135,8 @@ struct schemas {
 struct equality {
 	struct diff *d;
 	void *seen;
-	/* Of struct schemas. Targets of `$ref` come last: subtypes share a large parent, and differ
-	 * in their own members. */
+	/* The pairs of `$ref` targets (struct schemas *) that are still to be compared. They come
+	 * last, because subtypes share a large parent and differ in their own members. */
 	struct vec targets;
 };
 
@@ -281,7 +283,8 @@ static bool part_allows_type(struct arena *a, const struct json *part, const cha
 	       (str_eq(name, "null") && part_is_nullable(part));
 }
 
-/* People write nullable beside the allOf or $ref that it is meant for. */
+/* Returns whether all parts allow the type. A `nullable` beside allOf or $ref overrides the other
+ * parts, as authors intend. */
 static bool parts_allow_type(struct arena *a, const struct vec *parts, const char *name)
 {
 	bool all = true;
@@ -296,7 +299,7 @@ static bool parts_allow_type(struct arena *a, const struct vec *parts, const cha
 	return all;
 }
 
-/* The types that all parts allow; "none" if they contradict each other. */
+/* Returns the types that all parts allow, or ["none"] if the parts contradict each other. */
 static struct json *types_in_common(struct arena *a, const struct vec *parts)
 {
 	struct json *types = json_array(a);

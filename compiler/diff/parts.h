@@ -1,5 +1,5 @@
-/* What the files of `toolkit diff` share. A schema is a list of parts, which apply together as by
- * allOf. */
+/* The shared state and helpers of `toolkit diff`. A schema is represented as a list of parts, which
+ * all apply to a value, as in allOf. */
 #ifndef COMPILER_DIFF_PARTS_H
 #define COMPILER_DIFF_PARTS_H
 
@@ -19,7 +19,7 @@ struct diff {
 	struct arena *a;
 	struct reader *old;
 	struct reader *fresh;
-	void *compared;	    /* a tree of tsearch(3): schemas may refer to themselves */
+	void *compared; /* a tsearch(3) tree of visited pairs, because schemas may be recursive */
 	struct vec pending; /* struct comparison *: the queue of diff_schemas */
 	struct diff_budget budget;
 	struct model *old_model;
@@ -27,7 +27,7 @@ struct diff {
 	const struct toolkit_inputs
 		*before; /* for the types of Securities, as far as they are known */
 	const struct toolkit_inputs *after;
-	const struct model_operation *only; /* NULL: all operations are compared */
+	const struct model_operation *only; /* if not NULL, only this operation is compared */
 };
 
 void diff_release(struct diff *d);
@@ -36,43 +36,49 @@ void diff_release(struct diff *d);
  * spent. It then reports NotCompared, and the readers discard all later findings. */
 bool diff_spend(struct diff *d, size_t steps);
 
-/* Follows `$ref` and ignores descriptions and examples. */
+/* Compares two values. Follows `$ref` and ignores descriptions and examples. */
 bool diff_values_are_equal(struct diff *d, const struct json *old, const struct json *fresh);
 bool diff_list_has(const struct json *list, const struct json *wanted);
 bool schema_is_false(const struct json *schema);
 bool part_is_nullable(const struct json *part);
-const struct json *part_values(struct arena *a, const struct json *part); /* as parts_values */
+/* Works like parts_values, for a single part. */
+const struct json *part_values(struct arena *a, const struct json *part);
 bool keyword_is_annotation(const char *keyword);
 
-/* name may be NULL. An absent schema has no parts, and allows every value. */
+/* Returns the parts of a schema. An absent schema has no parts, and allows every value. */
 struct vec parts_of(struct reader *r, const struct json *schema);
+/* Returns the parts of the subschemas at keyword.name, or at the keyword if name is NULL. */
 struct vec parts_below(
 	struct reader *r, const struct vec *parts, const char *keyword, const char *name);
 const struct json *parts_get(const struct vec *parts, const char *keyword, const char *name);
 const struct json *parts_first(const struct vec *parts);
 bool parts_have_flag(const struct vec *parts, const char *keyword);
-bool parts_allow_nothing(const struct vec *parts); /* one is the schema `false` */
-size_t parts_closed(const struct vec *parts);	   /* those with additionalProperties: false */
+/* Returns whether one of the parts is the schema `false`. */
+bool parts_allow_nothing(const struct vec *parts);
+/* Counts the parts with `additionalProperties: false`. */
+size_t parts_closed(const struct vec *parts);
 bool parts_require(const struct vec *parts, const struct json *name);
-struct json *parts_types(struct arena *a, const struct vec *parts); /* empty: any type */
-const struct json *parts_values(
-	struct arena *a, const struct vec *parts); /* NULL: no const or enum */
+/* Returns the allowed types. An empty list allows any type. */
+struct json *parts_types(struct arena *a, const struct vec *parts);
+/* Returns the values that const and enum allow, or NULL if the parts have neither. */
+const struct json *parts_values(struct arena *a, const struct vec *parts);
 
-/* Two schemas at one place. */
+/* The old and the new schema at one place of the document. */
 struct comparison {
 	struct diff *d;
 	struct place place;
 	struct vec old;
 	struct vec fresh;
 	bool is_request;
-	int depth;			/* of alternatives within alternatives */
-	const struct comparison *outer; /* of the schemas whose alternatives these are, or NULL */
+	int depth; /* of alternatives within alternatives */
+	/* For alternatives, the comparison of the enclosing schemas; otherwise NULL. */
+	const struct comparison *outer;
 };
 
 #define SENDER(c) ((c)->is_request ? &(c)->old : &(c)->fresh)
 #define RECEIVER(c) ((c)->is_request ? &(c)->fresh : &(c)->old)
 
-/* True once for each pair of schemas and direction. */
+/* Returns true only on the first call for each pair of schemas and direction. */
 bool comparison_is_new(const struct comparison *c);
 
 #endif

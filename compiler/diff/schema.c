@@ -17,7 +17,8 @@ static comparison_fn comparison_run;
 static const char *const bounds[] = { "maximum", "maxLength", "maxItems", "maxProperties",
 	"minimum", "minLength", "minItems", "minProperties" };
 
-/* The last four belong to a parameter of Swagger 2, which is its own schema. */
+/* Returns whether a specific rule compares this keyword. The last four belong to a parameter of
+ * Swagger 2, which is its own schema. */
 static bool keyword_has_rule(const char *keyword)
 {
 	static const char *const words[] = { "additionalProperties", "allOf", "anyOf",
@@ -31,7 +32,7 @@ static bool keyword_has_rule(const char *keyword)
 
 /* ---- types and values ---- */
 
-/* Without a type, those of its values. */
+/* Returns the sender's types, or the types of its const or enum values if it declares none. */
 static const struct json *sender_types(const struct comparison *c)
 {
 	struct json *types = parts_types(c->d->a, SENDER(c));
@@ -61,7 +62,8 @@ static void types_compare(const struct comparison *c)
 				: json_text(a, json_len(old) > 1 ? old : json_first(old)));
 }
 
-/* Most callers cope with a response that has more values, so that is only a warning. */
+/* Reports a changed set of values. Most callers cope with a response that has more values, so that
+ * is only a warning. */
 static void values_report(const struct comparison *c, const char *narrowed, const char *widened)
 {
 	if (c->is_request)
@@ -70,7 +72,8 @@ static void values_report(const struct comparison *c, const char *narrowed, cons
 		reader_warn(c->d->fresh, "ValuesWidened", c->place, "%s", widened);
 }
 
-/* For "minimum" or "maximum". Before OpenAPI 3.1, the exclusive keyword is a flag of that one. */
+/* Gets the exclusive form of "minimum" or "maximum". Before OpenAPI 3.1, exclusiveMinimum and
+ * exclusiveMaximum are flags rather than numbers. */
 static bool exclusive_bound_get(const struct json *part, const char *keyword, double *ret)
 {
 	const struct json *v = json_get(
@@ -80,6 +83,8 @@ static bool exclusive_bound_get(const struct json *part, const char *keyword, do
 	       json_num(json_is_true(v) ? json_get(part, keyword) : v, ret);
 }
 
+/* Returns whether the parts guarantee a bound that is at least as tight. Multiplying by `sign`
+ * turns a maximum into a minimum. */
 static bool parts_keep_bound(
 	const struct vec *parts, const char *keyword, double bound, bool is_exclusive)
 {
@@ -163,8 +168,8 @@ static const char *parts_collection_format(const struct vec *parts)
 	return format ? format : "csv";
 }
 
-/* The keyword by which the two write a value differently; NULL: none. Unlike a constraint, it must
- * neither come nor go. */
+/* Returns the keyword by which the two schemas serialize a value differently, or NULL. Unlike a
+ * constraint, such a keyword may be neither added nor removed. */
 static const char *encodings_differ(const struct comparison *c)
 {
 	static const char *const keywords[] = { "xml", "contentEncoding", "contentMediaType" };
@@ -198,6 +203,7 @@ static bool sender_has_only(const struct comparison *c, const struct json *value
 	return sent != NULL;
 }
 
+/* Returns whether the sender has the receiver's constraint, or one that implies it. */
 static bool sender_has_constraint(
 	const struct comparison *c, const struct json *receiver, const struct json *constraint)
 {
@@ -251,14 +257,16 @@ static bool parts_restrict(const struct vec *parts, const char *keyword)
 	return false;
 }
 
-/* These keywords of an outer schema also apply to what its alternatives do not declare. */
+/* Returns whether the receiver or an enclosing schema restricts unevaluated members, which includes
+ * those that its alternatives do not declare. */
 static bool receiver_restricts(const struct comparison *c, const char *unevaluated)
 {
 	return c && (parts_restrict(RECEIVER(c), unevaluated) ||
 			    receiver_restricts(c->outer, unevaluated));
 }
 
-/* Some keywords exempt members from the rule for the rest. The receiver has to exempt them, too. */
+/* Reports a keyword such as patternProperties that only the sender has. It exempts members from a
+ * catch-all such as additionalProperties, which the receiver then applies to them. */
 static void exemptions_compare(const struct comparison *c)
 {
 	static const char *const rows[][3] = {
@@ -331,13 +339,14 @@ static void comparison_enqueue(const struct comparison *c)
 	vec_add(c->d->a, &c->d->pending, queued);
 }
 
-/* A request has no readOnly property, and a response no writeOnly one. */
+/* Returns whether the property is readOnly in a request, or writeOnly in a response. */
 static bool property_is_left_out(const struct comparison *c, const struct vec *parts)
 {
 	return parts_have_flag(parts, c->is_request ? "readOnly" : "writeOnly");
 }
 
-/* additionalProperties looks only at the properties beside it, not at those of other parts. */
+/* Returns whether a part forbids the property. additionalProperties looks only at the properties
+ * beside it, not at those of other parts. */
 static bool parts_reject(const struct vec *parts, const char *name)
 {
 	vec_foreach (const struct json *, part, parts)
@@ -381,8 +390,9 @@ static bool vec_holds(const struct vec *all, const void *item)
 	return false;
 }
 
-/* Each list once: an alternative may include the schema that lists it. A subtype has no rules from
- * its siblings. */
+/* Compares a new property with its declarations in the old schema's alternatives. Each list is
+ * visited once, because an alternative may include the schema that lists it. The siblings of a
+ * subtype are skipped. */
 static void alternatives_rules_compare(
 	const struct comparison *property, const struct vec *old, const char *name)
 {
@@ -415,8 +425,9 @@ static void former_rules_compare(
 			former_rule_compare(*property, parts_of(r, rule));
 }
 
-/* The old schema had a rule for this name if it described a map, or if a schema around it or one of
- * its alternatives declared the name. Patterns are not evaluated. */
+/* Compares a new property with the rules that applied to its name before. The old schema had such a
+ * rule if it described a map, or if a schema around it or one of its alternatives declared the
+ * name. Patterns are not evaluated. */
 static void added_property_compare(const struct comparison *c, const char *name)
 {
 	const struct comparison property = comparison_below(c, "properties", name);
@@ -496,7 +507,7 @@ static void comparison_run(const struct comparison *c)
 
 		keywords_compare(&plain);
 	}
-	if (!c->outer) /* any alternative may have the null */
+	if (!c->outer) /* any alternative may allow null, so only the whole is compared */
 		nulls_compare(c);
 }
 

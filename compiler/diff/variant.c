@@ -33,7 +33,8 @@ static const struct json *parts_alternatives(const struct vec *parts)
 
 /* ---- discriminators ---- */
 
-/* A subtype includes its parent's discriminator, but does not stand for its siblings. */
+/* Returns the part with the schema's own discriminator, or NULL. A discriminator that a subtype
+ * inherits does not count, because the subtype does not represent its siblings. */
 static const struct json *parts_parent(const struct vec *parts)
 {
 	const struct json *last = parts->n > 0 ? parts->at[parts->n - 1] : NULL;
@@ -67,7 +68,8 @@ static bool schema_is_subtype(
 	return false;
 }
 
-/* From each value of the discriminator to a `$ref`. A subtype without a mapping has its name. */
+/* Maps each value of the discriminator to a `$ref`. A subtype without an explicit mapping is
+ * selected by its name. */
 static const struct json *subtypes_of(struct reader *r, const struct json *parent)
 {
 	const char *prefix = r->swagger2 ? "#/definitions/" : "#/components/schemas/";
@@ -95,7 +97,7 @@ static const struct json *subtypes_of(struct reader *r, const struct json *paren
 	return subtypes;
 }
 
-/* Returns the number of subtypes that the sender has. */
+/* Compares the subtypes by their discriminator values, and returns how many the sender has. */
 static size_t subtypes_compare(const struct comparison *c, comparison_fn *compare)
 {
 	const struct json *old = parts_parent(&c->old), *fresh = parts_parent(&c->fresh);
@@ -140,6 +142,8 @@ static bool values_are_disjoint(struct diff *d, const struct vec *x, const struc
 	       lists_are_disjoint(d, parts_values(a, x), parts_values(a, y));
 }
 
+/* Returns whether no value can match both schemas, judging by their own types and values and those
+ * of required properties. */
 static bool schemas_are_disjoint(struct diff *d, const struct json *one, const struct json *other)
 {
 	struct reader *r = d->fresh;
@@ -165,7 +169,7 @@ static const struct json *old_equal_to(
 	return NULL;
 }
 
-/* A second alternative of the same shape is new, too. */
+/* Returns whether the alternative existed before. An added duplicate counts as new. */
 static bool alternative_is_kept(
 	struct diff *d, const struct json *old, const struct json *fresh, const struct json *one)
 {
@@ -179,6 +183,7 @@ static bool alternative_is_kept(
 	return former && more <= 0;
 }
 
+/* Warns of each new or changed alternative that may overlap with another one. */
 static void overlaps_check(
 	const struct comparison *c, const struct json *old, const struct json *fresh)
 {
@@ -195,7 +200,8 @@ static void overlaps_check(
 
 /* ---- alternatives ---- */
 
-/* The same `$ref`, else the same content, else the same position. */
+/* Finds the receiver's counterpart of an alternative by its `$ref`, or else by its content, or else
+ * by its position. */
 static const struct json *alternative_find(
 	const struct comparison *c, const struct json *taken, const struct json *one, size_t i)
 {
@@ -223,7 +229,7 @@ static void alternatives_compare(const struct comparison *c, comparison_fn *comp
 				alternative_find(c, taken, one, i++));
 	if (!c->is_request || !str_eq(json_key(taken), "oneOf"))
 		return;
-	/* Each subtype includes the list of its parent. */
+	/* Check each pair of lists only once, because every subtype includes its parent's list. */
 	vec_add(c->d->a, &lists.old, (void *)(uintptr_t)sent);
 	vec_add(c->d->a, &lists.fresh, (void *)(uintptr_t)taken);
 	if (comparison_is_new(&lists))
@@ -251,7 +257,8 @@ bool parts_are_alternative(struct reader *r, const struct vec *parts, const stru
 	return false;
 }
 
-/* A subtype includes its parent's list, which an outer comparison is going through. */
+/* Returns whether an outer comparison is already processing these lists, which happens because a
+ * subtype includes its parent's list. */
 static bool lists_are_in_progress(
 	const struct comparison *c, const struct json *sent, const struct json *taken)
 {
@@ -260,7 +267,7 @@ static bool lists_are_in_progress(
 			    lists_are_in_progress(c->outer, sent, taken));
 }
 
-/* A request's schema has become one of several alternatives. */
+/* Returns whether a request's old schema has become one of several alternatives. */
 static bool schema_is_wrapped(const struct comparison *c, const struct json *taken)
 {
 	const struct json *old = json_format(c->d->a, "[%j]", parts_first(&c->old));

@@ -27,7 +27,7 @@ static bool header_is_absent(
 	return false;
 }
 
-/* As from an address that may call, on a listener that has the API. */
+/* Routes the call through the gateway's core, ignoring source ranges and transport restrictions. */
 static void call_route(
 	struct arena *a, struct contract *c, const struct explain_question *q, struct call *ret)
 {
@@ -94,7 +94,8 @@ static void operation_add(struct explained x, const struct model_operation *op,
 	json_add(to, entry);
 }
 
-/* A contract has paths and operations in the order of its model. call NULL: all of them. */
+/* Explains the call's operation, or all operations if `call` is NULL. The indexes match because a
+ * contract keeps the order of its model. */
 static void model_explain(struct explained x, const struct call *call, struct json *to)
 {
 	vec_foreach (const struct model_path *, p, &x.m->paths) {
@@ -123,7 +124,7 @@ static struct contract *contract_make(struct arena *a, const struct toolkit_inpu
 	c = contract_load(a, text, strlen(text), &err);
 	if (c && contract_override(a, c, variables, &err))
 		return c;
-	/* The rest of the message may quote a password. */
+	/* Report only the variable's name, because the rest of the error may quote a password. */
 	reader_refuse(&(struct reader){ .a = a, .diagnostics = ret, .document = "" },
 		"InvalidObject", (struct place){ .path = "spec.environmentVariables" },
 		"the value of %.*s is not valid; correct or remove it", (int)strcspn(err.msg, ":"),

@@ -76,7 +76,8 @@ static const char *origin_text(const struct writer *w, const struct setting_orig
 	return place_text(w, o->place);
 }
 
-/* The strongest source of a setting at one level. */
+/* Describes the source with the highest precedence for a setting of op, or of the root if op is
+ * NULL. */
 static const char *source_or(const struct writer *w, const struct model_operation *op,
 	const char *extension, const char *otherwise)
 {
@@ -86,7 +87,7 @@ static const char *source_or(const struct writer *w, const struct model_operatio
 	return origins.n > 0 ? origin_text(w, origins.at[0]) : otherwise;
 }
 
-/* The source shows that an object is a policy's. */
+/* Strips the prefix of an object that belongs to an APIPolicy, which the source already names. */
 static const char *object_name(const char *name)
 {
 	return api_policy_object(name) ? api_policy_object(name) : name;
@@ -106,6 +107,7 @@ static const char *issuer_text(struct arena *a, const struct contract_issuer *is
 	return text;
 }
 
+/* Describes the credentials that the operation accepts, joined by "or" and "and". */
 static const char *security_text(const struct writer *w)
 {
 	const struct contract_operation *op = w->x->compiled;
@@ -135,6 +137,7 @@ static const char *security_text(const struct writer *w)
 	return op->optional ? joined(w->a, text, " or ", "a client certificate") : text;
 }
 
+/* Returns the operation's key `own`, or else its key `inherited`, or else the root's. */
 static struct place nearest(const struct writer *w, const char *own, const char *inherited)
 {
 	const struct place p = place_get(
@@ -228,7 +231,7 @@ static bool value_has(const struct json *value, const struct json *part)
 	return value && json_equal(value, part);
 }
 
-/* The same member of the value and of all its sources. */
+/* Narrows a merged value and all its sources to one member. */
 static struct merged member_of(
 	struct arena *a, const struct merged *whole, const struct json *member)
 {
@@ -246,7 +249,8 @@ static struct merged member_of(
 	return part;
 }
 
-/* A line for each part of the value that has one source. except: what the operation has instead. */
+/* Adds a line for each part of the value that has a single source. Parts that also occur in
+ * `except`, the operation's own value, are skipped. */
 static void parts_add(const struct writer *w, const char *field, const char *path, struct merged v,
 	const struct json *except)
 {
@@ -297,7 +301,7 @@ static void setting_add(const struct writer *w, const struct setting_row *row)
 	const struct contract_operation *op = w->x->compiled;
 	struct merged own = { 0 };
 
-	/* A default yields to the timeout and retries of a backend. */
+	/* backends_add shows the timeout and retries if the backend's own replace a default. */
 	if (str_is_among(row->field, elsewhere, ARRAY_LEN(elsewhere)) ||
 		(str_eq(row->field, "timeoutSeconds") && op->timeout_ms == 0) ||
 		(str_eq(row->field, "retries") && op->attempts == 0))
@@ -314,7 +318,7 @@ static void setting_add(const struct writer *w, const struct setting_row *row)
 		withheld_tokens_add(w);
 }
 
-/* What has no field. */
+/* Adds the settings that do not come from a field of the API. */
 static void others_add(const struct writer *w)
 {
 	static const char *const of_root[] = { "x-wso2-mutual-ssl", "x-wso2-transports",

@@ -15,7 +15,8 @@
 #define MAX_COUNT INT64_C(100000000000000) /* lib/json writes larger numbers with an exponent */
 
 enum {
-	MAX_NAMES_BYTES = 16 * 1024, /* of operations, errors, and keys or clients each */
+	/* The limit for each of operations, errors, keys and clients. */
+	MAX_NAMES_BYTES = 16 * 1024,
 	MAX_TOOLS_BYTES = 8 * 1024,
 	MAX_RECENT_BYTES = 2 * 1024,
 	MAX_PLAN_QUOTAS = 8,
@@ -48,7 +49,8 @@ static struct vec entries_of_gateway(struct arena *a, struct portal *p, const ch
 	return entries;
 }
 
-/* During a rollout some pods have the former title or version. */
+/* Finds the catalog entry of a line. The match is lenient, because during a rollout some pods
+ * report the former title or version. */
 static const struct entry *entry_of_line(const struct vec *entries, const struct json *line)
 {
 	const struct entry *found = entries->n == 1 ? entries->at[0] : NULL;
@@ -60,7 +62,8 @@ static const struct entry *entry_of_line(const struct vec *entries, const struct
 	return found;
 }
 
-/* Gateways name no plan for a call that was refused early, and released images never do. */
+/* Returns the line's plan, or else the subscription's plan at that time. Gateways report no plan
+ * for a call that was refused early, and older images never do. */
 static const char *plan_of_line(const struct usage_line *l, const struct subscription *s)
 {
 	if (name_is_title(json_get_str(l->json, "plan")))
@@ -70,7 +73,8 @@ static const char *plan_of_line(const struct usage_line *l, const struct subscri
 	return s->former_policy && l->time_s < s->policy_changed_s ? s->former_policy : s->policy;
 }
 
-/* By keyId: applicationId is a number that other issuers give as well. */
+/* Finds the application from the line's keyId. applicationId would be ambiguous, because other
+ * issuers use the same numbers. */
 static void identify_caller(
 	struct arena *a, const struct portal *p, const struct entry *e, struct usage_line *l)
 {
@@ -149,7 +153,7 @@ void total_count(struct arena *a, struct json *counts, const char *name, int64_t
 	json_set_int(a, counts, name, sum < MAX_COUNT ? sum : MAX_COUNT);
 }
 
-/* As JSON, at most. */
+/* Returns an upper bound for the JSON size of a counter with that name. */
 static size_t member_bytes(const char *name)
 {
 	size_t n = NUMBER_BYTES;
@@ -160,6 +164,7 @@ static size_t member_bytes(const char *name)
 	return n;
 }
 
+/* Returns the name, or TOTAL_OTHERS if adding it would make the object larger than max_bytes. */
 static const char *name_within(const struct json *object, const char *name, size_t max_bytes)
 {
 	size_t n = member_bytes(name);
@@ -176,6 +181,7 @@ static const char *name_within_bounds(const struct json *object, const char *nam
 	return name_within(object, name, MAX_NAMES_BYTES);
 }
 
+/* Classifies a call as "ok", or by where it failed: "request", "gateway" or "backend". */
 static const char *outcome_of(int64_t status, int64_t fault)
 {
 	if (status < 400)
@@ -188,7 +194,8 @@ static const char *outcome_of(int64_t status, int64_t fault)
 		       : "gateway";
 }
 
-/* Calls beyond the bound count only for their operation. Users with a password are "anonymous". */
+/* Counts the calls of a named client that has no key of the portal. Calls beyond the bound count
+ * only for their operation. Users with a password are "anonymous". */
 static void add_client(
 	struct arena *a, struct json *total, const char *operation, const struct json *line)
 {
@@ -260,7 +267,7 @@ struct json *total_recent_join(struct arena *a, const struct json *newer, const 
 	return kept;
 }
 
-/* NULL: the calls succeeded. */
+/* Returns the line as a recent error, or NULL if its calls succeeded. */
 static struct json *error_of(struct arena *a, const struct usage_line *l)
 {
 	const char *method = json_get_str(l->json, "method");
@@ -306,14 +313,16 @@ static bool quota_is_lower(const struct json *seen, const struct json *kept)
 	return json_get_int(seen, "remaining", 0) < json_get_int(kept, "remaining", INT64_MAX);
 }
 
-/* Lines of one window round its end differently. */
+/* Returns whether the limit or the window differs. Reset times within one window vary a little
+ * through rounding. */
 static bool quota_is_another(const struct json *seen, const struct json *last)
 {
 	return json_get_int(seen, "limit", 0) != json_get_int(last, "limit", 0) ||
 	       llabs(json_get_int(seen, "resets", 0) - json_get_int(last, "resets", 0)) > 2;
 }
 
-/* Lines of one window come in any order. */
+/* Stores the later of two states of a quota. Lines arrive in any order, so within one window the
+ * lower remainder counts as later. */
 static void quota_keep_latest(struct arena *a, struct json *owner, const char *member,
 	const struct json *seen, int64_t time_s)
 {
@@ -355,22 +364,22 @@ static int quota_percent(const struct json *quota)
 struct json *total_quota_alert(struct arena *a, const char *stored, const struct vec *lines)
 {
 	const struct usage_line *first = lines->at[0];
-	const struct json *most = NULL;
+	const struct json *fullest = NULL;
 	const struct json *known;
 	struct err ignored;
 
 	vec_foreach (const struct usage_line *, l, lines)
-		if (quota_percent(json_get(l->json, "planQuota")) >= quota_percent(most))
-			most = json_get(l->json, "planQuota");
-	if (!first->owner || quota_percent(most) == 0)
+		if (quota_percent(json_get(l->json, "planQuota")) >= quota_percent(fullest))
+			fullest = json_get(l->json, "planQuota");
+	if (!first->owner || quota_percent(fullest) == 0)
 		return NULL;
 	known = json_get(
 		stored ? json_parse(a, stored, strlen(stored), &ignored) : NULL, "planQuota");
-	if (!quota_is_another(most, known) && quota_percent(known) >= quota_percent(most))
+	if (!quota_is_another(fullest, known) && quota_percent(known) >= quota_percent(fullest))
 		return NULL;
 	return json_format(a, "{'application':%s,'api':%s,'percent':%d,'quota':%j}",
-		first->application, first->api, quota_percent(most),
-		quota_copy(a, most, first->time_s));
+		first->application, first->api, quota_percent(fullest),
+		quota_copy(a, fullest, first->time_s));
 }
 
 static struct json *total_new(struct arena *a, const struct usage_line *l)
