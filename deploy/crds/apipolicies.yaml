@@ -25,19 +25,25 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
-          description: Settings and rules for all APIs of some namespaces. Each API has the result in status.policies and in condition PolicyApplied.
+          description: >-
+            An APIPolicy defines settings and rules for all APIs in selected namespaces. Each API reports the result in
+            status.policies and in its PolicyApplied condition.
           properties:
             apiVersion: {type: string}
             kind: {type: string}
             metadata: {type: object}
             spec:
               type: object
-              description: Among several policies, the one with the later name wins.
+              description: >-
+                The policy's settings and rules. If several policies select an API, the one whose name sorts last takes
+                precedence.
               default: {}
               properties:
                 namespaces:
                   type: array
-                  description: "Names, each with at most one *, such as team-*. Default: all namespaces."
+                  description: >-
+                    The namespaces that the policy applies to. Each name may contain one *, as in team-*. Defaults to all
+                    namespaces.
                   minItems: 1
                   maxItems: 256
                   items: {type: string, minLength: 1, maxLength: 63, pattern: '^([a-z0-9][-a-z0-9]*)?(\*|[a-z0-9]|\*[-a-z0-9]*[a-z0-9])$'}
@@ -50,75 +56,91 @@ spec:
                   type: string
                   enum: [enforce, report]
                   default: enforce
-                  description: With report nothing changes, and status.policies of each API lists what would change.
+                  description: >-
+                    Whether the policy is enforced. In report mode, the policy changes nothing, and each API lists in
+                    status.policies what would change.
                 openOperations:
                   type: array
                   description: >-
-                    The only operations that an API may open, such as GET /status, without the base path. All others need
-                    credentials. An empty list allows none. Default: any operation.
+                    The only operations that an API may serve without credentials, written without the base path, such as GET
+                    /status. An empty list allows none. By default, an API may open any operation.
                   maxItems: 256
                   items: {type: string, pattern: '^(GET|HEAD|POST|PUT|PATCH|DELETE|OPTIONS|QUERY) /'}
                 defaults:
                   type: object
-                  description: Apply where neither the API nor its document has a value. Maps merge by key. security and rateLimits name objects of the operator's namespace.
+                  description: >-
+                    Settings that apply if neither the API nor its document sets a value. Maps are merged by key. The security and
+                    rateLimits fields refer to objects in the operator's namespace.
                   # make golden-update copies these from apis.yaml.
                   properties: &settings
                     security:
                       type: array
-                      description: Securities, as alternatives. They replace the documents' schemes. Scopes and open operations stay.
+                      description: >-
+                        The Securities that authenticate callers. A caller must satisfy one of them. They replace the documents'
+                        security schemes, but do not change scopes or open operations.
                       minItems: 1
                       maxItems: 16
                       items: {type: string}
                     ejection:
                       type: object
-                      description: Skips a backend that keeps failing, and then tries it again. At most half of the backends with a weight are out.
+                      description: >-
+                        Temporarily stops sending calls to a backend that keeps failing. At most half of the backends with a weight
+                        above 0 are ejected at a time.
                       properties:
-                        failures: {type: integer, minimum: 1, maximum: 1000, description: "Statuses 5xx or attempts without a response, in a row. Default 5."}
-                        seconds: {type: integer, minimum: 1, maximum: 3600, description: How long it is skipped. Default 30.}
+                        failures: {type: integer, minimum: 1, maximum: 1000, description: The number of consecutive failures after which a backend is ejected. A failure is a 5xx status or an attempt without a response. Defaults to 5.}
+                        seconds: {type: integer, minimum: 1, maximum: 3600, description: How many seconds an ejected backend is skipped. Defaults to 30.}
                     authorization:
                       type: object
-                      description: An outside service that decides about each call after authentication, in the form of OPA's data API.
+                      description: >-
+                        An external service that allows or denies each call after authentication. The gateway queries it in the format
+                        of OPA's data API.
                       required: [url]
                       properties:
-                        url: {type: string, description: "Such as http://opa:8181/v1/data/orders/allow."}
-                        timeoutMs: {type: integer, minimum: 1, maximum: 60000, description: Without a response in this time the call is refused. Default 1000.}
-                        headers: {type: array, maxItems: 64, items: {type: string}, description: Request headers that the service gets. It never gets credentials.}
+                        url: {type: string, description: "The URL of the service, such as http://opa:8181/v1/data/orders/allow."}
+                        timeoutMs: {type: integer, minimum: 1, maximum: 60000, description: How many milliseconds the gateway waits for a decision before it refuses the call. Defaults to 1000.}
+                        headers: {type: array, maxItems: 64, items: {type: string}, description: The request headers to send to the service. Credentials are never sent.}
                     sourceRanges:
                       type: object
-                      description: IPv4 and IPv6 ranges, such as 10.0.0.0/8. Other callers get 403 before credentials and limits are checked.
+                      description: >-
+                        Restricts callers by IPv4 and IPv6 ranges, such as 10.0.0.0/8. A refused caller gets 403 before credentials
+                        and limits are checked.
                       properties:
-                        allow: {type: array, minItems: 1, maxItems: 10000, items: {type: string}, description: "The only ranges that may call. Default: all."}
-                        deny: {type: array, maxItems: 10000, items: {type: string}, description: "Ranges that may not call, even if allow has them."}
+                        allow: {type: array, minItems: 1, maxItems: 10000, items: {type: string}, description: The only ranges that may call the API. Defaults to all addresses.}
+                        deny: {type: array, maxItems: 10000, items: {type: string}, description: "Ranges that may not call the API, even if the allow list includes them."}
                     headers:
                       type: object
-                      description: Headers that the gateway sets and removes. Their values are not secret.
+                      description: Headers that the gateway sets or removes. Do not put secrets in their values.
                       properties:
                         request:
                           type: object
-                          description: Of requests to the backend.
+                          description: Header rules for requests to the backend.
                           properties:
-                            set: {type: object, maxProperties: 64, additionalProperties: {type: string}, description: Values by header name.}
-                            fromClaims: {type: object, maxProperties: 64, additionalProperties: {type: string}, description: Claims of the token by header name.}
-                            remove: {type: array, maxItems: 64, items: {type: string}, description: Header names.}
+                            set: {type: object, maxProperties: 64, additionalProperties: {type: string}, description: "The headers to set, as a map from header name to value."}
+                            fromClaims: {type: object, maxProperties: 64, additionalProperties: {type: string}, description: "The headers to set from the caller's token, as a map from header name to claim name."}
+                            remove: {type: array, maxItems: 64, items: {type: string}, description: The names of the headers to remove.}
                         response:
                           type: object
-                          description: Of responses, including the gateway's own refusals.
+                          description: Header rules for responses, including the gateway's own error responses.
                           properties:
-                            set: {type: object, maxProperties: 64, additionalProperties: {type: string}, description: Values by header name.}
-                            remove: {type: array, maxItems: 64, items: {type: string}, description: Header names.}
-                    compression: {type: boolean, description: Compress responses with gzip for callers that accept it. Default false.}
+                            set: {type: object, maxProperties: 64, additionalProperties: {type: string}, description: "The headers to set, as a map from header name to value."}
+                            remove: {type: array, maxItems: 64, items: {type: string}, description: The names of the headers to remove.}
+                    compression: {type: boolean, description: Compress responses with gzip for callers that accept it. Defaults to false.}
                     errors:
                       type: string
                       enum: [wso2, problem]
-                      description: The form of the gateway's own errors. problem is RFC 9457, with 502, 503 and 504 for backends. Default wso2.
-                    encodedSlashes: {type: boolean, description: "Accept %2F in a path parameter, and forward it as it came. Default false."}
-                    encodedSemicolons: {type: boolean, description: "Accept %3B in a path parameter, and forward it encoded. Default false."}
-                    timeoutSeconds: {type: integer, minimum: 1, maximum: 86400, description: How long the gateway waits for the backend.}
-                    retries: {type: integer, minimum: 0, maximum: 10, description: Further attempts after a failed call to the backend.}
-                    maxBodySize: {x-kubernetes-int-or-string: true, description: "The largest request body, in bytes or such as 10Mi."}
+                      description: >-
+                        The format of the gateway's own errors. The problem format follows RFC 9457, and reports backend failures as
+                        502, 503 or 504. Defaults to wso2.
+                    encodedSlashes: {type: boolean, description: "Accept %2F in a path parameter, and forward it unchanged. Defaults to false."}
+                    encodedSemicolons: {type: boolean, description: "Accept %3B in a path parameter, and forward it encoded. Defaults to false."}
+                    timeoutSeconds: {type: integer, minimum: 1, maximum: 86400, description: How many seconds the gateway waits for the backend between two reads or writes.}
+                    retries: {type: integer, minimum: 0, maximum: 10, description: How many times the gateway retries a failed call to the backend.}
+                    maxBodySize: {x-kubernetes-int-or-string: true, description: "The maximum size of a request body, in bytes or as a quantity such as 10Mi."}
                     rateLimits:
                       type: array
-                      description: RateLimitings of type advance. They replace the tiers Default and Unauthenticated.
+                      description: >-
+                        The names of the RateLimitings to apply, which must have type advance. They replace the built-in Default and
+                        Unauthenticated tiers.
                       maxItems: 4
                       items: {type: string}
                     mcp:
@@ -126,29 +148,33 @@ spec:
                       description: Serves operations as tools for AI agents. By default the tools are the GET operations.
                       required: [enabled]
                       properties:
-                        enabled: {type: boolean, description: "false also overrides x-apim-mcp of the document."}
-                        path: {type: string, description: "The endpoint, below the base path. Default /mcp."}
-                        outputSchemas: {type: boolean, description: "false leaves the schemas of results out of the list of tools. Default true."}
-                        maxResultBytes: {type: integer, minimum: 1024, maximum: 1048576, description: A larger response becomes an error for the agent. Default 102400.}
-                        tokenBudget: {type: integer, minimum: 1, maximum: 2147483647, description: A longer list of tools gets a warning. Default 10000.}
-                    forwardToken: {type: boolean, description: "The backend gets the caller's verified token in Authorization. Only an APIPolicy can forward tokens of the operator's or a policy's Security. Default false."}
+                        enabled: {type: boolean, description: Whether the gateway serves the MCP endpoint. Setting it to false also overrides x-apim-mcp in the document.}
+                        path: {type: string, description: "The path of the MCP endpoint, relative to the base path. Defaults to /mcp."}
+                        outputSchemas: {type: boolean, description: Whether the tool list includes the schemas of results. Defaults to true.}
+                        maxResultBytes: {type: integer, minimum: 1024, maximum: 1048576, description: "The maximum size of a tool's result. If a response is larger, the agent gets an error. Defaults to 102400."}
+                        tokenBudget: {type: integer, minimum: 1, maximum: 2147483647, description: "The size of the tool list, in model tokens, above which the API gets a warning. Defaults to 10000."}
+                    forwardToken: {type: boolean, description: "Send the caller's verified token to the backend in the Authorization header. If the Security belongs to the operator or to a policy, only an APIPolicy can enable this. Defaults to false."}
                     validation:
                       type: object
-                      description: Checks against the documents' schemas. With report a violation is logged and counted, and the call passes.
+                      description: >-
+                        Validates calls against the documents' schemas. In report mode, a violation is logged and counted, but the
+                        call is allowed.
                       properties:
-                        requests: {type: string, enum: [none, report, enforce], description: Default as the operator is configured.}
-                        responses: {type: string, enum: [none, report, enforce], description: Default as the operator is configured.}
-                        readOnly: {type: string, enum: [refuse, allow], description: "With allow, a request may contain read-only members. Default refuse."}
+                        requests: {type: string, enum: [none, report, enforce], description: The validation mode. The default comes from the operator's configuration.}
+                        responses: {type: string, enum: [none, report, enforce], description: The validation mode. The default comes from the operator's configuration.}
+                        readOnly: {type: string, enum: [refuse, allow], description: Whether a request may contain read-only properties. Defaults to refuse.}
                     cors:
                       type: object
-                      description: The web pages that may call the API. Replaces x-wso2-cors.
+                      description: Defines which web pages may call the API. Replaces x-wso2-cors.
                       required: [allowOrigins]
                       properties:
-                        allowOrigins: {type: array, minItems: 1, maxItems: 100, items: {type: string}, description: "Such as https://shop.example, https://*.shop.example for its subdomains, or * for all."}
-                        allowMethods: {type: array, minItems: 1, maxItems: 100, items: {type: string}, description: "Default GET, PUT, POST, DELETE, PATCH, OPTIONS; in OpenAPI 3.2 also QUERY."}
-                        allowHeaders: {type: array, minItems: 1, maxItems: 100, items: {type: string}, description: "Request headers. The default includes Authorization, Content-Type and the headers of the API's credentials."}
-                        allowCredentials: {type: boolean, description: "Browsers may send cookies. Not with the origin *. Default false."}
+                        allowOrigins: {type: array, minItems: 1, maxItems: 100, items: {type: string}, description: "The allowed origins, such as https://shop.example. Use https://*.shop.example for its subdomains, or * for any origin."}
+                        allowMethods: {type: array, minItems: 1, maxItems: 100, items: {type: string}, description: "The allowed methods. Defaults to GET, PUT, POST, DELETE, PATCH and OPTIONS, plus QUERY in OpenAPI 3.2."}
+                        allowHeaders: {type: array, minItems: 1, maxItems: 100, items: {type: string}, description: "The allowed request headers. The default includes Authorization, Content-Type and the headers that carry the API's credentials."}
+                        allowCredentials: {type: boolean, description: Allow browsers to send cookies. Cannot be combined with the origin *. Defaults to false.}
                 overrides:
                   type: object
-                  description: Replace what the API, its rules, its document or a hook says. Maps merge by key, and rateLimits apply in addition to the API's.
+                  description: >-
+                    Settings that take precedence over the API, its rules, its document and its hooks. Maps are merged by key, and
+                    rateLimits apply in addition to the API's own limits.
                   properties: *settings

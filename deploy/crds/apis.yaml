@@ -40,8 +40,8 @@ spec:
         openAPIV3Schema:
           type: object
           description: >-
-            One or several OpenAPI documents that a gateway of their own serves. The operator compiles them into an image, runs
-            it, and reports here how far it is.
+            An API serves one or more OpenAPI documents through a dedicated gateway. The operator compiles the documents into an
+            image, runs the image, and reports its progress in the status.
           required: [spec]
           properties:
             apiVersion: {type: string, description: wso2.com/v1alpha1}
@@ -49,12 +49,12 @@ spec:
             metadata: {type: object}
             spec:
               type: object
-              description: What is wanted. Only people and their tools write it; the operator never does.
+              description: The desired state. The operator never changes it.
               required: [definition]
               properties:
                 definition:
                   type: object
-                  description: Where the OpenAPI documents are.
+                  description: The source of the OpenAPI documents.
                   # Which of the first two forms is used depends on the release that an object was written for.
                   anyOf:
                     - required: [configmapName]
@@ -64,34 +64,35 @@ spec:
                     configmapName:
                       type: string
                       description: >-
-                        A ConfigMap of the same namespace with the OpenAPI document and the files that it refers to. Has no effect
-                        beside a non-empty swaggerConfigmapNames.
+                        A ConfigMap in the same namespace that contains the OpenAPI document and the files that it refers to.
+                        Ignored if swaggerConfigmapNames has entries.
                     swaggerConfigmapNames:
                       type: array
                       description: >-
-                        ConfigMaps of the same namespace, each with one OpenAPI document and its files. With two or more, one
-                        gateway serves them all. A name that occurs twice counts once.
+                        ConfigMaps in the same namespace, each containing one OpenAPI document and its files. One gateway serves
+                        all of the documents. Duplicate names are ignored.
                       x-kubernetes-list-type: atomic
                       items: {type: string}
                     fromService:
                       type: string
                       description: >-
-                        A Service of the same namespace whose pods serve the document, at the path in its annotation
-                        apim.wso2.com/openapi. The gateway follows each of its releases. It is also the backend, unless backends
-                        is set. Needs basePath and publishedVersion, and security unless an APIPolicy names a Security.
+                        A Service in the same namespace whose pods serve the document, at the path in the Service's
+                        apim.wso2.com/openapi annotation. The gateway is updated with each release. The Service is also the
+                        backend, unless backends is set. You must also set basePath, publishedVersion and, unless an APIPolicy
+                        names a Security, security.
                     overlays:
                       type: array
                       description: >-
-                        ConfigMaps of the same namespace whose entries are OpenAPI Overlay documents, version 1.0 or 1.1. They correct
-                        the API's documents, in this order, and the result becomes part of the image.
+                        ConfigMaps in the same namespace that contain OpenAPI Overlay documents, version 1.0 or 1.1. The overlays
+                        are applied to the API's documents in this order, and the result becomes part of the image.
                       x-kubernetes-list-type: atomic
                       items: {type: string}
-                    type: {type: string, description: Accepted without effect. Clients write swagger.}
+                    type: {type: string, description: "Accepted for compatibility, and ignored. Clients set it to swagger."}
                     interceptors:
                       type: object
                       description: >-
-                        Code that ran in the gateway of earlier releases. This gateway runs none, so an API with interceptors is
-                        not built (condition Built, reason InterceptorNotSupported). Hooks do the same in Lua.
+                        Interceptors for WSO2's gateway, which are not supported. An API that has any is not built, and its Built
+                        condition has the reason InterceptorNotSupported. Use Lua hooks instead.
                       properties:
                         ballerina:
                           type: array
@@ -106,256 +107,296 @@ spec:
                     hooks:
                       type: array
                       description: >-
-                        ConfigMaps of the same namespace whose entries are scripts, as tenant.lua: hooks that the document names in
-                        x-apim-request-hook and x-apim-response-hook. They become part of the image.
+                        ConfigMaps in the same namespace that contain Lua scripts, such as tenant.lua. The document refers to the
+                        scripts in x-apim-request-hook and x-apim-response-hook. They become part of the image.
                       x-kubernetes-list-type: atomic
                       items: {type: string}
                     endpointCertificates:
                       type: array
                       description: >-
-                        Secrets with an entry certificate.crt: certificates that the gateway trusts in backends.
+                        Secrets with certificates that the gateway trusts when it connects to backends. Each Secret needs the key
+                        certificate.crt.
                       x-kubernetes-list-type: atomic
                       items: {type: string}
                 basePath:
                   type: string
-                  description: The path below which callers find the API, such as /orders/v1. Replaces that of the only document.
+                  description: >-
+                    The path prefix under which the API is served, such as /orders/v1. Replaces the document's base path, and
+                    requires that the API has only one document.
                 publishedVersion:
                   type: string
-                  description: The version for subscriptions and the portal. Default info.version, which generated documents often change.
+                  description: >-
+                    The version used by subscriptions and the portal. Defaults to info.version, which often changes in generated
+                    documents.
                 backends:
                   type: array
-                  description: Replace all production backends of the documents. Calls are divided by weight.
+                  description: >-
+                    The backends that receive the calls, in proportion to their weights. They replace all production backends in
+                    the documents.
                   minItems: 1
                   maxItems: 32
                   items:
                     type: object
                     properties:
-                      url: {type: string, description: "Such as http://orders-svc:8000. Set either this or targetEndpoint."}
+                      url: {type: string, description: "The URL of the backend, such as http://orders-svc:8000. Set either url or targetEndpoint."}
                       targetEndpoint: {type: string, description: "A TargetEndpoint, as name or name.namespace."}
-                      weight: {type: integer, minimum: 0, maximum: 1000000, description: "Its share of the calls. Default 1, or 0 if it has the field when."}
+                      weight: {type: integer, minimum: 0, maximum: 1000000, description: "The backend's relative share of the calls. Defaults to 1, or to 0 if the backend has a \"when\" condition."}
                       when:
                         type: object
-                        description: Calls with this header go to this backend, whatever the weights, and past the response cache.
+                        description: >-
+                          Sends calls that carry a given header to this backend, regardless of the weights. These calls bypass the
+                          response cache.
                         required: [header]
                         properties:
-                          header: {type: string, description: "Such as X-Canary."}
-                          value: {type: string, description: "Compared exactly. Default: any value."}
+                          header: {type: string, description: "The name of the header, such as X-Canary."}
+                          value: {type: string, description: "The exact value that the header must have. By default, any value matches."}
                 ejection:
                   type: object
-                  description: Skips a backend that keeps failing, and then tries it again. At most half of the backends with a weight are out.
+                  description: >-
+                    Temporarily stops sending calls to a backend that keeps failing. At most half of the backends with a weight
+                    above 0 are ejected at a time.
                   properties:
-                    failures: {type: integer, minimum: 1, maximum: 1000, description: "Statuses 5xx or attempts without a response, in a row. Default 5."}
-                    seconds: {type: integer, minimum: 1, maximum: 3600, description: How long it is skipped. Default 30.}
+                    failures: {type: integer, minimum: 1, maximum: 1000, description: The number of consecutive failures after which a backend is ejected. A failure is a 5xx status or an attempt without a response. Defaults to 5.}
+                    seconds: {type: integer, minimum: 1, maximum: 3600, description: How many seconds an ejected backend is skipped. Defaults to 30.}
                 security:
                   type: array
-                  description: Securities, as alternatives. They replace the documents' schemes. Scopes and open operations stay.
+                  description: >-
+                    The Securities that authenticate callers. A caller must satisfy one of them. They replace the documents'
+                    security schemes, but do not change scopes or open operations.
                   minItems: 1
                   maxItems: 16
                   items: {type: string}
                 authHeader:
                   type: object
-                  description: Where callers send their token or password. If it is set, an API key may stand there, too. Replaces x-wso2-auth-header.
+                  description: >-
+                    The header in which callers send their token or password. If this field is set, callers may also send an API
+                    key in that header. Replaces x-wso2-auth-header.
                   properties:
-                    name: {type: string, description: "The header. Default Authorization. With another one, Authorization reaches the backend."}
-                    scheme: {type: string, description: "A word that may stand before a token instead of Bearer, such as token. Empty: the token may stand alone."}
+                    name: {type: string, description: "The name of the header. Defaults to Authorization. If you choose another name, the caller's Authorization header is passed to the backend."}
+                    scheme: {type: string, description: "An authentication scheme to accept in addition to Bearer, such as \"token\". An empty string accepts a token without a scheme."}
                 tokenFrom:
                   type: object
-                  description: Further places of a token, for pages and WebSockets. The header goes first, then the query.
+                  description: >-
+                    Other places in which web pages and WebSocket clients may send a token. The gateway looks in the header first,
+                    then in the query, and then in the cookie.
                   properties:
-                    cookie: {type: string, description: "A cookie's name. It counts only from the same origin, or from one that cors allows with credentials."}
+                    cookie: {type: string, description: "The name of a cookie. The cookie is accepted only from the API's own origin, or from an origin that cors allows with credentials."}
                     query: {type: string, description: "A query parameter's name, such as access_token."}
-                forwardToken: {type: boolean, description: "The backend gets the caller's verified token in Authorization. Only an APIPolicy can forward tokens of the operator's or a policy's Security. Default false."}
+                forwardToken: {type: boolean, description: "Send the caller's verified token to the backend in the Authorization header. If the Security belongs to the operator or to a policy, only an APIPolicy can enable this. Defaults to false."}
                 authorization:
                   type: object
-                  description: An outside service that decides about each call after authentication, in the form of OPA's data API.
+                  description: >-
+                    An external service that allows or denies each call after authentication. The gateway queries it in the format
+                    of OPA's data API.
                   required: [url]
                   properties:
-                    url: {type: string, description: "Such as http://opa:8181/v1/data/orders/allow."}
-                    timeoutMs: {type: integer, minimum: 1, maximum: 60000, description: Without a response in this time the call is refused. Default 1000.}
-                    headers: {type: array, maxItems: 64, items: {type: string}, description: Request headers that the service gets. It never gets credentials.}
+                    url: {type: string, description: "The URL of the service, such as http://opa:8181/v1/data/orders/allow."}
+                    timeoutMs: {type: integer, minimum: 1, maximum: 60000, description: How many milliseconds the gateway waits for a decision before it refuses the call. Defaults to 1000.}
+                    headers: {type: array, maxItems: 64, items: {type: string}, description: The request headers to send to the service. Credentials are never sent.}
                 rateLimits:
                   type: array
-                  description: RateLimitings of type advance. They replace the tiers Default and Unauthenticated.
+                  description: >-
+                    The names of the RateLimitings to apply, which must have type advance. They replace the built-in Default and
+                    Unauthenticated tiers.
                   maxItems: 4
                   items: {type: string}
                 validation:
                   type: object
-                  description: Checks against the documents' schemas. With report a violation is logged and counted, and the call passes.
+                  description: >-
+                    Validates calls against the documents' schemas. In report mode, a violation is logged and counted, but the
+                    call is allowed.
                   properties:
-                    requests: {type: string, enum: [none, report, enforce], description: Default as the operator is configured.}
-                    responses: {type: string, enum: [none, report, enforce], description: Default as the operator is configured.}
-                    readOnly: {type: string, enum: [refuse, allow], description: "With allow, a request may contain read-only members. Default refuse."}
+                    requests: {type: string, enum: [none, report, enforce], description: The validation mode. The default comes from the operator's configuration.}
+                    responses: {type: string, enum: [none, report, enforce], description: The validation mode. The default comes from the operator's configuration.}
+                    readOnly: {type: string, enum: [refuse, allow], description: Whether a request may contain read-only properties. Defaults to refuse.}
                 sourceRanges:
                   type: object
-                  description: IPv4 and IPv6 ranges, such as 10.0.0.0/8. Other callers get 403 before credentials and limits are checked.
+                  description: >-
+                    Restricts callers by IPv4 and IPv6 ranges, such as 10.0.0.0/8. A refused caller gets 403 before credentials
+                    and limits are checked.
                   properties:
-                    allow: {type: array, minItems: 1, maxItems: 10000, items: {type: string}, description: "The only ranges that may call. Default: all."}
-                    deny: {type: array, maxItems: 10000, items: {type: string}, description: "Ranges that may not call, even if allow has them."}
+                    allow: {type: array, minItems: 1, maxItems: 10000, items: {type: string}, description: The only ranges that may call the API. Defaults to all addresses.}
+                    deny: {type: array, maxItems: 10000, items: {type: string}, description: "Ranges that may not call the API, even if the allow list includes them."}
                 headers:
                   type: object
-                  description: Headers that the gateway sets and removes. Their values are not secret.
+                  description: Headers that the gateway sets or removes. Do not put secrets in their values.
                   properties:
                     request:
                       type: object
-                      description: Of requests to the backend.
+                      description: Header rules for requests to the backend.
                       properties:
-                        set: {type: object, maxProperties: 64, additionalProperties: {type: string}, description: Values by header name.}
-                        fromClaims: {type: object, maxProperties: 64, additionalProperties: {type: string}, description: Claims of the token by header name.}
-                        remove: {type: array, maxItems: 64, items: {type: string}, description: Header names.}
+                        set: {type: object, maxProperties: 64, additionalProperties: {type: string}, description: "The headers to set, as a map from header name to value."}
+                        fromClaims: {type: object, maxProperties: 64, additionalProperties: {type: string}, description: "The headers to set from the caller's token, as a map from header name to claim name."}
+                        remove: {type: array, maxItems: 64, items: {type: string}, description: The names of the headers to remove.}
                     response:
                       type: object
-                      description: Of responses, including the gateway's own refusals.
+                      description: Header rules for responses, including the gateway's own error responses.
                       properties:
-                        set: {type: object, maxProperties: 64, additionalProperties: {type: string}, description: Values by header name.}
-                        remove: {type: array, maxItems: 64, items: {type: string}, description: Header names.}
+                        set: {type: object, maxProperties: 64, additionalProperties: {type: string}, description: "The headers to set, as a map from header name to value."}
+                        remove: {type: array, maxItems: 64, items: {type: string}, description: The names of the headers to remove.}
                 cors:
                   type: object
-                  description: The web pages that may call the API. Replaces x-wso2-cors.
+                  description: Defines which web pages may call the API. Replaces x-wso2-cors.
                   required: [allowOrigins]
                   properties:
-                    allowOrigins: {type: array, minItems: 1, maxItems: 100, items: {type: string}, description: "Such as https://shop.example, https://*.shop.example for its subdomains, or * for all."}
-                    allowMethods: {type: array, minItems: 1, maxItems: 100, items: {type: string}, description: "Default GET, PUT, POST, DELETE, PATCH, OPTIONS; in OpenAPI 3.2 also QUERY."}
-                    allowHeaders: {type: array, minItems: 1, maxItems: 100, items: {type: string}, description: "Request headers. The default includes Authorization, Content-Type and the headers of the API's credentials."}
-                    allowCredentials: {type: boolean, description: "Browsers may send cookies. Not with the origin *. Default false."}
-                compression: {type: boolean, description: Compress responses with gzip for callers that accept it. Default false.}
+                    allowOrigins: {type: array, minItems: 1, maxItems: 100, items: {type: string}, description: "The allowed origins, such as https://shop.example. Use https://*.shop.example for its subdomains, or * for any origin."}
+                    allowMethods: {type: array, minItems: 1, maxItems: 100, items: {type: string}, description: "The allowed methods. Defaults to GET, PUT, POST, DELETE, PATCH and OPTIONS, plus QUERY in OpenAPI 3.2."}
+                    allowHeaders: {type: array, minItems: 1, maxItems: 100, items: {type: string}, description: "The allowed request headers. The default includes Authorization, Content-Type and the headers that carry the API's credentials."}
+                    allowCredentials: {type: boolean, description: Allow browsers to send cookies. Cannot be combined with the origin *. Defaults to false.}
+                compression: {type: boolean, description: Compress responses with gzip for callers that accept it. Defaults to false.}
                 errors:
                   type: string
                   enum: [wso2, problem]
-                  description: The form of the gateway's own errors. problem is RFC 9457, with 502, 503 and 504 for backends. Default wso2.
-                encodedSlashes: {type: boolean, description: "Accept %2F in a path parameter, and forward it as it came. Default false."}
-                encodedSemicolons: {type: boolean, description: "Accept %3B in a path parameter, and forward it encoded. Default false."}
-                preserveHost: {type: boolean, description: "The backend gets the caller's Host header instead of its own name. Default false."}
-                rewriteCookiePaths: {type: boolean, description: "The Path of the backend's cookies is moved below the base path. Default false."}
-                timeoutSeconds: {type: integer, minimum: 1, maximum: 86400, description: How long the gateway waits for the backend.}
-                retries: {type: integer, minimum: 0, maximum: 10, description: Further attempts after a failed call to the backend.}
-                maxBodySize: {x-kubernetes-int-or-string: true, description: "The largest request body, in bytes or such as 10Mi."}
+                  description: >-
+                    The format of the gateway's own errors. The problem format follows RFC 9457, and reports backend failures as
+                    502, 503 or 504. Defaults to wso2.
+                encodedSlashes: {type: boolean, description: "Accept %2F in a path parameter, and forward it unchanged. Defaults to false."}
+                encodedSemicolons: {type: boolean, description: "Accept %3B in a path parameter, and forward it encoded. Defaults to false."}
+                preserveHost: {type: boolean, description: Send the caller's Host header to the backend instead of the backend's own host name. Defaults to false.}
+                rewriteCookiePaths: {type: boolean, description: Rewrite the Path attribute of the backend's cookies so that it starts with the base path. Defaults to false.}
+                timeoutSeconds: {type: integer, minimum: 1, maximum: 86400, description: How many seconds the gateway waits for the backend between two reads or writes.}
+                retries: {type: integer, minimum: 0, maximum: 10, description: How many times the gateway retries a failed call to the backend.}
+                maxBodySize: {x-kubernetes-int-or-string: true, description: "The maximum size of a request body, in bytes or as a quantity such as 10Mi."}
                 mcp:
                   type: object
                   description: Serves operations as tools for AI agents. By default the tools are the GET operations.
                   required: [enabled]
                   properties:
-                    enabled: {type: boolean, description: "false also overrides x-apim-mcp of the document."}
-                    path: {type: string, description: "The endpoint, below the base path. Default /mcp."}
-                    outputSchemas: {type: boolean, description: "false leaves the schemas of results out of the list of tools. Default true."}
-                    maxResultBytes: {type: integer, minimum: 1024, maximum: 1048576, description: A larger response becomes an error for the agent. Default 102400.}
-                    tokenBudget: {type: integer, minimum: 1, maximum: 2147483647, description: A longer list of tools gets a warning. Default 10000.}
+                    enabled: {type: boolean, description: Whether the gateway serves the MCP endpoint. Setting it to false also overrides x-apim-mcp in the document.}
+                    path: {type: string, description: "The path of the MCP endpoint, relative to the base path. Defaults to /mcp."}
+                    outputSchemas: {type: boolean, description: Whether the tool list includes the schemas of results. Defaults to true.}
+                    maxResultBytes: {type: integer, minimum: 1024, maximum: 1048576, description: "The maximum size of a tool's result. If a response is larger, the agent gets an error. Defaults to 102400."}
+                    tokenBudget: {type: integer, minimum: 1, maximum: 2147483647, description: "The size of the tool list, in model tokens, above which the API gets a warning. Defaults to 10000."}
                 operations:
                   type: array
-                  description: Rules for operations. All that match apply in order, and the later one wins for each setting.
+                  description: >-
+                    Rules for individual operations. All matching rules apply in order. If two rules have the same setting, the
+                    later one wins.
                   maxItems: 256
                   items:
                     type: object
                     required: [match]
                     properties:
-                      match: {type: string, description: "An operationId, METHOD /path without the base path, tag:NAME, or * for all operations."}
-                      optional: {type: boolean, description: "The rule may match no operation. Use it for an operation that only some releases have."}
-                      open: {type: boolean, description: "Callers need no credentials. true is refused with tag:NAME."}
-                      scopes: {type: array, items: {type: string}, description: "Replace the document's scopes. Callers need all of them."}
+                      match: {type: string, description: "Selects operations by operationId, by METHOD /path (without the base path) or by tag:NAME. Use * for all operations."}
+                      optional: {type: boolean, description: Allow the rule to match no operation. Use this for an operation that exists only in some releases.}
+                      open: {type: boolean, description: Allow calls without credentials. Cannot be true in a rule that matches by tag.}
+                      scopes: {type: array, items: {type: string}, description: "The scopes that a caller needs. All of them are required, and they replace the document's scopes."}
                       claims:
                         type: object
-                        description: "Each of these claims must have one of its values, as in {realm_access.roles: [admin]}. Other callers get 403."
+                        description: >-
+                          The claims that a caller needs, each with its accepted values, as in {realm_access.roles: [admin]}.
+                          Other callers get 403.
                         additionalProperties: {type: array, minItems: 1, items: {x-kubernetes-preserve-unknown-fields: true}}
-                      rateLimits: {type: array, maxItems: 4, items: {type: string}, description: "RateLimitings, besides the API's. Each operation counts alone."}
-                      hidden: {type: boolean, description: "Calls get 404, and the portal does not show the operation."}
-                      timeoutSeconds: {type: integer, minimum: 1, maximum: 86400, description: Replaces the API's.}
-                      retries: {type: integer, minimum: 0, maximum: 10, description: Replaces the API's.}
-                      maxBodySize: {x-kubernetes-int-or-string: true, description: Replaces the API's.}
+                      rateLimits: {type: array, maxItems: 4, items: {type: string}, description: RateLimitings that apply in addition to the API's limits. Each operation is counted separately.}
+                      hidden: {type: boolean, description: "Hide the operation. Calls to it get 404, and the portal does not show it."}
+                      timeoutSeconds: {type: integer, minimum: 1, maximum: 86400, description: Overrides the API's value for the matching operations.}
+                      retries: {type: integer, minimum: 0, maximum: 10, description: Overrides the API's value for the matching operations.}
+                      maxBodySize: {x-kubernetes-int-or-string: true, description: Overrides the API's value for the matching operations.}
                       validation:
                         type: object
-                        description: Each member replaces the API's.
+                        description: Overrides individual fields of spec.validation for the matching operations.
                         properties:
-                          requests: {type: string, enum: [none, report, enforce], description: Default as spec.validation.}
-                          responses: {type: string, enum: [none, report, enforce], description: Default as spec.validation.}
-                          readOnly: {type: string, enum: [refuse, allow], description: Default as spec.validation.}
+                          requests: {type: string, enum: [none, report, enforce], description: Defaults to the value in spec.validation.}
+                          responses: {type: string, enum: [none, report, enforce], description: Defaults to the value in spec.validation.}
+                          readOnly: {type: string, enum: [refuse, allow], description: Defaults to the value in spec.validation.}
                       tool:
                         type: object
-                        description: The operation as a tool of spec.mcp. With tag:NAME or *, a rule can only disable tools.
+                        description: >-
+                          Configures the operation as an MCP tool (see spec.mcp). A rule that matches tag:NAME or * can only
+                          disable tools.
                         properties:
-                          enabled: {type: boolean, description: "Default true for GET, and false for other methods."}
-                          name: {type: string, pattern: "^[A-Za-z0-9_.-]{1,128}$", description: Default the operationId.}
-                          description: {type: string, description: Replaces the operation's summary and description.}
+                          enabled: {type: boolean, description: "Whether the operation is a tool. Defaults to true for GET, and to false for other methods."}
+                          name: {type: string, pattern: "^[A-Za-z0-9_.-]{1,128}$", description: The name of the tool. Defaults to the operationId.}
+                          description: {type: string, description: The description of the tool. Defaults to the operation's summary and description.}
                 interceptorConfName:
                   type: string
-                  description: A ConfigMap with Ballerina interceptors, in the oldest form. Not supported.
+                  description: A legacy field that names a ConfigMap with Ballerina interceptors. Not supported.
                 mode:
                   type: string
                   pattern: (?i)^(privateJet|sidecar|shared|serverless|)$
                   description: >-
-                    privateJet (default), sidecar, shared or serverless. With one document its x-wso2-mode goes before; with
-                    several the default is shared. Upper and lower case do not matter.
+                    The deployment mode, one of privateJet, sidecar, shared or serverless (case-insensitive). With one document,
+                    the default is privateJet, and the document's x-wso2-mode takes precedence over this field. With several
+                    documents, the default is shared.
                 replicas:
                   type: integer
                   format: int64
                   minimum: 0
                   default: 1
-                  description: Gateway pods to start with and the least that the autoscaler keeps. Default 1.
+                  description: The initial number of gateway pods, which is also the autoscaler's minimum. Defaults to 1.
                 updateTimeStamp:
                   type: string
                   description: >-
-                    A changed value makes the operator look again and is the suffix of the build's Job. Not needed for an update.
-                override: {type: boolean, description: Build although an image of this content exists; once per change of the spec.}
-                version: {type: string, description: First part of the image tag when there are several documents. Default v1.0.0.}
+                    Changing this value triggers a reconcile. The value is also the suffix of the build Job's name. You do not
+                    need it to update an API.
+                override: {type: boolean, description: Build the image even if one with the same content exists. The build runs once for each change to the spec.}
+                version: {type: string, description: The first part of the image tag if the API has several documents. Defaults to v1.0.0.}
                 environmentVariables:
                   type: array
-                  description: Environment of the gateway container, each entry KEY=VALUE.
+                  description: Environment variables for the gateway container, each written as KEY=VALUE.
                   x-kubernetes-list-type: atomic
                   items: {type: string}
                 image:
                   type: string
-                  description: >-
-                    A gateway image that exists already: nothing is built; updateTimeStamp and override have no effect.
+                  description: An existing gateway image to run. Nothing is built, so updateTimeStamp and override are ignored.
                 imageStageVersion:
                   type: integer
                   minimum: 1
                   description: >-
-                    status.image.stageVersion of the API that built spec.image. Needed only if a condition of the API asks for it.
-                apiEndPoint: {type: string, description: Deprecated and without effect. See status.endpoint.}
-                ingressHostname: {type: string, description: "Host of the Ingress. Asks for an Ingress, whatever the operator's mode is."}
+                    Copy this value from status.image.stageVersion of the API that built spec.image. Needed only if a condition of the API asks for it.
+                apiEndPoint: {type: string, description: Deprecated and ignored. See status.endpoint.}
+                ingressHostname: {type: string, description: "The host of the API's Ingress. Setting it creates an Ingress, regardless of operatorMode."}
                 httpRoute:
                   type: object
-                  description: Asks for an HTTPRoute of the Gateway API in any operatorMode. Missing members come from ConfigMap gateway-configs.
+                  description: >-
+                    Creates a Gateway API HTTPRoute, regardless of operatorMode. Omitted fields are taken from the gateway-configs
+                    ConfigMap.
                   properties:
                     parentRef:
                       type: object
                       description: The Gateway that serves the API.
                       properties:
                         name: {type: string, description: Name of the Gateway.}
-                        namespace: {type: string, description: "Namespace of the Gateway; by default that of the API."}
-                        sectionName: {type: string, description: "One listener of the Gateway; by default all."}
+                        namespace: {type: string, description: Namespace of the Gateway. Defaults to the API's namespace.}
+                        sectionName: {type: string, description: The Gateway listener to attach to. Defaults to all listeners.}
                     hostnames:
                       type: array
                       description: The hosts of the API, at most 16.
                       items: {type: string}
                 rollbackTo:
                   type: string
-                  description: The first digits of a digest in status.history. That image runs, and edits of the documents wait.
+                  description: >-
+                    Rolls back to an image in status.history, identified by the first digits of its digest. While this field is
+                    set, edits to the documents are not deployed.
                 resources:
                   type: object
-                  description: Of the gateway container, up to the administrator's maximum.
+                  description: The compute resources of the gateway container, capped at the administrator's maximum.
                   properties:
                     requests:
                       type: object
-                      description: What a node reserves.
+                      description: The resources that a node reserves for the container.
                       properties:
-                        cpu: {x-kubernetes-int-or-string: true, description: The CPU that a node reserves for a pod. Default 20m as shipped.}
-                        memory: {x-kubernetes-int-or-string: true, description: The memory that a node reserves for a pod. Default 32Mi as shipped.}
+                        cpu: {x-kubernetes-int-or-string: true, description: "The gateway's CPU request. In a default installation, it is 20m."}
+                        memory: {x-kubernetes-int-or-string: true, description: "The gateway's memory request. In a default installation, it is 32Mi."}
                     limits:
                       type: object
-                      description: The most that it may use.
+                      description: The maximum resources that the container may use.
                       properties:
-                        cpu: {x-kubernetes-int-or-string: true, description: The most CPU that a pod may use. Default 2 as shipped.}
-                        memory: {x-kubernetes-int-or-string: true, description: The most memory that a pod may use. Default 128Mi as shipped.}
+                        cpu: {x-kubernetes-int-or-string: true, description: "The gateway's CPU limit. In a default installation, it is 2."}
+                        memory: {x-kubernetes-int-or-string: true, description: "The gateway's memory limit. In a default installation, it is 128Mi."}
                 autoscaling:
                   type: object
-                  description: Of the gateway. Its minimum is spec.replicas.
+                  description: Configures the gateway's autoscaler. The minimum number of pods is spec.replicas.
                   properties:
                     maxReplicas:
                       type: integer
-                      description: The most pods, up to the administrator's maximum.
+                      description: The maximum number of pods, capped at the administrator's maximum.
                       minimum: 1
                     cpuPercent:
                       type: integer
-                      description: Of the requested CPU. Replaces the metrics of the configuration.
+                      description: >-
+                        The target CPU utilization, as a percentage of the CPU request. Replaces the metrics in the operator's
+                        configuration.
                       minimum: 1
                       maximum: 1000
                 placement:
@@ -364,48 +405,53 @@ spec:
                   properties:
                     nodeSelector:
                       type: object
-                      description: As in a pod.
+                      description: Has the same meaning as in a pod spec.
                       additionalProperties: {type: string}
                     affinity:
                       type: object
-                      description: As in a pod.
+                      description: Has the same meaning as in a pod spec.
                       x-kubernetes-preserve-unknown-fields: true
                     tolerations:
                       type: array
-                      description: As in a pod, for the taints that the administrator lists in toleratedTaints.
+                      description: >-
+                        Tolerations, as in a pod spec. Only taints that the administrator lists in toleratedTaints can be
+                        tolerated.
                       x-kubernetes-list-type: atomic
                       items:
                         type: object
                         properties:
-                          key: {type: string, description: Of the taint.}
+                          key: {type: string, description: Matched against the taint's field of the same name.}
                           operator: {type: string, description: Equal or Exists.}
-                          value: {type: string, description: Of the taint.}
-                          effect: {type: string, description: Of the taint.}
-                          tolerationSeconds: {type: integer, description: With effect NoExecute.}
+                          value: {type: string, description: Matched against the taint's field of the same name.}
+                          effect: {type: string, description: Matched against the taint's field of the same name.}
+                          tolerationSeconds: {type: integer, description: How many seconds a pod tolerates a NoExecute taint before it is evicted.}
                     spreadOver:
                       type: array
-                      description: Node labels, as topology.kubernetes.io/zone. Pods are spread over their values where possible.
+                      description: >-
+                        Node labels, such as topology.kubernetes.io/zone. Where possible, pods are spread across the values of
+                        these labels.
                       x-kubernetes-list-type: atomic
                       items: {type: string}
                 drainSeconds:
                   type: integer
                   minimum: 1
                   maximum: 3600
-                  description: How long open calls and streams may finish when a pod is replaced. Default 20.
+                  description: How many seconds open calls and streams have to finish when a pod is replaced. Defaults to 20.
                 disruptionBudget:
                   type: object
-                  description: Asks for a PodDisruptionBudget.
+                  description: Creates a PodDisruptionBudget for the gateway.
                   properties:
                     maxUnavailable:
                       type: integer
-                      description: Pods that may be evicted at a time.
+                      description: The maximum number of pods that may be evicted at a time.
                       minimum: 1
                 tlsSecretName: {type: string, description: A Secret of type kubernetes.io/tls with the certificate that callers see.}
                 backendSecrets:
                   type: array
                   description: >-
-                    Secrets with credentials for backends. Entries: api (the name of this API), backends (the URLs that may get
-                    them), and username and password, header and value, or tls.crt and tls.key.
+                    Secrets with credentials for backends. Each needs the keys api (the name of this API) and backends (the URLs
+                    that may receive the credentials). It also needs at least one of these pairs: username and password, header
+                    and value, or tls.crt and tls.key.
                   x-kubernetes-list-type: atomic
                   items: {type: string}
                 service:
@@ -414,31 +460,32 @@ spec:
                   properties:
                     annotations:
                       type: object
-                      description: For example those that ask for an internal load balancer.
+                      description: Annotations for the Service, for example to request an internal load balancer.
                       additionalProperties: {type: string}
-                    dualStack: {type: boolean, description: "An IPv4 and an IPv6 address, where the cluster has both."}
+                    dualStack: {type: boolean, description: "Give the Service both an IPv4 and an IPv6 address, if the cluster supports both."}
                 portal:
                   type: object
-                  description: How the portal lists the API, where one is installed. A change builds no image.
+                  description: How the API is listed in the portal, if the portal is installed. Changes do not trigger a build.
                   properties:
                     state:
                       type: string
                       enum: [CREATED, PROTOTYPED, PUBLISHED, BLOCKED, DEPRECATED, RETIRED]
-                      description: Where the API is in its life. Default PUBLISHED.
+                      description: The lifecycle state of the API. Defaults to PUBLISHED.
                     visibility:
                       type: string
                       enum: [public, signedIn, roles]
                       description: >-
-                        Who finds the API: everybody, people who have signed in (default), or those with one of the roles below.
+                        Who can see the API in the portal: everyone, signed-in users (the default), or users with one of the
+                        listed roles.
                     roles:
                       type: array
-                      description: Roles that find the API, with visibility roles.
+                      description: The roles that can see the API if visibility is set to roles.
                       x-kubernetes-list-type: atomic
                       items:
                         type: string
                     approval:
                       type: boolean
-                      description: A subscription waits until a publisher accepts it. Default false.
+                      description: Require a publisher to approve each subscription. Defaults to false.
                     plans:
                       type: array
                       description: The plans that subscribers choose from. The first is the default. Without plans, subscriptions have no limit.
@@ -455,41 +502,46 @@ spec:
                           title:
                             type: string
                             maxLength: 100
-                            description: What the portal calls the plan. Default is its name.
+                            description: The plan's display name in the portal. Defaults to its name.
                           approval:
                             type: boolean
-                            description: A publisher has to approve each subscriber of this plan. Default false.
+                            description: A publisher has to approve each subscriber of this plan. Defaults to false.
                           customers:
                             type: boolean
-                            description: The plan is offered to the portal's role customer. Customers see only APIs with such a plan. Default false.
+                            description: >-
+                              Offer the plan to portal users with the customer role. Customers see only APIs that have such a
+                              plan. Defaults to false.
                           onePerOwner:
                             type: boolean
-                            description: Only one application of each user or group can have the plan. Default false.
+                            description: Limit the plan to one application per user or group. Defaults to false.
                     successor:
                       type: string
-                      description: The API of this namespace that replaces this one. The portal links to it after the deprecation.
+                      description: >-
+                        The API in this namespace that replaces this one. The portal links to it once this API is deprecated.
                     sunset:
                       type: string
                       format: date
-                      description: The day on which a deprecated API ends, as "2027-06-30". Responses have it in header Sunset.
+                      description: >-
+                        The end date of a deprecated API, such as "2027-06-30". Responses announce it in the Sunset header.
                     category:
                       type: string
-                      description: The heading under which the catalogue lists the API, as "Payments".
+                      description: The heading under which the catalogue lists the API, such as "Payments".
             status:
               type: object
-              description: What is. Only the operator writes it.
+              description: The observed state. Only the operator writes it.
               # Until it has: so that an object that nobody has looked at is not taken for a settled one (kstatus).
               default: {observedGeneration: -1}
               properties:
                 observedGeneration:
                   type: integer
                   format: int64
-                  description: The metadata.generation that this status speaks of.
+                  description: The metadata.generation that this status is based on.
                 conditions:
                   type: array
                   description: >-
-                    What is known about the object, one entry per type. Ready sums up; its reason is that of the first condition
-                    that is not met. A condition with an observedGeneration below metadata.generation is out of date.
+                    The object's conditions, one per type. Ready summarizes the others, and takes its reason from the first
+                    condition that is not met. A condition is out of date if its observedGeneration is lower than
+                    metadata.generation.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [type]
                   items:
@@ -508,11 +560,11 @@ spec:
                         type: string
                         minLength: 1
                         maxLength: 1024
-                        description: Why, as one CamelCase word for programs.
+                        description: A machine-readable reason in CamelCase.
                       message:
                         type: string
                         maxLength: 32768
-                        description: Why, for people. Names the object, field or line that has to change.
+                        description: A human-readable explanation, which names the object, field or line to change.
                       lastTransitionTime:
                         type: string
                         format: date-time
@@ -520,67 +572,72 @@ spec:
                       observedGeneration:
                         type: integer
                         format: int64
-                        description: The metadata.generation that this condition speaks of.
+                        description: The metadata.generation that this condition is based on.
                 problem:
                   type: string
                   description: The message of the first condition that needs attention, shortened. Absent when all is well.
-                problemReason: {type: string, description: The reason of that condition. Each change of it is an event on the bus.}
+                problemReason: {type: string, description: The reason of the condition shown in status.problem. Each change is published as an event on the message bus.}
                 issuersHash:
                   type: string
-                  description: Identifies the issuers whose keys the gateway fetches. APIs of a namespace with the same value share their checks.
+                  description: >-
+                    Identifies the issuers whose keys the gateway fetches. APIs in a namespace that have the same hash share the
+                    results of key checks.
                 requeue:
                   type: object
-                  description: The next reconcile that happens without a change. Absent when none is needed.
+                  description: The next scheduled reconcile, which runs even if nothing changes. Absent if none is needed.
                   properties:
                     at:
                       type: string
                       format: date-time
-                      description: When it is due.
+                      description: When the reconcile is due.
                     intervalSeconds:
                       type: integer
                       format: int64
-                      description: It is repeated at this interval until the status changes.
+                      description: The interval at which the reconcile repeats until the status changes.
                 dependencies:
                   type: array
                   description: >-
-                    Every object that was read to arrive at this status. A change of one of them makes the operator look again.
+                    The objects that the operator read to compute this status. A change to any of them triggers a reconcile.
                   x-kubernetes-list-type: atomic
                   items:
                     type: object
                     required: [kind, name]
                     properties:
                       kind: {type: string, description: "Kind of the object that was read, such as ConfigMap."}
-                      namespace: {type: string, description: Its namespace.}
-                      name: {type: string, description: Its name.}
+                      namespace: {type: string, description: Namespace of the object.}
+                      name: {type: string, description: Name of the object.}
                       resourceVersion: {type: string, description: The version that was read; empty when the object did not exist.}
                 children:
                   type: array
                   description: >-
-                    Every object in the same namespace that the operator made for this one. It is put right when somebody else
-                    changes it.
+                    The objects that the operator created for this one in the same namespace. The operator restores them if
+                    someone else changes them.
                   x-kubernetes-list-type: atomic
                   items:
                     type: object
                     required: [kind, name]
                     properties:
-                      kind: {type: string, description: "Kind of the object that was made, such as Deployment."}
-                      name: {type: string, description: Its name.}
-                      version: {type: string, description: Fingerprint of what the API server holds.}
+                      kind: {type: string, description: "Kind of the created object, such as Deployment."}
+                      name: {type: string, description: Name of the object.}
+                      version: {type: string, description: A fingerprint of the object as the API server stores it.}
                       state:
                         type: string
-                        description: How it fares, in a word, such as Available or Failed; empty when there is nothing to tell.
-                      applied: {type: string, description: Fingerprint of what the operator sent.}
-                mode: {type: string, description: The mode in effect.}
+                        description: >-
+                          The object's state in one word, such as Available or Failed. Empty if there is no state to report.
+                      applied: {type: string, description: A fingerprint of the object as the operator applied it.}
+                mode: {type: string, description: The deployment mode in effect.}
                 policies:
                   type: array
-                  description: The APIPolicies that select this API, the strongest last. Condition PolicyApplied says whether the gateway serves them.
+                  description: >-
+                    The APIPolicies that select this API, in ascending order of precedence. The PolicyApplied condition shows
+                    whether the gateway has applied them.
                   x-kubernetes-list-type: atomic
                   items:
                     type: object
                     properties:
-                      name: {type: string, description: Of the APIPolicy.}
-                      mode: {type: string, description: enforce or report.}
-                      changes: {type: array, items: {type: string}, description: "What it changes, or in mode report would change."}
+                      name: {type: string, description: Name of the APIPolicy.}
+                      mode: {type: string, description: "The policy's mode, either enforce or report."}
+                      changes: {type: array, items: {type: string}, description: "The changes that the policy makes to this API or, in report mode, would make."}
                       error: {type: string, description: Why the APIPolicy is not valid.}
                       security:
                         type: array
@@ -592,21 +649,25 @@ spec:
                         items: {type: object, x-kubernetes-preserve-unknown-fields: true}
                 summary:
                   type: object
-                  description: What guards the revision that all pods serve. apictl explain has the details.
+                  description: A summary of the protection in the revision that all pods serve. Run apictl explain for details.
                   properties:
                     security: {type: string, description: The Securities in use.}
                     openOperations: {type: integer, description: How many operations need no credentials.}
-                    validation: {type: string, description: "The modes in which requests are validated; cluster stands for enableRequestValidation."}
+                    validation: {type: string, description: The request validation modes in use. The value "cluster" means that enableRequestValidation applies.}
                     limits: {type: string, description: The rate limits of the API and of its operations.}
                 policyHash: {type: string, description: Identifies the enforced APIPolicies that the gateway serves.}
                 boundSchemes:
                   type: array
-                  description: The Securities that schemes of the documents have found. The default Security never replaces them.
+                  description: >-
+                    The Securities that the documents' security schemes have been resolved to. These schemes never fall back to
+                    the default Security.
                   x-kubernetes-list-type: atomic
                   items: {type: string}
                 backendHosts:
                   type: array
-                  description: The hosts in the URLs of backends that may name Services. Condition BackendsReady reports a missing Service or port.
+                  description: >-
+                    The hosts in backend URLs that may refer to Services. The BackendsReady condition reports a missing Service or
+                    port.
                   x-kubernetes-list-type: atomic
                   items: {type: string}
                 volumes:
@@ -615,9 +676,9 @@ spec:
                   properties:
                     hashes:
                       type: object
-                      description: A salted hash of the contents of each.
+                      description: A salted hash of each volume's contents.
                       additionalProperties: {type: string}
-                    changedAt: {type: string, description: When contents changed. Present while a pod may still have the old ones.}
+                    changedAt: {type: string, description: When the contents last changed. Present only while a pod may still have the old contents.}
                 history:
                   type: array
                   description: The last ten images that were rolled out, the newest first.
@@ -625,29 +686,33 @@ spec:
                   items:
                     type: object
                     properties:
-                      digest: {type: string, description: For spec.rollbackTo.}
+                      digest: {type: string, description: "The image's digest, which you can use in spec.rollbackTo."}
                       sourcesHash:
                         type: string
-                        description: Of the ConfigMaps with its documents and hooks. A rollback compares them with the present ones.
-                      ref: {type: string, description: Repository and tag.}
-                      inputHash: {type: string, description: As in status.image.}
-                      title: {type: string, description: As in status.image.}
-                      version: {type: string, description: As in status.image.}
-                      builtBy: {type: string, description: As in status.image.}
-                      stageVersion: {type: integer, description: As in status.image.}
+                        description: >-
+                          A hash of the ConfigMaps that held the image's documents and hooks. A rollback compares it with the
+                          current ConfigMaps.
+                      ref: {type: string, description: The image's repository and tag.}
+                      inputHash: {type: string, description: Has the same meaning as in status.image.}
+                      title: {type: string, description: Has the same meaning as in status.image.}
+                      version: {type: string, description: Has the same meaning as in status.image.}
+                      builtBy: {type: string, description: Has the same meaning as in status.image.}
+                      stageVersion: {type: integer, description: Has the same meaning as in status.image.}
                       time:
                         type: string
-                        description: When it was rolled out.
+                        description: When the image was rolled out.
                         format: date-time
                       documents:
                         type: array
-                        description: ConfigMaps with its documents, in gzip.
+                        description: The ConfigMaps that store the image's documents, compressed with gzip.
                         x-kubernetes-list-type: atomic
                         items: {type: string}
-                endpoint: {type: string, description: "Address under which the gateway can be reached from outside, or <pending>."}
+                endpoint: {type: string, description: "The external address of the gateway, or <pending>."}
                 urls:
                   type: array
-                  description: Where callers reach each document, with scheme, port and base path. Absent while Exposed is not True.
+                  description: >-
+                    The URL at which each document is served, including scheme, port and base path. Absent unless the Exposed
+                    condition is True.
                   x-kubernetes-list-type: atomic
                   items: {type: string}
                 replicas:
@@ -658,15 +723,17 @@ spec:
                   type: object
                   description: The image that the gateway runs.
                   properties:
-                    ref: {type: string, description: Repository and tag.}
+                    ref: {type: string, description: The image's repository and tag.}
                     digest: {type: string, description: The digest that the gateway's pods are started from.}
                     inputHash:
                       type: string
-                      description: SHA-256 over everything that went into the image. Equal inputs are not built twice.
-                    title: {type: string, description: info.title of its first document.}
-                    version: {type: string, description: info.version of its first document.}
-                    builtBy: {type: string, description: The release of the operator that built it.}
-                    stageVersion: {type: integer, description: "Which settings the image supports. Absent means 1: no settings in spec."}
+                      description: The SHA-256 hash of all build inputs. Identical inputs are not built twice.
+                    title: {type: string, description: The info.title of the image's first document.}
+                    version: {type: string, description: The info.version of the image's first document.}
+                    builtBy: {type: string, description: The operator release that built the image.}
+                    stageVersion: {type: integer, description: "Determines which settings the image supports. If absent, the version is 1, which supports no settings in the spec."}
                 revision:
                   type: string
-                  description: Identifies the image, issuers, limits and backends that all pods run. Header X-Apim-Revision of /health has it.
+                  description: >-
+                    Identifies the image, issuers, limits and backends that all pods use. The gateway returns it in the
+                    X-Apim-Revision header of /health.

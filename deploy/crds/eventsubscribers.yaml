@@ -28,7 +28,9 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
-          description: Read access to events. The operator creates Secret <name>-events with address, user and password. Deleting the object ends the access.
+          description: >-
+            An EventSubscriber grants read access to events. The operator creates the Secret <name>-events with an address, a user
+            and a password. Deleting the EventSubscriber revokes the access.
           required: [spec]
           properties:
             apiVersion: {type: string}
@@ -44,7 +46,9 @@ spec:
               properties:
                 namespaces:
                   type: array
-                  description: Namespaces whose events may be read. "*" means all of them, and the portal's events. A change deletes the subscriber's consumers.
+                  description: >-
+                    The namespaces whose events may be read. "*" selects all namespaces and the portal's events. Changing the list
+                    deletes the subscriber's consumers.
                   minItems: 1
                   maxItems: 100
                   x-kubernetes-list-type: set
@@ -64,10 +68,12 @@ spec:
                 observedGeneration: {type: integer, format: int64, description: The generation that this status is about.}
                 secret:
                   type: object
-                  description: The Secret that the operator created. It cannot read Secrets of other namespaces.
+                  description: >-
+                    The Secret that the operator created. It is recorded here because the operator cannot read Secrets in other
+                    namespaces.
                   properties:
-                    uid: {type: string, description: Its uid.}
-                    hash: {type: string, description: A hash of its data.}
+                    uid: {type: string, description: The UID of the Secret.}
+                    hash: {type: string, description: A hash of the Secret's data.}
                 conditions:
                   type: array
                   description: Ready is True when the subscriber can connect and its stream receives events.
@@ -79,7 +85,7 @@ spec:
                     properties:
                       type: {type: string, description: Ready.}
                       status: {type: string, enum: ["True", "False", Unknown], description: Whether the condition holds.}
-                      reason: {type: string, description: "The cause, in one word for programs."}
+                      reason: {type: string, description: A machine-readable reason in CamelCase.}
                       message: {type: string, description: The cause and the remedy.}
                       observedGeneration: {type: integer, format: int64, description: The generation that this condition is about.}
                       lastTransitionTime: {type: string, format: date-time, description: When the status last changed.}

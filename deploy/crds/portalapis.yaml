@@ -25,7 +25,9 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
-          description: An API as the portal lists it. Programs write it; to change an entry, use the portal, apictl or spec.portal of the API.
+          description: >-
+            A PortalAPI is an API's entry in the portal. Do not edit it directly. Use the portal, apictl or the API's spec.portal
+            instead.
           required: [spec]
           properties:
             apiVersion: {type: string}
@@ -39,29 +41,29 @@ spec:
                 title: {type: string, description: info.title of the document.}
                 version: {type: string, description: info.version of the document.}
                 context: {type: string, description: Base path at the gateway.}
-                scheme: {type: string, enum: [http, https], description: "How the gateway serves it; missing: https."}
-                port: {type: integer, minimum: 1, maximum: 65535, description: "Port of the gateway; missing: 9095."}
+                scheme: {type: string, enum: [http, https], description: The URL scheme of the gateway. Defaults to https.}
+                port: {type: integer, minimum: 1, maximum: 65535, description: The port of the gateway. Defaults to 9095.}
                 description: {type: string, description: The text that introduces the API.}
-                provider: {type: string, description: The user who published it.}
+                provider: {type: string, description: The user who published the API.}
                 state:
-                  description: Its lifecycle state.
+                  description: The lifecycle state of the API.
                   type: string
                   enum: [CREATED, PROTOTYPED, PUBLISHED, BLOCKED, DEPRECATED, RETIRED]
                 visibility:
                   type: string
                   enum: [public, signedIn, roles]
-                  description: Who finds it in the portal. With roles, those in the field roles.
-                roles: {type: array, x-kubernetes-list-type: atomic, items: {type: string}, description: The groups that find it if visibility is roles.}
-                approval: {type: boolean, description: A subscription waits until the publisher accepts it.}
-                deprecated: {type: integer, format: int64, description: "When it was deprecated, in Unix time."}
-                successor: {type: string, description: The PortalAPI of this namespace that replaces it.}
+                  description: Who can see the API in the portal. The value "roles" restricts it to the groups in spec.roles.
+                roles: {type: array, x-kubernetes-list-type: atomic, items: {type: string}, description: The groups that can see the API if visibility is set to roles.}
+                approval: {type: boolean, description: Whether a publisher must approve each subscription.}
+                deprecated: {type: integer, format: int64, description: "When the API was deprecated, in Unix time."}
+                successor: {type: string, description: The PortalAPI in this namespace that replaces this one.}
                 sunset: {type: string, format: date, description: The day on which a deprecated API ends.}
-                category: {type: string, description: Its heading in the catalogue.}
-                digest: {type: string, description: Of the gateway's image that has these operations.}
-                authHeader: {type: string, description: "The header with tokens and passwords; missing: Authorization."}
-                errors: {type: string, description: "The format of the gateway's errors; missing: wso2."}
-                limitHeaders: {type: boolean, description: Responses have RateLimit headers.}
-                mcpPath: {type: string, description: "The MCP endpoint, below the context; missing: /mcp."}
+                category: {type: string, description: The heading under which the catalogue lists the API.}
+                digest: {type: string, description: The digest of the gateway image that serves these operations.}
+                authHeader: {type: string, description: The header that carries tokens and passwords. Defaults to Authorization.}
+                errors: {type: string, description: The format of the gateway's errors. Defaults to wso2.}
+                limitHeaders: {type: boolean, description: Whether responses include RateLimit headers.}
+                mcpPath: {type: string, description: "The path of the MCP endpoint, relative to the base path. Defaults to /mcp."}
                 policies:
                   type: array
                   description: Tiers that a subscription can have.
@@ -75,25 +77,25 @@ spec:
                     type: object
                     properties:
                       name: {type: string, description: The name of the tier.}
-                      title: {type: string, description: "Its name for people; missing: name."}
-                      description: {type: string, description: That of the RateLimiting.}
+                      title: {type: string, description: The plan's display name. Defaults to its name.}
+                      description: {type: string, description: The description of the plan's RateLimiting.}
                       approval: {type: boolean, description: A publisher has to approve each subscriber.}
-                      customers: {type: boolean, description: It is offered to the role customer.}
-                      onePerOwner: {type: boolean, description: Only one application of each owner can have it.}
+                      customers: {type: boolean, description: Whether the plan is offered to users with the customer role.}
+                      onePerOwner: {type: boolean, description: Whether the plan is limited to one application per owner.}
                       unavailable: {type: boolean, description: "The gateway has no such tier, so nobody can subscribe to it."}
                       limit:
                         type: object
-                        description: Calls in so many seconds; bytes is a limit of data. Missing for an unlimited plan.
+                        description: The number of calls and the amount of data allowed per period. Absent for an unlimited plan.
                         properties:
-                          count: {type: integer, format: int64, description: The calls in a period.}
+                          count: {type: integer, format: int64, description: The number of calls allowed per period.}
                           seconds: {type: integer, format: int64, description: The length of the period.}
-                          months: {type: integer, format: int64, description: "The length of a period that follows the calendar. Then seconds has 30 days for a month, and 365 for a year."}
-                          bytes: {type: integer, format: int64, description: The data in a period.}
+                          months: {type: integer, format: int64, description: "The length of a calendar period in months. If it is set, the seconds field assumes 30 days for a month and 365 for a year."}
+                          bytes: {type: integer, format: int64, description: The number of bytes allowed per period.}
                           soft: {type: boolean, description: "Calls over the limit are counted, but not refused."}
-                tags: {type: array, x-kubernetes-list-type: atomic, items: {type: string}, description: Words for the search.}
+                tags: {type: array, x-kubernetes-list-type: atomic, items: {type: string}, description: Keywords for the portal's search.}
                 security:
                   type: array
-                  description: How callers prove who they are, one or more of jwt, oauth, basic and apiKey.
+                  description: How callers authenticate. One or more of jwt, oauth, basic and apiKey.
                   x-kubernetes-list-type: atomic
                   items: {type: string}
                 scopes:
@@ -103,58 +105,58 @@ spec:
                   items:
                     type: object
                     properties:
-                      name: {type: string, description: The scope as a token has it.}
+                      name: {type: string, description: The name of the scope as it appears in a token.}
                       description: {type: string, description: What the scope allows.}
-                      roles: {type: array, x-kubernetes-list-type: atomic, items: {type: string}, description: The owner of an application needs one of these groups to get it.}
+                      roles: {type: array, x-kubernetes-list-type: atomic, items: {type: string}, description: "To get the scope, an application's owner must belong to one of these groups."}
                 limit:
                   type: object
-                  description: Calls in so many seconds; bytes is a limit of data.
+                  description: The number of calls and the amount of data allowed per period.
                   properties:
                     name: {type: string, description: The name of the tier.}
-                    count: {type: integer, format: int64, description: The calls in a period.}
+                    count: {type: integer, format: int64, description: The number of calls allowed per period.}
                     seconds: {type: integer, format: int64, description: The length of the period.}
-                    months: {type: integer, format: int64, description: "The length of a period that follows the calendar. Then seconds has 30 days for a month, and 365 for a year."}
-                    bytes: {type: integer, format: int64, description: The data in a period.}
+                    months: {type: integer, format: int64, description: "The length of a calendar period in months. If it is set, the seconds field assumes 30 days for a month and 365 for a year."}
+                    bytes: {type: integer, format: int64, description: The number of bytes allowed per period.}
                     per: {type: string, description: "Each claim, header or address has its own counter. Missing if all callers share one."}
                     perName: {type: string, description: The name of that claim or header.}
                 operations:
                   type: array
-                  description: What the gateway serves, as it enforces it.
+                  description: The operations that the gateway serves, with the rules that it enforces.
                   x-kubernetes-list-type: atomic
                   items:
                     type: object
                     properties:
                       method: {type: string, description: The HTTP method.}
-                      path: {type: string, description: Below the base path.}
-                      documentPath: {type: string, description: "Its key in the document's paths, if that differs from path."}
-                      description: {type: string, description: "The beginning of its description, for the search."}
-                      summary: {type: string, description: Its summary in the document.}
-                      tags: {type: array, x-kubernetes-list-type: atomic, items: {type: string}, description: Its tags in the document.}
-                      fields: {type: string, description: "Names of parameters and properties between spaces, for the search."}
+                      path: {type: string, description: "The operation's path, relative to the base path."}
+                      documentPath: {type: string, description: "The operation's key in the document's paths, if it differs from path."}
+                      description: {type: string, description: "The beginning of the operation's description, used for searching."}
+                      summary: {type: string, description: The operation's summary in the document.}
+                      tags: {type: array, x-kubernetes-list-type: atomic, items: {type: string}, description: The operation's tags in the document.}
+                      fields: {type: string, description: "The names of parameters and properties, separated by spaces and used for searching."}
                       mock: {type: boolean, description: The gateway responds with an example of the document.}
-                      tool: {type: string, description: "Its name at the MCP endpoint, if it is a tool."}
-                      issuers: {type: array, x-kubernetes-list-type: atomic, items: {type: string}, description: "The issuers of its JWTs, if the portal is not among them."}
-                      scopes: {type: array, x-kubernetes-list-type: atomic, items: {type: string}, description: One of them is needed.}
+                      tool: {type: string, description: "The operation's name as an MCP tool, if it is one."}
+                      issuers: {type: array, x-kubernetes-list-type: atomic, items: {type: string}, description: "The issuers whose JWTs the operation accepts, if the portal is not among them."}
+                      scopes: {type: array, x-kubernetes-list-type: atomic, items: {type: string}, description: The operation's scopes. A caller needs one of them.}
                       limit:
                         type: object
-                        description: As the API's, for this operation alone.
+                        description: The operation's own rate limit, in the same format as spec.limit.
                         properties:
                           name: {type: string, description: The name of the tier.}
-                          count: {type: integer, format: int64, description: The calls in a period.}
+                          count: {type: integer, format: int64, description: The number of calls allowed per period.}
                           seconds: {type: integer, format: int64, description: The length of the period.}
-                          months: {type: integer, format: int64, description: "The length of a period that follows the calendar. Then seconds has 30 days for a month, and 365 for a year."}
-                          bytes: {type: integer, format: int64, description: The data in a period.}
+                          months: {type: integer, format: int64, description: "The length of a calendar period in months. If it is set, the seconds field assumes 30 days for a month and 365 for a year."}
+                          bytes: {type: integer, format: int64, description: The number of bytes allowed per period.}
                           per: {type: string, description: "Each claim, header or address has its own counter. Missing if all callers share one."}
                           perName: {type: string, description: The name of that claim or header.}
-                      security: {type: array, x-kubernetes-list-type: atomic, items: {type: string}, description: "As the API's, for this operation alone."}
+                      security: {type: array, x-kubernetes-list-type: atomic, items: {type: string}, description: "The operation's own rate limit, in the same format as spec.limit."}
                       apiKey:
                         type: object
                         description: Where an API key is sent.
                         properties:
                           name: {type: string, description: The name of the header or parameter.}
-                          in: {type: string, enum: [header, query], description: The part of the request that has it.}
-                          required: {type: boolean, description: It is needed in addition to other credentials.}
+                          in: {type: string, enum: [header, query], description: The part of the request that carries the key.}
+                          required: {type: boolean, description: Whether the key is required in addition to other credentials.}
                       open: {type: boolean, description: No credentials are needed.}
-                api: {type: string, description: The API of this namespace whose gateway serves it.}
+                api: {type: string, description: The API object in this namespace whose gateway serves this entry.}
                 project: {type: string, description: The ConfigMap with the project that was imported.}
-                document: {type: string, description: "The OpenAPI document as JSON, without backend addresses and passwords. Over 1 MB, it is in gzip and base64."}
+                document: {type: string, description: "The OpenAPI document as JSON, without backend addresses and passwords. A document over 1 MB is compressed with gzip and encoded in base64."}

@@ -24,7 +24,9 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
-          description: An application of the portal. No secret is stored in it. The portal writes it.
+          description: >-
+            A PortalApplication is an application registered in the portal. The portal manages the object, and stores no secrets
+            in it.
           required: [spec]
           properties:
             apiVersion: {type: string}
@@ -38,9 +40,9 @@ spec:
                 name: {type: string, description: The name that its owner gave it.}
                 owner: {type: string, description: "A user, or group:NAME for all members of a group of the identity provider."}
                 contact: {type: string, description: An email address for the publishers of its APIs.}
-                number: {type: integer, format: int64, description: Unique in the installation; gateways count limits by it.}
+                number: {type: integer, format: int64, description: A number that is unique in the installation. Gateways use it as the key of rate-limit counters.}
                 policy: {type: string, description: Tier of the application.}
-                description: {type: string, description: Free text of its owner.}
+                description: {type: string, description: The owner's description of the application.}
                 tokenType: {type: string, enum: [JWT, OAUTH], description: The form of its access tokens. OAUTH means opaque.}
                 attributes: {type: object, additionalProperties: {type: string}, description: Names and values that its owner has set.}
                 keys:
@@ -50,9 +52,9 @@ spec:
                   items:
                     type: object
                     properties:
-                      type: {type: string, enum: [PRODUCTION, SANDBOX], description: Which backend its tokens reach.}
-                      generation: {type: integer, format: int64, description: Of the newest consumer secret.}
-                      changed: {type: integer, format: int64, description: "When the generation began, in Unix time. Read only if secrets is missing."}
+                      type: {type: string, enum: [PRODUCTION, SANDBOX], description: Whether the client's tokens reach the production or the sandbox backend.}
+                      generation: {type: integer, format: int64, description: The generation of the newest consumer secret.}
+                      changed: {type: integer, format: int64, description: "When the generation began, in Unix time. Used only if the secrets field is absent."}
                       secrets:
                         type: array
                         description: The generations that are accepted, oldest first. Times are Unix times.
@@ -62,14 +64,15 @@ spec:
                           properties:
                             generation: {type: integer, format: int64, description: The number from which the secret is derived.}
                             issued: {type: integer, format: int64, description: When the secret was created.}
-                            expires: {type: integer, format: int64, description: 0 for a secret that does not expire.}
+                            expires: {type: integer, format: int64, description: "When the secret expires, or 0 if it never does."}
                             name: {type: string, description: The name that its owner gave it.}
-                            suffix: {type: string, description: Its last four characters.}
-                      validitySeconds: {type: integer, format: int64, description: Of access tokens.}
+                            suffix: {type: string, description: The last four characters of the secret.}
+                      validitySeconds: {type: integer, format: int64, description: The lifetime of access tokens in seconds.}
                       callbackUrl: {type: string, description: Kept for clients of WSO2's REST API. No grant uses it.}
                       ownerGroups:
                         type: array
-                        description: Groups of the owner when the secret was last changed, for scopes that need one.
+                        description: >-
+                          The owner's groups when the secret was last changed. They determine which restricted scopes are granted.
                         x-kubernetes-list-type: atomic
                         items: {type: string}
                       revokedBefore: {type: integer, format: int64, description: Tokens issued before this Unix time are refused.}
@@ -83,11 +86,11 @@ spec:
                       id: {type: string, description: The id by which the key is revoked.}
                       type: {type: string, enum: [PRODUCTION, SANDBOX], description: Which backend the key reaches.}
                       issued: {type: integer, format: int64, description: The Unix time of its creation.}
-                      expires: {type: integer, format: int64, description: 0 for a key that does not expire.}
+                      expires: {type: integer, format: int64, description: "When the key expires, or 0 if it never does."}
                       name: {type: string, description: The name that its owner gave it.}
-                      suffix: {type: string, description: Its last four characters.}
+                      suffix: {type: string, description: The last four characters of the secret.}
                 subscriptions:
-                  description: The APIs that it has subscribed to.
+                  description: The APIs that the application subscribes to.
                   type: array
                   x-kubernetes-list-type: atomic
                   items:
@@ -97,10 +100,10 @@ spec:
                       api: {type: string, description: Id of the API in the portal.}
                       policy: {type: string, description: The plan.}
                       policyChanged: {type: integer, format: int64, description: "When the plan last changed, in Unix time."}
-                      requestedPolicy: {type: string, description: Another plan that waits for a publisher's approval.}
+                      requestedPolicy: {type: string, description: A requested plan that is waiting for a publisher's approval.}
                       formerPolicy: {type: string, description: The plan before the last change.}
                       user: {type: string, description: "The user who subscribed, or made the last request."}
-                      reason: {type: string, description: That user's reason for the request that waits.}
+                      reason: {type: string, description: The reason that the user gave for the pending request.}
                       requested: {type: integer, format: int64, description: The Unix time of the last request.}
                       decision:
                         type: object
@@ -110,5 +113,5 @@ spec:
                           approved: {type: boolean, description: False if it was declined.}
                           reason: {type: string, description: The publisher's text for the subscriber.}
                           time: {type: integer, format: int64, description: The Unix time of the decision.}
-                      status: {type: string, enum: [UNBLOCKED, BLOCKED, PROD_ONLY_BLOCKED, ON_HOLD, REJECTED], description: UNBLOCKED is active. ON_HOLD waits for a publisher's approval.}
+                      status: {type: string, enum: [UNBLOCKED, BLOCKED, PROD_ONLY_BLOCKED, ON_HOLD, REJECTED], description: "The state of the subscription. UNBLOCKED means active, and ON_HOLD means waiting for a publisher's approval."}
                       since: {type: integer, format: int64, description: The Unix time of its creation.}

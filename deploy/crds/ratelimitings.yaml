@@ -46,55 +46,55 @@ spec:
               type: object
             spec:
               type: object
-              description: What is wanted. Only people and their tools write it; the operator never does.
+              description: The desired state. The operator never changes it.
               required: [type, timeUnit, unitTime, requestCount]
               properties:
                 type:
                   type: string
                   pattern: (?i)^(advance|subscription|application)$
                   description: >-
-                    What is counted: advance (calls of an API or operation), subscription or application. Upper and lower case do not
-                    matter.
+                    What the limit applies to: advance (an API or operation), subscription or application. Case-insensitive.
                 timeUnit:
                   type: string
                   pattern: (?i)^(sec|min|hour|day|week|month|year)$
-                  description: sec, min, hour, day, week, month or year.
+                  description: The unit of the period, one of sec, min, hour, day, week, month or year.
                 unitTime:
                   type: integer
                   format: int64
                   minimum: 1
-                  description: Length of a period, in timeUnit.
+                  description: The length of the period, as a multiple of timeUnit.
                 requestCount:
                   type: object
-                  description: How many calls.
+                  description: The limit on the number of calls.
                   required: [limit]
                   properties:
                     limit:
                       type: integer
                       format: int64
                       minimum: 1
-                      description: Calls in a period.
+                      description: The number of calls allowed per period.
                 per:
                   type: object
                   description: >-
-                    One counter for each caller, instead of one for all. Needs type advance and exactly one member. Calls
-                    without the value share one counter.
+                    Gives each caller a separate counter. Requires type advance and exactly one of claim, header and address.
+                    Calls that lack the value share one counter.
                   properties:
                     claim:
                       type: string
                       maxLength: 1024
-                      description: A claim of the caller's token, such as sub or azp. Each issuer has its own counters.
+                      description: Count by a claim in the caller's token, such as sub or azp. Each issuer has its own counters.
                     header:
                       type: string
                       maxLength: 1024
-                      description: A request header. Callers choose its value, unless a proxy in front of the gateway sets it.
+                      description: >-
+                        Count by a request header. Callers can choose its value, unless a proxy in front of the gateway sets it.
                     address:
                       type: boolean
-                      description: The client's address. An IPv6 /64 is one address.
+                      description: Count by the client's IP address. An IPv6 /64 network counts as one address.
                 overrides:
                   type: array
                   maxItems: 1000
-                  description: Other limits for some values of per.claim or per.address.
+                  description: Different limits for specific values of per.claim or per.address.
                   x-kubernetes-list-type: atomic
                   items:
                     type: object
@@ -108,50 +108,52 @@ spec:
                         type: integer
                         format: int64
                         minimum: 1
-                        description: Calls in a period, instead of requestCount.limit.
+                        description: The number of calls allowed per period for this value. Replaces requestCount.limit.
                 stopOnQuotaReach:
                   type: boolean
-                  description: Refuse calls over the limit (default) or let them pass and count them.
+                  description: Whether calls over the limit are refused. If false, they are only counted. Defaults to true.
                 description:
                   type: string
-                  description: For people.
+                  description: A human-readable description of the limit.
                 bandwidth:
                   type: object
-                  description: A limit on the amount of data that calls move, beside their number.
+                  description: A limit on the amount of data transferred, in addition to the limit on calls.
                   properties:
                     dataAmount:
                       type: string
-                      description: The data in a period, as a number in a string.
+                      description: The amount of data allowed per period, as a quoted number.
                     dataUnit:
                       type: string
-                      description: KB, MB or GB, in powers of 1024.
+                      description: The unit of dataAmount, one of KB, MB or GB (powers of 1024).
                 conditions:
                   type: object
-                  description: Which calls the limit is for, all of them if absent; every condition that is given has to be satisfied.
+                  description: >-
+                    Restricts the limit to calls that satisfy all of these conditions. By default, the limit applies to every
+                    call.
                   properties:
                     headerCondition:
                       type: object
-                      description: Calls with a certain header.
+                      description: Matches calls that have a given header.
                       properties:
                         headerName:
                           type: string
-                          description: Only calls with this header count.
+                          description: The header that a call must have to be counted.
                         headerValue:
                           type: string
-                          description: Its value; by default any.
+                          description: The value that the header must have. By default, any value matches.
                     ipCondition:
                       type: object
-                      description: Calls from certain addresses.
+                      description: Matches calls from given IP addresses.
                       properties:
                         type:
                           type: string
-                          description: Only calls from one address (IPSPECIFIC) or from a range (IPRANGE) count.
+                          description: Whether the condition matches one address (IPSPECIFIC) or a range (IPRANGE).
                         specificIp:
                           type: string
-                          description: One address.
+                          description: The address to match if the type is IPSPECIFIC.
                         negation:
                           type: boolean
-                          description: Calls from all other addresses instead.
+                          description: Inverts the condition, so that it matches all other addresses.
                         startIp:
                           type: string
                           description: First address of a range.
@@ -160,29 +162,30 @@ spec:
                           description: Last address of a range.
                     jwtClaimsCondition:
                       type: object
-                      description: Calls of those whose JSON Web Token has a certain claim.
+                      description: Matches calls whose JSON Web Token has a given claim.
                       properties:
                         claimUrl:
                           type: string
-                          description: Only callers with this claim count.
+                          description: The claim that a caller must have to be counted.
                         attribute:
                           type: string
-                          description: Its value, or one of them if it is a list.
+                          description: The value that the claim must have or, if the claim is a list, contain.
             status:
               type: object
-              description: What is. Only the operator writes it.
+              description: The observed state. Only the operator writes it.
               # Until it has: so that an object that nobody has looked at is not taken for a settled one (kstatus).
               default: {observedGeneration: -1}
               properties:
                 observedGeneration:
                   type: integer
                   format: int64
-                  description: The metadata.generation that this status speaks of.
+                  description: The metadata.generation that this status is based on.
                 conditions:
                   type: array
                   description: >-
-                    What is known about the object, one entry per type. Ready sums up; its reason is that of the first condition
-                    that is not met. A condition with an observedGeneration below metadata.generation is out of date.
+                    The object's conditions, one per type. Ready summarizes the others, and takes its reason from the first
+                    condition that is not met. A condition is out of date if its observedGeneration is lower than
+                    metadata.generation.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [type]
                   items:
@@ -201,11 +204,11 @@ spec:
                         type: string
                         minLength: 1
                         maxLength: 1024
-                        description: Why, as one CamelCase word for programs.
+                        description: A machine-readable reason in CamelCase.
                       message:
                         type: string
                         maxLength: 32768
-                        description: Why, for people. Names the object, field or line that has to change.
+                        description: A human-readable explanation, which names the object, field or line to change.
                       lastTransitionTime:
                         type: string
                         format: date-time
@@ -213,26 +216,26 @@ spec:
                       observedGeneration:
                         type: integer
                         format: int64
-                        description: The metadata.generation that this condition speaks of.
+                        description: The metadata.generation that this condition is based on.
                 problem:
                   type: string
                   description: The message of the first condition that needs attention, shortened. Absent when all is well.
                 requeue:
                   type: object
-                  description: The next reconcile that happens without a change. Absent when none is needed.
+                  description: The next scheduled reconcile, which runs even if nothing changes. Absent if none is needed.
                   properties:
                     at:
                       type: string
                       format: date-time
-                      description: When it is due.
+                      description: When the reconcile is due.
                     intervalSeconds:
                       type: integer
                       format: int64
-                      description: It is repeated at this interval until the status changes.
+                      description: The interval at which the reconcile repeats until the status changes.
                 dependencies:
                   type: array
                   description: >-
-                    Every object that was read to arrive at this status. A change of one of them makes the operator look again.
+                    The objects that the operator read to compute this status. A change to any of them triggers a reconcile.
                   x-kubernetes-list-type: atomic
                   items:
                     type: object
@@ -243,18 +246,18 @@ spec:
                         description: Kind of the object that was read, such as ConfigMap.
                       namespace:
                         type: string
-                        description: Its namespace.
+                        description: Namespace of the object.
                       name:
                         type: string
-                        description: Its name.
+                        description: Name of the object.
                       resourceVersion:
                         type: string
                         description: The version that was read; empty when the object did not exist.
                 children:
                   type: array
                   description: >-
-                    Every object in the same namespace that the operator made for this one. It is put right when somebody else
-                    changes it.
+                    The objects that the operator created for this one in the same namespace. The operator restores them if
+                    someone else changes them.
                   x-kubernetes-list-type: atomic
                   items:
                     type: object
@@ -262,25 +265,29 @@ spec:
                     properties:
                       kind:
                         type: string
-                        description: Kind of the object that was made, such as Deployment.
+                        description: Kind of the created object, such as Deployment.
                       name:
                         type: string
-                        description: Its name.
+                        description: Name of the object.
                       version:
                         type: string
-                        description: Fingerprint of what the API server holds.
+                        description: A fingerprint of the object as the API server stores it.
                       state:
                         type: string
-                        description: How it fares, in a word, such as Available or Failed; empty when there is nothing to tell.
+                        description: >-
+                          The object's state in one word, such as Available or Failed. Empty if there is no state to report.
                       applied:
                         type: string
-                        description: Fingerprint of what the operator sent.
+                        description: A fingerprint of the object as the operator applied it.
                 lastValidSpec:
                   type: string
-                  description: Of an application or subscription limit, as JSON. It stays in force while the spec is invalid.
+                  description: >-
+                    The last valid spec of an application or subscription limit, as JSON. It remains in effect while the current
+                    spec is invalid.
                 policyName:
                   type: string
-                  description: Name under which the policy stands in the namespace's policy document.
+                  description: The name of the limit in the namespace's policy document.
                 alias:
                   type: string
-                  description: A shorter name that also works, the part before the first hyphen, while nothing else claims it.
+                  description: >-
+                    The part of the name before the first hyphen. It also refers to this limit, unless another limit uses it.

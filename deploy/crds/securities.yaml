@@ -33,8 +33,8 @@ spec:
         openAPIV3Schema:
           type: object
           description: >-
-            How callers prove who they are. OpenAPI documents refer to it by name; operations that name none use
-            default-security-jwt.
+            A Security defines how callers authenticate. APIs and OpenAPI documents refer to it by name. Operations that name no
+            Security use default-security-jwt.
           required: [spec]
           properties:
             apiVersion:
@@ -47,105 +47,121 @@ spec:
               type: object
             spec:
               type: object
-              description: What is wanted. Only people and their tools write it; the operator never does.
+              description: The desired state. The operator never changes it.
               required: [type]
               properties:
                 type:
                   type: string
                   pattern: (?i)^(JWT|Oauth|basic|apiKey)$
-                  description: JWT, Oauth, basic or apiKey. Upper and lower case do not matter.
+                  description: The type of credentials, one of JWT, Oauth, basic or apiKey (case-insensitive).
                 securityConfig:
                   type: array
-                  description: One entry per issuer. The fields beside it are the same for a single one and have no effect then.
+                  description: >-
+                    One entry per issuer or user. The fields of a single entry may be set directly under spec instead, but are
+                    ignored there if this list is set.
                   x-kubernetes-list-type: atomic
                   items:
                     type: object
                     properties:
                       certificate:
                         type: string
-                        description: A Secret whose only entry is a certificate, PEM or DER, under whatever key. JWT, Oauth.
+                        description: >-
+                          A Secret whose only entry is a PEM or DER certificate, under any key. Applies to types JWT and Oauth.
                       alias:
                         type: string
-                        description: Accepted without effect.
+                        description: Accepted for compatibility, and ignored.
                       endpoint:
                         type: string
-                        description: URL of the key manager. Oauth.
+                        description: The URL of the key manager. Applies to type Oauth.
                       introspectionUrl:
                         type: string
-                        description: The URL for token introspection (RFC 7662), used exactly as written. Oauth, instead of endpoint.
+                        description: >-
+                          The URL for token introspection (RFC 7662), used exactly as written. Applies to type Oauth, as an
+                          alternative to endpoint.
                       external:
                         type: boolean
                         description: >-
-                          false: the key manager is an API Manager that is asked by SOAP (validateKey), as older ones want it.
-                          True or absent: it is asked by introspection (RFC 7662). Oauth.
+                          If true (the default), tokens are checked by introspection (RFC 7662). Set it to false for an older API
+                          Manager that requires SOAP (validateKey). Applies to type Oauth.
                       credentials:
                         type: string
-                        description: A Secret with the entries username and password. Required for Oauth and basic. For apiKey, the user who may request keys.
+                        description: >-
+                          A Secret with the keys username and password. Required for types Oauth and basic. For type apiKey, it
+                          defines the user who may request keys.
                       issuer:
                         type: string
-                        description: The iss claim that tokens must carry. JWT, apiKey. Without certificate and jwksURL, the keys of a JWT issuer are found by OpenID discovery.
+                        description: >-
+                          The iss claim that tokens must carry. Applies to types JWT and apiKey. If neither certificate nor
+                          jwksURL is set, a JWT issuer's keys are found by OpenID discovery.
                       audience:
                         type: string
-                        description: The aud claim that tokens must carry; not checked when absent. JWT, Oauth, apiKey.
+                        description: >-
+                          The aud claim that tokens must carry. If omitted, the audience is not checked. Applies to types JWT,
+                          Oauth and apiKey.
                       validateSubscription:
                         type: boolean
-                        description: Accept only tokens of applications that are subscribed to the API. JWT.
+                        description: Accept only tokens of applications that subscribe to the API. Applies to type JWT.
                       validateAllowedAPIs:
                         type: boolean
-                        description: Accept only keys that name the API. apiKey.
+                        description: Accept only keys that were issued for the API. Applies to type apiKey.
                       jwksURL:
                         type: string
-                        description: Where the issuer publishes its keys, instead of certificate. JWT.
+                        description: >-
+                          The URL at which the issuer publishes its keys. Applies to type JWT, as an alternative to certificate.
                       claims:
                         type: object
-                        description: "Each of these claims must have one of its values, as in {client_id: [shop, kiosk]}. JWT."
+                        description: >-
+                          The claims that tokens must carry, each with its accepted values, as in {client_id: [shop, kiosk]}.
+                          Applies to type JWT.
                         additionalProperties: {type: array, minItems: 1, items: {x-kubernetes-preserve-unknown-fields: true}}
                       scopePrefix:
                         type: string
-                        description: Stands before each scope that MCP clients should request, such as api://shop/ for Entra ID. JWT.
+                        description: >-
+                          A prefix for the scopes that MCP clients should request, such as api://shop/ for Entra ID. Applies to
+                          type JWT.
                 certificate:
                   type: string
-                  description: As in securityConfig, for a single entry.
+                  description: Shorthand for the same field in a single securityConfig entry.
                 alias:
                   type: string
-                  description: Accepted without effect.
+                  description: Accepted for compatibility, and ignored.
                 endpoint:
                   type: string
-                  description: As in securityConfig, for a single entry.
+                  description: Shorthand for the same field in a single securityConfig entry.
                 introspectionUrl:
                   type: string
-                  description: As in securityConfig, for a single entry.
+                  description: Shorthand for the same field in a single securityConfig entry.
                 external:
                   type: boolean
-                  description: As in securityConfig, for a single entry.
+                  description: Shorthand for the same field in a single securityConfig entry.
                 credentials:
                   type: string
-                  description: As in securityConfig, for a single entry.
+                  description: Shorthand for the same field in a single securityConfig entry.
                 issuer:
                   type: string
-                  description: As in securityConfig, for a single entry.
+                  description: Shorthand for the same field in a single securityConfig entry.
                 jwksURL:
                   type: string
-                  description: As in securityConfig, for a single entry.
+                  description: Shorthand for the same field in a single securityConfig entry.
                 validateSubscription:
                   type: boolean
-                  description: As in securityConfig, for a single entry.
+                  description: Shorthand for the same field in a single securityConfig entry.
                 validateAllowedAPIs:
                   type: boolean
-                  description: As in securityConfig, for a single entry.
+                  description: Shorthand for the same field in a single securityConfig entry.
                 audience:
                   type: string
-                  description: As in securityConfig, for a single entry.
+                  description: Shorthand for the same field in a single securityConfig entry.
                 claims:
                   type: object
-                  description: As in securityConfig, for a single entry.
+                  description: Shorthand for the same field in a single securityConfig entry.
                   additionalProperties: {type: array, minItems: 1, items: {x-kubernetes-preserve-unknown-fields: true}}
                 scopePrefix:
                   type: string
-                  description: As in securityConfig, for a single entry.
+                  description: Shorthand for the same field in a single securityConfig entry.
                 deny:
                   type: array
-                  description: Callers that get 403 although their credentials are valid. All types.
+                  description: Callers that get 403 even though their credentials are valid. Applies to all types.
                   x-kubernetes-list-type: atomic
                   maxItems: 1000
                   items:
@@ -160,7 +176,9 @@ spec:
                         items: {x-kubernetes-preserve-unknown-fields: true}
                 consumers:
                   type: array
-                  description: The callers of type apiKey. With this list, even an empty one, only their keys are accepted.
+                  description: >-
+                    The callers that a Security of type apiKey accepts. If this list is present, even if it is empty, no other
+                    keys are accepted.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [name]
                   maxItems: 5000
@@ -168,33 +186,36 @@ spec:
                     type: object
                     required: [name, keySha256]
                     properties:
-                      name: {type: string, description: "The claim sub, for limits, headers, the log and usage."}
+                      name: {type: string, description: "The consumer's name. It is used as the sub claim in limits, headers, logs and usage data."}
                       keySha256:
                         type: array
-                        description: The SHA-256 of its key in hex, or of two keys during a rotation. apictl key new prints one.
+                        description: >-
+                          The SHA-256 hash of the consumer's key in hex, or two hashes during a rotation. Run apictl key new to
+                          generate a key and its hash.
                         minItems: 1
                         maxItems: 4
                         items: {type: string, pattern: "^[0-9a-fA-F]{64}$"}
-                      scopes: {type: array, items: {type: string}, description: The scopes that its keys have.}
+                      scopes: {type: array, items: {type: string}, description: The scopes granted to the consumer's keys.}
                       claims:
                         type: object
-                        description: "Further claims, for rules, limits and headers, as in {tenant: red}."
+                        description: "Additional claims for use in rules, limits and headers, as in {tenant: red}."
                         x-kubernetes-preserve-unknown-fields: true
             status:
               type: object
-              description: What is. Only the operator writes it.
+              description: The observed state. Only the operator writes it.
               # Until it has: so that an object that nobody has looked at is not taken for a settled one (kstatus).
               default: {observedGeneration: -1}
               properties:
                 observedGeneration:
                   type: integer
                   format: int64
-                  description: The metadata.generation that this status speaks of.
+                  description: The metadata.generation that this status is based on.
                 conditions:
                   type: array
                   description: >-
-                    What is known about the object, one entry per type. Ready sums up; its reason is that of the first condition
-                    that is not met. A condition with an observedGeneration below metadata.generation is out of date.
+                    The object's conditions, one per type. Ready summarizes the others, and takes its reason from the first
+                    condition that is not met. A condition is out of date if its observedGeneration is lower than
+                    metadata.generation.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [type]
                   items:
@@ -213,11 +234,11 @@ spec:
                         type: string
                         minLength: 1
                         maxLength: 1024
-                        description: Why, as one CamelCase word for programs.
+                        description: A machine-readable reason in CamelCase.
                       message:
                         type: string
                         maxLength: 32768
-                        description: Why, for people. Names the object, field or line that has to change.
+                        description: A human-readable explanation, which names the object, field or line to change.
                       lastTransitionTime:
                         type: string
                         format: date-time
@@ -225,26 +246,26 @@ spec:
                       observedGeneration:
                         type: integer
                         format: int64
-                        description: The metadata.generation that this condition speaks of.
+                        description: The metadata.generation that this condition is based on.
                 problem:
                   type: string
                   description: The message of the first condition that needs attention, shortened. Absent when all is well.
                 requeue:
                   type: object
-                  description: The next reconcile that happens without a change. Absent when none is needed.
+                  description: The next scheduled reconcile, which runs even if nothing changes. Absent if none is needed.
                   properties:
                     at:
                       type: string
                       format: date-time
-                      description: When it is due.
+                      description: When the reconcile is due.
                     intervalSeconds:
                       type: integer
                       format: int64
-                      description: It is repeated at this interval until the status changes.
+                      description: The interval at which the reconcile repeats until the status changes.
                 dependencies:
                   type: array
                   description: >-
-                    Every object that was read to arrive at this status. A change of one of them makes the operator look again.
+                    The objects that the operator read to compute this status. A change to any of them triggers a reconcile.
                   x-kubernetes-list-type: atomic
                   items:
                     type: object
@@ -255,18 +276,18 @@ spec:
                         description: Kind of the object that was read, such as ConfigMap.
                       namespace:
                         type: string
-                        description: Its namespace.
+                        description: Namespace of the object.
                       name:
                         type: string
-                        description: Its name.
+                        description: Name of the object.
                       resourceVersion:
                         type: string
                         description: The version that was read; empty when the object did not exist.
                 children:
                   type: array
                   description: >-
-                    Every object in the same namespace that the operator made for this one. It is put right when somebody else
-                    changes it.
+                    The objects that the operator created for this one in the same namespace. The operator restores them if
+                    someone else changes them.
                   x-kubernetes-list-type: atomic
                   items:
                     type: object
@@ -274,16 +295,17 @@ spec:
                     properties:
                       kind:
                         type: string
-                        description: Kind of the object that was made, such as Deployment.
+                        description: Kind of the created object, such as Deployment.
                       name:
                         type: string
-                        description: Its name.
+                        description: Name of the object.
                       version:
                         type: string
-                        description: Fingerprint of what the API server holds.
+                        description: A fingerprint of the object as the API server stores it.
                       state:
                         type: string
-                        description: How it fares, in a word, such as Available or Failed; empty when there is nothing to tell.
+                        description: >-
+                          The object's state in one word, such as Available or Failed. Empty if there is no state to report.
                       applied:
                         type: string
-                        description: Fingerprint of what the operator sent.
+                        description: A fingerprint of the object as the operator applied it.

@@ -33,8 +33,8 @@ spec:
         openAPIV3Schema:
           type: object
           description: >-
-            A backend that OpenAPI documents refer to by its name. With an image the operator also runs it, as a Deployment of its
-            own (privateJet), inside the gateway's pod (sidecar) or as a Knative Service (serverless).
+            A TargetEndpoint is a backend that APIs and OpenAPI documents refer to by name. If it has an image, the operator also
+            runs it as a separate Deployment (privateJet), in the gateway's pod (sidecar) or as a Knative Service (serverless).
           required: [spec]
           properties:
             apiVersion:
@@ -47,31 +47,31 @@ spec:
               type: object
             spec:
               type: object
-              description: What is wanted. Only people and their tools write it; the operator never does.
+              description: The desired state. The operator never changes it.
               required: [deploy]
               properties:
                 protocol:
                   type: string
-                  description: http or https. Has no effect beside applicationProtocol.
+                  description: The backend's protocol, http or https. Ignored if applicationProtocol is set.
                 applicationProtocol:
                   type: string
                   pattern: (?i)^(http|https|)$
-                  description: http (default) or https.
+                  description: The backend's protocol, http (the default) or https.
                 port:
                   type: integer
                   format: int32
                   minimum: 0
                   maximum: 65535
-                  description: Port of the Service; default 80 for http, 443 for https. Has no effect beside ports.
+                  description: The port of the Service. Defaults to 80 for http and 443 for https. Ignored if ports is set.
                 targetPort:
                   type: integer
                   format: int32
                   minimum: 0
                   maximum: 65535
-                  description: Port that the container listens on; default port. Has no effect beside ports.
+                  description: The port that the container listens on. Defaults to the Service's port. Ignored if ports is set.
                 ports:
                   type: array
-                  description: Ports of the Service. OpenAPI documents mean the first.
+                  description: The ports of the Service. Gateways call the first one.
                   x-kubernetes-list-type: atomic
                   items:
                     type: object
@@ -85,35 +85,39 @@ spec:
                         format: int32
                         minimum: 0
                         maximum: 65535
-                        description: Port of the Service; 0 is 80 for http, 443 for https.
+                        description: The port of the Service. 0 means 80 for http and 443 for https.
                       targetPort:
                         type: integer
                         format: int32
                         minimum: 0
                         maximum: 65535
-                        description: Port that the container listens on; 0 is port.
+                        description: The port that the container listens on. 0 means the same as the Service's port.
                 deploy:
                   type: object
                   description: The backend's workload.
                   properties:
                     name:
                       type: string
-                      description: Name of the container; default the TargetEndpoint's name.
+                      description: The name of the container. Defaults to the TargetEndpoint's name.
                     dockerImage:
                       type: string
-                      description: Image of the backend. Without one nothing is started, and an existing Service of this name is meant.
+                      description: >-
+                        The backend's image. If omitted, no pods are started, and the TargetEndpoint refers to an existing Service
+                        of the same name.
                     count:
                       type: integer
                       format: int32
-                      description: Replicas, in the oldest form. Has no effect beside minReplicas.
+                      description: A legacy field for the number of replicas. Ignored if minReplicas is set.
                     minReplicas:
                       type: integer
                       format: int32
-                      description: Replicas to start with and the least that the autoscaler keeps; default 1, of serverless 0.
+                      description: >-
+                        The initial number of replicas, which is also the autoscaler's minimum. Defaults to 1, or to 0 in
+                        serverless mode.
                     maxReplicas:
                       type: integer
                       format: int32
-                      description: The most replicas that the autoscaler makes; the default stands in the operator's configuration.
+                      description: The maximum number of replicas. The default comes from the operator's configuration.
                     requestCPU:
                       type: string
                       description: CPU request, such as 500m.
@@ -128,51 +132,54 @@ spec:
                       description: Memory limit.
                     restricted:
                       type: boolean
-                      description: Run the container as Pod Security restricted demands. Its image needs a numeric user other than 0.
+                      description: >-
+                        Run the container under the restricted Pod Security Standard. The image must have a numeric user other
+                        than 0.
                 mode:
                   type: string
                   pattern: (?i)^(privateJet|sidecar|serverless|)$
-                  description: privateJet (default), sidecar or serverless. Upper and lower case do not matter.
+                  description: "How the backend is deployed: privateJet (the default), sidecar or serverless. Case-insensitive."
                 type:
                   type: string
-                  description: Accepted without effect.
+                  description: Accepted for compatibility, and ignored.
                 hostname:
                   type: string
-                  description: Accepted without effect.
+                  description: Accepted for compatibility, and ignored.
                 endpointName:
                   type: string
-                  description: Accepted without effect.
+                  description: Accepted for compatibility, and ignored.
                 endpointSecurity:
                   type: object
-                  description: Accepted without effect.
+                  description: Accepted for compatibility, and ignored.
                   properties:
                     username:
                       type: string
-                      description: Accepted without effect.
+                      description: Accepted for compatibility, and ignored.
                     password:
                       type: string
-                      description: Accepted without effect.
+                      description: Accepted for compatibility, and ignored.
                     type:
                       type: string
-                      description: Accepted without effect.
+                      description: Accepted for compatibility, and ignored.
             status:
               type: object
-              description: What is. Only the operator writes it.
+              description: The observed state. Only the operator writes it.
               # Until it has: so that an object that nobody has looked at is not taken for a settled one (kstatus).
               default: {observedGeneration: -1}
               properties:
                 observedGeneration:
                   type: integer
                   format: int64
-                  description: The metadata.generation that this status speaks of.
+                  description: The metadata.generation that this status is based on.
                 observedLabels:
                   type: string
                   description: A hash of the metadata.labels that were reconciled.
                 conditions:
                   type: array
                   description: >-
-                    What is known about the object, one entry per type. Ready sums up; its reason is that of the first condition
-                    that is not met. A condition with an observedGeneration below metadata.generation is out of date.
+                    The object's conditions, one per type. Ready summarizes the others, and takes its reason from the first
+                    condition that is not met. A condition is out of date if its observedGeneration is lower than
+                    metadata.generation.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [type]
                   items:
@@ -191,11 +198,11 @@ spec:
                         type: string
                         minLength: 1
                         maxLength: 1024
-                        description: Why, as one CamelCase word for programs.
+                        description: A machine-readable reason in CamelCase.
                       message:
                         type: string
                         maxLength: 32768
-                        description: Why, for people. Names the object, field or line that has to change.
+                        description: A human-readable explanation, which names the object, field or line to change.
                       lastTransitionTime:
                         type: string
                         format: date-time
@@ -203,26 +210,26 @@ spec:
                       observedGeneration:
                         type: integer
                         format: int64
-                        description: The metadata.generation that this condition speaks of.
+                        description: The metadata.generation that this condition is based on.
                 problem:
                   type: string
                   description: The message of the first condition that needs attention, shortened. Absent when all is well.
                 requeue:
                   type: object
-                  description: The next reconcile that happens without a change. Absent when none is needed.
+                  description: The next scheduled reconcile, which runs even if nothing changes. Absent if none is needed.
                   properties:
                     at:
                       type: string
                       format: date-time
-                      description: When it is due.
+                      description: When the reconcile is due.
                     intervalSeconds:
                       type: integer
                       format: int64
-                      description: It is repeated at this interval until the status changes.
+                      description: The interval at which the reconcile repeats until the status changes.
                 dependencies:
                   type: array
                   description: >-
-                    Every object that was read to arrive at this status. A change of one of them makes the operator look again.
+                    The objects that the operator read to compute this status. A change to any of them triggers a reconcile.
                   x-kubernetes-list-type: atomic
                   items:
                     type: object
@@ -233,18 +240,18 @@ spec:
                         description: Kind of the object that was read, such as ConfigMap.
                       namespace:
                         type: string
-                        description: Its namespace.
+                        description: Namespace of the object.
                       name:
                         type: string
-                        description: Its name.
+                        description: Name of the object.
                       resourceVersion:
                         type: string
                         description: The version that was read; empty when the object did not exist.
                 children:
                   type: array
                   description: >-
-                    Every object in the same namespace that the operator made for this one. It is put right when somebody else
-                    changes it.
+                    The objects that the operator created for this one in the same namespace. The operator restores them if
+                    someone else changes them.
                   x-kubernetes-list-type: atomic
                   items:
                     type: object
@@ -252,19 +259,20 @@ spec:
                     properties:
                       kind:
                         type: string
-                        description: Kind of the object that was made, such as Deployment.
+                        description: Kind of the created object, such as Deployment.
                       name:
                         type: string
-                        description: Its name.
+                        description: Name of the object.
                       version:
                         type: string
-                        description: Fingerprint of what the API server holds.
+                        description: A fingerprint of the object as the API server stores it.
                       state:
                         type: string
-                        description: How it fares, in a word, such as Available or Failed; empty when there is nothing to tell.
+                        description: >-
+                          The object's state in one word, such as Available or Failed. Empty if there is no state to report.
                       applied:
                         type: string
-                        description: Fingerprint of what the operator sent.
+                        description: A fingerprint of the object as the operator applied it.
                 url:
                   type: string
-                  description: What the name stands for in OpenAPI documents.
+                  description: The URL at which gateways call this backend.

@@ -1,22 +1,23 @@
-# docs/reference/chart.md explains all values. The folder clouds has examples for EKS, GKE and AKS.
+# docs/reference/chart.md explains all values. The clouds folder has examples for EKS, GKE and AKS.
 registry:
-  # Required. Where push.sh put the images, as registry.example/apim; with http:// in front if it has no TLS.
-  # The images of gateways are pushed there too, unless config.dockerRegistry names another repository.
+  # Required. Where push.sh pushed the images, such as registry.example/apim. Add the prefix http:// if the registry has no TLS.
+  # Gateway images are pushed there too, unless config.dockerRegistry names another repository.
   address: ""
   username: ""
   password: ""
-  # If the registry has a password: a user who can only pull. The namespaces of APIs get this one.
+  # A pull-only user, needed if the registry requires a password. These credentials are copied to namespaces that have APIs.
   pullUsername: ""
   pullPassword: ""
-  # In place of these users: Secrets of type kubernetes.io/dockerconfigjson in wso2-system. The portal needs the second in wso2, too.
+  # Secrets of type kubernetes.io/dockerconfigjson in wso2-system, to use instead of the credentials above.
+  # The portal also needs the pull Secret in the wso2 namespace.
   existingSecret: ""
   existingPullSecret: ""
 
-# Other images than those at registry.address, for operator, portal, nats, kaniko, toolkit and gateway.
+# Overrides the images at registry.address. The keys are operator, portal, nats, kaniko, toolkit and gateway.
 images: {}
 
-# For watcher, api-svc, builder-svc, endpoint-svc, ratelimit-svc, security-svc, portal-svc and nats; common for all of these;
-# and for the pods of builds and gateways.
+# Workload settings for watcher, api-svc, builder-svc, endpoint-svc, ratelimit-svc, security-svc, portal-svc and nats.
+# The "common" entry applies to all of these. The "builds" and "gateways" entries apply to the pods that the operator creates.
 components: {}
 #  common:
 #    nodeSelector: {pool: system}
@@ -27,23 +28,24 @@ components: {}
 #  gateways:
 #    podLabels: {cost-center: apis}
 
-# For outgoing HTTPS, as http://proxy.example:3128. The cluster's own names need no entry in noProxy.
+# A proxy for outgoing HTTPS, such as http://proxy.example:3128. You do not need to list in-cluster names in noProxy.
 proxy:
   url: ""
   noProxy: []
 
 portal:
   enabled: true
-  # Where people reach it. It is also the issuer of its tokens.
+  # The portal's public URL, which is also the issuer of its tokens.
   url: https://wso2apim:32001
-  # externalTrafficPolicy: Local. The node ports then answer only on nodes that run the portal.
+  # Sets externalTrafficPolicy to Local, so that the portal sees its clients' addresses.
+  # The node ports then answer only on nodes that run the portal.
   preserveClientAddress: false
   service:
     # NodePort, LoadBalancer or ClusterIP.
     type: NodePort
     annotations: {}
     loadBalancerSourceRanges: []
-  # Both serve the host of url.
+  # The Ingress and the HTTPRoute both use the host in portal.url.
   ingress:
     enabled: false
     className: ""
@@ -52,61 +54,65 @@ portal:
   httpRoute:
     enabled: false
     parentRefs: []
-  # Entries of ConfigMap portal-brand, as {name: Example Rail, logo.svg: "<svg…"} (docs/how-to/portal/add-your-brand.md). Other images are in base64.
+  # Entries of the portal-brand ConfigMap, such as {name: Example Rail, logo.svg: "<svg…"} (docs/how-to/portal/add-your-brand.md).
+  # Encode images other than SVG in base64.
   brand: {}
-  # Requests, decisions and deprecations by mail (docs/how-to/portal/send-mail.md).
+  # Sends mail about subscription requests, decisions and deprecations (docs/how-to/portal/send-mail.md).
   mail:
-    # As smtp://mail.example.com:587 or smtps://mail.example.com:465. Empty: no mail.
+    # The mail server, such as smtp://mail.example.com:587 or smtps://mail.example.com:465. If empty, no mail is sent.
     server: ""
     from: ""
-    # An existing Secret of namespace wso2, with the keys username and password.
+    # An existing Secret in the wso2 namespace, with the keys username and password.
     secretName: ""
-    # required, or none for a relay without TLS.
+    # Either "required", or "none" for a relay without TLS.
     tls: required
-    # PEM, if the system does not trust the server's certificate.
+    # A CA certificate in PEM, needed if the system does not trust the server's certificate.
     ca: ""
-    # Addresses that get requests. Empty: the publishers who have signed in.
+    # The addresses that receive subscription requests. Defaults to the publishers who have signed in.
     requestsTo: []
 
-# Entries of the ConfigMaps controller-config and apim-config, as {operatorMode: ingress}.
+# Entries of the ConfigMaps controller-config and apim-config, such as {operatorMode: ingress}.
 config: {}
 gatewayConfig: {}
-# The operator's other ConfigMaps, as {gateway-configs: {host: api.example.com}}.
+# The operator's other ConfigMaps, such as {gateway-configs: {host: api.example.com}}.
 configMaps: {}
 
-# Some of those entries are stricter in a new installation, and an upgrade leaves them as they are. true: it sets them too.
+# A new installation has stricter defaults for some of those entries, whereas an upgrade keeps the existing values.
+# Set this to true to adopt the stricter defaults in an upgrade.
 newDefaults: false
 
-# false: administrators create the RoleBindings of the services in each namespace (docs/rights.md).
+# If false, an administrator must create the services' RoleBindings in each namespace (docs/rights.md).
 bindNamespaces: true
 
-# docs/how-to/set-up-monitoring.md. podMonitors and rules need the Prometheus Operator.
+# See docs/how-to/set-up-monitoring.md. podMonitors and rules need the Prometheus Operator.
 monitoring:
   podMonitors: false
   rules: false
-  # A ConfigMap for Grafana's sidecar.
+  # Creates a ConfigMap of dashboards for Grafana's sidecar.
   dashboards: false
-  # On all of these objects, as {release: kube-prometheus-stack}.
+  # Labels for all monitoring objects, such as {release: kube-prometheus-stack}.
   labels: {}
 
-# Images that are built at a time in the whole cluster.
+# The maximum number of concurrent builds in the whole cluster.
 buildParallelism: 4
 
 bus:
-  # 3: three servers on three nodes, and two replicas of each service.
-  # A change starts with empty streams: move events, usage totals and quotas by a backup (docs/how-to/survive-a-lost-node.md).
+  # Set this to 3 to run three NATS servers on three nodes, and two replicas of each service.
+  # After a change, the bus starts with empty streams.
+  # Use a backup to carry over events, usage totals and quotas (docs/how-to/survive-a-lost-node.md).
   replicas: 1
-  # Of each server, in whole Gi. An eighth of it holds quotas. To change it later, see docs/how-to/manage-bus-access.md.
+  # The size of each server's volume, in whole Gi. One eighth of it is used for quotas.
+  # To change it later, see docs/how-to/manage-bus-access.md.
   volumeSize: 1Gi
 
-# For the volume of the message bus. Empty: the cluster's default. It cannot be changed later.
+# The storage class of the message bus's volume. If empty, the cluster's default is used. It cannot be changed later.
 storageClass: ""
 
-# Pods name no user or group, and images are built without root, as SCC restricted-v2 demands.
+# Omits user and group IDs from pods and builds images without root, as OpenShift's restricted-v2 SCC requires.
 openshift: false
 
-# Those of wso2-system, wso2-builds and wso2 that you create yourself.
+# If you create any of the namespaces wso2-system, wso2-builds and wso2 yourself, list them here.
 existingNamespaces: []
 
-# Further objects of the release, such as an ExternalSecret or a Certificate.
+# Additional objects to install with the release, such as an ExternalSecret or a Certificate.
 extraObjects: []

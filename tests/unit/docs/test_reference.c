@@ -81,9 +81,15 @@ static const struct json *shipped_data(struct arena *a, const char *object)
 	return end ? json_get(yaml_parse(a, text, (size_t)(end - text), NULL, &err), "data") : NULL;
 }
 
+/* Returns whether an earlier key supplies this key's value when it is unset. */
+static bool key_is_inherited(const struct conf_key *k)
+{
+	return str_eq(k->key, "mgwMaxReplicas") || str_eq(k->key, "targetEndpointMaxReplicas");
+}
+
 static const char *key_default(struct arena *a, const struct conf_key *k, const struct conf *unset)
 {
-	const char *without = key_value(a, k, unset);
+	const char *without = key_is_inherited(k) ? NULL : key_value(a, k, unset);
 	const char *shipped = json_get_str(shipped_data(a, k->object), k->key);
 
 	/* "<" marks a placeholder. */
