@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # run.sh GATEWAYS [COUNTERS [SECONDS [LIMIT_MIB]]]: the shipped bus under that many imitated gateways, three in two namespaces.
-# Prints a row of bench/results/fleet.md. LIMIT_MIB sets GOMEMLIMIT as the manifest does.
+# Prints the figures for bench/results/control-plane.md. LIMIT_MIB sets GOMEMLIMIT as the manifest does.
 set -euo pipefail
 # shellcheck source=tests/integration/support/shell.sh
 . "$(dirname "$0")/../../tests/integration/support/shell.sh"

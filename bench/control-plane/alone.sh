@@ -44,6 +44,5 @@ for service in "${services[@]}"; do
 done
 disown -a # those that are killed need no mention
 script=alone.py
-[[ ! ${1:-} =~ ^(replicas|size|slow)$ ]] || script=$1.py
-[[ ${1:-} != requests ]] || script=new_api.py
+[[ ! ${1:-} =~ ^(replicas|size)$ ]] || script=$1.py
 PIDS=$(pgrep -P $$ | tr '\n' ' ') TMP=$TMP python3 "$here/$script" "$@"

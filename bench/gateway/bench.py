@@ -362,7 +362,7 @@ def options_of(argv=None):
     p.add_argument("--rounds", type=int, default=25)
     p.add_argument("--seconds", type=int, default=1)
     p.add_argument("--starts", type=int, default=20)
-    p.add_argument("--out", type=pathlib.Path, default=ROOT / "bench/results/gateway.md")
+    p.add_argument("--out", type=pathlib.Path, default=ROOT / "build/bench/gateway.md")
     return p.parse_args(argv)
 
 

@@ -21,7 +21,7 @@ METHOD = f"""The well-behaved client sends {RATE} requests a second over one con
 A cell has its p99 in ms while the abusive client calls the same server, the same while it calls a second instance of that server, and their ratio.
 The goal is a ratio of 2 at most. Each is the median of {{rounds}} interleaved rounds of {{seconds}} s, which begin after 0.5 s of abuse.
 
-All servers have one worker and do the job of [gateway-peers.md](gateway-peers.md). The gateway has its defaults.
+All servers have one worker and do the job of peers.sh. The gateway has its defaults.
 The peers allow an address 1,000 requests a second; nginx and HAProxy also 100 connections, and HAProxy 100 new ones a second.
 A dash marks a feature that the peer's job does not have. There the well-behaved client posts a small body that is validated.
 """

@@ -1,12 +1,10 @@
 """The gateway and its peers, running with HTTP and TLS in front of one backend: for speed.py and fair.py."""
 import importlib
 import json
-import os
 import pathlib
 import time
 from collections.abc import Callable
 from typing import Any
-from unittest import mock
 
 # These have no annotations.
 bench: Any = importlib.import_module("bench")
@@ -49,12 +47,11 @@ class Field:
         server.tls, server.udp = tls, udp
         return server
 
-    def others(self, guarded: bool = False, **variables: str) -> list[Any]:
+    def others(self, guarded: bool = False) -> list[Any]:
         started = []
         for title, start in PEERS.items():
             values = peers.values_for(self.backend, guarded)
-            with mock.patch.dict(os.environ, variables):
-                server = self.keep(start(self.options, values))
+            server = self.keep(start(self.options, values))
             peers.check_job(title, server, self.work, True)
             server.tls = values["TLS"]
             started.append(server)

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """CPU time of idle gateways beside those of an earlier checkout, and of gateways with few calls beside plain nginx.
 
-Both checkouts must be built, with deploy/local/build.sh too. Prints the tables of results/gateway-idle.md."""
+Both checkouts must be built, with deploy/local/build.sh too. Prints the figures for bench/results/gateway.md."""
 import argparse
 import contextlib
 import functools

@@ -266,7 +266,7 @@ def main(measuring=measure, name="peers", rounds=15):
     p.add_argument("--envoy", type=pathlib.Path, required=True)
     p.add_argument("--rounds", type=int, default=rounds)
     p.add_argument("--seconds", type=int, default=1)
-    p.add_argument("--out", type=pathlib.Path, default=ROOT / f"bench/results/gateway-{name}.md")
+    p.add_argument("--out", type=pathlib.Path, default=ROOT / f"build/bench/gateway-{name}.md")
     p.add_argument("--only", default="", help="the rows whose title has this text")
     o = p.parse_args()
     bench.run(o, measuring, "programs", "work", "root", "envoy")

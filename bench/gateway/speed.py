@@ -1,9 +1,8 @@
-"""CPU per request where users are: TLS, HTTP/2, larger responses, new connections, many callers. Started by `speed`."""
+"""CPU per request where users are: TLS, HTTP/2, larger responses and new connections. Started by `speed`."""
 import functools
 import itertools
 import os
 import re
-import shutil
 import socket
 import ssl
 import statistics
@@ -13,20 +12,14 @@ from typing import Any
 
 from field import ITEMS, PEERS, Field, bench, peers
 
-WITHOUT_SHA = {"OPENSSL_ia32cap": "~0:~0x20000000"}
-METHOD = """The job and the peers are those of [gateway-peers.md](gateway-peers.md), with the TLS defaults of each and one RSA certificate of 2048 bits.
+METHOD = """The job and the peers are those of peers.sh, with the TLS defaults of each and one RSA certificate of 2048 bits.
 Figures are µs of the server's CPU for a request: medians of {rounds} interleaved rounds. Ratios are taken round by round, with their range.
 
-- In the first table each server has a core to itself.
-- Plain HTTP is wrk with 1,000 tokens. `OPENSSL_ia32cap` hides the SHA instructions from all servers.
+- Each server has a core to itself.
 - HTTP/2 is h2load with 16 connections of 2 streams and one token.
 - A returning client opens a TLS 1.3 connection with X25519 for each request and offers its last ticket.
   The peers' replicas share no ticket key unless an administrator distributes one; with one, expect the row for the same replica.
 """
-
-
-def plain_cost(field: Field, server: Any, callers: Any = None) -> float:
-    return float(bench.Candidate("plain", server).load(callers or field.tokens, field.options.seconds)[1])
 
 
 def http2_cost(field: Field, size: int, server: Any) -> float:
@@ -68,49 +61,27 @@ def pin(field: Field, cores: list[int]) -> None:
 
 def against_peers(field: Field) -> list[str]:
     first = [field.ours(), *field.others()]
-    masked = [field.ours(is_replica=False, edit=lambda _: None, **WITHOUT_SHA), *field.others(False, **WITHOUT_SHA)]
     pairs = [[field.ours(is_replica=True), field.ours(is_replica=True)], *map(list, zip(first[1:], field.others(), strict=True))]
-    rows: list[tuple[str, Callable[[Any], float], list[Any], str]] = [
-        ("plain HTTP", functools.partial(plain_cost, field), first, "≤ 0.65"),
-        ("plain HTTP, no SHA instructions", functools.partial(plain_cost, field), masked, "≤ 0.65"),
-        *[(f"TLS and HTTP/2, {size} kB", functools.partial(http2_cost, field, size), first, "≤ 0.8") for size in (1, 10, 100)],
-        ("returning client, another replica", functools.partial(returning_cost, field), pairs, "≤ 0.6"),
-        ("returning client, the same replica", functools.partial(returning_cost, field), [p[:1] for p in pairs], "")]
+    rows: list[tuple[str, Callable[[Any], float], list[Any]]] = [
+        *[(f"TLS and HTTP/2, {size} kB", functools.partial(http2_cost, field, size), first) for size in (1, 10, 100)],
+        ("returning client, another replica", functools.partial(returning_cost, field), pairs),
+        ("returning client, the same replica", functools.partial(returning_cost, field), [p[:1] for p in pairs])]
     cores = sorted(os.sched_getaffinity(0))
     pin(field, cores)
-    lines = [f"| | this gateway | {' | '.join(PEERS)} | against the best | goal |", "|---" * 7 + "|"]
-    for title, cost, candidates, goal in rows:
+    lines = [f"| | this gateway | {' | '.join(PEERS)} | against the best |", "|---" * 6 + "|"]
+    for title, cost, candidates in rows:
         if field.options.only in title:
             found = interleaved(field, cost, candidates)
             ratio = bench.span(bench.ratios(found[0], min(found[1:], key=statistics.median)), "{:.2f}")
-            lines.append(f"| {title} | {' | '.join(f'{statistics.median(x):.1f}' for x in found)} | {ratio} | {goal} |")
+            lines.append(f"| {title} | {' | '.join(f'{statistics.median(x):.1f}' for x in found)} | {ratio} |")
     os.sched_setaffinity(0, cores)
     return lines
-
-
-def backend_tokens(field: Field, count: int) -> str:
-    callers = field.work / f"callers{count}"
-    if not callers.exists():
-        callers.write_text("".join(f"Authorization: Bearer {peers.sign(field.work, sub=f'user-{i}')}\n" for i in range(count)))
-    shutil.copy(field.work / "key.pem", field.work / "backend-jwt.key")
-    signing = field.ours(lambda c: c.update(backendJwt={"issuer": "bench", "audience": [], "dialect": "http://wso2.org/claims", "restricted": [], "seconds": 900}))
-    for line in callers.read_text().splitlines():
-        peers.ask(signing, ITEMS + "1", line.split()[-1])
-    with_token, without = interleaved(field, lambda s: plain_cost(field, s, callers), [signing, field.ours()])
-    more = bench.span([x - y for x, y in zip(with_token, without, strict=True)], "{:.1f}")
-    return f"| a token for the backend, {count:,} callers that have called once: µs more | {more} | ≤ 5 |"
-
-
-def against_itself(field: Field) -> list[str]:
-    two, one = interleaved(field, functools.partial(plain_cost, field), [field.ours(GATEWAY_WORKERS="2"), field.ours()])
-    return ["| this gateway | measured | goal |", "|---|---|---|", backend_tokens(field, 1000), backend_tokens(field, 10000),
-            f"| 2 workers against 1 | {bench.span(bench.ratios(two, one), '{:.2f}')} | ≤ 1.05 |"]
 
 
 def measure(options: Any, servers: list[Any]) -> str:
     field = Field(options, servers)
     return "\n".join(["# The gateway's speed where users are", "", field.origin("bench/gateway/speed"), "", METHOD.format(rounds=options.rounds),
-                      *against_peers(field), "", *(against_itself(field) if options.only in "this gateway" else []), ""])
+                      *against_peers(field), ""])
 
 
 peers.main(measure, "speed", 7)

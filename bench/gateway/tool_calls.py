@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""tool_calls.py [BUILD]: CPU time of an MCP tool call, beside the same REST call and FastMCP. Prints bench/results/mcp.md."""
+"""tool_calls.py [BUILD]: CPU time of an MCP tool call, beside the same REST call and FastMCP."""
 import contextlib
 import dataclasses
 import http.client

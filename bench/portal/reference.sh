@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# reference.sh DOCUMENT…: the time until an OpenAPI document is shown by the portal, by Scalar and by Redoc. To bench/results/portal-reference.md.
+# reference.sh DOCUMENT…: the time until an OpenAPI document is shown by the portal, by Scalar and by Redoc.
 # SHOTS=FOLDER: also screenshots of each, at 1440 and 390 pixels. RUNS=3: loads of each page.
 set -euo pipefail
 here=$(dirname "$(readlink -f "$0")")
@@ -34,7 +34,7 @@ stop_listing '{"endpoint": "api.example.com", "children": [{"kind": "Ingress", "
 trap 'kill "$nginx_pid"; rm -rf "$TMP"' EXIT
 figures=$("${python[@]}" measure "${names[@]}")
 version_of() { sed -n "s/^$1=//p" deploy/local/counterparts.sh; }
-tee bench/results/portal-reference.md <<END
+cat <<END
 # The portal's reference beside Scalar and Redoc
 
 The time until an API's page shows its title, in headless Chromium with an empty cache. The viewers take turns. Runs for each median: $RUNS.

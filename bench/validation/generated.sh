@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# bench/validation/generated.sh DOCUMENT...: requests of schemathesis through a gateway, to bench/results/validation-requests.md.
+# bench/validation/generated.sh DOCUMENT...: requests of schemathesis through a gateway.
 # Fails if a valid request is refused or an invalid one arrives, and prints these requests.
 set -euo pipefail
 : "${1:?usage: bench/validation/generated.sh DOCUMENT...}"
@@ -22,5 +22,5 @@ Goal: no other valid request is refused, and no invalid one arrives.
 TEXT
 	HYPOTHESIS_STORAGE_DIRECTORY=build/hypothesis PYTHONHASHSEED=0 build/tools/schemathesis/bin/python -B bench/validation/generated.py build/release/bin "${documents[@]}" || status=$?
 } >build/validation-requests.md
-tee bench/results/validation-requests.md <build/validation-requests.md
+cat build/validation-requests.md
 exit "$status"

@@ -1,4 +1,4 @@
-"""run.py SUITE BUILD ENGINE: prints bench/results/validation.md. run.sh prepares its programs."""
+"""run.py SUITE BUILD ENGINE: prints the figures on validation. run.sh prepares its programs."""
 import datetime
 import importlib.metadata
 import json
@@ -150,7 +150,7 @@ and `JsonTextValidator` of jsonschema-rs {importlib.metadata.version("jsonschema
 
 ## A call through the gateway
 
-The [full job](gateway-peers.md) as a POST with five parameters and the order of 1 kB: one worker, HTTP/1.1, 32 connections.
+The job of peers.sh as a POST with five parameters and the order of 1 kB: one worker, HTTP/1.1, 32 connections.
 Times are medians of {call.ROUNDS} interleaved rounds, and callgrind counts the instructions. Goal: at most 1.4 times the CPU time.
 
 | For one call | `requests: none` | `requests: enforce` | Ratio |

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# bench/validation/run.sh SUITE: validation beside ajv and jsonschema-rs, to bench/results/validation.md.
+# bench/validation/run.sh SUITE: validation beside ajv and jsonschema-rs.
 # SUITE is a checkout of json-schema-org/JSON-Schema-Test-Suite. Needs node, npm, h2load and valgrind. Takes two minutes.
 set -euo pipefail
 suite=$(readlink -f "${1:?usage: bench/validation/run.sh SUITE}")
@@ -10,6 +10,4 @@ make -s gateway build/release/libgateway.a build/release/bin/toolkit
 [[ -d $peers/python ]] || pip install --quiet --target "$peers/python" 'jsonschema-rs>=0.66'
 read -ra libraries < <(pkg-config --libs libcrypto libcjson libpcre2-8 lua5.4 expat zlib)
 cc -std=c17 -D_GNU_SOURCE -O2 -g -I. bench/validation/engine.c build/release/libgateway.a -o "$peers/engine" "${libraries[@]}" -lm
-NODE_PATH=$peers/node_modules PYTHONPATH=$peers/python:bench/gateway python3 -B bench/validation/run.py "$suite" build/release "$peers/engine" >"$peers/result"
-cp "$peers/result" bench/results/validation.md
-cat bench/results/validation.md
+NODE_PATH=$peers/node_modules PYTHONPATH=$peers/python:bench/gateway python3 -B bench/validation/run.py "$suite" build/release "$peers/engine"
