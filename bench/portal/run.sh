@@ -5,7 +5,7 @@ cd "$(dirname "$(readlink -f "$0")")/../.."
 make -s build/release/bin/portal-svc
 program=$(mktemp)
 trap 'rm -f "$program"' EXIT
-mapfile -t objects < <(git ls-files 'portal/*.c' | sed 's|^|build/release/obj/|; s|c$|o|')
+mapfile -t objects < <(git ls-files 'portal/*.c' ':!portal/server' | sed 's|^|build/release/obj/|; s|c$|o|')
 # shellcheck disable=SC2046
 cc -std=c17 -D_GNU_SOURCE -O2 -I. bench/portal/search.c "${objects[@]}" build/release/libgateway.a build/release/libcore.a -o "$program" \
 	$(pkg-config --libs libcurl libcrypto libcjson yaml-0.1 libprotobuf-c libnats libmicrohttpd libzip expat zlib) -lm -lpthread
