@@ -76,8 +76,16 @@ test_each_value_has_its_source() {
 }
 
 test_the_objects_of_a_policy_are_those_of_the_operators_namespace() {
-	# shellcheck disable=SC2016 # the backticks are Markdown fences
-	sed -n '/^## 5/,$p' docs/how-to/set-rules-for-all-teams.md | sed -n '/^```yaml/,/^```$/{/```/!p}' >"$TMP/company.yaml"
+	cat >"$TMP/company.yaml" <<'END'
+{apiVersion: wso2.com/v1alpha1, kind: Security, metadata: {name: company-login, namespace: wso2-system},
+ spec: {type: JWT, securityConfig: [{issuer: "https://login.example/realms/company", audience: "{namespace}/{api}"}]}}
+---
+{apiVersion: wso2.com/v1alpha1, kind: RateLimiting, metadata: {name: per-user, namespace: wso2-system},
+ spec: {type: advance, timeUnit: min, unitTime: 1, requestCount: {limit: 100}, per: {claim: sub}}}
+---
+{apiVersion: wso2.com/v1alpha1, kind: APIPolicy, metadata: {name: company-login},
+ spec: {namespaces: ["team-*"], overrides: {security: [company-login]}, defaults: {rateLimits: [per-user]}}}
+END
 	says 'security | company-login, audience default/orders | APIPolicy company-login, override' of_files -f "$TMP/company.yaml" GET /orders/debug
 	says 'rateLimits | per-user, 100 a minute by sub | APIPolicy company-login, default
 validation' of_files -f "$TMP/company.yaml" GET /orders/debug
