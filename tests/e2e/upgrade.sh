@@ -117,6 +117,24 @@ upgrade_check() {
 	loads_check
 }
 
+# ---- quotas ----
+
+header() { sed -n "s/^$1: \(.*\)\r/\1/Ip" "$TMP/headers"; }
+next_month() { date -u "$1" -d "$(date -u +%Y-%m-01) +1 month"; }
+
+# quota_count API PATH KEY: makes a call, and prints how many calls its quota has counted.
+quota_count() {
+	request 200 "$1" "$2" -D "$TMP/headers" -H "api_key: $3" >"$TMP/said" || { cat "$TMP/said" && return; }
+	echo $(($(header ratelimit-limit) - $(header ratelimit-remaining)))
+}
+
+is_alone_and_stored() { # API
+	[[ $(pods_of "$1" | wc -l) == 1 ]] &&
+		k get --raw "/api/v1/namespaces/$NS/pods/$(pods_of "$1" | cut -d/ -f2):9797/proxy/metrics" >"$TMP/metrics" &&
+		grep -x 'gateway_quota_store_up 1' "$TMP/metrics" && grep -x 'gateway_limit_replicas{state="here"} 1' "$TMP/metrics" &&
+		grep -x 'gateway_limit_replicas{state="away"} 0' "$TMP/metrics" && request 200 "$1" /health
+}
+
 # ---- the portal and the subscribers of events ----
 
 portal() { curl -skf --max-time 10 --noproxy '*' --resolve "wso2apim:32001:$(node_ip 1)" "${@:2}" "https://wso2apim:32001$1"; }

@@ -7,7 +7,7 @@ k apply -n wso2-system -f - <<<'{apiVersion: v1, kind: Secret, metadata: {name: 
 k create namespace team
 k apply -f deploy/controller-configs/default_security_cr.yaml -f tests/released/platform.yaml
 for service in security-svc ratelimit-svc api-svc; do start_service "$service"; done
-stream=$STORE_DIR/jetstream/quotas-team/streams/QUOTAS
+stream=$STORE_DIR/jetstream/QUOTAS/streams/QUOTAS
 eventually exists secret mgw-replicas -n team
 eventually test -s "$stream/meta.inf"
 
@@ -58,7 +58,7 @@ next_call() {
 # The client ends a message with three line feeds.
 batch() {
 	nats --no-context -s "nats://$bus" --user "$(<"$TMP/replicas/username")" --password "$(<"$TMP/replicas/password")" \
-		--inbox-prefix _INBOX.gateway request --raw '$JS.API.DIRECT.GET.QUOTAS' "{\"seq\": $1}" | head -c -3 | base64 -w0
+		--inbox-prefix _INBOX.gateway request --raw '$JS.API.DIRECT.GET.QUOTAS' "{\"seq\": $1, \"next_by_subj\": \"quotas.$replicas\"}" | head -c -3 | base64 -w0
 }
 
 gateway_start
@@ -66,10 +66,12 @@ callers calls_make
 gateway_stop
 batches=()
 while text=$(batch $((${#batches[@]} + 1))) && [[ $text == QVBR* ]]; do batches+=("$text"); done
+((${#batches[@]} > 0))
+files=$(tar -C "$stream" -cz . | base64 -w0)
 gateway_start
 callers next_call >"$TMP/callers"
 gateway_stop
-jq -n --arg replicas "$replicas" --argjson login "$login" --argjson credentials "$credentials" --slurpfile callers "$TMP/callers" \
+jq -n --arg files "$files" --arg replicas "$replicas" --argjson login "$login" --argjson credentials "$credentials" --slurpfile callers "$TMP/callers" \
 	--argjson bus "$(entries apim-bus-credentials wso2-system)" --arg path ".${stream#"$STORE_DIR"}" --argjson config "$(<"$stream/meta.inf")" \
-	'{namespace: "team", gatewayKey: $bus."gateway-key", $login, stream: {$path, $config}, $replicas, batches: $ARGS.positional, $credentials, $callers}' \
+	'{namespace: "team", gatewayKey: $bus."gateway-key", $login, stream: {$path, $config, $files}, $replicas, batches: $ARGS.positional, $credentials, $callers}' \
 	--args "${batches[@]}" >"$out/quotas.json"

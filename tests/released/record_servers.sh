@@ -108,17 +108,33 @@ customer=$(ask POST /oauth2/token -u "$script" -d grant_type=password -d usernam
 trial=$(rest=$customer store applications '{"name": "trial"}' | jq -er .applicationId)
 rest=$customer store subscriptions '{"applicationId": "'"$trial"'", "apiId": "'"$orders"'", "throttlingPolicy": "trial"}' | jq -e .subscriptionId
 
+# ---- a publisher, who suspends the customer ----
+
+sign_in ann ann | grep publisher
+password=$(personal_token ann)
+script=$(ask POST /client-registration/v0.17/register -u "ann:$password" "${json[@]}" -d '{"clientName": "script"}' | jq -er '.clientId + ":" + .clientSecret')
+publisher=$(ask POST /oauth2/token -u "$script" -d grant_type=password -d username=ann -d "password=$password" -d 'scope=apim:api_view apim:api_publish' |
+	jq -er .access_token)
+publisher_get() { ask GET "/api/portal/v1/$1" -H "Authorization: Bearer $publisher"; }
+rest=$customer store "applications/$trial/api-keys/PRODUCTION/generate" '{}' | jq -e .apikey
+owner=$(k get portalapplications --all-namespaces -o json | jq -e '.items[].spec | select(.name == "trial").owner')
+ask POST /api/portal/v1/customers/suspend -H "Authorization: Bearer $publisher" "${json[@]}" -d '{"owner": '"$owner"', "reason": "overdue"}'
+publisher_get customers | grep overdue
+
 # ---- usage ----
 
 as_user() { nats --no-context -s "nats://$bus" --user "$1" --password "$2" --inbox-prefix "_INBOX.$1" request --raw "${@:3}"; }
 for days_ago in 3 0; do
 	as_user gateway "$GATEWAY_PASSWORD" evt.usage.default.store -H ce-subject:default/store "$(jq -n --arg to "$(date -u -d "-$days_ago days" +%FT%TZ)" \
 		--arg key "${client%%:*}-1.1" '{$to, usage: ([{status: 200, count: 7}, {status: 429, fault: 900804, count: 2, quota: {limit: 7, remaining: 0, resets: 1}}] |
-		map(. + {api: "Store", version: "v1", method: "GET", path: "/products", keyId: $key}))}')"
+		map(. + {keyId: $key}) + [{status: 200, count: 5, application: "warehouse"}] |
+		map(. + {api: "Store", version: "v1", method: "GET", path: "/products"}))}')"
 done
 usage=/api/portal/v1/applications/$application/usage
 is_counted() { ask GET "$usage" -H "Authorization: Bearer $rest" | jq -e '[.rows[].calls.ok] | add == 14'; }
 eventually is_counted
+client_is_counted() { publisher_get "apis/$api/clients" | jq -e '.operations[].clients[] | select(.name == "warehouse").calls == 10'; }
+eventually client_is_counted
 totals() {
 	local sequence
 	for sequence in {1..30}; do
@@ -151,6 +167,8 @@ dialogs() {
 	done
 	dialog "a customer's plans" 'fromjson | {plans}' GET "/api/portal/v1/apis/$orders" "Bearer $customer"
 	dialog "usage" fromjson GET "$usage" "Bearer $rest"
+	dialog "usage by client" fromjson GET "/api/portal/v1/apis/$api/clients" "Bearer $publisher"
+	dialog "the suspension" fromjson GET /api/portal/v1/customers "Bearer $publisher"
 	dialog "the list for gateways" . GET /gateway/live ""
 	dialog "a valid token" fromjson POST /oauth2/introspect "$(basic "$client")" "token=$valid"
 	dialog "a revoked token" fromjson POST /oauth2/introspect "$(basic "$client")" "token=$revoked"

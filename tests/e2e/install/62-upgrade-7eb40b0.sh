@@ -51,24 +51,12 @@ api metered '{"definition": {"configmapName": "metered-swagger", "overlays": ["f
 within 600 "the API is ready" all_ready
 first_digest[metered]=$(digest metered)
 
-header() { sed -n "s/^$1: \(.*\)\r/\1/Ip" "$TMP/headers"; }
-# counted PATH [CONSUMER]: makes a call, and prints the calls of its quota.
-counted() {
-	request 200 metered "/metered/1.0.0$1" -D "$TMP/headers" -H "api_key: key-of-${2:-}" >"$TMP/said" || { cat "$TMP/said" && return; }
-	echo $(($(header ratelimit-limit) - $(header ratelimit-remaining)))
-}
+counted() { quota_count metered "/metered/1.0.0$1" "key-of-${2:-}"; } # PATH [CONSUMER]
 window_end() { date -u +%F -d "@$((EPOCHSECONDS + $(header ratelimit-reset) + 60))"; }
-next_month() { date -u "$1" -d "$(date -u +%Y-%m-01) +1 month"; }
 no_window_ends_soon() { ((OLD_MONTH_S - EPOCHSECONDS % OLD_MONTH_S > 900 && $(next_month +%s) - EPOCHSECONDS > 900)); }
-is_alone_and_stored() {
-	[[ $(pods_of metered | wc -l) == 1 ]] &&
-		k get --raw "/api/v1/namespaces/$NS/pods/$(pods_of metered | cut -d/ -f2):9797/proxy/metrics" >"$TMP/metrics" &&
-		grep -x 'gateway_quota_store_up 1' "$TMP/metrics" && grep -x 'gateway_limit_replicas{state="here"} 1' "$TMP/metrics" &&
-		grep -x 'gateway_limit_replicas{state="away"} 0' "$TMP/metrics" && request 200 metered /health
-}
 # counts_check NUMBER: each caller makes its call of that number, apart from the load.
 counts_check() {
-	within 180 "one pod serves, and reaches the store" is_alone_and_stored
+	within 180 "one pod serves, and reaches the store" is_alone_and_stored metered
 	same "the open operation has $1 calls" "$1" "$(counted /products)"
 	same "so has the idle consumer" "$1" "$(counted /products/101 idle)"
 	same "the busy one has $loaded more" $(($1 + loaded)) "$(counted /products/101 busy)"
@@ -82,7 +70,7 @@ counts_check 1
 load_run metered /metered/1.0.0/products/101 'api_key: key-of-busy'
 now "this tree is installed over it" operator_install
 within 480 "the gateway is built with the new images and rolled out" all_upgraded
-within 180 "the old pod has ended" is_alone_and_stored
+within 180 "the old pod has ended" is_alone_and_stored metered
 loads_check
 loaded=$(grep -oP '\btotal=\K\d+' "$TMP/load-metered")
 counts_check 2

@@ -104,6 +104,26 @@ test_the_streams_of_a_killed_earlier_bus_are_moved() {
 	eventually fails test -e "$STORE_DIR/jetstream/quotas-red/streams/QUOTAS"
 }
 
+test_the_shared_stream_of_a_release_keeps_its_batches() {
+	recording=tests/released/5-f1e0b7d/quotas.json
+	begin
+	k create namespace team
+	"$bin/apictl" add api -n metered --namespace team "--from-file=$TMP/api.yaml"
+	stream=$STORE_DIR/$(jq -r .stream.path "$recording")
+	mkdir -p "$stream"
+	jq -r .stream.files "$recording" | base64 -d | tar -xz -C "$stream"
+	start_pod
+	eventually expect quotas-team entry mgw-replicas team username
+	password[team]=$(entry mgw-replicas team password)
+	eventually is_served team
+	sequence=0
+	for batch in $(jq -r '.batches[]' "$recording"); do
+		sequence=$((sequence + 1))
+		same "$batch" "$(oldest team metered.mgw-replicas "$sequence" | head -c -3 | base64 -w0)"
+	done
+	expect $((sequence + 1)) writes team metered.mgw-replicas next "$sequence"
+}
+
 install_bus_pod
 {
 	k create configmap controller-config -n wso2-system --from-literal=dockerRegistry=registry.example

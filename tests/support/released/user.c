@@ -12,11 +12,16 @@
 void user_put(struct sim *s, struct json *body)
 {
 	struct kube_apply x = { .body = body, .manager = "kubectl", .force = true };
+	const struct ref ref = ref_of(body);
+	struct json *status = json_dup(s->arena, json_get(body, "status"));
 	struct vec taken = { .n = 0 };
 	struct err err = { .msg = "" };
 
 	if (!store_apply_one(&s->store, &x, &taken, &err))
 		fail_msg("%s", err.msg);
+	if (status)
+		store_set_status(
+			&s->store, ref, meta_uid(store_get(&s->store, ref)), status, "kubelet");
 }
 
 /* The API server's part of an apply. */
@@ -149,4 +154,5 @@ void user_put_samples(struct sim *s)
 	user_put_all(s, applied);
 	user_put_all(s, test_file(s->arena, "tests/released/fields.yaml", NULL));
 	user_put_all(s, test_file(s->arena, "tests/released/platform.yaml", NULL));
+	user_put_all(s, test_file(s->arena, "tests/released/follow.yaml", NULL));
 }

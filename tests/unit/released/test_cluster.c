@@ -124,7 +124,8 @@ static void gateways_are_taken_over(struct sim *s, const struct json *file)
 			ref.kind == KIND_HTTP_ROUTE || ref.kind == KIND_BACKEND_TLS_POLICY)
 			is_the_same(s, ref, "spec", spec_without_behavior(s->arena, was),
 				spec_without_behavior(s->arena, is));
-		if (ref.kind == KIND_SECRET && !secret_is_rewritten(ref.name))
+		if ((ref.kind == KIND_SECRET && !secret_is_rewritten(ref.name)) ||
+			str_ends(ref.name, "-fetched"))
 			json_foreach (entry, json_get(was, "data"))
 				is_the_same(s, ref, json_key(entry), entry,
 					json_path(is, "data", json_key(entry), NULL));
@@ -431,10 +432,14 @@ static void apply_again(struct sim *s, bool securities)
 		if (meta_label(object, LABEL_MANAGED_BY) ||
 			(ref_of(object).kind == KIND_SECURITY) != securities)
 			continue;
-		json_remove(object, "status");
+		if (ref_of(object).kind != KIND_POD)
+			json_remove(object, "status");
 		json_set(s->arena, object, "metadata",
-			json_format(s->arena, "{'name':%s,'namespace':%s}", ref_of(object).name,
-				ref_of(object).ns));
+			json_prune(json_format(s->arena,
+				"{'name':%s,'namespace':%s,'labels':%j,'annotations':%j}",
+				ref_of(object).name, ref_of(object).ns,
+				json_path(object, "metadata", "labels", NULL),
+				json_path(object, "metadata", "annotations", NULL))));
 		user_put(s, object);
 	}
 }

@@ -2,6 +2,7 @@
  *
  * tests/released/<version>/portal.json has the objects, the totals of usage, and requests with
  * their responses. A response may have gained members. */
+#include <fnmatch.h>
 #include <glob.h>
 
 #include "lib/base/arena.h"
@@ -71,8 +72,13 @@ static void totals_read(void *self, struct arena *a, struct txn_totals *wanted)
 {
 	const struct replay *r = self;
 
-	json_foreach (total, json_get(r->file, "totals"))
-		vec_add(a, &wanted->texts, json_text(a, total));
+	json_foreach (total, json_get(r->file, "totals")) {
+		const char *subject = arena_printf(a, "totals.%s.%s.day",
+			json_get_str(total, "api"), json_get_str(total, "application"));
+
+		if (fnmatch(wanted->filter, subject, 0) == 0)
+			vec_add(a, &wanted->texts, json_text(a, total));
+	}
 }
 
 static struct web_response request_send(struct replay *r, const struct json *dialog)
