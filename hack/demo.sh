@@ -4,13 +4,17 @@ set -euo pipefail
 HERE=$(dirname "$(readlink -f "$0")")
 REPO=$(readlink -f "$HERE/..")
 cd "$REPO"
+if [[ ${CLUSTER:-local} == local ]] && ! obstacle=$(deploy/local/preflight.sh cluster 2>&1); then
+	printf '%s\n' "$obstacle" "To see a gateway without a cluster, run 'make try'." >&2
+	exit 1
+fi
 STAGE_LOGS=$REPO/build/logs
 # shellcheck source=deploy/stage.sh
 . "$REPO/deploy/stage.sh"
 if [[ ${CLUSTER:-local} == local ]]; then
 	export STAGES=13 # nine of them in up.sh
 	stages_done=9
-	[[ ! -w /run ]] || stage_cluster # up.sh refuses other users and systems
+	stage_cluster
 	"$HERE/up.sh" --minimal
 	# shellcheck source=deploy/local/env.sh
 	. "$REPO/deploy/local/env.sh"
@@ -57,7 +61,6 @@ add_by_kubectl() {
 }
 
 add_by_apictl() {
-	"$apictl" set --mode k8s
 	if kubectl get api online-store >/dev/null 2>&1; then
 		"$apictl" update api -n online-store --from-file=deploy/samples/scenario-1/products_swagger.yaml
 	else

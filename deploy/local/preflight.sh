@@ -23,6 +23,17 @@ check_system() {
 	esac
 }
 
+# Root in an ordinary container lacks these privileges.
+check_privileges() {
+	local remedy="use a virtual machine, or start the container with --privileged --cgroupns=host"
+	((EUID == 0)) || die "the cluster needs root for namespaces, mounts and routes: repeat your command with sudo"
+	unshare --net --mount --pid --fork true 2>/dev/null || die "the cluster needs namespaces, which root may not create here: $remedy"
+	[[ -w /sys/fs/cgroup/cgroup.procs || -w /sys/fs/cgroup/pids/cgroup.procs ]] ||
+		die "the cluster needs control groups, but /sys/fs/cgroup is not writable: $remedy"
+	[[ -d /proc/sys/net/bridge ]] || modprobe -qn br_netfilter 2>/dev/null ||
+		die "the cluster needs the kernel module br_netfilter: run 'modprobe br_netfilter' outside any container"
+}
+
 # Without iproute2 there is nothing to ask: up.sh checks again after its installation. A VPN's two halves are a default route.
 check_routes() {
 	local network route
@@ -63,7 +74,7 @@ list_changes() {
 case ${1:-} in
 cluster)
 	check_system "$(os_release ID) $(os_release ID_LIKE)" "use a virtual machine with Debian for amd64"
-	((EUID == 0)) || die "the cluster needs root for namespaces, mounts and routes: repeat your command with sudo"
+	check_privileges
 	[[ ! -f $RUN/owner ]] || exit 0 # it is up
 	check_routes
 	check_firewall

@@ -30,6 +30,14 @@ test_other_systems_and_architectures_are_named() {
 	refuses 'the architecture is i686' setarch i686 "$preflight" cluster
 }
 
+test_the_demo_points_to_make_try_where_root_lacks_privileges() {
+	system debian 12
+	fails setpriv --bounding-set -sys_admin --inh-caps -sys_admin hack/demo.sh 2>"$TMP/errors"
+	grep -F 'the cluster needs namespaces' "$TMP/errors"
+	grep -F "run 'make try'" "$TMP/errors"
+	refuses 'is not writable' unshare --mount sh -c "mount -t tmpfs none /sys/fs/cgroup && $preflight cluster"
+}
+
 test_a_route_that_the_cluster_would_hide_is_refused() {
 	local route
 	system debian 12
