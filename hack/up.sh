@@ -38,7 +38,7 @@ else
 fi
 images_and_addons() { deploy/local/images.sh "${images[@]}" && deploy/local/addons.sh "${addons[@]}"; }
 
-stage "Debian packages" deploy/local/apt.sh
+stage "Debian packages" deploy/local/apt.sh --cluster
 stage_begin "operator, toolkit and gateway" make --no-print-directory all
 stage "Kubernetes, etcd, CoreDNS and NATS" deploy/local/build.sh kubernetes etcd coredns nats
 # What follows needs little of the processors, so the other programs are built beside it.

@@ -1,8 +1,10 @@
 #!/usr/bin/env bash
-# apt.sh [PACKAGE...]: installs the Debian packages that the project builds, tests and runs with, and those named. Does nothing
-# when all are there, and never removes a package.
-# apt.sh --gateway [PACKAGE...]: the same with only what builds and runs the toolkit and a gateway, but for the headers that
-# hack/try.sh unpacks.
+# apt.sh [SET] [PACKAGE...]: installs a set of Debian packages, and those named. It does nothing if all are there, and never removes one.
+#
+#   --gateway   builds and runs the toolkit and a gateway, apart from the headers that hack/try.sh unpacks
+#   --cluster   builds everything, and runs the local cluster
+#   --tests     builds everything, and runs the tests of make test that need no cluster
+#   no SET      all of these, the linters, and the tools of the wider tests
 set -euo pipefail
 
 gateway=(
@@ -10,28 +12,29 @@ gateway=(
 	nginx libpcre2-dev zlib1g-dev libssl-dev libcjson-dev libyaml-dev libprotobuf-c-dev protobuf-c-compiler
 	liblua5.4-dev libexpat1-dev
 )
-others=(
-	# the local cluster
-	containernetworking-plugins docker-registry buildah apache2-utils
-	iptables conntrack iproute2 util-linux procps busybox-static openssl jq zstd
-	# the operator
-	ccache mold clang clang-format clang-tidy llvm libclang-rt-dev
-	libcurl4-openssl-dev libnats-dev libmicrohttpd-dev libzip-dev uthash-dev
-	# its gateway
-	nginx-dev
-	# its tests
-	libcmocka-dev libcjose-dev libjansson-dev valgrind cppcheck shellcheck universal-ctags wrk nghttp2-client python3 python3-pip python3-yaml lua5.4 git
-	python3-pytest python3-pytest-xdist python3-hpack python3-venv
+operator=(
+	ccache libcurl4-openssl-dev libnats-dev libmicrohttpd-dev libzip-dev uthash-dev nginx-dev
+	iproute2 util-linux procps openssl jq zstd python3 python3-yaml git
+)
+cluster=(containernetworking-plugins docker-registry buildah apache2-utils iptables conntrack busybox-static)
+tests=(mold libcmocka-dev lua5.4 python3-pytest python3-pytest-xdist python3-hpack python3-jsonschema)
+development=(
+	clang clang-format clang-tidy llvm libclang-rt-dev shellcheck
+	libcjose-dev libjansson-dev valgrind wrk nghttp2-client python3-pip python3-venv
 )
 # Docker's own package has both programs, and conflicts with Debian's.
-for program in containerd runc; do command -v "$program" >/dev/null || others+=("$program"); done
+for program in containerd runc; do command -v "$program" >/dev/null || cluster+=("$program"); done
+# go.sh needs some Go to download the right one.
+command -v go >/dev/null || tests+=(golang-go)
 case ${1:-} in
 --gateway) packages=("${gateway[@]}" "${@:2}") ;;
+--cluster) packages=("${gateway[@]}" "${operator[@]}" "${cluster[@]}" "${@:2}") ;;
+--tests) packages=("${gateway[@]}" "${operator[@]}" "${tests[@]}" "${@:2}") ;;
 -*)
-	echo "apt: $1 is no option; usage: deploy/local/apt.sh [--gateway] [PACKAGE...]" >&2
+	echo "apt: $1 is no option; usage: deploy/local/apt.sh [--gateway|--cluster|--tests] [PACKAGE...]" >&2
 	exit 2
 	;;
-*) packages=("${gateway[@]}" "${others[@]}" "$@") ;;
+*) packages=("${gateway[@]}" "${operator[@]}" "${cluster[@]}" "${tests[@]}" "${development[@]}" "$@") ;;
 esac
 
 policy=/usr/sbin/policy-rc.d
