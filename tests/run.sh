@@ -4,13 +4,14 @@
 #
 #   FULL=PART   instead, one part of the tests that find faults by length or rarity; HACKING.md lists the parts
 #   FULL=1      what every change must pass, and then all parts
+#   CI=true     a stage that this machine cannot run fails, instead of being skipped
 #   TEST_JOBS=N how many test files and scenarios run at once, in all stages together
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
-all_parts=(features outages upgrade helm faults registries exposure gateways fleet follow manual portal keycloak mcp frameworks transparency applications flux keda envoy-gateway cert-manager cgroup2 versions release images debian13 container sanitizers sanitized-services soak fuzz)
+all_parts=(wide features outages upgrade helm faults registries exposure gateways fleet follow manual portal keycloak mcp frameworks transparency applications flux keda envoy-gateway cert-manager cgroup2 versions release images debian13 container sanitizers sanitized-services soak fuzz)
 [[ ${1:-} != --parts ]] || exec printf '%s\n' "${all_parts[@]}"
 case ${FULL:-} in
-'') parts=(every-change) STAGES=11 ;;
+'') parts=(every-change) STAGES=10 ;;
 1) parts=(every-change "${all_parts[@]}") ;;
 *)
 	parts=("$FULL")
@@ -18,7 +19,16 @@ case ${FULL:-} in
 	;;
 esac
 
-deploy/local/preflight.sh cluster
+# The default tests do without the cluster where it cannot run. Most of the other parts need its privileges.
+cluster_obstacle=
+if preflight=$(deploy/local/preflight.sh cluster 2>&1); then
+	[[ -z $preflight ]] || echo "$preflight"
+elif [[ -z ${FULL:-} ]]; then
+	cluster_obstacle=${preflight##*$'\n'} STAGES=8
+else
+	echo "$preflight" >&2
+	exit 1
+fi
 STAGE_LOGS=$PWD/build/logs/test
 rm -rf "$STAGE_LOGS"
 # shellcheck source=deploy/stage.sh
@@ -47,6 +57,8 @@ stage_ended() {
 	[[ $2 == 0 ]]
 }
 
+stage_skip() { printf '%s\tskipped\t%s\n' "$1" "$2" >>"$STAGE_LOGS/stages"; } # NAME REASON
+
 has_begun() { [[ -n ${stage_command[$1]:-} ]]; }
 
 # stage_wait NAME: waits for the stage if it runs. Succeeds if it has passed.
@@ -63,14 +75,16 @@ counterparts_begin() {
 }
 
 cluster_start() {
+	local options=()
+	[[ -n ${FULL:-} ]] || options=(--minimal)
 	programs_wait || return
-	has_begun "$cluster" || { stage_cluster && stage_begin "$cluster" job_run hack/up.sh; }
+	has_begun "$cluster" || { stage_cluster && stage_begin "$cluster" job_run hack/up.sh "${options[@]}"; }
 	stage_wait "$cluster"
 }
 
 servers_run() { # PART
 	counterparts_begin
-	cluster_start && stage_begin "scenarios: $1" make e2e FULL="${1#every-change}"
+	cluster_start && stage_begin "scenarios: $1" make e2e FULL="$1"
 	stage_wait "$counterparts"
 	programs_wait && stage "integration: $1" make -j"$STAGE_JOBS" integration PART="$1"
 	stage_wait "scenarios: $1"
@@ -78,17 +92,31 @@ servers_run() { # PART
 
 # Stages that compile the same files run one after the other.
 every_change_run() {
-	counterparts_begin
 	stage_begin "unit tests" make -j"$cores" unit
 	programs_wait
-	stage_begin "conformance of the gateway" make conformance
+	stage_begin "conformance of the gateway" make conformance PART=every-change
 	stage_join "unit tests"
 	stage "golden tests" make golden
-	stage_begin "simulation" job_run make sim SEEDS=128
-	cluster_start
+	stage_begin "simulation" job_run make sim SEEDS=32
+	if [[ -n $cluster_obstacle ]]; then
+		stage_skip "$cluster" "$cluster_obstacle"
+		stage_skip "scenarios" "$cluster_obstacle"
+	else
+		cluster_start && stage_begin "scenarios" make e2e FULL=
+	fi
 	stage_join "simulation"
-	servers_run every-change
+	programs_wait && stage "integration" make -j"$STAGE_JOBS" integration PART=every-change
+	stage_wait "scenarios"
 	stage_join "conformance of the gateway"
+}
+
+wide_run() {
+	counterparts_begin
+	programs_wait || return
+	stage_begin "conformance: wide" make conformance PART=wide
+	stage "simulation: wide" job_run make sim FROM=33 SEEDS=96
+	servers_run wide
+	stage_join "conformance: wide"
 }
 
 # The scenarios that are marked "# full (PART): why".
@@ -99,6 +127,7 @@ scenarios_run() { # PART
 part_run() {
 	case $1 in
 	every-change) every_change_run ;;
+	wide) wide_run ;;
 	features | outages) servers_run "$1" ;;
 	helm)
 		stage "podman and qemu" deploy/local/apt.sh podman qemu-user-static || return
@@ -185,10 +214,41 @@ part_run() {
 	esac
 }
 
+# runs_any PART...: succeeds if this run has one of these parts.
+runs_any() {
+	local part
+	for part in "$@"; do [[ " ${parts[*]} " != *" $part "* ]] || return 0; done
+	return 1
+}
+
+packages_install() {
+	local browser=()
+	if [[ -z ${FULL:-} ]]; then
+		stage "Debian packages" deploy/local/apt.sh --tests
+		return
+	fi
+	! runs_any wide features manual portal sanitizers sanitized-services || browser=(chromium-driver python3-selenium)
+	stage "Debian packages" deploy/local/apt.sh skopeo "${browser[@]}"
+}
+
+# The cluster's programs are built here, too, so that no test has to share the cores with Go's compiler.
+programs_begin() {
+	local groups=(nats nats-cli etcd kubernetes)
+	case ${FULL:-} in
+	'') [[ -n $cluster_obstacle ]] || groups+=(coredns kaniko metallb) ;;
+	mcp | frameworks | transparency | applications | debian13 | container | fuzz) groups=(nats) ;;
+	portal | versions | soak) ;;
+	*) groups+=(coredns kaniko metallb metrics-server) ;;
+	esac
+	! runs_any wide sanitizers || groups+=(kstatus)
+	! runs_any wide gateways images sanitizers || groups+=(otel)
+	stage_begin "$programs" deploy/local/build.sh "${groups[@]}"
+}
+
 parts_run() {
 	local part
-	stage "Debian packages" deploy/local/apt.sh chromium-driver python3-selenium python3-jsonschema skopeo || return
-	stage_begin "$programs" deploy/local/build.sh nats nats-cli etcd kubernetes coredns kaniko metrics-server metallb kstatus otel
+	packages_install || return
+	programs_begin
 	stage "build" make -j"$cores" all || return
 	for part in "${parts[@]}"; do part_run "$part"; done
 	programs_wait

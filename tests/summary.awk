@@ -2,12 +2,21 @@
 #
 # Each line of input is a stage: name, exit status, log and command, with tabs between them. In a log, a line
 # "# repeat with T=file" follows a failed test: with that variable, make runs only the test's file.
+# A stage that this machine cannot run has the status "skipped", followed by the reason. With CI=true, it counts as failed.
 BEGIN { FS = "\t" }
 
 function failure_print(test, command) {
 	if (!failed++)
 		print "\nFailed:"
 	printf "  %s\n      %s\n", substr(test, 1, 200), command
+}
+
+$2 == "skipped" {
+	if (ENVIRON["CI"] == "true")
+		failure_print("stage \"" $1 "\" cannot run, and CI=true allows no skipping", $3)
+	else
+		skips[++skipped] = "  stage \"" $1 "\"\n      " $3
+	next
 }
 
 {
@@ -38,6 +47,8 @@ function failure_print(test, command) {
 }
 
 END {
-	printf "\n%d passed, %d failed\n", passed, failed
+	for (i = 1; i <= skipped; i++)
+		print (i == 1 ? "\nSkipped:\n" : "") skips[i]
+	printf "\n%d passed, %d failed%s\n", passed, failed, skipped ? ", " skipped " skipped" : ""
 	exit failed > 0 || passed == 0
 }

@@ -1,7 +1,7 @@
 # ---- integration: against real servers, started and stopped by tests/integration/support/with-*.sh ----
 # Every test file has servers of its own, so any number of them can run at once.
 # PART=name: only the tests with a comment "full (name): why"; PART=every-change: the others.
-# On a line of its own, the comment marks its whole file.
+# On a line of its own, the comment marks its whole file, apart from the functions that have their own.
 of_part = $(if $(PART),$(shell grep -E $(if $(filter every-change,$(PART)),-L '^..? full [(].*[)]:',-l ' full [(]$(PART)[)]:') $1),$1)
 integration_c  := $(patsubst %,$B/%.log,$(call matching,$(call of_part,$(INTEGRATION))))
 # make try runs the ordinary build only.
@@ -99,8 +99,8 @@ e2e: $B/tests/e2e/load $B/bin/apictl ## the scenarios on the running cluster (E2
 
 # ---- conformance: a real gateway on free ports, byte by byte; make conformance CASES=pattern ----
 .PHONY: conformance
-conformance: gateway $B/bin/toolkit | build/tools/opa $(if $(findstring keycloak,$(CASES)),build/tools/keycloak) ## what clients of a gateway see, raw sockets and signals included
-	$(Q)tests/conformance/run.sh $B $(if $(CASES),'$(CASES)')
+conformance: gateway $B/bin/toolkit | $(if $(filter every-change,$(PART)),,build/tools/opa) $(if $(findstring keycloak,$(CASES)),build/tools/keycloak) ## what clients of a gateway see, raw sockets and signals included
+	$(Q)tests/conformance/run.sh $B '$(CASES)' $(PART:%=--part=%)
 
 # ---- simulation: the operator in one process, on a cluster and a bus in memory; SEED=n make sim tells one line by line ----
 SEEDS ?= 2000
@@ -113,7 +113,7 @@ $(SIM): $(call obj,$(wildcard tests/sim/*.c)) $(call obj,tests/support/store.c t
 
 .PHONY: sim soak
 sim: $(SIM) ## the operator in memory: crashes, lost messages, failing calls (SEED=n: one of them, told)
-	$(Q)$(if $(SEED),$< --seed $(SEED) --trace,$< --named tests/sim/seeds && $< --seeds $(SEEDS))
+	$(Q)$(if $(SEED),$< --seed $(SEED) --trace,$< --named tests/sim/seeds && $< --seeds $(SEEDS) --from $(FROM))
 soak: $(SIM) ## the same for SEEDS=n seeds from FROM=n; every five hundredth once more with 200 APIs
 	$(Q)$< --seeds $(SEEDS) --from $(FROM)
 	$(Q)$< --seeds $$((($(SEEDS) + 499) / 500)) --from $(FROM) --apis 200 --edits 400 --pace-ms 500

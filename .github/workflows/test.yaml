@@ -16,4 +16,4 @@ jobs:
   test:
     uses: ./.github/workflows/make.yaml
     with:
-      targets: '["sanitize", "test", "test FULL=features", "test FULL=outages", "demo"]'
+      targets: '["sanitize", "test", "test FULL=wide", "test FULL=features", "test FULL=outages", "demo"]'

@@ -16,11 +16,11 @@ operator=(
 	ccache libcurl4-openssl-dev libnats-dev libmicrohttpd-dev libzip-dev uthash-dev nginx-dev
 	iproute2 util-linux procps openssl jq zstd python3 python3-yaml git
 )
-cluster=(containernetworking-plugins docker-registry buildah apache2-utils iptables conntrack busybox-static)
+cluster=(containernetworking-plugins docker-registry buildah apache2-utils iptables conntrack busybox-static python3-pip)
 tests=(mold libcmocka-dev lua5.4 python3-pytest python3-pytest-xdist python3-hpack python3-jsonschema)
 development=(
 	clang clang-format clang-tidy llvm libclang-rt-dev shellcheck
-	libcjose-dev libjansson-dev valgrind wrk nghttp2-client python3-pip python3-venv
+	libcjose-dev libjansson-dev valgrind wrk nghttp2-client python3-venv
 )
 # Docker's own package has both programs, and conflicts with Debian's.
 for program in containerd runc; do command -v "$program" >/dev/null || cluster+=("$program"); done

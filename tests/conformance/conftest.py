@@ -25,6 +25,7 @@ ON_REQUEST = {"applications": "real applications", "keycloak": "keycloak", "mcp_
 LONG_FILES = {"calls", "hostile", "dialogs", "endpoints", "limits", "bodies", "replicas", "quotas", "edits", "fair", "live", "transport", "memory",
               "shedding"}
 LONG_TEST_S = 5
+COSTLY_TEST_S = 0.5
 DAY_S = 86400
 FILE_END = "afterwards: no complaints, a log of JSON, no secrets"
 
@@ -32,6 +33,7 @@ FILE_END = "afterwards: no complaints, a log of JSON, no secrets"
 def pytest_addoption(parser):
     parser.addoption("--build", default="build/release", help="the folder with the gateway's programs")
     parser.addoption("--cases", default="", help="a regular expression for names of tests, or the name of a file")
+    parser.addoption("--part", default="", help="every-change or wide; by default, the tests of both parts run")
 
 
 def pytest_configure(config):
@@ -89,6 +91,14 @@ def same_day():
     wait("midnight", lambda: DAY_S - time.time() % DAY_S > PATIENCE, 2 * PATIENCE)
 
 
+@pytest.fixture(autouse=True)
+def cpu_time(record_property):
+    """Records the CPU seconds of the test, and of the processes that end during it."""
+    before = sum(os.times()[:4])
+    yield
+    record_property("cpu", sum(os.times()[:4]) - before)
+
+
 @pytest.fixture
 def returned(world, record_property):
     """The gateways that are checked after the test."""
@@ -125,10 +135,19 @@ def is_selected(pattern, path, name):
     return pattern == path.name or ON_REQUEST.get(path.stem, "") in pattern and name_matches(pattern, name)
 
 
+def part_of(source, name):
+    """Returns the part in the comment "full (PART): why" behind the test's name, or else in that of the file."""
+    marks = re.findall(rf"^(?:def {re.escape(name)}\(.*\):  )?# full \((\w+)\): ", source, re.MULTILINE)
+    return marks[-1] if marks else "every-change"
+
+
 def pytest_pycollect_makeitem(collector, name, obj):
     if name != "STORIES":
         return []
     pattern = collector.config.getoption("cases")
+    if part := collector.config.getoption("part"):
+        source = collector.path.read_text()
+        obj = [story for story in obj if part_of(source, story.__name__) == part]
     items = [item_of(collector, story.__name__, story) for story in obj if is_selected(pattern, collector.path, story.__name__)]
     return items and [*items, item_of(collector, f"{collector.path.stem}: {FILE_END}", logs_check)]
 
@@ -167,3 +186,5 @@ def pytest_runtest_logreport(report):
         print(report.capstdout, end="")
         if report.duration >= LONG_TEST_S:
             print(f"# {name}: {report.duration:.0f}s", flush=True)
+    if properties.get("cpu", 0) >= COSTLY_TEST_S:
+        print(f"# {report.nodeid}: CPU {properties['cpu']:.1f}s", flush=True)

@@ -39,7 +39,7 @@ trap 'install_from "$release"' EXIT
 install_from "$san"
 loosen
 status=0
-(($#)) || for part in '' features outages; do FULL=$part tests/e2e/run.sh || status=$?; done
+(($#)) || for part in '' wide features outages; do FULL=$part tests/e2e/run.sh || status=$?; done
 for pattern in "$@"; do FULL='' tests/e2e/run.sh "$pattern" || status=$?; done
 found=$(reports)
 if [[ -n $found ]]; then

@@ -174,7 +174,7 @@ def the_authorization_service_is_asked_once_for_a_validated_body(world, _):
 
 
 @story
-def authorization_by_the_real_opa_follows_the_policy_of_the_manual(world, _):
+def authorization_by_the_real_opa_follows_the_policy_of_the_manual(world, _):  # full (wide): it needs OPA
     policy, port = world.folder / "orders.rego", free_port()
     policy.write_text(re.search(r"```rego\n(.*?)```", MANUAL.read_text(), re.DOTALL)[1])
     paths = "paths: {/status: {get: {operationId: status, x-wso2-disable-security: true}}, /orders: {get: {}, post: {}}}"

@@ -98,7 +98,7 @@ def call(gateway, path, *headers, scheme="http"):
 
 
 @story
-def spans_reach_a_collector_with_the_semantic_conventions(world, _):
+def spans_reach_a_collector_with_the_semantic_conventions(world, _):  # full (wide): it needs the collector
     collector = Collector(world.folder / "otel").start()
     gateway = traced(world, collector, OTEL_SERVICE_NAME="shop-front", OTEL_RESOURCE_ATTRIBUTES="k8s.namespace.name=shop,note=a%20b",
                      OTEL_EXPORTER_OTLP_HEADERS="api-key=of%20ours", GATEWAY_INSTANCE="shop-front-7d4").start()
@@ -139,7 +139,7 @@ def spans_reach_a_collector_with_the_semantic_conventions(world, _):
 
 
 @story
-def a_trace_is_begun_where_there_is_none_and_its_callers_decide_where_there_is(world, _):
+def a_trace_is_begun_where_there_is_none_and_its_callers_decide_where_there_is(world, _):  # full (wide): it needs the collector
     collector = Collector(world.folder / "otel-decides").start()
     gateway = traced(world, collector, OTEL_TRACES_SAMPLER="parentbased_traceidratio", OTEL_TRACES_SAMPLER_ARG="0").start()
     with running(collector):
@@ -159,7 +159,7 @@ def a_trace_is_begun_where_there_is_none_and_its_callers_decide_where_there_is(w
 
 
 @story
-def a_ratio_of_the_calls_is_recorded(world, _):
+def a_ratio_of_the_calls_is_recorded(world, _):  # full (wide): it needs the collector
     collector = Collector(world.folder / "otel-ratio").start()
     gateway = traced(world, collector, OTEL_TRACES_SAMPLER="traceidratio", OTEL_TRACES_SAMPLER_ARG="0.5").start()
     with running(collector):
@@ -171,7 +171,7 @@ def a_ratio_of_the_calls_is_recorded(world, _):
 
 
 @story
-def a_collector_that_is_away_costs_nothing_and_gets_what_was_kept(world, _):
+def a_collector_that_is_away_costs_nothing_and_gets_what_was_kept(world, _):  # full (wide): it needs the collector
     collector = Collector(world.folder / "otel-away")
     gateway = traced(world, collector, GATEWAY_WORKERS="1", GATEWAY_DRAIN_SECONDS="3600").start()
     with running(collector):
@@ -192,7 +192,7 @@ def a_collector_that_is_away_costs_nothing_and_gets_what_was_kept(world, _):
 
 
 @story
-def the_last_spans_are_sent_before_a_worker_ends(world, _):
+def the_last_spans_are_sent_before_a_worker_ends(world, _):  # full (wide): it needs the collector
     collector = Collector(world.folder / "otel-last").start()
     gateway = traced(world, collector).start()
     with running(collector):
@@ -204,7 +204,7 @@ def the_last_spans_are_sent_before_a_worker_ends(world, _):
 
 
 @story
-def spans_and_usage_go_on_over_a_reload(world, _):
+def spans_and_usage_go_on_over_a_reload(world, _):  # full (wide): it needs the collector
     (world.folder / "reload").mkdir()
     with running(Bus(world.folder / "reload").start()) as bus, running(Collector(world.folder / "otel-reload").start()) as collector:
         gateway = publishing(world, bus, OTEL_EXPORTER_OTLP_ENDPOINT=f"http://127.0.0.1:{collector.port}").start()
@@ -222,7 +222,7 @@ def spans_and_usage_go_on_over_a_reload(world, _):
 
 
 @story
-def a_collector_may_want_tls(world, _):
+def a_collector_may_want_tls(world, _):  # full (wide): it needs the collector
     collector = Collector(world.folder / "otel-tls", (world.folder / "server.crt", world.folder / "server.key")).start()
     backend = document("Plain", "/plain", "x-wso2-disable-security: true\npaths: {/a: {get: {}}}")
     gateway = world.gateway(compile_documents(world, {"a.yaml": backend}),

@@ -39,8 +39,6 @@ now "without a token: 401, 900902" fault 401 900902 online-store /store/v1.0.0/p
 now "with a damaged token: 401, 900901" fault 401 900901 online-store /store/v1.0.0/products -H "Authorization: Bearer ${TOKEN%?????}AAAAA"
 now "an unknown path: 404" secured 404 online-store /store/v1.0.0/nothing
 now "a wrong method: 405" secured 405 online-store /store/v1.0.0/products -X DELETE
-knows_cpu() { [[ $(k get hpa online-store-hpa -o json | jq -r '.status.currentMetrics[0].resource.current.averageValue // empty') =~ ^[0-9]+m?$ ]]; }
-within 120 "the autoscaler knows the CPU use" knows_cpu
 listed() { "$apictl" get apis | grep online-store; }
 now "apictl get apis lists it" listed
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # What a person sees: columns, waiting, the story in events, CloudEvents on the bus.
+# full (wide): it needs metrics-server
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/../lib.sh"
 story "status and events tell what happens"
@@ -39,3 +40,6 @@ now "status says which generation it is about" observed
 now "status names the image by digest" eval 'digest seen | grep -E "^sha256:[0-9a-f]{64}$"'
 depends() { k get api seen -o json | jq -e '[.status.dependencies[] | select(.kind == "ConfigMap" and .name == "seen-swagger")] | length == 1'; }
 now "status lists what the API was made from" depends
+
+knows_cpu() { [[ $(k get hpa seen-hpa -o json | jq -r '.status.currentMetrics[0].resource.current.averageValue // empty') =~ ^[0-9]+m?$ ]]; }
+within 120 "the autoscaler knows the CPU use" knows_cpu

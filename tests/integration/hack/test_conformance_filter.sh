@@ -6,13 +6,19 @@ APISERVER=none # no server is needed
 # shellcheck source=tests/integration/support/shell.sh
 . "$(dirname "$0")/../support/shell.sh"
 
-selected() { tests/conformance/run.sh "$TMP" "$1" --collect-only | sed -n '/: afterwards: /d; s|^[a-z_/]*\.py::||p'; }
+selected() { tests/conformance/run.sh "$TMP" "$@" --collect-only | sed -n '/: afterwards: /d; s|^[a-z_/]*\.py::||p'; }
 
 test_spaces_and_underscores_select_the_same_test() {
 	local name
 	name=$(PYTHONPATH=tests/conformance python3 -Bc 'from documents import openapi; print(openapi.STORIES[0].__name__)')
 	same "$name" "$(selected "^$name$")"
 	same "$name" "$(selected "^${name//_/ }$")"
+}
+
+test_each_test_is_in_exactly_one_part() {
+	selected . --part=every-change >"$TMP/default"
+	selected . --part=wide >"$TMP/wide"
+	same "$(selected . | sort)" "$(sort "$TMP/default" "$TMP/wide")"
 }
 
 test_a_filter_that_selects_nothing_fails() {

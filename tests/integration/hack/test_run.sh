@@ -5,7 +5,7 @@ set -uo pipefail
 APISERVER=none # no server is needed
 # shellcheck source=tests/integration/support/shell.sh
 . "$(dirname "$0")/../support/shell.sh"
-unset MAKEFLAGS MAKELEVEL FULL T E2E LANES
+unset MAKEFLAGS MAKELEVEL FULL T E2E LANES CI
 export CLUSTER_LOCK=$TMP/cluster TEST_JOBS=3
 
 script_write() { mkdir -p "${1%/*}" && printf '#!/bin/bash\n%s\n' "$2" >"$1" && chmod +x "$1"; }
@@ -65,9 +65,23 @@ test_without_a_cluster_all_but_the_scenarios_run() {
 	tree_make
 	script_write hack/up.sh false
 	same '  stage "cluster and operator"; stages that need it did not run
-      hack/up.sh
+      hack/up.sh --minimal
 
 10 passed, 1 failed' "$(failures)"
+}
+
+test_a_machine_that_cannot_run_the_cluster_skips_it_except_in_ci() {
+	tree_make
+	script_write deploy/local/preflight.sh 'echo "a warning"; echo "it needs root: use sudo" >&2; exit 1'
+	tests/run.sh >out
+	expect '  stage "cluster and operator"
+      it needs root: use sudo
+  stage "scenarios"
+      it needs root: use sudo
+
+10 passed, 0 failed, 2 skipped' sed '1,/^Skipped:/d' out
+	same '10 passed, 2 failed' "$(CI=true failures | tail -n 1)"
+	FULL=wide fails tests/run.sh
 }
 
 test_without_a_build_no_test_runs() {

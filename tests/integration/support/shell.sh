@@ -87,8 +87,8 @@ note_failure() {
 	[[ -s $2 ]] || echo "at$places: ${BASH_COMMAND%%$'\n'*}" >"$2"
 }
 
-# By the comment "full (PART): why" of the file, or behind the test's name.
-part_of() { sed -nE "s/^($1\(\) \{ )?# full \((.*)\): .*/\2/p" "$script" | grep . || echo every-change; }
+# Prints the part in the comment "full (PART): why" behind the test's name, or else in that of the file.
+part_of() { sed -nE "s/^($1\(\) \{ )?# full \((.*)\): .*/\2/p" "$script" | tail -n 1 | grep . || echo every-change; }
 
 run_tests() {
 	local name test_since failed=0
