@@ -1,4 +1,5 @@
-/* The state of one reconcile of bus-access, and its steps. README.md describes the program. */
+/* bus-access is the sidecar of the NATS server, and manages its TLS files, accounts and stored
+ * quotas. This header has the state and the steps of one reconcile. */
 #ifndef BUS_ACCESS_ACCESS_H
 #define BUS_ACCESS_ACCESS_H
 
@@ -60,7 +61,7 @@ struct account {
 	const char *admin_password;
 	const char *deliver;	   /* prefix on which the stream receives events */
 	const struct json *stored; /* list of subjects in the stream */
-	const struct json *live;   /* the same for plain subscriptions, which include usage */
+	const struct json *live;   /* subjects for live subscriptions: `stored` plus usage events */
 };
 
 struct account account_of(const struct access *x, const struct json *subscriber);

@@ -12,8 +12,9 @@ enum {
 	MAX_SUBSCRIPTIONS = 1000, /* per connection */
 };
 
-/* Derives a password from our own and from the account's name, which contains the object's uid. It
- * needs no storage, and a recreated object gets a new one. */
+/* Derives a password from the password of bus-access and the account's name, so that nothing has to
+ * be stored. The name contains the EventSubscriber's uid, so a recreated subscriber gets a new
+ * password. */
 static const char *derive_password(const struct access *x, const char *account, const char *role)
 {
 	return bus_derive(x->arena, x->options->nats_password,

@@ -266,8 +266,8 @@ static void probe_update(struct loop *l)
 	probe_ready(l->probe, is_ready, is_ready ? NULL : err.msg);
 }
 
-/* Serves quota requests for one turn. Returns false if it has not waited, in which case the caller
- * must. */
+/* Serves quota requests for TURN_MS. Returns false if the store is unavailable; the main loop then
+ * waits for watch events instead, so that it does not spin. */
 static bool quotas_turn(struct loop *l)
 {
 	if (!l->loaded.arena)

@@ -74,8 +74,8 @@ static bool setting_check(const struct access *x, const struct object *settings,
 		       ref_text(x->arena, settings->ref), key, value, strict, lax);
 }
 
-/* Writes defaults for missing settings. They are stored because they depend on a Secret that may be
- * recreated. */
+/* Writes defaults for missing settings into the ConfigMap. The defaults depend on an annotation of
+ * the credentials Secret, so without this they could change when that Secret is recreated. */
 static bool settings_complete(const struct access *x, struct object *settings,
 	const struct json *credentials, struct err *err)
 {

@@ -1,4 +1,4 @@
-/* Updates the Secret of a Security that is not Ready.
+/* Updates the Secret that security-svc generates for gateways, while its Security is not Ready.
  *
  * The Secret keeps its last valid issuers, keys and passwords. Revocations still apply, so that a
  * mistake elsewhere in the object cannot preserve a caller's access. Valid entries of `deny` are

@@ -1,7 +1,9 @@
-/* Creates the RoleBindings of a service in each namespace that has objects for it (ADR 52).
+/* Gives each service of the operator a RoleBinding in every namespace that has objects for it to
+ * reconcile (ADR 52).
  *
  * A RoleBinding that the watcher created is deleted after two complete lists without such an
- * object, which leaves the services time to clean up. Others are never changed.
+ * object, which leaves the services time to clean up. RoleBindings that someone else created are
+ * never changed.
  *
  * Every replica creates RoleBindings, so that a new version has them before it leads. Only the
  * leader deletes or recreates them, because replicas list at different times, and would undo each

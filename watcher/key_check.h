@@ -1,9 +1,11 @@
-/* Requests the checks of issuer keys (ADR 103). Internal to the watcher's pure part.
+/* Schedules the reconciles in which api-svc checks that gateways can fetch their token issuers'
+ * keys (ADR 103). It does no I/O.
  *
- * The APIs of a namespace that have the same status.issuersHash are a group. A check goes to
- *   - one API of each group every KEY_CHECK_EVERY_S, in turn;
- *   - an API that has changed: a first fetch may time out after its pod is ready;
- *   - all APIs of a group, when condition KeysAvailable of one of them changes its reason.
+ * The APIs of a namespace that have the same issuers (status.issuersHash) form a group. A check is
+ * requested for:
+ * - one API of each group every KEY_CHECK_EVERY_S, in turn;
+ * - an API that has changed, because its first fetch may time out after its pod is ready;
+ * - all APIs of a group, when the reason of one API's condition KeysAvailable changes.
  */
 #ifndef WATCHER_KEY_CHECK_H
 #define WATCHER_KEY_CHECK_H

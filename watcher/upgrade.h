@@ -3,7 +3,7 @@
  *
  * Only a few APIs are upgraded at a time, and users' edits count against the same slots. If a
  * previously ready gateway does not become ready again in time, the upgrade pauses. A standby
- * replica tracks the same state, so it is lost only if all watchers restart.
+ * replica tracks the same state, so the upgrade's progress is lost only if all watchers restart.
  */
 #ifndef WATCHER_UPGRADE_H
 #define WATCHER_UPGRADE_H

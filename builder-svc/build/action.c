@@ -23,33 +23,36 @@ void action_discard(const struct build *b, struct plan *p)
 
 /* ---- the image exists ---- */
 
-void action_take_built(const struct build *b, struct plan *p)
+void action_record_built(const struct build *b, struct plan *p)
 {
 	result_built(b, p, b->attempt.digest ? b->attempt.digest : b->lookup.digest);
 	b->builder->release(b, p);
 }
 
-void action_take_existing(const struct build *b, struct plan *p)
+void action_record_existing(const struct build *b, struct plan *p)
 {
-	auth_push_write(b, p); /* without buildNamespace, gateways pull with it */
+	/* Unless builds have their own namespace, gateway pods pull the image with the push Secret,
+	 * so it is needed even though nothing was built. */
+	auth_push_write(b, p);
 	result_found(b, p, b->lookup.digest);
 }
 
-void action_take_forced(const struct build *b, struct plan *p)
+void action_record_forced(const struct build *b, struct plan *p)
 {
 	result_found(b, p, b->record.result.digest);
 }
 
-void action_repeat_ready(const struct build *b, struct plan *p)
+void action_resend_ready(const struct build *b, struct plan *p)
 {
 	if (auth_pull_is_managed(b))
 		result_confirm_build_namespace(b, p);
 	result_repeat(b, p);
 }
 
-/* ---- gateways cannot pull it ---- */
+/* ---- gateways cannot pull the image ---- */
 
-/* Discards the finished attempt first, because it would report the pruned digest again. */
+/* The finished attempt is deleted first. Otherwise the next reconcile would take its digest, which
+ * the registry no longer has, for the new result. */
 void action_rebuild(const struct build *b, struct plan *p)
 {
 	b->builder->discard(b, p);
@@ -63,9 +66,10 @@ void action_renew_secret(const struct build *b, struct plan *p)
 	auth_push_write(b, p);
 }
 
-/* Rebuilds without knowing whether the image still exists, because only a Job can log in to this
- * registry. */
-void action_rebuild_unseen(const struct build *b, struct plan *p)
+/* builder-svc could not check whether the image still exists, for example because only build Jobs
+ * can log in to the registry. It rebuilds once the retry is due, and until then only renews the
+ * credentials. */
+void action_rebuild_unchecked(const struct build *b, struct plan *p)
 {
 	if (b->config.problem || b->w->now_s < b->record.result.retry_at) {
 		action_renew_secret(b, p);
@@ -78,7 +82,7 @@ void action_rebuild_unseen(const struct build *b, struct plan *p)
 			b->record.request.image));
 }
 
-/* ---- it is not ready ---- */
+/* ---- the image is not ready ---- */
 
 void action_report_config(const struct build *b, struct plan *p)
 {
@@ -144,7 +148,8 @@ void action_report_blocked(const struct build *b, struct plan *p)
 		arena_printf(p->arena, "%s: %s", b->attempt.title, b->attempt.message));
 }
 
-/* Writes a result only if the recorded one is outdated, which saves a write in most builds. */
+/* Records that the build is running only if it was last reported as queued or waiting. Most builds
+ * start at once, and so need no write here. */
 void action_report_running(const struct build *b, struct plan *p)
 {
 	if (queued_since(b) || (build_result_is(b, BUILD_WAITING) && b->attempt.has_started))
@@ -164,8 +169,8 @@ static const struct {
 	{ KIND_SERVICE, API_REPLICAS },
 };
 
-/* Reads the shared objects only after the builder's attempts are deleted, because the namespace may
- * be gone, and our permissions with it. */
+/* The shared objects are read only after the API's attempts are deleted. If the API's namespace is
+ * gone, RBAC refuses these reads, and that failure must not keep its Jobs from being deleted. */
 void action_clean_up_need(const struct build *b, struct needs *n)
 {
 	const char *ns = b->w->root_ref.ns;

@@ -1,4 +1,6 @@
-/* The actions of the transitions in state.c. */
+/* The actions of the state machine (state.c) that builds a gateway's image. Each action adds its
+ * writes and messages to the reconcile's plan. An attempt is one run of a builder, such as a Kaniko
+ * Job. */
 #ifndef BUILDER_SVC_BUILD_ACTION_H
 #define BUILDER_SVC_BUILD_ACTION_H
 
@@ -6,21 +8,23 @@ struct build;
 struct needs;
 struct plan;
 
-/* These delegate to the builder. */
+/* These start and delete an attempt, using the configured builder. */
 void action_start(const struct build *b, struct plan *p);
 void action_discard(const struct build *b, struct plan *p);
 
-/* These record an image and publish image-ready. The image comes from the attempt, the registry or
- * an earlier forced build. */
-void action_take_built(const struct build *b, struct plan *p);
-void action_take_existing(const struct build *b, struct plan *p);
-void action_take_forced(const struct build *b, struct plan *p);
-void action_repeat_ready(const struct build *b, struct plan *p);
+/* These record the image's digest and publish ImageReady. In order, the image was just built, was
+ * found in the registry, or remains from an earlier forced build with the same inputs. */
+void action_record_built(const struct build *b, struct plan *p);
+void action_record_existing(const struct build *b, struct plan *p);
+void action_record_forced(const struct build *b, struct plan *p);
+/* Publishes ImageReady again for the recorded image, in case the message was lost. */
+void action_resend_ready(const struct build *b, struct plan *p);
 
-/* These recover when gateways cannot pull, because the registry has pruned the image or their token
- * has expired. */
+/* These recover when gateway pods cannot pull the image. The first rebuilds an image that the
+ * registry has deleted, the second rebuilds when the registry cannot be asked, and the third renews
+ * the pods' registry credentials. */
 void action_rebuild(const struct build *b, struct plan *p);
-void action_rebuild_unseen(const struct build *b, struct plan *p);
+void action_rebuild_unchecked(const struct build *b, struct plan *p);
 void action_renew_secret(const struct build *b, struct plan *p);
 
 /* These record why the image is not ready. */
@@ -33,6 +37,7 @@ void action_report_running(const struct build *b, struct plan *p);
 
 /* Deletes the objects that a namespace's APIs shared, once the last API is gone. */
 void action_clean_up(const struct build *b, struct plan *p);
+/* Lists the objects that action_clean_up needs to read. */
 void action_clean_up_need(const struct build *b, struct needs *n);
 
 #endif

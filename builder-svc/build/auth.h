@@ -12,8 +12,8 @@ struct build;
 struct needs;
 struct plan;
 
-/* This Secret is in the API's namespace. Gateways pull with it, and without buildNamespace builds
- * push with it. */
+/* The Secret in the API's namespace with which gateway pods pull their image. Builds also push with
+ * it, unless the setting buildNamespace gives them a namespace of their own. */
 #define CREDENTIALS_SECRET "docker-registry-credentials"
 #define PUSH_SECRET "docker-registry-push" /* in buildNamespace */
 
@@ -33,9 +33,9 @@ struct ref auth_push_secret(const struct build *b);
 void auth_push_need(const struct build *b, struct needs *n);
 void auth_push_write(const struct build *b, struct plan *p);
 
-/* Reports whether the API's namespace gets a pull-only password, which is the case with
- * buildNamespace. It replaces any push password from before that key was set. Otherwise the two
- * functions below do nothing. */
+/* Reports whether buildNamespace is set. The API's namespace then gets a pull-only password, which
+ * replaces any push password left there. Without buildNamespace, auth_pull_need and auth_pull_write
+ * do nothing. */
 bool auth_pull_is_managed(const struct build *b);
 void auth_pull_need(const struct build *b, struct needs *n);
 void auth_pull_write(const struct build *b, struct plan *p);

@@ -1,8 +1,9 @@
-/* A builder makes the image of a request and pushes it. kaniko/ and direct/ implement it.
+/* The interface of a builder, which builds and pushes a gateway's image. kaniko/ and direct/
+ * implement it.
  *
- * It runs one attempt at a time, and reports that attempt's phase. The state machine (state.h) does
- * everything else: configuration, credentials, the lookup in the registry, backoff, results and
- * events. All functions are pure.
+ * A builder runs one attempt, such as a Job, at a time, and reports that attempt's phase. The state
+ * machine (state.h) does everything else: configuration, credentials, the lookup in the registry,
+ * backoff, results and events. All functions are pure.
  */
 #ifndef BUILDER_SVC_BUILD_BUILDER_H
 #define BUILDER_SVC_BUILD_BUILDER_H
@@ -15,7 +16,7 @@ struct err;
 struct needs;
 struct plan;
 
-/* A builder without a queue or without pods never reports the phases that it has no use for. */
+/* Not every builder uses every phase. */
 enum attempt_phase {
 	ATTEMPT_NONE,
 	ATTEMPT_QUEUED,	  /* waits for a build slot */

@@ -1,4 +1,5 @@
-/* Reports a build: the result beside its request, the message for api-svc, and the events.
+/* Reports the outcome of a build: stores it in an annotation of the ConfigMap that holds the build
+ * request, notifies api-svc, and emits events.
  *
  * The stored result is authoritative. It is written before the messages, and only if it has
  * changed.

@@ -47,36 +47,36 @@ static const struct {
 #define EXCEPT(lookup) (LOOKUP_ANY & ~(lookup))
 
 static const struct transition transitions[] = {
-	/* from                 the registry's answer   action                   to */
-	{ STATE_UNREQUESTED,    LOOKUP_ANY,             action_clean_up,         TO(UNREQUESTED) },
-	{ STATE_FOREIGN,        LOOKUP_ANY,             NULL,                    TO(FOREIGN) },
-	{ STATE_MISCONFIGURED,  LOOKUP_ANY,             action_report_config,    TO(MISCONFIGURED) },
-	{ STATE_NO_PULL_SECRET, LOOKUP_ANY,             action_report_pull,      TO(NO_PULL_SECRET) },
+	/* from                 the registry's answer   action                    to */
+	{ STATE_UNREQUESTED,    LOOKUP_ANY,             action_clean_up,          TO(UNREQUESTED) },
+	{ STATE_FOREIGN,        LOOKUP_ANY,             NULL,                     TO(FOREIGN) },
+	{ STATE_MISCONFIGURED,  LOOKUP_ANY,             action_report_config,     TO(MISCONFIGURED) },
+	{ STATE_NO_PULL_SECRET, LOOKUP_ANY,             action_report_pull,       TO(NO_PULL_SECRET) },
 
-	{ STATE_PENDING,        LOOKUP_PRESENT,         action_take_existing,    TO_READY },
-	{ STATE_PENDING,        NOT_FOUND,              action_start,            TO(RUNNING) | TO(QUEUED) | TO(ADMITTED) | TO(PENDING) | TO_READY | TO(BACKOFF) },
-	{ STATE_PENDING,        LOOKUP_FAILED,          action_report_registry,  TO(PENDING) | TO(BACKOFF) },
-	{ STATE_QUEUED,         LOOKUP_ANY,             action_report_queued,    TO(QUEUED) },
-	{ STATE_ADMITTED,       EXCEPT(LOOKUP_FAILED),  action_start,            TO(RUNNING) | TO(ADMITTED) },
-	{ STATE_ADMITTED,       LOOKUP_FAILED,          action_report_registry,  TO(ADMITTED) },
-	{ STATE_BLOCKED,        LOOKUP_ANY,             action_report_blocked,   TO(BLOCKED) },
-	{ STATE_RUNNING,        LOOKUP_ANY,             action_report_running,   TO(RUNNING) },
+	{ STATE_PENDING,        LOOKUP_PRESENT,         action_record_existing,   TO_READY },
+	{ STATE_PENDING,        NOT_FOUND,              action_start,             TO(RUNNING) | TO(QUEUED) | TO(ADMITTED) | TO(PENDING) | TO_READY | TO(BACKOFF) },
+	{ STATE_PENDING,        LOOKUP_FAILED,          action_report_registry,   TO(PENDING) | TO(BACKOFF) },
+	{ STATE_QUEUED,         LOOKUP_ANY,             action_report_queued,     TO(QUEUED) },
+	{ STATE_ADMITTED,       EXCEPT(LOOKUP_FAILED),  action_start,             TO(RUNNING) | TO(ADMITTED) },
+	{ STATE_ADMITTED,       LOOKUP_FAILED,          action_report_registry,   TO(ADMITTED) },
+	{ STATE_BLOCKED,        LOOKUP_ANY,             action_report_blocked,    TO(BLOCKED) },
+	{ STATE_RUNNING,        LOOKUP_ANY,             action_report_running,    TO(RUNNING) },
 
-	{ STATE_BUILT,          LOOKUP_ANY,             action_take_built,       TO_READY },
-	{ STATE_UNVERIFIED,     LOOKUP_PRESENT,         action_take_built,       TO_READY },
-	{ STATE_UNVERIFIED,     NOT_FOUND,              action_discard,          TO(DELETING) | TO(PENDING) },
-	{ STATE_UNVERIFIED,     LOOKUP_FAILED,          action_report_registry,  TO(UNVERIFIED) | TO(BACKOFF) },
+	{ STATE_BUILT,          LOOKUP_ANY,             action_record_built,      TO_READY },
+	{ STATE_UNVERIFIED,     LOOKUP_PRESENT,         action_record_built,      TO_READY },
+	{ STATE_UNVERIFIED,     NOT_FOUND,              action_discard,           TO(DELETING) | TO(PENDING) },
+	{ STATE_UNVERIFIED,     LOOKUP_FAILED,          action_report_registry,   TO(UNVERIFIED) | TO(BACKOFF) },
 
-	{ STATE_FAILED,         LOOKUP_ANY,             result_failed,           TO(BACKOFF) },
-	{ STATE_BACKOFF,        LOOKUP_ANY,             NULL,                    TO(BACKOFF) },
-	{ STATE_OUTDATED,       LOOKUP_ANY,             action_discard,          TO(DELETING) | TO(PENDING) },
-	{ STATE_DELETING,       LOOKUP_ANY,             action_discard,          TO(DELETING) | TO(PENDING) },
+	{ STATE_FAILED,         LOOKUP_ANY,             result_failed,            TO(BACKOFF) },
+	{ STATE_BACKOFF,        LOOKUP_ANY,             NULL,                     TO(BACKOFF) },
+	{ STATE_OUTDATED,       LOOKUP_ANY,             action_discard,           TO(DELETING) | TO(PENDING) },
+	{ STATE_DELETING,       LOOKUP_ANY,             action_discard,           TO(DELETING) | TO(PENDING) },
 
-	{ STATE_UNFORCED,       LOOKUP_ANY,             action_take_forced,      TO_READY },
-	{ STATE_READY,          LOOKUP_ANY,             action_repeat_ready,     TO(READY) },
-	{ STATE_UNPULLED,       LOOKUP_ABSENT,          action_rebuild,          TO(DELETING) | TO(PENDING) },
-	{ STATE_UNPULLED,       UNKNOWN,                action_rebuild_unseen,   TO(DELETING) | TO(PENDING) | TO(UNPULLED) },
-	{ STATE_UNPULLED,       EXCEPT(NOT_FOUND),      action_renew_secret,     TO(UNPULLED) },
+	{ STATE_UNFORCED,       LOOKUP_ANY,             action_record_forced,     TO_READY },
+	{ STATE_READY,          LOOKUP_ANY,             action_resend_ready,      TO(READY) },
+	{ STATE_UNPULLED,       LOOKUP_ABSENT,          action_rebuild,           TO(DELETING) | TO(PENDING) },
+	{ STATE_UNPULLED,       UNKNOWN,                action_rebuild_unchecked, TO(DELETING) | TO(PENDING) | TO(UNPULLED) },
+	{ STATE_UNPULLED,       EXCEPT(NOT_FOUND),      action_renew_secret,      TO(UNPULLED) },
 };
 /* clang-format on */
 

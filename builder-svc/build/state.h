@@ -23,15 +23,15 @@ enum state {
 	STATE_ADMITTED,	      /* a slot is free for it */
 	STATE_BLOCKED,	      /* it cannot start */
 	STATE_RUNNING,
-	STATE_BUILT,	  /* it has pushed the image */
+	STATE_BUILT,	  /* the attempt has pushed the image */
 	STATE_UNVERIFIED, /* it has succeeded, but its digest is lost */
 	STATE_FAILED,	  /* it has failed, and that is not recorded yet */
 	STATE_BACKOFF,	  /* the time of the retry has not come */
 	STATE_OUTDATED,	  /* the attempt must make room for a new one */
 	STATE_DELETING,	  /* it is being deleted */
-	STATE_UNFORCED,	  /* a forced build has the same inputs as this request */
+	STATE_UNFORCED,	  /* the image of an earlier forced build can be reused */
 	STATE_READY,	  /* the image is recorded */
-	STATE_UNPULLED,	  /* it is recorded, but gateways cannot pull it */
+	STATE_UNPULLED,	  /* gateways cannot pull the recorded image */
 	STATE_COUNT,
 };
 

@@ -125,7 +125,9 @@ static void direct_start(const struct build *b, struct plan *p)
 		result_waiting(b, p, REASON_BUILD_PENDING, push->error);
 		return;
 	}
-	auth_push_write(b, p); /* without buildNamespace, gateways pull with it */
+	/* Unless builds have their own namespace, gateway pods pull the image with the push
+	 * Secret. */
+	auth_push_write(b, p);
 	result_started(b, p);
 	if (push->digest) {
 		result_built(b, p, push->digest);

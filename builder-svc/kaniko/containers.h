@@ -1,8 +1,9 @@
 /* The containers and volumes of a build's pod (ADR 96).
  *
- * With a recipe there are two. Container "compile" reads the inputs under /usr/wso2, and writes the
- * bundle to /out. The other has the push password, and makes the image of that one file.
- * Without a recipe, one container of Kaniko runs both stages of ConfigMap <api>-dockerfile.
+ * If the Job has a recipe (the base images and labels, as data), the pod has two containers.
+ * "compile" bundles the documents under /usr/wso2 into one file in /out. The second container,
+ * which alone has the push password, builds the image from that file. Without a recipe, a single
+ * Kaniko container runs the whole Dockerfile of ConfigMap <api>-dockerfile.
  */
 #ifndef BUILDER_SVC_KANIKO_CONTAINERS_H
 #define BUILDER_SVC_KANIKO_CONTAINERS_H

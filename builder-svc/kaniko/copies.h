@@ -1,7 +1,8 @@
-/* The inputs of a Job in buildNamespace (ADR 50): copies of the API's documents and settings.
+/* Copies an API's documents and settings into the namespace where builds run (the setting
+ * buildNamespace, ADR 50), because a pod cannot mount ConfigMaps of another namespace.
  *
- * They are made when the suspended Job gets a build slot, so only running builds have any. The Job
- * owns them. Without buildNamespace, these functions do nothing.
+ * The copies are made when the Job leaves the build queue, and the Job owns them. Without
+ * buildNamespace, these functions do nothing.
  */
 #ifndef BUILDER_SVC_KANIKO_COPIES_H
 #define BUILDER_SVC_KANIKO_COPIES_H

@@ -269,8 +269,8 @@ static void job_delete(struct plan *p, const struct object *job)
 		plan_delete(p, job->ref, meta_uid(job->json));
 }
 
-/* Frees the name of a Job by deleting it, if it is ours and finished. kaniko_finish deletes an
- * unfinished one, and the garbage collector deletes that of an earlier API. */
+/* Deletes a finished Job of this API, so that its name can be reused. Unfinished Jobs are left to
+ * kaniko_finish, and Jobs of a deleted API to the garbage collector. */
 static void name_free(const struct build *b, struct plan *p, const struct object *job)
 {
 	if (job_is_ours(b, job) && !job_is_unfinished(b->arena, job->json))

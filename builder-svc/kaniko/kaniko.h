@@ -1,4 +1,5 @@
-/* Runs each attempt as a Job: builders kaniko and append. */
+/* Builds images in Kubernetes Jobs. It implements the settings `builder: kaniko` and `builder:
+ * append`. */
 #ifndef BUILDER_SVC_KANIKO_KANIKO_H
 #define BUILDER_SVC_KANIKO_KANIKO_H
 

@@ -83,6 +83,9 @@ static bool name_is_foreign(const struct build *b, const char *name)
 	return job && !ref_eq(job_api(job), b->w->root_ref);
 }
 
+/* Returns the name for the requested build's Job. An unsuccessful build keeps its recorded name.
+ * Otherwise the first name that no unrelated Job uses is chosen, skipping the plain name if an
+ * earlier Job is recorded. */
 static const char *name_choose(const struct build *b)
 {
 	const struct build_record *r = &b->record;
@@ -159,17 +162,17 @@ static const struct world_list *pods_read(const struct build *b, const struct ob
 {
 	const struct world_list *all =
 		world_list(b->w, KIND_POD, b->config.ns, pods_selector(b->arena, job));
-	struct world_list *own;
+	struct world_list *filtered;
 
 	if (!all)
 		return NULL;
-	own = arena_alloc(b->arena, sizeof(*own));
-	*own = *all;
-	own->items = (struct vec){ .n = 0 };
+	filtered = arena_alloc(b->arena, sizeof(*filtered));
+	*filtered = *all;
+	filtered->items = (struct vec){ .n = 0 };
 	vec_foreach (struct object *, pod, &all->items)
 		if (!pod_is_of_another_job(pod->json, job->json))
-			vec_add(b->arena, &own->items, pod);
-	return own;
+			vec_add(b->arena, &filtered->items, pod);
+	return filtered;
 }
 
 static bool job_lacks_pod(const struct job_status *s)
@@ -177,6 +180,8 @@ static bool job_lacks_pod(const struct job_status *s)
 	return s->pods && s->pods->items.n == 0;
 }
 
+/* Reads the Job's pods. A Job that cannot start gives up its build slot, unless it only waits for
+ * room on a node. */
 static void progress_read(const struct build *b, struct job_status *s)
 {
 	const char *refusal = failure_last_event(world_list(b->w, KIND_EVENT, b->config.ns, NULL));

@@ -1,7 +1,7 @@
-/* The Jobs of one API as the cluster has them.
+/* Reads the state of an API's build Jobs and their pods.
  *
- * The name of a request's Job follows from the request and the recorded result alone. Two replicas
- * therefore create the same Job, and the API server refuses the second (ADR 25).
+ * A Job's name is derived from the build request and the last recorded result. Two replicas of
+ * builder-svc therefore choose the same name, and the API server refuses the duplicate (ADR 25).
  */
 #ifndef BUILDER_SVC_KANIKO_STATUS_H
 #define BUILDER_SVC_KANIKO_STATUS_H
@@ -18,8 +18,8 @@ struct object;
 struct world_list;
 
 struct job_status {
-	/* The Job of that name has been read or, without a request, the API's Jobs have been
-	 * listed. */
+	/* The Job called `name` has been looked up. If no build is requested, this means that the
+	 * API's Jobs have been listed. */
 	bool is_read;
 	const char *name;		 /* of the request's Job; NULL without a request */
 	const struct object *job;	 /* the request's Job, or NULL */
@@ -30,7 +30,7 @@ struct job_status {
 	const struct world_list *pods; /* NULL until they are read */
 	const char *digest;	       /* the digest that a pod has pushed, or NULL */
 	const char *blocker;	       /* why no pod starts, or NULL if no cause is known */
-	bool holds_slot;	       /* it runs, or waits for room on a node */
+	bool holds_slot;	       /* the Job counts as a running build */
 };
 
 const struct job_status *job_status_read(const struct build *b);

@@ -281,8 +281,8 @@ static bool index_push(struct push *p, const struct json *base, struct blob *ret
 	return manifest_put(p, p->order->image.tag, base, ret, err);
 }
 
-/* Fetches the base's manifest. Another registry is tried with TLS first, as with Kaniko's
- * --insecure-pull. */
+/* Fetches the base image's manifest. If the base is in another registry than the target, TLS is
+ * tried first even with plain_http, as Kaniko does. */
 static const struct json *base_get(struct push *p, struct err *err)
 {
 	const struct append *o = p->order;

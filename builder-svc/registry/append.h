@@ -15,7 +15,8 @@ struct append {
 	struct login base_login;
 	struct image image;
 	struct login login;
-	/* For the target; also lets a base in another registry fall back to HTTP. */
+	/* Push without TLS. A base image in another registry is tried with TLS first, and then
+	 * without. */
 	bool plain_http;
 	const char *path;
 	const char *content;

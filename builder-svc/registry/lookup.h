@@ -8,7 +8,8 @@
 struct arena;
 struct json;
 
-/* Bits, so that a transition can name several. */
+/* The values are bits, so that a transition of the build's state machine can match several
+ * outcomes. */
 enum lookup_outcome {
 	LOOKUP_SKIPPED = 1 << 0, /* the registry was not asked */
 	LOOKUP_PRESENT = 1 << 1,

@@ -68,8 +68,8 @@ const char *session_location(const struct session *s, const struct http_response
 	return arena_dup(s->arena, location);
 }
 
-static bool exchange(struct session *s, struct arena *a, struct http_request q, const char *header,
-	const char *authorization, struct http_response *ret, struct err *err)
+static bool request_send(struct session *s, struct arena *a, struct http_request q,
+	const char *header, const char *authorization, struct http_response *ret, struct err *err)
 {
 	const char *headers[] = { header, NULL, NULL };
 	const char *retry_after;
@@ -153,13 +153,13 @@ static bool request_token(struct session *s, const struct challenge *c, const ch
 	struct str form;
 
 	if (str_empty(s->login.identity_token))
-		return exchange(s, s->arena, (struct http_request){ .url = url }, NULL,
+		return request_send(s, s->arena, (struct http_request){ .url = url }, NULL,
 			basic_authorization(s), ret, err);
 	str_init(&form, s->arena, MAX_BODY);
 	str_addf(&form, "%s&client_id=builder-svc&grant_type=refresh_token&refresh_token=",
 		url + strlen(c->realm) + 1);
 	str_add_url(&form, s->login.identity_token);
-	return exchange(s, s->arena, (struct http_request){ .url = c->realm, .body = form.ptr },
+	return request_send(s, s->arena, (struct http_request){ .url = c->realm, .body = form.ptr },
 		NULL, NULL, ret, err);
 }
 
@@ -215,12 +215,12 @@ static bool answer_challenge(
 bool session_send(struct session *s, struct arena *a, struct http_request q, const char *header,
 	struct http_response *ret, struct err *err)
 {
-	const bool is_own = str_starts(q.url, session_origin(s));
+	const bool is_same_origin = str_starts(q.url, session_origin(s));
 
-	if (!exchange(s, a, q, header, is_own ? s->authorization : NULL, ret, err))
+	if (!request_send(s, a, q, header, is_same_origin ? s->authorization : NULL, ret, err))
 		return false;
-	if (ret->status != 401 || !is_own)
+	if (ret->status != 401 || !is_same_origin)
 		return true;
 	return answer_challenge(s, http_header(ret, "WWW-Authenticate"), &s->authorization, err) &&
-	       exchange(s, a, q, header, s->authorization, ret, err);
+	       request_send(s, a, q, header, s->authorization, ret, err);
 }

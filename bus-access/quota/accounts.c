@@ -1,5 +1,6 @@
-/* Each namespace has an account for its quotas. NATS does not check a reply subject
- * against the sender's permissions, so permissions alone would not separate them. */
+/* Each namespace has its own NATS account for quotas. In a shared account, a gateway could direct a
+ * reply to another namespace's subject, because NATS does not check permissions for reply
+ * subjects. */
 #include "bus-access/quota/quota.h"
 #include "lib/api/access/bus.h"
 #include "lib/base/arena.h"

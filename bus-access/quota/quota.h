@@ -1,7 +1,7 @@
 /* The store of quotas: one stream for all namespaces, which only bus-access reads and writes.
  *
- * A gateway sends JetStream requests for a stream of its own. Its account imports them under
- * subjects that have its namespace, which it cannot choose:
+ * A gateway sends ordinary JetStream requests, as if it had its own stream. NATS inserts the
+ * gateway's namespace into the subject, so a gateway cannot reach the quotas of another namespace:
  *
  *   a gateway sends to          bus-access receives          the stream has
  *   quotas.API                  store.NAMESPACE.quotas.API   quotas.NAMESPACE.API

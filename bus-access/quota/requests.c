@@ -1,5 +1,9 @@
-/* Serves the reads and writes of gateways, one at a time. The stream syncs each write to disk
- * anyway, and this way the operator's streams wait behind at most one write. */
+/* Serves the gateways' requests to read and write quota counters. A tenant is a namespace, and may
+ * use a limited part of the stream.
+ *
+ * Requests are served one at a time. This costs little, because NATS syncs each write to disk, and
+ * it keeps quota writes from piling up in front of the operator's own messages.
+ */
 #include "bus-access/quota/quota.h"
 #include "lib/api/name.h"
 #include "lib/base/arena.h"
@@ -13,11 +17,12 @@
 enum {
 	MIB = 1024 * 1024,
 	MAX_STORE_MIB = 1024 * 1024,
-	/* Sizes are read back from the stream, because three replicas may write it. Each can exceed
-	 * a bound by this much, in this many writes. */
+	/* Up to three replicas of bus-access write to the stream, so each must read it to learn how
+	 * much space the tenants use. A replica reads again after writing this many bytes or
+	 * messages (its credit), which bounds how far a tenant can exceed its limit. */
 	CREDIT_BYTES = 64 * 1024,
 	CREDIT_WRITES = 32,
-	MAX_RECEIVED = 4096, /* requests that are queued before the next one is served */
+	MAX_RECEIVED = 4096, /* the most requests to receive before serving one */
 	RETRY_MS = 1000,
 };
 
@@ -61,8 +66,8 @@ static struct span subject_namespace(const char *subject)
 
 /* ---- the stream ---- */
 
-/* Ensures the stream and resets the sizes after each reconnect, because the server may have lost
- * its disk or been restored. */
+/* After each reconnect, creates the stream if it is missing and forgets the tenants' sizes, because
+ * the server may have lost its disk or been restored from a backup. */
 static bool stream_ensure(struct quota_store *s, struct err *err)
 {
 	const unsigned int session = bus_session(s->bus);
@@ -80,7 +85,7 @@ static bool stream_ensure(struct quota_store *s, struct err *err)
 }
 
 /* Adds one page of new messages to the tenants' sizes. The last page renews the write credit. */
-static bool stream_account(struct quota_store *s, struct err *err)
+static bool tenant_sizes_refresh(struct quota_store *s, struct err *err)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	const struct bus_range range = bus_quota_range(BUS_QUOTA_PREFIX ">", s->sequence);
@@ -176,7 +181,7 @@ static bool store_step(struct quota_store *s, int timeout_ms, struct err *err)
 	if (!stream_ensure(s, err))
 		return false;
 	if (s->credit_bytes == 0)
-		return stream_account(s, err);
+		return tenant_sizes_refresh(s, err);
 	requests_receive(s, s->tenants.queued_bytes > 0 ? 0 : timeout_ms);
 	r = tenants_dequeue(&s->tenants, &t);
 	if (r && !request_serve(s, t, r, &failure))

@@ -1,8 +1,8 @@
-/* The namespaces that share the store of quotas, and the part of it that each may use. No I/O.
+/* Divides the quota store fairly among its tenants, which are namespaces. It does no I/O.
  *
- * Space: a namespace may grow to half of the store, while a quarter of the store is free. That
- * last quarter is divided equally, so no namespace can take another's part of it.
- * Time: namespaces take turns, one request each.
+ * A namespace may use up to half of the store, as long as a quarter of the store remains free. That
+ * last quarter is reserved in equal parts for all namespaces. Requests are served round robin, one
+ * per namespace.
  */
 #ifndef BUS_ACCESS_QUOTA_TENANT_H
 #define BUS_ACCESS_QUOTA_TENANT_H

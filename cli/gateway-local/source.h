@@ -1,7 +1,8 @@
-/* The user's files, compiled to a directory that the launcher serves.
+/* Compiles the user's files into a directory that the gateway's launcher serves.
  *
- * Kubernetes manifests go through the services' own functions. Documents without any manifest go
- * through toolkit build, with the files of GATEWAY_CONF and GATEWAY_POLICY.
+ * Kubernetes manifests are processed by the same code as in the operator. If there are only OpenAPI
+ * documents, `toolkit build` compiles them with the files that GATEWAY_CONF and GATEWAY_POLICY
+ * name.
  */
 #ifndef CLI_GATEWAY_LOCAL_SOURCE_H
 #define CLI_GATEWAY_LOCAL_SOURCE_H

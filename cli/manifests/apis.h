@@ -1,5 +1,5 @@
-/* Resolves and checks the APIs in manifests with api-svc's own code. Diagnostics name a document
- * "FILE#CONFIGMAP". */
+/* Resolves and checks the APIs in manifests with api-svc's own code. In diagnostics, a document
+ * inside a ConfigMap is called "FILE#CONFIGMAP". */
 #ifndef CLI_MANIFESTS_APIS_H
 #define CLI_MANIFESTS_APIS_H
 

@@ -57,6 +57,8 @@ static bool paths_share_folder(const char *x, const char *y)
 	return n == (size_t)(base_name(y) - y) && strncmp(x, y, n) == 0;
 }
 
+/* Returns the file for the ConfigMap `name` by the rules in configmaps.h, or NULL if there is no
+ * unique match. */
 static struct toolkit_document *document_find(
 	const struct generator *g, const struct manifest *api, const char *name, struct wanted w)
 {
@@ -64,11 +66,12 @@ static struct toolkit_document *document_find(
 	struct vec named = { 0 }, beside = { 0 }, all = { 0 };
 
 	vec_foreach (struct toolkit_document *, file, g->files) {
-		const char *own = configmap_name_of(g->a, file->name);
+		const char *derived_name = configmap_name_of(g->a, file->name);
 
 		if (!w.file_fits(g->a, file))
 			continue;
-		if (str_eq(own, name) || str_ends(own, arena_printf(g->a, "-%s", name)))
+		if (str_eq(derived_name, name) ||
+			str_ends(derived_name, arena_printf(g->a, "-%s", name)))
 			vec_add(g->a, &named, file);
 		if (paths_share_folder(api->file, file->name))
 			vec_add(g->a, &beside, file);

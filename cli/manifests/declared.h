@@ -1,5 +1,6 @@
-/* An API's inputs as its objects declare them. People who check or explain an API often lack its
- * Secrets, so these inputs have no credentials and no keys, and are never used to run a gateway. */
+/* Builds the compiler's inputs from an API's objects without reading Secrets, to which users of
+ * `check` and `explain` often have no access. The result has no credentials or keys, and is never
+ * used to run a gateway. */
 #ifndef CLI_MANIFESTS_DECLARED_H
 #define CLI_MANIFESTS_DECLARED_H
 

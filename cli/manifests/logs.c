@@ -48,7 +48,8 @@ static bool candidates_read(struct arena *a, const char *folder, struct vec *ret
 
 	if (!path_files_read(a, folder, &all, err))
 		return false;
-	/* The shell may have just created the file for the output. */
+	/* Skip empty files: with `> overlay.yaml`, the shell has already created the output file in
+	 * this folder. */
 	vec_foreach (struct toolkit_document *, file, &all)
 		if (file->n > 0)
 			vec_add(a, &files, file);

@@ -8,8 +8,9 @@
  * request. */
 enum reach {
 	REACH_GIVEN,
-	REACH_NEARBY, /* also YAML and JSON below the document's folder or the working directory,
-			 unless it is hidden */
+	/* Also YAML and JSON files below the document's folder or the working directory, except
+	 * hidden ones. */
+	REACH_NEARBY,
 };
 
 /* Returns the overlays and documents among the files, merged with the files that they refer to.

@@ -21,7 +21,8 @@ struct span verdict_backend_target(
 
 	if (!*t->path)
 		return v->forward;
-	/* The target gets no slash that neither the client nor the backend's URL has. */
+	/* A request for the bare base path is forwarded as "/". Drop that slash, unless the
+	 * backend's URL ends with one. */
 	rest = span_from(v->forward, v->is_base_path && !str_ends(t->url, "/"));
 	return span_of(arena_printf(a, "%s%.*s", t->path, (int)rest.n, rest.at));
 }

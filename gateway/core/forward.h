@@ -1,4 +1,5 @@
-/* The request target that a backend receives. The gateway and `apictl explain` both use it. */
+/* Builds the path and query that a backend receives. The gateway and `apictl explain` share this
+ * code. */
 #ifndef GATEWAY_CORE_FORWARD_H
 #define GATEWAY_CORE_FORWARD_H
 
@@ -7,7 +8,7 @@
 struct arena;
 struct route;
 
-/* Sets forward, is_base_path and strip_auth of a verdict that has an operation. */
+/* Sets v->forward, v->is_base_path and v->strip_auth. v->operation must already be set. */
 void verdict_set_forward(struct arena *a, const struct contract *c, const struct route *route,
 	struct span query, struct verdict *v);
 

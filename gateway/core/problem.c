@@ -47,7 +47,7 @@ void problem_convert(struct arena *a, struct verdict *v)
 		return;
 	if (!detail)
 		detail = arena_dupn(a, v->body.at, v->body.n);
-	if (row->body) /* the description of its fault code is about another refusal */
+	if (row->body) /* this refusal borrows a fault code whose description does not fit it */
 		detail = row->reason;
 	for (size_t i = 0; i < ARRAY_LEN(backend_problems); i++) {
 		const struct backend_problem *p = &backend_problems[i];

@@ -1,4 +1,5 @@
-/* Refusals as problem details (RFC 9457), for APIs with `errors: problem`. */
+/* Formats the gateway's own error responses (refusals) as problem details (RFC 9457), for APIs with
+ * `errors: problem`. */
 #ifndef GATEWAY_CORE_PROBLEM_H
 #define GATEWAY_CORE_PROBLEM_H
 

@@ -10,7 +10,7 @@ enum {
 	MAX_LINKS_BYTES = 64 * 1024,
 };
 
-/* Cuts off a prefix that ends at a boundary of the URL. */
+/* Removes the prefix from *url and returns true, if "/", "?", "#" or nothing follows the prefix. */
 static bool url_skip(struct span *url, const char *prefix)
 {
 	const struct span rest = span_from(*url, strlen(prefix));
@@ -38,7 +38,7 @@ struct location {
 	bool is_https;
 	bool names_caller; /* its host is the one that `preserveHost` sent to the backend */
 	struct origin origin;
-	struct origin caller; /* zero without `preserveHost` */
+	struct origin caller; /* the client's Host header; zero without `preserveHost` */
 	struct span path;     /* with query and fragment; begins with a slash */
 };
 
@@ -64,7 +64,8 @@ static bool location_has_public_port(const struct location *l)
 	return origin_has_port(&l->origin, 0) || origin_has_port(&l->origin, l->caller.port);
 }
 
-/* Backends mix the parts: nginx takes the host from the request, and adds its own port. */
+/* Returns whether the location points to this backend. Host and port may each be the backend's or
+ * the public one, because backends such as nginx combine the request's host with their own port. */
 static bool location_names_target(const struct location *l, const struct contract_target *t)
 {
 	if (!l->has_origin)
@@ -80,41 +81,41 @@ static const char *location_map(const struct core *core, struct arena *a, const 
 	const bool is_public = !l->has_origin || (l->names_caller && location_has_public_port(l));
 	const char *base = v->api->base_path;
 	struct span rest = l->path;
-	const char *ours;
+	const char *rewritten;
 
 	if (!location_names_target(l, t) || !url_skip(&rest, t->path))
 		return NULL;
-	ours = arena_printf(a, "%s%.*s", *base || span_starts_nocase(rest, "/") ? base : "/",
+	rewritten = arena_printf(a, "%s%.*s", *base || span_starts_nocase(rest, "/") ? base : "/",
 		(int)rest.n, rest.at);
-	/* Browsers would read "//x" and its relatives as another host. */
-	if (ours[1] && strchr("/\\\t", ours[1]))
+	/* Browsers would read "//x" or "/\x" as the URL of another host. */
+	if (rewritten[1] && strchr("/\\\t", rewritten[1]))
 		return NULL;
-	/* A URL that callers can reach may already be meant for them. */
-	if (!path_is_documented(core, a, span_of(ours)) ||
+	/* Rewrite only to a path of the API, and keep a URL that already works for clients. */
+	if (!path_is_documented(core, a, span_of(rewritten)) ||
 		(is_public && path_is_documented(core, a, l->path)))
 		return NULL;
 	/* The backend may be asking the caller to switch to TLS. */
 	if (l->is_https && is_public)
-		return arena_printf(a, "%s%s", origin_text(a, &l->origin).at, ours);
+		return arena_printf(a, "%s%s", origin_text(a, &l->origin).at, rewritten);
 	/* A backend that insists on TLS from the gateway would cause a redirect loop. */
 	if (l->is_https && !t->tls && rest.n == v->forward.n &&
 		memcmp(rest.at, v->forward.at, rest.n) == 0)
 		return NULL;
-	return ours;
+	return rewritten;
 }
 
 struct span core_redirect(
 	const struct core *core, struct arena *a, const struct verdict *v, struct span location)
 {
-	const char *ours = NULL;
+	const char *rewritten = NULL;
 	struct location l;
 
 	if (!location_parse(a, location, v->host, &l))
 		return location;
-	for (size_t i = 0; !ours && i < v->endpoint->n_urls; i++)
-		ours = location_map(
+	for (size_t i = 0; !rewritten && i < v->endpoint->n_urls; i++)
+		rewritten = location_map(
 			core, a, v, &l, &core->contract->targets[v->endpoint->targets[i]]);
-	return ours ? span_of(ours) : location;
+	return rewritten ? span_of(rewritten) : location;
 }
 
 struct span core_redirect_links(
@@ -132,9 +133,9 @@ struct span core_redirect_links(
 			is_quoted = !is_quoted;
 		} else if (!is_quoted && links.at[i] == '<') {
 			const struct span url = span_before(span_from(links, i + 1), '>');
-			const struct span ours = core_redirect(core, a, v, url);
+			const struct span rewritten = core_redirect(core, a, v, url);
 
-			str_addn(&s, ours.at, ours.n);
+			str_addn(&s, rewritten.at, rewritten.n);
 			i += url.n;
 		}
 	}
@@ -144,23 +145,23 @@ struct span core_redirect_links(
 /* Maps a cookie's path to the gateway's. A cookie that covers the backend's whole path covers the
  * whole API. Returns NULL if the cookie is for an unrelated path. */
 static const char *cookie_path_map(
-	struct arena *a, struct span path, const char *inner, const char *base)
+	struct arena *a, struct span path, const char *backend_path, const char *base)
 {
-	struct span below = span_of(inner);
+	struct span below = span_of(backend_path);
 
 	if (!span_starts_nocase(path, "/"))
 		return NULL;
 	if (url_skip(&below, arena_dupn(a, path.at, path.n - (path.at[path.n - 1] == '/'))))
 		return *base ? base : "/";
-	return url_skip(&path, inner) ? arena_printf(a, "%s%.*s", base, (int)path.n, path.at)
-				      : NULL;
+	return url_skip(&path, backend_path) ? arena_printf(a, "%s%.*s", base, (int)path.n, path.at)
+					     : NULL;
 }
 
 struct span core_redirect_cookie(struct arena *a, const struct contract_api *api,
 	const struct contract_target *t, struct span cookie)
 {
 	struct span rest = span_from(cookie, span_before(cookie, ';').n), path = span_of("");
-	const char *ours;
+	const char *rewritten;
 
 	for (struct span attribute; span_next(&rest, ';', &attribute);) {
 		const struct span name = span_before(attribute, '=');
@@ -168,10 +169,11 @@ struct span core_redirect_cookie(struct arena *a, const struct contract_api *api
 		if (span_is_nocase(span_trim(name), "path")) /* the last one counts */
 			path = span_trim(span_from(attribute, name.n + 1));
 	}
-	ours = cookie_path_map(a, path, t->path, api->base_path);
-	if (!ours || span_starts_nocase(cookie, "__Host-")) /* browsers take that only for "/" */
+	rewritten = cookie_path_map(a, path, t->path, api->base_path);
+	if (!rewritten ||
+		span_starts_nocase(cookie, "__Host-")) /* browsers require Path=/ for these */
 		return cookie;
 	rest = span_from(cookie, (size_t)(path.at - cookie.at) + path.n);
-	return span_of(arena_printf(a, "%.*s%s%.*s", (int)(path.at - cookie.at), cookie.at, ours,
-		(int)rest.n, rest.at));
+	return span_of(arena_printf(a, "%.*s%s%.*s", (int)(path.at - cookie.at), cookie.at,
+		rewritten, (int)rest.n, rest.at));
 }

@@ -145,8 +145,8 @@ enum refusal_id {
 	REFUSALS,
 };
 
-/* How close a caller came to an entry of the operation's `security`. If no entry admits it, it gets
- * the refusal with the highest rank. */
+/* How close a client came to satisfying an entry of the operation's `security`. If all entries
+ * fail, the client gets the refusal with the highest rank. */
 enum refusal_rank {
 	RANK_NONE, /* not about credentials */
 	RANK_ABSENT,
@@ -155,7 +155,7 @@ enum refusal_rank {
 	RANK_INVALID,
 	RANK_UNAVAILABLE, /* the credentials cannot be checked now */
 	RANK_FORBIDDEN,
-	RANK_INTROSPECTING, /* these two are waits, which may still admit the caller */
+	RANK_INTROSPECTING, /* this rank and the next mean that a check is still pending */
 	RANK_FETCHING_KEYS,
 	RANK_REVOKED,
 };
@@ -166,7 +166,7 @@ struct refusal_row {
 	const char *reason; /* for the log, traces and grpc-message */
 	enum refusal_rank rank;
 
-	/* Each is optional, and replaces that part of the fault. */
+	/* Optional texts that replace those of the row in `faults`. */
 	const char *message;
 	const char *description;
 	const char *body;

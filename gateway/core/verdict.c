@@ -2,10 +2,10 @@
 
 bool verdict_await(const struct core_request *r, struct wait *w, struct verdict *v)
 {
-	const bool is_essential = w->kind == WAIT_BODY || w->kind == WAIT_INTROSPECTION ||
+	const bool needs_result = w->kind == WAIT_BODY || w->kind == WAIT_INTROSPECTION ||
 				  w->kind == WAIT_AUTHORIZATION;
 
-	if (r->poll ? r->poll(r->arg, w) : !is_essential)
+	if (r->poll ? r->poll(r->arg, w) : !needs_result)
 		return true;
 	v->kind = VERDICT_WAIT;
 	v->wait = *w;

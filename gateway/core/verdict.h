@@ -1,4 +1,5 @@
-/* A request as the core sees it, and what the core decides about it. */
+/* The input and output of the gateway's core: an HTTP request, and the verdict on whether to
+ * forward it, respond to it or wait. */
 #ifndef GATEWAY_CORE_VERDICT_H
 #define GATEWAY_CORE_VERDICT_H
 
@@ -101,8 +102,8 @@ struct verdict {
 	struct span host;    /* the caller's Host to forward; if empty, the backend's own is sent */
 	bool is_base_path;   /* the client sent only the base path, and we added the "/" */
 	bool strip_auth;     /* remove the credentials header */
-	/* Parallel to api->request_headers->from_claims, or NULL. */
-	const char *bearer; /* Authorization for the backend, by `forwardToken`; NULL if none */
+	const char *bearer;  /* the Authorization header for `forwardToken`, or NULL */
+	/* One value for each entry of api->request_headers->from_claims, or NULL. */
 	const struct span *claim_values;
 
 	struct cors cors; /* for every kind of verdict */
@@ -115,27 +116,28 @@ struct verdict {
 	const struct contract_api *api;
 	const struct contract_path *path;
 	const struct contract_operation *operation;
-	struct span issuer;	 /* of a caller without an application */
+	struct span issuer;	 /* the token's issuer, if the caller has no application */
 	struct span subject;	 /* claim sub, or the user's name */
-	struct span application; /* its name or id; else the OAuth client's id */
+	struct span application; /* the application's name or id, or else the OAuth client id */
 	struct span application_id;
 	struct span key_id;   /* see usage_key_id; set even if a genuine token was refused */
 	struct span token;    /* the request's verified JWT, or empty; it must never be shown */
 	struct span consumer; /* the caller's claims as JSON, if it is a declared consumer */
-	struct violations violations;		   /* of the request against the document */
-	bool is_only_reported;			   /* the request passed despite its violations */
+	struct violations violations; /* how the request violates the OpenAPI document */
+	bool is_only_reported;	      /* the request passed despite its violations */
 	const struct authorization *authorization; /* NULL if no service was asked */
 	bool sandbox;
 	struct verdict_limit limit;	 /* the limit that the client will reach first */
 	struct verdict_limit plan_limit; /* the limit of the caller's subscription */
 	const char *plan;		 /* the plan of a caller with a key_id, or NULL */
 	const char *limit_name; /* the limit that refused the call, or that does not exist */
-	const char *limit_key;	/* its `per` value; NULL if there is none or it may be a secret */
+	const char *limit_key;	/* that limit's `per` value; NULL if absent or possibly secret */
 	const struct window_use *charged; /* limits on bytes: for core_charge */
 	size_t n_charged;
 	struct span backend_jwt; /* the JWT that describes the caller to the backend, or empty */
-	bool has_wrong_header;	 /* a login failed, though an API key may have let the caller in */
-	bool token_cached;	 /* signature was not verified again */
+	/* The Authorization header was refused, even if an API key was valid. */
+	bool has_wrong_header;
+	bool token_cached; /* signature was not verified again */
 };
 
 /* Polls for the result of a wait. Returns true if it is available in *w. Otherwise it sets *v to

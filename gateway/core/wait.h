@@ -1,8 +1,9 @@
-/* The operations that a decision may have to wait for, each with its inputs and its result.
+/* The asynchronous operations that the decision about a request may have to wait for, such as
+ * fetching an issuer's keys.
  *
- * A step fills in the question and calls verdict_await, which polls the caller of the core. If the
- * result is not there yet, the verdict is VERDICT_WAIT. The caller then gets the result, keeps it
- * with the request and decides again. So nothing is asked twice for one request.
+ * The core does no I/O. It fills in the inputs of a struct wait and calls verdict_await. If the
+ * result is not available yet, the verdict is VERDICT_WAIT. The nginx module then performs the
+ * operation, stores the result with the request and runs the decision again.
  */
 #ifndef GATEWAY_CORE_WAIT_H
 #define GATEWAY_CORE_WAIT_H
@@ -37,7 +38,9 @@ enum wait_kind {
 	WAIT_AUTHORIZATION,
 	WAIT_BODY, /* the result is core_request.body */
 	WAIT_VALIDATION,
-	WAIT_QUOTA, /* a lease from another replica; on a timeout, this one decides alone */
+	/* A part of a rate limit from another replica; after a timeout, the gateway decides
+	 * alone. */
+	WAIT_QUOTA,
 	WAIT_KINDS,
 };
 
@@ -46,7 +49,7 @@ struct wait {
 	union {
 		struct {
 			const struct contract_issuer *issuer; /* its keys may be outdated */
-			bool has_kid;	 /* otherwise the token is not worth waiting for a fetch */
+			bool has_kid;	 /* only a token with a key id waits for the fetch */
 			bool has_failed; /* the result: whether the last fetch failed */
 		} keys;
 		struct {

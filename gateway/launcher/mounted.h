@@ -10,14 +10,17 @@
 struct settings;
 
 struct mounted {
-	bool has_key;			     /* tls.crt and tls.key can be read */
-	unsigned char version[SHA256_BYTES]; /* changes when a file is added, edited or removed */
+	bool has_key; /* tls.crt and tls.key can be read */
+	/* A hash that changes when a file is added, edited or removed. */
+	unsigned char version[SHA256_BYTES];
 };
 
 struct mounted mounted_read(const struct settings *s);
 
-/* Returns an nginx directive apim_mounted, with path and hash, for each certificate. Call it before
- * the files are read for use. */
+/* Returns one `apim_mounted PATH HASH;` line of nginx.conf for each certificate file, so that the
+ * gateway can report which versions it has loaded. Call it before the certificates are loaded: if a
+ * file changes in between, the report then shows the older version, and never one that is not in
+ * use yet. */
 const char *mounted_directives(struct arena *a, const struct settings *s);
 
 #endif

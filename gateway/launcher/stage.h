@@ -1,6 +1,7 @@
 /* Applies the stage: the API's settings, which are mounted into the pod. At the start and after
  * each change, the launcher compiles the image's documents with the stage, and offers the resulting
- * contracts to the workers. gateway/nginx/README.md lists the stage's files. */
+ * configurations (contracts) to nginx's workers. gateway/nginx/README.md lists the stage's
+ * files. */
 #ifndef GATEWAY_LAUNCHER_STAGE_H
 #define GATEWAY_LAUNCHER_STAGE_H
 
@@ -8,7 +9,8 @@
 
 struct settings;
 
-/* Compiles the accepted stage, and calls run with settings for it. Returns an exit status. */
+/* Compiles the last stage that api-svc has accepted, and calls `run` with launcher settings that
+ * point to the result. Returns an exit status. */
 int stage_compile_and_run(struct settings *s, int (*run)(struct settings *s));
 
 /* Writes the first offer, replacing any that an earlier gateway left in the run folder. Call it

@@ -205,7 +205,8 @@ void compat_request_body_abandon(ngx_http_request_t *r)
 	r->keepalive = 0;
 }
 
-/* nginx keeps a deadline that is set already. */
+/* Setting the deadline to now ends the lingering close, because nginx does not overwrite a deadline
+ * that is already set. */
 void compat_request_lingering_skip(ngx_http_request_t *r)
 {
 	r->lingering_time = ngx_time();
@@ -218,7 +219,7 @@ void compat_request_body_set(ngx_http_request_t *r, ngx_chain_t *body)
 	r->request_body->bufs = body;
 }
 
-/* Without a path in their URL, both directives send this member as it is. */
+/* proxy_pass and grpc_pass send unparsed_uri unchanged if their URL has no path. */
 void compat_request_target_set(ngx_http_request_t *r, struct span target)
 {
 	r->unparsed_uri = span_to_ngx(target);

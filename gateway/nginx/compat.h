@@ -1,7 +1,8 @@
 /* Every use of nginx's internals: replaced handlers, and state that belongs to nginx's own modules.
  *
- * nginx promises none of it, so compat.c compiles only with the versions that it was checked with.
- * hack/layers.awk keeps these members of nginx's structs out of other files. */
+ * These are not a stable API, so compat.c compiles only with the versions that it was checked with.
+ * hack/layers.awk keeps these members of nginx's structs out of other files.
+ */
 #ifndef GATEWAY_NGINX_COMPAT_H
 #define GATEWAY_NGINX_COMPAT_H
 
@@ -115,9 +116,10 @@ void compat_upstream_upload_continue(ngx_http_request_t *r, struct arena *a);
  * filter. */
 void compat_upstream_abandon(ngx_http_request_t *r);
 
-/* `ended` is called when nginx has finalized the upstream. If the header was held back, it may call
- * compat_upstream_header_unsend: nginx then sends its error, instead of closing the connection.
- * A later call replaces `ended`. */
+/* Registers `ended`, which is called when nginx has finalized the upstream, and replaces any
+ * earlier callback. If a filter has held back the response header, `ended` may call
+ * compat_upstream_header_unsend, so that nginx sends an error response instead of closing the
+ * connection. */
 void compat_upstream_on_end(
 	ngx_http_request_t *r, void (*ended)(ngx_http_request_t *r, ngx_int_t rc));
 void compat_upstream_header_unsend(ngx_http_request_t *r);

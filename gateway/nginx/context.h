@@ -1,4 +1,4 @@
-/* What the module keeps for one request, and how a request pauses. */
+/* The nginx module's state for one request, and the functions that pause and resume a request. */
 #ifndef GATEWAY_NGINX_CONTEXT_H
 #define GATEWAY_NGINX_CONTEXT_H
 
@@ -6,15 +6,15 @@
 
 struct ctx {
 	ngx_http_request_t *request;
-	struct apim *apim; /* its revision, from the first step to the log */
+	struct apim *apim; /* the revision of the configuration that serves the whole request */
 	ngx_queue_t of_revision;
 	struct arena *arena;
-	void *features[FEATURES]; /* the private state of each: see ctx_state */
+	void *features[FEATURES]; /* each feature's private state; see ctx_state */
 
 	/* The request, as request.c finds it. */
 	struct span id;		   /* X-Request-ID; empty if nginx refused the request itself */
 	struct span client;	   /* the client's IP address */
-	struct span forwarded_for; /* as it came; only if the contract has a response cache */
+	struct span forwarded_for; /* X-Forwarded-For as received; set only with a response cache */
 	ngx_uint_t http_version;   /* of the client */
 	size_t head_bytes;	   /* the memory that the request line and headers take */
 	bool is_https; /* the caller's scheme, which a trusted proxy may have reported */
@@ -36,7 +36,7 @@ struct ctx {
 	int fault;
 	ngx_uint_t operation_status; /* the status before conversion to MCP or gRPC, or 0 */
 	const char *reason;
-	struct violations response_violations; /* that were only reported */
+	struct violations response_violations; /* violations that were logged, but not refused */
 	const char *ejected; /* the URL of a backend that this request got ejected */
 	bool is_quiet;	     /* a request for health or metrics */
 
@@ -58,8 +58,8 @@ struct ctx *ctx_get(const ngx_http_request_t *r); /* returns NULL if there is no
 struct ctx *ctx_ensure(ngx_http_request_t *r);	  /* returns NULL if out of memory */
 void contexts_stop(struct apim *m);
 
-/* Returns the revision that serves the request. It may be freed after the request, so keep only a
- * pointer to its root. */
+/* Returns the revision that serves the request. The revision may be freed when the request ends, so
+ * longer-lived state must point to its `root` instead. */
 static inline struct apim *apim_of(const ngx_http_request_t *r)
 {
 	const struct ctx *ctx = ngx_http_get_module_ctx(r, ngx_http_apim_module);

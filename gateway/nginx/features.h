@@ -1,4 +1,6 @@
-/* The life cycle of all features. features.c has the table, and apim.h its order. */
+/* Starts, reloads and stops the module's features, such as rate limits and metrics. features.c has
+ * their callbacks, and apim.h their order. A revision is one loaded version of the gateway's
+ * configuration. */
 #ifndef GATEWAY_NGINX_FEATURES_H
 #define GATEWAY_NGINX_FEATURES_H
 
@@ -8,7 +10,8 @@
  * Failures are logged. */
 bool features_configure(ngx_conf_t *cf, struct apim *m);
 
-/* These start and stop the features in each worker. m is the root. */
+/* These start and stop the features in each worker. m is the root, which holds the state that all
+ * revisions share. */
 bool features_start(struct apim *m, ngx_cycle_t *cycle);
 void features_stop(struct apim *m);
 

@@ -4,7 +4,7 @@
 #include <sys/mman.h>
 
 enum {
-	UNLIMITED_WORKER_MIB = 128, /* in place of a memory limit */
+	UNLIMITED_WORKER_MIB = 128, /* assumed if the pod has no memory limit */
 	BASE_MIB = 16,
 	MIN_BUDGET_MIB = 4,
 	LIMIT_MIB_PER_VALIDATION = 128,
@@ -111,8 +111,8 @@ size_t pod_memory_retired_max(void)
 	return budget / 2 / n_workers;
 }
 
-/* These revisions exist already, so they may overdraw the budget. The amount is capped, so that one
- * huge revision cannot block all bodies. */
+/* Retired revisions already occupy their memory, so they are counted even beyond the budget. The
+ * amount is capped, so that one huge revision cannot block all bodies. */
 void pod_memory_retired_set(size_t n)
 {
 	n = ngx_min(n, pod_memory_retired_max());

@@ -1,8 +1,10 @@
-/* One memory budget for all workers, taken from the pod's limit.
+/* A memory budget that all workers share, derived from the pod's memory limit.
  *
- * nginx itself gets 16 MiB. Half of the rest is the budget, for held bodies, large heads and
- * replaced revisions. The other half is for large validations, connections, and compiling an edit.
- * The count is in shared memory, and outlives reloads. */
+ * After 16 MiB for nginx itself, half of the limit is the budget. It covers buffered bodies, large
+ * request headers, and retired revisions: old configurations that still serve requests. The other
+ * half is left for large validations, connections and the compiler. The usage is counted in shared
+ * memory, and survives reloads.
+ */
 #ifndef GATEWAY_NGINX_POD_MEMORY_H
 #define GATEWAY_NGINX_POD_MEMORY_H
 
@@ -19,9 +21,9 @@ size_t pod_memory_used(void);
 bool pod_memory_take(size_t n, size_t spare);
 void pod_memory_return(size_t n); /* call it after freeing the bytes */
 
-/* Returns how many bytes this worker's replaced revisions may use. */
+/* Returns how many bytes this worker's retired revisions may use. */
 size_t pod_memory_retired_max(void);
-/* Records how many bytes they use now. */
+/* Records how many bytes this worker's retired revisions use now. */
 void pod_memory_retired_set(size_t n);
 
 /* Estimates the memory that the validation of a body takes, besides the body itself. */

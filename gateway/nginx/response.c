@@ -77,6 +77,7 @@ static bool number_add(ngx_http_request_t *r, struct ctx *ctx, const char *name,
 		r, name, span_of(arena_printf(ctx->arena, "%lld", (long long)n)));
 }
 
+/* Adds Retry-After to temporary refusals, and the RateLimit headers if they are enabled. */
 static ngx_int_t limit_add(ngx_http_request_t *r, struct ctx *ctx)
 {
 	const struct verdict_limit *l = &ctx->verdict.limit;
@@ -305,13 +306,13 @@ static const struct {
 
 static ngx_int_t steps_run(ngx_http_request_t *r, struct ctx *ctx)
 {
-	const bool is_backends = ctx->verdict.kind == VERDICT_FORWARD && r->upstream &&
-				 r->err_status == 0 && r->headers_out.status >= NGX_HTTP_OK;
+	const bool is_from_backend = ctx->verdict.kind == VERDICT_FORWARD && r->upstream &&
+				     r->err_status == 0 && r->headers_out.status >= NGX_HTTP_OK;
 
 	while (ctx->response_step < ARRAY_LEN(steps)) {
 		const size_t i = ctx->response_step++;
 		const ngx_int_t rc =
-			is_backends || steps[i].scope == ALL ? steps[i].run(r, ctx) : NGX_OK;
+			is_from_backend || steps[i].scope == ALL ? steps[i].run(r, ctx) : NGX_OK;
 
 		if (rc != NGX_OK)
 			return rc == NGX_DONE ? NGX_OK : rc;

@@ -94,7 +94,8 @@ ngx_int_t response_send(
 {
 	ngx_int_t rc;
 
-	/* A client that waits for "100 Continue" may or may not send its body after this. */
+	/* A client that waits for "100 Continue" may still send its body after an early response.
+	 * That body could be mistaken for the next request, so close the connection. */
 	if (compat_continue_suppress(r))
 		r->keepalive = 0;
 	rc = ngx_http_discard_request_body(r);

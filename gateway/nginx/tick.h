@@ -1,5 +1,5 @@
-/* Periodic timers share their phase, so that an idle worker wakes once for all of them. A wake-up
- * costs more than the work of any such timer. */
+/* Aligns periodic timers to fire at the same moments, so that an idle worker wakes once for all of
+ * them. Waking up costs more than the timers' work. */
 #ifndef GATEWAY_NGINX_TICK_H
 #define GATEWAY_NGINX_TICK_H
 

@@ -1,4 +1,5 @@
-/* The module's side of gateway/core/wait.h. wait.c has a row for each kind. */
+/* Performs the asynchronous operations that the core asks for, such as reading a body or fetching
+ * keys. gateway/core/wait.h defines them. */
 #ifndef GATEWAY_NGINX_WAIT_H
 #define GATEWAY_NGINX_WAIT_H
 

@@ -12,6 +12,7 @@ static bool duplicate_refuse(
 		(x < y ? x : y) - f->value->items, (x < y ? y : x) - f->value->items);
 }
 
+/* Checks uniqueItems by sorting the items by hash, and comparing only those with equal hashes. */
 static bool unique_check_sorted(struct evaluation *e, const struct frame *f)
 {
 	const struct value *v = f->value;

@@ -305,7 +305,7 @@ static void names_search(struct name_search *k, const struct schema *s, int dept
 		names_search(k, r->ref, depth + 1);
 	for (size_t i = 0; i < r->all.n; i++)
 		names_search(k, r->all.at[i], depth + 1);
-	/* The alternatives of a discriminator may extend the schema that has it. */
+	/* A discriminator's alternatives may refer back to this schema, so limit the recursion. */
 	if (r->discriminator && depth > SCHEMA_MAX_CHAIN / 2)
 		return;
 	depth += r->discriminator ? SCHEMA_MAX_CHAIN / 2 : 0;

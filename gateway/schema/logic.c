@@ -56,8 +56,8 @@ static bool in_place_check(struct evaluation *e, const struct frame *f, const st
 
 /* ---- why no alternative matches ---- */
 
-/* Returns whether the value has a member that the schema fixes to another constant, such as its
- * kind. */
+/* Returns whether a member of the value contradicts a constant in the schema, as {"kind": "dog"}
+ * does if the schema requires "cat". */
 static bool tag_differs(struct evaluation *e, const struct schema *s, const struct value *v)
 {
 	for (size_t i = 0; v->type == VALUE_OBJECT && i < v->n && e->steps >= 0; i++) {
@@ -274,6 +274,8 @@ static bool condition_holds(struct evaluation *e, const struct frame *f, const s
 	return holds;
 }
 
+/* Checks `not`. Two common forms get a specific message: a negated enum, and a negated `required`
+ * with one name. */
 static bool not_check(struct evaluation *e, const struct frame *f)
 {
 	const struct schema *s = f->schema->logic->negated;

@@ -94,6 +94,8 @@ static char *utf8_write(char *out, int32_t c)
 	return out;
 }
 
+/* Decodes one escape sequence to UTF-8 at *out. A UTF-16 surrogate pair becomes one character, and
+ * a lone surrogate becomes U+FFFD. */
 static char *escape_read(struct parser *p, char *at, char **out)
 {
 	static const char letters[] = "\"\\/bfnrt";

@@ -161,14 +161,16 @@ void pattern_memory_fini(struct pattern_memory *m)
 	pcre2_jit_stack_free(m->stack);
 }
 
+/* Runs a search and subtracts its work from *steps. Each callout is also charged for the bytes that
+ * PCRE2 may have scanned without advancing. */
 static bool program_matches(
 	const struct program *p, struct span text, struct pattern_memory *m, int64_t *steps)
 {
-	const size_t unseen = p->cost.has_back_reference || p->cost.longest_run > text.n
-				      ? text.n
-				      : p->cost.longest_run;
+	const size_t max_rescanned = p->cost.has_back_reference || p->cost.longest_run > text.n
+					     ? text.n
+					     : p->cost.longest_run;
 	struct search s = { .steps = *steps - 2 - (int64_t)(text.n / BYTES_PER_STEP),
-		.steps_per_callout = 1 + (int64_t)(unseen / 32) };
+		.steps_per_callout = 1 + (int64_t)(max_rescanned / 32) };
 	int rc;
 
 	if (!m->data)

@@ -1,8 +1,8 @@
 /* The values that schemas validate: read from JSON text, or built from parameters and form fields.
  *
  * A value points to its text and its parts, and owns neither. Strings are UTF-8 and may contain
- * NUL. Numbers keep their text, so no digit is lost. Nothing here is shared between calls, so
- * threads may use it; lib/json has global state, rounds numbers and is several times slower.
+ * NUL. Numbers keep their text, so no digit is lost. These functions are thread-safe. lib/json is
+ * not used, because it has global state, rounds numbers and is several times slower.
  */
 #ifndef GATEWAY_SCHEMA_VALUE_H
 #define GATEWAY_SCHEMA_VALUE_H

@@ -1,7 +1,8 @@
-/* The memory with the table of counters, which the workers share with gateway-quotas.
+/* The shared memory that holds the rate limit counters.
  *
- * That process cannot reach a zone of nginx or its lock. So the launcher creates a memfd, which
- * both inherit. A gateway that stores no quotas has this memory in its zone.
+ * The process gateway-quotas stores the counters on the bus, but cannot access nginx's shared
+ * memory zones. The launcher therefore creates a memfd, which both nginx and gateway-quotas
+ * inherit. A gateway that stores no quotas uses an ordinary nginx zone.
  */
 #ifndef GATEWAY_SHARED_MEMORY_H
 #define GATEWAY_SHARED_MEMORY_H

@@ -1,5 +1,4 @@
-/* Decodes the spec of an APIPolicy. The compiler checks and applies its settings (compiler/policy).
- */
+/* Decodes the spec of an APIPolicy. Its settings are checked and applied in compiler/policy. */
 #ifndef LIB_API_APIPOLICY_H
 #define LIB_API_APIPOLICY_H
 

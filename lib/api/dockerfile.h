@@ -1,8 +1,9 @@
-/* A build recipe as a Dockerfile, for Kaniko and for the input hash. No program parses this text.
+/* Generates the Dockerfile of a gateway's image. Kaniko runs it, and its text is part of the input
+ * hash, which identifies the image.
  *
- * It has two stages. The toolkit bundles the mounted documents, checks their hash, and tests a
- * gateway with them. The runtime image gets the bundle and the labels.
- * Any change of the text changes every input hash, and so rebuilds every image (ADR 6).
+ * The Dockerfile has two stages. The toolkit bundles the mounted documents, checks their hash, and
+ * tests a gateway with them. The runtime image gets the bundle and the labels. Any change of the
+ * text changes every input hash, and so rebuilds every image (ADR 6).
  */
 #ifndef LIB_API_DOCKERFILE_H
 #define LIB_API_DOCKERFILE_H

@@ -6,7 +6,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
-static const char *entry(struct arena *a, const struct json *config_map, const char *key)
+static const char *entry_read(struct arena *a, const struct json *config_map, const char *key)
 {
 	const char *text = json_str(json_path(config_map, "data", key, NULL));
 
@@ -17,12 +17,12 @@ bool portal_trust_read(
 	struct arena *a, const struct json *config_map, struct portal_trust *ret, struct err *err)
 {
 	const struct portal_trust t = {
-		.issuer = entry(a, config_map, "issuer"),
-		.audience = entry(a, config_map, "audience"),
-		.jwks_url = entry(a, config_map, "jwksURL"),
-		.live_url = entry(a, config_map, "liveURL"),
-		.jwks = entry(a, config_map, "jwks"),
-		.ca = entry(a, config_map, "ca.crt"),
+		.issuer = entry_read(a, config_map, "issuer"),
+		.audience = entry_read(a, config_map, "audience"),
+		.jwks_url = entry_read(a, config_map, "jwksURL"),
+		.live_url = entry_read(a, config_map, "liveURL"),
+		.jwks = entry_read(a, config_map, "jwks"),
+		.ca = entry_read(a, config_map, "ca.crt"),
 	};
 
 	if (!t.issuer)

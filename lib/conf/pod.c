@@ -12,7 +12,8 @@
 #include "lib/yaml/yaml.h"
 
 enum {
-	MAX_TEXT = 32 * 1024, /* a pod's annotations have 256 KiB, which they share with a stage */
+	/* A pod's annotations are limited to 256 KiB, and may also hold the API's settings. */
+	MAX_TEXT = 32 * 1024,
 };
 
 struct conf_pod {
@@ -151,6 +152,8 @@ static bool list_has(const struct json *list, const struct json *entry)
 	return false;
 }
 
+/* Merges `value` into the parent's member of the same name. Existing values win, and lists and
+ * objects gain the entries that they lack. */
 static void member_merge(struct arena *a, struct json *parent, const struct json *value)
 {
 	const struct json *own = json_get(parent, json_key(value));

@@ -33,6 +33,7 @@ static size_t message_read(char *to, size_t size, size_t n, void *arg)
 	return bytes;
 }
 
+/* A libcurl callback that collects the server's 4xx and 5xx replies as printable text. */
 static size_t reply_read(char *line, size_t size UNUSED, size_t n, void *arg)
 {
 	struct smtp *s = arg;

@@ -64,7 +64,8 @@ static size_t tokens_after(const char *subject, const char *prefix)
 	return n;
 }
 
-/* The number of tokens decides, because a namespace may be named "failed". */
+/* Counts the tokens after the prefix, because the prefix alone is ambiguous: in
+ * "build.result.failed.…", "failed" could also be a namespace. */
 enum msg_type subject_msg_type(const char *subject)
 {
 	for (const struct subject_info *s = subjects; s < subjects + SUBJECT_COUNT; s++)

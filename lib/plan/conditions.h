@@ -1,6 +1,5 @@
-/* What each condition of a kind means for the object as a whole (ADR 57). The services write a
- * status by these tables, and apictl and the watcher read it by them.
- */
+/* Tables that define how each status condition affects an object's Ready, Reconciling and Stalled
+ * (ADR 57). The services use them to write a status, and apictl and the watcher to interpret it. */
 #ifndef LIB_PLAN_CONDITIONS_H
 #define LIB_PLAN_CONDITIONS_H
 

@@ -77,9 +77,9 @@ const struct world_list *deployment_all_pods(const struct world *w)
 
 /* ---- pods of the previous rollout ---- */
 
-/* Returns whether old pods may still be terminating. A Deployment's status does not count
- * terminating pods. The root's status shows whether an earlier reconcile saw them stop. A new
- * Deployment may follow one that was just deleted. */
+/* Returns whether old pods may still be terminating, which a Deployment's status does not show.
+ * This is assumed until the owner's status records that an earlier reconcile saw them stop. It also
+ * applies to a new Deployment, which may replace one that was just deleted. */
 static bool deployment_may_drain(const struct world *w)
 {
 	const struct json *d = live_deployment(w);
@@ -226,8 +226,8 @@ static struct check live_rollout_check(const struct world *w, const struct rollo
 	return check_progressing(a, COND_PROGRAMMED, REASON_PROGRESSING, "%s", m->starting);
 }
 
-/* This check polls, because the watcher does not see pods. Nor does it get an event if a change of
- * the spec has no effect, as when 100m is written as 0.1. */
+/* This check polls, because the watcher reports neither changes of pods nor a write that leaves the
+ * spec unchanged, such as replacing a CPU value of 100m with 0.1. */
 struct check deployment_check(
 	const struct world *w, bool is_changing, const struct rollout_messages *m)
 {

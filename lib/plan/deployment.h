@@ -24,7 +24,7 @@ const struct world_list *deployment_all_pods(const struct world *w);
 
 struct failure deployment_failure(const struct world *w);
 
-/* The messages of Programmed that name the kind of workload. */
+/* The messages for the condition Programmed, which differ between gateways and backends. */
 struct rollout_messages {
 	const char *changing; /* the plan changes the Deployment's spec */
 	const char *starting;

@@ -8,7 +8,8 @@
 #include "lib/plan/world.h"
 
 enum {
-	/* kube-proxy updates its rules once a second, and a timestamp is rounded down. */
+	/* How long a deleted pod may still get new connections: one second until kube-proxy updates
+	 * its rules, and one because timestamps are rounded down. */
 	UNROUTED_S = 2,
 	POLL_S = 1,
 };

@@ -5,7 +5,8 @@
 #include "lib/api/security.h"
 #include "lib/base/str.h"
 
-/* An input that is not listed here costs a request for each new API: tests/golden/requests. */
+/* The shared inputs that have a fixed name. An input that is missing here is not cached, and costs
+ * each new API a request to the API server. tests/golden/requests records these requests. */
 static const struct {
 	enum kind kind;
 	const char *name;

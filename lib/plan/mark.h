@@ -1,7 +1,9 @@
-/* Defines the inputs that many objects share. msg.system_mark is the resourceVersion of the last
- * change to any of them. From it, a service knows that its cached copy of such an input is current,
- * or that the input still does not exist. The watcher and the services must use the same
- * definition. */
+/* Defines the shared inputs: objects that many reconciles read, and that services therefore cache.
+ *
+ * Each message from the watcher carries a mark, msg.system_mark: the resourceVersion of the last
+ * change to any shared input. The mark tells a service whether its cache is still current. The
+ * watcher and the services must agree on which objects it covers.
+ */
 #ifndef LIB_PLAN_MARK_H
 #define LIB_PLAN_MARK_H
 

@@ -4,12 +4,13 @@
 
 struct plan;
 
-/* Sets Ready, Reconciling, Stalled, status.problem, the Events of the conditions and the requeue,
- * by the table of the root's kind (lib/plan/conditions.h). Call it once, after the last check.
+/* Sets Ready, Reconciling, Stalled, status.problem, the conditions' Events and the requeue, using
+ * the tables of lib/plan/conditions.h. Call it once, after the last check.
  *
- * Ready is True if each required check is ok. If one is not, the required checks decide the rest;
- * otherwise the degrading ones do. The object is Stalled if the deciding check has failed for
- * longer than its patience, and else Reconciling. It is never both. */
+ * Ready is True if all required checks are ok. A check that is not ok makes the object Reconciling,
+ * or instead Stalled once it has failed for longer than its grace period. Degrading checks, which
+ * do not affect Ready, are considered only if all required checks are ok.
+ */
 void plan_readiness(struct plan *p);
 
 /* Sets status.problem; `reason` and `text` are NULL if there is no problem. An API also gets

@@ -75,7 +75,7 @@ static bool event_is_repeated(
 		return false;
 	if (!m->if_missing)
 		return json_equal(data, m->data);
-	/* The object may have a later generation by now. */
+	/* Ignore the member "object", because a duplicate may name a later generation there. */
 	json_foreach (member, data)
 		if (!str_eq(json_key(member), "object") &&
 			!json_equal(member, json_get(m->data, json_key(member))))

@@ -1,6 +1,6 @@
 /* Handles missing RBAC permissions. A service has permissions in a namespace only through a
  * RoleBinding there (docs/rights.md), which the watcher creates before it publishes a message. If
- * the watcher is not allowed to, it lists the RoleBinding in msg.moved. */
+ * the watcher may not create the RoleBinding, it lists it in the message's field `moved`. */
 #ifndef LIB_SVC_DENIED_H
 #define LIB_SVC_DENIED_H
 

@@ -22,8 +22,8 @@ enum {
 	POLL_MS = 20,
 	FETCH_RETRY_MS = 500,
 	STUCK_MS = 250, /* a lane is stuck if it has started no reconcile for this long */
-	/* Slow objects are forgotten in the end, because another replica may handle their
-	 * deletion. */
+	/* How long an object is remembered as slow. The entry must expire, because this replica may
+	 * never see the object's deletion. */
 	FORGET_SLOW_MS = 10 * 60 * 1000,
 };
 

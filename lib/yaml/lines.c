@@ -53,6 +53,7 @@ void yaml_lines_finish(struct yaml_lines *lines)
 		qsort(lines->at, lines->n, sizeof(*lines->at), places_compare);
 }
 
+/* Returns a value's position, following YAML aliases to the original, or NULL if it is unknown. */
 static const struct place *place_find(const struct yaml_lines *lines, const struct json *v)
 {
 	struct place key = { .value = v };

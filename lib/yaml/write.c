@@ -39,7 +39,7 @@ static void emit(struct writer *w, yaml_event_t *e, int made)
 
 /* Returns whether some version of YAML would read the unquoted text as a number, a date, a boolean
  * or another special value. */
-static bool is_ambiguous(const char *text)
+static bool text_needs_quotes(const char *text)
 {
 	static const char *const words[] = { "", "~", "null", "true", "false", "yes", "no", "on",
 		"off", "y", "n", "<<", "=" };
@@ -67,8 +67,8 @@ static void string_emit(struct writer *w, const char *text)
 		scalar_emit(w, text, YAML_LITERAL_SCALAR_STYLE);
 	else
 		scalar_emit(w, text,
-			is_ambiguous(text) ? YAML_DOUBLE_QUOTED_SCALAR_STYLE
-					   : YAML_PLAIN_SCALAR_STYLE);
+			text_needs_quotes(text) ? YAML_DOUBLE_QUOTED_SCALAR_STYLE
+						: YAML_PLAIN_SCALAR_STYLE);
 }
 
 static void value_emit(struct writer *w, const struct json *v, int depth)

@@ -8,8 +8,8 @@
 	"name version namespace from-file backend base-path replicas mode env image hostname "     \
 	"published-version security override strict " CHANGE_FLAGS
 
-/* All commands, in the order in which --help lists them. If several rows have the same verb, `VERB
- * --help` shows the first. */
+/* All commands, in the order in which the help lists them. If several rows have the same verb, the
+ * help for that verb shows the first. */
 const struct command commands[] = {
 	{
 		.verb = "add",

@@ -42,7 +42,7 @@ static bool add_action(const struct listing *l, struct str *out, const char *act
 		l->columns[0].key);
 }
 
-static const char *trimmed(struct arena *a, const char *text, size_t n)
+static const char *text_trim(struct arena *a, const char *text, size_t n)
 {
 	while (n > 0 && *text == ' ') {
 		text++;
@@ -64,7 +64,8 @@ static bool template_expand(const struct listing *l, const char *format, const s
 
 		if (end) {
 			if (!add_action(l, &out,
-				    trimmed(l->cli->arena, format + 2, (size_t)(end - format) - 2),
+				    text_trim(
+					    l->cli->arena, format + 2, (size_t)(end - format) - 2),
 				    row, err))
 				return false;
 			format = end + 2;

@@ -76,6 +76,8 @@ static bool callers_add(struct cli *cli, const struct args *args, const struct v
 	return ok;
 }
 
+/* Compares the local documents with those that the API serves. If its last edit is not served, the
+ * documents saved for the running image are used. */
 static bool changes_find(struct cli *cli, const struct args *args, struct toolkit_diagnostics *ret,
 	struct vec *ret_broken, struct err *err)
 {

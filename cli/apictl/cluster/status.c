@@ -168,7 +168,7 @@ static void add_conditions(struct cli *cli, struct table *t, const struct json *
 }
 
 /* Whether the operator has seen the last change. */
-static bool is_current(const struct json *api)
+static bool status_is_up_to_date(const struct json *api)
 {
 	return json_len(json_path(api, "status", "conditions", NULL)) > 0 &&
 	       json_get_int(json_get(api, "status"), "observedGeneration", 0) >=
@@ -208,7 +208,7 @@ bool status_run(struct cli *cli, const struct args *args, struct err *err)
 
 	if (!api_name_check(args->name, err) || !publish_get_api(cli, args->name, &api, err))
 		return false;
-	if (!is_current(api))
+	if (!status_is_up_to_date(api))
 		return refuse_unseen(arena_printf(cli->arena, "api \"%s\"", args->name), err);
 	/* A user who may read only APIs still gets their status. */
 	if (freshness_check(cli, api, &freshness, &read_error) &&

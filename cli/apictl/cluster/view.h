@@ -10,8 +10,8 @@
 struct view {
 	struct cli *cli;
 	const struct json *api;
-	bool is_served; /* the pods serve these objects */
-	/* By name: substitutes for ConfigMaps in the API's namespace. */
+	bool is_served; /* the gateway's pods already serve this configuration */
+	/* ConfigMaps, keyed by name, to use instead of those in the API's namespace. */
 	const struct json *config_maps;
 	struct vec policies;
 	struct json *notes;

@@ -144,7 +144,8 @@ static bool rollout_poll(struct cli *cli, const char *name, enum wait_goal goal,
 		outcome_set(ret, "timeout", status_awaited(api));
 	else
 		outcome_set(ret, "ready", api_condition(api, COND_READY));
-	/* No input can end the wait during a build or a rollout. */
+	/* Skip reading the API's inputs during a build or rollout, since they cannot end the wait
+	 * yet. */
 	if (!is_last && str_eq(ret->state, "timeout") &&
 		condition_if(api, COND_READY, "status", "Unknown"))
 		return true;

@@ -55,7 +55,9 @@ static bool existing_api_find(
 	return *ret || err->code == ERR_NOT_FOUND;
 }
 
-static bool upload(struct portal *portal, const struct args *args, struct portal_request *q,
+/* Uploads the archive. If the API to be replaced does not exist (404), uploads it again as a new
+ * API. */
+static bool archive_upload(struct portal *portal, const struct args *args, struct portal_request *q,
 	bool replaces, struct err *err)
 {
 	struct portal_response r;
@@ -68,7 +70,7 @@ static bool upload(struct portal *portal, const struct args *args, struct portal
 	q->path = url.ptr;
 	q->accepted = replaces ? 404 : 0;
 	return portal_send(portal, q, &r, err) &&
-	       (!replaces || r.status != 404 || upload(portal, args, q, false, err));
+	       (!replaces || r.status != 404 || archive_upload(portal, args, q, false, err));
 }
 
 static void warn_if_idle(struct portal *portal, const struct project *p, const char *path)
@@ -108,7 +110,7 @@ static bool import(struct portal *portal, const struct args *args, struct err *e
 		return false;
 	q.file_name = arena_printf(a, "%s.zip", name);
 	q.file = archive_write(a, name, &p.files, &q.file_n);
-	if (!upload(portal, args, &q, exists, err))
+	if (!archive_upload(portal, args, &q, exists, err))
 		return false;
 	(void)fprintf(portal->cli->out, "Successfully imported API\n");
 	warn_if_idle(portal, &p, path);

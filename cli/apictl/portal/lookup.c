@@ -104,7 +104,7 @@ const char *api_address(struct portal *p, const struct json *api)
 	struct err ignored = { .code = ERR_NONE };
 	struct portal_response r;
 
-	/* Other portals show only published APIs there. */
+	/* This request may fail, because WSO2's portal lists only published APIs in its store. */
 	if (!portal_send(p, &q, &r, &ignored) || !json_is_array(json_get(r.json, "endpointURLs")))
 		return NULL;
 	json_foreach (place, json_get(r.json, "endpointURLs"))

@@ -231,6 +231,8 @@ static struct json *ordered_id(struct arena *a, const struct json *id)
 		json_get_str(id, "version"));
 }
 
+/* Builds api.yaml from these sources, of which later ones win: built-in defaults, the user's
+ * default_api.yaml, the OpenAPI document, and the file of --definition. */
 static bool make_api(struct cli *cli, const struct args *args, const struct json *document,
 	struct json **ret, struct err *err)
 {
@@ -245,10 +247,10 @@ static bool make_api(struct cli *cli, const struct args *args, const struct json
 		"{'id':{'providerName':'admin','apiName':'','version':''},'description':'','type':'HTTP',"
 		"'context':'','contextTemplate':'','availableTiers':[{'name':'Unlimited'}],"
 		"'status':'CREATED','visibility':'public','transports':'http,https'}");
-	const char *own;
+	const char *defaults_path;
 
-	if (!config_path(a, "default_api.yaml", &own, err) ||
-		(path_exists(own) && !merge_file(a, api, own, err)))
+	if (!config_path(a, "default_api.yaml", &defaults_path, err) ||
+		(path_exists(defaults_path) && !merge_file(a, api, defaults_path, err)))
 		return false;
 	json_set_str(a, json_sub(a, api, "id"), "apiName", json_get_str(info, "title"));
 	json_set_str(a, json_sub(a, api, "id"), "version", version);

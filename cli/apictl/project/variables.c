@@ -35,7 +35,7 @@ static size_t reference_parse(
 	return start + n + braces;
 }
 
-static bool replace(
+static bool text_expand(
 	struct arena *a, const char *text, bool allows_bare, const char **ret, struct err *err)
 {
 	struct str out;
@@ -65,7 +65,7 @@ static bool replace(
 
 bool variables_replace(struct arena *a, const char *text, const char **ret, struct err *err)
 {
-	return replace(a, text, false, ret, err);
+	return text_expand(a, text, false, ret, err);
 }
 
 bool variables_replace_all(
@@ -75,7 +75,7 @@ bool variables_replace_all(
 	struct json *child;
 
 	if (json_is_str(v)) {
-		if (!replace(a, json_str(v), true, &text, err))
+		if (!text_expand(a, json_str(v), true, &text, err))
 			return false;
 		*ret = json_string(a, text);
 		return true;

@@ -1,5 +1,5 @@
-/* An outside service that allows or denies each call, in the form of OPA's data API. Pure; the
- * module sends the request.
+/* External authorization: a service with OPA's data API allows or denies each request. This file
+ * builds and parses the messages, and the nginx module sends them.
  *
  *   request    {"input": {"method", "path", "operation", "client", "claims", "headers"}}
  *   response   {"result": true}, or {"result": {"allow": true, "headers": {"X-Role": "admin"}}}
@@ -53,7 +53,7 @@ enum authorization_outcome {
 struct authorization {
 	enum authorization_outcome outcome;
 	const char *failure; /* for a log */
-	/* They replace the request's headers of these names. An empty value only removes. */
+	/* Headers to set in the request to the backend. An empty value removes the header. */
 	struct answer_header *headers;
 	size_t n_headers;
 	uint64_t ms; /* the duration of the call */

@@ -2,8 +2,8 @@
  * them.
  *
  * A claim matches if it is one of the values, or a list with such an element. Integers and booleans
- * are compared as text. The values of the claims that rules name are taken from a token once and
- * are cached with it, so a request parses no JSON, and its cost does not grow with a rule's values.
+ * are compared as text. The claims that rules need are extracted once and cached with the token, so
+ * later requests parse no JSON.
  */
 #ifndef GATEWAY_CORE_AUTH_CLAIM_RULE_H
 #define GATEWAY_CORE_AUTH_CLAIM_RULE_H
@@ -31,7 +31,8 @@ extern const struct form claim_rule_form;
 enum claim_match {
 	CLAIM_DIFFERS, /* includes a claim that is absent or null */
 	CLAIM_MATCHES,
-	CLAIM_UNREADABLE, /* an object, a fraction, a list with one of them, or not selected */
+	/* An object, a fraction, a list that contains either, or a claim that was not extracted. */
+	CLAIM_UNREADABLE,
 };
 
 /* Appends a claim of t->payload to `values`, from which the caller makes t->values. */

@@ -38,8 +38,8 @@ static bool scopes_read(struct loader *l, const struct json *v, struct consumer 
 
 static bool claims_read(struct loader *l, const struct json *v, struct consumer *ret)
 {
-	const struct json *written = json_get(v, "claims");
-	struct json *claims = written ? json_dup(l->tmp, written) : json_object(l->tmp);
+	const struct json *declared = json_get(v, "claims");
+	struct json *claims = declared ? json_dup(l->tmp, declared) : json_object(l->tmp);
 
 	if (!json_is_object(claims))
 		return field_bad(l, "claims", "an object");

@@ -1,7 +1,9 @@
-/* The callers that a Security of type apiKey declares, by the SHA-256 of their keys:
- * "consumers": [{"name": …, "keySha256": [hex], "scopes": […], "claims": {…}}].
+/* Consumers are the clients that a Security of type apiKey declares. They are looked up by the
+ * SHA-256 hash of their API keys:
  *
- * A key is random, so a fast hash without a salt protects it, and finds its consumer in one step.
+ *   "consumers": [{"name": …, "keySha256": [hex], "scopes": […], "claims": {…}}]
+ *
+ * Keys are random and cannot be guessed, so a fast hash without a salt is safe.
  */
 #ifndef GATEWAY_CORE_AUTH_CONSUMERS_H
 #define GATEWAY_CORE_AUTH_CONSUMERS_H

@@ -7,7 +7,8 @@
 #include "lib/base/str.h"
 
 enum {
-	MAX_VALUES_BYTES = 256 * 1024, /* a token with more has no readable claims */
+	/* Above this size, all claims of a token count as unreadable. */
+	MAX_VALUES_BYTES = 256 * 1024,
 };
 
 static size_t sets_count(const struct core *core)
@@ -15,6 +16,7 @@ static size_t sets_count(const struct core *core)
 	return core->credentials ? core->contract->n_schemes + core->contract->n_issuers : 0;
 }
 
+/* Returns whether the issuer's deny list is invalid, or is required but not loaded. */
 static bool issuer_lacks_list(const struct core *core, size_t issuer)
 {
 	const struct credential_set *set =

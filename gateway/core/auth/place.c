@@ -5,7 +5,7 @@
 #include "lib/base/str.h"
 
 /* Percent-decodes as backends do: "+" is a space, and an invalid "%" is kept. */
-static struct span decoded(struct arena *a, struct span s)
+static struct span percent_decode(struct arena *a, struct span s)
 {
 	char *out = arena_alloc(a, s.n + 1);
 	size_t n = 0;
@@ -26,14 +26,14 @@ static struct span decoded(struct arena *a, struct span s)
 
 static bool parameter_is_named(struct arena *a, struct span parameter, const char *name)
 {
-	return span_is(decoded(a, span_before(parameter, '=')), name);
+	return span_is(percent_decode(a, span_before(parameter, '=')), name);
 }
 
 bool query_find(struct arena *a, struct span query, const char *name, struct span *ret)
 {
 	for (struct span rest = span_from(query, 1), p; span_next(&rest, '&', &p);)
 		if (parameter_is_named(a, p, name)) {
-			*ret = decoded(a, span_from(p, span_before(p, '=').n + 1));
+			*ret = percent_decode(a, span_from(p, span_before(p, '=').n + 1));
 			return true;
 		}
 	return false;

@@ -12,8 +12,9 @@ bool query_find(struct arena *a, struct span query, const char *name, struct spa
 /* Returns the query without that parameter. The result begins with "?", or is empty. */
 struct span query_without(struct arena *a, struct span query, const char *name);
 
-/* Finds a cookie in the value of a Cookie header. The name of an API key matches in any case. A
- * token needs is_exact, or "__host-" would bypass what browsers guarantee for "__Host-". */
+/* Finds a cookie in the value of a Cookie header. Without is_exact, the name's letter case is
+ * ignored. Tokens need is_exact, because browsers may not protect a "__host-" cookie as they do a
+ * "__Host-" cookie. */
 bool cookie_find(struct span cookies, const char *name, bool is_exact, struct span *ret);
 
 /* Finds the cookie with an API key. The document's spelling is preferred to any other. */
@@ -28,9 +29,9 @@ const char *place_name_next(
 struct span place_strip(struct arena *a, const struct contract *c, const struct verdict *v,
 	enum key_place in, struct span text);
 
-/* Removes the credentials of every operation of the contract, because clients send theirs with all
- * calls. Hooks and the authorization service see only the result, which is `text` itself if there
- * are none. */
+/* Works like place_strip, but removes the credentials of all operations, because clients often send
+ * credentials where none are needed. Hooks and the authorization service see only the result.
+ * Returns `text` itself if nothing was removed. */
 struct span place_strip_all(
 	struct arena *a, const struct contract *c, enum key_place in, struct span text);
 

@@ -10,9 +10,9 @@
 /* Returns the value of an endpoint's variable, such as "my-shop_prod_endpoint_0". If that is not
  * set, it tries the spelling that shells accept, "my_shop_prod_endpoint_0". */
 static const char *variable_lookup(struct arena *a, const struct environment *env, const char *name,
-	const char *what, const char **ret_variable)
+	const char *suffix, const char **ret_variable)
 {
-	char *variable = arena_printf(a, "%s_%s", name, what);
+	char *variable = arena_printf(a, "%s_%s", name, suffix);
 	const char *value = env->get(env->self, variable);
 
 	*ret_variable = variable;
@@ -52,9 +52,9 @@ static bool override_urls(struct arena *a, struct contract_endpoint *e,
 	const struct environment *env, struct err *err)
 {
 	for (size_t i = 0; i < e->n_urls; i++) {
-		const char *what = arena_printf(a, "endpoint_%zu", i);
+		const char *suffix = arena_printf(a, "endpoint_%zu", i);
 		const char *variable;
-		const char *url = variable_lookup(a, env, e->name, what, &variable);
+		const char *url = variable_lookup(a, env, e->name, suffix, &variable);
 		struct contract_target parsed;
 
 		if (!url)
@@ -99,7 +99,7 @@ static bool read_key_limit(struct contract *c, const struct environment *env, st
 	return true;
 }
 
-static const char *object_served(struct arena *a, const struct environment *env)
+static const char *api_object_name(struct arena *a, const struct environment *env)
 {
 	const char *ns = env->get(env->self, "API_NAMESPACE");
 	const char *name = env->get(env->self, "API_NAME");
@@ -110,7 +110,7 @@ static const char *object_served(struct arena *a, const struct environment *env)
 bool contract_override(
 	struct arena *a, struct contract *c, const struct environment *env, struct err *err)
 {
-	c->object = object_served(a, env);
+	c->object = api_object_name(a, env);
 	for (size_t i = 0; i < c->n_endpoints; i++) {
 		struct contract_endpoint *e = &c->endpoints[i];
 

@@ -1,5 +1,6 @@
-/* The rules that concern several fields of an object in the contract. The tables in format.c call
- * each function once its object has been read. */
+/* Cross-field validation of the contract, the gateway's compiled configuration. The tables in
+ * format.c call each function after reading its object. The comments name the file that defines the
+ * function. */
 #ifndef GATEWAY_CORE_CONTRACT_FINISH_H
 #define GATEWAY_CORE_CONTRACT_FINISH_H
 

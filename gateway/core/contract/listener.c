@@ -6,8 +6,8 @@ static const char *on_off(bool is_on)
 	return is_on ? "on" : "off";
 }
 
-/* The two flags are computed here, because a contract that comes straight from the compiler lacks
- * the members that the loader derives. */
+/* Summarizes the settings that nginx's listeners depend on. The two flags are computed here,
+ * because only the loader stores them, and the contract may come straight from the compiler. */
 const char *contract_listener_text(struct arena *a, const struct contract *c)
 {
 	bool asks_for_certificates = false;

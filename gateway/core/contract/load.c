@@ -21,6 +21,8 @@ static void shared_release(void *contract_shared)
 		arena_free(s->arena);
 }
 
+/* Returns `s` if it has the same schemas, or else a new shared part. The arena `user` holds a
+ * reference to the result until it is freed. */
 static struct contract_shared *shared_join(
 	struct arena *user, struct contract_shared *s, const struct json *schemas)
 {

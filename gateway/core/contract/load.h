@@ -1,4 +1,4 @@
-/* Loads a contract from JSON, and converts it back. */
+/* Loads a contract, the gateway's compiled configuration, from JSON, and converts it back. */
 #ifndef GATEWAY_CORE_CONTRACT_LOAD_H
 #define GATEWAY_CORE_CONTRACT_LOAD_H
 

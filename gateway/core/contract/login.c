@@ -34,11 +34,11 @@ static const char *without_line_break(struct arena *a, const char *text)
 
 static bool read_backends(struct arena *a, const char *text, struct vec *ret)
 {
-	static const char between[] = ", \r\n";
+	static const char separators[] = ", \r\n";
 	struct err ignored;
 
-	for (text += strspn(text, between); *text; text += strspn(text, between)) {
-		const char *url = arena_dupn(a, text, strcspn(text, between));
+	for (text += strspn(text, separators); *text; text += strspn(text, separators)) {
+		const char *url = arena_dupn(a, text, strcspn(text, separators));
 		struct contract_target *t = arena_alloc(a, sizeof(*t));
 
 		if (!contract_target_parse(a, url, t, &ignored) || *t->path)
@@ -124,7 +124,7 @@ bool login_read(struct arena *a, const char *const entries[LOGIN_ENTRIES], struc
 
 /* ---- endpoints ---- */
 
-static bool login_lists(const struct login *l, const struct contract_target *t)
+static bool login_lists_backend(const struct login *l, const struct contract_target *t)
 {
 	vec_foreach (const struct contract_target *, b, &l->backends)
 		if (b->tls == t->tls && b->port == t->port && str_eq_nocase(b->host, t->host))
@@ -138,7 +138,8 @@ bool login_is_for(struct arena *a, const struct login *l, const struct contract_
 	struct err ignored;
 
 	for (size_t i = 0; i < e->n_urls; i++)
-		if (!contract_target_parse(a, e->urls[i], &t, &ignored) || !login_lists(l, &t))
+		if (!contract_target_parse(a, e->urls[i], &t, &ignored) ||
+			!login_lists_backend(l, &t))
 			return false;
 	return !e->key_manager;
 }
@@ -202,7 +203,7 @@ bool logins_assign(
 	return true;
 }
 
-/* ---- the caller's token as the login ---- */
+/* ---- forwarding the client's token ---- */
 
 bool api_forwards_tokens_of(const struct contract_api *api, const char *security)
 {

@@ -1,15 +1,18 @@
-/* Credentials for backends, and the only backends that may get them (ADR 56).
+/* A login is a set of credentials that the gateway sends to backends: a user name and password, a
+ * header, a client certificate, or several of these. Each login lists the backends that may receive
+ * it (ADR 56).
  *
- * A login has a password, a header or a client certificate, or several of them. It comes from the
- * environment, and is never part of a contract's file. Logins are numbered from 0:
+ * Logins are secret, so they come from environment variables and never from the contract, the
+ * gateway's configuration file. They are numbered from 0:
  *
  *   GATEWAY_LOGIN_0_backends         "https://a.example, https://b.example:8443"
  *   GATEWAY_LOGIN_0_username, GATEWAY_LOGIN_0_password
  *   GATEWAY_LOGIN_0_header, GATEWAY_LOGIN_0_value
  *   GATEWAY_LOGIN_0_tls_crt, GATEWAY_LOGIN_0_tls_key
  *
- * An endpoint gets every login that lists its backends. If two of them set the same header, or both
- * have a certificate, the later one wins for that part.
+ * An endpoint (a group of backend URLs) uses every login that lists all of its URLs. If two logins
+ * set the same header, or both have a certificate, the one with the higher number supplies that
+ * header or certificate.
  */
 #ifndef GATEWAY_CORE_CONTRACT_LOGIN_H
 #define GATEWAY_CORE_CONTRACT_LOGIN_H
@@ -34,7 +37,7 @@ enum login_entry {
 /* The keys of these entries in a Secret. */
 extern const char *const login_entry_names[LOGIN_ENTRIES];
 
-/* Both members of a pair are NULL, or neither is. */
+/* The two members on each line are either both set or both NULL. */
 struct login {
 	struct vec backends; /* struct contract_target * */
 	const char *username, *password;
@@ -59,7 +62,7 @@ bool login_sets_header(const struct login *l, struct span name);
 /* Returns whether both logins set the same header, or both have a certificate. */
 bool logins_overlap(const struct login *x, const struct login *y);
 
-/* Returns whether one of the endpoint's header_logins has that header. */
+/* Returns whether a login of the endpoint names this header in its `header` entry. */
 bool endpoint_has_secret_header(const struct contract_endpoint *e, struct span name);
 
 /* Reads the logins from the environment, and assigns them to their endpoints. Call it after the
@@ -70,8 +73,9 @@ bool logins_assign(struct arena *a, struct contract *c, const struct environment
 /* Returns true if `forwardToken` passes the tokens of that Security on to the API's backends. */
 bool api_forwards_tokens_of(const struct contract_api *api, const char *security);
 
-/* Returns true if `forwardToken` needs the Authorization header of the endpoint with that number,
- * so that a login there is an error. A policy's default yields to the login instead. */
+/* Returns true if an API's `forwardToken` sends clients' tokens to c->endpoints[endpoint]. A login
+ * must then not set Authorization there. A `forwardToken` that is only an APIPolicy's default does
+ * not count, because a login overrides it. */
 bool endpoint_needs_token(const struct contract *c, size_t endpoint);
 
 #endif

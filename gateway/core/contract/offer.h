@@ -1,6 +1,6 @@
-/* The revisions that a running gateway should serve: the candidate if it is usable, and otherwise
- * the accepted one. The launcher or gateway-local writes this file, and each worker follows it.
- */
+/* The offer is a file that names the revisions of the configuration that a running gateway should
+ * serve: the new one (the candidate) if it is usable, and otherwise the last accepted one. The
+ * launcher or gateway-local writes the file, and each nginx worker watches it. */
 #ifndef GATEWAY_CORE_CONTRACT_OFFER_H
 #define GATEWAY_CORE_CONTRACT_OFFER_H
 

@@ -57,8 +57,8 @@ static const struct contract_requirement *entry_find(
 	return NULL;
 }
 
-/* Returns whether the requirement can admit a caller. An API key cannot if its entry also requires
- * other credentials. */
+/* Returns whether the requirement is the one that identifies the client. An API key is only an
+ * addition if its entry of `security` also requires other credentials. */
 static bool requirement_admits(
 	const struct contract_operation *op, const struct contract_requirement *r)
 {
@@ -78,13 +78,13 @@ static bool requirement_implies(const struct contract_operation *ours,
 		return false;
 	for (size_t i = 0; i < theirs->n_requirements; i++) {
 		const struct contract_requirement *r = &theirs->requirements[i];
-		const struct contract_requirement *own;
+		const struct contract_requirement *our_key;
 
 		if (!r->is_key || r->entry != q->entry)
 			continue;
-		own = entry_find(ours, p->entry, r->schemes[0]);
-		if (!own || !scopes_imply(
-				    &own->scopes, ours->all_scopes, &r->scopes, theirs->all_scopes))
+		our_key = entry_find(ours, p->entry, r->schemes[0]);
+		if (!our_key || !scopes_imply(&our_key->scopes, ours->all_scopes, &r->scopes,
+					theirs->all_scopes))
 			return false;
 	}
 	return requirement_admits(theirs, q);

@@ -17,7 +17,7 @@ static const struct {
 	size_t n;
 	unsigned int denied;
 } rules[] = {
-	/* Backends trust these. nginx.conf sets the gateway's own. */
+	/* Backends trust these headers, so only the gateway may set them. */
 	{ NAME("forwarded"), CLIENT },
 	{ NAME("proxy"), CLIENT },
 	{ NAME("x-real-ip"), CLIENT },
@@ -38,7 +38,7 @@ static const struct {
 	{ NAME("x-original-host"), CLIENT },
 	{ NAME("x-original-url"), CLIENT },
 	{ NAME("x-rewrite-url"), CLIENT },
-	/* Framing. nginx replaces those of a client. */
+	/* Framing headers. Clients may send them, because nginx replaces them anyway. */
 	{ NAME("connection"), HOOK | EXAMPLE },
 	{ NAME("content-encoding"), HOOK | EXAMPLE },
 	{ NAME("content-length"), HOOK | EXAMPLE },
@@ -139,9 +139,9 @@ static int range_weight(struct span parameters)
 /* The most specific range that matches the type decides (RFC 9110, section 12.5.1). */
 int accept_weight(struct span accept, const char *type)
 {
-	size_t own = strcspn(type, ";");
+	size_t type_length = strcspn(type, ";");
 	struct span range;
-	int specific = 0;
+	int best_specificity = 0;
 	int ret = 0;
 
 	if (accept.n == 0)
@@ -153,15 +153,15 @@ int accept_weight(struct span accept, const char *type)
 
 		if (!span_next(&rest, ';', &name) || name.n == 0)
 			continue;
-		if (name.n == own && strncasecmp(name.at, type, own) == 0)
+		if (name.n == type_length && strncasecmp(name.at, type, type_length) == 0)
 			s = 3;
 		else if (span_is_nocase(name, "*/*"))
 			s = 1;
-		else if (name.n > 2 && name.at[name.n - 1] == '*' && name.n - 1 < own &&
+		else if (name.n > 2 && name.at[name.n - 1] == '*' && name.n - 1 < type_length &&
 			 strncasecmp(name.at, type, name.n - 1) == 0)
 			s = 2;
-		if (s > specific) {
-			specific = s;
+		if (s > best_specificity) {
+			best_specificity = s;
 			ret = range_weight(rest);
 		}
 	}

@@ -26,7 +26,7 @@ struct header_rules {
 	/* Only in requests: names that an APIPolicy has decided, and hooks cannot change. */
 	struct contract_words locked;
 	bool locks_service; /* the authorization service cannot change them either */
-	struct span *names; /* filled by the loader: those of all three lists */
+	struct span *names; /* the names in set, from_claims and remove; filled by the loader */
 	size_t n_names;
 };
 

@@ -69,15 +69,16 @@ static bool rival_has_path(const void *path, const struct route *rival)
 static bool rival_is_bypassed(const void *reading, const struct route *rival)
 {
 	const struct reading *r = reading;
-	const char *written;
+	const char *documented;
 
 	if (!route_is_stricter(r, rival, false))
 		return false;
-	written = arena_printf(r->a, "%s%s", r->route->api->base_path,
+	documented = arena_printf(r->a, "%s%s", r->route->api->base_path,
 		contract_template_shape(r->a, r->route->path->template));
-	return !spelling_has_rival(r, r->route, span_of(written), rival_has_path, rival->path);
+	return !spelling_has_rival(r, r->route, span_of(documented), rival_has_path, rival->path);
 }
 
+/* Returns whether the rival is a wildcard path of the same API that could serve the request. */
 static bool rival_takes_rest(const void *reading, const struct route *rival)
 {
 	const struct reading *r = reading;
@@ -86,6 +87,7 @@ static bool rival_takes_rest(const void *reading, const struct route *rival)
 	       (rival->path->hidden || operation_find(rival, r->method).operation);
 }
 
+/* Returns whether the rival is a stricter catch-all path to which a backend would fall back. */
 static bool rest_is_bypassed(const void *reading, const struct route *rival)
 {
 	const struct reading *r = reading;
@@ -101,10 +103,10 @@ static bool rest_is_bypassed(const void *reading, const struct route *rival)
  * backend then falls through to the nearest wildcard path. */
 static bool ending_bypasses(const struct reading *r)
 {
-	const uint32_t written = r->route->path->ending;
+	const uint32_t documented = r->route->path->ending;
 	const bool has_slash = r->path.at[r->path.n - 1] == '/';
 
-	return written == (has_slash ? PATH_ENDS_BARE : PATH_ENDS_IN_SLASH) &&
+	return documented == (has_slash ? PATH_ENDS_BARE : PATH_ENDS_IN_SLASH) &&
 	       spelling_has_rival(
 		       r, &(struct route){ .api = r->route->api }, r->path, rest_is_bypassed, r);
 }
@@ -168,7 +170,8 @@ const char *route_refusal(struct arena *a, const struct route_table *table,
 			reading_bypasses(&r, t->path, false) ||
 			reading_bypasses(&r, target_with_slashes(a, t), false)))
 		return "path parameter";
-	/* Every call of "/cars/;id=1" may be read as "/cars", so only access is compared. */
+	/* A servlet reads even a legitimate "/cars/;id=1" as "/cars". Compare only the access
+	 * rules, so that a rate limit on "/cars" does not block all such requests. */
 	if (memchr(t->sent.at, ';', t->sent.n) &&
 		(!route->path || !semicolons_are_in_matrix(route) ||
 			reading_bypasses(&r, t->path, true)))

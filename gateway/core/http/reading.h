@@ -6,7 +6,7 @@
  * - Go and FastAPI treat a trailing slash as significant.
  * - Servlets drop ";…". Only a parameter of style matrix may have it.
  *
- * A request is refused if such a reading leads to an operation with stricter rules.
+ * A request is refused if such an interpretation leads to an operation with stricter rules.
  */
 #ifndef GATEWAY_CORE_HTTP_READING_H
 #define GATEWAY_CORE_HTTP_READING_H

@@ -7,7 +7,7 @@ static int64_t common_now_s(struct window_table *t, int64_t now_s)
 	return window_now_ms(t, now_s * 1000) / 1000;
 }
 
-static bool is_reached(struct share *share, struct window_use *u)
+static bool limit_is_reached(struct share *share, struct window_use *u)
 {
 	const struct limit *l = u->limit;
 
@@ -26,7 +26,7 @@ size_t window_take(struct window_table *t, struct share *share, struct window_us
 	now_s = common_now_s(t, now_s);
 	window_look(t, uses, n, now_s);
 	for (size_t i = 0; i < n; i++) {
-		if (is_reached(share, &uses[i])) {
+		if (limit_is_reached(share, &uses[i])) {
 			uses[i].left = 0;
 			return i;
 		}

@@ -1,4 +1,5 @@
-/* Counts a request in the table, and in the share of this replica if there are others. */
+/* Counts requests against rate limits. The window_table holds the counters. If several replicas
+ * enforce a limit together, `share` tracks the part of it that this replica may use. */
 #ifndef GATEWAY_CORE_LIMIT_COUNT_H
 #define GATEWAY_CORE_LIMIT_COUNT_H
 

@@ -13,7 +13,8 @@
 enum {
 	MAX_BYTES = 4 * MCP_MAX_MESSAGE_BYTES, /* of each part of the request */
 	MAX_SHOWN_KEY = 64,
-	MAX_NESTED_VALUES = 10 * 1000, /* an empty list costs time, and adds no byte */
+	/* Bounds the time spent on empty lists, which MAX_BYTES does not. */
+	MAX_NESTED_VALUES = 10 * 1000,
 	MAX_WHOLE_DIGITS = 20,
 };
 
@@ -195,7 +196,7 @@ static bool name_is_taken(const struct encoder *e, struct span name)
 			name_may_mean(name, span_of(other->name), &keys))
 			return true;
 	}
-	return mcp_place_is_reserved(e->contract, e->api, in, name);
+	return mcp_parameter_is_reserved(e->contract, e->api, in, name);
 }
 
 /* Appends name=1&name=2 for a list, and name[key]=1 for an object. */
@@ -339,7 +340,7 @@ static void path_add(struct encoder *e, const struct value *const *values)
 }
 
 /* Appends all arguments of one location as name=value pairs. */
-static void place_add(struct encoder *e, enum parameter_in in, const struct value *const *values)
+static void location_add(struct encoder *e, enum parameter_in in, const struct value *const *values)
 {
 	for (size_t i = 0; i < e->tool->n_arguments; i++) {
 		e->argument = &e->tool->arguments[i];
@@ -358,7 +359,7 @@ static void credentials_add(struct encoder *e, struct span query)
 		query.n > 0 && (name = place_name_next(e->contract, o, KEY_IN_QUERY, &at));) {
 		if (!query_find(e->a, query, name, &key))
 			continue;
-		/* Two Securities may have their key in one place. */
+		/* Copy the key only once, even if two Securities use this parameter. */
 		query = query_without(e->a, query, name);
 		str_add(e->out, e->separator);
 		e->separator = "&";
@@ -393,7 +394,7 @@ static void body_add(struct encoder *e, const struct value *v)
 
 /* ---- the call ---- */
 
-static void shape_check(struct encoder *e, const struct value *v)
+static void argument_check_type(struct encoder *e, const struct value *v)
 {
 	const struct mcp_argument *arg = e->argument;
 
@@ -409,7 +410,7 @@ static void shape_check(struct encoder *e, const struct value *v)
 		argument_refuse(e, "type", "must be an object");
 }
 
-static void unknown_refuse(struct encoder *e, struct span key)
+static void unknown_argument_refuse(struct encoder *e, struct span key)
 {
 	const char *shown = arena_dupn(e->a, key.at, key.n < MAX_SHOWN_KEY ? key.n : MAX_SHOWN_KEY);
 
@@ -436,13 +437,13 @@ static const struct value **values_find(struct encoder *e, const struct value *a
 		while (i < t->n_arguments && !span_is(value_span(&m->name), t->arguments[i].key))
 			i++;
 		if (i == t->n_arguments)
-			unknown_refuse(e, value_span(&m->name));
+			unknown_argument_refuse(e, value_span(&m->name));
 		else if (m->value.type != VALUE_NULL)
 			values[i] = &m->value;
 	}
 	for (size_t i = 0; i < t->n_arguments; i++) {
 		e->argument = &t->arguments[i];
-		shape_check(e, values[i]);
+		argument_check_type(e, values[i]);
 	}
 	return values;
 }
@@ -496,17 +497,17 @@ bool mcp_call_make(struct arena *a, const struct contract *c, const struct contr
 	part_begin(&e, &part);
 	path_add(&e, values);
 	e.separator = "?";
-	place_add(&e, PARAMETER_IN_QUERY, values);
-	place_add(&e, PARAMETER_IN_QUERYSTRING, values);
+	location_add(&e, PARAMETER_IN_QUERY, values);
+	location_add(&e, PARAMETER_IN_QUERYSTRING, values);
 	credentials_add(&e, query);
 	ret->target = part_end(&e);
 
 	part_begin(&e, &part);
-	place_add(&e, PARAMETER_IN_COOKIE, values);
+	location_add(&e, PARAMETER_IN_COOKIE, values);
 	ret->cookies = part_end(&e);
 
 	part_begin(&e, &part);
-	place_add(&e, PARAMETER_IN_FORM, values);
+	location_add(&e, PARAMETER_IN_FORM, values);
 	for (size_t i = 0; i < tool->n_arguments; i++) {
 		e.argument = &tool->arguments[i];
 		if (values[i] && e.argument->in == PARAMETER_IN_BODY)

@@ -149,7 +149,7 @@ static bool listing_advance(struct decision *d, bool needs_all)
 
 		/* Invalid credentials are not cached, so reuse the refusal of a tool that takes the
 		 * same ones. */
-		if (l->access[tool->login] == MCP_ACCESS_REFUSED) {
+		if (l->access[tool->same_credentials_as] == MCP_ACCESS_REFUSED) {
 			l->access[l->n_checked] = MCP_ACCESS_REFUSED;
 			continue;
 		}

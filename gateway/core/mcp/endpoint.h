@@ -1,8 +1,8 @@
-/* The MCP endpoint of an API, as a step of a decision (ADR 87).
+/* Serves an API's Model Context Protocol (MCP) endpoint (ADR 87).
  *
  * The endpoint responds to every message itself, except a valid tool call. That yields
- * VERDICT_TOOL_CALL: the caller of the core replaces the request with one for the tool's operation,
- * and decides again.
+ * VERDICT_TOOL_CALL: the nginx module replaces the request with one for the tool's operation, and
+ * decides again.
  */
 #ifndef GATEWAY_CORE_MCP_ENDPOINT_H
 #define GATEWAY_CORE_MCP_ENDPOINT_H

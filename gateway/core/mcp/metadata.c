@@ -77,7 +77,8 @@ static struct json *servers_of(const struct decision *d, const struct contract_a
 		for (size_t i = 0; i < api->mcp->n_tools; i++) {
 			const struct mcp_tool *t = &api->mcp->tools[i];
 
-			for (size_t k = 0; t->login == i && k < t->operation->n_issuers; k++) {
+			for (size_t k = 0;
+				t->same_credentials_as == i && k < t->operation->n_issuers; k++) {
 				const struct contract_issuer *s =
 					&d->core->contract->issuers[t->operation->issuers[k]];
 

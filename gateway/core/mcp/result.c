@@ -157,14 +157,14 @@ static void place_add(struct str *s, const struct mcp_tool *tool, const char *pl
 {
 	for (size_t i = 0; i < tool->n_arguments; i++) {
 		const struct mcp_argument *arg = &tool->arguments[i];
-		const char *own = arg->in == PARAMETER_IN_BODY ? ""
-				  : arg->in == PARAMETER_IN_FORM
-					  ? arena_printf(s->arena, "/%s", arg->name)
-					  : arena_printf(s->arena, "%s %s",
-						    parameter_in_names[arg->in], arg->name);
-		const size_t n = strlen(own);
+		const char *prefix = arg->in == PARAMETER_IN_BODY ? ""
+				     : arg->in == PARAMETER_IN_FORM
+					     ? arena_printf(s->arena, "/%s", arg->name)
+					     : arena_printf(s->arena, "%s %s",
+						       parameter_in_names[arg->in], arg->name);
+		const size_t n = strlen(prefix);
 
-		if (str_starts(place, own) && (place[n] == '\0' || place[n] == '/')) {
+		if (str_starts(place, prefix) && (place[n] == '\0' || place[n] == '/')) {
 			str_addf(s, "%s%s", arg->key, place + n);
 			return;
 		}

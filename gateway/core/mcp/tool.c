@@ -22,13 +22,14 @@ bool mcp_name_is_valid(const char *name)
 static int name_compare(const void *key, const void *tool)
 {
 	const struct span *name = key;
-	const struct span own = span_of(((const struct mcp_tool *)tool)->name);
-	const int order = memcmp(name->at, own.at, name->n < own.n ? name->n : own.n);
+	const struct span tool_name = span_of(((const struct mcp_tool *)tool)->name);
+	const int order =
+		memcmp(name->at, tool_name.at, name->n < tool_name.n ? name->n : tool_name.n);
 
-	return order ? order : (name->n > own.n) - (name->n < own.n);
+	return order ? order : (name->n > tool_name.n) - (name->n < tool_name.n);
 }
 
-/* The path must be safe to use unescaped in URLs, routes and challenges. */
+/* The path must be safe to use unescaped in URLs, routes and WWW-Authenticate headers. */
 bool mcp_path_is_valid(const char *path)
 {
 	static const char letters[] =
@@ -52,7 +53,7 @@ const struct mcp_tool *mcp_tool_find(const struct contract_mcp *mcp, struct span
 	return bsearch(&name, mcp->tools, mcp->n_tools, sizeof(*mcp->tools), name_compare);
 }
 
-/* ---- reserved places ---- */
+/* ---- reserved parameters ---- */
 
 static bool header_is(struct span name, const char *other)
 {
@@ -91,7 +92,7 @@ static bool header_is_reserved(
 	       (api->request_headers && header_has_rule(api->request_headers, name));
 }
 
-bool mcp_place_is_reserved(const struct contract *c, const struct contract_api *api,
+bool mcp_parameter_is_reserved(const struct contract *c, const struct contract_api *api,
 	enum parameter_in in, struct span name)
 {
 	const char *token = in == PARAMETER_IN_QUERY ? api->token_query : api->token_cookie;
@@ -117,7 +118,7 @@ static bool indices_eq(const size_t *x, size_t n_x, const size_t *y, size_t n_y)
 }
 
 /* Returns whether two operations accept the same credentials, ignoring scopes. */
-static bool logins_eq(const struct contract_operation *x, const struct contract_operation *y)
+static bool credentials_eq(const struct contract_operation *x, const struct contract_operation *y)
 {
 	if (x->n_requirements != y->n_requirements || x->optional != y->optional)
 		return false;
@@ -133,6 +134,8 @@ static bool logins_eq(const struct contract_operation *x, const struct contract_
 	return true;
 }
 
+/* Sets the tool's path and operation, and finds the first tool with the same credentials, which may
+ * be the tool itself. Returns false if the operation is missing or is HEAD. */
 static bool operation_link(
 	const struct contract_api *api, const struct map *paths, struct mcp_tool *t)
 {
@@ -142,8 +145,8 @@ static bool operation_link(
 			t->operation = &t->path->operations[i];
 	if (!t->operation || t->operation->method == METHOD_HEAD)
 		return false;
-	while (!logins_eq(api->mcp->tools[t->login].operation, t->operation))
-		t->login++;
+	while (!credentials_eq(api->mcp->tools[t->same_credentials_as].operation, t->operation))
+		t->same_credentials_as++;
 	return true;
 }
 
@@ -163,7 +166,7 @@ static bool tool_finish(struct loader *l, const struct contract_api *api, const 
 	for (size_t i = 0; i < t->n_arguments; i++) {
 		const struct mcp_argument *arg = &t->arguments[i];
 
-		if (mcp_place_is_reserved(l->c, api, arg->in, span_of(arg->name)))
+		if (mcp_parameter_is_reserved(l->c, api, arg->in, span_of(arg->name)))
 			return field_bad(l, "arguments", "no credential and no reserved header");
 		if (arg->in >= PARAMETER_IN_FORM && !t->body_type)
 			return field_bad(l, "bodyType", "a media type");

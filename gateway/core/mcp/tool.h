@@ -1,4 +1,6 @@
-/* The tools of an API, as a contract has them. A tool is an operation with a name and arguments. */
+/* The tools that an API offers over the Model Context Protocol (MCP). A tool exposes one operation,
+ * such as GET /orders/{id}, under a name and with JSON arguments. These structs are part of the
+ * contract, the gateway's compiled configuration. */
 #ifndef GATEWAY_CORE_MCP_TOOL_H
 #define GATEWAY_CORE_MCP_TOOL_H
 
@@ -12,15 +14,16 @@ enum {
 	MCP_MAX_TOOLS = 1000,
 	MCP_MAX_NAME = 128,
 	MCP_MAX_ARGUMENTS = 200,
-	MCP_MAX_LIST_BYTES = 1024 * 1024, /* all definitions of an API */
+	MCP_MAX_LIST_BYTES = 1024 * 1024, /* the total size of an API's tool definitions */
 	MCP_MIN_RESULT_BYTES = 1024,
 	MCP_MAX_RESULT_BYTES = 1024 * 1024,
 };
 
-/* One member of a call's `arguments`, and its place in the request. */
+/* An argument of a tool, and the part of the HTTP request that it becomes. `key` is its name in the
+ * JSON `arguments` of a tool call. */
 struct mcp_argument {
 	const char *key;
-	const char *name; /* of the parameter */
+	const char *name; /* the name of the HTTP parameter */
 	enum parameter_in in;
 	/* For a body, this is STYLE_JSON, STYLE_FORM, or STYLE_SIMPLE for plain text. */
 	enum parameter_style style;
@@ -46,7 +49,7 @@ struct mcp_tool {
 	const char *body_type;	  /* NULL if the tool sends no body */
 	const char *accept;	  /* NULL accepts any media type */
 	bool has_last_slash;	  /* append a slash to the template */
-	struct contract_encoding *encodings; /* of the members of a form */
+	struct contract_encoding *encodings; /* how the fields of a form body are serialized */
 	size_t n_encodings;
 	enum mcp_output output;
 	struct mcp_argument *arguments;
@@ -55,7 +58,8 @@ struct mcp_tool {
 	/* filled by the loader */
 	const struct contract_path *path;
 	const struct contract_operation *operation;
-	size_t login; /* the first tool that accepts the same credentials, scopes aside */
+	/* The index of the first tool that accepts the same credentials, ignoring scopes. */
+	size_t same_credentials_as;
 };
 
 struct contract_mcp {
@@ -73,7 +77,7 @@ const struct mcp_tool *mcp_tool_find(const struct contract_mcp *mcp, struct span
 
 /* Returns whether a parameter name is reserved for a credential, HTTP, MCP or the gateway. No
  * argument may set such a parameter. */
-bool mcp_place_is_reserved(const struct contract *c, const struct contract_api *api,
+bool mcp_parameter_is_reserved(const struct contract *c, const struct contract_api *api,
 	enum parameter_in in, struct span name);
 
 /* Checks the API's tools and links them to its operations. The loader calls it after reading the

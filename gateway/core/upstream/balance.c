@@ -60,7 +60,7 @@ static size_t pick_by_weight(struct balance *b, uint32_t excluded, int64_t now_m
 	return best;
 }
 
-static size_t pick(struct balance *b, uint32_t excluded, int64_t now_ms)
+static size_t target_pick(struct balance *b, uint32_t excluded, int64_t now_ms)
 {
 	return b->weights ? pick_by_weight(b, excluded, now_ms)
 			  : pick_in_order(b, excluded, now_ms);
@@ -68,10 +68,10 @@ static size_t pick(struct balance *b, uint32_t excluded, int64_t now_ms)
 
 size_t balance_pick(struct balance *b, uint32_t excluded, int64_t now_ms)
 {
-	const size_t i = pick(b, excluded, now_ms);
+	const size_t i = target_pick(b, excluded, now_ms);
 
 	/* If all targets are down, try them anyway: at INT64_MAX, every down time has expired. */
-	return i != SIZE_MAX ? i : pick(b, excluded, INT64_MAX);
+	return i != SIZE_MAX ? i : target_pick(b, excluded, INT64_MAX);
 }
 
 void balance_worked(struct balance *b, size_t target)

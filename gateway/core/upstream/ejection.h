@@ -3,9 +3,9 @@
  *
  * At most half of the targets that receive a share of the requests are ejected at a time.
  *
- * An ejected target is skipped only while the others do better. It gets trial requests early if
- * another target has failed more often in a row than it has since its ejection, or more often than
- * the rule allows.
+ * An ejected target is skipped only while the others do better. It gets trial requests early when
+ * another target's consecutive failures exceed either the configured threshold or the ejected
+ * target's own failures since its ejection.
  */
 #ifndef GATEWAY_CORE_UPSTREAM_EJECTION_H
 #define GATEWAY_CORE_UPSTREAM_EJECTION_H

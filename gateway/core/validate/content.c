@@ -152,8 +152,8 @@ static struct body_result coded_validate(
 		if (err.code == ERR_LIMIT)
 			return body_result_too_large(a, check, SIZE_MAX);
 	}
-	/* Released gateways ignored Content-Encoding in a request. Some clients send a charset in
-	 * it. */
+	/* Earlier releases ignored a request's Content-Encoding, and some clients wrongly put a
+	 * charset there. So a body that is valid without decoding is only reported. */
 	if (level == VALIDATION_COMPATIBLE && !check->is_response &&
 		plain_validate(a, scratch, check, body).refusal == REFUSAL_NONE)
 		level = VALIDATION_REPORT;

@@ -44,7 +44,7 @@ struct body_check {
 struct body_result {
 	struct violations violations;
 	enum refusal_id refusal; /* REFUSAL_NONE if the violations are only reported */
-	bool is_too_costly;	 /* the steps ran out */
+	bool is_too_costly;	 /* the validation needed more than max_steps */
 };
 
 struct body_result body_validate(struct arena *a, const struct body_check *check, struct span body);

@@ -243,6 +243,8 @@ static bool members_read(
 	return true;
 }
 
+/* Adds the readings of a delimited text as an array and as an object. An empty text can mean both
+ * [] and [""]. */
 static void list_readings_add(struct decoder *d, struct list l, struct readings *r)
 {
 	const unsigned int shapes = shapes_of(r->schema);
@@ -259,8 +261,9 @@ static void list_readings_add(struct decoder *d, struct list l, struct readings 
 		readings_add(d, r, v);
 }
 
-/* RFC 6570 escapes a comma that is data. Many clients also escape the ones between the items, so
- * that is the second reading. A blank, tab or "|" is escaped in either case. */
+/* In RFC 6570, "a%2Cb" is one item that contains a comma. Many clients also escape the commas
+ * between items, so two items are tried as a second reading. The delimiters space, tab and "|" are
+ * always escaped. */
 bool list_decode(struct decoder *d, struct span text, char delimiter, bool has_equals,
 	const struct schema *s, struct value *ret)
 {

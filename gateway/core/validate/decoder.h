@@ -19,10 +19,10 @@ enum {
 
 struct decoder {
 	struct arena *a;
-	int64_t steps; /* remaining, as in a validation; below 0 every function fails */
+	int64_t steps; /* the remaining work budget; below 0, every function fails */
 	enum escaping escaping;
 	bool allows_read_only;
-	const char *place; /* of violations: "query seats", or "" for a body */
+	const char *place; /* the location that violations name: "query seats", or "" for a body */
 	struct violations *violations;
 	const char *problem; /* why the last call failed, or NULL if that is already a violation */
 };

@@ -25,7 +25,7 @@ enum state {
 enum part_header {
 	HAS_DISPOSITION = 1 << 0,
 	HAS_TYPE = 1 << 1,
-	HAS_TRANSFER_ENCODING = 1 << 2, /* one that changes the bytes */
+	HAS_TRANSFER_ENCODING = 1 << 2, /* a transfer encoding that changes the bytes */
 	HAS_FILENAME = 1 << 3,
 	HAS_EMPTY_FILENAME = 1 << 4, /* a browser's input in which no file was chosen */
 };
@@ -219,7 +219,8 @@ static void part_begin(struct multipart *m)
 	is_forbidden = s && schema_types(s) == 0;
 	may_be_file = !s || is_forbidden || schema_limits_only_size(s, &m->limits);
 	is_file = may_be_file && (m->limits.is_file || (m->headers & HAS_FILENAME));
-	/* Some backends read such a part as an empty field, so a field's rules must still apply. */
+	/* Browsers send an empty part with an empty filename if no file was chosen. Some backends
+	 * read that as an empty field, so it counts as absent only if that bypasses no rule. */
 	m->is_absent_if_empty = (m->headers & HAS_EMPTY_FILENAME) && may_be_file && !is_forbidden &&
 				(is_file || m->limits.min == 0);
 	m->start = m->form.len;

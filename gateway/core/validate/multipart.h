@@ -1,8 +1,8 @@
 /* Reads multipart/form-data (RFC 7578) piece by piece, and writes its parts as a URL-encoded form.
  *
  * The bytes of a file are not kept: the form has a short text in their place, and the reader checks
- * the file's size and type. A part is a file if its schema limits nothing but the size, and either
- * the schema or the part's filename marks it as one.
+ * the file's size and type. A part counts as a file if it has a filename or its schema declares a
+ * file, unless the schema constrains more than its size.
  *
  * The reader refuses what backends read in different ways, such as a boundary after a bare LF.
  */

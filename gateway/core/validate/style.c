@@ -128,6 +128,7 @@ static struct occurrence *group_take(struct occurrence **list, struct span key, 
 static bool tree_decode(struct decoder *d, struct occurrence *o, const struct schema *s, int depth,
 	struct value *ret);
 
+/* Groups the occurrences by their first key, and decodes each group as one item or member. */
 static bool children_decode(struct decoder *d, struct occurrence *o, const struct schema *s,
 	bool is_array, int depth, struct value *ret)
 {
@@ -241,6 +242,8 @@ static void lines_join(struct arena *a, struct occurrence *o)
 	*o = (struct occurrence){ o->keys, { s.ptr, s.len }, NULL };
 }
 
+/* Decodes a field from all pairs that have its name. A style that puts the whole value into one
+ * pair allows no repetition, except for a list that spans several header lines. */
 static bool occurrences_decode(
 	struct decoder *d, struct occurrence *o, const struct style_field *f, struct value *ret)
 {
@@ -375,7 +378,8 @@ static bool other_member_add(struct decoder *d, struct spread *o, struct pair *f
 }
 
 /* Returns whether an undeclared pair belongs to the object. A query may contain unrelated
- * parameters, so it does only if the schema describes additional members, or names none. */
+ * parameters, so the pair belongs to it only if the schema describes additional members, or names
+ * none. */
 static bool pair_is_other_member(const struct spread *o, const struct pair *p, bool takes_others)
 {
 	const struct schema *s;
@@ -443,6 +447,7 @@ enum field_state field_decode(
 	return state;
 }
 
+/* Decodes a path parameter of the style `matrix`, such as ";id=3;id=4". */
 static bool matrix_decode(
 	struct decoder *d, struct span text, const struct style_field *f, struct value *ret)
 {

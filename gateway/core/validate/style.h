@@ -1,7 +1,7 @@
-/* OpenAPI's `style` and `explode`: how the value of a parameter or a form's field is written.
+/* Decodes parameters and form fields according to OpenAPI's `style` and `explode`.
  *
- * Every pair that a backend may read as a field becomes part of the field's value, or is a
- * violation. So a second "seats", or "Seats" or "seats[]", cannot pass unchecked.
+ * Some backends also read "Seats", "seats[]" or a second "seats" as the field "seats". Every such
+ * name=value pair is therefore either validated as part of the field or reported as a violation.
  */
 #ifndef GATEWAY_CORE_VALIDATE_STYLE_H
 #define GATEWAY_CORE_VALIDATE_STYLE_H

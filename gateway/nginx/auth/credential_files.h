@@ -1,8 +1,10 @@
-/* The mounted files of credentials. A worker reads each once for all its revisions, so a change
- * applies whichever revision serves. A file that is missing or invalid keeps its last contents.
+/* Loads the mounted files with users, consumers and keys. All revisions of a worker's configuration
+ * share them, so a change applies to every revision. If a file becomes missing or invalid, its last
+ * contents remain in use.
  *
- * FILE.version is an optional label of FILE for the report. A hash would let readers of the report
- * test guessed passwords. */
+ * The gateway's report (GET /stage) identifies FILE by the optional label in FILE.version. A hash
+ * of FILE would let readers of the report test guessed passwords.
+ */
 #ifndef GATEWAY_NGINX_AUTH_CREDENTIAL_FILES_H
 #define GATEWAY_NGINX_AUTH_CREDENTIAL_FILES_H
 

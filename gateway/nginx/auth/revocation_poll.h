@@ -2,8 +2,9 @@
  *
  * One worker requests the list from the portal every two seconds and writes it to a file that all
  * workers watch (revocation_files.c). If a request fails, the last list stays in use, even after a
- * restart of the gateway. Without any list, the portal's credentials get 503. So a new gateway
- * keeps trying for some seconds before it becomes ready for the other callers.
+ * restart of the gateway. Until the first list arrives, requests with credentials from the portal
+ * get 503. A new gateway therefore delays its readiness, but only for some seconds, because other
+ * clients do not need the list.
  */
 #ifndef GATEWAY_NGINX_AUTH_REVOCATION_POLL_H
 #define GATEWAY_NGINX_AUTH_REVOCATION_POLL_H

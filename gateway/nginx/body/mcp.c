@@ -132,6 +132,8 @@ static void on_upstream_end(ngx_http_request_t *r, ngx_int_t rc)
 	}
 }
 
+/* Holds back the response header of a tool call or a refused message, until the body can be
+ * converted to a JSON-RPC response. */
 static ngx_int_t mcp_header_filter(ngx_http_request_t *r)
 {
 	struct ctx *ctx = ctx_get(r);

@@ -179,6 +179,8 @@ static ngx_int_t pieces_release(struct request_validation *s, ngx_http_request_t
 	return rc;
 }
 
+/* The filter for streamed request bodies. It holds buffers until they are checked, and returns
+ * early while it waits for a time slice or for the validation's result. */
 static ngx_int_t stream_filter(ngx_http_request_t *r, ngx_chain_t *in)
 {
 	const struct ctx *ctx = ctx_get(r);

@@ -1,8 +1,8 @@
 /* Passes the responses of backends through hooks, and then through validation.
  *
- * A response that a hook reads, or that validation may refuse, is held until it is complete.
- * Nothing of it has been sent, so any failure becomes a fault in its place. A response whose
- * violations are only reported passes as it comes, and a copy is validated.
+ * A response that a hook reads, or that validation may refuse, is held until it is complete. After
+ * a failure, the gateway can then still send an error instead. If violations are only reported, the
+ * response is streamed, and a copy is validated.
  */
 #ifndef GATEWAY_NGINX_BODY_RESPONSE_BUFFER_H
 #define GATEWAY_NGINX_BODY_RESPONSE_BUFFER_H

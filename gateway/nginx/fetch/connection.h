@@ -1,8 +1,9 @@
-/* Opens a connection for one of the gateway's own calls.
+/* Opens a connection for a request that the gateway makes itself, such as fetching an issuer's
+ * keys.
  *
- * The host is looked up as a backend's is, and its addresses are tried in turn. With TLS, the
- * certificate has to name the host and lead to a trusted one. If keys are given instead, it must
- * have one of them, or be issued by one and name the host.
+ * The host's addresses are tried in turn. With TLS, the server's certificate must match the host
+ * and chain to a trusted CA. If `keys` are pinned instead, the certificate must either contain a
+ * pinned key, or be signed by one and match the host.
  */
 #ifndef GATEWAY_NGINX_FETCH_CONNECTION_H
 #define GATEWAY_NGINX_FETCH_CONNECTION_H

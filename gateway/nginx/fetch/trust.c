@@ -135,7 +135,7 @@ static bool contract_uses_tls(const struct contract *c)
 		uses_tls |= c->schemes[i].key_manager.tls;
 	for (size_t i = 0; i < c->n_apis; i++)
 		uses_tls |= c->apis[i].authorization && c->apis[i].authorization->target.tls;
-	/* Discovery may lead from http to https. */
+	/* An issuer with an http URL may still publish its keys at an https URL. */
 	for (size_t i = 0; i < c->n_issuers; i++)
 		uses_tls |= c->issuers[i].uses_discovery ||
 			    span_starts_nocase(span_of(c->issuers[i].jwks_url), "https:");

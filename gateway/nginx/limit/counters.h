@@ -19,8 +19,8 @@ bool counters_are_loaded(const struct apim *m);
 bool counters_are_stored(const struct apim *m); /* the bus is reachable */
 bool counters_overflow_store(const struct apim *m);
 
-/* gateway-quotas connects when a revision with a quota is loaded, and disconnects when one without
- * is served. */
+/* These tell the process gateway-quotas whether it needs the bus. It connects as soon as a revision
+ * with a quota is loaded, and disconnects once a revision without quotas is served. */
 void counters_load(struct apim *m);
 void counters_replace(struct apim *m, struct apim *old);
 

@@ -5,8 +5,8 @@
 #include "gateway/nginx/overload/workers.h"
 
 enum {
-	BUSY_CALLS = 32,		/* an operation with so many open calls is busy */
-	CALL_RESERVE_BYTES = 10 * 1024, /* stay free for each open call of the operation */
+	BUSY_CALLS = 32,		/* an operation with this many open calls counts as busy */
+	CALL_RESERVE_BYTES = 10 * 1024, /* must remain free for each open call of the operation */
 	CALLS_PER_SAMPLE = 32,
 };
 
@@ -32,7 +32,7 @@ static void vacancy_end(struct client_connection *client)
 	calls.has_traffic = true;
 }
 
-/* nginx frees a connection's requests first, so it is vacant by now. */
+/* nginx frees a connection's requests first, so the connection has no open calls by now. */
 static void connection_forget(void *client)
 {
 	vacancy_end(client);

@@ -1,7 +1,9 @@
-/* Admits calls, and keeps track of a worker's open calls and client connections.
+/* Admission control under overload. Tracks a worker's client connections and open calls, which are
+ * the HTTP requests that it has admitted and not yet finished.
  *
- * A call is open from its admission until it ends. A connection without an open call is *vacant*:
- * it is idle, or has an unfinished handshake or head, or a response of the gateway's own. */
+ * A connection without an open call is *vacant*. It may be idle, in its TLS handshake, sending
+ * request headers, or receiving a response that the gateway wrote itself.
+ */
 #ifndef GATEWAY_NGINX_OVERLOAD_CALLS_H
 #define GATEWAY_NGINX_OVERLOAD_CALLS_H
 
@@ -14,14 +16,14 @@ enum {
 };
 
 struct client_connection {
-	ngx_queue_t queue; /* first, so that a link is its struct */
+	ngx_queue_t queue; /* must be first: links are cast to this struct */
 	ngx_connection_t *connection;
 	ngx_msec_t vacant_since_ms;
 	size_t n_calls;
 };
 
 struct call {
-	ngx_queue_t queue;		  /* first, so that a link is its struct */
+	ngx_queue_t queue;		  /* must be first: links are cast to this struct */
 	struct client_connection *client; /* NULL unless the call is open */
 	struct ctx *ctx;
 	size_t operation_slot;

@@ -43,10 +43,12 @@ static inline bool headroom_has(size_t n, enum headroom_level level)
 	return headroom.available - (int64_t)n >= headroom_level_bytes(level);
 }
 
-/* Does the same with a new measurement, and trims the heap if needed. Any thread may call it. */
+/* Works like headroom_has with a new measurement, and trims the heap if needed. Any thread may call
+ * it. */
 bool headroom_make(size_t n, enum headroom_level level);
 
-/* Changes the bytes that are allocated but not written yet, which no measurement would see. */
+/* Adjusts the count of promised bytes: memory that is allocated but not written yet, and so does
+ * not show in measurements. */
 void headroom_promise(int64_t change);
 
 #endif

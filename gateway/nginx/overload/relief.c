@@ -16,10 +16,12 @@ enum {
 	SURVEY_MS = 1000,
 	RELAXED_SURVEY_MS = 60 * 1000,
 
-	OLD_MS = 2000,		      /* of a vacant connection */
-	OLD_HANDSHAKE_MS = 10 * 1000, /* before its first request: the timeout of a probe */
-	SPARED_CONNECTIONS = 32, /* the youngest vacant ones, since a probe may be among them */
-	BATCH = 32,		 /* connections or calls that end between two samples */
+	OLD_MS = 2000, /* a connection is old after this long without a call */
+	/* The same before its first request; equals a probe's timeout. */
+	OLD_HANDSHAKE_MS = 10 * 1000,
+	/* The newest connections without a call are spared, since one may be a probe. */
+	SPARED_CONNECTIONS = 32,
+	BATCH = 32, /* connections or calls that end between two samples */
 };
 
 static ngx_event_t timer;
@@ -43,7 +45,8 @@ static bool buffers_release(ngx_msec_t min_age_ms)
 
 	for (ngx_queue_t *q = calls.open.next; q != &calls.open; q = q->next) {
 		struct call *call = (struct call *)q;
-		/* One more, so that it differs from the initial 0. */
+		/* Add 1, so that a call without traffic differs from the initial released_at_bytes
+		 * of 0. */
 		const off_t traffic = 1 + compat_request_traffic(call->ctx->request);
 
 		if (ngx_current_msec - call->opened_at_ms < min_age_ms)
@@ -57,7 +60,8 @@ static bool buffers_release(ngx_msec_t min_age_ms)
 	return has_released;
 }
 
-/* While memory is plentiful, this spares short calls, which would only fault the pages in again. */
+/* Releases unused buffers and trims the heap. While memory is plentiful, young calls keep their
+ * buffers, because they would soon need the pages again. */
 static void memory_reclaim(bool is_tight)
 {
 	const ngx_msec_t interval_ms = is_tight ? RECLAIM_MS : RELAXED_RECLAIM_MS;
@@ -107,14 +111,16 @@ static bool connections_close(bool (*matches)(const struct client_connection *cl
 	return calls.n_connections < before;
 }
 
-/* A connection that is still in its handshake goes last, because each probe begins with one. */
+/* Closes connections that have not sent a request yet only as a last resort, because they may be
+ * the kubelet's probes. */
 static bool connections_close_any(void)
 {
 	return connections_close(connection_is_old) ||
 	       connections_close(connection_has_had_request) || connections_close(NULL);
 }
 
-/* nginx itself closes idle connections at a sixteenth, but no unfinished heads. */
+/* Returns whether less than 1/12 of the connection slots are free. nginx reclaims slots itself at
+ * 1/16, but not from clients that are still sending headers. */
 static bool slots_are_short(void)
 {
 	return ngx_cycle->free_connection_n * 12 < ngx_cycle->connection_n;

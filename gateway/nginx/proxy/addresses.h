@@ -1,5 +1,5 @@
-/* The addresses of a backend's name. They take turns, and one that has failed is skipped for a
- * while, unless all have. */
+/* The IP addresses of a backend's host name, used round robin. An address that has failed is
+ * skipped for a while, unless all have failed. */
 #ifndef GATEWAY_NGINX_PROXY_ADDRESSES_H
 #define GATEWAY_NGINX_PROXY_ADDRESSES_H
 

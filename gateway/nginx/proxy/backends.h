@@ -1,11 +1,12 @@
-/* What one worker knows about the backends of a revision.
+/* A worker's state of the backends, for one revision of the configuration.
  *
- * - An endpoint has targets that take turns, a circuit breaker and an ejection. It counts failures
- * for each protocol, and none that a client may have caused.
- * - A backend is one target: its addresses, and idle connections to them.
+ * - An endpoint is a group of URLs (targets) with a load balancer, a circuit breaker and outlier
+ *   ejection. Failures are counted per protocol, except those that a client may have caused.
+ * - A backend is the state of one target: its IP addresses and idle connections.
  *
- * Addresses are looked up again after their TTL by the next request, which goes on with the old
- * ones. Connections belong to a backend, so one that was checked for a host never serves another.
+ * The first request after the DNS TTL starts a new lookup, but still uses the old addresses.
+ * Backends never share connections, so a connection that was verified for one host never serves
+ * another.
  */
 #ifndef GATEWAY_NGINX_PROXY_BACKENDS_H
 #define GATEWAY_NGINX_PROXY_BACKENDS_H

@@ -34,9 +34,9 @@ struct peer {
 	uint32_t tried;	      /* a bit for each target */
 	bool needs_next;      /* the next attempt takes another target */
 	bool is_bad;	      /* the response counts as a failure */
-	bool is_trial;	      /* of a half-open circuit */
+	bool is_trial;	      /* this request tests a half-open circuit */
 	bool awaits_count;    /* this attempt has not yet been passed to ejection_count */
-	bool is_target_trial; /* of an ejected target */
+	bool is_target_trial; /* this attempt tests an ejected target */
 	bool is_inconclusive; /* the client may have caused the last attempt's outcome */
 	struct remote remote;
 	ngx_str_t name;
@@ -62,6 +62,8 @@ static void target_set(struct peer *p, size_t i)
 		ctx->request, verdict_backend_target(ctx->arena, &ctx->verdict, t));
 }
 
+/* Picks a target that has an address and has not been tried. A matching `when` rule allows only its
+ * own target. Ejected targets are the last resort. Returns false if none is left. */
 static bool target_pick(struct peer *p)
 {
 	const struct contract_when *when = p->ctx->verdict.when;
@@ -361,6 +363,7 @@ static size_t head_grow(ngx_http_request_t *r, size_t bytes)
 	return larger > bytes && body_hold(ctx_get(r), 3 * larger) ? larger : 0;
 }
 
+/* Sets the request's attempts and timeouts. The operation's settings override the endpoint's. */
 static void peer_configure(struct peer *p, ngx_http_upstream_t *u)
 {
 	const struct contract_operation *op = p->ctx->verdict.operation;

@@ -246,6 +246,8 @@ static void offer_poll(void)
 	follower.arena = a;
 }
 
+/* Rereads changed files and tries to serve the candidate revision, falling back to the accepted
+ * one. */
 static void follow_on_timer(ngx_event_t *ev)
 {
 	struct apim *root = ev->data;

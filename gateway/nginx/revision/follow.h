@@ -1,5 +1,6 @@
-/* A worker follows the offer (core/contract/offer.h) and the files of credentials, and reports what
- * it serves. README.md has the rules and the report. */
+/* Applies changes without a restart. Each worker watches the credential files and the offer, a file
+ * that names the configuration to serve (core/contract/offer.h), and reports the result at GET
+ * /stage. gateway/nginx/README.md has the details. */
 #ifndef GATEWAY_NGINX_REVISION_FOLLOW_H
 #define GATEWAY_NGINX_REVISION_FOLLOW_H
 

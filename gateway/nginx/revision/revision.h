@@ -1,4 +1,5 @@
-/* The life of a worker's revisions: loaded, current, replaced, and freed after the last request. */
+/* A revision is one version of the gateway's configuration in a worker. It is loaded, serves new
+ * requests until another replaces it, and is freed after its last request. */
 #ifndef GATEWAY_NGINX_REVISION_REVISION_H
 #define GATEWAY_NGINX_REVISION_REVISION_H
 

@@ -24,6 +24,7 @@ static char *member_write(char *at, const char *before, const char *text)
 	return at + 1;
 }
 
+/* Appends one violation as a JSON object, unless it does not fit or is already listed. */
 static void cause_add(
 	struct list *l, const char *key, const struct violation *v, const struct violation_cause *c)
 {

@@ -1,4 +1,5 @@
-/* The key "causes" of the access log, which `toolkit learn` reads. */
+/* Writes the access log's key "causes": the schema rules that a request or response has violated.
+ * `toolkit learn` reads it to propose corrections to the OpenAPI document. */
 #ifndef GATEWAY_NGINX_TELEMETRY_CAUSES_H
 #define GATEWAY_NGINX_TELEMETRY_CAUSES_H
 

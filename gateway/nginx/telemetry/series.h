@@ -1,5 +1,5 @@
-/* The counters of each operation, API and backend, in shared memory. They are found by name, so all
- * workers and revisions count in the same ones. */
+/* The metric counters of each operation, API and backend, in shared memory. They are looked up by
+ * name, so all workers share them, and they survive changes of the configuration. */
 #ifndef GATEWAY_NGINX_TELEMETRY_SERIES_H
 #define GATEWAY_NGINX_TELEMETRY_SERIES_H
 

@@ -3,7 +3,7 @@
  * The store is a log of batches, to which all pods of the API append. A batch contains the totals
  * that changed. A pod can append only directly after the last batch that it has read, so it can
  * safely add its own calls to a total. The bus keeps only the last BUS_QUOTA_BATCHES, so each new
- * batch repeats the totals that appear only in the oldest one.
+ * batch repeats the totals that would be lost with the oldest batch.
  *
  * When the log is full, the counters of IP addresses are evicted to make room for others: they are
  * no longer repeated.

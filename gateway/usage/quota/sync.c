@@ -196,7 +196,8 @@ static bool sync_is_due(struct sync *s)
 
 	if ((counters_take_change(s->memory) || !is_current) && s->rounds_due == 0)
 		s->rounds_due = 1;
-	/* A replica's write arrives here before it is stored, so the next round may miss it. */
+	/* Another replica's write is seen here before the bus has stored it. The next read may
+	 * therefore miss it, so read twice. */
 	while (s->bus && (write = bus_request_next(s->bus, 0))) {
 		free(write);
 		s->rounds_due = 2;
@@ -204,6 +205,8 @@ static bool sync_is_due(struct sync *s)
 	return s->rounds_due > 0;
 }
 
+/* Exchanges counters with the bus if that is due. Once the gateway has no quotas, it saves a last
+ * time and disconnects. */
 static void sync_tick(struct sync *s, bool is_last)
 {
 	const bool has_quotas = s->memory->quotas == COUNTER_QUOTAS_SOME;

@@ -8,7 +8,7 @@
 
 /* Returns whether a member may be published. Extensions need to be on an allowlist, because an
  * unknown one could contain a password. */
-static bool is_shown(const char *key)
+static bool member_is_public(const char *key)
 {
 	static const char *const shown[] = { "x-auth-type", "x-scope", "x-throttling-tier",
 		"x-wso2-throttling-tier", "x-wso2-disable-security", "x-wso2-auth-header" };
@@ -33,7 +33,7 @@ static struct json *filtered_copy(struct arena *a, const struct json *v, int dep
 		return json_dup(a, v);
 	copy = json_object(a);
 	json_foreach (item, v)
-		if (is_shown(json_key(item)))
+		if (member_is_public(json_key(item)))
 			json_append(a, copy, json_key(item),
 				depth > 0 ? filtered_copy(a, item, depth - 1) : json_dup(a, item));
 	return copy;

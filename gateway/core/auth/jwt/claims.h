@@ -15,7 +15,7 @@ struct loader;
 
 /* Finds a claim by its name, or else by a path such as "realm_access.roles", whose steps may
  * contain dots themselves. Returns NULL if it is absent. The optional *ret_is_hidden is set if the
- * token may contain the claim in a form that cannot be followed. */
+ * token may contain the claim where a path cannot reach it, such as inside a list. */
 const struct json *claim_find(const struct json *claims, const char *name, bool *ret_is_hidden);
 
 /* Adds the name to one of the contract's lists of claims. */

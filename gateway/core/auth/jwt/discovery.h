@@ -1,4 +1,5 @@
-/* OpenID Connect Discovery 1.0: where an issuer publishes its keys. Pure; the module fetches. */
+/* Finds the URL of an issuer's keys with OpenID Connect Discovery 1.0. This file does no I/O: the
+ * nginx module fetches the configuration. */
 #ifndef GATEWAY_CORE_AUTH_JWT_DISCOVERY_H
 #define GATEWAY_CORE_AUTH_JWT_DISCOVERY_H
 
