@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "api-svc/inputs/api_policies.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/names.h"
 #include "api-svc/pod/shutdown.h"
@@ -295,12 +296,15 @@ struct check stage_secret_apply(
 {
 	const struct trial t = trial_read(in, name, wanted);
 	const bool is_open = trial_is_open(&t);
+	/* A team can cause the refusal of another object, which must not hold back a policy. */
+	const bool is_urgent =
+		wanted->is_policy_update || (t.is_mounted && api_policies_govern(in));
 
 	plan_apply(p,
 		json_format(p->arena,
 			"{'apiVersion':'v1','kind':'Secret','metadata':{'name':%s,'annotations':%j},'type':'Opaque','data':%j}",
 			name, secret_annotations(&t, is_open), secret_data(&t, is_open)),
-		wanted->is_policy_update ? PLAN_URGENT : 0);
+		is_urgent ? PLAN_URGENT : 0);
 	if (is_open || !t.is_written || secret_has(t.live, STAGE_CANDIDATE)) {
 		vec_foreach (const struct report *, r, &t.awaited)
 			refresh_pod(p, r, wanted->revision, t.since_s);

@@ -1,5 +1,6 @@
 /* A change of an APIPolicy reaches pods that cannot get the API's new stage. The pod in these tests
  * compiles each candidate with the document of its image, as a gateway does. */
+#include "api-svc/names.h"
 #include "api-svc/stage/reports.h"
 #include "compiler/bundle.h"
 #include "compiler/conf.h"
@@ -293,6 +294,26 @@ static void a_pod_with_too_few_counters_does_not_count_as_complying(void **state
 	served_says(s, "PolicyApplied", "False");
 }
 
+static void a_refused_write_of_another_object_does_not_hold_back_a_policy(void **state)
+{
+	struct served *s = running(*state, "{}");
+
+	/* An author may edit ConfigMaps, and so can give one of the API's to another owner. */
+	memory_put(&s->memory,
+		arena_printf(*state,
+			"{'kind':'ConfigMap','metadata':{'namespace':'shop','name':'%s','ownerReferences':"
+			"[{'kind':'API','name':'other','uid':'other','controller':true}]}}",
+			names_dockerfile(*state, "store")));
+	converge(s);
+	served_says(s, "Programmed", "False");
+	policy_put(s, STRICT);
+	converge(s);
+	assert_false(operation_is_open());
+	limit_put(s, 50);
+	converge(s);
+	assert_int_equal(pod.contract->apis->rate_limits.at->limit->count, 50);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -303,6 +324,7 @@ int main(void)
 		WITH_ARENA(an_image_that_is_too_old_refuses_the_update),
 		WITH_ARENA(an_update_that_no_pod_confirms_is_never_accepted),
 		WITH_ARENA(a_pod_with_too_few_counters_does_not_count_as_complying),
+		WITH_ARENA(a_refused_write_of_another_object_does_not_hold_back_a_policy),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
