@@ -19,6 +19,7 @@
 #include "lib/svc/service.h"
 
 enum {
+	MAX_RACES = 3, /* attempts whose conflict may be with another replica */
 	HASH_DIGITS = 16,
 	WRITTEN_ALONE = PLAN_CREATE | PLAN_LATE | PLAN_OPTIONAL,
 };
@@ -407,6 +408,14 @@ static bool write_all(
 	return true;
 }
 
+/* Returns whether another attempt would probably fail, too. A conflict with another replica ends at
+ * once, but one with a child that a user has edited can last. */
+static bool plan_is_blocked(const struct plan *p, const struct err *err)
+{
+	return err->code == ERR_INVALID || err->code == ERR_DENIED ||
+	       (err->code == ERR_CONFLICT && p->world->attempt > MAX_RACES);
+}
+
 /* The refusal is what gets reported, and the next attempt repeats these writes. */
 static void write_urgent(struct runtime *rt, struct plan *p, struct item *items, bool is_optional)
 {
@@ -509,7 +518,7 @@ bool runtime_apply(struct runtime *rt, struct plan *p, struct applied *ret, stru
 		for (size_t i = 0; i < n; i++)
 			ret->name_is_taken |=
 				items[i].name_is_taken && !(items[i].plan->flags & PLAN_OPTIONAL);
-		if (err->code == ERR_INVALID || err->code == ERR_DENIED) {
+		if (plan_is_blocked(p, err)) {
 			write_urgent(rt, p, items, false);
 			write_urgent(rt, p, items, true);
 		}

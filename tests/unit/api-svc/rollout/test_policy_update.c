@@ -10,6 +10,8 @@
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/msg/msg.h"
+#include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 #include "lib/svc/service.h"
 #include "tests/support/gateway/gateway.h"
@@ -314,6 +316,22 @@ static void a_refused_write_of_another_object_does_not_hold_back_a_policy(void *
 	assert_int_equal(pod.contract->apis->rate_limits.at->limit->count, 50);
 }
 
+static void a_conflict_that_never_ends_does_not_hold_back_a_policy(void **state)
+{
+	const struct msg msg = { .ref = { KIND_API, "shop", "store" }, .cause = "test" };
+	struct served *s = running(*state, "{}");
+
+	memory_put(&s->memory,
+		arena_printf(*state,
+			"{'kind':'ConfigMap','metadata':{'namespace':'shop','name':'%s','annotations':{'%s':'999'}},'data':{'Dockerfile':''}}",
+			names_dockerfile(*state, "store"), ANNOTATION_GENERATION));
+	policy_put(s, STRICT);
+	for (unsigned int attempt = 1; attempt <= RECONCILES; attempt++)
+		assert_true(runtime_reconcile(&s->rt, *state, &msg, attempt).again);
+	pod_load(s);
+	assert_false(operation_is_open());
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -325,6 +343,7 @@ int main(void)
 		WITH_ARENA(an_update_that_no_pod_confirms_is_never_accepted),
 		WITH_ARENA(a_pod_with_too_few_counters_does_not_count_as_complying),
 		WITH_ARENA(a_refused_write_of_another_object_does_not_hold_back_a_policy),
+		WITH_ARENA(a_conflict_that_never_ends_does_not_hold_back_a_policy),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
