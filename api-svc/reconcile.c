@@ -96,7 +96,7 @@ static const struct aspect aspects[] = {
 	{ .read = variables_read },
 	{ .read = shutdown_read, .fill = shutdown_fill },
 	{ .read = logins_read, .need = logins_need, .fill = logins_fill },
-	{ .read = clients_read, .need = clients_need, .fill = clients_fill, .check = clients_check },
+	{ .read = client_cas_read, .need = client_cas_need, .fill = client_cas_mount, .check = client_cas_check },
 	{ .read = backend_tls_read, .need = backend_tls_need, .fill = backend_tls_fill, .finish = backend_tls_apply },
 	{ .read = certificates_read, .need = certificates_need, .fill = certificates_fill },
 	{ .read = scripts_find, .need = scripts_need },

@@ -36,8 +36,8 @@ static bool word_is_among(const char *word, const char *const *words)
 	return false;
 }
 
-/* Returns whether the key's value is data, in which every member and the order may matter. In doubt
- * a member counts as data: that costs a needless build at most. */
+/* Returns whether the key's value is data, in which every member and the order may matter. Doubtful
+ * keys count as data, which at worst causes an unnecessary image build. */
 static bool key_holds_data(const char *parent, const char *key)
 {
 	static const char *const keys[] = { "example", "examples", "enum", "const", "scopes",

@@ -1,11 +1,11 @@
-/* The two halves of a gateway's inputs (ADR 48).
+/* Serializes the two inputs of a gateway, the bundle and the stage (ADR 48).
  *
  * The bundle is the one file that an API's image adds: its documents and scripts. The stage is what
  * differs between namespaces: issuers, limits, backends and settings. A gateway compiles both at
  * its start.
  *
- * A bundle's first line is an object of scripts by name. Each further line is a document as
- * compact JSON, except that numbers and booleans keep their YAML spelling. Formatting, comments,
+ * A bundle's first line is an object of scripts by name. Each further line is a document as compact
+ * JSON, except that numbers and booleans keep their YAML spelling. Formatting, comments,
  * descriptions, and the order of keys and documents do not change a bundle.
  */
 #ifndef COMPILER_BUNDLE_H
@@ -31,8 +31,8 @@ enum {
  * is too large. */
 char *bundle_text(struct arena *a, const struct toolkit_inputs *in, struct err *err) MUST_CHECK;
 
-/* Serializes a merged document as one file, with its descriptions. It has the same bundle as the
- * document. */
+/* Serializes a merged document as one file, with its descriptions. Bundling that file gives the
+ * same result as bundling the original files. */
 char *document_text(struct arena *a, const struct toolkit_document *d, struct err *err) MUST_CHECK;
 
 /* Sets documents and scripts of *ret. They point into text. */

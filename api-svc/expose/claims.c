@@ -29,7 +29,7 @@ static const char *claim_key(struct arena *a, const char *host, const char *path
 	return arena_printf(a, CLAIM_LABEL "%.*s", CLAIM_DIGITS, sha256_hex(a, text, strlen(text)));
 }
 
-static const char *selector(struct arena *a, const struct route *r, const char *path)
+static const char *claim_selector(struct arena *a, const struct route *r, const char *path)
 {
 	return arena_printf(a, "%s=true", claim_key(a, r->host, path));
 }
@@ -105,21 +105,21 @@ static const char *claimed_at(struct arena *a, const struct object *o, const str
 	return last ? last : "";
 }
 
-/* Returns the route reduced to that path or, if is_above is set, to the paths below it. */
+/* Returns the route reduced to that path or, if is_ancestor is set, to the paths below it. */
 static struct route route_part(
-	struct arena *a, const struct route *r, const char *path, bool is_above)
+	struct arena *a, const struct route *r, const char *path, bool is_ancestor)
 {
 	const char **paths = arena_alloc(a, r->n_paths * sizeof(*paths));
 	struct route part = { r->kind, r->name, r->host, paths, 0, NULL };
 
 	for (size_t i = 0; i < r->n_paths; i++)
-		if (is_above ? str_starts(r->paths[i], arena_printf(a, "%s/", path))
-			     : str_eq(r->paths[i], path))
+		if (is_ancestor ? str_starts(r->paths[i], arena_printf(a, "%s/", path))
+				: str_eq(r->paths[i], path))
 			paths[part.n_paths++] = r->paths[i];
 	return part;
 }
 
-static struct ref owner(const struct object *o, const char **ret_uid)
+static struct ref owning_api(const struct object *o, const char **ret_uid)
 {
 	json_foreach (r, json_path(o->json, "metadata", "ownerReferences", NULL)) {
 		if (!str_eq(json_get_str(r, "kind"), kind_info(KIND_API)->kind))
@@ -162,26 +162,27 @@ static bool claim_is_earlier(struct arena *a, const struct object *other, const 
 	return order < 0;
 }
 
-/* Finds an object with an earlier claim on the path for which `counts` returns true. is_above means
- * that the path is an ancestor of ours, where only other namespaces are rivals. */
+/* Finds an object that claimed the path before this API did, and that is_eligible accepts.
+ * is_ancestor means that the path is above one of this API's base paths. In that case only objects
+ * of other namespaces count. */
 static bool find_rival(const struct inputs *in, const struct route *r, const char *path,
-	bool is_above, bool (*counts)(const struct inputs *, const struct object *),
+	bool is_ancestor, bool (*is_eligible)(const struct inputs *, const struct object *),
 	struct rival *ret)
 {
 	const struct world_list *l =
-		world_list(in->world, r->kind, NULL, selector(in->arena, r, path));
+		world_list(in->world, r->kind, NULL, claim_selector(in->arena, r, path));
 	const struct ref own = { r->kind, in->ns, r->name };
-	const struct route part = route_part(in->arena, r, path, is_above);
-	const struct object *ours = is_above ? holder_of_paths(in, &part) : NULL;
+	const struct route part = route_part(in->arena, r, path, is_ancestor);
+	const struct object *ours = is_ancestor ? holder_of_paths(in, &part) : NULL;
 
 	if (!l)
 		return false;
 	vec_foreach (const struct object *, o, &l->items)
-		if (ref_eq(o->ref, own) && !is_above)
+		if (ref_eq(o->ref, own) && !is_ancestor)
 			ours = o;
 	vec_foreach (const struct object *, o, &l->items) {
-		if (ref_eq(o->ref, own) || (is_above && str_eq(o->ref.ns, in->ns)) ||
-			!claim_is_earlier(in->arena, o, path, ours, &part) || !counts(in, o))
+		if (ref_eq(o->ref, own) || (is_ancestor && str_eq(o->ref.ns, in->ns)) ||
+			!claim_is_earlier(in->arena, o, path, ours, &part) || !is_eligible(in, o))
 			continue;
 		*ret = (struct rival){ o, path };
 		return true;
@@ -193,7 +194,7 @@ static bool has_owner(const struct inputs *in UNUSED, const struct object *o)
 {
 	const char *uid = NULL;
 
-	return owner(o, &uid).kind == KIND_API;
+	return owning_api(o, &uid).kind == KIND_API;
 }
 
 /* Returns whether the object belongs to another API that still exists. An object briefly outlives
@@ -201,7 +202,7 @@ static bool has_owner(const struct inputs *in UNUSED, const struct object *o)
 static bool is_alive(const struct inputs *in, const struct object *o)
 {
 	const char *uid = NULL;
-	struct ref api = owner(o, &uid);
+	struct ref api = owning_api(o, &uid);
 	const struct json *json = world_get(in->world, api.kind, api.ns, api.name);
 
 	return json && !meta_deleting(json) && str_eq(meta_uid(json), uid) &&
@@ -227,10 +228,10 @@ static void need_rivals(const struct inputs *in, const struct route *r, struct n
 		const char *uid = NULL;
 		struct ref api;
 
-		need_list(n, r->kind, NULL, selector(in->arena, r, paths.at[i]));
+		need_list(n, r->kind, NULL, claim_selector(in->arena, r, paths.at[i]));
 		if (!find_rival(in, r, paths.at[i], i >= r->n_paths, has_owner, &rival))
 			continue;
-		api = owner(rival.object, &uid);
+		api = owning_api(rival.object, &uid);
 		need_input(n, KIND_API, api.ns, api.name);
 	}
 }
@@ -297,7 +298,7 @@ struct check claims_conflict_check(const struct inputs *in, const struct route *
 
 		if (!has_rival(in, one, &rival))
 			continue;
-		api = owner(rival.object, &uid);
+		api = owning_api(rival.object, &uid);
 		return check_failed(in->arena, COND_EXPOSED, REASON_BASE_PATH_CONFLICT,
 			PATIENCE_PRUNE,
 			"%s%s is taken by API \"%s\" of namespace \"%s\"; give one of them another base path or host",

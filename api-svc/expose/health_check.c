@@ -14,8 +14,8 @@ static struct ref policy_ref(const struct inputs *in)
 		arena_printf(in->arena, "%s-mgw", in->name) };
 }
 
-/* Decides by the Gateway's class, so that other clusters are not asked for the kind in every
- * reconcile. */
+/* Returns whether the Gateway has a GKE class. Checking this first saves other clusters a lookup of
+ * the missing CRD in every reconcile. */
 static bool is_wanted(const struct inputs *in)
 {
 	const char *class = httproute_gateway_class(in);

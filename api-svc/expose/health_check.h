@@ -1,5 +1,5 @@
-/* The HealthCheckPolicy of an API behind a Gateway of GKE. Without one, Google's load balancer
- * expects 200 for "/", and answers every call with 503. */
+/* Writes the HealthCheckPolicy for an API behind a GKE Gateway. Without that policy, Google's load
+ * balancer probes "/", considers the pods unhealthy, and answers every request with 503. */
 #ifndef API_SVC_EXPOSE_HEALTH_CHECK_H
 #define API_SVC_EXPOSE_HEALTH_CHECK_H
 

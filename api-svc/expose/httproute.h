@@ -30,8 +30,8 @@ bool httproute_live_calls_https(const struct inputs *in);
 struct route httproute_make(const struct inputs *in, const char *const *paths, size_t n);
 struct route httproute_read(struct arena *a, const struct json *object);
 
-/* Reads the Gateway without depending on it. Its status counts its routes, so each new API would
- * otherwise reconcile all others. */
+/* Reads the Gateway without recording it as a dependency. The Gateway's status changes with every
+ * added route, so each new API would otherwise trigger a reconcile of all the others. */
 void httproute_need(const struct inputs *in, struct needs *n);
 
 /* Returns the Gateway's class, or NULL if the Gateway was not read or does not exist. */

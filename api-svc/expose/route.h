@@ -1,4 +1,5 @@
-/* One Ingress, Route, VirtualService or HTTPRoute, and what their builders share. */
+/* A route is an object that exposes an API outside the cluster: an Ingress, OpenShift Route,
+ * VirtualService or HTTPRoute. This file has the helpers that all four kinds share. */
 #ifndef API_SVC_EXPOSE_ROUTE_H
 #define API_SVC_EXPOSE_ROUTE_H
 

@@ -1,4 +1,5 @@
-/* The kinds of route, as a table. A new kind needs a file and a row. */
+/* A table of the functions for each kind of object that can expose an API: Ingress, Route,
+ * VirtualService and HTTPRoute. */
 #ifndef API_SVC_EXPOSE_ROUTE_KINDS_H
 #define API_SVC_EXPOSE_ROUTE_KINDS_H
 

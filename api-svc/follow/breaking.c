@@ -41,7 +41,8 @@ static const char *changes_find(
 	vec_foreach (struct toolkit_diagnostic *, d, &found.list) {
 		if (d->severity == TOOLKIT_ERROR && !str_eq(d->code, REASON_NOT_COMPARED))
 			*ret_reason = REASON_BREAKING_RELEASE;
-		/* The lines are those of a text that the service's team never sees. */
+		/* Drop the locations. They refer to the converted text, which the document's
+		 * authors never see. */
 		d->document = "";
 		d->file = NULL;
 		d->line = 0;
@@ -58,7 +59,8 @@ const char *breaking_compare(const struct inputs *in, const struct json *config_
 	struct json *result = json_object(a);
 
 	if (str_eq(fetched->sha256, previous)) {
-		/* A second attempt at the release that was rolled back must be compared again. */
+		/* The backend was rolled back. Forget the hash, so that deploying the newer release
+		 * again is compared and not taken for a rollback. */
 		previous = NULL;
 	} else if (fetched->stored_sha256 && !str_eq(fetched->sha256, fetched->stored_sha256)) {
 		previous = fetched->stored_sha256;
@@ -87,7 +89,8 @@ void breaking_report(struct plan *p, const struct json *config_map)
 		"the last release of the service %s callers: %.2000s",
 		breaks ? "breaks" : "may break", json_get_str(result, "message"));
 	plan_check(p, c);
-	/* Without the version, a second attempt would be dropped as a repetition of the event. */
+	/* resourceVersion makes the event unique. Otherwise the event for a repeated release would
+	 * be dropped as a duplicate. */
 	if (breaks && !str_eq(json_get_str(reported, "message"), c.message))
 		plan_cloud_event(p, "api.breaking",
 			json_format(a,

@@ -1,4 +1,5 @@
-/* Reports a release of a followed service that breaks callers (ADR 110).
+/* Reports breaking changes in an OpenAPI document that is fetched from a backend through
+ * spec.definition.fromService (ADR 110).
  *
  * The documents are compared once, when the new one is stored. The result is an annotation of the
  * same ConfigMap, from which later reconciles derive the condition and the event.

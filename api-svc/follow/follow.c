@@ -23,7 +23,9 @@
 enum {
 	MAX_PLAIN = 256 * 1024,
 	MAX_STORED = 1000 * 1000, /* a ConfigMap holds 1 MiB */
-	RETRY_S = 31,		  /* a prime, so that retries reach each pod */
+	/* A prime number. The pod is chosen by the time modulo the number of pods, so retries then
+	 * reach different pods. */
+	RETRY_S = 31,
 	HTTP_OK = 200,
 	HTTP_PORT = 80,
 };

@@ -1,7 +1,6 @@
-/* Keeps ConfigMap <api>-fetched equal to the last valid document of spec.definition.fromService
- * (ADR 110). The other aspects read that ConfigMap like any other, in the reconcile that its change
- * causes.
- */
+/* Implements spec.definition.fromService, which fetches an API's OpenAPI document from its backend
+ * (ADR 110). The last valid document is stored in the ConfigMap <api>-fetched. Changing that
+ * ConfigMap triggers another reconcile, which reads it like any other document. */
 #ifndef API_SVC_FOLLOW_FOLLOW_H
 #define API_SVC_FOLLOW_FOLLOW_H
 
@@ -17,14 +16,13 @@ struct plan;
 void follow_read(struct inputs *in);
 void follow_need(const struct inputs *in, struct needs *n);
 
-/* Returns whether the service's effect has to fetch ret->url. The effect stores the result in
+/* Returns whether ret->url has to be fetched. metrics_scrape does that, and stores the result in
  * w->observed as "document": {"status", "body"}, or {"error", "timedOut"} if there was no response,
- * or
- * {"limit"} with the size limit that the response exceeded. */
+ * or {"limit"} with the size limit that the response exceeded. */
 bool follow_fetch_is_due(const struct world *w, struct source *ret);
 
-/* Stores a fetched document, and checks DocumentFetched. While none is stored, the cause becomes a
- * problem of the inputs. */
+/* Stores a fetched document, and sets the condition DocumentFetched. If no document has been stored
+ * yet, a failed fetch is also recorded as a problem in `in`. */
 void follow_apply(struct plan *p, struct inputs *in);
 
 #endif

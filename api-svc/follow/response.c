@@ -28,8 +28,9 @@ static const char *setting_remedy(struct arena *a, const char *extension, bool i
 	return "add it with an overlay in spec.definition.overlays";
 }
 
-/* Returns whether an extension configures the gateway or the portal. Two of ours only describe the
- * service. x-scopes-bindings counts, because the portal grants scopes by it. */
+/* Returns whether an extension configures the gateway or the portal. x-apim-multi-segment and
+ * x-apim-json-types do not, because they only describe the backend. x-scopes-bindings does, because
+ * it decides who is granted a scope. */
 static bool key_is_setting(const char *key)
 {
 	if (str_eq(key, "x-apim-multi-segment") || str_eq(key, "x-apim-json-types"))

@@ -1,4 +1,5 @@
-/* Converts the body of a pod's response to the document that is stored. */
+/* Validates an OpenAPI document that was fetched from a backend's pod, and converts it to the form
+ * that is stored. */
 #ifndef API_SVC_FOLLOW_RESPONSE_H
 #define API_SVC_FOLLOW_RESPONSE_H
 
@@ -15,8 +16,8 @@ struct fetched {
 	const char *path_prefix;   /* of the server that the document named, or NULL */
 };
 
-/* Reads the body as a document. Fails if it is none, without quoting it, or if it has an extension
- * for a setting. */
+/* Parses the response body. Fails if it is not an OpenAPI document, in which case the error does
+ * not quote it. Also fails if the document has an extension that configures the gateway. */
 bool response_read(struct arena *a, const char *body, struct span stored, struct fetched *ret,
 	struct err *err) MUST_CHECK;
 

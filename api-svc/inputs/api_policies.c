@@ -34,7 +34,8 @@ const char *api_policies_correct_variable(
 	if (!setting_read_number(name, value, &given, &ignored) ||
 		!setting_read_number(name, NULL, &by_default, &ignored))
 		return NULL;
-	/* With few counters, callers evict each other's counts. */
+	/* With too few counters, clients would evict each other's counts and so escape the policy's
+	 * rate limits. */
 	return given < by_default ? arena_printf(in->arena, "%u", by_default) : NULL;
 }
 
@@ -52,14 +53,15 @@ static void variables_correct(struct inputs *in)
 	}
 }
 
-/* Requires a Security from the API or a policy. The schemes of a fetched document must not choose
- * the Security, because each release can change them. */
+/* Requires that the API or an APIPolicy names a Security. A document that is fetched from the
+ * backend must not choose the Security, because any release of the backend can change that
+ * document. */
 static void security_require(struct inputs *in)
 {
 	const struct vec *list = &in->api_policies;
 
 	if (!api_policies_are_valid(in))
-		return; /* the invalid policy may name one, and is reported already */
+		return; /* the invalid policy is already reported, and may name a Security */
 	if (policy_strongest(list, POLICY_DEFAULTS, "security"))
 		in->api.settings = policy_pin_security(in->arena, in->api.settings, list);
 	else if (!policy_strongest(list, POLICY_OVERRIDES, "security"))

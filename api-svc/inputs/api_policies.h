@@ -13,16 +13,16 @@ struct needs;
 
 void api_policies_need(const struct inputs *in, struct needs *n);
 
-/* Adds the policies to in->api.settings. An invalid policy in mode enforce is a problem, so that no
- * revision is made without it. */
+/* Adds the policies to in->api.settings. An enforced policy that is invalid blocks the API's
+ * rollouts, so that nothing is deployed without that policy. */
 void api_policies_read(struct inputs *in);
 
 /* Adds a problem if a policy is enforced. Call it for an image that ignores policies and may have
  * other documents than the API, so that its compliance cannot be verified. */
 void api_policies_refuse_image(struct inputs *in);
 
-/* Returns the value that a tenant's variable must have instead, because it would weaken a policy's
- * rate limit. Returns NULL if the value may stay. */
+/* Returns a replacement for the value of an environment variable that would weaken a policy's rate
+ * limit, or NULL if the value is acceptable. */
 const char *api_policies_correct_variable(
 	const struct inputs *in, const char *name, const char *value);
 

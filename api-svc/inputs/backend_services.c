@@ -23,9 +23,10 @@ enum {
 
 struct service_host {
 	struct ref ref;
-	bool may_be_external; /* "orders.shop" has the form of "example.com" */
+	bool may_be_external; /* "orders.shop" could also be a public domain */
 };
 
+/* A host and port that the gateway connects to. */
 struct service_call {
 	const char *host;
 	int64_t port;
@@ -63,7 +64,7 @@ static bool service_is_checked(const struct inputs *in, struct ref ref)
 	return str_eq(ref.ns, in->ns) || !in->conf.tenant_isolation;
 }
 
-static bool service_is_own(const struct inputs *in, struct ref ref)
+static bool service_is_gateway(const struct inputs *in, struct ref ref)
 {
 	return str_eq(ref.ns, in->ns) && str_eq(ref.name, in->name);
 }
@@ -165,7 +166,7 @@ void backend_services_need(const struct inputs *in, struct needs *n)
 		struct service_host h;
 
 		if (json_str(host) && host_parse(in, json_str(host), &h) &&
-			service_is_checked(in, h.ref) && !service_is_own(in, h.ref))
+			service_is_checked(in, h.ref) && !service_is_gateway(in, h.ref))
 			service_need(in, h.ref, n);
 	}
 }
@@ -209,9 +210,9 @@ static const char *ports_text(struct arena *a, const struct json *spec)
 	return n > MAX_PORTS_SHOWN ? arena_printf(a, "%s and others", text) : text;
 }
 
-/* Checks a call to the gateway's own Service. Its own ports are allowed, because one document may
- * call another. */
-static struct check own_call_check(const struct inputs *in, const struct service_call *call)
+/* Checks a backend URL that points to the gateway's own Service. The gateway's ports are allowed,
+ * because one of its documents may use another as its backend. */
+static struct check gateway_call_check(const struct inputs *in, const struct service_call *call)
 {
 	if (call->port == in->conf.http_port || call->port == in->conf.https_port)
 		return CHECK_NONE;
@@ -228,8 +229,8 @@ static struct check call_check(const struct inputs *in, const struct service_cal
 	const struct object *service = world_find(in->world, ref.kind, ref.ns, ref.name);
 	const struct json *spec = service ? json_get(service->json, "spec") : NULL;
 
-	if (service_is_own(in, ref))
-		return own_call_check(in, call);
+	if (service_is_gateway(in, ref))
+		return gateway_call_check(in, call);
 	if (!service || service_has_port(spec, call->port) ||
 		(!service->json && !absence_is_certain(in, &call->service)))
 		return CHECK_NONE;
@@ -248,10 +249,11 @@ static struct check call_check(const struct inputs *in, const struct service_cal
 struct check backend_services_check(const struct inputs *in)
 {
 	const struct json *hosts = hosts_json(in);
-	const bool are_read = hosts ? json_equal(hosts, hosts_stored(in)) : !hosts_stored(in);
+	const bool services_were_read =
+		hosts ? json_equal(hosts, hosts_stored(in)) : !hosts_stored(in);
 	struct check c = CHECK_NONE;
 
 	vec_foreach (const struct service_call *, call, &in->service_calls)
 		c = check_worse(c, call_check(in, call));
-	return are_read ? c : check_again(c, PLAN_POLL_S);
+	return services_were_read ? c : check_again(c, PLAN_POLL_S);
 }

@@ -1,7 +1,9 @@
-/* Checks that the Services in the URLs of backends exist and have those ports (ADR 72).
+/* Checks that each backend URL such as http://orders.shop:8080 refers to an existing Service and
+ * port (ADR 72).
  *
- * Only a reconcile compiles, so `needs` does not know the URLs. status.backendHosts passes their
- * hosts on to the next reconcile, which reads the Services as dependencies.
+ * This takes two reconciles, because the URLs are known only after compiling, when no more objects
+ * can be read. The first reconcile stores the hosts in status.backendHosts, and the second reads
+ * their Services.
  */
 #ifndef API_SVC_INPUTS_BACKEND_SERVICES_H
 #define API_SVC_INPUTS_BACKEND_SERVICES_H
@@ -15,7 +17,8 @@ struct inputs;
 struct needs;
 struct plan;
 
-/* Fills in->service_calls from the contract's URLs, without keeping pointers into the contract. */
+/* Fills in->service_calls with the backends' hosts and ports, which are copied from the contract
+ * (the compiled gateway configuration). */
 void backend_services_collect(struct inputs *in, const struct contract *c);
 
 void backend_services_need(const struct inputs *in, struct needs *n);

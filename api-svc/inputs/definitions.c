@@ -22,7 +22,7 @@
 #define MERGED_ENTRY "openapi.json"
 
 enum {
-	MAX_READABLE = 256 * 1024,     /* the copy of a larger document is packed */
+	MAX_READABLE = 256 * 1024,     /* the copy of a larger document is compressed */
 	MAX_MEMORY = 64 * 1024 * 1024, /* beyond it no further document is parsed */
 };
 
@@ -175,8 +175,8 @@ static struct parsed *parse_documents(struct arena *a, const struct inputs *in,
 /* Parses and scans the documents, or reuses the result of an earlier round of this reconcile. */
 static void scan_documents(struct inputs *in)
 {
-	struct context own = { .arena = in->arena };
-	struct context *context = in->world->context ? in->world->context : &own;
+	struct context local_context = { .arena = in->arena };
+	struct context *context = in->world->context ? in->world->context : &local_context;
 	const struct parsed *parsed;
 
 	if (!context->data)
@@ -250,7 +250,8 @@ const char *definitions_try(const struct inputs *in, const char *text)
 	AUTO(arena_auto) struct arena *a = arena_new();
 	const struct parsed *parsed = text_parse(a, in, span_of(text), toolkit_check_inputs);
 
-	/* The overlay may correct the document. Until it exists, nothing is built. */
+	/* An overlay is missing. Report no errors yet, because that overlay may correct them, and
+	 * nothing is built without it. */
 	if (!parsed)
 		return NULL;
 	if (parsed->error || parsed->scan.diagnostics.errors == 0)
@@ -276,24 +277,25 @@ void definitions_need(const struct inputs *in, struct needs *n)
 	vec_foreach (const char *, map, &in->api.overlays)
 		need_input(n, KIND_CONFIG_MAP, in->ns, map);
 	vec_foreach (const char *, map, &in->api.definitions) {
-		const char *usual = names_processed(in->arena, in->name, map);
-		const char *spare = names_processed_long(in->arena, in->name, map);
+		const char *usual_name = names_processed(in->arena, in->name, map);
+		const char *long_name = names_processed_long(in->arena, in->name, map);
 
 		need_input(n, KIND_CONFIG_MAP, in->ns, map);
-		if (!in->api.image && !in->rollback && !str_eq(usual, spare) &&
-			!copy_is_recorded(in, usual) && !copy_is_recorded(in, spare))
-			need_child(n, KIND_CONFIG_MAP, in->ns, usual);
+		if (!in->api.image && !in->rollback && !str_eq(usual_name, long_name) &&
+			!copy_is_recorded(in, usual_name) && !copy_is_recorded(in, long_name))
+			need_child(n, KIND_CONFIG_MAP, in->ns, usual_name);
 	}
 }
 
 const char *definitions_copy_name(const struct inputs *in, const char *config_map)
 {
-	const char *usual = names_processed(in->arena, in->name, config_map);
-	const char *spare = names_processed_long(in->arena, in->name, config_map);
+	const char *usual_name = names_processed(in->arena, in->name, config_map);
+	const char *long_name = names_processed_long(in->arena, in->name, config_map);
 	const char *owner = json_get_str(
-		meta_controller(world_get(in->world, KIND_CONFIG_MAP, in->ns, usual)), "name");
+		meta_controller(world_get(in->world, KIND_CONFIG_MAP, in->ns, usual_name)), "name");
 
-	return copy_is_recorded(in, spare) || (owner && !str_eq(owner, in->name)) ? spare : usual;
+	return copy_is_recorded(in, long_name) || (owner && !str_eq(owner, in->name)) ? long_name
+										      : usual_name;
 }
 
 struct json *definitions_packed(const struct inputs *in, size_t i, const char *name)

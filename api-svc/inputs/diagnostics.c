@@ -52,7 +52,7 @@ static bool is_reported_elsewhere(const struct toolkit_diagnostic *d)
 	return d->severity == TOOLKIT_WARNING && str_eq(d->code, "PolicyNotFound");
 }
 
-static struct vec ordered(
+static struct vec diagnostics_serious_first(
 	struct arena *a, const struct toolkit_diagnostics *d, enum toolkit_severity severity)
 {
 	struct vec ret = { 0 };
@@ -65,7 +65,7 @@ static struct vec ordered(
 	return ret;
 }
 
-static char *joined(struct arena *a, const struct vec *list, size_t not_kept)
+static char *diagnostics_join(struct arena *a, const struct vec *list, size_t not_kept)
 {
 	size_t left = list->n + not_kept;
 	struct str s;
@@ -96,18 +96,18 @@ static size_t not_kept(const struct toolkit_diagnostics *d, enum toolkit_severit
 
 char *diagnostics_errors(struct arena *a, const struct toolkit_diagnostics *d)
 {
-	struct vec errors = ordered(a, d, TOOLKIT_ERROR);
+	struct vec errors = diagnostics_serious_first(a, d, TOOLKIT_ERROR);
 
-	return joined(a, &errors, not_kept(d, TOOLKIT_ERROR));
+	return diagnostics_join(a, &errors, not_kept(d, TOOLKIT_ERROR));
 }
 
 char *diagnostics_warnings(
 	struct arena *a, const struct toolkit_diagnostics *d, const char **ret_code)
 {
-	struct vec warnings = ordered(a, d, TOOLKIT_WARNING);
+	struct vec warnings = diagnostics_serious_first(a, d, TOOLKIT_WARNING);
 
 	*ret_code = warnings.n > 0 ? ((struct toolkit_diagnostic *)warnings.at[0])->code : NULL;
-	return joined(a, &warnings, not_kept(d, TOOLKIT_WARNING));
+	return diagnostics_join(a, &warnings, not_kept(d, TOOLKIT_WARNING));
 }
 
 const char *diagnostics_reason(const struct toolkit_diagnostics *d)

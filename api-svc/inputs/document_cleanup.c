@@ -85,7 +85,7 @@ void documents_apply(struct plan *p, const struct inputs *in, bool rolled_out)
 
 /* Returns the i-th possible name of a generated document: first the fetched one, then apictl's name
  * for a single document, and then its numbered names. */
-static const char *candidate(const struct world *w, size_t i)
+static const char *candidate_name(const struct world *w, size_t i)
 {
 	if (i == 0)
 		return api_fetched_name(w->arena, w->root_ref.name);
@@ -93,9 +93,11 @@ static const char *candidate(const struct world *w, size_t i)
 		      : apictl_document_name(w->arena, w->root_ref.name, i - 2, 2);
 }
 
-static const struct json *orphan(const struct world *w, size_t i)
+/* Returns the i-th candidate if it exists and apictl or the operator created it, or else NULL. */
+static const struct json *generated_config_map(const struct world *w, size_t i)
 {
-	const struct json *live = world_get(w, KIND_CONFIG_MAP, w->root_ref.ns, candidate(w, i));
+	const struct json *live =
+		world_get(w, KIND_CONFIG_MAP, w->root_ref.ns, candidate_name(w, i));
 
 	return apictl_created(live) || str_eq(meta_annotation(live, ANNOTATION_CREATED_BY),
 					       CREATED_BY_OPERATOR)
@@ -109,7 +111,7 @@ static size_t count_candidates(const struct world *w)
 {
 	size_t n = 2;
 
-	while (world_get(w, KIND_CONFIG_MAP, w->root_ref.ns, candidate(w, n)))
+	while (world_get(w, KIND_CONFIG_MAP, w->root_ref.ns, candidate_name(w, n)))
 		n++;
 	return n;
 }
@@ -122,16 +124,16 @@ void documents_need_orphans(const struct world *w, struct needs *n)
 		n, KIND_CONFIG_MAP, w->root_ref.ns, names_dockerfile(w->arena, w->root_ref.name));
 	/* Double the number in each round, because a reconcile has only a few rounds of reads. */
 	for (size_t i = 0; i < 2 * count; i++)
-		need_child(n, KIND_CONFIG_MAP, w->root_ref.ns, candidate(w, i));
+		need_child(n, KIND_CONFIG_MAP, w->root_ref.ns, candidate_name(w, i));
 	for (size_t i = 0; i < count; i++)
-		if (orphan(w, i))
+		if (generated_config_map(w, i))
 			need_query(n, &(struct world_list){ .kind = KIND_API,
 					      .ns = w->root_ref.ns,
 					      .containing = arena_printf(
 						      n->arena, "\"%s-", w->root_ref.name) });
 }
 
-static bool is_named(const struct world *w, const char *config_map)
+static bool is_used_by_an_api(const struct world *w, const char *config_map)
 {
 	const struct world_list *apis = world_list(w, KIND_API, w->root_ref.ns, NULL);
 
@@ -144,10 +146,11 @@ static bool is_named(const struct world *w, const char *config_map)
 /* Detects `kubectl delete --cascade=orphan`, which leaves the API's children without an owner. */
 static bool is_kept_on_purpose(const struct world *w)
 {
-	const struct json *made = world_get(
+	const struct json *dockerfile = world_get(
 		w, KIND_CONFIG_MAP, w->root_ref.ns, names_dockerfile(w->arena, w->root_ref.name));
 
-	return made && json_len(json_path(made, "metadata", "ownerReferences", NULL)) == 0;
+	return dockerfile &&
+	       json_len(json_path(dockerfile, "metadata", "ownerReferences", NULL)) == 0;
 }
 
 void documents_delete_orphans(struct plan *p)
@@ -158,9 +161,9 @@ void documents_delete_orphans(struct plan *p)
 	if (is_kept_on_purpose(w))
 		return;
 	for (size_t i = 0; i < count; i++) {
-		const struct json *live = orphan(w, i);
+		const struct json *live = generated_config_map(w, i);
 
-		if (!live || is_named(w, candidate(w, i)))
+		if (!live || is_used_by_an_api(w, candidate_name(w, i)))
 			continue;
 		if (w->attempt > 1)
 			plan_delete(p, ref_of(live), meta_uid(live));

@@ -1,9 +1,10 @@
 /* Cleans up the ConfigMaps that hold an API's documents, and their copies.
  *
- * A ConfigMap that a person created is never deleted. One that `apictl add api` created, or that
- * has a fetched document, is deleted after the API, by this service: an owner reference would
- * become part of every backup, and Kubernetes deletes a restored object whose owner has another uid
- * (ADR 34).
+ * When an API is deleted, api-svc deletes the ConfigMaps that `apictl add api` or the operator
+ * created for it. ConfigMaps that a person created are kept.
+ *
+ * Owner references cannot do this job. An API that is restored from a backup has a new uid, so
+ * Kubernetes would garbage-collect its restored ConfigMaps (ADR 34).
  */
 #ifndef API_SVC_INPUTS_DOCUMENT_CLEANUP_H
 #define API_SVC_INPUTS_DOCUMENT_CLEANUP_H
@@ -15,11 +16,11 @@ struct needs;
 struct plan;
 struct world;
 
-/* Reads the ConfigMaps that the API named before and of which there is still a copy. */
+/* Requests the ConfigMaps that were removed from spec.definition but still have a copy. */
 void documents_need(const struct inputs *in, struct needs *n);
 
-/* Removes the owner references that earlier releases wrote. If rolled_out is true, no gateway or
- * build of an earlier state remains, so copies of former documents are deleted. */
+/* Removes the owner references that earlier releases wrote. Once the rollout is complete
+ * (rolled_out), this also deletes the copies of documents that the API no longer uses. */
 void documents_apply(struct plan *p, const struct inputs *in, bool rolled_out);
 
 /* ---- after an API was deleted ---- */

@@ -40,13 +40,13 @@ bool securities_is_own_default(const struct inputs *in, const char *name, const 
 	       !str_eq(ns, in->world->system_ns);
 }
 
-static const char *mark_replace(
-	struct arena *a, const char *text, const char *mark, const char *value)
+static const char *placeholder_replace(
+	struct arena *a, const char *text, const char *placeholder, const char *value)
 {
-	const char *at = strstr(text, mark);
+	const char *at = strstr(text, placeholder);
 
 	return at ? arena_printf(a, "%.*s%s%s", (int)(at - text), text, value,
-			    mark_replace(a, at + strlen(mark), mark, value))
+			    placeholder_replace(a, at + strlen(placeholder), placeholder, value))
 		  : text;
 }
 
@@ -54,8 +54,8 @@ const char *securities_audience(const struct inputs *in, const char *name, const
 {
 	if (!api_policy_object(name) || !audience || strlen(audience) > CONTRACT_MAX_TEXT)
 		return audience;
-	return mark_replace(in->arena, mark_replace(in->arena, audience, "{namespace}", in->ns),
-		"{api}", in->name);
+	return placeholder_replace(in->arena,
+		placeholder_replace(in->arena, audience, "{namespace}", in->ns), "{api}", in->name);
 }
 
 /* Returns the Secret with a Security's compiled policy. The default Security falls back to the
@@ -63,11 +63,12 @@ const char *securities_audience(const struct inputs *in, const char *name, const
 static const struct json *find_policy(const struct world *w, const char *ns, const char *security)
 {
 	const char *secret = policy_secret(w, security);
-	const struct json *own =
+	const struct json *found =
 		world_get(w, KIND_SECRET, api_policy_object(security) ? w->system_ns : ns, secret);
 
-	if (own || !str_eq(security, DEFAULT_SECURITY) || world_get(w, KIND_SECURITY, ns, security))
-		return own;
+	if (found || !str_eq(security, DEFAULT_SECURITY) ||
+		world_get(w, KIND_SECURITY, ns, security))
+		return found;
 	return world_get(w, KIND_SECRET, w->system_ns, secret);
 }
 
@@ -155,8 +156,9 @@ static bool policy_has_callers(const struct security_policy *policy)
 	return policy->consumers != NULL;
 }
 
-/* Keys have no scopes, so as the default Security they would be a way around those of the
- * documents. */
+/* Returns whether this is an APIPolicy's Security that accepts the portal's API keys. The default
+ * Security is excluded, because API keys have no scopes and would bypass the scopes that documents
+ * require. */
 static bool policy_admits_portal_keys(
 	const struct inputs *in, const char *name, const struct security_policy *policy)
 {
@@ -269,7 +271,7 @@ static void read_security(const struct world *w, struct inputs *in, const char *
 
 static const char *compromised_in_use(const struct inputs *in, const struct contract *c)
 {
-	if (!c) /* spec.image without the tag of the documents */
+	if (!c) /* nothing was compiled, because spec.image does not match the documents */
 		return in->compromised.n > 0 ? in->compromised.at[0] : NULL;
 	vec_foreach (const char *, name, &in->compromised)
 		for (size_t i = 0; i < c->n_issuers; i++)

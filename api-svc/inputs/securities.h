@@ -1,4 +1,6 @@
-/* The Securities that documents name, as security-svc has compiled them. */
+/* Reads the Security objects that an API uses for authentication. security-svc compiles each
+ * Security into a Secret, whose content is called its "compiled policy" here. That is unrelated to
+ * an APIPolicy, with which administrators set rules for many APIs. */
 #ifndef API_SVC_INPUTS_SECURITIES_H
 #define API_SVC_INPUTS_SECURITIES_H
 
@@ -16,8 +18,8 @@ struct toolkit_security;
 void securities_read(struct inputs *in);
 void securities_need(const struct inputs *in, struct needs *n);
 
-/* Returns the default Security's name. An APIPolicy can replace it, unless the namespace has its
- * own. */
+/* Returns the default Security's name. An APIPolicy can choose another default, unless the API's
+ * namespace has its own default Security. */
 const char *securities_default(const struct inputs *in);
 
 /* Expands {namespace} and {api} in the audience of a Security that an APIPolicy names. */
@@ -38,16 +40,17 @@ struct check securities_default_check(const struct inputs *in, const struct cont
 
 void securities_record(struct plan *p, const struct inputs *in, bool rolled_out);
 
-/* Looks up a Security that a gateway verifies with public keys alone: one of type JWT, or a
- * policy's Security of type apiKey, which stands for the portal's keys. Returns false for any
- * other, and for a missing one. */
+/* Looks up a Security that a gateway can verify with public keys alone. This is true of type JWT,
+ * and of an APIPolicy's Security of type apiKey, which accepts the portal's signed keys. Returns
+ * false for any other Security, or if it is missing. */
 bool securities_get_public(const struct inputs *in, const char *name, struct toolkit_security *ret);
 
 /* Returns whether the pods must mount credentials for an element of in->securities. */
 bool security_has_secrets(const struct toolkit_security *s);
 
-/* Returns toolkit_security.is_own_default for a Security that was found in namespace `ns`. It is
- * false without forwardToken, so that older images can still read the stage. */
+/* Returns whether the Security, found in namespace `ns`, is a team's own default rather than the
+ * operator's. The result is always false unless the API uses forwardToken, because older gateway
+ * images cannot read this flag. */
 bool securities_is_own_default(const struct inputs *in, const char *name, const char *ns);
 
 #endif

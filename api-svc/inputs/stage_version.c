@@ -29,8 +29,9 @@ int stage_version_of_image(const struct inputs *in, bool is_own_build)
 	return 1;
 }
 
-/* Reports whether spec.image is new to the API, and its tag ends in the hash of some build's
- * inputs. The caller knows that they are not the inputs of this API. */
+/* Returns whether spec.image has just changed to a tag that ends in a hash, like the tags that the
+ * operator builds. This is called only if the tag is not the expected one, so such an image was
+ * built from other inputs. */
 static bool image_is_of_other_inputs(const struct inputs *in)
 {
 	const char *name = arena_dupn(in->arena, in->api.image, strcspn(in->api.image, "@"));

@@ -1,4 +1,8 @@
-/* Keeps settings away from images that would ignore or refuse them (ADR 75). */
+/* Checks that a gateway image is new enough for the API's settings (ADR 75).
+ *
+ * The "stage" is the file of settings that api-svc passes to a gateway's pods. Its format has a
+ * version, and an older image would ignore or refuse the settings of a newer version.
+ */
 #ifndef API_SVC_INPUTS_STAGE_VERSION_H
 #define API_SVC_INPUTS_STAGE_VERSION_H
 
@@ -7,9 +11,9 @@
 struct inputs;
 struct stage_need;
 
-/* The first version of an image that has each ability. */
+/* The first stage version that supports each feature. */
 enum {
-	STAGE_VERSION_SUSPENSIONS = 2, /* only the later images of version 1 poll the portal */
+	STAGE_VERSION_SUSPENSIONS = 2, /* not all images of version 1 poll the portal */
 	STAGE_VERSION_IN_PLACE = 3,
 	STAGE_VERSION_POLICIES = 3,
 	STAGE_VERSION_DENY = 3, /* also covers spec.consumers */

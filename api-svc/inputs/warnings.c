@@ -9,9 +9,10 @@
 #include "lib/plan/world.h"
 
 enum {
-	IGNORED_TEXT = 1000,
+	MAX_LIST_BYTES = 1000,
 };
 
+/* Appends an object to the list in `s`. If it does not fit, *left_out is incremented instead. */
 static void add_ignored(struct str *s, size_t *left_out, enum kind kind, const char *name)
 {
 	size_t before = s->len;
@@ -20,14 +21,15 @@ static void add_ignored(struct str *s, size_t *left_out, enum kind kind, const c
 	*left_out += s->len == before;
 }
 
-/* Lists the objects that an image of an earlier release has built in, and whose edits it therefore
- * ignores. Its credentials are mounted, but the key manager's URL is in the image. */
+/* Lists the objects whose edits have no effect if an earlier release built spec.image, because such
+ * images have those objects compiled in. A Security is listed only if it has issuers or a key
+ * manager's URL. Its credentials are mounted into the pod, so edits to them still apply. */
 static const char *ignored_objects(struct arena *a, const struct inputs *in)
 {
 	size_t left_out = 0;
 	struct str s;
 
-	str_init(&s, a, IGNORED_TEXT);
+	str_init(&s, a, MAX_LIST_BYTES);
 	vec_foreach (const char *, map, &in->api.definitions)
 		add_ignored(&s, &left_out, KIND_CONFIG_MAP, map);
 	for (size_t i = 0; i < in->n_securities; i++)
@@ -47,7 +49,8 @@ static const char *ignored_objects(struct arena *a, const struct inputs *in)
 	return left_out > 0 ? arena_printf(a, "%s and %zu more", s.ptr, left_out) : s.ptr;
 }
 
-/* Returns the condition. A reconcile that compiled nothing keeps the stored warnings. */
+/* Returns the condition DocumentWarnings. If this reconcile compiled nothing, the previous warnings
+ * are kept, unless the reason is a spec.image that does not match the documents. */
 struct check warnings_check(const struct inputs *in)
 {
 	const struct json *before = status_condition(in->world->root, COND_DOCUMENT_WARNINGS);

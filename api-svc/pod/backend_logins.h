@@ -1,9 +1,10 @@
-/* spec.backendSecrets: the passwords, headers and client certificates that a gateway sends to
- * backends.
+/* Handles spec.backendSecrets. Each of those Secrets holds a "login": a password, header or client
+ * certificate that the gateway sends to a backend.
  *
- * The Secret decides, not the API: its entries name the API that may use it and the backends that
- * may get it. The gateway compares the backends (gateway/core/contract/login.h), because
- * documents, variables and images all may change a URL. The pod template holds only references.
+ * A Secret names the API that may use it and the backend URLs that may receive it. api-svc checks
+ * the API's name. The gateway checks the URLs (gateway/core/contract/login.h), because only the
+ * gateway knows their final values. The pod template refers to the Secrets and never contains their
+ * values.
  */
 #ifndef API_SVC_POD_BACKEND_LOGINS_H
 #define API_SVC_POD_BACKEND_LOGINS_H
@@ -24,7 +25,7 @@ void logins_fill(const struct inputs *in, struct pod *pod);
 void logins_note_unused(struct inputs *in, const struct contract *contract);
 
 /* Returns false, and adds a problem, if a Secret or a variable sets Authorization for a backend
- * that needs the caller's token there. `final` is `compiled` with the API's variables applied. */
+ * that needs the client's token there. `final` is `compiled` with the API's variables applied. */
 bool logins_check_forward_token(
 	struct inputs *in, const struct contract *compiled, const struct contract *final);
 

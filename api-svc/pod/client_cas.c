@@ -11,7 +11,7 @@
 #include "lib/plan/world.h"
 #include "lib/x509/chain.h"
 
-static bool clients_are_mandatory(const struct inputs *in)
+static bool mutual_tls_is_mandatory(const struct inputs *in)
 {
 	for (size_t i = 0; in->scanned && i < in->n_documents; i++)
 		if (str_eq_nocase(
@@ -20,12 +20,12 @@ static bool clients_are_mandatory(const struct inputs *in)
 	return false;
 }
 
-static const struct json *clients_secret(const struct inputs *in)
+static const struct json *ca_secret(const struct inputs *in)
 {
 	return world_get(in->world, KIND_SECRET, in->ns, CLIENT_TRUST_SECRET);
 }
 
-static const char *clients_problem(const struct inputs *in, const char *mode, const char *effect)
+static const char *problem_message(const struct inputs *in, const char *mode, const char *effect)
 {
 	if (in->damaged_authority)
 		return arena_printf(in->arena,
@@ -37,16 +37,16 @@ static const char *clients_problem(const struct inputs *in, const char *mode, co
 		"\" %s, so %s; create it: "
 		"kubectl create secret generic " CLIENT_TRUST_SECRET " -n %s --from-file=ca.crt",
 		mode,
-		clients_secret(in) ? "has no entry *.crt or *.pem with a PEM certificate"
-				   : "is missing",
+		ca_secret(in) ? "has no entry *.crt or *.pem with a PEM certificate" : "is missing",
 		effect, in->ns);
 }
 
-/* Reads one entry, and returns false if it is damaged. That breaks all entries, because the
- * launcher concatenates them. */
+/* Reads one entry of the Secret, and returns false if its certificate is damaged. One damaged
+ * certificate makes the whole Secret unusable, because the gateway concatenates all entries into
+ * one file. */
 static bool entry_read(struct inputs *in, const char *key)
 {
-	const char *text = data_entry(in->arena, clients_secret(in), key, NULL);
+	const char *text = data_entry(in->arena, ca_secret(in), key, NULL);
 	struct err ignored;
 
 	if ((str_ends(key, ".crt") || str_ends(key, ".pem")) && text &&
@@ -61,39 +61,39 @@ static bool entry_read(struct inputs *in, const char *key)
 	return true;
 }
 
-void clients_read(struct inputs *in)
+void client_cas_read(struct inputs *in)
 {
 	if (!in->scan.asks_for_client_certificates)
 		return;
-	json_foreach (file, json_get(clients_secret(in), "data"))
+	json_foreach (file, json_get(ca_secret(in), "data"))
 		if (!entry_read(in, json_key(file)))
 			in->damaged_authority = json_key(file);
 	if (in->damaged_authority)
 		in->client_authorities.n = 0;
-	if (in->client_authorities.n == 0 && !clients_are_mandatory(in))
+	if (in->client_authorities.n == 0 && !mutual_tls_is_mandatory(in))
 		finding_add(&in->findings, FINDING_UNUSED, "spec.definition", "%s",
-			clients_problem(in, "optional", "no client certificate is trusted"));
+			problem_message(in, "optional", "no client certificate is trusted"));
 }
 
-void clients_need(const struct inputs *in, struct needs *n)
+void client_cas_need(const struct inputs *in, struct needs *n)
 {
 	if (in->scan.asks_for_client_certificates)
 		need_input(n, KIND_SECRET, in->ns, CLIENT_TRUST_SECRET);
 }
 
 /* Mounts the Secret as optional. Without it the gateway runs, and trusts no client. */
-void clients_fill(const struct inputs *in, struct pod *pod)
+void client_cas_mount(const struct inputs *in, struct pod *pod)
 {
 	if (in->scan.asks_for_client_certificates)
 		pod_mount_secret(pod, "clients", CLIENT_TRUST_SECRET, true);
 }
 
-struct check clients_check(const struct inputs *in)
+struct check client_cas_check(const struct inputs *in)
 {
-	if (clients_are_mandatory(in) && in->client_authorities.n == 0)
+	if (mutual_tls_is_mandatory(in) && in->client_authorities.n == 0)
 		return check_failed(in->arena, COND_CERTIFICATES_VALID,
-			clients_secret(in) ? REASON_INVALID_SECRET : REASON_SECRET_NOT_FOUND,
-			clients_secret(in) ? PATIENCE_NONE : PATIENCE_LATE, "%s",
-			clients_problem(in, "mandatory", "every call gets 401"));
+			ca_secret(in) ? REASON_INVALID_SECRET : REASON_SECRET_NOT_FOUND,
+			ca_secret(in) ? PATIENCE_NONE : PATIENCE_LATE, "%s",
+			problem_message(in, "mandatory", "every call gets 401"));
 	return CHECK_NONE;
 }

@@ -1,5 +1,6 @@
-/* Secret gateway-clients: the CAs that clients' certificates have to chain to. It is mounted, so
- * only a running gateway would notice that it is unusable. */
+/* Handles the Secret "gateway-clients", which holds the CA certificates for verifying clients in
+ * mutual TLS. api-svc validates this Secret, because errors would otherwise appear only when a
+ * gateway starts. */
 #ifndef API_SVC_POD_CLIENT_CAS_H
 #define API_SVC_POD_CLIENT_CAS_H
 
@@ -9,13 +10,14 @@ struct inputs;
 struct needs;
 struct pod;
 
-/* Fills in->client_authorities, and adds a finding for each entry that the gateway skips. */
-void clients_read(struct inputs *in);
-void clients_need(const struct inputs *in, struct needs *n);
-void clients_fill(const struct inputs *in, struct pod *pod);
+/* Reads the CA certificates into in->client_authorities, and warns of each entry of the Secret that
+ * the gateway would ignore. */
+void client_cas_read(struct inputs *in);
+void client_cas_need(const struct inputs *in, struct needs *n);
+void client_cas_mount(const struct inputs *in, struct pod *pod);
 
 /* Fails the condition CertificatesValid if client certificates are mandatory and none can be
  * trusted. */
-struct check clients_check(const struct inputs *in);
+struct check client_cas_check(const struct inputs *in);
 
 #endif

@@ -80,7 +80,7 @@ static void secret_apply(struct plan *p, const struct inputs *in, bool keeps_unu
 
 	vec_foreach (const char *, name, &names)
 		entry_update(in, name, data);
-	/* A policy update needs these even if the documents cannot be read. */
+	/* APIPolicies are enforced even on an invalid API, so their Securities need entries too. */
 	vec_foreach (const char *, name, &of_policies)
 		if (!inputs_are_valid(in))
 			entry_update(in, name, data);

@@ -1,9 +1,11 @@
-/* The Secret with the deny lists of an API's JWT Securities (ADR 106).
+/* Maintains the Secret that passes deny lists (spec.deny of a Security) to an API's gateway (ADR
+ * 106).
  *
- * It has an entry <security>.json for each, even without a list, and pods mount all of it beside
- * the credentials. So neither the first `deny` nor another Security needs a new pod or a valid API.
+ * The Secret has an entry <security>.json for each JWT Security, even if that Security denies
+ * nobody. Pods mount the whole Secret, so a new list reaches them without a restart, even while the
+ * API is invalid.
  *
- * An APIPolicy's Security for the portal's keys has no secret either, so it also has an entry.
+ * An APIPolicy's Security that accepts the portal's API keys also gets an entry.
  */
 #ifndef API_SVC_POD_DENY_LISTS_H
 #define API_SVC_POD_DENY_LISTS_H

@@ -17,7 +17,7 @@ struct pod {
 	struct json *annotations;
 	struct json *spec;
 	struct json *gateway; /* its container */
-	struct json *stage;   /* the volume of the stage's Secret, or NULL */
+	struct json *stage;   /* the volume with the API's settings (the "stage"), or NULL */
 	/* These members are JSON arrays. */
 	struct json *sidecars;
 	struct json *volumes;

@@ -1,5 +1,6 @@
-/* How a gateway's pod ends: it accepts connections until nothing routes to it, and then lets open
- * calls and streams finish. */
+/* Configures the graceful shutdown of a gateway's pod. The pod accepts connections for accept_s
+ * seconds, until nothing routes to it. Open requests and streams then get drain_s seconds to
+ * finish. */
 #ifndef API_SVC_POD_SHUTDOWN_H
 #define API_SVC_POD_SHUTDOWN_H
 
@@ -13,8 +14,8 @@ struct shutdown {
 
 struct shutdown shutdown_of(const struct inputs *in);
 
-/* Returns how long a rollout waits for a deleted pod at most. Only long calls and streams outlast
- * that. */
+/* Returns the maximum time that a rollout waits for a terminating pod. A pod with long requests or
+ * streams may keep draining after that. */
 int shutdown_awaited_s(const struct inputs *in);
 
 /* Warns if a variable overrides spec.drainSeconds. */

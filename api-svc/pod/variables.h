@@ -1,5 +1,5 @@
-/* Validates spec.environmentVariables by applying them to the contract, as the gateway does at its
- * start. */
+/* Validates spec.environmentVariables by applying them to the contract (the compiled gateway
+ * configuration), as the gateway does at its start. */
 #ifndef API_SVC_POD_VARIABLES_H
 #define API_SVC_POD_VARIABLES_H
 

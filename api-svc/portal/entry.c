@@ -35,14 +35,14 @@ static void add_once(struct arena *a, struct json *list, const char *text)
 
 /* ---- authentication ---- */
 
-static struct json *security(const struct entry *e, const struct json *operations)
+static struct json *auth_types_list(const struct entry *e, const struct json *operations)
 {
 	const char *key = security_type_name(SECURITY_APIKEY);
 	struct json *list = json_array(e->a);
 
 	json_foreach (operation, operations)
-		json_foreach (way, json_get(operation, "security"))
-			add_once(e->a, list, json_str(way));
+		json_foreach (auth_type, json_get(operation, "security"))
+			add_once(e->a, list, json_str(auth_type));
 	/* Without a contract, list the types of all the API's Securities. */
 	for (size_t i = 0; !e->api && i < e->in->n_securities; i++) {
 		const char *type = e->in->securities[i].type;
@@ -55,7 +55,7 @@ static struct json *security(const struct entry *e, const struct json *operation
 /* ---- scopes ---- */
 
 /* Splits a list such as "admin, partner". */
-static struct json *roles(struct arena *a, const char *text)
+static struct json *roles_split(struct arena *a, const char *text)
 {
 	static const char between[] = ", ";
 	struct json *list = json_array(a);
@@ -71,7 +71,7 @@ static struct json *roles(struct arena *a, const char *text)
 }
 
 static void add_scope(struct arena *a, struct json *list, const char *name, const char *description,
-	const char *bound)
+	const char *bound_roles)
 {
 	struct json *scope;
 
@@ -79,8 +79,8 @@ static void add_scope(struct arena *a, struct json *list, const char *name, cons
 		if (str_eq(json_get_str(s, "name"), name))
 			return;
 	scope = json_format(a, "{'name':%s,'description':%s}", name, description);
-	if (bound)
-		json_set(a, scope, "roles", roles(a, bound));
+	if (bound_roles)
+		json_set(a, scope, "roles", roles_split(a, bound_roles));
 	json_add(list, scope);
 }
 
@@ -92,7 +92,7 @@ static void add_declared(struct arena *a, const struct json *flow, struct json *
 			json_get_str(json_get(flow, "x-scopes-bindings"), json_key(s)));
 }
 
-static struct json *scopes(const struct entry *e)
+static struct json *scopes_list(const struct entry *e)
 {
 	struct json *list = json_array(e->a);
 
@@ -113,7 +113,7 @@ static struct json *scopes(const struct entry *e)
 
 /* ---- the rest ---- */
 
-static struct json *tags(const struct entry *e)
+static struct json *tags_list(const struct entry *e)
 {
 	struct json *list = json_array(e->a);
 
@@ -133,7 +133,7 @@ static const char *description(const struct entry *e)
 
 /* Returns the document to publish. Title and version become strings, so `version: 1.10` keeps its
  * spelling. */
-static const char *document(struct arena *a, const struct entry *e)
+static const char *document_to_publish(struct arena *a, const struct entry *e)
 {
 	struct json *copy = published_document(a, e->root, e->scanned->base_path);
 	struct json *info = json_sub(a, copy, "info");
@@ -168,42 +168,43 @@ static void set_listener(const struct entry *e, struct json *spec)
 			is_http ? e->contract->http_port : e->contract->https_port);
 }
 
-static void set_operations(const struct entry *e, struct json *spec, bool has_fields)
+static void set_operations(const struct entry *e, struct json *spec, bool includes_search_text)
 {
 	const struct world *w = e->in->world;
 	const struct json *portal = world_get(w, KIND_CONFIG_MAP, w->system_ns, PORTAL_CONFIG_MAP);
 	const struct operations_source from = { e->contract, e->api, e->root,
-		json_get_str(json_get(portal, "data"), "issuer"), has_fields };
+		json_get_str(json_get(portal, "data"), "issuer"), includes_search_text };
 
 	if (e->api)
-		set_list(e->a, spec, "operations", operations_listed(e->a, &from));
+		set_list(e->a, spec, "operations", operations_to_json(e->a, &from));
 }
 
-static bool fits(const struct json *spec, size_t max_bytes)
+static bool spec_fits(const struct json *spec, size_t max_bytes)
 {
 	AUTO(arena_auto) struct arena *scratch = arena_new();
 
 	return strlen(json_text(scratch, spec)) <= max_bytes;
 }
 
-/* Compresses the document if need be, and then leaves out what the portal needs least. */
+/* Sets spec.document, compressed if necessary. While the spec is still too large, this drops the
+ * operations' search text, then the document, and then the operations. */
 static void set_document(const struct entry *e, struct json *spec)
 {
 	AUTO(arena_auto) struct arena *scratch = arena_new();
-	const char *text = document(scratch, e);
+	const char *text = document_to_publish(scratch, e);
 
 	if (strlen(text) <= ENTRY_MAX_PLAIN_BYTES) {
 		json_set_str(e->a, spec, "document", text);
-		if (fits(spec, ENTRY_MAX_PLAIN_BYTES))
+		if (spec_fits(spec, ENTRY_MAX_PLAIN_BYTES))
 			return;
 	}
 	json_set_str(e->a, spec, "document", published_pack(scratch, text));
-	if (fits(spec, ENTRY_MAX_BYTES))
+	if (spec_fits(spec, ENTRY_MAX_BYTES))
 		return;
 	set_operations(e, spec, false);
-	if (!fits(spec, ENTRY_MAX_BYTES))
+	if (!spec_fits(spec, ENTRY_MAX_BYTES))
 		json_remove(spec, "document");
-	if (!fits(spec, ENTRY_MAX_BYTES))
+	if (!spec_fits(spec, ENTRY_MAX_BYTES))
 		json_remove(spec, "operations");
 }
 
@@ -225,8 +226,8 @@ struct json *entry_spec(const struct inputs *in, size_t number, const struct con
 	if (!str_eq(e.scanned->mcp_path, MCP_DEFAULT_PATH))
 		json_set_str(e.a, spec, "mcpPath", e.scanned->mcp_path);
 	set_listener(&e, spec);
-	set_list(e.a, spec, "tags", tags(&e));
-	set_list(e.a, spec, "scopes", scopes(&e));
+	set_list(e.a, spec, "tags", tags_list(&e));
+	set_list(e.a, spec, "scopes", scopes_list(&e));
 	if (e.api) {
 		json_set(e.a, spec, "limit",
 			operations_limit(e.a, &e.api->tier, &e.api->rate_limits));
@@ -238,7 +239,7 @@ struct json *entry_spec(const struct inputs *in, size_t number, const struct con
 		if (!str_eq_nocase(e.api->auth_header, "authorization"))
 			json_set_str(e.a, spec, "authHeader", e.api->auth_header);
 	}
-	set_list(e.a, spec, "security", security(&e, json_get(spec, "operations")));
+	set_list(e.a, spec, "security", auth_types_list(&e, json_get(spec, "operations")));
 	set_document(&e, spec);
 	return spec;
 }

@@ -18,13 +18,14 @@ enum {
 	MAX_FIELDS = 500, /* bytes of field names for each operation */
 };
 
-struct json *operations_limit(struct arena *a, const struct tier *tier, const struct tiers *listed)
+struct json *operations_limit(
+	struct arena *a, const struct tier *tier, const struct tiers *rate_limits)
 {
 	static const char *const per_words[] = { [LIMIT_PER_CLAIM] = "claim",
 		[LIMIT_PER_HEADER] = "header",
 		[LIMIT_PER_ADDRESS] = "address" };
 	const struct limit *limit =
-		tier->limit || listed->n == 0 ? tier->limit : listed->at[0].limit;
+		tier->limit || rate_limits->n == 0 ? tier->limit : rate_limits->at[0].limit;
 	struct json *json;
 
 	if (!limit)
@@ -40,6 +41,7 @@ struct json *operations_limit(struct arena *a, const struct tier *tier, const st
 	return json;
 }
 
+/* Copies at most n bytes of the text, without splitting a UTF-8 character. */
 static const char *text_cut(struct arena *a, const char *text, size_t n)
 {
 	n = strnlen(text, n);
@@ -83,20 +85,20 @@ static void set_security(struct arena *a, const struct contract *c,
 	static const char *const words[] = {
 		[SCHEME_BASIC] = "basic", [SCHEME_OAUTH] = "oauth", [SCHEME_API_KEY] = "apiKey"
 	};
-	struct json *ways = json_array(a);
+	struct json *auth_types = json_array(a);
 
 	if (op->n_issuers > 0)
-		json_add_str(a, ways, "jwt");
+		json_add_str(a, auth_types, "jwt");
 	for (size_t i = 0; i < op->n_schemes; i++) {
 		const struct contract_scheme *s = &c->schemes[op->schemes[i]];
 
-		json_add_str(a, ways, words[s->type]);
+		json_add_str(a, auth_types, words[s->type]);
 		if (s->type == SCHEME_API_KEY)
 			json_set(a, json, "apiKey",
 				json_format(a, "{'name':%s,'in':%s,'required':%b}", s->name,
 					s->in == KEY_IN_QUERY ? "query" : "header", op->key_too));
 	}
-	json_set(a, json, "security", ways);
+	json_set(a, json, "security", auth_types);
 }
 
 /* Returns the operation's issuers, or NULL if it accepts the portal's tokens or no JWT at all. */
@@ -140,20 +142,21 @@ static const char *tool_name(const struct contract_api *api, const struct contra
 	return NULL;
 }
 
-static struct json *listed(struct arena *a, const struct operations_source *from, const char *path,
-	const char *key, const struct contract_operation *op)
+static struct json *operation_json(struct arena *a, const struct operations_source *from,
+	const char *path, const char *key, const struct contract_operation *op)
 {
 	const char *method = method_name(op->method);
-	const struct json *written = outline_operation(a, from->root, method, key);
-	const struct vec tags = json_texts(a, json_get(written, "tags"));
+	const struct json *in_document = outline_operation(a, from->root, method, key);
+	const struct vec tags = json_texts(a, json_get(in_document, "tags"));
 	struct json *json = json_format(a, "{'method':%s,'path':%s}", method, path);
 
 	json_set_str(a, json, "documentPath", str_eq(key, path) ? NULL : key);
-	json_set_str(a, json, "summary", summary(a, written));
-	json_set_str(a, json, "description", from->has_fields ? description(a, written) : NULL);
+	json_set_str(a, json, "summary", summary(a, in_document));
+	json_set_str(a, json, "description",
+		from->includes_search_text ? description(a, in_document) : NULL);
 	json_set(a, json, "tags", tags.n > 0 ? json_of_texts(a, &tags) : NULL);
 	json_set_str(a, json, "fields",
-		from->has_fields ? field_names(a, from->root, method, key) : NULL);
+		from->includes_search_text ? field_names(a, from->root, method, key) : NULL);
 	json_set(a, json, "scopes", scopes(a, op));
 	json_set(a, json, "limit", operations_limit(a, &op->tier, &op->rate_limits));
 	json_set_str(a, json, "tool", tool_name(from->api, op));
@@ -168,7 +171,8 @@ static struct json *listed(struct arena *a, const struct operations_source *from
 	return json;
 }
 
-/* A key of the document's paths. Those of one shape match the same requests. */
+/* A key of the document's `paths`. Its shape is the path without parameter names, such as
+ * "/pets/{}". Keys with the same shape match the same requests. */
 struct key {
 	const char *text;
 	const char *shape; /* NULL if the key is not a valid path */
@@ -190,9 +194,9 @@ static struct vec keys_read(struct arena *a, const struct json *root)
 	return keys;
 }
 
-/* Lists each operation of the document that the gateway has joined into this one, such as "/a" and
- * "/a#copy". */
-static void operation_list(struct arena *a, const struct operations_source *from,
+/* Adds an item for each operation of the document that was compiled to `op`. There can be several,
+ * because the gateway treats keys such as "/a" and "/a#copy" as one path. */
+static void operation_add_variants(struct arena *a, const struct operations_source *from,
 	const struct vec *keys, const char *path, const struct contract_operation *op,
 	struct json *list)
 {
@@ -205,16 +209,16 @@ static void operation_list(struct arena *a, const struct operations_source *from
 		if (!str_eq(k->shape, shape) ||
 			!outline_operation(a, from->root, method_name(op->method), k->text))
 			continue;
-		json = listed(a, from, path, k->text, op);
+		json = operation_json(a, from, path, k->text, op);
 		if (n++ > 0)
 			json_remove(json, "tool");
 		json_add(list, json);
 	}
 	if (n == 0)
-		json_add(list, listed(a, from, path, path, op));
+		json_add(list, operation_json(a, from, path, path, op));
 }
 
-struct json *operations_listed(struct arena *a, const struct operations_source *from)
+struct json *operations_to_json(struct arena *a, const struct operations_source *from)
 {
 	const struct contract_api *api = from->api;
 	const struct vec keys = keys_read(a, from->root);
@@ -222,7 +226,7 @@ struct json *operations_listed(struct arena *a, const struct operations_source *
 
 	for (size_t i = 0; i < api->n_paths; i++)
 		for (size_t k = 0; k < api->paths[i].n_operations; k++)
-			operation_list(a, from, &keys, api->paths[i].template,
+			operation_add_variants(a, from, &keys, api->paths[i].template,
 				&api->paths[i].operations[k], list);
 	return list;
 }

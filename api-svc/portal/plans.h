@@ -1,4 +1,5 @@
-/* spec.portal.plans: the tiers of type subscription that the portal offers for an API. */
+/* Handles spec.portal.plans, the plans that subscribers can choose in the portal. Each plan names a
+ * rate limit policy of type subscription, such as "Gold". */
 #ifndef API_SVC_PORTAL_PLANS_H
 #define API_SVC_PORTAL_PLANS_H
 
@@ -15,13 +16,14 @@ struct needs;
 void plans_read(struct inputs *in);
 void plans_need(const struct inputs *in, struct needs *n);
 
-/* Adds a finding if the gateway needs credentials, but accepts none of the portal's, and if its
- * image cannot follow a suspension or a change of plan. contract may be NULL. */
+/* Warns if the gateway accepts none of the portal's keys and tokens, or if its image is too old to
+ * notice suspensions and changes of plan. `contract` may be NULL. */
 void plans_check_credentials(struct inputs *in, const struct contract *contract);
 
-/* Sets plans and policies in the spec of a PortalAPI. is_current: the gateway gets in->policies.
- * Otherwise, the limits stay as spec has them, and a new plan is unavailable. All plans are
- * unavailable if the gateway would refuse the portal's credentials. contract may be NULL. */
+/* Sets `plans` and `policies` in the spec of a PortalAPI. If is_current is false, the gateway does
+ * not get the latest limits yet, so the listed limits are kept and new plans are marked
+ * unavailable. All plans are unavailable if the gateway would refuse the portal's credentials.
+ * `contract` may be NULL. */
 void plans_list(const struct inputs *in, const struct contract *contract, bool is_current,
 	struct json *spec);
 

@@ -82,7 +82,7 @@ static void warn_document_too_large(
 }
 
 /* Returns the PortalAPI's spec for document i, or NULL if it is not to be listed yet. */
-static struct json *wanted(
+static struct json *desired_spec(
 	struct plan *p, const struct inputs *in, const struct portal_stage *stage, size_t i)
 {
 	const struct json *live = world_get(in->world, KIND_PORTAL_API, in->ns, name_of(in, i));
@@ -102,10 +102,11 @@ static struct json *wanted(
 	return spec;
 }
 
-static void list(struct plan *p, const struct inputs *in, const struct portal_stage *stage)
+static void portal_apis_apply(
+	struct plan *p, const struct inputs *in, const struct portal_stage *stage)
 {
 	for (size_t i = 0; i < in->api.definitions.n; i++) {
-		struct json *spec = wanted(p, in, stage, i);
+		struct json *spec = desired_spec(p, in, stage, i);
 
 		if (!spec)
 			continue;
@@ -149,7 +150,7 @@ void portal_apply(struct plan *p, const struct inputs *in, const struct portal_s
 		return;
 	}
 	if (config_map(in))
-		list(p, in, stage);
+		portal_apis_apply(p, in, stage);
 	if (stage->is_built || !config_map(in))
 		delete_others(p, in);
 }
@@ -180,10 +181,10 @@ static const char *live_value(const struct inputs *in, const char *name)
 	return NULL;
 }
 
-/* Returns the portal's keys for pods that start while the portal is down. The live value is kept as
- * long as it contains the signing key. The next key is published long before it signs, so that
- * saves rollouts. */
-static const char *keys(const struct inputs *in, const char *announced)
+/* Returns the portal's public keys for pods that start while the portal is down. Changing this
+ * variable restarts the pods, so the Deployment's value is kept as long as it contains the current
+ * signing key. */
+static const char *startup_keys(const struct inputs *in, const char *announced)
 {
 	const char *live = live_value(in, KEYS);
 	struct err ignored;
@@ -222,7 +223,7 @@ void portal_fill(const struct inputs *in, struct pod *pod)
 	if (!read_trust(in, &t)) {
 		keep_live_variables(in, pod);
 	} else if (t.live_url) {
-		const char *known = keys(in, t.jwks);
+		const char *known = startup_keys(in, t.jwks);
 		const char *const values[] = { t.live_url, t.ca, in->ns, in->name,
 			known ? t.issuer : NULL, known };
 

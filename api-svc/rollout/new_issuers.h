@@ -1,5 +1,9 @@
-/* A running pod refuses a stage that adds an issuer whose keys it cannot fetch. A pod of a rollout
- * has no earlier stage to compare with, so its Secret lists the issuers that are new. */
+/* Finds the JWT issuers that an edit adds to an API's settings (the "stage").
+ *
+ * A gateway refuses new settings if it cannot fetch the keys of an added issuer. A running pod
+ * finds the added issuers by comparing with its previous settings. A new pod has no previous
+ * settings, so api-svc lists those issuers in the pod's Secret.
+ */
 #ifndef API_SVC_ROLLOUT_NEW_ISSUERS_H
 #define API_SVC_ROLLOUT_NEW_ISSUERS_H
 

@@ -1,6 +1,9 @@
-/* Brings the APIPolicies to pods that cannot get the API's new stage (ADR 105): because the API is
- * invalid, its image is not built, its rollout is stuck, or the gateway refuses its edit. Otherwise
- * a team would decide when a policy takes effect.
+/* Applies changed APIPolicies to pods that cannot get the API's latest settings (ADR 105). That
+ * happens if the API is invalid, its image is not built, its rollout is stuck, or the gateway
+ * refuses an edit.
+ *
+ * Such pods get a "policy update": their current settings (the "stage") with only the policies
+ * replaced. Without this, a team could delay a policy by breaking its API.
  */
 #ifndef API_SVC_ROLLOUT_POLICY_UPDATE_H
 #define API_SVC_ROLLOUT_POLICY_UPDATE_H

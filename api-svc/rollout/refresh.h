@@ -1,5 +1,6 @@
-/* Makes the kubelet update the mounted files of a pod now. It does so whenever the pod changes, and
- * otherwise only every 60 to 90 seconds. */
+/* Annotates a pod so that its mounted Secrets and ConfigMaps are updated at once. The kubelet
+ * updates those files whenever the pod object changes, and otherwise only every 60 to 90
+ * seconds. */
 #ifndef API_SVC_ROLLOUT_REFRESH_H
 #define API_SVC_ROLLOUT_REFRESH_H
 

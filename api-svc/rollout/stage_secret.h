@@ -1,7 +1,9 @@
-/* The Secret with the stage of one pod template (ADR 100).
+/* Maintains the Secret that passes an API's settings (the "stage") to the pods of one pod template
+ * (ADR 100).
  *
- * An edit is written beside the accepted stage, as the candidate. It becomes the accepted stage
- * once every ready pod reports it. The Secret holds all of this state, so any replica can continue.
+ * Edited settings are written as a candidate, beside the accepted stage. The candidate is accepted
+ * once every ready pod reports that it has loaded it. All of this state is in the Secret, so any
+ * replica of api-svc can continue.
  */
 #ifndef API_SVC_ROLLOUT_STAGE_SECRET_H
 #define API_SVC_ROLLOUT_STAGE_SECRET_H

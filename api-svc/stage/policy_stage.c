@@ -56,8 +56,9 @@ static bool security_put(const struct inputs *in, const char *name, struct toolk
 	return true;
 }
 
-/* Renews the policies' objects in the stage, and with may_add also adds those that it lacks.
- * Returns false if one is missing or invalid. */
+/* Updates the stage's copies of the Securities and rate limits that APIPolicies name. If may_add is
+ * set, those that the stage lacks are added. Returns false if such an object is missing or
+ * invalid. */
 static bool objects_put(const struct inputs *in, bool may_add, struct toolkit_inputs *stage)
 {
 	const struct vec securities = api_policies_objects(in, "security");
@@ -80,8 +81,9 @@ static bool objects_put(const struct inputs *in, bool may_add, struct toolkit_in
 	return true;
 }
 
-/* Adds the Securities that a newly closed operation needs, because a stage has only those in use.
- * If one is not available and turns out to be needed, the gateway refuses the update. */
+/* Adds the API's own Securities. A stage has only the Securities in use, and a new policy may
+ * require credentials for an operation that was open. If a needed Security is unavailable, the
+ * gateway refuses the update. */
 static void own_securities_add(const struct inputs *in, struct toolkit_inputs *stage)
 {
 	const struct vec defaults =
@@ -118,8 +120,8 @@ static bool policies_replace(const struct inputs *in, struct toolkit_inputs *sta
 		stage->fields = policy_pin_security(in->arena, stage->fields, &in->api_policies);
 	if (security_is_overridden(stage))
 		return true;
-	/* The stage lacks the Securities of the documents' schemes, so the default Security would
-	 * take their place unnoticed. */
+	/* A policy no longer overrides `security`. The stage lacks the Securities that the
+	 * documents name, so an update would silently fall back to the default Security. */
 	if (relies_on_override)
 		return false;
 	if (api_policies_govern(in))
@@ -172,7 +174,8 @@ enum policy_stage_result policy_stage_make(
 	if (!ret->text || !ret->revision ||
 		!stage_read(a, ret->text, strlen(ret->text), &stage, &ignored) || !stage.policies)
 		return POLICY_STAGE_IMPOSSIBLE;
-	/* Another release may have written the same settings as another text. */
+	/* Compare the parsed settings, because another release may have serialized them
+	 * differently. */
 	before = json_sha256(a, toolkit_conf_json(a, &stage));
 	if (!stage_update(in, ret->revision, &stage))
 		return POLICY_STAGE_IMPOSSIBLE;

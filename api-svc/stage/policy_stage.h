@@ -1,8 +1,8 @@
-/* Makes a policy update: the accepted stage of running pods, with the present APIPolicies and their
- * objects in place of the earlier ones (ADR 105).
+/* Builds a policy update: a copy of the settings that running pods use (their "stage"), in which
+ * the APIPolicies are replaced by the current ones (ADR 105).
  *
- * No document is read for it, because a team can edit or delete every copy that api-svc has. So
- * only the gateway compiles the result.
+ * The update must not depend on the OpenAPI documents, because a team can edit or delete them.
+ * api-svc therefore cannot compile the update, and leaves that to the gateway.
  */
 #ifndef API_SVC_STAGE_POLICY_STAGE_H
 #define API_SVC_STAGE_POLICY_STAGE_H

@@ -26,7 +26,7 @@ static struct report *report_read(const struct world *w, const struct object *po
 			json_get_str(status_condition(pod->json, "Ready"), "status"), "True"),
 		.body = json_get(response, "body"),
 		.error = json_get_str(response, "error"),
-		.is_too_old = json_get_int(response, "status", 0) == HTTP_NOT_FOUND,
+		.lacks_stage_endpoint = json_get_int(response, "status", 0) == HTTP_NOT_FOUND,
 	};
 	return r;
 }

@@ -1,4 +1,5 @@
-/* What each pod of a gateway serves, as its GET /stage reports it (ADR 100). */
+/* api-svc sends GET /stage to each pod of a gateway, to learn which revision of the API's settings
+ * (the "stage") the pod has loaded. A report holds one pod's response (ADR 100). */
 #ifndef API_SVC_STAGE_REPORTS_H
 #define API_SVC_STAGE_REPORTS_H
 
@@ -15,11 +16,13 @@ struct report {
 	const struct json *pod;
 	const char *name;
 	const char *address; /* NULL if the pod has no IP address yet */
-	const char *secret;  /* the stage's Secret, or NULL if the stage is in the template */
+	/* The Secret with the pod's settings, or NULL if they are in the pod template. */
+	const char *secret;
 	bool is_ready;
 	const struct json *body;
-	const char *error; /* why it has not responded */
-	bool is_too_old;   /* its gateway has no /stage, and reads the Secret only at its start */
+	const char *error; /* why the pod has not responded */
+	/* The pod runs an older image, which reads its settings only at startup. */
+	bool lacks_stage_endpoint;
 };
 
 /* Returns the reports (struct report *), or none unless deployment_need_all_pods was called. The
@@ -27,7 +30,8 @@ struct report {
  * text}}}. */
 struct vec reports_read(const struct world *w);
 
-/* Returns whether to ask the pod, which happens only while the API is Reconciling or Stalled. */
+/* Returns whether to send GET /stage to the pod. Pods are asked only while the API is Reconciling
+ * or Stalled. */
 bool report_is_wanted(const struct world *w, const struct report *r);
 
 #endif

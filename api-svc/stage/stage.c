@@ -110,7 +110,7 @@ static bool image_has_proved_old(const struct inputs *in, const struct image *im
 		const char *runs =
 			json_get_str(pod_member(r->pod, "containers", container), "image");
 
-		if (r->is_too_old && runs && str_ends(runs, image_id(image)))
+		if (r->lacks_stage_endpoint && runs && str_ends(runs, image_id(image)))
 			return true;
 	}
 	return str_eq(meta_annotation(live_template(in), ANNOTATION_OLD_IMAGE), image_id(image));

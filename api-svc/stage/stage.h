@@ -1,7 +1,10 @@
-/* The stage is what a gateway gets from its namespace instead of its image: issuers, limits,
- * backends and settings (ADR 48). Each pod template mounts it from a Secret of its own, so an edit
- * applies in place (ADR 100). An image that cannot do that has it in the template, and an edit
- * rolls its pods. */
+/* The stage is the part of a gateway's configuration that is not in its image: issuers, limits,
+ * backends and settings (ADR 48).
+ *
+ * Each pod template mounts the stage from its own Secret, so edits apply without a restart (ADR
+ * 100). Older images cannot reload it. Their stage is part of the pod template, so an edit replaces
+ * the pods.
+ */
 #ifndef API_SVC_STAGE_STAGE_H
 #define API_SVC_STAGE_STAGE_H
 

@@ -48,7 +48,8 @@ static bool is_checked(const struct inputs *in)
 		       "False");
 }
 
-/* Skips an API whose name is too long for a label's value. Another check refuses that name. */
+/* Requests the other pods with the gateway's label and, if there are any, the Services. An API with
+ * an invalid name is skipped, because the name may not fit into a label selector. */
 void foreign_services_need(const struct inputs *in, struct needs *n)
 {
 	if (!in->conf.deploy || !name_is_service(in->name) || is_checked(in) ||

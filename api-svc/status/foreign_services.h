@@ -1,8 +1,8 @@
-/* Detects Services of other workloads that would send their calls to the gateway, too.
+/* Detects Services of other workloads that would accidentally select the gateway's pods.
  *
- * Gateway pods have the label `app: <api>`, which scripts rely on and which is part of the
- * Deployment's immutable selector. Their other labels are the operator's own. So a Service is in
- * conflict if its selector is that one label, and pods other than the gateway's have it.
+ * Gateway pods have the common label `app: <api>`. It cannot be changed, because scripts rely on it
+ * and a Deployment's selector is immutable. A Service conflicts with the gateway if it selects by
+ * that label alone, and other pods have the label too.
  */
 #ifndef API_SVC_STATUS_FOREIGN_SERVICES_H
 #define API_SVC_STATUS_FOREIGN_SERVICES_H

@@ -25,7 +25,7 @@ static bool gateway_is_old(const struct inputs *in)
 	const struct vec reports = reports_read(in->world);
 
 	vec_foreach (const struct report *, r, &reports)
-		if (r->is_ready && (r->is_too_old || pod_is_old(in, r->pod)))
+		if (r->is_ready && (r->lacks_stage_endpoint || pod_is_old(in, r->pod)))
 			return true;
 	return template && pod_is_old(in, template);
 }

@@ -1,5 +1,6 @@
-/* The condition AccessEnforced exists, and is False, while gateways run that are too old for `deny`
- * or `consumers` of their Securities. It does not depend on a valid API (ADR 106). */
+/* Sets the condition AccessEnforced to False while running gateways are too old to enforce `deny`
+ * or `consumers` of their Securities. Otherwise the condition is absent. The check runs even if the
+ * API is invalid (ADR 106). */
 #ifndef API_SVC_STATUS_OLD_GATEWAY_H
 #define API_SVC_STATUS_OLD_GATEWAY_H
 

@@ -1,4 +1,5 @@
-/* status.summary: what guards an API, for the columns of kubectl get apis -o wide. */
+/* Writes status.summary, which describes an API's protection in the columns of `kubectl get apis -o
+ * wide`. */
 #ifndef API_SVC_STATUS_SUMMARY_H
 #define API_SVC_STATUS_SUMMARY_H
 
@@ -7,8 +8,8 @@
 struct contract;
 struct plan;
 
-/* Writes the summary, or keeps the last one until the contract is rolled out. `c` is NULL for an
- * unknown image. */
+/* Writes the summary of the compiled configuration `c`, or keeps the previous summary until the
+ * rollout is complete. `c` is NULL if the image's contents are unknown. */
 void summary_record(struct plan *p, const struct contract *c, bool rolled_out);
 
 #endif

@@ -1,4 +1,4 @@
-/* The API's own fields, and the operator's configuration. */
+/* Reads and validates an API's spec and the operator's configuration. */
 #ifndef API_SVC_VALIDATE_CONFIGURATION_H
 #define API_SVC_VALIDATE_CONFIGURATION_H
 

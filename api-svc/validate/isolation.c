@@ -30,7 +30,7 @@ static bool variable_is_allowed(const char *name)
 	return strstr(name, "_endpoint_") || str_ends(name, "_basic_username");
 }
 
-/* Returns why the API may not set it, or NULL. */
+/* Returns why the API may not set the variable, or NULL if it may. */
 static const char *variable_check(const struct inputs *in, const struct api_env *e)
 {
 	if (str_ends(e->name, "_basic_password"))

@@ -1,5 +1,5 @@
-/* The metrics of a gateway's pods. Only a pod knows whether it can fetch an issuer's keys and
- * whether it has found the other replicas. */
+/* Scrapes the metrics of a gateway's pods. api-svc learns from them whether a pod can fetch the
+ * keys of JWT issuers, and whether it has found the other replicas. */
 #ifndef API_SVC_WORKLOAD_METRICS_H
 #define API_SVC_WORKLOAD_METRICS_H
 

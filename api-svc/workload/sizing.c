@@ -45,8 +45,8 @@ static void read_resources(struct inputs *in)
 	c->gateway = r;
 }
 
-/* Refuses a memory limit below 16Mi, for which the kubelet would only report a full disk or a
- * stopped process. */
+/* Refuses a memory limit below 16Mi. Such a pod would fail with a misleading error about a full
+ * disk or a stopped process. */
 static void check_memory(struct inputs *in)
 {
 	const char *limit = in->api.resources.limit_memory;

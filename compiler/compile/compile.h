@@ -1,4 +1,5 @@
-/* Builds the contract. toolkit.h declares toolkit_compile. */
+/* Checks that span all documents of an API. They are part of toolkit_compile (toolkit.h), which
+ * builds the gateway's configuration. */
 #ifndef COMPILER_COMPILE_COMPILE_H
 #define COMPILER_COMPILE_COMPILE_H
 

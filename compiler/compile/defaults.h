@@ -1,5 +1,6 @@
-/* A policy's default never weakens an API, and never makes it invalid. Such a default is taken out
- * before the merge, so it reaches no stage either. */
+/* Removes the defaults of APIPolicies that would weaken an API's protection or make the API
+ * invalid. This happens before settings are merged, so gateways do not apply those defaults
+ * either. */
 #ifndef COMPILER_COMPILE_DEFAULTS_H
 #define COMPILER_COMPILE_DEFAULTS_H
 

@@ -1,8 +1,10 @@
-/* `forwardToken`: decides whose tokens an API's backends get.
+/* Implements the setting `forwardToken`, which passes a client's token on to the backend.
  *
- * The operator's default Security and those of policies are shared: their tokens may be valid at
- * the APIs of other teams, so only a policy can forward them. An API that asks for them gets a
- * warning and not an error, because an error would keep a new policy from its gateway.
+ * The operator's default Security and the Securities of APIPolicies are shared between teams. A
+ * backend could replay their tokens at another team's API, so only an APIPolicy may forward them.
+ *
+ * An API that asks to forward such tokens only gets a warning. With an error, a new APIPolicy could
+ * make the API invalid, and so fail to reach its gateway.
  */
 #ifndef COMPILER_COMPILE_FORWARD_TOKEN_H
 #define COMPILER_COMPILE_FORWARD_TOKEN_H
@@ -16,7 +18,8 @@ void forward_token_check(const struct toolkit_inputs *in, struct model *m);
 void forward_token_put(const struct toolkit_inputs *in, struct model *m, const struct contract *c,
 	struct contract_api *api);
 
-/* Reports an error for each endpoint whose login in a document conflicts with the token. */
+/* Reports an error for each backend whose credentials in a document conflict with the forwarded
+ * token. */
 void forward_token_check_logins(struct reader *whole, const struct contract *c);
 
 #endif

@@ -22,8 +22,8 @@ static void problem_report(const struct compilation *k, struct place p, const ch
 		reader_warn(k->r, "InvalidParameter", p, "%s", text);
 }
 
-/* Returns whether a header is exempt from validation. OpenAPI ignores the first three, and the
- * gateway sets the last. */
+/* Returns whether a header is exempt from validation. OpenAPI ignores parameters named Accept,
+ * Content-Type and Authorization, and the gateway sets the JWT header itself. */
 static bool header_is_ignored(const struct compilation *k, const char *name)
 {
 	return str_eq_nocase(name, "Accept") || str_eq_nocase(name, "Content-Type") ||

@@ -37,9 +37,9 @@ static const char *scheme_security_type(const struct model_name *n)
 	return n->scheme && str_eq_nocase(n->scheme, "basic") ? "basic" : NULL;
 }
 
-/* Returns whether the default Security may stand in for the scheme, although it may take other
- * credentials. That requires a name that no object can have, by which the author cannot have meant
- * a Security. */
+/* Returns whether the default Security may replace a scheme that has no Security, even though it
+ * may accept another kind of credentials. This is allowed only if the scheme's name, such as
+ * "api_key", is not a valid object name, and so cannot have been meant to name a Security. */
 static bool scheme_may_get_stand_in(const struct model_name *n)
 {
 	return (!n->scheme || scheme_security_type(n)) && !n->is_of_policy &&
@@ -74,7 +74,8 @@ bool security_has_consumers(const struct toolkit_security *s)
 	return security_is_key(s) && s->has_consumers;
 }
 
-/* Returns whether the Security accepts issued API keys. Only the keys of consumers have scopes. */
+/* Returns whether the Security accepts only issued API keys, which have no scopes. The keys in
+ * spec.consumers do have scopes. */
 static bool security_lacks_scopes(const struct toolkit_security *s)
 {
 	return security_is_key(s) && !s->has_consumers;
@@ -231,8 +232,9 @@ void requirements_check(
 				shared_header_warn(r, x, y);
 }
 
-/* Drops the entries that have only stand-ins, unless no others exist. They would let any token of
- * the default Security bypass the other entries. */
+/* Drops the entries of `security` whose schemes were all replaced by the default Security, unless
+ * no other entry exists. Such entries would let any token of the default Security bypass the other
+ * entries. */
 static void entries_of_stand_ins_drop(struct arena *a, struct model_security *s)
 {
 	struct vec kept = { 0 };

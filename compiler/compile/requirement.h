@@ -1,4 +1,5 @@
-/* Which Security a document's scheme refers to, and what the entries of `security` require. */
+/* Maps the security schemes of an OpenAPI document to Security objects, and compiles the
+ * requirements in its `security` lists. */
 #ifndef COMPILER_COMPILE_REQUIREMENT_H
 #define COMPILER_COMPILE_REQUIREMENT_H
 
@@ -8,7 +9,7 @@
  * "api-key". */
 const char *scheme_object_name(struct arena *a, const char *name);
 
-/* Returns whether the default Security applies while there is no such object. */
+/* Returns whether the scheme falls back to the default Security if no Security has its name. */
 bool scheme_may_use_default(const struct model_name *n);
 
 const struct toolkit_security *security_find(const struct toolkit_inputs *in, const char *name);

@@ -1,5 +1,6 @@
-/* The Lua scripts of hooks. A document contains a script, or names one of the inputs. `whole`
- * receives the diagnostics that belong to no document. */
+/* Compiles the Lua scripts of request and response hooks. A document either contains a script, or
+ * refers to one in in->scripts by name. The reader `whole` receives the diagnostics that belong to
+ * no single document. */
 #ifndef COMPILER_COMPILE_SCRIPTS_H
 #define COMPILER_COMPILE_SCRIPTS_H
 

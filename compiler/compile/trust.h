@@ -1,4 +1,4 @@
-/* The authorities that the certificates of backends may chain to. */
+/* Reads the CA certificates with which a gateway verifies its backends. */
 #ifndef COMPILER_COMPILE_TRUST_H
 #define COMPILER_COMPILE_TRUST_H
 

@@ -18,9 +18,9 @@ void toolkit_diff(struct arena *a, const struct toolkit_inputs *before,
 	const struct toolkit_inputs *after, struct toolkit_diagnostics *ret,
 	struct vec *ret_broken);
 
-/* Compares two releases of an API's only document. A rule need not match an operation of both.
- * Gives up with the error NotCompared after max_bytes of memory, or a proportional number of steps.
- */
+/* Compares two releases of an API's only document. A rule of spec.operations need not match in both
+ * releases. Gives up with the error NotCompared after max_bytes of memory, or a proportional number
+ * of steps. */
 void toolkit_diff_release(struct arena *a, const struct toolkit_inputs *before,
 	const struct toolkit_inputs *after, size_t max_bytes, struct toolkit_diagnostics *ret);
 

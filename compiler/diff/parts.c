@@ -48,8 +48,8 @@ void diff_release(struct diff *d)
 	tdestroy(d->compared, visit_leave);
 }
 
-/* Each lookup of a name or a $ref allocates a little, and searches one value. So the memory is also
- * a measure of the time that lookups take. */
+/* Charges work to the budget. Lookups of names and references are not counted one by one. Each
+ * allocates a little memory, so their cost is estimated from the arena's growth. */
 bool diff_spend(struct diff *d, size_t steps)
 {
 	struct diff_budget *b = &d->budget;

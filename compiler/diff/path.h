@@ -1,4 +1,5 @@
-/* The part of `toolkit diff` that decides whether a new path takes calls from an old one. */
+/* The part of `toolkit diff` that detects whether a new path, such as /pets/mine, captures requests
+ * that used to match an old one, such as /pets/{id}. */
 #ifndef COMPILER_DIFF_PATH_H
 #define COMPILER_DIFF_PATH_H
 

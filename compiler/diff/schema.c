@@ -46,15 +46,15 @@ static const struct json *sender_types(const struct comparison *c)
 static void types_compare(const struct comparison *c)
 {
 	struct arena *a = c->d->a;
-	const struct json *sent = sender_types(c), *taken = parts_types(a, RECEIVER(c));
+	const struct json *sent = sender_types(c), *accepted = parts_types(a, RECEIVER(c));
 	const struct json *old = parts_types(a, &c->old);
 	bool fit = json_len(sent) > 0;
 
 	json_foreach (type, sent)
-		fit = fit && (diff_list_has(taken, type) || str_eq(json_str(type), "null") ||
+		fit = fit && (diff_list_has(accepted, type) || str_eq(json_str(type), "null") ||
 				     (str_eq(json_str(type), "integer") &&
-					     diff_list_has(taken, json_string(a, "number"))));
-	if (!fit && json_len(taken) > 0)
+					     diff_list_has(accepted, json_string(a, "number"))));
+	if (!fit && json_len(accepted) > 0)
 		reader_refuse(c->d->fresh, "TypeChanged", c->place,
 			"changed its type, which was %s",
 			json_len(old) == 0
@@ -325,7 +325,8 @@ static bool comparison_is_trivial(const struct comparison *c)
 	return c->old.n == 1 && c->fresh.n == 1 && json_equal(c->old.at[0], c->fresh.at[0]);
 }
 
-/* Members are compared breadth first. That needs no limit of depth, and finds the shortest path. */
+/* Queues a comparison. Comparing breadth first needs no depth limit, and reports each change at its
+ * shortest path. */
 static void comparison_enqueue(const struct comparison *c)
 {
 	struct comparison *queued;

@@ -1,8 +1,9 @@
 /* The part of `toolkit diff` that compares schemas.
  *
- * One side of a call sends values and the other receives them. For a request the old schema is the
- * sender, for a response the new one. A change is compatible if the sender meets each constraint
- * of the receiver. A constraint without a rule here counts as met only if it is unchanged.
+ * A change is compatible if the receiver accepts every value that the sender may send. Existing
+ * clients send requests by the old schema, which the new schema must accept. For responses it is
+ * the other way round. A keyword that this file has no rule for is compatible only if it is
+ * unchanged.
  */
 #ifndef COMPILER_DIFF_SCHEMA_H
 #define COMPILER_DIFF_SCHEMA_H

@@ -23,7 +23,7 @@ static bool name_is_kept(struct diff *d, const struct model_name *x, const struc
 		return false;
 	if (!d->old_model->securities && !d->fresh_model->securities)
 		return str_eq(x->scheme, y->scheme) && place_is_kept;
-	/* Every name in spec.security has the API key's location, but it matters only for keys. */
+	/* A changed header or query parameter matters only if the Security accepts API keys. */
 	return place_is_kept || (fresh ? !security_is_key(fresh) : !x->place_name);
 }
 

@@ -1,6 +1,6 @@
-/* Paths that differ only in the names of parameters, a fragment or a query match the same requests.
- * They become one path. Two operations of one method become one if the gateway treats them alike.
- */
+/* Merges the paths of a document that match the same requests, such as /pets/{id} and /pets/{name}.
+ * Such paths differ only in parameter names, a fragment or a query. Their operations with the same
+ * method are merged too, if the gateway treats them alike. */
 #ifndef COMPILER_DOCUMENT_JOIN_H
 #define COMPILER_DOCUMENT_JOIN_H
 

@@ -12,9 +12,10 @@
 bool overlays_add(struct arena *a, const struct json *configmap, const char *name,
 	struct vec *overlays, struct err *err) MUST_CHECK;
 
-/* Applies the overlays. This replaces the trees of an API's documents, but not their texts. `names`
- * has a const char * for each document, by which `extends` finds it: that of its ConfigMap or file.
- * The first document gets the errors and warnings. Does nothing if a document cannot be parsed. */
+/* Applies the overlays to the parsed trees of an API's documents. The documents' texts are
+ * unchanged. `names` has each document's ConfigMap or file name (const char *), which an overlay's
+ * `extends` refers to. All diagnostics are attached to the first document. Does nothing if a
+ * document cannot be parsed. */
 void overlays_apply(struct arena *a, const struct vec *overlays, struct toolkit_document *documents,
 	const struct vec *names);
 

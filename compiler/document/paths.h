@@ -1,4 +1,4 @@
-/* Path items and their operations. */
+/* Reads the `paths` of an OpenAPI document, with their operations, into the model. */
 #ifndef COMPILER_DOCUMENT_PATHS_H
 #define COMPILER_DOCUMENT_PATHS_H
 

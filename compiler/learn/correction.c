@@ -308,7 +308,7 @@ static void correction_write(struct writer *w, const struct correction *c, size_
 	}
 }
 
-/* Sorts a place after those below it, because its correction may move them. */
+/* Sorts nested values before their parents, because correcting a parent may move its children. */
 static int corrections_compare(const void *x, const void *y)
 {
 	const struct correction *p = *(const struct correction *const *)x;

@@ -1,4 +1,5 @@
-/* A correction is one change of a document. This file turns corrections into overlay actions. */
+/* A correction relaxes an OpenAPI document so that logged traffic passes validation, for example by
+ * making a property optional. This file turns corrections into overlay actions. */
 #ifndef COMPILER_LEARN_CORRECTION_H
 #define COMPILER_LEARN_CORRECTION_H
 

@@ -1,7 +1,8 @@
-/* Proposes an overlay that admits the violations in an access log (ADR 102).
+/* Reads validation errors from a gateway's access log, and proposes an OpenAPI overlay that would
+ * make that traffic valid (ADR 102).
  *
- * The API's callers control much of a log's text, so that text is written only into comments, and
- * is escaped there.
+ * Clients of the API control much of the log's text, so that text is written only into comments,
+ * and is escaped there.
  */
 #ifndef COMPILER_LEARN_LEARN_H
 #define COMPILER_LEARN_LEARN_H

@@ -12,7 +12,7 @@
 
 /* ---- the parts of an operation ---- */
 
-static const struct json *followed(const struct reader *r, const struct json *v)
+static const struct json *dereference(const struct reader *r, const struct json *v)
 {
 	return reference_followed(r->a, r->root, v);
 }
@@ -33,20 +33,21 @@ const struct json *site_request(const struct reader *r, const struct model_opera
 	vec_foreach (const struct model_parameter *, p, &op->parameters)
 		if (r->swagger2 && p->in == PARAMETER_IN_BODY)
 			return p->place.at;
-	return followed(r, op->request_body.at);
+	return dereference(r, op->request_body.at);
 }
 
+/* Finds the response for a status such as 404. Tries "404", then "4XX", then "default". */
 static const struct json *response_find(
 	const struct reader *r, const struct model_operation *op, int status)
 {
 	const int wanted[] = { status, status / 100, 0 };
-	uint16_t own;
+	uint16_t declared_status;
 
 	for (size_t i = 0; i < ARRAY_LEN(wanted); i++)
 		json_foreach (v, op->responses.at)
-			if (json_key(v) && model_status_parse(json_key(v), &own) &&
-				own == wanted[i])
-				return followed(r, v);
+			if (json_key(v) && model_status_parse(json_key(v), &declared_status) &&
+				declared_status == wanted[i])
+				return dereference(r, v);
 	return NULL;
 }
 
@@ -55,18 +56,19 @@ static const struct json *body_schema(
 {
 	json_foreach (v, json_get(body, "content"))
 		if (span_is_nocase(media_essence(span_of(json_key(v))), type) &&
-			json_get(followed(r, v), "schema"))
-			return json_get(followed(r, v), "schema");
+			json_get(dereference(r, v), "schema"))
+			return json_get(dereference(r, v), "schema");
 	/* A type in x-apim-json-types uses the schema of the JSON media type. */
 	json_foreach (v, strchr(type, '/') ? json_get(body, "content") : NULL)
 		if (media_format_of(media_essence(span_of(json_key(v)))) == MEDIA_JSON)
-			return json_get(followed(r, v), "schema");
+			return json_get(dereference(r, v), "schema");
 	return strchr(type, '/') ? json_get(body, "schema") : NULL;
 }
 
 /* ---- schemas ---- */
 
-/* Splits a JSON pointer that is not percent-encoded. */
+/* Splits a JSON pointer into its tokens. "%" is escaped first, because reference_tokens decodes
+ * percent escapes. */
 static struct vec steps_split(struct arena *a, const char *pointer)
 {
 	struct str s;
@@ -86,7 +88,8 @@ static struct located ref_follow(struct resources *all, struct located s)
 								       : (struct located){ 0 };
 }
 
-/* Skips schemas that have only a $ref, because contracts leave them out. */
+/* Skips schemas that have only a $ref. The compiler removes those, so logged locations have no step
+ * for them. */
 static struct located aliases_skip(struct resources *all, struct located s)
 {
 	for (int i = 0; i < SCHEMA_MAX_CHAIN && schema_has_only_ref(all, s); i++)
@@ -123,7 +126,7 @@ static struct located step_take(
 static void steps_follow(
 	struct resources *all, const struct json *root, struct vec steps, struct site *ret)
 {
-	static const char *const in_place[] = { "$ref", "allOf", "anyOf", "oneOf" };
+	static const char *const same_value_keywords[] = { "$ref", "allOf", "anyOf", "oneOf" };
 	struct located s = resources_locate(all, NULL, (struct place){ .path = "", .at = root });
 	const struct json *use = root;
 
@@ -135,7 +138,7 @@ static void steps_follow(
 			(keyword_has_schemas(keyword) || str_eq(keyword, "discriminator"));
 
 		s = step_take(all, s, keyword, has_name ? steps.at[i++] : NULL);
-		if (!str_is_among(keyword, in_place, ARRAY_LEN(in_place))) {
+		if (!str_is_among(keyword, same_value_keywords, ARRAY_LEN(same_value_keywords))) {
 			use = s.place.at;
 			ret->parameter = NULL;
 		}
@@ -174,7 +177,7 @@ struct site site_find(struct resources *all, const struct model_operation *op, i
 	if (request && !p && !body)
 		p = form_field_find(r->a, op, json_get_str(cause, "member"), &steps);
 	if (p)
-		root = p->content.at ? json_get(followed(r, json_first(p->content.at)), "schema")
+		root = p->content.at ? json_get(dereference(r, json_first(p->content.at)), "schema")
 				     : p->schema.at;
 	site.parameter = p;
 	if (root && location)

@@ -1,18 +1,20 @@
-/* Maps a cause in the access log (gateway/schema/violation.h) to its place in the document. */
+/* Finds the part of an OpenAPI document that a request or response has violated. The input is a
+ * "cause": the JSON description of one validation error in the gateway's access log
+ * (gateway/schema/violation.h). */
 #ifndef COMPILER_LEARN_LOCATE_H
 #define COMPILER_LEARN_LOCATE_H
 
 #include "compiler/openapi/model.h"
 #include "compiler/openapi/resource.h"
 
-/* Each member is NULL if the document has no such place. */
+/* The site of a validation error in the document. Members that do not apply are NULL. */
 struct site {
-	const struct model_parameter *parameter; /* set if the cause is about its whole value */
-	const struct json *body;   /* the request body, if the cause is about all of it */
-	const struct json *schema; /* the schema with the violated keyword */
+	const struct model_parameter *parameter; /* set if the parameter as a whole is invalid */
+	const struct json *body;		 /* set if the request body as a whole is invalid */
+	const struct json *schema;		 /* the schema with the violated keyword */
 
-	/* The outermost schema of the same value. A change here does not affect the other users of
-	 * a component. */
+	/* The invalid value's schema before $ref, allOf, anyOf and oneOf are followed. Editing this
+	 * schema leaves the shared components that it refers to unchanged. */
 	const struct json *use;
 };
 

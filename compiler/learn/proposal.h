@@ -1,4 +1,5 @@
-/* Actions that only a person can decide on. `learn` prints them as comments. */
+/* A proposal is a change to an OpenAPI document, written as overlay actions, that needs a person's
+ * review. `learn` prints proposals as comments. */
 #ifndef COMPILER_LEARN_PROPOSAL_H
 #define COMPILER_LEARN_PROPOSAL_H
 
@@ -16,7 +17,8 @@ struct proposal {
 struct json *proposal_update(
 	const struct reader *r, const struct json *at, const struct json *update);
 
-/* Adds the narrowest action that admits the cause, and appends details to the proposal's text. */
+/* Adds the narrowest action that permits the logged validation error (`cause`), and appends details
+ * to the proposal's text. */
 void proposal_admit(const struct reader *r, const struct model_operation *op, const struct site *s,
 	const struct json *cause, struct proposal *to);
 

@@ -10,15 +10,15 @@
 
 enum {
 	MIN_ID_DIGITS = 4,  /* so that "sha256" is not taken for an id */
-	MIN_RANDOM_ID = 16, /* in a segment of this length, two digits are enough */
+	MIN_RANDOM_ID = 16, /* a segment this long counts as an id if it has two digits */
 };
 
-/* The beginning of a call that a path of the document matches. */
+/* The leading segments of a request's path that match a path of the document. */
 struct prefix {
 	const struct model_path *path;
 	size_t n;	  /* the matched bytes of the path's template */
-	const char *last; /* the call from the last matched segment on */
-	const char *rest; /* the call after that segment */
+	const char *last; /* the request's path from the last matched segment on */
+	const char *rest; /* the unmatched rest of the request's path */
 	size_t score;
 };
 
@@ -27,28 +27,28 @@ static struct span segment_first(const char *path)
 	return (struct span){ path + 1, strcspn(path + 1, "/") };
 }
 
-/* Matches as much of the call as possible. A complete match scores highest, then one with more
- * segments, then one with more literal segments. */
-static struct prefix prefix_match(const struct model_path *path, const char *call)
+/* Matches as much of the request's path as possible. A complete match scores highest, then one with
+ * more segments, then one with more literal segments. */
+static struct prefix prefix_match(const struct model_path *path, const char *request_path)
 {
-	struct prefix p = { path, 0, call, call, 0 };
+	struct prefix p = { path, 0, request_path, request_path, 0 };
 
 	for (uint32_t i = 1; path->template[p.n] && *p.rest; i++) {
 		const char *tail = path->template + p.n;
-		const struct span own = segment_first(tail), value = segment_first(p.rest);
+		const struct span pattern = segment_first(tail), value = segment_first(p.rest);
 		const bool takes_all =
-			span_is(own, "*") ||
+			span_is(pattern, "*") ||
 			(i == path->spanning &&
 				segments_match_spanning(span_of(tail), span_of(p.rest)));
 
-		if (!takes_all && !segment_matches(own, value))
+		if (!takes_all && !segment_matches(pattern, value))
 			break;
 		p.last = p.rest;
-		p.n += takes_all ? strlen(tail) : own.n + 1;
+		p.n += takes_all ? strlen(tail) : pattern.n + 1;
 		p.rest += takes_all ? strlen(p.rest) : value.n + 1;
 		p.score += CONTRACT_MAX_SEGMENTS +
 			   (takes_all ? contract_template_segment(tail, strchr(tail, '\0')) - 1
-				      : !segment_has_parameter(own));
+				      : !segment_has_parameter(pattern));
 	}
 	p.score += !path->template[p.n] && !*p.rest ? UINT16_MAX : 0;
 	return p;
@@ -76,9 +76,9 @@ static bool segment_is_id(struct span s)
 	return n_digits >= (s.n < MIN_RANDOM_ID ? MIN_ID_DIGITS : 2);
 }
 
-/* Appends the call's remaining segments to the matched template, with parameters in place of
- * ids. */
-static const char *template_fold(struct arena *a, struct prefix p)
+/* Builds a path template from the matched prefix and the rest of the request's path. Ids become
+ * parameters, so /jobs/17/log gives /jobs/{id}/log. */
+static const char *template_from_request(struct arena *a, struct prefix p)
 {
 	const char *template = arena_dupn(a, p.path->template, p.n);
 
@@ -102,7 +102,7 @@ static struct json *parameter_declare(const struct reader *r, const char *brace)
 		json_format(r->a, r->swagger2 ? "'string'" : "{'type':'string'}"));
 }
 
-static struct json *operation_declare(const struct reader *r, const struct model_path *near,
+static struct json *operation_declare(const struct reader *r, const struct model_path *closest,
 	const char *key, const char *template)
 {
 	struct json *op = json_format(r->a, "{'responses':{'default':{'description':'any'}}}");
@@ -111,9 +111,9 @@ static struct json *operation_declare(const struct reader *r, const struct model
 	for (const char *c = strchr(template, '{'); c; c = strchr(c + 1, '{'))
 		json_add(parameters, parameter_declare(r, c));
 	json_set(r->a, op, "parameters", json_first(parameters) ? parameters : NULL);
-	if (str_eq(template, near->template) && near->operations.n > 0)
+	if (str_eq(template, closest->template) && closest->operations.n > 0)
 		return proposal_update(r,
-			((const struct model_operation *)near->operations.at[0])->item.at,
+			((const struct model_operation *)closest->operations.at[0])->item.at,
 			json_format(r->a, "{%s:%j}", key, op));
 	return json_format(r->a, "{'target':'$.paths','update':{%s:{%s:%j}}}", template, key, op);
 }
@@ -144,14 +144,14 @@ static bool parameter_mark(
 }
 
 /* Returns actions that mark the prefix's last parameter as multi-segment in all paths with that
- * prefix. Returns NULL if the call is more likely meant for a subresource. */
-static struct json *spanning_declare(
+ * prefix. Returns NULL if the request is more likely meant for a subresource. */
+static struct json *multi_segment_propose(
 	const struct reader *r, const struct model *m, enum method method, struct prefix p)
 {
 	const char *stem = arena_dupn(r->a, p.path->template, p.n);
 	const char *name = str_lower(r->a, strrchr(stem, '/'));
 	struct json *actions = json_array(r->a);
-	bool fits_tail = false, fits_end = false;
+	bool matches_inner_parameter = false, matches_final_parameter = false;
 
 	if (!*p.rest || !name || !str_starts(name, "/{"))
 		return NULL;
@@ -163,20 +163,26 @@ static struct json *spanning_declare(
 			!segments_match_spanning(span_of(path->template + offset), span_of(p.last)))
 			continue;
 		vec_foreach (const struct model_operation *, op, &path->operations) {
-			fits_tail |= op->method == method && path->template[p.n];
-			fits_end |= op->method == method && !path->template[p.n];
+			matches_inner_parameter |= op->method == method && path->template[p.n];
+			matches_final_parameter |= op->method == method && !path->template[p.n];
 		}
 	}
-	fits_end &= json_len(actions) == 1 || strstr(name, "path") || strchr(p.rest, '.');
-	return !str_ends(name, "id}") && (fits_tail || fits_end) ? actions : NULL;
+	/* A final parameter matches any longer path, so require more evidence: no other path has
+	 * this prefix, its name contains "path", or the request seems to name a file. */
+	matches_final_parameter &=
+		json_len(actions) == 1 || strstr(name, "path") || strchr(p.rest, '.');
+	return !str_ends(name, "id}") && (matches_inner_parameter || matches_final_parameter)
+		       ? actions
+		       : NULL;
 }
 
 struct proposal unknown_call_propose(
 	struct arena *a, const struct model *m, const char *method, const char *path)
 {
-	const char *call = arena_dupn(a, path, strlen(path) - (path[1] && str_ends(path, "/")));
+	const char *request_path =
+		arena_dupn(a, path, strlen(path) - (path[1] && str_ends(path, "/")));
 	const char *key = str_lower(a, method);
-	struct prefix best = { m->paths.at[0], 0, call, call, 0 };
+	struct prefix best = { m->paths.at[0], 0, request_path, request_path, 0 };
 	struct reader r = m->reader;
 	struct json *added, *marks;
 	const char *template, *text;
@@ -184,16 +190,16 @@ struct proposal unknown_call_propose(
 
 	r.a = a;
 	vec_foreach (const struct model_path *, other, &m->paths) {
-		const struct prefix p = prefix_match(other, call);
+		const struct prefix p = prefix_match(other, request_path);
 
 		best = p.score > best.score ? p : best;
 	}
-	template = template_fold(a, best);
+	template = template_from_request(a, best);
 	text = arena_printf(a, "%.20s %s", method, template);
 	if (model_method_of(&r, key) == METHOD_OTHER || !contract_template_ok(template, &ignored))
 		return (struct proposal){ .text = text };
 	added = operation_declare(&r, best.path, key, template);
-	marks = spanning_declare(&r, m, model_method_of(&r, key), best);
+	marks = multi_segment_propose(&r, m, model_method_of(&r, key), best);
 	if (!marks)
 		return (struct proposal){ text, .actions = json_format(a, "[%j]", added) };
 	text = arena_printf(a, "%.*s with several segments", (int)best.n, template);

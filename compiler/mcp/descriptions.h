@@ -1,8 +1,8 @@
-/* The descriptions of tools, on their way from the documents to a gateway (ADR 88).
+/* Passes the descriptions of MCP tools from the OpenAPI documents to a gateway (ADR 88).
  *
- * A bundle has no descriptions, so they travel in the stage, as one of the API's fields:
- * {"/base/path": {"instructions": "…", "tools": {"name": …}}}. A tool's entry is its definition
- * with everything but the descriptions removed.
+ * The documents in a gateway's image have no descriptions, so these are sent with the API's
+ * settings, in a field of the form {"/base/path": {"instructions": "…", "tools": {"name": …}}}. A
+ * tool's entry is its definition with everything but the descriptions removed.
  */
 #ifndef COMPILER_MCP_DESCRIPTIONS_H
 #define COMPILER_MCP_DESCRIPTIONS_H

@@ -10,7 +10,8 @@ void tools_read(struct model *m);
 /* Refuses a path or a base path that the endpoint would hide. */
 void tools_check_path(struct model *m, const struct vec *models);
 
-/* Sets api->mcp. Leaves out each argument whose place is reserved in that contract. */
+/* Writes the tools to api->mcp. Omits arguments that would set a header or parameter that the
+ * gateway reserves. */
 void tools_put(struct model *m, const struct contract *c, struct contract_api *api);
 
 #endif

@@ -172,8 +172,8 @@ static bool fragment_is_anchor(const char *fragment)
 }
 
 /* Resolves a reference into a file other than the root. The target of an anchor is its whole file.
- * If there is no such target, v is NULL. That is no error for "#/components/…", by which authors
- * also mean the root's components. */
+ * If there is no such target, v is NULL. A missing "#/components/…" is not an error, because it may
+ * refer to a component of the root file. */
 static struct node target_find(struct merge *m, struct node ref)
 {
 	struct node target = { json_is_str(ref.v) ? file_find(m, ref) : NULL, NULL };

@@ -1,12 +1,12 @@
-/* Parameters of operations, and headers of responses, which have the same form. */
+/* Reads OpenAPI parameters. Response headers are read here too, because they have the same form. */
 #ifndef COMPILER_OPENAPI_PARAMETER_H
 #define COMPILER_OPENAPI_PARAMETER_H
 
 #include "compiler/openapi/model.h"
 
-/* Returns struct model_parameter *: the `parameters` of owner, a path item or an operation, then
- * those of `inherited` that they do not override. *total counts the parameters of the document,
- * which are limited. */
+/* Returns the parameters (struct model_parameter *) of `owner`, which is a path item or an
+ * operation. The `inherited` parameters follow, unless they are overridden. *total counts all
+ * parameters of the document, to enforce a limit. */
 struct vec parameters_read(
 	struct reader *r, struct place owner, const struct vec *inherited, size_t *total);
 

@@ -132,8 +132,8 @@ static struct served_paths paths_of(struct arena *a, const struct json *root)
 	return all;
 }
 
-/* Returns whether `wide` matches every call of the shape or, if `all` is false, possibly some
- * call. */
+/* Returns whether `wide` matches every request that `shape` matches or, if `all` is false, possibly
+ * some of them. A shape is a path template without parameter names, such as "/pets/{}". */
 static bool shape_takes(const char *wide, const char *shape, bool all)
 {
 	while (*wide && *shape && !str_eq(wide, "/*")) {
@@ -149,7 +149,8 @@ static bool shape_takes(const char *wide, const char *shape, bool all)
 	return str_eq(wide, "/*") || (!*wide && !*shape);
 }
 
-/* Reports whether a path of the original may take a call of the shape before the added path. */
+/* Returns whether a request that matches `shape` may be routed to p, a path of the original
+ * document, instead of to the added path. */
 static bool path_precedes(const struct served_path *p, const char *shape, const char *added)
 {
 	if (shape_takes(p->shape, shape, false) && !shape_takes(p->shape, added, true))
@@ -160,8 +161,8 @@ static bool path_precedes(const struct served_path *p, const char *shape, const 
 		       contract_template_segment(shape, strchr(shape, '\0'));
 }
 
-/* Reports whether an added path takes all calls of the removed one, ahead of the original's paths.
- */
+/* Returns whether all requests for the removed path are now routed to a path that an overlay
+ * added. */
 static bool path_is_replaced(struct draft *d, const struct served_paths *before,
 	const struct served_paths *after, const struct served_path *removed)
 {
@@ -221,8 +222,8 @@ void removed_record(struct draft *d, const struct json *original)
 
 		if (!left && path_is_replaced(d, &before, &after, &removed))
 			continue;
-		/* The remaining operations keep the mark, and older images can read such an entry.
-		 */
+		/* Omit multiSegment, because the path's remaining operations still declare it.
+		 * Older gateway images can read the entry only without it. */
 		if (left && left->multi_segment)
 			removed.multi_segment = NULL;
 		for (unsigned int m = METHOD_GET; m < METHOD_OTHER; m <<= 1)

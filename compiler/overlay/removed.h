@@ -1,6 +1,9 @@
-/* The backend still has an operation that an overlay removes, so its calls must not reach the
- * backend through another path that matches. The changed document lists such operations in
- * x-apim-removed, and the gateway hides them. */
+/* Blocks the operations that an overlay removes from a document.
+ *
+ * The backend still implements them. If /pets/admin were simply removed, its requests would match
+ * /pets/{id} and reach the backend anyway. So removed operations are listed in x-apim-removed, and
+ * the gateway hides them.
+ */
 #ifndef COMPILER_OVERLAY_REMOVED_H
 #define COMPILER_OVERLAY_REMOVED_H
 

@@ -357,8 +357,8 @@ static const char *route_text(struct model *m, const struct model_operation *op)
 	return arena_printf(m->reader.a, "%s %.200s", method_name(op->method), op->template);
 }
 
-/* Returns the strongest policy that has openOperations, or NULL if there is none or it lists the
- * shape. */
+/* Returns the policy that forbids this route to be open, or NULL. Only the strongest policy with
+ * openOperations counts, and it allows the routes that it lists. */
 static const struct model_policy *closer(
 	const struct model *m, const struct model_policy *trial, const char *shape)
 {

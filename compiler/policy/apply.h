@@ -11,8 +11,8 @@
 
 struct merged {
 	const struct json *value; /* in the form of a field, or NULL if no source has a value */
-	/* struct setting_origin *, the strongest first. A part of the value is from the first that
-	 * has that part. */
+	/* The sources of the value (struct setting_origin *), strongest first. Each member of the
+	 * value comes from the first source that sets it. */
 	struct vec origins;
 };
 
@@ -42,7 +42,7 @@ void policy_lock_headers(struct model *m);
 /* Returns the Security that a policy names in place of the default Security, or NULL, and records
  * that change. Call it only for an API that may need the default. */
 const char *policy_apply_default_security(struct model *m);
-/* Returns the name of that policy, or NULL. */
+/* Returns the name of the policy that replaces the default Security, or NULL. */
 const char *policy_of_default_security(const struct model *m);
 
 /* Sets ret->changes. Keeps only the enforced policies in `fields`, and none if they change nothing.

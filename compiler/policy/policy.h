@@ -31,8 +31,8 @@ enum policy_part {
 const struct api_policy *policy_strongest(
 	const struct vec *list, enum policy_part part, const char *field);
 
-/* Returns the objects that this policy names in `security` or `rateLimits`, as const char * with
- * API_POLICY_PREFIX. */
+/* Returns the objects that the result of policy_strongest names in `security` or `rateLimits`, as
+ * const char * with API_POLICY_PREFIX. */
 struct vec policy_objects(
 	struct arena *a, const struct vec *list, enum policy_part part, const char *field);
 
@@ -41,8 +41,9 @@ struct vec policy_objects(
 const struct json *policy_pin_security(
 	struct arena *a, const struct json *fields, const struct vec *list);
 
-/* Replaces the policies in a stage without reading its documents, and raises the stage's version as
- * far as they need. The gateway then decides which defaults yield. */
+/* Replaces the policies in a stage (the settings that a gateway's pods get), and raises the stage's
+ * version if the policies need that. No documents are read, so the gateway has to decide which
+ * defaults to skip (compile/defaults.h). */
 void policy_replace_in_stage(struct arena *a, struct toolkit_inputs *stage, const struct vec *list);
 
 /* Returns whether these fields are from policy_replace_in_stage. */

@@ -1,6 +1,8 @@
-/* The translation of one schema of a document into the form of a contract, for schema.c.
+/* Lowers a JSON Schema from an OpenAPI document to the simpler form that the gateway validates
+ * with.
  *
- * A reference becomes the number of an entry. schema.c translates that entry later.
+ * Schemas are stored in a table of numbered entries. A $ref is replaced by the number of its
+ * target's entry, which schema.c lowers later.
  */
 #ifndef COMPILER_SCHEMA_LOWER_H
 #define COMPILER_SCHEMA_LOWER_H

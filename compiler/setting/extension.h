@@ -1,4 +1,5 @@
-/* The table of all settings, and the readers of those without a file of their own. */
+/* The table of all settings that OpenAPI extensions (x-wso2-… and x-apim-…) can make, and the
+ * functions that read the simpler ones. */
 #ifndef COMPILER_SETTING_EXTENSION_H
 #define COMPILER_SETTING_EXTENSION_H
 

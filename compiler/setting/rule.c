@@ -325,7 +325,8 @@ struct json *rules_resolve(struct arena *a, const struct json *fields, const str
 
 		if (json_is_object(copy) && !rule->is_for_all)
 			json_set(a, copy, "match", match_resolve(a, models, rule_i));
-		/* A resolved match may be empty, so older images need not know this member. */
+		/* Drop `optional`, which older gateway images do not know. It is not needed,
+		 * because a resolved match may be empty anyway. */
 		if (json_get(copy, "optional"))
 			json_remove(copy, "optional");
 		json_add(rules, copy);

@@ -1,7 +1,8 @@
-/* The rules of spec.operations: which operations each one matches.
+/* Matches the rules of an API's spec.operations to the operations of its documents.
  *
- * A user's `match` is an operationId, "METHOD /path", "tag:NAME" or "*". A bundle has no tags, so a
- * stage has all but "*" in the resolved form: {"/base/path": ["GET /status"]}.
+ * Users write `match` as an operationId, "METHOD /path", "tag:NAME" or "*". The documents in a
+ * gateway's image have no tags, so every match except "*" is resolved before it is sent to the
+ * gateway, to the form {"/base/path": ["GET /status"]}.
  */
 #ifndef COMPILER_SETTING_RULE_H
 #define COMPILER_SETTING_RULE_H

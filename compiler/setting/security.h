@@ -1,4 +1,5 @@
-/* `security`, the declared schemes, and the extensions that open an operation. */
+/* Reads a document's `security` lists, its security schemes, and the extensions that turn
+ * authentication off for an operation. */
 #ifndef COMPILER_SETTING_SECURITY_H
 #define COMPILER_SETTING_SECURITY_H
 

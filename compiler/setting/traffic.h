@@ -1,5 +1,5 @@
-/* Settings about who may call, and about how requests and responses travel. Each traffic_read
- * function is the reader of a row in setting/extension.c. */
+/* Reads the settings for client address ranges, error format, timeout, retries and body size. The
+ * traffic_read functions are called through the table in setting/extension.c. */
 #ifndef COMPILER_SETTING_TRAFFIC_H
 #define COMPILER_SETTING_TRAFFIC_H
 

@@ -1,4 +1,5 @@
-/* The modes of validation. compile/body.c resolves them against the cluster's switches. */
+/* Reads the settings for request and response validation. compile/body.c later combines them with
+ * the cluster-wide defaults. */
 #ifndef COMPILER_SETTING_VALIDATION_H
 #define COMPILER_SETTING_VALIDATION_H
 

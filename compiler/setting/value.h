@@ -1,4 +1,5 @@
-/* Checks of values that the readers of settings share. Each reports what it refuses. */
+/* Helpers that validate the value of a setting, and report an error if it is invalid. A `struct
+ * place` is a value together with its path in the document. */
 #ifndef COMPILER_SETTING_VALUE_H
 #define COMPILER_SETTING_VALUE_H
 

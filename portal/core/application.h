@@ -1,7 +1,8 @@
-/* An application of the portal, with its owner, its keys and its subscriptions to APIs.
+/* An application is a client program that a developer has registered in the portal. It has an
+ * owner, credentials, and subscriptions to APIs.
  *
  * Each application is stored as a PortalApplication whose name is the application's id. To change
- * one, edit a decoded copy and write the result of application_json.
+ * an application, edit a decoded copy and write the result of application_json.
  */
 #ifndef PORTAL_CORE_APPLICATION_H
 #define PORTAL_CORE_APPLICATION_H
@@ -16,7 +17,8 @@ struct indexer;
 struct json;
 
 enum {
-	APPLICATION_MAX_PER_OWNER = 500, /* each may need four wildcards in the denylist */
+	/* Limits the deny list, to which each application can add four entries. */
+	APPLICATION_MAX_PER_OWNER = 500,
 	APPLICATION_MAX_PER_CUSTOMER = 20,
 	APPLICATION_MAX_SUBSCRIPTIONS = 1000,
 	APPLICATION_MAX_API_KEYS = 100,
@@ -56,8 +58,8 @@ struct client_key {
 	size_t n_secrets;
 	int64_t validity_s; /* the lifetime of its tokens */
 	const char *callback;
-	/* The owner's groups (const char *) at the last change of a secret. They decide on scopes
-	 * that require a group. */
+	/* The owner's groups (const char *) when a secret last changed. A scope that requires a
+	 * group is granted only if that group is listed here. */
 	struct vec groups;
 	int64_t revoked_before_s; /* if not 0, tokens that were issued earlier are refused */
 };
@@ -73,11 +75,11 @@ void key_remove_secret(struct client_key *k, size_t i);
  * SECRET_GRACE_S. */
 void key_replace_secret(struct client_key *k, int64_t now_s);
 
-/* Increases revoked_before_s, even if it is called twice in one second, so that new tokens get an
- * id that is not revoked. */
+/* Increases revoked_before_s, even if this is called twice in one second. Token ids depend on that
+ * value, so new tokens get an id that has not been revoked. */
 void key_advance_id(struct client_key *k, int64_t now_s);
 
-/* A long-lived key for APIs whose document accepts them. */
+/* An API key. Unlike an access token, it is long-lived. */
 struct long_key {
 	const char *id; /* the key's jti */
 	enum key_type type;
@@ -86,7 +88,7 @@ struct long_key {
 	struct key_label label;
 };
 
-/* A publisher's response to the last request of a subscription. */
+/* A publisher's approval or rejection of the plan that a subscriber last requested. */
 struct plan_decision {
 	const char *policy; /* the requested plan, or NULL if there is no decision */
 	bool is_approved;

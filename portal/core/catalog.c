@@ -126,7 +126,7 @@ static enum visibility visibility_of(const struct json *spec)
 
 /* Returns "<uid> <state>". The uid is that of the API that owns the PortalAPI, so a recreated API
  * does not inherit the state that a publisher chose for its predecessor. */
-static const char *own_state(struct arena *a, const struct json *object, enum lifecycle state)
+static const char *declared_state(struct arena *a, const struct json *object, enum lifecycle state)
 {
 	const struct json *owner =
 		json_first(json_path(object, "metadata", "ownerReferences", NULL));
@@ -175,7 +175,7 @@ void entry_decode(struct arena *a, const struct json *object, struct entry *e)
 	(void)clock_parse(json_get_str(spec, "sunset"), &e->sunset_s);
 	(void)lifecycle_parse(json_get_str(spec, "state"), &e->state);
 	if (e->api.name)
-		e->own_state = own_state(a, object, e->state);
+		e->declared_state = declared_state(a, object, e->state);
 	if (e->policies.n == 0) /* a WSO2 client crashes on an API without a tier */
 		vec_add(a, &e->policies, arena_dup(a, "Unlimited"));
 }
@@ -254,8 +254,8 @@ static bool gather(void *arg, const char *text, size_t n)
 		e->overrides = overrides ? json_parse(a, overrides, strlen(overrides), &err) : NULL;
 		e->id = e->document.name;
 		e->import = e->document;
-		e->is_state = meta_annotation(object, CATALOG_STATE_OF) != NULL;
-		e->own_state = meta_annotation(object, CATALOG_STATE_OVER);
+		e->stores_only_state = meta_annotation(object, CATALOG_STATE_OF) != NULL;
+		e->declared_state = meta_annotation(object, CATALOG_STATE_OVER);
 		if (meta_annotation(object, CATALOG_JOINED)) {
 			e->visibility = VISIBLE_TO_ROLES;
 			e->roles = (struct vec){ .n = 0 };
@@ -280,7 +280,7 @@ static struct entry *find_running_api(const struct gathering *g, const struct en
 	vec_foreach (struct entry *, e, &g->running) {
 		if (str_eq(e->id, import->id))
 			return e;
-		if (!import->is_state && same_api(e, import)) {
+		if (!import->stores_only_state && same_api(e, import)) {
 			if (found)
 				return NULL;
 			found = e;
@@ -295,13 +295,13 @@ static void join(struct entry *running, const struct entry *import)
 {
 	running->id = import->id;
 	running->import = import->import;
-	running->is_state = import->is_state;
-	if (!import->own_state || str_eq(import->own_state, running->own_state)) {
+	running->stores_only_state = import->stores_only_state;
+	if (!import->declared_state || str_eq(import->declared_state, running->declared_state)) {
 		running->state = import->state;
 		running->deprecated_s = import->deprecated_s;
 	}
 	running->overrides = import->overrides;
-	if (import->is_state)
+	if (import->stores_only_state)
 		return;
 	running->provider = import->provider;
 	if (!running->plans)
@@ -334,7 +334,7 @@ static void compute(struct catalog *c)
 
 		if (running)
 			join(running, import);
-		else if (!import->is_state)
+		else if (!import->stores_only_state)
 			vec_add(c->arena, &c->entries, import);
 	}
 	vec_foreach (struct entry *, e, &g.running)

@@ -1,10 +1,14 @@
-/* The APIs that the portal lists: one entry for each document that a gateway serves or that was
- * imported.
+/* The catalog of the APIs that the portal lists, with one entry for each OpenAPI document.
  *
- * api-svc writes a PortalAPI beside each API; an import writes one into the portal's namespace. An
- * import joins the running API of the same title and version if there is exactly one: the entry
- * then has the import's id, state and description, and the gateway of the API. The catalog is
- * recomputed after a PortalAPI has changed, which invalidates its entries.
+ * Entries come from two kinds of PortalAPI objects. A "running API" is served by a gateway, and
+ * api-svc writes its PortalAPI. An "import" was uploaded by a publisher, and its PortalAPI is in
+ * the portal's namespace.
+ *
+ * If exactly one running API has the title and version of an import, the two are joined into one
+ * entry. That entry has the import's id, state and description, and the running API's gateway.
+ *
+ * The catalog is recomputed after any PortalAPI has changed, which invalidates all pointers to
+ * entries.
  */
 #ifndef PORTAL_CORE_CATALOG_H
 #define PORTAL_CORE_CATALOG_H
@@ -20,8 +24,8 @@
  * value is "<namespace>/<name>" of that API. Such a PortalAPI is never listed by itself. */
 #define CATALOG_STATE_OF "apim.wso2.com/state-of"
 
-/* Records the own_state that the running API had when a publisher changed its state in the portal.
- * The publisher's choice applies until own_state changes. */
+/* Records the declared_state of a running API at the time when a publisher overrode that state in
+ * the portal. The override ends when the API declares another state. */
 #define CATALOG_STATE_OVER "apim.wso2.com/state-over"
 
 /* Stores the settings that publishers have overridden in the portal, as the JSON {"<setting>":
@@ -65,9 +69,9 @@ struct entry {
 	const char *description;
 	const char *category; /* may be NULL */
 	enum lifecycle state;
-	/* "<uid> <state>" as the running API declares it. An import without a running API has its
-	 * annotation CATALOG_STATE_OVER here, or NULL. */
-	const char *own_state;
+	/* The running API's uid and the state that it declares, such as "<uid> PUBLISHED". For an
+	 * import without a running API, this is the annotation CATALOG_STATE_OVER, or NULL. */
+	const char *declared_state;
 	enum visibility visibility;
 	struct vec roles;	       /* const char *, used with VISIBLE_TO_ROLES */
 	bool approval;		       /* subscriptions need a publisher's approval */
@@ -80,10 +84,10 @@ struct entry {
 	const struct json *operations; /* spec.operations of the PortalAPI, or NULL */
 	struct ref api;		       /* the running API; its name is NULL if there is none */
 	struct ref document;	       /* the PortalAPI whose spec.document is the OpenAPI text */
-	struct ref import;    /* the imported PortalAPI; its name is NULL if there is none */
-	bool is_state;	      /* the import has the annotation CATALOG_STATE_OF */
-	const char *usage_id; /* like id, but an import does not change it */
-	const char *digest;   /* of the gateway's image, or NULL if it is unknown */
+	struct ref import;	/* the imported PortalAPI; its name is NULL if there is none */
+	bool stores_only_state; /* `import` only stores a state: see CATALOG_STATE_OF */
+	const char *usage_id;	/* like id, but an import does not change it */
+	const char *digest;	/* of the gateway's image, or NULL if it is unknown */
 	const char *auth_header;
 	const char *errors; /* the gateway's error format, or NULL for "wso2" */
 	bool has_limit_headers;

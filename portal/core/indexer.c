@@ -4,7 +4,7 @@
 #include <string.h>
 #include <sys/queue.h>
 
-/* The default hash falls through a switch in a way that clang warns of. */
+/* Use FNV, because uthash's default hash causes a fall-through warning in clang. */
 #define HASH_FUNCTION(key, len, hash) HASH_FNV(key, len, hash)
 #define uthash_fatal(msg) abort()
 #include <uthash.h>

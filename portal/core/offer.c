@@ -54,8 +54,8 @@ struct rewrite {
 	const struct portal *portal;
 	const struct entry *entry;
 	bool is_swagger;
-	const struct json *written; /* the author's schemes */
-	struct json *schemes;	    /* the schemes of the rewritten document */
+	const struct json *original_schemes; /* as the document's author wrote them */
+	struct json *schemes;		     /* the schemes of the rewritten document */
 };
 
 /* Adds a security scheme and returns its name. That is `wanted`, with a number appended if a
@@ -199,8 +199,8 @@ static void path_item_keep_schemes(struct rewrite *r, const struct json *item)
 			json_foreach (scheme, requirement)
 				if (json_key(scheme))
 					json_set(r->arena, r->schemes, json_key(scheme),
-						json_dup(r->arena,
-							json_get(r->written, json_key(scheme))));
+						json_dup(r->arena, json_get(r->original_schemes,
+									   json_key(scheme))));
 }
 
 /* Returns the paths with each $ref replaced by a copy, because paths that share an item may differ
@@ -264,7 +264,7 @@ static void security_rewrite(struct rewrite *r, struct json *document)
 	struct json *owner = r->is_swagger ? document : json_sub(a, document, "components");
 	const char *key = r->is_swagger ? "securityDefinitions" : "securitySchemes";
 
-	r->written = json_get(owner, key);
+	r->original_schemes = json_get(owner, key);
 	r->schemes = json_object(a);
 	json_foreach (item, json_get(document, "webhooks"))
 		path_item_keep_schemes(r, item);

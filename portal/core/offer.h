@@ -1,4 +1,5 @@
-/* How callers reach an API: the address of its gateway, and the credentials that it accepts. */
+/* Describes how clients reach an API: the address of its gateway, and the credentials that the
+ * gateway accepts. */
 #ifndef PORTAL_CORE_OFFER_H
 #define PORTAL_CORE_OFFER_H
 
@@ -12,7 +13,7 @@ struct portal;
 struct offer_address {
 	const char *host;    /* includes the port; host and url are NULL if they are unknown */
 	const char *url;     /* with the base path, without a slash at its end */
-	bool is_self_signed; /* callers see the certificate that the gateway generated */
+	bool is_self_signed; /* clients see the certificate that the gateway generated */
 };
 
 struct offer_address offer_address(struct arena *a, const struct portal *p, const struct entry *e);

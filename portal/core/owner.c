@@ -68,6 +68,7 @@ bool owner_remember(struct txn *t, const char *application, const char *owner)
 	return true;
 }
 
+/* Returns the owner that owner_remember recorded for a deleted application, or NULL. */
 const char *owner_remembered(struct arena *a, const struct portal *p, const char *application)
 {
 	const char *text = json_get_str(

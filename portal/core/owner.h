@@ -1,10 +1,10 @@
-/* The owner of an application: a user's name, or "group:<name>" for a group of the identity
- * provider.
+/* The owner of an application is either a user, such as "alice", or a group of the identity
+ * provider, such as "group:payments". The "caller" is the user who sent the current request.
  *
- * Sign-in refuses names with a colon. A user who gets such a name in another way still has no
- * access to the group's applications. Customers own nothing through groups: accounts that
- * registered themselves share the provider's default groups, and a colleague may have subscribed a
- * group's application to any API.
+ * A user whose name begins with "group:" gets no access to that group's applications.
+ *
+ * Customers (external users) never get access through a group. Self-registered accounts all share
+ * the provider's default groups, and a group's application may be subscribed to internal APIs.
  */
 #ifndef PORTAL_CORE_OWNER_H
 #define PORTAL_CORE_OWNER_H

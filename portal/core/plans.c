@@ -32,6 +32,7 @@ bool plans_admit_customers(const struct entry *e)
 	return false;
 }
 
+/* Returns whether the user sees only the plans for customers. */
 static bool caller_is_external(const struct entry *e, const struct caller *c)
 {
 	return c->role == ROLE_CUSTOMER || (c->role == ROLE_NONE && plans_admit_customers(e));

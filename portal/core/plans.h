@@ -1,10 +1,11 @@
-/* The plans of an API: the tiers that a subscription can have, with their limits.
+/* The plans that a user can choose from when subscribing to an API. A plan is a named rate limit,
+ * such as "Gold".
  *
- * They are those of spec.portal.plans. An API without that field has the built-in tiers that its
- * import names, or only "Unlimited".
+ * An API defines its plans in spec.portal.plans. Without that field, an imported API has the
+ * built-in plans that its project lists, and any other API has only "Unlimited".
  *
- * A customer is offered only the plans with `customers: true`, and sees no API without one
- * (ADR 107). A visitor sees the same plans if the API has such plans.
+ * Customers (external users, ADR 107) are offered only the plans with `customers: true`. Anonymous
+ * visitors see the same selection, or all plans if the API has none for customers.
  */
 #ifndef PORTAL_CORE_PLANS_H
 #define PORTAL_CORE_PLANS_H
@@ -16,17 +17,18 @@ struct caller;
 struct entry;
 struct json;
 
+/* Returns whether the API has a plan for customers. If not, the API is hidden from them. */
 bool plans_admit_customers(const struct entry *e);
 
-/* Returns the plans that the gateway enforces and the caller may choose, with the default first.
+/* Returns the plans that the gateway enforces and that user `c` may choose, with the default first.
  * The list may be empty. A plan's `approval` is also true if all subscriptions to the API need
  * approval. */
 struct json *plans_offered(struct arena *a, const struct entry *e, const struct caller *c);
 
-/* Returns the names of the tiers that the caller may see. */
+/* Returns the names of the plans that user `c` may see. */
 struct json *plans_names(struct arena *a, const struct entry *e, const struct caller *c);
 
-/* Returns the element with that name, or NULL. */
+/* Returns the plan with that name from a JSON array of plans, or NULL. */
 const struct json *plans_find(const struct json *plans, const char *name);
 
 #endif

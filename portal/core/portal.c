@@ -47,12 +47,13 @@ struct indexer *portal_indexer(const struct portal *p, enum kind kind)
 	}
 }
 
-void portal_learn(struct portal *p, struct ref ref, const struct json *object)
+void portal_cache_object(struct portal *p, struct ref ref, const struct json *object)
 {
 	struct indexer *x = portal_indexer(p, ref.kind);
-	const bool is_own = ref.kind != KIND_CONFIG_MAP && ref.kind != KIND_SECRET;
+	const bool is_from_any_namespace = ref.kind != KIND_CONFIG_MAP && ref.kind != KIND_SECRET;
 
-	if (!x || (!is_own && !str_eq(ref.ns, p->ns)))
+	/* ConfigMaps and Secrets are cached only for the portal's own namespace. */
+	if (!x || (!is_from_any_namespace && !str_eq(ref.ns, p->ns)))
 		return;
 	if (object)
 		indexer_put(x, object);

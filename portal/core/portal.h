@@ -45,7 +45,7 @@ void portal_init(struct portal *p, const char *ns, const char *system_ns, const 
 void portal_fini(struct portal *p);
 
 /* Caches an object that was read or written. A NULL object removes it from the cache. */
-void portal_learn(struct portal *p, struct ref ref, const struct json *object);
+void portal_cache_object(struct portal *p, struct ref ref, const struct json *object);
 
 /* Returns the indexer of a kind, or NULL if the portal does not cache that kind. */
 struct indexer *portal_indexer(const struct portal *p, enum kind kind);

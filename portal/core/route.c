@@ -38,7 +38,7 @@ static bool parameter_matches(const char *parameter, size_t n, const char *text,
 	return false;
 }
 
-static bool matches(
+static bool path_matches(
 	const char *pattern, const char *path, struct arena *a, const char *params[TXN_MAX_PARAMS])
 {
 	size_t found = 0;
@@ -78,7 +78,7 @@ const struct route *router_find(const struct router *r, struct arena *a, const c
 			x < r->tables[i]->at + r->tables[i]->n; x++) {
 			const bool all_below = str_ends(x->path, ROUTE_ALL_BELOW);
 
-			if ((all_below && exists) || !matches(x->path, path, a, params))
+			if ((all_below && exists) || !path_matches(x->path, path, a, params))
 				continue;
 			exists = !all_below;
 			if (str_eq(x->method, head ? "GET" : method))
@@ -206,7 +206,8 @@ void router_handle(struct txn *t)
 
 /* ---- the portal's own document ---- */
 
-static struct json *parameter(struct arena *a, const char *name, const char *in, bool is_required)
+static struct json *openapi_parameter(
+	struct arena *a, const char *name, const char *in, bool is_required)
 {
 	return json_format(a, "{'name':%s,'in':%s,'required':%b,'schema':{'type':'string'}}", name,
 		in, is_required);
@@ -219,7 +220,7 @@ static struct json *path_parameters(struct arena *a, const char *path)
 	while ((path = strchr(path, '{'))) {
 		size_t n = strcspn(path + 1, ":}");
 
-		json_add(list, parameter(a, arena_dupn(a, path + 1, n), "path", true));
+		json_add(list, openapi_parameter(a, arena_dupn(a, path + 1, n), "path", true));
 		path++;
 	}
 	return list;
@@ -238,7 +239,7 @@ static void add_fields(
 		const char *name = arena_dupn(a, fields + is_query, n - is_query - is_required);
 
 		if (is_query)
-			json_add(parameters, parameter(a, name, "query", is_required));
+			json_add(parameters, openapi_parameter(a, name, "query", is_required));
 		else
 			json_set(a, json_sub(a, schema, "properties"), name, json_object(a));
 		if (!is_query && is_required)
@@ -251,7 +252,7 @@ static void add_fields(
 }
 
 /* Returns the path as an OpenAPI template: "{version:v0.15|v0.16}" becomes "{version}". */
-static const char *template(struct arena *a, const char *path)
+static const char *openapi_path(struct arena *a, const char *path)
 {
 	struct str s;
 
@@ -266,7 +267,7 @@ static const char *template(struct arena *a, const char *path)
 	return s.ptr;
 }
 
-static struct json *operation(struct arena *a, const struct route *x)
+static struct json *openapi_operation(struct arena *a, const struct route *x)
 {
 	static const char *const types[] = { [BODY_JSON] = "application/json",
 		[BODY_FORM] = "application/x-www-form-urlencoded",
@@ -300,7 +301,7 @@ struct json *router_openapi(const struct router *r, struct arena *a, const char 
 		for (const struct route *x = r->tables[i]->at;
 			x < r->tables[i]->at + r->tables[i]->n; x++)
 			if (x->summary)
-				json_set(a, json_sub(a, paths, template(a, x->path)),
-					str_lower(a, x->method), operation(a, x));
+				json_set(a, json_sub(a, paths, openapi_path(a, x->path)),
+					str_lower(a, x->method), openapi_operation(a, x));
 	return document;
 }

@@ -32,8 +32,8 @@ enum {
 struct route {
 	const char *method;
 	const char *path;
-	/* The minimum role of the caller. With ROLE_NONE the route is open, or its handler checks
-	 * credentials itself. */
+	/* The minimum role that the user needs. With ROLE_NONE the route is open, or its handler
+	 * checks credentials itself. */
 	enum role role;
 	const char *scope; /* a REST token needs one of these space-separated scopes; may be NULL */
 	enum body_type body;

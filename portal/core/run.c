@@ -18,7 +18,7 @@ static void remember_object(struct txn *t, struct ref ref, const struct json *ob
 
 	r->object.json = object;
 	r->done = true;
-	portal_learn(t->portal, ref, object);
+	portal_cache_object(t->portal, ref, object);
 }
 
 static bool read_all(struct txn *t, const struct kube_ops *kube, struct err *err)

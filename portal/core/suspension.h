@@ -1,7 +1,8 @@
-/* Suspended owners. Gateways refuse their keys and tokens until a publisher resumes them.
+/* A publisher can suspend an owner of applications (a user or a group). Gateways then refuse that
+ * owner's keys and tokens until the suspension is lifted.
  *
- * Each suspension is a ConfigMap with {owner, reason, user, since}, so it outlasts the owner's
- * applications.
+ * Each suspension is stored in its own ConfigMap as {owner, reason, user, since}, so deleting the
+ * applications does not end it.
  */
 #ifndef PORTAL_CORE_SUSPENSION_H
 #define PORTAL_CORE_SUSPENSION_H

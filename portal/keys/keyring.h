@@ -1,4 +1,5 @@
-/* The secrets of the installation: Secret KEYRING_SECRET in the portal's namespace.
+/* The keyring holds the portal's cryptographic keys. It is stored in the Secret KEYRING_SECRET of
+ * the portal's namespace.
  *
  * It has a random master secret, from which all other secrets are derived, and the keys that sign
  * tokens. The first replica that needs the Secret creates it, and concurrent attempts conflict.

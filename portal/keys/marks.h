@@ -1,5 +1,6 @@
-/* Tokens are not stored, but their revocations and refreshes are, as marks in the ConfigMap
- * MARKS_CONFIG_MAP of the portal's namespace.
+/* The portal does not store the tokens that it issues. It only records which ones were revoked or
+ * refreshed. These records are called marks, and are stored in the ConfigMap MARKS_CONFIG_MAP of
+ * the portal's namespace.
  *
  * A mark is an id with a value and an expiry time. Marks are written in the request's transaction,
  * so a handler that used stale marks runs again. Each write drops the expired marks.

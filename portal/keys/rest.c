@@ -114,8 +114,8 @@ static int by_expiry(const void *x, const void *y)
 	return ((*a)->expires_s > (*b)->expires_s) - ((*a)->expires_s < (*b)->expires_s);
 }
 
-/* Ends the older half of one user's grants. The cutoff takes the place of their marks, and of an
- * earlier cutoff, which expires before all of them. */
+/* Ends the older half of one user's grants, by replacing their marks with a single cutoff mark. Any
+ * earlier cutoff mark is dropped too, because the new one covers it. */
 static void grants_halve(struct txn *t, struct vec *own)
 {
 	struct mark *cutoff;

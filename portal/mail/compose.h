@@ -1,7 +1,8 @@
-/* Turns notices and deprecated APIs into mails, in a transaction of its own (ADR 108).
+/* Composes mails for the notices that request handlers have queued (notice.h), and for newly
+ * deprecated APIs. This runs in its own transaction (ADR 108).
  *
- * Mail goes only to addresses that the OpenID provider has verified, or that the administrator has
- * configured. An application's contact is neither.
+ * Mail goes only to addresses that the OpenID provider has verified or the administrator has
+ * configured. An application's contact address is unverified, so it gets no mail.
  */
 #ifndef PORTAL_MAIL_COMPOSE_H
 #define PORTAL_MAIL_COMPOSE_H

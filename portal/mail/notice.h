@@ -1,8 +1,8 @@
 /* A handler queues a notice to have a mail sent. Notices become mails after the response (see
  * compose.h).
  *
- * A notice is {kind, user, api, application, name, owner, plan, reason, approved}. Its user made
- * the request, or gets the decision.
+ * A notice is {kind, user, api, application, name, owner, plan, reason, approved}. `user` is the
+ * person who requested a plan, or who is to be told of the decision.
  */
 #ifndef PORTAL_MAIL_NOTICE_H
 #define PORTAL_MAIL_NOTICE_H

@@ -81,7 +81,8 @@ bool binding_find(struct txn *t, const char *issuer, const char *subject, struct
 
 	*ret = (struct binding){ .user = NULL };
 	indexer_each(t->portal->settings, NULL, search_step, &s);
-	/* An object without the label is not watched: reading it corrects the cache. */
+	/* Read the binding again. If its ConfigMap lacks the portal's label, it is not watched, and
+	 * the cached copy may be stale. */
 	return !s.user || binding_get(t, s.user, ret);
 }
 

@@ -67,7 +67,7 @@ bool secret_eq(const char *x, const char *y)
 	unsigned char b[SHA256_BYTES];
 	unsigned int differ = 0;
 
-	/* Hashes have equal lengths, and an attacker cannot control their common prefix. */
+	/* Compare hashes, so that the comparison takes the same time for any two secrets. */
 	sha256(x, strlen(x), a);
 	sha256(y, strlen(y), b);
 	for (size_t i = 0; i < SHA256_BYTES; i++)

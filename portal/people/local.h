@@ -1,4 +1,5 @@
-/* The local user, for installations without an OpenID provider and for programs. */
+/* The local user is the portal's built-in account with a password. Scripts use it, as do
+ * installations without an OpenID provider. */
 #ifndef PORTAL_PEOPLE_LOCAL_H
 #define PORTAL_PEOPLE_LOCAL_H
 

@@ -47,8 +47,9 @@ static enum people_result check(struct txn *t, const char *user, const char *pas
 		return PEOPLE_WRONG;
 	g = guesses(t, str_eq(user, local.name));
 	*ret_wait_s = guesses_wait_s(g, user, peer, t->now_s);
-	/* Behind a node port or a proxy, many clients have one address. A password that is too long
-	 * to be guessed needs no pause, so their guesses cannot lock its owner out. */
+	/* Accept a correct password during the backoff if it is too long to be guessed. Clients
+	 * behind a proxy share one address, so one client's wrong guesses would otherwise lock out
+	 * the others. */
 	if (*ret_wait_s > 0)
 		return strlen(password) >= PEOPLE_LONG_PASSWORD &&
 				       is_right(t, &local, user, password, tokens_too, ret)

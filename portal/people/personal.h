@@ -50,9 +50,9 @@ const char *personal_add(struct txn *t, const char *user, const struct json *ses
 
 void personal_remove(struct txn *t, const char *user, const struct vec *all, const char *id);
 
-/* Copies the groups of a new session to the person's tokens. Tokens without a subject become the
- * person's, and those of a former owner of the name are deleted. Returns false if an object has to
- * be read first (see txn_get). */
+/* Updates the user's tokens after a sign-in, so that they have the session's groups. Tokens that
+ * were stored without an OpenID subject get this account's. Tokens of another account that once had
+ * this user name are deleted. Returns false if an object has to be read first (see txn_get). */
 bool personal_renew(struct txn *t, const char *user, const struct json *session) MUST_CHECK;
 
 /* Returns whether the token is valid for this user. Ignore the result if t->incomplete is set. */

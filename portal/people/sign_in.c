@@ -185,7 +185,8 @@ static const char *user_of(struct txn *t, const struct provider *p, const struct
 		page_refuse(t, 403, "The user name is longer than %d bytes.", MAX_USER);
 		return NULL;
 	}
-	/* Programs send the name in Basic credentials and in forms (portal/token/oauth/grant.c). */
+	/* A colon would break Basic authentication, and the token endpoint reads a space as "+"
+	 * (portal/token/oauth/grant.c). */
 	if (strpbrk(user, " :") || !name_is_title(user)) {
 		page_refuse(t, 403,
 			"The user name \"%s\" contains a space, a colon or a control character. An "

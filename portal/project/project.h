@@ -1,8 +1,8 @@
-/* A project of apictl: the files of one API, of which the portal reads two.
+/* A project is the set of files in which apictl imports and exports one API.
  *
- * Meta-information/api.yaml has the API's name and how it is listed, and
- * Meta-information/swagger.yaml is its OpenAPI document; either may end in .json. All others are
- * kept as they are. Names, tiers and the like are read as WSO2's clients write them.
+ * The portal reads two of the files. Meta-information/api.yaml has the API's name and catalog
+ * settings, and Meta-information/swagger.yaml is its OpenAPI document. Either may be a .json file
+ * instead. All other files are stored unchanged.
  */
 #ifndef PORTAL_PROJECT_PROJECT_H
 #define PORTAL_PROJECT_PROJECT_H

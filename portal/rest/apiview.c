@@ -82,7 +82,7 @@ static struct json *scopes_of(struct arena *a, const struct json *document, cons
 	return list;
 }
 
-static struct json *operation(struct arena *a, const struct json *document, const char *path,
+static struct json *operation_view(struct arena *a, const struct json *document, const char *path,
 	const char *verb, const struct json *o)
 {
 	const char *tier = json_get_str(o, "x-throttling-tier");
@@ -95,7 +95,7 @@ static struct json *operation(struct arena *a, const struct json *document, cons
 }
 
 /* Returns {target, verb, authType, throttlingPolicy, scopes} for each operation. */
-static struct json *operations(struct arena *a, const struct json *document)
+static struct json *operations_view(struct arena *a, const struct json *document)
 {
 	struct json *list = json_array(a);
 
@@ -104,8 +104,8 @@ static struct json *operations(struct arena *a, const struct json *document)
 			const struct json *o = json_get(path, verbs[i].member);
 
 			if (o)
-				json_add(list,
-					operation(a, document, json_key(path), verbs[i].verb, o));
+				json_add(list, operation_view(a, document, json_key(path),
+						       verbs[i].verb, o));
 		}
 	return list;
 }
@@ -128,11 +128,11 @@ struct json *api_details(
 	json_set(a, v, "businessInformation", json_object(a));
 	/* The portal does not reveal backends, and clients accept only an object or null here. */
 	json_set(a, v, "endpointConfig", json_null(a));
-	json_set(a, v, "operations", operations(a, document));
+	json_set(a, v, "operations", operations_view(a, document));
 	return v;
 }
 
-static struct json *tiers(struct arena *a, const struct json *names)
+static struct json *tiers_view(struct arena *a, const struct json *names)
 {
 	struct json *list = json_array(a);
 
@@ -162,7 +162,7 @@ struct json *api_offer(const struct txn *t, const struct entry *e, const char *u
 			json_format(a,
 				"{'environmentName':'Default','environmentType':'hybrid','URLs':%j}",
 				urls_of(a, e, url)));
-	json_set(a, v, "tiers", tiers(a, plans_names(a, e, &t->caller)));
+	json_set(a, v, "tiers", tiers_view(a, plans_names(a, e, &t->caller)));
 	json_set(a, v, "tags", json_of_texts(a, &e->tags));
 	json_set(a, v, "transport", json_format(a, "[%s]", e->scheme));
 	json_set_str(a, v, "authorizationHeader", "Authorization");
@@ -174,7 +174,7 @@ struct json *api_offer(const struct txn *t, const struct entry *e, const char *u
 	return v;
 }
 
-static const char *joined(struct arena *a, const struct json *texts)
+static const char *join_with_commas(struct arena *a, const struct json *texts)
 {
 	const char *all = "";
 
@@ -205,7 +205,7 @@ void api_add_scopes(struct arena *a, struct json *list, const struct entry *e, b
 		v = json_format(a, "{'key':%s,'name':%s,'description':%s}", name, name,
 			description ? description : "");
 		if (is_old)
-			json_set_str(a, v, "roles", joined(a, roles));
+			json_set_str(a, v, "roles", join_with_commas(a, roles));
 		else
 			json_set(a, v, "roles", roles ? json_dup(a, roles) : json_array(a));
 		json_add(list, v);

@@ -1,4 +1,5 @@
-/* The JSON representations of APIs in the REST API. */
+/* The JSON representations of APIs in the REST API. `is_old` selects the field names of v0.15 and
+ * v0.16 instead of those of v1. */
 #ifndef PORTAL_REST_APIVIEW_H
 #define PORTAL_REST_APIVIEW_H
 
@@ -20,16 +21,15 @@ bool is_old_family(const struct txn *t);
 /* Returns the short form of an API, for lists. */
 struct json *api_item(struct arena *a, const struct entry *e, bool is_old);
 
-/* Returns the OpenAPI key of an HTTP method in any case, such as "get", or NULL for an unknown
- * one. */
+/* Converts an HTTP method such as "GET" to its OpenAPI key, "get". Returns NULL for an unknown
+ * method. */
 const char *api_verb_member(const char *verb);
 
 /* Returns the publisher's view of an API. `document` is its OpenAPI document, or NULL. */
 struct json *api_details(
 	const struct txn *t, const struct entry *e, const struct json *document, bool is_old);
 
-/* Returns the store's view of an API, in which tiers are objects. `url` is the gateway's, or
- * NULL. */
+/* Returns the subscriber's view of an API. `url` is the gateway's URL, or NULL. */
 struct json *api_offer(const struct txn *t, const struct entry *e, const char *url);
 
 /* Adds the API's scopes to the list as {key, name, roles, description}, without duplicates. */

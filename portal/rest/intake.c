@@ -12,9 +12,9 @@
 #include "portal/rest/apiview.h"
 #include "portal/rest/listed.h"
 
-/* Checks that no other import has exactly this base path. Versions of one API may share theirs, and
- * so may all that have none. A running API has an address of its own, so its base path is free for
- * others. */
+/* Checks that no other imported API has the same base path (its "context"). Versions of one API may
+ * share a base path, and any API may use "/". Running APIs are ignored, because each has its own
+ * address. */
 static bool context_is_free(struct txn *t, const struct record *r, const char *title)
 {
 	const char *context = json_get_str(r->spec, "context");
@@ -38,8 +38,8 @@ static bool transition_exists(struct arena *a, enum lifecycle from, enum lifecyc
 	return false;
 }
 
-/* Finds the API's state after the import, which is the project's if the lifecycle allows that
- * transition. */
+/* Determines the API's lifecycle state after the import. The project's status is used if the
+ * lifecycle allows that transition. Otherwise this sets an error response and returns false. */
 static bool state_after(
 	struct txn *t, const struct project *p, const struct entry *e, enum lifecycle *ret)
 {
@@ -75,7 +75,7 @@ static bool exists_as_expected(
 	if (how == INTAKE_REPLACE && !e)
 		fault_reply(t, 404, "there is no API %s %s to update: import it without --update",
 			project_name(p), project_version(p));
-	else if (how == INTAKE_NEW && e && e->import.name && !e->is_state)
+	else if (how == INTAKE_NEW && e && e->import.name && !e->stores_only_state)
 		fault_reply(t, 409, "%s %s already exists: use --update, or another version",
 			e->title, e->version);
 	else

@@ -1,4 +1,5 @@
-/* Stores a project in the portal, whether it was imported or created through the REST API. */
+/* Stores a project (an API's OpenAPI document and metadata) in the portal, whether it was imported
+ * or created through the REST API. */
 #ifndef PORTAL_REST_INTAKE_H
 #define PORTAL_REST_INTAKE_H
 
@@ -15,8 +16,9 @@ enum intake {
 	INTAKE_REPLACE, /* refused if there is no such API */
 };
 
-/* Validates the project and queues its writes. A project for a running API joins that API, and does
- * not reset its state to CREATED. Returns false if the handler must return (see txn.h). */
+/* Validates the project and queues its writes. If a gateway already serves the API, the project is
+ * attached to that API, whose lifecycle state is not reset to CREATED. Returns false if the handler
+ * must return (see txn.h). */
 bool intake(struct txn *t, struct project *p, enum intake how, struct record *ret) MUST_CHECK;
 
 /* Responds with the API as it will be listed. */

@@ -11,7 +11,7 @@
 #include "portal/people/people.h"
 
 /* Returns whether the id is the entry's "<provider>-<name>-<version>". */
-static bool is_called(const struct entry *e, const char *id)
+static bool has_legacy_id(const struct entry *e, const char *id)
 {
 	const char *const parts[] = { e->provider, "-", e->title, "-", e->version };
 
@@ -23,12 +23,12 @@ static bool is_called(const struct entry *e, const char *id)
 	return !*id;
 }
 
-static const struct entry *find(struct txn *t, const char *id)
+static const struct entry *entry_find(struct txn *t, const char *id)
 {
 	const struct entry *found = catalog_by_id(t->portal->catalog, id);
 
 	vec_foreach (const struct entry *, e, catalog_entries(t->portal->catalog))
-		if (!found && is_called(e, id) && people_may_see(&t->caller, e))
+		if (!found && has_legacy_id(e, id) && people_may_see(&t->caller, e))
 			found = e;
 	return found;
 }
@@ -42,8 +42,9 @@ const struct entry *api_listed(struct txn *t, const char *id)
 		fault_reply(t, 400, "apiId is missing: send the id from the list of APIs");
 		return NULL;
 	}
-	e = find(t, id);
-	/* Another replica may have stored it a moment ago. */
+	e = entry_find(t, id);
+	/* Another replica may have just stored the API. Reading it updates the catalog, and the
+	 * handler then runs again. */
 	if (!e && name_is_subdomain(id) &&
 		!txn_get(t, (struct ref){ KIND_PORTAL_API, t->portal->ns, id }, &unknown))
 		return NULL;
@@ -74,7 +75,7 @@ const struct entry *api_named(struct txn *t, const char *name, const char *versi
 	vec_foreach (const struct entry *, e, catalog_entries(t->portal->catalog)) {
 		if (!is_named(e, name, version))
 			continue;
-		if (e->import.name && !e->is_state)
+		if (e->import.name && !e->stores_only_state)
 			return e;
 		running = e;
 	}

@@ -14,7 +14,7 @@ enum {
 	NUMBER_MAX = INT32_MAX, /* the largest number that clients can parse */
 };
 
-static bool number(struct txn *t, const char *name, size_t otherwise, size_t *ret)
+static bool query_number_read(struct txn *t, const char *name, size_t otherwise, size_t *ret)
 {
 	const char *text = web_get(&t->request->query, name);
 	char *end;
@@ -34,7 +34,8 @@ static bool number(struct txn *t, const char *name, size_t otherwise, size_t *re
 
 bool page_read(struct txn *t, struct page *ret)
 {
-	if (!number(t, "limit", PAGE_DEFAULT, &ret->limit) || !number(t, "offset", 0, &ret->offset))
+	if (!query_number_read(t, "limit", PAGE_DEFAULT, &ret->limit) ||
+		!query_number_read(t, "offset", 0, &ret->offset))
 		return false;
 	if (ret->limit > PAGE_MAX)
 		ret->limit = PAGE_MAX;

@@ -58,11 +58,12 @@ void rest_api(struct txn *t)
 			t->arena, &t->response, 200, api_details(t, e, document, is_old_family(t)));
 }
 
-/* Checks that the API can be deleted, and otherwise responds with 409. A running API cannot,
- * because it would be listed again. Its import can be deleted if it has no subscribers. */
+/* Checks that the API can be deleted, and otherwise responds with 409. An API that runs in the
+ * cluster cannot be deleted here, because api-svc would list it again. A project that was imported
+ * for such an API can be deleted if nobody has subscribed. */
 static bool may_delete(struct txn *t, const struct entry *e)
 {
-	const bool is_import = e->import.name && !e->is_state;
+	const bool is_import = e->import.name && !e->stores_only_state;
 	const size_t n = subscribers_count(t, e->id);
 
 	if (e->api.name && (!is_import || n > 0))

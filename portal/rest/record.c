@@ -53,7 +53,8 @@ static struct json *history_of(struct arena *a, const struct json *object)
 	return json_is_array(list) ? list : json_array(a);
 }
 
-/* Reads the PortalAPI and the project's ConfigMap. Both are requested in the same run. */
+/* Reads the PortalAPI and the project's ConfigMap. txn_get is called for both before either result
+ * is checked, so that the handler has to be repeated only once (see txn.h). */
 static bool read_objects(struct txn *t, struct record *r)
 {
 	const char *ns = t->portal->ns;
@@ -73,8 +74,10 @@ bool record_open(struct txn *t, const struct entry *e, struct record *ret)
 	*ret = (struct record){ .id = e->id, .entry = e, .deprecated_s = e->deprecated_s };
 	if (!read_objects(t, ret))
 		return false;
-	ret->spec = ret->object && !e->is_state ? json_dup(t->arena, json_get(ret->object, "spec"))
-						: spec_of(t->arena, e);
+	/* An import has its own spec. For any other API, build one from the catalog entry. */
+	ret->spec = ret->object && !e->stores_only_state
+			    ? json_dup(t->arena, json_get(ret->object, "spec"))
+			    : spec_of(t->arena, e);
 	json_set_str(t->arena, ret->spec, "state", lifecycle_name(e->state));
 	return true;
 }
@@ -202,8 +205,8 @@ static bool tiers_exist(struct txn *t, const struct json *spec)
 	return true;
 }
 
-/* Removes the running API's plans from an import's tiers. An exported project lists them, but they
- * belong to spec.portal.plans. */
+/* Removes the names of the running API's plans from spec.policies. An exported project lists those
+ * names as tiers, but only the API's spec.portal.plans may define them. */
 static void plans_remove(struct arena *a, const struct entry *e, struct json *spec)
 {
 	struct json *tiers = json_array(a);
@@ -310,11 +313,13 @@ void record_write(struct txn *t, const struct record *r)
 
 	json_set_str(t->arena, annotations, CATALOG_SETTINGS, r->overrides);
 	json_set_int(t->arena, r->spec, "deprecated", r->deprecated_s);
+	/* A record without a project only stores the state of a running API. */
 	if (!json_get(r->spec, "project") && r->entry)
 		json_set_str(t->arena, annotations, CATALOG_STATE_OF,
 			arena_printf(t->arena, "%s/%s", r->entry->api.ns, r->entry->api.name));
 	if (r->entry && r->entry->api.name)
-		json_set_str(t->arena, annotations, CATALOG_STATE_OVER, r->entry->own_state);
+		json_set_str(t->arena, annotations, CATALOG_STATE_OVER, r->entry->declared_state);
+	/* The mark outlasts the running API, until a new project sets the visibility again. */
 	if ((r->entry && r->entry->api.name) ||
 		(!r->new_project_map && meta_annotation(r->object, CATALOG_JOINED)))
 		json_set_str(t->arena, annotations, CATALOG_JOINED, "true");

@@ -1,9 +1,10 @@
 /* A record is the portal's own data about an API: a PortalAPI in the portal's namespace, whose name
  * is the API's id.
  *
- * An API that was imported or created in the portal also has a project, which is stored in the
- * ConfigMap "portal-project-<id>". A running API has a record only after a publisher has changed
- * its state or imported a project for it. The portal never writes the PortalAPIs of api-svc.
+ * An API that was imported or created in the portal also has a project (a zip archive with its
+ * OpenAPI document and metadata), which is stored in the ConfigMap "portal-project-<id>". A running
+ * API has a record only after a publisher has changed its state or imported a project for it. The
+ * portal never writes the PortalAPIs of api-svc.
  */
 #ifndef PORTAL_REST_RECORD_H
 #define PORTAL_REST_RECORD_H

@@ -1,8 +1,8 @@
-/* The REST API of WSO2 API Manager, as its clients and scripts use it: publisher, store and admin.
+/* The routes that are compatible with the publisher, store and admin REST APIs of WSO2 API Manager.
  *
- * The old family of versions (v0.15 and v0.16) and v1 differ in their field names. Clients decode
- * strictly, so the JSON type of each field is fixed. docs/reference/portal-rest.md lists the
- * routes, and everything else below /api/am/ is answered with 501.
+ * Versions v0.15 and v0.16 have different field names from v1. Never change the JSON type of a
+ * field, because WSO2's clients decode strictly. docs/reference/portal-rest.md lists the routes.
+ * Any other path below /api/am/ gets 501.
  */
 #ifndef PORTAL_REST_REST_H
 #define PORTAL_REST_REST_H

@@ -1,8 +1,8 @@
 #include "portal/rest/handlers.h"
 #include "portal/rest/rest.h"
 
-/* The aliases below admin/v0.15 are for clients of 3.0.x that were given no address of the store.
- */
+/* STORE_OLD also matches admin/v0.15, because WSO2's 3.0.x clients send their store requests there
+ * if no store URL is configured. */
 #define ADMIN "/api/am/admin/{version:v0.15|v0.16}"
 #define ADMIN_NEW "/api/am/admin/{version:v0.16}"
 #define PUBLISHER "/api/am/publisher/{version:v0.15|v1}"

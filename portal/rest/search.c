@@ -52,7 +52,7 @@ static const char *read_value(struct arena *a, const char **p)
 static struct terms parse(struct arena *a, const char *p)
 {
 	struct terms terms = { .of = { NULL } };
-	const char **open = NULL; /* the unquoted value that the next word continues */
+	const char **unfinished_value = NULL; /* the unquoted value that the next word continues */
 	const char *words = NULL;
 
 	for (p += strspn(p, " "); *p; p += strspn(p, " ")) {
@@ -66,9 +66,9 @@ static struct terms parse(struct arena *a, const char *p)
 		text = read_value(a, &p);
 		if (k < KEYS) {
 			terms.of[k] = text;
-			open = quoted ? NULL : &terms.of[k];
+			unfinished_value = quoted ? NULL : &terms.of[k];
 		} else {
-			const char **to = open ? open : &words;
+			const char **to = unfinished_value ? unfinished_value : &words;
 
 			*to = *to ? arena_printf(a, "%s %s", *to, text) : text;
 		}

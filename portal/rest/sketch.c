@@ -13,8 +13,8 @@
 
 #define BASE_PATH "x-wso2-basePath"
 
-static const char *either(const struct json *first, const struct json *second, const char *key,
-	const char *second_key)
+static const char *text_with_fallback(const struct json *first, const struct json *second,
+	const char *key, const char *second_key)
 {
 	const char *text = json_get_str(first, key);
 
@@ -38,7 +38,7 @@ static bool policies_are_names(struct txn *t, const struct json *policies)
 
 /* Copies the editable fields to api.yaml, which spells some of them differently from the REST
  * API. */
-static void set_access(struct arena *a, struct json *api, const struct json *fields)
+static void copy_editable_fields(struct arena *a, struct json *api, const struct json *fields)
 {
 	const struct json *policies = json_get(fields, "policies");
 	const char *visibility = json_get_str(fields, "visibility");
@@ -83,8 +83,8 @@ static void refuse_text(struct txn *t, const struct json *fields, const char *ke
 const struct json *sketch_api(struct txn *t, const struct json *fields, const struct json *document)
 {
 	const struct json *info = json_get(document, "info");
-	const char *name = either(fields, info, "name", "title");
-	const char *version = either(fields, info, "version", "version");
+	const char *name = text_with_fallback(fields, info, "name", "title");
+	const char *version = text_with_fallback(fields, info, "version", "version");
 	const char *context;
 	struct json *api;
 
@@ -100,7 +100,7 @@ const struct json *sketch_api(struct txn *t, const struct json *fields, const st
 		"'context':%s,'contextTemplate':%s,'tags':[],'availableTiers':[{'name':'Unlimited'}],"
 		"'status':'CREATED','visibility':'public','transports':'http,https'}",
 		t->caller.user, name, version, context, context));
-	set_access(t->arena, api, fields);
+	copy_editable_fields(t->arena, api, fields);
 	return api;
 }
 
@@ -110,7 +110,7 @@ const struct json *sketch_change(struct txn *t, const struct entry *e, const str
 	static const struct {
 		const char *field;
 		const char *remedy;
-	} fixed[] = { { "name", "create a new API" },
+	} read_only[] = { { "name", "create a new API" },
 		{ "version", "use copy-api for a new version" },
 		{ "context", "change x-wso2-basePath with PUT .../swagger" },
 		{ "endpointConfig", "change x-wso2-production-endpoints with PUT .../swagger" },
@@ -119,12 +119,12 @@ const struct json *sketch_change(struct txn *t, const struct entry *e, const str
 	const char *visibility = json_get_str(t->json, "visibility");
 	struct json *api;
 
-	for (size_t i = 0; i < ARRAY_LEN(fixed); i++) {
-		const struct json *given = json_get(t->json, fixed[i].field);
+	for (size_t i = 0; i < ARRAY_LEN(read_only); i++) {
+		const struct json *given = json_get(t->json, read_only[i].field);
 
-		if (given && !json_equal(given, json_get(now, fixed[i].field))) {
-			fault_reply(t, 400, "%s cannot be changed here: %s", fixed[i].field,
-				fixed[i].remedy);
+		if (given && !json_equal(given, json_get(now, read_only[i].field))) {
+			fault_reply(t, 400, "%s cannot be changed here: %s", read_only[i].field,
+				read_only[i].remedy);
 			return NULL;
 		}
 	}
@@ -138,7 +138,7 @@ const struct json *sketch_change(struct txn *t, const struct entry *e, const str
 	if (!policies_are_names(t, json_get(t->json, "policies")))
 		return NULL;
 	api = json_dup(t->arena, p->api);
-	set_access(t->arena, api, t->json);
+	copy_editable_fields(t->arena, api, t->json);
 	return api;
 }
 

@@ -1,5 +1,5 @@
-/* The built-in tiers of applications and subscriptions. "Unlimited" comes first, because clients
- * use the first tier as their default. */
+/* The built-in tiers (named rate limits, such as "50PerMin") of applications and subscriptions.
+ * "Unlimited" comes first, because clients use the first tier as their default. */
 #ifndef PORTAL_REST_TIERS_H
 #define PORTAL_REST_TIERS_H
 

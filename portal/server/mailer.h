@@ -1,4 +1,5 @@
-/* Collects the notices of requests, runs mail_compose in a fiber, and fills the outbox. */
+/* Turns notices (mail/notice.h) into mails in the background, and passes the mails to the outbox
+ * for sending. */
 #ifndef PORTAL_SERVER_MAILER_H
 #define PORTAL_SERVER_MAILER_H
 
@@ -18,8 +19,8 @@ void mailer_free(struct mailer *m); /* accepts NULL */
 
 void mailer_add(struct mailer *m, const struct json *notice);
 
-/* Continues the current run, or starts one that is due if may_begin is true, which requires synced
- * watches. Returns whether a run is waiting for the API server. */
+/* Continues composing mails. A new run starts only if may_begin is true, so pass false until the
+ * portal's cache is filled. Returns whether a run is waiting for the API server. */
 bool mailer_turn(struct mailer *m, bool may_begin);
 
 #endif

@@ -81,10 +81,10 @@ static void on_event(void *arg, size_t watch, enum watch_event event, const stru
 	(void)version;
 	switch (event) {
 	case WATCH_UPSERT:
-		portal_learn(&s->portal, ref_of(json), json);
+		portal_cache_object(&s->portal, ref_of(json), json);
 		break;
 	case WATCH_DELETE:
-		portal_learn(&s->portal, ref_of(json), NULL);
+		portal_cache_object(&s->portal, ref_of(json), NULL);
 		break;
 	case WATCH_RELIST:
 		indexer_list_begins(x);

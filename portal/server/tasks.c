@@ -66,8 +66,9 @@ static const char *public_names(const struct txn *t)
 		       : arena_printf(t->arena, "%s%s", entry, names);
 }
 
-/* Returns whether the portal generated this certificate, and for other names. The annotation alone
- * is no proof, because it survives a kubectl apply of the administrator's own certificate. */
+/* Returns whether the portal generated this certificate for host names other than `names`. The
+ * annotation alone is no proof, because it survives a kubectl apply of the administrator's own
+ * certificate. */
 static bool was_made_for_other_names(struct txn *t, const struct json *live, const char *names)
 {
 	const char *made_for = meta_annotation(live, ANNOTATION_NAMES);

@@ -1,5 +1,5 @@
-/* Files for nginx, which reads them at each TLS handshake: a changed certificate needs no reload.
- */
+/* Writes the portal's TLS certificates to files for nginx. nginx reads the files at each handshake,
+ * so a changed certificate needs no reload. */
 #ifndef PORTAL_SERVER_TLS_H
 #define PORTAL_SERVER_TLS_H
 

@@ -1,5 +1,6 @@
-/* Maintains the stream TOTALS. One replica at a time adds the events of stream USAGE to it, and all
- * read it. Nothing is kept in memory, so a replica that is killed loses nothing (ADR 41). */
+/* Aggregates the gateways' usage events from the NATS stream USAGE into the stream TOTALS. Only one
+ * replica aggregates at a time, and all replicas read the totals. No state is kept in memory, so a
+ * replica that is killed loses nothing (ADR 41). */
 #ifndef PORTAL_SERVER_TOTALS_H
 #define PORTAL_SERVER_TOTALS_H
 

@@ -1,4 +1,4 @@
-/* An API as the pages show it. */
+/* The JSON representations of an API for the portal's web pages. */
 #ifndef PORTAL_SITE_API_H
 #define PORTAL_SITE_API_H
 

@@ -74,7 +74,7 @@ void site_application(struct txn *t)
 {
 	struct application app;
 
-	if (application_open(t, t->params[0], &app) && long_keys_forget_revoked(t, &app))
+	if (application_load_owned(t, t->params[0], &app) && long_keys_forget_revoked(t, &app))
 		web_reply_json(t->arena, &t->response, 200,
 			json_format(t->arena,
 				"{'id':%s,'name':%s,'owner':%s,'contact':%s,'keys':%j,'subscriptions':%j,'suspensionReason':%s}",
@@ -121,7 +121,7 @@ void site_secret_add(struct txn *t)
 	int64_t expires_s;
 	const char *secret;
 
-	if (!application_open(t, t->params[0], &app) || !fields_are_known(t) ||
+	if (!application_load_owned(t, t->params[0], &app) || !fields_are_known(t) ||
 		!key_name_is_valid(t) ||
 		!key_type_read(t, type_name ? type_name : "PRODUCTION", &type) ||
 		!read_expiry(t, &expires_s))
@@ -137,7 +137,7 @@ void site_secret_add(struct txn *t)
 		return;
 	app.keys[type].secrets[app.keys[type].n_secrets - 1].label = key_label_make(t, secret);
 	application_write(t, &app);
-	key_announce(t, &app, type, "key.generated");
+	client_key_queue_event(t, &app, type, "key.generated");
 	web_reply_json(t->arena, &t->response, 201,
 		json_format(t->arena, "{'id':%s,'consumerKey':%s,'consumerSecret':%s,'expires':%l}",
 			secret_id(t->arena, app.id, type, app.keys[type].generation),
@@ -154,7 +154,7 @@ static bool revoke_key(struct txn *t, struct application *app, const char *id)
 				continue;
 			if (!client_secret_revoke(t, app, type, i))
 				return false;
-			key_announce(t, app, type, "key.revoked");
+			client_key_queue_event(t, app, type, "key.revoked");
 			return true;
 		}
 	vec_foreach (const struct long_key *, k, &app->long_keys) {
@@ -162,7 +162,7 @@ static bool revoke_key(struct txn *t, struct application *app, const char *id)
 			continue;
 		if (!long_key_revoke_id(t, app, id, k->expires_s))
 			return false;
-		long_key_announce(t, app, k->type, id, "apikey.revoked");
+		api_key_queue_event(t, app, k->type, id, "apikey.revoked");
 		return true;
 	}
 	fault_reply(t, 404, "application \"%s\" has no key \"%.100s\": it may be revoked already",
@@ -174,7 +174,7 @@ void site_key_revoke(struct txn *t)
 {
 	struct application app;
 
-	if (!application_open(t, t->params[0], &app) || !revoke_key(t, &app, t->params[1]))
+	if (!application_load_owned(t, t->params[0], &app) || !revoke_key(t, &app, t->params[1]))
 		return;
 	application_write(t, &app);
 	t->response.status = 204;

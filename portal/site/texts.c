@@ -18,7 +18,7 @@ enum {
 };
 
 /* Reduces a text to one line, without the characters that Markdown reads as links or code. */
-static const char *plain(struct arena *a, const char *text)
+static const char *markdown_safe(struct arena *a, const char *text)
 {
 	char *copy = arena_dupn(a, text, strnlen(text, MAX_LINE));
 
@@ -45,8 +45,9 @@ void site_llms(struct txn *t)
 	vec_foreach (const struct entry *, e, catalog_entries(t->portal->catalog))
 		if (people_may_see(&t->caller, e))
 			str_addf(&text, "- [%s %s](%s/api/portal/v1/apis/%s/markdown): %s\n",
-				plain(t->arena, e->title), plain(t->arena, e->version),
-				t->portal->url, e->id, plain(t->arena, e->description));
+				markdown_safe(t->arena, e->title),
+				markdown_safe(t->arena, e->version), t->portal->url, e->id,
+				markdown_safe(t->arena, e->description));
 	web_reply_text(&t->response, 200, "text/markdown; charset=utf-8", text.ptr);
 }
 
@@ -62,23 +63,23 @@ static void add_values(struct arena *a, struct str *text, const struct json *sch
 		if (v)
 			str_addf(text, ", %s", keywords[i][1]);
 		if (v && !json_is_array(v))
-			str_addf(text, " %s", plain(a, json_text(a, v)));
+			str_addf(text, " %s", markdown_safe(a, json_text(a, v)));
 		json_foreach (item, json_is_array(v) ? v : NULL)
-			str_addf(text, " %s", plain(a, json_text(a, item)));
+			str_addf(text, " %s", markdown_safe(a, json_text(a, item)));
 	}
 }
 
 static void add_field(struct arena *a, struct str *text, const struct outline_field *f)
 {
-	str_addf(text, "    %s- `%s` (%s", f->variant ? "  " : "", plain(a, f->path),
-		f->type ? plain(a, f->type) : "any");
+	str_addf(text, "    %s- `%s` (%s", f->variant ? "  " : "", markdown_safe(a, f->path),
+		f->type ? markdown_safe(a, f->type) : "any");
 	if (f->in)
-		str_addf(text, ", in %s", plain(a, f->in));
+		str_addf(text, ", in %s", markdown_safe(a, f->in));
 	if (f->required)
 		str_add(text, ", required");
 	add_values(a, text, f->schema);
 	str_addf(text, ")%s%s\n", f->description ? ": " : "",
-		f->description ? plain(a, f->description) : "");
+		f->description ? markdown_safe(a, f->description) : "");
 }
 
 static void add_fields(
@@ -95,14 +96,14 @@ static void add_fields(
 	const struct outline_field *last = NULL;
 
 	if (!str_empty(description) && !str_eq(description, json_get_str(o, "summary")))
-		str_addf(text, "  - %s\n", plain(a, description));
+		str_addf(text, "  - %s\n", markdown_safe(a, description));
 	vec_foreach (const struct outline_field *, f, &fields) {
 		const bool is_first = !last || last->part != f->part;
 
 		if (is_first)
 			str_addf(text, "  - %s\n", parts[f->part]);
 		if (f->variant && (is_first || !str_eq(f->variant, last->variant)))
-			str_addf(text, "    - Variant %s\n", plain(a, f->variant));
+			str_addf(text, "    - Variant %s\n", markdown_safe(a, f->variant));
 		add_field(a, text, f);
 		last = f;
 	}
@@ -114,9 +115,9 @@ static void add_operation(struct arena *a, struct str *text, const struct json *
 	const char *summary = json_get_str(o, "summary");
 
 	str_addf(text, "- `%s %s`%s%s", json_get_str(o, "method"), json_get_str(o, "path"),
-		summary ? ": " : "", summary ? plain(a, summary) : "");
+		summary ? ": " : "", summary ? markdown_safe(a, summary) : "");
 	if (scopes)
-		str_addf(text, " (scope %s)", plain(a, json_str(json_first(scopes))));
+		str_addf(text, " (scope %s)", markdown_safe(a, json_str(json_first(scopes))));
 	str_add(text, json_get_bool(o, "open", false) ? " (no token)\n" : "\n");
 }
 
@@ -136,9 +137,9 @@ void site_markdown(struct txn *t)
 	str_init(&text, t->arena, MAX_TEXT);
 	str_addf(&text,
 		"# %s %s%s\n\n%s\n\nBase path: `%s`. OpenAPI document: %s\n\n## Operations\n\n",
-		plain(t->arena, e->title), plain(t->arena, e->version),
-		entry_is_deprecated(e) ? " (deprecated)" : "", plain(t->arena, e->description),
-		e->context, document_url(t, e));
+		markdown_safe(t->arena, e->title), markdown_safe(t->arena, e->version),
+		entry_is_deprecated(e) ? " (deprecated)" : "",
+		markdown_safe(t->arena, e->description), e->context, document_url(t, e));
 	json_foreach (o, e->operations) {
 		AUTO(arena_auto) struct arena *a = arena_new();
 
@@ -150,7 +151,7 @@ void site_markdown(struct txn *t)
 }
 
 /* Makes a Backstage name from the title and version, such as "online-store-v1". */
-static const char *name_of(struct arena *a, const struct entry *e)
+static const char *backstage_name(struct arena *a, const struct entry *e)
 {
 	char *name = arena_printf(a, "%.40s-%.20s", e->title, e->version);
 
@@ -184,7 +185,8 @@ void site_backstage(struct txn *t)
 						"{'apiVersion':'backstage.io/v1alpha1','kind':'API','metadata':"
 						"{'name':%s,'title':%s,'description':%s},'spec':{'type':'openapi',"
 						"'lifecycle':%s,'owner':%s,'definition':{'$text':%s}}}",
-						name_of(t->arena, e), e->title, e->description,
-						lifecycle_of(e), e->provider, document_url(t, e))));
+						backstage_name(t->arena, e), e->title,
+						e->description, lifecycle_of(e), e->provider,
+						document_url(t, e))));
 	web_reply_text(&t->response, 200, "application/yaml", text.ptr);
 }

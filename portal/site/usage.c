@@ -81,8 +81,8 @@ static void name_rows(struct txn *t, struct json *report, const struct entry *e)
 	json_set(t->arena, report, "rows", rows);
 }
 
-/* Hides the rows of APIs that the caller may not know of. A gateway also counts the tokens that it
- * refuses. */
+/* Returns whether the user may see a row. Gateways also count refused requests, so a row could
+ * otherwise reveal an API that is hidden from the user. */
 static bool row_is_visible(const struct txn *t, const struct application *app,
 	const struct json *row, const struct entry *e)
 {
@@ -98,7 +98,7 @@ void site_application_usage(struct txn *t)
 	struct application app;
 	struct json *report;
 
-	if (!application_open(t, t->params[0], &app) ||
+	if (!application_load_owned(t, t->params[0], &app) ||
 		!(report = read_report(t, "*", app.id, DEFAULT_DAYS)))
 		return;
 	json_foreach (row, json_get(report, "rows"))

@@ -73,8 +73,8 @@ static int64_t life_of(const struct client_key *k, const struct access_request *
 	return life_s <= 0 || life_s > ACCESS_MAX_LIFE_S ? ACCESS_MAX_LIFE_S : life_s;
 }
 
-static char *opaque(struct txn *t, const char *client, const struct access_request *request,
-	const char *jti, const char *scope, int64_t expires_s)
+static char *opaque_token_make(struct txn *t, const char *client,
+	const struct access_request *request, const char *jti, const char *scope, int64_t expires_s)
 {
 	return seal_text(t, SEAL_API_TOKEN,
 		json_format(t->arena,
@@ -84,8 +84,8 @@ static char *opaque(struct txn *t, const char *client, const struct access_reque
 		expires_s);
 }
 
-static void add_times(struct txn *t, struct json *claims, const char *jti, const char *scope,
-	int64_t issued_s, int64_t expires_s)
+static void add_standard_claims(struct txn *t, struct json *claims, const char *jti,
+	const char *scope, int64_t issued_s, int64_t expires_s)
 {
 	json_set_str(t->arena, claims, "aud", ACCESS_AUDIENCE);
 	json_set_str(t->arena, claims, "scope", scope);
@@ -108,13 +108,13 @@ bool access_token_issue_for(struct txn *t, const struct application *app, enum k
 	ret->expires_in_s = life_of(key, request);
 	ret->scope = claims_scope(t, key, &apis, request->scope);
 	if (str_eq_nocase(app->token_type, "OAUTH")) {
-		ret->text = opaque(t, client_id(t->arena, app->id, type), request, jti, ret->scope,
-			t->now_s + ret->expires_in_s);
+		ret->text = opaque_token_make(t, client_id(t->arena, app->id, type), request, jti,
+			ret->scope, t->now_s + ret->expires_in_s);
 		return ret->text != NULL;
 	}
 	claims = claims_of(
 		t, app, type, &request->resources, MAX_CLAIMS - OTHER_CLAIMS - strlen(ret->scope));
-	add_times(t, claims, jti, ret->scope, t->now_s, t->now_s + ret->expires_in_s);
+	add_standard_claims(t, claims, jti, ret->scope, t->now_s, t->now_s + ret->expires_in_s);
 	ret->text = signing_token(t->arena, &k->keys[KEYRING_CURRENT], claims);
 	return true;
 }
@@ -156,7 +156,7 @@ static const struct json *opaque_claims(struct txn *t, const struct application 
 	const struct vec resources = json_texts(t->arena, json_get(content, "resources"));
 	struct json *claims = claims_of(t, app, type, &resources, SEAL_MAX_TEXT);
 
-	add_times(t, claims, json_get_str(content, "jti"), json_get_str(content, "scope"),
+	add_standard_claims(t, claims, json_get_str(content, "jti"), json_get_str(content, "scope"),
 		json_get_int(content, "iat", 0), json_get_int(content, "exp", 0));
 	return claims;
 }
@@ -167,7 +167,7 @@ const struct json *access_token_read(
 	const struct keyring *k = keyring_get(t);
 	const struct json *claims = NULL;
 	const struct json *content = NULL;
-	const struct json *either;
+	const struct json *payload;
 	bool revoked;
 
 	if (!k || strlen(text) > SEAL_MAX_TEXT)
@@ -176,11 +176,11 @@ const struct json *access_token_read(
 		claims = signed_claims(t, k, text);
 	else
 		content = seal_open(t, SEAL_API_TOKEN, text);
-	either = claims ? claims : content;
-	if (!either ||
-		!client_find(t, json_get_str(either, claims ? "client_id" : "client"), ret_app,
+	payload = claims ? claims : content;
+	if (!payload ||
+		!client_find(t, json_get_str(payload, claims ? "client_id" : "client"), ret_app,
 			ret_type) ||
-		!marks_revoked(t, json_get_str(either, "jti"), &revoked) || revoked)
+		!marks_revoked(t, json_get_str(payload, "jti"), &revoked) || revoked)
 		return NULL;
 	return claims ? claims : opaque_claims(t, ret_app, *ret_type, content);
 }

@@ -1,6 +1,6 @@
-/* The secrets of OAuth clients. Each is derived from the client's id and its generation: nothing is
- * stored, and every replica knows it.
- */
+/* Authenticates the OAuth clients of applications. A client secret is derived from the portal's
+ * master secret, the client id and a serial number (its "generation"). Any replica can therefore
+ * compute it, and it is never stored. */
 #ifndef PORTAL_TOKEN_CLIENT_H
 #define PORTAL_TOKEN_CLIENT_H
 

@@ -4,7 +4,8 @@
 
 enum {
 	ACCESS_LIFE_S = 3600,
-	/* Shorter than the time for which a retired signing key is still published. */
+	/* This must be shorter than the time for which a retired signing key is still published, or
+	 * valid tokens could no longer be verified. */
 	ACCESS_MAX_LIFE_S = 30 * 24 * 3600,
 };
 

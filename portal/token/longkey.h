@@ -37,7 +37,8 @@ const char *long_key_revoke(
 bool long_key_revoke_id(
 	struct txn *t, struct application *app, const char *id, int64_t expires_s) MUST_CHECK;
 
-/* Revokes the keys that were issued since the subscription began, because they include it. */
+/* Revokes the keys that grant access through the subscription, which are those issued since it
+ * began. */
 bool long_keys_revoke_for(
 	struct txn *t, struct application *app, const struct subscription *s) MUST_CHECK;
 

@@ -26,7 +26,7 @@ bool soap_request_read(
 
 struct soap_response {
 	/* A WSO2 error code such as 900901, or 0 if the call is authorized. The other members are
-	 * used only in that case. */
+	 * used only if this is 0. */
 	int refused;
 	const char *tier;
 	const char *application_tier;

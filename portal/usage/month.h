@@ -29,7 +29,7 @@ const char *month_of(struct arena *a, int64_t time_s); /* "2026-11" */
 /* Appends a copy of each struct usage_line * that has an owner, with the subject of its month. */
 void month_lines_add(struct arena *a, struct vec *lines);
 
-/* Adds lines to a monthly total, as total_add does for a daily one. */
+/* Adds usage lines to the stored monthly total, as total_add does for a daily total. */
 const char *month_add(struct arena *a, const char *stored, const struct vec *lines);
 
 struct month_report {

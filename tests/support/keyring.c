@@ -41,6 +41,6 @@ void keyring_put(struct memory *cluster, struct portal *portal)
 		return;
 	}
 	memory_put(cluster, secret);
-	portal_learn(portal, (struct ref){ KIND_SECRET, portal->ns, KEYRING_SECRET },
+	portal_cache_object(portal, (struct ref){ KIND_SECRET, portal->ns, KEYRING_SECRET },
 		memory_get(cluster, KIND_SECRET, portal->ns, KEYRING_SECRET));
 }

@@ -14,7 +14,7 @@ enum {
 
 static bool open_application(struct txn *t, struct application *app, enum key_type *type)
 {
-	return key_type_read(t, t->params[2], type) && application_open(t, t->params[1], app);
+	return key_type_read(t, t->params[2], type) && application_load_owned(t, t->params[1], app);
 }
 
 /* Reads validityPeriod in seconds. The default is -1, for a key that never expires. */
@@ -62,7 +62,7 @@ void rest_api_key_generate(struct txn *t)
 		return;
 	key->label = key_label_make(t, text);
 	application_write(t, &app);
-	long_key_announce(t, &app, type, key->id, "apikey.generated");
+	api_key_queue_event(t, &app, type, key->id, "apikey.generated");
 	web_reply_json(t->arena, &t->response, 200,
 		json_format(t->arena, "{'apikey':%s,'validityTime':%l}", text, validity_s));
 }
@@ -84,6 +84,6 @@ void rest_api_key_revoke(struct txn *t)
 	if (!id)
 		return;
 	application_write(t, &app);
-	long_key_announce(t, &app, type, id, "apikey.revoked");
+	api_key_queue_event(t, &app, type, id, "apikey.revoked");
 	web_reply_json(t->arena, &t->response, 200, json_object(t->arena));
 }

@@ -48,7 +48,7 @@ static void list_named(struct listing *l, const char *owner, const char *name)
 	const char *id = application_named(t, owner, name);
 	struct application app;
 
-	if (id && !application_open(t, id, &app))
+	if (id && !application_load_owned(t, id, &app))
 		return;
 	if (id && page_has(&l->page, l->n++))
 		json_add(l->list, application_item(t, &app, is_old_family(t)));
@@ -97,22 +97,22 @@ void rest_application(struct txn *t)
 {
 	struct application app;
 
-	if (application_open(t, t->params[1], &app))
+	if (application_load_owned(t, t->params[1], &app))
 		reply(t, &app, 200);
 }
 
-/* Creates an application. The field `owner` is ignored unless it is a group, because scripts send
- * applications as another portal listed them. */
+/* Creates an application. The field `owner` is ignored unless it names a group, because scripts
+ * that copy applications from another portal send that portal's user name in it. */
 void rest_application_create(struct txn *t)
 {
 	const char *owner = json_get_str(t->json, "owner");
 	struct application app;
 
 	if (!application_new(t, owner_group(owner) ? owner : t->caller.user, &app) ||
-		!application_read(t, t->json, &app))
+		!application_parse_fields(t, t->json, &app))
 		return;
 	application_write(t, &app);
-	application_announce(t, &app, "application.created");
+	application_queue_event(t, &app, "application.created");
 	reply(t, &app, 201);
 }
 
@@ -120,7 +120,8 @@ void rest_application_update(struct txn *t)
 {
 	struct application app;
 
-	if (!application_open(t, t->params[1], &app) || !application_read(t, t->json, &app))
+	if (!application_load_owned(t, t->params[1], &app) ||
+		!application_parse_fields(t, t->json, &app))
 		return;
 	application_write(t, &app);
 	reply(t, &app, 200);
@@ -131,13 +132,13 @@ void rest_application_transfer(struct txn *t)
 	const char *owner = web_get(&t->request->query, "owner");
 	struct application app;
 
-	if (!application_open(t, t->params[1], &app))
+	if (!application_load_owned(t, t->params[1], &app))
 		return;
 	if (!str_eq(owner, app.owner)) {
 		if (!application_transfer(t, &app, owner))
 			return;
 		application_write(t, &app);
-		application_announce(t, &app, "application.transferred");
+		application_queue_event(t, &app, "application.transferred");
 	}
 	web_reply_json(t->arena, &t->response, 200, application_item(t, &app, false));
 }
@@ -159,11 +160,11 @@ void rest_application_delete(struct txn *t)
 {
 	struct application app;
 
-	if (!application_open(t, t->params[1], &app) || !application_revoke(t, &app) ||
+	if (!application_load_owned(t, t->params[1], &app) || !application_revoke(t, &app) ||
 		!owner_remember(t, app.id, app.owner))
 		return;
 	delete_one(t, &app);
-	application_announce(t, &app, "application.deleted");
+	application_queue_event(t, &app, "application.deleted");
 	web_reply_json(t->arena, &t->response, 200, json_object(t->arena));
 }
 
@@ -171,6 +172,6 @@ void rest_application_scopes(struct txn *t)
 {
 	struct application app;
 
-	if (application_open(t, t->params[1], &app))
+	if (application_load_owned(t, t->params[1], &app))
 		page_of_all_items(t, scopes_view(t, &app, true));
 }

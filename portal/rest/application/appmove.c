@@ -84,7 +84,7 @@ void rest_export_application(struct txn *t)
 		return;
 	}
 	id = application_named(t, owner, name);
-	if (!application_open(t, id ? id : name, &app))
+	if (!application_load_owned(t, id ? id : name, &app))
 		return;
 	file.bytes = json_pretty(t->arena,
 		json_format(t->arena, "{'applicationInfo':%j,'subscribedAPIs':%j,'keyTypes':%j}",
@@ -207,7 +207,7 @@ static bool open_target(
 				 ? application_named(t, owner, name)
 				 : NULL;
 
-	return id ? application_open(t, id, app) : application_new(t, owner, app);
+	return id ? application_load_owned(t, id, app) : application_new(t, owner, app);
 }
 
 void rest_import_application(struct txn *t)
@@ -225,7 +225,7 @@ void rest_import_application(struct txn *t)
 								 : t->caller.user;
 	owner = str_empty(owner) ? t->caller.user : owner;
 	if (!may_act_for(t, owner) || !open_target(t, owner, info, &app) ||
-		!application_read(t, info, &app))
+		!application_parse_fields(t, info, &app))
 		return;
 	if (!upload_option(t, "skipSubscriptions", false))
 		skipped = subscribe_all(t, &app, json_get(upload, "subscribedAPIs"));
@@ -233,6 +233,6 @@ void rest_import_application(struct txn *t)
 		make_keys(t, &app, json_get(upload, "keyTypes"));
 	application_write(t, &app);
 	if (!app.object)
-		application_announce(t, &app, "application.created");
+		application_queue_event(t, &app, "application.created");
 	web_reply_json(t->arena, &t->response, json_len(skipped) > 0 ? 207 : 201, skipped);
 }

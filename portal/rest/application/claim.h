@@ -1,8 +1,11 @@
-/* Enforces onePerOwner, which allows only one application of each owner to have a plan.
+/* Enforces a plan's onePerOwner setting: only one application of each owner may subscribe with that
+ * plan.
  *
- * The ConfigMap "portal-plan-<hash of owner, API and plan>" names that application, so that only
- * one of two concurrent requests succeeds. Gateways count by application, so a new application
- * would have a fresh quota. The claim therefore moves at most once in a period of the plan's limit.
+ * That application holds a claim, which is the ConfigMap "portal-plan-<hash of owner, API and
+ * plan>". Concurrent writes to it conflict, so only one request succeeds.
+ *
+ * Quotas are counted by application, so an owner could get a fresh quota by switching applications.
+ * To prevent that, a claim can move only once in each period of the plan's limit.
  */
 #ifndef PORTAL_REST_APPLICATION_CLAIM_H
 #define PORTAL_REST_APPLICATION_CLAIM_H

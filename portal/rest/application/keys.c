@@ -24,7 +24,7 @@ enum {
 /* Loads the key that the path names: .../applications/{id}/keys/{type}. */
 static bool open_key(struct txn *t, struct application *app, enum key_type *type)
 {
-	if (!key_type_read(t, t->params[2], type) || !application_open(t, t->params[1], app))
+	if (!key_type_read(t, t->params[2], type) || !application_load_owned(t, t->params[1], app))
 		return false;
 	if (app->keys[*type].exists)
 		return true;
@@ -154,7 +154,7 @@ void rest_keys(struct txn *t)
 	struct json *list;
 	struct application app;
 
-	if (application_open(t, t->params[1], &app) && (list = keys_view(t, &app)))
+	if (application_load_owned(t, t->params[1], &app) && (list = keys_view(t, &app)))
 		page_of_all_items(t, list);
 }
 
@@ -198,7 +198,7 @@ void rest_key_generate(struct txn *t)
 	struct json *v;
 
 	if (!key_type_read(t, type_name ? type_name : "PRODUCTION", &type) ||
-		!application_open(t, id, &app))
+		!application_load_owned(t, id, &app))
 		return;
 	k = &app.keys[type];
 	if (k->exists) {
@@ -215,7 +215,7 @@ void rest_key_generate(struct txn *t)
 		return;
 	json_set(t->arena, v, "token", token_view(t->arena, &token));
 	application_write(t, &app);
-	key_announce(t, &app, type, "key.generated");
+	client_key_queue_event(t, &app, type, "key.generated");
 	web_reply_json(t->arena, &t->response, 200, v);
 }
 
@@ -228,7 +228,7 @@ static void regenerate(struct txn *t, struct application *app, enum key_type typ
 	if (!secret)
 		return;
 	application_write(t, app);
-	key_announce(t, app, type, "key.generated");
+	client_key_queue_event(t, app, type, "key.generated");
 	web_reply_json(t->arena, &t->response, 200,
 		json_format(t->arena, "{'consumerKey':%s,'consumerSecret':%s}",
 			client_id(t->arena, app->id, type), secret));
@@ -255,7 +255,7 @@ static bool open_by_key(struct txn *t, struct application *app, enum key_type *t
 			key ? key : "");
 		return false;
 	}
-	if (!application_open(t, id, app))
+	if (!application_load_owned(t, id, app))
 		return false;
 	if (app->keys[*type].exists)
 		return true;

@@ -32,7 +32,7 @@ enum {
 	TOKEN_LIFE_S = 3600,
 };
 
-static bool load(struct txn *t, const char *id, bool is_any, struct application *ret)
+static bool load(struct txn *t, const char *id, bool allows_any_owner, struct application *ret)
 {
 	const struct json *object = NULL;
 
@@ -45,19 +45,19 @@ static bool load(struct txn *t, const char *id, bool is_any, struct application 
 		!txn_get(t, (struct ref){ KIND_PORTAL_APPLICATION, t->portal->ns, id }, &object))
 		return false;
 	application_decode(t->arena, object, ret);
-	if (object &&
-		(is_any || t->caller.role == ROLE_ADMIN || owner_includes(ret->owner, &t->caller)))
+	if (object && (allows_any_owner || t->caller.role == ROLE_ADMIN ||
+			      owner_includes(ret->owner, &t->caller)))
 		return true;
 	fault_reply(t, 404, "there is no application \"%.200s\"", id);
 	return false;
 }
 
-bool application_open(struct txn *t, const char *id, struct application *ret)
+bool application_load_owned(struct txn *t, const char *id, struct application *ret)
 {
 	return load(t, id, false, ret);
 }
 
-bool application_load(struct txn *t, const char *id, struct application *ret)
+bool application_load_any(struct txn *t, const char *id, struct application *ret)
 {
 	return load(t, id, true, ret);
 }
@@ -72,14 +72,14 @@ void application_write(struct txn *t, const struct application *app)
 		txn_create(t, body);
 }
 
-void application_announce(struct txn *t, const struct application *app, const char *what)
+void application_queue_event(struct txn *t, const struct application *app, const char *what)
 {
 	txn_event(t, what, arena_printf(t->arena, "%s/%s", app->owner, app->name),
 		json_format(t->arena, "{'id':%s,'name':%s,'owner':%s,'user':%s}", app->id,
 			app->name, app->owner, t->caller.user));
 }
 
-void key_announce(
+void client_key_queue_event(
 	struct txn *t, const struct application *app, enum key_type type, const char *what)
 {
 	txn_event(t, what, arena_printf(t->arena, "%s/%s", app->owner, app->name),
@@ -89,7 +89,7 @@ void key_announce(
 			client_id(t->arena, app->id, type), t->caller.user));
 }
 
-void long_key_announce(struct txn *t, const struct application *app, enum key_type type,
+void api_key_queue_event(struct txn *t, const struct application *app, enum key_type type,
 	const char *id, const char *what)
 {
 	txn_event(t, what, arena_printf(t->arena, "%s/%s", app->owner, app->name),
@@ -157,7 +157,7 @@ struct scan {
 	const char *id;
 };
 
-static bool decode(struct scan *s, const char *text, size_t n, struct application *ret)
+static bool decode_if_matching(struct scan *s, const char *text, size_t n, struct application *ret)
 {
 	struct err impossible;
 
@@ -172,7 +172,7 @@ static bool find_name(void *arg, const char *text, size_t n)
 	struct scan *s = arg;
 	struct application app;
 
-	if (decode(s, text, n, &app) && str_eq(app.name, s->arg))
+	if (decode_if_matching(s, text, n, &app) && str_eq(app.name, s->arg))
 		s->id = arena_dup(s->t->arena, app.id);
 	return !s->id;
 }
@@ -201,7 +201,8 @@ static bool find_subscriber(void *arg, const char *text, size_t n)
 	struct application app;
 	const struct subscription *subscription;
 
-	if (decode(s, text, n, &app) && (subscription = application_subscription(&app, s->text)))
+	if (decode_if_matching(s, text, n, &app) &&
+		(subscription = application_subscription(&app, s->text)))
 		s->fn(s->arg, &app, subscription);
 	return true;
 }
@@ -213,7 +214,7 @@ void subscribers_each(struct txn *t, const char *api, subscriber_fn *fn, void *a
 	indexer_each(t->portal->applications, NULL, find_subscriber, &s);
 }
 
-static void count(void *arg, const struct application *app, const struct subscription *s)
+static void count_subscriber(void *arg, const struct application *app, const struct subscription *s)
 {
 	(void)app;
 	(void)s;
@@ -224,7 +225,7 @@ size_t subscribers_count(struct txn *t, const char *api)
 {
 	size_t n = 0;
 
-	subscribers_each(t, api, count, &n);
+	subscribers_each(t, api, count_subscriber, &n);
 	return n;
 }
 
@@ -236,7 +237,7 @@ static bool find_highest(void *arg, const char *text, size_t n)
 	struct application app;
 	int64_t *highest = s->arg;
 
-	if (decode(s, text, n, &app) && app.number > *highest)
+	if (decode_if_matching(s, text, n, &app) && app.number > *highest)
 		*highest = app.number;
 	return true;
 }
@@ -327,8 +328,9 @@ bool application_new(struct txn *t, const char *owner, struct application *ret)
 	       next_number(t, &ret->number);
 }
 
-/* Returns the groups that decide on a key's scopes. A shared key must not get the groups of one
- * member. */
+/* Returns the groups that determine which scopes a key may get. The key of a group's application
+ * gets only that group, not the other groups of the member who created it. A user's key gets that
+ * user's current groups, or keeps `stored` if somebody else sent the request. */
 static struct vec owner_groups(struct txn *t, const char *owner, struct vec stored)
 {
 	struct vec groups = { .n = 0 };
@@ -407,7 +409,8 @@ struct client_key *key_prepare(struct txn *t, struct application *app, enum key_
 
 	if (!k->exists)
 		*k = (struct client_key){ .exists = true, .validity_s = TOKEN_LIFE_S };
-	/* Store the owner's groups for scopes now, because they are unknown in token requests. */
+	/* Store the owner's groups now. They determine the scopes of tokens, and a token request
+	 * has no session to read them from. */
 	k->groups = owner_groups(t, app->owner, k->groups);
 	return k;
 }
@@ -419,7 +422,7 @@ void key_renew(struct txn *t, struct application *app, enum key_type type)
 
 /* ---- fields ---- */
 
-static const char *either(const struct json *from, const char *key, const char *other)
+static const char *text_of_either_key(const struct json *from, const char *key, const char *other)
 {
 	const char *text = json_get_str(from, key);
 
@@ -449,7 +452,7 @@ static bool read_attributes(struct txn *t, const struct json *from, struct appli
 
 static bool read_tier(struct txn *t, const struct json *from, struct application *app)
 {
-	const char *tier = either(from, "throttlingPolicy", "throttlingTier");
+	const char *tier = text_of_either_key(from, "throttlingPolicy", "throttlingTier");
 
 	if (str_empty(tier))
 		return true;
@@ -506,7 +509,7 @@ static bool read_contact(struct txn *t, const struct json *from, struct applicat
 	return false;
 }
 
-bool application_read(struct txn *t, const struct json *from, struct application *app)
+bool application_parse_fields(struct txn *t, const struct json *from, struct application *app)
 {
 	const char *description = json_get_str(from, "description");
 

@@ -1,9 +1,10 @@
-/* Loads, validates and changes applications on behalf of the caller.
+/* Loads, validates and changes applications for the user who sent the request.
  *
- * Callers have access to their own applications and to those of their groups. Any other application
+ * Users have access to their own applications and to those of their groups. Any other application
  * gets 404, so that its existence is not revealed. Administrators have access to all.
  *
- * All functions with a bool result return false if the handler must return (see txn.h).
+ * A bool result of false means that the handler must return at once, because an error response was
+ * set or an object has to be read first (see txn.h).
  */
 #ifndef PORTAL_REST_APPLICATION_OWNED_H
 #define PORTAL_REST_APPLICATION_OWNED_H
@@ -19,30 +20,30 @@ struct entry;
 struct json;
 struct txn;
 
-/* Reads one of the caller's applications from the API server. */
-bool application_open(struct txn *t, const char *id, struct application *ret) MUST_CHECK;
+/* Reads an application from the API server, and checks that the user has access to it. */
+bool application_load_owned(struct txn *t, const char *id, struct application *ret) MUST_CHECK;
 
 /* Reads an application without checking its owner. This is for publishers. */
-bool application_load(struct txn *t, const char *id, struct application *ret) MUST_CHECK;
+bool application_load_any(struct txn *t, const char *id, struct application *ret) MUST_CHECK;
 
 /* Returns the id of the owner's application with exactly that name, or NULL if there is none. */
 const char *application_named(struct txn *t, const char *owner, const char *name);
 
-/* Calls fn with the text of each application of the caller and of the caller's groups. */
+/* Calls fn with the JSON text of each application of the user and of the user's groups. */
 void applications_each_own(struct txn *t, indexer_fn *fn, void *arg);
 
 /* Queues an update of the application, or its creation if app->object is NULL. */
 void application_write(struct txn *t, const struct application *app);
 
 /* Queues the event "application.created", "application.transferred" or "application.deleted". */
-void application_announce(struct txn *t, const struct application *app, const char *what);
+void application_queue_event(struct txn *t, const struct application *app, const char *what);
 
 /* Revokes all access tokens and API keys of an application that is being deleted. */
 bool application_revoke(struct txn *t, struct application *app) MUST_CHECK;
 
-/* Revokes the application's access tokens, and the API keys that include a subscription that is
- * being removed or blocked. Does nothing if the subscription is already inactive. The caller must
- * write the application. */
+/* Revokes the credentials for a subscription that is being removed or blocked: all of the
+ * application's access tokens, and the API keys that cover the subscription. Does nothing if the
+ * subscription is already inactive. Call application_write afterwards. */
 bool subscription_revoke(
 	struct txn *t, struct application *app, const struct subscription *s) MUST_CHECK;
 
@@ -54,7 +55,8 @@ bool application_transfer(struct txn *t, struct application *app, const char *ow
 
 /* Reads the name, tier, token type and so on from a body of any REST API version. Absent fields are
  * unchanged. */
-bool application_read(struct txn *t, const struct json *from, struct application *app) MUST_CHECK;
+bool application_parse_fields(
+	struct txn *t, const struct json *from, struct application *app) MUST_CHECK;
 
 /* Adds a subscription with a plan from plans_offered. It is on hold if the plan needs approval. */
 struct subscription *subscription_add(
@@ -65,16 +67,17 @@ bool key_type_read(struct txn *t, const char *text, enum key_type *ret) MUST_CHE
 
 /* Validates the request's optional `name` for a new key. */
 bool key_name_is_valid(struct txn *t) MUST_CHECK;
-/* Makes a key's label from that name and the end of the key's text. */
+/* Makes a key's label from the request's `name` and the end of the key's text. */
 struct key_label key_label_make(const struct txn *t, const char *text);
 
 /* Reads `reason` from the body, or else from the query. *ret is NULL if there is none. */
 bool reason_read(struct txn *t, const char **ret) MUST_CHECK;
 
-/* These functions queue the events "key.…" and "apikey.…". */
-void key_announce(
+/* Queues an event about an OAuth client. `what` is the event's type. */
+void client_key_queue_event(
 	struct txn *t, const struct application *app, enum key_type type, const char *what);
-void long_key_announce(struct txn *t, const struct application *app, enum key_type type,
+/* Queues an event about an API key, such as "apikey.revoked". */
+void api_key_queue_event(struct txn *t, const struct application *app, enum key_type type,
 	const char *id, const char *what);
 
 /* Returns the OAuth client that is about to get a secret, and creates it if necessary. */

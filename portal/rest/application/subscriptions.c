@@ -82,7 +82,7 @@ void rest_subscriptions(struct txn *t)
 	}
 	if (str_empty(application))
 		applications_each_own(t, list_one, &l);
-	else if (application_open(t, application, &app))
+	else if (application_load_owned(t, application, &app))
 		list_application(&l, &app);
 	else
 		return;
@@ -128,8 +128,8 @@ static bool open_subscription(struct txn *t, const char *id, bool is_publisher,
 		return false;
 	}
 	application = arena_dupn(t->arena, id, strnlen(id, UUID_CHARACTERS));
-	if (is_publisher ? application_load(t, application, app)
-			 : application_open(t, application, app))
+	if (is_publisher ? application_load_any(t, application, app)
+			 : application_load_owned(t, application, app))
 		vec_foreach (struct subscription *, s, &app->subscriptions)
 			if (str_eq(s->id, id)) {
 				*ret = s;
@@ -236,7 +236,7 @@ bool subscribers_delete(struct txn *t, const char *api)
 		const struct subscription *s;
 		struct application app;
 
-		if (!application_load(t, id, &app))
+		if (!application_load_any(t, id, &app))
 			is_complete = false;
 		else if ((s = application_subscription(&app, api)))
 			delete_one(t, &app, s);
@@ -326,7 +326,7 @@ void rest_subscribe(struct txn *t)
 	const char *reason;
 
 	if (!e || !reason_read(t, &reason) ||
-		!application_open(t, json_get_str(t->json, "applicationId"), &app))
+		!application_load_owned(t, json_get_str(t->json, "applicationId"), &app))
 		return;
 	s = application_subscription(&app, e->id);
 	/* Subscribing is idempotent, because two pipelines may do it at the same time. */

@@ -1,11 +1,13 @@
-/* The revoked tokens and API keys (MARK_REVOKED), bounded so that there is always room for a
- * revocation (ADR 70).
+/* The list of revoked tokens and API keys. Its size is limited, but a revocation must always
+ * succeed (ADR 70).
  *
- * Ids that are equal up to their first dot are a family: the access tokens of one client since its
- * last revocation, or its API keys. The wildcard "<family>.*" revokes a whole family.
+ * Ids with the same text before their first dot form a family. A family is either a client's API
+ * keys, or its access tokens since they were last all revoked. The wildcard "<family>.*" revokes a
+ * whole family.
  *
- * - When the list is full, wildcards replace the families of the owner with the most lines.
- * - Wildcards cannot be merged. An owner with too many cannot begin another family.
+ * When the list is full, the entries of the owner who has the most are replaced by wildcards.
+ * Wildcards cannot be compacted further, so an owner with too many of them cannot start a new
+ * family.
  */
 #ifndef PORTAL_TOKEN_REVOCATION_DENYLIST_H
 #define PORTAL_TOKEN_REVOCATION_DENYLIST_H

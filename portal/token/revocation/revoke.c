@@ -25,7 +25,8 @@ bool client_tokens_revoke(struct txn *t, struct application *app, enum key_type 
 		return true;
 	if (!revoke(t, app, all, t->now_s + ACCESS_MAX_LIFE_S))
 		return false;
-	/* Without room the key keeps its revoked id, so further revocations need no new line. */
+	/* If the owner has no room in the deny list, the key keeps its revoked id. Revoking it
+	 * again then adds no entry. */
 	if (denylist_has_room(t, app->owner))
 		key_advance_id(k, t->now_s);
 	return true;
@@ -45,7 +46,7 @@ bool client_secret_revoke(struct txn *t, struct application *app, enum key_type 
 
 /* ---- POST /oauth2/revoke (RFC 7009) ---- */
 
-static void done(struct txn *t)
+static void reply_ok(struct txn *t)
 {
 	t->response.status = 200;
 	web_reply_header(t->arena, &t->response, "Cache-Control", "no-store");
@@ -61,7 +62,7 @@ static void revoke_rest(struct txn *t, const struct oauth_client *c, const char 
 	switch (rest_revoke(t, c->id, token)) {
 	case REVOKE_DONE:
 	case REVOKE_UNKNOWN: /* an invalid token is no error (section 2.2) */
-		done(t);
+		reply_ok(t);
 		break;
 	case REVOKE_NOT_CLIENTS:
 		refuse_others(t);
@@ -83,7 +84,7 @@ static void revoke_access(struct txn *t, const struct oauth_client *c, const str
 		return;
 	txn_event(t, "token.revoked", arena_printf(t->arena, "%s/%s", c->app.owner, c->app.name),
 		json_format(t->arena, "{'client':%s,'token':%s}", c->id, id));
-	done(t);
+	reply_ok(t);
 }
 
 void endpoint_revoke(struct txn *t)

@@ -64,7 +64,7 @@ static void objects_load(struct replay *r)
 		if (str_eq(ref.name, KEYRING_SECRET))
 			keyring_complete(r, object);
 		store_slot(&r->memory.store, ref)->json = object;
-		portal_learn(&r->portal, ref, object);
+		portal_cache_object(&r->portal, ref, object);
 	}
 }
 

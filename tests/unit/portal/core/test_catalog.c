@@ -153,7 +153,8 @@ static void state_of_the_portal_holds_until_the_api_has_another(void **state)
 			"{'kind':'PortalAPI','apiVersion':'wso2.com/v1alpha1','metadata':{'namespace':'wso2',"
 			"'name':%s,'resourceVersion':'1','annotations':{%s:'shop/store',%s:%s}},"
 			"'spec':{'title':'Store','version':'v1','state':'DEPRECATED','policies':['Gold']}}",
-			only(s)->id, CATALOG_STATE_OF, CATALOG_STATE_OVER, only(s)->own_state));
+			only(s)->id, CATALOG_STATE_OF, CATALOG_STATE_OVER,
+			only(s)->declared_state));
 	assert_int_equal(only(s)->state, STATE_DEPRECATED);
 	put_owned(s, "u1", "PUBLISHED", "Silver");
 	assert_int_equal(only(s)->state, STATE_DEPRECATED);

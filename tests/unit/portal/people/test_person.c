@@ -169,9 +169,9 @@ static void replica_that_has_not_seen_the_binding_obeys_it(void **state)
 	const char *cookie = session_of(s, NULL);
 	const struct ref ref = { KIND_CONFIG_MAP, "wso2", object_of(s, "user", "ann") };
 
-	portal_learn(&s->portal, ref, NULL);
+	portal_cache_object(&s->portal, ref, NULL);
 	assert_int_equal(sign_in_with(s, "{'sub':'0815'}").status, 403);
-	portal_learn(&s->portal, ref, NULL);
+	portal_cache_object(&s->portal, ref, NULL);
 	assert_true(is_signed_in(s, cookie));
 }
 
@@ -183,7 +183,7 @@ static void name_that_an_administrator_hands_over_ends_sessions_and_tokens(void 
 	const struct ref ref = { KIND_CONFIG_MAP, "wso2", object_of(s, "user", "ann") };
 
 	memory_delete(&s->memory, ref.kind, ref.ns, ref.name);
-	portal_learn(&s->portal, ref, NULL);
+	portal_cache_object(&s->portal, ref, NULL);
 	assert_true(is_signed_in(s, session_of(s, "{'sub':'0815','groups':['/api-admins']}")));
 	assert_false(is_signed_in(s, cookie));
 	assert_int_equal(role_of(s, token), ROLE_NONE);
@@ -220,7 +220,8 @@ static void former_name_of_the_local_user_stays_reserved(void **state)
 	memory_put(&s->memory,
 		"{'apiVersion':'v1','kind':'Secret','metadata':{'namespace':'wso2',"
 		"'name':'wso2apim-admin'},'data':{'username':'cm9vdA==','password':'bmV3'}}");
-	portal_learn(&s->portal, (struct ref){ KIND_SECRET, "wso2", "wso2apim-admin" }, NULL);
+	portal_cache_object(
+		&s->portal, (struct ref){ KIND_SECRET, "wso2", "wso2apim-admin" }, NULL);
 	assert_int_equal(sign_in_with(s, "{'preferred_username':'admin'}").status, 403);
 }
 
@@ -263,7 +264,7 @@ static void group_with_an_application_is_kept_among_too_many(void **state)
 
 	for (int i = 0; i < 300; i++)
 		json_add_str(s->a, groups, arena_printf(s->a, "department-%d", i));
-	portal_learn(&s->portal, ref_of(application), application);
+	portal_cache_object(&s->portal, ref_of(application), application);
 	person = me(s, session_of(s, json_text(s->a, json_format(s->a, "{'groups':%j}", groups))));
 	assert_non_null(strstr(person, "department-299"));
 	assert_null(strstr(person, "department-298"));

@@ -207,7 +207,7 @@ static void tokens_of_the_local_user_end_with_its_password(void **state)
 	memory_put(&s->memory,
 		"{'apiVersion':'v1','kind':'Secret','metadata':{'namespace':'wso2','name':'wso2apim-admin'},"
 		"'data':{'username':'YWRtaW4=','password':'bmV3'}}");
-	portal_learn(&s->portal, (struct ref){ KIND_SECRET, "wso2", "wso2apim-admin" },
+	portal_cache_object(&s->portal, (struct ref){ KIND_SECRET, "wso2", "wso2apim-admin" },
 		memory_get(&s->memory, KIND_SECRET, "wso2", "wso2apim-admin"));
 	assert_int_equal(check(s, try, "10.4.0.5", "admin", token), PEOPLE_WRONG);
 	sign_in(s, sign_in_local, "");

@@ -110,7 +110,7 @@ static void session_ends_in_time_and_with_the_password(void **state)
 	memory_put(&s->memory,
 		"{'apiVersion':'v1','kind':'Secret','metadata':{'namespace':'wso2','name':'wso2apim-admin'},"
 		"'data':{'password':'bmV3'}}");
-	portal_learn(&s->portal, (struct ref){ KIND_SECRET, "wso2", "wso2apim-admin" },
+	portal_cache_object(&s->portal, (struct ref){ KIND_SECRET, "wso2", "wso2apim-admin" },
 		memory_get(&s->memory, KIND_SECRET, "wso2", "wso2apim-admin"));
 	assert_int_equal(ask(s, "GET", "/auth/me").status, 401);
 }

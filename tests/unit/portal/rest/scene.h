@@ -155,7 +155,7 @@ static inline void put(struct scene *s, const char *text)
 	struct ref r = ref_of(json_format(s->a, text));
 
 	memory_put(&s->memory, text);
-	portal_learn(&s->portal, r, memory_get(&s->memory, r.kind, r.ns, r.name));
+	portal_cache_object(&s->portal, r, memory_get(&s->memory, r.kind, r.ns, r.name));
 }
 
 /* An API that a gateway serves; its id. */

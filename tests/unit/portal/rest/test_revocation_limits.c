@@ -283,7 +283,8 @@ static void subscriber_has_at_most_500_applications(void **state)
 	struct scene *s = *state;
 
 	for (int i = 0; i < 500; i++)
-		portal_learn(&s->portal, (struct ref){ KIND_PORTAL_APPLICATION, "wso2", "any" },
+		portal_cache_object(&s->portal,
+			(struct ref){ KIND_PORTAL_APPLICATION, "wso2", "any" },
 			json_format(s->a,
 				"{'apiVersion':'wso2.com/v1alpha1','kind':'PortalApplication',"
 				"'metadata':{'namespace':'wso2','name':%s,'resourceVersion':'1'},"

@@ -136,7 +136,7 @@ static void deleting_an_api_does_not_publish_its_import(void **state)
 
 	assert_int_equal(
 		import_project(s, "overwrite=true", "Shop", "v1", "PUBLISHED").status, 200);
-	portal_learn(&s->portal, (struct ref){ KIND_PORTAL_API, "shop", "a0" }, NULL);
+	portal_cache_object(&s->portal, (struct ref){ KIND_PORTAL_API, "shop", "a0" }, NULL);
 	assert_int_equal(open_as_subscriber(s, api).status, 404);
 	assert_int_equal(set(s, api, "{'approval':true}").status, 200);
 	assert_int_equal(open_as_subscriber(s, api).status, 404);

@@ -118,7 +118,7 @@ static inline const char *text_of(struct answer a, const char *member)
 /* As the watch does. */
 static inline void scene_learn(struct scene *s, enum kind kind, const char *ns, const char *name)
 {
-	portal_learn(
+	portal_cache_object(
 		&s->portal, (struct ref){ kind, ns, name }, memory_get(&s->memory, kind, ns, name));
 }
 

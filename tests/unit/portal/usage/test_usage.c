@@ -253,7 +253,7 @@ static void usage_does_not_name_an_api_that_is_closed_to_the_caller(void **state
 	assert_non_null(strstr(ask(s, "GET", USAGE, NULL).text, "Shop"));
 	as("ann", ROLE_CUSTOMER);
 	assert_json(s, json_get(ask(s, "GET", USAGE, NULL).json, "rows"), "[]");
-	portal_learn(&s->portal, (struct ref){ KIND_PORTAL_API, "shop", "a0" }, NULL);
+	portal_cache_object(&s->portal, (struct ref){ KIND_PORTAL_API, "shop", "a0" }, NULL);
 	assert_json(s, json_get(ask(s, "GET", USAGE, NULL).json, "rows"), "[]");
 }
 
