@@ -339,3 +339,13 @@ def a_list_in_a_claim_gets_the_highest_override_of_its_elements(world, _):
     for groups, count in [(["beta", "staff"], 4), ([7, "beta"], 4), (["staff", 7], 1), ("staff,beta", 2)]:
         assert passed(gateway, "/a/user", 6, **bearer(world, "staff", groups=groups))[0] == count, groups
     return gateway
+
+
+@story
+def the_cache_cuts_no_range_out_of_a_response_that_a_hook_reads(world, _):
+    hook = 'x-apim-response-hook: "--! body\\nlocal body = response.body"\n'
+    gateway = serve(world, OPEN + ANY + CACHED + hook, api={"headers": {"request": {"set": {"Range": "bytes=1-2"}}}})
+    for is_cached in (False, True):
+        response = call(gateway, "/a" + say("whole", "Cache-Control:max-age=3600", "Accept-Ranges:bytes"))
+        assert (response.status, response.body, response.getheader("Age") is not None) == (200, b"whole", is_cached)
+    return gateway
