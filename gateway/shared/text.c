@@ -33,7 +33,7 @@ static char *add_control(char *at, const char *end, unsigned char c)
 }
 
 /* Checks eight bytes at once. A byte below n borrows from its top bit when n is subtracted. */
-static bool word_is_plain(const char *bytes, unsigned char least)
+static inline bool word_is_plain(const char *bytes, unsigned char least)
 {
 	const uint64_t ones = UINT64_C(0x0101010101010101);
 	uint64_t w;
@@ -45,12 +45,16 @@ static bool word_is_plain(const char *bytes, unsigned char least)
 }
 
 /* What stands at the front and for itself, from the character `least` on: most of any text. */
-static struct span plain(struct span s, size_t from, unsigned char least)
+static inline struct span plain(struct span s, size_t from, unsigned char least)
 {
 	size_t n = from;
 
 	while (s.n - n >= sizeof(uint64_t) && word_is_plain(s.at + n, least))
 		n += sizeof(uint64_t);
+	/* One word that overlaps the previous one covers the remaining bytes. */
+	if (n > from && s.n - n < sizeof(uint64_t) &&
+		word_is_plain(s.at + s.n - sizeof(uint64_t), least))
+		n = s.n;
 	while (n < s.n && (unsigned char)s.at[n] >= least && (unsigned char)s.at[n] < 0x7f &&
 		s.at[n] != '"' && s.at[n] != '\\')
 		n++;
