@@ -57,6 +57,7 @@ def compile_job(work: pathlib.Path, name: str, programs: pathlib.Path, backend: 
 
 def start_counted(work: pathlib.Path, name: str, programs: pathlib.Path, contract: pathlib.Path) -> Any:
     settings = bench.settings_of(work, programs, name, contract) | {"GATEWAY_CREDENTIALS_DIR": str(contract.parent)}
+    settings["GATEWAY_MEMORY_MIB"] = "1024"  # as in a pod, the gateway watches a limit; valgrind needs much of it
     conf = subprocess.run([programs / "bin/gateway", "--prepare"], env=settings, check=True, stdout=subprocess.PIPE, text=True).stdout.strip()
     server = bench.Server(["valgrind", "--tool=callgrind", f"--callgrind-out-file={work / name}.callgrind", "--instr-atstart=no",
                            bench.NGINX, "-e", "stderr", "-c", conf, "-g", "master_process off;"],
