@@ -3,6 +3,8 @@
 #include "lib/base/arena.h"
 #include "lib/json/json.h"
 
+/* The status and detail of a backend's failure in a problem response (RFC 9457). The default error
+ * format reports all of these failures with status 500. */
 static const struct backend_problem {
 	enum refusal_id refusal;
 	int status;

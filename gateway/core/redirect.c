@@ -36,15 +36,15 @@ static bool path_is_documented(const struct core *core, struct arena *a, struct 
 struct location {
 	bool has_origin;
 	bool is_https;
-	bool names_caller; /* its host is the one that `preserveHost` sent to the backend */
+	bool has_public_host; /* its host is the one that `preserveHost` sent to the backend */
 	struct origin origin;
-	struct origin caller; /* the client's Host header; zero without `preserveHost` */
-	struct span path;     /* with query and fragment; begins with a slash */
+	struct origin public_host; /* the client's Host header; zero without `preserveHost` */
+	struct span path;	   /* with query and fragment; begins with a slash */
 };
 
 /* Returns false for a relative path, and for a scheme other than http and https. */
 static bool location_parse(
-	struct arena *a, struct span url, struct span caller, struct location *ret)
+	struct arena *a, struct span url, struct span public_host, struct location *ret)
 {
 	*ret = (struct location){ .path = url };
 	ret->has_origin = origin_parse(url, &ret->origin, &ret->path);
@@ -52,8 +52,8 @@ static bool location_parse(
 		return span_starts_nocase(url, "/") && !span_starts_nocase(url, "//");
 	if (!span_starts_nocase(ret->path, "/"))
 		ret->path = span_of(arena_printf(a, "/%.*s", (int)ret->path.n, ret->path.at));
-	ret->names_caller = origin_parse_authority(caller, &ret->caller) &&
-			    origin_has_host(&ret->origin, ret->caller.host);
+	ret->has_public_host = origin_parse_authority(public_host, &ret->public_host) &&
+			       origin_has_host(&ret->origin, ret->public_host.host);
 	ret->is_https = span_is_nocase(ret->origin.scheme, "https");
 	return ret->is_https || ret->origin.scheme.n == 0 ||
 	       span_is_nocase(ret->origin.scheme, "http");
@@ -61,7 +61,7 @@ static bool location_parse(
 
 static bool location_has_public_port(const struct location *l)
 {
-	return origin_has_port(&l->origin, 0) || origin_has_port(&l->origin, l->caller.port);
+	return origin_has_port(&l->origin, 0) || origin_has_port(&l->origin, l->public_host.port);
 }
 
 /* Returns whether the location points to this backend. Host and port may each be the backend's or
@@ -70,7 +70,7 @@ static bool location_names_target(const struct location *l, const struct contrac
 {
 	if (!l->has_origin)
 		return true;
-	return (l->names_caller || origin_has_host(&l->origin, span_of(t->host))) &&
+	return (l->has_public_host || origin_has_host(&l->origin, span_of(t->host))) &&
 	       (location_has_public_port(l) || origin_has_port(&l->origin, t->port));
 }
 
@@ -78,7 +78,8 @@ static bool location_names_target(const struct location *l, const struct contrac
 static const char *location_map(const struct core *core, struct arena *a, const struct verdict *v,
 	const struct location *l, const struct contract_target *t)
 {
-	const bool is_public = !l->has_origin || (l->names_caller && location_has_public_port(l));
+	const bool is_public =
+		!l->has_origin || (l->has_public_host && location_has_public_port(l));
 	const char *base = v->api->base_path;
 	struct span rest = l->path;
 	const char *rewritten;
@@ -94,7 +95,7 @@ static const char *location_map(const struct core *core, struct arena *a, const 
 	if (!path_is_documented(core, a, span_of(rewritten)) ||
 		(is_public && path_is_documented(core, a, l->path)))
 		return NULL;
-	/* The backend may be asking the caller to switch to TLS. */
+	/* The backend may be asking the client to switch to TLS. */
 	if (l->is_https && is_public)
 		return arena_printf(a, "%s%s", origin_text(a, &l->origin).at, rewritten);
 	/* A backend that insists on TLS from the gateway would cause a redirect loop. */
@@ -142,8 +143,9 @@ struct span core_redirect_links(
 	return s.overflow ? links : (struct span){ s.ptr, s.len };
 }
 
-/* Maps a cookie's path to the gateway's. A cookie that covers the backend's whole path covers the
- * whole API. Returns NULL if the cookie is for an unrelated path. */
+/* Translates a cookie's Path attribute from the backend's path to the API's base path. A cookie
+ * that covers the backend's whole path covers the whole API. Returns NULL if the cookie is for an
+ * unrelated path. */
 static const char *cookie_path_map(
 	struct arena *a, struct span path, const char *backend_path, const char *base)
 {
@@ -170,8 +172,8 @@ struct span core_redirect_cookie(struct arena *a, const struct contract_api *api
 			path = span_trim(span_from(attribute, name.n + 1));
 	}
 	rewritten = cookie_path_map(a, path, t->path, api->base_path);
-	if (!rewritten ||
-		span_starts_nocase(cookie, "__Host-")) /* browsers require Path=/ for these */
+	/* Browsers require Path=/ for such cookies. */
+	if (!rewritten || span_starts_nocase(cookie, "__Host-"))
 		return cookie;
 	rest = span_from(cookie, (size_t)(path.at - cookie.at) + path.n);
 	return span_of(arena_printf(a, "%.*s%s%.*s", (int)(path.at - cookie.at), cookie.at,

@@ -156,7 +156,8 @@ const struct refusal_row refusals[REFUSALS] = {
 		.rank = RANK_UNAVAILABLE,
 		.description = "The keys of the token's issuer cannot be fetched" },
 
-	/* Opaque tokens. The SOAP key manager names the code of its refusal. */
+	/* Opaque tokens. A SOAP key manager returns its own fault codes, so each of them has a
+	 * row. */
 	[REFUSAL_NO_TOKEN] = { .status = 401,
 		.code = 900901,
 		.reason = "no token",

@@ -44,6 +44,8 @@ struct mounted mounted_read(const struct settings *s)
 	return m;
 }
 
+/* Appends an nginx directive with the file's path and hash, so that workers can report which
+ * version they use. */
 static void directive_add(struct str *s, const char *path)
 {
 	struct err ignored;

@@ -42,7 +42,9 @@ struct snapshot {
 struct compiled {
 	struct arena *arena;
 	const char *inputs_sha256;
-	const char *dir; /* NULL for the run folder, whose contract nginx rereads at a reload */
+	/* The contract's folder, or NULL for the run folder, which is kept because nginx rereads
+	 * its contract at a reload. */
+	const char *dir;
 	struct offered offered;
 };
 
@@ -58,34 +60,34 @@ struct stage {
 
 /* ---- the files ---- */
 
-static bool files_have_changed(struct stage *g)
+static bool files_have_changed(struct stage *stage)
 {
 	bool has_changed = false;
 
 	for (size_t i = 0; i < STAGE_FILES; i++)
-		has_changed |= file_has_changed(g->paths[i], &g->versions[i]);
+		has_changed |= file_has_changed(stage->paths[i], &stage->versions[i]);
 	return has_changed;
 }
 
 /* Reads a consistent set of files. It starts over if the kubelet replaces them between two
  * reads. */
-static struct snapshot snapshot_take(struct arena *a, struct stage *g)
+static struct snapshot snapshot_take(struct arena *a, struct stage *stage)
 {
 	struct snapshot now;
 
-	(void)files_have_changed(g);
+	(void)files_have_changed(stage);
 	do {
 		for (size_t i = 0; i < STAGE_FILES; i++) {
 			struct err ignored;
 			size_t n = 0;
-			char *text = file_read(a, g->paths[i], JSON_MAX_TEXT, &n, &ignored);
+			char *text = file_read(a, stage->paths[i], JSON_MAX_TEXT, &n, &ignored);
 
 			if (text &&
 				(i == REVISION || i == CANDIDATE_REVISION || i == DOCUMENTS_SHA256))
 				text[strcspn(text, "\r\n")] = '\0';
 			now.texts[i] = str_empty(text) ? NULL : text;
 		}
-	} while (files_have_changed(g));
+	} while (files_have_changed(stage));
 	return now;
 }
 
@@ -157,32 +159,33 @@ static void compiled_free(struct compiled *c)
 static struct compiled *compiled_ensure(const struct settings *s, const struct inputs *in)
 {
 	AUTO(arena_auto) struct arena *tmp = arena_new();
-	struct stage *g = s->stage;
-	struct compiled *const known[] = { g->accepted, g->candidate };
+	struct stage *stage = s->stage;
+	struct compiled *const known[] = { stage->accepted, stage->candidate };
 	const char *sum = inputs_sha256(tmp, in);
 	struct err err;
 
 	for (size_t i = 0; i < ARRAY_LEN(known); i++)
 		if (known[i] && !known[i]->offered.error && str_eq(known[i]->inputs_sha256, sum))
 			return known[i];
-	(void)mkdir(g->revisions_dir, 0750); /* build_contract reports a failure */
+	(void)mkdir(stage->revisions_dir, 0750); /* build_contract reports a failure */
 	return compiled_new(s, in,
-		arena_printf(tmp, "%s/%llu", g->revisions_dir, (unsigned long long)++g->n_compiled),
+		arena_printf(tmp, "%s/%llu", stage->revisions_dir,
+			(unsigned long long)++stage->n_compiled),
 		&err);
 }
 
 /* ---- offering ---- */
 
-/* Compiles the accepted stage and the candidate, and writes the offer. Returns false if any step
- * has failed. */
+/* Compiles the accepted stage and the candidate, and writes the offer, the file from which nginx's
+ * workers learn of both contracts. Returns false if any step has failed. */
 static bool stage_offer(const struct settings *s)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct stage *g = s->stage;
-	const struct snapshot now = snapshot_take(a, g);
+	struct stage *stage = s->stage;
+	const struct snapshot now = snapshot_take(a, stage);
 	const char *const *t = now.texts;
-	struct compiled *const old[] = { g->accepted, g->candidate };
-	struct compiled *accepted = g->accepted;
+	struct compiled *const old[] = { stage->accepted, stage->candidate };
+	struct compiled *accepted = stage->accepted;
 	struct compiled *candidate = NULL;
 	struct offer offer = { .new_issuers = t[NEW_ISSUERS] };
 	struct err err;
@@ -195,11 +198,11 @@ static bool stage_offer(const struct settings *s)
 		candidate =
 			compiled_ensure(s, &(struct inputs){ t[CANDIDATE], t[CANDIDATE_REVISION],
 						   t[DOCUMENTS_SHA256] });
-	g->accepted = accepted;
+	stage->accepted = accepted;
 	offer.accepted = accepted->offered;
-	g->candidate = candidate == accepted ? NULL : candidate;
-	if (g->candidate)
-		offer.candidate = g->candidate->offered;
+	stage->candidate = candidate == accepted ? NULL : candidate;
+	if (stage->candidate)
+		offer.candidate = stage->candidate->offered;
 	ok = offer_write(s->run_dir, &offer, &err);
 	if (!ok)
 		(void)fprintf(stderr, "gateway: %s\n", err.msg);
@@ -218,39 +221,39 @@ void stage_start(const struct settings *s)
 		return;
 	build_folder_remove(s->stage->revisions_dir);
 	if (!stage_offer(s))
-		s->stage->retry_ms = 1; /* at the first poll */
+		s->stage->retry_ms = 1; /* retry at the first poll */
 }
 
 int64_t stage_poll(const struct settings *s, int64_t now_ms)
 {
-	struct stage *g = s->stage;
+	struct stage *stage = s->stage;
 
-	if (!g)
+	if (!stage)
 		return -1;
-	if (files_have_changed(g) || (g->retry_ms != 0 && now_ms >= g->retry_ms))
-		g->retry_ms = stage_offer(s) ? 0 : now_ms + RETRY_MS;
+	if (files_have_changed(stage) || (stage->retry_ms != 0 && now_ms >= stage->retry_ms))
+		stage->retry_ms = stage_offer(s) ? 0 : now_ms + RETRY_MS;
 	return now_ms + POLL_MS;
 }
 
 int stage_compile_and_run(struct settings *s, int (*run)(struct settings *s))
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct stage *g = arena_alloc(a, sizeof(*g));
+	struct stage *stage = arena_alloc(a, sizeof(*stage));
 	struct err err = { .code = ERR_NONE };
 	struct snapshot now;
 	int status = EXIT_FAILURE;
 
 	for (size_t i = 0; i < STAGE_FILES; i++)
-		g->paths[i] = arena_printf(a, "%s/%s", s->stage_dir, file_names[i]);
-	g->revisions_dir = arena_printf(a, "%s/revisions", s->run_dir);
-	now = snapshot_take(a, g);
-	g->accepted = compiled_new(s,
+		stage->paths[i] = arena_printf(a, "%s/%s", s->stage_dir, file_names[i]);
+	stage->revisions_dir = arena_printf(a, "%s/revisions", s->run_dir);
+	now = snapshot_take(a, stage);
+	stage->accepted = compiled_new(s,
 		&(struct inputs){
 			now.texts[CONF], now.texts[REVISION], now.texts[DOCUMENTS_SHA256] },
 		NULL, &err);
-	if (!g->accepted->offered.error) {
-		s->contract = arena_dup(a, g->accepted->offered.contract);
-		s->stage = now.texts[REVISION] ? g : NULL;
+	if (!stage->accepted->offered.error) {
+		s->contract = arena_dup(a, stage->accepted->offered.contract);
+		s->stage = now.texts[REVISION] ? stage : NULL;
 		status = run(s);
 	} else if (err.code == ERR_CONFLICT) {
 		(void)fprintf(stderr, "gateway: %s\n", err.msg);
@@ -258,9 +261,9 @@ int stage_compile_and_run(struct settings *s, int (*run)(struct settings *s))
 	} else {
 		(void)fprintf(stderr,
 			"gateway: %s\ngateway: not started; issuers, limits and backends are read from %s\n",
-			err.msg, g->paths[CONF]);
+			err.msg, stage->paths[CONF]);
 	}
-	compiled_free(g->accepted);
-	compiled_free(g->candidate);
+	compiled_free(stage->accepted);
+	compiled_free(stage->candidate);
 	return status;
 }

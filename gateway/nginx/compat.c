@@ -75,7 +75,7 @@ bool compat_connection_is_idle(const ngx_connection_t *c, bool is_http2)
 	return is_http2 ? c->reusable : c->idle;
 }
 
-/* ngx_http_v2_state_headers compares this with keepalive_requests. */
+/* ngx_http_v2_state_headers sends GOAWAY once this count reaches keepalive_requests. */
 void compat_http2_end_after_next_request(ngx_connection_t *c)
 {
 	c->requests = NGX_MAX_INT32_VALUE;
@@ -103,7 +103,8 @@ void compat_event_loop_intercept(void (*turned)(void))
 
 void compat_connection_close(ngx_connection_t *c)
 {
-	/* The handlers that read a handshake or a head ignore `close`, but obey a timeout. */
+	/* The handlers that read a handshake or request headers ignore `close`, but obey a
+	 * timeout. */
 	if (!c->reusable) {
 		c->close = c->error = c->read->timedout = 1;
 		c->read->handler(c->read);
@@ -162,8 +163,9 @@ void compat_request_buffers_release(ngx_http_request_t *r)
 
 /* ---- requests ---- */
 
-/* ngx_http_special_response_handler has turned 494 into 400. It clears lingering_close for every
- * other cause of 400. */
+/* nginx's internal status 494 (headers too large) has already become 400. Only lingering_close
+ * reveals it, because ngx_http_special_response_handler clears that flag for every other cause of
+ * 400. */
 bool compat_headers_were_too_large(const ngx_http_request_t *r)
 {
 	return r->lingering_close;
@@ -248,7 +250,7 @@ void compat_request_upgrade_drop(ngx_http_request_t *r)
 	r->headers_in.upgrade = NULL;
 }
 
-/* As ngx_shutdown_timer_handler does. */
+/* Ends the request in the same way as ngx_shutdown_timer_handler. */
 void compat_request_terminate(ngx_http_request_t *r)
 {
 	ngx_connection_t *c = r->connection;
@@ -260,7 +262,8 @@ void compat_request_terminate(ngx_http_request_t *r)
 
 /* ---- upstream ---- */
 
-/* The handlers of the proxy or gRPC module, and those that run after them. */
+/* The original handlers of nginx's proxy or gRPC module, and the gateway's callbacks that run after
+ * them. */
 struct upstream_handlers {
 	ngx_int_t (*process_header)(ngx_http_request_t *r);
 	ngx_int_t (*reinit_request)(ngx_http_request_t *r);

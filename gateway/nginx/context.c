@@ -35,7 +35,8 @@ static void ctx_release(void *data)
 	struct ctx *ctx = data;
 
 	if (ctx->is_waiting) {
-		ngx_queue_remove(&ctx->waiting); /* a macro of several statements */
+		/* This macro has several statements, so it needs the braces. */
+		ngx_queue_remove(&ctx->waiting);
 	}
 	arena_recycle(ctx->arena);
 	ngx_queue_remove(&ctx->of_revision);

@@ -44,8 +44,8 @@ static bool core_load(struct apim *m, struct err *err UNUSED)
 	return true;
 }
 
-/* Each function is optional. A feature without a row has state only in requests, or makes it on
- * demand. */
+/* The lifecycle functions of each feature, all of them optional. A feature without a row has state
+ * only in requests, or makes it on demand. */
 static const struct {
 	bool (*configure)(ngx_conf_t *cf, struct apim *m);
 	bool (*start)(struct apim *m, ngx_cycle_t *cycle);

@@ -17,13 +17,15 @@ static struct {
 	ngx_atomic_t total;
 	ngx_atomic_t by_process[NGX_MAX_PROCESSES];
 } * used;
-static int used_fd; /* also for locks, which the kernel releases when a worker dies */
+/* The file behind `used`; it also carries the validation locks, which the kernel releases when a
+ * worker dies. */
+static int used_fd;
 
 /* The state of this worker. */
 static size_t budget;
 static size_t n_workers;
-static size_t retired;
-static size_t peak; /* since the last trim */
+static size_t retired_bytes;
+static size_t peak_bytes; /* the most that this worker has reserved since the last malloc_trim */
 static off_t validation_slot;
 
 bool pod_memory_configure(ngx_conf_t *cf, struct apim *m)
@@ -74,10 +76,10 @@ size_t pod_memory_used(void)
 	return used->total;
 }
 
-static void own_add(size_t n)
+static void worker_usage_add(size_t n)
 {
 	used->by_process[ngx_process_slot] += n;
-	peak = ngx_max(peak, used->by_process[ngx_process_slot]);
+	peak_bytes = ngx_max(peak_bytes, used->by_process[ngx_process_slot]);
 }
 
 bool pod_memory_take(size_t n, size_t spare)
@@ -89,7 +91,7 @@ bool pod_memory_take(size_t n, size_t spare)
 		if (total + n + spare > budget)
 			return false;
 	} while (!ngx_atomic_cmp_set(&used->total, total, total + n));
-	own_add(n);
+	worker_usage_add(n);
 	return true;
 }
 
@@ -97,11 +99,11 @@ bool pod_memory_take(size_t n, size_t spare)
  * workers. */
 void pod_memory_return(size_t n)
 {
-	const size_t own = used->by_process[ngx_process_slot] -= n;
+	const size_t worker_bytes = used->by_process[ngx_process_slot] -= n;
 
-	if (peak > own + budget / 4 / n_workers) {
+	if (peak_bytes > worker_bytes + budget / 4 / n_workers) {
 		(void)malloc_trim(0);
-		peak = own;
+		peak_bytes = worker_bytes;
 	}
 	(void)ngx_atomic_fetch_add(&used->total, -n);
 }
@@ -111,18 +113,19 @@ size_t pod_memory_retired_max(void)
 	return budget / 2 / n_workers;
 }
 
-/* Retired revisions already occupy their memory, so they are counted even beyond the budget. The
- * amount is capped, so that one huge revision cannot block all bodies. */
+/* Retired revisions (replaced configurations that still have open requests) already occupy their
+ * memory, so they are counted even beyond the budget. The amount is capped, so that one huge
+ * revision cannot block all bodies. */
 void pod_memory_retired_set(size_t n)
 {
 	n = ngx_min(n, pod_memory_retired_max());
-	if (n > retired) {
-		(void)ngx_atomic_fetch_add(&used->total, n - retired);
-		own_add(n - retired);
+	if (n > retired_bytes) {
+		(void)ngx_atomic_fetch_add(&used->total, n - retired_bytes);
+		worker_usage_add(n - retired_bytes);
 	} else {
-		pod_memory_return(retired - n);
+		pod_memory_return(retired_bytes - n);
 	}
-	retired = n;
+	retired_bytes = n;
 }
 
 /* The estimate never exceeds the budget, or a small pod could validate no large body at all. */

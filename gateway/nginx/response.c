@@ -71,29 +71,29 @@ static ngx_int_t error_replace(ngx_http_request_t *r, struct ctx *ctx)
 	return ctx->is_page ? NGX_OK : NGX_ERROR;
 }
 
-static bool number_add(ngx_http_request_t *r, struct ctx *ctx, const char *name, int64_t n)
+static bool number_header_add(ngx_http_request_t *r, struct ctx *ctx, const char *name, int64_t n)
 {
 	return response_header_add(
 		r, name, span_of(arena_printf(ctx->arena, "%lld", (long long)n)));
 }
 
 /* Adds Retry-After to temporary refusals, and the RateLimit headers if they are enabled. */
-static ngx_int_t limit_add(ngx_http_request_t *r, struct ctx *ctx)
+static ngx_int_t limit_headers_add(ngx_http_request_t *r, struct ctx *ctx)
 {
 	const struct verdict_limit *l = &ctx->verdict.limit;
 
 	if (ctx->refusal == REFUSAL_CLIENT_BUDGET || ctx->refusal == REFUSAL_UNAVAILABLE ||
 		ctx->refusal == REFUSAL_OVERLOADED ||
 		ctx->refusal == REFUSAL_REVOCATIONS_NOT_LOADED)
-		return number_add(r, ctx, "Retry-After", 5) ? NGX_OK : NGX_ERROR;
+		return number_header_add(r, ctx, "Retry-After", 5) ? NGX_OK : NGX_ERROR;
 	if (refusals[ctx->refusal].status == NGX_HTTP_TOO_MANY_REQUESTS &&
-		!number_add(r, ctx, "Retry-After", l->reset_s))
+		!number_header_add(r, ctx, "Retry-After", l->reset_s))
 		return NGX_ERROR;
 	if (l->count == 0 || ctx->has_limit_headers || !apim_of(r)->contract->limit_headers)
 		return NGX_OK;
-	ctx->has_limit_headers = number_add(r, ctx, "RateLimit-Limit", l->count) &&
-				 number_add(r, ctx, "RateLimit-Remaining", l->remaining) &&
-				 number_add(r, ctx, "RateLimit-Reset", l->reset_s);
+	ctx->has_limit_headers = number_header_add(r, ctx, "RateLimit-Limit", l->count) &&
+				 number_header_add(r, ctx, "RateLimit-Remaining", l->remaining) &&
+				 number_header_add(r, ctx, "RateLimit-Reset", l->reset_s);
 	return ctx->has_limit_headers ? NGX_OK : NGX_ERROR;
 }
 
@@ -253,7 +253,8 @@ static ngx_int_t connection_drain(ngx_http_request_t *r, struct ctx *ctx)
 	if (ngx_exiting || apim_is_draining(apim_of(r)))
 		r->keepalive = 0;
 	/* nginx closes the connection after an unfinished upload, and after a filter's error such
-	 * as the cache's 412. A client that is not told would lose its next request. */
+	 * as the cache's 412. Without "Connection: close", the client would lose its next
+	 * request. */
 	if (r->reading_body || r->filter_finalize)
 		r->keepalive = 0;
 	/* On HTTP/2, the connection's next request triggers a GOAWAY. That is skipped before a
@@ -285,7 +286,7 @@ static const struct {
 } steps[] = {
 	{ http09_refuse, ALL },
 	{ error_replace, ALL },
-	{ limit_add, ALL },
+	{ limit_headers_add, ALL },
 	{ upload_finish, BACKENDS },
 	{ cache_apply, BACKENDS },
 	{ hop_by_hop_remove, BACKENDS },

@@ -18,7 +18,9 @@ static bool body_poll(struct ctx *ctx, struct wait *w UNUSED)
 	return ctx->is_read;
 }
 
-/* poll runs inside the decision, so it must not resume any request. */
+/* The handlers for each thing that a request can wait for. `poll` returns whether it is available,
+ * and `begin` starts the wait. `poll` is called while the core decides about a request, so it must
+ * not resume any request. */
 static const struct {
 	bool (*poll)(struct ctx *ctx, struct wait *w);
 	ngx_int_t (*begin)(struct ctx *ctx, const struct wait *w);

@@ -79,6 +79,7 @@ static bool member_try(struct step k, const struct object_rules *r, const struct
 	       single_try(k, "additionalProperties", r->additional);
 }
 
+/* Appends the keyword that leads from the parent frame's schema to the schema of f. */
 static bool frame_try(struct step k, const struct frame *f)
 {
 	const struct schema *from = f->up->schema;

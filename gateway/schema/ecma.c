@@ -94,6 +94,7 @@ static int unit_at(const char *at)
 	return unit;
 }
 
+/* Translates \uXXXX or \u{X} to PCRE2's \x{X}. A surrogate pair becomes one code point. */
 static void unicode_translate(struct translation *t)
 {
 	int c = unit_at(t->at);
@@ -216,6 +217,8 @@ static size_t quantifier_length(const char *at)
 	return at[n] == '}' ? n + 1 : 0;
 }
 
+/* Copies a quantifier. Unless its count is fixed, the search can backtrack here, so a callout is
+ * added to count that work. */
 static void quantifier_translate(struct translation *t)
 {
 	const size_t n = quantifier_length(t->at);
@@ -238,6 +241,8 @@ static void group_open(struct translation *t)
 	copy(t, t->at[1] == '?' ? 2 : 1);
 }
 
+/* Closes a group. With ECMA_COMPACT, a group with a count such as {1,100} becomes a call of a
+ * subroutine, because PCRE2 would compile a copy of the group for each repetition. */
 static void group_close(struct translation *t)
 {
 	copy(t, 1);

@@ -241,10 +241,10 @@ static const struct schema *part_find(
 const struct schema *schema_member_find(
 	const struct schema *s, const struct value *name, int64_t *steps)
 {
-	int64_t own = MAX_SEARCH_STEPS;
-	const struct schema *found = part_find(s, (struct part){ .name = name }, 0, &own);
+	int64_t steps_left = MAX_SEARCH_STEPS;
+	const struct schema *found = part_find(s, (struct part){ .name = name }, 0, &steps_left);
 
-	*steps -= MAX_SEARCH_STEPS - own;
+	*steps -= MAX_SEARCH_STEPS - steps_left;
 	return found;
 }
 

@@ -49,6 +49,7 @@ static bool branch_matches(struct evaluation *e, const struct frame *f, const st
 	return ok;
 }
 
+/* Applies another schema to the frame's own value. Returns true if s is NULL. */
 static bool in_place_check(struct evaluation *e, const struct frame *f, const struct schema *s)
 {
 	return !s || schema_check(e, f, s, f->value, f->seen);
@@ -156,8 +157,9 @@ static bool any_of_check(struct evaluation *e, const struct frame *f)
 	return ok || alternatives_refuse(e, f, list, "anyOf");
 }
 
-/* Generators make a type nullable by adding an alternative for null, even if the type has null
- * already. Null then matches twice, but is clearly meant to be valid. */
+/* Returns whether an alternative allows only null. Generators make a type nullable by adding an
+ * alternative for null, even if the type has null already. Null then matches twice, but is clearly
+ * meant to be valid. */
 static bool null_has_own_alternative(const struct schema_list *list)
 {
 	for (size_t i = 0; i < list->n; i++)
@@ -223,6 +225,7 @@ static bool selected_check(struct evaluation *e, const struct frame *f, const st
 	return s && s != f->schema ? in_place_check(e, f, s) : alternatives_check(e, f);
 }
 
+/* Validates the object against the schema that the value of its discriminator property selects. */
 static bool subtype_check(struct evaluation *e, const struct frame *f)
 {
 	const struct discriminator *d = f->schema->logic->discriminator;
@@ -337,21 +340,23 @@ static bool applicators_check(struct evaluation *e, const struct frame *f)
 	       should_continue(e, &ok, not_check(e, f)) && if_check(e, f) && ok;
 }
 
+/* Evaluates all other keywords first, and then applies s to each member or item that none of them
+ * has evaluated. */
 static bool unevaluated_check(struct evaluation *e, const struct frame *outer,
 	const struct schema *s, const char *keyword)
 {
 	struct frame f = *outer;
 	struct seen seen;
-	bool is_known;
+	bool others_passed;
 	bool ok;
 
 	seen_init(e, &seen, f.value);
 	f.seen = seen.bits;
 	ok = applicators_check(e, &f);
 	/* After a failure, a member may look unevaluated only because its alternative failed. */
-	is_known = ok;
+	others_passed = ok;
 	e->steps -= f.value->n / 8;
-	for (size_t i = 0; is_known && i < f.value->n; i++)
+	for (size_t i = 0; others_passed && i < f.value->n; i++)
 		if (!(seen.bits[i / 64] >> i % 64 & 1) &&
 			!should_continue(e, &ok, part_check(e, &f, s, i, keyword)))
 			break;

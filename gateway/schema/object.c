@@ -41,7 +41,8 @@ static const struct schema *path_step(const struct schema *s, const struct path 
 	return property ? property->schema : NULL;
 }
 
-/* Returns whether s or a schema that it is composed of hides the member at the end of the path. */
+/* Returns whether s or a schema that it is composed of hides the member at the end of the path. A
+ * member is hidden if it is readOnly in a request, or writeOnly in a response. */
 static bool path_is_hidden(
 	struct evaluation *e, const struct schema *s, const struct path *p, int depth)
 {

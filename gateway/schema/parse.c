@@ -27,7 +27,7 @@ struct parser {
 	ptrdiff_t reserve;    /* 0 if the text is too short to use up the slots */
 	const char *error_at;
 	const char *error;
-	bool is_json; /* the syntax is valid, but the text breaks one of our limits */
+	bool breaks_limit; /* the syntax is valid, but the text breaks one of our limits */
 };
 
 /* Each *_read function returns the position after the text that it read, or NULL on an error. */
@@ -287,7 +287,7 @@ static inline char *member_read(struct parser *p, char *at, int depth)
 
 static char *limit_fail(struct parser *p, const char *at, const char *error)
 {
-	p->is_json = true;
+	p->breaks_limit = true;
 	return fail(p, at, error);
 }
 
@@ -345,7 +345,7 @@ static bool error_describe(const struct parser *p, const char *text, size_t n, s
 {
 	const size_t offset = (size_t)(p->error_at - text);
 
-	if (p->is_json)
+	if (p->breaks_limit)
 		return err_set(err, ERR_INVALID, "%s at byte %zu", p->error, offset + 1);
 	if (offset >= n)
 		return err_set(err, ERR_INVALID, "is not valid JSON: it ends too early");

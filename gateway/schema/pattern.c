@@ -64,6 +64,8 @@ static int code_compile(struct arena *a, const char *source, struct program *ret
 	return 0;
 }
 
+/* Translates and compiles a pattern. If it is too large for PCRE2, the compact translation is
+ * tried, unless the pattern has back references. Returns 0 or the error code of PCRE2. */
 static int program_compile(struct arena *a, struct arena *scratch, const char *text,
 	unsigned int flags, struct program *ret)
 {
@@ -120,6 +122,8 @@ size_t pattern_bytes(const struct pattern *p)
 	return program_bytes(&p->ecma) + (p->perl.code ? program_bytes(&p->perl) : 0);
 }
 
+/* The PCRE2 callout. It charges the search for its work since the last callout, and aborts it when
+ * no steps are left. */
 static int search_count(pcre2_callout_block *block, void *arg)
 {
 	struct search *s = arg;

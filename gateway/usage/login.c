@@ -11,7 +11,7 @@ enum {
 };
 
 /* Returns the first line of a file without its line ending, or NULL if the file cannot be read. */
-static const char *word_read(struct arena *a, const char *folder, const char *name)
+static const char *first_line_read(struct arena *a, const char *folder, const char *name)
 {
 	struct err ignored;
 	size_t n;
@@ -29,8 +29,8 @@ struct bus *login_open(const char *url, const char *folder, const char *subject,
 	size_t n;
 	const struct bus_options options = {
 		.url = url,
-		.user = word_read(a, folder, "username"),
-		.password = word_read(a, folder, "password"),
+		.user = first_line_read(a, folder, "username"),
+		.password = first_line_read(a, folder, "password"),
 		.name = "gateway",
 		.subject = subject,
 		.is_one_of_many = true,

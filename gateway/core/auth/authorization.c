@@ -39,8 +39,8 @@ bool authorization_finish(struct loader *l, void *object)
 
 /* ---- the request ---- */
 
-/* Returns the path for the service's input. Routing ignores a trailing slash, so a policy must not
- * see it either. */
+/* Returns the path for the service's input. Routing ignores a trailing slash, so the slash is
+ * removed. Otherwise "/admin/" could bypass the service's rule for "/admin". */
 static const char *path_text(struct arena *a, struct span path)
 {
 	struct str s;
@@ -140,7 +140,7 @@ struct authorization authorization_read(
 	return why ? failure(why) : allowed;
 }
 
-/* ---- the step ---- */
+/* ---- the decision ---- */
 
 /* Returns the caller's claims as JSON. They are copied, because the cache may evict the token while
  * the request waits. */
@@ -162,6 +162,8 @@ static struct span claims_of(const struct decision *d)
 	return span_of(json_text(d->a, claims));
 }
 
+/* Returns the service's result without the headers that the API's header rules forbid it to
+ * change. */
 static const struct authorization *without_locked_headers(
 	struct arena *a, const struct header_rules *rules, const struct authorization *result)
 {

@@ -7,10 +7,13 @@
 
 enum {
 	MAX_VALUES = 100000,
-	MAX_SHOWN = 100, /* bytes of each side of a mismatch: a log line has 256 for both */
+	/* The bytes logged of the actual values, and of the expected ones; a log line has 256 bytes
+	 * for both. */
+	MAX_SHOWN = 100,
 };
 
-/* The first byte of each text in token.values. A claim's values follow its name. */
+/* token.values is a sequence of NUL-terminated strings, each beginning with one of these marks. A
+ * claim's values follow its name: {"role": ["a", "b"]} is stored as "nrole", "va", "vb". */
 enum {
 	MARK_NAME = 'n',
 	MARK_VALUE = 'v',
@@ -89,7 +92,7 @@ bool claim_values_have(struct texts values, const char *name)
 	return values_find(values, name) != NULL;
 }
 
-static bool value_is_at(const struct token *t, const char *at)
+static bool position_has_value(const struct token *t, const char *at)
 {
 	return at && at < t->values.at + t->values.bytes && *at != MARK_NAME;
 }
@@ -103,17 +106,17 @@ const char *claim_value_next(const struct token *t, const char *name, const char
 	if (!t)
 		return NULL;
 	at = before ? before + strlen(before) + 1 : values_find(t->values, name);
-	while (value_is_at(t, at) && *at == MARK_UNREADABLE)
+	while (position_has_value(t, at) && *at == MARK_UNREADABLE)
 		at += strlen(at) + 1;
-	return value_is_at(t, at) ? at + 1 : NULL;
+	return position_has_value(t, at) ? at + 1 : NULL;
 }
 
 bool claim_has(const struct token *t, const char *name, const char *value)
 {
 	if (!value)
-		return t && value_is_at(t, values_find(t->values, name));
-	for (const char *own = NULL; (own = claim_value_next(t, name, own));)
-		if (str_eq(own, value))
+		return t && position_has_value(t, values_find(t->values, name));
+	for (const char *candidate = NULL; (candidate = claim_value_next(t, name, candidate));)
+		if (str_eq(candidate, value))
 			return true;
 	return false;
 }
@@ -123,7 +126,7 @@ enum claim_match claim_rule_match(const struct claim_rule *rule, const struct to
 	const char *at = values_find(t->values, rule->name);
 	enum claim_match result = at ? CLAIM_DIFFERS : CLAIM_UNREADABLE;
 
-	while (value_is_at(t, at)) {
+	while (position_has_value(t, at)) {
 		const struct span value = span_of(at + 1);
 
 		if (*at == MARK_UNREADABLE)
@@ -215,7 +218,7 @@ const char *claim_rule_explain(
 			"claim %s cannot be read, expected a string, an integer, a boolean or a list of them",
 			rule->name);
 	str_init(&found, a, t->values.bytes);
-	for (const char *at = values_find(t->values, rule->name); value_is_at(t, at);
+	for (const char *at = values_find(t->values, rule->name); position_has_value(t, at);
 		at += strlen(at) + 1)
 		str_addn(&found, at + 1, strlen(at));
 	return claim_mismatch_text(

@@ -7,7 +7,7 @@
 #include "lib/base/str.h"
 
 enum {
-	/* Above this size, all claims of a token count as unreadable. */
+	/* If the claims extracted from a token exceed this size, they all count as unreadable. */
 	MAX_VALUES_BYTES = 256 * 1024,
 };
 
@@ -82,6 +82,8 @@ static enum claim_match rule_match(
 	return claim_rule_match(rule, t);
 }
 
+/* Returns true if no rule of the deny list matches the token, and otherwise refuses the request. A
+ * claim that cannot be read counts as a match. */
 static bool list_admits(struct decision *d, const struct token *t, const struct claim_rules *deny,
 	const char *security)
 {
@@ -98,6 +100,8 @@ static bool list_admits(struct decision *d, const struct token *t, const struct 
 	return true;
 }
 
+/* Applies the deny list of each of the operation's Securities that has the token's issuer, even if
+ * another Security verified the token. */
 static bool issuers_admit(struct decision *d, const struct token *t)
 {
 	const struct contract_operation *op = d->verdict->operation;

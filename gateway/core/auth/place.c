@@ -111,7 +111,9 @@ static struct span token_strip(
 	return api->token_cookie ? cookie_without(a, text, api->token_cookie, true) : text;
 }
 
-/* Removes the scheme's key from *text, in the spelling in which it was read from `sent`. */
+/* Removes the scheme's API key from *text, which is a query or a Cookie header. `sent` is the
+ * original text. If it has the cookie under its exact name, only that cookie is removed. Otherwise
+ * the name is matched in any letter case. */
 static void key_strip(
 	struct arena *a, const struct contract_scheme *s, struct span sent, struct span *text)
 {

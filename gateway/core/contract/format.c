@@ -1,3 +1,6 @@
+/* Defines the JSON format of a contract, the gateway's compiled configuration. A `form` describes
+ * one struct, and each of its rows maps a JSON field to a member. The same tables are used for
+ * reading and for writing. */
 #include "gateway/core/contract/format.h"
 
 #include <string.h>
@@ -34,7 +37,7 @@ static const char *const methods[] = { [METHOD_GET] = "GET",
 	[METHOD_PATCH] = "PATCH",
 	[METHOD_OPTIONS] = "OPTIONS",
 	[METHOD_QUERY] = "QUERY" };
-/* In the order of their enums. */
+/* The names of enum values in JSON. Each array is indexed by its enum. */
 static const char *const scheme_types[] = { "basic", "oauth", "apikey" };
 static const char *const key_places[] = { NULL, "header", "query", "cookie" };
 static const char *const transports[] = { NULL, "http", "https" };
@@ -590,7 +593,8 @@ static const struct row settings_rows[] = {
 static const struct form settings_form = { settings_rows, sizeof(OF), NULL };
 #undef OF
 
-/* A list comes before the rows that refer to it. */
+/* The top level of a contract. Rows are read in order, so a list must come before the rows that
+ * refer to its elements. */
 #define OF struct contract
 static const struct row contract_rows[] = {
 	{ "version", ROW_NUMBER, ONE(version), REQUIRED,

@@ -165,6 +165,8 @@ bool endpoint_has_secret_header(const struct contract_endpoint *e, struct span n
 	return false;
 }
 
+/* Gives the endpoint the backend credentials in l. They replace earlier credentials that use the
+ * same header, and a client certificate replaces an earlier certificate. */
 static void login_assign(
 	struct arena *a, struct login *l, struct contract *c, struct contract_endpoint *e)
 {

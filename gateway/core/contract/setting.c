@@ -187,7 +187,7 @@ bool setting_check(const char *variable, const char *text, struct err *err)
 {
 	const char *expected = setting_expected(variable, text);
 
-	/* A URL may contain a password. */
+	/* Do not quote the value, which may be a URL with a password. */
 	if (expected && strchr(text, '@'))
 		return err_set(
 			err, ERR_INVALID, "%s: expected %s, without \"@\"", variable, expected);

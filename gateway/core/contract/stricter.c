@@ -59,7 +59,7 @@ static const struct contract_requirement *entry_find(
 
 /* Returns whether the requirement is the one that identifies the client. An API key is only an
  * addition if its entry of `security` also requires other credentials. */
-static bool requirement_admits(
+static bool requirement_identifies_client(
 	const struct contract_operation *op, const struct contract_requirement *r)
 {
 	return !r->is_key || !entry_find(op, r->entry, SIZE_MAX);
@@ -87,9 +87,11 @@ static bool requirement_implies(const struct contract_operation *ours,
 					theirs->all_scopes))
 			return false;
 	}
-	return requirement_admits(theirs, q);
+	return requirement_identifies_client(theirs, q);
 }
 
+/* Returns whether a client that the operation `ours` admits might be refused by the operation
+ * `theirs`. */
 static bool security_is_stricter(
 	const struct contract_operation *theirs, const struct contract_operation *ours)
 {
@@ -100,7 +102,7 @@ static bool security_is_stricter(
 		return true;
 	for (size_t i = 0; i < ours->n_requirements; i++) {
 		const struct contract_requirement *p = &ours->requirements[i];
-		bool is_implied = !requirement_admits(ours, p);
+		bool is_implied = !requirement_identifies_client(ours, p);
 
 		for (size_t k = 0; !is_implied && k < theirs->n_requirements; k++)
 			is_implied = requirement_implies(ours, p, theirs, &theirs->requirements[k]);

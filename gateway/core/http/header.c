@@ -12,6 +12,8 @@ enum {
 
 #define NAME(text) (text), sizeof(text) - 1
 
+/* The reserved headers. `denied` lists who may not set each one: a client, a hook, or the example
+ * of a mock response. */
 static const struct {
 	const char *name;
 	size_t n;
@@ -56,6 +58,8 @@ static const struct {
 	{ NAME("date"), EXAMPLE },
 };
 
+/* Folds letters to lower case and all punctuation to "-", because some backends read X_Real_IP as
+ * X-Real-IP. */
 static int letter_fold(char c)
 {
 	return isalnum((unsigned char)c) ? c | 0x20 : '-';
@@ -149,19 +153,19 @@ int accept_weight(struct span accept, const char *type)
 	while (span_next(&accept, ',', &range)) {
 		struct span rest = range;
 		struct span name;
-		int s = 0;
+		int specificity = 0;
 
 		if (!span_next(&rest, ';', &name) || name.n == 0)
 			continue;
 		if (name.n == type_length && strncasecmp(name.at, type, type_length) == 0)
-			s = 3;
+			specificity = 3;
 		else if (span_is_nocase(name, "*/*"))
-			s = 1;
+			specificity = 1;
 		else if (name.n > 2 && name.at[name.n - 1] == '*' && name.n - 1 < type_length &&
 			 strncasecmp(name.at, type, name.n - 1) == 0)
-			s = 2;
-		if (s > best_specificity) {
-			best_specificity = s;
+			specificity = 2;
+		if (specificity > best_specificity) {
+			best_specificity = specificity;
 			ret = range_weight(rest);
 		}
 	}

@@ -22,7 +22,8 @@ static bool name_is_reserved(struct span name, enum header_action action)
 		return true;
 	if (action == HEADER_CHANGE_IN_RESPONSE)
 		return name_is(name, "vary");
-	/* A rule may set this one: the gateway drops the caller's value and sets none itself. */
+	/* A rule may set X-Forwarded-Prefix, because the gateway only drops the client's value and
+	 * sets none itself. */
 	if (action == HEADER_SET_IN_REQUEST && name_is(name, "x-forwarded-prefix"))
 		return false;
 	return header_is_denied(name, HEADER_BY_CLIENT) ||

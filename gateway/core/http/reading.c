@@ -26,6 +26,8 @@ static struct api_operation operation_find(const struct route *route, enum metho
 	return (struct api_operation){ route->api, NULL };
 }
 
+/* Returns whether the other route hides the request's method, or has stricter rules for it than the
+ * gateway's route. With only_access, rate limits, hooks and validation are not compared. */
 static bool route_is_stricter(const struct reading *r, const struct route *other, bool only_access)
 {
 	const struct api_operation ours = operation_find(r->route, r->method);
@@ -79,7 +81,7 @@ static bool rival_is_bypassed(const void *reading, const struct route *rival)
 }
 
 /* Returns whether the rival is a wildcard path of the same API that could serve the request. */
-static bool rival_takes_rest(const void *reading, const struct route *rival)
+static bool rival_is_wildcard(const void *reading, const struct route *rival)
 {
 	const struct reading *r = reading;
 
@@ -88,27 +90,27 @@ static bool rival_takes_rest(const void *reading, const struct route *rival)
 }
 
 /* Returns whether the rival is a stricter catch-all path to which a backend would fall back. */
-static bool rest_is_bypassed(const void *reading, const struct route *rival)
+static bool catch_all_is_bypassed(const void *reading, const struct route *rival)
 {
 	const struct reading *r = reading;
 
 	if (rival->path->spanning)
 		return contract_template_takes_rest(rival->path->template, rival->path->spanning) &&
 		       route_is_stricter(r, rival, false);
-	return rival_takes_rest(r, rival) && route_is_stricter(r, rival, false) &&
-	       !spelling_has_rival(r, rival, r->path, rival_takes_rest, r);
+	return rival_is_wildcard(r, rival) && route_is_stricter(r, rival, false) &&
+	       !spelling_has_rival(r, rival, r->path, rival_is_wildcard, r);
 }
 
 /* Returns whether a trailing slash that differs from the document's bypasses a rule. A strict
  * backend then falls through to the nearest wildcard path. */
-static bool ending_bypasses(const struct reading *r)
+static bool trailing_slash_bypasses(const struct reading *r)
 {
 	const uint32_t documented = r->route->path->ending;
 	const bool has_slash = r->path.at[r->path.n - 1] == '/';
 
 	return documented == (has_slash ? PATH_ENDS_BARE : PATH_ENDS_IN_SLASH) &&
-	       spelling_has_rival(
-		       r, &(struct route){ .api = r->route->api }, r->path, rest_is_bypassed, r);
+	       spelling_has_rival(r, &(struct route){ .api = r->route->api }, r->path,
+		       catch_all_is_bypassed, r);
 }
 
 /* Returns the path as a servlet container routes it, without ";…" and empty segments. */
@@ -140,12 +142,13 @@ static bool reading_bypasses(const struct reading *r, struct span path, bool onl
 	route_find(r->table, &bare, &other);
 	if (other.api != r->route->api || route_is_stricter(r, &other, only_access))
 		return true;
-	/* A backend goes on to the next path that has the method. */
+	/* If this path lacks the method, a backend would try the next matching path. */
 	if (!operation_find(&other, r->method).operation)
 		other.path = NULL;
 	return spelling_has_rival(r, &other, bare.path, rival_is_bypassed, r);
 }
 
+/* Returns whether semicolons occur only in segments that have a parameter of the style `matrix`. */
 static bool semicolons_are_in_matrix(const struct route *route)
 {
 	struct span left = span_from(route->rest, 1);
@@ -179,7 +182,7 @@ const char *route_refusal(struct arena *a, const struct route_table *table,
 	if (route->may_have_rival && route->path &&
 		spelling_has_rival(&r, route, t->path, rival_is_bypassed, &r))
 		return "another spelling of a guarded path";
-	if (route->path && ending_bypasses(&r))
+	if (route->path && trailing_slash_bypasses(&r))
 		return "the last slash differs from the document";
 	return NULL;
 }

@@ -7,6 +7,8 @@
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 
+/* A view of the request in which supplied headers replace those that the client sent. A header is
+ * supplied if a header rule or the authorization service sets it. */
 struct settled {
 	struct core_request request;
 	const struct core_request *sent;

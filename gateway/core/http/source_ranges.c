@@ -11,7 +11,8 @@
 
 enum {
 	ADDRESS_BITS = 128,
-	MAPPED_BITS = 96, /* of ::ffff:0:0, before an IPv4 address */
+	/* The length of the prefix ::ffff:0:0/96, under which IPv4 addresses are stored. */
+	MAPPED_BITS = 96,
 };
 
 /* An IP address. Addresses are ordered by these members, in this order. */
@@ -128,7 +129,8 @@ static bool list_index(struct arena *a, struct range_list *l, struct err *err)
 		if (!range_parse(l->texts.at[i], &all[i], err))
 			return false;
 	qsort(all, l->texts.n, sizeof(*all), ranges_compare);
-	/* Two CIDR ranges are disjoint, or one contains the other. */
+	/* Drop nested ranges. No merging is needed, because two CIDR ranges never overlap
+	 * partly. */
 	for (size_t i = 0; i < l->texts.n; i++)
 		if (n == 0 || point_is_before(&all[n - 1].last, &all[i].first))
 			all[n++] = all[i];
@@ -192,8 +194,8 @@ static struct point point_next(struct point p)
 	return (struct point){ true, p.high + (p.low == UINT64_MAX), p.low + 1 };
 }
 
-static bool list_borders_loss(const struct source_ranges *outer, const struct source_ranges *inner,
-	const struct range_list *l)
+static bool list_has_lost_boundary(const struct source_ranges *outer,
+	const struct source_ranges *inner, const struct range_list *l)
 {
 	for (size_t i = 0; i < l->n_sorted; i++)
 		if (point_is_lost(outer, inner, l->sorted[i].first) ||
@@ -202,15 +204,15 @@ static bool list_borders_loss(const struct source_ranges *outer, const struct so
 	return false;
 }
 
-/* Only the boundaries need testing, because a run of lost addresses begins at the start of a
- * family, at the start of a range, or after the end of a range. */
+/* Only the boundaries need testing, because a run of addresses that only `inner` admits begins at
+ * the start of a family, at the start of a range, or after the end of a range. */
 bool source_ranges_contain(const struct source_ranges *outer, const struct source_ranges *inner)
 {
 	const struct source_ranges *const both[] = { outer, inner };
 
 	for (size_t i = 0; i < ARRAY_LEN(both); i++)
-		if (both[i] && (list_borders_loss(outer, inner, &both[i]->allow) ||
-				       list_borders_loss(outer, inner, &both[i]->deny)))
+		if (both[i] && (list_has_lost_boundary(outer, inner, &both[i]->allow) ||
+				       list_has_lost_boundary(outer, inner, &both[i]->deny)))
 			return false;
 	return !point_is_lost(outer, inner, (struct point){ .low = UINT64_C(0xffff) << 32 }) &&
 	       !point_is_lost(outer, inner, (struct point){ .is_ipv6 = true });

@@ -7,6 +7,8 @@ static int64_t common_now_s(struct window_table *t, int64_t now_s)
 	return window_now_ms(t, now_s * 1000) / 1000;
 }
 
+/* Returns whether the limit refuses the request, because its calls or bytes are used up, or because
+ * this replica has used its part of a shared limit. A limit with over_quota never refuses. */
 static bool limit_is_reached(struct share *share, struct window_use *u)
 {
 	const struct limit *l = u->limit;

@@ -75,6 +75,8 @@ static const struct limit_override *override_find(const struct limit *limit, str
 		&wanted, limit->overrides, limit->n_overrides, sizeof(wanted), overrides_compare);
 }
 
+/* Returns the override with the highest count among those that match a value of the claim, which
+ * may be a list. Returns NULL if none matches. */
 static const struct limit_override *override_of_claim(
 	const struct limit *limit, const struct token *t)
 {

@@ -8,9 +8,10 @@ enum {
 	WEEK_S = 7 * DAY_S,
 	MONTH_S = 30 * DAY_S,
 	YEAR_S = 365 * DAY_S,
-	EPOCH_WEEKDAY_S = 3 * DAY_S, /* 1970 began on a Thursday */
+	/* Weeks begin on Monday, but 1970 began three days later, on a Thursday. */
+	EPOCH_WEEKDAY_S = 3 * DAY_S,
 	YEAR_MONTHS = 12,
-	MAX_MONTHS = 1000000, /* for the integers of struct tm */
+	MAX_MONTHS = 1000000, /* keeps the fields of struct tm from overflowing */
 };
 
 int64_t period_months(const struct limit *l)

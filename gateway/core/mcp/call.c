@@ -26,7 +26,7 @@ struct encoder {
 	struct violations *violations;
 	const struct mcp_argument *argument; /* the argument that is being encoded */
 	struct str *out;
-	const char *separator; /* before the next pair */
+	const char *separator; /* written before the next name=value pair */
 	size_t n_nested;
 	bool keeps_slashes;
 };
@@ -57,6 +57,7 @@ static void percent_add(struct str *s, struct span text, const char *kept)
 	str_addn(s, text.at + from, text.n - from);
 }
 
+/* Appends text, percent-encoded unless the argument is a header or has the style `cookie`. */
 static void text_add(struct encoder *e, struct span text)
 {
 	if (e->argument->in == PARAMETER_IN_HEADER) {
@@ -292,7 +293,7 @@ static void pairs_add(struct encoder *e, const struct value *v)
 	}
 }
 
-/* ---- places ---- */
+/* ---- path, query, headers and body ---- */
 
 static void path_value_add(struct encoder *e, const struct value *v)
 {
@@ -312,6 +313,8 @@ static void path_value_add(struct encoder *e, const struct value *v)
 		argument_refuse(e, "style", "must not contain \"/\"");
 }
 
+/* Appends the base path and the tool's path template, with the arguments in place of each
+ * {name}. */
 static void path_add(struct encoder *e, const struct value *const *values)
 {
 	static const char kept[] = "-._~/:@!$&'()*+,=";
@@ -349,6 +352,8 @@ static void location_add(struct encoder *e, enum parameter_in in, const struct v
 	}
 }
 
+/* Copies the API keys and the token from the query of the MCP request to the query of the
+ * operation's request. */
 static void credentials_add(struct encoder *e, struct span query)
 {
 	const struct api_operation o = { e->api, e->tool->operation };

@@ -64,6 +64,8 @@ static bool body_is_read(struct decision *d)
 	return d->request->body != NULL;
 }
 
+/* Returns a header's value. The span's `at` is NULL if the header is absent, and the span is empty
+ * if the header is repeated. */
 static struct span header_get(const struct decision *d, const char *name)
 {
 	struct span value;
@@ -147,8 +149,9 @@ static bool listing_advance(struct decision *d, bool needs_all)
 	for (; l->n_checked < mcp->n_tools && (needs_all || !l->is_known); l->n_checked++) {
 		const struct mcp_tool *tool = &mcp->tools[l->n_checked];
 
-		/* Invalid credentials are not cached, so reuse the refusal of a tool that takes the
-		 * same ones. */
+		/* If an earlier tool with the same security schemes has refused the credentials,
+		 * reuse that result. Failed checks are not cached, so repeating them would be
+		 * costly. */
 		if (l->access[tool->same_credentials_as] == MCP_ACCESS_REFUSED) {
 			l->access[l->n_checked] = MCP_ACCESS_REFUSED;
 			continue;
@@ -283,8 +286,8 @@ void mcp_conclude(struct decision *d)
 
 	if (v->operation && mcp_refusal_is_challenge(v->refusal))
 		mcp_challenge_add(d, d->mcp->tool != NULL);
-	/* Other messages only borrow an operation to check credentials, and must not count as its
-	 * calls. */
+	/* A message that calls no tool uses an operation only to check credentials, and must not be
+	 * counted as a call of that operation. */
 	if (!d->mcp->tool) {
 		v->path = NULL;
 		v->operation = NULL;

@@ -98,6 +98,8 @@ static bool envelope_read(const struct value *root, struct mcp_message *m)
 
 /* ---- version 2026-07-28 ---- */
 
+/* Returns whether the Mcp-Name header equals the name. The header may be encoded as
+ * "=?base64?...?=". */
 static bool name_header_matches(struct arena *a, struct span header, struct span name)
 {
 	const size_t open = strlen(BASE64_OPEN);
@@ -201,7 +203,8 @@ bool mcp_message_read(struct arena *a, const struct mcp_headers *headers, struct
 			(span_is(method, "initialize") && !span_is(headers->version, MCP_VERSION)));
 	if (!ret->is_legacy && !version_read(headers, meta, ret))
 		return false;
-	/* A proxy may have routed by the header, whatever the version is. */
+	/* Older protocol versions may omit Mcp-Method. If it is sent, it must still match the body,
+	 * because a proxy may have routed by it. */
 	if ((headers->method.at || !ret->is_legacy) &&
 		(!headers->method.at || !spans_eq(headers->method, method)))
 		return message_refuse(

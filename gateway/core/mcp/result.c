@@ -6,11 +6,12 @@
 #include "lib/base/err.h"
 #include "lib/base/hash.h"
 
-#define CACHE_TTL_MS "60000" /* a rollout may change the list */
+#define CACHE_TTL_MS "60000" /* short, because a rollout may change the list of tools */
 
 enum {
-	MAX_BYTES = 8 * MCP_MAX_RESULT_BYTES, /* a body, and the same again with escapes */
-	MAX_ERROR_BYTES = 4096,		      /* of a backend's body */
+	/* A result contains the body twice: as JSON, and as escaped text. */
+	MAX_BYTES = 8 * MCP_MAX_RESULT_BYTES,
+	MAX_ERROR_BYTES = 4096, /* how much of a backend's error response is quoted */
 	ENVELOPE_BYTES = 320,
 };
 

@@ -140,8 +140,10 @@ void handover_inherit(struct share *s, size_t from, const struct share_item *ite
 	if (item->round > *last) {
 		const struct window_entry *e;
 
+		/* If this replica is terminating too, its SHARE_ENDING makes the sender choose
+		 * another heir. */
 		if (s->memory->handover.begun_ms != 0)
-			return; /* SHARE_ENDING makes the sender choose another heir */
+			return;
 		*last = item->round;
 		e = count_add(s, item);
 		if (e)

@@ -18,7 +18,7 @@ struct ejection {
 struct ejection *ejection_new(struct arena *a, const struct contract_endpoint *endpoint)
 {
 	struct ejection *e;
-	size_t n_shares = 0;
+	size_t n_balanced = 0;
 
 	if (!endpoint->ejection)
 		return NULL;
@@ -28,11 +28,11 @@ struct ejection *ejection_new(struct arena *a, const struct contract_endpoint *e
 		.reset_ms = endpoint->ejection->seconds * 1000 };
 	for (size_t i = 0; i < endpoint->n_urls; i++) {
 		breaker_init(&e->breakers[i], &e->rule);
-		n_shares += endpoint_url_has_share(endpoint, i);
+		n_balanced += endpoint_url_has_share(endpoint, i);
 		/* A target starts with one failure, since it has not yet shown that it works. */
 		e->failures[i] = endpoint_url_has_share(endpoint, i);
 	}
-	e->max_ejected = n_shares / 2;
+	e->max_ejected = n_balanced / 2;
 	return e;
 }
 
@@ -53,17 +53,19 @@ void ejection_inherit(struct ejection *e, const struct ejection *old)
 	}
 }
 
+/* An ejected target is not skipped once a remaining target has failed more often in a row, because
+ * the ejected one may then be the better choice. */
 uint32_t ejection_skipped(const struct ejection *e, int64_t now_ms)
 {
 	uint32_t skipped = 0;
-	uint32_t worst = 0;
+	uint32_t max_active_failures = 0;
 
 	for (size_t i = 0; e->n_ejected > 0 && i < e->endpoint->n_urls; i++)
 		if (!target_is_ejected(e, i))
-			worst = MAX(worst, e->failures[i]);
+			max_active_failures = MAX(max_active_failures, e->failures[i]);
 	for (size_t i = 0; e->n_ejected > 0 && i < e->endpoint->n_urls; i++)
 		if (breaker_refuses(&e->breakers[i], now_ms) &&
-			worst <= MIN(e->failures[i], e->rule.in_a_row))
+			max_active_failures <= MIN(e->failures[i], e->rule.in_a_row))
 			skipped |= UINT32_C(1) << i;
 	return skipped;
 }
@@ -88,7 +90,8 @@ enum ejection_change ejection_count(struct ejection *e, size_t target, enum brea
 
 	if (outcome != BREAKER_NOTHING && (is_trial || !was_ejected))
 		e->failures[target] = outcome == BREAKER_FAILURE ? e->failures[target] + 1 : 0;
-	/* An early trial can end the ejection, but does not renew it. */
+	/* A call to an ejected target before its ejection has expired ends the ejection if it
+	 * succeeds, but does not extend it if it fails. */
 	is_trial &= outcome == BREAKER_SUCCESS || e->breakers[target].state == BREAKER_TRYING;
 	if (!was_ejected && outcome == BREAKER_FAILURE && e->n_ejected == e->max_ejected)
 		return EJECTION_UNCHANGED;

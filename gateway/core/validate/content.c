@@ -63,24 +63,25 @@ static struct body_result json_validate(
 		.allows_read_only = check->allows_read_only };
 	struct violations strict = { 0 };
 	struct violations lenient = { 0 };
-	enum schema_outcome first;
-	enum schema_outcome second;
+	enum schema_outcome strict_outcome;
+	enum schema_outcome lenient_outcome;
 	struct value value;
 	struct err err;
 
 	if (!value_parse(scratch, body, &value, &err))
 		return body_result_of(a, check->level, REFUSAL_BODY_INVALID,
 			(struct violation){ "", "json", err.msg });
-	first = schema_validate(scratch, check->schema, &value, &options, &strict);
-	if (first == SCHEMA_VALID)
+	strict_outcome = schema_validate(scratch, check->schema, &value, &options, &strict);
+	if (strict_outcome == SCHEMA_VALID)
 		return (struct body_result){ 0 };
 	if (check->level != VALIDATION_COMPATIBLE)
-		return result_copy(
-			a, &strict, check->level == VALIDATION_ENFORCE, first == SCHEMA_TOO_COSTLY);
+		return result_copy(a, &strict, check->level == VALIDATION_ENFORCE,
+			strict_outcome == SCHEMA_TOO_COSTLY);
 	options.is_lenient = true;
-	second = schema_validate(scratch, check->schema, &value, &options, &lenient);
-	return result_copy(a, second == SCHEMA_VALID ? &strict : &lenient, second != SCHEMA_VALID,
-		first == SCHEMA_TOO_COSTLY || second == SCHEMA_TOO_COSTLY);
+	lenient_outcome = schema_validate(scratch, check->schema, &value, &options, &lenient);
+	return result_copy(a, lenient_outcome == SCHEMA_VALID ? &strict : &lenient,
+		lenient_outcome != SCHEMA_VALID,
+		strict_outcome == SCHEMA_TOO_COSTLY || lenient_outcome == SCHEMA_TOO_COSTLY);
 }
 
 static struct body_result form_validate(

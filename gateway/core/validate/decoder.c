@@ -36,7 +36,7 @@ void decoder_validate(
 		(void)schema_validate(d->a, s, v, &options, d->violations);
 }
 
-/* ---- readings ---- */
+/* ---- readings: the possible meanings of a text, such as the number 5 and the string "5" ---- */
 
 static bool value_is_valid(struct decoder *d, const struct schema *s, const struct value *v)
 {
@@ -143,6 +143,8 @@ static bool text_opens_json(struct span text)
 	return text.n > 0 && (text.at[0] == '{' || text.at[0] == '[');
 }
 
+/* Decodes one item or member. It is parsed as JSON if it begins like JSON, and the schema allows an
+ * object or an array but no string. */
 static bool part_read(struct decoder *d, struct span text, enum escaping escaping,
 	const struct schema *s, struct value *ret)
 {
@@ -173,7 +175,7 @@ bool part_decode(struct decoder *d, struct span text, const struct schema *s, st
 
 struct list {
 	struct span text;
-	enum escaping escaping; /* of its pieces */
+	enum escaping escaping; /* how the pieces between the delimiters are escaped */
 	char delimiter;
 	bool has_equals;
 };

@@ -10,7 +10,8 @@ enum {
 	MAX_HEAD = 8 * 1024,	/* the headers of one part */
 	MAX_OUTSIDE = 8 * 1024, /* before the first boundary, and after the last */
 	MAX_PLACE = 60,		/* bytes of a name in a violation */
-	PLACEHOLDER_DIGITS = 4, /* the number of the part, which keeps files unique */
+	/* A file's placeholder encodes the part's number, so that files differ for uniqueItems. */
+	PLACEHOLDER_DIGITS = 4,
 };
 
 enum state {
@@ -93,7 +94,7 @@ static void part_fail(struct multipart *m, const char *rule, const char *text)
 	fail(m, utf8_repair(m->a, place), rule, text);
 }
 
-/* ---- the form ---- */
+/* ---- the URL-encoded form into which the parts are converted ---- */
 
 static bool byte_is_escaped(char c)
 {
@@ -208,6 +209,9 @@ static void file_check_type(struct multipart *m)
 	}
 }
 
+/* Begins a part's content, after its headers. The part is treated as a file, whose bytes are only
+ * counted, if the schema or a filename marks it as one and only its size is restricted. Any other
+ * part is copied into the form. */
 static void part_begin(struct multipart *m)
 {
 	const struct schema *s;
@@ -322,6 +326,8 @@ static size_t scanner_run(struct scanner *s, struct span piece)
 	return i;
 }
 
+/* Consumes content up to the end of the next delimiter, and returns the number of bytes
+ * consumed. */
 static size_t content_read(struct multipart *m, struct span piece)
 {
 	const size_t slack = m->scanner.delimiter.n + 2;
@@ -424,6 +430,8 @@ static void line_end(struct multipart *m)
 	str_cut(&m->line, 0);
 }
 
+/* Consumes bytes of a boundary line or a header line, and returns their number. A boundary line is
+ * read byte by byte, because the closing "--" needs no line break after it. */
 static size_t line_read(struct multipart *m, struct span piece)
 {
 	const size_t text = m->state == STATE_BOUNDARY ? 0 : span_before(piece, '\n').n;
@@ -450,16 +458,16 @@ static size_t line_read(struct multipart *m, struct span piece)
  * "boundary" anywhere in the header, and ends its value at "," or ";". */
 static bool boundary_find(struct span type, struct span *ret)
 {
-	size_t n_words = 0;
+	size_t n_mentions = 0;
 
 	if (media_parameter_find(type, "boundary", ret) != MEDIA_PARAMETER_FOUND)
 		return false;
 	for (size_t i = 0; type.at + i < ret->at; i++)
-		n_words += span_starts_nocase(span_from(type, i), "boundary");
+		n_mentions += span_starts_nocase(span_from(type, i), "boundary");
 	for (size_t i = 0; i < ret->n; i++)
 		if (ret->at[i] < ' ' || ret->at[i] > '~' || ret->at[i] == ',' || ret->at[i] == ';')
 			return false;
-	return n_words == 1 && ret->n > 0 && ret->n <= MAX_BOUNDARY;
+	return n_mentions == 1 && ret->n > 0 && ret->n <= MAX_BOUNDARY;
 }
 
 struct multipart *multipart_new(struct arena *a, struct span type,

@@ -9,7 +9,8 @@
 #include "lib/base/str.h"
 
 enum {
-	MAX_STEPS = 300 * 1000, /* for all parameters of a request: they run on the event loop */
+	/* For all parameters of a request, which are validated on the event loop. */
+	MAX_STEPS = 300 * 1000,
 	MAX_COOKIES = 2 * 1024 * 1024,
 };
 
@@ -266,7 +267,8 @@ static void variant_validate(struct attempt *t, const struct contract_parameter 
 		decoder_report(d, "parameters");
 }
 
-/* Returns the violations of the variant that has the fewest. */
+/* Validates each variant, which is an alternative list of the operation's parameters. Returns the
+ * violations of the variant that has the fewest. */
 static struct violations variants_validate(struct attempt *t, const struct contract_operation *op)
 {
 	const struct contract_parameter *last = op->parameters + op->n_parameters;
@@ -287,6 +289,8 @@ static struct violations variants_validate(struct attempt *t, const struct contr
 	return best;
 }
 
+/* Returns the violations of the request's parameters. A segment such as "{name}.{ext}" can be split
+ * in several ways, so a greedy split is tried if the first attempt fails. */
 static struct violations parameters_validate(const struct decision *d)
 {
 	const bool allows_read_only = read_only_is_allowed(d->verdict->api, d->verdict->operation);

@@ -189,6 +189,7 @@ static bool pair_is_spelt_as(const struct pair *p, struct span keys, const struc
 	       spans_are_equal((struct span){ p->name.at, p->name.n - keys.n }, f->name);
 }
 
+/* Marks the pairs that have exactly the field's name, so that no other field takes them. */
 static void name_claim(struct pairs pairs, const struct style_field *f)
 {
 	struct span keys;
@@ -198,19 +199,21 @@ static void name_claim(struct pairs pairs, const struct style_field *f)
 			p->is_claimed = true;
 }
 
-static struct occurrence *occurrences_find(
-	struct decoder *d, struct pairs pairs, const struct style_field *f, bool *ret_is_spelt)
+/* Returns the pairs that a backend might read as this field, including other spellings of its name
+ * that no field has claimed. Sets *ret_has_exact_name if a pair has the documented spelling. */
+static struct occurrence *occurrences_find(struct decoder *d, struct pairs pairs,
+	const struct style_field *f, bool *ret_has_exact_name)
 {
 	struct occurrence *first = NULL;
 	struct occurrence **last = &first;
 	struct span keys;
 
-	*ret_is_spelt = false;
+	*ret_has_exact_name = false;
 	for (struct pair *p = pairs.at; p < pairs.at + pairs.n; p++) {
 		if (!name_may_mean(p->name, f->name, &keys))
 			continue;
 		if (pair_is_spelt_as(p, keys, f))
-			*ret_is_spelt = p->is_used = true;
+			*ret_has_exact_name = p->is_used = true;
 		else if (p->is_claimed)
 			continue;
 		*last = arena_alloc(d->a, sizeof(**last));
@@ -264,18 +267,18 @@ static bool occurrences_decode(
 static enum field_state named_decode(
 	struct decoder *d, struct pairs pairs, const struct style_field *f, struct value *ret)
 {
-	bool is_spelt;
-	struct occurrence *o = occurrences_find(d, pairs, f, &is_spelt);
+	bool has_exact_name;
+	struct occurrence *o = occurrences_find(d, pairs, f, &has_exact_name);
 
 	if (!decoder_spend(d, pairs.n / 2))
 		return FIELD_MALFORMED;
 	if (!o)
 		return FIELD_ABSENT;
-	if (f->allows_empty && is_spelt && !o->next && o->value.n + o->keys.n == 0)
+	if (f->allows_empty && has_exact_name && !o->next && o->value.n + o->keys.n == 0)
 		return FIELD_EMPTY;
 	if (!occurrences_decode(d, o, f, ret))
 		return FIELD_MALFORMED;
-	return is_spelt ? FIELD_FOUND : FIELD_MISSPELT;
+	return has_exact_name ? FIELD_FOUND : FIELD_MISSPELT;
 }
 
 /* ---- objects whose members are pairs: "x=3&y=4" ---- */
@@ -330,6 +333,8 @@ void field_claim(struct decoder *d, struct pairs pairs, const struct style_field
 		name_claim(pairs, &o.fields[i]);
 }
 
+/* Decodes one declared member and adds it to the object. A member that was sent only under another
+ * spelling is validated, but not added. */
 static void member_add(struct decoder *d, struct spread *o, const struct style_field *f)
 {
 	struct value_member *m = &o->members[o->n];
@@ -352,7 +357,7 @@ static void member_add(struct decoder *d, struct spread *o, const struct style_f
 
 /* Adds a member that the schema does not name, decoded from all pairs from `first` on that have its
  * name. */
-static bool other_member_add(struct decoder *d, struct spread *o, struct pair *first)
+static bool undeclared_member_add(struct decoder *d, struct spread *o, struct pair *first)
 {
 	const struct span name = span_before(first->name, '[');
 	struct value_member *m = &o->members[o->n++];
@@ -380,11 +385,12 @@ static bool other_member_add(struct decoder *d, struct spread *o, struct pair *f
 /* Returns whether an undeclared pair belongs to the object. A query may contain unrelated
  * parameters, so the pair belongs to it only if the schema describes additional members, or names
  * none. */
-static bool pair_is_other_member(const struct spread *o, const struct pair *p, bool takes_others)
+static bool pair_is_undeclared_member(
+	const struct spread *o, const struct pair *p, bool takes_undeclared)
 {
 	const struct schema *s;
 
-	if (p->is_used || p->is_claimed || p->is_shadow || !takes_others)
+	if (p->is_used || p->is_claimed || p->is_shadow || !takes_undeclared)
 		return false;
 	if (o->is_form || o->n_fields == 0)
 		return true;
@@ -393,7 +399,7 @@ static bool pair_is_other_member(const struct spread *o, const struct pair *p, b
 }
 
 static enum field_state spread_decode(
-	struct decoder *d, struct spread *o, bool takes_others, struct value *ret)
+	struct decoder *d, struct spread *o, bool takes_undeclared, struct value *ret)
 {
 	o->members = arena_alloc(d->a, (o->n_fields + o->pairs.n) * sizeof(*o->members));
 	for (size_t i = 0; i < o->n_fields && d->steps >= 0; i++)
@@ -402,7 +408,8 @@ static enum field_state spread_decode(
 	if (o->is_malformed)
 		return FIELD_MALFORMED;
 	for (struct pair *p = o->pairs.at; p < o->pairs.at + o->pairs.n; p++)
-		if (pair_is_other_member(o, p, takes_others) && !other_member_add(d, o, p))
+		if (pair_is_undeclared_member(o, p, takes_undeclared) &&
+			!undeclared_member_add(d, o, p))
 			return FIELD_MALFORMED;
 	*ret = value_object(o->members, o->n);
 	if (!decoder_spend(d, 1))
@@ -416,12 +423,12 @@ static enum field_state spread_decode(
  * of its objects. */
 static struct pairs pairs_unclaimed(struct arena *a, struct pairs all)
 {
-	struct pairs free = { arena_alloc(a, all.n * sizeof(*all.at)), 0 };
+	struct pairs unclaimed = { arena_alloc(a, all.n * sizeof(*all.at)), 0 };
 
 	for (size_t i = 0; i < all.n; i++)
 		if (!all.at[i].is_claimed)
-			free.at[free.n++] = all.at[i];
-	return free;
+			unclaimed.at[unclaimed.n++] = all.at[i];
+	return unclaimed;
 }
 
 enum field_state field_decode(

@@ -23,7 +23,7 @@ enum {
 	MAX_CAUSE = 200,
 };
 
-struct live {
+struct poller {
 	const char *url;
 	struct contract_target at;
 	const char *path;
@@ -37,12 +37,13 @@ struct live {
 	ngx_msec_t timeout_ms;
 	ngx_msec_t started_ms;
 	char etag[MAX_ETAG + 1]; /* of the list in the file; empty if there is none yet */
-	/* The file as it was written. A worker of another configuration may replace it. */
+	/* The file's metadata after this worker wrote it, to detect that a worker of another
+	 * configuration has replaced it. */
 	struct stat written;
 	char cause[MAX_CAUSE]; /* the last failure, to log it only once; empty after a success */
 };
 
-static struct live *live_of(const struct apim *m)
+static struct poller *poller_of(const struct apim *m)
 {
 	return m->features[FEATURE_REVOCATION_POLL];
 }
@@ -63,7 +64,7 @@ static void free_trust(void *store)
 
 /* Loads PORTAL_CA. If it is invalid, no certificate is trusted: a mistake of the portal must not
  * keep gateways from starting. */
-static void set_trust(ngx_conf_t *cf, const struct apim *m, struct live *l)
+static void set_trust(ngx_conf_t *cf, const struct apim *m, struct poller *l)
 {
 	const char *ca = variable_get("PORTAL_CA");
 
@@ -83,7 +84,7 @@ static void set_trust(ngx_conf_t *cf, const struct apim *m, struct live *l)
 bool revocation_poll_configure(ngx_conf_t *cf, struct apim *m)
 {
 	const char *url = variable_get("PORTAL_LIVE_URL");
-	struct live *l;
+	struct poller *l;
 	struct err err;
 
 	if (!url || m->live_file.len == 0)
@@ -103,12 +104,12 @@ bool revocation_poll_configure(ngx_conf_t *cf, struct apim *m)
 
 bool revocation_poll_is_tried(const struct apim *m)
 {
-	return !live_of(m) || metrics_live(m)->is_tried;
+	return !poller_of(m) || metrics_live(m)->is_tried;
 }
 
 const char *revocation_poll_file(const struct apim *m)
 {
-	return live_of(m) ? live_of(m)->file : NULL;
+	return poller_of(m) ? poller_of(m)->file : NULL;
 }
 
 /* ---- the file ---- */
@@ -125,22 +126,22 @@ static bool write_all(int fd, struct span text)
 
 /* Replaces the file atomically. The temporary name contains the pid, because workers of two
  * configurations may write at the same time. */
-static bool write_list(struct live *l, struct span text)
+static bool write_list(struct poller *l, struct span text)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	const char *fresh = arena_printf(a, "%s.%d", l->file, (int)getpid());
-	int fd = open(fresh, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
+	const char *temporary = arena_printf(a, "%s.%d", l->file, (int)getpid());
+	int fd = open(temporary, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
 	bool ok = fd >= 0 && write_all(fd, text) && fstat(fd, &l->written) == 0;
 
 	if (fd >= 0 && close(fd) != 0)
 		ok = false;
-	if (ok && rename(fresh, l->file) == 0)
+	if (ok && rename(temporary, l->file) == 0)
 		return true;
-	(void)unlink(fresh);
+	(void)unlink(temporary);
 	return false;
 }
 
-static bool file_is_unchanged(const struct live *l)
+static bool file_is_unchanged(const struct poller *l)
 {
 	struct stat st;
 
@@ -192,7 +193,7 @@ static bool check_list(const struct answer *answer, struct span *etag, struct er
 	return true;
 }
 
-static bool list_store(struct live *l, const struct answer *answer, struct err *err)
+static bool list_store(struct poller *l, const struct answer *answer, struct err *err)
 {
 	struct span etag = { "", 0 };
 
@@ -210,12 +211,12 @@ static bool list_store(struct live *l, const struct answer *answer, struct err *
 	return true;
 }
 
-static bool list_exists(const struct live *l)
+static bool list_exists(const struct poller *l)
 {
 	return access(l->file, F_OK) == 0;
 }
 
-static void note_success(struct live *l)
+static void note_success(struct poller *l)
 {
 	metrics_live(l->apim)->answered_s = (ngx_atomic_t)ngx_time();
 	l->timeout_ms = FIRST_TIMEOUT_MS;
@@ -226,7 +227,7 @@ static void note_success(struct live *l)
 	l->cause[0] = '\0';
 }
 
-static void note_failure(struct live *l, const char *cause)
+static void note_failure(struct poller *l, const char *cause)
 {
 	(void)ngx_atomic_fetch_add(&metrics_live(l->apim)->failures, 1);
 	l->timeout_ms = ngx_min(2 * l->timeout_ms, MAX_TIMEOUT_MS);
@@ -241,7 +242,7 @@ static void note_failure(struct live *l, const char *cause)
 
 static void on_response(void *arg, const struct answer *answer, const char *why)
 {
-	struct live *l = arg;
+	struct poller *l = arg;
 	struct err err;
 
 	l->call = NULL;
@@ -257,7 +258,7 @@ static void on_response(void *arg, const struct answer *answer, const char *why)
 	tick_schedule(&l->timer, revocation_poll_is_tried(l->apim) ? TICK_IDLE_MS : START_RETRY_MS);
 }
 
-static void list_fetch(struct live *l)
+static void list_fetch(struct poller *l)
 {
 	char headers[MAX_ETAG + 64] = "Accept: text/plain\r\n";
 	struct fetch_request call = {
@@ -293,7 +294,7 @@ static void on_timer(ngx_event_t *ev)
 /* ---- workers ---- */
 
 /* Returns when the list of an earlier run was written, or the current time if there is none. */
-static time_t last_response_s(const struct live *l)
+static time_t last_response_s(const struct poller *l)
 {
 	struct stat st;
 
@@ -302,7 +303,7 @@ static time_t last_response_s(const struct live *l)
 
 bool revocation_poll_start(struct apim *m, ngx_cycle_t *cycle)
 {
-	struct live *l = live_of(m);
+	struct poller *l = poller_of(m);
 
 	if (!l || ngx_worker != 0)
 		return true;
@@ -319,7 +320,7 @@ bool revocation_poll_start(struct apim *m, ngx_cycle_t *cycle)
 
 void revocation_poll_stop(struct apim *m)
 {
-	struct live *l = live_of(m);
+	struct poller *l = poller_of(m);
 
 	if (!l || !l->apim)
 		return;

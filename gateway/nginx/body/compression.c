@@ -14,6 +14,7 @@ enum {
 	MIN_BYTES = 256, /* gzip_min_length */
 };
 
+/* Turns each W/"v7-apim-gzip" in a list of ETags back into the backend's "v7". */
 static struct span etags_restore(struct arena *a, struct span list)
 {
 	struct str s;
@@ -106,7 +107,8 @@ ngx_int_t compression_choose(ngx_http_request_t *r, struct ctx *ctx)
 		compat_gzip_skip(r);
 		return NGX_OK;
 	}
-	/* The cache is about to serve a range, which refers to the backend's bytes. */
+	/* Do not compress if the cache may serve a range, because its offsets refer to the
+	 * uncompressed body. */
 	if (r->allow_ranges)
 		compat_gzip_skip(r);
 	else

@@ -6,7 +6,7 @@
 #include "gateway/nginx/header.h"
 #include "gateway/nginx/send.h"
 
-/* The response of an operation, until it has become a result. */
+/* An operation's response, buffered until it is converted to an MCP tool result. */
 struct result {
 	struct mcp_outcome outcome;
 	struct body_buffer body;
@@ -36,6 +36,7 @@ static bool cookies_add(ngx_http_request_t *r, struct ctx *ctx, struct span cook
 	return header_push(&r->headers_in.headers, "Cookie", cookies);
 }
 
+/* Rewrites the MCP request in place into the HTTP request of the tool's operation. */
 static bool request_replace(ngx_http_request_t *r, struct ctx *ctx)
 {
 	const struct mcp_call *call = &ctx->mcp->call;
@@ -113,7 +114,8 @@ static ngx_int_t result_send(ngx_http_request_t *r, struct ctx *ctx, enum mcp_bo
 	r->headers_out.status_line.len = 0;
 	r->headers_out.content_length_n = (off_t)text.n;
 	response_set_type(r, span_of("application/json"));
-	/* The rest of the backend's response would delay the next request. */
+	/* Close the connection, or the client's next request would wait for the rest of the
+	 * backend's response. */
 	if (state != MCP_BODY_COMPLETE)
 		r->keepalive = 0;
 	return response_send_body(r, next_header(r), text, next_body);

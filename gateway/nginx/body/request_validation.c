@@ -16,13 +16,13 @@ struct request_validation {
 	/* The rest is used only for a streamed body. */
 	struct multipart *reader; /* NULL if the body is copied instead */
 	struct body_buffer copy;
-	uint64_t spent_ns; /* on the event loop, for earlier pieces */
+	uint64_t spent_ns; /* the event loop's CPU time for the pieces so far */
 	ngx_chain_t *held; /* buffers that wait for a slice, or for the result */
 	ngx_chain_t **held_end;
 	ngx_chain_t *unread; /* the first link of `held` that is not fully read */
 	size_t offset;	     /* the position in that link's buffer */
 	struct timeslice slice;
-	bool has_early_result; /* for the fields before the first file */
+	bool has_early_result; /* the fields before the first file have been checked */
 	bool is_complete;
 	bool is_concluded; /* the verdict has a result */
 	bool is_abandoned; /* further pieces are not read */

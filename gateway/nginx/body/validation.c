@@ -9,8 +9,10 @@
 
 enum {
 	MAX_INLINE_BYTES = 8 * 1024,
-	MAX_INLINE_STEPS = 50 * 1000,	 /* about 0.5 ms */
-	MAX_UNLOCKED_BYTES = 128 * 1024, /* a validation can take 50 times the size of its body */
+	MAX_INLINE_STEPS = 50 * 1000, /* about 0.5 ms */
+	/* Larger bodies take the validation lock, because validating can need 50 times a body's
+	 * size in memory. */
+	MAX_UNLOCKED_BYTES = 128 * 1024,
 	MAX_JOB_MS = 60 * 1000,
 };
 
@@ -18,25 +20,26 @@ enum {
  * because the request may end meanwhile. */
 static struct {
 	struct arena *arena; /* NULL while the thread is idle */
-	struct apim *apim;   /* held for its schemas */
+	struct apim *apim;   /* the revision, kept alive because the job uses its schemas */
 	struct body_check check;
 	struct span body;
 	struct body_result result;
 	uint64_t cpu_ns;
 } job;
-static struct validation *served;
+static struct validation *running;
 static ngx_queue_t waiting = { &waiting, &waiting };
 
 static void job_start(void);
 
-static void busy_on_timeout(ngx_event_t *ev UNUSED)
+static void keep_worker_on_timeout(ngx_event_t *ev UNUSED)
 {
 }
 
-/* The timer `busy` runs during a job, because an exiting worker waits for timers, but not for
+/* keep_worker_timer runs during a job, because an exiting worker waits for timers, but not for
  * threads. */
 static ngx_connection_t no_connection = { .fd = (ngx_socket_t)-1 }; /* for nginx's debug log */
-static ngx_event_t busy = { .handler = busy_on_timeout, .data = &no_connection };
+static ngx_event_t keep_worker_timer = { .handler = keep_worker_on_timeout,
+	.data = &no_connection };
 
 bool validation_configure(ngx_conf_t *cf, struct apim *m)
 {
@@ -50,8 +53,8 @@ static void validation_dequeue(void *validation)
 {
 	struct validation *v = validation;
 
-	if (served == v)
-		served = NULL;
+	if (running == v)
+		running = NULL;
 	if (v->queue.next) {
 		ngx_queue_remove(&v->queue);
 	}
@@ -86,7 +89,8 @@ static bool job_has_memory(void)
 		HEADROOM_REFUSE_ALL);
 }
 
-/* The mode `report` refuses nothing, so its body passes unchecked. */
+/* Ends a job that lacks memory by refusing the body with 503. In the mode `report`, which refuses
+ * nothing, the body passes unchecked. */
 static void job_skip(void)
 {
 	job.result = (struct body_result){ 0 };
@@ -114,7 +118,7 @@ static void job_run(void *data UNUSED, ngx_log_t *log UNUSED)
 
 static void job_on_done(ngx_event_t *ev UNUSED)
 {
-	struct validation *v = served;
+	struct validation *v = running;
 
 	if (v) {
 		v->result = (struct body_result){ .refusal = job.result.refusal };
@@ -125,8 +129,8 @@ static void job_on_done(ngx_event_t *ev UNUSED)
 	arena_free(job.arena);
 	job.arena = NULL;
 	job.apim->n_holds--;
-	if (busy.timer_set)
-		ngx_del_timer(&busy);
+	if (keep_worker_timer.timer_set)
+		ngx_del_timer(&keep_worker_timer);
 	if (v)
 		v->resume(v->ctx);
 	job_start();
@@ -151,24 +155,25 @@ static void job_start(void)
 
 		if (!next_client || v->budget->validation_turn < next_client->validation_turn) {
 			next_client = v->budget;
-			served = v;
+			running = v;
 		}
 	}
 	if (!next_client)
 		return;
 	next_client->validation_turn = ++turns;
 	job.arena = arena_new();
-	job.apim = served->ctx->apim;
+	job.apim = running->ctx->apim;
 	job.apim->n_holds++;
-	job.check = served->check;
-	job.check.type = span_copy(job.arena, served->check.type);
-	job.body = served->block ? served->body : span_copy(job.arena, served->body);
-	if (served->block)
-		body_block_share(served->block, job.arena);
-	busy.log = ngx_cycle->log;
-	ngx_add_timer(&busy, MAX_JOB_MS);
+	job.check = running->check;
+	job.check.type = span_copy(job.arena, running->check.type);
+	job.body = running->block ? running->body : span_copy(job.arena, running->body);
+	if (running->block)
+		body_block_share(running->block, job.arena);
+	keep_worker_timer.log = ngx_cycle->log;
+	ngx_add_timer(&keep_worker_timer, MAX_JOB_MS);
+	/* The pool's queue cannot be full, since only one task is posted at a time. */
 	if (ngx_thread_task_post(job.apim->features[FEATURE_VALIDATION], &task) != NGX_OK)
-		abort(); /* its queue has room for one task */
+		abort();
 }
 
 /* Steps are limited and gzip is excluded, because a schema or compression can make even a small

@@ -8,7 +8,7 @@
 enum {
 	SLOTS = 16384,		     /* addresses that hash to the same slot share a budget */
 	MAX_WAITING = 1024,	     /* per bucket, since waiting claims hold connections */
-	SAVED_US = 10 * 1000 * 1000, /* the burst size: an empty bucket fills in this time */
+	BURST_US = 10 * 1000 * 1000, /* the burst size: an empty bucket fills in this time */
 	MAX_WAIT_US = 5 * 1000 * 1000,
 	TICK_MS = 10,
 };
@@ -37,9 +37,11 @@ static int64_t clock_us(void)
 	return (int64_t)ngx_current_msec * 1000;
 }
 
+/* Takes the claim's price from its token bucket, or returns false if the bucket is empty. A bucket
+ * is stored as the time at which it will be full again, so paying moves that time forward. */
 static bool claim_pay(struct budget_claim *c)
 {
-	if (c->bucket->full_at_us - clock_us() >= SAVED_US)
+	if (c->bucket->full_at_us - clock_us() >= BURST_US)
 		return false;
 	c->bucket->full_at_us = ngx_max(c->bucket->full_at_us, clock_us()) + c->price_us;
 	c->state = CLAIM_PAID;
@@ -137,17 +139,17 @@ uint64_t budget_cpu_ns(void)
 static void request_claims_cancel(void *arg)
 {
 	const struct ctx *ctx = arg;
-	struct budget_claim *own = ctx->features[FEATURE_BUDGET];
+	struct budget_claim *request_claims = ctx->features[FEATURE_BUDGET];
 
 	for (size_t i = 0; i < BUDGET_KINDS; i++)
-		budget_cancel(&own[i]);
+		budget_cancel(&request_claims[i]);
 }
 
 bool budget_spend(struct ctx *ctx, enum budget_kind kind)
 {
-	struct budget_claim *own =
-		ctx_state(ctx, FEATURE_BUDGET, BUDGET_KINDS * sizeof(*own), request_claims_cancel);
-	struct budget_claim *claim = &own[kind];
+	struct budget_claim *request_claims = ctx_state(
+		ctx, FEATURE_BUDGET, BUDGET_KINDS * sizeof(*request_claims), request_claims_cancel);
+	struct budget_claim *claim = &request_claims[kind];
 
 	claim->resume = request_resume;
 	claim->arg = ctx;
@@ -165,8 +167,8 @@ ngx_int_t budget_wait(struct ctx *ctx, const struct wait *w UNUSED)
 
 void budget_finish(struct ctx *ctx, enum budget_kind kind, int64_t units)
 {
-	struct budget_claim *own = ctx->features[FEATURE_BUDGET];
+	struct budget_claim *request_claims = ctx->features[FEATURE_BUDGET];
 
-	if (own)
-		budget_settle(&own[kind], units);
+	if (request_claims)
+		budget_settle(&request_claims[kind], units);
 }

@@ -8,11 +8,13 @@
 struct unread_body {
 	struct timeslice slice;
 	ngx_event_t begin;
-	ngx_recv_pt recv; /* nginx's own */
+	ngx_recv_pt recv; /* the connection's original recv function */
 };
 
 static void recv_restore(void *unread);
 
+/* Replaces the connection's recv, and reads only during the request's time slice. Outside it, the
+ * socket appears to have no data. */
 static ssize_t recv_in_slices(ngx_connection_t *c, u_char *buffer, size_t size)
 {
 	const ngx_http_request_t *r = c->data;

@@ -9,7 +9,9 @@ enum {
 	MAX_PROXY_RESPONSE = 16 * 1024,
 	POOL_BYTES = 1024,
 	LOOKUP_TIMEOUT_MS = 3000,
-	CONNECT_MS = 1500, /* for each address but the last: time for one repeated SYN */
+	/* The connect timeout for each address but the last; it allows for one retransmitted
+	 * SYN. */
+	CONNECT_MS = 1500,
 };
 
 static void close_peer(struct connector *c)
@@ -90,7 +92,7 @@ static void on_handshake(ngx_connection_t *peer)
 /* Sets up SNI and verification. OpenSSL checks the certificate during the handshake, which goes on
  * whatever the result is: connection_distrust reads it before anything is sent, and can name the
  * reason. */
-static bool set_checks(const struct connector *c, SSL *ssl)
+static bool verification_configure(const struct connector *c, SSL *ssl)
 {
 	X509_STORE *trust = c->to.trust ? c->to.trust : trust_default_store(c->apim);
 	const char *host = host_without_brackets(c->arena, c->to.target->host);
@@ -112,7 +114,7 @@ static void start_tls(struct connector *c, ngx_connection_t *peer)
 	if (!trust_default_store(c->apim) ||
 		ngx_ssl_create_connection(trust_client_context(c->apim), peer,
 			NGX_SSL_BUFFER | NGX_SSL_CLIENT) != NGX_OK ||
-		!set_checks(c, peer->ssl->connection) ||
+		!verification_configure(c, peer->ssl->connection) ||
 		ngx_ssl_set_session(peer, c->session) != NGX_OK) {
 		address_failed(c, "cannot initialize TLS");
 		return;
@@ -169,7 +171,7 @@ static void tunnel_open(struct connector *c, ngx_connection_t *peer)
 
 /* ---- TCP ---- */
 
-static const char *no_connection(const struct connector *c, ngx_err_t code)
+static const char *connect_error_text(const struct connector *c, ngx_err_t code)
 {
 	u_char text[NGX_MAX_ERROR_STR];
 	size_t n = (size_t)(ngx_strerror(code, text, sizeof(text)) - text);
@@ -178,7 +180,7 @@ static const char *no_connection(const struct connector *c, ngx_err_t code)
 }
 
 /* Returns the socket's pending error, or 0 if it is connected. */
-static ngx_err_t error_of(const ngx_connection_t *peer)
+static ngx_err_t socket_error(const ngx_connection_t *peer)
 {
 	int code = 0;
 	socklen_t n = sizeof(code);
@@ -190,12 +192,12 @@ static void on_connected(ngx_event_t *ev)
 {
 	ngx_connection_t *peer = ev->data;
 	struct connector *c = peer->data;
-	ngx_err_t code = ev->timedout ? NGX_ETIMEDOUT : error_of(peer);
+	ngx_err_t code = ev->timedout ? NGX_ETIMEDOUT : socket_error(peer);
 
 	if (peer->write->timer_set)
 		ngx_del_timer(peer->write);
 	if (code != 0)
-		address_failed(c, no_connection(c, code));
+		address_failed(c, connect_error_text(c, code));
 	else if (c->to.proxy)
 		tunnel_open(c, peer);
 	else if (c->to.target->tls)

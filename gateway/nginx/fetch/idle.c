@@ -1,11 +1,13 @@
 #include "gateway/nginx/fetch/idle.h"
 
 enum {
-	MAX_IDLE = 100,	 /* connections of one pool */
-	LIFE_MS = 60000, /* so that new replicas behind a Service get their share */
+	MAX_IDLE = 100, /* connections of one pool */
+	/* Older connections are not reused, so that new replicas behind a Service get traffic
+	 * too. */
+	MAX_AGE_MS = 60000,
 };
 
-/* Lives in the connection's memory pool. */
+/* An idle connection's entry in an idle_pool. It is allocated from the connection's own memory. */
 struct idle {
 	ngx_queue_t queue; /* must be first, because links are cast to this struct */
 	ngx_connection_t *connection;
@@ -51,6 +53,8 @@ static void idle_on_write(ngx_event_t *ev UNUSED)
 {
 }
 
+/* Closes an idle connection that has timed out, was closed by either side, or has received
+ * unexpected data. */
 static void idle_on_read(ngx_event_t *ev)
 {
 	ngx_connection_t *c = ev->data;
@@ -77,7 +81,7 @@ static bool connection_is_reusable(ngx_connection_t *c)
 {
 	return !c->read->eof && !c->read->error && !c->read->timedout && !c->write->error &&
 	       !c->write->timedout && !ngx_terminate && !ngx_exiting &&
-	       ngx_current_msec - c->start_time < LIFE_MS &&
+	       ngx_current_msec - c->start_time < MAX_AGE_MS &&
 	       ngx_handle_read_event(c->read, 0) == NGX_OK;
 }
 
@@ -109,7 +113,8 @@ bool idle_put(struct idle_pool *pool, ngx_connection_t *c, const struct remote *
 
 	if (!i)
 		return false;
-	/* Otherwise a request after a large body can wait 40 ms for the ACK of that body. */
+	/* Disable Nagle's algorithm, or a request after a large body can wait 40 ms for the ACK of
+	 * that body. */
 	(void)ngx_tcp_nodelay(c);
 	if (pool->n == MAX_IDLE)
 		idle_close((struct idle *)ngx_queue_last(&pool->connections));
@@ -155,11 +160,11 @@ ngx_connection_t *idle_take(struct idle_pool *pool, ngx_log_t *log, struct remot
 void idle_prune(struct idle_pool *pool, const struct address *addresses, size_t n)
 {
 	for (ngx_queue_t *q = pool->connections.next, *next; q != &pool->connections; q = next) {
-		const struct address *own = &((struct idle *)q)->remote.address;
+		const struct address *peer_address = &((struct idle *)q)->remote.address;
 		size_t i = 0;
 
 		next = q->next;
-		while (i < n && !address_eq(&addresses[i], own))
+		while (i < n && !address_eq(&addresses[i], peer_address))
 			i++;
 		if (i == n)
 			idle_close((struct idle *)q);

@@ -14,7 +14,7 @@ struct lookup_config {
 	ngx_resolver_t *resolver; /* NULL if there is no name server */
 };
 
-static void name_ask(struct lookup *l);
+static void name_resolve(struct lookup *l);
 
 static bool make_resolver(ngx_conf_t *cf, struct arena *a, struct lookup_config *config)
 {
@@ -80,12 +80,14 @@ static void result_add(
 	to->len = len;
 }
 
+/* Tries the next name of the DNS search list. After a timeout or the last name, it reports the
+ * failure instead. */
 static void name_failed(struct lookup *l, ngx_int_t state)
 {
 	if (state != NGX_RESOLVE_NXDOMAIN)
 		l->failure = state;
 	if (state != NGX_RESOLVE_TIMEDOUT && l->names[++l->asked]) {
-		name_ask(l);
+		name_resolve(l);
 		return;
 	}
 	l->asked = 0;
@@ -107,7 +109,7 @@ static void name_on_answer(ngx_resolver_ctx_t *answer)
 		name_failed(l, r.state);
 }
 
-static void name_ask(struct lookup *l)
+static void name_resolve(struct lookup *l)
 {
 	l->running = l->resolver ? ngx_resolve_start(l->resolver, NULL) : NULL;
 	if (l->running && l->running != NGX_NO_RESOLVER) {
@@ -141,7 +143,7 @@ void lookup_start(struct lookup *l)
 	if (r.n > 0)
 		l->done(l->arg, &r);
 	else
-		name_ask(l);
+		name_resolve(l);
 }
 
 void lookup_cancel(struct lookup *l)

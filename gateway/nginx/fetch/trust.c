@@ -55,13 +55,13 @@ X509_STORE *trust_store_new(const char *pem)
 	return NULL;
 }
 
-static bool names_host(X509 *certificate, const char *host)
+static bool certificate_matches_host(X509 *certificate, const char *host)
 {
 	return X509_check_ip_asc(certificate, host, 0) == 1 ||
 	       X509_check_host(certificate, host, 0, 0, NULL) == 1;
 }
 
-static bool is_current(const X509 *certificate)
+static bool certificate_is_in_date(const X509 *certificate)
 {
 	return X509_cmp_current_time(X509_get0_notBefore(certificate)) < 0 &&
 	       X509_cmp_current_time(X509_get0_notAfter(certificate)) > 0;
@@ -75,7 +75,8 @@ bool trust_is_by_key(X509 *certificate, const char *host, EVP_PKEY *const *keys,
 	for (size_t i = 0; i < n_keys && !is_trusted; i++)
 		is_trusted = EVP_PKEY_eq(key, keys[i]) == 1 ||
 			     (X509_verify(certificate, keys[i]) == 1 &&
-				     names_host(certificate, host) && is_current(certificate));
+				     certificate_matches_host(certificate, host) &&
+				     certificate_is_in_date(certificate));
 	ERR_clear_error();
 	return is_trusted;
 }
@@ -189,7 +190,7 @@ static const struct credential_set *credentials_of(
 }
 
 /* An OpenSSL verify callback that checks the certificate against pinned keys instead of CAs. */
-static int chain_is_by_key(int preverified, X509_STORE_CTX *chain)
+static int pinned_keys_verify(int preverified, X509_STORE_CTX *chain)
 {
 	SSL *ssl = X509_STORE_CTX_get_ex_data(chain, SSL_get_ex_data_X509_STORE_CTX_idx());
 	const ngx_connection_t *c = ngx_ssl_get_connection(ssl);
@@ -217,7 +218,7 @@ bool trust_expect_target(
 
 	if (!trust_default_store(m) || SSL_set1_verify_cert_store(ssl, trust_default_store(m)) != 1)
 		return false;
-	SSL_set_verify(ssl, SSL_VERIFY_PEER, set && set->n_keys > 0 ? chain_is_by_key : NULL);
+	SSL_set_verify(ssl, SSL_VERIFY_PEER, set && set->n_keys > 0 ? pinned_keys_verify : NULL);
 	if (t->key_manager)
 		return set && (set->n_keys > 0 || trust_expect_name(ssl, host));
 	/* Allow a trusted certificate that is not a root CA. */

@@ -1,13 +1,14 @@
 #include "gateway/nginx/proxy/addresses.h"
 
 enum {
-	MAX_ADDRESSES = 64, /* fewer than a pool's idle connections, so that each keeps one */
+	/* Below the size of the idle pool, so that each address can keep a connection. */
+	MAX_ADDRESSES = 64,
 	DOWN_MS = 10000,
 };
 
 struct address_state {
-	/* When it was last picked. A rotating index would not work, because name servers shuffle
-	 * their lists. */
+	/* The sequence number of this address's last use; the least recently used address is picked
+	 * next. A rotating index would not work, because name servers shuffle their lists. */
 	uint64_t turn;
 	ngx_msec_t down_until_ms[PROTOCOLS]; /* 0 unless it has failed since its last response */
 };

@@ -41,7 +41,7 @@ static void backend_on_lookup(void *arg, const struct lookup_result *found)
 struct backend *backends_refresh(struct apim *m, const struct verdict *v)
 {
 	const struct contract_endpoint *e = v->endpoint;
-	struct backend *first = NULL, *failed = NULL;
+	struct backend *resolving = NULL, *retrying = NULL;
 	bool is_any_known = false;
 
 	for (size_t i = 0; i < e->n_urls; i++) {
@@ -53,9 +53,9 @@ struct backend *backends_refresh(struct apim *m, const struct verdict *v)
 			lookup_start(&b->lookup);
 		is_any_known |= b->addresses.n > 0;
 		if (b->addresses.n == 0 && b->lookup.running)
-			*(b->has_failed ? &failed : &first) = b;
+			*(b->has_failed ? &retrying : &resolving) = b;
 	}
-	return first || is_any_known ? first : failed;
+	return resolving || is_any_known ? resolving : retrying;
 }
 
 static void endpoint_start(struct arena *a, struct endpoint *e, const struct contract_endpoint *c)
@@ -129,6 +129,8 @@ static struct span endpoint_key(struct arena *a, const struct contract_endpoint 
 	return span_of(key);
 }
 
+/* Copies the state of load balancing, circuit breakers and ejections from the old revision, for
+ * each endpoint whose name and URLs are unchanged. */
 static void endpoints_inherit(const struct apim *m, const struct apim *old)
 {
 	AUTO(arena_auto) struct arena *tmp = arena_new();

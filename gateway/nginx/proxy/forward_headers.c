@@ -15,13 +15,16 @@ static bool response_is_inspected(const struct verdict *v)
 	return v->operation && (v->operation->n_answers > 0 || hook_asks_for_answer(v) > 0);
 }
 
-/* A backend that expects verified tokens must not get one that the gateway has not checked. */
+/* Returns whether the client's Authorization header must be dropped, because the gateway sends the
+ * backend's own credentials in it, or only a token that it has verified. */
 static bool authorization_is_reserved(const struct verdict *v)
 {
 	return v->endpoint->username ||
 	       (v->api && v->api->forwards_token && v->operation && v->operation->secured);
 }
 
+/* Returns whether the header could cause a partial or compressed response, which validation or a
+ * hook could not read. */
 static bool header_hinders_inspection(const struct verdict *v, struct span name)
 {
 	if (header_name_is(name, "range") || header_name_is(name, "if-range"))
@@ -102,7 +105,8 @@ static bool header_is_no_secret(const void *endpoint, ngx_table_elt_t *h)
 	return !endpoint_has_secret_header(endpoint, span_of_ngx(&h->key));
 }
 
-/* Adds the headers from the backend's Secrets. They replace the caller's, and those of rules. */
+/* Adds the headers from the backend's Secrets. They replace headers of the same name from the
+ * client or from header rules. */
 static bool secret_headers_set(ngx_http_request_t *r, const struct contract_endpoint *e)
 {
 	if (e->header_logins.n > 0 && !headers_filter(r, header_is_no_secret, e))

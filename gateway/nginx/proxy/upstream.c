@@ -16,12 +16,14 @@
 enum {
 	MIN_TRIES = 2, /* attempts at the addresses of a single target */
 	MAX_TRIES = 3,
-	MAX_HEAD_BYTES = 64 * 1024, /* of a response */
+	MAX_HEAD_BYTES = 64 * 1024, /* the maximum size of a response's headers */
 	CONNECT_MS = 5000,
 	/* The time to find an address that accepts a connection. */
 	SEARCH_MS = MAX_TRIES * CONNECT_MS,
 };
 
+/* The state of one request across its attempts to reach a backend. A target is one of the
+ * endpoint's URLs, and may resolve to several addresses. */
 struct peer {
 	struct ctx *ctx;
 	struct apim *apim;
@@ -29,15 +31,15 @@ struct peer {
 	struct health *health;
 	struct ejection *ejection; /* NULL without ejection, or if a `when` chose the target */
 	struct backend *backend;
-	size_t target;	      /* an index into the endpoint's targets */
-	uint32_t retries;     /* the operation's, or else the endpoint's */
-	uint32_t tried;	      /* a bit for each target */
-	bool needs_next;      /* the next attempt takes another target */
-	bool is_bad;	      /* the response counts as a failure */
-	bool is_trial;	      /* this request tests a half-open circuit */
-	bool awaits_count;    /* this attempt has not yet been passed to ejection_count */
-	bool is_target_trial; /* this attempt tests an ejected target */
-	bool is_inconclusive; /* the client may have caused the last attempt's outcome */
+	size_t target;		/* an index into the endpoint's targets */
+	uint32_t retries;	/* the operation's, or else the endpoint's */
+	uint32_t tried;		/* a bit for each target */
+	bool needs_next_target; /* the next attempt takes another target */
+	bool has_bad_status;	/* the response counts as a failure */
+	bool is_circuit_trial;	/* this request tests a half-open circuit */
+	bool awaits_count;	/* this attempt has not yet been passed to ejection_count */
+	bool is_target_trial;	/* this attempt tests an ejected target */
+	bool is_inconclusive;	/* the client may have caused the last attempt's outcome */
 	struct remote remote;
 	ngx_str_t name;
 };
@@ -111,8 +113,8 @@ ngx_int_t upstream_select(ngx_http_request_t *r, struct apim *m, struct ctx *ctx
 	p->health =
 		&upstreams_of(m)->endpoints[c - m->contract->endpoints].health[protocol_of(ctx)];
 	p->ejection = ctx->verdict.when ? NULL : p->health->ejection;
-	if (c->breaker &&
-		!breaker_allows(p->health->breaker, (int64_t)ngx_current_msec, &p->is_trial))
+	if (c->breaker && !breaker_allows(p->health->breaker, (int64_t)ngx_current_msec,
+				  &p->is_circuit_trial))
 		return request_fail(ctx, REFUSAL_CIRCUIT_OPEN);
 	ctx->features[FEATURE_UPSTREAM] = p;
 	if (c->breaker)
@@ -153,7 +155,7 @@ static void breaker_count(void *peer)
 	if (refusal_blames_backend(ctx->refusal) ||
 		contract_codes_have(&p->contract->breaker->codes, status))
 		outcome = p->is_inconclusive ? BREAKER_NOTHING : BREAKER_FAILURE;
-	breaker_tell(p->health->breaker, outcome, p->is_trial, (int64_t)ngx_current_msec);
+	breaker_tell(p->health->breaker, outcome, p->is_circuit_trial, (int64_t)ngx_current_msec);
 }
 
 /* ---- the interface of nginx' upstream ---- */
@@ -175,16 +177,18 @@ static bool peer_take_next(struct peer *p)
 	return p->backend == before || compat_upstream_request_rebuild(r);
 }
 
+/* Chooses the target and address when nginx begins an attempt. Returns NGX_DONE if an idle
+ * connection is reused, and NGX_OK if nginx must connect. */
 static ngx_int_t peer_get(ngx_peer_connection_t *pc, void *data)
 {
 	struct peer *p = data;
 	struct remote *to = &p->remote;
 
 	pc->connection = NULL;
-	if (p->needs_next && !peer_take_next(p))
+	if (p->needs_next_target && !peer_take_next(p))
 		return NGX_BUSY;
-	p->needs_next = true;
-	p->is_bad = false;
+	p->needs_next_target = true;
+	p->has_bad_status = false;
 	if (p->ejection) {
 		p->awaits_count = true;
 		p->is_target_trial =
@@ -246,7 +250,7 @@ static enum breaker_outcome response_outcome(const struct ctx *ctx, ngx_uint_t s
 static void attempt_count(struct peer *p, const ngx_peer_connection_t *pc, ngx_uint_t state)
 {
 	const ngx_http_upstream_t *u = p->ctx->request->upstream;
-	const bool has_failed = (state & NGX_PEER_FAILED) && !p->is_bad;
+	const bool has_failed = (state & NGX_PEER_FAILED) && !p->has_bad_status;
 	const bool was_stale = pc->cached && pc->connection && !pc->connection->read->timedout;
 	ngx_uint_t status = has_failed ? 0 : u->headers_in.status_n;
 	const bool counts = has_failed ? !p->is_inconclusive && !was_stale : status != 0;
@@ -279,10 +283,12 @@ static void address_fail(struct peer *p, ngx_peer_connection_t *pc)
 	if ((v->operation && v->operation->attempts > 0) ||
 		ngx_current_msec - pc->start_time >= SEARCH_MS)
 		return;
-	p->needs_next = false;
+	p->needs_next_target = false;
 	pc->tries += pc->tries < p->contract->n_urls;
 }
 
+/* Runs when nginx ends an attempt. It records the outcome, adjusts the remaining tries, and keeps a
+ * reusable connection. */
 static void peer_free(ngx_peer_connection_t *pc, void *data, ngx_uint_t state)
 {
 	struct peer *p = data;
@@ -296,12 +302,13 @@ static void peer_free(ngx_peer_connection_t *pc, void *data, ngx_uint_t state)
 	/* The backend may still be processing the request, so retry only if that is configured. */
 	if (has_timed_out && u->request_sent && p->retries == 0 && !p->contract->failover)
 		pc->tries = 0;
-	if (!p->is_bad && !(state & NGX_PEER_FAILED)) {
+	if (!p->has_bad_status && !(state & NGX_PEER_FAILED)) {
 		if (u->headers_in.status_n != 0) /* else the client went away */
 			balance_worked(&p->health->balance, p->target);
-	} else if (!p->is_bad && pc->cached && !has_timed_out) {
-		p->needs_next = false; /* a closed idle connection says nothing about the target */
-	} else if (!p->is_inconclusive && p->is_bad) {
+	} else if (!p->has_bad_status && pc->cached && !has_timed_out) {
+		/* A closed idle connection does not mean that the target has failed. */
+		p->needs_next_target = false;
+	} else if (!p->is_inconclusive && p->has_bad_status) {
 		balance_failed(&p->health->balance, p->target, (int64_t)ngx_current_msec);
 	} else if (!p->is_inconclusive) {
 		address_fail(p, pc);
@@ -313,6 +320,8 @@ static void peer_free(ngx_peer_connection_t *pc, void *data, ngx_uint_t state)
 		pc->connection = NULL;
 }
 
+/* Sets the client certificate and the verification of the backend. It is installed as set_session,
+ * which nginx calls just before the TLS handshake. */
 static ngx_int_t peer_before_handshake(ngx_peer_connection_t *pc, void *data)
 {
 	const struct peer *p = data;
@@ -346,9 +355,9 @@ static bool response_is_accepted(ngx_http_request_t *r)
 	 * status comes at the end. */
 	if (p->awaits_count && !p->ctx->is_grpc)
 		ejection_record(p, response_outcome(p->ctx, status));
-	p->is_bad = (c->failover && status >= 501 && status <= 504) ||
-		    (p->retries > 0 && contract_codes_have(&c->retry_codes, status));
-	if (!p->is_bad || (r->method & (NGX_HTTP_POST | NGX_HTTP_PATCH)) ||
+	p->has_bad_status = (c->failover && status >= 501 && status <= 504) ||
+			    (p->retries > 0 && contract_codes_have(&c->retry_codes, status));
+	if (!p->has_bad_status || (r->method & (NGX_HTTP_POST | NGX_HTTP_PATCH)) ||
 		r->request_body_no_buffering)
 		return true;
 	return r->upstream->peer.tries <= 1 && !c->failover;

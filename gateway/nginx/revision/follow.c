@@ -16,7 +16,7 @@
 
 enum {
 	WAIT_MS = 50,	/* while a revision waits for keys */
-	POLL_MS = 1000, /* without a watch, or while there are several revisions */
+	POLL_MS = 1000, /* without inotify, or while several revisions are loaded */
 };
 
 /* The progress of all workers. It is in shared memory, so it outlives workers and reloads. */
@@ -40,7 +40,7 @@ static struct {
 	ngx_connection_t *watch; /* NULL if inotify is not available */
 	const char *path;
 	struct file_version version;
-	struct arena *arena; /* of the offer */
+	struct arena *arena; /* holds the strings of the launcher's current offer */
 	struct trial accepted;
 	struct trial candidate;
 	const char *new_issuers;
@@ -162,6 +162,8 @@ static struct json *served_json(struct arena *a, const struct apim *root)
 		arena_dupn(a, m->revision.data, m->revision.len), labels, files);
 }
 
+/* Stores a hash of what this worker serves in shared memory, so that any worker can tell whether
+ * all of them agree. */
 static void served_publish(struct apim *root)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -180,6 +182,8 @@ static bool workers_serve(const struct apim *root, ngx_atomic_uint_t hash)
 	return true;
 }
 
+/* Checks that the keys of newly added issuers have been fetched. The check applies only while the
+ * gateway starts. */
 static bool new_issuers_check(const struct apim *root, struct err *err)
 {
 	return follow_has_started(root) || !follower.new_issuers ||

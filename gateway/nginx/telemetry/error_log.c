@@ -4,7 +4,7 @@ enum {
 	LONGEST_PATH = 1024,
 };
 
-static u_char *add_request_to(u_char *at, size_t n, ngx_http_request_t *r, ngx_http_request_t *sr)
+static u_char *request_describe(u_char *at, size_t n, ngx_http_request_t *r, ngx_http_request_t *sr)
 {
 	const ngx_http_upstream_t *u = sr ? sr->upstream : NULL;
 	char path[LONGEST_PATH];
@@ -21,13 +21,14 @@ static u_char *add_request_to(u_char *at, size_t n, ngx_http_request_t *r, ngx_h
 /* nginx's own handler would log the whole request line, whose query may contain credentials. */
 u_char *error_log_describe(ngx_log_t *log, u_char *buf, size_t n)
 {
-	const ngx_http_log_ctx_t *of = log->data;
+	const ngx_http_log_ctx_t *context = log->data;
 	u_char *at = buf;
 
 	if (log->action)
 		at = ngx_snprintf(at, n, " while %s", log->action);
-	at = ngx_snprintf(at, n - (size_t)(at - buf), ", client: %V", &of->connection->addr_text);
-	return of->request ? add_request_to(
-				     at, n - (size_t)(at - buf), of->request, of->current_request)
-			   : at;
+	at = ngx_snprintf(
+		at, n - (size_t)(at - buf), ", client: %V", &context->connection->addr_text);
+	return context->request ? request_describe(at, n - (size_t)(at - buf), context->request,
+					  context->current_request)
+				: at;
 }

@@ -3,7 +3,8 @@
 #include "lib/base/hash.h"
 
 enum {
-	MAX_ROWS = 4 * CONTRACT_MAX_OPERATIONS, /* unused ones take no memory */
+	/* Unused rows are never touched, so they take no physical memory. */
+	MAX_ROWS = 4 * CONTRACT_MAX_OPERATIONS,
 };
 
 /* The table in shared memory. Rows are never removed. */
@@ -17,7 +18,9 @@ struct table {
 
 struct search {
 	struct table *table;
-	size_t start; /* after the last match, since revisions ask in the same order */
+	/* The row after the last match; searches begin there, because each revision looks up its
+	 * names in the same order. */
+	size_t start;
 	struct arena *arena;
 };
 
@@ -82,13 +85,13 @@ static void api_index(
 {
 	AUTO(arena_auto) struct arena *tmp = arena_new();
 	const struct contract_api *api = &c->apis[number];
-	size_t twins = 0;
+	size_t n_same_name = 0;
 	const char *name;
 
 	for (size_t i = 0; i < number; i++)
-		twins += strcmp(c->apis[i].title, api->title) == 0 &&
-			 strcmp(c->apis[i].version, api->version) == 0;
-	name = arena_printf(tmp, "%zu\n%s\n%s", twins, api->title, api->version);
+		n_same_name += strcmp(c->apis[i].title, api->title) == 0 &&
+			       strcmp(c->apis[i].version, api->version) == 0;
+	name = arena_printf(tmp, "%zu\n%s\n%s", n_same_name, api->title, api->version);
 	index->apis[number] = series_ensure(s, name);
 	for (const struct contract_path *p = api->paths; p < api->paths + api->n_paths; p++)
 		for (size_t i = 0; i < p->n_operations; i++)

@@ -38,7 +38,7 @@ struct ledger {
 	size_t n_live;				 /* indexed records whose window has not ended */
 	size_t n_addresses;			 /* live records that count an IP address */
 	int64_t index_expires_s;
-	size_t cursor; /* in the table of counters */
+	size_t cursor; /* the next entry to examine in the table of counters */
 	bool has_overflowed;
 
 	/* The result of the last ledger_take, kept for ledger_undo. */
@@ -225,6 +225,7 @@ static bool entry_is_ahead(struct window_entry *e, const struct record *r)
 	return r && r->end_s != e->end_s;
 }
 
+/* Adds the counter's total to the batch that is being built, and marks its counts as saved. */
 static void entry_take(struct ledger *l, struct window_entry *e)
 {
 	int64_t *added = l->added[l->taken.n];
@@ -246,6 +247,8 @@ static bool record_is_oldest(const struct ledger *l, const struct record *r)
 	return r && r >= b->records && r < b->records + b->n;
 }
 
+/* Returns whether the log can take a new counter. Counters of IP addresses do not count against
+ * other keys, which may displace them. */
 static bool log_has_room(const struct ledger *l, const struct window_key *key)
 {
 	return l->n_live - (window_key_is_address(key) ? 0 : l->n_addresses) < LEDGER_MAX_COUNTERS;
@@ -283,7 +286,7 @@ static struct window_entry *changed_entry_lock(struct ledger *l, int64_t now_s)
 
 /* Copies into the new batch the live totals that would be lost with the oldest batch. If the log is
  * over its limit, the totals of IP addresses are dropped. */
-static void oldest_repeat(struct ledger *l, int64_t now_s)
+static void oldest_carry_over(struct ledger *l, int64_t now_s)
 {
 	const struct batch *b = &l->log[l->oldest];
 
@@ -317,8 +320,9 @@ struct span ledger_take(struct ledger *l, int64_t now_s)
 	}
 	l->counters.unlock(l->counters.arg);
 	l->taken_from = l->cursor;
-	l->index_expires_s = 0; /* n_live will include counters that may not get stored */
-	oldest_repeat(l, now_s);
+	/* Force a new index, because n_live is about to include counters whose write may fail. */
+	l->index_expires_s = 0;
+	oldest_carry_over(l, now_s);
 	for (; l->taken.n < BATCH_RECORDS && (e = changed_entry_lock(l, now_s)); l->cursor++) {
 		const struct record *r = record_find(l, &e->key, now_s);
 
@@ -339,7 +343,8 @@ void ledger_undo(struct ledger *l)
 		struct window_entry *e = window_find(l->counters.table, &r->key);
 
 		for (size_t m = 0; e && e->end_s == r->end_s && m < WINDOW_MEASURES; m++) {
-			if (e->saved[m] < l->added[i][m]) /* handed over meanwhile */
+			/* Skip a count that has meanwhile moved to another replica. */
+			if (e->saved[m] < l->added[i][m])
 				continue;
 			e->saved[m] -= l->added[i][m];
 			e->stored[m] -= l->added[i][m];

@@ -17,8 +17,9 @@
 
 enum {
 	TICK_MS = 1000,
-	/* Ticks between two exchanges, which are spaced out because all gateways share one disk. */
-	ROUND_TICKS = 3,
+	/* Ticks between two exchanges, which are spaced out because the writes of all gateways go
+	 * to the NATS server's disk. */
+	EXCHANGE_TICKS = 3,
 	START_POLL_MS = 10,
 	CONNECT_MS = 500,
 	MAX_CONFLICTS = 64, /* per exchange */
@@ -34,7 +35,7 @@ struct sync {
 	struct bus *bus;      /* NULL until it is opened */
 	unsigned int session; /* the bus session in which the log was read; 0 forces a reread */
 	int64_t sequence;     /* of the last batch */
-	int rounds_due;
+	int exchanges_due;
 	int ticks_to_wait;
 	bool has_logged_failure;
 	int64_t warned_s;
@@ -62,7 +63,8 @@ static bool log_read(struct sync *s, struct err *err)
 {
 	bool has_more = true;
 
-	if (s->session != bus_session(s->bus)) { /* the server may have lost its disk */
+	/* Reread everything after a reconnect, since the server may have lost its data. */
+	if (s->session != bus_session(s->bus)) {
 		s->session = bus_session(s->bus);
 		s->sequence = 0;
 		ledger_clear(s->ledger);
@@ -104,6 +106,8 @@ static bool log_write(struct sync *s, struct err *err)
 	return true;
 }
 
+/* Reads the new batches of the quota log on the bus, and then appends this pod's unsaved counts. It
+ * starts over if another replica has written in between. */
 static bool log_exchange(struct sync *s, struct err *err)
 {
 	ledger_rewind(s->ledger);
@@ -134,7 +138,7 @@ static bool bus_ensure(struct sync *s, struct err *err)
 	return s->bus && bus_wait_connected(s->bus, CONNECT_MS, err);
 }
 
-static void result_log(struct sync *s, const struct err *failure)
+static void outcome_report(struct sync *s, const struct err *failure)
 {
 	if (failure && !s->has_logged_failure)
 		(void)fprintf(stderr, "gateway-quotas: cannot store counts, will retry: %s\n",
@@ -166,10 +170,10 @@ static void sync_once(struct sync *s)
 
 	s->memory->is_stored = ok;
 	s->memory->is_full = ledger_has_overflowed(s->ledger) || is_refused;
-	result_log(s, ok ? NULL : &err);
-	s->ticks_to_wait = is_connected ? ROUND_TICKS : 1;
+	outcome_report(s, ok ? NULL : &err);
+	s->ticks_to_wait = is_connected ? EXCHANGE_TICKS : 1;
 	if (ok)
-		s->rounds_due--;
+		s->exchanges_due--;
 	else if (!is_refused)
 		s->session = 0;
 	if (s->bus && bus_is_refused(s->bus)) /* the login may have changed */
@@ -194,15 +198,15 @@ static bool sync_is_due(struct sync *s)
 		s->bus && bus_connected(s->bus) && s->session == bus_session(s->bus);
 	struct bus_request *write;
 
-	if ((counters_take_change(s->memory) || !is_current) && s->rounds_due == 0)
-		s->rounds_due = 1;
+	if ((counters_take_change(s->memory) || !is_current) && s->exchanges_due == 0)
+		s->exchanges_due = 1;
 	/* Another replica's write is seen here before the bus has stored it. The next read may
 	 * therefore miss it, so read twice. */
 	while (s->bus && (write = bus_request_next(s->bus, 0))) {
 		free(write);
-		s->rounds_due = 2;
+		s->exchanges_due = 2;
 	}
-	return s->rounds_due > 0;
+	return s->exchanges_due > 0;
 }
 
 /* Exchanges counters with the bus if that is due. Once the gateway has no quotas, it saves a last

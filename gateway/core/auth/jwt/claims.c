@@ -54,7 +54,8 @@ const struct json *claim_find(const struct json *claims, const char *name, bool 
 	bool is_hidden = false;
 	const struct json *found = claims ? path_follow(claims, name, &is_hidden) : NULL;
 
-	/* OpenID Connect Core, 5.6.2: Entra ID moves `groups` elsewhere if there are many. */
+	/* A claim listed in _claim_names exists, but is stored outside the token (OpenID Connect
+	 * Core, 5.6.2). Entra ID does this with `groups` if a user has many. */
 	if (ret_is_hidden)
 		*ret_is_hidden =
 			!found && (is_hidden || json_path(claims, "_claim_names", name, NULL));

@@ -13,7 +13,7 @@ const char *discovery_url(struct arena *a, const char *issuer, struct err *err)
 
 	if (!contract_target_parse(a, issuer, &target, err))
 		return NULL;
-	/* Section 4: a slash at the end of the issuer is dropped. */
+	/* OpenID Connect Discovery, section 4: a slash at the end of the issuer is dropped. */
 	return arena_printf(a, "%s%s.well-known/openid-configuration", issuer,
 		str_ends(issuer, "/") ? "" : "/");
 }
