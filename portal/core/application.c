@@ -98,7 +98,8 @@ static void decode_secrets(const struct json *k, struct client_key *ret)
 					{ json_get_str(s, "name"), json_get_str(s, "suffix") } };
 	if (json_get(k, "secrets"))
 		return;
-	/* Earlier versions stored no list, only the generation and the time of its change. */
+	/* Earlier releases stored no list of secrets, only the current generation and the time when
+	 * it changed. Rebuild the previous and the current secret from those two values. */
 	if (ret->generation > 1)
 		ret->secrets[ret->n_secrets++] = (struct key_secret){ ret->generation - 1, 0,
 			changed_s + SECRET_GRACE_S, { 0 } };
@@ -182,6 +183,7 @@ struct visit {
 	void *arg;
 };
 
+/* Decodes a cached application and passes it to the callback, if its JSON contains v->text. */
 static bool visit_step(void *arg, const char *text, size_t n)
 {
 	const struct visit *v = arg;
@@ -372,7 +374,7 @@ const char *client_id(struct arena *a, const char *application_id, enum key_type
 	unsigned char nibbles[UUID_NIBBLES];
 	char text[KEY_ID_CHARACTERS + 1] = { 0 };
 	unsigned int bits = 0;
-	unsigned int held = 0;
+	unsigned int n_bits = 0;
 	size_t n = 0;
 
 	if (!uuid_read(application_id, nibbles))
@@ -383,13 +385,13 @@ const char *client_id(struct arena *a, const char *application_id, enum key_type
 		if (i == VERSION_NIBBLE)
 			continue;
 		bits = bits << 4 | nibbles[i];
-		held += 4;
-		if (held >= 5) {
-			held -= 5;
-			text[n++] = digits[bits >> held & 31];
+		n_bits += 4;
+		if (n_bits >= 5) {
+			n_bits -= 5;
+			text[n++] = digits[bits >> n_bits & 31];
 		}
 	}
-	text[n++] = digits[bits << (5 - held) & 31];
+	text[n++] = digits[bits << (5 - n_bits) & 31];
 	text[n] = 'a';
 	return arena_dup(a, text);
 }
@@ -399,7 +401,7 @@ bool client_id_parse(
 {
 	char uuid[UUID_TEXT + 1] = { 0 };
 	unsigned int bits = 0;
-	unsigned int held = 0;
+	unsigned int n_bits = 0;
 	size_t n = 0;
 
 	if (!text || strlen(text) != KEY_ID_CHARACTERS || (text[0] != 'P' && text[0] != 'S') ||
@@ -411,14 +413,14 @@ bool client_id_parse(
 		if (!at)
 			return false;
 		bits = bits << 5 | (unsigned int)(at - digits);
-		held += 5;
-		while (held >= 4 && n < UUID_TEXT) {
-			held -= 4;
+		n_bits += 5;
+		while (n_bits >= 4 && n < UUID_TEXT) {
+			n_bits -= 4;
 			if (n == 8 || n == 13 || n == 18 || n == 23)
 				uuid[n++] = '-';
 			if (n == 14)
 				uuid[n++] = '4';
-			uuid[n++] = "0123456789abcdef"[bits >> held & 15];
+			uuid[n++] = "0123456789abcdef"[bits >> n_bits & 15];
 		}
 	}
 	*ret_application_id = arena_dup(a, uuid);

@@ -203,13 +203,15 @@ struct json *entry_settings(struct arena *a, const struct entry *e)
 		e->successor ? e->successor : "");
 }
 
-/* Returns a publisher's override, or the declared value if that has changed since. */
+/* Returns the value of a setting. A publisher's override applies only while the declared value
+ * still equals "over", the value that the publisher replaced. */
 static const struct json *setting_in_force(const struct entry *e, const char *name)
 {
 	const struct json *declared = json_get(e->declared, name);
-	const struct json *set = json_get(e->overrides, name);
+	const struct json *override = json_get(e->overrides, name);
 
-	return json_equal(json_get(set, "over"), declared) ? json_get(set, "value") : declared;
+	return json_equal(json_get(override, "over"), declared) ? json_get(override, "value")
+								: declared;
 }
 
 static void apply_overrides(struct arena *a, struct entry *e)
@@ -237,7 +239,7 @@ struct gathering {
 };
 
 /* Decodes one PortalAPI and adds it to the running or the imported entries. */
-static bool gather(void *arg, const char *text, size_t n)
+static bool entry_gather(void *arg, const char *text, size_t n)
 {
 	struct gathering *g = arg;
 	struct arena *a = g->catalog->arena;
@@ -291,7 +293,7 @@ static struct entry *find_running_api(const struct gathering *g, const struct en
 
 /* Merges an import into the entry of its running API. Descriptive fields come from the import, and
  * the gateway's behaviour from the running API. */
-static void join(struct entry *running, const struct entry *import)
+static void import_merge(struct entry *running, const struct entry *import)
 {
 	running->id = import->id;
 	running->import = import->import;
@@ -322,18 +324,20 @@ static int by_title(const void *x, const void *y)
 	return order ? order : strcmp(a->id, b->id);
 }
 
-static void compute(struct catalog *c)
+/* Rebuilds the sorted entries from the cached PortalAPIs. An import and the running API that it
+ * describes become one entry. */
+static void entries_rebuild(struct catalog *c)
 {
 	struct gathering g = { .catalog = c };
 
 	arena_reset(c->arena);
 	c->entries = (struct vec){ .n = 0 };
-	indexer_each(c->apis, NULL, gather, &g);
+	indexer_each(c->apis, NULL, entry_gather, &g);
 	vec_foreach (struct entry *, import, &g.imported) {
 		struct entry *running = find_running_api(&g, import);
 
 		if (running)
-			join(running, import);
+			import_merge(running, import);
 		else if (!import->stores_only_state)
 			vec_add(c->arena, &c->entries, import);
 	}
@@ -369,7 +373,7 @@ void catalog_free(struct catalog *c)
 const struct vec *catalog_entries(struct catalog *c)
 {
 	if (!c->computed || c->changes != indexer_changes(c->apis)) {
-		compute(c);
+		entries_rebuild(c);
 		c->computed = true;
 		c->changes = indexer_changes(c->apis);
 	}

@@ -27,7 +27,7 @@ struct item {
 	UT_hash_handle hh;
 	TAILQ_ENTRY(item) sibling; /* in its group */
 	struct group *group;
-	uint32_t list; /* the value of indexer.list when the item was last stored */
+	uint32_t list_number; /* the indexer's list_number when the item was last stored */
 	size_t n;
 	char *text;
 	char key[]; /* "ns/name" */
@@ -38,7 +38,7 @@ struct indexer {
 	struct item *items;
 	struct group *groups;
 	struct arena *scratch;
-	uint32_t list;
+	uint32_t list_number;
 	uint64_t changes;
 };
 
@@ -155,12 +155,14 @@ static const struct json *parse(struct arena *a, const struct item *it)
 	return object;
 }
 
-static bool is_older(struct indexer *x, const struct item *it, const struct json *object)
+/* Returns whether the object has an older resourceVersion than the cached item. */
+static bool object_is_stale(struct indexer *x, const struct item *it, const struct json *object)
 {
 	return it->text &&
 	       version_before(meta_version(object), meta_version(parse(x->scratch, it)));
 }
 
+/* Stores the object as JSON text, without the large fields that the cache does not need. */
 static void set_text(struct indexer *x, struct item *it, const struct json *object)
 {
 	struct json *kept = json_dup(x->scratch, object);
@@ -186,8 +188,8 @@ void indexer_put(struct indexer *x, const struct json *object)
 		return;
 	it = find(x, r.ns ? r.ns : "", r.name);
 	it = it ? it : add(x, r.ns ? r.ns : "", r.name);
-	it->list = x->list;
-	if (!is_older(x, it, object)) {
+	it->list_number = x->list_number;
+	if (!object_is_stale(x, it, object)) {
 		regroup(x, it, object);
 		set_text(x, it, object);
 		x->changes++;
@@ -205,7 +207,7 @@ void indexer_remove(struct indexer *x, const char *ns, const char *name)
 
 void indexer_list_begins(struct indexer *x)
 {
-	x->list++;
+	x->list_number++;
 }
 
 void indexer_list_ends(struct indexer *x)
@@ -214,7 +216,7 @@ void indexer_list_ends(struct indexer *x)
 	struct item *next;
 
 	HASH_ITER(hh, x->items, it, next)
-	if (it->list != x->list)
+	if (it->list_number != x->list_number)
 		discard(x, it);
 }
 

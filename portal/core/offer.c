@@ -12,8 +12,8 @@
 
 /* ---- the address ---- */
 
-/* Returns whether the API is behind an Ingress, Route or VirtualService, and so on the default
- * port. */
+/* Returns whether the API is behind an Ingress, Route or VirtualService. Clients then use the
+ * default port of the URL's scheme instead of the gateway's port. */
 static bool is_routed(const struct json *status)
 {
 	json_foreach (child, json_get(status, "children")) {
@@ -36,7 +36,7 @@ struct offer_address offer_address(struct arena *a, const struct portal *p, cons
 						 str_eq(e->scheme, "https") && !is_routed(status) &&
 						 !json_path(api, "spec", "tlsSecretName", NULL) };
 
-	if (str_empty(endpoint) || *endpoint == '<') /* <pending> */
+	if (str_empty(endpoint) || *endpoint == '<') /* the placeholder "<pending>" */
 		return address;
 	address.host = arena_dupn(a, endpoint, strcspn(endpoint, ",")); /* the first address */
 	if (!is_routed(status))
@@ -73,7 +73,7 @@ static const char *scheme_add(struct rewrite *r, const char *wanted, struct json
 	return name;
 }
 
-static bool has_usual_header(const struct rewrite *r)
+static bool uses_authorization_header(const struct rewrite *r)
 {
 	return str_eq_nocase(r->entry->auth_header, "Authorization");
 }
@@ -92,7 +92,7 @@ static struct json *portal_token_scheme(const struct rewrite *r)
 	const char *url = arena_printf(a, "%s/oauth2/token", r->portal->url);
 	struct json *scopes = json_object(a);
 
-	if (!has_usual_header(r))
+	if (!uses_authorization_header(r))
 		return header_scheme(
 			r, arena_printf(a, "\"Bearer \" and an access token of %s", url));
 	json_foreach (scope, r->entry->scopes) {
@@ -109,7 +109,7 @@ static struct json *portal_token_scheme(const struct rewrite *r)
 		url, scopes);
 }
 
-static struct json *other_token_scheme(const struct rewrite *r, const struct json *issuers)
+static struct json *external_token_scheme(const struct rewrite *r, const struct json *issuers)
 {
 	const char *text = NULL;
 
@@ -117,7 +117,7 @@ static struct json *other_token_scheme(const struct rewrite *r, const struct jso
 		text = arena_printf(r->arena, "%s %s",
 			text ? arena_printf(r->arena, "%s or", text) : "JWT of issuer",
 			json_str(issuer) ? json_str(issuer) : "");
-	if (r->is_swagger || !has_usual_header(r))
+	if (r->is_swagger || !uses_authorization_header(r))
 		return header_scheme(r, arena_printf(r->arena, "\"Bearer \" and a %s", text));
 	return json_format(r->arena,
 		"{'type':'http','scheme':'bearer','bearerFormat':'JWT','description':%s}", text);
@@ -125,7 +125,7 @@ static struct json *other_token_scheme(const struct rewrite *r, const struct jso
 
 static struct json *basic_scheme(const struct rewrite *r)
 {
-	if (!has_usual_header(r))
+	if (!uses_authorization_header(r))
 		return header_scheme(r, "\"Basic \" and user:password in base64");
 	return json_format(
 		r->arena, r->is_swagger ? "{'type':'basic'}" : "{'type':'http','scheme':'basic'}");
@@ -144,10 +144,10 @@ static struct json *requirement_of(
 	if (str_eq(auth_type, "basic")) {
 		name = scheme_add(r, "basicAuth", basic_scheme(r));
 	} else if (str_eq(auth_type, "jwt") && json_len(issuers) > 0) {
-		name = scheme_add(r, "bearerAuth", other_token_scheme(r, issuers));
+		name = scheme_add(r, "bearerAuth", external_token_scheme(r, issuers));
 	} else if (str_eq(auth_type, "jwt") || str_eq(auth_type, "oauth")) {
 		name = scheme_add(r, "accessToken", portal_token_scheme(r));
-		scopes = has_usual_header(r) ? json_get(operation, "scopes") : NULL;
+		scopes = uses_authorization_header(r) ? json_get(operation, "scopes") : NULL;
 	} else {
 		return NULL;
 	}
@@ -225,6 +225,7 @@ static struct json *paths_resolve(struct arena *a, const struct json *document)
 	return paths;
 }
 
+/* Removes the "security" field of every operation, but keeps the schemes that callbacks use. */
 static void paths_clear_security(struct rewrite *r, struct json *paths)
 {
 	json_foreach (item, paths)
@@ -240,8 +241,9 @@ static void paths_clear_security(struct rewrite *r, struct json *paths)
 		}
 }
 
-/* Sets an operation's security. The first secured operation provides the document's default, and
- * others get their own only if it differs. */
+/* Sets an operation's security. The requirements of the first secured operation become the
+ * document's default. Any other operation gets a "security" field only if its requirements differ
+ * from that default. */
 static void operation_set_security(
 	struct rewrite *r, struct json *document, const struct json *operation)
 {
@@ -258,6 +260,8 @@ static void operation_set_security(
 			"security", security);
 }
 
+/* Replaces the document's security schemes and requirements with those that the gateway
+ * enforces. */
 static void security_rewrite(struct rewrite *r, struct json *document)
 {
 	struct arena *a = r->arena;

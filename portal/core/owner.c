@@ -52,6 +52,8 @@ struct vec owners_of_caller(struct arena *a, const struct caller *c)
 	return owners;
 }
 
+/* Prepends a line to the ConfigMap DELETED. The older lines are truncated to MAX_DELETED_BYTES, and
+ * a partial last line is dropped. */
 bool owner_remember(struct txn *t, const char *application, const char *owner)
 {
 	const struct json *live;

@@ -6,6 +6,8 @@
 #include "portal/core/catalog.h"
 #include "portal/core/txn.h"
 
+/* Returns a plan for each of the entry's tiers, with the tier's default limit. These plans are
+ * offered if the API defines none. */
 static struct json *plans_built_in(struct arena *a, const struct entry *e)
 {
 	struct json *plans = json_array(a);

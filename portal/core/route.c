@@ -38,6 +38,8 @@ static bool parameter_matches(const char *parameter, size_t n, const char *text,
 	return false;
 }
 
+/* Matches a path against a route's pattern, segment by segment, and stores the values of the
+ * pattern's parameters in `params`. */
 static bool path_matches(
 	const char *pattern, const char *path, struct arena *a, const char *params[TXN_MAX_PARAMS])
 {
@@ -69,7 +71,7 @@ const struct route *router_find(const struct router *r, struct arena *a, const c
 	const char *path, const char *params[TXN_MAX_PARAMS], const char **ret_allow)
 {
 	const bool head = str_eq(method, "HEAD");
-	bool exists = false; /* a route without ROUTE_ALL_BELOW has this path */
+	bool has_exact_route = false; /* a route without ROUTE_ALL_BELOW has this path */
 	struct str allow;
 
 	str_init(&allow, a, MAX_SEGMENT);
@@ -78,9 +80,10 @@ const struct route *router_find(const struct router *r, struct arena *a, const c
 			x < r->tables[i]->at + r->tables[i]->n; x++) {
 			const bool all_below = str_ends(x->path, ROUTE_ALL_BELOW);
 
-			if ((all_below && exists) || !path_matches(x->path, path, a, params))
+			if ((all_below && has_exact_route) ||
+				!path_matches(x->path, path, a, params))
 				continue;
-			exists = !all_below;
+			has_exact_route = !all_below;
 			if (str_eq(x->method, head ? "GET" : method))
 				return x;
 			str_addf(&allow, "%s%s", allow.len > 0 ? ", " : "", x->method);
@@ -226,7 +229,8 @@ static struct json *path_parameters(struct arena *a, const char *path)
 	return list;
 }
 
-/* Adds a route's query fields to `parameters`, and its other fields to the body's schema. */
+/* Adds a route's query fields to `parameters`, and its other fields to the body's schema. In
+ * `fields`, "?limit" is a query field and "name!" is required. */
 static void add_fields(
 	struct arena *a, const char *fields, struct json *parameters, struct json *schema)
 {

@@ -33,6 +33,7 @@ static bool read_all(struct txn *t, const struct kube_ops *kube, struct err *err
 	return true;
 }
 
+/* Performs the HTTP requests and the read of usage totals that the handler has asked for. */
 static void fetch_all(struct txn *t)
 {
 	vec_foreach (struct txn_fetch *, f, &t->fetches) {

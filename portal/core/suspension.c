@@ -32,7 +32,8 @@ const struct json *suspension_of(struct txn *t, const char *owner)
 		"data");
 }
 
-static bool search_step(void *arg, const char *text, size_t n)
+/* Adds the data of a cached ConfigMap to the list, if that ConfigMap is a suspension. */
+static bool suspension_collect(void *arg, const char *text, size_t n)
 {
 	const struct search *s = arg;
 	struct err impossible;
@@ -50,7 +51,7 @@ const struct json *suspensions_all(struct txn *t)
 {
 	struct search s = { t, json_array(t->arena) };
 
-	indexer_each(t->portal->settings, NULL, search_step, &s);
+	indexer_each(t->portal->settings, NULL, suspension_collect, &s);
 	return s.list;
 }
 

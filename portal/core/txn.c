@@ -35,14 +35,14 @@ bool txn_get(struct txn *t, struct ref ref, const struct json **ret)
 
 const struct txn_fetch *txn_fetch(struct txn *t, struct txn_fetch wanted)
 {
-	struct txn_fetch *noted;
+	struct txn_fetch *queued;
 
 	vec_foreach (const struct txn_fetch *, f, &t->fetches)
 		if (str_eq(f->url, wanted.url) && str_eq(f->form, wanted.form))
 			return f->done ? f : NULL;
-	noted = arena_alloc(t->arena, sizeof(*noted));
-	*noted = wanted;
-	vec_add(t->arena, &t->fetches, noted);
+	queued = arena_alloc(t->arena, sizeof(*queued));
+	*queued = wanted;
+	vec_add(t->arena, &t->fetches, queued);
 	t->incomplete = true;
 	return NULL;
 }
@@ -57,7 +57,7 @@ const struct vec *txn_totals(struct txn *t, const char *filter, int64_t since_s)
 	return t->totals.failure ? NULL : &t->totals.texts;
 }
 
-static struct txn_change *change(struct txn *t, enum change_type type, struct ref ref)
+static struct txn_change *change_queue(struct txn *t, enum change_type type, struct ref ref)
 {
 	struct txn_change *c = arena_alloc(t->arena, sizeof(*c));
 
@@ -71,7 +71,7 @@ void txn_create(struct txn *t, struct json *body)
 {
 	/* No object has this version, so the write conflicts if the object exists. */
 	json_set_str(t->arena, json_sub(t->arena, body, "metadata"), "resourceVersion", "1");
-	change(t, CHANGE_CREATE, ref_of(body))->body = body;
+	change_queue(t, CHANGE_CREATE, ref_of(body))->body = body;
 }
 
 void txn_update(struct txn *t, const struct json *from, struct json *body)
@@ -80,12 +80,12 @@ void txn_update(struct txn *t, const struct json *from, struct json *body)
 
 	json_set_str(t->arena, meta, "resourceVersion", meta_version(from));
 	json_set_str(t->arena, meta, "uid", meta_uid(from));
-	change(t, CHANGE_UPDATE, ref_of(body))->body = body;
+	change_queue(t, CHANGE_UPDATE, ref_of(body))->body = body;
 }
 
 void txn_delete(struct txn *t, const struct json *object)
 {
-	change(t, CHANGE_DELETE, ref_of(object))->uid = meta_uid(object);
+	change_queue(t, CHANGE_DELETE, ref_of(object))->uid = meta_uid(object);
 }
 
 void txn_put_config_map(

@@ -16,6 +16,7 @@ enum {
 	DAY_S = 24 * 60 * 60,
 };
 
+/* Sets a random serial number of 63 bits that is never zero. */
 static bool set_serial(X509 *x)
 {
 	uint64_t serial;
@@ -24,6 +25,7 @@ static bool set_serial(X509 *x)
 	       ASN1_INTEGER_set_uint64(X509_get_serialNumber(x), serial >> 1 | 1) == 1;
 }
 
+/* Fills in a self-signed certificate. Its validity begins a day ago, to allow for clock skew. */
 static bool sign(X509 *x, EVP_PKEY *key, int64_t now_s)
 {
 	X509_NAME *name = X509_get_subject_name(x);

@@ -22,7 +22,7 @@ static const char *const entries[KEYRING_ROLES] = { "current.pem", "next.pem", "
 
 struct keyring_cache {
 	struct keyring keyring;
-	struct arena *arena; /* of the keyring */
+	struct arena *arena; /* holds the keyring's data */
 	const char *version; /* the Secret's resourceVersion, or NULL if none has been read */
 	uint64_t changes;    /* indexer_changes at the last comparison of the version */
 	/* A generated Secret that is not stored yet, from which the keyring was read. */
@@ -142,9 +142,10 @@ static bool write_is_queued(const struct txn *t)
 	return false;
 }
 
-/* Generates a keyring and queues the creation of its Secret. Responses are sent after the write, so
- * no client gets a token from keys that lose the race. */
-static const struct keyring *propose(struct txn *t, struct keyring_cache *c)
+/* Generates a keyring and queues the creation of its Secret. Another replica may create the Secret
+ * first. The write then conflicts before a response is sent, so no client gets a token that was
+ * signed with the discarded keys. */
+static const struct keyring *keyring_propose(struct txn *t, struct keyring_cache *c)
 {
 	if (!c->proposal) {
 		c->proposal = new_secret(t, t->portal->arena);
@@ -168,7 +169,7 @@ const struct keyring *keyring_get(struct txn *t)
 	if (!secret && !txn_get(t, secret_ref(t), &secret))
 		return NULL;
 	if (!secret)
-		return propose(t, c);
+		return keyring_propose(t, c);
 	c->changes = indexer_changes(secrets);
 	if (str_eq(c->version, meta_version(secret)))
 		return &c->keyring;

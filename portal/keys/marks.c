@@ -18,8 +18,9 @@ enum {
 	OWNER_BYTES = 9, /* long enough that nobody can find a name with another user's hash */
 };
 
-/* The ConfigMap's keys. Each has lines "<id> <value> <expiry>[ <owner>]". A key for each mark would
- * be expensive, because the API server tracks a field manager for every key. */
+/* The ConfigMap has one key for each type of mark, with lines "<id> <value> <expiry>[ <owner>]". A
+ * separate key for each mark would be expensive, because the API server tracks a field manager for
+ * every key. */
 static const char *const entries[MARK_TYPES] = { "revoked", "grants" };
 
 struct marks_cache {
@@ -132,6 +133,8 @@ static struct json *queued_body(const struct txn *t)
 	return NULL;
 }
 
+/* Returns the cached marks, and parses the ConfigMap again if it has changed. Queues the creation
+ * of a missing ConfigMap. Returns NULL if the handler must return (see txn.h). */
 static const struct marks_cache *marks_of(struct txn *t)
 {
 	struct marks_cache *c = cache_of(t->portal);
@@ -190,6 +193,8 @@ bool marks_revoked(struct txn *t, const char *jti, bool *ret)
 
 /* ---- writing ---- */
 
+/* Returns the ConfigMap that this transaction will write, and queues that write if necessary.
+ * Returns NULL if the handler must return (see txn.h). */
 static struct json *body_to_write(struct txn *t)
 {
 	const struct json *map;

@@ -16,7 +16,8 @@
 
 enum {
 	MAX_USER_MARKS = 500,
-	ROLE_BASE = ROLE_SUBSCRIBER - 1, /* tokens have 1 for a subscriber, and 0 for a customer */
+	/* A token stores its role minus this base: 0 for a customer, and 1 for a subscriber. */
+	ROLE_BASE = ROLE_SUBSCRIBER - 1,
 };
 
 /* ---- clients ---- */
@@ -61,7 +62,8 @@ static bool has_word(const char *list, const char *word, size_t n)
 	return false;
 }
 
-/* Returns the requested "apim:" scopes, or "default", which opens only routes without a scope. */
+/* Returns the requested scopes that begin with "apim:". If there are none, returns "default", which
+ * gives access only to routes that require no scope. */
 static const char *granted_scope(struct arena *a, const char *requested)
 {
 	char *rest = arena_dup(a, requested ? requested : "");
@@ -75,7 +77,7 @@ static const char *granted_scope(struct arena *a, const char *requested)
 	return s.len > 0 ? s.ptr : "default";
 }
 
-static bool is_part_of(const char *scope, const char *whole)
+static bool scope_is_subset(const char *scope, const char *whole)
 {
 	for (const char *p = scope; *p; p += strcspn(p, " "), p += *p == ' ')
 		if (!has_word(whole, p, strcspn(p, " ")))
@@ -116,19 +118,19 @@ static int by_expiry(const void *x, const void *y)
 
 /* Ends the older half of one user's grants, by replacing their marks with a single cutoff mark. Any
  * earlier cutoff mark is dropped too, because the new one covers it. */
-static void grants_halve(struct txn *t, struct vec *own)
+static void grants_halve(struct txn *t, struct vec *user_marks)
 {
 	struct mark *cutoff;
 	size_t kept = 0;
 
-	qsort(own->at, own->n, sizeof(*own->at), by_expiry);
-	cutoff = own->at[own->n / 2];
+	qsort(user_marks->at, user_marks->n, sizeof(*user_marks->at), by_expiry);
+	cutoff = user_marks->at[user_marks->n / 2];
 	cutoff->id = cutoff_id(t, cutoff->owner);
 	cutoff->value = cutoff->expires_s;
-	vec_foreach (struct mark *, m, own)
+	vec_foreach (struct mark *, m, user_marks)
 		if (m == cutoff || m->expires_s > cutoff->expires_s)
-			own->at[kept++] = m;
-	own->n = kept;
+			user_marks->at[kept++] = m;
+	user_marks->n = kept;
 }
 
 /* Stores a grant's mark, unless the grant has ended. A user with too many marks loses the older
@@ -138,7 +140,7 @@ static bool grant_set_mark(struct txn *t, const struct json *grant, int64_t valu
 	struct mark added = { json_get_str(grant, "grant"), value, json_get_int(grant, "end", 0),
 		marks_owner(t->arena, json_get_str(grant, "user")) };
 	struct vec others = { .n = 0 };
-	struct vec own = { .n = 0 };
+	struct vec user_marks = { .n = 0 };
 	struct vec all;
 	int64_t before;
 
@@ -150,11 +152,11 @@ static bool grant_set_mark(struct txn *t, const struct json *grant, int64_t valu
 		return false;
 	vec_foreach (struct mark *, m, &all)
 		if (!str_eq(m->id, added.id))
-			vec_add(t->arena, str_eq(m->owner, added.owner) ? &own : &others, m);
-	vec_add(t->arena, &own, &added);
-	if (own.n > MAX_USER_MARKS)
-		grants_halve(t, &own);
-	vec_foreach (struct mark *, m, &own)
+			vec_add(t->arena, str_eq(m->owner, added.owner) ? &user_marks : &others, m);
+	vec_add(t->arena, &user_marks, &added);
+	if (user_marks.n > MAX_USER_MARKS)
+		grants_halve(t, &user_marks);
+	vec_foreach (struct mark *, m, &user_marks)
 		vec_add(t->arena, &others, m);
 	return marks_write(t, MARK_GRANT, &others);
 }
@@ -204,21 +206,22 @@ enum rest_refresh rest_refresh(struct txn *t, const char *client, const char *to
 	const char *granted = json_get_str(old, "scope");
 	const int64_t serial = json_get_int(old, "serial", 0);
 	struct json *grant;
-	int64_t used;
+	int64_t used_serial;
 
 	if (t->incomplete)
 		return REFRESH_LATER;
 	if (!old || !str_eq(json_get_str(old, "client"), client))
 		return REFRESH_INVALID;
-	if (!grant_get_mark(t, old, &used))
+	if (!grant_get_mark(t, old, &used_serial))
 		return REFRESH_LATER;
-	if (serial <= used) {
-		/* Reuse means theft, and the client cannot be told from the thief. */
+	if (serial <= used_serial) {
+		/* A refresh token that is used twice was stolen. End the whole grant, because
+		 * either request could be the thief's. */
 		if (!grant_set_mark(t, old, MARK_ENDED))
 			return REFRESH_LATER;
 		return REFRESH_INVALID;
 	}
-	if (scope && !is_part_of(scope, granted))
+	if (scope && !scope_is_subset(scope, granted))
 		return REFRESH_SCOPE;
 	if (!grant_set_mark(t, old, serial))
 		return REFRESH_LATER;
@@ -230,9 +233,9 @@ enum rest_refresh rest_refresh(struct txn *t, const char *client, const char *to
 bool rest_token_read(struct txn *t, const char *text, struct caller *ret)
 {
 	const struct json *token = seal_open(t, SEAL_REST_TOKEN, text);
-	int64_t used;
+	int64_t used_serial;
 
-	if (!token || !grant_get_mark(t, token, &used) || used == MARK_ENDED)
+	if (!token || !grant_get_mark(t, token, &used_serial) || used_serial == MARK_ENDED)
 		return false;
 	*ret = (struct caller){ .user = json_get_str(token, "user"),
 		.groups = json_texts(t->arena, json_get(token, "groups")),

@@ -29,6 +29,7 @@ static const char *const uses[] = {
 	[SEAL_SIGN_IN] = "sign-in",
 };
 
+/* Computes HMAC(HMAC(master key, purpose), bytes), so that each purpose has an independent key. */
 static void derive(const struct keyring *k, const char *purpose, const void *bytes, size_t n,
 	unsigned char ret[SHA256_BYTES])
 {

@@ -36,7 +36,8 @@ static bool read_pem(const char *pem, size_t n, EVP_PKEY **ret_key, X509 **ret_c
 	return *ret_certificate != NULL;
 }
 
-static const char *number(struct arena *a, const EVP_PKEY *key, const char *name)
+/* Returns a parameter of an RSA key, such as its modulus, in base64url. */
+static const char *rsa_parameter(struct arena *a, const EVP_PKEY *key, const char *name)
 {
 	BIGNUM *bn = NULL;
 	unsigned char *bytes;
@@ -51,10 +52,11 @@ static const char *number(struct arena *a, const EVP_PKEY *key, const char *name
 	return base64url_encode(a, bytes, (size_t)n);
 }
 
+/* Sets the key's id (its RFC 7638 thumbprint), its JWK, and the encoded header of its tokens. */
 static void describe(struct arena *a, const X509 *certificate, struct signing_key *k)
 {
-	const char *e = number(a, k->key, OSSL_PKEY_PARAM_RSA_E);
-	const char *n = number(a, k->key, OSSL_PKEY_PARAM_RSA_N);
+	const char *e = rsa_parameter(a, k->key, OSSL_PKEY_PARAM_RSA_E);
+	const char *n = rsa_parameter(a, k->key, OSSL_PKEY_PARAM_RSA_N);
 	const char *canonical =
 		arena_printf(a, "{\"e\":\"%s\",\"kty\":\"RSA\",\"n\":\"%s\"}", e, n);
 	unsigned char thumbprint[SHA256_BYTES];
@@ -115,7 +117,7 @@ char *signing_token(struct arena *a, const struct signing_key *k, const struct j
 	return arena_printf(a, "%s.%s", text, base64url_encode(a, signature, n));
 }
 
-static bool is_signed(const struct signing_key *k, const char *text, size_t n,
+static bool signature_is_valid(const struct signing_key *k, const char *text, size_t n,
 	const char *signature, size_t signature_n)
 {
 	EVP_MD_CTX *ctx = EVP_MD_CTX_new();
@@ -142,7 +144,7 @@ const struct json *signing_verify(struct arena *a, const struct signing_key *k, 
 		memcmp(token, k->header, strlen(k->header)) != 0)
 		return NULL;
 	signature = base64url_decode(a, last + 1, strlen(last + 1), &n);
-	if (!signature || !is_signed(k, token, (size_t)(last - token), signature, n))
+	if (!signature || !signature_is_valid(k, token, (size_t)(last - token), signature, n))
 		return NULL;
 	text = base64url_decode(a, payload + 1, (size_t)(last - payload) - 1, &n);
 	return text ? json_parse(a, text, n, &ignored) : NULL;

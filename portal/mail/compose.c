@@ -58,6 +58,8 @@ static const char *user_address(const struct composer *c, const char *user)
 	return arena_dup(c->t->arena, binding_address(c, &b));
 }
 
+/* Returns the recipients of approval requests: the setting requestsTo, or else the verified
+ * addresses of the publishers who have signed in. */
 static struct vec publisher_addresses(const struct composer *c)
 {
 	struct vec addresses = c->mailing->settings.requests_to;
@@ -178,18 +180,19 @@ static void decision_compose(struct composer *c, const struct entry *e, const st
 
 static void suspension_compose(const struct composer *c, const struct json *notice)
 {
-	const bool is_end = !json_get_str(notice, "reason");
+	const bool is_resumed = !json_get_str(notice, "reason");
 	const char *owner = json_get_str(notice, "owner");
 	struct subscribers all = { .composer = c };
 
 	address_add(c->t->arena, &all.addresses, user_address(c, owner));
 	applications_each(c->t->portal->applications, owner, "", subscriber_add, &all);
 	mails_add(c, &all.addresses,
-		is_end ? "Your API access is resumed" : "Your API access is suspended",
+		is_resumed ? "Your API access is resumed" : "Your API access is suspended",
 		arena_printf(c->t->arena,
 			"The keys and tokens of %s %s.\n\n%s/devportal/applications\n%s",
 			message_inline(c->t->arena, owner),
-			is_end ? "work again" : "are refused until a publisher resumes the account",
+			is_resumed ? "work again"
+				   : "are refused until a publisher resumes the account",
 			c->t->portal->url,
 			reason_text(c->t->arena, "The publisher wrote:", notice)));
 }
@@ -202,14 +205,15 @@ static void quota_compose(struct composer *c, const struct entry *e, const struc
 	struct arena *a = t->arena;
 	const long long percent = json_get_int(notice, "percent", 0);
 	const long long count = json_get_int(json_get(notice, "quota"), "limit", 0);
-	/* These quotas end at a full hour, and gateways report it a few seconds off. */
+	/* Round to the nearest hour. Such quotas reset at a full hour, but the time that gateways
+	 * report can be a few seconds off. */
 	const int64_t end_s = (json_get_int(json_get(notice, "quota"), "resets", 0) + HOUR_S / 2) /
 			      HOUR_S * HOUR_S;
 	const struct subscription *s;
 	const struct json *limit;
 	struct application app;
 	const char *id;
-	bool is_new;
+	bool is_first_warning;
 
 	application_decode(a,
 		indexer_get(t->portal->applications, a, t->portal->ns,
@@ -222,9 +226,9 @@ static void quota_compose(struct composer *c, const struct entry *e, const struc
 		end_s > t->now_s + 2 * json_get_int(limit, "seconds", 0))
 		return;
 	id = arena_printf(a, "%s %s %s %lld", app.id, e->id, s->policy, count);
-	is_new = ledger_take_warning(&c->ledger, id, end_s);
+	is_first_warning = ledger_take_warning(&c->ledger, id, end_s);
 	if (percent == 100 ? ledger_take_warning(&c->ledger, arena_printf(a, "%s end", id), end_s)
-			   : is_new)
+			   : is_first_warning)
 		user_mail_add(c, notice_recipient(&app, s),
 			arena_printf(
 				a, "%s: %lld %% of your quota is used", api_name(a, e), percent),
@@ -234,7 +238,8 @@ static void quota_compose(struct composer *c, const struct entry *e, const struc
 				application_text(c, app.name, app.id)));
 }
 
-/* Appends the key to the text of the day on which it expires, if that is soon. */
+/* Adds a line for a key that expires within EXPIRY_DAYS. `days` maps each expiry date to its lines.
+ * A key that was issued within that warning period is skipped. */
 static void expiry_add(const struct txn *t, struct json *days, int64_t issued_s, int64_t expires_s,
 	struct key_label label)
 {
@@ -251,13 +256,15 @@ static void expiry_add(const struct txn *t, struct json *days, int64_t issued_s,
 			clock_date(t->arena, issued_s)));
 }
 
+/* Warns about an application's keys that expire soon, with one mail for each expiry date. An
+ * application without subscriptions gets no warning. */
 static void expiry_compose(void *arg, const struct application *app)
 {
 	struct composer *c = arg;
 	struct arena *a = c->t->arena;
 	struct json *days = json_object(a);
 
-	/* Skips replaced secrets. */
+	/* A replaced secret expires within SECRET_GRACE_S and needs no warning. */
 	for (const struct client_key *k = app->keys; k < app->keys + KEY_TYPES; k++)
 		for (const struct key_secret *s = k->secrets; s < k->secrets + k->n_secrets; s++)
 			if (s->expires_s > c->t->now_s + SECRET_GRACE_S)
@@ -287,6 +294,8 @@ static const char *deprecation_text(struct arena *a, const struct entry *e)
 				: "It has no end date yet.");
 }
 
+/* Mails an API's subscribers if its deprecation has begun or ended, or if the terms (sunset date
+ * and successor) have changed since the last mail. */
 static void deprecation_compose(struct composer *c, const struct entry *e)
 {
 	struct arena *a = c->t->arena;

@@ -75,6 +75,8 @@ bool ledger_take_deprecation(struct ledger *l, const char *api, const char *term
 	return true;
 }
 
+/* Records a warning as the line "<until_s> <hash of the id>", unless that hash is already
+ * present. */
 bool ledger_take_warning(struct ledger *l, const char *id, int64_t until_s)
 {
 	const char *hash =
@@ -91,15 +93,15 @@ void ledger_write(const struct ledger *l)
 {
 	struct txn *t = l->t;
 	struct arena *a = t->arena;
-	struct json *listed = json_object(a);
+	struct json *deprecations_in_catalog = json_object(a);
 
 	if (!l->is_changed)
 		return;
 	json_foreach (terms, l->deprecations)
 		if (catalog_by_id(t->portal->catalog, json_key(terms)))
-			json_set_str(a, listed, json_key(terms), json_str(terms));
+			json_set_str(a, deprecations_in_catalog, json_key(terms), json_str(terms));
 	txn_put_config_map(t, l->object, MAIL_LEDGER,
 		json_format(a, "{'day':%s,'counts':%s,'deprecations':%s,'warnings':%s}",
-			clock_date(a, t->now_s), json_text(a, l->counts), json_text(a, listed),
-			l->warnings.ptr));
+			clock_date(a, t->now_s), json_text(a, l->counts),
+			json_text(a, deprecations_in_catalog), l->warnings.ptr));
 }

@@ -29,6 +29,7 @@ static size_t control_length(const char *c)
 	return str_starts(c, "\u2028") || str_starts(c, "\u2029") ? 3 : 0;
 }
 
+/* Replaces each line feed with `newline`, and every other control character with a space. */
 static const char *controls_replace(struct arena *a, const char *text, const char *newline)
 {
 	struct str s;

@@ -22,6 +22,7 @@ static struct vec addresses_split(struct arena *a, const char *text)
 	return all;
 }
 
+/* Returns an error message for the first invalid setting, or NULL if all are valid. */
 static const char *entries_check(struct arena *a, const struct mail_settings *s, const char *tls)
 {
 	if (strchr(s->server, '@'))
@@ -44,7 +45,8 @@ static const char *entries_check(struct arena *a, const struct mail_settings *s,
 }
 
 /* Appends the portal's host to the server's URL, because libcurl sends the URL's path as the EHLO
- * domain. Its default is the pod's name, which strict servers refuse (RFC 5321, 4.1.4). */
+ * domain. Without a path, libcurl sends the pod's name, which strict servers refuse (RFC 5321,
+ * 4.1.4). An IPv4 address is enclosed in percent-encoded brackets. */
 static const char *server_with_domain(const struct txn *t, const char *server)
 {
 	const char *path = strchrnul(strstr(server, "//") + 2, '/');

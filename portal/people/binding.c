@@ -57,6 +57,8 @@ bool binding_is_for(const struct binding *b, const char *issuer, const char *sub
 	return b->subject && str_eq(b->issuer, issuer) && str_eq(b->subject, subject);
 }
 
+/* Sets s->user and stops the iteration if the cached ConfigMap is the binding of the wanted issuer
+ * and subject. */
 static bool search_step(void *arg, const char *text, size_t n)
 {
 	struct search *s = arg;

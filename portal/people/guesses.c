@@ -11,7 +11,7 @@ enum {
 	SETS = 512,
 	WAYS = 8, /* the table is set-associative, with this many counters in each set */
 	NETWORK_BYTES = 8,
-	MAX_SHIFT = 6, /* 64 s: more than GUESSES_MAX_WAIT_S */
+	MAX_SHIFT = 6, /* A delay of 2^6 seconds would exceed GUESSES_MAX_WAIT_S. */
 };
 
 struct count {
@@ -55,6 +55,8 @@ static const char *network(struct arena *a, const char *peer)
 	return hex(a, address.s6_addr, NETWORK_BYTES);
 }
 
+/* Returns the key of the counter for a user at one address, or at all addresses if peer is NULL.
+ * The key is never 0, which marks a free slot. */
 static uint64_t key_of(const struct guesses *g, struct arena *a, const char *user, const char *peer)
 {
 	const char *user_hash = sha256_hex(a, user, strlen(user));
@@ -70,7 +72,7 @@ static uint64_t key_of(const struct guesses *g, struct arena *a, const char *use
 
 /* ---- counts ---- */
 
-static const struct count *find(const struct guesses *g, uint64_t key, int64_t now_s)
+static const struct count *count_find(const struct guesses *g, uint64_t key, int64_t now_s)
 {
 	static const struct count none;
 	const struct count *set = g->at[key % SETS];
@@ -100,7 +102,9 @@ static struct count *find_or_create(struct guesses *g, uint64_t key, int64_t now
 	return oldest;
 }
 
-static void add(struct guesses *g, uint64_t key, int64_t free_guesses, int64_t now_s)
+/* Counts a wrong password. Once the free guesses are used up, the delay begins at one second and
+ * doubles each time. */
+static void count_increment(struct guesses *g, uint64_t key, int64_t free_guesses, int64_t now_s)
 {
 	struct count *c = find_or_create(g, key, now_s);
 	int64_t over = ++c->n - free_guesses;
@@ -118,7 +122,7 @@ int64_t guesses_wait_s(const struct guesses *g, const char *user, const char *pe
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	const int64_t wait_s =
-		find(g, key_of(g, a, user, peer ? peer : ""), now_s)->until_s - now_s;
+		count_find(g, key_of(g, a, user, peer ? peer : ""), now_s)->until_s - now_s;
 
 	return wait_s > 0 ? wait_s : 0;
 }
@@ -128,10 +132,10 @@ void guesses_add(struct guesses *g, const char *user, const char *peer, int64_t 
 	AUTO(arena_auto) struct arena *a = arena_new();
 	const char *from = peer ? peer : "";
 	const uint64_t everywhere = key_of(g, a, user, NULL);
-	const bool attacked = find(g, everywhere, now_s)->n >= GUESSES_FREE_USER;
+	const bool attacked = count_find(g, everywhere, now_s)->n >= GUESSES_FREE_USER;
 
-	add(g, key_of(g, a, user, from), attacked ? 1 : GUESSES_FREE, now_s);
-	add(g, everywhere, INT64_MAX, now_s);
+	count_increment(g, key_of(g, a, user, from), attacked ? 1 : GUESSES_FREE, now_s);
+	count_increment(g, everywhere, INT64_MAX, now_s);
 }
 
 void guesses_end(struct guesses *g, const char *user, const char *peer)

@@ -82,8 +82,8 @@ void people_ensure_local_user(struct txn *t)
 
 	if (!local_user_get(t, &user) || !binding_get(t, user.name, &binding))
 		return;
-	/* Reserve the name, so that no OpenID account gets its applications if the local user is
-	 * renamed. */
+	/* Reserve the local user's name. Otherwise an OpenID account could take that name, and its
+	 * applications, after the local user is renamed. */
 	if (!binding.user)
 		binding_write(t, &(struct binding){ .user = user.name });
 	t->response.status = 200;

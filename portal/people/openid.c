@@ -111,7 +111,7 @@ static const char *encoded(struct arena *a, const char *text)
 }
 
 /* Returns the client's Basic credentials, with both parts form-encoded (RFC 6749, 2.3.1). */
-static const char *basic(struct arena *a, const char *id, const char *secret)
+static const char *basic_credentials(struct arena *a, const char *id, const char *secret)
 {
 	const char *pair = arena_printf(a, "%s:%s", encoded(a, id), encoded(a, secret));
 
@@ -146,7 +146,7 @@ static struct txn_fetch token_request(struct txn *t, const struct provider *p, c
 	add_field(&form, "redirect_uri", c->redirect_uri);
 	add_field(&form, "code_verifier", c->verifier);
 	if (secret && !wants_secret_in_form(metadata))
-		f.authorization = basic(t->arena, p->client_id, secret);
+		f.authorization = basic_credentials(t->arena, p->client_id, secret);
 	else
 		add_field(&form, "client_id", p->client_id);
 	if (secret && !f.authorization)
@@ -195,7 +195,7 @@ static const char *verify(struct txn *t, const struct provider *p, const struct 
 	const struct span sent = { token, strlen(token) };
 	struct token_parts parts;
 	const char *why = refusals[token_read(t->arena, sent, &parts)].reason;
-	const char *party;
+	const char *authorized_party;
 
 	if (why)
 		return why;
@@ -207,8 +207,8 @@ static const char *verify(struct txn *t, const struct provider *p, const struct 
 	if (why)
 		return why;
 	*ret = token_payload(t->arena, sent);
-	party = json_get_str(*ret, "azp");
-	if (party && !str_eq(party, p->client_id))
+	authorized_party = json_get_str(*ret, "azp");
+	if (authorized_party && !str_eq(authorized_party, p->client_id))
 		return "azp";
 	if (!str_eq(json_get_str(*ret, "nonce"), nonce))
 		return "nonce";
@@ -260,6 +260,8 @@ bool openid_claim_has(struct txn *t, const struct json *claims, const char *name
 	return false;
 }
 
+/* Returns whether the ID token has every claim that the portal needs, so that no userinfo request
+ * is necessary. */
 static bool claims_are_complete(struct txn *t, const struct provider *p, const struct json *claims)
 {
 	vec_foreach (const struct required_claim *, c, &p->required_claims)

@@ -19,24 +19,25 @@ static struct guesses *guesses(const struct txn *t, bool is_local_user)
 	return tables[is_local_user];
 }
 
-static bool is_local(const struct local_user *local, const char *user, const char *password)
+static bool matches_local_user(
+	const struct local_user *local, const char *user, const char *password)
 {
 	const bool same = secret_eq(local->password, password);
 
 	return same && !str_empty(password) && str_eq(local->name, user);
 }
 
-static bool is_right(struct txn *t, const struct local_user *local, const char *user,
-	const char *password, bool tokens_too, struct caller *ret)
+static bool credentials_are_valid(struct txn *t, const struct local_user *local, const char *user,
+	const char *password, bool accepts_tokens, struct caller *ret)
 {
-	if (!is_local(local, user, password))
-		return tokens_too && personal_check(t, user, password, ret);
+	if (!matches_local_user(local, user, password))
+		return accepts_tokens && personal_check(t, user, password, ret);
 	*ret = (struct caller){ .user = local->name, .role = ROLE_ADMIN };
 	return true;
 }
 
-static enum people_result check(struct txn *t, const char *user, const char *password,
-	bool tokens_too, struct caller *ret, int64_t *ret_wait_s)
+static enum people_result check_with_backoff(struct txn *t, const char *user, const char *password,
+	bool accepts_tokens, struct caller *ret, int64_t *ret_wait_s)
 {
 	const char *peer = t->request->peer;
 	struct local_user local;
@@ -52,10 +53,11 @@ static enum people_result check(struct txn *t, const char *user, const char *pas
 	 * the others. */
 	if (*ret_wait_s > 0)
 		return strlen(password) >= PEOPLE_LONG_PASSWORD &&
-				       is_right(t, &local, user, password, tokens_too, ret)
+				       credentials_are_valid(
+					       t, &local, user, password, accepts_tokens, ret)
 			       ? PEOPLE_OK
 			       : PEOPLE_THROTTLED;
-	ok = is_right(t, &local, user, password, tokens_too, ret);
+	ok = credentials_are_valid(t, &local, user, password, accepts_tokens, ret);
 	if (ok)
 		guesses_end(g, user, peer);
 	else if (!t->incomplete)
@@ -66,7 +68,7 @@ static enum people_result check(struct txn *t, const char *user, const char *pas
 enum people_result people_password(struct txn *t, const char *user, const char *password,
 	struct caller *ret, int64_t *ret_wait_s)
 {
-	return check(t, user, password, true, ret, ret_wait_s);
+	return check_with_backoff(t, user, password, true, ret, ret_wait_s);
 }
 
 enum people_result people_local_password(
@@ -74,5 +76,5 @@ enum people_result people_local_password(
 {
 	struct caller ignored;
 
-	return check(t, user, password, false, &ignored, ret_wait_s);
+	return check_with_backoff(t, user, password, false, &ignored, ret_wait_s);
 }

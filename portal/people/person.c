@@ -29,7 +29,7 @@ static bool group_has_application(const struct txn *t, const char *group)
 
 /* Returns whether the group matters to the portal: it grants a role, may see an API, or owns an
  * application. */
-static bool is_known(const struct txn *t, const struct provider *p, const char *group)
+static bool group_is_known(const struct txn *t, const struct provider *p, const char *group)
 {
 	if (list_has(p->admins, group) || list_has(p->publishers, group) ||
 		list_has(p->subscribers, group) || list_has(p->customers, group))
@@ -63,7 +63,8 @@ static struct json *groups_select(struct txn *t, const struct provider *p, const
 		vec_foreach (const char *, group, groups) {
 			const size_t n = strlen(group) + strlen("'',");
 
-			if (is_known(t, p, group) != (known == 1) || bytes + n > PERSON_MAX_GROUPS)
+			if (group_is_known(t, p, group) != (known == 1) ||
+				bytes + n > PERSON_MAX_GROUPS)
 				continue;
 			json_add_str(t->arena, kept, group);
 			bytes += n;
@@ -71,6 +72,7 @@ static struct json *groups_select(struct txn *t, const struct provider *p, const
 	return kept;
 }
 
+/* Returns {name: value} for each of the required claims that `claims` satisfies. */
 static struct json *claims_match(struct txn *t, const struct provider *p, const struct json *claims)
 {
 	struct json *matched = json_object(t->arena);

@@ -25,7 +25,7 @@ const char *personal_object(struct txn *t, const char *user)
 
 /* Reads the ConfigMap from the API server rather than the cache, so that revocation is
  * immediate. */
-static bool get(struct txn *t, const char *user, const struct json **ret)
+static bool config_map_read(struct txn *t, const char *user, const struct json **ret)
 {
 	return txn_get(
 		t, (struct ref){ KIND_CONFIG_MAP, t->portal->ns, personal_object(t, user) }, ret);
@@ -58,7 +58,7 @@ bool personal_list(struct txn *t, const char *user, struct vec *ret)
 	const struct json *object;
 
 	*ret = (struct vec){ .n = 0 };
-	if (!get(t, user, &object))
+	if (!config_map_read(t, user, &object))
 		return false;
 	json_foreach (v, json_get(object, "data")) {
 		struct personal_token *token = read_token(t->arena, json_key(v), json_str(v));
@@ -71,14 +71,15 @@ bool personal_list(struct txn *t, const char *user, struct vec *ret)
 	return true;
 }
 
-static void put(struct txn *t, const char *user, const struct vec *all)
+/* Stores the user's tokens, and deletes their ConfigMap if none are left. */
+static void tokens_write(struct txn *t, const char *user, const struct vec *all)
 {
 	struct arena *a = t->arena;
 	struct json *data = json_object(a);
 	const struct json *live;
 	struct json *object;
 
-	if (!get(t, user, &live))
+	if (!config_map_read(t, user, &live))
 		return;
 	vec_foreach (const struct personal_token *, token, all)
 		json_set_str(a, data, token->id,
@@ -121,7 +122,7 @@ const char *personal_add(struct txn *t, const char *user, const struct json *ses
 	vec_foreach (struct personal_token *, known, all)
 		vec_add(t->arena, &more, known);
 	vec_add(t->arena, &more, &added);
-	put(t, user, &more);
+	tokens_write(t, user, &more);
 	return t->incomplete ? NULL : token;
 }
 
@@ -133,13 +134,13 @@ void personal_remove(struct txn *t, const char *user, const struct vec *all, con
 		if (!str_eq(known->id, id))
 			vec_add(t->arena, &rest, known);
 	if (rest.n < all->n)
-		put(t, user, &rest);
+		tokens_write(t, user, &rest);
 }
 
 bool personal_renew(struct txn *t, const char *user, const struct json *session)
 {
 	struct vec kept = { .n = 0 };
-	bool differ = false;
+	bool is_changed = false;
 	struct vec all;
 
 	if (!personal_list(t, user, &all))
@@ -147,18 +148,19 @@ bool personal_renew(struct txn *t, const char *user, const struct json *session)
 	vec_foreach (struct personal_token *, token, &all) {
 		const char *subject = json_get_str(token->session, "subject");
 
-		/* Tokens of another provider stay invalid. */
+		/* Update only the tokens from this provider, so that those from another provider
+		 * stay invalid. Drop a token that belongs to another subject. */
 		if (str_eq(json_get_str(token->session, "issuer"),
 			    json_get_str(session, "issuer"))) {
-			differ = differ || !json_equal(token->session, session);
+			is_changed = is_changed || !json_equal(token->session, session);
 			if (subject && !str_eq(subject, json_get_str(session, "subject")))
 				continue;
 			token->session = session;
 		}
 		vec_add(t->arena, &kept, token);
 	}
-	if (differ)
-		put(t, user, &kept);
+	if (is_changed)
+		tokens_write(t, user, &kept);
 	return !t->incomplete;
 }
 

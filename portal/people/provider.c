@@ -9,6 +9,8 @@
 #include "portal/core/portal.h"
 #include "portal/people/settings.h"
 
+/* Parses lines of the form "name=value". A malformed line is kept as a name without a value, so
+ * that provider_error can report it. */
 static struct vec required_claims_read(struct arena *a, const char *text)
 {
 	char *rest = arena_dup(a, text);

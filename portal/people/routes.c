@@ -36,7 +36,7 @@ static void password_form(struct txn *t)
 	show_form(t, 200, page_own_path(web_get(&t->request->query, "to")), NULL);
 }
 
-static void password_sent(struct txn *t)
+static void password_form_submit(struct txn *t)
 {
 	const struct vec *form = &t->request->form;
 	const char *to = page_own_path(web_get(form, "to"));
@@ -68,7 +68,7 @@ static void password_sent(struct txn *t)
 	}
 }
 
-/* ---- the person ---- */
+/* ---- the current user and the sign-in options ---- */
 
 static void me(struct txn *t)
 {
@@ -137,7 +137,7 @@ static const struct route routes[] = {
 		.path = "/auth/password",
 		.body = BODY_FORM,
 		.summary = "what that page sends: user, password, to",
-		.handle = password_sent },
+		.handle = password_form_submit },
 	{ .method = "GET",
 		.path = "/auth/me",
 		.role = ROLE_CUSTOMER,

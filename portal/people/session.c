@@ -41,12 +41,12 @@ static const char *password_mac(struct txn *t, const struct local_user *local)
 bool session_begin_local(struct txn *t)
 {
 	struct local_user local;
-	const char *mark;
+	const char *mac;
 
-	if (!local_user_get(t, &local) || !(mark = password_mac(t, &local)))
+	if (!local_user_get(t, &local) || !(mac = password_mac(t, &local)))
 		return false;
 	return session_begin(
-		t, json_format(t->arena, "{'user':%s,'password':%s}", local.name, mark));
+		t, json_format(t->arena, "{'user':%s,'password':%s}", local.name, mac));
 }
 
 void session_end(struct txn *t)
@@ -56,12 +56,12 @@ void session_end(struct txn *t)
 
 bool session_read(struct txn *t, const struct json *session, struct caller *ret)
 {
-	const char *mark = json_get_str(session, "password");
+	const char *mac = json_get_str(session, "password");
 	struct local_user local;
 
-	if (!mark)
+	if (!mac)
 		return person_read(t, session, ret);
-	if (!local_user_get(t, &local) || !str_eq(password_mac(t, &local), mark))
+	if (!local_user_get(t, &local) || !str_eq(password_mac(t, &local), mac))
 		return false;
 	*ret = (struct caller){ .user = local.name, .role = ROLE_ADMIN };
 	return true;
@@ -94,9 +94,10 @@ static bool method_is_safe(const char *method)
 	return str_eq(method, "GET") || str_eq(method, "HEAD") || str_eq(method, "OPTIONS");
 }
 
-/* Detects an old session without a subject whose name is now bound. Such a session may belong to
- * anybody who had the name. It must not create personal tokens, which the next sign-in would give
- * to the name's owner. */
+/* Detects a session from an earlier release, which stored no OpenID subject, whose user name has
+ * since been bound to an account. Such a session may belong to another person with the same name.
+ * It is refused, because its personal tokens would get the bound account's rights at that account's
+ * next sign-in. */
 static bool session_is_superseded(struct txn *t, const struct json *session)
 {
 	struct binding binding;
@@ -144,7 +145,7 @@ static bool identify_token(struct txn *t, const char *token)
 
 /* Detects an unauthenticated REST request with an Authorization header. Handlers outside /api/
  * check such credentials themselves. */
-static bool wants_token(const struct txn *t)
+static bool has_unsupported_credentials(const struct txn *t)
 {
 	return str_starts(t->request->path, "/api/") && !t->caller.user && !t->incomplete &&
 	       web_header(t->request, "authorization");
@@ -158,7 +159,7 @@ bool people_identify(struct txn *t)
 		return identify_token(t, token);
 	if (!identify_session(t))
 		return false;
-	if (!wants_token(t))
+	if (!has_unsupported_credentials(t))
 		return true;
 	fault_reply(t, 401,
 		"the REST API does not accept passwords: send a token from /oauth2/token as \"Authorization: Bearer\"");

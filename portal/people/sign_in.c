@@ -25,6 +25,8 @@ enum {
 	MAX_ID_TOKEN = 4000,
 };
 
+/* Returns the portal's URL for the request's Host header. Sets an error page and returns NULL for
+ * an unknown host. */
 static const char *own_url(struct txn *t, const struct provider *p)
 {
 	const char *url = provider_own_url(t, p);
@@ -66,12 +68,14 @@ static const char *browser_id(struct txn *t)
 	return known && strlen(known) == strlen(fresh) ? known : fresh;
 }
 
+/* Starts the authorization code flow with PKCE. The verifier and the nonce are derived from the
+ * encrypted state, so any replica can handle the callback. `to` is the page to show afterwards. */
 static void redirect_to_provider(struct txn *t, const struct provider *p,
-	const struct json *metadata, const char *own, const char *to, bool is_registration)
+	const struct json *metadata, const char *portal_url, const char *to, bool is_registration)
 {
-	const char *mark = browser_id(t);
+	const char *browser = browser_id(t);
 	const char *state = seal_text(t, SEAL_SIGN_IN,
-		json_format(t->arena, "{'browser':%s,'to':%s}", mark, to),
+		json_format(t->arena, "{'browser':%s,'to':%s}", browser, to),
 		t->now_s + SIGN_IN_LIFE_S);
 	unsigned char challenge[SHA256_BYTES];
 	const char *verifier;
@@ -85,14 +89,14 @@ static void redirect_to_provider(struct txn *t, const struct provider *p,
 	str_add(&url, json_get_str(metadata, "authorization_endpoint"));
 	add_parameter(&url, "response_type", "code");
 	add_parameter(&url, "client_id", p->client_id);
-	add_parameter(&url, "redirect_uri", arena_printf(t->arena, "%s/auth/callback", own));
+	add_parameter(&url, "redirect_uri", arena_printf(t->arena, "%s/auth/callback", portal_url));
 	/* A provider that has the scope "groups" sends the groups claim only on request. */
 	add_parameter(&url, "scope",
 		json_has_str(json_get(metadata, "scopes_supported"), "groups")
 			? "openid profile email groups"
 			: "openid profile email");
-	/* See "Initiating User Registration 1.0". Other providers link to the registration from
-	 * their sign-in page. */
+	/* prompt=create opens the provider's registration page ("Initiating User Registration
+	 * 1.0"). Providers without it link to that page from their sign-in page. */
 	if (is_registration &&
 		json_has_str(json_get(metadata, "prompt_values_supported"), "create"))
 		add_parameter(&url, "prompt", "create");
@@ -102,16 +106,16 @@ static void redirect_to_provider(struct txn *t, const struct provider *p,
 		&url, "code_challenge", base64url_encode(t->arena, challenge, sizeof(challenge)));
 	add_parameter(&url, "code_challenge_method", "S256");
 	page_redirect(t, url.ptr);
-	cookie_set(t, SIGN_IN_COOKIE, mark, SIGN_IN_LIFE_S);
+	cookie_set(t, SIGN_IN_COOKIE, browser, SIGN_IN_LIFE_S);
 }
 
-static void begin(struct txn *t, bool is_registration)
+static void sign_in_begin(struct txn *t, bool is_registration)
 {
 	const char *to = page_own_path(web_get(&t->request->query, "to"));
 	const struct json *metadata;
 	struct provider p;
 	const char *error;
-	const char *own;
+	const char *portal_url;
 	struct str url;
 
 	if (!provider_get(t, &p))
@@ -133,18 +137,18 @@ static void begin(struct txn *t, bool is_registration)
 		page_refuse(t, 500, "ConfigMap " PROVIDER_SETTINGS " %s.", error);
 		return;
 	}
-	if ((own = own_url(t, &p)) && (metadata = openid_metadata(t, &p)))
-		redirect_to_provider(t, &p, metadata, own, to, is_registration);
+	if ((portal_url = own_url(t, &p)) && (metadata = openid_metadata(t, &p)))
+		redirect_to_provider(t, &p, metadata, portal_url, to, is_registration);
 }
 
 void sign_in(struct txn *t)
 {
-	begin(t, false);
+	sign_in_begin(t, false);
 }
 
 void sign_up(struct txn *t)
 {
-	begin(t, true);
+	sign_in_begin(t, true);
 }
 
 /* ---- the callback ---- */
@@ -153,10 +157,10 @@ void sign_up(struct txn *t)
  * Returns NULL if the handler must return (see txn.h). */
 static const struct json *state_open(struct txn *t, const char *state)
 {
-	const char *mark = web_cookie(t->arena, t->request, SIGN_IN_COOKIE);
-	const struct json *content = mark ? seal_open(t, SEAL_SIGN_IN, state) : NULL;
+	const char *browser = web_cookie(t->arena, t->request, SIGN_IN_COOKIE);
+	const struct json *content = browser ? seal_open(t, SEAL_SIGN_IN, state) : NULL;
 
-	if (content && secret_eq(mark, json_get_str(content, "browser")))
+	if (content && secret_eq(browser, json_get_str(content, "browser")))
 		return content;
 	if (!t->incomplete)
 		page_refuse(t, 400,
@@ -231,8 +235,8 @@ static const char *user_resolve(struct txn *t, const struct provider *p, const s
 	return user;
 }
 
-/* Returns whether the provider left the groups out. Entra ID sends a reference instead of more than
- * 200 groups (OpenID Connect Core 1.0, 5.6.2). */
+/* Returns whether the provider left the groups out. For a user with more than 200 groups, Entra ID
+ * sends only a reference to them (OpenID Connect Core 1.0, 5.6.2). */
 static bool groups_are_withheld(struct txn *t, const struct provider *p, const struct json *claims)
 {
 	return !openid_claim(t, claims, p->groups_claim) &&
@@ -285,7 +289,8 @@ static void begin_session(struct txn *t, const struct provider *p, const struct 
 	refusal = person_refusal(t, p, person);
 	if (!refusal || !is_new)
 		binding_renew(t, p, claims, person, &bound);
-	/* Update the tokens even if their owner is refused, so that they lose the groups too. */
+	/* Update the personal tokens even if the person is refused, so that the tokens do not keep
+	 * groups that the person has lost. */
 	if (!is_withheld && !(is_new && refusal) && !personal_renew(t, user, person))
 		return;
 	if (refusal) {
@@ -317,7 +322,7 @@ void sign_in_callback(struct txn *t)
 	const struct json *claims;
 	const char *id_token;
 	struct provider p;
-	const char *own;
+	const char *portal_url;
 
 	if (!content || !provider_get(t, &p))
 		return;
@@ -327,11 +332,11 @@ void sign_in_callback(struct txn *t)
 			description ? description : "");
 		return;
 	}
-	if (!(own = own_url(t, &p)))
+	if (!(portal_url = own_url(t, &p)))
 		return;
 	claims = openid_claims(t, &p,
 		&(struct openid_code){ .code = code,
-			.redirect_uri = arena_printf(t->arena, "%s/auth/callback", own),
+			.redirect_uri = arena_printf(t->arena, "%s/auth/callback", portal_url),
 			.verifier = verifier_of(t, state),
 			.nonce = nonce_of(t, state) },
 		&id_token);
@@ -343,23 +348,23 @@ void sign_in_callback(struct txn *t)
 
 /* Returns the URL that ends the provider's own session, so that the next sign-in asks for a
  * password. Returns NULL if there is none or t->incomplete is set. */
-static const char *end_url(struct txn *t, const struct provider *p)
+static const char *provider_logout_url(struct txn *t, const struct provider *p)
 {
 	const char *id_token = web_cookie(t->arena, t->request, ID_TOKEN_COOKIE);
-	const char *own = provider_own_url(t, p);
+	const char *portal_url = provider_own_url(t, p);
 	const char *at;
 	struct str url;
 
 	if (p->logout_url)
 		return str_eq(p->logout_url, PROVIDER_NO_LOGOUT) ? NULL : p->logout_url;
-	at = own ? json_get_str(openid_metadata(t, p), "end_session_endpoint") : NULL;
+	at = portal_url ? json_get_str(openid_metadata(t, p), "end_session_endpoint") : NULL;
 	if (!at)
 		return NULL;
 	str_init(&url, t->arena, MAX_URL);
 	str_add(&url, at);
 	add_parameter(&url, "client_id", p->client_id);
-	add_parameter(
-		&url, "post_logout_redirect_uri", arena_printf(t->arena, "%s/auth/logout", own));
+	add_parameter(&url, "post_logout_redirect_uri",
+		arena_printf(t->arena, "%s/auth/logout", portal_url));
 	if (!str_empty(id_token))
 		add_parameter(&url, "id_token_hint", id_token);
 	return url.ptr;
@@ -367,14 +372,14 @@ static const char *end_url(struct txn *t, const struct provider *p)
 
 void sign_out(struct txn *t)
 {
-	const bool of_provider = json_get(session_get(t), "issuer") != NULL;
+	const bool is_openid_session = json_get(session_get(t), "issuer") != NULL;
 	const char *url = NULL;
 	struct provider p;
 
 	if (t->incomplete || !provider_get(t, &p))
 		return;
-	if (of_provider && p.issuer && !provider_error(t->arena, &p))
-		url = end_url(t, &p);
+	if (is_openid_session && p.issuer && !provider_error(t->arena, &p))
+		url = provider_logout_url(t, &p);
 	if (t->incomplete)
 		return;
 	/* The portal's session ends even if the provider fails. */

@@ -20,7 +20,7 @@ enum {
 };
 
 /* Returns the caller's session, or redirects to the sign-in and returns NULL. A REST token is not
- * enough, because it must not create tokens that outlive it. */
+ * enough, because its holder could then create personal tokens with a longer lifetime. */
 static const struct json *require_session(struct txn *t)
 {
 	const struct json *s = t->caller.user && !t->caller.scope ? session_get(t) : NULL;
@@ -80,7 +80,7 @@ static size_t utf8_characters(const char *text)
 }
 
 /* Validates the form. Returns an error message, or NULL if it is valid. */
-static const char *refusal(struct arena *a, const struct vec *all, const char *name, long days)
+static const char *form_error(struct arena *a, const struct vec *all, const char *name, long days)
 {
 	if (str_empty(name) || utf8_characters(name) > PERSONAL_MAX_NAME)
 		return arena_printf(a, "The name must have 1 to %d characters.", PERSONAL_MAX_NAME);
@@ -98,15 +98,15 @@ void token_page_add(struct txn *t)
 	const char *days = web_get(&t->request->form, "days");
 	const long n = days ? strtol(days, NULL, 10) : 0;
 	const struct json *s = require_session(t);
-	const char *wrong;
+	const char *error;
 	const char *token;
 	struct vec all;
 
 	if (!s || !personal_list(t, t->caller.user, &all))
 		return;
-	wrong = refusal(t->arena, &all, name, n);
-	if (wrong) {
-		show(t, 400, &all, arena_printf(t->arena, "<p role=\"alert\">%s</p>\n", wrong));
+	error = form_error(t->arena, &all, name, n);
+	if (error) {
+		show(t, 400, &all, arena_printf(t->arena, "<p role=\"alert\">%s</p>\n", error));
 		return;
 	}
 	token = personal_add(t, t->caller.user, s, &all, name, (int64_t)n * DAY_S);

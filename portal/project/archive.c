@@ -19,7 +19,7 @@ enum {
 struct unpacking {
 	struct arena *arena;
 	zip_t *zip;
-	const char *root; /* with its "/" */
+	const char *root; /* the root folder's name, with its final "/" */
 	size_t root_n;
 	size_t left; /* the bytes that are left of ARCHIVE_MAX_BYTES */
 	struct vec *files;
@@ -88,7 +88,9 @@ static bool has_root(struct unpacking *u, const char *name)
 
 /* ---- one file ---- */
 
-static bool is_plain(struct unpacking *u, zip_uint64_t i, const char *name)
+/* Refuses links and devices. Archives from Unix have the file mode in the upper 16 bits of an
+ * entry's attributes. */
+static bool is_file_or_folder(struct unpacking *u, zip_uint64_t i, const char *name)
 {
 	zip_uint8_t system = 0;
 	zip_uint32_t attributes = 0;
@@ -132,9 +134,9 @@ static bool unpack(struct unpacking *u, zip_uint64_t i)
 	zip_file_t *from;
 	bool ok;
 
-	if (name && str_starts(name, "__MACOSX/")) /* attributes of files, which Finder adds */
+	if (name && str_starts(name, "__MACOSX/")) /* metadata that the macOS Finder adds */
 		return true;
-	if (!name || !has_root(u, name) || !is_plain(u, i, name))
+	if (!name || !has_root(u, name) || !is_file_or_folder(u, i, name))
 		return false;
 	*f = (struct archive_file){ .name = name + u->root_n, .bytes = "" };
 	if (!*f->name)
@@ -159,7 +161,7 @@ static int by_name(const void *x, const void *y)
 		(*(const struct archive_file *const *)y)->name);
 }
 
-static bool names_differ(struct unpacking *u)
+static bool names_are_unique(struct unpacking *u)
 {
 	struct vec sorted = { .n = 0 };
 
@@ -191,7 +193,7 @@ static bool unpack_all(struct unpacking *u)
 	for (zip_int64_t i = 0; i < n; i++)
 		if (!unpack(u, (zip_uint64_t)i))
 			return false;
-	return names_differ(u);
+	return names_are_unique(u);
 }
 
 static zip_t *open_zip(const char *bytes, size_t n, struct err *err)
@@ -228,8 +230,9 @@ bool archive_read(struct arena *a, const char *bytes, size_t n, struct vec *ret,
 	return ok;
 }
 
-/* ---- writing, in which only allocation can fail, because names are valid ---- */
+/* ---- writing ---- */
 
+/* Adds a file or folder. Its name is already valid, so only a lack of memory can make this fail. */
 static void add(zip_t *zip, const char *name, const struct archive_file *f)
 {
 	zip_source_t *source;
@@ -241,12 +244,13 @@ static void add(zip_t *zip, const char *name, const struct archive_file *f)
 		source = zip_source_buffer(zip, f->bytes, f->n, 0);
 		i = source ? zip_file_add(zip, name, source, ZIP_FL_ENC_UTF_8) : -1;
 	}
-	/* A fixed timestamp makes the archive reproducible. */
+	/* A fixed timestamp (1 January 1980 in DOS format) makes the archive reproducible. */
 	if (i < 0 || zip_file_set_dostime(zip, (zip_uint64_t)i, 0, 1 << 5 | 1, 0) != 0)
 		abort();
 }
 
-static const char *written(struct arena *a, zip_source_t *source, size_t *ret_n)
+/* Copies the finished archive into the arena, and frees the source. */
+static const char *source_take_bytes(struct arena *a, zip_source_t *source, size_t *ret_n)
 {
 	zip_stat_t stat;
 	char *bytes;
@@ -287,5 +291,5 @@ const char *archive_write(struct arena *a, const char *root, const struct vec *f
 		add(zip, arena_printf(a, "%s/%s", folder, f->name), f);
 	if (zip_close(zip) != 0)
 		abort();
-	return written(a, source, ret_n);
+	return source_take_bytes(a, source, ret_n);
 }

@@ -48,8 +48,8 @@ static void keep_as_written(
 		json_set_str(a, object, key, written);
 }
 
-static bool has_text(const struct json *object, const char *key, const char *file, const char *path,
-	struct err *err)
+static bool require_text(const struct json *object, const char *key, const char *file,
+	const char *path, struct err *err)
 {
 	return !str_empty(json_get_str(object, key)) ||
 	       err_set(err, ERR_INVALID, "%s: %s%s is required: add it and import again", file,
@@ -82,8 +82,8 @@ struct json *project_document(
 	info = json_sub(a, v, "info");
 	keep_as_written(a, info, "title", lines);
 	keep_as_written(a, info, "version", lines);
-	return has_text(info, "title", file, "info.", err) &&
-			       has_text(info, "version", file, "info.", err)
+	return require_text(info, "title", file, "info.", err) &&
+			       require_text(info, "version", file, "info.", err)
 		       ? v
 		       : NULL;
 }
@@ -99,8 +99,8 @@ static const struct json *read_api(struct arena *a, const struct archive_file *f
 	id = json_sub(a, v, "id");
 	keep_as_written(a, id, "apiName", lines);
 	keep_as_written(a, id, "version", lines);
-	return has_text(id, "apiName", f->name, "id.", err) &&
-			       has_text(id, "version", f->name, "id.", err)
+	return require_text(id, "apiName", f->name, "id.", err) &&
+			       require_text(id, "version", f->name, "id.", err)
 		       ? v
 		       : NULL;
 }
@@ -113,7 +113,7 @@ const struct archive_file *project_file(const struct project *p, const char *pre
 	return NULL;
 }
 
-static const struct archive_file *required(
+static const struct archive_file *require_file(
 	const struct project *p, const char *prefix, struct err *err)
 {
 	const struct archive_file *f = project_file(p, prefix);
@@ -132,8 +132,8 @@ bool project_read(
 	const struct archive_file *document;
 
 	*ret = (struct project){ .api = NULL };
-	if (!archive_read(a, bytes, n, &ret->files, err) || !(api = required(ret, API, err)) ||
-		!(document = required(ret, DOCUMENT, err)))
+	if (!archive_read(a, bytes, n, &ret->files, err) || !(api = require_file(ret, API, err)) ||
+		!(document = require_file(ret, DOCUMENT, err)))
 		return false;
 	ret->api = read_api(a, api, err);
 	ret->document =
@@ -158,6 +158,8 @@ void project_set_file(
 	vec_add(a, &p->files, f);
 }
 
+/* Serializes v into the file with that prefix. A JSON file remains JSON, and any other file is
+ * written as YAML. */
 static void set_value(struct arena *a, struct project *p, const char *prefix, const struct json *v)
 {
 	const struct archive_file *f = project_file(p, prefix);

@@ -64,7 +64,7 @@ static const char *auth_type(const struct json *document, const struct json *o)
 	return type && !str_eq(type, OPEN) ? type : "Application & Application User";
 }
 
-/* Returns the scopes of an operation. A caller needs any one of them. */
+/* Returns the scopes of an operation. A token needs any one of them. */
 static struct json *scopes_of(struct arena *a, const struct json *document, const struct json *o)
 {
 	const char *scope = json_get_str(o, "x-scope");

@@ -69,6 +69,8 @@ static bool state_after(
 	return false;
 }
 
+/* Checks that an update finds an existing API, and that a new import does not replace an earlier
+ * import. */
 static bool exists_as_expected(
 	struct txn *t, const struct project *p, const struct entry *e, enum intake how)
 {
@@ -83,7 +85,7 @@ static bool exists_as_expected(
 	return false;
 }
 
-static bool has_names(struct txn *t, const struct project *p)
+static bool name_and_version_are_valid(struct txn *t, const struct project *p)
 {
 	const bool has_title = name_is_title(project_name(p));
 
@@ -99,7 +101,8 @@ bool intake(struct txn *t, struct project *p, enum intake how, struct record *re
 	const struct entry *e = api_named(t, project_name(p), project_version(p));
 	enum lifecycle state;
 
-	if (!has_names(t, p) || !exists_as_expected(t, p, e, how) || !state_after(t, p, e, &state))
+	if (!name_and_version_are_valid(t, p) || !exists_as_expected(t, p, e, how) ||
+		!state_after(t, p, e, &state))
 		return false;
 	if (!(e ? record_open(t, e, ret)
 		: record_new(t, project_name(p), project_version(p), ret)) ||

@@ -319,7 +319,8 @@ void record_write(struct txn *t, const struct record *r)
 			arena_printf(t->arena, "%s/%s", r->entry->api.ns, r->entry->api.name));
 	if (r->entry && r->entry->api.name)
 		json_set_str(t->arena, annotations, CATALOG_STATE_OVER, r->entry->declared_state);
-	/* The mark outlasts the running API, until a new project sets the visibility again. */
+	/* CATALOG_JOINED hides an import from subscribers once its running API is deleted. Keep the
+	 * annotation until a new project sets the visibility again. */
 	if ((r->entry && r->entry->api.name) ||
 		(!r->new_project_map && meta_annotation(r->object, CATALOG_JOINED)))
 		json_set_str(t->arena, annotations, CATALOG_JOINED, "true");

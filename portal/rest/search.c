@@ -49,6 +49,8 @@ static const char *read_value(struct arena *a, const char **p)
 	return arena_dupn(a, from, n);
 }
 
+/* Parses a query such as `name:Online Store version:v1`. Words that belong to no key are searched
+ * for anywhere in the name, unless the query has "name:". */
 static struct terms parse(struct arena *a, const char *p)
 {
 	struct terms terms = { .of = { NULL } };

@@ -106,7 +106,7 @@ const struct json *sketch_api(struct txn *t, const struct json *fields, const st
 
 const struct json *sketch_change(struct txn *t, const struct entry *e, const struct project *p)
 {
-	const struct json *now = api_details(t, e, p->document, false);
+	const struct json *current = api_details(t, e, p->document, false);
 	static const struct {
 		const char *field;
 		const char *remedy;
@@ -122,14 +122,14 @@ const struct json *sketch_change(struct txn *t, const struct entry *e, const str
 	for (size_t i = 0; i < ARRAY_LEN(read_only); i++) {
 		const struct json *given = json_get(t->json, read_only[i].field);
 
-		if (given && !json_equal(given, json_get(now, read_only[i].field))) {
+		if (given && !json_equal(given, json_get(current, read_only[i].field))) {
 			fault_reply(t, 400, "%s cannot be changed here: %s", read_only[i].field,
 				read_only[i].remedy);
 			return NULL;
 		}
 	}
 	if (e->api.name && visibility &&
-		!str_eq_nocase(visibility, json_get_str(now, "visibility"))) {
+		!str_eq_nocase(visibility, json_get_str(current, "visibility"))) {
 		fault_reply(t, 400,
 			"visibility: %s %s runs in the cluster: set spec.portal.visibility of API %s/%s",
 			e->title, e->version, e->api.ns, e->api.name);
@@ -196,7 +196,8 @@ const struct json *sketch_document(struct txn *t, const struct json *fields)
 
 /* ---- versions ---- */
 
-/* Finds the last path segment that equals the version. The API's name may contain the same text. */
+/* Finds the last path segment that equals the version. Only whole segments count, because the API's
+ * name in the path may contain the same text. */
 static const char *version_in(const char *path, const char *version)
 {
 	const size_t n = strlen(version);

@@ -19,16 +19,16 @@
 static bool set_provider(struct txn *t, struct project *p)
 {
 	const char *named = json_get_str(json_get(p->api, "id"), "providerName");
-	const bool is_kept = upload_option(t, "preserveProvider", true) && !str_empty(named);
+	const bool keeps_provider = upload_option(t, "preserveProvider", true) && !str_empty(named);
 	struct json *api;
 
-	if (is_kept && !str_eq(named, t->caller.user) && t->caller.role < ROLE_ADMIN) {
+	if (keeps_provider && !str_eq(named, t->caller.user) && t->caller.role < ROLE_ADMIN) {
 		fault_reply(t, 403,
 			"the project's provider is %.100s and you are %s: import it with --preserve-provider=false",
 			named, t->caller.user);
 		return false;
 	}
-	if (is_kept)
+	if (keeps_provider)
 		return true;
 	api = json_dup(t->arena, p->api);
 	json_set_str(t->arena, json_sub(t->arena, api, "id"), "providerName", t->caller.user);

@@ -18,6 +18,7 @@ enum {
 	RETRY_S = 5, /* the delay before a failed task runs again */
 };
 
+/* A slot that runs one request or background task in a fiber. */
 struct job {
 	struct dispatcher *dispatcher;
 	struct fiber *fiber;
@@ -101,17 +102,17 @@ static void end_request(struct job *j)
 
 static void end_task(struct job *j)
 {
-	struct due_task *c = j->task;
+	struct due_task *scheduled = j->task;
 	const bool ok = j->txn.response.status < 400;
 
-	c->running = false;
-	c->due_s = now_s(j->dispatcher) + (ok ? c->task.every_s : RETRY_S);
-	if (!ok && !c->failed)
-		log_error("background task failed, will retry", kv_str("what", c->task.name),
-			kv_str("err", j->txn.response.body));
-	c->failed = !ok;
-	if (ok && c->task.then)
-		c->task.then(c->task.arg, &j->txn);
+	scheduled->running = false;
+	scheduled->due_s = now_s(j->dispatcher) + (ok ? scheduled->task.every_s : RETRY_S);
+	if (!ok && !scheduled->failed)
+		log_error("background task failed, will retry",
+			kv_str("what", scheduled->task.name), kv_str("err", j->txn.response.body));
+	scheduled->failed = !ok;
+	if (ok && scheduled->task.then)
+		scheduled->task.then(scheduled->task.arg, &j->txn);
 }
 
 static void job_end(struct job *j)
@@ -160,7 +161,7 @@ static void job_begin(struct job *j, struct web_exchange *x, const struct web_re
 
 /* ---- requests ---- */
 
-static void refuse(struct web_exchange *x)
+static void reply_unavailable(struct web_exchange *x)
 {
 	struct web_response r = { .status = 503 };
 
@@ -191,7 +192,7 @@ void dispatcher_handle(void *self, struct web_exchange *x, const struct web_requ
 		return;
 	}
 	d->counts.failed++;
-	refuse(x);
+	reply_unavailable(x);
 }
 
 /* ---- background tasks ---- */
@@ -206,13 +207,15 @@ void dispatcher_set_tasks(struct dispatcher *d, const struct task *tasks, size_t
 
 static void begin_tasks(struct dispatcher *d)
 {
-	for (struct due_task *c = d->tasks; c < d->tasks + d->n_tasks; c++) {
-		struct job *j = c->running || now_s(d) < c->due_s ? NULL : find_idle_job(d);
+	for (struct due_task *scheduled = d->tasks; scheduled < d->tasks + d->n_tasks;
+		scheduled++) {
+		struct job *j =
+			scheduled->running || now_s(d) < scheduled->due_s ? NULL : find_idle_job(d);
 
 		if (!j)
 			continue;
-		c->running = true;
-		job_begin(j, NULL, NULL, c);
+		scheduled->running = true;
+		job_begin(j, NULL, NULL, scheduled);
 	}
 }
 
@@ -241,7 +244,7 @@ void dispatcher_abandon(struct dispatcher *d)
 			continue;
 		fiber_drop(j->fiber);
 		if (j->exchange)
-			refuse(j->exchange);
+			reply_unavailable(j->exchange);
 		arena_free(j->txn.arena);
 		j->busy = false;
 	}

@@ -15,20 +15,20 @@
 #include "portal/core/txn.h"
 
 enum {
-	PAUSE_US = 5 * 1000 * 1000,
+	RETRY_DELAY_US = 5 * 1000 * 1000,
 	ID_DIGITS = 20,
 };
 
-struct waiting {
-	STAILQ_ENTRY(waiting) next;
+struct queued_event {
+	STAILQ_ENTRY(queued_event) next;
 	struct arena *arena;
 	struct bus_message message;
 };
 
-STAILQ_HEAD(waiting_list, waiting);
+STAILQ_HEAD(event_queue, queued_event);
 
 struct events {
-	struct waiting_list list;
+	struct event_queue list;
 	size_t n;
 	uint64_t dropped;
 	int64_t due_us;
@@ -47,7 +47,7 @@ struct events *events_new(void)
 
 static void drop_first(struct events *e)
 {
-	struct waiting *w = STAILQ_FIRST(&e->list);
+	struct queued_event *w = STAILQ_FIRST(&e->list);
 
 	STAILQ_REMOVE_HEAD(&e->list, next);
 	e->n--;
@@ -81,7 +81,7 @@ static const char *header_text(struct arena *a, const char *text)
 void events_add(struct events *e, const struct txn_event *event, const struct clock_ops *clock)
 {
 	struct arena *a = arena_new();
-	struct waiting *w = arena_alloc(a, sizeof(*w));
+	struct queued_event *w = arena_alloc(a, sizeof(*w));
 	const char *data = json_text(a, event->data);
 	const char *seed = arena_printf(a, "%s/%s/%s/%llx", event->what, event->subject, data,
 		(unsigned long long)clock->random(clock->self));
@@ -112,7 +112,7 @@ void events_publish(struct events *e, const struct bus_ops *bus, int64_t now_us)
 		return;
 	while (e->n > 0) {
 		if (!bus->publish(bus->self, &STAILQ_FIRST(&e->list)->message, &err)) {
-			e->due_us = now_us + PAUSE_US;
+			e->due_us = now_us + RETRY_DELAY_US;
 			if (!e->has_logged_failure)
 				log_error("publish failed, events are queued",
 					kv_str("err", err.msg));

@@ -131,17 +131,19 @@ static void send_request(const struct fetcher *x, struct arena *a, struct txn_fe
 	f->took_ms = (int)((x->clock.monotonic_us(x->clock.self) - since_us) / US_PER_MS);
 }
 
+/* Sends a request from the portal's API console. Concurrent requests are limited both in total and
+ * for each user. */
 static void console_call(struct fetcher *x, struct arena *a, struct txn_fetch *f)
 {
 	const char **slot = NULL;
-	size_t own = 0;
+	size_t user_calls = 0;
 
 	for (size_t i = 0; i < FETCH_MAX_CONSOLE; i++) {
-		own += str_eq(x->console_users[i], f->console_user);
+		user_calls += str_eq(x->console_users[i], f->console_user);
 		if (!x->console_users[i])
 			slot = &x->console_users[i];
 	}
-	if (!slot || own >= FETCH_MAX_CONSOLE_USER) {
+	if (!slot || user_calls >= FETCH_MAX_CONSOLE_USER) {
 		fail(f, "too many calls from the portal's pages at the same time: try again");
 		return;
 	}

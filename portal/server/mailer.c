@@ -22,6 +22,7 @@ enum {
 	MS_PER_S = 1000,
 };
 
+/* One transaction that turns the queued notices into mails. */
 struct run {
 	struct txn txn; /* must be first, because run_handle casts it to the run */
 	const struct json *notices;
@@ -93,6 +94,7 @@ static void run_in_fiber(void *arg)
 	txn_run(&m->run.txn, run_handle, &m->kube);
 }
 
+/* Moves the queued notices and their arena into a new run, and starts an empty queue. */
 static void run_prepare(struct mailer *m, int64_t now_s)
 {
 	if (now_s >= m->expiry_s) {
@@ -109,6 +111,8 @@ static void run_prepare(struct mailer *m, int64_t now_s)
 	m->api_changes = indexer_changes(m->portal->portal_apis);
 }
 
+/* Passes the run's mails to the outbox and schedules the next run. If the transaction failed, its
+ * notices are queued again. */
 static void run_end(struct mailer *m, int64_t now_s)
 {
 	struct txn *t = &m->run.txn;

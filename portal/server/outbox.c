@@ -16,8 +16,9 @@
 
 enum {
 	TIMEOUT_MS = 10 * 60 * 1000, /* RFC 5321, 4.5.3.2.6: giving up earlier duplicates mail */
-	/* Together with draining the requests, this fits into the pod's grace period. */
-	LAST_MAIL_MS = 10000,
+	/* How long a shutdown waits for the mail that is being sent. This time plus the time to
+	 * drain requests fits into the pod's grace period. */
+	SHUTDOWN_WAIT_MS = 10000,
 	MAX_PAUSE_S = 300,
 };
 
@@ -71,6 +72,8 @@ static struct waiting *waiting_take(struct waiting_list *list)
 
 /* ---- the thread ---- */
 
+/* Sends the batch until the server is unavailable or the portal stops. A permanent error drops a
+ * mail, and a temporary error keeps it for a retry. */
 static void batch_send(struct outbox *o)
 {
 	struct batch *b = &o->batch;
@@ -147,7 +150,7 @@ void outbox_free(struct outbox *o)
 	if (!o)
 		return;
 	o->is_stopping = true;
-	for (int ms = 0; ms < LAST_MAIL_MS && o->batch.arena && !o->is_done; ms += 10)
+	for (int ms = 0; ms < SHUTDOWN_WAIT_MS && o->batch.arena && !o->is_done; ms += 10)
 		(void)usleep(10 * 1000);
 	(void)outbox_turn(o, 0);
 	if (o->counts.waiting > 0)

@@ -34,12 +34,12 @@
 #include "portal/web/server.h"
 
 enum {
-	CALL_MS = 5000,
+	KUBE_TIMEOUT_MS = 5000,
 	TURN_MS = 1000,
 	BUSY_MS = 5, /* the poll interval while requests wait for the API server */
 	METRICS_EVERY_US = 5 * 1000 * 1000,
 	/* The time to drain requests after SIGTERM, which is less than the pod's grace period. */
-	LAST_REQUESTS_US = 8 * 1000 * 1000,
+	DRAIN_US = 8 * 1000 * 1000,
 	METRICS_MAX = 64 * 1024,
 	WATCHES = 5,
 	MINUTE_S = 60,
@@ -53,7 +53,7 @@ struct serving {
 	struct kube_watch *watch;
 	struct watch_spec specs[WATCHES];
 	struct bus *bus;
-	unsigned char bus_login[SHA256_BYTES]; /* a hash of the password and CA in use */
+	unsigned char bus_credentials_hash[SHA256_BYTES]; /* a hash of the password and CA in use */
 	struct portal portal;
 	struct events *events;
 	struct outbox *outbox;
@@ -178,22 +178,22 @@ static bool open_bus(struct serving *s, struct err *err)
 }
 
 /* Reconnects to the bus if the background task has read a new password or CA. */
-static void use_bus_login(void *arg, struct txn *t)
+static void use_bus_credentials(void *arg, struct txn *t)
 {
 	struct serving *s = arg;
 	const struct bus_options bus = bus_options_of(
 		&s->options, task_bus_entry(t, "password"), task_bus_entry(t, BUS_CA));
-	unsigned char login[SHA256_BYTES];
+	unsigned char hash[SHA256_BYTES];
 	const char *text;
 	struct err err;
 
 	if (!bus.password)
 		return;
 	text = arena_printf(t->arena, "%s %s", bus.password, bus.ca_pem ? bus.ca_pem : "");
-	sha256(text, strlen(text), login);
-	if (memcmp(login, s->bus_login, sizeof(login)) == 0)
+	sha256(text, strlen(text), hash);
+	if (memcmp(hash, s->bus_credentials_hash, sizeof(hash)) == 0)
 		return;
-	memcpy(s->bus_login, login, sizeof(login));
+	memcpy(s->bus_credentials_hash, hash, sizeof(hash));
 	if (!bus_reconnect(s->bus, &bus, &err))
 		log_error("Secret " BUS_PORTAL_SECRET " is invalid", kv_str("err", err.msg));
 }
@@ -209,6 +209,8 @@ static void use_certificate(
 			kv_str("secret", secret), kv_str("err", err.msg));
 }
 
+/* Writes both certificates to files for nginx. Until a valid public certificate has been written,
+ * the certificate for gateways is used in its place. */
 static void use_certificates(void *arg, struct txn *t)
 {
 	const struct serving *s = arg;
@@ -234,7 +236,8 @@ static void set_tasks(struct serving *s)
 		{ "administrator password", MINUTE_S, people_ensure_local_user, NULL, NULL },
 		{ "token signing keys", MINUTE_S, token_maintain_keys, NULL, NULL },
 		{ "API lifecycle states", MINUTE_S, record_delete_orphans, NULL, NULL },
-		{ "message bus credentials", MINUTE_S, task_read_bus_secret, use_bus_login, s },
+		{ "message bus credentials", MINUTE_S, task_read_bus_secret, use_bus_credentials,
+			s },
 	};
 
 	dispatcher_set_tasks(s->dispatcher, tasks, ARRAY_LEN(tasks));
@@ -242,13 +245,15 @@ static void set_tasks(struct serving *s)
 
 /* ---- the loop ---- */
 
+/* Runs one iteration of the event loop. */
 static void turn(struct serving *s)
 {
 	/* Wait for the watches to sync, or usage of uncached objects would be dropped. */
-	const bool is_adding =
+	const bool is_adding_usage =
 		totals_turn(s->totals, kube_watch_synced(s->watch) && bus_connected(s->bus));
-	const bool is_composing = mailer_turn(s->mailer, kube_watch_synced(s->watch));
-	const bool busy = dispatcher_turn(s->dispatcher) > 0 || is_adding || is_composing;
+	const bool is_composing_mail = mailer_turn(s->mailer, kube_watch_synced(s->watch));
+	const bool busy =
+		dispatcher_turn(s->dispatcher) > 0 || is_adding_usage || is_composing_mail;
 	const int wait_ms = web_server_wait_ms(s->server, busy ? BUSY_MS : TURN_MS);
 	struct err err;
 
@@ -266,7 +271,7 @@ static void turn(struct serving *s)
 /* Drains the requests in progress at shutdown. New connections go to other replicas. */
 static void finish(struct serving *s)
 {
-	const int64_t end_us = now_us(s) + LAST_REQUESTS_US;
+	const int64_t end_us = now_us(s) + DRAIN_US;
 
 	while ((dispatcher_turn(s->dispatcher) > 0 || totals_turn(s->totals, false) ||
 		       mailer_turn(s->mailer, false)) &&
@@ -322,9 +327,9 @@ static bool open_server(struct serving *s, struct err *err)
 static bool open_all(struct serving *s, struct err *err)
 {
 	const struct options *o = &s->options;
-	struct kube_options kube = {
-		.kubeconfig = o->kubeconfig, .user_agent = "portal-svc", .timeout_ms = CALL_MS
-	};
+	struct kube_options kube = { .kubeconfig = o->kubeconfig,
+		.user_agent = "portal-svc",
+		.timeout_ms = KUBE_TIMEOUT_MS };
 
 	portal_init(&s->portal, o->portal_namespace, o->system_namespace, o->portal_url);
 	if (!open_probe(s, err) || !(s->kube = kube_new(&kube, err)) || !open_bus(s, err) ||

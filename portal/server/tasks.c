@@ -90,6 +90,8 @@ static void object_write(struct txn *t, const struct json *live, struct json *wa
 		txn_update(t, live, wanted);
 }
 
+/* Generates a self-signed certificate if the Secret is missing, or if the portal generated its
+ * certificate for other host names. */
 static void certificate_ensure(struct txn *t, const char *secret, const char *names)
 {
 	const struct json *live;
@@ -132,6 +134,8 @@ const char *task_tls_entry(struct txn *t, const char *secret, const char *key)
 
 /* ---- gateways ---- */
 
+/* Builds the ConfigMap with the issuer, keys and URLs that gateways need to verify the portal's
+ * tokens. */
 static struct json *announcement(struct txn *t, const char *ca, const char *jwks)
 {
 	const char *internal_url =

@@ -81,8 +81,10 @@ static int64_t now_s(const struct totals *x)
 	return x->clock.now_ms(x->clock.self) / 1000;
 }
 
-/* ---- the cursor: how far USAGE is added up, and which replica holds the lease ---- */
+/* ---- the cursor ---- */
 
+/* Records how far the events of the stream USAGE have been added to the totals, and which replica
+ * holds the lease to add more. */
 struct cursor {
 	struct bus_record record;
 	int64_t after; /* the last sequence number of USAGE that has been added */
@@ -128,14 +130,16 @@ static bool cursor_write(struct totals *x, struct arena *a, struct cursor *c, st
 	return bus_write(x->bus, &one, err);
 }
 
-/* Takes or renews the lease, unless more than half of it is left. */
+/* Takes or renews the lease, unless this replica holds it and more than half of its time is
+ * left. */
 static bool cursor_hold(struct totals *x, struct arena *a, struct cursor *c, struct err *err)
 {
 	return (c->holder == x->id && c->until_s > now_s(x) + LEASE_S / 2) ||
 	       cursor_write(x, a, c, err);
 }
 
-/* Stores a mark of a month (portal/usage/month.h). A conflict means that it exists already. */
+/* Stores a marker for the beginning or end of a month, or for a gap in its totals
+ * (portal/usage/month.h). A conflict means that the marker exists already. */
 static bool mark_write(
 	struct totals *x, struct arena *a, const char *month, const char *mark, struct err *err)
 {
@@ -159,8 +163,7 @@ static bool cursor_mark_gap(struct totals *x, struct arena *a, struct cursor *c,
 }
 
 /* Closes the open month if it is over. Call it only when all events have been added. */
-static bool cursor_follow_month(
-	struct totals *x, struct arena *a, struct cursor *c, struct err *err)
+static bool cursor_close_month(struct totals *x, struct arena *a, struct cursor *c, struct err *err)
 {
 	const char *ended = c->month;
 
@@ -171,7 +174,7 @@ static bool cursor_follow_month(
 }
 
 /* Restarts the cursor if USAGE was recreated, and records that events may have been lost. */
-static bool cursor_follow_new_stream(
+static bool cursor_reset_if_recreated(
 	struct totals *x, struct arena *a, struct cursor *c, struct err *err)
 {
 	int64_t last;
@@ -208,6 +211,8 @@ static struct bus_record *record_of(struct arena *a, const struct vec *stored, c
 	return fresh;
 }
 
+/* Adds the lines to a daily total, and queues a mail notice if a quota is nearly or fully used.
+ * Returns the new total, or NULL if all lines were already counted. */
 static const char *day_add(
 	struct totals *x, struct arena *a, const char *stored, const struct vec *lines)
 {
@@ -220,7 +225,8 @@ static const char *day_add(
 	return total_add(a, stored, lines);
 }
 
-/* Adds the lines from *next on to their totals, for up to BUS_MAX_BATCH subjects. */
+/* Adds usage lines to their totals, for up to BUS_MAX_BATCH subjects. The lines must be sorted by
+ * subject. Starts at index *next and advances it. */
 static bool add_batch(struct totals *x, const struct vec *lines, size_t *next, struct err *err)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -283,8 +289,8 @@ static bool add_events(struct totals *x, bool *ret_more, struct err *err)
 	if (!bus_read(x->bus, a, &range, &events, ret_more, err))
 		return false;
 	if (events.n == 0)
-		return cursor_follow_new_stream(x, a, &c, err) &&
-		       cursor_follow_month(x, a, &c, err);
+		return cursor_reset_if_recreated(x, a, &c, err) &&
+		       cursor_close_month(x, a, &c, err);
 	last = ((const struct bus_record *)events.at[events.n - 1])->sequence;
 	is_complete = c.month && last - c.after == (int64_t)events.n;
 	vec_foreach (const struct bus_record *, e, &events)
@@ -302,7 +308,7 @@ static bool add_events(struct totals *x, bool *ret_more, struct err *err)
 		if (!cursor_hold(x, a, &c, err) || !add_batch(x, &lines, &next, err))
 			return false;
 	c.after = last;
-	return cursor_write(x, a, &c, err) && (*ret_more || cursor_follow_month(x, a, &c, err));
+	return cursor_write(x, a, &c, err) && (*ret_more || cursor_close_month(x, a, &c, err));
 }
 
 static void run_round(void *arg)
@@ -312,7 +318,8 @@ static void run_round(void *arg)
 	struct err err;
 	bool more = false;
 	const bool ok = add_events(x, &more, &err);
-	const bool failed = !ok && err.code != ERR_CONFLICT; /* another replica took the lease */
+	/* A conflict only means that another replica took the lease. */
+	const bool failed = !ok && err.code != ERR_CONFLICT;
 	const int64_t now_us = x->clock.monotonic_us(x->clock.self);
 	const int64_t pause_us = MIN_PAUSE_US + (now_us - since_us) * PAUSE_PER_WORK;
 
@@ -335,6 +342,7 @@ bool totals_turn(struct totals *x, bool may_begin)
 
 /* ---- reading ---- */
 
+/* Sorts by subject, and the newest record of each subject first. */
 static int record_compare(const void *x, const void *y)
 {
 	const struct bus_record *a = *(const struct bus_record *const *)x;
@@ -365,7 +373,7 @@ static const char *read_texts(struct totals *x, struct arena *a, struct txn_tota
 		return "there is too much usage for one report: choose fewer days";
 	if (records.n > 0)
 		qsort(records.at, records.n, sizeof(void *), record_compare);
-	/* A total that was written during the read is there twice. */
+	/* A total that was updated during the read appears twice. Keep only its newest record. */
 	vec_foreach (const struct bus_record *, r, &records) {
 		if (!str_eq(r->subject, last))
 			vec_add(a, &wanted->texts, arena_dup(a, r->text));

@@ -75,8 +75,9 @@ static struct json *versions_of(struct txn *t, const struct entry *api)
 	return list;
 }
 
-/* Returns whether clients see the generated certificate, which is its own CA. A URL without a port
- * leads to an Ingress, which has another certificate. */
+/* Returns whether clients see the portal's generated certificate, which is its own CA. That
+ * requires a port (a second colon) in the portal's URL: a URL without one leads to an Ingress,
+ * which has another certificate. */
 static bool portal_is_self_signed(struct txn *t)
 {
 	const struct json *data = json_get(

@@ -53,7 +53,7 @@ static bool leaves_base_path(struct arena *a, const char *path)
 }
 
 /* Returns whether the page must not set this header. These are connection headers, cookies, and the
- * headers with the caller's address, which gateways trust if the portal sends them. */
+ * headers with the client's address, which gateways trust if the portal sends them. */
 static bool header_is_reserved(const char *name)
 {
 	static const char *const reserved[] = { "Connection", "Content-Length", "Cookie", "Expect",
@@ -84,6 +84,8 @@ static bool add_header(struct txn *t, const struct json *header, const char **he
 	return true;
 }
 
+/* Returns the NULL-terminated header lines for the gateway, or sets an error response and returns
+ * NULL. The empty "Expect:" stops libcurl from adding that header. */
 static const char *const *read_headers(struct txn *t)
 {
 	const char **headers = arena_alloc(t->arena, (MAX_HEADERS + 3) * sizeof(*headers));

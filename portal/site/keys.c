@@ -1,5 +1,5 @@
-/* The handlers for the page that shows an application and its keys. Only the response that makes a
- * secret contains it. */
+/* The handlers for the page that shows an application and its keys. These handlers return a secret
+ * only once, when it is created. */
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -145,6 +145,8 @@ void site_secret_add(struct txn *t)
 	web_reply_header(t->arena, &t->response, "Cache-Control", "no-store");
 }
 
+/* Revokes the client secret or API key with that id. Returns false if the handler must return (see
+ * txn.h). */
 static bool revoke_key(struct txn *t, struct application *app, const char *id)
 {
 	for (enum key_type type = 0; type < KEY_TYPES; type++)

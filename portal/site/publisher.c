@@ -79,6 +79,8 @@ static const char *check_setting(struct txn *t, const struct entry *e, const str
 	return "the settings are audience, approval, sunset and successor";
 }
 
+/* Changes an API's settings. A value that differs from the declared one (in spec.portal or the
+ * import) is stored as an override, with the declared value in "over". See CATALOG_SETTINGS. */
 void site_settings_change(struct txn *t)
 {
 	struct arena *a = t->arena;
@@ -124,6 +126,8 @@ struct requests {
 	struct json *list;
 };
 
+/* Lists an application's subscriptions that wait for approval. A text search comes first, so that
+ * most applications are not parsed. */
 static bool add_requests(void *arg, const char *text, size_t n)
 {
 	const struct requests *all = arg;

@@ -34,7 +34,7 @@ enum quality {
 
 enum {
 	MIN_PLURAL = 4, /* the minimum length of a word whose final "s" is dropped */
-	MIN_TYPO = 4,
+	MIN_LENGTH_FOR_TYPO = 4,
 };
 
 /* Query words that imply HTTP methods. */
@@ -70,13 +70,13 @@ struct rank_query rank_query_parse(struct arena *a, const char *text)
 
 bool rank_query_allow_typos(struct rank_query *q)
 {
-	bool is_any = false;
+	bool allows_any_typo = false;
 
 	for (struct rank_word *w = q->words; w < q->words + q->n; w++) {
-		w->allows_typo = strlen(w->text) >= MIN_TYPO && *w->text != '/';
-		is_any = is_any || w->allows_typo;
+		w->allows_typo = strlen(w->text) >= MIN_LENGTH_FOR_TYPO && *w->text != '/';
+		allows_any_typo = allows_any_typo || w->allows_typo;
 	}
-	return is_any;
+	return allows_any_typo;
 }
 
 /* Moves *at to the next word and returns its length, or 0 at the end of the text. */
@@ -214,8 +214,9 @@ static bool query_has(const struct rank_query *q, const char *at, size_t n)
 	return false;
 }
 
-/* Returns a bonus for the share of the summary's words that the query has, ignoring articles. So
- * "upload file" ranks "Upload a file" above "Upload part of file". */
+/* Returns a bonus that grows with the fraction of the summary's words that are in the query,
+ * ignoring "a", "an" and "the". For example, "upload file" ranks "Upload a file" above "Upload part
+ * of file". */
 static int summary_score(const struct rank_query *q, const char *summary)
 {
 	int words = 0;

@@ -65,6 +65,7 @@ static const char *field_name(struct arena *a, const struct hit *hit)
 	return at ? arena_dupn(a, at, strcspn(at, " ")) : NULL;
 }
 
+/* Adds the best `max` matching operations to the API's JSON, and the number of all matches. */
 static void operations_set(struct arena *a, struct json *api, const struct rank_query *q,
 	const struct entry *e, size_t max)
 {
@@ -89,6 +90,7 @@ static void operations_set(struct arena *a, struct json *api, const struct rank_
 	json_set_int(a, api, "matches", (int64_t)hits.n);
 }
 
+/* Returns the API's own score plus the score of its best operation. */
 static int api_score(const struct rank_query *q, const struct entry *e)
 {
 	int best = 0;
@@ -131,7 +133,7 @@ void site_search(struct txn *t)
 {
 	struct arena *a = t->arena;
 	struct rank_query q = rank_query_parse(a, web_get(&t->request->query, "q"));
-	const bool is_within = !str_empty(web_get(&t->request->query, "api"));
+	const bool is_within_api = !str_empty(web_get(&t->request->query, "api"));
 	struct json *categories = json_object(a);
 	struct vec hits = apis_find(t, &q, categories);
 	struct json *list = json_array(a);
@@ -143,7 +145,7 @@ void site_search(struct txn *t)
 		struct json *api = site_api_summary(t, hit->api);
 
 		operations_set(
-			a, api, &q, hit->api, is_within ? MAX_API_OPERATIONS : MAX_OPERATIONS);
+			a, api, &q, hit->api, is_within_api ? MAX_API_OPERATIONS : MAX_OPERATIONS);
 		json_add(list, api);
 	}
 	web_reply_json(a, &t->response, 200,

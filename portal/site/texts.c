@@ -1,5 +1,4 @@
-/* The catalogue for programs that read texts: Markdown for language models, entries for Backstage.
- */
+/* Text formats of the catalogue: Markdown for language models, and entities for Backstage. */
 #include "lib/api/document/outline.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -51,7 +50,7 @@ void site_llms(struct txn *t)
 	web_reply_text(&t->response, 200, "text/markdown; charset=utf-8", text.ptr);
 }
 
-static void add_values(struct arena *a, struct str *text, const struct json *schema)
+static void add_constraints(struct arena *a, struct str *text, const struct json *schema)
 {
 	static const char *const keywords[][2] = { { "format", "format" }, { "const", "always" },
 		{ "enum", "one of" }, { "default", "default" }, { "minimum", "minimum" },
@@ -77,7 +76,7 @@ static void add_field(struct arena *a, struct str *text, const struct outline_fi
 		str_addf(text, ", in %s", markdown_safe(a, f->in));
 	if (f->required)
 		str_add(text, ", required");
-	add_values(a, text, f->schema);
+	add_constraints(a, text, f->schema);
 	str_addf(text, ")%s%s\n", f->description ? ": " : "",
 		f->description ? markdown_safe(a, f->description) : "");
 }
@@ -144,7 +143,8 @@ void site_markdown(struct txn *t)
 		AUTO(arena_auto) struct arena *a = arena_new();
 
 		add_operation(a, &text, o);
-		if (text.len < MAX_TEXT / 2) /* leaves room for all operations */
+		/* The other half is reserved for the remaining operations, without their fields. */
+		if (text.len < MAX_TEXT / 2)
 			add_fields(a, &text, document, o);
 	}
 	web_reply_text(&t->response, 200, "text/markdown; charset=utf-8", text.ptr);

@@ -72,7 +72,7 @@ static const struct entry *entry_of_row(struct txn *t, const struct json *row)
 	return NULL;
 }
 
-static void name_rows(struct txn *t, struct json *report, const struct entry *e)
+static void rows_add_names(struct txn *t, struct json *report, const struct entry *e)
 {
 	struct json *rows = json_array(t->arena);
 
@@ -115,15 +115,15 @@ void site_api_usage(struct txn *t)
 
 	if (!report)
 		return;
-	name_rows(t, report, e);
+	rows_add_names(t, report, e);
 	json_remove(report, "keys");
 	web_reply_json(t->arena, &t->response, 200, report);
 }
 
 /* ---- the callers that a change affects ---- */
 
-/* Lists a row's named clients of an operation, and attributes the remaining calls to the row's
- * application. */
+/* Lists who called an operation, according to one row of a usage report. Calls that have no named
+ * client are attributed to the row's application. */
 static void clients_add(
 	struct arena *a, struct json *list, const struct json *row, const char *operation)
 {
@@ -154,7 +154,7 @@ void site_clients(struct txn *t)
 
 	if (!report)
 		return;
-	name_rows(t, report, e);
+	rows_add_names(t, report, e);
 	json_foreach (row, json_get(report, "rows"))
 		json_foreach (operation, json_get(row, "operations"))
 			(void)json_sub(a, called, json_key(operation));
@@ -230,7 +230,7 @@ void site_impact(struct txn *t)
 		fault_reply(t, 400, "%s", err.msg);
 		return;
 	}
-	name_rows(t, report, e);
+	rows_add_names(t, report, e);
 	json_foreach (o, e->operations) {
 		const char *method = json_get_str(o, "method");
 		const char *path = json_get_str(o, "path");

@@ -18,13 +18,14 @@
 enum {
 	/* Header, signature and dots take 600 bytes, and base64 turns three bytes into four. */
 	MAX_CLAIMS = (ACCESS_MAX_BYTES - 600) / 4 * 3,
-	OTHER_CLAIMS = 400, /* scope, aud, iat, exp, jti */
+	OTHER_CLAIMS = 400, /* bytes reserved for the claims scope, aud, iat, exp and jti */
 };
 
 /* ---- ids ---- */
 
-/* Returns an id that changes after each revocation, so that one line of the denylist covers all its
- * older tokens. */
+/* Returns the key's id, with which the jti of each of its tokens begins. One denylist line,
+ * "<id>.*", therefore revokes all those tokens. The id then changes, so that new tokens are
+ * valid. */
 const char *access_key_id(struct txn *t, const struct application *app, enum key_type type)
 {
 	const char *id = client_id(t->arena, app->id, type);
@@ -139,6 +140,8 @@ bool access_has_resource(
 
 /* ---- reading ---- */
 
+/* Returns the claims of a JWT that one of the keys for access tokens has signed, or NULL if the
+ * token is invalid or has expired. */
 static const struct json *signed_claims(struct txn *t, const struct keyring *k, const char *text)
 {
 	const struct json *claims = NULL;

@@ -25,7 +25,7 @@ const char *claims_issuer(const struct txn *t)
 
 /* Returns whether the URL is at or below the API's base path. The host is ignored, because a
  * gateway has many names. */
-static bool resource_names(const char *url, const struct entry *e)
+static bool resource_matches_api(const char *url, const struct entry *e)
 {
 	const char *authority = strstr(url, "://");
 	size_t n = strlen(e->context);
@@ -37,12 +37,12 @@ static bool resource_names(const char *url, const struct entry *e)
 	return strncmp(path, e->context, n) == 0 && strchr("/?", path[n]);
 }
 
-static bool is_wanted(const struct vec *resources, const struct entry *e)
+static bool api_is_requested(const struct vec *resources, const struct entry *e)
 {
 	if (!resources || resources->n == 0)
 		return true;
 	vec_foreach (const char *, url, resources)
-		if (resource_names(url, e))
+		if (resource_matches_api(url, e))
 			return true;
 	return false;
 }
@@ -58,7 +58,7 @@ struct vec claims_apis(struct txn *t, const struct application *app, enum key_ty
 		struct subscribed *found;
 
 		if (!e || e->state == STATE_RETIRED || !subscription_is_active(s, type) ||
-			!is_wanted(resources, e))
+			!api_is_requested(resources, e))
 			continue;
 		found = arena_alloc(t->arena, sizeof(*found));
 		*found = (struct subscribed){ e, s };
@@ -128,6 +128,7 @@ static struct json *api_claim(struct arena *a, const struct subscribed *s)
 	return claim;
 }
 
+/* Adds the claims subscribedAPIs and tierInfo, with as many APIs as fit into max_bytes. */
 static void add_apis(struct arena *a, struct json *claims, const struct vec *apis, size_t max_bytes)
 {
 	struct json *list = json_array(a);

@@ -75,6 +75,8 @@ bool client_find(
 	return read_application(t, object, *ret_type, ret_app);
 }
 
+/* Checks the secret against the cached application first. On a mismatch, the application is read
+ * from the API server, because another replica may have just added the secret. */
 int64_t client_find_by_secret(struct txn *t, const char *id, const char *secret,
 	struct application *ret_app, enum key_type *ret_type)
 {

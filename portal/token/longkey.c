@@ -48,9 +48,9 @@ bool long_keys_forget_revoked(struct txn *t, struct application *app)
 
 /* ---- ids ---- */
 
-/* Returns the family (denylist.h) for a new key: the first of "<client id>-k", "<client id>-1k", …
- * that is not revoked. Access tokens have other families, and gateways recognise an API key by the
- * "k". Returns NULL if the handler must return (see txn.h). */
+/* Returns the id prefix for a new API key, which denylist.h calls its family. This is the first of
+ * "<client id>-k", "<client id>-1k", … that is not revoked. The final "k" lets gateways distinguish
+ * API keys from access tokens. Returns NULL if the handler must return (see txn.h). */
 static const char *family_choose(struct txn *t, const struct application *app, enum key_type type)
 {
 	const char *client = client_id(t->arena, app->id, type);

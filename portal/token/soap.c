@@ -105,7 +105,7 @@ bool soap_request_read(struct arena *a, const char *text, size_t n, struct soap_
 
 /* ---- the response ---- */
 
-static void add(struct str *s, const char *name, const char *text)
+static void add_element(struct str *s, const char *name, const char *text)
 {
 	str_addf(s, "<x:%s>", name);
 	str_add_xml(s, text, strlen(text));
@@ -119,15 +119,15 @@ static void add_number(struct str *s, const char *name, int64_t n)
 
 static void add_authorized(struct str *s, const struct soap_response *response)
 {
-	add(s, "tier", response->tier);
-	add(s, "applicationTier", response->application_tier);
-	add(s, "applicationId", response->application_id);
-	add(s, "applicationName", response->application);
-	add(s, "type", response->key_type);
-	add(s, "endUserName", response->user);
-	add(s, "subscriber", response->user);
-	add(s, "consumerKey", response->client);
-	add(s, "stopOnQuotaReach", "true");
+	add_element(s, "tier", response->tier);
+	add_element(s, "applicationTier", response->application_tier);
+	add_element(s, "applicationId", response->application_id);
+	add_element(s, "applicationName", response->application);
+	add_element(s, "type", response->key_type);
+	add_element(s, "endUserName", response->user);
+	add_element(s, "subscriber", response->user);
+	add_element(s, "consumerKey", response->client);
+	add_element(s, "stopOnQuotaReach", "true");
 	add_number(s, "issuedTime", response->issued_s * MS_PER_S);
 	add_number(s, "validityPeriod", (response->expires_s - response->issued_s) * MS_PER_S);
 }
@@ -142,7 +142,7 @@ char *soap_response_text(struct arena *a, const struct soap_response *response)
 		"<soapenv:Envelope xmlns:soapenv=\"http://schemas.xmlsoap.org/soap/envelope/\">"
 		"<soapenv:Body><ns:validateKeyResponse xmlns:ns=\"http://org.apache.axis2/xsd\">"
 		"<ns:return xmlns:x=\"http://dto.impl.apimgt.carbon.wso2.org/xsd\">");
-	add(&s, "authorized", response->refused ? "false" : "true");
+	add_element(&s, "authorized", response->refused ? "false" : "true");
 	add_number(&s, "validationStatus", response->refused);
 	if (!response->refused)
 		add_authorized(&s, response);

@@ -26,11 +26,12 @@ enum {
 
 /* ---- finding the subscription ---- */
 
-static bool is_requested_api(struct arena *a, const struct entry *e, const struct soap_request *q)
+static bool is_requested_api(
+	struct arena *a, const struct entry *e, const struct soap_request *request)
 {
-	return str_eq(e->version, q->version) &&
-	       (str_eq(e->context, q->context) ||
-		       str_eq(arena_printf(a, "%s/%s", e->context, e->version), q->context));
+	return str_eq(e->version, request->version) &&
+	       (str_eq(e->context, request->context) ||
+		       str_eq(arena_printf(a, "%s/%s", e->context, e->version), request->context));
 }
 
 /* Returns whether the token includes the API. A token may cover only some of the subscriptions. */
@@ -43,13 +44,13 @@ static bool is_in_token(const struct json *claims, const struct entry *e)
 	return false;
 }
 
-static const struct subscribed *find(struct txn *t, const struct application *app,
-	enum key_type type, const struct json *claims, const struct soap_request *q)
+static const struct subscribed *subscription_find(struct txn *t, const struct application *app,
+	enum key_type type, const struct json *claims, const struct soap_request *request)
 {
 	const struct vec apis = claims_apis(t, app, type, NULL);
 
 	vec_foreach (const struct subscribed *, s, &apis)
-		if (is_requested_api(t->arena, s->api, q) && is_in_token(claims, s->api))
+		if (is_requested_api(t->arena, s->api, request) && is_in_token(claims, s->api))
 			return s;
 	return NULL;
 }
@@ -71,24 +72,24 @@ static bool scope_suffices(
 	const struct json *document, const struct json *operation, const char *scope)
 {
 	const struct json *security = json_get(operation, "security");
-	const char *only = json_get_str(operation, "x-scope");
-	bool needs_one = false;
+	const char *x_scope = json_get_str(operation, "x-scope");
+	bool needs_scope = false;
 
-	if (only)
-		return has_word(scope, only);
+	if (x_scope)
+		return has_word(scope, x_scope);
 	json_foreach (requirement, security ? security : json_get(document, "security"))
 		json_foreach (scheme, requirement)
 			json_foreach (word, scheme) {
-				needs_one = true;
+				needs_scope = true;
 				if (json_str(word) && has_word(scope, json_str(word)))
 					return true;
 			}
-	return !needs_one;
+	return !needs_scope;
 }
 
 /* Returns whether the scopes allow the operation, or false if the document has to be read first. */
 static bool may_use(
-	struct txn *t, const struct entry *e, const struct soap_request *q, const char *scope)
+	struct txn *t, const struct entry *e, const struct soap_request *request, const char *scope)
 {
 	const struct json *object;
 	const struct json *document;
@@ -102,7 +103,9 @@ static bool may_use(
 	text = published_unpack(t->arena, json_get_str(json_get(object, "spec"), "document"));
 	document = text ? yaml_parse(t->arena, text, strlen(text), NULL, &ignored) : NULL;
 	return scope_suffices(document,
-		json_path(document, "paths", q->path, str_lower(t->arena, q->method), NULL), scope);
+		json_path(document, "paths", request->path, str_lower(t->arena, request->method),
+			NULL),
+		scope);
 }
 
 /* ---- the response ---- */
@@ -115,12 +118,13 @@ static void reply(struct txn *t, const struct soap_response *result)
 }
 
 static void validate_token(
-	struct txn *t, const struct soap_request *q, struct soap_response *result)
+	struct txn *t, const struct soap_request *request, struct soap_response *result)
 {
 	struct application app;
 	enum key_type type;
-	const struct json *claims = access_token_read(t, q->token, &app, &type);
-	const struct subscribed *s = claims ? find(t, &app, type, claims, q) : NULL;
+	const struct json *claims = access_token_read(t, request->token, &app, &type);
+	const struct subscribed *s =
+		claims ? subscription_find(t, &app, type, claims, request) : NULL;
 
 	if (!s || suspension_of(t, app.owner)) {
 		result->refused = claims ? REFUSED_SUBSCRIPTION : REFUSED_TOKEN;
@@ -135,23 +139,23 @@ static void validate_token(
 		.client = json_get_str(claims, "client_id"),
 		.issued_s = json_get_int(claims, "iat", 0),
 		.expires_s = json_get_int(claims, "exp", 0) };
-	if (!may_use(t, s->api, q, json_get_str(claims, "scope")))
+	if (!may_use(t, s->api, request, json_get_str(claims, "scope")))
 		result->refused = REFUSED_SCOPE;
 }
 
 void endpoint_soap(struct txn *t)
 {
 	struct soap_response result = { .refused = 0 };
-	struct soap_request q;
+	struct soap_request request;
 
 	if (!inquirer_is_known(t))
 		return;
-	if (!soap_request_read(t->arena, t->request->body, t->request->body_n, &q)) {
+	if (!soap_request_read(t->arena, t->request->body, t->request->body_n, &request)) {
 		oauth_refuse(t, 400, "invalid_request",
 			"the body is not a SOAP request validateKey with an accessToken");
 		return;
 	}
-	validate_token(t, &q, &result);
+	validate_token(t, &request, &result);
 	if (!t->incomplete)
 		reply(t, &result);
 }

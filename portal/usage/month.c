@@ -12,7 +12,8 @@
 #include "portal/usage/total.h"
 
 enum {
-	MAX_PLANS = 32, /* of a total, so that it fits into a message */
+	/* Limits the plans in one total, so that the total fits into a bus message. */
+	MAX_PLANS = 32,
 };
 
 static const char *const columns[] = { "month", "owner", "email", "api", "version", "gateway",
@@ -40,6 +41,8 @@ void month_lines_add(struct arena *a, struct vec *lines)
 	}
 }
 
+/* Returns the report's column in which a usage line is counted. A 4xx response with a fault code
+ * was a refusal by the gateway. */
 static const char *outcome_of(const struct json *line)
 {
 	const int64_t status = json_get_int(line, "status", 0);
@@ -84,8 +87,9 @@ const char *month_add(struct arena *a, const char *stored, const struct vec *lin
 
 /* ---- the report ---- */
 
-/* Adds the counts of one owner and plan to their row. `known` finds a row by the hash of its
- * initial content. */
+/* Adds the counts of one owner and plan to their row. The key of `counts` is "<owner>\n<plan>".
+ * `known` maps the hash of an empty row, which identifies owner, API and plan, to the row
+ * itself. */
 static void row_add(struct arena *a, struct map *known, struct vec *rows, const struct json *total,
 	const struct json *counts)
 {

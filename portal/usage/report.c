@@ -12,7 +12,7 @@ enum {
 	HOURS = 24,
 	MAX_HOURLY_DAYS = 2,
 	OUTCOMES = 4,
-	MAX_CLIENTS = 500, /* of an operation */
+	MAX_CLIENTS = 500, /* for each operation */
 };
 
 static const char *const outcomes[OUTCOMES] = { "ok", "request", "gateway", "backend" };
@@ -34,6 +34,8 @@ int64_t report_since(int64_t now_s, int64_t days)
 	return (now_s / TOTAL_DAY_S - days + 1) * TOTAL_DAY_S;
 }
 
+/* Appends the current row to the report, and moves the times at which its keys were last used into
+ * r->keys. */
 static void row_end(struct report *r)
 {
 	if (!r->row)
@@ -65,6 +67,7 @@ static void row_choose(struct report *r, const struct json *total)
 		api, json_get_str(total, "title"), json_get_str(total, "version"), application);
 }
 
+/* Adds each of the counters to the counter of the same name in that member of the current row. */
 static void row_count(struct report *r, const char *member, const struct json *counts)
 {
 	struct json *sums = json_sub(r->row_arena, r->row, member);
@@ -112,6 +115,8 @@ static void row_keep_latest(struct report *r, const struct json *total)
 		json_set(a, r->row, "lowest", json_dup(a, lowest));
 }
 
+/* Adds one daily total to the time series and to its row, unless the day is outside the report's
+ * period. */
 static void add_total(struct report *r, const char *text)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();

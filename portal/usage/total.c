@@ -23,7 +23,8 @@ enum {
 	ALERT_PERCENT = 80,
 	NUMBER_BYTES = 20,
 	HOUR_S = 3600,
-	STATUS_CLIENT_GAVE_UP = 499, /* while the gateway waited for the backend */
+	/* The client disconnected while the gateway waited for the backend. */
+	STATUS_CLIENT_GAVE_UP = 499,
 	FAULT_BAD_RESPONSE = 500,
 	FAULT_BACKEND_FIRST = 101503,
 	FAULT_BACKEND_LAST = 101505,
@@ -73,8 +74,9 @@ static const char *plan_of_line(const struct usage_line *l, const struct subscri
 	return s->former_policy && l->time_s < s->policy_changed_s ? s->former_policy : s->policy;
 }
 
-/* Finds the application from the line's keyId. applicationId would be ambiguous, because other
- * issuers use the same numbers. */
+/* Sets the line's application, owner, plan and key from its keyId. applicationId would be
+ * ambiguous, because other issuers use the same numbers. A "k" before the first dot marks an API
+ * key. In an access token's id, the secret's generation follows that dot. */
 static void identify_caller(
 	struct arena *a, const struct portal *p, const struct entry *e, struct usage_line *l)
 {
@@ -194,8 +196,9 @@ static const char *outcome_of(int64_t status, int64_t fault)
 		       : "gateway";
 }
 
-/* Counts the calls of a named client that has no key of the portal. Calls beyond the bound count
- * only for their operation. Users with a password are "anonymous". */
+/* Counts the calls of a named client that has no key from the portal. A new client is skipped if
+ * the list of clients would exceed MAX_NAMES_BYTES. Users with a password are skipped too, because
+ * gateways report them all as "anonymous". */
 static void add_client(
 	struct arena *a, struct json *total, const char *operation, const struct json *line)
 {
@@ -217,6 +220,8 @@ static void add_client(
 			json_get_int(line, "count", 0));
 }
 
+/* Counts a line's calls by hour, operation, tool and error, and records when its key was last
+ * used. */
 static void add_calls(struct arena *a, struct json *total, const struct usage_line *l)
 {
 	const int64_t n = json_get_int(l->json, "count", 0);
@@ -284,6 +289,7 @@ static struct json *error_of(struct arena *a, const struct usage_line *l)
 		json_get_str(l->json, "requestId")));
 }
 
+/* Prepends the errors of the lines after `position` to the total's recent errors, latest first. */
 static void add_recent(
 	struct arena *a, struct json *total, const struct vec *lines, int64_t position)
 {
@@ -301,55 +307,58 @@ static void add_recent(
 			a, total, "recent", total_recent_join(a, newer, json_get(total, "recent")));
 }
 
-static struct json *quota_copy(struct arena *a, const struct json *seen, int64_t time_s)
+static struct json *quota_copy(struct arena *a, const struct json *reported, int64_t time_s)
 {
 	return json_format(a, "{'limit':%l,'remaining':%l,'resets':%l,'time':%l}",
-		json_get_int(seen, "limit", 0), json_get_int(seen, "remaining", 0),
-		json_get_int(seen, "resets", 0), time_s);
+		json_get_int(reported, "limit", 0), json_get_int(reported, "remaining", 0),
+		json_get_int(reported, "resets", 0), time_s);
 }
 
-static bool quota_is_lower(const struct json *seen, const struct json *kept)
+static bool quota_is_lower(const struct json *reported, const struct json *kept)
 {
-	return json_get_int(seen, "remaining", 0) < json_get_int(kept, "remaining", INT64_MAX);
+	return json_get_int(reported, "remaining", 0) < json_get_int(kept, "remaining", INT64_MAX);
 }
 
 /* Returns whether the limit or the window differs. Reset times within one window vary a little
  * through rounding. */
-static bool quota_is_another(const struct json *seen, const struct json *last)
+static bool quota_window_differs(const struct json *reported, const struct json *last)
 {
-	return json_get_int(seen, "limit", 0) != json_get_int(last, "limit", 0) ||
-	       llabs(json_get_int(seen, "resets", 0) - json_get_int(last, "resets", 0)) > 2;
+	return json_get_int(reported, "limit", 0) != json_get_int(last, "limit", 0) ||
+	       llabs(json_get_int(reported, "resets", 0) - json_get_int(last, "resets", 0)) > 2;
 }
 
 /* Stores the later of two states of a quota. Lines arrive in any order, so within one window the
  * lower remainder counts as later. */
 static void quota_keep_latest(struct arena *a, struct json *owner, const char *member,
-	const struct json *seen, int64_t time_s)
+	const struct json *reported, int64_t time_s)
 {
 	const struct json *last = json_get(owner, member);
 	bool is_later;
 
-	if (!seen)
+	if (!reported)
 		return;
-	is_later = quota_is_lower(seen, last) || quota_is_another(seen, last);
-	json_set(a, owner, member, quota_copy(a, is_later ? seen : last, time_s));
+	is_later = quota_is_lower(reported, last) || quota_window_differs(reported, last);
+	json_set(a, owner, member, quota_copy(a, is_later ? reported : last, time_s));
 }
 
 static void add_quotas(struct arena *a, struct json *total, const struct usage_line *l)
 {
 	const struct json *nearest = json_get(l->json, "quota");
-	const struct json *of_plan = json_get(l->json, "planQuota");
+	const struct json *plan_quota = json_get(l->json, "planQuota");
 	const struct json *by_limit = json_get(total, "planQuotas");
-	const char *limit = arena_printf(a, "%lld", (long long)json_get_int(of_plan, "limit", 0));
+	const char *limit =
+		arena_printf(a, "%lld", (long long)json_get_int(plan_quota, "limit", 0));
 
 	if (nearest && quota_is_lower(nearest, json_get(total, "lowest")))
 		json_set(a, total, "lowest", quota_copy(a, nearest, l->time_s));
 	quota_keep_latest(a, total, "quota", nearest, l->time_s);
-	quota_keep_latest(a, total, "planQuota", of_plan, l->time_s);
-	if (of_plan && (json_get(by_limit, limit) || json_len(by_limit) < MAX_PLAN_QUOTAS))
-		quota_keep_latest(a, json_sub(a, total, "planQuotas"), limit, of_plan, l->time_s);
+	quota_keep_latest(a, total, "planQuota", plan_quota, l->time_s);
+	if (plan_quota && (json_get(by_limit, limit) || json_len(by_limit) < MAX_PLAN_QUOTAS))
+		quota_keep_latest(
+			a, json_sub(a, total, "planQuotas"), limit, plan_quota, l->time_s);
 }
 
+/* Returns the alert threshold that the quota's use has reached: 100, ALERT_PERCENT or 0. */
 static int quota_percent(const struct json *quota)
 {
 	const int64_t remaining = json_get_int(quota, "remaining", 1);
@@ -375,7 +384,7 @@ struct json *total_quota_alert(struct arena *a, const char *stored, const struct
 		return NULL;
 	known = json_get(
 		stored ? json_parse(a, stored, strlen(stored), &ignored) : NULL, "planQuota");
-	if (!quota_is_another(fullest, known) && quota_percent(known) >= quota_percent(fullest))
+	if (!quota_window_differs(fullest, known) && quota_percent(known) >= quota_percent(fullest))
 		return NULL;
 	return json_format(a, "{'application':%s,'api':%s,'percent':%d,'quota':%j}",
 		first->application, first->api, quota_percent(fullest),

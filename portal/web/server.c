@@ -22,13 +22,13 @@ enum {
 	FIELD_MAX = 64 * 1024,
 	MAX_FIELDS = 200, /* in one form, because handlers compare all pairs of fields */
 	SMALL_BODY = 64 * 1024,
-	MAX_HELD = 32 * 1024 * 1024,
+	MAX_RESERVED_BYTES = 32 * 1024 * 1024,
 };
 
 struct web_server {
 	struct MHD_Daemon *daemon;
 	struct web_handler handler;
-	size_t held; /* bytes reserved for the large bodies of current requests */
+	size_t reserved_bytes; /* bytes reserved for the large bodies of current requests */
 	/* Responses are waiting to be sent. libmicrohttpd reports no timeout for them. */
 	bool has_replies;
 };
@@ -43,7 +43,7 @@ struct web_exchange {
 	size_t max_body;
 	bool too_large;
 	bool too_busy;
-	size_t held;
+	size_t reserved_bytes;
 	bool is_dispatched;
 	bool suspended;
 	struct MHD_Response *response;
@@ -95,11 +95,11 @@ static void admit(struct web_exchange *x)
 	x->too_large = n > x->max_body;
 	if (x->too_large || n <= SMALL_BODY)
 		return;
-	x->too_busy = n > MAX_HELD - x->server->held;
+	x->too_busy = n > MAX_RESERVED_BYTES - x->server->reserved_bytes;
 	if (x->too_busy)
 		return;
-	x->held = n;
-	x->server->held += n;
+	x->reserved_bytes = n;
+	x->server->reserved_bytes += n;
 	str_reserve(&x->body, n);
 }
 
@@ -160,7 +160,8 @@ static enum MHD_Result on_form(void *arg, enum MHD_ValueKind kind, const char *n
 	(void)kind;
 	(void)type;
 	(void)encoding;
-	/* The offset is 0 again after a first call without bytes. */
+	/* Offset 0 starts a new part, with one exception: libmicrohttpd may first report a file
+	 * without any bytes, and then call again with offset 0. */
 	if (offset == 0 && !(filename && x->file && x->part.len == 0)) {
 		/* Allow only one file, because each file reserves the size of the whole body. */
 		if (x->request.form.n + x->request.files.n >= MAX_FIELDS ||
@@ -273,6 +274,8 @@ static enum MHD_Result dispatch(struct web_exchange *x)
 	return MHD_YES;
 }
 
+/* libmicrohttpd calls this after the headers, for each piece of the body, at the end of the body,
+ * and again when a suspended connection is resumed. */
 static enum MHD_Result on_request(void *arg, struct MHD_Connection *c, const char *path,
 	const char *method, const char *version, const char *bytes, size_t *n, void **state)
 {
@@ -305,7 +308,7 @@ static void on_end(
 		return;
 	if (x->response)
 		MHD_destroy_response(x->response);
-	x->server->held -= x->held;
+	x->server->reserved_bytes -= x->reserved_bytes;
 	arena_free(x->arena);
 	*state = NULL;
 }

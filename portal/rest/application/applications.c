@@ -61,7 +61,7 @@ void rest_applications(struct txn *t)
 	const char *name = web_get(query, "query");
 	const char *owner = web_get(query, "user");
 	const bool is_admin = t->caller.role == ROLE_ADMIN;
-	const bool is_all = is_admin && str_starts(t->request->path, "/api/am/admin/");
+	const bool lists_all_owners = is_admin && str_starts(t->request->path, "/api/am/admin/");
 	struct listing l = { .t = t, .list = json_array(t->arena) };
 
 	if (!page_read(t, &l.page))
@@ -75,7 +75,7 @@ void rest_applications(struct txn *t)
 		list_named(&l, str_empty(owner) ? t->caller.user : owner, name);
 		return;
 	}
-	if (str_empty(owner) && !is_all)
+	if (str_empty(owner) && !lists_all_owners)
 		applications_each_own(t, list_one, &l);
 	else
 		indexer_each(
@@ -143,8 +143,9 @@ void rest_application_transfer(struct txn *t)
 	web_reply_json(t->arena, &t->response, 200, application_item(t, &app, false));
 }
 
-/* Clears the owner and the keys, and then deletes the application. The update conflicts with a
- * concurrent request that creates a key, which could otherwise never be revoked. */
+/* Clears the owner and the keys, and then deletes the application. Unlike the deletion, the update
+ * checks the resourceVersion. It therefore fails if another request has just created a key, which
+ * would otherwise never be revoked. */
 static void delete_one(struct txn *t, const struct application *app)
 {
 	struct application cleared = *app;

@@ -22,8 +22,8 @@
 #include "portal/rest/upload.h"
 
 /* Exports and imports an application as an archive with one file: {applicationInfo, subscribedAPIs:
- * [{apiId: {providerName, apiName, version}, throttlingPolicy}]}. It has no secrets, because they
- * are derived from the application's id. */
+ * [{apiId: {providerName, apiName, version}, throttlingPolicy}]}. The archive contains no secrets,
+ * because they are derived from the application's id. */
 #define FILE_NAME "application.json"
 
 /* Responds with 403 and returns false unless the caller is that owner or an administrator. */
@@ -38,7 +38,7 @@ static bool may_act_for(struct txn *t, const char *owner)
 
 /* ---- export ---- */
 
-static struct json *subscribed(struct txn *t, const struct application *app)
+static struct json *subscribed_apis_json(struct txn *t, const struct application *app)
 {
 	struct json *list = json_array(t->arena);
 
@@ -55,7 +55,7 @@ static struct json *subscribed(struct txn *t, const struct application *app)
 	return list;
 }
 
-static struct json *keys(struct txn *t, const struct application *app)
+static struct json *key_types_json(struct txn *t, const struct application *app)
 {
 	struct json *list = json_array(t->arena);
 
@@ -88,8 +88,8 @@ void rest_export_application(struct txn *t)
 		return;
 	file.bytes = json_pretty(t->arena,
 		json_format(t->arena, "{'applicationInfo':%j,'subscribedAPIs':%j,'keyTypes':%j}",
-			application_item(t, &app, false), subscribed(t, &app),
-			upload_option(t, "withKeys", false) ? keys(t, &app)
+			application_item(t, &app, false), subscribed_apis_json(t, &app),
+			upload_option(t, "withKeys", false) ? key_types_json(t, &app)
 							    : json_array(t->arena)));
 	file.n = strlen(file.bytes);
 	vec_add(t->arena, &files, &file);
@@ -199,6 +199,8 @@ static void make_keys(struct txn *t, struct application *app, const struct json 
 			key_renew(t, app, type);
 }
 
+/* Loads the owner's application of the same name if it exists and the request has update=true.
+ * Otherwise prepares a new application. */
 static bool open_target(
 	struct txn *t, const char *owner, const struct json *info, struct application *app)
 {

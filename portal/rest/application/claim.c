@@ -16,7 +16,7 @@
 
 enum {
 	LONGEST_MONTH_S = 31 * 86400,
-	MIN_HOLD_S = 60, /* until every replica has seen the subscription */
+	MIN_HOLD_S = 60, /* long enough for every replica to see the new subscription */
 	MS_PER_S = 1000,
 };
 
@@ -28,6 +28,7 @@ struct claim {
 	const char *holder; /* the name of another application that has the plan, or NULL */
 };
 
+/* Sets c->holder if the other application has the plan or has requested it. */
 static void holder_find(void *arg, const struct application *other)
 {
 	struct claim *c = arg;
@@ -38,6 +39,7 @@ static void holder_find(void *arg, const struct application *other)
 		c->holder = arena_dup(c->t->arena, other->name);
 }
 
+/* Returns the ConfigMap that records which of the owner's applications last claimed the plan. */
 static struct ref claim_ref(const struct claim *c)
 {
 	struct arena *a = c->t->arena;

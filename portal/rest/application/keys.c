@@ -55,7 +55,7 @@ static bool read_validity(struct txn *t, const struct json *v, int64_t otherwise
 
 /* Checks that the requested grants include client_credentials. Others are ignored, because WSO2's
  * clients list every grant that they know. */
-static bool grants_are_enough(struct txn *t)
+static bool require_client_credentials(struct txn *t)
 {
 	static const char *const fields[] = { "grantTypesToBeSupported", "supportedGrantTypes" };
 	const char *field = fields[json_get(t->json, fields[0]) ? 0 : 1];
@@ -71,13 +71,13 @@ static bool grants_are_enough(struct txn *t)
 	return false;
 }
 
-static bool read_key(struct txn *t, struct client_key *k)
+static bool read_key_fields(struct txn *t, struct client_key *k)
 {
 	const char *callback = json_get_str(t->json, "callbackUrl");
 
 	if (callback)
 		k->callback = callback;
-	return grants_are_enough(t) &&
+	return require_client_credentials(t) &&
 	       read_validity(t, json_get(t->json, "validityTime"), k->validity_s, &k->validity_s);
 }
 
@@ -97,7 +97,7 @@ static const char *scope_of(struct txn *t, const struct json *v)
 
 /* ---- tokens ---- */
 
-static struct json *words(struct arena *a, const char *text)
+static struct json *split_words(struct arena *a, const char *text)
 {
 	struct json *list = json_array(a);
 
@@ -116,7 +116,8 @@ static struct json *token_view(struct arena *a, const struct access_token *token
 {
 	return json_format(a,
 		"{'accessToken':%s,'tokenScopes':%j,'validityTime':%l,'expires_in':%l}",
-		token->text, words(a, token->scope), token->expires_in_s, token->expires_in_s);
+		token->text, split_words(a, token->scope), token->expires_in_s,
+		token->expires_in_s);
 }
 
 void rest_token_generate(struct txn *t)
@@ -180,7 +181,7 @@ void rest_key_update(struct txn *t)
 	struct application app;
 	enum key_type type;
 
-	if (!open_key(t, &app, &type) || !read_key(t, &app.keys[type]))
+	if (!open_key(t, &app, &type) || !read_key_fields(t, &app.keys[type]))
 		return;
 	application_write(t, &app);
 	reply(t, &app, type);
@@ -208,7 +209,7 @@ void rest_key_generate(struct txn *t)
 		return;
 	}
 	key_renew(t, &app, type);
-	if (!read_key(t, k) ||
+	if (!read_key_fields(t, k) ||
 		!access_token_issue(
 			t, &app, type, scope_of(t, json_get(t->json, "scopes")), &token) ||
 		!(v = key_view(t, &app, type)))

@@ -32,6 +32,8 @@ enum {
 	TOKEN_LIFE_S = 3600,
 };
 
+/* Reads an application from the API server. An application that the user may not access gets the
+ * same 404 as a missing one. */
 static bool load(struct txn *t, const char *id, bool allows_any_owner, struct application *ret)
 {
 	const struct json *object = NULL;
@@ -352,6 +354,8 @@ static bool name_is_free(struct txn *t, const struct application *app)
 	return false;
 }
 
+/* Claims the current and requested plans of all subscriptions for the application's new owner,
+ * because some plans allow only one subscription for each owner. */
 static bool plans_claim_all(struct txn *t, const struct application *app)
 {
 	vec_foreach (const struct subscription *, s, &app->subscriptions) {
@@ -480,9 +484,9 @@ static bool read_token_type(struct txn *t, const struct json *from, struct appli
 static bool read_name(struct txn *t, const struct json *from, struct application *app)
 {
 	const char *name = json_get_str(from, "name");
-	const bool is_kept = app->object && (!name || str_eq(name, app->name));
+	const bool is_unchanged = app->object && (!name || str_eq(name, app->name));
 
-	if (is_kept)
+	if (is_unchanged)
 		return true;
 	if (name)
 		app->name = name;

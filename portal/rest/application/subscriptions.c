@@ -147,8 +147,8 @@ static void reply(
 			t, app, s, catalog_by_id(t->portal->catalog, s->api), is_old_family(t)));
 }
 
-static void announce(struct txn *t, const struct application *app, const struct subscription *s,
-	const char *what)
+static void subscription_queue_event(struct txn *t, const struct application *app,
+	const struct subscription *s, const char *what)
 {
 	const struct entry *e = catalog_by_id(t->portal->catalog, s->api);
 	struct json *data = json_format(t->arena,
@@ -181,7 +181,7 @@ static void delete_one(struct txn *t, struct application *app, const struct subs
 			vec_add(t->arena, &left, s);
 	app->subscriptions = left;
 	application_write(t, app);
-	announce(t, app, gone, "subscription.deleted");
+	subscription_queue_event(t, app, gone, "subscription.deleted");
 }
 
 /* Refuses the removal of a blocked subscription, because subscribing again would lift the block. */
@@ -224,8 +224,8 @@ static void add_subscriber(void *arg, const struct application *app, const struc
 	vec_add(all->arena, &all->ids, arena_dup(all->arena, app->id));
 }
 
-/* Deletes the subscriptions. The loop continues past unread applications, so that all of them are
- * read before the next run. */
+/* Deletes all subscriptions to an API. The loop continues if an application has not been read yet.
+ * That queues all the reads at once, so the handler is repeated only once for them (see txn.h). */
 bool subscribers_delete(struct txn *t, const char *api)
 {
 	struct subscribers all = { .arena = t->arena };
@@ -246,11 +246,12 @@ bool subscribers_delete(struct txn *t, const char *api)
 
 /* ---- subscribing ---- */
 
-static const char *field(const struct txn *t, const char *key, const char *old_key)
+/* Returns a string from the request's body, from `key` or else from `fallback_key`. */
+static const char *body_field(const struct txn *t, const char *key, const char *fallback_key)
 {
 	const char *text = json_get_str(t->json, key);
 
-	return text ? text : json_get_str(t->json, old_key);
+	return text ? text : json_get_str(t->json, fallback_key);
 }
 
 bool reason_read(struct txn *t, const char **ret)
@@ -318,8 +319,8 @@ static const struct json *plan_choose(struct txn *t, const struct entry *e, cons
 
 void rest_subscribe(struct txn *t)
 {
-	const struct entry *e = api_listed(t, field(t, "apiId", "apiIdentifier"));
-	const char *policy = field(t, "throttlingPolicy", "tier");
+	const struct entry *e = api_listed(t, body_field(t, "apiId", "apiIdentifier"));
+	const char *policy = body_field(t, "throttlingPolicy", "tier");
 	const struct json *plan;
 	struct subscription *s;
 	struct application app;
@@ -357,14 +358,15 @@ void rest_subscribe(struct txn *t)
 		notice_request(t, &app, s);
 	}
 	application_write(t, &app);
-	announce(t, &app, s, "subscription.created");
+	subscription_queue_event(t, &app, s, "subscription.created");
 	reply(t, &app, s, 201);
 }
 
 /* ---- changing the plan ---- */
 
-/* Finds the plan to change to. *ret is NULL for the current plan, which the API may no longer
- * offer. Sets an error response and returns false if the name is invalid. */
+/* Finds the plan to change to. If the name is that of the current plan, this succeeds with *ret set
+ * to NULL, even if the API no longer offers that plan. Sets an error response and returns false if
+ * the name is invalid. */
 static bool plan_read(struct txn *t, const struct entry *e, const struct subscription *s,
 	const char *name, const struct json **ret)
 {
@@ -391,7 +393,7 @@ static void change_finish(
 	struct txn *t, const struct application *app, const struct subscription *s)
 {
 	application_write(t, app);
-	announce(t, app, s, "subscription.changed");
+	subscription_queue_event(t, app, s, "subscription.changed");
 	reply(t, app, s, 200);
 }
 
@@ -399,7 +401,7 @@ static void change_finish(
  * plan. Choosing the current plan withdraws a pending request. */
 void rest_subscription_update(struct txn *t)
 {
-	const char *name = field(t, "requestedThrottlingPolicy", "throttlingPolicy");
+	const char *name = body_field(t, "requestedThrottlingPolicy", "throttlingPolicy");
 	const struct json *plan;
 	const struct entry *e;
 	struct subscription *s;

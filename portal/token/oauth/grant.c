@@ -17,8 +17,8 @@ enum {
 	LIFE_DIGITS = 9,
 };
 
-/* Returns validity_period, or 0 if it is not a number. Some WSO2 clients send the character U+0E10
- * by mistake, whose code is 3600. */
+/* Returns validity_period, or 0 if it is not a number. That is no error, because some WSO2 clients
+ * send the character with code 3600 (U+0E10) instead of the text "3600". */
 static int64_t requested_life_s(const struct txn *t)
 {
 	const char *text = oauth_field(t, "validity_period");
@@ -71,8 +71,8 @@ static void reply_tokens(struct txn *t, const struct rest_tokens *tokens)
 			   tokens->access, tokens->refresh, tokens->scope, tokens->expires_in_s));
 }
 
-/* Restores the plus signs in a user name. WSO2's clients do not encode the name, so they arrive as
- * spaces, which no name contains. */
+/* Restores the plus signs in a user name. WSO2's clients do not URL-encode the name, so each "+" is
+ * decoded as a space. User names never contain real spaces. */
 static const char *user_name(struct arena *a, const char *sent)
 {
 	char *name = arena_dup(a, sent);

@@ -62,6 +62,7 @@ const char *oauth_field(const struct txn *t, const char *name)
 	return str_empty(value) ? NULL : value;
 }
 
+/* Refuses repeated form fields (RFC 6749, 3.2). Only "resource" may be repeated (RFC 8707). */
 static bool fields_are_single(struct txn *t)
 {
 	vec_foreach (const struct web_pair *, p, &t->request->form)

@@ -12,10 +12,12 @@
 #include "portal/keys/marks.h"
 #include "portal/token/lifetime.h"
 
-/* A line has up to 92 bytes and a family's wildcard up to 68, so these fit into MARKS_MAX_BYTES. */
+/* Each revoked id is one line of the list, and ids with the same text before their first dot form a
+ * family. The limits keep the list within MARKS_MAX_BYTES: a line has up to 92 bytes, and a
+ * family's wildcard up to 68. */
 enum {
 	MAX_LINES = 11000,
-	MAX_EXTRA_LINES = 6000,	 /* beyond the first of each family */
+	MAX_EXTRA_LINES = 6000,	 /* lines other than the first of each family */
 	CROWDED_FAMILIES = 4000, /* with this many families in the list, OWNER_FAMILIES applies */
 	OWNER_FAMILIES = 500,	 /* an owner with this many families gets no more */
 };
@@ -55,6 +57,7 @@ static bool mark_covers(const struct mark *x, const struct mark *y)
 				     : str_eq(x->id, y->id);
 }
 
+/* Adds a mark unless it is redundant, and removes the marks that it makes redundant. */
 static void list_add(struct arena *a, struct vec *list, struct mark *added)
 {
 	size_t kept = 0;
@@ -85,6 +88,7 @@ static const char *owner_look_up(struct txn *t, const char *id)
 	return marks_owner(t->arena, user ? user : "");
 }
 
+/* Fills in the owner of each mark that was stored without one. */
 static void list_complete_owners(struct txn *t, const struct vec *list)
 {
 	const struct mark *previous = NULL;
@@ -147,8 +151,8 @@ static bool family_is_larger(const struct family *x, const struct family *y)
 }
 
 /* Replaces a family's first line with its wildcard, and its other lines with NULL. The wildcard
- * outlasts every member that was issued: an API key (the family ends in "k") may be valid
- * forever. */
+ * must outlast every token of the family. For API keys, whose family ends in "k", it never expires,
+ * because such keys may be valid forever. */
 static void family_collapse(struct txn *t, struct vec *list, struct family *f)
 {
 	struct mark *wildcard = list->at[f->first];
@@ -230,8 +234,8 @@ bool denylist_has_room(struct txn *t, const char *user)
 	const struct vec *list = marks_all(t, MARK_REVOKED);
 	const char *owner = marks_owner(t->arena, user);
 	const struct mark *previous = NULL;
-	size_t all = 0;
-	size_t own = 0;
+	size_t all_families = 0;
+	size_t owner_families = 0;
 
 	if (!list)
 		return false;
@@ -239,11 +243,11 @@ bool denylist_has_room(struct txn *t, const char *user)
 		if ((m->expires_s > 0 && m->expires_s <= t->now_s) ||
 			(previous && family_eq(previous, m)))
 			continue;
-		all++;
-		own += str_eq(m->owner, owner);
+		all_families++;
+		owner_families += str_eq(m->owner, owner);
 		previous = m;
 	}
-	return all < CROWDED_FAMILIES || own < OWNER_FAMILIES;
+	return all_families < CROWDED_FAMILIES || owner_families < OWNER_FAMILIES;
 }
 
 bool denylist_require_room(struct txn *t, const char *user)

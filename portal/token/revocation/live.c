@@ -135,6 +135,8 @@ static void add_plans(struct draft *d, const char *text, size_t n)
 	}
 }
 
+/* Works like add_plans, but reuses the lines from the previous list if the application is
+ * unchanged. */
 static bool add_plans_cached(void *arg, const char *text, size_t n)
 {
 	struct draft *d = arg;
@@ -210,7 +212,7 @@ static bool is_current(const struct live_cache *c, const struct txn *t)
 void endpoint_live(struct txn *t)
 {
 	struct live_cache *c = cache_of(t->portal);
-	const char *known = web_header(t->request, "if-none-match");
+	const char *if_none_match = web_header(t->request, "if-none-match");
 	const struct vec *revoked;
 
 	if (!is_current(c, t)) {
@@ -219,7 +221,7 @@ void endpoint_live(struct txn *t)
 			return;
 		rebuild(t, c, revoked);
 	}
-	if (known && strstr(known, c->etag))
+	if (if_none_match && strstr(if_none_match, c->etag))
 		t->response.status = 304;
 	else
 		web_reply_text(&t->response, 200, "text/plain; charset=utf-8",

@@ -39,7 +39,9 @@ bool client_secret_revoke(struct txn *t, struct application *app, enum key_type 
 		(long long)k->secrets[i].generation);
 
 	key_remove_secret(k, i);
-	if (k->n_secrets == 0) /* tokens of secrets that were replaced may still be valid */
+	/* Revoke all of the key's tokens, because tokens from its earlier secrets may still be
+	 * valid. */
+	if (k->n_secrets == 0)
 		return client_tokens_revoke(t, app, type);
 	return revoke(t, app, tokens, t->now_s + ACCESS_MAX_LIFE_S);
 }
@@ -52,7 +54,7 @@ static void reply_ok(struct txn *t)
 	web_reply_header(t->arena, &t->response, "Cache-Control", "no-store");
 }
 
-static void refuse_others(struct txn *t)
+static void refuse_foreign_token(struct txn *t)
 {
 	oauth_refuse(t, 400, "unauthorized_client", "the token belongs to another client");
 }
@@ -65,7 +67,7 @@ static void revoke_rest(struct txn *t, const struct oauth_client *c, const char 
 		reply_ok(t);
 		break;
 	case REVOKE_NOT_CLIENTS:
-		refuse_others(t);
+		refuse_foreign_token(t);
 		break;
 	case REVOKE_LATER:
 		break;
@@ -77,7 +79,7 @@ static void revoke_access(struct txn *t, const struct oauth_client *c, const str
 	const char *id = json_get_str(claims, "jti");
 
 	if (!str_eq(json_get_str(claims, "client_id"), c->id)) {
-		refuse_others(t);
+		refuse_foreign_token(t);
 		return;
 	}
 	if (!revoke(t, &c->app, id, json_get_int(claims, "exp", 0)))
