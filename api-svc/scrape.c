@@ -9,13 +9,14 @@
 #include "lib/plan/world.h"
 
 enum {
-	/* Further pods are not asked, because a NetworkPolicy would block them too. */
+	/* After this many timeouts, the remaining pods are skipped. The likely cause is a
+	 * NetworkPolicy, which blocks them too. */
 	MAX_TIMEOUTS = 3,
 	MAX_DOCUMENT = 2 * 1024 * 1024,
 	DOCUMENT_MS = 5000,
 };
 
-/* The series that matter come first, so the rest may be cut off. */
+/* Responses may be truncated at max_body, because the metrics that api-svc reads come first. */
 static const struct http_options options = {
 	.agent = "api-svc", .timeout_ms = 1000, .max_body = 65536, .gives_way = true
 };

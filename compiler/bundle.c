@@ -142,6 +142,8 @@ static void value_write(
 	}
 }
 
+/* Serializes a document as one line of JSON. Unless is_whole is set, documentation is dropped and
+ * keys are sorted, so that editing either causes no image build. */
 static char *document_write(
 	struct arena *a, struct toolkit_document d, bool is_whole, struct err *err)
 {
@@ -285,6 +287,8 @@ static bool security_needs_discovery(const struct toolkit_security *s)
 	return false;
 }
 
+/* Names a setting that needs version 2 of the stage (the settings that a pod gets), or returns NULL
+ * if there is none. The functions for later versions work alike. */
 static const char *setting_of_version_2(struct arena *a, const struct toolkit_inputs *in)
 {
 	if (json_first(in->fields) && !str_eq(json_key(json_first(in->fields)), FIELD_DESCRIPTIONS))

@@ -12,6 +12,7 @@ bool conf_expected(struct conf *c, const char *path, const char *key, const char
 	return err_set(c->err, ERR_INVALID, "%s.%s: expected %s", path, key, what);
 }
 
+/* Stores n in the struct member at `at`. Returns false if n is out of the field's range. */
 static bool put_number(const struct field *f, int64_t n, void *at)
 {
 	if (f->type == FIELD_U16 && n >= 1 && n <= UINT16_MAX)

@@ -25,8 +25,8 @@ enum {
 	RENEW_BEFORE_S = 45 * 24 * 60 * 60,
 };
 
-/* Names one of the three objects. The name has a dot, because <api>-mgw-ca would collide with the
- * copy of a document from a ConfigMap named "ca". */
+/* Names the API's TLS Secret, CA ConfigMap or BackendTLSPolicy. The name has a dot, because
+ * <api>-mgw-ca would collide with the copy of a document from a ConfigMap named "ca". */
 static struct ref child_ref(const struct inputs *in, enum kind kind)
 {
 	const char *suffix = kind == KIND_SECRET ? "-tls" : kind == KIND_CONFIG_MAP ? "-ca" : "";
@@ -51,7 +51,7 @@ static const char *server_name(const struct inputs *in)
 	return arena_printf(in->arena, "%s.%s.svc", in->name, in->ns);
 }
 
-static bool is_wanted(const struct inputs *in)
+static bool tls_is_wanted(const struct inputs *in)
 {
 	return in->conf.deploy && httproute_is_wanted(in) &&
 	       str_eq(in->conf.http_route.port, "https");
@@ -59,20 +59,22 @@ static bool is_wanted(const struct inputs *in)
 
 /* Returns whether the pods need their certificate. They keep it until the HTTPRoute has changed or
  * is deleted. */
-static bool is_used(const struct inputs *in)
+static bool certificate_is_needed(const struct inputs *in)
 {
-	return is_wanted(in) || httproute_live_calls_https(in);
+	return tls_is_wanted(in) || httproute_live_calls_https(in);
 }
 
-static const struct object *installation(const struct inputs *in)
+static const struct object *installation_secret(const struct inputs *in)
 {
 	return world_find(in->world, KIND_SECRET, in->world->system_ns, SECURITY_KEYS_SECRET);
 }
 
+/* Derives the CA's key from the installation's secret, so that every replica gets the same CA
+ * without storing it. Returns false if the secret is missing or too short. */
 static bool authority_get(const struct inputs *in, struct authority *ret)
 {
 	static const char purpose[] = "certificate authority of gateways";
-	const struct object *o = installation(in);
+	const struct object *o = installation_secret(in);
 	size_t n = 0;
 	const char *secret = o ? data_entry(in->arena, o->json, "key", &n) : NULL;
 
@@ -87,12 +89,12 @@ void backend_tls_read(struct inputs *in)
 {
 	struct authority ca;
 
-	if (!is_wanted(in))
+	if (!tls_is_wanted(in))
 		return;
 	if (in->api.tls_secret && !ingress_is_wanted(in))
 		finding_add(&in->findings, FINDING_UNUSED, "spec.tlsSecretName",
 			"has no effect behind an HTTPRoute; give the certificate to the Gateway's listener");
-	if (installation(in) && !authority_get(in, &ca))
+	if (installation_secret(in) && !authority_get(in, &ca))
 		inputs_problem(in,
 			child_get(in, KIND_SECRET) ? PROBLEM_TOLERATED : PROBLEM_UNRESOLVED,
 			REASON_SECRET_NOT_FOUND,
@@ -103,7 +105,7 @@ void backend_tls_read(struct inputs *in)
 
 void backend_tls_need(const struct inputs *in, struct needs *n)
 {
-	if (!is_used(in))
+	if (!certificate_is_needed(in))
 		return;
 	need_input(n, KIND_SECRET, in->world->system_ns, SECURITY_KEYS_SECRET);
 	need_child(n, KIND_SECRET, in->ns, child_ref(in, KIND_SECRET).name);
@@ -112,7 +114,7 @@ void backend_tls_need(const struct inputs *in, struct needs *n)
 
 void backend_tls_fill(const struct inputs *in, struct pod *pod)
 {
-	if (!is_used(in))
+	if (!certificate_is_needed(in))
 		return;
 	pod_mount_secret(pod, "backend-tls", child_ref(in, KIND_SECRET).name, false);
 	pod_add_variable(pod, "GATEWAY_TLS_DIR", "/etc/gateway/backend-tls");
@@ -156,7 +158,7 @@ static bool certificate_get(struct plan *p, const struct inputs *in, struct issu
 		p->arena, &ca, server_name(in), p->world->now_s, LIFE_DAYS, ret, &err);
 }
 
-static const char *encoded(struct arena *a, const char *pem)
+static const char *pem_to_base64(struct arena *a, const char *pem)
 {
 	return base64_encode(a, pem, strlen(pem));
 }
@@ -172,8 +174,8 @@ static void certificate_apply(struct plan *p, const struct inputs *in)
 		json_format(a,
 			"{'apiVersion':'v1','kind':'Secret','metadata':{'name':%s},'type':'Opaque',"
 			"'data':{'tls.crt':%s,'tls.key':%s,'ca.crt':%s}}",
-			child_ref(in, KIND_SECRET).name, encoded(a, x.certificate),
-			encoded(a, x.key), encoded(a, x.authority)),
+			child_ref(in, KIND_SECRET).name, pem_to_base64(a, x.certificate),
+			pem_to_base64(a, x.key), pem_to_base64(a, x.authority)),
 		0);
 	plan_apply(p,
 		json_format(a,
@@ -204,7 +206,7 @@ void backend_tls_apply(struct plan *p, const struct inputs *in, bool rolled_out)
 {
 	static const enum kind kinds[] = { KIND_SECRET, KIND_CONFIG_MAP, KIND_BACKEND_TLS_POLICY };
 
-	if (!is_used(in)) {
+	if (!certificate_is_needed(in)) {
 		for (size_t i = 0; i < ARRAY_LEN(kinds) && rolled_out; i++)
 			if (child_is_recorded(in, kinds[i]))
 				plan_delete(p, child_ref(in, kinds[i]), NULL);
@@ -219,14 +221,14 @@ void backend_tls_apply(struct plan *p, const struct inputs *in, bool rolled_out)
 
 bool backend_tls_is_unserved(const struct inputs *in)
 {
-	return is_wanted(in) && !policy_is_served(in);
+	return tls_is_wanted(in) && !policy_is_served(in);
 }
 
 struct check backend_tls_check(const struct inputs *in)
 {
 	const struct ref ref = child_ref(in, KIND_BACKEND_TLS_POLICY);
 
-	if (!is_wanted(in))
+	if (!tls_is_wanted(in))
 		return CHECK_NONE;
 	return httproute_status_check(in, ref, child_get(in, ref.kind),
 		"if the Gateway's controller cannot use this policy, set transportMode to http in ConfigMap gateway-configs");

@@ -34,8 +34,8 @@ static const char *claim_selector(struct arena *a, const struct route *r, const 
 	return arena_printf(a, "%s=true", claim_key(a, r->host, path));
 }
 
-/* Returns the route's own paths, followed under tenant isolation by their ancestors except the
- * root. */
+/* Returns the paths on which another API's claim would conflict. The route's own paths come first.
+ * Under tenant isolation their ancestors follow, such as /shop for /shop/v1, but not "/". */
 static struct vec contested_paths(const struct inputs *in, const struct route *r)
 {
 	struct arena *a = in->arena;
@@ -130,7 +130,7 @@ static struct ref owning_api(const struct object *o, const char **ret_uid)
 	return (struct ref){ KIND_NONE, NULL, NULL };
 }
 
-/* Returns our object, if it has all claims of the route already. */
+/* Returns this API's live route object if it already claims all paths of r, or else NULL. */
 static const struct object *holder_of_paths(const struct inputs *in, const struct route *r)
 {
 	const struct object *o = world_find(in->world, r->kind, in->ns, r->name);
@@ -199,7 +199,7 @@ static bool has_owner(const struct inputs *in UNUSED, const struct object *o)
 
 /* Returns whether the object belongs to another API that still exists. An object briefly outlives
  * its API. */
-static bool is_alive(const struct inputs *in, const struct object *o)
+static bool owner_is_other_live_api(const struct inputs *in, const struct object *o)
 {
 	const char *uid = NULL;
 	struct ref api = owning_api(o, &uid);
@@ -214,7 +214,7 @@ static bool has_rival(const struct inputs *in, const struct route *r, struct riv
 	const struct vec paths = contested_paths(in, r);
 
 	for (size_t i = 0; i < paths.n; i++)
-		if (find_rival(in, r, paths.at[i], i >= r->n_paths, is_alive, ret))
+		if (find_rival(in, r, paths.at[i], i >= r->n_paths, owner_is_other_live_api, ret))
 			return true;
 	return false;
 }

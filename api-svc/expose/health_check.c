@@ -40,8 +40,8 @@ static struct json *policy_manifest(const struct inputs *in)
 		policy_ref(in).name, in->name, in->conf.https_port);
 }
 
-/* Writes or deletes the policy. It is kept as long as the HTTPRoute, which serves calls until its
- * replacement is ready. */
+/* Writes or deletes the policy. It is deleted only after the HTTPRoute, because an obsolete route
+ * still serves requests until its replacement is ready. */
 void health_check_apply(struct plan *p, const struct inputs *in)
 {
 	const struct ref ref = policy_ref(in);

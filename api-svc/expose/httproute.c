@@ -81,9 +81,9 @@ static struct json *hostnames(const struct inputs *in)
 	return json_len(list) > 0 ? list : NULL;
 }
 
-/* Builds the route's rule. Its lists are atomic in server-side apply, so they spell out the
+/* Builds the route's rule. Server-side apply compares its lists as a whole, so they include the
  * defaults that the API server would add. */
-static struct json *rule(const struct inputs *in, const char *const *paths, size_t n)
+static struct json *rule_make(const struct inputs *in, const char *const *paths, size_t n)
 {
 	struct arena *a = in->arena;
 	const bool is_https = str_eq(in->conf.http_route.port, "https");
@@ -118,7 +118,7 @@ struct route httproute_make(const struct inputs *in, const char *const *paths, s
 		"'spec':{'parentRefs':[{'group':'gateway.networking.k8s.io','kind':'Gateway',"
 		"'name':%s,'namespace':%s,'sectionName':%s}],'hostnames':%j,'rules':[%j]}}",
 		in->name, arena_printf(a, "%.63s", in->name), in->conf.http_route.port,
-		gateway.name, gateway.ns, section_name(in), hosts, rule(in, paths, n));
+		gateway.name, gateway.ns, section_name(in), hosts, rule_make(in, paths, n));
 
 	return (struct route){ KIND_HTTP_ROUTE, in->name, first_host(hosts), paths, n, body };
 }

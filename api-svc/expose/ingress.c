@@ -15,7 +15,8 @@ bool ingress_is_wanted(const struct inputs *in)
 	return in->conf.mode == OPERATOR_INGRESS || in->api.ingress_hostname;
 }
 
-/* Returns whether the Ingress calls the http port, which httpsOnly closes on a load balancer. */
+/* Returns whether the Ingress forwards to the gateway's http port. That port is closed if httpsOnly
+ * is set and the gateway's Service is a load balancer. */
 bool ingress_calls_http(const struct inputs *in)
 {
 	return str_eq(in->conf.ingress.port, "http") &&

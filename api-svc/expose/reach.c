@@ -8,6 +8,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 
+/* Warns if requests through this kind of route cannot reach the document's operations. */
 static void document_check(struct inputs *in, enum kind kind, const struct contract_api *api)
 {
 	const bool calls_http = route_kind_find(kind)->calls_http(in);
@@ -56,13 +57,16 @@ static void limits_check(struct inputs *in, enum kind kind)
 					kind_info(kind)->kind);
 }
 
-/* Returns a message if the gateway cannot rely on the caller's address, or NULL. `kind` is the
- * route's kind or KIND_NONE. Without a route, an explicit number of trusted proxies means that the
- * user runs a proxy in front of a ClusterIP Service. */
-static const char *address_flaw(const struct inputs *in, enum kind kind)
+/* Returns a warning if the client address that the gateway sees may be wrong or forged, or else
+ * NULL. `kind` is the route's kind, or KIND_NONE without a route.
+ *
+ * A ClusterIP Service without a route gets no warning if trusted proxies are configured explicitly,
+ * because the user then runs their own proxy.
+ */
+static const char *client_address_warning(const struct inputs *in, enum kind kind)
 {
-	const bool is_balanced = in->conf.mode == OPERATOR_DEFAULT;
-	const bool is_default =
+	const bool has_load_balancer = in->conf.mode == OPERATOR_DEFAULT;
+	const bool uses_default_proxies =
 		in->conf.trusted_proxies < 0 && !api_sets_variable(&in->api, PROXIES_VARIABLE);
 
 	if (kind != KIND_NONE && !route_kind_find(kind)->ends_tls(in))
@@ -71,7 +75,8 @@ static const char *address_flaw(const struct inputs *in, enum kind kind)
 			kind_info(kind)->kind,
 			proxy_is_trusted(in) ? "callers can forge their address in X-Forwarded-For"
 					     : "the gateway sees the proxy's address");
-	if (proxy_is_trusted(in) && (is_balanced || (kind == KIND_NONE && is_default)))
+	if (proxy_is_trusted(in) &&
+		(has_load_balancer || (kind == KIND_NONE && uses_default_proxies)))
 		return "callers reach the gateway's Service without a proxy, and can forge their address in "
 		       "X-Forwarded-For; set " PROXIES_VARIABLE
 		       " to 0 in spec.environmentVariables";
@@ -80,7 +85,7 @@ static const char *address_flaw(const struct inputs *in, enum kind kind)
 			"the gateway sees the proxy's address for calls through the %s; ask the operator's "
 			"administrator to set trustedProxies in ConfigMap controller-config",
 			kind_info(kind)->kind);
-	if (is_balanced && !in->conf.keep_client_address)
+	if (has_load_balancer && !in->conf.keep_client_address)
 		return "the gateway may see a node's address instead of the caller's; ask the operator's "
 		       "administrator to set preserveClientAddress in ConfigMap controller-config";
 	return NULL;
@@ -92,9 +97,9 @@ static void ranges_check(struct inputs *in, enum kind kind, const struct contrac
 
 	for (size_t i = 0; i < c->n_apis; i++)
 		has_ranges = has_ranges || c->apis[i].source_ranges;
-	if (has_ranges && address_flaw(in, kind))
+	if (has_ranges && client_address_warning(in, kind))
 		finding_add(&in->findings, FINDING_ADJUSTED, "sourceRanges", "%s",
-			address_flaw(in, kind));
+			client_address_warning(in, kind));
 }
 
 void reach_check(struct inputs *in, const struct contract *c)

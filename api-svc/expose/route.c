@@ -32,6 +32,8 @@ struct ref route_gateway_ref(const struct inputs *in, enum kind kind, const char
 	return (struct ref){ kind, arena_dupn(in->arena, text, (size_t)(slash - text)), slash + 1 };
 }
 
+/* Handles three layouts: an Ingress has its paths in spec.rules, a VirtualService in spec.http, and
+ * an OpenShift Route in spec.path. */
 struct route route_read(struct arena *a, const struct json *object)
 {
 	const struct json *spec = json_get(object, "spec");

@@ -48,8 +48,9 @@ static struct span stored_bytes(const struct world *w)
 	return (struct span){ bytes ? bytes : "", n };
 }
 
-/* Sets the backend. The stored port keeps the gateway unchanged while the Service or its annotation
- * is missing. */
+/* Makes the followed Service the API's backend, unless spec.backends is set. While the Service or
+ * its annotation is missing, the port of the last fetch is used, so that the gateway is
+ * unchanged. */
 void follow_read(struct inputs *in)
 {
 	struct arena *a = in->arena;
@@ -106,7 +107,8 @@ void follow_need(const struct inputs *in, struct needs *n)
 		need_list(n, KIND_POD, in->ns, s.selector);
 }
 
-/* Hashes the source together with the content, so that a manual edit is undone. */
+/* Hashes the document's source and its stored content. A manual edit of the ConfigMap changes the
+ * hash, and so causes a new fetch. */
 static const char *source_hash(struct arena *a, const struct source *s, struct span bytes)
 {
 	return json_sha256(
@@ -260,8 +262,8 @@ static struct check prefix_check(const struct world *w, const struct source *s, 
 
 	if (!prefix || json_len(json_get(spec, "backends")) > 0)
 		return ok;
-	/* A service may know the base path under which the gateway publishes it, as FastAPI's
-	 * root_path. */
+	/* A prefix that equals spec.basePath is the public path, such as FastAPI's root_path, which
+	 * the backend does not expect in requests. */
 	if (str_eq(prefix, json_get_str(spec, "basePath")) && !str_starts(s->path, prefix))
 		return ok;
 	return check_failed(w->arena, COND_DOCUMENT_FETCHED, REASON_PATH_PREFIX_DROPPED,

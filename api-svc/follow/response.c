@@ -38,14 +38,17 @@ static bool key_is_setting(const char *key)
 	return extension_is_ours(key) || str_eq(key, "x-scopes-bindings");
 }
 
-/* Searches the whole document, because a path may be a $ref to any place in it. */
+/* Fails if the document contains a gateway setting. All of it is searched, because a path item may
+ * be a $ref to any place in the document. */
 static bool settings_are_absent(
 	struct arena *a, const struct json *v, bool is_root, struct err *err)
 {
-	const bool has_names = str_eq(json_key(v), "properties") || str_eq(json_key(v), "headers");
+	const bool has_user_chosen_keys =
+		str_eq(json_key(v), "properties") || str_eq(json_key(v), "headers");
 
 	json_foreach (member, v) {
-		const char *key = json_is_object(v) && !has_names ? json_key(member) : NULL;
+		const char *key =
+			json_is_object(v) && !has_user_chosen_keys ? json_key(member) : NULL;
 
 		if (key && key_is_setting(key))
 			return err_set(err, ERR_INVALID,

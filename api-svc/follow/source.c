@@ -23,6 +23,7 @@ static struct check source_failure(
 		"Service \"%s\" %s", s->name, text);
 }
 
+/* Parses ":8000/openapi.json", or just "/openapi.json" if the Service has a single port. */
 static bool annotation_parse(const char *text, const struct json *ports, struct source *ret)
 {
 	char *end = NULL;
@@ -121,7 +122,7 @@ struct check source_choose_pod(const struct world *w, struct source *s)
 		return source_failure(w, s, REASON_SERVICE_NOT_READY,
 			arena_printf(w->arena, "has no ready pod; see kubectl get pods -n %s -l %s",
 				w->root_ref.ns, s->selector));
-	chosen = pods.at[(size_t)w->now_s % pods.n]; /* so that a retry may ask another one */
+	chosen = pods.at[(size_t)w->now_s % pods.n]; /* a retry may then reach another pod */
 	s->revision = pod_revision(w->arena, chosen);
 	vec_foreach (const struct json *, pod, &pods) {
 		if (json_is_true(json_path(pod, "spec", "hostNetwork", NULL)))

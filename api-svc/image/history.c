@@ -14,7 +14,7 @@
 #include "lib/plan/world.h"
 
 enum {
-	KEPT = 10,
+	MAX_ENTRIES = 10,
 	HASH_DIGITS = 16,
 };
 
@@ -32,8 +32,8 @@ static const struct json *entry_of_image(const struct inputs *in)
 		       : NULL;
 }
 
-/* Detects a rollback and switches to the saved documents, because the former image needs the
- * Securities and backends that they name. */
+/* Detects a rollback, and switches to the documents that were saved with the old image. Those
+ * documents determine which Securities and backends that image needs. */
 void history_read(struct inputs *in)
 {
 	in->rollback = in->api.image ? entry_of_image(in)
@@ -45,7 +45,7 @@ void history_read(struct inputs *in)
 	vec_foreach (char *, map, &in->api.overlays)
 		vec_add(in->arena, &in->sources, map);
 	if (in->rollback) {
-		in->api.overlays.n = 0; /* they were applied before the documents were saved */
+		in->api.overlays.n = 0; /* the saved documents already include the overlays */
 		in->api.definitions = json_texts(in->arena, json_get(in->rollback, "documents"));
 	} else if (in->api.rollback_to && !in->api.image) {
 		finding_add(&in->findings, FINDING_INVALID_FIELD, "spec.rollbackTo",
@@ -136,8 +136,9 @@ static const struct json *entry_of_digest(const struct json *history, const char
 	return NULL;
 }
 
-/* Returns whether the sources have changed without changing the image, as an edit of descriptions
- * or tags does. A rollback needs the latest tags, because rules can hide operations by them. */
+/* Returns whether the documents were edited in a way that needs no new image, such as in
+ * descriptions or OpenAPI tags. They must then be saved again, because rules select operations by
+ * tag, also after a rollback. */
 static bool entry_is_stale(const struct inputs *in, const struct json *entry)
 {
 	const char *saved = json_get_str(entry, "sourcesHash");
@@ -185,7 +186,7 @@ void history_record(struct plan *p, const struct inputs *in, bool rolled_out)
 	json_foreach (entry, before) {
 		if (str_eq(digest, json_get_str(entry, "digest")))
 			continue;
-		if (json_len(history) < KEPT)
+		if (json_len(history) < MAX_ENTRIES)
 			json_add(history, json_dup(a, entry));
 		else
 			delete_documents(p, in, entry);

@@ -149,7 +149,8 @@ static void service_need(const struct inputs *in, struct ref ref, struct needs *
 	const struct object *service = world_find(in->world, ref.kind, ref.ns, ref.name);
 	const struct world_list *sample = namespace_sample(in, ref.ns);
 
-	/* Record no dependency, or the watcher would compare a version that was never read. */
+	/* The namespace is unreadable. Record no dependency, because the watcher would compare a
+	 * version that was never read. */
 	if (sample && sample->is_denied)
 		return;
 	need_optional_input(n, ref);

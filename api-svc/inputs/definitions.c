@@ -129,7 +129,8 @@ static bool document_parse(struct arena *a, const struct inputs *in, const struc
 			ret, err);
 	ret->text = arena_dupn(a, from->bytes, from->n);
 	ret->n = from->n;
-	/* The scan parses a small broken document again, for its diagnostics. */
+	/* Ignore a syntax error in a small document: the scan parses it again and reports the error
+	 * with its location. */
 	return toolkit_parse(a, ret, err) || ret->n <= MAX_READABLE;
 }
 

@@ -11,7 +11,8 @@
 #include "lib/plan/world.h"
 
 enum {
-	/* `kubectl replace --force` deletes an API and creates it again up to a second later. */
+	/* The delay before a deleted API's documents are removed. `kubectl replace --force` creates
+	 * the API again up to a second later, and still needs them. */
 	REPLACED_MS = 3000,
 };
 
@@ -51,6 +52,8 @@ static bool is_owned_by(const struct json *object, const char *uid)
 	return false;
 }
 
+/* Removes the API's owner reference from a ConfigMap, so that Kubernetes does not delete the
+ * ConfigMap with the API. */
 static void disown(struct plan *p, const struct inputs *in, const char *config_map)
 {
 	const struct json *live = world_get(p->world, KIND_CONFIG_MAP, in->ns, config_map);
@@ -122,7 +125,8 @@ void documents_need_orphans(const struct world *w, struct needs *n)
 
 	need_child(
 		n, KIND_CONFIG_MAP, w->root_ref.ns, names_dockerfile(w->arena, w->root_ref.name));
-	/* Double the number in each round, because a reconcile has only a few rounds of reads. */
+	/* Read twice as many candidates as have been found, because a reconcile has only a few
+	 * rounds of reads. */
 	for (size_t i = 0; i < 2 * count; i++)
 		need_child(n, KIND_CONFIG_MAP, w->root_ref.ns, candidate_name(w, i));
 	for (size_t i = 0; i < count; i++)

@@ -110,7 +110,8 @@ struct named_login {
 	struct login login;
 };
 
-/* Returns the last Secret that applies to the endpoint and overlaps with `rival`, or NULL. */
+/* Returns the last Secret that applies to the endpoint and sets the same credential as `rival`, or
+ * NULL. The last such Secret is the one that the gateway uses. */
 static const struct named_login *winner_find(struct arena *a, const struct vec *logins,
 	const struct contract_endpoint *e, const struct login *rival)
 {

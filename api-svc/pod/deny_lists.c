@@ -71,6 +71,8 @@ static void entry_update(const struct inputs *in, const char *security, struct j
 		base64_encode(a, text, strlen(text)));
 }
 
+/* Writes the Secret with the deny list of each Security. keeps_unused retains the entries that the
+ * API no longer uses, because old pods need them until the rollout ends. */
 static void secret_apply(struct plan *p, const struct inputs *in, bool keeps_unused)
 {
 	const struct json *last = keeps_unused ? json_get(live_secret(in), "data") : NULL;

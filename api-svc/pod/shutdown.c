@@ -14,7 +14,8 @@
 #define VARIABLE_DRAIN "GATEWAY_DRAIN_SECONDS"
 
 enum {
-	EXIT_S = 16, /* to publish the last usage, and for sidecars to end */
+	/* Extra time for the gateway to publish its last usage, and for sidecars to exit. */
+	EXIT_S = 16,
 };
 
 /* Returns a variable's value from the API or an administrator's mount, or NULL if neither sets

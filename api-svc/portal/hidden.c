@@ -9,7 +9,8 @@
 #include "lib/base/vec.h"
 #include "lib/json/json.h"
 
-/* A member of the document that is left out as a whole, or not at all. */
+/* A hidden operation or path, or a component. It is removed from the published document if
+ * is_hidden is set and is_used is not. */
 struct part {
 	const struct json *at;
 	/* Such as "#/components/schemas/Order"; NULL unless it is a component. */
@@ -138,6 +139,7 @@ static void tags_collect(struct arena *a, const struct json *v, int depth, struc
 		tags_collect(a, child, depth - 1, names);
 }
 
+/* Removes the top-level tags that only hidden operations use. */
 static void tags_filter(struct arena *a, const struct vec *hidden, struct json *root)
 {
 	struct json *of_hidden = json_object(a), *used = json_object(a), *kept = json_array(a);

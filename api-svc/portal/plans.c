@@ -52,8 +52,9 @@ void plans_need(const struct inputs *in, struct needs *n)
 			need_input(n, KIND_RATE_LIMITING, in->ns, plan->name);
 }
 
-/* ---- plans without a policy ---- */
+/* ---- plans whose rate limit is missing ---- */
 
+/* Returns the plan's rate limit from the deployed gateway's settings, or NULL. */
 static const struct policy *deployed_policy(const struct inputs *in, const char *name)
 {
 	const char *text = stage_of_deployment(in);
@@ -110,7 +111,7 @@ void plans_read(struct inputs *in)
 	}
 }
 
-/* ---- plans without keys ---- */
+/* ---- gateways that refuse the portal's credentials ---- */
 
 static bool operation_accepts_portal(
 	const struct contract *c, const struct contract_operation *op, const char *portal_issuer)
@@ -169,8 +170,8 @@ static bool override_excludes_portal(const struct inputs *in, const char *portal
 	return names.n > 0;
 }
 
-/* Returns whether the gateway refuses the portal's credentials. An invalid API has no contract, but
- * the policies still reach its gateway. */
+/* Returns whether the gateway refuses the portal's credentials. `contract` is NULL for an invalid
+ * API. The APIPolicies then decide, because they are still enforced on its running gateway. */
 static bool gateway_excludes_portal(const struct inputs *in, const struct contract *contract)
 {
 	const char *issuer = portal_issuer_get(in);

@@ -21,12 +21,12 @@ enum {
 	CRD_POLL_MS = 10 * 60 * 1000, /* how often to check whether the CRD has been installed */
 };
 
-static const struct json *config_map(const struct inputs *in)
+static const struct json *portal_config(const struct inputs *in)
 {
 	return world_get(in->world, KIND_CONFIG_MAP, in->world->system_ns, PORTAL_CONFIG_MAP);
 }
 
-static const char *name_of(const struct inputs *in, size_t i)
+static const char *portal_api_name(const struct inputs *in, size_t i)
 {
 	return names_portal_api(in->arena, in->name, i);
 }
@@ -39,12 +39,13 @@ void portal_need(const struct inputs *in, struct needs *n)
 	json_foreach (c, json_path(in->world->root, "status", "children", NULL))
 		if (kind_by_name(json_get_str(c, "kind")) == KIND_PORTAL_API)
 			need_kept_child(n, KIND_PORTAL_API, in->ns, json_get_str(c, "name"));
-	for (size_t i = 0; config_map(in) && i < in->api.definitions.n; i++)
-		need_kept_child(n, KIND_PORTAL_API, in->ns, name_of(in, i));
+	for (size_t i = 0; portal_config(in) && i < in->api.definitions.n; i++)
+		need_kept_child(n, KIND_PORTAL_API, in->ns, portal_api_name(in, i));
 }
 
 /* Copies the fields of spec.portal, which apply even if the documents are invalid or not built. */
-static struct json *with_access(struct arena *a, struct json *spec, const struct api_portal *from)
+static struct json *portal_fields_set(
+	struct arena *a, struct json *spec, const struct api_portal *from)
 {
 	json_set_str(a, spec, "state", from->state);
 	json_set_str(a, spec, "visibility", from->visibility);
@@ -60,7 +61,8 @@ static struct json *with_access(struct arena *a, struct json *spec, const struct
 /* Records when the API was deprecated, and keeps that time until it is published again. */
 static void set_deprecated(struct json *spec, const struct inputs *in, size_t i)
 {
-	const struct json *live = world_get(in->world, KIND_PORTAL_API, in->ns, name_of(in, i));
+	const struct json *live =
+		world_get(in->world, KIND_PORTAL_API, in->ns, portal_api_name(in, i));
 	const char *state = in->api.portal.state;
 
 	if (str_eq(state, "DEPRECATED") || str_eq(state, "RETIRED"))
@@ -85,7 +87,8 @@ static void warn_document_too_large(
 static struct json *desired_spec(
 	struct plan *p, const struct inputs *in, const struct portal_stage *stage, size_t i)
 {
-	const struct json *live = world_get(in->world, KIND_PORTAL_API, in->ns, name_of(in, i));
+	const struct json *live =
+		world_get(in->world, KIND_PORTAL_API, in->ns, portal_api_name(in, i));
 	struct json *spec;
 
 	if (!stage->is_valid || (live && !stage->is_built)) {
@@ -115,7 +118,8 @@ static void portal_apis_apply(
 			json_format(p->arena,
 				"{'apiVersion':'wso2.com/v1alpha1','kind':'PortalAPI',"
 				"'metadata':{'name':%s},'spec':%j}",
-				name_of(in, i), with_access(p->arena, spec, &in->api.portal)),
+				portal_api_name(in, i),
+				portal_fields_set(p->arena, spec, &in->api.portal)),
 			0);
 	}
 }
@@ -123,7 +127,7 @@ static void portal_apis_apply(
 /* Deletes the PortalAPIs of removed documents, or all of them if the portal is gone. */
 static void delete_others(struct plan *p, const struct inputs *in)
 {
-	size_t n = config_map(in) ? in->api.definitions.n : 0;
+	size_t n = portal_config(in) ? in->api.definitions.n : 0;
 
 	json_foreach (c, json_path(in->world->root, "status", "children", NULL)) {
 		const char *name = json_get_str(c, "name");
@@ -132,7 +136,7 @@ static void delete_others(struct plan *p, const struct inputs *in)
 		if (kind_by_name(json_get_str(c, "kind")) != KIND_PORTAL_API ||
 			!world_get(in->world, KIND_PORTAL_API, in->ns, name))
 			continue;
-		while (i < n && !str_eq(name, name_of(in, i)))
+		while (i < n && !str_eq(name, portal_api_name(in, i)))
 			i++;
 		if (i == n)
 			plan_delete(p, (struct ref){ KIND_PORTAL_API, in->ns, name }, NULL);
@@ -141,17 +145,18 @@ static void delete_others(struct plan *p, const struct inputs *in)
 
 void portal_apply(struct plan *p, const struct inputs *in, const struct portal_stage *stage)
 {
-	const struct object *first = world_find(in->world, KIND_PORTAL_API, in->ns, name_of(in, 0));
+	const struct object *first =
+		world_find(in->world, KIND_PORTAL_API, in->ns, portal_api_name(in, 0));
 
 	if (findings_fatal(&in->findings))
 		return;
-	if (config_map(in) && first && first->no_kind) {
+	if (portal_config(in) && first && first->no_kind) {
 		plan_requeue(p, CRD_POLL_MS);
 		return;
 	}
-	if (config_map(in))
+	if (portal_config(in))
 		portal_apis_apply(p, in, stage);
-	if (stage->is_built || !config_map(in))
+	if (stage->is_built || !portal_config(in))
 		delete_others(p, in);
 }
 
@@ -195,7 +200,8 @@ static const char *startup_keys(const struct inputs *in, const char *announced)
 	return !signing_kid || (live && strstr(live, signing_kid)) ? live : announced;
 }
 
-/* Keeps the live variables, because new pods without them would accept revoked tokens. */
+/* Copies the portal's variables from the live Deployment, for use while the portal's ConfigMap is
+ * invalid. New pods without these variables would accept revoked tokens. */
 static void keep_live_variables(const struct inputs *in, struct pod *pod)
 {
 	for (size_t i = 0; i < ARRAY_LEN(variables); i++)
@@ -206,7 +212,7 @@ static bool read_trust(const struct inputs *in, struct portal_trust *ret)
 {
 	struct err ignored; /* the default Security reports it in ResolvedRefs */
 
-	if (!portal_trust_read(in->arena, config_map(in), ret, &ignored))
+	if (!portal_trust_read(in->arena, portal_config(in), ret, &ignored))
 		return false;
 	if (!ret->ca)
 		return true;
@@ -218,7 +224,7 @@ void portal_fill(const struct inputs *in, struct pod *pod)
 {
 	struct portal_trust t;
 
-	if (!config_map(in))
+	if (!portal_config(in))
 		return;
 	if (!read_trust(in, &t)) {
 		keep_live_variables(in, pod);

@@ -8,7 +8,8 @@
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 
-/* The space-separated URLs. A Deployment of an earlier release lacks this annotation. */
+/* Lists the URLs of the TargetEndpoints that a Deployment calls, separated by spaces. A Deployment
+ * of an earlier release lacks this annotation. */
 #define ANNOTATION_BACKENDS "apim.wso2.com/backends"
 
 enum {
@@ -48,8 +49,8 @@ static bool is_ready(const struct json *target_endpoint)
 	       str_eq(json_get_str(c, "status"), "True");
 }
 
-/* Returns the condition's message, or only its reason for another namespace, because the message
- * may quote the backend's log. */
+/* Returns the condition's message. For a backend in another namespace it returns only the reason,
+ * because the message may quote the backend's log. */
 static const char *backend_message(
 	const struct inputs *in, const struct backend *b, const struct json *condition)
 {

@@ -45,7 +45,8 @@ static const struct json *gateway_container(const struct inputs *in, const struc
 		"name", names_gateway_container(in->arena, in->name));
 }
 
-/* Returns whether the gateway reads the variable. Tools such as Reloader add harmless others. */
+/* Returns whether the gateway reads the variable. Other variables, such as those that Reloader
+ * adds, are harmless. */
 static bool variable_has_effect(const char *name)
 {
 	return name && (str_starts(name, "GATEWAY_") || strstr(name, "_endpoint_") ||

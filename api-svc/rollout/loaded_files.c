@@ -22,7 +22,7 @@ struct comparison {
 	const struct plan *plan;
 	const struct inputs *in;
 	const struct json *mounts; /* of the gateway's container */
-	const struct json *files;  /* hashes by path, as reported */
+	const struct json *files;  /* the hash of each file that the pod has loaded, by path */
 };
 
 /* Returns an object as it will be after the plan, or NULL if it was not read. A missing object is
@@ -46,7 +46,8 @@ static bool file_is_current(
 	size_t n = 0;
 	const char *bytes = data_entry(a, source, entry, &n);
 
-	/* A subPath mount hides this file, and its edits roll the pods. */
+	/* Skip a file that a subPath mount replaces, because edits of that mount restart the
+	 * pods. */
 	json_foreach (mount, c->mounts)
 		if (str_eq(json_get_str(mount, "mountPath"), path))
 			return true;
@@ -100,18 +101,18 @@ static const char *mount_find_stale(
 		arena_printf(c->in->arena, "%s%s", path, str_ends(path, "/") ? "" : "/"), source);
 }
 
-/* Returns a stale credentials file, or NULL. `labels` has the version of each <security>.json. A
- * pod omits them while its workers differ. */
-static const char *credentials_find_stale(const struct comparison *c, const struct json *labels)
+/* Returns the path of a stale credentials file, or NULL. `versions` has the loaded version of each
+ * <security>.json. A pod reports no versions while its workers have different ones. */
+static const char *credentials_find_stale(const struct comparison *c, const struct json *versions)
 {
 	static const char key_path[] = CREDENTIALS_FOLDER "/" CREDENTIALS_SIGNING_KEY;
 	const struct json *key = source_get(c, KIND_SECRET, BACKEND_JWT_SECRET);
 	struct arena *a = c->in->arena;
 
-	if (!json_is_object(labels))
+	if (!json_is_object(versions))
 		return CREDENTIALS_FOLDER;
-	json_foreach (label, labels) {
-		const char *file = json_key(label);
+	json_foreach (version, versions) {
+		const char *file = json_key(version);
 		const struct json *copy;
 
 		if (!str_ends(file, ".json"))
@@ -120,7 +121,7 @@ static const char *credentials_find_stale(const struct comparison *c, const stru
 			names_credentials(a, c->in->name,
 				arena_dupn(a, file, strlen(file) - strlen(".json"))));
 		if (copy &&
-			!str_eq(json_str(label), data_entry(a, copy, CREDENTIALS_VERSION, NULL)))
+			!str_eq(json_str(version), data_entry(a, copy, CREDENTIALS_VERSION, NULL)))
 			return arena_printf(a, CREDENTIALS_FOLDER "/%s", file);
 	}
 	if (key && json_get(c->files, key_path) && !file_is_current(c, key_path, key, "tls.key"))

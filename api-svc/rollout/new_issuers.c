@@ -16,8 +16,9 @@ static bool lines_contain(struct arena *a, const char *lines, const char *line)
 	return lines && strstr(arena_printf(a, "\n%s", lines), arena_printf(a, "\n%s\n", line));
 }
 
-/* Adds {<name and source of the keys>: <name>} for each issuer that is not among the lines of
- * `except`. Returns false if the stage is missing or unreadable. */
+/* Collects the issuers whose keys the gateway has to fetch, from the stage in `text`. Each is
+ * stored in ret under a key made of its name, JWKS URL and CA. `except` lists issuers to skip, one
+ * on each line. Returns false if the stage is missing or unreadable. */
 static bool issuers_collect(struct arena *a, const char *text, const char *except, struct json *ret)
 {
 	struct toolkit_inputs stage = { .policies = NULL };

@@ -49,8 +49,9 @@ static int attempt_at(int64_t age_s)
 	return attempt;
 }
 
-/* Writes a new mark into the pod's annotation. The previous mark is kept, because a stage and a
- * file may both be awaited. The uid keeps the apply from creating a pod that was just deleted. */
+/* Changes an annotation of the pod, which makes the kubelet update its volumes. The annotation
+ * holds the last two marks, because new settings and a changed file may be pending at the same
+ * time. The uid prevents the apply from recreating a pod that was just deleted. */
 void refresh_pod(struct plan *p, const struct report *r, const char *version, int64_t since_s)
 {
 	struct arena *a = p->arena;

@@ -23,21 +23,21 @@
 
 #define ANNOTATION_OFFERED "apim.wso2.com/offered-at"
 
-/* One stage on its way to the pods of one template. */
+/* The progress of delivering a stage (a gateway's settings) to the pods that mount one Secret. */
 struct trial {
 	const struct inputs *in;
 	const char *name;
 	const struct json *live; /* the Secret, or NULL if it is missing */
 	const struct stage *wanted;
-	bool is_mounted; /* by the live Deployment */
+	bool is_mounted; /* the live Deployment mounts the Secret */
 	bool is_written; /* the Secret has the wanted stage, as its newest one */
-	bool is_refused; /* by a pod, now or earlier */
+	bool is_refused; /* a pod has refused the stage, now or earlier */
 	int64_t since_s;
 
 	size_t n_pods;
 	size_t n_ready;
-	size_t n_serving;     /* of the ready pods */
-	size_t n_unreachable; /* of the ready pods */
+	size_t n_serving;     /* ready pods that serve the stage */
+	size_t n_unreachable; /* ready pods that could not be queried */
 	bool has_stale_pod;   /* a ready pod reports another revision */
 	struct vec awaited;   /* struct report *, the pods that neither serve nor refuse it */
 	const struct report *refusing;	  /* the first pod that refuses it, or NULL */
@@ -155,8 +155,8 @@ static bool template_is_down(const struct trial *t)
 					 deployment_failure(w).reason);
 }
 
-/* Returns whether all ready pods serve the stage. Unreachable pods are assumed to after
- * REFRESH_CERTAIN_S. */
+/* Returns whether all ready pods serve the stage. After REFRESH_CERTAIN_S, an unreachable pod
+ * counts as serving it. */
 static bool pods_serve(const struct trial *t)
 {
 	const bool is_certain =
@@ -166,8 +166,9 @@ static bool pods_serve(const struct trial *t)
 	       t->n_serving + (is_certain ? t->n_unreachable : 0) == t->n_ready;
 }
 
-/* Returns whether the stage adds an issuer and no pod could be asked. The pods may have refused it
- * unnoticed, whereas new pods show that by their readiness. */
+/* Returns whether the pods must be replaced, because the stage adds an issuer and no pod is
+ * reachable. A running pod could refuse that stage unnoticed, whereas a new pod would fail its
+ * readiness probe. */
 static bool trial_needs_rollout(const struct trial *t)
 {
 	const struct vec names = stage_secret_names(t->in);
@@ -184,8 +185,8 @@ static bool trial_is_open(const struct trial *t)
 		return false;
 	if (t->is_written && !secret_has(t->live, STAGE_CANDIDATE))
 		return t->has_stale_pod;
-	/* api-svc has not compiled a policy update. If no pod has either, accepting it could keep
-	 * all further pods from starting. */
+	/* Accept a policy update only after a pod has confirmed it. api-svc does not compile these
+	 * updates, and an invalid one would keep new pods from starting. */
 	if (t->wanted->is_policy_update)
 		return t->n_serving == 0 || !pods_serve(t);
 	return !template_is_down(t) && (!pods_serve(t) || trial_needs_rollout(t));
@@ -296,7 +297,8 @@ struct check stage_secret_apply(
 {
 	const struct trial t = trial_read(in, name, wanted);
 	const bool is_open = trial_is_open(&t);
-	/* A team can cause the refusal of another object, which must not hold back a policy. */
+	/* Write the Secret even if another write fails. Otherwise a team could block a policy by
+	 * making that other write fail. */
 	const bool is_urgent =
 		wanted->is_policy_update || (t.is_mounted && api_policies_govern(in));
 

@@ -43,14 +43,14 @@ void volumes_read(struct inputs *in)
 			immutable_warn(in, m->kind, m->name);
 }
 
-static const struct json *recorded(const struct inputs *in, const char *member)
+static const struct json *volumes_status(const struct inputs *in, const char *member)
 {
 	return json_path(in->world->root, "status", "volumes", member, NULL);
 }
 
 void volumes_need(const struct inputs *in, struct needs *n)
 {
-	if (recorded(in, "changedAt"))
+	if (volumes_status(in, "changedAt"))
 		deployment_need_all_pods(in->world, n);
 }
 
@@ -64,8 +64,8 @@ static const char *contents_hash(struct arena *a, const struct json *object, con
 	return arena_dupn(a, json_sha256(a, contents), HASH_DIGITS);
 }
 
-/* Adds the hash of a mounted object. An object of the operator keeps its hash while the plan does
- * not write it. */
+/* Adds the hash of a mounted object. If the operator owns the object and this reconcile does not
+ * write it, the hash from the status is reused. */
 static void source_add(const struct plan *p, const struct inputs *in, enum kind kind,
 	const char *name, struct json *hashes)
 {
@@ -82,17 +82,17 @@ static void source_add(const struct plan *p, const struct inputs *in, enum kind 
 	else if (read && !str_eq(meta_label(read->json, LABEL_PART_OF), PART_OF))
 		json_set_str(a, hashes, key, contents_hash(a, read->json, meta_uid(read->json)));
 	else
-		json_set_str(a, hashes, key, json_get_str(recorded(in, "hashes"), key));
+		json_set_str(a, hashes, key, json_get_str(volumes_status(in, "hashes"), key));
 }
 
-/* Hashes all mounted objects. Former ones are kept until the rollout ends, because old pods still
- * mount them, and remain if the edit is undone. */
+/* Hashes all mounted objects. The hashes of objects that are no longer mounted are kept until the
+ * rollout ends, because the old pods still use those objects. */
 static struct json *volumes_hash(const struct plan *p, const struct inputs *in, bool rolled_out)
 {
 	const struct plan_apply *wanted = plan_apply_find(p, KIND_DEPLOYMENT, in->name);
 	const struct json *deployment =
 		wanted ? wanted->body : world_get(in->world, KIND_DEPLOYMENT, in->ns, in->name);
-	const struct json *kept = rolled_out ? NULL : recorded(in, "hashes");
+	const struct json *kept = rolled_out ? NULL : volumes_status(in, "hashes");
 	struct json *hashes = kept ? json_dup(p->arena, kept) : json_object(p->arena);
 
 	json_foreach (v, json_path(deployment, "spec", "template", "spec", "volumes", NULL)) {
@@ -113,7 +113,7 @@ static struct json *volumes_hash(const struct plan *p, const struct inputs *in, 
  * with new pods. */
 static bool contents_have_changed(const struct inputs *in, const struct json *hashes)
 {
-	json_foreach (before, recorded(in, "hashes")) {
+	json_foreach (before, volumes_status(in, "hashes")) {
 		const struct json *now = json_get(hashes, json_key(before));
 
 		if (now && !json_equal(before, now))
@@ -205,7 +205,7 @@ static bool pods_await(
 			continue;
 		refresh_pod(p, r, json_sha256(p->arena, hashes), since_s);
 		if (r->secret && !r->is_ready)
-			continue; /* it takes no calls, and may never start */
+			continue; /* an unready pod gets no requests, and may never start */
 		plan_check(p, c);
 		is_pending = true;
 	}
@@ -221,7 +221,7 @@ static int64_t changed_at_s(
 	/* Subtract a second, so that the pods of this rollout count as newer. */
 	if (contents_have_changed(in, hashes))
 		return rollout_is_starting(p) ? in->world->now_s - 1 : in->world->now_s;
-	return clock_parse(json_str(recorded(in, "changedAt")), &since_s) ? since_s : 0;
+	return clock_parse(json_str(volumes_status(in, "changedAt")), &since_s) ? since_s : 0;
 }
 
 void volumes_record(struct plan *p, const struct inputs *in, bool rolled_out)

@@ -38,15 +38,15 @@ static const char *stage_revision(
 	struct arena *a = in->arena;
 	const char *text = arena_printf(a, "%s\n%s", image_id(image), b->stage);
 
-	/* Variables can replace backends. */
+	/* Include the variables that override backend URLs. */
 	vec_foreach (const struct api_env *, e, &in->api.env)
 		if (strstr(e->name, "_endpoint_"))
 			text = arena_printf(a, "%s\n%s=%s", text, e->name, e->value);
 	return arena_dupn(a, sha256_hex(a, text, strlen(text)), STAGE_REVISION_DIGITS);
 }
 
-/* Builds the stage. A rollback does not check the documents' hash, because that covers the image's
- * scripts, which the history does not keep. */
+/* Builds the stage. For a rollback it has no documents hash for the gateway to verify, because that
+ * hash includes the hook scripts, which the history does not save. */
 struct stage stage_make(const struct inputs *in, const struct build *b, const struct image *image)
 {
 	return (struct stage){ b->stage, stage_revision(in, b, image),
@@ -55,15 +55,15 @@ struct stage stage_make(const struct inputs *in, const struct build *b, const st
 
 struct stage stage_of_secret(const struct inputs *in, const struct json *secret)
 {
-	const bool is_open = json_path(secret, "data", STAGE_CANDIDATE, NULL) != NULL;
+	const bool has_candidate = json_path(secret, "data", STAGE_CANDIDATE, NULL) != NULL;
 	struct arena *a = in->arena;
 
 	return (struct stage){
-		data_entry(a, secret, is_open ? STAGE_CANDIDATE : STAGE_ACCEPTED, NULL),
-		data_entry(a, secret, is_open ? STAGE_CANDIDATE_REVISION : STAGE_ACCEPTED_REVISION,
-			NULL),
+		data_entry(a, secret, has_candidate ? STAGE_CANDIDATE : STAGE_ACCEPTED, NULL),
+		data_entry(a, secret,
+			has_candidate ? STAGE_CANDIDATE_REVISION : STAGE_ACCEPTED_REVISION, NULL),
 		data_entry(a, secret, STAGE_DOCUMENTS, NULL),
-		is_open && meta_annotation(secret, ANNOTATION_POLICY_UPDATE),
+		has_candidate && meta_annotation(secret, ANNOTATION_POLICY_UPDATE),
 	};
 }
 
@@ -83,6 +83,8 @@ static void file_add(struct pod *pod, struct json *items, const char *path, cons
 				path, arena_printf(a, "metadata.annotations['%s']", annotation)));
 }
 
+/* Puts the stage into annotations of the pod template, and mounts them as files with the downward
+ * API. Every edit then replaces the pods, which is needed for images that cannot reload. */
 static void template_fill(const struct stage *stage, struct pod *pod)
 {
 	struct json *items = json_array(pod->arena);
@@ -107,10 +109,10 @@ static bool image_has_proved_old(const struct inputs *in, const struct image *im
 	const struct vec reports = reports_read(in->world);
 
 	vec_foreach (const struct report *, r, &reports) {
-		const char *runs =
+		const char *pod_image =
 			json_get_str(pod_member(r->pod, "containers", container), "image");
 
-		if (r->lacks_stage_endpoint && runs && str_ends(runs, image_id(image)))
+		if (r->lacks_stage_endpoint && pod_image && str_ends(pod_image, image_id(image)))
 			return true;
 	}
 	return str_eq(meta_annotation(live_template(in), ANNOTATION_OLD_IMAGE), image_id(image));
@@ -121,7 +123,8 @@ bool stage_image_has_proved_old(const struct json *pod)
 	return meta_annotation(pod, ANNOTATION_OLD_IMAGE) != NULL;
 }
 
-/* Returns the name of the last Secret whose candidate needed a rollout, or NULL. */
+/* Returns the name of the last Secret whose new settings no pod could confirm, or NULL. Putting
+ * that name into the pod template forces a rollout. */
 static const char *unconfirmed_secret(const struct inputs *in)
 {
 	const char *name = stage_live_secret(in);

@@ -12,7 +12,8 @@
 #include "lib/plan/world.h"
 
 enum {
-	MAX_URLS = 50, /* with MAX_PATH, both lists fit into a message */
+	/* Limited, like MAX_PATH, so that `urls` and `clusterUrls` fit into one event. */
+	MAX_URLS = 50,
 	MAX_PATH = 256,
 	HTTPS_PORT = 443,
 };
@@ -95,22 +96,23 @@ static void add_addresses(struct json *data, const struct plan *p, const struct 
 	const struct contract *contract)
 {
 	struct arena *a = p->arena;
-	const char *inside = arena_printf(a, "%s.%s.svc", in->name, in->ns);
+	const char *cluster_host = arena_printf(a, "%s.%s.svc", in->name, in->ns);
 	const char *endpoint = json_get_str(p->status, "endpoint");
 	const bool current = condition_is_true(p, COND_BUILT);
 	const bool exposed = endpoint && condition_is_true(p, COND_EXPOSED);
-	const char *address = exposed ? arena_dupn(a, endpoint, strcspn(endpoint, ",")) : inside;
+	const char *address =
+		exposed ? arena_dupn(a, endpoint, strcspn(endpoint, ",")) : cluster_host;
 
 	json_set_str(a, data, "address", address);
 	json_set_bool(a, data, "exposed", exposed);
 	json_set_bool(a, data, "current", current);
 	json_set(a, data, "urls", json_array(a));
 	json_set(a, data, "clusterUrls", json_array(a));
-	if (!current) /* the documents are newer than the image, and so are their base paths */
+	if (!current) /* the running image may have other base paths than the documents */
 		return;
 	json_set(a, data, "urls",
 		list_urls(in, contract, address, exposed ? route_origin(in) : NULL));
-	json_set(a, data, "clusterUrls", list_urls(in, contract, inside, NULL));
+	json_set(a, data, "clusterUrls", list_urls(in, contract, cluster_host, NULL));
 }
 
 /* Sets status.urls. The former URLs are kept until an edit is rolled out. */
@@ -190,7 +192,7 @@ void cloudevents_publish(struct plan *p, const struct inputs *in, const struct c
 {
 	const struct condition *accepted = plan_condition_get(p, COND_ACCEPTED);
 	const struct condition *programmed = plan_condition_get(p, COND_PROGRAMMED);
-	const char *what = rollout_event(p, programmed);
+	const char *event_type = rollout_event(p, programmed);
 	struct json *data;
 
 	set_status_urls(p, in, contract);
@@ -198,10 +200,10 @@ void cloudevents_publish(struct plan *p, const struct inputs *in, const struct c
 		plan_cloud_event(p,
 			condition_is_true(p, COND_ACCEPTED) ? "api.accepted" : "api.rejected",
 			condition_data(p, accepted, NULL));
-	if (!what)
+	if (!event_type)
 		return;
 	data = condition_data(p, programmed, json_get(p->status, "image"));
 	if (condition_is_true(p, COND_PROGRAMMED))
 		add_addresses(data, p, in, contract);
-	plan_cloud_event(p, what, data);
+	plan_cloud_event(p, event_type, data);
 }

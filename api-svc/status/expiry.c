@@ -43,17 +43,18 @@ static const struct json *ingress_secret(const struct inputs *in)
 
 static struct expiry first_expiry(const struct inputs *in)
 {
-	const char *front = data_entry(in->arena, ingress_secret(in), "tls.crt", NULL);
+	const char *ingress_pem = data_entry(in->arena, ingress_secret(in), "tls.crt", NULL);
 	struct expiry first = { 0 };
 	struct err ignored;
-	struct cert read;
+	struct cert parsed;
 
 	if (in->tls_certificate && cert_read(in->arena, in->tls_certificate,
-					   strlen(in->tls_certificate), &read, &ignored))
-		first = (struct expiry){ read.not_after, "Secret", in->api.tls_secret };
-	if (front && cert_read(in->arena, front, strlen(front), &read, &ignored))
+					   strlen(in->tls_certificate), &parsed, &ignored))
+		first = (struct expiry){ parsed.not_after, "Secret", in->api.tls_secret };
+	if (ingress_pem &&
+		cert_read(in->arena, ingress_pem, strlen(ingress_pem), &parsed, &ignored))
 		keep_earlier(&first,
-			(struct expiry){ read.not_after, "Secret", in->conf.ingress.tls_secret });
+			(struct expiry){ parsed.not_after, "Secret", in->conf.ingress.tls_secret });
 	for (const struct toolkit_security *s = in->securities;
 		s < in->securities + in->n_securities; s++)
 		for (size_t i = 0; i < s->n_issuers; i++)
@@ -64,13 +65,14 @@ static struct expiry first_expiry(const struct inputs *in)
 	for (size_t i = 0; i < in->n_certificates; i++) {
 		const struct toolkit_certificate *c = &in->certificates[i];
 
-		if (cert_read(in->arena, c->bytes, c->n, &read, &ignored))
-			keep_earlier(&first, (struct expiry){ read.not_after, "Secret", c->name });
+		if (cert_read(in->arena, c->bytes, c->n, &parsed, &ignored))
+			keep_earlier(
+				&first, (struct expiry){ parsed.not_after, "Secret", c->name });
 	}
 	vec_foreach (const char *, pem, &in->client_authorities)
-		if (cert_read(in->arena, pem, strlen(pem), &read, &ignored))
+		if (cert_read(in->arena, pem, strlen(pem), &parsed, &ignored))
 			keep_earlier(&first,
-				(struct expiry){ read.not_after, "Secret", CLIENT_TRUST_SECRET });
+				(struct expiry){ parsed.not_after, "Secret", CLIENT_TRUST_SECRET });
 	return first;
 }
 
@@ -78,9 +80,9 @@ static struct expiry first_expiry(const struct inputs *in)
 static int64_t certificate_start_s(struct arena *a, const char *pem)
 {
 	struct err ignored;
-	struct cert read;
+	struct cert parsed;
 
-	return cert_read(a, pem, strlen(pem), &read, &ignored) ? read.not_before : 0;
+	return cert_read(a, pem, strlen(pem), &parsed, &ignored) ? parsed.not_before : 0;
 }
 
 /* Returns the earliest time at which one of the issuer's keys is valid. A rotation may add the next
@@ -95,8 +97,8 @@ static int64_t issuer_start_s(const struct toolkit_issuer *issuer)
 	return start_s;
 }
 
-/* Returns the earliest time at which one of the clients' authorities is valid. An entry may have
- * several. */
+/* Returns the earliest notBefore of all client CAs. One entry of the Secret may contain several
+ * certificates. */
 static int64_t authorities_start_s(const struct inputs *in)
 {
 	int64_t start_s = in->client_authorities.n > 0 ? INT64_MAX : 0;

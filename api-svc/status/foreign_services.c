@@ -14,7 +14,8 @@
 #define FOREIGN_SERVICES LABEL_MANAGED_BY "!=api-svc"
 
 enum {
-	RECHECK_S = 15, /* the watcher sees neither these pods nor these Services */
+	/* A conflict is polled, because the watcher does not see foreign pods and Services. */
+	RECHECK_S = 15,
 };
 
 static const char *foreign_pods_selector(const struct inputs *in)
@@ -38,7 +39,7 @@ static bool has_deployment(const struct inputs *in)
 }
 
 /* Returns whether a rollout is in progress that already passed the check at its start. */
-static bool is_checked(const struct inputs *in)
+static bool rollout_was_checked(const struct inputs *in)
 {
 	const struct json *root = in->world->root;
 
@@ -52,7 +53,7 @@ static bool is_checked(const struct inputs *in)
  * an invalid name is skipped, because the name may not fit into a label selector. */
 void foreign_services_need(const struct inputs *in, struct needs *n)
 {
-	if (!in->conf.deploy || !name_is_service(in->name) || is_checked(in) ||
+	if (!in->conf.deploy || !name_is_service(in->name) || rollout_was_checked(in) ||
 		!(has_deployment(in) || build_may_have_image(in)))
 		return;
 	need_recent_list(n, KIND_POD, in->ns, foreign_pods_selector(in), NULL);

@@ -15,7 +15,7 @@
 #include "lib/plan/world.h"
 
 enum {
-	FAILING_S = 20, /* between two reconciles of an API whose keys cannot be fetched */
+	FAILING_S = 20, /* the polling interval while an issuer's keys cannot be fetched */
 	HASH_DIGITS = 16,
 };
 

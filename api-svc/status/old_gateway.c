@@ -17,7 +17,8 @@ static bool pod_is_old(const struct inputs *in, const struct json *pod)
 	return !deny_lists_are_mounted(in, pod) || stage_image_has_proved_old(pod);
 }
 
-/* Returns whether the template or a ready pod is too old. They may differ during a rollout. */
+/* Returns whether the pod template or any ready pod is too old to enforce deny lists and consumers.
+ * Both are checked, because they differ during a rollout. */
 static bool gateway_is_old(const struct inputs *in)
 {
 	const struct json *template = json_path(

@@ -20,7 +20,7 @@ enum {
 	MAX_TEXT = 1000,
 };
 
-/* ---- the objects of a policy, which a team may not read ---- */
+/* ---- a policy's Securities and RateLimitings, which teams cannot read directly ---- */
 
 /* Describes an object. Returns NULL if it is missing, or is a default that the API does not use. */
 typedef struct json *describe_fn(const struct inputs *in, const char *name, enum policy_part part);

@@ -9,14 +9,14 @@
 #include "lib/plan/world.h"
 
 enum {
-	MAX_NAMES = 8, /* in one column */
+	MAX_NAMES = 8, /* names shown in one field of status.summary */
 };
 
-/* Each object is a set of names. */
+/* The contents of status.summary. The JSON objects are used as sets, with names as keys. */
 struct summary {
 	struct arena *a;
 	struct json *securities, *modes, *limits;
-	int open;
+	int n_open;
 };
 
 static void name_add(struct arena *a, struct json *set, const char *name)
@@ -49,7 +49,7 @@ static void operation_add(
 		[VALIDATION_ENFORCE] = "enforce",
 		[VALIDATION_NONE] = NULL };
 
-	s->open += !op->secured;
+	s->n_open += !op->secured;
 	if (op->request || op->n_parameters > 0)
 		name_add(s->a, s->modes, modes[validation_of(api, op).requests]);
 	if (!api->replaces_default_limits)
@@ -72,7 +72,7 @@ static struct json *summary_of(struct arena *a, const struct contract *c)
 				operation_add(&s, api, &api->paths[i].operations[k]);
 	}
 	return json_format(a, "{'security':%s,'openOperations':%d,'validation':%s,'limits':%s}",
-		names_text(a, s.securities), s.open, names_text(a, s.modes),
+		names_text(a, s.securities), s.n_open, names_text(a, s.modes),
 		names_text(a, s.limits));
 }
 

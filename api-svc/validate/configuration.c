@@ -125,7 +125,8 @@ static void read_conf(const struct world *w, struct inputs *in)
 		drop_build_mounts(in);
 	if (!in->conf.mode_is_known)
 		in->conf.mode = mode_in_use(in);
-	/* Create no load balancer, through which callers could forge their forwarded address. */
+	/* An API with an HTTPRoute gets no load balancer, because clients could use it to bypass
+	 * the proxy and forge X-Forwarded-For. */
 	if (in->api.http_route.is_set && in->conf.mode == OPERATOR_DEFAULT)
 		in->conf.mode = OPERATOR_GATEWAY;
 	withhold_credentials(in);

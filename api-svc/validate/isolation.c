@@ -60,8 +60,9 @@ static void check_variables(struct inputs *in)
 
 /* ---- passwords ---- */
 
-/* Refuses backend passwords in shared mounts. Any document with the right title would get them for
- * a backend of its choice. */
+/* Refuses backend passwords in mounts that all gateways share. These variables are matched by a
+ * document's title, so any tenant could copy the title and have the password sent to their own
+ * backend. */
 static void check_mounted_passwords(struct inputs *in)
 {
 	vec_foreach (const struct conf_mount *, m, &in->conf.mounts)
@@ -177,7 +178,7 @@ static void check_image(struct inputs *in)
 			in->api.image);
 }
 
-/* ---- the rows of the API's fields ---- */
+/* ---- checks for each field of the API ---- */
 
 /* Each field with TENANTS_CHECKED has a row here. */
 static const struct field_check {

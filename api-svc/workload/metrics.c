@@ -11,7 +11,7 @@
 #include "lib/plan/world.h"
 
 enum {
-	NEW_S = 60, /* twice the TTL of kubeadm's CoreDNS */
+	NEW_S = 60, /* how long a ready pod counts as new: twice the TTL of kubeadm's CoreDNS */
 };
 
 static const char *pods_selector(const struct world *w)

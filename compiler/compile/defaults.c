@@ -12,10 +12,10 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
-/* A default that is a map. No other value can conflict with an API. */
+/* A policy's default that may conflict with the API. Only defaults that are maps can conflict. */
 struct candidate {
 	const struct json *policy;
-	struct json *defaults; /* of that policy */
+	struct json *defaults; /* the policy's `defaults`, which contain the field */
 	const char *field;
 	struct json *value;
 };
@@ -32,7 +32,7 @@ static void skip_record(
 
 /* Drops a default for validation.<member> that is weaker than the validation that the cluster has
  * switched on. */
-static void switch_prefer(
+static void weaker_validation_drop(
 	struct arena *a, struct json *policy, const char *member, struct vec *skipped)
 {
 	const char *mode = json_str(json_path(policy, "defaults", "validation", member, NULL));
@@ -64,7 +64,7 @@ static void candidates_add(struct arena *a, struct json *policy, struct vec *to)
 
 /* The result of reading the documents with one choice of defaults. */
 struct trial {
-	const char *error;	 /* the first one, or NULL if the API is valid */
+	const char *error;	 /* the first error, or NULL if the API is valid */
 	size_t n_sharing_cookie; /* documents that accept the token's cookie from other origins */
 };
 
@@ -85,6 +85,7 @@ static void stage_check_size(struct reader *whole, const struct toolkit_inputs *
 			STAGE_MAX_PACKED / 1024);
 }
 
+/* Reads and checks the documents with these fields, without reporting anything to the user. */
 static struct trial trial_run(
 	struct arena *a, const struct toolkit_inputs *in, const struct json *fields)
 {
@@ -123,8 +124,8 @@ static const char *trials_compare(struct arena *a, struct trial without, struct 
 	return NULL;
 }
 
-/* Removes the candidates that harm the API. To find them, it takes all of them out and puts them
- * back one by one, the strongest first. */
+/* Removes the defaults that would make the API invalid or unsafe. To find them, all candidates are
+ * removed and then restored one by one, starting with the policy of the highest precedence. */
 static void conflicts_remove(struct arena *a, const struct toolkit_inputs *in,
 	const struct json *fields, const struct vec *candidates, struct vec *skipped)
 {
@@ -172,9 +173,9 @@ const struct json *defaults_settle(
 		if (!json_is_object(json_get(policy, "defaults")))
 			continue;
 		if (in->settings.validate_requests)
-			switch_prefer(a, policy, "requests", skipped);
+			weaker_validation_drop(a, policy, "requests", skipped);
 		if (in->settings.validate_responses)
-			switch_prefer(a, policy, "responses", skipped);
+			weaker_validation_drop(a, policy, "responses", skipped);
 		if (!json_get_bool(policy, "report", false))
 			candidates_add(a, policy, &candidates);
 	}

@@ -8,6 +8,8 @@
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 
+/* Returns whether the Security's tokens must not be forwarded to the backend. Tokens of a shared
+ * Security may be valid at other APIs, so only an APIPolicy can allow forwarding them. */
 static bool tokens_are_withheld(const struct model *m, const struct toolkit_security *s)
 {
 	if (m->forwards_shared_tokens)
@@ -16,6 +18,7 @@ static bool tokens_are_withheld(const struct model *m, const struct toolkit_secu
 	       (str_eq(s->name, DEFAULT_SECURITY) && !s->is_own_default);
 }
 
+/* Returns whether the operation accepts credentials of the Security s. */
 static bool operation_accepts(struct arena *a, const struct toolkit_inputs *in,
 	const struct model_operation *op, const struct toolkit_security *s)
 {

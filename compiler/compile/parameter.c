@@ -30,11 +30,12 @@ static bool header_is_ignored(const struct compilation *k, const char *name)
 	       str_eq_nocase(name, "Authorization") || str_eq_nocase(name, k->jwt_header);
 }
 
-/* Locates a path parameter in the template. `segment` is the index of its path segment, and `slot`
- * that of its run of adjacent parameters in the segment. In a run of several, it is number `part`
- * of `n_parts`. For c in "/files/{a}.{b}{c}", segment, slot and part are all 1.
+/* Locates a path parameter in the template, and sets three indexes. `segment` is the path segment.
+ * `slot` is the group of adjacent parameters within that segment. `part` is the position within a
+ * group of several parameters, whose size is `n_parts`. For c in "/files/{a}.{b}{c}", all three
+ * indexes are 1.
  *
- * Returns false if the template lacks the parameter or the run is too long.
+ * Returns false if the template lacks the parameter or the group is too large.
  */
 static bool position_find(struct arena *a, const char *template, struct contract_parameter *p)
 {

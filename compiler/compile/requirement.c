@@ -196,6 +196,7 @@ static void name_resolve(struct reader *r, const struct toolkit_inputs *in, stru
 		name_refuse(r, n);
 }
 
+/* Returns whether two schemes of one entry both read the authorization header. */
 static bool names_share_header(const struct model_name *x, const struct model_name *y)
 {
 	return x != y && x->entry == y->entry && x->security && y->security &&
@@ -253,7 +254,7 @@ static void entries_of_stand_ins_drop(struct arena *a, struct model_security *s)
 }
 
 /* Drops the entries that have only issued keys. Such keys have no scopes, and so would bypass the
- * operation's. */
+ * operation's scope check. */
 static void entries_of_keys_drop(struct reader *r, struct model_security *s)
 {
 	const struct model_operation *op = s->scoped_operation;
@@ -297,7 +298,7 @@ void requirements_resolve(
 		vec_foreach (const struct model_name *, y, &s->names) {
 			if (!names_share_header(x, y))
 				continue;
-			/* A token of the default Security would replace y's. */
+			/* x fell back to the default Security, whose tokens would then bypass y. */
 			if (x->stands_in && x->security != y->security)
 				name_refuse(r, x);
 			else if (!x->stands_in && !y->stands_in)
@@ -312,6 +313,7 @@ struct entry {
 	size_t others;
 };
 
+/* Counts the API key schemes and the other schemes in one entry of `security`. */
 static struct entry entry_of(const struct model_security *s, size_t number)
 {
 	struct entry e = { 0 };
@@ -339,12 +341,13 @@ static bool key_needs_scope(
 	return name_has_scope(n, scope);
 }
 
-/* Returns whether a scheme needs the scope. A scheme without scopes needs those of the schemes that
- * share its header and entry. Otherwise it would be a way around them. */
+/* Returns whether a scheme needs the scope. A scheme that lists no scopes inherits them from the
+ * schemes in its entry that use the same header, because clients could otherwise use it to bypass
+ * those scopes. */
 static bool name_needs_scope(
 	const struct model_operation *op, const struct model_name *n, const char *scope)
 {
-	if (op->scopes != &op->security->scopes) /* x-scope */
+	if (op->scopes != &op->security->scopes) /* the scopes come from x-scope or a rule */
 		return true;
 	if (n->scopes.n > 0)
 		return name_has_scope(n, scope);

@@ -19,7 +19,7 @@
 
 enum {
 	DIFF_MAX_BYTES = 2000 * 1000 * 1000,
-	STEPS_PER_BYTE = 4, /* of the budget's memory */
+	STEPS_PER_BYTE = 4, /* steps allowed for each byte of the memory budget */
 	STEPS_PER_TEMPLATE = 10,
 };
 
@@ -109,6 +109,7 @@ static void implied_compare(
 		diff_security(d, &(struct model_operation){ .secured = false }, options);
 }
 
+/* Compares op with `now`, the operation of an added path that receives some of op's calls. */
 static void takeover_compare(struct diff *d, const struct model_path *old,
 	const struct model_operation *op, const struct model_operation *now)
 {
@@ -297,6 +298,8 @@ static void roots_compare(struct diff *d, const struct model *old, struct model 
 			"the API is no longer served over one of http and https");
 }
 
+/* Compares an old path with every path that now receives its calls: its new version, and the added
+ * paths that shadow it. */
 static void calls_compare(struct diff *d, const struct model_path *old,
 	const struct model_path *fresh, const struct vec *added)
 {
@@ -312,6 +315,7 @@ static void calls_compare(struct diff *d, const struct model_path *old,
 	paths_compare(d, old, fresh);
 }
 
+/* Returns the size of the largest object or array in v. */
 static size_t value_width(const struct json *v)
 {
 	size_t width = json_len(v);
@@ -349,6 +353,8 @@ static bool operation_breaks(struct diff d, const struct model_operation *op,
 	return own.errors > 0;
 }
 
+/* Compares two versions of a document. Unless ret_broken is NULL, also lists the operations that
+ * have breaking changes. */
 static void models_compare(
 	struct diff d, struct model *old, struct model *fresh, struct vec *ret_broken)
 {

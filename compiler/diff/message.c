@@ -210,8 +210,8 @@ static void headers_compare(struct diff *d, const struct json *old, struct place
 	}
 }
 
-/* Finds the response that describes a status: its own, that of its range, or for an error the
- * default. */
+/* Finds the response that describes a status. For "404", tries "404", "4XX" and "default". The
+ * default applies only to errors. */
 static const struct json *response_find(const struct json *responses, const char *status)
 {
 	const char range[] = { status[0], 'X', 'X', '\0' };

@@ -8,7 +8,7 @@ enum {
 	MAX_STEPS = 500, /* schemas may include themselves */
 };
 
-static const char *const lists[] = { "anyOf", "oneOf" };
+static const char *const list_keywords[] = { "anyOf", "oneOf" };
 
 bool schema_is_null(const struct json *schema)
 {
@@ -19,7 +19,8 @@ bool schema_is_null(const struct json *schema)
 	       (json_len(values) == 1 && json_is_null(json_first(values)));
 }
 
-/* If several schemas apply to one value, the highest of these decides. */
+/* Whether a schema allows null. If several schemas apply to one value, the highest enumerator
+ * wins. */
 enum nullness {
 	NULL_UNSTATED,
 	NULL_ALLOWED,
@@ -71,11 +72,12 @@ static enum nullness schema_nullness(struct reader *r, const struct json *s, int
 			all, schema_nullness(r, reference_target(r->a, r->root, ref), steps));
 	json_foreach (v, json_get(s, "allOf")) {
 		if (part_is_nullable(v) && !json_get(v, "type"))
-			return NULL_ALLOWED; /* authors mean it to apply to the other parts */
+			return NULL_ALLOWED; /* authors mean `nullable` to cover the whole allOf */
 		all = nullness_join(all, schema_nullness(r, v, steps));
 	}
-	for (size_t i = 0; i < ARRAY_LEN(lists); i++)
-		all = nullness_join(all, alternatives_nullness(r, json_get(s, lists[i]), steps));
+	for (size_t i = 0; i < ARRAY_LEN(list_keywords); i++)
+		all = nullness_join(
+			all, alternatives_nullness(r, json_get(s, list_keywords[i]), steps));
 	return all;
 }
 
@@ -97,13 +99,13 @@ static enum nullness parts_nullness(struct reader *r, const struct vec *parts)
 void nulls_compare(const struct comparison *c)
 {
 	struct reader *old = c->d->old, *fresh = c->d->fresh;
-	enum nullness taken;
+	enum nullness accepted;
 
 	if (parts_nullness(c->is_request ? old : fresh, SENDER(c)) != NULL_ALLOWED)
 		return;
-	taken = parts_nullness(c->is_request ? fresh : old, RECEIVER(c));
-	if (taken == NULL_REFUSED ||
-		(taken == NULL_UNSTATED && json_len(parts_types(c->d->a, RECEIVER(c))) > 0))
+	accepted = parts_nullness(c->is_request ? fresh : old, RECEIVER(c));
+	if (accepted == NULL_REFUSED ||
+		(accepted == NULL_UNSTATED && json_len(parts_types(c->d->a, RECEIVER(c))) > 0))
 		reader_refuse(fresh, "TypeChanged", c->place, "%s",
 			c->is_request ? "no longer accepts null" : "may now be null");
 }
@@ -113,15 +115,15 @@ void nulls_compare(const struct comparison *c)
 static const struct json *null_list_find(const struct vec *parts, size_t *ret)
 {
 	for (*ret = 0; *ret < parts->n; ++*ret)
-		for (size_t i = 0; i < ARRAY_LEN(lists); i++)
-			json_foreach (v, json_get(parts->at[*ret], lists[i]))
+		for (size_t i = 0; i < ARRAY_LEN(list_keywords); i++)
+			json_foreach (v, json_get(parts->at[*ret], list_keywords[i]))
 				if (schema_is_null(v))
-					return json_get(parts->at[*ret], lists[i]);
+					return json_get(parts->at[*ret], list_keywords[i]);
 	return NULL;
 }
 
-/* Replaces a list of the alternatives X and null by the parts of X, unless the other schema also
- * has an alternative for null. */
+/* Simplifies "anyOf: [X, null]", or such a oneOf, to X. The parts are unchanged if `others`, the
+ * schema that they are compared with, also has an alternative for null. */
 static struct vec parts_unwrap(struct reader *r, const struct vec *parts, const struct vec *others)
 {
 	size_t at, unused;

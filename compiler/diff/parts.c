@@ -26,11 +26,12 @@ static int by_visit(const void *x, const void *y)
 	return memcmp(x, y, sizeof(struct visit));
 }
 
-static void visit_leave(void *visit)
+static void visit_free_nothing(void *visit)
 {
 	(void)visit; /* the arena owns it */
 }
 
+/* Records a tuple of n addresses in the search tree. Returns false if it was already there. */
 static bool visit_is_first(struct arena *a, void **tree, const void *const *ids, size_t n)
 {
 	struct visit visit, *kept;
@@ -45,7 +46,7 @@ static bool visit_is_first(struct arena *a, void **tree, const void *const *ids,
 
 void diff_release(struct diff *d)
 {
-	tdestroy(d->compared, visit_leave);
+	tdestroy(d->compared, visit_free_nothing);
 }
 
 /* Charges work to the budget. Lookups of names and references are not counted one by one. Each
@@ -93,8 +94,8 @@ bool diff_list_has(const struct json *list, const struct json *wanted)
 	return json_equal(list, wanted);
 }
 
-/* Returns whether a member matters for equality. Annotations do not, but an object named like one
- * is a property's schema. */
+/* Returns whether a member matters for equality. Annotations such as `description` do not. An
+ * object with such a key does, because it may be the schema of a property called "description". */
 static bool member_counts(const struct json *v)
 {
 	return !keyword_is_annotation(json_key(v)) || json_is_object(v);
@@ -142,6 +143,8 @@ struct equality {
 
 static bool objects_are_equal(struct equality *e, struct schemas p);
 
+/* Compares an old and a new value, ignoring annotations. Targets of references are queued in
+ * e->targets. A pair that was seen before counts as equal, which ends cycles. */
 static bool values_are_equal(
 	struct equality *e, const struct json *x, const struct json *y, int depth)
 {
@@ -190,12 +193,13 @@ bool diff_values_are_equal(struct diff *d, const struct json *old, const struct 
 
 	for (size_t i = 0; are_equal && i < e.targets.n; i++)
 		are_equal = objects_are_equal(&e, *(const struct schemas *)e.targets.at[i]);
-	tdestroy(e.seen, visit_leave);
+	tdestroy(e.seen, visit_free_nothing);
 	return are_equal;
 }
 
 /* ---- parts ---- */
 
+/* Flattens a schema into its parts: the target of its $ref, the schema itself, and its allOf. */
 static void parts_add(struct reader *r, struct vec *parts, const struct json *schema, int depth)
 {
 	const struct json *own = schema_is_false(schema) ? schema : schema_followed(r, schema);

@@ -47,7 +47,7 @@ static int segments_order(struct span x, struct span y)
 
 bool template_shadows(const char *added, const char *old)
 {
-	int order = 0; /* of the first segments that differ */
+	int order = 0; /* the routing order of the first segments that differ */
 
 	for (;;) {
 		const struct span x = segment_take(&added), y = segment_take(&old);

@@ -17,8 +17,8 @@ static comparison_fn comparison_run;
 static const char *const bounds[] = { "maximum", "maxLength", "maxItems", "maxProperties",
 	"minimum", "minLength", "minItems", "minProperties" };
 
-/* Returns whether a specific rule compares this keyword. The last four belong to a parameter of
- * Swagger 2, which is its own schema. */
+/* Returns whether a specific rule compares this keyword. The last four occur because Swagger 2
+ * mixes a parameter's fields with its schema's keywords. */
 static bool keyword_has_rule(const char *keyword)
 {
 	static const char *const words[] = { "additionalProperties", "allOf", "anyOf",
@@ -234,6 +234,8 @@ static void constraint_report(const struct comparison *c, const char *keyword)
 		keyword);
 }
 
+/* Compares the keywords that have no specific rule. The sender must satisfy each one that the
+ * receiver has. */
 static void others_compare(const struct comparison *c, const struct json *receiver)
 {
 	json_foreach (v, receiver)
@@ -315,7 +317,7 @@ static const char *path_shorten(struct arena *a, const char *path)
 				: path;
 }
 
-/* Reports whether both sides are the same schema without any schema in it, as most members are. */
+/* Returns whether both sides are equal and have no subschemas, which is the common case. */
 static bool comparison_is_trivial(const struct comparison *c)
 {
 	json_foreach (keyword, parts_first(&c->old))
@@ -376,6 +378,7 @@ static void property_compare(const struct comparison *c, const char *name)
 			"was removed; callers may still send it");
 }
 
+/* Queues a comparison of a new property with `rule`, an old schema that applied to its name. */
 static void former_rule_compare(struct comparison property, struct vec rule)
 {
 	property.old = rule;
@@ -508,7 +511,7 @@ static void comparison_run(const struct comparison *c)
 
 		keywords_compare(&plain);
 	}
-	if (!c->outer) /* any alternative may allow null, so only the whole is compared */
+	if (!c->outer) /* only the outermost schema, because any alternative may allow null */
 		nulls_compare(c);
 }
 

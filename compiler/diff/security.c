@@ -13,6 +13,8 @@ static const struct toolkit_security *security_named(
 	return security_find(in, scheme_object_name(a, n->name));
 }
 
+/* Returns whether a scheme still takes the same type of credentials in the same location. x is its
+ * old version, and y the new one. */
 static bool name_is_kept(struct diff *d, const struct model_name *x, const struct model_name *y)
 {
 	const struct toolkit_security *old = security_named(d->a, d->before, x);
@@ -57,15 +59,16 @@ static const struct json *entries_of(struct arena *a, const struct model_operati
 	return list;
 }
 
-/* Returns the scopes that replace those of `security`, as text. */
-static const char *own_scopes(struct arena *a, const struct model_operation *op)
+/* Returns the scopes that a rule or x-scope sets instead of those in `security`, as JSON text. */
+static const char *overriding_scopes(struct arena *a, const struct model_operation *op)
 {
 	return op->required_scopes || json_get(op->place.at, "x-scope")
 		       ? json_text(a, json_of_texts(a, op->scopes))
 		       : "[]";
 }
 
-static const struct json *listed_types(const struct reader *r, const struct model_operation *op)
+static const struct json *security_types_get(
+	const struct reader *r, const struct model_operation *op)
 {
 	static const char key[] = "x-wso2-application-security";
 	const bool is_own = json_get(op->place.at, key) || json_get(op->place.at, "security");
@@ -106,12 +109,12 @@ static bool security_is_kept(
 			return false;
 	if (before && after && !names_are_kept(d, old->security, fresh->security))
 		return false;
-	if (!d->fresh_model->securities &&
-		!types_are_kept(listed_types(d->old, old), listed_types(d->fresh, fresh)))
+	if (!d->fresh_model->securities && !types_are_kept(security_types_get(d->old, old),
+						   security_types_get(d->fresh, fresh)))
 		return false;
 	return (fresh->optional || !old->optional) &&
 	       (json_len(before) > 0 || json_len(after) == 0) &&
-	       str_eq(own_scopes(d->a, old), own_scopes(d->a, fresh)) &&
+	       str_eq(overriding_scopes(d->a, old), overriding_scopes(d->a, fresh)) &&
 	       (old->contract.all_scopes || !fresh->contract.all_scopes || fresh->scopes->n < 2);
 }
 

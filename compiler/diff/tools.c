@@ -19,6 +19,7 @@ static bool operations_are_same(
 						 contract_template_shape(a, y->template));
 }
 
+/* Reports an old tool whose name no longer exists, as renamed or as removed. */
 static void missing_report(struct diff *d, const struct model_tool *old, const struct model *fresh)
 {
 	vec_foreach (const struct model_tool *, t, &fresh->mcp->tools)

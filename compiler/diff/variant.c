@@ -8,16 +8,18 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
+/* Compares one of the sender's alternatives with the receiver's counterpart, which is NULL if there
+ * is none. The sender is the old schema for a request, and the new one for a response. */
 static void variant_compare(const struct comparison *c, comparison_fn *compare, const char *name,
-	const struct json *sent, const struct json *taken)
+	const struct json *sent, const struct json *accepted)
 {
 	struct comparison below = { c->d, place_get(c->d->fresh, c->place, name),
-		parts_of(c->d->old, c->is_request ? sent : taken),
-		parts_of(c->d->fresh, c->is_request ? taken : sent), c->is_request, c->depth + 1,
+		parts_of(c->d->old, c->is_request ? sent : accepted),
+		parts_of(c->d->fresh, c->is_request ? accepted : sent), c->is_request, c->depth + 1,
 		c };
 
 	below.place.at = parts_first(&below.fresh);
-	if (taken)
+	if (accepted)
 		compare(&below);
 	else
 		reader_refuse(c->d->fresh, "TypeChanged", below.place, "%s",
@@ -174,13 +176,13 @@ static bool alternative_is_kept(
 	struct diff *d, const struct json *old, const struct json *fresh, const struct json *one)
 {
 	const struct json *former = old_equal_to(d, old, one);
-	long more = 0;
+	long n_added = 0;
 
 	json_foreach (v, former ? fresh : NULL)
-		more += diff_values_are_equal(d, former, v);
+		n_added += diff_values_are_equal(d, former, v);
 	json_foreach (v, old)
-		more -= diff_values_are_equal(d, v, one);
-	return former && more <= 0;
+		n_added -= diff_values_are_equal(d, v, one);
+	return former && n_added <= 0;
 }
 
 /* Warns of each new or changed alternative that may overlap with another one. */
@@ -203,37 +205,38 @@ static void overlaps_check(
 /* Finds the receiver's counterpart of an alternative by its `$ref`, or else by its content, or else
  * by its position. */
 static const struct json *alternative_find(
-	const struct comparison *c, const struct json *taken, const struct json *one, size_t i)
+	const struct comparison *c, const struct json *accepted, const struct json *one, size_t i)
 {
-	json_foreach (v, taken)
+	json_foreach (v, accepted)
 		if (json_equal(v, one))
 			return v;
-	json_foreach (v, taken)
+	json_foreach (v, accepted)
 		if (c->is_request ? diff_values_are_equal(c->d, one, v)
 				  : diff_values_are_equal(c->d, v, one))
 			return v;
-	i += schema_is_null(json_first(taken));
-	return diff_list_has(parts_alternatives(SENDER(c)), json_at(taken, i)) ? NULL
-									       : json_at(taken, i);
+	i += schema_is_null(json_first(accepted));
+	return diff_list_has(parts_alternatives(SENDER(c)), json_at(accepted, i))
+		       ? NULL
+		       : json_at(accepted, i);
 }
 
 static void alternatives_compare(const struct comparison *c, comparison_fn *compare,
-	const struct json *sent, const struct json *taken)
+	const struct json *sent, const struct json *accepted)
 {
 	struct comparison lists = { .d = c->d };
 	size_t i = 0;
 
 	json_foreach (one, sent)
 		if (!schema_is_null(one) && diff_spend(c->d, 1))
-			variant_compare(c, compare, json_key(taken), one,
-				alternative_find(c, taken, one, i++));
-	if (!c->is_request || !str_eq(json_key(taken), "oneOf"))
+			variant_compare(c, compare, json_key(accepted), one,
+				alternative_find(c, accepted, one, i++));
+	if (!c->is_request || !str_eq(json_key(accepted), "oneOf"))
 		return;
 	/* Check each pair of lists only once, because every subtype includes its parent's list. */
 	vec_add(c->d->a, &lists.old, (void *)(uintptr_t)sent);
-	vec_add(c->d->a, &lists.fresh, (void *)(uintptr_t)taken);
+	vec_add(c->d->a, &lists.fresh, (void *)(uintptr_t)accepted);
 	if (comparison_is_new(&lists))
-		overlaps_check(c, str_eq(json_key(sent), "oneOf") ? sent : NULL, taken);
+		overlaps_check(c, str_eq(json_key(sent), "oneOf") ? sent : NULL, accepted);
 }
 
 struct vec parts_lists(struct arena *a, const struct vec *parts)
@@ -260,23 +263,23 @@ bool parts_are_alternative(struct reader *r, const struct vec *parts, const stru
 /* Returns whether an outer comparison is already processing these lists, which happens because a
  * subtype includes its parent's list. */
 static bool lists_are_in_progress(
-	const struct comparison *c, const struct json *sent, const struct json *taken)
+	const struct comparison *c, const struct json *sent, const struct json *accepted)
 {
 	return c && ((parts_alternatives(SENDER(c)) == sent &&
-			     parts_alternatives(RECEIVER(c)) == taken) ||
-			    lists_are_in_progress(c->outer, sent, taken));
+			     parts_alternatives(RECEIVER(c)) == accepted) ||
+			    lists_are_in_progress(c->outer, sent, accepted));
 }
 
 /* Returns whether a request's old schema has become one of several alternatives. */
-static bool schema_is_wrapped(const struct comparison *c, const struct json *taken)
+static bool schema_is_wrapped(const struct comparison *c, const struct json *accepted)
 {
 	const struct json *old = json_format(c->d->a, "[%j]", parts_first(&c->old));
 
-	json_foreach (
-		v, c->is_request && c->fresh.n == 1 && json_len(c->fresh.at[0]) == 1 ? taken : NULL)
+	json_foreach (v,
+		c->is_request && c->fresh.n == 1 && json_len(c->fresh.at[0]) == 1 ? accepted : NULL)
 		if (old_equal_to(c->d, old, v)) {
-			if (str_eq(json_key(taken), "oneOf"))
-				overlaps_check(c, old, taken);
+			if (str_eq(json_key(accepted), "oneOf"))
+				overlaps_check(c, old, accepted);
 			return true;
 		}
 	return false;
@@ -285,8 +288,9 @@ static bool schema_is_wrapped(const struct comparison *c, const struct json *tak
 bool variants_compare(const struct comparison *c, comparison_fn *compare)
 {
 	const struct vec sent = parts_lists(c->d->a, SENDER(c));
-	const struct vec taken = parts_lists(c->d->a, RECEIVER(c));
-	const size_t n_old = c->is_request ? sent.n : taken.n, n_fresh = sent.n + taken.n - n_old;
+	const struct vec accepted = parts_lists(c->d->a, RECEIVER(c));
+	const size_t n_old = c->is_request ? sent.n : accepted.n,
+		     n_fresh = sent.n + accepted.n - n_old;
 	const size_t n_subtypes = subtypes_compare(c, compare);
 
 	if (n_old == 0 && n_fresh > 0) {
@@ -294,12 +298,12 @@ bool variants_compare(const struct comparison *c, comparison_fn *compare)
 			reader_refuse(c->d->fresh, "TypeChanged", c->place, "has alternatives now");
 		return false;
 	}
-	if (taken.n > sent.n)
+	if (accepted.n > sent.n)
 		reader_refuse(c->d->fresh, "ConstraintChanged", c->place, "has %s oneOf or anyOf",
 			c->is_request ? "another" : "lost a");
-	for (size_t i = 0; i < sent.n && i < taken.n; i++)
+	for (size_t i = 0; i < sent.n && i < accepted.n; i++)
 		if ((n_subtypes < json_len(sent.at[i]) || sent.n > 1) &&
-			!lists_are_in_progress(c->outer, sent.at[i], taken.at[i]))
-			alternatives_compare(c, compare, sent.at[i], taken.at[i]);
+			!lists_are_in_progress(c->outer, sent.at[i], accepted.at[i]))
+			alternatives_compare(c, compare, sent.at[i], accepted.at[i]);
 	return true;
 }

@@ -10,6 +10,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
+/* A path with its shape, which is the template without parameter names, such as "/pets/{}". */
 struct shape {
 	const char *text;
 	struct model_path *path;
@@ -54,6 +55,8 @@ static const char *operations_difference(
 	return extensions_are_equal(x->place.at, y->place.at) ? NULL : "extensions";
 }
 
+/* Adds an operation to a path of the same shape. If the path already has that method, the operation
+ * becomes a twin of the existing one, and both must have the same settings. */
 static void operation_join(struct reader *r, struct model_path *to, struct model_operation *op)
 {
 	vec_foreach (struct model_operation *, have, &to->operations) {

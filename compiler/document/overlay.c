@@ -21,13 +21,15 @@ enum {
 	STEPS_PER_ACTION = 500,
 };
 
+/* The state while overlays are applied to an API's documents. */
 struct application {
 	struct arena *a;
 	struct toolkit_diagnostics diagnostics;
 	struct overlay_budget budget;
 	const struct toolkit_document *documents;
 	const struct vec *names;
-	struct draft *drafts; /* parallel to documents; without a root until an action applies */
+	/* A working copy of each document, made when the first action applies to it. */
+	struct draft *drafts;
 };
 
 /* ---- ConfigMaps ---- */
@@ -178,10 +180,11 @@ static bool budget_check(const struct application *k, struct reader *r, struct p
 }
 
 /* Reports whether x-apim-multi-segment occurs anywhere in the value. */
-static bool value_has_mark(const struct json *v)
+static bool value_has_multi_segment(const struct json *v)
 {
 	json_foreach (member, v)
-		if (str_eq(json_key(member), EXTENSION_MULTI_SEGMENT) || value_has_mark(member))
+		if (str_eq(json_key(member), EXTENSION_MULTI_SEGMENT) ||
+			value_has_multi_segment(member))
 			return true;
 	return false;
 }
@@ -195,7 +198,8 @@ static bool action_run(struct application *k, struct reader *r, struct place p, 
 	size_t n = 0;
 
 	k->budget.steps -= STEPS_PER_ACTION;
-	/* After an error, later targets would miss what the failed action adds. */
+	/* After an error, actions are only validated, because they may depend on the one that
+	 * failed. */
 	if (!action_read(scratch, r, p, &action) || k->diagnostics.errors > 0)
 		return budget_check(k, r, p);
 	for (size_t i = 0; i < k->names->n; i++) {
@@ -204,7 +208,7 @@ static bool action_run(struct application *k, struct reader *r, struct place p, 
 		if (!k->drafts[i].root)
 			draft_init(&k->drafts[i], k->a, &k->documents[i], &k->budget);
 		n += action_apply(&action, &k->drafts[i]);
-		if (value_has_mark(action.update.at)) {
+		if (value_has_multi_segment(action.update.at)) {
 			removed_note_marks(&k->drafts[i], k->drafts[i].root);
 			k->budget.steps -= (int64_t)k->drafts[i].n_values;
 		}
@@ -232,7 +236,8 @@ static bool overlay_run(struct application *k, struct reader *r)
 			"is missing or not supported, expected 1.0.0 or 1.1.0");
 	if (!budget_check(k, r, root) || !fields_are_known(r, root, known, ARRAY_LEN(known)))
 		return false;
-	if (!json_is_array(actions.at) && !json_is_null(actions.at)) /* null if all are comments */
+	/* `actions` is null if all actions are commented out. */
+	if (!json_is_array(actions.at) && !json_is_null(actions.at))
 		return reader_refuse(r, "InvalidOverlay", actions, "%s, expected a list",
 			json_type_name(actions.at));
 	if (extends.at && k->names->n > 1 && !extended_find(k, r, extends, &only))

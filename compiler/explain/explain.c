@@ -57,6 +57,7 @@ static bool call_is_hidden(const struct call *call)
 	return call->verdict.refusal == REFUSAL_NO_PATH && call->route.path;
 }
 
+/* Explains why the call could not be routed. Returns NULL if routing did not refuse it. */
 static const char *refusal_text(
 	struct arena *a, const struct contract *c, const struct call *call, bool is_removed)
 {
@@ -111,6 +112,8 @@ static void model_explain(struct explained x, const struct call *call, struct js
 	}
 }
 
+/* Compiles the contract, and loads it as a gateway would, including the overrides from environment
+ * variables. Returns NULL on an error. */
 static struct contract *contract_make(struct arena *a, const struct toolkit_inputs *in,
 	const struct environment *variables, struct toolkit_diagnostics *ret)
 {

@@ -27,7 +27,7 @@ static void line_add(
 		json_format(w->a, "{'name':%s,'value':%s,'source':%s}", name, value, source));
 }
 
-static const char *joined(
+static const char *text_join(
 	struct arena *a, const char *head, const char *separator, const char *more)
 {
 	return *head ? arena_printf(a, "%s%s%s", head, separator, more) : more;
@@ -38,7 +38,7 @@ static const char *words_text(struct arena *a, struct contract_words words, cons
 	const char *text = "";
 
 	for (size_t i = 0; i < words.n; i++)
-		text = joined(a, text, separator, words.at[i]);
+		text = text_join(a, text, separator, words.at[i]);
 	return text;
 }
 
@@ -47,7 +47,7 @@ static const char *value_text(struct arena *a, const struct json *v)
 	const char *text = "";
 
 	json_foreach (element, json_is_array(v) ? v : NULL)
-		text = joined(a, text, ", ", value_text(a, element));
+		text = text_join(a, text, ", ", value_text(a, element));
 	if (json_is_str(v))
 		text = json_str(v);
 	return *text ? text : json_text(a, v);
@@ -78,7 +78,7 @@ static const char *origin_text(const struct writer *w, const struct setting_orig
 
 /* Describes the source with the highest precedence for a setting of op, or of the root if op is
  * NULL. */
-static const char *source_or(const struct writer *w, const struct model_operation *op,
+static const char *source_text(const struct writer *w, const struct model_operation *op,
 	const char *extension, const char *otherwise)
 {
 	const struct vec origins =
@@ -100,7 +100,7 @@ static const char *issuer_text(struct arena *a, const struct contract_issuer *is
 	const char *text = object_name(issuer->security);
 
 	if (issuer->audience)
-		text = joined(a, text, ", audience ", issuer->audience);
+		text = text_join(a, text, ", audience ", issuer->audience);
 	for (size_t i = 0; i < issuer->claims.n; i++)
 		text = arena_printf(a, "%s, %s %s", text, issuer->claims.at[i].name,
 			words_text(a, issuer->claims.at[i].values, "|"));
@@ -121,24 +121,25 @@ static const char *security_text(const struct writer *w)
 		const char *one = "";
 
 		for (size_t k = 0; k < r->n_issuers; k++)
-			one = joined(
+			one = text_join(
 				w->a, one, " or ", issuer_text(w->a, &c->issuers[r->issuers[k]]));
 		for (size_t k = 0; k < r->n_schemes; k++)
 			if (r->is_key == (c->schemes[r->schemes[k]].type == SCHEME_API_KEY))
-				one = joined(w->a, one, " or ",
+				one = text_join(w->a, one, " or ",
 					object_name(c->schemes[r->schemes[k]].security));
 		if (!*one)
 			continue;
 		if (r->scopes.n < op->n_scopes)
 			one = arena_printf(w->a, "%s (scopes: %s)", one,
 				r->scopes.n > 0 ? words_text(w->a, r->scopes, ", ") : "none");
-		text = joined(w->a, text, is_also ? " and " : " or ", one);
+		text = text_join(w->a, text, is_also ? " and " : " or ", one);
 	}
-	return op->optional ? joined(w->a, text, " or ", "a client certificate") : text;
+	return op->optional ? text_join(w->a, text, " or ", "a client certificate") : text;
 }
 
-/* Returns the operation's key `own`, or else its key `inherited`, or else the root's. */
-static struct place nearest(const struct writer *w, const char *own, const char *inherited)
+/* Looks up the key `own` in the operation. If it is absent, looks up the key `inherited`, first in
+ * the operation and then in the document's root. */
+static struct place nearest_key(const struct writer *w, const char *own, const char *inherited)
 {
 	const struct place p = place_get(
 		w->r, w->x->op->place, json_get(w->x->op->place.at, own) ? own : inherited);
@@ -156,14 +157,15 @@ static void access_add(const struct writer *w)
 
 	if (!op->secured) {
 		line_add(w, "security", "open",
-			source_or(w, op, open, place_text(w, nearest(w, "x-auth-type", open))));
+			source_text(
+				w, op, open, place_text(w, nearest_key(w, "x-auth-type", open))));
 		return;
 	}
 	for (size_t i = 0; policy_of_default_security(w->x->m) && i < compiled->n_issuers; i++)
 		if (api_policy_object(w->x->contract->issuers[compiled->issuers[i]].security))
 			source = arena_printf(
 				w->a, "APIPolicy %s, default", policy_of_default_security(w->x->m));
-	line_add(w, "security", security_text(w), source_or(w, NULL, "x-apim-security", source));
+	line_add(w, "security", security_text(w), source_text(w, NULL, "x-apim-security", source));
 	if (!security_is_required(w->x->m, op))
 		line_add(w, "open", "false",
 			arena_printf(
@@ -173,8 +175,8 @@ static void access_add(const struct writer *w)
 			words_text(w->a,
 				(struct contract_words){ compiled->scopes, compiled->n_scopes },
 				compiled->all_scopes ? " and " : " or "),
-			source_or(w, op, "x-apim-scopes",
-				place_text(w, nearest(w, "x-scope", "security"))));
+			source_text(w, op, "x-apim-scopes",
+				place_text(w, nearest_key(w, "x-scope", "security"))));
 }
 
 /* ---- limits ---- */
@@ -194,9 +196,9 @@ static const char *limit_text(const struct writer *w, enum policy_list list, con
 		       ? arena_printf(w->a, "%s %s", str_eq(unit, "hour") ? "an" : "a", unit)
 		       : arena_printf(w->a, "in %lld %ss", (long long)p->unit_time, unit);
 	if (p->per == POLICY_PER_CLAIM && !w->x->op->secured)
-		text = joined(w->a, text, " by ", "address");
+		text = text_join(w->a, text, " by ", "address");
 	else if (p->per != POLICY_PER_NOTHING)
-		text = joined(w->a, text, " by ", p->per_name ? p->per_name : "address");
+		text = text_join(w->a, text, " by ", p->per_name ? p->per_name : "address");
 	return arena_printf(w->a, "%s, %lld %s%s%s", name, (long long)p->count, text,
 		p->header || p->claim || p->address_first || p->n_overrides > 0
 			? ", with conditions"
@@ -214,7 +216,7 @@ static void tiers_add(const struct writer *w)
 			place_text(w, tier->place));
 	if (!w->x->api->replaces_default_limits)
 		line_add(w, "rateLimits",
-			joined(w->a,
+			text_join(w->a,
 				limit_text(w, POLICY_SUBSCRIPTION,
 					secured ? POLICY_DEFAULT : POLICY_UNAUTHENTICATED),
 				" by ", secured ? "caller" : "address"),
@@ -258,7 +260,7 @@ static void parts_add(const struct writer *w, const char *field, const char *pat
 
 	if (json_is_object(v.value) && (*path || json_first(v.value))) {
 		json_foreach (member, v.value)
-			parts_add(w, field, joined(w->a, path, ".", json_key(member)),
+			parts_add(w, field, text_join(w->a, path, ".", json_key(member)),
 				member_of(w->a, &v, member), json_get(except, json_key(member)));
 		return;
 	}
@@ -270,7 +272,7 @@ static void parts_add(const struct writer *w, const char *field, const char *pat
 
 			line_add(w, field,
 				is_limit ? limit_text(w, POLICY_RESOURCE, text)
-					 : joined(w->a, path, ": ", text),
+					 : text_join(w->a, path, ": ", text),
 				origin_text(w, o));
 			return;
 		}
@@ -296,13 +298,14 @@ static void withheld_tokens_add(const struct writer *w)
 
 static void setting_add(const struct writer *w, const struct setting_row *row)
 {
-	static const char *const elsewhere[] = { "basePath", "publishedVersion", "security", "open",
-		"scopes", "hidden", "backends" };
+	static const char *const shown_elsewhere[] = { "basePath", "publishedVersion", "security",
+		"open", "scopes", "hidden", "backends" };
 	const struct contract_operation *op = w->x->compiled;
 	struct merged own = { 0 };
 
-	/* backends_add shows the timeout and retries if the backend's own replace a default. */
-	if (str_is_among(row->field, elsewhere, ARRAY_LEN(elsewhere)) ||
+	/* Skip settings that other functions show. backends_add shows a backend's own timeout and
+	 * retries. */
+	if (str_is_among(row->field, shown_elsewhere, ARRAY_LEN(shown_elsewhere)) ||
 		(str_eq(row->field, "timeoutSeconds") && op->timeout_ms == 0) ||
 		(str_eq(row->field, "retries") && op->attempts == 0))
 		return;
@@ -376,7 +379,8 @@ static void backends_add(const struct writer *w)
 			text = arena_printf(w->a, "%s, weight %u", text, e->weights[i]);
 		for (size_t k = 0; k < e->n_whens; k++)
 			if (e->whens[k].url == i)
-				text = joined(w->a, text, ", for the header ", e->whens[k].header);
+				text = text_join(
+					w->a, text, ", for the header ", e->whens[k].header);
 		line_add(w, "backend", text,
 			written->url && !str_eq(written->url, e->urls[i])
 				? "spec.environmentVariables"
@@ -391,7 +395,7 @@ struct json *explained_lines(const struct explained *x)
 
 	line_add(&w, "operation", x->op->id, place_text(&w, x->op->place));
 	if (!x->compiled) {
-		line_add(&w, "hidden", "true", source_or(&w, x->op, "x-apim-hidden", ""));
+		line_add(&w, "hidden", "true", source_text(&w, x->op, "x-apim-hidden", ""));
 		return w.lines;
 	}
 	access_add(&w);

@@ -18,13 +18,13 @@ struct writer {
 	const char *description; /* of the current correction */
 };
 
-/* The change of one schema that admits more values. */
+/* The edits that make one schema accept more kinds of values. */
 struct widening {
 	const struct json *schema;
 	unsigned int values;
 	struct json *update;
 	struct json *moved; /* the keywords that become the first alternative of an anyOf */
-	struct vec removed; /* const char * */
+	struct vec removed; /* const char *: the keywords to remove */
 };
 
 /* ---- sets of values ---- */
@@ -89,7 +89,8 @@ unsigned int values_refused(const struct reader *r, const struct json *schema, u
 	return values & (~schema_types(s) | VALUE_NULL);
 }
 
-/* Removes the values that others include, because the alternatives of a oneOf must not overlap. */
+/* Removes kinds of values that another kind in the set includes, such as integer beside number,
+ * because the alternatives of a oneOf must not overlap. */
 static unsigned int values_distinct(unsigned int values)
 {
 	return values & ~(unsigned int)((values & VALUE_NUMBER ? VALUE_INTEGER : 0) |
@@ -192,8 +193,8 @@ static void string_widen(struct arena *a, struct widening *k)
 		json_remove(k->moved, "minLength");
 }
 
-/* Widens or moves each keyword that refuses the new values. Keywords about one type, such as
- * `properties`, do not refuse the others and stay in place. */
+/* Widens or moves each keyword that refuses the new values. A keyword for one type, such as
+ * `properties`, ignores values of other types, and so is unchanged. */
 static void keywords_widen(struct writer *w, struct widening *k)
 {
 	static const char *const lists[] = { "anyOf", "oneOf" };

@@ -13,7 +13,8 @@
 #include "lib/yaml/yaml.h"
 
 enum {
-	MAX_NOTES = 10 * 1000, /* of each list: callers can invent any number of names and paths */
+	/* Each list is limited, because clients can send any number of names and paths. */
+	MAX_NOTES = 10 * 1000,
 	MAX_SHOWN_NOTES = 1000,
 };
 
@@ -201,6 +202,8 @@ static bool cause_correct(const struct learner *l, const struct site *s, const s
 	return true;
 }
 
+/* Returns the stored correction of the same kind and location, after adding c's values to it.
+ * Stores c if there is none. */
 static struct correction *correction_merge(struct learner *l, struct correction c)
 {
 	const struct span key =

@@ -30,8 +30,8 @@ static struct json *type_declare(const struct reader *r, const struct model_oper
 	return proposal_update(r, op->place.at, json_format(r->a, "{'consumes':%j}", list));
 }
 
-/* Proposes to admit a media type. It may be mislabelled JSON, because by default fetch() sends
- * text/plain and curl sends the type of a form. */
+/* Proposes to accept a media type. The body may be mislabelled JSON, because by default fetch()
+ * sends text/plain and curl sends application/x-www-form-urlencoded. */
 static void type_propose(const struct reader *r, const struct model_operation *op, const char *type,
 	struct proposal *to)
 {
@@ -58,7 +58,7 @@ static void type_propose(const struct reader *r, const struct model_operation *o
 
 /* Returns an action that declares the member or removes the violated keyword. Returns NULL if the
  * schema lacks the keyword. */
-static struct json *keyword_lift(
+static struct json *keyword_relax(
 	const struct reader *r, const struct json *schema, const char *keyword, const char *member)
 {
 	bool is_leaf = true;
@@ -77,7 +77,8 @@ static struct json *keyword_lift(
 		return NULL;
 	json_foreach (v, schema)
 		is_leaf &= !keyword_has_schema(json_key(v)) && !keyword_has_schemas(json_key(v));
-	/* An earlier action may have moved the keyword into an alternative. */
+	/* Search a leaf with "..", because an earlier action may have moved the keyword into an
+	 * anyOf. */
 	return json_format(r->a, "{'target':%s,'remove':true}",
 		arena_printf(r->a, "%s%s%s", site_path(r->a, r->root, schema), is_leaf ? ".." : ".",
 			keyword));
@@ -88,7 +89,8 @@ void proposal_admit(const struct reader *r, const struct model_operation *op, co
 {
 	const char *keyword = span_of(json_get_str(cause, "keyword")).at;
 	const char *got = span_of(json_get_str(cause, "got")).at;
-	struct json *lifted = keyword_lift(r, s->schema, keyword, json_get_str(cause, "member"));
+	struct json *relaxation =
+		keyword_relax(r, s->schema, keyword, json_get_str(cause, "member"));
 
 	if (str_eq(keyword, "readOnly")) {
 		to->text = arena_printf(r->a, "%s in %.200s; the backend must ignore such members",
@@ -97,8 +99,8 @@ void proposal_admit(const struct reader *r, const struct model_operation *op, co
 		json_add(to->actions,
 			json_format(
 				r->a, "{'match':%s,'validation':{'readOnly':'allow'}}", op->id));
-	} else if (lifted) {
-		json_add(to->actions, lifted);
+	} else if (relaxation) {
+		json_add(to->actions, relaxation);
 	} else if (str_eq(keyword, "content") && body_type_ok(got) && !strchr(got, '*')) {
 		type_propose(r, op, got, to);
 	} else if (str_eq(got, "large")) {

@@ -102,6 +102,7 @@ static struct json *parameter_declare(const struct reader *r, const char *brace)
 		json_format(r->a, r->swagger2 ? "'string'" : "{'type':'string'}"));
 }
 
+/* Returns an overlay action that adds an operation. `key` is its method in lower case. */
 static struct json *operation_declare(const struct reader *r, const struct model_path *closest,
 	const char *key, const char *template)
 {

@@ -33,8 +33,8 @@ static const char *entry_lacking(struct arena *a, const struct json *needed, con
 
 /* ---- sources ---- */
 
-/* Returns the number of operations that a source is written for. A document's extension counts as
- * one. */
+/* Returns how many operations a source of a setting applies to: SIZE_MAX for a field or rule that
+ * covers the whole API, and 1 for an extension in the document. */
 static size_t origin_width(const struct setting_origin *o)
 {
 	if (o->rule && !o->rule->is_for_all)
@@ -50,7 +50,8 @@ static void loss_warn(struct reader *r, struct place lost, const char *guard, st
 			guard, place_settle(r, by).path);
 }
 
-/* Returns the name of a guard in a weaker source's member that `kept` does not have, or NULL. */
+/* Returns the name of a guard, such as a header rule or a denied range, that `member` has and its
+ * replacement `kept` lacks. Returns NULL if nothing is lost. */
 static const char *member_lacking(
 	struct arena *a, const char *field, const struct json *member, const struct json *kept)
 {
@@ -66,6 +67,7 @@ static const char *member_lacking(
 	return kept ? NULL : json_key(member);
 }
 
+/* Warns of each guard that is lost because the source `strong` replaces the value of `weak`. */
 static void origins_compare(struct reader *r, const char *field, const struct setting_origin *weak,
 	const struct setting_origin *strong)
 {
@@ -75,7 +77,8 @@ static void origins_compare(struct reader *r, const char *field, const struct se
 				member_lacking(
 					r->a, field, v, json_get(strong->value, json_key(v))),
 				strong->place);
-	else if (origin_width(strong) > origin_width(weak)) /* otherwise it is deliberate */
+	/* An override for the same number of operations, or for fewer, is deliberate. */
+	else if (origin_width(strong) > origin_width(weak))
 		loss_warn(r, weak->place, entry_lacking(r->a, weak->place.at, strong->value),
 			strong->place);
 }
@@ -132,21 +135,21 @@ void guards_check_sources(struct model *m)
 
 /* ---- wildcards ---- */
 
-static const char *access_lacking(
-	struct model *m, const struct model_operation *sibling, const struct model_operation *wild)
+static const char *access_lacking(struct model *m, const struct model_operation *sibling,
+	const struct model_operation *wildcard)
 {
 	const struct setting_row *claims = setting_row_get(m, "x-apim-claims");
 	const char *scope =
-		text_lacking(sibling->scopes, sibling->contract.all_scopes, wild->scopes);
+		text_lacking(sibling->scopes, sibling->contract.all_scopes, wildcard->scopes);
 	struct arena *a = m->reader.a;
 
-	if (!wild->secured)
+	if (!wildcard->secured)
 		return "the credentials";
 	if (scope)
 		return arena_printf(a, "the scope \"%.100s\"", scope);
 	json_foreach (claim, setting_own_value(m, sibling, claims)) {
 		const struct json *values =
-			json_get(setting_own_value(m, wild, claims), json_key(claim));
+			json_get(setting_own_value(m, wildcard, claims), json_key(claim));
 
 		if (!values || entry_lacking(a, values, claim))
 			return arena_printf(a, "the claim \"%.100s\"", json_key(claim));
@@ -165,14 +168,15 @@ static bool body_is_enforced(const struct model *m, const struct model_operation
 }
 
 /* Describes a guard of the sibling that the wildcard operation lacks, or returns NULL. */
-static const char *guard_lacking(
-	struct model *m, const struct model_operation *sibling, const struct model_operation *wild)
+static const char *guard_lacking(struct model *m, const struct model_operation *sibling,
+	const struct model_operation *wildcard)
 {
 	const struct setting_row *limits = setting_row_get(m, "x-apim-rate-limits");
 	const char *limit = entry_lacking(m->reader.a, setting_own_value(m, sibling, limits),
-		setting_own_value(m, wild, limits));
-	const char *access = sibling->secured ? access_lacking(m, sibling, wild) : NULL;
-	const int64_t max = sibling->contract.max_body_bytes, own = wild->contract.max_body_bytes;
+		setting_own_value(m, wildcard, limits));
+	const char *access = sibling->secured ? access_lacking(m, sibling, wildcard) : NULL;
+	const int64_t max = sibling->contract.max_body_bytes,
+		      own = wildcard->contract.max_body_bytes;
 
 	if (sibling->is_hidden)
 		return "the setting hidden";
@@ -182,21 +186,22 @@ static const char *guard_lacking(
 		return arena_printf(m->reader.a, "the limit \"%.100s\"", limit);
 	if (max > 0 && (own == 0 || own > max))
 		return "the maxBodySize";
-	return body_is_enforced(m, sibling) && !body_is_enforced(m, wild) ? "the body validation"
-									  : NULL;
+	return body_is_enforced(m, sibling) && !body_is_enforced(m, wildcard)
+		       ? "the body validation"
+		       : NULL;
 }
 
 static void siblings_compare(
 	struct model *m, const struct vec *siblings, const struct model_path *path)
 {
 	vec_foreach (const struct model_operation *, sibling, siblings)
-		vec_foreach (const struct model_operation *, wild, &path->operations) {
-			const char *guard = wild->method == sibling->method
-						    ? guard_lacking(m, sibling, wild)
+		vec_foreach (const struct model_operation *, wildcard, &path->operations) {
+			const char *guard = wildcard->method == sibling->method
+						    ? guard_lacking(m, sibling, wildcard)
 						    : NULL;
 
 			if (guard)
-				reader_warn(&m->reader, "GuardDropped", wild->place,
+				reader_warn(&m->reader, "GuardDropped", wildcard->place,
 					"lacks %s of %s %.200s, and takes its calls that have more segments; give both the same guards, or replace the wildcard by " EXTENSION_MULTI_SEGMENT,
 					guard, method_name(sibling->method), sibling->template);
 		}
@@ -205,7 +210,8 @@ static void siblings_compare(
 void guards_check_wildcards(struct model *m)
 {
 	struct arena *a = m->reader.a;
-	struct map wildcards = { 0 }; /* by the shape of their sibling */
+	/* The wildcard paths, keyed by their shape with "{}" in place of the wildcard. */
+	struct map wildcards = { 0 };
 
 	vec_foreach (struct model_path *, p, &m->paths)
 		if (str_ends(p->template, "/*")) {
@@ -218,12 +224,12 @@ void guards_check_wildcards(struct model *m)
 	if (wildcards.n == 0 || m->reader.diagnostics->errors > 0)
 		return;
 	vec_foreach (const struct model_path *, p, &m->paths) {
-		const struct model_path *wild =
+		const struct model_path *wildcard =
 			map_get(&wildcards, span_of(contract_template_shape(a, p->template)));
 
-		if (wild) {
-			siblings_compare(m, &p->operations, wild);
-			siblings_compare(m, &p->hidden_operations, wild);
+		if (wildcard) {
+			siblings_compare(m, &p->operations, wildcard);
+			siblings_compare(m, &p->hidden_operations, wildcard);
 		}
 	}
 }

@@ -31,12 +31,12 @@ static bool member_is_opaque(const struct reader *r, const struct json *v)
 
 /* Returns whether a setting is nested in the value. Checking this first avoids building a path for
  * every value of a large document. */
-static bool value_hides_setting(const struct reader *r, const struct json *v)
+static bool value_contains_setting(const struct reader *r, const struct json *v)
 {
 	if (member_is_opaque(r, v))
 		return false;
 	json_foreach (child, v)
-		if (member_is_setting(child) || value_hides_setting(r, child))
+		if (member_is_setting(child) || value_contains_setting(r, child))
 			return true;
 	return false;
 }
@@ -54,15 +54,15 @@ bool misplaced_warn(struct reader *r, struct place p)
 	return true;
 }
 
-/* Searches below p for settings. is_read means that p's own members are a valid place for them. */
-static void children_check(struct reader *r, struct place p, bool is_read)
+/* Warns of misplaced settings below p. With allows_settings, p's direct members may be settings. */
+static void children_check(struct reader *r, struct place p, bool allows_settings)
 {
 	size_t i = 0;
 
 	json_foreach (v, p.at) {
-		if (!is_read && member_is_setting(v))
+		if (!allows_settings && member_is_setting(v))
 			(void)misplaced_warn(r, place_member(r, p, v));
-		else if (value_hides_setting(r, v))
+		else if (value_contains_setting(r, v))
 			children_check(r,
 				place_settle(r, json_is_array(p.at) ? place_element(r, p, i, v)
 								    : place_member(r, p, v)),

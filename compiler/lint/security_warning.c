@@ -65,8 +65,8 @@ static void auth_type_check(struct reader *r, const struct model_operation *op)
 			type);
 }
 
-/* Warns if x-scope replaces the operation's own scopes. Replacing those of the root is its
- * purpose. */
+/* Warns if x-scope replaces the operation's own scopes. Replacing the root's scopes is the normal
+ * use of x-scope, and gets no warning. */
 static void scope_check(struct reader *r, const struct model_operation *op)
 {
 	const struct place p = place_get(r, op->place, "x-scope");

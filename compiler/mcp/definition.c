@@ -25,6 +25,7 @@ struct input {
 	const char *description;
 };
 
+/* The state while an operation is turned into a tool. If that fails, `why` has the reason. */
 struct maker {
 	struct reader *r;
 	struct resources *all;
@@ -190,8 +191,8 @@ static bool form_is_possible(const struct maker *k, const struct model_parameter
 	return is_listed && !str_eq(json_get_str(p->place.at, "type"), "file");
 }
 
-/* Adds a parameter as an argument. One that a tool cannot send is skipped, and sets k->why if it is
- * required form data. */
+/* Adds a parameter as an argument, unless a tool cannot send it. Sets k->why if required form data
+ * cannot be sent. */
 static void parameter_add(struct maker *k, const struct model_parameter *p)
 {
 	struct mcp_argument arg = { .name = p->name,
@@ -373,7 +374,8 @@ static struct place success_schema(struct maker *k)
 			continue;
 		m = media_of_response(k, response);
 		is_common &= !response_has_other_form(k, response.at, m.schema.at);
-		/* Ranks above 3 are concrete JSON types. A range often means text or files. */
+		/* Ranks above 3 are concrete JSON types. A wildcard type often means text or
+		 * files. */
 		is_common &= m.rank > 3 && m.schema.at &&
 			     (!schema.at || (json_get(schema.at, "$ref") &&
 						    str_eq(json_get_str(schema.at, "$ref"),

@@ -9,7 +9,7 @@
 #include "lib/json/json.h"
 
 enum {
-	MAX_BYTES = 2 * 1024 * 1024, /* half of a stage, before it is packed */
+	MAX_BYTES = 2 * 1024 * 1024, /* half of the size limit of an uncompressed stage */
 };
 
 /* Copies only the descriptions in v, or returns NULL if it has none. The items of a list become

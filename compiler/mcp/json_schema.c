@@ -19,12 +19,13 @@ enum {
 static const char *const type_names[] = { "string", "number", "integer", "boolean", "object",
 	"array", "null" };
 
+/* A schema that a $ref points to. */
 struct target {
 	struct located schema;
 	const char *ref;
 	const char *name; /* its key in $defs, or NULL if it is not there */
 	size_t uses;
-	bool is_parent; /* it is written without its alternatives */
+	bool is_parent; /* a subtype extends it, so it is written without its oneOf or anyOf */
 };
 
 struct export
@@ -32,7 +33,7 @@ struct export
 	struct arena *a;
 	struct resources *all;
 	bool is_response;
-	bool asserts;
+	bool has_constraints;
 	int steps;
 	struct located whole;	 /* the outermost schema of the value that is being written */
 	struct map by_reference; /* struct target *, by the address of the schema with the $ref */
@@ -50,7 +51,7 @@ struct export *export_new(struct arena *a, struct resources *all, enum export_ki
 	*e = (struct export){ .a = a,
 		.all = all,
 		.is_response = kind != EXPORT_REQUEST,
-		.asserts = kind != EXPORT_RESPONSE,
+		.has_constraints = kind != EXPORT_RESPONSE,
 		.steps = MAX_SEARCH_STEPS };
 	return e;
 }
@@ -94,7 +95,7 @@ static enum keyword_kind keyword_kind(const struct export *e, const struct json 
 
 	if (str_eq(key, "description"))
 		return json_is_str(member) ? KEYWORD_VALUE : KEYWORD_DROPPED;
-	if (e->asserts && str_is_among(key, of_shape, ARRAY_LEN(of_shape)))
+	if (e->has_constraints && str_is_among(key, of_shape, ARRAY_LEN(of_shape)))
 		return !str_eq(key, "enum") || json_is_array(member) ? KEYWORD_VALUE
 								     : KEYWORD_DROPPED;
 	if (str_is_among(key, of_limits, ARRAY_LEN(of_limits)))
@@ -102,7 +103,7 @@ static enum keyword_kind keyword_kind(const struct export *e, const struct json 
 	if (str_is_among(key, lists, ARRAY_LEN(lists)))
 		return json_is_array(member) && json_first(member) ? KEYWORD_SCHEMAS
 								   : KEYWORD_DROPPED;
-	if (str_eq(key, "properties") || (e->asserts && str_eq(key, "patternProperties")))
+	if (str_eq(key, "properties") || (e->has_constraints && str_eq(key, "patternProperties")))
 		return json_is_object(member) ? KEYWORD_SCHEMAS : KEYWORD_DROPPED;
 	if (str_eq(key, "items") || str_eq(key, "additionalProperties"))
 		return json_is_object(member) || (json_is_bool(member) && !e->is_response)
@@ -179,8 +180,9 @@ static bool reference_is_below(struct export *e, struct located s, const struct 
 	       reference_is_below(e, target, parent, reference, depth + 1);
 }
 
-/* Returns the target of the schema's $ref, or NULL. A subtype gets its parent without the
- * alternatives: clients would follow that cycle for ever. */
+/* Returns the target of the schema's $ref, or NULL. A parent's oneOf may list a subtype that refers
+ * back to the parent. Clients would follow that cycle for ever, so the subtype gets a separate
+ * target without the oneOf. */
 static struct target *target_of(struct export *e, struct located s)
 {
 	const uintptr_t reference = (uintptr_t)s.place.at;
@@ -387,7 +389,7 @@ static void keywords_write(
 		else if (kind == KEYWORD_SCHEMAS && !(is_parent && str_eq(key, "anyOf")))
 			json_set(e->a, to, key, schemas_write(e, s, m, depth));
 	}
-	if (!e->asserts)
+	if (!e->has_constraints)
 		return;
 	types_write(e->a, types_named(json_get(s.place.at, "type")), to);
 	required_write(e, s, to);
@@ -450,7 +452,7 @@ static struct json *schema_write(struct export *e, struct located s, bool is_par
 	struct json *to = json_object(e->a);
 	struct target *t;
 
-	if (e->asserts && json_is_bool(from) && !json_is_true(from))
+	if (e->has_constraints && json_is_bool(from) && !json_is_true(from))
 		return json_format(e->a, "{'not':{}}");
 	if (!json_is_object(from) || depth > MAX_DEPTH)
 		return to;
@@ -458,8 +460,8 @@ static struct json *schema_write(struct export *e, struct located s, bool is_par
 	t = target_of(e, s);
 	if (t)
 		to = reference_write(e, t, to, depth);
-	return e->asserts && (json_get_bool(from, "nullable", false) ||
-				     json_get_bool(from, "x-nullable", false))
+	return e->has_constraints && (json_get_bool(from, "nullable", false) ||
+					     json_get_bool(from, "x-nullable", false))
 		       ? null_allow(e, to)
 		       : to;
 }
@@ -476,7 +478,8 @@ struct json *export_write_argument(struct export *e, struct place schema, bool i
 	struct json *to = export_write(e, schema);
 
 	if (!json_get(to, "type") && (is_body || (types & (VALUE_OBJECT | VALUE_ARRAY)))) {
-		/* A body that is null is left out, and more clients understand a single type. */
+		/* Drop the type null for a body: a null body is not sent, and more clients
+		 * understand a single type. */
 		types_write(e->a, is_body ? types & ~(unsigned int)VALUE_NULL : types, to);
 		items_ensure(e->a, to);
 	}

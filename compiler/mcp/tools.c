@@ -186,6 +186,7 @@ void tools_read(struct model *m)
 
 /* ---- the contract ---- */
 
+/* Copies a tool into the contract, without the arguments whose parameters the gateway reserves. */
 static void tool_put(struct arena *a, const struct model_tool *from, const struct contract *c,
 	const struct contract_api *api, struct mcp_tool *to)
 {

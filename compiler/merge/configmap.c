@@ -24,7 +24,7 @@ struct entries {
 	struct vec all;	   /* struct entry * */
 	struct map by_key; /* struct entry * */
 	struct entry *root;
-	const char *syntax_error; /* of the first entry that is meant as YAML or JSON */
+	const char *syntax_error; /* from the first invalid entry with a YAML or JSON file name */
 };
 
 /* Implements file_finder. It refuses two different paths that map to the same entry. */

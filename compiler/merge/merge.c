@@ -116,7 +116,9 @@ static void reference_refuse(struct merge *m, struct node ref, const char *probl
 		(struct place){ .path = json_str(ref.v), .at = ref.v }, "%s", problem);
 }
 
-static void file_read_in(struct merge *m, struct file *f, struct node ref)
+/* Finds and parses the file f, and records it as a part of the document. A problem in finding it is
+ * reported at `ref`. */
+static void file_import(struct merge *m, struct file *f, struct node ref)
 {
 	const char *problem = NULL;
 	struct toolkit_document *part;
@@ -152,7 +154,7 @@ static const struct file *file_find(struct merge *m, struct node ref)
 		f = arena_alloc(m->a, sizeof(*f));
 		f->path = path;
 		map_set(m->a, &m->files, span_of(path), f);
-		file_read_in(m, f, ref);
+		file_import(m, f, ref);
 	}
 	if (f->document == m->root->document)
 		return m->root;
@@ -333,11 +335,11 @@ static void subtypes_import(
 /* The role of a value in the document, which decides how its references are treated. */
 enum kind {
 	KIND_FIELDS, /* an object of the specification, or a list of them */
-	KIND_NAMES,  /* those objects, by names that the author chose */
+	KIND_NAMES,  /* a map of such objects, with keys that the author chose */
 	KIND_SCHEMA,
-	KIND_SCHEMAS, /* by name, or in a list */
+	KIND_SCHEMAS, /* a map or list of schemas */
 	KIND_DISCRIMINATOR,
-	KIND_REFERENCES, /* by name */
+	KIND_REFERENCES, /* a map of references */
 	KIND_REFERENCE,
 	KIND_DATA,
 };
@@ -466,6 +468,8 @@ static bool target_is_copied(
 	return own && own == component_find(m, target.v) && json_len(n.v) == 1;
 }
 
+/* Copies a value into the merged document. A reference to another file is either replaced by its
+ * target or rewritten to point to a component. */
 static struct json *value_copy(struct merge *m, struct node n, enum kind kind, int depth)
 {
 	struct node target = { 0 };

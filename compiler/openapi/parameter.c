@@ -6,7 +6,7 @@
 #include "lib/json/json.h"
 
 enum {
-	MAX_LISTED = 1000, /* each is compared with the others of its operation */
+	MAX_LISTED = 1000, /* parameters in one list; finding duplicates takes quadratic time */
 };
 
 static const struct {

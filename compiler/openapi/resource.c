@@ -80,12 +80,14 @@ static struct span key_within(struct arena *a, const struct json *owner, const c
 	return (struct span){ key, n };
 }
 
-static void first_set(struct arena *a, struct map *m, struct span key, void *value)
+static void map_set_if_absent(struct arena *a, struct map *m, struct span key, void *value)
 {
 	if (!map_get(m, key))
 		map_set(a, m, key, value);
 }
 
+/* Registers v as a schema resource, which is a scope for anchors and relative references. `around`
+ * is the enclosing resource, or NULL. */
 static struct resource *resource_add(
 	struct resources *all, const struct json *v, const struct resource *around)
 {
@@ -99,8 +101,9 @@ static struct resource *resource_add(
 	resource->top = around ? around->top : v;
 	map_set(a, &all->by_schema, MAP_KEY(address), resource);
 	if (id) {
-		first_set(a, &all->by_uri, key_within(a, resource->top, resource->uri), resource);
-		first_set(a, &all->by_uri, key_within(a, NULL, resource->uri), resource);
+		map_set_if_absent(
+			a, &all->by_uri, key_within(a, resource->top, resource->uri), resource);
+		map_set_if_absent(a, &all->by_uri, key_within(a, NULL, resource->uri), resource);
 	}
 	return resource;
 }
@@ -118,7 +121,7 @@ static void anchor_add(
 	*anchor = (struct located){ { .path = arena_printf(a, "#%s", name), .at = v }, resource };
 	map_set(a, &resource->anchors, span_of(name), anchor);
 	if (resource->root == all->r->root)
-		first_set(a, &all->document.anchors, span_of(name), anchor);
+		map_set_if_absent(a, &all->document.anchors, span_of(name), anchor);
 	if (str_eq(keyword, "$dynamicAnchor"))
 		vec_add(a, &resource->dynamic_anchors, anchor);
 }

@@ -90,8 +90,7 @@ static void value_replace(const struct change *c, struct jsonpath_node to, const
 		value_copy(c->draft, c->origin, v, to.depth));
 }
 
-/* Merges the member v into an object. The steps that it charges pay for the linear search of the
- * key. */
+/* Merges the member v into an object, and charges the linear search for its key to the budget. */
 static bool member_merge(const struct change *c, struct jsonpath_node object, const struct json *v)
 {
 	const struct jsonpath_node to = { json_get(object.value, json_key(v)), object.value,

@@ -146,6 +146,7 @@ static bool nesting_enter(struct parser *p)
 	return ++p->nesting <= MAX_NESTING || expected(p, "at most 16 nested expressions");
 }
 
+/* Fails unless the expression yields one value, rather than several nodes or a logical result. */
 static bool value_check(struct parser *p, const struct expression *e)
 {
 	return (e->query ? e->query->is_singular : e->kind < EXPRESSION_MATCH) ||
@@ -222,8 +223,8 @@ static bool filter_parse(struct parser *p, struct expression *ret)
 	return ok;
 }
 
-/* Parses a comparison, or a test or parenthesized filter that may be negated. Without "!", the
- * latter two become an AND with one operand. */
+/* Parses a comparison (@.a == 1), a test (@.a) or a filter in parentheses. A test or filter is
+ * wrapped in a NOT if "!" precedes it, and otherwise in an AND with one operand. */
 static bool condition_parse(struct parser *p, struct expression *ret)
 {
 	struct expression *left = operand_add(p, ret);

@@ -18,7 +18,9 @@ struct served_path {
 	const char *shape;
 	unsigned int methods;
 	const char *multi_segment; /* the parameter that takes several segments, or NULL */
-	const char *reach; /* with multi_segment: the shape with a wildcard from that segment on */
+	/* Only with multi_segment: the shape, with "*" instead of that parameter and all that
+	 * follows. */
+	const char *reach;
 };
 
 struct served_paths {
@@ -134,7 +136,7 @@ static struct served_paths paths_of(struct arena *a, const struct json *root)
 
 /* Returns whether `wide` matches every request that `shape` matches or, if `all` is false, possibly
  * some of them. A shape is a path template without parameter names, such as "/pets/{}". */
-static bool shape_takes(const char *wide, const char *shape, bool all)
+static bool shape_covers(const char *wide, const char *shape, bool all)
 {
 	while (*wide && *shape && !str_eq(wide, "/*")) {
 		const size_t n = 1 + strcspn(wide + 1, "/"), k = 1 + strcspn(shape + 1, "/");
@@ -153,10 +155,10 @@ static bool shape_takes(const char *wide, const char *shape, bool all)
  * document, instead of to the added path. */
 static bool path_precedes(const struct served_path *p, const char *shape, const char *added)
 {
-	if (shape_takes(p->shape, shape, false) && !shape_takes(p->shape, added, true))
+	if (shape_covers(p->shape, shape, false) && !shape_covers(p->shape, added, true))
 		return true;
-	return p->multi_segment && shape_takes(p->reach, shape, false) &&
-	       shape_takes(added, p->reach, true) &&
+	return p->multi_segment && shape_covers(p->reach, shape, false) &&
+	       shape_covers(added, p->reach, true) &&
 	       contract_template_segment(p->shape, strchr(p->shape, '\0')) <
 		       contract_template_segment(shape, strchr(shape, '\0'));
 }
@@ -172,9 +174,9 @@ static bool path_is_replaced(struct draft *d, const struct served_paths *before,
 	if (d->budget->steps < 0)
 		return false;
 	vec_foreach (const struct served_path *, p, &after->list)
-		if (shape_takes(p->shape, removed->shape, true) &&
+		if (shape_covers(p->shape, removed->shape, true) &&
 			!map_get(&before->by_shape, span_of(p->shape)) &&
-			(!added || shape_takes(added, p->shape, true)))
+			(!added || shape_covers(added, p->shape, true)))
 			added = p->shape;
 	if (!added || (removed->multi_segment && !str_eq(added, removed->reach)))
 		return false;
@@ -216,18 +218,18 @@ void removed_record(struct draft *d, const struct json *original)
 
 	removed_note_marks(d, original);
 	vec_foreach (const struct served_path *, p, &before.list) {
-		const struct served_path *left = map_get(&after.by_shape, span_of(p->shape));
+		const struct served_path *remaining = map_get(&after.by_shape, span_of(p->shape));
 		const struct served_path *marked = map_get(&d->marked_paths, span_of(p->shape));
 		struct served_path removed = marked ? *marked : *p;
 
-		if (!left && path_is_replaced(d, &before, &after, &removed))
+		if (!remaining && path_is_replaced(d, &before, &after, &removed))
 			continue;
 		/* Omit multiSegment, because the path's remaining operations still declare it.
 		 * Older gateway images can read the entry only without it. */
-		if (left && left->multi_segment)
+		if (remaining && remaining->multi_segment)
 			removed.multi_segment = NULL;
 		for (unsigned int m = METHOD_GET; m < METHOD_OTHER; m <<= 1)
-			if (p->methods & m && !(left && left->methods & m))
+			if (p->methods & m && !(remaining && remaining->methods & m))
 				vec_add(a, &entries, entry_make(d->a, (enum method)m, &removed));
 	}
 	if (entries.n == 0)
@@ -258,6 +260,8 @@ static void multi_segment_restore(
 	stage_need_raise(&m->need, 5, "a removed operation with " EXTENSION_MULTI_SEGMENT);
 }
 
+/* Reads one entry of x-apim-removed and marks its method as hidden, adding the path if necessary.
+ * An operation that the document still has is not hidden. */
 static void route_hide(struct model *m, struct place at, struct map *by_shape)
 {
 	struct arena *a = m->reader.a;

@@ -188,6 +188,7 @@ static const struct pattern *pattern_get(struct walk *w, const char *text, bool 
 	return both[is_whole];
 }
 
+/* Evaluates a comparison, match() or search() for the current node `at`. */
 static bool relation_holds(struct walk *w, const struct expression *e, const struct json *at)
 {
 	const struct operand x = operand_get(w, e->operands.at[0], at);

@@ -23,12 +23,16 @@ struct model_policy {
 	bool is_report;
 	const struct json *defaults;
 	const struct json *overrides;
-	const char *default_security; /* it is not merged, because a scheme may have its own */
-	const char *pinned_default;   /* the override that was written as a default, or NULL */
+	/* Kept out of `defaults`, because a scheme's own Security takes precedence. */
+	const char *default_security;
+	/* A field in `overrides` that the author wrote as a default, or NULL. */
+	const char *pinned_default;
 	bool limits_open;
 	struct vec open; /* const char *: "GET /items/{}" */
 };
 
+/* Copies a policy's settings, and adds API_POLICY_PREFIX to the object names in them, so that they
+ * cannot clash with objects in the API's namespace. */
 static struct json *names_prefix(struct model *m, const struct json *settings)
 {
 	struct arena *a = m->reader.a;
@@ -85,7 +89,7 @@ static const struct model_policy *policy_next(
 }
 
 /* Returns the strongest policy that overrides the field, or NULL. */
-static const struct model_policy *overrider(
+static const struct model_policy *overriding_policy(
 	const struct model *m, const struct model_policy *trial, const char *field)
 {
 	const struct model_policy *p;
@@ -171,8 +175,9 @@ static const struct json *headers_without_cors(struct arena *a, const struct jso
 	return copy;
 }
 
-static void step(const struct subject *s, const struct model_policy *p, const struct json *after,
-	struct merged *ret)
+/* Replaces the merged value, and records the difference as a change by policy p. */
+static void merged_update(const struct subject *s, const struct model_policy *p,
+	const struct json *after, struct merged *ret)
 {
 	if (s->path)
 		changes_add(s, p, ret->value, after);
@@ -199,17 +204,17 @@ static const struct json *origin_add(
 static void overrides_merge(
 	const struct subject *s, const struct model_policy *trial, struct merged *ret)
 {
-	const struct model_policy *p = overrider(s->m, trial, "cors");
+	const struct model_policy *p = overriding_policy(s->m, trial, "cors");
 	const struct json *own, *overrides = NULL;
 	const char *field = s->row->field;
 	struct arena *a = s->m->reader.a;
 
 	if (p && ret->value && str_eq(field, "headers"))
-		step(s, p, headers_without_cors(a, ret->value), ret);
+		merged_update(s, p, headers_without_cors(a, ret->value), ret);
 	own = ret->value;
 	for (size_t i = s->m->policies.n; (p = policy_next(s->m, trial, &i));) {
 		overrides = policy_merge_authors(a, field, origin_add(s, p, false, ret), overrides);
-		step(s, p, policy_merge_authors(a, field, own, overrides), ret);
+		merged_update(s, p, policy_merge_authors(a, field, own, overrides), ret);
 	}
 }
 
@@ -224,7 +229,7 @@ static void defaults_merge(
 			a, s->row->field, origin_add(s, p, true, ret), ret->value);
 
 		if (!ret->value || s->row->merge != MERGE_WHOLE_DEFAULT)
-			step(s, p, by_key, ret);
+			merged_update(s, p, by_key, ret);
 		else if (s->path &&
 			 !json_equal(by_key, ret->value)) /* older gateways merge by key */
 			stage_need_raise(&s->m->policy_need, 4,
@@ -237,21 +242,21 @@ static void defaults_merge(
 static void lists_merge(
 	const struct subject *s, const struct model_policy *trial, struct merged *ret)
 {
-	const struct model_policy *adding = overrider(s->m, trial, s->row->field), *p;
+	const struct model_policy *adding = overriding_policy(s->m, trial, s->row->field), *p;
 	const struct json *added = adding ? origin_add(s, adding, false, ret) : NULL;
 
 	for (size_t i = s->m->policies.n; !ret->value && (p = policy_next(s->m, trial, &i));) {
-		step(s, p, origin_add(s, p, true, ret), ret);
+		merged_update(s, p, origin_add(s, p, true, ret), ret);
 		if (s->path)
 			s->m->has_default_limits = json_first(ret->value) != NULL;
 	}
 	if (adding && json_first(added))
-		step(s, adding, policy_merge(s->m->reader.a, s->row->field, ret->value, added),
-			ret);
+		merged_update(s, adding,
+			policy_merge(s->m->reader.a, s->row->field, ret->value, added), ret);
 }
 
-/* Merges all sources, from the strongest to the weakest, so that no step undoes a change that is
- * recorded. */
+/* Merges all sources of a setting. They are applied in order of decreasing precedence, so that a
+ * later source never undoes a change that was already recorded. */
 static struct merged subject_merge(const struct subject *s, const struct model_policy *trial)
 {
 	const struct vec own = setting_origins(s->m, s->op, s->row);
@@ -304,7 +309,7 @@ static void value_read(struct model *m, struct model_operation *op, const struct
 }
 
 /* Applies the policies to one setting, and records what each policy in report mode would change. */
-static void setting_govern(struct model *m, struct model_operation *op,
+static void setting_apply_policies(struct model *m, struct model_operation *op,
 	const struct setting_row *row, const char *path)
 {
 	const struct subject s = { m, op, row, path, setting_source(m, op, row) };
@@ -321,12 +326,12 @@ static void setting_govern(struct model *m, struct model_operation *op,
 
 /* Applies the policies to forwardToken. Only a policy can forward the tokens of a shared Security.
  * So its `forwardToken: true` is a change even for an API that has the same value. */
-static void token_forwarding_govern(struct model *m)
+static void forward_token_apply_policies(struct model *m)
 {
 	const struct setting_row *row = setting_row_get(m, "x-apim-forward-token");
 	const bool is_own = json_is_true(setting_own_value(m, NULL, row));
 	const struct model_policy *p;
-	const struct model_policy *deciding = overrider(m, NULL, row->field);
+	const struct model_policy *deciding = overriding_policy(m, NULL, row->field);
 
 	m->contract.forwards_by_default = !deciding && !is_own;
 	for (size_t i = m->policies.n; !deciding && (p = policy_next(m, NULL, &i));) {
@@ -345,9 +350,9 @@ void policy_apply_to_root(struct model *m)
 	policies_attach(m);
 	for (size_t i = 0; m->policies.n > 0 && i < m->n_settings; i++)
 		if (m->settings[i].levels & SETTING_IN_POLICY)
-			setting_govern(m, NULL, &m->settings[i], m->settings[i].field);
+			setting_apply_policies(m, NULL, &m->settings[i], m->settings[i].field);
 	if (m->contract.forwards_token)
-		token_forwarding_govern(m);
+		forward_token_apply_policies(m);
 }
 
 /* ---- operations ---- */
@@ -359,7 +364,7 @@ static const char *route_text(struct model *m, const struct model_operation *op)
 
 /* Returns the policy that forbids this route to be open, or NULL. Only the strongest policy with
  * openOperations counts, and it allows the routes that it lists. */
-static const struct model_policy *closer(
+static const struct model_policy *closing_policy(
 	const struct model *m, const struct model_policy *trial, const char *shape)
 {
 	const struct model_policy *p;
@@ -382,7 +387,7 @@ static const char *route_shape(struct arena *a, const struct model_operation *op
 
 const char *policy_closer(const struct model *m, const struct model_operation *op)
 {
-	const struct model_policy *p = closer(m, NULL, route_shape(m->reader.a, op));
+	const struct model_policy *p = closing_policy(m, NULL, route_shape(m->reader.a, op));
 
 	return p ? p->name : NULL;
 }
@@ -394,11 +399,11 @@ bool policy_closes(struct model *m, const struct model_operation *op)
 	if (m->policies.n == 0)
 		return false;
 	const char *shape = route_shape(a, op);
-	const struct model_policy *closing = closer(m, NULL, shape);
+	const struct model_policy *closing = closing_policy(m, NULL, shape);
 	const struct place source = setting_place(m, op, "x-wso2-disable-security");
 
 	vec_foreach (const struct model_policy *, p, &m->policies)
-		if (p == closing || (p->is_report && !closer(m, p, shape) != !closing))
+		if (p == closing || (p->is_report && !closing_policy(m, p, shape) != !closing))
 			change_add(m, p,
 				arena_printf(a, "%s: %s", route_text(m, op),
 					closing && p != closing ? "open" : "needs credentials"));
@@ -411,7 +416,7 @@ bool policy_closes(struct model *m, const struct model_operation *op)
 
 /* Drops a default timeout or retry count if the backend has its own, because the document takes
  * precedence over defaults. */
-static void default_yield(
+static void default_drop_for_backend(
 	struct model *m, struct model_operation *op, const struct setting_row *row)
 {
 	const struct contract_endpoint *e = op->production ? &op->production->contract : NULL;
@@ -424,14 +429,14 @@ static void default_yield(
 		op->contract.attempts = 0;
 }
 
-static void operation_govern(
+static void operation_apply_policies(
 	struct model *m, struct model_operation *op, const struct setting_row *row)
 {
 	if (setting_source(m, op, row).at)
-		setting_govern(m, op, row,
+		setting_apply_policies(m, op, row,
 			arena_printf(m->reader.a, "%s, %s", route_text(m, op), row->field));
-	else if (!overrider(m, NULL, row->field))
-		default_yield(m, op, row);
+	else if (!overriding_policy(m, NULL, row->field))
+		default_drop_for_backend(m, op, row);
 }
 
 void policy_apply_to_operation(struct model *m, struct model_operation *op)
@@ -440,14 +445,16 @@ void policy_apply_to_operation(struct model *m, struct model_operation *op)
 
 	for (size_t i = 0; m->policies.n > 0 && i < m->n_settings; i++)
 		if ((m->settings[i].levels & wanted) == wanted)
-			operation_govern(m, op, &m->settings[i]);
-	if (overrider(m, NULL, "security"))
-		op->optional = false; /* a client certificate would be another way in */
+			operation_apply_policies(m, op, &m->settings[i]);
+	/* A client certificate must not bypass the policy's Security. */
+	if (overriding_policy(m, NULL, "security"))
+		op->optional = false;
 }
 
 /* ---- the default Security ---- */
 
-static const struct model_policy *security_giver(
+/* Returns the strongest policy that sets a default Security, or NULL. */
+static const struct model_policy *default_security_policy(
 	const struct model *m, const struct model_policy *trial)
 {
 	const struct model_policy *p;
@@ -460,22 +467,22 @@ static const struct model_policy *security_giver(
 
 const char *policy_of_default_security(const struct model *m)
 {
-	const struct model_policy *p = security_giver(m, NULL);
+	const struct model_policy *p = default_security_policy(m, NULL);
 
 	return p ? p->name : NULL;
 }
 
 const char *policy_apply_default_security(struct model *m)
 {
-	const struct model_policy *giver = security_giver(m, NULL);
+	const struct model_policy *chosen = default_security_policy(m, NULL);
 
 	vec_foreach (const struct model_policy *, p, &m->policies)
-		if (security_giver(m, p) == p)
+		if (default_security_policy(m, p) == p)
 			change_add(m, p,
 				arena_printf(m->reader.a,
 					"security: %s instead of the operator's default Security",
 					p->default_security));
-	return giver ? giver->default_security : NULL;
+	return chosen ? chosen->default_security : NULL;
 }
 
 /* ---- hooks ---- */
@@ -498,7 +505,7 @@ void policy_lock_headers(struct model *m)
 {
 	struct header_rules *rules = m->contract.request_headers;
 	const bool has_own_service =
-		m->contract.authorization && !overrider(m, NULL, "authorization");
+		m->contract.authorization && !overriding_policy(m, NULL, "authorization");
 	const struct json *overrides = NULL;
 	struct arena *a = m->reader.a;
 	struct vec names;

@@ -11,11 +11,11 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
-/* The first version of a stage whose gateways have each ability. */
+/* The stage version that a gateway must support for each feature of policies. */
 enum {
 	SINCE_POLICIES = 3,
 	SINCE_OBJECTS = 4,  /* `security` and `rateLimits` in a policy */
-	SINCE_SETTLING = 5, /* deciding which defaults yield */
+	SINCE_SETTLING = 5, /* the gateway itself drops defaults that conflict with the API */
 };
 
 enum {
@@ -217,20 +217,21 @@ struct vec policy_objects(
 const struct json *policy_pin_security(
 	struct arena *a, const struct json *fields, const struct vec *list)
 {
-	const struct api_policy *giver = policy_strongest(list, POLICY_DEFAULTS, "security");
+	const struct api_policy *provider = policy_strongest(list, POLICY_DEFAULTS, "security");
 	struct json *copy = json_dup(a, fields), *policies = json_array(a);
 
-	if (!giver || policy_strongest(list, POLICY_OVERRIDES, "security"))
+	if (!provider || policy_strongest(list, POLICY_OVERRIDES, "security"))
 		return copy;
 	json_foreach (given, json_get(fields, FIELD_API_POLICIES)) {
 		struct json *policy = json_dup(a, given);
 
 		json_add(policies, policy);
-		if (!str_eq(json_get_str(policy, "name"), giver->name))
+		if (!str_eq(json_get_str(policy, "name"), provider->name))
 			continue;
-		/* As an override, it also works in images that do not know the mark. */
+		/* Store the default as an override, which also works in older images that ignore
+		 * pinnedDefault. */
 		json_set(a, json_sub(a, policy, "overrides"), "security",
-			json_dup(a, json_get(giver->defaults, "security")));
+			json_dup(a, json_get(provider->defaults, "security")));
 		json_set_str(a, policy, "pinnedDefault", "security");
 	}
 	json_set(a, copy, FIELD_API_POLICIES, policies);
@@ -248,7 +249,8 @@ static int settings_stage_version(struct arena *a, const struct json *settings)
 		&r, (struct place){ .path = "spec", .at = settings, .is_field = true });
 }
 
-/* Returns whether the policy has a default that may have to yield, and that the stage lacks. */
+/* Returns whether the policy has a default that is not yet in the stage's fields and could conflict
+ * with the API. Only maps can conflict. */
 static bool policy_has_new_default(const struct api_policy *p, const struct json *fields)
 {
 	const struct json *known = NULL;

@@ -17,6 +17,7 @@ enum rank {
 	RANK_MAPPING,
 };
 
+/* A schema that the discriminator may select. */
 struct candidate {
 	struct located schema;
 	const struct json *component; /* the component that it refers to or is, or NULL */
@@ -90,6 +91,8 @@ static struct place components_place(struct reader *r)
 			   : place_get(r, place_get(r, root, "components"), "schemas");
 }
 
+/* Records `child` as a subtype of the schema that `conjunct`, an element of its allOf, refers
+ * to. */
 static void subtype_add(struct resources *all, struct subtypes *s, struct located child,
 	const struct json *conjunct)
 {
@@ -292,8 +295,9 @@ static struct located parent_find(struct resources *all, struct located s, int *
 	return found;
 }
 
-/* Returns the schema whose discriminator applies: the parent that all alternatives of the oneOf
- * share, as springdoc generates it, or else s. */
+/* Returns the schema whose discriminator applies to s. That is s itself, unless s has no
+ * discriminator and all alternatives of its oneOf inherit the same one, as in springdoc's
+ * output. */
 static struct located owner_find(struct resources *all, struct located s)
 {
 	struct located owner = s;
@@ -336,7 +340,8 @@ bool discriminator_read(struct resources *all, struct subtypes *subtypes, struct
 	else if (!descendants_add(&d, subtypes, schema))
 		return subtypes_warn(all->r, schema.place);
 	mapping_add(&d, owner, one || any);
-	/* The backend may use values that the document lacks. For those, the oneOf decides. */
+	/* With an inherited discriminator, an unknown value falls back to the plain oneOf, because
+	 * the backend may use values that the document lacks. */
 	if (owner.place.at != schema.place.at)
 		ret->otherwise = schema;
 	if (!one && !any && d.candidates.n == 1 && ret->selections.n == 0)

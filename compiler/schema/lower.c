@@ -6,8 +6,10 @@
 #include "lib/json/json.h"
 
 enum {
-	MAX_DYNAMIC_ANCHORS = 32, /* of a resource: each entry inside it lists them */
-	MAX_LIST = 50 * 1000,	  /* names or values of one keyword: a name has a hash of 16 bits */
+	/* The limit for one resource, because each compiled schema of the resource repeats them. */
+	MAX_DYNAMIC_ANCHORS = 32,
+	/* The most names or values in one keyword, because names are hashed to 16 bits. */
+	MAX_LIST = 50 * 1000,
 };
 
 static bool keyword_has_effect(const char *name);
@@ -187,7 +189,7 @@ static struct json *discriminator_lower(struct lowering *l, struct located s, st
 
 /* ---- keywords with schemas ---- */
 
-static struct json *one_lower(struct lowering *l, struct located s, struct place p)
+static struct json *subschema_lower(struct lowering *l, struct located s, struct place p)
 {
 	const struct located part = part_locate(l, s, p);
 	struct json *o = schema_lower(l, part);
@@ -206,7 +208,7 @@ static struct json *tuple_lower(struct lowering *l, struct located s, struct pla
 		return keyword_refuse(
 			&l->k, p, "%s, expected a list of schemas", json_type_name(p.at));
 	json_foreach (v, p.at)
-		json_add(list, one_lower(l, s, place_element(l->k.r, p, i++, v)));
+		json_add(list, subschema_lower(l, s, place_element(l->k.r, p, i++, v)));
 	return list;
 }
 
@@ -220,13 +222,14 @@ static struct json *list_lower(struct lowering *l, struct located s, struct plac
 /* Translates `items`, which in draft 4 may also be a list that describes a tuple. */
 static struct json *items_lower(struct lowering *l, struct located s, struct place p)
 {
-	return json_is_array(p.at) && !json_get(s.place.at, "prefixItems") ? tuple_lower(l, s, p)
-									   : one_lower(l, s, p);
+	return json_is_array(p.at) && !json_get(s.place.at, "prefixItems")
+		       ? tuple_lower(l, s, p)
+		       : subschema_lower(l, s, p);
 }
 
 static struct json *additional_items_lower(struct lowering *l, struct located s, struct place p)
 {
-	return json_is_array(json_get(s.place.at, "items")) ? one_lower(l, s, p) : NULL;
+	return json_is_array(json_get(s.place.at, "items")) ? subschema_lower(l, s, p) : NULL;
 }
 
 static int members_compare(const void *x, const void *y)
@@ -249,7 +252,8 @@ static struct json *map_lower(struct lowering *l, struct located s, struct place
 	if (members.n > 1)
 		qsort(members.at, members.n, sizeof(void *), members_compare);
 	vec_foreach (const struct json *, v, &members)
-		json_append(l->k.a, map, json_key(v), one_lower(l, s, place_member(l->k.r, p, v)));
+		json_append(l->k.a, map, json_key(v),
+			subschema_lower(l, s, place_member(l->k.r, p, v)));
 	return map;
 }
 
@@ -296,20 +300,20 @@ static const struct keyword {
 	{ "$recursiveRef", .read = keyword_recursive_ref },
 	{ "$ref", .lower = ref_lower },
 	{ "additionalItems", .lower = additional_items_lower },
-	{ "additionalProperties", .lower = one_lower },
+	{ "additionalProperties", .lower = subschema_lower },
 	{ "allOf", .lower = list_lower },
 	{ "anyOf", .lower = list_lower },
 	{ "const", .read = keyword_const, .target = "enumJson" },
-	{ "contains", .lower = one_lower },
+	{ "contains", .lower = subschema_lower },
 	{ "dependentRequired", .read = keyword_dependent_required, .target = "dependencies" },
 	{ "dependentSchemas", .lower = map_lower, .target = "dependencies" },
 	{ "discriminator", .lower = discriminator_lower },
-	{ "else", .lower = one_lower },
+	{ "else", .lower = subschema_lower },
 	{ "enum", .read = keyword_enum, .target = "enumJson" },
 	{ "exclusiveMaximum", .lower = exclusive_lower },
 	{ "exclusiveMinimum", .lower = exclusive_lower },
 	{ "format", .read = keyword_format },
-	{ "if", .lower = one_lower },
+	{ "if", .lower = subschema_lower },
 	{ "items", .lower = items_lower },
 	{ "maxContains", .read = keyword_count },
 	{ "maxItems", .read = keyword_count },
@@ -322,20 +326,20 @@ static const struct keyword {
 	{ "minProperties", .read = keyword_count },
 	{ "minimum", .lower = bound_lower },
 	{ "multipleOf", .read = keyword_divisor },
-	{ "not", .lower = one_lower },
+	{ "not", .lower = subschema_lower },
 	{ "nullable", .read = keyword_mark },
 	{ "oneOf", .lower = list_lower },
 	{ "pattern", .read = keyword_pattern },
 	{ "patternProperties", .lower = patterns_lower },
 	{ "prefixItems", .lower = tuple_lower, .target = "items" },
 	{ "properties", .lower = map_lower },
-	{ "propertyNames", .lower = one_lower },
+	{ "propertyNames", .lower = subschema_lower },
 	{ "readOnly", .read = keyword_mark },
 	{ "required", .read = keyword_required },
-	{ "then", .lower = one_lower },
+	{ "then", .lower = subschema_lower },
 	{ "type", .read = keyword_type },
-	{ "unevaluatedItems", .lower = one_lower },
-	{ "unevaluatedProperties", .lower = one_lower },
+	{ "unevaluatedItems", .lower = subschema_lower },
+	{ "unevaluatedProperties", .lower = subschema_lower },
 	{ "uniqueItems", .read = keyword_flag },
 	{ "writeOnly", .read = keyword_mark },
 	{ "x-nullable", .read = keyword_mark, .target = "nullable" },
@@ -356,8 +360,8 @@ static bool keyword_has_effect(const char *name)
 	return keyword_find(name) != NULL;
 }
 
-/* Sets a keyword. Two keywords of a document may have one name in a contract, and the second then
- * goes into an allOf. */
+/* Sets a keyword in the compiled schema. If the name is taken, as when both `const` and `enum`
+ * become enumJson, the second value goes into an allOf. */
 static void keyword_put(struct arena *a, struct json *o, const char *name, struct json *value)
 {
 	struct json *all;

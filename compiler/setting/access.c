@@ -82,6 +82,8 @@ void access_read_hidden(const struct setting *s)
 
 /* ---- operations ---- */
 
+/* Appends copies of the names. Unless `scopes` is NULL, each copy gets those scopes and becomes an
+ * alternative of its own. */
 static void names_add(struct arena *a, struct model_security *to, const struct vec *names,
 	const struct vec *scopes)
 {
@@ -108,8 +110,9 @@ static struct vec entry_scopes(struct arena *a, const struct model_security *s, 
 	return scopes;
 }
 
-/* Makes each Security an alternative for each entry of the document that has scopes. An entry
- * without scopes belongs to a replaced scheme, and would be a way around the others. */
+/* Replaces the document's schemes by the API's Securities, but keeps the scopes: each pair of a
+ * Security and an entry of `security` becomes an alternative. Entries without scopes are skipped if
+ * another entry has scopes, because they would bypass the scope check. */
 static void securities_put(
 	struct model *m, const struct model_security *own, struct model_security *to)
 {

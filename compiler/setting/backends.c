@@ -36,8 +36,9 @@ static struct model_target *target_read(const struct setting *s, struct place en
 	return NULL;
 }
 
-/* Returns the path of the document's server, ignoring errors in `servers`. With
- * x-wso2-production-endpoints that server is a gateway, so the result is "/". */
+/* Returns the path of the document's server, ignoring errors in `servers`. Returns "/" if the
+ * document has x-wso2-production-endpoints, because `servers` then describes the gateway rather
+ * than the backend. */
 static const char *server_path(const struct setting *s)
 {
 	struct toolkit_diagnostics ignored = { 0 };

@@ -118,8 +118,8 @@ static void source_apply(struct reader *r, struct place p, struct tool_setting *
 		to->description = t.description;
 }
 
-/* Merges the sources member by member, so that a rule with only a description enables no tool that
- * another has disabled. */
+/* Merges the `tool` settings member by member, so that a rule that only sets a description does not
+ * re-enable a disabled tool. */
 struct tool_setting tool_setting_read(struct model *m, const struct model_operation *op)
 {
 	struct reader *r = &m->reader;

@@ -82,6 +82,7 @@ static struct json *list_without(struct arena *a, const struct json *list, const
 	return rest;
 }
 
+/* Merges two values recursively. In a conflict, `strong` takes precedence over `weak`. */
 static struct json *values_merge(
 	struct arena *a, const char *key, const struct json *weak, const struct json *strong)
 {
@@ -186,7 +187,7 @@ void policy_differences(struct arena *a, const char *path, const struct json *be
 
 	if (before == after || json_equal(before, after))
 		return;
-	/* A setting's empty map is a value: `ejection: {}` switches that on. */
+	/* An empty map at the top level is a change, because `ejection: {}` enables ejection. */
 	if (json_is_object(before) || (json_is_object(after) && (dot || json_first(after))))
 		objects_compare(a, path, before, after, ret);
 	else if (lists_are_joined(dot ? dot + 1 : path, before, after))

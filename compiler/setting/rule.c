@@ -28,6 +28,8 @@ char *rule_route_shape(struct arena *a, const char *text)
 	return arena_printf(a, "%.*s %s", (int)n, text, contract_template_shape(a, path));
 }
 
+/* Reads which operations a rule selects. Users write a string. An object comes from rules_resolve,
+ * and lists the matched routes by base path. */
 static bool match_read(struct model *m, struct model_rule *rule)
 {
 	struct reader *r = &m->reader;
@@ -205,6 +207,7 @@ static const struct json *rules_value(const struct model_operation *op, const ch
 	return value;
 }
 
+/* Returns whether every setting in x's rules has the same final value in y's rules. */
 static bool rules_are_kept(const struct model_operation *x, const struct model_operation *y)
 {
 	vec_foreach (const struct model_rule *, rule, &x->rules)
@@ -239,7 +242,8 @@ static const char *operation_suggestion(
 			if (word_is_close(match, text) || str_eq(match, json_str(tag)))
 				return text;
 		}
-	/* FastAPI appends path and method to a function's name. */
+	/* Accept a prefix, because FastAPI's operationIds are the function's name followed by the
+	 * path and method. */
 	if (op->operation_id &&
 		(word_is_close(match, op->operation_id) || str_starts(op->operation_id, match)))
 		return op->operation_id;

@@ -26,8 +26,9 @@ bool setting_is_on(const struct model *m, const struct setting_row *row)
 
 /* ---- the API's own sources ---- */
 
-/* Returns the part of the weak value that the strong one does not replace, or NULL. */
-static const struct json *value_left(struct arena *a, const struct setting_row *row,
+/* Returns the part of `weak` that is not overridden by `strong`, which has a higher precedence.
+ * Returns NULL if nothing remains. */
+static const struct json *value_remainder(struct arena *a, const struct setting_row *row,
 	const struct json *weak, const struct json *strong)
 {
 	struct json *rest;
@@ -55,7 +56,7 @@ static void origin_add(struct arena *a, const struct setting_row *row, struct se
 	o = arena_alloc(a, sizeof(*o));
 	*o = weak;
 	vec_foreach (const struct setting_origin *, strong, origins)
-		o->value = value_left(a, row, o->value, strong->value);
+		o->value = value_remainder(a, row, o->value, strong->value);
 	vec_add(a, origins, o);
 }
 
@@ -87,7 +88,7 @@ struct vec setting_origins(
 			r->a, row, (struct setting_origin){ field, .value = field.at }, &origins);
 	origin_add(r->a, row,
 		(struct setting_origin){
-			own, .value = value_left(r->a, row, own.at, adds ? NULL : field.at) },
+			own, .value = value_remainder(r->a, row, own.at, adds ? NULL : field.at) },
 		&origins);
 	return origins;
 }
@@ -155,7 +156,8 @@ static void origins_read(struct model *m, struct model_operation *op, const stru
 		if (!p.at || (!p.is_field && !is_merged))
 			continue;
 		setting_read(row, &(struct setting){ &m->reader, m, op, p });
-		/* Older gateways drop the extension's members. */
+		/* Merging an extension with a field needs version 4. Older gateways would ignore
+		 * the extension. */
 		if (!p.is_field)
 			stage_need_raise(&m->need, 4,
 				arena_printf(m->reader.a, "%s beside the field %s", row->name,
