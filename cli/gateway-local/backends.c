@@ -16,7 +16,8 @@ static bool target_has_name(struct arena *a, const struct contract_target *t, co
 	       str_starts(t->host, arena_printf(a, "%s.", name));
 }
 
-/* Returns the number of URLs that were replaced. */
+/* Redirects the endpoint's URLs whose host matches `name` to `to`, by adding the variables that
+ * override them to env. Returns the number of redirected URLs. */
 static size_t endpoint_redirect(struct arena *a, const struct contract *c,
 	const struct contract_endpoint *e, const char *name, const struct contract_target *to,
 	struct json *env)

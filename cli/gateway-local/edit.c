@@ -40,7 +40,7 @@ const char *edit_template(
 
 /* ---- mounted files ---- */
 
-static void names_add(struct arena *a, const char *dir, struct vec *names)
+static void folder_list(struct arena *a, const char *dir, struct vec *names)
 {
 	DIR *d = opendir(dir);
 
@@ -61,8 +61,8 @@ static bool path_mirror(struct arena *a, const char *from, const char *to, struc
 	size_t n = 0;
 
 	if (path_is_folder(from) || path_is_folder(to)) {
-		names_add(a, from, &names);
-		names_add(a, to, &names);
+		folder_list(a, from, &names);
+		folder_list(a, to, &names);
 		vec_foreach (const char *, name, &names)
 			if (!folder_make(to, err) || !path_mirror(a, path_join(a, from, name),
 							     path_join(a, to, name), err))
@@ -77,12 +77,14 @@ static bool path_mirror(struct arena *a, const char *from, const char *to, struc
 	return text && file_replace(a, to, text, err);
 }
 
+/* Copies the edit's mounted files into the running gateway's folder, as the kubelet would update a
+ * pod's volumes. */
 static bool mounts_mirror(struct arena *a, const struct edit *e, struct err *err)
 {
 	struct vec names = { 0 };
 
-	names_add(a, e->dir, &names);
-	names_add(a, e->gateway_dir, &names);
+	folder_list(a, e->dir, &names);
+	folder_list(a, e->gateway_dir, &names);
 	vec_foreach (const char *, name, &names)
 		if (!str_eq(name, "run") && !str_eq(name, "contract.json") &&
 			!path_mirror(a, path_join(a, e->dir, name),
@@ -119,7 +121,7 @@ static const struct json *report_get(struct arena *a, int listener)
 	return body ? json_parse(a, body, strlen(body), &ignored) : NULL;
 }
 
-static bool end_is_pending(void)
+static bool exit_signal_is_pending(void)
 {
 	sigset_t pending;
 
@@ -128,9 +130,11 @@ static bool end_is_pending(void)
 		       sigismember(&pending, SIGQUIT));
 }
 
+/* Polls the gateway until it reports that it serves or refuses the revision `name`. */
 static bool revision_await(int listener, const char *name, struct err *err)
 {
-	for (const time_t end = time(NULL) + TIMEOUT_S; time(NULL) < end && !end_is_pending();) {
+	for (const time_t end = time(NULL) + TIMEOUT_S;
+		time(NULL) < end && !exit_signal_is_pending();) {
 		AUTO(arena_auto) struct arena *a = arena_new();
 		const struct json *report = report_get(a, listener);
 		const struct json *refused = json_get(report, "refused");
@@ -144,12 +148,16 @@ static bool revision_await(int listener, const char *name, struct err *err)
 	return err_set(err, ERR_TIMEOUT, "the gateway has not confirmed the edit");
 }
 
+/* Describes the compiled configuration in `dir` for the launcher. The folder's name serves as the
+ * revision. */
 static struct offered offered_of(struct arena *a, const char *dir)
 {
 	return (struct offered){ .name = strrchr(dir, '/') + 1,
 		.contract = path_join(a, dir, "contract.json") };
 }
 
+/* Offers the edit to the gateway as a candidate, and waits for the result. The second offer then
+ * contains only the revision that remains in use. */
 bool edit_apply(const struct edit *e, struct err *err)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();

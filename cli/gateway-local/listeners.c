@@ -68,7 +68,7 @@ int listeners_find(const struct listeners *l, unsigned int port)
 	return -1;
 }
 
-static void others_close(struct listeners *l, const unsigned int *ports, size_t n)
+static void listeners_close_except(struct listeners *l, const unsigned int *ports, size_t n)
 {
 	size_t kept = 0;
 
@@ -98,7 +98,7 @@ bool listeners_set(struct listeners *l, const char *address, const unsigned int 
 			(void)close(l->at[--l->n].fd);
 		return false;
 	}
-	others_close(l, ports, n);
+	listeners_close_except(l, ports, n);
 	return true;
 }
 

@@ -1,8 +1,9 @@
-/* The launcher executes gateway-local for `gateway FOLDER`. It compiles the folder, and starts the
- * launcher on the result.
+/* gateway-local runs a gateway without a cluster. The launcher (the program `gateway`) executes it
+ * for `gateway FOLDER`. gateway-local compiles the folder, and starts the launcher again on the
+ * result.
  *
- * With --watch, edits apply in place. An edit that would replace a pod in a cluster starts a new
- * gateway, while the old one drains.
+ * With --watch, edits are applied to the running gateway. If an edit would need a new pod in a
+ * cluster, a new gateway is started while the old one drains.
  */
 #include <errno.h>
 #include <ftw.h>
@@ -40,8 +41,9 @@ enum {
 struct gateway {
 	pid_t pid; /* 0 after the process has ended */
 	const char *dir;
-	const char *served_dir; /* equals dir until an edit is applied */
-	const char *template;	/* see edit_template */
+	/* The folder of the configuration in use; equals dir until an edit is applied. */
+	const char *served_dir;
+	const char *template; /* the settings that only a restart can change; see edit_template */
 };
 
 struct local {
@@ -81,6 +83,8 @@ static unsigned int port_or(unsigned int setting, unsigned int of_contract)
 	return setting ? setting : of_contract;
 }
 
+/* Opens the listening sockets in this process, so that they stay open when a gateway is replaced.
+ * nginx inherits the descriptors that the variable NGINX lists. */
 static bool listeners_share(struct arena *a, struct local *l, const struct contract *c,
 	struct json *env, struct err *err)
 {
@@ -125,7 +129,8 @@ static void urls_print(const struct settings *s, const struct contract *c)
 			port_or(s->https_port, c->https_port), c->apis[i].base_path);
 }
 
-/* Starts the launcher on a compiled state. Returns an exit status. */
+/* Starts a gateway on the compiled files in `dir`, and lets the previous gateway drain. Returns an
+ * exit status. */
 static int gateway_start(
 	struct local *l, const char *dir, const struct contract *c, const struct json *variables)
 {
@@ -174,6 +179,8 @@ static int gateway_edit(struct local *l, const char *dir, const struct contract 
 	return EXIT_SUCCESS;
 }
 
+/* Compiles the source into `dir`, and applies the result to the running gateway if possible.
+ * Otherwise it starts a new gateway. Returns an exit status. */
 static int source_serve(struct local *l, const char *dir)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -255,7 +262,8 @@ static void watch_poll(struct local *l, struct watch *w)
 	}
 }
 
-/* Passes signals on to the current gateway, and ends with it. */
+/* The main loop: forwards signals to the current gateway, and polls for edits with --watch. Returns
+ * the exit status when that gateway has ended. */
 static int serve(struct local *l, const sigset_t *signals)
 {
 	const struct timespec interval = { .tv_nsec = (long)WATCH_MS * NS_PER_MS };

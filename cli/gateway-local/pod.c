@@ -33,6 +33,8 @@ struct mount {
 	const char *sub_path; /* the only entry that is mounted, or NULL for all */
 };
 
+/* Writes the entry `key` of a ConfigMap or Secret as the mount's file `name`, and creates the
+ * folders above it. */
 static bool entry_write(const struct mount *m, const struct json *object, const char *key,
 	const char *name, struct err *err)
 {

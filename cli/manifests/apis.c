@@ -21,7 +21,7 @@
 #define KEY_SEED "0000000000000000000000000000000000000000000000000000000000000000"
 
 /* The state of checking one API. */
-struct checked {
+struct api_checker {
 	struct reader r;
 	struct place place;
 	struct inputs in;
@@ -42,6 +42,7 @@ struct vec files_sort(struct arena *a, const struct vec *files, struct vec *mani
 
 /* ---- resolving ---- */
 
+/* Returns the in-memory cluster for the APIs of a namespace, and builds it on first use. */
 static const struct cluster *cluster_for(struct manifest_set *set, const char *ns)
 {
 	struct cluster *c = map_get(&set->clusters, span_of(ns));
@@ -57,7 +58,7 @@ static const struct cluster *cluster_for(struct manifest_set *set, const char *n
 	return c;
 }
 
-static bool problem_is_of_documents(const struct inputs *in, const struct problem *p)
+static bool problem_is_unreadable_document(const struct inputs *in, const struct problem *p)
 {
 	return !in->scanned && (str_eq(p->reason, REASON_INVALID_DEFINITION) ||
 				       str_eq(p->reason, REASON_AMBIGUOUS_DEFINITION));
@@ -72,7 +73,7 @@ const struct cluster *api_resolve(struct manifest_set *set, const struct manifes
 	cluster_read_api(c, cluster_ref(api->object), ret);
 	manifests_check_configmaps(&r, set->manifests, ref_of(api->object).ns, &ret->api);
 	vec_foreach (const struct problem *, p, &ret->problems)
-		if (problem_is_of_documents(ret, p))
+		if (problem_is_unreadable_document(ret, p))
 			reader_refuse(&r, "InvalidDocument", manifest_place(set->a, api), "%s",
 				p->message);
 	return c;
@@ -80,13 +81,13 @@ const struct cluster *api_resolve(struct manifest_set *set, const struct manifes
 
 /* ---- checking ---- */
 
-static struct place field_place(const struct checked *k, const char *path)
+static struct place field_place(const struct api_checker *k, const char *path)
 {
 	return (struct place){ .path = arena_printf(k->r.a, "%s, %s", k->place.path, path) };
 }
 
-/* Reports whether the gateway reads this variable. It reads an endpoint's credentials if it reads
- * the endpoint's first URL. */
+/* Returns whether the gateway reads this variable. `urls` lists the URL variables that are read.
+ * X_basic_username and X_basic_password are read if X_endpoint_0 is among them. */
 static bool variable_is_read(struct arena *a, const struct toolkit_names *urls, const char *name)
 {
 	if (str_ends(name, "_basic_username") || str_ends(name, "_basic_password"))
@@ -96,8 +97,8 @@ static bool variable_is_read(struct arena *a, const struct toolkit_names *urls, 
 }
 
 /* Checks the variables that override endpoints. api-svc's own check cannot be used, because it
- * needs a contract and therefore all objects. */
-static void variables_check_endpoints(struct checked *k, const struct toolkit_inputs *in)
+ * needs a fully compiled API, and the files may lack objects that the API refers to. */
+static void variables_check_endpoints(struct api_checker *k, const struct toolkit_inputs *in)
 {
 	AUTO(arena_auto) struct arena *scratch = arena_new();
 	const struct toolkit_names urls = toolkit_url_variables(scratch, in);
@@ -131,9 +132,9 @@ static void diagnostics_add(
 	r->diagnostics->warnings += with_warnings ? more->warnings : 0;
 }
 
-/* Checks the API's documents, and returns the number of errors. An API with an image of its own is
- * not compiled. */
-static size_t documents_check(struct checked *k, const struct cluster *c, bool has_image)
+/* Checks the API's documents, and returns the number of errors. With spec.image, the documents are
+ * only scanned, as in the operator. */
+static size_t documents_check(struct api_checker *k, const struct cluster *c, bool has_image)
 {
 	const struct toolkit_inputs in = declared_inputs(c, &k->in);
 	struct toolkit_scan scan;
@@ -146,14 +147,14 @@ static size_t documents_check(struct checked *k, const struct cluster *c, bool h
 	return scan.diagnostics.errors;
 }
 
-static void note_add(struct checked *k, const char *text)
+static void note_add(struct api_checker *k, const char *text)
 {
 	if (k->notes)
 		json_set_bool(k->r.a, k->notes, arena_printf(k->r.a, "%s: %s", k->place.path, text),
 			true);
 }
 
-static bool conf_is_given(const struct inputs *in)
+static bool controller_config_is_given(const struct inputs *in)
 {
 	return world_get(in->world, KIND_CONFIG_MAP, in->world->system_ns,
 		       conf_object_name(CONF_CONTROLLER)) != NULL;
@@ -166,16 +167,17 @@ static bool problem_is_certain(const struct inputs *in, const struct problem *p)
 	return p->kind == PROBLEM_INVALID || str_eq(p->reason, REASON_INVALID_POLICY) ||
 	       str_eq(p->reason, REASON_INVALID_API_POLICY) ||
 	       str_eq(p->reason, REASON_SIDECAR_CONFLICT) ||
-	       (str_eq(p->reason, REASON_REF_NOT_PERMITTED) && conf_is_given(in));
+	       (str_eq(p->reason, REASON_REF_NOT_PERMITTED) && controller_config_is_given(in));
 }
 
-static void problem_report(struct checked *k, const struct problem *p)
+static void problem_report(struct api_checker *k, const struct problem *p)
 {
 	const struct inputs *in = &k->in;
 
 	/* Skip errors in documents, which are reported elsewhere with line numbers, and a missing
 	 * default Security, which every cluster has. */
-	if (problem_is_of_documents(in, p) || str_eq(p->reason, REASON_DEFINITION_NOT_FOUND) ||
+	if (problem_is_unreadable_document(in, p) ||
+		str_eq(p->reason, REASON_DEFINITION_NOT_FOUND) ||
 		str_eq(p->message, diagnostics_errors(k->r.a, &in->scan.diagnostics)) ||
 		(str_eq(p->reason, REASON_SECURITY_NOT_FOUND) &&
 			strstr(p->message, DEFAULT_SECURITY)))
@@ -190,10 +192,11 @@ static void problem_report(struct checked *k, const struct problem *p)
 		reader_refuse(&k->r, "InvalidObject", k->place, "%s", p->message);
 }
 
-static void findings_check(struct checked *k)
+static void findings_check(struct api_checker *k)
 {
 	vec_foreach (const struct finding *, f, &k->in.findings.all)
-		if (str_eq(f->path, "spec.placement.tolerations") && !conf_is_given(&k->in))
+		if (str_eq(f->path, "spec.placement.tolerations") &&
+			!controller_config_is_given(&k->in))
 			note_add(k, f->message);
 		else if (finding_is_fatal(f->kind))
 			reader_refuse(
@@ -206,7 +209,7 @@ static void findings_check(struct checked *k)
 static void api_check(
 	struct manifest_set *set, const struct manifest *m, struct toolkit_diagnostics *ret)
 {
-	struct checked k = { .r = { .a = set->a, .diagnostics = ret, .document = m->file },
+	struct api_checker k = { .r = { .a = set->a, .diagnostics = ret, .document = m->file },
 		.place = manifest_place(set->a, m),
 		.notes = set->notes };
 	const bool has_image = !str_empty(json_str(json_path(m->object, "spec", "image", NULL)));
@@ -214,7 +217,8 @@ static void api_check(
 	const bool is_valid =
 		k.in.scanned && documents_check(&k, c, has_image) == 0 && inputs_are_valid(&k.in);
 
-	/* The compiler's further warnings depend on objects that only the cluster may have. */
+	/* Compile the API to find further errors. The warnings of this step are dropped, because
+	 * they depend on objects that may exist only in the real cluster. */
 	if (is_valid && set->notes && !has_image)
 		build_compile(&k.in, &(struct build){ 0 });
 	diagnostics_add(&k.r, &k.in.diagnostics, false);

@@ -166,6 +166,7 @@ static void plan_carry_out(struct cluster *c, const struct plan *p)
 					root.name, json_get_str(condition, "message")));
 }
 
+/* Reconciles each object of the service's kind once, and stores the output in the cluster. */
 static void service_run(struct cluster *c, const struct service *s)
 {
 	const struct vec roots = cluster_list(c, s->kind, NULL);
@@ -197,7 +198,9 @@ static void manifest_apply(struct cluster *c, const struct json *manifest, const
 	struct json *copy =
 		kind == KIND_API || (kind == KIND_API_POLICY && !ns) ? json_dup(a, manifest) : NULL;
 
-	/* An API is compiled from its documents, even if it names an image. */
+	/* Remove the fields that select an image, so that an API is always compiled from its
+	 * documents. If no namespace is given, also remove an APIPolicy's namespace filters, so
+	 * that the policy applies. */
 	if (json_is_object(json_get(copy, "spec"))) {
 		json_remove(json_sub(a, copy, "spec"), "image");
 		json_remove(json_sub(a, copy, "spec"), "imageStageVersion");
@@ -221,13 +224,13 @@ struct cluster cluster_of_manifests(
 		c.system_ns);
 	vec_foreach (const struct manifest *, m, manifests) {
 		const struct ref ref = ref_of(m->object);
-		const bool is_own = !ref.ns || str_eq(ref.ns, ns ? ns : DEFAULT_NAMESPACE);
-		const bool is_private = ref.kind == KIND_API || ref.kind == KIND_SECURITY ||
-					ref.kind == KIND_RATE_LIMITING;
+		const bool is_in_namespace = !ref.ns || str_eq(ref.ns, ns ? ns : DEFAULT_NAMESPACE);
+		const bool is_reconciled = ref.kind == KIND_API || ref.kind == KIND_SECURITY ||
+					   ref.kind == KIND_RATE_LIMITING;
 
-		if (is_own && ref.kind == KIND_CONFIG_MAP && ref.name)
+		if (is_in_namespace && ref.kind == KIND_CONFIG_MAP && ref.name)
 			json_set_str(a, json_sub(a, env, ENV_FILES), ref.name, m->file);
-		if (is_own || !is_private || str_eq(ref.ns, c.system_ns))
+		if (is_in_namespace || !is_reconciled || str_eq(ref.ns, c.system_ns))
 			manifest_apply(&c, m->object, ns);
 	}
 	for (size_t i = 0; i < ARRAY_LEN(services); i++)

@@ -91,18 +91,21 @@ static void scan_print(const struct toolkit_scan *scan)
 	print_names("names throttling tier: ", &scan->tiers);
 }
 
+/* Checks the documents that no API uses, then the manifests, and then each API with its documents.
+ * Prints the diagnostics, and returns an exit status. */
 static int files_check(struct arena *a, const struct file_options *o, const struct vec *files)
 {
-	struct toolkit_diagnostics unused = { 0 };
+	struct toolkit_diagnostics overlay_warnings = { 0 };
 	struct toolkit_inputs in;
 	struct vec manifests = { 0 };
-	const struct vec plain = files_sort(a, files, &manifests, &unused);
+	const struct vec documents_and_overlays =
+		files_sort(a, files, &manifests, &overlay_warnings);
 	const struct json *policies;
 	struct toolkit_scan scan;
 	size_t apis;
 	int status;
 
-	in = overlay_files_apply(a, &plain);
+	in = overlay_files_apply(a, &documents_and_overlays);
 	if (in.n_documents > TOOLKIT_MAX_DOCUMENTS)
 		return misuse(o, "check accepts at most 1000 documents");
 	policies = manifests_policies(a, &manifests);
@@ -112,9 +115,9 @@ static int files_check(struct arena *a, const struct file_options *o, const stru
 			.fields = policies },
 		&scan);
 	changes_note(a, "the documents", &scan.changes, &scan.diagnostics);
-	vec_foreach (struct toolkit_diagnostic *, d, &unused.list)
+	vec_foreach (struct toolkit_diagnostic *, d, &overlay_warnings.list)
 		vec_add(a, &scan.diagnostics.list, d);
-	scan.diagnostics.warnings += unused.warnings;
+	scan.diagnostics.warnings += overlay_warnings.warnings;
 	manifests_check(a, &manifests, TOOLKIT_WARNING, &scan.diagnostics);
 	apis = apis_check(a, &manifests, true, &scan.diagnostics);
 	for (size_t i = 0; i < o->n_paths; i++)
@@ -133,7 +136,7 @@ static int files_check(struct arena *a, const struct file_options *o, const stru
 int command_check(struct arena *a, const struct file_options *o)
 {
 	struct vec files = { 0 };
-	int unread = 0, status;
+	int read_status = 0, status;
 	struct err err;
 
 	if (o->n_paths == 0 || !format_is_known(o))
@@ -141,9 +144,9 @@ int command_check(struct arena *a, const struct file_options *o)
 			o, "check needs files or folders; --format is text, json, sarif or github");
 	for (size_t i = 0; i < o->n_paths; i++)
 		if (!path_files_read(a, o->paths[i], &files, &err))
-			unread = fail(o, &err);
+			read_status = fail(o, &err);
 	status = files_check(a, o, &files);
-	return unread ? unread : status;
+	return read_status ? read_status : status;
 }
 
 int command_diff(struct arena *a, const struct file_options *o)

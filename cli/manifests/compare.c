@@ -11,6 +11,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
+/* Returns the new version of the API with the same name and namespace, or NULL. */
 static const struct version *successor_find(const struct version *old, const struct vec *versions)
 {
 	vec_foreach (const struct version *, v, versions)
@@ -72,6 +73,7 @@ struct vec compare_definitions(const struct cluster *c, struct ref api)
 	return in.api.definitions;
 }
 
+/* Reads the compiler's inputs for the old or the new side of a comparison. */
 static bool side_read(
 	const struct cluster *c, struct ref api, struct toolkit_inputs *ret, struct err *err)
 {
@@ -99,8 +101,9 @@ bool compare_clusters(const struct cluster *before, struct cluster after, struct
 	return true;
 }
 
-/* Sums an operation's calls by client. Paths are compared by shape, because a renamed parameter
- * gives an operation several entries. */
+/* Sums an operation's calls by client. Paths are compared without their parameters' names, because
+ * the usage data may list one operation both as /users/{id} and, after a rename, as
+ * /users/{userId}. */
 static const struct json *callers_sum(
 	struct arena *a, const struct model_operation *op, const struct json *usage)
 {

@@ -22,7 +22,8 @@ struct generator {
 	struct vec used; /* the files that an API has used */
 };
 
-/* The ConfigMaps that one field of an API names, and a test for the files that can replace them. */
+/* The ConfigMap names in one field of an API, and a predicate for the files from which those
+ * ConfigMaps can be generated. */
 struct wanted {
 	const struct vec *names;
 	bool (*file_fits)(struct arena *a, struct toolkit_document *file);
@@ -105,6 +106,8 @@ static struct json *configmap_add(
 	return object;
 }
 
+/* Generates each wanted ConfigMap that the manifests lack, from the matching file and the files
+ * that it refers to. */
 static void documents_add(struct generator *g, const struct manifest *m, struct wanted w)
 {
 	const char *ns = ref_of(m->object).ns;
@@ -127,6 +130,7 @@ static void documents_add(struct generator *g, const struct manifest *m, struct 
 	}
 }
 
+/* Generates each missing ConfigMap of spec.definition.hooks, with all Lua files as its entries. */
 static void hooks_add(struct generator *g, const struct manifest *m, const struct api *api)
 {
 	const char *ns = ref_of(m->object).ns;

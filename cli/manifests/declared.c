@@ -14,7 +14,7 @@
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 
-#define NO_URL "https://unknown.invalid"
+#define PLACEHOLDER_URL "https://unknown.invalid"
 
 static void security_add(struct arena *a, struct toolkit_security s, struct toolkit_inputs *to)
 {
@@ -26,14 +26,16 @@ static void security_add(struct arena *a, struct toolkit_security s, struct tool
 	to->securities = all;
 }
 
-static void security_declare(const struct cluster *c, const struct inputs *in, const char *name,
-	struct toolkit_inputs *to)
+/* Adds the Security `name` to the compiler's inputs, if it exists. Only its spec is read, so a
+ * placeholder URL replaces its keys and endpoints. */
+static void security_add_from_spec(const struct cluster *c, const struct inputs *in,
+	const char *name, struct toolkit_inputs *to)
 {
 	const struct json *object = cluster_get(
 		c, api_policy_object(name)
 			   ? (struct ref){ KIND_SECURITY, c->system_ns, api_policy_object(name) }
 			   : (struct ref){ KIND_SECURITY, in->ns, name });
-	struct toolkit_security ret = { .name = name, .endpoint = NO_URL };
+	struct toolkit_security ret = { .name = name, .endpoint = PLACEHOLDER_URL };
 	struct toolkit_issuer *issuers;
 	struct security s = { 0 };
 	struct findings ignored;
@@ -51,13 +53,15 @@ static void security_declare(const struct cluster *c, const struct inputs *in, c
 	vec_foreach (const struct security_entry *, e, &s.entries)
 		if (s.type == SECURITY_JWT)
 			issuers[ret.n_issuers++] =
-				(struct toolkit_issuer){ .issuer = e->issuer ? e->issuer : NO_URL,
+				(struct toolkit_issuer){ .issuer = e->issuer ? e->issuer
+									     : PLACEHOLDER_URL,
 					.audience = securities_audience(in, name, e->audience),
-					.jwks_url = NO_URL,
+					.jwks_url = PLACEHOLDER_URL,
 					.claims = e->claims };
-	/* The default Security may trust only the portal. */
+	/* The default Security may list no issuer, and trust only the portal. A placeholder takes
+	 * the place of the portal's issuer. */
 	if (s.type == SECURITY_JWT && ret.n_issuers == 0)
-		issuers[ret.n_issuers++] = (struct toolkit_issuer){ .issuer = NO_URL };
+		issuers[ret.n_issuers++] = (struct toolkit_issuer){ .issuer = PLACEHOLDER_URL };
 	security_add(in->arena, ret, to);
 }
 
@@ -78,10 +82,10 @@ struct toolkit_inputs declared_inputs(const struct cluster *c, const struct inpu
 	ret.fields = defaults_settle(in->arena, &ret, &(struct vec){ 0 });
 	ret.n_securities = 0;
 	for (size_t i = 0; i < in->scan.securities.n; i++)
-		security_declare(c, in, in->scan.securities.at[i], &ret);
+		security_add_from_spec(c, in, in->scan.securities.at[i], &ret);
 	for (size_t i = 0; i < in->scan.schemes.n; i++)
-		security_declare(c, in, in->scan.schemes.at[i], &ret);
-	security_declare(c, in, ret.settings.default_security, &ret);
+		security_add_from_spec(c, in, in->scan.schemes.at[i], &ret);
+	security_add_from_spec(c, in, ret.settings.default_security, &ret);
 	vec_foreach (const char *, map, &in->api.hooks)
 		if (!world_get(in->world, KIND_CONFIG_MAP, in->ns, map)) {
 			ret.scripts = NULL;
@@ -90,10 +94,12 @@ struct toolkit_inputs declared_inputs(const struct cluster *c, const struct inpu
 	return ret;
 }
 
-static void security_complete(
+/* If the inputs lack the Security `name`, adds a placeholder of type JWT, and lists the name in
+ * `missing`. */
+static void security_add_placeholder(
 	struct arena *a, const char *name, struct toolkit_inputs *to, struct json *missing)
 {
-	static const struct toolkit_issuer issuer = { .issuer = NO_URL };
+	static const struct toolkit_issuer issuer = { .issuer = PLACEHOLDER_URL };
 
 	if (security_find(to, name))
 		return;
@@ -114,9 +120,9 @@ void declared_complete(const struct inputs *in, struct toolkit_inputs *to, struc
 
 	for (size_t i = 0; i < scan->securities.n; i++)
 		if (!toolkit_names_contain(&scan->optional, scan->securities.at[i]))
-			security_complete(a, scan->securities.at[i], to, missing);
+			security_add_placeholder(a, scan->securities.at[i], to, missing);
 	if (scan->needs_default_security || scan->optional.n > 0)
-		security_complete(a, to->settings.default_security, to, missing);
+		security_add_placeholder(a, to->settings.default_security, to, missing);
 	for (size_t i = 0; i < scan->endpoints.n; i++) {
 		const char *name = scan->endpoints.at[i];
 		size_t k = 0;

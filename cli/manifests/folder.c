@@ -17,13 +17,13 @@
 static bool file_parse(
 	struct arena *a, struct toolkit_document *file, bool has_manifests, struct err *err)
 {
-	struct err of_all;
+	struct err multi_document_error;
 
 	if (str_ends(file->name, ".lua") || (!has_manifests && !strstr(file->text, "apiVersion")) ||
 		toolkit_parse(a, file, err))
 		return true;
-	if (!yaml_parse_all(a, file->text, file->n, &of_all))
-		*err = of_all;
+	if (!yaml_parse_all(a, file->text, file->n, &multi_document_error))
+		*err = multi_document_error;
 	return err_wrap(err, "%s", file->name);
 }
 
@@ -43,6 +43,8 @@ static struct vec files_assemble(struct arena *a, const struct vec *files)
 	return all;
 }
 
+/* If the manifests contain no API, adds one named "local" that uses all documents and overlays
+ * among the files. */
 static void api_add_default(struct arena *a, const struct vec *files, struct vec *manifests)
 {
 	struct manifest *api = arena_alloc(a, sizeof(*api));

@@ -17,10 +17,11 @@ enum {
 	MAX_LINE = 16 * 1024, /* a gateway writes at most 4,096 bytes */
 };
 
+/* A document that the logged calls may belong to. */
 struct candidate {
 	const char *name; /* of the document's ConfigMap or file */
-	bool has_siblings;
-	bool is_logged;
+	bool api_has_other_documents;
+	bool has_logged_calls;
 	struct learner *learner;
 };
 
@@ -35,7 +36,7 @@ static void candidates_add(struct arena *a, const struct toolkit_inputs *in, str
 		if (!m || ret->errors > 0)
 			return;
 		c->name = strrchr(name, '#') ? strrchr(name, '#') + 1 : name;
-		c->has_siblings = in->n_documents > 1;
+		c->api_has_other_documents = in->n_documents > 1;
 		c->learner = learner_new(m);
 		vec_add(a, to, c);
 	}
@@ -73,7 +74,7 @@ static void line_read(const char *text, const struct vec *candidates)
 	const struct json *line = start ? json_parse(a, start, strlen(start), &ignored) : NULL;
 
 	vec_foreach (struct candidate *, c, candidates)
-		c->is_logged |= learner_read(c->learner, line);
+		c->has_logged_calls |= learner_read(c->learner, line);
 }
 
 static bool log_read(const char *path, const struct vec *candidates, struct err *err)
@@ -104,15 +105,16 @@ const char *logs_learn(struct arena *a, char *const *paths, const char *document
 		if (!log_read(*paths, &candidates, err))
 			return NULL;
 	vec_foreach (const struct candidate *, c, &candidates) {
-		if (c->is_logged)
+		if (c->has_logged_calls)
 			names = names ? arena_printf(a, "%s, %s", names, c->name) : c->name;
-		if (c->is_logged && (!document || str_eq(document, c->name))) {
+		if (c->has_logged_calls && (!document || str_eq(document, c->name))) {
 			chosen = c;
 			n++;
 		}
 	}
 	if (chosen && n == 1)
-		return learner_overlay(chosen->learner, chosen->has_siblings ? chosen->name : NULL);
+		return learner_overlay(
+			chosen->learner, chosen->api_has_other_documents ? chosen->name : NULL);
 	if (names)
 		err_set(err, ERR_INVALID,
 			"the logs have calls of %.300s; choose one with --document NAME", names);

@@ -99,18 +99,21 @@ static bool configmaps_are_equal(const struct json *x, const struct json *y)
 	return true;
 }
 
+/* Reports a ConfigMap that is missing from the manifests, or defined twice with different data.
+ * `file` describes the file that the user could add instead, and is NULL if the ConfigMap may be
+ * missing. */
 static void configmap_check(
 	struct reader *r, const struct vec *manifests, struct ref map, const char *file)
 {
 	const struct place p = { .path = arena_printf(r->a, "ConfigMap %s", map.name) };
 	const struct manifest *found = NULL;
-	const char *elsewhere = NULL;
+	const char *other_ns = NULL;
 
 	vec_foreach (const struct manifest *, m, manifests) {
 		const char *ns = manifest_meta(m, "namespace");
 
 		if (manifest_is(m, "ConfigMap", map.name, ns))
-			elsewhere = ns ? ns : "";
+			other_ns = ns ? ns : "";
 		if (!manifest_is(m, "ConfigMap", map.name, map.ns))
 			continue;
 		if (found && !configmaps_are_equal(found->object, m->object))
@@ -120,10 +123,10 @@ static void configmap_check(
 	}
 	if (found || !file)
 		return;
-	if (elsewhere)
+	if (other_ns)
 		reader_refuse(r, "DefinitionNotFound", p,
 			"has metadata.namespace \"%.63s\", but its API has \"%.63s\"; give both the same",
-			elsewhere, map.ns ? map.ns : "");
+			other_ns, map.ns ? map.ns : "");
 	else
 		reader_refuse(r, "DefinitionNotFound", p,
 			"is not among the manifests; add it or %s, or correct the name", file);

@@ -111,6 +111,8 @@ static void unknown_field_report(struct reader *r, struct place p, const char *k
 		reader_warn(r, "UnknownField", p, "unknown field, ignored; %s", remedy);
 }
 
+/* Recursively reports the fields at `p` that are not in the tree of known fields. Anything is
+ * allowed below a leaf of the tree. */
 static void unknown_fields_check(
 	struct reader *r, struct place p, const struct json *tree, enum toolkit_severity severity)
 {

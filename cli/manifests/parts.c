@@ -11,6 +11,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
+/* The state of resolving the $refs between files. `root` is the document that is being merged. */
 struct disk {
 	struct arena *a;
 	enum reach reach;
@@ -40,11 +41,13 @@ static bool path_is_visible_below(const char *path, const char *folder)
 	return strncmp(path, real, n) == 0 && path[n] == '/' && !strstr(path + n, "/.");
 }
 
+/* Loads a file that a $ref names, or returns NULL. Only files below the document's folder or the
+ * working directory are read, so that a document cannot include arbitrary files. */
 static struct toolkit_document *file_load(
 	struct disk *d, const char *name, const char **ret_problem)
 {
 	const char *root = arena_printf(d->a, "%s%s", d->folder, d->root->name);
-	const char *beside = arena_printf(d->a, "%.*s.", (int)(basename(root) - root), root);
+	const char *root_folder = arena_printf(d->a, "%.*s.", (int)(basename(root) - root), root);
 	struct toolkit_document *file = arena_alloc(d->a, sizeof(*file));
 	char real[PATH_MAX];
 	struct err err;
@@ -52,7 +55,7 @@ static struct toolkit_document *file_load(
 	if (!name_is_of_document(name) ||
 		!realpath(arena_printf(d->a, "%s%s", d->folder, name), real))
 		return NULL;
-	if (!path_is_visible_below(real, beside) && !path_is_visible_below(real, ".")) {
+	if (!path_is_visible_below(real, root_folder) && !path_is_visible_below(real, ".")) {
 		*ret_problem =
 			"the file is hidden, or outside the document's folder and the working directory; move it, or run the command in a folder above it";
 		return NULL;
@@ -80,8 +83,9 @@ static struct toolkit_document *file_find(void *arg, const char *path, const cha
 	return file;
 }
 
-/* Distinguishes documents from their parts. A file with a syntax error or a misspelt "openapi"
- * counts as a document, so that its error is reported. */
+/* Returns true for a whole document, and false for a fragment that is meant to be included by $ref.
+ * A file with a syntax error or a misspelt "openapi" counts as a document, so that its error is
+ * reported. */
 static bool file_is_document(const struct disk *d, const struct toolkit_document *file)
 {
 	const bool is_part = map_get(&d->parts, span_of(path_resolve(d->a, "", file->name)));

@@ -6,6 +6,7 @@
 #include "cli/manifests/overlay_files.h"
 #include "lib/base/arena.h"
 
+/* Adds one version that consists of all the documents, for files that contain no API manifest. */
 static void documents_add(struct arena *a, const struct vec *files, struct vec *versions)
 {
 	struct version *v = arena_alloc(a, sizeof(*v));

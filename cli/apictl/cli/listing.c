@@ -20,7 +20,7 @@ struct listing {
 };
 
 /* Expands one template action, the text between {{ and }}. A NULL row gives the column's title. */
-static bool add_action(const struct listing *l, struct str *out, const char *action,
+static bool template_action_expand(const struct listing *l, struct str *out, const char *action,
 	const struct json *row, struct err *err)
 {
 	if (str_eq(action, "jsonPretty .") || str_eq(action, "json .")) {
@@ -63,7 +63,7 @@ static bool template_expand(const struct listing *l, const char *format, const s
 		const char *end = str_starts(format, "{{") ? strstr(format, "}}") : NULL;
 
 		if (end) {
-			if (!add_action(l, &out,
+			if (!template_action_expand(l, &out,
 				    text_trim(
 					    l->cli->arena, format + 2, (size_t)(end - format) - 2),
 				    row, err))
@@ -80,6 +80,7 @@ static bool template_expand(const struct listing *l, const char *format, const s
 	return true;
 }
 
+/* Splits a line at its tabs, and adds the parts as one row of the table. */
 static void add_cells(struct arena *a, struct table *t, const char *line)
 {
 	for (size_t i = 0; i < t->columns; i++) {

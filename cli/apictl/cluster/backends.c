@@ -7,7 +7,8 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
-/* A missing Service is left to condition BackendsReady. */
+/* Returns true if the Service exists but has no ready endpoint. A missing Service gives false,
+ * because the API's condition BackendsReady already reports it. */
 static bool service_lacks_pods(struct cli *cli, struct ref ref)
 {
 	const struct kube_query query = { .kind = KIND_ENDPOINT_SLICE,

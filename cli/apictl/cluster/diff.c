@@ -14,7 +14,8 @@
 
 /* Returns a copy of the API that uses the documents saved for this image digest, or those of its
  * spec if digest is NULL. */
-static const struct json *api_at(struct arena *a, const struct json *api, const char *digest)
+static const struct json *api_copy_for_digest(
+	struct arena *a, const struct json *api, const char *digest)
 {
 	struct json *copy = json_dup(a, api);
 
@@ -76,31 +77,31 @@ static bool callers_add(struct cli *cli, const struct args *args, const struct v
 	return ok;
 }
 
-/* Compares the local documents with those that the API serves. If its last edit is not served, the
- * documents saved for the running image are used. */
+/* Compares the local documents with those that the API serves. If the API's last edit has not been
+ * rolled out, the documents saved for the running image are used. */
 static bool changes_find(struct cli *cli, const struct args *args, struct toolkit_diagnostics *ret,
 	struct vec *ret_broken, struct err *err)
 {
 	const char *digest;
 	struct json *files = json_object(cli->arena);
-	struct view old, fresh;
+	struct view old, edited;
 	struct cluster before;
 	bool ok;
 
 	if (!view_open(cli, args->names.at[0], &old, err))
 		return false;
-	fresh = old;
-	fresh.api = api_at(cli->arena, old.api, NULL);
+	edited = old;
+	edited.api = api_copy_for_digest(cli->arena, old.api, NULL);
 	digest = json_str(json_path(old.api, "status", "image", "digest", NULL));
 	if (!old.is_served && api_history_find(old.api, digest))
-		old.api = api_at(cli->arena, old.api, digest);
+		old.api = api_copy_for_digest(cli->arena, old.api, digest);
 	before = view_cluster(&old);
-	ok = documents_replace(&fresh, &args->files, files, err) &&
+	ok = documents_replace(&edited, &args->files, files, err) &&
 	     compare_clusters(
-		     &before, view_cluster(&fresh), ref_of(old.api), files, ret, ret_broken, err);
-	if (!old.has_failed && !fresh.has_failed)
+		     &before, view_cluster(&edited), ref_of(old.api), files, ret, ret_broken, err);
+	if (!old.has_failed && !edited.has_failed)
 		return ok;
-	*err = old.has_failed ? old.err : fresh.err;
+	*err = old.has_failed ? old.err : edited.err;
 	return false;
 }
 

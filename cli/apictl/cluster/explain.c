@@ -53,8 +53,10 @@ static void cell_add(struct arena *a, struct table *t, const char *text)
 	table_add(a, t, cell);
 }
 
-/* Joins the values that an operation has for one setting. */
-static const char *values_of(struct arena *a, const struct json *operation, const char *name)
+/* Joins the values that an operation has for one setting. For a hidden operation, the setting
+ * "security" is shown as "hidden". */
+static const char *setting_values_join(
+	struct arena *a, const struct json *operation, const char *name)
 {
 	const char *text = NULL;
 
@@ -83,7 +85,7 @@ static void operations_print(struct cli *cli, const struct json *operations)
 			arena_printf(
 				a, "%s %s", json_get_str(op, "method"), json_get_str(op, "path")));
 		for (size_t i = 0; i < ARRAY_LEN(columns); i++)
-			cell_add(a, &t, values_of(a, op, columns[i][1]));
+			cell_add(a, &t, setting_values_join(a, op, columns[i][1]));
 	}
 	table_print(&t, cli->out);
 }

@@ -20,13 +20,16 @@ struct check {
 	struct err *err;
 };
 
+/* Records that the operator has not yet seen the last change of this object. Only the first such
+ * object is kept. */
 static void check_note_unseen(struct check *c, struct ref ref)
 {
 	if (c->result->unseen.kind == KIND_NONE)
 		c->result->unseen = ref;
 }
 
-/* Decides after a failed read whether the check can continue without the object. */
+/* Decides after a failed read whether the check can continue without the object. That is allowed if
+ * RBAC denied the read, except for ConfigMaps in the API's namespace, which hold the documents. */
 static bool check_may_skip(struct check *c, struct ref ref)
 {
 	const bool is_local = str_eq(ref.ns, c->cli->ns);
@@ -42,7 +45,8 @@ static bool check_get(struct check *c, struct object *o)
 	return c->cli->kube.get(c->cli->kube.self, c->cli->arena, o, 1, c->err);
 }
 
-/* Notes the object as unseen if its status is behind its generation or its labels. */
+/* Notes the object as unseen if its status was written for an older generation or for other
+ * labels. */
 static void check_observed(struct check *c, const struct json *object)
 {
 	const struct json *status = json_get(object, "status");
@@ -84,8 +88,8 @@ static int64_t owner_min_replicas(struct arena *a, const struct json *owner)
 	return te.min_replicas;
 }
 
-/* Counts the Deployment's available pods. Losing some of them causes no change event, so the status
- * would not show it. */
+/* Reports a Deployment with fewer available pods than its owner's minimum. The owner's status
+ * cannot be used for this, because losing only some pods triggers no reconcile. */
 static void check_replicas(struct check *c, const struct json *owner, const struct json *live)
 {
 	struct arena *a = c->cli->arena;
@@ -98,8 +102,9 @@ static void check_replicas(struct check *c, const struct json *owner, const stru
 			ref_text(a, ref_of(live)), available, minimum);
 }
 
-/* Compares a child with its owner's status. kubectl rollout restart, scale and delete change a
- * child without editing its owner. */
+/* Compares a child, such as the gateway's Deployment, with its entry in the owner's
+ * status.children. This finds the effects of kubectl rollout restart, scale and delete, which leave
+ * the owner unchanged. */
 static bool check_child(struct check *c, const struct json *owner, const struct json *child)
 {
 	struct arena *a = c->cli->arena;
@@ -190,8 +195,8 @@ static bool check_rate_limitings(struct check *c)
 		return check_may_skip(c, (struct ref){ query.kind, query.ns, ALL_NAMES });
 	vec_foreach (const struct object *, o, &all) {
 		check_observed(c, o->json);
-		/* Limits on callers apply to every API in the namespace. A RateLimiting with an
-		 * invalid type may have been meant as one. */
+		/* Limits on callers apply to every API in the namespace, so they count as inputs.
+		 * An invalid type counts too, because it may be a misspelt limit on callers. */
 		if (!str_eq_nocase(json_str(json_path(o->json, "spec", "type", NULL)), "advance") ||
 			str_eq_nocase(o->ref.name, POLICY_UNAUTHENTICATED))
 			vec_add(c->cli->arena, &c->result->inputs,
@@ -200,6 +205,8 @@ static bool check_rate_limitings(struct check *c)
 	return true;
 }
 
+/* Compares the combined version of a list of objects with the version recorded in the
+ * dependency. */
 static void check_collection(struct check *c, const struct json *dependency, const struct vec *all)
 {
 	const char *version = meta_version(collection_json(c->cli->arena, all));
@@ -234,8 +241,9 @@ static bool check_endpoints(struct check *c, const struct json *dependency)
 	return true;
 }
 
-/* Checks a Security and its own dependencies. Its status has the version of the Secret that it
- * wrote, so this works without permission to read Secrets. */
+/* Checks a Security and its own dependencies. `secret` is the API's dependency on the Secret that
+ * security-svc generates. The Security's status records that Secret's version, so no permission to
+ * read Secrets is needed. */
 static bool check_security(struct check *c, const struct json *security, const struct json *secret)
 {
 	const struct json *status = json_get(security, "status");
@@ -263,8 +271,12 @@ static bool is_owned_by_security(const struct json *object)
 	return false;
 }
 
-/* Checks one entry of status.dependencies. A Security or RateLimiting is read before the object
- * generated from it, because its service writes them in the opposite order. */
+/* Checks one entry of status.dependencies.
+ *
+ * A Security or RateLimiting is read before the Secret or ConfigMap that is generated from it. The
+ * operator writes the generated object first and the status last, so an up-to-date status proves
+ * that the second read is up to date too.
+ */
 static bool check_dependency(struct check *c, const struct json *dependency)
 {
 	struct arena *a = c->cli->arena;

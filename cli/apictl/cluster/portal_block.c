@@ -13,7 +13,8 @@ static const char *copy_or_empty(struct arena *a, const char *s)
 	return s ? arena_dup(a, s) : "";
 }
 
-/* Applies the gateway's rule: an API with several documents is blocked only if all of them are. */
+/* Sets *ret to a catalog entry of the API if all of its entries are blocked or retired, and
+ * otherwise to an empty entry. An API has one entry for each document. */
 static void blocked_entry_find(
 	struct arena *a, const struct vec *entries, struct ref api, struct entry *ret)
 {
@@ -31,20 +32,21 @@ static void blocked_entry_find(
 	}
 }
 
-/* Lists the PortalAPIs of all namespaces. A state that was changed in the portal is stored in the
- * portal's namespace, and the catalog needs all titles to match it to its API. */
+/* The PortalAPIs of all namespaces are needed. A lifecycle state that was set in the portal is
+ * stored in the portal's namespace, and the catalog compares the titles of all APIs to find the API
+ * that the state belongs to. */
 bool portal_block_find(struct cli *cli, struct ref api, struct entry *ret, struct err *err)
 {
 	const struct kube_query all = { .kind = KIND_PORTAL_API, .recent = true };
-	const struct json *listed = NULL;
+	const struct json *portal_api = NULL;
 	struct vec objects = { 0 };
 	struct indexer *index;
 	struct catalog *catalog;
 
 	*ret = (struct entry){ .id = NULL };
-	if (!publish_get(cli, KIND_PORTAL_API, api.name, &listed, err))
+	if (!publish_get(cli, KIND_PORTAL_API, api.name, &portal_api, err))
 		return false;
-	if (!listed)
+	if (!portal_api)
 		return true;
 	if (!cli->kube.list(cli->kube.self, cli->arena, &all, &objects, err))
 		return false;

@@ -23,7 +23,8 @@ static struct findings spec_decode(struct arena *a, const struct json *object, s
 
 	findings_init(&f, a);
 	api_decode(a, object, ret, &f);
-	/* Kubernetes replaces $(NAME) when the pod starts. */
+	/* A value with $(NAME) cannot be checked, because Kubernetes expands it only when the pod
+	 * starts. */
 	vec_foreach (const struct api_env *, e, &ret->env)
 		if (!strstr(e->value, "$(") && !setting_check(e->name, e->value, &why))
 			finding_add(&f, FINDING_INVALID_ENV, "spec.environmentVariables", "%s",
@@ -73,6 +74,8 @@ static bool overlays_get(struct cli *cli, const struct json *live, struct vec *r
 	return true;
 }
 
+/* Adds the APIPolicies that select this namespace to the API's settings, if the user may list
+ * them. */
 static bool policies_add(struct cli *cli, struct api *api, struct err *err)
 {
 	struct vec all = { 0 }, selected = { 0 };
@@ -98,7 +101,8 @@ static bool documents_check(struct arena *a, const struct api *api, const struct
 		texts[n++] = *d->whole;
 	if (n == api->definitions.n)
 		overlays_apply(a, overlays, texts, &api->definitions);
-	/* An API with an image of its own is not compiled. */
+	/* With spec.image, the operator does not compile the documents, so they are only
+	 * scanned. */
 	(api->image ? toolkit_scan : toolkit_check_inputs)(a,
 		&(struct toolkit_inputs){
 			.documents = texts, .n_documents = n, .fields = api->settings },

@@ -61,8 +61,9 @@ static bool set_rollback(
 
 /* Chooses the history entry to roll back to, normally the one before the running image.
  *
- * If the last edit was refused or is still building, the running image itself undoes it. If the
- * running image never became ready, it is not in the history, and the newest entry is chosen.
+ * If the last edit was refused or is still building, the running image is chosen, because it
+ * predates that edit. If the running image never became ready, it is not in the history, and the
+ * newest entry is chosen.
  */
 static const struct json *rollback_target(const struct json *api)
 {
@@ -75,6 +76,7 @@ static const struct json *rollback_target(const struct json *api)
 		       : running;
 }
 
+/* Fails if a ConfigMap with the saved documents of this history entry is missing. */
 static bool check_documents(struct cli *cli, const struct json *entry, struct err *err)
 {
 	json_foreach (name, json_get(entry, "documents")) {

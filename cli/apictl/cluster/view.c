@@ -8,7 +8,8 @@
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 
-/* Returns the description of a policy's object in the API's status, or NULL if there is none. */
+/* Returns the summary that the API's status.policies has of a Security or RateLimiting, or NULL if
+ * there is none. */
 static const struct json *description_find(const struct json *api, struct ref ref)
 {
 	const char *field = ref.kind == KIND_SECURITY ? "security" : "rateLimits";
@@ -22,7 +23,8 @@ static const struct json *description_find(const struct json *api, struct ref re
 	return NULL;
 }
 
-/* Rebuilds a policy's Security or RateLimiting for a user who may not read the object itself. */
+/* Rebuilds a Security or RateLimiting that an APIPolicy refers to from its summary, for a user who
+ * may not read the object itself. */
 static const struct json *object_from_status(struct view *v, struct ref ref)
 {
 	struct arena *a = v->cli->arena;
@@ -41,8 +43,8 @@ static const struct json *object_from_status(struct view *v, struct ref ref)
 		kind_info(ref.kind)->kind, ref.ns, ref.name, spec);
 }
 
-/* Reads an object for the in-memory cluster, but never a Secret. A forbidden object in another
- * namespace counts as missing. */
+/* Reads an object for the in-memory cluster, but never a Secret. If RBAC denies the read in another
+ * namespace, the object is rebuilt from the API's status, or else counts as missing. */
 static const struct json *object_fetch(void *arg, struct ref ref)
 {
 	struct view *v = arg;
@@ -68,6 +70,8 @@ static const struct json *object_fetch(void *arg, struct ref ref)
 	return object_from_status(v, ref);
 }
 
+/* Lists the APIPolicies. A user who may not list them gets an error only if an enforced policy
+ * changes this API. */
 static bool policies_fetch(struct view *v, struct err *err)
 {
 	bool is_known;
@@ -83,6 +87,8 @@ static bool policies_fetch(struct view *v, struct err *err)
 	return true;
 }
 
+/* Returns the operator's namespace: the one in which api-svc has read ConfigMap
+ * controller-config. */
 static const char *system_namespace(const struct json *api)
 {
 	json_foreach (read, json_path(api, "status", "dependencies", NULL))

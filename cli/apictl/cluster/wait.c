@@ -14,7 +14,8 @@
 enum {
 	POLL_MS = 250,
 	DEFAULT_TIMEOUT_S = 600,
-	LASTING_POLLS = 12, /* a problem that ends sooner is part of an ordinary rollout */
+	/* A problem is printed after this many polls, because shorter ones occur in any rollout. */
+	POLLS_BEFORE_PRINTING = 12,
 	MAX_PROBLEM = 2048, /* bytes */
 };
 
@@ -61,7 +62,7 @@ static void outcome_add_warnings(struct arena *a, struct outcome *o, const struc
 }
 
 /* Returns a failed condition that only --strict waits for, or NULL. */
-static const struct json *api_pending(const struct json *api)
+static const struct json *api_pending_condition(const struct json *api)
 {
 	for (const struct condition_rule *r = condition_rules(KIND_API); r->type; r++)
 		if ((r->flags & SHOW_PENDING) &&
@@ -70,7 +71,9 @@ static const struct json *api_pending(const struct json *api)
 	return NULL;
 }
 
-static const struct json *api_refusal(const struct json *api, enum wait_goal goal)
+/* Returns the condition that shows that the last change was refused, or NULL. Stalled with the
+ * reason RolledBack is not a refusal if the goal is a rollback. */
+static const struct json *api_refusal_condition(const struct json *api, enum wait_goal goal)
 {
 	const struct json *c = condition_if(api, COND_ACCEPTED, "status", "False");
 
@@ -87,8 +90,9 @@ static void outcome_set(struct outcome *o, const char *state, const struct json 
 	o->message = json_get_str(condition, "message");
 }
 
-/* Refines the outcome with the status of one input. The API's own conditions lack the reason why a
- * Security is not ready, and ignore the rollout of a backend. */
+/* Refines the outcome with the status of an object that the API depends on. This is needed because
+ * the API's own conditions neither explain why a Security is not ready, nor cover the rollout of a
+ * TargetEndpoint. */
 static void outcome_add_input(struct arena *a, struct outcome *o, const struct json *input)
 {
 	const struct ref ref = ref_of(input);
@@ -129,6 +133,9 @@ static void outcome_add_denials(struct cli *cli, struct outcome *o)
 					denial_text(cli->arena, cli, kind)));
 }
 
+/* Reads the API once, and derives the outcome from its conditions and from the objects that it
+ * depends on. While the operator has not seen the last change of any one of them, the state is
+ * "timeout". is_last is set for the final poll. */
 static bool rollout_poll(struct cli *cli, const char *name, enum wait_goal goal, bool is_last,
 	struct outcome *ret, struct err *err)
 {
@@ -138,8 +145,8 @@ static bool rollout_poll(struct cli *cli, const char *name, enum wait_goal goal,
 		return false;
 	ret->api = api;
 	ret->problem = json_get_str(json_get(api, "status"), "problem");
-	if (api_refusal(api, goal))
-		outcome_set(ret, "refused", api_refusal(api, goal));
+	if (api_refusal_condition(api, goal))
+		outcome_set(ret, "refused", api_refusal_condition(api, goal));
 	else if (status_awaited(api))
 		outcome_set(ret, "timeout", status_awaited(api));
 	else
@@ -170,8 +177,8 @@ static bool rollout_poll(struct cli *cli, const char *name, enum wait_goal goal,
 	ret->is_warned = goal == WAIT_STRICT && ret->warnings.n > 0;
 	if (ret->is_warned)
 		outcome_set(ret, "refused", ret->warnings.at[--ret->warnings.n]);
-	if (goal == WAIT_STRICT && str_eq(ret->state, "ready") && api_pending(api))
-		outcome_set(ret, "timeout", api_pending(api));
+	if (goal == WAIT_STRICT && str_eq(ret->state, "ready") && api_pending_condition(api))
+		outcome_set(ret, "timeout", api_pending_condition(api));
 	if (!api_condition(api, COND_READY))
 		ret->freshness.unseen = ref_of(api);
 	if (ret->freshness.unseen.kind == KIND_NONE)
@@ -185,9 +192,10 @@ static bool rollout_poll(struct cli *cli, const char *name, enum wait_goal goal,
 	return true;
 }
 
-/* For --fail-on-breaking: waits for the document of the present release, and refuses a breaking
- * one. That does not wait for the gateway's rollout, because callers are failing already. */
-static bool release_poll(struct cli *cli, struct outcome *o, struct err *err)
+/* Implements --fail-on-breaking: keeps waiting until the operator has fetched the backend's current
+ * document, and sets "refused" if that document has breaking changes. The gateway's rollout is not
+ * awaited then, because the new backend is already breaking its clients. */
+static bool breaking_changes_poll(struct cli *cli, struct outcome *o, struct err *err)
 {
 	const struct json *fetched = api_condition(o->api, COND_DOCUMENT_FETCHED);
 	const struct json *breaking = api_condition(o->api, COND_BREAKING_CHANGES);
@@ -263,7 +271,7 @@ static void problem_print_once(struct last_problem *last, const char *problem)
 		(void)snprintf(last->text, sizeof(last->text), "%s", problem);
 		last->polls = 0;
 	}
-	if (++last->polls == LASTING_POLLS && *problem)
+	if (++last->polls == POLLS_BEFORE_PRINTING && *problem)
 		(void)fprintf(stderr, "waiting: %s\n", problem);
 }
 
@@ -285,7 +293,7 @@ bool wait_for(struct cli *cli, const struct args *args, enum wait_goal goal, str
 		if (goal == WAIT_DELETION ? !deletion_poll(&poll, name, &o, err)
 					  : !rollout_poll(&poll, name, goal, is_last, &o, err))
 			return false;
-		if (args->fail_on_breaking && !release_poll(&poll, &o, err))
+		if (args->fail_on_breaking && !breaking_changes_poll(&poll, &o, err))
 			return false;
 		if (str_eq(o.state, "timeout") && !is_last) {
 			problem_print_once(&last, o.problem);

@@ -39,6 +39,7 @@ static const char *system_namespace(void)
 	return ns ? ns : "wso2-system";
 }
 
+/* Reads the password of the NATS user "observer" from the operator's Secret. */
 static bool read_password(
 	struct arena *a, const struct args *args, const char **ret, struct err *err)
 {
@@ -87,6 +88,7 @@ static const char *read_line(struct arena *a, int fd)
 	return NULL;
 }
 
+/* Starts kubectl port-forward to NATS, and reads the local address from kubectl's output. */
 static bool tunnel_open(struct buslink *l, struct arena *a, const struct args *args,
 	const char **ret_url, struct err *err)
 {

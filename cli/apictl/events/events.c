@@ -132,7 +132,7 @@ static bool check_position(struct reader *r, struct bus *bus, struct err *err)
 	return true;
 }
 
-/* Reads for as long as one connection lasts. */
+/* Connects and prints the stored events. With --follow, it continues until an error occurs. */
 static bool read_events(struct reader *r, struct err *err)
 {
 	AUTO(buslink_close) struct buslink link = { 0 };
@@ -158,8 +158,9 @@ bool events_run(struct cli *cli, const struct args *args, struct err *err)
 	if (!read_flags(cli, args, &r.range, err))
 		return false;
 	while (!read_events(&r, err)) {
+		/* Exit silently, as SIGPIPE would if the NATS client did not ignore that signal. */
 		if (err->code == ERR_ENDING)
-			exit(EXIT_FAILURE); /* as after SIGPIPE, which cnats ignores */
+			exit(EXIT_FAILURE);
 		if (!args->follow || !r.has_read || (err->code == ERR_DENIED && r.is_reconnecting))
 			return false;
 		if (!r.is_reconnecting)

@@ -46,6 +46,8 @@ static bool read_namespaces(
 		       cli, err, "--namespaces is missing: add --namespaces=A,B, or '*' for all");
 }
 
+/* Chooses the namespace for the subscriber's Secret: --namespace, or else that of the existing
+ * EventSubscriber, or else the first of --namespaces. */
 static const char *secret_namespace(const struct cli *cli, const struct args *args,
 	const struct json *live, const struct json *namespaces)
 {
@@ -79,7 +81,8 @@ static bool wait_until_ready(struct cli *cli, const char *name, struct err *err)
 			(void)fprintf(cli->out, "%s\n", message);
 			return true;
 		}
-		/* One replica of the bus may report a failure just before another one succeeds. */
+		/* Give up only when two polls find the same failure, because one replica of the bus
+		 * may fail just before another one succeeds. */
 		if (!str_eq(json_get_str(ready, "reason"), "StreamUnavailable") &&
 			str_eq(message, before))
 			break;

@@ -111,7 +111,8 @@ const char *url_base(struct arena *a, const char *url)
 	return arena_dupn(a, url, n);
 }
 
-/* Returns the base URL under the key of 3.1.x, or else under that of 3.0.x. */
+/* Returns the base URL stored under `key`, as WSO2's apictl 3.1 names it, or else under old_key,
+ * its name in 3.0. */
 static const char *base_url_get(
 	struct arena *a, const struct json *e, const char *key, const char *old_key)
 {

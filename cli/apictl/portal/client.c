@@ -82,7 +82,7 @@ static const char *remedy_for(const struct portal *p, long status, const char *w
 	return "";
 }
 
-static enum err_code code_of(long status)
+static enum err_code status_to_err_code(long status)
 {
 	if (status == 401 || status == 403)
 		return ERR_DENIED;
@@ -101,7 +101,7 @@ static bool fail_with_status(const struct portal *p, const struct http_request *
 
 	if (r->status >= 300 && r->status < 400 && location)
 		why = arena_printf(p->cli->arena, "redirects to %s", location);
-	return err_set(err, code_of(r->status), "%.*s answered %ld%s%s%.250s%s",
+	return err_set(err, status_to_err_code(r->status), "%.*s answered %ld%s%s%.250s%s",
 		(int)strcspn(q->url, "?"), q->url, r->status, status_name(r->status),
 		*why ? ": " : "", why, remedy_for(p, r->status, why));
 }
@@ -121,7 +121,7 @@ static const char *host_of(struct arena *a, const char *url)
 	return arena_dupn(a, host, strcspn(host, *host == '[' ? "/" : ":/"));
 }
 
-static bool is_address(const char *host)
+static bool host_is_ip_address(const char *host)
 {
 	return *host == '[' || !host[strspn(host, "0123456789.")];
 }
@@ -138,7 +138,7 @@ static bool fail_unreachable(const struct portal *p, const struct http_request *
 			arena_printf(a,
 				"the portal's certificate is for the name wso2apim: add the line '%s wso2apim' to "
 				"/etc/hosts and use that name, or use -k",
-				is_address(host) ? host : "ADDRESS"));
+				host_is_ip_address(host) ? host : "ADDRESS"));
 	if (r->is_untrusted && trust_has_certificate(a, p->env.name))
 		return add_remedy(err,
 			"the server's certificate does not match --ca-cert: fetch it again, or use -k");
@@ -164,6 +164,7 @@ static const char *basic_auth_header(struct arena *a, const char *user, const ch
 	return arena_printf(a, "Authorization: Basic %s", base64_encode(a, pair, strlen(pair)));
 }
 
+/* Sends a request, and fails unless the response's status is 2xx or equals `accepted`. */
 static bool request_send(struct portal *p, struct http_request *q, long accepted,
 	struct http_response *ret, struct err *err)
 {
@@ -285,6 +286,8 @@ bool portal_api_token(struct portal *p, const char *client_id, const char *clien
 	return get_token(p, client_id, client_secret, &form, ret, err);
 }
 
+/* Gets an access token for the portal's REST API with the OAuth password grant, and stores it in
+ * p->bearer. */
 static bool get_bearer(struct portal *p, struct err *err)
 {
 	struct str form;
@@ -296,7 +299,8 @@ static bool get_bearer(struct portal *p, struct err *err)
 	form_add(&form, "scope", scopes);
 	if (get_token(p, p->who.client_id, p->who.client_secret, &form, &p->bearer, err))
 		return true;
-	/* RFC 6749, 5.2: a wrong password is a bad request. */
+	/* A wrong password gets status 400, not 401 (RFC 6749, 5.2), so the advice must be added
+	 * here. */
 	return err->code == ERR_INVALID
 		       ? add_remedy(err, arena_printf(p->cli->arena,
 						 "sign in again: apictl login %s", p->env.name))
@@ -308,8 +312,8 @@ bool portal_register(struct portal *p, const char *username, const char *passwor
 	struct arena *a = p->cli->arena;
 	const char *const headers[] = { basic_auth_header(a, username, password),
 		"Content-Type: application/json", NULL };
-	/* The client's name includes the user's, because the portal refuses access to another
-	 * user's client. */
+	/* The OAuth client's name includes the user name, because the portal refuses access to a
+	 * client that another user has registered. */
 	const struct json *body = json_format(a,
 		"{'clientName':%s,'callbackUrl':'http://localhost','grantType':'password refresh_token',"
 		"'saasApp':%b,'owner':%s,'tokenScope':'Production'}",

@@ -33,7 +33,8 @@ static void defaults_add(struct arena *a, struct project *p)
 	project_set_api(a, p, api);
 }
 
-/* Sets *ret to whether the portal may already have this API. */
+/* Looks up the project's name and version in the portal, and sets *ret to true if at least one API
+ * matches. */
 static bool existing_api_find(
 	struct portal *portal, const struct project *p, bool *ret, struct err *err)
 {
@@ -49,7 +50,8 @@ static bool existing_api_find(
 		(void)fprintf(portal->cli->out,
 			"The specified API was not found.\nCreating: %s %s\n", wanted.name,
 			wanted.version);
-	/* Several APIs match. Only the portal knows whether one of them was imported. */
+	/* Several APIs match. Try an update, because only the portal knows whether it can replace
+	 * one of them. */
 	else if (err->code == ERR_CONFLICT)
 		*ret = true;
 	return *ret || err->code == ERR_NOT_FOUND;
@@ -73,6 +75,7 @@ static bool archive_upload(struct portal *portal, const struct args *args, struc
 	       (!replaces || r.status != 404 || archive_upload(portal, args, q, false, err));
 }
 
+/* Warns if no gateway serves the imported API. */
 static void warn_if_idle(struct portal *portal, const struct project *p, const char *path)
 {
 	const struct args imported = { .name = project_name(p), .version = project_version(p) };
@@ -85,6 +88,7 @@ static void warn_if_idle(struct portal *portal, const struct project *p, const c
 		api_warn_if_idle(portal, api, is_folder ? path : "FILE");
 }
 
+/* Returns the path of --file, which may also be relative to the folder of exported APIs. */
 static const char *source_path(struct portal *portal, const struct args *args)
 {
 	const char *exported =
@@ -171,6 +175,8 @@ static bool download_by_name(struct portal *portal, const struct args *args, con
 	return download(portal, args, (struct portal_request){ .part = ADMIN }, &url, ret, err);
 }
 
+/* Downloads an API's archive to `path`. If the export by id returns 404, the API is exported by
+ * name. */
 static bool archive_save(struct portal *portal, const struct args *args, const struct json *api,
 	const char *path, struct err *err)
 {

@@ -15,12 +15,13 @@ enum {
 	UUID_CHARACTERS = 36,
 };
 
-/* APIs that fit equally well. */
+/* The APIs that match a search equally well. */
 struct matches {
 	const struct json *at[SHOWN];
 	size_t n; /* may be more than SHOWN */
 };
 
+/* Compares two names, ignoring case, hyphens, underscores and spaces. */
 static bool names_match(const char *x, const char *y)
 {
 	for (; x && y; x++, y++) {
@@ -52,7 +53,7 @@ static const char *search_path(struct arena *a, const struct args *args)
 }
 
 /* Reports whether x matches better than y: first by exact name, then by version. */
-static bool fits_better(const struct args *args, const struct json *x, const struct json *y)
+static bool matches_better(const struct args *args, const struct json *x, const struct json *y)
 {
 	const char *version = args->version ? args->version : "1.0.0";
 	bool exact = str_eq(json_get_str(x, "name"), args->name);
@@ -107,8 +108,8 @@ const char *api_address(struct portal *p, const struct json *api)
 	/* This request may fail, because WSO2's portal lists only published APIs in its store. */
 	if (!portal_send(p, &q, &r, &ignored) || !json_is_array(json_get(r.json, "endpointURLs")))
 		return NULL;
-	json_foreach (place, json_get(r.json, "endpointURLs"))
-		json_foreach (url, json_get(place, "URLs"))
+	json_foreach (endpoint, json_get(r.json, "endpointURLs"))
+		json_foreach (url, json_get(endpoint, "URLs"))
 			if (!str_empty(json_str(url)))
 				return json_str(url);
 	return "";
@@ -179,9 +180,9 @@ bool api_find(struct portal *p, const struct args *args, const struct json **ret
 		if (!names_match(json_get_str(api, "name"), args->name) ||
 			(args->version && !str_eq(json_get_str(api, "version"), args->version)))
 			continue;
-		if (best.n > 0 && fits_better(args, best.at[0], api))
+		if (best.n > 0 && matches_better(args, best.at[0], api))
 			continue;
-		if (best.n > 0 && fits_better(args, api, best.at[0]))
+		if (best.n > 0 && matches_better(args, api, best.at[0]))
 			best.n = 0;
 		if (best.n < SHOWN)
 			best.at[best.n] = api;

@@ -108,6 +108,7 @@ static bool replace_variables(struct arena *a, struct archive_file *f, struct er
 
 /* ---- the project ---- */
 
+/* Returns the last component of the path, without ".zip". */
 static const char *name_from_path(struct arena *a, const char *path)
 {
 	size_t n = strlen(path);

@@ -114,6 +114,8 @@ static const char *server_path(struct arena *a, const struct json *document)
 							  : NULL;
 }
 
+/* Returns the API's base path, which portals call its context: x-wso2-basePath, basePath, the path
+ * of the first server, or else a path made from the title. */
 static const char *context_of(struct arena *a, const struct json *document)
 {
 	const char *path = json_get_str(document, "x-wso2-basePath");
@@ -125,7 +127,7 @@ static const char *context_of(struct arena *a, const struct json *document)
 		path = server_path(a, document);
 	if (!path || !path[strspn(path, "/")])
 		/* Only the path is sanitized. The API's name remains the title, because gateways
-		 * compare it with tokens. */
+		 * compare the title with the API names in a token. */
 		path = arena_printf(
 			a, "/%s", title_slug(a, json_get_str(json_get(document, "info"), "title")));
 	n = strlen(path);
@@ -142,6 +144,8 @@ static const char *with_version(struct arena *a, const char *template, const cha
 		a, "%.*s%s%s", (int)(at - template), template, version, at + strlen("{version}"));
 }
 
+/* Converts the URLs of an extension such as x-wso2-production-endpoints to the member `key` of
+ * api.yaml's endpointConfig. */
 static void add_endpoints(
 	struct arena *a, struct json *config, const char *key, const struct json *extension)
 {

@@ -14,7 +14,8 @@
 
 #define PARAMS "api_params.yaml"
 
-/* Takes the file out of the project: it may have passwords of other environments. */
+/* Removes api_params.yaml from the project and returns it. The file must not be uploaded, because
+ * it may contain the passwords of other environments. */
 static const struct archive_file *params_file_take(struct project *p)
 {
 	const struct archive_file *found = project_file(p, PARAMS);
@@ -27,6 +28,9 @@ static const struct archive_file *params_file_take(struct project *p)
 	return found;
 }
 
+/* Reads the first parameter file that exists: the one of --params (`path`), the one inside the
+ * project, the one beside the project's folder, or the one in the working directory. Sets *ret to
+ * NULL if there is none. */
 static bool read_text(struct arena *a, const struct archive_file *inside, const char *folder,
 	const char *path, const char **ret, size_t *ret_n, struct err *err)
 {

@@ -59,6 +59,8 @@ static struct call_key caller_key(struct arena *a, const struct json *line)
 	return (struct call_key){ application ? application : text_copy(a, line, "client"), NULL };
 }
 
+/* Fills *ret from a line of the access log. A call that the gateway refused without asking a
+ * backend gets the latency -1, which keeps it out of the percentiles. */
 static void call_read(struct arena *a, const struct json *line, struct logged_call *ret)
 {
 	const char *reason = text_copy(a, line, "reason");

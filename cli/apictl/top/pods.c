@@ -38,6 +38,8 @@ static void reader_begin(const struct pods *p, const struct pod_reader *r)
 	kube_log_read(r->log, r->reads_previous ? KUBE_LOG_PREVIOUS : current, p->since_s);
 }
 
+/* Starts reading a pod's log, or resumes if an earlier read has ended. Marks the reader as listed,
+ * so that pods_refresh keeps it. */
 static void pod_read(struct pods *p, const struct object *pod, const struct json *container)
 {
 	struct arena *a = p->cli->arena;
@@ -59,7 +61,8 @@ static void pod_read(struct pods *p, const struct object *pod, const struct json
 	reader_begin(p, r);
 }
 
-/* Pods that were evicted or have finished stay listed, but their nodes need not keep their logs. */
+/* Returns true for an evicted or finished pod. Such pods are skipped, because their logs may
+ * already be deleted. */
 static bool pod_has_ended(const struct json *pod)
 {
 	const char *phase = json_str(json_path(pod, "status", "phase", NULL));

@@ -49,8 +49,8 @@ static const struct section {
 			      { "LAST DETAIL", "lastDetail", SHOW_IF_ANY } } },
 };
 
-/* Truncates the text and replaces control characters, including C1, because the API's callers
- * control it. */
+/* Truncates the text and replaces control characters, including U+0080 to U+009F. The text comes
+ * from HTTP clients, which must not be able to control the terminal. */
 static const char *text_for_terminal(struct arena *a, const char *text)
 {
 	char *copy = arena_dup(a, utf8_repair(a, arena_printf(a, "%.*s", MAX_CELL, text)));

@@ -9,7 +9,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
-/* A call with its key and latency in one grouping. */
+/* A call, with the key and the latency that it has in one table, such as the table of backends. */
 struct entry {
 	struct call_key key;
 	int status; /* 0, unless each status has its own row */
@@ -75,7 +75,8 @@ static int by_errors(const void *first, const void *second)
 	return order ? order : durations_compare(x, y);
 }
 
-/* Sorts by 5xx only. Nearly every operation has some 4xx, which would push slow operations down. */
+/* Sorts by the number of 5xx responses, and then by total latency. 4xx responses are ignored:
+ * nearly every operation has some, so the latency would rarely decide. */
 static int by_server_errors(const void *first, const void *second)
 {
 	const struct row *x = first, *y = second;

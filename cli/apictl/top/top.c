@@ -97,7 +97,7 @@ static bool top_print_once(struct top *t, struct err *err)
 		return summary_print(t, 0, err);
 	if (failure_is_final(err) || !summary_print(t, failed, err))
 		return false;
-	err->code = ERR_INVALID; /* the API server was reached */
+	err->code = ERR_INVALID; /* do not report this as an unreachable API server */
 	return err_wrap(err, "%zu of %zu pods are missing above", failed, t->pods.list.n);
 }
 
