@@ -10,6 +10,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
+/* The spec as the user wrote it. SPEC_FIELD refers to the members of this struct. */
 struct written {
 	struct api_policy policy;
 	const char *mode;
@@ -27,6 +28,8 @@ const struct spec_field api_policy_fields[] = {
 };
 /* clang-format on */
 
+/* Accepts the name of a namespace with at most one "*". The "*" is validated as if it were a
+ * letter. */
 static bool pattern_is_valid(struct arena *a, const char *pattern)
 {
 	char *name = arena_dup(a, pattern);

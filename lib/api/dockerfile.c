@@ -30,7 +30,8 @@ char *dockerfile_text(struct arena *a, const struct build_recipe *r)
 	return text.ptr;
 }
 
-/* Without --chown, Kaniko gives the file to the user that the gateway runs as. */
+/* --chown makes root the owner of the bundle. Without it, Kaniko would make the gateway's user the
+ * owner. */
 char *dockerfile_last_stage(struct arena *a, const struct build_recipe *r)
 {
 	return arena_printf(a,

@@ -75,8 +75,8 @@ int folders_watch(const char *const *folders, size_t n)
 {
 	const int fd = inotify_init1(IN_NONBLOCK | IN_CLOEXEC);
 
-	/* IN_CREATE is left out, because a new file is still empty. The kubelet ends each update
-	 * with a removal. */
+	/* IN_CREATE is left out, because a new file is still empty. IN_DELETE is included, because
+	 * the kubelet's last step in updating a volume is to delete the old files. */
 	for (size_t i = 0; fd >= 0 && i < n; i++)
 		(void)inotify_add_watch(fd, folders[i], IN_CLOSE_WRITE | IN_MOVED_TO | IN_DELETE);
 	return fd;

@@ -8,7 +8,8 @@
 
 enum {
 	MAX_SERVER_ID = 128,
-	/* A bound in bytes would reserve that much storage for each subscriber. */
+	/* The mirror is limited by messages, because NATS would reserve the storage for a limit in
+	 * bytes once for each subscriber. */
 	MIRROR_MESSAGES = 10000,
 	MIRROR_CONSUMERS = 100,
 	/* JetStream errors */
@@ -35,8 +36,9 @@ bool bus_reload(struct bus *b, struct err *err)
 	return true;
 }
 
-/* Returns the mirror's configuration. Part of it is formatted by hand, because lib/json would write
- * the nanoseconds of max_age with an exponent. */
+/* Returns the configuration of a subscriber's mirror, its filtered copy of the event stream. Part
+ * of it is formatted by hand, because lib/json would write the nanoseconds of max_age with an
+ * exponent. */
 static const char *mirror_config(
 	struct arena *a, const struct json *filters, const char *deliver, int replicas)
 {
@@ -84,8 +86,8 @@ bool bus_ensure_mirror(struct bus *b, const struct json *filters, const char *de
 	       mirror_is_connected(json_get(info, "mirror"), err);
 }
 
-/* The stream has no size limit, since bus-access enforces one. With a limit here, NATS would use
- * blocks of 8 MB instead of 4 MB. */
+/* The stream has no size limit, since bus-access enforces one. A limit here would also make NATS
+ * store the stream in blocks of 8 MB instead of 4 MB. */
 bool bus_ensure_quotas(struct bus *b, int replicas, struct err *err)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();

@@ -28,7 +28,8 @@ const struct json *event_decode(struct arena *a, natsMsg *msg)
 	for (size_t i = 0; i < ARRAY_LEN(attributes); i++)
 		json_set_str(a, event, attributes[i],
 			header_get(msg, arena_printf(a, "ce-%s", attributes[i])));
-	/* Events of the first release have no time. */
+	/* The operator's first release did not set ce-time, so fall back to the time at which NATS
+	 * stored the event. */
 	if (!json_get(event, "time"))
 		json_set_str(a, event, "time", header_get(msg, "Nats-Time-Stamp"));
 	if (n > 0)

@@ -8,6 +8,7 @@
 #include "lib/bus/link.h"
 #include "lib/json/json.h"
 
+/* Copies the text into a zeroed buffer, advances *at past its terminator, and returns the copy. */
 static const char *text_append(char **at, const char *text, size_t n)
 {
 	const char *copy = *at;
@@ -18,6 +19,7 @@ static const char *text_append(char **at, const char *text, size_t n)
 	return copy;
 }
 
+/* Copies a message into a single allocation, which free() releases. */
 static struct bus_request *request_new(natsMsg *msg)
 {
 	const char *subject = natsMsg_GetSubject(msg);

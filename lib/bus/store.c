@@ -13,7 +13,8 @@
 #include "lib/json/json.h"
 
 enum {
-	MAX_RECORDS = 50000, /* cnats queues 65,536 messages of a subscription */
+	/* Per read; the NATS client queues at most 65,536 messages for a subscription. */
+	MAX_RECORDS = 50000,
 };
 
 /* A group of requests with its own inbox, so that fibers do not take each other's replies. */
@@ -54,6 +55,8 @@ static bool exchange_send(struct exchange *x, size_t number, struct bus_message 
 	return link_send(x->bus, &m, arena_printf(x->arena, "%s%zu", x->inbox, number), err);
 }
 
+/* Waits up to LINK_SILENCE_S for the next reply, and stores it in x->reply. Inside a fiber, it
+ * yields instead of blocking. */
 static bool exchange_next(struct exchange *x, struct err *err)
 {
 	const int64_t deadline_us = link_now_us() + LINK_SILENCE_S * INT64_C(1000000);
@@ -88,8 +91,8 @@ static int64_t reply_number(const struct exchange *x, const char *name)
 	return text ? strtoll(text, NULL, 10) : 0;
 }
 
-/* Returns the record's sequence number. Only the last header of that name is the server's: the
- * publisher may have sent one too. */
+/* Returns the record's sequence number. The last Nats-Sequence header is used, because the server
+ * adds its header after any that the publisher has sent. */
 static int64_t reply_sequence(const struct exchange *x)
 {
 	const char **values = NULL;

@@ -43,26 +43,28 @@ void conf_read_hosts(struct conf_read *r, struct conf *ret)
 {
 	const char *text = conf_yaml(r, CONF_CONTROLLER, "allowedHosts");
 	struct err err = { .code = ERR_NONE };
-	const char *wrong;
+	const char *problem;
 
 	if (!text)
 		return;
 	ret->allowed_hosts = yaml_parse(r->arena, text, strlen(text), NULL, &err);
-	wrong = err.code != ERR_NONE ? err.msg : hosts_check(r->arena, ret->allowed_hosts);
-	if (!wrong)
+	problem = err.code != ERR_NONE ? err.msg : hosts_check(r->arena, ret->allowed_hosts);
+	if (!problem)
 		return;
 	ret->allowed_hosts = json_object(r->arena);
 	finding_add(r->findings, FINDING_INVALID_FIELD, "controller-config.allowedHosts",
-		"%s; no namespace has a host of its own", wrong);
+		"%s; no namespace has a host of its own", problem);
 }
 
-static bool entry_names(const char *entry, const char *host)
+static bool entry_has_exact_host(const char *entry, const char *host)
 {
 	const size_t n = strcspn(entry, "/");
 
 	return strlen(host) == n && strncmp(entry, host, n) == 0;
 }
 
+/* Returns whether the entry matches the host, exactly or by its wildcard, and whether `path` is at
+ * or below the entry's path. */
 static bool entry_covers(const char *entry, const char *host, const char *path)
 {
 	const size_t n = strcspn(entry, "/");
@@ -77,7 +79,7 @@ static bool entry_covers(const char *entry, const char *host, const char *path)
 	if (entry[0] == '*')
 		return strlen(host) >= n &&
 		       strncmp(host + strlen(host) - (n - 1), entry + 1, n - 1) == 0;
-	return entry_names(entry, host);
+	return entry_has_exact_host(entry, host);
 }
 
 bool conf_host_is_allowed(
@@ -90,7 +92,7 @@ bool conf_host_is_allowed(
 			return true;
 	json_foreach (list, c->allowed_hosts)
 		json_foreach (entry, list)
-			if (entry_names(json_str(entry), host))
+			if (entry_has_exact_host(json_str(entry), host))
 				return false;
 	return is_shared;
 }

@@ -62,7 +62,7 @@ static void note_invalid(
 		value_quote(r->arena, text));
 }
 
-static void note_object(struct conf_read *r, enum conf_object o)
+static void note_missing_config_map(struct conf_read *r, enum conf_object o)
 {
 	finding_add(r->findings, FINDING_INVALID_FIELD, conf_object_name(o),
 		"the ConfigMap is missing; its last valid values stay in force until it is created again "
@@ -71,7 +71,7 @@ static void note_object(struct conf_read *r, enum conf_object o)
 
 /* Restores the last valid values in one ConfigMap of `in`, and returns whether it restored any. If
  * `found` is NULL, it restores the missing keys, and otherwise those that the findings reject. */
-static bool keep_object(struct conf_read *r, struct conf_input *in, enum conf_object o,
+static bool config_map_restore(struct conf_read *r, struct conf_input *in, enum conf_object o,
 	const struct findings *found)
 {
 	const struct json *object = in->objects[o];
@@ -104,11 +104,13 @@ static bool keep_object(struct conf_read *r, struct conf_input *in, enum conf_ob
 	if (!data)
 		return false;
 	if (!object)
-		note_object(r, o);
+		note_missing_config_map(r, o);
 	in->objects[o] = json_format(r->arena, "{'data':%j}", data);
 	return true;
 }
 
+/* Returns whether the key chartConfigMaps lists this ConfigMap as one that the Helm chart
+ * manages. */
 static bool chart_renders(const struct conf_input *in, enum conf_object o)
 {
 	const char *names =
@@ -117,20 +119,22 @@ static bool chart_renders(const struct conf_input *in, enum conf_object o)
 	return names && strstr(names, conf_object_name(o));
 }
 
-/* Returns whether the chart rendered this ConfigMap earlier. That is recorded with the kept values,
- * because the chart changes its list before it deletes the ConfigMap. */
+/* Returns whether the Helm chart rendered this ConfigMap at some earlier time. This is recorded
+ * with the last valid values, because Helm removes the name from chartConfigMaps before it deletes
+ * the ConfigMap. */
 static bool chart_has_rendered(const struct conf_input *in, enum conf_object o)
 {
 	return json_get(in->kept[o], conf_object_name(o)) != NULL;
 }
 
-/* A ConfigMap that a rollback of the chart has deleted does not count as missing. */
+/* If Helm has deleted a ConfigMap, as in a rollback, the deletion is intended, and the last valid
+ * values are dropped. */
 void conf_keep_missing(struct conf_read *r, struct conf_input *in)
 {
 	for (enum conf_object o = CONF_CONTROLLER; o < CONF_OBJECTS; o++) {
 		if (!in->objects[o] && chart_has_rendered(in, o) && !chart_renders(in, o))
 			in->kept[o] = NULL;
-		(void)keep_object(r, in, o, NULL);
+		(void)config_map_restore(r, in, o, NULL);
 	}
 }
 
@@ -139,7 +143,7 @@ bool conf_keep_invalid(struct conf_read *r, struct conf_input *in, const struct 
 	bool kept = false;
 
 	for (enum conf_object o = CONF_CONTROLLER; o < CONF_OBJECTS; o++)
-		kept = keep_object(r, in, o, found) || kept;
+		kept = config_map_restore(r, in, o, found) || kept;
 	return kept;
 }
 

@@ -156,12 +156,12 @@ static bool list_has(const struct json *list, const struct json *entry)
  * objects gain the entries that they lack. */
 static void member_merge(struct arena *a, struct json *parent, const struct json *value)
 {
-	const struct json *own = json_get(parent, json_key(value));
+	const struct json *existing = json_get(parent, json_key(value));
 	struct json *all;
 
 	if (!json_is_str(value) && json_len(value) == 0)
 		return;
-	all = json_dup(a, own && !json_is_null(own) ? own : value);
+	all = json_dup(a, existing && !json_is_null(existing) ? existing : value);
 	json_foreach (entry, value)
 		if (json_is_array(all) && !list_has(all, entry))
 			json_add(all, json_dup(a, entry));

@@ -64,7 +64,8 @@ struct smtp *smtp_new(const struct smtp_options *o)
 	curl_easy_setopt(c, CURLOPT_PASSWORD, o->password);
 	curl_easy_setopt(c, CURLOPT_NOSIGNAL, 1L);
 	curl_easy_setopt(c, CURLOPT_TIMEOUT_MS, (long)o->timeout_ms);
-	/* Only this timeout also limits the wait for the reply to QUIT. */
+	/* CURLOPT_TIMEOUT_MS does not limit the wait for the reply to QUIT, but this timeout
+	 * does. */
 	curl_easy_setopt(c, CURLOPT_SERVER_RESPONSE_TIMEOUT, (long)o->timeout_ms / MS_PER_S);
 	curl_easy_setopt(c, CURLOPT_CONNECTTIMEOUT_MS, (long)CONNECT_MS);
 	curl_easy_setopt(c, CURLOPT_HEADERFUNCTION, reply_read);
@@ -83,8 +84,10 @@ void smtp_auto(struct smtp **s)
 	free(*s);
 }
 
-/* Maps a failure to an error code of smtp_send. libcurl reports a refused MAIL, RCPT or DATA as a
- * send error, and a refused text as a weird reply. 5.4.5 is Gmail's daily limit. */
+/* Maps a failure to an error code of smtp_send. libcurl reports a refused MAIL, RCPT or DATA
+ * command as CURLE_SEND_ERROR, and a refused message body as CURLE_WEIRD_SERVER_REPLY. Status
+ * 5.4.5, Gmail's daily sending limit, counts as an unavailable server, because the message is not
+ * at fault. */
 static enum err_code failure_code(CURLcode code, long reply, const char *text)
 {
 	if ((code != CURLE_SEND_ERROR && code != CURLE_WEIRD_SERVER_REPLY) || reply < 400 ||

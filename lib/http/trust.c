@@ -10,8 +10,8 @@ enum {
 	MAX_CA_BUNDLE = 4 * 1024 * 1024,
 };
 
-/* A blob replaces the system's CA bundle in libcurl, and our images have no other certificate
- * store, so the blob must include that bundle. */
+/* CURLOPT_CAINFO_BLOB replaces the system's CA bundle. The bundle is therefore copied in front of
+ * `ca`, so that public CAs remain trusted. */
 void trust_add(CURL *curl, const char *ca)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();

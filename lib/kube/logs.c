@@ -32,7 +32,8 @@ struct kube_log {
 	struct exchange *exchange; /* NULL unless a read is in progress */
 	struct lines lines;
 	struct err err;
-	/* A node's timestamps have a fixed width, so they can be compared as strings. */
+	/* The newest timestamp so far. The timestamps of one log have a fixed width, so they can be
+	 * compared as strings. */
 	char last[STAMP_BYTES];
 	char delivered[STAMP_BYTES]; /* the last timestamp that earlier reads delivered */
 };
@@ -77,6 +78,8 @@ static bool line_check(struct span line, struct err *err)
 	       err_set(err, ERR_UNAVAILABLE, "%.*s", (int)line.n, line.at);
 }
 
+/* Passes a line to the callback without its timestamp. Lines that an earlier read has delivered are
+ * skipped, because a resumed read overlaps with it. */
 static bool line_deliver(void *arg, const char *text, size_t n, struct err *err)
 {
 	struct kube_log *log = arg;

@@ -46,21 +46,21 @@ static struct json *cluster_info(
 static void set_environment(struct plugin *p, const struct json *cluster)
 {
 	struct arena *a = p->arena;
-	struct json *own = json_object(a);
+	struct json *overrides = json_object(a);
 	struct json *info = json_format(a,
 		"{'apiVersion':%s,'kind':'ExecCredential','spec':{'interactive':%b,'cluster':%j}}",
 		json_get_str(p->exec, "apiVersion"), p->is_interactive, cluster);
 
 	json_foreach (variable, json_get(p->exec, "env"))
 		if (json_get_str(variable, "name"))
-			json_set_str(a, own, json_get_str(variable, "name"),
+			json_set_str(a, overrides, json_get_str(variable, "name"),
 				json_get_str(variable, "value"));
-	json_set_str(a, own, "KUBERNETES_EXEC_INFO", json_text(a, json_prune(info)));
-	json_foreach (variable, own)
+	json_set_str(a, overrides, "KUBERNETES_EXEC_INFO", json_text(a, json_prune(info)));
+	json_foreach (variable, overrides)
 		vec_add(a, &p->environment,
 			arena_printf(a, "%s=%s", json_key(variable), json_str(variable)));
 	for (char **inherited = environ; *inherited; inherited++)
-		if (!json_get(own, arena_dupn(a, *inherited, strcspn(*inherited, "="))))
+		if (!json_get(overrides, arena_dupn(a, *inherited, strcspn(*inherited, "="))))
 			vec_add(a, &p->environment, *inherited);
 	vec_add(a, &p->environment, NULL);
 }
@@ -81,7 +81,7 @@ static bool set_arguments(struct plugin *p, const char *command, struct err *err
 /* ---- the process ---- */
 
 /* Starts the plugin, and returns 0 or an errno. Only an interactive plugin inherits standard input,
- * which may otherwise carry a document for our own command. */
+ * so that a plugin cannot consume a document that is piped into this program. */
 static int process_start(const struct plugin *p, int output, pid_t *ret)
 {
 	posix_spawn_file_actions_t actions;
@@ -124,7 +124,7 @@ static bool process_run(const struct plugin *p, struct str *output, struct err *
 				       "the credential plugin failed: see its messages above"));
 }
 
-/* ---- output, which errors never quote ---- */
+/* ---- output (never quoted in errors, because it contains credentials) ---- */
 
 static const char *text_get(const struct json *object, const char *key)
 {

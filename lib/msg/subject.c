@@ -3,8 +3,9 @@
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 
-/* All results are below build.result, which every release permits builder-svc to publish and
- * delivers to api-svc. An upgrade therefore works in any order of pods (ADR 1). */
+/* The subjects of all build results begin with build.result. In every release, builder-svc may
+ * publish below that prefix and api-svc consumes it, so their pods can be upgraded in any order
+ * (ADR 1). */
 /* clang-format off */
 static const struct subject_info subjects[SUBJECT_COUNT] = {
 	/*                            prefix                      message               consumer         publishers */
@@ -46,6 +47,7 @@ const char *msg_type_name(enum msg_type type)
 	return names[type];
 }
 
+/* Returns whether the subject belongs to the stream WORK, whose messages trigger reconciles. */
 static bool subject_is_work(const struct subject_info *s)
 {
 	return s->type <= MSG_BUILD_FAILED;

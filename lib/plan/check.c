@@ -55,6 +55,8 @@ struct check check_again(struct check c, int64_t after_s)
 	return c;
 }
 
+/* Orders checks by their state, and then by the shorter grace period. Any check is worse than
+ * CHECK_NONE. */
 static bool check_is_worse(const struct check *x, const struct check *y)
 {
 	if (!x->type || !y->type)

@@ -41,29 +41,32 @@ static const struct condition_rule api[] = {
 	  .flags = SHOW_PROBLEM, .failed_status = "True" },
 	{ COND_ROLLED_BACK, .role = ROLE_ADVISORY, .flags = SHOW_PROBLEM, .failed_status = "True",
 	  .title = "rolled back" },
-	/* This check fails only together with a required one. */
+	/* Advisory, because a required check always fails together with this one. */
 	{ COND_POLICY_APPLIED, .role = ROLE_ADVISORY, .event = EVENT_ON_REASON, .title = "APIPolicy" },
-	/* A name that matches no Service may still resolve, through a search domain of the
-	 * nodes. */
+	/* Advisory, because a host name that matches no Service may still resolve through a DNS
+	 * search domain of the nodes. */
 	{ COND_BACKENDS_READY, REASON_SERVICE_NOT_FOUND, .role = ROLE_ADVISORY, .event = EVENT_ON_MESSAGE,
 	  .flags = SHOW_PROBLEM | SHOW_WARNING | SHOW_OBSTACLE, .title = "backends" },
-	/* This is not a warning, so that an upgrade of the operator fails no pipeline. */
+	/* No SHOW_WARNING, because `apictl wait --strict` would then fail after an upgrade of the
+	 * operator. */
 	{ COND_IMAGE_OUTDATED, .role = ROLE_ADVISORY, .event = EVENT_ON_MESSAGE, .flags = SHOW_PROBLEM,
 	  .failed_status = "True", .title = "old image" },
-	/* This is not a warning, because pipelines with --strict may rely on the default. */
+	/* No SHOW_WARNING, because users of `apictl wait --strict` may rely on the default
+	 * Security. */
 	{ COND_DEFAULT_SECURITY, .role = ROLE_ADVISORY, .event = EVENT_ON_REASON, .flags = SHOW_PROBLEM,
 	  .failed_status = "True", .title = "default security" },
-	/* A canary of the service may last for days. */
+	/* Advisory, because a canary release of the backend may run two revisions for days. */
 	{ COND_DOCUMENT_FETCHED, REASON_MIXED_REVISIONS, .role = ROLE_ADVISORY, .flags = SHOW_PENDING,
 	  .failed_status = "Unknown", .title = "fetch" },
 	{ COND_DOCUMENT_FETCHED, REASON_PATH_PREFIX_DROPPED, .role = ROLE_ADVISORY, .event = EVENT_ON_REASON,
 	  .flags = SHOW_PROBLEM | SHOW_WARNING, .failed_status = "True", .title = "fetch" },
-	/* A breaking release may be intended, so it fails no pipeline with --strict. */
+	/* No SHOW_WARNING, because a breaking change may be intended and must not fail `apictl wait
+	 * --strict`. */
 	{ COND_BREAKING_CHANGES, .role = ROLE_ADVISORY, .event = EVENT_ON_MESSAGE, .failed_status = "True",
 	  .title = "breaking" },
 	{ COND_BREAKING_CHANGES, REASON_NOT_COMPARED, .role = ROLE_ADVISORY, .event = EVENT_ON_REASON,
 	  .failed_status = "Unknown", .title = "compared" },
-	/* Many clusters never assign an address. */
+	/* Advisory, because many clusters never assign an external address. */
 	{ COND_EXPOSED, REASON_ADDRESS_PENDING, .role = ROLE_ADVISORY,
 	  .flags = SHOW_PROBLEM | SHOW_PENDING | SHOW_OBSTACLE },
 	{ COND_EXPOSED, REASON_NOT_STARTED, .role = ROLE_ADVISORY, .flags = SHOW_OBSTACLE },
@@ -83,7 +86,8 @@ static const struct condition_rule target_endpoint[] = {
 	{ .type = NULL },
 };
 
-/* A Security and a RateLimiting have Programmed only while a write is refused. */
+/* A Security and a RateLimiting have the condition Programmed only while the API server refuses a
+ * write. */
 static const struct condition_rule security[] = {
 	{ COND_ACCEPTED, .role = ROLE_REQUIRED, .event = EVENT_ON_REASON },
 	{ COND_RESOLVED_REFS, .role = ROLE_REQUIRED, .event = EVENT_ON_REASON },
@@ -91,7 +95,7 @@ static const struct condition_rule security[] = {
 
 	{ COND_UNUSED_FIELDS, .role = ROLE_ADVISORY, .event = EVENT_ON_REASON, .flags = SHOW_WARNING,
 	  .failed_status = "True" },
-	/* An API that accepts the key has this condition, too, and shows the warning. */
+	/* No SHOW_WARNING here, because each API that accepts the key shows the warning itself. */
 	{ COND_KEY_COMPROMISED, .role = ROLE_ADVISORY, .failed_status = "True" },
 	{ COND_CERTIFICATES_VALID, .role = ROLE_ADVISORY, .event = EVENT_ON_REASON,
 	  .flags = SHOW_PROBLEM | SHOW_WARNING },

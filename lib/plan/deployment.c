@@ -14,7 +14,9 @@
 #define ANNOTATION_RETRY "apim.wso2.com/retry"
 
 enum {
-	SLOW_START_S = 20, /* before that, Warnings such as failed probes are usual */
+	/* Warning Events of younger pods are ignored, because failed probes are normal at the
+	 * start. */
+	SLOW_START_S = 20,
 	RETRY_S = 15,
 	STALE_DEADLINE_S = 10,
 };
@@ -95,8 +97,8 @@ static bool deployment_may_drain(const struct world *w)
 	       !str_eq(recorded.version, child_version(w->arena, KIND_DEPLOYMENT, d));
 }
 
-/* Describes the pods to drain. Only the template's last container counts: it serves the requests,
- * and a gateway's sidecars outlive it. */
+/* Describes the pods to drain. Only the template's last container, which serves the requests, is
+ * awaited. A gateway's sidecars may keep running after that container has stopped. */
 static struct drain deployment_drain(const struct world *w)
 {
 	struct drain d = { .selector = pods_selector(w), .template_hash = new_template_hash(w) };
@@ -176,8 +178,9 @@ struct failure deployment_failure(const struct world *w)
 		w->arena, unready_pod(w), world_list(w, KIND_EVENT, w->root_ref.ns, NULL));
 }
 
-/* Returns whether ProgressDeadlineExceeded is left over from the previous rollout. After an undo,
- * the controller observes the new generation a moment before it removes that reason. */
+/* Returns whether ProgressDeadlineExceeded is left over from the previous rollout. When a failed
+ * change is reverted, the Deployment controller updates observedGeneration a moment before it
+ * removes that reason. */
 static bool deadline_is_stale(const struct world *w)
 {
 	const struct json *progress = status_condition(live_deployment(w), "Progressing");
@@ -275,8 +278,9 @@ struct check deployment_replicas_check(const struct world *w, int64_t minimum)
 		PLAN_POLL_S);
 }
 
-/* A ReplicaSet whose pod is refused backs off for up to 16 minutes. It inherits this annotation,
- * and tries again when it changes. */
+/* A ReplicaSet whose pod is refused backs off for up to 16 minutes. To retry sooner, an annotation
+ * of the Deployment changes every RETRY_S seconds. Kubernetes copies the annotation to the
+ * ReplicaSet, which then tries again. */
 void deployment_retry_refused_pods(struct plan *p, int64_t minimum)
 {
 	const struct world *w = p->world;

@@ -35,9 +35,12 @@ static int64_t pod_grace_s(const struct json *pod)
 	return json_get_int(json_get(pod, "metadata"), "deletionGracePeriodSeconds", 0);
 }
 
-/* Returns whether the pod is on its way out but still runs. No pod counts beyond its grace period,
- * because the pods of a lost node never disappear. Knative's pods are skipped: they have the labels
- * of the Deployment that they replace. */
+/* Returns whether the pod is being removed but still runs.
+ *
+ * A pod no longer counts after its grace period, because the pods of a lost node never disappear.
+ * Knative's pods are skipped, because they match the selector only as the replacement of the
+ * Deployment.
+ */
 static bool pod_is_draining(const struct world *w, const struct drain *d, const struct json *pod)
 {
 	int64_t deadline_s;

@@ -131,7 +131,8 @@ const char *failure_of_refused_pod(struct arena *a, const char *text, const char
 	str_init(&s, a, MAX_LOG);
 	for (const char *hit; (hit = strstr(text, stem));) {
 		const char *suffix = hit + strlen(stem);
-		/* Kubernetes generates names from these characters. */
+		/* Remove the random suffix of a pod's name, so that the message is the same for
+		 * each attempt. Kubernetes generates suffixes from these characters. */
 		const size_t n = strspn(suffix, "bcdfghjklmnpqrstvwxz2456789-");
 		const bool is_generated = n >= 5;
 
@@ -182,22 +183,24 @@ static struct failure container_failure(
 	const struct json *end = json_path(status, "lastState", "terminated", NULL);
 	const char *name = member_text(status, "name");
 	const char *reason = member_text(waiting, "reason");
-	const char *words = failure_tail(a, member_text(waiting, "message"));
+	const char *waiting_message = failure_tail(a, member_text(waiting, "message"));
 
 	if (json_get_bool(status, "ready", false))
 		return (struct failure){ 0 };
-	/* kubelet alternates between ErrImagePull and ImagePullBackOff. */
+	/* Match both ErrImagePull and ImagePullBackOff, because the kubelet alternates between
+	 * them. */
 	if (strstr(reason, "Image"))
 		return (struct failure){ REASON_IMAGE_PULL_FAILED,
 			arena_printf(a,
 				"the image cannot be pulled: %s; check its name, and imagePullSecretNames in ConfigMap docker-registry-config",
-				text_after(text_after(words, "ErrImagePull: "), " desc = ")),
+				text_after(
+					text_after(waiting_message, "ErrImagePull: "), " desc = ")),
 			name, 0 };
 	if (strstr(reason, "Error"))
 		return (struct failure){ REASON_CONTAINER_FAILED,
 			arena_printf(a,
 				"container %s cannot start: %s; correct its image or what it mounts",
-				name, words),
+				name, waiting_message),
 			name, 0 };
 	if (end)
 		return (struct failure){ REASON_CONTAINER_FAILED,

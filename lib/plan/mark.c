@@ -5,8 +5,9 @@
 #include "lib/api/security.h"
 #include "lib/base/str.h"
 
-/* The shared inputs that have a fixed name. An input that is missing here is not cached, and costs
- * each new API a request to the API server. tests/golden/requests records these requests. */
+/* The objects with a fixed name that many reconciles read, and that services may therefore cache.
+ * An object that is not listed here is not cached, and costs each new API a request to the API
+ * server. tests/golden/requests records these requests. */
 static const struct {
 	enum kind kind;
 	const char *name;

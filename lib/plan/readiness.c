@@ -20,7 +20,7 @@ struct cause {
 };
 
 /* Returns the plan's check to which the rule applies, or NULL if there is none or it is ok. */
-static const struct check *rule_finding(const struct plan *p, const struct condition_rule *rule)
+static const struct check *rule_unmet_check(const struct plan *p, const struct condition_rule *rule)
 {
 	const struct check *c = plan_check_get(p, rule->type);
 
@@ -50,9 +50,9 @@ static int64_t condition_since_s(const struct world *w, const char *type, const 
 		       : w->now_s;
 }
 
-/* Returns the seconds until a failed check stalls the object. They are counted from the stored
- * conditions, so a restart does not reset them. Editing a Stalled object does, and makes it
- * Reconciling again. */
+/* Returns the seconds until a failed check makes the object Stalled. The grace period is counted
+ * from the stored conditions, so it survives a restart of the service. Editing a Stalled object
+ * starts a new grace period, during which the object is Reconciling. */
 static int64_t grace_left_s(const struct world *w, const struct check *c)
 {
 	const struct json *stalled = status_condition(w->root, COND_STALLED);
@@ -91,7 +91,7 @@ static struct cause required_cause(struct plan *p)
 	if (p->refusal)
 		return (struct cause){ p->refusal, check_stalls(p, p->refusal) };
 	for (const struct condition_rule *r = plan_rules(p); r->type; r++) {
-		const struct check *c = r->role == ROLE_REQUIRED ? rule_finding(p, r) : NULL;
+		const struct check *c = r->role == ROLE_REQUIRED ? rule_unmet_check(p, r) : NULL;
 
 		if (!c)
 			continue;
@@ -110,7 +110,7 @@ static struct cause degrading_cause(struct plan *p)
 	const struct check *first = NULL;
 
 	for (const struct condition_rule *r = plan_rules(p); r->type; r++) {
-		const struct check *c = r->role == ROLE_DEGRADING ? rule_finding(p, r) : NULL;
+		const struct check *c = r->role == ROLE_DEGRADING ? rule_unmet_check(p, r) : NULL;
 
 		if (c && check_stalls(p, c))
 			return (struct cause){ c, true };
@@ -119,7 +119,8 @@ static struct cause degrading_cause(struct plan *p)
 	return (struct cause){ first, false };
 }
 
-static struct cause summary_set(struct plan *p)
+/* Sets Ready, and Reconciling or Stalled if a check requires it. Returns that check. */
+static struct cause summary_conditions_set(struct plan *p)
 {
 	struct cause cause = required_cause(p);
 	const struct check *c = cause.check;
@@ -146,7 +147,7 @@ static const struct check *problem_find(const struct plan *p, struct cause cause
 	if (cause.check && cause.check->state == CHECK_FAILED)
 		return cause.check;
 	for (const struct condition_rule *r = plan_rules(p); r->type; r++) {
-		const struct check *c = rule_finding(p, r);
+		const struct check *c = rule_unmet_check(p, r);
 
 		if (c && c->state == CHECK_FAILED &&
 			(r->role != ROLE_ADVISORY || (r->flags & SHOW_PROBLEM)))
@@ -223,7 +224,7 @@ static void events_add(struct plan *p, struct cause cause)
 	const struct ref *root = &p->world->root_ref;
 
 	for (const struct condition_rule *r = plan_rules(p); r->type; r++) {
-		const struct check *c = rule_finding(p, r);
+		const struct check *c = rule_unmet_check(p, r);
 
 		if (!c || c->state != CHECK_FAILED || !event_is_due(p, r, c, cause))
 			continue;
@@ -240,7 +241,7 @@ static void events_add(struct plan *p, struct cause cause)
 
 void plan_readiness(struct plan *p)
 {
-	const struct cause cause = summary_set(p);
+	const struct cause cause = summary_conditions_set(p);
 
 	problem_set(p, problem_find(p, cause));
 	events_add(p, cause);

@@ -9,6 +9,7 @@ static const char *member_or(const struct json *object, const char *key, const c
 	return json_get_str(object, key) ? json_get_str(object, key) : otherwise;
 }
 
+/* Compares two parentRefs of the Gateway API. `ns` is the default namespace. */
 static bool parent_eq(const struct json *x, const struct json *y, const char *ns)
 {
 	return str_eq(member_or(x, "name", ""), member_or(y, "name", "")) &&
@@ -21,6 +22,8 @@ static bool condition_is_true(const struct json *c)
 	return str_eq(json_get_str(c, "status"), "True");
 }
 
+/* Returns a condition from one entry of status.parents or status.ancestors, or NULL if it is
+ * missing or was written for an older generation. */
 static const struct json *condition_find(
 	const struct json *object, const struct json *entry, const char *type)
 {

@@ -1,5 +1,6 @@
-/* Limits the bytes of ConfigMaps that concurrent reconciles hold. Each lane of the scheduler has a
- * limit of its own, so a slow reconcile does not keep other lanes from reading. */
+/* Limits the bytes of ConfigMaps that concurrent reconciles hold. Each lane of the scheduler (the
+ * normal or the slow reconciles of one namespace) has a limit of its own, so a slow reconcile does
+ * not keep other lanes from reading. */
 #include "lib/base/fiber.h"
 #include "lib/json/json.h"
 #include "lib/plan/world.h"
@@ -9,8 +10,9 @@ enum {
 	/* A parsed document takes some twenty times its size until the reconcile ends. */
 	LANE_PARSED = 1024 * 1024,
 	LANE_READ = 6 * 1024 * 1024,
-	FULL_LANES = 3,	      /* all lanes together may hold this many times a lane's limit */
-	UNREAD = 1024 * 1024, /* reserved before a read: the maximum size of a ConfigMap */
+	FULL_LANES = 3, /* all lanes together may hold this many times a lane's limit */
+	/* Reserved before a read: the maximum size of a ConfigMap. */
+	READ_RESERVATION = 1024 * 1024,
 };
 
 static size_t text_bytes(const struct json *texts)
@@ -22,6 +24,7 @@ static size_t text_bytes(const struct json *texts)
 	return n;
 }
 
+/* Sums the sizes of the ConfigMaps. binaryData may be compressed, so it counts as a full lane. */
 static size_t document_bytes(const struct world *w)
 {
 	size_t n = 0;
@@ -29,13 +32,13 @@ static size_t document_bytes(const struct world *w)
 	vec_foreach (const struct object *, o, &w->objects)
 		if (o->ref.kind == KIND_CONFIG_MAP)
 			n += text_bytes(json_get(o->json, "data")) +
-			     (json_get(o->json, "binaryData") ? LANE_PARSED : 0) /* perhaps gzip */;
+			     (json_get(o->json, "binaryData") ? LANE_PARSED : 0);
 	return n;
 }
 
 /* One counter of struct budget at its three levels: this reconcile, its lane, and all lanes. */
 struct account {
-	size_t *own;
+	size_t *reconcile;
 	size_t *lane;
 	size_t *total;
 	size_t lane_max;
@@ -55,9 +58,9 @@ static struct account account_parsed(struct runtime *rt)
 
 static void account_set(struct account x, size_t bytes)
 {
-	*x.lane = *x.lane - *x.own + bytes;
-	*x.total = *x.total - *x.own + bytes;
-	*x.own = bytes;
+	*x.lane = *x.lane - *x.reconcile + bytes;
+	*x.total = *x.total - *x.reconcile + bytes;
+	*x.reconcile = bytes;
 }
 
 /* Returns whether the bytes fit into the limits. A reconcile that needs more than a lane's limit
@@ -69,9 +72,10 @@ static bool account_has_room(struct account x, size_t bytes)
 	return *x.lane + bytes <= x.lane_max && *x.total + bytes <= FULL_LANES * x.lane_max;
 }
 
+/* Waits until the bytes fit into the limits, and reserves them. */
 static void account_take(struct runtime *rt, struct account x, size_t bytes)
 {
-	/* A reconcile that waits holds nothing, so two never wait for each other. */
+	/* Release this reservation before waiting, so that two reconciles cannot deadlock. */
 	account_set(x, 0);
 	while (!account_has_room(x, bytes)) {
 		runtime_keep_alive(rt);
@@ -84,7 +88,7 @@ static void account_take(struct runtime *rt, struct account x, size_t bytes)
 void budget_wait_to_read(struct runtime *rt)
 {
 	if (rt->lane_budget)
-		account_take(rt, account_read(rt), UNREAD);
+		account_take(rt, account_read(rt), READ_RESERVATION);
 }
 
 void budget_wait_to_parse(struct runtime *rt, const struct world *w)
@@ -96,7 +100,7 @@ void budget_wait_to_parse(struct runtime *rt, const struct world *w)
 	/* Reserve again only if the size has more than doubled. Waiting releases the reservation,
 	 * which would admit other reconciles while this one still holds parsed documents. */
 	if (bytes > 2 * rt->budget.parsed) {
-		account_set(account_read(rt), bytes < UNREAD ? bytes : UNREAD);
+		account_set(account_read(rt), bytes < READ_RESERVATION ? bytes : READ_RESERVATION);
 		account_take(rt, account_parsed(rt), bytes);
 	}
 	account_set(account_read(rt), 0);

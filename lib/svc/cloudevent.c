@@ -24,8 +24,8 @@ struct history {
 	const struct json *last_of_group;
 };
 
-/* Reads the object's last event that matches `what`, and stores it in *last if it is newer. Returns
- * false if the read fails. */
+/* Reads the object's last event whose type matches `what`, such as "api.accepted" or "build.*", and
+ * stores it in *last if it is newer. Returns false if the read fails. */
 static bool last_read(
 	struct runtime *rt, const struct plan *p, const char *what, const struct json **last)
 {
@@ -65,8 +65,9 @@ static bool history_read(
 static bool event_is_repeated(
 	const struct plan *p, const struct plan_message *m, const struct history *h)
 {
-	/* A final event ends a change. If any other event has followed it, an equal event ends a
-	 * new change and is not a duplicate. */
+	/* deploy.ready and the event of a deletion conclude a change, so they are compared with the
+	 * object's very last event. After any other event, they conclude a new change and are not
+	 * duplicates. */
 	const bool is_final = str_ends(m->ce_type, ".deploy.ready") || !p->world->root;
 	const struct json *before = is_final ? h->last : h->last_of_group;
 	const struct json *data = json_get(before, "data");
@@ -127,8 +128,8 @@ bool runtime_cloud_event(
 
 	if (is_known && event_is_repeated(p, m, &h))
 		return true;
-	/* If the object has no events at all, this one is not missing: it has expired with the
-	 * others. */
+	/* An if_missing event replaces one that was lost. If the stream has no events of this
+	 * object at all, the original has probably expired, so nothing is published. */
 	if (m->if_missing && (!is_known || !h.last))
 		return true;
 	message.id = message.ce_id = event_id(p, m, &h);

@@ -17,7 +17,7 @@
 
 enum {
 	MAX_COMMANDS = 4096,
-	QUIET_ATTEMPTS = 6, /* about five seconds */
+	QUIET_ATTEMPTS = 6, /* attempts before a denial is reported; they take about five seconds */
 };
 
 bool denied_by_role(const struct err *err)

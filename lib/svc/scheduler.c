@@ -27,6 +27,8 @@ enum {
 	FORGET_SLOW_MS = 10 * 60 * 1000,
 };
 
+/* A group of reconciles with its own limits on concurrency and memory. Each namespace has one lane
+ * for normal objects, and one for slow objects. */
 struct lane {
 	size_t running;
 	size_t overdue;	     /* running reconciles that have become slow (serial services only) */
@@ -260,8 +262,9 @@ static struct task *waiting_find(const struct scheduler *s, const struct task *l
 	return NULL;
 }
 
-/* Puts the newer task in the older one's place in the queue, and acknowledges the older message. A
- * redelivered message is not acknowledged, because that would count for both deliveries. */
+/* Puts the newer task in the older one's place in the queue, and acknowledges the older message. If
+ * the newer message is a redelivery of the older one, nothing is acknowledged, because NATS would
+ * consider both deliveries done. */
 static void waiting_replace(struct scheduler *s, struct task *older, struct task *newer)
 {
 	const struct delivery *d = &older->delivery;
@@ -304,10 +307,16 @@ bool scheduler_is_idle(const struct scheduler *s)
 	return !s->waiting && !s->running;
 }
 
-/* Returns whether there is a backlog that is making progress, in which case further messages are
- * left to other replicas. Tasks in a stuck lane do not count, since the next messages may be for
- * other namespaces. A service that is serial per namespace accepts a longer backlog for the same
- * reason, and because its messages would only cause conflicts in another replica. */
+/* Returns whether this replica has a backlog that is making progress. Further messages are then
+ * left to other replicas.
+ *
+ * Tasks in a stuck lane are not counted, so that they cannot hold up the messages of other
+ * namespaces.
+ *
+ * A SERIAL_IN_NAMESPACE service tolerates a longer backlog. One namespace's queue would otherwise
+ * hold up the others, and a second replica that worked on the same namespace would only cause
+ * conflicts.
+ */
 static bool backlog_advances(const struct scheduler *s, int64_t now)
 {
 	const size_t allowed = s->rt->service->serial == SERIAL_IN_NAMESPACE ? SCHEDULER_FIBERS : 0;
@@ -356,8 +365,8 @@ static void lanes_count_overdue(struct scheduler *s)
 		root_lane(t->root)->overdue += task_is_slow(s, t);
 }
 
-/* Returns whether a SERIAL_IN_CLUSTER service must wait for a running reconcile. It does not wait
- * for one whose lane is known to be slow. */
+/* Returns whether a SERIAL_IN_CLUSTER service must wait for a running reconcile. Reconciles in a
+ * slow lane, or in a lane with an overdue reconcile, are not awaited. */
 static bool cluster_must_wait(const struct scheduler *s)
 {
 	for (const struct task *t = s->running; t; t = t->next)
@@ -366,6 +375,8 @@ static bool cluster_must_wait(const struct scheduler *s)
 	return false;
 }
 
+/* Returns whether the object's lane may start another reconcile. A serial service runs one at a
+ * time, but overdue reconciles in a normal lane are not counted. */
 static bool lane_has_room(const struct service *service, const struct root *x)
 {
 	const struct lane *lane = root_lane(x);
@@ -427,7 +438,8 @@ void scheduler_step(struct scheduler *s)
 		task_start(s, t);
 	for (t = s->waiting; t; t = t->next)
 		runtime_keep_alive(&t->rt);
-	/* Memory that was released lets another reconcile go on at once. */
+	/* Do not wait if a task has ended or released memory, because another task may now be able
+	 * to continue. */
 	if (s->running && !some_ended && s->budget.read >= read_before)
 		s->wait.wait(s->wait.arg, s->has_more && scheduler_fetch_is_due(s) ? 0 : POLL_MS);
 	s->has_more = false;

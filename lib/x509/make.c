@@ -85,7 +85,7 @@ static bool certificate_sign(X509 *x, X509 *issuer, EVP_PKEY *issuer_key)
 	       X509_sign(x, issuer_key, EVP_sha256()) > 0;
 }
 
-static bool make_server(X509 *x, const char *names, bool is_peer)
+static bool add_server_extensions(X509 *x, const char *names, bool is_peer)
 {
 	return add_extension(x, NID_basic_constraints, "critical,CA:FALSE") &&
 	       add_extension(
@@ -111,7 +111,7 @@ bool cert_make(struct arena *a, const char *common_name, const char *names, char
 
 	if (!key || !x || !key_pem || !certificate_pem ||
 		!certificate_fill(x, key, common_name, time(NULL), LIFE_DAYS) ||
-		!make_server(x, names, false) || !certificate_sign(x, x, key) ||
+		!add_server_extensions(x, names, false) || !certificate_sign(x, x, key) ||
 		PEM_write_bio_PrivateKey(key_pem, key, NULL, NULL, 0, NULL, NULL) != 1 ||
 		PEM_write_bio_X509(certificate_pem, x) != 1)
 		return err_set(err, ERR_BUG, "cannot generate a key and certificate");
@@ -133,11 +133,11 @@ static EVP_PKEY *authority_key(const struct authority *ca)
 	memcpy(der, head, sizeof(head));
 	memcpy(der + sizeof(head), ca->seed, AUTHORITY_SEED_BYTES);
 	memcpy(der + sizeof(head) + AUTHORITY_SEED_BYTES, curve, sizeof(curve));
-	der[sizeof(head)] &= 0x7f; /* below the order of the curve */
+	der[sizeof(head)] &= 0x7f; /* a private key must be less than the order of the curve */
 	return d2i_PrivateKey(EVP_PKEY_EC, NULL, &at, sizeof(der));
 }
 
-static bool make_authority(X509 *x)
+static bool add_authority_extensions(X509 *x)
 {
 	return add_extension(x, NID_basic_constraints, "critical,CA:TRUE,pathlen:0") &&
 	       add_extension(x, NID_key_usage, "critical,keyCertSign") &&
@@ -170,9 +170,9 @@ bool authority_issue(struct arena *a, const struct authority *ca, const char *ho
 	*ret = (struct issued){ NULL, NULL, NULL };
 	if (root_key && key && root && x &&
 		certificate_fill(root, root_key, ca->common_name, now_s, LIFE_DAYS) &&
-		make_authority(root) && certificate_sign(root, root, root_key) &&
+		add_authority_extensions(root) && certificate_sign(root, root, root_key) &&
 		certificate_fill(x, key, arena_printf(a, "%.64s", host), now_s, days) &&
-		make_server(x, arena_printf(a, "DNS:%s", host), ca->is_for_peers) &&
+		add_server_extensions(x, arena_printf(a, "DNS:%s", host), ca->is_for_peers) &&
 		add_issued_extension(x, root, NID_authority_key_identifier, "keyid:always") &&
 		certificate_sign(x, root, root_key))
 		*ret = (struct issued){ certificate_text(a, x), key_text(a, key),

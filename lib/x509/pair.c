@@ -8,9 +8,10 @@
 #include "lib/base/err.h"
 
 enum {
-	SECURITY_BITS = 112, /* level 2: RSA with 2048 bits, no SHA-1 */
+	SECURITY_BITS = 112, /* OpenSSL's security level 2: RSA with 2048 bits, no SHA-1 */
 };
 
+/* A password callback that always fails, so that OpenSSL never prompts on the terminal. */
 static int no_password(char *buffer UNUSED, int n UNUSED, int writes UNUSED, void *arg UNUSED)
 {
 	return -1;
@@ -18,10 +19,10 @@ static int no_password(char *buffer UNUSED, int n UNUSED, int writes UNUSED, voi
 
 bool pair_is_valid(const char *certificate, const char *key, struct err *err)
 {
-	BIO *of_certificate = BIO_new_mem_buf(certificate, -1);
-	BIO *of_key = BIO_new_mem_buf(key, -1);
-	X509 *x = PEM_read_bio_X509(of_certificate, NULL, no_password, NULL);
-	EVP_PKEY *k = PEM_read_bio_PrivateKey(of_key, NULL, no_password, NULL);
+	BIO *certificate_bio = BIO_new_mem_buf(certificate, -1);
+	BIO *key_bio = BIO_new_mem_buf(key, -1);
+	X509 *x = PEM_read_bio_X509(certificate_bio, NULL, no_password, NULL);
+	EVP_PKEY *k = PEM_read_bio_PrivateKey(key_bio, NULL, no_password, NULL);
 	bool ok = true;
 
 	if (!x)
@@ -33,8 +34,8 @@ bool pair_is_valid(const char *certificate, const char *key, struct err *err)
 	ERR_clear_error();
 	EVP_PKEY_free(k);
 	X509_free(x);
-	BIO_free(of_key);
-	BIO_free(of_certificate);
+	BIO_free(key_bio);
+	BIO_free(certificate_bio);
 	return ok;
 }
 

@@ -15,12 +15,13 @@ static bool all_in(const char *text, const char *digits)
 
 static struct json *integer_parse(struct arena *a, const char *digits, int base, bool negative)
 {
-	const uint64_t exact = UINT64_C(1) << 53; /* beyond it a double skips integers */
+	/* A double cannot represent all integers above this. */
+	const uint64_t max_exact = UINT64_C(1) << 53;
 	unsigned long long n;
 
 	errno = 0;
 	n = strtoull(digits, NULL, base);
-	if (errno || n > exact)
+	if (errno || n > max_exact)
 		return NULL;
 	return json_number(a, negative ? -(double)n : (double)n);
 }
@@ -47,6 +48,8 @@ static bool is_float(const char *p)
 	return *p == '\0';
 }
 
+/* Parses a number of YAML 1.2's core schema, or returns NULL. Decimal integers with more than 15
+ * digits go to json_long_integer, because a double may round them. */
 static struct json *number_parse(struct arena *a, const char *text)
 {
 	const char *digits = text + (*text == '+' || *text == '-');

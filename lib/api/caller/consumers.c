@@ -48,7 +48,7 @@ static bool consumer_name_is_valid(const char *name)
 
 /* Records that the current entry uses the text. Returns the path of an earlier entry that uses it,
  * or NULL. */
-static const char *text_claim(const struct decoder *d, struct map *taken, const char *text)
+static const char *text_register(const struct decoder *d, struct map *taken, const char *text)
 {
 	const char *earlier = map_get(taken, span_of(text));
 
@@ -60,7 +60,7 @@ static const char *text_claim(const struct decoder *d, struct map *taken, const 
 static void name_check(struct decoder *d, const char *name)
 {
 	const char *path = field_path(d->f, d->path, "name");
-	const char *earlier = text_claim(d, &d->names, name);
+	const char *earlier = text_register(d, &d->names, name);
 
 	if (!consumer_name_is_valid(name))
 		finding_add(d->f, FINDING_INVALID_FIELD, path,
@@ -76,7 +76,7 @@ static void name_check(struct decoder *d, const char *name)
  * itself by mistake. */
 static void hash_check(struct decoder *d, const char *path, const char *hash)
 {
-	const char *earlier = text_claim(d, &d->hashes, hash);
+	const char *earlier = text_register(d, &d->hashes, hash);
 
 	if (strlen(hash) != (size_t)2 * SHA256_BYTES || hash[strspn(hash, "0123456789abcdef")])
 		finding_add(d->f, FINDING_INVALID_FIELD, path,
@@ -136,6 +136,7 @@ char *consumer_key_id(struct arena *a, const char *name, const char *hash)
 	return arena_printf(a, "%s %s", str_lower(a, hash), name);
 }
 
+/* Adds the keys of an entry that has errors to ret->invalid. */
 static void keys_add_invalid(struct arena *a, const struct json *entry, struct consumers *ret)
 {
 	const char *name = json_get_str(entry, "name");
@@ -187,7 +188,8 @@ struct consumers consumers_decode(struct findings *f, const struct json *spec)
 	size_t i = 0, bytes;
 
 	/* Removing the last entry in YAML leaves `consumers: null`. That must count as an empty
-	 * list, since an absent field would admit other keys. */
+	 * list, which admits nobody, whereas a Security without the field accepts keys that it does
+	 * not list. */
 	if (!written)
 		return ret;
 	ret.valid = json_array(f->arena);

@@ -24,6 +24,7 @@ struct denied {
 	struct map known;
 };
 
+/* A deny list that is being built, with one entry for each claim and no duplicate values. */
 struct list {
 	struct arena *a;
 	struct json *json; /* NULL until it has an entry */

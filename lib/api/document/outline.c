@@ -27,6 +27,8 @@ static char *segment_unescape(char *segment)
 	return segment;
 }
 
+/* Follows a chain of $refs within the document. Returns v itself if it is not such a reference, and
+ * NULL if the target is missing. */
 static const struct json *ref_resolve(
 	struct arena *a, const struct json *root, const struct json *v)
 {
@@ -86,19 +88,19 @@ static struct outline_field *field_add(
 }
 
 /* Queues a schema if it can contain further fields, and the limits allow it. */
-static void visit_queue(struct walk *w, const struct json *schema, struct visit place)
+static void visit_queue(struct walk *w, const struct json *schema, struct visit next)
 {
 	static const char *const nested[] = { "$ref", "properties", "items", "allOf", "oneOf",
 		"anyOf" };
 
 	for (size_t i = 0;
-		i < ARRAY_LEN(nested) && place.depth < MAX_DEPTH && w->queue.n < MAX_SCHEMAS; i++) {
+		i < ARRAY_LEN(nested) && next.depth < MAX_DEPTH && w->queue.n < MAX_SCHEMAS; i++) {
 		struct visit *v;
 
 		if (!json_get(schema, nested[i]))
 			continue;
 		v = arena_alloc(w->arena, sizeof(*v));
-		*v = place;
+		*v = next;
 		v->schema = ref_resolve(w->arena, w->root, schema);
 		vec_add(w->arena, &w->queue, v);
 		return;
@@ -132,15 +134,17 @@ static void properties_add(struct walk *w, enum outline_part part, const struct 
 	}
 }
 
+/* Queues the alternatives of a oneOf or anyOf, each labelled with its title, the name in its $ref,
+ * or its number. If only one alternative is not null, no label is added. */
 static void variants_queue(struct walk *w, const struct visit *v, const char *keyword)
 {
 	const struct json *list = json_get(v->schema, keyword);
-	struct visit place = *v;
-	size_t n_values = 0;
+	struct visit next = *v;
+	size_t n_non_null = 0;
 	size_t i = 0;
 
 	json_foreach (schema, list)
-		n_values += !str_eq(json_get_str(schema, "type"), "null");
+		n_non_null += !str_eq(json_get_str(schema, "type"), "null");
 	json_foreach (schema, list) {
 		const char *name = json_get_str(ref_resolve(w->arena, w->root, schema), "title");
 		const char *pointer = json_get_str(schema, "$ref");
@@ -150,11 +154,11 @@ static void variants_queue(struct walk *w, const struct visit *v, const char *ke
 			name = strrchr(pointer, '/') + 1;
 		if (!name)
 			name = arena_printf(w->arena, "%zu", i);
-		if (n_values > 1)
-			place.variant = v->variant
-						? arena_printf(w->arena, "%s, %s", v->variant, name)
-						: name;
-		visit_queue(w, schema, place);
+		if (n_non_null > 1)
+			next.variant = v->variant
+					       ? arena_printf(w->arena, "%s, %s", v->variant, name)
+					       : name;
+		visit_queue(w, schema, next);
 	}
 }
 

@@ -12,7 +12,8 @@
 #define GZIP_IN_BASE64 "H4sI" /* the first three bytes of a gzip file, in base64 */
 
 enum {
-	MAX_UNPACKED = 16 * 1024 * 1024, /* 10 MiB of YAML grow when converted to JSON */
+	/* Allows for a YAML document of 10 MiB, which is larger as JSON. */
+	MAX_UNPACKED = 16 * 1024 * 1024,
 };
 
 /* The kind of keys that an object has, which decides how it is filtered. */
@@ -25,7 +26,7 @@ enum members {
 	DATA,	  /* arbitrary data, which is copied unchanged */
 };
 
-/* The fields whose values have another kind of keys than FIELDS. */
+/* The kind of keys in the value of each field. Other fields of the specification contain FIELDS. */
 static const struct {
 	const char *field;
 	enum members members;

@@ -31,6 +31,8 @@ const struct field override_fields[] = {
 		INT64_MAX },
 };
 
+/* Reads the field `per`, which gives each value of a claim, each value of a header, or each client
+ * address its own counter. */
 static void subject_read(
 	struct findings *f, const char *path, const struct json *o, struct policy *ret)
 {
@@ -74,8 +76,8 @@ static const char *address_counter(struct arena *a, const char *text)
 	return arena_dup(a, inet_ntop(AF_INET6, &address, buffer, sizeof(buffer)));
 }
 
-/* Checks the value of an override. The keys of `counters` are the counters of the earlier
- * overrides, and this one is added to them. */
+/* Checks the value of an override, and refuses two overrides for one counter. `counters` is the set
+ * of counter keys seen so far, to which this value's key is added. */
 static void value_check(struct findings *f, const char *path, const struct policy *p,
 	const char *value, struct json *counters)
 {
