@@ -51,8 +51,8 @@ void action_resend_ready(const struct build *b, struct plan *p)
 
 /* ---- gateways cannot pull the image ---- */
 
-/* The finished attempt is deleted first. Otherwise the next reconcile would take its digest, which
- * the registry no longer has, for the new result. */
+/* The finished build attempt is deleted first. Otherwise the next reconcile would report that
+ * attempt's digest again, although the registry no longer has the image. */
 void action_rebuild(const struct build *b, struct plan *p)
 {
 	b->builder->discard(b, p);
@@ -169,8 +169,9 @@ static const struct {
 	{ KIND_SERVICE, API_REPLICAS },
 };
 
-/* The shared objects are read only after the API's attempts are deleted. If the API's namespace is
- * gone, RBAC refuses these reads, and that failure must not keep its Jobs from being deleted. */
+/* The shared objects are read only after the API's build Jobs are deleted. If the API's namespace
+ * is gone, RBAC refuses these reads, and an earlier refusal would prevent the deletion of the
+ * Jobs. */
 void action_clean_up_need(const struct build *b, struct needs *n)
 {
 	const char *ns = b->w->root_ref.ns;

@@ -13,7 +13,8 @@
 #include "lib/plan/world.h"
 
 enum {
-	TOKEN_MIN_S = 3600, /* a token must last for a build and for the pods that follow */
+	/* An ECR token must remain valid this long, for the build and for the gateways' pulls. */
+	TOKEN_MIN_S = 3600,
 };
 
 struct ref auth_push_secret(const struct build *b)
@@ -62,7 +63,9 @@ struct login auth_login(const struct build *b, const struct image *image)
 	return login;
 }
 
-static const char *key_version(const struct build *b)
+/* Returns "name/resourceVersion" of the administrator's registry Secret. It is stored with an ECR
+ * token, so that an edit of the Secret invalidates the token. */
+static const char *registry_secret_version(const struct build *b)
 {
 	const char *version = meta_version(b->auth.secret);
 
@@ -72,14 +75,14 @@ static const char *key_version(const struct build *b)
 
 /* Returns the push Secret's Docker configuration if its token is still usable, and otherwise
  * NULL. */
-static const char *token_stored(const struct build *b)
+static const char *stored_token_config(const struct build *b)
 {
 	const struct json *live = secret_get(b, auth_push_secret(b));
 	const char *expires = meta_annotation(live, ANNOTATION_EXPIRES_AT);
 	const char *config = data_entry(b->arena, live, ".dockerconfigjson", NULL);
 
 	if (!expires || strtoll(expires, NULL, 10) < b->w->now_s + TOKEN_MIN_S || !config ||
-		!str_eq(meta_annotation(live, ANNOTATION_GOT_WITH), key_version(b)) ||
+		!str_eq(meta_annotation(live, ANNOTATION_GOT_WITH), registry_secret_version(b)) ||
 		!login_of(b, &b->config.image, config).username)
 		return NULL;
 	return config;
@@ -106,7 +109,7 @@ static void push_read(struct build *b)
 	if (!auth->push_config && r->type == REGISTRY_AMAZON_ECR && !job_has_identity(b)) {
 		auth->push_config =
 			b->lookup.token ? conf_docker_login(b->arena, r, ECR_USER, b->lookup.token)
-					: token_stored(b);
+					: stored_token_config(b);
 		auth->lacks_token = !auth->push_config;
 	}
 	auth->login = auth_login(b, &b->config.image);
@@ -115,8 +118,9 @@ static void push_read(struct build *b)
 		b->lookup = (struct lookup){ .outcome = LOOKUP_HIDDEN };
 }
 
-/* Reads the pull credentials. None are required with ECR, where nodes have a role, with the teams'
- * own pull Secrets, or if the administrator's Secret is empty. */
+/* Reads the credentials with which gateways pull their images. They are not required if the push
+ * needs no login, if the registry is ECR (whose nodes have an IAM role), if other pull Secrets are
+ * configured, or if the administrator has left the pull Secret empty. */
 static void pull_read(struct build *b)
 {
 	struct conf_registry r = b->config.conf.registry;
@@ -158,7 +162,8 @@ void auth_pull_need(const struct build *b, struct needs *n)
 
 	if (!auth_pull_is_managed(b))
 		return;
-	if (b->record.has_request) /* a registry without a login needs no pull password */
+	/* The push Secret shows whether the registry needs a login at all. */
+	if (b->record.has_request)
 		need_input(n, KIND_SECRET, b->w->system_ns, b->config.conf.registry.secret);
 	need_input(n, KIND_SECRET, b->w->system_ns, b->config.conf.registry.pull_secret);
 	need_kept_child(n, pull.kind, pull.ns, pull.name);
@@ -171,6 +176,7 @@ static bool secret_is_ours(const struct json *secret)
 	return str_eq(meta_label(secret, LABEL_PART_OF), PART_OF);
 }
 
+/* Writes a Secret with a Docker configuration, unless it is unchanged or was created by a user. */
 static void secret_write(const struct build *b, struct plan *p, struct ref ref,
 	const char *docker_config, struct json *annotations)
 {
@@ -192,7 +198,8 @@ static void secret_write(const struct build *b, struct plan *p, struct ref ref,
 static struct json *token_annotations(const struct build *b, struct arena *a)
 {
 	return json_format(a, "{'" ANNOTATION_EXPIRES_AT "':%s,'" ANNOTATION_GOT_WITH "':%s}",
-		arena_printf(a, "%lld", (long long)b->lookup.token_expires_at), key_version(b));
+		arena_printf(a, "%lld", (long long)b->lookup.token_expires_at),
+		registry_secret_version(b));
 }
 
 void auth_push_write(const struct build *b, struct plan *p)

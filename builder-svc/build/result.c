@@ -17,9 +17,9 @@ enum {
 	REBUILD_S = 3600, /* between rebuilds, because a rebuild does not fix every pull failure */
 };
 
-/* Writes the result's annotation, and returns false if it is unchanged. The uid keeps a deleted
- * ConfigMap from being created again, and the resourceVersion keeps a newer request from being
- * answered. */
+/* Writes the result's annotation, and returns false if it is unchanged. The write has two
+ * preconditions: the uid, so that a deleted ConfigMap is not created again, and the
+ * resourceVersion, so that this result is not attached to a newer request. */
 static bool annotation_write(const struct build *b, struct plan *p, const struct build_result *r)
 {
 	const char *text = build_result_text(p->arena, r);
@@ -116,8 +116,9 @@ void result_found(const struct build *b, struct plan *p, const char *digest)
 }
 
 /* Only a new BuildRequested is answered with ImageReady. A redelivery or a Job's change event needs
- * no response, because the watcher also reports the ConfigMap's change to api-svc. With spec.image,
- * an older api-svc would respond with another request, in a loop. */
+ * no response, because the watcher also reports the ConfigMap's change to api-svc. An API with
+ * spec.image gets no ImageReady either, because an older api-svc would respond with another
+ * request, in an endless loop. */
 static bool image_ready_is_expected(const struct build *b)
 {
 	return b->w->attempt <= 1 && b->w->moved.n == 0 && !build_image_is_provided(b);

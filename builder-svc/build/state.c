@@ -9,8 +9,8 @@
 #include "lib/plan/world.h"
 
 enum state_needs {
-	NEEDS_AUTH =
-		1 << 0, /* the registry's Secret: to use it, to notice its edit, or to mask it */
+	/* The registry's Secret: to log in, to notice an edit, or to mask its password in logs. */
+	NEEDS_AUTH = 1 << 0,
 	NEEDS_TOKEN = 1 << 1,  /* also a token, if the registry is Amazon's */
 	NEEDS_LOOKUP = 1 << 2, /* also the registry's answer */
 };
@@ -115,8 +115,9 @@ static bool request_is_forced(const struct build *b)
 	return *build_force(b->arena, &b->record.request);
 }
 
-/* Reports whether the recorded image is from a forced build of the same inputs. An older attempt
- * may still exist, but the tag no longer points to its digest. */
+/* Returns whether the request is no longer forced, while the recorded image comes from a forced
+ * build of the same inputs. That image is then kept: a Job from before the forced build may still
+ * exist, but the tag no longer points to that Job's digest. */
 static bool force_has_ended(const struct build *b)
 {
 	const struct build_record *r = &b->record;
@@ -176,7 +177,7 @@ enum state state_of(const struct build *b)
 	return force_has_ended(b) ? STATE_UNFORCED : state_of_attempt(b);
 }
 
-/* ---- what it needs ---- */
+/* ---- what each state needs ---- */
 
 static bool state_needs(const struct build *b, enum state_needs what)
 {
@@ -201,8 +202,9 @@ static bool tag_is_immutable(const struct build *b)
 	       (strcasestr(message, "immutab") || strstr(message, "does not allow updating"));
 }
 
-/* A forced build ignores an existing image, unless the registry has refused to replace the tag. A
- * credential helper runs only in the build, so builder-svc cannot log in with it. */
+/* The registry is not asked for the image in two cases. A forced build replaces an existing image
+ * anyway, unless the tag has proved to be immutable. And with a credential helper, only the Job can
+ * log in. */
 bool state_needs_lookup(const struct build *b)
 {
 	if (state_of(b) == STATE_PENDING && request_is_forced(b) && !tag_is_immutable(b))

@@ -43,7 +43,7 @@ static void direct_needs(const struct build *b, struct needs *n)
 
 /* ---- what is pushed ---- */
 
-static bool input_is_missing(
+static bool fail_missing_input(
 	const struct build *b, enum kind kind, const char *name, struct err *err)
 {
 	return err_set(err, ERR_CONFLICT, "%s not found: api-svc creates it again",
@@ -64,9 +64,11 @@ static bool document_find(
 		ret->text = data_entry(b->arena, map, r->entries.at[i], &ret->n);
 	else if (!data_only_entry(b->arena, map, &key, &ret->text, &ret->n, &count))
 		ret->text = NULL;
-	return ret->text || input_is_missing(b, KIND_CONFIG_MAP, ret->name, err);
+	return ret->text || fail_missing_input(b, KIND_CONFIG_MAP, ret->name, err);
 }
 
+/* Returns the bundle, the one file that is added to the runtime image, or NULL on error. It is made
+ * from the API's documents and build settings. */
 static const char *bundle_make(const struct build *b, struct err *err)
 {
 	const struct build_request *r = &b->record.request;
@@ -78,7 +80,7 @@ static const char *bundle_make(const struct build *b, struct err *err)
 	const char *settings = data_entry(b->arena,
 		world_get(b->w, KIND_SECRET, b->w->root_ref.ns, name), GATEWAY_CONF_KEY, &n);
 	bool ok = settings ? stage_read(b->arena, settings, n, &in, err)
-			   : input_is_missing(b, KIND_SECRET, name, err);
+			   : fail_missing_input(b, KIND_SECRET, name, err);
 
 	for (size_t i = 0; ok && i < r->definitions.n; i++)
 		ok = document_find(b, i, &documents[i], err);
@@ -87,6 +89,8 @@ static const char *bundle_make(const struct build *b, struct err *err)
 	return ok ? bundle_text(b->arena, &in, err) : NULL;
 }
 
+/* Describes the image to push. Fails if the bundle's hash differs from the one in the build
+ * request. */
 static bool direct_prepare(const struct build *b, struct append *ret, struct err *err)
 {
 	const struct build_request *r = &b->record.request;
@@ -114,8 +118,9 @@ static bool direct_prepare(const struct build *b, struct append *ret, struct err
 		       "the documents or hooks have changed since the build was requested");
 }
 
-/* ---- its outcome ---- */
+/* ---- the result of the push ---- */
 
+/* Records the result of the push, which has already run before this reconcile. */
 static void direct_start(const struct build *b, struct plan *p)
 {
 	const struct push_outcome *push = &b->lookup.push;

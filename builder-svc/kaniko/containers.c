@@ -56,7 +56,8 @@ static struct json *kaniko_arguments(struct arena *a, const struct job *j)
 		json_add_str(a, args, "--dockerfile=" DOCKERFILE_FOLDER "/" DOCKERFILE_KEY);
 		json_add_str(a, args, "--context=/kaniko/context");
 		json_add_str(a, args, "--reproducible");
-		/* Under cgroup v2, Kaniko may not recognize a container without overlayfs. */
+		/* Kaniko refuses to run outside a container, and under cgroup v2 it may fail to
+		 * detect a container that has no overlayfs. --force skips that check. */
 		json_add_str(a, args, "--force");
 	}
 	json_add_str(a, args, arena_printf(a, "--destination=%s", j->request->image));
@@ -101,8 +102,8 @@ static void add_volume(struct arena *a, struct json *volumes, struct json *mount
 			name, path, sub_path)));
 }
 
-/* Returns a volume source for a ConfigMap, or for one entry of it. Version 1.x of the operator left
- * an extra entry, which must not be compiled. */
+/* Returns a volume source for a ConfigMap, or for one entry of it. Selecting an entry is needed for
+ * ConfigMaps in which version 1.x of the operator left an extra entry that must not be compiled. */
 static struct json *config_map_source(struct arena *a, const char *config_map, const char *entry)
 {
 	struct json *items = entry ? json_format(a, "[{'key':%s,'path':%s}]", entry, entry) : NULL;
@@ -181,6 +182,8 @@ static void push_files_mount(struct arena *a, const struct job *j, struct json *
 			DOCKER_CONFIG, NULL);
 }
 
+/* Mounts the extra Secrets and ConfigMaps that are configured for builds. Those without a path are
+ * returned as the container's envFrom list. */
 static struct json *configured_mounts_add(
 	struct arena *a, const struct job *j, struct json *volumes, struct json *mounts)
 {

@@ -18,9 +18,12 @@
 #define ANNOTATION_COPIED "apim.wso2.com/copied"
 
 enum {
-	BATCH = 4, /* inputs in memory at a time: a request may name 64 of a megabyte each */
+	/* Inputs copied per reconcile; this bounds memory, since a request may name 64 inputs of 1
+	 * MiB. */
+	BATCH = 4,
 };
 
+/* A ConfigMap or Secret in the API's namespace, and its copy in the build namespace. */
 struct input {
 	struct ref source;
 	struct ref copy;
@@ -94,8 +97,8 @@ static const struct json *object_get(const struct build *b, struct ref ref)
 	return world_get(b->w, ref.kind, ref.ns, ref.name);
 }
 
-/* Reports whether a new Job can start at once. An earlier attempt rules that out, because it may
- * have left copies that must be read first. */
+/* Returns whether one reconcile can create the Job, copy its inputs and start it. This is not
+ * possible after an earlier attempt, whose leftover copies must be found and deleted first. */
 static bool new_job_may_start(const struct build *b)
 {
 	return b->config.conf.build_namespace && !job_get(b) && !b->record.is_answered &&
@@ -164,7 +167,7 @@ static void copy_create(const struct build *b, struct plan *p, const struct inpu
 	plan_apply(p, copy, PLAN_CREATE | PLAN_UNOWNED);
 }
 
-static bool copy_is_current(const struct build *b, const struct json *copy)
+static bool copy_is_owned_by_job(const struct build *b, const struct json *copy)
 {
 	const struct json *owner = json_first(json_path(copy, "metadata", "ownerReferences", NULL));
 
@@ -179,6 +182,7 @@ static bool missing_report(
 	return false;
 }
 
+/* Records on the Job how many inputs are copied, so that the next reconcile continues there. */
 static void batch_advance(const struct build *b, struct plan *p, size_t copied)
 {
 	plan_apply(p,
@@ -203,7 +207,7 @@ bool copies_complete(const struct build *b, struct plan *p)
 		const struct input in = input_at(b, i);
 		const struct json *copy = object_get(b, in.copy);
 
-		if (copy_is_current(b, copy))
+		if (copy_is_owned_by_job(b, copy))
 			continue;
 		if (copy) { /* left by an earlier Job of this name */
 			plan_delete(p, in.copy, meta_uid(copy));

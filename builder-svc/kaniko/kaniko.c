@@ -17,8 +17,8 @@
 #include "lib/plan/world.h"
 
 enum {
-	DELETION_MS = 200, /* until a deleted Job is gone */
-	POD_LAG_MS = 1000, /* until a list shows the end of a pod that the watcher has reported */
+	DELETION_MS = 200, /* the time to wait for a deleted Job to disappear */
+	POD_LAG_MS = 1000, /* how far a list of pods may lag behind the watcher's change event */
 };
 
 /* ---- the attempt ---- */
@@ -139,8 +139,8 @@ static void kaniko_needs(const struct build *b, struct needs *n)
 
 /* ---- starting ---- */
 
-/* Reports whether the build must run without root. In an installation without the key `builder`,
- * the build namespace forbids root. */
+/* Reports whether the build must run without root. With a build namespace, root is used only if the
+ * key `builder` is set to kaniko, because installations that predate this key forbid root there. */
 static bool root_is_avoided(const struct build *b)
 {
 	const struct conf *conf = &b->config.conf;
@@ -161,8 +161,9 @@ static bool dockerfile_runs_whole(const struct build *b)
 		       !str_eq(conf->kaniko_image, json_get_str(b->w->env, "KANIKO_IMAGE")));
 }
 
-/* Returns the recipe to run, or NULL. In buildNamespace only a trusted recipe is allowed, because a
- * team must not choose what runs next to the push password. */
+/* Returns the recipe (the images and labels of the build), or NULL. In buildNamespace only a
+ * trusted recipe is allowed, because a team that could choose the images could steal the push
+ * password. */
 static const struct build_recipe *recipe_allowed(const struct build *b)
 {
 	const struct build_recipe *r = b->record.request.recipe;
@@ -170,9 +171,12 @@ static const struct build_recipe *recipe_allowed(const struct build *b)
 	return r && !b->config.conf.build_namespace ? r : build_recipe_trusted(b);
 }
 
-/* Reports whether compiling and pushing can run as parallel containers. That saves up to a second,
- * which the kubelet needs to notice the end of an init container. But it doubles the limits, which
- * a team's quota may refuse, and a custom mgwToolkitImg may not support the pipe between them. */
+/* Returns whether compiling and pushing can run as parallel containers. This saves the second that
+ * the kubelet may need to notice the end of an init container.
+ *
+ * It requires a build namespace, because a team's quota may refuse the doubled resource limits. It
+ * also requires our own toolkit image, which supports the pipe between the containers.
+ */
 static bool stages_can_overlap(const struct build *b)
 {
 	return b->config.conf.build_namespace &&
@@ -198,8 +202,8 @@ static struct job job_of(const struct build *b)
 		.plain_http = conf->registry.insecure,
 		.credentials = b->auth.push_config ? auth_push_secret(b).name : NULL,
 		.arguments = conf->kaniko_arguments,
-		/* In buildNamespace the Job starts suspended, because it must exist before the
-		 * copies that it owns. */
+		/* In buildNamespace the Job is always created suspended. Its inputs are copied
+		 * afterwards, because their owner references need the Job's uid. */
 		.queued_at = queue_has_slot(b) && !conf->build_namespace ? 0 : b->w->now_s,
 		.config = b->config.fingerprint,
 		.ca = conf->registry.ca,
@@ -259,7 +263,7 @@ static void job_resume(const struct build *b, struct plan *p)
 		return;
 	queue_take_slot(b, p);
 	result_started(b, p);
-	if (b->record.is_answered) /* the next reconcile corrects a result about the queue */
+	if (b->record.is_answered) /* reconcile again, to replace the stored result "queued" */
 		plan_publish(p, SUBJECT_BUILD_REQUEST, "the Job is resumed");
 }
 
@@ -271,7 +275,7 @@ static void job_delete(struct plan *p, const struct object *job)
 
 /* Deletes a finished Job of this API, so that its name can be reused. Unfinished Jobs are left to
  * kaniko_finish, and Jobs of a deleted API to the garbage collector. */
-static void name_free(const struct build *b, struct plan *p, const struct object *job)
+static void job_name_release(const struct build *b, struct plan *p, const struct object *job)
 {
 	if (job_is_ours(b, job) && !job_is_unfinished(b->arena, job->json))
 		job_delete(p, job);
@@ -285,7 +289,7 @@ static void kaniko_start(const struct build *b, struct plan *p)
 	if (s->job)
 		job_resume(b, p);
 	else if (s->in_the_way)
-		name_free(b, p, s->in_the_way);
+		job_name_release(b, p, s->in_the_way);
 	else
 		job_create(b, p);
 }
@@ -312,6 +316,8 @@ static bool message_names_job(const struct world *w)
 	return false;
 }
 
+/* Deletes the API's Jobs that still run for earlier requests or are orphaned, and updates the build
+ * queue. */
 static void kaniko_finish(const struct build *b, struct plan *p)
 {
 	const enum attempt_phase phase = b->attempt.phase;

@@ -8,7 +8,8 @@
 #include "lib/json/json.h"
 
 enum {
-	POD_DEADLINE_S = 570, /* the pod ends first, so that its log can still be read */
+	/* Shorter than the Job's deadline, which would delete the pod with its log. */
+	POD_DEADLINE_S = 570,
 	JOB_DEADLINE_S = 600,
 	KEEP_FINISHED_S = 3600,
 };
@@ -26,7 +27,8 @@ static struct json *pod_annotations(struct arena *a, const struct job *j)
 	struct json *annotations = json_object(a);
 
 	json_set_str(a, annotations, "sidecar.istio.io/inject", "false");
-	if (j->service_account) { /* a workload identity's token is a push password */
+	/* The identity's token allows pushing, so keep it from the untrusted compile step. */
+	if (j->service_account) {
 		json_set_str(
 			a, annotations, "eks.amazonaws.com/skip-containers", CONTAINER_COMPILE);
 		json_set_str(a, annotations, "azure.workload.identity/skip-containers",

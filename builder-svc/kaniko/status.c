@@ -48,7 +48,8 @@ bool job_is_ours(const struct build *b, const struct object *job)
 
 /* ---- selectors ---- */
 
-/* An API whose name is too long for a label selects all Jobs of its namespace. */
+/* Returns the label selector for the API's Jobs. If the API's name is too long for a label, it
+ * selects the Jobs of all APIs in the namespace. */
 static const char *jobs_selector(const struct build *b)
 {
 	const struct ref *api = &b->w->root_ref;
@@ -83,9 +84,9 @@ static bool name_is_foreign(const struct build *b, const char *name)
 	return job && !ref_eq(job_api(job), b->w->root_ref);
 }
 
-/* Returns the name for the requested build's Job. An unsuccessful build keeps its recorded name.
- * Otherwise the first name that no unrelated Job uses is chosen, skipping the plain name if an
- * earlier Job is recorded. */
+/* Chooses the Job's name from four candidates. A request that has a result but no image yet keeps
+ * the name in that result. Otherwise the first candidate that no unrelated Job uses is chosen. The
+ * first one, which depends only on the API, is skipped if an earlier Job is recorded. */
 static const char *name_choose(const struct build *b)
 {
 	const struct build_record *r = &b->record;
@@ -111,7 +112,9 @@ static const char *name_choose(const struct build *b)
 	return names[last];
 }
 
-static void job_add(const struct build *b, struct job_status *s, struct object *job)
+/* Records a Job as the one for the current request or as another Job of this API, and notes if it
+ * occupies the name that we need. */
+static void job_classify(const struct build *b, struct job_status *s, struct object *job)
 {
 	const bool is_ours = job_is_ours(b, job);
 
@@ -139,12 +142,12 @@ static void jobs_read(const struct build *b, struct job_status *s)
 		s->is_read = listed != NULL;
 	vec_foreach (struct object *, o, &w->objects)
 		if (o->ref.kind == KIND_JOB && o->json)
-			job_add(b, s, o);
+			job_classify(b, s, o);
 	if (!listed)
 		return;
 	vec_foreach (struct object *, job, &listed->items)
 		if (!world_find(w, KIND_JOB, job->ref.ns, job->ref.name))
-			job_add(b, s, job);
+			job_classify(b, s, job);
 }
 
 /* ---- its pods ---- */

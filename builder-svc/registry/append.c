@@ -19,6 +19,8 @@ enum {
 	MIN_BYTES_PER_MS = 200, /* the slowest transfer that does not time out */
 };
 
+/* The state of one push. `from` is the session with the base image's registry, and `to` the session
+ * with the target registry. */
 struct push {
 	struct arena *arena;
 	const struct append *order;
@@ -33,7 +35,7 @@ static int transfer_ms(size_t n)
 }
 
 /* Sets an error that quotes the registry's message, which may name an immutable tag or a quota. */
-static bool response_refused(
+static bool fail_with_response(
 	const struct session *s, const struct http_response *r, const char *what, struct err *err)
 {
 	struct err ignored;
@@ -73,14 +75,14 @@ static bool content_get(struct session *s, struct arena *a, const char *kind, co
 			break;
 	}
 	if (r.status != 200)
-		return response_refused(s, &r, "the pull", err);
+		return fail_with_response(s, &r, "the pull", err);
 	*ret = blob_of(a, r.body.ptr, r.body.len);
 	return !digest_is_valid(reference) || str_eq(ret->digest, reference) ||
 	       err_set(err, ERR_INVALID, "registry %s sent other content than %s", s->image->host,
 		       reference);
 }
 
-static bool base_failed(const struct push *p, struct err *err)
+static bool fail_base_pull(const struct push *p, struct err *err)
 {
 	const struct image *base = &p->order->base;
 
@@ -89,6 +91,7 @@ static bool base_failed(const struct push *p, struct err *err)
 		err, "cannot pull the runtime image %s/%s", base->registry, base->repository);
 }
 
+/* Fetches a JSON document of the base image, or returns NULL. `kind` is "manifests" or "blobs". */
 static const struct json *document_get(
 	struct push *p, const char *kind, const char *reference, struct err *err)
 {
@@ -110,7 +113,7 @@ static const char *descriptor_digest(const struct json *descriptor, struct err *
 	return NULL;
 }
 
-static const struct json *described_get(
+static const struct json *descriptor_fetch(
 	struct push *p, const char *kind, const struct json *descriptor, struct err *err)
 {
 	const char *digest = descriptor_digest(descriptor, err);
@@ -135,7 +138,7 @@ static bool upload_start(
 	if (!session_send(p->to, p->arena, q, NULL, &r, err))
 		return false;
 	*ret_location = r.status == 202 ? session_location(p->to, &r) : NULL;
-	return r.status == 201 || *ret_location || response_refused(p->to, &r, "the push", err);
+	return r.status == 201 || *ret_location || fail_with_response(p->to, &r, "the push", err);
 }
 
 static bool content_put(
@@ -150,7 +153,7 @@ static bool content_put(
 
 	return session_send(p->to, p->arena, q, arena_printf(p->arena, "Content-Type: %s", type),
 		       &r, err) &&
-	       (r.status / 100 == 2 || response_refused(p->to, &r, "the push", err));
+	       (r.status / 100 == 2 || fail_with_response(p->to, &r, "the push", err));
 }
 
 static bool upload_finish(
@@ -188,7 +191,7 @@ static bool layer_copy(
 		fiber_wait();
 	copies++;
 	ok = (content_get(p->from, scratch, "blobs", digest, size, &b, err) ||
-		     base_failed(p, err)) &&
+		     fail_base_pull(p, err)) &&
 	     upload_finish(p, location, &b, err);
 	copies--;
 	return ok;
@@ -205,7 +208,7 @@ static bool layer_provide(struct push *p, const struct json *descriptor, struct 
 	struct http_response r;
 
 	if (!digest)
-		return base_failed(p, err);
+		return fail_base_pull(p, err);
 	if (!session_send(p->to, p->arena,
 		    (struct http_request){ .head = true,
 			    .url = session_url(p->to, arena_printf(p->arena, "blobs/%s", digest)) },
@@ -213,7 +216,8 @@ static bool layer_provide(struct push *p, const struct json *descriptor, struct 
 		return false;
 	if (r.status == 200 || r.status / 100 == 3)
 		return true;
-	/* A registry that cannot mount starts an upload instead, or refuses. */
+	/* Within one registry, try a mount first. A registry that cannot mount either starts an
+	 * upload itself, or refuses, in which case we start one. */
 	if (!(str_eq(base->host, p->order->image.host) &&
 		    upload_start(p,
 			    arena_printf(p->arena, "?mount=%s&from=%s", digest, base->repository),
@@ -237,14 +241,17 @@ static bool manifest_put(struct push *p, const char *reference, const struct jso
 		oci_media_type(base), b, err);
 }
 
+/* Pushes the image for one platform: the base's layers, a new configuration, and a manifest that
+ * adds our layer. Sets *ret to that manifest. */
 static bool image_push(
 	struct push *p, const struct json *base, const char *tag, struct blob *ret, struct err *err)
 {
-	const struct json *base_config = described_get(p, "blobs", json_get(base, "config"), err);
+	const struct json *base_config =
+		descriptor_fetch(p, "blobs", json_get(base, "config"), err);
 	struct blob config;
 
 	if (!base_config)
-		return base_failed(p, err);
+		return fail_base_pull(p, err);
 	json_foreach (descriptor, json_get(base, "layers"))
 		if (!layer_provide(p, descriptor, err))
 			return false;
@@ -253,6 +260,8 @@ static bool image_push(
 	return blob_upload(p, &config, err) && manifest_put(p, tag, base, ret, err);
 }
 
+/* Pushes an image for each Linux platform of a multi-platform base, and then their index. Sets *ret
+ * to that index. */
 static bool index_push(struct push *p, const struct json *base, struct blob *ret, struct err *err)
 {
 	struct json *entries = json_array(p->arena);
@@ -264,9 +273,9 @@ static bool index_push(struct push *p, const struct json *base, struct blob *ret
 
 		if (!oci_entry_is_image(entry) || json_len(entries) == MAX_PLATFORMS)
 			continue;
-		manifest = described_get(p, "manifests", entry, err);
+		manifest = descriptor_fetch(p, "manifests", entry, err);
 		if (!manifest)
-			return base_failed(p, err);
+			return fail_base_pull(p, err);
 		if (!image_push(p, manifest, NULL, &pushed, err))
 			return false;
 		descriptor = oci_descriptor(p->arena, oci_media_type(manifest), &pushed);
@@ -276,7 +285,7 @@ static bool index_push(struct push *p, const struct json *base, struct blob *ret
 	}
 	if (json_len(entries) == 0)
 		return err_set(err, ERR_INVALID, "its index has no image for Linux") ||
-		       base_failed(p, err);
+		       fail_base_pull(p, err);
 	*ret = oci_index(p->arena, base, entries);
 	return manifest_put(p, p->order->image.tag, base, ret, err);
 }
@@ -305,7 +314,7 @@ static bool push_run(struct push *p, struct blob *ret, struct err *err)
 		return false;
 	base = base_get(p, err);
 	if (!base)
-		return base_failed(p, err);
+		return fail_base_pull(p, err);
 	return json_get(base, "manifests") ? index_push(p, base, ret, err)
 					   : image_push(p, base, p->order->image.tag, ret, err);
 }

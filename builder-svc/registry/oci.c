@@ -117,7 +117,8 @@ struct blob oci_config(struct arena *a, const struct json *base, const struct la
 	struct json *all = json_sub(a, json_sub(a, config, "config"), "Labels");
 
 	list_extend(a, json_sub(a, config, "rootfs"), "diff_ids", json_string(a, layer->diff_id));
-	if (json_len(json_get(config, "history")) > 0) /* it has an entry for each layer */
+	/* A history must have an entry for each layer. */
+	if (json_len(json_get(config, "history")) > 0)
 		list_extend(a, config, "history", json_format(a, "{'created_by':'builder-svc'}"));
 	json_foreach (label, labels)
 		json_set_str(a, all, json_key(label), json_str(label));
