@@ -73,6 +73,8 @@ static struct json *import_service(struct arena *a, const char *subject, const c
 		OPERATOR_ACCOUNT, subject, as));
 }
 
+/* Lists what a subscriber's account imports from other accounts: the JetStream subjects that feed
+ * its mirror of the event stream, and the live events of its namespaces. */
 static struct json *list_imports(struct arena *a, const struct account *c)
 {
 #define CREATE ".CONSUMER.CREATE." BUS_STREAM_EVENTS
@@ -94,8 +96,9 @@ static struct json *list_imports(struct arena *a, const struct account *c)
 	return imports;
 }
 
-/* Returns the account's administrator and its subscriber. The subscriber may read streams and
- * manage consumers, but not call the imported JetStream API. */
+/* Returns the account's two users: an administrator for bus-access, and the subscriber. The
+ * subscriber may read streams and manage consumers. It may not call the JetStream API that is
+ * imported from the operator's account, which reaches the events of all namespaces. */
 static struct json *list_users(struct arena *a, const struct account *c)
 {
 	return json_format(a,

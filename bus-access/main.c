@@ -21,7 +21,8 @@
 enum {
 	EXIT_USAGE = 2,
 	TURN_MS = 200,
-	WATCH_MS = 1, /* the time for watches in a turn that has served gateways */
+	/* How long to wait for watch events after TURN_MS were spent on quota requests. */
+	WATCH_MS = 1,
 	RETRY_MS = 250,
 	RESYNC_MS = 30 * 1000,
 	CONNECT_MS = 2000,
@@ -43,7 +44,7 @@ struct loop {
 	struct bus *system;   /* the connection to the system account */
 	struct access loaded; /* the last configuration that the server has loaded */
 	struct quota_store quotas;
-	int64_t due_ms; /* monotonic */
+	int64_t due_ms; /* the monotonic time of the next reconcile */
 	int64_t backoff_ms;
 	int64_t ready_at_ms;   /* when to report ready at the latest; 0 while disconnected */
 	int64_t health_due_ms; /* limits health checks, because the server logs each failure */
@@ -96,7 +97,7 @@ static bool prepare(const struct loop *l, struct err *err)
 	       accounts_write(&x, err) && store_prepare(&x, err);
 }
 
-static bool access_has(const struct access *x, const struct json *subscriber)
+static bool access_has_subscriber(const struct access *x, const struct json *subscriber)
 {
 	vec_foreach (const struct object *, o, &x->subscribers)
 		if (str_eq(meta_uid(o->json), meta_uid(subscriber)))
@@ -104,6 +105,8 @@ static bool access_has(const struct access *x, const struct json *subscriber)
 	return false;
 }
 
+/* Makes the NATS server reload its files if the certificate or the accounts have changed. The
+ * streams of deleted subscribers are removed first, while their accounts still exist. */
 static bool server_reload(struct loop *l, const struct access *x, struct err *err)
 {
 	struct access before = l->loaded;
@@ -116,7 +119,8 @@ static bool server_reload(struct loop *l, const struct access *x, struct err *er
 		str_eq(accounts_text(x), accounts_text(&before)))
 		return true;
 	vec_foreach (const struct object *, o, &before.subscribers)
-		if (!access_has(x, o->json) && !subscriber_delete_stream(x, o->json, err))
+		if (!access_has_subscriber(x, o->json) &&
+			!subscriber_delete_stream(x, o->json, err))
 			log_error(
 				"cannot delete the stream of a deleted subscriber; the next restart does",
 				kv_str("name", o->ref.name), kv_str("err", err->msg));
@@ -150,7 +154,7 @@ static bool reconcile(struct loop *l)
 	return done;
 }
 
-static void on_change(void *arg, size_t watch UNUSED, enum watch_event event,
+static void on_subscriber_event(void *arg, size_t watch UNUSED, enum watch_event event,
 	const struct json *object, const char *version UNUSED)
 {
 	struct loop *l = arg;
@@ -163,7 +167,9 @@ static void on_change(void *arg, size_t watch UNUSED, enum watch_event event,
 	}
 }
 
-static void on_api(void *arg, size_t watch UNUSED, enum watch_event event,
+/* Tracks the namespaces that have APIs. A new namespace triggers a reconcile, because its gateways
+ * need NATS users. After a deletion, the namespace is checked for remaining APIs. */
+static void on_api_event(void *arg, size_t watch UNUSED, enum watch_event event,
 	const struct json *object, const char *version UNUSED)
 {
 	struct loop *l = arg;
@@ -178,11 +184,11 @@ static void on_api(void *arg, size_t watch UNUSED, enum watch_event event,
 	t->is_checked = event == WATCH_UPSERT;
 }
 
-/* Finds the namespaces with APIs before the server starts, because it recovers only the streams of
- * accounts that exist at that time. */
+/* Finds the namespaces with APIs before the server starts, because NATS recovers only the streams
+ * of accounts that exist at that time. */
 static bool namespaces_list(struct loop *l, struct err *err)
 {
-	struct kube_watch *watch = kube_watch_new(l->kube, &apis, 1, on_api, l);
+	struct kube_watch *watch = kube_watch_new(l->kube, &apis, 1, on_api_event, l);
 	bool ok = true;
 
 	while (ok && !kube_watch_synced(watch))
@@ -234,9 +240,15 @@ static bool server_is_healthy(void)
 	return http && http_ask(a, http, &request, &response, &err) && response.status == 200;
 }
 
-/* Reports whether the server has caught up. It then remains ready, so that an election cannot
- * remove all three servers from the Service. The wait is limited, because a stream may be damaged,
- * and a new cluster has no leader until the rollout reaches its third server. */
+/* Returns whether the NATS server is ready. In a cluster of three, it must first catch up with the
+ * others.
+ *
+ * After that it counts as ready for as long as it is connected, so that a leader election cannot
+ * remove all three servers from the Service.
+ *
+ * The wait ends after CATCH_UP_MS, because it could otherwise last forever: a stream may be
+ * damaged, and a new cluster has no leader until the rollout reaches its third server.
+ */
 static bool server_is_ready(struct loop *l, struct err *err)
 {
 	const int64_t now_ms = monotonic_ms();
@@ -291,10 +303,11 @@ static bool serve(struct loop *l, struct err *err)
 	l->system = quotas_open(&l->quotas, &l->options, err) ? bus_new(&options, err) : NULL;
 	if (!l->system)
 		return false;
-	watch = kube_watch_new(l->kube, &spec, 1, on_change, l);
-	(void)kube_watch_add(watch, &apis, 0, on_api, l);
+	watch = kube_watch_new(l->kube, &spec, 1, on_subscriber_event, l);
+	(void)kube_watch_add(watch, &apis, 0, on_api_event, l);
 	while (ok && !signals_stop_requested()) {
-		/* A reload before the APIs are listed would disconnect their gateways. */
+		/* Wait until the APIs are listed. An earlier reload would lack the gateways' users,
+		 * and disconnect them. */
 		if (monotonic_ms() >= l->due_ms &&
 			(kube_watch_synced(watch) || kube_watch_error(watch)))
 			reconcile_and_requeue(l);

@@ -25,7 +25,8 @@ static const char *account_folder(const struct access *x, const char *account)
 }
 
 /* Moves the streams of earlier releases out of the global account, which cannot export subjects. If
- * both folders exist, as after a downgrade, ours is kept because it has the longer history. */
+ * both folders exist, as after a downgrade, the folder of the operator's account is kept because it
+ * has the longer history. */
 static bool adopt_global_account(const struct access *x, struct err *err)
 {
 	const char *former = account_folder(x, GLOBAL_ACCOUNT);

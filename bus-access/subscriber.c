@@ -16,7 +16,8 @@
 
 enum {
 	CONNECT_MS = 2000,
-	BINDING_S = 3, /* the watcher's time to create the RoleBinding for a new subscriber */
+	/* Seconds allowed for the watcher to create a new subscriber's RoleBinding. */
+	BINDING_S = 3,
 };
 
 /* ---- the stream ---- */
@@ -129,7 +130,8 @@ static struct plan *status_begin(const struct access *x, const struct json *subs
 }
 
 /* Writes the status. The replica that created the Secret writes unconditionally. The others use the
- * resourceVersion as a precondition, so that they cannot erase its record. */
+ * resourceVersion as a precondition, so that they cannot overwrite the Secret's uid and hash in
+ * status.secret. */
 static bool status_write(
 	const struct access *x, const struct plan *p, bool has_created, struct err *err)
 {
@@ -186,8 +188,8 @@ bool subscriber_reconcile(
 		return str_eq(plan_condition_get(p, COND_READY)->status, "True");
 	if (why.code != ERR_CONFLICT)
 		log_error("status update failed", kv_str("err", why.msg));
-	/* Delete the new Secret, because the next reconcile would not recognize it without the
-	 * record. */
+	/* Delete the new Secret, because the next reconcile would not recognize it as ours without
+	 * status.secret. */
 	if (created &&
 		!x->kube.remove(x->kube.self, x->arena, ref_of(secret), meta_uid(created), &why))
 		log_error("cannot delete an untracked Secret", kv_str("err", why.msg));

@@ -126,6 +126,8 @@ static const char *address_to_name(struct arena *a, const char *address)
 	return arena_printf(a, "%s:%s", inet_pton(AF_INET, host, &ip) == 1 ? "IP" : "DNS", host);
 }
 
+/* Returns the subject alternative names for the server's certificate, and sets x->external_address.
+ * Returns NULL if that setting is invalid. */
 static const char *read_names(struct access *x, const struct object *settings, struct err *err)
 {
 	struct arena *a = x->arena;
@@ -149,6 +151,8 @@ static const char *read_names(struct access *x, const struct object *settings, s
 
 /* ---- the certificate ---- */
 
+/* Returns true if we generated the certificate, but for other names. A user's own certificate is
+ * never outdated. */
 static bool certificate_is_outdated(struct arena *a, const struct json *secret, const char *names)
 {
 	const char *pem = data_entry(a, secret, "tls.crt", NULL);
@@ -202,8 +206,9 @@ static bool certificate_install(struct access *x, const struct json *secret, str
 		       err);
 }
 
-/* Writes the CA, and optionally the gateways' key, to a Secret of clients. The CA is empty unless
- * TLS is required, because cnats 3.4 uses TLS only then. */
+/* Writes the CA, and optionally the gateways' key, to a Secret that NATS clients read. The CA is
+ * left empty unless the server requires TLS, because the client library (cnats 3.4) does not use
+ * TLS with a server that only offers it. */
 static bool entries_publish(
 	const struct access *x, struct object *secret, const char *gateway_key, struct err *err)
 {
@@ -273,11 +278,15 @@ bool tls_prepare_routes(const struct access *x, struct err *err)
 	const char *dir = x->options->access_dir;
 	struct authority ca = { .common_name = "apim message bus routes", .is_for_peers = true };
 	struct arena *a = x->arena;
-	struct issued own;
+	struct issued issued_certificate;
 
 	hmac_sha256(secret, strlen(secret), purpose, strlen(purpose), ca.seed);
-	return authority_issue(a, &ca, ROUTE_HOSTS, x->now_s, ROUTE_CERTIFICATE_DAYS, &own, err) &&
+	return authority_issue(a, &ca, ROUTE_HOSTS, x->now_s, ROUTE_CERTIFICATE_DAYS,
+		       &issued_certificate, err) &&
 	       file_replace(a, arena_printf(a, "%s/routes.pem", dir),
-		       arena_printf(a, "%s%s", own.certificate, own.key), err) &&
-	       file_replace(a, arena_printf(a, "%s/routes-ca.pem", dir), own.authority, err);
+		       arena_printf(
+			       a, "%s%s", issued_certificate.certificate, issued_certificate.key),
+		       err) &&
+	       file_replace(a, arena_printf(a, "%s/routes-ca.pem", dir),
+		       issued_certificate.authority, err);
 }

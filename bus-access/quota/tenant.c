@@ -7,14 +7,15 @@
 #include "lib/bus/topology.h"
 
 enum {
-	/* Charged once per log for the subjects and headers of its messages. It also bounds the
-	 * number of logs. */
+	/* Added once to the size of each API's log, for the subjects and headers of its messages.
+	 * This also limits the number of logs that a namespace can create. */
 	LOG_OVERHEAD_BYTES = 256 * BUS_QUOTA_BATCHES,
 	TENANT_QUEUE_BYTES = 2 * 1024 * 1024,
 	QUEUE_BYTES = 16 * 1024 * 1024,
 };
 
-/* The sizes of the batches that the stream keeps of an API. */
+/* A log is the series of counter batches that the stream keeps for one API. This struct tracks
+ * their sizes. */
 struct tenant_log {
 	struct tenant_log *next;
 	uint32_t sizes[BUS_QUOTA_BATCHES]; /* a ring */
@@ -81,7 +82,7 @@ void tenants_remove(struct tenants *ts, struct tenant *t)
 	free(t);
 }
 
-/* ---- space ---- */
+/* ---- storage limits ---- */
 
 static struct tenant_log *log_find(const struct tenant *t, const char *subject)
 {
@@ -124,6 +125,9 @@ void tenant_forget_logs(struct tenants *ts, struct tenant *t)
 	t->stored_bytes = 0;
 }
 
+/* A write that does not grow its log always fits. A quarter of the capacity is reserved in equal
+ * shares for all tenants. Beyond its share, a tenant may use up to half of the capacity, as long as
+ * the store is at most three quarters full. */
 bool tenant_has_room(
 	const struct tenants *ts, const struct tenant *t, const char *subject, size_t n)
 {
@@ -139,7 +143,7 @@ bool tenant_has_room(
 	return t->stored_bytes + growth <= 2 * quarter && ts->stored_bytes + growth <= 3 * quarter;
 }
 
-/* ---- time ---- */
+/* ---- request queues ---- */
 
 bool tenant_enqueue(struct tenants *ts, struct tenant *t, struct bus_request *r)
 {

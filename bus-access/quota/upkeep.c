@@ -1,4 +1,6 @@
-/* Migrates namespaces into the store of quotas, and removes those that have no APIs left. */
+/* Moves the quota counters of release 0.2.0 into the shared stream, and removes the counters of
+ * namespaces that have no APIs left. A tenant is a namespace, and a log is the series of counter
+ * batches of one API. */
 #include "bus-access/quota/quota.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -9,7 +11,9 @@
 
 enum {
 	RETRY_MS = 2000,
-	LINGER_MS = 10 * 60 * 1000, /* the pods of a deleted API still publish their last usage */
+	/* A tenant outlives its last API by this time, so that the pods can publish their last
+	 * usage. */
+	LINGER_MS = 10 * 60 * 1000,
 };
 
 static bool log_read(struct bus *b, struct arena *a, const char *subject, struct vec *ret,
@@ -71,6 +75,8 @@ static bool tenant_migrate(
 	       bus_purge(earlier, BUS_STREAM_QUOTAS, from, err);
 }
 
+/* Checks whether the namespace still has an API. If not, purges its counters and schedules the
+ * tenant's removal. */
 static bool tenant_check(
 	struct quota_store *s, const struct access *x, struct tenant *t, struct err *err)
 {
