@@ -13,15 +13,17 @@
 #include "lib/svc/log.h"
 #include "watcher/graph.h"
 
-/* The ClusterRole that lets the watcher bind. It owns the RoleBindings, so the garbage collector
- * deletes them when the operator is removed. */
+/* The ClusterRole that lets the watcher create RoleBindings. It owns the RoleBindings, so the
+ * garbage collector deletes them when the operator is removed. */
 #define OWNER "apim-binder"
 #define WATCHER "watcher"
 
 enum {
 	KEPT_LISTS = 2,
-	CALLS_AT_ONCE = 16, /* per step, so that the Lease is renewed in time */
-	/* A call that takes longer goes on in the background: an admission webhook may hang. */
+	/* API server calls per step; limited so that the Lease is renewed in time. */
+	CALLS_AT_ONCE = 16,
+	/* A call that takes longer than this continues in the background, because an admission
+	 * webhook may hang. */
 	FOREGROUND_US = 500 * 1000,
 	MAX_BACKGROUND = 8, /* leaves connections for the Lease */
 	POLL_MS = 20,
@@ -68,7 +70,9 @@ struct ns_state {
 	UT_hash_handle hh;
 	struct call call;
 	bool is_slow; /* its last call went on in the background */
-	/* A kind is in use until bindings.lists reaches this count. */
+	/* The namespace counts as using a kind until bindings.lists[kind] reaches this value. Each
+	 * event of such an object moves the value KEPT_LISTS ahead, so it expires when relists no
+	 * longer find any. */
 	uint64_t used_until[KIND_COUNT];
 	struct binding bindings[ARRAY_LEN(roles)];
 	char ns[];
@@ -125,6 +129,8 @@ static bool role_is_needed(const struct bindings *b, const struct ns_state *s, s
 	return false;
 }
 
+/* Returns whether each kind that needs a role has been listed at least `times` times, and the
+ * RoleBindings at least once. */
 static bool kinds_are_listed(const struct bindings *b, uint64_t times)
 {
 	for (size_t role = 0; role < ARRAY_LEN(roles); role++)
@@ -168,6 +174,8 @@ static void on_binding_event(struct bindings *b, enum watch_event event, const s
 				event == WATCH_UPSERT ? object : NULL);
 }
 
+/* Finds deletions that the watch has missed: marks all RoleBindings as stale when a relist begins,
+ * and records those that are still stale at its end as deleted. */
 static void on_bindings_list(struct bindings *b, enum watch_event event)
 {
 	for (struct ns_state *s = b->namespaces; s; s = s->hh.next)
@@ -246,8 +254,8 @@ static void binding_create(struct bindings *b, struct arena *a, struct ns_state 
 	} else if (err.code == ERR_CONFLICT) {
 		binding_set(b, s, role, json_object(a));
 	} else if (err.code == ERR_ENDING || err.code == ERR_NOT_FOUND) {
-		/* The namespace is missing or being deleted. Only an EventSubscriber outlives it.
-		 */
+		/* The namespace is missing or being deleted, so its objects need no roles. Retry
+		 * only for an EventSubscriber, which is cluster-scoped. */
 		for (enum kind k = KIND_API; kind_is_ours(k); k++)
 			s->used_until[k] = 0;
 		if (role_is_needed(b, s, role))

@@ -54,13 +54,16 @@ void key_check_read(struct index *ix, struct root *r, const struct json *api)
 			check_later(ix, other);
 }
 
-/* Returns the number of the group's current period. The group's hash offsets it, which spreads the
- * checks over time and gives a new leader the same schedule. */
+/* Returns the number of the period of KEY_CHECK_EVERY_S seconds that contains at_s. Each group (the
+ * APIs of a namespace with the same issuers) has its periods shifted by its hash. This spreads the
+ * checks over time, and gives a new leader the same schedule. */
 static uint64_t group_period(const struct key_group *g, int64_t at_s)
 {
 	return ((uint64_t)at_s + g->key % KEY_CHECK_EVERY_S) / KEY_CHECK_EVERY_S;
 }
 
+/* In each period, one API of each group is checked, in rotation. Then the delayed checks that are
+ * due are requested. */
 void key_check_tick(struct index *ix)
 {
 	const int64_t before_s = ix->keys.ticked_s;

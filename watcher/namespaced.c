@@ -94,7 +94,8 @@ void namespaced_step(struct namespaced *s, bool namespaces_are_known)
 	struct ns_watch *x;
 	struct ns_watch *next;
 
-	/* If there are no watches, no event would end a relist, so it is ended below. */
+	/* Return if there is nothing to do. A relist without any watches is the exception: no event
+	 * would end it, so the code below must. */
 	if (!s->has_work && (s->watches || !(s->loop->relisting & 1U << s->number)))
 		return;
 	HASH_ITER(hh, s->watches, x, next)

@@ -6,7 +6,9 @@
 #include "watcher/graph.h"
 
 enum {
-	MAX_INTERVAL_S = 3600, /* a lost request is repeated after at most this time */
+	/* An object with status.requeue is reconciled at least this often, in case a message is
+	 * lost. */
+	MAX_INTERVAL_S = 3600,
 };
 
 void requeue_read(struct index *ix, struct root *r, const struct json *object)

@@ -17,6 +17,8 @@ enum {
 
 /* ---- leading and comparing ---- */
 
+/* Forgets which changes of the object were already published, so that they can be published
+ * again. */
 static void forget_published(struct root *r)
 {
 	r->told_generation = 0;
@@ -26,9 +28,9 @@ static void forget_published(struct root *r)
 		r->edges[i].told = 0;
 }
 
-/* Reports whether this is the default Security. It is reconciled at every resync, because that
- * records the last valid configuration, even after an upgrade from a version without this
- * record. */
+/* Reports whether this is the default Security. Its reconcile also saves the operator's last valid
+ * configuration. It is forced at every resync, so that the configuration is saved even after an
+ * upgrade from a version that did not do so. */
 static bool is_default_security(const struct index *ix, const struct node *n)
 {
 	return n->kind == KIND_SECURITY && strlen(ix->system_ns) == n->ns_len &&
@@ -55,7 +57,8 @@ static void resync_root(struct index *ix, struct root *r)
 	compare_root(ix, r);
 }
 
-static void compare_job(struct index *ix, struct job *j)
+/* Queues a change event for a Job that is no longer running, unless its API has settled. */
+static void resync_job(struct index *ix, struct job *j)
 {
 	struct root *owner = j->owner ? j->owner->root : NULL;
 
@@ -65,19 +68,20 @@ static void compare_job(struct index *ix, struct job *j)
 	graph_due_job(ix, j);
 }
 
-/* Has a namespace's policies rendered again, in case the deletion of a RateLimiting was missed.
- * Reporting the deletion of any name causes that. */
-static void compare_policies(struct index *ix, const struct node *document)
+/* Makes ratelimit-svc rewrite a namespace's ConfigMap of policies, in case the deletion of a
+ * RateLimiting was missed. Any deletion triggers that rewrite, so this reports the deletion of a
+ * RateLimiting that does not exist. */
+static void resync_policies(struct index *ix, const struct node *document)
 {
-	struct node *any = graph_node(ix, KIND_RATE_LIMITING,
+	struct node *placeholder = graph_node(ix, KIND_RATE_LIMITING,
 		arena_dupn(ix->scratch, document->key, document->ns_len), POLICIES_CONFIG_MAP);
 	struct root *r;
 
-	if (any->present)
+	if (placeholder->present)
 		return;
-	r = graph_root(ix, any);
-	(void)snprintf(
-		r->uid, UID_SIZE, "%016llx", (unsigned long long)graph_fingerprint(any->key));
+	r = graph_root(ix, placeholder);
+	(void)snprintf(r->uid, UID_SIZE, "%016llx",
+		(unsigned long long)graph_fingerprint(placeholder->key));
 	graph_bury_root(ix, r);
 }
 
@@ -92,10 +96,10 @@ void index_compare_all(struct index *ix)
 				resync_root(ix, n->root);
 	for (struct node *n = ix->nodes[KIND_JOB]; n; n = n->hh.next)
 		if (n->job)
-			compare_job(ix, n->job);
+			resync_job(ix, n->job);
 	for (struct node *n = ix->nodes[KIND_CONFIG_MAP]; n; n = n->hh.next)
 		if (n->present && str_eq(node_name(n), POLICIES_CONFIG_MAP))
-			compare_policies(ix, n);
+			resync_policies(ix, n);
 	arena_reset(ix->scratch);
 }
 
@@ -132,6 +136,8 @@ void index_lead(struct index *ix, bool leading)
 
 /* ---- time ---- */
 
+/* Drops old deletions from the queues. A replica that is not the leader keeps them only for a
+ * while, in case it takes over. */
 static void tombstones_expire(struct index *ix, int64_t now)
 {
 	int64_t before = now - (int64_t)INDEX_TOMBSTONE_MS * US_PER_MS;

@@ -22,6 +22,8 @@ static bool image_is_recorded(const struct json *api, const char *image)
 	return false;
 }
 
+/* Returns whether the API's status lacks one of the operator's current images, as it does after an
+ * upgrade. */
 static bool api_is_outdated(const struct index *ix, const struct json *api)
 {
 	for (size_t i = 0; i < ix->n_images; i++)
@@ -66,7 +68,9 @@ struct slot_usage {
 	size_t rolling;
 };
 
-/* Counts the slots in use, and records in stopped_by an API whose rollout is overdue. */
+/* Counts the APIs that occupy an upgrade slot: those whose upgrade was just requested or is rolling
+ * out, and those that recently became unready, as after an edit. An API whose rollout is overdue is
+ * recorded in stopped_by, which pauses the upgrade. */
 static struct slot_usage slots_count(struct index *ix, int64_t now)
 {
 	struct slot_usage c = { 0 };
