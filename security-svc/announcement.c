@@ -31,7 +31,8 @@ bool announcement_read(
 		return false;
 	if (!ret->ca)
 		return true;
-	/* Normalize the PEM text, so that a change of whitespace does not affect every API. */
+	/* Normalize the PEM text, so that a change of whitespace does not change the settings of
+	 * every API that trusts the portal. */
 	ret->ca = chain_pem(a, ret->ca, strlen(ret->ca), err);
 	return ret->ca || err_wrap(err, "ca.crt");
 }

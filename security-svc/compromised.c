@@ -19,8 +19,8 @@ static const char *known_jwks_url(const struct compiled *c, const struct securit
 	return c->portal && str_eq(e->issuer, c->portal->issuer) ? c->portal->jwks_url : NULL;
 }
 
-/* Returns a patch operation that converts a flat spec to securityConfig, because the flat form has
- * no field jwksURL. */
+/* Returns a patch operation that moves an issuer that is written directly under spec into
+ * spec.securityConfig, because only the entries of that list can have a jwksURL. */
 static struct json *flat_spec_replace(
 	struct arena *a, const struct compiled *c, const struct security_entry *e, const char *url)
 {
@@ -59,7 +59,7 @@ static void certificate_replace(
 				arena_printf(a, "%s/jwksURL", entry), url));
 }
 
-/* Builds a JSON Patch (RFC 6902) that replaces each sample certificate with a jwksURL. Removal
+/* Builds a JSON Patch (RFC 6902) that replaces each compromised certificate with a jwksURL. Removal
  * alone could make the entry invalid, and gateways would then keep the old key. */
 static struct json *patch_build(struct arena *a, const struct compiled *c, bool *ret_is_complete)
 {

@@ -21,7 +21,8 @@ bool initial_security_create(const struct runtime *rt, struct err *err)
 	AUTO(arena_auto) struct arena *a = arena_new();
 	const struct ref security = { KIND_SECURITY, rt->system_ns, DEFAULT_SECURITY };
 	const char *text = json_get_str(rt->env, VARIABLE);
-	/* The first reconcile of the Security writes this ConfigMap, which outlives it. */
+	/* The Security's first reconcile writes this ConfigMap. If it exists, the Security was
+	 * created before, and must not come back after an administrator has deleted it. */
 	struct object record = { .ref = { KIND_CONFIG_MAP, rt->system_ns, CONF_STATUS } };
 	const struct json *manifest;
 	const struct json *live;

@@ -40,6 +40,9 @@ static struct json *consumer_keep(
 	return kept;
 }
 
+/* Returns the consumers to use while the Security is invalid. A consumer whose entry has errors
+ * keeps its last valid form. The valid entries are added, unless their name or one of their keys
+ * belongs to such a consumer. The maps serve as sets. */
 static struct json *consumers_merge(
 	struct arena *a, const struct json *last, const struct consumers *wanted)
 {
