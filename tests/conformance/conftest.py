@@ -137,8 +137,9 @@ def is_selected(pattern, path, name):
 
 def part_of(source, name):
     """Returns the part in the comment "full (PART): why" behind the test's name, or else in that of the file."""
-    marks = re.findall(rf"^(?:def {re.escape(name)}\(.*\):  )?# full \((\w+)\): ", source, re.MULTILINE)
-    return marks[-1] if marks else "every-change"
+    marks = re.findall(r"^(?:def (\w+)\(.*\):  )?# full \((\w+)\): ", source, re.MULTILINE)
+    parts = [part for function, part in marks if name.startswith(function)]  # a variant's name begins with that of its function
+    return parts[-1] if parts else "every-change"
 
 
 def pytest_pycollect_makeitem(collector, name, obj):

@@ -60,7 +60,7 @@ def ask_for_key(gateway, user, method="GET", body=None, port=None, path="/apikey
 
 
 @story
-def keys_are_issued_to_users_and_let_callers_in(world, gateway):
+def keys_are_issued_to_users_and_let_callers_in(world, gateway):  # full (wide): it takes long
     status, key = ask_for_key(gateway, basic("keeper", "of keys"))
     assert status == 200 and key.count(".") == 2, (status, key)
     for path, headers in (("/users/key", {"X-Pet-Key": key}), ("/users/key/query?pet%20key=" + key, {}), ("/users/key/strict", {"api_key": key})):

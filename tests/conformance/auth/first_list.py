@@ -13,7 +13,7 @@ def portal_variables(world, issuer=CLAIMS["iss"]):
     return {"PORTAL_ISSUER": issuer, "PORTAL_KEYS": json.dumps({"keys": [algorithms.jwk(world.tokens.key, "RSA")]})}
 
 
-def credentials_of_the_portal_get_503_until_its_first_list_and_others_pass(world, _):
+def credentials_of_the_portal_get_503_until_its_first_list_and_others_pass(world, _):  # full (wide): it takes long
     port = free_port()
     good, revoked = a_token(world, "good"), a_token(world, "revoked")
     key = world.tokens.sign(CLAIMS | {"aud": "http://org.wso2.apimgt/apikey", "jti": "key", "subscribedAPIs": [{"name": "Users", "version": "1"}]})

@@ -80,7 +80,7 @@ def a_grpc_backend_gets_the_token(world, _):
 
 
 @story
-def only_a_policy_forwards_the_tokens_of_a_shared_security(world, _):
+def only_a_policy_forwards_the_tokens_of_a_shared_security(world, _):  # full (wide): it takes long
     default, company = "default-security-jwt", {"security": ["company"]}
     rows = [(default, "default", FORWARD, {}, "forwarded"),
             (default, "default", FORWARD, {"overrides": {"forwardToken": False}}, "removed"),

@@ -190,7 +190,7 @@ def an_api_that_the_portal_blocks_is_closed_until_it_is_unblocked(world, _):
 
 
 @story
-def one_worker_asks_the_portal_over_one_connection(world, _):
+def one_worker_asks_the_portal_over_one_connection(world, _):  # full (wide): it takes long
     port = free_port()
     with running(Portal(port, "k1.one", certificate=world.folder / "server.crt", key=world.folder / "server.key")) as portal:
         gateway = world.gateway(PORTAL_LIVE_URL=f"https://tls.test:{port}/gateway/live", PORTAL_CA=(world.folder / "ca.crt").read_text()).start()
@@ -246,7 +246,7 @@ def errors(gateway):
 
 
 @story
-def broken_answers_of_the_portal_change_nothing_and_are_told_once(world, _):
+def broken_answers_of_the_portal_change_nothing_and_are_told_once(world, _):  # full (wide): it takes seconds of CPU
     port = free_port()
     token = a_token(world, "k1.one")
     failures = lambda: gateway.metric("gateway_portal_failures_total")
@@ -293,7 +293,7 @@ def a_gateway_without_a_portal_asks_nobody(world, _):
 
 
 @story
-def a_gateway_serves_while_its_portal_cannot_be_trusted_or_found(world, _):
+def a_gateway_serves_while_its_portal_cannot_be_trusted_or_found(world, _):  # full (wide): it takes long
     for environment, told in (({"PORTAL_LIVE_URL": f"https://tls.test:{world.refused}/live", "PORTAL_CA": "no certificate"}, "PORTAL_CA contains no valid PEM certificate"),
                               ({"PORTAL_LIVE_URL": "http://nowhere.test/live"}, "DNS lookup failed")):
         gateway = world.gateway(**environment).start()

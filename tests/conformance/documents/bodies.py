@@ -153,7 +153,7 @@ def a_body_may_come_slowly_and_over_http2(world, _):
 
 
 @story
-def bodies_that_are_too_large_to_be_judged_are_refused(world, _):
+def bodies_that_are_too_large_to_be_judged_are_refused(world, _):  # full (wide): it takes long
     gateway = validating(world)
     filler = '{"filler": "' + "x" * (1024 * 1024) + '"}'
     assert ask(gateway, "PUT", "/pets/files/a", filler, Content_Type="application/json")[0] == 413

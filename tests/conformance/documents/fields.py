@@ -125,7 +125,7 @@ def fields_add_the_limits_of_an_operation_to_those_of_the_api(world, _):
 
 
 @story
-def fields_replace_the_default_limits(world, _):
+def fields_replace_the_default_limits(world, _):  # full (wide): it takes seconds of CPU
     gateway = published(world, "defaults", rateLimits=[], operations=[{"match": "status", "open": True}])
     staff = token(world)
     # Both defaults allow 500 calls in a minute, and a run can span two.

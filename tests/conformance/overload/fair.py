@@ -96,7 +96,7 @@ def behind_a_proxy_only_its_own_entry_names_the_client(world, _):
 
 
 @story
-def stalled_bodies_leave_room_for_others_and_are_dropped(world, _):
+def stalled_bodies_leave_room_for_others_and_are_dropped(world, _):  # full (wide): it takes long
     gateway = serve(world, VALIDATED, validateRequests=True)
     with contextlib.ExitStack() as stack:
         for _i in range(40):

@@ -124,7 +124,7 @@ def mutations(seed, n):
 
 
 @story
-def nonsense_from_all_sides_harms_nobody(world, _):
+def nonsense_from_all_sides_harms_nobody(world, _):  # full (wide): it takes seconds of CPU
     gateway = world.gateway().start()
 
     def throw(seed):
@@ -163,7 +163,7 @@ def huge_headers_cost_nothing_that_lasts(world, _):
 
 
 @story
-def streams_that_are_reset_at_once_harm_nobody(world, _):
+def streams_that_are_reset_at_once_harm_nobody(world, _):  # full (wide): it takes seconds of CPU
     gateway = world.gateway().start()
     with Watched(gateway):
         for _ in range(5):
@@ -178,7 +178,7 @@ def streams_that_are_reset_at_once_harm_nobody(world, _):
 
 
 @story
-def a_header_that_unpacks_to_megabytes_is_refused(world, _):
+def a_header_that_unpacks_to_megabytes_is_refused(world, _):  # full (wide): it takes seconds of CPU
     gateway = world.gateway().start()
     with Watched(gateway):
         for _ in range(20):
@@ -209,7 +209,7 @@ def headers_without_an_end_take_no_memory(world, _):
 
 
 @story
-def pings_and_settings_without_number_harm_nobody(world, _):
+def pings_and_settings_without_number_harm_nobody(world, _):  # full (wide): it takes seconds of CPU
     gateway = world.gateway().start()
     with Watched(gateway):
         for _ in range(5):
@@ -223,7 +223,7 @@ def pings_and_settings_without_number_harm_nobody(world, _):
 
 
 @story
-def handshakes_that_are_given_up_harm_nobody(world, _):
+def handshakes_that_are_given_up_harm_nobody(world, _):  # full (wide): it takes seconds of CPU
     gateway = world.gateway().start()
     context = ssl.create_default_context()
     context.check_hostname, context.verify_mode = False, ssl.CERT_NONE

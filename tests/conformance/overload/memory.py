@@ -165,7 +165,7 @@ def limited(gateway, mib):
         group.rmdir()
 
 
-def large_bodies_and_edits_with_open_streams_fit_a_real_memory_limit(world, _):
+def large_bodies_and_edits_with_open_streams_fit_a_real_memory_limit(world, _):  # full (wide): it needs a cgroup
     if "LD_PRELOAD" in world.gateway().environment:
         pytest.skip("a sanitizer takes more memory than the limit")
     body = numbers(8 * MIB)

@@ -96,7 +96,7 @@ def check_service(clients):
 # ---- memory ----
 
 @with_one_and_two_workers
-def calls_to_a_hanging_backend_are_shed_while_another_operation_passes(world, workers):
+def calls_to_a_hanging_backend_are_shed_while_another_operation_passes(world, workers):  # full (wide): it needs a cgroup
     with short_of_memory(world, workers) as (gateway, backend, clients):
         calls = clients.hanging_calls(1000)
         admitted = wait_for_decisions(gateway, backend, 1000)
@@ -109,7 +109,7 @@ def calls_to_a_hanging_backend_are_shed_while_another_operation_passes(world, wo
 
 
 @with_one_and_two_workers
-def a_burst_of_http2_streams_is_shed(world, workers):
+def a_burst_of_http2_streams_is_shed(world, workers):  # full (wide): it needs a cgroup
     with short_of_memory(world, workers) as (gateway, backend, clients):
         connections = clients.hanging_streams(3000)
         admitted = wait_for_decisions(gateway, backend, 3000)
@@ -120,7 +120,7 @@ def a_burst_of_http2_streams_is_shed(world, workers):
 
 
 @with_one_and_two_workers
-def websockets_are_shed_and_the_admitted_ones_carry_large_messages(world, workers):
+def websockets_are_shed_and_the_admitted_ones_carry_large_messages(world, workers):  # full (wide): it needs a cgroup
     with short_of_memory(world, workers) as (_, _, clients):
         admitted = clients.websockets(700)
         assert 100 < len(admitted) < 700
@@ -130,7 +130,7 @@ def websockets_are_shed_and_the_admitted_ones_carry_large_messages(world, worker
 
 
 @with_one_and_two_workers
-def unfinished_heads_and_idle_connections_make_room_for_calls(world, workers):
+def unfinished_heads_and_idle_connections_make_room_for_calls(world, workers):  # full (wide): it needs a cgroup
     with short_of_memory(world, workers) as (gateway, _, clients):
         websocket, = clients.websockets(1)
         for n, connect in ((1500, clients.idle_connection), (400, clients.unfinished_head), (400, clients.unfinished_http2_head)):
@@ -142,7 +142,7 @@ def unfinished_heads_and_idle_connections_make_room_for_calls(world, workers):
 
 
 @with_one_and_two_workers
-def calls_are_ended_before_their_unread_responses_kill_the_pod(world, workers):
+def calls_are_ended_before_their_unread_responses_kill_the_pod(world, workers):  # full (wide): it needs a cgroup
     with short_of_memory(world, workers) as (gateway, backend, clients):
         websocket, = clients.websockets(1)
         clients.hanging_streams(3000, NO_WINDOW)
@@ -152,7 +152,7 @@ def calls_are_ended_before_their_unread_responses_kill_the_pod(world, workers):
 
 
 @story
-def the_shipped_limit_holds_1200_websockets_and_validates_bodies_beside_them(world, _):
+def the_shipped_limit_holds_1200_websockets_and_validates_bodies_beside_them(world, _):  # full (wide): it needs a cgroup
     with short_of_memory(world, 2, 128) as (gateway, _, clients):
         websockets = clients.websockets(1200)
         assert len(websockets) == 1200
@@ -164,7 +164,7 @@ def the_shipped_limit_holds_1200_websockets_and_validates_bodies_beside_them(wor
 
 
 @story
-def a_body_is_refused_if_calls_have_taken_the_memory_for_its_validation(world, _):
+def a_body_is_refused_if_calls_have_taken_the_memory_for_its_validation(world, _):  # full (wide): it needs a cgroup
     with short_of_memory(world, 1, 64) as (gateway, backend, clients):
         assert clients.upload(4 * MIB) == FINE
         head = b"POST /shop/body HTTP/1.1\r\nHost: shop\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n" % (4 * MIB)
@@ -179,7 +179,7 @@ def a_body_is_refused_if_calls_have_taken_the_memory_for_its_validation(world, _
 # ---- connections ----
 
 @with_one_and_two_workers
-def connections_are_kept_for_probes_and_other_operations(world, workers):
+def connections_are_kept_for_probes_and_other_operations(world, workers):  # full (wide): it takes seconds of CPU
     with short_of_connections(world, workers) as (pod, backend, clients):
         gateway = pod.gateway
         websocket, = clients.websockets(1)

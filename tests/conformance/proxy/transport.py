@@ -60,7 +60,7 @@ def an_api_is_served_on_its_listeners_only(world, _):
 
 
 @story
-def a_mandatory_client_certificate_is_asked_of_everybody(world, _):
+def a_mandatory_client_certificate_is_asked_of_everybody(world, _):  # full (wide): it takes seconds of CPU
     trust = make_clients(world.folder)
     gateway = world.gateway(compile_documents(world, {
         "a.yaml": document("A", "/mandatory", "x-wso2-mutual-ssl: mandatory\n" + PATHS),
@@ -126,7 +126,7 @@ def renew(folder, name):
 
 
 @story
-def a_renewed_key_is_used_within_seconds_and_without_a_failure(world, _):
+def a_renewed_key_is_used_within_seconds_and_without_a_failure(world, _):  # full (wide): it takes seconds of CPU
     folder = world.folder / "renewed"
     first = renew(folder, "first")
     gateway = world.gateway(GATEWAY_TLS_DIR=str(folder)).start()

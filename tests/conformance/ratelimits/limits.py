@@ -199,7 +199,7 @@ def limits_go_on_over_a_reload_and_the_death_of_a_worker(world, _):
 
 
 @story
-def a_flood_of_addresses_costs_bounded_memory_and_is_told(world, _):
+def a_flood_of_addresses_costs_bounded_memory_and_is_told(world, _):  # full (wide): it takes seconds of CPU
     text = contract(world, {"getFile": "busy"}, [limit("busy", 1500)])
     text = text.replace('"Unauthenticated", "count": 1000000, "unitSeconds": 86400', '"Unauthenticated", "count": 3, "unitSeconds": 60')
     gateway = world.gateway(text, GATEWAY_LIMIT_COUNTERS="16", GATEWAY_TRUSTED_PROXIES="1").start()

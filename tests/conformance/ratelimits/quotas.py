@@ -96,7 +96,7 @@ def add_connected(r):
 
 
 @story
-def a_single_pod_hands_its_quotas_to_the_next_version(world, _):
+def a_single_pod_hands_its_quotas_to_the_next_version(world, _):  # full (wide): it takes long
     r = Replicas(world, 1, quota(world, 1))
     old = r.all[0]
     assert users_passed(old, range(300)) == 300
@@ -127,7 +127,7 @@ def quotas_survive_the_death_of_all_pods(world, _):
 
 
 @story
-def a_gateway_counts_quotas_without_the_bus_and_merges_later(world, _):
+def a_gateway_counts_quotas_without_the_bus_and_merges_later(world, _):  # full (wide): it takes long
     with running(Store(world).start()) as store:
         r = Replicas(world, 1, quota(world, 100), **store.environment)
         wait("the store", lambda: r.all[0].metric("gateway_quota_store_up"))
@@ -153,7 +153,7 @@ def a_gateway_counts_quotas_without_the_bus_and_merges_later(world, _):
 
 
 @story
-def ten_thousand_quotas_survive_a_kill(world, _):
+def ten_thousand_quotas_survive_a_kill(world, _):  # full (wide): it takes seconds of CPU
     with running(Store(world).start()) as store:
         c = json.loads(quota(world, 1))
         names = [f"plan{i}" for i in range(4)]  # five counters for each call
@@ -191,7 +191,7 @@ def quotas_that_an_edit_adds_and_raises_are_stored(world, _):
 
 
 @story
-def an_idle_pod_reads_the_store_only_after_another_has_written(world, _):
+def an_idle_pod_reads_the_store_only_after_another_has_written(world, _):  # full (wide): it takes long
     with running(Store(world).start()) as store:
         r = Replicas(world, 1, quota(world, 10), **store.environment)
         idle = r.all[0]

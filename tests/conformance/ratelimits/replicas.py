@@ -150,7 +150,7 @@ def saturated(gateways, least=0, **more):
 
 
 @story
-def three_replicas_let_through_what_one_would(world, _):
+def three_replicas_let_through_what_one_would(world, _):  # full (wide): it takes seconds of CPU
     tiers = {"getFile": "few", "postFile": "some", "/backends": "many"}
     r = Replicas(world, 3, contract(world, tiers, [limit("few", 7), limit("some", 300), limit("many", 3000)]))
     for path, count in ((PATH, 7), ("/backends/hosts", 3000)):
@@ -174,7 +174,7 @@ def the_first_of_a_limit_pass_whichever_replica_they_come_to(world, _):
 
 
 @story
-def one_replica_may_use_what_the_others_do_not(world, _):
+def one_replica_may_use_what_the_others_do_not(world, _):  # full (wide): it takes seconds of CPU
     r = Replicas(world, 3, contract(world, {"getFile": "some", "/backends": "more"}, [limit("some", 200), limit("more", 900)]))
     assert_limit(r, r.all[:1], 200)
     # Whatever two have in hand when their clients fall silent, the third one gets.
@@ -185,7 +185,7 @@ def one_replica_may_use_what_the_others_do_not(world, _):
 
 
 @story
-def a_replica_that_comes_shares_the_limit_at_once(world, _):
+def a_replica_that_comes_shares_the_limit_at_once(world, _):  # full (wide): it takes seconds of CPU
     r = Replicas(world, 2, contract(world, {"getFile": "some"}, [limit("some", 8000)]))
     first = Clients(r.all, most=4000)  # the third may take long to start
     wait("a part of the limit to be used", lambda: first.passed > 300)
@@ -200,7 +200,7 @@ def a_replica_that_comes_shares_the_limit_at_once(world, _):
 
 
 @story
-def a_replica_that_is_killed_takes_along_what_it_had_and_no_more(world, _):
+def a_replica_that_is_killed_takes_along_what_it_had_and_no_more(world, _):  # full (wide): it takes seconds of CPU
     r = Replicas(world, 3, contract(world, {"getFile": "some"}, [limit("some", 3000)]))
     victim = r.all[2]
     clients = Clients(r.all, refusals=10 ** 9)
@@ -220,7 +220,7 @@ def a_replica_that_is_killed_takes_along_what_it_had_and_no_more(world, _):
 
 
 @story
-def a_rolling_update_takes_nothing_along(world, _):
+def a_rolling_update_takes_nothing_along(world, _):  # full (wide): it takes seconds of CPU
     r = Replicas(world, 2, contract(world, {"getFile": "some"}, [limit("some", 3000)]), GATEWAY_PRE_STOP_SECONDS="5")
     clients = [Clients(r.all, each=1, refusals=10 ** 9)]
     wait("a part of the limit to be used", lambda: clients[0].passed > 300)
@@ -243,7 +243,7 @@ def a_rolling_update_takes_nothing_along(world, _):
 
 
 @story
-def an_owner_that_is_away_costs_nobody_his_answer(world, _):
+def an_owner_that_is_away_costs_nobody_his_answer(world, _):  # full (wide): it takes long
     text = contract(world, {}, []).replace('"Unauthenticated", "count": 1000000', '"Unauthenticated", "count": 30')
     r = Replicas(world, 3, text)
     frozen = r.all[2]
@@ -266,7 +266,7 @@ def an_owner_that_is_away_costs_nobody_his_answer(world, _):
 
 
 @story
-def a_shared_limit_goes_on_over_reloads_and_deaths_of_workers(world, _):
+def a_shared_limit_goes_on_over_reloads_and_deaths_of_workers(world, _):  # full (wide): it takes seconds of CPU
     r = Replicas(world, 2, contract(world, {"getFile": "some"}, [limit("some", 3000)]))
     clients = Clients(r.all)
     wait("a part of the limit to be used", lambda: clients.passed > 500)

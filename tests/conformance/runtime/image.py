@@ -1,4 +1,5 @@
 """Stories of the gateway's image: made without a cluster, run with runc as a pod would be."""
+# full (wide): it needs root, buildah and runc
 import os
 import re
 import signal

@@ -16,7 +16,7 @@ def story(function):
 
 
 @story
-def sighup_reads_the_files_again_without_a_failure(world, _):
+def sighup_reads_the_files_again_without_a_failure(world, _):  # full (wide): it takes seconds of CPU
     gateway = world.gateway().start()
     with Load(gateway, "/store/v1.0.0/files/load", 4) as load:
         for n in range(3):

@@ -52,7 +52,7 @@ class Clients:
 
 
 @story
-def a_rolling_update_under_500_requests_a_second_loses_none(world, _):
+def a_rolling_update_under_500_requests_a_second_loses_none(world, _):  # full (wide): it takes seconds of CPU
     old = world.gateway(GATEWAY_PRE_STOP_SECONDS="60").start()
     clients = Clients(old, "/store/v1.0.0/files/rolling")
 

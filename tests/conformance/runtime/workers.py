@@ -51,7 +51,7 @@ def a_limit_per_second_is_exact_in_two_workers(world, _):
 
 
 @story
-def preparing_a_run_folder_that_is_in_use_harms_no_worker(world, _):
+def preparing_a_run_folder_that_is_in_use_harms_no_worker(world, _):  # full (wide): it takes seconds of CPU
     gateway = world.gateway().start()
     workers = gateway.workers()
     with Load(gateway, "/store/v1.0.0/files/load", 8) as load:
@@ -85,7 +85,7 @@ def make_authority(world, name):
 
 
 @story
-def a_client_authority_that_is_removed_is_trusted_no_longer(world, _):
+def a_client_authority_that_is_removed_is_trusted_no_longer(world, _):  # full (wide): it takes seconds of CPU
     trust = world.folder / "authorities"
     trust.mkdir()
     (old, of_old), (new, of_new) = make_authority(world, "old"), make_authority(world, "new")
