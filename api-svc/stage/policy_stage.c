@@ -110,13 +110,22 @@ static bool security_is_overridden(const struct toolkit_inputs *stage)
 	return false;
 }
 
+static bool security_is_pinned(const struct toolkit_inputs *stage)
+{
+	json_foreach (policy, json_get(stage->fields, FIELD_API_POLICIES))
+		if (json_get(policy, "pinnedDefault"))
+			return true;
+	return false;
+}
+
 static bool policies_replace(const struct inputs *in, struct toolkit_inputs *stage)
 {
+	const bool was_pinned = security_is_pinned(stage);
 	const bool relies_on_override =
 		security_is_overridden(stage) && !json_get(stage->fields, "security");
 
 	policy_replace_in_stage(in->arena, stage, &in->api_policies);
-	if (relies_on_override && in->api.from_service)
+	if (was_pinned)
 		stage->fields = policy_pin_security(in->arena, stage->fields, &in->api_policies);
 	if (security_is_overridden(stage))
 		return true;

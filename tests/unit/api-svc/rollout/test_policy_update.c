@@ -124,8 +124,7 @@ static void issuer_put(struct served *s, const char *ns, const char *name)
 			ns, name, base64_encode(a, text, strlen(text))));
 }
 
-/* Returns an open API with one ready pod. */
-static struct served *running(struct arena *a, const char *spec)
+static struct served *cluster_new(struct arena *a)
 {
 	static struct service service;
 	struct served *s = served_isolated(a);
@@ -137,6 +136,14 @@ static struct served *running(struct arena *a, const char *spec)
 	issuer_put(s, SYSTEM, "default-security-jwt");
 	issuer_put(s, "shop", "staff");
 	limit_put(s, 100);
+	return s;
+}
+
+/* Rolls the API out to one ready pod. */
+static void api_start(struct served *s, const char *spec)
+{
+	struct arena *a = s->arena;
+
 	served_spec(s, spec);
 	served_settle(s);
 	pod = (struct pod_state){ .secret = ref_of(served_stage_secret(s)).name,
@@ -149,6 +156,14 @@ static struct served *running(struct arena *a, const char *spec)
 				"'status':{'podIP':'192.0.2.1','conditions':[{'type':'Ready','status':'True'}]}}",
 				json_path(served_template(s), "metadata", "labels", NULL),
 				json_get(served_template(s), "spec"))));
+}
+
+/* Returns an open API with one ready pod. */
+static struct served *running(struct arena *a, const char *spec)
+{
+	struct served *s = cluster_new(a);
+
+	api_start(s, spec);
 	return s;
 }
 
@@ -252,6 +267,31 @@ static void a_lifted_override_does_not_fall_to_the_default_security(void **state
 	served_says(s, "PolicyApplied", "False");
 }
 
+static void a_followed_service_keeps_the_default_security_after_a_broken_edit(void **state)
+{
+	static const char *const edits[] = {
+		"{'definition':{'fromService':'not.a.service'}}",
+		"{'definition':{'fromService':'','configmapName':'gone'}}",
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(edits); i++) {
+		struct served *s = cluster_new(*state);
+
+		served_put(s, "ConfigMap", "store-fetched",
+			"'data':{'openapi.json':'{openapi: 3.0.0, info: {title: T, version: v1}, paths: {/x: {get: {}}}}'}");
+		policy_put(s, "{'openOperations':[],'defaults':{'security':['login']}}");
+		api_start(s,
+			"{'definition':{'configmapName':'','fromService':'app'},'basePath':'/s','publishedVersion':'v1',"
+			"'backends':[{'url':'http://app'}]}");
+		served_spec(s, edits[i]);
+		policy_put(s, "{'overrides':{'rateLimits':['all']}}");
+		converge(s);
+		served_says(s, "PolicyApplied", "True Applied");
+		assert_int_equal(pod.contract->apis->rate_limits.at->limit->count, 100);
+		assert_string_equal(pod.contract->issuers->issuer, "login");
+	}
+}
+
 static void an_image_that_is_too_old_refuses_the_update(void **state)
 {
 	static const char *const edits[] = { TYPO, "{'timeoutSeconds':13}" };
@@ -339,6 +379,7 @@ int main(void)
 		WITH_ARENA(an_invalid_edit_alone_changes_no_stage),
 		WITH_ARENA(a_closed_operation_gets_its_security_until_the_policy_is_deleted),
 		WITH_ARENA(a_lifted_override_does_not_fall_to_the_default_security),
+		WITH_ARENA(a_followed_service_keeps_the_default_security_after_a_broken_edit),
 		WITH_ARENA(an_image_that_is_too_old_refuses_the_update),
 		WITH_ARENA(an_update_that_no_pod_confirms_is_never_accepted),
 		WITH_ARENA(a_pod_with_too_few_counters_does_not_count_as_complying),
