@@ -14,19 +14,23 @@
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 
-void policy_update_need(const struct inputs *in, struct needs *n)
-{
-	const struct json *api = in->world->root;
-
-	policy_stage_need(in, n);
-	if (api_policies_govern(in) &&
-		(status_condition(api, COND_RECONCILING) || status_condition(api, COND_STALLED)))
-		deployment_need_all_pods(in->world, n);
-}
-
 static const struct json *secret_get(const struct inputs *in, const char *name)
 {
 	return world_get(in->world, KIND_SECRET, in->ns, name);
+}
+
+void policy_update_need(const struct inputs *in, struct needs *n)
+{
+	const struct json *api = in->world->root;
+	const struct vec names = stage_secret_names(in);
+
+	policy_stage_need(in, n);
+	if (!api_policies_govern(in))
+		return;
+	vec_foreach (const char *, name, &names)
+		policy_stage_need_securities(in, secret_get(in, name), n);
+	if (status_condition(api, COND_RECONCILING) || status_condition(api, COND_STALLED))
+		deployment_need_all_pods(in->world, n);
 }
 
 static bool candidate_has_state(const struct json *secret, const char *state)

@@ -29,14 +29,24 @@ void policy_stage_need(const struct inputs *in, struct needs *n)
 		securities_need_policy(in, n, name);
 	vec_foreach (const char *, name, &limits)
 		need_input(n, KIND_RATE_LIMITING, in->world->system_ns, api_policy_object(name));
-	/* The scan of a valid API already names the Securities of its closed operations. */
-	if (!api_policies_govern(in) || inputs_are_valid(in))
+}
+
+void policy_stage_need_securities(
+	const struct inputs *in, const struct json *secret, struct needs *n)
+{
+	const char *text = data_entry(in->arena, secret, STAGE_ACCEPTED, NULL);
+	struct toolkit_inputs stage = { 0 };
+	struct err ignored;
+
+	if (!text || !stage_read(in->arena, text, strlen(text), &stage, &ignored))
 		return;
-	securities_need_policy(in, n, DEFAULT_SECURITY);
-	need_input(n, KIND_SECURITY, in->ns, DEFAULT_SECURITY);
-	json_foreach (name, json_get(in->api.settings, "security"))
+	json_foreach (name, json_get(stage.fields, "security"))
 		if (json_is_str(name) && name_is_subdomain(json_str(name)))
 			securities_need_policy(in, n, json_str(name));
+	if (!json_first(json_get(stage.fields, "security"))) {
+		securities_need_policy(in, n, DEFAULT_SECURITY);
+		need_input(n, KIND_SECURITY, in->ns, DEFAULT_SECURITY);
+	}
 }
 
 /* Adds a Security to the stage, or replaces it. Returns false if it is missing or needs a mount. */

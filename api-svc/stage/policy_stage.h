@@ -19,6 +19,11 @@ enum policy_stage_result {
 
 void policy_stage_need(const struct inputs *in, struct needs *n);
 
+/* Requests the API's own Securities, as the Secret's accepted stage names them. secret may be NULL.
+ */
+void policy_stage_need_securities(
+	const struct inputs *in, const struct json *secret, struct needs *n);
+
 /* Makes the policy update for the Secret of one pod template. secret may be NULL. */
 enum policy_stage_result policy_stage_make(
 	const struct inputs *in, const struct json *secret, struct stage *ret);

@@ -292,6 +292,25 @@ static void a_followed_service_keeps_the_default_security_after_a_broken_edit(vo
 	}
 }
 
+static void a_closed_operation_gets_the_security_of_the_accepted_stage(void **state)
+{
+	static const char *const cases[][3] = {
+		{ "{'security':['staff']}", "{'security':['missing'],'rateLimits':['missing']}",
+			"staff" },
+		{ "{}", "{'security':['staff'],'timeoutSeconds':13}", "default-security-jwt" },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		struct served *s = running(*state, cases[i][0]);
+
+		served_spec(s, cases[i][1]);
+		policy_put(s, "{'openOperations':[]}");
+		converge(s);
+		assert_false(operation_is_open());
+		assert_string_equal(pod.contract->issuers->issuer, cases[i][2]);
+	}
+}
+
 static void an_image_that_is_too_old_refuses_the_update(void **state)
 {
 	static const char *const edits[] = { TYPO, "{'timeoutSeconds':13}" };
@@ -380,6 +399,7 @@ int main(void)
 		WITH_ARENA(a_closed_operation_gets_its_security_until_the_policy_is_deleted),
 		WITH_ARENA(a_lifted_override_does_not_fall_to_the_default_security),
 		WITH_ARENA(a_followed_service_keeps_the_default_security_after_a_broken_edit),
+		WITH_ARENA(a_closed_operation_gets_the_security_of_the_accepted_stage),
 		WITH_ARENA(an_image_that_is_too_old_refuses_the_update),
 		WITH_ARENA(an_update_that_no_pod_confirms_is_never_accepted),
 		WITH_ARENA(a_pod_with_too_few_counters_does_not_count_as_complying),
