@@ -91,6 +91,19 @@ static bool objects_put(const struct inputs *in, bool may_add, struct toolkit_in
 	return true;
 }
 
+/* Returns whether the namespace's default Security takes precedence over a policy's. It must be
+ * usable, because a team could otherwise block every update by creating a broken one. */
+static bool own_default_applies(const struct inputs *in, const struct toolkit_inputs *stage)
+{
+	struct toolkit_security own;
+
+	if (!str_eq(stage->settings.default_security, DEFAULT_SECURITY) ||
+		!world_get(in->world, KIND_SECURITY, in->ns, DEFAULT_SECURITY))
+		return false;
+	return security_find(stage, DEFAULT_SECURITY) ||
+	       securities_get_public(in, DEFAULT_SECURITY, &own);
+}
+
 /* Adds the API's own Securities. A stage has only the Securities in use, and a new policy may
  * require credentials for an operation that was open. If a needed Security is unavailable, the
  * gateway refuses the update. */
@@ -98,13 +111,12 @@ static void own_securities_add(const struct inputs *in, struct toolkit_inputs *s
 {
 	const struct vec defaults =
 		policy_objects(in->arena, &in->api_policies, POLICY_DEFAULTS, "security");
-	const bool has_own_default =
-		world_get(in->world, KIND_SECURITY, in->ns, DEFAULT_SECURITY) != NULL;
 	struct vec names = json_texts(in->arena, json_get(stage->fields, "security"));
 
 	if (names.n == 0) {
-		stage->settings.default_security =
-			defaults.n > 0 && !has_own_default ? defaults.at[0] : DEFAULT_SECURITY;
+		stage->settings.default_security = defaults.n > 0 && !own_default_applies(in, stage)
+							   ? defaults.at[0]
+							   : DEFAULT_SECURITY;
 		vec_add(in->arena, &names, arena_dup(in->arena, stage->settings.default_security));
 	}
 	vec_foreach (const char *, name, &names)

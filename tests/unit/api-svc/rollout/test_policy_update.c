@@ -311,6 +311,26 @@ static void a_closed_operation_gets_the_security_of_the_accepted_stage(void **st
 	}
 }
 
+static void an_unready_default_of_the_team_does_not_hold_back_a_policy(void **state)
+{
+	static const char *const earlier[] = { "{'openOperations':[]}",
+		"{'openOperations':['GET /x']}" };
+
+	for (size_t i = 0; i < ARRAY_LEN(earlier); i++) {
+		struct served *s = running(*state, "{}");
+
+		policy_put(s, "{'defaults':{'security':['login']}}");
+		policy_put(s, earlier[i]);
+		converge(s);
+		served_put(s, "Security", "default-security-jwt", "'spec':{'type':'JWT'}");
+		policy_put(s, "{'openOperations':[],'overrides':{'rateLimits':['all']}}");
+		converge(s);
+		served_says(s, "PolicyApplied", "True Applied");
+		assert_int_equal(pod.contract->apis->rate_limits.at->limit->count, 100);
+		assert_string_equal(pod.contract->issuers->issuer, "login");
+	}
+}
+
 static void an_image_that_is_too_old_refuses_the_update(void **state)
 {
 	static const char *const edits[] = { TYPO, "{'timeoutSeconds':13}" };
@@ -400,6 +420,7 @@ int main(void)
 		WITH_ARENA(a_lifted_override_does_not_fall_to_the_default_security),
 		WITH_ARENA(a_followed_service_keeps_the_default_security_after_a_broken_edit),
 		WITH_ARENA(a_closed_operation_gets_the_security_of_the_accepted_stage),
+		WITH_ARENA(an_unready_default_of_the_team_does_not_hold_back_a_policy),
 		WITH_ARENA(an_image_that_is_too_old_refuses_the_update),
 		WITH_ARENA(an_update_that_no_pod_confirms_is_never_accepted),
 		WITH_ARENA(a_pod_with_too_few_counters_does_not_count_as_complying),
