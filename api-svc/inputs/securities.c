@@ -34,10 +34,14 @@ const char *securities_default(const struct inputs *in)
 		       : DEFAULT_SECURITY;
 }
 
+static bool security_is_team_default(const struct inputs *in, const char *name, const char *ns)
+{
+	return str_eq(name, DEFAULT_SECURITY) && !str_eq(ns, in->world->system_ns);
+}
+
 bool securities_is_own_default(const struct inputs *in, const char *name, const char *ns)
 {
-	return in->scan.forwards_token && str_eq(name, DEFAULT_SECURITY) &&
-	       !str_eq(ns, in->world->system_ns);
+	return in->scan.forwards_token && security_is_team_default(in, name, ns);
 }
 
 static const char *placeholder_replace(
@@ -171,11 +175,13 @@ static bool policy_admits_portal_keys(
 
 bool securities_get_public(const struct inputs *in, const char *name, struct toolkit_security *ret)
 {
+	const struct json *secret = find_policy(in->world, in->ns, name);
 	struct security_policy policy;
 
-	if (!securities_policy_get(in, name, &policy))
+	if (!policy_parse(in->arena, secret, &policy))
 		return false;
 	*ret = security_of_policy(in, name, &policy);
+	ret->is_own_default = security_is_team_default(in, name, ref_of(secret).ns);
 	return policy.type == SECURITY_JWT || policy_admits_portal_keys(in, name, &policy);
 }
 

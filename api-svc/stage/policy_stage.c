@@ -20,6 +20,10 @@
 #include "lib/json/json.h"
 #include "lib/plan/world.h"
 
+enum {
+	SINCE_FORWARD_TOKEN = 5, /* the first stage version with forwardToken */
+};
+
 void policy_stage_need(const struct inputs *in, struct needs *n)
 {
 	const struct vec securities = api_policies_objects(in, "security");
@@ -58,6 +62,8 @@ static bool security_put(const struct inputs *in, const char *name, struct toolk
 
 	if (!securities_get_public(in, name, &all[0]))
 		return false;
+	if (stage->stage_version < SINCE_FORWARD_TOKEN) /* its image may not know the flag */
+		all[0].is_own_default = false;
 	for (size_t i = 0; i < stage->n_securities; i++)
 		if (!str_eq(stage->securities[i].name, name))
 			all[n++] = stage->securities[i];

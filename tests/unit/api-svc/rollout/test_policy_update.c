@@ -331,6 +331,31 @@ static void an_unready_default_of_the_team_does_not_hold_back_a_policy(void **st
 	}
 }
 
+static void a_closed_operation_forwards_only_the_tokens_of_an_own_default(void **state)
+{
+	static const struct {
+		const char *spec;
+		const char *ns; /* of the default Security */
+		bool forwards;
+	} cases[] = {
+		{ "{'forwardToken':true}", "shop", true },
+		{ "{'forwardToken':true}", SYSTEM, false },
+		{ "{}", "shop", false },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		struct served *s = running(*state, cases[i].spec);
+
+		issuer_put(s, cases[i].ns, "default-security-jwt");
+		served_spec(s, "{'definition':{'configmapName':'gone'},'forwardToken':false}");
+		policy_put(s, "{'openOperations':[]}");
+		converge(s);
+		assert_false(operation_is_open());
+		assert_int_equal(pod.contract->apis->forwarded.n, cases[i].forwards);
+		assert_int_equal(strstr(entry(s, "conf"), "ownDefault") != NULL, cases[i].forwards);
+	}
+}
+
 static void an_image_that_is_too_old_refuses_the_update(void **state)
 {
 	static const char *const edits[] = { TYPO, "{'timeoutSeconds':13}" };
@@ -421,6 +446,7 @@ int main(void)
 		WITH_ARENA(a_followed_service_keeps_the_default_security_after_a_broken_edit),
 		WITH_ARENA(a_closed_operation_gets_the_security_of_the_accepted_stage),
 		WITH_ARENA(an_unready_default_of_the_team_does_not_hold_back_a_policy),
+		WITH_ARENA(a_closed_operation_forwards_only_the_tokens_of_an_own_default),
 		WITH_ARENA(an_image_that_is_too_old_refuses_the_update),
 		WITH_ARENA(an_update_that_no_pod_confirms_is_never_accepted),
 		WITH_ARENA(a_pod_with_too_few_counters_does_not_count_as_complying),
