@@ -70,6 +70,12 @@ static bool range_has_unknown_unit(const ngx_table_elt_t *range)
 	return range && !span_starts_nocase(span_of_ngx(&range->value), "bytes=");
 }
 
+/* Only the backend may evaluate these conditions (RFC 9111, 4.3.2). */
+static bool request_has_origin_condition(const ngx_http_request_t *r)
+{
+	return request_header(r, "if-match") || request_header(r, "if-unmodified-since");
+}
+
 /* A body is no part of the key, and neither is the backend. */
 bool cache_has(const struct ctx *ctx)
 {
@@ -78,7 +84,8 @@ bool cache_has(const struct ctx *ctx)
 	return ctx->verdict.api->cache_s > 0 && (r->method & (NGX_HTTP_GET | NGX_HTTP_HEAD)) &&
 	       r->headers_in.content_length_n <= 0 && !r->headers_in.chunked &&
 	       !ctx->is_websocket && !ctx->is_grpc && !ctx->verdict.when &&
-	       !range_has_unknown_unit(request_header(r, "range"));
+	       !range_has_unknown_unit(request_header(r, "range")) &&
+	       !request_has_origin_condition(r);
 }
 
 /* Makes nginx apply to a cached response the conditions and the range that the backend would
@@ -89,10 +96,9 @@ static void conditions_refresh(ngx_http_request_t *r)
 
 	in->range = request_header(r, "range");
 	in->if_range = request_header(r, "if-range");
-	in->if_match = request_header(r, "if-match");
+	in->if_match = in->if_unmodified_since = NULL; /* see cache_has */
 	in->if_none_match = request_header(r, "if-none-match");
 	/* An entity tag takes precedence over a date (RFC 9110, 13.2.2). */
-	in->if_unmodified_since = in->if_match ? NULL : request_header(r, "if-unmodified-since");
 	in->if_modified_since = in->if_none_match ? NULL : request_header(r, "if-modified-since");
 }
 
@@ -113,8 +119,7 @@ static bool request_is_conditional(const ngx_http_request_t *r)
 {
 	const ngx_http_headers_in_t *in = &r->headers_in;
 
-	return in->range || in->if_match || in->if_none_match || in->if_modified_since ||
-	       in->if_unmodified_since;
+	return in->range || in->if_none_match || in->if_modified_since;
 }
 
 bool cache_forward_conditions(ngx_http_request_t *r)

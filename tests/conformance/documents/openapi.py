@@ -157,7 +157,7 @@ def interim_responses_are_dropped_and_ranges_keep_their_status(world, _):
         for version in ("--http1.1", "--http2"):
             text = subprocess.check_output(["curl", "-sik", "-m20", version, "-X", method, f"https://127.0.0.1:{gateway.https}/a/early"], text=True)
             assert text.split()[1] == "200" and text.endswith("\n\nfinal") and "preload" not in text, text
-    expect(gateway, [("/early", {"Range": "bytes=1-2"}, 206), ("/early", {"Range": "bytes=9-"}, 416), ("/early", {"If-Match": '"2"'}, 412)])
+    expect(gateway, [("/early", {"Range": "bytes=1-2"}, 206), ("/early", {"Range": "bytes=9-"}, 416), ("/early", {"If-Match": '"2"'}, 200)])
     return gateway
 
 

@@ -54,6 +54,8 @@ REQUESTS = {
     "has an old version": request_of("GET", 'If-None-Match: "v0"'),
     "has a later date": request_of("GET", "If-Modified-Since: Fri, 02 Jan 2026 00:00:00 GMT"),
     "demands an old version": request_of("GET", 'If-Match: "v0"'),
+    "demands this version": request_of("GET", f"If-Match: {TAG}"),
+    "demands this date": request_of("GET", f"If-Unmodified-Since: {MODIFIED}"),
     "reload": request_of("GET", "Cache-Control: no-cache", f"If-None-Match: {TAG}"),
     "empty post": request_of("POST", JSON),
     "json": request_of("POST", JSON, body=json_of(20)),
@@ -147,6 +149,7 @@ RESOURCES = {
     "shared file": Resource((JSON, SHARED, *FILE), path="files", size=40000, is_personal=False),
     "shared without ranges": Resource((BINARY, SHARED, f"ETag: {TAG}", f"Last-Modified: {MODIFIED}", "Accept-Ranges: none"), path="files",
                                       is_personal=False),
+    "shared without validators": Resource((JSON, SHARED), is_personal=False),
     "shared chunks": Resource((BINARY, SHARED, *FILE), path="files", framing="chunks", is_personal=False),
     "private file": Resource((BINARY, "Cache-Control: private", *FILE), path="files"),
     "file without a lifetime": Resource((JSON, *FILE), path="files", framing="chunks"),
@@ -164,4 +167,5 @@ KEY_CASES = [
     ("has this version", "shared json"), ("demands an old version", "shared file"), ("accepts gzip", "digest"),
     ("get", "varies in two lines"), ("get", "varies by anything"), ("upload", "begins early"), ("upload", "refuses early"),
     ("from a proxy", "hop-by-hop headers"), ("from a page", "unusual headers"),
+    ("demands this version", "shared without validators"), ("demands this date", "shared without validators"),
 ]

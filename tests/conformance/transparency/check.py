@@ -61,7 +61,7 @@ def call_check(call, response):
     else:
         may_be_cached = call.api.has("cache") and SHARED in call.resource.headers and request.method in ("GET", "HEAD") and not request.body
         assert may_be_cached, f"the backend has not received the request: {response.status}, {response.body[:200]}"
-        if response.status == expected.status and response.status in (412, 416):  # the cache's own errors
+        if response.status == expected.status == 416:  # the cache's own error
             assert response.get("content-range") == expected.get("content-range"), "the response has another content-range"
             return
     if call.is_compressed and response.body and response.get("content-encoding"):
