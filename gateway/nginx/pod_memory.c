@@ -8,8 +8,9 @@ enum {
 	BASE_MIB = 16,
 	MIN_BUDGET_MIB = 4,
 	LIMIT_MIB_PER_VALIDATION = 128,
-	JSON_VALIDATION_FACTOR = 10,
-	FORM_VALIDATION_FACTOR = 50,
+	VALIDATION_FACTOR = 10,
+	MAX_VALIDATION_FACTOR = 50, /* of a form that consists of separators */
+	FORM_VALUE_BYTES = 100,
 	MAX_JSON_VALIDATION_BYTES = 24 * 1024 * 1024, /* a copy of the text, and a million values */
 };
 
@@ -129,10 +130,11 @@ void pod_memory_retired_set(size_t n)
 }
 
 /* The estimate never exceeds the budget, or a small pod could validate no large body at all. */
-size_t pod_memory_validation_bytes(size_t body_bytes, bool is_json)
+size_t pod_memory_validation_bytes(size_t body_bytes, size_t n_separators)
 {
-	const size_t json = ngx_min(JSON_VALIDATION_FACTOR * body_bytes, MAX_JSON_VALIDATION_BYTES);
-	const size_t bytes = is_json ? json : FORM_VALIDATION_FACTOR * body_bytes;
+	const size_t base = ngx_min(VALIDATION_FACTOR * body_bytes, MAX_JSON_VALIDATION_BYTES);
+	const size_t bytes =
+		ngx_min(base + FORM_VALUE_BYTES * n_separators, MAX_VALIDATION_FACTOR * body_bytes);
 
 	return ngx_min(bytes, budget);
 }

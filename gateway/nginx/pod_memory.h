@@ -26,8 +26,9 @@ size_t pod_memory_retired_max(void);
 /* Records how many bytes this worker's retired revisions use now. */
 void pod_memory_retired_set(size_t n);
 
-/* Estimates the memory that the validation of a body takes, besides the body itself. */
-size_t pod_memory_validation_bytes(size_t body_bytes, bool is_json);
+/* Estimates the memory that the validation of a body takes, besides the body itself.
+ * n_separators counts the places where a form's next value may begin, and is 0 for JSON. */
+size_t pod_memory_validation_bytes(size_t body_bytes, size_t n_separators);
 
 /* The validation thread holds this lock during a large validation. The pod runs one such validation
  * per 128 MiB of its limit, and further ones block. */

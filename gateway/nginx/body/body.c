@@ -198,7 +198,7 @@ static bool buffer_has_headroom(const struct body_buffer *b, size_t room)
 	const size_t expected = ngx_max(room, ngx_min(b->final_bytes, BODY_MAX_BYTES));
 
 	return b->final_bytes == 0 || room <= UNCOUNTED_BYTES ||
-	       headroom_has(expected - b->room + pod_memory_validation_bytes(expected, true),
+	       headroom_has(expected - b->room + pod_memory_validation_bytes(expected, 0),
 		       HEADROOM_REFUSE_BUSY);
 }
 

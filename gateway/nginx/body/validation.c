@@ -5,7 +5,11 @@
 #include "gateway/nginx/body/body.h"
 #include "gateway/nginx/client/budget.h"
 #include "gateway/nginx/overload/headroom.h"
+#include "gateway/nginx/overload/workers.h"
 #include "gateway/nginx/pod_memory.h"
+#include "lib/base/err.h"
+#include "lib/base/gzip.h"
+#include "lib/base/hash.h"
 
 enum {
 	MAX_INLINE_BYTES = 8 * 1024,
@@ -81,12 +85,33 @@ static void job_validate(void)
 	violations_add_all(job.arena, &job.result.violations, &result.violations);
 }
 
-static bool job_has_memory(void)
+/* Counts the characters, escaped or not, at which any style may split a form into values. */
+static size_t form_count_separators(struct span form)
 {
-	const size_t n = job.check.coding == CODING_GZIP ? BODY_MAX_BYTES : job.body.n;
+	size_t n = 0;
 
-	return headroom_make(pod_memory_validation_bytes(n, job.check.format == MEDIA_JSON),
-		HEADROOM_REFUSE_ALL);
+	for (size_t i = 0; i < form.n; i++) {
+		int c = (unsigned char)form.at[i];
+
+		if (c == '%' && i + 2 < form.n)
+			c = hex_digit(form.at[i + 1]) * 16 + hex_digit(form.at[i + 2]);
+		n += c > 0 && strchr("&;,|[{+ \t", c);
+	}
+	return n;
+}
+
+/* Estimates the job's memory. A compressed body is inflated for this, because the length in its
+ * trailer may be false. */
+static size_t job_estimate_bytes(void)
+{
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	struct span body = job.body;
+	struct err ignored;
+
+	if (job.check.coding == CODING_GZIP)
+		(void)gzip_unpack(scratch, &body.at, &body.n, BODY_MAX_BYTES, &ignored);
+	return pod_memory_validation_bytes(
+		body.n, job.check.format == MEDIA_JSON ? 0 : form_count_separators(body));
 }
 
 /* Ends a job that lacks memory by refusing the body with 503. In the mode `report`, which refuses
@@ -94,10 +119,11 @@ static bool job_has_memory(void)
 static void job_skip(void)
 {
 	job.result = (struct body_result){ 0 };
-	if (job.check.level != VALIDATION_REPORT)
-		job.result = body_result_of(job.arena, VALIDATION_ENFORCE, REFUSAL_UNAVAILABLE,
-			(struct violation){
-				"", "limit", "does not fit into the gateway's free memory" });
+	if (job.check.level == VALIDATION_REPORT)
+		return;
+	workers_record_shed(SHED_REFUSED);
+	job.result = body_result_of(job.arena, VALIDATION_ENFORCE, REFUSAL_UNAVAILABLE,
+		(struct violation){ "", "limit", "does not fit into the gateway's free memory" });
 }
 
 static void job_run(void *data UNUSED, ngx_log_t *log UNUSED)
@@ -107,7 +133,7 @@ static void job_run(void *data UNUSED, ngx_log_t *log UNUSED)
 
 	if (is_large)
 		pod_memory_validation_lock();
-	if (!is_large || job_has_memory())
+	if (!is_large || headroom_make(job_estimate_bytes(), HEADROOM_REFUSE_ALL))
 		job_validate();
 	else
 		job_skip();

@@ -1,6 +1,7 @@
 """Near its memory limit, or short of connections, a gateway sheds calls and stays alive."""
 import collections
 import contextlib
+import gzip
 import json
 import os
 import signal
@@ -171,9 +172,30 @@ def a_body_is_refused_if_calls_have_taken_the_memory_for_its_validation(world, _
         upload = clients.connect(head + (b"[" + b"1," * 900_000 + b"1]").ljust(3 * MIB))
         wait("memory for the whole body", lambda: gateway.metric("gateway_memory_budget_used_bytes") == 4 * MIB)
         clients.hanging_streams(2000)
-        wait_for_decisions(gateway, backend, 2000)
+        admitted = wait_for_decisions(gateway, backend, 2000)
         upload.sendall(b" " * MIB)
         assert outcome(upload) == SHED
+        assert gateway.metric(REFUSED) == 2000 - admitted + 1
+
+
+@story
+def a_form_needs_only_the_memory_for_its_values(world, _):
+    with short_of_memory(world, 1, 128) as (gateway, backend, clients):
+        n_calls = 0
+        while gateway.metric("gateway_memory_used_bytes") < 76 * MIB:
+            clients.hanging_streams(100)
+            n_calls += 100
+            assert wait_for_decisions(gateway, backend, n_calls) == n_calls
+
+        def post(form, coding):
+            body = gzip.compress(form) if coding == b"gzip" else form
+            head = b"POST /shop/body HTTP/1.1\r\nHost: shop\r\nContent-Type: application/x-www-form-urlencoded\r\n"
+            return outcome(clients.connect(head + b"Content-Encoding: %s\r\nContent-Length: %d\r\n\r\n%s" % (coding, len(body), body)))
+        for coding in (b"identity", b"gzip"):
+            for form in (b"text=a", b"text=".ljust(MIB, b"a"), b"text=" + b"%C3%A9" * 170_000):
+                assert post(form, coding) == FINE, (coding, len(form))
+            assert post(b"text=".ljust(MIB, b","), coding) == SHED
+        assert gateway.metric(REFUSED) == 2
 
 
 # ---- connections ----

@@ -35,7 +35,8 @@ def allow_descriptors():
 
 def document(url):
     get = {"get": {"responses": {"200": {"description": "fine"}}}}
-    body = {"requestBody": {"content": {"application/json": {"schema": {"type": "array", "items": {"type": "integer"}}}}}}
+    body = {"requestBody": {"content": {"application/json": {"schema": {"type": "array", "items": {"type": "integer"}}},
+                                        "application/x-www-form-urlencoded": {"schema": {"properties": {"text": {"type": "string"}}}}}}}
     return {"openapi": "3.0.0", "info": {"title": "Shop", "version": "1"}, "x-wso2-basePath": "/shop", "x-wso2-disable-security": True,
             "x-wso2-production-endpoints": {"urls": [url]},
             "paths": {"/fine": get, "/hang": get, "/chat": get, "/body": {"post": get["get"] | body}}}
