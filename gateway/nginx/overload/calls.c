@@ -156,7 +156,8 @@ bool call_answer(struct ctx *ctx)
 {
 	struct client_connection *client = connection_of(ctx);
 
-	if (ctx->features[FEATURE_CALLS])
+	/* Any other response may be large, and must not be cut off as if its client were idle. */
+	if (ctx->verdict.refusal && ctx->features[FEATURE_CALLS])
 		call_close(ctx->features[FEATURE_CALLS]);
 	if (client->n_calls == 0) { /* it is in use, so it becomes the youngest */
 		vacancy_end(client);

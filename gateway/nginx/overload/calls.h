@@ -2,7 +2,7 @@
  * the HTTP requests that it has admitted and not yet finished.
  *
  * A connection without an open call is *vacant*. It may be idle, in its TLS handshake, sending
- * request headers, or receiving a response that the gateway wrote itself.
+ * request headers, or receiving a refusal.
  */
 #ifndef GATEWAY_NGINX_OVERLOAD_CALLS_H
 #define GATEWAY_NGINX_OVERLOAD_CALLS_H

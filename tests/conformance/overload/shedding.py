@@ -12,7 +12,7 @@ import pytest
 from overload import memory
 from overload.memory import MIB, limited
 from runtime.edits import marked, quota
-from support import crowd
+from support import crowd, h2
 from support.crowd import FINE, SHED, Crowd, outcome, times
 from support.pod import Pod
 from support.world import in_parallel, running, wait
@@ -153,6 +153,16 @@ def calls_are_ended_before_their_unread_responses_kill_the_pod(world, workers): 
 
 
 @story
+def unread_responses_of_the_gateway_itself_do_not_kill_the_pod(world, _):  # full (wide): it needs a cgroup
+    with short_of_memory(world, 1) as (gateway, _, clients):
+        websocket, = clients.websockets(1)
+        clients.hanging_streams(6000, NO_WINDOW, b"/shop/mock")
+        wait("a full pod", lambda: gateway.findings() or gateway.metric(REFUSED) + gateway.metric(CLOSED) > 0)
+        assert clients.call("/health") == FINE
+        crowd.echo(websocket, 1)
+
+
+@story
 def the_shipped_limit_holds_1200_websockets_and_validates_bodies_beside_them(world, _):  # full (wide): it needs a cgroup
     with short_of_memory(world, 2, 128) as (gateway, _, clients):
         websockets = clients.websockets(1200)
@@ -179,7 +189,7 @@ def a_body_is_refused_if_calls_have_taken_the_memory_for_its_validation(world, _
 
 
 @story
-def a_form_needs_only_the_memory_for_its_values(world, _):
+def a_form_needs_only_the_memory_for_its_values(world, _):  # full (wide): it needs a cgroup
     with short_of_memory(world, 1, 128) as (gateway, backend, clients):
         n_calls = 0
         while gateway.metric("gateway_memory_used_bytes") < 76 * MIB:
@@ -218,6 +228,22 @@ def connections_are_kept_for_probes_and_other_operations(world, workers):  # ful
         clients.close()
         check_recovery(gateway, backend)
     return gateway
+
+
+@story
+def a_slow_reader_gets_the_whole_response_of_the_gateway_itself(world, _):  # full (wide): it takes seconds of CPU
+    with short_of_connections(world, 1, {"api": API | {"mcp": {"enabled": True}}}) as (pod, _, clients):
+        post = {b":method": b"POST", b":scheme": b"https", b":path": b"/shop/mcp", b":authority": b"shop", b"content-type": b"application/json"}
+        head = h2.frame(h2.HEADERS, h2.END_HEADERS, 1, b"".join(h2.literal(*header) for header in post.items()))
+        tools = clients.http2(head + h2.frame(h2.DATA, h2.END_STREAM, 1, b'{"jsonrpc":"2.0","id":1,"method":"tools/list"}'), NO_WINDOW)
+        mock = clients.http2(h2.frame(h2.HEADERS, h2.END_HEADERS | h2.END_STREAM, 1, h2.get(b"/shop/mock")), NO_WINDOW)
+        times(550, clients.idle_connection)
+        assert pod.gateway.metric(CLOSED) > 0
+        for reader in (tools, mock):
+            reader.sendall(h2.frame(h2.WINDOW_UPDATE, 0, 1, struct.pack(">I", MIB)))
+        assert len(crowd.http2_body(mock)) == crowd.MOCK_BYTES
+        assert json.loads(crowd.http2_body(tools))["result"]["tools"]
+    return pod.gateway
 
 
 @story

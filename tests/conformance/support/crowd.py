@@ -25,6 +25,7 @@ ACCEPT = base64.b64encode(hashlib.sha1(KEY + b"258EAFA5-E914-47DA-95CA-C5AB0DC85
 UPGRADE = b"Connection: Upgrade\r\nUpgrade: websocket\r\n"
 STREAMS_PER_CONNECTION = 100
 THREADS = 8
+MOCK_BYTES = 10_000
 FINE, SHED, SWITCHED = (200, None), (503, "5"), (101, None)  # status and Retry-After
 
 
@@ -37,9 +38,11 @@ def document(url):
     get = {"get": {"responses": {"200": {"description": "fine"}}}}
     body = {"requestBody": {"content": {"application/json": {"schema": {"type": "array", "items": {"type": "integer"}}},
                                         "application/x-www-form-urlencoded": {"schema": {"properties": {"text": {"type": "string"}}}}}}}
+    mock = {"x-wso2-endpoint-implementation-type": "MOCKED_OAS",
+            "responses": {"200": {"description": "fine", "content": {"text/plain": {"example": "x" * MOCK_BYTES}}}}}
     return {"openapi": "3.0.0", "info": {"title": "Shop", "version": "1"}, "x-wso2-basePath": "/shop", "x-wso2-disable-security": True,
             "x-wso2-production-endpoints": {"urls": [url]},
-            "paths": {"/fine": get, "/hang": get, "/chat": get, "/body": {"post": get["get"] | body}}}
+            "paths": {"/fine": get, "/hang": get, "/chat": get, "/mock": {"get": mock}, "/body": {"post": get["get"] | body}}}
 
 
 # ---- the backend ----
@@ -132,6 +135,19 @@ def http2_outcomes(connection):
     return found
 
 
+def http2_body(connection):
+    """Reads frames until a stream or the connection ends, and returns their data."""
+    body = b""
+    with connection.makefile("rb") as file:
+        while head := file.read(9):
+            payload = file.read(int.from_bytes(head[:3], "big"))
+            if head[3] == h2.DATA:
+                body += payload
+                if head[4] & h2.END_STREAM:
+                    break
+    return body
+
+
 def echo(websocket, size):
     websocket.sendall(b"x" * size)
     with websocket.makefile("rb") as file:
@@ -180,8 +196,8 @@ class Crowd(contextlib.ExitStack):
     def http2(self, frames, settings=b""):
         return self.connect(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + h2.frame(h2.SETTINGS, 0, 0, settings) + frames, "h2")
 
-    def hanging_streams(self, n, settings=b""):
-        frames = b"".join(h2.frame(h2.HEADERS, h2.END_HEADERS | h2.END_STREAM, 2 * i + 1, h2.get(b"/shop/hang"))
+    def hanging_streams(self, n, settings=b"", path=b"/shop/hang"):
+        frames = b"".join(h2.frame(h2.HEADERS, h2.END_HEADERS | h2.END_STREAM, 2 * i + 1, h2.get(path))
                           for i in range(STREAMS_PER_CONNECTION))
         return times(n // STREAMS_PER_CONNECTION, lambda: self.http2(frames, settings))
 
