@@ -120,6 +120,7 @@ void footprint_survey(ngx_msec_t max_age_ms)
 	static ngx_msec_t surveyed_at_ms;
 	static ngx_atomic_uint_t surveyed_starts;
 
+	workers_forget_dead();
 	if (ngx_current_msec - surveyed_at_ms < max_age_ms && surveyed_starts == workers->n_starts)
 		return;
 	surveyed_at_ms = ngx_current_msec;
@@ -153,6 +154,6 @@ int64_t footprint_measure(void)
 	}
 	(void)pthread_mutex_unlock(&processes_lock);
 	for (size_t i = 0; i < workers->n; i++)
-		bytes += SOCKET_BYTES * workers->rows[i].n_sockets;
+		bytes += SOCKET_BYTES * workers_get_load(i)->n_sockets;
 	return bytes;
 }

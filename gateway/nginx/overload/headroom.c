@@ -29,7 +29,7 @@ static int64_t promised_bytes(void)
 	int64_t bytes = 0;
 
 	for (size_t i = 0; i < workers->n; i++)
-		bytes += workers->rows[i].promised_bytes;
+		bytes += workers_get_load(i)->promised_bytes;
 	return bytes;
 }
 

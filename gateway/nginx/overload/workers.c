@@ -1,5 +1,7 @@
 #include "gateway/nginx/overload/workers.h"
 
+#include <stdatomic.h>
+
 struct worker_table *workers;
 struct worker_load *own_load;
 
@@ -28,4 +30,22 @@ bool workers_start(struct apim *m UNUSED, ngx_cycle_t *cycle UNUSED)
 void workers_stop(struct apim *m UNUSED)
 {
 	*own_load = (struct worker_load){ 0 };
+}
+
+/* Only the pid is reset, and atomically, because a new worker may take the row at any moment. */
+void workers_forget_dead(void)
+{
+	for (size_t i = 0; i < workers->n; i++) {
+		ngx_pid_t pid = workers->rows[i].pid;
+
+		if (pid > 0 && pid != ngx_pid && kill(pid, 0) != 0 && errno == ESRCH)
+			(void)atomic_compare_exchange_strong(&workers->rows[i].pid, &pid, 0);
+	}
+}
+
+const struct worker_load *workers_get_load(size_t row)
+{
+	static const struct worker_load none;
+
+	return workers->rows[row].pid > 0 ? &workers->rows[row] : &none;
 }

@@ -1,7 +1,8 @@
 /* The load of each worker, in shared memory that outlives reloads.
  *
  * A worker writes only its own row, so no lock is needed. If it crashes, its successor gets the
- * same row and clears it. */
+ * same row and clears it. A draining worker has no successor, so the others mark its row as unused.
+ */
 #ifndef GATEWAY_NGINX_OVERLOAD_WORKERS_H
 #define GATEWAY_NGINX_OVERLOAD_WORKERS_H
 
@@ -19,7 +20,7 @@ enum shed_action {
 };
 
 struct worker_load {
-	ngx_pid_t pid; /* 0 if the row is unused */
+	_Atomic ngx_pid_t pid; /* 0 if the row is unused */
 	int64_t n_sockets;
 	int64_t promised_bytes; /* allocated for bodies, but not written yet */
 	int64_t n_calls;
@@ -40,6 +41,12 @@ bool workers_configure(ngx_conf_t *cf, struct apim *m);
 bool workers_start(struct apim *m, ngx_cycle_t *cycle);
 void workers_stop(struct apim *m);
 
+/* Marks the rows of processes that no longer exist as unused. */
+void workers_forget_dead(void);
+
+/* Returns the load in a row. An unused row has none, whatever a crashed worker has left there. */
+const struct worker_load *workers_get_load(size_t row);
+
 static inline void workers_record_shed(enum shed_action action)
 {
 	(void)ngx_atomic_fetch_add(&workers->shed[action], 1);
@@ -51,7 +58,7 @@ static inline int64_t workers_count_calls(size_t operation_slot)
 	int64_t n = 0;
 
 	for (size_t i = 0; i < workers->n; i++)
-		n += workers->rows[i].calls_by_operation[operation_slot];
+		n += workers_get_load(i)->calls_by_operation[operation_slot];
 	return n;
 }
 

@@ -360,7 +360,7 @@ static void overload_add(struct out *o, const struct apim *m)
 	for (size_t i = 0; i < SHED_ACTIONS; i++)
 		sample_add(o, workers->shed[i], "action", actions[i], NULL);
 	for (size_t i = 0; i < workers->n; i++)
-		n_calls += workers->rows[i].n_calls;
+		n_calls += workers_get_load(i)->n_calls;
 	single_add(o, "gateway_open_calls", (uint64_t)n_calls,
 		"Calls in progress, including WebSockets and streams.");
 	single_add(o, "gateway_memory_used_bytes", (uint64_t)footprint_measure(),

@@ -11,6 +11,7 @@ import pytest
 
 from overload import memory
 from overload.memory import MIB, limited
+from proxy.transport import is_ending
 from runtime.edits import marked, quota
 from support import crowd, h2
 from support.crowd import FINE, SHED, Crowd, outcome, times
@@ -280,3 +281,19 @@ def open_calls_count_across_an_edit_but_not_after_a_crash(world, _):
         os.kill(int(*old), signal.SIGKILL)
         wait("another worker", lambda: gateway.workers() - old)
         assert gateway.metric(OPEN_CALLS) == 0 and len(clients.websockets(100)) == 100
+
+
+@story
+def the_calls_of_a_worker_that_crashes_while_draining_do_not_count(world, _):
+    with running(crowd.Backend()) as backend:
+        document = crowd.document(f"http://127.0.0.1:{backend.port}")
+        gateway = Pod(world, document, {"api": API}, GATEWAY_WORKERS="1", GATEWAY_DRAIN_SECONDS="3600").gateway.start()
+        with Crowd(gateway.address, gateway.https) as clients:
+            clients.hanging_calls(5)
+            wait_for_decisions(gateway, backend, 5)
+            old, = gateway.workers()
+            gateway.process.send_signal(signal.SIGHUP)
+            wait("a draining worker", lambda: is_ending(old))
+            assert gateway.metric(OPEN_CALLS) == 5
+            os.kill(int(old), signal.SIGKILL)
+            wait("the end of its calls", lambda: gateway.metric(OPEN_CALLS) == 0)
