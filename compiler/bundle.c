@@ -57,6 +57,8 @@ static bool member_is_prose(
 
 	if (depth == 1 && str_eq(parent, "info"))
 		return !str_eq(key, "title") && !str_eq(key, "version") && !str_starts(key, "x-");
+	/* tags and externalDocs are documentation at the root and in an operation. Their form is
+	 * checked, because another object's member may have the same name and depth. */
 	if (depth == 0 || (depth == 3 && (word_is_among(parent, methods) ||
 						 (w->has_query && str_eq(parent, "query")))))
 		if (str_eq(key, "tags") || str_eq(key, "externalDocs"))
@@ -75,6 +77,7 @@ static void string_write(struct str *out, const char *text)
 		} else if (*c == '"' || *c == '\\') {
 			str_addf(out, "\\%c", *c);
 		} else if (c[0] == 0xc2 && c[1] >= 0x80 && c[1] < 0xa0) {
+			/* These two bytes encode a control character from U+0080 to U+009F. */
 			str_addf(out, "\\u%04x", *++c);
 		} else if (c[0] == 0xe2 && c[1] == 0x80 && (c[2] == 0xa8 || c[2] == 0xa9)) {
 			str_add(out, c[2] == 0xa8 ? "\\u2028" : "\\u2029");
@@ -264,6 +267,7 @@ const char *stage_largest_part(struct arena *a, const struct toolkit_inputs *in)
 	size_t largest = 0;
 	size_t largest_n = 0;
 
+	/* Move the descriptions out of the API's fields to measure them separately. */
 	json_set(
 		a, conf, FIELD_DESCRIPTIONS, json_dup(a, json_get(in->fields, FIELD_DESCRIPTIONS)));
 	json_remove(json_sub(a, conf, "api"), FIELD_DESCRIPTIONS);

@@ -213,6 +213,7 @@ static bool has_rival(const struct inputs *in, const struct route *r, struct riv
 {
 	const struct vec paths = contested_paths(in, r);
 
+	/* The paths from index r->n_paths on are ancestors of the route's own paths. */
 	for (size_t i = 0; i < paths.n; i++)
 		if (find_rival(in, r, paths.at[i], i >= r->n_paths, owner_is_other_live_api, ret))
 			return true;

@@ -27,8 +27,9 @@ bool httproute_calls_http(const struct inputs *in)
 	return str_eq(in->conf.http_route.port, "http");
 }
 
-/* Returns the host that all APIs share. Under allowedHosts, "any host" is not shared, because a
- * route without a host would also get calls for the hosts of other namespaces. */
+/* Returns the host that all APIs may use. If none is configured, they share routes without a
+ * hostname. With allowedHosts, the result is then "" (no shared host), because such a route would
+ * also get calls for the hosts of other namespaces. */
 const char *httproute_common_host(const struct inputs *in)
 {
 	if (in->conf.http_route.host)
@@ -274,6 +275,8 @@ struct check httproute_check(const struct inputs *in, const struct route *r, str
 		arena_printf(a,
 			"check the listeners and their allowedRoutes: kubectl describe gateways.gateway.networking.k8s.io -n %s %s",
 			gateway.ns, gateway.name));
+	/* A check without a type found no problem. Report the route's problem first, and otherwise
+	 * that of its BackendTLSPolicy. */
 	if (!c.type)
 		c = policy;
 	if (c.type)

@@ -63,7 +63,8 @@ struct route ingress_make(const struct inputs *in, const char *const *paths, siz
 		"'metadata':{'name':%s,'labels':{'app':%s},'annotations':%j},"
 		"'spec':{'rules':[{'host':%s,'http':{'paths':%j}}]}}",
 		name, arena_printf(a, "%.63s", in->name), c->annotations, host, list);
-	/* The configured annotations assume the http port, which httpsOnly has closed. */
+	/* If httpsOnly has closed the configured http port, the Ingress uses the https port
+	 * instead, and ingress-nginx must be told to use TLS there. */
 	if (!str_eq(port, c->port))
 		json_set_str(a, json_sub(a, json_sub(a, body, "metadata"), "annotations"),
 			"nginx.ingress.kubernetes.io/backend-protocol", "HTTPS");

@@ -287,6 +287,7 @@ void follow_apply(struct plan *p, struct inputs *in)
 	/* While a new document is being stored, the result for the old one is obsolete. */
 	if (c.state != CHECK_PROGRESSING)
 		breaking_report(p, stored_map(p->world));
+	/* A failed fetch blocks the API only if no earlier document is stored. */
 	if (stored_map(p->world) || c.state != CHECK_FAILED)
 		return;
 	if (c.patience == PATIENCE_NONE)

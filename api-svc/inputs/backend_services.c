@@ -250,6 +250,7 @@ static struct check call_check(const struct inputs *in, const struct service_cal
 struct check backend_services_check(const struct inputs *in)
 {
 	const struct json *hosts = hosts_json(in);
+	/* Services are read for the hosts in the status, so changed hosts need another check. */
 	const bool services_were_read =
 		hosts ? json_equal(hosts, hosts_stored(in)) : !hosts_stored(in);
 	struct check c = CHECK_NONE;

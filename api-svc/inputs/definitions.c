@@ -282,6 +282,7 @@ void definitions_need(const struct inputs *in, struct needs *n)
 		const char *long_name = names_processed_long(in->arena, in->name, map);
 
 		need_input(n, KIND_CONFIG_MAP, in->ns, map);
+		/* Before the first copy is written, find out whether another API owns its name. */
 		if (!in->api.image && !in->rollback && !str_eq(usual_name, long_name) &&
 			!copy_is_recorded(in, usual_name) && !copy_is_recorded(in, long_name))
 			need_child(n, KIND_CONFIG_MAP, in->ns, usual_name);

@@ -16,11 +16,15 @@
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 
+/* Returns the Security's name in Kubernetes. Names from an APIPolicy have a prefix, which is
+ * removed. */
 static const char *object_name(const char *security)
 {
 	return api_policy_object(security) ? api_policy_object(security) : security;
 }
 
+/* Returns the name of the Secret with a Security's policy: its keys and rules as security-svc
+ * compiled them. That policy is unrelated to the kind APIPolicy. */
 static const char *policy_secret(const struct world *w, const char *security)
 {
 	return security_policy_name(w->arena, object_name(security));
@@ -160,9 +164,9 @@ static bool policy_has_callers(const struct security_policy *policy)
 	return policy->consumers != NULL;
 }
 
-/* Returns whether this is an APIPolicy's Security that accepts the portal's API keys. The default
- * Security is excluded, because API keys have no scopes and would bypass the scopes that documents
- * require. */
+/* Returns whether an APIPolicy names this Security to accept the portal's API keys. It must be of
+ * type apiKey and have no credentials or consumers. A Security in the APIPolicy's defaults does not
+ * qualify, because API keys would bypass the scopes that documents require. */
 static bool policy_admits_portal_keys(
 	const struct inputs *in, const char *name, const struct security_policy *policy)
 {
@@ -239,7 +243,8 @@ static void missing_security(const struct world *w, struct inputs *in, const cha
 			missing_security_remedy(in, name));
 }
 
-/* Reads a Security that an APIPolicy names. It must not bring a secret into a team's namespace. */
+/* Reads a Security that an APIPolicy names, from the operator's namespace. One with credentials is
+ * refused, because they would have to be copied into the API's namespace. */
 static void policy_security_read(struct inputs *in, const char *name, const struct json *secret)
 {
 	const char *object = api_policy_object(name), *ns = in->world->system_ns;
@@ -340,7 +345,9 @@ static const struct json *bound_schemes(const struct inputs *in)
 	return json_path(in->world->root, "status", "boundSchemes", NULL);
 }
 
-/* Returns whether the scheme once had its own Security. It then never falls back to the default. */
+/* Returns whether status.boundSchemes records that the document's security scheme has had its own
+ * Security. Deleting that Security is then an error, rather than a switch to the default
+ * Security. */
 static bool scheme_is_bound(const struct inputs *in, const char *name)
 {
 	return json_has_str(bound_schemes(in), name);
@@ -406,8 +413,8 @@ void securities_need_policy(const struct inputs *in, struct needs *n, const char
 	need_input(n, KIND_SECRET, in->ns, secret);
 	if (str_eq(name, DEFAULT_SECURITY))
 		need_input(n, KIND_SECRET, w->system_ns, secret);
-	/* Read the Security to explain why it has no policy. The default never replaces a broken
-	 * Security. */
+	/* If the Secret was looked up and is missing, read the Security itself. That distinguishes
+	 * a missing Security from a broken one, which the default must not replace. */
 	if (world_find(w, KIND_SECRET, in->ns, secret) &&
 		!world_get(w, KIND_SECRET, in->ns, secret))
 		need_input(n, KIND_SECURITY, in->ns, name);

@@ -128,6 +128,8 @@ static void secret_note_unused(struct inputs *in, const struct vec *logins,
 {
 	const char *winner = NULL;
 
+	/* Stop at the first endpoint where this Secret wins. `winner` remains NULL if the Secret
+	 * applies to no endpoint. */
 	for (size_t i = 0; i < c->n_endpoints && !str_eq(winner, l->name); i++)
 		if (login_is_for(in->arena, &l->login, &c->endpoints[i]))
 			winner = winner_find(in->arena, logins, &c->endpoints[i], &l->login)->name;

@@ -74,6 +74,7 @@ static struct part *component_find(const struct filter *f, const char *text)
 	char *pointer = text && str_starts(text, "#/") ? arena_dup(f->a, text) : NULL;
 	struct part *p = NULL;
 
+	/* Cut segments off the pointer's end until it names a component. */
 	for (char *end = pointer ? strchr(pointer, '\0') : NULL; end && !p;
 		end = strrchr(pointer, '/')) {
 		*end = '\0';
@@ -101,6 +102,7 @@ static void references_mark(struct filter *f, const struct json *v, bool as_used
 		*mark = true;
 		vec_add(f->a, queue, (void *)(uintptr_t)p->at);
 	}
+	/* A reference from a part that is left out does not count as a use. */
 	json_foreach (child, v)
 		if (!as_used || !part_is_left_out(f, child))
 			references_mark(f, child, as_used, queue);

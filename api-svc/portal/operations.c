@@ -24,6 +24,7 @@ struct json *operations_limit(
 	static const char *const per_words[] = { [LIMIT_PER_CLAIM] = "claim",
 		[LIMIT_PER_HEADER] = "header",
 		[LIMIT_PER_ADDRESS] = "address" };
+	/* Show the tier's limit, or else the first of the rate limits. */
 	const struct limit *limit =
 		tier->limit || rate_limits->n == 0 ? tier->limit : rate_limits->at[0].limit;
 	struct json *json;
@@ -126,6 +127,8 @@ static const char *field_names(
 	struct str names;
 
 	str_init(&names, scratch, MAX_FIELDS);
+	/* Each name has a space on both sides, so that the search for duplicates matches whole
+	 * names. The outer spaces are dropped at the end. */
 	str_addc(&names, ' ');
 	vec_foreach (const struct outline_field *, f, &fields)
 		if (names.len + strlen(f->name) + 1 < MAX_FIELDS &&
@@ -210,6 +213,7 @@ static void operation_add_variants(struct arena *a, const struct operations_sour
 			!outline_operation(a, from->root, method_name(op->method), k->text))
 			continue;
 		json = operation_json(a, from, path, k->text, op);
+		/* The variants share one MCP tool, so only the first one names it. */
 		if (n++ > 0)
 			json_remove(json, "tool");
 		json_add(list, json);

@@ -91,6 +91,7 @@ static struct json *desired_spec(
 		world_get(in->world, KIND_PORTAL_API, in->ns, portal_api_name(in, i));
 	struct json *spec;
 
+	/* Keep the existing entry while the API is invalid or its new image is not built. */
 	if (!stage->is_valid || (live && !stage->is_built)) {
 		spec = json_dup(p->arena, json_get(live, "spec"));
 		if (spec)

@@ -103,6 +103,7 @@ static void trial_count(struct trial *t, struct report *r)
 	t->n_ready++;
 	t->n_serving += serves;
 	t->has_stale_pod |= served && !serves;
+	/* Count the unreachable pods, and remember the first one for the message. */
 	if (r->error && t->n_unreachable++ == 0)
 		t->unreachable = r;
 }
@@ -118,6 +119,7 @@ static struct trial trial_read(
 	t.is_mounted = str_eq(name, stage_live_secret(in));
 	t.is_written =
 		str_eq(newest.revision, wanted->revision) && str_eq(newest.text, wanted->text);
+	/* Take the start time from the Secret's annotation. A new stage starts now. */
 	if (!t.is_written || !clock_parse(meta_annotation(live, ANNOTATION_OFFERED), &t.since_s))
 		t.since_s = in->world->now_s;
 	vec_foreach (struct report *, r, &reports)
@@ -141,8 +143,8 @@ static bool deployment_has_state(const struct trial *t, const char *state)
 		       state);
 }
 
-/* Returns true if no pod will become ready with the accepted stage, so none could try a
- * candidate. */
+/* Returns whether no pod is ready or expected to become ready with the accepted stage. A candidate
+ * is then accepted without a trial, because no pod could try it. */
 static bool template_is_down(const struct trial *t)
 {
 	const struct world *w = t->in->world;
@@ -151,6 +153,8 @@ static bool template_is_down(const struct trial *t)
 		return false;
 	if (deployment_has_state(t, REASON_SCALED_TO_ZERO))
 		return true;
+	/* No pod is ready. Unless the stage was refused, stop waiting if there are no pods, if they
+	 * may be waiting for a new issuer, or if the Deployment has failed. */
 	return !t->is_refused && (t->n_pods == 0 || secret_has(t->live, STAGE_NEW_ISSUERS) ||
 					 deployment_failure(w).reason);
 }
@@ -177,12 +181,14 @@ static bool trial_needs_rollout(const struct trial *t)
 	       new_issuers_list(t->in, t->wanted->text, &names);
 }
 
-/* Returns whether the stage is still a candidate. Undoing an edit also needs a trial, because some
- * pods may have loaded that edit. */
+/* Returns whether the wanted stage must remain a candidate, which pods try before it is
+ * accepted. */
 static bool trial_is_open(const struct trial *t)
 {
 	if (!t->live && !t->is_mounted)
 		return false;
+	/* The stage is already accepted. Offer it again if a pod serves another revision, such as
+	 * an edit that was undone. */
 	if (t->is_written && !secret_has(t->live, STAGE_CANDIDATE))
 		return t->has_stale_pod;
 	/* Accept a policy update only after a pod has confirmed it. api-svc does not compile these
@@ -229,8 +235,9 @@ static void entry_set(struct arena *a, struct json *data, const char *entry, con
 		json_set_str(a, data, entry, base64_encode(a, text, strlen(text)));
 }
 
-/* Returns the entry STAGE_NEW_ISSUERS. It is dropped once a pod is ready, so that an issuer's later
- * outage does not keep further pods from starting. */
+/* Returns the entry STAGE_NEW_ISSUERS, the token issuers that a new pod must reach before it
+ * becomes ready. Returns NULL once a pod is ready, so that an issuer's later outage does not keep
+ * further pods from starting. */
 static const char *new_issuers(const struct trial *t)
 {
 	const struct inputs *in = t->in;
@@ -256,6 +263,8 @@ static struct json *secret_data(const struct trial *t, bool is_open)
 		static const char *const kept[] = { STAGE_ACCEPTED, STAGE_ACCEPTED_REVISION,
 			STAGE_NEW_ISSUERS };
 
+		/* During a trial, the live Secret's accepted stage overwrites the entries that were
+		 * set above, and the wanted stage is only the candidate. */
 		for (size_t i = 0; i < ARRAY_LEN(kept); i++)
 			entry_set(a, data, kept[i], data_entry(a, t->live, kept[i], NULL));
 		entry_set(a, data, STAGE_CANDIDATE, t->wanted->text);

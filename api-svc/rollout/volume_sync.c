@@ -180,6 +180,8 @@ static struct check pod_check(
 
 	if (r->body && r->is_ready)
 		return report_check(p, in, r, since_s);
+	/* Without a usable report, assume that a pod has the new contents if it was created after
+	 * the change, or once the kubelet's periodic sync must have run. */
 	timer = pod_is_newer(r->pod, since_s) ? CHECK_NONE : timer_check(in, since_s);
 	if (!timer.type || !r->secret)
 		return timer;

@@ -161,6 +161,7 @@ static struct check first_expiry_check(const struct inputs *in)
 		return check_failed(a, COND_CERTIFICATES_VALID, REASON_CERT_EXPIRED, PATIENCE_NONE,
 			"a certificate of %s \"%s\" expired at %s; replace it in its Secret",
 			e.kind, e.name, clock_rfc3339(a, e.at_s * 1000));
+	/* Check again when the number of days in the message drops by one. */
 	return check_again(
 		check_failed(a, COND_CERTIFICATES_VALID, REASON_CERT_EXPIRES_SOON, PATIENCE_ENDLESS,
 			"a certificate of %s \"%s\" expires within %lld day%s, at %s; replace it in its Secret",

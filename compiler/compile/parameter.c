@@ -46,12 +46,15 @@ static bool position_find(struct arena *a, const char *template, struct contract
 		return false;
 	for (const char *c = template + 1; c < at; c++) {
 		p->segment += *c == '/';
+		/* A slash restarts the count of groups, and a "}" ends a group unless another
+		 * parameter follows directly. */
 		p->slot = *c == '/' ? 0 : p->slot + (*c == '}' && c[1] != '{');
 		if (*c == '}')
 			p->part = c[1] == '{' ? p->part + 1 : 0;
 	}
 	for (const char *end = strchr(at, '}'); end && end[1] == '{'; end = strchr(end + 1, '}'))
 		n_after++;
+	/* n_parts is 0 for a parameter without an adjacent one. */
 	p->n_parts = p->part + n_after > 0 ? p->part + n_after + 1 : 0;
 	return p->n_parts <= PARAMETERS_MAX_ADJACENT;
 }
@@ -102,6 +105,7 @@ static bool parameter_compile(const struct compilation *k, const struct model_op
 			k->r->swagger2
 				? "has an unknown collectionFormat; use csv, ssv, tsv, pipes or multi"
 				: "has an unknown style; use simple, label, matrix, form, spaceDelimited, pipeDelimited, deepObject or cookie");
+	/* Skip the invalid parameters, form fields, bodies and exempt headers. */
 	if (from->in == PARAMETER_UNKNOWN || from->in >= PARAMETER_IN_FORM ||
 		from->style == STYLE_UNKNOWN || !*from->name ||
 		strlen(from->name) > CONTRACT_MAX_TEXT ||

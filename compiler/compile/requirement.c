@@ -148,6 +148,8 @@ static void type_mismatch_warn(struct reader *r, const struct model_name *n)
 
 	if (!n->scheme || (n->place_name && str_eq_nocase(n->place_name, "Authorization")))
 		return;
+	/* An apiKey or basic scheme needs a Security of the same type. A scheme for tokens needs
+	 * any Security that accepts tokens. */
 	if (declared ? !str_eq_nocase(declared, type) : scheme_may_use_default(n) && !takes_tokens)
 		reader_warn(r, "SecurityTypeDiffers", scheme_place(r, n),
 			"is declared as %.32s, but Security \"%s\" is of type %s and decides which credentials are accepted; "
@@ -336,6 +338,7 @@ static bool key_needs_scope(
 {
 	if (!n->security->has_consumers)
 		return false;
+	/* Scopes from x-scope or a rule apply to a key if its entry has only keys. */
 	if (op->scopes != &op->security->scopes)
 		return entry_of(op->security, n->entry).others == 0;
 	return name_has_scope(n, scope);
@@ -406,6 +409,7 @@ void requirements_put(struct arena *a, const struct contract_issuer *issuers,
 				r.schemes = &to->schemes[k];
 		r.scopes = scopes_needed(a, op, n);
 		to->requirements[to->n_requirements++] = r;
+		/* key_too remains set if every entry needs both a key and another scheme. */
 		to->key_too &= e.keys > 0 && e.others > 0;
 		/* The loader can derive the requirements only for alternatives with equal
 		 * scopes. */

@@ -54,6 +54,8 @@ static void settings_compare(
 
 		if (!diff_values_are_equal(d, setting_own_value(d->old_model, old, row),
 			    setting_own_value(d->fresh_model, fresh, row)))
+			/* Report at the new source, or at the API's old field if the setting is
+			 * gone. */
 			reader_warn(d->fresh, "BehaviorChanged", x.is_field && !y.at ? x : y,
 				"changed; check that callers can cope with it");
 	}
@@ -303,6 +305,7 @@ static void roots_compare(struct diff *d, const struct model *old, struct model 
 static void calls_compare(struct diff *d, const struct model_path *old,
 	const struct model_path *fresh, const struct vec *added)
 {
+	/* A final multi-segment parameter matches longer paths, as a wildcard does. */
 	const char *template =
 		old->spanning && contract_template_takes_rest(old->template, old->spanning)
 			? arena_printf(d->a, "%s/*", old->template)
@@ -377,6 +380,7 @@ static void models_compare(
 	roots_compare(&d, old, fresh);
 	diff_traffic(&d, old, fresh);
 	diff_schemes(&d, old);
+	/* An error up to here concerns the whole API, and so breaks every operation. */
 	breaks_all = found->errors > errors;
 	diff_tools(&d, old, fresh);
 	added = paths_added(a, old, fresh);
@@ -388,6 +392,7 @@ static void models_compare(
 
 		calls_compare(&d, path, now, &added);
 	}
+	/* Restore the diagnostics, which diff_spend redirects when the budget runs out. */
 	d.old->diagnostics = d.fresh->diagnostics = found;
 	for (size_t i = 0;
 		ret_broken && found->errors > errors && !d.budget.is_spent && i < old->paths.n;

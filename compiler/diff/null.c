@@ -48,6 +48,8 @@ static enum nullness alternatives_nullness(struct reader *r, const struct json *
 	json_foreach (v, list) {
 		const enum nullness own = schema_nullness(r, v, steps);
 
+		/* One alternative that allows null is enough. Null is refused only if all
+		 * alternatives refuse it. */
 		if (own != NULL_REFUSED && all != NULL_ALLOWED)
 			all = own;
 	}
@@ -135,6 +137,7 @@ static struct vec parts_unwrap(struct reader *r, const struct vec *parts, const 
 		return *parts;
 	rest = json_dup(r->a, parts->at[at]);
 	json_remove(rest, json_key(list));
+	/* Take the alternative that is not null: index 1 if null comes first, or else 0. */
 	plain = parts_of(r, json_at(list, schema_is_null(json_first(list))));
 	vec_foreach (void *, part, parts)
 		vec_add(r->a, &plain, part_i == at ? rest : part);

@@ -151,6 +151,7 @@ static bool values_are_equal(
 	struct schemas p = { schema_followed(e->d->old, x), schema_followed(e->d->fresh, y),
 		depth };
 
+	/* Objects cost quadratic time, because each key is looked up by a linear search. */
 	if (!diff_spend(e->d, json_len(x) * (json_is_object(x) ? json_len(y) : 1) + 1))
 		return false;
 	if (json_is_array(x) && json_is_array(y) && json_len(x) == json_len(y)) {
@@ -166,6 +167,7 @@ static bool values_are_equal(
 		return x == y || json_equal(x, y);
 	if (!visit_is_first(e->d->a, &e->seen, (const void *[]){ p.old, p.fresh }, 2))
 		return true;
+	/* Recurse if no $ref was followed and the depth allows it. Otherwise queue the pair. */
 	if (p.old == x && depth < MAX_DEPTH)
 		return objects_are_equal(e, p);
 	p.depth = 0; /* the queue continues with an empty stack */
@@ -370,6 +372,7 @@ bool comparison_is_new(const struct comparison *c)
 
 	vec_foreach (const struct json *, part, &c->old)
 		ids[n++] = part;
+	/* Separate the two lists with a marker that differs for requests and responses. */
 	ids[n++] = c->is_request ? c->d : NULL;
 	vec_foreach (const struct json *, part, &c->fresh)
 		ids[n++] = part;

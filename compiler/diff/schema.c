@@ -50,6 +50,8 @@ static void types_compare(const struct comparison *c)
 	const struct json *old = parts_types(a, &c->old);
 	bool fit = json_len(sent) > 0;
 
+	/* The receiver must accept every sent type. An integer is also a number, and null is left
+	 * to nulls_compare. */
 	json_foreach (type, sent)
 		fit = fit && (diff_list_has(accepted, type) || str_eq(json_str(type), "null") ||
 				     (str_eq(json_str(type), "integer") &&
@@ -79,6 +81,7 @@ static bool exclusive_bound_get(const struct json *part, const char *keyword, do
 	const struct json *v = json_get(
 		part, str_eq(keyword, "minimum") ? "exclusiveMinimum" : "exclusiveMaximum");
 
+	/* Only "minimum" and "maximum" end in "imum". Other bounds have no exclusive form. */
 	return str_ends(keyword, "imum") &&
 	       json_num(json_is_true(v) ? json_get(part, keyword) : v, ret);
 }
@@ -97,6 +100,7 @@ static bool parts_keep_bound(
 					  : sign * own >= sign * bound)) ||
 			(exclusive_bound_get(part, keyword, &own) && sign * own >= sign * bound))
 			return true;
+	/* A minimum length or count of 0 always holds. */
 	return bound <= 0 && str_starts(keyword, "min") && !str_eq(keyword, "minimum");
 }
 
@@ -223,6 +227,7 @@ static bool sender_has_constraint(
 				  : diff_values_are_equal(c->d, constraint, own))
 			return true;
 	}
+	/* "uniqueItems: false" constrains nothing. */
 	return schema_is_false(constraint) && str_eq(json_key(constraint), "uniqueItems");
 }
 
@@ -271,6 +276,8 @@ static bool receiver_restricts(const struct comparison *c, const char *unevaluat
  * catch-all such as additionalProperties, which the receiver then applies to them. */
 static void exemptions_compare(const struct comparison *c)
 {
+	/* Each row has the exempting keyword, the catch-all beside it, and the catch-all that may
+	 * also be in an enclosing schema. */
 	static const char *const rows[][3] = {
 		{ "patternProperties", "additionalProperties", "unevaluatedProperties" },
 		{ "additionalProperties", "unevaluatedProperties", "unevaluatedProperties" },

@@ -112,6 +112,8 @@ static bool security_is_kept(
 	if (!d->fresh_model->securities && !types_are_kept(security_types_get(d->old, old),
 						   security_types_get(d->fresh, fresh)))
 		return false;
+	/* Credentials must not become mandatory, named schemes must not replace the default, the
+	 * overriding scopes must be equal, and "any scope" must not become "all scopes". */
 	return (fresh->optional || !old->optional) &&
 	       (json_len(before) > 0 || json_len(after) == 0) &&
 	       str_eq(overriding_scopes(d->a, old), overriding_scopes(d->a, fresh)) &&

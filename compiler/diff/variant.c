@@ -178,6 +178,7 @@ static bool alternative_is_kept(
 	const struct json *former = old_equal_to(d, old, one);
 	long n_added = 0;
 
+	/* Count the alternative's copies in the new list, minus those in the old list. */
 	json_foreach (v, former ? fresh : NULL)
 		n_added += diff_values_are_equal(d, former, v);
 	json_foreach (v, old)
@@ -214,7 +215,9 @@ static const struct json *alternative_find(
 		if (c->is_request ? diff_values_are_equal(c->d, one, v)
 				  : diff_values_are_equal(c->d, v, one))
 			return v;
+	/* The position i does not count null alternatives, so skip a leading one. */
 	i += schema_is_null(json_first(accepted));
+	/* An alternative that the sender also has is already paired with its equal. */
 	return diff_list_has(parts_alternatives(SENDER(c)), json_at(accepted, i))
 		       ? NULL
 		       : json_at(accepted, i);
@@ -275,6 +278,7 @@ static bool schema_is_wrapped(const struct comparison *c, const struct json *acc
 {
 	const struct json *old = json_format(c->d->a, "[%j]", parts_first(&c->old));
 
+	/* Search only if the list of alternatives is the new schema's only keyword. */
 	json_foreach (v,
 		c->is_request && c->fresh.n == 1 && json_len(c->fresh.at[0]) == 1 ? accepted : NULL)
 		if (old_equal_to(c->d, old, v)) {
@@ -301,6 +305,8 @@ bool variants_compare(const struct comparison *c, comparison_fn *compare)
 	if (accepted.n > sent.n)
 		reader_refuse(c->d->fresh, "ConstraintChanged", c->place, "has %s oneOf or anyOf",
 			c->is_request ? "another" : "lost a");
+	/* Compare the lists in pairs, except for a single list that subtypes_compare has
+	 * covered. */
 	for (size_t i = 0; i < sent.n && i < accepted.n; i++)
 		if ((n_subtypes < json_len(sent.at[i]) || sent.n > 1) &&
 			!lists_are_in_progress(c->outer, sent.at[i], accepted.at[i]))

@@ -145,6 +145,7 @@ static bool extended_find(
 	const char *file = basename(span_of(json_str(p.at)).at);
 	const char *suffix = arena_printf(r->a, "-%.*s", (int)strcspn(file, "."), file);
 
+	/* Try exact names first, and then suffixes. A match must be unique. */
 	for (int is_exact = 1; is_exact >= 0; is_exact--) {
 		size_t n = 0;
 

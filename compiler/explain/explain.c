@@ -160,6 +160,8 @@ struct json *toolkit_explain(struct arena *a, const struct toolkit_inputs *in,
 		while (!str_eq(x.api->base_path, x.m->base_path))
 			x.api++;
 		model_explain(x, q->method ? &call : NULL, operations);
+		/* An overlay is the reason if it removed the call's method, or all of the path's
+		 * hidden methods. */
 		vec_foreach (const struct model_path *, p, &x.m->paths)
 			if (call.route.path == &x.api->paths[p_i])
 				is_removed = p->removed == p->hidden || p->removed & call.method;

@@ -116,6 +116,8 @@ static const char *security_text(const struct writer *w)
 
 	for (size_t i = 0; i < op->n_requirements; i++) {
 		const struct contract_requirement *r = &op->requirements[i];
+		/* Within one entry of `security`, an API key is needed in addition to the other
+		 * schemes. Everything else is an alternative. */
 		const bool is_also =
 			i > 0 && r->entry == r[-1].entry && (r->is_key || r[-1].is_key);
 		const char *one = "";
@@ -266,6 +268,8 @@ static void parts_add(const struct writer *w, const char *field, const char *pat
 	}
 	if (!v.value || except)
 		return;
+	/* Find the first source with the whole value. A list that has none, or a list of rate
+	 * limits, is shown element by element below. */
 	vec_foreach (const struct setting_origin *, o, &v.origins)
 		if (value_has(o->value, v.value) && !(is_limit && json_first(v.value))) {
 			const char *text = value_text(w->a, v.value);

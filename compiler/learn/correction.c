@@ -86,6 +86,8 @@ unsigned int values_refused(const struct reader *r, const struct json *schema, u
 		values &= ~(unsigned int)VALUE_NULL;
 	if (schema_admits(a, s, (struct value){ .text = "", .type = VALUE_STRING }))
 		values &= ~(unsigned int)VALUES_EMPTY_STRING;
+	/* Also drop the types that the schema allows. Null is exempt, because it was tested
+	 * above. */
 	return values & (~schema_types(s) | VALUE_NULL);
 }
 
@@ -178,6 +180,7 @@ static void enum_widen(struct arena *a, struct widening *k)
 		json_add(list, json_null(a));
 	if (k->values & VALUES_EMPTY_STRING)
 		json_add_str(a, list, "");
+	/* Null and "" can be appended to an enum, but a whole type cannot. */
 	if (k->values & ~(unsigned int)(VALUE_NULL | VALUES_EMPTY_STRING))
 		keyword_move(a, k, "enum");
 	else if (json_get(k->schema, "enum"))
@@ -189,12 +192,14 @@ static void string_widen(struct arena *a, struct widening *k)
 	keyword_move(a, k, "format");
 	keyword_move(a, k, "pattern");
 	keyword_move(a, k, "minLength");
+	/* A minLength of 1 refuses only the empty string, so it is simply dropped. */
 	if (json_get_int(k->moved, "minLength", 0) <= 1)
 		json_remove(k->moved, "minLength");
 }
 
-/* Widens or moves each keyword that refuses the new values. A keyword for one type, such as
- * `properties`, ignores values of other types, and so is unchanged. */
+/* Extends each keyword that refuses the new values. A keyword that cannot be extended moves into
+ * the first alternative of a new anyOf, whose other alternatives accept those values. Keywords such
+ * as `properties` ignore values of other types, and so are unchanged. */
 static void keywords_widen(struct writer *w, struct widening *k)
 {
 	static const char *const lists[] = { "anyOf", "oneOf" };
@@ -277,6 +282,7 @@ static void correction_write(struct writer *w, const struct correction *c, size_
 {
 	struct arena *a = w->a;
 
+	/* n_calls is 0 for a correction that is only proposed in a comment of the overlay. */
 	if (c->n_calls > 0) /* a proposal has its count in its comment instead */
 		w->description = arena_printf(a, "%zu call%s %s in the %s", c->n_calls,
 			c->n_calls == 1 ? "" : "s", reason_describe(a, c),
@@ -332,6 +338,8 @@ struct json *corrections_write(const struct resources *all, struct vec *correcti
 	if (corrections->n > 1)
 		qsort(corrections->at, corrections->n, sizeof(void *), corrections_compare);
 	vec_foreach (const struct correction *, c, corrections) {
+		/* Count the members that are removed from one schema's `required`. The count
+		 * restarts with each schema. */
 		n_removed =
 			(c->at == before ? n_removed : 0) + (c->kind == CORRECTION_OPTIONAL_MEMBER);
 		before = c->at;

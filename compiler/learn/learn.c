@@ -188,6 +188,8 @@ static bool cause_correct(const struct learner *l, const struct site *s, const s
 	if (str_eq(keyword, "oneOf") && str_eq(text_get(cause, "got"), "several")) {
 		ret->kind = CORRECTION_ANY_OF;
 		ret->at = json_get(s->schema, "oneOf") ? s->schema : NULL;
+		/* A schema with only oneOf can be corrected, and one with only anyOf already is. No
+		 * correction is known if it has both or neither. */
 		return !ret->at != !json_get(s->schema, "anyOf");
 	}
 	ret->values = cause_values(cause);
@@ -277,6 +279,7 @@ static void cause_read(
 	struct lesson *lesson = map_get(&l->lessons, key);
 	struct correction *c;
 
+	/* Once the notes are full, skip new causes that cannot lead to a correction. */
 	if (!lesson && l->violations.list.n + l->rules.list.n >= MAX_NOTES &&
 		!json_get(cause, "got") && !str_eq(text_get(cause, "keyword"), "required"))
 		return;
@@ -289,6 +292,7 @@ static void cause_read(
 	c = lesson->correction;
 	if (!c)
 		return;
+	/* Count each call once, even if several of its causes need this correction. */
 	c->n_calls += c->last_call != l->n_lines;
 	c->last_call = l->n_lines;
 	*(json_get(cause, "request") ? &c->in_request : &c->in_response) = true;
@@ -304,6 +308,7 @@ static bool refused_path_read(struct learner *l, const struct json *line, bool n
 	const char *base = l->model->base_path;
 	const char *path = text_get(line, "path");
 
+	/* The base path must be followed by "/" or the end, which strchr also finds. */
 	if (!str_starts(path, base) || !strchr("/", path[strlen(base)]))
 		return false;
 	path += strlen(base);
@@ -344,6 +349,8 @@ bool learner_read(struct learner *l, const struct json *line)
 		note_add(l->a, &l->violations,
 			(struct proposal){
 				.text = "the log has no causes; the gateway's image must be of version 0.2.0 or later" });
+	/* Learn from a request only if the backend accepted it, and from a response only if the
+	 * backend sent it. */
 	json_foreach (cause, json_get(line, "causes"))
 		if (json_get(cause, "request") ? is_success : is_of_backend)
 			cause_read(l, text_get(line, "operation"), (int)status, cause);

@@ -133,6 +133,8 @@ static void steps_follow(
 	s = aliases_skip(all, s);
 	for (size_t i = 0; i < steps.n && s.place.at;) {
 		const char *keyword = steps.at[i++];
+		/* A keyword with several subschemas is followed by a name or an index, as in
+		 * properties/id. */
 		const bool has_name =
 			i < steps.n && !str_eq(keyword, "items") &&
 			(keyword_has_schemas(keyword) || str_eq(keyword, "discriminator"));

@@ -46,10 +46,14 @@ static struct prefix prefix_match(const struct model_path *path, const char *req
 		p.last = p.rest;
 		p.n += takes_all ? strlen(tail) : pattern.n + 1;
 		p.rest += takes_all ? strlen(p.rest) : value.n + 1;
+		/* A matched segment scores CONTRACT_MAX_SEGMENTS, and one more if it is literal. A
+		 * segment that takes the whole rest gets one more for each template segment after
+		 * it. */
 		p.score += CONTRACT_MAX_SEGMENTS +
 			   (takes_all ? contract_template_segment(tail, strchr(tail, '\0')) - 1
 				      : !segment_has_parameter(pattern));
 	}
+	/* Add the bonus for a complete match, in which both paths are used up. */
 	p.score += !path->template[p.n] && !*p.rest ? UINT16_MAX : 0;
 	return p;
 }
@@ -68,6 +72,7 @@ static bool segment_is_id(struct span s)
 
 		if (!isalnum((unsigned char)*c) && !strchr("-._~:$", *c))
 			return true;
+		/* A number with no letter or digit on either side is an id, as in "job-17". */
 		if (n > 0 && !is_version && !isalnum((unsigned char)c[-1]) &&
 			!isalnum((unsigned char)c[n]))
 			return true;
@@ -159,10 +164,13 @@ static struct json *multi_segment_propose(
 	vec_foreach (const struct model_path *, path, &m->paths) {
 		const size_t offset = p.n - strlen(name);
 
+		/* Add an action for each path with the prefix. Then skip the path unless it would
+		 * match the request with that action applied. */
 		if (!str_starts(path->template, stem) || path->operations.n == 0 ||
 			!parameter_mark(r, path, offset + 1, actions) ||
 			!segments_match_spanning(span_of(path->template + offset), span_of(p.last)))
 			continue;
+		/* The parameter is an inner one if the template continues after the prefix. */
 		vec_foreach (const struct model_operation *, op, &path->operations) {
 			matches_inner_parameter |= op->method == method && path->template[p.n];
 			matches_final_parameter |= op->method == method && !path->template[p.n];
@@ -180,6 +188,7 @@ static struct json *multi_segment_propose(
 struct proposal unknown_call_propose(
 	struct arena *a, const struct model *m, const char *method, const char *path)
 {
+	/* Drop a trailing slash, unless the path is "/". */
 	const char *request_path =
 		arena_dupn(a, path, strlen(path) - (path[1] && str_ends(path, "/")));
 	const char *key = str_lower(a, method);

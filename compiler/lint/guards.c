@@ -62,6 +62,7 @@ static const char *member_lacking(
 
 		return rest.n > 0 ? rest.at[0] : NULL;
 	}
+	/* An empty deny list drops the denied ranges on purpose. */
 	if (str_eq(field, "sourceRanges") && str_eq(json_key(member), "deny"))
 		return kept && !json_first(kept) ? NULL : entry_lacking(a, member, kept);
 	return kept ? NULL : json_key(member);
@@ -151,6 +152,7 @@ static const char *access_lacking(struct model *m, const struct model_operation 
 		const struct json *values =
 			json_get(setting_own_value(m, wildcard, claims), json_key(claim));
 
+		/* The wildcard is weaker if it lacks the claim or accepts additional values. */
 		if (!values || entry_lacking(a, values, claim))
 			return arena_printf(a, "the claim \"%.100s\"", json_key(claim));
 	}

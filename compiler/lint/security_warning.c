@@ -194,6 +194,8 @@ void security_warning_check_document(struct reader *r, const struct model *m)
 	struct vec lists = model_security_lists(r->a, m, true);
 	size_t compared = 0;
 
+	/* Warn if only open operations inherit the root's `security`, unless the API's rules open
+	 * all operations. */
 	if (ignored && security_is_deliberate(ignored) && !root_list_find(r, &lists) &&
 		!rules_open_all(m))
 		reader_warn(r, "SecurityNotUsable", ignored->place,

@@ -154,6 +154,7 @@ static struct input *input_add(struct maker *k, struct mcp_argument argument, st
 
 	*in = (struct input){ argument, schema, json_get_str(described, "description") };
 	in->argument.takes_list = argument.style != STYLE_JSON && (types & VALUE_ARRAY);
+	/* An argument without a name is a whole form, and so takes an object. */
 	in->argument.takes_object =
 		argument.style != STYLE_JSON &&
 		((types & VALUE_OBJECT) || argument.style == STYLE_DEEP_OBJECT ||
@@ -255,6 +256,7 @@ static void inputs_read(struct maker *k)
 
 	vec_foreach (const struct model_parameter *, p, &k->op->parameters)
 		parameter_add(k, p);
+	/* Add the template's parameters that the operation does not declare. */
 	for (const char *c = strchr(k->op->template, '{'); c; c = strchr(c + 1, '{')) {
 		const char *name = arena_dupn(k->r->a, c + 1, strcspn(c + 1, "}"));
 		const struct model_parameter p = parameter_undeclared(k->r, name);
@@ -370,6 +372,7 @@ static struct place success_schema(struct maker *k)
 			place_followed(k->r, place_member(k->r, k->op->responses, v));
 		struct media m;
 
+		/* Skip all but successful responses. The range "2XX" is parsed as 2. */
 		if (!model_status_parse(json_key(v), &status) || (status != 2 && status / 100 != 2))
 			continue;
 		m = media_of_response(k, response);
@@ -381,6 +384,7 @@ static struct place success_schema(struct maker *k)
 						    str_eq(json_get_str(schema.at, "$ref"),
 							    json_get_str(m.schema.at, "$ref"))));
 		schema = m.schema;
+		/* For Accept, choose the JSON type that comes first in alphabetical order. */
 		if (m.rank > 3 && (!k->tool->accept || strcmp(m.type, k->tool->accept) < 0))
 			k->tool->accept = m.type;
 	}

@@ -193,8 +193,10 @@ static struct target *target_of(struct export *e, struct located s)
 
 	if (t || !reference_resolve(e->all, s, &found))
 		return t;
+	/* A schema without a key is an element of a list, such as a subtype's allOf. */
 	is_parent = !json_key(s.place.at) && json_get(found.place.at, "discriminator") &&
 		    reference_is_below(e, found, found.place.at, s.place.at, 0);
+	/* Adding 1 to the address gives the separate target its own key. */
 	key = (uintptr_t)found.place.at + is_parent;
 	t = map_get(&e->targets, MAP_KEY(key));
 	if (!t) {
@@ -216,6 +218,7 @@ static void schema_count(struct export *e, struct located s)
 	if (++e->size > EXPORT_MAX_SCHEMAS || !json_is_object(s.place.at))
 		return;
 	t = target_of(e, s);
+	/* Queue a target on its first use, so that its schemas are counted once. */
 	if (t && t->uses++ == 0)
 		vec_add(e->a, &e->uncounted, t);
 	json_foreach (m, s.place.at) {
@@ -310,6 +313,7 @@ static void items_ensure(struct arena *a, struct json *schema)
 
 	json_foreach (v, json_get(schema, "type"))
 		is_array |= str_eq(json_str(v), "array");
+	/* "items: false" forbids items after prefixItems, which maxItems can also express. */
 	if (json_is_bool(items) && !json_is_true(items) && !json_get(schema, "maxItems"))
 		json_set_int(
 			a, schema, "maxItems", (int64_t)json_len(json_get(schema, "prefixItems")));

@@ -98,6 +98,7 @@ static void list_check(struct model *m)
 
 static bool path_is_within(const char *path, const char *base)
 {
+	/* The base must be followed by "/" or the end, which strchr also finds. */
 	return str_starts(path, base) && strchr("/", path[strlen(base)]);
 }
 
@@ -133,6 +134,7 @@ static size_t tool_read(struct model *m, struct resources *all, const struct mod
 	struct model_tool *t;
 	const char *why;
 
+	/* Without tool.enabled, only GET operations are tools. */
 	if (!(s.enabled.at ? json_is_true(s.enabled.at) : op->method == METHOD_GET))
 		return 0;
 	t = definition_make(m, all, op, json_str(s.name.at), json_str(s.description.at), &why);

@@ -119,6 +119,7 @@ static const struct toolkit_document *root_merge(
 		e->path = NULL;
 	all->root = root;
 	whole = document_merge(all->a, &root->file, root->key, &finder);
+	/* entry_find has set the path of every entry that the merge reached. */
 	vec_foreach (const struct entry *, other, roots)
 		if (other != root && !other->path)
 			return NULL;

@@ -257,6 +257,7 @@ static void components_declare(struct merge *m)
 
 	json_foreach (v, json_is_object(all.v) ? all.v : NULL)
 		(void)component_new(m, json_key(v), (struct node){ all.file, v });
+	/* Follow each chain of bare $refs, and register its targets as the same component. */
 	json_foreach (v, json_is_object(all.v) ? all.v : NULL)
 		for (struct node n = { all.file, v }; json_len(n.v) == 1;) {
 			const struct node ref = node_get(n, "$ref");

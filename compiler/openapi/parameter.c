@@ -66,6 +66,7 @@ static struct model_parameter parameter_read(
 		.required = in == PARAMETER_IN_PATH || json_get_bool(p.at, "required", false),
 		.allows_empty = json_get_bool(p.at, "allowEmptyValue", false),
 		.allows_reserved = json_get_bool(p.at, "allowReserved", false),
+		/* In Swagger 2, a parameter with `type` is its own schema. */
 		.schema = in != PARAMETER_IN_BODY && json_get(p.at, "type") &&
 					  !json_get(p.at, "schema")
 				  ? p

@@ -53,6 +53,8 @@ static const char *uri_resolve(struct arena *a, const char *base, const char *re
 	const int n = (int)strcspn(ref, "#");
 	const size_t origin = origin_length(base);
 	const char *slash = memrchr(base + origin, '/', strcspn(base + origin, "?"));
+	/* `kept` is the length of the base's prefix that the result keeps. For a relative path,
+	 * that is everything up to the last slash. */
 	size_t kept = slash ? (size_t)(slash - base) + 1 : origin;
 
 	if (n == 0)

@@ -120,6 +120,7 @@ static bool value_merge(const struct change *c, struct jsonpath_node to, const s
 	const bool is_list = json_is_array(v);
 
 	if (json_is_array(to.value)) {
+		/* Append each element of a list, or else the single value. */
 		for (const struct json *m = is_list ? json_first(v) : v;
 			m && budget_is_left(c->draft); m = is_list ? json_next(m) : NULL)
 			json_add(writable(to.value),

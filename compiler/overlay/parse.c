@@ -75,6 +75,7 @@ static bool string_parse(struct parser *p, const struct json **ret)
 	for (; *c != quote; c++) {
 		const bool is_escape = *c == '\\';
 
+		/* Skip the backslash. It is written again below if JSON needs it. */
 		c += is_escape;
 		if ((unsigned char)*c < ' ' ||
 			(is_escape && *c != quote && !strchr("bfnrt/\\u", *c)) ||
@@ -105,6 +106,7 @@ static bool integer_parse(struct parser *p, int64_t *ret)
 	if (!number_begins(p))
 		return true;
 	*ret = strtoll(p->at, &end, 10);
+	/* Refuse a lone "-", a leading zero (also in "-0"), and a number out of range. */
 	if (end == p->at || (p->at[*p->at == '-'] == '0' && end > p->at + 1) ||
 		*ret > MAX_INTEGER || *ret < -MAX_INTEGER)
 		return expected(p, "an integer below 2^53 without a leading zero");
@@ -159,6 +161,7 @@ static bool arguments_parse(struct parser *p, struct expression *call)
 
 	if (!nesting_enter(p))
 		return false;
+	/* match() and search() take two arguments, and the other functions one. */
 	for (int left = call->kind >= EXPRESSION_MATCH ? 2 : 1; left-- > 0;) {
 		struct expression *e = operand_add(p, call);
 
@@ -335,6 +338,7 @@ static bool segment_parse(struct parser *p, struct query_segment *ret)
 {
 	ret->is_descendant = text_take(p, "..");
 	if (!text_take(p, "[")) {
+		/* Skip the single dot before the name. A ".." was already consumed. */
 		p->at += !ret->is_descendant;
 		return shorthand_parse(p, selector_add(p, ret));
 	}
@@ -357,6 +361,7 @@ static bool query_parse(struct parser *p, struct jsonpath *ret)
 		p->at = blanks_skip(p->at);
 		if (!segment_parse(p, s))
 			return false;
+		/* A query selects at most one node if each segment is a single name or index. */
 		ret->is_singular &= !s->is_descendant && s->selectors.n == 1 &&
 				    ((struct selector *)s->selectors.at[0])->kind <= SELECTOR_INDEX;
 		last = &s->next;

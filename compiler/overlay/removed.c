@@ -87,6 +87,7 @@ static struct served_path *path_read(
 	p->shape = contract_template_shape(a, template);
 	p->multi_segment = multi_segment_find(a, root, item, template);
 	json_foreach (v, item) {
+		/* The mask drops METHOD_OTHER, the result for a key that is not a method. */
 		p->methods |= model_method_of(&r, json_key(v)) & (METHOD_OTHER - 1);
 		if (!p->multi_segment)
 			p->multi_segment = multi_segment_find(a, root, v, template);
@@ -140,6 +141,7 @@ static bool shape_covers(const char *wide, const char *shape, bool all)
 {
 	while (*wide && *shape && !str_eq(wide, "/*")) {
 		const size_t n = 1 + strcspn(wide + 1, "/"), k = 1 + strcspn(shape + 1, "/");
+		/* To match every value, a parameter must fill its whole segment. */
 		const bool is_parameter = memchr(wide, '{', n) && (!all || n == strlen("/{}"));
 
 		if (str_eq(shape, "/*") ||
@@ -157,6 +159,8 @@ static bool path_precedes(const struct served_path *p, const char *shape, const 
 {
 	if (shape_covers(p->shape, shape, false) && !shape_covers(p->shape, added, true))
 		return true;
+	/* p may also match through its multi-segment parameter, if p lies within the added path and
+	 * has fewer segments than `shape`. */
 	return p->multi_segment && shape_covers(p->reach, shape, false) &&
 	       shape_covers(added, p->reach, true) &&
 	       contract_template_segment(p->shape, strchr(p->shape, '\0')) <
@@ -173,6 +177,7 @@ static bool path_is_replaced(struct draft *d, const struct served_paths *before,
 	d->budget->steps -= (int64_t)after->list.n;
 	if (d->budget->steps < 0)
 		return false;
+	/* Find the most specific added path that covers the removed one. */
 	vec_foreach (const struct served_path *, p, &after->list)
 		if (shape_covers(p->shape, removed->shape, true) &&
 			!map_get(&before->by_shape, span_of(p->shape)) &&

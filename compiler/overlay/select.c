@@ -99,6 +99,7 @@ static struct operand length_of(struct walk *w, const struct json *v)
 		return operand_of_count(children_count(w, v));
 	if (!json_is_str(v))
 		return operand_of(NULL);
+	/* Count characters by skipping the continuation bytes of UTF-8. */
 	for (const char *c = json_str(v); *c; c++)
 		n += ((unsigned char)*c & 0xc0) != 0x80;
 	(void)steps_spend(w, n / 4);
@@ -181,6 +182,7 @@ static const struct pattern *pattern_get(struct walk *w, const char *text, bool 
 		return NULL;
 	both = arena_alloc(w->a, 2 * sizeof(const struct pattern *));
 	map_set(w->a, &w->patterns, span_of(text), both);
+	/* Compile the pattern for search() at index 0, and anchored for match() at index 1. */
 	for (int i = 0; i < 2; i++) {
 		both[i] = pattern_compile(w->a, pattern_translate(w->a, text, i), &ignored);
 		(void)steps_spend(w, both[i] ? pattern_bytes(both[i]) : 0);
@@ -215,6 +217,7 @@ static bool filter_holds(struct walk *w, const struct expression *e, const struc
 		return !filter_holds(w, e->operands.at[0], at);
 	if (!is_or && e->kind != EXPRESSION_AND)
 		return relation_holds(w, e, at);
+	/* An OR ends at its first true operand, and an AND at its first false one. */
 	vec_foreach (const struct expression *, operand, &e->operands)
 		if (filter_holds(w, operand, at) == is_or)
 			return is_or;

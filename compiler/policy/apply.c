@@ -267,10 +267,12 @@ static struct merged subject_merge(const struct subject *s, const struct model_p
 		o->value = origin_as_field(s, o);
 		ret.value = policy_merge(a, s->row->field, o->value, ret.value);
 	}
+	/* An operation without its own value needs no override, because it inherits the root's. */
 	if (s->row->merge != MERGE_ADDS && (!s->op || ret.value))
 		overrides_merge(s, trial, &ret);
 	vec_foreach (struct setting_origin *, o, &own)
 		vec_add(a, &ret.origins, o);
+	/* Defaults and added lists apply only at the root. */
 	if (!s->op)
 		(s->row->merge == MERGE_ADDS ? lists_merge : defaults_merge)(s, trial, &ret);
 	return ret;
@@ -334,6 +336,7 @@ static void forward_token_apply_policies(struct model *m)
 	const struct model_policy *deciding = overriding_policy(m, NULL, row->field);
 
 	m->contract.forwards_by_default = !deciding && !is_own;
+	/* Without an override, the strongest default decides. */
 	for (size_t i = m->policies.n; !deciding && (p = policy_next(m, NULL, &i));) {
 		if (!json_get_bool(p->defaults, row->field, true))
 			return;
@@ -402,6 +405,8 @@ bool policy_closes(struct model *m, const struct model_operation *op)
 	const struct model_policy *closing = closing_policy(m, NULL, shape);
 	const struct place source = setting_place(m, op, "x-wso2-disable-security");
 
+	/* Record a change for the policy that closes the route, and for each report-only policy
+	 * that would reverse the outcome. */
 	vec_foreach (const struct model_policy *, p, &m->policies)
 		if (p == closing || (p->is_report && !closing_policy(m, p, shape) != !closing))
 			change_add(m, p,
@@ -476,6 +481,8 @@ const char *policy_apply_default_security(struct model *m)
 {
 	const struct model_policy *chosen = default_security_policy(m, NULL);
 
+	/* Record a change for the chosen policy, and for each report-only policy that would be
+	 * chosen if it were enforced. */
 	vec_foreach (const struct model_policy *, p, &m->policies)
 		if (default_security_policy(m, p) == p)
 			change_add(m, p,

@@ -132,6 +132,7 @@ static bool descendants_add(struct reading *d, struct subtypes *s, struct locate
 	if (!s->is_indexed)
 		subtypes_index(d->all, s);
 	candidate_add(d, schema, schema.place.at);
+	/* Search breadth first: the list of candidates grows during the loop. */
 	for (size_t i = 0; i < d->candidates.n; i++) {
 		const uintptr_t address =
 			(uintptr_t)((const struct candidate *)d->candidates.at[i])->component;
@@ -199,6 +200,8 @@ static struct located mapping_target(
 		return (struct located){ 0 };
 	}
 	c = candidate_find(d, target.place.at);
+	/* The mapping names a schema that is not a candidate. With oneOf or anyOf, the value then
+	 * selects nothing. */
 	if (!c) /* a discriminator never adds an alternative */
 		return has_alternatives ? (struct located){ 0 } : target;
 	c->is_mapped = true;
@@ -256,6 +259,8 @@ static bool candidate_values_add(struct reading *d, const struct candidate *c)
 	struct enum_search s = { 0 };
 
 	enum_find(d->all, c->schema, d->table->property, &s);
+	/* A string is a const, which ranks as high as a schema's name. An enum's values rank lower,
+	 * except for the one that equals the name. */
 	if (json_str(s.shortest))
 		selection_add(d, json_str(s.shortest), c->schema, RANK_NAME);
 	json_foreach (v, s.shortest)
@@ -275,8 +280,8 @@ static int selections_compare(const void *x, const void *y)
 	return strcmp((*p)->value, (*q)->value);
 }
 
-/* Returns the schema with a discriminator that s is or extends. Its place.at is NULL if there is
- * none. */
+/* Returns s if it has a discriminator, or else the first schema with one that s extends through
+ * $ref or allOf. The result's place.at is NULL if there is none. */
 static struct located parent_find(struct resources *all, struct located s, int *visits)
 {
 	struct located found = { 0 };
@@ -307,6 +312,8 @@ static struct located owner_find(struct resources *all, struct located s)
 		const struct located parent = parent_find(
 			all, part_of(all, s, (struct place){ .path = "", .at = v }), &(int){ 0 });
 
+		/* Give up if this alternative has no parent, or a different parent than the
+		 * previous alternatives. */
 		if (!parent.place.at ||
 			(owner.place.at != s.place.at && owner.place.at != parent.place.at))
 			return s;
@@ -344,6 +351,7 @@ bool discriminator_read(struct resources *all, struct subtypes *subtypes, struct
 	 * the backend may use values that the document lacks. */
 	if (owner.place.at != schema.place.at)
 		ret->otherwise = schema;
+	/* Without alternatives, subtypes or a mapping, there is nothing to select. */
 	if (!one && !any && d.candidates.n == 1 && ret->selections.n == 0)
 		return false;
 	vec_foreach (const struct candidate *, c, &d.candidates)

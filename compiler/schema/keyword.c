@@ -127,6 +127,7 @@ bool keyword_pattern_is_valid(struct keyword_reader *k, struct place p, const ch
 		return true;
 	if (!pattern_compile(scratch, text, &err))
 		return keyword_refuse(k, p, "is not a valid regular expression: %s", err.msg);
+	/* Remember the valid pattern. The map is used as a set, so any pointer will do. */
 	map_set(k->r->a, k->patterns, span_of(text), k->patterns);
 	return true;
 }

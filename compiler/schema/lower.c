@@ -390,6 +390,7 @@ static void keyword_lower(struct lowering *l, struct located s, const struct key
 		return;
 	}
 	value = k->lower ? k->lower(l, s, p) : k->read(&l->k, p);
+	/* A contract uses the names of draft 4, where additionalItems follows a tuple. */
 	if (str_eq(k->name, "items") && json_get(s.place.at, "prefixItems"))
 		name = "additionalItems";
 	if (value)
@@ -418,6 +419,7 @@ struct json *schema_lower(struct lowering *l, struct located s)
 		return o;
 	}
 	s.place = place_settle(l->k.r, s.place);
+	/* Collect the keywords first, so that they are compiled in the table's order. */
 	json_foreach (m, s.place.at) {
 		const struct keyword *k = keyword_find(json_key(m));
 

@@ -146,6 +146,7 @@ static void operation_apply(struct model *m, struct model_operation *op)
 		op->contract.all_scopes = true;
 	}
 	if (m->securities) {
+		/* Pass the document's `security` only if the operation's scopes come from it. */
 		securities_put(m, own && op->scopes == &own->scopes ? own : NULL, s);
 	} else if (own) {
 		s->place = own->place;

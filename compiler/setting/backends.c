@@ -97,6 +97,8 @@ static void when_read(const struct setting *s, struct place p, struct model_endp
 		return;
 	w.header = when_header_read(s->r, place_get(s->r, p, "header"));
 	w.value = when_value_read(s->r, place_get(s->r, p, "value"));
+	/* An earlier backend shadows this one if it matches the same header with any value or with
+	 * the same value. */
 	for (const struct contract_when *x = c->whens; x < c->whens + c->n_whens; x++)
 		if (*w.header && str_eq(x->header, w.header) &&
 			(!x->value || str_eq(x->value, w.value)))
@@ -128,6 +130,7 @@ void backends_read(const struct setting *s)
 		struct model_target *t =
 			value_is_object(s->r, entry, known) ? target_read(s, entry) : NULL;
 
+		/* An invalid entry counts as used, so that it causes no second error. */
 		is_any_used |= !t || json_get_int(v, "weight", default_weight) != 0;
 		if (!t)
 			continue;

@@ -111,6 +111,7 @@ const struct json *policy_merge(
 	if (str_eq(field, "headers") && json_is_object(weak) && json_is_object(strong)) {
 		struct json *rest = json_dup(a, weak);
 
+		/* Drop the weaker rules for every header that a stronger rule names. */
 		json_foreach (rules, strong) {
 			const struct vec names = policy_header_names(a, rules);
 

@@ -103,6 +103,7 @@ static void settings_check(struct model *m, const struct model_rule *rule)
 			!setting_has_field(m, json_key(v), EXTENSION_AT_OPERATION))
 			reader_refuse(r, "InvalidRule", place_member(r, rule->place, v),
 				"is not a setting of operations; check its spelling with kubectl explain api.spec.operations");
+	/* A rule needs at least one member besides `match` and `optional`. */
 	if (json_len(rule->place.at) < (optional.at ? 3 : 2))
 		reader_warn(r, "InvalidRule", rule->place,
 			"has no setting, and so no effect; add one such as scopes, or remove the rule");

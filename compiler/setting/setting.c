@@ -13,6 +13,7 @@ void setting_read(const struct setting_row *row, const struct setting *s)
 	if (row->since > s->m->need.version && (s->p.is_field || str_starts(row->name, "x-apim-")))
 		stage_need_raise(&s->m->need, row->since,
 			s->p.is_field ? place_settle(s->r, s->p).path : row->name);
+	/* row->flag is the offset of a bool in the contract. */
 	if (row->flag > 0)
 		*(bool *)((char *)&s->m->contract + row->flag) = value_flag(s->r, s->p);
 	else if (row->read)
@@ -77,6 +78,7 @@ struct vec setting_origins(
 	const bool adds = op && row->merge == MERGE_ADDS;
 	struct vec origins = { 0 };
 
+	/* Visit the operation's rules backwards, because the last one takes precedence. */
 	for (size_t i = op && row->field ? op->rules.n : 0; i-- > 0;) {
 		const struct model_rule *rule = op->rules.at[i];
 		const struct place p = place_get(r, rule->place, row->field);
