@@ -46,6 +46,7 @@ void key_remove_secret(struct client_key *k, size_t i)
 
 bool key_add_secret(struct client_key *k, int64_t now_s, int64_t expires_s)
 {
+	/* If the key is full, make room by removing one expired secret. */
 	for (size_t i = 0; i < k->n_secrets && k->n_secrets == KEY_MAX_SECRETS; i++)
 		if (!secret_is_live(&k->secrets[i], now_s))
 			key_remove_secret(k, i);
@@ -61,12 +62,14 @@ void key_replace_secret(struct client_key *k, int64_t now_s)
 	for (size_t i = 0; i < k->n_secrets; i++)
 		if (secret_is_live(&k->secrets[i], now_s + SECRET_GRACE_S))
 			k->secrets[i].expires_s = now_s + SECRET_GRACE_S;
+	/* If the key is full of valid secrets, drop the oldest. */
 	while (!key_add_secret(k, now_s, 0))
 		key_remove_secret(k, 0);
 }
 
 void key_advance_id(struct client_key *k, int64_t now_s)
 {
+	/* This time is part of the key's id, so it must grow even within one second. */
 	k->revoked_before_s = now_s > k->revoked_before_s ? now_s : k->revoked_before_s + 1;
 }
 
@@ -361,6 +364,7 @@ static bool uuid_read(const char *text, unsigned char ret[UUID_NIBBLES])
 		bool dash = i == 8 || i == 13 || i == 18 || i == 23;
 		int v = nibble_of(text[i]);
 
+		/* Expect a dash at those four positions, and a hex digit everywhere else. */
 		if (dash ? text[i] != '-' : v < 0)
 			return false;
 		if (!dash)
@@ -384,6 +388,7 @@ const char *client_id(struct arena *a, const char *application_id, enum key_type
 	for (size_t i = 0; i < UUID_NIBBLES; i++) {
 		if (i == VERSION_NIBBLE)
 			continue;
+		/* Collect four bits at a time, and write a digit whenever five are available. */
 		bits = bits << 4 | nibbles[i];
 		n_bits += 4;
 		if (n_bits >= 5) {
@@ -391,6 +396,7 @@ const char *client_id(struct arena *a, const char *application_id, enum key_type
 			text[n++] = digits[bits >> n_bits & 31];
 		}
 	}
+	/* Pad the remaining bits with zeros to form the last digit. */
 	text[n++] = digits[bits << (5 - n_bits) & 31];
 	text[n] = 'a';
 	return arena_dup(a, text);
@@ -416,6 +422,7 @@ bool client_id_parse(
 		n_bits += 5;
 		while (n_bits >= 4 && n < UUID_TEXT) {
 			n_bits -= 4;
+			/* Restore the dashes and the version digit, which the id omits. */
 			if (n == 8 || n == 13 || n == 18 || n == 23)
 				uuid[n++] = '-';
 			if (n == 14)

@@ -250,6 +250,7 @@ static bool entry_gather(void *arg, const char *text, size_t n)
 	if (!object)
 		return true;
 	entry_decode(a, object, e);
+	/* An import is a PortalAPI in the portal's namespace that names no running API. */
 	if (!e->api.name && str_eq(e->document.ns, g->catalog->ns)) {
 		const char *overrides = meta_annotation(object, CATALOG_SETTINGS);
 
@@ -258,6 +259,8 @@ static bool entry_gather(void *arg, const char *text, size_t n)
 		e->import = e->document;
 		e->stores_only_state = meta_annotation(object, CATALOG_STATE_OF) != NULL;
 		e->declared_state = meta_annotation(object, CATALOG_STATE_OVER);
+		/* An import that once described a running API is restricted to an empty list of
+		 * roles, so that deleting the API does not reveal the import. */
 		if (meta_annotation(object, CATALOG_JOINED)) {
 			e->visibility = VISIBLE_TO_ROLES;
 			e->roles = (struct vec){ .n = 0 };
@@ -298,6 +301,8 @@ static void import_merge(struct entry *running, const struct entry *import)
 	running->id = import->id;
 	running->import = import->import;
 	running->stores_only_state = import->stores_only_state;
+	/* Use the state that a publisher chose, unless the API has been recreated or has declared
+	 * another state since. */
 	if (!import->declared_state || str_eq(import->declared_state, running->declared_state)) {
 		running->state = import->state;
 		running->deprecated_s = import->deprecated_s;

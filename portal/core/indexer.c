@@ -210,6 +210,7 @@ void indexer_list_begins(struct indexer *x)
 	x->list_number++;
 }
 
+/* Removes the items that the list did not contain. */
 void indexer_list_ends(struct indexer *x)
 {
 	struct item *it;

@@ -39,6 +39,7 @@ struct offer_address offer_address(struct arena *a, const struct portal *p, cons
 	if (str_empty(endpoint) || *endpoint == '<') /* the placeholder "<pending>" */
 		return address;
 	address.host = arena_dupn(a, endpoint, strcspn(endpoint, ",")); /* the first address */
+	/* Append the gateway's port. An IPv6 address needs brackets for that. */
 	if (!is_routed(status))
 		address.host = arena_printf(a, strchr(address.host, ':') ? "[%s]:%lld" : "%s:%lld",
 			address.host, (long long)e->port);
@@ -186,6 +187,8 @@ static struct json *security_of(struct rewrite *r, const struct json *operation)
 		if (requirement && !list_has(list, requirement))
 			json_add(list, requirement);
 	}
+	/* The API key alone is enough if it is an alternative to the other credentials, or if there
+	 * are no others. */
 	if (key && (!needs_key || json_len(list) == 0))
 		json_add(list, json_format(a, "{%s:[]}", key_name));
 	return list;
@@ -216,6 +219,7 @@ static struct json *paths_resolve(struct arena *a, const struct json *document)
 						    : NULL;
 		struct json *copy = json_dup(a, target ? target : item);
 
+		/* Fields beside the $ref override those of its target. */
 		json_foreach (sibling, json_is_object(target) ? item : NULL)
 			if (!str_eq(json_key(sibling), "$ref"))
 				json_set(a, copy, json_key(sibling), json_dup(a, sibling));

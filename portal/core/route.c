@@ -47,6 +47,7 @@ static bool path_matches(
 
 	memset(params, 0, TXN_MAX_PARAMS * sizeof(*params));
 	while (*pattern && *path) {
+		/* Skip the slash in both texts, and measure the segment that follows. */
 		size_t n = segment_length(++pattern);
 		size_t text_n = *path == '/' ? segment_length(++path) : 0;
 
@@ -80,6 +81,8 @@ const struct route *router_find(const struct router *r, struct arena *a, const c
 			x < r->tables[i]->at + r->tables[i]->n; x++) {
 			const bool all_below = str_ends(x->path, ROUTE_ALL_BELOW);
 
+			/* Skip catch-all routes once an exact route has matched the path, so that a
+			 * wrong method gets 405. */
 			if ((all_below && has_exact_route) ||
 				!path_matches(x->path, path, a, params))
 				continue;
@@ -108,6 +111,7 @@ static bool word_in(const char *list, const char *word, size_t n)
 
 		if (length == n && memcmp(list, word, n) == 0)
 			return true;
+		/* Skip the word, and the space after it if there is one. */
 		list += length + (list[length] == ' ');
 	}
 	return false;
@@ -240,6 +244,7 @@ static void add_fields(
 		const bool is_query = *fields == '?';
 		const size_t n = strcspn(fields, " ");
 		const bool is_required = fields[n - 1] == '!';
+		/* Strip the leading "?" and the trailing "!". */
 		const char *name = arena_dupn(a, fields + is_query, n - is_query - is_required);
 
 		if (is_query)

@@ -105,6 +105,7 @@ static bool read_keys(struct arena *a, const struct json *secret, struct keyring
 		size_t n;
 		const char *pem = data_entry(a, secret, entries[role], &n);
 
+		/* There is no previous key before the first rotation. */
 		if (!pem && role == KEYRING_PREVIOUS)
 			continue;
 		if (!pem || !signing_key_read(a, pem, n, &k->keys[role]))
@@ -166,6 +167,7 @@ const struct keyring *keyring_get(struct txn *t)
 	if (c->version && c->changes == indexer_changes(secrets))
 		return &c->keyring;
 	secret = indexer_get(secrets, t->arena, t->portal->ns, KEYRING_SECRET);
+	/* The cache may lag, so ask the API server before generating new keys. */
 	if (!secret && !txn_get(t, secret_ref(t), &secret))
 		return NULL;
 	if (!secret)
@@ -197,6 +199,7 @@ void keyring_maintain(struct txn *t)
 	secret = indexer_get(t->portal->secrets, t->arena, t->portal->ns, KEYRING_SECRET);
 	if (!secret || t->now_s < k->rotated_s + KEYRING_ROTATION_S)
 		return;
+	/* Rotate: the current key becomes the previous one, and the next key the current one. */
 	data = json_dup(t->arena, json_get(secret, "data"));
 	json_set_str(t->arena, data, entries[KEYRING_PREVIOUS],
 		json_get_str(data, entries[KEYRING_CURRENT]));

@@ -98,6 +98,7 @@ static struct vec read_marks(struct arena *a, const char *text, int64_t now_s)
 	while ((line = strsep(&rest, "\n"))) {
 		struct mark m;
 
+		/* Skip malformed and expired lines. An expiry of 0 means never. */
 		if (!read_mark(line, &m) || (m.expires_s > 0 && m.expires_s <= now_s))
 			continue;
 		vec_add(a, &marks, memcpy(arena_alloc(a, sizeof(m)), &m, sizeof(m)));
@@ -183,6 +184,7 @@ bool marks_revoked(struct txn *t, const char *jti, bool *ret)
 
 	if (!marks_get(t, MARK_REVOKED, jti, &value))
 		return false;
+	/* Also try the wildcards that cover the id: "a.*" and "a.b.*" for "a.b.c". */
 	for (const char *dot = strchr(jti, '.'); dot && value == 0; dot = strchr(dot + 1, '.'))
 		if (!marks_get(t, MARK_REVOKED,
 			    arena_printf(t->arena, "%.*s.*", (int)(dot - jti), jti), &value))
@@ -232,6 +234,7 @@ bool marks_write(struct txn *t, enum mark_type type, const struct vec *marks)
 	if (!body)
 		return false;
 	data = json_sub(t->arena, body, "data");
+	/* Both types of mark share the size limit, so subtract the size of the other type. */
 	other = json_get_str(data, entries[type == MARK_REVOKED ? MARK_GRANT : MARK_REVOKED]);
 	str_init(&text, scratch, MARKS_MAX_BYTES - (other ? strnlen(other, MARKS_MAX_BYTES) : 0));
 	vec_foreach (const struct mark *, m, marks)

@@ -54,6 +54,7 @@ bool rest_client_is_valid(struct txn *t, const char *id, const char *secret)
 
 /* ---- scopes ---- */
 
+/* Returns whether a space-separated list contains the word, which has n bytes. */
 static bool has_word(const char *list, const char *word, size_t n)
 {
 	for (const char *p = list; *p; p += strcspn(p, " "), p += *p == ' ')

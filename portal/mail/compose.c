@@ -221,11 +221,15 @@ static void quota_compose(struct composer *c, const struct entry *e, const struc
 		&app);
 	s = application_subscription(&app, e->id);
 	limit = json_get(plans_find(e->plans, s ? s->policy : NULL), "limit");
+	/* Ignore the notice unless it matches the current plan's quota, that quota lasts a day or
+	 * longer, and its reset lies within the next two periods. */
 	if (!s || json_get_int(limit, "seconds", 0) < DAY_S ||
 		json_get_int(limit, "count", 0) != count || end_s <= t->now_s ||
 		end_s > t->now_s + 2 * json_get_int(limit, "seconds", 0))
 		return;
 	id = arena_printf(a, "%s %s %s %lld", app.id, e->id, s->policy, count);
+	/* Record the "nearly used" warning even at 100 %, so that it cannot follow the "fully used"
+	 * warning, which has its own entry in the ledger. */
 	is_first_warning = ledger_take_warning(&c->ledger, id, end_s);
 	if (percent == 100 ? ledger_take_warning(&c->ledger, arena_printf(a, "%s end", id), end_s)
 			   : is_first_warning)
@@ -243,6 +247,7 @@ static void quota_compose(struct composer *c, const struct entry *e, const struc
 static void expiry_add(const struct txn *t, struct json *days, int64_t issued_s, int64_t expires_s,
 	struct key_label label)
 {
+	/* The warning is due at midnight, EXPIRY_DAYS before the day of the expiry. */
 	const int64_t due_s = (expires_s / DAY_S - EXPIRY_DAYS) * DAY_S;
 	const char *day, *before;
 

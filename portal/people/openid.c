@@ -69,6 +69,7 @@ const struct json *openid_metadata(struct txn *t, const struct provider *p)
 	size_t n = strlen(p->issuer);
 	const struct json *m;
 
+	/* Drop the issuer's trailing slash, if it has one. */
 	n -= n > 0 && p->issuer[n - 1] == '/';
 	m = provider_fetch_object(t, p,
 		(struct txn_fetch){
@@ -250,6 +251,7 @@ bool openid_claim_has(struct txn *t, const struct json *claims, const char *name
 {
 	const struct json *claim = openid_claim(t, claims, name);
 
+	/* A single value that is not a string, such as true, is compared as JSON text. */
 	if (!json_is_array(claim))
 		return claim &&
 		       str_eq(json_is_str(claim) ? json_str(claim) : json_text(t->arena, claim),

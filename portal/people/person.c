@@ -61,8 +61,10 @@ static struct json *groups_select(struct txn *t, const struct provider *p, const
 
 	for (int known = 1; known >= 0; known--)
 		vec_foreach (const char *, group, groups) {
+			/* In JSON, each group also needs two quotes and a comma. */
 			const size_t n = strlen(group) + strlen("'',");
 
+			/* Skip a group that belongs to the other pass, or that does not fit. */
 			if (group_is_known(t, p, group) != (known == 1) ||
 				bytes + n > PERSON_MAX_GROUPS)
 				continue;
@@ -120,6 +122,7 @@ bool person_read(struct txn *t, const struct json *person, struct caller *ret)
 	if (!provider_get(t, &p) || !p.issuer ||
 		!str_eq(p.issuer, json_get_str(person, "issuer")) || person_refusal(t, &p, person))
 		return false;
+	/* The user name must still be bound to this OpenID account. */
 	if (subject &&
 		(!binding_get(t, user, &binding) || !binding_is_for(&binding, p.issuer, subject)))
 		return false;

@@ -45,6 +45,7 @@ bool provider_get(struct txn *t, struct provider *ret)
 	user_claim = settings_line(a, s, "userClaim");
 	groups_claim = settings_line(a, s, "groupsClaim");
 	default_role = settings_line(a, s, "defaultRole");
+	/* By default, everybody is a subscriber unless the settings list groups of subscribers. */
 	if (!default_role)
 		default_role = settings_line(a, s, "subscribers") ? "none" : "subscriber";
 	*ret = (struct provider){ .issuer = settings_line(a, s, "issuer"),
@@ -159,6 +160,7 @@ bool list_has(const char *list, const char *text)
 		const char *line = list + strspn(list, " \t\r");
 		size_t length = strcspn(line, "\n");
 
+		/* Advance to the next line, and then trim the end of this one. */
 		list = line + length + (line[length] == '\n');
 		while (length > 0 && strchr(" \t\r", line[length - 1]))
 			length--;
@@ -180,6 +182,7 @@ enum role provider_role(const struct provider *p, const struct vec *groups)
 		[ROLE_PUBLISHER] = p->publishers,
 		[ROLE_ADMIN] = p->admins };
 
+	/* Return the highest role that any of the groups grants. */
 	for (enum role role = ROLE_ADMIN; role > ROLE_NONE; role--)
 		vec_foreach (const char *, group, groups)
 			if (list_has(lists[role], group))
@@ -198,6 +201,7 @@ const char *provider_own_url(const struct txn *t, const struct provider *p)
 	if (!known_host || !host)
 		return NULL;
 	known_host += strlen("://");
+	/* Accept only the host of the portal's URL, and those in the setting `hosts`. */
 	if (!str_eq(host, arena_dupn(t->arena, known_host, strcspn(known_host, "/"))) &&
 		!list_has(p->hosts, host))
 		return NULL;

@@ -59,6 +59,7 @@ bool session_read(struct txn *t, const struct json *session, struct caller *ret)
 	const char *mac = json_get_str(session, "password");
 	struct local_user local;
 
+	/* Only the built-in user's session has a password MAC. All others come from OpenID. */
 	if (!mac)
 		return person_read(t, session, ret);
 	if (!local_user_get(t, &local) || !str_eq(password_mac(t, &local), mac))
@@ -83,6 +84,7 @@ bool request_is_own(const struct txn *t)
 	const char *url = t->portal->url;
 	const char *end = strstr(url, "://");
 
+	/* Without an Origin, require a custom header, which a cross-site form cannot send. */
 	if (!origin)
 		return web_header(t->request, "x-requested-with") != NULL;
 	return end && host &&
@@ -94,16 +96,17 @@ static bool method_is_safe(const char *method)
 	return str_eq(method, "GET") || str_eq(method, "HEAD") || str_eq(method, "OPTIONS");
 }
 
-/* Detects a session from an earlier release, which stored no OpenID subject, whose user name has
- * since been bound to an account. Such a session may belong to another person with the same name.
- * It is refused, because its personal tokens would get the bound account's rights at that account's
- * next sign-in. */
+/* Returns whether an old session must be refused. Earlier releases stored only the user name in a
+ * session, without the OpenID subject. If that name has since been bound to an account, the session
+ * may belong to a different person. That person could create personal tokens, which would gain the
+ * rights of the account when its owner next signs in. */
 static bool session_is_superseded(struct txn *t, const struct json *session)
 {
 	struct binding binding;
 
 	if (!json_get(session, "issuer") || json_get(session, "subject"))
 		return false;
+	/* Also refuse the session while the binding has not been read. */
 	return !binding_get(t, json_get_str(session, "user"), &binding) || binding.user;
 }
 

@@ -253,6 +253,7 @@ static void binding_renew(struct txn *t, const struct provider *p, const struct 
 	const struct json *person, const struct binding *bound)
 {
 	const char *email = json_get_str(claims, "email");
+	/* If the provider sends no email_verified, the setting trustEmail decides. */
 	const bool is_verified = json_get(claims, "email_verified")
 					 ? openid_claim_has(t, claims, "email_verified", "true")
 					 : str_eq(p->trust_email, "true");
@@ -266,6 +267,7 @@ static void binding_renew(struct txn *t, const struct provider *p, const struct 
 	json_foreach (group, json_get(person, "groups"))
 		if (b.email && provider_group_publishes(p, json_str(group)))
 			b.publisher_group = json_str(group);
+	/* Write the binding only if it is new or has changed. */
 	if (!bound->user || !str_eq(bound->email, b.email) ||
 		!str_eq(bound->publisher_group, b.publisher_group))
 		binding_write(t, &b);
@@ -287,6 +289,7 @@ static void begin_session(struct txn *t, const struct provider *p, const struct 
 		return;
 	person = person_json(t, p, user, claims);
 	refusal = person_refusal(t, p, person);
+	/* A person who is refused at the first sign-in does not reserve a user name. */
 	if (!refusal || !is_new)
 		binding_renew(t, p, claims, person, &bound);
 	/* Update the personal tokens even if the person is refused, so that the tokens do not keep

@@ -36,6 +36,7 @@ static bool name_stays_inside(const char *name)
 	while (*name) {
 		size_t n = strcspn(name, "/");
 
+		/* Refuse the segments "", "." and "..". */
 		if (n == 0 || (n == 1 && name[0] == '.') || (n == 2 && strncmp(name, "..", 2) == 0))
 			return false;
 		name += n;
@@ -139,6 +140,7 @@ static bool unpack(struct unpacking *u, zip_uint64_t i)
 	if (!name || !has_root(u, name) || !is_file_or_folder(u, i, name))
 		return false;
 	*f = (struct archive_file){ .name = name + u->root_n, .bytes = "" };
+	/* Skip the entry for the root folder itself. */
 	if (!*f->name)
 		return true;
 	vec_add(u->arena, u->files, f);
@@ -286,6 +288,7 @@ const char *archive_write(struct arena *a, const char *root, const struct vec *f
 
 	if (!zip)
 		abort();
+	/* Keep a reference to the buffer, which zip_close would otherwise free. */
 	zip_source_keep(source);
 	vec_foreach (const struct archive_file *, f, files)
 		add(zip, arena_printf(a, "%s/%s", folder, f->name), f);

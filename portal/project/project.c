@@ -211,6 +211,7 @@ static void convert(struct arena *a, struct project *p, const char *prefix, cons
 	struct archive_file *new;
 	struct vec files = { .n = 0 };
 
+	/* Do nothing if the file is missing or already has the wanted format. */
 	if (!old || str_ends(old->name, ".json") == (format == PROJECT_JSON))
 		return;
 	new = converted(a, prefix, v, format);

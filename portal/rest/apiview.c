@@ -55,6 +55,8 @@ static const char *auth_type(const struct json *document, const struct json *o)
 {
 	static const char disabled[] = "x-wso2-disable-security";
 	const char *type = json_get_str(o, "x-auth-type");
+	/* The operation's own x-wso2-disable-security takes precedence. Without it, either
+	 * x-auth-type "None" or the document's setting opens the operation. */
 	const bool is_open = json_get(o, disabled) ? json_get_bool(o, disabled, false)
 						   : str_eq(type, OPEN) || json_get_bool(document,
 										   disabled, false);
@@ -74,6 +76,7 @@ static struct json *scopes_of(struct arena *a, const struct json *document, cons
 		json_add_str(a, list, scope);
 		return list;
 	}
+	/* An operation without a "security" field inherits the document's. */
 	json_foreach (entry, json_get(json_get(o, "security") ? o : document, "security"))
 		json_foreach (scheme, entry)
 			json_foreach (word, scheme)

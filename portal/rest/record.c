@@ -270,6 +270,7 @@ void record_set_state(struct txn *t, struct record *r, enum lifecycle state)
 	json_set_str(t->arena, r->spec, "state", after);
 	if (state == STATE_PUBLISHED && str_eq(before, lifecycle_name(STATE_DEPRECATED)))
 		deprecation_forget(t->arena, r);
+	/* A retired API keeps the time of its deprecation. */
 	if (state != STATE_RETIRED)
 		r->deprecated_s = state == STATE_DEPRECATED ? t->now_s : 0;
 	json_add(r->history,
@@ -386,6 +387,7 @@ void record_delete_orphans(struct txn *t)
 
 	indexer_each(t->portal->portal_apis, NULL, collect_orphan, &s);
 	vec_foreach (const struct json *, object, &s.candidates)
+		/* The cache may lag, so let the API server confirm that the API is gone. */
 		if (txn_get(t, api_of_state(t->arena, object), &live) && !live)
 			txn_delete(t, object);
 	t->response.status = 204;

@@ -45,6 +45,7 @@ static const char *read_value(struct arena *a, const char **p)
 	size_t n = strcspn(from, quoted ? "\"" : " ");
 
 	*p = from + n;
+	/* Skip the closing quote. */
 	*p += quoted && **p == '"';
 	return arena_dupn(a, from, n);
 }
@@ -167,6 +168,7 @@ struct vec search(struct arena *a, const struct vec *entries, const char *query,
 			vec_add(a, &found, e);
 	if (found.n > 0 || !terms.of[KEY_NAME])
 		return found;
+	/* Nothing matched, so try again while ignoring "-", "_" and spaces in names. */
 	terms.of[KEY_NAME] = without_separators(a, terms.of[KEY_NAME]);
 	if (!*terms.of[KEY_NAME])
 		return found;

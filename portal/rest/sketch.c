@@ -25,6 +25,8 @@ static const char *text_with_fallback(const struct json *first, const struct jso
 
 static bool policies_are_names(struct txn *t, const struct json *policies)
 {
+	/* The invalid value is the field itself if it is not a list, or an item that is not a
+	 * string. */
 	const struct json *wrong = json_is_array(policies) ? NULL : policies;
 
 	json_foreach (name, policies)

@@ -57,8 +57,8 @@ void rest_import_api(struct txn *t)
 
 /* ---- export ---- */
 
-/* Writes the provider and the current state into the project, or CREATED if preserveStatus is
- * false. */
+/* Writes the API's provider and lifecycle state into the project's api.yaml. If the request has
+ * preserveStatus=false, the state is written as CREATED. */
 static void set_state(struct txn *t, struct project *p, const struct entry *e)
 {
 	const char *state =
@@ -108,6 +108,8 @@ static const struct entry *find_api_to_export(struct txn *t)
 	e = api_named(t, name, version);
 	if (e && (str_empty(provider) || str_eq(provider, e->provider)))
 		return e;
+	/* Choose the error. If an API was found, only its provider differs (404). Otherwise, either
+	 * several APIs have this name and version (409), or none has (404). */
 	n = e ? 1 : apis_named(t, name, version);
 	if (n > 1) {
 		fault_reply(t, 409,

@@ -150,6 +150,7 @@ bool mailer_turn(struct mailer *m, bool may_begin)
 			      now_s >= m->latest_s;
 	bool is_waiting;
 
+	/* Continue the run in progress, or start a new one if it is due. */
 	if (m->run.txn.arena) {
 		is_waiting = fiber_resume(m->fiber);
 	} else if (may_begin && has_work && now_s >= m->earliest_s) {

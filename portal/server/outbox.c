@@ -135,8 +135,10 @@ static void batch_end(struct outbox *o, int64_t now_s)
 	if (b->failure.code != ERR_NONE)
 		log_error("mail not sent, will retry", kv_str("server", b->server.url),
 			kv_str("err", b->failure.msg));
+	/* Back off exponentially after failures: 1, 3, 7 seconds, and so on. */
 	o->pause_s = b->failure.code == ERR_NONE ? 0 : MIN(2 * o->pause_s + 1, MAX_PAUSE_S);
 	o->due_s = now_s + o->pause_s;
+	/* Append the queue to the unsent mails, and move the result back into the queue. */
 	STAILQ_CONCAT(&b->mails, &o->mails);
 	STAILQ_CONCAT(&o->mails, &b->mails);
 	arena_free(b->arena);

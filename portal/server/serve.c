@@ -123,6 +123,7 @@ static void publish_metrics(struct serving *s)
 	if (now_us(s) < s->metrics_due_us)
 		return;
 	s->metrics_due_us = now_us(s) + METRICS_EVERY_US;
+	/* Use the same timer to return freed memory to the operating system. */
 	malloc_trim(0);
 	str_init(&text, a, METRICS_MAX);
 	str_addf(&text, "apim_build_info{service=\"portal-svc\",version=\"%s\"} 1\n", APIM_VERSION);
@@ -257,6 +258,7 @@ static void turn(struct serving *s)
 	const int wait_ms = web_server_wait_ms(s->server, busy ? BUSY_MS : TURN_MS);
 	struct err err;
 
+	/* Wait in only one place: for API responses while busy, and otherwise in the watch loop. */
 	if (busy)
 		kube_turn(s->kube, wait_ms);
 	if (!kube_watch_run(s->watch, busy ? 0 : wait_ms, &err))
@@ -292,6 +294,7 @@ static bool open_probe(struct serving *s, struct err *err)
 		return err_set(err, ERR_INVALID,
 			"listen-port: \"%s\" is not a number from -1 to 65535",
 			s->options.listen_port);
+	/* Port -1 turns the probes off. */
 	if (port >= 0)
 		s->probe = probe_new((int)port, err);
 	return port < 0 || s->probe;

@@ -55,12 +55,14 @@ static const char *public_names(const struct txn *t)
 
 	if (!contract_target_parse(t->arena, t->portal->url, &url, &err))
 		return names;
+	/* Remove the brackets around an IPv6 address. */
 	if (url.host[0] == '[')
 		url.host = arena_dupn(t->arena, url.host + 1, strlen(url.host) - 2);
 	const int family = strchr(url.host, ':') ? AF_INET6 : AF_INET;
 
 	entry = arena_printf(t->arena, "%s:%s,",
 		inet_pton(family, url.host, &address) == 1 ? "IP" : "DNS", url.host);
+	/* Prepend the host unless it is already listed. The comma prevents a partial match. */
 	return strstr(arena_printf(t->arena, "%s,", names), entry)
 		       ? names
 		       : arena_printf(t->arena, "%s%s", entry, names);

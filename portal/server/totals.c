@@ -168,6 +168,7 @@ static bool cursor_close_month(struct totals *x, struct arena *a, struct cursor 
 	const char *ended = c->month;
 
 	c->month = month_of(a, now_s(x) - LATE_EVENTS_S);
+	/* If a later month has begun, mark the end of the old one and the start of the new one. */
 	return !ended || strcmp(c->month, ended) <= 0 ||
 	       (mark_write(x, a, ended, MONTH_END, err) &&
 		       mark_write(x, a, c->month, MONTH_BEGIN, err) && cursor_write(x, a, c, err));
@@ -238,6 +239,7 @@ static bool add_batch(struct totals *x, const struct vec *lines, size_t *next, s
 	for (; *next < lines->n; ++*next) {
 		struct usage_line *l = lines->at[*next];
 
+		/* Start a new group of lines whenever the subject changes. */
 		if (subjects.n == 0 || !str_eq(l->subject, subjects.at[subjects.n - 1])) {
 			if (subjects.n == BUS_MAX_BATCH)
 				break;
@@ -292,6 +294,7 @@ static bool add_events(struct totals *x, bool *ret_more, struct err *err)
 		return cursor_reset_if_recreated(x, a, &c, err) &&
 		       cursor_close_month(x, a, &c, err);
 	last = ((const struct bus_record *)events.at[events.n - 1])->sequence;
+	/* Events may be missing if this is the first round, or if sequence numbers were skipped. */
 	is_complete = c.month && last - c.after == (int64_t)events.n;
 	vec_foreach (const struct bus_record *, e, &events)
 		if (is_from_its_namespace(a, e))
@@ -327,6 +330,7 @@ static void run_round(void *arg)
 		log_error("usage aggregation failed, will retry", kv_str("err", err.msg));
 	x->is_failing = failed;
 	x->failures += failed;
+	/* Pause, unless the round succeeded and more events are waiting. */
 	if (!ok || !more)
 		x->due_us = now_us + (pause_us < MAX_PAUSE_US ? pause_us : MAX_PAUSE_US);
 }

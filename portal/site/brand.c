@@ -89,6 +89,7 @@ static bool color_is_light(const char *color)
 	const double green = (double)(rgb >> 8 & 255) / 255;
 	const double blue = (double)(rgb & 255) / 255;
 
+	/* The weighted sum is the colour's relative luminance. */
 	return 0.2126 * red * red + 0.7152 * green * green + 0.0722 * blue * blue > 0.21;
 }
 

@@ -75,6 +75,7 @@ static bool add_header(struct txn *t, const struct json *header, const char **he
 		fault_reply(t, 400, "headers: more than %d", MAX_HEADERS);
 		return false;
 	}
+	/* A value may contain spaces, but a name may not ("!" follows the space in ASCII). */
 	if (!*name || strchr(name, ':') || !is_plain(name, '!') || !is_plain(value, ' ') ||
 		header_is_reserved(name)) {
 		fault_reply(t, 400, "headers: \"%.100s\" is invalid or reserved: remove it", name);
@@ -88,6 +89,7 @@ static bool add_header(struct txn *t, const struct json *header, const char **he
  * NULL. The empty "Expect:" stops libcurl from adding that header. */
 static const char *const *read_headers(struct txn *t)
 {
+	/* The three extra slots are for Expect, X-Forwarded-For and the final NULL. */
 	const char **headers = arena_alloc(t->arena, (MAX_HEADERS + 3) * sizeof(*headers));
 	size_t n = 0;
 
@@ -123,6 +125,7 @@ static struct json *response_headers(struct arena *a, const struct vec *lines)
 	vec_foreach (const char *, line, lines) {
 		const size_t n = strcspn(line, ":");
 
+		/* Split "Name: value" into a pair, and skip lines without a colon. */
 		if (line[n])
 			json_add(list, json_format(a, "[%s,%s]", arena_dupn(a, line, n),
 					       line + n + 1 + strspn(line + n + 1, " \t")));

@@ -126,6 +126,7 @@ static void suspension_set(struct txn *t, const char *reason)
 	if (!owner)
 		return;
 	t->response.status = 204;
+	/* Do nothing if the owner is already suspended for this reason, or already resumed. */
 	if (reason ? str_eq(reason, json_get_str(json_get(live, "data"), "reason")) : !live)
 		return;
 	if (reason)
@@ -188,6 +189,7 @@ void site_month(struct txn *t)
 	struct month_report report;
 	int64_t start_s;
 
+	/* Accept only the exact form YYYY-MM, and no month in the future. */
 	if (!clock_parse(arena_printf(t->arena, "%s-01", month), &start_s) ||
 		!str_eq(month, month_of(t->arena, start_s)) || start_s > t->now_s) {
 		fault_reply(t, 400, "the month is \"%.50s\": use %s or an earlier one", month,

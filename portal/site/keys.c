@@ -135,6 +135,7 @@ void site_secret_add(struct txn *t)
 	secret = client_secret(t, &app, type);
 	if (!secret)
 		return;
+	/* Label the new secret, which is the last in the list. */
 	app.keys[type].secrets[app.keys[type].n_secrets - 1].label = key_label_make(t, secret);
 	application_write(t, &app);
 	client_key_queue_event(t, &app, type, "key.generated");

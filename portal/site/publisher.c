@@ -95,6 +95,7 @@ void site_settings_change(struct txn *t)
 	settings = entry_settings(a, e);
 	declared = e->declared ? e->declared : json_dup(a, settings);
 	json_foreach (v, t->json) {
+		/* Validate only changed values, so that a past sunset date can be sent back. */
 		const char *remedy = json_equal(v, json_get(settings, json_key(v)))
 					     ? NULL
 					     : check_setting(t, e, v);

@@ -57,6 +57,7 @@ struct rank_query rank_query_parse(struct arena *a, const char *text)
 
 		if (n == 0)
 			continue;
+		/* Drop a plural "s", so that "orders" also finds "order". Paths are unchanged. */
 		if (n >= MIN_PLURAL && *word != '/' && tolower((unsigned char)word[n - 1]) == 's')
 			word[n - 1] = '\0';
 		q.words[q.n].text = word;
@@ -121,12 +122,15 @@ static int quality_of(const char *text, const struct rank_word *w)
 	int best = MATCH_NONE;
 	size_t n;
 
+	/* If typos are allowed, first look for a word that is within one typo. */
 	for (const char *at = text; at && w->allows_typo && !best && (n = word_next(&at)) > 0;
 		at += n)
 		best = word_is_typo_of(w, at, n) ? MATCH_PREFIX : MATCH_NONE;
+	/* Then grade each exact occurrence: inside a word, at its start, or as the whole word. */
 	for (const char *at = text; at && (at = strcasestr(at, word)); at++) {
 		const char *end = at + strlen(word);
 
+		/* The plural counts as the whole word too. */
 		end += *end == 's';
 		if (at > text && isalnum((unsigned char)at[-1]))
 			best = best > MATCH_INSIDE ? best : MATCH_INSIDE;
@@ -140,6 +144,7 @@ static int quality_of(const char *text, const struct rank_word *w)
 
 int rank_api(const struct rank_query *q, const struct entry *e)
 {
+	/* Start at 1, because 0 means no match, and an empty query matches every API. */
 	int sum = 1;
 
 	for (const struct rank_word *w = q->words; w < q->words + q->n; w++) {
@@ -169,6 +174,8 @@ static bool template_matches(const struct entry *e, const char *template, const 
 	while (*path && (*template == '{' || *template == *path)) {
 		const bool is_parameter = *template == '{';
 
+		/* A parameter matches the rest of the segment. Other characters match one by
+		 * one. */
 		template += is_parameter ? strcspn(template, "/") : 1;
 		path += is_parameter ? strcspn(path, "/") : 1;
 	}
@@ -224,12 +231,14 @@ static int summary_score(const struct rank_query *q, const char *summary)
 	size_t n;
 
 	for (const char *at = summary; at && (n = word_next(&at)) > 0; at += n) {
+		/* Comparing n letters with "an" also matches "a". */
 		if (strncasecmp(at, "an", n) == 0 ||
 			(n == strlen("the") && strncasecmp(at, "the", n) == 0))
 			continue;
 		words++;
 		matched += query_has(q, at, n);
 	}
+	/* The fraction is squared, to favour summaries that match almost completely. */
 	return words > 0 ? WEIGHT_WHOLE_SUMMARY * MATCH_WORD * matched * matched / (words * words)
 			 : 0;
 }
@@ -242,6 +251,8 @@ struct rank_match rank_operation(
 	for (const struct rank_word *w = q->words; w < q->words + q->n; w++) {
 		int score = word_score(w, e, operation);
 
+		/* A word that only names the API adds no score, but does not exclude the
+		 * operation. */
 		if (score == 0 && (quality_of(e->title, w) || quality_of(e->context, w)))
 			continue;
 		if (score == 0)

@@ -32,6 +32,7 @@ static int hit_compare(const void *x, const void *y)
 	const struct hit *a = *(const struct hit *const *)x;
 	const struct hit *b = *(const struct hit *const *)y;
 
+	/* Sort by category, with hits that have none last, and then by descending score. */
 	if (!str_eq(a->category, b->category))
 		return !a->category ? 1 : !b->category ? -1 : strcmp(a->category, b->category);
 	if (a->match.score != b->match.score)
@@ -112,6 +113,7 @@ static struct vec apis_find(struct txn *t, const struct rank_query *q, struct js
 	struct vec hits = { .n = 0 };
 
 	vec_foreach (const struct entry *, e, catalog_entries(t->portal->catalog)) {
+		/* Group by category only if there are no search words. */
 		struct hit hit = { .api = e, .category = q->n == 0 ? e->category : NULL };
 
 		if (!site_lists(t, e) || (!str_empty(id) && !str_eq(id, e->id)))

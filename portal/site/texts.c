@@ -156,6 +156,7 @@ static const char *backstage_name(struct arena *a, const struct entry *e)
 	char *name = arena_printf(a, "%.40s-%.20s", e->title, e->version);
 
 	for (char *c = name; *c; c++)
+		/* Keep digits, convert letters to lower case, and replace all else with "-". */
 		*c = (char)((*c >= '0' && *c <= '9') || (*c >= 'a' && *c <= 'z') ? *c
 			    : *c >= 'A' && *c <= 'Z'				 ? *c - 'A' + 'a'
 										 : '-');

@@ -88,6 +88,7 @@ static bool row_is_visible(const struct txn *t, const struct application *app,
 {
 	if (application_subscription(app, e ? e->id : json_get_str(row, "api")))
 		return true;
+	/* A deleted API is shown only if the application has called it successfully. */
 	return e ? people_may_open(&t->caller, e)
 		 : json_get_int(json_get(row, "calls"), "ok", 0) > 0;
 }
@@ -155,6 +156,7 @@ void site_clients(struct txn *t)
 	if (!report)
 		return;
 	rows_add_names(t, report, e);
+	/* Collect the distinct operations ("GET /path") as the keys of `called`. */
 	json_foreach (row, json_get(report, "rows"))
 		json_foreach (operation, json_get(row, "operations"))
 			(void)json_sub(a, called, json_key(operation));

@@ -175,11 +175,13 @@ const struct json *access_token_read(
 
 	if (!k || strlen(text) > SEAL_MAX_TEXT)
 		return NULL;
+	/* A JWT contains dots, and an opaque token does not. */
 	if (strchr(text, '.'))
 		claims = signed_claims(t, k, text);
 	else
 		content = seal_open(t, SEAL_API_TOKEN, text);
 	payload = claims ? claims : content;
+	/* The token must be valid, its client must still exist, and it must not be revoked. */
 	if (!payload ||
 		!client_find(t, json_get_str(payload, claims ? "client_id" : "client"), ret_app,
 			ret_type) ||

@@ -34,6 +34,7 @@ static bool resource_matches_api(const char *url, const struct entry *e)
 	if (!authority || authority == url || strchr(url, '#') || n == 0)
 		return false;
 	path = authority + 3 + strcspn(authority + 3, "/?");
+	/* The base path must be followed by "/", "?" or the end, which strchr also finds. */
 	return strncmp(path, e->context, n) == 0 && strchr("/?", path[n]);
 }
 
@@ -52,6 +53,7 @@ struct vec claims_apis(struct txn *t, const struct application *app, enum key_ty
 {
 	struct vec apis = { .n = 0 };
 
+	/* List the newest subscriptions first, because a full token omits the last ones. */
 	for (size_t i = app->subscriptions.n; i > 0; i--) {
 		const struct subscription *s = app->subscriptions.at[i - 1];
 		const struct entry *e = catalog_by_id(t->portal->catalog, s->api);
@@ -107,6 +109,7 @@ const char *claims_scope(
 
 const char *claims_response_scope(struct txn *t, const char *granted, const char *requested)
 {
+	/* `granted` begins with APPLICATION_SCOPE. Omit it if only other scopes were requested. */
 	if (str_empty(requested) ||
 		strstr(arena_printf(t->arena, " %s ", requested), " " APPLICATION_SCOPE " "))
 		return granted;

@@ -58,6 +58,7 @@ static const char *family_choose(struct txn *t, const struct application *app, e
 	bool is_revoked;
 
 	for (int n = 1; denylist_has_family(t, family, &is_revoked); n++) {
+		/* Any family after the first can add a line to the denylist, so it needs room. */
 		if (!is_revoked)
 			return n == 1 || denylist_require_room(t, app->owner) ? family : NULL;
 		family = arena_printf(t->arena, "%s-%dk", client, n);
@@ -147,6 +148,7 @@ bool long_keys_revoke_for(struct txn *t, struct application *app, const struct s
 	size_t n = 0;
 
 	vec_foreach (struct long_key *, k, &app->long_keys)
+		/* A key that is older than the subscription does not include it, and is kept. */
 		if (k->issued_s < s->since_s)
 			vec_add(t->arena, &kept, k);
 		else

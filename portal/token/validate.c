@@ -57,6 +57,7 @@ static const struct subscribed *subscription_find(struct txn *t, const struct ap
 
 /* ---- scopes ---- */
 
+/* Returns whether the space-separated scopes contain the word. */
 static bool has_word(const char *scope, const char *word)
 {
 	size_t n = strlen(word);

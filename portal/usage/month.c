@@ -34,6 +34,7 @@ void month_lines_add(struct arena *a, struct vec *lines)
 
 		if (!l->owner)
 			continue;
+		/* Append a copy of the line, addressed to the monthly total. */
 		l = memcpy(arena_alloc(a, sizeof(*l)), l, sizeof(*l));
 		l->subject = arena_printf(
 			a, MONTH_PREFIX "%s.%s.%s", month_of(a, l->time_s), l->api, l->application);
@@ -78,6 +79,7 @@ const char *month_add(struct arena *a, const char *stored, const struct vec *lin
 
 		if (!json_get(calls, key) && json_len(calls) >= MAX_PLANS)
 			key = arena_printf(a, "%s\n" TOTAL_OTHERS, l->owner);
+		/* Lines up to the stored position have already been counted. */
 		if (l->position > position)
 			total_count(a, json_sub(a, calls, key), outcome_of(l->json),
 				json_get_int(l->json, "count", 0));
@@ -159,6 +161,7 @@ static void cell_add(struct str *s, const char *text)
 		if (*c == '"')
 			str_addc(s, '"');
 		str_addc(s, *c);
+		/* A cell may start after a separator. Leading spaces and quotes are skipped. */
 		is_start = strchr(is_start ? ";\t\r\n \"" : ";\t\r\n", *c) != NULL;
 	}
 	str_addc(s, '"');

@@ -85,6 +85,7 @@ static void row_count_clients(struct report *r, const struct json *clients)
 	int64_t n;
 
 	json_foreach (c, clients)
+		/* Once the list is full, count only the clients that it already contains. */
 		if (json_int(c, &n) &&
 			(json_get(sums, json_key(c)) || json_len(sums) < MAX_CLIENTS))
 			total_count(a, sums, json_key(c), n);
@@ -134,6 +135,7 @@ static void add_total(struct report *r, const char *text)
 	for (int hour = 0; hour < HOURS; hour++) {
 		const struct json *calls =
 			json_path(total, "hours", arena_printf(a, "%02d", hour), NULL);
+		/* A long report has a point for each day, and a short one for each hour. */
 		uint64_t *point = r->series[r->days > MAX_HOURLY_DAYS ? day : day * HOURS + hour];
 
 		for (int i = 0; i < OUTCOMES; i++)
@@ -146,6 +148,7 @@ static void add_total(struct report *r, const char *text)
 	json_foreach (clients, json_get(total, "clients"))
 		row_count_clients(r, clients);
 	row_count(r, "errors", json_get(total, "errors"));
+	/* The report's last day is today, so the one before it is yesterday. */
 	if (day == r->days - 2)
 		row_count(r, "yesterday", json_get(total, "operations"));
 	row_keep_latest(r, total);

@@ -123,6 +123,7 @@ bool usage_event_read(struct arena *a, struct portal *p, const struct usage_even
 	const struct vec entries = entries_of_gateway(a, p, event->gateway);
 	int64_t time_s;
 
+	/* Ignore an event whose time is missing, more than a day ahead, or too old to report. */
 	if (!event_time(json, &time_s) || time_s > now_s + TOTAL_DAY_S ||
 		time_s < now_s - TOTAL_DAYS * TOTAL_DAY_S)
 		return true;
@@ -143,6 +144,7 @@ bool usage_event_read(struct arena *a, struct portal *p, const struct usage_even
 			a, "totals.%s.%s.%s", l->api, l->application, clock_date(a, time_s));
 		vec_add(a, ret, l);
 	}
+	/* Calls that the gateway reports as lost matter only if its API is in the catalog. */
 	return entries.n == 0 || json_get_int(json, "lost", 0) == 0;
 }
 
@@ -161,6 +163,7 @@ static size_t member_bytes(const char *name)
 	size_t n = NUMBER_BYTES;
 
 	for (; *name; name++)
+		/* An escaped character takes up to six bytes in JSON. */
 		n += (unsigned char)*name < ' ' || *name == '"' || *name == '\\' ? sizeof("u0000")
 										 : 1;
 	return n;
@@ -190,6 +193,7 @@ static const char *outcome_of(int64_t status, int64_t fault)
 		return "ok";
 	if (status < STATUS_CLIENT_GAVE_UP)
 		return fault == FAULT_API_BLOCKED ? "gateway" : "request";
+	/* Blame the backend, unless the gateway reports a fault that is unrelated to it. */
 	return fault == 0 || fault == FAULT_BAD_RESPONSE ||
 			       (fault >= FAULT_BACKEND_FIRST && fault <= FAULT_BACKEND_LAST)
 		       ? "backend"
@@ -208,6 +212,7 @@ static void add_client(
 	if (str_empty(name) || str_eq(name, "anonymous") || json_get(line, "keyId"))
 		return;
 	n = member_bytes(operation) + member_bytes(name);
+	/* Add the size of the existing list, unless the client is already in it. */
 	json_foreach (clients, json_path(total, "clients", operation, name, NULL)
 				       ? NULL
 				       : json_get(total, "clients")) {
@@ -353,6 +358,7 @@ static void add_quotas(struct arena *a, struct json *total, const struct usage_l
 		json_set(a, total, "lowest", quota_copy(a, nearest, l->time_s));
 	quota_keep_latest(a, total, "quota", nearest, l->time_s);
 	quota_keep_latest(a, total, "planQuota", plan_quota, l->time_s);
+	/* Also keep one quota for each limit, because the plan can change during the day. */
 	if (plan_quota && (json_get(by_limit, limit) || json_len(by_limit) < MAX_PLAN_QUOTAS))
 		quota_keep_latest(
 			a, json_sub(a, total, "planQuotas"), limit, plan_quota, l->time_s);
@@ -384,6 +390,7 @@ struct json *total_quota_alert(struct arena *a, const char *stored, const struct
 		return NULL;
 	known = json_get(
 		stored ? json_parse(a, stored, strlen(stored), &ignored) : NULL, "planQuota");
+	/* Do not alert again for a threshold that was already reached in this window. */
 	if (!quota_window_differs(fullest, known) && quota_percent(known) >= quota_percent(fullest))
 		return NULL;
 	return json_format(a, "{'application':%s,'api':%s,'percent':%d,'quota':%j}",
@@ -410,6 +417,7 @@ const char *total_add(struct arena *a, const char *stored, const struct vec *lin
 	struct json *total = stored ? json_parse(scratch, stored, strlen(stored), &ignored) : NULL;
 	const int64_t position = json_get_int(total, "position", 0);
 
+	/* Lines up to the stored position have already been counted. */
 	if (last->position <= position)
 		return NULL;
 	if (!json_is_object(total))

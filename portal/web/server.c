@@ -269,6 +269,7 @@ static enum MHD_Result dispatch(struct web_exchange *x)
 	h->handle(h->self, x, &x->request);
 	if (x->response)
 		return queue_response(x);
+	/* The handler has not responded yet. web_server_reply resumes the connection later. */
 	x->suspended = true;
 	MHD_suspend_connection(x->connection);
 	return MHD_YES;

@@ -50,6 +50,7 @@ static void list_named(struct listing *l, const char *owner, const char *name)
 
 	if (id && !application_load_owned(t, id, &app))
 		return;
+	/* Count the match, and list it if it is on the requested page. */
 	if (id && page_has(&l->page, l->n++))
 		json_add(l->list, application_item(t, &app, is_old_family(t)));
 	page_of_items(t, &l->page, l->n, l->list);

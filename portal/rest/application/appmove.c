@@ -84,6 +84,7 @@ void rest_export_application(struct txn *t)
 		return;
 	}
 	id = application_named(t, owner, name);
+	/* If no application has this name, try the name as an id. */
 	if (!application_load_owned(t, id ? id : name, &app))
 		return;
 	file.bytes = json_pretty(t->arena,
@@ -236,5 +237,6 @@ void rest_import_application(struct txn *t)
 	application_write(t, &app);
 	if (!app.object)
 		application_queue_event(t, &app, "application.created");
+	/* Status 207 (Multi-Status) reports that some subscriptions were skipped. */
 	web_reply_json(t->arena, &t->response, json_len(skipped) > 0 ? 207 : 201, skipped);
 }

@@ -136,6 +136,7 @@ void rest_token_generate(struct txn *t)
 			"revokeToken is not supported here: send that token to /oauth2/revoke");
 		return;
 	}
+	/* If a secret was sent, tie the token to its generation, which is 0 for a wrong secret. */
 	if (!str_empty(secret) &&
 		!(request.generation = client_secret_generation(t, &app, type, secret))) {
 		if (!t->incomplete)

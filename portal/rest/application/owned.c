@@ -118,6 +118,7 @@ bool subscription_revoke(struct txn *t, struct application *app, const struct su
 	const bool is_active =
 		subscription_is_active(s, KEY_PRODUCTION) || subscription_is_active(s, KEY_SANDBOX);
 
+	/* Nothing needs to be revoked if the subscription is inactive or its API is gone. */
 	if (!is_active || !catalog_by_id(t->portal->catalog, s->api))
 		return true;
 	return revoke_tokens(t, app) && long_keys_revoke_for(t, app, s);
@@ -274,6 +275,7 @@ static bool next_number(struct txn *t, int64_t *ret)
 	return true;
 }
 
+/* Counts one application, and stops the iteration at the limit. */
 static bool application_count(void *arg, const char *text UNUSED, size_t n UNUSED)
 {
 	return ++*(size_t *)arg < APPLICATION_MAX_PER_OWNER;
@@ -376,6 +378,7 @@ bool application_transfer(struct txn *t, struct application *app, const char *ow
 			app->name, owner_group(app->owner));
 		return false;
 	}
+	/* An owner must not escape a suspension by giving the application away. */
 	if (t->caller.role != ROLE_ADMIN && !suspension_require_none(t, app->owner))
 		return false;
 	app->owner = owner;

@@ -44,6 +44,7 @@ static void list_application(struct listing *l, const struct application *app)
 	vec_foreach (const struct subscription *, s, &app->subscriptions) {
 		const struct entry *e = catalog_by_id(t->portal->catalog, s->api);
 
+		/* Count every match in l->n, but list only those on the requested page. */
 		if (e && (!l->api || str_eq(s->api, l->api)) && page_has(&l->page, l->n++))
 			json_add(l->list, subscription_view(t, app, s, e, is_old_family(t)));
 	}
@@ -55,6 +56,7 @@ static bool list_one(void *arg, const char *text, size_t n)
 	struct application app;
 	struct err impossible;
 
+	/* Avoid parsing an application whose JSON does not mention the API. */
 	if (l->api && !memmem(text, n, l->api, strlen(l->api)))
 		return true;
 	application_decode(l->t->arena, json_parse(l->t->arena, text, n, &impossible), &app);
@@ -260,6 +262,7 @@ bool reason_read(struct txn *t, const char **ret)
 	const char *text = v ? json_str(v) : web_get(&t->request->query, "reason");
 
 	*ret = str_empty(text) ? NULL : text;
+	/* Accept a text within the limit, or no reason at all. Refuse other JSON types. */
 	if (text ? strlen(text) <= MAX_REASON : !v || json_is_null(v))
 		return true;
 	fault_reply(t, 400, "reason: expected a text of up to %d bytes", MAX_REASON);

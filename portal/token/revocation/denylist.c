@@ -40,9 +40,11 @@ static bool family_eq(const struct mark *x, const struct mark *y)
 {
 	const size_t n = strcspn(x->id, ".");
 
+	/* Compare up to and including the first dot. An id without a dot has no family. */
 	return x->id[n] && strncmp(x->id, y->id, n + 1) == 0;
 }
 
+/* Returns whether x lasts at least as long as y. An expiry of 0 means never. */
 static bool mark_outlasts(const struct mark *x, const struct mark *y)
 {
 	return x->expires_s == 0 || (y->expires_s != 0 && x->expires_s >= y->expires_s);
@@ -240,6 +242,7 @@ bool denylist_has_room(struct txn *t, const char *user)
 	if (!list)
 		return false;
 	vec_foreach (const struct mark *, m, list) {
+		/* Count each family once, and ignore expired marks. */
 		if ((m->expires_s > 0 && m->expires_s <= t->now_s) ||
 			(previous && family_eq(previous, m)))
 			continue;

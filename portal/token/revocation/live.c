@@ -106,6 +106,7 @@ static void add_suspended(void *arg, const struct application *app)
 	vec_foreach (const struct long_key *, k, &app->long_keys) {
 		const char *line = arena_printf(a, "%.*s.*\n", (int)strcspn(k->id, "."), k->id);
 
+		/* Several API keys can share one wildcard, so add it only once. */
 		if (!strstr(d->text.ptr + start, line))
 			str_add(&d->text, line);
 	}
@@ -180,6 +181,7 @@ static void rebuild(struct txn *t, struct live_cache *c, const struct vec *revok
 	struct arena *last = c->arena;
 	struct draft d = { .t = t };
 
+	/* The cached lines depend on the APIs, so reuse them only if no API has changed. */
 	if (c->apis == indexer_changes(t->portal->portal_apis))
 		d.known_plans = c->plans;
 	*c = (struct live_cache){ .arena = arena_new() };
