@@ -31,6 +31,7 @@ const char *edit_template(
 	json_foreach (variable, env) {
 		const char *value = json_str(variable);
 
+		/* Omit the revision and the folder's path, because both differ for every edit. */
 		if (!str_eq(json_key(variable), "GATEWAY_REVISION"))
 			text = arena_printf(a, "%s\n%s=%s", text, json_key(variable),
 				str_starts(value, dir) ? value + strlen(dir) : value);
@@ -61,6 +62,7 @@ static bool path_mirror(struct arena *a, const char *from, const char *to, struc
 	size_t n = 0;
 
 	if (path_is_folder(from) || path_is_folder(to)) {
+		/* Visit the names of both folders, so that files missing in `from` are deleted. */
 		folder_list(a, from, &names);
 		folder_list(a, to, &names);
 		vec_foreach (const char *, name, &names)

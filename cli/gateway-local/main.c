@@ -112,6 +112,7 @@ static bool gateway_await(struct arena *a, const struct gateway *g)
 	siginfo_t info = { 0 };
 
 	while (access(pid_file, F_OK) != 0) {
+		/* WNOWAIT leaves an ended process for children_reap to collect. */
 		if (waitid(P_PID, (id_t)g->pid, &info, WEXITED | WNOHANG | WNOWAIT) != 0 ||
 			info.si_pid != 0)
 			return false;
@@ -194,6 +195,7 @@ static int source_serve(struct local *l, const char *dir)
 	c = contract_load_file(a, arena_printf(a, "%s/contract.json", dir), &err);
 	if (!c || !backends_redirect(a, &l->backends, c, env, &err))
 		return fail(&err);
+	/* Apply the edit in place if no setting that needs a restart has changed. */
 	if (l->current && str_eq(l->current->template, edit_template(a, c, env, dir)))
 		return gateway_edit(l, dir, c);
 	return gateway_start(l, dir, c, env);
@@ -270,6 +272,8 @@ static int serve(struct local *l, const sigset_t *signals)
 	struct watch watch = { .is_pending = false };
 	int status = l->watch ? EXIT_SUCCESS : roll_out(l);
 
+	/* Run until the current gateway ends. If none has started, --watch waits for valid
+	 * files. */
 	while (l->current ? l->current->pid != 0 : l->watch) {
 		const int number = sigtimedwait(signals, NULL, l->watch ? &interval : NULL);
 

@@ -109,6 +109,7 @@ static void variables_check_endpoints(struct api_checker *k, const struct toolki
 		const char *expected =
 			is_read ? endpoint_variable_expected(scratch, e->name, e->value) : NULL;
 
+		/* A value with "$(NAME)" cannot be checked, because Kubernetes expands it later. */
 		if (expected && !strstr(e->value, "$("))
 			reader_refuse(&k->r, "InvalidObject", p,
 				"the value of %.100s is not valid, expected %s", e->name, expected);
@@ -195,6 +196,7 @@ static void problem_report(struct api_checker *k, const struct problem *p)
 static void findings_check(struct api_checker *k)
 {
 	vec_foreach (const struct finding *, f, &k->in.findings.all)
+		/* Tolerations cannot be judged without the operator's configuration. */
 		if (str_eq(f->path, "spec.placement.tolerations") &&
 			!controller_config_is_given(&k->in))
 			note_add(k, f->message);

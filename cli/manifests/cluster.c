@@ -86,6 +86,7 @@ static struct vec cluster_list(const struct cluster *c, enum kind kind, const ch
 	struct vec items = { 0 };
 
 	vec_foreach (struct object *, o, &c->objects)
+		/* If an object was applied several times, list only its last version. */
 		if (o->ref.kind == kind && (!ns || str_eq(o->ref.ns, ns)) &&
 			cluster_get(c, o->ref) == o->json)
 			vec_add(c->arena, &items, o);
@@ -228,8 +229,10 @@ struct cluster cluster_of_manifests(
 		const bool is_reconciled = ref.kind == KIND_API || ref.kind == KIND_SECURITY ||
 					   ref.kind == KIND_RATE_LIMITING;
 
+		/* Remember each ConfigMap's file, so that diagnostics can name it. */
 		if (is_in_namespace && ref.kind == KIND_CONFIG_MAP && ref.name)
 			json_set_str(a, json_sub(a, env, ENV_FILES), ref.name, m->file);
+		/* Omit the APIs, Securities and RateLimitings of other teams' namespaces. */
 		if (is_in_namespace || !is_reconciled || str_eq(ref.ns, c.system_ns))
 			manifest_apply(&c, m->object, ns);
 	}

@@ -35,6 +35,7 @@ static bool format_is_text(const struct file_options *o)
 	return !o->format || str_eq(o->format, "text");
 }
 
+/* Prints `what` and the comma-separated names as one line, or nothing if there are no names. */
 static void print_names(const char *what, const struct toolkit_names *names)
 {
 	for (size_t i = 0; i < names->n; i++)
@@ -127,6 +128,7 @@ static int files_check(struct arena *a, const struct file_options *o, const stru
 		scan_print(&scan);
 	if (format_is_text(o) && apis > 0)
 		(void)printf("APIs in manifests: %zu\n", apis);
+	/* Do not report success if the files contained nothing to check. */
 	if (files->n > 0 && in.n_documents + apis == 0 && !policies && status == EXIT_SUCCESS)
 		return fail(o, &(struct err){ .code = ERR_INVALID,
 				       .msg = "found no OpenAPI document and no API" });

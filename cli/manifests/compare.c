@@ -47,6 +47,7 @@ void compare_files(struct arena *a, const struct vec *before, const struct vec *
 	if (ret->errors > 0)
 		return;
 	vec_foreach (const struct version *, old, &olds) {
+		/* If each side has only one API, compare the two even if their names differ. */
 		const struct version *fresh =
 			olds.n == 1 && news.n == 1 ? news.at[0] : successor_find(old, &news);
 		struct reader r = { .a = a, .diagnostics = ret, .document = old->file };

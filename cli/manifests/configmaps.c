@@ -78,6 +78,8 @@ static struct toolkit_document *document_find(
 			vec_add(g->a, &beside, file);
 		vec_add(g->a, &all, file);
 	}
+	/* Prefer the file that is named like the ConfigMap. If only one ConfigMap is wanted, fall
+	 * back to the only file in the API's folder, and then to the only file anywhere. */
 	if (named.n == 1)
 		return named.at[0];
 	if (is_only_one && beside.n == 1)
@@ -117,6 +119,8 @@ static void documents_add(struct generator *g, const struct manifest *m, struct 
 		const bool exists = configmap_exists(g, ns, name);
 		struct json *entries;
 
+		/* A file counts as used if it becomes the ConfigMap. An overlay counts even if its
+		 * ConfigMap exists, so that it is not reported as unused. */
 		if (file && (!exists || file_is_overlay(g->a, file)))
 			vec_add(g->a, &g->used, file);
 		if (!file || exists)

@@ -31,6 +31,7 @@ static void security_add(struct arena *a, struct toolkit_security s, struct tool
 static void security_add_from_spec(const struct cluster *c, const struct inputs *in,
 	const char *name, struct toolkit_inputs *to)
 {
+	/* A Security that an APIPolicy names is in the operator's namespace. */
 	const struct json *object = cluster_get(
 		c, api_policy_object(name)
 			   ? (struct ref){ KIND_SECURITY, c->system_ns, api_policy_object(name) }
@@ -86,6 +87,7 @@ struct toolkit_inputs declared_inputs(const struct cluster *c, const struct inpu
 	for (size_t i = 0; i < in->scan.schemes.n; i++)
 		security_add_from_spec(c, in, in->scan.schemes.at[i], &ret);
 	security_add_from_spec(c, in, ret.settings.default_security, &ret);
+	/* If any ConfigMap with hooks is missing, pass no scripts at all. */
 	vec_foreach (const char *, map, &in->api.hooks)
 		if (!world_get(in->world, KIND_CONFIG_MAP, in->ns, map)) {
 			ret.scripts = NULL;
@@ -127,6 +129,7 @@ void declared_complete(const struct inputs *in, struct toolkit_inputs *to, struc
 		const char *name = scan->endpoints.at[i];
 		size_t k = 0;
 
+		/* Find the TargetEndpoint. A missing one gets a placeholder URL. */
 		while (k < in->n_endpoints && !str_eq(in->endpoints[k].name, name))
 			k++;
 		endpoints[i] = (struct toolkit_endpoint_ref){ name,
@@ -143,6 +146,7 @@ void declared_complete(const struct inputs *in, struct toolkit_inputs *to, struc
 
 		if (policies_get(limits, POLICY_RESOURCE, name))
 			continue;
+		/* A missing RateLimiting gets a placeholder of one call per minute. */
 		policies_put(a, limits, POLICY_RESOURCE,
 			&(struct policy){ name, 1, 1, .time_unit = "min" });
 		json_add_str(a, missing, arena_printf(a, "RateLimiting %s", name));

@@ -14,6 +14,8 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
+/* Returns the value of one of the API's environment variables, or NULL. A value with "$(NAME)"
+ * counts as unknown, because Kubernetes expands it only in the pod. */
 static const char *variable_get(const void *api, const char *name)
 {
 	vec_foreach (const struct api_env *, e, &((const struct api *)api)->env)
@@ -26,6 +28,8 @@ static const char *variable_get(const void *api, const char *name)
 static void scan_note(struct arena *a, const struct toolkit_scan *scan, struct json *notes)
 {
 	vec_foreach (const struct toolkit_change *, change, &scan->changes)
+		/* List the defaults that an enforcing policy skipped, and the changes that a
+		 * report-only policy would make. */
 		if (change->is_skipped != change->is_report)
 			json_add_str(a, notes,
 				arena_printf(a, "APIPolicy %s%s %s", change->policy,
@@ -88,6 +92,8 @@ struct json *explain_paths(struct arena *a, const struct vec *paths,
 	const char *names;
 	struct inputs in;
 
+	/* Two arguments are read as METHOD PATH. If the first is not a known method, the user
+	 * probably wrote NAME PATH. */
 	if (call->method && !call->api.name &&
 		method_parse(call->method, strlen(call->method)) == METHOD_OTHER) {
 		err_set(err, ERR_INVALID, "the call has no method; write one such as GET %.300s",

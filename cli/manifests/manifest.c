@@ -19,6 +19,7 @@ static void objects_add(struct arena *a, const char *file, const struct json *li
 
 		*m = (struct manifest){ file, object };
 		vec_add(a, to, m);
+		/* A List, as kubectl prints it, contains more objects. */
 		objects_add(a, file, json_get(object, "items"), to);
 	}
 }
@@ -93,6 +94,7 @@ static bool configmaps_are_equal(const struct json *x, const struct json *y)
 	static const char *const keys[] = { "data", "binaryData" };
 
 	for (size_t i = 0; i < ARRAY_LEN(keys); i++)
+		/* The pointers are equal if both ConfigMaps lack the field. */
 		if (json_get(x, keys[i]) != json_get(y, keys[i]) &&
 			!json_equal(json_get(x, keys[i]), json_get(y, keys[i])))
 			return false;
@@ -112,6 +114,7 @@ static void configmap_check(
 	vec_foreach (const struct manifest *, m, manifests) {
 		const char *ns = manifest_meta(m, "namespace");
 
+		/* Note a ConfigMap of this name in any namespace, for a better error message. */
 		if (manifest_is(m, "ConfigMap", map.name, ns))
 			other_ns = ns ? ns : "";
 		if (!manifest_is(m, "ConfigMap", map.name, map.ns))
@@ -159,6 +162,7 @@ const struct manifest *manifests_choose_api(
 			continue;
 		*ret_names =
 			*ret_names ? arena_printf(a, "%s, %s", *ret_names, ref.name) : ref.name;
+		/* A name or namespace that is not given matches any. */
 		if ((!wanted.name || str_eq(wanted.name, ref.name)) &&
 			(!wanted.ns || !ref.ns || str_eq(wanted.ns, ref.ns))) {
 			found = m;

@@ -17,6 +17,7 @@ static bool call_parse(
 	struct cli *cli, const struct args *args, struct explain_call *ret, struct err *err)
 {
 	const size_t n = args->names.n;
+	/* METHOD and PATH come as a pair, so an odd number of arguments includes NAME. */
 	const char *name = n % 2 == 1 ? args->names.at[0] : NULL;
 	const char *target;
 
@@ -32,6 +33,7 @@ static bool call_parse(
 		*c = (char)toupper((unsigned char)*c);
 	ret->method = args->names.at[n - 2];
 	target = args->names.at[n - 1];
+	/* Strip the scheme and the host from a whole URL. */
 	ret->target = *target != '/' && strstr(target, "://")
 			      ? strchrnul(strstr(target, "://") + strlen("://"), '/')
 			      : target;

@@ -36,6 +36,7 @@ static bool check_may_skip(struct check *c, struct ref ref)
 
 	if (c->err->code != ERR_DENIED || (is_local && ref.kind == KIND_CONFIG_MAP))
 		return false;
+	/* Report the denial only for objects in the API's own namespace. */
 	c->result->denied[ref.kind] |= is_local;
 	return true;
 }
@@ -115,6 +116,7 @@ static bool check_child(struct check *c, const struct json *owner, const struct 
 
 	if (kind != KIND_DEPLOYMENT && kind != KIND_SERVICE && !is_route)
 		return true;
+	/* A route that the user may not read is skipped without a warning. */
 	if (!check_get(c, &o))
 		return is_route ? c->err->code == ERR_DENIED : check_may_skip(c, o.ref);
 	if (kind == KIND_DEPLOYMENT ? !deployment_is_as_recorded(a, o.json, child)
@@ -180,6 +182,7 @@ static bool check_version(struct check *c, const struct json *dependency, const 
 		return true;
 	if (!check_get(c, &o))
 		return check_may_skip(c, o.ref);
+	/* The object was created, changed or deleted since the operator read it. */
 	if (o.json ? !str_eq(meta_version(o.json), recorded) : !str_empty(recorded))
 		check_note_unseen(c, o.ref);
 	*ret = o.json;
@@ -293,6 +296,7 @@ static bool check_dependency(struct check *c, const struct json *dependency)
 	if (ref.kind == KIND_CONFIG_MAP && str_eq(ref.name, CALLER_POLICIES_CONFIG_MAP) &&
 		!check_rate_limitings(c))
 		return false;
+	/* The Secret "<name>-security" is generated from the Security <name>. */
 	if (ref.kind == KIND_SECRET && str_ends(ref.name, suffix)) {
 		source.ref.name = arena_dupn(a, ref.name, strlen(ref.name) - strlen(suffix));
 		if (check_get(c, &source))
@@ -303,12 +307,14 @@ static bool check_dependency(struct check *c, const struct json *dependency)
 	if ((source.json && !check_security(c, source.json, dependency)) ||
 		!check_version(c, dependency, &live))
 		return false;
+	/* The Security is deleted, but its generated Secret still exists. */
 	if (source_is_missing && is_owned_by_security(live))
 		check_note_unseen(c, source.ref);
 	if (live && (ref.kind == KIND_TARGET_ENDPOINT || ref.kind == KIND_RATE_LIMITING)) {
 		check_observed(c, live);
 		vec_add(a, &c->result->inputs, json_dup(a, live));
 	}
+	/* For a TargetEndpoint, also check its children and its Service. */
 	return !live || ref.kind != KIND_TARGET_ENDPOINT ||
 	       (check_children(c, live) && check_service(c, live));
 }

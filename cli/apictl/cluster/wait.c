@@ -99,6 +99,8 @@ static void outcome_add_input(struct arena *a, struct outcome *o, const struct j
 	const struct json *stalled = condition_if(input, COND_STALLED, "status", "True");
 	const struct json *awaited = status_awaited(input);
 
+	/* A Security matters only while the API waits for one. Any other input matters unless the
+	 * change is already refused. */
 	if (ref.kind == KIND_SECURITY ? !str_eq(o->reason, REASON_SECURITY_NOT_READY)
 				      : str_eq(o->state, "refused"))
 		return;
@@ -174,11 +176,13 @@ static bool rollout_poll(struct cli *cli, const char *name, enum wait_goal goal,
 				REASON_TOO_FEW_REPLICAS, ret->freshness.too_few_replicas));
 	if (!str_eq(ret->state, "ready"))
 		ret->warnings.n = 0;
+	/* With --strict, the last warning leaves the list and becomes the reason for a refusal. */
 	ret->is_warned = goal == WAIT_STRICT && ret->warnings.n > 0;
 	if (ret->is_warned)
 		outcome_set(ret, "refused", ret->warnings.at[--ret->warnings.n]);
 	if (goal == WAIT_STRICT && str_eq(ret->state, "ready") && api_pending_condition(api))
 		outcome_set(ret, "timeout", api_pending_condition(api));
+	/* An API without a Ready condition has never been reconciled. */
 	if (!api_condition(api, COND_READY))
 		ret->freshness.unseen = ref_of(api);
 	if (ret->freshness.unseen.kind == KIND_NONE)
@@ -209,6 +213,7 @@ static bool breaking_changes_poll(struct cli *cli, struct outcome *o, struct err
 		return true;
 	if (!freshness_check(cli, o->api, &o->freshness, err))
 		return false;
+	/* Trust the condition only if the operator has seen all changes. */
 	o->is_breaking = o->freshness.unseen.kind == KIND_NONE;
 	if (o->is_breaking || str_eq(o->state, "ready"))
 		outcome_set(o, o->is_breaking ? "refused" : "timeout", breaking);
@@ -225,6 +230,7 @@ static bool deletion_poll(struct cli *cli, const char *name, struct outcome *ret
 
 		if (!publish_get(cli, kinds[i], name, &live, err))
 			return false;
+		/* A Service or Deployment of this name counts only if it belongs to an API. */
 		if (live && (kinds[i] == KIND_API || str_eq(meta_label(live, LABEL_OWNER_KIND),
 							     kind_info(KIND_API)->token)))
 			*ret = (struct outcome){ .state = "timeout",

@@ -61,6 +61,7 @@ static bool read_password(
 
 static void exec_kubectl(struct arena *a, const struct args *args, int output)
 {
+	/* End kubectl when apictl ends, even if apictl is killed. */
 	(void)prctl(PR_SET_PDEATHSIG, SIGTERM);
 	(void)dup2(output, STDOUT_FILENO);
 	(void)dup2(output, STDERR_FILENO);
@@ -145,6 +146,7 @@ bool buslink_open(struct buslink *l, const struct args *args, struct err *err)
 void buslink_close(struct buslink *l)
 {
 	bus_free(l->bus);
+	/* After a failed fork, the pid is -1: the pipe is open, but there is no process. */
 	if (l->kubectl != 0)
 		(void)close(l->output);
 	if (l->kubectl > 0) {

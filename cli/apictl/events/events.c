@@ -102,6 +102,7 @@ static bool print_batch(struct reader *r, struct bus *bus, bool *ret_more, struc
 	vec_foreach (const struct bus_record *, record, &records) {
 		r->range.since_s = 0;
 		r->range.after = record->sequence;
+		/* The filter for --api also matches a TargetEndpoint of the same name. */
 		if (r->args->api && str_starts(record->subject, "evt.endpoint."))
 			continue;
 		(void)fprintf(r->cli->out, "%s\n",
@@ -161,6 +162,8 @@ bool events_run(struct cli *cli, const struct args *args, struct err *err)
 		/* Exit silently, as SIGPIPE would if the NATS client did not ignore that signal. */
 		if (err->code == ERR_ENDING)
 			exit(EXIT_FAILURE);
+		/* Reconnect only with --follow and after a successful read. Give up if the attempt
+		 * to reconnect is denied. */
 		if (!args->follow || !r.has_read || (err->code == ERR_DENIED && r.is_reconnecting))
 			return false;
 		if (!r.is_reconnecting)

@@ -173,6 +173,7 @@ bool config_environment(struct arena *a, const struct config *c, const char *nam
 		.admin = base_url_get(a, e, "admin", "admin_endpoint"),
 	};
 	for (size_t i = 0; i < ARRAY_LEN(parts); i++)
+		/* A part without a URL of its own uses the portal's base URL. */
 		if (!*parts[i])
 			*parts[i] = ret->apim;
 	ret->token = token_url(

@@ -207,6 +207,7 @@ bool portal_send(struct portal *p, const struct portal_request *q, struct portal
 		.url = arena_printf(a, "%s%s", part_url(p, q->part), q->path),
 		.method = q->method,
 		.headers = headers,
+		/* A POST with neither JSON nor a file gets an empty body. */
 		.body = q->body					? json_text(a, q->body)
 			: str_eq(q->method, "POST") && !q->file ? ""
 								: NULL,
@@ -242,6 +243,7 @@ bool portal_get(struct portal *p, enum portal_part part, const char *path, const
 bool portal_save(struct portal *p, const struct portal_response *r, const char *path,
 	unsigned int mode, struct err *err)
 {
+	/* Every zip archive begins with "PK". */
 	if (!str_starts(r->body.ptr, "PK"))
 		return err_set(err, ERR_UNAVAILABLE,
 			"portal %s sent no archive; check the URL: apictl list envs", p->env.name);

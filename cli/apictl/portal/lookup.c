@@ -90,6 +90,7 @@ static bool find_by_id(
 	if (!portal_send(p, &q, &r, err))
 		return false;
 	*ret = r.json;
+	/* The API must exist, and match the version and the provider if those were given. */
 	return (r.status != 404 && !str_empty(json_get_str(r.json, "id")) &&
 		       (!args->version || str_eq(json_get_str(r.json, "version"), args->version)) &&
 		       (!args->provider ||
@@ -180,6 +181,7 @@ bool api_find(struct portal *p, const struct args *args, const struct json **ret
 		if (!names_match(json_get_str(api, "name"), args->name) ||
 			(args->version && !str_eq(json_get_str(api, "version"), args->version)))
 			continue;
+		/* Keep only the best matches: skip a worse one, and start over for a better one. */
 		if (best.n > 0 && matches_better(args, best.at[0], api))
 			continue;
 		if (best.n > 0 && matches_better(args, api, best.at[0]))

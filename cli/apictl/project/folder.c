@@ -98,6 +98,7 @@ static bool replace_variables(struct arena *a, struct archive_file *f, struct er
 	if (str_starts(f->name, "Meta-information/") &&
 		!path_check_text(f->name, f->bytes, f->n, err))
 		return false;
+	/* Leave binary files unchanged. */
 	if (memchr(f->bytes, '\0', f->n))
 		return true;
 	if (!variables_replace(a, f->bytes, &f->bytes, err))
@@ -119,6 +120,7 @@ static const char *name_from_path(struct arena *a, const char *path)
 	start = n;
 	while (start > 0 && path[start - 1] != '/')
 		start--;
+	/* Drop ".zip", unless it is the whole name. */
 	n -= n - start > 4 && !strncmp(path + n - 4, ".zip", 4) ? 4 : 0;
 	return arena_dupn(a, path + start, n - start);
 }

@@ -96,6 +96,7 @@ static bool read_document(struct cli *cli, const struct args *args, const char *
 	if (!path_check_text(label, *ret_text, n, err))
 		return false;
 	*ret = project_document(cli->arena, label, *ret_text, n, err);
+	/* A text that begins with "{" is JSON, and is converted to YAML. */
 	if (*ret && (*ret_text)[strspn(*ret_text, " \t\r\n")] == '{')
 		*ret_text = yaml_text(cli->arena, *ret);
 	return *ret != NULL;
@@ -173,6 +174,7 @@ static void set_endpoints(struct arena *a, struct json *api, const struct json *
 		json_get(document, "x-wso2-production-endpoints"));
 	add_endpoints(
 		a, config, "sandbox_endpoints", json_get(document, "x-wso2-sandbox-endpoints"));
+	/* Any member besides endpoint_type means that the document names a backend. */
 	if (json_len(config) > 1) {
 		json_set_str(a, api, "endpointConfig", json_text(a, config));
 		return;

@@ -56,6 +56,7 @@ static const char *text_for_terminal(struct arena *a, const char *text)
 	char *copy = arena_dup(a, utf8_repair(a, arena_printf(a, "%.*s", MAX_CELL, text)));
 
 	for (unsigned char *c = (unsigned char *)copy; *c; c++)
+		/* In UTF-8, U+0080 to U+009F are the byte 0xc2 followed by 0x80 to 0x9f. */
 		if (c[0] == 0xc2 && c[1] < 0xa0)
 			c[0] = c[1] = '?';
 		else if (*c < ' ' || *c == 0x7f)
@@ -82,11 +83,13 @@ static bool column_is_shown(const struct column *c, const struct json *rows)
 {
 	const char *seen = NULL;
 
+	/* A column without a title is an unused slot of the array. */
 	if (!c->title || c->show == SHOW_ALWAYS)
 		return c->title != NULL;
 	json_foreach (row, rows) {
 		const char *value = json_get_str(row, c->key);
 
+		/* SHOW_IF_ANY needs one value, and SHOW_IF_SEVERAL two different values. */
 		if (value && (c->show == SHOW_IF_ANY || (seen && !str_eq(seen, value))))
 			return true;
 		seen = value ? value : seen;

@@ -93,6 +93,7 @@ static struct row row_take(struct entry *entries, size_t n)
 	for (; r.n < n && keys_compare(entries, &entries[r.n]) == 0; r.n++) {
 		const struct entry *e = &entries[r.n];
 
+		/* Count the 4xx and the 5xx responses. */
 		r.client_errors += e->call->status / 100 == 4;
 		r.server_errors += e->call->status / 100 == 5;
 		r.total_ms += e->ms > 0 ? e->ms : 0;
@@ -111,9 +112,11 @@ static void row_add_numbers(struct arena *a, const struct row *r, struct json *t
 
 	json_set_int(a, to, "status4xx", r->client_errors);
 	json_set_int(a, to, "status5xx", r->server_errors);
+	/* Skip the calls without a latency, which have a negative value and sort first. */
 	while (first < r->n && r->entries[first].ms < 0)
 		first++;
 	for (size_t i = 0; first < r->n && i < ARRAY_LEN(percentiles); i++) {
+		/* Adding 99 rounds the division up. */
 		const size_t rank = ((r->n - first) * percentiles[i].percent + 99) / 100;
 
 		json_set_int(a, to, percentiles[i].key, r->entries[first + rank - 1].ms);
@@ -136,6 +139,7 @@ static void row_add_refusal(struct arena *a, const struct row *r, struct json *t
 	const char *refused = NULL;
 	int64_t longest_run = 0, run = 0;
 
+	/* After sorting by caller, the longest run belongs to the most refused caller. */
 	qsort(r->entries, r->n, sizeof(*r->entries), refused_compare);
 	for (size_t i = 0; i < r->n; i++) {
 		const bool is_same =
@@ -198,6 +202,7 @@ static struct json *group_json(struct arena *a, const struct vec *calls, enum ca
 				(struct entry){ c->keys[by], by == BY_REFUSAL ? c->status : 0,
 					by == BY_BACKEND ? c->upstream_ms : c->ms, c };
 	qsort(entries, n, sizeof(*entries), entries_compare);
+	/* Turn each run of entries with the same key into one row. */
 	for (size_t i = 0; i < n; i += rows[n_rows++].n)
 		rows[n_rows] = row_take(entries + i, n - i);
 	qsort(rows, n_rows, sizeof(*rows), groups[by].compare);

@@ -45,6 +45,7 @@ static void summary_print_text(const struct top *t, struct arena *a, const struc
 {
 	FILE *out = t->cli->out;
 	struct winsize screen = { 0 };
+	/* The ioctl reads the screen's size, and succeeds only on a terminal. */
 	const bool redraws = t->pods.follows && ioctl(fileno(out), TIOCGWINSZ, &screen) == 0;
 	size_t rows = DEFAULT_ROWS;
 
@@ -111,6 +112,7 @@ static bool top_follow(struct top *t, struct err *err)
 		size_t failed;
 		bool is_complete;
 
+		/* Read the logs until the next refresh is due. */
 		for (int64_t left = REFRESH_MS; left > 0;
 			left = end_ms - clock.monotonic_us(clock.self) / 1000)
 			(void)pods_turn(&t->pods, (int)left);
