@@ -190,6 +190,7 @@ void action_clean_up(const struct build *b, struct plan *p)
 
 	if (auth_pull_is_managed(b))
 		result_confirm_build_namespace(b, p);
+	/* Delete the shared objects only when the namespace's last API is gone. */
 	if (b->w->root || !apis || apis->items.n > 0)
 		return;
 	for (size_t i = 0; i < ARRAY_LEN(shared_objects); i++) {

@@ -81,6 +81,8 @@ static const char *stored_token_config(const struct build *b)
 	const char *expires = meta_annotation(live, ANNOTATION_EXPIRES_AT);
 	const char *config = data_entry(b->arena, live, ".dockerconfigjson", NULL);
 
+	/* The token must last long enough, come from the current version of the registry Secret,
+	 * and be for this image's registry. */
 	if (!expires || strtoll(expires, NULL, 10) < b->w->now_s + TOKEN_MIN_S || !config ||
 		!str_eq(meta_annotation(live, ANNOTATION_GOT_WITH), registry_secret_version(b)) ||
 		!login_of(b, &b->config.image, config).username)
@@ -106,6 +108,8 @@ static void push_read(struct build *b)
 
 	auth->secret = world_get(b->w, KIND_SECRET, b->w->system_ns, r->secret);
 	auth->push_config = conf_docker_config(b->arena, r, auth->secret);
+	/* ECR needs a temporary token: use the one that was just fetched, or else the stored
+	 * one. */
 	if (!auth->push_config && r->type == REGISTRY_AMAZON_ECR && !job_has_identity(b)) {
 		auth->push_config =
 			b->lookup.token ? conf_docker_login(b->arena, r, ECR_USER, b->lookup.token)

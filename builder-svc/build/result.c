@@ -153,6 +153,7 @@ static int64_t backoff_s(const struct build *b, int64_t attempts)
 		s *= 2;
 	s = s < RETRY_MAX_S ? s : RETRY_MAX_S;
 	sha256(seed, strlen(seed), digest);
+	/* The hash's first byte (0 to 255) selects a jitter between 0 and s / 5. */
 	return s + s / 5 * digest[0] / 255;
 }
 

@@ -154,6 +154,7 @@ static enum state state_of_attempt(const struct build *b)
 			return STATE_BUILT;
 		return state_if_configured(b, retry_is_due(b) ? STATE_UNVERIFIED : STATE_BACKOFF);
 	case ATTEMPT_FAILED:
+		/* Record this attempt's failure once, and then wait for the retry. */
 		if (!build_result_is(b, BUILD_FAILED) ||
 			!str_eq(b->record.result.job_uid, b->attempt.uid))
 			return STATE_FAILED;
@@ -194,6 +195,8 @@ bool state_needs_token(const struct build *b)
 	return b->auth.lacks_token && state_needs(b, NEEDS_TOKEN);
 }
 
+/* Returns whether the last build failed because the registry refuses to overwrite the tag.
+ * Registries word this differently: "immutab" matches "immutable" and "immutability". */
 static bool tag_is_immutable(const struct build *b)
 {
 	const char *message = b->record.result.message;

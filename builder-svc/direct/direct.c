@@ -60,6 +60,7 @@ static bool document_find(
 	size_t count;
 
 	ret->name = r->definitions.at[i];
+	/* Read the entry that the request names, or else the ConfigMap's only entry. */
 	if (i < r->entries.n)
 		ret->text = data_entry(b->arena, map, r->entries.at[i], &ret->n);
 	else if (!data_only_entry(b->arena, map, &key, &ret->text, &ret->n, &count))

@@ -10,6 +10,8 @@
 #define DOCKER_CONFIG "/kaniko/.docker" /* Kaniko's folder for credentials of registries */
 #define CA_FOLDER "/kaniko/registry"
 #define DOCKERFILE_FOLDER "/kaniko/recipe"
+/* The environment variable for compile and push containers that run in parallel. It names the pipe
+ * through which the push container learns whether the compiled gateway passed its test. */
 #define PROOF_PIPE "{'name':'PROOF_PIPE','value':'/out/proof'}"
 
 enum {
@@ -49,6 +51,9 @@ static struct json *kaniko_arguments(struct arena *a, const struct job *j)
 {
 	struct json *args = json_array(a);
 
+	/* Without a recipe, Kaniko runs the whole Dockerfile, which also compiles the documents.
+	 * With one, another container compiles, and Kaniko runs only the last stage. A rootless
+	 * build uses no Dockerfile. */
 	if (!j->recipe) {
 		json_add_str(a, args, "--dockerfile=/usr/wso2/dockerfile/" DOCKERFILE_KEY);
 		json_add_str(a, args, "--context=/usr/wso2/");
@@ -64,6 +69,7 @@ static struct json *kaniko_arguments(struct arena *a, const struct job *j)
 	json_add_str(a, args, "--digest-file=/dev/termination-log");
 	/* Detect changed files by name, size and time instead of hashing them. */
 	json_add_str(a, args, "--snapshot-mode=redo");
+	/* If Kaniko compiles the documents, it gets the expected hashes as build arguments. */
 	json_foreach (hash, j->recipe ? NULL : expected_hashes(a, j->request))
 		json_add_str(a, args,
 			arena_printf(a, "--build-arg=%s=%s", json_get_str(hash, "name"),
@@ -95,6 +101,7 @@ static void add_volume(struct arena *a, struct json *volumes, struct json *mount
 	struct json *volume = json_object(a);
 
 	json_set_str(a, volume, "name", name);
+	/* `source` has a single member, such as "secret" or "configMap". */
 	json_set(a, volume, json_key(json_first(source)), json_dup(a, json_first(source)));
 	json_add(volumes, volume);
 	json_add(mounts,
@@ -219,6 +226,7 @@ static struct json *build_resources(struct arena *a, const struct job *j)
 {
 	struct resources r = j->resources;
 
+	/* Parallel containers each request half, because Kubernetes adds their requests up. */
 	resources_default(&r, j->is_side_by_side
 				      ? &(struct resources){ "50m", "64Mi", "2000m", "1Gi" }
 				      : &(struct resources){ "100m", "128Mi", "2000m", "1Gi" });
@@ -287,6 +295,7 @@ void containers_add(struct arena *a, const struct job *j, struct json *pod)
 	struct json *spec = json_sub(a, pod, "spec");
 	struct json *volumes = json_array(a);
 	struct json *push_mounts = json_array(a);
+	/* Without a recipe there is no compile container, so the push container gets the inputs. */
 	struct json *input_mounts = j->recipe ? json_array(a) : push_mounts;
 	struct json *init = json_array(a);
 	struct json *containers = json_array(a);

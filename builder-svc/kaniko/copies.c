@@ -35,6 +35,8 @@ static const struct object *job_get(const struct build *b)
 	return job_status_of(b)->job;
 }
 
+/* Returns the number of copies that the Job needs: one for each document, and one for the settings.
+ * Returns 0 without a Job or a build namespace. */
 static size_t inputs_count(const struct build *b)
 {
 	return b->config.conf.build_namespace && job_get(b) ? b->record.request.definitions.n + 1
@@ -122,10 +124,12 @@ void copies_need(const struct build *b, struct needs *n)
 {
 	const struct job_status *status = job_status_of(b);
 
+	/* Copies are needed only in a build namespace, and only until the Job runs. */
 	if (!b->config.conf.build_namespace || !b->record.has_request || !status->is_read ||
 		(status->job && !status->is_suspended))
 		return;
 	need_input(n, KIND_CONFIG_MAP, b->w->system_ns, conf_object_name(CONF_MOUNTS));
+	/* Read the inputs only if the Job, suspended or new, can start now. */
 	if (status->job ? !queue_is_read(b) || !queue_has_slot(b) : !new_job_may_start(b))
 		return;
 	json_foreach (m, copies_mounts(b))
@@ -137,6 +141,7 @@ void copies_need(const struct build *b, struct needs *n)
 		const struct object *copy =
 			world_find(b->w, in.copy.kind, in.copy.ns, in.copy.name);
 
+		/* Read the copy first, and its source only if the copy turns out to be missing. */
 		need_ref(n, copy && !copy->json ? in.source : in.copy);
 	}
 }

@@ -96,6 +96,7 @@ static struct attempt attempt_of_job(const struct build *b, const struct job_sta
 			"queued: at most %zu builds run at the same time", queue_slots(b));
 	if (a.phase == ATTEMPT_FAILED) {
 		a.reason = failure_reason(s);
+		/* If the Job never got a pod, keep the message that explains what blocked it. */
 		if (a.has_started || !s->blocker)
 			a.message = pods_failure(b->arena, s->pods, &b->auth.login);
 	}
@@ -327,6 +328,8 @@ static void kaniko_finish(const struct build *b, struct plan *p)
 			job_delete(p, job);
 	if (jobs_are_orphans(b))
 		plan_requeue(p, DELETION_MS);
+	/* The Job has changed, but the list of its pods may not show that yet, so look again
+	 * soon. */
 	if ((phase == ATTEMPT_RUNNING || phase == ATTEMPT_BLOCKED) && message_names_job(b->w))
 		plan_requeue(p, POD_LAG_MS);
 	queue_update(b, p);

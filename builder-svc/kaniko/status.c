@@ -40,8 +40,11 @@ bool job_is_ours(const struct build *b, const struct object *job)
 {
 	const struct world *w = b->w;
 
+	/* Owner references cannot cross namespaces, so a Job in the build namespace names its
+	 * API. */
 	if (b->config.conf.build_namespace)
 		return ref_eq(job_api(job->json), w->root_ref);
+	/* A deleted API has no uid to compare, so use the Job's owner label instead. */
 	return w->root ? is_owned_by(job->json, w->root)
 		       : str_eq(meta_label(job->json, LABEL_OWNER), w->root_ref.name);
 }

@@ -77,6 +77,7 @@ static bool content_get(struct session *s, struct arena *a, const char *kind, co
 	if (r.status != 200)
 		return fail_with_response(s, &r, "the pull", err);
 	*ret = blob_of(a, r.body.ptr, r.body.len);
+	/* Content that was fetched by tag has no digest to verify. */
 	return !digest_is_valid(reference) || str_eq(ret->digest, reference) ||
 	       err_set(err, ERR_INVALID, "registry %s sent other content than %s", s->image->host,
 		       reference);
@@ -137,6 +138,7 @@ static bool upload_start(
 
 	if (!session_send(p->to, p->arena, q, NULL, &r, err))
 		return false;
+	/* Status 202 opens an upload, and 201 means that the registry has mounted the blob. */
 	*ret_location = r.status == 202 ? session_location(p->to, &r) : NULL;
 	return r.status == 201 || *ret_location || fail_with_response(p->to, &r, "the push", err);
 }
@@ -214,6 +216,7 @@ static bool layer_provide(struct push *p, const struct json *descriptor, struct 
 			    .url = session_url(p->to, arena_printf(p->arena, "blobs/%s", digest)) },
 		    NULL, &r, err))
 		return false;
+	/* The target already has the layer if it confirms that or redirects to its storage. */
 	if (r.status == 200 || r.status / 100 == 3)
 		return true;
 	/* Within one registry, try a mount first. A registry that cannot mount either starts an
@@ -283,6 +286,7 @@ static bool index_push(struct push *p, const struct json *base, struct blob *ret
 			json_dup(p->arena, json_get(entry, "platform")));
 		json_add(entries, descriptor);
 	}
+	/* err_set returns false, so fail_base_pull always runs and adds the image's name. */
 	if (json_len(entries) == 0)
 		return err_set(err, ERR_INVALID, "its index has no image for Linux") ||
 		       fail_base_pull(p, err);
@@ -300,6 +304,7 @@ static const struct json *base_get(struct push *p, struct err *err)
 
 	p->from = session_new(p->arena, &o->base, o->plain_http && is_same_host, o->base_login);
 	base = document_get(p, "manifests", o->base.tag, err);
+	/* Retry without TLS only if that is allowed and the registry was unavailable over TLS. */
 	if (base || !o->plain_http || is_same_host || err->code != ERR_UNAVAILABLE)
 		return base;
 	p->from = session_new(p->arena, &o->base, true, o->base_login);

@@ -66,6 +66,7 @@ static void tar_header_write(char *block, const char *name, size_t size)
 
 	(void)snprintf(h.name, sizeof(h.name), "%s", name);
 	(void)snprintf(h.size, sizeof(h.size), "%011o", (unsigned int)size);
+	/* The checksum is the sum of all header bytes, with its own field counted as spaces. */
 	memset(h.checksum, ' ', sizeof(h.checksum));
 	for (size_t i = 0; i < sizeof(h); i++)
 		sum += ((const unsigned char *)&h)[i];
@@ -83,6 +84,7 @@ struct layer oci_layer(struct arena *a, const char *path, const char *content)
 	const char *packed;
 	size_t n_packed;
 
+	/* Names in the archive have no leading slash. */
 	tar_header_write(tar, path + 1, size);
 	memcpy(tar + TAR_BLOCK, content, size + 1);
 	packed = gzip_pack(a, tar, n, &n_packed);

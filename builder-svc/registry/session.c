@@ -75,6 +75,7 @@ static bool request_send(struct session *s, struct arena *a, struct http_request
 	const char *retry_after;
 	long seconds;
 
+	/* Use the first free slot, because NULL ends the list. */
 	if (authorization)
 		headers[header ? 1 : 0] =
 			arena_printf(s->arena, "Authorization: %s", authorization);
@@ -156,6 +157,8 @@ static bool request_token(struct session *s, const struct challenge *c, const ch
 		return request_send(s, s->arena, (struct http_request){ .url = url }, NULL,
 			basic_authorization(s), ret, err);
 	str_init(&form, s->arena, MAX_BODY);
+	/* `url` consists of the realm, one separator and the query. The form begins with that
+	 * query. */
 	str_addf(&form, "%s&client_id=builder-svc&grant_type=refresh_token&refresh_token=",
 		url + strlen(c->realm) + 1);
 	str_add_url(&form, s->login.identity_token);
@@ -215,6 +218,7 @@ static bool answer_challenge(
 bool session_send(struct session *s, struct arena *a, struct http_request q, const char *header,
 	struct http_response *ret, struct err *err)
 {
+	/* Send credentials only to the registry itself, never to a host that it redirects to. */
 	const bool is_same_origin = str_starts(q.url, session_origin(s));
 
 	if (!request_send(s, a, q, header, is_same_origin ? s->authorization : NULL, ret, err))
