@@ -160,6 +160,7 @@ static void on_subscriber_event(void *arg, size_t watch UNUSED, enum watch_event
 	struct loop *l = arg;
 	const int64_t observed = json_get_int(json_get(object, "status"), "observedGeneration", -1);
 
+	/* Reconcile at once after a deletion or a change of the spec, but not of the status. */
 	if (event == WATCH_DELETE ||
 		(event == WATCH_UPSERT && observed != meta_generation(object))) {
 		l->due_ms = 0;
@@ -219,6 +220,7 @@ static bool probe_open(struct loop *l, struct err *err)
 		return err_set(err, ERR_INVALID,
 			"listen-port is \"%s\": use a number from -1 to %d", l->options.listen_port,
 			UINT16_MAX);
+	/* Port -1 turns the probes off. */
 	return port < 0 || (l->probe = probe_new((int)port, err)) != NULL;
 }
 
@@ -284,6 +286,7 @@ static bool quotas_turn(struct loop *l)
 {
 	if (!l->loaded.arena)
 		return false;
+	/* The sessions are equal once the stream has been set up on this connection. */
 	if (l->quotas.session == bus_session(l->quotas.bus) && bus_connected(l->quotas.bus))
 		quotas_reconcile(&l->quotas, &l->loaded, monotonic_ms() + TURN_MS);
 	return quotas_serve(&l->quotas, monotonic_ms() + TURN_MS);
@@ -322,6 +325,7 @@ static bool serve(struct loop *l, struct err *err)
 
 int main(int argc, char **argv)
 {
+	/* 1 with the subcommand "prepare", which the parser of options must skip. */
 	const int prepares = argc > 1 && str_eq(argv[1], "prepare");
 	struct loop l = { .backoff_ms = RETRY_MS };
 	const enum options_result parsed =

@@ -89,6 +89,7 @@ static bool secret_ensure(const struct access *x, const struct json *manifest, s
 	const char *hash = json_sha256(a, manifest);
 	const struct ref ref = ref_of(manifest);
 
+	/* Delete an outdated Secret, so that it is created again below. */
 	if (recorded && !str_eq(json_get_str(recorded, "hash"), hash)) {
 		if (!x->kube.remove(x->kube.self, a, ref, json_get_str(recorded, "uid"), err) &&
 			err->code != ERR_CONFLICT)
@@ -106,6 +107,7 @@ static bool secret_ensure(const struct access *x, const struct json *manifest, s
 			ref.ns, binding_command(a, x->options->system_namespace, "nats", ref.ns));
 	if (err->code != ERR_CONFLICT)
 		return false;
+	/* The Secret exists already. It counts as ours only if the status records it. */
 	return json_get(status, "secret") ||
 	       err_set(err, ERR_CONFLICT,
 		       "%s already exists: delete it, or give the EventSubscriber another name",
@@ -182,6 +184,7 @@ bool subscriber_reconcile(
 		plan_check(p, check_ok(p->arena, COND_READY, "Granted",
 				      "%s has the address, user and password",
 				      ref_text(x->arena, ref_of(secret))));
+	/* Retry without reporting a failure, because the RoleBinding may be about to appear. */
 	if (why.code == ERR_DENIED && subscriber_is_new(x, subscriber))
 		return false;
 	if (status_write(x, p, created != NULL, &why))

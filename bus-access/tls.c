@@ -218,6 +218,7 @@ static bool entries_publish(
 
 	if (gateway_key)
 		json_set_str(a, data, BUS_GATEWAY_KEY, base64_text(a, gateway_key));
+	/* Write only if the Secret exists and one of the entries differs. */
 	json_foreach (entry, secret->json ? data : NULL)
 		if (!json_equal(entry, json_path(secret->json, "data", json_key(entry), NULL)))
 			return object_write(x, secret, json_object(a), data, err);
@@ -280,6 +281,7 @@ bool tls_prepare_routes(const struct access *x, struct err *err)
 	struct arena *a = x->arena;
 	struct issued issued_certificate;
 
+	/* The CA's key is derived from the shared password, so all servers have the same one. */
 	hmac_sha256(secret, strlen(secret), purpose, strlen(purpose), ca.seed);
 	return authority_issue(a, &ca, ROUTE_HOSTS, x->now_s, ROUTE_CERTIFICATE_DAYS,
 		       &issued_certificate, err) &&

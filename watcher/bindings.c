@@ -195,6 +195,7 @@ static void on_object_event(struct bindings *b, enum kind kind, const char *ns)
 
 	if (!until)
 		return;
+	/* If the namespace has not been using this kind, check its RoleBindings at once. */
 	if (*until <= b->lists[kind])
 		b->due_us = 0;
 	*until = b->lists[kind] + KEPT_LISTS;
@@ -252,6 +253,7 @@ static void binding_create(struct bindings *b, struct arena *a, struct ns_state 
 		log_info("RoleBinding created", kv_str("object", ref_text(a, ref)));
 		binding_set(b, s, role, live);
 	} else if (err.code == ERR_CONFLICT) {
+		/* The RoleBinding exists already. Record it as present, without a uid. */
 		binding_set(b, s, role, json_object(a));
 	} else if (err.code == ERR_ENDING || err.code == ERR_NOT_FOUND) {
 		/* The namespace is missing or being deleted, so its objects need no roles. Retry
@@ -349,10 +351,12 @@ static bool binding_step(struct bindings *b, struct ns_state *s, size_t role, st
 	if (s->call.fiber || b->n_calls == MAX_BACKGROUND)
 		return true;
 	if (!role_is_needed(b, s, role)) {
+		/* Delete only a RoleBinding that the watcher has created. */
 		if (x->uid[0] && step->may_delete && step->calls++ < CALLS_AT_ONCE)
 			call_start(b, s, role, binding_delete);
 		return x->is_present;
 	}
+	/* Only the leader recreates a RoleBinding that was deleted. */
 	if (x->was_deleted && !b->leads)
 		return true;
 	if (!x->is_present && x->retry_us <= now_us(b) && step->calls++ < CALLS_AT_ONCE)
@@ -383,6 +387,8 @@ bool bindings_step(struct bindings *b, bool leads)
 		if (!is_used)
 			ns_state_drop(b, s);
 	}
+	/* step.calls also counts the calls that were put off. If there are any, continue at once.
+	 */
 	b->due_us = step.calls > CALLS_AT_ONCE ? 0 : step.due_us;
 	return step.calls <= CALLS_AT_ONCE;
 }

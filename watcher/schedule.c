@@ -45,13 +45,16 @@ static void resync_root(struct index *ix, struct root *r)
 	if (r->gone)
 		return;
 	forget_published(r);
+	/* Look for a dependency or child whose difference needs no immediate reconcile: either the
+	 * object's status may be about to catch up (UNSURE), or the change is published to one API
+	 * after the other (IN_TURN). */
 	for (size_t i = 0; i < r->n_edges; i++) {
 		enum verdict v = compare_edge(ix, &r->edges[i]);
 
 		unsure = unsure || v == VERDICT_UNSURE || v == VERDICT_IN_TURN;
 	}
-	/* A Ready object whose differences may be transient gets the usual delay instead of a
-	 * forced reconcile. */
+	/* Force a reconcile of each object that has not settled, unless it is Ready and has such a
+	 * difference. */
 	r->forced = (!compare_is_settled(ix, r) && !(unsure && r->ready)) ||
 		    is_default_security(ix, r->node);
 	compare_root(ix, r);
@@ -80,6 +83,7 @@ static void resync_policies(struct index *ix, const struct node *document)
 	if (placeholder->present)
 		return;
 	r = graph_root(ix, placeholder);
+	/* Give the placeholder a uid that is derived from its name, and queue its deletion. */
 	(void)snprintf(r->uid, UID_SIZE, "%016llx",
 		(unsigned long long)graph_fingerprint(placeholder->key));
 	graph_bury_root(ix, r);
@@ -164,6 +168,8 @@ static void portal_change_publish_next(struct index *ix, int64_t now)
 		return;
 	LIST_FOREACH(e, &portal->users, user)
 	{
+		/* Skip an API that is not waiting for this change, or for which it was already
+		 * published. */
 		if (compare_edge(ix, e) != VERDICT_IN_TURN || e->told == compare_knowledge(e))
 			continue;
 		e->root->forced = true;
@@ -173,6 +179,8 @@ static void portal_change_publish_next(struct index *ix, int64_t now)
 	ix->may_lack_portal = false;
 }
 
+/* Runs the timers that are due. Returns the milliseconds until the next call is needed, up to the
+ * maximum `most`. */
 int index_tick(struct index *ix, int most)
 {
 	int64_t now = graph_now_us(ix);
@@ -180,6 +188,7 @@ int index_tick(struct index *ix, int most)
 
 	if (!ix->leading)
 		tombstones_expire(ix, now);
+	/* Compare again each object whose delay has ended. `patient` records that it has waited. */
 	while ((r = TAILQ_FIRST(&ix->waiting)) && r->waiting_until_us <= now) {
 		graph_not_waiting(ix, r);
 		r->patient = true;
@@ -194,6 +203,7 @@ int index_tick(struct index *ix, int most)
 	}
 	if (compare_is_active(ix) && ix->n_due > 0)
 		return 0;
+	/* r is the first object that still waits. Return the rest of its delay, rounded up. */
 	if (r && r->waiting_until_us - now < (int64_t)most * US_PER_MS)
 		return (int)((r->waiting_until_us - now + US_PER_MS - 1) / US_PER_MS);
 	return most;

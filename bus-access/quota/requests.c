@@ -129,6 +129,7 @@ static bool request_write(struct quota_store *s, const struct tenant *t,
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct bus_record record = r->record;
+	/* The fixed part makes even tiny writes use up the credit after CREDIT_WRITES of them. */
 	const size_t cost = record.n + CREDIT_BYTES / CREDIT_WRITES;
 
 	record.subject = quotas_subject(a, t->ns, subject);
@@ -152,6 +153,7 @@ static bool request_serve(
 
 	if (!t->has_apis || !t->is_migrated || bus_request_is_stale(r))
 		return err_set(err, ERR_UNAVAILABLE, "the store is not ready");
+	/* After the namespace, a write has the subject to write to. Any other request is a read. */
 	return str_starts(rest, "." BUS_QUOTA_PREFIX) ? request_write(s, t, r, rest + 1, err)
 						      : request_read(s, t, r, err);
 }
@@ -165,6 +167,7 @@ static void requests_receive(struct quota_store *s, int timeout_ms)
 		if (!r)
 			return;
 		t = tenants_find(&s->tenants, subject_namespace(r->record.subject));
+		/* Queue the request. Drop it if its namespace is unknown, or if it does not fit. */
 		if (!t || r->record.n > BUS_QUOTA_BATCH_BYTES || !tenant_enqueue(&s->tenants, t, r))
 			free(r);
 	}

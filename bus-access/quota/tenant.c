@@ -107,6 +107,7 @@ void tenant_account(struct tenants *ts, struct tenant *t, const char *subject, s
 		t->logs = log;
 		t->stored_bytes += LOG_OVERHEAD_BYTES;
 	}
+	/* The new batch replaces the oldest one in the ring. */
 	t->stored_bytes = t->stored_bytes + n - log->sizes[log->oldest];
 	ts->stored_bytes += t->stored_bytes;
 	log->sizes[log->oldest] = (uint32_t)n;
@@ -162,6 +163,7 @@ bool tenant_enqueue(struct tenants *ts, struct tenant *t, struct bus_request *r)
 
 struct bus_request *tenants_dequeue(struct tenants *ts, struct tenant **ret_tenant)
 {
+	/* Serve the tenants round robin. */
 	while (ts->queued_bytes > 0) {
 		struct tenant *t = ts->turn ? ts->turn : TAILQ_FIRST(&ts->all);
 

@@ -78,6 +78,8 @@ static bool location_names_target(const struct location *l, const struct contrac
 static const char *location_map(const struct core *core, struct arena *a, const struct verdict *v,
 	const struct location *l, const struct contract_target *t)
 {
+	/* The URL already leads to the gateway if it has no host, or the one that the client used.
+	 */
 	const bool is_public =
 		!l->has_origin || (l->has_public_host && location_has_public_port(l));
 	const char *base = v->api->base_path;
@@ -126,6 +128,7 @@ struct span core_redirect_links(
 	struct str s;
 
 	str_init(&s, a, MAX_LINKS_BYTES);
+	/* Copy the Link header, and rewrite each <URL> that is outside a quoted string. */
 	for (size_t i = 0; i < links.n; i++) {
 		str_addc(&s, links.at[i]);
 		if (is_quoted && links.at[i] == '\\' && i + 1 < links.n) {
@@ -153,6 +156,8 @@ static const char *cookie_path_map(
 
 	if (!span_starts_nocase(path, "/"))
 		return NULL;
+	/* Test whether the cookie's path, without a trailing slash, is a prefix of the backend's.
+	 */
 	if (url_skip(&below, arena_dupn(a, path.at, path.n - (path.at[path.n - 1] == '/'))))
 		return *base ? base : "/";
 	return url_skip(&path, backend_path) ? arena_printf(a, "%s%.*s", base, (int)path.n, path.at)

@@ -253,6 +253,7 @@ int stage_compile_and_run(struct settings *s, int (*run)(struct settings *s))
 		NULL, &err);
 	if (!stage->accepted->offered.error) {
 		s->contract = arena_dup(a, stage->accepted->offered.contract);
+		/* The files are followed for changes only if they name a revision. */
 		s->stage = now.texts[REVISION] ? stage : NULL;
 		status = run(s);
 	} else if (err.code == ERR_CONFLICT) {

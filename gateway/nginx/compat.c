@@ -154,6 +154,7 @@ void compat_request_buffers_release(ngx_http_request_t *r)
 	if (!u)
 		return;
 	tls_buffer_release(u->peer.connection);
+	/* Free the buffer of a tunnel's client if it is empty. */
 	if (u->from_client.start && u->from_client.pos == u->from_client.last &&
 		ngx_pfree(r->pool, u->from_client.start) == NGX_OK)
 		u->from_client = (ngx_buf_t){ 0 };
@@ -183,6 +184,7 @@ struct span compat_request_body_peek(const ngx_http_request_t *r)
 {
 	const off_t n = r->headers_in.content_length_n;
 
+	/* Only an unread HTTP/1 body that has fully arrived with the headers is available. */
 	if (n <= 0 || r->stream || r->request_body || r->header_in->last - r->header_in->pos < n)
 		return (struct span){ 0 };
 	return (struct span){ (const char *)r->header_in->pos, (size_t)n };
@@ -290,6 +292,7 @@ static bool interim_drop(ngx_http_request_t *r, const struct upstream_handlers *
 
 	if (status < 100 || status > 199 || status == 101 || ctx_get(r)->is_grpc)
 		return false;
+	/* Forget the parsed headers, but keep the memory of their list. */
 	u->headers_in = (ngx_http_upstream_headers_in_t){ .headers = u->headers_in.headers,
 		.trailers = u->headers_in.trailers,
 		.content_length_n = -1,
@@ -298,6 +301,7 @@ static bool interim_drop(ngx_http_request_t *r, const struct upstream_handlers *
 	u->headers_in.headers.last = &u->headers_in.headers.part;
 	u->keepalive = 0;
 	u->state->status = 0;
+	/* Move the bytes that follow the interim response to the start of the buffer. */
 	u->buffer.last = ngx_movemem(start, u->buffer.pos, u->buffer.last - u->buffer.pos);
 	u->buffer.pos = start;
 	return h->reinit_request(r) == NGX_OK;
@@ -316,6 +320,7 @@ static void head_buffer_grow(ngx_http_request_t *r, size_t bytes)
 	if (!larger)
 		return;
 	ngx_memcpy(larger, b->start, (size_t)(b->end - b->start));
+	/* Move each pointer into the old buffer to the same offset in the new one. */
 	for (size_t i = 0; i < ARRAY_LEN(pointers); i++)
 		if (*pointers[i] >= b->start && *pointers[i] <= b->end)
 			*pointers[i] = larger + (*pointers[i] - b->start);
@@ -333,9 +338,12 @@ static ngx_int_t upstream_process_header(ngx_http_request_t *r)
 	ngx_int_t rc;
 
 	u->process_header = h->process_header;
+	/* Skip interim responses until the final one, but only up to a limit. */
 	while ((rc = u->process_header(r)) == NGX_OK && interim_drop(r, h))
 		if (u->state->bytes_received > MAX_INTERIM_BYTES)
 			return NGX_HTTP_UPSTREAM_INVALID_HEADER;
+	/* Grow the buffer if it is full after the status line, but before the end of the headers.
+	 */
 	if (rc == NGX_AGAIN && u->buffer.last == u->buffer.end && u->headers_in.status_n != 0)
 		head_buffer_grow(r, h->grows(r, (size_t)(u->buffer.end - u->buffer.start)));
 	h->process_header = u->process_header;

@@ -315,6 +315,7 @@ static ngx_int_t steps_run(ngx_http_request_t *r, struct ctx *ctx)
 		const ngx_int_t rc =
 			is_from_backend || steps[i].scope == ALL ? steps[i].run(r, ctx) : NGX_OK;
 
+		/* NGX_DONE means that the step holds the response back, which is not an error. */
 		if (rc != NGX_OK)
 			return rc == NGX_DONE ? NGX_OK : rc;
 	}
@@ -389,6 +390,7 @@ static ngx_int_t response_body_filter(ngx_http_request_t *r, ngx_chain_t *in)
 		return ctx->features[FEATURE_RESPONSE_BUFFER]
 			       ? response_buffer_filter(r, ctx, in, body_stream)
 			       : body_stream(r, ctx, in);
+	/* Discard nginx's error page, and send the gateway's fault once in its place. */
 	for (; in; in = in->next) {
 		in->buf->pos = in->buf->last;
 		in->buf->file_pos = in->buf->file_last;

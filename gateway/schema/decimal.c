@@ -76,6 +76,7 @@ static int64_t exponent_read(const char *at, const char *end)
 	const bool is_negative = *at == '-';
 	int64_t n = 0;
 
+	/* Skip the sign, if there is one, and read the digits. */
 	for (at += !is_digit(*at); at < end && n < MAX_EXPONENT; at++)
 		n = n * 10 + (*at - '0');
 	return is_negative ? -n : n;
@@ -89,6 +90,7 @@ struct decimal decimal_of(struct span valid)
 	const char *first = NULL;
 	const char *last = NULL;
 
+	/* Up to the "e" or "E", find the decimal point and the first and last nonzero digits. */
 	for (; at < end && (*at | 0x20) != 'e'; at++) {
 		if (*at == '.') {
 			point = at;
@@ -100,6 +102,8 @@ struct decimal decimal_of(struct span valid)
 	if (!first)
 		return (struct decimal){ .digits = "" };
 	point = point ? point : at;
+	/* The value is 0.DIGITS times 10^exponent, so 12.5 has the exponent 2, and 0.05 has -1. The
+	 * comparisons with `point` keep the decimal point from being counted as a digit. */
 	return (struct decimal){
 		.digits = first,
 		.n = (size_t)(last - first) + 1 - (first < point && point < last),
@@ -111,6 +115,7 @@ struct decimal decimal_of(struct span valid)
 
 static unsigned int digit_take(const char **at)
 {
+	/* Skip the decimal point. */
 	*at += **at == '.';
 	return (unsigned int)(*(*at)++ - '0');
 }
@@ -129,6 +134,7 @@ static int magnitude_compare(const struct decimal *x, const struct decimal *y)
 		if (c != d)
 			return c < d ? -1 : 1;
 	}
+	/* The common digits are equal, so the number with more digits is larger. */
 	return (x->n > y->n) - (x->n < y->n);
 }
 
@@ -149,6 +155,8 @@ bool decimal_is_multiple(const struct decimal *x, const struct decimal *divisor)
 	/* A divisor below 2^120 has fewer than 120 factors of 2 or 5, so further trailing zeros
 	 * cannot change the result. */
 	const int64_t max_zeros = 120;
+	/* Scale both numbers so that the divisor is an integer without trailing zeros. This many
+	 * zeros then follow the digits of x. If the count is negative, x has a fraction. */
 	int64_t zeros = (x->exponent - (int64_t)x->n) - (divisor->exponent - (int64_t)divisor->n);
 	const char *at = divisor->digits;
 	uint128_t modulus = 0;
@@ -162,6 +170,7 @@ bool decimal_is_multiple(const struct decimal *x, const struct decimal *divisor)
 		return true;
 	zeros = zeros < max_zeros ? zeros : max_zeros;
 	at = x->digits;
+	/* Long division. The remainder is reduced only when another digit might overflow it. */
 	for (size_t i = 0; i < x->n + (size_t)zeros; i++) {
 		rest = rest * 10 + (i < x->n ? digit_take(&at) : 0);
 		if (rest >> 124)

@@ -13,6 +13,7 @@ enum {
 	STEPS_PER_VIOLATION = 1000, /* bounds the memory that repeated violations take */
 };
 
+/* Returns the length of the longest prefix of at most max bytes that splits no character. */
 static size_t utf8_prefix(const char *text, size_t n, size_t max)
 {
 	if (n <= max)
@@ -47,6 +48,8 @@ size_t frame_index(const struct frame *f)
 	const size_t size =
 		whole->type == VALUE_OBJECT ? sizeof(struct value_member) : sizeof(struct value);
 
+	/* The value lies in its parent's array of items or members, so its offset gives the index.
+	 */
 	return (size_t)((const char *)f->value - (const char *)whole->items) / size;
 }
 
@@ -55,6 +58,8 @@ static void pointer_add(struct str *s, const struct frame *f)
 	if (!f->up)
 		return;
 	pointer_add(s, f->up);
+	/* Add nothing if the frame has its parent's value, or if the pointer is already truncated.
+	 */
 	if (f->value == f->up->value || str_ends(s->ptr, "/..."))
 		return;
 	if (s->len > MAX_PLACE)

@@ -117,6 +117,7 @@ static void unicode_translate(struct translation *t)
 	t->at += 6;
 }
 
+/* Translates \p{...} or \P{...}, for example \p{gc=Letter} to \p{L}. */
 static void property_translate(struct translation *t)
 {
 	copy(t, 3);
@@ -168,6 +169,7 @@ static bool is_posix_class(const char *at)
 {
 	if (!str_starts(at, "[:"))
 		return false;
+	/* Skip "[:" and an optional "^". */
 	at += 2 + (at[2] == '^');
 	return islower((unsigned char)*at) &&
 	       str_starts(at + strspn(at, "abcdefghijklmnopqrstuvwxyz"), ":]");
@@ -227,6 +229,7 @@ static void quantifier_translate(struct translation *t)
 
 	if (min > t->cost.longest_run)
 		t->cost.longest_run = min;
+	/* Include a following "?" (lazy) or "+" (possessive). */
 	copy(t, n + is_among(t->at[n], "?+"));
 	if (!is_fixed)
 		str_add(&t->out, CALLOUT);
@@ -236,6 +239,7 @@ static void group_open(struct translation *t)
 {
 	if (t->depth < MAX_GROUP_DEPTH)
 		t->groups[t->depth++] = t->out.len;
+	/* Look for the flag s among inline flags, as in "(?is)". */
 	if (t->at[1] == '?' && memchr(t->at + 2, 's', strspn(t->at + 2, "imsU")))
 		t->dot_matches_all = true;
 	copy(t, t->at[1] == '?' ? 2 : 1);

@@ -32,6 +32,7 @@ bool enum_has(struct evaluation *e, const struct enum_rules *r, const struct val
 	size_t low = 0;
 	uint64_t hash;
 
+	/* Values of different lengths cannot be equal, except for numbers such as 1 and 1.0. */
 	if (r->list.n <= MAX_SCANNED_ENUM) {
 		for (size_t i = 0; i < r->list.n; i++)
 			if ((v->n == r->list.items[i].n || v->type == VALUE_NUMBER) &&
@@ -40,6 +41,7 @@ bool enum_has(struct evaluation *e, const struct enum_rules *r, const struct val
 		return false;
 	}
 	hash = value_hash(v, &e->steps);
+	/* Binary search for the first value with this hash. */
 	for (size_t high = r->list.n; low < high;) {
 		const size_t middle = (low + high) / 2;
 
@@ -62,6 +64,7 @@ bool range_check(struct evaluation *e, const struct frame *f, struct range r, si
 
 	if (!is_short && n <= r.max)
 		return true;
+	/* keywords[0] names the minimum, and keywords[1] the maximum. */
 	return violate(e, f, NULL, keywords[!is_short], "must have %s %zu %s%s",
 		r.min == r.max ? "exactly"
 		: is_short     ? "at least"
@@ -94,6 +97,8 @@ static bool bound_is_tolerated(struct evaluation *e, const struct bound *b, cons
 {
 	double times;
 
+	/* Strict validation tolerates nothing, and lenient validation ignores a strict-only bound.
+	 */
 	if (e->is_strict || b->is_strict_only)
 		return !e->is_strict;
 	e->steps -= 2 * (int64_t)STEPS_PER_ROUNDING;
@@ -143,6 +148,7 @@ static bool length_check(struct evaluation *e, const struct frame *f, struct ran
 	if (n <= r.max && (v->is_plain ? n : (n + 3) / 4) >= r.min)
 		return true;
 	e->steps -= v->n / 8;
+	/* Count the characters by subtracting the continuation bytes of UTF-8. */
 	for (size_t i = 0; i < v->n; i++)
 		n -= ((unsigned char)v->text[i] & 0xc0) == 0x80;
 	return range_check(e, f, r, n, keywords, "character");
@@ -241,6 +247,7 @@ bool schema_check(struct evaluation *e, const struct frame *up, const struct sch
 		return false;
 	if (v->type == VALUE_NULL && s->is_nullable)
 		return true;
+	/* In such a schema, lenient validation ignores the keywords beside $ref. */
 	if (s->logic && s->logic->is_ref_only_if_lenient && s->logic->ref && !e->is_strict)
 		return schema_check(e, &f, s->logic->ref, v, seen);
 	/* After a wrong type or enum value, the other keywords would only report the same error. */
@@ -279,6 +286,7 @@ bool part_check(struct evaluation *e, const struct frame *f, const struct schema
 		whole->type == VALUE_OBJECT ? &whole->members[i].value : &whole->items[i];
 
 	seen_set(f->seen, i);
+	/* For the schema `false`, the violation names the keyword that has applied it. */
 	if (s->types == 0 && !s->is_nullable)
 		return violate(
 			e, &(struct frame){ .up = f, .value = v }, NULL, keyword, "is not allowed");

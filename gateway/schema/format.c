@@ -79,6 +79,7 @@ static bool date_take(struct span *s, bool is_strict)
 		!number_take(s, 2, 1, 12, &month) || !char_take(s, "-") ||
 		!number_take(s, 2, 1, is_strict ? days[month - 1] : 31, &day))
 		return false;
+	/* February 29 exists only in leap years. */
 	return !is_strict || month != 2 || day != 29 ||
 	       (year % 4 == 0 && (year % 100 != 0 || year % 400 == 0));
 }
@@ -198,6 +199,8 @@ static bool is_hostname(struct span s)
 {
 	size_t label = 0;
 
+	/* `label` counts the characters since the last dot. A label has 1 to 63 letters, digits and
+	 * hyphens, and neither begins nor ends with a hyphen. */
 	for (size_t i = 0; i < s.n; i++) {
 		if (s.at[i] == '.' && label > 0 && s.at[i - 1] != '-')
 			label = 0;
@@ -217,6 +220,7 @@ static bool atom_take(struct span *s)
 	return bytes_take(s, n);
 }
 
+/* Consumes the part before the "@": words that are separated by dots, or a quoted string. */
 static bool local_part_take(struct span *s)
 {
 	if (!char_take(s, "\"")) {
@@ -241,6 +245,7 @@ static bool is_email(struct span s)
 		return false;
 	if (!char_take(&s, "["))
 		return is_hostname(s);
+	/* The host is an IP address in brackets. Remove the closing bracket. */
 	if (s.n == 0 || s.at[--s.n] != ']')
 		return false;
 	return span_starts_nocase(s, "IPv6:") ? is_ipv6(span_from(s, 5)) : is_ipv4(s);
@@ -277,6 +282,7 @@ static bool authority_take(struct span *s, bool is_iri)
 {
 	struct span rest = *s;
 
+	/* Skip "user:password@", if it is present. */
 	uri_part_take(&rest, ":", is_iri);
 	if (char_take(&rest, "@"))
 		*s = rest;
@@ -303,6 +309,7 @@ static bool uri_check(struct span s, bool may_be_relative, bool is_iri)
 		if (!bytes_take(&s, 2) || !authority_take(&s, is_iri))
 			return false;
 	} else if (!has_scheme) {
+		/* The first segment of a relative path must not contain a colon. */
 		uri_part_take(&s, "@", is_iri);
 		if (char_take(&s, ":"))
 			return false;

@@ -170,6 +170,7 @@ bool schema_set_link(struct schema_set *set, size_t *ret_entry, struct err *err)
 {
 	struct linking l = { .err = err };
 
+	/* An entry beyond the loaded ones was created by a forward reference, and never filled. */
 	if (set->entries.n > set->n_loaded) {
 		*ret_entry = ((const struct schema *)set->entries.at[set->entries.n - 1])->entry;
 		return err_set(err, ERR_INVALID, "refers to a schema that does not exist");
@@ -277,6 +278,7 @@ struct name_search {
 	int64_t steps;
 };
 
+/* Adds the names that the search has not found yet, and charges it for the comparisons. */
 static void names_add(struct name_search *k, const struct named_list *list)
 {
 	const size_t before = k->names.n;

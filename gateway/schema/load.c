@@ -72,6 +72,7 @@ static bool reference_read(struct loading *l, const struct json *v, struct schem
 
 static bool schema_read(struct loading *l, const struct json *v, struct schema **ret)
 {
+	/* A schema with nothing but $ref needs no node of its own. */
 	if (json_len(v) == 1 && json_get(v, "$ref"))
 		return reference_read(l, json_get(v, "$ref"), ret);
 	*ret = node_new(l->set);
@@ -119,6 +120,8 @@ static bool map_read(struct loading *l, const struct json *v, struct named_list 
 
 		if (json_is_array(m))
 			named->required = arena_alloc(l->a, sizeof(*named->required));
+		/* Read the member's name, and then its value: a list goes into `required`, a schema
+		 * goes into `schema`, and null sets neither. */
 		if (!name_read(l, json_key(m), &named->name) ||
 			!(json_is_array(m) ? names_read(l, m, named->required)
 					   : json_is_null(m) || schema_read(l, m, &named->schema)))
@@ -147,11 +150,14 @@ static bool properties_index(struct loading *l, const struct json *required, str
 
 	if (!names_read(l, required, &names))
 		return err_wrap(l->err, "required");
+	/* The table's size is a power of two, and at least half of it remains empty. */
 	while (o->table_mask < 2 * capacity)
 		o->table_mask = 2 * o->table_mask + 1;
 	o->table = arena_alloc(l->a, (o->table_mask + 1) * sizeof(struct named *));
 	o->properties =
 		(struct named_list){ arena_alloc(l->a, capacity * sizeof(struct named)), 0 };
+	/* Insert the names of `properties`, and then those of `required`. A name that is already in
+	 * the table reuses its entry. */
 	for (size_t i = 0; i < capacity; i++) {
 		const struct named *from =
 			i < declared.n ? &declared.at[i] : &names.at[i - declared.n];
@@ -166,6 +172,8 @@ static bool properties_index(struct loading *l, const struct json *required, str
 				slot++;
 			o->table[slot & o->table_mask] = to;
 		}
+		/* From declared.n on, the names come from `required`. Count each of them only once.
+		 */
 		o->n_required += i >= declared.n && !to->is_required;
 		to->is_required = i >= declared.n;
 	}
@@ -200,6 +208,7 @@ static void *group_get(struct loading *l, struct schema *s, enum group g)
 	} else if (g == LOGIC && !s->logic) {
 		s->logic = arena_alloc(l->a, sizeof(*s->logic));
 	}
+	/* The array is in the order of enum group. */
 	return (void *[]){ s, s->string, s->array, s->object, s->logic }[g];
 }
 
@@ -257,6 +266,7 @@ const char *type_name(unsigned int type)
 	static const char *const names[] = { "string", "number", "integer", "boolean", "object",
 		"array", "null" };
 
+	/* Each type is one bit, whose position is the index of its name. */
 	return names[__builtin_ctz(type)];
 }
 
@@ -345,6 +355,7 @@ static bool format_load(struct loading *l, const struct json *v, void *to)
 	const struct number_format *f = number_format_find(json_str(v));
 	struct string_rules *string;
 
+	/* A numeric format such as int32 becomes a minimum and a maximum. */
 	for (int i = 0; f && i < 2; i++)
 		(void)bound_add(l, to,
 			(struct bound){ .kind = i == 0 ? BOUND_MINIMUM : BOUND_MAXIMUM,
@@ -396,6 +407,7 @@ static bool enum_load(struct loading *l, const struct json *v, void *to)
 
 	if (!is_const && !json_is_array(v))
 		return expected(l, "a list");
+	/* Collect each value as JSON text. `const` is treated as a list of one value. */
 	for (const struct json *item = is_const ? v : json_first(v); item;
 		item = is_const ? NULL : json_next(item))
 		vec_add(scratch, &texts,
@@ -565,6 +577,7 @@ const struct schema *schema_set_add(
 	s->entry = (uint32_t)set->n_loaded;
 	if (!json_is_object(definitions))
 		definitions = NULL;
+	/* Create all nodes before filling any, because definitions may refer to each other. */
 	json_foreach (v, definitions)
 		map_set(scratch, &l.definitions, span_of(json_key(v)), node_new(set));
 	json_foreach (v, definitions)

@@ -152,6 +152,7 @@ static bool any_of_check(struct evaluation *e, const struct frame *f)
 	const struct schema_list *list = &f->schema->logic->any;
 	bool ok = list->n == 0;
 
+	/* Stop at the first match, unless an unevaluated keyword needs the marks of all matches. */
 	for (size_t i = 0; i < list->n && (!ok || f->seen); i++)
 		ok |= branch_matches(e, f, list->at[i]);
 	return ok || alternatives_refuse(e, f, list, "anyOf");
@@ -179,6 +180,7 @@ static bool one_of_check(struct evaluation *e, const struct frame *f)
 
 		if (branch_matches(e, f, list->at[i])) {
 			n++;
+			/* The match is complete if it has excused no further missing member. */
 			n_complete += e->n_excused == n_excused;
 		} else {
 			e->n_excused = n_excused;
@@ -220,6 +222,8 @@ static bool subtype_is_chosen(struct evaluation *e, const struct frame *f)
 	return false;
 }
 
+/* Applies the schema that the discriminator has selected. If that is NULL or the current schema,
+ * anyOf and oneOf decide instead. */
 static bool selected_check(struct evaluation *e, const struct frame *f, const struct schema *s)
 {
 	return s && s != f->schema ? in_place_check(e, f, s) : alternatives_check(e, f);

@@ -13,6 +13,8 @@ struct path {
 static bool path_is_hidden(
 	struct evaluation *e, const struct schema *s, const struct path *p, int depth);
 
+/* Returns whether all alternatives hide the member, ignoring those that allow only null. Returns
+ * false if there are no others. */
 static bool path_is_hidden_in_all(
 	struct evaluation *e, const struct schema_list *list, const struct path *p, int depth)
 {
@@ -72,6 +74,7 @@ static bool member_is_hidden(struct evaluation *e, const struct frame *f, const 
 {
 	struct path longer = { .next = p };
 
+	/* Try each frame that validates this same value. */
 	for (;; f = f->up) {
 		if (path_is_hidden(e, f->schema, p, 0))
 			return true;
@@ -80,6 +83,7 @@ static bool member_is_hidden(struct evaluation *e, const struct frame *f, const 
 		if (f->up->value != f->value)
 			break;
 	}
+	/* Continue in the enclosing object or array, with a path that is one step longer. */
 	longer.index = frame_index(f);
 	if (f->up->value->type == VALUE_OBJECT)
 		longer.name = &f->up->value->members[longer.index].name;
@@ -92,6 +96,7 @@ static bool absence_is_excused(struct evaluation *e, const struct frame *f, cons
 {
 	if (!(p->access & e->hidden))
 		return false;
+	/* Inside `if` and `not`, only the property's own schema can hide the member. */
 	if (e->is_condition ? !p->schema || !(p->schema->access & e->hidden)
 			    : !member_is_hidden(e, f, &(struct path){ .name = &p->name }))
 		return false;
@@ -122,6 +127,8 @@ static inline bool property_check(
 	const struct value_member *m = &f->value->members[i];
 
 	seen_set(f->seen, i);
+	/* A hidden member is refused only by strict validation, outside `if` and `not`, and unless
+	 * the options allow it. Otherwise it is validated like any other member. */
 	if (!(s->access & e->hidden) || !e->is_strict || e->is_condition || e->allows_read_only)
 		return schema_check(e, f, s, &m->value, NULL);
 	if (e->hidden == ACCESS_READ_ONLY)
@@ -179,6 +186,7 @@ static bool members_check(struct evaluation *e, const struct frame *f)
 			!should_continue(e, &ok, other_keywords_check(e, f, i, s != NULL)))
 			return false;
 	}
+	/* Search for missing members only if the loop has counted too few required ones. */
 	return (n_required == r->n_required || required_check(e, f)) && ok;
 }
 

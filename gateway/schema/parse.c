@@ -58,6 +58,9 @@ static inline char *plain_skip(char *at)
 
 		memcpy(&w, at, 8);
 		w = le64toh(w);
+		/* Set the top bit of the bytes that are sought. XOR turns a match into 0, and the
+		 * subtraction then wraps around, as it does for a byte below the space. Only the
+		 * first such bit is reliable. */
 		w = (((w ^ EACH_BYTE('"')) - EACH_BYTE(1)) |
 			    ((w ^ EACH_BYTE('\\')) - EACH_BYTE(1)) | (w - EACH_BYTE(' ')) | w) &
 		    EACH_BYTE(0x80);
@@ -86,6 +89,7 @@ static int32_t unit_read(const char *at)
 static char *utf8_write(char *out, int32_t c)
 {
 	static const int leads[] = { 0, 0xc0, 0xe0, 0xf0 };
+	/* The number of continuation bytes, each of which holds six bits. */
 	int more = (c >= 0x80) + (c >= 0x800) + (c >= 0x10000);
 
 	*out++ = (char)(leads[more] | c >> 6 * more);
@@ -110,6 +114,7 @@ static char *escape_read(struct parser *p, char *at, char **out)
 	c = unit_read(at);
 	if (c < 0)
 		return fail(p, at, "an invalid escape sequence");
+	/* After a high surrogate (0xd800 to 0xdbff), read the next escape too. */
 	low = c >> 10 == 0xd800 >> 10 ? unit_read(at + 6) : -1;
 	if (low >= 0xdc00 && low <= 0xdfff) {
 		c = 0x10000 + ((c & 0x3ff) << 10 | (low & 0x3ff));
@@ -177,11 +182,13 @@ static inline char *digits_read(struct parser *p, char *at)
 
 static char *number_read(struct parser *p, char *from)
 {
+	/* Skip the sign, and read the integer part. `whole` marks the end of that part. */
 	char *at = from + (*from == '-');
 	const char *whole = at = *at == '0' ? at + 1 : digits_read(p, at);
 
 	if (at && *at == '.')
 		at = digits_read(p, at + 1);
+	/* Read the exponent: "e" or "E", an optional sign, and digits. */
 	if (at && (*at | 0x20) == 'e')
 		at = digits_read(p, at + 1 + (at[1] == '+' || at[1] == '-'));
 	if (at)
@@ -243,6 +250,7 @@ static const char *duplicate_find(const struct value *parts, size_t n)
 		uint64_t *word = &filter[name->hash / 64 % ARRAY_LEN(filter)];
 		const uint64_t bit = UINT64_C(1) << name->hash % 64;
 
+		/* Compare with the earlier names only if one of them has set the same bit. */
 		for (size_t k = 0; (*word & bit) && k < i; k++)
 			if (value_name_eq(&parts[2 * k], name))
 				return name->text;
@@ -251,6 +259,8 @@ static const char *duplicate_find(const struct value *parts, size_t n)
 	return NULL;
 }
 
+/* Moves a container's parts from the stack to the top of the values, and pushes the container in
+ * their place. */
 static void container_close(struct parser *p, struct value *parts, uint8_t type)
 {
 	const size_t n = (size_t)(p->open - parts);

@@ -91,6 +91,8 @@ const struct pattern *pattern_compile(struct arena *a, const char *text, struct 
 	}
 	p->text = arena_dup(a, text);
 	error = program_compile(a, scratch, text, 0, &p->ecma);
+	/* If the pattern means something else in Perl, compile that too, for lenient validation. It
+	 * becomes the main program if the ECMA-262 version has failed to compile. */
 	if (!str_eq(ecma_translate(scratch, text, 0, &cost),
 		    ecma_translate(scratch, text, ECMA_LIKE_PERL, &cost)))
 		(void)program_compile(
@@ -184,6 +186,7 @@ static bool program_matches(
 		rc = (p->is_native ? pcre2_jit_match : pcre2_match)(p->code, (PCRE2_SPTR)text.at,
 			text.n, 0, PCRE2_NO_UTF_CHECK, m->data, m->context);
 	} while (rc == PCRE2_ERROR_JIT_STACKLIMIT && memory_grow(m));
+	/* Any error of PCRE2 counts as running out of steps. */
 	*steps = rc >= 0 || rc == PCRE2_ERROR_NOMATCH ? s.steps : -1;
 	return rc >= 0;
 }

@@ -242,6 +242,7 @@ bool bus_write(struct bus *b, const struct vec *records, struct err *err)
 
 		if (!stored)
 			return false;
+		/* The reply's subject ends with the index of the record that it confirms. */
 		i = strtoul(natsMsg_GetSubject(x.reply) + strlen(x.inbox), NULL, 10);
 		if (i < records->n)
 			((struct bus_record *)records->at[i])->sequence =

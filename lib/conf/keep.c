@@ -54,6 +54,7 @@ static void note_missing(struct conf_read *r, const char *path, const char *text
 static void note_invalid(
 	struct conf_read *r, const char *path, const struct finding *x, const char *text)
 {
+	/* The finding's last clause, after the semicolon, is replaced with our own. */
 	const char *end = strrchr(x->message, ';');
 
 	finding_add(r->findings, FINDING_INVALID_FIELD, path,
@@ -81,15 +82,19 @@ static bool config_map_restore(struct conf_read *r, struct conf_input *in, enum 
 	json_foreach (m, in->kept[o]) {
 		const char *path = json_key(m);
 		const char *text = json_str(m);
+		/* A path has the form "CONFIGMAP.KEY". */
 		const struct conf_key *k =
 			strlen(path) > prefix && str_starts(path, conf_object_name(o))
 				? conf_key_find(conf_object_name(o), path + prefix)
 				: NULL;
 		const struct finding *x = found ? refusal_find(found, path) : NULL;
 
+		/* Restore only a known key that is rejected or missing, and whose last valid value
+		 * is neither empty nor the same as its present one. */
 		if (!k || str_empty(text) || (found ? !x : !is_missing(object, k)) ||
 			str_eq(text, json_str(json_path(object, "data", k->key, NULL))))
 			continue;
+		/* Copy the ConfigMap's data before the first change. */
 		if (!data)
 			data = object ? json_dup(r->arena, json_get(object, "data"))
 				      : json_object(r->arena);

@@ -142,6 +142,8 @@ const struct conf_pod *conf_read_pod(struct conf_read *r, const char *key)
 
 /* ---- applying ---- */
 
+/* Returns whether the list has an entry of the same name or, for an entry without a name, an equal
+ * entry. */
 static bool list_has(const struct json *list, const struct json *entry)
 {
 	const char *name = json_get_str(entry, "name");

@@ -59,6 +59,7 @@ static size_t on_body(char *bytes, size_t size, size_t n, void *arg)
 	struct str *body = arg;
 
 	str_addn(body, bytes, size * n);
+	/* Returning 0 makes libcurl abort the transfer. */
 	return body->overflow ? 0 : size * n;
 }
 
@@ -177,6 +178,7 @@ static CURLcode perform_yielding(struct http *h)
 {
 	const int64_t block_until_us =
 		clock_real().monotonic_us(NULL) + h->options.block_ms * 1000L;
+	/* The multi handle is created on first use. */
 	CURLM *multi = h->multi = h->multi ? h->multi : curl_multi_init();
 	CURL *c = h->curl;
 	CURLcode code = CURLE_FAILED_INIT;

@@ -133,13 +133,16 @@ static bool log_take(struct kube_log *log)
 {
 	struct exchange *x = log->exchange;
 
+	/* After an error status, wait for the whole body, which contains the message. */
 	if (x->status != 0 && status_code(x->status) != ERR_NONE)
 		return !x->done || status_err(x->status, x->body.ptr, x->body.n, &log->err);
+	/* Keep the previous read's error until this read has a response or has ended. */
 	if (x->status != 0 || x->done)
 		log->err = x->err;
 	if (!lines_feed(&log->lines, x->body.ptr, x->body.n, &log->err))
 		return false;
 	buffer_clear(&x->body);
+	/* A last line without a line break may be an error message of the kubelet. */
 	if (x->done)
 		(void)line_check(
 			span_of(log->lines.partial.n ? log->lines.partial.ptr : ""), &log->err);

@@ -143,6 +143,7 @@ static bool credential_read(const struct str *output, struct kube_config *c, str
 	c->key = text_get(status, "clientKeyData");
 	if (c->token && strpbrk(c->token, "\r\n"))
 		return err_set(err, ERR_INVALID, "status.token of its output has a line break");
+	/* A token or a certificate is required, and certificate and key must come together. */
 	return ((c->token || c->cert) && !c->cert == !c->key) ||
 	       err_set(err, ERR_INVALID,
 		       "expected an ExecCredential in JSON, with a token or with a certificate and its key");

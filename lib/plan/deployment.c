@@ -150,6 +150,7 @@ void deployment_need_pods(const struct world *w, struct needs *n)
 	if (!deployment_lacks_pods(w) || !new_pods_selector(w))
 		return;
 	need_recent_list(n, KIND_POD, w->root_ref.ns, new_pods_selector(w), NULL);
+	/* Read a pod's Warning Events only if it is slow to start and its status shows no cause. */
 	if (clock_parse(
 		    json_str(json_path(pod, "metadata", "creationTimestamp", NULL)), &created_s) &&
 		w->now_s - created_s >= SLOW_START_S && !failure_of_pod(w->arena, pod, NULL).reason)
@@ -161,6 +162,7 @@ void deployment_need_pods(const struct world *w, struct needs *n)
 struct failure deployment_failure(const struct world *w)
 {
 	const struct json *progress = status_condition(live_deployment(w), "Progressing");
+	/* A refused ReplicaSet is reported in Progressing, and a refused pod in ReplicaFailure. */
 	const char *refusal =
 		json_get_str(str_eq(json_get_str(progress, "reason"), "ReplicaSetCreateError")
 				     ? progress
@@ -215,6 +217,7 @@ static struct check live_rollout_check(const struct world *w, const struct rollo
 	if (is_late && deadline_is_stale(w))
 		return check_progressing(a, COND_PROGRAMMED, REASON_PROGRESSING,
 			"the Deployment is being rolled out");
+	/* A failing pod stalls the object only once the rollout has exceeded its deadline. */
 	if (f.reason)
 		return check_failed(a, COND_PROGRAMMED, is_late ? REASON_UNAVAILABLE : f.reason,
 			is_late ? PATIENCE_NONE : PATIENCE_ENDLESS, "%s", f.message);

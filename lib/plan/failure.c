@@ -20,6 +20,7 @@ char *failure_plain(struct arena *a, const char *text)
 	str_init(&s, a, MAX_LOG);
 	for (const char *p = text; *p; p++) {
 		if (p[0] == '\033' && p[1] == '[') {
+			/* Skip an ANSI escape sequence, up to its final letter. */
 			p += 2 + strcspn(p + 2, "ABCDEFGHJKSTfmnsu");
 			if (*p == '\0')
 				break;
@@ -40,6 +41,7 @@ const char *failure_tail(struct arena *a, const char *text)
 		n--;
 	if (n > MAX_MESSAGE) {
 		from = text + n - MAX_MESSAGE;
+		/* Begin at the start of a line if possible, and never inside a UTF-8 character. */
 		line = memchr(from, '\n', MAX_MESSAGE - 1);
 		if (line)
 			from = line + 1;
@@ -136,6 +138,7 @@ const char *failure_of_refused_pod(struct arena *a, const char *text, const char
 		const size_t n = strspn(suffix, "bcdfghjklmnpqrstvwxz2456789-");
 		const bool is_generated = n >= 5;
 
+		/* Before a generated suffix, the hyphen is dropped too. */
 		str_addn(&s, text, (size_t)(suffix - text) - is_generated);
 		text = is_generated ? suffix + n : suffix;
 	}

@@ -59,6 +59,7 @@ static int64_t grace_left_s(const struct world *w, const struct check *c)
 	const int64_t failed_s = condition_since_s(w, c->type, "False");
 	const int64_t reconciling_s = condition_since_s(w, COND_RECONCILING, "True");
 
+	/* No time is left if this generation is already Stalled for the same reason. */
 	if (str_eq(json_get_str(stalled, "reason"), c->reason) &&
 		json_get_int(stalled, "observedGeneration", 0) == meta_generation(w->root))
 		return 0;
@@ -97,6 +98,7 @@ static struct cause required_cause(struct plan *p)
 			continue;
 		if (c->state == CHECK_FAILED)
 			return (struct cause){ c, !may_recover && check_stalls(p, c) };
+		/* A step that is blocked does not count as being in progress. */
 		may_recover = may_recover || !str_eq(c->reason, REASON_BLOCKED);
 		first = first ? first : c;
 	}
@@ -168,6 +170,7 @@ static char *without_middle(struct arena *a, const char *text)
 		return arena_dup(a, text);
 	end = text + n - PROBLEM_HALF;
 	blank = text + PROBLEM_HALF;
+	/* Cut between words if possible. */
 	while (blank > text + PROBLEM_HALF / 2 && *blank != ' ')
 		blank--;
 	return arena_printf(a, "%.*s ...%s", (int)(blank - text), text, end + strcspn(end, " "));

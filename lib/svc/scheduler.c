@@ -169,6 +169,8 @@ static void task_run(void *arg)
 	struct err err = { .code = ERR_NONE };
 
 	t->rt.in_hand = NULL;
+	/* Ask for a delayed redelivery if the reconcile must be repeated, and otherwise
+	 * acknowledge. */
 	if (o.again ? !bus->nak(bus->self, &t->delivery, o.delay_ms, &err)
 		    : !bus->ack(bus->self, &t->delivery, &err))
 		log_error("ack failed, the message will be redelivered", kv_str("err", err.msg));
@@ -322,6 +324,8 @@ static bool backlog_advances(const struct scheduler *s, int64_t now)
 	const size_t allowed = s->rt->service->serial == SERIAL_IN_NAMESPACE ? SCHEDULER_FIBERS : 0;
 	size_t n = 0;
 
+	/* Count the waiting tasks whose object is neither slow nor running, and whose lane is not
+	 * stuck. */
 	for (const struct task *t = s->waiting; t && n <= allowed; t = t->next)
 		n += !t->root->is_slow && !t->root->is_running &&
 		     now - t->root->tenant->normal.advanced_ms < STUCK_MS;

@@ -61,6 +61,7 @@ static bool set_serial(X509 *x)
 		return false;
 	for (size_t i = 0; i < sizeof(bytes); i++)
 		serial = serial << 8 | bytes[i];
+	/* Keep 63 bits, and set the lowest one, because a serial number must not be zero. */
 	return ASN1_INTEGER_set_uint64(X509_get_serialNumber(x), serial >> 1 | 1) == 1;
 }
 

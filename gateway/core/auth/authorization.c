@@ -64,6 +64,7 @@ struct span authorization_request(struct arena *a, const struct authorization_in
 			   arena_dupn(a, in->method.at, in->method.n), path_text(a, in->path),
 			   in->operation, arena_dupn(a, in->client.at, in->client.n), in->headers));
 
+	/* others + 1 skips the opening brace, so that its members follow the claims. */
 	return span_of(arena_printf(a, "{\"input\":{\"claims\":%.*s,%s}", (int)in->claims.n,
 		in->claims.at, others + 1));
 }

@@ -133,6 +133,7 @@ enum claim_match claim_rule_match(const struct claim_rule *rule, const struct to
 			return CLAIM_UNREADABLE;
 		if (result == CLAIM_DIFFERS && map_get(&rule->set, value))
 			result = CLAIM_MATCHES;
+		/* Skip the mark, the value and its NUL. */
 		at += value.n + 2;
 	}
 	return result;
@@ -218,6 +219,7 @@ const char *claim_rule_explain(
 			"claim %s cannot be read, expected a string, an integer, a boolean or a list of them",
 			rule->name);
 	str_init(&found, a, t->values.bytes);
+	/* Copy each value without its mark, but with its NUL. */
 	for (const char *at = values_find(t->values, rule->name); position_has_value(t, at);
 		at += strlen(at) + 1)
 		str_addn(&found, at + 1, strlen(at));

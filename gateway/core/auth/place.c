@@ -98,6 +98,8 @@ const char *place_name_next(
 		if (s->in == in)
 			return s->name;
 	}
+	/* After the names of the API keys, return the name of the token's parameter or cookie once.
+	 */
 	if ((*at)++ > o.operation->n_schemes)
 		return NULL;
 	return in == KEY_IN_QUERY ? o.api->token_query : o.api->token_cookie;

@@ -54,6 +54,7 @@ static bool pair_is_complete(const char *const *texts, enum login_entry first, s
 {
 	const bool has_first = texts[first] != NULL;
 
+	/* The message names the missing entry first, and then the one that is present. */
 	return has_first == (texts[first + 1] != NULL) ||
 	       err_set(err, ERR_INVALID, "%s: expected a text, because there is an entry %s",
 		       login_entry_names[first + has_first], login_entry_names[first + !has_first]);

@@ -25,6 +25,7 @@ static size_t words_count_among(const struct contract_words *some, const struct 
 
 		while (k < all->n && !str_eq(all->at[k], some->at[i]))
 			k++;
+		/* Count the word if the search has found it. */
 		n += k < all->n;
 	}
 	return n;
@@ -39,6 +40,7 @@ static bool scopes_imply(const struct contract_words *had, bool has_all,
 		return true;
 	if (has_all)
 		return words_count_among(needed, had) >= (needs_all ? needed->n : 1);
+	/* The token may have any single scope of `had`, so each of them must suffice alone. */
 	return had->n > 0 && words_count_among(had, needed) == had->n &&
 	       (!needs_all || needed->n == 1);
 }
@@ -76,6 +78,7 @@ static bool requirement_implies(const struct contract_operation *ours,
 			numbers_are_among(p->schemes, p->n_schemes, q->schemes, q->n_schemes) &&
 			scopes_imply(&p->scopes, ours->all_scopes, &q->scopes, theirs->all_scopes)))
 		return false;
+	/* Each API key of q's entry must also be in p's entry, with sufficient scopes. */
 	for (size_t i = 0; i < theirs->n_requirements; i++) {
 		const struct contract_requirement *r = &theirs->requirements[i];
 		const struct contract_requirement *our_key;
@@ -100,6 +103,7 @@ static bool security_is_stricter(
 	if (!ours->secured || (ours->optional && !theirs->optional) ||
 		!claim_rules_imply(&ours->claims, &theirs->claims))
 		return true;
+	/* Each way to authenticate for `ours` must satisfy some requirement of `theirs`. */
 	for (size_t i = 0; i < ours->n_requirements; i++) {
 		const struct contract_requirement *p = &ours->requirements[i];
 		bool is_implied = !requirement_identifies_client(ours, p);

@@ -131,6 +131,7 @@ static int range_weight(struct span parameters)
 			continue;
 		if (item.at[2] == '1')
 			return 1000;
+		/* Add up the decimal places, which follow "q=0.". */
 		for (size_t i = 4; i < item.n && isdigit((unsigned char)item.at[i]); i++) {
 			value += digit * (item.at[i] - '0');
 			digit /= 10;
@@ -157,6 +158,8 @@ int accept_weight(struct span accept, const char *type)
 
 		if (!span_next(&rest, ';', &name) || name.n == 0)
 			continue;
+		/* An exact type ranks highest, then a wildcard subtype, then the range of all
+		 * types. */
 		if (name.n == type_length && strncasecmp(name.at, type, type_length) == 0)
 			specificity = 3;
 		else if (span_is_nocase(name, "*/*"))
@@ -191,6 +194,7 @@ bool media_type_is_compressible(struct span content_type)
 		return !span_is_nocase(format, "event-stream");
 	if (span_starts_nocase(type, "application/grpc"))
 		return false;
+	/* In a subtype such as "problem+json", the suffix names the format. */
 	if (memchr(format.at, '+', format.n))
 		format = span_from(format, span_before(format, '+').n + 1);
 	for (size_t i = 0; i < ARRAY_LEN(formats); i++)

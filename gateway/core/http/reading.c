@@ -37,6 +37,7 @@ static bool route_is_stricter(const struct reading *r, const struct route *other
 		return false;
 	if (other->path->hidden & r->method)
 		return true;
+	/* Backends serve HEAD with the handler of GET, so a hidden GET hides HEAD too. */
 	if (!theirs.operation)
 		return r->method == METHOD_HEAD && (other->path->hidden & METHOD_GET);
 	return access_is_stricter(theirs, ours) ||
@@ -48,10 +49,12 @@ static bool route_is_stricter(const struct reading *r, const struct route *other
 static bool spelling_has_rival(const struct reading *r, const struct route *exact, struct span path,
 	bool (*accepts)(const void *arg, const struct route *rival), const void *arg)
 {
+	/* Ignore a trailing slash. */
 	const size_t n = path.n - (path.n > 0 && path.at[path.n - 1] == '/');
 	const char *lower = str_lower(r->a, arena_dupn(r->a, path.at, n));
 	const char *slash = strrchr(lower, '/');
 	const char *name = slash && slash[1] ? slash + 2 : ""; /* ".well-known" has no suffix */
+	/* For "/a.tar.gz", try the whole path, "/a.tar" and "/a". */
 	const char *const ends[] = { lower + n, strrchr(name, '.'), strchr(name, '.') };
 
 	for (size_t i = 0; i < ARRAY_LEN(ends) && ends[i]; i++)
@@ -97,6 +100,7 @@ static bool catch_all_is_bypassed(const void *reading, const struct route *rival
 	if (rival->path->spanning)
 		return contract_template_takes_rest(rival->path->template, rival->path->spanning) &&
 		       route_is_stricter(r, rival, false);
+	/* A wildcard path counts only if no more specific wildcard would take the request. */
 	return rival_is_wildcard(r, rival) && route_is_stricter(r, rival, false) &&
 	       !spelling_has_rival(r, rival, r->path, rival_is_wildcard, r);
 }
@@ -154,6 +158,7 @@ static bool semicolons_are_in_matrix(const struct route *route)
 	struct span left = span_from(route->rest, 1);
 	struct span segment;
 
+	/* `matrix` has one bit for each segment, beginning with the lowest bit. */
 	for (uint32_t matrix = route->path->matrix; span_next(&left, '/', &segment); matrix >>= 1)
 		if (!(matrix & 1) && span_before(segment, ';').n < segment.n)
 			return false;

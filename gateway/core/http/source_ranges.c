@@ -42,6 +42,7 @@ static bool point_parse(struct span text, struct point *ret)
 		return false;
 	ret->high = be64toh(halves[0]);
 	ret->low = be64toh(halves[1]);
+	/* Every address outside ::ffff:0:0/96 is an IPv6 address. */
 	ret->is_ipv6 = ret->high != 0 || ret->low >> 32 != 0xffff;
 	return true;
 }
@@ -84,6 +85,7 @@ static bool host_bits_refuse(const char *text, const struct point *network, stru
 static bool range_parse(const char *text, struct range *ret, struct err *err)
 {
 	const char *slash = strchr(text, '/');
+	/* The prefix length of an IPv4 range counts from the end of ::ffff:0:0/96. */
 	const long skipped = strchr(text, ':') ? 0 : MAPPED_BITS;
 	const long prefix = slash ? prefix_parse(slash + 1) : ADDRESS_BITS - skipped;
 	const uint64_t high = host_mask(skipped + prefix), low = host_mask(skipped + prefix - 64);
@@ -99,6 +101,7 @@ static bool range_parse(const char *text, struct range *ret, struct err *err)
 			text, ADDRESS_BITS - skipped);
 	ret->first = (struct point){ p.is_ipv6, p.high & ~high, p.low & ~low };
 	ret->last = (struct point){ p.is_ipv6, p.high | high, p.low | low };
+	/* The address has host bits if it is not the first one of its range. */
 	return !point_is_before(&ret->first, &p) || host_bits_refuse(text, &ret->first, err);
 }
 
@@ -153,6 +156,7 @@ static bool list_has(const struct range_list *l, const struct point *p)
 {
 	size_t low = 0, high = l->n_sorted;
 
+	/* Binary search for the first range that does not end before p. */
 	while (low < high) {
 		const size_t middle = low + (high - low) / 2;
 
@@ -191,6 +195,7 @@ static struct point point_next(struct point p)
 	if (!p.is_ipv6)
 		return (struct point){ .low = (p.low & ~UINT64_C(0xffffffff)) |
 					      (uint32_t)(p.low + 1) };
+	/* Carry into the high half if the low half overflows. */
 	return (struct point){ true, p.high + (p.low == UINT64_MAX), p.low + 1 };
 }
 
@@ -214,6 +219,7 @@ bool source_ranges_contain(const struct source_ranges *outer, const struct sourc
 		if (both[i] && (list_has_lost_boundary(outer, inner, &both[i]->allow) ||
 				       list_has_lost_boundary(outer, inner, &both[i]->deny)))
 			return false;
+	/* Test the first address of each family: 0.0.0.0 and ::. */
 	return !point_is_lost(outer, inner, (struct point){ .low = UINT64_C(0xffff) << 32 }) &&
 	       !point_is_lost(outer, inner, (struct point){ .is_ipv6 = true });
 }

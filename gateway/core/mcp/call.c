@@ -13,7 +13,8 @@
 enum {
 	MAX_BYTES = 4 * MCP_MAX_MESSAGE_BYTES, /* of each part of the request */
 	MAX_SHOWN_KEY = 64,
-	/* Bounds the time spent on empty lists, which MAX_BYTES does not. */
+	/* Limits the number of nested values. MAX_BYTES is not enough, because an empty list takes
+	 * time to visit but adds no bytes. */
 	MAX_NESTED_VALUES = 10 * 1000,
 	MAX_WHOLE_DIGITS = 20,
 };
@@ -80,13 +81,16 @@ static struct span number_text(struct arena *a, struct span written)
 	const struct decimal d = decimal_of(written);
 	const char *digit = d.digits;
 	char text[MAX_WHOLE_DIGITS + 1] = "-";
+	/* The digits overwrite the minus sign unless the number is negative. */
 	size_t n = d.sign < 0;
 
 	if (d.sign == 0)
 		return span_of("0");
 	if (!decimal_is_integer(&d) || d.exponent > MAX_WHOLE_DIGITS)
 		return written;
+	/* The integer has d.exponent digits: the d.n significant ones, and then zeros. */
 	for (size_t i = 0; i < (size_t)d.exponent; i++) {
+		/* Skip the decimal point. */
 		digit += i < d.n && *digit == '.';
 		text[n++] = (char)(i < d.n ? *digit++ : '0');
 	}
@@ -203,6 +207,7 @@ static bool name_is_taken(const struct encoder *e, struct span name)
 /* Appends name=1&name=2 for a list, and name[key]=1 for an object. */
 static void nested_add(struct encoder *e, struct span name, const struct value *v)
 {
+	/* Count this value. Too many values are reported like an output that is too large. */
 	e->out->overflow |= ++e->n_nested > MAX_NESTED_VALUES;
 	if (v->type == VALUE_NULL || e->out->overflow)
 		return;
@@ -215,6 +220,8 @@ static void nested_add(struct encoder *e, struct span name, const struct value *
 		argument_refuse(e, "style", "has a name that is too long");
 		return;
 	}
+	/* A scalar item repeats the name. A list or an object needs an index, as in name[0][key].
+	 */
 	for (size_t i = 0; i < v->n && v->type == VALUE_ARRAY && !e->out->overflow; i++)
 		nested_add(e,
 			v->items[i].type & (VALUE_ARRAY | VALUE_OBJECT)
@@ -281,12 +288,15 @@ static void pairs_add(struct encoder *e, const struct value *v)
 	const struct mcp_argument *arg = e->argument;
 
 	if (arg->style == STYLE_JSON || (!arg->explode && arg->style != STYLE_DEEP_OBJECT)) {
+		/* One pair holds the whole value: name=1,2. */
 		pair_begin(e, span_of(arg->name));
 		unnamed_add(e, v);
 	} else if (v->type == VALUE_OBJECT && arg->style != STYLE_DEEP_OBJECT) {
+		/* Each member becomes a pair under its own name: x=1&y=2. */
 		members_add(e, v);
 	} else if (arg->style == STYLE_DEEP_OBJECT && v->type == VALUE_ARRAY && v->n > 0 &&
 		   !(v->items[0].type & (VALUE_ARRAY | VALUE_OBJECT))) {
+		/* A list of scalars in the style deepObject is written as name[]=1&name[]=2. */
 		nested_add(e, span_of(arena_printf(e->a, "%s[]", arg->name)), v);
 	} else {
 		nested_add(e, span_of(arg->name), v);
@@ -307,6 +317,7 @@ static void path_value_add(struct encoder *e, const struct value *v)
 		pairs_add(e, v);
 	else
 		unnamed_add(e, v);
+	/* Refuse a value that has added no text, unless it was refused already. */
 	if (e->out->len == before && e->violations->n == n_violations)
 		argument_refuse(e, "minLength", "must not be empty");
 	else if (!e->api->allows_encoded_slashes && strstr(e->out->ptr + before, "%2F"))
@@ -326,9 +337,11 @@ static void path_add(struct encoder *e, const struct value *const *values)
 		const struct span name = span_before(span_from(rest, literal.n + 1), '}');
 
 		percent_add(e->out, literal, kept);
+		/* Slashes remain unencoded only in the parameter that may span several segments. */
 		e->keeps_slashes =
 			e->tool->path->spanning ==
 			contract_template_segment(e->tool->template, rest.at + literal.n);
+		/* Skip the literal, the name and its two braces. */
 		rest = span_from(rest, literal.n + name.n + 2);
 		for (size_t i = 0; i < e->tool->n_arguments; i++) {
 			e->argument = &e->tool->arguments[i];
@@ -497,6 +510,7 @@ bool mcp_call_make(struct arena *a, const struct contract *c, const struct contr
 
 	if (ret_violations->n > 0)
 		return false;
+	/* The three extra headers are Accept, Accept-Encoding and Content-Type. */
 	*ret = (struct mcp_call){ .headers = arena_alloc(
 					  a, (tool->n_arguments + 3) * sizeof(*ret->headers)) };
 	part_begin(&e, &part);
@@ -541,6 +555,7 @@ bool mcp_call_drops_header(const struct mcp_call *call, struct span name)
 	static const char *const names[] = { "expect", "last-event-id", "range",
 		"transfer-encoding", "upgrade" };
 
+	/* For speed, the first two loops begin by comparing the first letter in lower case. */
 	for (size_t i = 0; i < ARRAY_LEN(prefixes); i++)
 		if (name.n > 0 && (*name.at | 0x20) == *prefixes[i] &&
 			span_starts_nocase(name, prefixes[i]))

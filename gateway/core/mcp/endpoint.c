@@ -15,6 +15,7 @@ static bool route_is_endpoint(const struct route *r)
 
 	if (!r->api || !r->api->mcp)
 		return false;
+	/* Ignore a trailing slash. */
 	rest.n -= rest.n > 0 && rest.at[rest.n - 1] == '/';
 	return span_is(rest, mcp_path(r->api->mcp));
 }
@@ -46,6 +47,7 @@ static bool origin_is_allowed(struct decision *d)
 	struct span origin;
 	const size_t n = decision_header(d, "origin", &origin);
 
+	/* Allow a request without Origin, an origin that CORS has accepted, and a local page. */
 	return n == 0 || d->verdict->cors.origin.n > 0 ||
 	       (n == 1 && origin_is_own_loopback(d, origin)) ||
 	       decision_refuse(d, REFUSAL_MCP_ORIGIN);
@@ -123,12 +125,15 @@ static void listing_add(struct decision *d, const struct mcp_tool *tool)
 	const struct verdict *v = d->verdict;
 	const enum refusal_rank rank = refusals[v->refusal].rank;
 	const enum mcp_access access = access_of(v->refusal);
+	/* The credentials are valid if a secured tool accepts them, or misses only a scope or
+	 * claim. */
 	const bool is_known = access == MCP_ACCESS_LACKS_SCOPE ||
 			      (access == MCP_ACCESS_ALLOWED && tool->operation->secured);
 
 	l->access[l->n_checked] = access;
 	l->has_failed_login |=
 		v->has_wrong_header || rank == RANK_INVALID || rank == RANK_UNAVAILABLE;
+	/* Keep `best` if it identifies the caller, or if this tool is open to everyone. */
 	if (l->is_known || (!is_known && !v->refusal))
 		return;
 	if (!is_known && l->best && rank <= refusals[l->best->refusal].rank)
@@ -200,6 +205,7 @@ static bool target_reaches_tool(struct decision *d, struct violations *ret)
 
 	if (target_read(d->a, x->call.target, &target, &why)) {
 		route_find(table, &target, &route);
+		/* The path must not be one that the gateway refuses or answers itself. */
 		if (route.path == x->tool->path &&
 			!route_refusal(d->a, table, &route, &target, x->tool->operation->method) &&
 			!route_is_endpoint(&route) && !route_is_health(&route, &target) &&

@@ -171,6 +171,7 @@ static bool params_read(struct arena *a, const struct mcp_headers *h, const stru
 		return call_read(a, h, params, m);
 	if (m->method == MCP_INITIALIZE) {
 		v = mcp_member(params, "protocolVersion");
+		/* Agree to the client's version if it is supported, and otherwise offer our own. */
 		m->version = value_has_type(v, VALUE_STRING) && version_is_legacy(value_span(v))
 				     ? value_span(v)
 				     : span_of(legacy_versions[0]);
@@ -191,11 +192,15 @@ bool mcp_message_read(struct arena *a, const struct mcp_headers *headers, struct
 	*ret = (struct mcp_message){ 0 };
 	if (!body_parse(a, body, &root, ret) || !envelope_read(&root, ret))
 		return false;
+	/* A message without an id is a notification, which needs no further checks. */
 	if (!ret->id)
 		return true;
 	method = value_span(mcp_member(&root, "method"));
 	params = mcp_member(&root, "params");
 	meta = mcp_member(params, "_meta");
+	/* The message uses an older protocol version if neither its body nor its version header
+	 * points to a newer one. `initialize` may have an unknown version in the header, because
+	 * that method negotiates the version. */
 	ret->is_legacy =
 		!mcp_member(meta, MCP_META "protocolVersion") &&
 		!span_is(method, "server/discover") &&

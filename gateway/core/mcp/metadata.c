@@ -73,10 +73,12 @@ static struct json *servers_of(const struct decision *d, const struct contract_a
 	struct json *list = json_array(d->a);
 	struct map listed = { 0 };
 
+	/* The list is empty if the API expects tokens in another header than Authorization. */
 	for (int pass = 0; pass < 2 && str_eq(api->auth_header, "authorization"); pass++)
 		for (size_t i = 0; i < api->mcp->n_tools; i++) {
 			const struct mcp_tool *t = &api->mcp->tools[i];
 
+			/* Skip a tool that has the same credentials as an earlier one. */
 			for (size_t k = 0;
 				t->same_credentials_as == i && k < t->operation->n_issuers; k++) {
 				const struct contract_issuer *s =
@@ -191,6 +193,7 @@ static void scopes_add(const struct decision *d, const struct json *servers, str
 			before = " ";
 		}
 	}
+	/* Close the quotes if any scope was added. */
 	str_add(s, *before == ' ' ? "\"" : "");
 }
 
@@ -205,6 +208,7 @@ void mcp_challenge_add(struct decision *d, bool names_scopes)
 	size_t n = 1;
 	struct str s;
 
+	/* Copy the other headers, and leave headers[0] free for the Bearer challenge. */
 	for (size_t i = 0; i < v->n_headers; i++)
 		if (str_starts(v->headers[i].value, "Bearer "))
 			bearer = v->headers[i].value;

@@ -290,6 +290,7 @@ static bool content_add(struct str *s, const struct mcp_tool *tool, const struct
 	struct err ignored;
 	struct value v;
 
+	/* structuredContent must be an object, so other JSON can only go inside {"result": ...}. */
 	if (value_parse(s->arena, o->body, &v, &ignored) &&
 		(v.type == VALUE_OBJECT || tool->output == MCP_OUTPUT_WRAPPED)) {
 		const bool wraps = tool->output == MCP_OUTPUT_WRAPPED;
@@ -326,8 +327,10 @@ int mcp_result_of_outcome(struct arena *a, const struct mcp_exchange *x,
 		return error_write(a, x, o, ret);
 	if (o->location.n == 0 || !span_is_printable(o->location))
 		printable.location = span_of("");
+	/* Reserve room for two copies of the body, and for escapes. */
 	envelope_begin(&s, a, x, 2 * o->body.n + o->body.n / 4);
 	str_add(&s, "\"result\":{");
+	/* Append the content of a complete 2xx response if possible, and otherwise an error. */
 	if (o->status / 100 != 2 || o->state != MCP_BODY_COMPLETE ||
 		!content_add(&s, x->tool, &printable))
 		failure_add(&s, x, &printable);

@@ -26,6 +26,7 @@ static int name_compare(const void *key, const void *tool)
 	const int order =
 		memcmp(name->at, tool_name.at, name->n < tool_name.n ? name->n : tool_name.n);
 
+	/* If one name is a prefix of the other, the shorter one comes first. */
 	return order ? order : (name->n > tool_name.n) - (name->n < tool_name.n);
 }
 
@@ -100,6 +101,8 @@ bool mcp_parameter_is_reserved(const struct contract *c, const struct contract_a
 
 	if (in != PARAMETER_IN_QUERY && in != PARAMETER_IN_HEADER && in != PARAMETER_IN_COOKIE)
 		return false;
+	/* An API key in the query reserves its name there. Any other API key reserves its name
+	 * among both headers and cookies. */
 	for (const struct contract_scheme *s = c->schemes; s != c->schemes + c->n_schemes; s++)
 		if (s->type == SCHEME_API_KEY &&
 			(s->in == KEY_IN_QUERY) == (in == PARAMETER_IN_QUERY) &&
@@ -168,6 +171,7 @@ static bool tool_finish(struct loader *l, const struct contract_api *api, const 
 
 		if (mcp_parameter_is_reserved(l->c, api, arg->in, span_of(arg->name)))
 			return field_bad(l, "arguments", "no credential and no reserved header");
+		/* Form fields and bodies need a Content-Type. */
 		if (arg->in >= PARAMETER_IN_FORM && !t->body_type)
 			return field_bad(l, "bodyType", "a media type");
 	}

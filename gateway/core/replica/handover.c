@@ -48,6 +48,7 @@ static void slot_fill(struct share *s, size_t index)
 	struct handover *h = &s->memory->handover;
 	struct handover_slot *slot = &h->slots[index];
 
+	/* The cursor visits each measure (calls and bytes) of each entry in the table. */
 	while (h->cursor < window_entries(s->table) * WINDOW_MEASURES) {
 		const enum window_measure m = (enum window_measure)(h->cursor % WINDOW_MEASURES);
 		struct window_entry *e = window_at(s->table, h->cursor++ / WINDOW_MEASURES);
@@ -62,6 +63,7 @@ static void slot_fill(struct share *s, size_t index)
 			.kind = m == WINDOW_CALLS ? SHARE_MOVE_CALLS : SHARE_MOVE_BYTES,
 			.key = e->key,
 			.end_s = e->end_s,
+			/* Encodes both a new sequence number and the slot's index. */
 			.round = ++h->sequence * HANDOVER_SLOTS + (int64_t)index,
 			.held = wire_clamp(*window_own(e, m)),
 			.amount = wire_clamp(e->saved[m]),
@@ -137,6 +139,7 @@ void handover_inherit(struct share *s, size_t from, const struct share_item *ite
 	int64_t *last = &s->memory->inherited[from][item->round % HANDOVER_SLOTS];
 
 	s->memory->members[from].is_ending = true;
+	/* Add the count only if it is new. A duplicate is just acknowledged again. */
 	if (item->round > *last) {
 		const struct window_entry *e;
 

@@ -79,6 +79,7 @@ static struct body_result json_validate(
 			strict_outcome == SCHEMA_TOO_COSTLY);
 	options.is_lenient = true;
 	lenient_outcome = schema_validate(scratch, check->schema, &value, &options, &lenient);
+	/* If the body passes leniently, the strict violations are reported without a refusal. */
 	return result_copy(a, lenient_outcome == SCHEMA_VALID ? &strict : &lenient,
 		lenient_outcome != SCHEMA_VALID,
 		strict_outcome == SCHEMA_TOO_COSTLY || lenient_outcome == SCHEMA_TOO_COSTLY);

@@ -50,6 +50,7 @@ void readings_add(struct decoder *d, struct readings *r, struct value v)
 {
 	if (r->n == 1)
 		r->is_valid = value_is_valid(d, r->schema, &r->best);
+	/* Keep the first valid reading or, if none is valid, the first one. */
 	if (r->n++ == 0) {
 		r->best = v;
 	} else if (!r->is_valid && value_is_valid(d, r->schema, &v)) {
@@ -62,8 +63,10 @@ unsigned int shapes_of(const struct schema *s)
 {
 	const unsigned int types = s ? schema_types(s) : VALUE_STRING;
 
+	/* If the schema allows nothing but null, other texts are read as strings. */
 	if (types != VALUE_ANY)
 		return types & ~(unsigned int)VALUE_NULL ? types : VALUE_STRING | VALUE_NULL;
+	/* Without a type, infer the shape from the keywords for items or members. */
 	if (schema_item(s, 0))
 		return VALUE_ARRAY;
 	return schema_has_members(s) ? VALUE_OBJECT : VALUE_ANY;
@@ -182,6 +185,7 @@ struct list {
 
 static size_t pieces_count(const struct list *l)
 {
+	/* A text that is not empty has one more piece than it has delimiters. */
 	size_t n = l->text.n > 0;
 
 	for (size_t i = 0; i < l->text.n; i++)
@@ -231,6 +235,7 @@ static bool members_read(
 
 	if (!l.has_equals && n % 2 != 0)
 		return decoder_fail(d, "must have a value after each name");
+	/* A member takes one piece in "x=1,y=2", and two pieces in "x,1,y,2". */
 	n /= l.has_equals ? 1 : 2;
 	for (size_t i = 0; i < n; i++) {
 		if (!member_read(d, &l, s, &members[i]) || !decoder_spend(d, i / 4))
@@ -286,6 +291,7 @@ bool list_decode(struct decoder *d, struct span text, char delimiter, bool has_e
 		list_readings_add(d, sent, &r);
 	if (!is_punctuation || (pieces_count(&sent) == 1 && pieces_count(&decoded) > 1))
 		list_readings_add(d, decoded, &r);
+	/* Finally, "" and "null" may also mean null. */
 	if (r.n > 0 && literal_read(decoded.text, shapes & (VALUE_NULL | VALUE_STRING), ret))
 		readings_add(d, &r, *ret);
 	*ret = r.best;

@@ -124,6 +124,7 @@ static void form_remove(struct multipart *m, struct span text)
 {
 	size_t n = text.n;
 
+	/* An escaped byte takes three bytes in the form. */
 	for (size_t i = 0; i < text.n; i++)
 		n += byte_is_escaped(text.at[i]) ? 2 : 0;
 	str_cut(&m->form, m->form.len - n);
@@ -169,10 +170,12 @@ static const struct schema *part_schema(const struct multipart *m, struct span r
 	const struct schema *s = schema_member(m->schema, rest);
 	struct span key;
 
+	/* If the whole name is not an allowed member, follow its keys in brackets one by one. */
 	if ((!s || schema_types(s) == 0) && span_before(rest, '[').n < rest.n)
 		for (s = m->schema; s && span_next(&rest, '[', &key);)
 			s = shapes_of(s) & VALUE_OBJECT ? schema_member(s, span_before(key, ']'))
 							: schema_item(s, 0);
+	/* A part is one item of an array, unless the schema also allows a string. */
 	return s && (shapes_of(s) & (VALUE_ARRAY | VALUE_STRING)) == VALUE_ARRAY ? schema_item(s, 0)
 										 : s;
 }
@@ -239,6 +242,7 @@ static void part_begin(struct multipart *m)
 	form_add(m, span_of_str(&m->name));
 	str_addc(&m->form, '=');
 	m->status.has_file |= is_file;
+	/* The content begins at the start of a line, so a delimiter may follow at once. */
 	m->scanner.last[0] = '\r';
 	m->scanner.last[1] = '\n';
 	state_enter(m, is_file ? STATE_FILE : STATE_FIELD);
@@ -266,6 +270,7 @@ static void file_end(struct multipart *m, size_t size)
 		part_fail(m, "minLength",
 			arena_printf(m->a, "must have at least %zu byte%s", m->limits.min,
 				m->limits.min == 1 ? "" : "s"));
+	/* Write the digits of the part's number as the letters a to j, lowest digit first. */
 	for (size_t i = 0; i < size && i < wanted && !m->form.overflow; i++, number /= 10)
 		str_addc(&m->form, (char)('a' + number % 10));
 }
@@ -312,6 +317,7 @@ static size_t scanner_run(struct scanner *s, struct span piece)
 			i++;
 			continue;
 		}
+		/* Jump to the next "-". It is the first byte of a match only after a line break. */
 		i += piece.at[i] == '-' ? 0 : span_before(span_from(piece, i), '-').n;
 		if (i == piece.n)
 			break;
@@ -330,6 +336,7 @@ static size_t scanner_run(struct scanner *s, struct span piece)
  * consumed. */
 static size_t content_read(struct multipart *m, struct span piece)
 {
+	/* The last bytes may turn out to be CR LF and the delimiter, rather than part of a file. */
 	const size_t slack = m->scanner.delimiter.n + 2;
 
 	piece.n = scanner_run(&m->scanner, piece);
@@ -382,6 +389,8 @@ static void header_read(struct multipart *m, struct span line)
 	const struct span name = span_before(line, ':');
 	const struct span value = span_trim(span_from(line, name.n + 1));
 
+	/* Refuse a missing colon, a name that is invalid or begins like a delimiter, and CR or NUL
+	 * in the value. */
 	if (name.n == line.n || !header_name_is_valid(name) || name.at[0] == '-' ||
 		span_before(value, '\r').n < value.n || span_before(value, '\0').n < value.n) {
 		syntax_fail(m, "has a malformed header in a part");
@@ -462,6 +471,7 @@ static bool boundary_find(struct span type, struct span *ret)
 
 	if (media_parameter_find(type, "boundary", ret) != MEDIA_PARAMETER_FOUND)
 		return false;
+	/* Count how often the word occurs before the value. The parameter's own name is one. */
 	for (size_t i = 0; type.at + i < ret->at; i++)
 		n_mentions += span_starts_nocase(span_from(type, i), "boundary");
 	for (size_t i = 0; i < ret->n; i++)

@@ -148,6 +148,7 @@ static bool parts_are_valid(struct decoder *d, const struct contract_parameter *
 {
 	if (n == 1)
 		return part_is_valid(d, *parts, text);
+	/* Try each length for the first parameter, longest first, while steps are left. */
 	for (size_t i = text.n + 1; i-- > 0 && decoder_spend(d, 1);)
 		if (parts_are_valid(d, parts + 1, n - 1, span_from(text, i)) &&
 			part_is_valid(d, *parts, (struct span){ text.at, i }))
@@ -174,6 +175,7 @@ static void adjacent_validate(struct attempt *t, const struct contract_parameter
 			return;
 		parts[q->part] = q;
 	}
+	/* Discard the violations of the splits that are only tried. */
 	d->violations = &of_splits;
 	ok = parts_are_valid(d, parts, p->n_parts, path_capture(t, p));
 	d->violations = found;
@@ -255,6 +257,7 @@ static void variant_validate(struct attempt *t, const struct contract_parameter 
 
 	t->parsed = 0;
 	d->violations = ret;
+	/* All parameters claim their pairs first, so that none takes a pair of another. */
 	for (const struct contract_parameter *p = first; p < end; p++)
 		if (p->in != PARAMETER_IN_PATH && p->in != PARAMETER_IN_QUERYSTRING)
 			field_claim(d, pairs_get(t, p->in), &p->field);
@@ -263,6 +266,7 @@ static void variant_validate(struct attempt *t, const struct contract_parameter 
 			adjacent_validate(t, p, first, end);
 		else
 			parameter_validate(t, p);
+	/* Running out of steps is a violation, because some parameters may be unchecked. */
 	if (!decoder_spend(d, 1) && ret->n == 0)
 		decoder_report(d, "parameters");
 }

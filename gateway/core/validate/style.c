@@ -73,13 +73,16 @@ static bool repeated_decode(struct decoder *d, const struct occurrence *o, const
 
 	if (!(shapes & VALUE_ARRAY))
 		return o->next ? decoder_fail(d, SENT_TWICE) : one_decode(d, o->value, s, ret);
+	/* A single pair may be the whole value, or the only item of an array. */
 	if (!o->next && !is_only_array && one_decode(d, o->value, s, ret))
 		readings_add(d, &r, *ret);
 	if (items_decode(d, o, s, ret))
 		readings_add(d, &r, *ret);
+	/* Even if an array is expected, a single pair may be that array as JSON, or null. */
 	if (!o->next && is_only_array && r.n > 0 && (is_part || (shapes & VALUE_NULL)) &&
 		one_decode(d, o->value, s, ret))
 		readings_add(d, &r, *ret);
+	/* "id=" may also mean an empty array. */
 	if (!o->next && o->value.n == 0)
 		readings_add(d, &r, value_array(NULL, 0));
 	*ret = r.best;
@@ -141,6 +144,8 @@ static bool children_decode(struct decoder *d, struct occurrence *o, const struc
 		const struct span key = key_first(o->keys);
 		const struct schema *part = NULL;
 
+		/* Charge for group_take, which scans the rest of the list unless the key is an
+		 * array's "[]". */
 		if (!decoder_spend(d, is_array && key.n == 0 ? 1 : n_occurrences - n))
 			return false;
 		if (!value_string(key, &members[n].name))
@@ -167,6 +172,7 @@ static bool tree_decode(struct decoder *d, struct occurrence *o, const struct sc
 			return decoder_fail(d, "must not be sent both with and without brackets");
 		if (has_keys && !key_first(one->keys).at)
 			return decoder_fail(d, "must have its keys in brackets");
+		/* The value is an array only if each first key is a number or empty. */
 		is_array = is_array && has_keys && key_is_index(key_first(one->keys));
 	}
 	if (!has_keys)
@@ -252,6 +258,7 @@ static bool occurrences_decode(
 {
 	const bool is_whole = f->style == STYLE_JSON || f->style == STYLE_SIMPLE || !f->explode;
 
+	/* A field without a style starts at depth 1, where a value may be written as JSON. */
 	if (field_has_keys(f) || !is_whole || o->keys.n > 0)
 		return tree_decode(d, o, f->schema, f->style == STYLE_UNKNOWN, ret);
 	if (o->next && f->style == STYLE_SIMPLE &&
@@ -303,6 +310,7 @@ static bool field_is_spread(const struct style_field *f)
 	       shapes_of(f->schema) != VALUE_ANY && (shapes_of(f->schema) & VALUE_OBJECT);
 }
 
+/* Returns whether the field may be sent under its own name, and not only as separate members. */
 static bool field_has_own_name(const struct style_field *f)
 {
 	return !field_is_spread(f) || f->style == STYLE_UNKNOWN ||
@@ -444,10 +452,13 @@ enum field_state field_decode(
 	o = spread_begin(d, pairs, f->schema);
 	if (f->style != STYLE_UNKNOWN)
 		return spread_decode(d, &o, true, ret);
+	/* A field without a style takes only declared members, from a copy of the unclaimed pairs.
+	 */
 	if (!decoder_spend(d, 4 * pairs.n))
 		return FIELD_MALFORMED;
 	o.pairs = pairs_unclaimed(d->a, pairs);
 	state = spread_decode(d, &o, false, ret);
+	/* Copy the marks back to the original pairs. */
 	for (size_t i = 0, k = 0; i < pairs.n; i++)
 		if (!pairs.at[i].is_claimed)
 			pairs.at[i].is_used = o.pairs.at[k++].is_used;
@@ -467,6 +478,7 @@ static bool matrix_decode(
 	}
 	if (state == FIELD_MALFORMED)
 		return false;
+	/* Refuse pairs with other names, unless the field is an exploded object. */
 	for (size_t i = 0; i < pairs.n; i++)
 		if (!pairs.at[i].is_used && !field_is_spread(f))
 			state = FIELD_ABSENT;

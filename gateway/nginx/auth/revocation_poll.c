@@ -252,6 +252,7 @@ static void on_response(void *arg, const struct answer *answer, const char *why)
 		note_failure(l, err.msg);
 	else
 		note_success(l);
+	/* Stop delaying the gateway's readiness once there is a list, or after START_MS. */
 	if (!revocation_poll_is_tried(l->apim) &&
 		(list_exists(l) || ngx_current_msec - l->started_ms >= START_MS))
 		metrics_live(l->apim)->is_tried = 1;
@@ -273,10 +274,12 @@ static void list_fetch(struct poller *l)
 		.arg = l,
 	};
 
+	/* While readiness waits for this call, make it end soon after START_MS at the latest. */
 	if (!revocation_poll_is_tried(l->apim))
 		call.timeout_ms = ngx_min(call.timeout_ms,
 			START_MS + START_RETRY_MS -
 				ngx_min(ngx_current_msec - l->started_ms, START_MS));
+	/* The ETag describes only the file that this worker has written. */
 	if (!file_is_unchanged(l))
 		l->etag[0] = '\0';
 	if (l->etag[0])

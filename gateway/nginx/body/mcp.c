@@ -49,6 +49,7 @@ static bool request_replace(ngx_http_request_t *r, struct ctx *ctx)
 			    span_of(call->headers[i].value)))
 			return false;
 	compat_request_line_set(r, method, call->target);
+	/* A length of -1 means that the request has no body, rather than an empty one. */
 	if (call->body.n == 0 && (method == METHOD_GET || method == METHOD_DELETE))
 		r->headers_in.content_length_n = -1;
 	return call->cookies.n == 0 || cookies_add(r, ctx, call->cookies);
@@ -152,6 +153,8 @@ static ngx_int_t mcp_header_filter(ngx_http_request_t *r)
 		.violations = &ctx->verdict.violations,
 		.type = span_of_ngx(&r->headers_out.content_type) };
 	r->filter_need_in_memory = 1;
+	/* The operation's response has no body, as with status 204, but the MCP response needs one.
+	 */
 	if (r->header_only) {
 		r->header_only = 0;
 		return result_send(r, ctx, MCP_BODY_COMPLETE);
@@ -163,6 +166,7 @@ static ngx_int_t mcp_header_filter(ngx_http_request_t *r)
 	return NGX_OK;
 }
 
+/* Marks the buffers as consumed, and abandons a backend's response that cannot be used. */
 static void chain_drop(ngx_http_request_t *r, const struct result *s, ngx_chain_t *in)
 {
 	if (in && r->upstream && s->outcome.state != MCP_BODY_COMPLETE)

@@ -145,6 +145,7 @@ static ngx_int_t piece_read(struct request_validation *s)
 		s, piece, link->buf->last_buf && piece.n == left);
 	const uint64_t ns = budget_cpu_ns() - before_ns;
 
+	/* Advance within this buffer or, if it is used up, to the start of the next one. */
 	s->offset = piece.n < left ? s->offset + piece.n : 0;
 	s->unread = piece.n < left ? link : link->next;
 	s->spent_ns += ns;
@@ -239,6 +240,7 @@ bool request_validation_poll(struct ctx *ctx, struct wait *w)
 
 	if (check->level != VALIDATION_REPORT && !budget_spend(ctx, BUDGET_VALIDATION))
 		return false;
+	/* Set up the validation at the first poll. */
 	if (!v->ctx) {
 		*v = (struct validation){ .ctx = ctx,
 			.check = *check,

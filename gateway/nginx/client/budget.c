@@ -60,6 +60,7 @@ void budget_settle(struct budget_claim *c, int64_t units)
 {
 	if (c->state != CLAIM_PAID)
 		return;
+	/* The price has been paid once already, so 0 units mean a refund. */
 	c->bucket->full_at_us += (units - 1) * c->price_us;
 	c->state = CLAIM_SETTLED;
 }
@@ -110,7 +111,10 @@ bool budget_claim(
 	if (c->state != CLAIM_NEW)
 		return c->state >= CLAIM_PAID;
 	c->bucket = &budget_of(address)->buckets[kind];
+	/* The price is the time in which the bucket regains one unit. The constant is one second in
+	 * microseconds, times 100 percent. */
 	c->price_us = INT64_C(100000000) / (per_second[kind] * (int64_t)m->budget_percent);
+	/* Pay at once only if that overtakes no waiting claim. */
 	if (c->bucket->n_waiting == 0 && claim_pay(c))
 		return true;
 	metrics_over_budget(m, kind);

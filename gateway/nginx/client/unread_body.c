@@ -76,9 +76,12 @@ ngx_int_t unread_body_slice(ngx_http_request_t *r, struct ctx *ctx)
 
 	if (r->stream)
 		return NGX_OK;
-	if (!body_hold_head(ctx)) /* the headers remain in memory while the client sends */
+	/* The headers remain in memory while the client sends the rest of its body. If the memory
+	 * budget has no room for them, close the connection right after the response instead. */
+	if (!body_hold_head(ctx))
 		compat_request_lingering_skip(r);
 	compat_request_body_abandon(r);
+	/* Do nothing if no body is left to read, or if slicing is already set up. */
 	if (!(r->reading_body || r->discard_body) || pool_find(r->pool, recv_restore))
 		return NGX_OK;
 	cleanup = ngx_pool_cleanup_add(r->pool, 0);

@@ -141,6 +141,7 @@ static void tunnel_on_event(ngx_event_t *ev)
 
 	while (!response->overflow && (n = peer->recv(peer, chunk, sizeof(chunk))) > 0)
 		str_addn(response, chunk, (size_t)n);
+	/* Wait for more data until the empty line that ends the headers has arrived. */
 	if (n == NGX_AGAIN && !strstr(response->ptr, "\r\n\r\n") &&
 		ngx_handle_read_event(peer->read, 0) == NGX_OK)
 		return;

@@ -139,6 +139,8 @@ ngx_connection_t *idle_take(struct idle_pool *pool, ngx_log_t *log, struct remot
 	struct idle *i = (struct idle *)ngx_queue_head(&pool->connections);
 	ngx_connection_t *c;
 
+	/* Find the most recently used connection to the remote's address, or to any if it is NULL.
+	 */
 	while (&i->queue != &pool->connections && remote &&
 		!address_eq(&i->remote.address, &remote->address))
 		i = (struct idle *)i->queue.next;

@@ -25,6 +25,7 @@ static bool make_resolver(ngx_conf_t *cf, struct arena *a, struct lookup_config 
 
 	for (size_t i = 0; i < resolv->n_servers; i++) {
 		const char *server = resolv->servers[i];
+		/* An IPv6 address has several colons, and nginx needs it in brackets. */
 		bool is_ipv6 = strchr(server, ':') != strrchr(server, ':') && server[0] != '[';
 
 		server = arena_printf(a, is_ipv6 ? "[%s]" : "%s", server);
@@ -63,6 +64,7 @@ void lookup_init(struct lookup *l, struct arena *a, const struct apim *m, const 
 
 	l->host = host_without_brackets(a, host);
 	l->is_literal = address_parse(span_of(l->host), ignored);
+	/* An IP address is looked up in a one-line hosts file that maps it to itself. */
 	l->known = resolv_hosts(a,
 		l->is_literal ? arena_printf(a, "%s %s", l->host, l->host) : config->hosts_text,
 		l->host);

@@ -72,6 +72,8 @@ bool trust_is_by_key(X509 *certificate, const char *host, EVP_PKEY *const *keys,
 	EVP_PKEY *key = X509_get0_pubkey(certificate);
 	bool is_trusted = false;
 
+	/* Trust a certificate that contains a pinned key. A certificate that is only signed by a
+	 * pinned key must also match the host and be within its validity period. */
 	for (size_t i = 0; i < n_keys && !is_trusted; i++)
 		is_trusted = EVP_PKEY_eq(key, keys[i]) == 1 ||
 			     (X509_verify(certificate, keys[i]) == 1 &&
@@ -170,6 +172,7 @@ bool trust_load(struct apim *m, struct err *err)
 {
 	if (!contract_uses_tls(m->contract) && !feature_is_on(m->root, FEATURE_TRUST))
 		return true;
+	/* Share the store of any loaded revision that trusts the same certificates. */
 	for (const struct apim *other = m->root; other; other = other->next)
 		if (feature_is_on(other, FEATURE_TRUST) &&
 			words_eq(&other->contract->trust, &m->contract->trust)) {
@@ -219,6 +222,8 @@ bool trust_expect_target(
 	if (!trust_default_store(m) || SSL_set1_verify_cert_store(ssl, trust_default_store(m)) != 1)
 		return false;
 	SSL_set_verify(ssl, SSL_VERIFY_PEER, set && set->n_keys > 0 ? pinned_keys_verify : NULL);
+	/* A key manager is refused until its credentials are loaded. If they pin keys, the callback
+	 * does all checks. Otherwise the host name must match, even if verify_hostname is off. */
 	if (t->key_manager)
 		return set && (set->n_keys > 0 || trust_expect_name(ssl, host));
 	/* Allow a trusted certificate that is not a root CA. */

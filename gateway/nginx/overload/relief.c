@@ -65,6 +65,8 @@ static bool buffers_release(ngx_msec_t min_age_ms)
 static void memory_reclaim(bool is_tight)
 {
 	const ngx_msec_t interval_ms = is_tight ? RECLAIM_MS : RELAXED_RECLAIM_MS;
+	/* Whether memory use has risen by more than 1/32 of the limit from its low since the last
+	 * trim. */
 	const bool has_grown = most_free - headroom.free > headroom.limit / 32;
 
 	most_free = ngx_max(most_free, headroom.free);
@@ -179,6 +181,7 @@ static void pressure_relieve(void)
 		connections_close_any())
 		heap_trim();
 	while (kill_is_near() && own_load->n_calls > GUARANTEED_CALLS) {
+		/* End calls only if there are no buffers left to release. */
 		if (!buffers_release(0))
 			calls_end();
 		heap_trim();

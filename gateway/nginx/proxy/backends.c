@@ -47,6 +47,8 @@ struct backend *backends_refresh(struct apim *m, const struct verdict *v)
 	for (size_t i = 0; i < e->n_urls; i++) {
 		struct backend *b = &upstreams_of(m)->backends[e->targets[i]];
 
+		/* A matching `when` rule uses only its own URL. Otherwise, all URLs with a share of
+		 * the calls are used. */
 		if (v->when ? i != v->when->url : !endpoint_url_has_share(e, i))
 			continue; /* an unused backend's name may no longer exist */
 		if (!b->lookup.running && (ngx_msec_int_t)(ngx_current_msec - b->lookup_at) >= 0)
@@ -55,6 +57,8 @@ struct backend *backends_refresh(struct apim *m, const struct verdict *v)
 		if (b->addresses.n == 0 && b->lookup.running)
 			*(b->has_failed ? &retrying : &resolving) = b;
 	}
+	/* The request waits for a backend's first lookup. It waits for the retry of a failed lookup
+	 * only if no backend has an address. */
 	return resolving || is_any_known ? resolving : retrying;
 }
 
@@ -161,6 +165,7 @@ static void ejections_publish(const struct apim *m, bool is_serving)
 	for (size_t i = 0; i < m->contract->n_endpoints; i++) {
 		const struct contract_endpoint *e = &m->contract->endpoints[i];
 
+		/* k runs through each protocol of each target. */
 		for (size_t k = 0; e->ejection && k < PROTOCOLS * e->n_urls; k++) {
 			const size_t target = k / PROTOCOLS;
 			const int64_t until_ms = ejection_until_ms(

@@ -174,6 +174,7 @@ static bool peer_take_next(struct peer *p)
 		p->tried = 0; /* all targets were tried, so start over */
 		(void)target_pick(p);
 	}
+	/* Another backend needs a new request, because its host and path may differ. */
 	return p->backend == before || compat_upstream_request_rebuild(r);
 }
 
@@ -251,8 +252,11 @@ static void attempt_count(struct peer *p, const ngx_peer_connection_t *pc, ngx_u
 {
 	const ngx_http_upstream_t *u = p->ctx->request->upstream;
 	const bool has_failed = (state & NGX_PEER_FAILED) && !p->has_bad_status;
+	/* A reused connection that fails without a timeout was probably closed while it was idle.
+	 */
 	const bool was_stale = pc->cached && pc->connection && !pc->connection->read->timedout;
 	ngx_uint_t status = has_failed ? 0 : u->headers_in.status_n;
+	/* Count each response, and each failure for which the backend is to blame. */
 	const bool counts = has_failed ? !p->is_inconclusive && !was_stale : status != 0;
 
 	if (status != 0 && p->ctx->is_grpc)
@@ -270,6 +274,7 @@ static void address_fail(struct peer *p, ngx_peer_connection_t *pc)
 {
 	const struct verdict *v = &p->ctx->verdict;
 
+	/* Have the name looked up again, because the address may be out of date. */
 	if (!p->backend->has_failed)
 		p->backend->lookup_at = ngx_current_msec;
 	if (!addresses_failed(&p->backend->addresses, protocol_of(p->ctx), &p->remote.address)) {
@@ -284,6 +289,7 @@ static void address_fail(struct peer *p, ngx_peer_connection_t *pc)
 		ngx_current_msec - pc->start_time >= SEARCH_MS)
 		return;
 	p->needs_next_target = false;
+	/* Give this attempt back if fewer tries are left than the endpoint has targets. */
 	pc->tries += pc->tries < p->contract->n_urls;
 }
 
@@ -297,6 +303,7 @@ static void peer_free(ngx_peer_connection_t *pc, void *data, ngx_uint_t state)
 	const bool has_timed_out = c && (c->read->timedout || c->write->timedout);
 
 	trace_backend_ends(p->ctx);
+	/* Use up one try, if any is left. */
 	pc->tries -= pc->tries > 0;
 	p->is_inconclusive = attempt_is_inconclusive(p->ctx, c);
 	/* The backend may still be processing the request, so retry only if that is configured. */
@@ -315,6 +322,8 @@ static void peer_free(ngx_peer_connection_t *pc, void *data, ngx_uint_t state)
 	}
 	if (endpoint_is_metered(p->contract))
 		attempt_count(p, pc, state);
+	/* Move a reusable connection to the pool. Clearing the pointer keeps nginx from closing it.
+	 */
 	if (c && !(state & NGX_PEER_FAILED) && u->keepalive && u->request_body_sent &&
 		idle_put(peer_pool(p), c, &p->remote))
 		pc->connection = NULL;
@@ -357,9 +366,11 @@ static bool response_is_accepted(ngx_http_request_t *r)
 		ejection_record(p, response_outcome(p->ctx, status));
 	p->has_bad_status = (c->failover && status >= 501 && status <= 504) ||
 			    (p->retries > 0 && contract_codes_have(&c->retry_codes, status));
+	/* A bad status is not retried if the method is not idempotent, or the body was streamed. */
 	if (!p->has_bad_status || (r->method & (NGX_HTTP_POST | NGX_HTTP_PATCH)) ||
 		r->request_body_no_buffering)
 		return true;
+	/* The last attempt's response is passed on despite its status, except with failover. */
 	return r->upstream->peer.tries <= 1 && !c->failover;
 }
 
@@ -384,6 +395,7 @@ static void peer_configure(struct peer *p, ngx_http_upstream_t *u)
 
 	p->retries = attempts > 0 ? attempts - 1 : c->retries;
 	u->peer.tries = attempts > 0 ? attempts : n_targets + c->retries;
+	/* A single target without retries gets one try for each address, within fixed bounds. */
 	if (u->peer.tries == 1 && attempts == 0)
 		u->peer.tries = ngx_min(ngx_max(p->backend->addresses.n, MIN_TRIES), MAX_TRIES);
 	if (timeout_ms == 0 && p->retries == 0 && !c->failover)

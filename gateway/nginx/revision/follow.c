@@ -219,6 +219,7 @@ ngx_int_t follow_report_handler(ngx_http_request_t *r)
 		return NGX_HTTP_NOT_ALLOWED;
 	ctx->is_quiet = true;
 	report = served_json(ctx->arena, root);
+	/* Report what is served only when all workers agree on it. */
 	if (!workers_serve(root, text_hash(json_text(ctx->arena, report))))
 		report = json_object(ctx->arena);
 	json_set(ctx->arena, report, "refused", refused_json(ctx->arena, root));
@@ -263,6 +264,8 @@ static void follow_on_timer(ngx_event_t *ev)
 	credential_files_poll(root);
 	revocation_files_poll(root);
 	offer_poll();
+	/* Try the candidate, and then the accepted revision unless the candidate is served. The
+	 * worker has settled once nothing waits for an issuer's keys. */
 	is_settled = trial_run(root, &follower.candidate) &&
 		     (trial_is_served(root, &follower.candidate) ||
 			     trial_run(root, &follower.accepted)) &&
@@ -272,6 +275,8 @@ static void follow_on_timer(ngx_event_t *ev)
 	revisions_sweep(root);
 	if (root->has_changes)
 		served_publish(root);
+	/* root->next->next is NULL if only one revision is loaded, so that none needs to be freed.
+	 */
 	if (!is_settled)
 		tick_schedule(ev, WAIT_MS);
 	else

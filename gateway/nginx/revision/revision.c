@@ -131,6 +131,7 @@ struct apim *revision_load(struct apim *root, const char *path, const char *name
 	if (name)
 		m->revision = span_to_ngx(span_of(arena_dup(a, name)));
 	if (revision_fill(m, path, err)) {
+		/* This prepends m to the list, because m->next was copied from the root. */
 		root->next = m;
 	} else {
 		arena_free(a);
@@ -191,6 +192,8 @@ static void retired_limit(const struct apim *root)
 		if (bytes > pod_memory_retired_max())
 			requests_terminate(m);
 		bytes += m->retired_bytes;
+		/* Count data that consecutive revisions share only once, and the root's data not at
+		 * all. */
 		if (m->shared != counted && m->shared != root->shared)
 			bytes += contract_shared_bytes(m->shared);
 		counted = m->shared;

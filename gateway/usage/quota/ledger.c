@@ -100,6 +100,7 @@ static void batch_decode(struct span bytes, struct batch *ret)
 
 	ret->n = 0;
 	ret->is_merged = false;
+	/* A batch consists of the magic bytes and whole records. Anything else is read as empty. */
 	if (bytes.n % RECORD_BYTES != MAGIC_BYTES || bytes.n / RECORD_BYTES > BATCH_RECORDS ||
 		memcmp(at, magic, MAGIC_BYTES) != 0)
 		return;
@@ -265,6 +266,7 @@ static struct window_entry *changed_entry_lock(struct ledger *l, int64_t now_s)
 		struct window_entry *e = window_at(c->table, l->cursor);
 		const struct record *r;
 
+		/* Release the lock briefly, so that the scan does not hold up the workers. */
 		if (l->cursor % ENTRIES_PER_LOCK == 0) {
 			c->unlock(c->arg);
 			c->lock(c->arg);
@@ -291,6 +293,7 @@ static void oldest_carry_over(struct ledger *l, int64_t now_s)
 	const struct batch *b = &l->log[l->oldest];
 
 	for (const struct record *r = b->records; r < b->records + b->n; r++) {
+		/* Skip a record that has expired, or that a newer batch has replaced. */
 		if (record_find(l, &r->key, now_s) != r)
 			continue;
 		if (l->n_live > LEDGER_MAX_COUNTERS && window_key_is_address(&r->key)) {
@@ -328,6 +331,7 @@ struct span ledger_take(struct ledger *l, int64_t now_s)
 
 		if (!r)
 			live_add(l, &e->key);
+		/* oldest_carry_over has already handled the counters of the oldest batch. */
 		if (!record_is_oldest(l, r))
 			entry_take(l, e);
 		l->counters.unlock(l->counters.arg);

@@ -116,6 +116,8 @@ static bool log_exchange(struct sync *s, struct err *err)
 			return false;
 		if (log_write(s, err))
 			return true;
+		/* Undo only if the write was refused. After other errors, it may have been stored.
+		 */
 		if (err->code == ERR_CONFLICT || err->code == ERR_LIMIT)
 			ledger_undo(s->ledger);
 		if (err->code != ERR_CONFLICT)
@@ -215,6 +217,7 @@ static void sync_tick(struct sync *s, bool is_last)
 {
 	const bool has_quotas = s->memory->quotas == COUNTER_QUOTAS_SOME;
 
+	/* Count down to the next exchange. A final save does not wait. */
 	s->ticks_to_wait =
 		has_quotas && !is_last && s->ticks_to_wait > 0 ? s->ticks_to_wait - 1 : 0;
 	if ((has_quotas || s->bus) && s->ticks_to_wait == 0 && sync_is_due(s))

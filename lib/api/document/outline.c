@@ -38,6 +38,7 @@ static const struct json *ref_resolve(
 		if (!pointer || !str_starts(pointer, "#/"))
 			break;
 		v = root;
+		/* Skip the "#", and descend by one "/segment" at a time. */
 		for (pointer++; *pointer && v; pointer += strcspn(pointer + 1, "/") + 1)
 			v = json_get(v, segment_unescape(arena_dupn(
 						a, pointer + 1, strcspn(pointer + 1, "/"))));
@@ -220,6 +221,7 @@ struct vec outline_fields(
 	body = parameters_add(&w, operation);
 	body_add(&w, OUTLINE_REQUEST,
 		body ? body : ref_resolve(a, root, json_get(operation, "requestBody")));
+	/* Only the first 2xx response is described. */
 	json_foreach (response, json_get(operation, "responses"))
 		if (json_key(response) && *json_key(response) == '2') {
 			body_add(&w, OUTLINE_RESPONSE, ref_resolve(a, root, response));

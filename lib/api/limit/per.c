@@ -41,6 +41,7 @@ static void subject_read(
 	struct per w = { 0 };
 
 	fields_read(f, path, o, per_fields, ARRAY_LEN(per_fields), &w);
+	/* Exactly one of the three fields must be set. */
 	if ((w.claim != NULL) + (w.header != NULL) + w.address != 1) {
 		finding_add(f, FINDING_INVALID_FIELD, path,
 			"is %.80s, expected exactly one of {claim: NAME}, {header: NAME} and {address: true}",
