@@ -62,7 +62,8 @@ static bool security_put(const struct inputs *in, const char *name, struct toolk
 
 	if (!securities_get_public(in, name, &all[0]))
 		return false;
-	if (stage->stage_version < SINCE_FORWARD_TOKEN) /* its image may not know the flag */
+	/* Only forwardToken needs is_own_default, and older images would refuse that member. */
+	if (stage->stage_version < SINCE_FORWARD_TOKEN)
 		all[0].is_own_default = false;
 	for (size_t i = 0; i < stage->n_securities; i++)
 		if (!str_eq(stage->securities[i].name, name))
@@ -85,6 +86,7 @@ static bool objects_put(const struct inputs *in, bool may_add, struct toolkit_in
 	vec_foreach (const char *, name, &securities)
 		if ((may_add || security_find(stage, name)) && !security_put(in, name, stage))
 			return false;
+	/* stage->policies holds the stage's rate limits, not its APIPolicies. */
 	*limits = *stage->policies;
 	stage->policies = limits;
 	vec_foreach (const char *, name, &tiers) {
@@ -138,6 +140,8 @@ static bool security_is_overridden(const struct toolkit_inputs *stage)
 	return false;
 }
 
+/* Returns whether a policy's default Security was turned into an override. That is done for an API
+ * with fromService, so that a fetched document cannot choose another Security. */
 static bool security_is_pinned(const struct toolkit_inputs *stage)
 {
 	json_foreach (policy, json_get(stage->fields, FIELD_API_POLICIES))
@@ -187,6 +191,8 @@ static bool stage_update(
 		return false;
 	if (!objects_put(in, is_outdated, stage))
 		return false;
+	/* The documents are not scanned here, so the stage's present version stands in for what
+	 * they need. */
 	scan.need = (struct stage_need){ stage->stage_version, "the accepted stage" };
 	stage->stage_version = stage_need_of(in->arena, stage, &scan).version;
 	return true;

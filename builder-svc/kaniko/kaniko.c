@@ -274,8 +274,8 @@ static void job_delete(struct plan *p, const struct object *job)
 		plan_delete(p, job->ref, meta_uid(job->json));
 }
 
-/* Deletes a finished Job of this API, so that its name can be reused. Unfinished Jobs are left to
- * kaniko_finish, and Jobs of a deleted API to the garbage collector. */
+/* Deletes a finished Job of this API, so that its name can be reused. Unfinished Jobs and those of
+ * a deleted API are left to kaniko_finish or the garbage collector. */
 static void job_name_release(const struct build *b, struct plan *p, const struct object *job)
 {
 	if (job_is_ours(b, job) && !job_is_unfinished(b->arena, job->json))

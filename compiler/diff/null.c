@@ -57,7 +57,7 @@ static enum nullness alternatives_nullness(struct reader *r, const struct json *
 }
 
 /* Returns whether a schema allows null, following $ref and compositions for at most *steps
- * schemas. */
+ * schemas. When the steps run out, null counts as refused. */
 static enum nullness schema_nullness(struct reader *r, const struct json *s, int *steps)
 {
 	const char *ref = json_get_str(s, "$ref");
@@ -83,6 +83,8 @@ static enum nullness schema_nullness(struct reader *r, const struct json *s, int
 	return all;
 }
 
+/* Returns whether a value may be null. Its parts are all the schemas that apply to it through $ref
+ * and allOf. */
 static enum nullness parts_nullness(struct reader *r, const struct vec *parts)
 {
 	enum nullness all = NULL_UNSTATED;
@@ -103,6 +105,8 @@ void nulls_compare(const struct comparison *c)
 	struct reader *old = c->d->old, *fresh = c->d->fresh;
 	enum nullness accepted;
 
+	/* Clients follow the old document and the backend the new one. So a request is sent by the
+	 * old schema and received by the new one, and a response the other way round. */
 	if (parts_nullness(c->is_request ? old : fresh, SENDER(c)) != NULL_ALLOWED)
 		return;
 	accepted = parts_nullness(c->is_request ? fresh : old, RECEIVER(c));

@@ -192,6 +192,8 @@ static const struct json *part_get(const struct api_policy *p, enum policy_part 
 	return part == POLICY_DEFAULTS ? p->defaults : p->overrides;
 }
 
+/* The list is sorted by name, and a later policy wins, so the strongest is the last that matches.
+ */
 const struct api_policy *policy_strongest(
 	const struct vec *list, enum policy_part part, const char *field)
 {
@@ -214,6 +216,8 @@ struct vec policy_objects(
 	return names;
 }
 
+/* Pinning copies the default Security into the same policy's overrides, and marks it as a default.
+ */
 const struct json *policy_pin_security(
 	struct arena *a, const struct json *fields, const struct vec *list)
 {
@@ -275,6 +279,8 @@ static int policy_stage_version(
 	return MAX(min, of_settings);
 }
 
+/* The mark "unsettled" means that nobody has checked yet whether a default conflicts with the API.
+ */
 void policy_replace_in_stage(struct arena *a, struct toolkit_inputs *stage, const struct vec *list)
 {
 	struct json *fields = stage->fields ? json_dup(a, stage->fields) : json_object(a);

@@ -252,8 +252,8 @@ static ngx_int_t connection_drain(ngx_http_request_t *r, struct ctx *ctx)
 	(void)ctx;
 	if (ngx_exiting || apim_is_draining(apim_of(r)))
 		r->keepalive = 0;
-	/* nginx closes the connection after an unfinished upload, and after a filter's error such
-	 * as the cache's 412. Without "Connection: close", the client would lose its next
+	/* nginx closes the connection after an unfinished upload, and after a filter's error.
+	 * Without "Connection: close", the client would lose its next
 	 * request. */
 	if (r->reading_body || r->filter_finalize)
 		r->keepalive = 0;

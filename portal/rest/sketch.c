@@ -61,7 +61,7 @@ static void copy_editable_fields(struct arena *a, struct json *api, const struct
 		json_set_str(a, api, "description", json_get_str(fields, "description"));
 }
 
-/* Returns the context with the version as its last segment, as in apictl's projects. */
+/* Appends the version to the context, as in apictl's projects, unless it contains "{version}". */
 static const char *context_of(struct arena *a, const struct json *fields, const char *version)
 {
 	const char *context = json_get_str(fields, "context");

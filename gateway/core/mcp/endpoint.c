@@ -53,6 +53,8 @@ static bool origin_is_allowed(struct decision *d)
 	       decision_refuse(d, REFUSAL_MCP_ORIGIN);
 }
 
+/* Returns true if the JSON body is available. Otherwise, sets the verdict to wait for it or to
+ * refuse it. */
 static bool body_is_read(struct decision *d)
 {
 	struct wait w = { .kind = WAIT_BODY, .body.max_bytes = MCP_MAX_MESSAGE_BYTES };
@@ -83,6 +85,7 @@ static bool message_refuse(struct decision *d)
 	return decision_refuse(d, is_unknown ? REFUSAL_MCP_METHOD : REFUSAL_MCP_MESSAGE);
 }
 
+/* Parses the request's JSON-RPC message once. If it returns false, the verdict is set. */
 static bool message_is_valid(struct decision *d)
 {
 	struct mcp_exchange *x = d->mcp;
@@ -136,6 +139,7 @@ static void listing_add(struct decision *d, const struct mcp_tool *tool)
 	/* Keep `best` if it identifies the caller, or if this tool is open to everyone. */
 	if (l->is_known || (!is_known && !v->refusal))
 		return;
+	/* A refusal replaces only a refusal of a lower rank. */
 	if (!is_known && l->best && rank <= refusals[l->best->refusal].rank)
 		return;
 	l->is_known = is_known;
