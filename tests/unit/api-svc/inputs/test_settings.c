@@ -351,7 +351,8 @@ static void an_optional_rule_guards_an_operation_that_comes_back(void **state UN
 	generate(s, "0.4.18", "orders");
 	served_settle(s);
 	served_says(s, "Accepted", "set optional: true");
-	served_spec(s, "{'operations':[{'match':'*','open':true},{'match':'tag:internal','optional':true,'hidden':true}]}");
+	served_spec(s,
+		"{'operations':[{'match':'*','open':true},{'match':'tag:internal','optional':true,'hidden':true}]}");
 	served_settle(s);
 	served_says(s, "Ready", "True");
 	served_assert_lacks(s, served_status(s, "conditions"), "InvalidRule");
