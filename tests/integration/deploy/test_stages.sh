@@ -81,7 +81,7 @@ test_a_failed_stage_ends_with_the_failed_commands_of_a_script() {
 		test_verbose() { seq 100; grep -q . /dev/null; }
 		run_tests
 	END
-	ending bash "$TMP/script.sh" >"$TMP/out"
+	PART='' ending bash "$TMP/script.sh" >"$TMP/out"
 	grep -F 'script.sh:3: ((1 > 2))' "$TMP/out"
 	grep -F 'script.sh:4' "$TMP/out"
 	grep -x ' *+pear' "$TMP/out"
