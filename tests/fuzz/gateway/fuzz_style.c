@@ -56,7 +56,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
 		const struct style_field f = { span_of("p"), (data[0] & 0x1f) % STYLE_COUNT,
 			data[0] & 0x20, data[0] & 0x80, s };
 		struct violations list = { 0 };
-		struct decoder d = { a, 50000, escapings[way], "p", &list, NULL };
+		struct decoder d = { .a = a,
+			.steps = 50000,
+			.escaping = escapings[way],
+			.place = "p",
+			.violations = &list };
 		struct value v;
 		const enum field_state state = decode(&d, way, span_from(all, line.n + 1), &f, &v);
 		const char *text;
