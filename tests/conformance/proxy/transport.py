@@ -60,7 +60,7 @@ def an_api_is_served_on_its_listeners_only(world, _):
 
 
 @story
-def a_mandatory_client_certificate_is_asked_of_everybody(world, _):  # full (wide): it takes seconds of CPU
+def a_mandatory_client_certificate_is_asked_of_everybody(world, _):
     trust = make_clients(world.folder)
     gateway = world.gateway(compile_documents(world, {
         "a.yaml": document("A", "/mandatory", "x-wso2-mutual-ssl: mandatory\n" + PATHS),
