@@ -252,7 +252,7 @@ module_copy() {
 	cp -r --no-preserve=mode "$source" "$1/source"
 	go -C "$1/source" mod edit -dropreplace="${2%@*}/api" # a module of its own, so the archive lacks its folder
 }
-# module_build FOLDER MANIFESTS PACKAGE...: of the source, only the folder MANIFESTS stays.
+# module_build FOLDER MANIFESTS [FLAG...] PACKAGE...: of the source, only the folder MANIFESTS stays.
 # These programs do little in a test, so the compiler does not optimise them.
 module_build() {
 	go -C "$1/source" build -trimpath -buildvcs=false -gcflags='all=-N -l -dwarf=false' -ldflags='-s -w' -o "$1/bin/" "${@:3}"
@@ -270,7 +270,8 @@ install_keda() { # FOLDER
 }
 install_envoy-gateway() { # FOLDER
 	module_copy "$1" "$ENVOY_GATEWAY" "$ENVOY_GATEWAY_SUM"
-	module_build "$1" charts/gateway-helm ./cmd/envoy-gateway
+	# A benchmark measures this program, so it is optimised, as in its releases.
+	module_build "$1" charts/gateway-helm -gcflags=all=-dwarf=false ./cmd/envoy-gateway
 	# Its release fills in two variables.
 	sed 's/\${[A-Za-z]*}/""/' "$1/gateway-helm/values.tmpl.yaml" >"$1/gateway-helm/values.yaml"
 }
@@ -318,7 +319,7 @@ for name in "${names[@]}"; do
 	applications) key=$(key_of "$GITEA_SHA256" "$GITEA_SDK" "$PREFECT" "$(cat "$GITEA_CLIENT" /etc/debian_version)" "$(python3 -V)") ;;
 	flux) key=$(key_of "$FLUX_SOURCE_SUM" "$FLUX_KUSTOMIZE_SUM") ;;
 	keda) key=$(key_of "$KEDA_SUM") ;;
-	envoy-gateway) key=$(key_of "$ENVOY_GATEWAY_SUM") ;;
+	envoy-gateway) key=$(key_of "$ENVOY_GATEWAY_SUM" optimised) ;;
 	cert-manager) key=$(key_of "$CERT_MANAGER_SUM" "$(cat "$CERT_MANAGER_MAIN")") ;;
 	kube-router)
 		program ipset ipset
