@@ -8,6 +8,7 @@
 #   B         the folder of the built programs (default build/release)
 #   TRY_DIR   the folder for configuration, logs and process ids (default build/try)
 set -euo pipefail
+[[ $OSTYPE == linux* ]] || { echo "try: the gateway runs only on Linux: run deploy/container.sh try instead" >&2 && exit 1; }
 cd "$(dirname "$(readlink -f "$0")")/.."
 B=${B:-build/release}
 dir=$(readlink -m "${TRY_DIR:-build/try}")
@@ -112,7 +113,7 @@ serve_folder() {
 	stages_stop
 	write_conf
 	# shellcheck disable=SC2086 # several words
-	GATEWAY_BIND=127.0.0.1 GATEWAY_CONF=${GATEWAY_CONF:-$dir/conf.yaml} GATEWAY_WORKERS=1 GATEWAY_HTTP_PORT=$(free_port 9090) \
+	GATEWAY_BIND=${GATEWAY_BIND:-127.0.0.1} GATEWAY_CONF=${GATEWAY_CONF:-$dir/conf.yaml} GATEWAY_WORKERS=1 GATEWAY_HTTP_PORT=$(free_port 9090) \
 		GATEWAY_HTTPS_PORT=$(free_port 9095) GATEWAY_METRICS_PORT=$(free_port 9797) exec "$B/bin/gateway" "$document" --watch ${FLAGS:-}
 }
 
@@ -139,7 +140,7 @@ start_gateway() {
 	while read -r name; do # of an endpoint, which has up to 32 URLs
 		urls+=("${name%)}_endpoint_"{0..31}"=http://127.0.0.1:$backend")
 	done < <(grep -oE '[A-Za-z0-9_.-]+_(prod|sand)\)' <<<"$contract" | sort -u)
-	GATEWAY_BIND=127.0.0.1 GATEWAY_HTTP_PORT=$http GATEWAY_HTTPS_PORT=$https GATEWAY_METRICS_PORT=$metrics \
+	GATEWAY_BIND=${GATEWAY_BIND:-127.0.0.1} GATEWAY_HTTP_PORT=$http GATEWAY_HTTPS_PORT=$https GATEWAY_METRICS_PORT=$metrics \
 		GATEWAY_MODULE=$(readlink -f "$B/gateway/ngx_http_apim_module.so") GATEWAY_WORKERS=1 \
 		setsid env "${urls[@]}" "$B/bin/gateway" "$dir/api" >"$dir/logs/gateway.log" 2>&1 </dev/null 9>&- &
 }
