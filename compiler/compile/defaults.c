@@ -2,7 +2,7 @@
 
 #include "compiler/bundle.h"
 #include "compiler/compile/body.h"
-#include "compiler/compile/compile.h"
+#include "compiler/compile/conflicts.h"
 #include "compiler/document/openapi.h"
 #include "compiler/mcp/descriptions.h"
 #include "compiler/policy/apply.h"

@@ -1,5 +1,5 @@
 #include "compiler/compile/body.h"
-#include "compiler/compile/compile.h"
+#include "compiler/compile/conflicts.h"
 #include "compiler/compile/defaults.h"
 #include "compiler/compile/forward_token.h"
 #include "compiler/compile/requirement.h"

@@ -1,7 +1,7 @@
 /* Checks that span all documents of an API. They are part of toolkit_compile (toolkit.h), which
  * builds the gateway's configuration. */
-#ifndef COMPILER_COMPILE_COMPILE_H
-#define COMPILER_COMPILE_COMPILE_H
+#ifndef COMPILER_COMPILE_CONFLICTS_H
+#define COMPILER_COMPILE_CONFLICTS_H
 
 #include "compiler/openapi/model.h"
 

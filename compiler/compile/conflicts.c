@@ -1,0 +1,139 @@
+#include "compiler/compile/conflicts.h"
+
+#include <string.h>
+
+#include "compiler/mcp/tools.h"
+#include "compiler/setting/backends.h"
+#include "compiler/setting/rule.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+static struct place place_in(const struct model *m, const char *path)
+{
+	return (struct place){
+		.path = path, .at = json_get(m->reader.root, path), .around = m->reader.root
+	};
+}
+
+/* The gateway chooses the document by the longest base path, and then looks no further. */
+static void check_hidden(struct model *m, const struct model *other)
+{
+	if (!m->base_path || !other->base_path || !str_starts(other->base_path, m->base_path) ||
+		other->base_path[strlen(m->base_path)] != '/')
+		return;
+	const char *rest = other->base_path + strlen(m->base_path);
+	const size_t n = strlen(rest);
+
+	vec_foreach (const struct model_path *, p, &m->paths)
+		if (p->operations.n > 0 && str_starts(p->template, rest) &&
+			(p->template[n] == '/' || p->template[n] == '\0'))
+			reader_warn(&m->reader, "Unreachable", p->place,
+				"is unreachable, because calls below %.200s/ go to %.200s; move the path there, or change a base path",
+				other->base_path, other->reader.document);
+}
+
+static void check_pair(struct model *m, const struct model *other)
+{
+	if (m->base_path && !m->base_path_place.is_field && str_eq(m->base_path, other->base_path))
+		reader_refuse(&m->reader, "DuplicateBasePath", m->base_path_place,
+			"\"%.200s/\" is also the base path of %.200s; change one of them",
+			m->base_path, other->reader.document);
+	if (*m->title && *m->version && str_eq(m->title, other->title) &&
+		str_eq(m->version, other->version))
+		reader_refuse(&m->reader, "DuplicateApi", place_in(m, "info"),
+			"has the same title and version as %.200s; change one of them",
+			other->reader.document);
+}
+
+static void check_health(struct model *m)
+{
+	static const char health[] = "/health";
+	const size_t n = sizeof(health) - 1;
+
+	if (!m->base_path)
+		return;
+	if (strncmp(m->base_path, health, n) == 0 &&
+		(m->base_path[n] == '/' || m->base_path[n] == '\0'))
+		reader_refuse(&m->reader, "InvalidBasePath", m->base_path_place,
+			"\"/health\" is reserved for the gateway; choose another base path");
+	if (*m->base_path)
+		return;
+	vec_foreach (const struct model_path *, p, &m->paths)
+		if (p->operations.n > 0 && str_eq(p->template, health))
+			reader_warn(&m->reader, "Unreachable", p->place,
+				"with base path \"/\" this path is unreachable: the gateway serves /health itself");
+}
+
+static bool has_endpoint_errors(const struct model *m)
+{
+	vec_foreach (const struct toolkit_diagnostic *, d, &m->reader.diagnostics->list)
+		if ((d->document == m->reader.document || !*d->document) &&
+			d->severity == TOOLKIT_ERROR && strstr(d->code, "Endpoint"))
+			return true;
+	return false;
+}
+
+static void check_every_operation_has_one(struct model *m)
+{
+	static const char remedy[] = "add x-wso2-production-endpoints: {urls: [http://…]}";
+	size_t missing = 0;
+	size_t all = 0;
+
+	vec_foreach (const struct model_path *, p, &m->paths) {
+		vec_foreach (const struct model_operation *, op, &p->operations) {
+			all++;
+			missing += !op->production && !op->sandbox && !op->is_mocked;
+			if (!op->secured && !op->production && op->sandbox && !op->is_mocked)
+				reader_warn(&m->reader, "NoEndpoint", op->place,
+					"every call gets 403, because an open operation never uses the sandbox; %s",
+					remedy);
+		}
+	}
+	if (missing == 0 || has_endpoint_errors(m) || backends_are_given(m))
+		return;
+	if (missing == all) {
+		reader_refuse(&m->reader, "NoEndpoint", place_in(m, ""),
+			"no operation has an endpoint; %s at the root, or set spec.backends of the API",
+			remedy);
+		return;
+	}
+	vec_foreach (const struct model_path *, p, &m->paths)
+		vec_foreach (const struct model_operation *, op, &p->operations)
+			if (!op->production && !op->sandbox && !op->is_mocked)
+				reader_refuse(&m->reader, "NoEndpoint", op->place,
+					"no endpoint; %s here or at the root", remedy);
+}
+
+void compile_check_fields(struct reader *whole, const struct vec *models)
+{
+	const struct model *first = models->n > 0 ? models->at[0] : NULL;
+
+	/* An operation with errors may be missing from its model. */
+	if (whole->diagnostics->errors == 0)
+		rules_check_matches(models);
+	if (models->n > 1 && first->base_path_place.is_field)
+		reader_refuse(whole, "DuplicateBasePath", first->base_path_place,
+			"would be the base path of %zu documents; make an API for each document, or remove the field and set x-wso2-basePath in each",
+			models->n);
+}
+
+void compile_check_models(struct reader *whole, const struct vec *models)
+{
+	size_t operations = 0;
+
+	vec_foreach (struct model *, m, models) {
+		for (size_t i = 0; i < m_i; i++)
+			check_pair(m, models->at[i]);
+		vec_foreach (const struct model *, other, models)
+			check_hidden(m, other);
+		check_health(m);
+		tools_check_path(m, models);
+		check_every_operation_has_one(m);
+		vec_foreach (const struct model_path *, p, &m->paths)
+			operations += p->operations.n;
+	}
+	if (operations > CONTRACT_MAX_OPERATIONS)
+		reader_refuse(whole, "LimitExceeded", (struct place){ .path = "" },
+			"%zu operations in all documents, the limit is %d", operations,
+			CONTRACT_MAX_OPERATIONS);
+}
