@@ -22,9 +22,9 @@ static const char key_pem[] = "-----BEGIN PUBLIC KEY-----\n"
 static const struct toolkit_key key = { .bytes = key_pem, .n = sizeof(key_pem) - 1 };
 static const struct toolkit_issuer issuer = { .issuer = "i", .keys = &key, .n_keys = 1 };
 static const struct toolkit_security securities[] = {
-	{ "default-security-jwt", "jwt", &issuer, 1 },
-	{ "petstorejwt", "jwt", &issuer, 1 },
-	{ "petstorebasic", "basic", NULL, 0 },
+	{ .name = "default-security-jwt", .type = "jwt", .issuers = &issuer, .n_issuers = 1 },
+	{ .name = "petstorejwt", .type = "jwt", .issuers = &issuer, .n_issuers = 1 },
+	{ .name = "petstorebasic", .type = "basic" },
 };
 static const struct toolkit_endpoint_ref endpoints[] = {
 	{ "products", "http://products" },
