@@ -16,10 +16,12 @@
 #include "lib/base/str.h"
 #include "lib/yaml/yaml.h"
 
+/* Every gzip stream begins with these characters when it is encoded in base64. */
 #define GZIP_IN_BASE64 "H4sI"
 
 enum {
-	STAGE_MAX_PLAIN = 16 * 1024,
+	STAGE_MAX_PLAIN = 16 * 1024, /* a longer stage is compressed */
+	OPERATION_DEPTH = 3,	     /* the depth of the members of paths.PATH.METHOD */
 };
 
 struct writer {
@@ -59,8 +61,9 @@ static bool member_is_prose(
 		return !str_eq(key, "title") && !str_eq(key, "version") && !str_starts(key, "x-");
 	/* tags and externalDocs are documentation at the root and in an operation. Their form is
 	 * checked, because another object's member may have the same name and depth. */
-	if (depth == 0 || (depth == 3 && (word_is_among(parent, methods) ||
-						 (w->has_query && str_eq(parent, "query")))))
+	if (depth == 0 ||
+		(depth == OPERATION_DEPTH && (word_is_among(parent, methods) ||
+						     (w->has_query && str_eq(parent, "query")))))
 		if (str_eq(key, "tags") || str_eq(key, "externalDocs"))
 			return depth == 0 || json_is_array(m) || json_get_str(m, "url");
 	return json_is_str(m) && (str_eq(key, "description") || str_eq(key, "summary"));
@@ -101,6 +104,8 @@ static int members_compare(const void *x, const void *y)
 static void value_write(
 	struct writer *w, const struct json *v, const char *key, int depth, bool is_data);
 
+/* Writes the object v, which is the value of `key`. Unless it is data (see key_holds_data), its
+ * documentation is dropped and its members are sorted. */
 static void object_write(
 	struct writer *w, const struct json *v, const char *key, int depth, bool is_data)
 {

@@ -15,8 +15,9 @@ static struct place place_in(const struct model *m, const char *path)
 	};
 }
 
-/* The gateway chooses the document by the longest base path, and then looks no further. */
-static void check_hidden(struct model *m, const struct model *other)
+/* Warns of paths of m that lie below the base path of another document. They are unreachable,
+ * because the gateway searches only the document with the longest matching base path. */
+static void check_shadowed_paths(struct model *m, const struct model *other)
 {
 	if (!m->base_path || !other->base_path || !str_starts(other->base_path, m->base_path) ||
 		other->base_path[strlen(m->base_path)] != '/')
@@ -32,7 +33,7 @@ static void check_hidden(struct model *m, const struct model *other)
 				other->base_path, other->reader.document);
 }
 
-static void check_pair(struct model *m, const struct model *other)
+static void check_duplicates(struct model *m, const struct model *other)
 {
 	if (m->base_path && !m->base_path_place.is_field && str_eq(m->base_path, other->base_path))
 		reader_refuse(&m->reader, "DuplicateBasePath", m->base_path_place,
@@ -45,6 +46,7 @@ static void check_pair(struct model *m, const struct model *other)
 			other->reader.document);
 }
 
+/* Reports a base path or a path that collides with the gateway's own /health. */
 static void check_health(struct model *m)
 {
 	static const char health[] = "/health";
@@ -73,7 +75,8 @@ static bool has_endpoint_errors(const struct model *m)
 	return false;
 }
 
-static void check_every_operation_has_one(struct model *m)
+/* Reports the operations that have no backend, with a single error if that is true of all. */
+static void check_operations_have_endpoints(struct model *m)
 {
 	static const char remedy[] = "add x-wso2-production-endpoints: {urls: [http://…]}";
 	size_t missing = 0;
@@ -123,12 +126,12 @@ void compile_check_models(struct reader *whole, const struct vec *models)
 
 	vec_foreach (struct model *, m, models) {
 		for (size_t i = 0; i < m_i; i++)
-			check_pair(m, models->at[i]);
+			check_duplicates(m, models->at[i]);
 		vec_foreach (const struct model *, other, models)
-			check_hidden(m, other);
+			check_shadowed_paths(m, other);
 		check_health(m);
 		tools_check_path(m, models);
-		check_every_operation_has_one(m);
+		check_operations_have_endpoints(m);
 		vec_foreach (const struct model_path *, p, &m->paths)
 			operations += p->operations.n;
 	}

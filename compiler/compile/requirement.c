@@ -1,3 +1,9 @@
+/* An OpenAPI `security` list, such as [{oauth: [read], key: []}, {basic: []}], consists of
+ * "entries". A caller must satisfy one entry, and all schemes in it. The model stores the list
+ * flat: a struct model_name is one scheme together with the number of its entry.
+ *
+ * Each name is resolved to a Security object. If a scheme for keys or passwords has none, the
+ * default Security can take its place, and is then called a "stand-in". */
 #include "compiler/compile/requirement.h"
 
 #include <ctype.h>
@@ -10,6 +16,10 @@
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 
+enum {
+	MAX_MAPPED_NAME = 200,
+};
+
 /* ---- names ---- */
 
 const char *scheme_object_name(struct arena *a, const char *name)
@@ -19,7 +29,7 @@ const char *scheme_object_name(struct arena *a, const char *name)
 
 	if (name_is_subdomain(name))
 		return name;
-	for (; *name && n < 200; name++)
+	for (; *name && n < MAX_MAPPED_NAME; name++)
 		if (isalnum((unsigned char)*name))
 			mapped[n++] = (char)tolower((unsigned char)*name);
 		else if (n > 0 && mapped[n - 1] != '-')
@@ -321,8 +331,10 @@ static struct entry entry_of(const struct model_security *s, size_t number)
 	struct entry e = { 0 };
 
 	vec_foreach (const struct model_name *, n, &s->names)
-		if (n->entry == number)
-			*(security_is_key(n->security) ? &e.keys : &e.others) += 1;
+		if (n->entry == number && security_is_key(n->security))
+			e.keys++;
+		else if (n->entry == number)
+			e.others++;
 	return e;
 }
 
@@ -392,11 +404,12 @@ void requirements_put(struct arena *a, const struct contract_issuer *issuers,
 	to->key_too = to->has_derived_requirements = true;
 	/* Make two passes over the names, so that entries with only keys come last. */
 	for (size_t i = 0; i < 2 * names->n; i++) {
-		const struct model_name *n = names->at[i < names->n ? i : i - names->n];
+		const bool is_first_pass = i < names->n;
+		const struct model_name *n = names->at[is_first_pass ? i : i - names->n];
 		const struct entry e = entry_of(op->security, n->entry);
 		struct contract_requirement r = { .entry = (uint32_t)n->entry };
 
-		if ((e.others > 0) != (i < names->n))
+		if ((e.others > 0) != is_first_pass)
 			continue;
 		/* The issuers of one Security are adjacent. */
 		for (size_t k = 0; k < to->n_issuers; k++)

@@ -1,3 +1,11 @@
+/* Pairs the documents, paths and operations of an old and a new ("fresh") version of an API, and
+ * compares each pair. models_compare is the place to start.
+ *
+ * Paths are paired by their "shape", the template without parameter names, such as "/items/{}". An
+ * added path "shadows" an old one if the gateway now routes some of the old path's calls to it.
+ *
+ * reader_refuse reports a breaking change, and reader_warn one that breaks only some callers.
+ * diff_spend counts work against a budget, and returns false once that is used up. */
 #include "compiler/diff/diff.h"
 
 #include <string.h>
@@ -238,6 +246,7 @@ static bool cors_is_kept(
 			       (fresh->credentials || !old->credentials));
 }
 
+/* Compares what applies to the whole API: base path, title, CORS, credentials and transports. */
 static void roots_compare(struct diff *d, const struct model *old, struct model *fresh)
 {
 	const struct place root = { .path = "", .at = d->fresh->root };
@@ -394,6 +403,8 @@ static void models_compare(
 	}
 	/* Restore the diagnostics, which diff_spend redirects when the budget runs out. */
 	d.old->diagnostics = d.fresh->diagnostics = found;
+	/* If there were errors and the comparison was complete, find the operations that they
+	 * affect. */
 	for (size_t i = 0;
 		ret_broken && found->errors > errors && !d.budget.is_spent && i < old->paths.n;
 		i++) {

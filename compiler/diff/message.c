@@ -1,3 +1,7 @@
+/* Pairs the parameters, bodies, responses and headers of an old and a new ("fresh") operation, and
+ * passes their schemas to diff_schemas. A struct place is a value (`at`, NULL if it is absent) with
+ * its path for messages. reader_refuse reports a breaking change, and diff_spend returns false once
+ * the comparison has used up its budget of work. */
 #include "compiler/diff/message.h"
 
 #include <fnmatch.h>

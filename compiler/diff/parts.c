@@ -12,7 +12,7 @@
 enum {
 	MAX_DEPTH = 100,
 	MAX_PARTS = 100,
-	BYTES_PER_LOOKUP = 512,
+	BYTES_PER_LOOKUP = 512, /* see diff_spend */
 };
 
 /* ---- visited pairs ---- */
@@ -127,7 +127,7 @@ static const struct json *schema_target(struct reader *r, const struct json *v)
 	return ref ? reference_target(r->a, r->root, ref) : NULL;
 }
 
-struct schemas {
+struct schema_pair {
 	const struct json *old;
 	const struct json *fresh;
 	int depth;
@@ -136,19 +136,19 @@ struct schemas {
 struct equality {
 	struct diff *d;
 	void *seen;
-	/* The pairs of `$ref` targets (struct schemas *) that are still to be compared. They come
-	 * last, because subtypes share a large parent and differ in their own members. */
+	/* The pairs of `$ref` targets (struct schema_pair *) that are still to be compared. They
+	 * come last, because subtypes share a large parent and differ in their own members. */
 	struct vec targets;
 };
 
-static bool objects_are_equal(struct equality *e, struct schemas p);
+static bool objects_are_equal(struct equality *e, struct schema_pair p);
 
 /* Compares an old and a new value, ignoring annotations. Targets of references are queued in
  * e->targets. A pair that was seen before counts as equal, which ends cycles. */
 static bool values_are_equal(
 	struct equality *e, const struct json *x, const struct json *y, int depth)
 {
-	struct schemas p = { schema_followed(e->d->old, x), schema_followed(e->d->fresh, y),
+	struct schema_pair p = { schema_followed(e->d->old, x), schema_followed(e->d->fresh, y),
 		depth };
 
 	/* Objects cost quadratic time, because each key is looked up by a linear search. */
@@ -175,7 +175,7 @@ static bool values_are_equal(
 	return true;
 }
 
-static bool objects_are_equal(struct equality *e, struct schemas p)
+static bool objects_are_equal(struct equality *e, struct schema_pair p)
 {
 	json_foreach (v, p.fresh)
 		if (member_counts(v) && !json_get(p.old, json_key(v)))
@@ -194,7 +194,7 @@ bool diff_values_are_equal(struct diff *d, const struct json *old, const struct 
 	bool are_equal = values_are_equal(&e, old, fresh, 0);
 
 	for (size_t i = 0; are_equal && i < e.targets.n; i++)
-		are_equal = objects_are_equal(&e, *(const struct schemas *)e.targets.at[i]);
+		are_equal = objects_are_equal(&e, *(const struct schema_pair *)e.targets.at[i]);
 	tdestroy(e.seen, visit_free_nothing);
 	return are_equal;
 }

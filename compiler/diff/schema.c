@@ -1,3 +1,12 @@
+/* Compares an old schema with its new ("fresh") version, keyword by keyword, starting at
+ * comparison_run.
+ *
+ * Each side is a list of "parts": the schema itself and those that it includes through $ref and
+ * allOf. A valid value satisfies all parts. SENDER(c) is the side that produces values, which is
+ * the old one for a request and the new one for a response. RECEIVER(c) is the other side.
+ *
+ * reader_refuse reports a breaking change. diff_spend counts work against a budget, and returns
+ * false once that is used up. */
 #include "compiler/diff/schema.h"
 
 #include <string.h>
@@ -299,6 +308,8 @@ static void exemptions_compare(const struct comparison *c)
 
 /* ---- schemas inside schemas ---- */
 
+/* Returns the comparison of the subschemas under a keyword, such as "items". For "properties",
+ * `name` selects the property. */
 static struct comparison comparison_below(
 	const struct comparison *c, const char *keyword, const char *name)
 {
@@ -366,6 +377,7 @@ static bool parts_reject(const struct vec *parts, const char *name)
 	return false;
 }
 
+/* Compares a property of the old schema with its new version, or reports its removal. */
 static void property_compare(const struct comparison *c, const char *name)
 {
 	const struct comparison property = comparison_below(c, "properties", name);
@@ -455,6 +467,7 @@ static void added_property_compare(const struct comparison *c, const char *name)
 		alternatives_rules_compare(&property, &c->old, name);
 }
 
+/* Reports a property that the receiver requires and the sender may omit. */
 static void required_compare(const struct comparison *c, const struct json *name)
 {
 	const struct comparison property = comparison_below(c, "properties", json_str(name));
@@ -466,6 +479,7 @@ static void required_compare(const struct comparison *c, const struct json *name
 			c->is_request ? "is now required" : "may now be missing");
 }
 
+/* Compares the properties of objects and the items of arrays. */
 static void members_compare(const struct comparison *c)
 {
 	const struct comparison items = comparison_below(c, "items", NULL);

@@ -1,3 +1,7 @@
+/* Checks that callers of an old operation can use the new ("fresh") one with the same credentials.
+ * Requiring more breaks them, and is an error. Requiring less gets a warning, because it may be an
+ * accident. An "entry" is one alternative of a `security` list, and a struct model_name is one
+ * scheme in it. */
 #include "compiler/diff/security.h"
 
 #include "compiler/compile/requirement.h"

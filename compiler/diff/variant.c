@@ -1,3 +1,8 @@
+/* Every alternative that the "sender" may produce needs a compatible alternative in the "receiver".
+ * The sender is the old schema for a request, and the new ("fresh") one for a response.
+ * Alternatives are paired by their discriminator value if there is one, and otherwise by
+ * alternative_find. A schema is given as its "parts": itself and what it includes through $ref and
+ * allOf. */
 #include "compiler/diff/variant.h"
 
 #include <string.h>
@@ -9,7 +14,7 @@
 #include "lib/json/json.h"
 
 /* Compares one of the sender's alternatives with the receiver's counterpart, which is NULL if there
- * is none. The sender is the old schema for a request, and the new one for a response. */
+ * is none. */
 static void variant_compare(const struct comparison *c, comparison_fn *compare, const char *name,
 	const struct json *sent, const struct json *accepted)
 {
@@ -130,6 +135,7 @@ static bool lists_are_disjoint(struct diff *d, const struct json *x, const struc
 	return json_len(x) > 0 && json_len(y) > 0;
 }
 
+/* Returns whether two schemas have no type, or no enum value, in common. */
 static bool values_are_disjoint(struct diff *d, const struct vec *x, const struct vec *y)
 {
 	struct arena *a = d->a;
@@ -293,8 +299,8 @@ bool variants_compare(const struct comparison *c, comparison_fn *compare)
 {
 	const struct vec sent = parts_lists(c->d->a, SENDER(c));
 	const struct vec accepted = parts_lists(c->d->a, RECEIVER(c));
-	const size_t n_old = c->is_request ? sent.n : accepted.n,
-		     n_fresh = sent.n + accepted.n - n_old;
+	const size_t n_old = c->is_request ? sent.n : accepted.n;
+	const size_t n_fresh = c->is_request ? accepted.n : sent.n;
 	const size_t n_subtypes = subtypes_compare(c, compare);
 
 	if (n_old == 0 && n_fresh > 0) {

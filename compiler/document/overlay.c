@@ -22,7 +22,7 @@ enum {
 };
 
 /* The state while overlays are applied to an API's documents. */
-struct application {
+struct overlay_state {
 	struct arena *a;
 	struct toolkit_diagnostics diagnostics;
 	struct overlay_budget budget;
@@ -140,7 +140,7 @@ static bool action_read(
 /* Finds the document that `extends` names. "specs/orders.yaml" matches the file orders.yaml, the
  * ConfigMap orders, or else shop-orders. */
 static bool extended_find(
-	const struct application *k, struct reader *r, struct place p, size_t *ret)
+	const struct overlay_state *k, struct reader *r, struct place p, size_t *ret)
 {
 	const char *file = basename(span_of(json_str(p.at)).at);
 	const char *suffix = arena_printf(r->a, "-%.*s", (int)strcspn(file, "."), file);
@@ -168,7 +168,7 @@ static bool extended_find(
 
 /* ---- applying ---- */
 
-static bool budget_check(const struct application *k, struct reader *r, struct place p)
+static bool budget_check(const struct overlay_state *k, struct reader *r, struct place p)
 {
 	if (k->budget.steps < 0)
 		return reader_refuse(r, "LimitExceeded", p,
@@ -192,7 +192,7 @@ static bool value_has_multi_segment(const struct json *v)
 
 /* Applies an action to the document with the index `only`, or to all for SIZE_MAX. Returns false if
  * the budget is exhausted. */
-static bool action_run(struct application *k, struct reader *r, struct place p, size_t only)
+static bool action_run(struct overlay_state *k, struct reader *r, struct place p, size_t only)
 {
 	AUTO(arena_auto) struct arena *scratch = arena_new();
 	struct overlay_action action;
@@ -209,6 +209,8 @@ static bool action_run(struct application *k, struct reader *r, struct place p, 
 		if (!k->drafts[i].root)
 			draft_init(&k->drafts[i], k->a, &k->documents[i], &k->budget);
 		n += action_apply(&action, &k->drafts[i]);
+		/* Remember which paths now match several segments, in case a later action removes
+		 * them (overlay/removed.h). */
 		if (value_has_multi_segment(action.update.at)) {
 			removed_note_marks(&k->drafts[i], k->drafts[i].root);
 			k->budget.steps -= (int64_t)k->drafts[i].n_values;
@@ -223,7 +225,7 @@ static bool action_run(struct application *k, struct reader *r, struct place p, 
 	return true;
 }
 
-static bool overlay_run(struct application *k, struct reader *r)
+static bool overlay_run(struct overlay_state *k, struct reader *r)
 {
 	static const char *const known[] = { "overlay", "info", "extends", "actions", "$schema" };
 	const struct place root = { .path = "", .at = r->root };
@@ -263,7 +265,7 @@ static bool documents_parse(struct arena *a, struct toolkit_document *documents,
 void overlays_apply(struct arena *a, const struct vec *overlays, struct toolkit_document *documents,
 	const struct vec *names)
 {
-	struct application k = {
+	struct overlay_state k = {
 		.a = a, .budget = { MAX_STEPS, MAX_BYTES }, .documents = documents, .names = names
 	};
 

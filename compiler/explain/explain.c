@@ -1,3 +1,6 @@
+/* Compiles the documents to a "contract", the gateway's configuration, and routes the call as a
+ * gateway would. A contract does not record where its values came from, so the documents are read
+ * again into models, which do. lines.c describes an operation from both. */
 #include "compiler/explain/explain.h"
 
 #include <string.h>

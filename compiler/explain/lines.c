@@ -1,3 +1,7 @@
+/* Writes the lines that the command `explain` prints for an operation. Values come from the
+ * contract (the gateway's compiled configuration) or from the merged settings. Sources come from
+ * the model, which records where each value was written: in a line of a document, a field of the
+ * API or an APIPolicy. */
 #include "compiler/explain/lines.h"
 
 #include "compiler/policy/apply.h"
@@ -149,6 +153,7 @@ static struct place nearest_key(const struct writer *w, const char *own, const c
 	return p.at ? p : place_get(w->r, w->root, inherited);
 }
 
+/* Adds the lines about the operation's credentials and scopes. */
 static void access_add(const struct writer *w)
 {
 	static const char open[] = "x-wso2-disable-security";
@@ -183,6 +188,8 @@ static void access_add(const struct writer *w)
 
 /* ---- limits ---- */
 
+/* Describes a rate limit, such as "gold, 100 a minute by address". Returns only the name if the
+ * limit's values are unknown. */
 static const char *limit_text(const struct writer *w, enum policy_list list, const char *name)
 {
 	const struct policy *p = policies_get(w->x->limits, list, name);
@@ -208,6 +215,8 @@ static const char *limit_text(const struct writer *w, enum policy_list list, con
 		p->over_quota ? ", only counted" : "");
 }
 
+/* Adds the rate limits that apply besides the field rateLimits: the document's throttling tier and
+ * the built-in limit. */
 static void tiers_add(const struct writer *w)
 {
 	const struct model_tier *tier = w->x->m->tier.name ? &w->x->m->tier : &w->x->op->tier;
@@ -284,6 +293,7 @@ static void parts_add(const struct writer *w, const char *field, const char *pat
 		parts_add(w, field, path, (struct merged){ element, v.origins }, NULL);
 }
 
+/* Adds a line for each Security whose tokens are not forwarded although forwardToken is set. */
 static void withheld_tokens_add(const struct writer *w)
 {
 	const struct contract_operation *op = w->x->compiled;

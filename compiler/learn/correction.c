@@ -1,3 +1,7 @@
+/* Most corrections translate directly to overlay actions (correction_write). The exception is
+ * "widening" a schema so that it accepts further kinds of values, such as null, which depends on
+ * the schema's keywords and the OpenAPI version (values_admit). `values` is always a bit mask of
+ * those kinds, and is_2020 means OpenAPI 3.1 or later. */
 #include "compiler/learn/correction.h"
 
 #include <stdlib.h>
@@ -99,6 +103,7 @@ static unsigned int values_distinct(unsigned int values)
 					(values & VALUE_STRING ? VALUES_EMPTY_STRING : 0));
 }
 
+/* Appends one schema for each kind of value to the list, and returns the list. */
 static struct json *alternatives_add(struct arena *a, struct json *list, unsigned int values)
 {
 	for (size_t i = 0; i < ARRAY_LEN(value_names); i++) {
@@ -132,6 +137,7 @@ static void removal_add(struct writer *w, const char *path, const char *below)
 
 /* ---- widening a schema ---- */
 
+/* Removes a keyword from the schema, if it has it, and saves it in k->moved. */
 static void keyword_move(struct arena *a, struct widening *k, const char *keyword)
 {
 	if (!json_get(k->schema, keyword))
@@ -283,7 +289,7 @@ static void correction_write(struct writer *w, const struct correction *c, size_
 	struct arena *a = w->a;
 
 	/* n_calls is 0 for a correction that is only proposed in a comment of the overlay. */
-	if (c->n_calls > 0) /* a proposal has its count in its comment instead */
+	if (c->n_calls > 0)
 		w->description = arena_printf(a, "%zu call%s %s in the %s", c->n_calls,
 			c->n_calls == 1 ? "" : "s", reason_describe(a, c),
 			!c->in_response ? "request"

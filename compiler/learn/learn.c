@@ -1,3 +1,8 @@
+/* A log line lists the "causes" of its validation errors, each with the schema keyword that failed.
+ * For each distinct cause, this file finds its "site" (the schema, parameter or body in the
+ * document) and draws one of two conclusions. A "correction" is a safe relaxation, such as allowing
+ * null, and becomes an action of the overlay. Anything else becomes a "note", a comment with
+ * actions that the user can enable after a review. */
 #include "compiler/learn/learn.h"
 
 #include <stdlib.h>
@@ -295,7 +300,10 @@ static void cause_read(
 	/* Count each call once, even if several of its causes need this correction. */
 	c->n_calls += c->last_call != l->n_lines;
 	c->last_call = l->n_lines;
-	*(json_get(cause, "request") ? &c->in_request : &c->in_response) = true;
+	if (json_get(cause, "request"))
+		c->in_request = true;
+	else
+		c->in_response = true;
 }
 
 /* ---- lines ---- */

@@ -1,3 +1,6 @@
+/* A cause names a part of the request or response, such as "query seats" or a media type, and a
+ * location in that part's schema, such as "/properties/id". site_find looks up the part in the
+ * operation, and then follows the location's segments ("steps") through the document's schemas. */
 #include "compiler/learn/locate.h"
 
 #include <ctype.h>

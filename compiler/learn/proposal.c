@@ -1,3 +1,7 @@
+/* proposal_admit chooses the remedy for a logged validation error (a "cause"): relax the schema's
+ * keyword, accept another media type, or add a rule to the API's spec.operations. The last resort
+ * is a rule that stops enforcing validation for the operation. A "site" is the violated part of the
+ * document (locate.h). */
 #include "compiler/learn/proposal.h"
 
 #include "compiler/openapi/reference.h"
@@ -23,6 +27,8 @@ static struct json *type_declare(const struct reader *r, const struct model_oper
 			json_format(r->a,
 				schema ? "{'content':{%s:{'schema':%j}}}" : "{'content':{%s:{}}}",
 				type, schema));
+	/* An operation's own `consumes` replaces the inherited list, so a new one must repeat
+	 * that. */
 	if (!json_get(op->place.at, "consumes"))
 		list = json_is_array(op->consumes.at) ? json_dup(r->a, op->consumes.at)
 						      : json_format(r->a, "['application/json']");

@@ -1,3 +1,7 @@
+/* The request is first matched against the document's paths, to find the longest known prefix.
+ * There are then two explanations for the rest. With /files/{name} in the document, /files/a/b.txt
+ * probably means that `name` contains slashes, so the proposal "marks" it as a multi-segment
+ * parameter. With /jobs/{id}, /jobs/17/log is probably a missing operation. */
 #include "compiler/learn/unknown_call.h"
 
 #include <ctype.h>
@@ -9,6 +13,7 @@
 #include "lib/json/json.h"
 
 enum {
+	COMPLETE_MATCH_BONUS = UINT16_MAX,
 	MIN_ID_DIGITS = 4,  /* so that "sha256" is not taken for an id */
 	MIN_RANDOM_ID = 16, /* a segment this long counts as an id if it has two digits */
 };
@@ -54,7 +59,7 @@ static struct prefix prefix_match(const struct model_path *path, const char *req
 				      : !segment_has_parameter(pattern));
 	}
 	/* Add the bonus for a complete match, in which both paths are used up. */
-	p.score += !path->template[p.n] && !*p.rest ? UINT16_MAX : 0;
+	p.score += !path->template[p.n] && !*p.rest ? COMPLETE_MATCH_BONUS : 0;
 	return p;
 }
 

@@ -1,3 +1,10 @@
+/* A guard can be lost in two ways, and this file has a section for each.
+ *
+ * A setting can have several sources ("origins"): an extension in the document, a field of the API,
+ * and rules in spec.operations. The strongest replaces the others, with their guards.
+ *
+ * A path that ends in a wildcard below /files gets the longer requests that its "sibling"
+ * /files/{name} does not match, and so bypasses the sibling's guards. */
 #include "compiler/lint/guards.h"
 
 #include <string.h>
@@ -24,6 +31,7 @@ static const char *text_lacking(const struct vec *needed, bool needs_all, const 
 	return lacking;
 }
 
+/* Returns a string of the JSON list `needed` that the list `had` lacks, or NULL. */
 static const char *entry_lacking(struct arena *a, const struct json *needed, const struct json *had)
 {
 	const struct vec x = json_texts(a, needed), y = json_texts(a, had);
@@ -113,6 +121,7 @@ static void setting_check(
 		declared_scopes_compare(&m->reader, op, origins.at[0]);
 }
 
+/* Checks each setting with guards, for an operation or, if op is NULL, for the document's root. */
 static void level_check(struct model *m, const struct model_operation *op)
 {
 	const unsigned int wanted =

@@ -1,3 +1,6 @@
+/* An "open" operation needs no credentials. A struct model_security is one `security` list of the
+ * document, and its "names" are the schemes in it. reader_has_reported and reader_has_reported_at
+ * keep a warning from being repeated for every operation. */
 #include "compiler/lint/security_warning.h"
 
 #include "compiler/openapi/model.h"

@@ -1,3 +1,6 @@
+/* An MCP tool takes one JSON object of arguments. Each parameter of the operation becomes an
+ * argument, and so does its body. This file chooses the arguments' keys and media types, and builds
+ * the tool's inputSchema. The outputSchema comes from the successful responses. */
 #include "compiler/mcp/definition.h"
 
 #include <ctype.h>
@@ -55,6 +58,7 @@ static char *name_make_plain(struct arena *a, const char *text, size_t max)
 	return name;
 }
 
+/* Derives a tool's name from the operationId, or else from the method and path. */
 static const char *name_of(struct arena *a, const struct model_operation *op)
 {
 	const char *name =
@@ -79,11 +83,21 @@ static const char *description_of(struct arena *a, const struct model_operation 
 
 /* ---- media types ---- */
 
+/* How well a media type suits a tool, from worst to best. */
+enum media_rank {
+	RANK_UNSUITABLE,
+	RANK_TEXT,
+	RANK_FORM,
+	RANK_WILDCARD,
+	RANK_OTHER_JSON, /* such as application/problem+json */
+	RANK_JSON,
+};
+
 struct media {
 	const char *type; /* NULL if no media type suits a tool */
 	struct place schema;
 	enum parameter_style style;
-	int rank;
+	enum media_rank rank;
 };
 
 /* Replaces *best if this media type ranks higher. Ties are broken by name, so the document's order
@@ -93,24 +107,24 @@ static void media_consider(
 {
 	const struct span essence = media_essence(span_of(key));
 	struct media m = { str_lower(r->a, arena_dupn(r->a, essence.at, essence.n)), schema,
-		STYLE_JSON, 0 };
+		STYLE_JSON, RANK_UNSUITABLE };
 
 	if (!body_type_ok(m.type))
 		return;
 	if (str_eq(m.type, "application/json"))
-		m.rank = 5;
+		m.rank = RANK_JSON;
 	else if (str_eq(m.type, "*/*") || str_eq(m.type, "application/*"))
-		m = (struct media){ "application/json", schema, STYLE_JSON, 3 };
+		m = (struct media){ "application/json", schema, STYLE_JSON, RANK_WILDCARD };
 	else if (strchr(m.type, '*'))
 		return;
 	else if (media_format_of(span_of(m.type)) == MEDIA_JSON)
-		m.rank = 4;
+		m.rank = RANK_OTHER_JSON;
 	else if (str_eq(m.type, FORM_TYPE))
-		m = (struct media){ m.type, schema, STYLE_FORM, 2 };
+		m = (struct media){ m.type, schema, STYLE_FORM, RANK_FORM };
 	else if (str_starts(m.type, "text/") || str_ends(m.type, "xml"))
-		m = (struct media){ m.type, { .path = "" }, STYLE_SIMPLE, 1 };
-	if (m.rank > best->rank ||
-		(m.rank > 0 && m.rank == best->rank && strcmp(m.type, best->type) < 0))
+		m = (struct media){ m.type, { .path = "" }, STYLE_SIMPLE, RANK_TEXT };
+	if (m.rank > best->rank || (m.rank > RANK_UNSUITABLE && m.rank == best->rank &&
+					   strcmp(m.type, best->type) < 0))
 		*best = m;
 }
 
@@ -377,15 +391,16 @@ static struct place success_schema(struct maker *k)
 			continue;
 		m = media_of_response(k, response);
 		is_common &= !response_has_other_form(k, response.at, m.schema.at);
-		/* Ranks above 3 are concrete JSON types. A wildcard type often means text or
-		 * files. */
-		is_common &= m.rank > 3 && m.schema.at &&
+		/* Require a concrete JSON type, because a wildcard often means text or files. Two
+		 * responses share a schema only if they have the same $ref. */
+		is_common &= m.rank > RANK_WILDCARD && m.schema.at &&
 			     (!schema.at || (json_get(schema.at, "$ref") &&
 						    str_eq(json_get_str(schema.at, "$ref"),
 							    json_get_str(m.schema.at, "$ref"))));
 		schema = m.schema;
 		/* For Accept, choose the JSON type that comes first in alphabetical order. */
-		if (m.rank > 3 && (!k->tool->accept || strcmp(m.type, k->tool->accept) < 0))
+		if (m.rank > RANK_WILDCARD &&
+			(!k->tool->accept || strcmp(m.type, k->tool->accept) < 0))
 			k->tool->accept = m.type;
 	}
 	schema.at = is_common ? schema.at : NULL;

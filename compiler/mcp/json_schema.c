@@ -1,3 +1,9 @@
+/* An export takes two passes over the schemas. The first counts how often each $ref target is used.
+ * The second writes the schemas, and uses the counts to choose between inlining and $defs.
+ *
+ * A "composition" is an allOf, anyOf or oneOf. A "parent" is a schema with a discriminator, and its
+ * "subtypes" extend it through allOf. A struct located is a schema together with the resource
+ * against which its references are resolved. */
 #include "compiler/mcp/json_schema.h"
 
 #include <ctype.h>
@@ -11,7 +17,7 @@
 enum {
 	MAX_INLINE_DEPTH = 12, /* deeper references are not inlined */
 	MAX_DEPTH = 30,	       /* deeper schemas become {}, because each takes two levels of JSON */
-	MAX_TYPE_STEPS = 200,
+	MAX_TYPE_STEPS = 200,  /* schemas that export_types visits */
 	MAX_SEARCH_STEPS = 5000, /* limits the searches through compositions in one export */
 };
 
@@ -34,7 +40,7 @@ struct export
 	struct resources *all;
 	bool is_response;
 	bool has_constraints;
-	int steps;
+	int steps;		 /* what is left of MAX_SEARCH_STEPS */
 	struct located whole;	 /* the outermost schema of the value that is being written */
 	struct map by_reference; /* struct target *, by the address of the schema with the $ref */
 	struct map targets;	 /* by the address of the schema */
@@ -353,6 +359,7 @@ static void required_write(struct export *e, struct located s, struct json *to)
 		json_set(e->a, to, "required", list);
 }
 
+/* Writes `all`, which is a keyword of s that has a list or a map of subschemas. */
 static struct json *schemas_write(
 	struct export *e, struct located s, const struct json *all, int depth)
 {
@@ -501,6 +508,8 @@ void export_finish(struct export *e, struct json *root)
 
 /* ---- types ---- */
 
+/* Returns the types that a schema declares. If it has no `type`, they are inferred from its other
+ * keywords and its subschemas. */
 static unsigned int types_collect(struct resources *all, struct located s, int *steps)
 {
 	static const char *const lists[] = { "allOf", "anyOf", "oneOf" };

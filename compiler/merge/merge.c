@@ -1,3 +1,7 @@
+/* Builds the merged document by copying the root file value by value, starting at tree_copy. Other
+ * files are parsed when a $ref first names them. The copy tracks the role of each value (enum
+ * kind), because a $ref means something different in a schema, in another object and in example
+ * data. A "component" is a named schema in components/schemas, or in Swagger 2's definitions. */
 #include "compiler/merge/merge.h"
 
 #include <ctype.h>
@@ -16,7 +20,8 @@ enum {
 	MAX_PATH = 1024,
 	MAX_GENERATIONS = 8,		/* the depth of inheritance that is searched */
 	MAX_SEARCHED = 5 * 1000 * 1000, /* values that all searches for subtypes may visit */
-	SEARCHED_PER_REFERENCE = 50,
+	SEARCHED_PER_REFERENCE = 50,	/* resolving a $ref counts as this many values */
+	COMPONENT_DEPTH = 3,		/* the nesting level of components/schemas/NAME */
 };
 
 struct file {
@@ -84,6 +89,7 @@ char *path_as_key(struct arena *a, const char *path)
 {
 	char *key = arena_dup(a, path);
 
+	/* Replace each leading "../" by "up/", because a key must not begin with two dots. */
 	for (char *up = key; str_starts(up, "../"); up += 3) {
 		up[0] = 'u';
 		up[1] = 'p';
@@ -202,6 +208,7 @@ static struct node node_get(struct node object, const char *key)
 	return (struct node){ object.file, json_get(object.v, key) };
 }
 
+/* Follows a chain of $refs through other files, and returns the value at its end. */
 static struct node node_follow(struct merge *m, struct node n)
 {
 	for (int i = 0; i < JSON_MAX_DEPTH; i++) {
@@ -510,7 +517,8 @@ static struct json *tree_copy(struct merge *m)
 	for (size_t i = 0; i < m->added.n; i++) {
 		const struct component *c = m->added.at[i];
 
-		json_append(m->a, schemas, c->name, value_copy(m, c->schema, KIND_SCHEMA, 3));
+		json_append(m->a, schemas, c->name,
+			value_copy(m, c->schema, KIND_SCHEMA, COMPONENT_DEPTH));
 	}
 	return tree;
 }

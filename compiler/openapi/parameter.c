@@ -36,6 +36,8 @@ static enum parameter_in location_of(const struct json *v)
 	return PARAMETER_UNKNOWN;
 }
 
+/* Translates OpenAPI 3's `style` (name) or Swagger 2's collectionFormat (format). Without either,
+ * returns the default for the parameter's location. */
 static enum parameter_style style_of(const char *name, const char *format, enum parameter_in in)
 {
 	if (!name && (!format || str_eq(format, "csv")))

@@ -102,6 +102,8 @@ static struct resource *resource_add(
 	resource->root = id ? v : all->r->root;
 	resource->top = around ? around->top : v;
 	map_set(a, &all->by_schema, MAP_KEY(address), resource);
+	/* Index the URI twice: within its outermost schema, which lookups try first, and for the
+	 * whole document. */
 	if (id) {
 		map_set_if_absent(
 			a, &all->by_uri, key_within(a, resource->top, resource->uri), resource);
@@ -170,6 +172,7 @@ static void schema_index(struct resources *all, const struct json *v, struct res
 	}
 }
 
+/* Searches the document for outermost schemas, and indexes their resources and anchors. */
 static void document_index(struct resources *all, const struct json *v)
 {
 	static const char *const lists[] = { "schemas", "$defs", "definitions", NULL };
@@ -226,6 +229,7 @@ static bool pointer_follow(
 	return ret->place.at != NULL && ret->place.at != all->r->root;
 }
 
+/* Resolves a URI's fragment, which is a JSON pointer or an anchor's name, within a resource. */
 static bool fragment_follow(
 	struct resources *all, const struct resource *in, const char *fragment, struct located *ret)
 {

@@ -1,3 +1,7 @@
+/* An action selects its targets with a JSONPath. It then removes them, or merges a value into each:
+ * its `update`, or the part of the document that its `copy` selects. Actions edit a "draft", a
+ * mutable copy of the document. Overlays come from users, so their time ("steps") and memory are
+ * charged to a budget. */
 #include "compiler/overlay/action.h"
 
 #include "compiler/overlay/jsonpath.h"
@@ -8,8 +12,9 @@
 #include "lib/yaml/lines.h"
 
 enum {
-	BYTES_PER_VALUE = 130,
-	STEPS_PER_SORTED_LINE = 2,
+	BYTES_PER_VALUE = 130, /* the estimated memory of a value, without its texts */
+	KEY_BYTES_PER_STEP = 64,
+	STEPS_PER_SORTED_LINE = 2, /* the cost of yaml_lines_finish for each value */
 };
 
 /* The source of copied values, which keep their file and line for diagnostics. */
@@ -97,8 +102,8 @@ static bool member_merge(const struct change *c, struct jsonpath_node object, co
 		object.depth + 1 };
 	struct draft *d = c->draft;
 
-	d->budget->steps -=
-		(int64_t)((1 + json_len(object.value)) * (1 + strlen(json_key(v)) / 64));
+	d->budget->steps -= (int64_t)((1 + json_len(object.value)) *
+				      (1 + strlen(json_key(v)) / KEY_BYTES_PER_STEP));
 	if (!to.value)
 		json_append(d->a, writable(to.parent), json_key(v),
 			value_copy(d, c->origin, v, to.depth));

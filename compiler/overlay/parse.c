@@ -1,5 +1,9 @@
 /* A recursive descent parser for JSONPath (RFC 9535), which also checks the types of function
- * arguments. */
+ * arguments.
+ *
+ * A query such as $.paths[?@.get] is a chain of segments, and each segment has selectors: a name,
+ * an index, a slice, a wildcard or a filter. Each *_parse function consumes its part of the text at
+ * p->at, and returns false after setting p->err. */
 #include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
@@ -148,10 +152,16 @@ static bool nesting_enter(struct parser *p)
 	return ++p->nesting <= MAX_NESTING || expected(p, "at most 16 nested expressions");
 }
 
+/* Returns whether an operand is a call of match() or search(), whose result is true or false. */
+static bool operand_is_logical(const struct expression *e)
+{
+	return e->kind >= EXPRESSION_MATCH;
+}
+
 /* Fails unless the expression yields one value, rather than several nodes or a logical result. */
 static bool value_check(struct parser *p, const struct expression *e)
 {
-	return (e->query ? e->query->is_singular : e->kind < EXPRESSION_MATCH) ||
+	return (e->query ? e->query->is_singular : !operand_is_logical(e)) ||
 	       expected(p, "a single value before this");
 }
 
@@ -162,7 +172,7 @@ static bool arguments_parse(struct parser *p, struct expression *call)
 	if (!nesting_enter(p))
 		return false;
 	/* match() and search() take two arguments, and the other functions one. */
-	for (int left = call->kind >= EXPRESSION_MATCH ? 2 : 1; left-- > 0;) {
+	for (int left = operand_is_logical(call) ? 2 : 1; left-- > 0;) {
 		struct expression *e = operand_add(p, call);
 
 		if (!operand_parse(p, e) || (!takes_nodes && !value_check(p, e)))
@@ -240,7 +250,7 @@ static bool condition_parse(struct parser *p, struct expression *ret)
 		return false;
 	ret->orders = ret->kind == EXPRESSION_NOT ? 0 : comparison_take(p);
 	if (ret->orders == 0)
-		return left->query || left->kind >= EXPRESSION_MATCH || expected(p, "a comparison");
+		return left->query || operand_is_logical(left) || expected(p, "a comparison");
 	ret->kind = EXPRESSION_COMPARISON;
 	right = operand_add(p, ret);
 	return value_check(p, left) && operand_parse(p, right) && value_check(p, right);
@@ -307,6 +317,7 @@ static bool selector_parse(struct parser *p, struct selector *ret)
 	return true;
 }
 
+/* Parses the name or "*" that follows a dot. */
 static bool shorthand_parse(struct parser *p, struct selector *ret)
 {
 	size_t n = 0;

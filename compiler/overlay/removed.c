@@ -1,3 +1,9 @@
+/* This file has two halves. removed_record compares the paths before and after the overlays, and
+ * writes x-apim-removed into the "draft", the copy of the document that overlays edit. removed_hide
+ * reads that list when the document is compiled.
+ *
+ * Paths are compared by their "shape", the template without parameter names, such as "/pets/{}". A
+ * "multi-segment" parameter also matches slashes, and a path that has one is "marked". */
 #include "compiler/overlay/removed.h"
 
 #include <stdlib.h>

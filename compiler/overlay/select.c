@@ -1,4 +1,9 @@
-/* Evaluates a JSONPath depth first, so that only its result takes memory. */
+/* Evaluates a JSONPath (RFC 9535) depth first, so that only its result takes memory. Start reading
+ * at segment_apply.
+ *
+ * Queries come from users, so all work is charged to a budget of "steps". Visiting a node costs one
+ * step, and the other costs are rough estimates relative to that. Once the budget is negative, the
+ * evaluation unwinds and its result is meaningless. */
 #include "compiler/overlay/query.h"
 #include "gateway/schema/pattern.h"
 #include "lib/base/arena.h"
@@ -10,7 +15,9 @@
 enum {
 	MAX_DEPTH = 3 * JSON_MAX_DEPTH, /* of the recursion: a filter may begin at the root again */
 	BYTES_PER_STEP = 16,
+	SCANNED_BYTES_PER_STEP = 4, /* for text that is processed byte by byte */
 	STEPS_PER_RESULT = 40,
+	STEPS_PER_PATTERN_BYTE = 100,
 	STEPS_PER_PATTERN = 10 * 1000,
 };
 
@@ -102,10 +109,11 @@ static struct operand length_of(struct walk *w, const struct json *v)
 	/* Count characters by skipping the continuation bytes of UTF-8. */
 	for (const char *c = json_str(v); *c; c++)
 		n += ((unsigned char)*c & 0xc0) != 0x80;
-	(void)steps_spend(w, n / 4);
+	(void)steps_spend(w, n / SCANNED_BYTES_PER_STEP);
 	return operand_of_count(n);
 }
 
+/* Evaluates a literal, a query, length(), count() or value() for the current node `at`. */
 static struct operand operand_get(struct walk *w, const struct expression *e, const struct json *at)
 {
 	struct matches found;
@@ -175,10 +183,10 @@ static const struct pattern *pattern_get(struct walk *w, const char *text, bool 
 	const struct pattern **both = map_get(&w->patterns, span_of(text));
 	struct err ignored;
 
-	(void)steps_spend(w, strlen(text) / 4);
+	(void)steps_spend(w, strlen(text) / SCANNED_BYTES_PER_STEP);
 	if (both)
 		return both[is_whole];
-	if (!steps_spend(w, STEPS_PER_PATTERN + 100 * strlen(text)))
+	if (!steps_spend(w, STEPS_PER_PATTERN + STEPS_PER_PATTERN_BYTE * strlen(text)))
 		return NULL;
 	both = arena_alloc(w->a, 2 * sizeof(const struct pattern *));
 	map_set(w->a, &w->patterns, span_of(text), both);
@@ -241,6 +249,7 @@ static int64_t bound_clamp(int64_t i, int64_t n, int64_t step)
 	return i < min ? min : i > n + min ? n + min : i;
 }
 
+/* Applies the remaining segments to the array elements that an index or a slice selects. */
 static void elements_select(struct walk *w, const struct selector *s,
 	const struct query_segment *rest, struct jsonpath_node at, struct matches *ret)
 {

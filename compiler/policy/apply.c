@@ -1,3 +1,11 @@
+/* Merges the settings of APIPolicies into a model, which is one parsed OpenAPI document.
+ *
+ * Each setting is described by a row of the settings table (struct setting_row). It is merged for
+ * the document's root, and again for each operation that has its own value. Every difference that a
+ * policy makes is recorded as a "change", which users can see.
+ *
+ * A policy in report mode has no effect. To find what it would change, the merge is repeated with
+ * that policy as the `trial`, which counts as enforced. */
 #include "compiler/policy/apply.h"
 
 #include <strings.h>
@@ -15,6 +23,9 @@
 #define IS_OVERRIDDEN "APIPolicy \"%.253s\" overrides this (%s); remove it, or ask an administrator"
 
 enum {
+	/* The first version of the gateway's settings format (the "stage") in which a policy can
+	 * name objects, and an API's value can replace a default as a whole. */
+	EXTENDED_POLICIES_VERSION = 4,
 	MAX_COMPARED_CHANGES = 256, /* limits the search for duplicates across documents */
 };
 
@@ -27,8 +38,8 @@ struct model_policy {
 	const char *default_security;
 	/* A field in `overrides` that the author wrote as a default, or NULL. */
 	const char *pinned_default;
-	bool limits_open;
-	struct vec open; /* const char *: "GET /items/{}" */
+	bool limits_open; /* only the routes in `open` may be called without credentials */
+	struct vec open;  /* const char *: "GET /items/{}" */
 };
 
 /* Copies a policy's settings, and adds API_POLICY_PREFIX to the object names in them, so that they
@@ -147,6 +158,8 @@ static struct json *scalars_as_text(struct reader *r, const struct json *v)
 	return copy;
 }
 
+/* Converts a value from a document's extension to the form of the API's field, so that it can be
+ * merged with a policy's value. */
 static const struct json *origin_as_field(const struct subject *s, const struct setting_origin *o)
 {
 	if (!o->value || o->place.is_field)
@@ -201,6 +214,7 @@ static const struct json *origin_add(
 	return value;
 }
 
+/* Applies the policies' overrides on top of the API's own value, which is in ret->value. */
 static void overrides_merge(
 	const struct subject *s, const struct model_policy *trial, struct merged *ret)
 {
@@ -218,6 +232,8 @@ static void overrides_merge(
 	}
 }
 
+/* Fills in what ret->value lacks from the policies' defaults. A MERGE_WHOLE_DEFAULT setting takes a
+ * default only if it has no value at all. */
 static void defaults_merge(
 	const struct subject *s, const struct model_policy *trial, struct merged *ret)
 {
@@ -232,7 +248,7 @@ static void defaults_merge(
 			merged_update(s, p, by_key, ret);
 		else if (s->path &&
 			 !json_equal(by_key, ret->value)) /* older gateways merge by key */
-			stage_need_raise(&s->m->policy_need, 4,
+			stage_need_raise(&s->m->policy_need, EXTENDED_POLICIES_VERSION,
 				arena_printf(a, "%s beside the default of APIPolicy \"%.253s\"",
 					s->row->field, p->name));
 	}
@@ -273,8 +289,10 @@ static struct merged subject_merge(const struct subject *s, const struct model_p
 	vec_foreach (struct setting_origin *, o, &own)
 		vec_add(a, &ret.origins, o);
 	/* Defaults and added lists apply only at the root. */
-	if (!s->op)
-		(s->row->merge == MERGE_ADDS ? lists_merge : defaults_merge)(s, trial, &ret);
+	if (!s->op && s->row->merge == MERGE_ADDS)
+		lists_merge(s, trial, &ret);
+	else if (!s->op)
+		defaults_merge(s, trial, &ret);
 	return ret;
 }
 
@@ -296,7 +314,8 @@ static void value_read(struct model *m, struct model_operation *op, const struct
 	r.diagnostics = &found;
 	r.is_after_policies = true;
 	if (row->levels & SETTING_NAMES_OBJECTS)
-		stage_need_raise(&m->need, 4, arena_printf(r.a, "%s of an APIPolicy", row->field));
+		stage_need_raise(&m->need, EXTENDED_POLICIES_VERSION,
+			arena_printf(r.a, "%s of an APIPolicy", row->field));
 	/* A document's unknown members must stay warnings. origin_as_field has removed those of
 	 * CORS. */
 	setting_read(row, &(struct setting){ &r, m, op,
@@ -382,6 +401,7 @@ static const struct model_policy *closing_policy(
 	return p;
 }
 
+/* Returns the operation's method and path without parameter names, such as "GET /items/{}". */
 static const char *route_shape(struct arena *a, const struct model_operation *op)
 {
 	return arena_printf(

@@ -1,3 +1,7 @@
+/* An APIPolicy has `defaults`, which an API may replace, and `overrides`, which it may not.
+ * Policies reach the compiler as an extra member of the API's "fields", the settings in its spec.
+ * Gateways get those fields in the "stage", their versioned settings file. apply.c does the
+ * merging. */
 #include "compiler/policy/policy.h"
 
 #include <string.h>

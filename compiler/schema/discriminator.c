@@ -1,3 +1,6 @@
+/* discriminator_read, at the end of this file, works in three steps. It collects the candidates,
+ * adds the values in the discriminator's `mapping`, and then adds the values that each candidate
+ * implies by its const, its enum or its name. A "component" is a named schema of the document. */
 #include "compiler/schema/discriminator.h"
 
 #include "lib/base/arena.h"
@@ -149,6 +152,7 @@ static bool descendants_add(struct reading *d, struct subtypes *s, struct locate
 	return true;
 }
 
+/* Warns once that the document has too many subtypes. Always returns false. */
 static bool subtypes_warn(struct reader *r, struct place schema)
 {
 	if (!reader_has_reported_at(r, "InvalidSchema", "discriminator"))
@@ -202,7 +206,7 @@ static struct located mapping_target(
 	c = candidate_find(d, target.place.at);
 	/* The mapping names a schema that is not a candidate. With oneOf or anyOf, the value then
 	 * selects nothing. */
-	if (!c) /* a discriminator never adds an alternative */
+	if (!c)
 		return has_alternatives ? (struct located){ 0 } : target;
 	c->is_mapped = true;
 	return c->schema;

@@ -1,10 +1,14 @@
-/* Determines which schema each value of a discriminator selects.
+/* Determines which schema each value of an OpenAPI discriminator selects. With `propertyName:
+ * petType`, for example, {"petType": "Cat"} is validated against the schema Cat.
  *
- * The candidates are the alternatives of the oneOf or anyOf beside it. Without those, they are the
- * components that extend its schema through allOf. A candidate's values are those of `mapping`, of
- * its own enum or const for the property, or else the name of its component. A oneOf without a
- * discriminator has the one that all its alternatives inherit.
- */
+ * If the schema with the discriminator has a oneOf or anyOf, the candidates are its alternatives.
+ * Otherwise they are the components that extend the schema through allOf.
+ *
+ * A candidate is selected by the values that `mapping` gives it, by its own enum or const for the
+ * property, or else by its component's name.
+ *
+ * If a oneOf has no discriminator but all its alternatives inherit the same one, that one is
+ * used. */
 #ifndef COMPILER_SCHEMA_DISCRIMINATOR_H
 #define COMPILER_SCHEMA_DISCRIMINATOR_H
 

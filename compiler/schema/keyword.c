@@ -173,6 +173,7 @@ struct json *keyword_dependent_required(struct keyword_reader *k, struct place p
 	return ok ? json_dup(k->a, p.at) : NULL;
 }
 
+/* Serializes a value as JSON, keeping all digits of its numbers. */
 static void value_write(struct keyword_reader *k, const struct json *v, struct str *s)
 {
 	const bool is_object = json_is_object(v);

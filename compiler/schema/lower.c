@@ -1,3 +1,9 @@
+/* schema_lower translates a schema keyword by keyword, with the functions in the table `keywords`
+ * near the end of this file. Each of them gets the schema s and the keyword's place p, and returns
+ * the translated value, or NULL to omit the keyword.
+ *
+ * A "resource" is JSON Schema's term for a document or a schema with its own $id. The "contract" is
+ * the gateway's compiled configuration. */
 #include "compiler/schema/lower.h"
 
 #include "gateway/schema/schema.h"
@@ -277,6 +283,8 @@ static struct json *bound_lower(struct lowering *l, struct located s, struct pla
 	return json_is_true(json_get(s.place.at, flag)) ? NULL : keyword_number(&l->k, p);
 }
 
+/* Translates exclusiveMinimum or exclusiveMaximum to a number. Before OpenAPI 3.1 it is a flag, and
+ * the number is in minimum or maximum. */
 static struct json *exclusive_lower(struct lowering *l, struct located s, struct place p)
 {
 	const struct place bound = place_get(

@@ -1,3 +1,9 @@
+/* An API can replace the document's security schemes by its own Securities, require scopes, and
+ * hide operations. The access_read_* functions store those settings in the model, and access_apply
+ * then rewrites each operation's `security` list.
+ *
+ * An "entry" is one alternative of that list, numbered from 1. A struct model_name is one scheme or
+ * Security in an entry. */
 #include "compiler/setting/access.h"
 
 #include "compiler/setting/rule.h"

@@ -11,6 +11,8 @@
 enum {
 	DEFAULT_FAILURES = 5,
 	DEFAULT_EJECTION_S = 30,
+	/* The first version of the gateway's settings format that supports `when`. */
+	WHEN_STAGE_VERSION = 3,
 };
 
 /* Reads a backend that has either a `url`, which must contain "://", or a `targetEndpoint`, which
@@ -21,11 +23,12 @@ static struct model_target *target_read(const struct setting *s, struct place en
 	const struct place name = place_get(s->r, entry, "targetEndpoint");
 	const struct place p = url.at ? url : name;
 	const char *text = json_str(p.at);
+	const bool has_scheme = text && strstr(text, "://");
 
 	if (!url.at == !name.at)
 		reader_refuse(s->r, "InvalidEndpoint", entry, "has %s; write one of them",
 			url.at ? "both url and targetEndpoint" : "neither url nor targetEndpoint");
-	else if (text && !strstr(text, "://") == !url.at)
+	else if (text && (url.at ? has_scheme : !has_scheme))
 		return endpoint_target_of(s->r, s->m, p, text);
 	else if (url.at)
 		reader_refuse(s->r, "InvalidEndpoint", p,
@@ -106,7 +109,7 @@ static void when_read(const struct setting *s, struct place p, struct model_endp
 				"never applies, because the earlier backend [%u] gets these calls; give each its own value",
 				x->url);
 	c->whens[c->n_whens++] = w;
-	stage_need_raise(&s->m->need, 3, place_settle(s->r, p).path);
+	stage_need_raise(&s->m->need, WHEN_STAGE_VERSION, place_settle(s->r, p).path);
 }
 
 void backends_read(const struct setting *s)

@@ -9,6 +9,8 @@
 
 enum {
 	MAX_CLAIM_NAME = 1024,
+	/* The first version of the gateway's settings format that can set X-Forwarded-Prefix. */
+	PREFIX_STAGE_VERSION = 3,
 };
 
 static void name_check(
@@ -176,7 +178,8 @@ void headers_read(const struct setting *s)
 		rules_read(s->r, place_get(s->r, s->p, "response"), false);
 	if (s->m->contract.request_headers &&
 		rules_set_header(s->m->contract.request_headers, "X-Forwarded-Prefix"))
-		stage_need_raise(&s->m->need, 3, "a rule for the header X-Forwarded-Prefix");
+		stage_need_raise(&s->m->need, PREFIX_STAGE_VERSION,
+			"a rule for the header X-Forwarded-Prefix");
 }
 
 void headers_check_jwt(struct model *m, const char *jwt_header)

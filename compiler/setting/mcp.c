@@ -10,6 +10,8 @@ enum {
 	/* About 25,000 tokens, where clients begin to truncate. */
 	DEFAULT_RESULT_BYTES = 100 * 1024,
 	DEFAULT_TOKEN_BUDGET = 10000,
+	/* The first version of the gateway's settings format with `path` and `outputSchemas`. */
+	OPTIONS_STAGE_VERSION = 3,
 };
 
 static const char *path_read(const struct setting *s)
@@ -18,7 +20,7 @@ static const char *path_read(const struct setting *s)
 
 	if (!p.at)
 		return MCP_DEFAULT_PATH;
-	stage_need_raise(&s->m->need, 3, place_settle(s->r, p).path);
+	stage_need_raise(&s->m->need, OPTIONS_STAGE_VERSION, place_settle(s->r, p).path);
 	if (json_is_str(p.at) && mcp_path_is_valid(json_str(p.at)))
 		return json_str(p.at);
 	value_refuse(s->r, p,
@@ -32,7 +34,7 @@ static bool output_schemas_read(const struct setting *s)
 
 	if (!p.at)
 		return true;
-	stage_need_raise(&s->m->need, 3, place_settle(s->r, p).path);
+	stage_need_raise(&s->m->need, OPTIONS_STAGE_VERSION, place_settle(s->r, p).path);
 	return value_flag(s->r, p);
 }
 

@@ -11,6 +11,11 @@
 #define TAG_PREFIX "tag:"
 #define MATCH_ALL "*"
 
+enum {
+	/* The first version of the gateway's settings format that supports MATCH_ALL. */
+	MATCH_ALL_STAGE_VERSION = 3,
+};
+
 /* ---- reading ---- */
 
 char *rule_route_shape(struct arena *a, const char *text)
@@ -45,8 +50,8 @@ static bool match_read(struct model *m, struct model_rule *rule)
 			"is missing; write an operationId, \"GET /path\", \"tag:NAME\" or \"*\"");
 	if (str_eq(text, MATCH_ALL)) {
 		rule->is_for_all = true;
-		stage_need_raise(
-			&m->need, 3, arena_printf(r->a, "%s \"*\"", place_settle(r, match).path));
+		stage_need_raise(&m->need, MATCH_ALL_STAGE_VERSION,
+			arena_printf(r->a, "%s \"*\"", place_settle(r, match).path));
 		return true;
 	}
 	if (str_starts(text, TAG_PREFIX)) {
@@ -166,6 +171,8 @@ static bool list_has(const struct json *list, const char *text)
 	return false;
 }
 
+/* Links a rule and an operation that it matches. A rule must not open several operations through a
+ * duplicated operationId. */
 static void rule_add_operation(
 	struct reader *r, struct model_rule *rule, struct model_operation *op)
 {
@@ -198,6 +205,7 @@ void rules_match(struct model *m, struct model_operation *op)
 			rule_add_operation(&m->reader, rule, op);
 }
 
+/* Returns a setting's value from the operation's last rule that has it, or NULL. */
 static const struct json *rules_value(const struct model_operation *op, const char *key)
 {
 	const struct json *value = NULL;

@@ -1,3 +1,9 @@
+/* An "origin" is one source of a setting: a rule of spec.operations, a field of the API, or an
+ * extension in the document. setting_origins lists them by precedence, and reduces each value to
+ * the part that no stronger origin replaces. The other functions build on that list.
+ *
+ * m->need is the lowest version of the gateway's settings format (the "stage") that supports
+ * everything that has been read. */
 #include "compiler/setting/setting.h"
 
 #include <stdlib.h>
@@ -145,6 +151,8 @@ bool setting_has_field(const struct model *m, const char *field, enum extension_
 	return false;
 }
 
+/* Reads a setting's fields and rules into the model. Its extension is read here only if it is
+ * merged with them member by member. */
 static void origins_read(struct model *m, struct model_operation *op, const struct setting_row *row)
 {
 	const struct vec origins = setting_origins(m, op, row);
