@@ -1,4 +1,6 @@
-/* txn_run: runs a handler, and carries out its reads and writes. */
+/* Implements txn_run. A handler does no I/O, and only records what it wants to read and write. If
+ * it lacked an object (t->incomplete) or one of its writes conflicts, the object is read and the
+ * handler runs again from the start. */
 #include "lib/base/err.h"
 #include "lib/kube/ops.h"
 #include "portal/core/fault.h"

@@ -1,3 +1,7 @@
+/* Tokens are not stored. Each is JSON that the portal has "sealed" (encrypted and authenticated,
+ * see seal.h), and contains the id of its grant. Refresh tokens also have a serial number. A
+ * grant's "mark" is a stored record of the last serial that was used, which reveals a second
+ * use. */
 #include "portal/keys/rest.h"
 
 #include <openssl/crypto.h>

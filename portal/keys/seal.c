@@ -116,6 +116,7 @@ const struct json *seal_open(struct txn *t, enum seal_use use, const char *text)
 		return NULL;
 	text_key(t, k, use, sealed, key);
 	content = decrypt(t->arena, key, sealed, n);
+	/* The plaintext is "<expiry> <JSON>", and strtoll advances to the JSON. */
 	if (!content || strtoll(content, &content, 10) <= t->now_s)
 		return NULL;
 	return json_parse(t->arena, content, strlen(content), &ignored);

@@ -1,3 +1,7 @@
+/* Each *_compose function handles one kind of mail. Addresses come from "bindings", the stored
+ * records of the users who have signed in. The "ledger" remembers what has been sent: a
+ * ledger_take_* function records a mail, and returns false if that mail must not be sent
+ * (again). */
 #include "portal/mail/compose.h"
 
 #include <string.h>

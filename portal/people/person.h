@@ -1,6 +1,9 @@
-/* A user of the OpenID provider, in the form that sessions and personal tokens store: {user,
- * issuer, subject, groups, claims}. `claims` has the values that matched requiredClaims. A person
- * that was stored without a subject gets it at the next sign-in, see personal_renew. */
+/* A "person" is a user who has signed in through the OpenID provider. Sessions and personal tokens
+ * store a person as the JSON object {user, issuer, subject, groups, claims}.
+ *
+ * `issuer` and `subject` identify the account at the provider. `claims` contains the values that
+ * satisfied the setting requiredClaims. If a stored person has no `subject`, personal_renew adds it
+ * at the next sign-in. */
 #ifndef PORTAL_PEOPLE_PERSON_H
 #define PORTAL_PEOPLE_PERSON_H
 

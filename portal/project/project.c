@@ -10,8 +10,8 @@
 #include "lib/yaml/yaml.h"
 #include "portal/project/archive.h"
 
-#define API "Meta-information/api."
-#define DOCUMENT "Meta-information/swagger."
+#define API_FILE_PREFIX "Meta-information/api."
+#define DOCUMENT_FILE_PREFIX "Meta-information/swagger."
 
 /* ---- reading ---- */
 
@@ -132,8 +132,9 @@ bool project_read(
 	const struct archive_file *document;
 
 	*ret = (struct project){ .api = NULL };
-	if (!archive_read(a, bytes, n, &ret->files, err) || !(api = require_file(ret, API, err)) ||
-		!(document = require_file(ret, DOCUMENT, err)))
+	if (!archive_read(a, bytes, n, &ret->files, err) ||
+		!(api = require_file(ret, API_FILE_PREFIX, err)) ||
+		!(document = require_file(ret, DOCUMENT_FILE_PREFIX, err)))
 		return false;
 	ret->api = read_api(a, api, err);
 	ret->document =
@@ -172,13 +173,13 @@ static void set_value(struct arena *a, struct project *p, const char *prefix, co
 void project_set_api(struct arena *a, struct project *p, const struct json *api)
 {
 	p->api = api;
-	set_value(a, p, API, api);
+	set_value(a, p, API_FILE_PREFIX, api);
 }
 
 void project_set_document(struct arena *a, struct project *p, const struct json *document)
 {
 	p->document = document;
-	set_value(a, p, DOCUMENT, document);
+	set_value(a, p, DOCUMENT_FILE_PREFIX, document);
 }
 
 void project_new(
@@ -225,8 +226,8 @@ static void convert(struct arena *a, struct project *p, const char *prefix, cons
 
 void project_convert(struct arena *a, struct project *p, enum project_format format)
 {
-	convert(a, p, API, p->api, format);
-	convert(a, p, DOCUMENT, p->document, format);
+	convert(a, p, API_FILE_PREFIX, p->api, format);
+	convert(a, p, DOCUMENT_FILE_PREFIX, p->document, format);
 }
 
 const char *project_name(const struct project *p)

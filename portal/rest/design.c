@@ -1,4 +1,8 @@
-/* The REST handlers with which publishers create and edit APIs. */
+/* The REST handlers with which publishers create and edit APIs.
+ *
+ * An API's files are its "project", and the portal stores that in a "record" (record.h). The
+ * sketch_* functions translate a request's JSON to a project's files, and intake validates and
+ * stores a new project. */
 #include <string.h>
 
 #include "lib/base/arena.h"

@@ -247,7 +247,7 @@ static void set_tasks(struct serving *s)
 /* ---- the loop ---- */
 
 /* Runs one iteration of the event loop. */
-static void turn(struct serving *s)
+static void loop_run_once(struct serving *s)
 {
 	/* Wait for the watches to sync, or usage of uncached objects would be dropped. */
 	const bool is_adding_usage =
@@ -271,7 +271,7 @@ static void turn(struct serving *s)
 }
 
 /* Drains the requests in progress at shutdown. New connections go to other replicas. */
-static void finish(struct serving *s)
+static void requests_drain(struct serving *s)
 {
 	const int64_t end_us = now_us(s) + DRAIN_US;
 
@@ -386,9 +386,9 @@ int portal_main(int argc, char **argv)
 	else
 		log_error("cannot start", kv_str("err", err.msg));
 	while (ok && !signals_stop_requested())
-		turn(&s);
+		loop_run_once(&s);
 	if (s.server)
-		finish(&s);
+		requests_drain(&s);
 	close_all(&s);
 	return ok ? 0 : 1;
 }

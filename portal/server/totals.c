@@ -1,3 +1,8 @@
+/* Aggregation runs in rounds (add_events). A round reads the cursor, reads the events after it,
+ * adds them to the stored totals and advances the cursor. The cursor is itself a record in TOTALS,
+ * and also serves as the lease. A write fails with ERR_CONFLICT if another replica has changed the
+ * record. An interrupted round can be repeated, because each total stores the position of its last
+ * event. */
 #include "portal/server/totals.h"
 
 #include "lib/base/arena.h"
@@ -14,6 +19,7 @@
 #include "portal/usage/total.h"
 
 #define CURSOR_SUBJECT "totals.cursor"
+/* The step by which cursor.base grows. It exceeds any sequence number that a stream reaches. */
 #define POSITIONS_OF_A_STREAM INT64_C(1000000000000)
 
 enum {

@@ -15,6 +15,7 @@
 #define BRAND "portal-brand"
 #define FILES "/api/portal/v1/brand/files/"
 #define WELCOME "welcome.md"
+#define MAX_DARK_LUMINANCE 0.21
 
 enum {
 	COLOR_DIGITS = 6,
@@ -90,7 +91,8 @@ static bool color_is_light(const char *color)
 	const double blue = (double)(rgb & 255) / 255;
 
 	/* The weighted sum is the colour's relative luminance. */
-	return 0.2126 * red * red + 0.7152 * green * green + 0.0722 * blue * blue > 0.21;
+	return 0.2126 * red * red + 0.7152 * green * green + 0.0722 * blue * blue >
+	       MAX_DARK_LUMINANCE;
 }
 
 void site_brand_style(struct txn *t)

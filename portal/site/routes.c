@@ -1,3 +1,5 @@
+/* The routes that the portal's web pages call. A route without a role needs no sign-in. In
+ * `fields`, "?q" is a query parameter and "name!" is required (portal/core/route.h). */
 #include "lib/base/attr.h"
 #include "portal/site/handlers.h"
 #include "portal/site/site.h"

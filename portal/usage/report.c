@@ -1,3 +1,6 @@
+/* A "total" is the stored JSON with one application's calls to one API on one day (total.h). Totals
+ * arrive sorted by API, application and day, so one pass builds the rows one after the other. The
+ * same pass adds all calls to the time series, by their outcome: "ok", or where they failed. */
 #include "portal/usage/report.h"
 
 #include "lib/base/arena.h"

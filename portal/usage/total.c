@@ -1,3 +1,6 @@
+/* A gateway's usage event contains "lines", each of which counts calls of one kind. The first part
+ * of this file assigns each line to an API and an application. The second part adds the lines to a
+ * daily total, whose JSON is described in total.h. */
 #include "portal/usage/total.h"
 
 #include "lib/api/name.h"
@@ -21,10 +24,12 @@ enum {
 	MAX_RECENT_BYTES = 2 * 1024,
 	MAX_PLAN_QUOTAS = 8,
 	ALERT_PERCENT = 80,
-	NUMBER_BYTES = 20,
+	NUMBER_BYTES = 20, /* a counter's value and punctuation in JSON */
+	RESET_TOLERANCE_S = 2,
 	HOUR_S = 3600,
 	/* The client disconnected while the gateway waited for the backend. */
 	STATUS_CLIENT_GAVE_UP = 499,
+	/* The codes in the gateway's error responses. */
 	FAULT_BAD_RESPONSE = 500,
 	FAULT_BACKEND_FIRST = 101503,
 	FAULT_BACKEND_LAST = 101505,
@@ -329,7 +334,8 @@ static bool quota_is_lower(const struct json *reported, const struct json *kept)
 static bool quota_window_differs(const struct json *reported, const struct json *last)
 {
 	return json_get_int(reported, "limit", 0) != json_get_int(last, "limit", 0) ||
-	       llabs(json_get_int(reported, "resets", 0) - json_get_int(last, "resets", 0)) > 2;
+	       llabs(json_get_int(reported, "resets", 0) - json_get_int(last, "resets", 0)) >
+		       RESET_TOLERANCE_S;
 }
 
 /* Stores the later of two states of a quota. Lines arrive in any order, so within one window the

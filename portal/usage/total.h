@@ -16,7 +16,8 @@
  *     planQuota   the same for the subscription's limit
  *     planQuotas  {"<limit>": the same}: for each plan that it had
  *
- * Any gateway can publish anything, so a total has bounds: it stays below the bus's 64 kB.
+ * Gateways are not trusted, so each member has a size limit. That keeps a total below the bus's
+ * limit of 64 kB.
  */
 #ifndef PORTAL_USAGE_TOTAL_H
 #define PORTAL_USAGE_TOTAL_H

@@ -1,4 +1,6 @@
-/* The REST handlers for the OAuth clients of applications, which WSO2 calls keys. */
+/* The REST handlers for the OAuth clients of applications, which WSO2 calls keys. An application
+ * has at most one production key and one sandbox key. t->params has the parameters of the request's
+ * path: the REST API's version, the application's id and the key type. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -22,7 +24,7 @@ enum {
 /* ---- finding ---- */
 
 /* Loads the key that the path names: .../applications/{id}/keys/{type}. */
-static bool open_key(struct txn *t, struct application *app, enum key_type *type)
+static bool key_load(struct txn *t, struct application *app, enum key_type *type)
 {
 	if (!key_type_read(t, t->params[2], type) || !application_load_owned(t, t->params[1], app))
 		return false;
@@ -128,7 +130,7 @@ void rest_token_generate(struct txn *t)
 	enum key_type type;
 	struct access_token token;
 
-	if (!open_key(t, &app, &type) ||
+	if (!key_load(t, &app, &type) ||
 		!read_validity(t, json_get(t->json, "validityPeriod"), 0, &request.life_s))
 		return;
 	if (!str_empty(json_get_str(t->json, "revokeToken"))) {
@@ -173,7 +175,7 @@ void rest_key(struct txn *t)
 	struct application app;
 	enum key_type type;
 
-	if (open_key(t, &app, &type))
+	if (key_load(t, &app, &type))
 		reply(t, &app, type);
 }
 
@@ -182,7 +184,7 @@ void rest_key_update(struct txn *t)
 	struct application app;
 	enum key_type type;
 
-	if (!open_key(t, &app, &type) || !read_key_fields(t, &app.keys[type]))
+	if (!key_load(t, &app, &type) || !read_key_fields(t, &app.keys[type]))
 		return;
 	application_write(t, &app);
 	reply(t, &app, type);
@@ -241,12 +243,12 @@ void rest_secret_regenerate(struct txn *t)
 	struct application app;
 	enum key_type type;
 
-	if (open_key(t, &app, &type))
+	if (key_load(t, &app, &type))
 		regenerate(t, &app, type);
 }
 
 /* Loads the application to which the body's consumerKey belongs. */
-static bool open_by_key(struct txn *t, struct application *app, enum key_type *type)
+static bool key_load_by_consumer_key(struct txn *t, struct application *app, enum key_type *type)
 {
 	const char *key = json_get_str(t->json, "consumerKey");
 	const char *id;
@@ -270,7 +272,7 @@ void rest_secret_regenerate_by_key(struct txn *t)
 	struct application app;
 	enum key_type type;
 
-	if (open_by_key(t, &app, &type))
+	if (key_load_by_consumer_key(t, &app, &type))
 		regenerate(t, &app, type);
 }
 
@@ -281,7 +283,7 @@ void rest_key_map(struct txn *t)
 	struct application app;
 	enum key_type type;
 
-	if (!open_by_key(t, &app, &type))
+	if (!key_load_by_consumer_key(t, &app, &type))
 		return;
 	if (str_eq(app.id, t->params[1]))
 		reply(t, &app, type);

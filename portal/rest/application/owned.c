@@ -24,7 +24,7 @@
 #include "portal/token/revocation/denylist.h"
 #include "portal/token/revocation/revoke.h"
 
-#define NUMBERS "portal-numbers"
+#define COUNTER_CONFIG_MAP "portal-numbers"
 
 enum {
 	KEY_SUFFIX_BYTES = 4,
@@ -152,12 +152,14 @@ struct key_label key_label_make(const struct txn *t, const char *text)
 
 /* ---- searching ---- */
 
+/* A search through the cached applications, which are stored as JSON text. Each find_* callback
+ * below gets one application, and returns true to continue the search. */
 struct scan {
 	struct txn *t;
 	const char *text; /* only objects whose JSON contains this text are parsed */
 	subscriber_fn *fn;
 	void *arg;
-	const char *id;
+	const char *id; /* the result of find_name */
 };
 
 static bool decode_if_matching(struct scan *s, const char *text, size_t n, struct application *ret)
@@ -260,7 +262,7 @@ static bool read_number(const char *text, int64_t *ret)
  * conflict, so no number is used twice. A lost counter restarts above the highest number in use. */
 static bool next_number(struct txn *t, int64_t *ret)
 {
-	const struct ref ref = { KIND_CONFIG_MAP, t->portal->ns, NUMBERS };
+	const struct ref ref = { KIND_CONFIG_MAP, t->portal->ns, COUNTER_CONFIG_MAP };
 	struct scan s = { .t = t, .text = "", .arg = ret };
 	const struct json *before;
 
@@ -269,7 +271,7 @@ static bool next_number(struct txn *t, int64_t *ret)
 	if (!read_number(json_get_str(json_get(before, "data"), "last"), ret))
 		indexer_each(t->portal->applications, NULL, find_highest, &s);
 	++*ret;
-	txn_put_config_map(t, before, NUMBERS,
+	txn_put_config_map(t, before, COUNTER_CONFIG_MAP,
 		json_format(
 			t->arena, "{'last':%s}", arena_printf(t->arena, "%lld", (long long)*ret)));
 	return true;

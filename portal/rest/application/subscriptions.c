@@ -1,4 +1,12 @@
-/* The REST handlers with which subscribers and publishers manage subscriptions. */
+/* The REST handlers with which subscribers and publishers manage subscriptions.
+ *
+ * A subscription gives an application access to an API, and is stored inside that application. Its
+ * plan, which WSO2's REST API calls a "tier" or "throttling policy", sets its limits. If the plan
+ * needs approval, the subscription is ON_HOLD until a publisher makes it UNBLOCKED (active) or
+ * REJECTED.
+ *
+ * When a helper fails, the handler just returns: an error response has been set, or the handler
+ * will be repeated after an object has been read (portal/core/txn.h). */
 #include <string.h>
 
 #include "lib/base/arena.h"
@@ -119,7 +127,7 @@ void rest_subscribers(struct txn *t)
 /* ---- single subscriptions ---- */
 
 /* Loads a subscription and its application, whose id is the start of the subscription's id. */
-static bool open_subscription(struct txn *t, const char *id, bool is_publisher,
+static bool subscription_load(struct txn *t, const char *id, bool is_publisher,
 	struct application *app, struct subscription **ret)
 {
 	const char *application;
@@ -170,7 +178,7 @@ void rest_subscription(struct txn *t)
 	struct subscription *s;
 	struct application app;
 
-	if (open_subscription(t, t->params[1], false, &app, &s))
+	if (subscription_load(t, t->params[1], false, &app, &s))
 		reply(t, &app, s, 200);
 }
 
@@ -206,7 +214,7 @@ void rest_unsubscribe(struct txn *t)
 	struct subscription *gone;
 	struct application app;
 
-	if (!open_subscription(t, t->params[1], false, &app, &gone) || !may_remove(t, gone) ||
+	if (!subscription_load(t, t->params[1], false, &app, &gone) || !may_remove(t, gone) ||
 		!subscription_revoke(t, &app, gone))
 		return;
 	delete_one(t, &app, gone);
@@ -411,7 +419,7 @@ void rest_subscription_update(struct txn *t)
 	struct application app;
 	const char *reason;
 
-	if (!reason_read(t, &reason) || !open_subscription(t, t->params[1], false, &app, &s))
+	if (!reason_read(t, &reason) || !subscription_load(t, t->params[1], false, &app, &s))
 		return;
 	if (!str_eq(s->status, "UNBLOCKED")) {
 		fault_reply(t, 409,
@@ -447,7 +455,7 @@ void rest_subscription_move(struct txn *t)
 	const char *reason;
 
 	if (!reason_read(t, &reason) ||
-		!open_subscription(t, web_get(query, "subscriptionId"), true, &app, &s))
+		!subscription_load(t, web_get(query, "subscriptionId"), true, &app, &s))
 		return;
 	e = api_listed(t, s->api);
 	if (!e || !plan_read(t, e, s, name, &plan))
@@ -472,7 +480,7 @@ static void change_status(struct txn *t, const char *status, bool is_block)
 	struct application app;
 	const char *reason;
 
-	if (!reason_read(t, &reason) || !open_subscription(t, id, true, &app, &s))
+	if (!reason_read(t, &reason) || !subscription_load(t, id, true, &app, &s))
 		return;
 	if (is_block && str_eq(s->status, "ON_HOLD"))
 		status = "REJECTED";

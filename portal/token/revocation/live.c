@@ -35,6 +35,7 @@ struct live_cache {
 	struct map plans;
 };
 
+/* The list while it is being rebuilt. */
 struct draft {
 	struct txn *t;
 	struct str text;
