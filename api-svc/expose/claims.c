@@ -1,3 +1,7 @@
+/* A claim is a label on the API's route object, such as its Ingress. The label's name contains a
+ * hash of the host and the base path, so a list with that label selector finds all claimants in the
+ * cluster. The time of a claim is the object's creation, or else an annotation with the label's
+ * name. */
 #include "api-svc/expose/claims.h"
 
 #include "api-svc/expose/httproute.h"

@@ -236,6 +236,7 @@ struct check httproute_status_check(
 		str_empty(message) ? "" : ": ", message ? message : "", remedy);
 }
 
+/* Returns the route's parents and host names in a form that can be compared. */
 static const char *attachment_text(struct arena *a, const struct json *route)
 {
 	const struct json *spec = json_get(route, "spec");

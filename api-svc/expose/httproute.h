@@ -14,7 +14,8 @@ struct needs;
 /* The host of an HTTPRoute without hostnames. */
 #define HTTPROUTE_ANY_HOST "*"
 
-/* The annotation of an HTTPRoute with the name of the port that its backendRef gives by number. */
+/* An HTTPRoute can refer to a Service's port only by number. This annotation on the route records
+ * the port's name, which shows whether the route calls http or https. */
 #define ANNOTATION_PORT "apim.wso2.com/port"
 
 bool httproute_is_wanted(const struct inputs *in);

@@ -1,3 +1,9 @@
+/* A fetch has three steps, because a reconcile itself does no I/O. follow_fetch_is_due decides
+ * whether to fetch, the service then makes the request, and follow_apply stores the response.
+ *
+ * A struct check is the result for a status condition. Its `type` is NULL (CHECK_NONE) if there is
+ * nothing to report, and its "patience" is how long a failure may last before the API is
+ * Stalled. */
 #include "api-svc/follow/follow.h"
 
 #include "api-svc/follow/breaking.h"
@@ -21,7 +27,7 @@
 #define ANNOTATION_PREFIX "apim.wso2.com/path-prefix"
 
 enum {
-	MAX_PLAIN = 256 * 1024,
+	MAX_PLAIN = 256 * 1024,	  /* a larger document is stored compressed */
 	MAX_STORED = 1000 * 1000, /* a ConfigMap holds 1 MiB */
 	/* A prime number. The pod is chosen by the time modulo the number of pods, so retries then
 	 * reach different pods. */

@@ -1,3 +1,7 @@
+/* A "definition" is the raw content of one ConfigMap. Its `bytes` are NULL if the ConfigMap has
+ * several files, until those are merged. definitions_read finds the ConfigMaps, parses them,
+ * applies the overlays and "scans" the result. The scan is the compiler's first pass, which finds
+ * errors and the names of the objects that the documents refer to. */
 #include "api-svc/inputs/definitions.h"
 
 #include <string.h>

@@ -14,6 +14,7 @@ enum {
 	/* The delay before a deleted API's documents are removed. `kubectl replace --force` creates
 	 * the API again up to a second later, and still needs them. */
 	REPLACED_MS = 3000,
+	FIRST_NUMBERED = 2, /* see candidate_name */
 };
 
 /* ---- documents that the API no longer names ---- */
@@ -93,7 +94,7 @@ static const char *candidate_name(const struct world *w, size_t i)
 	if (i == 0)
 		return api_fetched_name(w->arena, w->root_ref.name);
 	return i == 1 ? apictl_document_name(w->arena, w->root_ref.name, 0, 1)
-		      : apictl_document_name(w->arena, w->root_ref.name, i - 2, 2);
+		      : apictl_document_name(w->arena, w->root_ref.name, i - FIRST_NUMBERED, 2);
 }
 
 /* Returns the i-th candidate if it exists and apictl or the operator created it, or else NULL. */
@@ -112,7 +113,7 @@ static const struct json *generated_config_map(const struct world *w, size_t i)
  * numbers. */
 static size_t count_candidates(const struct world *w)
 {
-	size_t n = 2;
+	size_t n = FIRST_NUMBERED;
 
 	while (world_get(w, KIND_CONFIG_MAP, w->root_ref.ns, candidate_name(w, n)))
 		n++;

@@ -1,3 +1,6 @@
+/* The names of the Securities come from in->scan, a first pass over the API's documents. A name is
+ * looked up in the API's namespace, with two exceptions. A name from an APIPolicy refers to the
+ * operator's namespace, and the default Security falls back to that namespace. */
 #include "api-svc/inputs/securities.h"
 
 #include <string.h>
@@ -107,6 +110,7 @@ static void fill_issuer(
 		e->uses_discovery ? NULL : e->jwks_url, e->jwks_ca, e->claims, e->scope_prefix };
 }
 
+/* Returns whether the Security trusts the sample certificate, whose private key is public. */
 static bool policy_trusts_sample(const struct security_policy *policy)
 {
 	vec_foreach (const struct security_policy_entry *, e, &policy->entries)
@@ -262,6 +266,8 @@ static void policy_security_read(struct inputs *in, const char *name, const stru
 		in->n_securities++;
 }
 
+/* Adds a Security to in->securities unless it is there already. A missing Security is a problem
+ * only if it is required, but one that exists and is not ready always is. */
 static void read_security(const struct world *w, struct inputs *in, const char *name, bool required)
 {
 	const struct json *secret = find_policy(w, in->ns, name);
@@ -280,6 +286,8 @@ static void read_security(const struct world *w, struct inputs *in, const char *
 			json_get_str(json_get(secret, "metadata"), "namespace"));
 }
 
+/* Returns the name of a Security that the gateway uses and that trusts the sample certificate, or
+ * NULL if there is none. */
 static const char *compromised_in_use(const struct inputs *in, const struct contract *c)
 {
 	if (!c) /* nothing was compiled, because spec.image does not match the documents */

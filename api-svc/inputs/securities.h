@@ -15,6 +15,8 @@ struct plan;
 struct security_policy;
 struct toolkit_security;
 
+/* Fills in->securities from the objects that securities_need has requested. A missing or unusable
+ * Security is recorded as a problem of the inputs. */
 void securities_read(struct inputs *in);
 void securities_need(const struct inputs *in, struct needs *n);
 
@@ -38,6 +40,8 @@ struct check securities_check(const struct inputs *in, const struct contract *co
  * it. */
 struct check securities_default_check(const struct inputs *in, const struct contract *contract);
 
+/* Records in status.boundSchemes which security schemes of the documents have their own
+ * Security. */
 void securities_record(struct plan *p, const struct inputs *in, bool rolled_out);
 
 /* Looks up a Security that a gateway can verify with public keys alone. This is true of type JWT,
@@ -48,9 +52,12 @@ bool securities_get_public(const struct inputs *in, const char *name, struct too
 /* Returns whether the pods must mount credentials for an element of in->securities. */
 bool security_has_secrets(const struct toolkit_security *s);
 
-/* Returns whether the Security, found in namespace `ns`, is a team's own default rather than the
- * operator's. The result is always false unless the API uses forwardToken, because older gateway
- * images cannot read this flag. */
+/* Returns whether the API may forward tokens of the default Security to its backend. It may if it
+ * sets forwardToken, `name` is the default Security, and that was found in a namespace `ns` other
+ * than the operator's.
+ *
+ * The result is passed to the gateway. Older gateway images cannot read it, so it is not set for
+ * APIs that do not need it. */
 bool securities_is_own_default(const struct inputs *in, const char *name, const char *ns);
 
 #endif

@@ -14,6 +14,11 @@
  * because a hash of the contents would let readers test guessed passwords. */
 #define ANNOTATION_LOGINS "apim.wso2.com/backend-secrets"
 
+enum {
+	/* The first version of the gateway's settings format with logins other than passwords. */
+	HEADER_AND_TLS_STAGE_VERSION = 3,
+};
+
 static const struct json *secret_of(const struct inputs *in, const char *name)
 {
 	return world_get(in->world, KIND_SECRET, in->ns, name);
@@ -60,7 +65,7 @@ static void check_secret(struct inputs *in, const char *name)
 	else if (in->no_credentials)
 		inputs_withhold(in, "Secret", name);
 	else if (login.header || login.certificate)
-		stage_need_raise(&in->scan.need, 3,
+		stage_need_raise(&in->scan.need, HEADER_AND_TLS_STAGE_VERSION,
 			arena_printf(in->arena, "the entry %s of Secret \"%s\"",
 				login.header ? "header" : "tls.crt", name));
 }
@@ -155,6 +160,8 @@ static bool variables_are_known(const struct inputs *in)
 	return true;
 }
 
+/* Warns if a Secret replaces the endpoint's own user name or password, or if its password is
+ * missing. */
 static void endpoint_note_login(
 	struct inputs *in, const struct vec *logins, const struct contract_endpoint *e)
 {

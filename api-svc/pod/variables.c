@@ -50,6 +50,8 @@ static void variable_refuse(struct inputs *in, const struct err *err)
 					   : "no control characters, and no \":\" in a user name");
 }
 
+/* Warns of variables that seem meant for a production or sandbox endpoint, but that the gateway
+ * would not read. */
 static void variables_note_unused(struct inputs *in, const struct json *asked)
 {
 	vec_foreach (const struct api_env *, e, &in->api.env)
@@ -120,6 +122,8 @@ bool variables_check(struct inputs *in, const struct contract *c)
 {
 	AUTO(arena_auto) struct arena *scratch = arena_new();
 	const struct lookup l = { in, json_object(in->arena) };
+	/* Applying the variables changes a contract, so make a copy by serializing and loading
+	 * it. */
 	const char *text = in->api.env.n > 0 ? toolkit_contract_text(scratch, c) : NULL;
 	struct err err = { .msg = "" };
 	struct contract *copy = text ? contract_load(scratch, text, strlen(text), &err) : NULL;

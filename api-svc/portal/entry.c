@@ -1,3 +1,6 @@
+/* An "entry" is the spec of one PortalAPI. Its descriptions come from the OpenAPI document. Ports,
+ * credentials and limits come from the "contract", the gateway's compiled configuration, so that
+ * the portal shows what the gateway enforces. */
 #include "api-svc/portal/entry.h"
 
 #include "api-svc/inputs/inputs.h"

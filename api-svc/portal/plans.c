@@ -1,3 +1,6 @@
+/* A plan's "policy" is its rate limit, which ratelimit-svc compiles from the RateLimiting with the
+ * plan's name. It is unrelated to an APIPolicy. The "contract" is the gateway's compiled
+ * configuration, and the PortalAPI is the object through which the portal learns of the API. */
 #include "api-svc/portal/plans.h"
 
 #include <string.h>
@@ -67,6 +70,7 @@ static const struct policy *deployed_policy(const struct inputs *in, const char 
 	return policies_get(stage.policies, POLICY_SUBSCRIPTION, name);
 }
 
+/* Replaces in->policies by a copy that also contains this policy. */
 static void policy_keep(struct inputs *in, const struct policy *policy)
 {
 	struct policies *all = arena_alloc(in->arena, sizeof(*all));
@@ -129,6 +133,8 @@ static bool operation_accepts_portal(
 	return false;
 }
 
+/* Returns whether the API has secured operations, and none of them accepts the portal's
+ * credentials. */
 static bool contract_excludes_portal(const struct contract *c, const char *portal_issuer)
 {
 	bool is_secured = false;
@@ -153,6 +159,8 @@ static const char *portal_issuer_get(const struct inputs *in)
 	return json_get_str(json_get(portal, "data"), "issuer");
 }
 
+/* Returns whether an APIPolicy enforces Securities of which none accepts the portal's
+ * credentials. */
 static bool override_excludes_portal(const struct inputs *in, const char *portal_issuer)
 {
 	const struct vec names =
@@ -194,6 +202,8 @@ static const char *exclusion_remedy(const struct inputs *in)
 		policy->name);
 }
 
+/* Warns if the API names an image that supports only an older version of the settings. `otherwise`
+ * describes the consequence. */
 static void image_require(struct inputs *in, int version, const char *otherwise)
 {
 	if (in->image_stage_version > 0 && in->image_stage_version < version)

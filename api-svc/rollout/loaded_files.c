@@ -1,3 +1,6 @@
+/* A pod's report has a hash of each file that the gateway has loaded. A file is "stale" if that
+ * hash differs from the hash of the entry in its "source", the mounted Secret or ConfigMap, or if
+ * the pod has not yet noticed that the entry was added or removed. */
 #include "api-svc/rollout/loaded_files.h"
 
 #include <string.h>

@@ -1,3 +1,7 @@
+/* Pods read their settings from a Secret, which holds the accepted stage and at most one
+ * "candidate" that is offered to them (stage_secret.h). Each pod reports the "revision" (the id of
+ * a stage) that it serves or refuses. This file decides when a policy update becomes the candidate,
+ * and derives the condition PolicyApplied from the reports. policy_stage.c builds the update. */
 #include "api-svc/rollout/policy_update.h"
 
 #include "api-svc/inputs/api_policies.h"
@@ -77,6 +81,7 @@ static bool secret_has_pods(const struct inputs *in, const char *name)
 	return false;
 }
 
+/* Offers a policy update through one Secret if its pods need it, and schedules the next check. */
 static void secret_update(struct plan *p, const struct inputs *in, const char *name)
 {
 	const struct json *secret = secret_get(in, name);
@@ -126,6 +131,8 @@ static bool pod_weakens_limits(const struct inputs *in, const struct json *pod)
 	return false;
 }
 
+/* Returns whether one pod serves, is loading or refuses the present policies, or CHECK_NONE if that
+ * is unknown. */
 static struct check pod_check(const struct plan *p, const struct inputs *in, const struct report *r)
 {
 	const struct json *secret = secret_get(in, r->secret);

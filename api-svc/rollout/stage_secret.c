@@ -1,3 +1,9 @@
+/* Each reconcile reads the Secret and the pods' reports into a struct trial, decides whether the
+ * trial is still "open", and writes the Secret. While it is open, the wanted stage is stored as the
+ * candidate. Afterwards it is stored as the accepted stage, with which new pods start.
+ *
+ * A "revision" identifies one version of the stage. A "policy update" is a stage in which only the
+ * APIPolicies were replaced (policy_update.h). */
 #include "api-svc/rollout/stage_secret.h"
 
 #include <string.h>
@@ -87,6 +93,7 @@ void stage_secret_need(const struct inputs *in, struct needs *n)
 		deployment_need_all_pods(in->world, n);
 }
 
+/* Adds one pod's report to the counts of the trial. */
 static void trial_count(struct trial *t, struct report *r)
 {
 	const char *served = json_get_str(r->body, "revision");
@@ -198,6 +205,8 @@ static bool trial_is_open(const struct trial *t)
 	return !template_is_down(t) && (!pods_serve(t) || trial_needs_rollout(t));
 }
 
+/* Returns the condition Programmed while pods refuse or are loading the stage, and otherwise
+ * CHECK_NONE. */
 static struct check trial_check(const struct trial *t, bool is_open)
 {
 	const struct world *w = t->in->world;

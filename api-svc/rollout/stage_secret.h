@@ -25,8 +25,9 @@ void stage_secret_need(const struct inputs *in, struct needs *n);
 struct check stage_secret_apply(
 	struct plan *p, const struct inputs *in, const char *name, const struct stage *wanted);
 
-/* Takes the live Deployment's Secret towards its own newest stage, unless the plan already writes
- * it. This completes an edit while the next one is invalid or being built. */
+/* Continues an earlier edit while the API's current spec is invalid or its image is being built.
+ * Works like stage_secret_apply on the running Deployment's Secret, with the newest stage in that
+ * Secret as the wanted one. Does nothing if the plan already writes the Secret. */
 struct check stage_secret_follow(struct plan *p, const struct inputs *in);
 
 /* Deletes the Secrets of earlier templates once their pods have stopped. */

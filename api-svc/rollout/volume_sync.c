@@ -1,3 +1,7 @@
+/* status.volumes stores a hash of each mounted object. When a hash changes, the time is stored as
+ * changedAt, and the pods are "refreshed": an annotation makes the kubelet update their files
+ * early. Each pod's "report" then shows which files it has loaded. A pod without a report is
+ * assumed to be current after REFRESH_CERTAIN_S. changedAt is removed once all pods are current. */
 #include "api-svc/rollout/volume_sync.h"
 
 #include "api-svc/inputs/inputs.h"
@@ -147,6 +151,8 @@ static struct check loading_check(const struct inputs *in, int64_t since_s)
 		since_s);
 }
 
+/* Returns CHECK_NONE if the pod reports the current files. A stale file counts as progress until
+ * REFRESH_CERTAIN_S have passed, and then as a failure. */
 static struct check report_check(
 	const struct plan *p, const struct inputs *in, const struct report *r, int64_t since_s)
 {

@@ -1,3 +1,6 @@
+/* policy_stage_make parses the stage that the pods have accepted, replaces its APIPolicies and the
+ * Securities and rate limits that they name, and serializes it again. If that changes anything, the
+ * result gets a new "revision", the id by which pods report which stage they serve. */
 #include "api-svc/stage/policy_stage.h"
 
 #include <string.h>
@@ -150,6 +153,8 @@ static bool security_is_pinned(const struct toolkit_inputs *stage)
 	return false;
 }
 
+/* Replaces the stage's APIPolicies, and adds the API's own Securities if they may be needed now.
+ * Returns false if that cannot be done safely without the documents. */
 static bool policies_replace(const struct inputs *in, struct toolkit_inputs *stage)
 {
 	const bool was_pinned = security_is_pinned(stage);
