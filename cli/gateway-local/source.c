@@ -20,8 +20,12 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
-/* The file options of toolkit build: flag, environment variable and default path. */
-static const char *const option_files[][3] = {
+/* The file options of toolkit build. */
+static const struct {
+	const char *flag;
+	const char *variable;
+	const char *default_path;
+} option_files[] = {
 	{ "--conf", "GATEWAY_CONF", "/etc/gateway/conf.yaml" },
 	{ "--policy", "GATEWAY_POLICY", "/etc/gateway/policies.yaml" },
 };
@@ -29,11 +33,12 @@ static const char *const option_files[][3] = {
 /* Returns the path for option i, or NULL if there is no such file. */
 static const char *option_file(size_t i)
 {
-	const char *file = getenv(option_files[i][1]);
+	const char *file = getenv(option_files[i].variable);
 
 	if (!str_empty(file))
 		return file;
-	return access(option_files[i][2], F_OK) == 0 ? option_files[i][2] : NULL;
+	return access(option_files[i].default_path, F_OK) == 0 ? option_files[i].default_path
+							       : NULL;
 }
 
 static void version_add(struct str *text, const char *path)
@@ -69,7 +74,7 @@ static int documents_compile(const struct source *s, const char *dir)
 
 	for (size_t i = 0; i < ARRAY_LEN(option_files); i++)
 		if (option_file(i)) {
-			argv[n++] = option_files[i][0];
+			argv[n++] = option_files[i].flag;
 			argv[n++] = option_file(i);
 		}
 	status = process_run(argv);

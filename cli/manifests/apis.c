@@ -1,3 +1,6 @@
+/* api-svc reports three kinds of results: "diagnostics" about documents, "findings" about fields of
+ * the API, and "problems", which fail a condition. This file turns them all into diagnostics for
+ * the command line. A problem that the real cluster may not have becomes only a note. */
 #include "cli/manifests/apis.h"
 
 #include <string.h>

@@ -1,3 +1,6 @@
+/* Runs the operator's services without Kubernetes. A service consists of two pure functions:
+ * `needs` lists the objects to read into a "world", and `reconcile` turns that world into a "plan"
+ * of objects to write. This file serves those reads and writes from a list in memory. */
 #include "cli/manifests/cluster.h"
 
 #include <string.h>

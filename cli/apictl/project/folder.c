@@ -112,6 +112,7 @@ static bool replace_variables(struct arena *a, struct archive_file *f, struct er
 /* Returns the last component of the path, without ".zip". */
 static const char *name_from_path(struct arena *a, const char *path)
 {
+	const size_t suffix_n = strlen(".zip");
 	size_t n = strlen(path);
 	size_t start;
 
@@ -121,7 +122,8 @@ static const char *name_from_path(struct arena *a, const char *path)
 	while (start > 0 && path[start - 1] != '/')
 		start--;
 	/* Drop ".zip", unless it is the whole name. */
-	n -= n - start > 4 && !strncmp(path + n - 4, ".zip", 4) ? 4 : 0;
+	if (n - start > suffix_n && strncmp(path + n - suffix_n, ".zip", suffix_n) == 0)
+		n -= suffix_n;
 	return arena_dupn(a, path + start, n - start);
 }
 
@@ -139,6 +141,7 @@ static bool read_source(struct arena *a, const char *path, struct vec *files, st
 				       "%s: is empty, expected the folder of a project", path));
 	if (!path_read(a, path, &bytes, &n, err))
 		return false;
+	/* Every zip archive begins with "PK". */
 	if (n < 2 || memcmp(bytes, "PK", 2) != 0)
 		return err_set(err, ERR_INVALID,
 			"%s: is not a project folder or archive: create one with 'apictl init FOLDER "

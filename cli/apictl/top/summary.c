@@ -162,6 +162,9 @@ static void row_add_last_time(struct arena *a, const struct row *r, struct json 
 	json_set_str(a, to, "last", clock_rfc3339(a, row_last_call(r)->time_s * 1000));
 }
 
+/* The tables of the summary. `list` is a table's key in the JSON, and `name` and `qualifier` are
+ * the keys that identify a row. `add` writes a row's other columns, and `compare` sorts the
+ * rows. */
 static const struct group {
 	const char *list;
 	const char *name;
