@@ -78,6 +78,7 @@ bool bus_ensure_mirror(struct bus *b, const struct json *filters, const char *de
 	if (link_ask_api(
 		    b, a, "$JS.API.STREAM.UPDATE." BUS_STREAM_EVENTS, config, &info, &code, err))
 		return mirror_is_connected(json_get(info, "mirror"), err);
+	/* Create the stream if it is missing, or after deleting one that has other filters. */
 	if (code != STREAM_UNKNOWN &&
 		(code != MIRROR_DIFFERS || !bus_delete_stream(b, BUS_STREAM_EVENTS, err)))
 		return false;

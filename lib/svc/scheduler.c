@@ -1,3 +1,10 @@
+/* Each message becomes a task, which moves from the list `waiting` to the list `running`. A running
+ * task has a fiber, a coroutine that yields whenever it waits for I/O, so everything here runs on
+ * one thread. A task refers to the object that it reconciles (struct root), and that to its
+ * namespace (struct tenant).
+ *
+ * A "serial" service asks for one reconcile at a time in each namespace, or in the whole
+ * cluster. */
 #include "lib/svc/scheduler.h"
 
 #include <uthash.h>

@@ -125,6 +125,8 @@ bool cert_make(struct arena *a, const char *common_name, const char *names, char
  * which OpenSSL computes the public key. */
 static EVP_PKEY *authority_key(const struct authority *ca)
 {
+	/* In DER, `head` begins a SEQUENCE with version 1 and a 32-byte OCTET STRING, and `curve`
+	 * is the OID of P-256. */
 	static const unsigned char head[] = { 0x30, 0x31, 0x02, 0x01, 0x01, 0x04, 0x20 };
 	static const unsigned char curve[] = { 0xa0, 0x0a, 0x06, 0x08, 0x2a, 0x86, 0x48, 0xce, 0x3d,
 		0x03, 0x01, 0x07 };

@@ -1,3 +1,4 @@
+/* Writes a JSON value as YAML, with libyaml's emitter. */
 #include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
@@ -29,8 +30,8 @@ static int output_append(void *arg, unsigned char *bytes, size_t n)
 	return !w->text.overflow;
 }
 
-/* Emits an event. It aborts on failure, because only an allocation can fail when writing to
- * memory. */
+/* Emits an event. `made` is the result of the libyaml call that initialized it. Aborts on failure,
+ * because only an allocation can fail when writing to memory. */
 static void emit(struct writer *w, yaml_event_t *e, int made)
 {
 	if (!made || !yaml_emitter_emit(&w->emitter, e))
