@@ -1,3 +1,7 @@
+/* Watch events only update a table of namespaces (struct ns_state), which records the kinds in use
+ * and the RoleBindings that exist. bindings_step compares the two and starts "calls", which are
+ * requests to the API server that create or delete one RoleBinding. A "list" is the complete
+ * listing of a kind with which a watch starts or restarts. A `role` is an index into roles[]. */
 #include "watcher/bindings.h"
 
 #include <stdio.h>
@@ -19,7 +23,7 @@
 #define WATCHER "watcher"
 
 enum {
-	KEPT_LISTS = 2,
+	KEPT_LISTS = 2, /* see ns_state.used_until */
 	/* API server calls per step; limited so that the Lease is renewed in time. */
 	CALLS_AT_ONCE = 16,
 	/* A call that takes longer than this continues in the background, because an admission
@@ -28,7 +32,7 @@ enum {
 	MAX_BACKGROUND = 8, /* leaves connections for the Lease */
 	POLL_MS = 20,
 	RETRY_US = 2 * 1000 * 1000,
-	REFUSED_US = 30 * 1000 * 1000,
+	RETRY_AFTER_REFUSAL_US = 30 * 1000 * 1000,
 };
 
 static const struct role {
@@ -269,7 +273,7 @@ static void binding_create(struct bindings *b, struct arena *a, struct ns_state 
 					binding_command(a, b->o.system_ns, account, s->ns)),
 				kv_str("err", err.msg));
 		x->is_refused = true;
-		x->retry_us = now_us(b) + REFUSED_US;
+		x->retry_us = now_us(b) + RETRY_AFTER_REFUSAL_US;
 	} else {
 		log_error("RoleBinding not created, will retry", kv_str("err", err.msg));
 		x->retry_us = now_us(b) + RETRY_US;
@@ -337,6 +341,7 @@ static void calls_resume(struct bindings *b)
 	}
 }
 
+/* The state of one run of bindings_step. */
 struct step {
 	bool may_delete;
 	int calls;

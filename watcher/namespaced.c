@@ -28,6 +28,8 @@ struct namespaced {
 	char version[VERSION_SIZE]; /* the resourceVersion of the last list */
 };
 
+/* Passes an object's event on to the main loop. An event without an object marks the beginning or
+ * the end of one namespace's list, and goes only to the index. */
 static void on_event(void *arg, size_t number, enum watch_event event, const struct json *json,
 	const char *version)
 {

@@ -1,4 +1,10 @@
-/* The part of index.h that no watch event drives: leadership, resyncs and timers. */
+/* The part of index.h that no watch event drives: leadership, resyncs and timers.
+ *
+ * The index is a graph of Kubernetes objects. A "root" is an object that a service reconciles, such
+ * as an API, and its "edges" lead to the dependencies and children in its status. A root is "due"
+ * if a change event is queued for it, and "waiting" if its comparison has been postponed. Members
+ * named `told` record what has already been published. A resync compares all roots again, in case
+ * an event was lost. */
 #include "lib/api/limit/policies.h"
 #include "lib/api/portal.h"
 #include "lib/api/security.h"

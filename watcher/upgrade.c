@@ -1,3 +1,6 @@
+/* upgrade_read records the state of each API (a "root" of the index) whenever it changes.
+ * upgrade_tick counts the occupied slots, and requests reconciles of outdated APIs for the free
+ * ones. An API is "rolling" from when the upgrade makes it unready until it is ready again. */
 #include "watcher/upgrade.h"
 
 #include <stdio.h>
