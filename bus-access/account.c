@@ -1,3 +1,5 @@
+/* Generates the NATS configuration for EventSubscribers. Each gets its own account, which isolates
+ * its subjects from all others, and imports only the events of the namespaces that it may read. */
 #include "bus-access/access.h"
 #include "lib/api/access/bus.h"
 #include "lib/base/arena.h"

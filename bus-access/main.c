@@ -1,5 +1,9 @@
-/* bus-access, the sidecar of the NATS server: it provides the server's certificate and accounts,
- * and stores quotas. */
+/* bus-access is the sidecar of the NATS server. It writes the files with the server's certificate
+ * and accounts, and makes the server reload them. It also stores the gateways' quota counters.
+ *
+ * "bus-access prepare" writes the files once, before the server starts. Without that argument, the
+ * loop in serve() keeps them up to date. A "subscriber" is an EventSubscriber object, and a
+ * "tenant" is a namespace with APIs. */
 #include <stdio.h>
 
 #include "bus-access/access.h"
@@ -50,6 +54,8 @@ struct loop {
 	int64_t health_due_ms; /* limits health checks, because the server logs each failure */
 };
 
+/* Starts the state of one reconcile, which collects the certificate and accounts that the server
+ * should have. */
 static struct access access_new(const struct loop *l)
 {
 	const struct clock_ops clock = clock_real();

@@ -1,3 +1,6 @@
+/* Reconciles an EventSubscriber. Each subscriber has its own NATS account (account.c). This file
+ * creates the stream that mirrors the operator's events into that account, gives the subscriber a
+ * Secret with the address and credentials, and writes the condition Ready. */
 #include "bus-access/access.h"
 #include "lib/api/access/binding.h"
 #include "lib/base/arena.h"

@@ -1,3 +1,7 @@
+/* Sets up TLS for the NATS server. tls_sync reads the ConfigMap bus-config, generates a certificate
+ * unless the user has provided one, writes the server's files, and publishes the CA to the clients'
+ * Secrets. tls_prepare_routes covers the "routes", the connections between the servers of a
+ * cluster. */
 #include <arpa/inet.h>
 #include <limits.h>
 #include <stdio.h>
@@ -79,16 +83,16 @@ static bool setting_check(const struct access *x, const struct object *settings,
 static bool settings_complete(const struct access *x, struct object *settings,
 	const struct json *credentials, struct err *err)
 {
-	const bool is_new = meta_annotation(credentials, BUS_ANNOTATION_TLS) != NULL;
+	const bool is_new_installation = meta_annotation(credentials, BUS_ANNOTATION_TLS) != NULL;
 	const char *tls = setting_get(settings, "tls");
 	const char *monitoring = setting_get(settings, "monitoring");
 
 	if (tls && monitoring)
 		return true;
 	if (!tls)
-		tls = is_new ? "required" : "optional";
+		tls = is_new_installation ? "required" : "optional";
 	if (!monitoring)
-		monitoring = is_new ? "local" : "open";
+		monitoring = is_new_installation ? "local" : "open";
 	return object_write(x, settings, json_object(x->arena),
 		json_format(x->arena, "{'tls':%s,'monitoring':%s}", tls, monitoring), err);
 }
