@@ -28,12 +28,18 @@ bool ingress_calls_https(const struct inputs *in)
 	return ingress_is_wanted(in) && !ingress_calls_http(in);
 }
 
+/* Ingress controllers read booleans with Go's strconv.ParseBool, which has these spellings. */
+static bool is_false(const char *value)
+{
+	return str_eq_nocase(value, "false") || str_eq_nocase(value, "f") || str_eq(value, "0");
+}
+
 /* Returns true unless an annotation enables TLS passthrough, such as
  * "nginx.ingress.kubernetes.io/ssl-passthrough". */
 bool ingress_ends_tls(const struct inputs *in)
 {
 	json_foreach (annotation, in->conf.ingress.annotations)
-		if (strstr(json_key(annotation), "passthrough"))
+		if (strstr(json_key(annotation), "passthrough") && !is_false(json_str(annotation)))
 			return false;
 	return true;
 }

@@ -147,6 +147,8 @@ static void a_counter_for_each_address_needs_a_trusted_proxy(void **state UNUSED
 
 static void source_ranges_warn_of_an_address_that_is_not_the_callers(void **state UNUSED)
 {
+	static const char no_passthrough[] =
+		"{'ingress.properties':'nginx.ingress.kubernetes.io/ssl-passthrough: \\\"false\\\"'}";
 	static const char passthrough[] =
 		"{'ingress.properties':'nginx.ingress.kubernetes.io/ssl-passthrough: true'}";
 	static const char *const cases[][4] = {
@@ -159,6 +161,7 @@ static void source_ranges_warn_of_an_address_that_is_not_the_callers(void **stat
 		{ "clusterIP", "{}", "{'trustedProxies':'1'}", "absent" },
 		{ "ingress", "{}", "{}", "absent" },
 		{ "ingress", "{}", "{'trustedProxies':'0'}", "calls through the Ingress" },
+		{ "ingress", no_passthrough, "{}", "absent" },
 		{ "ingress", passthrough, "{}", "passes TLS through, so callers can forge" },
 		{ "ingress", passthrough, "{'trustedProxies':'0'}", "sees the proxy's address" },
 	};
