@@ -258,18 +258,30 @@ static struct check programmed_check(const struct plan *p, const struct inputs *
 	return deployment_check(p->world, is_changing, &messages);
 }
 
-/* As read, or as recorded if nothing was said to have changed; NULL: there is no Service. */
-static const char *service_addresses(const struct plan *p)
+/* Returns a child's state as it was read, or as it was recorded if no change was reported. Returns
+ * NULL if there is no such child. */
+static const char *known_state(const struct plan *p, enum kind kind, const char *name)
 {
-	const struct ref *root = &p->world->root_ref;
-	const struct object *seen = world_find(p->world, KIND_SERVICE, root->ns, root->name);
+	const struct object *seen = world_find(p->world, kind, p->world->root_ref.ns, name);
 	struct child recorded;
 
 	if (object_exists(seen))
-		return child_state(p->arena, KIND_SERVICE, seen->json);
-	if (!seen && world_child(p->world, KIND_SERVICE, root->name, &recorded))
+		return child_state(p->arena, kind, seen->json);
+	if (!seen && world_child(p->world, kind, name, &recorded))
 		return recorded.state;
 	return NULL;
+}
+
+static struct check autoscaler_check(const struct plan *p, const struct inputs *in)
+{
+	const char *name = workload_hpa_name(in);
+
+	if (!str_eq(known_state(p, KIND_HPA, name), REASON_NO_METRICS))
+		return CHECK_NONE;
+	return check_failed(p->arena, COND_AUTOSCALER_INACTIVE, REASON_NO_METRICS, PATIENCE_NONE,
+		"the gateway's autoscaler cannot fetch its metrics; install or repair metrics-server "
+		"(or the adapter of a custom metric), and see kubectl describe hpa -n %s %s",
+		in->ns, name);
 }
 
 static struct check not_started_check(struct plan *p)
@@ -282,7 +294,7 @@ static struct check not_started_check(struct plan *p)
 static struct check service_check(struct plan *p, const struct inputs *in)
 {
 	const struct json *s = live(p, KIND_SERVICE);
-	const char *address = service_addresses(p);
+	const char *address = known_state(p, KIND_SERVICE, in->name);
 	const char *type = json_get_str(json_get(s, "spec"), "type");
 	/* The live one may still be of another mode. */
 	bool internal = wanted(p) || !type ? in->conf.mode != OPERATOR_DEFAULT
@@ -324,6 +336,7 @@ void rollout_add_checks(struct plan *p, const struct inputs *in, struct check st
 	plan_check(p, deployment_drain_check(p->world, shutdown_awaited_s(in)));
 	if (wanted(p))
 		plan_check(p, deployment_replicas_check(p->world, in->api.replicas));
+	plan_check(p, autoscaler_check(p, in));
 	exposed = expose_check(p, in);
 	if (!exposed.type)
 		exposed = service_check(p, in);

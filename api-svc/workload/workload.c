@@ -148,7 +148,12 @@ struct json *workload_hpa(const struct inputs *in)
 		"{'apiVersion':'autoscaling/v2','kind':'HorizontalPodAutoscaler','metadata':{'name':%s},"
 		"'spec':{'scaleTargetRef':{'apiVersion':'apps/v1','kind':'Deployment','name':%s},"
 		"'minReplicas':%l,'maxReplicas':%l,'metrics':%j,'behavior':%j}}",
-		arena_printf(in->arena, "%s-hpa", in->name), in->name, least,
+		workload_hpa_name(in), in->name, least,
 		in->api.max_replicas > 0 ? in->api.max_replicas : in->conf.max_replicas, metrics,
 		metrics_behavior(in->arena, in->conf.scale_up_window_s));
+}
+
+const char *workload_hpa_name(const struct inputs *in)
+{
+	return arena_printf(in->arena, "%s-hpa", in->name);
 }

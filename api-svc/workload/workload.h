@@ -25,5 +25,6 @@ void workload_pod(const struct inputs *in, struct pod *ret);
 struct json *workload_deployment(const struct inputs *in, struct pod *pod, int64_t replicas);
 struct json *workload_service(const struct inputs *in);
 struct json *workload_hpa(const struct inputs *in);
+const char *workload_hpa_name(const struct inputs *in);
 
 #endif

@@ -1,6 +1,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/plan/reasons.h"
 #include "lib/plan/route_status.h"
 #include "lib/plan/world.h"
 
@@ -124,6 +125,21 @@ static const char *knative_state(const struct json *service)
 	return str_eq(ready, "False") ? "Failed" : "";
 }
 
+/* Returns NoMetrics if the autoscaler's request to a metrics API fails. Kubernetes gives the same
+ * reason while new pods wait for their first scrape, so only the message tells the two apart. For
+ * such pods, metrics-server returns an empty list, and an adapter "could not find the metric". */
+static const char *autoscaler_state(const struct json *hpa)
+{
+	const struct json *active = status_condition(hpa, "ScalingActive");
+	const char *message = json_get_str(active, "message");
+
+	if (!str_eq(json_get_str(active, "status"), "False") || !message)
+		return "";
+	if (strstr(message, "could not find the metric"))
+		return "";
+	return strstr(message, "unable to fetch metrics from") ? REASON_NO_METRICS : "";
+}
+
 const char *child_state(struct arena *a, enum kind kind, const struct json *object)
 {
 	if (!object)
@@ -132,6 +148,8 @@ const char *child_state(struct arena *a, enum kind kind, const struct json *obje
 		return job_state(object);
 	if (kind == KIND_DEPLOYMENT)
 		return deployment_state(object);
+	if (kind == KIND_HPA)
+		return autoscaler_state(object);
 	if (kind == KIND_KNATIVE_SERVICE)
 		return knative_state(object);
 	if (kind == KIND_ROUTE)

@@ -66,6 +66,9 @@ static const struct condition_rule api[] = {
 	  .title = "breaking" },
 	{ COND_BREAKING_CHANGES, REASON_NOT_COMPARED, .role = ROLE_ADVISORY, .event = EVENT_ON_REASON,
 	  .failed_status = "Unknown", .title = "compared" },
+	/* No flags, because many local clusters have no metrics-server. No Event, because the
+	 * autoscaler emits its own. */
+	{ COND_AUTOSCALER_INACTIVE, .role = ROLE_ADVISORY, .failed_status = "True", .title = "autoscaler" },
 	/* Advisory, because many clusters never assign an external address. */
 	{ COND_EXPOSED, REASON_ADDRESS_PENDING, .role = ROLE_ADVISORY,
 	  .flags = SHOW_PROBLEM | SHOW_PENDING | SHOW_OBSTACLE },

@@ -159,7 +159,7 @@ const char *child_version(struct arena *a, enum kind kind, const struct json *ob
  * Deployment "Progressing", "Available", "ScaledToZero", "Stuck" (progress deadline exceeded);
  * Service and Ingress their external addresses joined by a comma; Route "", "Admitted", "Rejected";
  * KnativeService "", "Ready", "Failed"; HTTPRoute and BackendTLSPolicy route_status_state();
- * others "".
+ * HorizontalPodAutoscaler "", "NoMetrics"; others "".
  */
 const char *child_state(struct arena *a, enum kind kind, const struct json *object);
 

@@ -409,6 +409,37 @@ static void a_job_in_the_build_namespace_wakes_for_the_namespace_in_its_label(vo
 	says(s, "job.shop.j", "Job j is complete");
 }
 
+static const char *autoscaler(struct scene *s, const char *status, const char *message)
+{
+	return arena_printf(s->arena,
+		"\"spec\":{},\"status\":{\"conditions\":[{\"type\":\"ScalingActive\",\"status\":\"%s\",\"message\":\"%s\"}]}",
+		status, message);
+}
+
+static void an_autoscaler_wakes_its_api_only_when_it_loses_or_regains_metrics(void **state)
+{
+	SCENE;
+	const char *active = autoscaler(s, "True", "");
+	const char *inactive = autoscaler(s, "False", "unable to fetch metrics from the API");
+
+	puts_object(s, KIND_HPA, "store-hpa", active);
+	api_has(s, child(s, KIND_HPA, "store-hpa", active), NULL);
+	lists_end(s);
+	puts_object(s, KIND_HPA, "store-hpa", autoscaler(s, "False", "no metrics returned"));
+	is_quiet(s);
+
+	puts_object(s, KIND_HPA, "store-hpa", inactive);
+	assert_true(names(wakes(s, "HorizontalPodAutoscaler store-hpa changed its status"),
+		KIND_HPA, "store-hpa"));
+	api_has(s, child(s, KIND_HPA, "store-hpa", inactive), NULL);
+	puts_object(s, KIND_HPA, "store-hpa", inactive);
+	passes(s, 60000);
+	is_quiet(s);
+
+	puts_object(s, KIND_HPA, "store-hpa", active);
+	wakes(s, "HorizontalPodAutoscaler store-hpa changed its status");
+}
+
 int main(void)
 {
 #define IN_A_SCENE(test) cmocka_unit_test_setup_teardown(test, index_begin, index_end)
@@ -437,6 +468,7 @@ int main(void)
 		IN_A_SCENE(a_finished_job_is_told_again_at_start_only_if_its_owner_is_not_ready),
 		IN_A_SCENE(a_job_in_the_build_namespace_wakes_for_the_namespace_in_its_label),
 		IN_A_SCENE(the_owner_reference_names_the_owner_of_a_job_with_a_long_name),
+		IN_A_SCENE(an_autoscaler_wakes_its_api_only_when_it_loses_or_regains_metrics),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -3,6 +3,7 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/msg/msg.h"
 #include "lib/plan/world.h"
 #include "lib/yaml/yaml.h"
 #include "tests/support/gateway/gateway.h"
@@ -94,6 +95,63 @@ static void no_volume_keeps_the_cluster_autoscaler_from_removing_a_node(void **s
 			assert_string_equal(json_get_str(volume, "name"), safe);
 }
 
+/* Sets the condition ScalingActive, and delivers the watcher's change event. */
+static void scaling_active_set(struct served *s, const char *status, const char *message)
+{
+	struct ref hpa = { KIND_HPA, "shop", "store-hpa" };
+	struct msg event = { .ref = { KIND_API, "shop", "store" }, .cause = "test" };
+
+	served_put(s, "HorizontalPodAutoscaler", hpa.name,
+		arena_printf(s->arena,
+			"'status':{'conditions':[{'type':'ScalingActive','status':'%s','message':'%s'}]}",
+			status, message));
+	vec_add(s->arena, &event.moved, &hpa);
+	assert_false(runtime_reconcile(&s->rt, s->arena, &event, 1).again);
+}
+
+static void a_missing_metrics_server_is_reported_until_metrics_arrive(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_new(a);
+	const char *before;
+
+	served_document(s, "v1", "x-wso2-production-endpoints: {urls: [\"http://192.0.2.1\"]}");
+	served_settle(s);
+	scaling_active_set(s, "False",
+		"unable to get metrics for resource cpu: unable to fetch metrics from resource metrics API: "
+		"the server could not find the requested resource (get pods.metrics.k8s.io)");
+	served_says(s, "AutoscalerInactive", "True NoMetrics");
+	served_says(s, "AutoscalerInactive", "metrics-server");
+	served_says(s, "Ready", "True");
+	served_says(s, "Stalled", "absent");
+	assert_null(served_status(s, "problem"));
+	assert_null(served_status(s, "requeue"));
+
+	before = json_text(a, served_get(s, KIND_API, "store"));
+	served_reconcile_after(s, 600);
+	assert_string_equal(json_text(a, served_get(s, KIND_API, "store")), before);
+
+	scaling_active_set(s, "True", "the HPA was able to successfully calculate a replica count");
+	served_says(s, "AutoscalerInactive", "absent");
+}
+
+static void pods_that_wait_for_their_first_scrape_are_not_reported(void **state UNUSED)
+{
+	static const char *const messages[] = {
+		"unable to get metrics for resource cpu: no metrics returned from resource metrics API",
+		"did not receive metrics for targeted pods (pods might be unready)",
+		"unable to fetch metrics from custom metrics API: the server could not find the metric calls for pods",
+	};
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_new(a);
+
+	served_settle(s);
+	for (size_t i = 0; i < ARRAY_LEN(messages); i++) {
+		scaling_active_set(s, "False", messages[i]);
+		served_says(s, "AutoscalerInactive", "absent");
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -102,6 +160,8 @@ int main(void)
 		cmocka_unit_test(
 			the_shipped_target_is_absolute_and_chosen_values_keep_their_meaning),
 		cmocka_unit_test(no_volume_keeps_the_cluster_autoscaler_from_removing_a_node),
+		cmocka_unit_test(a_missing_metrics_server_is_reported_until_metrics_arrive),
+		cmocka_unit_test(pods_that_wait_for_their_first_scrape_are_not_reported),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
