@@ -118,9 +118,10 @@ static void read_conf(struct plan *p, struct conf *ret)
 }
 
 /* What the TargetEndpoint does not say is the configuration's. */
-static void complete(struct target_endpoint *te, const struct conf *conf)
+static void complete(struct arena *a, struct target_endpoint *te, const struct conf *conf)
 {
 	resources_default(&te->resources, &conf->backend);
+	te->image = conf_image_on_nodes(a, &conf->registry, te->image);
 	te->confined = conf->tenant_isolation;
 	if (te->max_replicas == 0)
 		te->max_replicas = conf->backend_max_replicas;
@@ -334,7 +335,7 @@ static void decide(struct plan *p, struct target_endpoint *te, struct findings *
 
 	if (has_workload) {
 		read_conf(p, &conf);
-		complete(te, &conf);
+		complete(p->arena, te, &conf);
 	}
 	plan_check(p, accepted_check(p->arena, f));
 	plan_check(p, unused_fields_check(p->arena, f));

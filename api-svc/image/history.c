@@ -27,6 +27,9 @@ static const struct json *entry_of_image(const struct inputs *in)
 	const char *name = arena_dupn(in->arena, in->api.image, strcspn(in->api.image, "@"));
 	const char *ref = json_get_str(entry, "ref");
 
+	/* spec.image may have been copied from a pod. */
+	name = conf_image_on_nodes(in->arena, &in->conf.registry, name);
+	ref = conf_image_on_nodes(in->arena, &in->conf.registry, ref);
 	return ref && (str_eq(ref, name) || str_starts(ref, arena_printf(in->arena, "%s:", name)))
 		       ? entry
 		       : NULL;

@@ -112,7 +112,9 @@ static void set_image(
 	vec_foreach (const char *, name, &names)
 		json_add(secrets, json_format(p->arena, "{'name':%s}", name));
 	json_set(p->arena, pod->spec, "imagePullSecrets", names.n > 0 ? secrets : NULL);
-	json_set_str(p->arena, pod->gateway, "image", image_by_digest(p->arena, image));
+	json_set_str(p->arena, pod->gateway, "image",
+		conf_image_on_nodes(
+			p->arena, &in->conf.registry, image_by_digest(p->arena, image)));
 	json_set_str(p->arena, pod->gateway, "imagePullPolicy",
 		image->digest ? "IfNotPresent" : "Always");
 }

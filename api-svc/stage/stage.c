@@ -106,13 +106,15 @@ static void template_fill(const struct stage *stage, struct pod *pod)
 static bool image_has_proved_old(const struct inputs *in, const struct image *image)
 {
 	const char *container = names_gateway_container(in->arena, in->name);
+	const char *id_on_nodes =
+		conf_image_on_nodes(in->arena, &in->conf.registry, image_id(image));
 	const struct vec reports = reports_read(in->world);
 
 	vec_foreach (const struct report *, r, &reports) {
 		const char *pod_image =
 			json_get_str(pod_member(r->pod, "containers", container), "image");
 
-		if (r->lacks_stage_endpoint && pod_image && str_ends(pod_image, image_id(image)))
+		if (r->lacks_stage_endpoint && pod_image && str_ends(pod_image, id_on_nodes))
 			return true;
 	}
 	return str_eq(meta_annotation(live_template(in), ANNOTATION_OLD_IMAGE), image_id(image));

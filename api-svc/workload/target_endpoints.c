@@ -80,6 +80,7 @@ static bool fits(struct inputs *in, const struct target_endpoint *te)
 static void add_sidecar(struct inputs *in, struct target_endpoint *te)
 {
 	resources_default(&te->resources, &in->conf.backend);
+	te->image = conf_image_on_nodes(in->arena, &in->conf.registry, te->image);
 	te->confined = in->conf.tenant_isolation;
 	if (fits(in, te))
 		json_add(in->sidecars, target_endpoint_container(in->arena, te, linger_s(in)));

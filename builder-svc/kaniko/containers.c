@@ -286,7 +286,7 @@ static struct json *compile_container(
 		"','image':%s,'command':['/usr/bin/build-gateway','/usr/wso2','/out'],"
 		"'env':%j,'terminationMessagePolicy':'FallbackToLogsOnError',"
 		"'volumeMounts':%j,'resources':%j,'securityContext':%j}",
-		j->recipe->toolkit_image, env, mounts, build_resources(a, j),
+		j->toolkit_image, env, mounts, build_resources(a, j),
 		security_context(a, j, false));
 }
 

@@ -43,13 +43,14 @@ struct job {
 	const char *build_namespace; /* it then mounts copies (copies.h); NULL: the API's */
 	const struct json *mounts;   /* as in struct build_request, of the Job's namespace */
 	const struct build_request *request;
-	const char *force; /* "": not forced */
-	const char *kaniko_image;
-	int64_t queued_at;	 /* 0: it runs at once */
-	bool plain_http;	 /* the registry speaks no TLS */
-	const char *credentials; /* Secret with .dockerconfigjson beside the Job; NULL: none */
-	struct vec arguments;	 /* const char *: of the administrator, last */
-	const char *registry;	 /* host and port */
+	const char *force;	   /* "": not forced */
+	const char *kaniko_image;  /* as nodes pull it */
+	const char *toolkit_image; /* the recipe's, as nodes pull it */
+	int64_t queued_at;	   /* 0: it runs at once */
+	bool plain_http;	   /* the registry speaks no TLS */
+	const char *credentials;   /* Secret with .dockerconfigjson beside the Job; NULL: none */
+	struct vec arguments;	   /* const char *: of the administrator, last */
+	const char *registry;	   /* host and port */
 	/* NULL: none, or the default. */
 	const char *ca;
 	struct resources resources;

@@ -189,6 +189,10 @@ static struct job job_of(const struct build *b)
 	const struct build_request *request = &b->record.request;
 	const struct conf *conf = &b->config.conf;
 	const bool is_whole = dockerfile_runs_whole(b);
+	const struct build_recipe *recipe = is_whole ? NULL : recipe_allowed(b);
+	const char *toolkit_image = recipe ? recipe->toolkit_image : NULL;
+	const char *kaniko_image =
+		is_whole ? conf->kaniko_image : json_get_str(b->w->env, "KANIKO_IMAGE");
 
 	return (struct job){
 		.name = b->attempt.name,
@@ -198,8 +202,8 @@ static struct job job_of(const struct build *b)
 		.mounts = conf->build_namespace ? copies_mounts(b) : request->mounts,
 		.request = request,
 		.force = build_force(b->arena, request),
-		.kaniko_image =
-			is_whole ? conf->kaniko_image : json_get_str(b->w->env, "KANIKO_IMAGE"),
+		.kaniko_image = conf_image_on_nodes(b->arena, &conf->registry, kaniko_image),
+		.toolkit_image = conf_image_on_nodes(b->arena, &conf->registry, toolkit_image),
 		.plain_http = conf->registry.insecure,
 		.credentials = b->auth.push_config ? auth_push_secret(b).name : NULL,
 		.arguments = conf->kaniko_arguments,
@@ -213,7 +217,7 @@ static struct job job_of(const struct build *b)
 		.pod = conf->build_pod,
 		.service_account = conf->build_service_account,
 		.cluster_user_ids = conf->cluster_user_ids,
-		.recipe = is_whole ? NULL : recipe_allowed(b),
+		.recipe = recipe,
 		.rootless = root_is_avoided(b),
 		.is_side_by_side = stages_can_overlap(b),
 	};

@@ -92,6 +92,10 @@ struct conf_registry {
 	/* const char *: repositories of images that may see credentials; "own": the one above,
 	 * "*": every one. */
 	struct vec images_with_credentials;
+	/* Nodes pull the images of pod_host from node_host. Both are NULL if registryHostOnNodes is
+	 * not set. */
+	const char *pod_host;
+	const char *node_host;
 };
 
 /* How gateways are reached from outside. Of an Ingress: */
@@ -297,6 +301,11 @@ char *conf_image(struct arena *a, const struct conf_registry *r, struct ref api,
 /* That is the name of an image of this API; another API's, or one elsewhere, is not. */
 bool conf_image_is_of(
 	struct arena *a, const struct conf_registry *r, struct ref api, const char *image);
+
+/* Returns the name under which nodes pull an image, or NULL for NULL. Only a
+ * container's image has this name. Builds, statuses and events keep the original one, so that a
+ * change of registryHostOnNodes rebuilds nothing. */
+const char *conf_image_on_nodes(struct arena *a, const struct conf_registry *r, const char *image);
 
 bool conf_registry_is_docker_hub(struct arena *a, const struct conf_registry *r);
 

@@ -77,6 +77,9 @@ const struct conf_key conf_keys[] = {
 		"Omits user IDs from pods, as OpenShift requires."),
 	READ(CONTROLLER, "dockerRegistry",
 		"Where gateway images are pushed. The chart sets it from registry.address."),
+	READ(CONTROLLER, "registryHostOnNodes",
+		"The registry's host for pods and its host for nodes, if they differ, as in "
+		"`kind-registry:5000=localhost:5001`. The chart sets it from registry.nodeAddress."),
 	PLAIN(CONTROLLER, "allowLoopbackRegistry", CONF_BOOL, registry.allows_loopback,
 		"Accepts localhost as the registry, for an operator that runs outside pods."),
 	RANGE(CONTROLLER, "trustedProxies", trusted_proxies, 0, 16,

@@ -122,7 +122,8 @@ static bool set_repository(struct arena *a, const struct registry_form *form, co
 	if (is_at_loopback(a, repository) && !r->allows_loopback) {
 		finding_add(f, FINDING_INVALID_FIELD, path,
 			"\"%.100s\" is a loopback address, which in a build pod is the pod itself: use an "
-			"address that pods and nodes both reach (docs/registries.md#a-local-registry)",
+			"address that pods reach, and set registryHostOnNodes for the nodes "
+			"(docs/registries.md#a-local-registry)",
 			repository);
 		return false;
 	}
@@ -217,6 +218,41 @@ static const char *read_ca(struct conf_read *r)
 	return pem;
 }
 
+/* Returns whether the text is HOST or HOST:PORT, and would not be taken for a Docker Hub user. */
+static bool is_registry_host(struct arena *a, const char *text)
+{
+	const char *colon = strchr(text, ':');
+
+	if (colon && (!colon[1] || colon[1 + strspn(colon + 1, "0123456789")]))
+		return false;
+	return name_is_subdomain(arena_dupn(a, text, strcspn(text, ":"))) && has_host(a, text);
+}
+
+static void read_host_on_nodes(struct conf_read *r, struct conf_registry *ret)
+{
+	const char *text = conf_text(r, CONF_CONTROLLER, "registryHostOnNodes");
+	struct arena *a = r->arena;
+	const char *pod_host;
+	const char *node_host;
+	size_t n;
+
+	if (!text)
+		return;
+	n = strcspn(text, "=");
+	pod_host = trimmed(a, arena_dupn(a, text, n));
+	node_host = text[n] ? trimmed(a, text + n + 1) : "";
+	if (!is_registry_host(a, pod_host) || !is_registry_host(a, node_host)) {
+		finding_add(r->findings, FINDING_INVALID_FIELD,
+			"controller-config.registryHostOnNodes",
+			"\"%.100s\" is not a pair of registry hosts: name the host for pods and then the "
+			"host for nodes, without scheme or path, as in kind-registry:5000=localhost:5001",
+			text);
+		return;
+	}
+	ret->pod_host = pod_host;
+	ret->node_host = node_host;
+}
+
 void conf_read_registry(struct conf_read *r, struct conf_registry *ret)
 {
 	const char *pull = conf_text(r, CONF_REGISTRY, "imagePullSecretNames");
@@ -225,6 +261,7 @@ void conf_read_registry(struct conf_read *r, struct conf_registry *ret)
 		conf_split_names(r, "docker-registry-config.imagePullSecretNames", "a Secret",
 			name_is_subdomain, pull, &ret->pull_secrets);
 	ret->ca = read_ca(r);
+	read_host_on_nodes(r, ret);
 	read_images_with_credentials(r, &ret->images_with_credentials);
 	if (!read_new_form(r, ret))
 		read_old_form(r, ret);
@@ -257,6 +294,22 @@ bool conf_image_is_of(
 	struct arena *a, const struct conf_registry *r, struct ref api, const char *image)
 {
 	return r->repository && str_starts(image, image_stem(a, r, api, ""));
+}
+
+/* Returns the name with the host `to` if its host is `from`, and otherwise the name itself. */
+static const char *host_replace(struct arena *a, const char *name, const char *from, const char *to)
+{
+	if (!from || !str_starts(name, from) || strcspn(name, "/") != strlen(from))
+		return name;
+	return arena_printf(a, "%s%s", to, name + strlen(from));
+}
+
+const char *conf_image_on_nodes(struct arena *a, const struct conf_registry *r, const char *image)
+{
+	/* Without a slash, "registry:5000" is an image on Docker Hub with the tag 5000. */
+	if (!image || !strchr(image, '/'))
+		return image;
+	return host_replace(a, image, r->pod_host, r->node_host);
 }
 
 /* ---- credentials ---- */
@@ -301,7 +354,7 @@ static bool image_is_own(struct arena *a, const struct conf_registry *r, const c
 	return *rest != '/' || (memchr(rest + 1, '.', n) && !memchr(rest + 1, '/', n));
 }
 
-bool conf_image_gets_credentials(struct arena *a, const struct conf_registry *r, const char *image)
+static bool image_is_listed(struct arena *a, const struct conf_registry *r, const char *image)
 {
 	vec_foreach (const char *, repository, &r->images_with_credentials) {
 		if (str_eq(repository, "*") ||
@@ -310,6 +363,34 @@ bool conf_image_gets_credentials(struct arena *a, const struct conf_registry *r,
 			return true;
 	}
 	return false;
+}
+
+/* Both names of the registry lead to the same image, so either may be listed. */
+bool conf_image_gets_credentials(struct arena *a, const struct conf_registry *r, const char *image)
+{
+	return image_is_listed(a, r, conf_image_on_nodes(a, r, image)) ||
+	       image_is_listed(a, r, host_replace(a, image, r->node_host, r->pod_host));
+}
+
+/* Copies the registry's logins in a Docker configuration to its host on nodes, because the kubelet
+ * chooses a login by the image's name. An existing login for that host is kept. */
+static char *with_node_logins(struct arena *a, const struct conf_registry *r, const char *text)
+{
+	struct err ignored;
+	struct json *config = r->node_host ? json_parse(a, text, strlen(text), &ignored) : NULL;
+	const struct json *logins = json_dup(a, json_get(config, "auths"));
+
+	if (!json_is_object(logins))
+		return arena_dup(a, text);
+	json_foreach (login, logins) {
+		const char *scheme_end = strstr(json_key(login), "://");
+		const char *key = scheme_end ? scheme_end + strlen("://") : json_key(login);
+		const char *node_key = host_replace(a, key, r->pod_host, r->node_host);
+
+		if (!str_eq(node_key, key) && !json_get(logins, node_key))
+			json_set(a, json_sub(a, config, "auths"), node_key, json_dup(a, login));
+	}
+	return json_text(a, config);
 }
 
 /* Docker Hub is known to clients by an address that is not part of image names. */
@@ -335,7 +416,7 @@ char *conf_docker_login(
 	json_set(a, auths, auth_key(a, r->repository),
 		json_format(a, "{'auth':%s}", base64_encode(a, pair, strlen(pair))));
 	json_set(a, config, "auths", auths);
-	return json_text(a, config);
+	return with_node_logins(a, r, json_text(a, config));
 }
 
 /* A service account's key is the password of a user of this name. */
@@ -352,7 +433,7 @@ char *conf_docker_config(struct arena *a, const struct conf_registry *r, const s
 	if (!r->repository)
 		return NULL;
 	if (ready && !r->secret_is_userpass)
-		return arena_dup(a, ready);
+		return with_node_logins(a, r, ready);
 	if (r->type == REGISTRY_GCR && !str_empty(google))
 		return conf_docker_login(a, r, GOOGLE_USER, trimmed(a, google));
 	if (str_empty(username) || str_empty(password))

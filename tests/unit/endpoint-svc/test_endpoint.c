@@ -549,6 +549,17 @@ static void pods_of_a_deleted_deployment_are_awaited(void **state UNUSED)
 #undef OURS
 }
 
+static void images_are_pulled_from_the_registrys_host_on_nodes(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct test_world *t = products(a, "{name: p, dockerImage: 'reg:5000/p:1'}");
+
+	test_world_add(t,
+		"{kind: ConfigMap, metadata: {name: controller-config, namespace: wso2-system}, "
+		"data: {registryHostOnNodes: 'reg:5000=localhost:5001'}}");
+	assert_non_null(strstr(json_text(a, deployment(decide(t))), "\"localhost:5001/p:1\""));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -576,6 +587,7 @@ int main(void)
 		cmocka_unit_test(what_becomes_a_sidecar_runs_on_until_gateways_have_one),
 		cmocka_unit_test(without_knative_the_former_workload_stays),
 		cmocka_unit_test(pods_of_a_deleted_deployment_are_awaited),
+		cmocka_unit_test(images_are_pulled_from_the_registrys_host_on_nodes),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -3,6 +3,7 @@
 
 #include "builder-svc/kaniko/job.h"
 #include "lib/api/build.h"
+#include "lib/api/dockerfile.h"
 #include "lib/base/arena.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
@@ -547,6 +548,30 @@ static void an_earlier_push_password_is_replaced_without_a_request(void **state)
 	assert_string_equal(r.build_namespace, "builds");
 }
 
+static void only_the_containers_images_have_the_registrys_host_on_nodes(void **state)
+{
+	struct fixture *f = *state;
+	struct build_request r = the_request(f);
+	const struct build_recipe recipe = { "reg:5000/toolkit:1", "reg:5000/runtime:1",
+		json_format(f->arena, "{'org.opencontainers.image.title':'t'}") };
+	const char *push;
+
+	f->rt.env = json_format(f->arena,
+		"{'TOOLKIT_IMAGE':%s,'RUNTIME_IMAGE':%s,'KANIKO_IMAGE':'reg:5000/kaniko:1'}",
+		recipe.toolkit_image, recipe.runtime_image);
+	configure(f,
+		",'buildNamespace':'builds','builder':'kaniko','registryHostOnNodes':'reg:5000=localhost:5001'");
+	r.recipe = &recipe;
+	edit_notes(f, dockerfile_text(f->arena, &recipe), &r);
+	settle(f);
+	push = container_text(f, "containers", 0);
+	assert_non_null(strstr(push, "\"image\":\"localhost:5001/kaniko:1\""));
+	assert_non_null(strstr(push, "--destination=reg:5000/gateways/"));
+	assert_non_null(strstr(
+		container_text(f, "containers", 1), "\"image\":\"localhost:5001/toolkit:1\""));
+	assert_non_null(strstr(json_text(f->arena, job(f)), "FROM reg:5000/runtime:1"));
+}
+
 int main(void)
 {
 #define OF_A_BUILD(test) cmocka_unit_test_setup_teardown(test, begin, build_end)
@@ -577,6 +602,7 @@ int main(void)
 		OF_A_BUILD(a_withdrawn_request_stops_its_job),
 		OF_A_BUILD(an_earlier_push_password_is_replaced_without_a_request),
 		OF_A_BUILD(an_api_with_an_image_of_its_own_gets_no_result),
+		OF_A_BUILD(only_the_containers_images_have_the_registrys_host_on_nodes),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

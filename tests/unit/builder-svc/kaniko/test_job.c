@@ -24,6 +24,7 @@ static struct build_request a_request(struct arena *a)
 static struct job a_job(const struct build_request *r)
 {
 	return (struct job){ .name = "store-kaniko",
+		.toolkit_image = "toolkit:1",
 		.api = "store",
 		.request = r,
 		.force = "",

@@ -1,4 +1,5 @@
 #include "lib/base/arena.h"
+#include "lib/base/hash.h"
 #include "lib/json/json.h"
 #include "tests/support/conf.h"
 #include "tests/support/unit.h"
@@ -345,6 +346,87 @@ static void a_loopback_registry_is_refused(void **state UNUSED)
 	assert_string_equal(repository_of(&x, "HTTP", "localhost/apim"), "localhost/apim");
 }
 
+static void node_host_read(struct fixture *x, const char *hosts)
+{
+	conf_has(x, CONF_CONTROLLER,
+		arena_printf(x->arena,
+			"{'dockerRegistry':'http://reg:5000/gw','imagesWithCredentials':'own','registryHostOnNodes':'%s'}",
+			hosts));
+	read_conf(x);
+}
+
+static void only_the_registrys_own_host_is_replaced_on_nodes(void **state UNUSED)
+{
+	static const char *const others[] = { "reg:50001/gw/a:1", "my.reg:5000/a", "reg:5000",
+		"reg/a", "localhost:5001/a" };
+	AUTO(release) struct fixture x = a_conf();
+	const struct conf_registry *r = &x.conf.registry;
+
+	node_host_read(&x, "reg:5000 = localhost:5001");
+	assert_int_equal(x.findings.all.n, 0);
+	assert_string_equal(conf_image_on_nodes(x.arena, r, "reg:5000/any/a:1@sha256:00"),
+		"localhost:5001/any/a:1@sha256:00");
+	for (size_t i = 0; i < ARRAY_LEN(others); i++)
+		assert_string_equal(conf_image_on_nodes(x.arena, r, others[i]), others[i]);
+}
+
+static void an_invalid_host_on_nodes_is_refused(void **state UNUSED)
+{
+	static const char *const values[] = { "localhost:5001", "reg:5000=", "=localhost",
+		"reg:5000=node", "reg:5000=http://localhost", "reg:5000=localhost:5001/gw",
+		"reg:5000=localhost:", "a.b=c.d=e.f" };
+
+	for (size_t i = 0; i < ARRAY_LEN(values); i++) {
+		AUTO(release) struct fixture x = a_conf();
+
+		node_host_read(&x, values[i]);
+		assert_null(x.conf.registry.node_host);
+		assert_non_null(strstr(wrong(&x),
+			arena_printf(x.arena, "registryHostOnNodes: \"%s\" is not", values[i])));
+	}
+}
+
+static void own_images_get_credentials_under_both_hosts(void **state UNUSED)
+{
+	AUTO(release) struct fixture x = a_conf();
+	const struct conf_registry *r = &x.conf.registry;
+
+	node_host_read(&x, "reg:5000=localhost:5001");
+	assert_true(conf_image_gets_credentials(x.arena, r, "reg:5000/gw/shop.store:1"));
+	assert_true(conf_image_gets_credentials(x.arena, r, "localhost:5001/gw/shop.store:1"));
+	assert_false(conf_image_gets_credentials(x.arena, r, "localhost:5001/gw/toolkit:1"));
+	assert_false(conf_image_gets_credentials(x.arena, r, "localhost:5002/gw/shop.store:1"));
+}
+
+static void nodes_get_the_registrys_login_unless_they_have_their_own(void **state UNUSED)
+{
+	static const char *const cases[][2] = {
+		{ "{'auths':{'a.b':{'auth':'a'},'http://reg:5000':{'auth':'b'}}}",
+			"\"localhost:5001\":{\"auth\":\"b\"}" },
+		{ "{'auths':{'reg:5000/gw':{'auth':'b'}}}",
+			"\"localhost:5001/gw\":{\"auth\":\"b\"}" },
+		{ "{'auths':{'localhost:5001':{'auth':'a'},'reg:5000':{'auth':'b'}}}",
+			"\"localhost:5001\":{\"auth\":\"a\"}" },
+		{ "{'auths':['x']}", "{\"auths\":[\"x\"]}" },
+	};
+	AUTO(release) struct fixture x = a_conf();
+	struct arena *a = x.arena;
+
+	node_host_read(&x, "reg:5000=localhost:5001");
+	assert_string_equal(conf_docker_login(a, &x.conf.registry, "u", "p"),
+		"{\"auths\":{\"reg:5000\":{\"auth\":\"dTpw\"},\"localhost:5001\":{\"auth\":\"dTpw\"}}}");
+	x.conf.registry.secret_is_userpass = false;
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		const char *text = json_text(a, json_format(a, cases[i][0]));
+		const struct json *secret =
+			json_format(a, "{'kind':'Secret','data':{'.dockerconfigjson':%s}}",
+				base64_encode(a, text, strlen(text)));
+
+		assert_non_null(
+			strstr(conf_docker_config(a, &x.conf.registry, secret), cases[i][1]));
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -369,6 +451,10 @@ int main(void)
 		cmocka_unit_test(a_kaniko_that_is_too_old_is_replaced),
 		cmocka_unit_test(kaniko_arguments_are_lines_that_are_no_comments),
 		cmocka_unit_test(a_loopback_registry_is_refused),
+		cmocka_unit_test(only_the_registrys_own_host_is_replaced_on_nodes),
+		cmocka_unit_test(an_invalid_host_on_nodes_is_refused),
+		cmocka_unit_test(own_images_get_credentials_under_both_hosts),
+		cmocka_unit_test(nodes_get_the_registrys_login_unless_they_have_their_own),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
