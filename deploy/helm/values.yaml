@@ -3,6 +3,10 @@ registry:
   # Required. Where push.sh pushed the images, such as registry.example/apim. Add the prefix http:// if the registry has no TLS.
   # Gateway images are pushed there too, unless config.dockerRegistry names another repository.
   address: ""
+  # The address from which nodes pull, if they know the registry by another host, such as localhost:5001/apim.
+  nodeAddress: ""
+  # The registry's namespace, if it runs in this cluster. The NetworkPolicy of builds then allows connections to it.
+  namespace: ""
   username: ""
   password: ""
   # A pull-only user, needed if the registry requires a password. These credentials are copied to namespaces that have APIs.

@@ -24,6 +24,7 @@ the chart's values, what was inherited, the plain manifest's value, and the rese
   {{- range $key, $value := $gateways.serviceAnnotations }}{{ $annotations = printf "%s%s: '%s'\n" $annotations $key $value }}{{ end }}
   {{- $derived := dict
     "chartConfigMaps" (.configMaps | default dict | keys | sortAlpha | join ",")
+    "registryHostOnNodes" (include "apim.hostOnNodes" .registry)
     "imagePushSecretName" .registry.existingSecret
     "imagePullSecretName" .registry.existingPullSecret
     "buildServiceAccount" (and $builds.workloadIdentity "builds")

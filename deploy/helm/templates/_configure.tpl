@@ -8,9 +8,54 @@
   {{- if ne (get .config "allowLoopbackRegistry" | toString | lower) "true" }}
     {{- range $name, $address := dict "registry.address" .registry.address "config.dockerRegistry" (get .config "dockerRegistry" | toString) }}
       {{- if regexMatch `(?i)^(https?://)?(([^/:]+\.)?localhost|127(\.[0-9]+){3})([:/]|$)` $address }}
-        {{- fail (printf "%s is %q, a loopback address, which in a build pod is the pod itself: use an address that pods and nodes both reach (docs/registries.md#a-local-registry)" $name $address) }}
+        {{- fail (printf "%s is %q, a loopback address, which in a build pod is the pod itself: use an address that pods reach, and put this one in registry.nodeAddress (docs/registries.md#a-local-registry)" $name $address) }}
       {{- end }}
     {{- end }}
+  {{- end }}
+{{- end }}
+
+{{- /* The key registryHostOnNodes for the values under registry, or nothing. */}}
+{{- define "apim.hostOnNodes" }}
+  {{- if and .address .nodeAddress }}
+    {{- $hosts := list }}
+    {{- $paths := list }}
+    {{- range $name, $value := pick . "address" "nodeAddress" }}
+      {{- $address := $value | trimPrefix "http://" | trimPrefix "https://" | trimSuffix "/" }}
+      {{- $host := splitList "/" $address | first }}
+      {{- $isHost := regexMatch `^[a-z0-9]+((\.|-+)[a-z0-9]+)*(:[0-9]+)?$` $host }}
+      {{- /* Without a dot or a port, the name would be a user of Docker Hub. */}}
+      {{- if not (and $isHost (regexMatch `[.:]|^localhost$` $host)) }}
+        {{- fail (printf "registry.%s is %q: begin it with the registry's host and port, as in HOST:5000/apim" $name $value) }}
+      {{- end }}
+      {{- $hosts = append $hosts $host }}
+      {{- $paths = append $paths (trimPrefix $host $address) }}
+    {{- end }}
+    {{- if ne (first $paths) (last $paths) }}
+      {{- fail (printf "registry.nodeAddress is %q, but its path must be that of registry.address: use %s%s" .nodeAddress (last $hosts) (first $paths)) }}
+    {{- end }}
+    {{- join "=" $hosts }}
+  {{- end }}
+{{- end }}
+
+{{- /* Applies .hosts, the key registryHostOnNodes, to the containers of .pod. Images in variables keep their host, because builds use them. */}}
+{{- define "apim.imagesOnNodes" }}
+  {{- $hosts := nospace .hosts | splitList "=" }}
+  {{- range concat .pod.containers (.pod.initContainers | default list) }}
+    {{- if hasPrefix (print (first $hosts) "/") .image }}
+      {{- $_ := set . "image" (print (last $hosts) (trimPrefix (first $hosts) .image)) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+
+{{- define "apim.buildsPolicy" }}
+  {{- $spec := .object.spec }}
+  {{- if ((.Values.components).builds).allowMetadataServer }}
+    {{- range $spec.egress }}{{ range .to }}{{ $_ := unset .ipBlock "except" }}{{ end }}{{ end }}
+  {{- end }}
+  {{- /* Under Cilium, an ipBlock matches no pod. */}}
+  {{- with .Values.registry.namespace }}
+    {{- $peer := dict "namespaceSelector" (dict "matchLabels" (dict "kubernetes.io/metadata.name" .)) }}
+    {{- $_ := set $spec "egress" (append $spec.egress (dict "to" (list $peer))) }}
   {{- end }}
 {{- end }}
 
@@ -43,6 +88,9 @@
     {{- $pod := $o.spec.template.spec }}
     {{- $_ := set $pod "securityContext" (omit $pod.securityContext "runAsUser" "runAsGroup" "fsGroup") }}
   {{- end }}
+  {{- if and .config.registryHostOnNodes (has $o.kind (list "Deployment" "StatefulSet")) }}
+    {{- include "apim.imagesOnNodes" (dict "pod" $o.spec.template.spec "hosts" .config.registryHostOnNodes) }}
+  {{- end }}
   {{- $pullSecrets := include "apim.pullSecrets" $registry | fromJsonArray }}
   {{- if and $pullSecrets (has $o.kind (list "Deployment" "StatefulSet")) }}
     {{- /* Also in the template, so that an upgrade that adds the password replaces the pods that cannot pull. */}}
@@ -58,8 +106,8 @@
   {{- else if eq $id "Namespace/wso2-builds" }}
     {{- $needsRoot := and (eq (lower .config.builder) "kaniko") (ne (lower .config.clusterAssignsUserIds) "true") }}
     {{- $_ := set $o.metadata.labels "pod-security.kubernetes.io/enforce" ($needsRoot | ternary "baseline" "restricted") }}
-  {{- else if and (eq $id "NetworkPolicy/builds") ((.Values.components).builds).allowMetadataServer }}
-    {{- range $o.spec.egress }}{{ range .to }}{{ $_ := unset .ipBlock "except" }}{{ end }}{{ end }}
+  {{- else if eq $id "NetworkPolicy/builds" }}
+    {{- include "apim.buildsPolicy" . }}
   {{- else if eq $id "Role/builder-svc" }}
     {{- range $o.rules }}
       {{- if has "docker-secret" .resourceNames }}

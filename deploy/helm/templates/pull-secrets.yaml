@@ -5,6 +5,9 @@
 {{- $_ := required "registry.password is missing: set it, or remove registry.username" .Values.registry.password }}
 {{- $host := include "apim.registry" . | splitList "/" | first }}
 {{- $auths := dict "auths" (dict $host (pick .Values.registry "username" "password")) }}
+{{- with include "apim.hostOnNodes" .Values.registry }}
+  {{- $_ := set $auths.auths (splitList "=" . | last) (get $auths.auths $host) }}
+{{- end }}
 {{- range .Values.portal.enabled | ternary (list "wso2-system" "wso2") (list "wso2-system") }}
 ---
 apiVersion: v1

@@ -96,6 +96,22 @@ test_keda_takes_the_replicas_of_its_services() {
 		(.[] | select(.kind == "Deployment" and .metadata.name == "api-svc").spec.replicas)' -c "$TMP/rendered"
 }
 
+test_nodes_pull_from_the_node_address_and_builds_do_not() {
+	render --set registry.address=http://reg:5000/apim,registry.nodeAddress=127.0.0.1:5001/apim/ \
+		--set registry.username=u,registry.password=p,images.nats=other.example/nats:2,bus.replicas=3 >"$TMP/rendered"
+	hosts() { jq -r "[$1"' | split("/")[0]] | unique | join(" ")' "$TMP/rendered"; }
+	expect '127.0.0.1:5001 other.example' hosts '.[].spec.template | .. | .image? | strings'
+	expect reg:5000 hosts '.[].spec.template.spec.containers[]?.env[]? | select(.name | endswith("_IMAGE")).value'
+	expect '127.0.0.1:5001 reg:5000' hosts '.[].data[".dockerconfigjson"] | values | @base64d | fromjson.auths | keys[]'
+	expect reg:5000=127.0.0.1:5001 jq -r '.[].data.registryHostOnNodes | values' "$TMP/rendered"
+}
+
+test_builds_may_reach_the_namespace_of_the_registry() {
+	render --set registry.namespace=harbor,components.builds.allowMetadataServer=true >"$TMP/rendered"
+	expect '[{"cidr":"0.0.0.0/0"},{"cidr":"::/0"},{"matchLabels":{"kubernetes.io/metadata.name":"harbor"}}]' \
+		jq -c 'map(select(.metadata.name == "builds").spec.egress[].to[]?[])' "$TMP/rendered"
+}
+
 test_wrong_values_are_named() {
 	local value named
 	while read -r value named; do
@@ -116,6 +132,11 @@ test_wrong_values_are_named() {
 		portal.ingress.enabled=true portal.url is "https://wso2apim:32001"
 		registry.address=localhost:5001/apim registry.address is "localhost:5001/apim", a loopback address
 		registry.address=http://127.0.0.1:5001 registry.address is "http://127.0.0.1:5001", a loopback address
+		registry.address=localhost:5001/apim put this one in registry.nodeAddress
+		registry.nodeAddress=node registry.nodeAddress is "node": begin it with the registry's host
+		registry.nodeAddress=localhost:port registry.nodeAddress is "localhost:port"
+		registry.address=reg:5000/apim,registry.nodeAddress=localhost:5001 use localhost:5001/apim
+		registry.namespace=harbor.svc namespace.*harbor.svc
 		config.dockerRegistry=k3d.localhost/apim config.dockerRegistry is "k3d.localhost/apim", a loopback address
 	END
 	helm template apim "$chart" --set registry.address=localhost.example/apim >/dev/null
