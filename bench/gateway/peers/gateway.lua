@@ -1,5 +1,6 @@
 -- Routes, tokens, scopes and limits in Lua. A token's claims are read once and kept; times and scopes are judged each time.
 local cjson = require "cjson.safe"
+local decode = require("ngx.base64").decode_base64url
 local digest = require "openssl.digest"
 local pkey = require "openssl.pkey"
 local tokens = require("resty.lrucache").new(10000)
@@ -32,10 +33,6 @@ local function refuse(status, code)
 	return ngx.exit(status)
 end
 
-local function decode(text)
-	return ngx.decode_base64((text:gsub("-", "+"):gsub("_", "/"):gsub("=", "") .. ("="):rep(-#text % 4)))
-end
-
 local function is_text(v) return type(v) == "string" and v or "" end
 
 local function contains(list, text)
@@ -45,8 +42,10 @@ local function contains(list, text)
 end
 
 local function read(token)
-	local head, payload, signature = token:match("^([^.]+)%.([^.]+)%.([^.]+)$")
-	if not head then return nil end
+	local first_dot = token:find(".", 1, true)
+	local second_dot = first_dot and token:find(".", first_dot + 1, true)
+	if not second_dot then return nil end
+	local head, payload, signature = token:sub(1, first_dot - 1), token:sub(first_dot + 1, second_dot - 1), token:sub(second_dot + 1)
 	local header = cjson.decode(decode(head) or "")
 	if type(header) ~= "table" or header.alg ~= "RS256" then return nil end
 	signature = decode(signature)
