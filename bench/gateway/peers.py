@@ -1,4 +1,4 @@
-"""The gateway beside other gateways doing the same job with their caches, in interleaved rounds: CPU per request.
+"""The gateway beside other gateways doing the same job, with and without their token caches, in interleaved rounds: CPU per request.
 
 Each peer runs with one worker from a Debian 13 root of the bench's own (Envoy from its wheel); its configuration is in peers/.
 Before anything is measured, each has to refuse what it should refuse and to keep its connections to the backend.
@@ -12,7 +12,6 @@ import re
 import shutil
 import statistics
 import subprocess
-import time
 
 import bench
 from bench import HERE, ROOT, Candidate, Server, free_port, span
@@ -20,6 +19,7 @@ from credentials import ISSUER, TOKENS, base64url, make_tokens
 
 AUDIENCE = "http://org.wso2.apimgt/gateway"
 LIMIT = 5  # of the operation that few may call
+OURS = "apim-operator"
 KEPT = 100  # connections to the backend, at most, for all requests of a round
 
 
@@ -49,9 +49,10 @@ def certificate(work):
     return both
 
 
-def values_for(backend, guarded=False):
-    """guarded: with the usual limits for each client address."""
-    return {"PORT": free_port(), "TLS": free_port(), "BACKEND": backend.port, "ISSUER": ISSUER, "AUDIENCE": AUDIENCE, "GUARD": "" if guarded else "# "}
+def values_for(backend, guarded=False, cached=True):
+    """guarded: with the usual limits for each client address. cached: with a cache of verified tokens."""
+    return {"PORT": free_port(), "TLS": free_port(), "BACKEND": backend.port, "ISSUER": ISSUER, "AUDIENCE": AUDIENCE, "GUARD": "" if guarded else "# ",
+            "CACHE": "" if cached else "# ", "HAS_CACHE": json.dumps(cached)}
 
 
 def in_root(o, name, files, values):
@@ -79,15 +80,6 @@ def haproxy(o, values):
 def nginx_lua(o, values):
     folder = in_root(o, "nginx", ["nginx.conf", "gateway.lua"], values)
     return Peer(["chroot", o.root, "/usr/sbin/nginx", "-e", "stderr", "-p", "/bench/nginx", "-c", "/bench/nginx/nginx.conf"],
-                values["PORT"], folder / "log")
-
-
-def nginx_plain(o, values):
-    """What moving the bytes costs with the nginx that the peer in Lua stands on."""
-    folder = in_root(o, "plain", [], values)
-    (folder / "nginx.conf").write_text(bench.NGINX_CONF.format(run="/bench/plain", port=values["PORT"], user="user root;", access_log="off",
-                                                               http=bench.upstream(values["BACKEND"]), server=bench.PROXIED))
-    return Peer(["chroot", o.root, "/usr/sbin/nginx", "-e", "stderr", "-p", "/bench/plain", "-c", "/bench/plain/nginx.conf"],
                 values["PORT"], folder / "log")
 
 
@@ -152,10 +144,12 @@ def sign(work, **changed):
 def check_job(title, server, work, with_limits):
     good = sign(work)
     path = "/bench/v1/r0/items/1"
+    forged = sign(work, sub="user-y").rpartition(".")[0] + "." + good.rpartition(".")[2]
     found = {
         "a good token": (ask(server, path, good), ask(server, path, good)) == (200, 200),
         "no token": ask(server, path) == 401,
         "a damaged token": ask(server, path, good[:-6] + "AAAAAA") == 401,
+        "the signature of another token": ask(server, path, forged) == 401,
         "an expired token": ask(server, path, sign(work, exp=1500000000)) == 401,
         "another issuer": ask(server, path, sign(work, iss="https://other")) in (401, 403),
         "another audience": ask(server, path, sign(work, aud="other")) in (401, 403),
@@ -182,12 +176,34 @@ def check_log(title, server):
         raise SystemExit(f"{title} writes no JSON lines")
 
 
+def signature_us():
+    """Returns the CPU time that OpenSSL needs for the arithmetic of one RS256 verification."""
+    output = subprocess.run(["openssl", "speed", "-mr", "-seconds", "1", "rsa2048"], capture_output=True, check=True, text=True).stdout
+    return 1e6 / float(re.search(r"\+F2:\d+:2048:[\d.]+:([\d.]+)", output)[1])
+
+
+def check_verification(cached, verifying):
+    """Fails unless turning off a server's cache adds the cost of a signature. Half of it suffices, since libraries differ in speed."""
+    minimum = signature_us() / 2
+    for title, c in cached.items():
+        added = statistics.median(x - y for x, y in zip(verifying[title].cpu_us, c.cpu_us))
+        if added < minimum:
+            raise SystemExit(f"{title} needs only {added:.0f} µs more without its token cache, expected at least {minimum:.0f}: "
+                             "check that the cache is on in one configuration and off in the other")
+
+
 # ---- the run ----
 
 def version(*command):
     text = subprocess.run(command, capture_output=True, text=True, check=False)
     found = re.search(r"\d+\.\d+\.\d+", text.stdout + text.stderr)
     return found[0] if found else "?"
+
+
+def ours(o, values):
+    name, entries = ("peers-cached", 10000) if values["HAS_CACHE"] == "true" else ("peers-verifying", 0)
+    contract = bench.make_contract(o.work, name, o.programs, values["BACKEND"], 1, cache=entries, few=LIMIT)
+    return bench.gateway(o.work, o.programs, name, contract)
 
 
 def measure(o, servers):
@@ -199,63 +215,55 @@ def measure(o, servers):
     tokens = make_tokens(o.work)
     backend = keep(bench.nginx(o.work, "backend", "default_type application/json;",
                                f"location = /status {{ stub_status; }} location / {{ return 200 '{bench.BODY}'; }}"))
-    contract = bench.make_contract(o.work, "peers-one", o.programs, backend.port, 1, few=LIMIT)
-    candidates = [Candidate("this gateway", keep(bench.gateway(o.work, o.programs, "full", contract)))]
-    for title, start in (
-            (f"HAProxy {version('chroot', o.root, '/usr/sbin/haproxy', '-v')}", haproxy),
-            (f"nginx {version('chroot', o.root, '/usr/sbin/nginx', '-v')} with Lua", nginx_lua),
-            (f"Envoy {version(o.envoy, '--version')}", envoy),
-            (f"Apache {version('chroot', o.root, '/usr/sbin/apache2', '-v')}, no limits", apache)):
-        candidates.append(Candidate(title, keep(start(o, values_for(backend)))))
-    for c in candidates:
-        check_job(c.title, c.server, o.work, "no limits" not in c.title)
+
+    def checked(title, start, has_cache):
+        """Starts a server and checks it at once, because the next one of its kind replaces its files."""
+        c = Candidate(title, keep(start(o, values_for(backend, cached=has_cache))))
+        check_job(title, c.server, o.work, start is not apache)
         before = accepted(backend)
         c.load(tokens, 1)
         if accepted(backend) - before > KEPT:
-            raise SystemExit(f"{c.title} does not keep its connections to the backend: {accepted(backend) - before} new ones in a second")
-        if "Envoy" not in c.title:  # it writes when a buffer is full
-            check_log(c.title, c.server)
-    theirs = version("chroot", o.root, "/usr/sbin/nginx", "-v")
-    plain = [Candidate(f"nginx {version(bench.NGINX, '-v')}, ours, as plain proxy", keep(bench.proxy(o.work, "plain", backend.port))),
-             Candidate(f"nginx {theirs} as plain proxy", keep(nginx_plain(o, {"PORT": free_port(), "BACKEND": backend.port})))]
-    for c in plain:
-        c.load(tokens, 1)
+            raise SystemExit(f"{title} does not keep its connections to the backend: {accepted(backend) - before} new ones in a second")
+        if start is not envoy:  # it writes when a buffer is full
+            check_log(title, c.server)
+        return c
+
+    starts = {
+        OURS: ours,
+        f"nginx {version('chroot', o.root, '/usr/sbin/nginx', '-v')} with Lua": nginx_lua,
+        f"HAProxy {version('chroot', o.root, '/usr/sbin/haproxy', '-v')}": haproxy,
+        f"Envoy {version(o.envoy, '--version')}": envoy,
+        f"Apache {version('chroot', o.root, '/usr/sbin/apache2', '-v')}, without rate limits": apache,
+    }
+    cached = {title: checked(title, start, True) for title, start in starts.items() if start is not apache}  # it has no such cache
+    verifying = {title: checked(title, start, False) for title, start in starts.items()}
+    plain = Candidate(f"nginx {version(bench.NGINX, '-v')} as a plain proxy", keep(bench.proxy(o.work, "plain", backend.port)))
+    plain.load(tokens, 1)
+    tables = {"Cached token": [*cached.values(), plain], "Token that must be verified": list(verifying.values())}
     for i in range(o.rounds):
-        for c in plain + candidates:
-            c.round(tokens, o.seconds)
-        print(f"round {i + 1}: " + ", ".join(f"{c.title} {c.rps[-1]:.0f}/s {c.cpu_us[-1]:.0f} µs" for c in candidates), flush=True)
-    return report(plain, candidates, o)
+        for heading, candidates in tables.items():
+            for c in candidates:
+                c.round(tokens, o.seconds)
+            print(f"round {i + 1}, {heading.lower()}: " + "; ".join(f"{c.title} {c.cpu_us[-1]:.0f} µs" for c in candidates), flush=True)
+    check_verification(cached, verifying)
+    return report(tables, o)
 
 
-def row(c, ours):
-    ratio = span(bench.ratios(ours.cpu_us, c.cpu_us), "{:.2f}") if c is not ours else ""
-    return f"| {c.title} | {span(c.cpu_us)} | {ratio} | {span(c.rps)} | {span(c.p99, '{:.1f}')} | {c.server.pss_mb():.0f} |"
+def row(c, gateway):
+    ratio = span(bench.ratios(gateway.cpu_us, c.cpu_us), "{:.2f}") if c is not gateway else ""
+    return f"| {c.title} | {ratio} | {span(c.cpu_us)} | {span(c.rps)} | {span(c.p99, '{:.1f}')} |"
 
 
-def added(c, plain):
-    return statistics.median(x - y for x, y in zip(c.cpu_us, plain.cpu_us))
-
-
-def report(plain, candidates, o):
-    ours, *peers = candidates
-    best = min(peers, key=lambda c: statistics.median(c.cpu_us))
-    ratio = statistics.median(bench.ratios(ours.cpu_us, best.cpu_us))
+def report(tables, o):
+    lines = [""]
+    for heading, candidates in tables.items():
+        lines += [f"| {heading} | CPU time, {OURS} ÷ this server | CPU per request, µs | Requests/s | p99, ms |", "|---|---|---|---|---|",
+                  *[row(c, candidates[0]) for c in candidates], ""]
     return "\n".join([
-        "# Gateway against other gateways", "",
-        f"`bench/gateway/peers.sh`, commit {bench.commit()}, {time.strftime('%Y-%m-%d', time.gmtime())}. Machine: {bench.machine()}; load average "
-        f"before the run {o.load_before:.1f}.", "Peers are those of Debian 13; Envoy's is its wheel on PyPI.", "",
-        f"The same job by all: one route with a parameter, RS256 with claims and a scope, three limits that nobody reaches, rewriting, one JSON line "
-        f"for each request, kept connections to the backend.\nEach remembers tokens as it can ({TOKENS} in turn, all fit). Apache has no limits "
-        f"by count.\nBefore the run each had to refuse what it should.\nOne worker each; {o.rounds} interleaved rounds of {o.seconds} s; medians, with "
-        "ranges in brackets; the ratio is taken round by round. CPU is that of all of a candidate's processes.", "",
-        "| | CPU µs/request | ours against it | requests/s | p99 ms | PSS MB |", "|---|---|---|---|---|---|",
-        *[row(c, ours) for c in [ours, *peers, *plain]], "",
-        "| figure | measured | to reach |", "|---|---|---|",
-        f"| CPU per request against the best of them ({best.title}) | {ratio:.2f} | ≤ 0.65 |",
-        f"| the same of a plain proxy, which does nothing ({plain[0].title}) "
-        f"| {statistics.median(bench.ratios(plain[0].cpu_us, best.cpu_us)):.2f} | |",
-        f"| what the job adds to a plain proxy, against what it adds there, µs "
-        f"| {added(ours, plain[0]):.1f} : {added(best, plain[1]):.1f} | |", ""])
+        *lines,
+        f"{o.rounds} rounds of {o.seconds} s with {TOKENS} tokens. The gateway ran on nginx {version(bench.NGINX, '-v')}. "
+        f"The load average before the run was {o.load_before:.1f}.",
+        f"Measured with `bench/gateway/peers.sh` at commit {bench.commit()}, on {bench.machine()}.", ""])
 
 
 def main(measuring=measure, name="peers", rounds=15):

@@ -51,7 +51,7 @@ static_resources:
                   forward: false
                   local_jwks: {inline_string: '@JWKS@'}
                   payload_in_metadata: claims
-                  jwt_cache_config: {jwt_cache_size: 10000, jwt_max_token_size: 16384}
+                  @CACHE@jwt_cache_config: {jwt_cache_size: 10000, jwt_max_token_size: 16384}
               rules:
               - match: {prefix: /bench/v1/}
                 requires: {provider_name: one}

@@ -3,7 +3,7 @@ local cjson = require "cjson.safe"
 local decode = require("ngx.base64").decode_base64url
 local digest = require "openssl.digest"
 local pkey = require "openssl.pkey"
-local tokens = require("resty.lrucache").new(10000)
+local tokens = @HAS_CACHE@ and require("resty.lrucache").new(10000)
 
 local ISSUER, AUDIENCE, SKEW, HOUR = "@ISSUER@", "@AUDIENCE@", 60, 3600
 local API, VERSION, BASE = "Bench", "v1", "/bench/v1"
@@ -92,11 +92,11 @@ local function decide()
 	if not sent or sent == "" then return refuse(401, 900902) end
 	if #sent < 8 or sent:sub(1, 7):lower() ~= "bearer " then return refuse(401, 900917) end
 	local text = sent:sub(8)
-	local token = tokens:get(text)
+	local token = tokens and tokens:get(text)
 	if not token then
 		token = read(text)
 		if not token then return refuse(401, 900901) end
-		tokens:set(text, token)
+		if tokens then tokens:set(text, token) end
 	end
 	local now = ngx.time()
 	if token.exp and token.exp + SKEW <= now then return refuse(401, 900901) end
