@@ -14,12 +14,10 @@ from pathlib import Path
 TOLERATED = {
     "gateway/core/auth": {"validate"},
     "gateway/core/contract": {"auth", "limit", "mcp", "validate"},
-    "gateway/core/http": {"auth", "contract", "limit", "validate"},
+    "gateway/core/http": {"auth", "contract", "limit"},
     "gateway/core/replica": {"limit"},
-    "gateway/nginx/body": {"proxy"},
-    "gateway/nginx/client": {"body", "telemetry"},
-    "gateway/nginx/fetch": {"auth"},
-    "gateway/nginx/telemetry": {"auth", "proxy"},
+    "gateway/nginx/client": {"telemetry"},
+    "gateway/nginx/telemetry": {"auth"},
 }
 
 # graph[a][b] describes an include that makes a depend on b.

@@ -2,7 +2,7 @@
 
 #include "gateway/core/contract/login.h"
 #include "gateway/core/http/header.h"
-#include "gateway/core/validate/pair.h"
+#include "gateway/core/http/pair.h"
 #include "lib/base/str.h"
 
 enum {

@@ -7,12 +7,12 @@
 #include "gateway/nginx/body/size_limit.h"
 #include "gateway/nginx/features.h"
 #include "gateway/nginx/health.h"
+#include "gateway/nginx/log.h"
 #include "gateway/nginx/proxy/upstream.h"
 #include "gateway/nginx/request.h"
 #include "gateway/nginx/response.h"
 #include "gateway/nginx/revision/follow.h"
 #include "gateway/nginx/revision/revision.h"
-#include "gateway/nginx/telemetry/log.h"
 #include "gateway/nginx/telemetry/metrics.h"
 #include "gateway/nginx/variable.h"
 

@@ -1,6 +1,6 @@
 #include "gateway/core/http/https_proxy.h"
 
-#include "gateway/core/validate/pair.h"
+#include "gateway/core/http/pair.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/hash.h"

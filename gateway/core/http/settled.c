@@ -3,7 +3,7 @@
 #include "gateway/core/auth/authorization.h"
 #include "gateway/core/http/header.h"
 #include "gateway/core/http/header_rules.h"
-#include "gateway/core/validate/pair.h"
+#include "gateway/core/http/pair.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 

@@ -10,7 +10,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "gateway/core/validate/pair.h"
+#include "gateway/core/http/pair.h"
 #include "gateway/schema/schema.h"
 
 enum {

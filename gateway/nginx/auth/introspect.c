@@ -3,7 +3,7 @@
 #include "gateway/core/auth/credentials.h"
 #include "gateway/core/auth/introspection.h"
 #include "gateway/core/auth/soap.h"
-#include "gateway/nginx/auth/credential_files.h"
+#include "gateway/nginx/credential_files.h"
 #include "gateway/nginx/fetch/fetch.h"
 #include "gateway/nginx/send.h"
 #include "lib/base/hash.h"

@@ -2,8 +2,8 @@
 
 #include "gateway/core/auth/authorization.h"
 #include "gateway/core/auth/credentials.h"
-#include "gateway/nginx/auth/credential_files.h"
 #include "gateway/nginx/context.h"
+#include "gateway/nginx/credential_files.h"
 #include "gateway/nginx/fetch/lookup.h"
 #include "lib/base/str.h"
 

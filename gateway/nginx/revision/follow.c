@@ -3,9 +3,9 @@
 #include <libgen.h>
 
 #include "gateway/core/contract/offer.h"
-#include "gateway/nginx/auth/credential_files.h"
 #include "gateway/nginx/auth/jwks.h"
 #include "gateway/nginx/auth/revocation_files.h"
+#include "gateway/nginx/credential_files.h"
 #include "gateway/nginx/revision/revision.h"
 #include "gateway/nginx/send.h"
 #include "gateway/nginx/tick.h"

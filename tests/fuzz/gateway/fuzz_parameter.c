@@ -5,7 +5,7 @@
 #include "compiler/toolkit.h"
 #include "gateway/core/contract/load.h"
 #include "gateway/core/core.h"
-#include "gateway/core/validate/pair.h"
+#include "gateway/core/http/pair.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"

@@ -1,4 +1,4 @@
-#include "gateway/nginx/body/response_buffer.h"
+#include "gateway/nginx/proxy/response_buffer.h"
 
 #include "gateway/core/fault.h"
 #include "gateway/core/validate/body.h"

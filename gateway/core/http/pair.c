@@ -1,4 +1,4 @@
-#include "gateway/core/validate/pair.h"
+#include "gateway/core/http/pair.h"
 
 #include "lib/base/arena.h"
 #include "lib/base/hash.h"

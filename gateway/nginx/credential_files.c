@@ -1,4 +1,4 @@
-#include "gateway/nginx/auth/credential_files.h"
+#include "gateway/nginx/credential_files.h"
 
 #include "gateway/core/auth/backend_jwt.h"
 #include "gateway/core/auth/credentials.h"

@@ -1,6 +1,6 @@
 /* Lists of name=value: queries, URL-encoded forms, cookies, headers and matrix parameters. */
-#ifndef GATEWAY_CORE_VALIDATE_PAIR_H
-#define GATEWAY_CORE_VALIDATE_PAIR_H
+#ifndef GATEWAY_CORE_HTTP_PAIR_H
+#define GATEWAY_CORE_HTTP_PAIR_H
 
 #include <stdbool.h>
 #include <stddef.h>

@@ -6,8 +6,8 @@
  * workers never mix. If the pipe is full, lines are dropped and counted, so that requests are not
  * blocked.
  */
-#ifndef GATEWAY_NGINX_TELEMETRY_LOG_H
-#define GATEWAY_NGINX_TELEMETRY_LOG_H
+#ifndef GATEWAY_NGINX_LOG_H
+#define GATEWAY_NGINX_LOG_H
 
 #include "gateway/nginx/context.h"
 

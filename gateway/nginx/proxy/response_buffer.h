@@ -4,8 +4,8 @@
  * a failure, the gateway can then still send an error instead. If violations are only reported, the
  * response is streamed, and a copy is validated.
  */
-#ifndef GATEWAY_NGINX_BODY_RESPONSE_BUFFER_H
-#define GATEWAY_NGINX_BODY_RESPONSE_BUFFER_H
+#ifndef GATEWAY_NGINX_PROXY_RESPONSE_BUFFER_H
+#define GATEWAY_NGINX_PROXY_RESPONSE_BUFFER_H
 
 #include "gateway/nginx/context.h"
 

@@ -5,8 +5,8 @@
  * The gateway's report (GET /stage) identifies FILE by the optional label in FILE.version. A hash
  * of FILE would let readers of the report test guessed passwords.
  */
-#ifndef GATEWAY_NGINX_AUTH_CREDENTIAL_FILES_H
-#define GATEWAY_NGINX_AUTH_CREDENTIAL_FILES_H
+#ifndef GATEWAY_NGINX_CREDENTIAL_FILES_H
+#define GATEWAY_NGINX_CREDENTIAL_FILES_H
 
 #include "gateway/nginx/context.h"
 

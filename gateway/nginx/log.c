@@ -1,4 +1,4 @@
-#include "gateway/nginx/telemetry/log.h"
+#include "gateway/nginx/log.h"
 
 #include <limits.h>
 

@@ -1,4 +1,4 @@
-#include "gateway/nginx/client/unread_body.h"
+#include "gateway/nginx/body/unread_body.h"
 
 #include "gateway/nginx/body/body.h"
 #include "gateway/nginx/client/budget.h"
