@@ -4,7 +4,6 @@
 
 #include "gateway/core/http/segment.h"
 #include "lib/base/arena.h"
-#include "lib/base/hash.h"
 #include "lib/base/str.h"
 
 /* A literal below a node. */
@@ -148,18 +147,6 @@ static struct node *partly_made(struct arena *a, struct node *node, struct span 
 	return child;
 }
 
-/* Cuts the first segment off a path that begins with "/". */
-static struct span cut(struct span *path)
-{
-	const char *from = path->at + 1;
-	const char *slash = memchr(from, '/', path->n - 1);
-	struct span segment = { from, slash ? (size_t)(slash - from) : path->n - 1 };
-
-	path->at += segment.n + 1;
-	path->n -= segment.n + 1;
-	return segment;
-}
-
 static uint32_t segments_count(struct span path)
 {
 	return contract_template_segment(path.at, path.at + path.n);
@@ -183,7 +170,7 @@ static void add_path(
 	if (left.n == 1)
 		left.n = 0; /* "/": the root of the document */
 	while (left.n > 0) {
-		struct span segment = cut(&left);
+		struct span segment = segment_cut(&left);
 
 		if (segment.n == 1 && segment.at[0] == '*') {
 			node->rest = p;
@@ -253,7 +240,7 @@ struct route_table *route_table_new(struct arena *a, const struct contract *c)
 		bool spans = false;
 
 		while (left.n > 0)
-			node = literal_made(a, node, cut(&left));
+			node = literal_made(a, node, segment_cut(&left));
 		base->api = api;
 		base->paths = arena_alloc(a, sizeof(*base->paths));
 		for (size_t k = 0; k < api->n_paths; k++)
@@ -267,96 +254,7 @@ struct route_table *route_table_new(struct arena *a, const struct contract *c)
 	return table;
 }
 
-/* ---- reading a target ---- */
-
-/* What one character of a path may not be, decoded or not. */
-static const char *refused(unsigned char c, bool encoded)
-{
-	if (c < 0x20 || c == 0x7f || (c == ' ' && !encoded))
-		return "control character in the path";
-	if (c == '\\')
-		return "backslash in the path";
-	return c == '#' && !encoded ? "fragment in the path" : NULL;
-}
-
-static const char *decode(struct arena *a, struct target *t)
-{
-	const struct span sent = t->sent;
-	char *out = arena_alloc(a, sent.n + 1);
-	size_t n = 0;
-
-	for (size_t i = 0; i < sent.n; i++) {
-		unsigned char c = (unsigned char)sent.at[i];
-		bool encoded = c == '%';
-		const char *why;
-
-		if (encoded) {
-			int high = i + 2 < sent.n ? hex_digit(sent.at[i + 1]) : -1;
-			int low = i + 2 < sent.n ? hex_digit(sent.at[i + 2]) : -1;
-
-			if (high < 0 || low < 0)
-				return "broken percent sequence";
-			c = (unsigned char)(high << 4 | low);
-			i += 2;
-		}
-		why = refused(c, encoded);
-		if (why)
-			return why;
-		if (encoded && c == '/') {
-			c = ROUTE_ENCODED_SLASH;
-			t->has_encoded_slash = true;
-		}
-		t->has_encoded_semicolon |= encoded && c == ';';
-		out[n++] = (char)c;
-	}
-	t->path = (struct span){ out, n };
-	return NULL;
-}
-
-struct span target_with_slashes(struct arena *a, const struct target *t)
-{
-	char *path;
-
-	if (!t->has_encoded_slash)
-		return t->path;
-	path = arena_dupn(a, t->path.at, t->path.n);
-	for (char *c = path; (c = strchr(c, ROUTE_ENCODED_SLASH));)
-		*c = '/';
-	return (struct span){ path, t->path.n };
-}
-
-static bool has_dot_segment(struct span path)
-{
-	while (path.n > 0) {
-		struct span s = span_before(cut(&path), ';');
-
-		if (s.n > 0 && s.at[0] == '.' && (s.n == 1 || (s.n == 2 && s.at[1] == '.')))
-			return true;
-	}
-	return false;
-}
-
-bool target_read(struct arena *a, struct span raw, struct target *ret, const char **ret_why)
-{
-	const char *mark = raw.n > 0 ? memchr(raw.at, '?', raw.n) : NULL;
-	size_t n = mark ? (size_t)(mark - raw.at) : raw.n;
-	struct target t = { .sent = { raw.at, n }, .query = { raw.at + n, raw.n - n } };
-
-	*ret_why = NULL;
-	if (n == 0 || raw.at[0] != '/')
-		*ret_why = "no path";
-	else
-		*ret_why = decode(a, &t);
-	for (size_t i = 0; !*ret_why && i < t.query.n; i++)
-		if ((unsigned char)t.query.at[i] <= ' ' || strchr("#\x7f", t.query.at[i]))
-			*ret_why = "fragment or control character in the query";
-	if (!*ret_why && has_dot_segment(target_with_slashes(a, &t)))
-		*ret_why = "dot segment in the path";
-	if (*ret_why)
-		return false;
-	*ret = t;
-	return true;
-}
+/* ---- finding ---- */
 
 bool route_is_health(const struct route *route, const struct target *t)
 {
@@ -368,8 +266,6 @@ bool route_is_health(const struct route *route, const struct target *t)
 	return t->path.n >= n && memcmp(t->path.at, health, n) == 0 &&
 	       (t->path.n == n || t->path.at[n] == '/');
 }
-
-/* ---- finding ---- */
 
 static bool spans_eq_nocase(struct span x, struct span y)
 {
@@ -389,7 +285,7 @@ static bool template_precedes(
 	struct span x, struct span y, uint32_t x_spanning, uint32_t y_spanning)
 {
 	for (uint32_t i = 1; x.n > 0 && y.n > 0; i++) {
-		const struct span s = cut(&x), t = cut(&y);
+		const struct span s = segment_cut(&x), t = segment_cut(&y);
 		int order = segment_rank(s) - segment_rank(t);
 
 		if (i == y_spanning || (i == x_spanning && segment_rank(t) > 0))
@@ -425,7 +321,7 @@ static const struct contract_path *match(const struct node *node, struct span le
 
 	if (left.n == 0)
 		return node->here ? node->here : node->rest;
-	segment = cut(&below);
+	segment = segment_cut(&below);
 	if (segment.n > 0) {
 		const struct node *child = literal(node, segment);
 		const struct span bare = child ? segment : span_before(segment, ';');
@@ -451,7 +347,7 @@ static const struct contract_path *match(const struct node *node, struct span le
 static bool has_empty_segment(struct span path)
 {
 	while (path.n > 0)
-		if (cut(&path).n == 0)
+		if (segment_cut(&path).n == 0)
 			return true;
 	return false;
 }
@@ -477,7 +373,7 @@ void route_find(const struct route_table *table, const struct target *t, struct 
 	struct span rest = left;
 
 	*ret = (struct route){ 0 };
-	while (left.n > 0 && (node = literal(node, cut(&left)))) {
+	while (left.n > 0 && (node = literal(node, segment_cut(&left)))) {
 		if (node->here) {
 			base = node->here;
 			rest = left;
@@ -512,11 +408,11 @@ struct route_capture route_capture(
 	for (size_t i = 0; i <= segment; i++) {
 		if (template.n == 0 || left.n == 0 || !route->sent)
 			return (struct route_capture){ span_of(""), false };
-		own = cut(&template);
-		value = cut(&left);
+		own = segment_cut(&template);
+		value = segment_cut(&left);
 		for (size_t k = 0;
 			k < route->n_surplus && i + 1 == route->path->spanning && left.n > 0; k++)
-			value.n += 1 + cut(&left).n;
+			value.n += 1 + segment_cut(&left).n;
 	}
 	value = segment_capture(own, value, slot, is_greedy);
 	sent = sent_skip(route->sent, (size_t)(value.at - route->rest.at));
@@ -559,7 +455,7 @@ static bool tail_may_span(const struct tail *t, const struct contract_path *own)
 		return false;
 	left = span_of(own->template);
 	for (uint32_t i = 0; i < own->spanning && left.n > 0; i++)
-		name = cut(&left);
+		name = segment_cut(&left);
 	return t->path->n_operations == 0 || strncmp(t->text.at + 1, name.at, name.n) == 0;
 }
 
@@ -584,7 +480,7 @@ static bool rivals_search(struct search s, const struct node *node, struct span 
 		if (tail_may_span(t, s.route->path) && segments_match_spanning(t->lower, left) &&
 			rival_is_accepted(&s, t->path))
 			return true;
-	segment = cut(&left);
+	segment = segment_cut(&left);
 	key = key_of(segment);
 	for (size_t i = position(node, key, span_of(""));
 		i < node->n && node->children[i].key == key; i++)
@@ -645,7 +541,7 @@ struct span route_forward(struct arena *a, const struct route *route, struct spa
 		if (c == '/' && template.n > 0 &&
 			(++segment <= route->path->spanning ||
 				segment > route->path->spanning + route->n_surplus))
-			own = cut(&template);
+			own = segment_cut(&template);
 		/* A character of the template's own segment has one spelling: with another one it
 		 * could be another operation of the backend. */
 		if (escaped && c != '*' && memchr(own.at, c, own.n))

@@ -21,29 +21,13 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include "gateway/core/http/target.h"
 #include "gateway/core/verdict.h"
 
 struct arena;
 struct route_table;
 
-/* Stands for "%2f" in a decoded path, where no control character can be. */
-#define ROUTE_ENCODED_SLASH '\x01'
-
 struct route_table *route_table_new(struct arena *a, const struct contract *c);
-
-struct target {
-	struct span sent;  /* path as sent */
-	struct span query; /* as sent, with its "?"; empty when there is none */
-	struct span path;  /* decoded */
-	bool has_encoded_slash;
-	bool has_encoded_semicolon;
-};
-
-/* Decodes; *ret_why says what is wrong with a target that is refused. */
-bool target_read(struct arena *a, struct span raw, struct target *ret, const char **ret_why);
-
-/* The path for a backend that decodes "%2f" before it splits. */
-struct span target_with_slashes(struct arena *a, const struct target *t);
 
 struct route {
 	const struct contract_api *api;	  /* NULL: no document has this base path */

@@ -7,11 +7,24 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <string.h>
 
 #include "gateway/core/verdict.h"
 #include "lib/base/attr.h"
 
 struct err;
+
+/* Cuts the first segment off a path that begins with "/". */
+static inline struct span segment_cut(struct span *path)
+{
+	const char *from = path->at + 1;
+	const char *slash = memchr(from, '/', path->n - 1);
+	struct span segment = { from, slash ? (size_t)(slash - from) : path->n - 1 };
+
+	path->at += segment.n + 1;
+	path->n -= segment.n + 1;
+	return segment;
+}
 
 /* Whether braces are balanced and parameters named. */
 bool segment_parameters_ok(struct span segment, struct err *err) MUST_CHECK;

@@ -1,0 +1,95 @@
+#include "gateway/core/http/target.h"
+
+#include "gateway/core/http/segment.h"
+#include "lib/base/arena.h"
+#include "lib/base/hash.h"
+#include "lib/base/str.h"
+
+/* What one character of a path may not be, decoded or not. */
+static const char *refused(unsigned char c, bool encoded)
+{
+	if (c < 0x20 || c == 0x7f || (c == ' ' && !encoded))
+		return "control character in the path";
+	if (c == '\\')
+		return "backslash in the path";
+	return c == '#' && !encoded ? "fragment in the path" : NULL;
+}
+
+static const char *decode(struct arena *a, struct target *t)
+{
+	const struct span sent = t->sent;
+	char *out = arena_alloc(a, sent.n + 1);
+	size_t n = 0;
+
+	for (size_t i = 0; i < sent.n; i++) {
+		unsigned char c = (unsigned char)sent.at[i];
+		bool encoded = c == '%';
+		const char *why;
+
+		if (encoded) {
+			int high = i + 2 < sent.n ? hex_digit(sent.at[i + 1]) : -1;
+			int low = i + 2 < sent.n ? hex_digit(sent.at[i + 2]) : -1;
+
+			if (high < 0 || low < 0)
+				return "broken percent sequence";
+			c = (unsigned char)(high << 4 | low);
+			i += 2;
+		}
+		why = refused(c, encoded);
+		if (why)
+			return why;
+		if (encoded && c == '/') {
+			c = ROUTE_ENCODED_SLASH;
+			t->has_encoded_slash = true;
+		}
+		t->has_encoded_semicolon |= encoded && c == ';';
+		out[n++] = (char)c;
+	}
+	t->path = (struct span){ out, n };
+	return NULL;
+}
+
+struct span target_with_slashes(struct arena *a, const struct target *t)
+{
+	char *path;
+
+	if (!t->has_encoded_slash)
+		return t->path;
+	path = arena_dupn(a, t->path.at, t->path.n);
+	for (char *c = path; (c = strchr(c, ROUTE_ENCODED_SLASH));)
+		*c = '/';
+	return (struct span){ path, t->path.n };
+}
+
+static bool has_dot_segment(struct span path)
+{
+	while (path.n > 0) {
+		struct span s = span_before(segment_cut(&path), ';');
+
+		if (s.n > 0 && s.at[0] == '.' && (s.n == 1 || (s.n == 2 && s.at[1] == '.')))
+			return true;
+	}
+	return false;
+}
+
+bool target_read(struct arena *a, struct span raw, struct target *ret, const char **ret_why)
+{
+	const char *mark = raw.n > 0 ? memchr(raw.at, '?', raw.n) : NULL;
+	size_t n = mark ? (size_t)(mark - raw.at) : raw.n;
+	struct target t = { .sent = { raw.at, n }, .query = { raw.at + n, raw.n - n } };
+
+	*ret_why = NULL;
+	if (n == 0 || raw.at[0] != '/')
+		*ret_why = "no path";
+	else
+		*ret_why = decode(a, &t);
+	for (size_t i = 0; !*ret_why && i < t.query.n; i++)
+		if ((unsigned char)t.query.at[i] <= ' ' || strchr("#\x7f", t.query.at[i]))
+			*ret_why = "fragment or control character in the query";
+	if (!*ret_why && has_dot_segment(target_with_slashes(a, &t)))
+		*ret_why = "dot segment in the path";
+	if (*ret_why)
+		return false;
+	*ret = t;
+	return true;
+}
