@@ -1,3 +1,6 @@
+/* Defines each error response that the gateway generates itself. `code` is the fault code in the
+ * response's body, and selects the default texts in fault.c. `reason` is written to the log. If
+ * several ways to authenticate fail, the client gets the refusal with the highest `rank`. */
 #include "gateway/core/refusal.h"
 
 const struct refusal_row refusals[REFUSALS] = {

@@ -1,3 +1,9 @@
+/* Watches the stage, a mounted folder with the API's settings, and compiles it with the image's
+ * OpenAPI documents into a contract, the configuration that nginx's workers load.
+ *
+ * The folder holds the accepted settings (`conf`) and, during an edit, a candidate. Each has a
+ * revision name. Both are compiled and offered to the workers, which fall back to the accepted
+ * settings if the candidate fails. */
 #include "gateway/launcher/stage.h"
 
 #include <stdio.h>

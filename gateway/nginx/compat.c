@@ -1,3 +1,6 @@
+/* Contains all code that depends on nginx's internals, so that only this file needs a review for a
+ * new nginx version. compat.h describes what each function does. The comments here explain the
+ * behaviour of nginx that it relies on. */
 #include "gateway/nginx/compat.h"
 
 #include <nginx.h>

@@ -20,8 +20,8 @@ void credential_files_poll(struct apim *root);
  * valid. */
 bool credential_files_check_added(const struct apim *m, struct err *err);
 
-/* Adds the revision's loaded files to two objects: the labels of schemes by name, and the hashes
- * of the other files by path. */
+/* Describes the loaded files for the report. The label of each Security's file is added to the JSON
+ * object `labels`, and the hash of any other file to `hashes`. */
 void credential_files_describe(
 	struct arena *a, const struct apim *m, struct json *labels, struct json *hashes);
 

@@ -1,3 +1,6 @@
+/* Calls the lifecycle functions of the module's features, such as metrics and rate limits. A struct
+ * apim is either a revision (one loaded version of the configuration) or the root, which holds the
+ * state that outlives revisions. */
 #include "gateway/nginx/features.h"
 
 #include "gateway/nginx/auth/authorization.h"

@@ -22,6 +22,7 @@ static inline bool header_is(const ngx_table_elt_t *h, const char *name)
 /* These append a header, and return false if out of memory. header_add skips an empty value. */
 bool header_push(ngx_list_t *list, const char *name, struct span value);
 bool header_add(ngx_list_t *list, const char *name, struct span value);
+/* Removes the request's headers for which `stays` returns false. */
 bool headers_filter(
 	ngx_http_request_t *r, bool (*stays)(const void *arg, ngx_table_elt_t *h), const void *arg);
 
@@ -35,8 +36,8 @@ bool headers_join(ngx_http_request_t *r, struct arena *a, const char *name);
 /* Returns whether the request is a WebSocket handshake (RFC 6455, section 4.1). */
 bool header_asks_for_websocket(ngx_http_request_t *r, struct arena *a);
 
-/* Returns whether the client's headers are within the contract's bound; credentials are not
- * counted. *ret_bytes is the memory of the whole head. */
+/* Returns whether the client's headers, not counting credentials, are within the configured size
+ * limit. *ret_bytes is the memory that the request line and all headers take. */
 bool headers_fit(ngx_http_request_t *r, const struct apim *m, size_t *ret_bytes);
 
 /* Compares names as backends do, ignoring case and treating "_" like "-". */

@@ -1,3 +1,8 @@
+/* Keeps a memory budget for buffered bodies, large headers and replaced configurations, which all
+ * workers share. The budget is half of the pod's limit, after BASE_MIB for nginx itself.
+ *
+ * It also limits how many large bodies are validated at once. There is one slot for every
+ * LIMIT_MIB_PER_VALIDATION of the limit, and each slot is a lock on one byte of a shared file. */
 #include "gateway/nginx/pod_memory.h"
 
 #include <malloc.h>
@@ -8,6 +13,7 @@ enum {
 	BASE_MIB = 16,
 	MIN_BUDGET_MIB = 4,
 	LIMIT_MIB_PER_VALIDATION = 128,
+	/* These estimate a validation's memory. The factors multiply the body's size. */
 	VALIDATION_FACTOR = 10,
 	MAX_VALIDATION_FACTOR = 50, /* of a form that consists of separators */
 	FORM_VALUE_BYTES = 100,

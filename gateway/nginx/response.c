@@ -1,3 +1,6 @@
+/* The nginx output filters for all responses. The header filter runs the table `steps` below, which
+ * rewrites headers and applies the cache, hooks and validation. The body filter streams or buffers
+ * the body, and replaces nginx's error pages with faults, the gateway's own error bodies. */
 #include "gateway/nginx/response.h"
 
 #include "gateway/core/auth/revoked.h"

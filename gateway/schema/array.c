@@ -1,4 +1,6 @@
-/* Evaluates the keywords that apply to arrays. */
+/* Evaluates the JSON Schema keywords for arrays. A frame pairs a schema with the value that it
+ * checks. Work is subtracted from e->steps, a budget that limits CPU time. After a failure,
+ * should_continue is true only while further violations are wanted. */
 #include "gateway/schema/evaluate.h"
 
 enum {
@@ -52,6 +54,7 @@ static bool contains_check(struct evaluation *e, const struct frame *f)
 	const struct array_rules *r = f->schema->array;
 	const char *const keywords[] = { r->n_contained.min == 1 ? "contains" : "minContains",
 		"maxContains" };
+	/* Stop at minContains, unless unevaluatedItems or maxContains needs every match. */
 	const bool needs_all = f->seen || r->n_contained.max != SIZE_MAX;
 	size_t n = 0;
 
@@ -66,6 +69,8 @@ static bool contains_check(struct evaluation *e, const struct frame *f)
 static bool items_check(struct evaluation *e, const struct frame *f)
 {
 	const struct array_rules *r = f->schema->array;
+	/* The first items have their own schemas (`prefix`). Any others are checked only if there
+	 * is a schema for the rest. */
 	const size_t n = r->rest || f->value->n < r->prefix.n ? f->value->n : r->prefix.n;
 	bool ok = true;
 

@@ -1,5 +1,9 @@
-/* Finds the location of a violation in its schema. The location is derived from the stack of
- * frames, so a contract need not store locations, and a valid value costs nothing. */
+/* Finds the location of a violated rule in its schema, such as "/properties/tags/items".
+ *
+ * The evaluator keeps a stack of frames, each of which pairs a schema with a value. The location is
+ * rebuilt from that stack, by finding the keyword that leads from each schema to the next. Schemas
+ * therefore need not store their locations. The search is charged to e->steps, the budget that
+ * limits CPU time. */
 #include "gateway/schema/evaluate.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -122,6 +126,7 @@ struct violation_cause cause_find(
 	str_init(&s, e->a, MAX_LOCATION);
 	location_add(e, &s, f);
 	c.location = s.overflow ? UNKNOWN_STEP : s.ptr;
+	/* A frame without a schema stands for a member or item that is not allowed at all. */
 	if (!f->schema && f->up && f->up->value->type == VALUE_OBJECT)
 		name = &f->up->value->members[frame_index(f)].name;
 	if (name)

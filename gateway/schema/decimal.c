@@ -1,3 +1,6 @@
+/* Compares and divides JSON numbers exactly, by working on their decimal digits. A struct decimal
+ * means sign * 0.DIGITS * 10^exponent. Its n digits point into the original text, and may have the
+ * decimal point among them. */
 #include "gateway/schema/decimal.h"
 
 #include <ctype.h>
@@ -179,6 +182,7 @@ bool decimal_is_multiple(const struct decimal *x, const struct decimal *divisor)
 	return rest % modulus == 0;
 }
 
+/* Hashes the digits with FNV-1a, seeded with the exponent and the sign. */
 uint64_t decimal_hash(const struct decimal *x)
 {
 	uint64_t h = ((uint64_t)x->exponent * 3 + (uint64_t)x->sign) * 0x9e3779b97f4a7c15;
@@ -189,6 +193,7 @@ uint64_t decimal_hash(const struct decimal *x)
 	return h;
 }
 
+/* Converts the number to a double. */
 double decimal_round(const struct decimal *x)
 {
 	char digits[40] = "";

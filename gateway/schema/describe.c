@@ -1,4 +1,7 @@
-/* Writes the messages of violations. */
+/* Writes the messages of schema violations, such as "/seats: must be at least 1". The place before
+ * the colon is a JSON pointer. It is built from the evaluator's stack of frames, each of which
+ * pairs a schema with a value. The violate functions return false, so that a failed check can
+ * return their result. */
 #include <stdarg.h>
 
 #include "gateway/schema/evaluate.h"

@@ -1,3 +1,7 @@
+/* Translates a regular expression from ECMA-262, the dialect of JSON Schema, to PCRE2 in one pass.
+ * Most of it is copied, and only constructs whose meaning differs are replaced. A callout (a
+ * callback from PCRE2) is inserted wherever a search can backtrack, so that its work can be
+ * limited. */
 #include "gateway/schema/ecma.h"
 
 #include <ctype.h>

@@ -16,7 +16,8 @@ enum ecma_flag {
 	ECMA_COMPACT = 1 << 1,	 /* counted groups become subroutines, which PCRE2 does not copy */
 };
 
-/* Describes how much work a match can do between two callouts without advancing in the text. */
+/* A callout is a point in a pattern at which PCRE2 calls back, so that the caller can limit a
+ * search's work. These properties of a pattern bound the work between two callouts. */
 struct ecma_cost {
 	size_t longest_run; /* the greatest m of a quantifier {m} or {m,n} */
 	bool has_back_reference;

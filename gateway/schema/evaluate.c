@@ -1,4 +1,9 @@
-/* The entry point of validation, and the keywords that apply to scalars. */
+/* Validates a value against a JSON Schema. This file has the entry point, schema_validate, and the
+ * keywords for scalars. A frame pairs a schema with the value that it checks.
+ *
+ * Each check subtracts its estimated cost from e->steps, at about 10 ns per step, and the value is
+ * refused if they run out. Lenient validation (!e->is_strict) tolerates rounded numbers and most
+ * violations of `format`. */
 #include "gateway/schema/evaluate.h"
 
 #include <math.h>

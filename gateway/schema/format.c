@@ -1,3 +1,6 @@
+/* Checks the values of JSON Schema's keyword `format`, such as dates, email addresses and URIs. The
+ * tables at the end list them. The is_like_* functions are the looser checks of lenient
+ * validation. */
 #include "gateway/schema/format.h"
 
 #include <arpa/inet.h>

@@ -1,5 +1,9 @@
 /* Evaluates the keywords that apply other schemas to the same value: $ref, allOf, anyOf, oneOf,
- * not, if, discriminator and the unevaluated keywords. */
+ * not, if, discriminator and the unevaluated keywords.
+ *
+ * A frame pairs a schema with the value that it checks. Its bitmap `seen` records the members or
+ * items that some keyword has evaluated, for unevaluatedProperties and unevaluatedItems. Work is
+ * subtracted from e->steps, a budget that limits CPU time. */
 #include "gateway/schema/evaluate.h"
 #include "lib/base/str.h"
 
@@ -169,6 +173,9 @@ static bool null_has_own_alternative(const struct schema_list *list)
 	return false;
 }
 
+/* Checks oneOf. An alternative can match although a required member is missing, if readOnly or
+ * writeOnly excuses it. Several matches are therefore accepted if exactly one of them needs no such
+ * excuse. */
 static bool one_of_check(struct evaluation *e, const struct frame *f)
 {
 	const struct schema_list *list = &f->schema->logic->one;

@@ -1,4 +1,8 @@
-/* Evaluates the keywords that apply to objects. */
+/* Evaluates the JSON Schema keywords for objects. A frame pairs a schema with the value that it
+ * checks. Work is subtracted from e->steps, a budget that limits CPU time.
+ *
+ * A member is "hidden" if it is readOnly in a request, or writeOnly in a response. It should not be
+ * sent, so it may be missing even if `required` lists it. */
 #include "gateway/schema/evaluate.h"
 
 /* ---- readOnly and writeOnly ---- */

@@ -1,9 +1,11 @@
 /* A recursive descent parser for JSON.
  *
- * One allocation holds the values and a copy of the text. NUL bytes after the copy end every scan,
- * so no loop checks for the end. The parts of open containers are stacked at the bottom of the
- * values; a container that closes moves its parts to the top.
- */
+ * One allocation holds an array of values and a copy of the text. The copy is padded with NUL
+ * bytes, which end every scan, so no loop checks for the end of the text.
+ *
+ * The array is filled from both ends. The bottom is a stack with the parts (items, names and
+ * values) of the arrays and objects that are still open. When one closes, its parts move to their
+ * final place at the top, where they are contiguous. */
 #include <endian.h>
 
 #include "gateway/schema/value.h"

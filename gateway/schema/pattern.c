@@ -1,7 +1,9 @@
-/* PCRE2's match limit alone does not bound a search: it restarts at each position of the text, does
- * not count the characters that a repetition scans, and does not report what a search has used. So
- * the translation puts a callout wherever the search can backtrack, and the callout counts.
- */
+/* Compiles and matches the regular expressions of schemas with PCRE2, within a budget of steps that
+ * limits CPU time.
+ *
+ * PCRE2's own match limit is not enough: it restarts at each position of the text, and ignores the
+ * characters that a repetition scans. ecma_translate therefore inserts a callout wherever the
+ * search can backtrack, and PCRE2 calls search_count at each of them. */
 #include "gateway/schema/pattern.h"
 
 #define PCRE2_CODE_UNIT_WIDTH 8

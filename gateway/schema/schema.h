@@ -62,8 +62,8 @@ struct schema_options {
 	 * against the schemas that apply whatever follows. */
 	bool is_partial;
 
-	/* Tolerates what gateways of release 9274c549 let pass: most formats, read-only members in
-	 * a request, a discriminator's choice, rounded numbers. README.md has the list. */
+	/* Tolerates minor violations: most invalid formats, read-only members in a request, a
+	 * mismatch with the discriminator, and rounded numbers. README.md has the list. */
 	bool is_lenient;
 };
 

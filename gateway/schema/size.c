@@ -8,6 +8,8 @@ enum {
 
 static bool size_find(const struct schema *s, struct schema_size *size, int *visits);
 
+/* Narrows *size by the first alternative that restricts only the size. Returns false if there are
+ * alternatives, but none of that kind. */
 static bool size_find_in_any(const struct schema_list *list, struct schema_size *size, int *visits)
 {
 	for (size_t i = 0; i < list->n && *visits <= MAX_VISITS; i++) {

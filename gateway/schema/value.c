@@ -1,3 +1,6 @@
+/* Builds, compares and hashes JSON values. The functions subtract their estimated cost from *steps,
+ * the budget that limits a validation's CPU time. The divisors are the bytes or members that one
+ * step pays for. */
 #include "gateway/schema/value.h"
 
 #include "gateway/schema/decimal.h"
@@ -85,6 +88,7 @@ bool value_equal(const struct value *x, const struct value *y, int64_t *steps)
 	return true;
 }
 
+/* Mixes a word into a hash, by multiplying with 2^64 divided by the golden ratio. */
 static uint64_t hash_mix(uint64_t h, uint64_t more)
 {
 	h = (h ^ more) * 0x9e3779b97f4a7c15;
@@ -121,6 +125,8 @@ uint64_t value_hash(const struct value *v, int64_t *steps)
 	for (size_t i = 0; v->type == VALUE_ARRAY && i < v->n; i++)
 		h = hash_mix(h, value_hash(&v->items[i], steps));
 	for (size_t i = 0; v->type == VALUE_OBJECT && i < v->n; i++)
+		/* A sum ignores the order of members. The factor distinguishes a name from its
+		 * value. */
 		h += hash_mix(3 * value_hash(&v->members[i].name, steps),
 			value_hash(&v->members[i].value, steps));
 	return h;

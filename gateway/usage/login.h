@@ -4,8 +4,9 @@
 
 #include "lib/bus/bus.h"
 
-/* Calls bus_new with the credentials in the folder's files username, password and, for TLS, ca.crt.
- * These files can change, so call it again after ERR_DENIED. For `subject`, see bus_options. */
+/* Opens a connection to NATS with the credentials in `folder`: the files username, password and,
+ * for TLS, ca.crt. These files can change, so call it again after ERR_DENIED. `subject` is passed
+ * on as bus_options.subject. */
 struct bus *login_open(
 	const char *url, const char *folder, const char *subject, struct err *err) MUST_CHECK;
 

@@ -1,3 +1,6 @@
+/* Matches a token's claims against rules such as "role is admin or editor". The claims are
+ * extracted once into token.values, which is cached with the token, and all matching reads that
+ * copy. */
 #include "gateway/core/auth/claim_rule.h"
 
 #include "gateway/core/auth/jwt/claims.h"

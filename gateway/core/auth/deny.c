@@ -1,5 +1,8 @@
-/* Applies the deny lists of Securities. The lists come from mounted files, and can change while
- * tokens are cached. */
+/* Refuses callers whose claims match the deny list of a Security resource. The lists come from
+ * mounted files, and can change while tokens are cached.
+ *
+ * A Security appears in the gateway's configuration as an issuer (JWTs) or as a scheme (passwords,
+ * API keys or opaque tokens). Each has one credential set, which contains its deny list. */
 #include "gateway/core/auth/claim_rule.h"
 #include "gateway/core/auth/credentials.h"
 #include "gateway/core/decision.h"
@@ -39,6 +42,8 @@ void deny_lists_update(struct core *core)
 
 		core->has_deny_lists |= deny->n > 0;
 		for (size_t k = 0; k < deny->n; k++)
+			/* Hash all claim names together, by using each hash as the key for the next
+			 * name. */
 			siphash((const unsigned char *)names, deny->at[k].name,
 				strlen(deny->at[k].name), names);
 	}
@@ -51,6 +56,7 @@ void deny_lists_update(struct core *core)
 	memcpy(core->denied_claims, names, sizeof(names));
 }
 
+/* Extracts into t->values every claim that a claim rule or a deny list names. */
 void token_select_values(struct arena *a, const struct core *core, struct token *t)
 {
 	const struct contract_words *names = &core->contract->rule_claims;
@@ -138,6 +144,8 @@ static bool schemes_admit(struct decision *d, const struct token *t, enum scheme
 	return true;
 }
 
+/* Applies the deny lists for the caller's kind of credentials: an API key, a JWT, an opaque token
+ * or a password. If it returns false, the request has been refused. */
 bool caller_is_not_denied(struct decision *d, const struct token *t)
 {
 	if (t == &d->key)

@@ -1,4 +1,5 @@
-/* Applies environment variables to a contract when a gateway starts; see endpoint.h. */
+/* Applies environment variables to the contract, the gateway's compiled configuration. They
+ * override the URLs and credentials of backends, and limit the lifetime of API keys. */
 #include "gateway/core/contract/endpoint.h"
 #include "gateway/core/contract/finish.h"
 #include "gateway/core/contract/login.h"
@@ -32,6 +33,8 @@ char *endpoint_variable_for_shells(struct arena *a, const char *variable)
 	return ret;
 }
 
+/* Validates the value of an endpoint's variable. Returns a description of what is expected, or NULL
+ * if the value is valid. */
 const char *endpoint_variable_expected(struct arena *a, const char *variable, const char *text)
 {
 	struct contract_target parsed;

@@ -55,6 +55,7 @@ const char *method_name(enum method m)
 
 enum method method_parse(const char *name, size_t n)
 {
+	/* Each method is one bit. */
 	unsigned int m = METHOD_GET;
 
 	while (m < METHOD_OTHER && !span_is((struct span){ name, n }, methods[m]))
@@ -117,7 +118,15 @@ _Static_assert(offsetof(struct tier, name) == 0, "a tier is read as a text");
 
 /* clang-format off */
 /* NOLINTBEGIN(bugprone-macro-parentheses,bugprone-sizeof-expression): arguments name members */
-/* Each table defines OF as the struct that its rows describe. */
+/* Each table defines OF as the struct that its rows describe. A row has the JSON key, the type, and
+ * then these macros:
+ *
+ * ONE names the member that stores a single value. LIST names an array, its count and its maximum
+ * length, and ALL does the same for a struct with `at` and `n`.
+ *
+ * RANGE, WORDS and VALID restrict a number, an enum and a text. INTO and INDEX mark a number that
+ * refers to an element of a top-level list. SHARED lets several loaded contracts use one copy of an
+ * equal value. */
 #define ONE(member) .offset = offsetof(OF, member), .size = sizeof(((OF *)0)->member)
 #define LIST(member, count, limit) .offset = offsetof(OF, member), \
 	.size = sizeof(*((OF *)0)->member), .most = (limit), .count_offset = offsetof(OF, count)

@@ -6,13 +6,15 @@ static const char *on_off(bool is_on)
 	return is_on ? "on" : "off";
 }
 
-/* Summarizes the settings that nginx's listeners depend on. The two flags are computed here,
- * because only the loader stores them, and the contract may come straight from the compiler. */
+/* Summarizes the settings that are written into nginx.conf. A gateway can switch between two
+ * contracts (compiled configurations) without a restart only if their summaries are equal. */
 const char *contract_listener_text(struct arena *a, const struct contract *c)
 {
 	bool asks_for_certificates = false;
 	bool caches = false;
 
+	/* Derive both flags from the APIs, because a contract that comes straight from the compiler
+	 * does not store them. */
 	for (size_t i = 0; i < c->n_apis; i++) {
 		asks_for_certificates |= c->apis[i].transport.client_cert != CLIENT_CERT_NONE;
 		caches |= c->apis[i].cache_s > 0;

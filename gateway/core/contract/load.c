@@ -1,3 +1,6 @@
+/* Loads a contract, the gateway's compiled configuration, from JSON. A gateway may hold several
+ * versions of it at once, so their largest parts, such as schemas, are kept in a reference-counted
+ * struct contract_shared. */
 #include "gateway/core/contract/load.h"
 
 #include "gateway/core/contract/format.h"

@@ -1,3 +1,6 @@
+/* Reads logins from the environment and assigns them to endpoints. A login is a set of credentials
+ * that the gateway sends to backends: a password, a header or a client certificate. An endpoint is
+ * a group of backend URLs. */
 #include "gateway/core/contract/login.h"
 
 #include "gateway/core/contract/finish.h"

@@ -1,3 +1,5 @@
+/* Reads and writes the offer, the file that tells nginx's workers which configuration to serve: a
+ * new candidate if it is usable, and otherwise the last accepted one. */
 #include "gateway/core/contract/offer.h"
 
 #include "lib/base/arena.h"

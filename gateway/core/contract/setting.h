@@ -1,6 +1,5 @@
-/* The table of the environment variables whose invalid values keep a gateway from starting. The
- * launcher reads its settings through it, and api-svc and toolkit check apply it before a
- * rollout. */
+/* Defines and validates the gateway's environment variables. An invalid value keeps a gateway from
+ * starting, so api-svc and `toolkit check` apply the same checks before a rollout. */
 #ifndef GATEWAY_CORE_CONTRACT_SETTING_H
 #define GATEWAY_CORE_CONTRACT_SETTING_H
 

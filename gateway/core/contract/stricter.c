@@ -1,3 +1,9 @@
+/* Decides whether a request that passes the rules of one operation (`ours`) could fail those of
+ * another (`theirs`). The gateway needs this when a backend might route an ambiguous path to the
+ * other operation.
+ *
+ * An operation's OpenAPI `security` is a list of alternatives, called entries. An entry has a
+ * requirement for each API key that it needs, and may have one for a token or a password. */
 #include "gateway/core/contract/stricter.h"
 
 #include "gateway/core/auth/claim_rule.h"

@@ -1,3 +1,5 @@
+/* Validates and evaluates an API's header rules. A rule sets a header to a fixed value, sets it
+ * from a claim of the caller's token, or removes it. */
 #include "gateway/core/http/header_rules.h"
 
 #include "gateway/core/auth/jwt/claims.h"
@@ -64,8 +66,8 @@ static bool name_add(
 	return !why || err_set(l->err, ERR_INVALID, "\"%.128s\" %s", name, why);
 }
 
-/* Registers the claim behind a header. If a backend's `when` tests that header, the claim's
- * separate elements are needed too. */
+/* Arranges for the claim behind a header to be extracted from tokens. If a routing condition
+ * (`when`) tests that header, the elements of a list are also extracted separately. */
 static bool claim_header_register(struct loader *l, const struct answer_header *h)
 {
 	struct contract *c = l->c;

@@ -21,7 +21,8 @@ const struct https_proxy *https_proxy_parse(struct arena *a, const char *url, co
 	if (span_starts_nocase(span_of(url), "http://"))
 		url += strlen("http://");
 	at = strrchr(url, '@');
-	/* The message leaves out the value, which may have a password. */
+	/* Refuse a scheme other than http, badly escaped credentials and an invalid host. The
+	 * message omits the URL, which may contain a password. */
 	if (strstr(url, "://") ||
 		(at && !text_unescape(a, (struct span){ url, (size_t)(at - url) }, ESCAPING_PATH,
 			       &user)) ||
@@ -35,6 +36,7 @@ const struct https_proxy *https_proxy_parse(struct arena *a, const char *url, co
 	return p;
 }
 
+/* Returns whether the name is the domain itself or one of its subdomains. */
 static bool name_is_within(const char *name, struct span domain)
 {
 	for (const char *dot; !span_is_nocase(domain, name); name = dot + 1) {
@@ -47,6 +49,7 @@ static bool name_is_within(const char *name, struct span domain)
 
 bool https_proxy_applies(const struct https_proxy *p, const struct contract_target *to)
 {
+	/* A host without a dot or a colon is a name inside the cluster. */
 	if (!p || !to->tls || !strpbrk(to->host, ".:"))
 		return false;
 	for (struct span list = span_of(p->no_proxy), entry; span_next(&list, ',', &entry);) {

@@ -1,4 +1,5 @@
-/* The variables https_proxy and no_proxy: which servers are reached through CONNECT. */
+/* Interprets the environment variables https_proxy and no_proxy, which determine the servers that
+ * the gateway reaches through a proxy's CONNECT tunnel. */
 #ifndef GATEWAY_CORE_HTTP_HTTPS_PROXY_H
 #define GATEWAY_CORE_HTTP_HTTPS_PROXY_H
 
@@ -7,7 +8,7 @@
 struct https_proxy {
 	const char *error; /* for a log; NULL if the URL is valid */
 	struct contract_target target;
-	const char *login; /* a header line, or "" */
+	const char *login; /* the Proxy-Authorization header line, or "" */
 	const char *no_proxy;
 };
 

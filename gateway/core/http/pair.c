@@ -1,3 +1,4 @@
+/* Splits queries, forms and cookies into name=value pairs, and decodes their escapes. */
 #include "gateway/core/http/pair.h"
 
 #include "lib/base/arena.h"
@@ -6,6 +7,7 @@
 
 /* ---- escapes ---- */
 
+/* Converts Latin-1 to UTF-8, in which each byte above 127 becomes two bytes. */
 static struct span latin1_convert(struct arena *a, struct span text)
 {
 	char *out = arena_alloc(a, 2 * text.n);
@@ -122,6 +124,8 @@ bool pairs_parse(struct arena *a, struct span text, enum escaping escaping, stru
 
 /* ---- names ---- */
 
+/* Normalizes a character of a name. ASP.NET ignores case, and PHP and CGI turn punctuation into
+ * "_". */
 static int letter_fold(char c)
 {
 	if (c == '-' || c == '.' || c == ' ' || c == '[')
@@ -129,6 +133,8 @@ static int letter_fold(char c)
 	return c >= 'A' && c <= 'Z' ? c | 0x20 : c;
 }
 
+/* Returns whether some backend would read `sent` as the name `declared`. Such a backend may skip
+ * leading spaces, and stop at a NUL. *ret_keys receives any keys in brackets after the name. */
 bool name_may_mean(struct span sent, struct span declared, struct span *ret_keys)
 {
 	while (sent.n > declared.n && sent.at[0] == ' ')

@@ -1,3 +1,9 @@
+/* Refuses paths that a backend might interpret differently from the gateway. For example, the
+ * gateway routes "/users/ADMIN" to the public "/users/{id}", while a backend that ignores case
+ * serves the protected "/users/admin".
+ *
+ * Each check rewrites the path as some backend would, routes it again, and compares the rules of
+ * the two operations. A hidden method is one that the backend has but the API does not expose. */
 #include "gateway/core/http/reading.h"
 
 #include "gateway/core/contract/stricter.h"

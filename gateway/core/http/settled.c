@@ -66,6 +66,7 @@ const char *header_claim(const struct verdict *v, struct span name)
 {
 	const struct header_rules *rules = v->api->request_headers;
 	const size_t i = supplied_find(v, name);
+	/* The headers from claims are the last of the supplied headers. */
 	const size_t first = supplied_count(v) - (rules ? rules->n_from_claims : 0);
 
 	return rules && i != SIZE_MAX && i >= first ? rules->from_claims[i - first].value : NULL;
@@ -99,6 +100,7 @@ static void settled_headers(void *arg, struct arena *a, struct pairs *ret)
 	for (size_t i = 0; i < n; i++) {
 		struct pair p = supplied_at(s->verdict, i);
 
+		/* Skip a header that is only removed, or that an earlier one overrides. */
 		if (!p.value.at || supplied_find(s->verdict, p.name) != i)
 			continue;
 		p.name.at = str_lower(a, p.name.at);

@@ -1,9 +1,9 @@
-/* A view of the request that includes the headers that the gateway supplies from rules, claims and
- * the authorization service. Every check after authentication reads this view (ADR 97).
+/* Provides the "settled" view of a request, in which the headers that the gateway supplies replace
+ * those of the client. They come from header rules, claims and the authorization service. Every
+ * check after authentication reads this view (ADR 97).
  *
- * The request itself is not changed, because a decision is repeated after a wait and then needs the
- * caller's headers again.
- */
+ * The request itself is not changed, because the checks start over after waiting for I/O, and then
+ * need the client's headers again. */
 #ifndef GATEWAY_CORE_HTTP_SETTLED_H
 #define GATEWAY_CORE_HTTP_SETTLED_H
 

@@ -1,3 +1,5 @@
+/* Matches client addresses against allow and deny lists of CIDR ranges. Each address is a 128-bit
+ * number, and each list is sorted into disjoint intervals for binary search. */
 #include "gateway/core/http/source_ranges.h"
 
 #include <arpa/inet.h>

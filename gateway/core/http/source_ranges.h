@@ -1,9 +1,10 @@
-/* Which addresses may call an API: CIDR ranges of IPv4 and IPv6.
+/* Restricts the client addresses that may call an API, with allow and deny lists of CIDR ranges.
  *
- * An address passes if no range of `deny` has it, and if `allow` is empty or has it. The families
- * are separate: "::/0" has no IPv4 address. "::ffff:192.0.2.1" counts as IPv4.
- * A lookup is a binary search.
- */
+ * An address in a `deny` range is always refused. Any other address is admitted if it is in an
+ * `allow` range, or if the allow list is empty.
+ *
+ * IPv4 and IPv6 are matched separately, so "::/0" matches no IPv4 client. An IPv4-mapped address
+ * such as "::ffff:192.0.2.1" is treated as IPv4. */
 #ifndef GATEWAY_CORE_HTTP_SOURCE_RANGES_H
 #define GATEWAY_CORE_HTTP_SOURCE_RANGES_H
 

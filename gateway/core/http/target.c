@@ -1,3 +1,5 @@
+/* Percent-decodes the path of a request, and refuses targets that backends could interpret in
+ * different ways. */
 #include "gateway/core/http/target.h"
 
 #include "gateway/core/http/segment.h"
@@ -5,7 +7,7 @@
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
 
-/* What one character of a path may not be, decoded or not. */
+/* Returns why a character is not allowed in a path, or NULL if it is allowed. */
 static const char *refused(unsigned char c, bool encoded)
 {
 	if (c < 0x20 || c == 0x7f || (c == ' ' && !encoded))
@@ -15,6 +17,7 @@ static const char *refused(unsigned char c, bool encoded)
 	return c == '#' && !encoded ? "fragment in the path" : NULL;
 }
 
+/* Decodes t->sent into t->path. Returns why the path is refused, or NULL on success. */
 static const char *decode(struct arena *a, struct target *t)
 {
 	const struct span sent = t->sent;
@@ -61,6 +64,7 @@ struct span target_with_slashes(struct arena *a, const struct target *t)
 	return (struct span){ path, t->path.n };
 }
 
+/* Returns whether a segment is "." or "..". Servlet containers ignore everything after a ";". */
 static bool has_dot_segment(struct span path)
 {
 	while (path.n > 0) {

@@ -8,7 +8,7 @@
 
 struct arena;
 
-/* Stands for "%2f" in a decoded path, where no control character can be. */
+/* Represents "%2f" in a decoded path. It is unambiguous, because control characters are refused. */
 #define ROUTE_ENCODED_SLASH '\x01'
 
 struct target {
@@ -19,10 +19,12 @@ struct target {
 	bool has_encoded_semicolon;
 };
 
-/* Decodes; *ret_why says what is wrong with a target that is refused. */
+/* Splits a target into path and query, and decodes the path. If the target is refused, it returns
+ * false and sets *ret_why to the reason. */
 bool target_read(struct arena *a, struct span raw, struct target *ret, const char **ret_why);
 
-/* The path for a backend that decodes "%2f" before it splits. */
+/* Returns the path as a backend sees it if it decodes "%2f" before splitting the path into
+ * segments. */
 struct span target_with_slashes(struct arena *a, const struct target *t);
 
 #endif

@@ -1,3 +1,6 @@
+/* Counts requests and bytes against rate limits in fixed time windows. A window_use pairs a limit
+ * with the key of its counter. If several replicas enforce a limit together, `share` tracks the
+ * part that this replica may use; otherwise it is NULL. */
 #include "gateway/core/limit/count.h"
 
 #include "gateway/core/replica/share.h"
@@ -20,6 +23,8 @@ static bool limit_is_reached(struct share *share, struct window_use *u)
 	return share && share_is_divided(share, l) && !share_has_room(share, u);
 }
 
+/* Counts a request against all n limits and returns n. If a limit is reached, it counts nothing and
+ * returns that limit's index. */
 size_t window_take(struct window_table *t, struct share *share, struct window_use *uses, size_t n,
 	int64_t now_s)
 {

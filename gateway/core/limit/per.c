@@ -1,3 +1,5 @@
+/* Implements a rate limit's field `per`, which gives each value of a claim, a header or the
+ * client's address its own counter. An override sets a different limit for one such value. */
 #include "gateway/core/limit/per.h"
 
 #include <stdlib.h>

@@ -1,3 +1,5 @@
+/* Computes the windows of rate limits, in UTC. A period is `units` times `unit_s` seconds. The
+ * units WEEK_S, MONTH_S and YEAR_S stand for calendar weeks, months and years. */
 #include "gateway/core/limit/period.h"
 
 #include <time.h>
@@ -27,6 +29,7 @@ int64_t period_end_s(const struct limit *l, int64_t now_s)
 	const int64_t offset_s = l->unit_s == WEEK_S ? EPOCH_WEEKDAY_S : 0;
 	struct tm now;
 
+	/* For a unit of fixed length, round down to the unit's start and add the period. */
 	if (months == 0 || months > MAX_MONTHS || !gmtime_r(&(time_t){ now_s }, &now))
 		return now_s - (now_s + offset_s) % l->unit_s + limit_window_s(l);
 	return timegm(&(struct tm){ .tm_year = now.tm_year,
@@ -36,6 +39,7 @@ int64_t period_end_s(const struct limit *l, int64_t now_s)
 
 int64_t period_longest_s(const struct limit *l)
 {
+	/* A calendar month or year is at most one day longer than its nominal length. */
 	return limit_window_s(l) + (period_months(l) > 0 ? l->units * DAY_S : 0);
 }
 

@@ -1,3 +1,8 @@
+/* Converts the JSON arguments of an MCP tool call into an HTTP request. Each argument is written to
+ * the path, query, cookies, headers or body, as OpenAPI's `style` and `explode` prescribe.
+ *
+ * The *_add functions append to the encoder's current output. They record errors as violations and
+ * continue, so that the client learns of several errors at once. */
 #include "gateway/core/mcp/call.h"
 
 #include <ctype.h>
@@ -16,7 +21,8 @@ enum {
 	/* Limits the number of nested values. MAX_BYTES is not enough, because an empty list takes
 	 * time to visit but adds no bytes. */
 	MAX_NESTED_VALUES = 10 * 1000,
-	MAX_WHOLE_DIGITS = 20,
+	MAX_WHOLE_DIGITS = 20,			  /* enough for any 64-bit integer */
+	MAX_NESTED_NAME = CONTRACT_MAX_TEXT / 16, /* bytes of a name such as a[b][c] */
 };
 
 struct encoder {
@@ -39,6 +45,8 @@ static void argument_refuse(struct encoder *e, const char *rule, const char *tex
 
 /* ---- text ---- */
 
+/* Appends the text, percent-encoding everything but letters, digits and the characters in
+ * `kept`. */
 static void percent_add(struct str *s, struct span text, const char *kept)
 {
 	size_t from = 0;
@@ -216,7 +224,7 @@ static void nested_add(struct encoder *e, struct span name, const struct value *
 		text_add(e, scalar_text(e, v));
 		return;
 	}
-	if (name.n > CONTRACT_MAX_TEXT / 16) {
+	if (name.n > MAX_NESTED_NAME) {
 		argument_refuse(e, "style", "has a name that is too long");
 		return;
 	}

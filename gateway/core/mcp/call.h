@@ -18,9 +18,11 @@ struct mcp_call {
 	struct span body;
 };
 
-/* Builds the request. `arguments` is an object or NULL. Of the client's `query`, only API keys are
- * kept. On failure, *ret_violations has at least one entry, whose place is the key of an
- * argument. */
+/* Builds the HTTP request for a tool call. `arguments` is the call's JSON object, or NULL if it has
+ * none. `query` is the query string of the MCP request, from which only credentials are copied.
+ *
+ * Returns false if the arguments cannot be encoded. *ret_violations then describes the errors, and
+ * names the arguments that caused them. */
 bool mcp_call_make(struct arena *a, const struct contract *c, const struct contract_api *api,
 	const struct mcp_tool *tool, const struct value *arguments, struct span query,
 	struct mcp_call *ret, struct violations *ret_violations) MUST_CHECK;

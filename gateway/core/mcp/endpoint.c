@@ -1,3 +1,10 @@
+/* Serves an API's Model Context Protocol (MCP) endpoint, where each tool stands for one operation.
+ * The result is a verdict: respond, wait for I/O, or replace the request with the tool's HTTP
+ * request.
+ *
+ * The endpoint has no access rules of its own. A tool call is authorized like its operation. For
+ * any other message, the credentials are tried against the tools in turn, and the results are
+ * collected in a listing. */
 #include "gateway/core/mcp/endpoint.h"
 
 #include "gateway/core/cors.h"

@@ -1,3 +1,6 @@
+/* Parses and checks a JSON-RPC message of the Model Context Protocol (MCP). In the current protocol
+ * version, each message carries its version, and repeats its method in an HTTP header. The older
+ * ("legacy") versions negotiate once, with `initialize`. */
 #include "gateway/core/mcp/message.h"
 
 #include "lib/base/arena.h"

@@ -1,3 +1,5 @@
+/* Tells MCP clients where to get a token. It serves the protected resource metadata (RFC 9728),
+ * which lists authorization servers and scopes, and links to it in WWW-Authenticate challenges. */
 #include "gateway/core/mcp/metadata.h"
 
 #include <ctype.h>
@@ -126,6 +128,8 @@ static struct json *scopes_of(
 	return json_len(list) > 0 ? list : NULL;
 }
 
+/* Returns the API whose metadata is requested, or NULL if there is none. The path must consist of
+ * MCP_METADATA_PATH, the API's base path and its MCP path. */
 static const struct contract_api *api_of_metadata(const struct decision *d)
 {
 	const struct contract *c = d->core->contract;

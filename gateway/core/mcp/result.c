@@ -1,3 +1,6 @@
+/* Writes the JSON-RPC responses of an MCP endpoint. For a tool call, it converts the operation's
+ * HTTP response (the outcome) into a tool result. The texts of failures are read by a language
+ * model, so they include advice on what to do next. */
 #include "gateway/core/mcp/result.h"
 
 #include "gateway/core/fault.h"

@@ -25,6 +25,8 @@ void str_add_quoted(struct str *s, struct span utf8)
 			block[n + 5] = "0123456789abcdef"[c & 15];
 			n += LONGEST_ESCAPE;
 		} else {
+			/* Always write a backslash, but keep it only if the character needs
+			 * escaping. */
 			block[n] = '\\';
 			n += c == '"' || c == '\\';
 			block[n++] = (char)c;

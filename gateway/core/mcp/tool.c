@@ -1,3 +1,5 @@
+/* Checks and looks up an API's MCP tools, each of which exposes one operation. It also defines the
+ * parameters that a tool's arguments must not set, such as credentials. */
 #include "gateway/core/mcp/tool.h"
 
 #include <stdlib.h>

@@ -17,8 +17,11 @@ static int64_t wire_clamp(int64_t n)
 	return n < WINDOW_MAX_AMOUNT ? n : WINDOW_MAX_AMOUNT;
 }
 
-/* Adds the item's count to this replica's counter. Returns the counter, or NULL if its window has
- * ended. */
+/* Adds a moved count to this replica's counter. Returns the counter, or NULL if its window has
+ * ended.
+ *
+ * A move reuses the fields of other messages: `held` is the count, `amount` is the part of it that
+ * the quota store already has, `limit` is the store's total, and `bytes` is nonzero for a quota. */
 static struct window_entry *count_add(struct share *s, const struct share_item *item)
 {
 	const enum window_measure m = item->kind == SHARE_MOVE_CALLS ? WINDOW_CALLS : WINDOW_BYTES;
@@ -97,6 +100,8 @@ static void members_notify(struct share *s, enum share_kind kind)
 			(void)member_send(s, i, &(struct share_item){ .kind = kind });
 }
 
+/* Advances the handover by filling free slots and resending unacknowledged ones. Returns true once
+ * nothing is left to send, or the deadline has passed. */
 bool share_hand_over(struct share *s)
 {
 	struct handover *h = &s->memory->handover;
@@ -134,6 +139,7 @@ bool share_hand_over(struct share *s)
 	return true;
 }
 
+/* Receives a count from the terminating replica `from`, and acknowledges it. */
 void handover_inherit(struct share *s, size_t from, const struct share_item *item)
 {
 	int64_t *last = &s->memory->inherited[from][item->round % HANDOVER_SLOTS];
@@ -156,6 +162,7 @@ void handover_inherit(struct share *s, size_t from, const struct share_item *ite
 		s, from, &(struct share_item){ .kind = SHARE_MOVED, .round = item->round });
 }
 
+/* Handles an heir's acknowledgement, and reuses the slot for the next count. */
 void handover_confirm(struct share *s, size_t from, const struct share_item *item)
 {
 	const size_t index = (size_t)(item->round % HANDOVER_SLOTS);

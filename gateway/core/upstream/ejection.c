@@ -1,3 +1,7 @@
+/* Outlier ejection: takes a target (one URL of a backend) out of load balancing after consecutive
+ * failures. Each target has a circuit breaker, and is ejected while that is not closed. After the
+ * ejection time, a trial request decides whether the target returns. At most half of the targets
+ * are ejected at once. */
 #include "gateway/core/upstream/ejection.h"
 
 #include <sys/param.h>
@@ -83,6 +87,7 @@ bool ejection_attempt(struct ejection *e, size_t target, int64_t now_ms)
 	return target_is_ejected(e, target);
 }
 
+/* Records the outcome of an attempt, and returns how it has changed the target's ejection. */
 enum ejection_change ejection_count(struct ejection *e, size_t target, enum breaker_outcome outcome,
 	bool is_trial, int64_t now_ms)
 {

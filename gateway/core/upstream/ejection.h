@@ -1,12 +1,10 @@
-/* Outlier ejection: skips the targets of an endpoint that keep failing, using a circuit breaker for
- * each. It does no I/O.
+/* Outlier ejection: takes a target (one URL of an endpoint) out of load balancing after consecutive
+ * failures. When the ejection time is over, a trial request decides whether the target returns. At
+ * most half of the load-balanced targets are ejected at once.
  *
- * At most half of the targets that receive a share of the requests are ejected at a time.
- *
- * An ejected target is skipped only while the others do better. It gets trial requests early when
- * another target's consecutive failures exceed either the configured threshold or the ejected
- * target's own failures since its ejection.
- */
+ * If a remaining target starts to fail too, an ejected one may be the better choice, so it gets its
+ * trial early. That happens once the remaining target has more consecutive failures than the
+ * configured threshold, or than the ejected target has had since its ejection. */
 #ifndef GATEWAY_CORE_UPSTREAM_EJECTION_H
 #define GATEWAY_CORE_UPSTREAM_EJECTION_H
 

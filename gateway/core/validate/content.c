@@ -1,3 +1,8 @@
+/* Validates a complete body: decompresses it, parses it as JSON or as a form, and checks it against
+ * its schema.
+ *
+ * The validation level determines the effect of a violation. REPORT only logs it, ENFORCE refuses
+ * the body, and COMPATIBLE refuses only what also fails a lenient check. */
 #include "gateway/core/validate/content.h"
 
 #include "gateway/core/validate/multipart.h"
@@ -28,6 +33,7 @@ struct body_result body_result_too_large(
 				can_fit ? "; the API's setting maxBodySize raises this limit"
 					: "") });
 
+	/* Record in the log whether a higher maxBodySize would help. */
 	result.violations.causes->got = can_fit ? "large" : NULL;
 	return result;
 }

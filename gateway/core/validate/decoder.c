@@ -1,3 +1,9 @@
+/* Converts the text of a parameter or form field into a typed value, guided by its schema. An
+ * ambiguous text has several readings, and the first one that satisfies the schema is chosen. A
+ * schema's shapes are the types that are worth trying, as a bit mask.
+ *
+ * All work is charged to a budget of steps, roughly in proportion to its CPU time, so that no
+ * request can stall the gateway. */
 #include "gateway/core/validate/decoder.h"
 
 #include "lib/base/arena.h"

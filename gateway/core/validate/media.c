@@ -85,9 +85,11 @@ enum media_parameter media_parameter_find(struct span header, const char *name, 
 		rest = span_from(rest, key.n + 1);
 		if (!value_take(&rest, &value))
 			return MEDIA_PARAMETER_MALFORMED;
+		/* RFC 2231 also allows the spellings name* and name*0. */
 		if (!span_is_nocase(span_before(key, '*'), name))
 			continue;
 		*ret = value;
+		/* Backends disagree about a repeated parameter, those spellings and backslashes. */
 		found = found == MEDIA_PARAMETER_ABSENT && key.n == strlen(name) &&
 					span_before(value, '\\').n == value.n
 				? MEDIA_PARAMETER_FOUND

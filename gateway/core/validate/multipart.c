@@ -1,3 +1,9 @@
+/* A streaming parser for multipart/form-data (RFC 7578). It converts the parts into a URL-encoded
+ * form, which is then validated like any other form. A file is not kept: its size and type are
+ * checked here, and a short placeholder represents it in the form.
+ *
+ * The body arrives in pieces that may end anywhere, so the parser is a state machine. line_read
+ * handles boundary lines and headers, and content_read everything between them. */
 #include "gateway/core/validate/multipart.h"
 
 #include "gateway/core/http/header.h"
@@ -132,6 +138,7 @@ static void form_remove(struct multipart *m, struct span text)
 
 /* ---- parts ---- */
 
+/* Returns whether the name is exactly `declared`, optionally followed by keys in brackets. */
 static bool name_is_spelt_as(struct span name, struct span declared)
 {
 	struct span keys;
@@ -299,6 +306,8 @@ static void part_end(struct multipart *m)
 
 /* ---- content ---- */
 
+/* Returns the byte that is `distance` (1 or 2) positions before index i, even if it was in the
+ * previous piece. */
 static char byte_before(const struct scanner *s, struct span piece, size_t i, size_t distance)
 {
 	return (char)(i >= distance ? piece.at[i - distance] : s->last[2 + i - distance]);

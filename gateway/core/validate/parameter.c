@@ -1,3 +1,8 @@
+/* Validates a request's path, query, header and cookie parameters against the OpenAPI document.
+ *
+ * The query, headers and cookies are split into name=value pairs. Each declared parameter first
+ * claims the pairs with its name, and is then decoded and checked against its schema. A budget of
+ * steps limits the CPU time for one request. */
 #include "gateway/core/validate/parameter.h"
 
 #include "gateway/core/auth/place.h"

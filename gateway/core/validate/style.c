@@ -1,3 +1,14 @@
+/* Decodes parameters and form fields from name=value pairs, according to OpenAPI's `style` and
+ * `explode`. A value may be in one pair ("id=3,4"), in repeated pairs ("id=3&id=4"), under keys in
+ * brackets ("p[x]=3"), or spread over pairs that are named after its members ("x=3&y=4").
+ *
+ * There are two passes. First, each field claims the pairs with its exact name. Then it is decoded
+ * from those, and from unclaimed pairs that a backend might mistake for it, such as "ID". A shadow
+ * pair is one that exists only for backends that also split at ";".
+ *
+ * shapes_of gives the types that a schema expects. If the text has several possible readings,
+ * readings_add keeps the first valid one. decoder_spend charges the work to a budget that limits
+ * CPU time. */
 #include "gateway/core/validate/style.h"
 
 #include "lib/base/arena.h"

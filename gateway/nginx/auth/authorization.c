@@ -1,3 +1,6 @@
+/* Calls an API's external authorization service. authorization_wait sends the query and pauses the
+ * client's request. When the response arrives, the request's checks run again, and get the result
+ * from authorization_poll. */
 #include "gateway/nginx/auth/authorization.h"
 
 #include "gateway/core/auth/authorization.h"

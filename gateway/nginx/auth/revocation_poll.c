@@ -1,3 +1,6 @@
+/* Polls the developer portal for its list of revoked tokens and blocked APIs. Only the first worker
+ * polls. It writes the list to a file, which all workers read. After a failure, the last list
+ * remains in use. */
 #include "gateway/nginx/auth/revocation_poll.h"
 
 #include <fcntl.h>

@@ -5,7 +5,8 @@
 
 #include "gateway/nginx/context.h"
 
-/* The memory of one body. It counts against its client's share until its last user has ended. */
+/* The reference-counted memory of one body. It counts against the client's memory budget until it
+ * is freed. */
 struct body_block;
 
 /* Bytes of a body, or what a hook put in their place. */

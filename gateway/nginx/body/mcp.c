@@ -1,3 +1,6 @@
+/* Serves an MCP tool call as an ordinary request. The request is rewritten in place into that of
+ * the tool's operation. Two nginx output filters then buffer the response, and convert it into a
+ * JSON-RPC result. */
 #include "gateway/nginx/body/mcp.h"
 
 #include "gateway/core/mcp/result.h"

@@ -1,3 +1,9 @@
+/* Validates request bodies. Most of this file is an nginx filter for bodies that stream to the
+ * backend. It reads them in small pieces, and holds back the last bytes until the result is known.
+ * A multipart body is parsed as it passes, and any other body is copied and validated at its end.
+ *
+ * The pieces are read in time slices, so that other requests are not delayed. Refused bodies are
+ * charged to the client's budget, which throttles clients that keep sending them. */
 #include "gateway/nginx/body/request_validation.h"
 
 #include "gateway/core/validate/multipart.h"

@@ -1,13 +1,16 @@
-/* The validation of a request's body: after it was read, or while it is streamed to the backend.
+/* Validates request bodies against their schemas. A body is either read completely and then
+ * validated, or validated while it streams to the backend.
  *
- * The piece that completes a streamed body waits for the result. After a refusal the backend's
- * connection is closed without that piece, so no backend gets a whole invalid body. */
+ * When streaming, the gateway holds back the last bytes until the result is known. If it refuses
+ * the body, it closes the backend's connection instead of sending them. The backend thus never
+ * receives a refused body in full. */
 #ifndef GATEWAY_NGINX_BODY_REQUEST_VALIDATION_H
 #define GATEWAY_NGINX_BODY_REQUEST_VALIDATION_H
 
 #include "gateway/nginx/context.h"
 
-/* Implements WAIT_VALIDATION. For a streamed body it only prepares the filter. */
+/* Starts or continues the validation that `w` describes. Returns false if the request cannot
+ * proceed yet. A streamed body is only set up here, and is validated as it arrives. */
 bool request_validation_poll(struct ctx *ctx, struct wait *w);
 
 void request_validation_init(void); /* installs the filter */

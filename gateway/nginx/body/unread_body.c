@@ -1,3 +1,6 @@
+/* After an early response, nginx discards the rest of the request's body in a loop that a fast
+ * client can keep busy. This file wraps the connection's recv function, so that the loop runs in
+ * short time slices and other requests get their turn. */
 #include "gateway/nginx/body/unread_body.h"
 
 #include "gateway/nginx/body/body.h"
@@ -5,6 +8,8 @@
 #include "gateway/nginx/client/timeslice.h"
 #include "gateway/nginx/compat.h"
 
+/* This state is attached to the request's pool as the data of the cleanup handler recv_restore, by
+ * which pool_find looks it up. */
 struct unread_body {
 	struct timeslice slice;
 	ngx_event_t begin;

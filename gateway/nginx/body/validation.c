@@ -1,3 +1,6 @@
+/* Schedules the validation of bodies. A small body is validated at once on the event loop. Others
+ * wait in a queue for the worker's validation thread, which runs one job at a time and serves
+ * client addresses in turn. */
 #include "gateway/nginx/body/validation.h"
 
 #include <ngx_thread_pool.h>

@@ -1,3 +1,7 @@
+/* Throttles clients that cause expensive failures, such as wrong passwords. Each client address has
+ * a token bucket for each kind of work. A claim is one payment from a bucket: it is made before the
+ * work, and refunded if the work succeeds. If the bucket is empty, the claim waits in a queue, and
+ * is denied after MAX_WAIT_US. */
 #include "gateway/nginx/client/budget.h"
 
 #include "gateway/core/auth/jwt/token_cache.h"

@@ -8,6 +8,8 @@
 #include "gateway/nginx/client/budget_kind.h"
 #include "gateway/nginx/context.h"
 
+/* The resources that one client address uses. A token bucket is stored as the time at which it will
+ * be full again, so prices are in microseconds too. */
 struct budget {
 	struct bucket {
 		int64_t full_at_us;

@@ -1,3 +1,5 @@
+/* Divides long work on the event loop into slices of SLICE_NS of CPU time. When a slice is used up,
+ * requests wait in a queue, and one of them gets a new slice in each iteration of the loop. */
 #include "gateway/nginx/client/timeslice.h"
 
 #include "gateway/nginx/client/budget.h"

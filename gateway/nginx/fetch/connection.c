@@ -1,3 +1,7 @@
+/* Opens a connection for one of the gateway's own requests, without blocking. The steps are a DNS
+ * lookup, a TCP connection, an optional CONNECT tunnel through a proxy, and an optional TLS
+ * handshake. After a failure, the host's next address is tried. The steps begin with
+ * connector_start, at the end of the file. */
 #include "gateway/nginx/fetch/connection.h"
 
 #include <openssl/x509v3.h>
@@ -47,6 +51,8 @@ static void address_failed(struct connector *c, const char *why)
 
 /* ---- TLS ---- */
 
+/* Returns why the server's certificate is not trusted, or NULL if it is trusted or the connection
+ * has no TLS. */
 const char *connection_distrust(
 	struct arena *a, const ngx_connection_t *c, const struct connection_to *to)
 {

@@ -1,3 +1,5 @@
+/* Resolves host names without blocking. nginx's resolver knows neither the hosts file nor the
+ * search list of resolv.conf, so this file adds both. */
 #include "gateway/nginx/fetch/lookup.h"
 
 #include "gateway/core/limit/condition.h"
@@ -5,7 +7,7 @@
 
 enum {
 	MAX_ADDRESSES = 256,
-	KNOWN_TTL_S = 300,
+	KNOWN_TTL_S = 300, /* for IP literals and entries of the hosts file */
 };
 
 struct lookup_config {

@@ -32,9 +32,9 @@ struct lookup {
 
 	const char *host; /* without the brackets of an IPv6 address */
 	bool is_literal;
-	const char **known;
-	const char **names;
-	size_t asked; /* an index into names; the last successful one is tried first */
+	const char **known; /* addresses that need no DNS query */
+	const char **names; /* the names to query, built from the search list */
+	size_t asked;	    /* an index into names; the last successful one is tried first */
 	ngx_int_t failure;
 	ngx_resolver_t *resolver;
 	ngx_resolver_ctx_t *running;

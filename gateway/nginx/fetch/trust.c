@@ -1,3 +1,7 @@
+/* Verifies the TLS certificates of the servers that the gateway calls. The store of trusted CAs is
+ * reference-counted, so that revisions (loaded versions of the configuration) can share it. A key
+ * manager, the OAuth server that checks opaque tokens, may be verified by pinned public keys
+ * instead. */
 #include "gateway/nginx/fetch/trust.h"
 
 #include "gateway/core/auth/authorization.h"
@@ -15,6 +19,7 @@ struct trust {
 
 X509_STORE *trust_default_store(const struct apim *m)
 {
+	/* m->current is set if m is the module's root state rather than a revision. */
 	const struct trust *t = (m->current ? m->current : m)->features[FEATURE_TRUST];
 
 	return t ? t->store : NULL;

@@ -1,30 +1,37 @@
-/* Which certificates of backends, issuers and key managers the gateway accepts. */
+/* Verifies the TLS certificates of the servers that the gateway calls, such as backends and token
+ * issuers.
+ *
+ * A struct apim is either a revision (one loaded version of the configuration) or the root, which
+ * outlives revisions. Revisions that trust the same CAs share one certificate store. */
 #ifndef GATEWAY_NGINX_FETCH_TRUST_H
 #define GATEWAY_NGINX_FETCH_TRUST_H
 
 #include "gateway/nginx/apim.h"
 
-/* These load the certificates if the contract names a server with TLS. Revisions share them. */
+/* These load the trusted CAs if the configuration names a server with TLS. trust_configure does so
+ * for the root, and trust_load for a revision. */
 bool trust_configure(ngx_conf_t *cf, struct apim *m);
 bool trust_load(struct apim *m, struct err *err);
 
-/* Loads the certificates regardless of the contract, for a feature that needs TLS itself. */
+/* Loads the trusted CAs unconditionally, for a feature that makes its own TLS connections. */
 bool trust_require(ngx_conf_t *cf, struct apim *m);
 
-/* These return NULL if the certificates are not loaded. For the root, the store is that of the
- * current revision. */
+/* These return the trusted CAs and the TLS context for outgoing connections, or NULL if no CAs are
+ * loaded. Given the root, trust_default_store uses the revision that currently serves. */
 X509_STORE *trust_default_store(const struct apim *m);
 ngx_ssl_t *trust_client_context(const struct apim *m);
 
-/* Sets up the verification of a target before the handshake. Its chain must always lead to a
- * trusted certificate, and its name must match if the contract requires that. `host` has no
- * brackets. */
+/* Configures `ssl` to verify the backend t in the coming handshake. The certificate is always
+ * verified, and the host name is too unless the configuration disables that. If `host` is an IPv6
+ * address, pass it without brackets. */
 bool trust_expect_target(
 	const struct apim *m, SSL *ssl, const struct contract_target *t, const char *host);
+/* Configures `ssl` to require a certificate for this host name or IP address. */
 bool trust_expect_name(SSL *ssl, const char *host);
 
-/* Returns whether the certificate has one of the keys, or else is signed by one, names the host and
- * is currently valid. */
+/* Checks a certificate against pinned public keys. A certificate that contains one of them is
+ * trusted. A certificate that is only signed by one must also match the host and be within its
+ * validity period. */
 bool trust_is_by_key(X509 *certificate, const char *host, EVP_PKEY *const *keys, size_t n_keys);
 
 /* Returns a store with only these certificates, or NULL if none can be read. Free it with

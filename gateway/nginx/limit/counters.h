@@ -17,6 +17,7 @@ uint64_t counters_evicted(const struct apim *m);
 /* Returns whether the stored quotas have been loaded, or the wait for the bus has timed out. */
 bool counters_are_loaded(const struct apim *m);
 bool counters_are_stored(const struct apim *m); /* the bus is reachable */
+/* Returns whether some quota counters did not fit into the store on the bus. */
 bool counters_overflow_store(const struct apim *m);
 
 /* These tell the process gateway-quotas whether it needs the bus. It connects as soon as a revision

@@ -1,3 +1,8 @@
+/* Admission control: refuses new requests when the worker is short of memory or connections.
+ *
+ * A call is a request that was admitted and has not finished. A connection without a call is
+ * vacant, and may be closed to make room. Calls are counted per operation, in the array element
+ * operation_slot. Headroom is the memory that is left below the pod's limit. */
 #include "gateway/nginx/overload/calls.h"
 
 #include "gateway/nginx/compat.h"
@@ -7,7 +12,7 @@
 enum {
 	BUSY_CALLS = 32,		/* an operation with this many open calls counts as busy */
 	CALL_RESERVE_BYTES = 10 * 1024, /* must remain free for each open call of the operation */
-	CALLS_PER_SAMPLE = 32,
+	CALLS_PER_SAMPLE = 32, /* memory is measured again after this many additional calls */
 };
 
 struct calls calls = {
@@ -73,6 +78,8 @@ static bool memory_admits(size_t operation_slot)
 	const int64_t n = workers_count_calls(operation_slot);
 	const int64_t base = headroom_level_bytes(HEADROOM_REFUSE_ALL);
 	const int64_t step = headroom_level_bytes(HEADROOM_REFUSE_BUSY) - base;
+	/* The required headroom rises linearly from `base` for an idle operation to `base + step`
+	 * for a busy one, plus a reserve for each open call. */
 	const int64_t needed =
 		base + step * ngx_min(n, BUSY_CALLS) / BUSY_CALLS + n * CALL_RESERVE_BYTES;
 
@@ -97,6 +104,8 @@ static bool slots_admit(size_t operation_slot)
 	const int64_t taken =
 		ngx_max(all - unused, calls.n_connections + own_load->n_calls) - calls.n_vacant;
 
+	/* At least 1/32 of the slots must be free right now. The reserve of 1/8 grows by one slot
+	 * for every eight open calls of this operation. */
 	return unused > all / 32 &&
 	       all - taken > (all + own_load->calls_by_operation[operation_slot]) / 8;
 }
@@ -152,11 +161,14 @@ bool call_admit(struct ctx *ctx, size_t operation_id)
 	return true;
 }
 
+/* Records that the gateway responds to the request itself. Returns false if there is no memory even
+ * for that. */
 bool call_answer(struct ctx *ctx)
 {
 	struct client_connection *client = connection_of(ctx);
 
-	/* Any other response may be large, and must not be cut off as if its client were idle. */
+	/* Only a refusal closes the call early. Other responses may be large, and their connection
+	 * must not look vacant while they are sent. */
 	if (ctx->verdict.refusal && ctx->features[FEATURE_CALLS])
 		call_close(ctx->features[FEATURE_CALLS]);
 	if (client->n_calls == 0) { /* it is in use, so it becomes the youngest */

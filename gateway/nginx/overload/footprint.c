@@ -1,3 +1,6 @@
+/* Measures the memory that all of the gateway's processes use, from /proc. An occasional, slow
+ * survey finds the processes and their exact usage. Between surveys, footprint_measure gives a fast
+ * estimate. */
 #include "gateway/nginx/overload/footprint.h"
 
 #include <pthread.h>
@@ -71,7 +74,8 @@ static char *proc_read_once(long pid, const char *name)
 	return text;
 }
 
-/* Returns 0 if the process has ended. statm begins with all, resident and file-backed pages. */
+/* Returns the process's resident memory that no file backs, or 0 if it has ended. The first three
+ * numbers in statm are the total, resident and file-backed pages. */
 static int64_t process_anonymous_bytes(const struct process *p)
 {
 	char *at = strchrnul(proc_read(p->statm_fd), ' ');

@@ -1,3 +1,6 @@
+/* Measures the headroom: the memory that is left below the pod's limit. Memory that is allocated
+ * for a body but not yet written does not show in measurements, so it is counted separately as
+ * "promised". */
 #include "gateway/nginx/overload/headroom.h"
 
 #include <malloc.h>
@@ -6,7 +9,7 @@
 #include "gateway/nginx/overload/workers.h"
 
 enum {
-	MAX_GROWTH_PER_MS = 1024 * 1024, /* of a worker; page faults limit it */
+	MAX_GROWTH_PER_MS = 1024 * 1024, /* the bytes that a worker can fault in */
 	MAX_VALID_MS = 100,
 };
 
@@ -33,7 +36,8 @@ static int64_t promised_bytes(void)
 	return bytes;
 }
 
-/* A sample is valid for as long as the workers would need to fill the pod at full speed. */
+/* Measures the headroom. The sample is valid for as long as all workers, allocating at full speed,
+ * would need to reach the level HEADROOM_CLOSE_YOUNG. */
 void headroom_sample(void)
 {
 	int64_t ms;
@@ -46,6 +50,7 @@ void headroom_sample(void)
 	headroom.valid_ms = (ngx_msec_t)ngx_min(ngx_max(ms, 0), MAX_VALID_MS);
 }
 
+/* Returns whether n more bytes would leave the given level free, trimming the heap if necessary. */
 bool headroom_make(size_t n, enum headroom_level level)
 {
 	const int64_t needed = (int64_t)n + headroom_level_bytes(level);

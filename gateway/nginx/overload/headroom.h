@@ -1,4 +1,6 @@
-/* The memory that is left below the pod's limit, and the levels at which the gateway acts. */
+/* Tracks the headroom: the memory that is left below the pod's limit. As it shrinks, the gateway
+ * frees unused memory, closes idle connections, refuses new requests, and finally aborts running
+ * ones. */
 #ifndef GATEWAY_NGINX_OVERLOAD_HEADROOM_H
 #define GATEWAY_NGINX_OVERLOAD_HEADROOM_H
 
@@ -18,8 +20,8 @@ enum headroom_level {
 struct headroom {
 	int64_t limit; /* 0 if there is none */
 	int64_t free;
-	int64_t available; /* free, and not promised to a body */
-	ngx_msec_t valid_ms;
+	int64_t available;   /* `free` minus what is allocated for bodies but not yet written */
+	ngx_msec_t valid_ms; /* the time until a new sample is needed */
 };
 
 extern struct headroom headroom;
@@ -29,7 +31,7 @@ void headroom_sample(void);
 
 static inline int64_t headroom_level_bytes(enum headroom_level level)
 {
-	return (headroom.limit >> 5) * level;
+	return headroom.limit / 32 * level;
 }
 
 static inline bool headroom_is_below(enum headroom_level level)

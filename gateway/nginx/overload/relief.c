@@ -1,3 +1,7 @@
+/* Frees memory and connection slots as the headroom, the memory left below the pod's limit,
+ * shrinks. pressure_relieve escalates in three steps: it releases unused buffers, closes vacant
+ * connections (those without a request in progress), and finally aborts calls (requests in
+ * progress) to avoid the OOM killer. */
 #include "gateway/nginx/overload/relief.h"
 
 #include <malloc.h>
@@ -17,7 +21,7 @@ enum {
 	RELAXED_SURVEY_MS = 60 * 1000,
 
 	OLD_MS = 2000, /* a connection is old after this long without a call */
-	/* The same before its first request; equals a probe's timeout. */
+	/* Before its first request, a connection gets as long as a kubelet probe's timeout. */
 	OLD_HANDSHAKE_MS = 10 * 1000,
 	/* The newest connections without a call are spared, since one may be a probe. */
 	SPARED_CONNECTIONS = 32,
@@ -188,8 +192,9 @@ static void pressure_relieve(void)
 	}
 }
 
-/* A worker that holds connections also checks without traffic, because another worker may need the
- * room. For the same reason, it trims its heap before it falls silent. */
+/* Measures the memory, relieves any pressure and schedules the next check. An idle worker keeps
+ * checking while it holds connections, and trims its heap before it stops, because another worker
+ * may need the memory. */
 static void pressure_check(ngx_event_t *ev)
 {
 	checked_at_ms = ngx_current_msec;

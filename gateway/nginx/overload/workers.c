@@ -1,3 +1,4 @@
+/* Keeps a table in shared memory, in which each nginx worker publishes its load in its own row. */
 #include "gateway/nginx/overload/workers.h"
 
 #include <stdatomic.h>
@@ -21,6 +22,7 @@ bool workers_start(struct apim *m UNUSED, ngx_cycle_t *cycle UNUSED)
 
 	own_load = &workers->rows[row];
 	*own_load = (struct worker_load){ .pid = ngx_pid };
+	/* Raise the number of rows to include this one. Other workers may be doing the same. */
 	for (ngx_atomic_uint_t n; (n = workers->n) <= row;)
 		(void)ngx_atomic_cmp_set(&workers->n, n, row + 1);
 	(void)ngx_atomic_fetch_add(&workers->n_starts, 1);

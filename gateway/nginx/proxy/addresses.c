@@ -39,8 +39,10 @@ void addresses_clear(struct addresses *list)
 	*list = (struct addresses){ 0 };
 }
 
-/* Ranks an address; lower is better. A retry prefers the other IP family, because a whole family
- * may be unreachable. */
+/* Ranks an address for the next attempt; lower is better. `before` is the address of the previous
+ * attempt. The other IP family comes first (0), because a whole family may be unreachable. Then
+ * come the same family (1), `before` itself (2), and addresses that are down (3, or 4 for
+ * `before`). */
 static int address_rank(
 	const struct address *a, ngx_msec_t down_until_ms, const struct address *before)
 {

@@ -1,3 +1,6 @@
+/* Keeps a worker's state of the backends, and carries it over to each new revision of the
+ * configuration. An endpoint is a group of URLs (targets) with a load balancer and circuit
+ * breakers. A struct backend holds one target's IP addresses and idle connections. */
 #include "gateway/nginx/proxy/backends.h"
 
 #include "gateway/core/contract/endpoint.h"
@@ -38,6 +41,8 @@ static void backend_on_lookup(void *arg, const struct lookup_result *found)
 	request_resume_all(&b->waiting);
 }
 
+/* Starts the DNS lookups that are due for the request's endpoint. Returns a backend whose lookup
+ * the request must wait for, or NULL if it can proceed. */
 struct backend *backends_refresh(struct apim *m, const struct verdict *v)
 {
 	const struct contract_endpoint *e = v->endpoint;

@@ -15,6 +15,7 @@ bool cache_configure(ngx_conf_t *cf, struct apim *m);
 ngx_int_t cache_apply(ngx_http_request_t *r, struct ctx *ctx); /* a step of response.c */
 bool cache_has(const struct ctx *ctx);		/* whether this request uses the cache */
 ngx_int_t cache_forward(ngx_http_request_t *r); /* a content handler */
+/* Invalidates cached responses after a successful request with an unsafe method, such as PUT. */
 void cache_changed(struct apim *m, const struct ctx *ctx, ngx_uint_t status);
 
 /* Passes the request's conditions and range on to the backend after a cache miss. nginx would drop

@@ -1,3 +1,9 @@
+/* The gateway's load balancer for nginx's upstream module. upstream_select picks a request's first
+ * backend. nginx then calls peer_init once, and peer_get and peer_free around each attempt.
+ *
+ * Failures have three effects. The balancer briefly avoids a failed address or URL, outlier
+ * ejection removes a URL that keeps failing, and the circuit breaker stops all requests to the
+ * endpoint. A `when` rule, which routes by a header, bypasses balancing and ejection. */
 #include "gateway/nginx/proxy/upstream.h"
 
 #include "gateway/core/contract/endpoint.h"

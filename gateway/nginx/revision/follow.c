@@ -1,3 +1,11 @@
+/* Switches a worker to a new revision of the configuration without a restart.
+ *
+ * The launcher writes a file, the offer, that names the last accepted revision and possibly a
+ * candidate. Each worker loads the candidate, and serves it once its credentials and its token
+ * issuers' keys are available. If it refuses the candidate, it serves the accepted revision. The
+ * operator reads the result from the report at GET /stage.
+ *
+ * `root` is the module's state that outlives revisions. */
 #include "gateway/nginx/revision/follow.h"
 
 #include <libgen.h>

@@ -1,3 +1,9 @@
+/* Manages the lifetime of revisions. A revision is a struct apim with one version of the contract,
+ * the gateway's compiled configuration. It begins as a copy of the root, which lists all revisions,
+ * newest first, and points to the current one.
+ *
+ * A replaced (retired) revision is freed once it has no requests and no other references
+ * (n_holds). */
 #include "gateway/nginx/revision/revision.h"
 
 #include <malloc.h>

@@ -1,3 +1,5 @@
+/* Writes the access log's key "causes", a JSON array of the schema rules that a request or its
+ * response has violated. */
 #include "gateway/nginx/telemetry/causes.h"
 
 #include "gateway/schema/violation.h"
@@ -14,6 +16,8 @@ struct list {
 	const char *end;
 };
 
+/* Writes `before`, which ends with an opening quote, and then the escaped text and a closing quote.
+ * Writes nothing if text is NULL. Returns the new position. */
 static char *member_write(char *at, const char *before, const char *text)
 {
 	if (!text)

@@ -22,11 +22,11 @@ enum spans_outcome {
 	SPANS_OUTCOMES,
 };
 
-/* Shared by all workers, written by the one that polls the portal. */
+/* The state of polling the portal's revocation list. One worker writes it, and all read it. */
 struct live_numbers {
 	ngx_atomic_t answered_s; /* when the portal answered last */
 	ngx_atomic_t failures;
-	ngx_atomic_t is_tried;
+	ngx_atomic_t is_tried; /* readiness no longer waits for the first list */
 };
 
 struct live_numbers *metrics_live(const struct apim *m);
@@ -34,7 +34,8 @@ struct live_numbers *metrics_live(const struct apim *m);
 bool metrics_configure(ngx_conf_t *cf, struct apim *m);
 void metrics_request(struct apim *m, const struct ctx *ctx, ngx_uint_t status, uint64_t ms);
 void metrics_upstream_error(struct apim *m, enum upstream_error e);
-/* Counts one attempt at a backend of a metered endpoint. `status` is 0 if there was no response. */
+/* Counts one attempt at a backend that has weights or outlier ejection. `status` is 0 if there was
+ * no response. */
 void metrics_backend(
 	const struct apim *m, const struct contract_target *t, ngx_uint_t status, uint64_t ms);
 /* These record an ejection. `target` is an index into contract.targets, and until_ms is 0 if an

@@ -1,3 +1,6 @@
+/* Allocates the metric counters (series) of each API, operation and backend in shared memory. They
+ * are keyed by a hash of their name, so they survive changes of the configuration. Each revision of
+ * the configuration looks them up once, and keeps the pointers in an index. */
 #include "gateway/nginx/telemetry/series.h"
 
 #include "lib/base/hash.h"

@@ -1,3 +1,10 @@
+/* Synchronises a pod's quota counters with a log on the message bus, to which all pods of the API
+ * append batches of totals. The ledger is this pod's copy of the log. The bus keeps only the latest
+ * batches, so each new batch repeats the totals that would be lost with the oldest one.
+ *
+ * A counter has two measures, calls and bytes, and three numbers for each: window_own is what this
+ * pod has counted, `saved` is the part of that which it has written to the log, and `stored` is the
+ * log's total for all pods. */
 #include "gateway/usage/quota/ledger.h"
 
 #include <stdlib.h>
@@ -9,6 +16,7 @@
 enum {
 	MAGIC_BYTES = 4,
 	NUMBER_BYTES = 6,
+	/* A record has a 16-byte key, the end of its window, and a total for each measure. */
 	RECORD_BYTES = 16 + (1 + WINDOW_MEASURES) * NUMBER_BYTES,
 	HEADER_BYTES = 256, /* the headers of a message count against its size limit */
 	BATCH_RECORDS = (BUS_QUOTA_BATCH_BYTES - HEADER_BYTES - MAGIC_BYTES) / RECORD_BYTES,

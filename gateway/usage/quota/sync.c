@@ -1,3 +1,7 @@
+/* The main loop of gateway-quotas, a process beside nginx that makes quota counters survive
+ * restarts. The counters are in memory that it shares with nginx, and are stored in a log on the
+ * NATS bus. An exchange reads the other pods' new batches from that log and appends this pod's
+ * counts. The ledger is the local copy of the log. */
 #include "gateway/usage/quota/sync.h"
 
 #include <libgen.h>

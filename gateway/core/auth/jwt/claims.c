@@ -1,3 +1,5 @@
+/* Looks up claims in a token's JSON payload, and caches them as text in token.claims. That buffer
+ * holds NUL-terminated strings, in which names and values alternate. */
 #include "gateway/core/auth/jwt/claims.h"
 
 #include "gateway/core/contract/field.h"
@@ -39,6 +41,7 @@ static const struct json *path_follow(const struct json *v, const char *name, bo
 {
 	const struct json *found = json_get(v, name);
 
+	/* A path cannot look inside a list or a string, which might contain the claim. */
 	*is_hidden |= !json_is_object(v) && !json_is_null(v);
 	for (const char *dot = strchr(name, '.'); dot && !found; dot = strchr(dot + 1, '.')) {
 		const struct json *step =

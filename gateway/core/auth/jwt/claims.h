@@ -1,11 +1,9 @@
-/* The claims that limits and headers use, as texts.
- *
- * They are taken from a token once and are cached with it, so that a request parses no JSON.
+/* Provides a token's claims as text, for rate limits and for headers to the backend. The claims are
+ * extracted once and cached with the token, so later requests parse no JSON.
  *
  * The elements of a list are joined with commas. A value that is not a string is written as JSON,
- * and so is an element that has a comma or a quote. A caller with a password or an issued API key
- * has only `sub`.
- */
+ * and so is an element that contains a comma or a quote. A caller with a password or an issued API
+ * key has only the claim `sub`. */
 #ifndef GATEWAY_CORE_AUTH_JWT_CLAIMS_H
 #define GATEWAY_CORE_AUTH_JWT_CLAIMS_H
 
