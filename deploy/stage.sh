@@ -9,6 +9,10 @@
 # A command that prints lines "progress: DONE TOTAL UNIT SINCE" (SINCE in seconds of the epoch) has its remaining time estimated.
 # Set STAGE_LOGS (a folder) first. STAGES (how many there will be) shows "[3/9]" before each name; every STAGE_INTERVAL seconds
 # (default 30) a stage that is waited for shows how far it is.
+if ((BASH_VERSINFO[0] < 5)); then
+	echo "This command needs bash 5, but found $BASH_VERSION. On macOS, follow docs/quickstart.md instead." >&2
+	exit 1
+fi
 STAGE_LOGS=${STAGE_LOGS:?set before sourcing}
 mkdir -p "$STAGE_LOGS"
 # shellcheck disable=SC2034 # read by the scripts that source this file

@@ -5,7 +5,7 @@ HERE=$(dirname "$(readlink -f "$0")")
 REPO=$(readlink -f "$HERE/..")
 cd "$REPO"
 if [[ ${CLUSTER:-local} == local ]] && ! obstacle=$(deploy/local/preflight.sh cluster 2>&1); then
-	printf '%s\n' "$obstacle" "To see a gateway without a cluster, run 'make try'." >&2
+	printf '%s\n' "$obstacle" "To see a gateway without a cluster, run 'make try'. To use a cluster that you have, see docs/quickstart.md." >&2
 	exit 1
 fi
 STAGE_LOGS=$REPO/build/logs

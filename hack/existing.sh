@@ -9,6 +9,7 @@ STAGE_LOGS=$PWD/build/logs
 # shellcheck source=deploy/local/lib/say.sh
 . deploy/local/lib/say.sh
 packages=${PACKAGES:-build/dist} kubectl=${KUBECTL:-kubectl}
+PATH=$PWD/build/tools/helm/bin:$PATH
 
 check_variables() {
 	local name
@@ -24,7 +25,22 @@ check_variables() {
 	command -v "$kubectl" >/dev/null || die "$kubectl is missing: install it, or set KUBECTL"
 }
 
+missing_tools() {
+	local tool
+	for tool in helm skopeo jq curl; do command -v $tool >/dev/null || echo $tool; done | xargs
+}
+
 install_tools() { deploy/local/apt.sh --gateway skopeo jq python3 zstd && deploy/local/counterparts.sh helm; }
+
+# Only a build needs Debian. With packages, the user's own tools are enough.
+check_machine() {
+	if [[ -z ${PACKAGES:-} ]]; then
+		deploy/local/preflight.sh packages
+	elif [[ -n $(missing_tools) ]]; then
+		{ ((EUID == 0)) && deploy/local/preflight.sh packages 2>/dev/null; } ||
+			die "these programs are missing: $(missing_tools). Install them, or run $PACKAGES/quickstart.sh"
+	fi
+}
 
 # A redirect to https is no sign of a registry without TLS, and a password goes without TLS only on request.
 is_plain() {
@@ -55,18 +71,18 @@ values() {
 }
 
 install_chart() {
-	values | build/tools/helm/bin/helm upgrade --install apim "$packages/apim-operator-$(<"$packages/apim-images/VERSION").tgz" \
+	values | helm upgrade --install apim "$packages/apim-operator-$(<"$packages/apim-images/VERSION").tgz" \
 		--reset-then-reuse-values --values - ${VALUES:+--values "$VALUES"} --wait --timeout 10m
 }
 
 check_variables
-deploy/local/preflight.sh packages
+check_machine
 repository=${REGISTRY#*://} repository=${repository%/} host=${repository%%/*}
 of_nodes=$("$kubectl" get nodes --request-timeout=20s -o 'jsonpath={.items[*].status.nodeInfo.architecture}' | xargs -n 1 | sort -u | xargs) ||
 	die "the nodes cannot be listed: check KUBECONFIG, which is \"$KUBECONFIG\""
 echo "It pushes images to $repository, and installs the Helm release apim in context $("$kubectl" config current-context)."
 
-stage "Debian packages and Helm" install_tools
+[[ -n ${PACKAGES:-} && -z $(missing_tools) ]] || stage "Debian packages and Helm" install_tools
 ! is_plain || REGISTRY=http://$REGISTRY
 if [[ -n ${DOCKER_USERNAME:-} ]]; then
 	logins=$(mktemp -d)

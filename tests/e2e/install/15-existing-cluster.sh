@@ -25,10 +25,11 @@ quietly_within 30 "the registry answers" curl -s --cacert "$TMP/ca.crt" "https:/
 kubectl config view --flatten --minify >"$TMP/kubeconfig"
 kubectl --kubeconfig "$TMP/kubeconfig" config set-context --current --namespace="$NS" >/dev/null
 
+as_user=()
 existing() { # TARGET [VARIABLE=VALUE…]
 	env -u MAKEFLAGS -u SAMPLE_TOKENS -u B HOME="$OWN_HOME" SSL_CERT_DIR="$TMP/trust:/etc/ssl/certs" \
 		DOCKER_USERNAME=pusher DOCKER_PASSWORD="$password" DOCKER_PULL_USERNAME=reader DOCKER_PULL_PASSWORD="$password" \
-		make -C "$TMP/clone" CLUSTER=existing KUBECONFIG="$TMP/kubeconfig" REGISTRY="$registry/apim" "$@" 2>&1 | tee "$TMP/said"
+		"${as_user[@]}" make -C "$TMP/clone" CLUSTER=existing KUBECONFIG="$TMP/kubeconfig" REGISTRY="$registry/apim" "$@" 2>&1 | tee "$TMP/said"
 }
 refuses() { ! existing demo "${@:2}" && grep -F "$1" "$TMP/said"; }
 
@@ -43,7 +44,19 @@ now "make up installs it" existing up
 ks create configmap docker-registry-config --from-literal=registryType=HTTPS --from-literal=repositoryName="$registry/apim" \
 	--from-file=caCertificate="$TMP/ca.crt" >/dev/null
 ks create secret docker-registry docker-registry-credentials --docker-server="$registry" --docker-username=pusher --docker-password="$password" >/dev/null
-now "make demo runs" existing demo PACKAGES="${PACKAGES:-build/dist}"
+
+# From here on, an ordinary user with their own tools works on a system that calls itself Ubuntu.
+mkdir -p "$TMP/user/bin"
+cp "$(type -P kubectl)" "$(type -P helm)" "$TMP/user/bin"
+cp -r "${PACKAGES:-$TMP/clone/build/dist}" "$TMP/user/packages"
+rm -rf "$TMP/clone/build"
+printf '%s\n' ID=ubuntu ID_LIKE=debian VERSION_ID=24.04 >"$TMP/os-release"
+chown -R 4242 "$TMP"
+# shellcheck disable=SC2016 # arguments of the inner shell
+as_user=(unshare --mount sh -c 'mount --bind "$0" /etc/os-release && exec "$@"' "$TMP/os-release"
+	setpriv --reuid 4242 --regid 4242 --clear-groups env HOME="$TMP/user" PATH="$TMP/user/bin:/usr/bin:/bin")
+now "without packages, that system is refused" refuses 'expected Debian'
+now "with packages, make demo runs" existing demo PACKAGES="$TMP/user/packages"
 now "it prints the backend's answer" grep Apples "$TMP/said"
 now "and the refusal of a call without a token" grep 900902 "$TMP/said"
 same "the gateway's image is in that registry" "$registry" "$(k get api online-store -o jsonpath='{.status.image.ref}' | cut -d/ -f1)"
