@@ -46,7 +46,7 @@ jobs:
             docker exec debian deploy/local/apt.sh
             arguments+=(-j "$(nproc)")
           fi
-          docker exec debian make "${arguments[@]}"
+          docker exec --env CI debian make "${arguments[@]}"
       - name: Pack the logs, which belong to root
         if: failure()
         run: sudo tar --ignore-failed-read -czf logs.tar.gz build/logs build/local/logs

@@ -18,9 +18,7 @@ jobs:
       contents: write
       packages: write
     runs-on: ubuntu-24.04
-    container:
-      image: debian:13
-      options: --privileged # buildah mounts folders
+    container: debian:13
     defaults:
       run:
         shell: bash
@@ -36,7 +34,7 @@ jobs:
           version=v$(deploy/dist/version.sh)
           [[ $GITHUB_REF_NAME == "$version" ]] || { echo "the tag is $GITHUB_REF_NAME, but lib/base/version.h has $version" && exit 1; }
       - name: Build
-        run: make dist && deploy/local/counterparts.sh cosign
+        run: make dist && deploy/local/counterparts.sh cosign helm
       - name: Sign and publish
         env:
           COSIGN_KEY: env://PRIVATE_KEY
@@ -70,7 +68,7 @@ jobs:
           persist-credentials: false
       - name: Build the site
         run: SOURCE_URL="$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME" make docs
-      - uses: actions/upload-pages-artifact@v4
+      - uses: actions/upload-pages-artifact@v5
         with:
           path: build/site
-      - uses: actions/deploy-pages@v4
+      - uses: actions/deploy-pages@v5
