@@ -8,7 +8,7 @@
 #   TEST_JOBS=N how many test files and scenarios run at once, in all stages together
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
-all_parts=(wide features outages upgrade helm faults registries exposure gateways fleet follow manual portal keycloak mcp frameworks transparency applications flux keda envoy-gateway cert-manager cgroup2 versions release images debian13 container sanitizers sanitized-services soak fuzz)
+all_parts=(wide features outages upgrade helm faults registries exposure gateways fleet follow manual portal keycloak mcp frameworks transparency applications flux keda envoy-gateway cert-manager cgroup2 versions release images debian13 container sanitizers sanitized-services quickstart soak fuzz)
 [[ ${1:-} != --parts ]] || exec printf '%s\n' "${all_parts[@]}"
 case ${FULL:-} in
 '') parts=(every-change) STAGES=10 ;;
@@ -204,6 +204,13 @@ part_run() {
 		stage "sanitizers: build" "${sanitized[@]}" -j"$cores" all || return
 		stage "scenarios with sanitized services" tests/e2e/sanitized.sh
 		;;
+	quickstart) # It replaces the cluster, so it comes after all other parts that use one.
+		programs_wait || return
+		stage "Helm and kube-router" deploy/local/counterparts.sh helm kube-router || return
+		stage "the packages, from the Dockerfile" tests/packaging/dockerfile.sh build/quickstart || return
+		has_begun "$cluster" || stage_cluster
+		stage "quickstart.sh on a bare cluster" tests/e2e/quickstart/scenario.sh build/quickstart
+		;;
 	soak)
 		stage "simulation: 11,000 seeds" make -j"$cores" soak SEEDS=11000
 		stage "100 edits with open streams" make conformance CASES=many_edits
@@ -238,6 +245,7 @@ programs_begin() {
 	'') [[ -n $cluster_obstacle ]] || groups+=(coredns kaniko metallb) ;;
 	mcp | frameworks | transparency | applications | debian13 | container | fuzz) groups=(nats) ;;
 	portal | versions | soak) ;;
+	quickstart) groups=(etcd kubernetes coredns) ;;
 	*) groups+=(coredns kaniko metallb metrics-server) ;;
 	esac
 	! runs_any wide sanitizers || groups+=(kstatus)

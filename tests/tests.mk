@@ -30,7 +30,7 @@ $B/tests/integration/portal/test_devportal.sh.log: | build/tools/axe build/tools
 $B/tests/integration/cli/toolkit/test_diff.sh.log: | build/tools/validator
 $B/tests/integration/operator/test_modes.sh.log: | build/tools/gateway-api
 $B/tests/integration/deploy/test_alerts.sh.log: | build/tools/promtool
-$B/tests/integration/deploy/test_packages.sh.log $B/tests/integration/deploy/test_manual.sh.log: | build/tools/helm
+$B/tests/integration/deploy/test_packages.sh.log $B/tests/integration/deploy/test_quickstart.sh.log $B/tests/integration/deploy/test_manual.sh.log: | build/tools/helm
 $B/tests/integration/deploy/test_chart.sh.log: | build/tools/helm build/tools/gateway-api
 $B/tests/integration/operator/test_subscribers.sh.log: build/examples/wait | build/tools/clients
 build/examples/wait: $(wildcard examples/events/wait/*.go examples/events/wait/go.*)
