@@ -19,14 +19,14 @@ kubectl config view --flatten --minify >"$TMP/kubeconfig"
 export KUBECONFIG=$TMP/kubeconfig PATH=$TMP/bin:$TREE/build/tools/helm/bin:$PATH
 kubectl config set-context --current --namespace="$NS" >/dev/null
 
-# block TEXT: the manual's block of code that has the text, with our registries and repository.
+# block PATTERN: the manual's blocks of code that match, with our registries and repository.
 block() {
-	awk -v RS='```' -v text="$1" 'FNR % 2 == 0 && index($0, text)' "$TREE"/docs/{install,how-to/install-in-other-ways}.md | sed -E "1d
+	awk -v RS='```' -v text="$1" 'FNR % 2 == 0 && $0 ~ text { sub(/^[a-z]*/, ""); print }' "$TREE"/docs/{install,how-to/install-in-other-ways}.md | sed -E "
 		s|https://git.example/apim-operator.git|file://$TMP/repository|
 		s|oci://registry.example|--plain-http oci://$LOCAL_REGISTRY|
 		s|registry.example/apim/|$LOCAL_REGISTRY/packages/|
 		s|registry.example/apim|http://$registry|
-		s|--wait|& $values|; s|^curl|& -sf --retry 30 --retry-delay 1 --retry-all-errors --max-time 5|"
+		s|--wait|& $values|"
 }
 type_in() { block "$1" | grep . >"$TMP/commands" && (cd "$TMP/empty" && bash -exo pipefail "$TMP/commands"); }
 
@@ -44,7 +44,7 @@ restored=
 restore_after_failure() { [[ -n $restored ]] || restore; }
 afterwards restore_after_failure
 
-sample_answers() { type_in 'apictl add api' | tee /dev/stderr | grep Apples; }
+sample_answers() { type_in 'kind: API|port-forward' | tee /dev/stderr | grep Apples; }
 install_by() { # WAY TEXT
 	now "$1: the cluster has no operator" remove_operator
 	now "$1: the operator is installed" type_in "$2"
