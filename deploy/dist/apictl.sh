@@ -3,6 +3,7 @@
 #
 # Libraries are Debian 13's. Those that Debian has no usable static library of are built from its source packages, once per version.
 set -euo pipefail
+umask 022
 (($# == 2)) || { sed -n '2,/^set/{/^#/s/^# \?//p}' "$0" >&2; exit 2; }
 arch=$1 out=$(readlink -m "$2")
 cd "$(dirname "$(readlink -f "$0")")/../.."

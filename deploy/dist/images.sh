@@ -1,6 +1,8 @@
 #!/usr/bin/env bash
 # images.sh OUT: writes OUT/apim-images, an OCI layout with all images, their lists of components and push.sh,
 # and the same as OUT/apim-images-VERSION.tar. Each image is an index for $ARCHITECTURES. Run compile.sh first.
+#
+# contents.txt in the layout lists all blobs and manifests, so that OUT/quickstart.sh can push them with curl.
 set -euo pipefail
 umask 022
 out=$(readlink -m "${1:?usage: images.sh OUT}")
@@ -9,8 +11,6 @@ cd "$(dirname "$(readlink -f "$0")")/../.."
 . deploy/local/env.sh
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-# shellcheck source=deploy/images/buildah.sh
-. deploy/images/buildah.sh
 # shellcheck source=deploy/dist/lib.sh
 . deploy/dist/lib.sh
 for library in deploy/dist/sbom.sh deploy/local/lib/context.sh deploy/images/rootfs.sh deploy/images/recipes/*.sh; do
@@ -36,14 +36,13 @@ context_fill() {
 	[[ $1 != portal ]] || sed -n 's/^MARKDOWN_IT=/npm markdown-it /p' deploy/local/counterparts.sh
 }
 
-# image_add NAME ARCHITECTURE: adds an image to the index NAME, and prints its components.
+# context_create NAME ARCHITECTURE: writes the build context $work/NAME/ARCHITECTURE, and prints the image's components.
 # shellcheck disable=SC2034 # the recipes read these variables
-image_add() {
-	local B=build/$2/release SYSROOT=$REPO/build/$2/debian TOOLS_BIN=$REPO/build/$2/go TRIPLET context=$work/$1-$2
+context_create() {
+	local B=build/$2/release SYSROOT=$REPO/build/$2/debian TOOLS_BIN=$REPO/build/$2/go TRIPLET context=$work/$1/$2
 	TRIPLET=$(triplet_of "$2")
-	mkdir "$context"
+	mkdir -p "$context"
 	context_fill "$1" "$context"
-	"${buildah[@]}" bud -q --isolation chroot --timestamp 0 --identity-label=false --platform "linux/$2" --manifest "$1" "$context" >/dev/null
 }
 
 deploy/local/go.sh
@@ -58,14 +57,20 @@ done
 rm -rf "$layout" && mkdir -p "$layout"
 for name in operator portal toolkit gateway nats kaniko products samples; do
 	echo "images: building $name"
-	for arch in "${architectures[@]}"; do image_add "$name" "$arch"; done >"$work/components"
-	"${buildah[@]}" manifest push -q --all --digestfile "$work/digest" "$name" "oci:$layout:$name"
-	echo "$name: $(<"$work/digest")" >>"$layout/digests.yaml"
-	sbom_write "$name" "$(cut -d: -f2 "$work/digest")" <"$work/components" >"$layout/apim-image-$name-$version.spdx.json"
+	for arch in "${architectures[@]}"; do context_create "$name" "$arch"; done >"$work/components"
+	deploy/dist/oci.py "$layout" "$name" "$work/$name"/* >>"$layout/contents.txt"
+	digest=$(tail -n 1 "$layout/contents.txt" | cut -d' ' -f3) # of the index
+	echo "$name: $digest" >>"$layout/digests.yaml"
+	sbom_write "$name" "${digest#sha256:}" <"$work/components" >"$layout/apim-image-$name-$version.spdx.json"
 done
 echo "$version" >"$layout/VERSION"
 cp deploy/dist/push.sh deploy/backup.sh deploy/bus/streams.sh LICENSE NOTICE "$layout"
+cp deploy/quickstart/registry.yaml "$layout/trial-registry.yaml"
+install -m 755 deploy/quickstart/quickstart.sh "$out"
 mkdir "$layout/sample"
-cp deploy/samples/scenario-1/products_{dep,swagger}.yaml tests/data/sample-token.jwt "$layout/sample"
+cp deploy/samples/scenario-1/products_swagger.yaml tests/data/sample-token.jwt "$layout/sample"
+# A load balancer would publish the backend without its gateway.
+sed '/^  type: LoadBalancer$/d' deploy/samples/scenario-1/products_dep.yaml >"$layout/sample/products_dep.yaml"
 sed '/^  namespace:/d' deploy/controller-configs/default_security_cr.yaml >"$layout/sample/sample_security.yaml"
+chmod -R a+rX "$layout" # the copies have the modes of the checkout
 deploy/dist/archive.sh "$out" apim-images >"$out/apim-images-$version.tar"

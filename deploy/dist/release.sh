@@ -3,6 +3,7 @@
 #
 #   COSIGN_KEY  a private key of cosign, or the URI of one: it signs SHA256SUMS. COSIGN_PASSWORD has its password
 set -euo pipefail
+umask 022
 (($# == 2)) || { sed -n '2,/^set/{/^#/s/^# \?//p}' "$0" >&2; exit 2; }
 dist=$1 out=$2
 here=$(dirname "$(readlink -f "$0")")
@@ -14,10 +15,10 @@ version=$("$here/version.sh")
 chart=apim-operator-$version
 
 mkdir -p "$out"
-rm -f "$out"/{apim-*,apictl-linux-*,SHA256SUMS*}
-cp "$dist/apim-images-$version.tar" "$dist/$chart.tgz" "$dist"/apictl-linux-* "$dist"/apim-images/*.spdx.json "$out"
+rm -f "$out"/{apim-*,apictl-linux-*,quickstart.sh,SHA256SUMS*}
+cp "$dist/apim-images-$version.tar" "$dist/$chart.tgz" "$dist/quickstart.sh" "$dist"/apictl-linux-* "$dist"/apim-images/*.spdx.json "$out"
 sed 's/^\(.*\): /oci \1 /' "$dist/apim-images/digests.yaml" | sbom_write apim-operator "$(sha256_of "$out/$chart.tgz")" >"$out/$chart.spdx.json"
-(cd "$out" && export LC_ALL=C && sha256sum apictl-linux-* apim-* >SHA256SUMS)
+(cd "$out" && export LC_ALL=C && sha256sum apictl-linux-* apim-* quickstart.sh >SHA256SUMS)
 
 if [[ -z ${COSIGN_KEY:-} ]]; then
 	echo "release: $out is not signed: set COSIGN_KEY to sign it"

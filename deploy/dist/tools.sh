@@ -4,7 +4,7 @@ set -euo pipefail
 here=$(dirname "$(readlink -f "$0")")
 # shellcheck source=deploy/dist/lib.sh
 . "$here/lib.sh"
-packages=(buildah skopeo cmake g++ dpkg-dev debian-archive-keyring git jq python3 zstd)
+packages=(skopeo cmake g++ dpkg-dev debian-archive-keyring git jq python3 zstd)
 for arch in "${architectures[@]}"; do
 	triplet=$(triplet_of "$arch")
 	[[ $arch == "$(dpkg --print-architecture)" ]] || packages+=("g++-${triplet/_/-}")

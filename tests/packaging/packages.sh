@@ -30,7 +30,7 @@ release() {
 test_a_signed_release_is_verified() {
 	release
 	documented verify-blob
-	same "$(cd "$out" && printf '%s\n' api* | sort)" "$(cut -c67- "$out/SHA256SUMS" | sort)"
+	same "$(cd "$out" && printf '%s\n' api* quickstart.sh | sort)" "$(cut -c67- "$out/SHA256SUMS" | sort)"
 }
 
 test_a_changed_archive_is_refused_with_any_checksums() {
