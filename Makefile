@@ -214,16 +214,16 @@ up: ## the same up to the running operator, with metrics-server and the NATS CLI
 down: ## stop the local cluster; installed packages, kernel modules and images are kept
 	$(Q)deploy/local/down.sh
 
-# ---- packages: docs/install.md ----
+# ---- packages: docs/how-to/build-the-packages.md ----
 DIST := $(BUILD)/dist
 with_cosign = $(if $(COSIGN_KEY),deploy/local/counterparts.sh cosign && PATH=$(CURDIR)/build/tools/cosign/bin:$$PATH)
 ARCHITECTURES ?= amd64 arm64
 export ARCHITECTURES
 .PHONY: dist dist-images push release
-dist: dist-images ## the archive of images, the Helm chart, and apictl as one file, in build/dist
+dist: dist-images ## the archive of images, the Helm chart, quickstart.sh, and apictl as one file, in build/dist
 	$(Q)for arch in $(ARCHITECTURES); do deploy/dist/apictl.sh $$arch $(DIST) || exit; done
 dist-images:
-	$(Q)deploy/local/preflight.sh packages && deploy/dist/tools.sh && deploy/local/counterparts.sh helm
+	$(Q)deploy/local/preflight.sh packages && deploy/dist/tools.sh
 	$(Q)for arch in $(ARCHITECTURES); do deploy/dist/debian.sh $$arch && \
 		deploy/dist/compile.sh $$arch services gateway build/$$arch/release/bin/apictl || exit; done
 	$(Q)deploy/dist/images.sh $(DIST)

@@ -1,12 +1,13 @@
 #!/usr/bin/env bash
 # chart.sh DIGESTS OUT: packages deploy/helm and the manifests as OUT/apim-operator-VERSION.tgz. DIGESTS has lines "NAME: DIGEST".
 set -euo pipefail
+umask 022
 (($# == 2)) || { sed -n '2s/^# //p' "$0" >&2; exit 2; }
 tree=$(readlink -f "$(dirname "$(readlink -f "$0")")/../..")
 version=$("$tree/deploy/dist/version.sh")
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-chart=$work/source
+chart=$work/apim-operator
 mkdir -p "$chart" "$2"
 
 cp -r "$tree"/deploy/helm/* "$tree"/deploy/{autoscaling,earlier-defaults,monitoring,bus/three} "$tree/LICENSE" "$chart"
@@ -18,7 +19,6 @@ jq -Rs '([scan("#define (\\w+) \"(.+)\"") | {(.[0]): .[1]}] | add) as $names
 	"$tree/lib/conf/keys.c" >"$chart/keys.yaml"
 mkdir "$chart/manifests"
 cp -r "$tree"/deploy/{crds,admission,controller-artifacts,controller-configs,api-portal} "$chart/manifests"
-"$tree/build/tools/helm/bin/helm" package "$chart" --version "$version" --app-version "$version" --destination "$work" >/dev/null
-# Helm records times.
-tar -C "$work" -xmf "$work/apim-operator-$version.tgz"
+sed -i "/^#/d; s/^version: .*/version: $version\nappVersion: $version/" "$chart/Chart.yaml"
+# A chart is an ordinary archive. "helm package" would record the current time in it.
 "$tree/deploy/dist/archive.sh" "$work" apim-operator | gzip -n >"$2/apim-operator-$version.tgz"

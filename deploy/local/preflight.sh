@@ -13,10 +13,10 @@ networks=("$HOST_NET" "$LB_NET" "$POD_NET" "$SERVICE_NET")
 # shellcheck source=/dev/null
 os_release() (. /etc/os-release 2>/dev/null && echo "${!1:-}")
 
-# check_system FAMILY REMEDY
+# check_system FAMILY REMEDY ARCHITECTURES
 check_system() {
 	[[ $1 == *debian* ]] || die "the system is $(os_release PRETTY_NAME || uname -s), expected Debian 12 or 13: $2"
-	[[ $(uname -m) == x86_64 ]] || die "the architecture is $(uname -m), expected x86_64: $2"
+	[[ " $3 " == *" $(uname -m) "* ]] || die "the architecture is $(uname -m), expected $3: $2"
 	case $(os_release ID)-$(os_release VERSION_ID) in
 	debian-1[23]) ;;
 	*) echo "preflight: warning: $(os_release PRETTY_NAME) is not tested. If a step fails, $2" >&2 ;;
@@ -73,7 +73,7 @@ list_changes() {
 
 case ${1:-} in
 cluster)
-	check_system "$(os_release ID) $(os_release ID_LIKE)" "use a virtual machine with Debian for amd64"
+	check_system "$(os_release ID) $(os_release ID_LIKE)" "use a virtual machine with Debian for amd64" x86_64
 	check_privileges
 	[[ ! -f $RUN/owner ]] || exit 0 # it is up
 	check_routes
@@ -82,7 +82,7 @@ cluster)
 	list_changes
 	;;
 packages)
-	check_system "$(os_release ID)" "run deploy/container.sh dist"
+	check_system "$(os_release ID)" "run 'docker build --output build/dist .'" "x86_64 or aarch64"
 	list_downloads
 	;;
 *) die "usage: preflight.sh cluster|packages" ;;
