@@ -11,6 +11,7 @@ enum {
 	MAX_INTERVAL_S = 3600,
 };
 
+/* Copies status.requeue to r. A changed time or interval restarts the count of repeats. */
 void requeue_read(struct index *ix, struct root *r, const struct json *object)
 {
 	const struct json *stored = json_path(object, "status", "requeue", NULL);
@@ -53,6 +54,8 @@ static void keep_most_urgent(struct root *urgent[REQUEUES_PER_S], struct root *r
 	}
 }
 
+/* Requests a reconcile for the REQUEUES_PER_S most urgent objects that are due. This scans all
+ * objects, so it runs at most once a second, and not before ix->requeue_s. */
 void requeue_tick(struct index *ix)
 {
 	const int64_t now_s = ix->clock->now_ms(ix->clock->self) / 1000;

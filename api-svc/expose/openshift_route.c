@@ -37,17 +37,17 @@ const char *openshift_route_common_host(const struct inputs *in)
 static const char *route_name(struct arena *a, const char *stem, const char *path)
 {
 	char *name = arena_printf(a, "%s%s", stem, str_eq(path, "/") ? "" : path);
-	bool changed = false;
+	bool has_invalid_char = false;
 
 	for (char *c = name; *c; c++) {
 		bool fits = (*c >= 'a' && *c <= 'z') || (*c >= '0' && *c <= '9') || *c == '-' ||
 			    *c == '.';
 
-		changed = changed || (!fits && *c != '/');
+		has_invalid_char = has_invalid_char || (!fits && *c != '/');
 		if (!fits)
 			*c = '-';
 	}
-	if (!changed && name_is_subdomain(name))
+	if (!has_invalid_char && name_is_subdomain(name))
 		return name;
 	return arena_printf(a, "%.200s-%.8s", stem, sha256_hex(a, path, strlen(path)));
 }

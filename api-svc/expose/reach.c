@@ -44,6 +44,8 @@ static bool proxy_is_trusted(const struct inputs *in)
 	return routes_trusted_proxies(in) > 0;
 }
 
+/* Warns of rate limits that depend on the client's address. Unless the gateway trusts the proxy,
+ * all calls through the route appear to come from the proxy. */
 static void limits_check(struct inputs *in, enum kind kind)
 {
 	for (enum policy_list list = 0; list < POLICY_LISTS && !proxy_is_trusted(in); list++)

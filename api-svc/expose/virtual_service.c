@@ -100,6 +100,7 @@ struct check virtual_service_refs_check(const struct inputs *in, const struct ro
 {
 	const struct ref gateway = istio_gateway(in);
 
+	/* "mesh" is the name that Istio reserves for all sidecars. It is not a Gateway object. */
 	if (!str_eq(gateway.name, "mesh") &&
 		!world_get(in->world, gateway.kind, gateway.ns, gateway.name))
 		return check_failed(in->arena, COND_EXPOSED, REASON_GATEWAY_NOT_FOUND,

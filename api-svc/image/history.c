@@ -65,6 +65,8 @@ void history_need(const struct inputs *in, struct needs *n)
 		need_input(n, KIND_CONFIG_MAP, in->ns, map);
 }
 
+/* Hashes the ConfigMaps with the API's documents, hooks and overlays. A history entry stores this
+ * hash, so that later edits can be detected. */
 static const char *sources_hash(const struct inputs *in)
 {
 	struct json *hashes = json_array(in->arena);
@@ -163,6 +165,8 @@ static struct json *documents_replace(
 	return names;
 }
 
+/* Moves the image to the front of the history once it is rolled out. Entries beyond MAX_ENTRIES are
+ * dropped, and their saved documents are deleted. A rollback leaves the history unchanged. */
 void history_record(struct plan *p, const struct inputs *in, bool rolled_out)
 {
 	struct arena *a = p->arena;

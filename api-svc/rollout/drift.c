@@ -18,6 +18,8 @@ void drift_announce(struct plan *p, const struct inputs *in, const struct json *
 	if (!live || !world_child(p->world, KIND_DEPLOYMENT, in->name, &recorded) ||
 		str_eq(recorded.version, child_version(p->arena, KIND_DEPLOYMENT, live)))
 		return;
+	/* The operator writes with server-side apply, so an "Update" of the containers was made by
+	 * someone else. */
 	json_foreach (manager, json_path(live, "metadata", "managedFields", NULL))
 		if (str_eq(json_get_str(manager, "operation"), "Update") &&
 			json_path(manager, "fieldsV1", "f:spec", "f:template", "f:spec",

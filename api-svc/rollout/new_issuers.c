@@ -49,6 +49,8 @@ const char *new_issuers_list(const struct inputs *in, const char *stage, const s
 
 	if (!json_path(in->world->root, "status", "revision", NULL))
 		return NULL;
+	/* Collect the issuers that are served already: from the Deployment if it has no stage
+	 * Secret, and from the accepted settings in each Secret. */
 	is_known =
 		!stage_live_secret(in) && issuers_collect(a, stage_of_deployment(in), NULL, served);
 	vec_foreach (const char *, name, secrets) {

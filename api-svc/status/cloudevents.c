@@ -73,6 +73,8 @@ static const char *route_origin(const struct inputs *in)
 	return arena_printf(in->arena, "%s://%s", tls ? "https" : "http", r->host);
 }
 
+/* Returns a URL for each document's base path. The URLs begin with the origin `route` or, if that
+ * is NULL, with `host` and the port of the gateway's Service. */
 static struct json *list_urls(const struct inputs *in, const struct contract *contract,
 	const char *host, const char *route)
 {

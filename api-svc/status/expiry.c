@@ -112,7 +112,9 @@ static int64_t authorities_start_s(const struct inputs *in)
 	return start_s;
 }
 
-static struct check start_check(
+/* Fails until start_s, when the first certificate of `owner` becomes valid. `effect` describes what
+ * happens to callers until then. */
+static struct check not_before_check(
 	const struct inputs *in, int64_t start_s, const char *owner, const char *effect)
 {
 	if (start_s <= in->world->now_s)
@@ -125,21 +127,21 @@ static struct check start_check(
 		start_s - in->world->now_s);
 }
 
-static struct check starts_check(const struct inputs *in)
+static struct check all_not_before_check(const struct inputs *in)
 {
 	struct arena *a = in->arena;
-	struct check c = start_check(in, authorities_start_s(in),
+	struct check c = not_before_check(in, authorities_start_s(in),
 		"Secret \"" CLIENT_TRUST_SECRET "\"", "no client certificate is trusted");
 
 	if (in->tls_certificate)
-		c = check_worse(c, start_check(in, certificate_start_s(a, in->tls_certificate),
+		c = check_worse(c, not_before_check(in, certificate_start_s(a, in->tls_certificate),
 					   arena_printf(a, "Secret \"%s\"", in->api.tls_secret),
 					   "clients refuse the gateway"));
 	for (const struct toolkit_security *s = in->securities;
 		s < in->securities + in->n_securities; s++)
 		for (size_t i = 0; i < s->n_issuers; i++)
 			c = check_worse(
-				c, start_check(in, issuer_start_s(&s->issuers[i]),
+				c, not_before_check(in, issuer_start_s(&s->issuers[i]),
 					   arena_printf(a, "issuer %.200s in Security \"%s\"",
 						   s->issuers[i].issuer, s->name),
 					   "its tokens get 401"));
@@ -186,6 +188,6 @@ static struct check ingress_pair_check(const struct inputs *in)
 
 struct check expiry_check(const struct inputs *in)
 {
-	return check_worse(
-		ingress_pair_check(in), check_worse(starts_check(in), first_expiry_check(in)));
+	return check_worse(ingress_pair_check(in),
+		check_worse(all_not_before_check(in), first_expiry_check(in)));
 }

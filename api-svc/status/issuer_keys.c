@@ -105,6 +105,8 @@ struct check issuers_check(const struct inputs *in)
 	return check_again(c, str_eq(c.reason, REASON_FETCH_FAILED) ? FAILING_S : 0);
 }
 
+/* Sets status.issuersHash once a pod is available. The watcher groups APIs by this hash, and
+ * requests a periodic check for only one API of each group. */
 void issuers_record(struct plan *p, const struct inputs *in, bool rolled_out UNUSED)
 {
 	const struct json *deployment = world_get(in->world, KIND_DEPLOYMENT, in->ns, in->name);

@@ -149,6 +149,8 @@ static struct check applied_check(const struct inputs *in)
 		"%ssee status.policies", text.ptr);
 }
 
+/* Returns PolicyApplied for a gateway that does not serve the current policies yet. If a required
+ * check has failed, this check fails with the same reason. */
 static struct check pending_check(const struct plan *p, const struct inputs *in)
 {
 	for (const struct condition_rule *r = condition_rules(KIND_API); r->type; r++) {

@@ -129,12 +129,12 @@ static void check_transports(struct inputs *in)
 
 /* ---- what Kubernetes would apply across namespaces ---- */
 
-static bool names_namespaces(const struct json *v)
+static bool affinity_selects_namespaces(const struct json *v)
 {
 	if (json_len(json_get(v, "namespaces")) > 0 || json_get(v, "namespaceSelector"))
 		return true;
 	json_foreach (member, json_is_object(v) || json_is_array(v) ? v : NULL)
-		if (names_namespaces(member))
+		if (affinity_selects_namespaces(member))
 			return true;
 	return false;
 }
@@ -143,7 +143,7 @@ static bool names_namespaces(const struct json *v)
  * other pods too. */
 static void check_affinity(struct inputs *in)
 {
-	if (names_namespaces(in->api.affinity))
+	if (affinity_selects_namespaces(in->api.affinity))
 		finding_add(&in->findings, FINDING_INVALID_FIELD, "spec.placement.affinity",
 			"tenantIsolation refuses namespaces and namespaceSelector, which could keep other teams' pods from being scheduled; remove them");
 }
@@ -205,6 +205,8 @@ static const struct field_check *check_find(const struct spec_field *row)
 	return NULL;
 }
 
+/* A field that is set must be either allowed for tenants or listed in `checks`. Any other field is
+ * refused. */
 void isolation_check_fields(struct inputs *in, const struct spec_field *table)
 {
 	const struct json *spec = json_get(in->world->root, "spec");

@@ -27,6 +27,8 @@ static const char *policy_name(const struct inputs *in)
 	return arena_printf(in->arena, "%s-mgw", in->name);
 }
 
+/* Builds a policy with three rules: the https and http ports are open to everyone, the metrics port
+ * is restricted by metrics_rule, and UDP is open between the gateway's own replicas. */
 static struct json *policy_manifest(const struct inputs *in)
 {
 	const struct json *pods =

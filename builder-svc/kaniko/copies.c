@@ -62,6 +62,7 @@ static struct input input_at(const struct build *b, size_t i)
 	};
 }
 
+/* Returns the index of the first input that earlier reconciles have not copied. */
 static size_t batch_start(const struct build *b)
 {
 	const char *copied =

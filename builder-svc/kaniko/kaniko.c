@@ -23,6 +23,7 @@ enum {
 
 /* ---- the attempt ---- */
 
+/* Guesses from the API server's message whether a pod was refused because it runs as root. */
 static bool refusal_forbids_root(const char *refusal)
 {
 	static const char *const signs[] = { "PodSecurity", "security context constraint", "runAs",
@@ -153,7 +154,7 @@ static bool root_is_avoided(const struct build *b)
 
 /* Reports whether Kaniko runs both stages of the Dockerfile. That is necessary with a custom
  * kanikoImg, which lacks our commands, or if an older api-svc wrote no recipe. */
-static bool dockerfile_runs_whole(const struct build *b)
+static bool kaniko_runs_both_stages(const struct build *b)
 {
 	const struct conf *conf = &b->config.conf;
 
@@ -188,11 +189,11 @@ static struct job job_of(const struct build *b)
 {
 	const struct build_request *request = &b->record.request;
 	const struct conf *conf = &b->config.conf;
-	const bool is_whole = dockerfile_runs_whole(b);
-	const struct build_recipe *recipe = is_whole ? NULL : recipe_allowed(b);
+	const bool runs_both_stages = kaniko_runs_both_stages(b);
+	const struct build_recipe *recipe = runs_both_stages ? NULL : recipe_allowed(b);
 	const char *toolkit_image = recipe ? recipe->toolkit_image : NULL;
 	const char *kaniko_image =
-		is_whole ? conf->kaniko_image : json_get_str(b->w->env, "KANIKO_IMAGE");
+		runs_both_stages ? conf->kaniko_image : json_get_str(b->w->env, "KANIKO_IMAGE");
 
 	return (struct job){
 		.name = b->attempt.name,
@@ -246,7 +247,7 @@ static void job_create(const struct build *b, struct plan *p)
 {
 	const struct job j = job_of(b);
 
-	if (!j.recipe && !dockerfile_runs_whole(b)) {
+	if (!j.recipe && !kaniko_runs_both_stages(b)) {
 		result_waiting(b, p, REASON_BUILD_PENDING, build_recipe_problem(b));
 		return;
 	}

@@ -182,6 +182,8 @@ static bool copy_has_room(void)
 	return copies < MAX_COPIES;
 }
 
+/* Downloads a layer of the base image and uploads it to `location`. The whole layer is held in
+ * memory, so this waits while MAX_COPIES other copies are in progress. */
 static bool layer_copy(
 	struct push *p, const char *digest, size_t size, const char *location, struct err *err)
 {

@@ -68,6 +68,8 @@ const char *session_location(const struct session *s, const struct http_response
 	return arena_dup(s->arena, location);
 }
 
+/* Sends one request without answering a challenge. `header` and `authorization` may be NULL. A 429
+ * is an error and sets s->retry_after_s; any other status is left to the caller. */
 static bool request_send(struct session *s, struct arena *a, struct http_request q,
 	const char *header, const char *authorization, struct http_response *ret, struct err *err)
 {

@@ -21,6 +21,8 @@ static const char *admin_password(const struct access *x, const char *ns)
 	return bus_derive(x->arena, x->options->nats_password, admin_name(x, ns));
 }
 
+/* Returns a NATS service import. Requests to the subject `as` are forwarded to QUOTA_ACCOUNT under
+ * a subject that contains the namespace, so a gateway cannot choose another namespace. */
 static struct json *request_import(
 	struct arena *a, const char *ns, const char *request, const char *as)
 {

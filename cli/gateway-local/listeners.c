@@ -94,6 +94,7 @@ bool listeners_set(struct listeners *l, const char *address, const unsigned int 
 		if (ports[i] == 0 || listeners_find(l, ports[i]) >= 0 ||
 			port_open(l, address, ports[i], err))
 			continue;
+		/* The port could not be opened, so close the sockets that this call has added. */
 		while (l->n > before)
 			(void)close(l->at[--l->n].fd);
 		return false;

@@ -45,6 +45,8 @@ static int segments_order(struct span x, struct span y)
 	return order != 0 ? order : segment_compare(x, y);
 }
 
+/* Compares the templates segment by segment. A segment "*" matches the rest of a URL, and is tried
+ * after all other segments. */
 bool template_shadows(const char *added, const char *old)
 {
 	int order = 0; /* the routing order of the first segments that differ */

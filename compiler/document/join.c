@@ -76,6 +76,8 @@ static void operation_join(struct reader *r, struct model_path *to, struct model
 	vec_add(r->a, &to->operations, op);
 }
 
+/* Sorts the paths by shape, and moves the operations of equal shapes to the first of their paths.
+ * The paths that are left without operations are then removed. */
 void join_paths(struct reader *r, struct model *m)
 {
 	struct shape *shapes = arena_alloc(r->a, (m->paths.n + 1) * sizeof(*shapes));

@@ -69,6 +69,7 @@ struct json *descriptions_export(
 	return fields;
 }
 
+/* Copies each description in `from`, a result of descriptions_of, to the same position in `to`. */
 static void descriptions_merge(struct arena *a, struct json *to, const struct json *from)
 {
 	json_foreach (m, to && json_is_object(from) ? from : NULL)

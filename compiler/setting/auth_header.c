@@ -58,10 +58,11 @@ void auth_header_read(const struct setting *s)
 		reader_refuse(s->r, "InvalidSetting", name,
 			"\"%.60s\" is reserved for the gateway; choose a name such as X-Auth-Token",
 			api->auth_header);
+	/* The object form needs a gateway image with stageVersion 3 or later. */
 	stage_need_raise(&s->m->need, 3, place_settle(s->r, s->p).path);
 }
 
-static const char *place_name_read(struct reader *r, struct place p)
+static const char *cookie_or_query_name_read(struct reader *r, struct place p)
 {
 	const struct span name = span_of(json_str(p.at));
 
@@ -76,6 +77,8 @@ void auth_header_read_token_from(const struct setting *s)
 
 	if (!value_is_object(s->r, s->p, known))
 		return;
-	s->m->contract.token_cookie = place_name_read(s->r, place_get(s->r, s->p, "cookie"));
-	s->m->contract.token_query = place_name_read(s->r, place_get(s->r, s->p, "query"));
+	s->m->contract.token_cookie =
+		cookie_or_query_name_read(s->r, place_get(s->r, s->p, "cookie"));
+	s->m->contract.token_query =
+		cookie_or_query_name_read(s->r, place_get(s->r, s->p, "query"));
 }

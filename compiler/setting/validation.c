@@ -20,7 +20,7 @@ static void level_read(const struct setting *f, struct place p, enum validation_
 			json_text(f->r->a, p.at));
 }
 
-static void read_only_read(const struct setting *f, struct place p, enum read_only_mode *ret)
+static void read_only_mode_read(const struct setting *f, struct place p, enum read_only_mode *ret)
 {
 	if (str_eq(json_str(p.at), "allow"))
 		*ret = READ_ONLY_ALLOW;
@@ -31,6 +31,7 @@ static void read_only_read(const struct setting *f, struct place p, enum read_on
 			json_text(f->r->a, p.at));
 	else if (f->r->is_after_policies) /* an override may have removed the API's own value */
 		*ret = READ_ONLY_UNSET;
+	/* readOnly needs a gateway image with stageVersion 5 or later. */
 	if (p.at)
 		stage_need_raise(&f->m->need, 5, place_settle(f->r, p).path);
 }
@@ -47,7 +48,8 @@ void validation_read(const struct setting *f)
 	fields_check(f->r, f->p, known, ARRAY_LEN(known));
 	level_read(f, place_get(f->r, f->p, "requests"), &to->requests);
 	level_read(f, place_get(f->r, f->p, "responses"), &to->responses);
-	read_only_read(f, place_get(f->r, f->p, "readOnly"), &to->read_only);
+	read_only_mode_read(f, place_get(f->r, f->p, "readOnly"), &to->read_only);
+	/* Validation settings on an operation need stageVersion 3 or later. */
 	if (f->op)
 		stage_need_raise(&f->m->need, 3, place_settle(f->r, f->p).path);
 }

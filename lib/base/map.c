@@ -19,6 +19,8 @@ static size_t key_hash(struct span key)
 	return (size_t)(h ^ h >> 32);
 }
 
+/* Returns the key's slot, or the free slot where it belongs, by linear probing. The capacity is a
+ * power of two, and the table is at most half full, so the search always ends. */
 static struct map_slot *slot_find(const struct map *m, struct span key)
 {
 	for (size_t i = key_hash(key);; i++) {

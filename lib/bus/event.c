@@ -51,6 +51,7 @@ bool event_read_last(
 
 	if (!link_request(self, a, &m, READ_TIMEOUT_MS, &reply, err))
 		return false;
+	/* NATS sets the header Status only if it returns no event. 404 means that none matches. */
 	status = arena_dup(a, header_get(reply, "Status"));
 	event = status ? NULL : json_dup(a, event_decode(a, reply));
 	if (event)

@@ -76,6 +76,7 @@ static bool entry_covers(const char *entry, const char *host, const char *path)
 	rest = path + strlen(prefix);
 	if (*rest != '\0' && *rest != '/')
 		return false;
+	/* "*.example" matches a host that ends in ".example" and has something before it. */
 	if (entry[0] == '*')
 		return strlen(host) >= n &&
 		       strncmp(host + strlen(host) - (n - 1), entry + 1, n - 1) == 0;
@@ -90,6 +91,8 @@ bool conf_host_is_allowed(
 	json_foreach (entry, json_get(c->allowed_hosts, ns))
 		if (entry_covers(json_str(entry), host, path))
 			return true;
+	/* A host that an entry names exactly is reserved for its entries, even if it is the shared
+	 * host. */
 	json_foreach (list, c->allowed_hosts)
 		json_foreach (entry, list)
 			if (entry_has_exact_host(json_str(entry), host))

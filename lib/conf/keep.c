@@ -1,4 +1,7 @@
-/* Keeps the last valid value of a configuration key that has become missing or invalid. */
+/* Keeps the last valid value of a configuration key that has become missing or invalid, so that a
+ * typo does not reset a setting to its default. conf_add_valid collects the valid values under
+ * names of the form "CONFIGMAP.KEY". They are stored in the ConfigMap CONF_STATUS, and later reads
+ * get them in conf_input.kept. */
 #include "lib/api/finding.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"

@@ -28,7 +28,8 @@ static bool annotation_is_valid(const struct json *entry)
 	       !str_starts(json_key(entry), "apim.wso2.com/");
 }
 
-/* Checks a label's key and value. A value has the same syntax as a key without a prefix. */
+/* Checks an entry of nodeSelector or labels. A label's key has the syntax of an annotation's key.
+ * Its value is empty, or has that syntax without a prefix. */
 static bool selector_is_valid(const struct json *entry)
 {
 	const char *value = json_str(entry);

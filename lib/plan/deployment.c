@@ -82,7 +82,7 @@ const struct world_list *deployment_all_pods(const struct world *w)
 /* Returns whether old pods may still be terminating, which a Deployment's status does not show.
  * This is assumed until the owner's status records that an earlier reconcile saw them stop. It also
  * applies to a new Deployment, which may replace one that was just deleted. */
-static bool deployment_may_drain(const struct world *w)
+static bool old_pods_may_be_draining(const struct world *w)
 {
 	const struct json *d = live_deployment(w);
 	struct child recorded;
@@ -145,7 +145,7 @@ void deployment_need_pods(const struct world *w, struct needs *n)
 	const struct json *pod = unready_pod(w);
 	int64_t created_s;
 
-	if (deployment_may_drain(w))
+	if (old_pods_may_be_draining(w))
 		deployment_need_all_pods(w, n);
 	if (!deployment_lacks_pods(w) || !new_pods_selector(w))
 		return;

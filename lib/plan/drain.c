@@ -49,6 +49,7 @@ static bool pod_is_draining(const struct world *w, const struct drain *d, const 
 		return false;
 	if (!pod_deadline(pod, &deadline_s))
 		return d->is_removed;
+	/* Stop waiting awaited_s after the deletion, if the grace period is longer than that. */
 	if (d->awaited_s > 0 && d->awaited_s < pod_grace_s(pod))
 		deadline_s -= pod_grace_s(pod) - d->awaited_s;
 	return deadline_s >= w->now_s;
@@ -82,6 +83,7 @@ bool drain_is_routed(const struct world *w, const struct drain *d)
 		const int64_t grace_s = pod_grace_s(pod->json);
 		int64_t deadline_s;
 
+		/* The deadline minus the grace period is the time at which the pod was deleted. */
 		if (pod_is_draining(w, d, pod->json) && pod_deadline(pod->json, &deadline_s) &&
 			w->now_s < deadline_s - grace_s + UNROUTED_S &&
 			!str_eq(meta_label(pod->json, "pod-template-hash"), d->template_hash))

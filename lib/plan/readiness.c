@@ -144,6 +144,8 @@ static struct cause summary_conditions_set(struct plan *p)
 
 /* ---- status.problem ---- */
 
+/* Returns the failed check to show in status.problem, or NULL. The cause of Reconciling or Stalled
+ * is preferred, and the other checks follow in the order of their rules. */
 static const struct check *problem_find(const struct plan *p, struct cause cause)
 {
 	if (cause.check && cause.check->state == CHECK_FAILED)

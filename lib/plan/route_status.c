@@ -40,6 +40,8 @@ const struct json *route_status_condition(const struct json *object)
 	const char *ns = member_or(json_get(object, "metadata"), "namespace", "");
 	const struct json *found = NULL;
 
+	/* An HTTPRoute has status.parents. A BackendTLSPolicy has no parentRefs, and uses
+	 * status.ancestors. */
 	json_foreach (entry, json_path(object, "status", parent ? "parents" : "ancestors", NULL)) {
 		const struct json *accepted = condition_find(object, entry, "Accepted");
 		const struct json *resolved = condition_find(object, entry, "ResolvedRefs");
@@ -62,6 +64,8 @@ const char *route_status_state(const struct json *object)
 		return "";
 	if (condition_is_true(c))
 		return "Accepted";
+	/* The condition is not True, so its reason must not be mistaken for the state
+	 * "Accepted". */
 	return str_eq(json_get_str(c, "reason"), "Accepted") ? "Refused"
 							     : member_or(c, "reason", "Refused");
 }

@@ -47,6 +47,7 @@ static int places_compare(const void *x, const void *y)
 	       ((uintptr_t)a->value < (uintptr_t)b->value);
 }
 
+/* Sorts the positions by the address of their value, for the binary search in place_find. */
 void yaml_lines_finish(struct yaml_lines *lines)
 {
 	if (lines->n > 1)

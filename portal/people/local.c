@@ -35,7 +35,7 @@ static struct json *new_local_user(struct txn *t)
 }
 
 /* Returns an entry of the Secret without the final line break that `echo` and editors add. */
-static const char *entry(struct txn *t, const struct json *secret, const char *key)
+static const char *secret_entry_read(struct txn *t, const struct json *secret, const char *key)
 {
 	const char *text = data_entry(t->arena, secret, key, NULL);
 	size_t n = text ? strlen(text) : 0;
@@ -57,7 +57,8 @@ bool local_user_get(struct txn *t, struct local_user *ret)
 		txn_create(t, made);
 		secret = made;
 	}
-	*ret = (struct local_user){ entry(t, secret, "username"), entry(t, secret, "password") };
+	*ret = (struct local_user){ secret_entry_read(t, secret, "username"),
+		secret_entry_read(t, secret, "password") };
 	return true;
 }
 

@@ -10,7 +10,7 @@
 
 /* Returns this replica's table of wrong guesses. The local user has a table of its own: guesses for
  * other names cannot displace the counts that protect its password. */
-static struct guesses *guesses(const struct txn *t, bool is_local_user)
+static struct guesses *guesses_table(const struct txn *t, bool is_local_user)
 {
 	static struct guesses *tables[2];
 
@@ -46,7 +46,7 @@ static enum people_result check_with_backoff(struct txn *t, const char *user, co
 
 	if (!local_user_get(t, &local))
 		return PEOPLE_WRONG;
-	g = guesses(t, str_eq(user, local.name));
+	g = guesses_table(t, str_eq(user, local.name));
 	*ret_wait_s = guesses_wait_s(g, user, peer, t->now_s);
 	/* Accept a correct password during the backoff if it is too long to be guessed. Clients
 	 * behind a proxy share one address, so one client's wrong guesses would otherwise lock out

@@ -7,7 +7,7 @@
 #include "lib/json/json.h"
 #include "portal/project/project.h"
 
-static const char *with_version(struct arena *a, const char *path, const char *version)
+static const char *version_substitute(struct arena *a, const char *path, const char *version)
 {
 	static const char mark[] = "{version}";
 	const char *at = strstr(path, mark);
@@ -29,13 +29,13 @@ static const char *context_of(struct arena *a, const struct project *p)
 		path = json_get_str(p->api, "context");
 	if (str_empty(path))
 		path = "/";
-	path = with_version(a, path, project_version(p));
+	path = version_substitute(a, path, project_version(p));
 	return *path == '/' ? path : arena_printf(a, "/%s", path);
 }
 
 /* Normalizes a list of strings, a list of objects with a name, or a comma-separated string to a
  * list of names. Returns NULL if there are none. */
-static struct json *names(struct arena *a, const struct json *v)
+static struct json *names_normalize(struct arena *a, const struct json *v)
 {
 	struct json *list = json_array(a);
 	const char *text = json_str(v);
@@ -83,7 +83,8 @@ struct json *project_listing(struct arena *a, const struct project *p)
 		"{'title':%s,'version':%s,'context':%s,'description':%s,'provider':%s,'visibility':%s,"
 		"'roles':%j,'policies':%j,'tags':%j,'document':%s}",
 		project_name(p), project_version(p), context, description, provider,
-		visibility_of(p), names(a, json_get(p->api, "visibleRoles")),
-		names(a, json_get(p->api, "availableTiers")), names(a, json_get(p->api, "tags")),
+		visibility_of(p), names_normalize(a, json_get(p->api, "visibleRoles")),
+		names_normalize(a, json_get(p->api, "availableTiers")),
+		names_normalize(a, json_get(p->api, "tags")),
 		json_text(a, openapi_published(a, p->document, context))));
 }

@@ -1,3 +1,4 @@
+/* The fallback handler for paths of WSO2's REST API that the portal does not implement. */
 #include <string.h>
 
 #include "lib/base/arena.h"
@@ -17,7 +18,7 @@ enum {
 /* Returns a route's resource, such as "applications" for
  * "/api/am/store/{version:v1}/applications/{id}". Returns NULL if the route is not in that part of
  * the REST API (here "store"). */
-static const char *resource(struct arena *a, const char *path, const char *part, size_t n)
+static const char *route_resource(struct arena *a, const char *path, const char *part, size_t n)
 {
 	const char *p = path + strlen(ROOT);
 
@@ -48,7 +49,7 @@ void rest_missing(struct txn *t)
 
 	str_init(&names, t->arena, NAMES_MAX);
 	for (const struct route *r = rest_routes.at; r < rest_routes.at + rest_routes.n; r++) {
-		const char *name = r->summary ? resource(t->arena, r->path, part, n) : NULL;
+		const char *name = r->summary ? route_resource(t->arena, r->path, part, n) : NULL;
 
 		if (name)
 			add_once(&names, name);

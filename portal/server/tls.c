@@ -13,7 +13,7 @@ bool tls_write(const char *socket, const char *name, const char *certificate, co
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	const char *end = strrchr(socket, '/');
-	int dir = end ? (int)(end - socket) : 0;
+	int dir_length = end ? (int)(end - socket) : 0;
 
 	if (!end)
 		return true;
@@ -22,8 +22,10 @@ bool tls_write(const char *socket, const char *name, const char *certificate, co
 			err, ERR_INVALID, "the Secret needs the entries tls.crt and tls.key");
 	if (!pair_is_valid(certificate, key, err))
 		return false;
-	return file_replace(a, arena_printf(a, "%.*s/%s.key", dir, socket, name), key, err) &&
-	       file_replace(a, arena_printf(a, "%.*s/%s.crt", dir, socket, name), certificate, err);
+	return file_replace(
+		       a, arena_printf(a, "%.*s/%s.key", dir_length, socket, name), key, err) &&
+	       file_replace(a, arena_printf(a, "%.*s/%s.crt", dir_length, socket, name),
+		       certificate, err);
 }
 
 bool tls_is_written(const char *socket, const char *name)

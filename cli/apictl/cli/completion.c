@@ -77,6 +77,8 @@ static void print_flags(struct cli *cli, const struct command *c)
 		flags.ptr + 1);
 }
 
+/* Prints the script. Between `head` and `tail`, one case statement selects the command's flags. A
+ * second one replaces them with verbs if the cursor is on word 1, or with nouns on word 2. */
 bool completion_run(struct cli *cli, const struct args *args, struct err *err)
 {
 	const char *shell = args->names.at[0];

@@ -99,6 +99,8 @@ static bool changes_find(struct cli *cli, const struct args *args, struct toolki
 	ok = documents_replace(&edited, &args->files, files, err) &&
 	     compare_clusters(
 		     &before, view_cluster(&edited), ref_of(old.api), files, ret, ret_broken, err);
+	/* A failed read looks like a missing object to the comparison, so its error takes
+	 * precedence. */
 	if (!old.has_failed && !edited.has_failed)
 		return ok;
 	*err = old.has_failed ? old.err : edited.err;

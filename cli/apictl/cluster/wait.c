@@ -269,6 +269,7 @@ struct last_problem {
 	int64_t polls; /* consecutive polls that found this problem */
 };
 
+/* Prints a problem when it has been unchanged for POLLS_BEFORE_PRINTING polls. */
 static void problem_print_once(struct last_problem *last, const char *problem)
 {
 	if (!problem)

@@ -12,6 +12,8 @@ enum {
 	MAX_VALIDITY_S = 50 * 366 * 24 * 3600, /* fifty years */
 };
 
+/* Reads the key type and loads the caller's application, which are both named in the request's
+ * path. Returns false if the handler must return (see txn.h). */
 static bool open_application(struct txn *t, struct application *app, enum key_type *type)
 {
 	return key_type_read(t, t->params[2], type) && application_load_owned(t, t->params[1], app);

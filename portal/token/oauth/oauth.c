@@ -30,7 +30,7 @@ void oauth_reply(struct txn *t, const struct json *body)
 }
 
 /* Replaces the characters that RFC 6749, 5.2 forbids in an error description. */
-static void clean(char *text)
+static void description_sanitize(char *text)
 {
 	for (char *c = text; *c; c++)
 		if (*c < ' ' || *c > '~' || *c == '"' || *c == '\\')
@@ -45,7 +45,7 @@ void oauth_refuse(struct txn *t, int status, const char *error, const char *fmt,
 	va_start(args, fmt);
 	(void)vsnprintf(description, sizeof(description), fmt, args);
 	va_end(args);
-	clean(description);
+	description_sanitize(description);
 	reply(t, status,
 		json_format(t->arena, "{'error':%s,'error_description':%s}", error, description));
 	if (status == 401)

@@ -11,6 +11,8 @@
 #include "portal/token/oauth/oauth.h"
 #include "portal/token/revocation/denylist.h"
 
+/* Adds a token id to the deny list until expires_s. An id that ends in ".*" covers all tokens whose
+ * ids have that prefix. */
 static bool revoke(struct txn *t, const struct application *app, const char *id, int64_t expires_s)
 {
 	return denylist_add(t, app, &(struct mark){ .id = id, .expires_s = expires_s }, 1);
@@ -59,7 +61,7 @@ static void refuse_foreign_token(struct txn *t)
 	oauth_refuse(t, 400, "unauthorized_client", "the token belongs to another client");
 }
 
-static void revoke_rest(struct txn *t, const struct oauth_client *c, const char *token)
+static void rest_api_token_revoke(struct txn *t, const struct oauth_client *c, const char *token)
 {
 	switch (rest_revoke(t, c->id, token)) {
 	case REVOKE_DONE:
@@ -74,7 +76,8 @@ static void revoke_rest(struct txn *t, const struct oauth_client *c, const char 
 	}
 }
 
-static void revoke_access(struct txn *t, const struct oauth_client *c, const struct json *claims)
+static void application_token_revoke(
+	struct txn *t, const struct oauth_client *c, const struct json *claims)
 {
 	const char *id = json_get_str(claims, "jti");
 
@@ -107,7 +110,7 @@ void endpoint_revoke(struct txn *t)
 	if (t->incomplete)
 		return;
 	if (claims)
-		revoke_access(t, &c, claims);
+		application_token_revoke(t, &c, claims);
 	else
-		revoke_rest(t, &c, token);
+		rest_api_token_revoke(t, &c, token);
 }
