@@ -21,8 +21,9 @@ const struct command commands[] = {
 		.flags = API_FLAGS " from-service",
 		.arguments = "-n NAME --from-file=FILE",
 		.about = "add an API from an OpenAPI document",
-		.more = "Makes a ConfigMap with the document and an API that names it. With several documents,\n"
-			"one gateway serves them all. MODE is privateJet, sidecar, shared or serverless.\n\n"
+		.more = "Stores the document in a ConfigMap, and creates an API that refers to it. If you pass\n"
+			"several documents, one gateway serves them all. MODE is privateJet, sidecar, shared or\n"
+			"serverless.\n\n"
 			"If the API portal is installed, it shows the API to all signed-in users, unless\n"
 			"spec.portal changes that (kubectl explain api.spec.portal).\n\n"
 			"  apictl add api -n online-store --from-file=products_swagger.yaml\n"
@@ -40,8 +41,9 @@ const struct command commands[] = {
 		.flags = API_FLAGS,
 		.arguments = "-n NAME --from-file=FILE",
 		.about = "give an API a new document",
-		.more = "Replaces the content of the ConfigMaps that the API names; the gateway follows by a\n"
-			"rolling update. A field without a flag keeps its value; --env replaces all variables.\n"
+		.more = "Replaces the documents in the API's ConfigMaps, which starts a rolling update of the\n"
+			"gateway. If you omit a flag, its field is unchanged. --env replaces all environment\n"
+			"variables.\n"
 			"MODE is privateJet, sidecar, shared or serverless.\n\n"
 			"  apictl update api -n online-store --from-file=products_swagger.yaml",
 	},
@@ -68,8 +70,8 @@ const struct command commands[] = {
 		.about =
 			"show whether an API is built, deployed and reachable, and what to do next",
 		.more = "Also shows missing throttling tiers, warnings about the document, and whether the portal\n"
-			"blocks calls. The exit status is 1 while a row needs action.\n"
-			"A backend's Service without a ready pod gets a row too, but does not change the exit status.\n\n"
+			"blocks calls. The exit status is 1 if you need to fix something.\n"
+			"A backend without ready pods is reported too, but does not affect the exit status.\n\n"
 			"  apictl status online-store\n  apictl status online-store -n shop",
 	},
 	{
@@ -83,7 +85,8 @@ const struct command commands[] = {
 		.takes_words = true,
 		.arguments = "NAME [METHOD PATH] [-f FOLDER] [-o json]",
 		.about = "show what applies to a call, and where each value comes from",
-		.more = "Without a call, it lists all operations. A folder with one API needs no NAME.\n\n"
+		.more = "If you omit METHOD and PATH, all operations are listed. You can omit NAME if the folder\n"
+			"contains only one API.\n\n"
 			"  apictl explain orders DELETE /orders/v1/users/7\n  apictl explain -f apis/orders",
 	},
 	{
@@ -96,9 +99,10 @@ const struct command commands[] = {
 		.required = "name",
 		.arguments = "NAME [--since=TIME] [-o json]",
 		.about = "show the calls, errors, latency and refusals of an API",
-		.more = "Follows the access logs of all pods, and shows the last minute by operation, backend and\n"
-			"caller. With --since it prints that period once, unless --follow is given. Rows with most\n"
-			"errors come first; --limit sets their number for each table. Deleted pods have no log.\n"
+		.more = "Follows the access logs of all pods, and summarizes the last minute by operation, backend\n"
+			"and caller. With --since, it prints one summary of that period and exits, unless you add\n"
+			"--follow. The rows with the most errors come first, and --limit sets the number of rows per\n"
+			"table. Calls to pods that have since been deleted are not included.\n"
 			"After a NAME, -n is the namespace.\n\n"
 			"  apictl top online-store\n  apictl top online-store -n shop --since 10m",
 	},
@@ -110,7 +114,7 @@ const struct command commands[] = {
 		.required = "name",
 		.arguments = "NAME",
 		.about = "list the last ten images of an API",
-		.more = "Column DOCUMENT names the ConfigMap that keeps the image's document.\n\n  apictl history online-store",
+		.more = "The DOCUMENT column shows which ConfigMap stores the OpenAPI document of each image.\n\n  apictl history online-store",
 	},
 	{
 		.verb = "wait",
@@ -121,7 +125,7 @@ const struct command commands[] = {
 		.required = "name",
 		.arguments = "NAME [--timeout=DURATION] [--strict] [-o json]",
 		.about = "wait until the last change of an API is rolled out or refused",
-		.more = "Ends at once with the reason and exit status 1 if the change is refused.\n"
+		.more = "If the change is refused, the command prints the reason and exits at once with status 1.\n"
 			"While it waits, it prints each new problem on standard error.\n\n"
 			"  apictl wait api/online-store -n shop",
 	},
@@ -134,7 +138,8 @@ const struct command commands[] = {
 		.required = "name",
 		.arguments = "NAME [--to=DIGEST | --end]",
 		.about = "run a previous image of an API",
-		.more = "Each call goes one image further back. Edits have no effect until the rollback is ended.\n\n"
+		.more = "Each run goes back by one more image. Edits to documents and hooks are not deployed until\n"
+			"you end the rollback with --end.\n\n"
 			"  apictl rollback online-store\n  apictl rollback online-store --end",
 	},
 	{
@@ -148,7 +153,7 @@ const struct command commands[] = {
 		.kubectl = true,
 		.flags = "namespace " ONE_API " " CHANGE_FLAGS,
 		.arguments = "-n NAME [-e ENV -v VERSION]",
-		.about = "remove an API and its gateway; with -e, an API of a portal",
+		.about = "remove an API and its gateway, or with -e, remove an API from a portal",
 		.more = "  apictl delete api -n online-store\n"
 			"  apictl delete api -n Online-Store -v v1.0.0 -e k8s",
 	},
@@ -172,8 +177,9 @@ const struct command commands[] = {
 		.operand = "NAME",
 		.arguments = "NAME --namespaces=A,B",
 		.about = "let a program read the events of some namespaces",
-		.more = "Applies an EventSubscriber. The operator creates Secret NAME-events with address, user and\n"
-			"password in --namespace. Its default here is the first of --namespaces.\n\n"
+		.more = "Creates or updates an EventSubscriber. The operator then writes the address, user and\n"
+			"password for the message bus to the Secret NAME-events. --namespace selects where the Secret\n"
+			"is created, and defaults to the first entry of --namespaces.\n\n"
 			"  apictl events grant chat --namespaces shop,billing",
 	},
 	{
@@ -194,10 +200,11 @@ const struct command commands[] = {
 		.flags = "since follow api output namespace all-namespaces",
 		.arguments = "[--since=TIME] [--follow] [--api=NAME]",
 		.about = "print the events of builds and rollouts",
-		.more = "Without --namespace, it prints those of all namespaces. --since is 1h by default.\n"
+		.more = "By default, the command prints the events of the last hour from all namespaces.\n"
 			"-o json prints one CloudEvent per line.\n\n"
-			"With the variables of a subscriber's Secret (NATS_URL, NATS_USER, NATS_PASSWORD, NATS_CA_PEM),\n"
-			"it needs no cluster. Otherwise it runs kubectl port-forward, with an administrator's rights.\n\n"
+			"To connect directly to the message bus, set NATS_URL, NATS_USER, NATS_PASSWORD and\n"
+			"NATS_CA_PEM from a subscriber's Secret. Otherwise, the command runs kubectl port-forward,\n"
+			"for which you need an administrator's permissions.\n\n"
 			"  apictl events --since 1h --follow --api shop",
 	},
 	{
@@ -208,8 +215,8 @@ const struct command commands[] = {
 		.flags = "namespace",
 		.arguments = "",
 		.about = "create the passwords of the operator's message bus",
-		.more = "Makes the Secret apim-bus-credentials in the operator's namespace (SYSTEM_NAMESPACE, or\n"
-			"wso2-system), or what is missing in it. Does nothing when all is there.",
+		.more = "Creates the Secret apim-bus-credentials in the operator's namespace (SYSTEM_NAMESPACE, or\n"
+			"wso2-system by default). If the Secret exists, only missing entries are added.",
 	},
 	{
 		.verb = "check",
@@ -234,7 +241,7 @@ const struct command commands[] = {
 		.about = "name the changes that break callers",
 		.more = "OLD and NEW are documents, manifests, or folders. FORMAT is text, json, sarif or github.\n"
 			"With NAME, it compares FILE with what that API serves, under the API's settings.\n"
-			"The portal of ENV names the clients that called each broken operation in the last 30 days.",
+			"With -e, it asks the portal which clients called each broken operation in the last 30 days.",
 	},
 	{
 		.verb = "overlay",
@@ -253,7 +260,7 @@ const struct command commands[] = {
 		.flags = "document",
 		.takes_words = true,
 		.arguments = "FOLDER ACCESS_LOG|-...",
-		.about = "print an overlay that admits the violations of calls that succeeded",
+		.about = "print an overlay that relaxes the schemas to fit successful calls",
 		.more = "",
 	},
 	{
@@ -266,8 +273,9 @@ const struct command commands[] = {
 		.operand = "ENV",
 		.arguments = "-e ENV --apim=URL",
 		.about = "add an environment: the URLs of a portal",
-		.more = "--apim is enough; the others are for portals whose parts have addresses of their own. Each\n"
-			"may be the base URL or the whole one. Certificates of --ca-cert are trusted from then on.\n\n"
+		.more = "Usually you need only --apim. Use the other URL flags if parts of the portal have their own\n"
+			"addresses. Each accepts a base URL or a full URL. The certificates in --ca-cert are saved,\n"
+			"so later commands trust them too.\n\n"
 			"  apictl add-env -e k8s --apim=https://wso2apim:32001",
 	},
 	{
@@ -310,9 +318,9 @@ const struct command commands[] = {
 		.operand = "ENV",
 		.arguments = "ENV",
 		.about = "sign in to a portal",
-		.more = "Commands that need a portal ask for the password themselves, if there is a terminal. It is\n"
-			"kept in ~/.wso2apictl/keys.json, which only you can read: use a personal token of the\n"
-			"portal instead of your password.\n\n"
+		.more = "In a terminal, other commands prompt for the password if you have not signed in. The\n"
+			"password is saved in ~/.wso2apictl/keys.json, which only you can read. To keep your password\n"
+			"off the disk, enter a personal token from the portal instead.\n\n"
 			"  apictl login k8s -u admin --password-stdin <password.txt",
 	},
 	{
@@ -332,10 +340,10 @@ const struct command commands[] = {
 		.operand = "FOLDER",
 		.arguments = "FOLDER --oas=FILE",
 		.about = "create a project that a portal can import",
-		.more = "Without --oas the API is named after the folder. If ~/.wso2apictl/default_api.yaml exists,\n"
-			"api.yaml begins with its values. Otherwise it has `visibility: public`: the portal shows the\n"
-			"API to people who have not signed in, too, once it is published. `private` shows it to those\n"
-			"who have. For an API that runs on the cluster, its spec.portal counts instead.\n\n"
+		.more = "Without --oas, the API is named after the folder. The initial values of api.yaml come from\n"
+			"~/.wso2apictl/default_api.yaml. If that file does not exist, api.yaml gets `visibility:\n"
+			"public`, so anyone can see the published API. Change the value to `private` to require\n"
+			"sign-in. If the API runs on the cluster, spec.portal sets its visibility instead.\n\n"
 			"  apictl init online-store --oas=products_swagger.yaml --initial-state=PUBLISHED",
 	},
 	{
@@ -345,8 +353,8 @@ const struct command commands[] = {
 		.required = "file environment",
 		.arguments = "-f FOLDER -e ENV",
 		.about = "import a project into a portal",
-		.more = "${NAME} in the project's files is replaced by the environment variable, and the values that\n"
-			"api_params.yaml has for ENV replace those of api.yaml.\n\n"
+		.more = "${NAME} in the project's files is replaced with the environment variable NAME. If\n"
+			"api_params.yaml has values for ENV, they override the values in api.yaml.\n\n"
 			"  apictl import-api -f online-store/ -e k8s --update",
 	},
 	{
@@ -356,7 +364,7 @@ const struct command commands[] = {
 		.required = "environment name",
 		.arguments = "-n NAME -v VERSION -e ENV",
 		.about = "export an API of a portal as an archive",
-		.more = "FORMAT of the files in it is YAML or JSON.",
+		.more = "FORMAT is YAML or JSON, and applies to the files in the archive.",
 	},
 	{
 		.verb = "export-apis",
@@ -365,8 +373,8 @@ const struct command commands[] = {
 		.required = "environment",
 		.arguments = "-e ENV",
 		.about = "export all APIs of a portal",
-		.more = "APIs whose archive is there already are left out; with --force they are exported again.\n"
-			"FORMAT of the files in the archives is YAML or JSON.",
+		.more = "An API is skipped if its archive already exists, unless you pass --force.\n"
+			"FORMAT is YAML or JSON, and applies to the files in the archives.",
 	},
 	{
 		.verb = "list",
@@ -397,7 +405,8 @@ const struct command commands[] = {
 		.required = "environment name",
 		.arguments = "-n NAME -v VERSION -e ENV",
 		.about = "print an access token for an API",
-		.more = "Subscribes application default-apictl-app to the API, and makes both if necessary.\n\n"
+		.more = "Creates the application default-apictl-app and its subscription to the API, if they do not\n"
+			"exist yet.\n\n"
 			"  TOKEN=$(apictl get-keys -n Online-Store -v v1.0.0 -e k8s)",
 	},
 	{
@@ -449,8 +458,8 @@ const struct command commands[] = {
 		.takes_words = true,
 		.arguments = "--mode k8s",
 		.about = "change settings of apictl",
-		.more = "With --mode k8s, what apictl does not know goes to kubectl: `apictl get pods`.\n"
-			"--mode default ends that. The commands for APIs work in either mode.",
+		.more = "With --mode k8s, apictl passes unknown commands, such as `apictl get pods`, to kubectl.\n"
+			"--mode default turns that off. The commands for APIs work in either mode.",
 	},
 	{
 		.verb = "completion",
