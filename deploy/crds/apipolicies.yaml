@@ -49,7 +49,7 @@ spec:
                   items: {type: string, minLength: 1, maxLength: 63, pattern: '^([a-z0-9][-a-z0-9]*)?(\*|[a-z0-9]|\*[-a-z0-9]*[a-z0-9])$'}
                 exceptNamespaces:
                   type: array
-                  description: The namespaces that are exempt from this policy, even if namespaces matches them. Each name may have one *.
+                  description: The namespaces that are exempt from this policy, even if they match spec.namespaces. Each name may have one *.
                   maxItems: 256
                   items: {type: string, minLength: 1, maxLength: 63, pattern: '^([a-z0-9][-a-z0-9]*)?(\*|[a-z0-9]|\*[-a-z0-9]*[a-z0-9])$'}
                 mode:
@@ -77,7 +77,7 @@ spec:
                       type: array
                       description: >-
                         The Securities that authenticate callers. A caller must satisfy one of them. They replace the documents'
-                        security schemes, but do not change scopes or open operations.
+                        security schemes. Required scopes still apply, and public operations remain public.
                       minItems: 1
                       maxItems: 16
                       items: {type: string}

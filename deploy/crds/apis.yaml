@@ -78,8 +78,8 @@ spec:
                       description: >-
                         A Service in the same namespace whose pods serve the document, at the path in the Service's
                         apim.wso2.com/openapi annotation. The gateway is updated with each release. The Service is also the
-                        backend, unless backends is set. You must also set basePath, publishedVersion and, unless an APIPolicy
-                        names a Security, security.
+                        backend, unless backends is set. You must also set basePath and publishedVersion. The security field is
+                        required too, unless an APIPolicy provides a Security.
                     overlays:
                       type: array
                       description: >-
@@ -162,7 +162,7 @@ spec:
                   type: array
                   description: >-
                     The Securities that authenticate callers. A caller must satisfy one of them. They replace the documents'
-                    security schemes, but do not change scopes or open operations.
+                    security schemes. Required scopes still apply, and public operations remain public.
                   minItems: 1
                   maxItems: 16
                   items: {type: string}

@@ -58,7 +58,8 @@ const struct conf_key conf_keys[] = {
 		"The base image of every gateway. Defaults to the image of the operator's "
 		"release."),
 	PLAIN(CONTROLLER, "builder", CONF_BUILDER, builder,
-		"How images are built. Defaults to `append` if buildNamespace is set."),
+		"How images are built. If the ConfigMap lacks this key, builds use `append` when "
+		"buildNamespace is set, and `kaniko` otherwise."),
 	PLAIN(CONTROLLER, "kanikoImg", CONF_IMAGE, kaniko_image,
 		"An alternative Kaniko image. Applies only if buildNamespace is not set."),
 	PLAIN(CONTROLLER, "buildRequestCPU", CONF_QUANTITY, build_resources.request_cpu,
@@ -78,7 +79,7 @@ const struct conf_key conf_keys[] = {
 	READ(CONTROLLER, "dockerRegistry",
 		"Where gateway images are pushed. The chart sets it from registry.address."),
 	READ(CONTROLLER, "registryHostOnNodes",
-		"The registry's host for pods and its host for nodes, if they differ, as in "
+		"Maps the registry host that pods use to the host that nodes use, as in "
 		"`kind-registry:5000=localhost:5001`. The chart sets it from registry.nodeAddress."),
 	PLAIN(CONTROLLER, "allowLoopbackRegistry", CONF_BOOL, registry.allows_loopback,
 		"Accepts localhost as the registry, for an operator that runs outside pods."),
@@ -274,7 +275,7 @@ const struct conf_key conf_keys[] = {
 		"The prefix of each Ingress's name."),
 	PLAIN(INGRESS, "ingressTransportMode", CONF_TRANSPORT, ingress.port,
 		"The protocol between the ingress controller and the gateway pods. If "
-		"operatorMode is `default`, httpsOnly changes it to https."),
+		"operatorMode is `default` and httpsOnly is true, https is always used."),
 	PLAIN(INGRESS, "ingressHostName", CONF_HOST, ingress.host,
 		"The host of APIs without spec.ingressHostname."),
 	PLAIN(INGRESS, "tlsSecretName", CONF_NAME, ingress.tls_secret,
