@@ -122,13 +122,14 @@ void backend_tls_fill(const struct inputs *in, struct pod *pod)
 
 /* Returns the seconds until the certificate must be renewed, or 0 if that is due. */
 static int64_t renewal_in_s(
-	const struct inputs *in, const struct authority *ca, const struct issued *x)
+	const struct inputs *in, const struct authority *ca, const struct issued *issued)
 {
 	struct cert cert;
 	struct err err;
 
-	if (!authority_has_issued(ca, server_name(in), x) ||
-		!cert_read(in->arena, x->certificate, strlen(x->certificate), &cert, &err) ||
+	if (!authority_has_issued(ca, server_name(in), issued) ||
+		!cert_read(
+			in->arena, issued->certificate, strlen(issued->certificate), &cert, &err) ||
 		cert.not_after - RENEW_BEFORE_S < in->world->now_s)
 		return 0;
 	return cert.not_after - RENEW_BEFORE_S - in->world->now_s;
@@ -166,21 +167,21 @@ static const char *pem_to_base64(struct arena *a, const char *pem)
 static void certificate_apply(struct plan *p, const struct inputs *in)
 {
 	struct arena *a = p->arena;
-	struct issued x;
+	struct issued issued;
 
-	if (!certificate_get(p, in, &x))
+	if (!certificate_get(p, in, &issued))
 		return;
 	plan_apply(p,
 		json_format(a,
 			"{'apiVersion':'v1','kind':'Secret','metadata':{'name':%s},'type':'Opaque',"
 			"'data':{'tls.crt':%s,'tls.key':%s,'ca.crt':%s}}",
-			child_ref(in, KIND_SECRET).name, pem_to_base64(a, x.certificate),
-			pem_to_base64(a, x.key), pem_to_base64(a, x.authority)),
+			child_ref(in, KIND_SECRET).name, pem_to_base64(a, issued.certificate),
+			pem_to_base64(a, issued.key), pem_to_base64(a, issued.authority)),
 		0);
 	plan_apply(p,
 		json_format(a,
 			"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'name':%s},'data':{'ca.crt':%s}}",
-			child_ref(in, KIND_CONFIG_MAP).name, x.authority),
+			child_ref(in, KIND_CONFIG_MAP).name, issued.authority),
 		0);
 }
 
@@ -207,11 +208,13 @@ void backend_tls_apply(struct plan *p, const struct inputs *in, bool rolled_out)
 	static const enum kind kinds[] = { KIND_SECRET, KIND_CONFIG_MAP, KIND_BACKEND_TLS_POLICY };
 
 	if (!certificate_is_needed(in)) {
+		/* Old pods mount the Secret until the rollout is complete. */
 		for (size_t i = 0; i < ARRAY_LEN(kinds) && rolled_out; i++)
 			if (child_is_recorded(in, kinds[i]))
 				plan_delete(p, child_ref(in, kinds[i]), NULL);
 		return;
 	}
+	/* An invalid API gets renewals, but no first certificate. */
 	if (!inputs_are_valid(in) && !child_is_recorded(in, KIND_SECRET))
 		return;
 	certificate_apply(p, in);

@@ -47,7 +47,9 @@ static struct vec contested_paths(const struct inputs *in, const struct route *r
 
 	for (size_t i = 0; i < r->n_paths; i++)
 		vec_add(a, &ret, arena_dup(a, r->paths[i]));
-	for (size_t i = 0; i < r->n_paths && in->conf.tenant_isolation; i++)
+	if (!in->conf.tenant_isolation)
+		return ret;
+	for (size_t i = 0; i < r->n_paths; i++)
 		for (size_t n = 0, depth = 0; r->paths[i][n] && depth < MAX_DEPTH; n++)
 			if (n > 0 && r->paths[i][n] == '/') {
 				vec_add(a, &ret, arena_dupn(a, r->paths[i], n));
@@ -114,7 +116,7 @@ static struct route route_part(
 	struct arena *a, const struct route *r, const char *path, bool is_ancestor)
 {
 	const char **paths = arena_alloc(a, r->n_paths * sizeof(*paths));
-	struct route part = { r->kind, r->name, r->host, paths, 0, NULL };
+	struct route part = { .kind = r->kind, .name = r->name, .host = r->host, .paths = paths };
 
 	for (size_t i = 0; i < r->n_paths; i++)
 		if (is_ancestor ? str_starts(r->paths[i], arena_printf(a, "%s/", path))
@@ -123,13 +125,14 @@ static struct route route_part(
 	return part;
 }
 
+/* Returns the API that owns a route object, or a reference of KIND_NONE if no API does. */
 static struct ref owning_api(const struct object *o, const char **ret_uid)
 {
-	json_foreach (r, json_path(o->json, "metadata", "ownerReferences", NULL)) {
-		if (!str_eq(json_get_str(r, "kind"), kind_info(KIND_API)->kind))
+	json_foreach (owner, json_path(o->json, "metadata", "ownerReferences", NULL)) {
+		if (!str_eq(json_get_str(owner, "kind"), kind_info(KIND_API)->kind))
 			continue;
-		*ret_uid = json_get_str(r, "uid");
-		return (struct ref){ KIND_API, o->ref.ns, json_get_str(r, "name") };
+		*ret_uid = json_get_str(owner, "uid");
+		return (struct ref){ KIND_API, o->ref.ns, json_get_str(owner, "name") };
 	}
 	return (struct ref){ KIND_NONE, NULL, NULL };
 }
@@ -151,7 +154,8 @@ struct rival {
 	const char *path;
 };
 
-/* Returns whether the other claim is older than ours. Object names break a tie. */
+/* Returns whether `other` claimed `path` before `ours` claimed the paths of `part`. `ours` is NULL
+ * if this API has no such claim yet. Object names break a tie. */
 static bool claim_is_earlier(struct arena *a, const struct object *other, const char *path,
 	const struct object *ours, const struct route *part)
 {
@@ -173,20 +177,23 @@ static bool find_rival(const struct inputs *in, const struct route *r, const cha
 	bool is_ancestor, bool (*is_eligible)(const struct inputs *, const struct object *),
 	struct rival *ret)
 {
-	const struct world_list *l =
+	const struct world_list *claimants =
 		world_list(in->world, r->kind, NULL, claim_selector(in->arena, r, path));
 	const struct ref own = { r->kind, in->ns, r->name };
 	const struct route part = route_part(in->arena, r, path, is_ancestor);
 	const struct object *ours = is_ancestor ? holder_of_paths(in, &part) : NULL;
 
-	if (!l)
+	if (!claimants)
 		return false;
-	vec_foreach (const struct object *, o, &l->items)
+	/* For one of our own paths, our object is among the claimants. It has no label for an
+	 * ancestor, so in that case it was looked up by name above. */
+	vec_foreach (const struct object *, o, &claimants->items)
 		if (ref_eq(o->ref, own) && !is_ancestor)
 			ours = o;
-	vec_foreach (const struct object *, o, &l->items) {
-		if (ref_eq(o->ref, own) || (is_ancestor && str_eq(o->ref.ns, in->ns)) ||
-			!claim_is_earlier(in->arena, o, path, ours, &part) || !is_eligible(in, o))
+	vec_foreach (const struct object *, o, &claimants->items) {
+		if (ref_eq(o->ref, own) || (is_ancestor && str_eq(o->ref.ns, in->ns)))
+			continue;
+		if (!claim_is_earlier(in->arena, o, path, ours, &part) || !is_eligible(in, o))
 			continue;
 		*ret = (struct rival){ o, path };
 		return true;
@@ -224,17 +231,20 @@ static bool has_rival(const struct inputs *in, const struct route *r, struct riv
 	return false;
 }
 
+/* Requests the claimants of each contested path. Once those are read, it also requests the API that
+ * owns an earlier claim, to learn whether that API still exists. */
 static void need_rivals(const struct inputs *in, const struct route *r, struct needs *n)
 {
 	const struct vec paths = contested_paths(in, r);
 	struct rival rival;
 
 	for (size_t i = 0; i < paths.n; i++) {
+		const bool is_ancestor = i >= r->n_paths;
 		const char *uid = NULL;
 		struct ref api;
 
 		need_list(n, r->kind, NULL, claim_selector(in->arena, r, paths.at[i]));
-		if (!find_rival(in, r, paths.at[i], i >= r->n_paths, has_owner, &rival))
+		if (!find_rival(in, r, paths.at[i], is_ancestor, has_owner, &rival))
 			continue;
 		api = owning_api(rival.object, &uid);
 		need_input(n, KIND_API, api.ns, api.name);
@@ -245,8 +255,8 @@ void claims_need(const struct inputs *in, const struct route *r, struct needs *n
 {
 	const struct vec hosts = routes_by_host(in->arena, r);
 
-	vec_foreach (const struct route *, one, &hosts)
-		need_rivals(in, one, n);
+	vec_foreach (const struct route *, host_route, &hosts)
+		need_rivals(in, host_route, n);
 }
 
 struct json *claims_add(struct plan *p, const struct inputs *in, const struct route *r)
@@ -254,8 +264,8 @@ struct json *claims_add(struct plan *p, const struct inputs *in, const struct ro
 	const struct vec hosts = routes_by_host(in->arena, r);
 	struct json *body = json_dup(p->arena, r->body);
 
-	vec_foreach (const struct route *, one, &hosts)
-		host_claims_add(p, in, one, json_sub(p->arena, body, "metadata"));
+	vec_foreach (const struct route *, host_route, &hosts)
+		host_claims_add(p, in, host_route, json_sub(p->arena, body, "metadata"));
 	return body;
 }
 
@@ -264,8 +274,8 @@ bool claims_are_held(
 {
 	const struct vec hosts = routes_by_host(a, r);
 
-	vec_foreach (const struct route *, one, &hosts)
-		if (!has_claim(object, claim_key(a, one->host, path)))
+	vec_foreach (const struct route *, host_route, &hosts)
+		if (!has_claim(object, claim_key(a, host_route->host, path)))
 			return false;
 	return true;
 }
@@ -274,10 +284,10 @@ struct check claims_allowed_check(const struct inputs *in, const struct route *r
 {
 	const struct vec hosts = routes_by_host(in->arena, r);
 
-	vec_foreach (const struct route *, one, &hosts) {
-		const char *path = forbidden_path(in, one);
+	vec_foreach (const struct route *, host_route, &hosts) {
+		const char *path = forbidden_path(in, host_route);
 
-		if (path && str_eq(one->host, HTTPROUTE_ANY_HOST))
+		if (path && str_eq(host_route->host, HTTPROUTE_ANY_HOST))
 			return check_failed(in->arena, COND_EXPOSED, REASON_REF_NOT_PERMITTED,
 				PATIENCE_NONE,
 				"allowedHosts refuses an HTTPRoute without a host; set spec.httpRoute.hostnames, or ask "
@@ -287,7 +297,7 @@ struct check claims_allowed_check(const struct inputs *in, const struct route *r
 				PATIENCE_NONE,
 				"namespace \"%s\" may not serve %s%s; ask the operator's administrator to add it to "
 				"allowedHosts in ConfigMap controller-config, or choose another host or base path",
-				in->ns, one->host, path);
+				in->ns, host_route->host, path);
 	}
 	return CHECK_NONE;
 }
@@ -296,18 +306,18 @@ struct check claims_conflict_check(const struct inputs *in, const struct route *
 {
 	const struct vec hosts = routes_by_host(in->arena, r);
 
-	vec_foreach (const struct route *, one, &hosts) {
+	vec_foreach (const struct route *, host_route, &hosts) {
 		const char *uid = NULL;
 		struct rival rival;
 		struct ref api;
 
-		if (!has_rival(in, one, &rival))
+		if (!has_rival(in, host_route, &rival))
 			continue;
 		api = owning_api(rival.object, &uid);
 		return check_failed(in->arena, COND_EXPOSED, REASON_BASE_PATH_CONFLICT,
 			PATIENCE_PRUNE,
 			"%s%s is taken by API \"%s\" of namespace \"%s\"; give one of them another base path or host",
-			one->host, rival.path, api.name, api.ns);
+			host_route->host, rival.path, api.name, api.ns);
 	}
 	return CHECK_NONE;
 }

@@ -22,7 +22,9 @@ struct plan;
 struct route;
 
 enum {
-	CLAIM_RECHECK_MS = 2000, /* another API may have claimed the same at the same moment */
+	/* The delay before a new claim is checked again, because another API may have made the same
+	 * claim at the same moment. */
+	CLAIM_RECHECK_MS = 2000,
 };
 
 void claims_need(const struct inputs *in, const struct route *r, struct needs *n);

@@ -162,12 +162,14 @@ const char *httproute_gateway_class(const struct inputs *in)
 	return json_str(json_path(gateway_get(in), "spec", "gatewayClassName", NULL));
 }
 
+/* Returns whether the listener's hostname, which may be absent or a wildcard such as
+ * "*.example.com", matches the host. */
 static bool listener_serves(const struct json *listener, const char *host)
 {
-	const char *own = json_get_str(listener, "hostname");
+	const char *pattern = json_get_str(listener, "hostname");
 
-	return !own || str_eq(host, HTTPROUTE_ANY_HOST) || str_eq(own, host) ||
-	       (own[0] == '*' && str_ends(host, own + 1));
+	return !pattern || str_eq(host, HTTPROUTE_ANY_HOST) || str_eq(pattern, host) ||
+	       (pattern[0] == '*' && str_ends(host, pattern + 1));
 }
 
 /* Finds a listener for the host, preferably with HTTPS. Returns NULL if none fits. */
@@ -204,15 +206,16 @@ const char *httproute_origin(const struct inputs *in, const struct route *r)
 {
 	const struct json *listener = listener_find(in, r->host);
 	const bool is_plain = str_eq(json_get_str(listener, "protocol"), "HTTP");
-	const int64_t usual = is_plain ? HTTP_PORT : HTTPS_PORT;
-	const int64_t port = json_get_int(listener, "port", usual);
+	const int64_t default_port = is_plain ? HTTP_PORT : HTTPS_PORT;
+	const int64_t port = json_get_int(listener, "port", default_port);
 	const char *host = httproute_endpoint(in, r);
 
 	if (!host)
 		return NULL;
+	/* A host with a colon is an IPv6 address, which needs brackets. */
 	return arena_printf(in->arena, "%s://%s%s", is_plain ? "http" : "https",
 		strchr(host, ':') ? arena_printf(in->arena, "[%s]", host) : host,
-		port == usual ? "" : arena_printf(in->arena, ":%lld", (long long)port));
+		port == default_port ? "" : arena_printf(in->arena, ":%lld", (long long)port));
 }
 
 /* ---- condition Exposed ---- */
@@ -252,8 +255,9 @@ static const struct json *live_route(const struct inputs *in, const struct route
 {
 	const struct json *live = world_get(in->world, r->kind, in->ns, r->name);
 
-	return str_eq(attachment_text(in->arena, live), attachment_text(in->arena, r->body)) ? live
-											     : NULL;
+	if (!str_eq(attachment_text(in->arena, live), attachment_text(in->arena, r->body)))
+		return NULL;
+	return live;
 }
 
 struct check httproute_check(const struct inputs *in, const struct route *r, struct check policy)

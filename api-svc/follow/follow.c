@@ -70,7 +70,8 @@ void follow_read(struct inputs *in)
 	port = meta_annotation(stored_map(in->world), ANNOTATION_PORT);
 	if (s.port == 0)
 		s.port = port ? strtoll(port, NULL, 10) : HTTP_PORT;
-	in->api.settings = settings = json_dup(a, in->api.settings);
+	settings = json_dup(a, in->api.settings);
+	in->api.settings = settings;
 	json_set(a, settings, "backends",
 		json_format(a, "[{'url':%s}]",
 			arena_printf(a, "http://%s:%lld", s.name, (long long)s.port)));
@@ -78,6 +79,8 @@ void follow_read(struct inputs *in)
 
 /* ---- when to fetch ---- */
 
+/* Returns whether an object still has the version that the last reconcile recorded. A missing
+ * object is recorded as "". */
 static bool input_is_unchanged(const struct world *w, enum kind kind, const char *name)
 {
 	const char *version = meta_version(world_get(w, kind, w->root_ref.ns, name));
@@ -109,7 +112,9 @@ void follow_need(const struct inputs *in, struct needs *n)
 	if (!service || in->rollback)
 		return;
 	need_input(n, KIND_ENDPOINT_SLICE, in->ns, service);
-	if (!source_read(in->world, service, &s).type && !status_is_current(in->world, service))
+	const bool source_is_valid = source_read(in->world, service, &s).type == NULL;
+
+	if (source_is_valid && !status_is_current(in->world, service))
 		need_list(n, KIND_POD, in->ns, s.selector);
 }
 
@@ -127,19 +132,19 @@ static struct check stored_check(const struct world *w, const char *service, str
 {
 	const struct check current = check_ok(w->arena, COND_DOCUMENT_FETCHED, REASON_FETCHED,
 		"ConfigMap \"%s\" has the document of Service \"%s\"", stored_name(w), service);
-	struct check c = source_read(w, service, ret);
+	struct check obstacle = source_read(w, service, ret);
 
-	if (c.type)
-		return c;
+	if (obstacle.type)
+		return obstacle;
 	if (status_is_current(w, service))
 		return current;
-	c = source_choose_pod(w, ret);
-	if (c.type)
-		return c;
-	return str_eq(meta_annotation(stored_map(w), ANNOTATION_SOURCE),
-		       source_hash(w->arena, ret, stored_bytes(w)))
-		       ? current
-		       : CHECK_NONE;
+	obstacle = source_choose_pod(w, ret);
+	if (obstacle.type)
+		return obstacle;
+	if (str_eq(meta_annotation(stored_map(w), ANNOTATION_SOURCE),
+		    source_hash(w->arena, ret, stored_bytes(w))))
+		return current;
+	return CHECK_NONE;
 }
 
 bool follow_fetch_is_due(const struct world *w, struct source *ret)
@@ -190,14 +195,14 @@ static struct check failed_fetch_check(
 		json_get_str(status_condition(w->root, COND_DOCUMENT_FETCHED), "reason");
 	const char *error = json_get_str(response, "error");
 	struct arena *a = w->arena;
+	const bool failed_before = str_eq(before, REASON_FETCH_FAILED);
 
-	return check_again(check_failed(a, COND_DOCUMENT_FETCHED, REASON_FETCH_FAILED,
-				   PATIENCE_LATE, "%s: %s; %s", source_text(a, s),
-				   error ? error
-					 : arena_printf(a, "status %d",
-						   (int)json_get_int(response, "status", 0)),
-				   fetch_remedy(w, response)),
-		str_eq(before, REASON_FETCH_FAILED) ? RETRY_S : PLAN_POLL_S);
+	if (!error)
+		error = arena_printf(a, "status %d", (int)json_get_int(response, "status", 0));
+	return check_again(
+		check_failed(a, COND_DOCUMENT_FETCHED, REASON_FETCH_FAILED, PATIENCE_LATE,
+			"%s: %s; %s", source_text(a, s), error, fetch_remedy(w, response)),
+		failed_before ? RETRY_S : PLAN_POLL_S);
 }
 
 /* Validates and stores the document. Returns why it is refused, or NULL. */
@@ -241,14 +246,14 @@ static const char *document_store(
 static struct check response_apply(struct plan *p, const struct inputs *in, const struct source *s)
 {
 	const struct json *response = json_get(p->world->observed, "document");
-	const int limit = (int)json_get_int(response, "limit", 0);
+	const int exceeded_limit = (int)json_get_int(response, "limit", 0);
 	struct arena *a = p->arena;
 	const char *refusal;
 
-	if (limit > 0)
+	if (exceeded_limit > 0)
 		refusal = arena_printf(a,
 			"the response has more than %d bytes; leave out examples, or put the document into a ConfigMap",
-			limit);
+			exceeded_limit);
 	else if (json_get_int(response, "status", 0) == HTTP_OK)
 		refusal = document_store(p, in, s, json_get_str(response, "body"));
 	else
@@ -287,7 +292,7 @@ void follow_apply(struct plan *p, struct inputs *in)
 	if (!in->api.from_service || in->rollback)
 		return;
 	c = stored_check(p->world, in->api.from_service, &s);
-	if (!c.type)
+	if (!c.type) /* a fetch was due, so there is a response to process */
 		c = response_apply(p, in, &s);
 	plan_check(p, c.state == CHECK_OK ? prefix_check(p->world, &s, c) : c);
 	/* While a new document is being stored, the result for the old one is obsolete. */
@@ -296,6 +301,7 @@ void follow_apply(struct plan *p, struct inputs *in)
 	/* A failed fetch blocks the API only if no earlier document is stored. */
 	if (stored_map(p->world) || c.state != CHECK_FAILED)
 		return;
+	/* A failure without a grace period needs an edit. Any other may resolve itself. */
 	if (c.patience == PATIENCE_NONE)
 		inputs_problem(in, PROBLEM_INVALID, c.reason, "%s", c.message);
 	else

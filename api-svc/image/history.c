@@ -27,12 +27,13 @@ static const struct json *entry_of_image(const struct inputs *in)
 	const char *name = arena_dupn(in->arena, in->api.image, strcspn(in->api.image, "@"));
 	const char *ref = json_get_str(entry, "ref");
 
-	/* spec.image may have been copied from a pod. */
+	/* spec.image may have been copied from a pod, so compare the names that nodes use. */
 	name = conf_image_on_nodes(in->arena, &in->conf.registry, name);
 	ref = conf_image_on_nodes(in->arena, &in->conf.registry, ref);
-	return ref && (str_eq(ref, name) || str_starts(ref, arena_printf(in->arena, "%s:", name)))
-		       ? entry
-		       : NULL;
+	/* The entry's reference may have a tag that spec.image omits. */
+	if (ref && (str_eq(ref, name) || str_starts(ref, arena_printf(in->arena, "%s:", name))))
+		return entry;
+	return NULL;
 }
 
 /* Detects a rollback, and switches to the documents that were saved with the old image. Those
@@ -41,6 +42,7 @@ void history_read(struct inputs *in)
 {
 	in->rollback = in->api.image ? entry_of_image(in)
 				     : api_history_find(in->world->root, in->api.rollback_to);
+	/* Remember the ConfigMaps that the spec names, before a rollback replaces them. */
 	vec_foreach (char *, map, &in->api.definitions)
 		vec_add(in->arena, &in->sources, map);
 	vec_foreach (char *, map, &in->api.hooks)
@@ -105,6 +107,7 @@ struct check history_edits_check(const struct inputs *in)
 
 	if (!c.type || str_eq(json_get_str(in->rollback, "sourcesHash"), sources_hash(in)))
 		return CHECK_NONE;
+	/* Report the message of RolledBack as the reason why the edits are not live. */
 	c.type = CHECK_LIVE;
 	return c;
 }
@@ -177,6 +180,7 @@ void history_record(struct plan *p, const struct inputs *in, bool rolled_out)
 	const struct json *known;
 	bool is_current;
 
+	/* Keep the existing history, unless it is replaced at the end. */
 	json_set(a, p->status, "history", json_dup(a, before));
 	if (in->rollback || !rolled_out || !digest)
 		return;

@@ -108,11 +108,12 @@ void backend_services_collect(struct inputs *in, const struct contract *c)
 		return;
 	for (const struct contract_endpoint *e = c->endpoints; e < c->endpoints + c->n_endpoints;
 		e++)
-		for (size_t i = 0; i < e->n_urls && !e->key_manager; i++)
-			if (!endpoint_url_is_drained(e, i))
+		for (size_t i = 0; i < e->n_urls; i++)
+			if (!e->key_manager && !endpoint_url_is_drained(e, i))
 				call_add(in, e->urls[i]);
 }
 
+/* Returns the backends' hosts without duplicates, or NULL if there are none. */
 static struct json *hosts_json(const struct inputs *in)
 {
 	struct json *seen = json_object(in->arena);
@@ -154,6 +155,8 @@ static void service_need(const struct inputs *in, struct ref ref, struct needs *
 	if (sample && sample->is_denied)
 		return;
 	need_optional_input(n, ref);
+	/* A Service of another namespace was not found. Request that namespace's sample, which
+	 * absence_is_certain needs. */
 	if (service && !service->json && !str_eq(ref.ns, in->ns))
 		need_query(n, &(struct world_list){ .kind = KIND_SERVICE,
 				      .ns = ref.ns,
@@ -178,7 +181,11 @@ static bool absence_is_certain(const struct inputs *in, const struct service_hos
 {
 	const struct world_list *sample = namespace_sample(in, h->ref.ns);
 
-	return !sample || (!sample->is_denied && (sample->items.n > 0 || !h->may_be_external));
+	if (!sample) /* the API's own namespace needs no sample */
+		return true;
+	if (sample->is_denied)
+		return false;
+	return sample->items.n > 0 || !h->may_be_external;
 }
 
 static bool port_is_tcp(const struct json *port)
@@ -199,6 +206,7 @@ static bool service_has_port(const struct json *spec, int64_t number)
 	       str_eq(json_get_str(spec, "type"), "ExternalName");
 }
 
+/* Lists the Service's TCP ports as the end of a sentence, such as ", only 80, 443". */
 static const char *ports_text(struct arena *a, const struct json *spec)
 {
 	const char *text = "";
@@ -232,8 +240,11 @@ static struct check call_check(const struct inputs *in, const struct service_cal
 
 	if (service_is_gateway(in, ref))
 		return gateway_call_check(in, call);
-	if (!service || service_has_port(spec, call->port) ||
-		(!service->json && !absence_is_certain(in, &call->service)))
+	if (!service) /* it is read in the next reconcile, or is unreadable */
+		return CHECK_NONE;
+	if (service_has_port(spec, call->port))
+		return CHECK_NONE;
+	if (!service->json && !absence_is_certain(in, &call->service))
 		return CHECK_NONE;
 	if (!service->json)
 		return check_failed(in->arena, COND_BACKENDS_READY, REASON_SERVICE_NOT_FOUND,

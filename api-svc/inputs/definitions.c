@@ -34,17 +34,21 @@ struct parsed {
 	struct toolkit_document *documents;
 	struct toolkit_scan scan;
 	const char *error; /* NULL if the documents were scanned */
-	bool is_ambiguous;
+	bool is_ambiguous; /* the error is reported as AmbiguousDefinition */
 };
 
+/* Adds a ConfigMap to in->definitions, or records why it is unusable. A ConfigMap with several
+ * entries is added without bytes, and merged later. */
 static void find_document(struct inputs *in, const char *map)
 {
 	const struct object *o = world_find(in->world, KIND_CONFIG_MAP, in->ns, map);
 	struct definition d = { .config_map = map };
 	size_t entries = 0;
 
+	if (!o) /* it has not been read yet */
+		return;
 	/* follow_apply reports why no document was fetched. */
-	if (!o || (!o->json && in->api.from_service && !in->rollback))
+	if (!o->json && in->api.from_service && !in->rollback)
 		return;
 	if (!o->json)
 		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_DEFINITION_NOT_FOUND,
@@ -145,13 +149,15 @@ static struct parsed *parse_documents(struct arena *a, const struct inputs *in,
 	size_t n = 0;
 
 	ret->documents = arena_alloc(a, in->n_documents * sizeof(*ret->documents));
-	for (size_t before = arena_used(a); n < in->n_documents; n++) {
+	const size_t used_before = arena_used(a);
+
+	for (; n < in->n_documents; n++) {
 		const struct definition *from = &in->definitions[n];
 		struct toolkit_document *d = &ret->documents[n];
 		bool ok = false;
 		struct err err;
 
-		if (arena_used(a) - before > MAX_MEMORY)
+		if (arena_used(a) - used_before > MAX_MEMORY)
 			err_set(&err, ERR_LIMIT,
 				"the documents are too large for one gateway: split them among several APIs");
 		else
@@ -190,6 +196,7 @@ static void scan_documents(struct inputs *in)
 	in->documents = parsed->documents;
 	in->scan = parsed->scan;
 	in->scanned = !parsed->error;
+	/* Replace the raw content of each rewritten document by its final text. */
 	for (size_t i = 0; in->scanned && i < in->n_documents; i++)
 		if (document_is_rewritten(in, i))
 			in->definitions[i] = (struct definition){ in->definitions[i].config_map,
@@ -259,8 +266,10 @@ const char *definitions_try(const struct inputs *in, const char *text)
 	 * nothing is built without it. */
 	if (!parsed)
 		return NULL;
-	if (parsed->error || parsed->scan.diagnostics.errors == 0)
+	if (parsed->error)
 		return arena_dup(in->arena, parsed->error);
+	if (parsed->scan.diagnostics.errors == 0)
+		return NULL;
 	/* Drop the locations, because no ConfigMap has this text. */
 	vec_foreach (struct toolkit_diagnostic *, x, &parsed->scan.diagnostics.list)
 		if (!x->file) {
@@ -300,8 +309,9 @@ const char *definitions_copy_name(const struct inputs *in, const char *config_ma
 	const char *owner = json_get_str(
 		meta_controller(world_get(in->world, KIND_CONFIG_MAP, in->ns, usual_name)), "name");
 
-	return copy_is_recorded(in, long_name) || (owner && !str_eq(owner, in->name)) ? long_name
-										      : usual_name;
+	if (copy_is_recorded(in, long_name) || (owner && !str_eq(owner, in->name)))
+		return long_name;
+	return usual_name;
 }
 
 struct json *definitions_packed(const struct inputs *in, size_t i, const char *name)

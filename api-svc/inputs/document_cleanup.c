@@ -87,14 +87,16 @@ void documents_apply(struct plan *p, const struct inputs *in, bool rolled_out)
 
 /* ---- an API that was deleted ---- */
 
-/* Returns the i-th possible name of a generated document: first the fetched one, then apictl's name
- * for a single document, and then its numbered names. */
+/* Returns the i-th possible name of a generated document: <api>-fetched, <api>-swagger,
+ * <api>-1-swagger, <api>-2-swagger and so on. */
 static const char *candidate_name(const struct world *w, size_t i)
 {
 	if (i == 0)
 		return api_fetched_name(w->arena, w->root_ref.name);
-	return i == 1 ? apictl_document_name(w->arena, w->root_ref.name, 0, 1)
-		      : apictl_document_name(w->arena, w->root_ref.name, i - FIRST_NUMBERED, 2);
+	if (i == 1)
+		return apictl_document_name(w->arena, w->root_ref.name, 0, 1);
+	/* The last argument is the number of documents. Any above 1 gives a numbered name. */
+	return apictl_document_name(w->arena, w->root_ref.name, i - FIRST_NUMBERED, 2);
 }
 
 /* Returns the i-th candidate if it exists and apictl or the operator created it, or else NULL. */
@@ -103,10 +105,10 @@ static const struct json *generated_config_map(const struct world *w, size_t i)
 	const struct json *live =
 		world_get(w, KIND_CONFIG_MAP, w->root_ref.ns, candidate_name(w, i));
 
-	return apictl_created(live) || str_eq(meta_annotation(live, ANNOTATION_CREATED_BY),
-					       CREATED_BY_OPERATOR)
-		       ? live
-		       : NULL;
+	if (apictl_created(live) ||
+		str_eq(meta_annotation(live, ANNOTATION_CREATED_BY), CREATED_BY_OPERATOR))
+		return live;
+	return NULL;
 }
 
 /* Counts the candidates before the first missing numbered one. apictl leaves no gaps in its
@@ -130,6 +132,8 @@ void documents_need_orphans(const struct world *w, struct needs *n)
 	 * rounds of reads. */
 	for (size_t i = 0; i < 2 * count; i++)
 		need_child(n, KIND_CONFIG_MAP, w->root_ref.ns, candidate_name(w, i));
+	/* Other APIs may use a generated ConfigMap. List those whose JSON has a string that begins
+	 * with "<api>-", as all candidates do. */
 	for (size_t i = 0; i < count; i++)
 		if (generated_config_map(w, i))
 			need_query(n, &(struct world_list){ .kind = KIND_API,
@@ -170,6 +174,7 @@ void documents_delete_orphans(struct plan *p)
 
 		if (!live || is_used_by_an_api(w, candidate_name(w, i)))
 			continue;
+		/* The first attempt only waits, in case the API is being replaced. */
 		if (w->attempt > 1)
 			plan_delete(p, ref_of(live), meta_uid(live));
 		else

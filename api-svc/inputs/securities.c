@@ -35,10 +35,10 @@ static const char *policy_secret(const struct world *w, const char *security)
 
 const char *securities_default(const struct inputs *in)
 {
-	return in->scan.default_security &&
-			       !world_get(in->world, KIND_SECURITY, in->ns, DEFAULT_SECURITY)
-		       ? in->scan.default_security
-		       : DEFAULT_SECURITY;
+	if (in->scan.default_security &&
+		!world_get(in->world, KIND_SECURITY, in->ns, DEFAULT_SECURITY))
+		return in->scan.default_security;
+	return DEFAULT_SECURITY;
 }
 
 static bool security_is_team_default(const struct inputs *in, const char *name, const char *ns)
@@ -106,8 +106,15 @@ static void fill_issuer(
 	vec_foreach (const struct security_key *, k, &e->keys)
 		keys[n++] =
 			(struct toolkit_key){ k->pem, strlen(k->pem), k->not_before, k->not_after };
-	*ret = (struct toolkit_issuer){ e->issuer, e->audience, e->validate_subscription, keys, n,
-		e->uses_discovery ? NULL : e->jwks_url, e->jwks_ca, e->claims, e->scope_prefix };
+	*ret = (struct toolkit_issuer){ .issuer = e->issuer,
+		.audience = e->audience,
+		.validate_subscription = e->validate_subscription,
+		.keys = keys,
+		.n_keys = n,
+		.jwks_url = e->uses_discovery ? NULL : e->jwks_url,
+		.jwks_ca = e->jwks_ca,
+		.claims = e->claims,
+		.scope_prefix = e->scope_prefix };
 }
 
 /* Returns whether the Security trusts the sample certificate, whose private key is public. */
@@ -146,7 +153,9 @@ static struct toolkit_security security_of_policy(
 	return s;
 }
 
-static bool read_policy(struct inputs *in, const char *name, const struct json *secret,
+/* Converts the compiled policy in a Secret for the compiler, and adds the name to in->compromised
+ * if it trusts the sample certificate. Returns false if it cannot be parsed. */
+static bool compiled_policy_read(struct inputs *in, const char *name, const struct json *secret,
 	struct toolkit_security *ret)
 {
 	struct security_policy policy;
@@ -249,12 +258,12 @@ static void missing_security(const struct world *w, struct inputs *in, const cha
 
 /* Reads a Security that an APIPolicy names, from the operator's namespace. One with credentials is
  * refused, because they would have to be copied into the API's namespace. */
-static void policy_security_read(struct inputs *in, const char *name, const struct json *secret)
+static void api_policy_security_read(struct inputs *in, const char *name, const struct json *secret)
 {
 	const char *object = api_policy_object(name), *ns = in->world->system_ns;
 	struct toolkit_security *s = &in->securities[in->n_securities];
 
-	if (!secret || !read_policy(in, name, secret, s))
+	if (!secret || !compiled_policy_read(in, name, secret, s))
 		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_SECURITY_NOT_FOUND,
 			"an APIPolicy names Security \"%s\", which is missing or not ready in namespace \"%s\"; ask an administrator to create or correct it",
 			object, ns);
@@ -276,8 +285,9 @@ static void read_security(const struct world *w, struct inputs *in, const char *
 		if (str_eq(in->securities[i].name, name))
 			return;
 	if (api_policy_object(name))
-		policy_security_read(in, name, secret);
-	else if (secret && read_policy(in, name, secret, &in->securities[in->n_securities]))
+		api_policy_security_read(in, name, secret);
+	else if (secret &&
+		 compiled_policy_read(in, name, secret, &in->securities[in->n_securities]))
 		check_mountable(w, in, &in->securities[in->n_securities++]);
 	else if (required || world_get(w, KIND_SECURITY, in->ns, name))
 		missing_security(w, in, name);
@@ -361,6 +371,7 @@ static bool scheme_is_bound(const struct inputs *in, const char *name)
 	return json_has_str(bound_schemes(in), name);
 }
 
+/* Adds to `bound` each scheme that has a Security of its name, or has had one. */
 static void schemes_bind(
 	const struct inputs *in, const struct toolkit_names *names, struct vec *bound)
 {
@@ -392,6 +403,8 @@ void securities_read(struct inputs *in)
 
 	in->securities = arena_alloc(
 		w->arena, (s->securities.n + s->schemes.n + 1) * sizeof(*in->securities));
+	/* Each of these names needs a Security, unless it is optional. The default Security stands
+	 * in for an optional one that is missing. */
 	for (size_t i = 0; i < s->securities.n; i++) {
 		const char *name = s->securities.at[i];
 		const bool is_optional =
@@ -400,11 +413,14 @@ void securities_read(struct inputs *in)
 		read_security(w, in, name, !is_optional);
 		uses_default |= is_optional && !find_policy(w, in->ns, name);
 	}
+	/* A scheme that the document declares needs a Security only if it has had one. */
 	for (size_t i = 0; i < s->schemes.n; i++)
 		read_security(w, in, s->schemes.at[i], scheme_is_bound(in, s->schemes.at[i]));
 	if (uses_default)
 		read_security(w, in, securities_default(in), true);
-	for (size_t i = 0; i < in->n_securities && in->no_credentials; i++)
+	if (!in->no_credentials)
+		return;
+	for (size_t i = 0; i < in->n_securities; i++)
 		if (security_has_secrets(&in->securities[i]))
 			inputs_withhold(in, "Security", in->securities[i].name);
 }

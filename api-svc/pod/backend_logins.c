@@ -34,6 +34,7 @@ static bool login_of(const struct inputs *in, const char *name, struct login *re
 	return login_read(in->arena, entries, ret, err);
 }
 
+/* Returns whether the first line of the Secret's entry "api" is this API's name. */
 static bool secret_names_api(const struct inputs *in, const struct json *secret)
 {
 	const char *api = data_entry(in->arena, secret, "api", NULL);
@@ -87,6 +88,8 @@ void logins_need(const struct inputs *in, struct needs *n)
 		need_input(n, KIND_SECRET, in->ns, name);
 }
 
+/* Adds a variable that refers to each entry of each Secret, unless the image gets no
+ * credentials. */
 void logins_fill(const struct inputs *in, struct pod *pod)
 {
 	struct arena *a = in->arena;
@@ -152,7 +155,7 @@ static void secret_note_unused(struct inputs *in, const struct vec *logins,
 static bool variables_are_known(const struct inputs *in)
 {
 	vec_foreach (const struct conf_mount *, m, &in->conf.mounts)
-		if (!m->path && !m->kaniko)
+		if (!m->path && !m->kaniko) /* a mount without a path supplies variables */
 			return false;
 	vec_foreach (const struct api_env *, e, &in->api.env)
 		if (strstr(e->value, "$("))
@@ -214,7 +217,9 @@ static const char *authorization_source(const struct inputs *in, const struct co
 bool logins_check_forward_token(
 	struct inputs *in, const struct contract *compiled, const struct contract *final)
 {
-	for (size_t i = 0; in->scan.forwards_token && i < final->n_endpoints; i++) {
+	if (!in->scan.forwards_token)
+		return true;
+	for (size_t i = 0; i < final->n_endpoints; i++) {
 		const char *source = authorization_source(in, &final->endpoints[i]);
 
 		if (!source || !endpoint_needs_token(compiled, i))

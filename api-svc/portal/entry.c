@@ -40,17 +40,19 @@ static void add_once(struct arena *a, struct json *list, const char *text)
 
 static struct json *auth_types_list(const struct entry *e, const struct json *operations)
 {
-	const char *key = security_type_name(SECURITY_APIKEY);
+	const char *api_key_type = security_type_name(SECURITY_APIKEY);
 	struct json *list = json_array(e->a);
 
 	json_foreach (operation, operations)
 		json_foreach (auth_type, json_get(operation, "security"))
 			add_once(e->a, list, json_str(auth_type));
+	if (e->api)
+		return list;
 	/* Without a contract, list the types of all the API's Securities. */
-	for (size_t i = 0; !e->api && i < e->in->n_securities; i++) {
+	for (size_t i = 0; i < e->in->n_securities; i++) {
 		const char *type = e->in->securities[i].type;
 
-		add_once(e->a, list, str_eq(type, key) ? "apiKey" : type);
+		add_once(e->a, list, str_eq(type, api_key_type) ? "apiKey" : type);
 	}
 	return list;
 }
@@ -60,11 +62,11 @@ static struct json *auth_types_list(const struct entry *e, const struct json *op
 /* Splits a list such as "admin, partner". */
 static struct json *roles_split(struct arena *a, const char *text)
 {
-	static const char between[] = ", ";
+	static const char separators[] = ", ";
 	struct json *list = json_array(a);
 
-	for (text = text ? text : ""; *text; text += strspn(text, between)) {
-		size_t n = strcspn(text, between);
+	for (text = text ? text : ""; *text; text += strspn(text, separators)) {
+		size_t n = strcspn(text, separators);
 
 		if (n > 0)
 			json_add_str(a, list, arena_dupn(a, text, n));
@@ -104,7 +106,10 @@ static struct json *scopes_list(const struct entry *e)
 			add_declared(e->a, flow, list);
 	json_foreach (scheme, json_get(e->root, "securityDefinitions"))
 		add_declared(e->a, scheme, list);
-	for (size_t i = 0; e->api && i < e->api->n_paths; i++)
+	if (!e->api)
+		return list;
+	/* Add the scopes that operations require, but no scheme declares. */
+	for (size_t i = 0; i < e->api->n_paths; i++)
 		for (size_t k = 0; k < e->api->paths[i].n_operations; k++) {
 			const struct contract_operation *op = &e->api->paths[i].operations[k];
 
@@ -164,11 +169,12 @@ static void set_listener(const struct entry *e, struct json *spec)
 {
 	const bool is_http = e->api && e->api->transport.only == TRANSPORT_HTTP;
 
-	if (is_http)
+	if (is_http) {
 		json_set_str(e->a, spec, "scheme", "http");
-	if (is_http || (e->contract && e->contract->https_port != GATEWAY_PORT))
-		json_set_int(e->a, spec, "port",
-			is_http ? e->contract->http_port : e->contract->https_port);
+		json_set_int(e->a, spec, "port", e->contract->http_port);
+	} else if (e->contract && e->contract->https_port != GATEWAY_PORT) {
+		json_set_int(e->a, spec, "port", e->contract->https_port);
+	}
 }
 
 static void set_operations(const struct entry *e, struct json *spec, bool includes_search_text)

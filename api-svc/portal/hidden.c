@@ -15,7 +15,7 @@
 /* A hidden operation or path, or a component. It is removed from the published document if
  * is_hidden is set and is_used is not. */
 struct part {
-	const struct json *at;
+	const struct json *at; /* its value in the document */
 	/* Such as "#/components/schemas/Order"; NULL unless it is a component. */
 	const char *pointer;
 	bool is_hidden; /* it is hidden, or a hidden part refers to it */
@@ -24,8 +24,8 @@ struct part {
 
 struct filter {
 	struct arena *a;
-	struct vec by_address; /* struct part *: all */
-	struct vec by_pointer; /* struct part *: the components */
+	struct vec by_address; /* all parts (struct part *), sorted by `at` */
+	struct vec by_pointer; /* only the components, sorted by `pointer` */
 };
 
 static int addresses_compare(const void *x, const void *y)
@@ -63,7 +63,9 @@ static struct part *part_add(struct filter *f, const struct json *at)
 
 static void components_add(struct filter *f, const char *prefix, const struct json *section)
 {
-	json_foreach (v, json_is_object(section) ? section : NULL) {
+	if (!json_is_object(section))
+		return;
+	json_foreach (v, section) {
 		struct part *p = part_add(f, v);
 
 		p->pointer = arena_printf(f->a, "%s/%s/%s", prefix, json_key(section), json_key(v));
@@ -77,9 +79,11 @@ static struct part *component_find(const struct filter *f, const char *text)
 	char *pointer = text && str_starts(text, "#/") ? arena_dup(f->a, text) : NULL;
 	struct part *p = NULL;
 
-	/* Cut segments off the pointer's end until it names a component. */
-	for (char *end = pointer ? strchr(pointer, '\0') : NULL; end && !p;
-		end = strrchr(pointer, '/')) {
+	if (!pointer)
+		return NULL;
+	/* Cut segments off the pointer's end until it names a component. For example,
+	 * "#/definitions/Order/properties/id" leads to "#/definitions/Order". */
+	for (char *end = strchr(pointer, '\0'); end && !p; end = strrchr(pointer, '/')) {
 		*end = '\0';
 		p = part_find(
 			&f->by_pointer, (struct part){ .pointer = pointer }, pointers_compare);
@@ -99,11 +103,14 @@ static bool part_is_left_out(const struct filter *f, const struct json *v)
 static void references_mark(struct filter *f, const struct json *v, bool as_used, struct vec *queue)
 {
 	struct part *p = component_find(f, json_str(v));
-	bool *mark = !p ? NULL : as_used ? &p->is_used : &p->is_hidden;
 
-	if (mark && !*mark) {
-		*mark = true;
-		vec_add(f->a, queue, (void *)(uintptr_t)p->at);
+	if (p) {
+		bool *mark = as_used ? &p->is_used : &p->is_hidden;
+
+		if (!*mark) {
+			*mark = true;
+			vec_add(f->a, queue, (void *)(uintptr_t)p->at);
+		}
 	}
 	/* A reference from a part that is left out does not count as a use. */
 	json_foreach (child, v)
@@ -117,6 +124,7 @@ static void closure_mark(struct filter *f, const struct json *from, bool as_used
 	struct vec queue = { 0 };
 
 	references_mark(f, from, as_used, &queue);
+	/* The queue grows during this loop, until no unmarked component is found. */
 	vec_foreach (const struct json *, v, &queue)
 		references_mark(f, v, as_used, &queue);
 }
@@ -134,13 +142,15 @@ static struct json *value_copy(const struct filter *f, const struct json *v)
 	return copy;
 }
 
-/* Adds the tags of an operation, or of those below v, as keys. */
+/* Adds the tags of v, and of the values up to `depth` levels below it, as keys of `names`. */
 static void tags_collect(struct arena *a, const struct json *v, int depth, struct json *names)
 {
 	json_foreach (tag, json_get(v, "tags"))
 		if (json_is_str(tag))
 			json_set_bool(a, names, json_str(tag), true);
-	json_foreach (child, depth > 0 ? v : NULL)
+	if (depth <= 0)
+		return;
+	json_foreach (child, v)
 		tags_collect(a, child, depth - 1, names);
 }
 
@@ -151,6 +161,7 @@ static void tags_filter(struct arena *a, const struct vec *hidden, struct json *
 
 	vec_foreach (const struct json *, v, hidden)
 		tags_collect(a, v, 0, of_hidden);
+	/* Operations are two levels down, at paths.<path>.<method>. */
 	tags_collect(a, json_get(root, "paths"), 2, used);
 	json_foreach (tag, json_get(root, "tags")) {
 		const char *name = json_get_str(tag, "name");
@@ -172,8 +183,9 @@ const struct json *hidden_remove(struct arena *a, const struct json *root, const
 		return root;
 	vec_foreach (const struct json *, v, hidden)
 		part_add(&f, v)->is_hidden = true;
-	json_foreach (section, json_is_object(components) ? components : NULL)
-		components_add(&f, "#/components", section);
+	if (json_is_object(components))
+		json_foreach (section, components)
+			components_add(&f, "#/components", section);
 	for (size_t i = 0; i < ARRAY_LEN(swagger_sections); i++)
 		components_add(&f, "#", json_get(root, swagger_sections[i]));
 	qsort(f.by_address.at, f.by_address.n, sizeof(void *), addresses_compare);

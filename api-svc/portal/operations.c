@@ -24,11 +24,11 @@ struct json *operations_limit(
 	static const char *const per_words[] = { [LIMIT_PER_CLAIM] = "claim",
 		[LIMIT_PER_HEADER] = "header",
 		[LIMIT_PER_ADDRESS] = "address" };
-	/* Show the tier's limit, or else the first of the rate limits. */
-	const struct limit *limit =
-		tier->limit || rate_limits->n == 0 ? tier->limit : rate_limits->at[0].limit;
+	const struct limit *limit = tier->limit;
 	struct json *json;
 
+	if (!limit && rate_limits->n > 0)
+		limit = rate_limits->at[0].limit;
 	if (!limit)
 		return NULL;
 	json = json_format(a, "{'name':%s,'count':%l,'seconds':%l}", limit->name, limit->count,
@@ -46,7 +46,7 @@ struct json *operations_limit(
 static const char *text_cut(struct arena *a, const char *text, size_t n)
 {
 	n = strnlen(text, n);
-	while (((unsigned char)text[n] & 0xc0) == 0x80)
+	while (((unsigned char)text[n] & 0xc0) == 0x80) /* a continuation byte */
 		n--;
 	return arena_dupn(a, text, n);
 }
@@ -145,6 +145,8 @@ static const char *tool_name(const struct contract_api *api, const struct contra
 	return NULL;
 }
 
+/* Describes one operation. `path` is its path in the contract, and `key` is that path's spelling in
+ * the document. */
 static struct json *operation_json(struct arena *a, const struct operations_source *from,
 	const char *path, const char *key, const struct contract_operation *op)
 {
@@ -204,7 +206,7 @@ static void operation_add_variants(struct arena *a, const struct operations_sour
 	struct json *list)
 {
 	const char *shape = contract_template_shape(a, path);
-	size_t n = 0;
+	size_t n_variants = 0;
 
 	vec_foreach (const struct key *, k, keys) {
 		struct json *json;
@@ -214,11 +216,11 @@ static void operation_add_variants(struct arena *a, const struct operations_sour
 			continue;
 		json = operation_json(a, from, path, k->text, op);
 		/* The variants share one MCP tool, so only the first one names it. */
-		if (n++ > 0)
+		if (n_variants++ > 0)
 			json_remove(json, "tool");
 		json_add(list, json);
 	}
-	if (n == 0)
+	if (n_variants == 0)
 		json_add(list, operation_json(a, from, path, path, op));
 }
 

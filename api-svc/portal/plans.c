@@ -120,6 +120,8 @@ void plans_read(struct inputs *in)
 static bool operation_accepts_portal(
 	const struct contract *c, const struct contract_operation *op, const char *portal_issuer)
 {
+	/* Basic authentication and a Security with its own consumers accept only the callers that
+	 * they list. Other schemes may accept the portal's keys or tokens. */
 	for (size_t i = 0; i < op->n_schemes; i++)
 		if (c->schemes[op->schemes[i]].type != SCHEME_BASIC &&
 			!c->schemes[op->schemes[i]].has_consumers)
@@ -168,6 +170,8 @@ static bool override_excludes_portal(const struct inputs *in, const char *portal
 	struct toolkit_security s;
 
 	vec_foreach (const char *, name, &names) {
+		/* An unusable Security proves nothing, and one of type apiKey accepts the portal's
+		 * keys. */
 		if (!securities_get_public(in, name, &s) ||
 			str_eq(s.type, security_type_name(SECURITY_APIKEY)))
 			return false;
@@ -260,6 +264,7 @@ static struct json *plan_current(const struct inputs *in, const char *name)
 	return plan;
 }
 
+/* Returns a copy of the plan as the PortalAPI's spec already lists it, or NULL. */
 static struct json *plan_listed(struct arena *a, const struct json *spec, const char *name)
 {
 	json_foreach (plan, json_get(spec, "plans"))

@@ -128,7 +128,7 @@ static void portal_apis_apply(
 /* Deletes the PortalAPIs of removed documents, or all of them if the portal is gone. */
 static void delete_others(struct plan *p, const struct inputs *in)
 {
-	size_t n = portal_config(in) ? in->api.definitions.n : 0;
+	size_t n_wanted = portal_config(in) ? in->api.definitions.n : 0;
 
 	json_foreach (c, json_path(in->world->root, "status", "children", NULL)) {
 		const char *name = json_get_str(c, "name");
@@ -137,9 +137,9 @@ static void delete_others(struct plan *p, const struct inputs *in)
 		if (kind_by_name(json_get_str(c, "kind")) != KIND_PORTAL_API ||
 			!world_get(in->world, KIND_PORTAL_API, in->ns, name))
 			continue;
-		while (i < n && !str_eq(name, portal_api_name(in, i)))
+		while (i < n_wanted && !str_eq(name, portal_api_name(in, i)))
 			i++;
-		if (i == n)
+		if (i == n_wanted) /* no remaining document has this name */
 			plan_delete(p, (struct ref){ KIND_PORTAL_API, in->ns, name }, NULL);
 	}
 }
@@ -151,6 +151,7 @@ void portal_apply(struct plan *p, const struct inputs *in, const struct portal_s
 
 	if (findings_fatal(&in->findings))
 		return;
+	/* The PortalAPI CRD is not installed. */
 	if (portal_config(in) && first && first->no_kind) {
 		plan_requeue(p, CRD_POLL_MS);
 		return;
@@ -198,7 +199,9 @@ static const char *startup_keys(const struct inputs *in, const char *announced)
 		announced ? json_parse(in->arena, announced, strlen(announced), &ignored) : NULL;
 	const char *signing_kid = json_get_str(json_at(json_get(set, "keys"), 0), "kid");
 
-	return !signing_kid || (live && strstr(live, signing_kid)) ? live : announced;
+	if (!signing_kid || (live && strstr(live, signing_kid)))
+		return live;
+	return announced;
 }
 
 /* Copies the portal's variables from the live Deployment, for use while the portal's ConfigMap is
@@ -230,9 +233,10 @@ void portal_fill(const struct inputs *in, struct pod *pod)
 	if (!read_trust(in, &t)) {
 		keep_live_variables(in, pod);
 	} else if (t.live_url) {
-		const char *known = startup_keys(in, t.jwks);
+		const char *keys = startup_keys(in, t.jwks);
+		/* These values are in the order of `variables`. */
 		const char *const values[] = { t.live_url, t.ca, in->ns, in->name,
-			known ? t.issuer : NULL, known };
+			keys ? t.issuer : NULL, keys };
 
 		for (size_t i = 0; i < ARRAY_LEN(variables); i++)
 			pod_add_variable(pod, variables[i], values[i]);

@@ -18,6 +18,7 @@ struct pod;
 
 void portal_need(const struct inputs *in, struct needs *n);
 
+/* How far the API has progressed in this reconcile. */
 struct portal_stage {
 	bool is_valid;			 /* the documents and all their references are valid */
 	bool is_built;			 /* an image of the current documents exists */

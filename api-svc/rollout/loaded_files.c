@@ -32,11 +32,11 @@ struct comparison {
  * returned as an empty one. */
 static const struct json *source_get(const struct comparison *c, enum kind kind, const char *name)
 {
-	const struct plan_apply *copy = plan_apply_find(c->plan, kind, name);
+	const struct plan_apply *planned = plan_apply_find(c->plan, kind, name);
 	const struct object *read = world_find(c->in->world, kind, c->in->ns, name);
 
-	if (copy)
-		return copy->body;
+	if (planned)
+		return planned->body;
 	if (!read)
 		return NULL;
 	return read->json ? read->json : json_object(c->in->arena);
@@ -70,6 +70,7 @@ static bool file_is_expected(const char *folder, const char *entry)
 static const char *folder_find_stale(
 	const struct comparison *c, const char *folder, const struct json *source)
 {
+	/* Look for a loaded file, directly in the folder, whose entry was changed or removed. */
 	json_foreach (file, c->files) {
 		const char *path = json_key(file);
 
@@ -77,6 +78,7 @@ static const char *folder_find_stale(
 			!file_is_current(c, path, source, path + strlen(folder)))
 			return path;
 	}
+	/* Look for a new entry that the pod should have loaded. */
 	json_foreach (entry, json_get(source, "data")) {
 		const char *path = arena_printf(c->in->arena, "%s%s", folder, json_key(entry));
 
@@ -158,10 +160,12 @@ const char *loaded_files_find_stale(
 		json_get(r->body, "files") };
 	const char *stale = credentials_find_stale(&c, json_get(r->body, "credentials"));
 
-	if (!c.files)
+	if (!c.files) /* without hashes, the whole folder counts as stale */
 		return "/etc/gateway";
-	stale = stale ? stale : deny_lists_find_stale(&c);
+	if (!stale)
+		stale = deny_lists_find_stale(&c);
 	json_foreach (mount, c.mounts)
-		stale = stale ? stale : mount_find_stale(&c, r->pod, mount);
+		if (!stale)
+			stale = mount_find_stale(&c, r->pod, mount);
 	return stale;
 }

@@ -18,6 +18,10 @@
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 
+enum {
+	RECHECK_SOON_S = 1,
+};
+
 static const struct json *secret_get(const struct inputs *in, const char *name)
 {
 	return world_get(in->world, KIND_SECRET, in->ns, name);
@@ -53,6 +57,8 @@ struct check policy_update_overtake(
 	const struct stage newest = stage_of_secret(in, secret);
 	const char *replaced = meta_annotation(secret, ANNOTATION_REPLACES);
 	const bool is_refused = candidate_has_state(secret, "refused");
+	/* The update's turn begins when the pods refuse the wanted stage, and lasts while the
+	 * update is offered in its place. */
 	const bool may_begin = is_refused && str_eq(newest.revision, wanted->revision);
 	const bool has_begun =
 		!is_refused && newest.is_policy_update && str_eq(replaced, wanted->revision);
@@ -68,7 +74,7 @@ struct check policy_update_overtake(
 	return check_again(
 		check_failed(in->arena, COND_PROGRAMMED, REASON_REVISION_REFUSED, PATIENCE_NONE,
 			"the gateway refuses the edit, and is loading the APIPolicies without it; see its log, and correct or undo the edit"),
-		offered.state == CHECK_PROGRESSING ? offered.recheck_s : 1);
+		offered.state == CHECK_PROGRESSING ? offered.recheck_s : RECHECK_SOON_S);
 }
 
 static bool secret_has_pods(const struct inputs *in, const char *name)
@@ -96,12 +102,12 @@ static void secret_update(struct plan *p, const struct inputs *in, const char *n
 		return;
 	}
 	result = policy_stage_make(in, secret, &update);
-	/* If a policy is undone, the accepted stage replaces the update that pods may have taken.
-	 */
+	/* If a policy's edit is undone during an update, the accepted stage is current again. Offer
+	 * it, because some pods may already have loaded the update. */
 	if (result == POLICY_STAGE_CHANGED || (result == POLICY_STAGE_CURRENT && is_updating)) {
 		const struct check offered = stage_secret_apply(p, in, name, &update);
 
-		plan_revisit(p, offered.type ? offered.recheck_s : 1);
+		plan_revisit(p, offered.type ? offered.recheck_s : RECHECK_SOON_S);
 	}
 }
 
@@ -109,11 +115,15 @@ void policy_update_apply(struct plan *p, const struct inputs *in)
 {
 	const struct vec names = stage_secret_names(in);
 
-	vec_foreach (const char *, name, &names)
-		if ((api_policies_govern(in) ||
-			    stage_of_secret(in, secret_get(in, name)).is_policy_update) &&
-			!plan_apply_find(p, KIND_SECRET, name) && secret_has_pods(in, name))
+	vec_foreach (const char *, name, &names) {
+		const bool may_need_update =
+			api_policies_govern(in) ||
+			stage_of_secret(in, secret_get(in, name)).is_policy_update;
+
+		if (may_need_update && !plan_apply_find(p, KIND_SECRET, name) &&
+			secret_has_pods(in, name))
 			secret_update(p, in, name);
+	}
 }
 
 /* ---- condition PolicyApplied ---- */
@@ -148,8 +158,12 @@ static struct check pod_check(const struct plan *p, const struct inputs *in, con
 		return CHECK_NONE;
 	if (result == POLICY_STAGE_CURRENT && !is_updating)
 		return check_ok(in->arena, COND_POLICY_APPLIED, REASON_APPLIED, "%s", "");
-	if (is_updating ? str_eq(json_get_str(refusal, "revision"), update.revision)
-			: candidate_has_state(secret, "refused"))
+	/* The policies reach the pod in a policy update, or else with an ordinary edit. */
+	const bool is_refused = is_updating
+					? str_eq(json_get_str(refusal, "revision"), update.revision)
+					: candidate_has_state(secret, "refused");
+
+	if (is_refused)
 		return check_failed(in->arena, COND_POLICY_APPLIED, REASON_REVISION_REFUSED,
 			PATIENCE_NONE,
 			"the gateway refuses the present APIPolicies and keeps its last settings: %.600s",
@@ -170,6 +184,7 @@ struct check policy_update_check(const struct plan *p, const struct inputs *in)
 	vec_foreach (const struct report *, r, &reports) {
 		if (!r->is_ready)
 			continue;
+		/* Only a rollout can update a pod that has its settings in the pod template. */
 		if (!r->secret || pod_weakens_limits(in, r->pod))
 			return CHECK_NONE;
 		const struct check c = pod_check(p, in, r);

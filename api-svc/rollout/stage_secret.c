@@ -38,7 +38,7 @@ struct trial {
 	bool is_mounted; /* the live Deployment mounts the Secret */
 	bool is_written; /* the Secret has the wanted stage, as its newest one */
 	bool is_refused; /* a pod has refused the stage, now or earlier */
-	int64_t since_s;
+	int64_t since_s; /* when the wanted stage was first offered */
 
 	size_t n_pods;
 	size_t n_ready;
@@ -192,6 +192,7 @@ static bool trial_needs_rollout(const struct trial *t)
  * accepted. */
 static bool trial_is_open(const struct trial *t)
 {
+	/* A new pod template has no running pods that could try the stage. */
 	if (!t->live && !t->is_mounted)
 		return false;
 	/* The stage is already accepted. Offer it again if a pod serves another revision, such as
@@ -221,6 +222,8 @@ static struct check trial_check(const struct trial *t, bool is_open)
 				why ? why : "see its log"),
 			PLAN_POLL_S);
 	}
+	/* There is nothing to wait for after a trial, unless the running Deployment's Secret gets
+	 * the stage only now. */
 	if (!is_open && (t->is_written || !t->is_mounted))
 		return CHECK_NONE;
 	if (t->unreachable)
@@ -255,6 +258,7 @@ static const char *new_issuers(const struct trial *t)
 	if (t->n_ready > 0 || deployment_has_state(t, "Available") ||
 		deployment_has_state(t, REASON_SCALED_TO_ZERO))
 		return NULL;
+	/* The stage is already accepted, so keep the list that was written with it. */
 	if (t->is_written && !secret_has(t->live, STAGE_CANDIDATE))
 		return data_entry(in->arena, t->live, STAGE_NEW_ISSUERS, NULL);
 	return new_issuers_list(in, t->wanted->text, &names);
@@ -284,7 +288,7 @@ static struct json *secret_data(const struct trial *t, bool is_open)
 	return data;
 }
 
-/* Returns the value of ANNOTATION_REPLACES, or NULL. */
+/* Returns the revision of the refused candidate that the wanted stage replaces, or NULL. */
 static const char *replaced_revision(const struct trial *t)
 {
 	if (t->is_written)
@@ -325,6 +329,7 @@ struct check stage_secret_apply(
 			"{'apiVersion':'v1','kind':'Secret','metadata':{'name':%s,'annotations':%j},'type':'Opaque','data':%j}",
 			name, secret_annotations(&t, is_open), secret_data(&t, is_open)),
 		is_urgent ? PLAN_URGENT : 0);
+	/* While the stage is being delivered, make the kubelet update the pods' files early. */
 	if (is_open || !t.is_written || secret_has(t.live, STAGE_CANDIDATE)) {
 		vec_foreach (const struct report *, r, &t.awaited)
 			refresh_pod(p, r, wanted->revision, t.since_s);
@@ -347,6 +352,7 @@ void stage_secret_delete_unused(struct plan *p, const struct inputs *in, bool ro
 {
 	const struct vec names = stage_secret_names(in);
 
+	/* Old pods need their Secret until they have finished draining. */
 	if (!rolled_out || deployment_drain_check(in->world, shutdown_awaited_s(in)).type)
 		return;
 	vec_foreach (const char *, name, &names)

@@ -78,11 +78,11 @@ static void source_add(const struct plan *p, const struct inputs *in, enum kind 
 	if (!name)
 		return;
 	const char *key = arena_printf(a, "%s/%s", kind_info(kind)->kind, name);
-	const struct plan_apply *copy = plan_apply_find(p, kind, name);
+	const struct plan_apply *planned = plan_apply_find(p, kind, name);
 	const struct object *read = world_find(in->world, kind, in->ns, name);
 
-	if (copy)
-		json_set_str(a, hashes, key, contents_hash(a, copy->body, copy->salt));
+	if (planned)
+		json_set_str(a, hashes, key, contents_hash(a, planned->body, planned->salt));
 	else if (read && !str_eq(meta_label(read->json, LABEL_PART_OF), PART_OF))
 		json_set_str(a, hashes, key, contents_hash(a, read->json, meta_uid(read->json)));
 	else
@@ -189,9 +189,13 @@ static struct check pod_check(
 	/* Without a usable report, assume that a pod has the new contents if it was created after
 	 * the change, or once the kubelet's periodic sync must have run. */
 	timer = pod_is_newer(r->pod, since_s) ? CHECK_NONE : timer_check(in, since_s);
-	if (!timer.type || !r->secret)
+	if (!timer.type)
 		return timer;
-	return r->error ? refresh_poll(in->world, timer, since_s) : loading_check(in, since_s);
+	if (!r->secret) /* a pod with its settings in the template cannot report */
+		return timer;
+	if (r->error) /* ask again, in case it responds before the timer ends */
+		return refresh_poll(in->world, timer, since_s);
+	return loading_check(in, since_s);
 }
 
 /* Refreshes and awaits stale pods. Returns false once all pods use the present contents. */

@@ -61,7 +61,7 @@ static bool security_put(const struct inputs *in, const char *name, struct toolk
 {
 	struct toolkit_security *all =
 		arena_alloc(in->arena, (stage->n_securities + 1) * sizeof(*all));
-	size_t n = 1;
+	size_t n = 1; /* the new Security is all[0], and the others follow it */
 
 	if (!securities_get_public(in, name, &all[0]))
 		return false;
@@ -125,9 +125,10 @@ static void own_securities_add(const struct inputs *in, struct toolkit_inputs *s
 	struct vec names = json_texts(in->arena, json_get(stage->fields, "security"));
 
 	if (names.n == 0) {
-		stage->settings.default_security = defaults.n > 0 && !own_default_applies(in, stage)
-							   ? defaults.at[0]
-							   : DEFAULT_SECURITY;
+		const bool uses_policy_default = defaults.n > 0 && !own_default_applies(in, stage);
+
+		stage->settings.default_security =
+			uses_policy_default ? defaults.at[0] : DEFAULT_SECURITY;
 		vec_add(in->arena, &names, arena_dup(in->arena, stage->settings.default_security));
 	}
 	vec_foreach (const char *, name, &names)
@@ -186,6 +187,8 @@ static bool revision_has_policies(const struct inputs *in, const char *revision)
 	       str_eq(revision, json_get_str(status, "revision"));
 }
 
+/* Updates the parsed stage to the present APIPolicies and the objects that they name. Returns false
+ * if that is impossible. */
 static bool stage_update(
 	const struct inputs *in, const char *revision, struct toolkit_inputs *stage)
 {

@@ -14,13 +14,13 @@ struct needs;
 enum policy_stage_result {
 	POLICY_STAGE_IMPOSSIBLE, /* for example, a policy is invalid or names a missing object */
 	POLICY_STAGE_CURRENT,	 /* *ret is the accepted stage, which has the present policies */
-	POLICY_STAGE_CHANGED,
+	POLICY_STAGE_CHANGED,	 /* *ret is the update */
 };
 
 void policy_stage_need(const struct inputs *in, struct needs *n);
 
-/* Requests the API's own Securities, as the Secret's accepted stage names them. secret may be NULL.
- */
+/* Requests the API's own Securities, as the Secret's accepted stage names them. secret may be
+ * NULL. */
 void policy_stage_need_securities(
 	const struct inputs *in, const struct json *secret, struct needs *n);
 

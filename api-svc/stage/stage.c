@@ -49,8 +49,10 @@ static const char *stage_revision(
  * hash includes the hook scripts, which the history does not save. */
 struct stage stage_make(const struct inputs *in, const struct build *b, const struct image *image)
 {
-	return (struct stage){ b->stage, stage_revision(in, b, image),
-		in->rollback ? NULL : b->documents_sha256, .is_policy_update = false };
+	return (struct stage){ .text = b->stage,
+		.revision = stage_revision(in, b, image),
+		.documents_sha256 = in->rollback ? NULL : b->documents_sha256,
+		.is_policy_update = false };
 }
 
 struct stage stage_of_secret(const struct inputs *in, const struct json *secret)
@@ -59,11 +61,13 @@ struct stage stage_of_secret(const struct inputs *in, const struct json *secret)
 	struct arena *a = in->arena;
 
 	return (struct stage){
-		data_entry(a, secret, has_candidate ? STAGE_CANDIDATE : STAGE_ACCEPTED, NULL),
-		data_entry(a, secret,
+		.text = data_entry(
+			a, secret, has_candidate ? STAGE_CANDIDATE : STAGE_ACCEPTED, NULL),
+		.revision = data_entry(a, secret,
 			has_candidate ? STAGE_CANDIDATE_REVISION : STAGE_ACCEPTED_REVISION, NULL),
-		data_entry(a, secret, STAGE_DOCUMENTS, NULL),
-		has_candidate && meta_annotation(secret, ANNOTATION_POLICY_UPDATE),
+		.documents_sha256 = data_entry(a, secret, STAGE_DOCUMENTS, NULL),
+		.is_policy_update =
+			has_candidate && meta_annotation(secret, ANNOTATION_POLICY_UPDATE),
 	};
 }
 
@@ -117,6 +121,7 @@ static bool image_has_proved_old(const struct inputs *in, const struct image *im
 		if (r->lacks_stage_endpoint && pod_image && str_ends(pod_image, id_on_nodes))
 			return true;
 	}
+	/* The pod template records an earlier proof, which outlasts the pods that gave it. */
 	return str_eq(meta_annotation(live_template(in), ANNOTATION_OLD_IMAGE), image_id(image));
 }
 
@@ -154,6 +159,7 @@ void stage_fill(
 	json_set_str(a, pod->annotations, ANNOTATION_UNCONFIRMED, unconfirmed_secret(in));
 	json_set_str(
 		a, pod->annotations, ANNOTATION_LISTENERS, contract_listener_text(a, b->contract));
+	/* stage_name_secret adds the Secret to this volume once the pod is complete. */
 	pod->stage = json_format(a, "{'name':%s}", POD_STAGE_VOLUME);
 	pod_mount(pod, pod->stage, STAGE_FOLDER, NULL);
 }

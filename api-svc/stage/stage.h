@@ -52,6 +52,8 @@ struct stage stage_make(const struct inputs *in, const struct build *b, const st
 /* Returns the candidate of a Secret, or else its accepted stage. text is NULL if it has neither. */
 struct stage stage_of_secret(const struct inputs *in, const struct json *secret);
 
+/* Mounts the stage in the pod: from a Secret if the image can reload it, and otherwise from the pod
+ * template. */
 void stage_fill(
 	const struct inputs *in, const struct build *b, const struct image *image, struct pod *pod);
 
@@ -65,7 +67,8 @@ const char *stage_live_secret(const struct inputs *in);
 /* Returns the newest stage of the live Deployment, or NULL if there is none. */
 const char *stage_of_deployment(const struct inputs *in);
 
-/* Sets status.revision. rolled_out is NULL until all pods have the present revision. */
+/* Sets status.revision to rolled_out, the revision that all pods serve. During a rollout, pass NULL
+ * to keep the previous value. */
 void stage_record(struct plan *p, const char *rolled_out);
 
 /* Returns whether a live pod or pod template has an image that proved older than its declared stage

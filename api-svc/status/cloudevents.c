@@ -54,7 +54,7 @@ static const char *route_origin(const struct inputs *in)
 {
 	struct vec routes = { 0 };
 	const struct route *r;
-	bool tls = in->conf.istio.tls;
+	bool tls = in->conf.istio.tls; /* for a VirtualService; other kinds replace it below */
 
 	if (routes_are_wanted(in))
 		routes_wanted(in, &routes);
@@ -102,6 +102,7 @@ static void add_addresses(struct json *data, const struct plan *p, const struct 
 	const char *endpoint = json_get_str(p->status, "endpoint");
 	const bool current = condition_is_true(p, COND_BUILT);
 	const bool exposed = endpoint && condition_is_true(p, COND_EXPOSED);
+	/* status.endpoint may list several addresses, of which the first is used. */
 	const char *address =
 		exposed ? arena_dupn(a, endpoint, strcspn(endpoint, ",")) : cluster_host;
 
@@ -165,10 +166,11 @@ static const char *rollout_event(const struct plan *p, const struct condition *p
 	/* An edit was undone before its rollout: the gateway that runs is current again. */
 	if (ready && condition_is_true(p, COND_BUILT) && !condition_was_true(p, COND_BUILT))
 		return "deploy.ready";
-	if (!plan_changed(p, COND_PROGRAMMED) && !revision_has_changed(p))
-		return ready && condition_is_true(p, COND_EXPOSED) && address_has_changed(p)
-			       ? "deploy.exposed"
-			       : NULL;
+	if (!plan_changed(p, COND_PROGRAMMED) && !revision_has_changed(p)) {
+		if (ready && condition_is_true(p, COND_EXPOSED) && address_has_changed(p))
+			return "deploy.exposed";
+		return NULL;
+	}
 	if (str_eq(programmed->reason, REASON_NOT_STARTED))
 		return NULL;
 	if (ready)

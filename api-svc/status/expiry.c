@@ -18,6 +18,7 @@ enum {
 	WARN_S = 30 * DAY_S, /* the same as in security-svc */
 };
 
+/* When a certificate expires, and the kind and name of the object that contains it. */
 struct expiry {
 	int64_t at_s; /* 0 if nothing expires */
 	const char *kind;
@@ -85,8 +86,9 @@ static int64_t certificate_start_s(struct arena *a, const char *pem)
 	return cert_read(a, pem, strlen(pem), &parsed, &ignored) ? parsed.not_before : 0;
 }
 
-/* Returns the earliest time at which one of the issuer's keys is valid. A rotation may add the next
- * key early. */
+/* Returns the earliest time at which one of the issuer's keys is valid, because a rotation may add
+ * the next key early. Returns 0 if the issuer has no keys here, or can fetch others from a JWKS
+ * URL. */
 static int64_t issuer_start_s(const struct toolkit_issuer *issuer)
 {
 	int64_t start_s = issuer->n_keys > 0 && !issuer->jwks_url ? INT64_MAX : 0;
@@ -157,6 +159,8 @@ static struct check first_expiry_check(const struct inputs *in)
 	const int64_t left_s = e.at_s - in->world->now_s;
 	const int64_t days = (left_s + DAY_S - 1) / DAY_S;
 
+	/* Check again when the warning is due. If nothing expires, the delay is negative and is
+	 * ignored. */
 	if (e.at_s == 0 || left_s > WARN_S)
 		return check_again(CHECK_NONE, left_s - WARN_S);
 	if (left_s <= 0)

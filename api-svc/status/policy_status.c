@@ -85,6 +85,7 @@ static struct json *objects_describe(const struct inputs *in, const struct api_p
 	for (enum policy_part part = POLICY_DEFAULTS; part <= POLICY_OVERRIDES; part++) {
 		const struct vec names = policy_objects(in->arena, &in->api_policies, part, field);
 
+		/* If several policies set the field, only the strongest one applies. */
 		if (policy_strongest(&in->api_policies, part, field) != p)
 			continue;
 		vec_foreach (const char *, name, &names) {
@@ -167,24 +168,25 @@ static struct check pending_check(const struct plan *p, const struct inputs *in)
 
 void policy_status_record(struct plan *p, const struct inputs *in, bool rolled_out)
 {
-	const char *wanted = api_policies_hash(in);
+	const char *wanted_hash = api_policies_hash(in);
+	/* Without a complete rollout, the pods may still get the policies in a policy update. */
 	const struct check update = rolled_out ? CHECK_NONE : policy_update_check(p, in);
 	const bool is_updated = update.type && update.state == CHECK_OK;
-	const char *served =
+	const char *served_hash =
 		rolled_out || is_updated
-			? wanted
+			? wanted_hash
 			: json_str(json_path(p->world->root, "status", STATUS_POLICY_HASH, NULL));
 	struct json *list = json_array(p->arena);
 
-	json_set_str(p->arena, p->status, STATUS_POLICY_HASH, served);
+	json_set_str(p->arena, p->status, STATUS_POLICY_HASH, served_hash);
 	if (in->api_policies.n == 0)
 		return;
 	vec_foreach (const struct selected_policy *, policy, &in->api_policies)
 		json_add(list, policy_status(in, policy));
 	json_set(p->arena, p->status, "policies", list);
-	if (update.type && !is_updated)
+	if (update.type && !is_updated) /* the pods are loading that update, or refuse it */
 		plan_check(p, update);
-	else if (!wanted || str_eq(wanted, served))
+	else if (!wanted_hash || str_eq(wanted_hash, served_hash))
 		plan_check(p, applied_check(in));
 	else if (world_get(p->world, KIND_DEPLOYMENT, in->ns, in->name))
 		plan_check(p, pending_check(p, in));

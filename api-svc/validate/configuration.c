@@ -67,21 +67,24 @@ static void withhold_credentials(struct inputs *in)
 static void read_own_mounts(struct inputs *in, struct conf_input input, const struct json *own)
 {
 	struct findings found;
-	struct conf c;
+	struct conf own_conf;
 
 	findings_init(&found, in->arena);
+	/* Read the whole configuration again with the namespace's ConfigMap swapped in, and keep
+	 * only the findings about that ConfigMap. */
 	input.mounts_ns = in->ns;
 	input.objects[CONF_MOUNTS] = own;
 	input.kept[CONF_MOUNTS] = NULL;
-	conf_read(in->arena, &input, &c, &found);
-	vec_foreach (const struct finding *, x, &found.all)
-		if (str_starts(x->path, conf_object_name(CONF_MOUNTS)))
-			finding_add(&in->own_findings, x->kind, x->path, "%s", x->message);
+	conf_read(in->arena, &input, &own_conf, &found);
+	vec_foreach (const struct finding *, finding, &found.all)
+		if (str_starts(finding->path, conf_object_name(CONF_MOUNTS)))
+			finding_add(&in->own_findings, finding->kind, finding->path, "%s",
+				finding->message);
 	if (in->conf.tenant_isolation && !str_eq(in->ns, in->world->system_ns)) {
-		conf_add_own_mounts(in->arena, &in->conf, &c, &in->own_findings);
+		conf_add_own_mounts(in->arena, &in->conf, &own_conf, &in->own_findings);
 	} else {
-		in->conf.mounts = c.mounts;
-		in->conf.host_aliases = c.host_aliases;
+		in->conf.mounts = own_conf.mounts;
+		in->conf.host_aliases = own_conf.host_aliases;
 	}
 }
 
@@ -116,6 +119,8 @@ static void read_conf(const struct world *w, struct inputs *in)
 			world_find(w, KIND_CONFIG_MAP, w->system_ns, conf_object_name(o));
 
 		input.objects[o] = object ? object->json : NULL;
+		/* The status ConfigMap has the last valid values, which stand in for invalid
+		 * ones. */
 		input.kept[o] = object ? json_get(status, "data") : NULL;
 	}
 	conf_read(w->arena, &input, &in->conf, &in->conf_findings);
@@ -170,12 +175,15 @@ void configuration_need(const struct inputs *in, struct needs *n)
 /* Translates logLevel for the gateway. Returns NULL to keep the gateway's default. */
 static const char *log_level(const struct conf *c)
 {
-	static const char *const levels[][2] = { { "ERROR", "error" }, { "WARN", "warn" },
-		{ "DEBUG", "info" }, { "TRACE", "info" } };
+	static const struct {
+		const char *configured;
+		const char *gateway;
+	} levels[] = { { "ERROR", "error" }, { "WARN", "warn" }, { "DEBUG", "info" },
+		{ "TRACE", "info" } };
 
 	for (size_t i = 0; i < ARRAY_LEN(levels); i++)
-		if (str_eq(c->log_level, levels[i][0]))
-			return levels[i][1];
+		if (str_eq(c->log_level, levels[i].configured))
+			return levels[i].gateway;
 	return NULL;
 }
 

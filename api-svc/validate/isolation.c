@@ -99,6 +99,8 @@ static void check_dns_names(struct inputs *in)
 
 		if (!text || !str_starts(key, "external-dns.") || !str_ends(key, "hostname"))
 			continue;
+		/* The value is a list such as "a.example.com, b.example.com". The namespace must be
+		 * allowed to serve each host as a whole, hence the empty path. */
 		for (text += strspn(text, ", "); *text; text += strspn(text, ", ")) {
 			const char *host = arena_dupn(in->arena, text, strcspn(text, ", "));
 
@@ -133,7 +135,9 @@ static bool affinity_selects_namespaces(const struct json *v)
 {
 	if (json_len(json_get(v, "namespaces")) > 0 || json_get(v, "namespaceSelector"))
 		return true;
-	json_foreach (member, json_is_object(v) || json_is_array(v) ? v : NULL)
+	if (!json_is_object(v) && !json_is_array(v))
+		return false;
+	json_foreach (member, v)
 		if (affinity_selects_namespaces(member))
 			return true;
 	return false;
@@ -212,9 +216,9 @@ void isolation_check_fields(struct inputs *in, const struct spec_field *table)
 	const struct json *spec = json_get(in->world->root, "spec");
 
 	for (const struct spec_field *row = table; row->field.key; row++) {
-		const char *path = row->tenants == TENANTS_ALLOWED
-					   ? NULL
-					   : spec_path_if_given(in->arena, spec, row);
+		if (row->tenants == TENANTS_ALLOWED)
+			continue;
+		const char *path = spec_path_if_given(in->arena, spec, row);
 		const struct field_check *check = check_find(row);
 
 		if (path && !check)
