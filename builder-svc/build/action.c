@@ -132,6 +132,8 @@ void action_report_registry(const struct build *b, struct plan *p)
 		arena_printf(p->arena, "%s%s", b->lookup.error, lookup_remedy(b)));
 }
 
+/* Returns when the current request entered the build queue, or 0 if its result records no such
+ * time. */
 static int64_t queued_since(const struct build *b)
 {
 	return b->record.is_answered ? b->record.result.since : 0;

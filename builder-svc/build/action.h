@@ -12,10 +12,10 @@ struct plan;
 void action_start(const struct build *b, struct plan *p);
 void action_discard(const struct build *b, struct plan *p);
 
-/* These record the image's digest and publish ImageReady. In order, the image was just built, was
- * found in the registry, or remains from an earlier forced build with the same inputs. */
-void action_record_built(const struct build *b, struct plan *p);
-void action_record_existing(const struct build *b, struct plan *p);
+/* These record the image's digest and publish ImageReady. */
+void action_record_built(const struct build *b, struct plan *p);    /* it was just built */
+void action_record_existing(const struct build *b, struct plan *p); /* the registry had it */
+/* Does the same for the image of an earlier forced build with the same inputs. */
 void action_record_forced(const struct build *b, struct plan *p);
 /* Publishes ImageReady again for the recorded image, in case the message was lost. */
 void action_resend_ready(const struct build *b, struct plan *p);

@@ -83,9 +83,11 @@ static const char *stored_token_config(const struct build *b)
 
 	/* The token must last long enough, come from the current version of the registry Secret,
 	 * and be for this image's registry. */
-	if (!expires || strtoll(expires, NULL, 10) < b->w->now_s + TOKEN_MIN_S || !config ||
-		!str_eq(meta_annotation(live, ANNOTATION_GOT_WITH), registry_secret_version(b)) ||
-		!login_of(b, &b->config.image, config).username)
+	if (!expires || strtoll(expires, NULL, 10) < b->w->now_s + TOKEN_MIN_S || !config)
+		return NULL;
+	if (!str_eq(meta_annotation(live, ANNOTATION_GOT_WITH), registry_secret_version(b)))
+		return NULL;
+	if (!login_of(b, &b->config.image, config).username)
 		return NULL;
 	return config;
 }
@@ -131,6 +133,7 @@ static void pull_read(struct build *b)
 	const struct json *secret = world_get(b->w, KIND_SECRET, b->w->system_ns, r.pull_secret);
 	struct build_auth *auth = &b->auth;
 
+	/* The configured format describes the push Secret, so do not assume it here. */
 	r.secret_is_userpass = false;
 	auth->pull_config = conf_docker_config(b->arena, &r, secret);
 	if (secret)

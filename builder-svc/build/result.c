@@ -47,8 +47,9 @@ static bool result_write(const struct build *b, struct plan *p, struct build_res
 	r.input_hash = record->request.input_hash;
 	r.image = record->request.image;
 	r.force = *force ? force : NULL;
-	r.job = b->attempt.name; /* even if nothing was built: ADR 25 */
+	r.job = b->attempt.name; /* always recorded: the next Job's name depends on it (ADR 25) */
 	r.rootless = r.rootless || build_root_was_refused(b);
+	/* An unusable configuration must not change the recorded namespace. */
 	r.build_namespace =
 		b->config.problem ? record->result.build_namespace : b->config.conf.build_namespace;
 	return annotation_write(b, p, &r);
@@ -90,6 +91,7 @@ static struct json *image_ready_data(
 static void ready_write(const struct build *b, struct plan *p, struct build_result r)
 {
 	r.state = BUILD_READY;
+	/* Pods could not pull the previous image. If that persists, delay the next rebuild. */
 	if (b->record.request.unpulled)
 		r.retry_at = b->w->now_s + REBUILD_S;
 	(void)result_write(b, p, r);
@@ -121,7 +123,10 @@ void result_found(const struct build *b, struct plan *p, const char *digest)
  * request, in an endless loop. */
 static bool image_ready_is_expected(const struct build *b)
 {
-	return b->w->attempt <= 1 && b->w->moved.n == 0 && !build_image_is_provided(b);
+	const bool is_first_delivery = b->w->attempt <= 1;
+	const bool is_change_event = b->w->moved.n > 0;
+
+	return is_first_delivery && !is_change_event && !build_image_is_provided(b);
 }
 
 void result_repeat(const struct build *b, struct plan *p)

@@ -101,7 +101,8 @@ const char *state_name(enum state s)
 
 /* ---- the present state ---- */
 
-/* A changed configuration ends the backoff. */
+/* Returns whether an attempt may start: the request has no result yet, its backoff has passed, or
+ * the configuration has changed since. */
 static bool retry_is_due(const struct build *b)
 {
 	const struct build_result *r = &b->record.result;
@@ -112,7 +113,7 @@ static bool retry_is_due(const struct build *b)
 
 static bool request_is_forced(const struct build *b)
 {
-	return *build_force(b->arena, &b->record.request);
+	return build_force(b->arena, &b->record.request)[0] != '\0';
 }
 
 /* Returns whether the request is no longer forced, while the recorded image comes from a forced
@@ -127,6 +128,7 @@ static bool force_has_ended(const struct build *b)
 	       str_eq(r->result.image, r->request.image);
 }
 
+/* Returns s if the configuration allows a build, and otherwise the state for its problem. */
 static enum state state_if_configured(const struct build *b, enum state s)
 {
 	if (!b->config.problem)
@@ -215,6 +217,7 @@ bool state_needs_lookup(const struct build *b)
 	return !b->auth.login.has_helper && state_needs(b, NEEDS_LOOKUP);
 }
 
+/* Only a builder that pushes from builder-svc itself has `prepare`. */
 bool state_needs_push(const struct build *b)
 {
 	return b->builder->prepare &&

@@ -113,10 +113,10 @@ static bool direct_prepare(const struct build *b, struct append *ret, struct err
 	if (!ret->content || !image_parse_pinned(b->arena, recipe->runtime_image, &ret->base, err))
 		return false;
 	ret->base_login = auth_login(b, &ret->base);
-	return str_eq(sha256_hex(b->arena, ret->content, strlen(ret->content)),
-		       r->documents_sha256) ||
-	       err_set(err, ERR_CONFLICT,
-		       "the documents or hooks have changed since the build was requested");
+	if (!str_eq(sha256_hex(b->arena, ret->content, strlen(ret->content)), r->documents_sha256))
+		return err_set(err, ERR_CONFLICT,
+			"the documents or hooks have changed since the build was requested");
+	return true;
 }
 
 /* ---- the result of the push ---- */

@@ -29,7 +29,10 @@ static const char *label_argument(struct arena *a, const char *key, const char *
 	str_init(&s, a, SIZE_MAX);
 	str_addf(&s, "--label=%s=", key);
 	for (const char *c = value; *c; c++)
-		str_addn(&s, *c == '$' ? "$$" : c, *c == '$' ? 2 : 1);
+		if (*c == '$')
+			str_addn(&s, "$$", 2);
+		else
+			str_addn(&s, c, 1);
 	return s.ptr;
 }
 
@@ -70,10 +73,11 @@ static struct json *kaniko_arguments(struct arena *a, const struct job *j)
 	/* Detect changed files by name, size and time instead of hashing them. */
 	json_add_str(a, args, "--snapshot-mode=redo");
 	/* If Kaniko compiles the documents, it gets the expected hashes as build arguments. */
-	json_foreach (hash, j->recipe ? NULL : expected_hashes(a, j->request))
-		json_add_str(a, args,
-			arena_printf(a, "--build-arg=%s=%s", json_get_str(hash, "name"),
-				json_get_str(hash, "value")));
+	if (!j->recipe)
+		json_foreach (hash, expected_hashes(a, j->request))
+			json_add_str(a, args,
+				arena_printf(a, "--build-arg=%s=%s", json_get_str(hash, "name"),
+					json_get_str(hash, "value")));
 	if (j->ca)
 		json_add_str(a, args,
 			arena_printf(
@@ -132,18 +136,24 @@ static bool mounts_docker_config(const struct job *j)
 	return false;
 }
 
+/* Mounts the documents and settings. In a build namespace, the Job's copies of them are mounted
+ * (copies.h). */
 static void inputs_mount(
 	struct arena *a, const struct job *j, struct json *volumes, struct json *mounts)
 {
 	const struct build_request *r = j->request;
 
-	for (size_t i = 0; i < r->definitions.n; i++)
-		add_volume(a, volumes, mounts, arena_printf(a, "swagger-%zu", i + 1),
-			j->build_namespace
-				? config_map_source(a, job_copy_name(a, j->name, i), NULL)
-				: config_map_source(a, r->definitions.at[i],
-					  i < r->entries.n ? r->entries.at[i] : NULL),
+	for (size_t i = 0; i < r->definitions.n; i++) {
+		struct json *source;
+
+		if (j->build_namespace)
+			source = config_map_source(a, job_copy_name(a, j->name, i), NULL);
+		else
+			source = config_map_source(a, r->definitions.at[i],
+				i < r->entries.n ? r->entries.at[i] : NULL);
+		add_volume(a, volumes, mounts, arena_printf(a, "swagger-%zu", i + 1), source,
 			arena_printf(a, "/usr/wso2/swagger/project-%zu", i + 1), NULL);
+	}
 	if (!j->recipe) {
 		add_volume(a, volumes, mounts, "dockerfile",
 			config_map_source(a, arena_printf(a, "%s-dockerfile", j->api), NULL),
@@ -258,6 +268,7 @@ static struct json *push_container(
 
 	if (json_len(env_from) > 0)
 		json_set(a, c, "envFrom", env_from);
+	/* Both commands take the base image, the compiled bundle, and the bundle's destination. */
 	if (j->recipe)
 		json_set(a, c, "command",
 			json_format(a, "[%s,%s,%s,%s]",

@@ -115,6 +115,7 @@ bool copies_fit_new_job(const struct build *b)
 	json_foreach (m, copies_mounts(b))
 		if (!object_get(b, mount_source(b, m)))
 			return false;
+	/* The bound is inclusive, because the settings follow the documents. */
 	for (size_t i = 0; i <= b->record.request.definitions.n; i++)
 		if (!object_get(b, input_at(b, i).source))
 			return false;
@@ -131,12 +132,17 @@ void copies_need(const struct build *b, struct needs *n)
 		return;
 	need_input(n, KIND_CONFIG_MAP, b->w->system_ns, conf_object_name(CONF_MOUNTS));
 	/* Read the inputs only if the Job, suspended or new, can start now. */
-	if (status->job ? !queue_is_read(b) || !queue_has_slot(b) : !new_job_may_start(b))
+	const bool can_start =
+		status->job ? queue_is_read(b) && queue_has_slot(b) : new_job_may_start(b);
+
+	if (!can_start)
 		return;
 	json_foreach (m, copies_mounts(b))
 		need_ref(n, mount_source(b, m));
-	for (size_t i = 0; !status->job && i <= b->record.request.definitions.n; i++)
-		need_ref(n, input_at(b, i).source);
+	/* A new Job needs all sources at once, and a suspended one only its next batch. */
+	if (!status->job)
+		for (size_t i = 0; i <= b->record.request.definitions.n; i++)
+			need_ref(n, input_at(b, i).source);
 	for (size_t i = batch_start(b); i < inputs_count(b) && i < batch_start(b) + BATCH; i++) {
 		const struct input in = input_at(b, i);
 		const struct object *copy =
@@ -180,6 +186,7 @@ static bool copy_is_owned_by_job(const struct build *b, const struct json *copy)
 	return str_eq(json_get_str(owner, "uid"), meta_uid(job_get(b)->json));
 }
 
+/* Records that the build waits for a missing object, and returns false. */
 static bool missing_report(
 	const struct build *b, struct plan *p, struct ref ref, const char *remedy)
 {
@@ -202,7 +209,7 @@ static void batch_advance(const struct build *b, struct plan *p, size_t copied)
 
 bool copies_complete(const struct build *b, struct plan *p)
 {
-	bool is_copied = true;
+	bool batch_is_copied = true;
 	size_t i = batch_start(b);
 
 	json_foreach (m, copies_mounts(b))
@@ -217,16 +224,16 @@ bool copies_complete(const struct build *b, struct plan *p)
 			continue;
 		if (copy) { /* left by an earlier Job of this name */
 			plan_delete(p, in.copy, meta_uid(copy));
-			is_copied = false;
+			batch_is_copied = false;
 		} else if (object_get(b, in.source)) {
 			copy_create(b, p, &in);
 		} else {
 			return missing_report(b, p, in.source, "api-svc creates it again");
 		}
 	}
-	if (is_copied && i >= inputs_count(b))
+	if (batch_is_copied && i >= inputs_count(b))
 		return true;
-	if (is_copied)
+	if (batch_is_copied)
 		batch_advance(b, p, i);
 	plan_publish(p, SUBJECT_BUILD_REQUEST, "the Job's inputs are being copied");
 	return false;

@@ -82,7 +82,7 @@ static const char *failure_reason(const struct job_status *s)
 static struct attempt attempt_of_job(const struct build *b, const struct job_status *s)
 {
 	struct attempt a = {
-		.is_read = s->is_suspended || s->pods,
+		.is_read = s->is_suspended || s->pods, /* a suspended Job has no pods to read */
 		.phase = phase_of_job(b, s),
 		.name = s->job->ref.name,
 		.uid = meta_uid(s->job->json),
@@ -233,6 +233,8 @@ static void created_job_resume(const struct build *b, struct plan *p)
 	struct job_status status = *job_status_of(b);
 	struct build created = *b;
 
+	/* Continue with a copy of the build in which the Job already exists. The placeholder for
+	 * its uid is replaced when the plan is executed. */
 	status.job = &job;
 	created.builder_data = &status;
 	if (!copies_complete(&created, p))
@@ -340,6 +342,8 @@ static void kaniko_finish(const struct build *b, struct plan *p)
 	queue_update(b, p);
 }
 
+/* Records a result for a write that the API server refused, if the cause is a missing Role or a ban
+ * on root. Returns false for any other refusal. */
 static bool kaniko_explain_refusal(const struct build *b, const char *refusal, struct plan *p)
 {
 	const char *ns = b->config.conf.build_namespace;

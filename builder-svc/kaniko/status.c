@@ -191,16 +191,17 @@ static bool job_lacks_pod(const struct job_status *s)
 static void progress_read(const struct build *b, struct job_status *s)
 {
 	const char *refusal = failure_last_event(world_list(b->w, KIND_EVENT, b->config.ns, NULL));
-	struct failure f;
+	struct failure pod_failure;
 
 	s->pods = pods_read(b, s->job);
-	f = pods_blocker(b->arena, s->pods);
+	pod_failure = pods_blocker(b->arena, s->pods);
+	/* If no pod was created, only the Job's Events contain the reason. */
 	s->blocker = job_lacks_pod(s) && refusal
 			     ? failure_of_refused_pod(b->arena, refusal, s->job->ref.name)
-			     : f.message;
+			     : pod_failure.message;
 	s->digest = pods_digest(b->arena, s->pods);
 	s->holds_slot = !s->digest && job_is_unfinished(b->arena, s->job->json) &&
-			(!s->blocker || str_eq(f.reason, REASON_UNSCHEDULABLE));
+			(!s->blocker || str_eq(pod_failure.reason, REASON_UNSCHEDULABLE));
 }
 
 const struct job_status *job_status_read(const struct build *b)

@@ -78,9 +78,10 @@ static bool content_get(struct session *s, struct arena *a, const char *kind, co
 		return fail_with_response(s, &r, "the pull", err);
 	*ret = blob_of(a, r.body.ptr, r.body.len);
 	/* Content that was fetched by tag has no digest to verify. */
-	return !digest_is_valid(reference) || str_eq(ret->digest, reference) ||
-	       err_set(err, ERR_INVALID, "registry %s sent other content than %s", s->image->host,
-		       reference);
+	if (digest_is_valid(reference) && !str_eq(ret->digest, reference))
+		return err_set(err, ERR_INVALID, "registry %s sent other content than %s",
+			s->image->host, reference);
+	return true;
 }
 
 static bool fail_base_pull(const struct push *p, struct err *err)
@@ -140,7 +141,9 @@ static bool upload_start(
 		return false;
 	/* Status 202 opens an upload, and 201 means that the registry has mounted the blob. */
 	*ret_location = r.status == 202 ? session_location(p->to, &r) : NULL;
-	return r.status == 201 || *ret_location || fail_with_response(p->to, &r, "the push", err);
+	if (r.status == 201 || *ret_location)
+		return true;
+	return fail_with_response(p->to, &r, "the push", err);
 }
 
 static bool content_put(
@@ -153,9 +156,10 @@ static bool content_put(
 		.timeout_ms = transfer_ms(b->n) };
 	struct http_response r;
 
-	return session_send(p->to, p->arena, q, arena_printf(p->arena, "Content-Type: %s", type),
-		       &r, err) &&
-	       (r.status / 100 == 2 || fail_with_response(p->to, &r, "the push", err));
+	if (!session_send(
+		    p->to, p->arena, q, arena_printf(p->arena, "Content-Type: %s", type), &r, err))
+		return false;
+	return r.status / 100 == 2 || fail_with_response(p->to, &r, "the push", err);
 }
 
 static bool upload_finish(
@@ -194,9 +198,10 @@ static bool layer_copy(
 	while (!copy_has_room())
 		fiber_wait();
 	copies++;
-	ok = (content_get(p->from, scratch, "blobs", digest, size, &b, err) ||
-		     fail_base_pull(p, err)) &&
-	     upload_finish(p, location, &b, err);
+	if (content_get(p->from, scratch, "blobs", digest, size, &b, err))
+		ok = upload_finish(p, location, &b, err);
+	else
+		ok = fail_base_pull(p, err);
 	copies--;
 	return ok;
 }
@@ -223,17 +228,21 @@ static bool layer_provide(struct push *p, const struct json *descriptor, struct 
 		return true;
 	/* Within one registry, try a mount first. A registry that cannot mount either starts an
 	 * upload itself, or refuses, in which case we start one. */
-	if (!(str_eq(base->host, p->order->image.host) &&
-		    upload_start(p,
-			    arena_printf(p->arena, "?mount=%s&from=%s", digest, base->repository),
-			    &location, err)) &&
-		!upload_start(p, "", &location, err))
+	const bool mount_was_accepted =
+		str_eq(base->host, p->order->image.host) &&
+		upload_start(p,
+			arena_printf(p->arena, "?mount=%s&from=%s", digest, base->repository),
+			&location, err);
+
+	if (!mount_was_accepted && !upload_start(p, "", &location, err))
 		return false;
-	if (location && (size <= 0 || size > MAX_LAYER))
+	if (!location) /* the layer is mounted, so there is nothing to upload */
+		return true;
+	if (size <= 0 || size > MAX_LAYER)
 		return err_set(err, ERR_INVALID,
 			"a layer of the runtime image has %lld bytes, and at most %d are copied; push that image to registry %s",
 			(long long)size, MAX_LAYER, p->order->image.host);
-	return !location || layer_copy(p, digest, (size_t)size, location, err);
+	return layer_copy(p, digest, (size_t)size, location, err);
 }
 
 /* Uploads a manifest under a tag, or only under its digest if reference is NULL. */
@@ -288,10 +297,10 @@ static bool index_push(struct push *p, const struct json *base, struct blob *ret
 			json_dup(p->arena, json_get(entry, "platform")));
 		json_add(entries, descriptor);
 	}
-	/* err_set returns false, so fail_base_pull always runs and adds the image's name. */
-	if (json_len(entries) == 0)
-		return err_set(err, ERR_INVALID, "its index has no image for Linux") ||
-		       fail_base_pull(p, err);
+	if (json_len(entries) == 0) {
+		err_set(err, ERR_INVALID, "its index has no image for Linux");
+		return fail_base_pull(p, err);
+	}
 	*ret = oci_index(p->arena, base, entries);
 	return manifest_put(p, p->order->image.tag, base, ret, err);
 }

@@ -10,15 +10,16 @@
 #include "builder-svc/registry/image.h"
 #include "lib/base/attr.h"
 
+/* The order for one push. */
 struct append {
 	struct image base;
 	struct login base_login;
-	struct image image;
+	struct image image; /* the image to push, with `login` */
 	struct login login;
 	/* Push without TLS. A base image in another registry is tried with TLS first, and then
 	 * without. */
 	bool plain_http;
-	const char *path;
+	const char *path; /* where the added file is placed in the image */
 	const char *content;
 	const struct json *labels;
 };

@@ -95,6 +95,7 @@ const char *oci_media_type(const struct json *document)
 {
 	const char *type = json_get_str(document, "mediaType");
 
+	/* The type is sent as Content-Type, where a line break would inject a header. */
 	if (type && !strpbrk(type, "\r\n"))
 		return type;
 	return json_get(document, "manifests") ? OCI_TYPE "index.v1+json"
@@ -116,14 +117,14 @@ struct blob oci_config(struct arena *a, const struct json *base, const struct la
 	const struct json *labels)
 {
 	struct json *config = json_prune(json_dup(a, base));
-	struct json *all = json_sub(a, json_sub(a, config, "config"), "Labels");
+	struct json *image_labels = json_sub(a, json_sub(a, config, "config"), "Labels");
 
 	list_extend(a, json_sub(a, config, "rootfs"), "diff_ids", json_string(a, layer->diff_id));
 	/* A history must have an entry for each layer. */
 	if (json_len(json_get(config, "history")) > 0)
 		list_extend(a, config, "history", json_format(a, "{'created_by':'builder-svc'}"));
 	json_foreach (label, labels)
-		json_set_str(a, all, json_key(label), json_str(label));
+		json_set_str(a, image_labels, json_key(label), json_str(label));
 	return blob_of_json(a, config);
 }
 

@@ -16,8 +16,8 @@ struct blob {
 };
 
 struct layer {
-	struct blob packed;
-	const char *diff_id; /* the digest of the tar archive */
+	struct blob packed;  /* the tar archive, compressed with gzip */
+	const char *diff_id; /* the digest of the uncompressed archive */
 };
 
 struct blob blob_of(struct arena *a, const char *bytes, size_t n);

@@ -133,7 +133,7 @@ static const char *token_url(const struct session *s, const struct challenge *c)
 	str_init(&url, s->arena, MAX_URL);
 	str_add(&url, c->realm);
 	str_addc(&url, strchr(c->realm, '?') ? '&' : '?');
-	/* A cross-repository mount needs two scopes. */
+	/* Add a parameter for each space-separated scope. A cross-repository mount has two. */
 	for (const char *separator = ""; *scope; separator = "&") {
 		const size_t n = strcspn(scope, " ");
 
