@@ -87,12 +87,13 @@ static bool accounts_write(struct access *x, struct err *err)
 	vec_foreach (struct object *, o, &all)
 		if (!meta_deleting(o->json))
 			vec_add(x->arena, &x->subscribers, o);
+	if (!file_replace(x->arena,
+		    arena_printf(x->arena, "%s/subscribers.conf", x->options->access_dir),
+		    arena_printf(x->arena, "%s%s", accounts_text(x), quotas_text(x)), err))
+		return false;
 	return file_replace(x->arena,
-		       arena_printf(x->arena, "%s/subscribers.conf", x->options->access_dir),
-		       arena_printf(x->arena, "%s%s", accounts_text(x), quotas_text(x)), err) &&
-	       file_replace(x->arena,
-		       arena_printf(x->arena, "%s/gateways.conf", x->options->access_dir),
-		       gateways_text(x), err);
+		arena_printf(x->arena, "%s/gateways.conf", x->options->access_dir),
+		gateways_text(x), err);
 }
 
 static bool prepare(const struct loop *l, struct err *err)
@@ -111,6 +112,11 @@ static bool access_has_subscriber(const struct access *x, const struct json *sub
 	return false;
 }
 
+static bool server_has_loaded(const struct loop *l)
+{
+	return l->loaded.arena != NULL;
+}
+
 /* Makes the NATS server reload its files if the certificate or the accounts have changed. The
  * streams of deleted subscribers are removed first, while their accounts still exist. */
 static bool server_reload(struct loop *l, const struct access *x, struct err *err)
@@ -119,8 +125,9 @@ static bool server_reload(struct loop *l, const struct access *x, struct err *er
 
 	if (!bus_wait_connected(l->system, CONNECT_MS, err))
 		return false;
+	/* Render the previous configuration in this reconcile's arena, to compare the texts. */
 	before.arena = x->arena;
-	if (l->loaded.arena && str_eq(x->certificate, before.certificate) &&
+	if (server_has_loaded(l) && str_eq(x->certificate, before.certificate) &&
 		str_eq(gateways_text(x), gateways_text(&before)) &&
 		str_eq(accounts_text(x), accounts_text(&before)))
 		return true;
@@ -199,9 +206,11 @@ static bool namespaces_list(struct loop *l, struct err *err)
 	bool ok = true;
 
 	while (ok && !kube_watch_synced(watch))
-		ok = kube_watch_error(watch) ? err_set(err, ERR_UNAVAILABLE, "cannot list APIs: %s",
-						       kube_watch_error(watch))
-					     : kube_watch_run(watch, TURN_MS, err);
+		if (kube_watch_error(watch))
+			ok = err_set(err, ERR_UNAVAILABLE, "cannot list APIs: %s",
+				kube_watch_error(watch));
+		else
+			ok = kube_watch_run(watch, TURN_MS, err);
 	kube_watch_free(watch);
 	return ok;
 }
@@ -227,7 +236,10 @@ static bool probe_open(struct loop *l, struct err *err)
 			"listen-port is \"%s\": use a number from -1 to %d", l->options.listen_port,
 			UINT16_MAX);
 	/* Port -1 turns the probes off. */
-	return port < 0 || (l->probe = probe_new((int)port, err)) != NULL;
+	if (port < 0)
+		return true;
+	l->probe = probe_new((int)port, err);
+	return l->probe != NULL;
 }
 
 /* Queries the server's /healthz. In a cluster it fails until there is a leader and the streams have
@@ -290,7 +302,7 @@ static void probe_update(struct loop *l)
  * waits for watch events instead, so that it does not spin. */
 static bool quotas_turn(struct loop *l)
 {
-	if (!l->loaded.arena)
+	if (!server_has_loaded(l))
 		return false;
 	/* The sessions are equal once the stream has been set up on this connection. */
 	if (l->quotas.session == bus_session(l->quotas.bus) && bus_connected(l->quotas.bus))
@@ -309,7 +321,9 @@ static bool serve(struct loop *l, struct err *err)
 	struct kube_watch *watch;
 	bool ok = true;
 
-	l->system = quotas_open(&l->quotas, &l->options, err) ? bus_new(&options, err) : NULL;
+	if (!quotas_open(&l->quotas, &l->options, err))
+		return false;
+	l->system = bus_new(&options, err);
 	if (!l->system)
 		return false;
 	watch = kube_watch_new(l->kube, &spec, 1, on_subscriber_event, l);
@@ -331,11 +345,11 @@ static bool serve(struct loop *l, struct err *err)
 
 int main(int argc, char **argv)
 {
-	/* 1 with the subcommand "prepare", which the parser of options must skip. */
-	const int prepares = argc > 1 && str_eq(argv[1], "prepare");
+	const bool is_prepare = argc > 1 && str_eq(argv[1], "prepare");
+	const int n_skipped = is_prepare ? 1 : 0; /* the subcommand is not an option */
 	struct loop l = { .backoff_ms = RETRY_MS };
 	const enum options_result parsed =
-		options_parse(BUS_ACCESS, about, argc - prepares, argv + prepares, &l.options);
+		options_parse(BUS_ACCESS, about, argc - n_skipped, argv + n_skipped, &l.options);
 	enum log_level level;
 	struct err err;
 	bool ok;
@@ -355,8 +369,12 @@ int main(int argc, char **argv)
 		&err);
 	l.quotas.replicas = str_eq(l.options.bus_replicas, "3") ? 3 : 1;
 	tenants_init(&l.quotas.tenants);
-	ok = l.kube && (prepares ? namespaces_list(&l, &err) && prepare(&l, &err)
-				 : probe_open(&l, &err) && serve(&l, &err));
+	if (!l.kube)
+		ok = false;
+	else if (is_prepare)
+		ok = namespaces_list(&l, &err) && prepare(&l, &err);
+	else
+		ok = probe_open(&l, &err) && serve(&l, &err);
 	if (!ok)
 		log_error("cannot start", kv_str("err", err.msg));
 	bus_free(l.quotas.bus);

@@ -92,7 +92,8 @@ static bool secret_ensure(const struct access *x, const struct json *manifest, s
 	const char *hash = json_sha256(a, manifest);
 	const struct ref ref = ref_of(manifest);
 
-	/* Delete an outdated Secret, so that it is created again below. */
+	/* Delete an outdated Secret, so that it is created again below. A conflict means that the
+	 * Secret has another uid, so ours is already gone. */
 	if (recorded && !str_eq(json_get_str(recorded, "hash"), hash)) {
 		if (!x->kube.remove(x->kube.self, a, ref, json_get_str(recorded, "uid"), err) &&
 			err->code != ERR_CONFLICT)
@@ -119,6 +120,7 @@ static bool secret_ensure(const struct access *x, const struct json *manifest, s
 
 /* ---- the status ---- */
 
+/* Starts a plan that only collects the subscriber's new status, and carries status.secret over. */
 static struct plan *status_begin(const struct access *x, const struct json *subscriber)
 {
 	struct arena *a = x->arena;

@@ -68,6 +68,7 @@ static const char *setting_get(const struct object *settings, const char *key)
 	return str_empty(value) ? NULL : value;
 }
 
+/* Fails unless the setting has one of its two valid values, `strict` or `lax`. */
 static bool setting_check(const struct access *x, const struct object *settings, const char *key,
 	const char *strict, const char *lax, struct err *err)
 {
@@ -201,13 +202,15 @@ static bool certificate_install(struct access *x, const struct json *secret, str
 			err, ERR_INVALID, "expected the entries tls.crt, tls.key and ca.crt");
 	x->certificate = pem;
 	x->ca = chain_pem(a, ca, strlen(ca), err);
-	return x->ca && pair_is_valid(pem, key, err) &&
-	       file_replace(a, file, arena_printf(a, "%s\n%s", pem, key), err) &&
-	       file_replace(a, arena_printf(a, "%s/tls.conf", x->options->access_dir),
-		       arena_printf(a,
-			       "tls { cert_file: \"%s\", key_file: \"%s\", timeout: 4 }\nallow_non_tls: %s\n",
-			       file, file, x->requires_tls ? "false" : "true"),
-		       err);
+	if (!x->ca || !pair_is_valid(pem, key, err))
+		return false;
+	if (!file_replace(a, file, arena_printf(a, "%s\n%s", pem, key), err))
+		return false;
+	return file_replace(a, arena_printf(a, "%s/tls.conf", x->options->access_dir),
+		arena_printf(a,
+			"tls { cert_file: \"%s\", key_file: \"%s\", timeout: 4 }\nallow_non_tls: %s\n",
+			file, file, x->requires_tls ? "false" : "true"),
+		err);
 }
 
 /* Writes the CA, and optionally the gateways' key, to a Secret that NATS clients read. The CA is
@@ -222,8 +225,10 @@ static bool entries_publish(
 
 	if (gateway_key)
 		json_set_str(a, data, BUS_GATEWAY_KEY, base64_text(a, gateway_key));
-	/* Write only if the Secret exists and one of the entries differs. */
-	json_foreach (entry, secret->json ? data : NULL)
+	if (!secret->json)
+		return true;
+	/* Write only if one of the entries differs. */
+	json_foreach (entry, data)
 		if (!json_equal(entry, json_path(secret->json, "data", json_key(entry), NULL)))
 			return object_write(x, secret, json_object(a), data, err);
 	return true;
@@ -264,8 +269,9 @@ bool tls_sync(struct access *x, bool before_start, struct err *err)
 
 	if (!x->kube.get(x->kube.self, x->arena, all, ARRAY_LEN(all), err))
 		return false;
-	if (!(before_start ? read_start_settings(x, settings, credentials->json, err)
-			   : read_running_requirement(x, err)))
+	if (before_start && !read_start_settings(x, settings, credentials->json, err))
+		return false;
+	if (!before_start && !read_running_requirement(x, err))
 		return false;
 	names = read_names(x, settings, err);
 	if (!names || !certificate_ensure(x, certificate, names, err))

@@ -149,15 +149,18 @@ static bool request_write(struct quota_store *s, const struct tenant *t,
 static bool request_serve(
 	struct quota_store *s, const struct tenant *t, const struct bus_request *r, struct err *err)
 {
-	const char *rest = r->record.subject + strlen(QUOTA_REQUEST_PREFIX) + strlen(t->ns);
+	const char *after_namespace =
+		r->record.subject + strlen(QUOTA_REQUEST_PREFIX) + strlen(t->ns);
 
 	if (!t->has_apis || !t->is_migrated || bus_request_is_stale(r))
 		return err_set(err, ERR_UNAVAILABLE, "the store is not ready");
 	/* After the namespace, a write has the subject to write to. Any other request is a read. */
-	return str_starts(rest, "." BUS_QUOTA_PREFIX) ? request_write(s, t, r, rest + 1, err)
-						      : request_read(s, t, r, err);
+	return str_starts(after_namespace, "." BUS_QUOTA_PREFIX)
+		       ? request_write(s, t, r, after_namespace + 1, err)
+		       : request_read(s, t, r, err);
 }
 
+/* Moves pending requests into their tenants' queues, and waits only for the first one. */
 static void requests_receive(struct quota_store *s, int timeout_ms)
 {
 	for (int i = 0; i < MAX_RECEIVED; i++) {

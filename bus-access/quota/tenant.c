@@ -97,6 +97,7 @@ void tenant_account(struct tenants *ts, struct tenant *t, const char *subject, s
 {
 	struct tenant_log *log = log_find(t, subject);
 
+	/* Take the tenant out of the total, and add it again below with its new size. */
 	ts->stored_bytes -= t->stored_bytes;
 	if (!log) {
 		log = calloc(1, sizeof(*log) + strlen(subject) + 1);

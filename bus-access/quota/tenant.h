@@ -15,12 +15,12 @@
 struct tenant {
 	TAILQ_ENTRY(tenant) link;
 	bool has_apis;
-	bool is_checked;  /* has_apis is confirmed; if it is false, the logs are purged */
+	bool is_checked;  /* has_apis is confirmed; otherwise upkeep.c lists the APIs again */
 	bool is_migrated; /* no stream of an earlier release is left (upkeep.c) */
 	int64_t due_ms; /* monotonic time of the next retry, or of its removal if it has no APIs */
-	struct tenant_log *logs;
+	struct tenant_log *logs; /* the sizes of each API's stored batches of counters */
 	size_t stored_bytes;
-	struct bus_request *first, *last;
+	struct bus_request *first, *last; /* the queue of requests */
 	size_t queued_bytes;
 	char ns[];
 };
