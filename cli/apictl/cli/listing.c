@@ -63,12 +63,12 @@ static bool template_expand(const struct listing *l, const char *format, const s
 		const char *end = str_starts(format, "{{") ? strstr(format, "}}") : NULL;
 
 		if (end) {
-			if (!template_action_expand(l, &out,
-				    text_trim(
-					    l->cli->arena, format + 2, (size_t)(end - format) - 2),
-				    row, err))
+			const char *start = format + strlen("{{");
+			const char *action = text_trim(l->cli->arena, start, (size_t)(end - start));
+
+			if (!template_action_expand(l, &out, action, row, err))
 				return false;
-			format = end + 2;
+			format = end + strlen("}}");
 		} else if (str_starts(format, "\\t") || str_starts(format, "\\n")) {
 			str_addc(&out, format[1] == 't' ? '\t' : '\n');
 			format += 2;
@@ -98,6 +98,7 @@ static bool print_table(
 	struct table t = { .columns = 1, .min_width = MIN_WIDTH, .keeps_empty = true };
 	const char *line;
 
+	/* The line of titles determines the number of columns. */
 	if (!template_expand(l, format, NULL, &line, err))
 		return false;
 	for (const char *p = line; *p; p++)
@@ -134,10 +135,10 @@ bool listing_print(struct cli *cli, const struct column *columns, size_t n, cons
 		return cli_misused(cli, err,
 			"--format: \"%s\" is not a template, expected one such as '{{.%s}}' or '{{json .}}'",
 			format, columns[0].key);
-	if (str_starts(format, "table"))
-		return print_table(&l,
-			format + strlen("table") + strspn(format + strlen("table"), " "), rows,
-			err);
+	if (str_starts(format, "table")) {
+		format += strlen("table");
+		return print_table(&l, format + strspn(format, " "), rows, err);
+	}
 	/* Validate the template even if there are no rows. */
 	if (!template_expand(&l, format, NULL, &line, err))
 		return false;

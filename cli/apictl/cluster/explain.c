@@ -73,25 +73,29 @@ static const char *setting_values_join(
 
 static void operations_print(struct cli *cli, const struct json *operations)
 {
-	static const char *const columns[][2] = { { "SECURITY", "security" },
-		{ "SCOPES", "scopes" }, { "CLAIMS", "claims" }, { "VALIDATION", "validation" },
-		{ "LIMITS", "rateLimits" } };
+	static const struct {
+		const char *title;
+		const char *setting;
+	} columns[] = { { "SECURITY", "security" }, { "SCOPES", "scopes" }, { "CLAIMS", "claims" },
+		{ "VALIDATION", "validation" }, { "LIMITS", "rateLimits" } };
 	struct table t = { .columns = 1 + ARRAY_LEN(columns) };
 	struct arena *a = cli->arena;
 
 	table_add(a, &t, "CALL");
 	for (size_t i = 0; i < ARRAY_LEN(columns); i++)
-		table_add(a, &t, columns[i][0]);
+		table_add(a, &t, columns[i].title);
 	json_foreach (op, operations) {
 		cell_add(a, &t,
 			arena_printf(
 				a, "%s %s", json_get_str(op, "method"), json_get_str(op, "path")));
 		for (size_t i = 0; i < ARRAY_LEN(columns); i++)
-			cell_add(a, &t, setting_values_join(a, op, columns[i][1]));
+			cell_add(a, &t, setting_values_join(a, op, columns[i].setting));
 	}
 	table_print(&t, cli->out);
 }
 
+/* Prints the gateway's own response to the call, if it has one, and then a row for each setting
+ * with its name, value and source. */
 static void call_print(struct cli *cli, const struct json *result)
 {
 	const struct json *answer = json_get(result, "answer");
@@ -107,6 +111,8 @@ static void call_print(struct cli *cli, const struct json *result)
 	table_print(&t, cli->out);
 }
 
+/* Prints the result and the notes. After a failure, `result` is NULL: only the notes are printed,
+ * and false is returned. */
 static bool result_print(
 	struct cli *cli, const struct args *args, struct json *result, struct json *notes)
 {
@@ -115,7 +121,7 @@ static bool result_print(
 		cli_print(cli, "%s", json_pretty(cli->arena, result));
 		return true;
 	}
-	if (result && args->names.n >= 2)
+	if (result && args->names.n >= 2) /* METHOD and PATH were given */
 		call_print(cli, result);
 	else if (result)
 		operations_print(cli, json_get(result, "operations"));
