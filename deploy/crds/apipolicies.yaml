@@ -153,7 +153,7 @@ spec:
                         outputSchemas: {type: boolean, description: Whether the tool list includes the schemas of results. Defaults to true.}
                         maxResultBytes: {type: integer, minimum: 1024, maximum: 1048576, description: "The maximum size of a tool's result. If a response is larger, the agent gets an error. Defaults to 102400."}
                         tokenBudget: {type: integer, minimum: 1, maximum: 2147483647, description: "The size of the tool list, in model tokens, above which the API gets a warning. Defaults to 10000."}
-                    forwardToken: {type: boolean, description: "Send the caller's verified token to the backend in the Authorization header. If the Security belongs to the operator or to a policy, only an APIPolicy can enable this. Defaults to false."}
+                    forwardToken: {type: boolean, description: "Send the caller's verified token to the backend in the Authorization header. If the Security is in the operator's namespace or is assigned by an APIPolicy, only an APIPolicy can enable this. Defaults to false."}
                     validation:
                       type: object
                       description: >-

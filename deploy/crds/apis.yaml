@@ -182,7 +182,7 @@ spec:
                   properties:
                     cookie: {type: string, description: "The name of a cookie. The cookie is accepted only from the API's own origin, or from an origin that cors allows with credentials."}
                     query: {type: string, description: "A query parameter's name, such as access_token."}
-                forwardToken: {type: boolean, description: "Send the caller's verified token to the backend in the Authorization header. If the Security belongs to the operator or to a policy, only an APIPolicy can enable this. Defaults to false."}
+                forwardToken: {type: boolean, description: "Send the caller's verified token to the backend in the Authorization header. If the Security is in the operator's namespace or is assigned by an APIPolicy, only an APIPolicy can enable this. Defaults to false."}
                 authorization:
                   type: object
                   description: >-

@@ -58,8 +58,8 @@ const struct conf_key conf_keys[] = {
 		"The base image of every gateway. Defaults to the image of the operator's "
 		"release."),
 	PLAIN(CONTROLLER, "builder", CONF_BUILDER, builder,
-		"How images are built. If the ConfigMap lacks this key, builds use `append` when "
-		"buildNamespace is set, and `kaniko` otherwise."),
+		"How images are built. A new installation sets this key. Without the key, the "
+		"builder is `append` if buildNamespace is set, and `kaniko` if not."),
 	PLAIN(CONTROLLER, "kanikoImg", CONF_IMAGE, kaniko_image,
 		"An alternative Kaniko image. Applies only if buildNamespace is not set."),
 	PLAIN(CONTROLLER, "buildRequestCPU", CONF_QUANTITY, build_resources.request_cpu,
@@ -274,8 +274,8 @@ const struct conf_key conf_keys[] = {
 	PLAIN(INGRESS, "ingressResourceName", CONF_NAME, ingress.resource,
 		"The prefix of each Ingress's name."),
 	PLAIN(INGRESS, "ingressTransportMode", CONF_TRANSPORT, ingress.port,
-		"The protocol between the ingress controller and the gateway pods. If "
-		"operatorMode is `default` and httpsOnly is true, https is always used."),
+		"The protocol between the ingress controller and the gateway pods. An API can "
+		"also have an Ingress in `default` mode, where httpsOnly forces https."),
 	PLAIN(INGRESS, "ingressHostName", CONF_HOST, ingress.host,
 		"The host of APIs without spec.ingressHostname."),
 	PLAIN(INGRESS, "tlsSecretName", CONF_NAME, ingress.tls_secret,
