@@ -14,6 +14,7 @@ enum {
 	CHUNK = 16 * 1024,
 	NAME_MAX_BYTES = 4096,
 	ROOT_MAX_BYTES = 200,
+	DOS_1_JANUARY_1980 = 1 << 5 | 1, /* the month is above the five bits of the day */
 };
 
 struct unpacking {
@@ -40,7 +41,8 @@ static bool name_stays_inside(const char *name)
 		if (n == 0 || (n == 1 && name[0] == '.') || (n == 2 && strncmp(name, "..", 2) == 0))
 			return false;
 		name += n;
-		name += *name == '/';
+		if (*name == '/')
+			name++;
 	}
 	return true;
 }
@@ -61,7 +63,8 @@ static const char *name_of(struct unpacking *u, zip_uint64_t i)
 	char *name = arena_dup(u->arena, raw ? raw : "");
 
 	for (char *c = name; *c; c++)
-		*c = (char)(*c == '\\' ? '/' : *c);
+		if (*c == '\\')
+			*c = '/';
 	if (*name && strlen(name) < NAME_MAX_BYTES && archive_name_is_valid(name) &&
 		name_stays_inside(name))
 		return name;
@@ -98,7 +101,8 @@ static bool is_file_or_folder(struct unpacking *u, zip_uint64_t i, const char *n
 	unsigned int type;
 
 	(void)zip_file_get_external_attributes(u->zip, i, 0, &system, &attributes);
-	type = system == ZIP_OPSYS_UNIX ? attributes >> 16 & S_IFMT : 0;
+	type = system == ZIP_OPSYS_UNIX ? (attributes >> 16) & S_IFMT : 0;
+	/* An entry without a Unix file type is an ordinary file or folder. */
 	if (type == 0 || type == S_IFREG || type == S_IFDIR)
 		return true;
 	return err_set(u->err, ERR_INVALID,
@@ -106,6 +110,7 @@ static bool is_file_or_folder(struct unpacking *u, zip_uint64_t i, const char *n
 		name);
 }
 
+/* Decompresses an entry into f, and counts its bytes against the limit for the whole archive. */
 static bool inflate(struct unpacking *u, zip_file_t *from, struct archive_file *f)
 {
 	char chunk[CHUNK];
@@ -123,9 +128,10 @@ static bool inflate(struct unpacking *u, zip_file_t *from, struct archive_file *
 	}
 	f->bytes = bytes.ptr;
 	f->n = bytes.len;
-	return n == 0 ||
-	       err_set(u->err, ERR_INVALID,
-		       "\"%.200s\" in the archive is damaged: create the archive again", f->name);
+	if (n == 0) /* the end of the file; a negative n is an error */
+		return true;
+	return err_set(u->err, ERR_INVALID,
+		"\"%.200s\" in the archive is damaged: create the archive again", f->name);
 }
 
 static bool unpack(struct unpacking *u, zip_uint64_t i)
@@ -246,8 +252,8 @@ static void add(zip_t *zip, const char *name, const struct archive_file *f)
 		source = zip_source_buffer(zip, f->bytes, f->n, 0);
 		i = source ? zip_file_add(zip, name, source, ZIP_FL_ENC_UTF_8) : -1;
 	}
-	/* A fixed timestamp (1 January 1980 in DOS format) makes the archive reproducible. */
-	if (i < 0 || zip_file_set_dostime(zip, (zip_uint64_t)i, 0, 1 << 5 | 1, 0) != 0)
+	/* A fixed timestamp makes the archive reproducible. */
+	if (i < 0 || zip_file_set_dostime(zip, (zip_uint64_t)i, 0, DOS_1_JANUARY_1980, 0) != 0)
 		abort();
 }
 

@@ -48,6 +48,8 @@ static void keep_as_written(
 		json_set_str(a, object, key, written);
 }
 
+/* Checks that object[key] is a non-empty string. `path`, such as "info.", precedes the key in the
+ * error message. */
 static bool require_text(const struct json *object, const char *key, const char *file,
 	const char *path, struct err *err)
 {
@@ -82,10 +84,10 @@ struct json *project_document(
 	info = json_sub(a, v, "info");
 	keep_as_written(a, info, "title", lines);
 	keep_as_written(a, info, "version", lines);
-	return require_text(info, "title", file, "info.", err) &&
-			       require_text(info, "version", file, "info.", err)
-		       ? v
-		       : NULL;
+	if (!require_text(info, "title", file, "info.", err) ||
+		!require_text(info, "version", file, "info.", err))
+		return NULL;
+	return v;
 }
 
 static const struct json *read_api(struct arena *a, const struct archive_file *f, struct err *err)
@@ -99,10 +101,10 @@ static const struct json *read_api(struct arena *a, const struct archive_file *f
 	id = json_sub(a, v, "id");
 	keep_as_written(a, id, "apiName", lines);
 	keep_as_written(a, id, "version", lines);
-	return require_text(id, "apiName", f->name, "id.", err) &&
-			       require_text(id, "version", f->name, "id.", err)
-		       ? v
-		       : NULL;
+	if (!require_text(id, "apiName", f->name, "id.", err) ||
+		!require_text(id, "version", f->name, "id.", err))
+		return NULL;
+	return v;
 }
 
 const struct archive_file *project_file(const struct project *p, const char *prefix)
@@ -137,9 +139,9 @@ bool project_read(
 		!(document = require_file(ret, DOCUMENT_FILE_PREFIX, err)))
 		return false;
 	ret->api = read_api(a, api, err);
-	ret->document =
-		ret->api ? project_document(a, document->name, document->bytes, document->n, err)
-			 : NULL;
+	if (!ret->api)
+		return false;
+	ret->document = project_document(a, document->name, document->bytes, document->n, err);
 	return ret->document != NULL;
 }
 
@@ -204,7 +206,8 @@ static struct archive_file *converted(
 	return f;
 }
 
-/* Converts one file. If the project has an unused file with the new name, that file is dropped. */
+/* Converts one file, for example api.yaml to api.json. If the project already had an api.json
+ * beside its api.yaml, that file is dropped. */
 static void convert(struct arena *a, struct project *p, const char *prefix, const struct json *v,
 	enum project_format format)
 {

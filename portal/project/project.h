@@ -23,9 +23,9 @@ enum {
 };
 
 struct project {
-	struct vec files; /* struct archive_file * */
-	const struct json *api;
-	const struct json *document;
+	struct vec files;	     /* struct archive_file * */
+	const struct json *api;	     /* the parsed api.yaml */
+	const struct json *document; /* the parsed swagger.yaml */
 };
 
 enum project_format {
@@ -38,7 +38,7 @@ enum project_format {
 bool project_read(struct arena *a, const char *bytes, size_t n, struct project *ret,
 	struct err *err) MUST_CHECK;
 
-/* Creates a project that has only those two files. */
+/* Creates a project that has only api.yaml and swagger.yaml. */
 void project_new(
 	struct arena *a, const struct json *api, const struct json *document, struct project *ret);
 

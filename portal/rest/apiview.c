@@ -34,7 +34,7 @@ static const char *visibility_word(enum visibility v)
 }
 
 static const struct {
-	const char *member;
+	const char *member; /* the key in an OpenAPI path item */
 	const char *verb;
 } verbs[] = { { "get", "GET" }, { "post", "POST" }, { "put", "PUT" }, { "patch", "PATCH" },
 	{ "delete", "DELETE" }, { "head", "HEAD" }, { "options", "OPTIONS" },
@@ -48,37 +48,43 @@ const char *api_verb_member(const char *verb)
 	return NULL;
 }
 
-#define OPEN "None"
+#define AUTH_NONE "None" /* the authType of an operation that needs no credentials */
 
 /* Returns an operation's authType, by the same rules that gateways apply. */
-static const char *auth_type(const struct json *document, const struct json *o)
+static const char *auth_type(const struct json *document, const struct json *operation)
 {
 	static const char disabled[] = "x-wso2-disable-security";
-	const char *type = json_get_str(o, "x-auth-type");
+	const char *type = json_get_str(operation, "x-auth-type");
+	bool is_open;
+
 	/* The operation's own x-wso2-disable-security takes precedence. Without it, either
 	 * x-auth-type "None" or the document's setting opens the operation. */
-	const bool is_open = json_get(o, disabled) ? json_get_bool(o, disabled, false)
-						   : str_eq(type, OPEN) || json_get_bool(document,
-										   disabled, false);
-
+	if (json_get(operation, disabled))
+		is_open = json_get_bool(operation, disabled, false);
+	else
+		is_open = str_eq(type, AUTH_NONE) || json_get_bool(document, disabled, false);
 	if (is_open)
-		return OPEN;
-	return type && !str_eq(type, OPEN) ? type : "Application & Application User";
+		return AUTH_NONE;
+	return type && !str_eq(type, AUTH_NONE) ? type : "Application & Application User";
 }
 
 /* Returns the scopes of an operation. A token needs any one of them. */
-static struct json *scopes_of(struct arena *a, const struct json *document, const struct json *o)
+static struct json *scopes_of(
+	struct arena *a, const struct json *document, const struct json *operation)
 {
-	const char *scope = json_get_str(o, "x-scope");
+	const char *scope = json_get_str(operation, "x-scope");
+	const struct json *security;
 	struct json *list = json_array(a);
 
 	if (scope) {
 		json_add_str(a, list, scope);
 		return list;
 	}
-	/* An operation without a "security" field inherits the document's. */
-	json_foreach (entry, json_get(json_get(o, "security") ? o : document, "security"))
-		json_foreach (scheme, entry)
+	/* "security" looks like [{"oauth": ["read", "write"]}]. An operation without this field
+	 * inherits the document's. */
+	security = json_get(operation, "security");
+	json_foreach (requirement, security ? security : json_get(document, "security"))
+		json_foreach (scheme, requirement)
 			json_foreach (word, scheme)
 				if (json_str(word) && !json_has_str(list, json_str(word)))
 					json_add_str(a, list, json_str(word));
@@ -86,15 +92,15 @@ static struct json *scopes_of(struct arena *a, const struct json *document, cons
 }
 
 static struct json *operation_view(struct arena *a, const struct json *document, const char *path,
-	const char *verb, const struct json *o)
+	const char *verb, const struct json *operation)
 {
-	const char *tier = json_get_str(o, "x-throttling-tier");
-	const char *auth = auth_type(document, o);
+	const char *tier = json_get_str(operation, "x-throttling-tier");
+	const char *auth = auth_type(document, operation);
 
 	return json_format(a,
 		"{'id':'','target':%s,'verb':%s,'authType':%s,'throttlingPolicy':%s,'scopes':%j}",
 		path, verb, auth, tier ? tier : "Unlimited",
-		str_eq(auth, OPEN) ? json_array(a) : scopes_of(a, document, o));
+		str_eq(auth, AUTH_NONE) ? json_array(a) : scopes_of(a, document, operation));
 }
 
 /* Returns {target, verb, authType, throttlingPolicy, scopes} for each operation. */
@@ -104,11 +110,11 @@ static struct json *operations_view(struct arena *a, const struct json *document
 
 	json_foreach (path, json_get(document, "paths"))
 		for (size_t i = 0; i < ARRAY_LEN(verbs); i++) {
-			const struct json *o = json_get(path, verbs[i].member);
+			const struct json *operation = json_get(path, verbs[i].member);
 
-			if (o)
+			if (operation)
 				json_add(list, operation_view(a, document, json_key(path),
-						       verbs[i].verb, o));
+						       verbs[i].verb, operation));
 		}
 	return list;
 }
@@ -220,6 +226,7 @@ struct json *api_lifecycle(struct arena *a, enum lifecycle state)
 	const char *action = lifecycle_actions(a, state);
 	struct json *list = json_array(a);
 
+	/* lifecycle_actions returns the names as one comma-separated text. */
 	while (*action) {
 		size_t n = strcspn(action, ",");
 		const char *name = arena_dupn(a, action, n);

@@ -2,7 +2,7 @@
  *
  * An API's files are its "project", and the portal stores that in a "record" (record.h). The
  * sketch_* functions translate a request's JSON to a project's files, and intake validates and
- * stores a new project. */
+ * stores a new project. t->params[1] is the API's id from the request's path. */
 #include <string.h>
 
 #include "lib/base/arena.h"
@@ -96,7 +96,7 @@ static const struct json *read_properties(struct txn *t)
 	v = json_parse(t->arena, text, strlen(text), &err);
 	if (json_is_object(v))
 		return v;
-	if (v)
+	if (v) /* otherwise json_parse has set err */
 		err_set(&err, ERR_INVALID, "is a %s, expected an object", json_type_name(v));
 	fault_reply(t, 400, "additionalProperties: %s", err.msg);
 	return NULL;
@@ -260,6 +260,8 @@ void rest_api_set_thumbnail(struct txn *t)
 		fault_reply(t, 415, "the file is not a PNG, JPEG or GIF image");
 		return;
 	}
+	/* Overwrite the existing picture, or else name the file after its type:
+	 * "Image/icon.png". */
 	old = project_file(&p, "Image/");
 	project_set_file(t->arena, &p,
 		old ? old->name : arena_printf(t->arena, "Image/icon.%s", type + strlen("image/")),

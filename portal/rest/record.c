@@ -58,11 +58,11 @@ static struct json *history_of(struct arena *a, const struct json *object)
 static bool read_objects(struct txn *t, struct record *r)
 {
 	const char *ns = t->portal->ns;
-	const bool is_read = txn_get(t, (struct ref){ KIND_PORTAL_API, ns, r->id }, &r->object);
+	const bool is_api_read = txn_get(t, (struct ref){ KIND_PORTAL_API, ns, r->id }, &r->object);
+	const bool is_project_read = txn_get(t,
+		(struct ref){ KIND_CONFIG_MAP, ns, project_map_name(t, r->id) }, &r->project_map);
 
-	if (!txn_get(t, (struct ref){ KIND_CONFIG_MAP, ns, project_map_name(t, r->id) },
-		    &r->project_map) ||
-		!is_read)
+	if (!is_api_read || !is_project_read)
 		return false;
 	r->history = history_of(t->arena, r->object);
 	r->overrides = meta_annotation(r->object, CATALOG_SETTINGS);
@@ -184,8 +184,10 @@ static bool visibility_is_known(struct txn *t, const struct project *p)
 {
 	const char *word = json_get_str(p->api, "visibility");
 
+	if (str_empty(word))
+		return true;
 	for (int v = VISIBLE_TO_ALL; v <= VISIBLE_TO_ROLES; v++)
-		if (str_empty(word) || str_eq_nocase(word, visibility_word((enum visibility)v)))
+		if (str_eq_nocase(word, visibility_word((enum visibility)v)))
 			return true;
 	fault_reply(t, 400, "visibility is \"%.50s\": use public, private or restricted", word);
 	return false;
@@ -290,11 +292,12 @@ void record_set_state(struct txn *t, struct record *r, enum lifecycle state)
 static const char *history_text(struct txn *t, const struct json *history)
 {
 	const size_t n = json_len(history);
+	const size_t first_kept = n > RECORD_MAX_HISTORY ? n - RECORD_MAX_HISTORY : 0;
 	struct json *last = json_array(t->arena);
 	size_t i = 0;
 
 	json_foreach (item, history)
-		if (i++ + RECORD_MAX_HISTORY >= n)
+		if (i++ >= first_kept)
 			json_add(last, json_dup(t->arena, item));
 	return json_text(t->arena, last);
 }
@@ -311,6 +314,7 @@ void record_write(struct txn *t, const struct record *r)
 {
 	struct json *annotations =
 		json_format(t->arena, "{%s:%s}", HISTORY, history_text(t, r->history));
+	const bool is_running = r->entry && r->entry->api.name;
 
 	json_set_str(t->arena, annotations, CATALOG_SETTINGS, r->overrides);
 	json_set_int(t->arena, r->spec, "deprecated", r->deprecated_s);
@@ -318,12 +322,12 @@ void record_write(struct txn *t, const struct record *r)
 	if (!json_get(r->spec, "project") && r->entry)
 		json_set_str(t->arena, annotations, CATALOG_STATE_OF,
 			arena_printf(t->arena, "%s/%s", r->entry->api.ns, r->entry->api.name));
-	if (r->entry && r->entry->api.name)
+	/* The stored state applies only until the running API declares another one. */
+	if (is_running)
 		json_set_str(t->arena, annotations, CATALOG_STATE_OVER, r->entry->declared_state);
 	/* CATALOG_JOINED hides an import from subscribers once its running API is deleted. Keep the
 	 * annotation until a new project sets the visibility again. */
-	if ((r->entry && r->entry->api.name) ||
-		(!r->new_project_map && meta_annotation(r->object, CATALOG_JOINED)))
+	if (is_running || (!r->new_project_map && meta_annotation(r->object, CATALOG_JOINED)))
 		json_set_str(t->arena, annotations, CATALOG_JOINED, "true");
 	/* Write the PortalAPI first, so that a conflict on it also skips the project's
 	 * ConfigMap. */
@@ -357,16 +361,20 @@ static struct ref api_of_state(struct arena *a, const struct json *object)
 	const char *name = meta_annotation(object, CATALOG_STATE_OF);
 	const size_t n = name ? strcspn(name, "/") : 0;
 
-	return name && name[n] ? (struct ref){ KIND_API, arena_dupn(a, name, n), name + n + 1 }
-			       : (struct ref){ .name = NULL };
+	if (!name || name[n] != '/')
+		return (struct ref){ .name = NULL };
+	/* Split "<namespace>/<name>". */
+	return (struct ref){ KIND_API, arena_dupn(a, name, n), name + n + 1 };
 }
 
+/* Adds a cached PortalAPI to the candidates if it stores the state of an unknown API. Always
+ * returns true, which continues the iteration. */
 static bool collect_orphan(void *arg, const char *text, size_t n)
 {
 	struct search *s = arg;
 	struct arena *a = s->t->arena;
 	const struct portal *p = s->t->portal;
-	struct err impossible;
+	struct err impossible; /* the cache contains only valid JSON */
 	struct json *object;
 	struct ref api;
 

@@ -26,17 +26,14 @@ enum {
 struct record {
 	const char *id;
 	const struct entry *entry; /* NULL for a new API */
-	struct json *spec;
-	struct json *history;  /* the changes of the lifecycle state, newest last */
-	const char *overrides; /* the annotation CATALOG_SETTINGS, or NULL */
-	int64_t deprecated_s;
+	struct json *spec;	   /* the PortalAPI's spec, as record_write will store it */
+	struct json *history;	   /* the changes of the lifecycle state, newest last */
+	const char *overrides;	   /* the annotation CATALOG_SETTINGS, or NULL */
+	int64_t deprecated_s;	   /* the time of the deprecation, or 0 */
 
-	/* The stored PortalAPI, the stored ConfigMap with the project, and that ConfigMap's new
-	 * version. Each is NULL if there is none. */
-	const struct json *object;
-	const struct json *project_map;
-
-	struct json *new_project_map;
+	const struct json *object;	/* the stored PortalAPI, or NULL */
+	const struct json *project_map; /* the stored ConfigMap with the project, or NULL */
+	struct json *new_project_map;	/* that ConfigMap after record_set_project, or NULL */
 };
 
 /* The functions below return false if the handler must return (see txn.h). */

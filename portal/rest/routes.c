@@ -1,3 +1,4 @@
+/* The routes of the WSO2-compatible REST API. portal/core/route.h describes the columns. */
 #include "portal/rest/handlers.h"
 #include "portal/rest/rest.h"
 
@@ -10,6 +11,7 @@
 #define STORE "/api/am/store/{version:v1}"
 #define STORE_OLD "/api/am/{part:store|admin}/v0.15"
 
+/* Sets of scopes. A token needs any one scope of its route's set. */
 #define VIEW "apim:api_view apim:api_publish apim:api_create"
 #define CREATE "apim:api_create apim:api_import_export"
 #define PUBLISH "apim:api_publish"
@@ -17,6 +19,7 @@
 #define API_KEY SUBSCRIBE " apim:api_key"
 #define MOVE "apim:app_import_export"
 
+/* Fields that several routes share. "?limit" is a query parameter, and "name!" is required. */
 #define PAGE "?limit ?offset"
 #define ACCESS "description policies tags visibility visibleRoles"
 #define APPLICATION "throttlingPolicy description contact tokenType attributes"
@@ -67,6 +70,7 @@ static const struct route routes[] = {
 		NULL),
 	ROUTE("DELETE", PUBLISHER "/apis/{id}", ROLE_PUBLISHER, "apim:api_delete", BODY_NONE,
 		"delete an imported API", rest_api_delete, NULL),
+	/* These two routes accept a large body, which ROUTE cannot express. */
 	{ "POST", PUBLISHER_NEW "/apis", ROLE_PUBLISHER, CREATE, BODY_JSON, true, "create an API",
 		rest_api_create, "name! version! context! operations endpointConfig " ACCESS },
 	{ "PUT", PUBLISHER_NEW "/apis/{id}", ROLE_PUBLISHER, CREATE, BODY_JSON, true,

@@ -29,6 +29,7 @@ struct terms {
 
 /* ---- the query ---- */
 
+/* Returns the key with which the text begins, or KEYS if there is none. */
 static enum key key_at(const char *p)
 {
 	for (int k = 0; k < KEYS; k++)
@@ -41,12 +42,13 @@ static enum key key_at(const char *p)
 static const char *read_value(struct arena *a, const char **p)
 {
 	const bool quoted = **p == '"';
-	const char *from = *p + quoted;
+	const char *from = quoted ? *p + 1 : *p;
 	size_t n = strcspn(from, quoted ? "\"" : " ");
 
 	*p = from + n;
 	/* Skip the closing quote. */
-	*p += quoted && **p == '"';
+	if (quoted && **p == '"')
+		++*p;
 	return arena_dupn(a, from, n);
 }
 
@@ -91,8 +93,8 @@ static bool same_letter(char x, char y)
 /* Matches a case-insensitive glob pattern, by backtracking to the last "*". */
 static bool glob_matches(const char *pattern, const char *text)
 {
-	const char *star = NULL;
-	const char *from = NULL;
+	const char *star = NULL; /* the rest of the pattern after the last "*" */
+	const char *from = NULL; /* the rest of the text after what that "*" matches */
 
 	while (*text)
 		if (*pattern == '*') {
@@ -102,11 +104,13 @@ static bool glob_matches(const char *pattern, const char *text)
 			pattern++;
 			text++;
 		} else if (star) {
+			/* Let the "*" match one more character, and try again. */
 			pattern = star;
 			text = ++from;
 		} else {
 			return false;
 		}
+	/* The text has ended, so only stars may be left in the pattern. */
 	return pattern[strspn(pattern, "*")] == '\0';
 }
 
@@ -127,9 +131,8 @@ static const char *without_tenant(struct arena *a, const char *user)
 {
 	static const char tenant[] = "@carbon.super";
 
-	return user && str_ends(user, tenant)
-		       ? arena_dupn(a, user, strlen(user) + 1 - sizeof(tenant))
-		       : user;
+	return user && str_ends(user, tenant) ? arena_dupn(a, user, strlen(user) - strlen(tenant))
+					      : user;
 }
 
 /* Matches one term. An empty term matches anything, because clients send it for an omitted

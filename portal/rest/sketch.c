@@ -30,7 +30,8 @@ static bool policies_are_names(struct txn *t, const struct json *policies)
 	const struct json *wrong = json_is_array(policies) ? NULL : policies;
 
 	json_foreach (name, policies)
-		wrong = json_is_str(name) ? wrong : name;
+		if (!json_is_str(name))
+			wrong = name;
 	if (!wrong || json_is_null(policies))
 		return true;
 	fault_reply(t, 400, "policies: %s, expected a list of tiers: [\"Gold\"]",
@@ -72,6 +73,7 @@ static const char *context_of(struct arena *a, const struct json *fields, const 
 	return arena_printf(a, "%s%s/%s", slash, context, version);
 }
 
+/* Responds with 400 for a required string that is missing or has another type. */
 static void refuse_text(struct txn *t, const struct json *fields, const char *key)
 {
 	const struct json *given = json_get(fields, key);
@@ -121,6 +123,8 @@ const struct json *sketch_change(struct txn *t, const struct entry *e, const str
 	const char *visibility = json_get_str(t->json, "visibility");
 	struct json *api;
 
+	/* A read-only field may be sent with its current value, so that a client can send back what
+	 * it has read. */
 	for (size_t i = 0; i < ARRAY_LEN(read_only); i++) {
 		const struct json *given = json_get(t->json, read_only[i].field);
 
@@ -163,6 +167,8 @@ static bool add_operation(struct arena *a, struct json *paths, const struct json
 	return true;
 }
 
+/* Copies a backend's URL from endpointConfig to the document. `kind` is "production" or
+ * "sandbox". */
 static void add_backend(
 	struct arena *a, struct json *document, const struct json *config, const char *kind)
 {

@@ -1,4 +1,5 @@
-/* The REST handlers that list, create, change and delete applications. */
+/* The REST handlers that list, create, change and delete applications. t->params[1] is the
+ * application's id from the request's path. */
 #include <string.h>
 
 #include "lib/base/arena.h"
@@ -21,8 +22,8 @@
 struct listing {
 	struct txn *t;
 	struct page page;
-	size_t n;
-	struct json *list;
+	size_t n;	   /* the matches so far, on all pages */
+	struct json *list; /* the matches on the requested page */
 };
 
 /* Counts an application, and parses and lists it only if it is on the requested page. */
@@ -31,7 +32,7 @@ static bool list_one(void *arg, const char *text, size_t n)
 	struct listing *l = arg;
 	struct arena *a = l->t->arena;
 	struct application app;
-	struct err impossible;
+	struct err impossible; /* the cache contains only valid JSON */
 
 	if (!page_has(&l->page, l->n++))
 		return true;
@@ -56,6 +57,8 @@ static void list_named(struct listing *l, const char *owner, const char *name)
 	page_of_items(t, &l->page, l->n, l->list);
 }
 
+/* Lists the applications of the query's `user`. By default, these are the applications of the
+ * caller and the caller's groups, or all applications for an administrator on the admin API. */
 void rest_applications(struct txn *t)
 {
 	const struct vec *query = &t->request->query;

@@ -127,17 +127,20 @@ static const struct json *read_archive(
 		return NULL;
 	}
 	v = yaml_parse(a, f->bytes, f->n, NULL, err);
-	if (!v)
+	if (!v) {
 		(void)err_wrap(err, "%s", f->name);
-	else if (!json_is_object(json_get(v, "applicationInfo")))
+		return NULL;
+	}
+	if (!json_is_object(json_get(v, "applicationInfo"))) {
 		err_set(err, ERR_INVALID,
 			"%s: has no applicationInfo: use an archive from apictl export-app",
 			f->name);
-	else
-		return v;
-	return NULL;
+		return NULL;
+	}
+	return v;
 }
 
+/* Returns the parsed file of the uploaded archive, or sets an error response and returns NULL. */
 static const struct json *read_upload(struct txn *t)
 {
 	const struct web_file *upload = upload_file(t);
@@ -179,6 +182,7 @@ static struct json *subscribe_all(struct txn *t, struct application *app, const 
 		const struct json *plan =
 			e ? plan_for(t, e, json_get_str(item, "throttlingPolicy")) : NULL;
 
+		/* An existing subscription is kept, and is not reported as skipped. */
 		if (e && application_subscription(app, e->id))
 			continue;
 		if (plan && api_is_offered(t, e) &&
@@ -223,6 +227,8 @@ void rest_import_application(struct txn *t)
 
 	if (!upload)
 		return;
+	/* The owner is appOwner, or else the archive's owner with preserveOwner, or else the
+	 * caller. */
 	if (str_empty(owner))
 		owner = upload_option(t, "preserveOwner", false) ? json_get_str(info, "owner")
 								 : t->caller.user;
@@ -235,7 +241,7 @@ void rest_import_application(struct txn *t)
 	if (!upload_option(t, "skipApplicationKeys", false))
 		make_keys(t, &app, json_get(upload, "keyTypes"));
 	application_write(t, &app);
-	if (!app.object)
+	if (!app.object) /* it was not stored before */
 		application_queue_event(t, &app, "application.created");
 	/* Status 207 (Multi-Status) reports that some subscriptions were skipped. */
 	web_reply_json(t->arena, &t->response, json_len(skipped) > 0 ? 207 : 201, skipped);

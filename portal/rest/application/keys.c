@@ -39,7 +39,7 @@ static bool key_load(struct txn *t, struct application *app, enum key_type *type
 
 /* Reads a token lifetime from a number or a numeric string. Some clients send other text by
  * mistake, or -1 for "never". Both get the default, because every access token expires. */
-static bool read_validity(struct txn *t, const struct json *v, int64_t otherwise, int64_t *ret)
+static bool read_validity(struct txn *t, const struct json *v, int64_t default_s, int64_t *ret)
 {
 	int64_t n = 0;
 
@@ -47,7 +47,7 @@ static bool read_validity(struct txn *t, const struct json *v, int64_t otherwise
 		n = strtoll(json_str(v), NULL, 10);
 	else
 		(void)json_int(v, &n);
-	*ret = n > 0 ? n : otherwise;
+	*ret = n > 0 ? n : default_s;
 	if (n <= ACCESS_MAX_LIFE_S)
 		return true;
 	fault_reply(t, 400, "a token can be valid for at most %d seconds, not %lld",
@@ -59,8 +59,9 @@ static bool read_validity(struct txn *t, const struct json *v, int64_t otherwise
  * clients list every grant that they know. */
 static bool require_client_credentials(struct txn *t)
 {
-	static const char *const fields[] = { "grantTypesToBeSupported", "supportedGrantTypes" };
-	const char *field = fields[json_get(t->json, fields[0]) ? 0 : 1];
+	/* The field has the first name in generate-keys, and the second in an update. */
+	const char *field = json_get(t->json, "grantTypesToBeSupported") ? "grantTypesToBeSupported"
+									 : "supportedGrantTypes";
 	const struct json *list = json_get(t->json, field);
 
 	json_foreach (grant, list)
@@ -108,7 +109,9 @@ static struct json *split_words(struct arena *a, const char *text)
 
 		if (n > 0)
 			json_add_str(a, list, arena_dupn(a, text, n));
-		text += n + (text[n] == ' ');
+		text += n;
+		if (*text == ' ')
+			text++;
 	}
 	return list;
 }
@@ -138,10 +141,11 @@ void rest_token_generate(struct txn *t)
 			"revokeToken is not supported here: send that token to /oauth2/revoke");
 		return;
 	}
-	/* If a secret was sent, tie the token to its generation, which is 0 for a wrong secret. */
+	/* If a secret was sent, record its generation (its serial number), so that revoking the
+	 * secret also revokes the token. A wrong secret has the generation 0. */
 	if (!str_empty(secret) &&
 		!(request.generation = client_secret_generation(t, &app, type, secret))) {
-		if (!t->incomplete)
+		if (!t->incomplete) /* otherwise the handler runs again (txn.h) */
 			fault_reply(t, 400,
 				"consumerSecret does not match the key: read it from .../keys/%s, or leave it out",
 				key_type_name(type));
@@ -212,10 +216,11 @@ void rest_key_generate(struct txn *t)
 		return;
 	}
 	key_renew(t, &app, type);
-	if (!read_key_fields(t, k) ||
-		!access_token_issue(
-			t, &app, type, scope_of(t, json_get(t->json, "scopes")), &token) ||
-		!(v = key_view(t, &app, type)))
+	if (!read_key_fields(t, k) || !access_token_issue(t, &app, type,
+					      scope_of(t, json_get(t->json, "scopes")), &token))
+		return;
+	v = key_view(t, &app, type);
+	if (!v)
 		return;
 	json_set(t->arena, v, "token", token_view(t->arena, &token));
 	application_write(t, &app);

@@ -27,7 +27,7 @@
 #define COUNTER_CONFIG_MAP "portal-numbers"
 
 enum {
-	KEY_SUFFIX_BYTES = 4,
+	KEY_SUFFIX_BYTES = 4, /* how much of a key's end its label shows */
 	TEXT_MAX_BYTES = 4096,
 	TOKEN_LIFE_S = 3600,
 };
@@ -43,6 +43,7 @@ static bool load(struct txn *t, const char *id, bool allows_any_owner, struct ap
 			"applicationId is missing: send the id from the list of applications");
 		return false;
 	}
+	/* An id that is not a valid object name cannot exist, so it is not looked up. */
 	if (name_is_subdomain(id) &&
 		!txn_get(t, (struct ref){ KIND_PORTAL_APPLICATION, t->portal->ns, id }, &object))
 		return false;
@@ -156,15 +157,15 @@ struct key_label key_label_make(const struct txn *t, const char *text)
  * below gets one application, and returns true to continue the search. */
 struct scan {
 	struct txn *t;
-	const char *text; /* only objects whose JSON contains this text are parsed */
-	subscriber_fn *fn;
-	void *arg;
+	const char *text;  /* only objects whose JSON contains this text are parsed */
+	subscriber_fn *fn; /* used only by find_subscriber */
+	void *arg;	/* fn's argument, the name for find_name, or the result of find_highest */
 	const char *id; /* the result of find_name */
 };
 
 static bool decode_if_matching(struct scan *s, const char *text, size_t n, struct application *ret)
 {
-	struct err impossible;
+	struct err impossible; /* the cache contains only valid JSON */
 
 	if (!memmem(text, n, s->text, strlen(s->text)))
 		return false;
@@ -184,6 +185,7 @@ static bool find_name(void *arg, const char *text, size_t n)
 
 const char *application_named(struct txn *t, const char *owner, const char *name)
 {
+	/* Search for the name as it appears in JSON, with quotes and escapes. */
 	struct scan s = { .t = t,
 		.text = json_text(t->arena, json_string(t->arena, name)),
 		.arg = arena_dup(t->arena, name) };
@@ -206,8 +208,10 @@ static bool find_subscriber(void *arg, const char *text, size_t n)
 	struct application app;
 	const struct subscription *subscription;
 
-	if (decode_if_matching(s, text, n, &app) &&
-		(subscription = application_subscription(&app, s->text)))
+	if (!decode_if_matching(s, text, n, &app))
+		return true;
+	subscription = application_subscription(&app, s->text); /* the text is the API's id */
+	if (subscription)
 		s->fn(s->arg, &app, subscription);
 	return true;
 }
@@ -247,6 +251,7 @@ static bool find_highest(void *arg, const char *text, size_t n)
 	return true;
 }
 
+/* Parses a positive number. For any other text, sets *ret to 0 and returns false. */
 static bool read_number(const char *text, int64_t *ret)
 {
 	char *end = NULL;
@@ -306,12 +311,14 @@ static bool owner_is_allowed(struct txn *t, const char *owner)
 {
 	const char *group = owner_group(owner);
 
-	if (!name_is_title(group ? group : owner))
+	if (!name_is_title(group ? group : owner)) {
 		fault_reply(t, 400,
 			"owner: expected a user or group:NAME, with a name of 1 to 200 bytes without control characters");
-	else if (t->caller.role == ROLE_ADMIN || owner_includes(owner, &t->caller))
+		return false;
+	}
+	if (t->caller.role == ROLE_ADMIN || owner_includes(owner, &t->caller))
 		return true;
-	else if (t->caller.role == ROLE_CUSTOMER)
+	if (t->caller.role == ROLE_CUSTOMER)
 		fault_reply(t, 403,
 			"a customer's application cannot belong to a group: leave owner out");
 	else if (group)
@@ -349,9 +356,9 @@ static struct vec owner_groups(struct txn *t, const char *owner, struct vec stor
 
 static bool name_is_free(struct txn *t, const struct application *app)
 {
-	const char *taken = application_named(t, app->owner, app->name);
+	const char *existing_id = application_named(t, app->owner, app->name);
 
-	if (!taken || str_eq(taken, app->id))
+	if (!existing_id || str_eq(existing_id, app->id))
 		return true;
 	fault_reply(t, 409, "%s already has an application \"%s\": use that one, or another name",
 		app->owner, app->name);
@@ -383,6 +390,7 @@ bool application_transfer(struct txn *t, struct application *app, const char *ow
 	/* An owner must not escape a suspension by giving the application away. */
 	if (t->caller.role != ROLE_ADMIN && !suspension_require_none(t, app->owner))
 		return false;
+	/* The keys must not keep the former owner's groups, so owner_groups gets an empty list. */
 	app->owner = owner;
 	for (int type = 0; type < KEY_TYPES; type++)
 		app->keys[type].groups = owner_groups(t, owner, (struct vec){ .n = 0 });
@@ -480,6 +488,7 @@ static bool read_token_type(struct txn *t, const struct json *from, struct appli
 	if (str_empty(type) || str_eq_nocase(type, "DEFAULT"))
 		return true;
 	app->token_type = str_eq_nocase(type, "OAUTH") ? "OAUTH" : "JWT";
+	/* An unknown type became "JWT" above, and so fails this comparison. */
 	if (str_eq_nocase(type, app->token_type))
 		return true;
 	fault_reply(t, 400, "tokenType is \"%.50s\": use JWT or OAUTH", type);

@@ -39,7 +39,7 @@ struct listing {
 	struct txn *t;
 	const char *api; /* NULL selects all APIs */
 	struct page page;
-	size_t n;
+	size_t n; /* the matches so far, on all pages */
 	struct json *list;
 };
 
@@ -62,7 +62,7 @@ static bool list_one(void *arg, const char *text, size_t n)
 {
 	struct listing *l = arg;
 	struct application app;
-	struct err impossible;
+	struct err impossible; /* the cache contains only valid JSON */
 
 	/* Avoid parsing an application whose JSON does not mention the API. */
 	if (l->api && !memmem(text, n, l->api, strlen(l->api)))
@@ -126,11 +126,13 @@ void rest_subscribers(struct txn *t)
 
 /* ---- single subscriptions ---- */
 
-/* Loads a subscription and its application, whose id is the start of the subscription's id. */
+/* Loads a subscription and its application, whose id is the start of the subscription's id. With
+ * is_publisher, the application may belong to anybody. */
 static bool subscription_load(struct txn *t, const char *id, bool is_publisher,
 	struct application *app, struct subscription **ret)
 {
 	const char *application;
+	bool is_loaded;
 
 	if (str_empty(id)) {
 		fault_reply(t, 400,
@@ -138,8 +140,9 @@ static bool subscription_load(struct txn *t, const char *id, bool is_publisher,
 		return false;
 	}
 	application = arena_dupn(t->arena, id, strnlen(id, UUID_CHARACTERS));
-	if (is_publisher ? application_load_any(t, application, app)
-			 : application_load_owned(t, application, app))
+	is_loaded = is_publisher ? application_load_any(t, application, app)
+				 : application_load_owned(t, application, app);
+	if (is_loaded)
 		vec_foreach (struct subscription *, s, &app->subscriptions)
 			if (str_eq(s->id, id)) {
 				*ret = s;
@@ -268,10 +271,14 @@ bool reason_read(struct txn *t, const char **ret)
 {
 	const struct json *v = json_get(t->json, "reason");
 	const char *text = v ? json_str(v) : web_get(&t->request->query, "reason");
+	bool is_valid;
 
 	*ret = str_empty(text) ? NULL : text;
-	/* Accept a text within the limit, or no reason at all. Refuse other JSON types. */
-	if (text ? strlen(text) <= MAX_REASON : !v || json_is_null(v))
+	if (text)
+		is_valid = strlen(text) <= MAX_REASON;
+	else
+		is_valid = !v || json_is_null(v); /* the reason is optional */
+	if (is_valid)
 		return true;
 	fault_reply(t, 400, "reason: expected a text of up to %d bytes", MAX_REASON);
 	return false;
@@ -352,7 +359,9 @@ void rest_subscribe(struct txn *t)
 			app.name, s->policy, s->id);
 		return;
 	}
-	plan = accepts_subscriptions(t, e) ? plan_choose(t, e, policy) : NULL;
+	if (!accepts_subscriptions(t, e))
+		return;
+	plan = plan_choose(t, e, policy);
 	if (!plan)
 		return;
 	if (app.subscriptions.n >= APPLICATION_MAX_SUBSCRIPTIONS) {
@@ -431,6 +440,7 @@ void rest_subscription_update(struct txn *t)
 	if (!e || !plan_read(t, e, s, name, &plan) || !plan_claim(t, &app, e, plan))
 		return;
 	s->user = t->caller.user;
+	/* A plan that needs approval is only requested. Any other new plan applies at once. */
 	s->requested_policy = json_get_bool(plan, "approval", false) ? name : NULL;
 	s->reason = NULL;
 	if (s->requested_policy) {
@@ -479,6 +489,7 @@ static void change_status(struct txn *t, const char *status, bool is_block)
 	struct subscription *s;
 	struct application app;
 	const char *reason;
+	bool decides_request;
 
 	if (!reason_read(t, &reason) || !subscription_load(t, id, true, &app, &s))
 		return;
@@ -486,9 +497,14 @@ static void change_status(struct txn *t, const char *status, bool is_block)
 		status = "REJECTED";
 	if (is_block && !subscription_revoke(t, &app, s))
 		return;
-	if (is_block ? subscription_is_waiting(s)
-		     : str_eq(s->status, "ON_HOLD") || str_eq(s->status, "REJECTED")) {
-		subscription_decide(s, !is_block, reason, t->now_s);
+	if (is_block)
+		decides_request = subscription_is_waiting(s);
+	else
+		decides_request = str_eq(s->status, "ON_HOLD") || str_eq(s->status, "REJECTED");
+	if (decides_request) {
+		const bool is_approved = !is_block;
+
+		subscription_decide(s, is_approved, reason, t->now_s);
 		notice_decision(t, &app, s);
 	}
 	s->status = status;
