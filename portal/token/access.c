@@ -108,7 +108,7 @@ bool access_token_issue_for(struct txn *t, const struct application *app, enum k
 		return false;
 	ret->expires_in_s = life_of(key, request);
 	ret->scope = claims_scope(t, key, &apis, request->scope);
-	if (str_eq_nocase(app->token_type, "OAUTH")) {
+	if (str_eq_nocase(app->token_type, "OAUTH")) { /* WSO2's name for opaque tokens */
 		ret->text = opaque_token_make(t, client_id(t->arena, app->id, type), request, jti,
 			ret->scope, t->now_s + ret->expires_in_s);
 		return ret->text != NULL;
@@ -169,7 +169,7 @@ const struct json *access_token_read(
 {
 	const struct keyring *k = keyring_get(t);
 	const struct json *claims = NULL;
-	const struct json *content = NULL;
+	const struct json *content = NULL; /* of an opaque token */
 	const struct json *payload;
 	bool revoked;
 
@@ -181,11 +181,13 @@ const struct json *access_token_read(
 	else
 		content = seal_open(t, SEAL_API_TOKEN, text);
 	payload = claims ? claims : content;
-	/* The token must be valid, its client must still exist, and it must not be revoked. */
-	if (!payload ||
-		!client_find(t, json_get_str(payload, claims ? "client_id" : "client"), ret_app,
-			ret_type) ||
-		!marks_revoked(t, json_get_str(payload, "jti"), &revoked) || revoked)
+	if (!payload)
+		return NULL;
+	/* The token's client must still exist, and the token must not be revoked. */
+	if (!client_find(
+		    t, json_get_str(payload, claims ? "client_id" : "client"), ret_app, ret_type))
+		return NULL;
+	if (!marks_revoked(t, json_get_str(payload, "jti"), &revoked) || revoked)
 		return NULL;
 	return claims ? claims : opaque_claims(t, ret_app, *ret_type, content);
 }

@@ -36,8 +36,9 @@ struct access_request {
 	const char *scope;
 	/* The URLs (const char *) of the APIs that the token is for (RFC 8707). Empty means all. */
 	struct vec resources;
-	int64_t life_s;	    /* 0 for the key's default lifetime */
-	int64_t generation; /* of the secret whose revocation also revokes the token, or 0 */
+	int64_t life_s; /* 0 for the key's default lifetime */
+	/* The serial number of a client secret, or 0. Revoking that secret revokes the token. */
+	int64_t generation;
 };
 
 /* Works like access_token_issue, with all the options of a token request. */

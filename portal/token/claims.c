@@ -33,9 +33,11 @@ static bool resource_matches_api(const char *url, const struct entry *e)
 
 	if (!authority || authority == url || strchr(url, '#') || n == 0)
 		return false;
-	path = authority + 3 + strcspn(authority + 3, "/?");
-	/* The base path must be followed by "/", "?" or the end, which strchr also finds. */
-	return strncmp(path, e->context, n) == 0 && strchr("/?", path[n]);
+	authority += strlen("://");
+	path = authority + strcspn(authority, "/?");
+	if (strncmp(path, e->context, n) != 0)
+		return false;
+	return path[n] == '\0' || path[n] == '/' || path[n] == '?';
 }
 
 static bool api_is_requested(const struct vec *resources, const struct entry *e)
@@ -71,6 +73,7 @@ struct vec claims_apis(struct txn *t, const struct application *app, enum key_ty
 
 /* ---- scopes ---- */
 
+/* Returns whether the key has one of the groups in a scope's `roles`. An empty list allows all. */
 static bool has_required_group(const struct client_key *k, const struct json *roles)
 {
 	json_foreach (role, roles)
@@ -141,8 +144,9 @@ static void add_apis(struct arena *a, struct json *claims, const struct vec *api
 	vec_foreach (const struct subscribed *, s, apis) {
 		struct json *claim = api_claim(a, s);
 
-		n += strlen(json_text(a, claim)) + 1;
-		n += json_get(tiers, s->subscription->policy) ? 0 : TIER_BYTES;
+		n += strlen(json_text(a, claim)) + 1; /* with a comma */
+		if (!json_get(tiers, s->subscription->policy))
+			n += TIER_BYTES;
 		if (n > max_bytes)
 			break;
 		json_add(list, claim);

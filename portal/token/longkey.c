@@ -57,11 +57,16 @@ static const char *family_choose(struct txn *t, const struct application *app, e
 	const char *family = arena_printf(t->arena, "%s-k", client);
 	bool is_revoked;
 
+	/* denylist_has_family returns whether it could read the list. Its answer is is_revoked. */
 	for (int n = 1; denylist_has_family(t, family, &is_revoked); n++) {
+		if (is_revoked) {
+			family = arena_printf(t->arena, "%s-%dk", client, n);
+			continue;
+		}
 		/* Any family after the first can add a line to the denylist, so it needs room. */
-		if (!is_revoked)
-			return n == 1 || denylist_require_room(t, app->owner) ? family : NULL;
-		family = arena_printf(t->arena, "%s-%dk", client, n);
+		if (n > 1 && !denylist_require_room(t, app->owner))
+			return NULL;
+		return family;
 	}
 	return NULL;
 }
@@ -164,9 +169,12 @@ bool long_keys_revoke_all(struct txn *t, const struct application *app)
 	struct mark *marks = arena_alloc(t->arena, app->long_keys.n * sizeof(*marks));
 	size_t n = 0;
 
-	vec_foreach (const struct long_key *, k, &app->long_keys)
-		marks[n++] = (struct mark){ .id = arena_printf(t->arena, "%.*s.*",
-						    (int)strcspn(k->id, "."), k->id),
-			.expires_s = k->expires_s };
+	vec_foreach (const struct long_key *, k, &app->long_keys) {
+		/* "<family>.<random>" becomes "<family>.*". */
+		const char *wildcard =
+			arena_printf(t->arena, "%.*s.*", (int)strcspn(k->id, "."), k->id);
+
+		marks[n++] = (struct mark){ .id = wildcard, .expires_s = k->expires_s };
+	}
 	return denylist_add(t, app, marks, n);
 }

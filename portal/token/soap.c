@@ -15,6 +15,7 @@ enum {
 
 /* ---- the request ---- */
 
+/* The elements that are read, in the order of the members of struct soap_request. */
 static const char *const names[] = { "context", "version", "accessToken", "matchingResource",
 	"httpVerb" };
 

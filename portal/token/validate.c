@@ -62,9 +62,15 @@ static bool has_word(const char *scope, const char *word)
 {
 	size_t n = strlen(word);
 
-	for (const char *p = scope; p && *p; p += strcspn(p, " "), p += *p == ' ')
-		if (strcspn(p, " ") == n && memcmp(p, word, n) == 0)
+	for (const char *p = scope; p && *p;) {
+		const size_t length = strcspn(p, " ");
+
+		if (length == n && memcmp(p, word, n) == 0)
 			return true;
+		p += length;
+		if (*p == ' ')
+			p++;
+	}
 	return false;
 }
 
@@ -78,6 +84,7 @@ static bool scope_suffices(
 
 	if (x_scope)
 		return has_word(scope, x_scope);
+	/* "security" looks like [{"oauth": ["read", "write"]}]. */
 	json_foreach (requirement, security ? security : json_get(document, "security"))
 		json_foreach (scheme, requirement)
 			json_foreach (word, scheme) {

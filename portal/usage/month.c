@@ -30,15 +30,17 @@ const char *month_of(struct arena *a, int64_t time_s)
 void month_lines_add(struct arena *a, struct vec *lines)
 {
 	for (size_t i = 0, n = lines->n; i < n; i++) {
-		struct usage_line *l = lines->at[i];
+		const struct usage_line *l = lines->at[i];
+		struct usage_line *copy;
 
 		if (!l->owner)
 			continue;
 		/* Append a copy of the line, addressed to the monthly total. */
-		l = memcpy(arena_alloc(a, sizeof(*l)), l, sizeof(*l));
-		l->subject = arena_printf(
+		copy = arena_alloc(a, sizeof(*copy));
+		*copy = *l;
+		copy->subject = arena_printf(
 			a, MONTH_PREFIX "%s.%s.%s", month_of(a, l->time_s), l->api, l->application);
-		vec_add(a, lines, l);
+		vec_add(a, lines, copy);
 	}
 }
 
@@ -50,8 +52,10 @@ static const char *outcome_of(const struct json *line)
 
 	if (str_eq(json_get_str(line, "keyType"), "SANDBOX"))
 		return "sandbox";
-	if (status < 400 || status >= 500)
-		return status < 400 ? "succeeded" : "serverErrors";
+	if (status < 400)
+		return "succeeded";
+	if (status >= 500)
+		return "serverErrors";
 	return json_get(line, "fault") ? "refused" : "clientErrors";
 }
 
@@ -162,13 +166,17 @@ static void cell_add(struct str *s, const char *text)
 			str_addc(s, '"');
 		str_addc(s, *c);
 		/* A cell may start after a separator. Leading spaces and quotes are skipped. */
-		is_start = strchr(is_start ? ";\t\r\n \"" : ";\t\r\n", *c) != NULL;
+		if (strchr(";\t\r\n", *c))
+			is_start = true;
+		else if (*c != ' ' && *c != '"')
+			is_start = false;
 	}
 	str_addc(s, '"');
 }
 
 static void line_add(struct str *s, const char *month, const struct json *row)
 {
+	/* Rows have no member "month", so the loop adds only the comma after this column. */
 	str_add(s, month);
 	for (size_t i = 0; i < ARRAY_LEN(columns); i++) {
 		const struct json *v = json_get(row, columns[i]);

@@ -7,7 +7,7 @@
  *     <mark>.<day>                          {mark, day}
  *
  * A month is complete if it has the marks MONTH_BEGIN and MONTH_END, and no MONTH_GAP. The stream
- * drops MONTH_BEGIN before the month's totals.
+ * drops its oldest records first, so a month loses MONTH_BEGIN before any of its totals.
  */
 #ifndef PORTAL_USAGE_MONTH_H
 #define PORTAL_USAGE_MONTH_H

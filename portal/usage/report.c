@@ -24,9 +24,9 @@ struct report {
 	struct arena *arena;
 	int64_t since_s;
 	int64_t days;
-	int64_t step_s;
-	uint64_t series[TOTAL_DAYS][OUTCOMES];
-	struct json *keys;
+	int64_t step_s; /* between two points of the series: an hour or a day */
+	uint64_t series[TOTAL_DAYS][OUTCOMES]; /* also large enough for the hourly points */
+	struct json *keys;		       /* maps a key's id to the time of its last call */
 	struct json *rows;
 	struct arena *row_arena; /* is reset after each row, because every addition allocates */
 	struct json *row;	 /* the current row, or NULL before the first */
@@ -81,6 +81,7 @@ static void row_count(struct report *r, const char *member, const struct json *c
 			total_count(r->row_arena, sums, json_key(count), n);
 }
 
+/* Adds one member of a total's "clients" to the current row, such as "GET /orders": {"shop": 3}. */
 static void row_count_clients(struct report *r, const struct json *clients)
 {
 	struct arena *a = r->row_arena;
@@ -114,6 +115,7 @@ static void row_keep_latest(struct report *r, const struct json *total)
 		if (json_key(quota))
 			json_set(a, json_sub(a, r->row, "planQuotas"), json_key(quota),
 				json_dup(a, quota));
+	/* "lowest" is the quota with the fewest remaining calls on any day of the period. */
 	if (json_get_int(lowest, "remaining", INT64_MAX) <
 		json_get_int(json_get(r->row, "lowest"), "remaining", INT64_MAX))
 		json_set(a, r->row, "lowest", json_dup(a, lowest));
@@ -127,7 +129,7 @@ static void add_total(struct report *r, const char *text)
 	struct err ignored;
 	const struct json *total = json_parse(a, text, strlen(text), &ignored);
 	int64_t day_s;
-	int64_t day;
+	int64_t day; /* 0 for the first day of the period */
 
 	if (!clock_parse(json_get_str(total, "day"), &day_s) || day_s < r->since_s)
 		return;

@@ -25,6 +25,7 @@ enum {
 	MAX_PLAN_QUOTAS = 8,
 	ALERT_PERCENT = 80,
 	NUMBER_BYTES = 20, /* a counter's value and punctuation in JSON */
+	ESCAPE_BYTES = 6,  /* the longest escape of one byte in JSON, such as \u001f */
 	RESET_TOLERANCE_S = 2,
 	HOUR_S = 3600,
 	/* The client disconnected while the gateway waited for the backend. */
@@ -55,8 +56,9 @@ static struct vec entries_of_gateway(struct arena *a, struct portal *p, const ch
 	return entries;
 }
 
-/* Finds the catalog entry of a line. The match is lenient, because during a rollout some pods
- * report the former title or version. */
+/* Finds the catalog entry of a line: the one with its title and version, or else the first with its
+ * title, or else the gateway's only entry. The fallbacks are needed because some pods report the
+ * former title or version during a rollout. */
 static const struct entry *entry_of_line(const struct vec *entries, const struct json *line)
 {
 	const struct entry *found = entries->n == 1 ? entries->at[0] : NULL;
@@ -80,8 +82,12 @@ static const char *plan_of_line(const struct usage_line *l, const struct subscri
 }
 
 /* Sets the line's application, owner, plan and key from its keyId. applicationId would be
- * ambiguous, because other issuers use the same numbers. A "k" before the first dot marks an API
- * key. In an access token's id, the secret's generation follows that dot. */
+ * ambiguous, because other issuers use the same numbers. A keyId begins in one of two ways:
+ *
+ *     <client id>-k.<random>   an API key, marked by the "k" before the dot
+ *     <client id>.2            an access token from the client's secret of generation 2
+ *
+ * After a revocation, a number follows the client id, as in "<client id>-1k". */
 static void identify_caller(
 	struct arena *a, const struct portal *p, const struct entry *e, struct usage_line *l)
 {
@@ -91,6 +97,7 @@ static void identify_caller(
 	const char *application;
 	struct application app;
 	enum key_type type;
+	bool is_api_key;
 
 	l->application = TOTAL_OTHERS;
 	if (!dot ||
@@ -98,12 +105,14 @@ static void identify_caller(
 		return;
 	application_decode(
 		scratch, indexer_get(p->applications, scratch, p->ns, application), &app);
+	/* A deleted application decodes with an empty owner, so use its last known owner. */
 	l->owner = arena_dup(a, *app.owner ? app.owner : owner_remembered(scratch, p, application));
 	if (!l->owner)
 		return;
 	l->plan = arena_dup(a, plan_of_line(l, application_subscription(&app, e->id)));
 	l->application = application;
-	l->key = dot[-1] == 'k' ? key : secret_id(a, application, type, strtoll(dot + 1, NULL, 10));
+	is_api_key = dot[-1] == 'k';
+	l->key = is_api_key ? key : secret_id(a, application, type, strtoll(dot + 1, NULL, 10));
 }
 
 /* Reads the end of the event's period, limited to the day on which it began. Only the events of
@@ -116,7 +125,7 @@ static bool event_time(const struct json *event, int64_t *ret)
 		return false;
 	if (clock_parse(json_get_str(event, "from"), &from_s) &&
 		from_s / TOTAL_DAY_S < *ret / TOTAL_DAY_S)
-		*ret = (from_s / TOTAL_DAY_S + 1) * TOTAL_DAY_S - 1;
+		*ret = (from_s / TOTAL_DAY_S + 1) * TOTAL_DAY_S - 1; /* 23:59:59 on that day */
 	return true;
 }
 
@@ -167,10 +176,11 @@ static size_t member_bytes(const char *name)
 {
 	size_t n = NUMBER_BYTES;
 
-	for (; *name; name++)
-		/* An escaped character takes up to six bytes in JSON. */
-		n += (unsigned char)*name < ' ' || *name == '"' || *name == '\\' ? sizeof("u0000")
-										 : 1;
+	for (; *name; name++) {
+		const bool is_escaped = (unsigned char)*name < ' ' || *name == '"' || *name == '\\';
+
+		n += is_escaped ? ESCAPE_BYTES : 1;
+	}
 	return n;
 }
 
@@ -186,7 +196,7 @@ static const char *name_within(const struct json *object, const char *name, size
 	return n <= max_bytes ? name : TOTAL_OTHERS;
 }
 
-static const char *name_within_bounds(const struct json *object, const char *name)
+static const char *name_or_others(const struct json *object, const char *name)
 {
 	return name_within(object, name, MAX_NAMES_BYTES);
 }
@@ -199,10 +209,23 @@ static const char *outcome_of(int64_t status, int64_t fault)
 	if (status < STATUS_CLIENT_GAVE_UP)
 		return fault == FAULT_API_BLOCKED ? "gateway" : "request";
 	/* Blame the backend, unless the gateway reports a fault that is unrelated to it. */
-	return fault == 0 || fault == FAULT_BAD_RESPONSE ||
-			       (fault >= FAULT_BACKEND_FIRST && fault <= FAULT_BACKEND_LAST)
-		       ? "backend"
-		       : "gateway";
+	if (fault == 0 || fault == FAULT_BAD_RESPONSE ||
+		(fault >= FAULT_BACKEND_FIRST && fault <= FAULT_BACKEND_LAST))
+		return "backend";
+	return "gateway";
+}
+
+/* Returns an upper bound for the JSON size of a total's "clients". */
+static size_t clients_bytes(const struct json *by_operation)
+{
+	size_t n = 0;
+
+	json_foreach (operation, by_operation) {
+		n += member_bytes(json_key(operation));
+		json_foreach (client, operation)
+			n += member_bytes(json_key(client));
+	}
+	return n;
 }
 
 /* Counts the calls of a named client that has no key from the portal. A new client is skipped if
@@ -218,13 +241,8 @@ static void add_client(
 		return;
 	n = member_bytes(operation) + member_bytes(name);
 	/* Add the size of the existing list, unless the client is already in it. */
-	json_foreach (clients, json_path(total, "clients", operation, name, NULL)
-				       ? NULL
-				       : json_get(total, "clients")) {
-		n += member_bytes(json_key(clients));
-		json_foreach (client, clients)
-			n += member_bytes(json_key(client));
-	}
+	if (!json_path(total, "clients", operation, name, NULL))
+		n += clients_bytes(json_get(total, "clients"));
 	if (n <= MAX_NAMES_BYTES)
 		total_count(a, json_sub(a, json_sub(a, total, "clients"), operation), name,
 			json_get_int(line, "count", 0));
@@ -249,7 +267,7 @@ static void add_calls(struct arena *a, struct json *total, const struct usage_li
 	total_count(a, json_sub(a, json_sub(a, total, "hours"), hour), outcome, n);
 	if (method && path) {
 		const char *operation =
-			name_within_bounds(operations, arena_printf(a, "%s %s", method, path));
+			name_or_others(operations, arena_printf(a, "%s %s", method, path));
 
 		total_count(a, operations, operation, n);
 		add_client(a, total, operation, l->json);
@@ -259,11 +277,11 @@ static void add_calls(struct arena *a, struct json *total, const struct usage_li
 			name_within(json_get(total, "tools"), tool, MAX_TOOLS_BYTES), n);
 	if (status >= 400)
 		total_count(a, errors,
-			name_within_bounds(
+			name_or_others(
 				errors, arena_printf(a, "%s %lld %lld", outcome, status, fault)),
 			n);
 	if (l->key && json_get_int(keys, l->key, 0) < l->time_s)
-		json_set_int(a, keys, name_within_bounds(keys, l->key), l->time_s);
+		json_set_int(a, keys, name_or_others(keys, l->key), l->time_s);
 }
 
 struct json *total_recent_join(struct arena *a, const struct json *newer, const struct json *older)
@@ -340,29 +358,29 @@ static bool quota_window_differs(const struct json *reported, const struct json 
 
 /* Stores the later of two states of a quota. Lines arrive in any order, so within one window the
  * lower remainder counts as later. */
-static void quota_keep_latest(struct arena *a, struct json *owner, const char *member,
+static void quota_keep_latest(struct arena *a, struct json *parent, const char *member,
 	const struct json *reported, int64_t time_s)
 {
-	const struct json *last = json_get(owner, member);
+	const struct json *last = json_get(parent, member);
 	bool is_later;
 
 	if (!reported)
 		return;
 	is_later = quota_is_lower(reported, last) || quota_window_differs(reported, last);
-	json_set(a, owner, member, quota_copy(a, is_later ? reported : last, time_s));
+	json_set(a, parent, member, quota_copy(a, is_later ? reported : last, time_s));
 }
 
 static void add_quotas(struct arena *a, struct json *total, const struct usage_line *l)
 {
-	const struct json *nearest = json_get(l->json, "quota");
+	const struct json *quota = json_get(l->json, "quota");
 	const struct json *plan_quota = json_get(l->json, "planQuota");
 	const struct json *by_limit = json_get(total, "planQuotas");
 	const char *limit =
 		arena_printf(a, "%lld", (long long)json_get_int(plan_quota, "limit", 0));
 
-	if (nearest && quota_is_lower(nearest, json_get(total, "lowest")))
-		json_set(a, total, "lowest", quota_copy(a, nearest, l->time_s));
-	quota_keep_latest(a, total, "quota", nearest, l->time_s);
+	if (quota && quota_is_lower(quota, json_get(total, "lowest")))
+		json_set(a, total, "lowest", quota_copy(a, quota, l->time_s));
+	quota_keep_latest(a, total, "quota", quota, l->time_s);
 	quota_keep_latest(a, total, "planQuota", plan_quota, l->time_s);
 	/* Also keep one quota for each limit, because the plan can change during the day. */
 	if (plan_quota && (json_get(by_limit, limit) || json_len(by_limit) < MAX_PLAN_QUOTAS))

@@ -6,15 +6,15 @@
  *     position    of the last event in it, so that no event counts twice
  *     hours       {"13": {ok, request, gateway, backend}}: calls by where they failed
  *     operations  {"GET /orders": calls}
- *     tools       {"list_orders": calls}: those of them that came through MCP; absent without any
+ *     tools       {"list_orders": calls}: calls through MCP; absent if there were none
  *     errors      {"<where> <status> <fault>": calls}
  *     clients     {"GET /orders": {"<OpenID client or consumer>": calls}}: only for TOTAL_OTHERS
  *     recent      [{time, status, fault, operation, calls, requestId}]: errors, the latest first
  *     keys        {"<id of a secret or API key>": Unix time of its last call}
- *     quota       {limit, remaining, resets, time} at the last call
- *     lowest      the same at the call with the lowest remainder
- *     planQuota   the same for the subscription's limit
- *     planQuotas  {"<limit>": the same}: for each plan that it had
+ *     quota       {limit, remaining, resets, time}: the state of the rate limit at the last call
+ *     lowest      like quota, but at the call that left the fewest remaining calls
+ *     planQuota   like quota, but for the limit of the subscription's plan
+ *     planQuotas  {"<limit>": planQuota}: one for each limit, since the plan can change in a day
  *
  * Gateways are not trusted, so each member has a size limit. That keeps a total below the bus's
  * limit of 64 kB.
@@ -39,18 +39,18 @@ struct json;
 struct portal;
 struct vec;
 
-/* One line of an event. */
+/* One item of an event's "usage" list, which counts calls of one kind. */
 struct usage_line {
-	const char *subject; /* of its total */
-	const char *api;
-	const char *application;
-	const char *key;   /* the id of the secret or API key, or NULL */
-	const char *owner; /* NULL for TOTAL_OTHERS */
+	const char *subject;	 /* of its total */
+	const char *api;	 /* the usage_id of its catalog entry */
+	const char *application; /* an id, or TOTAL_OTHERS */
+	const char *key;	 /* the id of the secret or API key, or NULL */
+	const char *owner;	 /* NULL for TOTAL_OTHERS */
 	const char *plan;
 	const char *gateway;
 	int64_t time_s;
-	int64_t position;
-	const struct json *json;
+	int64_t position;	 /* of its event */
+	const struct json *json; /* the line as the gateway sent it */
 };
 
 struct usage_event {

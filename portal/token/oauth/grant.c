@@ -78,7 +78,8 @@ static const char *user_name(struct arena *a, const char *sent)
 	char *name = arena_dup(a, sent);
 
 	for (char *c = name; *c; c++)
-		*c = *c == ' ' ? '+' : *c;
+		if (*c == ' ')
+			*c = '+';
 	return name;
 }
 
@@ -135,7 +136,7 @@ static void grant_refresh(struct txn *t, const struct oauth_client *c)
 		oauth_refuse(t, 400, "invalid_scope",
 			"scope contains a scope that was not granted: request only those of the original token");
 		break;
-	case REFRESH_LATER:
+	case REFRESH_LATER: /* the handler must return (see txn.h) */
 		break;
 	}
 }
@@ -144,7 +145,7 @@ static void grant_refresh(struct txn *t, const struct oauth_client *c)
 
 static const struct {
 	const char *type;
-	bool is_rest;
+	bool is_rest; /* for clients of the portal's REST API, rather than for applications */
 	void (*grant)(struct txn *t, const struct oauth_client *c);
 } grants[] = {
 	{ "client_credentials", false, grant_client_credentials },

@@ -13,8 +13,8 @@
 #include "portal/token/lifetime.h"
 
 /* Each revoked id is one line of the list, and ids with the same text before their first dot form a
- * family. The limits keep the list within MARKS_MAX_BYTES: a line has up to 92 bytes, and a
- * family's wildcard up to 68. */
+ * family. A line is stored as a struct mark. The limits keep the list within MARKS_MAX_BYTES: a
+ * line has up to 92 bytes, and a family's wildcard up to 68. */
 enum {
 	MAX_LINES = 11000,
 	MAX_EXTRA_LINES = 6000,	 /* lines other than the first of each family */
@@ -29,7 +29,7 @@ struct owner {
 
 /* A family with two or more lines, which are adjacent in the sorted list. */
 struct family {
-	size_t first;
+	size_t first; /* the index of its first line */
 	size_t extra_lines;
 	struct owner *owner;
 };
@@ -84,6 +84,7 @@ static const char *owner_look_up(struct txn *t, const char *id)
 	const char *name;
 	enum key_type type;
 
+	/* An id begins with the client id, which ends at "-" or "." and names the application. */
 	if (client_id_parse(a, arena_dupn(a, id, strcspn(id, "-.")), &name, &type))
 		user = application_owner(
 			indexer_get(t->portal->applications, a, t->portal->ns, name));
@@ -145,6 +146,7 @@ static size_t families_find(struct arena *a, const struct vec *list, struct vec 
 	return extra_lines;
 }
 
+/* Compares by the extra lines of the families' owners first, and then by their own. */
 static bool family_is_larger(const struct family *x, const struct family *y)
 {
 	if (x->owner->extra_lines != y->owner->extra_lines)
@@ -192,6 +194,7 @@ static void list_compact(struct txn *t, struct vec *list)
 		extra_lines -= largest->extra_lines;
 		family_collapse(t, list, largest);
 	}
+	/* Close the gaps that family_collapse has left. */
 	vec_foreach (struct mark *, m, list)
 		if (m)
 			list->at[kept++] = m;
@@ -210,8 +213,10 @@ bool denylist_add(struct txn *t, const struct application *app, const struct mar
 	for (size_t i = 0; i < n; i++) {
 		struct mark *m = arena_alloc(t->arena, sizeof(*m));
 
-		*m = (struct mark){ marks[i].id, 1, marks[i].expires_s,
-			marks_owner(t->arena, app->owner) };
+		*m = (struct mark){ .id = marks[i].id,
+			.value = 1,
+			.expires_s = marks[i].expires_s,
+			.owner = marks_owner(t->arena, app->owner) };
 		list_add(t->arena, &list, m);
 	}
 	marks_sort(&list);
@@ -247,7 +252,8 @@ bool denylist_has_room(struct txn *t, const char *user)
 			(previous && family_eq(previous, m)))
 			continue;
 		all_families++;
-		owner_families += str_eq(m->owner, owner);
+		if (str_eq(m->owner, owner))
+			owner_families++;
 		previous = m;
 	}
 	return all_families < CROWDED_FAMILIES || owner_families < OWNER_FAMILIES;

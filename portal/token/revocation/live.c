@@ -27,9 +27,10 @@ struct live_cache {
 	struct arena *arena;
 	const char *text;
 	const char *etag;
-	uint64_t settings; /* indexer_changes of the three indexers when the text was built */
-	uint64_t apis;
-	uint64_t applications;
+	/* The change counters (indexer_changes) of the portal's caches when the text was built. */
+	uint64_t settings_changes;
+	uint64_t apis_changes;
+	uint64_t applications_changes;
 	int64_t made_s;
 	/* Caches each application's lines by the hash of its object, because parsing is slow. */
 	struct map plans;
@@ -97,14 +98,17 @@ static void add_suspended(void *arg, const struct application *app)
 
 	if (!client)
 		return;
+	/* With an empty API, title and version, the hash identifies the whole application. */
 	str_addf(&d->text, "%s suspended\n", revoked_hash(a, client, "", "", ""));
 	for (enum key_type type = 0; type < KEY_TYPES; type++) {
 		if (app->keys[type].exists)
 			str_addf(&d->text, "%s.*\n", client_id(a, app->id, type));
+		/* After a revocation, tokens begin with a new key id instead of the client id. */
 		if (app->keys[type].revoked_before_s > 0)
 			str_addf(&d->text, "%s.*\n", access_key_id(d->t, app, type));
 	}
 	vec_foreach (const struct long_key *, k, &app->long_keys) {
+		/* "<prefix>.<random>" becomes the wildcard "<prefix>.*". */
 		const char *line = arena_printf(a, "%.*s.*\n", (int)strcspn(k->id, "."), k->id);
 
 		/* Several API keys can share one wildcard, so add it only once. */
@@ -119,7 +123,7 @@ static void add_plans(struct draft *d, const char *text, size_t n)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct application app;
-	struct err impossible;
+	struct err impossible; /* the cache contains only valid JSON */
 
 	application_decode(a, json_parse(a, text, n, &impossible), &app);
 	vec_foreach (const struct subscription *, s, &app.subscriptions) {
@@ -163,7 +167,7 @@ static bool add_plans_cached(void *arg, const char *text, size_t n)
  * the text. */
 static const char *etag_make(struct arena *a, char *text)
 {
-	static const unsigned char key[SIPHASH_KEY_BYTES];
+	static const unsigned char key[SIPHASH_KEY_BYTES]; /* all zero, so that replicas agree */
 	uint64_t sum[2] = { 0 };
 	uint64_t hash[2];
 
@@ -179,11 +183,11 @@ static const char *etag_make(struct arena *a, char *text)
  * revocation. */
 static void rebuild(struct txn *t, struct live_cache *c, const struct vec *revoked)
 {
-	struct arena *last = c->arena;
+	struct arena *previous_arena = c->arena; /* holds d.known_plans, so it is freed later */
 	struct draft d = { .t = t };
 
 	/* The cached lines depend on the APIs, so reuse them only if no API has changed. */
-	if (c->apis == indexer_changes(t->portal->portal_apis))
+	if (c->apis_changes == indexer_changes(t->portal->portal_apis))
 		d.known_plans = c->plans;
 	*c = (struct live_cache){ .arena = arena_new() };
 	str_init(&d.text, t->arena, MAX_BYTES);
@@ -195,20 +199,20 @@ static void rebuild(struct txn *t, struct live_cache *c, const struct vec *revok
 		applications_each(
 			t->portal->applications, json_get_str(s, "owner"), "", add_suspended, &d);
 	indexer_each(t->portal->applications, NULL, add_plans_cached, &d);
-	arena_free(last);
+	arena_free(previous_arena);
 	c->text = arena_dup(c->arena, d.text.ptr);
 	c->etag = etag_make(c->arena, d.text.ptr);
-	c->applications = indexer_changes(t->portal->applications);
-	c->settings = indexer_changes(t->portal->settings);
-	c->apis = indexer_changes(t->portal->portal_apis);
+	c->applications_changes = indexer_changes(t->portal->applications);
+	c->settings_changes = indexer_changes(t->portal->settings);
+	c->apis_changes = indexer_changes(t->portal->portal_apis);
 	c->made_s = t->now_s;
 }
 
 static bool is_current(const struct live_cache *c, const struct txn *t)
 {
-	return c->text && c->settings == indexer_changes(t->portal->settings) &&
-	       c->apis == indexer_changes(t->portal->portal_apis) &&
-	       c->applications == indexer_changes(t->portal->applications) &&
+	return c->text && c->settings_changes == indexer_changes(t->portal->settings) &&
+	       c->apis_changes == indexer_changes(t->portal->portal_apis) &&
+	       c->applications_changes == indexer_changes(t->portal->applications) &&
 	       t->now_s < c->made_s + REFRESH_S;
 }
 
