@@ -24,11 +24,11 @@ struct job {
 	struct fiber *fiber;
 	bool busy;
 	struct web_exchange *exchange; /* NULL for a task */
-	struct due_task *task;	       /* NULL for a request */
+	struct scheduled_task *task;   /* NULL for a request */
 	struct txn txn;
 };
 
-struct due_task {
+struct scheduled_task {
 	struct task task;
 	bool running;
 	bool failed; /* the last run failed, and the error has been logged */
@@ -39,7 +39,7 @@ struct dispatcher {
 	struct dispatcher_options options;
 	struct dispatcher_counts counts;
 	struct job jobs[DISPATCHER_MAX_JOBS];
-	struct due_task tasks[DISPATCHER_MAX_TASKS];
+	struct scheduled_task tasks[DISPATCHER_MAX_TASKS];
 	size_t n_tasks;
 };
 
@@ -93,16 +93,17 @@ static void end_request(struct job *j)
 	/* A 501 is no failure: anybody can request a WSO2 path that is not implemented. */
 	const bool failed = t->response.status >= 500 && t->response.status != 501;
 
-	j->dispatcher->counts.failed += failed;
-	if (failed)
+	if (failed) {
+		j->dispatcher->counts.failed++;
 		log_error("request failed", kv_str("path", t->request->path),
 			kv_int("status", t->response.status));
+	}
 	web_server_reply(j->exchange, &t->response);
 }
 
 static void end_task(struct job *j)
 {
-	struct due_task *scheduled = j->task;
+	struct scheduled_task *scheduled = j->task;
 	const bool ok = j->txn.response.status < 400;
 
 	scheduled->running = false;
@@ -140,7 +141,7 @@ static struct job *find_idle_job(struct dispatcher *d)
 }
 
 static void job_begin(struct job *j, struct web_exchange *x, const struct web_request *request,
-	struct due_task *task)
+	struct scheduled_task *task)
 {
 	const struct dispatcher *d = j->dispatcher;
 
@@ -155,6 +156,7 @@ static void job_begin(struct job *j, struct web_exchange *x, const struct web_re
 		.clock = &d->options.clock,
 		.usage = &d->options.usage,
 		.fetch = &d->options.fetch };
+	/* fiber_start returns false if the job has finished without having to wait. */
 	if (!fiber_start(j->fiber, job_run, j))
 		job_end(j);
 }
@@ -201,17 +203,19 @@ void dispatcher_set_tasks(struct dispatcher *d, const struct task *tasks, size_t
 {
 	assert(n <= DISPATCHER_MAX_TASKS);
 	for (size_t i = 0; i < n; i++)
-		d->tasks[i] = (struct due_task){ .task = tasks[i] };
+		d->tasks[i] = (struct scheduled_task){ .task = tasks[i] };
 	d->n_tasks = n;
 }
 
 static void begin_tasks(struct dispatcher *d)
 {
-	for (struct due_task *scheduled = d->tasks; scheduled < d->tasks + d->n_tasks;
+	for (struct scheduled_task *scheduled = d->tasks; scheduled < d->tasks + d->n_tasks;
 		scheduled++) {
-		struct job *j =
-			scheduled->running || now_s(d) < scheduled->due_s ? NULL : find_idle_job(d);
+		struct job *j;
 
+		if (scheduled->running || now_s(d) < scheduled->due_s)
+			continue;
+		j = find_idle_job(d);
 		if (!j)
 			continue;
 		scheduled->running = true;

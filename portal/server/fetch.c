@@ -48,8 +48,8 @@ void fetcher_free(struct fetcher *x)
 {
 	if (!x)
 		return;
-	for (struct cached *k = x->cached; k < x->cached + CACHE_SIZE; k++)
-		arena_free(k->arena);
+	for (struct cached *entry = x->cached; entry < x->cached + CACHE_SIZE; entry++)
+		arena_free(entry->arena);
 	free(x);
 }
 
@@ -59,13 +59,13 @@ static bool cache_find(const struct fetcher *x, struct arena *a, struct txn_fetc
 {
 	const int64_t now_us = x->clock.monotonic_us(x->clock.self);
 
-	for (const struct cached *k = x->cached; k < x->cached + CACHE_SIZE; k++) {
-		if (!k->arena || !str_eq(k->url, f->url) || !str_eq(k->ca, f->ca) ||
-			now_us - k->since_us > (int64_t)f->max_age_s * US_PER_S)
+	for (const struct cached *entry = x->cached; entry < x->cached + CACHE_SIZE; entry++) {
+		if (!entry->arena || !str_eq(entry->url, f->url) || !str_eq(entry->ca, f->ca) ||
+			now_us - entry->since_us > (int64_t)f->max_age_s * US_PER_S)
 			continue;
 		f->status = 200;
-		f->body = arena_dupn(a, k->body, k->n);
-		f->body_n = k->n;
+		f->body = arena_dupn(a, entry->body, entry->n);
+		f->body_n = entry->n;
 		return true;
 	}
 	return false;
@@ -73,16 +73,16 @@ static bool cache_find(const struct fetcher *x, struct arena *a, struct txn_fetc
 
 static void cache_store(struct fetcher *x, const struct txn_fetch *f)
 {
-	struct cached *k = &x->cached[x->next];
+	struct cached *entry = &x->cached[x->next];
 
 	x->next = (x->next + 1) % CACHE_SIZE;
-	arena_free(k->arena);
-	k->arena = arena_new();
-	k->url = arena_dup(k->arena, f->url);
-	k->ca = arena_dup(k->arena, f->ca);
-	k->body = arena_dupn(k->arena, f->body, f->body_n);
-	k->n = f->body_n;
-	k->since_us = x->clock.monotonic_us(x->clock.self);
+	arena_free(entry->arena);
+	entry->arena = arena_new();
+	entry->url = arena_dup(entry->arena, f->url);
+	entry->ca = arena_dup(entry->arena, f->ca);
+	entry->body = arena_dupn(entry->arena, f->body, f->body_n);
+	entry->n = f->body_n;
+	entry->since_us = x->clock.monotonic_us(x->clock.self);
 }
 
 /* ---- requests ---- */
@@ -103,6 +103,7 @@ static void send_request(const struct fetcher *x, struct arena *a, struct txn_fe
 		.insecure = f->any_certificate,
 		.gives_way = true };
 	const int64_t since_us = x->clock.monotonic_us(x->clock.self);
+	/* The default headers. The second slot is for Authorization, and NULL ends the list. */
 	const char *headers[] = { "Accept: application/json", NULL, NULL };
 	const struct http_request q = { .whom = f->url,
 		.url = f->url,
@@ -139,7 +140,8 @@ static void console_call(struct fetcher *x, struct arena *a, struct txn_fetch *f
 	size_t user_calls = 0;
 
 	for (size_t i = 0; i < FETCH_MAX_CONSOLE; i++) {
-		user_calls += str_eq(x->console_users[i], f->console_user);
+		if (str_eq(x->console_users[i], f->console_user))
+			user_calls++;
 		if (!x->console_users[i])
 			slot = &x->console_users[i];
 	}
@@ -147,6 +149,7 @@ static void console_call(struct fetcher *x, struct arena *a, struct txn_fetch *f
 		fail(f, "too many calls from the portal's pages at the same time: try again");
 		return;
 	}
+	/* Hold the slot meanwhile, because other handlers run while send_request waits. */
 	*slot = f->console_user;
 	send_request(x, a, f);
 	*slot = NULL;

@@ -16,7 +16,7 @@
 
 enum {
 	MAX_NOTICES = 1000, /* further notices are dropped until the next run */
-	EVERY_S = 60,
+	EVERY_S = 60,	    /* the longest pause between runs */
 	EXPIRY_EVERY_S = 3600,
 	RETRY_S = 5,
 	MS_PER_S = 1000,
@@ -128,7 +128,7 @@ static void run_end(struct mailer *m, int64_t now_s)
 	} else if (result->settings.error) {
 		log_error("ConfigMap " MAIL_SETTINGS " is invalid",
 			kv_str("err", result->settings.error));
-	} else if (result->settings.server) {
+	} else if (result->settings.server) { /* mail is configured */
 		if (result->lacks_publishers)
 			log_error("request not mailed",
 				kv_str("err",

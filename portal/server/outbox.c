@@ -19,6 +19,7 @@ enum {
 	/* How long a shutdown waits for the mail that is being sent. This time plus the time to
 	 * drain requests fits into the pod's grace period. */
 	SHUTDOWN_WAIT_MS = 10000,
+	SHUTDOWN_POLL_MS = 10,
 	MAX_PAUSE_S = 300,
 };
 
@@ -39,19 +40,19 @@ struct batch {
 	struct waiting_list mails; /* when the thread ends, only mails to retry are left */
 	uint64_t sent;
 	uint64_t refused;
-	struct err refusal; /* the last permanent error; `failure` is the last temporary one */
-	struct err failure;
+	struct err refusal; /* the last permanent error */
+	struct err failure; /* the last temporary error */
 };
 
 struct outbox {
 	struct waiting_list mails;
 	struct outbox_counts counts;
 	int64_t pause_s; /* the current backoff, or 0 if the last batch had no failure */
-	int64_t due_s;
+	int64_t due_s;	 /* when the backoff ends */
 	pthread_t thread;
 	struct batch batch;
-	atomic_bool is_done;
-	atomic_bool is_stopping;
+	atomic_bool is_done;	 /* set by the sending thread when it ends */
+	atomic_bool is_stopping; /* set by the main thread at shutdown */
 };
 
 static void waiting_free(struct waiting *w)
@@ -110,6 +111,12 @@ static void *thread_run(void *arg)
 
 /* ---- the main thread ---- */
 
+/* Returns whether a sending thread has been started and not yet joined. */
+static bool has_thread(const struct outbox *o)
+{
+	return o->batch.arena != NULL;
+}
+
 struct outbox *outbox_new(void)
 {
 	struct outbox *o = calloc(1, sizeof(*o));
@@ -152,12 +159,13 @@ void outbox_free(struct outbox *o)
 	if (!o)
 		return;
 	o->is_stopping = true;
-	for (int ms = 0; ms < SHUTDOWN_WAIT_MS && o->batch.arena && !o->is_done; ms += 10)
-		(void)usleep(10 * 1000);
-	(void)outbox_turn(o, 0);
+	for (int ms = 0; ms < SHUTDOWN_WAIT_MS && has_thread(o) && !o->is_done;
+		ms += SHUTDOWN_POLL_MS)
+		(void)usleep(SHUTDOWN_POLL_MS * 1000);
+	(void)outbox_turn(o, 0); /* joins the thread if it has ended */
 	if (o->counts.waiting > 0)
 		log_error("mail lost at shutdown", kv_int("mails", (int64_t)o->counts.waiting));
-	if (o->batch.arena)
+	if (has_thread(o))
 		return; /* the thread still uses the outbox, so it cannot be freed */
 	while ((w = waiting_take(&o->mails)))
 		waiting_free(w);
@@ -184,9 +192,9 @@ void outbox_add(struct outbox *o, const char *to, const char *message, int64_t n
 
 bool outbox_turn(struct outbox *o, int64_t now_s)
 {
-	if (o->batch.arena && o->is_done)
+	if (has_thread(o) && o->is_done)
 		batch_end(o, now_s);
-	return !o->batch.arena && !STAILQ_EMPTY(&o->mails) && now_s >= o->due_s;
+	return !has_thread(o) && !STAILQ_EMPTY(&o->mails) && now_s >= o->due_s;
 }
 
 /* Moves the queued mails into the batch, and drops those from before since_s. */

@@ -35,8 +35,8 @@
 
 enum {
 	KUBE_TIMEOUT_MS = 5000,
-	TURN_MS = 1000,
-	BUSY_MS = 5, /* the poll interval while requests wait for the API server */
+	TURN_MS = 1000, /* the longest wait of an idle loop */
+	BUSY_MS = 5,	/* the poll interval while requests wait for the API server */
 	METRICS_EVERY_US = 5 * 1000 * 1000,
 	/* The time to drain requests after SIGTERM, which is less than the pod's grace period. */
 	DRAIN_US = 8 * 1000 * 1000,
@@ -170,6 +170,7 @@ static struct bus_options bus_options_of(
 		.ca_pem = o->nats_ca_pem ? o->nats_ca_pem : ca };
 }
 
+/* Creates the bus client. use_bus_credentials adds the Secret's password and CA later. */
 static bool open_bus(struct serving *s, struct err *err)
 {
 	const struct bus_options bus = bus_options_of(&s->options, NULL, NULL);
@@ -275,6 +276,8 @@ static void requests_drain(struct serving *s)
 {
 	const int64_t end_us = now_us(s) + DRAIN_US;
 
+	/* Each *_turn function continues its work and reports whether any is left. The argument
+	 * false keeps it from starting new work. */
 	while ((dispatcher_turn(s->dispatcher) > 0 || totals_turn(s->totals, false) ||
 		       mailer_turn(s->mailer, false)) &&
 		now_us(s) < end_us)
@@ -295,9 +298,10 @@ static bool open_probe(struct serving *s, struct err *err)
 			"listen-port: \"%s\" is not a number from -1 to 65535",
 			s->options.listen_port);
 	/* Port -1 turns the probes off. */
-	if (port >= 0)
-		s->probe = probe_new((int)port, err);
-	return port < 0 || s->probe;
+	if (port < 0)
+		return true;
+	s->probe = probe_new((int)port, err);
+	return s->probe != NULL;
 }
 
 static bool open_server(struct serving *s, struct err *err)

@@ -59,9 +59,9 @@ static const char *public_names(const struct txn *t)
 	if (url.host[0] == '[')
 		url.host = arena_dupn(t->arena, url.host + 1, strlen(url.host) - 2);
 	const int family = strchr(url.host, ':') ? AF_INET6 : AF_INET;
+	const bool is_ip_address = inet_pton(family, url.host, &address) == 1;
 
-	entry = arena_printf(t->arena, "%s:%s,",
-		inet_pton(family, url.host, &address) == 1 ? "IP" : "DNS", url.host);
+	entry = arena_printf(t->arena, "%s:%s,", is_ip_address ? "IP" : "DNS", url.host);
 	/* Prepend the host unless it is already listed. The comma prevents a partial match. */
 	return strstr(arena_printf(t->arena, "%s,", names), entry)
 		       ? names
@@ -78,8 +78,10 @@ static bool was_made_for_other_names(struct txn *t, const struct json *live, con
 	struct cert cert;
 	struct err err;
 
-	return made_for && !str_eq(made_for, names) && pem &&
-	       str_eq(pem, data_entry(t->arena, live, "ca.crt", NULL)) &&
+	if (!made_for || str_eq(made_for, names) || !pem)
+		return false;
+	/* A generated certificate is its own CA, and has the Service's name as its subject. */
+	return str_eq(pem, data_entry(t->arena, live, "ca.crt", NULL)) &&
 	       cert_read(t->arena, pem, strlen(pem), &cert, &err) &&
 	       str_eq(cert.subject, "CN=" SERVICE);
 }
@@ -190,6 +192,7 @@ const char *task_bus_entry(struct txn *t, const char *key)
 
 void task_read_bus_secret(struct txn *t)
 {
+	/* Asking for any entry loads the whole Secret into the transaction. */
 	(void)task_bus_entry(t, "password");
 	set_success(t);
 }

@@ -46,9 +46,9 @@ struct totals {
 	bool is_running;
 	bool is_failing; /* the last round failed, and the error has been logged */
 	uint64_t failures;
-	int64_t due_us;
-	size_t readers;
-	size_t waiting;
+	int64_t due_us; /* when the next round may start */
+	size_t readers; /* reports that are reading totals */
+	size_t waiting; /* reports that wait for a reader to finish */
 };
 
 struct totals *totals_new(
@@ -97,8 +97,8 @@ struct cursor {
 	/* An event's position is base plus its sequence number. The base grows when USAGE is
 	 * recreated, so positions never decrease. */
 	int64_t base;
-	int64_t holder;
-	int64_t until_s;
+	int64_t holder;	   /* the id of the replica that holds the lease, or -1 */
+	int64_t until_s;   /* when the lease expires */
 	const char *month; /* the month that is still open, or NULL before the first one */
 };
 
@@ -123,6 +123,7 @@ static bool cursor_read(struct totals *x, struct arena *a, struct cursor *ret, s
 	return true;
 }
 
+/* Stores the cursor, which also takes or renews the lease for this replica. */
 static bool cursor_write(struct totals *x, struct arena *a, struct cursor *c, struct err *err)
 {
 	struct vec one = { .n = 0 };
@@ -140,8 +141,9 @@ static bool cursor_write(struct totals *x, struct arena *a, struct cursor *c, st
  * left. */
 static bool cursor_hold(struct totals *x, struct arena *a, struct cursor *c, struct err *err)
 {
-	return (c->holder == x->id && c->until_s > now_s(x) + LEASE_S / 2) ||
-	       cursor_write(x, a, c, err);
+	if (c->holder == x->id && c->until_s > now_s(x) + LEASE_S / 2)
+		return true;
+	return cursor_write(x, a, c, err);
 }
 
 /* Stores a marker for the beginning or end of a month, or for a gap in its totals
@@ -171,13 +173,14 @@ static bool cursor_mark_gap(struct totals *x, struct arena *a, struct cursor *c,
 /* Closes the open month if it is over. Call it only when all events have been added. */
 static bool cursor_close_month(struct totals *x, struct arena *a, struct cursor *c, struct err *err)
 {
-	const char *ended = c->month;
+	const char *open_month = c->month;
 
 	c->month = month_of(a, now_s(x) - LATE_EVENTS_S);
-	/* If a later month has begun, mark the end of the old one and the start of the new one. */
-	return !ended || strcmp(c->month, ended) <= 0 ||
-	       (mark_write(x, a, ended, MONTH_END, err) &&
-		       mark_write(x, a, c->month, MONTH_BEGIN, err) && cursor_write(x, a, c, err));
+	/* Months such as "2026-11" sort in chronological order. */
+	if (!open_month || strcmp(c->month, open_month) <= 0)
+		return true;
+	return mark_write(x, a, open_month, MONTH_END, err) &&
+	       mark_write(x, a, c->month, MONTH_BEGIN, err) && cursor_write(x, a, c, err);
 }
 
 /* Restarts the cursor if USAGE was recreated, and records that events may have been lost. */
@@ -188,6 +191,7 @@ static bool cursor_reset_if_recreated(
 
 	if (!bus_last_sequence(x->bus, BUS_STREAM_USAGE, &last, err))
 		return false;
+	/* Only a recreated stream can end before the cursor. */
 	if (last >= c->after)
 		return true;
 	c->base += POSITIONS_OF_A_STREAM;
@@ -197,6 +201,7 @@ static bool cursor_reset_if_recreated(
 
 /* ---- adding up ---- */
 
+/* Sorts by subject, and the oldest line of each subject first. */
 static int line_compare(const void *x, const void *y)
 {
 	const struct usage_line *a = *(const struct usage_line *const *)x;
@@ -206,6 +211,7 @@ static int line_compare(const void *x, const void *y)
 	return order ? order : (a->position > b->position) - (a->position < b->position);
 }
 
+/* Returns the stored record of a subject, or a new one without text. */
 static struct bus_record *record_of(struct arena *a, const struct vec *stored, const char *subject)
 {
 	struct bus_record *fresh;
@@ -237,6 +243,7 @@ static const char *day_add(
 static bool add_batch(struct totals *x, const struct vec *lines, size_t *next, struct err *err)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
+	/* groups[i] has the lines of subjects.at[i]. */
 	struct vec *groups = arena_alloc(a, BUS_MAX_BATCH * sizeof(*groups));
 	struct vec subjects = { .n = 0 };
 	struct vec stored = { .n = 0 };
@@ -270,13 +277,14 @@ static bool add_batch(struct totals *x, const struct vec *lines, size_t *next, s
  * limits a gateway to the subjects of its namespace, but does not check headers. */
 static bool is_from_its_namespace(struct arena *a, const struct bus_record *event)
 {
-	const char *api = event->ce_subject;
+	const char *api = event->ce_subject; /* "<namespace>/<API>" */
 
 	return api && str_starts(event->subject,
 			      arena_printf(a, "evt.usage.%.*s.", (int)strcspn(api, "/"), api));
 }
 
-/* Adds the next events to the totals, unless another replica holds the lease. */
+/* Adds the next events to the totals, unless another replica holds the lease. Sets *ret_more if
+ * further events are waiting. */
 static bool add_events(struct totals *x, bool *ret_more, struct err *err)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -302,12 +310,16 @@ static bool add_events(struct totals *x, bool *ret_more, struct err *err)
 	last = ((const struct bus_record *)events.at[events.n - 1])->sequence;
 	/* Events may be missing if this is the first round, or if sequence numbers were skipped. */
 	is_complete = c.month && last - c.after == (int64_t)events.n;
-	vec_foreach (const struct bus_record *, e, &events)
-		if (is_from_its_namespace(a, e))
-			is_complete &= usage_event_read(a, x->portal,
-				&(struct usage_event){
-					e->ce_subject, e->text, c.base + e->sequence },
-				now_s(x), &lines);
+	vec_foreach (const struct bus_record *, e, &events) {
+		if (!is_from_its_namespace(a, e))
+			continue;
+		const struct usage_event event = {
+			.gateway = e->ce_subject, .text = e->text, .position = c.base + e->sequence
+		};
+
+		if (!usage_event_read(a, x->portal, &event, now_s(x), &lines))
+			is_complete = false; /* the gateway could not count some calls */
+	}
 	if (!is_complete && !cursor_mark_gap(x, a, &c, err))
 		return false;
 	month_lines_add(a, &lines);
@@ -317,7 +329,11 @@ static bool add_events(struct totals *x, bool *ret_more, struct err *err)
 		if (!cursor_hold(x, a, &c, err) || !add_batch(x, &lines, &next, err))
 			return false;
 	c.after = last;
-	return cursor_write(x, a, &c, err) && (*ret_more || cursor_close_month(x, a, &c, err));
+	if (!cursor_write(x, a, &c, err))
+		return false;
+	if (*ret_more)
+		return true;
+	return cursor_close_month(x, a, &c, err);
 }
 
 static void run_round(void *arg)
@@ -335,7 +351,8 @@ static void run_round(void *arg)
 	if (failed && !x->is_failing)
 		log_error("usage aggregation failed, will retry", kv_str("err", err.msg));
 	x->is_failing = failed;
-	x->failures += failed;
+	if (failed)
+		x->failures++;
 	/* Pause, unless the round succeeded and more events are waiting. */
 	if (!ok || !more)
 		x->due_us = now_us + (pause_us < MAX_PAUSE_US ? pause_us : MAX_PAUSE_US);

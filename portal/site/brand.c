@@ -74,8 +74,10 @@ static const char *brand_color(const struct brand *b, const char *key)
 {
 	const char *text = brand_line(b, key);
 
-	if (!text || (*text == '#' && strlen(text + 1) == COLOR_DIGITS &&
-			     strspn(text + 1, "0123456789abcdefABCDEF") == COLOR_DIGITS))
+	if (!text)
+		return NULL;
+	if (*text == '#' && strlen(text + 1) == COLOR_DIGITS &&
+		strspn(text + 1, "0123456789abcdefABCDEF") == COLOR_DIGITS)
 		return text;
 	brand_warn(b, key, text, "write six hexadecimal digits, as \"#0a5f6b\"");
 	return NULL;
@@ -133,10 +135,10 @@ static struct json *brand_links(const struct brand *b)
 	while ((line = strsep(&rest, "\r\n"))) {
 		const char *colon = strstr(line, ": ");
 
-		if (colon && colon > line && url_is_safe(colon + 2))
+		if (colon && colon > line && url_is_safe(colon + strlen(": ")))
 			json_add(links, json_format(b->arena, "{'text':%s,'url':%s}",
 						arena_dupn(b->arena, line, (size_t)(colon - line)),
-						colon + 2));
+						colon + strlen(": ")));
 		else if (*line)
 			brand_warn(b, "link", line,
 				"write \"Text: URL\", with https://, http:// or mailto:");
@@ -171,18 +173,21 @@ static struct json *guide_of(const struct brand *b, const char *key)
 	const char *start = digits > 0 && key[digits] == '-' ? key + digits + 1 : key;
 	const char *name = arena_dupn(b->arena, start, strlen(start) - strlen(".md"));
 	const char *line = brand_line(b, key);
+	const char *title = name;
 
-	return json_format(b->arena, "{'name':%s,'title':%s,'file':%s}", name,
-		line && str_starts(line, "# ") ? arena_printf(b->arena, "%.*s", MAX_TITLE, line + 2)
-					       : name,
-		key);
+	/* A Markdown heading in the first line is the title. */
+	if (line && str_starts(line, "# "))
+		title = arena_printf(b->arena, "%.*s", MAX_TITLE, line + strlen("# "));
+	return json_format(b->arena, "{'name':%s,'title':%s,'file':%s}", name, title, key);
 }
 
 static void brand_add_file(
 	const struct brand *b, const char *key, struct json *reply, struct json *guides)
 {
-	static const char *const images[][2] = { { "logo.", "logo" }, { "logo-dark.", "logoDark" },
-		{ "icon.", "icon" } };
+	static const struct {
+		const char *file_prefix;
+		const char *reply_field;
+	} images[] = { { "logo.", "logo" }, { "logo-dark.", "logoDark" }, { "icon.", "icon" } };
 
 	if (str_ends(key, ".md")) {
 		if (!str_eq(key, WELCOME))
@@ -190,8 +195,8 @@ static void brand_add_file(
 		return;
 	}
 	for (size_t i = 0; i < ARRAY_LEN(images); i++)
-		if (str_starts(key, images[i][0]))
-			json_set_str(b->arena, reply, images[i][1],
+		if (str_starts(key, images[i].file_prefix))
+			json_set_str(b->arena, reply, images[i].reply_field,
 				arena_printf(b->arena, FILES "%s", key));
 }
 

@@ -18,6 +18,7 @@
 enum {
 	MAX_PATH = 4000,
 	MAX_HEADERS = 50,
+	FIRST_VISIBLE_CHAR = '!', /* follows the space in ASCII */
 };
 
 /* ---- the request ---- */
@@ -25,10 +26,12 @@ enum {
 /* Returns whether the text exists and has no DEL and no character below min_char. */
 static bool is_plain(const char *text, char min_char)
 {
-	for (; text && *text; text++)
+	if (!text)
+		return false;
+	for (; *text; text++)
 		if (*text < min_char || *text == 0x7f)
 			return false;
-	return text != NULL;
+	return true;
 }
 
 static bool is_method(const char *method)
@@ -44,6 +47,7 @@ static bool is_method(const char *method)
 static bool leaves_base_path(struct arena *a, const char *path)
 {
 	static const char *const parents[] = { "/../", "/%2e./", "/.%2e/", "/%2e%2e/" };
+	/* Drop the query, and append "/" so that a final ".." matches too. */
 	const char *segments = arena_printf(a, "%.*s/", (int)strcspn(path, "?#"), path);
 
 	for (size_t i = 0; i < ARRAY_LEN(parents); i++)
@@ -71,13 +75,13 @@ static bool add_header(struct txn *t, const struct json *header, const char **he
 	const char *name = json_key(header);
 	const char *value = json_str(header);
 
-	if (*n > MAX_HEADERS) {
+	if (*n > MAX_HEADERS) { /* *n also counts the line "Expect:" */
 		fault_reply(t, 400, "headers: more than %d", MAX_HEADERS);
 		return false;
 	}
-	/* A value may contain spaces, but a name may not ("!" follows the space in ASCII). */
-	if (!*name || strchr(name, ':') || !is_plain(name, '!') || !is_plain(value, ' ') ||
-		header_is_reserved(name)) {
+	/* A value may contain spaces, but a name may not. */
+	if (!*name || strchr(name, ':') || !is_plain(name, FIRST_VISIBLE_CHAR) ||
+		!is_plain(value, ' ') || header_is_reserved(name)) {
 		fault_reply(t, 400, "headers: \"%.100s\" is invalid or reserved: remove it", name);
 		return false;
 	}
@@ -182,7 +186,8 @@ void site_call(struct txn *t)
 			method ? method : "");
 		return;
 	}
-	if (!path || *path != '/' || strlen(path) > MAX_PATH || !is_plain(path, '!')) {
+	if (!path || *path != '/' || strlen(path) > MAX_PATH ||
+		!is_plain(path, FIRST_VISIBLE_CHAR)) {
 		fault_reply(t, 400,
 			"path must begin with / and contain no spaces: write a space as %%20");
 		return;

@@ -77,6 +77,7 @@ void site_customers(struct txn *t)
 	struct customers all = { .t = t, .list = json_array(t->arena) };
 	struct json *body = json_object(t->arena);
 
+	/* Suspended owners are listed even if they have no application. */
 	json_foreach (s, suspensions_all(t))
 		customer_add(&all, json_get_str(s, "owner"));
 	applications_each(t->portal->applications, NULL, "", application_add, &all);
@@ -108,6 +109,7 @@ static const char *suspension_open(struct txn *t, const struct json **ret)
 		    ret))
 		return NULL;
 	indexer_each(t->portal->applications, owner, set_found, &has_application);
+	/* An owner is known from a suspension, an application, or an earlier sign-in. */
 	if (*ret || has_application || binding_watched(t, t->arena, owner).user)
 		return owner;
 	fault_reply(t, 404, "there is no owner \"%s\": use one from the list of customers", owner);
@@ -126,13 +128,15 @@ static void suspension_set(struct txn *t, const char *reason)
 	if (!owner)
 		return;
 	t->response.status = 204;
-	/* Do nothing if the owner is already suspended for this reason, or already resumed. */
-	if (reason ? str_eq(reason, json_get_str(json_get(live, "data"), "reason")) : !live)
-		return;
-	if (reason)
+	if (reason) {
+		if (str_eq(reason, json_get_str(json_get(live, "data"), "reason")))
+			return; /* already suspended for this reason */
 		txn_put_config_map(t, live, suspension_object(t, owner), data);
-	else
+	} else {
+		if (!live)
+			return; /* not suspended */
 		txn_delete(t, live);
+	}
 	txn_event(t, reason ? "owner.suspended" : "owner.resumed", owner, data);
 	vec_add(t->arena, &t->notices,
 		json_format(t->arena, "{'kind':%s,'owner':%s,'reason':%s}", NOTICE_SUSPENSION,

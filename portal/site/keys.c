@@ -87,14 +87,19 @@ void site_application(struct txn *t)
  * expires. */
 static bool fields_are_known(struct txn *t)
 {
-	json_foreach (v, t->json)
-		if (!str_eq(json_key(v), "validityDays") && !str_eq(json_key(v), "name") &&
-			!(str_eq(json_key(v), "keyType") && json_is_str(v))) {
+	json_foreach (v, t->json) {
+		const char *field = json_key(v);
+		/* The types of validityDays and name are checked where they are read. */
+		const bool is_known = str_eq(field, "validityDays") || str_eq(field, "name") ||
+				      (str_eq(field, "keyType") && json_is_str(v));
+
+		if (!is_known) {
 			fault_reply(t, 400,
 				"%.50s: unknown field or wrong type, expected name, keyType (a string) or validityDays (a number)",
-				json_key(v));
+				field);
 			return false;
 		}
+	}
 	return true;
 }
 

@@ -52,6 +52,7 @@ static const char *check_sunset(struct txn *t, const char *text)
 
 	if (str_eq(text, ""))
 		return NULL;
+	/* Formatting the date again rules out every form other than YYYY-MM-DD. */
 	if (!clock_parse(text, &day_s) || !str_eq(text, clock_date(t->arena, day_s)))
 		return "use a date such as \"2030-06-30\", or \"\" for none";
 	return day_s > t->now_s ? NULL : "use a day after today";
@@ -93,6 +94,7 @@ void site_settings_change(struct txn *t)
 	if (!e || !record_open(t, e, &r))
 		return;
 	settings = entry_settings(a, e);
+	/* Without overrides, the current settings are the declared ones. */
 	declared = e->declared ? e->declared : json_dup(a, settings);
 	json_foreach (v, t->json) {
 		/* Validate only changed values, so that a past sunset date can be sent back. */
@@ -134,7 +136,7 @@ static bool add_requests(void *arg, const char *text, size_t n)
 	const struct requests *all = arg;
 	struct arena *a = all->t->arena;
 	struct application app;
-	struct err impossible;
+	struct err impossible; /* the cache contains only valid JSON */
 
 	if (!memmem(text, n, "ON_HOLD", strlen("ON_HOLD")) &&
 		!memmem(text, n, "requestedPolicy", strlen("requestedPolicy")))

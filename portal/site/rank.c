@@ -21,15 +21,15 @@ enum weight {
 	WEIGHT_SUMMARY = 4,
 	WEIGHT_METHOD = 4,
 	WEIGHT_WHOLE_SUMMARY = 12, /* see summary_score */
-	WEIGHT_CALLED_PATH = 20,
+	WEIGHT_CALLED_PATH = 20,   /* see template_matches */
 	WEIGHT_TITLE = 20,
 };
 
 enum quality {
 	MATCH_NONE,
-	MATCH_INSIDE,
-	MATCH_PREFIX,
-	MATCH_WORD,
+	MATCH_INSIDE, /* "order" in "reorder" */
+	MATCH_PREFIX, /* "order" in "ordering" */
+	MATCH_WORD,   /* "order" in "order" or "orders" */
 };
 
 enum {
@@ -92,26 +92,48 @@ static size_t word_next(const char **at)
 	return n;
 }
 
+static bool same_letter(char x, char y)
+{
+	return tolower((unsigned char)x) == tolower((unsigned char)y);
+}
+
 /* Returns whether x (n letters) and y (m letters) have a Damerau-Levenshtein distance of at most 1.
  * Without their common prefix and suffix, only one letter or a swapped pair may remain. */
 static bool words_differ_by_typo(const char *x, size_t n, const char *y, size_t m)
 {
-	for (; n > 0 && m > 0 && strncasecmp(x, y, 1) == 0; n--, m--) {
+	while (n > 0 && m > 0 && same_letter(x[0], y[0])) {
 		x++;
 		y++;
-	}
-	for (; n > 0 && m > 0 && strncasecmp(x + n - 1, y + m - 1, 1) == 0; m--)
 		n--;
-	return (n <= 1 && m <= 1) ||
-	       (n == 2 && m == 2 && strncasecmp(x, y + 1, 1) == 0 && strncasecmp(x + 1, y, 1) == 0);
+		m--;
+	}
+	while (n > 0 && m > 0 && same_letter(x[n - 1], y[m - 1])) {
+		n--;
+		m--;
+	}
+	if (n <= 1 && m <= 1)
+		return true;
+	return n == 2 && m == 2 && same_letter(x[0], y[1]) && same_letter(x[1], y[0]);
 }
 
 /* Returns whether the query word is within one typo of the word at `at`, or of its singular. */
 static bool word_is_typo_of(const struct rank_word *w, const char *at, size_t n)
 {
-	return w->allows_typo && (words_differ_by_typo(at, n, w->text, strlen(w->text)) ||
-					 (at[n - 1] == 's' && words_differ_by_typo(at, n - 1,
-								      w->text, strlen(w->text))));
+	if (!w->allows_typo)
+		return false;
+	if (words_differ_by_typo(at, n, w->text, strlen(w->text)))
+		return true;
+	return at[n - 1] == 's' && words_differ_by_typo(at, n - 1, w->text, strlen(w->text));
+}
+
+static bool text_matches_with_typo(const char *text, const struct rank_word *w)
+{
+	size_t n;
+
+	for (const char *at = text; (n = word_next(&at)) > 0; at += n)
+		if (word_is_typo_of(w, at, n))
+			return true;
+	return false;
 }
 
 /* Returns the best enum quality with which the word occurs in the text, which may be NULL. A match
@@ -120,18 +142,18 @@ static int quality_of(const char *text, const struct rank_word *w)
 {
 	const char *word = w->text;
 	int best = MATCH_NONE;
-	size_t n;
 
-	/* If typos are allowed, first look for a word that is within one typo. */
-	for (const char *at = text; at && w->allows_typo && !best && (n = word_next(&at)) > 0;
-		at += n)
-		best = word_is_typo_of(w, at, n) ? MATCH_PREFIX : MATCH_NONE;
-	/* Then grade each exact occurrence: inside a word, at its start, or as the whole word. */
-	for (const char *at = text; at && (at = strcasestr(at, word)); at++) {
+	if (!text)
+		return MATCH_NONE;
+	if (w->allows_typo && text_matches_with_typo(text, w))
+		best = MATCH_PREFIX;
+	/* Grade each exact occurrence: inside a word, at its start, or as the whole word. */
+	for (const char *at = text; (at = strcasestr(at, word)); at++) {
 		const char *end = at + strlen(word);
 
 		/* The plural counts as the whole word too. */
-		end += *end == 's';
+		if (*end == 's')
+			end++;
 		if (at > text && isalnum((unsigned char)at[-1]))
 			best = best > MATCH_INSIDE ? best : MATCH_INSIDE;
 		else if (isalnum((unsigned char)*end))
@@ -152,6 +174,7 @@ int rank_api(const struct rank_query *q, const struct entry *e)
 			    WEIGHT_PATH * quality_of(e->context, w) +
 			    WEIGHT_TAG * quality_of(e->category, w);
 
+		/* Tags, and then the description, count only if nothing has matched yet. */
 		for (size_t i = 0; i < e->tags.n && score == 0; i++)
 			score = WEIGHT_TAG * quality_of(e->tags.at[i], w);
 		if (score == 0)
@@ -186,22 +209,24 @@ static bool template_matches(const struct entry *e, const char *template, const 
 static int word_score(const struct rank_word *w, const struct entry *e, const struct json *o)
 {
 	const char *path = json_get_str(o, "path");
-	const int in_path = quality_of(path, w);
-	int in_tag = MATCH_NONE;
+	const int path_quality = quality_of(path, w);
+	int tag_quality = MATCH_NONE;
 	int score = WEIGHT_SUMMARY * quality_of(json_get_str(o, "summary"), w);
 
 	if (w->methods && json_get_str(o, "method") &&
 		strstr(w->methods, json_get_str(o, "method")))
 		score += WEIGHT_METHOD * MATCH_WORD;
-	for (const struct json *tag = json_first(json_get(o, "tags")); tag && !in_tag;
-		tag = json_next(tag))
-		in_tag = quality_of(json_str(tag), w);
-	if (in_path)
-		score +=
-			WEIGHT_PATH * in_path + WEIGHT_RESOURCE * quality_of(strrchr(path, '/'), w);
+	json_foreach (tag, json_get(o, "tags")) {
+		tag_quality = quality_of(json_str(tag), w);
+		if (tag_quality != MATCH_NONE)
+			break;
+	}
+	if (path_quality != MATCH_NONE)
+		score += WEIGHT_PATH * path_quality +
+			 WEIGHT_RESOURCE * quality_of(strrchr(path, '/'), w);
 	if (template_matches(e, path, w->text))
 		score += WEIGHT_CALLED_PATH * MATCH_WORD;
-	return score + WEIGHT_TAG * in_tag;
+	return score + WEIGHT_TAG * tag_quality;
 }
 
 /* Scores a word in the description. A match inside another word is ignored, because in a long text
@@ -213,6 +238,7 @@ static int description_score(const struct rank_word *w, const struct json *opera
 	return quality >= MATCH_PREFIX ? WEIGHT_DESCRIPTION * quality : 0;
 }
 
+/* Returns whether the word at `at` (n letters) begins with a query word, or is a typo of one. */
 static bool query_has(const struct rank_query *q, const char *at, size_t n)
 {
 	for (const struct rank_word *w = q->words; w < q->words + q->n; w++)
@@ -236,7 +262,8 @@ static int summary_score(const struct rank_query *q, const char *summary)
 			(n == strlen("the") && strncasecmp(at, "the", n) == 0))
 			continue;
 		words++;
-		matched += query_has(q, at, n);
+		if (query_has(q, at, n))
+			matched++;
 	}
 	/* The fraction is squared, to favour summaries that match almost completely. */
 	return words > 0 ? WEIGHT_WHOLE_SUMMARY * MATCH_WORD * matched * matched / (words * words)

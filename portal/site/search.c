@@ -33,8 +33,13 @@ static int hit_compare(const void *x, const void *y)
 	const struct hit *b = *(const struct hit *const *)y;
 
 	/* Sort by category, with hits that have none last, and then by descending score. */
-	if (!str_eq(a->category, b->category))
-		return !a->category ? 1 : !b->category ? -1 : strcmp(a->category, b->category);
+	if (!str_eq(a->category, b->category)) {
+		if (!a->category)
+			return 1;
+		if (!b->category)
+			return -1;
+		return strcmp(a->category, b->category);
+	}
 	if (a->match.score != b->match.score)
 		return b->match.score - a->match.score;
 	return (a->position > b->position) - (a->position < b->position);
@@ -61,9 +66,12 @@ static const char *field_name(struct arena *a, const struct hit *hit)
 	const char *names = json_get_str(hit->operation, "fields");
 	const char *at = hit->match.field ? strcasestr(names, hit->match.field) : NULL;
 
-	while (at && at > names && at[-1] != ' ')
+	if (!at)
+		return NULL;
+	/* Go back to the start of the name in which the word was found. */
+	while (at > names && at[-1] != ' ')
 		at--;
-	return at ? arena_dupn(a, at, strcspn(at, " ")) : NULL;
+	return arena_dupn(a, at, strcspn(at, " "));
 }
 
 /* Adds the best `max` matching operations to the API's JSON, and the number of all matches. */
@@ -96,7 +104,9 @@ static int api_score(const struct rank_query *q, const struct entry *e)
 {
 	int best = 0;
 
-	for (const struct json *o = json_first(e->operations); o && q->n > 0; o = json_next(o)) {
+	if (q->n == 0)
+		return rank_api(q, e);
+	json_foreach (o, e->operations) {
 		const int score = rank_operation(q, e, o).score;
 
 		best = score > best ? score : best;

@@ -52,22 +52,28 @@ void site_llms(struct txn *t)
 
 static void add_constraints(struct arena *a, struct str *text, const struct json *schema)
 {
-	static const char *const keywords[][2] = { { "format", "format" }, { "const", "always" },
-		{ "enum", "one of" }, { "default", "default" }, { "minimum", "minimum" },
-		{ "maximum", "maximum" } };
+	static const struct {
+		const char *name;
+		const char *label;
+	} keywords[] = { { "format", "format" }, { "const", "always" }, { "enum", "one of" },
+		{ "default", "default" }, { "minimum", "minimum" }, { "maximum", "maximum" } };
 
 	for (size_t i = 0; i < ARRAY_LEN(keywords); i++) {
-		const struct json *v = json_get(schema, keywords[i][0]);
+		const struct json *v = json_get(schema, keywords[i].name);
 
-		if (v)
-			str_addf(text, ", %s", keywords[i][1]);
-		if (v && !json_is_array(v))
+		if (!v)
+			continue;
+		str_addf(text, ", %s", keywords[i].label);
+		if (json_is_array(v)) {
+			json_foreach (item, v)
+				str_addf(text, " %s", markdown_safe(a, json_text(a, item)));
+		} else {
 			str_addf(text, " %s", markdown_safe(a, json_text(a, v)));
-		json_foreach (item, json_is_array(v) ? v : NULL)
-			str_addf(text, " %s", markdown_safe(a, json_text(a, item)));
+		}
 	}
 }
 
+/* Appends a list item such as "- `limit` (integer, in query, maximum 100): The page size". */
 static void add_field(struct arena *a, struct str *text, const struct outline_field *f)
 {
 	str_addf(text, "    %s- `%s` (%s", f->variant ? "  " : "", markdown_safe(a, f->path),
@@ -81,7 +87,7 @@ static void add_field(struct arena *a, struct str *text, const struct outline_fi
 		f->description ? markdown_safe(a, f->description) : "");
 }
 
-static void add_fields(
+static void add_operation_details(
 	struct arena *a, struct str *text, const struct json *document, const struct json *o)
 {
 	static const char *const parts[] = { [OUTLINE_PARAMETER] = "Parameters",
@@ -97,11 +103,11 @@ static void add_fields(
 	if (!str_empty(description) && !str_eq(description, json_get_str(o, "summary")))
 		str_addf(text, "  - %s\n", markdown_safe(a, description));
 	vec_foreach (const struct outline_field *, f, &fields) {
-		const bool is_first = !last || last->part != f->part;
+		const bool starts_part = !last || last->part != f->part;
 
-		if (is_first)
+		if (starts_part)
 			str_addf(text, "  - %s\n", parts[f->part]);
-		if (f->variant && (is_first || !str_eq(f->variant, last->variant)))
+		if (f->variant && (starts_part || !str_eq(f->variant, last->variant)))
 			str_addf(text, "    - Variant %s\n", markdown_safe(a, f->variant));
 		add_field(a, text, f);
 		last = f;
@@ -143,9 +149,9 @@ void site_markdown(struct txn *t)
 		AUTO(arena_auto) struct arena *a = arena_new();
 
 		add_operation(a, &text, o);
-		/* The other half is reserved for the remaining operations, without their fields. */
+		/* Omit details once the text is half full, to leave room for all operations. */
 		if (text.len < MAX_TEXT / 2)
-			add_fields(a, &text, document, o);
+			add_operation_details(a, &text, document, o);
 	}
 	web_reply_text(&t->response, 200, "text/markdown; charset=utf-8", text.ptr);
 }
@@ -155,11 +161,14 @@ static const char *backstage_name(struct arena *a, const struct entry *e)
 {
 	char *name = arena_printf(a, "%.40s-%.20s", e->title, e->version);
 
-	for (char *c = name; *c; c++)
-		/* Keep digits, convert letters to lower case, and replace all else with "-". */
-		*c = (char)((*c >= '0' && *c <= '9') || (*c >= 'a' && *c <= 'z') ? *c
-			    : *c >= 'A' && *c <= 'Z'				 ? *c - 'A' + 'a'
-										 : '-');
+	for (char *c = name; *c; c++) {
+		const bool is_allowed = (*c >= '0' && *c <= '9') || (*c >= 'a' && *c <= 'z');
+
+		if (*c >= 'A' && *c <= 'Z')
+			*c = (char)(*c - 'A' + 'a');
+		else if (!is_allowed)
+			*c = '-';
+	}
 	return name;
 }
 

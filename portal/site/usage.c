@@ -22,8 +22,8 @@ enum {
 	DEFAULT_CLIENT_DAYS = 30,
 };
 
-/* Builds the usage report for the query's `days`. Returns NULL if the handler must return (see
- * txn.h). */
+/* Builds the usage report for the query's `days`. `api` or `application` may be "*" for all.
+ * Returns NULL if the handler must return (see txn.h). */
 static struct json *read_report(
 	struct txn *t, const char *api, const char *application, int64_t default_days)
 {
@@ -72,7 +72,7 @@ static const struct entry *entry_of_row(struct txn *t, const struct json *row)
 	return NULL;
 }
 
-static void rows_add_names(struct txn *t, struct json *report, const struct entry *e)
+static void report_add_names(struct txn *t, struct json *report, const struct entry *e)
 {
 	struct json *rows = json_array(t->arena);
 
@@ -99,8 +99,10 @@ void site_application_usage(struct txn *t)
 	struct application app;
 	struct json *report;
 
-	if (!application_load_owned(t, t->params[0], &app) ||
-		!(report = read_report(t, "*", app.id, DEFAULT_DAYS)))
+	if (!application_load_owned(t, t->params[0], &app))
+		return;
+	report = read_report(t, "*", app.id, DEFAULT_DAYS);
+	if (!report)
 		return;
 	json_foreach (row, json_get(report, "rows"))
 		if (row_is_visible(t, &app, row, entry_of_row(t, row)))
@@ -116,7 +118,7 @@ void site_api_usage(struct txn *t)
 
 	if (!report)
 		return;
-	rows_add_names(t, report, e);
+	report_add_names(t, report, e);
 	json_remove(report, "keys");
 	web_reply_json(t->arena, &t->response, 200, report);
 }
@@ -130,19 +132,20 @@ static void clients_add(
 {
 	const struct json *clients = json_path(row, "clients", operation, NULL);
 	const char *name = json_get_str(row, "name");
-	int64_t rest = json_get_int(json_get(row, "operations"), operation, 0);
+	int64_t unnamed_calls = json_get_int(json_get(row, "operations"), operation, 0);
 
 	json_foreach (c, clients) {
 		json_add(list,
 			json_format(a, "{'kind':'client','name':%s,'calls':%j}", json_key(c), c));
-		rest -= json_get_int(clients, json_key(c), 0);
+		unnamed_calls -= json_get_int(clients, json_key(c), 0);
 	}
-	/* A deleted application has no name, and no change can break it. */
-	if (rest > 0 && (name || str_eq(json_get_str(row, "application"), TOTAL_OTHERS)))
+	/* A row without a name is either TOTAL_OTHERS (callers without a key from the portal), or a
+	 * deleted application. The latter is skipped, because no change can break it. */
+	if (unnamed_calls > 0 && (name || str_eq(json_get_str(row, "application"), TOTAL_OTHERS)))
 		json_add(list,
 			json_prune(json_format(a, "{'kind':%s,'name':%s,'owner':%s,'calls':%l}",
 				name ? "application" : TOTAL_OTHERS, name ? name : TOTAL_OTHERS,
-				json_get_str(row, "owner"), rest)));
+				json_get_str(row, "owner"), unnamed_calls)));
 }
 
 void site_clients(struct txn *t)
@@ -155,7 +158,7 @@ void site_clients(struct txn *t)
 
 	if (!report)
 		return;
-	rows_add_names(t, report, e);
+	report_add_names(t, report, e);
 	/* Collect the distinct operations ("GET /path") as the keys of `called`. */
 	json_foreach (row, json_get(report, "rows"))
 		json_foreach (operation, json_get(row, "operations"))
@@ -167,6 +170,7 @@ void site_clients(struct txn *t)
 
 		json_foreach (row, json_get(report, "rows"))
 			clients_add(a, clients, row, json_key(operation));
+		/* `path` is NULL for the key TOTAL_OTHERS, which is not an operation. */
 		if (path && json_first(clients))
 			json_add(list, json_format(a, "{'method':%s,'path':%s,'clients':%j}",
 					       method, path, clients));
@@ -216,6 +220,7 @@ static struct json *callers_of(struct arena *a, const struct json *report, const
 	return callers;
 }
 
+/* Lists the operations that the uploaded document would remove, each with its recent callers. */
 void site_impact(struct txn *t)
 {
 	const struct entry *e = api_listed(t, t->params[0]);
@@ -232,7 +237,7 @@ void site_impact(struct txn *t)
 		fault_reply(t, 400, "%s", err.msg);
 		return;
 	}
-	rows_add_names(t, report, e);
+	report_add_names(t, report, e);
 	json_foreach (o, e->operations) {
 		const char *method = json_get_str(o, "method");
 		const char *path = json_get_str(o, "path");

@@ -20,8 +20,8 @@ enum {
 	FORM_BUFFER = 4096,
 	BACKLOG = 511,
 	FIELD_MAX = 64 * 1024,
-	MAX_FIELDS = 200, /* in one form, because handlers compare all pairs of fields */
-	SMALL_BODY = 64 * 1024,
+	MAX_FIELDS = 200,	/* in one form, because handlers compare all pairs of fields */
+	SMALL_BODY = 64 * 1024, /* a body up to this size needs no reservation */
 	MAX_RESERVED_BYTES = 32 * 1024 * 1024,
 };
 
@@ -41,16 +41,16 @@ struct web_exchange {
 	struct web_request request;
 	struct str body;
 	size_t max_body;
-	bool too_large;
-	bool too_busy;
-	size_t reserved_bytes;
-	bool is_dispatched;
-	bool suspended;
+	bool too_large;	       /* the body exceeds max_body */
+	bool too_busy;	       /* the body would take the server beyond MAX_RESERVED_BYTES */
+	size_t reserved_bytes; /* this request's share of the server's reserved_bytes */
+	bool is_dispatched;    /* the handler has been called */
+	bool suspended;	       /* the connection waits for web_server_reply */
 	struct MHD_Response *response;
 	unsigned int status;
 	/* the part of the form that is being read */
 	struct str part;
-	struct web_file *file;
+	struct web_file *file; /* NULL unless the part is a file */
 	const char *field;
 };
 
@@ -151,6 +151,13 @@ static void begin_part(struct web_exchange *x, const char *name, const char *fil
 	x->file->filename = arena_dup(x->arena, filename);
 }
 
+/* Returns whether a call with offset 0 continues a file instead of starting a part. libmicrohttpd
+ * may first report a file without any bytes, and then call again with offset 0. */
+static bool continues_empty_file(const struct web_exchange *x, const char *filename)
+{
+	return filename && x->file && x->part.len == 0;
+}
+
 static enum MHD_Result on_form(void *arg, enum MHD_ValueKind kind, const char *name,
 	const char *filename, const char *type, const char *encoding, const char *bytes,
 	uint64_t offset, size_t n)
@@ -160,12 +167,11 @@ static enum MHD_Result on_form(void *arg, enum MHD_ValueKind kind, const char *n
 	(void)kind;
 	(void)type;
 	(void)encoding;
-	/* Offset 0 starts a new part, with one exception: libmicrohttpd may first report a file
-	 * without any bytes, and then call again with offset 0. */
-	if (offset == 0 && !(filename && x->file && x->part.len == 0)) {
+	if (offset == 0 && !continues_empty_file(x, filename)) {
+		if (x->request.form.n + x->request.files.n >= MAX_FIELDS)
+			return MHD_NO;
 		/* Allow only one file, because each file reserves the size of the whole body. */
-		if (x->request.form.n + x->request.files.n >= MAX_FIELDS ||
-			(filename && (x->file || x->request.files.n > 0)))
+		if (filename && (x->file || x->request.files.n > 0))
 			return MHD_NO;
 		begin_part(x, name, filename);
 	}
@@ -183,7 +189,8 @@ static bool read_form(struct web_exchange *x)
 	if (!p)
 		return true; /* the body is not a form */
 	ok = x->body.len == 0 || MHD_post_process(p, x->body.ptr, x->body.len) == MHD_YES;
-	ok = MHD_destroy_post_processor(p) == MHD_YES && ok;
+	if (MHD_destroy_post_processor(p) != MHD_YES)
+		ok = false;
 	end_part(x);
 	return ok;
 }
@@ -395,7 +402,7 @@ static int listen_loopback(const char *where, struct err *err)
 	int fd;
 
 	if (port < 0 || port > 65535 || end == colon + 1 || *end ||
-		strncmp(where, "127.0.0.1:", 10) != 0) {
+		!str_starts(where, "127.0.0.1:")) {
 		err_set(err, ERR_INVALID,
 			"listen: \"%s\" is neither the path of a socket nor 127.0.0.1:port", where);
 		return -1;
