@@ -50,10 +50,10 @@ static const struct role {
 
 struct binding {
 	bool is_present;
-	bool is_stale; /* not yet seen in the list that is in progress */
-	bool was_deleted;
-	bool is_refused;
-	int64_t retry_us;
+	bool is_stale;	    /* not yet seen in the list that is in progress */
+	bool was_deleted;   /* it existed before */
+	bool is_refused;    /* the API server did not let the watcher create it */
+	int64_t retry_us;   /* the earliest time for another attempt to create it */
 	char uid[UID_SIZE]; /* empty unless the watcher created it */
 };
 
@@ -72,8 +72,8 @@ struct call {
 
 struct ns_state {
 	UT_hash_handle hh;
-	struct call call;
-	bool is_slow; /* its last call went on in the background */
+	struct call call; /* a namespace has at most one call at a time */
+	bool is_slow;	  /* its last call went on in the background */
 	/* The namespace counts as using a kind until bindings.lists[kind] reaches this value. Each
 	 * event of such an object moves the value KEPT_LISTS ahead, so it expires when relists no
 	 * longer find any. */
@@ -86,9 +86,9 @@ struct bindings {
 	struct bindings_options o;
 	struct ns_state *namespaces;
 	uint64_t lists[KIND_COUNT]; /* the number of completed lists of each kind */
-	int64_t due_us;
-	size_t n_calls; /* calls that run in the background */
-	bool leads;
+	int64_t due_us;		    /* when bindings_step has to compare again; 0 means at once */
+	size_t n_calls;		    /* calls that run in the background */
+	bool leads;		    /* this replica was the leader at the last comparison */
 };
 
 static int64_t now_us(const struct bindings *b)
@@ -195,10 +195,11 @@ static void on_bindings_list(struct bindings *b, enum watch_event event)
 
 static void on_object_event(struct bindings *b, enum kind kind, const char *ns)
 {
-	uint64_t *until = ns ? &ns_state_ensure(b, ns)->used_until[kind] : NULL;
+	uint64_t *until;
 
-	if (!until)
+	if (!ns)
 		return;
+	until = &ns_state_ensure(b, ns)->used_until[kind];
 	/* If the namespace has not been using this kind, check its RoleBindings at once. */
 	if (*until <= b->lists[kind])
 		b->due_us = 0;
@@ -214,7 +215,7 @@ void bindings_see(
 	}
 	if (kind == KIND_ROLE_BINDING && object)
 		on_binding_event(b, event, object);
-	else if (kind == KIND_ROLE_BINDING)
+	else if (kind == KIND_ROLE_BINDING) /* the start or end of a list has no object */
 		on_bindings_list(b, event);
 	else if (kind == KIND_EVENT_SUBSCRIBER)
 		on_object_event(b, kind, json_get_str(json_get(object, "spec"), "secretNamespace"));
@@ -335,6 +336,7 @@ static void calls_resume(struct bindings *b)
 	for (struct ns_state *s = b->namespaces; s && b->n_calls > 0; s = s->hh.next) {
 		if (!s->call.fiber || fiber_resume(s->call.fiber))
 			continue;
+		/* If the RoleBinding now exists, waiting for the next call is worthwhile again. */
 		s->is_slow = !s->bindings[s->call.role].is_present;
 		call_free(b, s);
 		b->due_us = 0;
@@ -344,8 +346,8 @@ static void calls_resume(struct bindings *b)
 /* The state of one run of bindings_step. */
 struct step {
 	bool may_delete;
-	int calls;
-	int64_t due_us;
+	int calls;	/* the calls that were due; only the first CALLS_AT_ONCE are started */
+	int64_t due_us; /* the earliest retry of a missing RoleBinding */
 };
 
 /* Creates or deletes one RoleBinding if that is due. Returns whether its state must be kept. */
@@ -373,7 +375,8 @@ static bool binding_step(struct bindings *b, struct ns_state *s, size_t role, st
 
 bool bindings_step(struct bindings *b, bool leads)
 {
-	struct step step = { leads && kinds_are_listed(b, KEPT_LISTS), 0, INT64_MAX };
+	struct step step = { .may_delete = leads && kinds_are_listed(b, KEPT_LISTS),
+		.due_us = INT64_MAX };
 	struct ns_state *s;
 	struct ns_state *next;
 
@@ -392,8 +395,7 @@ bool bindings_step(struct bindings *b, bool leads)
 		if (!is_used)
 			ns_state_drop(b, s);
 	}
-	/* step.calls also counts the calls that were put off. If there are any, continue at once.
-	 */
+	/* If any calls had to be put off, continue at once. */
 	b->due_us = step.calls > CALLS_AT_ONCE ? 0 : step.due_us;
 	return step.calls <= CALLS_AT_ONCE;
 }
@@ -402,10 +404,12 @@ void bindings_add_refused(const struct bindings *b, struct arena *a, struct msg 
 {
 	const struct ns_state *s = b ? ns_state_find(b, msg->ref.ns) : NULL;
 
-	for (size_t role = 0; s && role < ARRAY_LEN(roles); role++) {
+	if (!s)
+		return;
+	for (size_t role = 0; role < ARRAY_LEN(roles); role++) {
 		struct ref *ref;
 
-		if (!s->bindings[role].is_refused || !(roles[role].kinds & 1U << msg->ref.kind))
+		if (!s->bindings[role].is_refused || !(roles[role].kinds & KIND_BIT(msg->ref.kind)))
 			continue;
 		ref = arena_alloc(a, sizeof(*ref));
 		*ref = binding_ref(a, s, role);
@@ -425,10 +429,12 @@ struct bindings *bindings_new(const struct bindings_options *options)
 
 void bindings_free(struct bindings *b)
 {
-	struct ns_state *s = b ? b->namespaces : NULL;
+	struct ns_state *s;
 
-	if (b)
-		HASH_CLEAR(hh, b->namespaces);
+	if (!b)
+		return;
+	s = b->namespaces;
+	HASH_CLEAR(hh, b->namespaces); /* frees the table, but leaves its items linked */
 	while (s) {
 		struct ns_state *next = s->hh.next;
 

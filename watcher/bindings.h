@@ -33,8 +33,8 @@ struct bindings_options {
 struct bindings *bindings_new(const struct bindings_options *options);
 void bindings_free(struct bindings *b); /* accepts NULL */
 
-/* Handles an event from the cluster-wide watches of the four kinds, EventSubscribers and
- * RoleBindings. Ignores other kinds. */
+/* Handles an event from the cluster-wide watch of APIs, TargetEndpoints, Securities, RateLimitings,
+ * EventSubscribers or RoleBindings. Ignores other kinds. */
 void bindings_see(
 	struct bindings *b, enum kind kind, enum watch_event event, const struct json *object);
 
@@ -42,8 +42,8 @@ void bindings_see(
  * those kinds are listed and each missing RoleBinding was attempted. */
 bool bindings_step(struct bindings *b, bool leads);
 
-/* Adds to msg->moved the RoleBindings that its object needs and the watcher may not create.
- * Accepts a NULL b. */
+/* Adds to msg->moved each RoleBinding that the message's object needs, but whose creation the API
+ * server has refused. Accepts a NULL b. */
 void bindings_add_refused(const struct bindings *b, struct arena *a, struct msg *msg);
 
 #endif

@@ -39,6 +39,7 @@ static void forget_published(struct root *r)
  * upgrade from a version that did not do so. */
 static bool is_default_security(const struct index *ix, const struct node *n)
 {
+	/* A node's key begins with its namespace, which has ns_len bytes. */
 	return n->kind == KIND_SECURITY && strlen(ix->system_ns) == n->ns_len &&
 	       memcmp(ix->system_ns, n->key, n->ns_len) == 0 &&
 	       str_eq(node_name(n), DEFAULT_SECURITY);
@@ -46,7 +47,8 @@ static bool is_default_security(const struct index *ix, const struct node *n)
 
 static void resync_root(struct index *ix, struct root *r)
 {
-	bool unsure = false;
+	bool can_wait = false;
+	bool needs_reconcile;
 
 	if (r->gone)
 		return;
@@ -57,12 +59,12 @@ static void resync_root(struct index *ix, struct root *r)
 	for (size_t i = 0; i < r->n_edges; i++) {
 		enum verdict v = compare_edge(ix, &r->edges[i]);
 
-		unsure = unsure || v == VERDICT_UNSURE || v == VERDICT_IN_TURN;
+		can_wait = can_wait || v == VERDICT_UNSURE || v == VERDICT_IN_TURN;
 	}
 	/* Force a reconcile of each object that has not settled, unless it is Ready and has such a
 	 * difference. */
-	r->forced = (!compare_is_settled(ix, r) && !(unsure && r->ready)) ||
-		    is_default_security(ix, r->node);
+	needs_reconcile = !compare_is_settled(ix, r) && !(can_wait && r->ready);
+	r->forced = needs_reconcile || is_default_security(ix, r->node);
 	compare_root(ix, r);
 }
 
@@ -100,6 +102,7 @@ void index_compare_all(struct index *ix)
 	ix->round++;
 	if (!compare_is_active(ix))
 		return;
+	/* This range contains the operator's own kinds, whose objects are the roots. */
 	for (enum kind kind = KIND_API; kind <= KIND_RATE_LIMITING; kind++)
 		for (struct node *n = ix->nodes[kind]; n; n = n->hh.next)
 			if (n->root)
@@ -166,6 +169,7 @@ static void portal_change_publish_next(struct index *ix, int64_t now)
 	const struct node *portal;
 	const struct edge *e;
 
+	/* Notify one API every INDEX_PORTAL_MS, so that they do not all reconcile at once. */
 	if (!ix->may_lack_portal || now < ix->portal_us)
 		return;
 	ix->portal_us = now + (int64_t)INDEX_PORTAL_MS * US_PER_MS;
@@ -182,7 +186,7 @@ static void portal_change_publish_next(struct index *ix, int64_t now)
 		compare_root(ix, e->root);
 		return;
 	}
-	ix->may_lack_portal = false;
+	ix->may_lack_portal = false; /* no API is left to notify */
 }
 
 /* Runs the timers that are due. Returns the milliseconds until the next call is needed, up to the
