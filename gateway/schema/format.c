@@ -16,6 +16,7 @@ static inline bool is_digit(char c)
 
 static inline bool is_letter(char c)
 {
+	/* Setting the bit 0x20 converts an ASCII letter to lower case. */
 	return (c | 0x20) >= 'a' && (c | 0x20) <= 'z';
 }
 
@@ -100,13 +101,14 @@ static bool clock_take(struct span *s, int *ret_minutes)
 
 static bool time_check(struct span s, bool is_strict)
 {
-	const int day = 24 * 60;
+	const int day_minutes = 24 * 60;
 	int minutes, second;
 	int offset = 0;
 
 	if (!clock_take(&s, &minutes) || !char_take(&s, ":") ||
 		!number_take(&s, 2, 0, 60, &second) || (char_take(&s, ".") && !digits_take(&s)))
 		return false;
+	/* The time zone is "Z" or an offset such as "-05:00". */
 	if (!char_take(&s, "Zz")) {
 		const bool is_west = char_take(&s, "-");
 
@@ -114,8 +116,12 @@ static bool time_check(struct span s, bool is_strict)
 			return false;
 		offset = is_west ? -offset : offset;
 	}
-	/* A leap second is the last of a day in UTC. */
-	return s.n == 0 && (second < 60 || !is_strict || (minutes - offset + day) % day == day - 1);
+	if (s.n > 0)
+		return false;
+	if (second < 60 || !is_strict)
+		return true;
+	/* Second 60 is a leap second, which can occur only at 23:59 UTC. */
+	return (minutes - offset + day_minutes) % day_minutes == day_minutes - 1;
 }
 
 static bool is_date(struct span s)
@@ -150,11 +156,14 @@ static bool units_take(struct span *s, const char *units)
 	const size_t before = s->n;
 
 	for (; *units; units++) {
+		const char unit[] = { *units, '\0' };
 		struct span rest = *s;
 
-		if (digits_take(&rest) &&
-			(*units != 'S' || !char_take(&rest, ".,") || digits_take(&rest)) &&
-			char_take(&rest, (const char[]){ *units, '\0' }))
+		if (!digits_take(&rest))
+			continue;
+		if (*units == 'S' && char_take(&rest, ".,") && !digits_take(&rest))
+			continue;
+		if (char_take(&rest, unit))
 			*s = rest;
 	}
 	return s->n < before;
@@ -207,7 +216,11 @@ static bool is_hostname(struct span s)
 	for (size_t i = 0; i < s.n; i++) {
 		if (s.at[i] == '.' && label > 0 && s.at[i - 1] != '-')
 			label = 0;
-		else if ((!is_alnum(s.at[i]) && (s.at[i] != '-' || label == 0)) || ++label > 63)
+		else if (is_alnum(s.at[i]) || (s.at[i] == '-' && label > 0))
+			label++;
+		else
+			return false;
+		if (label > 63)
 			return false;
 	}
 	return label > 0 && s.at[s.n - 1] != '-' && s.n <= 253;
@@ -352,7 +365,8 @@ static bool is_uuid(struct span s)
 
 	if (s.n != 36)
 		return false;
-	/* These loops avoid branches, which the CPU would mispredict on random digits. */
+	/* Count the hex digits without branches, which the CPU would mispredict on random digits.
+	 * The first 32 bytes have their own loop, which the compiler can vectorise. */
 	for (size_t i = 0; i < 32; i++)
 		n_hex += ((unsigned char)(s.at[i] - '0') < 10) |
 			 ((unsigned char)((s.at[i] | 0x20) - 'a') < 6);
@@ -382,6 +396,7 @@ static bool is_base64(struct span s)
 {
 	if (s.n % 4 != 0)
 		return false;
+	/* Remove up to two padding characters. */
 	for (int i = 0; i < 2 && s.n > 0 && s.at[s.n - 1] == '='; i++)
 		s.n--;
 	for (size_t i = 0; i < s.n; i++)

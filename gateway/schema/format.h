@@ -18,7 +18,7 @@ struct number_format {
 	const char *name;
 	const char *minimum;
 	const char *maximum;
-	bool is_strict_only;
+	bool is_strict_only; /* lenient validation does not check this range */
 };
 
 /* These return the format with that name, or NULL if the type has no such format. */

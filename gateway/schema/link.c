@@ -46,9 +46,11 @@ static bool logic_link(struct linking *l, const struct logic_rules *r, int depth
 	for (size_t i = 0; i < ARRAY_LEN(parts); i++)
 		if (!part_link(l, parts[i], depth, longest))
 			return false;
-	return list_link(l, &r->all, depth, longest) &&
-	       (r->discriminator || (list_link(l, &r->any, depth, longest) &&
-					    list_link(l, &r->one, depth, longest)));
+	if (!list_link(l, &r->all, depth, longest))
+		return false;
+	if (r->discriminator)
+		return true;
+	return list_link(l, &r->any, depth, longest) && list_link(l, &r->one, depth, longest);
 }
 
 /* Merges into s the types and access of a schema that must also match ($ref or allOf). */
@@ -146,6 +148,8 @@ static void names_mark(const struct schema_set *set)
 	AUTO(arena_auto) struct arena *scratch = arena_new();
 	struct map marked = { 0 }; /* maps a name to its first readOnly or writeOnly property */
 
+	/* First collect the flags of each name, and then copy them to all properties of that name.
+	 */
 	vec_foreach (const struct schema *, s, &set->nodes)
 		for (size_t i = 0; s->object && i < s->object->properties.n; i++) {
 			struct named *p = &s->object->properties.at[i];
@@ -153,8 +157,10 @@ static void names_mark(const struct schema_set *set)
 
 			if (!p->schema || !p->schema->access)
 				continue;
-			if (!first)
-				map_set(scratch, &marked, value_span(&p->name), first = p);
+			if (!first) {
+				first = p;
+				map_set(scratch, &marked, value_span(&p->name), first);
+			}
 			first->access |= p->schema->access;
 		}
 	vec_foreach (const struct schema *, s, &set->nodes)
@@ -254,12 +260,13 @@ const struct schema *schema_member(const struct schema *s, struct span name)
 	const struct value v = {
 		.text = name.at, .n = (uint32_t)name.n, .hash = value_name_hash(name.at, name.n)
 	};
-	int64_t steps = 0;
-	const struct schema *found = schema_member_find(s, &v, &steps);
+	int64_t ignored_steps = 0;
+	int64_t steps = MAX_SEARCH_STEPS;
+	const struct schema *declared = schema_member_find(s, &v, &ignored_steps);
 
-	steps = MAX_SEARCH_STEPS;
-	return found ? found
-		     : part_find(s, (struct part){ .name = &v, .is_undeclared = true }, 0, &steps);
+	if (declared)
+		return declared;
+	return part_find(s, (struct part){ .name = &v, .is_undeclared = true }, 0, &steps);
 }
 
 const struct schema *schema_item(const struct schema *s, size_t index)
@@ -272,10 +279,10 @@ const struct schema *schema_item(const struct schema *s, size_t index)
 /* ---- names of members ---- */
 
 struct name_search {
-	struct arena *a; /* NULL if only has_rules is wanted */
-	struct vec names;
-	bool has_rules;
-	int64_t steps;
+	struct arena *a;  /* NULL if only has_rules is wanted */
+	struct vec names; /* const struct value * */
+	bool has_rules;	  /* a visited schema has keywords for objects */
+	int64_t steps;	  /* the remaining budget of work */
 };
 
 /* Adds the names that the search has not found yet, and charges it for the comparisons. */
@@ -307,10 +314,13 @@ static void names_search(struct name_search *k, const struct schema *s, int dept
 		names_search(k, r->ref, depth + 1);
 	for (size_t i = 0; i < r->all.n; i++)
 		names_search(k, r->all.at[i], depth + 1);
-	/* A discriminator's alternatives may refer back to this schema, so limit the recursion. */
-	if (r->discriminator && depth > SCHEMA_MAX_CHAIN / 2)
-		return;
-	depth += r->discriminator ? SCHEMA_MAX_CHAIN / 2 : 0;
+	/* A discriminator's alternatives may refer back to this schema. They use up half of the
+	 * allowed depth, so the search passes at most one discriminator on each path. */
+	if (r->discriminator) {
+		if (depth > SCHEMA_MAX_CHAIN / 2)
+			return;
+		depth += SCHEMA_MAX_CHAIN / 2;
+	}
 	for (size_t i = 0; i < r->any.n; i++)
 		names_search(k, r->any.at[i], depth + 1);
 	for (size_t i = 0; i < r->one.n; i++)

@@ -58,6 +58,8 @@ static struct schema *entry_get(struct schema_set *set, size_t i)
 	return set->entries.at[i];
 }
 
+/* Resolves a $ref, which is the index of an entry in the set, or "#/definitions/NAME" within the
+ * current entry. */
 static bool reference_read(struct loading *l, const struct json *v, struct schema **ret)
 {
 	static const char local[] = "#/definitions/";
@@ -109,24 +111,26 @@ static bool names_read(struct loading *l, const struct json *v, struct named_lis
 	return true;
 }
 
+static bool map_member_read(struct loading *l, const struct json *member, struct named *ret)
+{
+	if (json_is_array(member))
+		ret->required = arena_alloc(l->a, sizeof(*ret->required));
+	if (!name_read(l, json_key(member), &ret->name))
+		return false;
+	if (json_is_array(member))
+		return names_read(l, member, ret->required);
+	return json_is_null(member) || schema_read(l, member, &ret->schema);
+}
+
 /* Reads an object whose members are schemas. A member may also be null, or a list of names. */
 static bool map_read(struct loading *l, const struct json *v, struct named_list *ret)
 {
 	if (!json_is_object(v))
 		return expected(l, "an object");
 	ret->at = arena_alloc(l->a, json_len(v) * sizeof(*ret->at));
-	json_foreach (m, v) {
-		struct named *named = &ret->at[ret->n++];
-
-		if (json_is_array(m))
-			named->required = arena_alloc(l->a, sizeof(*named->required));
-		/* Read the member's name, and then its value: a list goes into `required`, a schema
-		 * goes into `schema`, and null sets neither. */
-		if (!name_read(l, json_key(m), &named->name) ||
-			!(json_is_array(m) ? names_read(l, m, named->required)
-					   : json_is_null(m) || schema_read(l, m, &named->schema)))
+	json_foreach (m, v)
+		if (!map_member_read(l, m, &ret->at[ret->n++]))
 			return err_wrap(l->err, "%.60s", json_key(m));
-	}
 	return true;
 }
 
@@ -159,11 +163,13 @@ static bool properties_index(struct loading *l, const struct json *required, str
 	/* Insert the names of `properties`, and then those of `required`. A name that is already in
 	 * the table reuses its entry. */
 	for (size_t i = 0; i < capacity; i++) {
+		const bool is_required = i >= declared.n;
 		const struct named *from =
-			i < declared.n ? &declared.at[i] : &names.at[i - declared.n];
+			is_required ? &names.at[i - declared.n] : &declared.at[i];
 		const struct named *known = property_find(o, &from->name);
-		struct named *to = &o->properties.at[known ? (size_t)(known - o->properties.at)
-							   : o->properties.n++];
+		const size_t position =
+			known ? (size_t)(known - o->properties.at) : o->properties.n++;
+		struct named *to = &o->properties.at[position];
 		size_t slot = from->name.hash;
 
 		if (!known) {
@@ -172,10 +178,10 @@ static bool properties_index(struct loading *l, const struct json *required, str
 				slot++;
 			o->table[slot & o->table_mask] = to;
 		}
-		/* From declared.n on, the names come from `required`. Count each of them only once.
-		 */
-		o->n_required += i >= declared.n && !to->is_required;
-		to->is_required = i >= declared.n;
+		/* `required` may list a name twice. */
+		if (is_required && !to->is_required)
+			o->n_required++;
+		to->is_required = is_required;
 	}
 	return true;
 }
@@ -333,6 +339,7 @@ static struct bound *bound_add(struct loading *l, struct schema *s, struct bound
 
 static bool bound_load(struct loading *l, const struct json *v, void *to)
 {
+	/* These are in the order of enum bound_kind. */
 	static const char *const keywords[] = { "minimum", "exclusiveMinimum", "maximum",
 		"exclusiveMaximum", "multipleOf" };
 	const char *text = json_is_str(v) ? arena_dup(l->a, json_str(v)) : json_canonical(l->a, v);
@@ -356,14 +363,18 @@ static bool format_load(struct loading *l, const struct json *v, void *to)
 	struct string_rules *string;
 
 	/* A numeric format such as int32 becomes a minimum and a maximum. */
-	for (int i = 0; f && i < 2; i++)
-		(void)bound_add(l, to,
-			(struct bound){ .kind = i == 0 ? BOUND_MINIMUM : BOUND_MAXIMUM,
-				.keyword = "format",
-				.text = i == 0 ? f->minimum : f->maximum,
-				.is_strict_only = f->is_strict_only });
-	if (f)
+	if (f) {
+		struct bound b = { .kind = BOUND_MINIMUM,
+			.keyword = "format",
+			.text = f->minimum,
+			.is_strict_only = f->is_strict_only };
+
+		(void)bound_add(l, to, b);
+		b.kind = BOUND_MAXIMUM;
+		b.text = f->maximum;
+		(void)bound_add(l, to, b);
 		return true;
+	}
 	string = group_get(l, to, STRING);
 	string->format = string_format_find(json_str(v));
 	return string->format || expected(l, "a format that is enforced");
@@ -408,11 +419,13 @@ static bool enum_load(struct loading *l, const struct json *v, void *to)
 	if (!is_const && !json_is_array(v))
 		return expected(l, "a list");
 	/* Collect each value as JSON text. `const` is treated as a list of one value. */
-	for (const struct json *item = is_const ? v : json_first(v); item;
-		item = is_const ? NULL : json_next(item))
-		vec_add(scratch, &texts,
-			has_texts ? arena_dup(scratch, json_str(item))
-				  : json_canonical(scratch, item));
+	if (is_const)
+		vec_add(scratch, &texts, json_canonical(scratch, v));
+	else
+		json_foreach (item, v)
+			vec_add(scratch, &texts,
+				has_texts ? arena_dup(scratch, json_str(item))
+					  : json_canonical(scratch, item));
 	items = arena_alloc(l->a, texts.n * sizeof(*items));
 	e->by_hash = arena_alloc(l->a, texts.n * sizeof(*e->by_hash));
 	for (size_t i = 0; i < texts.n; i++) {
@@ -456,6 +469,7 @@ static bool nothing_load(struct loading *l UNUSED, const struct json *v UNUSED, 
 	return true;
 }
 
+/* Checks only the type of `required`. properties_index reads the names later. */
 static bool required_load(struct loading *l, const struct json *v, void *to UNUSED)
 {
 	return json_is_array(v) || expected(l, "a list of names");
@@ -472,7 +486,7 @@ static const struct keyword {
 	const char *name;
 	bool (*load)(struct loading *l, const struct json *v, void *to);
 	enum group group;
-	size_t offset;
+	size_t offset; /* of `to` in the group's struct; a plain 0 passes the whole struct */
 } keywords[] = {
 	{ "$dynamicAnchors", schema_map_load, IN_LOGIC(anchors) },
 	{ "$dynamicRef", schema_map_load, IN_LOGIC(dynamic) },

@@ -3,7 +3,11 @@
  *
  * A frame pairs a schema with the value that it checks. Its bitmap `seen` records the members or
  * items that some keyword has evaluated, for unevaluatedProperties and unevaluatedItems. Work is
- * subtracted from e->steps, a budget that limits CPU time. */
+ * subtracted from e->steps, a budget that limits CPU time. Cheap loops cost a fraction of a step
+ * for each element, as in n / 8.
+ *
+ * should_continue records a result in `ok`. After a failure, it lets the evaluation go on only if
+ * more violations are to be reported. */
 #include "gateway/schema/evaluate.h"
 #include "lib/base/str.h"
 
@@ -17,7 +21,7 @@ enum {
 struct seen {
 	uint64_t *bits; /* one bit for each item or member */
 	size_t n_words;
-	uint64_t inline_word;
+	uint64_t inline_word; /* stores the bits of a small value, to avoid an allocation */
 };
 
 static void seen_init(struct evaluation *e, struct seen *s, const struct value *v)
@@ -81,6 +85,8 @@ struct candidates {
 	size_t n; /* may exceed MAX_SUMMARIZED */
 };
 
+/* Finds the alternatives that allow the value's type. With uses_tags, an alternative is also ruled
+ * out by tag_differs. */
 static struct candidates candidates_find(
 	struct evaluation *e, const struct value *v, const struct schema_list *list, bool uses_tags)
 {
@@ -108,6 +114,7 @@ static const char *candidates_summarize(
 	struct violations reasons = { 0 };
 	struct str s;
 
+	/* Redirect the violations into `reasons`, and allow one more for each candidate. */
 	e->violations = &reasons;
 	e->is_summary = true;
 	for (size_t i = 0; i < c->n && i < MAX_SUMMARIZED; i++) {
@@ -179,23 +186,23 @@ static bool null_has_own_alternative(const struct schema_list *list)
 static bool one_of_check(struct evaluation *e, const struct frame *f)
 {
 	const struct schema_list *list = &f->schema->logic->one;
-	size_t n = 0;
-	size_t n_complete = 0; /* matches that lack no read-only member; those are preferred */
+	size_t n_matches = 0;
+	size_t n_complete = 0; /* matches that needed no excuse */
 
 	for (size_t i = 0; i < list->n && n_complete < 2; i++) {
-		const size_t n_excused = e->n_excused;
+		const size_t excused_before = e->n_excused;
 
 		if (branch_matches(e, f, list->at[i])) {
-			n++;
-			/* The match is complete if it has excused no further missing member. */
-			n_complete += e->n_excused == n_excused;
+			n_matches++;
+			if (e->n_excused == excused_before)
+				n_complete++;
 		} else {
-			e->n_excused = n_excused;
+			e->n_excused = excused_before;
 		}
 	}
-	if (list->n == 0 || n == 1 || n_complete == 1)
+	if (list->n == 0 || n_matches == 1 || n_complete == 1)
 		return true;
-	if (n == 0)
+	if (n_matches == 0)
 		return alternatives_refuse(e, f, list, "oneOf");
 	if (f->value->type == VALUE_NULL && null_has_own_alternative(list))
 		return true;
@@ -265,6 +272,8 @@ static bool discriminator_check(struct evaluation *e, const struct frame *f)
 		return true;
 	if (f->value->type != VALUE_OBJECT)
 		return alternatives_check(e, f);
+	/* Lenient validation accepts an object that satisfies anyOf and oneOf, whatever subtype it
+	 * names. This is only a trial, so its violations are not recorded. */
 	if (!e->is_strict) {
 		e->violations = NULL;
 		is_tolerated = alternatives_check(e, f);
@@ -293,6 +302,7 @@ static bool condition_holds(struct evaluation *e, const struct frame *f, const s
 static bool not_check(struct evaluation *e, const struct frame *f)
 {
 	const struct schema *s = f->schema->logic->negated;
+	/* The frame has no bitmap, because nothing under `not` counts as evaluated. */
 	const struct frame unseen = { f->up, f->schema, f->value, NULL };
 
 	if (!s || !condition_holds(e, &unseen, s))
@@ -320,6 +330,7 @@ static const struct schema *dynamic_target(struct evaluation *e, const struct fr
 	const struct named_list *reference = &f->schema->logic->dynamic;
 	const struct schema *target = reference->n > 0 ? reference->at->schema : NULL;
 
+	/* The walk goes outwards, so the last match is the outermost one. */
 	for (; target && f; f = f->up) {
 		const size_t n = f->schema->logic ? f->schema->logic->anchors.n : 0;
 
@@ -358,19 +369,22 @@ static bool unevaluated_check(struct evaluation *e, const struct frame *outer,
 {
 	struct frame f = *outer;
 	struct seen seen;
-	bool others_passed;
 	bool ok;
 
 	seen_init(e, &seen, f.value);
 	f.seen = seen.bits;
 	ok = applicators_check(e, &f);
-	/* After a failure, a member may look unevaluated only because its alternative failed. */
-	others_passed = ok;
 	e->steps -= f.value->n / 8;
-	for (size_t i = 0; others_passed && i < f.value->n; i++)
-		if (!(seen.bits[i / 64] >> i % 64 & 1) &&
-			!should_continue(e, &ok, part_check(e, &f, s, i, keyword)))
-			break;
+	/* Skip s after a failure, when a member may look unevaluated only because the alternative
+	 * that declares it has failed. */
+	if (ok) {
+		for (size_t i = 0; i < f.value->n; i++) {
+			const bool is_seen = (seen.bits[i / 64] >> (i % 64)) & 1;
+
+			if (!is_seen && !should_continue(e, &ok, part_check(e, &f, s, i, keyword)))
+				break;
+		}
+	}
 	seen_fini(&seen, outer->seen);
 	return ok;
 }

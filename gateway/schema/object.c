@@ -17,8 +17,8 @@ struct path {
 static bool path_is_hidden(
 	struct evaluation *e, const struct schema *s, const struct path *p, int depth);
 
-/* Returns whether all alternatives hide the member, ignoring those that allow only null. Returns
- * false if there are no others. */
+/* Returns whether at least one alternative allows more than null, and every such alternative hides
+ * the member. */
 static bool path_is_hidden_in_all(
 	struct evaluation *e, const struct schema_list *list, const struct path *p, int depth)
 {
@@ -34,6 +34,7 @@ static bool path_is_hidden_in_all(
 	return n > 0;
 }
 
+/* Returns the subschema of s for the first element of the path, or NULL if there is none. */
 static const struct schema *path_step(const struct schema *s, const struct path *p)
 {
 	const struct named *property;
@@ -67,9 +68,13 @@ static bool path_is_hidden(
 	for (size_t i = 0; i < r->all.n; i++)
 		if (path_is_hidden(e, r->all.at[i], p, depth))
 			return true;
-	return (r->ref && path_is_hidden(e, r->ref, p, depth)) ||
-	       (!r->discriminator && (path_is_hidden_in_all(e, &r->any, p, depth) ||
-					     path_is_hidden_in_all(e, &r->one, p, depth)));
+	if (r->ref && path_is_hidden(e, r->ref, p, depth))
+		return true;
+	/* A discriminator's alternatives are skipped, because they may refer back to s. */
+	if (r->discriminator)
+		return false;
+	return path_is_hidden_in_all(e, &r->any, p, depth) ||
+	       path_is_hidden_in_all(e, &r->one, p, depth);
 }
 
 /* Returns whether the schema of this frame or of any enclosing frame hides the member. One schema
@@ -96,16 +101,22 @@ static bool member_is_hidden(struct evaluation *e, const struct frame *f, const 
 
 /* Returns whether a required member may be missing, because it is readOnly in a request or
  * writeOnly in a response. */
-static bool absence_is_excused(struct evaluation *e, const struct frame *f, const struct named *p)
+static bool absence_is_excused(
+	struct evaluation *e, const struct frame *f, const struct named *property)
 {
-	if (!(p->access & e->hidden))
+	bool is_hidden;
+
+	/* Skip the search if no schema in the whole set hides a member of this name. */
+	if (!(property->access & e->hidden))
 		return false;
 	/* Inside `if` and `not`, only the property's own schema can hide the member. */
-	if (e->is_condition ? !p->schema || !(p->schema->access & e->hidden)
-			    : !member_is_hidden(e, f, &(struct path){ .name = &p->name }))
-		return false;
-	e->n_excused++;
-	return true;
+	if (e->is_condition)
+		is_hidden = property->schema && (property->schema->access & e->hidden);
+	else
+		is_hidden = member_is_hidden(e, f, &(struct path){ .name = &property->name });
+	if (is_hidden)
+		e->n_excused++;
+	return is_hidden;
 }
 
 /* ---- members ---- */
@@ -116,12 +127,14 @@ static bool required_check(struct evaluation *e, const struct frame *f)
 	bool ok = true;
 
 	e->steps -= (int64_t)(list->n / 8);
-	for (const struct named *p = list->at; p < list->at + list->n; p++)
-		if (p->is_required && !value_get(f->value, &p->name, &e->steps) &&
-			!absence_is_excused(e, f, p) &&
-			!should_continue(
-				e, &ok, violate(e, f, &p->name, "required", "is required")))
+	for (const struct named *p = list->at; p < list->at + list->n; p++) {
+		const bool is_missing = p->is_required && !value_get(f->value, &p->name, &e->steps);
+
+		if (!is_missing || absence_is_excused(e, f, p))
+			continue;
+		if (!should_continue(e, &ok, violate(e, f, &p->name, "required", "is required")))
 			break;
+	}
 	return ok;
 }
 
@@ -129,11 +142,12 @@ static inline bool property_check(
 	struct evaluation *e, const struct frame *f, const struct schema *s, size_t i)
 {
 	const struct value_member *m = &f->value->members[i];
+	/* Only strict validation refuses a hidden member, and never inside `if` or `not`. */
+	const bool is_refused =
+		(s->access & e->hidden) && e->is_strict && !e->is_condition && !e->allows_read_only;
 
 	seen_set(f->seen, i);
-	/* A hidden member is refused only by strict validation, outside `if` and `not`, and unless
-	 * the options allow it. Otherwise it is validated like any other member. */
-	if (!(s->access & e->hidden) || !e->is_strict || e->is_condition || e->allows_read_only)
+	if (!is_refused)
 		return schema_check(e, f, s, &m->value, NULL);
 	if (e->hidden == ACCESS_READ_ONLY)
 		return violate(e, f, &m->name, "readOnly", "is read-only: leave it out");
@@ -144,14 +158,16 @@ static bool additional_check(struct evaluation *e, const struct frame *f, size_t
 {
 	const struct object_rules *r = f->schema->object;
 	const struct value *name = &f->value->members[i].name;
+	const bool is_forbidden = r->additional->types == 0; /* additionalProperties: false */
+	const bool can_list_names = is_forbidden && r->patterns.n == 0 && r->properties.n > 0;
 
 	/* List the allowed names only in the first violation, to keep the message short. */
-	if (r->additional->types != 0 || r->patterns.n > 0 || r->properties.n == 0 ||
-		!violations_are_wanted(e) || e->violations->n > 0)
-		return part_check(e, f, r->additional, i, "additionalProperties");
-	seen_set(f->seen, i);
-	return violate_choice(
-		e, f, name, "additionalProperties", "is not allowed: use ", &r->properties);
+	if (can_list_names && violations_are_wanted(e) && e->violations->n == 0) {
+		seen_set(f->seen, i);
+		return violate_choice(
+			e, f, name, "additionalProperties", "is not allowed: use ", &r->properties);
+	}
+	return part_check(e, f, r->additional, i, "additionalProperties");
 }
 
 /* Checks member i against propertyNames, patternProperties and additionalProperties. */
@@ -194,6 +210,8 @@ static bool members_check(struct evaluation *e, const struct frame *f)
 	return (n_required == r->n_required || required_check(e, f)) && ok;
 }
 
+/* Checks an entry of `dependencies`. If the object has the member d->name, it must also match
+ * d->schema, or have the members in d->required. */
 static bool dependency_check(struct evaluation *e, const struct frame *f, const struct named *d)
 {
 	bool ok = true;

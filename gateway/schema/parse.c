@@ -26,7 +26,7 @@ enum {
 struct parser {
 	struct value *open;   /* the next free slot of the stack */
 	struct value *closed; /* the lowest of the moved values */
-	ptrdiff_t reserve;    /* 0 if the text is too short to use up the slots */
+	ptrdiff_t reserve;    /* slots to keep free: RESERVE, or 0 if they cannot run out */
 	const char *error_at;
 	const char *error;
 	bool breaks_limit; /* the syntax is valid, but the text breaks one of our limits */
@@ -44,6 +44,7 @@ static char *fail(struct parser *p, const char *at, const char *error)
 
 static inline char *space_skip(char *at)
 {
+	/* The first comparison is a shortcut for the usual case, in which there is no space. */
 	while ((unsigned char)*at <= ' ' &&
 		(*at == ' ' || *at == '\n' || *at == '\t' || *at == '\r'))
 		at++;
@@ -105,19 +106,20 @@ static char *utf8_write(char *out, int32_t c)
 static char *escape_read(struct parser *p, char *at, char **out)
 {
 	static const char letters[] = "\"\\/bfnrt";
+	static const char meanings[] = "\"\\/\b\f\n\r\t";
 	const char *letter = memchr(letters, at[1], sizeof(letters) - 1);
 	int32_t c;
 	int32_t low;
 
 	if (letter) {
-		*(*out)++ = "\"\\/\b\f\n\r\t"[letter - letters];
+		*(*out)++ = meanings[letter - letters];
 		return at + 2;
 	}
 	c = unit_read(at);
 	if (c < 0)
 		return fail(p, at, "an invalid escape sequence");
-	/* After a high surrogate (0xd800 to 0xdbff), read the next escape too. */
-	low = c >> 10 == 0xd800 >> 10 ? unit_read(at + 6) : -1;
+	/* After a high surrogate, the next escape should be the low one. */
+	low = c >= 0xd800 && c <= 0xdbff ? unit_read(at + 6) : -1;
 	if (low >= 0xdc00 && low <= 0xdfff) {
 		c = 0x10000 + ((c & 0x3ff) << 10 | (low & 0x3ff));
 		at += 6;
@@ -133,7 +135,7 @@ static char *string_decode(struct parser *p, char *at, struct value *v)
 	char *out = at;
 
 	while (*at != '"') {
-		char *from = at;
+		char *from = at; /* the start of the next bytes that are copied unchanged */
 
 		if ((unsigned char)*at < ' ')
 			return fail(p, at, "a control character in a string");
@@ -184,10 +186,12 @@ static inline char *digits_read(struct parser *p, char *at)
 
 static char *number_read(struct parser *p, char *from)
 {
-	/* Skip the sign, and read the integer part. `whole` marks the end of that part. */
-	char *at = from + (*from == '-');
-	const char *whole = at = *at == '0' ? at + 1 : digits_read(p, at);
+	char *at = *from == '-' ? from + 1 : from;
+	const char *integer_end;
 
+	/* JSON allows no digits after a leading zero. */
+	at = *at == '0' ? at + 1 : digits_read(p, at);
+	integer_end = at;
 	if (at && *at == '.')
 		at = digits_read(p, at + 1);
 	/* Read the exponent: "e" or "E", an optional sign, and digits. */
@@ -197,7 +201,7 @@ static char *number_read(struct parser *p, char *from)
 		*p->open++ = (struct value){ .type = VALUE_NUMBER,
 			.text = from,
 			.n = (uint32_t)(at - from),
-			.is_plain = at == whole };
+			.is_plain = at == integer_end };
 	return at;
 }
 
@@ -211,6 +215,7 @@ static inline char *word_read(struct parser *p, char *at, const char *word, stru
 
 /* ---- containers ---- */
 
+/* Compares two names by length and then by content. x and y point to indexes into `parts`. */
 static int names_compare(const void *x, const void *y, void *parts)
 {
 	const struct value *p = (const struct value *)parts + *(const uint32_t *)x;
@@ -275,6 +280,8 @@ static void container_close(struct parser *p, struct value *parts, uint8_t type)
 	p->open = parts + 1;
 }
 
+/* Reads a value and the space after it. `depth` is that of the enclosing container, or -1 if there
+ * is none. Strings are common, so they bypass value_read. */
 static inline char *part_read(struct parser *p, char *at, int depth)
 {
 	at = *at == '"' ? string_read(p, at) : value_read(p, at, depth + 1);
@@ -327,7 +334,7 @@ static char *container_read(struct parser *p, char *at, int depth)
 	if (*at != last)
 		return fail(p, at, is_object ? "expected a comma or }" : "expected a comma or ]");
 	duplicate = is_object ? duplicate_find(parts, (size_t)(p->open - parts) / 2) : NULL;
-	if (duplicate)
+	if (duplicate) /* the error points to the opening quote of the name */
 		return limit_fail(p, duplicate - 1, "has a duplicate member");
 	container_close(p, parts, is_object ? VALUE_OBJECT : VALUE_ARRAY);
 	return at + 1;

@@ -18,11 +18,13 @@ enum {
 	MAX_MATCH_CALLS = 50 * 1000 * 1000,
 	MAX_STACK_BYTES = 48 * 1024 * 1024,
 	BYTES_PER_STEP = 8,
+	RESCANNED_BYTES_PER_STEP = 32,
+	STEPS_PER_SEARCH = 2,
 };
 
 struct program {
 	pcre2_code *code;
-	bool is_native; /* the JIT compiler is not available everywhere */
+	bool is_native; /* compiled by the JIT, which is not available everywhere */
 	struct ecma_cost cost;
 };
 
@@ -35,7 +37,7 @@ struct pattern {
 struct search {
 	int64_t steps;
 	int64_t steps_per_callout;
-	size_t position;
+	size_t position; /* the offset in the text at the last callout */
 };
 
 static void code_free(void *code)
@@ -177,8 +179,8 @@ static bool program_matches(
 	const size_t max_rescanned = p->cost.has_back_reference || p->cost.longest_run > text.n
 					     ? text.n
 					     : p->cost.longest_run;
-	struct search s = { .steps = *steps - 2 - (int64_t)(text.n / BYTES_PER_STEP),
-		.steps_per_callout = 1 + (int64_t)(max_rescanned / 32) };
+	struct search s = { .steps = *steps - STEPS_PER_SEARCH - (int64_t)(text.n / BYTES_PER_STEP),
+		.steps_per_callout = 1 + (int64_t)(max_rescanned / RESCANNED_BYTES_PER_STEP) };
 	int rc;
 
 	if (!m->data)

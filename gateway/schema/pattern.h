@@ -18,9 +18,9 @@ struct pattern;
 
 /* The working memory for the searches of one thread. A zeroed struct is ready for use. */
 struct pattern_memory {
-	void *data;
-	void *context;
-	void *stack;
+	void *data;    /* pcre2_match_data */
+	void *context; /* pcre2_match_context */
+	void *stack;   /* pcre2_jit_stack, or NULL until a search needs it */
 };
 
 void pattern_memory_fini(struct pattern_memory *m);

@@ -34,7 +34,7 @@ struct record {
 
 struct batch {
 	size_t n;
-	bool is_merged;
+	bool is_merged; /* its totals have been copied to the counters */
 	struct record records[BATCH_RECORDS];
 };
 
@@ -45,14 +45,14 @@ struct ledger {
 	const struct record *index[INDEX_SLOTS]; /* the last record of each key */
 	size_t n_live;				 /* indexed records whose window has not ended */
 	size_t n_addresses;			 /* live records that count an IP address */
-	int64_t index_expires_s;
-	size_t cursor; /* the next entry to examine in the table of counters */
+	int64_t index_expires_s; /* the first end of a live window; 0 forces a new index */
+	size_t cursor;		 /* the next entry to examine in the table of counters */
 	bool has_overflowed;
 
 	/* The result of the last ledger_take, kept for ledger_undo. */
 	struct batch taken;
-	int64_t added[BATCH_RECORDS][WINDOW_MEASURES];
-	size_t taken_from;
+	int64_t added[BATCH_RECORDS][WINDOW_MEASURES]; /* what this pod added to each record */
+	size_t taken_from;			       /* the cursor at the start of the batch */
 	unsigned char bytes[BUS_QUOTA_BATCH_BYTES];
 };
 
@@ -185,7 +185,7 @@ static void batch_index(struct ledger *l, struct batch *b, int64_t now_s)
 	for (const struct record *r = b->records; r < b->records + b->n; r++) {
 		const struct record **slot = index_slot(l, &r->key);
 
-		if (*slot)
+		if (*slot) /* a newer record has the same key */
 			continue;
 		*slot = r;
 		if (r->end_s <= now_s)
@@ -216,6 +216,8 @@ void ledger_merge(struct ledger *l, int64_t now_s)
 
 /* ---- from the counters to the log ---- */
 
+/* Returns the amount that this pod has yet to write, capped so that the total does not exceed
+ * WINDOW_MAX_AMOUNT. */
 static int64_t entry_unsaved(struct window_entry *e, enum window_measure m)
 {
 	const int64_t unsaved = *window_own(e, m) - e->saved[m];
@@ -325,6 +327,8 @@ struct span ledger_take(struct ledger *l, int64_t now_s)
 	struct window_entry *e;
 
 	l->taken.n = 0;
+	/* Write a batch only if a counter has changed. The cursor stops at that counter, so the
+	 * loop below finds it again. */
 	if (!changed_entry_lock(l, now_s)) {
 		l->cursor = 0;
 		return span_of("");
@@ -354,7 +358,10 @@ void ledger_undo(struct ledger *l)
 		const struct record *r = &l->taken.records[i];
 		struct window_entry *e = window_find(l->counters.table, &r->key);
 
-		for (size_t m = 0; e && e->end_s == r->end_s && m < WINDOW_MEASURES; m++) {
+		/* Skip a counter that has been evicted, or has begun a new window. */
+		if (!e || e->end_s != r->end_s)
+			continue;
+		for (size_t m = 0; m < WINDOW_MEASURES; m++) {
 			/* Skip a count that has meanwhile moved to another replica. */
 			if (e->saved[m] < l->added[i][m])
 				continue;

@@ -32,17 +32,17 @@ enum {
 
 struct sync {
 	const char *url;
-	const char *folder;
+	const char *folder; /* contains the login for the bus */
 	const char *subject;
 	struct counter_memory *memory;
 	struct ledger *ledger;
 	struct bus *bus;      /* NULL until it is opened */
 	unsigned int session; /* the bus session in which the log was read; 0 forces a reread */
 	int64_t sequence;     /* of the last batch */
-	int exchanges_due;
+	int exchanges_due;    /* successful exchanges that are still needed: 0, 1 or 2 */
 	int ticks_to_wait;
 	bool has_logged_failure;
-	int64_t warned_s;
+	int64_t warned_s; /* the time of the last warning about a full store */
 };
 
 static int64_t now_s(void)
@@ -135,6 +135,7 @@ static bool bus_ensure(struct sync *s, struct err *err)
 	AUTO(arena_auto) struct arena *a = arena_new();
 
 	if (!s->bus && access(arena_printf(a, "%s/password", s->folder), R_OK) != 0) {
+		/* The counts cannot be loaded, so the gateway must not wait for them. */
 		s->memory->is_loaded = true;
 		return err_set(err, ERR_NOT_FOUND,
 			"%s has no password for the bus: check that bus-access runs", s->folder);
@@ -172,20 +173,21 @@ static void sync_once(struct sync *s)
 	struct err err;
 	const bool is_connected = bus_ensure(s, &err);
 	const bool ok = is_connected && log_exchange(s, &err);
-	const bool is_refused = !ok && err.code == ERR_LIMIT;
+	const bool is_bus_full = !ok && err.code == ERR_LIMIT;
 
 	s->memory->is_stored = ok;
-	s->memory->is_full = ledger_has_overflowed(s->ledger) || is_refused;
+	s->memory->is_full = ledger_has_overflowed(s->ledger) || is_bus_full;
 	outcome_report(s, ok ? NULL : &err);
 	s->ticks_to_wait = is_connected ? EXCHANGE_TICKS : 1;
 	if (ok)
 		s->exchanges_due--;
-	else if (!is_refused)
-		s->session = 0;
+	else if (!is_bus_full)
+		s->session = 0; /* the state of the log is unknown, so read all of it again */
 	if (s->bus && bus_is_refused(s->bus)) /* the login may have changed */
 		bus_close(s);
 }
 
+/* Returns whether a counter has changed since the last call. */
 static bool counters_take_change(struct counter_memory *m)
 {
 	bool is_changed;
@@ -222,13 +224,16 @@ static void sync_tick(struct sync *s, bool is_last)
 	const bool has_quotas = s->memory->quotas == COUNTER_QUOTAS_SOME;
 
 	/* Count down to the next exchange. A final save does not wait. */
-	s->ticks_to_wait =
-		has_quotas && !is_last && s->ticks_to_wait > 0 ? s->ticks_to_wait - 1 : 0;
+	if (has_quotas && !is_last && s->ticks_to_wait > 0)
+		s->ticks_to_wait--;
+	else
+		s->ticks_to_wait = 0;
 	if ((has_quotas || s->bus) && s->ticks_to_wait == 0 && sync_is_due(s))
 		sync_once(s);
 	if (has_quotas)
 		return;
 	bus_close(s);
+	/* Without quotas, there is nothing left to load or to store. */
 	s->memory->is_loaded = s->memory->is_stored = true;
 	s->memory->is_full = false;
 }
