@@ -68,6 +68,7 @@ static bool exchange_next(struct exchange *x, struct err *err)
 	while (fiber_inside() && natsSubscription_QueuedMsgs(x->replies, &queued) == NATS_OK &&
 		queued == 0 && link_now_us() < deadline_us)
 		fiber_wait();
+	/* A fiber has already waited above, so it blocks for only a millisecond. */
 	s = natsSubscription_NextMsg(
 		&x->reply, x->replies, fiber_inside() ? 1 : LINK_SILENCE_S * 1000);
 	if (s == NATS_OK)

@@ -10,7 +10,8 @@
 #include "lib/bus/bus.h"
 
 enum {
-	BUS_MAX_BATCH = 256, /* subjects of bus_read_last, records of bus_write */
+	/* Pass at most this many subjects to bus_read_last, or records to bus_write. */
+	BUS_MAX_BATCH = 256,
 };
 
 struct bus_record {
@@ -18,9 +19,9 @@ struct bus_record {
 	const char *text;
 	const char *ce_subject; /* the subject of its CloudEvent, or NULL */
 	int64_t sequence;
-	const struct json *event; /* the record as a CloudEvent, if as_events is set */
-	size_t n;		  /* bytes of text; a write uses it only with is_binary */
-	bool is_binary;
+	const struct json *event; /* the record as a CloudEvent, with bus_range.as_events */
+	size_t n;		  /* the length of `text` in bytes */
+	bool is_binary;		  /* a write sends n bytes, instead of stopping at a NUL */
 };
 
 struct bus_range {
@@ -28,8 +29,8 @@ struct bus_range {
 	const char *filter; /* a subject, with wildcards */
 	int64_t after;	    /* read the records after this sequence number */
 	int64_t since_s;    /* if not 0, read from this Unix time on instead */
-	size_t max_bytes;
-	bool as_events;
+	size_t max_bytes;   /* limits the size of one read */
+	bool as_events;	    /* also decode each record as a CloudEvent */
 };
 
 /* Returns a range of the stream QUOTAS that is large enough for the whole log of an API. */

@@ -21,6 +21,8 @@ bool conf_is_default(enum conf_type type, const char *text)
 	return !is_free_text(type) && type != CONF_MODE && str_eq_nocase(text, "default");
 }
 
+/* Returns whether the ConfigMap lacks the key. An empty value counts as missing, except for free
+ * text. */
 static bool is_missing(const struct json *object, const struct conf_key *k)
 {
 	const char *text = json_str(json_path(object, "data", k->key, NULL));
@@ -73,39 +75,45 @@ static void note_missing_config_map(struct conf_read *r, enum conf_object o)
 		"(to return to the defaults, delete ConfigMap " CONF_STATUS ")");
 }
 
+/* Returns the key that a path "CONFIGMAP.KEY" names, or NULL if ConfigMap o has no such key. */
+static const struct conf_key *key_of_path(enum conf_object o, const char *path)
+{
+	const char *name = conf_object_name(o);
+	const size_t prefix = strlen(name) + 1;
+
+	if (strlen(path) <= prefix || !str_starts(path, name))
+		return NULL;
+	return conf_key_find(name, path + prefix);
+}
+
 /* Restores the last valid values in one ConfigMap of `in`, and returns whether it restored any. If
  * `found` is NULL, it restores the missing keys, and otherwise those that the findings reject. */
 static bool config_map_restore(struct conf_read *r, struct conf_input *in, enum conf_object o,
 	const struct findings *found)
 {
 	const struct json *object = in->objects[o];
-	size_t prefix = strlen(conf_object_name(o)) + 1;
 	struct json *data = NULL;
 
 	json_foreach (m, in->kept[o]) {
 		const char *path = json_key(m);
 		const char *text = json_str(m);
-		/* A path has the form "CONFIGMAP.KEY". */
-		const struct conf_key *k =
-			strlen(path) > prefix && str_starts(path, conf_object_name(o))
-				? conf_key_find(conf_object_name(o), path + prefix)
-				: NULL;
-		const struct finding *x = found ? refusal_find(found, path) : NULL;
+		const struct conf_key *k = key_of_path(o, path);
+		const struct finding *refusal = found ? refusal_find(found, path) : NULL;
+		bool needs_value;
 
-		/* Restore only a known key that is rejected or missing, and whose last valid value
-		 * is neither empty nor the same as its present one. */
-		if (!k || str_empty(text) || (found ? !x : !is_missing(object, k)) ||
-			str_eq(text, json_str(json_path(object, "data", k->key, NULL))))
+		if (!k || str_empty(text))
 			continue;
-		/* Copy the ConfigMap's data before the first change. */
-		if (!data)
-			data = object ? json_dup(r->arena, json_get(object, "data"))
-				      : json_object(r->arena);
+		needs_value = found ? refusal != NULL : is_missing(object, k);
+		if (!needs_value || str_eq(text, json_str(json_path(object, "data", k->key, NULL))))
+			continue;
+		/* Copy the ConfigMap's data, if it has any, before the first change. */
+		if (!data && object)
+			data = json_dup(r->arena, json_get(object, "data"));
 		if (!data)
 			data = json_object(r->arena);
 		json_set_str(r->arena, data, k->key, text);
 		if (found)
-			note_invalid(r, path, x, text);
+			note_invalid(r, path, refusal, text);
 		else if (object)
 			note_missing(r, path, text);
 	}
@@ -160,6 +168,7 @@ bool conf_keep_invalid(struct conf_read *r, struct conf_input *in, const struct 
 void conf_add_valid(struct arena *a, const struct conf_input *used, const struct findings *found,
 	enum conf_object o, struct json *ret)
 {
+	/* chart_has_rendered looks for this entry, and ignores its value. */
 	if (chart_renders(used, o) || chart_has_rendered(used, o))
 		json_set_str(a, ret, conf_object_name(o), "from the chart");
 	for (size_t i = 0; i < conf_keys_n; i++) {

@@ -60,7 +60,7 @@ static const struct member {
 	const char *key;
 	const char *parent; /* its parent in the pod template, or NULL for a field of a container */
 	bool (*is_valid)(const struct json *value);
-	bool (*entry_is_valid)(const struct json *entry);
+	bool (*entry_is_valid)(const struct json *entry); /* NULL for a string */
 	const char *expected;
 } members[] = {
 	{ "labels", "metadata", json_is_object, label_is_valid,
@@ -162,6 +162,7 @@ static void member_merge(struct arena *a, struct json *parent, const struct json
 	const struct json *existing = json_get(parent, json_key(value));
 	struct json *all;
 
+	/* An empty list or mapping adds nothing. */
 	if (!json_is_str(value) && json_len(value) == 0)
 		return;
 	all = json_dup(a, existing && !json_is_null(existing) ? existing : value);
@@ -173,6 +174,7 @@ static void member_merge(struct arena *a, struct json *parent, const struct json
 	json_set(a, parent, json_key(value), all);
 }
 
+/* Merges `value` into the container called `name`, if the pod's `list` of containers has one. */
 static void containers_merge(struct arena *a, struct json *spec, const char *list,
 	const struct json *value, const char *name)
 {
@@ -192,7 +194,9 @@ static void containers_merge(struct arena *a, struct json *spec, const char *lis
 void conf_pod_apply_to(struct arena *a, const struct conf_pod *settings, struct json *template,
 	const char *container)
 {
-	for (size_t i = 0; settings && i < ARRAY_LEN(members); i++) {
+	if (!settings)
+		return;
+	for (size_t i = 0; i < ARRAY_LEN(members); i++) {
 		const struct json *value = json_get(settings->members, members[i].key);
 		struct json *spec = json_sub(a, template, "spec");
 

@@ -26,12 +26,14 @@ struct http {
 struct http *http_new(const struct http_options *o)
 {
 	CURL *curl = curl_easy_init();
-	struct http *h = curl ? calloc(1, sizeof(*h)) : NULL;
+	struct http *h;
 
-	if (curl && !h)
+	if (!curl)
+		return NULL;
+	h = calloc(1, sizeof(*h));
+	if (!h)
 		abort();
-	if (h)
-		*h = (struct http){ .curl = curl, .options = *o };
+	*h = (struct http){ .curl = curl, .options = *o };
 	return h;
 }
 
@@ -159,8 +161,8 @@ static void request_prepare(struct http *h, const struct http_request *q, struct
 static bool failure_explain(const struct http *h, const struct http_request *q, CURLcode code,
 	struct http_response *r, struct err *err)
 {
-	/* For other errors, libcurl's detailed text includes the elapsed time, which would change
-	 * an object's status at every attempt. */
+	/* Use libcurl's detailed text only for certificate errors. For other errors it includes the
+	 * elapsed time, which would change an object's status at every attempt. */
 	const char *why = code == CURLE_PEER_FAILED_VERIFICATION && h->error_text[0]
 				  ? h->error_text
 				  : curl_easy_strerror(code);
@@ -179,12 +181,13 @@ static CURLcode perform_yielding(struct http *h)
 	const int64_t block_until_us =
 		clock_real().monotonic_us(NULL) + h->options.block_ms * 1000L;
 	/* The multi handle is created on first use. */
-	CURLM *multi = h->multi = h->multi ? h->multi : curl_multi_init();
+	CURLM *multi = h->multi ? h->multi : curl_multi_init();
 	CURL *c = h->curl;
 	CURLcode code = CURLE_FAILED_INIT;
 	int running = 1;
-	int left;
+	int n_queued;
 
+	h->multi = multi;
 	if (!multi || curl_multi_add_handle(multi, c) != CURLM_OK)
 		abort(); /* out of memory */
 	while (curl_multi_perform(multi, &running) == CURLM_OK && running > 0) {
@@ -195,7 +198,7 @@ static CURLcode perform_yielding(struct http *h)
 		else
 			fiber_wait();
 	}
-	for (const CURLMsg *m; (m = curl_multi_info_read(multi, &left));)
+	for (const CURLMsg *m; (m = curl_multi_info_read(multi, &n_queued));)
 		if (m->msg == CURLMSG_DONE)
 			code = m->data.result;
 	curl_multi_remove_handle(multi, c);

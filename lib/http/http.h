@@ -29,13 +29,13 @@ struct http_request {
 	const char *whom; /* the server's name in messages: "registry reg.example:5000" */
 	const char *url;
 	const char *method; /* defaults to POST with a body or a file, and to GET otherwise */
-	bool head;
-	bool plain_http;	    /* allows a URL without TLS */
+	bool head;	    /* sends a HEAD request */
+	bool plain_http;    /* allows a URL without TLS */
 	const char *const *headers; /* "Name: value", ended by NULL */
 	const char *body;	    /* may be NULL */
 	size_t body_n;		    /* if 0, the body is a NUL-terminated string */
 	int timeout_ms;		    /* if 0, the client's timeout applies */
-	size_t expected_bytes;	    /* the size of the response's body, which may exceed max_body */
+	size_t expected_bytes;	    /* the response's size, if known; may exceed max_body */
 	/* An optional file to send instead of a body, as the part "file" of multipart/form-data. */
 	const char *file_name;
 	const void *file;

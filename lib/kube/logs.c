@@ -86,15 +86,15 @@ static bool line_deliver(void *arg, const char *text, size_t n, struct err *err)
 	const struct span line = { text, n };
 	const struct span stamp = span_before(line, ' ');
 	const struct span rest = span_from(line, stamp.n + 1);
-	char now[STAMP_BYTES] = "";
+	char logged_at[STAMP_BYTES] = "";
 
 	if (!line_check(line, err))
 		return false;
-	memcpy(now, stamp.at, stamp.n < sizeof(now) ? stamp.n : sizeof(now) - 1);
-	if (strcmp(now, log->delivered) <= 0)
+	memcpy(logged_at, stamp.at, stamp.n < STAMP_BYTES ? stamp.n : STAMP_BYTES - 1);
+	if (strcmp(logged_at, log->delivered) <= 0)
 		return true;
-	if (strcmp(now, log->last) > 0)
-		memcpy(log->last, now, sizeof(now));
+	if (strcmp(logged_at, log->last) > 0)
+		memcpy(log->last, logged_at, sizeof(logged_at));
 	return log->all->fn(log->all->arg, rest.at, rest.n, err);
 }
 

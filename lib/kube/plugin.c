@@ -112,6 +112,7 @@ static bool process_run(const struct plugin *p, struct str *output, struct err *
 		return err_set(err, ERR_UNAVAILABLE, "pipe: %s", strerrordesc_np(errno));
 	error = process_start(p, ends[1], &pid);
 	(void)close(ends[1]);
+	/* If the plugin did not start, the pipe has no writer, and this loop ends at once. */
 	while (!output->overflow && (n = read(ends[0], bytes, sizeof(bytes))) > 0)
 		str_addn(output, bytes, (size_t)n);
 	(void)close(ends[0]);
@@ -143,10 +144,12 @@ static bool credential_read(const struct str *output, struct kube_config *c, str
 	c->key = text_get(status, "clientKeyData");
 	if (c->token && strpbrk(c->token, "\r\n"))
 		return err_set(err, ERR_INVALID, "status.token of its output has a line break");
-	/* A token or a certificate is required, and certificate and key must come together. */
-	return ((c->token || c->cert) && !c->cert == !c->key) ||
-	       err_set(err, ERR_INVALID,
-		       "expected an ExecCredential in JSON, with a token or with a certificate and its key");
+	if (c->cert && c->key)
+		return true;
+	if (c->token && !c->cert && !c->key)
+		return true;
+	return err_set(err, ERR_INVALID,
+		"expected an ExecCredential in JSON, with a token or with a certificate and its key");
 }
 
 bool plugin_run(struct arena *a, const char *command, const struct json *exec,

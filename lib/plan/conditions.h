@@ -10,8 +10,8 @@
 
 struct json;
 
-/* A check without a condition of its own. It is ok once all calls are served by the current edit,
- * and none by an older one. */
+/* A check without a condition of its own. It is ok once the object's latest spec serves all calls,
+ * and no older pod serves any. */
 #define CHECK_LIVE "Live"
 
 enum condition_role {
@@ -42,8 +42,10 @@ struct condition_rule {
 	enum condition_role role;
 	enum condition_event event;
 	unsigned int flags;
-	const char *failed_status; /* the condition's status on failure; "False" if NULL */
-	const char *title;	   /* the title of a failure's row in apictl status, or NULL */
+	/* The condition's status on failure, or NULL for "False". A condition that names a problem,
+	 * such as UnusedFields, fails with "True". */
+	const char *failed_status;
+	const char *title; /* the title of a failure's row in apictl status, or NULL */
 };
 
 /* Returns the kind's rules, the most important first. The table is empty for a kind that is not the

@@ -90,10 +90,11 @@ static bool old_pods_may_be_draining(const struct world *w)
 	if (!str_eq(child_state(w->arena, KIND_DEPLOYMENT, d), "Available") ||
 		!new_template_hash(w))
 		return false;
-	return status_condition(w->root, COND_RECONCILING) ||
-	       !str_eq(json_get_str(status_condition(w->root, COND_PROGRAMMED), "status"),
-		       "True") ||
-	       !world_child(w, KIND_DEPLOYMENT, w->root_ref.name, &recorded) ||
+	if (status_condition(w->root, COND_RECONCILING) ||
+		!str_eq(json_get_str(status_condition(w->root, COND_PROGRAMMED), "status"), "True"))
+		return true;
+	/* The status shows a finished rollout, but perhaps that of an earlier version. */
+	return !world_child(w, KIND_DEPLOYMENT, w->root_ref.name, &recorded) ||
 	       !str_eq(recorded.version, child_version(w->arena, KIND_DEPLOYMENT, d));
 }
 
@@ -163,11 +164,11 @@ struct failure deployment_failure(const struct world *w)
 {
 	const struct json *progress = status_condition(live_deployment(w), "Progressing");
 	/* A refused ReplicaSet is reported in Progressing, and a refused pod in ReplicaFailure. */
-	const char *refusal =
-		json_get_str(str_eq(json_get_str(progress, "reason"), "ReplicaSetCreateError")
-				     ? progress
-				     : status_condition(live_deployment(w), "ReplicaFailure"),
-			"message");
+	const bool is_set_refused =
+		str_eq(json_get_str(progress, "reason"), "ReplicaSetCreateError");
+	const struct json *condition =
+		is_set_refused ? progress : status_condition(live_deployment(w), "ReplicaFailure");
+	const char *refusal = json_get_str(condition, "message");
 
 	if (!deployment_lacks_pods(w))
 		return (struct failure){ 0 };
@@ -190,6 +191,8 @@ static bool deadline_is_stale(const struct world *w)
 	int64_t exceeded_s;
 	int64_t started_s;
 
+	/* Programmed became Unknown when this rollout started. A deadline that was exceeded before
+	 * then is ignored for STALE_DEADLINE_S. */
 	return str_eq(json_get_str(programmed, "status"), "Unknown") &&
 	       clock_parse(json_get_str(progress, "lastUpdateTime"), &exceeded_s) &&
 	       clock_parse(json_get_str(programmed, "lastTransitionTime"), &started_s) &&
@@ -287,14 +290,19 @@ struct check deployment_replicas_check(const struct world *w, int64_t minimum)
 void deployment_retry_refused_pods(struct plan *p, int64_t minimum)
 {
 	const struct world *w = p->world;
-	const struct plan_apply *x = plan_apply_find(p, KIND_DEPLOYMENT, w->root_ref.name);
+	const struct plan_apply *apply = plan_apply_find(p, KIND_DEPLOYMENT, w->root_ref.name);
+	const int64_t rounded_s = w->now_s / RETRY_S * RETRY_S;
 
-	if (x && (str_eq(deployment_failure(w).reason, REASON_POD_REFUSED) ||
-			 (deployment_lacks_replicas(w, minimum) && replica_refusal(w))))
-		json_set_str(p->arena,
-			json_sub(p->arena, json_sub(p->arena, x->body, "metadata"), "annotations"),
-			ANNOTATION_RETRY,
-			clock_rfc3339(p->arena, w->now_s / RETRY_S * RETRY_S * 1000));
+	if (!apply)
+		return;
+	/* Pods can be refused during a rollout, or later when the Deployment scales up. */
+	if (str_eq(deployment_failure(w).reason, REASON_POD_REFUSED) ||
+		(deployment_lacks_replicas(w, minimum) && replica_refusal(w))) {
+		struct json *metadata = json_sub(p->arena, apply->body, "metadata");
+
+		json_set_str(p->arena, json_sub(p->arena, metadata, "annotations"),
+			ANNOTATION_RETRY, clock_rfc3339(p->arena, rounded_s * 1000));
+	}
 }
 
 void deployment_drop(struct arena *a, struct json *spec, const char *member)

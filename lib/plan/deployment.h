@@ -17,11 +17,13 @@ struct world_list;
  * of a rollout. */
 void deployment_need_pods(const struct world *w, struct needs *n);
 
+/* Requests the pods that deployment_all_pods returns, in any state of the rollout. */
 void deployment_need_all_pods(const struct world *w, struct needs *n);
 
 /* Returns the Deployment's pods, or NULL if they were not listed. */
 const struct world_list *deployment_all_pods(const struct world *w);
 
+/* Explains why the new pods do not run. The reason is NULL if nothing has failed. */
 struct failure deployment_failure(const struct world *w);
 
 /* The messages for the condition Programmed, which differ between gateways and backends. */
@@ -37,8 +39,8 @@ struct rollout_messages {
 struct check deployment_check(
 	const struct world *w, bool is_changing, const struct rollout_messages *m);
 
-/* Reports Draining while deleted pods of the Deployment still serve requests. For awaited_s, see
- * struct drain. */
+/* Reports Draining while deleted pods of the Deployment still serve requests. A pod is awaited for
+ * at most awaited_s after its deletion, or for its grace period if that is 0. */
 struct check deployment_drain_check(const struct world *w, int awaited_s);
 
 /* Checks ReplicasAvailable, which fails while a rolled-out Deployment has fewer pods than the
@@ -49,8 +51,7 @@ struct check deployment_replicas_check(const struct world *w, int64_t minimum);
  * plan. */
 void deployment_retry_refused_pods(struct plan *p, int64_t minimum);
 
-/* Removes that member from each container of a Deployment's spec.
- */
+/* Removes the field named `member` from each container of a Deployment's spec. */
 void deployment_drop(struct arena *a, struct json *spec, const char *member);
 
 #endif

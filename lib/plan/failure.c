@@ -83,7 +83,10 @@ bool failure_is_webhooks(const char *text)
 
 static const char *refusal_remedy(const char *text)
 {
-	static const char *const remedies[][2] = {
+	static const struct {
+		const char *symptom; /* a part of the error text; the first match wins */
+		const char *remedy;
+	} remedies[] = {
 		{ "failed calling webhook", "repair that webhook, or delete its configuration" },
 		{ "security context constraint",
 			"set clusterAssignsUserIds to \"true\" in ConfigMap controller-config" },
@@ -109,8 +112,8 @@ static const char *refusal_remedy(const char *text)
 	};
 
 	for (size_t i = 0; i < ARRAY_LEN(remedies); i++)
-		if (strstr(text, remedies[i][0]))
-			return remedies[i][1];
+		if (strstr(text, remedies[i].symptom))
+			return remedies[i].remedy;
 	return "correct the cause that the message names";
 }
 
@@ -138,9 +141,14 @@ const char *failure_of_refused_pod(struct arena *a, const char *text, const char
 		const size_t n = strspn(suffix, "bcdfghjklmnpqrstvwxz2456789-");
 		const bool is_generated = n >= 5;
 
-		/* Before a generated suffix, the hyphen is dropped too. */
-		str_addn(&s, text, (size_t)(suffix - text) - is_generated);
-		text = is_generated ? suffix + n : suffix;
+		if (is_generated) {
+			/* Drop the hyphen too: "store-5d9f7b-x2k4q" becomes "store". */
+			str_addn(&s, text, (size_t)(suffix - text) - 1);
+			text = suffix + n;
+		} else {
+			str_addn(&s, text, (size_t)(suffix - text));
+			text = suffix;
+		}
 	}
 	str_add(&s, text);
 	return failure_of_refusal(a, s.ptr);
@@ -161,6 +169,7 @@ const char *failure_last_event(const struct world_list *events)
 	return json_get_str(last, "message");
 }
 
+/* Explains why a container has exited. `end` is lastState.terminated of its status. */
 static const char *crash_message(
 	struct arena *a, struct ref pod, const char *container, const struct json *end)
 {

@@ -24,10 +24,10 @@ static const struct check *rule_unmet_check(const struct plan *p, const struct c
 {
 	const struct check *c = plan_check_get(p, rule->type);
 
-	return c && c->state != CHECK_OK &&
-			       condition_rule(p->world->root_ref.kind, c->type, c->reason) == rule
-		       ? c
-		       : NULL;
+	if (!c || c->state == CHECK_OK)
+		return NULL;
+	/* A condition can have several rules, and the check's reason selects one of them. */
+	return condition_rule(p->world->root_ref.kind, c->type, c->reason) == rule ? c : NULL;
 }
 
 static const struct condition_rule *plan_rules(const struct plan *p)
@@ -44,10 +44,10 @@ static int64_t condition_since_s(const struct world *w, const char *type, const 
 	const struct json *stored = status_condition(w->root, type);
 	int64_t since_s;
 
-	return str_eq(json_get_str(stored, "status"), status) &&
-			       clock_parse(json_get_str(stored, "lastTransitionTime"), &since_s)
-		       ? since_s
-		       : w->now_s;
+	if (str_eq(json_get_str(stored, "status"), status) &&
+		clock_parse(json_get_str(stored, "lastTransitionTime"), &since_s))
+		return since_s;
+	return w->now_s;
 }
 
 /* Returns the seconds until a failed check makes the object Stalled. The grace period is counted
@@ -58,12 +58,14 @@ static int64_t grace_left_s(const struct world *w, const struct check *c)
 	const struct json *stalled = status_condition(w->root, COND_STALLED);
 	const int64_t failed_s = condition_since_s(w, c->type, "False");
 	const int64_t reconciling_s = condition_since_s(w, COND_RECONCILING, "True");
+	const int64_t start_s = failed_s > reconciling_s ? failed_s : reconciling_s;
 
 	/* No time is left if this generation is already Stalled for the same reason. */
 	if (str_eq(json_get_str(stalled, "reason"), c->reason) &&
 		json_get_int(stalled, "observedGeneration", 0) == meta_generation(w->root))
 		return 0;
-	return (failed_s > reconciling_s ? failed_s : reconciling_s) + c->patience - w->now_s;
+	/* c->patience is the grace period in seconds. */
+	return start_s + c->patience - w->now_s;
 }
 
 /* Returns whether the check has failed for longer than its grace period. If that period is still
@@ -89,6 +91,7 @@ static struct cause required_cause(struct plan *p)
 	const struct check *first = NULL;
 	bool may_recover = false;
 
+	/* A write that the API server has refused takes precedence over all steps. */
 	if (p->refusal)
 		return (struct cause){ p->refusal, check_stalls(p, p->refusal) };
 	for (const struct condition_rule *r = plan_rules(p); r->type; r++) {
@@ -233,6 +236,8 @@ static void events_add(struct plan *p, struct cause cause)
 
 		if (!c || c->state != CHECK_FAILED || !event_is_due(p, r, c, cause))
 			continue;
+		/* The message begins with the condition's type only if that condition is now False.
+		 * CHECK_LIVE has no condition. */
 		if (r->failed_status || str_eq(c->type, CHECK_LIVE))
 			plan_event(p, "Warning", c->reason, "%s", c->message);
 		else

@@ -59,7 +59,7 @@ struct root {
 	size_t n_tasks;
 	bool is_running;
 	bool is_slow;
-	int64_t ended_ms;
+	int64_t ended_ms; /* when its last reconcile ended */
 	char name[];
 };
 
@@ -78,15 +78,15 @@ struct task {
 struct scheduler {
 	struct runtime *rt;
 	struct scheduler_wait wait;
-	struct arena *fetched;
+	struct arena *fetched; /* holds the messages of the last fetch */
 	struct tenant *tenants;
 	struct root *roots;
 	struct task *waiting; /* oldest first */
 	struct task *running;
-	struct fiber *spare[SCHEDULER_FIBERS];
+	struct fiber *spare[SCHEDULER_FIBERS]; /* finished fibers, kept for reuse */
 	size_t n_spare;
 	size_t n_running;
-	struct budget budget;
+	struct budget budget; /* the memory in use by all lanes together */
 	int64_t next_fetch_ms;
 	bool has_more; /* the fetch before this step was full */
 };
@@ -174,12 +174,14 @@ static void task_run(void *arg)
 	const struct bus_ops *bus = &t->rt.bus;
 	const struct outcome o = runtime_reconcile(&t->rt, t->arena, &t->msg, t->delivery.attempt);
 	struct err err = { .code = ERR_NONE };
+	bool ok;
 
-	t->rt.in_hand = NULL;
-	/* Ask for a delayed redelivery if the reconcile must be repeated, and otherwise
-	 * acknowledge. */
-	if (o.again ? !bus->nak(bus->self, &t->delivery, o.delay_ms, &err)
-		    : !bus->ack(bus->self, &t->delivery, &err))
+	t->rt.in_hand = NULL; /* stop extending the message's deadline */
+	if (o.again)	      /* a nak asks for a delayed redelivery */
+		ok = bus->nak(bus->self, &t->delivery, o.delay_ms, &err);
+	else
+		ok = bus->ack(bus->self, &t->delivery, &err);
+	if (!ok)
 		log_error("ack failed, the message will be redelivered", kv_str("err", err.msg));
 }
 
@@ -331,11 +333,12 @@ static bool backlog_advances(const struct scheduler *s, int64_t now)
 	const size_t allowed = s->rt->service->serial == SERIAL_IN_NAMESPACE ? SCHEDULER_FIBERS : 0;
 	size_t n = 0;
 
-	/* Count the waiting tasks whose object is neither slow nor running, and whose lane is not
-	 * stuck. */
-	for (const struct task *t = s->waiting; t && n <= allowed; t = t->next)
-		n += !t->root->is_slow && !t->root->is_running &&
-		     now - t->root->tenant->normal.advanced_ms < STUCK_MS;
+	for (const struct task *t = s->waiting; t && n <= allowed; t = t->next) {
+		if (t->root->is_slow || t->root->is_running)
+			continue;
+		if (now - t->root->tenant->normal.advanced_ms < STUCK_MS)
+			n++;
+	}
 	return n > allowed;
 }
 
@@ -443,7 +446,9 @@ void scheduler_step(struct scheduler *s)
 	if (signals_stop_requested())
 		waiting_return_all(s);
 	DL_FOREACH_SAFE(s->running, t, next)
-	task_resume(s, t);
+	{
+		task_resume(s, t);
+	}
 	some_ended = s->n_running < n_before;
 	while ((t = waiting_next(s)))
 		task_start(s, t);

@@ -17,10 +17,10 @@ struct runtime;
 struct scheduler;
 
 enum {
-	SCHEDULER_FIBERS = 64,	 /* concurrent reconciles in all */
-	SCHEDULER_LANE = 16,	 /* in a namespace's normal lane */
-	SCHEDULER_SLOW_LANE = 4, /* in its slow lane */
-	SCHEDULER_SLOW_MS = 2000,
+	SCHEDULER_FIBERS = 64,	  /* concurrent reconciles in all */
+	SCHEDULER_LANE = 16,	  /* in a namespace's normal lane */
+	SCHEDULER_SLOW_LANE = 4,  /* in its slow lane */
+	SCHEDULER_SLOW_MS = 2000, /* a reconcile that takes longer is slow */
 };
 
 /* A callback that blocks until the I/O of a reconcile may have completed, or for timeout_ms. */

@@ -169,12 +169,15 @@ bool authority_issue(struct arena *a, const struct authority *ca, const char *ho
 	AUTO(free_key) EVP_PKEY *key = EVP_EC_gen("P-256");
 	AUTO(free_certificate) X509 *root = X509_new();
 	AUTO(free_certificate) X509 *x = X509_new();
+	/* An authority keeps only its seed, so create its certificate again each time. */
+	const bool has_root = root_key && key && root && x &&
+			      certificate_fill(root, root_key, ca->common_name, now_s, LIFE_DAYS) &&
+			      add_authority_extensions(root) &&
+			      certificate_sign(root, root, root_key);
 
 	*ret = (struct issued){ NULL, NULL, NULL };
-	if (root_key && key && root && x &&
-		certificate_fill(root, root_key, ca->common_name, now_s, LIFE_DAYS) &&
-		add_authority_extensions(root) && certificate_sign(root, root, root_key) &&
-		certificate_fill(x, key, arena_printf(a, "%.64s", host), now_s, days) &&
+	/* X.509 limits a common name to 64 characters. */
+	if (has_root && certificate_fill(x, key, arena_printf(a, "%.64s", host), now_s, days) &&
 		add_server_extensions(x, arena_printf(a, "DNS:%s", host), ca->is_for_peers) &&
 		add_issued_extension(x, root, NID_authority_key_identifier, "keyid:always") &&
 		certificate_sign(x, root, root_key))
@@ -189,6 +192,7 @@ static X509 *certificate_parse(const char *pem)
 {
 	AUTO(free_bio) BIO *b = pem ? BIO_new_mem_buf(pem, -1) : NULL;
 
+	/* The empty password keeps OpenSSL from prompting for one. */
 	return b ? PEM_read_bio_X509(b, NULL, NULL, (char[]){ "" }) : NULL;
 }
 

@@ -22,7 +22,7 @@ enum {
 /* A certificate authority whose P-256 key is derived from a secret, so that nothing is stored. */
 struct authority {
 	const char *common_name;
-	bool is_for_peers; /* its certificates also identify clients */
+	bool is_for_peers; /* issued certificates are also valid as client certificates */
 	unsigned char seed[AUTHORITY_SEED_BYTES];
 };
 

@@ -18,6 +18,7 @@ struct consumers {
 	struct vec invalid; /* the consumer_key_id (const char *) of each key in an invalid entry */
 };
 
+/* Returns "<hash> <name>", which identifies one key of one consumer. */
 char *consumer_key_id(struct arena *a, const char *name, const char *hash);
 
 struct consumers consumers_decode(struct findings *f, const struct json *spec);

@@ -18,11 +18,14 @@ static char *segment_unescape(char *segment)
 {
 	char *to = segment;
 
-	for (const char *from = segment; *from; from++)
-		if (*from == '~' && from[1])
-			*to++ = *++from == '1' ? '/' : '~';
-		else
+	for (const char *from = segment; *from; from++) {
+		if (*from == '~' && from[1]) {
+			from++;
+			*to++ = *from == '1' ? '/' : '~';
+		} else {
 			*to++ = *from;
+		}
+	}
 	*to = '\0';
 	return segment;
 }
@@ -39,9 +42,14 @@ static const struct json *ref_resolve(
 			break;
 		v = root;
 		/* Skip the "#", and descend by one "/segment" at a time. */
-		for (pointer++; *pointer && v; pointer += strcspn(pointer + 1, "/") + 1)
-			v = json_get(v, segment_unescape(arena_dupn(
-						a, pointer + 1, strcspn(pointer + 1, "/"))));
+		pointer++;
+		while (*pointer && v) {
+			const char *segment = pointer + 1;
+			const size_t n = strcspn(segment, "/");
+
+			v = json_get(v, segment_unescape(arena_dupn(a, segment, n)));
+			pointer = segment + n;
+		}
 	}
 	return v;
 }
@@ -66,10 +74,10 @@ struct walk {
 };
 
 struct visit {
-	const struct json *schema; /* resolved */
-	const char *prefix;
+	const struct json *schema; /* with its $ref resolved */
+	const char *prefix;	   /* begins the paths of its fields, such as "source." */
 	int depth;
-	const char *variant;
+	const char *variant; /* see struct outline_field */
 };
 
 static struct outline_field *field_add(
@@ -94,8 +102,9 @@ static void visit_queue(struct walk *w, const struct json *schema, struct visit 
 	static const char *const nested[] = { "$ref", "properties", "items", "allOf", "oneOf",
 		"anyOf" };
 
-	for (size_t i = 0;
-		i < ARRAY_LEN(nested) && next.depth < MAX_DEPTH && w->queue.n < MAX_SCHEMAS; i++) {
+	if (next.depth >= MAX_DEPTH || w->queue.n >= MAX_SCHEMAS)
+		return;
+	for (size_t i = 0; i < ARRAY_LEN(nested); i++) {
 		struct visit *v;
 
 		if (!json_get(schema, nested[i]))
@@ -130,8 +139,9 @@ static void properties_add(struct walk *w, enum outline_part part, const struct 
 		if (json_get_str(property, "description"))
 			f->description = json_get_str(property, "description");
 		visit_queue(w, schema,
-			(struct visit){ NULL, arena_printf(w->arena, "%s.", f->path), v->depth + 1,
-				v->variant });
+			(struct visit){ .prefix = arena_printf(w->arena, "%s.", f->path),
+				.depth = v->depth + 1,
+				.variant = v->variant });
 	}
 }
 
@@ -171,6 +181,7 @@ static void body_add(struct walk *w, enum outline_part part, const struct json *
 		ref_resolve(w->arena, w->root, json_first(json_get(body, "content")));
 
 	w->queue = (struct vec){ .n = 0 };
+	/* OpenAPI 3 has the schema under a media type, and Swagger 2 directly in the body. */
 	visit_queue(w, json_get(media ? media : body, "schema"), (struct visit){ .prefix = "" });
 	for (size_t i = 0; i < w->queue.n; i++) {
 		const struct visit *v = w->queue.at[i];

@@ -70,6 +70,7 @@ static const char *address_counter(struct arena *a, const char *text)
 		return text;
 	if (inet_pton(AF_INET6, text, &address) != 1)
 		return NULL;
+	/* An address such as ::ffff:192.0.2.7 counts as the IPv4 address in its last four bytes. */
 	if (IN6_IS_ADDR_V4MAPPED(&address))
 		return arena_dup(
 			a, inet_ntop(AF_INET, &address.s6_addr[12], buffer, sizeof(buffer)));

@@ -9,7 +9,8 @@
 #include "lib/api/field.h"
 #include "lib/api/limit/policy.h"
 
-/* Reads the members "per" and "overrides" of an object. list is POLICY_LISTS if it is unknown. */
+/* Reads the members "per" and "overrides" of an object. `list` is the type of the policy, which
+ * decides whether "per" is allowed. Pass POLICY_LISTS if the type is unknown. */
 void per_read(struct findings *f, const char *path, const struct json *from, enum policy_list list,
 	struct policy *ret);
 
