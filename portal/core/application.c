@@ -52,8 +52,9 @@ bool key_add_secret(struct client_key *k, int64_t now_s, int64_t expires_s)
 			key_remove_secret(k, i);
 	if (k->n_secrets == KEY_MAX_SECRETS)
 		return false;
-	k->secrets[k->n_secrets++] =
-		(struct key_secret){ ++k->generation, now_s, expires_s, { 0 } };
+	k->secrets[k->n_secrets++] = (struct key_secret){
+		.generation = ++k->generation, .issued_s = now_s, .expires_s = expires_s
+	};
 	return true;
 }
 
@@ -104,10 +105,11 @@ static void decode_secrets(const struct json *k, struct client_key *ret)
 	/* Earlier releases stored no list of secrets, only the current generation and the time when
 	 * it changed. Rebuild the previous and the current secret from those two values. */
 	if (ret->generation > 1)
-		ret->secrets[ret->n_secrets++] = (struct key_secret){ ret->generation - 1, 0,
-			changed_s + SECRET_GRACE_S, { 0 } };
+		ret->secrets[ret->n_secrets++] =
+			(struct key_secret){ .generation = ret->generation - 1,
+				.expires_s = changed_s + SECRET_GRACE_S };
 	ret->secrets[ret->n_secrets++] =
-		(struct key_secret){ ret->generation, changed_s, 0, { 0 } };
+		(struct key_secret){ .generation = ret->generation, .issued_s = changed_s };
 }
 
 static void decode_key(struct arena *a, const struct json *k, struct client_key *ret)

@@ -17,7 +17,8 @@ struct indexer;
 struct json;
 
 enum {
-	/* Limits the deny list, to which each application can add four entries. */
+	/* This limits the size of the gateways' list of revoked tokens, to which each application
+	 * can add four entries. */
 	APPLICATION_MAX_PER_OWNER = 500,
 	APPLICATION_MAX_PER_CUSTOMER = 20,
 	APPLICATION_MAX_SUBSCRIPTIONS = 1000,
@@ -56,8 +57,8 @@ struct client_key {
 	int64_t generation;			    /* of the latest secret */
 	struct key_secret secrets[KEY_MAX_SECRETS]; /* not revoked, oldest first */
 	size_t n_secrets;
-	int64_t validity_s; /* the lifetime of its tokens */
-	const char *callback;
+	int64_t validity_s;   /* the lifetime of its tokens */
+	const char *callback; /* the OAuth callback URL */
 	/* The owner's groups (const char *) when a secret last changed. A scope that requires a
 	 * group is granted only if that group is listed here. */
 	struct vec groups;
@@ -103,11 +104,11 @@ struct subscription {
 	const char *requested_policy; /* another plan that waits for approval, or NULL */
 	int64_t policy_changed_s;     /* 0 if the plan has never changed */
 	const char *status;	      /* UNBLOCKED, BLOCKED, PROD_ONLY_BLOCKED, ON_HOLD, REJECTED */
-	int64_t since_s;
-	const char *former_policy; /* the plan before policy_changed_s, or NULL */
-	const char *user;	   /* the user who subscribed or made the last request, if known */
-	const char *reason;	   /* the reason for the pending request, or NULL */
-	int64_t requested_s;	   /* the time of that request, or 0 if it is unknown */
+	int64_t since_s;	      /* when the subscription was created */
+	const char *former_policy;    /* the plan before policy_changed_s, or NULL */
+	const char *user;    /* the user who subscribed or made the last request, if known */
+	const char *reason;  /* the reason for the pending request, or NULL */
+	int64_t requested_s; /* the time of that request, or 0 if it is unknown */
 	struct plan_decision decision;
 };
 
@@ -116,8 +117,8 @@ struct application {
 	const char *owner;   /* see owner.h */
 	const char *contact; /* an email address, or NULL */
 	const char *name;
-	int64_t number; /* unique in the installation: gateways count limits by it */
-	const char *policy;
+	int64_t number;	    /* unique in the installation: gateways count limits by it */
+	const char *policy; /* the name of its rate limit, such as "Unlimited" */
 	const char *description;
 	const char *token_type; /* "JWT" or "OAUTH" */
 	const struct json *attributes;

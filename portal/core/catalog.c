@@ -277,7 +277,9 @@ static bool same_api(const struct entry *x, const struct entry *y)
 	return str_eq(x->title, y->title) && str_eq(x->version, y->version);
 }
 
-/* Returns the running API that an import describes, or NULL unless there is exactly one. */
+/* Returns the running API that an import or a state record belongs to, or NULL. An API with the
+ * same id matches directly. Otherwise an import matches by title and version, provided that exactly
+ * one API has them. */
 static struct entry *find_running_api(const struct gathering *g, const struct entry *import)
 {
 	struct entry *found = NULL;

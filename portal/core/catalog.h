@@ -1,8 +1,10 @@
 /* The catalog of the APIs that the portal lists, with one entry for each OpenAPI document.
  *
- * Entries come from two kinds of PortalAPI objects. A "running API" is served by a gateway, and
- * api-svc writes its PortalAPI. An "import" was uploaded by a publisher, and its PortalAPI is in
- * the portal's namespace.
+ * Entries come from three kinds of PortalAPI objects:
+ * - A "running API" is served by a gateway, and api-svc writes its PortalAPI.
+ * - An "import" was uploaded by a publisher, and is stored in the portal's namespace.
+ * - A "state record" is stored like an import, but is never listed by itself. It only holds the
+ *   lifecycle state and settings that a publisher has chosen for a running API.
  *
  * If exactly one running API has the title and version of an import, the two are joined into one
  * entry. That entry has the import's id, state and description, and the running API's gateway.
@@ -20,21 +22,24 @@
 #include "lib/api/object.h"
 #include "lib/base/vec.h"
 
-/* Marks a PortalAPI in the portal's namespace that only stores the state of a running API. The
- * value is "<namespace>/<name>" of that API. Such a PortalAPI is never listed by itself. */
+/* The following four macros are annotations of PortalAPIs in the portal's namespace. */
+
+/* Marks a state record. The value is "<namespace>/<name>" of its running API. */
 #define CATALOG_STATE_OF "apim.wso2.com/state-of"
 
-/* Records the declared_state of a running API at the time when a publisher overrode that state in
- * the portal. The override ends when the API declares another state. */
+/* Records which state a publisher has overridden: the API's uid and the state that the API declared
+ * at that time, such as "<uid> PUBLISHED". The override ends when either of them changes. */
 #define CATALOG_STATE_OVER "apim.wso2.com/state-over"
 
-/* Stores the settings that publishers have overridden in the portal, as the JSON {"<setting>":
- * {"value": …, "over": …}}. An override applies as long as spec.portal, or the import, still has
- * the value in "over". */
+/* Stores the settings that publishers have overridden, as JSON. For example,
+ *   {"approval": {"value": true, "over": false}}
+ * means that a publisher replaced false with true. This applies as long as the API's spec.portal,
+ * or the import, still declares false. */
 #define CATALOG_SETTINGS "apim.wso2.com/settings"
 
-/* Marks an import that has joined a running API and so has that API's visibility. If the API is
- * deleted, only publishers see the import, because its own visibility may be wider. */
+/* Marks an import that has been joined with a running API. A joined entry has the API's visibility,
+ * which may be narrower than the import's. So that deleting the API does not reveal the import, a
+ * marked import without its API is visible only to publishers. */
 #define CATALOG_JOINED "apim.wso2.com/joined"
 
 struct arena;
@@ -85,8 +90,8 @@ struct entry {
 	struct ref api;		       /* the running API; its name is NULL if there is none */
 	struct ref document;	       /* the PortalAPI whose spec.document is the OpenAPI text */
 	struct ref import;	/* the imported PortalAPI; its name is NULL if there is none */
-	bool stores_only_state; /* `import` only stores a state: see CATALOG_STATE_OF */
-	const char *usage_id;	/* like id, but an import does not change it */
+	bool stores_only_state; /* `import` refers to a state record */
+	const char *usage_id;	/* the id in usage reports, which a join does not change */
 	const char *digest;	/* of the gateway's image, or NULL if it is unknown */
 	const char *auth_header;
 	const char *errors; /* the gateway's error format, or NULL for "wso2" */

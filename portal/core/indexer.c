@@ -38,7 +38,7 @@ struct indexer {
 	struct item *items;
 	struct group *groups;
 	struct arena *scratch;
-	uint32_t list_number;
+	uint32_t list_number; /* counts the calls of indexer_list_begins */
 	uint64_t changes;
 };
 
@@ -217,8 +217,10 @@ void indexer_list_ends(struct indexer *x)
 	struct item *next;
 
 	HASH_ITER(hh, x->items, it, next)
-	if (it->list_number != x->list_number)
-		discard(x, it);
+	{
+		if (it->list_number != x->list_number)
+			discard(x, it);
+	}
 }
 
 const struct json *indexer_get(
@@ -236,8 +238,10 @@ void indexer_each(const struct indexer *x, const char *group, indexer_fn *fn, vo
 
 	if (g) {
 		TAILQ_FOREACH(it, &g->items, sibling)
-		if (!fn(arg, it->text, it->n))
-			return;
+		{
+			if (!fn(arg, it->text, it->n))
+				return;
+		}
 	} else if (!group) {
 		for (it = x->items; it; it = it->hh.next)
 			if (!fn(arg, it->text, it->n))
@@ -263,7 +267,9 @@ void indexer_free(struct indexer *x)
 	if (!x)
 		return;
 	HASH_ITER(hh, x->items, it, next)
-	discard(x, it);
+	{
+		discard(x, it);
+	}
 	arena_free(x->scratch);
 	free(x);
 }

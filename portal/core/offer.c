@@ -32,9 +32,9 @@ struct offer_address offer_address(struct arena *a, const struct portal *p, cons
 		e->api.name ? indexer_get(p->apis, a, e->api.ns, e->api.name) : NULL;
 	const struct json *status = json_get(api, "status");
 	const char *endpoint = json_get_str(status, "endpoint");
-	struct offer_address address = { .is_self_signed =
-						 str_eq(e->scheme, "https") && !is_routed(status) &&
-						 !json_path(api, "spec", "tlsSecretName", NULL) };
+	const bool is_self_signed = str_eq(e->scheme, "https") && !is_routed(status) &&
+				    !json_path(api, "spec", "tlsSecretName", NULL);
+	struct offer_address address = { .is_self_signed = is_self_signed };
 
 	if (str_empty(endpoint) || *endpoint == '<') /* the placeholder "<pending>" */
 		return address;
@@ -114,6 +114,7 @@ static struct json *external_token_scheme(const struct rewrite *r, const struct 
 {
 	const char *text = NULL;
 
+	/* Build a description such as "JWT of issuer A or B". */
 	json_foreach (issuer, issuers)
 		text = arena_printf(r->arena, "%s %s",
 			text ? arena_printf(r->arena, "%s or", text) : "JWT of issuer",
@@ -148,6 +149,7 @@ static struct json *requirement_of(
 		name = scheme_add(r, "bearerAuth", external_token_scheme(r, issuers));
 	} else if (str_eq(auth_type, "jwt") || str_eq(auth_type, "oauth")) {
 		name = scheme_add(r, "accessToken", portal_token_scheme(r));
+		/* With a custom header, the scheme has the type apiKey, which has no scopes. */
 		scopes = uses_authorization_header(r) ? json_get(operation, "scopes") : NULL;
 	} else {
 		return NULL;
@@ -179,7 +181,10 @@ static struct json *security_of(struct rewrite *r, const struct json *operation)
 		key_name = scheme_add(r, "apiKey",
 			json_format(a, "{'type':'apiKey','in':%s,'name':%s}",
 				json_get_str(key, "in"), json_get_str(key, "name")));
-	json_foreach (auth_type, auth_types ? auth_types : json_of_texts(a, &r->entry->security)) {
+	if (!auth_types)
+		auth_types = json_of_texts(a, &r->entry->security);
+	/* The requirements are alternatives, so a required API key is added to each of them. */
+	json_foreach (auth_type, auth_types) {
 		struct json *requirement = requirement_of(r, operation, json_str(auth_type));
 
 		if (requirement && needs_key)
@@ -220,9 +225,10 @@ static struct json *paths_resolve(struct arena *a, const struct json *document)
 		struct json *copy = json_dup(a, target ? target : item);
 
 		/* Fields beside the $ref override those of its target. */
-		json_foreach (sibling, json_is_object(target) ? item : NULL)
-			if (!str_eq(json_key(sibling), "$ref"))
-				json_set(a, copy, json_key(sibling), json_dup(a, sibling));
+		if (json_is_object(target))
+			json_foreach (sibling, item)
+				if (!str_eq(json_key(sibling), "$ref"))
+					json_set(a, copy, json_key(sibling), json_dup(a, sibling));
 		if (path)
 			json_append(a, paths, path, copy);
 	}
@@ -236,6 +242,8 @@ static void paths_clear_security(struct rewrite *r, struct json *paths)
 		json_foreach (operation, item) {
 			if (!json_key(item) || !json_key(operation) || !json_is_object(operation))
 				continue;
+			/* The loop variables are const, so look up the operation again to change
+			 * it. */
 			json_remove(json_sub(r->arena, json_sub(r->arena, paths, json_key(item)),
 					    json_key(operation)),
 				"security");

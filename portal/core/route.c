@@ -205,10 +205,13 @@ void router_handle(struct txn *t)
 		fault_reply(t, 404, "path %s not found", t->request->path);
 		return;
 	}
-	if ((t->router->identify && !t->router->identify(t)) || t->incomplete ||
-		!authorize(t, route) || !read_json(t, route))
+	if (t->router->identify && !t->router->identify(t))
 		return;
-	route->handle(t);
+	/* An incomplete transaction runs again once the objects that it needs have been read. */
+	if (t->incomplete)
+		return;
+	if (authorize(t, route) && read_json(t, route))
+		route->handle(t);
 }
 
 /* ---- the portal's own document ---- */

@@ -164,6 +164,7 @@ const struct keyring *keyring_get(struct txn *t)
 	const struct indexer *secrets = t->portal->secrets;
 	const struct json *secret;
 
+	/* If no watched Secret has changed, the keyring is still current. */
 	if (c->version && c->changes == indexer_changes(secrets))
 		return &c->keyring;
 	secret = indexer_get(secrets, t->arena, t->portal->ns, KEYRING_SECRET);

@@ -37,7 +37,7 @@ struct keyring {
 	unsigned char master[KEYRING_MASTER_BYTES];
 	struct signing_key keys[KEYRING_ROLES];
 	int64_t rotated_s; /* when the current key began to sign */
-	const char *jwks;  /* the document that publishes them (RFC 7517, 5) */
+	const char *jwks;  /* the public keys as a JWK Set (RFC 7517, 5) */
 };
 
 /* Returns the keyring, which is valid until the handler returns. Returns NULL if the Secret has to

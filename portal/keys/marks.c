@@ -145,6 +145,7 @@ static const struct marks_cache *marks_of(struct txn *t)
 	if (c->version && c->changes == indexer_changes(settings))
 		return c;
 	map = indexer_get(settings, t->arena, t->portal->ns, MARKS_CONFIG_MAP);
+	/* The cache may lag, so ask the API server before creating the ConfigMap. */
 	if (!map && !txn_get(t, map_ref(t), &map))
 		return NULL;
 	if (!map && !queued_body(t))

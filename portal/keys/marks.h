@@ -25,13 +25,14 @@ struct txn;
 enum mark_type {
 	MARK_REVOKED, /* The jti of a revoked token, or "<key id>.*". Gateways get these marks. */
 	/* The id of a password grant. The value is the serial of the last refresh token that was
-	 * used, or MARK_ENDED. rest.c also stores "user:<owner>". */
+	 * used, or MARK_ENDED. A mark with the id "user:<owner>" instead ends all grants of that
+	 * user that expire up to the time in its value. */
 	MARK_GRANT,
 	MARK_TYPES,
 };
 
 enum {
-	MARK_ENDED = INT32_MAX,
+	MARK_ENDED = INT32_MAX,	       /* above every serial, so all refresh tokens count as used */
 	MARKS_MAX_BYTES = 1040 * 1000, /* of all types together; Kubernetes stores up to 1 MiB */
 };
 

@@ -30,6 +30,8 @@ enum {
  * "a". */
 char *rest_client_id(struct txn *t, const char *user, const char *name)
 {
+	const int mac_characters = KEY_ID_CHARACTERS - (int)strlen(CLIENT_PREFIX "a");
+	/* The length of the user's name keeps ("a b", "c") distinct from ("a", "b c"). */
 	char *mac = seal_mac(
 		t, "REST client", arena_printf(t->arena, "%zu %s %s", strlen(user), user, name));
 
@@ -37,8 +39,7 @@ char *rest_client_id(struct txn *t, const char *user, const char *name)
 		return NULL;
 	for (char *c = mac; *c; c++)
 		*c = *c == '-' ? '_' : *c;
-	return arena_printf(t->arena, CLIENT_PREFIX "%.*sa",
-		KEY_ID_CHARACTERS - (int)sizeof(CLIENT_PREFIX), mac);
+	return arena_printf(t->arena, CLIENT_PREFIX "%.*sa", mac_characters, mac);
 }
 
 char *rest_client_secret(struct txn *t, const char *id)
@@ -58,10 +59,17 @@ bool rest_client_is_valid(struct txn *t, const char *id, const char *secret)
 
 /* ---- scopes ---- */
 
+static const char *next_word(const char *word)
+{
+	const char *end = word + strcspn(word, " ");
+
+	return *end == ' ' ? end + 1 : end;
+}
+
 /* Returns whether a space-separated list contains the word, which has n bytes. */
 static bool has_word(const char *list, const char *word, size_t n)
 {
-	for (const char *p = list; *p; p += strcspn(p, " "), p += *p == ' ')
+	for (const char *p = list; *p; p = next_word(p))
 		if (strcspn(p, " ") == n && memcmp(p, word, n) == 0)
 			return true;
 	return false;
@@ -84,7 +92,7 @@ static const char *granted_scope(struct arena *a, const char *requested)
 
 static bool scope_is_subset(const char *scope, const char *whole)
 {
-	for (const char *p = scope; *p; p += strcspn(p, " "), p += *p == ' ')
+	for (const char *p = scope; *p; p = next_word(p))
 		if (!has_word(whole, p, strcspn(p, " ")))
 			return false;
 	return true;
@@ -129,6 +137,7 @@ static void grants_halve(struct txn *t, struct vec *user_marks)
 	size_t kept = 0;
 
 	qsort(user_marks->at, user_marks->n, sizeof(*user_marks->at), by_expiry);
+	/* Turn the median mark into the cutoff mark. */
 	cutoff = user_marks->at[user_marks->n / 2];
 	cutoff->id = cutoff_id(t, cutoff->owner);
 	cutoff->value = cutoff->expires_s;
@@ -142,8 +151,10 @@ static void grants_halve(struct txn *t, struct vec *user_marks)
  * half of their grants. */
 static bool grant_set_mark(struct txn *t, const struct json *grant, int64_t value)
 {
-	struct mark added = { json_get_str(grant, "grant"), value, json_get_int(grant, "end", 0),
-		marks_owner(t->arena, json_get_str(grant, "user")) };
+	struct mark added = { .id = json_get_str(grant, "grant"),
+		.value = value,
+		.expires_s = json_get_int(grant, "end", 0),
+		.owner = marks_owner(t->arena, json_get_str(grant, "user")) };
 	struct vec others = { .n = 0 };
 	struct vec user_marks = { .n = 0 };
 	struct vec all;
@@ -155,6 +166,7 @@ static bool grant_set_mark(struct txn *t, const struct json *grant, int64_t valu
 		return true;
 	if (!marks_copy(t, MARK_GRANT, &all))
 		return false;
+	/* Drop the grant's previous mark, and set this user's marks apart to apply the limit. */
 	vec_foreach (struct mark *, m, &all)
 		if (!str_eq(m->id, added.id))
 			vec_add(t->arena, str_eq(m->owner, added.owner) ? &user_marks : &others, m);

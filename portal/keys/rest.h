@@ -59,7 +59,7 @@ enum rest_revocation {
 	REVOKE_DONE,
 	REVOKE_UNKNOWN,	    /* it is not a token of the REST API */
 	REVOKE_NOT_CLIENTS, /* the token belongs to another client */
-	REVOKE_LATER,
+	REVOKE_LATER,	    /* the handler must return (see txn.h) */
 };
 
 /* Ends the grant of an access or refresh token, with all its tokens. */

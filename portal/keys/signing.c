@@ -131,21 +131,23 @@ static bool signature_is_valid(const struct signing_key *k, const char *text, si
 
 const struct json *signing_verify(struct arena *a, const struct signing_key *k, const char *token)
 {
-	const char *payload = strchr(token, '.');
-	const char *last = strrchr(token, '.');
+	/* A token has the form "header.payload.signature". */
+	const char *first_dot = strchr(token, '.');
+	const char *last_dot = strrchr(token, '.');
 	const char *signature;
 	const char *text;
 	struct err ignored;
 	size_t n;
 
+	if (!k->key || !first_dot || first_dot == last_dot)
+		return NULL;
 	/* The header must equal ours, so a token cannot choose its algorithm (RFC 8725, 3.1). */
-	if (!k->key || !payload || payload == last ||
-		(size_t)(payload - token) != strlen(k->header) ||
+	if ((size_t)(first_dot - token) != strlen(k->header) ||
 		memcmp(token, k->header, strlen(k->header)) != 0)
 		return NULL;
-	signature = base64url_decode(a, last + 1, strlen(last + 1), &n);
-	if (!signature || !signature_is_valid(k, token, (size_t)(last - token), signature, n))
+	signature = base64url_decode(a, last_dot + 1, strlen(last_dot + 1), &n);
+	if (!signature || !signature_is_valid(k, token, (size_t)(last_dot - token), signature, n))
 		return NULL;
-	text = base64url_decode(a, payload + 1, (size_t)(last - payload) - 1, &n);
+	text = base64url_decode(a, first_dot + 1, (size_t)(last_dot - first_dot) - 1, &n);
 	return text ? json_parse(a, text, n, &ignored) : NULL;
 }

@@ -182,6 +182,8 @@ static void decision_compose(struct composer *c, const struct entry *e, const st
 			reason_text(a, "The publisher wrote:", notice)));
 }
 
+/* Mails an owner, and the users who subscribed its applications, that the account was suspended or
+ * resumed. Only the notice of a suspension has a reason. */
 static void suspension_compose(const struct composer *c, const struct json *notice)
 {
 	const bool is_resumed = !json_get_str(notice, "reason");
@@ -217,7 +219,7 @@ static void quota_compose(struct composer *c, const struct entry *e, const struc
 	const struct json *limit;
 	struct application app;
 	const char *id;
-	bool is_first_warning;
+	bool is_due;
 
 	application_decode(a,
 		indexer_get(t->portal->applications, a, t->portal->ns,
@@ -234,9 +236,10 @@ static void quota_compose(struct composer *c, const struct entry *e, const struc
 	id = arena_printf(a, "%s %s %s %lld", app.id, e->id, s->policy, count);
 	/* Record the "nearly used" warning even at 100 %, so that it cannot follow the "fully used"
 	 * warning, which has its own entry in the ledger. */
-	is_first_warning = ledger_take_warning(&c->ledger, id, end_s);
-	if (percent == 100 ? ledger_take_warning(&c->ledger, arena_printf(a, "%s end", id), end_s)
-			   : is_first_warning)
+	is_due = ledger_take_warning(&c->ledger, id, end_s);
+	if (percent == 100)
+		is_due = ledger_take_warning(&c->ledger, arena_printf(a, "%s end", id), end_s);
+	if (is_due)
 		user_mail_add(c, notice_recipient(&app, s),
 			arena_printf(
 				a, "%s: %lld %% of your quota is used", api_name(a, e), percent),
@@ -280,16 +283,20 @@ static void expiry_compose(void *arg, const struct application *app)
 				expiry_add(c->t, days, s->issued_s, s->expires_s, s->label);
 	vec_foreach (const struct long_key *, k, &app->long_keys)
 		expiry_add(c->t, days, k->issued_s, k->expires_s, k->label);
-	json_foreach (keys, app->subscriptions.n > 0 ? days : NULL)
-		if (ledger_take_warning(&c->ledger,
-			    arena_printf(a, "%s %s", app->id, json_key(keys)),
-			    c->t->now_s + (int64_t)(EXPIRY_DAYS + 1) * DAY_S))
+	if (app->subscriptions.n == 0)
+		return;
+	json_foreach (lines, days) {
+		const char *day = json_key(lines);
+		const char *id = arena_printf(a, "%s %s", app->id, day);
+		const int64_t forget_s = c->t->now_s + (int64_t)(EXPIRY_DAYS + 1) * DAY_S;
+
+		if (ledger_take_warning(&c->ledger, id, forget_s))
 			user_mail_add(c, notice_recipient(app, app->subscriptions.at[0]),
-				arena_printf(
-					a, "A key of %s expires on %s", app->name, json_key(keys)),
+				arena_printf(a, "A key of %s expires on %s", app->name, day),
 				arena_printf(a,
 					"Add a new key for each of these, and give it to your program:\n\n%s\n%s",
-					json_str(keys), application_text(c, app->name, app->id)));
+					json_str(lines), application_text(c, app->name, app->id)));
+	}
 }
 
 /* Describes a deprecation or its end. The text does not name the successor, because the recipient
@@ -335,7 +342,7 @@ static void notice_compose(struct composer *c, const struct json *notice)
 
 	if (str_eq(kind, NOTICE_SUSPENSION))
 		suspension_compose(c, notice);
-	else if (str_eq(kind, NOTICE_EXPIRY))
+	else if (str_eq(kind, NOTICE_EXPIRY)) /* the JSON of every key contains "expires" */
 		applications_each(c->t->portal->applications, NULL, "expires", expiry_compose, c);
 	vec_foreach (const struct entry *, e, catalog_entries(c->t->portal->catalog))
 		if (str_eq(kind, NOTICE_QUOTA) && str_eq(api, e->usage_id))

@@ -15,8 +15,8 @@ enum {
 };
 
 struct count {
-	uint64_t key; /* 0 if the slot is free */
-	int64_t last_s;
+	uint64_t key;	 /* 0 if the slot is free */
+	int64_t last_s;	 /* the time of the last wrong password */
 	int64_t until_s; /* the earliest time of the next attempt */
 	int64_t n;
 };
@@ -43,7 +43,8 @@ void guesses_free(struct guesses *g)
 
 /* ---- keys ---- */
 
-/* Reduces an IPv6 address to its /64, because a client usually controls that whole network. */
+/* Returns the place at which a client's guesses are counted: its address, or "" if that is unknown.
+ * An IPv6 address is reduced to its /64, because a client usually controls that whole network. */
 static const char *network(struct arena *a, const char *peer)
 {
 	struct in6_addr address;
@@ -55,13 +56,13 @@ static const char *network(struct arena *a, const char *peer)
 	return hex(a, address.s6_addr, NETWORK_BYTES);
 }
 
-/* Returns the key of the counter for a user at one address, or at all addresses if peer is NULL.
- * The key is never 0, which marks a free slot. */
-static uint64_t key_of(const struct guesses *g, struct arena *a, const char *user, const char *peer)
+/* Hashes a user and a place into the key of a counter. The key is never 0, which marks a free slot.
+ */
+static uint64_t key_of(
+	const struct guesses *g, struct arena *a, const char *user, const char *place)
 {
 	const char *user_hash = sha256_hex(a, user, strlen(user));
-	const char *text =
-		arena_printf(a, "%s %s", user_hash, peer ? network(a, peer) : "everywhere");
+	const char *text = arena_printf(a, "%s %s", user_hash, place);
 	unsigned char sum[SHA256_BYTES];
 	uint64_t key;
 
@@ -87,19 +88,19 @@ static const struct count *count_find(const struct guesses *g, uint64_t key, int
 static struct count *find_or_create(struct guesses *g, uint64_t key, int64_t now_s)
 {
 	struct count *set = g->at[key % SETS];
-	struct count *oldest = set;
+	struct count *slot = set;
 
 	for (struct count *c = set; c < set + WAYS; c++) {
 		if (c->key == key) {
-			oldest = c;
+			slot = c;
 			break;
 		}
-		if (c->last_s < oldest->last_s)
-			oldest = c;
+		if (c->last_s < slot->last_s)
+			slot = c;
 	}
-	if (oldest->key != key || now_s - oldest->last_s >= GUESSES_FORGET_S)
-		*oldest = (struct count){ .key = key };
-	return oldest;
+	if (slot->key != key || now_s - slot->last_s >= GUESSES_FORGET_S)
+		*slot = (struct count){ .key = key };
+	return slot;
 }
 
 /* Counts a wrong password. Once the free guesses are used up, the delay begins at one second and
@@ -121,8 +122,8 @@ static void count_increment(struct guesses *g, uint64_t key, int64_t free_guesse
 int64_t guesses_wait_s(const struct guesses *g, const char *user, const char *peer, int64_t now_s)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	const int64_t wait_s =
-		count_find(g, key_of(g, a, user, peer ? peer : ""), now_s)->until_s - now_s;
+	const uint64_t key = key_of(g, a, user, network(a, peer));
+	const int64_t wait_s = count_find(g, key, now_s)->until_s - now_s;
 
 	return wait_s > 0 ? wait_s : 0;
 }
@@ -130,18 +131,19 @@ int64_t guesses_wait_s(const struct guesses *g, const char *user, const char *pe
 void guesses_add(struct guesses *g, const char *user, const char *peer, int64_t now_s)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	const char *from = peer ? peer : "";
-	const uint64_t everywhere = key_of(g, a, user, NULL);
+	const uint64_t everywhere = key_of(g, a, user, "everywhere");
 	const bool attacked = count_find(g, everywhere, now_s)->n >= GUESSES_FREE_USER;
+	const uint64_t here = key_of(g, a, user, network(a, peer));
 
-	count_increment(g, key_of(g, a, user, from), attacked ? 1 : GUESSES_FREE, now_s);
+	count_increment(g, here, attacked ? 1 : GUESSES_FREE, now_s);
+	/* The sum over all addresses has no delay of its own. */
 	count_increment(g, everywhere, INT64_MAX, now_s);
 }
 
 void guesses_end(struct guesses *g, const char *user, const char *peer)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	const uint64_t key = key_of(g, a, user, peer ? peer : "");
+	const uint64_t key = key_of(g, a, user, network(a, peer));
 	struct count *set = g->at[key % SETS];
 
 	for (struct count *c = set; c < set + WAYS; c++)

@@ -1,8 +1,9 @@
 /* Slows down password guessing with an exponential backoff.
  *
  * After GUESSES_FREE wrong passwords for one user, a client address waits 1 s, 2 s, 4 s … up to
- * GUESSES_MAX_WAIT_S before its next attempt. Other users at that address do not wait, because only
- * the local user can have a password that is worth guessing.
+ * GUESSES_MAX_WAIT_S before its next attempt for that user. Attempts for other users are not
+ * delayed. Trying many user names gains nothing: only the portal's built-in user has a password
+ * that a person chose, and all others have random tokens.
  *
  * A second counter sums the user's wrong passwords over all addresses. Beyond GUESSES_FREE_USER, an
  * address has to wait after its very first wrong password. The first attempt of an address is never
@@ -35,7 +36,10 @@ void guesses_free(struct guesses *g); /* accepts NULL */
  * client's address, or NULL if it is unknown. */
 int64_t guesses_wait_s(const struct guesses *g, const char *user, const char *peer, int64_t now_s);
 
+/* Counts a wrong password. */
 void guesses_add(struct guesses *g, const char *user, const char *peer, int64_t now_s);
+
+/* Resets the counter of the user at that address, after the right password. */
 void guesses_end(struct guesses *g, const char *user, const char *peer);
 
 #endif

@@ -23,6 +23,8 @@ enum {
 
 /* ---- requests ---- */
 
+/* Sends a request to the provider. Returns NULL while the response is pending, or after setting an
+ * error page if the provider is unreachable. */
 static const struct txn_fetch *provider_fetch(
 	struct txn *t, const struct provider *p, struct txn_fetch f)
 {
@@ -69,8 +71,8 @@ const struct json *openid_metadata(struct txn *t, const struct provider *p)
 	size_t n = strlen(p->issuer);
 	const struct json *m;
 
-	/* Drop the issuer's trailing slash, if it has one. */
-	n -= n > 0 && p->issuer[n - 1] == '/';
+	if (n > 0 && p->issuer[n - 1] == '/')
+		n--;
 	m = provider_fetch_object(t, p,
 		(struct txn_fetch){
 			.url = arena_printf(t->arena, "%.*s/.well-known/openid-configuration",
@@ -195,6 +197,7 @@ static const char *verify(struct txn *t, const struct provider *p, const struct 
 	const struct contract_issuer issuer = { .issuer = p->issuer, .audience = p->client_id };
 	const struct span sent = { token, strlen(token) };
 	struct token_parts parts;
+	/* The gateway's table `refusals` names each failure, and has no reason for a success. */
 	const char *why = refusals[token_read(t->arena, sent, &parts)].reason;
 	const char *authorized_party;
 

@@ -18,6 +18,8 @@ static struct vec required_claims_read(struct arena *a, const char *text)
 	char *line;
 
 	while ((line = strsep(&rest, "\n"))) {
+		/* settings_first_line trims its text, and returns NULL if nothing is left. After
+		 * strsep, `line` is the text behind the "=", or NULL. */
 		const char *whole = settings_first_line(a, line);
 		const char *name = settings_first_line(a, strsep(&line, "="));
 		const char *value = name ? settings_first_line(a, line) : NULL;
@@ -88,7 +90,9 @@ static const char *entry_stem(struct arena *a, const char *name)
 	for (const char *c = name; *c; c++)
 		if (isalnum((unsigned char)*c))
 			stem[n++] = (char)tolower((unsigned char)*c);
-	stem[n > 0 && stem[n - 1] == 's' ? n - 1 : n] = '\0';
+	if (n > 0 && stem[n - 1] == 's')
+		n--;
+	stem[n] = '\0';
 	return stem;
 }
 
@@ -205,5 +209,6 @@ const char *provider_own_url(const struct txn *t, const struct provider *p)
 	if (!str_eq(host, arena_dupn(t->arena, known_host, strcspn(known_host, "/"))) &&
 		!list_has(p->hosts, host))
 		return NULL;
+	/* Combine the scheme of the portal's URL with the request's host. */
 	return arena_printf(t->arena, "%.*s%s", (int)(known_host - known), known, host);
 }

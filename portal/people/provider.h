@@ -52,6 +52,7 @@ const char *provider_error(struct arena *a, const struct provider *p);
  * sign-in. */
 enum role provider_role(const struct provider *p, const struct vec *groups);
 
+/* Returns whether the group's members are publishers or administrators. */
 bool provider_group_publishes(const struct provider *p, const char *group);
 
 /* Returns whether people may create their own accounts, which requires the default role

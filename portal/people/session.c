@@ -82,13 +82,14 @@ bool request_is_own(const struct txn *t)
 	const char *origin = web_header(t->request, "origin");
 	const char *host = web_header(t->request, "host");
 	const char *url = t->portal->url;
-	const char *end = strstr(url, "://");
+	const char *scheme_end = strstr(url, "://");
 
 	/* Without an Origin, require a custom header, which a cross-site form cannot send. */
 	if (!origin)
 		return web_header(t->request, "x-requested-with") != NULL;
-	return end && host &&
-	       str_eq(origin, arena_printf(t->arena, "%.*s://%s", (int)(end - url), url, host));
+	return scheme_end && host &&
+	       str_eq(origin,
+		       arena_printf(t->arena, "%.*s://%s", (int)(scheme_end - url), url, host));
 }
 
 static bool method_is_safe(const char *method)
@@ -110,6 +111,8 @@ static bool session_is_superseded(struct txn *t, const struct json *session)
 	return !binding_get(t, json_get_str(session, "user"), &binding) || binding.user;
 }
 
+/* Sets t->caller if the request has a valid session. Returns false only after refusing a cross-site
+ * request. */
 static bool identify_session(struct txn *t)
 {
 	const struct json *session = session_get(t);

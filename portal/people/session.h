@@ -1,9 +1,9 @@
 /* A session is a sealed text (keys/seal.h) in a cookie, so every replica can verify it and
  * nothing is stored.
  *
- * The local user's session ends when the password changes. An OpenID user's session ends when the
- * issuer or the binding of the name changes. The role is computed for each request, from the groups
- * that the user had at the sign-in.
+ * The session of the local (built-in) user ends when the password changes. An OpenID user's session
+ * ends when the issuer changes, or when the user name is no longer bound to that account
+ * (binding.h). The role is computed for each request, from the user's groups at the sign-in.
  */
 #ifndef PORTAL_PEOPLE_SESSION_H
 #define PORTAL_PEOPLE_SESSION_H

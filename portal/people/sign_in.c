@@ -137,7 +137,11 @@ static void sign_in_begin(struct txn *t, bool is_registration)
 		page_refuse(t, 500, "ConfigMap " PROVIDER_SETTINGS " %s.", error);
 		return;
 	}
-	if ((portal_url = own_url(t, &p)) && (metadata = openid_metadata(t, &p)))
+	portal_url = own_url(t, &p);
+	if (!portal_url)
+		return;
+	metadata = openid_metadata(t, &p);
+	if (metadata)
 		redirect_to_provider(t, &p, metadata, portal_url, to, is_registration);
 }
 
@@ -212,6 +216,8 @@ static const char *user_resolve(struct txn *t, const struct provider *p, const s
 	struct binding binding;
 	const char *user;
 
+	/* A binding reserves a user name for one OpenID account. Look it up by account to find the
+	 * name, and then by name to see who owns that name. */
 	if (!binding_find(t, p->issuer, subject, &binding))
 		return NULL;
 	user = binding.user ? binding.user : user_of(t, p, claims);
@@ -284,17 +290,20 @@ static void begin_session(struct txn *t, const struct provider *p, const struct 
 	const bool is_new = !bound.user;
 	const struct json *person;
 	const char *refusal;
+	bool has_account;
 
 	if (!user)
 		return;
 	person = person_json(t, p, user, claims);
 	refusal = person_refusal(t, p, person);
 	/* A person who is refused at the first sign-in does not reserve a user name. */
-	if (!refusal || !is_new)
+	has_account = !refusal || !is_new;
+	if (has_account)
 		binding_renew(t, p, claims, person, &bound);
 	/* Update the personal tokens even if the person is refused, so that the tokens do not keep
-	 * groups that the person has lost. */
-	if (!is_withheld && !(is_new && refusal) && !personal_renew(t, user, person))
+	 * groups that the person has lost. If the provider withheld the groups, the tokens keep
+	 * theirs. */
+	if (!is_withheld && has_account && !personal_renew(t, user, person))
 		return;
 	if (refusal) {
 		page_refuse(t, 403, "%s%s", refusal, is_withheld ? " " GROUPS_WITHHELD : "");
@@ -385,7 +394,7 @@ void sign_out(struct txn *t)
 		url = provider_logout_url(t, &p);
 	if (t->incomplete)
 		return;
-	/* The portal's session ends even if the provider fails. */
+	/* Discard any error page about the provider, because the portal's session ends anyway. */
 	t->response = (struct web_response){ .status = 0 };
 	if (url)
 		page_redirect(t, url);
