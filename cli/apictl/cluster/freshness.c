@@ -64,6 +64,7 @@ static void check_observed(struct check *c, const struct json *object)
  * because other controllers also write to these objects. */
 static bool child_is_lost(struct arena *a, const struct object *live, const struct json *child)
 {
+	/* A missing route is not lost if the cluster does not have its kind at all. */
 	if (!live->json)
 		return !live->no_kind;
 	return !str_empty(json_get_str(child, "state")) &&
@@ -121,11 +122,13 @@ static bool check_child(struct check *c, const struct json *owner, const struct 
 	/* A route that the user may not read is skipped without a warning. */
 	if (!check_get(c, &o))
 		return is_route ? c->err->code == ERR_DENIED : check_may_skip(c, o.ref);
-	if (kind == KIND_DEPLOYMENT ? !deployment_is_as_recorded(a, o.json, child)
-				    : child_is_lost(a, &o, child))
-		check_note_unseen(c, o.ref);
-	if (kind == KIND_DEPLOYMENT)
+	if (kind == KIND_DEPLOYMENT) {
+		if (!deployment_is_as_recorded(a, o.json, child))
+			check_note_unseen(c, o.ref);
 		check_replicas(c, owner, o.json);
+	} else if (child_is_lost(a, &o, child)) {
+		check_note_unseen(c, o.ref);
+	}
 	return true;
 }
 
@@ -146,6 +149,8 @@ static bool check_service(struct check *c, const struct json *object)
 
 	findings_init(&f, c->cli->arena);
 	target_endpoint_decode(c->cli->arena, object, &te, &f);
+	/* Skip a TargetEndpoint that is invalid, that runs its own containers, or whose status
+	 * already has a condition about the Service. */
 	if (findings_fatal(&f) || target_endpoint_has_workload(&te) || te.mode == MODE_SIDECAR ||
 		status_condition(object, COND_BACKENDS_READY))
 		return true;
@@ -162,8 +167,8 @@ static struct ref dependency_ref(const struct json *dependency)
 		json_get_str(dependency, "namespace"), json_get_str(dependency, "name") };
 }
 
-/* Services in other namespaces are not checked, because a pipeline may lack permission to read
- * them. */
+/* Selects the dependencies that users edit. The Service API_REPLICAS belongs to the operator.
+ * Services in other namespaces are skipped, because a pipeline may lack permission to read them. */
 static bool dependency_is_checked(const struct check *c, struct ref ref)
 {
 	if (ref.kind == KIND_SERVICE)
@@ -201,7 +206,8 @@ static bool check_rate_limitings(struct check *c)
 	vec_foreach (const struct object *, o, &all) {
 		check_observed(c, o->json);
 		/* Limits on callers apply to every API in the namespace, so they count as inputs.
-		 * An invalid type counts too, because it may be a misspelt limit on callers. */
+		 * Every type but "advance" is taken as such a limit, even a misspelt one, and so is
+		 * the limit for unauthenticated calls. */
 		if (!str_eq_nocase(json_str(json_path(o->json, "spec", "type", NULL)), "advance") ||
 			str_eq_nocase(o->ref.name, POLICY_UNAUTHENTICATED))
 			vec_add(c->cli->arena, &c->result->inputs,
@@ -317,8 +323,9 @@ static bool check_dependency(struct check *c, const struct json *dependency)
 		vec_add(a, &c->result->inputs, json_dup(a, live));
 	}
 	/* For a TargetEndpoint, also check its children and its Service. */
-	return !live || ref.kind != KIND_TARGET_ENDPOINT ||
-	       (check_children(c, live) && check_service(c, live));
+	if (live && ref.kind == KIND_TARGET_ENDPOINT)
+		return check_children(c, live) && check_service(c, live);
+	return true;
 }
 
 bool freshness_check(

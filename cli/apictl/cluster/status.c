@@ -52,7 +52,7 @@ static const struct step {
 		"call it from outside through a tunnel: kubectl port-forward service/", " 9095" },
 };
 
-static bool is_true(const struct json *c)
+static bool condition_is_true(const struct json *c)
 {
 	return str_eq(json_get_str(c, "status"), "True");
 }
@@ -76,23 +76,26 @@ static const struct json *blocking_condition(const struct json *api)
 	for (const struct condition_rule *r = condition_rules(KIND_API); r->type; r++) {
 		const struct check c = status_check(KIND_API, api, r);
 
+		/* An optional condition blocks only if it is marked as an obstacle. */
 		if (c.state == CHECK_OK ||
 			(r->role != ROLE_REQUIRED && !(r->flags & SHOW_OBSTACLE)))
 			continue;
 		if (!str_eq(c.reason, REASON_BLOCKED))
 			return api_condition(api, c.type);
-		waiting = waiting ? waiting : api_condition(api, c.type);
+		if (!waiting)
+			waiting = api_condition(api, c.type);
 	}
 	return waiting;
 }
 
+/* Adds the row for condition c. If the condition is true, `detail` replaces its message. */
 static void add_row(struct cli *cli, struct table *t, const char *title, const struct json *c,
 	const char *detail)
 {
 	table_add(cli->arena, t, title);
-	table_add(cli->arena, t, is_true(c) ? "yes" : "no");
+	table_add(cli->arena, t, condition_is_true(c) ? "yes" : "no");
 	table_add(cli->arena, t,
-		is_true(c) && !str_empty(detail) ? detail : json_get_str(c, "message"));
+		condition_is_true(c) && !str_empty(detail) ? detail : json_get_str(c, "message"));
 }
 
 /* Adds rows for the conditions that are shown only when they report a problem. */
@@ -120,16 +123,22 @@ static void add_portal(
 	if (!blocked->id && !read_error)
 		return;
 	table_add(cli->arena, t, "callable");
-	table_add(cli->arena, t, read_error ? "?" : "no");
-	table_add(cli->arena, t,
-		read_error
-			? arena_printf(cli->arena, "cannot read its state in the portal: %s",
-				  read_error->code == ERR_DENIED
-					  ? "your role does not allow that; the portal's pages show it"
-					  : read_error->msg)
-			: arena_printf(cli->arena,
-				  "its state in the portal is %s: calls get 401 with code 900907",
-				  lifecycle_name(blocked->state)));
+	if (read_error) {
+		const char *why =
+			read_error->code == ERR_DENIED
+				? "your role does not allow that; the portal's pages show it"
+				: read_error->msg;
+
+		table_add(cli->arena, t, "?");
+		table_add(cli->arena, t,
+			arena_printf(cli->arena, "cannot read its state in the portal: %s", why));
+	} else {
+		table_add(cli->arena, t, "no");
+		table_add(cli->arena, t,
+			arena_printf(cli->arena,
+				"its state in the portal is %s: calls get 401 with code 900907",
+				lifecycle_name(blocked->state)));
+	}
 }
 
 static void add_backends(struct cli *cli, struct table *t, const struct json *api)
@@ -150,9 +159,9 @@ static void add_conditions(struct cli *cli, struct table *t, const struct json *
 	const struct json *resolved = api_condition(api, COND_RESOLVED_REFS);
 
 	/* Show these when they fail, because the later conditions only refer to them. */
-	if (accepted && !is_true(accepted))
+	if (accepted && !condition_is_true(accepted))
 		add_row(cli, t, "accepted", accepted, NULL);
-	if (resolved && !is_true(resolved))
+	if (resolved && !condition_is_true(resolved))
 		add_row(cli, t, "resolved", resolved, NULL);
 	add_row(cli, t, "built", api_condition(api, COND_BUILT),
 		json_get_str(json_get(status, "image"), "ref"));
@@ -202,9 +211,9 @@ bool status_run(struct cli *cli, const struct args *args, struct err *err)
 	struct table t = { .columns = 3, .keeps_empty = true };
 	const struct json *c;
 	struct freshness freshness;
-	struct entry blocked;
+	struct entry blocked; /* the portal's entry; its id is NULL unless calls are blocked */
 	struct err read_error;
-	bool is_known;
+	bool is_portal_state_known;
 
 	if (!api_name_check(args->name, err) || !publish_get_api(cli, args->name, &api, err))
 		return false;
@@ -215,10 +224,10 @@ bool status_run(struct cli *cli, const struct args *args, struct err *err)
 		freshness.unseen.kind != KIND_NONE)
 		return refuse_unseen(ref_text(cli->arena, freshness.unseen), err);
 	c = blocking_condition(api);
-	is_known = portal_block_find(cli, ref_of(api), &blocked, &read_error);
+	is_portal_state_known = portal_block_find(cli, ref_of(api), &blocked, &read_error);
 	add_conditions(cli, &t, api);
 	add_backends(cli, &t, api);
-	add_portal(cli, &t, &blocked, is_known ? NULL : &read_error);
+	add_portal(cli, &t, &blocked, is_portal_state_known ? NULL : &read_error);
 	table_print(&t, cli->out);
 	if (c)
 		return err_set(err, ERR_INVALID, "api \"%s\" has %s=%s (%s); %s", args->name,

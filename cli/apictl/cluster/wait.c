@@ -77,9 +77,10 @@ static const struct json *api_refusal_condition(const struct json *api, enum wai
 {
 	const struct json *c = condition_if(api, COND_ACCEPTED, "status", "False");
 
-	if (c || (goal == WAIT_ROLLBACK &&
-			 condition_if(api, COND_STALLED, "reason", COND_ROLLED_BACK)))
+	if (c)
 		return c;
+	if (goal == WAIT_ROLLBACK && condition_if(api, COND_STALLED, "reason", COND_ROLLED_BACK))
+		return NULL;
 	return condition_if(api, COND_STALLED, "status", "True");
 }
 
@@ -101,9 +102,12 @@ static void outcome_add_input(struct arena *a, struct outcome *o, const struct j
 
 	/* A Security matters only while the API waits for one. Any other input matters unless the
 	 * change is already refused. */
-	if (ref.kind == KIND_SECURITY ? !str_eq(o->reason, REASON_SECURITY_NOT_READY)
-				      : str_eq(o->state, "refused"))
+	if (ref.kind == KIND_SECURITY && !str_eq(o->reason, REASON_SECURITY_NOT_READY))
 		return;
+	if (ref.kind != KIND_SECURITY && str_eq(o->state, "refused"))
+		return;
+	/* A pending Security only supplies a better message, while a pending TargetEndpoint
+	 * prolongs the wait. */
 	if (stalled)
 		outcome_set(o, "refused", stalled);
 	else if (awaited && ref.kind == KIND_SECURITY)
@@ -174,6 +178,7 @@ static bool rollout_poll(struct cli *cli, const char *name, enum wait_goal goal,
 		outcome_set(ret, "timeout",
 			json_format(cli->arena, "{'reason':%s,'message':%s}",
 				REASON_TOO_FEW_REPLICAS, ret->freshness.too_few_replicas));
+	/* Warnings are reported only for a finished rollout. */
 	if (!str_eq(ret->state, "ready"))
 		ret->warnings.n = 0;
 	/* With --strict, the last warning leaves the list and becomes the reason for a refusal. */
@@ -215,8 +220,10 @@ static bool breaking_changes_poll(struct cli *cli, struct outcome *o, struct err
 		return false;
 	/* Trust the condition only if the operator has seen all changes. */
 	o->is_breaking = o->freshness.unseen.kind == KIND_NONE;
-	if (o->is_breaking || str_eq(o->state, "ready"))
-		outcome_set(o, o->is_breaking ? "refused" : "timeout", breaking);
+	if (o->is_breaking)
+		outcome_set(o, "refused", breaking);
+	else if (str_eq(o->state, "ready"))
+		outcome_set(o, "timeout", breaking);
 	return true;
 }
 
@@ -292,6 +299,7 @@ bool wait_for(struct cli *cli, const struct args *args, enum wait_goal goal, str
 	for (;;) {
 		/* Each poll has its own arena, because it reads whole documents. */
 		AUTO(arena_auto) struct arena *a = arena_new();
+		/* Without a function for pausing, there is only one poll. */
 		const bool is_last = !cli->pause || time(NULL) >= end;
 		struct cli poll = *cli;
 		struct outcome o = { 0 };
@@ -316,10 +324,11 @@ bool wait_for(struct cli *cli, const struct args *args, enum wait_goal goal, str
 				"the last change of api \"%s\" %s (%s): %s", name,
 				o.is_warned ? "is rolled out, but has a warning" : "is refused",
 				o.reason, o.message);
-		return !str_eq(o.state, "timeout") ||
-		       err_set(err, ERR_INVALID, "api \"%s\" is not %s after %lld s (%s): %s", name,
-			       goal == WAIT_DELETION ? "deleted" : "ready", (long long)seconds,
-			       o.reason, o.message);
+		if (!str_eq(o.state, "timeout"))
+			return true;
+		return err_set(err, ERR_INVALID, "api \"%s\" is not %s after %lld s (%s): %s", name,
+			goal == WAIT_DELETION ? "deleted" : "ready", (long long)seconds, o.reason,
+			o.message);
 	}
 }
 

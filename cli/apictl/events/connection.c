@@ -103,6 +103,8 @@ static bool tunnel_open(struct buslink *l, struct arena *a, const struct args *a
 		exec_kubectl(a, args, ends[1]);
 	l->output = ends[0];
 	(void)close(ends[1]);
+	/* kubectl prints "Forwarding from 127.0.0.1:PORT -> 4222". If it fails, its last line is
+	 * the error message. */
 	for (const char *line; (line = read_line(a, l->output)) != NULL; last = line)
 		if (str_starts(line, FORWARDING)) {
 			const char *address = line + strlen(FORWARDING);

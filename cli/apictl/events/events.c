@@ -48,6 +48,7 @@ static bool read_flags(
 	if (args->api && !name_is_subdomain(args->api))
 		return cli_misused(cli, err,
 			"--api is \"%.80s\": use a name that kubectl get apis prints", args->api);
+	/* An event's subject ends with the object's namespace and name. */
 	if (args->ns || args->api)
 		ret->filter = subject_for(cli->arena, "evt.*.*", args->ns ? args->ns : "*",
 			args->api ? args->api : "*");
@@ -100,6 +101,7 @@ static bool print_batch(struct reader *r, struct bus *bus, bool *ret_more, struc
 	if (!bus_read(bus, a, &r->range, &records, ret_more, err))
 		return false;
 	vec_foreach (const struct bus_record *, record, &records) {
+		/* After the first event, continue by sequence number instead of by time. */
 		r->range.since_s = 0;
 		r->range.after = record->sequence;
 		/* The filter for --api also matches a TargetEndpoint of the same name. */
@@ -119,6 +121,7 @@ static bool print_batch(struct reader *r, struct bus *bus, bool *ret_more, struc
 static bool check_position(struct reader *r, struct bus *bus, struct err *err)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
+	/* This range begins with the last event that was read, so it is empty only after a loss. */
 	const struct bus_range from_last = { .stream = r->range.stream,
 		.filter = "evt.>",
 		.after = r->range.after - 1,

@@ -82,7 +82,8 @@ static bool wait_until_ready(struct cli *cli, const char *name, struct err *err)
 			return true;
 		}
 		/* Give up only when two polls find the same failure, because one replica of the bus
-		 * may fail just before another one succeeds. */
+		 * may fail just before another one succeeds. An unavailable stream is awaited until
+		 * the timeout. */
 		if (!str_eq(json_get_str(ready, "reason"), "StreamUnavailable") &&
 			str_eq(message, before))
 			break;

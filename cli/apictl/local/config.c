@@ -89,6 +89,7 @@ bool url_has_host(const char *url)
 			   : str_starts(url, "http://") ? url + strlen("http://")
 							: "";
 
+	/* A delimiter directly after the scheme, as in "https://:443", means an empty host. */
 	return *host && !strchr("/:?#", *host) && !strpbrk(url, " \t\r\n");
 }
 
@@ -125,9 +126,9 @@ static const char *base_url_get(
 static const char *token_url(struct arena *a, const char *url, const char *apim)
 {
 	const char *host = url ? strstr(url, "://") : NULL;
-	const char *path = host ? strchr(host + 3, '/') : NULL;
+	const char *path = host ? strchr(host + strlen("://"), '/') : NULL;
 
-	if (path && path[1])
+	if (path && !str_eq(path, "/"))
 		return url;
 	url = str_empty(url) ? apim : url_base(a, url);
 	return url ? arena_printf(a, "%s/oauth2/token", url) : NULL;

@@ -46,9 +46,9 @@ static const char *error_text_of(struct arena *a, const struct str *body)
 		if (!str_empty(json_get_str(v, keys[i])))
 			return json_get_str(v, keys[i]);
 	/* An HTML page or unknown JSON would not help in a message. */
-	return v || body->ptr[strspn(body->ptr, " \r\n\t")] == '<'
-		       ? ""
-		       : arena_printf(a, "%.*s", SHOWN, utf8_repair(a, body->ptr));
+	if (v || body->ptr[strspn(body->ptr, " \r\n\t")] == '<')
+		return "";
+	return arena_printf(a, "%.*s", SHOWN, utf8_repair(a, body->ptr));
 }
 
 static const char *status_name(long status)
@@ -106,6 +106,7 @@ static bool fail_with_status(const struct portal *p, const struct http_request *
 		*why ? ": " : "", why, remedy_for(p, r->status, why));
 }
 
+/* Appends advice to the error's message. Always returns false, as err_set does. */
 static bool add_remedy(struct err *err, const char *text)
 {
 	const size_t n = strlen(err->msg);
@@ -118,6 +119,7 @@ static const char *host_of(struct arena *a, const char *url)
 {
 	const char *host = strstr(url, "://") + strlen("://");
 
+	/* An IPv6 address, such as [::1], contains colons, so it is not cut at the first one. */
 	return arena_dupn(a, host, strcspn(host, *host == '[' ? "/" : ":/"));
 }
 
@@ -168,16 +170,15 @@ static const char *basic_auth_header(struct arena *a, const char *user, const ch
 static bool request_send(struct portal *p, struct http_request *q, long accepted,
 	struct http_response *ret, struct err *err)
 {
+	const char *default_method = q->body || q->file ? "POST" : "GET";
+
 	q->whom = arena_dupn(p->cli->arena, q->url, strcspn(q->url, "?"));
 	q->plain_http = str_starts(q->url, "http://");
 	if (!http_ask(p->cli->arena, p->http, q, ret, err))
 		return fail_unreachable(p, q, ret, err);
 	if (p->verbose)
 		(void)fprintf(stderr, "[INFO]: %s %s: %ld\n",
-			q->method	     ? q->method
-			: q->body || q->file ? "POST"
-					     : "GET",
-			q->url, ret->status);
+			q->method ? q->method : default_method, q->url, ret->status);
 	return (ret->status >= 200 && ret->status < 300) || ret->status == accepted ||
 	       fail_with_status(p, q, ret, err);
 }
@@ -303,10 +304,10 @@ static bool get_bearer(struct portal *p, struct err *err)
 		return true;
 	/* A wrong password gets status 400, not 401 (RFC 6749, 5.2), so the advice must be added
 	 * here. */
-	return err->code == ERR_INVALID
-		       ? add_remedy(err, arena_printf(p->cli->arena,
-						 "sign in again: apictl login %s", p->env.name))
-		       : false;
+	if (err->code != ERR_INVALID)
+		return false;
+	return add_remedy(
+		err, arena_printf(p->cli->arena, "sign in again: apictl login %s", p->env.name));
 }
 
 bool portal_register(struct portal *p, const char *username, const char *password, struct err *err)

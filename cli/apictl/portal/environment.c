@@ -39,6 +39,7 @@ static bool urls_check(struct cli *cli, const struct args *args, struct err *err
 			return cli_misused(cli, err,
 				"%s: \"%s\" does not begin with https:// and a host name",
 				rows[i].flag, rows[i].url);
+	/* --apim is the default for the other URLs, so it is optional only if all are given. */
 	if (args->apim || (args->token && args->registration && args->publisher &&
 				  args->devportal && args->admin))
 		return true;

@@ -88,9 +88,9 @@ static bool set_token_type(
 	};
 	struct portal_response r;
 
-	return !p->token_type ||
-	       str_eq_nocase(p->token_type, json_get_str(application, "tokenType")) ||
-	       portal_send(p, &q, &r, err);
+	if (!p->token_type || str_eq_nocase(p->token_type, json_get_str(application, "tokenType")))
+		return true;
+	return portal_send(p, &q, &r, err);
 }
 
 /* ---- the subscription ---- */
@@ -108,6 +108,8 @@ static bool subscription_check_active(
 		p->env.name, status);
 }
 
+/* Subscribes the application with the API's first tier, unless it is already subscribed. Fails if
+ * the subscription is not active. */
 static bool subscribe(
 	struct portal *p, const struct json *api, const char *application, struct err *err)
 {

@@ -71,8 +71,11 @@ static bool archive_upload(struct portal *portal, const struct args *args, struc
 	query_add(&url, "preserveProvider", args->preserve_provider ? "true" : "false");
 	q->path = url.ptr;
 	q->accepted = replaces ? 404 : 0;
-	return portal_send(portal, q, &r, err) &&
-	       (!replaces || r.status != 404 || archive_upload(portal, args, q, false, err));
+	if (!portal_send(portal, q, &r, err))
+		return false;
+	if (replaces && r.status == 404)
+		return archive_upload(portal, args, q, false, err);
+	return true;
 }
 
 /* Warns if no gateway serves the imported API. */
@@ -123,7 +126,7 @@ static bool import(struct portal *portal, const struct args *args, struct err *e
 
 /* ---- export ---- */
 
-/* <folder>/<Name>_<version>.zip */
+/* Returns "<folder>/<Name>_<version>.zip". A slash in the name or version becomes "#". */
 static const char *archive_path(struct arena *a, const char *folder, const struct json *api)
 {
 	char *name = arena_printf(
@@ -153,11 +156,12 @@ static bool name_check_unique(struct portal *portal, const struct json *api, str
 		.provider = json_get_str(api, "provider") };
 	const struct json *same;
 
-	return api_find(portal, &named, &same, err) || err->code != ERR_CONFLICT ||
-	       err_set(err, ERR_CONFLICT,
-		       "portal %s exports by name and version, and several APIs are %s %s: give this one "
-		       "another version first",
-		       portal->env.name, named.name, named.version);
+	if (api_find(portal, &named, &same, err) || err->code != ERR_CONFLICT)
+		return true;
+	return err_set(err, ERR_CONFLICT,
+		"portal %s exports by name and version, and several APIs are %s %s: give this one "
+		"another version first",
+		portal->env.name, named.name, named.version);
 }
 
 static bool download_by_name(struct portal *portal, const struct args *args, const struct json *api,
@@ -256,7 +260,8 @@ static bool export_all(struct portal *portal, const struct args *args, struct er
 			return false;
 		if (!json_len(batch) || str_eq(json_get_str(json_first(batch), "id"), first))
 			break;
-		first = first ? first : json_get_str(json_first(batch), "id");
+		if (!first)
+			first = json_get_str(json_first(batch), "id");
 		json_foreach (api, batch) {
 			const char *path = unique_archive_path(a, folder, api, &paths);
 

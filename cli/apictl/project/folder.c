@@ -159,6 +159,7 @@ bool folder_read(struct arena *a, const char *path, struct project *ret, const c
 
 	if (!read_source(a, path, &files, err))
 		return false;
+	/* Variables are expanded only in the project's configuration files. */
 	vec_foreach (struct archive_file *, f, &files)
 		if ((str_starts(f->name, "Meta-information/") ||
 			    str_starts(f->name, "Sequences/") ||

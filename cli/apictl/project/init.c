@@ -109,10 +109,13 @@ static const char *server_path(struct arena *a, const struct json *document)
 {
 	const char *url = json_get_str(json_at(json_get(document, "servers"), 0), "url");
 	const char *host = url ? strstr(url, "://") : NULL;
-	const char *path = host ? strchr(host + 3, '/') : url;
+	const char *path = host ? strchr(host + strlen("://"), '/') : url;
 
-	return path && *path == '/' && !strchr(path, '{') ? arena_dupn(a, path, strcspn(path, "?#"))
-							  : NULL;
+	/* A relative path, or one with a server variable such as {stage}, cannot be the base
+	 * path. */
+	if (!path || *path != '/' || strchr(path, '{'))
+		return NULL;
+	return arena_dupn(a, path, strcspn(path, "?#"));
 }
 
 /* Returns the API's base path, which portals call its context: x-wso2-basePath, basePath, the path
@@ -126,6 +129,7 @@ static const char *context_of(struct arena *a, const struct json *document)
 		path = json_get_str(document, "basePath");
 	if (str_empty(path))
 		path = server_path(a, document);
+	/* A path that is empty or has only slashes counts as missing. */
 	if (!path || !path[strspn(path, "/")])
 		/* Only the path is sanitized. The API's name remains the title, because gateways
 		 * compare the title with the API names in a token. */
@@ -137,6 +141,7 @@ static const char *context_of(struct arena *a, const struct json *document)
 	return arena_printf(a, "%s%.*s", *path == '/' ? "" : "/", (int)n, path);
 }
 
+/* Replaces "{version}", which the template must contain. */
 static const char *with_version(struct arena *a, const char *template, const char *version)
 {
 	const char *at = strstr(template, "{version}");
@@ -156,6 +161,7 @@ static void add_endpoints(
 	json_foreach (url, urls)
 		if (json_str(url))
 			json_add(list, json_format(a, "{'url':%s,'config':null}", json_str(url)));
+	/* The format has an object for a single endpoint, and a list for several. */
 	if (json_len(list) == 1)
 		json_set(a, config, key, json_dup(a, json_first(list)));
 	else if (json_len(list) > 1)

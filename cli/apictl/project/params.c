@@ -87,7 +87,10 @@ static const struct json *environment_find(const struct json *root, const char *
 static bool set_endpoints(struct arena *a, struct json *api, const struct json *endpoints,
 	const char *file, struct err *err)
 {
-	static const char *const names[][2] = { { "production", "production_endpoints" },
+	static const struct {
+		const char *in_params;
+		const char *in_config;
+	} names[] = { { "production", "production_endpoints" },
 		{ "sandbox", "sandbox_endpoints" } };
 	const char *before = json_get_str(api, "endpointConfig");
 	struct json *config =
@@ -101,15 +104,15 @@ static bool set_endpoints(struct arena *a, struct json *api, const struct json *
 			json_type_name(config));
 	json_set_str(a, config, "endpoint_type", "http");
 	for (size_t i = 0; i < ARRAY_LEN(names); i++) {
-		const struct json *e = json_get(endpoints, names[i][0]);
+		const struct json *e = json_get(endpoints, names[i].in_params);
 
 		if (!json_is_object(e))
 			continue;
 		if (str_empty(json_get_str(e, "url")))
 			return err_set(err, ERR_INVALID,
 				"%s: endpoints.%s has no url: add it, or remove %s", file,
-				names[i][0], names[i][0]);
-		json_set(a, config, names[i][1],
+				names[i].in_params, names[i].in_params);
+		json_set(a, config, names[i].in_config,
 			json_format(a, "{'url':%s,'config':%j}", json_get_str(e, "url"),
 				json_get(e, "config")));
 	}

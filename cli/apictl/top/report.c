@@ -84,15 +84,18 @@ static bool column_is_shown(const struct column *c, const struct json *rows)
 	const char *seen = NULL;
 
 	/* A column without a title is an unused slot of the array. */
-	if (!c->title || c->show == SHOW_ALWAYS)
-		return c->title != NULL;
+	if (!c->title)
+		return false;
+	if (c->show == SHOW_ALWAYS)
+		return true;
 	json_foreach (row, rows) {
 		const char *value = json_get_str(row, c->key);
 
 		/* SHOW_IF_ANY needs one value, and SHOW_IF_SEVERAL two different values. */
 		if (value && (c->show == SHOW_IF_ANY || (seen && !str_eq(seen, value))))
 			return true;
-		seen = value ? value : seen;
+		if (value)
+			seen = value;
 	}
 	return false;
 }

@@ -51,6 +51,7 @@ static int entries_compare(const void *first, const void *second)
 	return order ? order : numbers_compare(x->ms, y->ms);
 }
 
+/* Orders entries by the name of the caller who was refused. */
 static int refused_compare(const void *first, const void *second)
 {
 	const struct entry *x = first, *y = second;
@@ -58,7 +59,9 @@ static int refused_compare(const void *first, const void *second)
 	return texts_compare(x->call->refused, y->call->refused);
 }
 
-static int durations_compare(const struct row *x, const struct row *y)
+/* Orders rows by total latency and then by number of calls, both descending, and finally by key.
+ * Here and below, passing y before x gives the descending order. */
+static int slowest_first(const struct row *x, const struct row *y)
 {
 	int order = numbers_compare(y->total_ms, x->total_ms);
 
@@ -72,7 +75,7 @@ static int by_errors(const void *first, const void *second)
 	const int order = numbers_compare(
 		y->client_errors + y->server_errors, x->client_errors + x->server_errors);
 
-	return order ? order : durations_compare(x, y);
+	return order ? order : slowest_first(x, y);
 }
 
 /* Sorts by the number of 5xx responses, and then by total latency. 4xx responses are ignored:
@@ -82,7 +85,7 @@ static int by_server_errors(const void *first, const void *second)
 	const struct row *x = first, *y = second;
 	const int order = numbers_compare(y->server_errors, x->server_errors);
 
-	return order ? order : durations_compare(x, y);
+	return order ? order : slowest_first(x, y);
 }
 
 /* Builds a row from the leading entries that share a key. The entries must be sorted. */
@@ -201,13 +204,16 @@ static struct json *group_json(struct arena *a, const struct vec *calls, enum ca
 
 	vec_foreach (const struct logged_call *, c, calls)
 		if (c->keys[by].name)
-			entries[n++] =
-				(struct entry){ c->keys[by], by == BY_REFUSAL ? c->status : 0,
-					by == BY_BACKEND ? c->upstream_ms : c->ms, c };
+			entries[n++] = (struct entry){ .key = c->keys[by],
+				.status = by == BY_REFUSAL ? c->status : 0,
+				.ms = by == BY_BACKEND ? c->upstream_ms : c->ms,
+				.call = c };
 	qsort(entries, n, sizeof(*entries), entries_compare);
 	/* Turn each run of entries with the same key into one row. */
-	for (size_t i = 0; i < n; i += rows[n_rows++].n)
+	for (size_t i = 0; i < n; n_rows++) {
 		rows[n_rows] = row_take(entries + i, n - i);
+		i += rows[n_rows].n;
+	}
 	qsort(rows, n_rows, sizeof(*rows), groups[by].compare);
 	for (size_t i = 0; i < n_rows; i++)
 		json_add(list, row_json(a, &groups[by], &rows[i]));
@@ -228,6 +234,7 @@ static struct json *total_json(struct arena *a, const struct vec *calls)
 		first_s = c->time_s < first_s ? c->time_s : first_s;
 	}
 	qsort(entries, n, sizeof(*entries), entries_compare);
+	/* These entries have no key, so they all form one row. */
 	all = row_take(entries, n);
 	row_add_numbers(a, &all, to);
 	if (n > 0) {

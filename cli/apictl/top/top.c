@@ -91,6 +91,7 @@ static bool top_print_once(struct top *t, struct err *err)
 		return err_set(err, ERR_INVALID,
 			"api \"%s\" has no gateway pod that has started: run apictl status %s -n %s",
 			t->args->name, t->args->name, t->cli->ns);
+	/* Read all logs to their end. */
 	while (pods_turn(&t->pods, REFRESH_MS))
 		continue;
 	failed = pods_failed(&t->pods, err);
@@ -116,6 +117,7 @@ static bool top_follow(struct top *t, struct err *err)
 		for (int64_t left = REFRESH_MS; left > 0;
 			left = end_ms - clock.monotonic_us(clock.self) / 1000)
 			(void)pods_turn(&t->pods, (int)left);
+		/* Slide the window forward, so that it keeps its length. */
 		t->pods.since_s = clock.now_ms(clock.self) / 1000 - period_s;
 		calls_forget(&t->calls, t->pods.since_s);
 		failed = pods_failed(&t->pods, err);
@@ -134,6 +136,7 @@ static bool flags_check(struct cli *cli, const struct args *args, struct err *er
 	if (args->output && !str_eq(args->output, "json") && !str_eq(args->output, "text"))
 		return cli_misused(
 			cli, err, "--output is \"%.40s\": use text or json", args->output);
+	/* The limit is negative if --limit was not given. */
 	if (args->limit >= 0 && str_eq(args->output, "json"))
 		return cli_misused(cli, err, "-o json prints all rows: remove --limit");
 	return args->limit != 0 || cli_misused(cli, err, "--limit is 0: use 1 or more");
@@ -157,6 +160,7 @@ bool top_run(struct cli *cli, const struct args *args, struct err *err)
 	if (pods_refresh(&t.pods, err) &&
 		(t.pods.follows ? top_follow(&t, err) : top_print_once(&t, err)))
 		return true;
-	return err->code == ERR_DENIED &&
-	       err_wrap(err, "apictl top needs list on pods and get on pods/log, as in role view");
+	if (err->code != ERR_DENIED)
+		return false;
+	return err_wrap(err, "apictl top needs list on pods and get on pods/log, as in role view");
 }
