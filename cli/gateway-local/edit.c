@@ -109,6 +109,7 @@ static const struct json *report_get(struct arena *a, int listener)
 	struct err ignored;
 	int fd;
 
+	/* The gateway shares this listening socket, so its address is the one to connect to. */
 	if (getsockname(listener, (struct sockaddr *)&address, &n) != 0)
 		return NULL;
 	fd = socket(address.ss_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
@@ -168,8 +169,7 @@ bool edit_apply(const struct edit *e, struct err *err)
 		.candidate = offered_of(a, e->dir) };
 	const bool ok = mounts_mirror(a, e, err) && offer_write(run_dir, &offer, err) &&
 			revision_await(e->metrics_fd, offer.candidate.name, err);
+	const struct offer settled = { .accepted = ok ? offer.candidate : offer.accepted };
 
-	return offer_write(run_dir,
-		       &(struct offer){ .accepted = ok ? offer.candidate : offer.accepted }, err) &&
-	       ok;
+	return offer_write(run_dir, &settled, err) && ok;
 }

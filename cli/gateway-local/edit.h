@@ -19,9 +19,9 @@ const char *edit_template(
 /* Folders that source_compile has written. */
 struct edit {
 	const char *gateway_dir; /* the configuration that the gateway was started with */
-	const char *served_dir;
-	const char *dir;
-	int metrics_fd; /* the gateway's listening socket */
+	const char *served_dir;	 /* the configuration that it serves now */
+	const char *dir;	 /* the edited configuration */
+	int metrics_fd;		 /* the gateway's listening socket */
 };
 
 /* Applies the edit, and waits until all workers serve it. Fails if they refuse it, or if a

@@ -35,6 +35,7 @@ enum {
 	EXIT_USAGE = 2,
 	WATCH_MS = 100,
 	START_POLL_MS = 5,
+	MAX_OPEN_FOLDERS = 8,
 	NS_PER_MS = 1000 * 1000,
 };
 
@@ -73,7 +74,7 @@ static int entry_remove(
 
 static void folder_remove(const char *path)
 {
-	(void)nftw(path, entry_remove, 8, FTW_DEPTH | FTW_PHYS);
+	(void)nftw(path, entry_remove, MAX_OPEN_FOLDERS, FTW_DEPTH | FTW_PHYS);
 }
 
 /* ---- one gateway ---- */
@@ -89,6 +90,7 @@ static bool listeners_share(struct arena *a, struct local *l, const struct contr
 	struct json *env, struct err *err)
 {
 	const struct settings *s = &l->settings;
+	/* A port of 0 gets no socket. */
 	const unsigned int ports[] = {
 		s->https_only || json_get(env, "GATEWAY_HTTPS_ONLY")
 			? 0
@@ -151,6 +153,8 @@ static int gateway_start(
 	if (g->pid < 0)
 		return EXIT_FAILURE;
 	vec_add(l->arena, &l->gateways, g);
+	/* With --watch, a gateway that fails to start must not replace the current one. Without it,
+	 * the process becomes the current one anyway, so that `serve` returns its exit status. */
 	if (!l->mode && gateway_await(a, g))
 		urls_print(&l->settings, c);
 	else if (l->watch)
@@ -275,6 +279,8 @@ static int serve(struct local *l, const sigset_t *signals)
 	/* Run until the current gateway ends. If none has started, --watch waits for valid
 	 * files. */
 	while (l->current ? l->current->pid != 0 : l->watch) {
+		/* The result is a signal's number, or -1 if the interval passes without a
+		 * signal. */
 		const int number = sigtimedwait(signals, NULL, l->watch ? &interval : NULL);
 
 		if (number == SIGCHLD)
@@ -286,6 +292,7 @@ static int serve(struct local *l, const sigset_t *signals)
 		if (number == SIGTERM || number == SIGINT || number == SIGQUIT)
 			l->watch = false;
 	}
+	/* Stop the earlier gateways that are still draining. */
 	vec_foreach (const struct gateway *, g, &l->gateways)
 		if (g->pid != 0 && kill(g->pid, SIGINT) == 0)
 			(void)waitpid(g->pid, NULL, 0);
