@@ -26,9 +26,9 @@
 /* The state of checking one API. */
 struct api_checker {
 	struct reader r;
-	struct place place;
+	struct place place; /* names the API in diagnostics */
 	struct inputs in;
-	struct json *notes;
+	struct json *notes; /* a set, as the keys of an object; NULL if objects are not checked */
 };
 
 struct vec files_sort(struct arena *a, const struct vec *files, struct vec *manifests,
@@ -93,6 +93,7 @@ static struct place field_place(const struct api_checker *k, const char *path)
  * X_basic_username and X_basic_password are read if X_endpoint_0 is among them. */
 static bool variable_is_read(struct arena *a, const struct toolkit_names *urls, const char *name)
 {
+	/* The two suffixes have the same length. */
 	if (str_ends(name, "_basic_username") || str_ends(name, "_basic_password"))
 		name = arena_printf(a, "%.*s_endpoint_0",
 			(int)(strlen(name) - strlen("_basic_username")), name);
@@ -123,6 +124,7 @@ static void variables_check_endpoints(struct api_checker *k, const struct toolki
 	}
 }
 
+/* Copies diagnostics to the reader. Those that name no document are attributed to its file. */
 static void diagnostics_add(
 	struct reader *r, const struct toolkit_diagnostics *more, bool with_warnings)
 {
@@ -145,7 +147,10 @@ static size_t documents_check(struct api_checker *k, const struct cluster *c, bo
 
 	if (k->in.api.env.n > 0)
 		variables_check_endpoints(k, &in);
-	(has_image ? toolkit_scan : toolkit_check_inputs)(k->r.a, &in, &scan);
+	if (has_image)
+		toolkit_scan(k->r.a, &in, &scan);
+	else
+		toolkit_check_inputs(k->r.a, &in, &scan);
 	diagnostics_add(&k->r, &scan.diagnostics, true);
 	changes_note(k->r.a, k->place.path, &k->in.scan.changes, k->r.diagnostics);
 	return scan.diagnostics.errors;
@@ -231,6 +236,7 @@ static void api_check(
 	if (k.in.api.from_service && k.in.n_documents == 0)
 		note_add(&k,
 			"its settings are not checked; save the service's document beside the manifest");
+	/* If compiling failed, its errors were added above, and the problems are left out. */
 	vec_foreach (const struct problem *, p, &k.in.problems)
 		if (k.in.diagnostics.errors == 0)
 			problem_report(&k, p);

@@ -96,6 +96,8 @@ static struct vec cluster_list(const struct cluster *c, enum kind kind, const ch
 	return items;
 }
 
+/* Adds the requested objects that the world still lacks. The name ALL_NAMES requests all objects of
+ * a kind, combined into one. */
 static void world_add_objects(const struct cluster *c, struct world *w, const struct needs *n)
 {
 	vec_foreach (const struct need *, need, &n->refs) {
@@ -162,6 +164,7 @@ static void plan_carry_out(struct cluster *c, const struct plan *p)
 	vec_foreach (const struct plan_apply *, apply, &p->applies)
 		if (!(apply->flags & PLAN_FOREIGN))
 			cluster_apply(c, apply->body, root.ns);
+	/* Ready is skipped, because it only summarizes the other conditions. */
 	json_foreach (condition, json_get(plan_status_json(p, NULL, NULL), "conditions"))
 		if (str_eq(json_get_str(condition, "status"), "False") &&
 			!str_eq(json_get_str(condition, "type"), COND_READY))
@@ -199,20 +202,23 @@ static void manifest_apply(struct cluster *c, const struct json *manifest, const
 {
 	struct arena *a = c->arena;
 	const enum kind kind = ref_of(manifest).kind;
-	struct json *copy =
-		kind == KIND_API || (kind == KIND_API_POLICY && !ns) ? json_dup(a, manifest) : NULL;
+	const bool needs_editing = kind == KIND_API || (kind == KIND_API_POLICY && !ns);
 
 	/* Remove the fields that select an image, so that an API is always compiled from its
 	 * documents. If no namespace is given, also remove an APIPolicy's namespace filters, so
 	 * that the policy applies. */
-	if (json_is_object(json_get(copy, "spec"))) {
-		json_remove(json_sub(a, copy, "spec"), "image");
-		json_remove(json_sub(a, copy, "spec"), "imageStageVersion");
-		json_remove(json_sub(a, copy, "spec"), "rollbackTo");
-		json_remove(json_sub(a, copy, "spec"), "namespaces");
-		json_remove(json_sub(a, copy, "spec"), "exceptNamespaces");
+	if (needs_editing && json_is_object(json_get(manifest, "spec"))) {
+		struct json *copy = json_dup(a, manifest);
+		struct json *spec = json_sub(a, copy, "spec");
+
+		json_remove(spec, "image");
+		json_remove(spec, "imageStageVersion");
+		json_remove(spec, "rollbackTo");
+		json_remove(spec, "namespaces");
+		json_remove(spec, "exceptNamespaces");
+		manifest = copy;
 	}
-	cluster_apply(c, copy ? copy : manifest, ns ? ns : DEFAULT_NAMESPACE);
+	cluster_apply(c, manifest, ns ? ns : DEFAULT_NAMESPACE);
 }
 
 struct cluster cluster_of_manifests(

@@ -23,9 +23,9 @@ struct file_options {
 	const char *program; /* for messages */
 	char *const *paths;  /* ends with NULL */
 	size_t n_paths;
-	const char *format; /* NULL means text */
-	bool strict;
-	const char *document;
+	const char *format;   /* NULL means text */
+	bool strict;	      /* warnings also cause EXIT_WRONG */
+	const char *document; /* for `learn`: selects one of the API's documents; may be NULL */
 };
 
 bool format_is_known(const struct file_options *o);

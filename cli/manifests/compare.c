@@ -111,6 +111,7 @@ static const struct json *callers_sum(
 	const char *shape = contract_template_shape(a, op->template);
 	struct json *sums = json_object(a);
 
+	/* span_of(text).at turns a missing text into "". */
 	json_foreach (called, json_get(usage, "operations")) {
 		if (!str_eq(json_get_str(called, "method"), method_name(op->method)) ||
 			!str_eq(contract_template_shape(

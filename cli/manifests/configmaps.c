@@ -165,6 +165,7 @@ struct vec configmaps_generate(struct arena *a, const struct vec *files, struct 
 	struct vec unused = { 0 };
 	bool has_api = false;
 
+	/* Visit only the original manifests, because the loop appends ConfigMaps to the list. */
 	for (size_t i = 0; i < n; i++) {
 		const struct manifest *m = manifests->at[i];
 		struct findings ignored;

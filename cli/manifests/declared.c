@@ -68,6 +68,8 @@ static void security_add_from_spec(const struct cluster *c, const struct inputs 
 
 const char *declared_error(const struct inputs *in)
 {
+	/* If the documents could not be scanned, any problem explains why. Otherwise only an
+	 * invalid APIPolicy counts, because missing objects can be replaced by placeholders. */
 	vec_foreach (const struct problem *, p, &in->problems)
 		if (!in->scanned || str_eq(p->reason, REASON_INVALID_API_POLICY))
 			return p->message;
@@ -78,9 +80,12 @@ struct toolkit_inputs declared_inputs(const struct cluster *c, const struct inpu
 {
 	struct toolkit_inputs ret = build_inputs(in);
 
-	ret.n_documents = in->scanned ? ret.n_documents : 0;
+	if (!in->scanned)
+		ret.n_documents = 0;
+	/* defaults_settle reads ret.fields, and returns them without the defaults that conflict. */
 	ret.fields = in->api.settings;
 	ret.fields = defaults_settle(in->arena, &ret, &(struct vec){ 0 });
+	/* Rebuild the list of Securities from their specs, because api-svc's list needs Secrets. */
 	ret.n_securities = 0;
 	for (size_t i = 0; i < in->scan.securities.n; i++)
 		security_add_from_spec(c, in, in->scan.securities.at[i], &ret);
@@ -120,6 +125,7 @@ void declared_complete(const struct inputs *in, struct toolkit_inputs *to, struc
 		arena_alloc(a, (scan->endpoints.n + 1) * sizeof(*endpoints));
 	struct policies *limits = arena_alloc(a, sizeof(*limits));
 
+	/* An optional Security needs no placeholder, because the default Security replaces it. */
 	for (size_t i = 0; i < scan->securities.n; i++)
 		if (!toolkit_names_contain(&scan->optional, scan->securities.at[i]))
 			security_add_placeholder(a, scan->securities.at[i], to, missing);

@@ -179,11 +179,13 @@ static enum kind kind_meant(struct arena *a, const char *version, const char *ki
 {
 	const char *slash = strchr(version, '/');
 
+	/* The part of apiVersion before the slash is the API group, which must resemble ours. */
 	if (slash && !word_is_close(arena_dupn(a, version, (size_t)(slash - version)), "wso2.com"))
 		return KIND_NONE;
 	for (enum kind k = KIND_API; kind_is_ours(k); k++)
 		if (word_is_close(kind, kind_info(k)->kind))
 			return k;
+	/* The loop above does not reach APIPolicy. */
 	return word_is_close(kind, kind_info(KIND_API_POLICY)->kind) ? KIND_API_POLICY : KIND_NONE;
 }
 

@@ -29,6 +29,7 @@ void findings_report(struct reader *r, struct place object, const struct finding
 	}
 }
 
+/* Decodes a Security, and also checks its URLs with the gateway's parsers. */
 static void security_check(const struct json *object, struct findings *f)
 {
 	struct security security = { 0 };
