@@ -57,14 +57,15 @@ static void settings_compare(
 
 	vec_foreach (const char *, name, &names) {
 		const struct setting_row *row = setting_row_get(d->old_model, name);
-		const struct place x = setting_source(d->old_model, old, row);
-		const struct place y = setting_source(d->fresh_model, fresh, row);
+		const struct place was = setting_source(d->old_model, old, row);
+		const struct place now = setting_source(d->fresh_model, fresh, row);
 
 		if (!diff_values_are_equal(d, setting_own_value(d->old_model, old, row),
 			    setting_own_value(d->fresh_model, fresh, row)))
 			/* Report at the new source, or at the API's old field if the setting is
 			 * gone. */
-			reader_warn(d->fresh, "BehaviorChanged", x.is_field && !y.at ? x : y,
+			reader_warn(d->fresh, "BehaviorChanged",
+				was.is_field && !now.at ? was : now,
 				"changed; check that callers can cope with it");
 	}
 }
@@ -91,14 +92,14 @@ static const struct model_operation *path_operation(
 	return NULL;
 }
 
-/* Finds the path with that shape. There is at most one, because paths of the same shape are
- * merged. */
+/* Finds the path with that shape. `shapes` lists the shape of each of m->paths, in the same order.
+ * There is at most one match, because paths of the same shape are merged. */
 static const struct model_path *path_find(
 	const struct model *m, const struct vec *shapes, const char *shape)
 {
-	vec_foreach (const char *, other, shapes)
-		if (str_eq(other, shape))
-			return m->paths.at[other_i];
+	for (size_t i = 0; i < shapes->n; i++)
+		if (str_eq(shapes->at[i], shape))
+			return m->paths.at[i];
 	return NULL;
 }
 
@@ -142,6 +143,7 @@ static void shadow_compare(
 
 	vec_foreach (const struct model_operation *, op, &old->operations) {
 		const struct model_operation *now = path_operation(added, op->method);
+		const bool is_hidden = added->operations.n == 0 || (added->hidden & op->method);
 
 		if ((d->only && op != d->only) ||
 			!template_takes_calls(d->old, added->template, old->template, op))
@@ -152,8 +154,7 @@ static void shadow_compare(
 		else
 			reader_refuse(d->fresh, "OperationRemoved", added->place,
 				"hides %s %.200s: calls that match both paths get %d",
-				method_name(op->method), old->template,
-				added->operations.n == 0 || added->hidden & op->method ? 404 : 405);
+				method_name(op->method), old->template, is_hidden ? 404 : 405);
 	}
 	if (takes_calls)
 		implied_compare(d, old, added);
@@ -168,9 +169,12 @@ static void paths_compare(
 	vec_foreach (const struct model_operation *, op, &old->operations) {
 		const struct model_operation *now =
 			fresh ? path_operation(fresh, op->method) : NULL;
+		/* The bit mask `hidden` also includes the methods that an overlay has removed. */
+		const bool is_hidden = fresh && (fresh->hidden & ~fresh->removed & op->method);
 
 		if (d->only && op != d->only)
 			continue;
+		/* `spanning` identifies a parameter whose value may span several segments. */
 		if (now && old->spanning && old->spanning != fresh->spanning)
 			reader_refuse(d->fresh, "OperationRemoved", now->place,
 				"has lost " EXTENSION_MULTI_SEGMENT
@@ -179,13 +183,11 @@ static void paths_compare(
 			operations_compare(d, op, now);
 		else
 			reader_refuse(d->old, "OperationRemoved", op->place, "%s",
-				fresh && fresh->hidden & ~fresh->removed & op->method
-					? "is hidden now"
-					: "was removed");
+				is_hidden ? "is hidden now" : "was removed");
 	}
-	for (size_t i = 0; fresh && i < fresh->operations.n; i++) {
-		const struct model_operation *op = fresh->operations.at[i];
-
+	if (!fresh)
+		return;
+	vec_foreach (const struct model_operation *, op, &fresh->operations) {
 		if (old->hidden & op->method)
 			reader_warn(d->fresh, "OperationOpened", op->place,
 				"is not hidden any more; check that callers may see it");
@@ -221,8 +223,9 @@ static bool words_are_kept(const struct contract_words *old, const struct contra
 	return true;
 }
 
-/* Returns whether an origin is still allowed. One example is enough for a wildcard, because a
- * wildcard that matches one origin of another wildcard matches all of them. */
+/* Returns whether an origin is still allowed. An old wildcard is tested with one example, in which
+ * "_" replaces the "*". A new wildcard that matches this example matches all of the old one's
+ * origins. */
 static bool origin_is_kept(struct arena *a, const char *old, const struct contract_words *fresh)
 {
 	char *example = arena_dup(a, old);
@@ -238,12 +241,16 @@ static bool origin_is_kept(struct arena *a, const char *old, const struct contra
 static bool cors_is_kept(
 	struct arena *a, const struct contract_cors *old, const struct contract_cors *fresh)
 {
-	for (size_t i = 0; old && fresh && i < old->origins.n; i++)
+	if (!old)
+		return true;
+	if (!fresh)
+		return false;
+	for (size_t i = 0; i < old->origins.n; i++)
 		if (!origin_is_kept(a, old->origins.at[i], &fresh->origins))
 			return false;
-	return !old || (fresh && words_are_kept(&old->methods, &fresh->methods) &&
-			       words_are_kept(&old->headers, &fresh->headers) &&
-			       (fresh->credentials || !old->credentials));
+	return words_are_kept(&old->methods, &fresh->methods) &&
+	       words_are_kept(&old->headers, &fresh->headers) &&
+	       (fresh->credentials || !old->credentials);
 }
 
 /* Compares what applies to the whole API: base path, title, CORS, credentials and transports. */
@@ -251,7 +258,7 @@ static void roots_compare(struct diff *d, const struct model *old, struct model 
 {
 	const struct place root = { .path = "", .at = d->fresh->root };
 	const struct place cors = setting_place(d->fresh_model, NULL, "x-wso2-cors");
-	const struct contract_api *x = &old->contract, *y = &fresh->contract;
+	const struct contract_api *was = &old->contract, *now = &fresh->contract;
 
 	settings_compare(d, NULL, NULL);
 	if (d->old->swagger2 != d->fresh->swagger2)
@@ -269,41 +276,43 @@ static void roots_compare(struct diff *d, const struct model *old, struct model 
 				: arena_printf(d->fresh->a,
 					  "; to keep them, set spec.publishedVersion of the API to \"%.60s\"",
 					  old->version));
-	if (!cors_is_kept(d->fresh->a, x->cors, y->cors))
+	if (!cors_is_kept(d->fresh->a, was->cors, now->cors))
 		reader_refuse(d->fresh, "CorsNarrowed", cors,
 			"browsers lose an origin, a method, a header or their credentials");
-	if (y->cors && !x->cors)
+	if (now->cors && !was->cors)
 		reader_warn(d->fresh, "BehaviorChanged", cors,
 			"is new and replaces the backend's CORS headers; check that it allows what the backend did");
-	if (!str_eq(x->auth_header, y->auth_header))
+	/* auth_scheme is the word before the token in the header. Without one, tokens follow
+	 * "Bearer", so only the loss of another word breaks them. */
+	if (!str_eq(was->auth_header, now->auth_header))
 		reader_refuse(d->fresh, "SecurityChanged",
 			setting_place(fresh, NULL, "x-wso2-auth-header"),
 			"callers must now send credentials in another header");
-	else if (x->auth_scheme && !str_eq_nocase(x->auth_scheme, "bearer") &&
-		 !(y->auth_scheme && str_eq_nocase(x->auth_scheme, y->auth_scheme)))
+	else if (was->auth_scheme && !str_eq_nocase(was->auth_scheme, "bearer") &&
+		 !(now->auth_scheme && str_eq_nocase(was->auth_scheme, now->auth_scheme)))
 		reader_refuse(d->fresh, "SecurityChanged",
 			setting_place(fresh, NULL, "x-wso2-auth-header"),
-			"tokens with the scheme \"%s\" get 401 now", x->auth_scheme);
-	else if (x->auth_scheme && !y->auth_scheme)
+			"tokens with the scheme \"%s\" get 401 now", was->auth_scheme);
+	else if (was->auth_scheme && !now->auth_scheme)
 		reader_warn(d->fresh, "BehaviorChanged",
 			setting_place(fresh, NULL, "x-wso2-auth-header"),
 			"API keys after Bearer get 401 now; keep authHeader if callers send them so");
-	if ((x->token_cookie && !str_eq(x->token_cookie, y->token_cookie)) ||
-		(x->token_query && !str_eq(x->token_query, y->token_query)))
+	if ((was->token_cookie && !str_eq(was->token_cookie, now->token_cookie)) ||
+		(was->token_query && !str_eq(was->token_query, now->token_query)))
 		reader_refuse(d->fresh, "SecurityChanged",
 			setting_place(fresh, NULL, "x-apim-token-from"),
 			"tokens in the former cookie or query parameter get 401 now");
-	if (y->transport.client_cert == CLIENT_CERT_MANDATORY &&
-		x->transport.client_cert != CLIENT_CERT_MANDATORY)
+	if (now->transport.client_cert == CLIENT_CERT_MANDATORY &&
+		was->transport.client_cert != CLIENT_CERT_MANDATORY)
 		reader_refuse(d->fresh, "SecurityChanged",
 			place_get(d->fresh, root, "x-wso2-mutual-ssl"),
 			"callers now need a client certificate");
-	if (x->transport.client_cert == CLIENT_CERT_MANDATORY &&
-		y->transport.client_cert != CLIENT_CERT_MANDATORY)
+	if (was->transport.client_cert == CLIENT_CERT_MANDATORY &&
+		now->transport.client_cert != CLIENT_CERT_MANDATORY)
 		reader_warn(d->fresh, "OperationOpened",
 			place_get(d->fresh, root, "x-wso2-mutual-ssl"),
 			"callers need no client certificate any more; check that they may call without one");
-	if (y->transport.only != TRANSPORT_BOTH && y->transport.only != x->transport.only)
+	if (now->transport.only != TRANSPORT_BOTH && now->transport.only != was->transport.only)
 		reader_refuse(d->fresh, "TransportRemoved",
 			place_get(d->fresh, root, "x-wso2-transports"),
 			"the API is no longer served over one of http and https");
@@ -355,6 +364,8 @@ static bool operation_breaks(struct diff d, const struct model_operation *op,
 {
 	struct toolkit_diagnostics *all = d.old->diagnostics, own = { 0 };
 
+	/* d is a copy, which gets its own visited pairs and budget. The readers are shared, so
+	 * their diagnostics have to be restored. */
 	d.only = op;
 	d.compared = NULL;
 	budget_fill(&d, DIFF_MAX_BYTES);
@@ -377,7 +388,7 @@ static void models_compare(
 	struct vec shapes = { 0 }, added;
 	const size_t errors = found->errors;
 	struct broken_document *broken = arena_alloc(a, sizeof(*broken));
-	bool breaks_all;
+	bool breaks_all, lists_broken;
 
 	d.old = &old->reader;
 	d.fresh = &fresh->reader;
@@ -405,9 +416,8 @@ static void models_compare(
 	d.old->diagnostics = d.fresh->diagnostics = found;
 	/* If there were errors and the comparison was complete, find the operations that they
 	 * affect. */
-	for (size_t i = 0;
-		ret_broken && found->errors > errors && !d.budget.is_spent && i < old->paths.n;
-		i++) {
+	lists_broken = ret_broken && found->errors > errors && !d.budget.is_spent;
+	for (size_t i = 0; lists_broken && i < old->paths.n; i++) {
 		const struct model_path *path = old->paths.at[i];
 		const struct model_path *now =
 			path_find(fresh, &shapes, contract_template_shape(a, path->template));

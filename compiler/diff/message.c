@@ -28,7 +28,9 @@ static void media_compare(struct diff *d, const struct json *old, struct place n
 static void contents_compare(
 	struct diff *d, const struct json *old, struct place p, bool is_request)
 {
-	json_foreach (media, json_is_object(old) ? old : NULL) {
+	if (!json_is_object(old))
+		return;
+	json_foreach (media, old) {
 		const struct place now = place_get(d->fresh, p, json_key(media));
 
 		if (!diff_spend(d, json_len(old) * json_len(p.at)))
@@ -37,7 +39,9 @@ static void contents_compare(
 			media_compare(d, media, now, is_request);
 		else
 			reader_refuse(d->fresh, "MediaTypeRemoved", now, "was removed");
-		json_foreach (added, json_is_object(p.at) ? p.at : NULL)
+		if (!json_is_object(p.at))
+			continue;
+		json_foreach (added, p.at)
 			if (!json_get(old, json_key(added)) &&
 				fnmatch(json_key(media), json_key(added), 0) == 0)
 				media_compare(d, media, place_get(d->fresh, p, json_key(added)),
@@ -67,22 +71,26 @@ static void payloads_compare(
 static void parameter_values_compare(struct diff *d, const struct model_parameter *old,
 	const struct model_parameter *fresh, struct place p, bool is_request)
 {
+	const bool had_content = old->content.at != NULL, has_content = fresh->content.at != NULL;
+
 	p.at = fresh->place.at;
 	/* The collectionFormat of Swagger 2 is compared with the schema, where it may be nested. */
 	if (!d->fresh->swagger2 && (old->style != fresh->style || old->explode != fresh->explode ||
-					   !old->content.at != !fresh->content.at))
+					   had_content != has_content))
 		reader_refuse(
 			d->fresh, "EncodingChanged", p, "has another style, explode or content");
 	if (is_request && fresh->required && !old->required)
 		reader_refuse(d->fresh, "NowRequired", p, "is now required");
 	if (!is_request && old->required && !fresh->required)
 		reader_refuse(d->fresh, "PropertyRemoved", p, "may now be missing");
+	/* In Swagger 2, a parameter other than the body is its own schema. */
 	diff_schemas(d, old->schema.at,
 		fresh->schema.at == p.at ? p : place_get(d->fresh, p, "schema"), is_request);
 	contents_compare(d, old->content.at, place_get(d->fresh, p, "content"), is_request);
 }
 
-/* Returns the position of a path parameter, which matters to callers while its name does not. */
+/* Returns the position of a path parameter, which matters to callers while its name does not. The
+ * position counts each "/" and "{" up to the name, and is 0 if the path lacks the parameter. */
 static size_t parameter_position(
 	struct arena *a, const struct model_operation *op, const char *name)
 {
@@ -123,6 +131,8 @@ static struct place parameter_place(struct diff *d, const struct model_operation
 		.around = fresh->place.at };
 }
 
+/* Compares a parameter that both versions have. Renaming a path parameter is harmless, unless the
+ * old path had the new name at another position, as when /{a}/{b} becomes /{b}/{a}. */
 static void kept_parameter_compare(struct diff *d, const struct model_operation *old,
 	const struct model_parameter *before, const struct model_parameter *now, struct place p)
 {
@@ -141,6 +151,7 @@ static void added_parameter_compare(
 {
 	const struct model_parameter undeclared = parameter_undeclared(d->old, added->name);
 
+	/* Callers already sent a value for a path parameter, even if it was not declared. */
 	if (added->in == PARAMETER_IN_PATH)
 		parameter_values_compare(d, &undeclared, added, p, true);
 	else if (added->required)
@@ -193,7 +204,9 @@ bool path_parameter_may_be(
 
 static void headers_compare(struct diff *d, const struct json *old, struct place headers)
 {
-	json_foreach (header, json_is_object(old) ? old : NULL) {
+	if (!json_is_object(old))
+		return;
+	json_foreach (header, old) {
 		const struct model_parameter before =
 			parameter_of_header(d->old, (struct place){ .path = "", .at = header });
 		struct place now = place_get(d->fresh, headers, json_key(header));
@@ -201,9 +214,10 @@ static void headers_compare(struct diff *d, const struct json *old, struct place
 
 		if (!diff_spend(d, 1))
 			return;
-		json_foreach (v, json_is_object(headers.at) ? headers.at : NULL)
-			if (str_eq_nocase(json_key(v), json_key(header)))
-				now.at = v;
+		if (json_is_object(headers.at))
+			json_foreach (v, headers.at)
+				if (str_eq_nocase(json_key(v), json_key(header)))
+					now.at = v;
 		if (!now.at) {
 			reader_refuse(d->fresh, "PropertyRemoved", now, "was removed");
 			continue;
@@ -233,10 +247,13 @@ static const struct json *former_response_find(const struct json *responses, con
 {
 	const struct json *found = response_find(responses, status);
 
-	json_foreach (v, json_is_object(responses) ? responses : NULL)
-		if (json_key(v)[0] == '2')
-			return found;
-	return found || status[0] != '2' ? found : json_get(responses, "default");
+	if (found || status[0] != '2')
+		return found;
+	if (json_is_object(responses))
+		json_foreach (v, responses)
+			if (json_key(v)[0] == '2')
+				return NULL;
+	return json_get(responses, "default");
 }
 
 static void response_compare(
@@ -258,11 +275,14 @@ static void response_compare(
 
 static void responses_compare(struct diff *d, const struct json *old, struct place responses)
 {
-	json_foreach (v, json_is_object(old) ? old : NULL)
-		response_compare(d, old, responses, json_key(v));
-	json_foreach (v, json_is_object(responses.at) ? responses.at : NULL)
-		if (!json_get(old, json_key(v)))
+	if (json_is_object(old))
+		json_foreach (v, old)
 			response_compare(d, old, responses, json_key(v));
+	/* An added status may have been covered by an old range or default. */
+	if (json_is_object(responses.at))
+		json_foreach (v, responses.at)
+			if (!json_get(old, json_key(v)))
+				response_compare(d, old, responses, json_key(v));
 }
 
 /* Compares Swagger 2's `consumes` or `produces`, which default to JSON. */

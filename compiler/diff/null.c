@@ -32,6 +32,8 @@ static enum nullness nullness_join(enum nullness x, enum nullness y)
 	return x > y ? x : y;
 }
 
+/* Looks for null in the value of `type` or `enum`. `null` is the way that keyword writes it: as the
+ * string "null", or as the JSON value. */
 static enum nullness keyword_nullness(const struct json *value, const struct json *null)
 {
 	if (!value)
@@ -110,6 +112,7 @@ void nulls_compare(const struct comparison *c)
 	if (parts_nullness(c->is_request ? old : fresh, SENDER(c)) != NULL_ALLOWED)
 		return;
 	accepted = parts_nullness(c->is_request ? fresh : old, RECEIVER(c));
+	/* A type that is only implied, as `properties` implies an object, also excludes null. */
 	if (accepted == NULL_REFUSED ||
 		(accepted == NULL_UNSTATED && json_len(parts_types(c->d->a, RECEIVER(c))) > 0))
 		reader_refuse(fresh, "TypeChanged", c->place, "%s",
@@ -142,9 +145,10 @@ static struct vec parts_unwrap(struct reader *r, const struct vec *parts, const 
 	rest = json_dup(r->a, parts->at[at]);
 	json_remove(rest, json_key(list));
 	/* Take the alternative that is not null: index 1 if null comes first, or else 0. */
-	plain = parts_of(r, json_at(list, schema_is_null(json_first(list))));
-	vec_foreach (void *, part, parts)
-		vec_add(r->a, &plain, part_i == at ? rest : part);
+	plain = parts_of(r, json_at(list, schema_is_null(json_first(list)) ? 1 : 0));
+	/* Keep all original parts, but without the list. */
+	for (size_t i = 0; i < parts->n; i++)
+		vec_add(r->a, &plain, i == at ? rest : parts->at[i]);
 	return plain;
 }
 

@@ -58,6 +58,7 @@ bool diff_spend(struct diff *d, size_t steps)
 
 	if (b->is_spent)
 		return false;
+	/* Each lookup is a linear search through at most `width` members. */
 	b->steps -= (int64_t)(steps + (used - b->used) * b->width / BYTES_PER_LOOKUP);
 	b->used = used;
 	if (b->steps >= 0 && used <= b->max_used)
@@ -155,14 +156,16 @@ static bool values_are_equal(
 	if (!diff_spend(e->d, json_len(x) * (json_is_object(x) ? json_len(y) : 1) + 1))
 		return false;
 	if (json_is_array(x) && json_is_array(y) && json_len(x) == json_len(y)) {
-		y = json_first(y);
+		const struct json *counterpart = json_first(y);
+
 		json_foreach (v, x) {
-			if (!values_are_equal(e, v, y, depth))
+			if (!values_are_equal(e, v, counterpart, depth))
 				return false;
-			y = json_next(y);
+			counterpart = json_next(counterpart);
 		}
 		return true;
 	}
+	/* Values other than objects are compared literally. x == y if both are absent. */
 	if (!p.old || !p.fresh)
 		return x == y || json_equal(x, y);
 	if (!visit_is_first(e->d->a, &e->seen, (const void *[]){ p.old, p.fresh }, 2))
@@ -328,6 +331,7 @@ struct json *parts_types(struct arena *a, const struct vec *parts)
 	const bool is_typed = parts_get(parts, "type", NULL) != NULL;
 	struct json *types = is_typed ? types_in_common(a, parts) : json_array(a);
 
+	/* Without `type`, infer the type from the other keywords. */
 	if (!is_typed && parts_get(parts, "properties", NULL))
 		json_add_str(a, types, "object");
 	else if (!is_typed && parts_get(parts, "items", NULL))
@@ -356,6 +360,7 @@ const struct json *parts_values(struct arena *a, const struct vec *parts)
 
 const struct json *part_values(struct arena *a, const struct json *part)
 {
+	/* Wrap the part in a list of one. The casts only remove const. */
 	return parts_values(
 		a, &(struct vec){ .at = (void *[]){ (void *)(uintptr_t)part }, .n = 1 });
 }
@@ -367,6 +372,7 @@ const struct json *parts_first(const struct vec *parts)
 
 bool comparison_is_new(const struct comparison *c)
 {
+	/* A comparison is identified by the addresses of all its parts. */
 	const void *ids[2 * MAX_PARTS + 1];
 	size_t n = 0;
 

@@ -8,8 +8,8 @@
 /* The work that a comparison may still do. One step is about one comparison of two names. */
 struct diff_budget {
 	int64_t steps;
-	size_t max_used; /* of the arena */
-	size_t used;	 /* at the last call of diff_spend */
+	size_t max_used; /* the limit for the arena's size, in bytes */
+	size_t used;	 /* the arena's size at the last call of diff_spend */
 	size_t width;	 /* the most members that a value of the documents has */
 	bool is_spent;
 	struct toolkit_diagnostics discarded; /* findings of the unfinished comparisons */
@@ -18,14 +18,14 @@ struct diff_budget {
 struct diff {
 	struct arena *a;
 	struct reader *old;
-	struct reader *fresh;
+	struct reader *fresh; /* "fresh" always means the new version */
 	void *compared; /* a tsearch(3) tree of visited pairs, because schemas may be recursive */
 	struct vec pending; /* struct comparison *: the queue of diff_schemas */
 	struct diff_budget budget;
 	struct model *old_model;
 	struct model *fresh_model;
-	const struct toolkit_inputs
-		*before; /* for the types of Securities, as far as they are known */
+	/* The old and the new inputs, which supply the types of the known Securities. */
+	const struct toolkit_inputs *before;
 	const struct toolkit_inputs *after;
 	const struct model_operation *only; /* if not NULL, only this operation is compared */
 };
@@ -38,6 +38,8 @@ bool diff_spend(struct diff *d, size_t steps);
 
 /* Compares two values. Follows `$ref` and ignores descriptions and examples. */
 bool diff_values_are_equal(struct diff *d, const struct json *old, const struct json *fresh);
+/* Returns whether the list contains the value. A single value counts as a list of one, because
+ * `type` may be written either way. */
 bool diff_list_has(const struct json *list, const struct json *wanted);
 bool schema_is_false(const struct json *schema);
 bool part_is_nullable(const struct json *part);
@@ -50,6 +52,7 @@ struct vec parts_of(struct reader *r, const struct json *schema);
 /* Returns the parts of the subschemas at keyword.name, or at the keyword if name is NULL. */
 struct vec parts_below(
 	struct reader *r, const struct vec *parts, const char *keyword, const char *name);
+/* Returns the first value that a part has at keyword.name, or at the keyword if name is NULL. */
 const struct json *parts_get(const struct vec *parts, const char *keyword, const char *name);
 const struct json *parts_first(const struct vec *parts);
 bool parts_have_flag(const struct vec *parts, const char *keyword);
@@ -75,6 +78,8 @@ struct comparison {
 	const struct comparison *outer;
 };
 
+/* The parts of the schema that produces values, and of the one that must accept them. Existing
+ * clients follow the old document, and the backend follows the new one. */
 #define SENDER(c) ((c)->is_request ? &(c)->old : &(c)->fresh)
 #define RECEIVER(c) ((c)->is_request ? &(c)->fresh : &(c)->old)
 

@@ -47,7 +47,9 @@ static const struct json *sender_types(const struct comparison *c)
 	struct json *types = parts_types(c->d->a, SENDER(c));
 	int64_t n;
 
-	json_foreach (v, json_first(types) ? NULL : parts_values(c->d->a, SENDER(c)))
+	if (json_first(types))
+		return types;
+	json_foreach (v, parts_values(c->d->a, SENDER(c)))
 		json_add_str(c->d->a, types, json_int(v, &n) ? "integer" : json_type_name(v));
 	return types;
 }
@@ -57,7 +59,7 @@ static void types_compare(const struct comparison *c)
 	struct arena *a = c->d->a;
 	const struct json *sent = sender_types(c), *accepted = parts_types(a, RECEIVER(c));
 	const struct json *old = parts_types(a, &c->old);
-	bool fit = json_len(sent) > 0;
+	bool fit = json_len(sent) > 0; /* an empty list means any type */
 
 	/* The receiver must accept every sent type. An integer is also a number, and null is left
 	 * to nulls_compare. */
@@ -90,9 +92,9 @@ static bool exclusive_bound_get(const struct json *part, const char *keyword, do
 	const struct json *v = json_get(
 		part, str_eq(keyword, "minimum") ? "exclusiveMinimum" : "exclusiveMaximum");
 
-	/* Only "minimum" and "maximum" end in "imum". Other bounds have no exclusive form. */
-	return str_ends(keyword, "imum") &&
-	       json_num(json_is_true(v) ? json_get(part, keyword) : v, ret);
+	if (!str_eq(keyword, "minimum") && !str_eq(keyword, "maximum"))
+		return false; /* other bounds have no exclusive form */
+	return json_num(json_is_true(v) ? json_get(part, keyword) : v, ret);
 }
 
 /* Returns whether the parts guarantee a bound that is at least as tight. Multiplying by `sign`
@@ -103,12 +105,14 @@ static bool parts_keep_bound(
 	const double sign = str_starts(keyword, "max") ? -1 : 1;
 	double own;
 
-	vec_foreach (const struct json *, part, parts)
-		if ((json_num(json_get(part, keyword), &own) &&
-			    (is_exclusive ? sign * own > sign * bound
-					  : sign * own >= sign * bound)) ||
-			(exclusive_bound_get(part, keyword, &own) && sign * own >= sign * bound))
+	vec_foreach (const struct json *, part, parts) {
+		/* An inclusive bound must be strictly tighter to guarantee an exclusive one. */
+		if (json_num(json_get(part, keyword), &own) &&
+			(is_exclusive ? sign * own > sign * bound : sign * own >= sign * bound))
 			return true;
+		if (exclusive_bound_get(part, keyword, &own) && sign * own >= sign * bound)
+			return true;
+	}
 	/* A minimum length or count of 0 always holds. */
 	return bound <= 0 && str_starts(keyword, "min") && !str_eq(keyword, "minimum");
 }
@@ -125,7 +129,7 @@ static void bounds_compare(const struct comparison *c, const struct json *receiv
 				arena_printf(a, "no longer keeps %s %g", *keyword, bound));
 }
 
-static bool parts_allow(const struct vec *parts, const struct json *value)
+static bool enums_allow(const struct vec *parts, const struct json *value)
 {
 	vec_foreach (const struct json *, part, parts)
 		if (json_get(part, "enum") && !diff_list_has(json_get(part, "enum"), value))
@@ -152,7 +156,7 @@ static void enums_compare(const struct comparison *c)
 	if (!sent && parts_get(RECEIVER(c), "enum", NULL))
 		values_report(c, "now accepts only the values of its enum", "lost its enum");
 	json_foreach (v, sent)
-		if (!json_is_null(v) && parts_allow(SENDER(c), v) && !parts_allow(RECEIVER(c), v))
+		if (!json_is_null(v) && enums_allow(SENDER(c), v) && !enums_allow(RECEIVER(c), v))
 			values_report(c,
 				arena_printf(a, "no longer accepts %.100s", json_text(a, v)),
 				arena_printf(a, "may now be %.100s", json_text(a, v)));
@@ -225,15 +229,19 @@ static bool sender_has_constraint(
 
 	if (str_eq(json_key(constraint), "const") && sender_has_only(c, constraint))
 		return true;
-	if (str_starts(json_key(constraint), "exclusiveM") &&
-		(!exclusive_bound_get(receiver, inclusive, &bound) ||
-			parts_keep_bound(SENDER(c), inclusive, bound, true)))
-		return true;
+	if (str_starts(json_key(constraint), "exclusiveM")) {
+		/* "exclusiveMinimum: false", for example, sets no bound that could be violated. */
+		const bool has_bound = exclusive_bound_get(receiver, inclusive, &bound);
+
+		if (!has_bound || parts_keep_bound(SENDER(c), inclusive, bound, true))
+			return true;
+	}
 	vec_foreach (const struct json *, part, SENDER(c)) {
 		const struct json *own = json_get(part, json_key(constraint));
+		const struct json *old = c->is_request ? own : constraint;
+		const struct json *fresh = c->is_request ? constraint : own;
 
-		if (c->is_request ? diff_values_are_equal(c->d, own, constraint)
-				  : diff_values_are_equal(c->d, constraint, own))
+		if (diff_values_are_equal(c->d, old, fresh))
 			return true;
 	}
 	/* "uniqueItems: false" constrains nothing. */
@@ -285,9 +293,11 @@ static bool receiver_restricts(const struct comparison *c, const char *unevaluat
  * catch-all such as additionalProperties, which the receiver then applies to them. */
 static void exemptions_compare(const struct comparison *c)
 {
-	/* Each row has the exempting keyword, the catch-all beside it, and the catch-all that may
-	 * also be in an enclosing schema. */
-	static const char *const rows[][3] = {
+	static const struct {
+		const char *exempting;
+		const char *catch_all;	 /* in the same schema */
+		const char *unevaluated; /* a catch-all that may also be in an enclosing schema */
+	} rows[] = {
 		{ "patternProperties", "additionalProperties", "unevaluatedProperties" },
 		{ "additionalProperties", "unevaluatedProperties", "unevaluatedProperties" },
 		{ "prefixItems", "items", "unevaluatedItems" },
@@ -295,14 +305,17 @@ static void exemptions_compare(const struct comparison *c)
 	};
 
 	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
-		const struct json *sent = parts_get(SENDER(c), rows[i][0], NULL);
+		const struct json *sent = parts_get(SENDER(c), rows[i].exempting, NULL);
 
-		if (sent && !schema_is_false(sent) && !parts_get(RECEIVER(c), rows[i][0], NULL) &&
-			(parts_restrict(RECEIVER(c), rows[i][1]) ||
-				receiver_restricts(c, rows[i][2])))
+		if (!sent || schema_is_false(sent) ||
+			parts_get(RECEIVER(c), rows[i].exempting, NULL))
+			continue;
+		if (parts_restrict(RECEIVER(c), rows[i].catch_all) ||
+			receiver_restricts(c, rows[i].unevaluated))
 			reader_refuse(c->d->fresh, "ConstraintChanged", c->place,
 				"has %s %s, so %s applies to other values",
-				c->is_request ? "lost its" : "new", rows[i][0], rows[i][1]);
+				c->is_request ? "lost its" : "new", rows[i].exempting,
+				rows[i].catch_all);
 	}
 }
 
@@ -398,7 +411,7 @@ static void property_compare(const struct comparison *c, const char *name)
 }
 
 /* Queues a comparison of a new property with `rule`, an old schema that applied to its name. */
-static void former_rule_compare(struct comparison property, struct vec rule)
+static void former_rule_enqueue(struct comparison property, struct vec rule)
 {
 	property.old = rule;
 	if (json_len(parts_first(&rule)) > 0)
@@ -413,39 +426,44 @@ static bool vec_holds(const struct vec *all, const void *item)
 	return false;
 }
 
-/* Compares a new property with its declarations in the old schema's alternatives. Each list is
- * visited once, because an alternative may include the schema that lists it. The siblings of a
- * subtype are skipped. */
+/* Compares a new property with its declarations in the old schema's alternatives. The oneOf and
+ * anyOf lists are searched breadth first. Each is queued only once, because an alternative may
+ * include the schema that lists it. */
 static void alternatives_rules_compare(
 	const struct comparison *property, const struct vec *old, const char *name)
 {
 	struct reader *r = property->d->old;
-	struct vec lists = parts_lists(r->a, old);
+	struct vec queue = parts_lists(r->a, old);
 
-	for (size_t i = 0; i < lists.n; i++)
-		json_foreach (alternative, parts_are_alternative(r, old, lists.at[i])
-						   ? NULL
-						   : (const struct json *)lists.at[i]) {
+	for (size_t i = 0; i < queue.n; i++) {
+		const struct json *alternatives = queue.at[i];
+
+		/* A subtype inherits its parent's list, but not the rules of its siblings. */
+		if (parts_are_alternative(r, old, alternatives))
+			continue;
+		json_foreach (alternative, alternatives) {
 			const struct vec parts = parts_of(r, alternative);
 			const struct vec nested = parts_lists(r->a, &parts);
 
-			former_rule_compare(*property, parts_below(r, &parts, "properties", name));
+			former_rule_enqueue(*property, parts_below(r, &parts, "properties", name));
 			vec_foreach (void *, list, &nested)
-				if (!vec_holds(&lists, list))
-					vec_add(r->a, &lists, list);
+				if (!vec_holds(&queue, list))
+					vec_add(r->a, &queue, list);
 		}
+	}
 }
 
-static void former_rules_compare(
+/* Compares a new property with each rule directly in `old` that may have applied to its name. */
+static void direct_rules_compare(
 	const struct comparison *property, const struct vec *old, const char *name)
 {
 	struct reader *r = property->d->old;
 
-	former_rule_compare(*property, parts_below(r, old, "properties", name));
-	former_rule_compare(*property, parts_below(r, old, "additionalProperties", NULL));
+	former_rule_enqueue(*property, parts_below(r, old, "properties", name));
+	former_rule_enqueue(*property, parts_below(r, old, "additionalProperties", NULL));
 	vec_foreach (const struct json *, part, old)
 		json_foreach (rule, json_get(part, "patternProperties"))
-			former_rule_compare(*property, parts_of(r, rule));
+			former_rule_enqueue(*property, parts_of(r, rule));
 }
 
 /* Compares a new property with the rules that applied to its name before. The old schema had such a
@@ -461,10 +479,12 @@ static void added_property_compare(const struct comparison *c, const char *name)
 		(parts_closed(&c->old) > 0 || receiver_restricts(c, "unevaluatedProperties")))
 		reader_warn(c->d->fresh, "ValuesWidened", property.place,
 			"is new, but the old schema promised no other properties");
-	for (const struct comparison *at = c; at; at = c->is_request ? at->outer : NULL)
-		former_rules_compare(&property, &at->old, name);
-	if (c->is_request)
-		alternatives_rules_compare(&property, &c->old, name);
+	direct_rules_compare(&property, &c->old, name);
+	if (!c->is_request)
+		return;
+	for (const struct comparison *outer = c->outer; outer; outer = outer->outer)
+		direct_rules_compare(&property, &outer->old, name);
+	alternatives_rules_compare(&property, &c->old, name);
 }
 
 /* Reports a property that the receiver requires and the sender may omit. */
@@ -483,9 +503,12 @@ static void required_compare(const struct comparison *c, const struct json *name
 static void members_compare(const struct comparison *c)
 {
 	const struct comparison items = comparison_below(c, "items", NULL);
-	const struct comparison more = comparison_below(c, "additionalProperties", NULL);
+	const struct comparison additional = comparison_below(c, "additionalProperties", NULL);
+	/* A part is "closed" if it has `additionalProperties: false`. */
+	const size_t n_closed_in_receiver = parts_closed(RECEIVER(c));
+	const size_t n_closed_in_sender = parts_closed(SENDER(c));
 
-	if (parts_closed(RECEIVER(c)) > parts_closed(SENDER(c)))
+	if (n_closed_in_receiver > n_closed_in_sender)
 		values_report(c, "no longer accepts other properties than its own",
 			"may now have other properties than its own");
 	vec_foreach (const struct json *, part, &c->old)
@@ -501,8 +524,8 @@ static void members_compare(const struct comparison *c)
 			if (json_str(name) && diff_spend(c->d, 1))
 				required_compare(c, name);
 	comparison_enqueue(&items);
-	if (parts_closed(RECEIVER(c)) == 0)
-		comparison_enqueue(&more);
+	if (n_closed_in_receiver == 0)
+		comparison_enqueue(&additional);
 }
 
 static void keywords_compare(const struct comparison *c)
@@ -525,6 +548,7 @@ static void keywords_compare(const struct comparison *c)
 
 static void comparison_run(const struct comparison *c)
 {
+	/* Nothing can break if the receiver accepts everything, or the sender sends nothing. */
 	if (RECEIVER(c)->n == 0 || parts_allow_nothing(SENDER(c)) || !diff_spend(c->d, 1))
 		return;
 	if (comparison_is_new(c)) {

@@ -27,10 +27,14 @@ static bool name_is_kept(struct diff *d, const struct model_name *x, const struc
 
 	if (old && fresh && !str_eq(old->type, fresh->type))
 		return false;
+	/* Unless x-apim-security names the Securities, the documents' declarations decide. */
 	if (!d->old_model->securities && !d->fresh_model->securities)
 		return str_eq(x->scheme, y->scheme) && place_is_kept;
-	/* A changed header or query parameter matters only if the Security accepts API keys. */
-	return place_is_kept || (fresh ? !security_is_key(fresh) : !x->place_name);
+	/* A changed header or query parameter matters only if the Security accepts API keys. If the
+	 * Security is unknown, assume that it does if the old scheme named such a location. */
+	if (place_is_kept)
+		return true;
+	return fresh ? !security_is_key(fresh) : !x->place_name;
 }
 
 static bool names_are_kept(
@@ -47,7 +51,7 @@ static bool names_are_kept(
 static const struct json *entries_of(struct arena *a, const struct model_operation *op)
 {
 	struct json *list = json_array(a), *entry = NULL;
-	size_t number = 0;
+	size_t number = 0; /* entries are numbered from 1 */
 
 	if (!op->security)
 		return NULL;
@@ -89,7 +93,9 @@ static const char *type_normalize(const struct json *type)
  * Security, so a removed type is no longer accepted. */
 static bool types_are_kept(const struct json *old, const struct json *fresh)
 {
-	json_foreach (x, json_len(fresh) > 0 ? old : NULL) {
+	if (json_len(fresh) == 0)
+		return true; /* without a list, no type is excluded */
+	json_foreach (x, old) {
 		bool is_listed = false;
 
 		json_foreach (y, fresh)
@@ -116,12 +122,16 @@ static bool security_is_kept(
 	if (!d->fresh_model->securities && !types_are_kept(security_types_get(d->old, old),
 						   security_types_get(d->fresh, fresh)))
 		return false;
-	/* Credentials must not become mandatory, named schemes must not replace the default, the
-	 * overriding scopes must be equal, and "any scope" must not become "all scopes". */
-	return (fresh->optional || !old->optional) &&
-	       (json_len(before) > 0 || json_len(after) == 0) &&
-	       str_eq(overriding_scopes(d->a, old), overriding_scopes(d->a, fresh)) &&
-	       (old->contract.all_scopes || !fresh->contract.all_scopes || fresh->scopes->n < 2);
+	/* A client certificate was enough, but now credentials are needed. */
+	if (old->optional && !fresh->optional)
+		return false;
+	/* Named schemes have replaced the default Security. */
+	if (json_len(before) == 0 && json_len(after) > 0)
+		return false;
+	if (!str_eq(overriding_scopes(d->a, old), overriding_scopes(d->a, fresh)))
+		return false;
+	/* "Any scope" must not become "all scopes", which differs only for two or more. */
+	return old->contract.all_scopes || !fresh->contract.all_scopes || fresh->scopes->n < 2;
 }
 
 /* Returns whether an OAuth flow still has its URLs. In Swagger 2 the scheme itself is the flow. */
@@ -160,10 +170,14 @@ void diff_schemes(struct diff *d, const struct model *old)
 	struct json *used = json_object(d->a);
 
 	vec_foreach (const struct model_path *, path, &old->paths)
-		vec_foreach (const struct model_operation *, op, &path->operations)
-			json_foreach (entry, op->security ? op->security->place.at : NULL)
-				json_foreach (scheme, json_is_object(entry) ? entry : NULL)
-					json_set_bool(d->a, used, json_key(scheme), true);
+		vec_foreach (const struct model_operation *, op, &path->operations) {
+			if (!op->security)
+				continue;
+			json_foreach (entry, op->security->place.at)
+				if (json_is_object(entry))
+					json_foreach (scheme, entry)
+						json_set_bool(d->a, used, json_key(scheme), true);
+		}
 	json_foreach (scheme, used)
 		flows_compare(d, json_key(scheme));
 }
@@ -171,6 +185,8 @@ void diff_schemes(struct diff *d, const struct model *old)
 void diff_security(
 	struct diff *d, const struct model_operation *old, const struct model_operation *fresh)
 {
+	/* The claims are compared in both directions: first to find callers who lose access, and
+	 * last to find callers who gain it. */
 	if (fresh->secured && !security_is_kept(d, old, fresh))
 		reader_refuse(d->fresh, "SecurityChanged", fresh->place, "needs %s",
 			old->secured ? "other credentials or scopes"

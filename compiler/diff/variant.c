@@ -15,13 +15,16 @@
 
 /* Compares one of the sender's alternatives with the receiver's counterpart, which is NULL if there
  * is none. */
-static void variant_compare(const struct comparison *c, comparison_fn *compare, const char *name,
+static void pair_compare(const struct comparison *c, comparison_fn *compare, const char *name,
 	const struct json *sent, const struct json *accepted)
 {
-	struct comparison below = { c->d, place_get(c->d->fresh, c->place, name),
-		parts_of(c->d->old, c->is_request ? sent : accepted),
-		parts_of(c->d->fresh, c->is_request ? accepted : sent), c->is_request, c->depth + 1,
-		c };
+	struct comparison below = { .d = c->d,
+		.place = place_get(c->d->fresh, c->place, name),
+		.old = parts_of(c->d->old, c->is_request ? sent : accepted),
+		.fresh = parts_of(c->d->fresh, c->is_request ? accepted : sent),
+		.is_request = c->is_request,
+		.depth = c->depth + 1,
+		.outer = c };
 
 	below.place.at = parts_first(&below.fresh);
 	if (accepted)
@@ -51,6 +54,7 @@ static const struct json *parts_parent(const struct vec *parts)
 	return json_get(last, "discriminator") ? last : NULL;
 }
 
+/* Returns the name of the discriminating property. In Swagger 2, `discriminator` is that name. */
 static const char *parent_property(const struct json *parent)
 {
 	const struct json *d = json_get(parent, "discriminator");
@@ -58,6 +62,8 @@ static const char *parent_property(const struct json *parent)
 	return json_is_str(d) ? json_str(d) : json_get_str(d, "propertyName");
 }
 
+/* Returns whether the parent lists the schema in oneOf or anyOf. If it has no such list, its
+ * subtypes are the schemas that include it through allOf. */
 static bool schema_is_subtype(
 	struct reader *r, const struct json *schema, const struct json *parent)
 {
@@ -84,6 +90,7 @@ static const struct json *subtypes_of(struct reader *r, const struct json *paren
 					     : json_path(r->root, "components", "schemas", NULL);
 	struct json *subtypes = json_object(r->a);
 
+	/* A mapping's value is either a reference, which has a slash, or a schema's bare name. */
 	json_foreach (v, json_path(parent, "discriminator", "mapping", NULL))
 		if (json_key(v) && json_str(v))
 			json_set(r->a, subtypes, json_key(v),
@@ -91,7 +98,9 @@ static const struct json *subtypes_of(struct reader *r, const struct json *paren
 					arena_printf(r->a, "%s%s",
 						strchr(json_str(v), '/') ? "" : prefix,
 						json_str(v))));
-	json_foreach (v, json_is_object(all) ? all : NULL) {
+	if (!json_is_object(all))
+		return subtypes;
+	json_foreach (v, all) {
 		struct json *ref;
 
 		if (!schema_is_subtype(r, v, parent))
@@ -118,7 +127,7 @@ static size_t subtypes_compare(const struct comparison *c, comparison_fn *compar
 	before = subtypes_of(c->d->old, old);
 	after = subtypes_of(c->d->fresh, fresh);
 	json_foreach (sent, c->is_request ? before : after)
-		variant_compare(c, compare, json_key(sent), sent,
+		pair_compare(c, compare, json_key(sent), sent,
 			json_get(c->is_request ? after : before, json_key(sent)));
 	return json_len(c->is_request ? before : after);
 }
@@ -132,6 +141,7 @@ static bool lists_are_disjoint(struct diff *d, const struct json *x, const struc
 	json_foreach (v, x)
 		if (diff_list_has(y, v))
 			return false;
+	/* An empty or absent list allows everything, so it overlaps with any other. */
 	return json_len(x) > 0 && json_len(y) > 0;
 }
 
@@ -141,6 +151,7 @@ static bool values_are_disjoint(struct diff *d, const struct vec *x, const struc
 	struct arena *a = d->a;
 	struct json *types = parts_types(a, x);
 
+	/* Integers are numbers, so either type overlaps with both. */
 	if (diff_list_has(types, json_string(a, "number")) ||
 		diff_list_has(types, json_string(a, "integer"))) {
 		json_add_str(a, types, "number");
@@ -185,8 +196,9 @@ static bool alternative_is_kept(
 	long n_added = 0;
 
 	/* Count the alternative's copies in the new list, minus those in the old list. */
-	json_foreach (v, former ? fresh : NULL)
-		n_added += diff_values_are_equal(d, former, v);
+	if (former)
+		json_foreach (v, fresh)
+			n_added += diff_values_are_equal(d, former, v);
 	json_foreach (v, old)
 		n_added -= diff_values_are_equal(d, v, one);
 	return former && n_added <= 0;
@@ -217,12 +229,14 @@ static const struct json *alternative_find(
 	json_foreach (v, accepted)
 		if (json_equal(v, one))
 			return v;
+	/* diff_values_are_equal takes the old value first, which is the sender's in a request. */
 	json_foreach (v, accepted)
 		if (c->is_request ? diff_values_are_equal(c->d, one, v)
 				  : diff_values_are_equal(c->d, v, one))
 			return v;
 	/* The position i does not count null alternatives, so skip a leading one. */
-	i += schema_is_null(json_first(accepted));
+	if (schema_is_null(json_first(accepted)))
+		i++;
 	/* An alternative that the sender also has is already paired with its equal. */
 	return diff_list_has(parts_alternatives(SENDER(c)), json_at(accepted, i))
 		       ? NULL
@@ -232,12 +246,12 @@ static const struct json *alternative_find(
 static void alternatives_compare(const struct comparison *c, comparison_fn *compare,
 	const struct json *sent, const struct json *accepted)
 {
-	struct comparison lists = { .d = c->d };
+	struct comparison lists = { .d = c->d }; /* only a key for comparison_is_new */
 	size_t i = 0;
 
 	json_foreach (one, sent)
 		if (!schema_is_null(one) && diff_spend(c->d, 1))
-			variant_compare(c, compare, json_key(accepted), one,
+			pair_compare(c, compare, json_key(accepted), one,
 				alternative_find(c, accepted, one, i++));
 	if (!c->is_request || !str_eq(json_key(accepted), "oneOf"))
 		return;
@@ -245,6 +259,7 @@ static void alternatives_compare(const struct comparison *c, comparison_fn *comp
 	vec_add(c->d->a, &lists.old, (void *)(uintptr_t)sent);
 	vec_add(c->d->a, &lists.fresh, (void *)(uintptr_t)accepted);
 	if (comparison_is_new(&lists))
+		/* An old anyOf allowed overlaps, so all alternatives count as new in that case. */
 		overlaps_check(c, str_eq(json_key(sent), "oneOf") ? sent : NULL, accepted);
 }
 
@@ -274,9 +289,11 @@ bool parts_are_alternative(struct reader *r, const struct vec *parts, const stru
 static bool lists_are_in_progress(
 	const struct comparison *c, const struct json *sent, const struct json *accepted)
 {
-	return c && ((parts_alternatives(SENDER(c)) == sent &&
-			     parts_alternatives(RECEIVER(c)) == accepted) ||
-			    lists_are_in_progress(c->outer, sent, accepted));
+	for (; c; c = c->outer)
+		if (parts_alternatives(SENDER(c)) == sent &&
+			parts_alternatives(RECEIVER(c)) == accepted)
+			return true;
+	return false;
 }
 
 /* Returns whether a request's old schema has become one of several alternatives. */
@@ -285,8 +302,9 @@ static bool schema_is_wrapped(const struct comparison *c, const struct json *acc
 	const struct json *old = json_format(c->d->a, "[%j]", parts_first(&c->old));
 
 	/* Search only if the list of alternatives is the new schema's only keyword. */
-	json_foreach (v,
-		c->is_request && c->fresh.n == 1 && json_len(c->fresh.at[0]) == 1 ? accepted : NULL)
+	if (!c->is_request || c->fresh.n != 1 || json_len(c->fresh.at[0]) != 1)
+		return false;
+	json_foreach (v, accepted)
 		if (old_equal_to(c->d, old, v)) {
 			if (str_eq(json_key(accepted), "oneOf"))
 				overlaps_check(c, old, accepted);
@@ -313,9 +331,11 @@ bool variants_compare(const struct comparison *c, comparison_fn *compare)
 			c->is_request ? "another" : "lost a");
 	/* Compare the lists in pairs, except for a single list that subtypes_compare has
 	 * covered. */
-	for (size_t i = 0; i < sent.n && i < accepted.n; i++)
-		if ((n_subtypes < json_len(sent.at[i]) || sent.n > 1) &&
-			!lists_are_in_progress(c->outer, sent.at[i], accepted.at[i]))
+	for (size_t i = 0; i < sent.n && i < accepted.n; i++) {
+		const bool is_covered = sent.n == 1 && n_subtypes >= json_len(sent.at[i]);
+
+		if (!is_covered && !lists_are_in_progress(c->outer, sent.at[i], accepted.at[i]))
 			alternatives_compare(c, compare, sent.at[i], accepted.at[i]);
+	}
 	return true;
 }
