@@ -56,16 +56,17 @@ static bool member_is_prose(
 	static const char *const methods[] = { "get", "put", "post", "delete", "options", "head",
 		"patch", "trace", NULL };
 	const char *key = json_key(m);
+	bool is_in_operation;
 
 	if (depth == 1 && str_eq(parent, "info"))
 		return !str_eq(key, "title") && !str_eq(key, "version") && !str_starts(key, "x-");
+	is_in_operation =
+		depth == OPERATION_DEPTH &&
+		(word_is_among(parent, methods) || (w->has_query && str_eq(parent, "query")));
 	/* tags and externalDocs are documentation at the root and in an operation. Their form is
 	 * checked, because another object's member may have the same name and depth. */
-	if (depth == 0 ||
-		(depth == OPERATION_DEPTH && (word_is_among(parent, methods) ||
-						     (w->has_query && str_eq(parent, "query")))))
-		if (str_eq(key, "tags") || str_eq(key, "externalDocs"))
-			return depth == 0 || json_is_array(m) || json_get_str(m, "url");
+	if ((depth == 0 || is_in_operation) && (str_eq(key, "tags") || str_eq(key, "externalDocs")))
+		return depth == 0 || json_is_array(m) || json_get_str(m, "url");
 	return json_is_str(m) && (str_eq(key, "description") || str_eq(key, "summary"));
 }
 
@@ -226,6 +227,7 @@ bool bundle_read(struct arena *a, const char *text, struct toolkit_inputs *ret, 
 
 	if (!scripts_parse(a, text, ret, err))
 		return false;
+	/* `end` is the newline of the previous line, so each document begins at end + 1. */
 	for (const char *end = strchr(text, '\n'); end && end[1]; end = strchr(end + 1, '\n')) {
 		if (n == TOOLKIT_MAX_DOCUMENTS)
 			return err_set(err, ERR_LIMIT, "more than %zu documents", n);
@@ -282,8 +284,10 @@ const char *stage_largest_part(struct arena *a, const struct toolkit_inputs *in)
 		size_t n;
 
 		(void)gzip_pack(a, text, strlen(text), &n);
-		largest = n > largest_n ? i : largest;
-		largest_n = n > largest_n ? n : largest_n;
+		if (n > largest_n) {
+			largest = i;
+			largest_n = n;
+		}
 	}
 	return parts[largest].advice;
 }
@@ -300,6 +304,8 @@ static bool security_needs_discovery(const struct toolkit_security *s)
  * if there is none. The functions for later versions work alike. */
 static const char *setting_of_version_2(struct arena *a, const struct toolkit_inputs *in)
 {
+	/* Any field of the API needs version 2, so name the first. The descriptions of tools are
+	 * stored among the fields, but are not part of the spec. */
 	if (json_first(in->fields) && !str_eq(json_key(json_first(in->fields)), FIELD_DESCRIPTIONS))
 		return arena_printf(a, "spec.%s", json_key(json_first(in->fields)));
 	for (size_t i = 0; i < in->n_securities; i++)
@@ -368,6 +374,7 @@ struct stage_need stage_need_of(
 	stage_need_raise(&need, 2, setting_of_version_2(a, in));
 	stage_need_raise(&need, 3, setting_of_version_3(a, in, scan));
 	stage_need_raise(&need, 5, setting_of_version_5(a, in));
+	/* The scan has recorded what individual settings need, which covers the other versions. */
 	stage_need_raise(&need, scan->need.version, scan->need.setting);
 	return need;
 }
@@ -380,6 +387,7 @@ bool stage_read(
 		if (!text)
 			return err_set(err, ERR_INVALID, "is not valid base64");
 	}
+	/* gzip_unpack leaves uncompressed text unchanged. */
 	return gzip_unpack(a, &text, &n, STAGE_MAX_BYTES, err) &&
 	       toolkit_conf_read(a, text, n, ret, err);
 }

@@ -25,8 +25,10 @@ static void skip_record(
 {
 	struct toolkit_change *c = arena_alloc(a, sizeof(*c));
 
-	*c = (struct toolkit_change){ json_get_str(policy, "name"),
-		json_get_bool(policy, "report", false), text, true };
+	*c = (struct toolkit_change){ .policy = json_get_str(policy, "name"),
+		.is_report = json_get_bool(policy, "report", false),
+		.text = text,
+		.is_skipped = true };
 	vec_add(a, skipped, c);
 }
 
@@ -68,6 +70,7 @@ struct trial {
 	size_t n_sharing_cookie; /* documents that accept the token's cookie from other origins */
 };
 
+/* Reports an error if the stage, the settings that a pod gets, is too large with these fields. */
 static void stage_check_size(struct reader *whole, const struct toolkit_inputs *in,
 	const struct json *fields, const struct vec *models)
 {
@@ -138,6 +141,7 @@ static void conflicts_remove(struct arena *a, const struct toolkit_inputs *in,
 	vec_foreach (const struct candidate *, c, candidates)
 		json_remove(c->defaults, c->field);
 	without = trial_run(a, in, fields);
+	/* If the API is no better without the defaults, the loop restores all without a trial. */
 	is_harmed = trials_compare(a, without, with_all) != NULL;
 	for (size_t i = candidates->n; i-- > 0;) {
 		const struct candidate *c = candidates->at[i];
@@ -176,6 +180,7 @@ const struct json *defaults_settle(
 			weaker_validation_drop(a, policy, "requests", skipped);
 		if (in->settings.validate_responses)
 			weaker_validation_drop(a, policy, "responses", skipped);
+		/* A policy that only reports changes nothing, so its defaults cannot conflict. */
 		if (!json_get_bool(policy, "report", false))
 			candidates_add(a, policy, &candidates);
 	}

@@ -45,13 +45,17 @@ static bool position_find(struct arena *a, const char *template, struct contract
 	if (!at)
 		return false;
 	for (const char *c = template + 1; c < at; c++) {
-		p->segment += *c == '/';
-		/* A slash restarts the count of groups, and a "}" ends a group unless another
-		 * parameter follows directly. */
-		p->slot = *c == '/' ? 0 : p->slot + (*c == '}' && c[1] != '{');
-		if (*c == '}')
-			p->part = c[1] == '{' ? p->part + 1 : 0;
+		if (*c == '/') {
+			p->segment++;
+			p->slot = 0;
+		} else if (*c == '}' && c[1] == '{') {
+			p->part++; /* the group continues */
+		} else if (*c == '}') {
+			p->slot++; /* the group ends */
+			p->part = 0;
+		}
 	}
+	/* Count the parameters that follow in the same group. */
 	for (const char *end = strchr(at, '}'); end && end[1] == '{'; end = strchr(end + 1, '}'))
 		n_after++;
 	/* n_parts is 0 for a parameter without an adjacent one. */
@@ -117,7 +121,7 @@ static bool parameter_compile(const struct compilation *k, const struct model_op
 		.explode = from->explode,
 		.required = from->required,
 		.allows_empty = from->allows_empty && from->in == PARAMETER_IN_QUERY,
-		.schema = SIZE_MAX };
+		.schema = SIZE_MAX /* no schema */ };
 	if (to->in == PARAMETER_IN_PATH && !position_find(k->r->a, op->template, to))
 		return false;
 	if (json_is_object(from->content.at) && json_first(from->content.at))
@@ -128,8 +132,9 @@ static bool parameter_compile(const struct compilation *k, const struct model_op
 	return true;
 }
 
-/* Each joined operation (document/join.h) is a variant with its own parameters. If one variant has
- * none to check, it accepts every call, so no checks are kept. */
+/* Operations with the same method and route, such as GET /a/{id} and GET /a/{name}, are joined
+ * (document/join.h). op is variant 0, and each of op->twins is another variant with its own
+ * parameters. If one variant has none to check, it accepts every call, so no checks are kept. */
 void parameters_compile(struct schemas *schemas, const struct toolkit_settings *settings,
 	struct model *m, struct model_operation *op)
 {
@@ -150,7 +155,8 @@ void parameters_compile(struct schemas *schemas, const struct toolkit_settings *
 		vec_foreach (const struct model_parameter *, p, &one->parameters)
 			if (parameter_compile(&k, one, p, &list[n]))
 				list[n++].variant = (uint32_t)i;
-		accepts_all |= n == before;
+		if (n == before)
+			accepts_all = true;
 	}
 	op->contract.parameters = list;
 	op->contract.n_parameters = accepts_all ? 0 : n;

@@ -1,6 +1,7 @@
 /* An OpenAPI `security` list, such as [{oauth: [read], key: []}, {basic: []}], consists of
  * "entries". A caller must satisfy one entry, and all schemes in it. The model stores the list
- * flat: a struct model_name is one scheme together with the number of its entry.
+ * flat: a struct model_name is one scheme together with the number of its entry. Its member
+ * `scheme` is the declared type, such as "oauth2", or NULL if the document does not declare it.
  *
  * Each name is resolved to a Security object. If a scheme for keys or passwords has none, the
  * default Security can take its place, and is then called a "stand-in". */
@@ -181,31 +182,37 @@ const struct toolkit_security *security_of_name(
 {
 	const struct toolkit_security *s = security_find(in, n->name);
 
-	return s || n->is_of_policy ? s : security_find(in, scheme_object_name(a, n->name));
+	/* A policy names its Security exactly, so its names are never mapped. */
+	if (s || n->is_of_policy)
+		return s;
+	return security_find(in, scheme_object_name(a, n->name));
 }
 
 /* Finds the Security of one name, and falls back to the default Security where that is allowed. */
 static void name_resolve(struct reader *r, const struct toolkit_inputs *in, struct model_name *n)
 {
 	n->security = security_of_name(r->a, in, n);
-	if (n->security)
+	if (n->security) {
 		type_mismatch_warn(r, n);
-	if (security_lacks_scopes(n->security))
-		key_scopes_warn(r, n);
-	if (!n->security && scheme_may_use_default(n)) {
+		if (security_lacks_scopes(n->security))
+			key_scopes_warn(r, n);
+	} else if (scheme_may_use_default(n)) {
 		n->security = security_find(in, in->settings.default_security);
 		n->stands_in = scheme_may_get_stand_in(n);
+		/* A default Security that an APIPolicy has chosen needs no warning. */
 		if (n->security && !n->stands_in && !api_policy_object(n->security->name))
 			token_scheme_warn(r, n);
 	}
-	if (n->security && n->stands_in)
-		stand_in_warn(r, n);
-	else if (!n->security && scheme_may_use_default(n) && !n->stands_in)
+	if (n->security) {
+		if (n->stands_in)
+			stand_in_warn(r, n);
+	} else if (scheme_may_use_default(n) && !n->stands_in) {
 		reader_refuse(r, "SecurityNotFound", n->place,
 			"needs the default Security \"%.100s\", which does not exist",
 			in->settings.default_security);
-	else if (!n->security)
+	} else {
 		name_refuse(r, n);
+	}
 }
 
 /* Returns whether two schemes of one entry both read the authorization header. */
@@ -225,7 +232,8 @@ static void shared_header_warn(
 			y->name);
 }
 
-static bool name_is_declared_without_key(const struct model_name *n)
+/* Returns whether the scheme is declared with a type other than apiKey, allowing for typos. */
+static bool scheme_reads_auth_header(const struct model_name *n)
 {
 	return n->scheme && !word_is_close(n->scheme, "apiKey");
 }
@@ -240,8 +248,8 @@ void requirements_check(
 			key_scopes_warn(r, n);
 	vec_foreach (const struct model_name *, x, &s->names)
 		vec_foreach (const struct model_name *, y, &s->names)
-			if (x != y && x->entry == y->entry && name_is_declared_without_key(x) &&
-				name_is_declared_without_key(y))
+			if (x != y && x->entry == y->entry && scheme_reads_auth_header(x) &&
+				scheme_reads_auth_header(y))
 				shared_header_warn(r, x, y);
 }
 
@@ -343,6 +351,12 @@ static bool name_has_scope(const struct model_name *n, const char *scope)
 	return vec_has_str(&n->scopes, scope);
 }
 
+/* Returns whether x-scope or a rule has replaced the scopes of the operation's `security`. */
+static bool scopes_are_overridden(const struct model_operation *op)
+{
+	return op->scopes != &op->security->scopes;
+}
+
 /* Returns whether an API key needs the scope. Together with a token, a key needs only the scopes
  * that the document lists for it. */
 static bool key_needs_scope(
@@ -351,7 +365,7 @@ static bool key_needs_scope(
 	if (!n->security->has_consumers)
 		return false;
 	/* Scopes from x-scope or a rule apply to a key if its entry has only keys. */
-	if (op->scopes != &op->security->scopes)
+	if (scopes_are_overridden(op))
 		return entry_of(op->security, n->entry).others == 0;
 	return name_has_scope(n, scope);
 }
@@ -362,7 +376,7 @@ static bool key_needs_scope(
 static bool name_needs_scope(
 	const struct model_operation *op, const struct model_name *n, const char *scope)
 {
-	if (op->scopes != &op->security->scopes) /* the scopes come from x-scope or a rule */
+	if (scopes_are_overridden(op))
 		return true;
 	if (n->scopes.n > 0)
 		return name_has_scope(n, scope);
@@ -378,8 +392,8 @@ static struct contract_words scopes_needed(
 	struct contract_words scopes = { arena_alloc(a, (op->scopes->n + 1) * sizeof(char *)), 0 };
 
 	vec_foreach (const char *, scope, op->scopes)
-		if ((security_is_key(n->security) ? key_needs_scope : name_needs_scope)(
-			    op, n, scope))
+		if (security_is_key(n->security) ? key_needs_scope(op, n, scope)
+						 : name_needs_scope(op, n, scope))
 			scopes.at[scopes.n++] = scope;
 	return scopes;
 }
@@ -407,27 +421,35 @@ void requirements_put(struct arena *a, const struct contract_issuer *issuers,
 		const bool is_first_pass = i < names->n;
 		const struct model_name *n = names->at[is_first_pass ? i : i - names->n];
 		const struct entry e = entry_of(op->security, n->entry);
+		const bool belongs_in_first_pass = e.others > 0;
 		struct contract_requirement r = { .entry = (uint32_t)n->entry };
 
-		if ((e.others > 0) != is_first_pass)
+		if (is_first_pass != belongs_in_first_pass)
 			continue;
-		/* The issuers of one Security are adjacent. */
+		/* The issuers of one Security are adjacent, so the requirement points to the first
+		 * and counts them. Schemes work alike. */
 		for (size_t k = 0; k < to->n_issuers; k++)
-			if (str_eq(issuers[to->issuers[k]].security, n->security->name) &&
-				r.n_issuers++ == 0)
-				r.issuers = &to->issuers[k];
+			if (str_eq(issuers[to->issuers[k]].security, n->security->name)) {
+				if (r.n_issuers == 0)
+					r.issuers = &to->issuers[k];
+				r.n_issuers++;
+			}
 		for (size_t k = 0; k < to->n_schemes; k++)
-			if (str_eq(schemes[to->schemes[k]].security, n->security->name) &&
-				r.n_schemes++ == 0)
-				r.schemes = &to->schemes[k];
+			if (str_eq(schemes[to->schemes[k]].security, n->security->name)) {
+				if (r.n_schemes == 0)
+					r.schemes = &to->schemes[k];
+				r.n_schemes++;
+			}
 		r.scopes = scopes_needed(a, op, n);
 		to->requirements[to->n_requirements++] = r;
 		/* key_too remains set if every entry needs both a key and another scheme. */
 		to->key_too &= e.keys > 0 && e.others > 0;
-		/* The loader can derive the requirements only for alternatives with equal
-		 * scopes. */
-		to->has_derived_requirements &= security_is_key(n->security)
-							? e.keys + e.others == 1 && r.scopes.n == 0
-							: r.scopes.n == op->scopes->n;
+		/* A gateway can derive the requirements from the operation's other members if each
+		 * key is alone in its entry and needs no scopes, and each other scheme needs all
+		 * scopes of the operation. */
+		if (security_is_key(n->security))
+			to->has_derived_requirements &= e.keys + e.others == 1 && r.scopes.n == 0;
+		else
+			to->has_derived_requirements &= r.scopes.n == op->scopes->n;
 	}
 }

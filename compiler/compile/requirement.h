@@ -28,8 +28,8 @@ void requirements_resolve(
 void requirements_check(
 	struct reader *r, const struct toolkit_inputs *in, const struct model_security *s);
 
-/* Writes the operation's requirements into `to`, whose issuers and schemes must already be set as
- * indices into the two lists. */
+/* Writes the operation's requirements into `to`. to->issuers and to->schemes must already be set,
+ * and hold indexes into the arrays `issuers` and `schemes`. */
 void requirements_put(struct arena *a, const struct contract_issuer *issuers,
 	const struct contract_scheme *schemes, const struct model_operation *op,
 	struct contract_operation *to);

@@ -47,6 +47,7 @@ bool overlays_add(struct arena *a, const struct json *configmap, const char *nam
 {
 	const size_t before = overlays->n;
 
+	/* Read `data` in the first pass, and `binaryData` in the second. */
 	for (int is_binary = 0; is_binary < 2; is_binary++)
 		json_foreach (v, json_get(configmap, is_binary ? "binaryData" : "data")) {
 			struct toolkit_document *d = arena_alloc(a, sizeof(*d));
@@ -104,6 +105,7 @@ static bool path_read(
 	return *ret || reader_refuse(r, "InvalidOverlay", p, "is not valid JSONPath: %s", err.msg);
 }
 
+/* Checks the overlay's version. "1.0" matches 1.0 and 1.0.2, but not 1.01. */
 static bool version_is(struct reader *r, const char *minor)
 {
 	const char *text = span_of(reader_text(r, json_get(r->root, "overlay"))).at;
@@ -140,19 +142,20 @@ static bool action_read(
 /* Finds the document that `extends` names. "specs/orders.yaml" matches the file orders.yaml, the
  * ConfigMap orders, or else shop-orders. */
 static bool extended_find(
-	const struct overlay_state *k, struct reader *r, struct place p, size_t *ret)
+	const struct overlay_state *state, struct reader *r, struct place p, size_t *ret)
 {
 	const char *file = basename(span_of(json_str(p.at)).at);
 	const char *suffix = arena_printf(r->a, "-%.*s", (int)strcspn(file, "."), file);
+	const char *stem = suffix + strlen("-");
 
 	/* Try exact names first, and then suffixes. A match must be unique. */
 	for (int is_exact = 1; is_exact >= 0; is_exact--) {
 		size_t n = 0;
 
-		for (size_t i = 0; i < k->names->n; i++) {
-			const char *name = basename((const char *)k->names->at[i]);
+		for (size_t i = 0; i < state->names->n; i++) {
+			const char *name = basename((const char *)state->names->at[i]);
 
-			if (is_exact ? str_eq(name, file) || str_eq(name, suffix + 1)
+			if (is_exact ? str_eq(name, file) || str_eq(name, stem)
 				     : str_ends(name, suffix)) {
 				*ret = i;
 				n++;
@@ -163,18 +166,18 @@ static bool extended_find(
 	}
 	return reader_refuse(r, "InvalidOverlay", p,
 		"\"%.100s\" does not name exactly one of the API's documents; write a name such as \"%.253s\"",
-		file, basename((const char *)k->names->at[0]));
+		file, basename((const char *)state->names->at[0]));
 }
 
 /* ---- applying ---- */
 
-static bool budget_check(const struct overlay_state *k, struct reader *r, struct place p)
+static bool budget_check(const struct overlay_state *state, struct reader *r, struct place p)
 {
-	if (k->budget.steps < 0)
+	if (state->budget.steps < 0)
 		return reader_refuse(r, "LimitExceeded", p,
 			"the overlays take more than %d steps; write fewer targets with \"..\" and filters",
 			MAX_STEPS);
-	return k->budget.bytes >= 0 ||
+	return state->budget.bytes >= 0 ||
 	       reader_refuse(r, "LimitExceeded", p,
 		       "with the overlays, the documents take more than %d MiB or have more than %d levels; add less, or split the API",
 		       MAX_BYTES >> 20, JSON_MAX_DEPTH);
@@ -192,40 +195,41 @@ static bool value_has_multi_segment(const struct json *v)
 
 /* Applies an action to the document with the index `only`, or to all for SIZE_MAX. Returns false if
  * the budget is exhausted. */
-static bool action_run(struct overlay_state *k, struct reader *r, struct place p, size_t only)
+static bool action_run(struct overlay_state *state, struct reader *r, struct place p, size_t only)
 {
 	AUTO(arena_auto) struct arena *scratch = arena_new();
 	struct overlay_action action;
-	size_t n = 0;
+	size_t n_selected = 0;
 
-	k->budget.steps -= STEPS_PER_ACTION;
+	state->budget.steps -= STEPS_PER_ACTION;
 	/* After an error, actions are only validated, because they may depend on the one that
 	 * failed. */
-	if (!action_read(scratch, r, p, &action) || k->diagnostics.errors > 0)
-		return budget_check(k, r, p);
-	for (size_t i = 0; i < k->names->n; i++) {
+	if (!action_read(scratch, r, p, &action) || state->diagnostics.errors > 0)
+		return budget_check(state, r, p);
+	for (size_t i = 0; i < state->names->n; i++) {
 		if (only != SIZE_MAX && only != i)
 			continue;
-		if (!k->drafts[i].root)
-			draft_init(&k->drafts[i], k->a, &k->documents[i], &k->budget);
-		n += action_apply(&action, &k->drafts[i]);
+		if (!state->drafts[i].root)
+			draft_init(
+				&state->drafts[i], state->a, &state->documents[i], &state->budget);
+		n_selected += action_apply(&action, &state->drafts[i]);
 		/* Remember which paths now match several segments, in case a later action removes
 		 * them (overlay/removed.h). */
 		if (value_has_multi_segment(action.update.at)) {
-			removed_note_marks(&k->drafts[i], k->drafts[i].root);
-			k->budget.steps -= (int64_t)k->drafts[i].n_values;
+			removed_note_marks(&state->drafts[i], state->drafts[i].root);
+			state->budget.steps -= (int64_t)state->drafts[i].n_values;
 		}
-		if (!budget_check(k, r, p))
+		if (!budget_check(state, r, p))
 			return false;
 	}
-	if (n == 0)
+	if (n_selected == 0)
 		reader_warn(r, "OverlayUnused", place_get(r, p, "target"),
 			"%.200s selects nothing; correct it, or remove the action",
 			json_get_str(p.at, "target"));
 	return true;
 }
 
-static bool overlay_run(struct overlay_state *k, struct reader *r)
+static bool overlay_run(struct overlay_state *state, struct reader *r)
 {
 	static const char *const known[] = { "overlay", "info", "extends", "actions", "$schema" };
 	const struct place root = { .path = "", .at = r->root };
@@ -237,16 +241,16 @@ static bool overlay_run(struct overlay_state *k, struct reader *r)
 	if (!version_is(r, "1.0") && !version_is(r, "1.1"))
 		return reader_refuse(r, "InvalidOverlay", place_get(r, root, "overlay"),
 			"is missing or not supported, expected 1.0.0 or 1.1.0");
-	if (!budget_check(k, r, root) || !fields_are_known(r, root, known, ARRAY_LEN(known)))
+	if (!budget_check(state, r, root) || !fields_are_known(r, root, known, ARRAY_LEN(known)))
 		return false;
 	/* `actions` is null if all actions are commented out. */
 	if (!json_is_array(actions.at) && !json_is_null(actions.at))
 		return reader_refuse(r, "InvalidOverlay", actions, "%s, expected a list",
 			json_type_name(actions.at));
-	if (extends.at && k->names->n > 1 && !extended_find(k, r, extends, &only))
+	if (extends.at && state->names->n > 1 && !extended_find(state, r, extends, &only))
 		return false;
 	json_foreach (v, actions.at)
-		if (!action_run(k, r, place_element(r, actions, i++, v), only))
+		if (!action_run(state, r, place_element(r, actions, i++, v), only))
 			return false;
 	return true;
 }
@@ -265,32 +269,34 @@ static bool documents_parse(struct arena *a, struct toolkit_document *documents,
 void overlays_apply(struct arena *a, const struct vec *overlays, struct toolkit_document *documents,
 	const struct vec *names)
 {
-	struct overlay_state k = {
+	struct overlay_state state = {
 		.a = a, .budget = { MAX_STEPS, MAX_BYTES }, .documents = documents, .names = names
 	};
 
 	if (overlays->n == 0 || !documents_parse(a, documents, names->n))
 		return;
-	k.drafts = arena_alloc(a, names->n * sizeof(*k.drafts));
+	state.drafts = arena_alloc(a, names->n * sizeof(*state.drafts));
 	vec_foreach (struct toolkit_document *, overlay, overlays) {
 		struct reader r = {
-			.a = a, .diagnostics = &k.diagnostics, .document = overlay->name
+			.a = a, .diagnostics = &state.diagnostics, .document = overlay->name
 		};
 		const size_t before = arena_used(a);
 		const bool is_parsed = openapi_parse(&r, overlay);
 
-		k.budget.bytes -= (int64_t)(arena_used(a) - before);
-		if (!is_parsed || !overlay_run(&k, &r))
+		state.budget.bytes -= (int64_t)(arena_used(a) - before);
+		if (!is_parsed || !overlay_run(&state, &r))
 			break;
 	}
-	for (size_t i = 0; i < names->n && k.diagnostics.errors == 0; i++)
-		if (k.drafts[i].root) {
-			removed_record(&k.drafts[i], documents[i].root);
-			yaml_lines_finish(k.drafts[i].lines);
-			documents[i].root = k.drafts[i].root;
-			documents[i].lines = k.drafts[i].lines;
+	/* Replace the documents with their working copies only if all overlays succeeded. */
+	for (size_t i = 0; i < names->n && state.diagnostics.errors == 0; i++)
+		if (state.drafts[i].root) {
+			removed_record(&state.drafts[i], documents[i].root);
+			yaml_lines_finish(state.drafts[i].lines);
+			documents[i].root = state.drafts[i].root;
+			documents[i].lines = state.drafts[i].lines;
 		}
-	vec_foreach (struct toolkit_diagnostic *, d, &k.diagnostics.list) {
+	/* Attach the diagnostics to the first document, but keep the overlay as their file. */
+	vec_foreach (struct toolkit_diagnostic *, d, &state.diagnostics.list) {
 		d->file = d->document;
 		vec_add(a, d->severity == TOOLKIT_ERROR ? &documents->errors : &documents->warnings,
 			d);

@@ -23,6 +23,7 @@ struct call {
 	struct verdict verdict;
 };
 
+/* The core's callback for looking up a header. The explained call has no headers. */
 static bool header_is_absent(
 	void *arg UNUSED, const char *name UNUSED, struct span *ret UNUSED, size_t *ret_n)
 {
@@ -48,6 +49,7 @@ static void call_route(
 			.header = header_is_absent, .client = span_of(""), .is_tls = true },
 		&ret->verdict);
 	core_free(core);
+	/* Look up the route separately, because the verdict does not reveal a hidden path. */
 	if (!target_read(a, span_of(q->target), &target, &why))
 		return;
 	route_find(route_table_new(a, c), &target, &ret->route);
@@ -55,6 +57,7 @@ static void call_route(
 		verdict_set_forward(a, c, &ret->route, target.query, &ret->verdict);
 }
 
+/* Returns whether the gateway answers "no such path" even though a path matches. */
 static bool call_is_hidden(const struct call *call)
 {
 	return call->verdict.refusal == REFUSAL_NO_PATH && call->route.path;
@@ -76,10 +79,10 @@ static const char *refusal_text(
 	if (v->refusal == REFUSAL_NO_METHOD && v->path)
 		return arena_printf(
 			a, "%s has only %.*s", v->path->template, (int)v->allow.n, v->allow.at);
+	if (v->refusal == REFUSAL_BAD_PATH || v->refusal == REFUSAL_TARGET_TOO_LONG)
+		return v->reason;
 	if (v->refusal != REFUSAL_NO_BASE_PATH)
-		return v->refusal == REFUSAL_BAD_PATH || v->refusal == REFUSAL_TARGET_TOO_LONG
-			       ? v->reason
-			       : NULL;
+		return NULL;
 	for (size_t i = 0; i < c->n_apis; i++)
 		text = arena_printf(a, "%s %s/", text, c->apis[i].base_path);
 	return text;
@@ -98,8 +101,8 @@ static void operation_add(struct explained x, const struct model_operation *op,
 	json_add(to, entry);
 }
 
-/* Explains the call's operation, or all operations if `call` is NULL. The indexes match because a
- * contract keeps the order of its model. */
+/* Explains the call's operation, or all operations if `call` is NULL. vec_foreach declares the
+ * indexes p_i and op_i. They also apply to the contract, which keeps the order of its model. */
 static void model_explain(struct explained x, const struct call *call, struct json *to)
 {
 	vec_foreach (const struct model_path *, p, &x.m->paths) {
@@ -143,7 +146,7 @@ struct json *toolkit_explain(struct arena *a, const struct toolkit_inputs *in,
 {
 	struct contract *c = contract_make(a, in, &q->variables, ret);
 	struct json *answer = json_object(a), *operations = json_array(a);
-	struct toolkit_diagnostics repeated = { 0 };
+	struct toolkit_diagnostics repeated = { 0 }; /* ignored: contract_make has reported them */
 	struct call call = { 0 };
 	bool is_removed = false;
 
@@ -160,6 +163,8 @@ struct json *toolkit_explain(struct arena *a, const struct toolkit_inputs *in,
 			.api = c->apis,
 			.call = q->method ? &call.verdict : NULL };
 
+		/* Find this document's API in the contract. It exists, because all have
+		 * compiled. */
 		while (!str_eq(x.api->base_path, x.m->base_path))
 			x.api++;
 		model_explain(x, q->method ? &call : NULL, operations);

@@ -18,7 +18,7 @@
 
 struct writer {
 	struct arena *a;
-	const struct explained *x;
+	const struct explained *subject;
 	struct reader *r;
 	struct place root;
 	struct json *lines;
@@ -50,8 +50,9 @@ static const char *value_text(struct arena *a, const struct json *v)
 {
 	const char *text = "";
 
-	json_foreach (element, json_is_array(v) ? v : NULL)
-		text = text_join(a, text, ", ", value_text(a, element));
+	if (json_is_array(v))
+		json_foreach (element, v)
+			text = text_join(a, text, ", ", value_text(a, element));
 	if (json_is_str(v))
 		text = json_str(v);
 	return *text ? text : json_text(a, v);
@@ -86,7 +87,7 @@ static const char *source_text(const struct writer *w, const struct model_operat
 	const char *extension, const char *otherwise)
 {
 	const struct vec origins =
-		setting_merge(w->x->m, op, setting_row_get(w->x->m, extension)).origins;
+		setting_merge(w->subject->m, op, setting_row_get(w->subject->m, extension)).origins;
 
 	return origins.n > 0 ? origin_text(w, origins.at[0]) : otherwise;
 }
@@ -114,21 +115,24 @@ static const char *issuer_text(struct arena *a, const struct contract_issuer *is
 /* Describes the credentials that the operation accepts, joined by "or" and "and". */
 static const char *security_text(const struct writer *w)
 {
-	const struct contract_operation *op = w->x->compiled;
-	const struct contract *c = w->x->contract;
+	const struct contract_operation *op = w->subject->compiled;
+	const struct contract *c = w->subject->contract;
 	const char *text = "";
 
 	for (size_t i = 0; i < op->n_requirements; i++) {
 		const struct contract_requirement *r = &op->requirements[i];
+		const struct contract_requirement *previous = i > 0 ? r - 1 : NULL;
 		/* Within one entry of `security`, an API key is needed in addition to the other
 		 * schemes. Everything else is an alternative. */
-		const bool is_also =
-			i > 0 && r->entry == r[-1].entry && (r->is_key || r[-1].is_key);
+		const bool is_also_needed =
+			i > 0 && r->entry == previous->entry && (r->is_key || previous->is_key);
 		const char *one = "";
 
 		for (size_t k = 0; k < r->n_issuers; k++)
 			one = text_join(
 				w->a, one, " or ", issuer_text(w->a, &c->issuers[r->issuers[k]]));
+		/* A requirement for a key uses only the key schemes, and any other only the
+		 * rest. */
 		for (size_t k = 0; k < r->n_schemes; k++)
 			if (r->is_key == (c->schemes[r->schemes[k]].type == SCHEME_API_KEY))
 				one = text_join(w->a, one, " or ",
@@ -138,7 +142,7 @@ static const char *security_text(const struct writer *w)
 		if (r->scopes.n < op->n_scopes)
 			one = arena_printf(w->a, "%s (scopes: %s)", one,
 				r->scopes.n > 0 ? words_text(w->a, r->scopes, ", ") : "none");
-		text = text_join(w->a, text, is_also ? " and " : " or ", one);
+		text = text_join(w->a, text, is_also_needed ? " and " : " or ", one);
 	}
 	return op->optional ? text_join(w->a, text, " or ", "a client certificate") : text;
 }
@@ -147,8 +151,8 @@ static const char *security_text(const struct writer *w)
  * the operation and then in the document's root. */
 static struct place nearest_key(const struct writer *w, const char *own, const char *inherited)
 {
-	const struct place p = place_get(
-		w->r, w->x->op->place, json_get(w->x->op->place.at, own) ? own : inherited);
+	const struct place p = place_get(w->r, w->subject->op->place,
+		json_get(w->subject->op->place.at, own) ? own : inherited);
 
 	return p.at ? p : place_get(w->r, w->root, inherited);
 }
@@ -157,8 +161,8 @@ static struct place nearest_key(const struct writer *w, const char *own, const c
 static void access_add(const struct writer *w)
 {
 	static const char open[] = "x-wso2-disable-security";
-	const struct contract_operation *compiled = w->x->compiled;
-	const struct model_operation *op = w->x->op;
+	const struct contract_operation *compiled = w->subject->compiled;
+	const struct model_operation *op = w->subject->op;
 	const char *source =
 		op->security ? place_text(w, op->security->place) : "the default Security";
 
@@ -168,15 +172,19 @@ static void access_add(const struct writer *w)
 				w, op, open, place_text(w, nearest_key(w, "x-auth-type", open))));
 		return;
 	}
-	for (size_t i = 0; policy_of_default_security(w->x->m) && i < compiled->n_issuers; i++)
-		if (api_policy_object(w->x->contract->issuers[compiled->issuers[i]].security))
-			source = arena_printf(
-				w->a, "APIPolicy %s, default", policy_of_default_security(w->x->m));
+	/* If the default Security comes from an APIPolicy, name that policy as the source. */
+	if (policy_of_default_security(w->subject->m))
+		for (size_t i = 0; i < compiled->n_issuers; i++)
+			if (api_policy_object(
+				    w->subject->contract->issuers[compiled->issuers[i]].security))
+				source = arena_printf(w->a, "APIPolicy %s, default",
+					policy_of_default_security(w->subject->m));
 	line_add(w, "security", security_text(w), source_text(w, NULL, "x-apim-security", source));
-	if (!security_is_required(w->x->m, op))
+	/* The API leaves this operation open, so a policy must have secured it. */
+	if (!security_is_required(w->subject->m, op))
 		line_add(w, "open", "false",
-			arena_printf(
-				w->a, "APIPolicy %s, openOperations", policy_closer(w->x->m, op)));
+			arena_printf(w->a, "APIPolicy %s, openOperations",
+				policy_closer(w->subject->m, op)));
 	if (compiled->n_scopes > 0)
 		line_add(w, "scopes",
 			words_text(w->a,
@@ -192,7 +200,7 @@ static void access_add(const struct writer *w)
  * limit's values are unknown. */
 static const char *limit_text(const struct writer *w, enum policy_list list, const char *name)
 {
-	const struct policy *p = policies_get(w->x->limits, list, name);
+	const struct policy *p = policies_get(w->subject->limits, list, name);
 	const char *text, *unit;
 
 	name = object_name(name);
@@ -204,7 +212,8 @@ static const char *limit_text(const struct writer *w, enum policy_list list, con
 	text = p->unit_time == 1
 		       ? arena_printf(w->a, "%s %s", str_eq(unit, "hour") ? "an" : "a", unit)
 		       : arena_printf(w->a, "in %lld %ss", (long long)p->unit_time, unit);
-	if (p->per == POLICY_PER_CLAIM && !w->x->op->secured)
+	/* An open operation has no token with claims, so its calls are counted by address. */
+	if (p->per == POLICY_PER_CLAIM && !w->subject->op->secured)
 		text = text_join(w->a, text, " by ", "address");
 	else if (p->per != POLICY_PER_NOTHING)
 		text = text_join(w->a, text, " by ", p->per_name ? p->per_name : "address");
@@ -219,13 +228,14 @@ static const char *limit_text(const struct writer *w, enum policy_list list, con
  * the built-in limit. */
 static void tiers_add(const struct writer *w)
 {
-	const struct model_tier *tier = w->x->m->tier.name ? &w->x->m->tier : &w->x->op->tier;
-	const bool secured = w->x->op->secured;
+	const struct model_tier *tier =
+		w->subject->m->tier.name ? &w->subject->m->tier : &w->subject->op->tier;
+	const bool secured = w->subject->op->secured;
 
 	if (tier->name)
 		line_add(w, "rateLimits", limit_text(w, POLICY_RESOURCE, tier->name),
 			place_text(w, tier->place));
-	if (!w->x->api->replaces_default_limits)
+	if (!w->subject->api->replaces_default_limits)
 		line_add(w, "rateLimits",
 			text_join(w->a,
 				limit_text(w, POLICY_SUBSCRIPTION,
@@ -238,9 +248,10 @@ static void tiers_add(const struct writer *w)
 
 static bool value_has(const struct json *value, const struct json *part)
 {
-	json_foreach (element, json_is_array(value) ? value : NULL)
-		if (json_equal(element, part))
-			return true;
+	if (json_is_array(value))
+		json_foreach (element, value)
+			if (json_equal(element, part))
+				return true;
 	return value && json_equal(value, part);
 }
 
@@ -262,13 +273,15 @@ static struct merged member_of(
 	return part;
 }
 
-/* Adds a line for each part of the value that has a single source. Parts that also occur in
- * `except`, the operation's own value, are skipped. */
+/* Splits a merged value into parts that each have a single source, and adds a line for each. `path`
+ * is the dotted path of v within the field, and "" at first. Parts that also occur in `except`, the
+ * operation's own value, are skipped. */
 static void parts_add(const struct writer *w, const char *field, const char *path, struct merged v,
 	const struct json *except)
 {
 	const bool is_limit = str_eq(field, "rateLimits");
 
+	/* Split an object into its members, unless the whole field is {}, which gets a line. */
 	if (json_is_object(v.value) && (*path || json_first(v.value))) {
 		json_foreach (member, v.value)
 			parts_add(w, field, text_join(w->a, path, ".", json_key(member)),
@@ -296,13 +309,14 @@ static void parts_add(const struct writer *w, const char *field, const char *pat
 /* Adds a line for each Security whose tokens are not forwarded although forwardToken is set. */
 static void withheld_tokens_add(const struct writer *w)
 {
-	const struct contract_operation *op = w->x->compiled;
+	const struct contract_operation *op = w->subject->compiled;
 	const char *previous = NULL;
 
 	for (size_t i = 0; i < op->n_issuers; i++) {
-		const char *security = w->x->contract->issuers[op->issuers[i]].security;
+		const char *security = w->subject->contract->issuers[op->issuers[i]].security;
 
-		if (!str_eq(security, previous) && !api_forwards_tokens_of(w->x->api, security))
+		if (!str_eq(security, previous) &&
+			!api_forwards_tokens_of(w->subject->api, security))
 			line_add(w, "forwardToken",
 				arena_printf(w->a, "not for %s", object_name(security)),
 				"a shared Security, which needs an APIPolicy");
@@ -314,7 +328,7 @@ static void setting_add(const struct writer *w, const struct setting_row *row)
 {
 	static const char *const shown_elsewhere[] = { "basePath", "publishedVersion", "security",
 		"open", "scopes", "hidden", "backends" };
-	const struct contract_operation *op = w->x->compiled;
+	const struct contract_operation *op = w->subject->compiled;
 	struct merged own = { 0 };
 
 	/* Skip settings that other functions show. backends_add shows a backend's own timeout and
@@ -323,15 +337,17 @@ static void setting_add(const struct writer *w, const struct setting_row *row)
 		(str_eq(row->field, "timeoutSeconds") && op->timeout_ms == 0) ||
 		(str_eq(row->field, "retries") && op->attempts == 0))
 		return;
+	/* `levels` is a bit mask of where the setting may appear. The operation's value hides the
+	 * root's, unless the two are added together. */
 	if (row->levels & 1U << EXTENSION_AT_OPERATION)
-		own = setting_merge(w->x->m, w->x->op, row);
+		own = setting_merge(w->subject->m, w->subject->op, row);
 	if (row->levels & 1U << EXTENSION_AT_ROOT)
-		parts_add(w, row->field, "", setting_merge(w->x->m, NULL, row),
+		parts_add(w, row->field, "", setting_merge(w->subject->m, NULL, row),
 			row->merge == MERGE_ADDS ? NULL : own.value);
 	parts_add(w, row->field, "", own, NULL);
 	if (str_eq(row->field, "rateLimits"))
 		tiers_add(w);
-	if (str_eq(row->field, "forwardToken") && w->x->api->forwards_token)
+	if (str_eq(row->field, "forwardToken") && w->subject->api->forwards_token)
 		withheld_tokens_add(w);
 }
 
@@ -340,18 +356,21 @@ static void others_add(const struct writer *w)
 {
 	static const char *const of_root[] = { "x-wso2-mutual-ssl", "x-wso2-transports",
 		"x-wso2-response-cache" };
-	const struct explained *x = w->x;
-	const struct contract_validation modes = validation_of(&x->m->contract, &x->op->contract);
-	const struct model_script *hooks[] = { x->m->hooks.request, x->op->hooks.request,
-		x->op->hooks.response, x->m->hooks.response };
+	const struct explained *subject = w->subject;
+	const struct contract_validation modes =
+		validation_of(&subject->m->contract, &subject->op->contract);
+	const struct model_script *hooks[] = { subject->m->hooks.request,
+		subject->op->hooks.request, subject->op->hooks.response,
+		subject->m->hooks.response };
+	const size_t n_request_hooks = 2; /* they come first in `hooks` */
 
-	if (x->settings->validate_requests && modes.requests == VALIDATION_COMPATIBLE)
+	if (subject->settings->validate_requests && modes.requests == VALIDATION_COMPATIBLE)
 		line_add(w, "validation", "requests: on", "apim-config, enableRequestValidation");
-	if (x->settings->validate_responses && modes.responses == VALIDATION_COMPATIBLE)
+	if (subject->settings->validate_responses && modes.responses == VALIDATION_COMPATIBLE)
 		line_add(w, "validation", "responses: on", "apim-config, enableResponseValidation");
 	for (size_t i = 0; i < ARRAY_LEN(hooks); i++)
 		if (hooks[i])
-			line_add(w, "hook", i < 2 ? "request" : "response",
+			line_add(w, "hook", i < n_request_hooks ? "request" : "response",
 				place_text(w, hooks[i]->place));
 	for (size_t i = 0; i < ARRAY_LEN(of_root); i++) {
 		const struct place p = place_get(w->r, w->root, of_root[i]);
@@ -363,38 +382,41 @@ static void others_add(const struct writer *w)
 
 static void backends_add(const struct writer *w)
 {
-	const struct contract *c = w->x->contract;
-	const struct verdict any_call = { .forward = span_of(w->x->op->template) };
+	const struct contract *c = w->subject->contract;
+	const struct verdict any_call = { .forward = span_of(w->subject->op->template) };
 	const struct contract_endpoint *e;
 	const char *source;
 
-	if (!w->x->op->production) {
+	if (!w->subject->op->production) {
 		line_add(w, "backend",
-			w->x->op->is_mocked ? "the document's examples" : "only a sandbox",
-			place_text(w, w->x->op->place));
+			w->subject->op->is_mocked ? "the document's examples" : "only a sandbox",
+			place_text(w, w->subject->op->place));
 		return;
 	}
-	e = &c->endpoints[w->x->compiled->endpoint];
-	source = place_text(w, w->x->op->production->place);
-	if (e->timeout_ms > 0 && w->x->compiled->timeout_ms == 0)
+	e = &c->endpoints[w->subject->compiled->endpoint];
+	source = place_text(w, w->subject->op->production->place);
+	/* The backend's timeout and retries apply only if the operation has none of its own. */
+	if (e->timeout_ms > 0 && w->subject->compiled->timeout_ms == 0)
 		line_add(w, "timeoutSeconds", arena_printf(w->a, "%g", e->timeout_ms / 1000.0),
 			source);
-	if (e->retries > 0 && w->x->compiled->attempts == 0)
+	if (e->retries > 0 && w->subject->compiled->attempts == 0)
 		line_add(w, "retries", arena_printf(w->a, "%u", e->retries), source);
 	for (size_t i = 0; i < e->n_urls; i++) {
 		const struct contract_target *t = &c->targets[e->targets[i]];
-		const struct model_target *written = w->x->op->production->targets.at[i];
-		const struct span target =
-			verdict_backend_target(w->a, w->x->call ? w->x->call : &any_call, t);
+		const struct model_target *written = w->subject->op->production->targets.at[i];
+		const struct span target = verdict_backend_target(
+			w->a, w->subject->call ? w->subject->call : &any_call, t);
 		const char *text = arena_printf(w->a, "%s://%s%.*s", t->tls ? "https" : "http",
 			t->authority, (int)target.n, target.at);
 
 		if (e->n_weights > 1)
 			text = arena_printf(w->a, "%s, weight %u", text, e->weights[i]);
+		/* A "when" sends the calls with a certain header to the URL with that index. */
 		for (size_t k = 0; k < e->n_whens; k++)
 			if (e->whens[k].url == i)
 				text = text_join(
 					w->a, text, ", for the header ", e->whens[k].header);
+		/* If the URL in use is not the written one, a variable has overridden it. */
 		line_add(w, "backend", text,
 			written->url && !str_eq(written->url, e->urls[i])
 				? "spec.environmentVariables"
@@ -402,20 +424,21 @@ static void backends_add(const struct writer *w)
 	}
 }
 
-struct json *explained_lines(const struct explained *x)
+struct json *explained_lines(const struct explained *subject)
 {
-	struct reader *r = &x->m->reader;
-	const struct writer w = { r->a, x, r, { .path = "", .at = r->root }, json_array(r->a) };
+	struct reader *r = &subject->m->reader;
+	const struct writer w = { r->a, subject, r, { .path = "", .at = r->root },
+		json_array(r->a) };
 
-	line_add(&w, "operation", x->op->id, place_text(&w, x->op->place));
-	if (!x->compiled) {
-		line_add(&w, "hidden", "true", source_text(&w, x->op, "x-apim-hidden", ""));
+	line_add(&w, "operation", subject->op->id, place_text(&w, subject->op->place));
+	if (!subject->compiled) {
+		line_add(&w, "hidden", "true", source_text(&w, subject->op, "x-apim-hidden", ""));
 		return w.lines;
 	}
 	access_add(&w);
-	for (size_t i = 0; i < x->m->n_settings; i++)
-		if (x->m->settings[i].field)
-			setting_add(&w, &x->m->settings[i]);
+	for (size_t i = 0; i < subject->m->n_settings; i++)
+		if (subject->m->settings[i].field)
+			setting_add(&w, &subject->m->settings[i]);
 	others_add(&w);
 	backends_add(&w);
 	return w.lines;

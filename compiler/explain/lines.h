@@ -6,6 +6,7 @@
 
 struct verdict;
 
+/* The operation to explain, both as the model has it (m, op) and as compiled (api, compiled). */
 struct explained {
 	struct model *m;
 	const struct model_operation *op;
@@ -17,6 +18,6 @@ struct explained {
 	const struct verdict *call; /* NULL: the question is about the operation as a whole */
 };
 
-struct json *explained_lines(const struct explained *x);
+struct json *explained_lines(const struct explained *subject);
 
 #endif

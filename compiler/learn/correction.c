@@ -26,9 +26,9 @@ struct writer {
 struct widening {
 	const struct json *schema;
 	unsigned int values;
-	struct json *update;
-	struct json *moved; /* the keywords that become the first alternative of an anyOf */
-	struct vec removed; /* const char *: the keywords to remove */
+	struct json *update; /* the keywords that the overlay merges into the schema */
+	struct json *moved;  /* the keywords that become the first alternative of an anyOf */
+	struct vec removed;  /* const char *: the keywords to remove */
 };
 
 /* ---- sets of values ---- */
@@ -59,6 +59,7 @@ static const struct schema *schema_compile(struct reader *r, const struct json *
 	vec_add(r->a, &places, &p);
 	number = schemas_add(all, r, &places, true);
 	(void)schemas_finish(all, false);
+	/* The list has our schema at index `number`, and all schemas that it refers to. */
 	list = schemas_list(all, &n);
 	for (size_t i = 0; i < n; i++) {
 		list[i].compiled = schema_set_add(
@@ -99,8 +100,11 @@ unsigned int values_refused(const struct reader *r, const struct json *schema, u
  * because the alternatives of a oneOf must not overlap. */
 static unsigned int values_distinct(unsigned int values)
 {
-	return values & ~(unsigned int)((values & VALUE_NUMBER ? VALUE_INTEGER : 0) |
-					(values & VALUE_STRING ? VALUES_EMPTY_STRING : 0));
+	if (values & VALUE_NUMBER)
+		values &= ~(unsigned int)VALUE_INTEGER;
+	if (values & VALUE_STRING)
+		values &= ~(unsigned int)VALUES_EMPTY_STRING;
+	return values;
 }
 
 /* Appends one schema for each kind of value to the list, and returns the list. */
@@ -137,100 +141,101 @@ static void removal_add(struct writer *w, const char *path, const char *below)
 
 /* ---- widening a schema ---- */
 
-/* Removes a keyword from the schema, if it has it, and saves it in k->moved. */
-static void keyword_move(struct arena *a, struct widening *k, const char *keyword)
+/* Removes a keyword from the schema, if it has it, and saves it in edit->moved. */
+static void keyword_move(struct arena *a, struct widening *edit, const char *keyword)
 {
-	if (!json_get(k->schema, keyword))
+	if (!json_get(edit->schema, keyword))
 		return;
-	json_set(a, k->moved, keyword, json_dup(a, json_get(k->schema, keyword)));
-	vec_add(a, &k->removed, arena_dup(a, keyword));
+	json_set(a, edit->moved, keyword, json_dup(a, json_get(edit->schema, keyword)));
+	vec_add(a, &edit->removed, arena_dup(a, keyword));
 }
 
 /* Adds the new values' types to `type`. An overlay appends to a list, but has to remove a single
  * type before it can replace it. */
-static void type_widen(struct writer *w, struct widening *k)
+static void type_widen(struct writer *w, struct widening *edit)
 {
-	const struct json *type = json_get(k->schema, "type");
+	const struct json *type = json_get(edit->schema, "type");
 	struct json *list = json_array(w->a);
 	unsigned int types = values_named(json_str(type));
 	unsigned int added;
 
 	json_foreach (v, type)
 		types |= values_named(json_str(v));
-	added = values_distinct(types | k->values) & ~types;
+	added = values_distinct(types | edit->values) & ~types;
 	if (!type || added == 0)
 		return;
 	/* OpenAPI 3.0 has no lists of types. */
 	if (!w->all->is_2020 && !w->all->r->swagger2) {
-		keyword_move(w->a, k, "type");
+		keyword_move(w->a, edit, "type");
 		return;
 	}
 	if (json_is_str(type)) {
 		json_add_str(w->a, list, json_str(type));
-		vec_add(w->a, &k->removed, arena_dup(w->a, "type"));
+		vec_add(w->a, &edit->removed, arena_dup(w->a, "type"));
 	}
 	for (size_t i = 0; i < ARRAY_LEN(value_names); i++)
 		if (added & 1U << i)
 			json_add_str(w->a, list,
 				1U << i == VALUES_EMPTY_STRING ? "string" : value_names[i]);
-	json_set(w->a, k->update, "type", list);
+	json_set(w->a, edit->update, "type", list);
 	if (added & VALUES_EMPTY_STRING)
-		json_set_int(w->a, k->update, "maxLength", 0);
+		json_set_int(w->a, edit->update, "maxLength", 0);
 }
 
-static void enum_widen(struct arena *a, struct widening *k)
+static void enum_widen(struct arena *a, struct widening *edit)
 {
 	struct json *list = json_array(a);
 
-	if (k->values & VALUE_NULL)
+	if (edit->values & VALUE_NULL)
 		json_add(list, json_null(a));
-	if (k->values & VALUES_EMPTY_STRING)
+	if (edit->values & VALUES_EMPTY_STRING)
 		json_add_str(a, list, "");
 	/* Null and "" can be appended to an enum, but a whole type cannot. */
-	if (k->values & ~(unsigned int)(VALUE_NULL | VALUES_EMPTY_STRING))
-		keyword_move(a, k, "enum");
-	else if (json_get(k->schema, "enum"))
-		json_set(a, k->update, "enum", list);
+	if (edit->values & ~(unsigned int)(VALUE_NULL | VALUES_EMPTY_STRING))
+		keyword_move(a, edit, "enum");
+	else if (json_get(edit->schema, "enum"))
+		json_set(a, edit->update, "enum", list);
 }
 
-static void string_widen(struct arena *a, struct widening *k)
+static void string_widen(struct arena *a, struct widening *edit)
 {
-	keyword_move(a, k, "format");
-	keyword_move(a, k, "pattern");
-	keyword_move(a, k, "minLength");
+	keyword_move(a, edit, "format");
+	keyword_move(a, edit, "pattern");
+	keyword_move(a, edit, "minLength");
 	/* A minLength of 1 refuses only the empty string, so it is simply dropped. */
-	if (json_get_int(k->moved, "minLength", 0) <= 1)
-		json_remove(k->moved, "minLength");
+	if (json_get_int(edit->moved, "minLength", 0) <= 1)
+		json_remove(edit->moved, "minLength");
 }
 
 /* Extends each keyword that refuses the new values. A keyword that cannot be extended moves into
  * the first alternative of a new anyOf, whose other alternatives accept those values. Keywords such
  * as `properties` ignore values of other types, and so are unchanged. */
-static void keywords_widen(struct writer *w, struct widening *k)
+static void keywords_widen(struct writer *w, struct widening *edit)
 {
 	static const char *const lists[] = { "anyOf", "oneOf" };
 	struct arena *a = w->a;
 	bool has_alternatives = false;
 	struct json *any;
 
-	type_widen(w, k);
-	enum_widen(a, k);
-	keyword_move(a, k, "const");
-	if (k->values & VALUES_EMPTY_STRING)
-		string_widen(a, k);
+	type_widen(w, edit);
+	enum_widen(a, edit);
+	keyword_move(a, edit, "const");
+	if (edit->values & VALUES_EMPTY_STRING)
+		string_widen(a, edit);
 	for (size_t i = 0; i < ARRAY_LEN(lists); i++)
-		if (json_get(k->schema, lists[i])) {
-			json_set(a, k->update, lists[i],
-				alternatives_add(a, json_array(a), k->values));
+		if (json_get(edit->schema, lists[i])) {
+			json_set(a, edit->update, lists[i],
+				alternatives_add(a, json_array(a), edit->values));
 			has_alternatives = true;
 		}
-	if (!json_first(k->moved))
+	if (!json_first(edit->moved))
 		return;
-	any = alternatives_add(a, json_format(a, "[%j]", k->moved), k->values);
+	any = alternatives_add(a, json_format(a, "[%j]", edit->moved), edit->values);
+	/* The existing alternatives must also hold, so the new anyOf goes inside an allOf. */
 	if (has_alternatives)
-		json_set(a, k->update, "allOf", json_format(a, "[{'anyOf':%j}]", any));
+		json_set(a, edit->update, "allOf", json_format(a, "[{'anyOf':%j}]", any));
 	else
-		json_set(a, k->update, "anyOf", any);
+		json_set(a, edit->update, "anyOf", any);
 }
 
 /* Writes the actions that make the schema at `path` accept the values, including its allOf
@@ -239,7 +244,7 @@ static void values_admit(
 	struct writer *w, const char *path, const struct json *schema, unsigned int values)
 {
 	struct arena *a = w->a;
-	struct widening k = { .schema = schema,
+	struct widening edit = { .schema = schema,
 		.values = values_distinct(values),
 		.update = json_object(a),
 		.moved = json_object(a) };
@@ -247,23 +252,27 @@ static void values_admit(
 
 	if (values == 0)
 		return;
+	/* Before 3.1, null is allowed by a flag rather than by a type. */
 	if ((values & VALUE_NULL) && !w->all->is_2020) {
-		json_set_bool(a, k.update, w->all->r->swagger2 ? "x-nullable" : "nullable", true);
-		k.values &= ~(unsigned int)VALUE_NULL;
+		json_set_bool(
+			a, edit.update, w->all->r->swagger2 ? "x-nullable" : "nullable", true);
+		edit.values &= ~(unsigned int)VALUE_NULL;
 	}
-	keyword_move(a, &k, "$ref");
-	if (k.values)
-		keywords_widen(w, &k);
-	else if (json_first(k.moved)) /* before 3.1, keywords beside $ref are ignored */
-		json_set(a, k.update, "allOf", json_format(a, "[%j]", k.moved));
-	json_foreach (v, k.values ? json_get(schema, "allOf") : NULL)
-		values_admit(w, arena_printf(a, "%s.allOf[%zu]", path, i++), v,
-			values_refused(w->all->r, v, k.values));
-	vec_foreach (const char *, keyword, &k.removed)
-		removal_add(
-			w, path, *keyword == '$' ? "['$ref']" : arena_printf(a, ".%s", keyword));
-	if (json_first(k.update))
-		action_add(w, path, "update", k.update);
+	/* Wrap a $ref instead of editing its target, which other schemas may share. */
+	keyword_move(a, &edit, "$ref");
+	if (edit.values)
+		keywords_widen(w, &edit);
+	else if (json_first(edit.moved)) /* before 3.1, keywords beside $ref are ignored */
+		json_set(a, edit.update, "allOf", json_format(a, "[%j]", edit.moved));
+	if (edit.values)
+		json_foreach (v, json_get(schema, "allOf"))
+			values_admit(w, arena_printf(a, "%s.allOf[%zu]", path, i++), v,
+				values_refused(w->all->r, v, edit.values));
+	vec_foreach (const char *, keyword, &edit.removed)
+		removal_add(w, path,
+			str_eq(keyword, "$ref") ? "['$ref']" : arena_printf(a, ".%s", keyword));
+	if (json_first(edit.update))
+		action_add(w, path, "update", edit.update);
 }
 
 /* ---- corrections ---- */
@@ -307,6 +316,8 @@ static void correction_write(struct writer *w, const struct correction *c, size_
 			removal_add(w, c->path, ".required");
 		break;
 	case CORRECTION_ANY_OF:
+		/* An overlay cannot rename a key, so create the new one, copy, and remove the
+		 * old. */
 		action_add(w, c->path, "update", json_format(a, "{'anyOf':[]}"));
 		action_add(w, arena_printf(a, "%s.anyOf", c->path), "copy",
 			json_string(a, arena_printf(a, "%s.oneOf", c->path)));
@@ -330,6 +341,7 @@ static int corrections_compare(const void *x, const void *y)
 	if (p->at == q->at)
 		return p->kind != q->kind ? (int)p->kind - (int)q->kind
 					  : strcmp(p->member, q->member);
+	/* If one path begins with the other, the reversed order puts the longer one first. */
 	if (str_starts(p->path, q->path) || str_starts(q->path, p->path))
 		return strcmp(q->path, p->path);
 	return strcmp(p->path, q->path);
@@ -346,8 +358,10 @@ struct json *corrections_write(const struct resources *all, struct vec *correcti
 	vec_foreach (const struct correction *, c, corrections) {
 		/* Count the members that are removed from one schema's `required`. The count
 		 * restarts with each schema. */
-		n_removed =
-			(c->at == before ? n_removed : 0) + (c->kind == CORRECTION_OPTIONAL_MEMBER);
+		if (c->at != before)
+			n_removed = 0;
+		if (c->kind == CORRECTION_OPTIONAL_MEMBER)
+			n_removed++;
 		before = c->at;
 		correction_write(&w, c, n_removed);
 	}

@@ -22,12 +22,12 @@ enum correction_kind {
 
 struct correction {
 	enum correction_kind kind;
-	const struct json *at;
-	const char *path;
-	const char *member; /* the name for CORRECTION_OPTIONAL_MEMBER, and otherwise "" */
-	unsigned int values;
-	size_t n_calls;
-	size_t last_call;
+	const struct json *at; /* the schema, parameter or body to correct */
+	const char *path;      /* its JSONPath */
+	const char *member;    /* the name for CORRECTION_OPTIONAL_MEMBER, and otherwise "" */
+	unsigned int values;   /* the set of values to admit */
+	size_t n_calls;	       /* the logged calls that need this correction */
+	size_t last_call; /* the log line of the last one, so that a call is counted only once */
 	bool in_request;
 	bool in_response;
 };
