@@ -34,8 +34,8 @@ struct encoder {
 	const struct mcp_argument *argument; /* the argument that is being encoded */
 	struct str *out;
 	const char *separator; /* written before the next name=value pair */
-	size_t n_nested;
-	bool keeps_slashes;
+	size_t n_nested;       /* the values that nested_add has visited */
+	bool keeps_slashes;    /* "/" is not percent-encoded */
 };
 
 static void argument_refuse(struct encoder *e, const char *rule, const char *text)
@@ -49,6 +49,7 @@ static void argument_refuse(struct encoder *e, const char *rule, const char *tex
  * `kept`. */
 static void percent_add(struct str *s, struct span text, const char *kept)
 {
+	static const char hex[] = "0123456789ABCDEF";
 	size_t from = 0;
 
 	for (size_t i = 0; i < text.n; i++) {
@@ -57,10 +58,7 @@ static void percent_add(struct str *s, struct span text, const char *kept)
 		if (isalnum(c) || (c != '\0' && strchr(kept, c)))
 			continue;
 		str_addn(s, text.at + from, i - from);
-		str_addn(s,
-			(const char[]){
-				'%', "0123456789ABCDEF"[c >> 4], "0123456789ABCDEF"[c & 15] },
-			3);
+		str_addn(s, (const char[]){ '%', hex[c >> 4], hex[c & 15] }, 3);
 		from = i + 1;
 	}
 	str_addn(s, text.at + from, text.n - from);
@@ -98,13 +96,15 @@ static struct span number_text(struct arena *a, struct span written)
 		return written;
 	/* The integer has d.exponent digits: the d.n significant ones, and then zeros. */
 	for (size_t i = 0; i < (size_t)d.exponent; i++) {
-		/* Skip the decimal point. */
-		digit += i < d.n && *digit == '.';
+		if (i < d.n && *digit == '.')
+			digit++;
 		text[n++] = (char)(i < d.n ? *digit++ : '0');
 	}
 	return (struct span){ arena_dupn(a, text, n), n };
 }
 
+/* Returns the text of a string, number or boolean. In a struct value, is_plain marks a number
+ * without a fraction or exponent, and n holds a boolean's value. */
 static struct span scalar_text(struct encoder *e, const struct value *v)
 {
 	if (v->type == VALUE_NUMBER && !v->is_plain)
@@ -127,6 +127,8 @@ static void item_add(struct encoder *e, struct span text, char delimiter)
 	text_add(e, text);
 }
 
+/* Appends a delimiter. Space, tab and "|" are not allowed in a URL, so they are encoded like
+ * text. */
 static void delimiter_add(struct encoder *e, char delimiter)
 {
 	if (strchr(",.=", delimiter))
@@ -135,7 +137,8 @@ static void delimiter_add(struct encoder *e, char delimiter)
 		text_add(e, (struct span){ &delimiter, 1 });
 }
 
-/* Appends a scalar, or the parts of a list or an object with a delimiter between them. */
+/* Appends a scalar, or the parts of a list or an object with a delimiter between them. `equals`
+ * separates a member's name from its value: "x=1,y=2" or "x,1,y,2". */
 static void joined_add(struct encoder *e, const struct value *v, char delimiter, char equals)
 {
 	if (v->type != VALUE_ARRAY && v->type != VALUE_OBJECT) {
@@ -189,7 +192,10 @@ static void pair_begin(struct encoder *e, struct span name)
 	const enum parameter_in in = e->argument->in;
 
 	str_add(e->out, e->separator);
-	e->separator = in == PARAMETER_IN_COOKIE ? "; " : in == PARAMETER_IN_PATH ? ";" : "&";
+	if (in == PARAMETER_IN_COOKIE)
+		e->separator = "; ";
+	else
+		e->separator = in == PARAMETER_IN_PATH ? ";" : "&";
 	percent_add(e->out, name, "-._~$");
 	str_addc(e->out, '=');
 }
@@ -215,8 +221,9 @@ static bool name_is_taken(const struct encoder *e, struct span name)
 /* Appends name=1&name=2 for a list, and name[key]=1 for an object. */
 static void nested_add(struct encoder *e, struct span name, const struct value *v)
 {
-	/* Count this value. Too many values are reported like an output that is too large. */
-	e->out->overflow |= ++e->n_nested > MAX_NESTED_VALUES;
+	/* Too many values are reported like an output that is too large. */
+	if (++e->n_nested > MAX_NESTED_VALUES)
+		e->out->overflow = true;
 	if (v->type == VALUE_NULL || e->out->overflow)
 		return;
 	if (v->type != VALUE_ARRAY && v->type != VALUE_OBJECT) {
@@ -228,15 +235,19 @@ static void nested_add(struct encoder *e, struct span name, const struct value *
 		argument_refuse(e, "style", "has a name that is too long");
 		return;
 	}
-	/* A scalar item repeats the name. A list or an object needs an index, as in name[0][key].
-	 */
-	for (size_t i = 0; i < v->n && v->type == VALUE_ARRAY && !e->out->overflow; i++)
-		nested_add(e,
-			v->items[i].type & (VALUE_ARRAY | VALUE_OBJECT)
-				? span_of(arena_printf(e->a, "%.*s[%zu]", (int)name.n, name.at, i))
-				: name,
-			&v->items[i]);
-	for (size_t i = 0; i < v->n && v->type == VALUE_OBJECT && !e->out->overflow; i++) {
+	if (v->type == VALUE_ARRAY) {
+		for (size_t i = 0; i < v->n && !e->out->overflow; i++) {
+			struct span item_name = name;
+
+			/* A list or an object needs an index, as in name[0][key]. */
+			if (v->items[i].type & (VALUE_ARRAY | VALUE_OBJECT))
+				item_name = span_of(
+					arena_printf(e->a, "%.*s[%zu]", (int)name.n, name.at, i));
+			nested_add(e, item_name, &v->items[i]);
+		}
+		return;
+	}
+	for (size_t i = 0; i < v->n && !e->out->overflow; i++) {
 		const struct span key = value_span(&v->members[i].name);
 
 		if (memchr(key.at, '[', key.n) || memchr(key.at, ']', key.n) ||
@@ -256,8 +267,9 @@ static void pairs_add(struct encoder *e, const struct value *v);
 static void member_add(struct encoder *e, struct span name, const struct value *v)
 {
 	const struct mcp_argument *whole = e->argument;
+	const size_t n_encodings = whole->in == PARAMETER_IN_BODY ? e->tool->n_encodings : 0;
 
-	for (size_t i = 0; whole->in == PARAMETER_IN_BODY && i < e->tool->n_encodings; i++) {
+	for (size_t i = 0; i < n_encodings; i++) {
 		const struct contract_encoding *c = &e->tool->encodings[i];
 		const struct mcp_argument field = { .key = whole->key,
 			.name = c->name,
@@ -318,7 +330,7 @@ static void path_value_add(struct encoder *e, const struct value *v)
 	const size_t n_violations = e->violations->n;
 	const size_t before = e->out->len;
 
-	e->separator = ";";
+	e->separator = ";"; /* the style `matrix` begins with one: ";id=3" */
 	if (e->argument->style == STYLE_LABEL)
 		str_addc(e->out, '.');
 	if (e->argument->style == STYLE_MATRIX)
@@ -432,6 +444,7 @@ static void argument_check_type(struct encoder *e, const struct value *v)
 		argument_refuse(e, "type", "must not be an array");
 	else if (v->type == VALUE_OBJECT && !arg->takes_object)
 		argument_refuse(e, "type", "must not be an object");
+	/* An argument without a name is a whole form, whose members become the fields. */
 	else if (v->type != VALUE_OBJECT && arg->style == STYLE_FORM && !*arg->name)
 		argument_refuse(e, "type", "must be an object");
 }
@@ -454,6 +467,8 @@ static const struct value **values_find(struct encoder *e, const struct value *a
 	const struct value **values =
 		arena_alloc(e->a, (t->n_arguments + 1) * sizeof(const struct value *));
 
+	/* The limits bound the work. Among more than MCP_MAX_ARGUMENTS members, one is unknown, so
+	 * the call is refused anyway. */
 	for (size_t k = 0; arguments && k < arguments->n && e->violations->n < VIOLATIONS_MAX &&
 			   k <= MCP_MAX_ARGUMENTS;
 		k++) {
@@ -474,6 +489,7 @@ static const struct value **values_find(struct encoder *e, const struct value *a
 	return values;
 }
 
+/* Directs the encoder's output to s, for one part of the request: target, cookies or body. */
 static void part_begin(struct encoder *e, struct str *s)
 {
 	str_init(s, e->a, MAX_BYTES);

@@ -22,8 +22,8 @@ static bool route_is_endpoint(const struct route *r)
 
 	if (!r->api || !r->api->mcp)
 		return false;
-	/* Ignore a trailing slash. */
-	rest.n -= rest.n > 0 && rest.at[rest.n - 1] == '/';
+	if (rest.n > 0 && rest.at[rest.n - 1] == '/')
+		rest.n--;
 	return span_is(rest, mcp_path(r->api->mcp));
 }
 
@@ -82,7 +82,9 @@ static struct span header_get(const struct decision *d, const char *name)
 	struct span value;
 	const size_t n = decision_header(d, name, &value);
 
-	return n == 0 ? (struct span){ 0 } : n == 1 ? value : span_of("");
+	if (n == 0)
+		return (struct span){ 0 };
+	return n == 1 ? value : span_of("");
 }
 
 static bool message_refuse(struct decision *d)
@@ -95,22 +97,25 @@ static bool message_refuse(struct decision *d)
 /* Parses the request's JSON-RPC message once. If it returns false, the verdict is set. */
 static bool message_is_valid(struct decision *d)
 {
-	struct mcp_exchange *x = d->mcp;
+	struct mcp_exchange *exchange = d->mcp;
 	struct mcp_headers headers;
 
-	if (x->has_message)
+	if (exchange->has_message)
 		return true;
 	if (!origin_is_allowed(d) || !decision_has_method(d, METHOD_POST, "POST, OPTIONS") ||
 		!body_is_read(d))
 		return false;
 	headers = (struct mcp_headers){ header_get(d, "mcp-protocol-version"),
 		header_get(d, "mcp-method"), header_get(d, "mcp-name") };
-	x->has_message = mcp_message_read(d->a, &headers, *d->request->body, &x->message);
-	return x->has_message || message_refuse(d);
+	exchange->has_message =
+		mcp_message_read(d->a, &headers, *d->request->body, &exchange->message);
+	return exchange->has_message || message_refuse(d);
 }
 
 /* ---- the caller ---- */
 
+/* Runs the access checks of the tool's operation. If it returns false, the verdict is a refusal or
+ * a wait. */
 static bool caller_may_use(struct decision *d, const struct mcp_tool *tool)
 {
 	d->verdict->path = tool->path;
@@ -131,26 +136,26 @@ static enum mcp_access access_of(enum refusal_id refusal)
  * identifies the caller, or else the refusal with the highest rank. */
 static void listing_add(struct decision *d, const struct mcp_tool *tool)
 {
-	struct mcp_listing *l = &d->mcp->listing;
+	struct mcp_listing *listing = &d->mcp->listing;
 	const struct verdict *v = d->verdict;
 	const enum refusal_rank rank = refusals[v->refusal].rank;
 	const enum mcp_access access = access_of(v->refusal);
 	/* The credentials are valid if a secured tool accepts them, or misses only a scope or
 	 * claim. */
-	const bool is_known = access == MCP_ACCESS_LACKS_SCOPE ||
-			      (access == MCP_ACCESS_ALLOWED && tool->operation->secured);
+	const bool identifies_caller = access == MCP_ACCESS_LACKS_SCOPE ||
+				       (access == MCP_ACCESS_ALLOWED && tool->operation->secured);
 
-	l->access[l->n_checked] = access;
-	l->has_failed_login |=
+	listing->access[listing->n_checked] = access;
+	listing->has_failed_login |=
 		v->has_wrong_header || rank == RANK_INVALID || rank == RANK_UNAVAILABLE;
 	/* Keep `best` if it identifies the caller, or if this tool is open to everyone. */
-	if (l->is_known || (!is_known && !v->refusal))
+	if (listing->is_known || (!identifies_caller && !v->refusal))
 		return;
 	/* A refusal replaces only a refusal of a lower rank. */
-	if (!is_known && l->best && rank <= refusals[l->best->refusal].rank)
+	if (!identifies_caller && listing->best && rank <= refusals[listing->best->refusal].rank)
 		return;
-	l->is_known = is_known;
-	l->best = memcpy(arena_alloc(d->a, sizeof(*v)), v, sizeof(*v));
+	listing->is_known = identifies_caller;
+	listing->best = memcpy(arena_alloc(d->a, sizeof(*v)), v, sizeof(*v));
 }
 
 /* Checks the caller's access to each tool, resuming after the last one checked. Unless needs_all is
@@ -158,18 +163,19 @@ static void listing_add(struct decision *d, const struct mcp_tool *tool)
 static bool listing_advance(struct decision *d, bool needs_all)
 {
 	const struct contract_mcp *mcp = d->mcp->api->mcp;
-	struct mcp_listing *l = &d->mcp->listing;
+	struct mcp_listing *listing = &d->mcp->listing;
 
-	if (!l->access)
-		l->access = arena_alloc(d->a, (mcp->n_tools + 1) * sizeof(*l->access));
-	for (; l->n_checked < mcp->n_tools && (needs_all || !l->is_known); l->n_checked++) {
-		const struct mcp_tool *tool = &mcp->tools[l->n_checked];
+	if (!listing->access)
+		listing->access = arena_alloc(d->a, (mcp->n_tools + 1) * sizeof(*listing->access));
+	for (; listing->n_checked < mcp->n_tools && (needs_all || !listing->is_known);
+		listing->n_checked++) {
+		const struct mcp_tool *tool = &mcp->tools[listing->n_checked];
 
 		/* If an earlier tool with the same security schemes has refused the credentials,
 		 * reuse that result. Failed checks are not cached, so repeating them would be
 		 * costly. */
-		if (l->access[tool->same_credentials_as] == MCP_ACCESS_REFUSED) {
-			l->access[l->n_checked] = MCP_ACCESS_REFUSED;
+		if (listing->access[tool->same_credentials_as] == MCP_ACCESS_REFUSED) {
+			listing->access[listing->n_checked] = MCP_ACCESS_REFUSED;
 			continue;
 		}
 		decision_forget_refusal(d);
@@ -183,23 +189,24 @@ static bool listing_advance(struct decision *d, bool needs_all)
 /* Returns whether the caller has valid credentials for a tool, or all tools are open. */
 static bool caller_may_list(struct decision *d)
 {
-	const struct mcp_listing *l = &d->mcp->listing;
+	const struct mcp_listing *listing = &d->mcp->listing;
 	struct verdict *v = d->verdict;
 
 	if (!listing_advance(d, d->mcp->message.method == MCP_LIST))
 		return false;
 	decision_forget_refusal(d);
-	if (l->is_known) {
-		v->issuer = l->best->issuer;
-		v->subject = l->best->subject;
-		v->application = l->best->application;
-	} else if (l->best) {
-		*v = *l->best;
+	if (listing->is_known) {
+		v->issuer = listing->best->issuer;
+		v->subject = listing->best->subject;
+		v->application = listing->best->application;
+	} else if (listing->best) {
+		*v = *listing->best;
 	}
 	/* The list reveals whether guessed credentials were right, so a failed login is charged to
 	 * the client's budget. */
-	v->has_wrong_header = l->has_failed_login;
-	return l->is_known || !l->best;
+	v->has_wrong_header = listing->has_failed_login;
+	/* For an unknown caller, `best` is NULL only if no tool has refused the request. */
+	return listing->is_known || !listing->best;
 }
 
 /* ---- tool calls ---- */
@@ -208,45 +215,46 @@ static bool caller_may_list(struct decision *d)
  * ".." or "me" could lead to another one. */
 static bool target_reaches_tool(struct decision *d, struct violations *ret)
 {
-	const struct mcp_exchange *x = d->mcp;
+	const struct mcp_exchange *exchange = d->mcp;
 	const struct route_table *table = d->core->routes;
 	struct route route = { 0 };
 	struct target target;
 	const char *why;
 
-	if (target_read(d->a, x->call.target, &target, &why)) {
+	if (target_read(d->a, exchange->call.target, &target, &why)) {
 		route_find(table, &target, &route);
 		/* The path must not be one that the gateway refuses or answers itself. */
-		if (route.path == x->tool->path &&
-			!route_refusal(d->a, table, &route, &target, x->tool->operation->method) &&
+		if (route.path == exchange->tool->path &&
+			!route_refusal(
+				d->a, table, &route, &target, exchange->tool->operation->method) &&
 			!route_is_endpoint(&route) && !route_is_health(&route, &target) &&
 			!span_is(target.path, "/apikey") &&
 			!span_starts_nocase(target.path, MCP_METADATA_PATH "/"))
 			return true;
 	}
-	for (size_t i = 0; i < x->tool->n_arguments; i++)
-		if (x->tool->arguments[i].in == PARAMETER_IN_PATH)
+	for (size_t i = 0; i < exchange->tool->n_arguments; i++)
+		if (exchange->tool->arguments[i].in == PARAMETER_IN_PATH)
 			violations_add(d->a, ret,
-				(struct violation){ x->tool->arguments[i].key, "style",
+				(struct violation){ exchange->tool->arguments[i].key, "style",
 					"must be a plain identifier; this call would lead to another path" });
 	return false;
 }
 
 static void tool_call(struct decision *d)
 {
-	struct mcp_exchange *x = d->mcp;
+	struct mcp_exchange *exchange = d->mcp;
 	struct verdict *v = d->verdict;
 	struct violations violations = { 0 };
 
 	/* Authorize first, because encoding is costly and violations reveal the tool's
 	 * arguments. */
-	if (!caller_may_use(d, x->tool))
+	if (!caller_may_use(d, exchange->tool))
 		return;
-	if (mcp_call_make(d->a, d->core->contract, x->api, x->tool, x->message.arguments,
-		    d->target.query, &x->call, &violations) &&
+	if (mcp_call_make(d->a, d->core->contract, exchange->api, exchange->tool,
+		    exchange->message.arguments, d->target.query, &exchange->call, &violations) &&
 		target_reaches_tool(d, &violations)) {
 		v->kind = VERDICT_TOOL_CALL;
-		x->is_called = true;
+		exchange->is_called = true;
 		return;
 	}
 	v->violations = violations;
@@ -255,22 +263,24 @@ static void tool_call(struct decision *d)
 
 static void message_handle(struct decision *d)
 {
-	struct mcp_exchange *x = d->mcp;
-	struct mcp_message *m = &x->message;
+	struct mcp_exchange *exchange = d->mcp;
+	struct mcp_message *m = &exchange->message;
 
-	x->tool = m->method == MCP_CALL ? mcp_tool_find(x->api->mcp, m->tool) : NULL;
-	if (x->tool) {
+	exchange->tool = m->method == MCP_CALL ? mcp_tool_find(exchange->api->mcp, m->tool) : NULL;
+	if (exchange->tool) {
 		tool_call(d);
-	} else if (!caller_may_list(d)) {
 		return;
-	} else if (m->method == MCP_CALL) {
+	}
+	if (!caller_may_list(d))
+		return;
+	if (m->method == MCP_CALL) {
 		m->error = (struct mcp_error){ MCP_INVALID_PARAMS,
 			"Unknown tool: tools/list has the names" };
 		(void)message_refuse(d);
 	} else if (m->method == MCP_NOTIFICATION) {
 		fault_text(202, "", d->verdict);
 	} else {
-		fault_text(200, mcp_result_of_method(d->a, x).at, d->verdict);
+		fault_text(200, mcp_result_of_method(d->a, exchange).at, d->verdict);
 		d->verdict->content_type = "application/json";
 	}
 }
@@ -279,6 +289,7 @@ bool mcp_handle(struct decision *d)
 {
 	const struct contract_api *api = d->route.api;
 
+	/* The request has become that of a tool's operation, and is handled like any other. */
 	if (d->mcp && d->mcp->is_called)
 		return false;
 	if (!route_is_endpoint(&d->route))

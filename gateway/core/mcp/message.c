@@ -19,8 +19,8 @@ static const char *const legacy_versions[] = { MCP_LEGACY_VERSIONS };
 static const struct {
 	const char *name;
 	enum mcp_method method;
-	bool is_legacy;
-	bool is_current;
+	bool is_legacy;	 /* the method exists in the legacy versions */
+	bool is_current; /* the method exists in MCP_VERSION */
 } methods[] = {
 	{ "tools/call", MCP_CALL, true, true },
 	{ "tools/list", MCP_LIST, true, true },
@@ -80,14 +80,20 @@ static bool body_parse(struct arena *a, struct span body, struct value *root, st
 	       message_refuse(m, MCP_PARSE_ERROR, arena_printf(a, "The message %s", err.msg));
 }
 
+static bool id_is_valid(const struct value *id)
+{
+	const bool is_integer = id->type == VALUE_NUMBER && id->is_plain;
+
+	return id->n <= MAX_ID_BYTES && (id->type == VALUE_STRING || is_integer);
+}
+
 static bool envelope_read(const struct value *root, struct mcp_message *m)
 {
 	const struct value *id = mcp_member(root, "id");
 	const struct value *jsonrpc = mcp_member(root, "jsonrpc");
 	const struct value *params = mcp_member(root, "params");
 
-	if (id && (id->n > MAX_ID_BYTES || !(id->type == VALUE_STRING ||
-						   (id->type == VALUE_NUMBER && id->is_plain))))
+	if (id && !id_is_valid(id))
 		return message_refuse(
 			m, MCP_INVALID_REQUEST, "id must be an integer or a short string");
 	m->id = id;
@@ -155,6 +161,7 @@ static bool call_read(struct arena *a, const struct mcp_headers *h, const struct
 	if (!value_has_type(name, VALUE_STRING))
 		return message_refuse(m, MCP_INVALID_PARAMS, "params.name must be a string");
 	m->tool = value_span(name);
+	/* Only legacy clients may omit Mcp-Name. */
 	if ((h->name.at || !m->is_legacy) && !name_header_matches(a, h->name, m->tool))
 		return message_refuse(
 			m, MCP_HEADER_MISMATCH, "The header Mcp-Name must equal params.name");
@@ -168,20 +175,34 @@ static bool call_read(struct arena *a, const struct mcp_headers *h, const struct
 static bool params_read(struct arena *a, const struct mcp_headers *h, const struct value *params,
 	struct mcp_message *m)
 {
-	const struct value *v;
+	const struct value *cursor;
 
 	if (m->method == MCP_CALL)
 		return call_read(a, h, params, m);
 	if (m->method == MCP_INITIALIZE) {
-		v = mcp_member(params, "protocolVersion");
-		/* Agree to the client's version if it is supported, and otherwise offer our own. */
-		m->version = value_has_type(v, VALUE_STRING) && version_is_legacy(value_span(v))
-				     ? value_span(v)
-				     : span_of(legacy_versions[0]);
+		const struct value *wanted = mcp_member(params, "protocolVersion");
+		const bool is_supported = value_has_type(wanted, VALUE_STRING) &&
+					  version_is_legacy(value_span(wanted));
+
+		m->version = is_supported ? value_span(wanted) : span_of(legacy_versions[0]);
 	}
-	v = m->method == MCP_LIST ? mcp_member(params, "cursor") : NULL;
-	return !v || v->type == VALUE_NULL ||
+	if (m->method != MCP_LIST)
+		return true;
+	cursor = mcp_member(params, "cursor");
+	return !cursor || cursor->type == VALUE_NULL ||
 	       message_refuse(m, MCP_INVALID_PARAMS, "Invalid cursor: the list has one page");
+}
+
+/* Returns whether neither the body nor the version header points to the current protocol. */
+static bool message_is_legacy(
+	const struct mcp_headers *headers, const struct value *meta, struct span method)
+{
+	if (mcp_member(meta, MCP_META "protocolVersion") || span_is(method, "server/discover"))
+		return false;
+	if (!headers->version.at || version_is_legacy(headers->version))
+		return true;
+	/* `initialize` negotiates the version, so its header may name an unknown one. */
+	return span_is(method, "initialize") && !span_is(headers->version, MCP_VERSION);
 }
 
 bool mcp_message_read(struct arena *a, const struct mcp_headers *headers, struct span body,
@@ -201,20 +222,12 @@ bool mcp_message_read(struct arena *a, const struct mcp_headers *headers, struct
 	method = value_span(mcp_member(&root, "method"));
 	params = mcp_member(&root, "params");
 	meta = mcp_member(params, "_meta");
-	/* The message uses an older protocol version if neither its body nor its version header
-	 * points to a newer one. `initialize` may have an unknown version in the header, because
-	 * that method negotiates the version. */
-	ret->is_legacy =
-		!mcp_member(meta, MCP_META "protocolVersion") &&
-		!span_is(method, "server/discover") &&
-		(!headers->version.at || version_is_legacy(headers->version) ||
-			(span_is(method, "initialize") && !span_is(headers->version, MCP_VERSION)));
+	ret->is_legacy = message_is_legacy(headers, meta, method);
 	if (!ret->is_legacy && !version_read(headers, meta, ret))
 		return false;
 	/* Older protocol versions may omit Mcp-Method. If it is sent, it must still match the body,
 	 * because a proxy may have routed by it. */
-	if ((headers->method.at || !ret->is_legacy) &&
-		(!headers->method.at || !spans_eq(headers->method, method)))
+	if (headers->method.at ? !spans_eq(headers->method, method) : !ret->is_legacy)
 		return message_refuse(
 			ret, MCP_HEADER_MISMATCH, "The header Mcp-Method must equal the method");
 	return method_read(method, ret) && params_read(a, headers, params, ret);

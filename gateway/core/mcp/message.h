@@ -50,7 +50,7 @@ struct mcp_error {
 struct mcp_message {
 	const struct value *id; /* NULL if it is absent or invalid */
 	enum mcp_method method;
-	bool is_legacy;
+	bool is_legacy;		       /* the client uses one of MCP_LEGACY_VERSIONS */
 	struct span version;	       /* the client's; for `initialize`, the one agreed on */
 	struct span tool;	       /* the tool's name, for MCP_CALL */
 	const struct value *arguments; /* an object, or NULL */

@@ -45,6 +45,7 @@ static const char *url_of(
 	const bool is_tls = proto.n > 0 ? span_is_nocase(proto, "https") : d->request->is_tls;
 	const char *path = arena_printf(d->a, "%s%s%s", prefix, api->base_path, mcp_path(api->mcp));
 	struct span host = header_first(d, "x-forwarded-host");
+	/* route_forward is used only to percent-encode the path. */
 	const struct span encoded = route_forward(
 		d->a, &(struct route){ .api = api, .rest = span_of(path) }, span_of(""));
 
@@ -61,7 +62,8 @@ static bool issuer_is_url(const struct contract_issuer *s)
 	return str_starts(s->issuer, "https://") || str_starts(s->issuer, "http://");
 }
 
-static void word_add(struct arena *a, struct json *list, struct map *listed, const char *word)
+/* `listed` is the set of the list's words. Its values only need to differ from NULL. */
+static void list_add_once(struct arena *a, struct json *list, struct map *listed, const char *word)
 {
 	if (!map_get(listed, span_of(word)))
 		json_add_str(a, list, word);
@@ -76,20 +78,25 @@ static struct json *servers_of(const struct decision *d, const struct contract_a
 	struct map listed = { 0 };
 
 	/* The list is empty if the API expects tokens in another header than Authorization. */
-	for (int pass = 0; pass < 2 && str_eq(api->auth_header, "authorization"); pass++)
+	if (!str_eq(api->auth_header, "authorization"))
+		return list;
+	for (int pass = 0; pass < 2; pass++) {
+		const bool wants_discovery = pass == 0;
+
 		for (size_t i = 0; i < api->mcp->n_tools; i++) {
 			const struct mcp_tool *t = &api->mcp->tools[i];
 
-			/* Skip a tool that has the same credentials as an earlier one. */
-			for (size_t k = 0;
-				t->same_credentials_as == i && k < t->operation->n_issuers; k++) {
+			if (t->same_credentials_as != i)
+				continue; /* an earlier tool has the same issuers */
+			for (size_t k = 0; k < t->operation->n_issuers; k++) {
 				const struct contract_issuer *s =
 					&d->core->contract->issuers[t->operation->issuers[k]];
 
-				if (issuer_is_url(s) && s->uses_discovery == (pass == 0))
-					word_add(d->a, list, &listed, s->issuer);
+				if (issuer_is_url(s) && s->uses_discovery == wants_discovery)
+					list_add_once(d->a, list, &listed, s->issuer);
 			}
 		}
+	}
 	return list;
 }
 
@@ -122,7 +129,7 @@ static struct json *scopes_of(
 		const struct contract_operation *op = mcp->tools[i].operation;
 
 		for (size_t k = 0; k < op->n_scopes; k++)
-			word_add(
+			list_add_once(
 				d->a, list, &listed, scope_at_server(d, op, server, op->scopes[k]));
 	}
 	return json_len(list) > 0 ? list : NULL;
@@ -160,8 +167,10 @@ bool mcp_metadata_handle(struct decision *d)
 	v->api = api;
 	if (api->cors)
 		cors_simple(api->cors, d->request, &v->cors);
-	if (api->source_ranges && !source_ranges_admit(api->source_ranges, d->request->client))
-		return !decision_refuse(d, REFUSAL_SOURCE_ADDRESS);
+	if (api->source_ranges && !source_ranges_admit(api->source_ranges, d->request->client)) {
+		(void)decision_refuse(d, REFUSAL_SOURCE_ADDRESS);
+		return true;
+	}
 	if (!decision_has_method(d, METHOD_GET, "GET, OPTIONS"))
 		return true;
 	fault_text(200,
@@ -187,18 +196,17 @@ static void scopes_add(const struct decision *d, const struct json *servers, str
 	const struct verdict *v = d->verdict;
 	const struct contract_operation *op = v->operation;
 	const struct span server = v->issuer.n > 0 ? v->issuer : server_first(servers);
-	const char *before = ", scope=\"";
+	bool has_scope = false;
 
 	for (size_t i = 0; i < op->n_scopes; i++) {
 		const char *scope = scope_at_server(d, op, server, op->scopes[i]);
 
 		if (span_is_printable(span_of(scope)) && !strpbrk(scope, "\"\\")) {
-			str_addf(s, "%s%s", before, scope);
-			before = " ";
+			str_addf(s, "%s%s", has_scope ? " " : ", scope=\"", scope);
+			has_scope = true;
 		}
 	}
-	/* Close the quotes if any scope was added. */
-	str_add(s, *before == ' ' ? "\"" : "");
+	str_add(s, has_scope ? "\"" : "");
 }
 
 /* Clients read only the first challenge, so Bearer goes before the others. */

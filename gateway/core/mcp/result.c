@@ -18,6 +18,7 @@ enum {
 	ENVELOPE_BYTES = 320,
 };
 
+/* Begins a JSON-RPC response in s, and reserves room for n more bytes. */
 static void envelope_begin(struct str *s, struct arena *a, const struct mcp_exchange *x, size_t n)
 {
 	str_init(s, a, MAX_BYTES);
@@ -114,6 +115,8 @@ bool mcp_refusal_is_challenge(enum refusal_id refusal)
 	       refusal == REFUSAL_OPAQUE_SCOPE;
 }
 
+/* Returns the most specific text for a refusal. A refusal with its own body does not use the
+ * description of its fault code. */
 static const char *refusal_text(enum refusal_id refusal)
 {
 	const struct refusal_row *row = &refusals[refusal];
@@ -147,13 +150,23 @@ static int error_write(struct arena *a, const struct mcp_exchange *x, const stru
 	str_add(&s, "}}");
 	*ret = (struct span){ s.ptr, s.len };
 	/* Older clients read errors only from a 200 response, and take 404 for a lost session. */
-	return x->message.is_legacy &&
-			       (e.code == MCP_METHOD_NOT_FOUND || e.code == MCP_INVALID_PARAMS)
-		       ? 200
-		       : o->status;
+	if (x->message.is_legacy &&
+		(e.code == MCP_METHOD_NOT_FOUND || e.code == MCP_INVALID_PARAMS))
+		return 200;
+	return o->status;
 }
 
 /* ---- failed calls ---- */
+
+/* Returns the place by which request validation refers to the argument. */
+static const char *argument_place(struct arena *a, const struct mcp_argument *arg)
+{
+	if (arg->in == PARAMETER_IN_BODY)
+		return "";
+	if (arg->in == PARAMETER_IN_FORM)
+		return arena_printf(a, "/%s", arg->name);
+	return arena_printf(a, "%s %s", parameter_in_names[arg->in], arg->name);
+}
 
 /* Appends a violation's place, translated from the request ("query seats", or a pointer into the
  * body) to the key of the tool's argument. */
@@ -161,11 +174,7 @@ static void place_add(struct str *s, const struct mcp_tool *tool, const char *pl
 {
 	for (size_t i = 0; i < tool->n_arguments; i++) {
 		const struct mcp_argument *arg = &tool->arguments[i];
-		const char *prefix = arg->in == PARAMETER_IN_BODY ? ""
-				     : arg->in == PARAMETER_IN_FORM
-					     ? arena_printf(s->arena, "/%s", arg->name)
-					     : arena_printf(s->arena, "%s %s",
-						       parameter_in_names[arg->in], arg->name);
+		const char *prefix = argument_place(s->arena, arg);
 		const size_t n = strlen(prefix);
 
 		if (str_starts(place, prefix) && (place[n] == '\0' || place[n] == '/')) {
@@ -222,6 +231,7 @@ static void status_describe(struct str *s, const struct mcp_tool *tool, const st
 		str_addf(s, "\n%.*s", (int)n, o->body.at);
 }
 
+/* Explains why the body of a successful response cannot be returned. */
 static void body_describe(struct str *s, const struct mcp_exchange *x, const struct mcp_outcome *o)
 {
 	const bool is_read_only = x->tool->operation->method == METHOD_GET;
@@ -265,6 +275,7 @@ static void failure_add(struct str *s, const struct mcp_exchange *x, const struc
 
 /* ---- successful calls ---- */
 
+/* Appends an image or audio body in base64. Returns false for any other media type. */
 static bool media_add(struct str *s, const struct mcp_outcome *o)
 {
 	const struct span type = span_trim(span_before(o->type, ';'));
@@ -305,6 +316,7 @@ static bool content_add(struct str *s, const struct mcp_tool *tool, const struct
 		str_add(s, wraps ? "}" : "");
 		return true;
 	}
+	/* A tool with an output schema must return structured content. */
 	if (tool->output != MCP_OUTPUT_ANY)
 		return false;
 	if (body.n == 0) {

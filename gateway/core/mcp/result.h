@@ -4,6 +4,7 @@
 
 #include "gateway/core/mcp/exchange.h"
 
+/* Whether the operation's response body was read completely, and if not, why. */
 enum mcp_body {
 	MCP_BODY_COMPLETE,
 	MCP_BODY_TOO_LARGE,
@@ -17,7 +18,7 @@ struct mcp_outcome {
 	int status;
 	enum refusal_id refusal; /* REFUSAL_NONE for a backend's response or an example */
 	const struct violations *violations;
-	struct span type;
+	struct span type; /* the Content-Type */
 	struct span retry_after;
 	struct span location;
 	struct span body;

@@ -77,6 +77,8 @@ static bool header_has_rule(const struct header_rules *rules, struct span name)
 	return false;
 }
 
+/* Returns whether the gateway sets, removes or relies on the header. That includes the headers that
+ * it sends to an authorization service. */
 static bool header_is_reserved(
 	const struct contract *c, const struct contract_api *api, struct span name)
 {
@@ -98,7 +100,7 @@ static bool header_is_reserved(
 bool mcp_parameter_is_reserved(const struct contract *c, const struct contract_api *api,
 	enum parameter_in in, struct span name)
 {
-	const char *token = in == PARAMETER_IN_QUERY ? api->token_query : api->token_cookie;
+	const char *token_name = in == PARAMETER_IN_QUERY ? api->token_query : api->token_cookie;
 	struct span keys;
 
 	if (in != PARAMETER_IN_QUERY && in != PARAMETER_IN_HEADER && in != PARAMETER_IN_COOKIE)
@@ -112,7 +114,7 @@ bool mcp_parameter_is_reserved(const struct contract *c, const struct contract_a
 			return true;
 	if (in == PARAMETER_IN_HEADER)
 		return header_is_reserved(c, api, name);
-	return token && name_may_mean(name, span_of(token), &keys);
+	return token_name && name_may_mean(name, span_of(token_name), &keys);
 }
 
 /* ---- loading ---- */
@@ -150,6 +152,7 @@ static bool operation_link(
 			t->operation = &t->path->operations[i];
 	if (!t->operation || t->operation->method == METHOD_HEAD)
 		return false;
+	/* The search begins at index 0, and ends at this tool at the latest. */
 	while (!credentials_eq(api->mcp->tools[t->same_credentials_as].operation, t->operation))
 		t->same_credentials_as++;
 	return true;
@@ -160,6 +163,7 @@ static bool tool_finish(struct loader *l, const struct contract_api *api, const 
 {
 	struct err ignored;
 
+	/* Compare with the previous tool, because mcp_tool_find uses a binary search. */
 	if (t > api->mcp->tools && strcmp(t[-1].name, t->name) >= 0)
 		return field_bad(l, "name", "tools sorted by name, each name once");
 	if (!operation_link(api, paths, t))

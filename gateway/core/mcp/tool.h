@@ -29,8 +29,8 @@ struct mcp_argument {
 	enum parameter_style style;
 	bool explode;
 	bool required;
-	bool takes_list;
-	bool takes_object;
+	bool takes_list;   /* the value may be a JSON array */
+	bool takes_object; /* the value may be a JSON object */
 };
 
 enum mcp_output {
