@@ -56,7 +56,10 @@ static struct body_result result_copy(
 	return result;
 }
 
-/* ---- formats: the result is in the arena a, which outlives the value in scratch ---- */
+/* ---- formats ---- */
+
+/* These functions parse the body in the temporary arena `scratch`, and copy only the violations to
+ * the caller's arena `a`. */
 
 /* Validates strictly first. At VALIDATION_COMPATIBLE, a body is refused only if it fails the
  * lenient validation too. */
@@ -120,6 +123,7 @@ static struct body_result form_validate(
 	return result_copy(a, &list, list.n > 0 && check->level == VALIDATION_ENFORCE, d.steps < 0);
 }
 
+/* Validates an uncompressed body. A multipart body is first converted to a URL-encoded form. */
 static struct body_result plain_validate(
 	struct arena *a, struct arena *scratch, const struct body_check *check, struct span body)
 {
@@ -148,6 +152,7 @@ enum body_coding body_coding_of(struct span content_encoding)
 		       : CODING_UNKNOWN;
 }
 
+/* Validates a body that has a Content-Encoding. Only gzip can be decoded. */
 static struct body_result coded_validate(
 	struct arena *a, struct arena *scratch, const struct body_check *check, struct span body)
 {
@@ -158,7 +163,7 @@ static struct body_result coded_validate(
 		if (gzip_unpack(scratch, &body.at, &body.n, BODY_MAX_BYTES, &err))
 			return plain_validate(a, scratch, check, body);
 		if (err.code == ERR_LIMIT)
-			return body_result_too_large(a, check, SIZE_MAX);
+			return body_result_too_large(a, check, SIZE_MAX); /* size unknown */
 	}
 	/* Earlier releases ignored a request's Content-Encoding, and some clients wrongly put a
 	 * charset there. So a body that is valid without decoding is only reported. */

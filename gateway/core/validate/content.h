@@ -34,11 +34,11 @@ struct body_check {
 	enum body_coding coding;
 	enum validation_level level;
 	bool is_response;
-	bool allows_read_only;
-	bool is_streamed;  /* it is validated on its way to the backend */
-	bool is_partial;   /* further fields of the form may follow */
-	int64_t max_steps; /* 0 selects the default, SCHEMA_MAX_STEPS */
-	size_t max_bytes;  /* enforced by the code that reads the body */
+	bool allows_read_only; /* a request may contain readOnly members */
+	bool is_streamed;      /* it is validated on its way to the backend */
+	bool is_partial;       /* further fields of the form may follow */
+	int64_t max_steps;     /* 0 selects the default, SCHEMA_MAX_STEPS */
+	size_t max_bytes;      /* enforced by the code that reads the body */
 };
 
 struct body_result {

@@ -70,8 +70,10 @@ unsigned int shapes_of(const struct schema *s)
 	const unsigned int types = s ? schema_types(s) : VALUE_STRING;
 
 	/* If the schema allows nothing but null, other texts are read as strings. */
+	if (types == VALUE_NULL || types == 0)
+		return VALUE_STRING | VALUE_NULL;
 	if (types != VALUE_ANY)
-		return types & ~(unsigned int)VALUE_NULL ? types : VALUE_STRING | VALUE_NULL;
+		return types;
 	/* Without a type, infer the shape from the keywords for items or members. */
 	if (schema_item(s, 0))
 		return VALUE_ARRAY;
@@ -98,7 +100,9 @@ static bool number_read(struct span text, unsigned int types, struct value *ret)
 		return false;
 	ret->is_plain = true;
 	for (size_t i = 0; i < text.n; i++)
-		ret->is_plain &= text.at[i] != '.' && (text.at[i] | 0x20) != 'e';
+		if (text.at[i] == '.' || text.at[i] == 'e' || text.at[i] == 'E')
+			ret->is_plain = false;
+	/* Without VALUE_NUMBER, the schema allows only integers. */
 	return ret->is_plain || (types & VALUE_NUMBER);
 }
 
@@ -114,7 +118,7 @@ static bool literal_read(struct span text, unsigned int types, struct value *ret
 		return true;
 	}
 	*ret = value_null();
-	return (types & (VALUE_NULL | VALUE_STRING)) == VALUE_NULL &&
+	return (types & VALUE_NULL) && !(types & VALUE_STRING) &&
 	       (text.n == 0 || span_is(text, "null"));
 }
 
@@ -186,13 +190,13 @@ struct list {
 	struct span text;
 	enum escaping escaping; /* how the pieces between the delimiters are escaped */
 	char delimiter;
-	bool has_equals;
+	bool has_equals; /* members are written as "x=1,y=2" rather than "x,1,y,2" */
 };
 
 static size_t pieces_count(const struct list *l)
 {
 	/* A text that is not empty has one more piece than it has delimiters. */
-	size_t n = l->text.n > 0;
+	size_t n = l->text.n > 0 ? 1 : 0;
 
 	for (size_t i = 0; i < l->text.n; i++)
 		n += l->text.at[i] == l->delimiter;
@@ -242,8 +246,10 @@ static bool members_read(
 	if (!l.has_equals && n % 2 != 0)
 		return decoder_fail(d, "must have a value after each name");
 	/* A member takes one piece in "x=1,y=2", and two pieces in "x,1,y,2". */
-	n /= l.has_equals ? 1 : 2;
+	if (!l.has_equals)
+		n /= 2;
 	for (size_t i = 0; i < n; i++) {
+		/* The steps pay for the comparison with the i earlier names. */
 		if (!member_read(d, &l, s, &members[i]) || !decoder_spend(d, i / 4))
 			return false;
 		for (size_t k = 0; k < i; k++)
@@ -281,7 +287,7 @@ bool list_decode(struct decoder *d, struct span text, char delimiter, bool has_e
 	const struct schema *s, struct value *ret)
 {
 	const unsigned int shapes = shapes_of(s);
-	const bool is_punctuation = delimiter == ',' || delimiter == '.';
+	const bool may_be_unescaped = delimiter == ',' || delimiter == '.';
 	const struct list sent = { text, d->escaping, delimiter, has_equals };
 	struct list decoded = { text, ESCAPING_NONE, delimiter, has_equals };
 	struct readings r = { .schema = s };
@@ -293,9 +299,10 @@ bool list_decode(struct decoder *d, struct span text, char delimiter, bool has_e
 	if ((shapes & VALUE_SCALAR & ~(unsigned int)VALUE_NULL) &&
 		scalar_read(d, decoded.text, s, ret))
 		readings_add(d, &r, *ret);
-	if (is_punctuation)
+	/* Split the text as it was sent. Split the decoded text if all delimiters were escaped. */
+	if (may_be_unescaped)
 		list_readings_add(d, sent, &r);
-	if (!is_punctuation || (pieces_count(&sent) == 1 && pieces_count(&decoded) > 1))
+	if (!may_be_unescaped || (pieces_count(&sent) == 1 && pieces_count(&decoded) > 1))
 		list_readings_add(d, decoded, &r);
 	/* Finally, "" and "null" may also mean null. */
 	if (r.n > 0 && literal_read(decoded.text, shapes & (VALUE_NULL | VALUE_STRING), ret))

@@ -21,7 +21,7 @@ struct decoder {
 	struct arena *a;
 	int64_t steps; /* the remaining work budget; below 0, every function fails */
 	enum escaping escaping;
-	bool allows_read_only;
+	bool allows_read_only; /* readOnly members are accepted */
 	const char *place; /* the location that violations name: "query seats", or "" for a body */
 	struct violations *violations;
 	const char *problem; /* why the last call failed, or NULL if that is already a violation */
@@ -55,9 +55,9 @@ unsigned int shapes_of(const struct schema *s);
 /* The readings of one text so far. */
 struct readings {
 	const struct schema *schema;
-	struct value best;
+	struct value best; /* the first valid reading, or else the first one */
 	size_t n;
-	bool is_valid;
+	bool is_valid; /* `best` satisfies the schema; not computed for a single reading */
 };
 
 void readings_add(struct decoder *d, struct readings *r, struct value v);

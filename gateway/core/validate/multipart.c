@@ -40,9 +40,9 @@ enum part_header {
 /* The search for "--boundary" at the start of a line. */
 struct scanner {
 	struct span delimiter;
-	size_t matched; /* bytes of the delimiter matched so far */
-	char last[2];	/* the bytes before the current piece */
-	bool follows_crlf;
+	size_t matched;	   /* bytes of the delimiter matched so far */
+	char last[2];	   /* the bytes before the current piece */
+	bool follows_crlf; /* the match began after CR LF, rather than a bare CR or LF */
 };
 
 struct multipart {
@@ -155,6 +155,7 @@ static struct span name_normalize(const struct multipart *m)
 	struct span declared_name = sent;
 	struct span keys;
 
+	/* Try the schema's members, and then the encodings. The last inexact match wins. */
 	for (size_t i = 0; i < m->members.n + m->media->n_encodings; i++) {
 		const struct span declared =
 			i < m->members.n ? value_span(m->members.at[i])
@@ -175,16 +176,18 @@ static struct span name_normalize(const struct multipart *m)
 static const struct schema *part_schema(const struct multipart *m, struct span rest)
 {
 	const struct schema *s = schema_member(m->schema, rest);
+	const bool is_member = s && schema_types(s) != 0; /* the schema `false` has no types */
 	struct span key;
 
 	/* If the whole name is not an allowed member, follow its keys in brackets one by one. */
-	if ((!s || schema_types(s) == 0) && span_before(rest, '[').n < rest.n)
+	if (!is_member && span_before(rest, '[').n < rest.n)
 		for (s = m->schema; s && span_next(&rest, '[', &key);)
 			s = shapes_of(s) & VALUE_OBJECT ? schema_member(s, span_before(key, ']'))
 							: schema_item(s, 0);
 	/* A part is one item of an array, unless the schema also allows a string. */
-	return s && (shapes_of(s) & (VALUE_ARRAY | VALUE_STRING)) == VALUE_ARRAY ? schema_item(s, 0)
-										 : s;
+	if (s && (shapes_of(s) & (VALUE_ARRAY | VALUE_STRING)) == VALUE_ARRAY)
+		return schema_item(s, 0);
+	return s;
 }
 
 /* Returns whether the encoding's content types apply to the current part. Those of "pics" apply to
@@ -231,6 +234,7 @@ static void part_begin(struct multipart *m)
 	s = part_schema(m, m->declared_name);
 	m->limits = (struct schema_size){ .max = SIZE_MAX };
 	is_forbidden = s && schema_types(s) == 0;
+	/* A forbidden part is refused by its name alone, so its content is not needed either. */
 	may_be_file = !s || is_forbidden || schema_limits_only_size(s, &m->limits);
 	is_file = may_be_file && (m->limits.is_file || (m->headers & HAS_FILENAME));
 	/* Browsers send an empty part with an empty filename if no file was chosen. Some backends
@@ -266,10 +270,11 @@ static void file_check_max(struct multipart *m, size_t size)
  * allows. */
 static void file_end(struct multipart *m, size_t size)
 {
-	const size_t wanted =
+	const size_t placeholder_bytes =
 		m->limits.min > PLACEHOLDER_DIGITS ? m->limits.min : PLACEHOLDER_DIGITS;
 	size_t number = m->n_parts;
 
+	/* part_begin has put off this check, because the part might have been empty. */
 	if (size > 0 && (m->headers & HAS_EMPTY_FILENAME))
 		file_check_type(m);
 	file_check_max(m, size);
@@ -278,7 +283,8 @@ static void file_end(struct multipart *m, size_t size)
 			arena_printf(m->a, "must have at least %zu byte%s", m->limits.min,
 				m->limits.min == 1 ? "" : "s"));
 	/* Write the digits of the part's number as the letters a to j, lowest digit first. */
-	for (size_t i = 0; i < size && i < wanted && !m->form.overflow; i++, number /= 10)
+	for (size_t i = 0; i < size && i < placeholder_bytes && !m->form.overflow;
+		i++, number /= 10)
 		str_addc(&m->form, (char)('a' + number % 10));
 }
 
@@ -319,6 +325,7 @@ static size_t scanner_run(struct scanner *s, struct span piece)
 {
 	size_t i = 0;
 
+	/* A mismatch needs no backtracking, because a delimiter contains no line break. */
 	while (i < piece.n && s->matched < s->delimiter.n) {
 		if (s->matched > 0) {
 			s->matched =
@@ -327,11 +334,12 @@ static size_t scanner_run(struct scanner *s, struct span piece)
 			continue;
 		}
 		/* Jump to the next "-". It is the first byte of a match only after a line break. */
-		i += piece.at[i] == '-' ? 0 : span_before(span_from(piece, i), '-').n;
+		if (piece.at[i] != '-')
+			i += span_before(span_from(piece, i), '-').n;
 		if (i == piece.n)
 			break;
-		s->matched =
-			byte_before(s, piece, i, 1) == '\n' || byte_before(s, piece, i, 1) == '\r';
+		if (byte_before(s, piece, i, 1) == '\n' || byte_before(s, piece, i, 1) == '\r')
+			s->matched = 1;
 		s->follows_crlf =
 			byte_before(s, piece, i, 2) == '\r' && byte_before(s, piece, i, 1) == '\n';
 		i++;
@@ -359,6 +367,7 @@ static size_t content_read(struct multipart *m, struct span piece)
 							  : "must end at its closing boundary");
 	if (m->scanner.matched < m->scanner.delimiter.n)
 		return piece.n;
+	/* A whole delimiter has been read. */
 	if (m->state == STATE_EPILOGUE)
 		syntax_fail(m, "must end at its closing boundary");
 	else if (!m->scanner.follows_crlf)
@@ -416,6 +425,7 @@ static void header_read(struct multipart *m, struct span line)
 	}
 }
 
+/* Begins a part's headers. `padding` is the rest of the boundary's line, and must be blank. */
 static void headers_begin(struct multipart *m, struct span padding)
 {
 	if (span_trim(padding).n > 0)
@@ -452,8 +462,8 @@ static void line_end(struct multipart *m)
  * read byte by byte, because the closing "--" needs no line break after it. */
 static size_t line_read(struct multipart *m, struct span piece)
 {
-	const size_t text = m->state == STATE_BOUNDARY ? 0 : span_before(piece, '\n').n;
-	const size_t n = text < piece.n ? text + 1 : piece.n;
+	const size_t wanted = m->state == STATE_BOUNDARY ? 1 : span_before(piece, '\n').n + 1;
+	const size_t n = wanted < piece.n ? wanted : piece.n;
 
 	m->size += n;
 	str_addn(&m->line, piece.at, n);

@@ -16,7 +16,7 @@
 enum {
 	/* For all parameters of a request, which are validated on the event loop. */
 	MAX_STEPS = 300 * 1000,
-	MAX_COOKIES = 2 * 1024 * 1024,
+	MAX_COOKIE_BYTES = 2 * 1024 * 1024,
 };
 
 const char *const parameter_in_names[PARAMETER_IN_COUNT] = {
@@ -57,18 +57,18 @@ struct attempt {
 	const struct decision *decision;
 	struct decoder decoder;
 	struct pairs pairs[PARAMETER_IN_COUNT];
-	unsigned int parsed; /* a bit for each entry of `pairs` that is filled */
-	bool is_greedy;	     /* how segments with several parameters are split */
-	bool has_shared_segment;
+	unsigned int parsed;	 /* a bit for each entry of `pairs` that is filled */
+	bool is_greedy;		 /* "{name}.{ext}" splits "a.b.c" at the last dot, not the first */
+	bool has_shared_segment; /* a segment has several parameters, so is_greedy matters */
 };
 
-static struct pairs headers_parse(const struct decision *d)
+static struct pairs headers_parse(const struct decision *decision)
 {
-	const struct core_request *r = d->request;
+	const struct core_request *r = decision->request;
 	struct pairs all = { 0 };
 
 	if (r->headers)
-		r->headers(r->arg, d->a, &all);
+		r->headers(r->arg, decision->a, &all);
 	return all;
 }
 
@@ -76,7 +76,7 @@ static struct span cookies_join(struct arena *a, struct pairs headers)
 {
 	struct str s;
 
-	str_init(&s, a, MAX_COOKIES);
+	str_init(&s, a, MAX_COOKIE_BYTES);
 	for (const struct pair *h = headers.at; h < headers.at + headers.n; h++)
 		if (span_is(h->name, "cookie")) {
 			str_addn(&s, h->value.at, h->value.n);
@@ -89,17 +89,18 @@ static struct span cookies_join(struct arena *a, struct pairs headers)
  * pairs does not take them. */
 static void keys_claim(struct attempt *t, enum key_place in, struct pairs pairs)
 {
-	const struct decision *d = t->decision;
-	const struct api_operation o = { d->verdict->api, d->verdict->operation };
+	const struct decision *decision = t->decision;
+	const struct api_operation o = { decision->verdict->api, decision->verdict->operation };
 	const char *name;
 
-	for (size_t at = 0; (name = place_name_next(d->core->contract, o, in, &at));)
+	for (size_t at = 0; (name = place_name_next(decision->core->contract, o, in, &at));)
 		field_claim(&t->decoder, pairs, &(struct style_field){ .name = span_of(name) });
 }
 
+/* Returns the request's pairs in one location, and parses them on first use. */
 static struct pairs pairs_get(struct attempt *t, enum parameter_in in)
 {
-	const struct decision *d = t->decision;
+	const struct decision *decision = t->decision;
 	struct pairs *pairs = &t->pairs[in];
 	bool ok = true;
 
@@ -107,17 +108,18 @@ static struct pairs pairs_get(struct attempt *t, enum parameter_in in)
 		return *pairs;
 	t->parsed |= 1U << in;
 	if (in == PARAMETER_IN_HEADER) {
-		*pairs = headers_parse(d);
+		*pairs = headers_parse(decision);
 	} else if (in == PARAMETER_IN_QUERY) {
-		ok = pairs_parse(d->a, span_from(d->target.query, 1), ESCAPING_FORM, pairs);
+		ok = pairs_parse(
+			decision->a, span_from(decision->target.query, 1), ESCAPING_FORM, pairs);
 		keys_claim(t, KEY_IN_QUERY, *pairs);
 	} else if (in == PARAMETER_IN_COOKIE) {
-		ok = pairs_parse(
-			d->a, cookies_join(d->a, headers_parse(d)), ESCAPING_COOKIE, pairs);
+		ok = pairs_parse(decision->a, cookies_join(decision->a, headers_parse(decision)),
+			ESCAPING_COOKIE, pairs);
 		keys_claim(t, KEY_IN_COOKIE, *pairs);
 	}
 	if (!ok)
-		violations_add(d->a, t->decoder.violations,
+		violations_add(decision->a, t->decoder.violations,
 			(struct violation){
 				parameter_in_names[in], "limit", "has too many parts" });
 	return *pairs;
@@ -169,7 +171,7 @@ static void adjacent_validate(struct attempt *t, const struct contract_parameter
 	const struct contract_parameter *parts[PARAMETERS_MAX_ADJACENT] = { 0 };
 	struct decoder *d = &t->decoder;
 	struct violations *found = d->violations;
-	struct violations of_splits = { 0 };
+	struct violations discarded = { 0 };
 	const char *place = "path ";
 	bool ok;
 
@@ -177,11 +179,11 @@ static void adjacent_validate(struct attempt *t, const struct contract_parameter
 		if (q->n_parts == 0 || q->segment != p->segment || q->slot != p->slot)
 			continue;
 		if (q < p)
-			return;
+			return; /* the call for q has validated this slot */
 		parts[q->part] = q;
 	}
 	/* Discard the violations of the splits that are only tried. */
-	d->violations = &of_splits;
+	d->violations = &discarded;
 	ok = parts_are_valid(d, parts, p->n_parts, path_capture(t, p));
 	d->violations = found;
 	d->problem = NULL;
@@ -227,7 +229,7 @@ static enum field_state parameter_decode(
 
 /* Returns whether an absent parameter is a valid empty object. Clients send nothing for an exploded
  * object without members, such as springdoc's Pageable. */
-static bool absence_is_value(struct decoder *d, const struct contract_parameter *p)
+static bool absence_is_empty_object(struct decoder *d, const struct contract_parameter *p)
 {
 	const struct schema_options options = { .steps = &d->steps };
 	const struct value empty = value_object(NULL, 0);
@@ -249,8 +251,10 @@ static void parameter_validate(struct attempt *t, const struct contract_paramete
 		decoder_report(d, p->place);
 	if (state == FIELD_FOUND || state == FIELD_MISSPELT)
 		decoder_validate(d, p->field.schema, &value, p->place);
-	if (p->required &&
-		(state == FIELD_MISSPELT || (state == FIELD_ABSENT && !absence_is_value(d, p))))
+	/* A misspelt name, such as "Seats" for "seats", is read by some backends and ignored by
+	 * others. Its value must therefore be valid, but does not satisfy `required`. */
+	if (p->required && (state == FIELD_MISSPELT ||
+				   (state == FIELD_ABSENT && !absence_is_empty_object(d, p))))
 		violations_add(d->a, d->violations,
 			(struct violation){ p->place, "required", "is required" });
 }
@@ -260,7 +264,7 @@ static void variant_validate(struct attempt *t, const struct contract_parameter 
 {
 	struct decoder *d = &t->decoder;
 
-	t->parsed = 0;
+	t->parsed = 0; /* parse again, to drop the claims of the previous variant */
 	d->violations = ret;
 	/* All parameters claim their pairs first, so that none takes a pair of another. */
 	for (const struct contract_parameter *p = first; p < end; p++)
@@ -280,14 +284,14 @@ static void variant_validate(struct attempt *t, const struct contract_parameter 
  * violations of the variant that has the fewest. */
 static struct violations variants_validate(struct attempt *t, const struct contract_operation *op)
 {
-	const struct contract_parameter *last = op->parameters + op->n_parameters;
+	const struct contract_parameter *list_end = op->parameters + op->n_parameters;
 	struct violations best = { 0 };
 
-	for (const struct contract_parameter *first = op->parameters, *end = first; first < last;
-		first = end) {
+	for (const struct contract_parameter *first = op->parameters, *end = first;
+		first < list_end; first = end) {
 		struct violations found = { 0 };
 
-		while (end < last && end->variant == first->variant)
+		while (end < list_end && end->variant == first->variant)
 			end++;
 		variant_validate(t, first, end, &found);
 		if (first == op->parameters || found.n < best.n)
@@ -300,35 +304,39 @@ static struct violations variants_validate(struct attempt *t, const struct contr
 
 /* Returns the violations of the request's parameters. A segment such as "{name}.{ext}" can be split
  * in several ways, so a greedy split is tried if the first attempt fails. */
-static struct violations parameters_validate(const struct decision *d)
+static struct violations parameters_validate(const struct decision *decision)
 {
-	const bool allows_read_only = read_only_is_allowed(d->verdict->api, d->verdict->operation);
-	struct attempt t = { .decision = d,
-		.decoder = {
-			.a = d->a, .steps = MAX_STEPS, .allows_read_only = allows_read_only } };
-	const struct violations found = variants_validate(&t, d->verdict->operation);
+	const bool allows_read_only =
+		read_only_is_allowed(decision->verdict->api, decision->verdict->operation);
+	struct attempt t = { .decision = decision,
+		.decoder = { .a = decision->a,
+			.steps = MAX_STEPS,
+			.allows_read_only = allows_read_only } };
+	const struct violations found = variants_validate(&t, decision->verdict->operation);
 
 	t.is_greedy = true;
 	if (found.n > 0 && t.has_shared_segment &&
-		variants_validate(&t, d->verdict->operation).n == 0)
+		variants_validate(&t, decision->verdict->operation).n == 0)
 		return (struct violations){ 0 };
 	return found;
 }
 
-bool parameters_are_admitted(struct decision *d)
+bool parameters_are_admitted(struct decision *decision)
 {
-	struct violations found = parameters_validate(d);
-	struct verdict *v = d->verdict;
+	struct violations found = parameters_validate(decision);
+	struct verdict *v = decision->verdict;
 
 	if (found.n == 0)
 		return true;
 	if (validation_of(v->api, v->operation).requests != VALIDATION_ENFORCE) {
-		violations_add_all(d->a, &v->violations, &found);
+		violations_add_all(decision->a, &v->violations, &found);
 		v->is_only_reported = v->refusal == REFUSAL_NONE;
 		return true;
 	}
-	violations_add_all(d->a, &found, &v->violations);
+	/* The refusal lists the violations of the parameters first, and then those of the body. */
+	violations_add_all(decision->a, &found, &v->violations);
 	v->violations = found;
-	fault_describe(d->a, REFUSAL_PARAMETER_INVALID, violations_text(d->a, &found), v);
+	fault_describe(
+		decision->a, REFUSAL_PARAMETER_INVALID, violations_text(decision->a, &found), v);
 	return false;
 }

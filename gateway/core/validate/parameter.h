@@ -15,8 +15,8 @@ struct decision;
 struct loader;
 
 enum {
-	PARAMETERS_MAX = 250000, /* of a document; references to path items multiply them */
-	PARAMETERS_MAX_ADJACENT = 8,
+	PARAMETERS_MAX = 250000,     /* per document; a path item counts for each reference to it */
+	PARAMETERS_MAX_ADJACENT = 8, /* path parameters in a row, as in "{a}{b}" */
 };
 
 enum parameter_in {
@@ -41,25 +41,30 @@ struct contract_parameter {
 	bool explode;
 	bool required;
 	bool allows_empty;
-	size_t schema;	  /* an index into contract.schemas, or SIZE_MAX to accept any text */
-	uint32_t segment; /* for a path parameter, its segment of the template */
-	uint32_t slot;	  /* its position within that segment */
-	uint32_t n_parts; /* how many parameters share the slot, as in "{id}{suffix}", or 0 */
+	size_t schema; /* an index into contract.schemas, or SIZE_MAX to accept any text */
+
+	/* The position of a path parameter, counted from 0. In "/files/{a}.{b}{c}", segment 1 has
+	 * the two slots "{a}" and "{b}{c}", and c is part 1 of slot 1. */
+	uint32_t segment;
+	uint32_t slot;
+	uint32_t n_parts; /* the number of parameters in the slot, or 0 if this is the only one */
 	uint32_t part;
 
-	/* When operations are merged, each one's parameters form a variant, and a request must
-	 * satisfy one variant. The parameters of a variant are adjacent in the list. */
+	/* Operations of a document that have the same route are merged into one. Their parameter
+	 * lists are concatenated, and `variant` numbers them. A request must satisfy one list. */
 	uint32_t variant;
 
 	/* filled by the loader */
 	struct style_field field;
-	const char *place; /* "query seats" */
+	const char *place; /* its name in violations, such as "query seats" */
 };
 
+/* Checks a struct contract_parameter that the loader has read, and fills in its last members. */
 bool parameter_finish(struct loader *l, void *object);
 
-/* Validates the request's parameters. This step of a decision follows that of the body. Only
- * VALIDATION_ENFORCE refuses a request. */
-bool parameters_are_admitted(struct decision *d);
+/* Validates the request's parameters. Call it after validating the body, so that the verdict lists
+ * the violations of both. Returns false if it refuses the request, which only happens with
+ * VALIDATION_ENFORCE. */
+bool parameters_are_admitted(struct decision *decision);
 
 #endif

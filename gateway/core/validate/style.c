@@ -71,15 +71,15 @@ static bool items_decode(
 	return true;
 }
 
-/* Decodes a name that may be repeated, as in "id=3&id=4". With is_part, an object may be written as
- * JSON. */
+/* Decodes a name that may be repeated, as in "id=3&id=4". With allows_json, an object may be
+ * written as JSON. */
 static bool repeated_decode(struct decoder *d, const struct occurrence *o, const struct schema *s,
-	bool is_part, struct value *ret)
+	bool allows_json, struct value *ret)
 {
 	const unsigned int shapes = s ? shapes_of(s) : VALUE_ANY;
 	const bool is_only_array = (shapes & ~(unsigned int)VALUE_NULL) == VALUE_ARRAY;
 	bool (*const one_decode)(struct decoder *, struct span, const struct schema *,
-		struct value *) = is_part ? part_decode : scalar_decode;
+		struct value *) = allows_json ? part_decode : scalar_decode;
 	struct readings r = { .schema = s };
 
 	if (!(shapes & VALUE_ARRAY))
@@ -90,7 +90,7 @@ static bool repeated_decode(struct decoder *d, const struct occurrence *o, const
 	if (items_decode(d, o, s, ret))
 		readings_add(d, &r, *ret);
 	/* Even if an array is expected, a single pair may be that array as JSON, or null. */
-	if (!o->next && is_only_array && r.n > 0 && (is_part || (shapes & VALUE_NULL)) &&
+	if (!o->next && is_only_array && r.n > 0 && (allows_json || (shapes & VALUE_NULL)) &&
 		one_decode(d, o->value, s, ret))
 		readings_add(d, &r, *ret);
 	/* "id=" may also mean an empty array. */
@@ -124,7 +124,7 @@ static struct occurrence *group_take(struct occurrence **list, struct span key, 
 	struct occurrence *group = NULL;
 	struct occurrence **last = &group;
 
-	while (*list && !(group && is_array && key.n == 0)) {
+	while (*list) {
 		struct occurrence *o = *list;
 
 		if (!spans_are_equal(key_first(o->keys), key)) {
@@ -135,6 +135,8 @@ static struct occurrence *group_take(struct occurrence **list, struct span key, 
 		*o = (struct occurrence){ span_from(o->keys, key.n + 2), o->value, NULL };
 		*last = o;
 		last = &o->next;
+		if (is_array && key.n == 0)
+			break;
 	}
 	return group;
 }
@@ -171,7 +173,8 @@ static bool children_decode(struct decoder *d, struct occurrence *o, const struc
 	return true;
 }
 
-/* Decodes pairs with keys in brackets, such as "near[row]=4&near[tags][]=a", into nested values. */
+/* Decodes pairs with keys in brackets, such as "near[row]=4&near[tags][]=a", into nested values.
+ * `depth` is the level of nesting. A nested value may also be written as JSON. */
 static bool tree_decode(struct decoder *d, struct occurrence *o, const struct schema *s, int depth,
 	struct value *ret)
 {
@@ -195,14 +198,16 @@ static bool tree_decode(struct decoder *d, struct occurrence *o, const struct sc
 
 /* ---- one field under its own name ---- */
 
-static bool field_has_keys(const struct style_field *f)
+static bool field_allows_keys(const struct style_field *f)
 {
 	return f->style == STYLE_DEEP_OBJECT || f->style == STYLE_UNKNOWN;
 }
 
+/* Returns whether the pair has exactly the field's name. `keys` is the end of the pair's name, such
+ * as "[x]" in "p[x]". */
 static bool pair_is_spelt_as(const struct pair *p, struct span keys, const struct style_field *f)
 {
-	return !p->is_shadow && (keys.n == 0 || field_has_keys(f)) &&
+	return !p->is_shadow && (keys.n == 0 || field_allows_keys(f)) &&
 	       spans_are_equal((struct span){ p->name.at, p->name.n - keys.n }, f->name);
 }
 
@@ -229,10 +234,12 @@ static struct occurrence *occurrences_find(struct decoder *d, struct pairs pairs
 	for (struct pair *p = pairs.at; p < pairs.at + pairs.n; p++) {
 		if (!name_may_mean(p->name, f->name, &keys))
 			continue;
-		if (pair_is_spelt_as(p, keys, f))
-			*ret_has_exact_name = p->is_used = true;
-		else if (p->is_claimed)
+		if (pair_is_spelt_as(p, keys, f)) {
+			p->is_used = true;
+			*ret_has_exact_name = true;
+		} else if (p->is_claimed) {
 			continue;
+		}
 		*last = arena_alloc(d->a, sizeof(**last));
 		**last = (struct occurrence){ keys, p->value, NULL };
 		last = &(*last)->next;
@@ -267,11 +274,12 @@ static void lines_join(struct arena *a, struct occurrence *o)
 static bool occurrences_decode(
 	struct decoder *d, struct occurrence *o, const struct style_field *f, struct value *ret)
 {
-	const bool is_whole = f->style == STYLE_JSON || f->style == STYLE_SIMPLE || !f->explode;
+	const bool is_one_pair = f->style == STYLE_JSON || f->style == STYLE_SIMPLE || !f->explode;
 
 	/* A field without a style starts at depth 1, where a value may be written as JSON. */
-	if (field_has_keys(f) || !is_whole || o->keys.n > 0)
-		return tree_decode(d, o, f->schema, f->style == STYLE_UNKNOWN, ret);
+	if (field_allows_keys(f) || !is_one_pair || o->keys.n > 0)
+		return tree_decode(d, o, f->schema, f->style == STYLE_UNKNOWN ? 1 : 0, ret);
+	/* Headers have the style `simple`. Join their lines unless the schema allows a scalar. */
 	if (o->next && f->style == STYLE_SIMPLE &&
 		!(shapes_of(f->schema) & VALUE_SCALAR & ~(unsigned int)VALUE_NULL))
 		lines_join(d->a, o);
@@ -292,7 +300,7 @@ static enum field_state named_decode(
 		return FIELD_MALFORMED;
 	if (!o)
 		return FIELD_ABSENT;
-	if (f->allows_empty && has_exact_name && !o->next && o->value.n + o->keys.n == 0)
+	if (f->allows_empty && has_exact_name && !o->next && o->value.n == 0 && o->keys.n == 0)
 		return FIELD_EMPTY;
 	if (!occurrences_decode(d, o, f, ret))
 		return FIELD_MALFORMED;
@@ -305,9 +313,9 @@ static enum field_state named_decode(
 struct spread {
 	struct pairs pairs;
 	const struct schema *schema;
-	struct style_field *fields;
+	struct style_field *fields; /* the members that the schema declares */
 	size_t n_fields;
-	struct value_member *members;
+	struct value_member *members; /* the n members that were decoded so far */
 	size_t n;
 	bool is_form; /* every pair is a member, and a member may be spread again */
 	bool is_malformed;
@@ -316,9 +324,12 @@ struct spread {
 /* Returns whether the field is an object whose members may be sent as separate pairs. */
 static bool field_is_spread(const struct style_field *f)
 {
-	return f->schema && (f->explode || f->style == STYLE_UNKNOWN) && f->style != STYLE_SIMPLE &&
-	       f->style != STYLE_DEEP_OBJECT && f->style != STYLE_JSON &&
-	       shapes_of(f->schema) != VALUE_ANY && (shapes_of(f->schema) & VALUE_OBJECT);
+	const bool is_exploded = f->explode || f->style == STYLE_UNKNOWN;
+	const bool style_keeps_name =
+		f->style == STYLE_SIMPLE || f->style == STYLE_DEEP_OBJECT || f->style == STYLE_JSON;
+
+	return f->schema && is_exploded && !style_keeps_name && shapes_of(f->schema) != VALUE_ANY &&
+	       (shapes_of(f->schema) & VALUE_OBJECT);
 }
 
 /* Returns whether the field may be sent under its own name, and not only as separate members. */
@@ -331,39 +342,43 @@ static bool field_has_own_name(const struct style_field *f)
 static struct spread spread_begin(struct decoder *d, struct pairs pairs, const struct schema *s)
 {
 	const struct vec names = s ? schema_member_names(d->a, s, &d->steps) : (struct vec){ 0 };
-	struct spread o = { .pairs = pairs, .schema = s };
+	struct spread object = { .pairs = pairs, .schema = s };
 
-	o.fields = arena_alloc(d->a, names.n * sizeof(*o.fields));
+	object.fields = arena_alloc(d->a, names.n * sizeof(*object.fields));
 	vec_foreach (const struct value *, name, &names)
-		o.fields[o.n_fields++] = (struct style_field){ .name = value_span(name),
+		object.fields[object.n_fields++] = (struct style_field){ .name = value_span(name),
 			.schema = schema_member(s, value_span(name)) };
-	return o;
+	return object;
 }
 
 void field_claim(struct decoder *d, struct pairs pairs, const struct style_field *f)
 {
-	struct spread o = { 0 };
+	struct spread object;
 
 	if (field_has_own_name(f) && decoder_spend(d, pairs.n / 2))
 		name_claim(pairs, f);
-	if (field_is_spread(f) && f->style != STYLE_UNKNOWN && pairs.n > 0)
-		o = spread_begin(d, pairs, f->schema);
-	for (size_t i = 0; i < o.n_fields && decoder_spend(d, pairs.n / 2); i++)
-		name_claim(pairs, &o.fields[i]);
+	/* An object also claims its members' names. Without a style, it gets only unclaimed pairs.
+	 */
+	if (!field_is_spread(f) || f->style == STYLE_UNKNOWN || pairs.n == 0)
+		return;
+	object = spread_begin(d, pairs, f->schema);
+	for (size_t i = 0; i < object.n_fields && decoder_spend(d, pairs.n / 2); i++)
+		name_claim(pairs, &object.fields[i]);
 }
 
 /* Decodes one declared member and adds it to the object. A member that was sent only under another
  * spelling is validated, but not added. */
-static void member_add(struct decoder *d, struct spread *o, const struct style_field *f)
+static void member_add(struct decoder *d, struct spread *object, const struct style_field *f)
 {
-	struct value_member *m = &o->members[o->n];
+	struct value_member *m = &object->members[object->n];
 	const char *outer = d->place;
-	const enum field_state state = o->is_form ? field_decode(d, o->pairs, f, &m->value)
-						  : named_decode(d, o->pairs, f, &m->value);
+	const enum field_state state = object->is_form
+					       ? field_decode(d, object->pairs, f, &m->value)
+					       : named_decode(d, object->pairs, f, &m->value);
 	const char *place;
 
 	if (state == FIELD_FOUND && value_string(f->name, &m->name))
-		o->n++;
+		object->n++;
 	if (state != FIELD_MALFORMED && state != FIELD_MISSPELT)
 		return;
 	place = arena_printf(d->a, "%s/%.*s", outer, (int)f->name.n, f->name.at);
@@ -371,22 +386,22 @@ static void member_add(struct decoder *d, struct spread *o, const struct style_f
 		decoder_validate(d, f->schema, &m->value, place);
 	else
 		decoder_report(d, place);
-	o->is_malformed |= state == FIELD_MALFORMED;
+	object->is_malformed |= state == FIELD_MALFORMED;
 }
 
 /* Adds a member that the schema does not name, decoded from all pairs from `first` on that have its
  * name. */
-static bool undeclared_member_add(struct decoder *d, struct spread *o, struct pair *first)
+static bool undeclared_member_add(struct decoder *d, struct spread *object, struct pair *first)
 {
 	const struct span name = span_before(first->name, '[');
-	struct value_member *m = &o->members[o->n++];
+	struct value_member *m = &object->members[object->n++];
 	struct occurrence *list = NULL;
 	struct occurrence **last = &list;
 
-	for (const struct value_member *earlier = o->members; earlier < m; earlier++)
+	for (const struct value_member *earlier = object->members; earlier < m; earlier++)
 		if (spans_are_equal(value_span(&earlier->name), name))
 			return decoder_fail(d, "must have each name once");
-	for (struct pair *p = first; p < o->pairs.at + o->pairs.n; p++) {
+	for (struct pair *p = first; p < object->pairs.at + object->pairs.n; p++) {
 		if (p->is_shadow || p->is_claimed ||
 			!spans_are_equal(span_before(p->name, '['), name))
 			continue;
@@ -395,45 +410,48 @@ static bool undeclared_member_add(struct decoder *d, struct spread *o, struct pa
 		**last = (struct occurrence){ span_from(p->name, name.n), p->value, NULL };
 		last = &(*last)->next;
 	}
-	return list && decoder_spend(d, o->pairs.n) &&
-	       (value_string(name, &m->name) || decoder_fail(d, "must be UTF-8")) &&
-	       tree_decode(
-		       d, list, o->schema ? schema_member(o->schema, name) : NULL, 1, &m->value);
+	if (!list || !decoder_spend(d, object->pairs.n))
+		return false;
+	if (!value_string(name, &m->name))
+		return decoder_fail(d, "must be UTF-8");
+	return tree_decode(
+		d, list, object->schema ? schema_member(object->schema, name) : NULL, 1, &m->value);
 }
 
 /* Returns whether an undeclared pair belongs to the object. A query may contain unrelated
  * parameters, so the pair belongs to it only if the schema describes additional members, or names
  * none. */
 static bool pair_is_undeclared_member(
-	const struct spread *o, const struct pair *p, bool takes_undeclared)
+	const struct spread *object, const struct pair *p, bool takes_undeclared)
 {
 	const struct schema *s;
 
 	if (p->is_used || p->is_claimed || p->is_shadow || !takes_undeclared)
 		return false;
-	if (o->is_form || o->n_fields == 0)
+	if (object->is_form || object->n_fields == 0)
 		return true;
-	s = schema_member(o->schema, span_before(p->name, '['));
-	return s && schema_types(s) != 0;
+	s = schema_member(object->schema, span_before(p->name, '['));
+	return s && schema_types(s) != 0; /* the schema `false` has no types */
 }
 
 static enum field_state spread_decode(
-	struct decoder *d, struct spread *o, bool takes_undeclared, struct value *ret)
+	struct decoder *d, struct spread *object, bool takes_undeclared, struct value *ret)
 {
-	o->members = arena_alloc(d->a, (o->n_fields + o->pairs.n) * sizeof(*o->members));
-	for (size_t i = 0; i < o->n_fields && d->steps >= 0; i++)
-		member_add(d, o, &o->fields[i]);
-	d->problem = NULL;
-	if (o->is_malformed)
+	object->members =
+		arena_alloc(d->a, (object->n_fields + object->pairs.n) * sizeof(*object->members));
+	for (size_t i = 0; i < object->n_fields && d->steps >= 0; i++)
+		member_add(d, object, &object->fields[i]);
+	d->problem = NULL; /* member_add has reported the members' problems */
+	if (object->is_malformed)
 		return FIELD_MALFORMED;
-	for (struct pair *p = o->pairs.at; p < o->pairs.at + o->pairs.n; p++)
-		if (pair_is_undeclared_member(o, p, takes_undeclared) &&
-			!undeclared_member_add(d, o, p))
+	for (struct pair *p = object->pairs.at; p < object->pairs.at + object->pairs.n; p++)
+		if (pair_is_undeclared_member(object, p, takes_undeclared) &&
+			!undeclared_member_add(d, object, p))
 			return FIELD_MALFORMED;
-	*ret = value_object(o->members, o->n);
+	*ret = value_object(object->members, object->n);
 	if (!decoder_spend(d, 1))
 		return FIELD_MALFORMED;
-	return o->n > 0 ? FIELD_FOUND : FIELD_ABSENT;
+	return object->n > 0 ? FIELD_FOUND : FIELD_ABSENT;
 }
 
 /* ---- fields ---- */
@@ -454,25 +472,25 @@ enum field_state field_decode(
 	struct decoder *d, struct pairs pairs, const struct style_field *f, struct value *ret)
 {
 	enum field_state state = FIELD_ABSENT;
-	struct spread o;
+	struct spread object;
 
 	if (field_has_own_name(f))
 		state = named_decode(d, pairs, f, ret);
 	if (state != FIELD_ABSENT || !field_is_spread(f) || pairs.n == 0)
 		return state;
-	o = spread_begin(d, pairs, f->schema);
+	object = spread_begin(d, pairs, f->schema);
 	if (f->style != STYLE_UNKNOWN)
-		return spread_decode(d, &o, true, ret);
+		return spread_decode(d, &object, true, ret);
 	/* A field without a style takes only declared members, from a copy of the unclaimed pairs.
 	 */
 	if (!decoder_spend(d, 4 * pairs.n))
 		return FIELD_MALFORMED;
-	o.pairs = pairs_unclaimed(d->a, pairs);
-	state = spread_decode(d, &o, false, ret);
+	object.pairs = pairs_unclaimed(d->a, pairs);
+	state = spread_decode(d, &object, false, ret);
 	/* Copy the marks back to the original pairs. */
 	for (size_t i = 0, k = 0; i < pairs.n; i++)
 		if (!pairs.at[i].is_claimed)
-			pairs.at[i].is_used = o.pairs.at[k++].is_used;
+			pairs.at[i].is_used = object.pairs.at[k++].is_used;
 	return state;
 }
 
@@ -535,7 +553,7 @@ bool form_decode(struct decoder *d, struct span text, const struct schema *s,
 	const struct style_field *encodings, size_t n_encodings, struct value *ret)
 {
 	struct pairs pairs;
-	struct spread o;
+	struct spread object;
 
 	d->escaping = ESCAPING_FORM;
 	if (!pairs_parse(d->a, text, ESCAPING_FORM, &pairs)) {
@@ -544,16 +562,16 @@ bool form_decode(struct decoder *d, struct span text, const struct schema *s,
 				arena_printf(d->a, "must have at most %d fields", PAIRS_MAX) });
 		return false;
 	}
-	o = spread_begin(d, pairs, s);
-	o.is_form = true;
-	for (struct style_field *f = o.fields; f < o.fields + o.n_fields; f++) {
+	object = spread_begin(d, pairs, s);
+	object.is_form = true;
+	for (struct style_field *f = object.fields; f < object.fields + object.n_fields; f++) {
 		for (const struct style_field *e = encodings; e < encodings + n_encodings; e++)
 			if (spans_are_equal(e->name, f->name))
 				*f = (struct style_field){ f->name, e->style, e->explode,
 					e->allows_empty, f->schema };
 		field_claim(d, pairs, f);
 	}
-	if (spread_decode(d, &o, true, ret) != FIELD_MALFORMED)
+	if (spread_decode(d, &object, true, ret) != FIELD_MALFORMED)
 		return true;
 	decoder_report(d, d->place);
 	return false;

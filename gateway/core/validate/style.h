@@ -39,7 +39,7 @@ struct style_field {
 enum field_state {
 	FIELD_ABSENT,
 	FIELD_FOUND,
-	FIELD_MISSPELT,	 /* it has a value, but only some backends see it */
+	FIELD_MISSPELT,	 /* it was sent only under another spelling, such as "Seats" */
 	FIELD_EMPTY,	 /* it is empty, which allows_empty permits */
 	FIELD_MALFORMED, /* see decoder.problem */
 };
