@@ -59,6 +59,7 @@ static bool location_parse(
 	       span_is_nocase(ret->origin.scheme, "http");
 }
 
+/* Returns whether the URL has the default port, or the one that the client used. */
 static bool location_has_public_port(const struct location *l)
 {
 	return origin_has_port(&l->origin, 0) || origin_has_port(&l->origin, l->public_host.port);
@@ -88,8 +89,10 @@ static const char *location_map(const struct core *core, struct arena *a, const 
 
 	if (!location_names_target(l, t) || !url_skip(&rest, t->path))
 		return NULL;
-	rewritten = arena_printf(a, "%s%.*s", *base || span_starts_nocase(rest, "/") ? base : "/",
-		(int)rest.n, rest.at);
+	/* The result must begin with a slash, even if the API has no base path. */
+	if (!*base && !span_starts_nocase(rest, "/"))
+		base = "/";
+	rewritten = arena_printf(a, "%s%.*s", base, (int)rest.n, rest.at);
 	/* Browsers would read "//x" or "/\x" as the URL of another host. */
 	if (rewritten[1] && strchr("/\\\t", rewritten[1]))
 		return NULL;
@@ -97,10 +100,11 @@ static const char *location_map(const struct core *core, struct arena *a, const 
 	if (!path_is_documented(core, a, span_of(rewritten)) ||
 		(is_public && path_is_documented(core, a, l->path)))
 		return NULL;
-	/* The backend may be asking the client to switch to TLS. */
+	/* Keep scheme and host, since the backend may be asking the client to switch to TLS. */
 	if (l->is_https && is_public)
 		return arena_printf(a, "%s%s", origin_text(a, &l->origin).at, rewritten);
-	/* A backend that insists on TLS from the gateway would cause a redirect loop. */
+	/* The backend redirects the forwarded URL to itself with https. Rewriting that would cause
+	 * a loop, because the gateway would again connect without TLS. */
 	if (l->is_https && !t->tls && rest.n == v->forward.n &&
 		memcmp(rest.at, v->forward.at, rest.n) == 0)
 		return NULL;
@@ -152,14 +156,16 @@ struct span core_redirect_links(
 static const char *cookie_path_map(
 	struct arena *a, struct span path, const char *backend_path, const char *base)
 {
-	struct span below = span_of(backend_path);
+	struct span backend_rest = span_of(backend_path);
+	size_t n_without_slash;
 
 	if (!span_starts_nocase(path, "/"))
 		return NULL;
-	/* Test whether the cookie's path, without a trailing slash, is a prefix of the backend's.
-	 */
-	if (url_skip(&below, arena_dupn(a, path.at, path.n - (path.at[path.n - 1] == '/'))))
+	n_without_slash = path.at[path.n - 1] == '/' ? path.n - 1 : path.n;
+	/* The cookie covers the whole backend, as Path=/app/ does for the backend /app/v1. */
+	if (url_skip(&backend_rest, arena_dupn(a, path.at, n_without_slash)))
 		return *base ? base : "/";
+	/* The cookie may cover a part of the backend, as Path=/app/v1/cart does. */
 	return url_skip(&path, backend_path) ? arena_printf(a, "%s%.*s", base, (int)path.n, path.at)
 					     : NULL;
 }
@@ -167,7 +173,8 @@ static const char *cookie_path_map(
 struct span core_redirect_cookie(struct arena *a, const struct contract_api *api,
 	const struct contract_target *t, struct span cookie)
 {
-	struct span rest = span_from(cookie, span_before(cookie, ';').n), path = span_of("");
+	struct span rest = span_from(cookie, span_before(cookie, ';').n);
+	struct span path = span_of("");
 	const char *rewritten;
 
 	for (struct span attribute; span_next(&rest, ';', &attribute);) {
@@ -177,7 +184,7 @@ struct span core_redirect_cookie(struct arena *a, const struct contract_api *api
 			path = span_trim(span_from(attribute, name.n + 1));
 	}
 	rewritten = cookie_path_map(a, path, t->path, api->base_path);
-	/* Browsers require Path=/ for such cookies. */
+	/* Browsers require Path=/ for cookies with the prefix __Host-. */
 	if (!rewritten || span_starts_nocase(cookie, "__Host-"))
 		return cookie;
 	rest = span_from(cookie, (size_t)(path.at - cookie.at) + path.n);

@@ -32,8 +32,8 @@ enum stage_file {
 	REVISION,
 	CANDIDATE,
 	CANDIDATE_REVISION,
-	DOCUMENTS_SHA256,
-	NEW_ISSUERS,
+	DOCUMENTS_SHA256, /* identifies the documents that the image must contain */
+	NEW_ISSUERS,	  /* token issuers whose keys a starting gateway must fetch */
 	STAGE_FILES,
 };
 
@@ -45,6 +45,7 @@ struct snapshot {
 	const char *texts[STAGE_FILES];
 };
 
+/* The result of compiling one version of the settings. */
 struct compiled {
 	struct arena *arena;
 	const char *inputs_sha256;
@@ -60,8 +61,8 @@ struct stage {
 	const char *revisions_dir;
 	struct compiled *accepted;
 	struct compiled *candidate; /* may be NULL */
-	uint64_t n_compiled;
-	int64_t retry_ms; /* when to retry, or 0 if nothing has failed */
+	uint64_t n_compiled;	    /* numbers the folders in revisions_dir */
+	int64_t retry_ms;	    /* when to retry, or 0 if nothing has failed */
 };
 
 /* ---- the files ---- */
@@ -81,15 +82,16 @@ static struct snapshot snapshot_take(struct arena *a, struct stage *stage)
 {
 	struct snapshot now;
 
-	(void)files_have_changed(stage);
+	(void)files_have_changed(stage); /* records the current versions */
 	do {
 		for (size_t i = 0; i < STAGE_FILES; i++) {
+			const bool is_one_line =
+				i == REVISION || i == CANDIDATE_REVISION || i == DOCUMENTS_SHA256;
 			struct err ignored;
 			size_t n = 0;
 			char *text = file_read(a, stage->paths[i], JSON_MAX_TEXT, &n, &ignored);
 
-			if (text &&
-				(i == REVISION || i == CANDIDATE_REVISION || i == DOCUMENTS_SHA256))
+			if (text && is_one_line)
 				text[strcspn(text, "\r\n")] = '\0';
 			now.texts[i] = str_empty(text) ? NULL : text;
 		}
@@ -189,21 +191,21 @@ static bool stage_offer(const struct settings *s)
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct stage *stage = s->stage;
 	const struct snapshot now = snapshot_take(a, stage);
-	const char *const *t = now.texts;
+	const char *const *texts = now.texts;
 	struct compiled *const old[] = { stage->accepted, stage->candidate };
 	struct compiled *accepted = stage->accepted;
 	struct compiled *candidate = NULL;
-	struct offer offer = { .new_issuers = t[NEW_ISSUERS] };
+	struct offer offer = { .new_issuers = texts[NEW_ISSUERS] };
 	struct err err;
 	bool ok;
 
-	if (t[CONF] && t[REVISION])
-		accepted = compiled_ensure(
-			s, &(struct inputs){ t[CONF], t[REVISION], t[DOCUMENTS_SHA256] });
-	if (t[CANDIDATE] && t[CANDIDATE_REVISION])
-		candidate =
-			compiled_ensure(s, &(struct inputs){ t[CANDIDATE], t[CANDIDATE_REVISION],
-						   t[DOCUMENTS_SHA256] });
+	if (texts[CONF] && texts[REVISION])
+		accepted = compiled_ensure(s,
+			&(struct inputs){ texts[CONF], texts[REVISION], texts[DOCUMENTS_SHA256] });
+	if (texts[CANDIDATE] && texts[CANDIDATE_REVISION])
+		candidate = compiled_ensure(
+			s, &(struct inputs){ texts[CANDIDATE], texts[CANDIDATE_REVISION],
+				   texts[DOCUMENTS_SHA256] });
 	stage->accepted = accepted;
 	offer.accepted = accepted->offered;
 	stage->candidate = candidate == accepted ? NULL : candidate;

@@ -12,6 +12,7 @@ enum {
 	DEADLINE_MS = 3000,
 };
 
+/* Limits a count to the largest value that a message may carry. */
 static int64_t wire_clamp(int64_t n)
 {
 	return n < WINDOW_MAX_AMOUNT ? n : WINDOW_MAX_AMOUNT;
@@ -38,6 +39,11 @@ static struct window_entry *count_add(struct share *s, const struct share_item *
 	return e;
 }
 
+static bool slot_is_free(const struct handover_slot *slot)
+{
+	return slot->heir == MEMBER_SELF;
+}
+
 static void slot_send(struct share *s, struct handover_slot *slot)
 {
 	if (member_send(s, slot->heir, &slot->item))
@@ -57,6 +63,7 @@ static void slot_fill(struct share *s, size_t index)
 		struct window_entry *e = window_at(s->table, h->cursor++ / WINDOW_MEASURES);
 		struct lease *lease;
 
+		/* Skip a counter whose window has ended, or that has counted nothing. */
 		if (e->end_s <= s->now_ms / 1000 || (*window_own(e, m) == 0 && e->stored[m] == 0))
 			continue;
 		slot->heir = member_heir(s, &e->key);
@@ -73,8 +80,11 @@ static void slot_fill(struct share *s, size_t index)
 			.limit = wire_clamp(e->stored[m]),
 			.bytes = e->is_quota,
 		};
+		/* Give up the lease, which is this replica's part of the limit. is_told keeps the
+		 * replica from admitting more calls than it holds. */
 		lease = member_lease(s, e);
-		lease->handed_over += m == WINDOW_CALLS ? e->count : 0;
+		if (m == WINDOW_CALLS)
+			lease->handed_over += e->count;
 		lease->held = 0;
 		lease->is_told = true;
 		*window_own(e, m) = 0;
@@ -95,6 +105,7 @@ static void slot_cancel(struct share *s, struct handover_slot *slot)
 
 static void members_notify(struct share *s, enum share_kind kind)
 {
+	/* Member 0 is this replica. */
 	for (size_t i = 1; i < SHARE_MEMBERS; i++)
 		if (member_knows_handover(&s->memory->members[i]))
 			(void)member_send(s, i, &(struct share_item){ .kind = kind });
@@ -119,18 +130,18 @@ bool share_hand_over(struct share *s)
 	for (size_t i = 0; i < HANDOVER_SLOTS; i++) {
 		struct handover_slot *slot = &h->slots[i];
 
-		if (slot->heir != MEMBER_SELF &&
+		if (!slot_is_free(slot) &&
 			(is_late || !member_can_inherit(&s->memory->members[slot->heir])))
 			slot_cancel(s, slot);
 	}
 	for (size_t i = 0; i < HANDOVER_SLOTS && !is_late; i++) {
 		struct handover_slot *slot = &h->slots[i];
 
-		if (slot->heir == MEMBER_SELF)
+		if (slot_is_free(slot))
 			slot_fill(s, i);
 		else if (s->now_ms - slot->sent_ms >= RESEND_MS)
 			slot_send(s, slot);
-		is_waiting = is_waiting || slot->heir != MEMBER_SELF;
+		is_waiting = is_waiting || !slot_is_free(slot);
 	}
 	if (is_waiting)
 		return false;
