@@ -112,7 +112,8 @@ void compat_connection_close(ngx_connection_t *c)
 		c->close = c->error = c->read->timedout = 1;
 		c->read->handler(c->read);
 	}
-	/* As in ngx_drain_connections: HTTP/2 first sends GOAWAY and lingers. */
+	/* As in ngx_drain_connections, a second call may be needed: after the first one, HTTP/2
+	 * only sends GOAWAY and lingers. */
 	for (int i = 0; i < 2 && c->reusable; i++) {
 		c->close = 1;
 		c->read->handler(c->read);
@@ -291,6 +292,7 @@ static bool interim_drop(ngx_http_request_t *r, const struct upstream_handlers *
 {
 	ngx_http_upstream_t *u = r->upstream;
 	const ngx_uint_t status = u->headers_in.status_n;
+	/* With a cache, the buffer begins with room for the cache file's header. */
 	u_char *start = u->buffer.start + (r->cache ? r->cache->header_start : 0);
 
 	if (status < 100 || status > 199 || status == 101 || ctx_get(r)->is_grpc)
@@ -361,6 +363,7 @@ static ngx_int_t upstream_process_header(ngx_http_request_t *r)
 	return NGX_OK;
 }
 
+/* Wraps reinit_request, which resets process_header, in order to wrap that handler again. */
 static ngx_int_t upstream_reinit_request(ngx_http_request_t *r)
 {
 	struct upstream_handlers *h = handlers_of(r);
@@ -452,9 +455,11 @@ bool compat_upstream_is_at_last_bytes(const ngx_http_request_t *r)
 {
 	const ngx_http_upstream_t *u = r->upstream;
 
+	/* `length` counts the bytes that are still expected, and busy_bufs holds unsent output. */
 	return u && !r->cache && u->length == 0 && !u->busy_bufs;
 }
 
+/* nginx ends an unbuffered response when it expects no more bytes. */
 void compat_upstream_abandon(ngx_http_request_t *r)
 {
 	if (!r->upstream->buffering)
@@ -474,6 +479,7 @@ void compat_upstream_on_end(
 {
 	struct upstream_handlers *h = handlers_of(r);
 
+	/* Save nginx's handler only once. A second call would save the wrapper. */
 	if (!h->ended)
 		h->finalize_request = r->upstream->finalize_request;
 	h->ended = ended;
@@ -543,6 +549,7 @@ void compat_cache_restrict(ngx_http_request_t *r, bool may_store, time_t age, ti
 	if (cache->valid_sec > 0)
 		cache->valid_sec -= age;
 	cache->valid_sec = ngx_min(cache->valid_sec, latest);
+	/* These are the times of stale-while-revalidate and stale-if-error. */
 	cache->updating_sec = 0;
 	cache->error_sec = 0;
 	if (!may_store || cache->valid_sec <= ngx_time())

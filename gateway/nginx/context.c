@@ -48,7 +48,9 @@ struct ctx *ctx_get(const ngx_http_request_t *r)
 
 	/* nginx clears module contexts for a named location or after an error in a filter, but the
 	 * pool's cleanup handler still points to ours. */
-	return ctx || !r->pool ? ctx : pool_find(r->pool, ctx_release);
+	if (!ctx && r->pool)
+		return pool_find(r->pool, ctx_release);
+	return ctx;
 }
 
 struct ctx *ctx_ensure(ngx_http_request_t *r)

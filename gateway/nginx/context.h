@@ -7,7 +7,7 @@
 struct ctx {
 	ngx_http_request_t *request;
 	struct apim *apim; /* the revision of the configuration that serves the whole request */
-	ngx_queue_t of_revision;
+	ngx_queue_t of_revision; /* its link in apim->requests */
 	struct arena *arena;
 	void *features[FEATURES]; /* each feature's private state; see ctx_state */
 
@@ -25,7 +25,7 @@ struct ctx {
 	/* Results of its steps. */
 	struct verdict verdict;
 	struct mcp_exchange *mcp; /* NULL unless the request is for an MCP endpoint */
-	struct span body;	  /* when is_read */
+	struct span body;	  /* the request's body, once is_read is set */
 	bool is_read;
 	struct span hooked;		      /* a hash of what hooks send to the backend */
 	const struct contract_target *target; /* the backend that is being tried */
@@ -33,7 +33,7 @@ struct ctx {
 
 	/* What the response was, for log and metrics. */
 	enum refusal_id refusal;
-	int fault;
+	int fault;		     /* the fault code of an error response */
 	ngx_uint_t operation_status; /* the status before conversion to MCP or gRPC, or 0 */
 	const char *reason;
 	struct violations response_violations; /* violations that were logged, but not refused */
@@ -42,13 +42,13 @@ struct ctx {
 
 	/* Where request.c and response.c are in their steps. */
 	size_t step;
-	ngx_queue_t waiting;
+	ngx_queue_t waiting; /* its link in the queue that request_wait was given */
 	bool is_waiting;
 	size_t response_step;
 	enum refusal_id error;	       /* the cause of an error that a filter has raised */
 	const char *error_description; /* optional */
-	struct span page;	       /* replaces nginx's own body when is_page */
-	ngx_chain_t *tail;	       /* the last bytes of the body, until its end */
+	struct span page;	       /* replaces nginx's error page if is_page is set */
+	ngx_chain_t *tail;	       /* the response's last bytes, while they are held back */
 	bool is_page;
 	bool page_sent;
 	bool has_limit_headers;

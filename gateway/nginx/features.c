@@ -87,7 +87,7 @@ static const struct {
 static const struct {
 	bool (*load)(struct apim *m, struct err *err);
 	void (*replace)(struct apim *m, struct apim *old);
-} of_revisions[FEATURES] = {
+} revision_features[FEATURES] = {
 	[FEATURE_SERIES] = { .load = series_load },
 	[FEATURE_TRUST] = { .load = trust_load },
 	[FEATURE_FETCH] = { .load = fetch_load },
@@ -126,10 +126,10 @@ void features_stop(struct apim *m)
 bool features_load(struct apim *m, struct err *err)
 {
 	for (size_t i = 0; i < FEATURES; i++) {
-		if (!of_revisions[i].load)
+		if (!revision_features[i].load)
 			continue;
-		m->features[i] = NULL;
-		if (!of_revisions[i].load(m, err))
+		m->features[i] = NULL; /* drop the pointer that was copied from the root */
+		if (!revision_features[i].load(m, err))
 			return false;
 	}
 	return true;
@@ -138,8 +138,8 @@ bool features_load(struct apim *m, struct err *err)
 void features_replace(struct apim *m, struct apim *old)
 {
 	for (size_t i = 0; i < FEATURES; i++)
-		if (of_revisions[i].replace)
-			of_revisions[i].replace(m, old);
+		if (revision_features[i].replace)
+			revision_features[i].replace(m, old);
 }
 
 bool features_are_ready(const struct apim *m)

@@ -20,6 +20,7 @@ enum {
 	MAX_JSON_VALIDATION_BYTES = 24 * 1024 * 1024, /* a copy of the text, and a million values */
 };
 
+/* The reserved bytes, in memory that all workers share. */
 static struct {
 	ngx_atomic_t total;
 	ngx_atomic_t by_process[NGX_MAX_PROCESSES];
@@ -41,7 +42,7 @@ bool pod_memory_configure(ngx_conf_t *cf, struct apim *m)
 
 	ngx_conf_init_uint_value(m->memory_mib, 0);
 	if (used)
-		return true;
+		return true; /* a reload keeps the mapping */
 	used_fd = memfd_create("budget", MFD_CLOEXEC);
 	if (used_fd >= 0 && ftruncate(used_fd, sizeof(*used)) == 0)
 		memory = mmap(NULL, sizeof(*used), PROT_READ | PROT_WRITE, MAP_SHARED, used_fd, 0);
@@ -106,9 +107,11 @@ bool pod_memory_take(size_t n, size_t spare)
  * workers. */
 void pod_memory_return(size_t n)
 {
-	const size_t worker_bytes = used->by_process[ngx_process_slot] -= n;
+	const size_t worker_bytes = used->by_process[ngx_process_slot] - n;
+	const size_t large_drop = budget / 4 / n_workers;
 
-	if (peak_bytes > worker_bytes + budget / 4 / n_workers) {
+	used->by_process[ngx_process_slot] = worker_bytes;
+	if (peak_bytes > worker_bytes + large_drop) {
 		(void)malloc_trim(0);
 		peak_bytes = worker_bytes;
 	}

@@ -18,6 +18,10 @@
 #include "gateway/nginx/proxy/upstream.h"
 #include "gateway/nginx/send.h"
 
+enum {
+	RETRY_AFTER_S = 5, /* for refusals whose end is not known */
+};
+
 static ngx_http_output_header_filter_pt next_header;
 static ngx_http_output_body_filter_pt next_body;
 
@@ -46,6 +50,7 @@ static enum refusal_id error_refusal(ngx_http_request_t *r, const struct ctx *ct
 		upstream_count_error(ctx, status == 504 ? UPSTREAM_TIMEOUT : UPSTREAM_CONNECT);
 		if (status == 502)
 			return REFUSAL_BACKEND_FAILED;
+		/* These two refusals differ only in their fault code. */
 		return e->timeout_ms > 0 || e->failover ? REFUSAL_ENDPOINT_TIMEOUT
 							: REFUSAL_BACKEND_TIMEOUT;
 	}
@@ -88,7 +93,7 @@ static ngx_int_t limit_headers_add(ngx_http_request_t *r, struct ctx *ctx)
 	if (ctx->refusal == REFUSAL_CLIENT_BUDGET || ctx->refusal == REFUSAL_UNAVAILABLE ||
 		ctx->refusal == REFUSAL_OVERLOADED ||
 		ctx->refusal == REFUSAL_REVOCATIONS_NOT_LOADED)
-		return number_header_add(r, ctx, "Retry-After", 5) ? NGX_OK : NGX_ERROR;
+		return number_header_add(r, ctx, "Retry-After", RETRY_AFTER_S) ? NGX_OK : NGX_ERROR;
 	if (refusals[ctx->refusal].status == NGX_HTTP_TOO_MANY_REQUESTS &&
 		!number_header_add(r, ctx, "Retry-After", l->reset_s))
 		return NGX_ERROR;
@@ -159,6 +164,7 @@ static ngx_int_t cookies_rewrite(ngx_http_request_t *r, struct ctx *ctx)
 	return NGX_OK;
 }
 
+/* Returns the names of the rate limit headers that a browser's scripts may read. */
 static struct span cors_exposed(const ngx_http_request_t *r, const struct ctx *ctx)
 {
 	if (ctx->verdict.cors.origin.n == 0)
@@ -181,6 +187,7 @@ static ngx_int_t cors_add(ngx_http_request_t *r, struct ctx *ctx)
 		if (span_starts_nocase(span_of_ngx(&h->key), "access-control-") &&
 			!header_is(h, "access-control-expose-headers"))
 			h->hash = 0; /* not sent */
+	/* response_header_add skips a header whose value is empty. */
 	ok = response_header_add(r, "Vary", span_of("Origin")) &&
 	     response_header_add(r, "Access-Control-Allow-Origin", c->origin) &&
 	     response_header_add(r, "Access-Control-Allow-Credentials",
@@ -236,6 +243,7 @@ static ngx_int_t revision_add(ngx_http_request_t *r, struct ctx *ctx)
 {
 	const struct apim *m = apim_of(r);
 
+	/* By default, only requests for health or metrics (is_quiet) get the header. */
 	if (!ctx->is_quiet && m->revision_everywhere != 1)
 		return NGX_OK;
 	return response_header_add(r, "X-Apim-Revision", span_of_ngx(&m->revision)) ? NGX_OK
@@ -256,13 +264,11 @@ static ngx_int_t connection_drain(ngx_http_request_t *r, struct ctx *ctx)
 	if (ngx_exiting || apim_is_draining(apim_of(r)))
 		r->keepalive = 0;
 	/* nginx closes the connection after an unfinished upload, and after a filter's error.
-	 * Without "Connection: close", the client would lose its next
-	 * request. */
+	 * Without "Connection: close", the client would lose its next request. */
 	if (r->reading_body || r->filter_finalize)
 		r->keepalive = 0;
-	/* On HTTP/2, the connection's next request triggers a GOAWAY. That is skipped before a
-	 * reload, when clients would only reconnect to the old workers; drain.c sends it when those
-	 * exit. */
+	/* On HTTP/2, make the connection's next request trigger a GOAWAY. Before a reload, clients
+	 * would only reconnect to the old workers, so drain.c sends GOAWAY when those exit. */
 	if (r->stream && (ngx_exiting || apim_is_ending(apim_of(r))))
 		compat_http2_end_after_next_request(compat_client_connection(r));
 	return NGX_OK;
@@ -360,6 +366,8 @@ static ngx_int_t tail_keep(struct ctx *ctx, ngx_chain_t *in)
 	return NGX_OK;
 }
 
+/* Passes buffers on to the client. On HTTP/2 (r->stream), the last data waits for the empty
+ * "special" buffer with which nginx ends the response. */
 static ngx_int_t body_stream(ngx_http_request_t *r, struct ctx *ctx, ngx_chain_t *in)
 {
 	bool is_corked;

@@ -18,7 +18,7 @@ enum {
 
 /* A worker's state for the authorization service of one API. */
 struct service {
-	time_t quiet_until_s;
+	time_t quiet_until_s; /* failures are not logged before this time */
 };
 
 /* One request's call to the authorization service. */
@@ -57,6 +57,7 @@ static const char *header_text(const struct ctx *ctx, const char *name)
 	struct span value = { 0 };
 	size_t n;
 
+	/* A value that the gateway sets itself takes precedence over the client's. */
 	if (!header_is_supplied(&ctx->verdict, span_of(name), &value))
 		(void)header_find(ctx->request, name, &value, &n);
 	if (!value.at || header_is_credential(m, &ctx->verdict, span_of(name)))
@@ -101,18 +102,18 @@ static void failure_log(const struct apim *m, const struct contract_api *api, co
 static void inquiry_on_response(void *arg, const struct answer *response, const char *why)
 {
 	struct ctx *ctx = arg;
-	struct inquiry *q = inquiry_of(ctx);
+	struct inquiry *inquiry = inquiry_of(ctx);
 	const struct apim *m = apim_of(ctx->request);
 
-	q->call = NULL;
-	q->result = response ? authorization_read(
-				       ctx->arena, m->contract, response->status, response->body)
-			     : (struct authorization){ .outcome = AUTHORIZATION_FAILED,
-				       .failure = arena_dup(ctx->arena, why) };
-	q->result.ms = ngx_current_msec - q->started_ms;
-	if (q->result.failure)
-		failure_log(m, ctx->verdict.api, q->result.failure);
-	metrics_authorization(m, &q->result);
+	inquiry->call = NULL;
+	inquiry->result = response ? authorization_read(ctx->arena, m->contract, response->status,
+					     response->body)
+				   : (struct authorization){ .outcome = AUTHORIZATION_FAILED,
+					     .failure = arena_dup(ctx->arena, why) };
+	inquiry->result.ms = ngx_current_msec - inquiry->started_ms;
+	if (inquiry->result.failure)
+		failure_log(m, ctx->verdict.api, inquiry->result.failure);
+	metrics_authorization(m, &inquiry->result);
 	request_resume(ctx);
 }
 
@@ -120,13 +121,13 @@ static void inquiry_on_response(void *arg, const struct answer *response, const 
  * caller, for example if a token has expired and an API key is valid. */
 bool authorization_poll(struct ctx *ctx, struct wait *w)
 {
-	const struct inquiry *q = inquiry_of(ctx);
+	const struct inquiry *inquiry = inquiry_of(ctx);
 	const struct span claims = w->authorization.claims;
 
-	if (!q || q->call || q->claims.n != claims.n ||
-		memcmp(q->claims.at, claims.at, claims.n) != 0)
+	if (!inquiry || inquiry->call || inquiry->claims.n != claims.n ||
+		memcmp(inquiry->claims.at, claims.at, claims.n) != 0)
 		return false;
-	w->authorization.result = &q->result;
+	w->authorization.result = &inquiry->result;
 	return true;
 }
 
@@ -134,10 +135,12 @@ ngx_int_t authorization_wait(struct ctx *ctx, const struct wait *w)
 {
 	const struct contract_authorization *service = ctx->verdict.api->authorization;
 	const struct contract_target *to = &service->target;
-	struct inquiry *q = ctx_state(ctx, FEATURE_AUTHORIZATION, sizeof(*q), inquiry_cancel);
+	struct inquiry *inquiry =
+		ctx_state(ctx, FEATURE_AUTHORIZATION, sizeof(*inquiry), inquiry_cancel);
 	struct fetch_request request = {
 		.to = { .target = to },
 		.method = "POST",
+		/* to->path is stored without the URL's trailing slash. */
 		.target = arena_printf(ctx->arena, "%s%s", to->path,
 			!*to->path || str_ends(to->url, "/") ? "/" : ""),
 		.headers = arena_printf(ctx->arena,
@@ -155,8 +158,9 @@ ngx_int_t authorization_wait(struct ctx *ctx, const struct wait *w)
 		if (!headers_join(ctx->request, ctx->arena, service->headers.at[i]))
 			return NGX_HTTP_INTERNAL_SERVER_ERROR;
 	request.body = request_body(ctx, w);
-	*q = (struct inquiry){ .claims = w->authorization.claims, .started_ms = ngx_current_msec };
-	q->call = fetch_start(apim_of(ctx->request), &request);
+	*inquiry = (struct inquiry){ .claims = w->authorization.claims,
+		.started_ms = ngx_current_msec };
+	inquiry->call = fetch_start(apim_of(ctx->request), &request);
 	request_wait(ctx, NULL);
 	return NGX_AGAIN;
 }

@@ -28,7 +28,7 @@ enum {
 
 struct poller {
 	const char *url;
-	struct contract_target at;
+	struct contract_target server;
 	const char *path;
 	X509_STORE *trust; /* if NULL, the CAs of backends are used */
 	const char *file;  /* where the list is stored */
@@ -67,42 +67,42 @@ static void free_trust(void *store)
 
 /* Loads PORTAL_CA. If it is invalid, no certificate is trusted: a mistake of the portal must not
  * keep gateways from starting. */
-static void set_trust(ngx_conf_t *cf, const struct apim *m, struct poller *l)
+static void set_trust(ngx_conf_t *cf, const struct apim *m, struct poller *poller)
 {
 	const char *ca = variable_get("PORTAL_CA");
 
 	if (!ca)
 		return;
-	l->trust = trust_store_new(ca);
-	if (!l->trust) {
+	poller->trust = trust_store_new(ca);
+	if (!poller->trust) {
 		ngx_conf_log_error(
 			NGX_LOG_ERR, cf, 0, "PORTAL_CA contains no valid PEM certificate");
-		l->trust = X509_STORE_new();
-		if (!l->trust)
+		poller->trust = X509_STORE_new();
+		if (!poller->trust)
 			abort(); /* out of memory */
 	}
-	arena_defer(m->arena, free_trust, l->trust);
+	arena_defer(m->arena, free_trust, poller->trust);
 }
 
 bool revocation_poll_configure(ngx_conf_t *cf, struct apim *m)
 {
 	const char *url = variable_get("PORTAL_LIVE_URL");
-	struct poller *l;
+	struct poller *poller;
 	struct err err;
 
 	if (!url || m->live_file.len == 0)
 		return true;
-	l = arena_alloc(m->arena, sizeof(*l));
-	l->url = arena_dup(m->arena, url);
-	l->file = arena_dupn(m->arena, (const char *)m->live_file.data, m->live_file.len);
-	if (!jwks_url_parse(m->arena, l->url, &l->at, &l->path, &err)) {
+	poller = arena_alloc(m->arena, sizeof(*poller));
+	poller->url = arena_dup(m->arena, url);
+	poller->file = arena_dupn(m->arena, (const char *)m->live_file.data, m->live_file.len);
+	if (!jwks_url_parse(m->arena, poller->url, &poller->server, &poller->path, &err)) {
 		ngx_conf_log_error(
-			NGX_LOG_EMERG, cf, 0, "PORTAL_LIVE_URL: \"%s\": %s", l->url, err.msg);
+			NGX_LOG_EMERG, cf, 0, "PORTAL_LIVE_URL: \"%s\": %s", poller->url, err.msg);
 		return false;
 	}
-	set_trust(cf, m, l);
-	m->features[FEATURE_REVOCATION_POLL] = l;
-	return !l->at.tls || trust_require(cf, m);
+	set_trust(cf, m, poller);
+	m->features[FEATURE_REVOCATION_POLL] = poller;
+	return !poller->server.tls || trust_require(cf, m);
 }
 
 bool revocation_poll_is_tried(const struct apim *m)
@@ -119,48 +119,51 @@ const char *revocation_poll_file(const struct apim *m)
 
 static bool write_all(int fd, struct span text)
 {
-	ssize_t n;
+	while (text.n > 0) {
+		const ssize_t n = write(fd, text.at, text.n);
 
-	for (; text.n > 0; text = (struct span){ text.at + n, text.n - (size_t)n })
-		if ((n = write(fd, text.at, text.n)) <= 0)
+		if (n <= 0)
 			return false;
+		text = span_from(text, (size_t)n);
+	}
 	return true;
 }
 
 /* Replaces the file atomically. The temporary name contains the pid, because workers of two
  * configurations may write at the same time. */
-static bool write_list(struct poller *l, struct span text)
+static bool write_list(struct poller *poller, struct span text)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	const char *temporary = arena_printf(a, "%s.%d", l->file, (int)getpid());
+	const char *temporary = arena_printf(a, "%s.%d", poller->file, (int)getpid());
 	int fd = open(temporary, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
-	bool ok = fd >= 0 && write_all(fd, text) && fstat(fd, &l->written) == 0;
+	bool ok = fd >= 0 && write_all(fd, text) && fstat(fd, &poller->written) == 0;
 
 	if (fd >= 0 && close(fd) != 0)
 		ok = false;
-	if (ok && rename(temporary, l->file) == 0)
+	if (ok && rename(temporary, poller->file) == 0)
 		return true;
 	(void)unlink(temporary);
 	return false;
 }
 
-static bool file_is_unchanged(const struct poller *l)
+static bool file_is_unchanged(const struct poller *poller)
 {
 	struct stat st;
 
-	return stat(l->file, &st) == 0 && st.st_ino == l->written.st_ino &&
-	       st.st_size == l->written.st_size && st.st_mtim.tv_sec == l->written.st_mtim.tv_sec &&
-	       st.st_mtim.tv_nsec == l->written.st_mtim.tv_nsec;
+	return stat(poller->file, &st) == 0 && st.st_ino == poller->written.st_ino &&
+	       st.st_size == poller->written.st_size &&
+	       st.st_mtim.tv_sec == poller->written.st_mtim.tv_sec &&
+	       st.st_mtim.tv_nsec == poller->written.st_mtim.tv_nsec;
 }
 
 /* ---- responses ---- */
 
-static bool is_printable(struct span text, const char *also)
+static bool is_printable(struct span text, const char *allowed_controls)
 {
 	for (size_t i = 0; i < text.n; i++) {
 		unsigned char c = (unsigned char)text.at[i];
 
-		if ((c < ' ' || c == 0x7f) && (c == '\0' || !strchr(also, c)))
+		if ((c < ' ' || c == 0x7f) && (c == '\0' || !strchr(allowed_controls, c)))
 			return false;
 	}
 	return true;
@@ -185,6 +188,7 @@ static bool check_list(const struct answer *answer, struct span *etag, struct er
 
 	if (!is_plain_text(answer))
 		return err_set(err, ERR_INVALID, "the response is not text/plain");
+	/* Without either header, a truncated list would look complete. */
 	if (!answer_header(answer, "Content-Length", &length) &&
 		!answer_header(answer, "Transfer-Encoding", &length))
 		return err_set(err, ERR_INVALID, "the response has no Content-Length");
@@ -196,99 +200,102 @@ static bool check_list(const struct answer *answer, struct span *etag, struct er
 	return true;
 }
 
-static bool list_store(struct poller *l, const struct answer *answer, struct err *err)
+static bool list_store(struct poller *poller, const struct answer *answer, struct err *err)
 {
 	struct span etag = { "", 0 };
 
-	if (answer->status == 304 && l->etag[0])
+	if (answer->status == 304 && poller->etag[0])
 		return true;
 	if (answer->status != 200)
 		return err_set(err, ERR_INVALID, "status %d, expected 200", answer->status);
 	if (!check_list(answer, &etag, err))
 		return false;
-	l->etag[0] = '\0';
-	if (!write_list(l, answer->body))
-		return err_set(err, ERR_BUG, "\"%s\" cannot be written", l->file);
-	ngx_memcpy(l->etag, etag.at, etag.n);
-	l->etag[etag.n] = '\0';
+	poller->etag[0] = '\0';
+	if (!write_list(poller, answer->body))
+		return err_set(err, ERR_BUG, "\"%s\" cannot be written", poller->file);
+	ngx_memcpy(poller->etag, etag.at, etag.n);
+	poller->etag[etag.n] = '\0';
 	return true;
 }
 
-static bool list_exists(const struct poller *l)
+static bool list_exists(const struct poller *poller)
 {
-	return access(l->file, F_OK) == 0;
+	return access(poller->file, F_OK) == 0;
 }
 
-static void note_success(struct poller *l)
+static void note_success(struct poller *poller)
 {
-	metrics_live(l->apim)->answered_s = (ngx_atomic_t)ngx_time();
-	l->timeout_ms = FIRST_TIMEOUT_MS;
-	if (l->cause[0])
+	metrics_live(poller->apim)->answered_s = (ngx_atomic_t)ngx_time();
+	poller->timeout_ms = FIRST_TIMEOUT_MS;
+	if (poller->cause[0])
 		ngx_log_error(NGX_LOG_WARN, ngx_cycle->log, 0,
 			"portal \"%s\" is available again: its revocation list is up to date",
-			l->url);
-	l->cause[0] = '\0';
+			poller->url);
+	poller->cause[0] = '\0';
 }
 
-static void note_failure(struct poller *l, const char *cause)
+static void note_failure(struct poller *poller, const char *cause)
 {
-	(void)ngx_atomic_fetch_add(&metrics_live(l->apim)->failures, 1);
-	l->timeout_ms = ngx_min(2 * l->timeout_ms, MAX_TIMEOUT_MS);
-	if (strncmp(l->cause, cause, MAX_CAUSE - 1) == 0)
+	(void)ngx_atomic_fetch_add(&metrics_live(poller->apim)->failures, 1);
+	poller->timeout_ms = ngx_min(2 * poller->timeout_ms, MAX_TIMEOUT_MS);
+	if (strncmp(poller->cause, cause, MAX_CAUSE - 1) == 0)
 		return;
-	(void)snprintf(l->cause, MAX_CAUSE, "%s", cause);
-	ngx_log_error(NGX_LOG_ERR, ngx_cycle->log, 0, "portal \"%s\": %s; %s", l->url, cause,
-		list_exists(l)
+	(void)snprintf(poller->cause, MAX_CAUSE, "%s", cause);
+	ngx_log_error(NGX_LOG_ERR, ngx_cycle->log, 0, "portal \"%s\": %s; %s", poller->url, cause,
+		list_exists(poller)
 			? "its last list of revoked tokens and blocked APIs stays in use"
 			: "its tokens and API keys get 503 until its revocation list is fetched");
 }
 
 static void on_response(void *arg, const struct answer *answer, const char *why)
 {
-	struct poller *l = arg;
+	struct poller *poller = arg;
 	struct err err;
 
-	l->call = NULL;
+	poller->call = NULL;
 	if (!answer)
-		note_failure(l, why);
-	else if (!list_store(l, answer, &err))
-		note_failure(l, err.msg);
+		note_failure(poller, why);
+	else if (!list_store(poller, answer, &err))
+		note_failure(poller, err.msg);
 	else
-		note_success(l);
+		note_success(poller);
 	/* Stop delaying the gateway's readiness once there is a list, or after START_MS. */
-	if (!revocation_poll_is_tried(l->apim) &&
-		(list_exists(l) || ngx_current_msec - l->started_ms >= START_MS))
-		metrics_live(l->apim)->is_tried = 1;
-	tick_schedule(&l->timer, revocation_poll_is_tried(l->apim) ? TICK_IDLE_MS : START_RETRY_MS);
+	if (!revocation_poll_is_tried(poller->apim) &&
+		(list_exists(poller) || ngx_current_msec - poller->started_ms >= START_MS))
+		metrics_live(poller->apim)->is_tried = 1;
+	tick_schedule(&poller->timer,
+		revocation_poll_is_tried(poller->apim) ? TICK_IDLE_MS : START_RETRY_MS);
 }
 
-static void list_fetch(struct poller *l)
+static void list_fetch(struct poller *poller)
 {
 	char headers[MAX_ETAG + 64] = "Accept: text/plain\r\n";
 	struct fetch_request call = {
-		.to = { .target = &l->at, .trust = l->trust },
+		.to = { .target = &poller->server, .trust = poller->trust },
 		.method = "GET",
-		.target = l->path,
+		.target = poller->path,
 		.headers = headers,
 		.is_optional = true,
 		.max_bytes = MAX_BYTES,
-		.timeout_ms = l->timeout_ms,
+		.timeout_ms = poller->timeout_ms,
 		.done = on_response,
-		.arg = l,
+		.arg = poller,
 	};
 
 	/* While readiness waits for this call, make it end soon after START_MS at the latest. */
-	if (!revocation_poll_is_tried(l->apim))
-		call.timeout_ms = ngx_min(call.timeout_ms,
-			START_MS + START_RETRY_MS -
-				ngx_min(ngx_current_msec - l->started_ms, START_MS));
+	if (!revocation_poll_is_tried(poller->apim)) {
+		const ngx_msec_t waited_ms =
+			ngx_min(ngx_current_msec - poller->started_ms, START_MS);
+
+		call.timeout_ms = ngx_min(call.timeout_ms, START_MS + START_RETRY_MS - waited_ms);
+	}
 	/* The ETag describes only the file that this worker has written. */
-	if (!file_is_unchanged(l))
-		l->etag[0] = '\0';
-	if (l->etag[0])
+	if (!file_is_unchanged(poller))
+		poller->etag[0] = '\0';
+	if (poller->etag[0])
 		(void)snprintf(headers, sizeof(headers),
-			"Accept: text/plain\r\nIf-None-Match: %s\r\n", l->etag);
-	l->call = fetch_start(l->apim, &call);
+			"Accept: text/plain\r\nIf-None-Match: %s\r\n", poller->etag);
+	poller->call = fetch_start(poller->apim, &call);
 }
 
 static void on_timer(ngx_event_t *ev)
@@ -300,38 +307,39 @@ static void on_timer(ngx_event_t *ev)
 /* ---- workers ---- */
 
 /* Returns when the list of an earlier run was written, or the current time if there is none. */
-static time_t last_response_s(const struct poller *l)
+static time_t last_response_s(const struct poller *poller)
 {
 	struct stat st;
 
-	return stat(l->file, &st) == 0 ? st.st_mtime : ngx_time();
+	return stat(poller->file, &st) == 0 ? st.st_mtime : ngx_time();
 }
 
 bool revocation_poll_start(struct apim *m, ngx_cycle_t *cycle)
 {
-	struct poller *l = poller_of(m);
+	struct poller *poller = poller_of(m);
 
-	if (!l || ngx_worker != 0)
+	if (!poller || ngx_worker != 0)
 		return true;
-	l->apim = m;
-	l->started_ms = ngx_current_msec;
+	poller->apim = m;
+	poller->started_ms = ngx_current_msec;
 	if (metrics_live(m)->answered_s == 0)
-		metrics_live(m)->answered_s = (ngx_atomic_t)last_response_s(l);
-	l->timeout_ms = FIRST_TIMEOUT_MS;
-	l->timer =
-		(ngx_event_t){ .handler = on_timer, .data = l, .log = cycle->log, .cancelable = 1 };
-	list_fetch(l);
+		metrics_live(m)->answered_s = (ngx_atomic_t)last_response_s(poller);
+	poller->timeout_ms = FIRST_TIMEOUT_MS;
+	poller->timer = (ngx_event_t){
+		.handler = on_timer, .data = poller, .log = cycle->log, .cancelable = 1
+	};
+	list_fetch(poller);
 	return true;
 }
 
 void revocation_poll_stop(struct apim *m)
 {
-	struct poller *l = poller_of(m);
+	struct poller *poller = poller_of(m);
 
-	if (!l || !l->apim)
+	if (!poller || !poller->apim)
 		return;
-	if (l->timer.timer_set)
-		ngx_del_timer(&l->timer);
-	fetch_cancel(l->call);
-	l->apim = NULL;
+	if (poller->timer.timer_set)
+		ngx_del_timer(&poller->timer);
+	fetch_cancel(poller->call);
+	poller->apim = NULL;
 }

@@ -66,7 +66,9 @@ bool mcp_verdict_apply(ngx_http_request_t *r, struct ctx *ctx)
 
 	if (v->kind == VERDICT_TOOL_CALL)
 		return request_replace(r, ctx);
-	return v->kind != VERDICT_ANSWER || v->refusal || body_hold(ctx, v->body.n);
+	if (v->kind == VERDICT_ANSWER && !v->refusal)
+		return body_hold(ctx, v->body.n);
+	return true;
 }
 
 /* ---- the response ---- */
@@ -86,10 +88,13 @@ static void headers_take(ngx_http_request_t *r, struct mcp_outcome *o)
 	header_foreach (h, &r->headers_out.headers) {
 		const struct span name = span_of_ngx(&h->key);
 
+		/* nginx marks a removed header with the hash 0. */
 		if (h->hash != 0 && header_is(h, "location"))
 			o->location = span_of_ngx(&h->value);
 		if (h->hash != 0 && header_is(h, "retry-after"))
 			o->retry_after = span_of_ngx(&h->value);
+		/* WWW-Authenticate is kept only in the gateway's own refusals. A backend's
+		 * challenge would make the client sign in again. */
 		if ((span_starts_nocase(name, "content-") &&
 			    !span_starts_nocase(name, "content-security-")) ||
 			span_starts_nocase(name, "mcp-") ||
@@ -150,7 +155,7 @@ static ngx_int_t mcp_header_filter(ngx_http_request_t *r)
 	s = ctx_state(ctx, FEATURE_MCP, sizeof(*s), NULL);
 	if (s->is_sent)
 		return NGX_ERROR;
-	s->body.n = 0;
+	s->body.n = 0; /* an error response may replace one that was partly buffered */
 	s->outcome = (struct mcp_outcome){ .status = (int)r->headers_out.status,
 		.refusal = ctx->refusal,
 		.violations = &ctx->verdict.violations,
@@ -193,7 +198,7 @@ static ngx_int_t mcp_body_filter(ngx_http_request_t *r, ngx_chain_t *in)
 	for (const ngx_chain_t *c = in; c; c = c->next)
 		is_last = is_last || c->buf->last_buf;
 	if (s->is_sent)
-		rc = next_body(r, NULL);
+		rc = next_body(r, NULL); /* only flush the result */
 	else if (!body_take(ctx, &s->body, in, ctx->mcp->api->mcp->max_result_bytes, &status))
 		rc = result_send(r, ctx,
 			status == NGX_HTTP_SERVICE_UNAVAILABLE ? MCP_BODY_NO_MEMORY

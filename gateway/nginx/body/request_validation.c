@@ -22,22 +22,23 @@ struct request_validation {
 	/* The rest is used only for a streamed body. */
 	struct multipart *reader; /* NULL if the body is copied instead */
 	struct body_buffer copy;
-	uint64_t spent_ns; /* the event loop's CPU time for the pieces so far */
-	ngx_chain_t *held; /* buffers that wait for a slice, or for the result */
-	ngx_chain_t **held_end;
-	ngx_chain_t *unread; /* the first link of `held` that is not fully read */
-	size_t offset;	     /* the position in that link's buffer */
+	uint64_t spent_ns;	/* the event loop's CPU time for the pieces so far */
+	ngx_chain_t *held;	/* buffers that wait for a slice, or for the result */
+	ngx_chain_t **held_end; /* where the next link is appended */
+	ngx_chain_t *unread;	/* the first link of `held` that is not fully read */
+	size_t offset;		/* the position in that link's buffer */
 	struct timeslice slice;
 	bool has_early_result; /* the fields before the first file have been checked */
-	bool is_complete;
-	bool is_concluded; /* the verdict has a result */
-	bool is_abandoned; /* further pieces are not read */
+	bool is_complete;      /* validation.body is ready to be validated */
+	bool is_concluded;     /* the verdict has a result */
+	bool is_abandoned;     /* further pieces are not read */
 };
 
 static ngx_http_request_body_filter_pt next_filter;
 
 /* ---- streamed bodies ---- */
 
+/* Posts a read event, which makes nginx call stream_filter again. */
 static void stream_resume(void *arg)
 {
 	const struct ctx *ctx = arg;
@@ -129,13 +130,14 @@ static ngx_int_t piece_parse(struct request_validation *s, struct span piece, bo
 
 	if (status->failure.text)
 		return stream_conclude(s, body_result_of_multipart(a, v->check.level, status));
+	/* Charge the parser's new allocations to the pod's memory budget. */
 	if (!body_hold(v->ctx, arena_used(a) - used))
 		return stream_lacks_memory(s);
 	v->body = status->form;
 	s->is_complete = status->is_complete;
-	return status->has_file && !s->has_early_result && !s->is_complete
-		       ? fields_check_early(s, status->form)
-		       : NGX_OK;
+	if (status->has_file && !s->has_early_result && !s->is_complete)
+		return fields_check_early(s, status->form);
+	return NGX_OK;
 }
 
 /* Processes the next piece of the held buffers. That includes any bytes after a multipart body's
@@ -147,8 +149,9 @@ static ngx_int_t piece_read(struct request_validation *s)
 	const size_t left = (size_t)ngx_buf_size(link->buf) - s->offset;
 	const struct span piece = { left > 0 ? (const char *)link->buf->pos + s->offset : "",
 		ngx_min(left, MAX_PIECE_BYTES) };
-	const ngx_int_t rc = (s->reader ? piece_parse : piece_copy)(
-		s, piece, link->buf->last_buf && piece.n == left);
+	const bool is_last = link->buf->last_buf && piece.n == left;
+	const ngx_int_t rc =
+		s->reader ? piece_parse(s, piece, is_last) : piece_copy(s, piece, is_last);
 	const uint64_t ns = budget_cpu_ns() - before_ns;
 
 	/* Advance within this buffer or, if it is used up, to the start of the next one. */
@@ -178,7 +181,9 @@ static ngx_int_t pieces_release(struct request_validation *s, ngx_http_request_t
 {
 	const ngx_int_t rc = next_filter(r, s->held);
 
-	for (ngx_chain_t *link; (link = s->held);) {
+	while (s->held) {
+		ngx_chain_t *link = s->held;
+
 		s->held = link->next;
 		ngx_free_chain(r->pool, link);
 	}
@@ -210,6 +215,7 @@ static ngx_int_t stream_filter(ngx_http_request_t *r, ngx_chain_t *in)
 	}
 	if (rc == NGX_OK)
 		return pieces_release(s, r);
+	/* The body is refused, so the held bytes never reach the backend. */
 	s->held = s->unread = NULL;
 	return rc;
 }

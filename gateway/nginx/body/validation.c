@@ -33,7 +33,7 @@ static struct {
 	struct body_result result;
 	uint64_t cpu_ns;
 } job;
-static struct validation *running;
+static struct validation *running; /* the job's validation; NULL once its request has ended */
 static ngx_queue_t waiting = { &waiting, &waiting };
 
 static void job_start(void);
@@ -98,7 +98,8 @@ static size_t form_count_separators(struct span form)
 
 		if (c == '%' && i + 2 < form.n)
 			c = hex_digit(form.at[i + 1]) * 16 + hex_digit(form.at[i + 2]);
-		n += c > 0 && strchr("&;,|[{+ \t", c);
+		if (c > 0 && strchr("&;,|[{+ \t", c))
+			n++;
 	}
 	return n;
 }
@@ -129,6 +130,8 @@ static void job_skip(void)
 		(struct violation){ "", "limit", "does not fit into the gateway's free memory" });
 }
 
+/* Runs in the thread. A large job first waits for the pod's validation lock, and is skipped if too
+ * little memory is free. */
 static void job_run(void *data UNUSED, ngx_log_t *log UNUSED)
 {
 	const bool is_large = job.body.n > MAX_UNLOCKED_BYTES || job.check.coding == CODING_GZIP;
@@ -145,6 +148,7 @@ static void job_run(void *data UNUSED, ngx_log_t *log UNUSED)
 	job.cpu_ns = budget_cpu_ns() - before_ns;
 }
 
+/* Runs on the event loop after job_run. It delivers the result and starts the next job. */
 static void job_on_done(ngx_event_t *ev UNUSED)
 {
 	struct validation *v = running;
@@ -219,8 +223,10 @@ bool validation_try_in_place(
 
 bool validation_run(struct validation *v)
 {
-	if (v->is_done || v->queue.next)
-		return v->is_done;
+	if (v->is_done)
+		return true;
+	if (v->queue.next)
+		return false; /* already queued or running */
 	if (validation_try_in_place(v->ctx->arena, v->check, v->body, &v->result)) {
 		validation_end(v, 0);
 		return true;

@@ -17,6 +17,7 @@ enum {
 	TICK_MS = 10,
 };
 
+/* The rate at which each bucket refills, in claims per second. */
 static const int64_t per_second[BUDGET_KINDS] = {
 	[BUDGET_HANDSHAKE] = 50,
 	[BUDGET_LOGIN] = 25,
@@ -57,7 +58,7 @@ void budget_raise(struct budget_claim *c, int64_t units)
 	if (c->state != CLAIM_PAID)
 		return;
 	c->bucket->full_at_us += units * c->price_us;
-	c->price_us *= 1 + units;
+	c->price_us *= 1 + units; /* so that a refund covers the whole payment */
 }
 
 void budget_settle(struct budget_claim *c, int64_t units)
@@ -96,7 +97,7 @@ static void claims_on_tick(ngx_event_t *ev)
 			ngx_queue_insert_tail(&claims, &c->queue);
 			continue;
 		}
-		budget_cancel(c);
+		budget_cancel(c); /* only dequeues the claim, which is now paid or denied */
 		c->resume(c->arg);
 	}
 	ngx_queue_remove(&end);
@@ -111,9 +112,9 @@ bool budget_claim(
 	static ngx_event_t tick = { .handler = claims_on_tick, .data = &none };
 
 	if (m->budget_percent == 0)
-		return true;
+		return true; /* budgets are turned off */
 	if (c->state != CLAIM_NEW)
-		return c->state >= CLAIM_PAID;
+		return c->state == CLAIM_PAID || c->state == CLAIM_SETTLED;
 	c->bucket = &budget_of(address)->buckets[kind];
 	/* The price is the time in which the bucket regains one unit. The constant is one second in
 	 * microseconds, times 100 percent. */

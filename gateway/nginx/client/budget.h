@@ -16,7 +16,7 @@ struct budget {
 		unsigned int n_waiting;
 	} buckets[BUDGET_KINDS];
 	size_t uploaded;	  /* body.c: bytes of request bodies */
-	size_t held;		  /* body.c: all other bytes */
+	size_t held;		  /* body.c: other buffered bytes, such as responses */
 	uint64_t validation_turn; /* validation.c: when this client was last served */
 	uint64_t last_slice;	  /* timeslice.c: when it last got a slice */
 };

@@ -108,7 +108,7 @@ static bool verification_configure(const struct connector *c, SSL *ssl)
 	if (!address_parse(span_of(host), address) && SSL_set_tlsext_host_name(ssl, host) != 1)
 		return false;
 	if (c->to.n_keys > 0)
-		return true;
+		return true; /* connection_distrust checks pinned keys itself */
 	SSL_set_verify(ssl, SSL_VERIFY_NONE, NULL);
 	return SSL_set1_verify_cert_store(ssl, trust) == 1 && trust_expect_name(ssl, host);
 }
@@ -262,16 +262,17 @@ static void on_lookup(void *arg, const struct lookup_result *found)
 void connector_start(struct connector *c)
 {
 	const struct https_proxy *proxy = c->to.proxy;
-	const struct contract_target *first = proxy ? &proxy->target : c->to.target;
+	const struct contract_target *first_hop = proxy ? &proxy->target : c->to.target;
 
 	if (proxy && proxy->error) {
 		c->done(c->arg, NULL, proxy->error);
 		return;
 	}
-	c->lookup = (struct lookup){
-		.done = on_lookup, .arg = c, .timeout_ms = LOOKUP_TIMEOUT_MS, .port = first->port
-	};
+	c->lookup = (struct lookup){ .done = on_lookup,
+		.arg = c,
+		.timeout_ms = LOOKUP_TIMEOUT_MS,
+		.port = first_hop->port };
 	c->n_tried = 0;
-	lookup_init(&c->lookup, c->arena, c->apim, first->host);
+	lookup_init(&c->lookup, c->arena, c->apim, first_hop->host);
 	lookup_start(&c->lookup);
 }

@@ -60,6 +60,7 @@ static void idle_on_read(ngx_event_t *ev)
 	ngx_connection_t *c = ev->data;
 	char byte;
 
+	/* Keep the connection if the event was spurious, and there is nothing to read. */
 	if (!c->close && !ev->timedout && recv(c->fd, &byte, 1, MSG_PEEK) == -1 &&
 		ngx_socket_errno == NGX_EAGAIN) {
 		ev->ready = 0;
@@ -95,10 +96,13 @@ static struct idle *idle_of(
 	ngx_connection_t *c, struct idle_pool *pool, const struct remote *remote)
 {
 	struct idle *i = pool_find(c->pool, idle_on_cleanup);
-	ngx_pool_cleanup_t *cleanup = i ? NULL : ngx_pool_cleanup_add(c->pool, sizeof(*i));
+	ngx_pool_cleanup_t *cleanup;
 
-	if (!cleanup)
+	if (i)
 		return i;
+	cleanup = ngx_pool_cleanup_add(c->pool, sizeof(*i));
+	if (!cleanup)
+		return NULL;
 	cleanup->handler = idle_on_cleanup;
 	i = cleanup->data;
 	*i = (struct idle){ .connection = c, .pool = pool };

@@ -106,7 +106,7 @@ static void name_on_answer(ngx_resolver_ctx_t *answer)
 
 	while (r.state == NGX_OK && r.n < answer->naddrs && r.n < MAX_ADDRESSES)
 		result_add(&r, answer->addrs[r.n].sockaddr, answer->addrs[r.n].socklen, l->port);
-	lookup_cancel(l);
+	lookup_cancel(l); /* frees `answer` */
 	if (r.state == NGX_OK)
 		l->done(l->arg, &r);
 	else

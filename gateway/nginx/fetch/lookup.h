@@ -35,7 +35,7 @@ struct lookup {
 	const char **known; /* addresses that need no DNS query */
 	const char **names; /* the names to query, built from the search list */
 	size_t asked;	    /* an index into names; the last successful one is tried first */
-	ngx_int_t failure;
+	ngx_int_t failure;  /* the state to report if no name resolves */
 	ngx_resolver_t *resolver;
 	ngx_resolver_ctx_t *running;
 };

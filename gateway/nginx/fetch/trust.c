@@ -51,7 +51,7 @@ X509_STORE *trust_store_new(const char *pem)
 {
 	X509_STORE *store = X509_STORE_new();
 
-	/* Allow a trusted certificate that is not a root CA. */
+	/* PARTIAL_CHAIN allows a trusted certificate that is not a root CA. */
 	if (store && store_add(store, pem) &&
 		sk_X509_OBJECT_num(X509_STORE_get0_objects(store)) > 0 &&
 		X509_STORE_set_flags(store, X509_V_FLAG_PARTIAL_CHAIN) == 1)
@@ -107,6 +107,7 @@ static void trust_use(struct apim *m, struct trust *t)
 	arena_defer(m->arena, trust_release, t);
 }
 
+/* Gives m a new store with the CAs of nginx.conf and of its contract. */
 static bool trust_make(struct apim *m, ngx_log_t *log, struct err *err)
 {
 	const ngx_str_t *files = m->trust_files->elts;
@@ -167,14 +168,18 @@ bool trust_configure(ngx_conf_t *cf, struct apim *m)
 
 static bool words_eq(const struct contract_words *x, const struct contract_words *y)
 {
-	for (size_t i = 0; x->n == y->n && i < x->n; i++)
+	if (x->n != y->n)
+		return false;
+	for (size_t i = 0; i < x->n; i++)
 		if (!str_eq(x->at[i], y->at[i]))
 			return false;
-	return x->n == y->n;
+	return true;
 }
 
 bool trust_load(struct apim *m, struct err *err)
 {
+	/* If the root has CAs, a revision needs them even without TLS servers of its own: features
+	 * that called trust_require use the store of the current revision. */
 	if (!contract_uses_tls(m->contract) && !feature_is_on(m->root, FEATURE_TRUST))
 		return true;
 	/* Share the store of any loaded revision that trusts the same certificates. */

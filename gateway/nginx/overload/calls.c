@@ -83,7 +83,8 @@ static bool memory_admits(size_t operation_slot)
 	const int64_t needed =
 		base + step * ngx_min(n, BUSY_CALLS) / BUSY_CALLS + n * CALL_RESERVE_BYTES;
 
-	/* With HTTP/2, one turn of the event loop can open thousands of calls. */
+	/* With HTTP/2, one turn of the event loop can open thousands of calls, so the periodic
+	 * measurement of memory would come too late. */
 	fewest_calls = ngx_min(fewest_calls, own_load->n_calls);
 	if (own_load->n_calls >= fewest_calls + CALLS_PER_SAMPLE) {
 		fewest_calls = own_load->n_calls;
@@ -100,7 +101,7 @@ static bool slots_admit(size_t operation_slot)
 {
 	const int64_t all = (int64_t)ngx_cycle->connection_n;
 	const int64_t unused = (int64_t)ngx_cycle->free_connection_n;
-	/* A call may not have connected to its backend yet. */
+	/* Count a backend connection for each call, even if it has not connected yet. */
 	const int64_t taken =
 		ngx_max(all - unused, calls.n_connections + own_load->n_calls) - calls.n_vacant;
 
@@ -171,11 +172,13 @@ bool call_answer(struct ctx *ctx)
 	 * must not look vacant while they are sent. */
 	if (ctx->verdict.refusal && ctx->features[FEATURE_CALLS])
 		call_close(ctx->features[FEATURE_CALLS]);
-	if (client->n_calls == 0) { /* it is in use, so it becomes the youngest */
+	/* Move a vacant connection to the end of the queue, so that it is closed last. */
+	if (client->n_calls == 0) {
 		vacancy_end(client);
 		vacancy_begin(client);
 	}
-	/* Responses pile up on an HTTP/2 connection whose client does not take them. */
+	/* Responses pile up on an HTTP/2 connection whose client does not read them. Each is a
+	 * stream without a call, so memory is checked once there are many of those. */
 	if (compat_http2_count_streams(ctx->request) <= client->n_calls + GUARANTEED_CALLS)
 		return true;
 	headroom_sample();

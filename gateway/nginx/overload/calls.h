@@ -26,7 +26,7 @@ struct call {
 	ngx_queue_t queue;		  /* must be first: links are cast to this struct */
 	struct client_connection *client; /* NULL unless the call is open */
 	struct ctx *ctx;
-	size_t operation_slot;
+	size_t operation_slot; /* its operation's index in calls_by_operation */
 	ngx_msec_t opened_at_ms;
 	off_t released_at_bytes; /* its traffic when its buffers were last released */
 };
@@ -39,8 +39,8 @@ struct calls {
 	int64_t n_vacant;
 
 	/* relief.c clears these when it has acted on them. */
-	bool has_traffic;
-	bool is_near_refusal;
+	bool has_traffic;     /* calls or connections have come or gone */
+	bool is_near_refusal; /* a call has found little or no memory to spare */
 };
 
 extern struct calls calls;

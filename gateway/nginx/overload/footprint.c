@@ -80,8 +80,9 @@ static int64_t process_anonymous_bytes(const struct process *p)
 {
 	char *at = strchrnul(proc_read(p->statm_fd), ' ');
 	const int64_t resident = strtoll(at, &at, 10);
+	const int64_t file_backed = strtoll(at, NULL, 10);
 
-	return (resident - strtoll(at, NULL, 10)) * (int64_t)ngx_pagesize;
+	return (resident - file_backed) * (int64_t)ngx_pagesize;
 }
 
 static int64_t rollup_bytes(const char *rollup, const char *key)
@@ -91,6 +92,8 @@ static int64_t rollup_bytes(const char *rollup, const char *key)
 	return line ? 1024 * strtoll(line + strlen(key), NULL, 10) : 0;
 }
 
+/* Computes the correction from the proportional set size (Pss), which divides each shared page
+ * among its processes. */
 static void process_survey(struct process *p)
 {
 	const char *rollup = proc_read_once(p->pid, "smaps_rollup");
@@ -138,6 +141,7 @@ void footprint_survey(ngx_msec_t max_age_ms)
 	process_add(root_pid);
 	for (size_t i = 0; i < workers->n; i++) /* not every kernel lists children */
 		process_add(workers->rows[i].pid);
+	/* The list grows during the loop, which therefore reaches all descendants. */
 	for (size_t i = 0; i < n_processes; i++) {
 		process_survey(&processes[i]);
 		children_add(processes[i].pid);

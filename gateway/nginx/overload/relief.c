@@ -31,7 +31,7 @@ enum {
 static ngx_event_t timer;
 static ngx_msec_t checked_at_ms;
 static ngx_msec_t reclaimed_at_ms;
-static int64_t most_free; /* since the last trim */
+static int64_t most_free; /* the peak of headroom.free since the last heap_trim */
 
 /* ---- memory that nothing needs ---- */
 
@@ -42,7 +42,8 @@ static void heap_trim(void)
 	most_free = headroom.free;
 }
 
-/* Returns whether any call had used its buffers since their last release. */
+/* Releases the empty buffers of calls that are at least min_age_ms old. Returns whether any of them
+ * had used its buffers since their last release. */
 static bool buffers_release(ngx_msec_t min_age_ms)
 {
 	bool has_released = false;
@@ -54,7 +55,7 @@ static bool buffers_release(ngx_msec_t min_age_ms)
 		const off_t traffic = 1 + compat_request_traffic(call->ctx->request);
 
 		if (ngx_current_msec - call->opened_at_ms < min_age_ms)
-			break;
+			break; /* the remaining calls are even younger */
 		if (traffic == call->released_at_bytes)
 			continue;
 		call->released_at_bytes = traffic;
@@ -98,7 +99,9 @@ static bool connection_is_old(const struct client_connection *client)
  * Returns whether there are fewer connections now. */
 static bool connections_close(bool (*matches)(const struct client_connection *client))
 {
-	static ngx_queue_t marker; /* keeps the place, since a request that ends may end others */
+	/* Closing a connection may remove others from the queue, so a dummy entry marks the
+	 * position. */
+	static ngx_queue_t marker;
 	const int64_t before = calls.n_connections;
 	int64_t n_candidates = calls.n_vacant - SPARED_CONNECTIONS;
 	ngx_queue_t *q = calls.vacant.next;
@@ -134,7 +137,7 @@ static bool slots_are_short(void)
 
 /* ---- the last resort ---- */
 
-static bool kill_is_near(void)
+static bool oom_kill_is_near(void)
 {
 	return headroom.free < headroom_level_bytes(HEADROOM_END_CALLS);
 }
@@ -184,7 +187,7 @@ static void pressure_relieve(void)
 	while ((headroom_is_below(HEADROOM_CLOSE_YOUNG) || slots_are_short()) &&
 		connections_close_any())
 		heap_trim();
-	while (kill_is_near() && own_load->n_calls > GUARANTEED_CALLS) {
+	while (oom_kill_is_near() && own_load->n_calls > GUARANTEED_CALLS) {
 		/* End calls only if there are no buffers left to release. */
 		if (!buffers_release(0))
 			calls_end();

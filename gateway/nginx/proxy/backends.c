@@ -32,6 +32,7 @@ static void backend_on_lookup(void *arg, const struct lookup_result *found)
 			"DNS lookup for backend \"%s\" failed: %s", b->lookup.host,
 			ngx_resolver_strerror(found->state));
 	} else {
+		/* The last argument lets addresses that were already known keep their state. */
 		addresses_set(&b->addresses, found->addresses, found->n, &b->addresses);
 		backend_prune(b);
 	}
@@ -59,12 +60,18 @@ struct backend *backends_refresh(struct apim *m, const struct verdict *v)
 		if (!b->lookup.running && (ngx_msec_int_t)(ngx_current_msec - b->lookup_at) >= 0)
 			lookup_start(&b->lookup);
 		is_any_known |= b->addresses.n > 0;
-		if (b->addresses.n == 0 && b->lookup.running)
-			*(b->has_failed ? &retrying : &resolving) = b;
+		if (b->addresses.n > 0 || !b->lookup.running)
+			continue;
+		if (b->has_failed)
+			retrying = b;
+		else
+			resolving = b;
 	}
 	/* The request waits for a backend's first lookup. It waits for the retry of a failed lookup
 	 * only if no backend has an address. */
-	return resolving || is_any_known ? resolving : retrying;
+	if (resolving)
+		return resolving;
+	return is_any_known ? NULL : retrying;
 }
 
 static void endpoint_start(struct arena *a, struct endpoint *e, const struct contract_endpoint *c)
@@ -131,7 +138,7 @@ bool backends_load(struct apim *m, struct err *err)
 
 static struct span endpoint_key(struct arena *a, const struct contract_endpoint *e)
 {
-	const char *key = span_of(e->name).at;
+	const char *key = span_of(e->name).at; /* "" if the name is NULL */
 
 	for (size_t i = 0; i < e->n_urls; i++)
 		key = arena_printf(a, "%s\n%s", key, e->urls[i]);
@@ -169,18 +176,19 @@ static void ejections_publish(const struct apim *m, bool is_serving)
 {
 	for (size_t i = 0; i < m->contract->n_endpoints; i++) {
 		const struct contract_endpoint *e = &m->contract->endpoints[i];
+		const struct health *health = upstreams_of(m)->endpoints[i].health;
 
-		/* k runs through each protocol of each target. */
-		for (size_t k = 0; e->ejection && k < PROTOCOLS * e->n_urls; k++) {
-			const size_t target = k / PROTOCOLS;
-			const int64_t until_ms = ejection_until_ms(
-				upstreams_of(m)->endpoints[i].health[k % PROTOCOLS].ejection,
-				target);
+		if (!e->ejection)
+			continue;
+		for (size_t target = 0; target < e->n_urls; target++)
+			for (size_t protocol = 0; protocol < PROTOCOLS; protocol++) {
+				const int64_t until_ms =
+					ejection_until_ms(health[protocol].ejection, target);
 
-			if (until_ms > (int64_t)ngx_current_msec)
-				metrics_ejected_until(
-					m, e->targets[target], is_serving ? until_ms : 0);
-		}
+				if (until_ms > (int64_t)ngx_current_msec)
+					metrics_ejected_until(
+						m, e->targets[target], is_serving ? until_ms : 0);
+			}
 	}
 }
 

@@ -27,7 +27,7 @@ struct health {
 
 struct endpoint {
 	struct health health[PROTOCOLS];
-	struct span login;
+	struct span login; /* the Authorization header for its backends, or empty */
 };
 
 struct backend {

@@ -46,8 +46,8 @@ struct peer {
 	bool awaits_count;	/* this attempt has not yet been passed to ejection_count */
 	bool is_target_trial;	/* this attempt tests an ejected target */
 	bool is_inconclusive;	/* the client may have caused the last attempt's outcome */
-	struct remote remote;
-	ngx_str_t name;
+	struct remote remote;	/* the address of this attempt */
+	ngx_str_t name;		/* that address as text, for nginx's log */
 };
 
 static struct peer *peer_of(const struct ctx *ctx)
@@ -76,7 +76,7 @@ static bool target_pick(struct peer *p)
 {
 	const struct contract_when *when = p->ctx->verdict.when;
 	const int64_t now_ms = (int64_t)ngx_current_msec;
-	const uint32_t skipped = p->ejection ? ejection_skipped(p->ejection, now_ms) : 0;
+	const uint32_t ejected = p->ejection ? ejection_skipped(p->ejection, now_ms) : 0;
 	uint32_t excluded = p->tried;
 	size_t i;
 
@@ -84,10 +84,10 @@ static bool target_pick(struct peer *p)
 		if (upstreams_of(p->apim)->backends[p->contract->targets[i]].addresses.n == 0)
 			excluded |= UINT32_C(1) << i;
 	if (when)
-		i = excluded & UINT32_C(1) << when->url ? SIZE_MAX : when->url;
+		i = (excluded & (UINT32_C(1) << when->url)) ? SIZE_MAX : when->url;
 	else
-		i = balance_pick(&p->health->balance, excluded | skipped, now_ms);
-	if (i == SIZE_MAX && skipped)
+		i = balance_pick(&p->health->balance, excluded | ejected, now_ms);
+	if (i == SIZE_MAX && ejected)
 		i = balance_pick(&p->health->balance, excluded, now_ms);
 	if (i != SIZE_MAX)
 		target_set(p, i);
@@ -106,11 +106,11 @@ static void breaker_count(void *peer);
 ngx_int_t upstream_select(ngx_http_request_t *r, struct apim *m, struct ctx *ctx)
 {
 	const struct contract_endpoint *c = ctx->verdict.endpoint;
-	struct backend *missing = backends_refresh(m, &ctx->verdict);
+	struct backend *unresolved = backends_refresh(m, &ctx->verdict);
 	struct peer *p = arena_alloc(ctx->arena, sizeof(*p));
 
-	if (missing) {
-		request_wait(ctx, &missing->waiting);
+	if (unresolved) {
+		request_wait(ctx, &unresolved->waiting);
 		return NGX_AGAIN;
 	}
 	p->ctx = ctx;
@@ -194,6 +194,7 @@ static ngx_int_t peer_get(ngx_peer_connection_t *pc, void *data)
 	pc->connection = NULL;
 	if (p->needs_next_target && !peer_take_next(p))
 		return NGX_BUSY;
+	/* A retry takes another target, unless peer_free finds that this one is not to blame. */
 	p->needs_next_target = true;
 	p->has_bad_status = false;
 	if (p->ejection) {
@@ -279,11 +280,14 @@ static void attempt_count(struct peer *p, const ngx_peer_connection_t *pc, ngx_u
 static void address_fail(struct peer *p, ngx_peer_connection_t *pc)
 {
 	const struct verdict *v = &p->ctx->verdict;
+	bool has_other_address;
 
 	/* Have the name looked up again, because the address may be out of date. */
 	if (!p->backend->has_failed)
 		p->backend->lookup_at = ngx_current_msec;
-	if (!addresses_failed(&p->backend->addresses, protocol_of(p->ctx), &p->remote.address)) {
+	has_other_address =
+		addresses_failed(&p->backend->addresses, protocol_of(p->ctx), &p->remote.address);
+	if (!has_other_address) {
 		balance_failed(&p->health->balance, p->target, (int64_t)ngx_current_msec);
 		return;
 	}
@@ -295,8 +299,9 @@ static void address_fail(struct peer *p, ngx_peer_connection_t *pc)
 		ngx_current_msec - pc->start_time >= SEARCH_MS)
 		return;
 	p->needs_next_target = false;
-	/* Give this attempt back if fewer tries are left than the endpoint has targets. */
-	pc->tries += pc->tries < p->contract->n_urls;
+	/* Give this attempt back, so that a dead address does not use up another target's try. */
+	if (pc->tries < p->contract->n_urls)
+		pc->tries++;
 }
 
 /* Runs when nginx ends an attempt. It records the outcome, adjusts the remaining tries, and keeps a
@@ -309,20 +314,21 @@ static void peer_free(ngx_peer_connection_t *pc, void *data, ngx_uint_t state)
 	const bool has_timed_out = c && (c->read->timedout || c->write->timedout);
 
 	trace_backend_ends(p->ctx);
-	/* Use up one try, if any is left. */
-	pc->tries -= pc->tries > 0;
+	if (pc->tries > 0)
+		pc->tries--;
 	p->is_inconclusive = attempt_is_inconclusive(p->ctx, c);
 	/* The backend may still be processing the request, so retry only if that is configured. */
 	if (has_timed_out && u->request_sent && p->retries == 0 && !p->contract->failover)
 		pc->tries = 0;
-	if (!p->has_bad_status && !(state & NGX_PEER_FAILED)) {
+	if (p->has_bad_status) {
+		if (!p->is_inconclusive)
+			balance_failed(&p->health->balance, p->target, (int64_t)ngx_current_msec);
+	} else if (!(state & NGX_PEER_FAILED)) {
 		if (u->headers_in.status_n != 0) /* else the client went away */
 			balance_worked(&p->health->balance, p->target);
-	} else if (!p->has_bad_status && pc->cached && !has_timed_out) {
+	} else if (pc->cached && !has_timed_out) {
 		/* A closed idle connection does not mean that the target has failed. */
 		p->needs_next_target = false;
-	} else if (!p->is_inconclusive && p->has_bad_status) {
-		balance_failed(&p->health->balance, p->target, (int64_t)ngx_current_msec);
 	} else if (!p->is_inconclusive) {
 		address_fail(p, pc);
 	}
@@ -404,6 +410,7 @@ static void peer_configure(struct peer *p, ngx_http_upstream_t *u)
 	/* A single target without retries gets one try for each address, within fixed bounds. */
 	if (u->peer.tries == 1 && attempts == 0)
 		u->peer.tries = ngx_min(ngx_max(p->backend->addresses.n, MIN_TRIES), MAX_TRIES);
+	/* Without overrides, the request can share the settings of nginx.conf. */
 	if (timeout_ms == 0 && p->retries == 0 && !c->failover)
 		return;
 	conf = compat_upstream_conf_copy(p->ctx->request, p->ctx->arena);
@@ -411,6 +418,7 @@ static void peer_configure(struct peer *p, ngx_http_upstream_t *u)
 		conf->connect_timeout = ngx_min(timeout_ms, CONNECT_MS);
 		conf->send_timeout = conf->read_timeout = timeout_ms;
 	}
+	/* nginx sees a response that response_is_accepted rejects as an invalid header. */
 	if (p->retries > 0 || c->failover)
 		conf->next_upstream |= NGX_HTTP_UPSTREAM_FT_INVALID_HEADER;
 }

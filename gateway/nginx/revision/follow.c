@@ -29,8 +29,8 @@ enum {
 
 /* The progress of all workers. It is in shared memory, so it outlives workers and reloads. */
 struct progress {
-	ngx_atomic_t has_started;
-	ngx_atomic_t passed; /* hash of the path of the last candidate that a worker has taken */
+	ngx_atomic_t has_started; /* see follow_has_started */
+	ngx_atomic_t passed; /* hash of the path of the last candidate to pass candidate_check */
 	ngx_atomic_t served[NGX_MAX_PROCESSES]; /* by worker: hash of served_json */
 };
 
@@ -46,12 +46,12 @@ struct trial {
 static struct {
 	ngx_event_t timer;
 	ngx_connection_t *watch; /* NULL if inotify is not available */
-	const char *path;
+	const char *path;	 /* of the offer */
 	struct file_version version;
 	struct arena *arena; /* holds the strings of the launcher's current offer */
 	struct trial accepted;
 	struct trial candidate;
-	const char *new_issuers;
+	const char *new_issuers; /* token issuers whose keys a starting gateway must fetch */
 } follower;
 
 static struct progress *progress_of(const struct apim *root)
@@ -114,8 +114,8 @@ static bool trial_is_served(const struct apim *root, const struct trial *t)
 	return str_eq(t->offered.contract, root->current->contract_path);
 }
 
-/* Returns whether any worker has accepted the candidate. One worker's success counts for all, so
- * that they never settle on different revisions. */
+/* Returns whether the candidate has passed candidate_check in any worker. One worker's success
+ * counts for all, so that they never settle on different revisions. */
 static bool candidate_has_passed(const struct apim *root)
 {
 	const char *path = follower.candidate.offered.contract;
@@ -133,21 +133,25 @@ static void candidate_check(const struct apim *root, struct trial *t)
 		progress_of(root)->passed = text_hash(t->offered.contract);
 }
 
-/* Loads, checks and serves a revision, as far as possible. Returns false while it waits for the
- * first attempt to fetch its issuers' keys. */
-static bool trial_run(struct apim *root, struct trial *t)
+enum trial_state {
+	TRIAL_WAITING, /* for the first attempt to fetch the issuers' keys */
+	TRIAL_DECIDED, /* the revision is served or refused, or none is offered */
+};
+
+/* Loads, checks and serves a revision, as far as possible. */
+static enum trial_state trial_run(struct apim *root, struct trial *t)
 {
 	const bool is_candidate = t == &follower.candidate;
 
 	if (trial_is_served(root, t) || !trial_load(root, t))
-		return true;
+		return TRIAL_DECIDED;
 	if (!jwks_are_tried(t->loaded))
-		return false;
+		return TRIAL_WAITING;
 	if (is_candidate && !candidate_has_passed(root))
 		candidate_check(root, t);
 	if (!is_candidate || candidate_has_passed(root))
 		trial_serve(t);
-	return true;
+	return TRIAL_DECIDED;
 }
 
 /* ---- the report ---- */
@@ -180,7 +184,7 @@ static void served_publish(struct apim *root)
 	root->has_changes = false;
 }
 
-static bool workers_serve(const struct apim *root, ngx_atomic_uint_t hash)
+static bool all_workers_serve(const struct apim *root, ngx_atomic_uint_t hash)
 {
 	const ngx_core_conf_t *core = (void *)ngx_get_conf(ngx_cycle->conf_ctx, ngx_core_module);
 
@@ -228,7 +232,7 @@ ngx_int_t follow_report_handler(ngx_http_request_t *r)
 	ctx->is_quiet = true;
 	report = served_json(ctx->arena, root);
 	/* Report what is served only when all workers agree on it. */
-	if (!workers_serve(root, text_hash(json_text(ctx->arena, report))))
+	if (!all_workers_serve(root, text_hash(json_text(ctx->arena, report))))
 		report = json_object(ctx->arena);
 	json_set(ctx->arena, report, "refused", refused_json(ctx->arena, root));
 	return response_send(r, NGX_HTTP_OK, span_of("application/json"),
@@ -259,12 +263,20 @@ static void offer_poll(void)
 	follower.arena = a;
 }
 
+static bool several_revisions_are_loaded(const struct apim *root)
+{
+	const struct apim *newest = root->next;
+
+	return newest->next != NULL;
+}
+
 /* Rereads changed files and tries to serve the candidate revision, falling back to the accepted
  * one. */
 static void follow_on_timer(ngx_event_t *ev)
 {
 	struct apim *root = ev->data;
 	struct err err;
+	enum trial_state state;
 	bool is_settled;
 
 	if (ngx_exiting)
@@ -272,23 +284,21 @@ static void follow_on_timer(ngx_event_t *ev)
 	credential_files_poll(root);
 	revocation_files_poll(root);
 	offer_poll();
-	/* Try the candidate, and then the accepted revision unless the candidate is served. The
-	 * worker has settled once nothing waits for an issuer's keys. */
-	is_settled = trial_run(root, &follower.candidate) &&
-		     (trial_is_served(root, &follower.candidate) ||
-			     trial_run(root, &follower.accepted)) &&
-		     new_issuers_check(root, &err);
+	state = trial_run(root, &follower.candidate);
+	if (state == TRIAL_DECIDED && !trial_is_served(root, &follower.candidate))
+		state = trial_run(root, &follower.accepted);
+	is_settled = state == TRIAL_DECIDED && new_issuers_check(root, &err);
 	if (is_settled)
 		progress_of(root)->has_started = 1;
 	revisions_sweep(root);
 	if (root->has_changes)
 		served_publish(root);
-	/* root->next->next is NULL if only one revision is loaded, so that none needs to be freed.
-	 */
 	if (!is_settled)
 		tick_schedule(ev, WAIT_MS);
+	else if (!follower.watch || several_revisions_are_loaded(root))
+		tick_schedule(ev, POLL_MS);
 	else
-		tick_schedule(ev, follower.watch && !root->next->next ? TICK_IDLE_MS : POLL_MS);
+		tick_schedule(ev, TICK_IDLE_MS);
 }
 
 static void follow_on_change(ngx_event_t *ev)

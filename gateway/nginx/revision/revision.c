@@ -48,6 +48,7 @@ static const char *environment_get(const void *variables, const char *name)
 	return NULL;
 }
 
+/* Returns the distinct names of the APIs' authorization headers, followed by NULL. */
 static const char **auth_headers_list(struct arena *a, const struct contract *c)
 {
 	const char **names = arena_alloc(a, (c->n_apis + 1) * sizeof(*names));
@@ -101,6 +102,7 @@ bool revision_root_load(struct apim *root, struct err *err)
 
 /* ---- revisions ---- */
 
+/* Checks that the revision needs the same listeners as nginx.conf, which a worker cannot change. */
 static bool listeners_check(const struct apim *m, struct err *err)
 {
 	const char *has = contract_listener_text(m->arena, m->root->contract);
@@ -116,6 +118,8 @@ static bool revision_fill(struct apim *m, const char *path, struct err *err)
 {
 	const struct apim *root = m->root;
 
+	/* As a copy of the root, m already has the root's contract. Any other contract is read, and
+	 * shares unchanged data with the one that is being served. */
 	if (!str_eq(path, root->contract_path)) {
 		m->shared = root->current ? root->current->shared : root->shared;
 		if (!contract_read(m, path, err) || !listeners_check(m, err))
@@ -194,7 +198,7 @@ static void retired_limit(const struct apim *root)
 
 	for (struct apim *m = root->next; m; m = m->next) {
 		if (m->retired_bytes == 0)
-			continue;
+			continue; /* not replaced */
 		if (bytes > pod_memory_retired_max())
 			requests_terminate(m);
 		bytes += m->retired_bytes;
