@@ -27,6 +27,7 @@ static bool digits_skip(struct span text, size_t *i)
 	return *i > from;
 }
 
+/* Advances *i past one character if it is either of the two given, which may be the same. */
 static bool char_skip(struct span text, size_t *i, char one, char other)
 {
 	if (*i == text.n || (text.at[*i] != one && text.at[*i] != other))
@@ -79,8 +80,9 @@ static int64_t exponent_read(const char *at, const char *end)
 	const bool is_negative = *at == '-';
 	int64_t n = 0;
 
-	/* Skip the sign, if there is one, and read the digits. */
-	for (at += !is_digit(*at); at < end && n < MAX_EXPONENT; at++)
+	if (!is_digit(*at))
+		at++; /* the sign */
+	for (; at < end && n < MAX_EXPONENT; at++)
 		n = n * 10 + (*at - '0');
 	return is_negative ? -n : n;
 }
@@ -116,10 +118,11 @@ struct decimal decimal_of(struct span valid)
 	};
 }
 
+/* Returns the next digit's value and advances *at, skipping the decimal point. */
 static unsigned int digit_take(const char **at)
 {
-	/* Skip the decimal point. */
-	*at += **at == '.';
+	if (**at == '.')
+		++*at;
 	return (unsigned int)(*(*at)++ - '0');
 }
 
@@ -165,8 +168,10 @@ bool decimal_is_multiple(const struct decimal *x, const struct decimal *divisor)
 	uint128_t modulus = 0;
 	uint128_t rest = 0;
 
-	if (x->sign == 0 || zeros < 0)
-		return x->sign == 0;
+	if (x->sign == 0)
+		return true;
+	if (zeros < 0)
+		return false;
 	for (size_t i = 0; i < divisor->n; i++)
 		modulus = modulus * 10 + digit_take(&at);
 	if (modulus <= 1)

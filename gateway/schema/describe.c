@@ -123,12 +123,13 @@ bool violate(struct evaluation *e, const struct frame *f, const struct value *na
 
 bool violate_several(struct evaluation *e, const struct frame *f, size_t n_alternatives)
 {
-	const size_t i = e->violations ? e->violations->n : 0;
+	const size_t n_before = e->violations ? e->violations->n : 0;
 
 	(void)violate(e, f, NULL, "oneOf",
 		"must match exactly one of %zu alternatives but matches several", n_alternatives);
-	if (e->violations && e->violations->n > i)
-		e->violations->causes[i].got = "several";
+	/* If the violation was added, record for the log that too many alternatives matched. */
+	if (e->violations && e->violations->n > n_before)
+		e->violations->causes[n_before].got = "several";
 	return false;
 }
 
@@ -147,6 +148,7 @@ bool violate_type(struct evaluation *e, const struct frame *f, unsigned int type
 		return false;
 	if (types == 0)
 		return violate(e, f, NULL, "not", "is not allowed");
+	/* "A number" includes integers, so the message does not name both. */
 	if (types & VALUE_NUMBER)
 		types &= ~(unsigned int)VALUE_INTEGER;
 	str_init(&s, e->a, MAX_TEXT);

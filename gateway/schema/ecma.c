@@ -12,6 +12,7 @@
 enum {
 	MAX_TRANSLATION = 256 * ECMA_MAX_PATTERN,
 	MAX_GROUP_DEPTH = 256, /* PCRE2 refuses more than 250 */
+	UNIT_ESCAPE_BYTES = 6, /* the length of \uXXXX */
 };
 
 #define CALLOUT "(?C)"
@@ -27,15 +28,17 @@ enum {
 	"\\x{ff00}-\\x{10ffff}"
 
 /* PCRE2 knows general categories only by their short names. */
-static const char *const categories[][2] = { { "Letter", "L" }, { "Cased_Letter", "L&" },
-	{ "LC", "L&" }, { "Uppercase_Letter", "Lu" }, { "Lowercase_Letter", "Ll" },
-	{ "Titlecase_Letter", "Lt" }, { "Modifier_Letter", "Lm" }, { "Other_Letter", "Lo" },
-	{ "Mark", "M" }, { "Combining_Mark", "M" }, { "Nonspacing_Mark", "Mn" },
-	{ "Spacing_Mark", "Mc" }, { "Enclosing_Mark", "Me" }, { "Number", "N" },
-	{ "Decimal_Number", "Nd" }, { "digit", "Nd" }, { "Letter_Number", "Nl" },
-	{ "Other_Number", "No" }, { "Punctuation", "P" }, { "punct", "P" },
-	{ "Connector_Punctuation", "Pc" }, { "Dash_Punctuation", "Pd" },
-	{ "Open_Punctuation", "Ps" }, { "Close_Punctuation", "Pe" },
+static const struct {
+	const char *ecma;
+	const char *pcre;
+} categories[] = { { "Letter", "L" }, { "Cased_Letter", "L&" }, { "LC", "L&" },
+	{ "Uppercase_Letter", "Lu" }, { "Lowercase_Letter", "Ll" }, { "Titlecase_Letter", "Lt" },
+	{ "Modifier_Letter", "Lm" }, { "Other_Letter", "Lo" }, { "Mark", "M" },
+	{ "Combining_Mark", "M" }, { "Nonspacing_Mark", "Mn" }, { "Spacing_Mark", "Mc" },
+	{ "Enclosing_Mark", "Me" }, { "Number", "N" }, { "Decimal_Number", "Nd" },
+	{ "digit", "Nd" }, { "Letter_Number", "Nl" }, { "Other_Number", "No" },
+	{ "Punctuation", "P" }, { "punct", "P" }, { "Connector_Punctuation", "Pc" },
+	{ "Dash_Punctuation", "Pd" }, { "Open_Punctuation", "Ps" }, { "Close_Punctuation", "Pe" },
 	{ "Initial_Punctuation", "Pi" }, { "Final_Punctuation", "Pf" },
 	{ "Other_Punctuation", "Po" }, { "Symbol", "S" }, { "Math_Symbol", "Sm" },
 	{ "Currency_Symbol", "Sc" }, { "Modifier_Symbol", "Sk" }, { "Other_Symbol", "So" },
@@ -45,9 +48,9 @@ static const char *const categories[][2] = { { "Letter", "L" }, { "Cased_Letter"
 	{ "Assigned", "^Cn" } };
 
 struct translation {
-	const char *at;
+	const char *at; /* the next character of the input */
 	struct str out;
-	struct str subroutines;
+	struct str subroutines; /* definitions from group_close, appended at the end */
 	size_t n_subroutines;
 	unsigned int flags;
 	bool dot_matches_all;		/* after (?s) */
@@ -90,7 +93,7 @@ static int unit_at(const char *at)
 
 	if (!str_starts(at, "\\u"))
 		return -1;
-	for (int i = 2; i < 6; i++) {
+	for (int i = 2; i < UNIT_ESCAPE_BYTES; i++) {
 		if (hex_digit(at[i]) < 0)
 			return -1;
 		unit = unit * 16 + hex_digit(at[i]);
@@ -102,7 +105,7 @@ static int unit_at(const char *at)
 static void unicode_translate(struct translation *t)
 {
 	int c = unit_at(t->at);
-	const int low = c >= 0xd800 && c < 0xdc00 ? unit_at(t->at + 6) : -1;
+	const int low = c >= 0xd800 && c < 0xdc00 ? unit_at(t->at + UNIT_ESCAPE_BYTES) : -1;
 
 	if (t->at[2] == '{') {
 		replace(t, 2, "\\x");
@@ -115,25 +118,26 @@ static void unicode_translate(struct translation *t)
 	}
 	if (low >= 0xdc00 && low < 0xe000) {
 		c = 0x10000 + (c - 0xd800) * 0x400 + (low - 0xdc00);
-		t->at += 6;
+		t->at += UNIT_ESCAPE_BYTES;
 	}
 	str_addf(&t->out, "\\x{%x}", (unsigned int)c);
-	t->at += 6;
+	t->at += UNIT_ESCAPE_BYTES;
 }
 
 /* Translates \p{...} or \P{...}, for example \p{gc=Letter} to \p{L}. */
 static void property_translate(struct translation *t)
 {
+	/* Copy "\p{". The short form \pL has no brace, and is complete after these three bytes. */
 	copy(t, 3);
 	if (t->at[-1] != '{')
 		return;
 	if (str_starts(t->at, "General_Category=") || str_starts(t->at, "gc="))
 		t->at += strcspn(t->at, "=") + 1;
 	for (size_t i = 0; i < ARRAY_LEN(categories); i++) {
-		const size_t n = strlen(categories[i][0]);
+		const size_t n = strlen(categories[i].ecma);
 
-		if (str_starts(t->at, categories[i][0]) && t->at[n] == '}')
-			replace(t, n, categories[i][1]);
+		if (str_starts(t->at, categories[i].ecma) && t->at[n] == '}')
+			replace(t, n, categories[i].pcre);
 	}
 	copy_through(t, "}");
 }
@@ -158,7 +162,7 @@ static void escape_translate(struct translation *t, bool is_in_class)
 	else if (is_among(c, "xgk") && t->at[2] == '{')
 		copy_through(t, "}");
 	else
-		copy(t, c == 'c' ? 3 : 2);
+		copy(t, c == 'c' ? 3 : 2); /* a control escape includes a letter, as in \cJ */
 }
 
 /* ---- classes ---- */
@@ -179,6 +183,8 @@ static bool is_posix_class(const char *at)
 	       str_starts(at + strspn(at, "abcdefghijklmnopqrstuvwxyz"), ":]");
 }
 
+/* Translates a class such as [a-z\d]. A "set" is an element that stands for many characters, such
+ * as \d or [:alpha:]. A "-" next to a set is literal, and PCRE2 needs it escaped. */
 static void class_translate(struct translation *t)
 {
 	bool follows_set = false;
@@ -214,7 +220,7 @@ static size_t quantifier_length(const char *at)
 	size_t n = 1;
 
 	if (*at != '{')
-		return is_among(*at, "*+?");
+		return is_among(*at, "*+?") ? 1 : 0;
 	if (!isdigit((unsigned char)at[1]))
 		return 0;
 	n += strspn(at + n, DIGITS);
@@ -228,13 +234,14 @@ static size_t quantifier_length(const char *at)
 static void quantifier_translate(struct translation *t)
 {
 	const size_t n = quantifier_length(t->at);
-	const size_t min = n > 1 ? strtoul(t->at + 1, NULL, 10) : 0;
-	const bool is_fixed = n > 1 && !memchr(t->at, ',', n);
+	const bool has_braces = n > 1; /* {2}, {2,} or {2,5} */
+	const size_t min = has_braces ? strtoul(t->at + 1, NULL, 10) : 0;
+	const bool is_fixed = has_braces && !memchr(t->at, ',', n);
 
 	if (min > t->cost.longest_run)
 		t->cost.longest_run = min;
 	/* Include a following "?" (lazy) or "+" (possessive). */
-	copy(t, n + is_among(t->at[n], "?+"));
+	copy(t, is_among(t->at[n], "?+") ? n + 1 : n);
 	if (!is_fixed)
 		str_add(&t->out, CALLOUT);
 }

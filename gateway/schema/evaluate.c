@@ -66,15 +66,13 @@ bool range_check(struct evaluation *e, const struct frame *f, struct range r, si
 {
 	const bool is_short = n < r.min;
 	const size_t limit = is_short ? r.min : r.max;
+	const char *relation = is_short ? "at least" : "at most";
 
 	if (!is_short && n <= r.max)
 		return true;
 	/* keywords[0] names the minimum, and keywords[1] the maximum. */
-	return violate(e, f, NULL, keywords[!is_short], "must have %s %zu %s%s",
-		r.min == r.max ? "exactly"
-		: is_short     ? "at least"
-			       : "at most",
-		limit, unit, limit == 1 ? "" : "s");
+	return violate(e, f, NULL, keywords[is_short ? 0 : 1], "must have %s %zu %s%s",
+		r.min == r.max ? "exactly" : relation, limit, unit, limit == 1 ? "" : "s");
 }
 
 /* ---- numbers ---- */
@@ -100,19 +98,19 @@ static bool bound_holds(const struct bound *b, const struct decimal *x)
  * rounding: in floating point, 0.30000000000000004 is a multiple of 0.1. */
 static bool bound_is_tolerated(struct evaluation *e, const struct bound *b, const struct decimal *x)
 {
-	double times;
+	double quotient;
 
-	/* Strict validation tolerates nothing, and lenient validation ignores a strict-only bound.
-	 */
-	if (e->is_strict || b->is_strict_only)
-		return !e->is_strict;
+	if (e->is_strict)
+		return false;
+	if (b->is_strict_only)
+		return true;
 	e->steps -= 2 * (int64_t)STEPS_PER_ROUNDING;
 	if (b->kind == BOUND_MINIMUM || b->kind == BOUND_MAXIMUM)
 		return decimal_round(x) == decimal_round(&b->number);
 	if (b->kind != BOUND_MULTIPLE_OF)
 		return false;
-	times = decimal_round(x) / decimal_round(&b->number);
-	return fabs(times - round(times)) <= 1e-12 * fmax(1, fabs(times));
+	quotient = decimal_round(x) / decimal_round(&b->number);
+	return fabs(quotient - round(quotient)) <= 1e-12 * fmax(1, fabs(quotient));
 }
 
 static inline bool number_check(struct evaluation *e, const struct frame *f, struct span number)
@@ -131,7 +129,7 @@ static inline bool number_check(struct evaluation *e, const struct frame *f, str
 }
 
 /* Applies the bounds to a string that a backend would convert to a number. */
-static bool numeral_check(struct evaluation *e, const struct frame *f)
+static bool numeric_string_check(struct evaluation *e, const struct frame *f)
 {
 	struct span number;
 
@@ -149,7 +147,8 @@ static bool length_check(struct evaluation *e, const struct frame *f, struct ran
 	const struct value *v = f->value;
 	size_t n = v->n;
 
-	/* A character has one to four bytes, so the byte count often decides without decoding. */
+	/* A character has one to four bytes, so the byte count often decides without decoding.
+	 * A plain string is ASCII, with one byte per character. */
 	if (n <= r.max && (v->is_plain ? n : (n + 3) / 4) >= r.min)
 		return true;
 	e->steps -= v->n / 8;
@@ -164,6 +163,7 @@ static bool format_holds(struct evaluation *e, const struct string_format *forma
 	e->steps -= (int64_t)(text.n / 2);
 	if (e->is_strict)
 		return format->is_valid(text);
+	/* is_tolerated is the format's lenient check. Without one, any text passes. */
 	return !format->is_tolerated || format->is_tolerated(text);
 }
 
@@ -211,11 +211,16 @@ static bool enum_has_rounded(
 
 static bool enums_check(struct evaluation *e, const struct frame *f)
 {
-	for (const struct enum_rules *r = f->schema->enums; r; r = r->next)
-		if (!enum_has(e, r, f->value) && (e->is_strict || f->value->type != VALUE_NUMBER ||
-							 !enum_has_rounded(e, r, f->value)))
-			return r->list.n == 0 ? violate_type(e, f, 0)
-					      : violate(e, f, NULL, "enum", "must be %s", r->text);
+	for (const struct enum_rules *r = f->schema->enums; r; r = r->next) {
+		if (enum_has(e, r, f->value))
+			continue;
+		if (!e->is_strict && f->value->type == VALUE_NUMBER &&
+			enum_has_rounded(e, r, f->value))
+			continue;
+		if (r->list.n == 0)
+			return violate_type(e, f, 0); /* an empty enum allows no value */
+		return violate(e, f, NULL, "enum", "must be %s", r->text);
+	}
 	return true;
 }
 
@@ -225,7 +230,7 @@ static inline bool own_keywords_check(struct evaluation *e, const struct frame *
 
 	switch (f->value->type) {
 	case VALUE_STRING:
-		if (s->bounds && !numeral_check(e, f))
+		if (s->bounds && !numeric_string_check(e, f))
 			return false;
 		return !s->string || string_check(e, f);
 	case VALUE_NUMBER:
@@ -258,9 +263,12 @@ bool schema_check(struct evaluation *e, const struct frame *up, const struct sch
 	/* After a wrong type or enum value, the other keywords would only report the same error. */
 	if (s->enums && !enums_check(e, &f))
 		return false;
+	/* The first test only saves a call in the common case. */
 	if (!(s->types & v->type) && !type_is_among(v, s->types))
 		return violate_type(e, &f, s->types | (s->is_nullable ? VALUE_NULL : 0));
 	e->depth++;
+	/* logic_check handles $ref, allOf and the like, and also checks the schema's own
+	 * keywords. */
 	ok = s->logic ? logic_check(e, &f) : own_keywords_check(e, &f);
 	e->depth--;
 	return ok;

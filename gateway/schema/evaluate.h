@@ -18,7 +18,7 @@ struct evaluation {
 	uint8_t hidden;
 	bool is_strict;
 	bool allows_read_only;
-	bool is_from_text;
+	bool is_from_text; /* the value was decoded from a parameter or a form, not from JSON */
 	bool is_condition; /* inside `not` or `if`, where `required` only tests for presence */
 	bool is_summary;   /* only the first violation of an alternative is wanted */
 	size_t n_excused;  /* counts the required members that were missing but hidden */
@@ -42,6 +42,7 @@ struct frame {
 	uint64_t *seen;
 };
 
+/* Validates v against s in a new frame. `up` is NULL for the outermost value. */
 bool schema_check(struct evaluation *e, const struct frame *up, const struct schema *s,
 	const struct value *v, uint64_t *seen);
 
@@ -57,6 +58,8 @@ bool part_check(struct evaluation *e, const struct frame *f, const struct schema
 /* Checks those keywords of the frame's schema that are specific to the type of its value. */
 bool assertions_check(struct evaluation *e, const struct frame *f);
 
+/* Checks that the count n is within r. `keywords` are those of the minimum and the maximum, and
+ * `unit` names what is counted, such as "character". */
 bool range_check(struct evaluation *e, const struct frame *f, struct range r, size_t n,
 	const char *const keywords[2], const char *unit);
 bool type_is_among(const struct value *v, unsigned int types);
