@@ -49,11 +49,11 @@ struct learner {
 	struct map lessons;    /* by operation, status and cause */
 	struct map by_place;   /* struct correction * */
 	struct vec corrections;
-	struct notes violations;
-	struct notes paths;
-	struct notes rules;
-	struct map written; /* the proposed actions, by their text */
-	size_t n_lines;
+	struct notes violations; /* errors without a safe correction */
+	struct notes paths;	 /* calls that match no operation */
+	struct notes rules;	 /* proposed rules for spec.operations */
+	struct map written;	 /* the proposed actions, by their text */
+	size_t n_lines;	  /* the lines counted so far, which also identifies the current call */
 	size_t n_calls;	  /* calls that the backend answered with 2xx */
 	size_t n_ignored; /* other calls, whose violations were ignored */
 };
@@ -121,6 +121,7 @@ static void note_write(struct learner *l, struct str *s, const struct note *n)
 		const char *line = line_of(l->a, action);
 		const struct span key = span_of(line);
 
+		/* Write each action once. The map is a set, so any pointer serves as the value. */
 		if (!map_get(&l->written, key))
 			str_addf(s, "#- %s\n", line);
 		map_set(l->a, &l->written, key, l);
@@ -148,15 +149,18 @@ static const char *text_get(const struct json *object, const char *key)
 	return span_of(json_get_str(object, key)).at;
 }
 
-/* Returns the values that a correction would admit, or 0 if the log does not identify them. */
+/* Returns the kinds of value that a correction would admit, as a bit mask, or 0 if the log does not
+ * identify them. A cause's "got" is the kind that was sent, such as "null". */
 static unsigned int cause_values(const struct json *cause)
 {
-	static const char *const of_values[] = { "enum", "format", "pattern", "minLength", "anyOf",
-		"oneOf" };
+	static const char *const value_keywords[] = { "enum", "format", "pattern", "minLength",
+		"anyOf", "oneOf" };
 	const char *keyword = text_get(cause, "keyword");
 	const unsigned int got = values_named(text_get(cause, "got"));
 
-	if (str_is_among(keyword, of_values, ARRAY_LEN(of_values)))
+	/* These keywords refuse particular values, and only null and "" are fully identified by
+	 * their kind. */
+	if (str_is_among(keyword, value_keywords, ARRAY_LEN(value_keywords)))
 		return got & (VALUE_NULL | VALUES_EMPTY_STRING);
 	return str_eq(keyword, "type") ? got : 0;
 }
@@ -165,9 +169,11 @@ static unsigned int cause_values(const struct json *cause)
 static bool absence_correct(const struct site *s, const char *member, struct correction *ret)
 {
 	const struct model_parameter *p = s->parameter;
-	const struct json *whole = p ? p->place.at : s->body;
+	const struct json *parameter_or_body = p ? p->place.at : s->body;
+	/* The log calls a form field a member, but Swagger 2 declares it as a parameter. */
+	const bool is_form_field = p && p->in == PARAMETER_IN_FORM;
 
-	if (member && !(p && p->in == PARAMETER_IN_FORM)) {
+	if (member && !is_form_field) {
 		json_foreach (v, json_get(s->schema, "required"))
 			if (str_eq(json_str(v), member))
 				*ret = (struct correction){ .kind = CORRECTION_OPTIONAL_MEMBER,
@@ -176,8 +182,8 @@ static bool absence_correct(const struct site *s, const char *member, struct cor
 		return s->schema != NULL;
 	}
 	ret->kind = CORRECTION_OPTIONAL;
-	ret->at = json_get_bool(whole, "required", false) ? whole : NULL;
-	return whole != NULL;
+	ret->at = json_get_bool(parameter_or_body, "required", false) ? parameter_or_body : NULL;
+	return parameter_or_body != NULL;
 }
 
 /* Finds the correction for a cause. Returns false if none is known, and leaves ret->at NULL if none
@@ -191,11 +197,14 @@ static bool cause_correct(const struct learner *l, const struct site *s, const s
 	if (str_eq(keyword, "required"))
 		return absence_correct(s, json_get_str(cause, "member"), ret);
 	if (str_eq(keyword, "oneOf") && str_eq(text_get(cause, "got"), "several")) {
+		const bool has_one_of = json_get(s->schema, "oneOf") != NULL;
+		const bool has_any_of = json_get(s->schema, "anyOf") != NULL;
+
 		ret->kind = CORRECTION_ANY_OF;
-		ret->at = json_get(s->schema, "oneOf") ? s->schema : NULL;
+		ret->at = has_one_of ? s->schema : NULL;
 		/* A schema with only oneOf can be corrected, and one with only anyOf already is. No
 		 * correction is known if it has both or neither. */
-		return !ret->at != !json_get(s->schema, "anyOf");
+		return has_one_of != has_any_of;
 	}
 	ret->values = cause_values(cause);
 	if (!s->use || ret->values == 0)
@@ -204,6 +213,7 @@ static bool cause_correct(const struct learner *l, const struct site *s, const s
 		ret->kind = CORRECTION_EMPTY_PARAMETER;
 		ret->at = p->allows_empty ? NULL : p->place.at;
 	} else if (values_refused(&l->model->reader, s->use, ret->values)) {
+		ret->kind = CORRECTION_VALUES;
 		ret->at = s->use;
 	}
 	return true;
@@ -257,16 +267,19 @@ static struct lesson *lesson_new(
 	const bool needs_review = s.parameter && (s.parameter->in == PARAMETER_IN_HEADER ||
 							 s.parameter->in == PARAMETER_IN_COOKIE);
 
-	if (is_known && (!c.at || !needs_review)) {
-		lesson->correction = c.at ? correction_merge(l, c) : NULL;
+	if (is_known && !c.at)
+		return lesson; /* the document already admits the value */
+	if (is_known && !needs_review) {
+		lesson->correction = correction_merge(l, c);
 		return lesson;
 	}
 	lesson->note = (struct proposal){ cause_describe(l, operation, &s, cause),
 		.actions = json_array(l->a) };
 	if (is_known) {
+		struct vec only_correction = { .at = (void *[]){ &c }, .n = 1 };
+
 		c.path = site_path(l->a, l->model->reader.root, c.at);
-		lesson->note.actions = corrections_write(
-			l->resources, &(struct vec){ .at = (void *[]){ &c }, .n = 1 });
+		lesson->note.actions = corrections_write(l->resources, &only_correction);
 	} else if (op) {
 		proposal_admit(&l->model->reader, op, &s, cause, &lesson->note);
 	}
@@ -298,7 +311,8 @@ static void cause_read(
 	if (!c)
 		return;
 	/* Count each call once, even if several of its causes need this correction. */
-	c->n_calls += c->last_call != l->n_lines;
+	if (c->last_call != l->n_lines)
+		c->n_calls++;
 	c->last_call = l->n_lines;
 	if (json_get(cause, "request"))
 		c->in_request = true;
@@ -310,7 +324,8 @@ static void cause_read(
 
 /* Adds a note for a call that the gateway could not route. Returns false if the call is outside the
  * document's base path. */
-static bool refused_path_read(struct learner *l, const struct json *line, bool needs_slashes)
+static bool refused_path_read(
+	struct learner *l, const struct json *line, bool needs_encoded_slashes)
 {
 	AUTO(arena_auto) struct arena *scratch = arena_new();
 	const char *base = l->model->base_path;
@@ -320,7 +335,7 @@ static bool refused_path_read(struct learner *l, const struct json *line, bool n
 	if (!str_starts(path, base) || !strchr("/", path[strlen(base)]))
 		return false;
 	path += strlen(base);
-	if (needs_slashes)
+	if (needs_encoded_slashes)
 		note_add(l->a, &l->violations,
 			(struct proposal){ "the path had an encoded slash",
 				.actions = json_format(scratch,
@@ -336,18 +351,18 @@ bool learner_read(struct learner *l, const struct json *line)
 {
 	const int64_t status = json_get_int(line, "status", 0);
 	const char *reason = text_get(line, "reason");
-	const bool is_of_backend = json_get(line, "upstream_ms") && !json_get(line, "fault");
-	const bool is_success = is_of_backend && status / 100 == 2;
-	const bool needs_slashes = str_eq(reason, "encoded slash in the path") &&
-				   !l->model->contract.allows_encoded_slashes;
+	const bool backend_responded = json_get(line, "upstream_ms") && !json_get(line, "fault");
+	const bool is_success = backend_responded && status / 100 == 2;
+	const bool needs_encoded_slashes = str_eq(reason, "encoded slash in the path") &&
+					   !l->model->contract.allows_encoded_slashes;
 	bool is_ignored = false;
 
 	if (json_get(line, "api") && (!str_eq(text_get(line, "api"), l->model->title) ||
 					     !str_eq(text_get(line, "version"), l->model->version)))
 		return false;
-	if (needs_slashes || str_eq(reason, refusals[REFUSAL_NO_PATH].reason) ||
+	if (needs_encoded_slashes || str_eq(reason, refusals[REFUSAL_NO_PATH].reason) ||
 		str_eq(reason, refusals[REFUSAL_NO_METHOD].reason))
-		return refused_path_read(l, line, needs_slashes);
+		return refused_path_read(l, line, needs_encoded_slashes);
 	if (!json_get(line, "api"))
 		return false;
 	l->n_lines++;
@@ -360,7 +375,7 @@ bool learner_read(struct learner *l, const struct json *line)
 	/* Learn from a request only if the backend accepted it, and from a response only if the
 	 * backend sent it. */
 	json_foreach (cause, json_get(line, "causes"))
-		if (json_get(cause, "request") ? is_success : is_of_backend)
+		if (json_get(cause, "request") ? is_success : backend_responded)
 			cause_read(l, text_get(line, "operation"), (int)status, cause);
 		else
 			is_ignored = true;

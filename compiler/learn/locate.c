@@ -54,6 +54,8 @@ static const struct json *response_find(
 	return NULL;
 }
 
+/* Returns the body's schema for a media type, or NULL. `type` is the part that a cause names, so it
+ * may also be something else, such as "query seats". */
 static const struct json *body_schema(
 	const struct reader *r, const struct json *body, const char *type)
 {
@@ -61,11 +63,14 @@ static const struct json *body_schema(
 		if (span_is_nocase(media_essence(span_of(json_key(v))), type) &&
 			json_get(dereference(r, v), "schema"))
 			return json_get(dereference(r, v), "schema");
+	if (!strchr(type, '/'))
+		return NULL; /* not a media type */
 	/* A type in x-apim-json-types uses the schema of the JSON media type. */
-	json_foreach (v, strchr(type, '/') ? json_get(body, "content") : NULL)
+	json_foreach (v, json_get(body, "content"))
 		if (media_format_of(media_essence(span_of(json_key(v)))) == MEDIA_JSON)
 			return json_get(dereference(r, v), "schema");
-	return strchr(type, '/') ? json_get(body, "schema") : NULL;
+	/* Swagger 2 has one schema for all media types. */
+	return json_get(body, "schema");
 }
 
 /* ---- schemas ---- */
@@ -121,7 +126,10 @@ static struct located step_take(
 		return ref_follow(all, s);
 	if (str_eq(keyword, "discriminator"))
 		return subtype_find(all, s, name);
-	v = name ? reference_child(v, name) : keyword_has_schema(keyword) ? v : NULL;
+	if (name)
+		v = reference_child(v, name);
+	else if (!keyword_has_schema(keyword))
+		v = NULL;
 	return resources_locate(all, s.resource, (struct place){ .path = "", .at = v });
 }
 
@@ -143,6 +151,8 @@ static void steps_follow(
 			(keyword_has_schemas(keyword) || str_eq(keyword, "discriminator"));
 
 		s = step_take(all, s, keyword, has_name ? steps.at[i++] : NULL);
+		/* A step such as properties/id enters a part of the value, so the error is no
+		 * longer about a parameter as a whole. */
 		if (!str_is_among(keyword, same_value_keywords, ARRAY_LEN(same_value_keywords))) {
 			use = s.place.at;
 			ret->parameter = NULL;
@@ -159,6 +169,7 @@ static void steps_follow(
 static const struct model_parameter *form_field_find(
 	struct arena *a, const struct model_operation *op, const char *name, struct vec *steps)
 {
+	/* The location begins with /properties/NAME, unless the field is missing. */
 	if (steps->n >= 2) {
 		name = steps->at[1];
 		*steps = (struct vec){ .at = steps->at + 2, .n = steps->n - 2 };
@@ -176,22 +187,25 @@ struct site site_find(struct resources *all, const struct model_operation *op, i
 	const struct json *body = request ? site_request(r, op) : response_find(r, op, status);
 	const struct model_parameter *p = parameter_find(r->a, op, request);
 	struct vec steps = steps_split(r->a, span_of(location).at);
-	const struct json *root = body_schema(r, body, part);
+	const struct json *schema = body_schema(r, body, part);
 	struct site site = { .body = str_eq(request, "body") ? body : NULL };
 
 	if (request && !p && !body)
 		p = form_field_find(r->a, op, json_get_str(cause, "member"), &steps);
 	if (p)
-		root = p->content.at ? json_get(dereference(r, json_first(p->content.at)), "schema")
-				     : p->schema.at;
+		schema = p->content.at
+				 ? json_get(dereference(r, json_first(p->content.at)), "schema")
+				 : p->schema.at;
 	site.parameter = p;
-	if (root && location)
-		steps_follow(all, root, steps, &site);
+	if (schema && location)
+		steps_follow(all, schema, steps, &site);
 	return site;
 }
 
 /* ---- JSONPath ---- */
 
+/* Prefers single quotes. A text that needs escapes is written as a JSON string, which JSONPath
+ * accepts too. */
 const char *site_quote(struct arena *a, const char *text)
 {
 	const char *json = json_text(a, json_string(a, text));

@@ -13,12 +13,13 @@
 #include "lib/json/json.h"
 
 enum {
-	COMPLETE_MATCH_BONUS = UINT16_MAX,
-	MIN_ID_DIGITS = 4,  /* so that "sha256" is not taken for an id */
+	COMPLETE_MATCH_BONUS = UINT16_MAX, /* outweighs the score of any partial match */
+	MIN_ID_DIGITS = 4,		   /* so that "sha256" is not taken for an id */
 	MIN_RANDOM_ID = 16, /* a segment this long counts as an id if it has two digits */
 };
 
-/* The leading segments of a request's path that match a path of the document. */
+/* The leading segments of a request's path that match a path of the document. If /jobs/17/log is
+ * matched against /jobs/{id}, `last` is "/17/log" and `rest` is "/log". */
 struct prefix {
 	const struct model_path *path;
 	size_t n;	  /* the matched bytes of the path's template */
@@ -36,11 +37,12 @@ static struct span segment_first(const char *path)
  * more segments, then one with more literal segments. */
 static struct prefix prefix_match(const struct model_path *path, const char *request_path)
 {
-	struct prefix p = { path, 0, request_path, request_path, 0 };
+	struct prefix p = { .path = path, .last = request_path, .rest = request_path };
 
 	for (uint32_t i = 1; path->template[p.n] && *p.rest; i++) {
 		const char *tail = path->template + p.n;
 		const struct span pattern = segment_first(tail), value = segment_first(p.rest);
+		/* path->spanning is the number of the segment with a multi-segment parameter. */
 		const bool takes_all =
 			span_is(pattern, "*") ||
 			(i == path->spanning &&
@@ -49,17 +51,24 @@ static struct prefix prefix_match(const struct model_path *path, const char *req
 		if (!takes_all && !segment_matches(pattern, value))
 			break;
 		p.last = p.rest;
-		p.n += takes_all ? strlen(tail) : pattern.n + 1;
-		p.rest += takes_all ? strlen(p.rest) : value.n + 1;
-		/* A matched segment scores CONTRACT_MAX_SEGMENTS, and one more if it is literal. A
-		 * segment that takes the whole rest gets one more for each template segment after
-		 * it. */
-		p.score += CONTRACT_MAX_SEGMENTS +
-			   (takes_all ? contract_template_segment(tail, strchr(tail, '\0')) - 1
-				      : !segment_has_parameter(pattern));
+		/* One more matched segment outweighs all of the extra points below. */
+		p.score += CONTRACT_MAX_SEGMENTS;
+		if (takes_all) {
+			const uint32_t n_later_segments =
+				contract_template_segment(tail, strchr(tail, '\0')) - 1;
+
+			p.n += strlen(tail);
+			p.rest += strlen(p.rest);
+			p.score += n_later_segments;
+		} else {
+			p.n += pattern.n + 1;
+			p.rest += value.n + 1;
+			if (!segment_has_parameter(pattern))
+				p.score++;
+		}
 	}
-	/* Add the bonus for a complete match, in which both paths are used up. */
-	p.score += !path->template[p.n] && !*p.rest ? COMPLETE_MATCH_BONUS : 0;
+	if (path->template[p.n] == '\0' && *p.rest == '\0')
+		p.score += COMPLETE_MATCH_BONUS;
 	return p;
 }
 
@@ -73,15 +82,17 @@ static bool segment_is_id(struct span s)
 	size_t n_digits = 0;
 
 	for (const char *c = s.at; c < s.at + s.n; c++) {
-		const size_t n = strspn(c, "0123456789");
+		const size_t digit_run = strspn(c, "0123456789");
 
 		if (!isalnum((unsigned char)*c) && !strchr("-._~:$", *c))
 			return true;
-		/* A number with no letter or digit on either side is an id, as in "job-17". */
-		if (n > 0 && !is_version && !isalnum((unsigned char)c[-1]) &&
-			!isalnum((unsigned char)c[n]))
+		/* A number with no letter or digit on either side is an id, as in "job-17". Reading
+		 * c[-1] is safe, because a slash precedes the segment. */
+		if (digit_run > 0 && !is_version && !isalnum((unsigned char)c[-1]) &&
+			!isalnum((unsigned char)c[digit_run]))
 			return true;
-		n_digits += n > 0;
+		if (digit_run > 0)
+			n_digits++;
 	}
 	return n_digits >= (s.n < MIN_RANDOM_ID ? MIN_ID_DIGITS : 2);
 }
@@ -104,6 +115,7 @@ static const char *template_from_request(struct arena *a, struct prefix p)
 	return template;
 }
 
+/* Declares a path parameter of type string. `brace` points to its "{name}" in a template. */
 static struct json *parameter_declare(const struct reader *r, const char *brace)
 {
 	return json_format(r->a, "{'name':%s,'in':'path','required':true,%s:%j}",
@@ -122,6 +134,7 @@ static struct json *operation_declare(const struct reader *r, const struct model
 	for (const char *c = strchr(template, '{'); c; c = strchr(c + 1, '{'))
 		json_add(parameters, parameter_declare(r, c));
 	json_set(r->a, op, "parameters", json_first(parameters) ? parameters : NULL);
+	/* If only the method is new, extend the existing path item. */
 	if (str_eq(template, closest->template) && closest->operations.n > 0)
 		return proposal_update(r,
 			((const struct model_operation *)closest->operations.at[0])->item.at,
@@ -148,6 +161,7 @@ static bool parameter_mark(
 					json_format(r->a, "{%s:true}", EXTENSION_MULTI_SEGMENT)));
 			return !str_eq(json_get_str(p->schema.at, "type"), "integer");
 		}
+	/* The document does not declare the parameter, so add it to the path item. */
 	json_set_bool(r->a, declared, EXTENSION_MULTI_SEGMENT, true);
 	json_add(actions, proposal_update(r, op->item.at,
 				  json_format(r->a, "{'parameters':[%j]}", declared)));
@@ -159,15 +173,16 @@ static bool parameter_mark(
 static struct json *multi_segment_propose(
 	const struct reader *r, const struct model *m, enum method method, struct prefix p)
 {
+	/* For example, the stem "/files/{name}" has the last segment "/{name}". */
 	const char *stem = arena_dupn(r->a, p.path->template, p.n);
-	const char *name = str_lower(r->a, strrchr(stem, '/'));
+	const char *last_segment = str_lower(r->a, strrchr(stem, '/'));
 	struct json *actions = json_array(r->a);
 	bool matches_inner_parameter = false, matches_final_parameter = false;
 
-	if (!*p.rest || !name || !str_starts(name, "/{"))
+	if (!*p.rest || !last_segment || !str_starts(last_segment, "/{"))
 		return NULL;
 	vec_foreach (const struct model_path *, path, &m->paths) {
-		const size_t offset = p.n - strlen(name);
+		const size_t offset = p.n - strlen(last_segment);
 
 		/* Add an action for each path with the prefix. Then skip the path unless it would
 		 * match the request with that action applied. */
@@ -184,22 +199,22 @@ static struct json *multi_segment_propose(
 	/* A final parameter matches any longer path, so require more evidence: no other path has
 	 * this prefix, its name contains "path", or the request seems to name a file. */
 	matches_final_parameter &=
-		json_len(actions) == 1 || strstr(name, "path") || strchr(p.rest, '.');
-	return !str_ends(name, "id}") && (matches_inner_parameter || matches_final_parameter)
-		       ? actions
-		       : NULL;
+		json_len(actions) == 1 || strstr(last_segment, "path") || strchr(p.rest, '.');
+	/* A parameter such as {jobId} is unlikely to contain slashes. */
+	if (str_ends(last_segment, "id}"))
+		return NULL;
+	return matches_inner_parameter || matches_final_parameter ? actions : NULL;
 }
 
 struct proposal unknown_call_propose(
 	struct arena *a, const struct model *m, const char *method, const char *path)
 {
-	/* Drop a trailing slash, unless the path is "/". */
-	const char *request_path =
-		arena_dupn(a, path, strlen(path) - (path[1] && str_ends(path, "/")));
+	const bool has_trailing_slash = path[1] != '\0' && str_ends(path, "/");
+	const char *request_path = arena_dupn(a, path, strlen(path) - (has_trailing_slash ? 1 : 0));
 	const char *key = str_lower(a, method);
-	struct prefix best = { m->paths.at[0], 0, request_path, request_path, 0 };
+	struct prefix best = { .path = m->paths.at[0], .last = request_path, .rest = request_path };
 	struct reader r = m->reader;
-	struct json *added, *marks;
+	struct json *new_operation, *multi_segment_actions;
 	const char *template, *text;
 	struct err ignored;
 
@@ -213,11 +228,11 @@ struct proposal unknown_call_propose(
 	text = arena_printf(a, "%.20s %s", method, template);
 	if (model_method_of(&r, key) == METHOD_OTHER || !contract_template_ok(template, &ignored))
 		return (struct proposal){ .text = text };
-	added = operation_declare(&r, best.path, key, template);
-	marks = multi_segment_propose(&r, m, model_method_of(&r, key), best);
-	if (!marks)
-		return (struct proposal){ text, .actions = json_format(a, "[%j]", added) };
+	new_operation = operation_declare(&r, best.path, key, template);
+	multi_segment_actions = multi_segment_propose(&r, m, model_method_of(&r, key), best);
+	if (!multi_segment_actions)
+		return (struct proposal){ text, .actions = json_format(a, "[%j]", new_operation) };
 	text = arena_printf(a, "%.*s with several segments", (int)best.n, template);
-	return (struct proposal){ text, marks, "If it is an operation of its own",
-		.alternative = added };
+	return (struct proposal){ text, multi_segment_actions, "If it is an operation of its own",
+		.alternative = new_operation };
 }

@@ -3,8 +3,9 @@
  * A setting can have several sources ("origins"): an extension in the document, a field of the API,
  * and rules in spec.operations. The strongest replaces the others, with their guards.
  *
- * A path that ends in a wildcard below /files gets the longer requests that its "sibling"
- * /files/{name} does not match, and so bypasses the sibling's guards. */
+ * A wildcard path can bypass the guards of its "sibling", which has a parameter in place of the
+ * wildcard. For example, /files/{name} requires a scope, but a request for /files/a/b matches only
+ * the wildcard below /files, which requires none. */
 #include "compiler/lint/guards.h"
 
 #include <string.h>
@@ -17,26 +18,34 @@
 #include "lib/base/vec.h"
 #include "lib/json/json.h"
 
-/* Returns a needed text that is missing from `had`, or NULL. Unless needs_all is set, any one of
- * the needed texts is enough. */
-static const char *text_lacking(const struct vec *needed, bool needs_all, const struct vec *had)
+/* Returns the first text of `needed` that is not in `present`, or NULL. */
+static const char *text_lacking(const struct vec *needed, const struct vec *present)
 {
-	const char *lacking = NULL;
-
 	vec_foreach (const char *, text, needed)
-		if (!vec_has_str(had, text))
-			lacking = lacking ? lacking : text;
-		else if (!needs_all)
-			return NULL;
-	return lacking;
+		if (!vec_has_str(present, text))
+			return text;
+	return NULL;
 }
 
-/* Returns a string of the JSON list `needed` that the list `had` lacks, or NULL. */
-static const char *entry_lacking(struct arena *a, const struct json *needed, const struct json *had)
+/* Returns a scope of the operation that `present` lacks, or NULL if `present` satisfies the
+ * operation. Unless it requires all of its scopes, any one is enough. */
+static const char *scope_lacking(const struct model_operation *op, const struct vec *present)
 {
-	const struct vec x = json_texts(a, needed), y = json_texts(a, had);
+	if (!op->contract.all_scopes)
+		vec_foreach (const char *, scope, op->scopes)
+			if (vec_has_str(present, scope))
+				return NULL;
+	return text_lacking(op->scopes, present);
+}
 
-	return text_lacking(&x, true, &y);
+/* Returns a string of the JSON list `needed` that the list `present` lacks, or NULL. */
+static const char *entry_lacking(
+	struct arena *a, const struct json *needed, const struct json *present)
+{
+	const struct vec needed_texts = json_texts(a, needed);
+	const struct vec present_texts = json_texts(a, present);
+
+	return text_lacking(&needed_texts, &present_texts);
 }
 
 /* ---- sources ---- */
@@ -50,6 +59,8 @@ static size_t origin_width(const struct setting_origin *o)
 	return o->place.is_field ? SIZE_MAX : 1;
 }
 
+/* Warns that the source at `by` drops a guard of the source at `lost`. Does nothing if guard is
+ * NULL. */
 static void loss_warn(struct reader *r, struct place lost, const char *guard, struct place by)
 {
 	if (guard)
@@ -59,21 +70,23 @@ static void loss_warn(struct reader *r, struct place lost, const char *guard, st
 }
 
 /* Returns the name of a guard, such as a header rule or a denied range, that `member` has and its
- * replacement `kept` lacks. Returns NULL if nothing is lost. */
-static const char *member_lacking(
-	struct arena *a, const char *field, const struct json *member, const struct json *kept)
+ * replacement lacks. Returns NULL if nothing is lost. */
+static const char *member_lacking(struct arena *a, const char *field, const struct json *member,
+	const struct json *replacement)
 {
 	if (str_eq(field, "headers")) {
-		const struct vec named = policy_header_names(a, kept);
-		const struct vec rest =
-			policy_header_names(a, policy_headers_without(a, member, &named));
+		const struct vec kept_headers = policy_header_names(a, replacement);
+		const struct vec lost_headers =
+			policy_header_names(a, policy_headers_without(a, member, &kept_headers));
 
-		return rest.n > 0 ? rest.at[0] : NULL;
+		return lost_headers.n > 0 ? lost_headers.at[0] : NULL;
 	}
 	/* An empty deny list drops the denied ranges on purpose. */
 	if (str_eq(field, "sourceRanges") && str_eq(json_key(member), "deny"))
-		return kept && !json_first(kept) ? NULL : entry_lacking(a, member, kept);
-	return kept ? NULL : json_key(member);
+		return replacement && !json_first(replacement)
+			       ? NULL
+			       : entry_lacking(a, member, replacement);
+	return replacement ? NULL : json_key(member);
 }
 
 /* Warns of each guard that is lost because the source `strong` replaces the value of `weak`. */
@@ -92,7 +105,8 @@ static void origins_compare(struct reader *r, const char *field, const struct se
 			strong->place);
 }
 
-/* Warns if a broader source replaces the scopes of the operation's own `security` or x-scope. */
+/* Warns if a broader source replaces the scopes of the operation's own `security` or x-scope. The
+ * document's scopes are still in op->scopes, and their replacement is op->required_scopes. */
 static void declared_scopes_compare(
 	struct reader *r, const struct model_operation *op, const struct setting_origin *strong)
 {
@@ -100,36 +114,43 @@ static void declared_scopes_compare(
 		place_get(r, op->place, json_get(op->place.at, "x-scope") ? "x-scope" : "security");
 
 	if (p.at && op->required_scopes && origin_width(strong) > 1)
-		loss_warn(r, p,
-			text_lacking(op->scopes, op->contract.all_scopes, op->required_scopes),
-			strong->place);
+		loss_warn(r, p, scope_lacking(op, op->required_scopes), strong->place);
 }
 
+/* Compares the strongest source of a setting with each weaker one. */
 static void setting_check(
 	struct model *m, const struct model_operation *op, const struct setting_row *row)
 {
 	const struct vec origins = setting_origins(m, op, row);
 
-	vec_foreach (const struct setting_origin *, o, &origins) {
-		if (!json_first(o->place.at))
+	if (origins.n == 0)
+		return;
+	const struct setting_origin *strongest = origins.at[0];
+
+	vec_foreach (const struct setting_origin *, origin, &origins) {
+		if (!json_first(origin->place.at))
 			return; /* an empty value drops all weaker guards on purpose */
-		if (o_i > 0)
-			origins_compare(&m->reader, row->field, o, origins.at[0]);
+		if (origin != strongest)
+			origins_compare(&m->reader, row->field, origin, strongest);
 	}
-	if (op && origins.n > 0 && str_eq(row->field, "scopes") &&
-		!json_get(op->place.at, row->name))
-		declared_scopes_compare(&m->reader, op, origins.at[0]);
+	/* An operation's own x-apim-scopes has already replaced the declared scopes. */
+	if (op && str_eq(row->field, "scopes") && !json_get(op->place.at, row->name))
+		declared_scopes_compare(&m->reader, op, strongest);
 }
 
 /* Checks each setting with guards, for an operation or, if op is NULL, for the document's root. */
 static void level_check(struct model *m, const struct model_operation *op)
 {
-	const unsigned int wanted =
-		SETTING_HAS_GUARDS | 1U << (op ? EXTENSION_AT_OPERATION : EXTENSION_AT_ROOT);
+	const enum extension_level level = op ? EXTENSION_AT_OPERATION : EXTENSION_AT_ROOT;
 
-	for (size_t i = 0; i < m->n_settings; i++)
-		if ((m->settings[i].levels & wanted) == wanted)
-			setting_check(m, op, &m->settings[i]);
+	for (size_t i = 0; i < m->n_settings; i++) {
+		const struct setting_row *row = &m->settings[i];
+		const bool has_guards = row->levels & SETTING_HAS_GUARDS;
+		const bool applies_at_level = row->levels & (1U << level);
+
+		if (has_guards && applies_at_level)
+			setting_check(m, op, row);
+	}
 }
 
 void guards_check_sources(struct model *m)
@@ -149,21 +170,21 @@ static const char *access_lacking(struct model *m, const struct model_operation 
 	const struct model_operation *wildcard)
 {
 	const struct setting_row *claims = setting_row_get(m, "x-apim-claims");
-	const char *scope =
-		text_lacking(sibling->scopes, sibling->contract.all_scopes, wildcard->scopes);
+	const char *scope = scope_lacking(sibling, wildcard->scopes);
 	struct arena *a = m->reader.a;
 
 	if (!wildcard->secured)
 		return "the credentials";
 	if (scope)
 		return arena_printf(a, "the scope \"%.100s\"", scope);
-	json_foreach (claim, setting_own_value(m, sibling, claims)) {
-		const struct json *values =
-			json_get(setting_own_value(m, wildcard, claims), json_key(claim));
+	json_foreach (sibling_claim, setting_own_value(m, sibling, claims)) {
+		const struct json *wildcard_values =
+			json_get(setting_own_value(m, wildcard, claims), json_key(sibling_claim));
 
-		/* The wildcard is weaker if it lacks the claim or accepts additional values. */
-		if (!values || entry_lacking(a, values, claim))
-			return arena_printf(a, "the claim \"%.100s\"", json_key(claim));
+		/* More values make a claim weaker, unlike other guards. So look for a value that
+		 * the wildcard accepts and the sibling lacks. */
+		if (!wildcard_values || entry_lacking(a, wildcard_values, sibling_claim))
+			return arena_printf(a, "the claim \"%.100s\"", json_key(sibling_claim));
 	}
 	return NULL;
 }
@@ -186,8 +207,9 @@ static const char *guard_lacking(struct model *m, const struct model_operation *
 	const char *limit = entry_lacking(m->reader.a, setting_own_value(m, sibling, limits),
 		setting_own_value(m, wildcard, limits));
 	const char *access = sibling->secured ? access_lacking(m, sibling, wildcard) : NULL;
-	const int64_t max = sibling->contract.max_body_bytes,
-		      own = wildcard->contract.max_body_bytes;
+	/* A size of 0 means that the operation sets no limit. */
+	const int64_t sibling_max = sibling->contract.max_body_bytes;
+	const int64_t wildcard_max = wildcard->contract.max_body_bytes;
 
 	if (sibling->is_hidden)
 		return "the setting hidden";
@@ -195,7 +217,7 @@ static const char *guard_lacking(struct model *m, const struct model_operation *
 		return access;
 	if (limit)
 		return arena_printf(m->reader.a, "the limit \"%.100s\"", limit);
-	if (max > 0 && (own == 0 || own > max))
+	if (sibling_max > 0 && (wildcard_max == 0 || wildcard_max > sibling_max))
 		return "the maxBodySize";
 	return body_is_enforced(m, sibling) && !body_is_enforced(m, wildcard)
 		       ? "the body validation"
@@ -221,7 +243,8 @@ static void siblings_compare(
 void guards_check_wildcards(struct model *m)
 {
 	struct arena *a = m->reader.a;
-	/* The wildcard paths, keyed by their shape with "{}" in place of the wildcard. */
+	/* The wildcard paths, keyed by their sibling's template without parameter names, such as
+	 * "/files/{}". */
 	struct map wildcards = { 0 };
 
 	vec_foreach (struct model_path *, p, &m->paths)

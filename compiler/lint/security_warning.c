@@ -35,12 +35,13 @@ static void opened_by_root_warn(struct reader *r, struct place p)
 		"add x-wso2-disable-security: false to the operation");
 }
 
-/* Warns of security settings that have no effect because the operation is open. */
+/* Warns of security settings that have no effect because the operation is open. It was opened
+ * either by its own `x-auth-type: None`, or else by the root's x-wso2-disable-security. */
 static void open_operation_check(struct reader *r, const struct model_operation *op)
 {
 	const struct place type = place_get(r, op->place, "x-auth-type");
 	const struct place scope = place_get(r, op->place, "x-scope");
-	const struct place other = scope.at ? scope : type;
+	const struct place scope_or_type = scope.at ? scope : type;
 
 	if (str_eq(json_str(type.at), "None")) {
 		if (model_security_is_own(op) && security_is_deliberate(op->security) &&
@@ -49,11 +50,10 @@ static void open_operation_check(struct reader *r, const struct model_operation 
 				"None opens the operation, so its `security` is ignored; remove one of them");
 	} else if (json_len(json_get(op->place.at, "security")) > 0) {
 		opened_by_root_warn(r, place_get(r, op->place, "security"));
-	} else if (other.at &&
-		   !str_eq_nocase(
-			   reader_text(r, other.at) ? reader_text(r, other.at) : "", "None") &&
-		   !reader_has_reported_at(r, "SecurityNotUsable", other.key)) {
-		opened_by_root_warn(r, other);
+	} else if (scope_or_type.at &&
+		   !str_eq_nocase(span_of(reader_text(r, scope_or_type.at)).at, "None") &&
+		   !reader_has_reported_at(r, "SecurityNotUsable", scope_or_type.key)) {
+		opened_by_root_warn(r, scope_or_type);
 	}
 }
 
@@ -84,6 +84,8 @@ static void scope_check(struct reader *r, const struct model_operation *op)
 				scope);
 }
 
+/* Warns of `security: []` and of an entry {}. In OpenAPI they allow anonymous calls, but the
+ * gateway still requires credentials. */
 static void list_check(struct reader *r, const struct model_operation *op)
 {
 	const struct model_security *s = op->security;
@@ -97,6 +99,7 @@ static void list_check(struct reader *r, const struct model_operation *op)
 					: "{} does not make credentials optional");
 }
 
+/* Warns that any one of several listed scopes is enough, whereas OpenAPI requires all. */
 static void any_scope_check(struct reader *r, const struct model_operation *op)
 {
 	const struct model_security *s = op->security;
@@ -120,6 +123,7 @@ void security_warning_check(struct model *m, const struct model_operation *op)
 			open_operation_check(r, op);
 		return;
 	}
+	/* Skip the checks of the document's schemes and scopes if the API replaces them. */
 	if (!m->securities)
 		list_check(r, op);
 	if (op->security && !op->required_scopes)
@@ -192,24 +196,25 @@ static const struct model_security *root_list_find(const struct reader *r, const
 
 void security_warning_check_document(struct reader *r, const struct model *m)
 {
-	const struct vec open = model_security_lists(r->a, m, false);
-	const struct model_security *ignored = root_list_find(r, &open);
-	struct vec lists = model_security_lists(r->a, m, true);
-	size_t compared = 0;
+	const struct vec open_lists = model_security_lists(r->a, m, false);
+	const struct model_security *root_list = root_list_find(r, &open_lists);
+	struct vec lists = model_security_lists(r->a, m, true); /* of secured operations */
+	size_t n_compared = 0;
 
 	/* Warn if only open operations inherit the root's `security`, unless the API's rules open
 	 * all operations. */
-	if (ignored && security_is_deliberate(ignored) && !root_list_find(r, &lists) &&
+	if (root_list && security_is_deliberate(root_list) && !root_list_find(r, &lists) &&
 		!rules_open_all(m))
-		reader_warn(r, "SecurityNotUsable", ignored->place,
+		reader_warn(r, "SecurityNotUsable", root_list->place,
 			"secures no operation, because x-wso2-disable-security or x-auth-type opens each one that inherits it; "
 			"remove one of them");
 	vec_foreach (const struct model_security *, s, &lists)
 		vec_foreach (const struct model_name *, n, &s->names)
 			scheme_check(r, n);
-	vec_foreach (void *, s, &open)
+	/* A scheme counts as used even if only open operations name it. */
+	vec_foreach (void *, s, &open_lists)
 		vec_add(r->a, &lists, s);
 	json_foreach (scheme, security_schemes_place(r).at)
-		if (json_key(scheme) && compared++ < MAX_COMPARED_SCHEMES)
+		if (json_key(scheme) && n_compared++ < MAX_COMPARED_SCHEMES)
 			unused_scheme_check(r, json_key(scheme), &lists);
 }
