@@ -22,6 +22,7 @@ enum {
 	MAX_OUTPUT_SCHEMAS = 300,
 };
 
+/* An argument of the tool, with the data for its entry in inputSchema. */
 struct input {
 	struct mcp_argument argument;
 	struct place schema;
@@ -42,7 +43,7 @@ struct maker {
 static char *name_make_plain(struct arena *a, const char *text, size_t max)
 {
 	char *name = arena_alloc(a, max + 1);
-	bool has_gap = false;
+	bool has_gap = false; /* characters were skipped, so "_" must precede the next one */
 	size_t n = 0;
 
 	for (const char *c = text; *c && n + has_gap < max; c++) {
@@ -61,8 +62,8 @@ static char *name_make_plain(struct arena *a, const char *text, size_t max)
 /* Derives a tool's name from the operationId, or else from the method and path. */
 static const char *name_of(struct arena *a, const struct model_operation *op)
 {
-	const char *name =
-		op->id == op->operation_id ? name_make_plain(a, op->id, MCP_MAX_NAME) : "";
+	const bool uses_operation_id = op->id == op->operation_id;
+	const char *name = uses_operation_id ? name_make_plain(a, op->id, MCP_MAX_NAME) : "";
 
 	if (*name)
 		return name;
@@ -96,7 +97,7 @@ enum media_rank {
 struct media {
 	const char *type; /* NULL if no media type suits a tool */
 	struct place schema;
-	enum parameter_style style;
+	enum parameter_style style; /* STYLE_JSON, STYLE_FORM, or STYLE_SIMPLE for text */
 	enum media_rank rank;
 };
 
@@ -123,8 +124,9 @@ static void media_consider(
 		m = (struct media){ m.type, schema, STYLE_FORM, RANK_FORM };
 	else if (str_starts(m.type, "text/") || str_ends(m.type, "xml"))
 		m = (struct media){ m.type, { .path = "" }, STYLE_SIMPLE, RANK_TEXT };
-	if (m.rank > best->rank || (m.rank > RANK_UNSUITABLE && m.rank == best->rank &&
-					   strcmp(m.type, best->type) < 0))
+	if (m.rank == RANK_UNSUITABLE)
+		return;
+	if (m.rank > best->rank || (m.rank == best->rank && strcmp(m.type, best->type) < 0))
 		*best = m;
 }
 
@@ -138,7 +140,9 @@ static struct media media_of_content(struct reader *r, struct place content)
 {
 	struct media best = { 0 };
 
-	json_foreach (v, json_is_object(content.at) ? content.at : NULL)
+	if (!json_is_object(content.at))
+		return best;
+	json_foreach (v, content.at)
 		media_consider(r, json_key(v),
 			place_get(r, place_followed(r, place_member(r, content, v)), "schema"),
 			&best);
@@ -160,11 +164,11 @@ static struct media media_of_list(struct reader *r, const struct json *types, st
 
 /* ---- arguments ---- */
 
-static struct input *input_add(struct maker *k, struct mcp_argument argument, struct place schema,
-	const struct json *described)
+static struct input *input_add(struct maker *maker, struct mcp_argument argument,
+	struct place schema, const struct json *described)
 {
-	const unsigned int types = export_types(k->all, schema);
-	struct input *in = arena_alloc(k->r->a, sizeof(*in));
+	const unsigned int types = export_types(maker->all, schema);
+	struct input *in = arena_alloc(maker->r->a, sizeof(*in));
 
 	*in = (struct input){ argument, schema, json_get_str(described, "description") };
 	in->argument.takes_list = argument.style != STYLE_JSON && (types & VALUE_ARRAY);
@@ -173,22 +177,22 @@ static struct input *input_add(struct maker *k, struct mcp_argument argument, st
 		argument.style != STYLE_JSON &&
 		((types & VALUE_OBJECT) || argument.style == STYLE_DEEP_OBJECT ||
 			(argument.style == STYLE_FORM && !*argument.name));
-	vec_add(k->r->a, &k->inputs, in);
+	vec_add(maker->r->a, &maker->inputs, in);
 	return in;
 }
 
-static void body_add(struct maker *k, struct media m, const struct json *body)
+static void body_add(struct maker *maker, struct media m, const struct json *body)
 {
 	const bool required = json_get_bool(body, "required", false);
 
 	if (!m.type && required)
-		k->why = "its body is neither JSON, a URL-encoded form nor text";
-	if (!m.type || (k->op->method == METHOD_GET && !required))
+		maker->why = "its body is neither JSON, a URL-encoded form nor text";
+	if (!m.type || (maker->op->method == METHOD_GET && !required))
 		return;
 	if (m.style == STYLE_SIMPLE)
-		m.schema.at = json_format(k->r->a, "{'type':'string','format':%s}", m.type);
-	k->tool->body_type = m.type;
-	(void)input_add(k,
+		m.schema.at = json_format(maker->r->a, "{'type':'string','format':%s}", m.type);
+	maker->tool->body_type = m.type;
+	(void)input_add(maker,
 		(struct mcp_argument){ .name = "",
 			.in = PARAMETER_IN_BODY,
 			.style = m.style,
@@ -197,110 +201,122 @@ static void body_add(struct maker *k, struct media m, const struct json *body)
 		m.schema, body);
 }
 
-static bool form_is_possible(const struct maker *k, const struct model_parameter *p)
+/* Returns whether a formData parameter of Swagger 2 can be sent in a URL-encoded form. An operation
+ * without `consumes` accepts such forms. */
+static bool form_is_possible(const struct maker *maker, const struct model_parameter *p)
 {
-	bool is_listed = !json_first(k->op->consumes.at);
+	bool accepts_form = !json_first(maker->op->consumes.at);
 
-	json_foreach (v, k->op->consumes.at)
-		is_listed |= json_is_str(v) && str_starts(json_str(v), FORM_TYPE);
-	return is_listed && !str_eq(json_get_str(p->place.at, "type"), "file");
+	json_foreach (v, maker->op->consumes.at)
+		accepts_form |= json_is_str(v) && str_starts(json_str(v), FORM_TYPE);
+	return accepts_form && !str_eq(json_get_str(p->place.at, "type"), "file");
 }
 
-/* Adds a parameter as an argument, unless a tool cannot send it. Sets k->why if required form data
- * cannot be sent. */
-static void parameter_add(struct maker *k, const struct model_parameter *p)
+/* Adds a parameter as an argument, unless a tool cannot send it. Sets maker->why if required form
+ * data cannot be sent. */
+static void parameter_add(struct maker *maker, const struct model_parameter *p)
 {
 	struct mcp_argument arg = { .name = p->name,
 		.in = p->in,
 		.style = parameter_style_resolve(p),
 		.explode = p->explode,
 		.required = p->required };
-	struct media m = media_of_content(k->r, p->content);
-	const bool is_query = p->in == PARAMETER_IN_QUERYSTRING;
+	struct media media = media_of_content(maker->r, p->content);
+	/* An `in: querystring` parameter describes the whole query as one form. */
+	const bool is_whole_query = p->in == PARAMETER_IN_QUERYSTRING;
 
 	if (p->in == PARAMETER_IN_BODY) {
-		body_add(k, media_of_list(k->r, k->op->consumes.at, p->schema), p->place.at);
+		body_add(maker, media_of_list(maker->r, maker->op->consumes.at, p->schema),
+			p->place.at);
 		return;
 	}
+	/* Skip invalid parameters, including a path parameter that the template lacks. */
 	if (p->in == PARAMETER_UNKNOWN || !*p->name || strlen(p->name) > CONTRACT_MAX_TEXT ||
 		(p->in == PARAMETER_IN_PATH &&
-			!strstr(k->op->template, arena_printf(k->r->a, "{%s}", p->name))))
+			!strstr(maker->op->template, arena_printf(maker->r->a, "{%s}", p->name))))
 		return;
-	if ((p->in == PARAMETER_IN_FORM && !form_is_possible(k, p)) ||
-		(is_query && m.style != STYLE_FORM)) {
+	if ((p->in == PARAMETER_IN_FORM && !form_is_possible(maker, p)) ||
+		(is_whole_query && media.style != STYLE_FORM)) {
 		if (p->required)
-			k->why = arena_printf(k->r->a,
+			maker->why = arena_printf(maker->r->a,
 				"its parameter \"%.100s\" is not part of a URL-encoded form",
 				p->name);
 		return;
 	}
 	if (p->in == PARAMETER_IN_FORM)
-		k->tool->body_type = FORM_TYPE;
-	if (m.style == STYLE_JSON || is_query) {
-		arg.style = m.style;
-		arg.explode = is_query;
-		arg.name = is_query ? "" : arg.name;
+		maker->tool->body_type = FORM_TYPE;
+	/* For a parameter with `content`, the media type decides how it is serialized. */
+	if (media.style == STYLE_JSON || is_whole_query) {
+		arg.style = media.style;
+		arg.explode = is_whole_query;
+		arg.name = is_whole_query ? "" : arg.name;
 	}
-	(void)input_add(k, arg, m.type ? m.schema : p->schema, p->place.at);
+	(void)input_add(maker, arg, media.type ? media.schema : p->schema, p->place.at);
 }
 
-static bool input_exists(const struct maker *k, enum parameter_in in, const char *name)
+static bool input_exists(const struct maker *maker, enum parameter_in in, const char *name)
 {
-	vec_foreach (const struct input *, input, &k->inputs)
+	vec_foreach (const struct input *, input, &maker->inputs)
 		if (input->argument.in == in && str_eq(input->argument.name, name))
 			return true;
 	return false;
 }
 
-static void encodings_read(struct maker *k, struct place content)
+static void encodings_read(struct maker *maker, struct place content)
 {
 	struct contract_media form = { 0 };
 
-	json_foreach (v, str_eq(k->tool->body_type, FORM_TYPE) ? content.at : NULL)
+	if (!str_eq(maker->tool->body_type, FORM_TYPE))
+		return;
+	json_foreach (v, content.at)
 		if (span_is_nocase(media_essence(span_of(json_key(v))), FORM_TYPE))
-			form_read_encodings(
-				k->r, place_followed(k->r, place_member(k->r, content, v)), &form);
-	k->tool->encodings = form.encodings;
-	k->tool->n_encodings = form.n_encodings;
+			form_read_encodings(maker->r,
+				place_followed(maker->r, place_member(maker->r, content, v)),
+				&form);
+	maker->tool->encodings = form.encodings;
+	maker->tool->n_encodings = form.n_encodings;
 }
 
-static void inputs_read(struct maker *k)
+static void inputs_read(struct maker *maker)
 {
-	const struct place body = place_followed(k->r, k->op->request_body);
+	const struct place body = place_followed(maker->r, maker->op->request_body);
 
-	vec_foreach (const struct model_parameter *, p, &k->op->parameters)
-		parameter_add(k, p);
+	vec_foreach (const struct model_parameter *, p, &maker->op->parameters)
+		parameter_add(maker, p);
 	/* Add the template's parameters that the operation does not declare. */
-	for (const char *c = strchr(k->op->template, '{'); c; c = strchr(c + 1, '{')) {
-		const char *name = arena_dupn(k->r->a, c + 1, strcspn(c + 1, "}"));
-		const struct model_parameter p = parameter_undeclared(k->r, name);
+	for (const char *c = strchr(maker->op->template, '{'); c; c = strchr(c + 1, '{')) {
+		const char *name = arena_dupn(maker->r->a, c + 1, strcspn(c + 1, "}"));
+		const struct model_parameter p = parameter_undeclared(maker->r, name);
 
-		if (!input_exists(k, PARAMETER_IN_PATH, name))
-			parameter_add(k, &p);
+		if (!input_exists(maker, PARAMETER_IN_PATH, name))
+			parameter_add(maker, &p);
 	}
-	if (body.at && !k->r->swagger2)
-		body_add(k, media_of_content(k->r, place_get(k->r, body, "content")), body.at);
-	encodings_read(k, place_get(k->r, body, "content"));
+	if (body.at && !maker->r->swagger2)
+		body_add(maker, media_of_content(maker->r, place_get(maker->r, body, "content")),
+			body.at);
+	encodings_read(maker, place_get(maker->r, body, "content"));
 }
 
 /* Gives each argument a unique key. The body and the path choose first, so that a new optional
  * parameter renames neither. */
-static void keys_choose(struct maker *k)
+static void keys_choose(struct maker *maker)
 {
 	static const enum parameter_in order[] = { PARAMETER_IN_BODY, PARAMETER_IN_PATH,
 		PARAMETER_IN_FORM, PARAMETER_IN_QUERY, PARAMETER_IN_QUERYSTRING,
 		PARAMETER_IN_HEADER, PARAMETER_IN_COOKIE };
-	struct arena *a = k->r->a;
+	struct arena *a = maker->r->a;
 	struct map taken = { 0 };
 
 	for (size_t i = 0; i < ARRAY_LEN(order); i++)
-		vec_foreach (struct input *, in, &k->inputs) {
+		vec_foreach (struct input *, in, &maker->inputs) {
 			const char *place = parameter_in_names[order[i]];
 			const char *stem;
 			const char *key;
 
 			if (in->argument.in != order[i])
 				continue;
+			/* For the query parameter "id", try "id", "query_id", "query_id_2" and so
+			 * on. */
 			stem = name_make_plain(a, in->argument.name, MAX_KEY);
 			if (!*stem || map_get(&taken, span_of(stem)))
 				stem = name_make_plain(
@@ -313,29 +329,30 @@ static void keys_choose(struct maker *k)
 		}
 }
 
-static struct json *input_schema_make(struct maker *k)
+static struct json *input_schema_make(struct maker *maker)
 {
-	struct arena *a = k->r->a;
-	struct export *e = export_new(a, k->all, EXPORT_REQUEST);
+	struct arena *a = maker->r->a;
+	struct export *e = export_new(a, maker->all, EXPORT_REQUEST);
 	struct json *root =
 		json_format(a, "{'type':'object','properties':{},'additionalProperties':false}");
 
-	vec_foreach (const struct input *, in, &k->inputs)
+	vec_foreach (const struct input *, in, &maker->inputs)
 		export_count(e, in->schema);
 	if (export_size(e) > EXPORT_MAX_SCHEMAS) {
-		k->why = arena_printf(
+		maker->why = arena_printf(
 			a, "its arguments have more than %d schemas", EXPORT_MAX_SCHEMAS);
 		return NULL;
 	}
-	k->tool->arguments = arena_alloc(a, (k->inputs.n + 1) * sizeof(*k->tool->arguments));
-	vec_foreach (const struct input *, in, &k->inputs) {
+	maker->tool->arguments =
+		arena_alloc(a, (maker->inputs.n + 1) * sizeof(*maker->tool->arguments));
+	vec_foreach (const struct input *, in, &maker->inputs) {
 		struct json *schema =
 			export_write_argument(e, in->schema, in->argument.in == PARAMETER_IN_BODY);
 
 		if (!str_empty(in->description))
 			json_set_str(a, schema, "description", in->description);
 		json_append(a, json_sub(a, root, "properties"), in->argument.key, schema);
-		k->tool->arguments[k->tool->n_arguments++] = in->argument;
+		maker->tool->arguments[maker->tool->n_arguments++] = in->argument;
 	}
 	export_finish(e, root);
 	return root;
@@ -343,65 +360,73 @@ static struct json *input_schema_make(struct maker *k)
 
 /* ---- results ---- */
 
-static struct media media_of_response(struct maker *k, struct place response)
+static struct media media_of_response(struct maker *maker, struct place response)
 {
-	const struct place schema = place_get(k->r, response, "schema");
+	const struct place schema = place_get(maker->r, response, "schema");
 
-	if (!k->r->swagger2)
-		return media_of_content(k->r, place_get(k->r, response, "content"));
+	if (!maker->r->swagger2)
+		return media_of_content(maker->r, place_get(maker->r, response, "content"));
 	return schema.at && !str_eq(json_get_str(schema.at, "type"), "file")
-		       ? media_of_list(k->r, k->op->produces.at, schema)
+		       ? media_of_list(maker->r, maker->op->produces.at, schema)
 		       : (struct media){ 0 };
 }
 
 /* Returns whether the response may also be JSON lines, or text with another schema. Backends often
  * select these by an argument rather than by Accept. */
-static bool response_has_other_form(
-	const struct maker *k, const struct json *response, const struct json *schema)
+static bool response_has_other_format(
+	const struct maker *maker, const struct json *response, const struct json *schema)
 {
-	json_foreach (v, k->r->swagger2 ? k->op->produces.at : json_get(response, "content")) {
+	const struct json *types =
+		maker->r->swagger2 ? maker->op->produces.at : json_get(response, "content");
+
+	json_foreach (v, types) {
 		const struct span type =
-			media_essence(span_of(k->r->swagger2 ? json_str(v) : json_key(v)));
+			media_essence(span_of(maker->r->swagger2 ? json_str(v) : json_key(v)));
 
 		if (media_format_of(type) == MEDIA_JSON || span_is(type, "text/event-stream"))
 			continue;
 		if (strstr(type.at, "json") ||
-			(!k->r->swagger2 && span_starts_nocase(type, "text/") &&
+			(!maker->r->swagger2 && span_starts_nocase(type, "text/") &&
 				!json_equal(json_get(v, "schema"), schema)))
 			return true;
 	}
 	return false;
 }
 
+static bool schemas_have_same_ref(const struct json *x, const struct json *y)
+{
+	return json_get(x, "$ref") && str_eq(json_get_str(x, "$ref"), json_get_str(y, "$ref"));
+}
+
 /* Returns the schema that all successful responses share. It is absent if they differ or one is not
- * JSON. */
-static struct place success_schema(struct maker *k)
+ * JSON. Also chooses the tool's Accept header. */
+static struct place success_schema(struct maker *maker)
 {
 	struct place schema = { .path = "" };
 	bool is_common = true;
 	uint16_t status;
 
-	json_foreach (v, json_is_object(k->op->responses.at) ? k->op->responses.at : NULL) {
+	if (!json_is_object(maker->op->responses.at))
+		return schema;
+	json_foreach (v, maker->op->responses.at) {
 		const struct place response =
-			place_followed(k->r, place_member(k->r, k->op->responses, v));
+			place_followed(maker->r, place_member(maker->r, maker->op->responses, v));
 		struct media m;
 
 		/* Skip all but successful responses. The range "2XX" is parsed as 2. */
 		if (!model_status_parse(json_key(v), &status) || (status != 2 && status / 100 != 2))
 			continue;
-		m = media_of_response(k, response);
-		is_common &= !response_has_other_form(k, response.at, m.schema.at);
-		/* Require a concrete JSON type, because a wildcard often means text or files. Two
-		 * responses share a schema only if they have the same $ref. */
-		is_common &= m.rank > RANK_WILDCARD && m.schema.at &&
-			     (!schema.at || (json_get(schema.at, "$ref") &&
-						    str_eq(json_get_str(schema.at, "$ref"),
-							    json_get_str(m.schema.at, "$ref"))));
+		m = media_of_response(maker, response);
+		is_common &= !response_has_other_format(maker, response.at, m.schema.at);
+		/* Require a concrete JSON type, because a wildcard often means text or files. */
+		is_common &= m.rank > RANK_WILDCARD && m.schema.at;
+		if (schema.at && !schemas_have_same_ref(schema.at, m.schema.at))
+			is_common = false;
 		schema = m.schema;
 		/* For Accept, choose the JSON type that comes first in alphabetical order. */
 		if (m.rank > RANK_WILDCARD &&
-			(!k->tool->accept || strcmp(m.type, k->tool->accept) < 0))
-			k->tool->accept = m.type;
+			(!maker->tool->accept || strcmp(m.type, maker->tool->accept) < 0))
+			maker->tool->accept = m.type;
 	}
 	schema.at = is_common ? schema.at : NULL;
 	return schema;
@@ -409,20 +434,21 @@ static struct place success_schema(struct maker *k)
 
 /* Returns the tool's outputSchema, or NULL if it has no type or is too large to be worth its
  * tokens. */
-static struct json *output_schema_make(struct maker *k, struct place schema, bool is_enforced)
+static struct json *output_schema_make(struct maker *maker, struct place schema, bool is_enforced)
 {
-	struct arena *a = k->r->a;
-	const unsigned int types = export_types(k->all, schema);
+	struct arena *a = maker->r->a;
+	const unsigned int types = export_types(maker->all, schema);
 	struct export *e =
-		export_new(a, k->all, is_enforced ? EXPORT_ENFORCED_RESPONSE : EXPORT_RESPONSE);
+		export_new(a, maker->all, is_enforced ? EXPORT_ENFORCED_RESPONSE : EXPORT_RESPONSE);
 	struct json *root;
 
 	export_count(e, schema);
 	if (types == 0 || export_size(e) > MAX_OUTPUT_SCHEMAS)
 		return NULL;
 	root = export_write(e, schema);
-	k->tool->output = types == VALUE_OBJECT ? MCP_OUTPUT_OBJECT : MCP_OUTPUT_WRAPPED;
-	if (k->tool->output == MCP_OUTPUT_WRAPPED)
+	/* MCP requires an object, so any other value is wrapped as {"result": value}. */
+	maker->tool->output = types == VALUE_OBJECT ? MCP_OUTPUT_OBJECT : MCP_OUTPUT_WRAPPED;
+	if (maker->tool->output == MCP_OUTPUT_WRAPPED)
 		root = json_format(a, "{'properties':{'result':%j},'required':['result']}", root);
 	json_set_str(a, root, "type", "object");
 	export_finish(e, root);
@@ -444,7 +470,7 @@ struct model_tool *definition_make(const struct model *m, struct resources *all,
 {
 	struct arena *a = all->r->a;
 	struct model_tool *t = arena_alloc(a, sizeof(*t));
-	struct maker k = { .r = all->r, .all = all, .op = op, .tool = &t->contract };
+	struct maker maker = { .r = all->r, .all = all, .op = op, .tool = &t->contract };
 
 	t->op = op;
 	t->contract = (struct mcp_tool){ .name = name ? name : name_of(a, op),
@@ -455,25 +481,25 @@ struct model_tool *definition_make(const struct model *m, struct resources *all,
 		a, "{'name':%s,'annotations':%j}", t->contract.name, hints_make(a, op->method));
 	json_set_str(
 		a, t->definition, "description", description ? description : description_of(a, op));
-	inputs_read(&k);
+	inputs_read(&maker);
 	if (op->method == METHOD_HEAD)
-		k.why = "a response to HEAD has no content";
+		maker.why = "a response to HEAD has no content";
 	else if (str_ends(op->template, "/*"))
-		k.why = "its path ends with a wildcard";
-	else if (k.inputs.n > MCP_MAX_ARGUMENTS)
-		k.why = arena_printf(a, "it has more than %d parameters", MCP_MAX_ARGUMENTS);
-	if (!k.why) {
-		const struct place success = success_schema(&k);
+		maker.why = "its path ends with a wildcard";
+	else if (maker.inputs.n > MCP_MAX_ARGUMENTS)
+		maker.why = arena_printf(a, "it has more than %d parameters", MCP_MAX_ARGUMENTS);
+	if (!maker.why) {
+		const struct place success = success_schema(&maker);
 		const bool is_enforced =
 			!op->is_mocked &&
 			validation_of(&m->contract, &op->contract).responses == VALIDATION_ENFORCE;
 
-		keys_choose(&k);
-		json_set(a, t->definition, "inputSchema", input_schema_make(&k));
+		keys_choose(&maker);
+		json_set(a, t->definition, "inputSchema", input_schema_make(&maker));
 		if (m->mcp->has_output_schemas)
 			json_set(a, t->definition, "outputSchema",
-				output_schema_make(&k, success, is_enforced));
+				output_schema_make(&maker, success, is_enforced));
 	}
-	*ret_why = k.why;
-	return k.why ? NULL : t;
+	*ret_why = maker.why;
+	return maker.why ? NULL : t;
 }

@@ -39,15 +39,15 @@ struct export
 	struct arena *a;
 	struct resources *all;
 	bool is_response;
-	bool has_constraints;
+	bool has_constraints;	 /* keywords such as type, enum and required are exported */
 	int steps;		 /* what is left of MAX_SEARCH_STEPS */
 	struct located whole;	 /* the outermost schema of the value that is being written */
 	struct map by_reference; /* struct target *, by the address of the schema with the $ref */
 	struct map targets;	 /* by the address of the schema */
-	struct map names;
-	struct vec uncounted; /* struct target * */
-	struct vec defined;   /* struct target * */
-	size_t size;
+	struct map names;	 /* the keys of $defs that are taken */
+	struct vec uncounted;	 /* struct target *, whose schemas are still to be counted */
+	struct vec defined;	 /* struct target *, which go into $defs */
+	size_t size;		 /* the number of counted schemas */
 };
 
 struct export *export_new(struct arena *a, struct resources *all, enum export_kind kind)
@@ -92,8 +92,8 @@ enum keyword_kind {
 /* Decides whether a keyword is dropped, copied as a value, or exported as subschemas. */
 static enum keyword_kind keyword_kind(const struct export *e, const struct json *member)
 {
-	static const char *const of_shape[] = { "enum", "const" };
-	static const char *const of_limits[] = { "default", "deprecated", "format", "pattern",
+	static const char *const exact_values[] = { "enum", "const" };
+	static const char *const request_only[] = { "default", "deprecated", "format", "pattern",
 		"minLength", "maxLength", "minimum", "maximum", "multipleOf", "minItems",
 		"maxItems", "uniqueItems", "minProperties", "maxProperties" };
 	static const char *const lists[] = { "allOf", "anyOf", "oneOf", "prefixItems" };
@@ -101,10 +101,10 @@ static enum keyword_kind keyword_kind(const struct export *e, const struct json 
 
 	if (str_eq(key, "description"))
 		return json_is_str(member) ? KEYWORD_VALUE : KEYWORD_DROPPED;
-	if (e->has_constraints && str_is_among(key, of_shape, ARRAY_LEN(of_shape)))
+	if (e->has_constraints && str_is_among(key, exact_values, ARRAY_LEN(exact_values)))
 		return !str_eq(key, "enum") || json_is_array(member) ? KEYWORD_VALUE
 								     : KEYWORD_DROPPED;
-	if (str_is_among(key, of_limits, ARRAY_LEN(of_limits)))
+	if (str_is_among(key, request_only, ARRAY_LEN(request_only)))
 		return e->is_response ? KEYWORD_DROPPED : KEYWORD_VALUE;
 	if (str_is_among(key, lists, ARRAY_LEN(lists)))
 		return json_is_array(member) && json_first(member) ? KEYWORD_SCHEMAS
@@ -138,13 +138,17 @@ static bool member_is_omitted(struct export *e, struct located s, const char *na
 
 	if (property && property_is_omitted(e, child_locate(e->all, s, property)))
 		return true;
-	json_foreach (v, depth < MAX_DEPTH ? json_get(s.place.at, "allOf") : NULL) {
+	if (depth >= MAX_DEPTH)
+		return false;
+	json_foreach (v, json_get(s.place.at, "allOf")) {
+		/* If the search is cut short, a request keeps the requirement. A response drops it,
+		 * so that clients reject no valid result. */
 		if (--e->steps < 0)
 			return e->is_response;
 		if (member_is_omitted(e, child_locate(e->all, s, v), name, depth + 1))
 			return true;
 	}
-	return depth < MAX_DEPTH && reference_resolve(e->all, s, &target) &&
+	return reference_resolve(e->all, s, &target) &&
 	       member_is_omitted(e, target, name, depth + 1);
 }
 
@@ -232,7 +236,10 @@ static void schema_count(struct export *e, struct located s)
 
 		if (kind == KEYWORD_SCHEMA)
 			schema_count(e, child_locate(e->all, s, m));
-		json_foreach (v, kind == KEYWORD_SCHEMAS ? m : NULL)
+		if (kind != KEYWORD_SCHEMAS)
+			continue;
+		/* Count every element of a list, but only those properties that are exported. */
+		json_foreach (v, m)
 			if (!json_is_object(m) ||
 				!property_is_omitted(e, child_locate(e->all, s, v)))
 				schema_count(e, child_locate(e->all, s, v));
@@ -243,8 +250,11 @@ void export_count(struct export *e, struct place schema)
 {
 	if (schema.at)
 		schema_count(e, resources_locate(e->all, NULL, schema));
-	while (e->uncounted.n > 0)
-		schema_count(e, ((struct target *)e->uncounted.at[--e->uncounted.n])->schema);
+	while (e->uncounted.n > 0) {
+		const struct target *next = e->uncounted.at[--e->uncounted.n];
+
+		schema_count(e, next->schema);
+	}
 }
 
 /* ---- writing ---- */
@@ -291,6 +301,7 @@ static unsigned int type_bit(const char *name)
 	return 0;
 }
 
+/* Converts the value of `type`, which is a name or a list of names, to a mask. */
 static unsigned int types_named(const struct json *type)
 {
 	unsigned int types = type_bit(json_str(type));
@@ -324,7 +335,7 @@ static void items_ensure(struct arena *a, struct json *schema)
 		json_set_int(
 			a, schema, "maxItems", (int64_t)json_len(json_get(schema, "prefixItems")));
 	if (is_array)
-		(void)json_sub(a, schema, "items");
+		(void)json_sub(a, schema, "items"); /* creates the object */
 }
 
 /* Writes an exclusive bound as a number. Before OpenAPI 3.1 it is a flag on the inclusive bound. */
@@ -341,6 +352,8 @@ static void bound_write(struct export *e, const struct json *from, struct json *
 		json_set(e->a, to, exclusive, json_dup(e->a, v));
 }
 
+/* Writes `required` without duplicates and omitted properties. If s is one part of an allOf,
+ * another part may declare the property, so e->whole is searched too. */
 static void required_write(struct export *e, struct located s, struct json *to)
 {
 	struct json *list = json_array(e->a);
@@ -359,19 +372,19 @@ static void required_write(struct export *e, struct located s, struct json *to)
 		json_set(e->a, to, "required", list);
 }
 
-/* Writes `all`, which is a keyword of s that has a list or a map of subschemas. */
+/* Writes a keyword of s that has a list or a map of subschemas. */
 static struct json *schemas_write(
-	struct export *e, struct located s, const struct json *all, int depth)
+	struct export *e, struct located s, const struct json *keyword, int depth)
 {
-	const struct vec members = members_sorted(e->a, all);
-	struct json *to = json_is_array(all) ? json_array(e->a) : json_object(e->a);
+	const struct vec members = members_sorted(e->a, keyword);
+	struct json *to = json_is_array(keyword) ? json_array(e->a) : json_object(e->a);
 
 	vec_foreach (const struct json *, v, &members) {
 		const struct located child = child_locate(e->all, s, v);
 
-		if (str_eq(json_key(all), "prefixItems"))
+		if (str_eq(json_key(keyword), "prefixItems"))
 			json_add(to, part_write(e, child, depth + 1));
-		else if (json_is_array(all))
+		else if (json_is_array(keyword))
 			json_add(to, schema_write(e, child, false, depth + 1));
 		else if (!property_is_omitted(e, child))
 			json_append(e->a, to, json_key(v), part_write(e, child, depth + 1));
@@ -429,6 +442,7 @@ static struct json *reference_write(struct export *e, struct target *t, struct j
 	bool is_inline = t->uses == 1 && depth <= MAX_INLINE_DEPTH;
 	struct json *to;
 
+	/* Inlining overwrites the target's keywords, which is safe only for annotations. */
 	json_foreach (m, own)
 		is_inline &= keyword_only_describes(json_key(m));
 	if (!is_inline) {
@@ -440,6 +454,12 @@ static struct json *reference_write(struct export *e, struct target *t, struct j
 	json_foreach (m, own)
 		json_set(e->a, to, json_key(m), json_dup(e->a, m));
 	return to;
+}
+
+static bool schema_is_nullable(const struct json *schema)
+{
+	return json_get_bool(schema, "nullable", false) ||
+	       json_get_bool(schema, "x-nullable", false);
 }
 
 /* Translates `nullable` to a list of types, or to an anyOf if other keywords would refuse null. */
@@ -463,6 +483,7 @@ static struct json *schema_write(struct export *e, struct located s, bool is_par
 	struct json *to = json_object(e->a);
 	struct target *t;
 
+	/* The schema `false` allows nothing. Write it as an equivalent object. */
 	if (e->has_constraints && json_is_bool(from) && !json_is_true(from))
 		return json_format(e->a, "{'not':{}}");
 	if (!json_is_object(from) || depth > MAX_DEPTH)
@@ -471,10 +492,7 @@ static struct json *schema_write(struct export *e, struct located s, bool is_par
 	t = target_of(e, s);
 	if (t)
 		to = reference_write(e, t, to, depth);
-	return e->has_constraints && (json_get_bool(from, "nullable", false) ||
-					     json_get_bool(from, "x-nullable", false))
-		       ? null_allow(e, to)
-		       : to;
+	return e->has_constraints && schema_is_nullable(from) ? null_allow(e, to) : to;
 }
 
 struct json *export_write(struct export *e, struct place schema)
@@ -499,6 +517,7 @@ struct json *export_write_argument(struct export *e, struct place schema, bool i
 
 void export_finish(struct export *e, struct json *root)
 {
+	/* Writing a definition may append further ones, which this loop also visits. */
 	vec_foreach (const struct target *, t, &e->defined) {
 		e->whole = t->schema;
 		json_append(e->a, json_sub(e->a, root, "$defs"), t->name,
@@ -517,8 +536,7 @@ static unsigned int types_collect(struct resources *all, struct located s, int *
 	unsigned int types = types_named(type);
 	struct located target;
 
-	if (json_get_bool(s.place.at, "nullable", false) ||
-		json_get_bool(s.place.at, "x-nullable", false))
+	if (schema_is_nullable(s.place.at))
 		types |= VALUE_NULL;
 	if (type || --*steps < 0)
 		return types;

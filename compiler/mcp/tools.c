@@ -31,25 +31,27 @@ static const char *name_skeleton(struct arena *a, const char *name)
 	return skeleton;
 }
 
+/* Reports duplicate, similar and unportable names. The tools are sorted by name, so duplicates are
+ * adjacent. */
 static void names_check(struct model *m)
 {
 	struct reader *r = &m->reader;
-	const struct model_tool *before = NULL;
+	const struct model_tool *previous = NULL;
 	struct map skeletons = { 0 };
 
 	vec_foreach (struct model_tool *, t, &m->mcp->tools) {
 		const char *name = t->contract.name;
 		const struct span skeleton = span_of(name_skeleton(r->a, name));
-		const struct model_tool *other = map_get(&skeletons, skeleton);
+		const struct model_tool *similar = map_get(&skeletons, skeleton);
 
-		if (before && str_eq(before->contract.name, name))
+		if (previous && str_eq(previous->contract.name, name))
 			reader_refuse(r, "DuplicateToolName", t->op->place,
 				"the tool \"%s\" is also %s %.200s; set tool.name for one of them",
-				name, method_name(before->op->method), before->op->template);
-		else if (other)
+				name, method_name(previous->op->method), previous->op->template);
+		else if (similar)
 			reader_warn(r, "ToolName", t->op->place,
 				"the tools \"%s\" and \"%s\" look alike, and agents may confuse them; set tool.name for one of them",
-				other->contract.name, name);
+				similar->contract.name, name);
 		else if (strlen(name) > MAX_PORTABLE_NAME)
 			reader_warn(r, "ToolName", t->op->place,
 				"some clients reject the tool \"%s\", because it has more than %d characters; set tool.name",
@@ -59,7 +61,7 @@ static void names_check(struct model *m)
 				"model APIs reject the tool \"%s\", because it has a dot; set tool.name",
 				name);
 		map_set(r->a, &skeletons, skeleton, t);
-		before = t;
+		previous = t;
 	}
 }
 
@@ -67,33 +69,35 @@ static void list_check(struct model *m)
 {
 	struct reader *r = &m->reader;
 	const struct model_tool *largest = NULL;
-	size_t largest_n = 0;
-	size_t all = 0;
+	size_t largest_bytes = 0;
+	size_t total_bytes = 0;
 
 	vec_foreach (const struct model_tool *, t, &m->mcp->tools) {
-		const size_t n = strlen(json_text(r->a, t->definition));
+		const size_t bytes = strlen(json_text(r->a, t->definition));
 
 		if (str_empty(json_get_str(t->definition, "description")))
 			reader_warn(r, "ToolDescription", t->op->place,
 				"agents cannot know what the tool \"%s\" does; add a summary or a description, or set tool.description",
 				t->contract.name);
-		largest = n > largest_n ? t : largest;
-		largest_n = n > largest_n ? n : largest_n;
-		all += n;
+		if (bytes > largest_bytes) {
+			largest = t;
+			largest_bytes = bytes;
+		}
+		total_bytes += bytes;
 	}
 	if (!largest)
 		reader_warn(r, "NoTools", m->mcp->place,
 			"no operation is a tool; set tool.enabled in a rule of spec.operations");
-	else if (all > MCP_MAX_LIST_BYTES || m->mcp->tools.n > MCP_MAX_TOOLS)
+	else if (total_bytes > MCP_MAX_LIST_BYTES || m->mcp->tools.n > MCP_MAX_TOOLS)
 		reader_refuse(r, "LimitExceeded", m->mcp->place,
 			"the list of tools exceeds %d tools or %d bytes, and the largest is \"%s\" with %zu bytes; disable tools in spec.operations",
-			MCP_MAX_TOOLS, MCP_MAX_LIST_BYTES, largest->contract.name, largest_n);
-	else if (all / BYTES_PER_TOKEN > m->mcp->token_budget)
+			MCP_MAX_TOOLS, MCP_MAX_LIST_BYTES, largest->contract.name, largest_bytes);
+	else if (total_bytes / BYTES_PER_TOKEN > m->mcp->token_budget)
 		reader_warn(r, "ToolBudget", m->mcp->place,
 			"%zu tools take about %zu tokens of an agent's context, and the largest is \"%s\" with %zu; "
 			"disable tools in spec.operations, or raise tokenBudget from %u",
-			m->mcp->tools.n, all / BYTES_PER_TOKEN, largest->contract.name,
-			largest_n / BYTES_PER_TOKEN, m->mcp->token_budget);
+			m->mcp->tools.n, total_bytes / BYTES_PER_TOKEN, largest->contract.name,
+			largest_bytes / BYTES_PER_TOKEN, m->mcp->token_budget);
 }
 
 static bool path_is_within(const char *path, const char *base)
@@ -113,6 +117,7 @@ void tools_check_path(struct model *m, const struct vec *models)
 		if (str_eq(p->template, m->mcp->path) && p->operations.n > 0)
 			reader_refuse(&m->reader, "DuplicatePath", p->place,
 				"is the path of the MCP endpoint; set mcp.path to another one, such as /tools");
+	/* The longest base path wins, so another document could take the endpoint's requests. */
 	vec_foreach (const struct model *, other, models)
 		if (other->base_path && strlen(other->base_path) > strlen(m->base_path) &&
 			path_is_within(path, other->base_path))
@@ -174,6 +179,7 @@ void tools_read(struct model *m)
 	m->mcp->instructions = str_empty(text) ? NULL : text;
 	vec_foreach (const struct model_path *, p, &m->paths)
 		vec_foreach (const struct model_operation *, op, &p->operations)
+			/* Stop adding tools beyond a limit, which list_check reports. */
 			if (bytes <= MCP_MAX_LIST_BYTES && m->mcp->tools.n <= MCP_MAX_TOOLS)
 				bytes += tool_read(m, all, op);
 	if (m->mcp->tools.n > 1)
