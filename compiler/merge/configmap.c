@@ -35,8 +35,10 @@ static struct toolkit_document *entry_find(void *arg, const char *path, const ch
 
 	if (!e)
 		e = map_get(&all->by_key, span_of(path_as_key(all->a, basename(path))));
-	if (!e || e == all->root)
-		return e ? &e->file : NULL;
+	if (!e)
+		return NULL;
+	if (e == all->root)
+		return &e->file;
 	if (!e->path)
 		e->path = path;
 	if (str_eq(e->path, path))
@@ -63,6 +65,8 @@ static bool entry_add(struct entries *all, const struct json *v, bool is_binary,
 		return err_set(err, ERR_INVALID, "entry \"%.253s\" is not valid base64", e->key);
 	vec_add(all->a, &all->all, e);
 	map_set(all->a, &all->by_key, span_of(e->key), e);
+	/* Remember a syntax error only for .yaml, .yml and .json, because other entries may be any
+	 * text. roots_find reports it if no entry has paths. */
 	if (!toolkit_parse(all->a, &e->file, &syntax) && !all->syntax_error &&
 		(strstr(e->key, ".y") || strstr(e->key, ".json")))
 		all->syntax_error =
@@ -146,6 +150,7 @@ bool configmap_merge(struct arena *a, const struct json *configmap, const char *
 		if (arena_used(a) - before > MAX_MEMORY)
 			break;
 	}
+	/* There are at least two candidates here, because a single one always succeeds. */
 	return err_set(err, ERR_CONFLICT,
 		"entries \"%.100s\" and \"%.100s\" are both OpenAPI documents; give each a ConfigMap of its own "
 		"and list them in spec.definition.swaggerConfigmapNames",

@@ -44,17 +44,17 @@ struct merge {
 	struct arena *a;
 	const struct file_finder *finder;
 	const struct file *root;
-	struct map files;      /* struct file *, by path */
-	struct map members;    /* for reference_member */
-	struct map components; /* struct component *, by the address of a schema */
-	struct map names;      /* struct component *, by name */
-	struct vec added;      /* struct component *, those that the root does not declare */
-	struct yaml_lines *lines;
-	struct vec parts;
+	struct map files;	  /* struct file *, by path */
+	struct map members;	  /* for reference_member */
+	struct map components;	  /* struct component *, by the address of a schema */
+	struct map names;	  /* struct component *, by name */
+	struct vec added;	  /* struct component *, those that the root does not declare */
+	struct yaml_lines *lines; /* the file and line of each copied value */
+	struct vec parts;	  /* struct toolkit_document *, the imported files */
 	struct toolkit_diagnostics errors;
-	size_t n_values;
-	size_t n_bytes;
-	size_t n_searched;
+	size_t n_values;   /* copied so far */
+	size_t n_bytes;	   /* copied so far */
+	size_t n_searched; /* see MAX_SEARCHED */
 	bool is_too_large;
 };
 
@@ -63,9 +63,10 @@ struct merge {
 char *path_resolve(struct arena *a, const char *base, const char *relative)
 {
 	const char *slash = strrchr(base, '/');
-	struct span rest = span_of(
-		arena_printf(a, "%.*s%s", slash ? (int)(slash - base) + 1 : 0, base, relative));
-	size_t fixed = rest.at[0] == '/'; /* the length of the leading "/" and ".." segments */
+	const int folder_length = slash ? (int)(slash - base) + 1 : 0;
+	struct span rest = span_of(arena_printf(a, "%.*s%s", folder_length, base, relative));
+	/* The length of the result's leading "/" and ".." segments, which no ".." can remove. */
+	size_t fixed = rest.at[0] == '/' ? 1 : 0;
 	struct str s;
 
 	str_init(&s, a, rest.n + 2);
@@ -75,6 +76,7 @@ char *path_resolve(struct arena *a, const char *base, const char *relative)
 
 		rest = span_from(rest, segment.n + 1);
 		if (span_is(segment, "..") && s.len > fixed) {
+			/* Remove the last segment, so "a/b/" becomes "a/". */
 			slash = memrchr(s.ptr, '/', s.len - 1);
 			str_cut(&s, slash ? (size_t)(slash - s.ptr) + 1 : 0);
 		} else if (segment.n > 0 && !span_is(segment, ".")) {
@@ -179,9 +181,9 @@ static bool fragment_is_anchor(const char *fragment)
 	return *fragment != '\0' && *fragment != '/';
 }
 
-/* Resolves a reference into a file other than the root. The target of an anchor is its whole file.
- * If there is no such target, v is NULL. A missing "#/components/…" is not an error, because it may
- * refer to a component of the root file. */
+/* Resolves a reference into a file other than the root. The result has no file for a URL or a
+ * missing file. It has no value if there is nothing to import: the target is in the root, is an
+ * anchor of the same file, or does not exist. An anchor of another file yields that whole file. */
 static struct node target_find(struct merge *m, struct node ref)
 {
 	struct node target = { json_is_str(ref.v) ? file_find(m, ref) : NULL, NULL };
@@ -198,6 +200,7 @@ static struct node target_find(struct merge *m, struct node ref)
 	target.v = target.file->document->root;
 	vec_foreach (const char *, token, &tokens)
 		target.v = reference_member(m->a, &m->members, target.v, token);
+	/* A missing "#/components/…" is no error, because it may mean a component of the root. */
 	if (!target.v && !is_local)
 		reference_refuse(m, ref, "the file has no such value; add it or correct the $ref");
 	return target;
@@ -257,16 +260,18 @@ static struct component *component_new(struct merge *m, const char *name, struct
 static void components_declare(struct merge *m)
 {
 	const struct node root = { m->root, m->root->document->root };
-	const struct node all = node_follow(
+	const struct node schemas = node_follow(
 		m, merge_is_swagger2(m)
 			   ? node_get(root, "definitions")
 			   : node_get(node_follow(m, node_get(root, "components")), "schemas"));
 
-	json_foreach (v, json_is_object(all.v) ? all.v : NULL)
-		(void)component_new(m, json_key(v), (struct node){ all.file, v });
+	if (!json_is_object(schemas.v))
+		return;
+	json_foreach (v, schemas.v)
+		(void)component_new(m, json_key(v), (struct node){ schemas.file, v });
 	/* Follow each chain of bare $refs, and register its targets as the same component. */
-	json_foreach (v, json_is_object(all.v) ? all.v : NULL)
-		for (struct node n = { all.file, v }; json_len(n.v) == 1;) {
+	json_foreach (v, schemas.v)
+		for (struct node n = { schemas.file, v }; json_len(n.v) == 1;) {
 			const struct node ref = node_get(n, "$ref");
 
 			n = target_find(m, ref);
@@ -300,6 +305,8 @@ static const char *reference_rewrite(struct merge *m, struct node ref, struct no
 {
 	struct component *c;
 
+	/* With nothing to import, a reference to a known file becomes local. A reference to a URL
+	 * or a missing file is unchanged. */
 	if (!target.v)
 		return target.file ? arena_printf(m->a, "#%s", fragment_of(ref)) : json_str(ref.v);
 	c = component_find(m, target.v);
@@ -313,6 +320,15 @@ static const char *reference_rewrite(struct merge *m, struct node ref, struct no
 		m->a, merge_is_swagger2(m) ? "#/definitions" : "#/components/schemas", c->name);
 }
 
+/* Returns whether an element of an allOf in the parent's file has a local $ref to the parent. */
+static bool element_refers_to(struct merge *m, const struct json *element, struct node parent)
+{
+	const struct node ref = { parent.file, json_get(element, "$ref") };
+	const char *text = json_str(ref.v);
+
+	return text && *text == '#' && target_find(m, ref).v == parent.v;
+}
+
 /* Imports the schemas that extend the parent, searching its file from v downwards. A discriminator
  * selects them although nothing refers to them. */
 static void subtypes_import(
@@ -322,16 +338,18 @@ static void subtypes_import(
 
 	if (++m->n_searched > MAX_SEARCHED || generation > MAX_GENERATIONS)
 		return;
-	json_foreach (conjunct, json_key(v) ? json_get(v, "allOf") : NULL) {
-		const struct node ref = { parent.file, json_get(conjunct, "$ref") };
+	/* A discriminator selects by name, so only a schema with a key can be a subtype. */
+	const struct json *all_of = json_key(v) ? json_get(v, "allOf") : NULL;
 
+	json_foreach (element, all_of) {
 		m->n_searched += SEARCHED_PER_REFERENCE;
-		if (*span_of(json_str(ref.v)).at != '#' || target_find(m, ref).v != parent.v)
+		if (!element_refers_to(m, element, parent))
 			continue;
 		if (!component_find(m, v))
 			vec_add(m->a, &m->added, component_new(m, component_name(m, child), child));
 		subtypes_import(m, child, parent.file->document->root, generation + 1);
 	}
+	/* Search deeper, except in inline schemas, whose keys are not names of types. */
 	json_foreach (member, v)
 		if (!str_eq(json_key(member), "properties") && !str_eq(json_key(member), "items") &&
 			!str_eq(json_key(member), "schema"))
@@ -386,7 +404,9 @@ static enum kind kind_below(enum kind kind, const char *key)
 {
 	switch (kind) {
 	case KIND_FIELDS:
-		return !key ? kind : str_eq(key, "$ref") ? KIND_REFERENCE : field_kind(key);
+		if (!key)
+			return kind;
+		return str_eq(key, "$ref") ? KIND_REFERENCE : field_kind(key);
 	case KIND_NAMES:
 		return KIND_FIELDS;
 	case KIND_SCHEMA:
@@ -432,7 +452,9 @@ static struct json *target_copy(
 {
 	struct json *copy = value_copy(m, target, kind, depth + 1);
 
-	json_foreach (v, json_is_object(copy) ? n.v : NULL) {
+	if (!json_is_object(copy))
+		return copy;
+	json_foreach (v, n.v) {
 		if (str_eq(json_key(v), "$ref"))
 			continue;
 		m->n_bytes += json_len(copy) / 8; /* charges for the linear search in json_set */
@@ -528,12 +550,13 @@ static bool value_names_file(struct merge *m, const struct json *v)
 {
 	const struct node ref = { m->root, json_get(v, "$ref") };
 
+	/* If the file exists, file_find adds it to m->parts or records an error. */
 	if (json_is_str(ref.v) && *json_str(ref.v) != '#')
 		(void)file_find(m, ref);
 	json_foreach (child, v)
 		if (value_names_file(m, child))
 			return true;
-	return m->parts.n + m->errors.errors > 0;
+	return m->parts.n > 0 || m->errors.errors > 0;
 }
 
 struct toolkit_document *document_merge(struct arena *a, struct toolkit_document *root,

@@ -25,6 +25,8 @@ static const struct {
 	{ STYLE_COOKIE, "cookie", NULL },
 };
 
+/* Reads a parameter's `in`. Returns PARAMETER_UNKNOWN if it is invalid, or if a parameter other
+ * than the body has no name. */
 static enum parameter_in location_of(const struct json *v)
 {
 	const char *in = json_get_str(v, "in");
@@ -104,8 +106,8 @@ static bool parameters_are_same(const struct model_parameter *x, const struct mo
 
 static void parameter_add(struct arena *a, struct vec *list, struct model_parameter *p)
 {
-	vec_foreach (const struct model_parameter *, have, list)
-		if (parameters_are_same(have, p))
+	vec_foreach (const struct model_parameter *, existing, list)
+		if (parameters_are_same(existing, p))
 			return;
 	vec_add(a, list, p);
 }

@@ -50,22 +50,26 @@ static const char *dot_segments_remove(struct arena *a, const char *uri)
 /* Resolves a reference against a base URI, and drops its fragment. */
 static const char *uri_resolve(struct arena *a, const char *base, const char *ref)
 {
-	const int n = (int)strcspn(ref, "#");
+	const int ref_length = (int)strcspn(ref, "#");
 	const size_t origin = origin_length(base);
 	const char *slash = memrchr(base + origin, '/', strcspn(base + origin, "?"));
 	/* `kept` is the length of the base's prefix that the result keeps. For a relative path,
 	 * that is everything up to the last slash. */
 	size_t kept = slash ? (size_t)(slash - base) + 1 : origin;
 
-	if (n == 0)
+	if (ref_length == 0)
 		return base;
 	if (scheme_length(ref) > 0)
 		kept = 0;
+	else if (str_starts(ref, "//"))
+		kept = scheme_length(base);
 	else if (*ref == '/')
-		kept = ref[1] == '/' ? scheme_length(base) : origin;
-	return dot_segments_remove(
-		a, arena_printf(a, "%.*s%s%.*s", (int)kept, base,
-			   kept > 0 && !slash && *ref != '/' ? "/" : "", n, ref));
+		kept = origin;
+	/* A base without a path, such as "https://host", needs a slash before a relative path. */
+	const bool needs_slash = kept > 0 && !slash && *ref != '/';
+
+	return dot_segments_remove(a, arena_printf(a, "%.*s%s%.*s", (int)kept, base,
+					      needs_slash ? "/" : "", ref_length, ref));
 }
 
 /* ---- the index ---- */
@@ -124,6 +128,7 @@ static void anchor_add(
 	anchor = arena_alloc(a, sizeof(*anchor));
 	*anchor = (struct located){ { .path = arena_printf(a, "#%s", name), .at = v }, resource };
 	map_set(a, &resource->anchors, span_of(name), anchor);
+	/* The anchors of a schema without an $id are visible in the whole document. */
 	if (resource->root == all->r->root)
 		map_set_if_absent(a, &all->document.anchors, span_of(name), anchor);
 	if (str_eq(keyword, "$dynamicAnchor"))
@@ -208,11 +213,15 @@ struct located resources_locate(
 	const uintptr_t address = (uintptr_t)p.at;
 	const struct resource *own = map_get(&all->by_schema, MAP_KEY(address));
 
-	return (struct located){ p, own ? own : around ? around : &all->document };
+	if (own)
+		return (struct located){ p, own };
+	return (struct located){ p, around ? around : &all->document };
 }
 
 /* ---- references ---- */
 
+/* Follows a JSON pointer. Fails if it leads nowhere, or to the document's root, which is not a
+ * schema. */
 static bool pointer_follow(
 	struct resources *all, struct located start, const char *pointer, struct located *ret)
 {

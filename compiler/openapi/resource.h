@@ -31,8 +31,8 @@ struct resources {
 	bool is_2020; /* the dialect of OpenAPI 3.1 */
 	struct resource document;
 	struct map by_schema; /* struct resource *, by the address of the schema that begins it */
-	struct map by_uri;
-	struct map members; /* the index for reference_member */
+	struct map by_uri;    /* struct resource *, by its resolved $id */
+	struct map members;   /* the index for reference_member */
 };
 
 /* These functions return whether the keyword's value is one schema, or a list or map of schemas. */

@@ -23,6 +23,7 @@ struct origin {
 	const struct yaml_lines *lines;
 };
 
+/* An action while it is applied to a draft. */
 struct change {
 	const struct overlay_action *action;
 	struct draft *draft;
@@ -81,7 +82,9 @@ static bool kinds_refuse(const struct change *c, const struct json *old, const s
 {
 	struct place p = c->action->place;
 
-	p.at = c->action->copy ? p.at : v;
+	/* Report the line of v if it is part of the overlay, and otherwise that of the action. */
+	if (!c->action->copy)
+		p.at = v;
 	return reader_refuse(c->action->overlay, "InvalidOverlay", p,
 		"cannot merge the %s into the document's %s \"%.100s\"; correct the target, or remove that value in an earlier action",
 		json_type_name(v), json_type_name(old), span_of(json_key(old)).at);
@@ -124,12 +127,15 @@ static bool value_merge(const struct change *c, struct jsonpath_node to, const s
 {
 	const bool is_list = json_is_array(v);
 
-	if (json_is_array(to.value)) {
-		/* Append each element of a list, or else the single value. */
-		for (const struct json *m = is_list ? json_first(v) : v;
-			m && budget_is_left(c->draft); m = is_list ? json_next(m) : NULL)
+	if (json_is_array(to.value) && is_list) {
+		for (const struct json *m = json_first(v); m && budget_is_left(c->draft);
+			m = json_next(m))
 			json_add(writable(to.value),
 				value_copy(c->draft, c->origin, m, to.depth + 1));
+	} else if (json_is_array(to.value)) {
+		if (budget_is_left(c->draft))
+			json_add(writable(to.value),
+				value_copy(c->draft, c->origin, v, to.depth + 1));
 	} else if (json_is_object(to.value) && json_is_object(v)) {
 		json_foreach (m, v)
 			if (!budget_is_left(c->draft) || !member_merge(c, to, m))
@@ -158,6 +164,7 @@ static const struct json *source_find(struct arena *scratch, struct change *c)
 				"selects %zu values, expected exactly one", nodes.n);
 		return NULL;
 	}
+	/* The snapshot looks up each value's line, so the draft's lines must be sorted first. */
 	d->budget->steps -= (int64_t)(STEPS_PER_SORTED_LINE * d->n_values);
 	yaml_lines_finish(d->lines);
 	draft_init(&source, scratch,

@@ -17,7 +17,7 @@ struct overlay_action {
 	struct reader *overlay;
 	struct place place;
 	const struct jsonpath *target;
-	const struct jsonpath *copy; /* may be NULL */
+	const struct jsonpath *copy; /* selects a value to merge instead of `update`, or is NULL */
 	struct place update;
 	bool removes;
 	bool may_change_kind; /* version 1.0 lets a list replace a string */
@@ -30,7 +30,7 @@ struct draft {
 	struct json *root;
 	struct yaml_lines *lines;
 	size_t n_values;
-	struct map marked_paths; /* by shape; see removed_note_marks */
+	struct map marked_paths; /* paths with a multi-segment parameter; see removed.h */
 };
 
 void draft_init(struct draft *d, struct arena *a, const struct toolkit_document *from,

@@ -36,6 +36,8 @@ static bool junction_parse(struct parser *p, enum expression_kind kind, struct e
 
 /* ---- tokens ---- */
 
+/* Sets the error for the current position. Always returns false, so `ok || expected(…)` fails with
+ * a message. */
 static bool expected(struct parser *p, const char *what)
 {
 	return err_set(p->err, ERR_INVALID, "column %td, at \"%.20s\": expected %s",
@@ -66,6 +68,14 @@ static bool token_take(struct parser *p, const char *text)
 	return is_there;
 }
 
+/* Returns whether the text at c may follow a backslash in a string with these quotes. */
+static bool escape_is_valid(const char *c, char quote)
+{
+	if (*c == 'u')
+		return strspn(c + 1, "0123456789abcdefABCDEF") >= 4;
+	return *c == quote || strchr("bfnrt/\\", *c);
+}
+
 /* Parses a string literal by rewriting it as a JSON string, from which it differs only in its
  * quotes. */
 static bool string_parse(struct parser *p, const struct json **ret)
@@ -80,10 +90,9 @@ static bool string_parse(struct parser *p, const struct json **ret)
 		const bool is_escape = *c == '\\';
 
 		/* Skip the backslash. It is written again below if JSON needs it. */
-		c += is_escape;
-		if ((unsigned char)*c < ' ' ||
-			(is_escape && *c != quote && !strchr("bfnrt/\\u", *c)) ||
-			(is_escape && *c == 'u' && strspn(c + 1, "0123456789abcdefABCDEF") < 4))
+		if (is_escape)
+			c++;
+		if ((unsigned char)*c < ' ' || (is_escape && !escape_is_valid(c, quote)))
 			return expected(p, "a string with valid escapes and a closing quote");
 		if (*c == '"' || (is_escape && *c != '\''))
 			str_addc(&s, '\\');
@@ -105,14 +114,15 @@ static bool number_begins(const struct parser *p)
 /* Parses an optional integer. *ret is unchanged if there is none. */
 static bool integer_parse(struct parser *p, int64_t *ret)
 {
+	const char *digits = *p->at == '-' ? p->at + 1 : p->at;
 	char *end;
 
 	if (!number_begins(p))
 		return true;
 	*ret = strtoll(p->at, &end, 10);
 	/* Refuse a lone "-", a leading zero (also in "-0"), and a number out of range. */
-	if (end == p->at || (p->at[*p->at == '-'] == '0' && end > p->at + 1) ||
-		*ret > MAX_INTEGER || *ret < -MAX_INTEGER)
+	if (end == p->at || (*digits == '0' && end > p->at + 1) || *ret > MAX_INTEGER ||
+		*ret < -MAX_INTEGER)
 		return expected(p, "an integer below 2^53 without a leading zero");
 	p->at = end;
 	return true;
@@ -172,15 +182,16 @@ static bool arguments_parse(struct parser *p, struct expression *call)
 	if (!nesting_enter(p))
 		return false;
 	/* match() and search() take two arguments, and the other functions one. */
-	for (int left = operand_is_logical(call) ? 2 : 1; left-- > 0;) {
+	for (int remaining = operand_is_logical(call) ? 2 : 1; remaining > 0; remaining--) {
+		const bool is_last = remaining == 1;
 		struct expression *e = operand_add(p, call);
 
 		if (!operand_parse(p, e) || (!takes_nodes && !value_check(p, e)))
 			return false;
 		if (takes_nodes && !e->query)
 			return expected(p, "a query before this");
-		if (!token_take(p, left > 0 ? "," : ")"))
-			return expected(p, left > 0 ? "a second argument" : "\")\"");
+		if (!token_take(p, is_last ? ")" : ","))
+			return expected(p, is_last ? "\")\"" : "a second argument");
 	}
 	p->nesting--;
 	return true;
@@ -248,6 +259,8 @@ static bool condition_parse(struct parser *p, struct expression *ret)
 		return filter_parse(p, left) && (token_take(p, ")") || expected(p, "\")\""));
 	if (!operand_parse(p, left))
 		return false;
+	/* A comparison can be negated only in parentheses. Without a comparison, the operand must
+	 * be a test: a query, match() or search(). */
 	ret->orders = ret->kind == EXPRESSION_NOT ? 0 : comparison_take(p);
 	if (ret->orders == 0)
 		return left->query || operand_is_logical(left) || expected(p, "a comparison");
@@ -263,6 +276,7 @@ static bool junction_parse(struct parser *p, enum expression_kind kind, struct e
 	do {
 		struct expression *e = operand_add(p, ret);
 
+		/* "&&" binds more tightly, so each operand of an OR is an AND. */
 		if (kind == EXPRESSION_OR ? !junction_parse(p, EXPRESSION_AND, e)
 					  : !condition_parse(p, e))
 			return false;
@@ -288,6 +302,8 @@ static bool slice_parse(struct parser *p, struct selector *ret)
 	ret->kind = SELECTOR_SLICE;
 	if (!integer_parse(p, &ret->end) || (token_take(p, ":") && !integer_parse(p, &ret->step)))
 		return false;
+	/* An omitted bound means the edge of the array. Bounds are clamped when they are used, so
+	 * `beyond` already stands for the upper edge, and only the lower one is set here. */
 	if (ret->step >= 0 && ret->start == beyond)
 		ret->start = 0;
 	if (ret->step < 0 && ret->end == beyond)
@@ -350,7 +366,8 @@ static bool segment_parse(struct parser *p, struct query_segment *ret)
 	ret->is_descendant = text_take(p, "..");
 	if (!text_take(p, "[")) {
 		/* Skip the single dot before the name. A ".." was already consumed. */
-		p->at += !ret->is_descendant;
+		if (!ret->is_descendant)
+			p->at++;
 		return shorthand_parse(p, selector_add(p, ret));
 	}
 	do {
@@ -358,6 +375,16 @@ static bool segment_parse(struct parser *p, struct query_segment *ret)
 			return false;
 	} while (token_take(p, ","));
 	return text_take(p, "]") || expected(p, "\"]\"");
+}
+
+/* Returns whether the segment selects at most one node. */
+static bool segment_is_singular(const struct query_segment *s)
+{
+	if (s->is_descendant || s->selectors.n != 1)
+		return false;
+	const struct selector *only = s->selectors.at[0];
+
+	return only->kind == SELECTOR_NAME || only->kind == SELECTOR_INDEX;
 }
 
 static bool query_parse(struct parser *p, struct jsonpath *ret)
@@ -372,9 +399,7 @@ static bool query_parse(struct parser *p, struct jsonpath *ret)
 		p->at = blanks_skip(p->at);
 		if (!segment_parse(p, s))
 			return false;
-		/* A query selects at most one node if each segment is a single name or index. */
-		ret->is_singular &= !s->is_descendant && s->selectors.n == 1 &&
-				    ((struct selector *)s->selectors.at[0])->kind <= SELECTOR_INDEX;
+		ret->is_singular &= segment_is_singular(s);
 		last = &s->next;
 	}
 	return true;

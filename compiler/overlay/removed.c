@@ -19,6 +19,11 @@
 
 #define EXTENSION "x-apim-removed"
 
+enum {
+	/* The first version of the gateway's settings format that supports multiSegment. */
+	MULTI_SEGMENT_STAGE_VERSION = 5,
+};
+
 struct served_path {
 	const char *key; /* of `paths` */
 	const char *shape;
@@ -57,7 +62,9 @@ static uint32_t parameter_segment(struct arena *a, const char *template, const c
 static const char *multi_segment_find(
 	struct arena *a, const struct json *root, const struct json *owner, const char *template)
 {
-	json_foreach (v, strchr(template, '{') ? json_get(owner, "parameters") : NULL) {
+	if (!strchr(template, '{'))
+		return NULL;
+	json_foreach (v, json_get(owner, "parameters")) {
 		const struct json *parameter = reference_followed(a, root, v);
 		const char *name = json_get_str(parameter, "name");
 
@@ -82,7 +89,7 @@ static const char *shape_cut(struct arena *a, const char *shape, uint32_t segmen
 static struct served_path *path_read(
 	struct arena *a, const struct json *root, const struct json *member)
 {
-	const struct reader r = { .has_query = true };
+	const struct reader r = { .has_query = true }; /* accepts the method QUERY */
 	const struct json *item = reference_followed(a, root, member);
 	const char *template = template_of(a, json_key(member));
 	struct served_path *p = arena_alloc(a, sizeof(*p));
@@ -141,36 +148,53 @@ static struct served_paths paths_of(struct arena *a, const struct json *root)
 	return all;
 }
 
-/* Returns whether `wide` matches every request that `shape` matches or, if `all` is false, possibly
- * some of them. A shape is a path template without parameter names, such as "/pets/{}". */
-static bool shape_covers(const char *wide, const char *shape, bool all)
+enum coverage {
+	ALL_REQUESTS,
+	SOME_REQUESTS,
+};
+
+/* Returns whether the shape `wide` matches all, or possibly some, of the requests that `shape`
+ * matches. "/pets/{}" covers all requests for "/pets/admin", but "/pets/{}.json" covers only some
+ * for "/pets/{}". */
+static bool shape_covers(const char *wide, const char *shape, enum coverage coverage)
 {
 	while (*wide && *shape && !str_eq(wide, "/*")) {
-		const size_t n = 1 + strcspn(wide + 1, "/"), k = 1 + strcspn(shape + 1, "/");
+		const size_t wide_length = 1 + strcspn(wide + 1, "/");
+		const size_t shape_length = 1 + strcspn(shape + 1, "/");
 		/* To match every value, a parameter must fill its whole segment. */
-		const bool is_parameter = memchr(wide, '{', n) && (!all || n == strlen("/{}"));
+		const bool is_parameter =
+			memchr(wide, '{', wide_length) &&
+			(coverage == SOME_REQUESTS || wide_length == strlen("/{}"));
 
-		if (str_eq(shape, "/*") ||
-			(!is_parameter && (n != k || memcmp(wide, shape, n) != 0)))
+		if (str_eq(shape, "/*"))
+			return false; /* only a wildcard covers a wildcard */
+		if (!is_parameter &&
+			(wide_length != shape_length || memcmp(wide, shape, wide_length) != 0))
 			return false;
-		wide += n;
-		shape += k;
+		wide += wide_length;
+		shape += shape_length;
 	}
 	return str_eq(wide, "/*") || (!*wide && !*shape);
+}
+
+static uint32_t segments_count(const char *shape)
+{
+	return contract_template_segment(shape, strchr(shape, '\0'));
 }
 
 /* Returns whether a request that matches `shape` may be routed to p, a path of the original
  * document, instead of to the added path. */
 static bool path_precedes(const struct served_path *p, const char *shape, const char *added)
 {
-	if (shape_covers(p->shape, shape, false) && !shape_covers(p->shape, added, true))
+	/* The more specific path wins, so p loses if it covers the whole added path. */
+	if (shape_covers(p->shape, shape, SOME_REQUESTS) &&
+		!shape_covers(p->shape, added, ALL_REQUESTS))
 		return true;
 	/* p may also match through its multi-segment parameter, if p lies within the added path and
 	 * has fewer segments than `shape`. */
-	return p->multi_segment && shape_covers(p->reach, shape, false) &&
-	       shape_covers(added, p->reach, true) &&
-	       contract_template_segment(p->shape, strchr(p->shape, '\0')) <
-		       contract_template_segment(shape, strchr(shape, '\0'));
+	return p->multi_segment && shape_covers(p->reach, shape, SOME_REQUESTS) &&
+	       shape_covers(added, p->reach, ALL_REQUESTS) &&
+	       segments_count(p->shape) < segments_count(shape);
 }
 
 /* Returns whether all requests for the removed path are now routed to a path that an overlay
@@ -185,10 +209,11 @@ static bool path_is_replaced(struct draft *d, const struct served_paths *before,
 		return false;
 	/* Find the most specific added path that covers the removed one. */
 	vec_foreach (const struct served_path *, p, &after->list)
-		if (shape_covers(p->shape, removed->shape, true) &&
+		if (shape_covers(p->shape, removed->shape, ALL_REQUESTS) &&
 			!map_get(&before->by_shape, span_of(p->shape)) &&
-			(!added || shape_covers(added, p->shape, true)))
+			(!added || shape_covers(added, p->shape, ALL_REQUESTS)))
 			added = p->shape;
+	/* A multi-segment parameter is replaced only by a wildcard in the same position. */
 	if (!added || (removed->multi_segment && !str_eq(added, removed->reach)))
 		return false;
 	vec_foreach (const struct served_path *, p, &after->list)
@@ -231,6 +256,8 @@ void removed_record(struct draft *d, const struct json *original)
 	vec_foreach (const struct served_path *, p, &before.list) {
 		const struct served_path *remaining = map_get(&after.by_shape, span_of(p->shape));
 		const struct served_path *marked = map_get(&d->marked_paths, span_of(p->shape));
+		const unsigned int lost_methods =
+			p->methods & ~(remaining ? remaining->methods : 0);
 		struct served_path removed = marked ? *marked : *p;
 
 		if (!remaining && path_is_replaced(d, &before, &after, &removed))
@@ -240,7 +267,7 @@ void removed_record(struct draft *d, const struct json *original)
 		if (remaining && remaining->multi_segment)
 			removed.multi_segment = NULL;
 		for (unsigned int m = METHOD_GET; m < METHOD_OTHER; m <<= 1)
-			if (p->methods & m && !(remaining && remaining->methods & m))
+			if (lost_methods & m)
 				vec_add(a, &entries, entry_make(d->a, (enum method)m, &removed));
 	}
 	if (entries.n == 0)
@@ -268,30 +295,32 @@ static void multi_segment_restore(
 			"expected the name of a parameter of %.200s", template);
 	else if (!p->spanning)
 		p->spanning = segment;
-	stage_need_raise(&m->need, 5, "a removed operation with " EXTENSION_MULTI_SEGMENT);
+	stage_need_raise(&m->need, MULTI_SEGMENT_STAGE_VERSION,
+		"a removed operation with " EXTENSION_MULTI_SEGMENT);
 }
 
 /* Reads one entry of x-apim-removed and marks its method as hidden, adding the path if necessary.
  * An operation that the document still has is not hidden. */
-static void route_hide(struct model *m, struct place at, struct map *by_shape)
+static void route_hide(struct model *m, struct place entry, struct map *by_shape)
 {
 	struct arena *a = m->reader.a;
-	const char *text = entry_operation(at.at);
-	const size_t n = strcspn(text, " ");
-	const enum method method = method_parse(text, n);
-	const char *template = text[n] ? template_of(a, text + n + 1) : NULL;
+	const char *text = entry_operation(entry.at);
+	const size_t method_length = strcspn(text, " ");
+	const enum method method = method_parse(text, method_length);
+	const char *template =
+		text[method_length] ? template_of(a, text + method_length + 1) : NULL;
 	struct model_path *p;
 
 	if (method == METHOD_OTHER || !template) {
-		reader_refuse(&m->reader, "InvalidSetting", at,
+		reader_refuse(&m->reader, "InvalidSetting", entry,
 			"is %.100s, expected a method and a path, such as \"GET /export\"",
-			json_text(a, at.at));
+			json_text(a, entry.at));
 		return;
 	}
 	p = map_get(by_shape, span_of(contract_template_shape(a, template)));
 	if (!p) {
 		p = arena_alloc(a, sizeof(*p));
-		*p = (struct model_path){ at, template,
+		*p = (struct model_path){ entry, template,
 			.ending = PATH_ENDS_BARE | PATH_ENDS_IN_SLASH };
 		map_set(a, by_shape, span_of(contract_template_shape(a, template)), p);
 		vec_add(a, &m->paths, p);
@@ -301,8 +330,8 @@ static void route_hide(struct model *m, struct place at, struct map *by_shape)
 			return;
 	p->hidden |= method;
 	p->removed |= method;
-	if (json_is_object(at.at))
-		multi_segment_restore(m, at, template, p);
+	if (json_is_object(entry.at))
+		multi_segment_restore(m, entry, template, p);
 }
 
 static int paths_compare(const void *x, const void *y)

@@ -60,7 +60,9 @@ static int texts_compare(struct walk *w, const char *x, const char *y)
 
 static const struct json *member_find(struct walk *w, const struct json *object, const char *name)
 {
-	json_foreach (m, json_is_object(object) ? object : NULL)
+	if (!json_is_object(object))
+		return NULL;
+	json_foreach (m, object)
 		if (w->steps < 0 || texts_compare(w, name, json_key(m)) == 0)
 			return m;
 	return NULL;
@@ -135,24 +137,27 @@ static enum order order_of(double x, double y)
 /* Compares two operands within the budget of steps, which json_equal would not respect. */
 static enum order operands_compare(struct walk *w, struct operand x, struct operand y)
 {
-	const struct json *next = json_first(y.value);
+	const struct json *y_element = json_first(y.value);
 
 	if (x.is_number || y.is_number)
 		return x.is_number && y.is_number ? order_of(x.number, y.number) : ORDER_NONE;
 	if (json_is_str(x.value) && json_is_str(y.value))
 		return order_of(texts_compare(w, json_str(x.value), json_str(y.value)), 0);
+	/* Other values have no order. They are equal if their types, truth values and all children
+	 * are. */
 	if (!str_eq(json_type_name(x.value), json_type_name(y.value)) ||
 		json_is_true(x.value) != json_is_true(y.value) ||
 		children_count(w, x.value) != children_count(w, y.value))
 		return ORDER_NONE;
-	json_foreach (m, x.value) {
-		const struct json *other =
-			json_is_array(x.value) ? next : member_find(w, y.value, json_key(m));
+	json_foreach (x_child, x.value) {
+		const struct json *y_child = json_is_array(x.value)
+						     ? y_element
+						     : member_find(w, y.value, json_key(x_child));
 
-		if (w->steps < 0 ||
-			operands_compare(w, operand_of(m), operand_of(other)) != ORDER_EQUAL)
+		if (w->steps < 0 || operands_compare(w, operand_of(x_child), operand_of(y_child)) !=
+					    ORDER_EQUAL)
 			return ORDER_NONE;
-		next = json_next(next);
+		y_element = json_next(y_element);
 	}
 	return ORDER_EQUAL;
 }
@@ -168,7 +173,7 @@ static const char *pattern_translate(struct arena *a, const char *text, bool is_
 	for (const char *c = text; *c; c++) {
 		in_class = *c == '[' || (in_class && *c != ']');
 		if (*c == '\\' && c[1])
-			str_addn(&s, c++, 2);
+			str_addn(&s, c++, 2); /* an escape is copied whole */
 		else if (*c == '.' && !in_class)
 			str_add(&s, "[^\\n\\r]");
 		else
@@ -177,25 +182,36 @@ static const char *pattern_translate(struct arena *a, const char *text, bool is_
 	return is_whole ? arena_printf(a, "^(?:%s)$", s.ptr) : s.ptr;
 }
 
+struct cached_pattern {
+	const struct pattern *anywhere; /* for search() */
+	const struct pattern *whole;	/* for match() */
+};
+
+static const struct pattern *pattern_build(struct walk *w, const char *text, bool is_whole)
+{
+	struct err ignored;
+	const struct pattern *p =
+		pattern_compile(w->a, pattern_translate(w->a, text, is_whole), &ignored);
+
+	(void)steps_spend(w, p ? pattern_bytes(p) : 0);
+	return p;
+}
+
 /* Compiles and caches a pattern. Returns NULL for an invalid one, which matches nothing. */
 static const struct pattern *pattern_get(struct walk *w, const char *text, bool is_whole)
 {
-	const struct pattern **both = map_get(&w->patterns, span_of(text));
-	struct err ignored;
+	struct cached_pattern *cached = map_get(&w->patterns, span_of(text));
 
 	(void)steps_spend(w, strlen(text) / SCANNED_BYTES_PER_STEP);
-	if (both)
-		return both[is_whole];
-	if (!steps_spend(w, STEPS_PER_PATTERN + STEPS_PER_PATTERN_BYTE * strlen(text)))
-		return NULL;
-	both = arena_alloc(w->a, 2 * sizeof(const struct pattern *));
-	map_set(w->a, &w->patterns, span_of(text), both);
-	/* Compile the pattern for search() at index 0, and anchored for match() at index 1. */
-	for (int i = 0; i < 2; i++) {
-		both[i] = pattern_compile(w->a, pattern_translate(w->a, text, i), &ignored);
-		(void)steps_spend(w, both[i] ? pattern_bytes(both[i]) : 0);
+	if (!cached) {
+		if (!steps_spend(w, STEPS_PER_PATTERN + STEPS_PER_PATTERN_BYTE * strlen(text)))
+			return NULL;
+		cached = arena_alloc(w->a, sizeof(*cached));
+		map_set(w->a, &w->patterns, span_of(text), cached);
+		cached->anywhere = pattern_build(w, text, false);
+		cached->whole = pattern_build(w, text, true);
 	}
-	return both[is_whole];
+	return is_whole ? cached->whole : cached->anywhere;
 }
 
 /* Evaluates a comparison, match() or search() for the current node `at`. */
@@ -244,9 +260,13 @@ static struct jsonpath_node node_below(struct jsonpath_node parent, const struct
 static int64_t bound_clamp(int64_t i, int64_t n, int64_t step)
 {
 	const int64_t min = step < 0 ? -1 : 0;
+	const int64_t max = step < 0 ? n - 1 : n;
 
-	i += i < 0 ? n : 0;
-	return i < min ? min : i > n + min ? n + min : i;
+	if (i < 0)
+		i += n; /* a negative bound counts from the end */
+	if (i < min)
+		return min;
+	return i > max ? max : i;
 }
 
 /* Applies the remaining segments to the array elements that an index or a slice selects. */
@@ -260,9 +280,12 @@ static void elements_select(struct walk *w, const struct selector *s,
 
 	if (s->step == 0 || (is_index && s->start < -n))
 		return;
-	for (int64_t i = start; (s->step > 0 ? i < end : i > end) && steps_spend(w, (size_t)i / 2);
-		i += s->step)
+	for (int64_t i = start; s->step > 0 ? i < end : i > end; i += s->step) {
+		/* json_at walks a linked list, so its cost grows with the index. */
+		if (!steps_spend(w, (size_t)i / 2))
+			return;
 		segment_apply(w, rest, node_below(at, json_at(at.value, (size_t)i)), ret);
+	}
 }
 
 static void selector_apply(struct walk *w, const struct selector *s,
@@ -306,8 +329,9 @@ static void segment_apply(
 	w->depth++;
 	for (size_t i = 0; i < s->selectors.n && steps_spend(w, 1); i++)
 		selector_apply(w, s->selectors.at[i], s->next, at, ret);
-	json_foreach (v, s->is_descendant ? at.value : NULL)
-		segment_apply(w, s, node_below(at, v), ret);
+	if (s->is_descendant)
+		json_foreach (v, at.value)
+			segment_apply(w, s, node_below(at, v), ret);
 	w->depth--;
 }
 
