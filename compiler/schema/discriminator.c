@@ -24,7 +24,7 @@ enum rank {
 struct candidate {
 	struct located schema;
 	const struct json *component; /* the component that it refers to or is, or NULL */
-	bool is_mapped;
+	bool is_mapped;		      /* `mapping` or defaultMapping names it */
 };
 
 struct reading {
@@ -80,6 +80,7 @@ static void alternatives_add(struct reading *d, struct located schema, struct pl
 		const char *type = json_get_str(v, "type");
 		struct located target;
 
+		/* Only an object can have the discriminator's property. */
 		if (!type || str_eq(type, "object"))
 			candidate_add(
 				d, one, ref_follow(d->all, one, &target) ? target.place.at : NULL);
@@ -94,17 +95,17 @@ static struct place components_place(struct reader *r)
 			   : place_get(r, place_get(r, root, "components"), "schemas");
 }
 
-/* Records `child` as a subtype of the schema that `conjunct`, an element of its allOf, refers
- * to. */
-static void subtype_add(struct resources *all, struct subtypes *s, struct located child,
-	const struct json *conjunct)
+/* Records `child` as a subtype of the schema that this element of its allOf refers to. */
+static void subtype_add(
+	struct resources *all, struct subtypes *s, struct located child, const struct json *element)
 {
 	struct arena *a = all->r->a;
-	struct located parent = { { .path = "", .at = conjunct }, child.resource };
+	const struct located reference = { { .path = "", .at = element }, child.resource };
+	struct located parent = { 0 };
 	struct vec *children;
 	uintptr_t address;
 
-	if (!ref_follow(all, parent, &parent))
+	if (!ref_follow(all, reference, &parent))
 		return;
 	address = (uintptr_t)parent.place.at;
 	children = map_get(&s->by_parent, MAP_KEY(address));
@@ -123,10 +124,10 @@ static void subtypes_index(struct resources *all, struct subtypes *s)
 	if (!json_is_object(components.at))
 		return;
 	json_foreach (v, components.at)
-		json_foreach (conjunct, json_get(v, "allOf"))
+		json_foreach (element, json_get(v, "allOf"))
 			subtype_add(all, s,
 				resources_locate(all, NULL, place_member(all->r, components, v)),
-				conjunct);
+				element);
 }
 
 /* Adds the schema and all its subtypes as candidates. Returns false if there are too many. */
@@ -181,6 +182,7 @@ static void selection_add(struct reading *d, const char *value, struct located s
 		s->schema.place.at = NULL;
 }
 
+/* Resolves a value of `mapping`, which is either a reference or a component's name. */
 static bool mapping_resolve(
 	struct reading *d, struct located schema, const char *text, struct located *ret)
 {
@@ -221,7 +223,9 @@ static void mapping_add(struct reading *d, struct located schema, bool has_alter
 
 	if (otherwise.at)
 		d->table->otherwise = mapping_target(d, schema, otherwise, has_alternatives);
-	json_foreach (m, json_is_object(mapping.at) ? mapping.at : NULL)
+	if (!json_is_object(mapping.at))
+		return;
+	json_foreach (m, mapping.at)
 		selection_add(d, json_key(m),
 			mapping_target(d, schema, place_member(r, mapping, m), has_alternatives),
 			RANK_MAPPING);
@@ -233,7 +237,8 @@ struct enum_search {
 };
 
 /* Searches for the shortest enum or const of the property, or of the schema itself if `property` is
- * NULL. */
+ * NULL. The shortest is the most specific, because a parent often lists the values of all its
+ * subtypes. A const has the length 0, so it wins over an enum. */
 static void enum_find(
 	struct resources *all, struct located at, const char *property, struct enum_search *s)
 {
@@ -246,10 +251,12 @@ static void enum_find(
 		return;
 	if (!property && own && (!s->shortest || json_len(own) < json_len(s->shortest)))
 		s->shortest = own;
-	part.place.at = property ? json_path(v, "properties", property, NULL) : NULL;
-	enum_find(all, part, NULL, s);
-	json_foreach (conjunct, json_get(v, "allOf")) {
-		part.place.at = conjunct;
+	if (property) {
+		part.place.at = json_path(v, "properties", property, NULL);
+		enum_find(all, part, NULL, s);
+	}
+	json_foreach (element, json_get(v, "allOf")) {
+		part.place.at = element;
 		enum_find(all, part, property, s);
 	}
 	if (ref_follow(all, at, &part))
@@ -311,15 +318,17 @@ static struct located owner_find(struct resources *all, struct located s)
 {
 	struct located owner = s;
 
-	json_foreach (
-		v, json_get(s.place.at, "discriminator") ? NULL : json_get(s.place.at, "oneOf")) {
+	if (json_get(s.place.at, "discriminator"))
+		return s;
+	json_foreach (v, json_get(s.place.at, "oneOf")) {
+		const bool is_first = owner.place.at == s.place.at;
+		int visits = 0;
 		const struct located parent = parent_find(
-			all, part_of(all, s, (struct place){ .path = "", .at = v }), &(int){ 0 });
+			all, part_of(all, s, (struct place){ .path = "", .at = v }), &visits);
 
 		/* Give up if this alternative has no parent, or a different parent than the
 		 * previous alternatives. */
-		if (!parent.place.at ||
-			(owner.place.at != s.place.at && owner.place.at != parent.place.at))
+		if (!parent.place.at || (!is_first && owner.place.at != parent.place.at))
 			return s;
 		owner = parent;
 	}
@@ -330,33 +339,38 @@ bool discriminator_read(struct resources *all, struct subtypes *subtypes, struct
 	struct discriminator_table *ret)
 {
 	const struct located owner = owner_find(all, schema);
-	const struct json *v = json_get(owner.place.at, "discriminator");
+	const bool is_inherited = owner.place.at != schema.place.at;
+	const struct json *discriminator = json_get(owner.place.at, "discriminator");
 	struct reading d = { .all = all, .a = all->r->a, .table = ret };
-	const struct json *one = json_get(schema.place.at, "oneOf");
-	const struct json *any = json_get(schema.place.at, "anyOf");
+	const struct json *one_of = json_get(schema.place.at, "oneOf");
+	const struct json *any_of = json_get(schema.place.at, "anyOf");
 
+	/* In Swagger 2, the discriminator is just the property's name. */
 	*ret = (struct discriminator_table){
-		.property = json_is_str(v) ? json_str(v) : json_get_str(v, "propertyName"),
+		.property = json_is_str(discriminator)
+				    ? json_str(discriminator)
+				    : json_get_str(discriminator, "propertyName"),
 	};
-	if (!ret->property || (one && any))
+	if (!ret->property || (one_of && any_of))
 		return false;
-	if (owner.place.at != schema.place.at) {
-		subtypes->n_visited += json_len(json_get(v, "mapping"));
+	/* An inherited mapping is read again for each oneOf, so it counts towards the limit. */
+	if (is_inherited) {
+		subtypes->n_visited += json_len(json_get(discriminator, "mapping"));
 		if (subtypes->n_visited > MAX_SUBTYPES)
 			return subtypes_warn(all->r, owner.place);
 	}
-	if (one || any)
+	if (one_of || any_of)
 		alternatives_add(
-			&d, schema, place_get(all->r, schema.place, one ? "oneOf" : "anyOf"));
+			&d, schema, place_get(all->r, schema.place, one_of ? "oneOf" : "anyOf"));
 	else if (!descendants_add(&d, subtypes, schema))
 		return subtypes_warn(all->r, schema.place);
-	mapping_add(&d, owner, one || any);
+	mapping_add(&d, owner, one_of || any_of);
 	/* With an inherited discriminator, an unknown value falls back to the plain oneOf, because
 	 * the backend may use values that the document lacks. */
-	if (owner.place.at != schema.place.at)
+	if (is_inherited)
 		ret->otherwise = schema;
 	/* Without alternatives, subtypes or a mapping, there is nothing to select. */
-	if (!one && !any && d.candidates.n == 1 && ret->selections.n == 0)
+	if (!one_of && !any_of && d.candidates.n == 1 && ret->selections.n == 0)
 		return false;
 	vec_foreach (const struct candidate *, c, &d.candidates)
 		if (!candidate_values_add(&d, c))

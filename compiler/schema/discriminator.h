@@ -18,7 +18,7 @@ struct selection {
 	const char *value;
 	/* place.at is NULL if the value is allowed but selects no single schema. */
 	struct located schema;
-	int rank;
+	int rank; /* decides between schemas that claim the same value; the higher wins */
 };
 
 struct discriminator_table {
@@ -30,7 +30,7 @@ struct discriminator_table {
 /* An index of the components that extend each schema of a document. Initialise it with zeros. */
 struct subtypes {
 	struct map by_parent;
-	size_t n_visited; /* by all discriminators */
+	size_t n_visited; /* subtypes that all discriminators have visited, to limit the work */
 	bool is_indexed;
 };
 

@@ -93,6 +93,7 @@ struct json *keyword_type(struct keyword_reader *k, struct place p)
 {
 	bool ok = json_is_array(p.at) ? json_len(p.at) > 0 : type_is_known(p.at);
 
+	/* Swagger 2's "file" is valid, but is no JSON type. schema_lower marks such schemas. */
 	if (str_eq(json_str(p.at), "file"))
 		return NULL;
 	json_foreach (v, p.at)
@@ -125,8 +126,10 @@ bool keyword_pattern_is_valid(struct keyword_reader *k, struct place p, const ch
 
 	if (map_get(k->patterns, span_of(text)))
 		return true;
-	if (!pattern_compile(scratch, text, &err))
-		return keyword_refuse(k, p, "is not a valid regular expression: %s", err.msg);
+	if (!pattern_compile(scratch, text, &err)) {
+		(void)keyword_refuse(k, p, "is not a valid regular expression: %s", err.msg);
+		return false;
+	}
 	/* Remember the valid pattern. The map is used as a set, so any pointer will do. */
 	map_set(k->r->a, k->patterns, span_of(text), k->patterns);
 	return true;

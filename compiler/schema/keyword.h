@@ -23,12 +23,12 @@ struct json *keyword_count(struct keyword_reader *k, struct place p);
 struct json *keyword_number(struct keyword_reader *k, struct place p);
 struct json *keyword_divisor(struct keyword_reader *k, struct place p);
 struct json *keyword_flag(struct keyword_reader *k, struct place p);
-struct json *keyword_mark(struct keyword_reader *k, struct place p); /* only `true` counts */
+struct json *keyword_mark(struct keyword_reader *k, struct place p); /* ignores all but `true` */
 struct json *keyword_format(struct keyword_reader *k, struct place p);
 struct json *keyword_pattern(struct keyword_reader *k, struct place p);
 struct json *keyword_required(struct keyword_reader *k, struct place p);
 struct json *keyword_dependent_required(struct keyword_reader *k, struct place p);
-struct json *keyword_enum(struct keyword_reader *k, struct place p); /* as enumJson */
+struct json *keyword_enum(struct keyword_reader *k, struct place p); /* a list of JSON texts */
 struct json *keyword_const(struct keyword_reader *k, struct place p);
 struct json *keyword_recursive_ref(struct keyword_reader *k, struct place p);
 

@@ -31,6 +31,7 @@ bool schema_has_only_ref(const struct resources *resources, struct located s)
 {
 	if (!json_get_str(s.place.at, "$ref"))
 		return false;
+	/* Before OpenAPI 3.1, keywords beside a $ref are ignored. */
 	if (!resources->is_2020)
 		return true;
 	json_foreach (m, s.place.at)
@@ -45,11 +46,13 @@ static struct located aliases_follow(struct resources *resources, struct located
 {
 	struct located next;
 
-	for (int i = 0;
-		i < SCHEMA_MAX_CHAIN && schema_has_only_ref(resources, s) &&
-		resources_resolve(resources, s.resource, json_get_str(s.place.at, "$ref"), &next);
-		i++)
+	for (int i = 0; i < SCHEMA_MAX_CHAIN && schema_has_only_ref(resources, s); i++) {
+		const char *ref = json_get_str(s.place.at, "$ref");
+
+		if (!resources_resolve(resources, s.resource, ref, &next))
+			break;
 		s = next;
+	}
 	return s;
 }
 
@@ -88,6 +91,8 @@ struct schema_entry *schema_entry_get(struct lowering *l, struct located s, bool
 		e = schema_entry_new(l, s);
 		schema_entry_remember(l->all, s, e);
 	}
+	/* only_warns is set while an entry that is not needed is lowered. Its references do not
+	 * make other entries needed. */
 	if (is_needed && !e->is_needed && !l->k.only_warns) {
 		e->is_needed = true;
 		vec_add(l->all->a, &l->all->needed, e);
@@ -111,9 +116,10 @@ static bool target_find(struct lowering *l, struct located s, struct place p, st
 
 	if (ref && resources_resolve(l->document->resources, s.resource, ref, ret))
 		return true;
-	return keyword_refuse(&l->k, p,
+	(void)keyword_refuse(&l->k, p,
 		"%.100s does not refer to a schema of this document; correct the %s",
 		json_text(l->k.a, p.at), json_key(p.at));
+	return false;
 }
 
 static struct json *ref_lower(struct lowering *l, struct located s, struct place p)
@@ -125,8 +131,8 @@ static struct json *ref_lower(struct lowering *l, struct located s, struct place
 	return json_number(l->k.a, (double)schema_entry_get(l, target, true)->number);
 }
 
-/* Translates $dynamicRef. If the target lacks that dynamic anchor, the name "" makes it a plain
- * reference, because no anchor has that name. */
+/* Translates `$dynamicRef: "#node"` to {"node": {"$ref": ENTRY}}. If the target lacks that dynamic
+ * anchor, the key is "". No anchor has that name, so it acts as a plain reference. */
 static struct json *dynamic_ref_lower(struct lowering *l, struct located s, struct place p)
 {
 	struct json *o = json_object(l->k.a);
@@ -268,7 +274,9 @@ static struct json *patterns_lower(struct lowering *l, struct located s, struct 
 	struct json *map = map_lower(l, s, p);
 	bool ok = true;
 
-	json_foreach (v, map ? p.at : NULL)
+	if (!map)
+		return NULL;
+	json_foreach (v, p.at)
 		ok &= keyword_pattern_is_valid(&l->k, place_member(l->k.r, p, v), json_key(v));
 	return ok ? map : NULL;
 }
@@ -372,34 +380,35 @@ static bool keyword_has_effect(const char *name)
  * become enumJson, the second value goes into an allOf. */
 static void keyword_put(struct arena *a, struct json *o, const char *name, struct json *value)
 {
-	struct json *all;
-	struct json *more;
+	struct json *all_of;
+	struct json *element;
 
+	/* `nullable` and `x-nullable` mean the same, so one may replace the other. */
 	if (!json_get(o, name) || str_eq(name, "nullable")) {
 		json_set(a, o, name, value);
 		return;
 	}
-	all = json_get(o, "allOf") ? json_dup(a, json_get(o, "allOf")) : json_array(a);
-	more = json_object(a);
-	json_set(a, more, name, value);
-	json_add(all, more);
-	json_set(a, o, "allOf", all);
+	all_of = json_get(o, "allOf") ? json_dup(a, json_get(o, "allOf")) : json_array(a);
+	element = json_object(a);
+	json_set(a, element, name, value);
+	json_add(all_of, element);
+	json_set(a, o, "allOf", all_of);
 }
 
-static void keyword_lower(struct lowering *l, struct located s, const struct keyword *k,
+static void keyword_lower(struct lowering *l, struct located s, const struct keyword *keyword,
 	const struct json *v, struct json *o)
 {
 	const struct place p = place_member(l->k.r, s.place, v);
-	const char *name = k->target ? k->target : k->name;
+	const char *name = keyword->target ? keyword->target : keyword->name;
 	struct json *value;
 
 	if (json_len(v) > MAX_LIST) {
 		(void)keyword_refuse(&l->k, p, "has more than %d entries; remove some", MAX_LIST);
 		return;
 	}
-	value = k->lower ? k->lower(l, s, p) : k->read(&l->k, p);
+	value = keyword->lower ? keyword->lower(l, s, p) : keyword->read(&l->k, p);
 	/* A contract uses the names of draft 4, where additionalItems follows a tuple. */
-	if (str_eq(k->name, "items") && json_get(s.place.at, "prefixItems"))
+	if (str_eq(keyword->name, "items") && json_get(s.place.at, "prefixItems"))
 		name = "additionalItems";
 	if (value)
 		keyword_put(l->k.a, o, name, value);
@@ -431,10 +440,12 @@ struct json *schema_lower(struct lowering *l, struct located s)
 	json_foreach (m, s.place.at) {
 		const struct keyword *k = keyword_find(json_key(m));
 
-		if (k && (!has_only_ref || k->lower == ref_lower))
-			present[k - keywords] = m;
-		/* The alternatives of a oneOf may inherit a discriminator. */
-		if (!has_only_ref && str_eq(json_key(m), "oneOf"))
+		if (!k || (has_only_ref && !str_eq(k->name, "$ref")))
+			continue;
+		present[k - keywords] = m;
+		/* A oneOf also triggers discriminator_lower, because its alternatives may inherit a
+		 * discriminator. */
+		if (str_eq(k->name, "oneOf"))
 			present[keyword_find("discriminator") - keywords] = m;
 	}
 	for (size_t i = 0; i < ARRAY_LEN(keywords); i++)

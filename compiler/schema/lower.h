@@ -27,11 +27,11 @@ struct schema_entry {
 struct schemas {
 	struct arena *a;
 	struct vec entries;   /* struct schema_entry * */
-	struct vec needed;    /* the same, in the order in which they became needed */
-	struct map by_schema; /* the same, by address */
-	struct map by_text;   /* the same, only those of schemas_add */
+	struct vec needed;    /* the entries with is_needed, in the order in which they got it */
+	struct map by_schema; /* entries, by the address of their schema */
+	struct map by_text;   /* the entries that schemas_add made, by their compiled text */
 	struct map documents; /* struct schema_document *, by the address of the reader */
-	struct map patterns;
+	struct map patterns;  /* the set of regular expressions that are known to be valid */
 };
 
 /* The translation of one entry. */
