@@ -55,8 +55,9 @@ static struct json *names_prefix(struct model *m, const struct json *settings)
 			continue;
 		const struct vec names = json_texts(a, json_get(settings, row->field));
 
-		vec_foreach (const char *, name, &names)
-			names.at[name_i] = arena_printf(a, API_POLICY_PREFIX "%s", name);
+		for (size_t i = 0; i < names.n; i++)
+			names.at[i] =
+				arena_printf(a, API_POLICY_PREFIX "%s", (const char *)names.at[i]);
 		json_set(a, copy, row->field, json_of_texts(a, &names));
 	}
 	return copy;
@@ -218,16 +219,20 @@ static const struct json *origin_add(
 static void overrides_merge(
 	const struct subject *s, const struct model_policy *trial, struct merged *ret)
 {
-	const struct model_policy *p = overriding_policy(s->m, trial, "cors");
+	const struct model_policy *cors_policy = overriding_policy(s->m, trial, "cors");
+	const struct model_policy *p;
 	const struct json *own, *overrides = NULL;
 	const char *field = s->row->field;
 	struct arena *a = s->m->reader.a;
 
-	if (p && ret->value && str_eq(field, "headers"))
-		merged_update(s, p, headers_without_cors(a, ret->value), ret);
+	if (cors_policy && ret->value && str_eq(field, "headers"))
+		merged_update(s, cors_policy, headers_without_cors(a, ret->value), ret);
 	own = ret->value;
 	for (size_t i = s->m->policies.n; (p = policy_next(s->m, trial, &i));) {
-		overrides = policy_merge_authors(a, field, origin_add(s, p, false, ret), overrides);
+		const struct json *weaker = origin_add(s, p, false, ret);
+
+		/* This policy yields to the overrides so far, and the API yields to all of them. */
+		overrides = policy_merge_authors(a, field, weaker, overrides);
 		merged_update(s, p, policy_merge_authors(a, field, own, overrides), ret);
 	}
 }
@@ -244,10 +249,13 @@ static void defaults_merge(
 		const struct json *by_key = policy_merge_authors(
 			a, s->row->field, origin_add(s, p, true, ret), ret->value);
 
-		if (!ret->value || s->row->merge != MERGE_WHOLE_DEFAULT)
+		if (!ret->value || s->row->merge != MERGE_WHOLE_DEFAULT) {
 			merged_update(s, p, by_key, ret);
-		else if (s->path &&
-			 !json_equal(by_key, ret->value)) /* older gateways merge by key */
+			continue;
+		}
+		/* The default does not apply. Older gateways would merge it by key, so require a
+		 * newer one if that makes a difference. */
+		if (s->path && !json_equal(by_key, ret->value))
 			stage_need_raise(&s->m->policy_need, EXTENDED_POLICIES_VERSION,
 				arena_printf(a, "%s beside the default of APIPolicy \"%.253s\"",
 					s->row->field, p->name));
@@ -316,8 +324,9 @@ static void value_read(struct model *m, struct model_operation *op, const struct
 	if (row->levels & SETTING_NAMES_OBJECTS)
 		stage_need_raise(&m->need, EXTENDED_POLICIES_VERSION,
 			arena_printf(r.a, "%s of an APIPolicy", row->field));
-	/* A document's unknown members must stay warnings. origin_as_field has removed those of
-	 * CORS. */
+	/* An unknown member is an error in a field, but must remain a warning if it came from a
+	 * document. So only CORS is read as a field: origin_as_field has removed its unknown
+	 * members. */
 	setting_read(row, &(struct setting){ &r, m, op,
 				  { .path = arena_printf(r.a, "spec.%s", row->field),
 					  .at = value,
@@ -350,11 +359,11 @@ static void setting_apply_policies(struct model *m, struct model_operation *op,
 static void forward_token_apply_policies(struct model *m)
 {
 	const struct setting_row *row = setting_row_get(m, "x-apim-forward-token");
-	const bool is_own = json_is_true(setting_own_value(m, NULL, row));
+	const bool is_set_by_api = json_is_true(setting_own_value(m, NULL, row));
 	const struct model_policy *p;
 	const struct model_policy *deciding = overriding_policy(m, NULL, row->field);
 
-	m->contract.forwards_by_default = !deciding && !is_own;
+	m->contract.forwards_by_default = !deciding && !is_set_by_api;
 	/* Without an override, the strongest default decides. */
 	for (size_t i = m->policies.n; !deciding && (p = policy_next(m, NULL, &i));) {
 		if (!json_get_bool(p->defaults, row->field, true))
@@ -363,7 +372,7 @@ static void forward_token_apply_policies(struct model *m)
 			deciding = p;
 	}
 	m->forwards_shared_tokens = deciding != NULL;
-	if (deciding && is_own)
+	if (deciding && is_set_by_api)
 		change_add(m, deciding, "forwardToken: includes the tokens of shared Securities");
 }
 
@@ -423,20 +432,26 @@ bool policy_closes(struct model *m, const struct model_operation *op)
 		return false;
 	const char *shape = route_shape(a, op);
 	const struct model_policy *closing = closing_policy(m, NULL, shape);
+	const bool is_closed = closing != NULL;
 	const struct place source = setting_place(m, op, "x-wso2-disable-security");
 
 	/* Record a change for the policy that closes the route, and for each report-only policy
 	 * that would reverse the outcome. */
-	vec_foreach (const struct model_policy *, p, &m->policies)
-		if (p == closing || (p->is_report && !closing_policy(m, p, shape) != !closing))
+	vec_foreach (const struct model_policy *, p, &m->policies) {
+		const bool would_reverse =
+			p->is_report && (closing_policy(m, p, shape) != NULL) != is_closed;
+		const bool would_open = would_reverse && is_closed;
+
+		if (p == closing || would_reverse)
 			change_add(m, p,
 				arena_printf(a, "%s: %s", route_text(m, op),
-					closing && p != closing ? "open" : "needs credentials"));
+					would_open ? "open" : "needs credentials"));
+	}
 	if (closing)
 		reader_warn(&m->reader, "OverriddenByPolicy", source.at ? source : op->place,
 			"%s needs credentials, because openOperations of APIPolicy \"%.253s\" does not list it; secure the operation, or ask an administrator",
 			route_text(m, op), closing->name);
-	return closing != NULL;
+	return is_closed;
 }
 
 /* Drops a default timeout or retry count if the backend has its own, because the document takes
@@ -466,11 +481,13 @@ static void operation_apply_policies(
 
 void policy_apply_to_operation(struct model *m, struct model_operation *op)
 {
-	const unsigned int wanted = SETTING_IN_POLICY | 1U << EXTENSION_AT_OPERATION;
+	for (size_t i = 0; m->policies.n > 0 && i < m->n_settings; i++) {
+		const struct setting_row *row = &m->settings[i];
+		const bool applies_to_operations = row->levels & (1U << EXTENSION_AT_OPERATION);
 
-	for (size_t i = 0; m->policies.n > 0 && i < m->n_settings; i++)
-		if ((m->settings[i].levels & wanted) == wanted)
-			operation_apply_policies(m, op, &m->settings[i]);
+		if ((row->levels & SETTING_IN_POLICY) && applies_to_operations)
+			operation_apply_policies(m, op, row);
+	}
 	/* A client certificate must not bypass the policy's Security. */
 	if (overriding_policy(m, NULL, "security"))
 		op->optional = false;

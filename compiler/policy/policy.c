@@ -62,7 +62,8 @@ static void names_check(struct reader *r, struct place list)
 	}
 }
 
-/* Checks defaults or overrides, and returns the version of a stage that they need. */
+/* Checks defaults or overrides by reading them into a throwaway model. Returns the lowest stage
+ * version that supports them. */
 static int settings_check(struct reader *r, struct place p)
 {
 	struct model scratch = { .reader = *r };
@@ -215,7 +216,9 @@ struct vec policy_objects(
 	const struct api_policy *p = policy_strongest(list, part, field);
 	struct vec names = { 0 };
 
-	json_foreach (name, p ? json_get(part_get(p, part), field) : NULL)
+	if (!p)
+		return names;
+	json_foreach (name, json_get(part_get(p, part), field))
 		vec_add(a, &names, arena_printf(a, API_POLICY_PREFIX "%s", json_str(name)));
 	return names;
 }
@@ -261,13 +264,13 @@ static int settings_stage_version(struct arena *a, const struct json *settings)
  * with the API. Only maps can conflict. */
 static bool policy_has_new_default(const struct api_policy *p, const struct json *fields)
 {
-	const struct json *known = NULL;
+	const struct json *staged_defaults = NULL;
 
 	json_foreach (earlier, json_get(fields, FIELD_API_POLICIES))
 		if (str_eq(json_get_str(earlier, "name"), p->name))
-			known = json_get(earlier, "defaults");
+			staged_defaults = json_get(earlier, "defaults");
 	json_foreach (v, p->defaults)
-		if (json_is_object(v) && !json_equal(v, json_get(known, json_key(v))))
+		if (json_is_object(v) && !json_equal(v, json_get(staged_defaults, json_key(v))))
 			return true;
 	return false;
 }

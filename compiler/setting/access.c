@@ -22,7 +22,7 @@ enum {
 static void key_place_read(struct reader *r, struct model_name *ret)
 {
 	struct model_name key = { 0 };
-	size_t n = 0;
+	size_t n_key_schemes = 0;
 
 	json_foreach (scheme, security_schemes_place(r).at) {
 		struct model_name declared = { 0 };
@@ -30,11 +30,11 @@ static void key_place_read(struct reader *r, struct model_name *ret)
 		if (json_key(scheme))
 			security_scheme_read(
 				security_scheme_declared(r, json_key(scheme)).at, &declared);
-		if (str_eq(declared.scheme, "apiKey") && n++ == 0)
+		if (str_eq(declared.scheme, "apiKey") && n_key_schemes++ == 0)
 			key = declared;
 	}
-	ret->in = n == 1 ? key.in : KEY_IN_HEADER;
-	ret->place_name = n == 1 ? key.place_name : NULL;
+	ret->in = n_key_schemes == 1 ? key.in : KEY_IN_HEADER;
+	ret->place_name = n_key_schemes == 1 ? key.place_name : NULL;
 }
 
 void access_read_securities(const struct setting *s)
@@ -58,6 +58,7 @@ void access_read_securities(const struct setting *s)
 		n->name = json_str(v);
 		n->is_of_policy = s->r->is_after_policies;
 		key_place_read(s->r, n);
+		/* A policy's names were validated before they got API_POLICY_PREFIX. */
 		if (n->name && (n->is_of_policy || name_is_subdomain(n->name)))
 			vec_add(s->r->a, &list->names, n);
 		else
@@ -120,18 +121,19 @@ static struct vec entry_scopes(struct arena *a, const struct model_security *s, 
  * Security and an entry of `security` becomes an alternative. Entries without scopes are skipped if
  * another entry has scopes, because they would bypass the scope check. */
 static void securities_put(
-	struct model *m, const struct model_security *own, struct model_security *to)
+	struct model *m, const struct model_security *declared, struct model_security *to)
 {
 	struct arena *a = m->reader.a;
 	const struct vec *names = &m->securities->names;
 
 	to->place = m->securities->place;
-	for (size_t i = 1; own && i <= json_len(own->place.at); i++) {
-		const struct vec scopes = entry_scopes(a, own, i);
+	for (size_t entry = 1; declared && entry <= json_len(declared->place.at); entry++) {
+		const struct vec scopes = entry_scopes(a, declared, entry);
 
 		if (scopes.n > 0 && to->names.n <= CONTRACT_MAX_REQUIREMENTS)
 			names_add(a, to, names, &scopes);
 	}
+	/* If no entry has scopes, each Security is one alternative without scopes. */
 	if (to->names.n == 0)
 		names_add(a, to, names, &(struct vec){ 0 });
 	if (to->names.n > CONTRACT_MAX_REQUIREMENTS)
@@ -144,24 +146,25 @@ static void securities_put(
  * scopes. */
 static void operation_apply(struct model *m, struct model_operation *op)
 {
-	const struct model_security *own = op->security;
+	const struct model_security *declared = op->security;
 	struct model_security *s = arena_alloc(m->reader.a, sizeof(*s));
 
 	if (op->required_scopes) {
 		op->scopes = op->required_scopes;
 		op->contract.all_scopes = true;
 	}
+	const bool uses_declared_scopes = declared && op->scopes == &declared->scopes;
+
 	if (m->securities) {
-		/* Pass the document's `security` only if the operation's scopes come from it. */
-		securities_put(m, own && op->scopes == &own->scopes ? own : NULL, s);
-	} else if (own) {
-		s->place = own->place;
-		names_add(m->reader.a, s, &own->names, NULL);
+		securities_put(m, uses_declared_scopes ? declared : NULL, s);
+	} else if (declared) {
+		s->place = declared->place;
+		names_add(m->reader.a, s, &declared->names, NULL);
 	} else {
 		return;
 	}
-	if (own && op->scopes == &own->scopes) {
-		s->scopes = own->scopes;
+	if (uses_declared_scopes) {
+		s->scopes = declared->scopes;
 		op->scopes = &s->scopes;
 	}
 	s->is_copy = true;

@@ -25,7 +25,7 @@ static struct model_target *target_read(const struct setting *s, struct place en
 	const char *text = json_str(p.at);
 	const bool has_scheme = text && strstr(text, "://");
 
-	if (!url.at == !name.at)
+	if ((url.at && name.at) || (!url.at && !name.at))
 		reader_refuse(s->r, "InvalidEndpoint", entry, "has %s; write one of them",
 			url.at ? "both url and targetEndpoint" : "neither url nor targetEndpoint");
 	else if (text && (url.at ? has_scheme : !has_scheme))
@@ -89,26 +89,28 @@ static const char *when_value_read(struct reader *r, struct place p)
 	return value;
 }
 
-/* Reads the `when` of the backend that was added last. */
+/* Reads the `when` of the backend that was added last. The condition refers to its backend by an
+ * index, the member `url`. */
 static void when_read(const struct setting *s, struct place p, struct model_endpoint *e)
 {
 	static const char *const known[] = { "header", "value", NULL };
 	struct contract_endpoint *c = &e->contract;
-	struct contract_when w = { .url = (uint32_t)e->targets.n - 1 };
+	struct contract_when when = { .url = (uint32_t)e->targets.n - 1 };
 
 	if (!value_is_object(s->r, p, known))
 		return;
-	w.header = when_header_read(s->r, place_get(s->r, p, "header"));
-	w.value = when_value_read(s->r, place_get(s->r, p, "value"));
+	when.header = when_header_read(s->r, place_get(s->r, p, "header"));
+	when.value = when_value_read(s->r, place_get(s->r, p, "value"));
 	/* An earlier backend shadows this one if it matches the same header with any value or with
 	 * the same value. */
-	for (const struct contract_when *x = c->whens; x < c->whens + c->n_whens; x++)
-		if (*w.header && str_eq(x->header, w.header) &&
-			(!x->value || str_eq(x->value, w.value)))
+	for (const struct contract_when *earlier = c->whens; earlier < c->whens + c->n_whens;
+		earlier++)
+		if (*when.header && str_eq(earlier->header, when.header) &&
+			(!earlier->value || str_eq(earlier->value, when.value)))
 			reader_refuse(s->r, "InvalidEndpoint", p,
 				"never applies, because the earlier backend [%u] gets these calls; give each its own value",
-				x->url);
-	c->whens[c->n_whens++] = w;
+				earlier->url);
+	c->whens[c->n_whens++] = when;
 	stage_need_raise(&s->m->need, WHEN_STAGE_VERSION, place_settle(s->r, p).path);
 }
 
@@ -129,6 +131,7 @@ void backends_read(const struct setting *s)
 		const struct place entry = place_element(s->r, s->p, i++, v);
 		const struct place weight = place_get(s->r, entry, "weight");
 		const struct place when = place_get(s->r, entry, "when");
+		/* By default, a backend with `when` gets only the calls that match it. */
 		const uint32_t default_weight = when.at ? 0 : 1;
 		struct model_target *t =
 			value_is_object(s->r, entry, known) ? target_read(s, entry) : NULL;

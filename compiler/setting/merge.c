@@ -42,9 +42,11 @@ static bool names_match(const struct vec *names, const char *name)
 struct json *policy_headers_without(
 	struct arena *a, const struct json *rules, const struct vec *names)
 {
-	struct json *copy = json_is_object(rules) ? json_object(a) : NULL;
+	if (!json_is_object(rules))
+		return NULL;
+	struct json *copy = json_object(a);
 
-	json_foreach (rule, copy ? rules : NULL) {
+	json_foreach (rule, rules) {
 		struct json *kept = json_is_object(rule) ? json_object(a) : json_array(a);
 
 		json_foreach (entry, rule)
@@ -174,10 +176,13 @@ static void lists_compare(struct arena *a, const char *path, const struct json *
 static void objects_compare(struct arena *a, const char *path, const struct json *before,
 	const struct json *after, struct vec *ret)
 {
-	json_foreach (v, json_is_object(after) ? after : NULL)
-		policy_differences(a, arena_printf(a, "%s.%.128s", path, json_key(v)),
-			json_get(before, json_key(v)), v, ret);
-	json_foreach (v, json_is_object(before) ? before : NULL)
+	if (json_is_object(after))
+		json_foreach (v, after)
+			policy_differences(a, arena_printf(a, "%s.%.128s", path, json_key(v)),
+				json_get(before, json_key(v)), v, ret);
+	if (!json_is_object(before))
+		return;
+	json_foreach (v, before)
 		if (!json_get(after, json_key(v)))
 			policy_differences(
 				a, arena_printf(a, "%s.%.128s", path, json_key(v)), v, NULL, ret);
@@ -187,13 +192,16 @@ void policy_differences(struct arena *a, const char *path, const struct json *be
 	const struct json *after, struct vec *ret)
 {
 	const char *dot = strrchr(path, '.');
+	const bool is_nested = dot != NULL;
+	const char *key = dot ? dot + 1 : path;
 
 	if (before == after || json_equal(before, after))
 		return;
-	/* An empty map at the top level is a change, because `ejection: {}` enables ejection. */
-	if (json_is_object(before) || (json_is_object(after) && (dot || json_first(after))))
+	/* Maps are compared member by member. The exception is a new, empty map at the top level,
+	 * which is itself a change: `ejection: {}` enables ejection. */
+	if (json_is_object(before) || (json_is_object(after) && (is_nested || json_first(after))))
 		objects_compare(a, path, before, after, ret);
-	else if (lists_are_joined(dot ? dot + 1 : path, before, after))
+	else if (lists_are_joined(key, before, after))
 		lists_compare(a, path, before, after, ret);
 	else if (!before)
 		difference_add(

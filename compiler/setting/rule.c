@@ -58,6 +58,7 @@ static bool match_read(struct model *m, struct model_rule *rule)
 		rule->tag = text + strlen(TAG_PREFIX);
 		return true;
 	}
+	/* The text is a route if it has a shape, and otherwise an operationId. */
 	rule->operation_id = text;
 	rule->shape = rule_route_shape(r->a, text);
 	return true;
@@ -177,14 +178,26 @@ static void rule_add_operation(
 	struct reader *r, struct model_rule *rule, struct model_operation *op)
 {
 	const struct model_operation *first = rule->operations.n ? rule->operations.at[0] : op;
+	const bool matches_by_id = !rule->shape && rule->operation_id;
 
-	if (first != op && !rule->shape && rule->operation_id &&
-		json_is_true(json_get(rule->place.at, "open")))
+	if (first != op && matches_by_id && json_is_true(json_get(rule->place.at, "open")))
 		reader_refuse(r, "InvalidRule", place_get(r, rule->place, "match"),
 			"\"%.100s\" is the operationId of several operations; write \"%s %.200s\" to open only that one",
 			rule->operation_id, method_name(first->method), first->template);
 	vec_add(r->a, &rule->operations, op);
 	vec_add(r->a, &op->rules, rule);
+}
+
+/* Returns whether the rule matches an operation, given its route ("GET /items/{id}") and that
+ * route's shape ("GET /items/{}"). */
+static bool rule_selects(const struct model_rule *rule, const struct model_operation *op,
+	const char *route, const char *shape)
+{
+	if (rule->is_for_all || list_has(rule->resolved, route) || list_has(op->tags, rule->tag))
+		return true;
+	if (rule->shape)
+		return str_eq(rule->shape, shape);
+	return op->operation_id && str_eq(rule->operation_id, op->operation_id);
 }
 
 void rules_match(struct model *m, struct model_operation *op)
@@ -197,11 +210,7 @@ void rules_match(struct model *m, struct model_operation *op)
 	const char *shape = route_of(a, op->method, contract_template_shape(a, op->template));
 
 	vec_foreach (struct model_rule *, rule, &m->rules)
-		if (rule->is_for_all || list_has(rule->resolved, route) ||
-			list_has(op->tags, rule->tag) ||
-			(rule->shape ? str_eq(rule->shape, shape)
-				     : op->operation_id &&
-						str_eq(rule->operation_id, op->operation_id)))
+		if (rule_selects(rule, op, route, shape))
 			rule_add_operation(&m->reader, rule, op);
 }
 
@@ -256,6 +265,7 @@ static const char *operation_suggestion(
 	if (op->operation_id &&
 		(word_is_close(match, op->operation_id) || str_starts(op->operation_id, match)))
 		return op->operation_id;
+	/* The route may be misspelt, lack its method, or include the base path. */
 	if (word_is_close(match, route) || str_eq(match, op->template) ||
 		str_eq(match, arena_printf(a, "%s %s%s", method_name(op->method),
 				      m->base_path ? m->base_path : "", op->template)))
@@ -281,14 +291,15 @@ void rules_check_matches(const struct vec *models)
 	struct model *first = models->n > 0 ? models->at[0] : NULL;
 	const char *remedy = NULL;
 
+	/* Each model has its own copy of the API's rules, in the same order. */
 	for (size_t i = 0; first && i < first->rules.n; i++) {
 		const struct model_rule *rule = first->rules.at[i];
 		const struct place match = place_get(&first->reader, rule->place, "match");
-		size_t n = 0;
+		size_t n_matches = 0;
 
 		vec_foreach (const struct model *, m, models)
-			n += ((const struct model_rule *)m->rules.at[i])->operations.n;
-		if (n > 0 || str_empty(json_str(match.at)) ||
+			n_matches += ((const struct model_rule *)m->rules.at[i])->operations.n;
+		if (n_matches > 0 || str_empty(json_str(match.at)) ||
 			json_get_bool(rule->place.at, "optional", false))
 			continue;
 		/* A suggestion costs a pass over all operations, so only the first rule gets one.
@@ -333,11 +344,12 @@ struct json *rules_resolve(struct arena *a, const struct json *fields, const str
 
 	if (!first || first->rules.n == 0)
 		return resolved;
-	vec_foreach (const struct model_rule *, rule, &first->rules) {
+	for (size_t i = 0; i < first->rules.n; i++) {
+		const struct model_rule *rule = first->rules.at[i];
 		struct json *copy = json_dup(a, rule->place.at);
 
 		if (json_is_object(copy) && !rule->is_for_all)
-			json_set(a, copy, "match", match_resolve(a, models, rule_i));
+			json_set(a, copy, "match", match_resolve(a, models, i));
 		/* Drop `optional`, which older gateway images do not know. It is not needed,
 		 * because a resolved match may be empty anyway. */
 		if (json_get(copy, "optional"))

@@ -14,6 +14,11 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
+enum {
+	/* The first stage version in which an extension is merged with a field. */
+	MERGING_STAGE_VERSION = 4,
+};
+
 void setting_read(const struct setting_row *row, const struct setting *s)
 {
 	if (row->since > s->m->need.version && (s->p.is_field || str_starts(row->name, "x-apim-")))
@@ -80,12 +85,14 @@ struct vec setting_origins(
 	struct reader *r = &m->reader;
 	const struct place field =
 		row->field ? place_get(r, m->fields, row->field) : (struct place){ 0 };
-	const struct place own = extension_place(r, op, row);
-	const bool adds = op && row->merge == MERGE_ADDS;
+	const struct place extension = extension_place(r, op, row);
+	/* The API's field replaces the extension, unless an operation's list is added to it. */
+	const struct json *replacing = op && row->merge == MERGE_ADDS ? NULL : field.at;
+	const size_t n_rules = op && row->field ? op->rules.n : 0;
 	struct vec origins = { 0 };
 
 	/* Visit the operation's rules backwards, because the last one takes precedence. */
-	for (size_t i = op && row->field ? op->rules.n : 0; i-- > 0;) {
+	for (size_t i = n_rules; i-- > 0;) {
 		const struct model_rule *rule = op->rules.at[i];
 		const struct place p = place_get(r, rule->place, row->field);
 
@@ -96,7 +103,7 @@ struct vec setting_origins(
 			r->a, row, (struct setting_origin){ field, .value = field.at }, &origins);
 	origin_add(r->a, row,
 		(struct setting_origin){
-			own, .value = value_remainder(r->a, row, own.at, adds ? NULL : field.at) },
+			extension, .value = value_remainder(r->a, row, extension.at, replacing) },
 		&origins);
 	return origins;
 }
@@ -166,10 +173,9 @@ static void origins_read(struct model *m, struct model_operation *op, const stru
 		if (!p.at || (!p.is_field && !is_merged))
 			continue;
 		setting_read(row, &(struct setting){ &m->reader, m, op, p });
-		/* Merging an extension with a field needs version 4. Older gateways would ignore
-		 * the extension. */
+		/* Older gateways would ignore an extension beside a field. */
 		if (!p.is_field)
-			stage_need_raise(&m->need, 4,
+			stage_need_raise(&m->need, MERGING_STAGE_VERSION,
 				arena_printf(m->reader.a, "%s beside the field %s", row->name,
 					row->field));
 	}
@@ -183,7 +189,9 @@ void settings_read_fields(struct model *m, struct model_operation *op)
 	for (size_t i = 0; m->fields.at && i < m->n_settings; i++)
 		if (m->settings[i].field && m->settings[i].levels & 1U << level)
 			origins_read(m, op, &m->settings[i]);
-	json_foreach (v, op ? NULL : m->fields.at)
+	if (op)
+		return; /* unknown fields are reported once, for the root */
+	json_foreach (v, m->fields.at)
 		if (!str_eq(json_key(v), "operations") &&
 			!str_eq(json_key(v), FIELD_DESCRIPTIONS) &&
 			!str_eq(json_key(v), FIELD_API_POLICIES) &&

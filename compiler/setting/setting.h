@@ -16,6 +16,7 @@ enum extension_level {
 	EXTENSION_AT_OPERATION
 };
 
+/* Flags for setting_row.levels, above the three bits of enum extension_level. */
 enum {
 	/* Each entry of the value protects the API: see lint/guards.h. */
 	SETTING_HAS_GUARDS = 1 << 3,
@@ -29,7 +30,7 @@ enum {
 /* How two sources of a setting are combined. */
 enum merge_rule {
 	MERGE_REPLACES,	     /* the stronger value wins, but a policy's map merges by key */
-	MERGE_WHOLE_DEFAULT, /* the same, but a default applies whole or not at all */
+	MERGE_WHOLE_DEFAULT, /* like MERGE_REPLACES, but a default is never merged by key */
 	MERGE_MEMBERS,	     /* for each member, the value of the strongest source that has it */
 	/* Like MERGE_REPLACES, but the lists of an operation and of an override are added to the
 	 * API's list. */
@@ -56,8 +57,9 @@ struct setting_row {
 	const char *name;    /* of the extension */
 	unsigned int levels; /* a bit for each enum extension_level, and SETTING_* */
 	enum diff_rule diff;
-	/* The first stage version that supports the field, and the extension if it is x-apim-…. A
-	 * reader raises m->need for a member that was added later. */
+	/* The first version of the gateway's settings format (the "stage") that supports this field
+	 * or x-apim-… extension. For a member that was added later, `read` raises m->need itself.
+	 */
 	int since;
 	void (*read)(const struct setting *s);
 	const char *field; /* the key in spec or in a rule of spec.operations, or NULL */

@@ -54,6 +54,7 @@ void traffic_read_source_ranges(const struct setting *s)
 		reader_refuse(s->r, "InvalidSetting", s->p,
 			"has neither allow nor deny; add one of them, or remove it");
 	range_list_read(s->r, place_get(s->r, s->p, "allow"), &ranges->allow.texts);
+	/* Unlike `allow`, `deny` may be an empty list. */
 	if (!json_is_array(deny.at) || json_len(deny.at) > 0)
 		range_list_read(s->r, deny, &ranges->deny.texts);
 	if (!source_ranges_index(s->r->a, ranges, &err))
@@ -74,6 +75,8 @@ void traffic_read_errors(const struct setting *s)
 
 /* ---- for each operation ---- */
 
+/* Returns where a setting is stored: in its operation or, for the root, in the values that all
+ * operations inherit. */
 static struct contract_operation *operation_of(const struct setting *s)
 {
 	return s->op ? &s->op->contract : &s->m->inherited;
