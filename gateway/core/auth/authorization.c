@@ -152,6 +152,8 @@ static struct span claims_of(const struct decision *d)
 	const struct token *t = d->token;
 	struct json *claims;
 
+	/* A JWT has its payload, and an opaque token may have an introspection response. For other
+	 * callers, only the subject and the scopes are known. */
 	if (d->issuer)
 		return token_payload_text(d->a, d->credentials);
 	if (t && t->introspected.bytes > 0)
@@ -184,6 +186,7 @@ static const struct authorization *without_locked_headers(
 	return copy;
 }
 
+/* Returns false if the request is refused, or still has to wait for the service's response. */
 bool service_allows_call(struct decision *d)
 {
 	struct wait w = { .kind = WAIT_AUTHORIZATION,

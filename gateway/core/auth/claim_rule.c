@@ -29,6 +29,7 @@ static bool rule_finish(struct loader *l, void *object)
 
 	for (size_t i = 0; i < rule->values.n; i++)
 		map_set(l->a, &rule->set, span_of(rule->values.at[i]), rule);
+	/* A deny list is loaded without a contract, so deny.c extracts its claims itself. */
 	return !l->c || claims_register(l, &l->c->rule_claims, rule->name);
 }
 
@@ -70,8 +71,10 @@ void claim_values_add(struct str *values, const struct token *t, const char *nam
 	} else if (claim) {
 		value_add(values, claim);
 	} else if (is_hidden) {
+		/* The claim may exist where its path cannot reach it, such as in a list. */
 		text_add(values, MARK_UNREADABLE, "");
 	} else if (str_eq(name, "sub")) {
+		/* Credentials such as passwords have a subject, but no claim for it. */
 		text_add(values, MARK_VALUE, t->subject);
 	}
 }
@@ -102,13 +105,13 @@ static bool position_has_value(const struct token *t, const char *at)
 
 /* ---- matching ---- */
 
-const char *claim_value_next(const struct token *t, const char *name, const char *before)
+const char *claim_value_next(const struct token *t, const char *name, const char *previous)
 {
 	const char *at;
 
 	if (!t)
 		return NULL;
-	at = before ? before + strlen(before) + 1 : values_find(t->values, name);
+	at = previous ? previous + strlen(previous) + 1 : values_find(t->values, name);
 	while (position_has_value(t, at) && *at == MARK_UNREADABLE)
 		at += strlen(at) + 1;
 	return position_has_value(t, at) ? at + 1 : NULL;
@@ -134,6 +137,7 @@ enum claim_match claim_rule_match(const struct claim_rule *rule, const struct to
 
 		if (*at == MARK_UNREADABLE)
 			return CLAIM_UNREADABLE;
+		/* Continue after a match, because a later element may be unreadable. */
 		if (result == CLAIM_DIFFERS && map_get(&rule->set, value))
 			result = CLAIM_MATCHES;
 		/* Skip the mark, the value and its NUL. */
@@ -151,16 +155,16 @@ const struct claim_rule *claim_rules_find_unmet(
 	return NULL;
 }
 
-/* Returns whether each value of `had` is also a value of `needed`. It avoids rule->set, which only
- * the loader fills, so that the compiler can call it too. */
-static bool rule_implies(const struct claim_rule *had, const struct claim_rule *needed)
+/* Returns whether each value of `given` is also a value of `needed`. It avoids rule->set, which
+ * only the loader fills, so that the compiler can call it too. */
+static bool rule_implies(const struct claim_rule *given, const struct claim_rule *needed)
 {
-	if (!str_eq(had->name, needed->name))
+	if (!str_eq(given->name, needed->name))
 		return false;
-	for (size_t i = 0; i < had->values.n; i++) {
+	for (size_t i = 0; i < given->values.n; i++) {
 		size_t k = 0;
 
-		while (k < needed->values.n && !str_eq(needed->values.at[k], had->values.at[i]))
+		while (k < needed->values.n && !str_eq(needed->values.at[k], given->values.at[i]))
 			k++;
 		if (k == needed->values.n)
 			return false;
@@ -168,14 +172,14 @@ static bool rule_implies(const struct claim_rule *had, const struct claim_rule *
 	return true;
 }
 
-bool claim_rules_imply(const struct claim_rules *had, const struct claim_rules *needed)
+bool claim_rules_imply(const struct claim_rules *given, const struct claim_rules *needed)
 {
 	for (size_t i = 0; i < needed->n; i++) {
 		size_t k = 0;
 
-		while (k < had->n && !rule_implies(&had->at[k], &needed->at[i]))
+		while (k < given->n && !rule_implies(&given->at[k], &needed->at[i]))
 			k++;
-		if (k == had->n)
+		if (k == given->n)
 			return false;
 	}
 	return true;

@@ -39,10 +39,10 @@ enum claim_match {
 void claim_values_add(struct str *values, const struct token *t, const char *name);
 bool claim_values_have(struct texts values, const char *name);
 
-/* Returns the claim's value after `before`, or its first value if `before` is NULL. Returns NULL at
- * the end. Unreadable elements are skipped. The claim must be in contract.rule_claims, and t may be
- * NULL. */
-const char *claim_value_next(const struct token *t, const char *name, const char *before);
+/* Returns the claim's value after `previous`, or its first value if `previous` is NULL. Returns
+ * NULL at the end. Unreadable elements are skipped. The claim must be in contract.rule_claims, and
+ * t may be NULL. */
+const char *claim_value_next(const struct token *t, const char *name, const char *previous);
 /* Returns whether the claim has this value or, if `value` is NULL, any value. */
 bool claim_has(const struct token *t, const char *name, const char *value);
 
@@ -52,8 +52,8 @@ enum claim_match claim_rule_match(const struct claim_rule *rule, const struct to
 const struct claim_rule *claim_rules_find_unmet(
 	const struct claim_rules *rules, const struct token *t);
 
-/* Returns whether every token that meets `had` also meets `needed`. */
-bool claim_rules_imply(const struct claim_rules *had, const struct claim_rules *needed);
+/* Returns whether every token that meets `given` also meets `needed`. */
+bool claim_rules_imply(const struct claim_rules *given, const struct claim_rules *needed);
 
 /* Describes a mismatch for the log: claim azp is "cli", expected "shop" or "kiosk". */
 const char *claim_rule_explain(

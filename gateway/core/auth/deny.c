@@ -14,6 +14,7 @@ enum {
 	MAX_VALUES_BYTES = 256 * 1024,
 };
 
+/* Returns the length of credentials->sets, which has a set for each scheme and each issuer. */
 static size_t sets_count(const struct core *core)
 {
 	return core->credentials ? core->contract->n_schemes + core->contract->n_issuers : 0;
@@ -32,9 +33,10 @@ static bool issuer_lacks_list(const struct core *core, size_t issuer)
 
 void deny_lists_update(struct core *core)
 {
-	uint64_t names[2] = { 0 };
+	uint64_t names_hash[2] = { 0 };
 
 	core->has_deny_lists = false;
+	/* A missing list counts too, so that the check runs and refuses that issuer's tokens. */
 	for (size_t i = 0; i < core->contract->n_issuers; i++)
 		core->has_deny_lists |= issuer_lacks_list(core, i);
 	for (size_t i = 0; i < sets_count(core); i++) {
@@ -44,16 +46,16 @@ void deny_lists_update(struct core *core)
 		for (size_t k = 0; k < deny->n; k++)
 			/* Hash all claim names together, by using each hash as the key for the next
 			 * name. */
-			siphash((const unsigned char *)names, deny->at[k].name,
-				strlen(deny->at[k].name), names);
+			siphash((const unsigned char *)names_hash, deny->at[k].name,
+				strlen(deny->at[k].name), names_hash);
 	}
 	/* A cached token has only the claims that rules named when it was verified, so the caches
 	 * are cleared when the hash of those names changes. */
-	if (memcmp(names, core->denied_claims, sizeof(names)) != 0) {
+	if (memcmp(names_hash, core->denied_claims, sizeof(names_hash)) != 0) {
 		cache_clear(core->cache);
 		cache_clear(core->active);
 	}
-	memcpy(core->denied_claims, names, sizeof(names));
+	memcpy(core->denied_claims, names_hash, sizeof(names_hash));
 }
 
 /* Extracts into t->values every claim that a claim rule or a deny list names. */

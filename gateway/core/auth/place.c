@@ -53,16 +53,24 @@ struct span query_without(struct arena *a, struct span query, const char *name)
 	return (struct span){ s.ptr, s.len };
 }
 
+static bool cookie_is_named(struct span cookie, const char *name, bool is_exact)
+{
+	const struct span sent = span_before(cookie, '=');
+
+	return is_exact ? span_is(sent, name) : span_is_nocase(sent, name);
+}
+
 bool cookie_find(struct span cookies, const char *name, bool is_exact, struct span *ret)
 {
 	for (struct span cookie; span_next(&cookies, ';', &cookie);)
-		if ((is_exact ? span_is : span_is_nocase)(span_before(cookie, '='), name)) {
+		if (cookie_is_named(cookie, name, is_exact)) {
 			*ret = span_from(cookie, strlen(name) + 1);
 			return true;
 		}
 	return false;
 }
 
+/* Returns the cookie's name as the document spells it. */
 static const char *key_cookie_name(const struct contract_scheme *s)
 {
 	return s->cookie ? s->cookie : s->name;
@@ -84,7 +92,7 @@ static struct span cookie_without(
 		return cookies;
 	str_init(&s, a, 2 * cookies.n + 1);
 	for (struct span cookie; span_next(&cookies, ';', &cookie);)
-		if (!(is_exact ? span_is : span_is_nocase)(span_before(cookie, '='), name))
+		if (!cookie_is_named(cookie, name, is_exact))
 			str_addf(&s, "%s%.*s", s.len > 0 ? "; " : "", (int)cookie.n, cookie.at);
 	return (struct span){ s.ptr, s.len };
 }

@@ -37,7 +37,8 @@ static const char *const methods[] = { [METHOD_GET] = "GET",
 	[METHOD_PATCH] = "PATCH",
 	[METHOD_OPTIONS] = "OPTIONS",
 	[METHOD_QUERY] = "QUERY" };
-/* The names of enum values in JSON. Each array is indexed by its enum. */
+/* The names of enum values in JSON. Each array is indexed by its enum. A value without a name is
+ * written by omitting the field. */
 static const char *const scheme_types[] = { "basic", "oauth", "apikey" };
 static const char *const key_places[] = { NULL, "header", "query", "cookie" };
 static const char *const transports[] = { NULL, "http", "https" };
@@ -358,6 +359,7 @@ static const struct form request_form = { request_rows, sizeof(OF), NULL };
 
 #define OF struct contract_body
 static const struct row response_rows[] = {
+	/* The status 0 means "default", and 4 means the range 4XX. */
 	{ "status", ROW_NUMBER, ONE(status), REQUIRED, RANGE(0, 599) },
 	{ "types", ROW_OBJECT, LIST(types, n_types, BODY_MAX_TYPES), REQUIRED,
 		.form = &media_form },
@@ -379,6 +381,7 @@ static const struct row header_rules_rows[] = {
 	{ "fromClaims", ROW_OBJECT, LIST(from_claims, n_from_claims, HEADER_RULES_MAX),
 		.form = &header_form },
 	{ "remove", ROW_TEXT, ALL(remove, HEADER_RULES_MAX) },
+	/* A locked name may come from any of the three lists above. */
 	{ "locked", ROW_TEXT, ALL(locked, 3 * (size_t)HEADER_RULES_MAX) },
 	{ "locksService", ROW_FLAG, ONE(locks_service) },
 	{ 0 } };

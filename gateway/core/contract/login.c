@@ -55,12 +55,15 @@ static bool read_backends(struct arena *a, const char *text, struct vec *ret)
 /* Checks that `first` and the entry after it are either both present or both absent. */
 static bool pair_is_complete(const char *const *texts, enum login_entry first, struct err *err)
 {
+	const size_t second = (size_t)first + 1;
 	const bool has_first = texts[first] != NULL;
+	const bool has_second = texts[second] != NULL;
+	const char *present = login_entry_names[has_first ? first : second];
+	const char *missing = login_entry_names[has_first ? second : first];
 
-	/* The message names the missing entry first, and then the one that is present. */
-	return has_first == (texts[first + 1] != NULL) ||
+	return has_first == has_second ||
 	       err_set(err, ERR_INVALID, "%s: expected a text, because there is an entry %s",
-		       login_entry_names[first + has_first], login_entry_names[first + !has_first]);
+		       missing, present);
 }
 
 static bool name_is_authorization(struct span name)
@@ -120,6 +123,7 @@ bool login_read(struct arena *a, const char *const entries[LOGIN_ENTRIES], struc
 	if (!ret->username && !ret->header && !ret->certificate)
 		return err_set(err, ERR_INVALID,
 			"username, header or tls.crt is missing; add username and password, header and value, or tls.crt and tls.key");
+	/* Basic authentication ends the user name at a colon, so the name must have none. */
 	return login_ok(&l, "username", ret->username, ":") &&
 	       login_ok(&l, "password", ret->password, "") &&
 	       (!ret->header || header_check(ret, err)) &&
@@ -145,6 +149,7 @@ bool login_is_for(struct arena *a, const struct login *l, const struct contract_
 		if (!contract_target_parse(a, e->urls[i], &t, &ignored) ||
 			!login_lists_backend(l, &t))
 			return false;
+	/* A key manager's endpoint is not a backend, even if it has the same address. */
 	return !e->key_manager;
 }
 
@@ -182,6 +187,7 @@ static void login_assign(
 	if (l->header)
 		vec_add(a, &kept, l);
 	e->header_logins = kept;
+	/* If l sets Authorization through `header`, this clears an earlier password. */
 	if (login_sets_header(l, span_of("authorization"))) {
 		e->username = l->username;
 		e->password = l->password;

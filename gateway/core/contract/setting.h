@@ -16,7 +16,7 @@ struct err;
 struct setting_variable {
 	const char *variable;
 	bool (*is_valid)(const struct setting_variable *s, const char *text);
-	const char *expected;
+	const char *expected;		       /* describes a valid value, for errors */
 	const char *meaning;		       /* for --help and the manual */
 	const char *default_text;	       /* NULL if there is no default */
 	const char *characters;		       /* the characters that a text may contain */

@@ -9,6 +9,8 @@
 #include "gateway/core/auth/claim_rule.h"
 #include "lib/base/str.h"
 
+#define NO_API_KEY SIZE_MAX
+
 static bool numbers_are_among(const size_t *some, size_t n_some, const size_t *all, size_t n_all)
 {
 	for (size_t i = 0; i < n_some; i++) {
@@ -31,35 +33,36 @@ static size_t words_count_among(const struct contract_words *some, const struct 
 
 		while (k < all->n && !str_eq(all->at[k], some->at[i]))
 			k++;
-		/* Count the word if the search has found it. */
-		n += k < all->n;
+		if (k < all->n)
+			n++;
 	}
 	return n;
 }
 
-/* Returns whether every token that satisfies `had` also satisfies `needed`. The flags mean that all
- * scopes of that list are required, rather than any one. */
-static bool scopes_imply(const struct contract_words *had, bool has_all,
+/* Returns whether every token that satisfies `given` also satisfies `needed`. The flags mean that
+ * all scopes of that list are required, rather than any one. */
+static bool scopes_imply(const struct contract_words *given, bool all_are_given,
 	const struct contract_words *needed, bool needs_all)
 {
 	if (needed->n == 0)
 		return true;
-	if (has_all)
-		return words_count_among(needed, had) >= (needs_all ? needed->n : 1);
-	/* The token may have any single scope of `had`, so each of them must suffice alone. */
-	return had->n > 0 && words_count_among(had, needed) == had->n &&
+	/* The token has every given scope, so count the needed scopes among them. */
+	if (all_are_given)
+		return words_count_among(needed, given) >= (needs_all ? needed->n : 1);
+	/* The token may have any single scope of `given`, so each of them must suffice alone. */
+	return given->n > 0 && words_count_among(given, needed) == given->n &&
 	       (!needs_all || needed->n == 1);
 }
 
-/* Finds the requirement for an API key's scheme in one entry of `security` or, if key is SIZE_MAX,
- * the requirement for other credentials. Returns NULL if there is none. */
-static const struct contract_requirement *entry_find(
+/* Finds the requirement for an API key's scheme in one entry of `security` or, if key is
+ * NO_API_KEY, the requirement for other credentials. Returns NULL if there is none. */
+static const struct contract_requirement *requirement_find(
 	const struct contract_operation *op, uint32_t entry, size_t key)
 {
 	for (size_t i = 0; i < op->n_requirements; i++) {
 		const struct contract_requirement *r = &op->requirements[i];
 
-		if (r->entry == entry && key == (r->is_key ? r->schemes[0] : SIZE_MAX))
+		if (r->entry == entry && key == (r->is_key ? r->schemes[0] : NO_API_KEY))
 			return r;
 	}
 	return NULL;
@@ -70,33 +73,44 @@ static const struct contract_requirement *entry_find(
 static bool requirement_identifies_client(
 	const struct contract_operation *op, const struct contract_requirement *r)
 {
-	return !r->is_key || !entry_find(op, r->entry, SIZE_MAX);
+	return !r->is_key || !requirement_find(op, r->entry, NO_API_KEY);
 }
 
-/* Returns whether every caller that meets p also meets q, each taken together with the API keys of
- * its entry. */
-static bool requirement_implies(const struct contract_operation *ours,
-	const struct contract_requirement *p, const struct contract_operation *theirs,
-	const struct contract_requirement *q)
+/* Returns whether each issuer and scheme that `some` accepts is also accepted by `all`. */
+static bool credentials_are_among(
+	const struct contract_requirement *some, const struct contract_requirement *all)
 {
-	if (!q->is_key &&
-		!(numbers_are_among(p->issuers, p->n_issuers, q->issuers, q->n_issuers) &&
-			numbers_are_among(p->schemes, p->n_schemes, q->schemes, q->n_schemes) &&
-			scopes_imply(&p->scopes, ours->all_scopes, &q->scopes, theirs->all_scopes)))
-		return false;
-	/* Each API key of q's entry must also be in p's entry, with sufficient scopes. */
-	for (size_t i = 0; i < theirs->n_requirements; i++) {
-		const struct contract_requirement *r = &theirs->requirements[i];
-		const struct contract_requirement *our_key;
+	return numbers_are_among(some->issuers, some->n_issuers, all->issuers, all->n_issuers) &&
+	       numbers_are_among(some->schemes, some->n_schemes, all->schemes, all->n_schemes);
+}
 
-		if (!r->is_key || r->entry != q->entry)
-			continue;
-		our_key = entry_find(ours, p->entry, r->schemes[0]);
-		if (!our_key || !scopes_imply(&our_key->scopes, ours->all_scopes, &r->scopes,
-					theirs->all_scopes))
+/* Returns whether every caller that meets our requirement `met` also meets their requirement
+ * `needed`, each taken together with the API keys of its entry. */
+static bool requirement_implies(const struct contract_operation *ours,
+	const struct contract_requirement *met, const struct contract_operation *theirs,
+	const struct contract_requirement *needed)
+{
+	if (!needed->is_key) {
+		if (!credentials_are_among(met, needed))
+			return false;
+		if (!scopes_imply(
+			    &met->scopes, ours->all_scopes, &needed->scopes, theirs->all_scopes))
 			return false;
 	}
-	return requirement_identifies_client(theirs, q);
+	/* Each API key of their entry must also be in ours, with sufficient scopes. */
+	for (size_t i = 0; i < theirs->n_requirements; i++) {
+		const struct contract_requirement *their_key = &theirs->requirements[i];
+		const struct contract_requirement *our_key;
+
+		if (!their_key->is_key || their_key->entry != needed->entry)
+			continue;
+		our_key = requirement_find(ours, met->entry, their_key->schemes[0]);
+		if (!our_key || !scopes_imply(&our_key->scopes, ours->all_scopes,
+					&their_key->scopes, theirs->all_scopes))
+			return false;
+	}
+	/* An API key is not enough if their entry also requires other credentials. */
+	return requirement_identifies_client(theirs, needed);
 }
 
 /* Returns whether a client that the operation `ours` admits might be refused by the operation
@@ -112,7 +126,10 @@ static bool security_is_stricter(
 	/* Each way to authenticate for `ours` must satisfy some requirement of `theirs`. */
 	for (size_t i = 0; i < ours->n_requirements; i++) {
 		const struct contract_requirement *p = &ours->requirements[i];
-		bool is_implied = !requirement_identifies_client(ours, p);
+		bool is_implied = false;
+
+		if (!requirement_identifies_client(ours, p))
+			continue; /* an additional key is compared as part of its entry */
 
 		for (size_t k = 0; !is_implied && k < theirs->n_requirements; k++)
 			is_implied = requirement_implies(ours, p, theirs, &theirs->requirements[k]);
@@ -141,10 +158,18 @@ static bool hooks_are_stricter(
 	       (theirs->response && theirs->response != ours->response);
 }
 
+/* Compares two maximum body sizes, where 0 means no limit. */
+static bool body_limit_is_stricter(int64_t theirs, int64_t ours)
+{
+	return theirs > 0 && (ours == 0 || theirs < ours);
+}
+
 static bool validation_is_enforced(struct api_operation o)
 {
 	const enum validation_level level = validation_of(o.api, o.operation).requests;
 
+	/* Parameters are enforced only at the level `enforce`. A compiled body is also enforced if
+	 * no level is set. */
 	return (o.operation->n_parameters > 0 && level == VALIDATION_ENFORCE) ||
 	       (o.operation->request && level != VALIDATION_REPORT);
 }
@@ -153,14 +178,13 @@ static bool validation_is_enforced(struct api_operation o)
  * decide by the operation. So does an operation's rate limit, which has its own counter. */
 bool checks_are_stricter(struct api_operation theirs, struct api_operation ours)
 {
-	const struct contract_operation *x = theirs.operation, *y = ours.operation;
+	const struct contract_operation *their_op = theirs.operation, *our_op = ours.operation;
 	const struct contract_api *api = theirs.api;
 
 	if (api != ours.api && (api->tier.name || api->rate_limits.n > 0 || api->hooks.response))
 		return true;
 	return api->authorization || api->hooks.request ||
-	       hooks_are_stricter(&x->hooks, &y->hooks) || x->tier.name || x->rate_limits.n > 0 ||
-	       validation_is_enforced(theirs) ||
-	       (x->max_body_bytes > 0 &&
-		       (y->max_body_bytes == 0 || x->max_body_bytes < y->max_body_bytes));
+	       hooks_are_stricter(&their_op->hooks, &our_op->hooks) || their_op->tier.name ||
+	       their_op->rate_limits.n > 0 || validation_is_enforced(theirs) ||
+	       body_limit_is_stricter(their_op->max_body_bytes, our_op->max_body_bytes);
 }

@@ -82,14 +82,16 @@ bool header_is_denied(struct span name, enum header_author author)
 		if (rules[i].n == name.n && (rules[i].denied & author) &&
 			header_names_match(name, (struct span){ rules[i].name, rules[i].n }))
 			return true;
+	/* An example must not override CORS, or control nginx through X-Accel headers. */
 	return author == HEADER_BY_EXAMPLE && (span_starts_nocase(name, "access-control-") ||
 						      span_starts_nocase(name, "x-accel-"));
 }
 
-static bool name_consists_of(struct span name, struct span others)
+static bool name_consists_of(struct span name, struct span punctuation)
 {
 	for (size_t i = 0; i < name.n; i++)
-		if (!isalnum((unsigned char)name.at[i]) && !memchr(others.at, name.at[i], others.n))
+		if (!isalnum((unsigned char)name.at[i]) &&
+			!memchr(punctuation.at, name.at[i], punctuation.n))
 			return false;
 	return name.n > 0;
 }
@@ -125,7 +127,7 @@ static int range_weight(struct span parameters)
 
 	while (span_next(&parameters, ';', &item)) {
 		int value = 0;
-		int digit = 100;
+		int place_value = 100;
 
 		if (item.n < 3 || tolower((unsigned char)item.at[0]) != 'q' || item.at[1] != '=')
 			continue;
@@ -133,8 +135,8 @@ static int range_weight(struct span parameters)
 			return 1000;
 		/* Add up the decimal places, which follow "q=0.". */
 		for (size_t i = 4; i < item.n && isdigit((unsigned char)item.at[i]); i++) {
-			value += digit * (item.at[i] - '0');
-			digit /= 10;
+			value += place_value * (item.at[i] - '0');
+			place_value /= 10;
 		}
 		return value;
 	}

@@ -7,9 +7,10 @@
 enum header_author {
 	HEADER_BY_CLIENT = 1 << 0, /* sent on to the backend; also applies to request hooks */
 	HEADER_BY_HOOK = 1 << 1,
-	HEADER_BY_EXAMPLE = 1 << 2,
+	HEADER_BY_EXAMPLE = 1 << 2, /* the example that a mock response is made from */
 };
 
+/* Returns whether the header is reserved, so that this author may not set it. */
 bool header_is_denied(struct span name, enum header_author author);
 
 /* Compares header names, ignoring case and treating all punctuation alike, because CGI and PHP see
@@ -23,8 +24,11 @@ bool header_name_is_lower(const char *name); /* valid, and in lower case */
 /* Returns whether the value is not empty and would reach a backend unchanged. */
 bool header_value_is_exact(struct span value);
 
-int accept_weight(struct span accept, const char *type); /* the type's q value, in thousandths */
-bool accept_names(struct span accept, const char *type); /* by name, not by a wildcard */
+/* Returns the q value that an Accept header gives the media type, in thousandths. */
+int accept_weight(struct span accept, const char *type);
+
+/* Returns whether an Accept header accepts the type by name, rather than through a wildcard. */
+bool accept_names(struct span accept, const char *type);
 
 /* Returns whether the type is a text format that benefits from gzip. Event streams are excluded,
  * because proxies would hold back their events. */

@@ -81,24 +81,24 @@ static bool claim_header_register(struct loader *l, const struct answer_header *
 	       (!is_compared || claims_register(l, &c->rule_claims, h->value));
 }
 
-static bool rules_finish(struct loader *l, struct header_rules *rules, enum header_action set,
-	enum header_action remove)
+static bool rules_finish(struct loader *l, struct header_rules *rules,
+	enum header_action set_action, enum header_action remove_action)
 {
 	rules->names =
 		arena_alloc(l->a, (rules->n_set + rules->n_from_claims + rules->remove.n + 1) *
 					  sizeof(*rules->names));
 	for (size_t i = 0; i < rules->n_set; i++) {
-		if (!name_add(l, rules, rules->set[i].name, set))
+		if (!name_add(l, rules, rules->set[i].name, set_action))
 			return false;
 		if (header_rule_value_error(rules->set[i].value))
 			return field_bad(l, "set", "values of printable ASCII");
 	}
 	for (size_t i = 0; i < rules->n_from_claims; i++)
-		if (!name_add(l, rules, rules->from_claims[i].name, set) ||
+		if (!name_add(l, rules, rules->from_claims[i].name, set_action) ||
 			!claim_header_register(l, &rules->from_claims[i]))
 			return false;
 	for (size_t i = 0; i < rules->remove.n; i++)
-		if (!name_add(l, rules, rules->remove.at[i], remove))
+		if (!name_add(l, rules, rules->remove.at[i], remove_action))
 			return false;
 	return true;
 }
@@ -123,6 +123,7 @@ bool header_rules_eq(const struct header_rules *x, const struct header_rules *y)
 		return x == y;
 	if (x->n_set != y->n_set || x->n_names != y->n_names)
 		return false;
+	/* `names` begins with the names of `set`, in the same order. */
 	for (size_t i = 0; i < x->n_names; i++)
 		if (!header_names_match(x->names[i], y->names[i]) ||
 			(i < x->n_set && !str_eq(x->set[i].value, y->set[i].value)))

@@ -23,8 +23,8 @@ static struct span latin1_convert(struct arena *a, struct span text)
 	return (struct span){ out, n };
 }
 
-/* Decodes %XX, and turns `blank` into a space. An invalid "%" is copied, and makes it return
- * false. */
+/* Decodes %XX, and turns the character `blank` into a space: pass '+' for a form, and ' ' to
+ * replace nothing. Returns false if a "%" is invalid, but copies it and still sets *ret. */
 static bool percent_decode(struct arena *a, struct span text, char blank, struct span *ret)
 {
 	bool ok = true;
@@ -84,7 +84,8 @@ static struct pair pair_parse(struct arena *a, struct span text, enum escaping e
 	return p;
 }
 
-/* Adds the extra pairs that a backend would see if it also split a form at ";". */
+/* Adds the extra pairs that a backend would see if it also split a form at ";". For "a=1;b=2", that
+ * is b=2. */
 static void shadows_add(struct arena *a, struct span text, struct pairs *to)
 {
 	struct span piece = span_before(text, ';');
@@ -93,7 +94,7 @@ static void shadows_add(struct arena *a, struct span text, struct pairs *to)
 		text = span_from(text, piece.n + 1);
 		piece = span_before(text, ';');
 		if (span_before(piece, '=').n == piece.n)
-			continue;
+			continue; /* it has no "=" */
 		to->at[to->n] = pair_parse(a, piece, ESCAPING_FORM);
 		to->at[to->n++].is_shadow = true;
 	}

@@ -32,9 +32,15 @@ static struct api_operation operation_find(const struct route *route, enum metho
 	return (struct api_operation){ route->api, NULL };
 }
 
+enum compared_rules {
+	ALL_RULES,
+	ACCESS_RULES, /* without rate limits, hooks and validation */
+};
+
 /* Returns whether the other route hides the request's method, or has stricter rules for it than the
- * gateway's route. With only_access, rate limits, hooks and validation are not compared. */
-static bool route_is_stricter(const struct reading *r, const struct route *other, bool only_access)
+ * gateway's route. */
+static bool route_is_stricter(
+	const struct reading *r, const struct route *other, enum compared_rules compared)
 {
 	const struct api_operation ours = operation_find(r->route, r->method);
 	const struct api_operation theirs = operation_find(other, r->method);
@@ -47,7 +53,7 @@ static bool route_is_stricter(const struct reading *r, const struct route *other
 	if (!theirs.operation)
 		return r->method == METHOD_HEAD && (other->path->hidden & METHOD_GET);
 	return access_is_stricter(theirs, ours) ||
-	       (!only_access && checks_are_stricter(theirs, ours));
+	       (compared == ALL_RULES && checks_are_stricter(theirs, ours));
 }
 
 /* Returns whether the path, in any letter case and with or without its suffix, matches a rival for
@@ -55,11 +61,12 @@ static bool route_is_stricter(const struct reading *r, const struct route *other
 static bool spelling_has_rival(const struct reading *r, const struct route *exact, struct span path,
 	bool (*accepts)(const void *arg, const struct route *rival), const void *arg)
 {
-	/* Ignore a trailing slash. */
-	const size_t n = path.n - (path.n > 0 && path.at[path.n - 1] == '/');
+	const bool has_trailing_slash = path.n > 0 && path.at[path.n - 1] == '/';
+	const size_t n = has_trailing_slash ? path.n - 1 : path.n;
 	const char *lower = str_lower(r->a, arena_dupn(r->a, path.at, n));
 	const char *slash = strrchr(lower, '/');
-	const char *name = slash && slash[1] ? slash + 2 : ""; /* ".well-known" has no suffix */
+	/* Skip the last segment's first character, because ".well-known" has no suffix. */
+	const char *name = slash && slash[1] ? slash + 2 : "";
 	/* For "/a.tar.gz", try the whole path, "/a.tar" and "/a". */
 	const char *const ends[] = { lower + n, strrchr(name, '.'), strchr(name, '.') };
 
@@ -82,7 +89,7 @@ static bool rival_is_bypassed(const void *reading, const struct route *rival)
 	const struct reading *r = reading;
 	const char *documented;
 
-	if (!route_is_stricter(r, rival, false))
+	if (!route_is_stricter(r, rival, ALL_RULES))
 		return false;
 	documented = arena_printf(r->a, "%s%s", r->route->api->base_path,
 		contract_template_shape(r->a, r->route->path->template));
@@ -103,11 +110,12 @@ static bool catch_all_is_bypassed(const void *reading, const struct route *rival
 {
 	const struct reading *r = reading;
 
+	/* A multi-segment parameter is a catch-all only at the end of its path. */
 	if (rival->path->spanning)
 		return contract_template_takes_rest(rival->path->template, rival->path->spanning) &&
-		       route_is_stricter(r, rival, false);
+		       route_is_stricter(r, rival, ALL_RULES);
 	/* A wildcard path counts only if no more specific wildcard would take the request. */
-	return rival_is_wildcard(r, rival) && route_is_stricter(r, rival, false) &&
+	return rival_is_wildcard(r, rival) && route_is_stricter(r, rival, ALL_RULES) &&
 	       !spelling_has_rival(r, rival, r->path, rival_is_wildcard, r);
 }
 
@@ -118,9 +126,11 @@ static bool trailing_slash_bypasses(const struct reading *r)
 	const uint32_t documented = r->route->path->ending;
 	const bool has_slash = r->path.at[r->path.n - 1] == '/';
 
-	return documented == (has_slash ? PATH_ENDS_BARE : PATH_ENDS_IN_SLASH) &&
-	       spelling_has_rival(r, &(struct route){ .api = r->route->api }, r->path,
-		       catch_all_is_bypassed, r);
+	if (documented != (has_slash ? PATH_ENDS_BARE : PATH_ENDS_IN_SLASH))
+		return false; /* the document allows the request's ending */
+	/* Search as if no path of the API had matched. */
+	return spelling_has_rival(
+		r, &(struct route){ .api = r->route->api }, r->path, catch_all_is_bypassed, r);
 }
 
 /* Returns the path as a servlet container routes it, without ";…" and empty segments. */
@@ -144,13 +154,14 @@ static struct target target_of_servlet(struct arena *a, struct span left)
 
 /* Returns whether a backend that reads the request as `path` could reach another API, or an
  * operation with stricter rules. */
-static bool reading_bypasses(const struct reading *r, struct span path, bool only_access)
+static bool reading_bypasses(
+	const struct reading *r, struct span path, enum compared_rules compared)
 {
 	const struct target bare = target_of_servlet(r->a, path);
 	struct route other;
 
 	route_find(r->table, &bare, &other);
-	if (other.api != r->route->api || route_is_stricter(r, &other, only_access))
+	if (other.api != r->route->api || route_is_stricter(r, &other, compared))
 		return true;
 	/* If this path lacks the method, a backend would try the next matching path. */
 	if (!operation_find(&other, r->method).operation)
@@ -176,19 +187,20 @@ const char *route_refusal(struct arena *a, const struct route_table *table,
 {
 	const struct reading r = { a, table, route, method, t->path };
 
-	if (t->has_encoded_slash && (!route->api || !route->api->allows_encoded_slashes ||
-					    reading_bypasses(&r, target_with_slashes(a, t), false)))
+	if (t->has_encoded_slash &&
+		(!route->api || !route->api->allows_encoded_slashes ||
+			reading_bypasses(&r, target_with_slashes(a, t), ALL_RULES)))
 		return "encoded slash in the path";
 	if (t->has_encoded_semicolon &&
 		(!route->path || !route->api->allows_encoded_semicolons ||
-			reading_bypasses(&r, t->path, false) ||
-			reading_bypasses(&r, target_with_slashes(a, t), false)))
+			reading_bypasses(&r, t->path, ALL_RULES) ||
+			reading_bypasses(&r, target_with_slashes(a, t), ALL_RULES)))
 		return "path parameter";
 	/* A servlet reads even a legitimate "/cars/;id=1" as "/cars". Compare only the access
 	 * rules, so that a rate limit on "/cars" does not block all such requests. */
 	if (memchr(t->sent.at, ';', t->sent.n) &&
 		(!route->path || !semicolons_are_in_matrix(route) ||
-			reading_bypasses(&r, t->path, true)))
+			reading_bypasses(&r, t->path, ACCESS_RULES)))
 		return "path parameter";
 	if (route->may_have_rival && route->path &&
 		spelling_has_rival(&r, route, t->path, rival_is_bypassed, &r))

@@ -90,7 +90,8 @@ static bool range_parse(const char *text, struct range *ret, struct err *err)
 	/* The prefix length of an IPv4 range counts from the end of ::ffff:0:0/96. */
 	const long skipped = strchr(text, ':') ? 0 : MAPPED_BITS;
 	const long prefix = slash ? prefix_parse(slash + 1) : ADDRESS_BITS - skipped;
-	const uint64_t high = host_mask(skipped + prefix), low = host_mask(skipped + prefix - 64);
+	const uint64_t high_mask = host_mask(skipped + prefix);
+	const uint64_t low_mask = host_mask(skipped + prefix - 64);
 	struct point p;
 
 	if (!point_parse(span_before(span_of(text), '/'), &p))
@@ -101,8 +102,8 @@ static bool range_parse(const char *text, struct range *ret, struct err *err)
 		return err_set(err, ERR_INVALID,
 			"\"%.60s\" has an invalid prefix length; write 0 to %ld after the slash",
 			text, ADDRESS_BITS - skipped);
-	ret->first = (struct point){ p.is_ipv6, p.high & ~high, p.low & ~low };
-	ret->last = (struct point){ p.is_ipv6, p.high | high, p.low | low };
+	ret->first = (struct point){ p.is_ipv6, p.high & ~high_mask, p.low & ~low_mask };
+	ret->last = (struct point){ p.is_ipv6, p.high | high_mask, p.low | low_mask };
 	/* The address has host bits if it is not the first one of its range. */
 	return !point_is_before(&ret->first, &p) || host_bits_refuse(text, &ret->first, err);
 }
@@ -114,15 +115,20 @@ bool source_range_check(const char *text, struct err *err)
 
 /* ---- lists ---- */
 
+static int points_compare(const struct point *x, const struct point *y)
+{
+	if (point_is_before(x, y))
+		return -1;
+	return point_is_before(y, x) ? 1 : 0;
+}
+
 /* Orders ranges by their start. With equal starts, the wider one comes first. */
 static int ranges_compare(const void *x, const void *y)
 {
 	const struct range *a = x, *b = y;
-	const int order =
-		point_is_before(&b->first, &a->first) - point_is_before(&a->first, &b->first);
+	const int order = points_compare(&a->first, &b->first);
 
-	return order ? order
-		     : point_is_before(&a->last, &b->last) - point_is_before(&b->last, &a->last);
+	return order ? order : -points_compare(&a->last, &b->last);
 }
 
 static bool list_index(struct arena *a, struct range_list *l, struct err *err)
