@@ -131,8 +131,16 @@ forward_start() { # NAMESPACE SERVICE PORT
 	done
 }
 
-# Tries a command three times, because kubectl ends a port forward when one of its connections breaks.
-retry() { "$@" || "$@" || "$@"; }
+# Repeats a command until it succeeds, and prints only the output of its last failure.
+retry() { # ATTEMPTS COMMAND...
+	attempts=$1
+	shift
+	while [ "$attempts" -gt 1 ]; do
+		if "$@" >/dev/null 2>&1; then return; fi
+		attempts=$((attempts - 1))
+	done
+	quietly "$@"
+}
 
 # ---- checks, which change nothing ----
 
@@ -194,6 +202,7 @@ packages_find() {
 	[ -f "$chart" ] || fail "$chart is missing: copy it from the release or the build that the images come from"
 }
 
+digest_of() { sed -n "s/^$1: //p" "$images/digests.yaml"; } # IMAGE
 blob_path() { printf '%s\n' "$images/blobs/sha256/${1#sha256:}"; } # DIGEST
 
 cluster_check() {
@@ -202,11 +211,11 @@ cluster_check() {
 	echo "$found" | grep -qF '(default)' || fail "the cluster has no default StorageClass, which the operator needs for its volumes.
 On MicroK8s, run microk8s enable hostpath-storage. Elsewhere, install a provisioner if there is none, and run
   kubectl annotate --overwrite storageclass NAME storageclass.kubernetes.io/is-default-class=true"
-	index=$(blob_path "$(sed -n 's/^operator: //p' "$images/digests.yaml")")
+	index=$(blob_path "$(digest_of operator)")
 	found=$(kube get nodes -o 'jsonpath={.items[*].status.nodeInfo.architecture}')
 	for architecture in $found; do
 		grep -q "\"architecture\": *\"$architecture\"" "$index" ||
-			fail "the packages have no images for your $architecture nodes: add --platform linux/$architecture to docker build"
+			fail "the packages have no images for your $architecture nodes: add --build-arg ARCHITECTURES='amd64 arm64' to docker build"
 	done
 }
 
@@ -243,13 +252,14 @@ manifest_push() { # URL DIGEST MEDIA-TYPE
 	registry_call -X PUT -H "Content-Type: $3" --data-binary @- "$1" <"$(blob_path "$2")"
 }
 
+# The tag differs from that of a real installation, whose images may be in the same registry.
 images_push() {
 	while read -r image kind digest media_type; do
 		repository=$push_origin/v2$push_prefix/$image
 		case $kind in
 		blob) blob_push "$repository" "$digest" ;;
 		manifest) manifest_push "$repository/manifests/$digest" "$digest" "$media_type" ;;
-		index) manifest_push "$repository/manifests/$version" "$digest" "$media_type" ;;
+		index) manifest_push "$repository/manifests/$version-trial" "$digest" "$media_type" ;;
 		esac || return
 	done <"$images/contents.txt"
 }
@@ -277,7 +287,8 @@ trial_registry_start() {
 	rollout_wait $REGISTRY_NAMESPACE deployment/registry \
 		"check that its volume is bound, or use --registry-image if the nodes cannot pull ${registry_image%@*}"
 	echo "Pushing the images"
-	retry trial_registry_push || fail "the images were not pushed: see kubectl logs -n $REGISTRY_NAMESPACE deployment/registry"
+	# kubectl ends a port forward when one of its connections breaks.
+	retry 3 trial_registry_push || fail "the images were not pushed: see kubectl logs -n $REGISTRY_NAMESPACE deployment/registry"
 	forward_stop
 	# A mirror exits if it starts before the registry answers.
 	trial_registry_apply app.kubernetes.io/name=mirror
@@ -307,7 +318,7 @@ operator_install() {
 
 # The API accepts the sample token, and through the default Security also the portal's tokens.
 sample_print() {
-	sed "s|image: .*|image: $pull_address/products:$version|" "$images/sample/products_dep.yaml"
+	sed "s|image: .*|image: $pull_address/products@$(digest_of products)|" "$images/sample/products_dep.yaml"
 	echo ---
 	sed 's/name: default-security-jwt/name: sample-token/' "$images/sample/sample_security.yaml"
 	cat <<-END
@@ -357,7 +368,8 @@ sample_call() { # STATUS [CURL-OPTION...]
 sample_show() { # TITLE STATUS [CURL-OPTION...]
 	title=$1
 	shift
-	retry sample_call "$@" || fail "expected $1, but got $response: see kubectl logs -n $NAMESPACE deployment/online-store"
+	# In a second run, the API may still be Ready with a document that the user had edited.
+	retry 60 sample_call "$@" || fail "expected $1, but got $response: see kubectl logs -n $NAMESPACE deployment/online-store"
 	printf '\nGET %s %s:\n  %s\n' $SAMPLE_PATH "$title" "$response"
 }
 
@@ -389,6 +401,9 @@ plan_print() {
 	if $uses_trial_registry; then
 		echo "  - a registry, in the namespace $REGISTRY_NAMESPACE"
 		echo "That registry is for trials only: where NetworkPolicies are not enforced, any pod can push to it."
+		if kube get node desktop-control-plane >/dev/null 2>&1; then
+			echo "Docker Desktop's kind mode may be unable to pull from it. If so, use its kubeadm mode, kind or k3d."
+		fi
 	else
 		echo "The images are pushed to $push_origin$push_prefix."
 	fi

@@ -61,7 +61,7 @@ test_a_cluster_needs_a_default_storage_class() {
 test_the_images_must_fit_the_nodes() {
 	trap 'kubectl delete node mac' EXIT
 	kubectl create -f - <<<'{apiVersion: v1, kind: Node, metadata: {name: mac}, status: {nodeInfo: {architecture: arm64}}}'
-	refuses '--platform linux/arm64' --yes
+	refuses 'no images for your arm64 nodes' --yes
 }
 
 test_another_installation_is_left_alone() {
