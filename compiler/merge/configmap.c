@@ -65,8 +65,8 @@ static bool entry_add(struct entries *all, const struct json *v, bool is_binary,
 		return err_set(err, ERR_INVALID, "entry \"%.253s\" is not valid base64", e->key);
 	vec_add(all->a, &all->all, e);
 	map_set(all->a, &all->by_key, span_of(e->key), e);
-	/* Remember a syntax error only for .yaml, .yml and .json, because other entries may be any
-	 * text. roots_find reports it if no entry has paths. */
+	/* Remember a syntax error only if the key suggests YAML or JSON, because other entries may
+	 * be any text. roots_find reports it if no entry has paths. */
 	if (!toolkit_parse(all->a, &e->file, &syntax) && !all->syntax_error &&
 		(strstr(e->key, ".y") || strstr(e->key, ".json")))
 		all->syntax_error =

@@ -14,8 +14,8 @@
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 
-/* The state of one freshness_check. The functions below return false only if a read fails. An
- * outdated status is not an error, and is recorded in `result`. */
+/* The state of one freshness_check. The functions that read objects return false only if a read
+ * fails. An outdated status is not an error, and is recorded in `result`. */
 struct check {
 	struct cli *cli;
 	struct freshness *result;
