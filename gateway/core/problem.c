@@ -49,7 +49,9 @@ void problem_convert(struct arena *a, struct verdict *v)
 		return;
 	if (!detail)
 		detail = arena_dupn(a, v->body.at, v->body.n);
-	if (row->body) /* this refusal borrows a fault code whose description does not fit it */
+	/* A refusal with a fixed body shares its fault code with other errors. That code's
+	 * description would mislead, so use the refusal's own reason. */
+	if (row->body)
 		detail = row->reason;
 	for (size_t i = 0; i < ARRAY_LEN(backend_problems); i++) {
 		const struct backend_problem *p = &backend_problems[i];

@@ -243,7 +243,7 @@ static ngx_int_t revision_add(ngx_http_request_t *r, struct ctx *ctx)
 {
 	const struct apim *m = apim_of(r);
 
-	/* By default, only requests for health or metrics (is_quiet) get the header. */
+	/* By default, only requests for health, metrics or /stage (is_quiet) get the header. */
 	if (!ctx->is_quiet && m->revision_everywhere != 1)
 		return NGX_OK;
 	return response_header_add(r, "X-Apim-Revision", span_of_ngx(&m->revision)) ? NGX_OK

@@ -68,8 +68,8 @@ static const struct contract_requirement *requirement_find(
 	return NULL;
 }
 
-/* Returns whether the requirement is the one that identifies the client. An API key is only an
- * addition if its entry of `security` also requires other credentials. */
+/* Returns whether the requirement identifies the client. In an entry with a token and an API key,
+ * only the token does. In an entry with only API keys, each key does. */
 static bool requirement_identifies_client(
 	const struct contract_operation *op, const struct contract_requirement *r)
 {
@@ -84,11 +84,11 @@ static bool credentials_are_among(
 	       numbers_are_among(some->schemes, some->n_schemes, all->schemes, all->n_schemes);
 }
 
-/* Returns whether every caller that meets our requirement `met` also meets their requirement
- * `needed`, each taken together with the API keys of its entry. */
-static bool requirement_implies(const struct contract_operation *ours,
-	const struct contract_requirement *met, const struct contract_operation *theirs,
-	const struct contract_requirement *needed)
+/* Returns whether their requirement `needed` holds for every caller that meets our requirement
+ * `met`, each taken together with the API keys of its entry. */
+static bool requirement_is_implied(const struct contract_operation *theirs,
+	const struct contract_requirement *needed, const struct contract_operation *ours,
+	const struct contract_requirement *met)
 {
 	if (!needed->is_key) {
 		if (!credentials_are_among(met, needed))
@@ -125,14 +125,15 @@ static bool security_is_stricter(
 		return true;
 	/* Each way to authenticate for `ours` must satisfy some requirement of `theirs`. */
 	for (size_t i = 0; i < ours->n_requirements; i++) {
-		const struct contract_requirement *p = &ours->requirements[i];
+		const struct contract_requirement *met = &ours->requirements[i];
 		bool is_implied = false;
 
-		if (!requirement_identifies_client(ours, p))
+		if (!requirement_identifies_client(ours, met))
 			continue; /* an additional key is compared as part of its entry */
 
 		for (size_t k = 0; !is_implied && k < theirs->n_requirements; k++)
-			is_implied = requirement_implies(ours, p, theirs, &theirs->requirements[k]);
+			is_implied =
+				requirement_is_implied(theirs, &theirs->requirements[k], ours, met);
 		if (!is_implied)
 			return true;
 	}
@@ -143,10 +144,11 @@ bool access_is_stricter(struct api_operation theirs, struct api_operation ours)
 {
 	const struct contract_api *api = theirs.api;
 
-	if (api != ours.api &&
-		(api->source_ranges || api->transport.only != TRANSPORT_BOTH ||
-			api->transport.client_cert == CLIENT_CERT_MANDATORY ||
-			theirs.operation->secured)) /* another API has its own subscriptions */
+	/* If their operation is in another API, any restriction counts as stricter. Even the same
+	 * credentials may be refused there, because each API has its own subscriptions. */
+	if (api != ours.api && (api->source_ranges || api->transport.only != TRANSPORT_BOTH ||
+				       api->transport.client_cert == CLIENT_CERT_MANDATORY ||
+				       theirs.operation->secured))
 		return true;
 	return security_is_stricter(theirs.operation, ours.operation);
 }
@@ -168,8 +170,8 @@ static bool validation_is_enforced(struct api_operation o)
 {
 	const enum validation_level level = validation_of(o.api, o.operation).requests;
 
-	/* Parameters are enforced only at the level `enforce`. A compiled body is also enforced if
-	 * no level is set. */
+	/* Invalid parameters are refused only at the level `enforce`. An invalid body may also be
+	 * refused at the default level, if the operation has rules for it in `request`. */
 	return (o.operation->n_parameters > 0 && level == VALIDATION_ENFORCE) ||
 	       (o.operation->request && level != VALIDATION_REPORT);
 }

@@ -2,7 +2,8 @@
  * its schema.
  *
  * The validation level determines the effect of a violation. REPORT only logs it, ENFORCE refuses
- * the body, and COMPATIBLE refuses only what also fails a lenient check. */
+ * the body, and COMPATIBLE refuses JSON that also fails a lenient check. A form has no lenient
+ * check, so COMPATIBLE only reports its violations. */
 #include "gateway/core/validate/content.h"
 
 #include "gateway/core/validate/multipart.h"

@@ -3,8 +3,11 @@
  * brackets ("p[x]=3"), or spread over pairs that are named after its members ("x=3&y=4").
  *
  * There are two passes. First, each field claims the pairs with its exact name. Then it is decoded
- * from those, and from unclaimed pairs that a backend might mistake for it, such as "ID". A shadow
- * pair is one that exists only for backends that also split at ";".
+ * from those, and from unclaimed pairs that a backend might mistake for it, such as "ID". So a
+ * "claimed" pair is reserved by the first pass, and a "used" one became part of a value in the
+ * second.
+ *
+ * Some backends also split at ";". For them, "a=1;id=2" contains "id=2", which is a "shadow" pair.
  *
  * shapes_of gives the types that a schema expects. If the text has several possible readings,
  * readings_add keeps the first valid one. decoder_spend charges the work to a budget that limits
@@ -18,7 +21,9 @@
 #define SENT_TWICE "must be sent once"
 
 enum {
-	MAX_KEYS = 16, /* a[b][c] has two */
+	MAX_KEYS = 16,	  /* a[b][c] has two */
+	MEMBER_DEPTH = 1, /* from this depth on, tree_decode accepts a value written as JSON */
+	COPY_STEPS_PER_PAIR = 4, /* the estimated cost of pairs_unclaimed */
 	MAX_JOINED = 2 * 1024 * 1024,
 };
 
@@ -56,6 +61,12 @@ static size_t occurrences_count(const struct occurrence *o)
 	return n;
 }
 
+/* Estimates the steps that it takes to search the pairs for one name. */
+static size_t search_cost(struct pairs pairs)
+{
+	return pairs.n / 2;
+}
+
 /* ---- repeated names, and keys in brackets ---- */
 
 static bool items_decode(
@@ -84,12 +95,14 @@ static bool repeated_decode(struct decoder *d, const struct occurrence *o, const
 
 	if (!(shapes & VALUE_ARRAY))
 		return o->next ? decoder_fail(d, SENT_TWICE) : one_decode(d, o->value, s, ret);
-	/* A single pair may be the whole value, or the only item of an array. */
+	/* A single pair may be the whole value, or the only item of an array. The first valid
+	 * reading wins, so the whole value is tried first unless only an array is expected. */
 	if (!o->next && !is_only_array && one_decode(d, o->value, s, ret))
 		readings_add(d, &r, *ret);
 	if (items_decode(d, o, s, ret))
 		readings_add(d, &r, *ret);
-	/* Even if an array is expected, a single pair may be that array as JSON, or null. */
+	/* If only an array is expected, the whole value is tried second: the pair may be that array
+	 * as JSON, or null. */
 	if (!o->next && is_only_array && r.n > 0 && (allows_json || (shapes & VALUE_NULL)) &&
 		one_decode(d, o->value, s, ret))
 		readings_add(d, &r, *ret);
@@ -190,7 +203,7 @@ static bool tree_decode(struct decoder *d, struct occurrence *o, const struct sc
 		is_array = is_array && has_keys && key_is_index(key_first(one->keys));
 	}
 	if (!has_keys)
-		return repeated_decode(d, o, s, depth > 0, ret);
+		return repeated_decode(d, o, s, depth >= MEMBER_DEPTH, ret);
 	if (depth >= MAX_KEYS)
 		return decoder_fail(d, "is nested too deeply");
 	return children_decode(d, o, s, is_array, depth, ret);
@@ -276,9 +289,10 @@ static bool occurrences_decode(
 {
 	const bool is_one_pair = f->style == STYLE_JSON || f->style == STYLE_SIMPLE || !f->explode;
 
-	/* A field without a style starts at depth 1, where a value may be written as JSON. */
+	/* A field without a style is decoded like a member, so it may be written as JSON. */
 	if (field_allows_keys(f) || !is_one_pair || o->keys.n > 0)
-		return tree_decode(d, o, f->schema, f->style == STYLE_UNKNOWN ? 1 : 0, ret);
+		return tree_decode(
+			d, o, f->schema, f->style == STYLE_UNKNOWN ? MEMBER_DEPTH : 0, ret);
 	/* Headers have the style `simple`. Join their lines unless the schema allows a scalar. */
 	if (o->next && f->style == STYLE_SIMPLE &&
 		!(shapes_of(f->schema) & VALUE_SCALAR & ~(unsigned int)VALUE_NULL))
@@ -296,7 +310,7 @@ static enum field_state named_decode(
 	bool has_exact_name;
 	struct occurrence *o = occurrences_find(d, pairs, f, &has_exact_name);
 
-	if (!decoder_spend(d, pairs.n / 2))
+	if (!decoder_spend(d, search_cost(pairs)))
 		return FIELD_MALFORMED;
 	if (!o)
 		return FIELD_ABSENT;
@@ -355,14 +369,14 @@ void field_claim(struct decoder *d, struct pairs pairs, const struct style_field
 {
 	struct spread object;
 
-	if (field_has_own_name(f) && decoder_spend(d, pairs.n / 2))
+	if (field_has_own_name(f) && decoder_spend(d, search_cost(pairs)))
 		name_claim(pairs, f);
-	/* An object also claims its members' names. Without a style, it gets only unclaimed pairs.
-	 */
+	/* An exploded object also claims its members' names. An object without a style does not:
+	 * field_decode gives it the pairs that the other fields have left. */
 	if (!field_is_spread(f) || f->style == STYLE_UNKNOWN || pairs.n == 0)
 		return;
 	object = spread_begin(d, pairs, f->schema);
-	for (size_t i = 0; i < object.n_fields && decoder_spend(d, pairs.n / 2); i++)
+	for (size_t i = 0; i < object.n_fields && decoder_spend(d, search_cost(pairs)); i++)
 		name_claim(pairs, &object.fields[i]);
 }
 
@@ -414,8 +428,8 @@ static bool undeclared_member_add(struct decoder *d, struct spread *object, stru
 		return false;
 	if (!value_string(name, &m->name))
 		return decoder_fail(d, "must be UTF-8");
-	return tree_decode(
-		d, list, object->schema ? schema_member(object->schema, name) : NULL, 1, &m->value);
+	return tree_decode(d, list, object->schema ? schema_member(object->schema, name) : NULL,
+		MEMBER_DEPTH, &m->value);
 }
 
 /* Returns whether an undeclared pair belongs to the object. A query may contain unrelated
@@ -483,11 +497,11 @@ enum field_state field_decode(
 		return spread_decode(d, &object, true, ret);
 	/* A field without a style takes only declared members, from a copy of the unclaimed pairs.
 	 */
-	if (!decoder_spend(d, 4 * pairs.n))
+	if (!decoder_spend(d, COPY_STEPS_PER_PAIR * pairs.n))
 		return FIELD_MALFORMED;
 	object.pairs = pairs_unclaimed(d->a, pairs);
 	state = spread_decode(d, &object, false, ret);
-	/* Copy the marks back to the original pairs. */
+	/* spread_decode set is_used on the copies, so pass it on to the original pairs. */
 	for (size_t i = 0, k = 0; i < pairs.n; i++)
 		if (!pairs.at[i].is_claimed)
 			pairs.at[i].is_used = object.pairs.at[k++].is_used;

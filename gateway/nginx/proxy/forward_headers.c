@@ -1,6 +1,6 @@
-/* Prepares a request's headers for the backend. It removes the client's credentials and the headers
- * that only the gateway may set, and then adds those of header rules, backend credentials and
- * tracing. */
+/* Prepares a request's headers for the backend. It removes the headers that only the gateway may
+ * set and, if the verdict has strip_auth, the client's credentials. Then it adds the headers of
+ * header rules, backend credentials and tracing. */
 #include "gateway/nginx/proxy/forward_headers.h"
 
 #include "gateway/core/auth/place.h"
