@@ -62,6 +62,7 @@ void result_confirm_build_namespace(const struct build *b, struct plan *p)
 	if (!b->record.has_result || str_eq(r.build_namespace, b->config.conf.build_namespace))
 		return;
 	r.build_namespace = b->config.conf.build_namespace;
+	/* Bypass result_write, which would make the old result answer the current request. */
 	(void)annotation_write(b, p, &r);
 }
 
@@ -91,7 +92,8 @@ static struct json *image_ready_data(
 static void ready_write(const struct build *b, struct plan *p, struct build_result r)
 {
 	r.state = BUILD_READY;
-	/* Pods could not pull the previous image. If that persists, delay the next rebuild. */
+	/* api-svc sets `unpulled` to ask for a rebuild when pods cannot pull the image. If they
+	 * cannot pull this one either, the next rebuild must wait until retry_at. */
 	if (b->record.request.unpulled)
 		r.retry_at = b->w->now_s + REBUILD_S;
 	(void)result_write(b, p, r);
@@ -100,6 +102,7 @@ static void ready_write(const struct build *b, struct plan *p, struct build_resu
 
 void result_built(const struct build *b, struct plan *p, const char *digest)
 {
+	/* The message is only planned here. It is sent after the result has been stored. */
 	image_ready_publish(
 		b, p, digest, arena_printf(p->arena, "image is built by %s", b->attempt.builder));
 	ready_write(b, p,
@@ -117,10 +120,13 @@ void result_found(const struct build *b, struct plan *p, const char *digest)
 		b->record.request.image, digest);
 }
 
-/* Only a new BuildRequested is answered with ImageReady. A redelivery or a Job's change event needs
- * no response, because the watcher also reports the ConfigMap's change to api-svc. An API with
- * spec.image gets no ImageReady either, because an older api-svc would respond with another
- * request, in an endless loop. */
+/* Returns whether to repeat ImageReady, which is the reply to a new BuildRequested from api-svc.
+ *
+ * A reconcile may also be caused by a redelivered message or a changed Job. Those need no reply,
+ * because the watcher tells api-svc when the stored result changes.
+ *
+ * An API with spec.image gets no reply either: an older api-svc would send another request, in an
+ * endless loop. */
 static bool image_ready_is_expected(const struct build *b)
 {
 	const bool is_first_delivery = b->w->attempt <= 1;
@@ -140,6 +146,8 @@ void result_repeat(const struct build *b, struct plan *p)
 
 /* ---- failure ---- */
 
+/* Returns how often the current request has failed. A stored result that answers an earlier request
+ * does not count. */
 static int64_t attempts_failed(const struct build *b)
 {
 	return b->record.is_answered ? b->record.result.attempts : 0;

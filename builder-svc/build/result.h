@@ -1,8 +1,9 @@
 /* Reports the outcome of a build: stores it in an annotation of the ConfigMap that holds the build
  * request, notifies api-svc, and emits events.
  *
- * The stored result is authoritative. It is written before the messages, and only if it has
- * changed.
+ * api-svc writes a request into that ConfigMap and publishes BuildRequested. A reply such as
+ * ImageReady may be lost, so the stored result is authoritative. These functions only add to a
+ * plan, which stores the result, if it has changed, before it publishes any message.
  */
 #ifndef BUILDER_SVC_BUILD_RESULT_H
 #define BUILDER_SVC_BUILD_RESULT_H
@@ -37,7 +38,9 @@ void result_started(const struct build *b, struct plan *p);
 /* Records that the next attempt must not run as root. */
 void result_rootless(const struct build *b, struct plan *p);
 
-/* Records that the API's namespace has no push password any more. Needs no request. */
+/* Copies the setting buildNamespace into the stored result, if there is one. This confirms that
+ * builds have moved there, and that the API's namespace no longer has the password for pushing
+ * images. It works even if the ConfigMap has no build request. */
 void result_confirm_build_namespace(const struct build *b, struct plan *p);
 
 #endif
