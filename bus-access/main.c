@@ -24,9 +24,9 @@
 
 enum {
 	EXIT_USAGE = 2,
-	TURN_MS = 200,
-	/* How long to wait for watch events after TURN_MS were spent on quota requests. */
-	WATCH_MS = 1,
+	TURN_MS = 200, /* how long one turn of the main loop waits for work */
+	/* The wait for watch events if the turn has already waited for quota requests. */
+	WATCH_POLL_MS = 1,
 	RETRY_MS = 250,
 	RESYNC_MS = 30 * 1000,
 	CONNECT_MS = 2000,
@@ -192,8 +192,11 @@ static void on_api_event(void *arg, size_t watch UNUSED, enum watch_event event,
 	if (event != WATCH_UPSERT && event != WATCH_DELETE)
 		return;
 	t = tenants_ensure(&l->quotas.tenants, span_of(ref_of(object).ns));
-	if (!t->has_apis)
-		l->due_ms = t->due_ms = 0;
+	if (!t->has_apis) {
+		l->due_ms = 0; /* reconcile the accounts at once */
+		t->due_ms = 0; /* and this namespace's stored quotas too */
+	}
+	/* After a deletion, assume that other APIs remain until quota/upkeep.c has checked. */
 	t->has_apis = true;
 	t->is_checked = event == WATCH_UPSERT;
 }
@@ -304,7 +307,8 @@ static bool quotas_turn(struct loop *l)
 {
 	if (!server_has_loaded(l))
 		return false;
-	/* The sessions are equal once the stream has been set up on this connection. */
+	/* quotas_reconcile needs the stream of quotas. After each reconnection, quotas_serve sets
+	 * it up and stores the new connection's number in quotas.session. */
 	if (l->quotas.session == bus_session(l->quotas.bus) && bus_connected(l->quotas.bus))
 		quotas_reconcile(&l->quotas, &l->loaded, monotonic_ms() + TURN_MS);
 	return quotas_serve(&l->quotas, monotonic_ms() + TURN_MS);
@@ -335,7 +339,9 @@ static bool serve(struct loop *l, struct err *err)
 			(kube_watch_synced(watch) || kube_watch_error(watch)))
 			reconcile_and_requeue(l);
 		probe_update(l);
-		ok = kube_watch_run(watch, quotas_turn(l) ? WATCH_MS : TURN_MS, err);
+		const bool has_waited = quotas_turn(l);
+
+		ok = kube_watch_run(watch, has_waited ? WATCH_POLL_MS : TURN_MS, err);
 	}
 	kube_watch_free(watch);
 	access_free(&l->loaded);
