@@ -43,6 +43,8 @@ static enum nullness keyword_nullness(const struct json *value, const struct jso
 
 static enum nullness schema_nullness(struct reader *r, const struct json *s, int *steps);
 
+/* Returns whether an anyOf or oneOf allows null. `list` is NULL if the schema lacks the keyword,
+ * which says nothing about null. Otherwise, null is refused until an alternative admits it. */
 static enum nullness alternatives_nullness(struct reader *r, const struct json *list, int *steps)
 {
 	enum nullness all = list ? NULL_REFUSED : NULL_UNSTATED;

@@ -1,7 +1,8 @@
 /* Writes the lines that the command `explain` prints for an operation. Values come from the
  * contract (the gateway's compiled configuration) or from the merged settings. Sources come from
  * the model, which records where each value was written: in a line of a document, a field of the
- * API or an APIPolicy. */
+ * API or an APIPolicy. `op` is the operation in the model, and `compiled` is the same operation in
+ * the contract. */
 #include "compiler/explain/lines.h"
 
 #include "compiler/policy/apply.h"
@@ -115,12 +116,12 @@ static const char *issuer_text(struct arena *a, const struct contract_issuer *is
 /* Describes the credentials that the operation accepts, joined by "or" and "and". */
 static const char *security_text(const struct writer *w)
 {
-	const struct contract_operation *op = w->subject->compiled;
+	const struct contract_operation *compiled = w->subject->compiled;
 	const struct contract *c = w->subject->contract;
 	const char *text = "";
 
-	for (size_t i = 0; i < op->n_requirements; i++) {
-		const struct contract_requirement *r = &op->requirements[i];
+	for (size_t i = 0; i < compiled->n_requirements; i++) {
+		const struct contract_requirement *r = &compiled->requirements[i];
 		const struct contract_requirement *previous = i > 0 ? r - 1 : NULL;
 		/* Within one entry of `security`, an API key is needed in addition to the other
 		 * schemes. Everything else is an alternative. */
@@ -131,20 +132,22 @@ static const char *security_text(const struct writer *w)
 		for (size_t k = 0; k < r->n_issuers; k++)
 			one = text_join(
 				w->a, one, " or ", issuer_text(w->a, &c->issuers[r->issuers[k]]));
-		/* A requirement for a key uses only the key schemes, and any other only the
-		 * rest. */
+		/* List the API key schemes if the requirement is for a key, and the other schemes
+		 * if it is not. */
 		for (size_t k = 0; k < r->n_schemes; k++)
 			if (r->is_key == (c->schemes[r->schemes[k]].type == SCHEME_API_KEY))
 				one = text_join(w->a, one, " or ",
 					object_name(c->schemes[r->schemes[k]].security));
 		if (!*one)
 			continue;
-		if (r->scopes.n < op->n_scopes)
+		/* The line "scopes" lists all scopes of the operation. Name this requirement's own
+		 * scopes only if it has fewer. */
+		if (r->scopes.n < compiled->n_scopes)
 			one = arena_printf(w->a, "%s (scopes: %s)", one,
 				r->scopes.n > 0 ? words_text(w->a, r->scopes, ", ") : "none");
 		text = text_join(w->a, text, is_also_needed ? " and " : " or ", one);
 	}
-	return op->optional ? text_join(w->a, text, " or ", "a client certificate") : text;
+	return compiled->optional ? text_join(w->a, text, " or ", "a client certificate") : text;
 }
 
 /* Looks up the key `own` in the operation. If it is absent, looks up the key `inherited`, first in
@@ -160,7 +163,7 @@ static struct place nearest_key(const struct writer *w, const char *own, const c
 /* Adds the lines about the operation's credentials and scopes. */
 static void access_add(const struct writer *w)
 {
-	static const char open[] = "x-wso2-disable-security";
+	static const char disable_key[] = "x-wso2-disable-security";
 	const struct contract_operation *compiled = w->subject->compiled;
 	const struct model_operation *op = w->subject->op;
 	const char *source =
@@ -168,8 +171,8 @@ static void access_add(const struct writer *w)
 
 	if (!op->secured) {
 		line_add(w, "security", "open",
-			source_text(
-				w, op, open, place_text(w, nearest_key(w, "x-auth-type", open))));
+			source_text(w, op, disable_key,
+				place_text(w, nearest_key(w, "x-auth-type", disable_key))));
 		return;
 	}
 	/* If the default Security comes from an APIPolicy, name that policy as the source. */
@@ -180,7 +183,8 @@ static void access_add(const struct writer *w)
 				source = arena_printf(w->a, "APIPolicy %s, default",
 					policy_of_default_security(w->subject->m));
 	line_add(w, "security", security_text(w), source_text(w, NULL, "x-apim-security", source));
-	/* The API leaves this operation open, so a policy must have secured it. */
+	/* The operation is secured. If the API itself does not require that, an APIPolicy has
+	 * closed it with openOperations. */
 	if (!security_is_required(w->subject->m, op))
 		line_add(w, "open", "false",
 			arena_printf(w->a, "APIPolicy %s, openOperations",
@@ -273,11 +277,14 @@ static struct merged member_of(
 	return part;
 }
 
-/* Splits a merged value into parts that each have a single source, and adds a line for each. `path`
- * is the dotted path of v within the field, and "" at first. Parts that also occur in `except`, the
- * operation's own value, are skipped. */
+/* Adds a line for each part of a merged value, because the parts may have different sources. For
+ * example, {a: {b: 1}, c: 2} gives "a.b: 1" and "c: 2". `path` is the position of v, such as "a.b",
+ * and "" at first.
+ *
+ * If v is the value for the whole API, `overriding` may be the operation's own value. The parts
+ * that it replaces get no line. */
 static void parts_add(const struct writer *w, const char *field, const char *path, struct merged v,
-	const struct json *except)
+	const struct json *overriding)
 {
 	const bool is_limit = str_eq(field, "rateLimits");
 
@@ -285,10 +292,11 @@ static void parts_add(const struct writer *w, const char *field, const char *pat
 	if (json_is_object(v.value) && (*path || json_first(v.value))) {
 		json_foreach (member, v.value)
 			parts_add(w, field, text_join(w->a, path, ".", json_key(member)),
-				member_of(w->a, &v, member), json_get(except, json_key(member)));
+				member_of(w->a, &v, member),
+				json_get(overriding, json_key(member)));
 		return;
 	}
-	if (!v.value || except)
+	if (!v.value || overriding)
 		return;
 	/* Find the first source with the whole value. A list that has none, or a list of rate
 	 * limits, is shown element by element below. */
@@ -309,11 +317,11 @@ static void parts_add(const struct writer *w, const char *field, const char *pat
 /* Adds a line for each Security whose tokens are not forwarded although forwardToken is set. */
 static void withheld_tokens_add(const struct writer *w)
 {
-	const struct contract_operation *op = w->subject->compiled;
+	const struct contract_operation *compiled = w->subject->compiled;
 	const char *previous = NULL;
 
-	for (size_t i = 0; i < op->n_issuers; i++) {
-		const char *security = w->subject->contract->issuers[op->issuers[i]].security;
+	for (size_t i = 0; i < compiled->n_issuers; i++) {
+		const char *security = w->subject->contract->issuers[compiled->issuers[i]].security;
 
 		if (!str_eq(security, previous) &&
 			!api_forwards_tokens_of(w->subject->api, security))
@@ -328,14 +336,14 @@ static void setting_add(const struct writer *w, const struct setting_row *row)
 {
 	static const char *const shown_elsewhere[] = { "basePath", "publishedVersion", "security",
 		"open", "scopes", "hidden", "backends" };
-	const struct contract_operation *op = w->subject->compiled;
+	const struct contract_operation *compiled = w->subject->compiled;
 	struct merged own = { 0 };
 
-	/* Skip settings that other functions show. backends_add shows a backend's own timeout and
-	 * retries. */
+	/* Skip settings that other functions show. If the operation has no timeout or retries of
+	 * its own (0), those of the backend apply, and backends_add shows them. */
 	if (str_is_among(row->field, shown_elsewhere, ARRAY_LEN(shown_elsewhere)) ||
-		(str_eq(row->field, "timeoutSeconds") && op->timeout_ms == 0) ||
-		(str_eq(row->field, "retries") && op->attempts == 0))
+		(str_eq(row->field, "timeoutSeconds") && compiled->timeout_ms == 0) ||
+		(str_eq(row->field, "retries") && compiled->attempts == 0))
 		return;
 	/* `levels` is a bit mask of where the setting may appear. The operation's value hides the
 	 * root's, unless the two are added together. */

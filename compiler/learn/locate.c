@@ -13,6 +13,11 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
+static const char *text_or_empty(const char *text)
+{
+	return text ? text : "";
+}
+
 /* ---- the parts of an operation ---- */
 
 static const struct json *dereference(const struct reader *r, const struct json *v)
@@ -146,9 +151,8 @@ static void steps_follow(
 		const char *keyword = steps.at[i++];
 		/* A keyword with several subschemas is followed by a name or an index, as in
 		 * properties/id. */
-		const bool has_name =
-			i < steps.n && !str_eq(keyword, "items") &&
-			(keyword_has_schemas(keyword) || str_eq(keyword, "discriminator"));
+		const bool has_name = i < steps.n && (keyword_has_schemas(keyword) ||
+							     str_eq(keyword, "discriminator"));
 
 		s = step_take(all, s, keyword, has_name ? steps.at[i++] : NULL);
 		/* A step such as properties/id enters a part of the value, so the error is no
@@ -181,17 +185,20 @@ struct site site_find(struct resources *all, const struct model_operation *op, i
 	const struct json *cause)
 {
 	const struct reader *r = all->r;
+	/* Either "request" or "response" names the part, such as "query seats" or a media type. */
 	const char *request = json_get_str(cause, "request");
-	const char *part = request ? request : span_of(json_get_str(cause, "response")).at;
+	const char *part = request ? request : text_or_empty(json_get_str(cause, "response"));
 	const char *location = json_get_str(cause, "schema");
 	const struct json *body = request ? site_request(r, op) : response_find(r, op, status);
 	const struct model_parameter *p = parameter_find(r->a, op, request);
-	struct vec steps = steps_split(r->a, span_of(location).at);
+	struct vec steps = steps_split(r->a, text_or_empty(location));
 	const struct json *schema = body_schema(r, body, part);
 	struct site site = { .body = str_eq(request, "body") ? body : NULL };
 
+	/* A part that is neither a parameter nor a declared body may be a Swagger 2 form. */
 	if (request && !p && !body)
 		p = form_field_find(r->a, op, json_get_str(cause, "member"), &steps);
+	/* A parameter has its schema either under its only media type or directly. */
 	if (p)
 		schema = p->content.at
 				 ? json_get(dereference(r, json_first(p->content.at)), "schema")
@@ -249,5 +256,5 @@ static const char *segments_find(struct arena *a, const struct json *from, const
 
 const char *site_path(struct arena *a, const struct json *root, const struct json *v)
 {
-	return arena_printf(a, "$%s", span_of(segments_find(a, root, v)).at);
+	return arena_printf(a, "$%s", text_or_empty(segments_find(a, root, v)));
 }

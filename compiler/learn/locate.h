@@ -13,11 +13,15 @@ struct site {
 	const struct json *body;		 /* set if the request body as a whole is invalid */
 	const struct json *schema;		 /* the schema with the violated keyword */
 
-	/* The invalid value's schema before $ref, allOf, anyOf and oneOf are followed. Editing this
-	 * schema leaves the shared components that it refers to unchanged. */
+	/* The place where `schema` is used, before $ref, allOf, anyOf and oneOf are followed. For a
+	 * property "due: {$ref: Date}", `schema` is Date and `use` is {$ref: Date}. Editing `use`
+	 * leaves the shared Date unchanged. */
 	const struct json *use;
 };
 
+/* Finds the site of a cause such as
+ *   {"request":"application/json","schema":"/properties/due","keyword":"type","got":"null"}
+ * If the cause has "response" instead of "request", the HTTP status selects the response. */
 struct site site_find(struct resources *all, const struct model_operation *op, int status,
 	const struct json *cause);
 

@@ -275,9 +275,12 @@ static void elements_select(struct walk *w, const struct selector *s,
 {
 	const int64_t n = (int64_t)children_count(w, at.value);
 	const bool is_index = s->kind == SELECTOR_INDEX;
+	/* An index i is treated as the slice [i:i+1]. The parser gives it a step of 1. */
 	const int64_t start = bound_clamp(s->start, n, s->step);
 	const int64_t end = is_index ? start + 1 : bound_clamp(s->end, n, s->step);
 
+	/* A step of 0 selects nothing. Nor does an index before the first element, which
+	 * bound_clamp has turned into 0. Past the last element, json_at finds no value. */
 	if (s->step == 0 || (is_index && s->start < -n))
 		return;
 	for (int64_t i = start; s->step > 0 ? i < end : i > end; i += s->step) {
