@@ -44,12 +44,19 @@ void key_remove_secret(struct client_key *k, size_t i)
 	memmove(&k->secrets[i], &k->secrets[i + 1], (k->n_secrets - i) * sizeof(k->secrets[0]));
 }
 
+static void key_remove_first_expired(struct client_key *k, int64_t now_s)
+{
+	for (size_t i = 0; i < k->n_secrets; i++)
+		if (!secret_is_live(&k->secrets[i], now_s)) {
+			key_remove_secret(k, i);
+			return;
+		}
+}
+
 bool key_add_secret(struct client_key *k, int64_t now_s, int64_t expires_s)
 {
-	/* If the key is full, make room by removing one expired secret. */
-	for (size_t i = 0; i < k->n_secrets && k->n_secrets == KEY_MAX_SECRETS; i++)
-		if (!secret_is_live(&k->secrets[i], now_s))
-			key_remove_secret(k, i);
+	if (k->n_secrets == KEY_MAX_SECRETS)
+		key_remove_first_expired(k, now_s);
 	if (k->n_secrets == KEY_MAX_SECRETS)
 		return false;
 	k->secrets[k->n_secrets++] = (struct key_secret){
@@ -70,7 +77,8 @@ void key_replace_secret(struct client_key *k, int64_t now_s)
 
 void key_advance_id(struct client_key *k, int64_t now_s)
 {
-	/* This time is part of the key's id, so it must grow even within one second. */
+	/* The key's id, by which its tokens are revoked, includes revoked_before_s. Set that to
+	 * now, or add 1 if it is not in the past, so that every call gives a new id. */
 	k->revoked_before_s = now_s > k->revoked_before_s ? now_s : k->revoked_before_s + 1;
 }
 

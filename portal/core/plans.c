@@ -6,8 +6,8 @@
 #include "portal/core/catalog.h"
 #include "portal/core/txn.h"
 
-/* Returns a plan for each of the entry's tiers, with the tier's default limit. These plans are
- * offered if the API defines none. */
+/* Returns the plans of an API that defines none. Each subscription tier in e->policies, such as
+ * "Gold", becomes a plan with that name and the tier's default rate limit. */
 static struct json *plans_built_in(struct arena *a, const struct entry *e)
 {
 	struct json *plans = json_array(a);

@@ -12,10 +12,6 @@
 
 #define COMMON_NAME "wso2apim tokens"
 
-enum {
-	DAY_S = 24 * 60 * 60,
-};
-
 /* Sets a random serial number of 63 bits that is never zero. */
 static bool set_serial(X509 *x)
 {

@@ -1,5 +1,5 @@
-/* Generates RSA keys. This is the only place where a handler's randomness comes from OpenSSL rather
- * than from txn.clock. */
+/* Generates the RSA keys with which the portal signs tokens. The random numbers come from OpenSSL,
+ * so tests cannot replace them as they can those that handlers get from txn.clock. */
 #ifndef PORTAL_KEYS_KEYGEN_H
 #define PORTAL_KEYS_KEYGEN_H
 

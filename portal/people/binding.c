@@ -83,8 +83,8 @@ bool binding_find(struct txn *t, const char *issuer, const char *subject, struct
 
 	*ret = (struct binding){ .user = NULL };
 	indexer_each(t->portal->settings, NULL, search_step, &s);
-	/* Read the binding again. If its ConfigMap lacks the portal's label, it is not watched, and
-	 * the cached copy may be stale. */
+	/* Finding no binding is not a failure. If the cache has one, read it again: a ConfigMap
+	 * without the portal's label is not watched, so its cached copy may be stale. */
 	return !s.user || binding_get(t, s.user, ret);
 }
 

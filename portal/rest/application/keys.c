@@ -1,6 +1,8 @@
 /* The REST handlers for the OAuth clients of applications, which WSO2 calls keys. An application
- * has at most one production key and one sandbox key. t->params has the parameters of the request's
- * path: the REST API's version, the application's id and the key type. */
+ * has at most one production key and one sandbox key.
+ *
+ * On the v1 routes, t->params has the REST API's version, the application's id and, if the path has
+ * one, the key type. Some older routes identify the application in the query or the body. */
 #include <stdlib.h>
 #include <string.h>
 
