@@ -21,7 +21,8 @@ char *dockerfile_text(struct arena *a, const struct build_recipe *r);
 char *dockerfile_head(struct arena *a, const struct build_recipe *r);
 
 /* Returns a Dockerfile that only copies a finished bundle, BUNDLE_IN_CONTEXT, from the build
- * context. It has no labels, since a team can edit those, and it is not part of the input hash. */
+ * context into the runtime image. It omits the recipe's labels, because the API's team can edit
+ * those and must not control what this build runs. This text is not part of the input hash. */
 char *dockerfile_last_stage(struct arena *a, const struct build_recipe *r);
 
 #endif
