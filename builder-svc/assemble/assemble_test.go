@@ -3,8 +3,10 @@ package main
 import (
 	"archive/tar"
 	"crypto/rand"
+	"fmt"
 	"io"
 	"log"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -12,6 +14,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/google/go-containerregistry/pkg/name"
 	"github.com/google/go-containerregistry/pkg/registry"
@@ -205,4 +208,23 @@ func TestNothingIsPushedWithoutTheProofOfTheFirstStage(t *testing.T) {
 	failsWith(t, "404", err)
 	check(appendAfter("1"))
 	must(remote.Head(j.tag("shop:1")))
+}
+
+func TestABuildWaitsUntilTheRegistryAcceptsConnections(t *testing.T) {
+	// A socket that is bound but does not listen keeps its port, and refuses connections.
+	socket := must(syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM, 0))
+	check(syscall.Bind(socket, &syscall.SockaddrInet4{Addr: [4]byte{127, 0, 0, 1}}))
+	file := os.NewFile(uintptr(socket), "registry")
+	defer file.Close()
+	destination := fmt.Sprintf("127.0.0.1:%d/shop:1", must(syscall.Getsockname(socket)).(*syscall.SockaddrInet4).Port)
+	server := http.Server{Handler: registry.New(registry.Logger(log.New(io.Discard, "", 0)))}
+	defer server.Close()
+	j := newJob(t, must(random.Image(16, 1)))
+
+	defer time.AfterFunc(4*registryPollInterval, func() {
+		check(syscall.Listen(socket, syscall.SOMAXCONN))
+		_ = server.Serve(must(net.FileListener(file)))
+	}).Stop()
+	check(run(appendFile, []string{j.tag("gateway:1").String(), "bundle", "/etc/bundle", "--destination=" + destination, "--digest-file=digest"}))
+	same(t, must(remote.Head(must(name.NewTag(destination)))).Digest.String(), writtenDigest())
 }

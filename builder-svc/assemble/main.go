@@ -54,6 +54,7 @@ func readOrder(args []string) (o order, err error) {
 	o.digestFile, o.options.DigestFile = o.options.DigestFile, ""
 	hasPlatform := o.options.CustomPlatform != "" || o.options.CustomPlatformDeprecated != ""
 	cmd.ValidateFlags(o.options)
+	awaitRegistry(o.options)
 	// Only Kaniko's own pull knows the flags for a platform and for mirrors, and it returns one image.
 	if hasPlatform || len(o.options.RegistryMaps) > 0 {
 		return o, nil
