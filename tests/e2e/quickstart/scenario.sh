@@ -90,8 +90,6 @@ kubectl get jobs -n wso2-builds --watch-only -o json >"$TMP/jobs" &
 afterwards "kill $!"
 now "an edit is built and served" as_user edit.sh dist
 now "Kaniko has built it" grep -F -e --dockerfile "$TMP/jobs"
-within 300 "the API points out that metrics-server is missing" is online-store AutoscalerInactive 'True *metrics-server*'
-now "which does not fail --strict" "$packages/apictl-linux-amd64" wait api/online-store --namespace $NS --strict
 tutorial_run
 
 pods=$(ks get pods -o name)
@@ -101,6 +99,8 @@ same "which restarts no pod of the operator" "$pods" "$(ks get pods -o name)"
 document elsewhere | NS=default give elsewhere-swagger
 NS=default api elsewhere
 NS=default within 120 "an API in another namespace is ready" ready elsewhere
+NS=default within 120 "it points out that metrics-server is missing" is elsewhere AutoscalerInactive 'True *metrics-server*'
+now "which does not fail --strict" "$packages/apictl-linux-amd64" wait api/elsewhere --namespace default --strict
 now "--uninstall runs" quickstart dist --uninstall --yes
 now "it has named that API" grep -F default/elsewhere "$TMP/said"
 within 60 "and leaves the cluster as it was" is_as_before
