@@ -1,0 +1,42 @@
+# Builds the images, the Helm chart, apictl and quickstart.sh for this machine's architecture, without privileges:
+#
+#   docker build --output build/dist .
+#
+# podman takes the same arguments. docs/how-to/build-the-packages.md explains the build arguments.
+# The first three stages contain only tools, and deploy/container.sh runs make in them.
+
+FROM docker.io/library/debian:13 AS gateway
+ARG DEBIAN_MIRROR=""
+ARG DEBIAN_SECURITY_MIRROR=""
+ARG EXTRA_CA_CERTS=""
+COPY deploy/dist/mirrors.sh /deploy/dist/
+COPY deploy/local/apt.sh /deploy/local/
+RUN /deploy/dist/mirrors.sh && /deploy/local/apt.sh --gateway git && git config --system safe.directory /src
+ENV NODE_EXTRA_CA_CERTS=/etc/ssl/certs/ca-certificates.crt
+WORKDIR /src
+
+FROM gateway AS tests
+RUN /deploy/local/apt.sh
+
+FROM gateway AS packages
+RUN /deploy/local/apt.sh --gateway ccache golang-go npm
+ARG ARCHITECTURES=""
+COPY deploy/dist/lib.sh deploy/dist/tools.sh /deploy/dist/
+RUN ARCHITECTURES="${ARCHITECTURES:-$(dpkg --print-architecture)}" /deploy/dist/tools.sh
+
+FROM packages AS build
+ARG ARCHITECTURES=""
+ARG GOPROXY=""
+ARG GOSUMDB=""
+ARG NPM_CONFIG_REGISTRY=""
+ARG SOURCE_DATE_EPOCH=0
+ARG TARGETARCH
+COPY . .
+# /cache keeps the downloads, the static libraries and the caches of both compilers, so the next build compiles only what has changed.
+# It must be a new folder: after a mount on an existing one, Debian 12's podman deletes all files of the stage.
+# Warnings are not errors here, because Debian may update the compiler after a release.
+RUN --mount=type=cache,id=apim-operator-$TARGETARCH,target=/cache,sharing=locked \
+	HOME=/cache WERROR='' make dist DIST=/dist ARCHITECTURES="${ARCHITECTURES:-$(dpkg --print-architecture)}" && rm -r build
+
+FROM scratch
+COPY --from=build /dist/ /
