@@ -149,7 +149,7 @@ bind_default() {
 }
 
 test_the_manual_has_the_rights_of_the_manifests() {
-	diff <(grep '^|' <(sed -n '/^## All rights/,$p' deploy/README.md)) <(tests/rights_table.py)
+	diff <(grep '^|' deploy/RBAC.md) <(tests/rights_table.py)
 }
 
 test_no_service_has_rights_on_secrets_deployments_or_jobs_of_other_namespaces() {
