@@ -68,7 +68,7 @@ static const struct condition_rule api[] = {
 	  .failed_status = "Unknown", .title = "compared" },
 	/* No flags, because many local clusters have no metrics-server. No Event, because the
 	 * autoscaler emits its own. */
-	{ COND_AUTOSCALER_INACTIVE, .role = ROLE_ADVISORY, .failed_status = "True", .title = "autoscaler" },
+	{ COND_AUTOSCALER_INACTIVE, .role = ROLE_ADVISORY, .failed_status = "True", .title = "no metrics" },
 	/* Advisory, because many clusters never assign an external address. */
 	{ COND_EXPOSED, REASON_ADDRESS_PENDING, .role = ROLE_ADVISORY,
 	  .flags = SHOW_PROBLEM | SHOW_PENDING | SHOW_OBSTACLE },
