@@ -385,6 +385,7 @@ next_steps_print() {
 		  kubectl get -n wso2 secret/wso2apim-admin -o go-template='{{.data.password | base64decode | println}}'
 		  kubectl port-forward -n wso2 service/wso2apim 9443
 		Then visit https://localhost:9443/devportal/ and accept its self-signed certificate.
+		Its code samples use the API's address in the cluster. From this machine, use localhost:9095 instead.
 
 		Continue with docs/tutorial/first-api.md. To remove the trial, run $(shell_quote "$0") --uninstall
 	END
