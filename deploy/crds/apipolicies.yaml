@@ -70,7 +70,8 @@ spec:
                   type: object
                   description: >-
                     Settings that apply if neither the API nor its document sets a value. Maps are merged by key. The security and
-                    rateLimits fields refer to objects in the operator's namespace.
+                    rateLimits fields refer to objects in the operator's namespace. Here, security takes only one name, and
+                    replaces only the default Security.
                   # make golden-update copies these from apis.yaml.
                   properties: &settings
                     security:

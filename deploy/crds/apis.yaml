@@ -327,8 +327,8 @@ spec:
                 updateTimeStamp:
                   type: string
                   description: >-
-                    Changing this value triggers a reconcile. The value is also the suffix of the build Job's name. You do not
-                    need it to update an API.
+                    Each new value forces a build, even if the image already exists. The value is also the suffix of the build
+                    Job's name. You do not need it to update an API.
                 override: {type: boolean, description: Build the image even if one with the same content exists. The build runs once for each change to the spec.}
                 version: {type: string, description: The first part of the image tag if the API has several documents. Defaults to v1.0.0.}
                 environmentVariables:
@@ -551,7 +551,7 @@ spec:
                       type:
                         type: string
                         maxLength: 316
-                        description: "Accepted, ResolvedRefs, Built, Programmed, Exposed, PoliciesResolved, UnusedFields, Ready, Reconciling, Stalled."
+                        description: "The type of the condition, such as Accepted, ResolvedRefs, Built, Programmed, Exposed, Ready, Reconciling or Stalled."
                       status:
                         type: string
                         enum: ["True", "False", "Unknown"]

@@ -88,7 +88,7 @@ spec:
                       issued: {type: integer, format: int64, description: The Unix time of its creation.}
                       expires: {type: integer, format: int64, description: "When the key expires, or 0 if it never does."}
                       name: {type: string, description: The name that its owner gave it.}
-                      suffix: {type: string, description: The last four characters of the secret.}
+                      suffix: {type: string, description: The last four characters of the key.}
                 subscriptions:
                   description: The APIs that the application subscribes to.
                   type: array

@@ -190,8 +190,8 @@ spec:
                       keySha256:
                         type: array
                         description: >-
-                          The SHA-256 hash of the consumer's key in hex, or two hashes during a rotation. Run apictl key new to
-                          generate a key and its hash.
+                          The SHA-256 hash of the consumer's key in hex, or up to four hashes during a rotation. Run apictl key
+                          new to generate a key and its hash.
                         minItems: 1
                         maxItems: 4
                         items: {type: string, pattern: "^[0-9a-fA-F]{64}$"}

@@ -189,7 +189,7 @@ spec:
                       type:
                         type: string
                         maxLength: 316
-                        description: "Accepted, Programmed, UnusedFields, Ready, Reconciling, Stalled."
+                        description: "Accepted, Programmed, BackendsReady, ReplicasAvailable, UnusedFields, Ready, Reconciling, Stalled."
                       status:
                         type: string
                         enum: ["True", "False", "Unknown"]

@@ -89,7 +89,7 @@ const struct conf_key conf_keys[] = {
 	RANGE(CONTROLLER, "hpaMaxReplicas", max_replicas, 1, MAX_REPLICAS,
 		"The maximum number of pods per gateway, even if an API requests more."),
 	RANGE(CONTROLLER, "hpaTargetAverageUtilizationCPU", cpu_percent, 1, 1000,
-		"The target of all autoscalers, in percent of the CPU request."),
+		"The default target of autoscalers, in percent of the CPU request."),
 	RANGE(CONTROLLER, "hpaTargetMillicores", target_millicores, 1, 100000,
 		"The CPU usage at which a gateway with the default CPU request is scaled up."),
 	RANGE(CONTROLLER, "hpaScaleUpStabilizationSeconds", scale_up_window_s, 0, MAX_SECONDS,
