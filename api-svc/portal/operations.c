@@ -163,6 +163,8 @@ static struct json *operation_json(struct arena *a, const struct operations_sour
 	json_set_str(a, json, "fields",
 		from->includes_search_text ? field_names(a, from->root, method, key) : NULL);
 	json_set(a, json, "scopes", scopes(a, op));
+	if (op->all_scopes && op->n_scopes > 1)
+		json_set_bool(a, json, "allScopes", true);
 	json_set(a, json, "limit", operations_limit(a, &op->tier, &op->rate_limits));
 	json_set_str(a, json, "tool", tool_name(from->api, op));
 	if (op->n_examples > 0)

@@ -136,7 +136,8 @@ spec:
                       mock: {type: boolean, description: The gateway responds with an example of the document.}
                       tool: {type: string, description: "The operation's name as an MCP tool, if it is one."}
                       issuers: {type: array, x-kubernetes-list-type: atomic, items: {type: string}, description: "The issuers whose JWTs the operation accepts, if the portal is not among them."}
-                      scopes: {type: array, x-kubernetes-list-type: atomic, items: {type: string}, description: The operation's scopes. A caller needs one of them.}
+                      scopes: {type: array, x-kubernetes-list-type: atomic, items: {type: string}, description: "The operation's scopes. A caller needs one of them, unless allScopes is true."}
+                      allScopes: {type: boolean, description: A caller needs all of the operation's scopes.}
                       limit:
                         type: object
                         description: The operation's own rate limit, in the same format as spec.limit.
@@ -148,7 +149,7 @@ spec:
                           bytes: {type: integer, format: int64, description: The number of bytes allowed per period.}
                           per: {type: string, description: "Each claim, header or address has its own counter. Missing if all callers share one."}
                           perName: {type: string, description: The name of that claim or header.}
-                      security: {type: array, x-kubernetes-list-type: atomic, items: {type: string}, description: "The operation's own rate limit, in the same format as spec.limit."}
+                      security: {type: array, x-kubernetes-list-type: atomic, items: {type: string}, description: "How callers of this operation authenticate, in the same format as spec.security."}
                       apiKey:
                         type: object
                         description: Where an API key is sent.

@@ -114,15 +114,29 @@ static void add_operation_details(
 	}
 }
 
+static void add_scopes(struct arena *a, struct str *text, const struct json *operation)
+{
+	const struct json *scopes = json_get(operation, "scopes");
+	const char *conjunction = json_get_bool(operation, "allScopes", false) ? " and " : " or ";
+
+	if (json_len(scopes) == 0)
+		return;
+	str_add(text, " (scope ");
+	json_foreach (scope, scopes) {
+		if (scope != json_first(scopes))
+			str_add(text, conjunction);
+		str_add(text, markdown_safe(a, json_str(scope)));
+	}
+	str_addc(text, ')');
+}
+
 static void add_operation(struct arena *a, struct str *text, const struct json *o)
 {
-	const struct json *scopes = json_get(o, "scopes");
 	const char *summary = json_get_str(o, "summary");
 
 	str_addf(text, "- `%s %s`%s%s", json_get_str(o, "method"), json_get_str(o, "path"),
 		summary ? ": " : "", summary ? markdown_safe(a, summary) : "");
-	if (scopes)
-		str_addf(text, " (scope %s)", markdown_safe(a, json_str(json_first(scopes))));
+	add_scopes(a, text, o);
 	str_add(text, json_get_bool(o, "open", false) ? " (no token)\n" : "\n");
 }
 

@@ -1,5 +1,8 @@
 /* What the PortalAPI lists of the limits that the gateway enforces. */
+#include <string.h>
+
 #include "lib/base/arena.h"
+#include "lib/base/hash.h"
 #include "lib/json/json.h"
 #include "tests/support/served.h"
 #include "tests/support/unit.h"
@@ -54,10 +57,35 @@ static void each_operation_of_the_document_is_listed(void **state UNUSED)
 				"{'method':'GET','path':'/b','documentPath':'/b/','summary':'Slash','open':true}]")));
 }
 
+static void all_scopes_of_a_rule_are_listed_as_required(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_new(a);
+	const char *security = json_text(a,
+		json_format(a,
+			"{'type':'jwt','entries':[{'issuer':'idp','audience':'store','jwksURL':'https://keys'}]}"));
+	const struct json *operation;
+
+	served_configure(s, "portal", "{}");
+	served_put(s, "Security", "staff", "'spec':{}");
+	served_put(s, "Secret", "staff-security",
+		arena_printf(a, "'data':{'security.json':'%s'}",
+			base64_encode(a, security, strlen(security))));
+	served_document(s, "v1", "x-wso2-disable-security: false");
+	served_spec(
+		s, "{'security':['staff'],'operations':[{'match':'GET /x','scopes':['a','b']}]}");
+	served_settle(s);
+	operation = json_first(
+		json_path(served_get(s, KIND_PORTAL_API, "store"), "spec", "operations", NULL));
+	assert_int_equal(json_len(json_get(operation, "scopes")), 2);
+	assert_true(json_get_bool(operation, "allScopes", false));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(each_operation_of_the_document_is_listed),
+		cmocka_unit_test(all_scopes_of_a_rule_are_listed_as_required),
 		cmocka_unit_test(a_limit_is_listed_with_what_it_counts_by),
 	};
 

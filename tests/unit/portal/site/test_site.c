@@ -198,6 +198,19 @@ static void markdown_has_parameters_and_bodies_of_a_packed_document(void **state
 	assert_null(strstr(text, "`id`"));
 }
 
+static void markdown_lists_every_scope_of_an_operation(void **state)
+{
+	struct scene *s = *state;
+	const char *id = catalog_id(s->a, (struct ref){ KIND_PORTAL_API, "shop", "a" });
+
+	put(s, "{'apiVersion':'wso2.com/v1alpha1','kind':'PortalAPI','metadata':{'namespace':'shop',"
+	       "'name':'a'},'spec':{'title':'A','version':'v1','context':'/a','api':'a','operations':["
+	       "{'method':'GET','path':'/a','scopes':['read','write']},"
+	       "{'method':'PUT','path':'/a','scopes':['read','write'],'allScopes':true}]}}");
+	assert_non_null(strstr(text_at(s, arena_printf(s->a, APIS "/%s/markdown", id)),
+		"- `GET /a` (scope read or write)\n- `PUT /a` (scope read and write)\n"));
+}
+
 static void markdown_keeps_variants_apart(void **state)
 {
 	struct scene *s = *state;
@@ -328,6 +341,7 @@ int main(void)
 		a_test(search_finds_tags_and_fields),
 		a_test(catalogue_is_ordered_and_filtered_by_category),
 		a_test(only_publishers_see_namespaces_and_digests),
+		a_test(markdown_lists_every_scope_of_an_operation),
 		a_test(markdown_keeps_variants_apart),
 		a_test(catalogue_is_there_as_text),
 		a_test(markdown_has_parameters_and_bodies_of_a_packed_document),
