@@ -74,8 +74,22 @@ static bool has_word(const char *scope, const char *word)
 	return false;
 }
 
-/* Checks the token's scopes. As at the gateway, any one of the operation's scopes is enough. */
-static bool scope_suffices(
+/* Checks the token's scopes against an item of the PortalAPI's spec.operations. */
+static bool operation_accepts(const struct json *operation, const char *scope)
+{
+	const struct json *required = json_get(operation, "scopes");
+	size_t n_granted = 0;
+
+	json_foreach (word, required)
+		if (json_str(word) && has_word(scope, json_str(word)))
+			n_granted++;
+	if (n_granted == json_len(required))
+		return true;
+	return n_granted > 0 && !json_get_bool(operation, "allScopes", false);
+}
+
+/* Checks the token's scopes against an operation of an OpenAPI document. Any one is enough. */
+static bool document_accepts(
 	const struct json *document, const struct json *operation, const char *scope)
 {
 	const struct json *security = json_get(operation, "security");
@@ -95,7 +109,9 @@ static bool scope_suffices(
 	return !needs_scope;
 }
 
-/* Returns whether the scopes allow the operation, or false if the document has to be read first. */
+/* Returns whether the scopes allow the operation, or false if the document has to be read first.
+ * The compiled operations take precedence, because they include the scopes that the API's rules
+ * set. An imported API has only its document. */
 static bool may_use(
 	struct txn *t, const struct entry *e, const struct soap_request *request, const char *scope)
 {
@@ -104,13 +120,19 @@ static bool may_use(
 	const char *text;
 	struct err ignored;
 
+	json_foreach (operation, e->operations)
+		if (str_eq(json_get_str(operation, "path"), request->path) &&
+			str_eq_nocase(json_get_str(operation, "method"), request->method))
+			return operation_accepts(operation, scope);
 	if (json_len(e->scopes) == 0)
 		return true;
 	if (!txn_get(t, e->document, &object))
 		return false;
 	text = published_unpack(t->arena, json_get_str(json_get(object, "spec"), "document"));
 	document = text ? yaml_parse(t->arena, text, strlen(text), NULL, &ignored) : NULL;
-	return scope_suffices(document,
+	if (!document)
+		return false;
+	return document_accepts(document,
 		json_path(document, "paths", request->path, str_lower(t->arena, request->method),
 			NULL),
 		scope);

@@ -12,6 +12,22 @@ static const struct contract_path products = { .template = "/products" };
 static const struct contract_operation get = { .method = METHOD_GET };
 static const struct contract_operation post = { .method = METHOD_POST };
 
+static void entry_edit(struct scene *s, const char *members)
+{
+	scene_put(s, arena_printf(s->a,
+			     "{'apiVersion':'wso2.com/v1alpha1','kind':'PortalAPI','metadata':"
+			     "{'namespace':'shop','name':'online-store'},'spec':{%s}}",
+			     members));
+}
+
+static int setup(void **state)
+{
+	const int status = scene_begin_shop(state);
+
+	entry_edit(*state, "'document':'{paths: {/products: {get: {}, post: {}}}}'");
+	return status;
+}
+
 static const char *get_token(struct scene *s, const char *scope)
 {
 	return text_of(scene_post(s, "/oauth2/token", scene_client(s, APPLICATION),
@@ -99,13 +115,43 @@ static void scope_of_the_operation_is_looked_at(void **state)
 {
 	struct scene *s = *state;
 
-	scene_put(s, "{'apiVersion':'wso2.com/v1alpha1','kind':'PortalAPI','metadata':"
-		     "{'namespace':'shop','name':'online-store'},'spec':{'document':"
-		     "'{paths: {/products: {get: {security: [{oauth: []}]}, "
-		     "post: {security: [{oauth: [read, write]}]}}}}'}}");
+	entry_edit(s, "'document':'{paths: {/products: {get: {security: [{oauth: []}]}, "
+		      "post: {security: [{oauth: [read, write]}]}}}}'");
 	assert_true(ask_about(s, get_token(s, ""), &get).is_active);
 	assert_int_equal(ask_about(s, get_token(s, ""), &post).token.refused, 900910);
 	assert_true(ask_about(s, get_token(s, "read"), &post).is_active);
+}
+
+static void scopes_that_the_document_lacks_are_required_too(void **state)
+{
+	struct scene *s = *state;
+
+	entry_edit(s, "'operations':[{'method':'GET','path':'/products'},"
+		      "{'method':'POST','path':'/products','scopes':['read','write']}]");
+	assert_true(ask_about(s, get_token(s, ""), &get).is_active);
+	assert_int_equal(ask_about(s, get_token(s, ""), &post).token.refused, 900910);
+	assert_true(ask_about(s, get_token(s, "read"), &post).is_active);
+}
+
+static void an_operation_can_require_all_of_its_scopes(void **state)
+{
+	struct scene *s = *state;
+
+	entry_edit(s,
+		"'scopes':[{'name':'read'},{'name':'list'}],'operations':["
+		"{'method':'GET','path':'/products','scopes':['read','list'],'allScopes':true}]");
+	assert_int_equal(ask_about(s, get_token(s, "read"), &get).token.refused, 900910);
+	assert_true(ask_about(s, get_token(s, "read list"), &get).is_active);
+}
+
+static void a_call_is_refused_if_its_scopes_cannot_be_determined(void **state)
+{
+	struct scene *s = *state;
+
+	entry_edit(s, "'document':'{paths: ['");
+	assert_int_equal(ask_about(s, get_token(s, ""), &post).token.refused, 900910);
+	entry_edit(s, "'document':null");
+	assert_int_equal(ask_about(s, get_token(s, ""), &post).token.refused, 900910);
 }
 
 static void other_documents_are_no_questions(void **state)
@@ -122,7 +168,7 @@ static void other_documents_are_no_questions(void **state)
 		assert_false(soap_request_read(a, texts[i], strlen(texts[i]), &q));
 }
 
-#define TEST(name) cmocka_unit_test_setup_teardown(name, scene_begin_shop, scene_end)
+#define TEST(name) cmocka_unit_test_setup_teardown(name, setup, scene_end)
 
 int main(void)
 {
@@ -131,6 +177,9 @@ int main(void)
 		TEST(refusal_names_its_reason),
 		TEST(suspended_owner_passes_neither_soap_nor_introspection),
 		TEST(scope_of_the_operation_is_looked_at),
+		TEST(scopes_that_the_document_lacks_are_required_too),
+		TEST(an_operation_can_require_all_of_its_scopes),
+		TEST(a_call_is_refused_if_its_scopes_cannot_be_determined),
 		cmocka_unit_test(other_documents_are_no_questions),
 	};
 
