@@ -146,6 +146,8 @@ service_obj := $(call obj,$(foreach s,$(SERVICES) portal/server bus-access cli/a
 # What main is called in a test file; tests/runner.c calls it.
 $(call obj,$(UNIT) $(GOLDEN) $(INTEGRATION)): ALL_CFLAGS += -Dmain=$(subst .,_,$(subst -,_,$(subst /,_,$<)))
 $(call obj,$(UNIT) $(GOLDEN) $(INTEGRATION)): tests/runner.c
+# Optimising a test file takes longer than running it. The code under test is still optimised.
+$(call obj,$(UNIT) $(INTEGRATION)): TEST_CFLAGS += -O0 -U_FORTIFY_SOURCE
 
 $B/tests/unit-tests: $(call obj,$(UNIT) $(GOLDEN) $(call src,tests/support/released) $(filter-out %/main.c %/keys.c %/log.c,$(wildcard tests/sim/*.c))) $(gateway_test_obj)
 $B/tests/integration-tests: $(call obj,$(INTEGRATION) $(GOLDEN))
