@@ -21,4 +21,9 @@ stamps+=" -X main.version=$(version_of github.com/nats-io/natscli)"
 stamps+=" -X go.universe.tf/metallb/internal/version.version=$(version_of go.universe.tf/metallb)"
 stamps+=" -X github.com/projectcontour/contour/internal/build.Version=$(version_of github.com/projectcontour/contour)"
 
+# These libraries are most of the code, and compile much faster without optimisation. Only Kubernetes itself needs their speed.
+if [[ " $* " != *" ./kube "* ]]; then
+	for libraries in k8s.io sigs.k8s.io github.com/nats-io; do go_flags+=("-gcflags=$libraries/...=-dwarf=false -N -l"); done
+fi
+
 go_build "$dir" "$stamps" "$@"
