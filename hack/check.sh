@@ -4,12 +4,16 @@
 # A check that fails stops neither make nor other checks: its output is shown, and the time of LOG is 0, so that the check
 # runs again the next time. count.awk reads all logs and fails.
 set -uo pipefail
-# shellcheck source=tests/jobs.sh
-[[ -z ${JOB_TOKENS:-} ]] || { . tests/jobs.sh && job_run "$0" "$@"; exit; }
 log=$1
 shift
 name=${log#*/*/}
 name=${name%.log}
+if [[ -n ${JOB_TOKENS:-} ]]; then
+	echo "  RUN  $name" # make test shows a stage's last line as its progress
+	# shellcheck source=tests/jobs.sh
+	. tests/jobs.sh && job_run "$0" "$log" "$@"
+	exit
+fi
 result='^(\[ +OK \]|\[  FAILED  \]|ok - |not ok - )'
 
 mkdir -p "${log%/*}"
