@@ -28,6 +28,8 @@ all && /^# .*: [0-9]+s(, CPU .*)?$/
 END {
 	for (i = 1; i <= failed; i++)
 		print failures[i]
+	if (passed + failed == 0 && ENVIRON["T"] != "")
+		print "T is \"" ENVIRON["T"] "\", which matches no test: use a part of a test's name or of its file's path"
 	printf "%d passed, %d failed\n", passed, failed
 	exit failed > 0 || passed == 0
 }

@@ -85,6 +85,12 @@ test_a_machine_that_cannot_run_the_cluster_skips_it_except_in_ci() {
 	FULL=wide fails tests/run.sh
 }
 
+test_a_filter_that_matches_nothing_is_named() {
+	tree_make
+	fails make unit logs=/dev/null T=tabels
+	same 'T is "tabels"' "$(make unit logs=/dev/null T=tabels 2>&1 | grep -o '^T is "[a-z]*"')"
+}
+
 test_without_a_build_no_test_runs() {
 	tree_make
 	echo 'all: ; false' >>Makefile
