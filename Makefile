@@ -241,7 +241,7 @@ push: ## build all images and the chart, and push the images to REGISTRY=registr
 messages: ## list every condition, event, error and log line in the sources (IN=paths: only there)
 	$(Q)hack/messages.py $(IN)
 help: ## this list
-	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed 's/:.*## /\t/' | expand -t 18
+	@grep -hE '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | sed 's/:.*## /\t/' | expand -t 18
 clean: ## remove what make built (not the cluster: make down)
 	$(Q)rm -rf $B
 .DELETE_ON_ERROR:

@@ -99,7 +99,7 @@ e2e: $B/tests/e2e/load $B/bin/apictl ## the scenarios on the running cluster (E2
 
 # ---- conformance: a real gateway on free ports, byte by byte; make conformance CASES=pattern ----
 .PHONY: conformance
-conformance: gateway $B/bin/toolkit | $(if $(filter every-change,$(PART)),,build/tools/opa) $(if $(findstring keycloak,$(CASES)),build/tools/keycloak) ## what clients of a gateway see, raw sockets and signals included
+conformance: gateway $B/bin/toolkit | $(if $(filter every-change,$(PART)),,build/tools/opa) $(if $(findstring keycloak,$(CASES)),build/tools/keycloak) ## what clients of a gateway see, raw sockets and signals included (CASES=text: only matching tests)
 	$(Q)tests/conformance/run.sh $B '$(CASES)' $(PART:%=--part=%)
 
 # ---- simulation: the operator in one process, on a cluster and a bus in memory; SEED=n make sim tells one line by line ----
