@@ -26,7 +26,7 @@ if preflight=$(deploy/local/preflight.sh cluster 2>&1); then
 elif [[ -z ${FULL:-} ]]; then
 	cluster_obstacle=${preflight##*$'\n'} STAGES=8
 else
-	echo "$preflight" >&2
+	printf '%s\n' "$preflight" "Without FULL, 'make test' runs the tests that need no cluster. CI runs the part wide for every pull request." >&2
 	exit 1
 fi
 STAGE_LOGS=$PWD/build/logs/test
