@@ -70,8 +70,8 @@ def paused(pid):
 class Ports:
     """A port is often bound long after it was chosen. So a process leases blocks of ports and gives out each port once. The lease is an
     abstract socket, which the kernel releases with the process: other workers and runs on this machine lease other blocks. Outgoing connections
-    and other tests use ports above all blocks."""
-    FIRST, EACH, BLOCKS = 10000, 100, 50
+    and other tests use ports above all blocks. The local cluster, which may start meanwhile, uses fixed ports below them (up to 10259)."""
+    FIRST, EACH, BLOCKS = 10300, 100, 47
 
     def __init__(self):
         self.left, self.leases = [], []
