@@ -24,7 +24,8 @@ PORTAL   := web core keys token project people mail rest usage site
 COMPILE   = $(CCACHE) $(CC)
 CCACHE   := $(shell command -v ccache)
 
-STD    := -std=c17 -D_GNU_SOURCE
+# By default, char is signed on amd64 and unsigned on arm64, so the tests of one would not cover the other.
+STD    := -std=c17 -D_GNU_SOURCE -funsigned-char
 WARN   := -Wall -Wextra -Wpedantic -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wold-style-definition \
           -Wwrite-strings -Wpointer-arith -Wcast-qual -Wundef -Wvla -Wformat=2 -Wimplicit-fallthrough -Wswitch-enum \
           -Wnull-dereference
