@@ -13,7 +13,7 @@ from bench import ROOT, Candidate, commit, free_port, gateway, machine, make_con
 
 sys.path.insert(0, str(ROOT / "tests/conformance"))
 from support.bus import Bus  # noqa: E402
-from telemetry.tracing import Collector  # noqa: E402
+from support.collector import Collector  # noqa: E402
 
 
 def counter(port, name, result):

@@ -1,8 +1,9 @@
 """Connects the conformance tests to pytest.
 
-A test is a function (world, gateway) in its file's list STORIES. Each file has its own world and gateway. That gateway's logs are checked
+A test is a function (world, gateway) with the marker "story". Each file has its own world and gateway. That gateway's logs are checked
 at the end of the file, and those of a gateway that a test returns after the test.
 """
+import inspect
 import os
 import re
 import shutil
@@ -124,10 +125,11 @@ def logs_check(world, gateway):
 
 # ---- collection ----
 
-def item_of(collector, name, story):
+def item_of(collector, name, story, *arguments):
     def test(world, gateway, returned):
-        if own := story(world, gateway):
+        if own := story(world, gateway, *arguments):
             returned.append(own)
+    test.pytestmark = getattr(story, "pytestmark", [])
     return pytest.Function.from_parent(collector, name=name, callobj=test)
 
 
@@ -138,19 +140,31 @@ def is_selected(pattern, path, name):
 def part_of(source, name):
     """Returns the part in the comment "full (PART): why" behind the test's name, or else in that of the file."""
     marks = re.findall(r"^(?:def (\w+)\(.*\):  )?# full \((\w+)\): ", source, re.MULTILINE)
-    parts = [part for function, part in marks if name.startswith(function)]  # a variant's name begins with that of its function
+    parts = [part for function, part in marks if function in ("", name)]
     return parts[-1] if parts else "every-change"
 
 
 def pytest_pycollect_makeitem(collector, name, obj):
-    if name != "STORIES":
+    marks = getattr(obj, "pytestmark", []) if inspect.isfunction(obj) else []
+    story = next((mark for mark in marks if mark.name == "story"), None)
+    if not story:
         return []
-    pattern = collector.config.getoption("cases")
-    if part := collector.config.getoption("part"):
-        source = collector.path.read_text()
-        obj = [story for story in obj if part_of(source, story.__name__) == part]
-    items = [item_of(collector, story.__name__, story) for story in obj if is_selected(pattern, collector.path, story.__name__)]
-    return items and [*items, item_of(collector, f"{collector.path.stem}: {FILE_END}", logs_check)]
+    part = collector.config.getoption("part")
+    if part and part_of(collector.path.read_text(), name) != part:
+        return []
+    variants = story.kwargs.get("variants", [(name,)])
+    items = [item_of(collector, title.replace("{name}", name), obj, *arguments) for title, *arguments in variants]
+    return [item for item in items if is_selected(collector.config.getoption("cases"), collector.path, item.name)]
+
+
+class StoryFile(pytest.Module):
+    def collect(self):
+        items = list(super().collect())
+        return items and [*items, item_of(self, f"{self.path.stem}: {FILE_END}", logs_check)]
+
+
+def pytest_pycollect_makemodule(module_path, parent):
+    return None if module_path.name == "__init__.py" else StoryFile.from_parent(parent, path=module_path)
 
 
 def pytest_collection_modifyitems(session, config, items):

@@ -1,15 +1,9 @@
 """A test for each dialog of cases/*.case."""
-from support.dialog import play, read_cases
-from support.world import HERE
+import pytest
 
-DIALOGS = [case for path in sorted((HERE / "cases").glob("*.case")) for case in read_cases(path)]
-
-
-def story_of(name, steps):
-    def story(world, gateway):
-        play(gateway, world.tokens, steps)
-    story.__name__ = name
-    return story
+from support.dialog import DIALOGS, play
 
 
-STORIES = [story_of(name, steps) for name, steps in DIALOGS]
+@pytest.mark.story(variants=DIALOGS)
+def story(world, gateway, steps):
+    play(gateway, world.tokens, steps)

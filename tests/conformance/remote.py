@@ -12,8 +12,7 @@ import urllib.request
 from pathlib import Path
 from urllib.parse import urlsplit
 
-from dialogs import DIALOGS
-from support.dialog import play
+from support.dialog import DIALOGS, play
 from support.surroundings import World
 from support.world import PATIENCE, Tokens, credentials_of, make_certificates, name_matches, says_healthy, wait
 

@@ -3,18 +3,14 @@ import base64
 import json
 import time
 
-from proxy.hooks import ask, seen
+import pytest
+
 from support.compiled import compile_documents, document
+from support.hooks import ask, seen
 from support.world import CLAIMS, NOW, openssl, wait
 
-STORIES = []
 PATHS = ("paths: {/files/a: {get: {}}, /files/open: {get: {x-wso2-disable-security: true}}, "
          "/files/sandbox: {get: {x-wso2-sandbox-endpoints: {urls: ['http://127.0.0.1:@BACKEND@']}}}}")
-
-
-def story(function):
-    STORIES.append(function)
-    return function
 
 
 def telling(world, seconds=600):
@@ -59,7 +55,7 @@ def is_signed(gateway, token, public):
         return False
 
 
-@story
+@pytest.mark.story
 def a_backend_is_told_who_calls_by_a_token_of_the_gateways_own(world, _):
     gateway = telling(world)
     public = give_key(gateway, "one")
@@ -85,7 +81,7 @@ def a_backend_is_told_who_calls_by_a_token_of_the_gateways_own(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def what_a_token_brings_for_the_backend_goes_before_the_gateways_own(world, _):
     gateway = telling(world)
     give_key(gateway, "one")
@@ -94,7 +90,7 @@ def what_a_token_brings_for_the_backend_goes_before_the_gateways_own(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def without_its_key_a_gateway_passes_nothing_on_and_another_key_counts_within_seconds(world, _):
     gateway = telling(world)
     gateway.environment["GATEWAY_WORKERS"] = "1"

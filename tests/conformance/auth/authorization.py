@@ -1,74 +1,25 @@
 """x-apim-authorization: an outside service allows or denies each call."""
-import http.server
 import json
 import re
 import socket
 import subprocess
-import threading
 
-from documents.openapi import OPEN, bearer, call
-from proxy.traffic import ANY, CACHED, SECURED, seen, serve
-from support.world import HERE, PATIENCE, api_key, basic, free_port, is_listening, running, wait
+import pytest
 
-STORIES = []
+from support.authorization import Service
+from support.calls import OPEN, bearer, call
+from support.traffic import ANY, CACHED, SECURED, seen, serve
+from support.world import HERE, api_key, basic, free_port, is_listening, running, wait
+
 OPA = HERE.parent.parent / "build/tools/opa/bin/opa"
 MANUAL = HERE.parent.parent / "docs/reference/authorization.md"
-
-
-def story(function):
-    STORIES.append(function)
-    return function
-
-
-class Handler(http.server.BaseHTTPRequestHandler):
-    protocol_version = "HTTP/1.1"
-    disable_nagle_algorithm = True
-
-    def do_POST(self):
-        service = self.server
-        service.inputs.append(json.loads(self.rfile.read(int(self.headers["Content-Length"])))["input"])
-        service.requests.append((self.path, self.client_address))
-        service.responds.wait(PATIENCE)
-        body = service.body if isinstance(service.body, bytes) else json.dumps(service.body).encode()
-        self.send_response(service.status)
-        self.send_header("Content-Length", str(len(body)))
-        self.end_headers()
-        self.wfile.write(body)
-
-    def log_message(self, *_):
-        pass
-
-
-class Service(http.server.ThreadingHTTPServer):
-    daemon_threads = True
-
-    def __init__(self):
-        super().__init__(("127.0.0.1", 0), Handler)
-        self.status, self.body, self.inputs, self.requests, self.responds = 200, {"result": True}, [], [], threading.Event()
-        self.responds.set()
-        threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()
-
-    def extension(self, **more):
-        setting = {"url": f"http://127.0.0.1:{self.server_address[1]}/v1/data/a", "timeoutMs": 60000} | more
-        return f"x-apim-authorization: {json.dumps(setting)}\n"
-
-    def allow(self, headers):
-        self.body = {"result": {"allow": True, "headers": headers}}
-
-    def handle_error(self, *_):
-        pass  # the gateway did not wait
-
-    def stop(self):
-        self.responds.set()
-        self.shutdown()
-        self.server_close()
 
 
 def results(gateway):
     return [gateway.metric(rf'gateway_authorizations_total\{{result="{result}"\}}') for result in ("allowed", "denied", "failed")]
 
 
-@story
+@pytest.mark.story
 def the_authorization_service_gets_the_call_and_all_claims_after_authentication(world, _):
     with running(Service()) as service:
         gateway = serve(world, service.extension(headers=["X-Tenant", "X-Absent"]) + SECURED + "paths: {'/orders/{id}': {get: {operationId: show}}}")
@@ -89,7 +40,7 @@ def the_authorization_service_gets_the_call_and_all_claims_after_authentication(
     return gateway
 
 
-@story
+@pytest.mark.story
 def the_authorization_service_gets_no_api_key(world, _):
     with running(Service()) as service:
         gateway = serve(world, service.extension(headers=["Cookie", "key"]) + ANY +
@@ -100,7 +51,7 @@ def the_authorization_service_gets_no_api_key(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def nothing_but_true_from_the_authorization_service_allows_a_call(world, _):
     denials = [(200, {"result": False}), (200, {"result": {"allow": False}})]
     failures = [(200, body) for body in ({}, {"result": {}}, {"result": "true"}, {"result": 1}, {"result": [True]}, {"allow": True}, b"true", b"<html>",
@@ -123,7 +74,7 @@ def nothing_but_true_from_the_authorization_service_allows_a_call(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def an_authorization_service_that_is_silent_down_or_untrusted_allows_nothing(world, _):
     with running(Service()) as service:
         service.responds.clear()
@@ -145,7 +96,7 @@ def an_authorization_service_that_is_silent_down_or_untrusted_allows_nothing(wor
     return gateway
 
 
-@story
+@pytest.mark.story
 def headers_of_the_authorization_service_replace_the_callers_and_divide_the_cache(world, _):
     with running(Service()) as service:
         gateway = serve(world, service.extension() + CACHED + OPEN + ANY + "x-apim-headers: {request: {set: {X-Role: guest}}}")
@@ -162,7 +113,7 @@ def headers_of_the_authorization_service_replace_the_callers_and_divide_the_cach
     return gateway
 
 
-@story
+@pytest.mark.story
 def the_authorization_service_is_asked_once_for_a_validated_body(world, _):
     body = "requestBody: {content: {application/json: {schema: {type: object}}}}"
     with running(Service()) as service:
@@ -173,7 +124,7 @@ def the_authorization_service_is_asked_once_for_a_validated_body(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def authorization_by_the_real_opa_follows_the_policy_of_the_manual(world, _):  # full (wide): it needs OPA
     policy, port = world.folder / "orders.rego", free_port()
     policy.write_text(re.search(r"```rego\n(.*?)```", MANUAL.read_text(), re.DOTALL)[1])

@@ -2,23 +2,19 @@
 import hashlib
 import json
 
-from auth.authorization import Service
-from auth.credentials import ask_for_key
-from documents.openapi import bearer, call, expect
-from mcp.mcp_tools import ISSUER, MCP, failure, names, rpc, use
-from proxy.traffic import CACHED, daily, seen
-from runtime.edits import document as shop_document
+import pytest
+
+from support.authorization import Service
+from support.calls import bearer, call, expect
 from support.compiled import compile_documents, document
+from support.consumers import ask_for_key, consumer, consumers
+from support.edits import document as shop_document
+from support.mcp_tools import ISSUER, MCP, failure, names, rpc, use
 from support.pod import Pod, jwt
+from support.traffic import CACHED, daily, seen
 from support.world import CLAIMS, api_key, api_keys, basic, get, key_manager, running, users, wait
 
-STORIES = []
 ANY = "paths: {/**: {get: {}}}\n"
-
-
-def story(function):
-    STORIES.append(function)
-    return function
 
 
 def issuer(world, name, **more):
@@ -38,14 +34,6 @@ def serve(world, text, staff=None, files=None, **conf):
     return gateway.start()
 
 
-def consumer(name, *keys, **more):
-    return {"name": name, "keySha256": [hashlib.sha256(key.encode()).hexdigest() for key in keys]} | more
-
-
-def consumers(*entries):
-    return json.dumps({"type": "apikey", "entries": [], "consumers": entries})
-
-
 def denying(claim, *values, file='{"type": "jwt"}'):
     return json.dumps(json.loads(file) | {"deny": [{"claim": claim, "values": values}]})
 
@@ -61,7 +49,7 @@ def refusal(gateway, path, headers):
     return line["status"], line.get("reason"), line.get("detail")
 
 
-@story
+@pytest.mark.story
 def callers_need_the_claims_of_their_issuer(world, _):
     gateway = serve(world, "security: [staff: []]\n" + ANY, {"issuers": [
         issuer(world, "staff", claims={"client_id": ["shop", "kiosk"], "verified": [True]}),
@@ -78,7 +66,7 @@ def callers_need_the_claims_of_their_issuer(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def callers_need_the_claims_of_an_operation_in_every_spelling(world, _):
     rules = [{"match": "tag:admin", "claims": {"realm_access.roles": ["admin"]}}]
     gateway = serve(world, """security: [staff: [], opaque: [], users: [], keys: []]
@@ -101,7 +89,7 @@ paths:
     return gateway
 
 
-@story
+@pytest.mark.story
 def callers_see_only_their_tools_and_ask_for_prefixed_scopes(world, _):
     gateway = serve(world, MCP + """security: [staff: []]
 paths:
@@ -119,7 +107,7 @@ paths:
     return gateway
 
 
-@story
+@pytest.mark.story
 def callers_are_denied_although_token_and_response_are_cached(world, _):
     gateway = serve(world, CACHED + "security: [twin: [], staff: []]\n" + ANY)
     ann, bob, path = bearer(world, "staff", sub="ann", org={"id": 1}), bearer(world, "staff", sub="bob", org={"id": [2, 3]}), "/files/special/kept"
@@ -137,7 +125,7 @@ def callers_are_denied_although_token_and_response_are_cached(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def callers_of_every_type_can_be_denied(world, _):
     files = {"users": users(("ann", "x"), ("bob", "x")), "keys": api_keys(False), "opaque": key_manager(),
              "jobs": consumers(consumer("ann", "a"), consumer("bob", "b"))}
@@ -154,7 +142,7 @@ def callers_of_every_type_can_be_denied(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def callers_stay_out_while_a_deny_list_is_missing_or_damaged(world, _):
     gateway = serve(world, "security: [staff: []]\n" + ANY, {"deny": True})
     ann, bob = bearer(world, "staff", sub="ann"), bearer(world, "staff", sub="bob")
@@ -169,7 +157,7 @@ def callers_stay_out_while_a_deny_list_is_missing_or_damaged(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def callers_are_denied_by_all_workers_during_a_refused_edit(world, _):
     pod = Pod(world, shop_document(world.backend.port))
     gateway, token = pod.gateway.start(), world.tokens.get("")
@@ -184,7 +172,7 @@ def callers_are_denied_by_all_workers_during_a_refused_edit(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def callers_that_are_consumers_have_scopes_and_lose_their_keys(world, _):
     crowd = [consumer(f"job-{n}", f"key-{n}") for n in range(2000)]
     billing = {"scopes": ["read", "list"], "claims": {"tenant": "red"}}
@@ -207,7 +195,7 @@ def callers_that_are_consumers_have_scopes_and_lose_their_keys(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def callers_that_are_consumers_need_the_scopes_of_their_scheme(world, _):
     gateway = serve(world, """components: {securitySchemes: {jobs: {type: apiKey, in: header, name: X-Key}}}
 paths:
@@ -221,7 +209,7 @@ paths:
     return gateway
 
 
-@story
+@pytest.mark.story
 def callers_that_are_consumers_are_known_by_their_names(world, _):
     files = {"jobs": consumers(consumer("billing", "old", "new", claims={"org": {"tenant": "red"}}), consumer("report", "other"))}
     api = {"security": ["jobs"], "rateLimits": ["each"], "headers": {"request": {"fromClaims": {"X-User": "sub", "X-Tenant": "org.tenant"}}}}

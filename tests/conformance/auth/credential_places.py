@@ -1,16 +1,11 @@
 """The gateway knows an API's credentials on all of its operations, and removes nothing else."""
-from auth.authorization import Service
-from auth.callers import consumer, consumers
-from documents.openapi import bearer, call
-from proxy.traffic import ANY, CACHED, contract, say, seen, serve
+import pytest
+
+from support.authorization import Service
+from support.calls import bearer, call
+from support.consumers import consumer, consumers
+from support.traffic import ANY, CACHED, contract, say, seen, serve
 from support.world import running
-
-STORIES = []
-
-
-def story(function):
-    STORIES.append(function)
-    return function
 
 
 def keyed(world, place, more=""):
@@ -24,7 +19,7 @@ def keyed(world, place, more=""):
     return gateway.start()
 
 
-@story
+@pytest.mark.story
 def no_operation_shows_an_api_key_to_hooks_or_the_authorization_service(world, _):
     hook = """x-apim-request-hook: |
   request.headers["X-Read"] = "read:" .. (request.headers["Shop-Key"] or request.query or request.headers["Cookie"])
@@ -38,7 +33,7 @@ def no_operation_shows_an_api_key_to_hooks_or_the_authorization_service(world, _
                 assert ("shop-key" in dict(seen(response))) == ((place, path) == ("header", "open"))
 
 
-@story
+@pytest.mark.story
 def an_open_operations_response_to_an_api_key_is_not_cached(world, _):
     path = "/a" + say("hello", "Cache-Control:max-age=60")
     for place, key in (("header", {"Shop-Key": "sk-ann"}), ("cookie", {"Cookie": "Shop-Key=sk-ann"})):
@@ -46,7 +41,7 @@ def an_open_operations_response_to_an_api_key_is_not_cached(world, _):
             assert ["Age" in call(gateway, path, headers).headers for headers in (key, {"Cookie": "a=1"}, {})] == [False, False, True], place
 
 
-@story
+@pytest.mark.story
 def only_the_cookie_with_the_credentials_is_removed(world, _):
     token = bearer(world, "staff")["Authorization"].split()[1]
     with running(serve(world, "security: [staff: []]\n" + ANY, api={"tokenFrom": {"cookie": "session"}})) as gateway:

@@ -1,23 +1,17 @@
 """Stories of passwords, API keys and key managers."""
 import base64
-import http.client
 import json
-import ssl
 import threading
 import time
 
+import pytest
+
+from support.consumers import ask_for_key
 from support.dialog import Connection
-from support.world import PATIENCE, Load, api_keys, basic, get, in_parallel, key_manager, users, wait
-
-STORIES = []
+from support.world import Load, api_keys, basic, get, in_parallel, key_manager, users, wait
 
 
-def story(function):
-    STORIES.append(function)
-    return function
-
-
-@story
+@pytest.mark.story
 def a_changed_password_counts_without_a_restart_or_a_failure(world, _):
     gateway = world.gateway().start()
     by = lambda user, password: get(gateway, "/users/basic", headers={"Authorization": basic(user, password)})[0]
@@ -35,7 +29,7 @@ def a_changed_password_counts_without_a_restart_or_a_failure(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def credentials_that_are_missing_at_the_start_are_an_internal_error_until_they_come(world, _):
     gateway = world.gateway()
     (gateway.credentials / "users.json").unlink()
@@ -50,16 +44,7 @@ def credentials_that_are_missing_at_the_start_are_an_internal_error_until_they_c
     return gateway
 
 
-def ask_for_key(gateway, user, method="GET", body=None, port=None, path="/apikey"):
-    context = ssl.create_default_context()
-    context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
-    c = http.client.HTTPSConnection("127.0.0.1", port or gateway.https, timeout=PATIENCE, context=context)
-    c.request(method, path, body, {"Authorization": user} if user else {})
-    r = c.getresponse()
-    return r.status, r.read().decode()
-
-
-@story
+@pytest.mark.story
 def keys_are_issued_to_users_and_let_callers_in(world, gateway):  # full (wide): it takes long
     status, key = ask_for_key(gateway, basic("keeper", "of keys"))
     assert status == 200 and key.count(".") == 2, (status, key)
@@ -79,7 +64,7 @@ def keys_are_issued_to_users_and_let_callers_in(world, gateway):  # full (wide):
     assert get(gateway, "/apikey", headers={"Authorization": basic("keeper", "of keys")})[0] == 404
 
 
-@story
+@pytest.mark.story
 def another_mac_key_ends_all_api_keys(world, _):
     gateway = world.gateway().start()
     key = {"X-Pet-Key": ask_for_key(gateway, basic("keeper", "of keys"))[1]}
@@ -89,7 +74,7 @@ def another_mac_key_ends_all_api_keys(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_key_manager_is_asked_once_per_token_and_worker(world, _):
     gateway = world.gateway(GATEWAY_WORKERS="1").start()
     asked = lambda token: world.tls.asked.count(token)
@@ -108,7 +93,7 @@ def a_key_manager_is_asked_once_per_token_and_worker(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_slow_key_manager_delays_nobody_else(world, _):
     gateway = world.gateway(GATEWAY_WORKERS="1").start()
     world.tls.release.clear()
@@ -129,7 +114,7 @@ def a_slow_key_manager_delays_nobody_else(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def the_gateways_own_credentials_may_change(world, _):
     gateway = world.gateway().start()
     world.tls.secret = "fresh"

@@ -2,8 +2,10 @@
 import http.client
 import json
 
-from auth.live import Portal, a_token, head, started
+import pytest
+
 from support import algorithms
+from support.portal import Portal, a_token, head, started
 from support.world import CLAIMS, PATIENCE, api_key, free_port, get, in_parallel, running
 
 PATH = "/store/v1.0.0/products"
@@ -13,6 +15,7 @@ def portal_variables(world, issuer=CLAIMS["iss"]):
     return {"PORTAL_ISSUER": issuer, "PORTAL_KEYS": json.dumps({"keys": [algorithms.jwk(world.tokens.key, "RSA")]})}
 
 
+@pytest.mark.story
 def credentials_of_the_portal_get_503_until_its_first_list_and_others_pass(world, _):  # full (wide): it takes long
     port = free_port()
     good, revoked = a_token(world, "good"), a_token(world, "revoked")
@@ -40,6 +43,7 @@ def credentials_of_the_portal_get_503_until_its_first_list_and_others_pass(world
     return gateway
 
 
+@pytest.mark.story
 def a_new_gateway_whose_first_requests_to_the_portal_fail_refuses_no_call(world, _):
     port, token = free_port(), a_token(world, "good")
     with running(Portal(port)) as portal:
@@ -47,7 +51,3 @@ def a_new_gateway_whose_first_requests_to_the_portal_fail_refuses_no_call(world,
         gateway = started(world, port, **portal_variables(world))
         assert gateway.in_each_worker(lambda: get(gateway, PATH, token)[0] == 200)
     return gateway
-
-
-STORIES = [credentials_of_the_portal_get_503_until_its_first_list_and_others_pass,
-           a_new_gateway_whose_first_requests_to_the_portal_fail_refuses_no_call]

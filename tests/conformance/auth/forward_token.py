@@ -4,32 +4,25 @@ import subprocess
 
 import pytest
 
-from auth.authorization import Service
-from auth.callers import consumer, consumers
-from auth.strict_issuers import resource, strict_issuer
-from documents.manifest import DOCUMENT, fields, laptop, secret
-from documents.openapi import bearer, call
-from mcp.mcp_tools import use
-from proxy.endpoints import GrpcBackend
-from proxy.endpoints import call as grpc_call
-from proxy.traffic import ANY, CACHED, say, seen, serve, url
+from support.authorization import Service
+from support.calls import bearer, call
+from support.consumers import consumer, consumers
+from support.grpc_peers import GrpcBackend, call as grpc_call
+from support.manifest import DOCUMENT, fields, laptop, resource, secret
+from support.mcp_tools import use
+from support.strict_issuer import strict_issuer
+from support.traffic import ANY, CACHED, say, seen, serve, url
 from support.world import basic, running, wait
 
 FORWARD = {"forwardToken": True}
 STAFF = "security: [staff: []]\n"
-STORIES = []
-
-
-def story(function):
-    STORIES.append(function)
-    return function
 
 
 def received(gateway, path, headers):
     return [value for name, value in seen(call(gateway, path, headers)) if name == "authorization"]
 
 
-@story
+@pytest.mark.story
 def a_verified_token_is_forwarded_from_every_place(world, _):
     gateway = serve(world, "security: [staff: [], opaque: []]\n" + ANY,
                     api=FORWARD | {"authHeader": {"name": "X-Token", "scheme": ""}, "tokenFrom": {"cookie": "id", "query": "token"}})
@@ -43,7 +36,7 @@ def a_verified_token_is_forwarded_from_every_place(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def passwords_keys_and_tokens_of_tool_calls_are_not_forwarded(world, _):
     gateway = serve(world, "security: [staff: [], users: [], keys: []]\npaths: {/x: {get: {operationId: read, summary: Reads}}}",
                     api=FORWARD | {"authHeader": {"scheme": "Bearer"}, "mcp": {"enabled": True}})
@@ -57,7 +50,7 @@ def passwords_keys_and_tokens_of_tool_calls_are_not_forwarded(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_forwarded_token_is_hidden_from_hooks_the_service_and_the_cache(world, _):
     hook = """x-apim-request-hook: request.headers["X-Read"] = request.headers["Authorization"] or "nothing"\n"""
     ann, bob = (bearer(world, "staff", sub=name) for name in ("ann", "bob"))
@@ -71,7 +64,7 @@ def a_forwarded_token_is_hidden_from_hooks_the_service_and_the_cache(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_grpc_backend_gets_the_token(world, _):
     gateway = serve(world, STAFF + ANY, api=FORWARD | {"backends": [{"url": url(GrpcBackend(world, world.backend).port)}]})
     token = bearer(world, "staff")["Authorization"]
@@ -79,7 +72,7 @@ def a_grpc_backend_gets_the_token(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def only_a_policy_forwards_the_tokens_of_a_shared_security(world, _):  # full (wide): it takes long
     default, company = "default-security-jwt", {"security": ["company"]}
     rows = [(default, "default", FORWARD, {}, "forwarded"),
@@ -101,7 +94,7 @@ def only_a_policy_forwards_the_tokens_of_a_shared_security(world, _):  # full (w
                 assert ("does not apply to the shared" in gateway.err_path.read_text()) == (outcome == "warned"), (namespace, spec, policy)
 
 
-@story
+@pytest.mark.story
 def a_backend_login_in_the_same_header_is_an_error_unless_forwarding_is_a_default(world, _):
     backend, user = url(world.backend.port), {"username": "u", "password": "p"}
     rows = [({}, [secret("login", backend, user)]), ({}, [secret("login", backend, {"header": "authorization", "value": basic("u", "p")})]),

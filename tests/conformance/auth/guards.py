@@ -2,22 +2,18 @@
 import json
 import subprocess
 
-from auth.authorization import Service
-from documents.openapi import OPEN, bearer, call, expect
-from mcp.mcp_tools import MCP, failure, use
-from proxy.traffic import ANY, CACHED, SECURED, daily, say, seen, serve, url
+import pytest
+
+from support.authorization import Service
+from support.calls import OPEN, bearer, call, expect
+from support.mcp_tools import MCP, failure, use
+from support.traffic import ANY, CACHED, SECURED, daily, say, seen, serve, url
 from support.world import running
 
-STORIES = []
 ENFORCED = "x-apim-validation: {requests: enforce}\n"
 
 
-def story(function):
-    STORIES.append(function)
-    return function
-
-
-@story
+@pytest.mark.story
 def guards_refuse_another_spelling_only_of_a_stricter_path(world, _):
     gateway = serve(world, OPEN + MCP + ENFORCED + """paths:
   /o/{id}: {get: {operationId: show}, head: {}, put: {}}
@@ -58,7 +54,7 @@ def guards_refuse_another_spelling_only_of_a_stricter_path(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def guards_and_backend_get_the_same_headers(world, _):
     rules = "x-apim-headers: {request: {fromClaims: {X-Role: role}, set: {X-Team: shop}}}\n"
     with running(Service()) as service:
@@ -74,7 +70,7 @@ def guards_and_backend_get_the_same_headers(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def guards_validate_and_count_the_headers_that_the_gateway_supplies(world, _):
     with running(Service()) as service:
         service.allow({"X-Plan": "7"})
@@ -94,7 +90,7 @@ paths:
     return gateway
 
 
-@story
+@pytest.mark.story
 def guards_keep_users_with_long_numeric_ids_apart(world, _):
     gateway = serve(world, SECURED + CACHED + """x-wso2-throttling-tier: two
 x-apim-headers: {request: {fromClaims: {X-User: sub, X-Groups: org.groups}}}
@@ -110,7 +106,7 @@ paths: {/**: {get: {}}, /x: {get: {x-apim-request-hook: "request.headers['x-hook
     return gateway
 
 
-@story
+@pytest.mark.story
 def guards_check_an_upload_under_every_spelling_of_its_name(world, _):
     file = {"type": "string", "format": "binary", "maxLength": 5}
     members = {"pics": {"type": "array", "items": file}, "PICS": file, "user": {"type": "object", "properties": {"photo": file}}}
@@ -131,7 +127,7 @@ def guards_check_an_upload_under_every_spelling_of_its_name(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def guards_keep_a_get_with_a_body_out_of_the_cache(world, _):
     gateway = serve(world, OPEN + CACHED + ANY)
     found = [int(call(gateway, "/a" + say("{n}", "Cache-Control:max-age=60"), body=body).body) for body in ("a", None, "b", iter([b"c"]), None)]

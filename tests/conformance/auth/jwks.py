@@ -3,82 +3,18 @@ import http.server
 import json
 import select
 import socket
-import ssl
-import threading
 import time
+
+import pytest
 
 from support import algorithms
 from support.backend import Backend
 from support.compiled import compile_documents, curl, document
-from support.world import CLAIMS, PATIENCE, basic, running, wait
-
-STORIES = []
-
-
-def story(function):
-    STORIES.append(function)
-    return function
+from support.jwks import Issuer, started, status, token
+from support.world import CLAIMS, basic, running, wait
 
 
-class Issuer:
-    """Publishes what it is told to, or nothing."""
-
-    def __init__(self, certificate=None, key=None):
-        self.keys, self.status, self.body, self.asked, self.hold = [], 200, None, [], threading.Event()
-        self.configuration = self.headers = None
-        self.hold.set()
-        issuer = self
-
-        class Handler(http.server.BaseHTTPRequestHandler):
-            def do_GET(self):  # pylint: disable=invalid-name
-                issuer.asked.append(self.path)
-                issuer.headers = self.headers
-                issuer.hold.wait(PATIENCE)
-                body = issuer.body if issuer.body is not None else json.dumps({"keys": issuer.keys}).encode()
-                if self.path.endswith("/.well-known/openid-configuration"):
-                    body = json.dumps(issuer.configuration).encode()
-                try:
-                    self.send_response(issuer.status)
-                    self.send_header("Content-Length", str(len(body)))
-                    self.end_headers()
-                    self.wfile.write(body)
-                except OSError:
-                    pass  # who asked did not wait
-
-            def log_message(self, *_):
-                pass
-
-        self.server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler)
-        self.server.daemon_threads = True
-        if certificate:
-            context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-            context.load_cert_chain(certificate, key)
-            self.server.socket = context.wrap_socket(self.server.socket, server_side=True, do_handshake_on_connect=False)
-        self.port = self.server.server_address[1]
-        threading.Thread(target=self.server.serve_forever, daemon=True).start()
-
-    def stop(self):
-        self.server.shutdown()
-        self.server.server_close()
-
-
-def token(world, key, algorithm, kid=None, **claims):
-    header = {"kid": kid} if kid else {}
-    return algorithms.sign(world.tokens.kinds.get(key) or key, algorithm, {**CLAIMS, **claims}, **header)
-
-
-def started(world, url, authority=None, **environment):
-    contract = compile_documents(world, {"a.yaml": document("A", "/a", "paths: {/x: {get: {}}, /open: {get: {x-wso2-disable-security: true}}}")},
-                                 securities=[{"name": "default-security-jwt", "type": "JWT", "issuers": [
-                                     {"issuer": CLAIMS["iss"], "audience": CLAIMS["aud"], "jwksUrl": url, **({"jwksCa": authority} if authority else {})}]}])
-    return world.gateway(contract, **environment).start()
-
-
-def status(gateway, text):
-    return curl(gateway, "/a/x", scheme="http", token=text)[0]
-
-
-@story
+@pytest.mark.story
 def keys_are_taken_from_a_url_by_their_names(world, _):
     issuer = Issuer()
     issuer.keys = [algorithms.jwk(world.tokens.key, "RSA", kid="rsa", use="sig", alg="RS256")] + [
@@ -99,7 +35,7 @@ def keys_are_taken_from_a_url_by_their_names(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_new_key_is_found_when_a_token_names_it_and_the_old_one_ends(world, _):
     issuer = Issuer()
     issuer.keys = [algorithms.jwk(world.tokens.kinds["P-256"], "P-256", kid="old")]
@@ -118,7 +54,7 @@ def a_new_key_is_found_when_a_token_names_it_and_the_old_one_ends(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def keys_stay_while_their_url_is_away_or_broken(world, _):
     issuer = Issuer()
     issuer.keys = [algorithms.jwk(world.tokens.kinds["P-256"], "P-256", kid="known")]
@@ -138,7 +74,7 @@ def keys_stay_while_their_url_is_away_or_broken(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def keys_of_the_start_count_while_their_url_is_away(world, _):
     gone = Issuer()
     gone.stop()
@@ -149,7 +85,7 @@ def keys_of_the_start_count_while_their_url_is_away(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_url_that_never_answers_stops_nobody(world, _):
     issuer = Issuer()
     issuer.hold.clear()
@@ -167,7 +103,7 @@ def a_url_that_never_answers_stops_nobody(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def an_issuer_on_tls_has_to_prove_its_name(world, _):
     good, bad = Issuer(world.folder / "server.crt", world.folder / "server.key"), Issuer(world.folder / "untrusted.crt", world.folder / "untrusted.key")
     for issuer in (good, bad):
@@ -183,7 +119,7 @@ def an_issuer_on_tls_has_to_prove_its_name(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def an_issuer_may_have_an_authority_of_its_own(world, _):
     issuer = Issuer(world.folder / "untrusted.crt", world.folder / "untrusted.key")
     issuer.keys = [algorithms.jwk(world.tokens.kinds["P-256"], "P-256", kid="known")]
@@ -205,7 +141,7 @@ def discovering(world, name):
     return world.gateway(contract, GATEWAY_WORKERS="1").start()
 
 
-@story
+@pytest.mark.story
 def discovery_finds_the_keys_and_follows_them_to_a_new_url(world, _):
     with running(Issuer(), Issuer(world.folder / "server.crt", world.folder / "server.key")) as (issuer, moved):
         name = f"http://127.0.0.1:{issuer.port}/realms/shop/"
@@ -224,7 +160,7 @@ def discovery_finds_the_keys_and_follows_them_to_a_new_url(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def discovery_that_fails_admits_nobody_and_names_the_cause(world, _):
     with running(Issuer(world.folder / "server.crt", world.folder / "server.key"), Issuer()) as (issuer, plain):
         name = f"https://tls.test:{issuer.port}"
@@ -263,7 +199,7 @@ class Tunnel(http.server.BaseHTTPRequestHandler):
         pass
 
 
-@story
+@pytest.mark.story
 def keys_are_fetched_through_https_proxy_unless_no_proxy_has_the_host(world, _):
     with running(Issuer(world.folder / "server.crt", world.folder / "server.key"), Backend()) as (issuer, proxy):
         issuer.keys, proxy.RequestHandlerClass = [algorithms.jwk(world.tokens.key, "RSA")], Tunnel

@@ -11,19 +11,15 @@ import urllib.error
 import urllib.parse
 import urllib.request
 
+import pytest
+
 from support.compiled import compile_documents, curl, document
 from support.world import HERE, free_port, wait
 
-STORIES = []
 TREE = HERE.parent.parent
 REALM = json.loads((TREE / "deploy/samples/scenario-5/realm.json").read_text())
 SECRET = {client["clientId"]: client["secret"] for client in REALM["clients"]}
 BELIEVED = 2  # seconds: tokenCacheSeconds of these gateways
-
-
-def story(function):
-    STORIES.append(function)
-    return function
 
 
 class Keycloak:
@@ -132,7 +128,7 @@ def soon(what, gateway, token, outcome):
 GOOD, BAD = (200, None), (401, 900901)
 
 
-@story
+@pytest.mark.story
 def keycloak_vouches_for_opaque_tokens(world, _):
     keycloak = running(world)
     gateway = opaque(world, keycloak)
@@ -151,7 +147,7 @@ def keycloak_vouches_for_opaque_tokens(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def what_keycloak_ends_is_refused_as_soon_as_nobody_remembers_better(world, _):
     keycloak = running(world)
     gateway = opaque(world, keycloak)
@@ -174,7 +170,7 @@ def what_keycloak_ends_is_refused_as_soon_as_nobody_remembers_better(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def keycloak_refuses_a_gateway_that_it_does_not_know(world, _):
     keycloak = running(world)
     gateway = opaque(world, keycloak)
@@ -192,7 +188,7 @@ def keys_taken(gateway):
     return gateway.err_path.read_text().count(" loaded")
 
 
-@story
+@pytest.mark.story
 def keycloak_publishes_keys_and_rotates_them_without_a_refused_request(world, _):
     keycloak = running(world)
     keycloak.add_key("rsa-generated", 200)

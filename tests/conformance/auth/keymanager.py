@@ -3,18 +3,13 @@ import http.client
 import json
 import ssl
 
+import pytest
+
 from support.backend import Backend
 from support.world import PATIENCE, get, in_parallel, key_manager, openssl, wait
 
-STORIES = []
 
-
-def story(function):
-    STORIES.append(function)
-    return function
-
-
-@story
+@pytest.mark.story
 def a_key_manager_is_asked_by_soap_once_per_use_of_a_token(world, _):
     gateway = world.gateway(GATEWAY_WORKERS="1").start()
     asked = lambda token: world.tls.asked.count((token, "/soap/{id}", "GET"))
@@ -36,7 +31,7 @@ def a_key_manager_is_asked_by_soap_once_per_use_of_a_token(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def limits_are_those_that_the_key_manager_names(world, _):
     contract = json.loads(world.contract())
     limit = lambda name, count: {"name": name, "count": count, "unitSeconds": 86400, "units": 1, "overQuota": False}
@@ -75,7 +70,7 @@ def relaying(world, url, scheme, **more):
     return world.gateway(json.dumps(contract)).start()
 
 
-@story
+@pytest.mark.story
 def the_key_managers_certificate_is_checked_although_backends_names_are_not(world, _):
     tls, untrusted = f"tls.test:{world.tls.port}", f"tls.test:{world.untrusted.port}"
     gateway = relaying(world, f"https://{tls}/oauth2", "km", verifyHostname=False)
@@ -89,7 +84,7 @@ def the_key_managers_certificate_is_checked_although_backends_names_are_not(worl
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_key_vouches_for_the_key_manager_and_may_change(world, _):
     """Known by its key, though no authority knows it; another key, and it is another server."""
     gateway = relaying(world, f"https://tls.test:{world.untrusted.port}/oauth2", "pinned")
@@ -107,7 +102,7 @@ def a_key_vouches_for_the_key_manager_and_may_change(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_backend_at_the_key_managers_address_has_its_own_connections(world, _):
     """A connection that was checked less strictly is never used for tokens, nor is the backend held to the key manager's certificate."""
     contract = json.loads(world.contract(verifyHostname=False))
@@ -121,7 +116,7 @@ def a_backend_at_the_key_managers_address_has_its_own_connections(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def documents_go_before_the_key_manager(world, _):
     contract = json.loads(world.contract())
     operation = lambda name: {"method": "POST", "id": name, "secured": False, "issuers": [], "scopes": [], "endpoint": 0}
@@ -135,7 +130,7 @@ def documents_go_before_the_key_manager(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def without_a_key_manager_there_is_neither_listener_nor_path(world, _):
     contract = json.loads(world.contract())
     contract["endpoints"].pop()
@@ -150,7 +145,7 @@ def without_a_key_manager_there_is_neither_listener_nor_path(world, _):
     raise AssertionError("somebody listens")
 
 
-@story
+@pytest.mark.story
 def a_key_manager_that_is_away_is_a_fault_and_comes_back(world, _):
     gateway = relaying(world, f"http://127.0.0.1:{world.refused}/oauth2", "refused")
     status, body = ask(gateway.tokens)

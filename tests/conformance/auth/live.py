@@ -1,96 +1,18 @@
 """Stories of the portal's live state: revoked tokens and keys, blocked APIs."""
-import hashlib
-import http.server
 import os
 import re
 import signal
 import socket
-import ssl
-import threading
 import time
 from datetime import datetime, timedelta, timezone
 
+import pytest
+
 from support.compiled import curl
-from support.world import CLAIMS, PATIENCE, api_key, free_port, get, running, wait
+from support.portal import API, Portal, a_token, head, started, tls_server
+from support.world import PATIENCE, api_key, free_port, get, running, wait
 
-STORIES = []
 SOON = timedelta(seconds=5)
-API = {"API_NAMESPACE": "online", "API_NAME": "store"}
-
-
-def story(function):
-    STORIES.append(function)
-    return function
-
-
-def tls_server(certificate, key):
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-    context.load_cert_chain(certificate, key)
-    return context
-
-
-class Portal(http.server.ThreadingHTTPServer):
-    """GET /gateway/live as the portal serves it, after the broken responses that it has to give first."""
-    daemon_threads = True
-    allow_reuse_address = True
-
-    def __init__(self, port, *lines, certificate=None, key=None):
-        self.lines, self.broken, self.open, self.requests = lines, [], set(), []
-        super().__init__(("127.0.0.1", port), Handler)
-        self.context = certificate and tls_server(certificate, key)
-        threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()
-
-    def get_request(self):
-        connection, address = super().get_request()
-        if self.context:
-            connection = self.context.wrap_socket(connection, server_side=True, do_handshake_on_connect=False)
-        return connection, address
-
-    def handle_error(self, request, client_address):
-        pass  # the gateway closed the connection
-
-    def stop(self):
-        self.shutdown()
-        self.server_close()
-        for connection in list(self.open):
-            try:
-                connection.shutdown(socket.SHUT_RDWR)
-            except OSError:
-                pass  # closed already
-
-
-class Handler(http.server.BaseHTTPRequestHandler):
-    protocol_version = "HTTP/1.1"
-
-    def setup(self):
-        super().setup()
-        self.server.open.add(self.connection)
-
-    def do_GET(self):  # pylint: disable=invalid-name
-        text = "".join(f"{line}\n" for line in self.server.lines).encode()
-        etag = f'"{hashlib.sha256(text).hexdigest()[:32]}"'
-        known = self.headers.get("If-None-Match") == etag
-        self.server.requests.append((self.client_address[1], self.path, 304 if known else 200))
-        if self.server.broken:
-            self.close_connection = True
-            self.server.broken.pop(0)(self.wfile)
-            return
-        self.send_response(304 if known else 200)
-        self.send_header("ETag", etag)
-        self.send_header("Cache-Control", "no-cache")
-        if not known:
-            self.send_header("Content-Type", "text/plain; charset=utf-8")
-            self.send_header("Content-Length", str(len(text)))
-        self.end_headers()
-        if not known:
-            self.wfile.write(text)
-
-    def log_message(self, *_):
-        pass
-
-
-def started(world, port, **environment):
-    return world.gateway(PORTAL_LIVE_URL=f"http://127.0.0.1:{port}/gateway/live", **API, **environment).start()
 
 
 def refused(gateway, token):
@@ -105,11 +27,7 @@ def wait_for_refusal(gateway, token):
     return datetime.fromisoformat(max(let_in)) - since
 
 
-def a_token(world, jti):
-    return world.tokens.sign({**CLAIMS, "jti": jti})
-
-
-@story
+@pytest.mark.story
 def what_the_portal_revokes_is_refused_within_five_seconds(world, _):
     port = free_port()
     first, second, third = (a_token(world, jti) for jti in ("k1.first", "k2.second", "k3.third"))
@@ -137,7 +55,7 @@ def what_the_portal_revokes_is_refused_within_five_seconds(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def the_portal_is_asked_after_a_reload_and_the_death_of_workers(world, _):
     port = free_port()
     first, second = (a_token(world, jti) for jti in ("first", "second"))
@@ -161,7 +79,7 @@ def the_portal_is_asked_after_a_reload_and_the_death_of_workers(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_key_of_the_portal_ends_with_its_opaque_tokens_and_api_keys(world, _):
     port = free_port()
     key = api_key(jti="k1.long")
@@ -174,7 +92,7 @@ def a_key_of_the_portal_ends_with_its_opaque_tokens_and_api_keys(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def an_api_that_the_portal_blocks_is_closed_until_it_is_unblocked(world, _):
     port = free_port()
     token = a_token(world, "k1.one")
@@ -189,7 +107,7 @@ def an_api_that_the_portal_blocks_is_closed_until_it_is_unblocked(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def one_worker_asks_the_portal_over_one_connection(world, _):  # full (wide): it takes long
     port = free_port()
     with running(Portal(port, "k1.one", certificate=world.folder / "server.crt", key=world.folder / "server.key")) as portal:
@@ -204,10 +122,6 @@ def one_worker_asks_the_portal_over_one_connection(world, _):  # full (wide): it
     wait("a failure and the list's age", lambda: gateway.metric("gateway_portal_failures_total") > 0
          and gateway.metric("gateway_portal_list_age_seconds") > 5)
     return gateway
-
-
-def head(status, *headers):
-    return "\r\n".join([f"HTTP/1.1 {status}", *headers, "", ""]).encode()
 
 
 LIST = ("Content-Type: text/plain", 'ETag: "1"')
@@ -245,7 +159,7 @@ def errors(gateway):
     return [line for line in gateway.err_path.read_text().splitlines() if re.search(r"\[(warn|error|crit|alert|emerg)\]", line)]
 
 
-@story
+@pytest.mark.story
 def broken_answers_of_the_portal_change_nothing_and_are_told_once(world, _):  # full (wide): it takes seconds of CPU
     port = free_port()
     token = a_token(world, "k1.one")
@@ -281,7 +195,7 @@ def broken_answers_of_the_portal_change_nothing_and_are_told_once(world, _):  # 
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_gateway_without_a_portal_asks_nobody(world, _):
     gateway = world.gateway(**API).start()
     assert not refused(gateway, a_token(world, "k1.one"))
@@ -292,7 +206,7 @@ def a_gateway_without_a_portal_asks_nobody(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_gateway_serves_while_its_portal_cannot_be_trusted_or_found(world, _):  # full (wide): it takes long
     for environment, told in (({"PORTAL_LIVE_URL": f"https://tls.test:{world.refused}/live", "PORTAL_CA": "no certificate"}, "PORTAL_CA contains no valid PEM certificate"),
                               ({"PORTAL_LIVE_URL": "http://nowhere.test/live"}, "DNS lookup failed")):

@@ -3,16 +3,12 @@ import itertools
 import json
 import ssl
 
+import pytest
+
 from support.backend import Backend
 from support.world import get, key_manager, openssl, running, wait
 
-STORIES = []
 NUMBERS = itertools.count()
-
-
-def story(function):
-    STORIES.append(function)
-    return function
 
 
 def tls_server(world, name="server"):
@@ -30,7 +26,7 @@ def introspect(gateway):
     return get(gateway, "/users/opaque", f"good-{next(NUMBERS)}")[0]
 
 
-@story
+@pytest.mark.story
 def own_calls_keep_their_connection(world, _):
     with running(tls_server(world)) as server:
         gateway = gateway_for(world, server)
@@ -39,7 +35,7 @@ def own_calls_keep_their_connection(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def own_calls_resume_their_tls_session(world, _):
     for version in (ssl.TLSVersion.TLSv1_2, ssl.TLSVersion.TLSv1_3):
         with running(tls_server(world)) as server:
@@ -52,7 +48,7 @@ def own_calls_resume_their_tls_session(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def own_calls_are_repeated_once_if_a_kept_connection_ends(world, _):
     with running(tls_server(world)) as server:
         gateway = gateway_for(world, server)
@@ -65,7 +61,7 @@ def own_calls_are_repeated_once_if_a_kept_connection_ends(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def own_calls_use_neither_connection_nor_session_after_the_trusted_key_changed(world, _):
     def key_of(certificate):
         return key_manager(openssl("x509", "-in", world.folder / certificate, "-noout", "-pubkey").decode())

@@ -3,18 +3,13 @@ import json
 import subprocess
 from datetime import datetime, timedelta, timezone
 
+import pytest
+
 from support.compiled import curl
 from support.world import CLAIMS, wait
 
-STORIES = []
 
-
-def story(function):
-    STORIES.append(function)
-    return function
-
-
-@story
+@pytest.mark.story
 def a_revoked_token_is_refused_within_five_seconds(world, _):
     path = world.folder / "revoked"
     gateway = world.gateway(GATEWAY_REVOKED=str(path)).start()
@@ -41,7 +36,7 @@ def a_revoked_token_is_refused_within_five_seconds(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def what_a_token_says_to_the_backend_reaches_it_and_nothing_that_a_client_says(world, gateway):
     def seen(**claims):
         done = subprocess.run(["curl", "-s", f"http://127.0.0.1:{gateway.http}/store/v1.0.0/products", "-H", "X-JWT-Assertion: forged", "-H",

@@ -8,18 +8,14 @@ import tempfile
 import time
 from pathlib import Path
 
-from documents.learning import learn, send, served
+import pytest
+
+from support.learning import learn, send, served
 from support.world import HERE, free_port
 
-STORIES = []
 TOOLS = HERE.parent.parent / "build/tools/applications"
 SECONDS = 600
 ANY = {"responses": {"default": {"description": "any"}}}
-
-
-def story(function):
-    STORIES.append(function)
-    return function
 
 
 def output(*command, **options):
@@ -65,7 +61,7 @@ def three_steps(world, document, port, base_path, client, routes, invalid):
     print(f"# {len(direct.splitlines())} results, {overlay.count('- target:')} learned actions")
 
 
-@story
+@pytest.mark.story
 def real_applications_gitea_works_under_enforce(world, _):
     port = free_port()
     with tempfile.TemporaryDirectory() as home:
@@ -85,7 +81,7 @@ def real_applications_gitea_works_under_enforce(world, _):
                          ("POST", "/repos/a/b/issues", {"title": None}), ("POST", "/repos/a/b/issues", {"title": "a", "due_date": "soon"})])
 
 
-@story
+@pytest.mark.story
 def real_applications_prefect_works_under_enforce(world, _):
     port = free_port()
     env = os.environ | {"PREFECT_HOME": str(world.folder / "prefect"), "PREFECT_SERVER_ANALYTICS_ENABLED": "false", "DO_NOT_TRACK": "1", "PREFECT_UI_ENABLED": "false"}
@@ -110,7 +106,7 @@ def amtool_steps(url):
     return "\n".join(map(repr, results))
 
 
-@story
+@pytest.mark.story
 def real_applications_alertmanager_works_under_enforce(world, _):
     port, program = free_port(), TOOLS / "bin/prometheus-alertmanager"
     text = program.read_bytes().decode("latin-1")  # it contains its document, and does not serve it

@@ -3,16 +3,12 @@ import itertools
 import json
 import urllib.parse
 
-from documents.manifest import fields, laptop, post
-from documents.openapi import call
+import pytest
+
+from support.calls import call
+from support.manifest import fields, laptop, post
 
 FORM = "application/x-www-form-urlencoded"
-STORIES = []
-
-
-def story(function):
-    STORIES.append(function)
-    return function
 
 
 def document_of(schemas):
@@ -34,7 +30,7 @@ def statuses(gateway, name, text):
             post(gateway, f"/{name}", pair, {"Content-Type": FORM})[0]}
 
 
-@story
+@pytest.mark.story
 def a_boolean_passes_in_any_letter_case(world, _):
     with enforcing(world, document_of({"any": {"type": "boolean"}, "true": {"const": True}})) as gateway:
         for name, text, status in (("any", "True", 200), ("any", "FALSE", 200), ("any", "Truly", 400), ("true", "TRUE", 200), ("true", "False", 400)):
@@ -42,7 +38,7 @@ def a_boolean_passes_in_any_letter_case(world, _):
         assert post(gateway, "/any", '{"v": "True"}')[0] == 400
 
 
-@story
+@pytest.mark.story
 def a_number_keeps_its_bounds_if_its_schema_also_allows_strings(world, _):
     types, bounds = {"type": ["integer", "string"]}, {"minimum": 1, "maximum": 5}
     bounded = {"plain": types | bounds, "all": {"allOf": [types, bounds]}, "nullable": {"anyOf": [types | bounds, {"type": "null"}]},
@@ -55,7 +51,7 @@ def a_number_keeps_its_bounds_if_its_schema_also_allows_strings(world, _):
         assert b"query v: must be at most 5" in call(gateway, "/plain?v=900", method="POST").body
 
 
-@story
+@pytest.mark.story
 def null_may_match_its_own_alternative_and_another(world, _):
     speed = {"enum": ["slow", None]}
     with enforcing(world, document_of({"nullable": {"oneOf": [{"type": "null"}, speed]}, "twice": {"oneOf": [speed, {}]}})) as gateway:
@@ -63,7 +59,7 @@ def null_may_match_its_own_alternative_and_another(world, _):
             assert post(gateway, f"/{name}", json.dumps({"v": value}))[0] == status, (name, value)
 
 
-@story
+@pytest.mark.story
 def an_empty_file_input_is_no_file(world, _):
     def upload(*parts):
         body = "".join(f'--b\r\nContent-Disposition: form-data; name="{name}"; filename="{file}"\r\n\r\n{data}\r\n' for name, file, data in parts)

@@ -1,23 +1,16 @@
 """Stories about bodies: validation against the documents' schemas, kept answers, examples as answers."""
-import http.client
 import json
 import select
 import socket
 import subprocess
 import time
-import urllib.parse
 
+import pytest
+
+from support.cache import KEPT, ask, is_kept, keeping, numbers, say
 from support.compiled import compile_as_pod, compile_documents, curl, document
 from support.dialog import Connection
-from support.world import PATIENCE, wait
-
-STORIES = []
-
-
-def story(function):
-    STORIES.append(function)
-    return function
-
+from support.world import wait
 
 PETS = """
 components:
@@ -63,22 +56,7 @@ def validating(world, requests=True, responses=False):
     return world.gateway(contract).start()
 
 
-def ask(gateway, method, path, body=None, token=None, **headers):
-    """(status, headers, body)"""
-    c = http.client.HTTPConnection("127.0.0.1", gateway.http, timeout=PATIENCE)
-    sent = {k.replace("_", "-"): v for k, v in headers.items()}
-    if token:
-        sent["Authorization"] = "Bearer " + token
-    c.request(method, path, body=body, headers=sent)
-    r = c.getresponse()
-    return r.status, dict(r.getheaders()), r.read().decode()
-
-
-def say(**what):
-    return "/files/special/say?" + urllib.parse.urlencode(what, doseq=True)
-
-
-@story
+@pytest.mark.story
 def a_body_is_refused_with_all_that_is_wrong(world, _):
     gateway = validating(world)
     token = world.tokens.get("")
@@ -96,7 +74,7 @@ def a_body_is_refused_with_all_that_is_wrong(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def bodies_are_looked_at_after_credentials_and_reach_the_backend_as_they_are(world, _):
     gateway = validating(world)
     token, path = world.tokens.get(""), "/pets/files/special/say"
@@ -121,7 +99,7 @@ def bodies_are_looked_at_after_credentials_and_reach_the_backend_as_they_are(wor
     return gateway
 
 
-@story
+@pytest.mark.story
 def an_http2_body_without_a_length_is_forwarded_with_one(world, _):
     gateway = validating(world)
     seen = json.loads(subprocess.check_output(["curl", "-skf", "--http2", "-T", "-", "-H", "Content-Type: application/json",
@@ -130,7 +108,7 @@ def an_http2_body_without_a_length_is_forwarded_with_one(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_body_may_come_slowly_and_over_http2(world, _):
     gateway = validating(world)
     c = Connection(gateway.http)
@@ -152,7 +130,7 @@ def a_body_may_come_slowly_and_over_http2(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def bodies_that_are_too_large_to_be_judged_are_refused(world, _):  # full (wide): it takes long
     gateway = validating(world)
     filler = '{"filler": "' + "x" * (1024 * 1024) + '"}'
@@ -186,7 +164,7 @@ def bodies_that_are_too_large_to_be_judged_are_refused(world, _):  # full (wide)
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_small_body_that_takes_many_steps_is_validated_to_its_end(world, _):
     paths = "paths: {/files/a: {put: {x-auth-type: None, requestBody: {content: {application/json: {schema: {not: {pattern: '^(a+)+$'}}}}}}}}"
     gateway = world.gateway(compile_documents(world, {"a.yaml": document("A", "/a", paths)}, validateRequests=True)).start()
@@ -196,7 +174,7 @@ def a_small_body_that_takes_many_steps_is_validated_to_its_end(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_body_that_is_not_validated_has_no_size_limit(world, _):
     gateway = validating(world)
     for body in (b"x" * 3_000_000, iter([b"x" * 1_000_000] * 3)):
@@ -205,7 +183,7 @@ def a_body_that_is_not_validated_has_no_size_limit(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def the_clusters_switch_only_reports_what_released_gateways_let_pass(world, _):
     contract = compile_documents(world, {"pets.yaml": document("Pets", "/pets", PETS)}, validateRequests=True, validateResponses=True)
     token, body = world.tokens.get(""), '{"id": 1, "name": "Rex", "owner": "nobody"}'
@@ -228,7 +206,7 @@ def the_clusters_switch_only_reports_what_released_gateways_let_pass(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_documents_mode_of_validation_wins_over_the_clusters_switch(world, _):
     def serve(switch, **modes):
         texts = {f"{name}.yaml": document(name, f"/{name}", f"x-apim-validation: {{requests: {mode}, responses: {mode}}}{PETS}")
@@ -250,7 +228,7 @@ def a_documents_mode_of_validation_wins_over_the_clusters_switch(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def answers_of_backends_are_held_against_the_document(world, _):
     gateway = validating(world, responses=True)
     good = '{"id": 1, "name": "Rex"}'
@@ -276,7 +254,7 @@ def answers_of_backends_are_held_against_the_document(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def without_the_setting_nothing_is_looked_at(world, _):
     gateway = validating(world, requests=False)
     assert "schemas" not in json.loads(gateway.contract.read_text())
@@ -287,42 +265,13 @@ def without_the_setting_nothing_is_looked_at(world, _):
 
 # ---- kept answers ----
 
-KEPT = """
-x-wso2-response-cache: {enabled: true, cacheTimeoutInSeconds: 60}
-paths:
-  /files/special/say:
-    get: {x-auth-type: None}
-    head: {x-auth-type: None}
-    post: {x-auth-type: None}
-  /files/special/drip: {get: {x-auth-type: None}}
-"""
-
-
-def keeping(world, body=KEPT, **settings):
-    return world.gateway(compile_documents(world, {"kept.yaml": document("Kept", "/kept", body)}, **settings)).start()
-
-
-def numbers(gateway, path, n=3, method="GET", token=None, **headers):
-    """What the backend's count was in answers to the same question."""
-    answers = []
-    for _ in range(n):
-        gateway.wait_until_idle()
-        answers.append(ask(gateway, method, "/kept" + path, None, token, **headers))
-    assert all(a[0] == 200 for a in answers), answers
-    return [a[2] for a in answers]
-
-
-def is_kept(gateway, path, **more):
-    """An answer is given again; nginx files it a moment after it was sent. Gives what it says."""
-    return wait("a kept answer", lambda: (got := numbers(gateway, path, 2, **more))[0] == got[1] and got[0])
-
 
 def is_never_kept(gateway, path, **more):
     got = numbers(gateway, path, 3, **more)
     return len(set(got)) == len(got)
 
 
-@story
+@pytest.mark.story
 def an_answer_is_kept_as_long_as_it_says(world, _):
     gateway = keeping(world)
     path = say(body="{n}", h="Cache-Control:max-age=100")
@@ -346,7 +295,7 @@ def an_answer_is_kept_as_long_as_it_says(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def an_answer_is_kept_no_longer_than_the_document_says(world, _):
     gateway = keeping(world, KEPT.replace("cacheTimeoutInSeconds: 60", "cacheTimeoutInSeconds: 2"))
     path = say(body="{n}", h="Cache-Control:max-age=100")
@@ -355,7 +304,7 @@ def an_answer_is_kept_no_longer_than_the_document_says(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_range_of_a_validated_and_cached_response_gets_the_whole_response(world, _):
     gateway = keeping(world, "x-wso2-response-cache: {enabled: true}" + PETS, validateResponses=True)
     pet = '{"id": 1, "name": "Rex"}'
@@ -369,7 +318,7 @@ def a_range_of_a_validated_and_cached_response_gets_the_whole_response(world, _)
     return gateway
 
 
-@story
+@pytest.mark.story
 def every_name_in_every_vary_line_counts(world, _):
     gateway = keeping(world)
 
@@ -382,7 +331,7 @@ def every_name_in_every_vary_line_counts(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def what_is_not_for_everybody_is_not_kept(world, _):
     gateway = keeping(world)
     for i, headers in enumerate([[], ["Cache-Control:no-store"], ["Cache-Control:private, max-age=100"], ["Cache-Control:no-cache"],
@@ -401,7 +350,7 @@ def what_is_not_for_everybody_is_not_kept(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_kept_answer_is_only_for_who_may_have_it(world, _):
     gateway = keeping(world, KEPT.replace("get: {x-auth-type: None}\n    head", "get: {}\n    head"))
     token, second = world.tokens.get(""), world.tokens.get("second")
@@ -416,7 +365,7 @@ def a_kept_answer_is_only_for_who_may_have_it(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_change_makes_the_answer_be_asked_for_anew(world, _):
     gateway = keeping(world)
     path = say(body="{n}", h="Cache-Control:max-age=100")
@@ -428,7 +377,7 @@ def a_change_makes_the_answer_be_asked_for_anew(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_kept_answer_is_judged_like_any_other(world, _):
     schema = "{responses: {'200': {content: {application/json: {schema: {type: integer}}}}}, x-auth-type: None}"
     gateway = keeping(world, KEPT.replace("get: {x-auth-type: None}\n    head", f"get: {schema}\n    head"), validateResponses=True)
@@ -443,7 +392,7 @@ def a_kept_answer_is_judged_like_any_other(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def what_is_not_kept_is_streamed(world, _):
     gateway = keeping(world)
     c = Connection(gateway.http)
@@ -477,7 +426,7 @@ paths:
 """
 
 
-@story
+@pytest.mark.story
 def examples_answer_where_there_is_no_backend(world, _):
     gateway = world.gateway(compile_documents(world, {"mock.yaml": document("Mock", "/mock", MOCKED)})).start()
     token = world.tokens.get("")

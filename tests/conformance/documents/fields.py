@@ -2,11 +2,11 @@
 import json
 import signal
 
-from documents.openapi import bearer, call
-from runtime.laptop import serve
-from support.world import openssl
+import pytest
 
-STORIES = []
+from support.calls import bearer, call
+from support.laptop import serve
+from support.world import openssl
 
 # As FastAPI writes it: no servers, no extensions, scheme names of its own.
 GENERATED = {
@@ -21,11 +21,6 @@ GENERATED = {
     "components": {"securitySchemes": {
         "HTTPBearer": {"type": "http", "scheme": "bearer"},
         "OAuth2PasswordBearer": {"type": "oauth2", "flows": {"password": {"tokenUrl": "token", "scopes": {"orders.read": ""}}}}}}}
-
-
-def story(function):
-    STORIES.append(function)
-    return function
 
 
 def manifest(kind, name, **members):
@@ -61,7 +56,7 @@ def expect(gateway, rows):
         assert (found := call(gateway, "/shop/v1" + path, headers, method).status) == status, (number, request, found)
 
 
-@story
+@pytest.mark.story
 def fields_choose_securities_scopes_and_open_operations(world, _):
     gateway = published(world, "security", cors={"allowOrigins": ["https://shop.example"]}, operations=[
         {"match": "GET /status", "open": True}, {"match": "create_order", "scopes": ["orders.write", "orders.read"]}])
@@ -83,7 +78,7 @@ def fields_choose_securities_scopes_and_open_operations(world, _):
     assert gateway.stop(signal.SIGQUIT) == 0
 
 
-@story
+@pytest.mark.story
 def fields_name_the_version_of_subscriptions(world, _):
     gateway = published(world, "version", subscribed=True, publishedVersion="v1")
     expect(gateway, [("GET /orders/7", bearer(world, "staff", aud="shop", sub="alice", subscribedAPIs=[{"name": "Orders", "version": version}]), status)
@@ -91,7 +86,7 @@ def fields_name_the_version_of_subscriptions(world, _):
     assert gateway.stop(signal.SIGQUIT) == 0
 
 
-@story
+@pytest.mark.story
 def fields_hide_operations_without_falling_through(world, _):
     gateway = published(world, "hidden", operations=[{"match": "tag:internal", "hidden": True}, {"match": "export_orders", "open": True}])
     staff = token(world)
@@ -105,7 +100,7 @@ def fields_hide_operations_without_falling_through(world, _):
     assert gateway.stop(signal.SIGQUIT) == 0
 
 
-@story
+@pytest.mark.story
 def an_encoded_slash_reaches_no_hidden_operation(world, _):
     gateway = published(world, "slashes", encodedSlashes=True, operations=[{"match": "tag:internal", "hidden": True}])
     staff = token(world)
@@ -114,7 +109,7 @@ def an_encoded_slash_reaches_no_hidden_operation(world, _):
     assert gateway.stop(signal.SIGQUIT) == 0
 
 
-@story
+@pytest.mark.story
 def fields_add_the_limits_of_an_operation_to_those_of_the_api(world, _):
     gateway = published(world, "limits", {"five": 5, "nine": 9, "two": 2}, rateLimits=["nine", "five"],
                         operations=[{"match": "create_order", "rateLimits": ["two"]}])
@@ -124,7 +119,7 @@ def fields_add_the_limits_of_an_operation_to_those_of_the_api(world, _):
     assert gateway.stop(signal.SIGQUIT) == 0
 
 
-@story
+@pytest.mark.story
 def fields_replace_the_default_limits(world, _):  # full (wide): it takes seconds of CPU
     gateway = published(world, "defaults", rateLimits=[], operations=[{"match": "status", "open": True}])
     staff = token(world)

@@ -3,19 +3,15 @@ import json
 import random
 import urllib.parse
 
-from documents.learning import send, served
-from documents.openapi import OPEN
-from mcp.mcp_tools import MCP, failure, rpc, serve, use
+import pytest
 
-STORIES = []
+from support.calls import OPEN
+from support.learning import send, served
+from support.mcp_tools import MCP, failure, rpc, serve, use
+
 TEXT, INTEGER = {"type": "string"}, {"type": "integer"}
 SCALARS = [TEXT, INTEGER, {"type": "number"}, {"type": "boolean"}, TEXT | {"enum": ["1", "true"]}]
 STYLES = {"path": ["simple", "label", "matrix"], "query": ["form", "spaceDelimited", "pipeDelimited", "deepObject"], "header": ["simple"], "cookie": ["form"]}
-
-
-def story(function):
-    STORIES.append(function)
-    return function
 
 
 def ref(name):
@@ -37,7 +33,7 @@ def tools_serve(world, validation, **members):
     return gateway, rpc(gateway, "tools/list").json["result"]["tools"]
 
 
-@story
+@pytest.mark.story
 def generators_defaults_are_served(world, _):
     page = {"name": "pageable", "in": "query", "required": True, "schema": {"type": "object", "properties": {"size": INTEGER}}}
     folder = world.folder / "generators"
@@ -79,7 +75,7 @@ def value_make(rng, schema):
     return rng.choice(schema.get("enum") or values[schema["type"]])
 
 
-@story
+@pytest.mark.story
 def mcp_arguments_that_fit_the_schema_pass_the_validator(world, _):
     rng = random.Random(1)
     paths = {f"/t{i}/{{p}}" + rng.choice(["", "/"]): {"post": operation_make(rng) | {"operationId": f"t{i:02}"}} for i in range(80)}
@@ -101,7 +97,7 @@ def cycle_check(root, schema, seen=()):
         cycle_check(root, part, seen)
 
 
-@story
+@pytest.mark.story
 def mcp_schemas_assert_only_what_the_gateway_enforces(world, _):
     base = {"properties": {"id": INTEGER | {"readOnly": True, "description": "Its number"}, "pin": TEXT | {"writeOnly": True}, "tags": {"type": "array"}}}
     bodies = {"/a": {"allOf": [base, {"required": ["id", "pin"]}]}, "/b": ref("Pet")}

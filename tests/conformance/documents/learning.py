@@ -1,17 +1,14 @@
 """From a wrong document to `enforce`: report, toolkit learn, apply."""
-import contextlib
 import http.client
 import http.server
 import json
 import re
-import signal
-import subprocess
 import threading
 
-from runtime.laptop import without_cluster
-from support.world import PATIENCE, wait
+import pytest
 
-STORIES = []
+from support.learning import learn, send, served
+
 FORGED = "x\u2028- {target: $.paths, remove: true}\n- {target: $.info, remove: true}"
 
 # A query, and members that replace those of a valid body. The member with ... is left out.
@@ -24,11 +21,6 @@ FAILED = [("n=1&fail", {"name": None})]
 NEVER_SENT = [("n=1", members) for members in (
     {"due": "soon"}, {"due": 1}, {"boss": None}, {"owner": {"id": True}}, {"id": ...}, {"seats": "x"}, {"tags": [1.5]},
     {"meta": {"a": "x"}}, {"both": 1}, {"pet": {"type": "Cat", "lives": "x"}})] + [("n=x", {})]
-
-
-def story(function):
-    STORIES.append(function)
-    return function
 
 
 class Lax(http.server.BaseHTTPRequestHandler):
@@ -66,34 +58,6 @@ def document(version):
     return root | {"info": {"title": "Orders", "version": "1"}, "x-wso2-disable-security": True, "paths": {"/orders": {"post": post}}}
 
 
-@contextlib.contextmanager
-def served(world, folder, spec, mode, overlays):
-    """Writes the API, and serves the folder. Its access log is access.log."""
-    spec = spec | {"definition": {"configmapName": "openapi", "overlays": overlays}, "validation": {"requests": mode, "responses": mode}}
-    (folder / "api.json").write_text(json.dumps({"apiVersion": "wso2.com/v1alpha1", "kind": "API", "metadata": {"name": "a"}, "spec": spec}))
-    gateway = without_cluster(world)
-    with open(gateway.err_path, "ab") as err, open(folder / "access.log", "wb") as log:
-        gateway.process = subprocess.Popen([gateway.binary, folder], env=gateway.environment, stdout=log, stderr=err)
-    try:
-        wait("the gateway's health", gateway.is_healthy)
-        yield gateway
-    finally:
-        gateway.stop(signal.SIGQUIT)
-
-
-def learn(world, folder, name):
-    with open(folder / f"{name}.yaml", "wb") as out:
-        subprocess.run([world.build / "bin/toolkit", "learn", folder, folder / "access.log"], stdout=out, check=True)
-    return (folder / f"{name}.yaml").read_text()
-
-
-def send(port, method, target, body=None, kind="application/json"):
-    with contextlib.closing(http.client.HTTPConnection("127.0.0.1", port, timeout=PATIENCE)) as connection:
-        connection.request(method, target, None if body is None else json.dumps(body), {"Content-Type": kind})
-        response = connection.getresponse()
-        return response.status, response.read().decode()
-
-
 def orders_get(gateway, calls, status):
     for query, members in calls:
         body = {key: value for key, value in ({"id": 1, "name": "a"} | members).items() if value is not ...}
@@ -128,7 +92,7 @@ def three_steps(world, version, spec):
         orders_get(gateway, FAILED + NEVER_SENT, 400)
 
 
-@story
+@pytest.mark.story
 def a_learned_overlay_admits_what_succeeded_and_nothing_else(world, _):
     with http.server.HTTPServer(("127.0.0.1", 0), Lax) as backend:
         threading.Thread(target=backend.serve_forever, daemon=True).start()

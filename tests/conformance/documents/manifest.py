@@ -1,49 +1,21 @@
 """What real applications need from a manifest: exceptions, large bodies, credentials for backends, and remedies."""
 import contextlib
 import gzip
-import http.client
 import json
-import signal
 import socket
 import ssl
-import subprocess
 import tempfile
 import urllib.parse
 from pathlib import Path
 
-from runtime.laptop import without_cluster
+import pytest
+
 from support.backend import Backend
+from support.manifest import DOCUMENT, OPEN, connect, fields, laptop, post, secret
 from support.pod import Pod
 from support.world import PATIENCE, get, openssl, running, wait
 
-STORIES = []
 MIB = 1024 * 1024
-OPEN = {"match": "*", "open": True}
-VECTOR = {"content": {"application/json": {"schema": {"type": "object", "properties": {"v": {"type": "array", "items": {"type": "number"}}}}},
-                      "application/x-www-form-urlencoded": {"schema": {"type": "object", "properties": {"n": {"type": "integer"}}}}}}
-LIST = {"200": {"description": "a list", "content": {"application/json": {"schema": {"type": "array", "items": {"type": "integer"}}}}}}
-DOCUMENT = {
-    "openapi": "3.0.3", "info": {"title": "Notes", "version": "1"}, "security": [{"own": []}],
-    "components": {"securitySchemes": {"own": {"type": "http", "scheme": "bearer"}}},
-    "paths": {path: {method: {"operationId": name, "summary": name, **members}} for path, method, name, members in (
-        ("/add", "post", "add", {"requestBody": VECTOR}),
-        ("/put", "post", "put", {"requestBody": VECTOR}),
-        ("/count", "get", "count", {"parameters": [{"name": "n", "in": "query", "schema": {"type": "integer"}}]}),
-        ("/mcp", "get", "servers", {}),
-        ("/health/db", "get", "database", {}),
-        ("/notes/{name}", "get", "note", {}),
-        ("/notes/secret", "get", "secret", {}),
-        ("/files/special/say", "get", "say", {"responses": LIST}),
-        ("/files/special/ends", "get", "watch", {"responses": LIST}))}}
-
-
-def story(function):
-    STORIES.append(function)
-    return function
-
-
-def fields(world, **members):
-    return {"basePath": "/", "backends": [{"url": f"http://127.0.0.1:{world.backend.port}"}], "operations": [OPEN]} | members
 
 
 @contextlib.contextmanager
@@ -54,19 +26,6 @@ def serving(world, **members):
         yield pod
     finally:
         pod.gateway.stop()
-
-
-def connect(gateway, source="127.0.0.1"):
-    return http.client.HTTPConnection("127.0.0.1", gateway.http, timeout=PATIENCE, source_address=(source, 0))
-
-
-def post(gateway, path, body, headers=None, source="127.0.0.1"):
-    """A list is sent in chunks."""
-    with contextlib.closing(connect(gateway, source)) as c:
-        with contextlib.suppress(ConnectionError):  # the refusal may come first
-            c.request("POST", path, body, {"Content-Type": "application/json"} | (headers or {}))
-        response = c.getresponse()
-        return response.status, response.read().decode()
 
 
 def seen(gateway, path, headers=None):
@@ -84,7 +43,7 @@ def vector(size, last=b"1"):
     return (b'{"v":[' + b"0.12345678," * (size // 11 - 2) + last + b"]}").ljust(size)
 
 
-@story
+@pytest.mark.story
 def a_rule_for_all_operations_leaves_the_sign_in_to_the_backend(world, _):
     with serving(world, operations=[OPEN, {"match": "secret", "open": False}], security=["default-security-jwt"]) as pod:
         assert ("authorization", "token own") in seen(pod.gateway, "/count", {"Authorization": "token own"})
@@ -93,7 +52,7 @@ def a_rule_for_all_operations_leaves_the_sign_in_to_the_backend(world, _):
         assert get(pod.gateway, "/count")[0] == 401
 
 
-@story
+@pytest.mark.story
 def one_operation_has_its_own_modes_of_validation(world, _):
     def statuses():
         return [post(gateway, "/add", '{"v": 1}')[0], post(gateway, "/put", '{"v": 1}')[0], get(gateway, "/count?n=x")[0], get(gateway, say(body="{}"))[0]]
@@ -111,7 +70,7 @@ def one_operation_has_its_own_modes_of_validation(world, _):
         assert statuses() == [400, 200, 400, 500]
 
 
-@story
+@pytest.mark.story
 def an_endless_response_has_a_reason_and_a_remedy(world, _):
     with running(Backend()) as backend:
         members = {"backends": [{"url": f"http://127.0.0.1:{backend.port}"}], "validation": {"responses": "enforce"}}
@@ -129,7 +88,7 @@ def an_endless_response_has_a_reason_and_a_remedy(world, _):
                 assert c.getresponse().read(7) == b'{"half"'
 
 
-@story
+@pytest.mark.story
 def a_validated_body_may_be_as_large_as_max_body_size(world, _):
     def rules(**add):
         return {"validation": {"requests": "enforce"}, "operations": [OPEN, {"match": "add", **add}]}
@@ -155,7 +114,7 @@ def a_validated_body_may_be_as_large_as_max_body_size(world, _):
             assert violation in gateway.logged("/add/", n + 1)[n]["violations"]
 
 
-@story
+@pytest.mark.story
 def large_bodies_of_clients_that_leave_are_freed(world, _):
     body = vector(8 * MIB)
     head = f"POST /add HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nContent-Length: {len(body)}\r\n\r\n".encode()
@@ -172,7 +131,7 @@ def large_bodies_of_clients_that_leave_are_freed(world, _):
         wait("an empty budget", lambda: pod.gateway.metric("gateway_memory_budget_used_bytes") == 0)
 
 
-@story
+@pytest.mark.story
 def callers_send_their_token_where_auth_header_says(world, _):
     token = world.tokens.get("")
 
@@ -191,7 +150,7 @@ def callers_send_their_token_where_auth_header_says(world, _):
         assert headers["authorization"] == "token own" and "x-token" not in headers, headers
 
 
-@story
+@pytest.mark.story
 def tools_have_their_own_path_and_only_those_that_are_named(world, _):
     def rpc(method, **params):
         status, text = post(pod.gateway, "/agents/tools", json.dumps({"jsonrpc": "2.0", "id": 1, "method": method, "params": params}))
@@ -210,7 +169,7 @@ def tools_have_their_own_path_and_only_those_that_are_named(world, _):
         assert (status, json.loads(text)["resource"]) == (200, f"http://127.0.0.1:{pod.gateway.http}/agents/tools"), text
 
 
-@story
+@pytest.mark.story
 def a_refused_path_names_the_setting_that_admits_it(world, _):
     with serving(world) as pod:
         for path, setting in (("/notes/a%2Fb", "encodedSlashes"), ("/notes/a%3Bb", "encodedSemicolons"), ("/notes/a;b", "encodedSemicolons")):
@@ -221,14 +180,14 @@ def a_refused_path_names_the_setting_that_admits_it(world, _):
         assert [get(pod.gateway, f"/notes/{name}")[0] for name in ("a;b", "secret%3Bb", "..%3Bb")] == [400] * 3
 
 
-@story
+@pytest.mark.story
 def a_documented_path_below_health_reaches_the_backend(world, _):
     with serving(world) as pod:
         assert json.loads(get(pod.gateway, "/health/db")[1])["target"] == "/health/db"
         assert [json.loads(get(pod.gateway, path)[1]) for path in ("/health", "/health/other")] == [{"status": "healthy"}] * 2
 
 
-@story
+@pytest.mark.story
 def links_of_the_backend_lead_to_the_gateway(world, _):
     own = f"http://127.0.0.1:{world.backend.port}"
     link = '<{}/count?n=2>; rel="next"; title="\\"<%s/count>", <{}/notes/a,b>; rel="last", <%s/unknown>; rel="help"' % (own, own)
@@ -240,41 +199,13 @@ def links_of_the_backend_lead_to_the_gateway(world, _):
 
 # ---- backendSecrets, on a laptop ----
 
-def secret(name, backends, entries):
-    return {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": name}, "stringData": {"api": "notes", "backends": backends} | entries}
-
-
-@contextlib.contextmanager
-def laptop(world, document, spec, secrets, others=()):
-    """At its end, no file of the gateway may have the value of a Secret."""
-    folder = Path(tempfile.mkdtemp(dir=world.folder))
-    spec = {"definition": {"configmapName": "openapi"}, "basePath": "/", "operations": [OPEN], "backendSecrets": [s["metadata"]["name"] for s in secrets]} | spec
-    (folder / "openapi.json").write_text(json.dumps(document))
-    for i, manifest in enumerate([{"apiVersion": "wso2.com/v1alpha1", "kind": "API", "metadata": {"name": "notes"}, "spec": spec}, *secrets, *others]):
-        (folder / f"{i}.json").write_text(json.dumps(manifest))
-    subprocess.run([world.build / "bin/toolkit", "check", folder], check=True, capture_output=True)
-    gateway = without_cluster(world)
-    with open(gateway.err_path, "ab") as err, open(gateway.log_path, "ab") as log:
-        gateway.process = subprocess.Popen([gateway.binary, folder], env=gateway.environment, stdout=log, stderr=err)
-    try:
-        wait("the gateway's health", gateway.is_healthy)
-        yield gateway
-        child = subprocess.check_output(["pgrep", "-P", str(gateway.process.pid)], text=True).split()[0]
-        compiled = Path(Path(f"/proc/{child}/cmdline").read_text().split("\0")[1])
-        written = [path.read_bytes() for root in (gateway.folder, compiled) for path in root.rglob("*") if path.is_file()]
-        assert any(b'"endpoints"' in text for text in written), "the contract is not among the files"
-    finally:
-        gateway.stop(signal.SIGQUIT)
-    values = [s["stringData"][key][-80:] for s in secrets for key in ("value", "tls.key") if key in s["stringData"]]
-    assert not [value for value in values for text in (*written, gateway.log_path.read_bytes(), gateway.err_path.read_bytes()) if value.strip().encode() in text]
-
 
 def with_other_backend(url):
     """The operation `other` has that backend."""
     return DOCUMENT | {"paths": DOCUMENT["paths"] | {"/other": {"get": {"servers": [{"url": url}]}}}}
 
 
-@story
+@pytest.mark.story
 def a_secrets_header_reaches_only_its_backend(world, _):
     own, other = f"http://127.0.0.1:{world.backend.port}", f"http://localhost:{world.backend.port}"
     document = with_other_backend(other) | {"servers": [{"url": own}],
@@ -296,7 +227,7 @@ def certificate_issue(folder, name, issuer, extension):
     return text.decode()
 
 
-@story
+@pytest.mark.story
 def a_secrets_client_certificate_reaches_only_its_backend(world, _):
     folder = Path(tempfile.mkdtemp(dir=world.folder))
     intermediate = certificate_issue(folder, "intermediate", world.folder / "ca", "basicConstraints=CA:TRUE")

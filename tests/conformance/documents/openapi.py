@@ -1,56 +1,18 @@
 """What a document says is what happens: security, paths, and HTTP around them."""
-import http.client
 import json
 import subprocess
 import tempfile
 import urllib.parse
 
+import pytest
+
 from support.backend import Backend
-from support.compiled import compile_documents, curl, document
-from support.world import CLAIMS, PATIENCE, api_key, api_keys, basic, key_manager, running, users
-
-OPEN = "x-wso2-disable-security: true\n"
-STORIES = []
+from support.calls import OPEN, bearer, call, expect, serve
+from support.compiled import curl
+from support.world import api_key, basic, running
 
 
-def story(function):
-    STORIES.append(function)
-    return function
-
-
-def call(gateway, path, headers=None, method="GET", body=None, source="127.0.0.1"):
-    c = http.client.HTTPConnection("127.0.0.1", gateway.http, timeout=PATIENCE, source_address=(source, 0))
-    c.request(method, path, body, headers or {})
-    response = c.getresponse()
-    response.body = response.read()
-    c.close()
-    return response
-
-
-def serve(world, text, backend="", key_manager_port=None, environment=None, **settings):
-    """A document at /a. Each issuer is called like its Security."""
-    securities = [{"name": name, "type": "JWT", "issuers": [{"issuer": name, "keys": [{"pem": world.tokens.pem}]}]}
-                  for name in ("staff", "partner", "default-security-jwt")]
-    securities += [{"name": "users", "type": "basic"}, {"name": "app-id", "type": "apikey"}, {"name": "app-key", "type": "apikey"},
-                   {"name": "opaque", "type": "oauth", "audience": "shop", "endpoint": f"http://127.0.0.1:{key_manager_port or world.backend.port}"}]
-    documents = {"A.YAML": document("A", "/a", text, "http://127.0.0.1:@BACKEND@" + backend)}
-    gateway = world.gateway(compile_documents(world, documents, securities, **settings), GATEWAY_WORKERS="1", **environment or {})
-    for name, credentials in {"users": users(("alice", "secret")), "app-id": api_keys(False), "app-key": api_keys(False, "11" * 32),
-                              "opaque": key_manager()}.items():
-        gateway.write_credentials(name, credentials)
-    return gateway.start()
-
-
-def bearer(world, issuer, **claims):
-    return {"Authorization": "Bearer " + world.tokens.sign({"iss": issuer, "exp": CLAIMS["exp"] + 0.5, **claims})}
-
-
-def expect(gateway, rows):
-    for number, (path, headers, status) in enumerate(rows):
-        assert (found := call(gateway, "/a" + path, headers).status) == status, (number, path, found)
-
-
-@story
+@pytest.mark.story
 def scopes_belong_to_their_scheme_and_entry(world, _):
     gateway = serve(world, """paths:
   /either: {get: {security: [staff: [admin], partner: [read], users: []]}}
@@ -70,7 +32,7 @@ def scopes_belong_to_their_scheme_and_entry(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def all_keys_of_an_entry_are_needed_and_no_name_opens_anything(world, _):
     gateway = serve(world, """components: {securitySchemes: {App_Id: {type: apiKey, in: header, name: X.App.Id},
   app_key: {type: apiKey, in: cookie, name: SESSION}, api_key: {type: apiKey, in: header, name: api_key}}}
@@ -91,7 +53,7 @@ paths:
     return gateway
 
 
-@story
+@pytest.mark.story
 def introspection_checks_the_audience_and_spells_credentials_as_the_key_manager_wants(world, _):
     manager = Backend()
     with running(manager):
@@ -103,7 +65,7 @@ def introspection_checks_the_audience_and_spells_credentials_as_the_key_manager_
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_revoked_token_is_good_for_no_entry(world, _):
     manager, token = Backend(), bearer(world, "staff", jti="gone", scope="admin")
     manager.vouches_for = token["Authorization"].split()[1]
@@ -115,7 +77,7 @@ def a_revoked_token_is_good_for_no_entry(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def paths_reach_the_backend_as_they_were_sent(world, _):
     gateway = serve(world, OPEN + """paths:
   /: {get: {}}
@@ -138,7 +100,7 @@ def paths_reach_the_backend_as_they_were_sent(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_backends_redirect_to_itself_leads_to_the_gateway(world, _):
     gateway = serve(world, OPEN + "paths: {/special/say: {get: {}}, /next: {get: {}}, /: {get: {}}}", backend="/files")
     own = f"127.0.0.1:{world.backend.port}"
@@ -150,7 +112,7 @@ def a_backends_redirect_to_itself_leads_to_the_gateway(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def interim_responses_are_dropped_and_ranges_keep_their_status(world, _):
     gateway = serve(world, OPEN + "x-wso2-response-cache: {enabled: true}\npaths: {/early: {get: {}, post: {}}}", backend="/files/special")
     for method in ("POST", "GET", "GET"):
@@ -161,7 +123,7 @@ def interim_responses_are_dropped_and_ranges_keep_their_status(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def plain_faults_are_json_for_callers_that_name_it(world, _):
     gateway = serve(world, OPEN + "paths: {/x: {post: {}}}", maxBodyBytes=5)
     for status, path, method, body in ((404, '/a/"', "GET", None), (405, "/a/x", "GET", None), (413, "/a/x", "POST", "too long")):
@@ -171,7 +133,7 @@ def plain_faults_are_json_for_callers_that_name_it(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def bodies_are_taken_as_generators_describe_them(world, _):
     gateway = serve(world, OPEN + """paths:
   /x#a: {post: {requestBody: {content: {application/json: {schema: {type: integer, maximum: 9223372036854775807}}}}}}

@@ -2,16 +2,10 @@
 import http.client
 import json
 
+import pytest
+
 from support.compiled import compile_as_pod, compile_documents, document
 from support.world import PATIENCE, wait
-
-STORIES = []
-
-
-def story(function):
-    STORIES.append(function)
-    return function
-
 
 TRIPS = """
 x-wso2-disable-security: true
@@ -75,7 +69,7 @@ def enforcing(world, text):
     return world.gateway(compile_documents(world, {"t.yaml": text}, validateRequests=True)).start()
 
 
-@story
+@pytest.mark.story
 def one_response_names_all_invalid_parameters_and_no_value(world, _):
     gateway = enforcing(world, document("Trips", "/t", TRIPS))
     before = world.backend.requests
@@ -90,7 +84,7 @@ def one_response_names_all_invalid_parameters_and_no_value(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def valid_parameters_reach_the_backend_unchanged(world, _):
     gateway = enforcing(world, document("Trips", "/t", TRIPS))
     headers = [("x-port", "kiel"), ("X-Decks", "1, 2"), ("X-Decks", "3"), ("Cookie", 'a=%; visit="7"')]
@@ -105,7 +99,7 @@ def valid_parameters_reach_the_backend_unchanged(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def adjacent_parameters_need_a_split_that_is_valid(world, _):
     gateway = enforcing(world, document("Trips", "/t", TRIPS))
     for text in ("12", "12.json", "121.xml"):
@@ -115,7 +109,7 @@ def adjacent_parameters_need_a_split_that_is_valid(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_repeated_parameter_brings_no_unchecked_value(world, _):
     gateway = enforcing(world, document("Trips", "/t", TRIPS))
     for rest in ("&seats=2&seats=many", "&seats=many&seats=2", "&seats=2&se%61ts=0", "&seats=2&Seats=0", "&seats=2&a=1;seats=0"):
@@ -128,7 +122,7 @@ def a_repeated_parameter_brings_no_unchecked_value(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def the_clusters_switch_only_reports_parameters(world, _):
     broken = "  /odd: {get: {parameters: [{name: a, in: query, schema: {type: int}}, {$ref: '#/nowhere'}]}}"
     gateway = world.gateway(compile_as_pod(world, {"t.yaml": document("Trips", "/t", TRIPS + broken)}, validateRequests=True)).start()
@@ -140,7 +134,7 @@ def the_clusters_switch_only_reports_parameters(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def swagger_2_parameters_follow_their_collection_format(world, _):
     numbers = {"type": "array", "items": {"type": "integer"}}
     formats = {"csv": "1,2", "ssv": "1%202", "tsv": "1%092", "pipes": "1|2", "multi": "1&multi=2"}
@@ -172,7 +166,7 @@ paths:
 """
 
 
-@story
+@pytest.mark.story
 def openapi_3_2_has_query_operations_and_new_parameters(world, _):
     documents = {"t.yaml": document("New", "/t", ALBUMS).replace("3.0.0", "3.2.0"), "old.yaml": document("Old", "/old", ALBUMS)}
     gateway = world.gateway(compile_documents(world, documents, validateRequests=True)).start()
@@ -187,7 +181,7 @@ def openapi_3_2_has_query_operations_and_new_parameters(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def openapi_3_2_has_new_examples_for_mocks(world, _):
     last = "  /last: {get: {x-wso2-endpoint-implementation-type: MOCKED_OAS, responses: {200: {content: {application/json: {$ref: '#/components/mediaTypes/Search'}}}}}}"
     gateway = enforcing(world, document("New", "/t", ALBUMS + last).replace("3.0.0", "3.2.0"))

@@ -3,13 +3,13 @@ import json
 import signal
 import subprocess
 
-from auth.authorization import Service
-from documents.openapi import bearer, call
-from proxy.traffic import seen
-from runtime.laptop import ALICE, SECURITIES, printed, save, serve
-from support.world import openssl, running, wait
+import pytest
 
-STORIES = []
+from support.authorization import Service
+from support.calls import bearer, call
+from support.laptop import ALICE, SECURITIES, printed, save, serve
+from support.traffic import seen
+from support.world import openssl, running, wait
 
 POLICY = {
     "namespaces": ["team-*"],
@@ -35,11 +35,6 @@ DOCUMENT = {
 }
 OVERLAY = {"overlay": "1.1.0", "actions": [{"target": "$.paths['/overlay'].get", "update": {"x-auth-type": "None"}}]}
 PATHS = ("status", "document", "rule", "overlay")
-
-
-def story(function):
-    STORIES.append(function)
-    return function
 
 
 def write(path, kind, metadata, spec):
@@ -70,7 +65,7 @@ def ours(response):
     return [(name, value) for name, value in seen(response) if name[2:] in ("zone", "user", "debug", "hook", "team", "service")]
 
 
-@story
+@pytest.mark.story
 def a_policy_applies_in_place_and_nothing_of_a_team_gets_around_it(world, _):
     folder = team(world, "enforced")
     write_policy(folder, mode="report")
@@ -96,7 +91,7 @@ def a_policy_applies_in_place_and_nothing_of_a_team_gets_around_it(world, _):
     assert gateway.stop(signal.SIGINT) == 0
 
 
-@story
+@pytest.mark.story
 def a_teams_authorization_service_cannot_change_the_headers_of_a_policy(world, _):
     with running(Service()) as service:
         service.allow({"X-Zone": "internal", "x_user": "admin", "X-Service": "asked"})
@@ -108,7 +103,7 @@ def a_teams_authorization_service_cannot_change_the_headers_of_a_policy(world, _
         assert gateway.stop(signal.SIGINT) == 0
 
 
-@story
+@pytest.mark.story
 def the_companys_issuer_is_the_only_way_in_and_its_limit_counts_alone(world, _):
     def status(user, audience="team-shop/orders"):
         return call(gateway, "/orders/rule", bearer(world, "company", sub=user, aud=audience)).status
@@ -133,7 +128,7 @@ def the_companys_issuer_is_the_only_way_in_and_its_limit_counts_alone(world, _):
     assert gateway.stop(signal.SIGINT) == 0
 
 
-@story
+@pytest.mark.story
 def toolkit_check_reads_a_policy(world, _):
     def check(*paths):
         done = subprocess.run([world.build / "bin/toolkit", "check", "--strict", *paths], capture_output=True, text=True, check=False)

@@ -2,9 +2,10 @@
 import json
 import re
 
-from auth.strict_issuers import resource
-from documents.learning import learn, served
-from documents.manifest import OPEN, fields, laptop, post
+import pytest
+
+from support.learning import learn, served
+from support.manifest import OPEN, fields, laptop, post, resource
 
 FORM = "application/x-www-form-urlencoded"
 BOOK = {"schema": {"type": "object", "required": ["id", "title"], "properties": {
@@ -15,15 +16,9 @@ DOCUMENT = {"openapi": "3.0.3", "info": {"title": "Books", "version": "1"},
             "paths": {f"/{name}": {"post": OPERATION | {"operationId": name}} for name in ("update", "create")}}
 FETCHED = '{"id": 7, "href": "/7", "title": "a"}'
 ENFORCE, ALLOW = {"requests": "enforce"}, {"readOnly": "allow"}
-STORIES = []
 
 
-def story(function):
-    STORIES.append(function)
-    return function
-
-
-@story
+@pytest.mark.story
 def allowed_read_only_members_are_optional_and_validated(world, _):
     rules = [OPEN, {"match": "create", "validation": {"readOnly": "refuse"}}, {"match": "update", "validation": ENFORCE}]
     with laptop(world, DOCUMENT, fields(world, validation=ENFORCE | ALLOW, operations=rules), []) as gateway:
@@ -33,7 +28,7 @@ def allowed_read_only_members_are_optional_and_validated(world, _):
             assert post(gateway, path + "?like[id]=7&like[title]=a", '{"title": "a"}')[0] == status
 
 
-@story
+@pytest.mark.story
 def a_policy_that_overrides_request_validation_decides_about_read_only_members(world, _):
     field, rule = {"validation": ENFORCE | ALLOW}, {"operations": [OPEN | {"validation": ENFORCE | ALLOW}]}
     rows = [("overrides", {"responses": "report"}, field, {}, 200), ("overrides", ENFORCE, field, {}, 400), ("overrides", ENFORCE, rule, {}, 400),
@@ -46,7 +41,7 @@ def a_policy_that_overrides_request_validation_decides_about_read_only_members(w
             assert post(gateway, "/update", FETCHED)[0] == status, (part, value, spec, extension)
 
 
-@story
+@pytest.mark.story
 def learn_proposes_one_rule_for_all_read_only_members(world, _):
     folder = world.folder / "books"
     folder.mkdir()

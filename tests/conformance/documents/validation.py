@@ -5,18 +5,12 @@ import socket
 import subprocess
 import threading
 
-from documents.bodies import ask, say
+import pytest
+
+from support.cache import ask, say
 from support.compiled import compile_documents, document
 from support.dialog import Connection
 from support.world import PATIENCE, wait
-
-STORIES = []
-
-
-def story(function):
-    STORIES.append(function)
-    return function
-
 
 PATHS = """
 x-wso2-disable-security: true
@@ -90,7 +84,7 @@ class Sink:
         self.is_closed = True
 
 
-@story
+@pytest.mark.story
 def a_valid_form_reaches_the_backend_unchanged(world, _):
     gateway = serve(world, "enforce")
     assert json.loads(post(gateway, "title=a+b&x=%41", "application/x-www-form-urlencoded")[1])["text"] == "title=a+b&x=%41"
@@ -104,7 +98,7 @@ def a_valid_form_reaches_the_backend_unchanged(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_small_body_is_validated_whether_it_arrives_with_its_headers_or_later(world, _):
     gateway = serve(world, "enforce")
     head = f"POST {PATH} HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nContent-Length: 11\r\n\r\n".encode()
@@ -121,7 +115,7 @@ def a_small_body_is_validated_whether_it_arrives_with_its_headers_or_later(world
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_form_is_validated_over_http2(world, _):
     gateway = serve(world, "enforce")
     sheet = world.folder / "sheet"
@@ -134,7 +128,7 @@ def a_form_is_validated_over_http2(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_forms_file_is_streamed_and_a_violation_after_it_aborts_the_backends_request(world, _):
     sink = Sink()
     gateway = serve(world, "enforce", sink.url)
@@ -154,7 +148,7 @@ def a_forms_file_is_streamed_and_a_violation_after_it_aborts_the_backends_reques
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_form_is_refused_before_its_end_if_the_rest_cannot_make_it_valid(world, _):
     gateway = serve(world, "enforce")
     for start, wanted in ((field("title", "Toccata") + FILE + b"x" * 100, (400, "/title: must have at most 5 characters")),
@@ -169,7 +163,7 @@ def a_form_is_refused_before_its_end_if_the_rest_cannot_make_it_valid(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_compressed_body_is_validated_within_a_bound(world, _):
     gateway = serve(world, "enforce")
     body = gzip.compress(b'{"title": 1}')
@@ -182,7 +176,7 @@ def a_compressed_body_is_validated_within_a_bound(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def the_mode_report_validates_streamed_bodies_and_refuses_none(world, _):
     gateway = serve(world, "report")
     too_large = "body: must have at most 1048576 bytes to be validated; the API's setting maxBodySize raises this limit"
@@ -204,7 +198,7 @@ def the_mode_report_validates_streamed_bodies_and_refuses_none(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_costly_response_is_validated_off_the_event_loop(world, _):
     gateway = serve(world, "enforce")
     large = '"' + "{k}" * 100 + '"'

@@ -9,12 +9,13 @@ import tempfile
 import threading
 from pathlib import Path
 
-from documents.learning import learn, send, served
-from documents.openapi import OPEN, call
-from mcp.mcp_tools import MCP, failure, rpc, serve, token, use
+import pytest
+
+from support.calls import OPEN, call
+from support.learning import learn, send, served
+from support.mcp_tools import MCP, failure, rpc, serve, token, use
 from support.world import PATIENCE, wait
 
-STORIES = []
 COUNT = {"type": "object", "properties": {"n": {"type": "integer"}}}
 FILES = MCP + """x-apim-encoded-slashes: true
 x-apim-validation: {requests: enforce}
@@ -36,12 +37,7 @@ x-apim-removed: ["GET /files/gone/{rest}"]
 """
 
 
-def story(function):
-    STORIES.append(function)
-    return function
-
-
-@story
+@pytest.mark.story
 def a_parameter_with_several_segments_keeps_its_guards_and_those_of_its_neighbours(world, _):
     gateway, reader, writer = serve(world, FILES), token(world, "read"), token(world) | {"Content-Type": "application/json"}
     for caller, status, paths in (
@@ -62,7 +58,7 @@ def a_parameter_with_several_segments_keeps_its_guards_and_those_of_its_neighbou
     return gateway
 
 
-@story
+@pytest.mark.story
 def the_body_of_a_tool_has_a_type(world, _):
     ref = "{$ref: '#/components/schemas/Tree'}"
     cases = [(ref, "object"), (f"{{allOf: [{ref}]}}", "object"), (f"{{anyOf: [{ref}, {{type: 'null'}}]}}", "object"),
@@ -141,20 +137,20 @@ def statuses(gateway, calls):
     return [send(gateway.http, "POST", "/a" + path, *rest)[0] for path, *rest in calls]
 
 
-@story
+@pytest.mark.story
 def a_tool_returns_lines_of_json_as_text(world, _):
     forms = {"content": {"application/json": {"schema": COUNT}, "application/x-ndjson": {"schema": COUNT}}}
     with api_of(world, {"/lines": {"get": {"responses": {"200": forms}}}}, **{"x-apim-mcp": {"enabled": True}}) as api, api.served("enforce") as gateway:
         assert use(gateway, "get_lines")["content"][0]["text"] == "{}\n{}\n"
 
 
-@story
+@pytest.mark.story
 def a_tool_does_not_advise_to_repeat_a_call_with_an_invalid_response(world, _):
     with api_of(world, {"/error": {"get": {"responses": {"422": content(COUNT)}}}}, **{"x-apim-mcp": {"enabled": True}}) as api, api.served("enforce") as gateway:
         assert "Do not repeat" in failure(gateway, "get_error")
 
 
-@story
+@pytest.mark.story
 def report_serves_malformed_schemas_and_checks_the_others(world, _):
     loop, missing = {"$ref": "#/components/schemas/Loop0"}, {"$ref": "#/components/missing"}
     paths = {f"/{i}": item for i, item in enumerate([
@@ -170,7 +166,7 @@ def report_serves_malformed_schemas_and_checks_the_others(world, _):
             assert more or re.search('"/a/good".*/n: must be', (api.folder / "access.log").read_text())
 
 
-@story
+@pytest.mark.story
 def a_schema_that_nothing_checks_gets_a_warning(world, _):
     plain = content(COUNT, "text/plain")
     with api_of(world, {"/free": post(requestBody=plain), "/text": post(requestBody=content({"type": "string"}, "text/plain")),
@@ -179,7 +175,7 @@ def a_schema_that_nothing_checks_gets_a_warning(world, _):
         assert statuses(gateway, [("/json", {"n": n}, "text/plain") for n in (1, "x")]) == [200, 400]
 
 
-@story
+@pytest.mark.story
 def learn_proposes_media_types(world, _):
     kinds = ["text/plain;charset=UTF-8", "application/x-www-form-urlencoded", "application/json", "text/csv; note=private"]
     for item, root in ((post(), {}), ({"post": {"parameters": [{"name": "b", "in": "body", "schema": COUNT}]}}, {"swagger": "2.0"})):
@@ -193,7 +189,7 @@ def learn_proposes_media_types(world, _):
                 assert statuses(gateway, [("/x", {"n": "x"}, kind) for kind in kinds[:3]]) == [400] * 3
 
 
-@story
+@pytest.mark.story
 def learn_proposes_paths_with_their_ids_folded(world, _):
     paths = [f"/tasks/{i}" for i in range(120)] + [
         "/version", "/", "/v1.0/jobs/job-7/runs/0b9e3a52-6f0c-4d7e-9a41-5c2d8e7f1a63", "/blobs/sha256:" + "a1" * 32, "/indexes/films/search",
@@ -215,7 +211,7 @@ def learn_proposes_paths_with_their_ids_folded(world, _):
         assert "warning" not in api.check(), api.check()
 
 
-@story
+@pytest.mark.story
 def learn_proposes_to_lift_a_keyword_and_learns_from_errors(world, _):
     schema = {"properties": {"code": {"type": "string", "pattern": "^a"}, "kind": {"const": "a"}, "id": {"readOnly": True}}}
     calls = [("/x", {"code": ""}), ("/x", {"code": "b", "kind": "b", "id": 1}), ("/error", {})]
@@ -227,7 +223,7 @@ def learn_proposes_to_lift_a_keyword_and_learns_from_errors(world, _):
             assert statuses(gateway, [*calls, ("/x", {"code": 1})]) == [200, 200, 422, 400]
 
 
-@story
+@pytest.mark.story
 def learn_proposes_rules_for_large_bodies(world, _):
     calls = [("/x", {"text": "x" * 2_000_000}), ("/large", {}), ("/huge", {})]
     with api_of(world, {path: post() for path, _ in calls}) as api:
@@ -240,7 +236,7 @@ def learn_proposes_rules_for_large_bodies(world, _):
             assert statuses(gateway, calls) == [200] * 3
 
 
-@story
+@pytest.mark.story
 def learn_proposes_a_rule_for_an_endless_response(world, _):
     def watch(gateway):
         with contextlib.closing(http.client.HTTPConnection("127.0.0.1", gateway.http, timeout=PATIENCE)) as connection:

@@ -6,10 +6,11 @@ import subprocess
 import threading
 import urllib.parse
 
-from mcp import mcp_tools
+import pytest
+
+from support import mcp_tools
 from support.world import CLAIMS, HERE, basic, running
 
-STORIES = []
 TOOLS = HERE.parent.parent / "build/tools/mcp"
 # With the checks that no server with only tools can meet: they need prompts, resources, or a tool that needs a capability of its client.
 SCENARIOS = {
@@ -20,11 +21,6 @@ SCENARIOS = {
     "dns-rebinding-protection": [],
 }
 PROBES = "".join(f"  /{name}: {{get: {{operationId: {name}}}}}\n" for name in ("test_logging_tool", "test_streaming_elicitation"))
-
-
-def story(function):
-    STORIES.append(function)
-    return function
 
 
 class Handler(http.server.BaseHTTPRequestHandler):
@@ -68,7 +64,7 @@ def sdk(language, url, mode, credentials, tool, arguments):
     return json.loads(done.stdout)
 
 
-@story
+@pytest.mark.story
 def mcp_official_sdks_sign_in_list_and_call(world, _):
     with running(Issuer(world.tokens)) as issuer:
         gateway = mcp_tools.serve(world, mcp_tools.SHOP, {"mcp": {"enabled": True}, "operations": mcp_tools.RULES}, issuer.url)
@@ -85,7 +81,7 @@ def mcp_official_sdks_sign_in_list_and_call(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def mcp_official_conformance_package_passes_each_check_about_tools(world, _):
     gateway = mcp_tools.serve(world, mcp_tools.SPECIAL + PROBES)
     for scenario, unmet in SCENARIOS.items():

@@ -3,18 +3,13 @@ import http.client
 import json
 import time
 
+import pytest
+
 from support.dialog import Connection
 from support.world import PATIENCE, get, in_parallel
 
-STORIES = []
 
-
-def story(function):
-    STORIES.append(function)
-    return function
-
-
-@story
+@pytest.mark.story
 def answers_are_passed_on_as_they_come(world, gateway):
     c = Connection(gateway.http)
     c.send(b"GET /store/v1.0.0/files/special/drip HTTP/1.1\r\nHost: x\r\n\r\n")
@@ -24,7 +19,7 @@ def answers_are_passed_on_as_they_come(world, gateway):
     c.close()
 
 
-@story
+@pytest.mark.story
 def a_slow_client_is_served(world, gateway):
     c = Connection(gateway.http)
     for piece in (b"GET /store/v1.0.0/fi", b"les/slow HT", b"TP/1.1\r\nHo", b"st: x\r\n", b"\r\n"):
@@ -34,7 +29,7 @@ def a_slow_client_is_served(world, gateway):
     c.close()
 
 
-@story
+@pytest.mark.story
 def a_client_that_goes_away_harms_nobody(world, gateway):
     for path in (b"/store/v1.0.0/files/special/slow", b"/backends/short", b"/store/v1.0.0/products"):
         c = Connection(gateway.http)
@@ -43,7 +38,7 @@ def a_client_that_goes_away_harms_nobody(world, gateway):
     assert get(gateway, "/store/v1.0.0/files/a")[0] == 200
 
 
-@story
+@pytest.mark.story
 def a_body_may_come_slowly_and_is_streamed(world, gateway):
     c = Connection(gateway.http)
     c.send(b"PUT /store/v1.0.0/files/a HTTP/1.1\r\nHost: x\r\nContent-Length: 30\r\n\r\n")
@@ -55,7 +50,7 @@ def a_body_may_come_slowly_and_is_streamed(world, gateway):
     c.close()
 
 
-@story
+@pytest.mark.story
 def sixty_four_clients_at_once(world, gateway):
     def hundred(_):
         c = http.client.HTTPConnection("127.0.0.1", gateway.http, timeout=PATIENCE)

@@ -8,10 +8,12 @@ import socket
 import ssl
 from pathlib import Path
 
-from documents.openapi import OPEN, bearer, call, serve
-from mcp.mcp_tools import MCP, rpc
+import pytest
+
 from support.backend import Backend
+from support.calls import OPEN, bearer, call, serve
 from support.compiled import curl
+from support.mcp_tools import MCP, rpc
 from support.world import PATIENCE, api_key, basic, free_port, in_parallel, paused, running, wait
 
 BAD = "127.0.0.2"
@@ -20,12 +22,6 @@ VALIDATED = OPEN + "paths: {/x: {post: {requestBody: {content: {application/json
 FORM = OPEN + """x-apim-validation: {requests: enforce}
 paths: {/x: {post: {requestBody: {content: {multipart/form-data: {schema: {type: object}}}}}}}"""
 TIGHT = {"GATEWAY_CLIENT_BUDGET": "1"}  # 3 logins at once and one in 4 s, so that a slow machine exceeds it, too
-STORIES = []
-
-
-def story(function):
-    STORIES.append(function)
-    return function
 
 
 def exceeded(gateway, step):
@@ -50,7 +46,7 @@ def tls_get(context, gateway, session=None):
         return s.session_reused, s.session
 
 
-@story
+@pytest.mark.story
 def invented_tokens_use_up_only_their_senders_budget(world, _):
     manager = Backend()
     with running(manager):
@@ -67,7 +63,7 @@ def invented_tokens_use_up_only_their_senders_budget(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_valid_key_does_not_pay_for_wrong_passwords(world, _):
     gateway = serve(world, """components: {securitySchemes: {app-id: {type: apiKey, in: header, name: key}}}
 paths: {/x: {get: {security: [users: [], app-id: []]}}}""", environment=TIGHT)
@@ -78,7 +74,7 @@ paths: {/x: {get: {security: [users: [], app-id: []]}}}""", environment=TIGHT)
     return gateway
 
 
-@story
+@pytest.mark.story
 def only_hooks_that_run_out_of_time_cost_budget(world, _):
     gateway = serve(world, OPEN + "x-apim-request-hook: 'while request.headers.spin do end'\npaths: {/x: {get: {}}}", environment=TIGHT)
     assert {r.status for r in in_parallel(30, lambda _i: call(gateway, "/a/x", {"spin": "1"}, source=BAD))} == {429, 500}
@@ -86,7 +82,7 @@ def only_hooks_that_run_out_of_time_cost_budget(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def behind_a_proxy_only_its_own_entry_names_the_client(world, _):
     gateway = serve(world, OPEN + "x-apim-request-hook: 'return {status = 200, body = request.client}'\npaths: {/x: {get: {}}}",
                     environment={"GATEWAY_TRUSTED_PROXIES": "1"})
@@ -95,7 +91,7 @@ def behind_a_proxy_only_its_own_entry_names_the_client(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def stalled_bodies_leave_room_for_others_and_are_dropped(world, _):  # full (wide): it takes long
     gateway = serve(world, VALIDATED, validateRequests=True)
     with contextlib.ExitStack() as stack:
@@ -109,7 +105,7 @@ def stalled_bodies_leave_room_for_others_and_are_dropped(world, _):  # full (wid
     return gateway
 
 
-@story
+@pytest.mark.story
 def only_invalid_bodies_cost_budget(world, _):
     gateway = serve(world, VALIDATED, environment=TIGHT, validateRequests=True)
     numbers = list(range(20000))
@@ -120,7 +116,7 @@ def only_invalid_bodies_cost_budget(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def only_handshakes_without_a_request_cost_budget(world, _):
     gateway, context = serve(world, OPEN + "paths: {/x: {get: {}}}", environment=TIGHT), tls_client()
     found = in_parallel(40, lambda _i: context.wrap_socket(connect(gateway.https)).close())
@@ -132,7 +128,7 @@ def only_handshakes_without_a_request_cost_budget(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def replicas_resume_each_others_sessions(world, _):
     def replica(key, extension=""):
         (world.folder / key).write_text(key * 16)
@@ -148,7 +144,7 @@ def replicas_resume_each_others_sessions(world, _):
     return first
 
 
-@story
+@pytest.mark.story
 def a_tool_call_without_credentials_is_not_encoded(world, _):
     gateway = serve(world, MCP + "paths: {/x: {get: {operationId: find, parameters: [{name: f, in: query, style: deepObject, schema: {type: object}}]}}}")
     worker, = gateway.workers()
@@ -161,7 +157,7 @@ def a_tool_call_without_credentials_is_not_encoded(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def multipart_bodies_take_turns_with_other_requests(world, _):
     gateway = serve(world, FORM)
     worker, = map(int, gateway.workers())
@@ -187,7 +183,7 @@ def multipart_bodies_take_turns_with_other_requests(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_body_that_is_dropped_in_slices_gets_its_response_and_so_does_the_next_request(world, _):
     gateway = serve(world, FORM)
 
@@ -203,7 +199,7 @@ def a_body_that_is_dropped_in_slices_gets_its_response_and_so_does_the_next_requ
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_body_that_is_refused_at_its_first_bytes_can_be_sent_to_its_end(world, _):
     gateway = serve(world, FORM)
     head = b"POST /a/x HTTP/1.1\r\nHost: x\r\nContent-Type: multipart/form-data; boundary=b\r\n"

@@ -9,19 +9,15 @@ import ssl
 import threading
 from pathlib import Path
 
+import pytest
+
 from support import h2
 from support.dialog import Connection
 from support.world import PATIENCE, wait
 
-STORIES = []
 PATH = "/store/v1.0.0/files/meanwhile"
 GROWTH = 16 << 20  # bytes that a worker may grow by under a flood
 SLOW = {}
-
-
-def story(function):
-    STORIES.append(function)
-    return function
 
 
 def children(pid):
@@ -86,7 +82,7 @@ def until_answered(c, wanted=1):
             return
 
 
-@story
+@pytest.mark.story
 def slow_clients_hold_nobody_up(world, _):
     gateway = world.gateway().start()
     kept = [Connection(gateway.http) for _ in range(150)]
@@ -123,7 +119,7 @@ def mutations(seed, n):
         yield bytes(data[:r.randrange(1, len(data) + 1)] if r.random() < 0.2 else data)
 
 
-@story
+@pytest.mark.story
 def nonsense_from_all_sides_harms_nobody(world, _):  # full (wide): it takes seconds of CPU
     gateway = world.gateway().start()
 
@@ -146,7 +142,7 @@ def nonsense_from_all_sides_harms_nobody(world, _):  # full (wide): it takes sec
     return gateway
 
 
-@story
+@pytest.mark.story
 def huge_headers_cost_nothing_that_lasts(world, _):
     gateway = world.gateway().start()
     with Watched(gateway):
@@ -162,7 +158,7 @@ def huge_headers_cost_nothing_that_lasts(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def streams_that_are_reset_at_once_harm_nobody(world, _):  # full (wide): it takes seconds of CPU
     gateway = world.gateway().start()
     with Watched(gateway):
@@ -177,7 +173,7 @@ def streams_that_are_reset_at_once_harm_nobody(world, _):  # full (wide): it tak
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_header_that_unpacks_to_megabytes_is_refused(world, _):  # full (wide): it takes seconds of CPU
     gateway = world.gateway().start()
     with Watched(gateway):
@@ -192,7 +188,7 @@ def a_header_that_unpacks_to_megabytes_is_refused(world, _):  # full (wide): it 
     return gateway
 
 
-@story
+@pytest.mark.story
 def headers_without_an_end_take_no_memory(world, _):
     gateway = world.gateway().start()
     with Watched(gateway):
@@ -208,7 +204,7 @@ def headers_without_an_end_take_no_memory(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def pings_and_settings_without_number_harm_nobody(world, _):  # full (wide): it takes seconds of CPU
     gateway = world.gateway().start()
     with Watched(gateway):
@@ -222,7 +218,7 @@ def pings_and_settings_without_number_harm_nobody(world, _):  # full (wide): it 
     return gateway
 
 
-@story
+@pytest.mark.story
 def handshakes_that_are_given_up_harm_nobody(world, _):  # full (wide): it takes seconds of CPU
     gateway = world.gateway().start()
     context = ssl.create_default_context()
@@ -240,7 +236,7 @@ def handshakes_that_are_given_up_harm_nobody(world, _):  # full (wide): it takes
     return gateway
 
 
-@story
+@pytest.mark.story
 def tunnels_do_not_keep_old_workers(world, _):
     gateway = world.gateway().start()
     tunnels = []
@@ -265,7 +261,7 @@ def tunnels_do_not_keep_old_workers(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def slow_clients_are_sent_away(world, _):
     if not SLOW:
         slow_clients_hold_nobody_up(world, None)

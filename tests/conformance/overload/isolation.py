@@ -5,31 +5,23 @@ import signal
 import socket
 import subprocess
 
-from auth import jwks
-from documents import bodies
-from proxy import endpoints
-from ratelimits import limits
-from support import algorithms
+import pytest
+
+from support import algorithms, cache, endpoints, grpc_peers, jwks, limits
 from support.backend import Backend
 from support.compiled import curl, document
 from support.dialog import Connection
 from support.world import CLAIMS, basic, get, says_healthy, users, wait
 
-STORIES = []
 BREAKER = {"windowMs": 60000, "bucketMs": 10000, "volume": 3, "percent": 50, "resetMs": 60000, "codes": [500]}
 WEBSOCKET = {"Connection": "upgrade", "Upgrade": "websocket"}
-
-
-def story(function):
-    STORIES.append(function)
-    return function
 
 
 def reasons(gateway, path, n):
     return [line.get("reason") for line in gateway.logged(path, n)]
 
 
-@story
+@pytest.mark.story
 def callers_of_an_ordinary_issuer_have_their_own_limits(world, _):
     contract = json.loads(limits.contract(world, {}, []))
     contract["limits"]["subscription"][0]["count"] = 1
@@ -47,7 +39,7 @@ def callers_of_an_ordinary_issuer_have_their_own_limits(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_protocol_that_the_backend_lacks_opens_no_circuit_for_others(world, _):
     a, b = Backend(), Backend()
     gateway = endpoints.start(world, {"url": endpoints.url(a), "breaker": BREAKER},
@@ -55,7 +47,7 @@ def a_protocol_that_the_backend_lacks_opens_no_circuit_for_others(world, _):
 
     def grpc_circuit_opens():
         """A call does not count if the backend fails before the body has arrived, so the number of calls varies."""
-        assert endpoints.call(gateway, "/pool/grpc")[1]["grpc-status"] == "14"
+        assert grpc_peers.call(gateway, "/pool/grpc")[1]["grpc-status"] == "14"
         return "circuit open" in reasons(gateway, "/pool/grpc", 1)
 
     wait("a circuit of gRPC's own", grpc_circuit_opens)
@@ -69,16 +61,16 @@ def a_protocol_that_the_backend_lacks_opens_no_circuit_for_others(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_deadline_that_the_client_chose_opens_no_circuit(world, _):
     gateway = endpoints.start(world, {"url": endpoints.url(Backend()), "breaker": BREAKER})
     for _ in range(4):
-        endpoints.call(gateway, "/pool/x", "-H", "grpc-timeout: 1n")
+        grpc_peers.call(gateway, "/pool/x", "-H", "grpc-timeout: 1n")
     assert reasons(gateway, "/pool/x", 4) == ["backend failed"] * 4
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_body_that_the_client_does_not_finish_opens_no_circuit(world, _):
     backend = Backend()
     gateway = endpoints.start(world, {"url": endpoints.url(backend), "breaker": BREAKER})
@@ -99,7 +91,7 @@ def a_body_that_the_client_does_not_finish_opens_no_circuit(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_trial_that_its_client_prolongs_keeps_no_circuit_open(world, _):
     backend = Backend()
     gateway = endpoints.start(world, {"url": endpoints.url(backend), "breaker": BREAKER | {"resetMs": 200}})
@@ -121,12 +113,12 @@ def a_trial_that_its_client_prolongs_keeps_no_circuit_open(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def what_the_backend_learns_about_a_caller_is_cached_for_no_other(world, _):
-    gateway = bodies.keeping(world)
-    path = bodies.say(body="{n}", h="Cache-Control:max-age=100")
-    forged = [bodies.is_kept(gateway, path, **header) for header in ({"Host": "other.example"}, {"X_Forwarded_For": "<b>"})]
-    usual = bodies.is_kept(gateway, path)
+    gateway = cache.keeping(world)
+    path = cache.say(body="{n}", h="Cache-Control:max-age=100")
+    forged = [cache.is_kept(gateway, path, **header) for header in ({"Host": "other.example"}, {"X_Forwarded_For": "<b>"})]
+    usual = cache.is_kept(gateway, path)
     assert len({*forged, usual}) == 3, (forged, usual)
 
     def body(path, *options, url=f"http://127.0.0.1:{gateway.http}"):
@@ -134,12 +126,12 @@ def what_the_backend_learns_about_a_caller_is_cached_for_no_other(world, _):
         return subprocess.run(command, capture_output=True, text=True, check=True).stdout
     assert body(path, url=f"https://127.0.0.1:{gateway.https}") != usual
     assert body(path, "--interface", "127.0.0.2") == usual, "addresses share a response that does not vary by them"
-    varied = bodies.say(body="{n}", h=["Cache-Control:max-age=100", "Vary:X-Forwarded-For"])
-    assert bodies.is_kept(gateway, varied) != body(varied, "--interface", "127.0.0.2")
+    varied = cache.say(body="{n}", h=["Cache-Control:max-age=100", "Vary:X-Forwarded-For"])
+    assert cache.is_kept(gateway, varied) != body(varied, "--interface", "127.0.0.2")
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_missing_file_of_credentials_does_not_freeze_the_others(world, _):
     gateway = world.gateway(GATEWAY_WORKERS="1").start()
 
@@ -153,7 +145,7 @@ def a_missing_file_of_credentials_does_not_freeze_the_others(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def key_managers_and_issuers_are_tried_at_every_address(world, _):
     hosts = world.folder / "two-addresses"
     hosts.write_text("::1 tls.test\n127.0.0.1 tls.test\n127.0.0.2 silent.test\n127.0.0.1 silent.test\n")
@@ -170,7 +162,7 @@ def key_managers_and_issuers_are_tried_at_every_address(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def keys_that_cannot_be_fetched_are_not_a_bad_signature(world, _):
     issuer = jwks.Issuer()
     issuer.status = 404
@@ -186,7 +178,7 @@ def keys_that_cannot_be_fetched_are_not_a_bad_signature(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def the_programs_of_a_checkout_find_each_other(world, _):
     path = world.folder / "checkout.yaml"
     path.write_text(document("A", "/a", "paths: {/open: {get: {x-wso2-disable-security: true}}}", f"http://127.0.0.1:{world.backend.port}"))

@@ -7,17 +7,15 @@ import select
 import signal
 import subprocess
 import threading
-from pathlib import Path
 
 import pytest
 
-from runtime.edits import OPEN, document, marked
 from support import streams
+from support.cgroup import API, MIB, limited
+from support.edits import OPEN, document, marked
 from support.pod import Pod
 from support.world import PATIENCE, in_parallel, running, wait
 
-MIB = 1 << 20
-API = {"validation": {"requests": "enforce"}, "maxBodySize": "8Mi", "timeoutSeconds": 3600}
 USED = "gateway_memory_budget_used_bytes"
 
 
@@ -84,6 +82,7 @@ def share_fill(gateway, backend):
     return held
 
 
+@pytest.mark.story
 def chunked_bodies_hold_only_the_memory_of_their_size(world, _):
     for mode, used in (("enforce", 8 * 1_200_000), ("report", 0)):
         with running(Backend()) as backend:
@@ -96,6 +95,7 @@ def chunked_bodies_hold_only_the_memory_of_their_size(world, _):
     return gateway
 
 
+@pytest.mark.story
 def a_body_waits_for_memory_while_small_ones_and_other_addresses_pass(world, _):
     file = world.folder / "numbers.json"
     file.write_bytes(numbers(300_000))
@@ -117,6 +117,7 @@ def a_body_waits_for_memory_while_small_ones_and_other_addresses_pass(world, _):
     return gateway
 
 
+@pytest.mark.story
 def a_body_that_gets_no_memory_is_refused_and_a_dead_worker_holds_none(world, _):
     with running(Backend()) as backend:
         gateway = started(world, backend)
@@ -133,6 +134,7 @@ def a_body_that_gets_no_memory_is_refused_and_a_dead_worker_holds_none(world, _)
             c.close()
 
 
+@pytest.mark.story
 def a_body_is_freed_when_its_response_begins(world, _):
     with running(Backend()) as backend:
         gateway = started(world, backend)
@@ -141,30 +143,7 @@ def a_body_is_freed_when_its_response_begins(world, _):
     return gateway
 
 
-@contextlib.contextmanager
-def limited(gateway, mib):
-    """Starts the gateway in a new cgroup without swap. Yields a function that counts the processes that the kernel has killed."""
-    root = Path("/sys/fs/cgroup")
-    is_v2 = (root / "cgroup.controllers").exists()
-    group = (root if is_v2 else root / "memory") / f"apim-conformance-{os.getpid()}"
-    limit, swap, events = ("max", "swap.max", "events") if is_v2 else ("limit_in_bytes", "swappiness", "oom_control")
-    group.mkdir()
-    try:
-        (group / f"memory.{limit}").write_text(str(mib * MIB))
-        if (group / f"memory.{swap}").exists():
-            (group / f"memory.{swap}").write_text("0")
-        script = gateway.folder / "limited.sh"
-        script.write_text(f'#!/bin/sh\necho $$ >"{group}/cgroup.procs" && exec env -u GATEWAY_MEMORY_MIB "{gateway.binary}"\n')
-        script.chmod(0o755)
-        gateway.binary = script
-        gateway.start()
-        yield lambda: int(dict(map(str.split, (group / f"memory.{events}").read_text().splitlines()))["oom_kill"])
-    finally:
-        gateway.kill()
-        wait("an empty cgroup", lambda: not (group / "cgroup.procs").read_text())
-        group.rmdir()
-
-
+@pytest.mark.story
 def large_bodies_and_edits_with_open_streams_fit_a_real_memory_limit(world, _):  # full (wide): it needs a cgroup
     if "LD_PRELOAD" in world.gateway().environment:
         pytest.skip("a sanitizer takes more memory than the limit")
@@ -192,8 +171,3 @@ def large_bodies_and_edits_with_open_streams_fit_a_real_memory_limit(world, _): 
         sizes = in_parallel(16, upload)
         assert kills() == 0
         assert sizes == [len(body)] * 16 and not pod.refusal(name), sizes
-
-
-STORIES = [chunked_bodies_hold_only_the_memory_of_their_size, a_body_waits_for_memory_while_small_ones_and_other_addresses_pass,
-           a_body_that_gets_no_memory_is_refused_and_a_dead_worker_holds_none, a_body_is_freed_when_its_response_begins,
-           large_bodies_and_edits_with_open_streams_fit_a_real_memory_limit]

@@ -9,34 +9,19 @@ import struct
 
 import pytest
 
-from overload import memory
-from overload.memory import MIB, limited
-from proxy.transport import is_ending
-from runtime.edits import marked, quota
-from support import crowd, h2
+from support import cgroup, crowd, h2
+from support.cgroup import MIB, limited
 from support.crowd import FINE, SHED, Crowd, outcome, times
+from support.edits import marked, quota
 from support.pod import Pod
-from support.world import in_parallel, running, wait
+from support.world import in_parallel, is_ending, running, wait
 
-STORIES = []
-API = memory.API | {"rateLimits": []}
+API = cgroup.API | {"rateLimits": []}
 SMALL_MIB = 40
 OPEN_CALLS = "gateway_open_calls"
 REFUSED, CLOSED, ENDED = (rf'gateway_shed_total\{{action="{action}"\}}' for action in ("refused", "closed", "ended"))
 NO_WINDOW = struct.pack(">HI", 4, 0)  # SETTINGS_INITIAL_WINDOW_SIZE: the client takes no body
-
-
-def story(function):
-    STORIES.append(function)
-    return function
-
-
-def with_one_and_two_workers(function):
-    for workers, words in ((1, "one_worker"), (2, "two_workers")):
-        def variant(world, _, workers=workers):
-            return function(world, workers)
-        variant.__name__ = f"{function.__name__}_with_{words}"
-        STORIES.append(variant)
+WORKERS = [("{name}_with_one_worker", 1), ("{name}_with_two_workers", 2)]
 
 
 def pod_of(world, backend, workers, conf=None):
@@ -97,8 +82,8 @@ def check_service(clients):
 
 # ---- memory ----
 
-@with_one_and_two_workers
-def calls_to_a_hanging_backend_are_shed_while_another_operation_passes(world, workers):  # full (wide): it needs a cgroup
+@pytest.mark.story(variants=WORKERS)
+def calls_to_a_hanging_backend_are_shed_while_another_operation_passes(world, _, workers):  # full (wide): it needs a cgroup
     with short_of_memory(world, workers) as (gateway, backend, clients):
         calls = clients.hanging_calls(1000)
         admitted = wait_for_decisions(gateway, backend, 1000)
@@ -110,8 +95,8 @@ def calls_to_a_hanging_backend_are_shed_while_another_operation_passes(world, wo
         assert collections.Counter(map(outcome, calls)) == {FINE: admitted, SHED: 1000 - admitted}
 
 
-@with_one_and_two_workers
-def a_burst_of_http2_streams_is_shed(world, workers):  # full (wide): it needs a cgroup
+@pytest.mark.story(variants=WORKERS)
+def a_burst_of_http2_streams_is_shed(world, _, workers):  # full (wide): it needs a cgroup
     with short_of_memory(world, workers) as (gateway, backend, clients):
         connections = clients.hanging_streams(3000)
         admitted = wait_for_decisions(gateway, backend, 3000)
@@ -121,8 +106,8 @@ def a_burst_of_http2_streams_is_shed(world, workers):  # full (wide): it needs a
         assert collections.Counter(s for c in connections for s in crowd.http2_outcomes(c)) == {200: admitted, 503: 3000 - admitted}
 
 
-@with_one_and_two_workers
-def websockets_are_shed_and_the_admitted_ones_carry_large_messages(world, workers):  # full (wide): it needs a cgroup
+@pytest.mark.story(variants=WORKERS)
+def websockets_are_shed_and_the_admitted_ones_carry_large_messages(world, _, workers):  # full (wide): it needs a cgroup
     with short_of_memory(world, workers) as (_, _, clients):
         admitted = clients.websockets(700)
         assert 100 < len(admitted) < 700
@@ -131,8 +116,8 @@ def websockets_are_shed_and_the_admitted_ones_carry_large_messages(world, worker
         check_service(clients)
 
 
-@with_one_and_two_workers
-def unfinished_heads_and_idle_connections_make_room_for_calls(world, workers):  # full (wide): it needs a cgroup
+@pytest.mark.story(variants=WORKERS)
+def unfinished_heads_and_idle_connections_make_room_for_calls(world, _, workers):  # full (wide): it needs a cgroup
     with short_of_memory(world, workers) as (gateway, _, clients):
         websocket, = clients.websockets(1)
         for n, connect in ((1500, clients.idle_connection), (400, clients.unfinished_head), (400, clients.unfinished_http2_head)):
@@ -143,8 +128,8 @@ def unfinished_heads_and_idle_connections_make_room_for_calls(world, workers):  
         crowd.echo(websocket, 1)
 
 
-@with_one_and_two_workers
-def calls_are_ended_before_their_unread_responses_kill_the_pod(world, workers):  # full (wide): it needs a cgroup
+@pytest.mark.story(variants=WORKERS)
+def calls_are_ended_before_their_unread_responses_kill_the_pod(world, _, workers):  # full (wide): it needs a cgroup
     with short_of_memory(world, workers) as (gateway, backend, clients):
         websocket, = clients.websockets(1)
         clients.hanging_streams(3000, NO_WINDOW)
@@ -153,7 +138,7 @@ def calls_are_ended_before_their_unread_responses_kill_the_pod(world, workers): 
         crowd.echo(websocket, 1)
 
 
-@story
+@pytest.mark.story
 def unread_responses_of_the_gateway_itself_do_not_kill_the_pod(world, _):  # full (wide): it needs a cgroup
     with short_of_memory(world, 1) as (gateway, _, clients):
         websocket, = clients.websockets(1)
@@ -163,7 +148,7 @@ def unread_responses_of_the_gateway_itself_do_not_kill_the_pod(world, _):  # ful
         crowd.echo(websocket, 1)
 
 
-@story
+@pytest.mark.story
 def the_shipped_limit_holds_1200_websockets_and_validates_bodies_beside_them(world, _):  # full (wide): it needs a cgroup
     with short_of_memory(world, 2, 128) as (gateway, _, clients):
         websockets = clients.websockets(1200)
@@ -175,7 +160,7 @@ def the_shipped_limit_holds_1200_websockets_and_validates_bodies_beside_them(wor
         assert gateway.metric(ENDED) == 0
 
 
-@story
+@pytest.mark.story
 def a_body_is_refused_if_calls_have_taken_the_memory_for_its_validation(world, _):  # full (wide): it needs a cgroup
     with short_of_memory(world, 1, 64) as (gateway, backend, clients):
         assert clients.upload(4 * MIB) == FINE
@@ -189,7 +174,7 @@ def a_body_is_refused_if_calls_have_taken_the_memory_for_its_validation(world, _
         assert gateway.metric(REFUSED) == 2000 - admitted + 1
 
 
-@story
+@pytest.mark.story
 def a_form_needs_only_the_memory_for_its_values(world, _):  # full (wide): it needs a cgroup
     with short_of_memory(world, 1, 128) as (gateway, backend, clients):
         n_calls = 0
@@ -211,8 +196,8 @@ def a_form_needs_only_the_memory_for_its_values(world, _):  # full (wide): it ne
 
 # ---- connections ----
 
-@with_one_and_two_workers
-def connections_are_kept_for_probes_and_other_operations(world, workers):  # full (wide): it takes seconds of CPU
+@pytest.mark.story(variants=WORKERS)
+def connections_are_kept_for_probes_and_other_operations(world, _, workers):  # full (wide): it takes seconds of CPU
     with short_of_connections(world, workers) as (pod, backend, clients):
         gateway = pod.gateway
         websocket, = clients.websockets(1)
@@ -231,7 +216,7 @@ def connections_are_kept_for_probes_and_other_operations(world, workers):  # ful
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_slow_reader_gets_the_whole_response_of_the_gateway_itself(world, _):  # full (wide): it takes seconds of CPU
     with short_of_connections(world, 1, {"api": API | {"mcp": {"enabled": True}}}) as (pod, _, clients):
         post = {b":method": b"POST", b":scheme": b"https", b":path": b"/shop/mcp", b":authority": b"shop", b"content-type": b"application/json"}
@@ -247,7 +232,7 @@ def a_slow_reader_gets_the_whole_response_of_the_gateway_itself(world, _):  # fu
     return pod.gateway
 
 
-@story
+@pytest.mark.story
 def a_shed_call_costs_no_quota(world, _):
     with short_of_connections(world, 1, {"api": API | {"rateLimits": ["quota"]}, "policies": quota(450)}) as (pod, backend, clients):
         clients.hanging_streams(600)
@@ -256,7 +241,7 @@ def a_shed_call_costs_no_quota(world, _):
     return pod.gateway
 
 
-@story
+@pytest.mark.story
 def a_tool_call_is_shed_with_its_operation(world, _):
     with short_of_connections(world, 1, {"api": API | {"mcp": {"enabled": True}}}) as (pod, backend, clients):
         clients.hanging_streams(600)
@@ -269,7 +254,7 @@ def a_tool_call_is_shed_with_its_operation(world, _):
     return pod.gateway
 
 
-@story
+@pytest.mark.story
 def open_calls_count_across_an_edit_but_not_after_a_crash(world, _):
     with short_of_connections(world, 1) as (pod, _, clients):
         gateway = pod.gateway
@@ -283,7 +268,7 @@ def open_calls_count_across_an_edit_but_not_after_a_crash(world, _):
         assert gateway.metric(OPEN_CALLS) == 0 and len(clients.websockets(100)) == 100
 
 
-@story
+@pytest.mark.story
 def the_calls_of_a_worker_that_crashes_while_draining_do_not_count(world, _):
     with running(crowd.Backend()) as backend:
         document = crowd.document(f"http://127.0.0.1:{backend.port}")

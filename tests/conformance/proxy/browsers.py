@@ -1,18 +1,13 @@
 """What browsers send and follow: origins of pages, redirects and preflights."""
 import itertools
 
-from documents.openapi import OPEN, bearer, call
-from proxy.traffic import ANY, say, serve, url
+import pytest
 
-STORIES = []
-
-
-def story(function):
-    STORIES.append(function)
-    return function
+from support.calls import OPEN, bearer, call
+from support.traffic import ANY, say, serve, url
 
 
-@story
+@pytest.mark.story
 def the_cookie_counts_for_images_and_links_of_a_listed_page(world, _):
     cors = {"allowOrigins": ["https://www.shop.test", "https://*.preview.test:8443", "capacitor://localhost"], "allowCredentials": True}
     gateway = serve(world, "security: [staff: []]\n" + ANY, api={"tokenFrom": {"cookie": "id"}, "cors": cors})
@@ -28,7 +23,7 @@ def the_cookie_counts_for_images_and_links_of_a_listed_page(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_redirect_may_mix_the_hosts_and_ports_of_caller_and_backend(world, _):
     port = world.backend.port
     gateway = serve(world, OPEN + ANY, api={"preserveHost": True, "backends": [{"url": url(port)}]})
@@ -41,7 +36,7 @@ def a_redirect_may_mix_the_hosts_and_ports_of_caller_and_backend(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_preflight_allows_the_headers_of_credentials_by_default(world, _):
     def allows(base, header):
         preflight = {"Origin": "https://app.test", "Access-Control-Request-Method": "GET", "Access-Control-Request-Headers": header}

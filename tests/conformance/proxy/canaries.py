@@ -2,21 +2,17 @@
 import json
 import socket
 
-from documents.openapi import OPEN, bearer, call
-from proxy.traffic import ANY, CACHED, SECURED, say, serve, url
-from runtime import edits
+import pytest
+
+from support import edits
 from support.backend import Backend
+from support.calls import OPEN, bearer, call
 from support.pod import Pod
+from support.traffic import ANY, CACHED, SECURED, say, serve, url
 from support.world import PATIENCE, running, wait
 
-STORIES = []
 TESTER = {"X-Canary": "1"}
 FOR_TESTERS = {"header": "X-Canary", "value": "1"}
-
-
-def story(function):
-    STORIES.append(function)
-    return function
 
 
 def port_of(response):
@@ -24,7 +20,7 @@ def port_of(response):
     return json.loads(response.body)["port"]
 
 
-@story
+@pytest.mark.story
 def a_header_selects_a_backend_whatever_the_weights_and_no_other_stands_in(world, _):
     stable, canary, preview = Backend(), Backend(), Backend()
     with running(stable, canary, preview):
@@ -42,7 +38,7 @@ def a_header_selects_a_backend_whatever_the_weights_and_no_other_stands_in(world
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_call_that_a_header_selects_neither_reads_nor_fills_the_cache(world, _):
     stable, canary = Backend(), Backend()
     with running(stable, canary):
@@ -54,7 +50,7 @@ def a_call_that_a_header_selects_neither_reads_nor_fills_the_cache(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_header_from_a_claim_selects_users_and_callers_cannot_forge_it(world, _):
     stable, canary = Backend(), Backend()
     with running(stable, canary):
@@ -74,7 +70,7 @@ def statuses(gateway, n, path="/a/x", headers=None):
     return [call(gateway, path, headers or {}).status for _ in range(n)]
 
 
-@story
+@pytest.mark.story
 def a_failing_canary_is_ejected_and_log_and_metrics_say_so(world, _):
     stable, canary, spare = Backend(), Backend(), Backend()
     with running(stable, canary, spare):
@@ -92,7 +88,7 @@ def a_failing_canary_is_ejected_and_log_and_metrics_say_so(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def an_ejected_backend_is_tried_again_until_it_works(world, _):
     stable, canary = Backend(), Backend()
     with running(stable, canary):
@@ -107,7 +103,7 @@ def an_ejected_backend_is_tried_again_until_it_works(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_backend_of_the_document_that_does_not_respond_is_ejected_too(world, _):
     endpoint = {"urls": [url(world.refused), url(world.backend.port)]}
     gateway = serve(world, OPEN + "paths: " + json.dumps({"/x": {"get": {"x-wso2-production-endpoints": endpoint}}}),
@@ -117,7 +113,7 @@ def a_backend_of_the_document_that_does_not_respond_is_ejected_too(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_body_that_the_client_does_not_finish_ejects_no_backend(world, _):
     a, b = Backend(), Backend()
     with running(a, b):
@@ -131,7 +127,7 @@ def a_body_that_the_client_does_not_finish_ejects_no_backend(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def canaries_are_edited_in_place_and_an_ejection_outlasts_new_weights(world, _):
     stable, canary = Backend(), Backend()
 

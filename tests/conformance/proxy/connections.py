@@ -4,19 +4,14 @@ import json
 import os
 import time
 
+import pytest
+
 from support.backend import Backend
 from support.compiled import compile_documents, document
 from support.world import PATIENCE, free_port, get, in_parallel, wait
 
-STORIES = []
 
-
-def story(function):
-    STORIES.append(function)
-    return function
-
-
-@story
+@pytest.mark.story
 def connections_to_the_backend_are_kept(world, gateway):
     before, began = world.backend.connections, time.monotonic()
     for _ in range(40):
@@ -26,7 +21,7 @@ def connections_to_the_backend_are_kept(world, gateway):
     assert made <= 2 + (time.monotonic() - began) // 4, f"{made} connections for 40 requests of 2 workers"
 
 
-@story
+@pytest.mark.story
 def a_kept_connection_that_the_backend_closes_costs_no_request(world, gateway):
     for _ in range(20):
         assert get(gateway, "/store/v1.0.0/files/before")[0] == 200
@@ -37,7 +32,7 @@ def a_kept_connection_that_the_backend_closes_costs_no_request(world, gateway):
         assert get(gateway, "/store/v1.0.0/files/after")[0] == 200
 
 
-@story
+@pytest.mark.story
 def tls_names_are_sent_and_connections_belong_to_their_host(world, gateway):
     assert get(gateway, "/backends/tls")[0] == 200
     assert "tls.test" in world.tls.names
@@ -45,7 +40,7 @@ def tls_names_are_sent_and_connections_belong_to_their_host(world, gateway):
     assert get(gateway, "/backends/wrong-name")[0] == 500
 
 
-@story
+@pytest.mark.story
 def an_address_is_not_sent_as_a_tls_name(world, _):
     backend, issuer = (Backend(world.folder / "server.crt", world.folder / "server.key") for _ in range(2))
     # The second is 127.0.0.1 as well. Without its brackets, nginx would take the "0" for a name.
@@ -66,7 +61,7 @@ def an_address_is_not_sent_as_a_tls_name(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def host_names_need_not_match_when_the_contract_says_so(world, _):
     gateway = world.gateway(world.contract(verifyHostname=False)).start()
     assert get(gateway, "/backends/wrong-name")[0] == 200
@@ -74,7 +69,7 @@ def host_names_need_not_match_when_the_contract_says_so(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def names_are_looked_up_again(world, gateway):
     assert json.loads(get(gateway, "/backends/short")[1])["address"] == "127.0.0.1"
     world.names.names["products.default.svc.cluster.local"] = ["127.0.0.2"]
@@ -86,7 +81,7 @@ def names_are_looked_up_again(world, gateway):
     world.names.names["products.default.svc.cluster.local"] = ["127.0.0.1"]
 
 
-@story
+@pytest.mark.story
 def a_name_that_vanishes_leaves_its_addresses(world, gateway):
     c = http.client.HTTPConnection("127.0.0.1", gateway.http, timeout=PATIENCE)  # another worker may never have had the addresses
     assert get(gateway, "/backends/short", connection=c)[0] == 200
@@ -98,7 +93,7 @@ def a_name_that_vanishes_leaves_its_addresses(world, gateway):
     world.names.names["products.default.svc.cluster.local"] = kept
 
 
-@story
+@pytest.mark.story
 def a_name_that_appears_later_works_without_a_restart(world, gateway):
     assert get(gateway, "/backends/nowhere")[0] == 500
     world.names.names["nowhere.test"] = ["127.0.0.1"]
@@ -106,7 +101,7 @@ def a_name_that_appears_later_works_without_a_restart(world, gateway):
     del world.names.names["nowhere.test"]
 
 
-@story
+@pytest.mark.story
 def a_start_needs_no_name_server(world, _):
     (world.folder / "resolv-dead.conf").write_text(f"nameserver 127.0.0.1:{free_port()}\n")
     gateway = world.gateway(GATEWAY_RESOLV_CONF=str(world.folder / "resolv-dead.conf")).start()
@@ -114,7 +109,7 @@ def a_start_needs_no_name_server(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def many_requests_wait_for_one_lookup(world, _):
     gateway = world.gateway(GATEWAY_WORKERS="1").start()
     asked, began = len(world.names.asked), time.monotonic()
@@ -126,7 +121,7 @@ def many_requests_wait_for_one_lookup(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_refused_backend_comes_back(world, gateway):
     assert get(gateway, "/backends/refused")[0] == 500
     late = Backend(port=world.refused)
@@ -135,7 +130,7 @@ def a_refused_backend_comes_back(world, gateway):
     wait("its end", lambda: get(gateway, "/backends/refused")[0] == 500)
 
 
-@story
+@pytest.mark.story
 def an_answer_for_a_slow_client_is_not_written_to_disk(_, gateway):
     c = http.client.HTTPConnection("127.0.0.1", gateway.http, timeout=PATIENCE)
     c.request("GET", "/store/v1.0.0/files/special/big?20000000")

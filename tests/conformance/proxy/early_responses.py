@@ -7,8 +7,8 @@ import socket
 
 import pytest
 
-from documents.openapi import OPEN
-from proxy.traffic import serve
+from support.calls import OPEN
+from support.traffic import serve
 from support.world import PATIENCE, paused, wait
 
 # A validated body is held in memory, so nginx could send it again.
@@ -36,6 +36,7 @@ def begun_response(world, timeout_s):
         assert not select.select([listener], [], [], 0)[0], "the gateway has connected again"
 
 
+@pytest.mark.story
 def an_upload_that_stalls_after_its_response_has_begun_is_not_retried(world, _):
     with begun_response(world, timeout_s=5) as (gateway, backend, response):
         # The response keeps making progress, so only the upload can time out.
@@ -46,6 +47,7 @@ def an_upload_that_stalls_after_its_response_has_begun_is_not_retried(world, _):
     return gateway
 
 
+@pytest.mark.story
 def a_response_arrives_although_its_backend_resets_the_upload(world, _):
     with begun_response(world, timeout_s=PATIENCE) as (gateway, backend, response):
         with paused(int(*gateway.workers())):  # the worker finds the response and the reset together
@@ -53,6 +55,3 @@ def a_response_arrives_although_its_backend_resets_the_upload(world, _):
             backend.close()
         assert response.read() == b"no"
     return gateway
-
-
-STORIES = [an_upload_that_stalls_after_its_response_has_begun_is_not_retried, a_response_arrives_although_its_backend_resets_the_upload]

@@ -1,53 +1,18 @@
 """Stories of backends: several places of one, what happens when they fail, what they are told."""
 import base64
-import http.client
 import json
-import os
-import subprocess
 import time
+
+import pytest
 
 from support.backend import Backend
 from support.dialog import Connection
-from support.world import PATIENCE, free_port, is_listening, wait
-
-STORIES = []
-FAULT = b'{"fault":{"code":101503, "message":"Runtime Error", "description":"Error connecting to the back end"}}'
-
-
-def story(function):
-    STORIES.append(function)
-    return function
+from support.endpoints import FAULT, ask, port, start, url
+from support.grpc_peers import GrpcBackend, call
+from support.world import free_port, wait
 
 
-def url(backend, path=""):
-    return f"http://127.0.0.1:{getattr(backend, 'port', backend)}{path}"
-
-
-def start(world, endpoint, environment=None, **more):
-    """A gateway of one worker, whose API /pool has this endpoint; more: other APIs' endpoints by name."""
-    contract = json.loads(world.contract())
-    operation = {"secured": False, "issuers": [], "scopes": []}
-    contract["endpoints"] = [endpoint, *more.values()]
-    contract["apis"] = [
-        {"title": name, "version": "1", "basePath": f"/{name}", "authHeader": "authorization",
-         "paths": [{"template": "/*", "operations": [{"method": m, "id": m, "endpoint": i, **operation} for m in ("GET", "POST", "PUT")]}]}
-        for i, name in enumerate(["pool", *more])]
-    return world.gateway(json.dumps(contract), GATEWAY_WORKERS="1", **(environment or {})).start()
-
-
-def ask(gateway, path="/pool/x", method="GET", body=None, headers=None):
-    c = http.client.HTTPConnection("127.0.0.1", gateway.http, timeout=PATIENCE)
-    c.request(method, path, body, headers or {})
-    r = c.getresponse()
-    return r.status, r.read()
-
-
-def port(answer):
-    assert answer[0] == 200, answer
-    return json.loads(answer[1])["port"]
-
-
-@story
+@pytest.mark.story
 def several_urls_take_turns_from_the_first_on(world, _):
     a, b, c = Backend(), Backend(), Backend()
     gateway = start(world, {"url": url(a), "further": [url(b), url(c)]})
@@ -55,7 +20,7 @@ def several_urls_take_turns_from_the_first_on(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_url_that_refuses_costs_no_request_and_is_left_out_for_a_while(world, _):
     a, refused = Backend(), free_port()
     gateway = start(world, {"url": url(refused), "further": [url(a)]})
@@ -68,7 +33,7 @@ def a_url_that_refuses_costs_no_request_and_is_left_out_for_a_while(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_url_that_comes_back_gets_its_share_again(world, _):
     a, late = Backend(), free_port()
     gateway = start(world, {"url": url(late), "further": [url(a)]})
@@ -78,7 +43,7 @@ def a_url_that_comes_back_gets_its_share_again(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def every_target_gets_its_own_host_and_path(world, _):
     b, refused = Backend(), free_port()
     gateway = start(world, {"url": url(refused, "/first"), "further": [f"http://products:{b.port}/second/"], "failover": True})
@@ -92,7 +57,7 @@ def every_target_gets_its_own_host_and_path(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_plain_target_may_be_followed_by_one_with_tls(world, _):
     refused, names = free_port(), len(world.tls.names)
     gateway = start(world, {"url": url(refused), "further": [f"https://tls.test:{world.tls.port}"], "failover": True},
@@ -104,7 +69,7 @@ def a_plain_target_may_be_followed_by_one_with_tls(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def failover_stays_with_the_one_that_works(world, _):
     a, b = Backend(), Backend()
     gateway = start(world, {"url": url(a), "further": [url(b)], "failover": True})
@@ -117,7 +82,7 @@ def failover_stays_with_the_one_that_works(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def failover_without_any_that_works_is_a_fault(world, _):
     a, b = Backend(), Backend()
     a.always, b.always = 503, 502
@@ -129,7 +94,7 @@ def failover_without_any_that_works_is_a_fault(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def what_a_backend_may_have_done_is_not_asked_for_twice(world, _):
     a, b = Backend(), Backend()
     a.always = 503
@@ -145,7 +110,7 @@ def what_a_backend_may_have_done_is_not_asked_for_twice(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_backend_that_says_nothing_in_time_is_given_up(world, _):
     a, b = Backend(), Backend()
     a.always = "nothing"
@@ -160,7 +125,7 @@ def a_backend_that_says_nothing_in_time_is_given_up(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def retries_follow_listed_statuses(world, _):
     a = Backend()
     gateway = start(world, {"url": url(a), "retries": 2, "retryCodes": [503]})
@@ -176,7 +141,7 @@ def retries_follow_listed_statuses(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_circuit_opens_and_closes(world, _):
     a = Backend()
     a.always, reset_s = 500, 3
@@ -207,7 +172,7 @@ def a_circuit_opens_and_closes(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_name_that_is_unknown_is_passed_over(world, _):
     a = Backend()
     gateway = start(world, {"url": "http://unknown.test", "further": [url(a)]}, other={"url": "http://unknown.test:1", "further": [
@@ -218,7 +183,7 @@ def a_name_that_is_unknown_is_passed_over(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_backend_gets_its_own_credentials(world, _):
     a = Backend()
     login = "Basic " + base64.b64encode("me:p:ß \"x\"".encode()).decode()
@@ -231,7 +196,7 @@ def a_backend_gets_its_own_credentials(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def the_environment_says_where_a_backend_is(world, _):
     a, b = Backend(), Backend()
     gateway = start(world, {"name": "my-shop.v1_prod", "url": url(free_port()), "further": [url(a)], "username": "old"}, environment={
@@ -247,7 +212,7 @@ def the_environment_says_where_a_backend_is(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_backend_may_bring_its_own_certificate(world, _):
     pem = (world.folder / "untrusted.crt").read_text()
     for settings, status in (({}, 500), ({"verifyHostname": False}, 200)):
@@ -264,7 +229,7 @@ def a_backend_may_bring_its_own_certificate(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_websocket_is_a_tunnel(world, gateway):
     c = Connection(gateway.http)
     c.send(b"GET /store/v1.0.0/files/special/websocket HTTP/1.1\r\nHost: x\r\nConnection: keep-alive, Upgrade\r\nUpgrade: WebSocket\r\n"
@@ -282,7 +247,7 @@ def a_websocket_is_a_tunnel(world, gateway):
     assert (line["status"], line["operation"]) == (101, "getFile"), line
 
 
-@story
+@pytest.mark.story
 def a_websocket_needs_what_its_operation_needs(_, gateway):
     c = Connection(gateway.http)
     c.send(b"GET /store/v1.0.0/products HTTP/1.1\r\nHost: x\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n")
@@ -291,7 +256,7 @@ def a_websocket_needs_what_its_operation_needs(_, gateway):
     c.close()
 
 
-@story
+@pytest.mark.story
 def other_upgrades_are_not_passed_on(_, gateway):
     for sent in (b"Connection: Upgrade, HTTP2-Settings\r\nUpgrade: h2c\r\nHTTP2-Settings: AAMAAABkAARAAAAAAAIAAAAA\r\n", b"Upgrade: websocket\r\n",
                  b"Connection: Upgrade\r\nUpgrade: websocket, h2c\r\n"):
@@ -302,43 +267,7 @@ def other_upgrades_are_not_passed_on(_, gateway):
         c.close()
 
 
-class GrpcBackend:
-    """An nginx that speaks HTTP/2 with trailers, in front of a backend that tells what came."""
-
-    def __init__(self, world, backend):
-        self.port, self.tls = free_port(), free_port()
-        folder = world.folder / f"grpc{self.port}"
-        folder.mkdir()
-        (folder / "nginx.conf").write_text(f"""
-            daemon off; master_process off; pid {folder}/pid; error_log {folder}/error;
-            events {{ }}
-            http {{
-                access_log off; client_body_temp_path {folder}/a; proxy_temp_path {folder}/b; fastcgi_temp_path {folder}/c;
-                uwsgi_temp_path {folder}/d; scgi_temp_path {folder}/e;
-                ssl_certificate {world.folder}/server.crt; ssl_certificate_key {world.folder}/server.key;
-                server {{
-                    listen 127.0.0.1:{self.port} http2; listen 127.0.0.1:{self.tls} ssl http2;
-                    location / {{ proxy_pass http://127.0.0.1:{backend.port}; proxy_http_version 1.1; proxy_set_header Host $host; proxy_set_header TE $http_te;
-                                  sub_filter_types *; sub_filter "no Content-Length then" ""; # with it curl waits for no trailers
-                                  add_header X-Connection $connection; add_trailer grpc-status 0; }}
-                }}
-            }}""")
-        self.process = subprocess.Popen([os.environ.get("GATEWAY_NGINX", "/usr/sbin/nginx"), "-c", folder / "nginx.conf", "-e", folder / "error"])
-        world.servers.append(self.process)
-        wait("its port", lambda: is_listening(self.port))
-
-
-def call(gateway, path, *more):
-    """Status line, headers and trailers, and body of a call."""
-    head = gateway.folder / "head"
-    command = ["curl", "-sk", "--http2", "--max-time", str(PATIENCE), "-D", head, "-H", "content-type: application/grpc+proto", "-H", "te: trailers",
-               "--data-binary", "hello", *more, f"https://127.0.0.1:{gateway.https}{path}"]
-    body = subprocess.run(command, capture_output=True, check=False).stdout
-    first, *lines = head.read_text().splitlines()
-    return first.strip(), dict(l.split(": ", 1) for l in lines if ": " in l), body
-
-
-@story
+@pytest.mark.story
 def grpc_calls_pass_with_their_trailers(world, _):
     a = Backend()
     grpc = GrpcBackend(world, a)
@@ -359,7 +288,7 @@ def grpc_calls_pass_with_their_trailers(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def grpc_and_http_share_no_connection(world, _):
     a = Backend()
     grpc = GrpcBackend(world, a)
@@ -374,7 +303,7 @@ def grpc_and_http_share_no_connection(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def faults_are_told_in_words_of_grpc(world, gateway):
     token = "authorization: Bearer "
     for path, more, status, message in (

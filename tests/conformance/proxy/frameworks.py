@@ -6,12 +6,13 @@ import random
 import re
 import subprocess
 
-from auth.authorization import Service
-from documents.openapi import bearer
-from proxy.traffic import serve, url
+import pytest
+
+from support.authorization import Service
+from support.calls import bearer
+from support.traffic import serve, url
 from support.world import HERE, PATIENCE, free_port, is_listening, running, wait
 
-STORIES = []
 TOOLS = HERE.parent.parent / "build/tools"
 SEED = int(os.environ.get("SEED", "1"))
 REQUESTS = 3000
@@ -21,11 +22,6 @@ RULES = [{"x-wso2-disable-security": True}, {"security": [{"staff": []}]}, {"sec
 PATHS = {"/orders/export": 3, "/orders/auditLog": 2, "/orders/latest": 0, "/orders/all.csv": 1, "/orders/{id}/refunds": 2, "/orders/{id}": 0,
          "/users/me": 0, "/users/root": 2, "/users/{id}": 1, "/cars/fleet": 2, "/cars/{matrix}": 0, "/files/private/{id}": 1, "/files/*": 0,
          "/vault/about": 0, "/vault/*": 2}
-
-
-def story(function):
-    STORIES.append(function)
-    return function
 
 
 def document():
@@ -97,16 +93,16 @@ def backend_try(world, *command):
     return gateway
 
 
-@story
+@pytest.mark.story
 def frameworks_no_spelling_passes_a_guard_before_express(world, _):
     return backend_try(world, "node", HERE / "frameworks/express.cjs")
 
 
-@story
+@pytest.mark.story
 def frameworks_no_spelling_passes_a_guard_before_fastapi(world, _):
     return backend_try(world, TOOLS / "frameworks/bin/python", HERE / "frameworks/fast.py")
 
 
-@story
+@pytest.mark.story
 def frameworks_no_spelling_passes_a_guard_before_go(world, _):
     return backend_try(world, TOOLS / "mux/mux")

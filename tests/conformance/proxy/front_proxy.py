@@ -2,20 +2,14 @@
 import json
 import subprocess
 
-from documents.openapi import OPEN, call
-from proxy.endpoints import GrpcBackend
-from proxy.endpoints import call as grpc_call
-from proxy.traffic import ANY, CACHED, say, seen, serve, url
+import pytest
+
 from support.backend import Backend, Handler
+from support.calls import OPEN, call
+from support.collector import attributes
+from support.grpc_peers import GrpcBackend, call as grpc_call
+from support.traffic import ANY, CACHED, say, seen, serve, url
 from support.world import running, wait
-from telemetry.tracing import attributes
-
-STORIES = []
-
-
-def story(function):
-    STORIES.append(function)
-    return function
 
 
 def behind(world, proxies, text="", environment=None, **conf):
@@ -26,7 +20,7 @@ def schemes_in(echo):
     return [value for name, value in json.loads(echo)["headers"] if name.lower() == "x-forwarded-proto"]
 
 
-@story
+@pytest.mark.story
 def the_backend_gets_the_scheme_that_a_trusted_proxy_reports(world, _):
     """None stands for the scheme of the connection."""
     rows = {0: {"https": None, "http": None},
@@ -41,14 +35,14 @@ def the_backend_gets_the_scheme_that_a_trusted_proxy_reports(world, _):
                 assert ("x-forwarded-host", "api.test") in seen(plain)
 
 
-@story
+@pytest.mark.story
 def a_grpc_backend_gets_the_reported_scheme(world, _):
     gateway = behind(world, 1, api={"backends": [{"url": url(GrpcBackend(world, world.backend).port)}]})
     assert schemes_in(grpc_call(gateway, "/a/x", "-H", "X-Forwarded-Proto: http")[2]) == ["http"]
     return gateway
 
 
-@story
+@pytest.mark.story
 def the_cache_keeps_reported_schemes_apart(world, _):
     gateway, path = behind(world, 1, CACHED), "/a" + say("hello", "Cache-Control:max-age=60")
     assert ["Age" in call(gateway, path, {"X-Forwarded-Proto": s}).headers for s in ("https", "http") * 2] == [False, False, True, True]
@@ -62,7 +56,7 @@ class Collector(Handler):
         self.reply(200, b"{}", "application/json")
 
 
-@story
+@pytest.mark.story
 def a_reported_scheme_is_traced_but_does_not_replace_tls(world, _):
     with running(Backend()) as collector:
         collector.RequestHandlerClass, collector.spans = Collector, []

@@ -3,26 +3,20 @@ import json
 import time
 import urllib.parse
 
-from proxy.endpoints import GrpcBackend, call
-from proxy.hooks import ask, assert_fault, hooked, operation, seen
+import pytest
+
 from support.compiled import compile_documents, curl, document
 from support.dialog import Connection
+from support.grpc_peers import GrpcBackend, call
+from support.hooks import ask, assert_fault, hooked, operation, seen
 from support.world import wait
-
-STORIES = []
-
-
-def story(function):
-    STORIES.append(function)
-    return function
-
 
 SHOW = """--! body
 request.headers["X-Body"] = request.body and #request.body .. " " .. request.body:sub(1, 20) or "none"
 """
 
 
-@story
+@pytest.mark.story
 def a_hook_that_asks_sees_the_body_of_a_request_and_changes_nothing_by_it(world, _):
     gateway = hooked(world, operation("/files/a", SHOW, method="put"), operation("/files/b", SHOW),
                      operation("/files/c", SHOW + "request.headers['X-Own'] = 'x'", method="post", secured=True))
@@ -47,7 +41,7 @@ def a_hook_that_asks_sees_the_body_of_a_request_and_changes_nothing_by_it(world,
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_hook_puts_another_body_in_the_place_of_a_requests(world, _):
     gateway = hooked(world, operation("/files/a", """--! body 2 kB
 local order = assert(json.decode(request.body))
@@ -82,7 +76,7 @@ request.body = json.encode(order)
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_body_that_a_hook_cannot_see_does_not_pass_by_it(world, _):
     gateway = hooked(world, operation("/files/a", "--! body 1 kB\nassert(#request.body > 0)", method="post"),
                      operation("/files/unasked", "request.headers['X-A'] = request.body", method="post"),
@@ -120,7 +114,7 @@ def say(**what):
     return "/h/files/special/say?" + urllib.parse.urlencode(what, doseq=True)
 
 
-@story
+@pytest.mark.story
 def a_hook_sees_and_replaces_the_body_of_an_answer(world, _):
     script = """--! body 4 kB
 assert(request.headers["Accept-Encoding"] == "identity" and request.headers.Range == nil)
@@ -161,7 +155,7 @@ end
     return gateway
 
 
-@story
+@pytest.mark.story
 def an_answer_that_a_hook_cannot_see_is_a_fault(world, _):
     gateway = hooked(world, operation("/files/special/say", None, "--! body 1 kB\nresponse.body = response.body .. 'x'"),
                      operation("/files/special/big", None, "--! body\nlocal a = response.body"),
@@ -209,7 +203,7 @@ STRICT = """
 """
 
 
-@story
+@pytest.mark.story
 def what_hooks_made_of_bodies_is_what_is_validated(world, _):
     text = document("Hooked", "/h", "paths:" + STRICT.replace("&n ", ""))
     gateway = world.gateway(compile_documents(world, {"a.yaml": text}, validateRequests=True, validateResponses=True)).start()
@@ -233,7 +227,7 @@ def what_hooks_made_of_bodies_is_what_is_validated(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_backend_that_ends_before_its_answer_is_held_completely_is_a_fault(world, _):
     held = operation("/files/special/ends", None, "--! body\nresponse.headers['X-A'] = 'b'")
     judged = "\n    post:\n      x-wso2-disable-security: true\n      responses: {'200': {content: {application/json: {schema: {type: object}}}}}"
@@ -259,7 +253,7 @@ def a_backend_that_ends_before_its_answer_is_held_completely_is_a_fault(world, _
     return gateway
 
 
-@story
+@pytest.mark.story
 def streams_are_not_shown_to_hooks_that_ask_for_bodies(world, _):
     grpc = GrpcBackend(world, world.backend)
     place = f"\n      x-wso2-production-endpoints: {{urls: ['http://127.0.0.1:{grpc.port}']}}"
@@ -286,7 +280,7 @@ def streams_are_not_shown_to_hooks_that_ask_for_bodies(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def kept_answers_pass_hooks_with_their_bodies_each_time(world, _):
     root = """x-wso2-response-cache: {enabled: true}
 x-apim-request-hook: |

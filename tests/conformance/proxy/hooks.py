@@ -6,64 +6,15 @@ import subprocess
 from pathlib import Path
 from urllib.parse import parse_qs, urlsplit
 
+import pytest
+
 from support.compiled import compile_documents, document
 from support.dialog import Connection, by_curl
+from support.hooks import ask, assert_fault, hooked, operation, seen
 from support.world import API_KEYS, wait
 
-STORIES = []
 
-
-def story(function):
-    STORIES.append(function)
-    return function
-
-
-def ask(gateway, path, method="GET", body="", **headers):
-    """The answer to one request on a connection of its own."""
-    connection = Connection(gateway.http)
-    lines = [f"{method} {path} HTTP/1.1", "Host: gw", "Connection: close"]
-    lines += [f"{name.replace('__', '~').replace('_', '-').replace('~', '_')}: {value}" for name, value in headers.items()]
-    lines += [f"Content-Length: {len(body)}"] if body else []
-    connection.send("\r\n".join(lines + ["", body]).encode())
-    try:
-        return connection.answer(method == "HEAD")
-    finally:
-        connection.close()
-
-
-def seen(answer):
-    """What the backend got: its headers by lower-case name, and its target."""
-    assert answer.status == 200, (answer.status, answer.body)
-    said = json.loads(answer.body)
-    headers = {}
-    for name, value in said["headers"]:
-        headers.setdefault(name.lower(), []).append(value)
-    return headers, said["target"]
-
-
-def operation(path, request=None, response=None, secured=False, method="get"):
-    """An operation with its hooks, as YAML."""
-    lines = [f"  {path}:", f"    {method}:", f"      x-wso2-disable-security: {str(not secured).lower()}"]
-    for key, script in (("x-apim-request-hook", request), ("x-apim-response-hook", response)):
-        if script:
-            lines += [f"      {key}: |"] + [f"        {line}" for line in script.strip().split("\n")]
-    return "\n".join(lines)
-
-
-def hooked(world, *operations, root="", **settings):
-    text = document("Hooked", "/h", root + "\npaths:\n" + "\n".join(operations))
-    return world.gateway(compile_documents(world, {"a.yaml": text}, **settings)).start()
-
-
-def assert_fault(answer):
-    assert answer.status == 500, (answer.status, answer.body)
-    assert answer.body == (b'{"fault":{"code":103500, "message":"Internal Server Error", '
-                           b'"description":"A hook of the API failed"}}'), answer.body
-    assert answer.header("content-type") == "application/json"
-    assert answer.header("x-request-id")
-
-
-@story
+@pytest.mark.story
 def a_hook_changes_headers_and_query_of_what_the_backend_gets(world, _):
     gateway = hooked(world, operation("/files/a", """
 local tenant = request.headers["X-Tenant"]
@@ -84,7 +35,7 @@ request.query = request.query .. "&added=1"
     return gateway
 
 
-@story
+@pytest.mark.story
 def the_manuals_recipe_encodes_a_value_for_the_query(world, _):
     script = Path("docs/reference/hooks.md").read_text().split("Percent-encode a value")[1].split("```lua")[1].split("```")[0]
     gateway = hooked(world, operation("/files/a", script))
@@ -95,7 +46,7 @@ def the_manuals_recipe_encodes_a_value_for_the_query(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def the_hook_of_the_api_goes_before_the_operations_and_after_it(world, _):
     root = """x-apim-request-hook: |
   request.headers["X-Order"] = "root"
@@ -114,7 +65,7 @@ x-apim-response-hook: |
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_hook_may_answer_in_the_place_of_the_backend(world, _):
     gateway = hooked(world, operation("/files/a", """
 if request.headers["X-Let-Me"] ~= "in" then
@@ -137,7 +88,7 @@ end
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_hook_changes_status_and_headers_of_an_answer(world, _):
     change = """
 assert(response.status == 201 and response.headers["X-Own"] == "1" and response.headers["content-type"] == "application/json")
@@ -169,7 +120,7 @@ response.headers["Server"] = nil
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_hook_sees_who_calls_and_never_the_token(world, _):
     gateway = hooked(world, operation("/files/a", """
 request.headers["X-Who"] = table.concat({request.user, request.application, request.keytype, request.claims.iss,
@@ -190,7 +141,7 @@ end
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_hook_sees_no_api_key_wherever_it_stands(world, _):
     """With keys that the backend gets as well: the worst case."""
     script = """
@@ -214,7 +165,7 @@ assert(request.headers["X-Key"] == nil and request.headers["x_key"] == nil)
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_hook_cannot_say_what_only_the_gateway_says(world, _):
     names = ["X-JWT-Assertion", "X_JWT_Assertion", "X-Forwarded-For", "Forwarded", "X-Request-ID", "X-HTTP-Method-Override", "Host",
              "Content-Length", "Transfer-Encoding", "Connection", "TE"]
@@ -235,7 +186,7 @@ def a_hook_cannot_say_what_only_the_gateway_says(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def an_endless_loop_a_memory_bomb_and_an_error_are_faults_and_harm_nobody(world, _):
     gateway = hooked(world, operation("/files/loop", "while true do end"),
                      operation("/files/compare", "local a = ('x'):rep(100000) local b = a:sub(1, 99999) .. 'y' while a < b do end"),
@@ -289,7 +240,7 @@ def workers_of(gateway):
     return sorted(workers)
 
 
-@story
+@pytest.mark.story
 def hooks_do_without_what_was_remembered_and_backends_answers_of_other_kinds(world, _):
     """A script's globals die with its run; refusals and the gateway's own answers have no hooks."""
     gateway = hooked(world, operation("/files/a", "assert(count == nil) count = 1", "response.headers['X-A'] = 'b'", secured=True),
@@ -307,7 +258,7 @@ def hooks_do_without_what_was_remembered_and_backends_answers_of_other_kinds(wor
     return gateway
 
 
-@story
+@pytest.mark.story
 def hooks_work_over_http2_and_leave_websockets_alone(world, _):
     gateway = hooked(world, operation("/files/a", 'request.headers["X-A"] = "b"', 'response.status = 202 response.headers["X-B"] = "c"'),
                      operation("/files/b", "return {status = 403, body = 'no', headers = {['X-C'] = 'd'}}"),
@@ -328,7 +279,7 @@ def hooks_work_over_http2_and_leave_websockets_alone(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def another_backend_gets_what_the_hook_made_of_the_request(world, _):
     places = f"{{type: failover, urls: ['http://127.0.0.1:1', 'http://127.0.0.1:{world.backend.port}/second']}}"
     gateway = hooked(world, operation("/files/a", 'request.headers["X-A"] = (request.headers["X-A"] or "") .. "once" request.query = "x=1"') +
@@ -339,7 +290,7 @@ def another_backend_gets_what_the_hook_made_of_the_request(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def kept_answers_are_told_apart_by_what_hooks_say_and_get_their_changes_anew(world, _):
     root = """x-wso2-response-cache: {enabled: true}
 x-apim-request-hook: |
@@ -361,7 +312,7 @@ x-apim-response-hook: |
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_script_beside_the_document_is_found_by_its_name(world, _):
     folder = world.folder / "scripts"
     (folder / "more").mkdir(parents=True)
@@ -379,7 +330,7 @@ def a_script_beside_the_document_is_found_by_its_name(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_script_that_does_not_compile_never_starts(world, _):
     contract = json.loads(compile_documents(world, {"a.yaml": document("A", "/a", "paths:\n" + operation("/x", "return nil"))}))
     contract["hooks"]["scripts"][0] = "local x = 1\nif x then"
@@ -389,7 +340,7 @@ def a_script_that_does_not_compile_never_starts(world, _):
     assert "hooks.scripts[0]: line 2: 'end' expected near <eof>" in done.stderr, done.stderr
 
 
-@story
+@pytest.mark.story
 def bounds_of_hooks_are_the_administrators(world, _):
     script = "local s = ('x'):rep(300000)\nlocal n = 0\nfor i = 1, 300000 do n = n + 1 end"
     text = document("A", "/h", "paths:\n" + operation("/files/a", script))

@@ -6,24 +6,20 @@ import json
 import socket
 import time
 
-from auth.callers import consumer, consumers
-from documents.openapi import OPEN, bearer, call, expect
-from mcp.mcp_tools import use
-from proxy.endpoints import call as grpc_call
-from proxy.traffic import ANY, CACHED, contract, daily, limited, say, seen, serve, url
-from ratelimits.limits import passed
-from support import h2, streams
+import pytest
+
+from support import streams
 from support.backend import Backend, Handler
+from support.calls import OPEN, bearer, call, expect
+from support.consumers import consumer, consumers
+from support.grpc_peers import call as grpc_call, grpc_backend
+from support.limits import passed
+from support.mcp_tools import use
+from support.traffic import ANY, CACHED, contract, daily, limited, say, seen, serve, url
 from support.world import PATIENCE, api_key, in_parallel, key_manager, running, wait
 
-STORIES = []
 STAFF = "security: [staff: []]\n"
 TOKEN_FROM = {"tokenFrom": {"cookie": "__Host-id", "query": "token"}}
-
-
-def story(function):
-    STORIES.append(function)
-    return function
 
 
 def statuses(gateway, n, path="/a/x"):
@@ -38,7 +34,7 @@ def echoed(gateway, key, path="/a/x", headers=None):
 
 # ---- the health of backends ----
 
-@story
+@pytest.mark.story
 def a_broken_operation_does_not_send_all_calls_to_a_broken_canary(world, _):
     with running(Backend()) as failing:
         failing.always = 500
@@ -57,7 +53,7 @@ class OneAddress(Backend):
         super().server_bind()
 
 
-@story
+@pytest.mark.story
 def dead_addresses_of_a_name_lose_no_call_and_are_skipped(world, _):
     """127.0.0.2 is silent, because its queue of connections is full. The next ones refuse."""
     with running(OneAddress()) as backend, socket.create_server(("127.0.0.2", backend.port), backlog=0) as silent, \
@@ -72,7 +68,7 @@ def dead_addresses_of_a_name_lose_no_call_and_are_skipped(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def calls_spread_over_all_addresses_of_a_name(world, _):
     addresses = world.names.names["many.test"] = [f"127.0.0.{i}" for i in range(1, 21)]
     gateway = serve(world, OPEN + ANY, api={"backends": [{"url": f"http://many.test:{world.backend.port}"}]})
@@ -82,7 +78,7 @@ def calls_spread_over_all_addresses_of_a_name(world, _):
 
 # ---- sizes ----
 
-@story
+@pytest.mark.story
 def a_long_query_and_large_headers_pass_by_default(world, _):
     gateway = serve(world, STAFF + ANY)
     token, path = bearer(world, "staff", filler="x" * 11000), "/a/x?".ljust(8192, "q")
@@ -95,7 +91,7 @@ def a_long_query_and_large_headers_pass_by_default(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def large_headers_count_against_the_memory_budget(world, _):
     large = {"X-Big": "h" * 32000}
     with running(Backend()) as backend, contextlib.ExitStack() as stack:
@@ -111,7 +107,7 @@ def large_headers_count_against_the_memory_budget(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_refused_upload_keeps_large_headers_only_within_the_budget(world, _):
     gateway = serve(world, STAFF + ANY, environment={"GATEWAY_MEMORY_MIB": "24"})
     with contextlib.ExitStack() as stack:
@@ -125,7 +121,7 @@ def a_refused_upload_keeps_large_headers_only_within_the_budget(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def an_unfinished_head_is_refused_at_88_kib(world, _):
     gateway = serve(world, OPEN + ANY)
     with socket.create_connection(("127.0.0.1", gateway.http), PATIENCE) as s:
@@ -140,7 +136,7 @@ class LargeHeads(Handler):
         self.reply(200, b"b" * 200000, "text/plain", [("Cache-Control", "max-age=60"), ("X-Big", "h" * size), ("X-" + "n" * 60, "v" * 60)])
 
 
-@story
+@pytest.mark.story
 def a_response_may_have_a_head_of_64_kb(world, _):
     with running(Backend()) as backend:
         backend.RequestHandlerClass = LargeHeads
@@ -155,37 +151,8 @@ def a_response_may_have_a_head_of_64_kb(world, _):
 
 # ---- gRPC, and the verdict ----
 
-class GrpcReplies(streams.Handler):
-    """Answers each call with server.reply: headers and trailers. Without trailers (None) the headers end it; with empty ones it is cut."""
 
-    def block(self, stream, start, fields, flags):
-        data = start + b"".join(h2.literal(name.encode(), value.encode()) for name, value in fields.items())
-        for at in range(0, len(data), 16000):
-            last = h2.END_HEADERS if at + 16000 >= len(data) else 0
-            self.wfile.write(h2.frame(h2.CONTINUATION if at else h2.HEADERS, last | (0 if at else flags), stream, data[at:at + 16000]))
-
-    def grpc(self):
-        self.rfile.read(len(b"SM\r\n\r\n"))
-        self.wfile.write(h2.frame(h2.SETTINGS, 0, 0))
-        while head := self.rfile.read(9):
-            self.rfile.read(int.from_bytes(head[:3], "big"))
-            if head[3] != streams.DATA or not head[4] & h2.END_STREAM:
-                continue
-            stream, (headers, trailers) = int.from_bytes(head[5:], "big"), self.server.reply
-            self.block(stream, b"\x88", {"content-type": "application/grpc"} | headers, h2.END_STREAM if trailers is None else 0)
-            if trailers:
-                self.block(stream, b"", trailers, h2.END_STREAM)
-            elif trailers is not None:
-                self.connection.shutdown(socket.SHUT_WR)
-
-
-def grpc_backend(headers, trailers):
-    backend = streams.StreamBackend()
-    backend.RequestHandlerClass, backend.reply = GrpcReplies, (headers, trailers)
-    return backend
-
-
-@story
+@pytest.mark.story
 def grpc_passes_large_metadata_in_both_directions(world, _):
     details = {"grpc-status": "3", "grpc-status-details-bin": "d" * 40000}
     with running(grpc_backend(details, None)) as backend:
@@ -196,7 +163,7 @@ def grpc_passes_large_metadata_in_both_directions(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def log_and_metrics_have_the_status_of_grpc(world, _):
     rows = [({}, {"grpc-status": "0"}, 0, 200), ({}, {"grpc-status": "13"}, 13, 500), ({"grpc-status": "5"}, None, 5, 404),
             ({"grpc-status": "14"}, None, 14, 503), ({}, {"grpc-status": "x"}, 2, 500), ({}, {}, 2, 500)]
@@ -217,7 +184,7 @@ def log_and_metrics_have_the_status_of_grpc(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_backend_that_fails_in_its_grpc_trailers_is_ejected(world, _):
     with running(*(grpc_backend({}, {"grpc-status": code}) for code in ("5", "13"))) as backends:
         gateway = serve(world, OPEN + ANY, api={"ejection": {"failures": 1, "seconds": 3600}, "backends": [{"url": url(b.port)} for b in backends]})
@@ -225,7 +192,7 @@ def a_backend_that_fails_in_its_grpc_trailers_is_ejected(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def an_upload_that_pauses_gets_its_refusal(world, _):
     def pieces():
         for pause in (6, 0.1, 0.1, 0):  # nginx's default is 5 s
@@ -239,7 +206,7 @@ def an_upload_that_pauses_gets_its_refusal(world, _):
 
 # ---- places of credentials ----
 
-@story
+@pytest.mark.story
 def an_api_key_may_stand_where_a_token_does(world, _):
     def sent(key, scheme="Bearer"):
         return {"Authorization": f"{scheme} {key}"}
@@ -263,7 +230,7 @@ def an_api_key_may_stand_where_a_token_does(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_token_in_the_query_or_a_cookie_reaches_no_backend_and_no_log(world, _):
     token = bearer(world, "staff")["Authorization"].split()[1]
     gateway = serve(world, STAFF + "paths: {/x: {get: {operationId: read, summary: Reads}}}", api=TOKEN_FROM | {"mcp": {"enabled": True}})
@@ -278,7 +245,7 @@ def a_token_in_the_query_or_a_cookie_reaches_no_backend_and_no_log(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_cookie_counts_only_from_its_own_origin_or_one_with_credentials(world, _):
     def cors(credentials):
         return STAFF + ANY + f"x-wso2-cors: {{accessControlAllowOrigins: ['https://app.test'], accessControlAllowCredentials: {credentials}}}"
@@ -298,7 +265,7 @@ def a_cookie_counts_only_from_its_own_origin_or_one_with_credentials(world, _):
 
 # ---- applications behind a base path ----
 
-@story
+@pytest.mark.story
 def a_backend_may_get_the_callers_host_and_redirect_to_it(world, _):
     gateway, host = serve(world, OPEN + ANY + "x-apim-preserve-host: true", {"b": OPEN + ANY}), {"Host": "shop.test:8443"}
     assert [dict(seen(call(gateway, path, host)))["host"] for path in ("/a/x", "/b/x")] == ["shop.test:8443", f"127.0.0.1:{world.backend.port}"]
@@ -308,7 +275,7 @@ def a_backend_may_get_the_callers_host_and_redirect_to_it(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def the_paths_of_cookies_move_below_the_base_path(world, _):
     rows = {"a=1; Path=/": "a=1; Path=/a", "b=1;path=/files/; Secure": "b=1;path=/a; Secure", "c=1; Path=/files/x/": "c=1; Path=/a/x/",
             "Path=/; Path = /files ; HttpOnly": "Path=/; Path = /a ; HttpOnly", "d=1; Path=/filesystem": None, "e=1": None, "f=1; Path": None,
@@ -322,7 +289,7 @@ def the_paths_of_cookies_move_below_the_base_path(world, _):
 
 # ---- lists in claims ----
 
-@story
+@pytest.mark.story
 def an_element_of_a_claim_selects_a_backend(world, _):
     with running(Backend()) as canary:
         gateway = serve(world, STAFF + ANY, api={"headers": {"request": {"fromClaims": {"X-Groups": "realm.groups"}}}, "backends": [
@@ -332,7 +299,7 @@ def an_element_of_a_claim_selects_a_backend(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_list_in_a_claim_gets_the_highest_override_of_its_elements(world, _):
     text, policies = limited(user=daily(2, per={"claim": "groups"}, overrides=[{"value": "beta", "limit": 4}, {"value": "7", "limit": 1}]))
     gateway = serve(world, text, policies=policies)
@@ -341,7 +308,7 @@ def a_list_in_a_claim_gets_the_highest_override_of_its_elements(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def the_cache_cuts_no_range_out_of_a_response_that_a_hook_reads(world, _):
     hook = 'x-apim-response-hook: "--! body\\nlocal body = response.body"\n'
     gateway = serve(world, OPEN + ANY + CACHED + hook, api={"headers": {"request": {"set": {"Range": "bytes=1-2"}}}})

@@ -9,63 +9,23 @@ import time
 import urllib.parse
 import urllib.request
 
-from documents.openapi import OPEN, bearer, call
-from proxy.endpoints import GrpcBackend
-from proxy.endpoints import call as grpc_call
-from ratelimits.limits import passed
-from ratelimits.replicas import Clients, Replicas, alone, assert_limit
+import pytest
+
 from support.backend import Backend
-from support.compiled import compile_documents, curl, document
-from support.world import PATIENCE, basic, key_manager, running, users, wait
-
-STORIES = []
-ANY = "paths: {/**: {get: {}, post: {}}}\n"
-SECURED = "security: [staff: [], partner: [], users: [], opaque: []]\n"
-CACHED = "x-wso2-response-cache: {enabled: true}\n"
-
-
-def story(function):
-    STORIES.append(function)
-    return function
-
-
-def contract(world, text, others=None, **conf):
-    """A document at /a, and others by their base paths. Each issuer is called like its Security."""
-    securities = [{"name": name, "type": "JWT", "issuers": [{"issuer": name, "keys": [{"pem": world.tokens.pem}]}]}
-                  for name in ("staff", "partner", "default-security-jwt")]
-    securities += [{"name": "users", "type": "basic"}, {"name": "keys", "type": "apikey"},
-                   {"name": "opaque", "type": "oauth", "endpoint": f"http://127.0.0.1:{world.backend.port}"}]
-    documents = {f"{name}.yaml": document(name, "/" + name, body) for name, body in {"a": text, **(others or {})}.items()}
-    return compile_documents(world, documents, securities, conf)
-
-
-def serve(world, text, others=None, environment=None, **conf):
-    gateway = world.gateway(contract(world, text, others, **conf), GATEWAY_WORKERS="1", GATEWAY_CLIENT_BUDGET="0", **environment or {})
-    gateway.write_credentials("users", users(("alice", "secret")))
-    gateway.write_credentials("opaque", key_manager())
-    return gateway.start()
-
-
-def seen(response):
-    """The headers that the backend got, as sorted pairs with names in lower case."""
-    assert response.status == 200, (response.status, response.body)
-    return sorted((name.lower(), value) for name, value in json.loads(response.body)["headers"])
-
-
-def say(body="", *headers, **more):
-    """The path at which the backend responds with these."""
-    return "/files/special/say?" + urllib.parse.urlencode({"body": body, "h": headers, **more}, doseq=True)
-
-
-def url(port):
-    return f"http://127.0.0.1:{port}"
+from support.calls import OPEN, bearer, call
+from support.compiled import curl
+from support.grpc_peers import GrpcBackend, call as grpc_call
+from support.limits import passed
+from support.replicas import Clients, Replicas, alone, assert_limit
+from support.traffic import ANY, CACHED, SECURED, contract, daily, limited, say, seen, serve, url
+from support.world import PATIENCE, basic, running, wait
 
 
 def attempts(gateway, port, status):
     return gateway.metric(rf'gateway_backend_requests_total\{{backend="{url(port)}",status="{status}"\}}')
 
 
-@story
+@pytest.mark.story
 def weights_are_smooth_and_metrics_and_log_name_the_backend(world, _):
     stable, canary, drained = Backend(), Backend(), Backend()
     with running(stable, canary, drained):
@@ -92,7 +52,7 @@ def weights_are_smooth_and_metrics_and_log_name_the_backend(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def source_ranges_are_checked_before_credentials_and_limits(world, _):
     ranges = "x-apim-source-ranges: {allow: [10.0.0.0/8, '2001:db8::/32', 127.0.0.2], deny: [10.9.0.0/16]}\n"
     gateway = serve(world, ranges + "x-wso2-cors: {}\nx-wso2-throttling-tier: two\npaths: {/x: {get: {security: [staff: [], keys: []]}}}",
@@ -113,7 +73,7 @@ def source_ranges_are_checked_before_credentials_and_limits(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def request_headers_come_from_rules_and_claims_and_never_from_the_caller(world, _):
     rules = {"set": {"X-Team": "shop"}, "fromClaims": {"X-User": "sub", "X-Roles": "realm.roles", "X-Client": "client_id"}, "remove": ["Cookie"]}
     gateway = serve(world, SECURED + "paths: {/x: {get: {}}, /open: {get: {x-wso2-disable-security: true}}}", api={"headers": {"request": rules}})
@@ -130,7 +90,7 @@ def request_headers_come_from_rules_and_claims_and_never_from_the_caller(world, 
     return gateway
 
 
-@story
+@pytest.mark.story
 def callers_with_other_claims_share_no_cached_response_and_hooks_see_the_headers(world, _):
     gateway = serve(world, SECURED + CACHED + ANY + """x-apim-headers: {request: {fromClaims: {X-Tenant: tenant}}, response: {set: {X-Step: rule}}}
 x-apim-response-hook: "response.headers['x-step'] = 'hook'; response.headers['x-saw'] = request.headers['x-tenant']" """)
@@ -141,7 +101,7 @@ x-apim-response-hook: "response.headers['x-step'] = 'hook'; response.headers['x-
     return gateway
 
 
-@story
+@pytest.mark.story
 def response_headers_stand_on_the_gateways_own_refusals_too(world, _):
     rules = {"set": {"Cache-Control": "no-store", "Server": "shop"}, "remove": ["X-Powered-By", "ETag", "Location"]}
     gateway = serve(world, ANY, {"b": OPEN + "paths: {/x: {get: {}}}"}, api={"headers": {"response": rules}})
@@ -155,7 +115,7 @@ def response_headers_stand_on_the_gateways_own_refusals_too(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def compression_follows_accept_encoding_and_leaves_streams_alone(world, _):
     on = OPEN + ANY + "x-apim-compression: true\n"
     hook = "x-apim-response-hook: " + json.dumps("--! body 16 kB\nresponse.body = response.body .. '!'")
@@ -179,7 +139,7 @@ def compression_follows_accept_encoding_and_leaves_streams_alone(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_grpc_call_is_not_compressed_whatever_type_its_response_has(world, _):
     grpc = GrpcBackend(world, world.backend)
     gateway = serve(world, OPEN + ANY + "x-apim-compression: true", api={"backends": [{"url": url(grpc.port)}]})
@@ -188,7 +148,7 @@ def a_grpc_call_is_not_compressed_whatever_type_its_response_has(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_wildcard_origin_allows_subdomains_and_nothing_that_looks_like_them(world, _):
     gateway = serve(world, OPEN + ANY, api={"cors": {"allowOrigins": ["https://*.shop.example", "http://*.localhost:3000"], "allowCredentials": True}})
     allowed = ["https://a.shop.example", "https://pr-7.preview.shop.example", "http://app.localhost:3000"]
@@ -210,7 +170,7 @@ def problem(response):
     return response.status, body["code"], body["title"]
 
 
-@story
+@pytest.mark.story
 def errors_are_problem_details_with_the_statuses_of_a_gateway(world, _):
     breaker = "advanceEndpointConfig: {circuitBreaker: {rollingWindow: {requestVolumeThreshold: 1}}}"
     silent = Backend()
@@ -236,7 +196,7 @@ def errors_are_problem_details_with_the_statuses_of_a_gateway(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def an_encoded_slash_stays_in_its_parameter_and_opens_nothing(world, _):
     paths = OPEN + "paths: {'/p/{id}': {get: {}}, '/p/{id}/tags': {get: {}}, '/p/{id}/admin': {get: {x-wso2-disable-security: false}}}\n"
     gateway = serve(world, paths + "x-apim-encoded-slashes: true", {"b": paths})
@@ -248,7 +208,7 @@ def an_encoded_slash_stays_in_its_parameter_and_opens_nothing(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def timeout_and_retries_of_an_operation_go_before_those_of_the_api(world, _):
     flaky = Backend()
     with running(flaky):
@@ -266,7 +226,7 @@ def timeout_and_retries_of_an_operation_go_before_those_of_the_api(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_body_above_its_operations_size_is_refused_however_it_is_sent(world, _):
     gateway = serve(world, OPEN + """x-apim-max-body-size: 1Ki
 paths:
@@ -283,17 +243,7 @@ paths:
     return gateway
 
 
-def daily(count, **more):
-    return {"count": count, "unitTime": 1, "timeUnit": "day", **more}
-
-
-def limited(**policies):
-    """An operation for each policy, with its name as the path; and the policies."""
-    paths = {"/" + name: {"get": {"x-wso2-throttling-tier": name, "x-wso2-disable-security": name != "user"}} for name in policies}
-    return SECURED + f"paths: {json.dumps(paths)}", {"resourcePolicies": [{name: policy} for name, policy in policies.items()]}
-
-
-@story
+@pytest.mark.story
 def a_limit_counts_for_each_claim_header_or_address(world, _):
     text, policies = limited(user=daily(2, per={"claim": "sub"}, overrides=[{"value": "customer-42", "limit": 4}, {"value": "alice", "limit": 1}]),
                              tenant=daily(2, per={"header": "X-Tenant"}),
@@ -311,7 +261,7 @@ def a_limit_counts_for_each_claim_header_or_address(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_refusal_logs_its_limit_and_the_key_unless_the_caller_sent_that(world, _):
     policies = {"user": daily(1, per={"claim": "sub"}), "tenant": daily(1, per={"header": "X-Tenant"}), "key": daily(1, per={"header": "X-Key"})}
     paths = {"/" + name: {"get": {"x-apim-rate-limits": [name]}} for name in policies} | {"/gone": {"get": {"x-wso2-throttling-tier": "gone"}}}
@@ -327,7 +277,7 @@ def a_refusal_logs_its_limit_and_the_key_unless_the_caller_sent_that(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_flood_of_header_values_stays_in_the_table_and_spares_a_busy_counter(world, _):
     text, policies = limited(tenant=daily(3, per={"header": "X-Tenant"}))
     gateway = serve(world, text, environment={"GATEWAY_LIMIT_COUNTERS": "16"}, policies=policies)
@@ -340,7 +290,7 @@ def a_flood_of_header_values_stays_in_the_table_and_spares_a_busy_counter(world,
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_limit_for_each_user_is_exact_over_replicas(world, _):
     text, policies = limited(user=daily(5, per={"claim": "sub"}, overrides=[{"value": "customer-42", "limit": 60}]))
     r = Replicas(world, 2, contract(world, text.replace(SECURED, "security: [staff: []]\n"), policies=policies))
@@ -349,7 +299,7 @@ def a_limit_for_each_user_is_exact_over_replicas(world, _):
     return r.end()
 
 
-@story
+@pytest.mark.story
 def replicas_share_a_limit_per_second(world, _):
     text, policies = limited(burst={"count": 5, "unitTime": 1, "timeUnit": "sec"})
     r = Replicas(world, 2, contract(world, text.replace(SECURED, ""), policies=policies))
@@ -362,7 +312,7 @@ def replicas_share_a_limit_per_second(world, _):
     return r.end()
 
 
-@story
+@pytest.mark.story
 def a_limit_per_claim_counts_anonymous_callers_by_address(world, _):
     text, policies = limited(status=daily(2, per={"claim": "sub"}, overrides=[{"value": "127.0.0.2", "limit": 9}]))
     gateway = serve(world, text, policies=policies)
@@ -371,7 +321,7 @@ def a_limit_per_claim_counts_anonymous_callers_by_address(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def retry_after_is_that_of_the_reached_limit_that_ends_last(world, _):
     policies = {"short": daily(1), "long": daily(1, unitTime=3), "unreached": daily(9, unitTime=9)}
     gateway = serve(world, OPEN + ANY, api={"rateLimits": list(policies), "cors": {"allowOrigins": ["https://shop.example"]}},
@@ -384,7 +334,7 @@ def retry_after_is_that_of_the_reached_limit_that_ends_last(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def the_etag_of_a_compressed_response_returns_to_the_backend_as_its_own(world, _):
     on, wants = OPEN + ANY + "x-apim-compression: true\n", {"Accept-Encoding": "gzip"}
     gateway = serve(world, on, {"cached": on + CACHED})
@@ -401,7 +351,7 @@ def the_etag_of_a_compressed_response_returns_to_the_backend_as_its_own(world, _
     return gateway
 
 
-@story
+@pytest.mark.story
 def after_a_timeout_on_a_kept_connection_the_retry_takes_the_next_backend(world, _):
     with running(Backend(), Backend()) as (first, second):
         backends = [{"url": url(first.port), "weight": 90}, {"url": url(second.port), "weight": 10}]
@@ -412,7 +362,7 @@ def after_a_timeout_on_a_kept_connection_the_retry_takes_the_next_backend(world,
     return gateway
 
 
-@story
+@pytest.mark.story
 def after_a_failed_connection_the_retry_takes_the_other_address_family(world, _):
     hosts = world.folder / "hosts-of-both-families"
     hosts.write_text("::1 both.test\n" * 4 + "127.0.0.1 both.test\n")

@@ -7,17 +7,12 @@ import ssl
 import struct
 import subprocess
 import time
-from pathlib import Path
+
+import pytest
 
 from support.compiled import compile_documents, curl, document
-from support.world import PATIENCE, Load, openssl, paused, wait
-
-STORIES = []
-
-
-def story(function):
-    STORIES.append(function)
-    return function
+from support.standalone import PATHS
+from support.world import PATIENCE, Load, is_ending, openssl, paused, wait
 
 
 def make_clients(folder):
@@ -40,10 +35,7 @@ def shows(world, name):
     return "--cert", world.folder / f"{name}.crt", "--key", world.folder / f"{name}.key"
 
 
-PATHS = "paths: {/secured: {get: {}}, /open: {get: {x-wso2-disable-security: true}}}"
-
-
-@story
+@pytest.mark.story
 def an_api_is_served_on_its_listeners_only(world, _):
     gateway = world.gateway(compile_documents(world, {
         "a.yaml": document("A", "/tls", "x-wso2-transports: [https]\n" + PATHS),
@@ -59,7 +51,7 @@ def an_api_is_served_on_its_listeners_only(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_mandatory_client_certificate_is_asked_of_everybody(world, _):
     trust = make_clients(world.folder)
     gateway = world.gateway(compile_documents(world, {
@@ -85,7 +77,7 @@ def a_mandatory_client_certificate_is_asked_of_everybody(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def without_certificates_to_trust_nobody_is_known(world, _):
     gateway = world.gateway(compile_documents(world, {"a.yaml": document("A", "/mandatory", "x-wso2-mutual-ssl: mandatory\n" + PATHS)}),
                             GATEWAY_CLIENT_TRUST_DIR="/nonexistent").start()
@@ -93,7 +85,7 @@ def without_certificates_to_trust_nobody_is_known(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_client_certificate_may_be_enough(world, _):
     paths = "paths: {/either: {get: {}}, /both: {get: {x-wso2-application-security: {optional: false}}}}"
     gateway = world.gateway(compile_documents(world, {
@@ -125,7 +117,7 @@ def renew(folder, name):
     return (fresh / "tls.crt").read_text().split()
 
 
-@story
+@pytest.mark.story
 def a_renewed_key_is_used_within_seconds_and_without_a_failure(world, _):  # full (wide): it takes seconds of CPU
     folder = world.folder / "renewed"
     first = renew(folder, "first")
@@ -148,7 +140,7 @@ def a_renewed_key_is_used_within_seconds_and_without_a_failure(world, _):  # ful
     return gateway
 
 
-@story
+@pytest.mark.story
 def answers_end_their_connections_for_as_long_as_a_reload_takes(world, _):
     """A worker that ends closes a connection after the answer in hand, even if that answer has promised to keep it."""
     gateway = world.gateway().start()
@@ -219,15 +211,7 @@ class Http2:
         return True
 
 
-def is_ending(pid):
-    """nginx says in a process's title what it is at."""
-    try:
-        return "shutting down" in Path(f"/proc/{pid}/cmdline").read_text(encoding="utf-8")
-    except OSError:
-        return True
-
-
-@story
+@pytest.mark.story
 def an_idle_http2_connection_outlives_a_reload_by_a_request(world, _):
     gateway = world.gateway().start()
     asked = Http2(gateway, "/store/v1.0.0/files/a")
@@ -240,7 +224,7 @@ def an_idle_http2_connection_outlives_a_reload_by_a_request(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_spared_http2_connection_without_a_request_is_told_of_its_end(world, _):
     gateway = world.gateway(GATEWAY_DRAIN_SECONDS="20").start()
     silent = Http2(gateway, "/store/v1.0.0/files/a")
@@ -254,7 +238,7 @@ def a_spared_http2_connection_without_a_request_is_told_of_its_end(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_mounted_key_is_used(world, _):
     gateway = world.gateway()
     tls = gateway.folder / "tls"
@@ -269,7 +253,7 @@ def a_mounted_key_is_used(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def its_own_key_is_private_and_old_tls_is_refused(world, gateway):
     assert (gateway.folder / "run/tls.key").stat().st_mode & 0o777 == 0o600
     done = subprocess.run(["curl", "-sk", "--tls-max", "1.1", "--ciphers", "DEFAULT@SECLEVEL=0", f"https://127.0.0.1:{gateway.https}/health"],
@@ -277,7 +261,7 @@ def its_own_key_is_private_and_old_tls_is_refused(world, gateway):
     assert done.returncode != 0
 
 
-@story
+@pytest.mark.story
 def http2_can_be_off(world, _):
     gateway = world.gateway(world.contract(http2=False)).start()
     done = subprocess.run(["curl", "-sk", "--http2", "-o", "/dev/null", "-w", "%{http_version}", f"https://127.0.0.1:{gateway.https}/health"],
@@ -316,7 +300,7 @@ def read_records(gateway, path):
     return lengths
 
 
-@story
+@pytest.mark.story
 def a_large_answer_comes_in_full_tls_records(world, gateway):
     lengths = read_records(gateway, "/store/v1.0.0/files/special/say?body=" + "%7Bk%7D" * 100)
     assert max(lengths) > 16000, lengths

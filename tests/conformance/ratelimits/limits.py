@@ -1,42 +1,17 @@
 """Stories about rate limits. Windows are those of the clock: where a story must stay inside one it uses days, and conftest.py avoids
 midnight; the one about a window's end uses a minute, begun by the first story and ended by the last."""
 import http.client
-import json
 import signal
 import subprocess
 import threading
 import time
 
+import pytest
+
+from support.limits import DAY, MINUTE, ask, contract, limit, passed
 from support.world import CLAIMS, PATIENCE, wait
 
-STORIES = []
-MINUTE, DAY = 60, 86400
 BODY = '{"fault":{"code":%d, "message":"Message throttled out", "description":"You have exceeded your quota"}}'
-
-
-def story(function):
-    STORIES.append(function)
-    return function
-
-
-def limit(name, count, unit=DAY, over_quota=False):
-    return {"name": name, "count": count, "unitSeconds": unit, "units": 1, "overQuota": over_quota}
-
-
-def contract(world, tiers, resource, application=(), subscription=(), **settings):
-    """The usual contract with tiers: {operation id or base path: policy}."""
-    c = json.loads(world.contract(**settings))
-    by_name = {"key": lambda p: p["name"]}
-    c["limits"] = {"resource": sorted(resource, **by_name), "application": sorted(application, **by_name), "subscription": sorted(
-        [*subscription, limit("Default", 10 ** 6), limit("Unauthenticated", 10 ** 6)], **by_name)}
-    for api in c["apis"]:
-        if api["basePath"] in tiers:
-            api["tier"] = tiers[api["basePath"]]
-        for path in api["paths"]:
-            for operation in path["operations"]:
-                if operation["id"] in tiers:
-                    operation["tier"] = tiers[operation["id"]]
-    return json.dumps(c)
 
 
 def in_one_minute(function):
@@ -49,26 +24,10 @@ def in_one_minute(function):
         wait("the next minute", lambda now=now: time.time() // MINUTE > now)
 
 
-def ask(gateway, path, token=None, method="GET", connection=None, **headers):
-    c = connection or http.client.HTTPConnection(gateway.address, gateway.http, timeout=PATIENCE)
-    if token:
-        headers["Authorization"] = "Bearer " + token
-    c.request(method, path, headers={k.replace("_", "-"): v for k, v in headers.items()})
-    r = c.getresponse()
-    return r.status, r.read().decode(), r
-
-
-def passed(gateway, path, tries, token=None, **headers):
-    """How many of so many tries, one after the other, and the last refusal."""
-    c = http.client.HTTPConnection(gateway.address, gateway.http, timeout=PATIENCE)
-    answers = [ask(gateway, path, token, connection=c, **headers) for _ in range(tries)]
-    return sum(a[0] == 200 for a in answers), next((a for a in answers if a[0] != 200), None)
-
-
 MINUTES = {}
 
 
-@story
+@pytest.mark.story
 def a_limit_per_minute_is_reached(world, _):
     gateway = world.gateway(contract(world, {"getFile": "two"}, [limit("two", 2, MINUTE)])).start()
     (n, refusal), minute = in_one_minute(lambda: passed(gateway, "/store/v1.0.0/files/x", 3))
@@ -76,7 +35,7 @@ def a_limit_per_minute_is_reached(world, _):
     MINUTES["gateway"], MINUTES["minute"] = gateway, minute
 
 
-@story
+@pytest.mark.story
 def the_refusal_is_the_originals_byte_for_byte(world, _):
     gateway = world.gateway(contract(world, {"getFile": "two", "/backends": "one"}, [limit("two", 2), limit("one", 1)])).start()
     n, (status, body, r) = passed(gateway, "/store/v1.0.0/files/x", 3)
@@ -93,7 +52,7 @@ def the_refusal_is_the_originals_byte_for_byte(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_refusal_can_be_read_by_the_page_that_asked(world, _):
     gateway = world.gateway(contract(world, {"shopFile": "one"}, [limit("one", 1)])).start()
     n, (status, _body, r) = passed(gateway, "/shop/files/x", 2, Origin="https://shop.example")
@@ -102,7 +61,7 @@ def a_refusal_can_be_read_by_the_page_that_asked(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_refused_request_keeps_its_connection(world, _):
     gateway = world.gateway(contract(world, {"postFile": "one"}, [limit("one", 1)])).start()
     c = http.client.HTTPConnection("127.0.0.1", gateway.http, timeout=PATIENCE)
@@ -114,7 +73,7 @@ def a_refused_request_keeps_its_connection(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_limit_is_exact_under_load_from_all_sides(world, _):
     gateway = world.gateway(contract(world, {"getFile": "some"}, [limit("some", 500)])).start()
     counts = []
@@ -127,7 +86,7 @@ def a_limit_is_exact_under_load_from_all_sides(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def tiers_of_application_and_subscription_come_from_the_token(world, _):
     gateway = world.gateway(contract(world, {}, [], [limit("small", 3)], [limit("silver", 5), limit("soft", 1, over_quota=True)])).start()
 
@@ -149,7 +108,7 @@ def tiers_of_application_and_subscription_come_from_the_token(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def open_operations_are_limited_by_address(world, _):
     text = contract(world, {}, [])
     text = text.replace('"Unauthenticated", "count": 1000000', '"Unauthenticated", "count": 3')
@@ -163,7 +122,7 @@ def open_operations_are_limited_by_address(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def clients_are_told_how_much_is_left_if_the_contract_says_so(world, _):
     gateway = world.gateway(contract(world, {"getFile": "two"}, [limit("two", 2)], limitHeaders=True)).start()
     told = []
@@ -178,7 +137,7 @@ def clients_are_told_how_much_is_left_if_the_contract_says_so(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def limits_go_on_over_a_reload_and_the_death_of_a_worker(world, _):
     gateway = world.gateway(contract(world, {"getFile": "five"}, [limit("five", 5)])).start()
     assert passed(gateway, "/store/v1.0.0/files/x", 2)[0] == 2
@@ -198,7 +157,7 @@ def limits_go_on_over_a_reload_and_the_death_of_a_worker(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_flood_of_addresses_costs_bounded_memory_and_is_told(world, _):  # full (wide): it takes seconds of CPU
     text = contract(world, {"getFile": "busy"}, [limit("busy", 1500)])
     text = text.replace('"Unauthenticated", "count": 1000000, "unitSeconds": 86400', '"Unauthenticated", "count": 3, "unitSeconds": 60')
@@ -214,7 +173,7 @@ def a_flood_of_addresses_costs_bounded_memory_and_is_told(world, _):  # full (wi
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_limit_is_for_the_requests_that_it_says(world, _):
     gateway = world.gateway(contract(world, {"getFile": "some", "/backends": "near", "listProducts": "claimed"}, [
         {**limit("some", 1), "header": "x-plan", "headerValue": "free"},
@@ -234,7 +193,7 @@ def a_limit_is_for_the_requests_that_it_says(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def an_amount_of_data_is_counted_both_ways(world, _):
     gateway = world.gateway(contract(world, {"postFile": "amount", "getFile": "amount"}, [{**limit("amount", 1000), "bytes": 100000}])).start()
     c = http.client.HTTPConnection("127.0.0.1", gateway.http, timeout=PATIENCE)
@@ -254,7 +213,7 @@ def an_amount_of_data_is_counted_both_ways(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def after_the_minute_it_passes_again(world, _):
     if not MINUTES:
         a_limit_per_minute_is_reached(world, None)

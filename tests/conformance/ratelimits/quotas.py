@@ -7,20 +7,16 @@ import os
 import signal
 import subprocess
 
-from ratelimits.limits import ask, contract, limit, passed
-from ratelimits.replicas import PATH, Replicas, assert_limit, numbers, processes
-from runtime import edits
+import pytest
+
+from support import edits
 from support.bus import Bus, Client
+from support.limits import ask, contract, limit, passed
 from support.pod import Pod
+from support.replicas import PATH, Replicas, assert_limit, numbers, processes
 from support.world import PATIENCE, free_port, running, wait
 
-STORIES = []
 RECORD_BYTES = 34
-
-
-def story(function):
-    STORIES.append(function)
-    return function
 
 
 class Store(Bus):
@@ -95,7 +91,7 @@ def add_connected(r):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_single_pod_hands_its_quotas_to_the_next_version(world, _):  # full (wide): it takes long
     r = Replicas(world, 1, quota(world, 1))
     old = r.all[0]
@@ -111,7 +107,7 @@ def a_single_pod_hands_its_quotas_to_the_next_version(world, _):  # full (wide):
     return new
 
 
-@story
+@pytest.mark.story
 def quotas_survive_the_death_of_all_pods(world, _):
     with running(Store(world).start()) as store:
         r = Replicas(world, 3, quota(world, 200), **store.environment)
@@ -126,7 +122,7 @@ def quotas_survive_the_death_of_all_pods(world, _):
         return r.end()
 
 
-@story
+@pytest.mark.story
 def a_gateway_counts_quotas_without_the_bus_and_merges_later(world, _):  # full (wide): it takes long
     with running(Store(world).start()) as store:
         r = Replicas(world, 1, quota(world, 100), **store.environment)
@@ -152,7 +148,7 @@ def a_gateway_counts_quotas_without_the_bus_and_merges_later(world, _):  # full 
         return new
 
 
-@story
+@pytest.mark.story
 def ten_thousand_quotas_survive_a_kill(world, _):  # full (wide): it takes seconds of CPU
     with running(Store(world).start()) as store:
         c = json.loads(quota(world, 1))
@@ -168,7 +164,7 @@ def ten_thousand_quotas_survive_a_kill(world, _):  # full (wide): it takes secon
         return r.end()
 
 
-@story
+@pytest.mark.story
 def quotas_that_an_edit_adds_and_raises_are_stored(world, _):
     with running(Store(world).start()) as store:
         pod = Pod(world, edits.document(world.backend.port), **store.environment,
@@ -190,7 +186,7 @@ def quotas_that_an_edit_adds_and_raises_are_stored(world, _):
         return gateway
 
 
-@story
+@pytest.mark.story
 def an_idle_pod_reads_the_store_only_after_another_has_written(world, _):  # full (wide): it takes long
     with running(Store(world).start()) as store:
         r = Replicas(world, 1, quota(world, 10), **store.environment)

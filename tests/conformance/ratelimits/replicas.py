@@ -1,7 +1,5 @@
 """Stories of several gateways that share their limits: each at an address of 127.0.0.0/8, found by a name, on one UDP port."""
 import contextlib
-import http.client
-import itertools
 import os
 import random
 import signal
@@ -9,75 +7,13 @@ import socket
 import subprocess
 import threading
 
-from ratelimits.limits import ask, contract, limit, passed
-from support.world import PATIENCE, free_port, wait
+import pytest
 
-STORIES = []
-PATH = "/store/v1.0.0/files/x"
+from support.limits import ask, contract, limit, passed
+from support.replicas import PATH, Clients, Replicas, alone, assert_limit, away, here, processes, saturated
+from support.world import PATIENCE, wait
+
 SLOW_MS = 200  # a call that gave up on another replica has waited about SHARE_PATIENCE_MS
-numbers = itertools.count(2)
-
-
-def story(function):
-    STORIES.append(function)
-    return function
-
-
-class Replicas:
-    """Gateways with one contract. The name has those that were added and not removed."""
-
-    def __init__(self, world, n, text, **environment):
-        self.world, self.text, self.environment, self.all = world, text, environment, []
-        self.name = f"gateways{next(numbers)}.default.svc.cluster.local"
-        self.key = world.folder / f"{self.name}.key"
-        self.key.write_bytes(os.urandom(32))
-        self.port = free_port()
-        for _ in range(n):
-            self.add()
-        self.meet()
-
-    def add(self, **environment):
-        address = f"127.0.{next(numbers) % 250}.2"
-        self.world.names.names[self.name] = [g.address for g in self.all] + [address]
-        gateway = self.world.gateway(self.text, GATEWAY_TRUSTED_PROXIES="1", GATEWAY_CLIENT_BUDGET="0", **{
-            "GATEWAY_BIND": address, "GATEWAY_REPLICAS": self.name.split(".")[0], "GATEWAY_REPLICAS_ADDRESS": address,
-            "GATEWAY_REPLICAS_PORT": str(self.port), "GATEWAY_REPLICAS_KEY": str(self.key), **self.environment, **environment})
-        self.all.append(gateway.start())
-        return gateway
-
-    def forget(self, gateway):
-        self.all.remove(gateway)
-        self.world.names.names[self.name] = [g.address for g in self.all]
-
-    def meet(self):
-        wait("replicas that know each other", lambda: all(
-            (here(g), away(g)) == (len(self.all), 0) for g in self.all))
-
-    def end(self):
-        """All but the first, which the story gives back."""
-        for gateway in self.all[1:]:
-            gateway.stop()
-            assert not gateway.findings(), gateway.findings()
-        return self.all[0]
-
-
-def here(gateway):
-    return gateway.metric(r'gateway_limit_replicas\{state="here"\}')
-
-
-def away(gateway):
-    return gateway.metric(r'gateway_limit_replicas\{state="away"\}')
-
-
-def alone(gateway):
-    """What it passed because another one did not answer in time: none, unless the machine is busy with something else."""
-    return gateway.metric("gateway_limit_alone_total")
-
-
-def assert_limit(r, gateways, count, **more):
-    """So many calls to these pass, and those that the gateways tell of."""
-    n = saturated(gateways, count, **more)
-    assert n <= count + sum(alone(g) for g in r.all), f"{n} of {count}"
 
 
 def alone_until_its_end(gateway):
@@ -91,65 +27,12 @@ def alone_until_its_end(gateway):
     return max(seen)
 
 
-def processes(gateway):
-    master = (gateway.folder / "run/nginx.pid").read_text().strip()
-    return [gateway.process.pid, int(master), *map(int, gateway.workers())]
-
-
 def signal_all(gateway, number):
     for pid in processes(gateway):
         os.kill(pid, number)
 
 
-class Clients:
-    """Keep their connections and ask as fast as they can, until each was refused so many times in a row, or `most` calls have passed."""
-
-    def __init__(self, gateways, path=PATH, each=2, refusals=150, most=10 ** 9, **headers):
-        self.path, self.refusals, self.most, self.headers = path, refusals, most, headers
-        self.passed, self.failures, self.stopping, self.lock = 0, [], False, threading.Lock()
-        self.threads = [threading.Thread(target=self.run, args=(g,)) for g in gateways for _ in range(each)]
-        for t in self.threads:
-            t.start()
-
-    def run(self, gateway):
-        c = http.client.HTTPConnection(gateway.address, gateway.http, timeout=PATIENCE)
-        refused = 0
-        while refused < self.refusals and self.passed < self.most and not self.stopping:
-            try:
-                status = ask(gateway, self.path, connection=c, **self.headers)[0]
-            except (OSError, http.client.HTTPException):
-                c.close()
-                with self.lock:
-                    self.failures.append(gateway)
-                if gateway.process.poll() is not None:
-                    return
-                continue
-            refused = refused + 1 if status == 429 else 0
-            with self.lock:
-                self.passed += status == 200
-                if status not in (200, 429):
-                    self.failures.append(status)
-
-    def join(self):
-        for t in self.threads:
-            t.join()
-        return self.passed
-
-
-def saturated(gateways, least=0, **more):
-    """How many calls pass. Quota is kept for a replica that is slow to answer, so refusals before `least` calls are not the end."""
-    counts = []
-
-    def is_used_up():
-        clients = Clients(gateways, **more)
-        counts.append(clients.join())
-        assert not clients.failures, clients.failures[:5]
-        return sum(counts) >= least
-    wait(f"{least} calls to pass", is_used_up)
-    return sum(counts)
-
-
-@story
+@pytest.mark.story
 def three_replicas_let_through_what_one_would(world, _):  # full (wide): it takes seconds of CPU
     tiers = {"getFile": "few", "postFile": "some", "/backends": "many"}
     r = Replicas(world, 3, contract(world, tiers, [limit("few", 7), limit("some", 300), limit("many", 3000)]))
@@ -158,7 +41,7 @@ def three_replicas_let_through_what_one_would(world, _):  # full (wide): it take
     return r.end()
 
 
-@story
+@pytest.mark.story
 def the_first_of_a_limit_pass_whichever_replica_they_come_to(world, _):
     r = Replicas(world, 3, contract(world, {"getFile": "sixty"}, [limit("sixty", 60)], limitHeaders=True))
     answers = [ask(random.choice(r.all), PATH) for _ in range(90)]
@@ -173,7 +56,7 @@ def the_first_of_a_limit_pass_whichever_replica_they_come_to(world, _):
     return r.end()
 
 
-@story
+@pytest.mark.story
 def one_replica_may_use_what_the_others_do_not(world, _):  # full (wide): it takes seconds of CPU
     r = Replicas(world, 3, contract(world, {"getFile": "some", "/backends": "more"}, [limit("some", 200), limit("more", 900)]))
     assert_limit(r, r.all[:1], 200)
@@ -184,7 +67,7 @@ def one_replica_may_use_what_the_others_do_not(world, _):  # full (wide): it tak
     return r.end()
 
 
-@story
+@pytest.mark.story
 def a_replica_that_comes_shares_the_limit_at_once(world, _):  # full (wide): it takes seconds of CPU
     r = Replicas(world, 2, contract(world, {"getFile": "some"}, [limit("some", 8000)]))
     first = Clients(r.all, most=4000)  # the third may take long to start
@@ -199,7 +82,7 @@ def a_replica_that_comes_shares_the_limit_at_once(world, _):  # full (wide): it 
     return r.end()
 
 
-@story
+@pytest.mark.story
 def a_replica_that_is_killed_takes_along_what_it_had_and_no_more(world, _):  # full (wide): it takes seconds of CPU
     r = Replicas(world, 3, contract(world, {"getFile": "some"}, [limit("some", 3000)]))
     victim = r.all[2]
@@ -219,7 +102,7 @@ def a_replica_that_is_killed_takes_along_what_it_had_and_no_more(world, _):  # f
     return r.end()
 
 
-@story
+@pytest.mark.story
 def a_rolling_update_takes_nothing_along(world, _):  # full (wide): it takes seconds of CPU
     r = Replicas(world, 2, contract(world, {"getFile": "some"}, [limit("some", 3000)]), GATEWAY_PRE_STOP_SECONDS="5")
     clients = [Clients(r.all, each=1, refusals=10 ** 9)]
@@ -242,7 +125,7 @@ def a_rolling_update_takes_nothing_along(world, _):  # full (wide): it takes sec
     return r.end()
 
 
-@story
+@pytest.mark.story
 def an_owner_that_is_away_costs_nobody_his_answer(world, _):  # full (wide): it takes long
     text = contract(world, {}, []).replace('"Unauthenticated", "count": 1000000', '"Unauthenticated", "count": 30')
     r = Replicas(world, 3, text)
@@ -265,7 +148,7 @@ def an_owner_that_is_away_costs_nobody_his_answer(world, _):  # full (wide): it 
     return r.end()
 
 
-@story
+@pytest.mark.story
 def a_shared_limit_goes_on_over_reloads_and_deaths_of_workers(world, _):  # full (wide): it takes seconds of CPU
     r = Replicas(world, 2, contract(world, {"getFile": "some"}, [limit("some", 3000)]))
     clients = Clients(r.all)
@@ -286,7 +169,7 @@ def a_shared_limit_goes_on_over_reloads_and_deaths_of_workers(world, _):  # full
     return r.end()
 
 
-@story
+@pytest.mark.story
 def who_does_not_know_the_key_is_not_believed(world, _):
     r = Replicas(world, 2, contract(world, {"getFile": "some"}, [limit("some", 100)]))
     other = world.folder / "other.key.bytes"
@@ -312,7 +195,7 @@ def who_does_not_know_the_key_is_not_believed(world, _):
     return r.end()
 
 
-@story
+@pytest.mark.story
 def requests_are_answered_during_a_stream_of_invalid_datagrams(world, _):
     r = Replicas(world, 1, contract(world, {"getFile": "some"}, [limit("some", 100)]), GATEWAY_WORKERS="1")
     gateway, stopping = r.all[0], threading.Event()
@@ -338,7 +221,7 @@ def requests_are_answered_during_a_stream_of_invalid_datagrams(world, _):
     return r.end()
 
 
-@story
+@pytest.mark.story
 def a_gateway_without_the_key_does_not_start(world, _):
     gateway = world.gateway(GATEWAY_REPLICAS="gateways", GATEWAY_REPLICAS_ADDRESS="127.0.0.1",
                             GATEWAY_REPLICAS_KEY=str(world.folder / "nowhere"))

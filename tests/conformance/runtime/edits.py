@@ -9,39 +9,15 @@ import subprocess
 import time
 from pathlib import Path
 
-from auth.jwks import Issuer, token
+import pytest
+
 from support import algorithms, h2, streams
 from support.backend import Backend
+from support.edits import document, edit_under_load, marked, quota
+from support.jwks import Issuer, token
 from support.pod import Pod, jwt
-from support.world import CLAIMS, PATIENCE, Load, basic, get, is_listening, paused, running, says_healthy, users, wait
-
-STORIES = []
-OPEN = {"x-wso2-disable-security": True}
-
-
-def story(function):
-    STORIES.append(function)
-    return function
-
-
-def url(port):
-    return f"http://127.0.0.1:{port}"
-
-
-def document(port, schema=None, **endpoint):
-    body = {"requestBody": {"content": {"application/json": {"schema": schema or {"type": "array", "items": {"type": "integer"}}}}}}
-    return {"openapi": "3.0.0", "info": {"title": "Shop", "version": "1"}, "x-wso2-basePath": "/shop",
-            "x-wso2-production-endpoints": {"urls": [url(port)]} | endpoint,
-            "paths": {"/body": {"post": OPEN | body}, "/open": {"get": OPEN}, "/secured": {"get": {}}, "/stream": {"get": OPEN, "post": OPEN},
-                      "/files/special/{what}": {"get": OPEN}}}
-
-
-def marked(value):
-    return {"headers": {"request": {"set": {"X-Tenant": value}}, "response": {"set": {"X-Mark": value}}}}
-
-
-def quota(count):
-    return {"resourcePolicies": [{"quota": {"count": count, "unitTime": 1, "timeUnit": "year"}}]}
+from support.traffic import url
+from support.world import CLAIMS, PATIENCE, basic, get, is_listening, paused, running, says_healthy, users, wait
 
 
 def connect(gateway):
@@ -61,7 +37,7 @@ def publishing(world):
     return issuer
 
 
-@story
+@pytest.mark.story
 def an_idle_gateway_sleeps(world, _):
     """Each wake-up counts against the pod's CPU request, which decides whether the autoscaler removes a pod."""
     pod = Pod(world, document(1))
@@ -79,7 +55,7 @@ def an_idle_gateway_sleeps(world, _):
     wait("fewer than eight wake-ups a second", sleeps)
 
 
-@story
+@pytest.mark.story
 def an_edit_reaches_kept_connections_and_not_a_call_in_progress(world, _):
     with running(Backend()) as backend:
         pod = Pod(world, document(backend.port), {"api": marked("old")})
@@ -103,7 +79,7 @@ def an_edit_reaches_kept_connections_and_not_a_call_in_progress(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def an_edit_switches_on_what_the_start_did_not_have(world, _):
     pod = Pod(world, document(world.backend.port))
     c = connect(pod.gateway.start())
@@ -124,7 +100,7 @@ def an_edit_switches_on_what_the_start_did_not_have(world, _):
     return pod.gateway
 
 
-@story
+@pytest.mark.story
 def an_edit_ends_cached_tokens_responses_and_trust(world, _):
     api = {"backends": [{"url": f"https://tls.test:{world.untrusted.port}"}]}
     pod = Pod(world, document(1) | {"x-wso2-response-cache": {"enabled": True}},
@@ -142,7 +118,7 @@ def an_edit_ends_cached_tokens_responses_and_trust(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def an_edit_keeps_counts_and_metrics(world, _):
     pod = Pod(world, document(world.backend.port))
     gateway = pod.gateway.start()
@@ -154,7 +130,7 @@ def an_edit_keeps_counts_and_metrics(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def an_edit_keeps_a_breaker_open(world, _):
     breaker = {"rollingWindow": {"requestVolumeThreshold": 2, "timeWindowInMillis": 100000}, "resetTimeInMillis": 1000000, "statusCodes": [500]}
     with running(Backend()) as backend:
@@ -167,7 +143,7 @@ def an_edit_keeps_a_breaker_open(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def an_edit_sends_a_login_only_to_the_backends_that_it_names(world, _):
     pod = Pod(world, document(world.backend.port), GATEWAY_LOGIN_0_backends=url(world.backend.port), GATEWAY_LOGIN_0_username="u",
               GATEWAY_LOGIN_0_password="p")
@@ -179,7 +155,7 @@ def an_edit_sends_a_login_only_to_the_backends_that_it_names(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def an_edit_that_is_unusable_is_refused_with_its_cause(world, _):
     pod = Pod(world, document(world.backend.port))
     gateway = pod.gateway.start()
@@ -201,7 +177,7 @@ def an_edit_that_is_unusable_is_refused_with_its_cause(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def an_edit_waits_for_a_new_issuer_and_not_for_a_known_one(world, _):
     with running(publishing(world)) as issuer:
         pod = Pod(world, document(world.backend.port))
@@ -226,7 +202,7 @@ def an_edit_waits_for_a_new_issuer_and_not_for_a_known_one(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def an_edit_in_a_rollout_is_not_ready_without_the_keys_of_new_issuers(world, _):
     with running(publishing(world)) as issuer:
         pod = Pod(world, document(world.backend.port), {"securities": [jwt({"jwksUrl": url(world.refused)})]})
@@ -242,7 +218,7 @@ def an_edit_in_a_rollout_is_not_ready_without_the_keys_of_new_issuers(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def an_edit_outlives_a_reload_a_crash_and_a_restart(world, _):
     pod = Pod(world, document(world.backend.port), GATEWAY_WORKERS="1")
     gateway = pod.gateway.start()
@@ -267,7 +243,7 @@ def an_edit_outlives_a_reload_a_crash_and_a_restart(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def an_edit_of_credentials_is_reported_and_needs_no_valid_stage(world, _):
     pod = Pod(world, document(world.backend.port), {"api": {"security": ["users"]}, "securities": [{"name": "users", "type": "basic"}]})
     gateway = pod.gateway.start()
@@ -287,7 +263,7 @@ def an_edit_of_credentials_is_reported_and_needs_no_valid_stage(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def an_edit_frees_a_revision_with_calls_of_its_own_under_way(world, _):
     with running(Backend(), publishing(world)) as (manager, issuer):
         opaque = {"name": "km", "type": "oauth", "endpoint": url(manager.port)}
@@ -313,30 +289,6 @@ def an_edit_frees_a_revision_with_calls_of_its_own_under_way(world, _):
     return gateway
 
 
-def edit_under_load(world, count, schema=None):
-    """Opens three streams before each edit. Returns the gateway, and its memory while all are open."""
-    with running(streams.StreamBackend()) as backend:
-        api = {"validation": {"requests": "enforce"}, "timeoutSeconds": 3600, "rateLimits": ["quota"]}
-        pod = Pod(world, document(backend.port, schema), {"api": api, "policies": quota(10**9)})
-        gateway, opened = pod.gateway.start(), []
-        workers = gateway.workers()
-        with Load(gateway, "/shop/open", 1) as load:
-            for n in range(count):
-                opened += streams.open_all(gateway, "/shop/stream", backend)
-                weights = [{"url": url(backend.port) + "/a", "weight": n}, {"url": url(backend.port) + "/b", "weight": 100 - n}]
-                pod.edit(api=api | marked(str(n)) | {"backends": weights}, policies=quota(10**9 + n))
-                for stream in opened[n % 10::10]:  # an idle request body times out
-                    stream.echo()
-        memory = pod.memory_mib()
-        for stream in opened:
-            stream.echo()
-            stream.socket.close()
-    assert load.done > 0 and not load.failures and load.closed == 0, load.failures[:3]
-    assert gateway.workers() == workers
-    assert len(list((gateway.folder / "run/revisions").iterdir())) <= 2
-    return gateway, memory
-
-
-@story
+@pytest.mark.story
 def an_edit_under_load_fails_no_call_and_cuts_no_stream(world, _):
     return edit_under_load(world, 3)[0]

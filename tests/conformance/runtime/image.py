@@ -6,20 +6,14 @@ import signal
 import subprocess
 import sys
 
-from runtime.standalone import answers, built
+import pytest
+
+from support.standalone import answers, built
 from support.world import HERE, free_port
 
-STORIES = []
 ROOT = HERE.parents[1]
 
-
-def story(function):
-    """Sanitized programs would need their sanitizer around them: the image is the one that is shipped."""
-    def unless_sanitized(world, gateway):
-        return None if "san-" in world.build.name else function(world, gateway)
-    unless_sanitized.__name__ = function.__name__
-    STORIES.append(unless_sanitized)
-    return function
+pytestmark = pytest.mark.skipif('"san-" in config.getoption("build")', reason="an image has no runtime for sanitized programs")
 
 
 def ports_of(gateway):
@@ -27,7 +21,7 @@ def ports_of(gateway):
             for part in ("-e", f"GATEWAY_{name}_PORT={port}")]
 
 
-@story
+@pytest.mark.story
 def an_image_of_a_folder_of_documents_needs_no_cluster(world, _):
     out, image = built(world, "imaged"), world.folder / "image"
     made = subprocess.run([ROOT / "deploy/images/gateway.sh", out, f"oci:{image}"], env={**os.environ, "B": str(world.build)},
@@ -43,7 +37,7 @@ def an_image_of_a_folder_of_documents_needs_no_cluster(world, _):
     assert missing.returncode == 2 and "toolkit build makes it" in missing.stderr, missing
 
 
-@story
+@pytest.mark.story
 def every_case_holds_for_the_image(world, _):
     ports = {name: free_port() for name in ("HTTP", "HTTPS", "TOKEN", "METRICS")}
     start = (f"{ROOT}/deploy/images/gateway.sh $CONFORMANCE_DIR oci:$CONFORMANCE_DIR/image && exec {HERE}/container.sh $CONFORMANCE_DIR/image "

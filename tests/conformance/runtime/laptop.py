@@ -8,13 +8,14 @@ import socket
 import subprocess
 import threading
 
-from auth.credentials import ask_for_key
-from auth.jwks import Issuer, token
+import pytest
+
 from support import algorithms
 from support.backend import Backend
+from support.consumers import ask_for_key
+from support.jwks import Issuer, token
+from support.laptop import ALICE, SECURITIES, launch, printed, save, serve, without_cluster
 from support.world import PATIENCE, basic, get, running, says_healthy, wait
-
-STORIES = []
 
 API = """\
 apiVersion: wso2.com/v1alpha1
@@ -24,35 +25,6 @@ spec:
   replicas: 1
   definition: {swaggerConfigmapNames: [orders-openapi]}
 """
-SECURITIES = """\
-# an empty document, as Helm prints them
----
-apiVersion: wso2.com/v1alpha1
-kind: Security
-metadata: {name: users}
-spec: {type: basic, securityConfig: [{credentials: alice}]}
----
-apiVersion: wso2.com/v1alpha1
-kind: Security
-metadata: {name: keys}
-spec: {type: apiKey, securityConfig: [{credentials: alice, validateAllowedAPIs: false}]}
----
-apiVersion: v1
-kind: Secret
-metadata: {name: alice}
-stringData: {username: alice, password: wonderland}
----
-apiVersion: wso2.com/v1alpha1
-kind: RateLimiting
-metadata: {name: two}
-spec: {type: advance, timeUnit: hour, unitTime: 1, requestCount: {limit: 2}}
-"""
-ALICE = {"Authorization": basic("alice", "wonderland")}
-
-
-def story(function):
-    STORIES.append(function)
-    return function
 
 
 def document(*open_paths):
@@ -76,39 +48,7 @@ def manifests(world, name):
     return folder
 
 
-def save(path, text):
-    """In one step, so that --watch never sees an empty file."""
-    fresh = path.parent.with_suffix(".new")
-    fresh.write_text(text)
-    fresh.rename(path)
-
-
-def without_cluster(world):
-    gateway = world.gateway("{}")
-    for name in [name for name in gateway.environment if name.endswith(("_DIR", "_CONTRACT"))]:
-        del gateway.environment[name]
-    return gateway
-
-
-def launch(world, folder, *flags):
-    gateway = without_cluster(world)
-    with open(gateway.err_path, "ab") as err:
-        gateway.process = subprocess.Popen([gateway.binary, folder, "--backend", f"orders=http://127.0.0.1:{world.backend.port}", *flags],
-                                           env=gateway.environment, stdout=subprocess.DEVNULL, stderr=err)
-    return gateway
-
-
-def serve(world, folder, *flags):
-    gateway = launch(world, folder, *flags)
-    wait("the gateway's health", gateway.is_healthy)
-    return gateway
-
-
-def printed(gateway, text, times=1):
-    wait(f"the message {text}", lambda: gateway.err_path.read_text().count(text) >= times)
-
-
-@story
+@pytest.mark.story
 def the_example_of_the_readme_needs_only_a_service_and_an_issuer(world, _):
     example = pathlib.Path("README.md").read_text().split("```yaml\n")[1].split("```")[0]
     folder = world.folder / "readme"
@@ -131,7 +71,7 @@ def the_example_of_the_readme_needs_only_a_service_and_an_issuer(world, _):
         gateway.stop()
 
 
-@story
+@pytest.mark.story
 def a_laptop_serves_the_manifests_of_a_cluster(world, _):
     gateway = serve(world, manifests(world, "served"))
     status, body = get(gateway, "/orders/open")
@@ -144,7 +84,7 @@ def a_laptop_serves_the_manifests_of_a_cluster(world, _):
     assert gateway.stop(signal.SIGQUIT) == 0
 
 
-@story
+@pytest.mark.story
 def a_laptop_knows_consumers_and_follows_a_deny_list(world, _):
     folder = manifests(world, "callers")
     listed = f"consumers: [{{name: job, keySha256: [{hashlib.sha256(b'key').hexdigest()}]}}]"
@@ -157,7 +97,7 @@ def a_laptop_knows_consumers_and_follows_a_deny_list(world, _):
     assert gateway.stop(signal.SIGQUIT) == 0
 
 
-@story
+@pytest.mark.story
 def a_laptop_serves_a_document_in_several_files(world, _):
     folder = manifests(world, "split")
     root = json.loads(document())
@@ -174,7 +114,7 @@ def a_laptop_serves_a_document_in_several_files(world, _):
     assert done.returncode == 1 and "n.yaml:2: " in done.stderr, done
 
 
-@story
+@pytest.mark.story
 def a_laptop_applies_the_overlays_of_its_folder(world, _):
     folder = manifests(world, "overlaid")
     (folder / "api.yaml").write_text(API.replace("[orders-openapi]", "[orders-openapi], overlays: [routes]"))
@@ -191,7 +131,7 @@ actions:
         (folder / "api.yaml").unlink(missing_ok=True)
 
 
-@story
+@pytest.mark.story
 def a_laptop_applies_edits_and_refuses_no_connection(world, _):
     folder = manifests(world, "edited")
     gateway = serve(world, folder, "--watch")
@@ -221,7 +161,7 @@ def a_laptop_applies_edits_and_refuses_no_connection(world, _):
     assert not says_healthy("127.0.0.1", gateway.http)
 
 
-@story
+@pytest.mark.story
 def a_laptop_keeps_counts_and_connections_over_an_edit(world, _):
     folder = manifests(world, "in-place")
     (folder / "securities.yaml").write_text(SECURITIES.replace("hour", "year"))
@@ -241,7 +181,7 @@ def a_laptop_keeps_counts_and_connections_over_an_edit(world, _):
     assert gateway.stop(signal.SIGQUIT) == 0
 
 
-@story
+@pytest.mark.story
 def a_laptop_keeps_the_last_valid_state(world, _):
     folder = manifests(world, "broken")
     gateway = serve(world, folder, "--watch")
@@ -261,7 +201,7 @@ def a_laptop_keeps_the_last_valid_state(world, _):
     assert gateway.stop(signal.SIGQUIT) == 0
 
 
-@story
+@pytest.mark.story
 def a_laptop_waits_for_the_first_valid_state(world, _):
     folder = manifests(world, "late")
     (folder / "openapi.json").unlink()
@@ -273,7 +213,7 @@ def a_laptop_waits_for_the_first_valid_state(world, _):
     assert gateway.stop(signal.SIGQUIT) == 0
 
 
-@story
+@pytest.mark.story
 def a_laptop_serves_documents_with_securities_and_no_api(world, _):
     folder = manifests(world, "plain")
     (folder / "api.yaml").unlink()
@@ -284,7 +224,7 @@ def a_laptop_serves_documents_with_securities_and_no_api(world, _):
         assert gateway.stop(signal.SIGQUIT) == 0
 
 
-@story
+@pytest.mark.story
 def a_laptop_refuses_a_misspelt_field_of_which_toolkit_check_warns(world, _):
     folder = manifests(world, "misspelt")
     (folder / "api.yaml").write_text(API + "  ratelimits: [two]")
@@ -294,7 +234,7 @@ def a_laptop_refuses_a_misspelt_field_of_which_toolkit_check_warns(world, _):
     assert done.returncode == 0 and "ignored; did you mean rateLimits?" in done.stderr, done
 
 
-@story
+@pytest.mark.story
 def a_laptop_names_what_is_wrong_with_its_flags(world, _):
     folder = manifests(world, "flags")
     gateway = without_cluster(world)

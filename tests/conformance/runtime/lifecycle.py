@@ -5,17 +5,12 @@ import signal
 import subprocess
 import threading
 
+import pytest
+
 from support.world import PATIENCE, Load, get, is_listening, wait
 
-STORIES = []
 
-
-def story(function):
-    STORIES.append(function)
-    return function
-
-
-@story
+@pytest.mark.story
 def sighup_reads_the_files_again_without_a_failure(world, _):  # full (wide): it takes seconds of CPU
     gateway = world.gateway().start()
     with Load(gateway, "/store/v1.0.0/files/load", 4) as load:
@@ -37,7 +32,7 @@ def sighup_reads_the_files_again_without_a_failure(world, _):  # full (wide): it
     return gateway
 
 
-@story
+@pytest.mark.story
 def counters_survive_a_reload_of_the_same_contract(world, _):
     gateway = world.gateway().start()
     for _ in range(3):
@@ -49,7 +44,7 @@ def counters_survive_a_reload_of_the_same_contract(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def sigterm_drains_without_a_failure(world, _):
     gateway = world.gateway(GATEWAY_PRE_STOP_SECONDS="60", GATEWAY_DRAIN_SECONDS="60").start()
     world.backend.holds.clear()
@@ -70,7 +65,7 @@ def sigterm_drains_without_a_failure(world, _):
     assert gateway.process.wait(PATIENCE) == 0
 
 
-@story
+@pytest.mark.story
 def a_second_sigterm_ends_at_once(world, _):
     gateway = world.gateway(GATEWAY_PRE_STOP_SECONDS="60").start()
     gateway.process.send_signal(signal.SIGTERM)
@@ -79,7 +74,7 @@ def a_second_sigterm_ends_at_once(world, _):
     assert gateway.process.wait(PATIENCE) == 0
 
 
-@story
+@pytest.mark.story
 def http2_clients_are_sent_away_while_it_drains(world, _):
     gateway = world.gateway(GATEWAY_PRE_STOP_SECONDS="60").start()
     gateway.process.send_signal(signal.SIGTERM)
@@ -93,7 +88,7 @@ def http2_clients_are_sent_away_while_it_drains(world, _):
     assert gateway.process.wait(PATIENCE) == 0
 
 
-@story
+@pytest.mark.story
 def the_launcher_ends_with_nginx(world, _):
     gateway = world.gateway().start()
     pid = int((gateway.folder / "run/nginx.pid").read_text())
@@ -101,7 +96,7 @@ def the_launcher_ends_with_nginx(world, _):
     assert gateway.process.wait(PATIENCE) == 0
 
 
-@story
+@pytest.mark.story
 def a_contract_that_is_refused_never_starts(world, _):
     gateway = world.gateway(world.contract(clockSkewSeconds=-1))
     done = gateway.run()
@@ -110,7 +105,7 @@ def a_contract_that_is_refused_never_starts(world, _):
     assert done.returncode == 1 and "clockSkewSeconds" in done.stderr, done
 
 
-@story
+@pytest.mark.story
 def check_says_nothing_when_all_is_well(world, _):
     gateway = world.gateway()
     done = gateway.run("--check")
@@ -118,7 +113,7 @@ def check_says_nothing_when_all_is_well(world, _):
     assert not (gateway.folder / "run").exists(), "a check touches what a running gateway uses"
 
 
-@story
+@pytest.mark.story
 def usage_is_told(world, _):
     gateway = world.gateway()
     assert gateway.run("--help").returncode == 0

@@ -2,14 +2,17 @@
 import contextlib
 import itertools
 
-from runtime.edits import OPEN, document, edit_under_load, marked
+import pytest
+
 from support import h2, streams
+from support.edits import OPEN, document, edit_under_load, marked
 from support.pod import Pod
 from support.world import running
 
 SHIPPED_LIMIT_MIB = 128
 
 
+@pytest.mark.story
 def many_edits_with_open_streams_fit_the_memory_limit(world, _):
     gateway, memory = edit_under_load(world, 100, {"properties": {f"p{i}": {"type": "string", "maxLength": i + 1} for i in range(1000)}})
     print(f"# 100 edits, 300 streams: {memory:.0f} MiB", flush=True)
@@ -17,6 +20,7 @@ def many_edits_with_open_streams_fit_the_memory_limit(world, _):
     return gateway
 
 
+@pytest.mark.story
 def many_edits_of_a_huge_contract_end_the_oldest_streams(world, _):
     with running(streams.StreamBackend()) as backend:
         huge = document(backend.port)
@@ -43,6 +47,3 @@ def many_edits_of_a_huge_contract_end_the_oldest_streams(world, _):
         for stream in itertools.chain(*opened):
             stream.socket.close()
     return gateway
-
-
-STORIES = [many_edits_with_open_streams_fit_the_memory_limit, many_edits_of_a_huge_contract_end_the_oldest_streams]

@@ -4,16 +4,12 @@ import signal
 import threading
 import time
 
+import pytest
+
 from support.world import PATIENCE, wait
 
-STORIES = []
 RATE = 500
 CLIENTS = 10
-
-
-def story(function):
-    STORIES.append(function)
-    return function
 
 
 class Clients:
@@ -51,7 +47,7 @@ class Clients:
                 connection = None
 
 
-@story
+@pytest.mark.story
 def a_rolling_update_under_500_requests_a_second_loses_none(world, _):  # full (wide): it takes seconds of CPU
     old = world.gateway(GATEWAY_PRE_STOP_SECONDS="60").start()
     clients = Clients(old, "/store/v1.0.0/files/rolling")

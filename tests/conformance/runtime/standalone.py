@@ -5,48 +5,15 @@ import pathlib
 import signal
 import subprocess
 
-from auth.credentials import ask_for_key
-from proxy.transport import PATHS
+import pytest
+
 from support.compiled import document
-from support.world import basic, get, wait
-
-STORIES = []
-
-
-def story(function):
-    STORIES.append(function)
-    return function
+from support.consumers import ask_for_key
+from support.standalone import PATHS, answers, built
+from support.world import basic, get
 
 
-def built(world, name):
-    """What a user has after toolkit build: the directory."""
-    documents, out = world.folder / f"{name}-documents", world.folder / name
-    (documents / "more").mkdir(parents=True)
-    backend = f"http://127.0.0.1:{world.backend.port}"
-    (documents / "a.yaml").write_text(document("A", "/a", PATHS, backend))
-    (documents / "more" / "b.json").write_text(
-        '{"swagger": "2.0", "info": {"title": "B", "version": "1"}, "basePath": "/b", "x-wso2-production-endpoints": {"urls": ["%s"]}, '
-        '"paths": {"/open": {"get": {"x-auth-type": "None"}}}}' % backend)
-    pem = "".join(f"              {line}\n" for line in world.tokens.pem.splitlines())
-    (world.folder / f"{name}.conf").write_text(
-        "securities:\n  - name: default-security-jwt\n    type: JWT\n    issuers:\n"
-        f"      - issuer: https://issuer.test/token\n        keys:\n          - pem: |\n{pem}")
-    done = subprocess.run([world.build / "bin/toolkit", "build", documents, out, "--conf", world.folder / f"{name}.conf"],
-                          capture_output=True, text=True, check=False)
-    assert done.returncode == 0, done.stderr
-    return out
-
-
-def answers(world, gateway):
-    def status(path, *more):
-        command = ["curl", "-s", "-o", "/dev/null", "-w", "%{http_code}", f"http://127.0.0.1:{gateway.http}{path}", *more]
-        return subprocess.run(command, capture_output=True, text=True, check=False).stdout
-    wait("the gateway's health", lambda: status("/health") == "200")
-    bearer = "-H", "Authorization: Bearer " + world.tokens.get("")
-    return [status("/a/secured"), status("/a/secured", *bearer), status("/a/open"), status("/b/open"), status("/c")]
-
-
-@story
+@pytest.mark.story
 def a_folder_of_documents_is_served_by_the_gateway(world, _):
     out = built(world, "served")
     gateway = world.gateway("{}")
@@ -58,7 +25,7 @@ def a_folder_of_documents_is_served_by_the_gateway(world, _):
     assert gateway.stop(signal.SIGTERM) == 0
 
 
-@story
+@pytest.mark.story
 def a_folder_of_documents_is_served_by_nginx_itself(world, _):
     out = built(world, "plain")
     gateway = world.gateway("{}")
@@ -72,7 +39,7 @@ def a_folder_of_documents_is_served_by_nginx_itself(world, _):
     assert gateway.stop(signal.SIGQUIT) == 0
 
 
-@story
+@pytest.mark.story
 def the_module_beside_the_program_needs_no_variable(world, _):
     gateway = world.gateway()
     del gateway.environment["GATEWAY_MODULE"]
@@ -81,7 +48,7 @@ def the_module_beside_the_program_needs_no_variable(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def an_image_compiles_its_bundle_with_the_mounted_stage(world, _):
     out = built(world, "staged")
     (out / "conf").write_text((world.folder / "staged.conf").read_text())
@@ -105,7 +72,7 @@ def an_image_compiles_its_bundle_with_the_mounted_stage(world, _):
         assert gateway.stop(signal.SIGTERM) == 0
 
 
-@story
+@pytest.mark.story
 def a_directory_that_cannot_be_served_is_told(world, _):
     gateway = world.gateway("{}")
     for arguments in (("/nonexistent",), ("--check", "/nonexistent")):
@@ -116,7 +83,7 @@ def a_directory_that_cannot_be_served_is_told(world, _):
     assert done.returncode == 2 and "two directories" in done.stderr, done
 
 
-@story
+@pytest.mark.story
 def toolkit_helps_after_a_command_too(world, _):
     run = lambda *arguments: subprocess.run([world.build / "bin/toolkit", *arguments], capture_output=True, text=True, check=False)
     for arguments in (("-h",), ("build", "--help"), ("check", "--help"), ("compile", "-h")):
@@ -129,7 +96,7 @@ def toolkit_helps_after_a_command_too(world, _):
     assert done.returncode == 1 and "default Security" in done.stderr and "--conf" in done.stderr, done
 
 
-@story
+@pytest.mark.story
 def toolkit_names_the_files_that_replace_kubernetes_objects(world, _):
     folder = world.folder / "remedies"
     (folder / "documents").mkdir(parents=True)
@@ -149,7 +116,7 @@ def toolkit_names_the_files_that_replace_kubernetes_objects(world, _):
         assert len(lines) == 1 and words in lines[0], (words, lines)
 
 
-@story
+@pytest.mark.story
 def the_readmes_users_keys_and_limits_work(world, _):
     section = pathlib.Path("cli/toolkit/README.md").read_text().split("### Users, API keys and rate limits")[1]
     script = section.split("```sh")[1].split("```")[0].replace("127.0.0.1:8000", f"127.0.0.1:{world.backend.port}")

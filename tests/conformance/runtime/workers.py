@@ -9,16 +9,11 @@ import subprocess
 import time
 from pathlib import Path
 
-from ratelimits.limits import contract, limit
+import pytest
+
 from support.compiled import compile_documents, curl, document
+from support.limits import contract, limit
 from support.world import PATIENCE, Load, get, openssl, wait
-
-STORIES = []
-
-
-def story(function):
-    STORIES.append(function)
-    return function
 
 
 def hammer(gateway, path, connections, seconds):
@@ -40,7 +35,7 @@ def hammer(gateway, path, connections, seconds):
     return passed
 
 
-@story
+@pytest.mark.story
 def a_limit_per_second_is_exact_in_two_workers(world, _):
     gateway = world.gateway(contract(world, {"getFile": "fifty"}, [limit("fifty", 50, 1)]), GATEWAY_CLIENT_BUDGET="0").start()
     started = time.time()
@@ -50,7 +45,7 @@ def a_limit_per_second_is_exact_in_two_workers(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def preparing_a_run_folder_that_is_in_use_harms_no_worker(world, _):  # full (wide): it takes seconds of CPU
     gateway = world.gateway().start()
     workers = gateway.workers()
@@ -62,7 +57,7 @@ def preparing_a_run_folder_that_is_in_use_harms_no_worker(world, _):  # full (wi
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_check_leaves_nothing_behind(world, _):
     gateway = world.gateway()
     nginx = gateway.folder / "nginx-with-arguments"
@@ -84,7 +79,7 @@ def make_authority(world, name):
     return Path(f"{at}-ca.crt"), ("--cert", f"{at}.crt", "--key", f"{at}.key")
 
 
-@story
+@pytest.mark.story
 def a_client_authority_that_is_removed_is_trusted_no_longer(world, _):  # full (wide): it takes seconds of CPU
     trust = world.folder / "authorities"
     trust.mkdir()
@@ -107,7 +102,7 @@ def a_client_authority_that_is_removed_is_trusted_no_longer(world, _):  # full (
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_log_that_nobody_reads_stops_no_worker(world, _):
     gateway = world.gateway()
     reader, writer = os.pipe()

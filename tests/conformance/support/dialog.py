@@ -22,7 +22,7 @@ import socket
 import ssl
 import subprocess
 
-from support.world import API_KEYS, PATIENCE
+from support.world import API_KEYS, HERE, PATIENCE
 
 
 class Answer:
@@ -224,3 +224,6 @@ def play(gateway, tokens, steps):
     finally:
         if connection:
             connection.close()
+
+
+DIALOGS = [case for path in sorted((HERE / "cases").glob("*.case")) for case in read_cases(path)]

@@ -464,3 +464,11 @@ class Load:
 
     def __exit__(self, *_):
         self.stop()
+
+
+def is_ending(pid):
+    """nginx says in a process's title what it is at."""
+    try:
+        return "shutting down" in Path(f"/proc/{pid}/cmdline").read_text(encoding="utf-8")
+    except OSError:
+        return True

@@ -1,17 +1,12 @@
 """Stories of what a gateway tells: metrics and the log."""
 import http.client
 
+import pytest
+
 from support.world import PATIENCE, get, wait
 
-STORIES = []
 
-
-def story(function):
-    STORIES.append(function)
-    return function
-
-
-@story
+@pytest.mark.story
 def the_token_cache_is_counted(world, gateway):
     token = world.tokens.get("second")
     hits = gateway.metric(r'gateway_token_cache_total\{result="hit"\}')
@@ -21,7 +16,7 @@ def the_token_cache_is_counted(world, gateway):
     wait("4 hits", lambda: gateway.metric(r'gateway_token_cache_total\{result="hit"\}') - hits == 4)
 
 
-@story
+@pytest.mark.story
 def metrics_tell_what_happened(world, gateway):
     def counted():
         return (gateway.metric(r'gateway_requests_total\{api="Online-Store",version="v1.0.0",operation="listProducts",status="4xx"\}'),
@@ -35,7 +30,7 @@ def metrics_tell_what_happened(world, gateway):
     wait("the counters", lambda: tuple(a - b for a, b in zip(counted(), before)) == (1, 1, 2, 1, 1))
 
 
-@story
+@pytest.mark.story
 def the_log_tells_what_happened(world, gateway):
     get(gateway, "/store/v1.0.0/products/logged?secret=hidden", world.tokens.get("writer"))
     line = gateway.logged("/store/v1.0.0/products/logged")[0]

@@ -2,78 +2,18 @@
 import json
 import os
 import signal
-import socket
 import subprocess
 import time
 
-from support.bus import Bus, program
+import pytest
+
+from support.bus import Bus
+from support.collector import Collector, attributes
 from support.compiled import compile_documents, document
-from support.world import PATIENCE, free_port, running, wait
-from telemetry.usage import collect, number, publishing
+from support.usage import collect, number, publishing
+from support.world import running, wait
 
-STORIES = []
 TRACE, PARENT = "0af7651916cd43dd8448eb211c80319c", "b7ad6b7169203331"
-
-
-def story(function):
-    STORIES.append(function)
-    return function
-
-
-class Collector:
-    """Takes OTLP over HTTP; what it got lies in a file, a line per request."""
-
-    def __init__(self, folder, tls=None):
-        self.folder = folder
-        self.folder.mkdir()
-        self.port, self.process, self.out = free_port(), None, folder / "spans"
-        http = {"endpoint": f"127.0.0.1:{self.port}"} | ({"tls": {"cert_file": str(tls[0]), "key_file": str(tls[1])}} if tls else {})
-        (folder / "conf.json").write_text(json.dumps({
-            "receivers": {"otlp": {"protocols": {"http": http}}},
-            "exporters": {"file": {"path": str(self.out), "flush_interval": "50ms", "append": True}},
-            "service": {"pipelines": {"traces": {"receivers": ["otlp"], "exporters": ["file"]}},
-                        "telemetry": {"metrics": {"level": "none"}, "logs": {"level": "warn"}}}}))
-
-    def start(self):
-        with open(self.folder / "log", "ab") as log:
-            self.process = subprocess.Popen([program("otelcol"), "--config", self.folder / "conf.json"], stdout=log, stderr=log)
-        wait("the collector", self.is_up)
-        return self
-
-    def is_up(self):
-        assert self.process.poll() is None, (self.folder / "log").read_text()
-        try:
-            socket.create_connection(("127.0.0.1", self.port), PATIENCE).close()
-            return True
-        except OSError:
-            return False
-
-    def stop(self):
-        if self.process and self.process.poll() is None:
-            self.process.send_signal(signal.SIGTERM)
-            self.process.wait(PATIENCE)
-
-    def resources(self):
-        lines = self.out.read_text().split("\n")[:-1] if self.out.exists() else []
-        return [resource for line in lines for resource in json.loads(line)["resourceSpans"]]
-
-    def spans(self):
-        found = [span for r in self.resources() for scope in r["scopeSpans"] for span in scope["spans"]]
-        for span in found:
-            span["attributes"] = attributes(span)
-        return found
-
-    def of_path(self, path, n=1):
-        """Server spans of that path, each with its client span or None; n of them."""
-        def pairs():
-            spans = self.spans()
-            servers = [s for s in spans if s["kind"] == 2 and s["attributes"].get("url.path") == path]
-            return [(s, next((c for c in spans if c["kind"] == 3 and c["parentSpanId"] == s["spanId"]), None)) for s in servers]
-        return wait(f"{n} spans of {path}", lambda: (found := pairs()) and len(found) >= n and found)
-
-
-def attributes(of):
-    return {a["key"]: next(iter(a["value"].values())) for a in of.get("attributes", [])}
 
 
 def traced(world, collector, *more, **environment):
@@ -97,7 +37,7 @@ def call(gateway, path, *headers, scheme="http"):
     return seen
 
 
-@story
+@pytest.mark.story
 def spans_reach_a_collector_with_the_semantic_conventions(world, _):  # full (wide): it needs the collector
     collector = Collector(world.folder / "otel").start()
     gateway = traced(world, collector, OTEL_SERVICE_NAME="shop-front", OTEL_RESOURCE_ATTRIBUTES="k8s.namespace.name=shop,note=a%20b",
@@ -138,7 +78,7 @@ def spans_reach_a_collector_with_the_semantic_conventions(world, _):  # full (wi
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_trace_is_begun_where_there_is_none_and_its_callers_decide_where_there_is(world, _):  # full (wide): it needs the collector
     collector = Collector(world.folder / "otel-decides").start()
     gateway = traced(world, collector, OTEL_TRACES_SAMPLER="parentbased_traceidratio", OTEL_TRACES_SAMPLER_ARG="0").start()
@@ -158,7 +98,7 @@ def a_trace_is_begun_where_there_is_none_and_its_callers_decide_where_there_is(w
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_ratio_of_the_calls_is_recorded(world, _):  # full (wide): it needs the collector
     collector = Collector(world.folder / "otel-ratio").start()
     gateway = traced(world, collector, OTEL_TRACES_SAMPLER="traceidratio", OTEL_TRACES_SAMPLER_ARG="0.5").start()
@@ -170,7 +110,7 @@ def a_ratio_of_the_calls_is_recorded(world, _):  # full (wide): it needs the col
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_collector_that_is_away_costs_nothing_and_gets_what_was_kept(world, _):  # full (wide): it needs the collector
     collector = Collector(world.folder / "otel-away")
     gateway = traced(world, collector, GATEWAY_WORKERS="1", GATEWAY_DRAIN_SECONDS="3600").start()
@@ -191,7 +131,7 @@ def a_collector_that_is_away_costs_nothing_and_gets_what_was_kept(world, _):  # 
     return gateway
 
 
-@story
+@pytest.mark.story
 def the_last_spans_are_sent_before_a_worker_ends(world, _):  # full (wide): it needs the collector
     collector = Collector(world.folder / "otel-last").start()
     gateway = traced(world, collector).start()
@@ -203,7 +143,7 @@ def the_last_spans_are_sent_before_a_worker_ends(world, _):  # full (wide): it n
     return gateway
 
 
-@story
+@pytest.mark.story
 def spans_and_usage_go_on_over_a_reload(world, _):  # full (wide): it needs the collector
     (world.folder / "reload").mkdir()
     with running(Bus(world.folder / "reload").start()) as bus, running(Collector(world.folder / "otel-reload").start()) as collector:
@@ -221,7 +161,7 @@ def spans_and_usage_go_on_over_a_reload(world, _):  # full (wide): it needs the 
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_collector_may_want_tls(world, _):  # full (wide): it needs the collector
     collector = Collector(world.folder / "otel-tls", (world.folder / "server.crt", world.folder / "server.key")).start()
     backend = document("Plain", "/plain", "x-wso2-disable-security: true\npaths: {/a: {get: {}}}")
@@ -233,7 +173,7 @@ def a_collector_may_want_tls(world, _):  # full (wide): it needs the collector
     return gateway
 
 
-@story
+@pytest.mark.story
 def nothing_is_traced_unless_asked_for_and_nonsense_only_switches_it_off(world, gateway):
     seen = call(gateway, "/store/v1.0.0/files/untraced", f"traceparent: 00-{TRACE}-{PARENT}-01", "tracestate: vendor=1")
     assert seen["traceparent"] == [f"00-{TRACE}-{PARENT}-01"] and seen["tracestate"] == ["vendor=1"], seen

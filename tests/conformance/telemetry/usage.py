@@ -6,53 +6,19 @@ import signal
 import subprocess
 import time
 
-from mcp import mcp_tools
+import pytest
+
+from support import mcp_tools
 from support.bus import Bus
 from support.compiled import compile_documents, curl, document
-from support.world import PATIENCE, free_port, paused, running, wait
+from support.usage import collect, lines, number, publishing
+from support.world import free_port, paused, running, wait
 
-STORIES = []
 SUBJECT = "evt.usage.shop.online_store"
-
-
-def story(function):
-    STORIES.append(function)
-    return function
-
-
-def publishing(world, bus, password="gateway", contract=None, **environment):
-    gateway = world.gateway(contract, GATEWAY_USAGE_URL=bus.url, GATEWAY_USAGE_API="shop/online.store", GATEWAY_USAGE_SECONDS="1",
-                            GATEWAY_USAGE_PROGRAM=str(world.build / "bin/gateway-usage"), **environment)
-    folder = gateway.folder / "usage"
-    folder.mkdir()
-    (folder / "username").write_text("gateway\n")
-    (folder / "password").write_text(password)
-    gateway.environment["GATEWAY_USAGE_DIR"] = str(folder)
-    return gateway
 
 
 def call(gateway, path, token=None, n=1):
     return [curl(gateway, path, scheme="http", token=token)[0] for _ in range(n)]
-
-
-def lines(events):
-    return [line for event in events for line in event["usage"]]
-
-
-def number(events, **wanted):
-    """Of requests in those lines."""
-    return sum(line["count"] for line in lines(events) if wanted.items() <= line.items())
-
-
-def collect(observer, enough):
-    """Events until they are enough."""
-    events, deadline = [], time.monotonic() + PATIENCE
-    while not enough(events):
-        assert time.monotonic() < deadline, events
-        message = observer.next(1)
-        if message:
-            events.append(json.loads(message[2]))
-    return events
 
 
 def publisher_of(gateway):
@@ -60,7 +26,7 @@ def publisher_of(gateway):
     return int(done.stdout) if done.stdout.strip() else None
 
 
-@story
+@pytest.mark.story
 def usage_names_the_mcp_tool_and_has_the_status_of_its_operation(world, _):
     bus = Bus(world.folder).start()
     observer = bus.observe("evt.usage.>")
@@ -73,7 +39,7 @@ def usage_names_the_mcp_tool_and_has_the_status_of_its_operation(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def usage_is_published_as_cloud_events_in_batches(world, _):
     bus = Bus(world.folder / "batches").start()
     observer = bus.observe("evt.usage.>")
@@ -106,7 +72,7 @@ def usage_is_published_as_cloud_events_in_batches(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_bus_that_is_away_delays_nobody_and_loses_no_usage(world, _):
     (world.folder / "away").mkdir()
     bus = Bus(world.folder / "away")
@@ -128,7 +94,7 @@ def a_bus_that_is_away_delays_nobody_and_loses_no_usage(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_publisher_that_dies_costs_no_request_and_comes_back(world, _):
     (world.folder / "dies").mkdir()
     bus = Bus(world.folder / "dies").start()
@@ -149,7 +115,7 @@ def a_publisher_that_dies_costs_no_request_and_comes_back(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def a_password_that_changes_is_read_again(world, _):
     (world.folder / "password").mkdir()
     bus = Bus(world.folder / "password").start()
@@ -163,14 +129,14 @@ def a_password_that_changes_is_read_again(world, _):
     return gateway
 
 
-@story
+@pytest.mark.story
 def nothing_is_published_unless_asked_for(_, gateway):
     assert publisher_of(gateway) is None
     assert not (gateway.folder / "run/usage.socket").exists()
     assert gateway.metric("gateway_usage_requests_total") == 0
 
 
-@story
+@pytest.mark.story
 def a_gateway_that_cannot_map_the_counts_warns_and_serves(world, _):
     gateway = world.gateway(GATEWAY_USAGE_URL=f"nats://127.0.0.1:{free_port()}")
     conf = gateway.run("--prepare").stdout.strip()

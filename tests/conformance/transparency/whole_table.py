@@ -5,11 +5,14 @@ Each pair gets the key cases and random ones.
 """
 import random
 
-from .calls import ALL_CASES, BODY_PAIRS, BODY_SINGLES, PAIRS, SEED, SINGLES, cases_draw, plan_check
+import pytest
+
 from .cases import REQUESTS, RESOURCES
 from .clients import TRANSPORTS
+from .plan import ALL_CASES, BODY_PAIRS, BODY_SINGLES, PAIRS, SEED, SINGLES, cases_draw, plan_check
 
 
+@pytest.mark.story
 def the_whole_table_keeps_transparency(world, _):
     rng = random.Random(SEED)
     plan = {single: [(rng.choice(list(TRANSPORTS)), request, resource) for request in REQUESTS for resource in RESOURCES] for single in SINGLES}
@@ -17,6 +20,3 @@ def the_whole_table_keeps_transparency(world, _):
     plan |= {pair: cases_draw(pair, 1, 20) for pair in PAIRS}
     plan |= {pair: cases_draw(pair, len(TRANSPORTS), 250) for pair in BODY_PAIRS}
     plan_check(world, plan)
-
-
-STORIES = [the_whole_table_keeps_transparency]

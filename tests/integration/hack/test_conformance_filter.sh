@@ -11,7 +11,7 @@ selected() { tests/conformance/run.sh "$TMP" "$@" --collect-only | sed -n '/: af
 
 test_spaces_and_underscores_select_the_same_test() {
 	local name
-	name=$(PYTHONPATH=tests/conformance python3 -Bc 'from documents import openapi; print(openapi.STORIES[0].__name__)')
+	name=$(selected openapi.py | sed -n 1p)
 	same "$name" "$(selected "^$name$")"
 	same "$name" "$(selected "^${name//_/ }$")"
 }

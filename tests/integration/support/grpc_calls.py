@@ -5,10 +5,9 @@ import tempfile
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).parents[2] / "conformance"))
-from documents.openapi import OPEN
-from proxy.endpoints import call
-from proxy.proxying import grpc_backend
-from proxy.traffic import ANY, serve, url
+from support.calls import OPEN
+from support.grpc_peers import call, grpc_backend
+from support.traffic import ANY, serve, url
 from support.surroundings import World
 from support.world import PATIENCE, Tokens, make_certificates, running
 
