@@ -2,17 +2,19 @@
 # run.sh: what every change must pass, in stages. Each stage's output goes to a log; the closing line counts every test that ran.
 # A failed stage stops only the stages that need it. "run.sh --parts" lists the parts.
 #
-#   FULL=PART   instead, one part of the tests that find faults by length or rarity; HACKING.md lists the parts
+#   FULL=PART   instead, one part of the tests that find faults by length or rarity; tests/parts.txt defines the parts
 #   FULL=1      what every change must pass, and then all parts
 #   CI=true     a stage that this machine cannot run fails, instead of being skipped
 #   TEST_JOBS=N how many test files and scenarios run at once, in all stages together
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
-all_parts=(wide features outages upgrade helm faults registries exposure gateways fleet follow manual portal keycloak mcp frameworks transparency applications flux keda envoy-gateway cert-manager cgroup2 versions release images debian13 container sanitizers sanitized-services quickstart soak fuzz)
+# shellcheck source=tests/parts.sh
+. tests/parts.sh
+mapfile -t all_parts < <(parts_list)
 [[ ${1:-} != --parts ]] || exec printf '%s\n' "${all_parts[@]}"
 case ${FULL:-} in
-'') parts=(every-change) STAGES=10 ;;
-1) parts=(every-change "${all_parts[@]}") ;;
+'') parts=() STAGES=10 ;;
+1) parts=("${all_parts[@]}") ;;
 *)
 	parts=("$FULL")
 	[[ " ${all_parts[*]} " == *" $FULL "* ]] || { echo "FULL is \"$FULL\": use 1, or one of: ${all_parts[*]}" >&2 && exit 2; }
@@ -44,10 +46,7 @@ set +e # a stage that needs another one follows it with && or "|| return"
 
 export GNUMAKEFLAGS='--no-print-directory --keep-going'
 cores=$(((TEST_JOBS + 2) / 3))
-# shellcheck disable=SC2054 # a list of sanitizers has a comma
-sanitized=(make SAN=address,undefined)
 programs="Kubernetes and other programs"
-counterparts="programs that tests talk to"
 cluster="cluster and operator"
 declare -A statuses
 
@@ -69,10 +68,7 @@ stage_wait() {
 
 programs_wait() { stage_wait "$programs"; }
 
-counterparts_begin() {
-	has_begun "$counterparts" ||
-		stage_begin "$counterparts" deploy/local/counterparts.sh moto axe markdown-it helm opa clients validator
-}
+cluster_reserve() { has_begun "$cluster" || stage_cluster; }
 
 cluster_start() {
 	local options=()
@@ -83,10 +79,8 @@ cluster_start() {
 }
 
 servers_run() { # PART
-	counterparts_begin
 	cluster_start && stage_begin "scenarios: $1" make e2e FULL="$1"
-	stage_wait "$counterparts"
-	programs_wait && stage "integration: $1" make -j"$STAGE_JOBS" integration PART="$1"
+	stage "integration: $1" make -j"$STAGE_JOBS" integration PART="$1"
 	stage_wait "scenarios: $1"
 }
 
@@ -111,8 +105,6 @@ every_change_run() {
 }
 
 wide_run() {
-	counterparts_begin
-	programs_wait || return
 	stage_begin "conformance: wide" make conformance PART=wide
 	stage "simulation: wide" job_run make sim FROM=33 SEEDS=96
 	servers_run wide
@@ -121,135 +113,42 @@ wide_run() {
 
 # The scenarios that are marked "# full (PART): why".
 scenarios_run() { # PART
-	cluster_start && stage "Helm" deploy/local/counterparts.sh helm && stage "scenarios: $1" make e2e FULL="$1"
+	cluster_start && stage "scenarios: $1" make e2e FULL="$1"
 }
 
-part_run() {
-	case $1 in
-	every-change) every_change_run ;;
-	wide) wide_run ;;
-	features | outages) servers_run "$1" ;;
-	helm)
-		stage "podman and qemu" deploy/local/apt.sh podman qemu-user-static || return
-		scenarios_run helm
-		;;
-	exposure)
-		programs_wait || return
-		stage "Contour" deploy/local/build.sh contour || return
-		scenarios_run exposure
-		;;
-	manual)
-		stage "the site's search in a browser" make docs-search
-		scenarios_run manual
-		;;
-	portal)
-		programs_wait || return
-		stage "the portal in a browser" make portal-browser
-		;;
-	keycloak)
-		stage "Keycloak and MCP clients" deploy/local/counterparts.sh keycloak mcp || return
-		scenarios_run keycloak
-		stage "tokens of Keycloak" make conformance CASES=keycloak
-		stage "people of Keycloak at the portal" make sign-in
-		;;
-	mcp)
-		stage "MCP clients" deploy/local/counterparts.sh mcp || return
-		stage "official MCP clients and conformance" make conformance CASES='mcp official'
-		;;
-	frameworks)
-		stage "Express, FastAPI and Go" deploy/local/counterparts.sh frameworks mux || return
-		stage "spellings of requests" make conformance CASES=frameworks
-		;;
-	transparency)
-		stage "the whole table of calls" make conformance CASES='whole table'
-		stage "the packages of Debian 13" deploy/dist/debian.sh amd64 || return
-		stage "the gateway as it is shipped" deploy/dist/compile.sh amd64 gateway || return
-		stage "the whole table on the shipped nginx" tests/packaging/conformance.sh 'whole table'
-		;;
-	applications)
-		stage "Gitea, Prefect and Alertmanager" deploy/local/counterparts.sh applications || return
-		stage "their clients, with learned overlays" make conformance CASES='real applications'
-		;;
-	flux | keda | envoy-gateway | cert-manager)
-		stage "$1, from its sources" deploy/local/counterparts.sh "$1" || return
-		scenarios_run "$1"
-		;;
-	release)
-		programs_wait || return
-		stage "cosign, syft and actionlint" deploy/local/counterparts.sh cosign syft actionlint || return
-		stage "the packages" make dist || return
-		stage "checksums, signatures and components" tests/packaging/packages.sh
-		stage "a second build" tests/packaging/reproducible.sh
-		;;
-	images)
-		programs_wait || return
-		stage "qemu" deploy/local/apt.sh qemu-user-static || return
-		stage "OPA" deploy/local/counterparts.sh opa || return
-		stage "the packages" make dist || return
-		stage "the images for amd64 and arm64" tests/packaging/images.sh
-		stage "conformance of the shipped gateway" tests/packaging/conformance.sh
-		stage "unit and golden tests for arm64" tests/packaging/unit-arm64.sh
-		;;
-	versions) programs_wait && stage "the oldest and the newest API server" make versions ;;
-	debian13) stage "make try and unit tests on Debian 13" tests/packaging/debian13.sh ;;
-	container) stage "make in a container" tests/packaging/container.sh ;;
-	sanitizers)
-		programs_wait || return
-		stage "sanitizers: conformance of the gateway" "${sanitized[@]}" -j"$cores" conformance
-		stage "sanitizers: integration, real servers" "${sanitized[@]}" -j"$cores" integration
-		stage "valgrind: no leak on SIGTERM" make leaks
-		;;
-	sanitized-services)
-		cluster_start || return
-		stage "sanitizers: build" "${sanitized[@]}" -j"$cores" all || return
-		stage "scenarios with sanitized services" tests/e2e/sanitized.sh
-		;;
-	quickstart) # It replaces the cluster, so it comes after all other parts that use one.
-		programs_wait || return
-		stage "Helm and kube-router" deploy/local/counterparts.sh helm kube-router || return
-		stage "the packages, from the Dockerfile" tests/packaging/dockerfile.sh build/quickstart || return
-		has_begun "$cluster" || stage_cluster
-		stage "quickstart.sh on a bare cluster" tests/e2e/quickstart/scenario.sh build/quickstart
-		;;
-	soak)
-		stage "simulation: 11,000 seeds" make -j"$cores" soak SEEDS=11000
-		stage "100 edits with open streams" make conformance CASES=many_edits
-		stage "1,500 changes of schemas" make SCHEMA_SEEDS=1500 integration T=toolkit/test_diff
-		;;
-	fuzz) stage "fuzzers, a minute each" make -j"$cores" fuzz TIME=60 ;;
-	*) scenarios_run "$1" ;;
-	esac
-}
+sanitized_scenarios_run() { cluster_start && stage "scenarios with sanitized services" tests/e2e/sanitized.sh; }
 
-# runs_any PART...: succeeds if this run has one of these parts.
-runs_any() {
-	local part
-	for part in "$@"; do [[ " ${parts[*]} " != *" $part "* ]] || return 0; done
-	return 1
+part_run() { # PART
+	local tools rows row kind text command=()
+	mapfile -t tools < <(parts_words tools "$1")
+	((${#tools[@]} == 0)) || stage "tools: $1" deploy/local/counterparts.sh "${tools[@]}" || return
+	programs_wait || return
+	mapfile -t rows < <(part_rows "$1")
+	for row in "${rows[@]}"; do
+		read -r kind text <<<"$row"
+		case $kind in
+		programs | tools | packages) ;;
+		run) "$text" "$1" ;;
+		stage | prepare)
+			eval "command=(${text#*: })"
+			stage "${text%%: *}" "${command[@]}" || [[ $kind == stage ]] || return
+			;;
+		*) echo "tests/parts.txt: part $1 has the unknown row \"$kind\": see the top of that file" >&2 && exit 2 ;;
+		esac
+	done
 }
 
 packages_install() {
-	local browser=()
-	if [[ -z ${FULL:-} ]]; then
-		stage "Debian packages" deploy/local/apt.sh --tests
-		return
-	fi
-	! runs_any wide features manual portal sanitizers sanitized-services || browser=(chromium-driver python3-selenium)
-	stage "Debian packages" deploy/local/apt.sh skopeo "${browser[@]}"
+	local packages=(--tests)
+	[[ -z ${FULL:-} ]] || mapfile -t packages < <(echo skopeo && parts_words packages "${parts[@]}")
+	stage "Debian packages" deploy/local/apt.sh "${packages[@]}"
 }
 
 # The cluster's programs are built here, too, so that no test has to share the cores with Go's compiler.
 programs_begin() {
 	local groups=(nats nats-cli etcd kubernetes)
-	case ${FULL:-} in
-	'') [[ -n $cluster_obstacle ]] || groups+=(coredns kaniko metallb) ;;
-	mcp | frameworks | transparency | applications | debian13 | container | fuzz) groups=(nats) ;;
-	portal | versions | soak) ;;
-	quickstart) groups=(etcd kubernetes coredns) ;;
-	*) groups+=(coredns kaniko metallb metrics-server) ;;
-	esac
-	! runs_any wide sanitizers || groups+=(kstatus)
-	! runs_any wide gateways images sanitizers || groups+=(otel)
+	[[ -n $cluster_obstacle ]] || groups+=(coredns kaniko metallb)
+	[[ -z ${FULL:-} ]] || mapfile -t groups < <(parts_words programs "${parts[@]}")
 	stage_begin "$programs" deploy/local/build.sh "${groups[@]}"
 }
 
@@ -258,6 +157,7 @@ parts_run() {
 	packages_install || return
 	programs_begin
 	stage "build" make -j"$cores" all || return
+	[[ ${FULL:-1} != 1 ]] || every_change_run
 	for part in "${parts[@]}"; do part_run "$part"; done
 	programs_wait
 }

@@ -12,6 +12,8 @@ set -euo pipefail
 here=$(dirname "$(readlink -f "$0")")
 # shellcheck source=tests/jobs.sh
 . "$here/../jobs.sh"
+# shellcheck source=tests/parts.sh
+. "$here/../parts.sh"
 pattern=${1:-}
 export B=${B:-build/release}
 lanes=${LANES:-3}
@@ -39,7 +41,7 @@ check_events() { # AFTER
 }
 
 is_marked() { grep -q "^# $1: " "$2"; }
-part_of() { sed -n 's/^# full (\(.*\)): .*/\1/p' "$1"; }
+part_of() { sed -n 's/^# full (\(.*\)): .*/\1/p' "$@"; }
 
 SINCE=$(date -u +%FT%TZ)
 export SINCE
@@ -61,6 +63,8 @@ if ((${#long[@]} + ${#side_by_side[@]} + ${#alone[@]} == 0)); then
 	echo "no scenario matches \"${pattern:-$FULL}\": see the names in tests/e2e" >&2
 	exit 2
 fi
+mapfile -t parts < <(part_of "${long[@]}" "${side_by_side[@]}" "${alone[@]}")
+(cd "$here/../.." && parts_install "${parts[@]}") | sed 's/^/# /'
 for scenario in "${long[@]}" "${side_by_side[@]}"; do
 	while (($(jobs -rp | wc -l) >= lanes)); do wait -n || true; done
 	job_run run_scenario "$scenario" &

@@ -8,7 +8,6 @@
 only_locally "its services run on the cluster's machine"
 story "a team's own stack works unchanged"
 stack=$E2E/stack tools=$TREE/build/tools
-HOME=$OWN_HOME deploy/local/counterparts.sh frameworks opa | sed 's/^/# /'
 afterwards "deploy/local/keycloak.sh stop"
 deploy/local/keycloak.sh start "$stack/realm.json" | sed 's/^/# /'
 

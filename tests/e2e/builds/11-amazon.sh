@@ -7,7 +7,6 @@
 only_locally "a registry with a password"
 story "a key of AWS builds images and never leaves the operator's namespace"
 build_in "" # the nodes here have no role at Amazon, so gateways pull with the token
-deploy/local/counterparts.sh moto
 port=$(free_port)
 amazon=http://$HOST_IP:$port
 INITIAL_NO_AUTH_ACTION_COUNT=3 build/tools/moto/bin/moto_server -H "$HOST_IP" -p "$port" >"$TMP/moto.log" 2>&1 &

@@ -6,7 +6,6 @@
 . "$(dirname "$(readlink -f "$0")")/../lib.sh"
 only_locally "Keycloak runs on the cluster's machine"
 story "agents call an API's tools"
-HOME=$OWN_HOME deploy/local/counterparts.sh mcp | sed 's/^/# /'
 jq '.clients += [{clientId: "agent", secret: "test", serviceAccountsEnabled: true, defaultClientScopes: ["orders"], optionalClientScopes: ["orders.write"]}]' \
 	"$E2E/stack/realm.json" >"$TMP/realm.json"
 afterwards "deploy/local/keycloak.sh stop"

@@ -9,7 +9,6 @@
 . deploy/dist/lib.sh
 only_locally "it adds a node"
 story "a node on cgroup v2"
-deploy/local/apt.sh qemu-system-x86 mmdebstrap e2fsprogs >"$TMP/apt" 2>&1 || not_ok "qemu is installed" <"$TMP/apt"
 packages=linux-image-cloud-amd64,systemd-sysv,udev,kmod,containerd,runc,containernetworking-plugins,iptables,conntrack,iproute2,procps,curl
 
 system_make() { # SUITE FOLDER

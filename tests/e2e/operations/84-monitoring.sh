@@ -5,7 +5,6 @@
 . "$(dirname "$(readlink -f "$0")")/../lib.sh"
 only_locally "Prometheus runs on this machine"
 story "dashboards and alerts have data"
-HOME=$OWN_HOME deploy/local/counterparts.sh prometheus >"$TMP/install" 2>&1 || not_ok "Prometheus is installed" <"$TMP/install"
 monitoring() { /usr/bin/python3 "$E2E/monitoring.py" "$@"; }
 monitoring config "$KUBECONFIG" >"$TMP/prometheus.yaml"
 port=$(free_port)

@@ -14,7 +14,7 @@ script_write() { mkdir -p "${1%/*}" && printf '#!/bin/bash\n%s\n' "$2" >"$1" && 
 tree_make() {
 	local file
 	cd "$(mktemp -d -p "$TMP")"
-	tar c -C "$TREE" tests/{run.sh,jobs.sh,poll.sh,summary.awk,e2e/run.sh} deploy/stage.sh hack/{check.sh,count.awk} | tar x
+	tar c -C "$TREE" tests/{run.sh,parts.sh,parts.txt,jobs.sh,poll.sh,summary.awk,e2e/run.sh} deploy/stage.sh hack/{check.sh,count.awk} | tar x
 	for file in deploy/local/{preflight,env,apt,build,counterparts}.sh hack/up.sh tests/e2e/schemas.sh; do script_write "$file" :; done
 	for file in tests/{unit,golden,conformance,sim,integration,e2e}/0{1,2}-a.sh; do
 		script_write "$file" 'echo 1 >>load; sleep 0.2; echo -1 >>load; echo "ok - $0"'
@@ -101,6 +101,28 @@ test_a_part_runs_only_its_scenarios() {
 	tree_make
 	echo '# full (fleet): why' >>tests/e2e/01-a.sh
 	same '1 passed, 0 failed' "$(FULL=fleet tests/run.sh | tail -n 1)"
+}
+
+test_a_scenario_that_runs_alone_gets_the_tools_of_its_part() {
+	tree_make
+	script_write deploy/local/counterparts.sh 'touch "$@"'
+	script_write tests/e2e/01-a.sh $'# full (upgrade): why\ntest -e helm && echo "ok - Helm is there"'
+	make e2e E2E=01-a
+}
+
+test_a_failed_preparation_ends_a_part_but_a_failed_stage_does_not() {
+	tree_make
+	printf '%s\n' own $'\t'{'stage a: false','stage b: touch "b $cores"','prepare c: false','stage d: touch d'} >tests/parts.txt
+	FULL=own fails tests/run.sh
+	test -e 'b 1'
+	test ! -e d
+}
+
+test_the_manual_and_the_tests_name_only_parts_of_the_table() {
+	cd "$TREE"
+	tests/run.sh --parts | sort >"$TMP/parts"
+	same "$(<"$TMP/parts")" "$(sed -n '/^| Part |/,/^$/ s/^| `\([^`]*\)`.*/\1/p' HACKING.md | sort)"
+	same '' "$(git grep -ohP ' full \(\K[a-z0-9-]+(?=\): )' tests ':!tests/tests.mk' | sort -u | comm -23 - "$TMP/parts")"
 }
 
 test_one_variable_scales_the_deadlines() {
