@@ -1,84 +1,75 @@
 #!/bin/bash
-# Checks that what decides cannot reach the world: hack/pure.sh BUILD_VARIANT_FOLDER SERVICE...
+# Checks that the code that decides does no I/O: hack/pure.sh BUILD_VARIANT_FOLDER SERVICE...
 #
-# The object files of each service (without main.o and the effect shells named below) and of the pure libraries may use
-# nothing but the pure libraries, themselves and those functions of the C library that neither read nor change
-# anything outside their arguments. Anything else is printed.
+# It inspects every object file of the services and of the pure libraries, apart from main.o and the files in "effects".
+# These files may use only each other, and the functions of other libraries that are listed below. Any other symbol is printed.
 set -euo pipefail
 
 build=$1
 shift
+libraries=(lib/{base,json,yaml,x509,api,conf,msg,plan} compiler gateway/{core,hook,schema})
 
-# Files that exist to have an effect, and their one reason.
+# These files exist to have an effect. Pure code cannot call them.
 effects=(
-	security-svc/observe.o  # random bytes, between gather and reconcile
-	security-svc/initial.o  # creates the default Security, at the start
-	api-svc/scrape.o        # HTTP to pods, for metrics and documents
-	builder-svc/observe.o   # asks the registry between gather and reconcile
-	builder-svc/registry/{session,client,append}.o # HTTP to the registry
-	builder-svc/registry/ecr.o    # HTTP to Amazon, for a token
+	lib/base/{file,fiber}
+	gateway/core/contract/offer                    # the files between the launcher and the workers
+	security-svc/observe                           # random bytes, between gather and reconcile
+	security-svc/initial                           # creates the default Security, at the start
+	api-svc/scrape                                 # HTTP to pods, for metrics and documents
+	builder-svc/observe                            # asks the registry between gather and reconcile
+	builder-svc/registry/{session,client,append,ecr} # HTTP to the registry, and to Amazon for a token
 )
+# The watcher has another shape than a service: only these files of it decide.
+watcher_files='compare|graph|index|key_check|lease|message|requeue|schedule|upgrade'
 
-# Programs of another shape: only these files of them decide.
-declare -A pure_part=(
-	[watcher]='compare.o graph.o index.o key_check.o lease.o message.o requeue.o schedule.o upgrade.o'
+# A few pure files may use further symbols. Other pure code cannot call the functions in impure_exports.
+exceptions=(
+	lib/base/clock:{clock_gettime,getrandom}      # in clock_real
+	gateway/core/contract/load:file_read          # in contract_load_file
+	lib/x509/make:{time,RAND_bytes}               # the time in cert_make, and serial numbers
+	lib/json/build:{stderr,fprintf}               # the last message before an abort
+	gateway/core/{auth/apikey,auth/jwt/token_cache,limit/throttle}:RAND_bytes # IDs, and the secrets of hash tables
 )
+impure_exports='clock_real|contract_load_file|cert_make'
 
-# clock_real is the clock; contract_load_file and offer_* use files. The rest of these folders is pure.
-libraries=(lib/base lib/json lib/yaml lib/x509 lib/api lib/conf lib/msg lib/plan compiler gateway/core)
-impure_exports='^(clock_real|contract_load_file|offer_(read|write)|main)$'
-checked_libraries=(lib/api lib/conf lib/msg lib/plan)
+# Regular expressions for the functions of other libraries that work only on memory.
+foreign=(
+	'mem(r?chr|cmp|p?cpy|mem|move|set)|st[rp]cpy|v?snprintf|basename|fnmatch|inet_(pton|ntop)|(hton|ntoh)[ls]|atoll'
+	'str(r?chr|chrnul|n?cmp|n?casecmp|n?len|c?spn|pbrk|str|casestr|tou?ll?|tod)|to(lower|upper)|__ctype_.*_loc'
+	'malloc|calloc|realloc|reallocarray|free|abort|__errno_location|qsort(_r)?|bsearch|t(search|find|destroy)'
+	'pow|floor|ceil|fabs|fmax|trunc|l?round|timegm|gmtime_r|str[fp]time'
+	'_GLOBAL_OFFSET_TABLE_|__stack_chk_(fail|guard)|__u?(mod|div)ti3|__aarch64_.*|__(asan|ubsan|tsan|sanitizer)_.*'
+	'(protobuf_c|apim__v1|cJSON|yaml|XML|pcre2|luaL?)_.*|luaopen_(base|math|string|table)|(de|in)flate.*'
+	'(ASN1|BN|CRYPTO|ECDSA|ERR|EVP|OSSL_PARAM|X509|X509V3|d2i|i2d)_.*|PEM_(read|write)_bio.*|HMAC|OPENSSL_cleanse'
+	'BIO_(new|new_mem_buf|s_mem|ctrl|free)'
+)
+foreign_io='[Ff]ile|_fp$|_load_' # the members of those families that use files
 
-libc='^(mem(chr|cmp|cpy|mem|move|set)|str(chr|rchr|chrnul|cmp|ncmp|casecmp|ncasecmp|len|nlen|spn|cspn|pbrk|str|casestr|toll|toull|tol|toul|tod)|v?snprintf|(qsort|bsearch)|abort|__ctype_(b|tolower|toupper)_loc|(to(lower|upper))|(pow|floor|ceil|fabs|trunc|round)|(timegm|gmtime_r|strptime)|inet_(pton|ntop)|__errno_location)$'
-compiler='^(_GLOBAL_OFFSET_TABLE_|__stack_chk_fail|__(mem|str|v?snprintf)[a-z]*_chk|__isoc[0-9]+_[a-z]+|__(asan|ubsan|tsan|sanitizer)_.*)$'
-foreign='^(protobuf_c_.*|apim__v1__.*)$'
-process_memory='^(malloc|calloc|free)$' # of the watcher's index, which lives as long as the process
-
-objects() { # FOLDER → the object files of its sources, without main.o
-	find "$1" -name '*.c' ! -name main.c | sed "s|.*|$build/obj/&|; s/c\$/o/" | sort
+pure_files() {
+	find "${libraries[@]}" "$@" -name '*.c' ! -name main.c | sed 's/\.c$//' |
+		grep -vxFf <(printf '%s\n' "${effects[@]}") | grep -vP "^watcher/(?!($watcher_files)$)" | sort
 }
 
-exports() { nm --defined-only --extern-only "$@" 2>/dev/null | awk 'NF == 3 { print $3 }'; }
-imports() { nm --undefined-only "$@" 2>/dev/null | awk '$1 == "U" { print $2 }'; }
-
-is_effect() {
-	local e
-	for e in "${effects[@]}"; do [[ $1 == "$build/obj/$e" ]] && return 0; done
-	return 1
-}
-
-allowed=$(mktemp)
-trap 'rm -f "$allowed"' EXIT
-for library in "${libraries[@]}"; do
-	mapfile -t files < <(objects "$library")
-	[[ ${#files[@]} -gt 0 ]] && exports "${files[@]}"
-done | { grep -Ev "$impure_exports" || true; } | sort -u >"$allowed"
-
-bad=0
-check() { # NAME FILE...: every import is allowed or exported by one of the files
-	local name=$1 impure own='^$'
-	[[ $name != watcher ]] || own=$process_memory
-	shift
-	[[ $# -gt 0 ]] || return 0
-	impure=$(imports "$@" | sort -u | { grep -Ev "$libc|$compiler|$foreign|$own" || true; } |
-		comm -23 - <({ exports "$@"; cat "$allowed"; } | sort -u))
-	[[ -z $impure ]] && return 0
-	bad=1
-	echo "$name: impure symbols: ${impure//$'\n'/ }" >&2
-}
-
-for service in "$@"; do
-	files=()
-	while read -r file; do
-		if [[ -n ${pure_part[$service]-} && " ${pure_part[$service]} " != *" ${file##*/} "* ]]; then
-			continue
-		fi
-		is_effect "$file" || files+=("$file")
-	done < <(objects "$service")
-	check "$service" "${files[@]}"
-done
-for library in "${checked_libraries[@]}"; do
-	mapfile -t files < <(objects "$library")
-	check "$library" "${files[@]}"
-done
-exit $bad
+mapfile -t files < <(pure_files "$@")
+cd "$build/obj"
+nm --extern-only --print-file-name --portability "${files[@]/%/.o}" |
+	awk -v foreign="^($(IFS='|' && echo "${foreign[*]}"))$" -v foreign_io="$foreign_io" \
+		-v impure_exports="^($impure_exports)$" -v exceptions=" ${exceptions[*]} " '
+	$3 != "U" && $2 !~ impure_exports { is_pure[$2] }
+	$3 == "U" {
+		sub(/\.o:$/, "", $1)
+		if ($2 ~ /^__.*_chk$|^__isoc/) # the C library has several names for some functions
+			gsub(/^__(isoc[0-9]+_)?|_chk$/, "", $2)
+		file[++n] = $1
+		symbol[n] = $2
+	}
+	END {
+		for (i = 1; i <= n; i++) {
+			name = symbol[i]
+			if (name in is_pure || (name ~ foreign && name !~ foreign_io) || index(exceptions, " " file[i] ":" name " "))
+				continue
+			print file[i] ".c uses " name ", which is not known to be pure: move the call, or see hack/pure.sh"
+			has_failed = 1
+		}
+		exit has_failed
+	}' >&2
