@@ -59,7 +59,19 @@ const char *marks_owner(struct arena *a, const char *user)
 	return base64url_encode(a, sum, OWNER_BYTES);
 }
 
+bool expiry_has_passed_everywhere(int64_t expires_s, int64_t now_s)
+{
+	return expires_s > 0 && expires_s <= now_s - MARKS_SKEW_S;
+}
+
 /* ---- reading ---- */
+
+static bool mark_has_expired(const struct mark *m, enum mark_type type, int64_t now_s)
+{
+	if (type == MARK_REVOKED)
+		return expiry_has_passed_everywhere(m->expires_s, now_s);
+	return m->expires_s > 0 && m->expires_s <= now_s;
+}
 
 /* Parses one line. Returns false if it is malformed. */
 static bool read_mark(char *line, struct mark *ret)
@@ -89,8 +101,10 @@ void marks_sort(struct vec *marks)
 		qsort(marks->at, marks->n, sizeof(void *), by_id);
 }
 
-static struct vec read_marks(struct arena *a, const char *text, int64_t now_s)
+static struct vec read_marks(
+	struct arena *a, const struct json *map, enum mark_type type, int64_t now_s)
 {
+	const char *text = json_get_str(json_get(map, "data"), entries[type]);
 	struct vec marks = { .n = 0 };
 	char *rest = arena_dup(a, text ? text : "");
 	char *line;
@@ -98,8 +112,7 @@ static struct vec read_marks(struct arena *a, const char *text, int64_t now_s)
 	while ((line = strsep(&rest, "\n"))) {
 		struct mark m;
 
-		/* Skip malformed and expired lines. An expiry of 0 means never. */
-		if (!read_mark(line, &m) || (m.expires_s > 0 && m.expires_s <= now_s))
+		if (!read_mark(line, &m) || mark_has_expired(&m, type, now_s))
 			continue;
 		vec_add(a, &marks, memcpy(arena_alloc(a, sizeof(m)), &m, sizeof(m)));
 	}
@@ -112,9 +125,8 @@ static void read_map(struct marks_cache *c, const struct json *map, int64_t now_
 	arena_free(c->arena);
 	c->arena = arena_new();
 	c->version = arena_dup(c->arena, meta_version(map));
-	for (int type = 0; type < MARK_TYPES; type++)
-		c->marks[type] = read_marks(
-			c->arena, json_get_str(json_get(map, "data"), entries[type]), now_s);
+	for (enum mark_type type = 0; type < MARK_TYPES; type++)
+		c->marks[type] = read_marks(c->arena, map, type, now_s);
 }
 
 static struct json *map_of(struct txn *t, const struct json *data)
@@ -220,7 +232,7 @@ bool marks_copy(struct txn *t, enum mark_type type, struct vec *ret)
 {
 	const struct json *body = body_to_write(t);
 
-	*ret = read_marks(t->arena, json_get_str(json_get(body, "data"), entries[type]), t->now_s);
+	*ret = read_marks(t->arena, body, type, t->now_s);
 	return body != NULL;
 }
 

@@ -34,6 +34,8 @@ enum mark_type {
 enum {
 	MARK_ENDED = INT32_MAX,	       /* above every serial, so all refresh tokens count as used */
 	MARKS_MAX_BYTES = 1040 * 1000, /* of all types together; Kubernetes stores up to 1 MiB */
+	/* Gateways accept a token after its expiry, for a clock skew of at most this long. */
+	MARKS_SKEW_S = 3600,
 };
 
 struct mark {
@@ -42,6 +44,10 @@ struct mark {
 	int64_t expires_s; /* 0 if it never expires */
 	const char *owner; /* see marks_owner; NULL if the stored line has none */
 };
+
+/* Returns whether every gateway refuses a token or key with this expiry (0 for never). Until then,
+ * it must be possible to revoke it, and its revocation must be kept. */
+bool expiry_has_passed_everywhere(int64_t expires_s, int64_t now_s);
 
 /* Returns the short hash by which marks identify a user. */
 const char *marks_owner(struct arena *a, const char *user);

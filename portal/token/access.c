@@ -141,7 +141,7 @@ bool access_has_resource(
 /* ---- reading ---- */
 
 /* Returns the claims of a JWT that one of the keys for access tokens has signed, or NULL if the
- * token is invalid or has expired. */
+ * token is invalid or has expired for all gateways. */
 static const struct json *signed_claims(struct txn *t, const struct keyring *k, const char *text)
 {
 	const struct json *claims = NULL;
@@ -149,7 +149,8 @@ static const struct json *signed_claims(struct txn *t, const struct keyring *k, 
 	for (int role = 0; role < KEYRING_ROLES && !claims; role++)
 		if (role != KEYRING_API_KEYS)
 			claims = signing_verify(t->arena, &k->keys[role], text);
-	return json_get_int(claims, "exp", 0) > t->now_s ? claims : NULL;
+	return expiry_has_passed_everywhere(json_get_int(claims, "exp", 0), t->now_s) ? NULL
+										      : claims;
 }
 
 /* Builds the claims of an opaque token from the current state of its application. */
@@ -164,7 +165,7 @@ static const struct json *opaque_claims(struct txn *t, const struct application 
 	return claims;
 }
 
-const struct json *access_token_read(
+const struct json *access_token_read_revocable(
 	struct txn *t, const char *text, struct application *ret_app, enum key_type *ret_type)
 {
 	const struct keyring *k = keyring_get(t);
@@ -190,4 +191,12 @@ const struct json *access_token_read(
 	if (!marks_revoked(t, json_get_str(payload, "jti"), &revoked) || revoked)
 		return NULL;
 	return claims ? claims : opaque_claims(t, ret_app, *ret_type, content);
+}
+
+const struct json *access_token_read(
+	struct txn *t, const char *text, struct application *ret_app, enum key_type *ret_type)
+{
+	const struct json *claims = access_token_read_revocable(t, text, ret_app, ret_type);
+
+	return json_get_int(claims, "exp", 0) > t->now_s ? claims : NULL;
 }

@@ -54,6 +54,10 @@ bool access_has_resource(
 const struct json *access_token_read(
 	struct txn *t, const char *text, struct application *ret_app, enum key_type *ret_type);
 
+/* Works like access_token_read, but also reads an expired JWT that gateways may still accept. */
+const struct json *access_token_read_revocable(
+	struct txn *t, const char *text, struct application *ret_app, enum key_type *ret_type);
+
 /* Returns the key's current id. New tokens have the jti "<key id>.<generation>.<random>". */
 const char *access_key_id(struct txn *t, const struct application *app, enum key_type type);
 

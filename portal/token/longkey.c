@@ -20,14 +20,25 @@ enum {
 	MAX_CLAIMS = ACCESS_MAX_BYTES / 2,
 };
 
-static void forget_expired(struct txn *t, struct application *app)
+/* Removes expired keys. A key that gateways may still accept is kept, so that it ends with its
+ * subscription. If the application needs the room, such a key is revoked instead. */
+static bool forget_expired(struct txn *t, struct application *app)
 {
+	const bool is_full = app->long_keys.n >= APPLICATION_MAX_API_KEYS;
+	struct mark *marks = arena_alloc(t->arena, app->long_keys.n * sizeof(*marks));
 	struct vec kept = { .n = 0 };
+	size_t n = 0;
 
-	vec_foreach (struct long_key *, k, &app->long_keys)
-		if (k->expires_s == 0 || k->expires_s > t->now_s)
+	vec_foreach (struct long_key *, k, &app->long_keys) {
+		if (expiry_has_passed_everywhere(k->expires_s, t->now_s))
+			continue;
+		if (is_full && k->expires_s > 0 && k->expires_s <= t->now_s)
+			marks[n++] = (struct mark){ .id = k->id, .expires_s = k->expires_s };
+		else
 			vec_add(t->arena, &kept, k);
+	}
 	app->long_keys = kept;
+	return denylist_add(t, app, marks, n);
 }
 
 bool long_keys_forget_revoked(struct txn *t, struct application *app)
@@ -89,9 +100,9 @@ struct long_key *long_key_issue(struct txn *t, struct application *app, enum key
 	struct long_key *key;
 	struct json *claims;
 
-	if (!family || !suspension_require_none(t, app->owner) || !long_keys_forget_revoked(t, app))
+	if (!family || !suspension_require_none(t, app->owner) ||
+		!long_keys_forget_revoked(t, app) || !forget_expired(t, app))
 		return NULL;
-	forget_expired(t, app);
 	if (app->long_keys.n >= APPLICATION_MAX_API_KEYS) {
 		fault_reply(t, 409, "application %s has %d API keys: revoke one that is not used",
 			app->name, APPLICATION_MAX_API_KEYS);

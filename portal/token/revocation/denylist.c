@@ -248,7 +248,7 @@ bool denylist_has_room(struct txn *t, const char *user)
 		return false;
 	vec_foreach (const struct mark *, m, list) {
 		/* Count each family once, and ignore expired marks. */
-		if ((m->expires_s > 0 && m->expires_s <= t->now_s) ||
+		if (expiry_has_passed_everywhere(m->expires_s, t->now_s) ||
 			(previous && family_eq(previous, m)))
 			continue;
 		all_families++;

@@ -192,7 +192,7 @@ static void rebuild(struct txn *t, struct live_cache *c, const struct vec *revok
 	*c = (struct live_cache){ .arena = arena_new() };
 	str_init(&d.text, t->arena, MAX_BYTES);
 	vec_foreach (const struct mark *, m, revoked)
-		if (m->expires_s == 0 || m->expires_s > t->now_s)
+		if (!expiry_has_passed_everywhere(m->expires_s, t->now_s))
 			str_addf(&d.text, "%s\n", m->id);
 	add_apis(&d.text, catalog_entries(t->portal->catalog));
 	json_foreach (s, suspensions_all(t))

@@ -106,7 +106,7 @@ void endpoint_revoke(struct txn *t)
 		oauth_refuse(t, 400, "invalid_request", "token is missing");
 		return;
 	}
-	claims = access_token_read(t, token, &app, &type);
+	claims = access_token_read_revocable(t, token, &app, &type);
 	if (t->incomplete)
 		return;
 	if (claims)

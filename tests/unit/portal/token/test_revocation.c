@@ -202,13 +202,26 @@ static void blocked_api_is_in_the_live_text(void **state)
 	assert_string_equal(scene_get(s, "/gateway/live").text, "");
 }
 
+static void token_can_be_revoked_within_the_clock_skew(void **state)
+{
+	struct scene *s = *state;
+	const char *token = get_token(s);
+
+	s->memory.now_ms += 3601 * 1000;
+	assert_false(is_active(s, token));
+	assert_int_equal(revoke(s, scene_client(s, APPLICATION), token).status, 200);
+	assert_string_not_equal(scene_get(s, "/gateway/live").text, "");
+}
+
 static void expired_revocations_are_forgotten(void **state)
 {
 	struct scene *s = *state;
 	const struct json *map;
 
 	(void)revoke(s, scene_client(s, APPLICATION), get_token(s));
-	s->memory.now_ms += 3600 * 1000;
+	s->memory.now_ms += (3600 + MARKS_SKEW_S - 1) * 1000;
+	assert_string_not_equal(scene_get(s, "/gateway/live").text, "");
+	s->memory.now_ms += 60 * 1000;
 	assert_string_equal(scene_get(s, "/gateway/live").text, "");
 	(void)revoke(s, scene_client(s, APPLICATION), get_token(s));
 	map = memory_get(&s->memory, KIND_CONFIG_MAP, "wso2", MARKS_CONFIG_MAP);
@@ -241,6 +254,7 @@ int main(void)
 		TEST(key_can_end_all_its_tokens),
 		TEST(live_text_is_sent_when_it_has_changed),
 		TEST(blocked_api_is_in_the_live_text),
+		TEST(token_can_be_revoked_within_the_clock_skew),
 		TEST(expired_revocations_are_forgotten),
 		TEST(polling_costs_no_request_to_the_api_server),
 	};
