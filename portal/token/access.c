@@ -153,14 +153,18 @@ static const struct json *signed_claims(struct txn *t, const struct keyring *k, 
 										      : claims;
 }
 
-/* Builds the claims of an opaque token from the current state of its application. */
+/* Builds the claims of an opaque token from the current state of its application. The scopes are
+ * checked again, because the token also covers APIs that were subscribed to later. */
 static const struct json *opaque_claims(struct txn *t, const struct application *app,
 	enum key_type type, const struct json *content)
 {
 	const struct vec resources = json_texts(t->arena, json_get(content, "resources"));
+	const struct vec apis = claims_apis(t, app, type, &resources);
+	const char *scope =
+		claims_scope(t, &app->keys[type], &apis, json_get_str(content, "scope"));
 	struct json *claims = claims_of(t, app, type, &resources, SEAL_MAX_TEXT);
 
-	add_standard_claims(t, claims, json_get_str(content, "jti"), json_get_str(content, "scope"),
+	add_standard_claims(t, claims, json_get_str(content, "jti"), scope,
 		json_get_int(content, "iat", 0), json_get_int(content, "exp", 0));
 	return claims;
 }

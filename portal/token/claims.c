@@ -23,14 +23,16 @@ const char *claims_issuer(const struct txn *t)
 
 /* ---- subscriptions ---- */
 
-/* Returns whether the URL is at or below the API's base path. The host is ignored, because a
- * gateway has many names. */
+/* Returns whether the URL has the API's id, or is at or below its base path. The host is ignored,
+ * because a gateway has many names. */
 static bool resource_matches_api(const char *url, const struct entry *e)
 {
 	const char *authority = strstr(url, "://");
 	size_t n = strlen(e->context);
 	const char *path;
 
+	if (str_starts(url, RESOURCE_ID_PREFIX))
+		return str_eq(url + strlen(RESOURCE_ID_PREFIX), e->id);
 	if (!authority || authority == url || strchr(url, '#') || n == 0)
 		return false;
 	authority += strlen("://");
@@ -83,14 +85,20 @@ static bool has_required_group(const struct client_key *k, const struct json *ro
 	return json_len(roles) == 0;
 }
 
+/* A token has one list of scopes for all its APIs, so each API that knows the name must agree. */
 static bool scope_is_allowed(const struct client_key *k, const struct vec *apis, const char *word)
 {
+	bool is_declared = false;
+
 	vec_foreach (const struct subscribed *, s, apis)
-		json_foreach (scope, s->api->scopes)
-			if (str_eq(json_get_str(scope, "name"), word) &&
-				has_required_group(k, json_get(scope, "roles")))
-				return true;
-	return false;
+		json_foreach (scope, s->api->scopes) {
+			if (!str_eq(json_get_str(scope, "name"), word))
+				continue;
+			if (!has_required_group(k, json_get(scope, "roles")))
+				return false;
+			is_declared = true;
+		}
+	return is_declared;
 }
 
 const char *claims_scope(

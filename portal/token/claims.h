@@ -12,6 +12,9 @@ struct entry;
 struct json;
 struct txn;
 
+/* A resource (RFC 8707) is the URL of an API, or this prefix and its id. */
+#define RESOURCE_ID_PREFIX "urn:uuid:"
+
 /* An API that the application may call. */
 struct subscribed {
 	const struct entry *api;
@@ -23,8 +26,8 @@ struct subscribed {
 struct vec claims_apis(struct txn *t, const struct application *app, enum key_type type,
 	const struct vec *resources);
 
-/* Returns the granted scopes. A requested scope is granted if one of the APIs declares it, and it
- * needs no group or one that the owner has. Every token also gets "am_application_scope". */
+/* Returns the granted scopes. A requested scope is granted if one of the APIs declares it, and none
+ * restricts it to groups that the owner is not in. Every token also gets "am_application_scope". */
 const char *claims_scope(
 	struct txn *t, const struct client_key *k, const struct vec *apis, const char *scope);
 

@@ -114,6 +114,26 @@ static void scope_needs_its_group(void **state)
 		"am_application_scope read write");
 }
 
+static void scope_of_one_api_does_not_lift_the_restriction_of_another(void **state)
+{
+	struct scene *s = *state;
+	struct application app = scene_application(s);
+	struct subscription menu = { .id = "2",
+		.api = catalog_id(s->a, (struct ref){ KIND_PORTAL_API, "canteen", "menu" }),
+		.policy = "Unlimited",
+		.status = "UNBLOCKED" };
+	const char *only_menu = arena_printf(s->a, "&scope=write&resource=urn:uuid:%s", menu.api);
+
+	scene_put(s, "{'kind':'PortalAPI','metadata':{'namespace':'canteen','name':'menu'},"
+		     "'spec':{'context':'/menu','api':'menu','scopes':[{'name':'write'}]}}");
+	vec_add(s->a, &app.subscriptions, &menu);
+	scene_write(s, &app);
+	assert_string_equal(json_get_str(claims(s, get_token(s, "&scope=read write")), "scope"),
+		"am_application_scope read");
+	assert_string_equal(json_get_str(claims(s, get_token(s, only_menu)), "scope"),
+		"am_application_scope write");
+}
+
 static void blocked_subscription_is_not_in_the_token(void **state)
 {
 	struct scene *s = *state;
@@ -231,6 +251,7 @@ int main(void)
 		TEST(token_has_the_claims_of_the_manual),
 		TEST(token_id_is_used_once),
 		TEST(scope_needs_its_group),
+		TEST(scope_of_one_api_does_not_lift_the_restriction_of_another),
 		TEST(blocked_subscription_is_not_in_the_token),
 		TEST(token_of_many_subscriptions_stays_small_and_has_the_newest),
 		TEST(lifetime_is_the_keys_or_what_the_client_asks),
