@@ -59,8 +59,8 @@ struct client_key {
 	size_t n_secrets;
 	int64_t validity_s;   /* the lifetime of its tokens */
 	const char *callback; /* the OAuth callback URL */
-	/* The owner's groups (const char *) when a secret last changed. A scope that requires a
-	 * group is granted only if that group is listed here. */
+	/* The owner's groups (const char *) when a secret last changed. They decide on scopes
+	 * unless a sign-in has recorded the owner's groups (people/binding.h). */
 	struct vec groups;
 	int64_t revoked_before_s; /* if not 0, tokens that were issued earlier are refused */
 };

@@ -32,7 +32,7 @@ static struct binding binding_decode(const struct json *object)
 
 	return (struct binding){ json_get_str(data, "user"), json_get_str(data, "issuer"),
 		json_get_str(data, "subject"), json_get_str(data, "email"),
-		json_get_str(data, "publisherGroup"), object };
+		json_get_str(data, "publisherGroup"), json_get_str(data, "groups"), object };
 }
 
 bool binding_get(struct txn *t, const char *user, struct binding *ret)
@@ -122,6 +122,6 @@ void binding_write(struct txn *t, const struct binding *b)
 {
 	txn_put_config_map(t, b->object, binding_object(t, b->user),
 		json_format(t->arena,
-			"{'user':%s,'issuer':%s,'subject':%s,'email':%s,'publisherGroup':%s}",
-			b->user, b->issuer, b->subject, b->email, b->publisher_group));
+			"{'user':%s,'issuer':%s,'subject':%s,'email':%s,'publisherGroup':%s,'groups':%s}",
+			b->user, b->issuer, b->subject, b->email, b->publisher_group, b->groups));
 }

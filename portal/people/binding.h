@@ -3,8 +3,9 @@
  * Applications and personal tokens belong to names, and a provider can give a name to another
  * person. So the first sign-in binds the name to the ID token's iss and sub, in a ConfigMap with
  * the entries user, issuer and subject. The local user's binding has neither issuer nor subject.
- * Each sign-in updates two more entries: email is the verified address, and publisherGroup is the
- * group that makes the person a publisher or administrator.
+ * Each sign-in updates three more entries: email is the verified address, publisherGroup is the
+ * group that makes the person a publisher or administrator, and groups is a JSON list that decides
+ * which scopes the person's applications get.
  *
  * binding_get and binding_find return false if an object has to be read first (see txn_get).
  */
@@ -25,6 +26,7 @@ struct binding {
 	const char *subject;
 	const char *email;	     /* may be NULL */
 	const char *publisher_group; /* may be NULL */
+	const char *groups;	     /* NULL if no sign-in has recorded them */
 	const struct json *object;   /* NULL if the binding is not stored yet */
 };
 

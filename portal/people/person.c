@@ -27,17 +27,24 @@ static bool group_has_application(const struct txn *t, const char *group)
 	return is_found;
 }
 
-/* Returns whether the group matters to the portal: it grants a role, may see an API, or owns an
- * application. */
+static bool api_names_group(const struct entry *e, const char *group)
+{
+	json_foreach (scope, e->scopes)
+		if (json_has_str(json_get(scope, "roles"), group))
+			return true;
+	return vec_has_str(&e->roles, group);
+}
+
+/* Returns whether the group matters to the portal: it grants a role or a scope, may see an API, or
+ * owns an application. */
 static bool group_is_known(const struct txn *t, const struct provider *p, const char *group)
 {
 	if (list_has(p->admins, group) || list_has(p->publishers, group) ||
 		list_has(p->subscribers, group) || list_has(p->customers, group))
 		return true;
 	vec_foreach (const struct entry *, e, catalog_entries(t->portal->catalog))
-		vec_foreach (const char *, role, &e->roles)
-			if (str_eq(role, group))
-				return true;
+		if (api_names_group(e, group))
+			return true;
 	return group_has_application(t, group);
 }
 

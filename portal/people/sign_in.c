@@ -253,8 +253,8 @@ static bool groups_are_withheld(struct txn *t, const struct provider *p, const s
 	"The OpenID provider did not send your groups, because you have too many. An administrator " \
 	"can use application roles instead: groupsClaim in ConfigMap " PROVIDER_SETTINGS "."
 
-/* Stores the person's verified address and publisher group. A refused person loses both, and so
- * gets no more mail. */
+/* Stores the person's groups, verified address and publisher group. A refused person loses the last
+ * two, and so gets no more mail. */
 static void binding_renew(struct txn *t, const struct provider *p, const struct json *claims,
 	const struct json *person, const struct binding *bound)
 {
@@ -266,15 +266,18 @@ static void binding_renew(struct txn *t, const struct provider *p, const struct 
 	struct binding b = { .user = json_get_str(person, "user"),
 		.issuer = p->issuer,
 		.subject = json_get_str(claims, "sub"),
+		.groups = bound->groups,
 		.object = bound->object };
 
+	if (!groups_are_withheld(t, p, claims))
+		b.groups = json_text(t->arena, json_get(person, "groups"));
 	if (email_is_valid(email) && is_verified && !person_refusal(t, p, person))
 		b.email = email;
 	json_foreach (group, json_get(person, "groups"))
 		if (b.email && provider_group_publishes(p, json_str(group)))
 			b.publisher_group = json_str(group);
 	/* Write the binding only if it is new or has changed. */
-	if (!bound->user || !str_eq(bound->email, b.email) ||
+	if (!bound->user || !str_eq(bound->email, b.email) || !str_eq(bound->groups, b.groups) ||
 		!str_eq(bound->publisher_group, b.publisher_group))
 		binding_write(t, &b);
 }

@@ -107,7 +107,7 @@ bool access_token_issue_for(struct txn *t, const struct application *app, enum k
 	if (!jti)
 		return false;
 	ret->expires_in_s = life_of(key, request);
-	ret->scope = claims_scope(t, key, &apis, request->scope);
+	ret->scope = claims_scope(t, app, type, &apis, request->scope);
 	if (str_eq_nocase(app->token_type, "OAUTH")) { /* WSO2's name for opaque tokens */
 		ret->text = opaque_token_make(t, client_id(t->arena, app->id, type), request, jti,
 			ret->scope, t->now_s + ret->expires_in_s);
@@ -160,8 +160,7 @@ static const struct json *opaque_claims(struct txn *t, const struct application 
 {
 	const struct vec resources = json_texts(t->arena, json_get(content, "resources"));
 	const struct vec apis = claims_apis(t, app, type, &resources);
-	const char *scope =
-		claims_scope(t, &app->keys[type], &apis, json_get_str(content, "scope"));
+	const char *scope = claims_scope(t, app, type, &apis, json_get_str(content, "scope"));
 	struct json *claims = claims_of(t, app, type, &resources, SEAL_MAX_TEXT);
 
 	add_standard_claims(t, claims, json_get_str(content, "jti"), scope,

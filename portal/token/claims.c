@@ -3,11 +3,13 @@
 #include <string.h>
 
 #include "lib/base/arena.h"
+#include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "portal/core/catalog.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
+#include "portal/people/binding.h"
 
 #define TENANT "carbon.super" /* WSO2's default tenant, to which all users belong */
 #define APPLICATION_SCOPE "am_application_scope"
@@ -75,18 +77,29 @@ struct vec claims_apis(struct txn *t, const struct application *app, enum key_ty
 
 /* ---- scopes ---- */
 
-/* Returns whether the key has one of the groups in a scope's `roles`. An empty list allows all. */
-static bool has_required_group(const struct client_key *k, const struct json *roles)
+/* Returns the groups that the owner had at the last sign-in. An owner without such a record, such
+ * as a team, has the groups that are stored with the key. */
+static struct vec owner_groups(struct txn *t, const struct application *app, enum key_type type)
 {
-	json_foreach (role, roles)
-		vec_foreach (const char *, group, &k->groups)
-			if (str_eq(json_str(role), group))
-				return true;
+	const char *text = binding_watched(t, t->arena, app->owner).groups;
+	struct err ignored; /* a damaged record grants no group */
+
+	if (!text)
+		return app->keys[type].groups;
+	return json_texts(t->arena, json_parse(t->arena, text, strlen(text), &ignored));
+}
+
+/* Returns whether one of the groups is in a scope's `roles`. An empty list allows all. */
+static bool has_required_group(const struct vec *groups, const struct json *roles)
+{
+	vec_foreach (const char *, group, groups)
+		if (json_has_str(roles, group))
+			return true;
 	return json_len(roles) == 0;
 }
 
 /* A token has one list of scopes for all its APIs, so each API that knows the name must agree. */
-static bool scope_is_allowed(const struct client_key *k, const struct vec *apis, const char *word)
+static bool scope_is_allowed(const struct vec *groups, const struct vec *apis, const char *word)
 {
 	bool is_declared = false;
 
@@ -94,16 +107,17 @@ static bool scope_is_allowed(const struct client_key *k, const struct vec *apis,
 		json_foreach (scope, s->api->scopes) {
 			if (!str_eq(json_get_str(scope, "name"), word))
 				continue;
-			if (!has_required_group(k, json_get(scope, "roles")))
+			if (!has_required_group(groups, json_get(scope, "roles")))
 				return false;
 			is_declared = true;
 		}
 	return is_declared;
 }
 
-const char *claims_scope(
-	struct txn *t, const struct client_key *k, const struct vec *apis, const char *scope)
+const char *claims_scope(struct txn *t, const struct application *app, enum key_type type,
+	const struct vec *apis, const char *scope)
 {
+	const struct vec groups = owner_groups(t, app, type);
 	char *rest = arena_dup(t->arena, scope ? scope : "");
 	struct str granted;
 	char *word;
@@ -111,7 +125,7 @@ const char *claims_scope(
 	str_init(&granted, t->arena, strlen(rest) + sizeof(APPLICATION_SCOPE " default"));
 	str_add(&granted, APPLICATION_SCOPE);
 	while ((word = strsep(&rest, " ")))
-		if (*word && scope_is_allowed(k, apis, word))
+		if (*word && scope_is_allowed(&groups, apis, word))
 			str_addf(&granted, " %s", word);
 	if (str_eq(granted.ptr, APPLICATION_SCOPE))
 		str_add(&granted, " default");

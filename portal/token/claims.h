@@ -28,8 +28,8 @@ struct vec claims_apis(struct txn *t, const struct application *app, enum key_ty
 
 /* Returns the granted scopes. A requested scope is granted if one of the APIs declares it, and none
  * restricts it to groups that the owner is not in. Every token also gets "am_application_scope". */
-const char *claims_scope(
-	struct txn *t, const struct client_key *k, const struct vec *apis, const char *scope);
+const char *claims_scope(struct txn *t, const struct application *app, enum key_type type,
+	const struct vec *apis, const char *scope);
 
 /* Adapts the result of claims_scope for a token response. Clients such as oauthlib refuse scopes
  * that they did not request, so "am_application_scope" is left out if the request names only

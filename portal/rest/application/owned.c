@@ -426,8 +426,6 @@ struct client_key *key_prepare(struct txn *t, struct application *app, enum key_
 
 	if (!k->exists)
 		*k = (struct client_key){ .exists = true, .validity_s = TOKEN_LIFE_S };
-	/* Store the owner's groups now. They determine the scopes of tokens, and a token request
-	 * has no session to read them from. */
 	k->groups = owner_groups(t, app->owner, k->groups);
 	return k;
 }
