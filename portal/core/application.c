@@ -138,7 +138,8 @@ static void decode_long_key(struct arena *a, const struct json *k, struct vec *r
 	*key = (struct long_key){ .id = json_get_str(k, "id"),
 		.issued_s = json_get_int(k, "issued", 0),
 		.expires_s = json_get_int(k, "expires", 0),
-		.label = { json_get_str(k, "name"), json_get_str(k, "suffix") } };
+		.label = { json_get_str(k, "name"), json_get_str(k, "suffix") },
+		.subscriptions = json_get(k, "subscriptions") };
 	if (key->id && key_type_parse(json_get_str(k, "type"), &key->type))
 		vec_add(a, ret, key);
 }
@@ -244,9 +245,10 @@ static struct json *key_json(struct arena *a, enum key_type type, const struct c
 
 static struct json *long_key_json(struct arena *a, const struct long_key *k)
 {
-	return json_format(a, "{'id':%s,'type':%s,'issued':%l,'expires':%l,'name':%s,'suffix':%s}",
+	return json_format(a,
+		"{'id':%s,'type':%s,'issued':%l,'expires':%l,'name':%s,'suffix':%s,'subscriptions':%j}",
 		k->id, key_type_name(k->type), k->issued_s, k->expires_s, k->label.name,
-		k->label.suffix);
+		k->label.suffix, k->subscriptions);
 }
 
 struct json *plan_decision_json(struct arena *a, const struct plan_decision *d)

@@ -87,6 +87,9 @@ struct long_key {
 	int64_t issued_s;
 	int64_t expires_s; /* 0 if it never expires */
 	struct key_label label;
+	/* The ids of the subscriptions that the key covers. If this is NULL, the key may cover any
+	 * that existed when it was issued. */
+	const struct json *subscriptions;
 };
 
 /* A publisher's approval or rejection of the plan that a subscriber last requested. */

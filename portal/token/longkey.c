@@ -92,15 +92,36 @@ static const char *new_id(struct txn *t, const char *family)
 
 /* ---- issuing ---- */
 
+/* Returns the ids of the subscriptions that a new key covers. Responds with 409 and returns NULL if
+ * some of them did not fit into its claims. */
+static struct json *subscriptions_covered(
+	struct txn *t, const struct vec *apis, const struct json *claims)
+{
+	const size_t n_listed = json_len(json_get(claims, "subscribedAPIs"));
+	struct json *ids = json_array(t->arena);
+
+	if (n_listed < apis->n) {
+		fault_reply(t, 409,
+			"an API key has room for only %zu of these %zu APIs: select fewer APIs (apiIds), and create another key for the rest",
+			n_listed, apis->n);
+		return NULL;
+	}
+	vec_foreach (const struct subscribed *, s, apis)
+		json_add_str(t->arena, ids, s->subscription->id);
+	return ids;
+}
+
 struct long_key *long_key_issue(struct txn *t, struct application *app, enum key_type type,
-	int64_t validity_s, const char **ret_text)
+	const struct vec *resources, int64_t validity_s, const char **ret_text)
 {
 	const struct keyring *k = keyring_get(t);
 	const char *family = k ? family_choose(t, app, type) : NULL;
+	const struct vec apis = claims_apis(t, app, type, resources);
+	struct json *claims = claims_of(t, app, type, resources, MAX_CLAIMS);
+	const struct json *covered = family ? subscriptions_covered(t, &apis, claims) : NULL;
 	struct long_key *key;
-	struct json *claims;
 
-	if (!family || !suspension_require_none(t, app->owner) ||
+	if (!covered || !suspension_require_none(t, app->owner) ||
 		!long_keys_forget_revoked(t, app) || !forget_expired(t, app))
 		return NULL;
 	if (app->long_keys.n >= APPLICATION_MAX_API_KEYS) {
@@ -112,9 +133,9 @@ struct long_key *long_key_issue(struct txn *t, struct application *app, enum key
 	*key = (struct long_key){ .id = new_id(t, family),
 		.type = type,
 		.issued_s = t->now_s,
-		.expires_s = validity_s > 0 ? t->now_s + validity_s : 0 };
+		.expires_s = validity_s > 0 ? t->now_s + validity_s : 0,
+		.subscriptions = covered };
 	vec_add(t->arena, &app->long_keys, key);
-	claims = claims_of(t, app, type, NULL, MAX_CLAIMS);
 	json_set_str(t->arena, claims, "aud", API_KEY_AUDIENCE);
 	json_set_int(t->arena, claims, "iat", t->now_s);
 	if (key->expires_s > 0)
@@ -157,6 +178,11 @@ const char *long_key_revoke(
 	return long_key_revoke_id(t, app, id, json_get_int(claims, "exp", 0)) ? id : NULL;
 }
 
+static bool long_key_covers(const struct long_key *k, const struct subscription *s)
+{
+	return k->subscriptions ? json_has_str(k->subscriptions, s->id) : k->issued_s >= s->since_s;
+}
+
 bool long_keys_revoke_for(struct txn *t, struct application *app, const struct subscription *s)
 {
 	struct mark *marks = arena_alloc(t->arena, app->long_keys.n * sizeof(*marks));
@@ -164,8 +190,7 @@ bool long_keys_revoke_for(struct txn *t, struct application *app, const struct s
 	size_t n = 0;
 
 	vec_foreach (struct long_key *, k, &app->long_keys)
-		/* A key that is older than the subscription does not include it, and is kept. */
-		if (k->issued_s < s->since_s)
+		if (!long_key_covers(k, s))
 			vec_add(t->arena, &kept, k);
 		else
 			marks[n++] = (struct mark){ .id = k->id, .expires_s = k->expires_s };

@@ -1,6 +1,6 @@
 /* Long-lived API keys, for APIs whose document accepts them.
  *
- * A key is a JSON Web Token for all APIs that the application is subscribed to when it is made. Its
+ * A key is a JSON Web Token for the APIs that the application is subscribed to when it is made. Its
  * signing key is published and does not rotate: gateways check it without knowing a secret (ADR
  * 38). The application keeps each key's id, never the key.
  */
@@ -20,10 +20,11 @@ struct txn;
 /* All functions except the last change app->long_keys, so the caller must write the application.
  * They return false or NULL if the handler must return (see txn.h). */
 
-/* Issues a key, unless the application has too many. *ret_text is the key itself, which cannot be
+/* Issues a key for the APIs that `resources` selects (see claims_apis), unless they do not fit or
+ * the application has too many keys. *ret_text is the key itself, which cannot be
  * read again later. With a validity_s of -1 it never expires. */
 struct long_key *long_key_issue(struct txn *t, struct application *app, enum key_type type,
-	int64_t validity_s, const char **ret_text) MUST_CHECK;
+	const struct vec *resources, int64_t validity_s, const char **ret_text) MUST_CHECK;
 
 /* Removes the keys that a wildcard in the denylist has revoked. */
 bool long_keys_forget_revoked(struct txn *t, struct application *app) MUST_CHECK;
@@ -37,8 +38,7 @@ const char *long_key_revoke(
 bool long_key_revoke_id(
 	struct txn *t, struct application *app, const char *id, int64_t expires_s) MUST_CHECK;
 
-/* Revokes the keys that grant access through the subscription, which are those issued since it
- * began. */
+/* Revokes the keys that grant access through the subscription. */
 bool long_keys_revoke_for(
 	struct txn *t, struct application *app, const struct subscription *s) MUST_CHECK;
 

@@ -5,6 +5,7 @@
 #include "portal/core/fault.h"
 #include "portal/core/txn.h"
 #include "portal/rest/application/owned.h"
+#include "portal/rest/application/selection.h"
 #include "portal/rest/handlers.h"
 #include "portal/token/longkey.h"
 
@@ -53,13 +54,14 @@ void rest_api_key_generate(struct txn *t)
 	struct long_key *key;
 	struct application app;
 	enum key_type type;
+	struct vec resources;
 	int64_t validity_s;
 	const char *text;
 
 	if (!read_validity(t, &validity_s) || !has_no_restrictions(t) || !key_name_is_valid(t) ||
-		!open_application(t, &app, &type))
+		!open_application(t, &app, &type) || !selection_read(t, &app, type, &resources))
 		return;
-	key = long_key_issue(t, &app, type, validity_s, &text);
+	key = long_key_issue(t, &app, type, &resources, validity_s, &text);
 	if (!key)
 		return;
 	key->label = key_label_make(t, text);

@@ -14,6 +14,7 @@
 #include "portal/rest/apiview.h"
 #include "portal/rest/application/appview.h"
 #include "portal/rest/application/owned.h"
+#include "portal/rest/application/selection.h"
 #include "portal/rest/handlers.h"
 #include "portal/rest/page.h"
 #include "portal/token/access.h"
@@ -136,7 +137,8 @@ void rest_token_generate(struct txn *t)
 	struct access_token token;
 
 	if (!key_load(t, &app, &type) ||
-		!read_validity(t, json_get(t->json, "validityPeriod"), 0, &request.life_s))
+		!read_validity(t, json_get(t->json, "validityPeriod"), 0, &request.life_s) ||
+		!selection_read(t, &app, type, &request.resources))
 		return;
 	if (!str_empty(json_get_str(t->json, "revokeToken"))) {
 		fault_reply(t, 400,

@@ -55,12 +55,15 @@ function keysView({id, keys: all}, usage, again) {
 function keyForm({id, subscriptions}, again) {
 	const takesApiKeys = subscriptions.some(({api}) => api.security.includes('apiKey'))
 	const name = el('input', {maxlength: 50, placeholder: 'Where it is used'})
-	const kind = select({}, [['secret', 'Secret, to fetch tokens'], ['apiKey', 'API key']])
+	const apis = select({multiple: true}, subscriptions.filter(({status}) => status === 'UNBLOCKED').map(({api}) => [api.id, `${api.title} ${api.version}`]))
+	const apisField = el('label', {hidden: true}, 'Only for these APIs (optional)', apis)
+	const kind = select({onchange: () => { apisField.hidden = kind.value !== 'apiKey' || apis.length < 2 }}, [['secret', 'Secret, to fetch tokens'], ['apiKey', 'API key']])
 	const type = select({}, [['PRODUCTION', 'Production'], ['SANDBOX', 'Sandbox']])
 	const days = select({}, [[30, 'In 30 days'], [90, 'In 90 days'], [365, 'In a year'], [0, 'Never']], 365)
 	const shown = el('div', {'aria-live': 'polite'}) // stays when the button is pressed again
-	return [form([el('label', {}, 'Name of the key', name), takesApiKeys && el('label', {}, 'Kind', kind), el('label', {}, 'Backend', type), el('label', {}, 'Expires', days)], 'Add a key', async () => {
-		shown.prepend(el('div', {class: 'panel'}, await newKey(id, {kind: kind.value, days: Number(days.value), keyType: type.value, name: name.value.trim() || undefined})))
+	return [form([el('label', {}, 'Name of the key', name), takesApiKeys && el('label', {}, 'Kind', kind), el('label', {}, 'Backend', type), el('label', {}, 'Expires', days), apisField], 'Add a key', async () => {
+		const apiIds = apis.value ? [...apis.selectedOptions].map(option => option.value) : undefined
+		shown.prepend(el('div', {class: 'panel'}, await newKey(id, {kind: kind.value, days: Number(days.value), keyType: type.value, apiIds, name: name.value.trim() || undefined})))
 		name.value = ''
 		await again()
 	}, 'row'), shown]

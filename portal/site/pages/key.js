@@ -24,17 +24,17 @@ export const tokenCommand = ({url, selfSigned}, scopes) => [`curl${selfSigned ? 
 
 const scopesOf = api => [...new Set(api.operations.flatMap(operation => operation.scopes ?? []))]
 const copyable = value => [el('code', {}, value.length > 60 ? `${value.slice(0, 36)}…${value.slice(-4)}` : value), ' ', copyButton(() => value)]
-export const issueApiKey = async (application, seconds, type = 'PRODUCTION', name) =>
-	(await ask('POST', store(`/applications/${application}/api-keys/${type}/generate`), {validityPeriod: seconds, name})).apikey
+export const issueApiKey = async (application, seconds, apiIds, type = 'PRODUCTION', name) =>
+	(await ask('POST', store(`/applications/${application}/api-keys/${type}/generate`), {validityPeriod: seconds, name, apiIds})).apikey
 
 // {accessToken, validityTime} with all scopes of the API. Without seconds, it lasts as long as those of programs.
 export const issueToken = (application, api, seconds) =>
-	ask('POST', store(`/applications/${application}/keys/PRODUCTION/generate-token`), {validityPeriod: seconds, scopes: scopesOf(api)})
+	ask('POST', store(`/applications/${application}/keys/PRODUCTION/generate-token`), {validityPeriod: seconds, scopes: scopesOf(api), apiIds: [api.id]})
 
 // Makes a key of kind 'secret' or 'apiKey', and returns the only view that there will be of it. days 0: no end.
-export async function newKey(application, {kind, days, keyType, name, scopes = []}) {
+export async function newKey(application, {kind, days, keyType, name, apiIds, scopes = []}) {
 	const once = noun => el('p', {}, el('strong', {}, `Copy the ${noun} now: it is not shown again.`), days > 0 && ` It expires in ${days} days.`)
-	if (kind === 'apiKey') return [once('API key'), facts(['API key', copyable(await issueApiKey(application, days * DAY_S || -1, keyType, name))])]
+	if (kind === 'apiKey') return [once('API key'), facts(['API key', copyable(await issueApiKey(application, days * DAY_S || -1, apiIds, keyType, name))])]
 	const service = await get(portal('/token-service'))
 	const {consumerKey, consumerSecret} = await ask('POST', portal(`/applications/${application}/keys`), {keyType, validityDays: days, name})
 	return [once('secret'), facts(['Client ID', copyable(consumerKey)], ['Client secret', copyable(consumerSecret)]),
@@ -66,7 +66,7 @@ export class Credentials extends EventTarget {
 	}
 
 	async #issue(kind) {
-		if (kind === 'apiKey') return issueApiKey(this.application, CONSOLE_S)
+		if (kind === 'apiKey') return issueApiKey(this.application, CONSOLE_S, [this.#api.id])
 		return (await issueToken(this.application, this.#api, CONSOLE_S)).accessToken
 	}
 }
@@ -83,7 +83,7 @@ async function getKey(api, id, choice, credentials) {
 	const {status} = known ?? await ask('POST', store('/subscriptions'), {applicationId: id, apiId: api.id, ...choice})
 	if (status !== 'UNBLOCKED') return [obstacle(status)]
 	// An API key opens only the APIs that were subscribed to when it was made.
-	const key = (known || kindFor(api) === 'secret') && hasKey(application, api) ? null : await newKey(id, {kind: kindFor(api), days: DEFAULT_DAYS, keyType: 'PRODUCTION', scopes: scopesOf(api)})
+	const key = (known || kindFor(api) === 'secret') && hasKey(application, api) ? null : await newKey(id, {kind: kindFor(api), days: DEFAULT_DAYS, keyType: 'PRODUCTION', apiIds: [api.id], scopes: scopesOf(api)})
 	credentials.use(id)
 	return [[ready(application), !key && soft('It has a key already. If you do not have that key, add another on the page of the application.')], key]
 }

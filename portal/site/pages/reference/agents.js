@@ -49,7 +49,7 @@ function configurationView(api, tools, credentials) {
 	async function fill() {
 		const {application} = credentials
 		if (!application) throw new Error('Press “Get a key” first.')
-		const secret = server.kind === 'token' ? (await issueToken(application, api, days * DAY_S)).accessToken : await issueApiKey(application, days * DAY_S)
+		const secret = server.kind === 'token' ? (await issueToken(application, api, days * DAY_S)).accessToken : await issueApiKey(application, days * DAY_S, [api.id])
 		show(place, clients(api, serverOf(api, tools, secret)), el('p', {}, el('strong', {}, `Copy it now: the ${noun} is not shown again.`),
 			` It expires on ${day(now() + days * DAY_S)}. To end it earlier, revoke ${server.kind === 'token' ? 'all production secrets' : 'it'} on the page of the application.`))
 	}

@@ -323,6 +323,37 @@ static const char *revoked(struct scene *s)
 	return text ? text : "";
 }
 
+static void api_key_covers_all_selected_apis_or_is_refused(void **state)
+{
+	static const char *const invalid[] = { "{'apiIds':[]}", "{'apiIds':'a'}", "{'apiIds':[7]}",
+		"{'apiIds':['unknown']}" };
+	struct scene *s = *state;
+	const char *app = make(s, "mine");
+	const char *generate =
+		arena_printf(s->a, STORE "/applications/%s/api-keys/PRODUCTION/generate", app);
+	const char *subscriptions[25];
+	const char *apis[25];
+	struct answer refusal;
+
+	for (size_t i = 0; i < ARRAY_LEN(apis); i++) {
+		apis[i] = put_running(s, arena_printf(s->a, "Department-number-%zu", i), "v1", "");
+		subscriptions[i] = arena_printf(s->a, STORE "/subscriptions/%s",
+			text_of(subscribe(s, app, apis[i], "Gold").json, "subscriptionId"));
+	}
+	refusal = ask(s, "POST", generate, NULL);
+	assert_int_equal(refusal.status, 409);
+	assert_non_null(strstr(refusal.description, "of these 25 APIs"));
+	for (size_t i = 0; i < ARRAY_LEN(invalid); i++)
+		assert_int_equal(ask(s, "POST", generate, invalid[i]).status, 400);
+	assert_int_equal(
+		ask(s, "POST", generate, arena_printf(s->a, "{'apiIds':['%s']}", apis[0])).status,
+		200);
+	assert_int_equal(ask(s, "DELETE", subscriptions[1], NULL).status, 200);
+	assert_null(strstr(revoked(s), "-k."));
+	assert_int_equal(ask(s, "DELETE", subscriptions[0], NULL).status, 200);
+	assert_non_null(strstr(revoked(s), "-k."));
+}
+
 static void api_keys_end_with_their_subscription_or_application(void **state)
 {
 	struct scene *s = *state;
@@ -493,6 +524,7 @@ int main(void)
 		SCENE_TEST(api_with_subscribers_is_not_deleted),
 		SCENE_TEST(keys_are_made_read_and_renewed),
 		SCENE_TEST(api_keys_are_made_and_revoked),
+		SCENE_TEST(api_key_covers_all_selected_apis_or_is_refused),
 		SCENE_TEST(api_keys_end_with_their_subscription_or_application),
 		SCENE_TEST(subscription_to_an_api_that_is_gone_is_not_listed),
 		SCENE_TEST(application_moves_with_its_subscriptions),

@@ -18,7 +18,7 @@ static void issue(struct txn *t)
 	if (!txn_get(t, (struct ref){ KIND_PORTAL_APPLICATION, "wso2", APPLICATION }, &object))
 		return;
 	application_decode(t->arena, object, &app);
-	if (!long_key_issue(t, &app, KEY_PRODUCTION, validity_s, &key))
+	if (!long_key_issue(t, &app, KEY_PRODUCTION, NULL, validity_s, &key))
 		return;
 	claims = signing_verify(t->arena, &keyring_get(t)->keys[KEYRING_API_KEYS], key);
 	txn_update(t, object, application_json(t->arena, &app, "wso2"));
