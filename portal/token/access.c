@@ -113,8 +113,8 @@ bool access_token_issue_for(struct txn *t, const struct application *app, enum k
 			ret->scope, t->now_s + ret->expires_in_s);
 		return ret->text != NULL;
 	}
-	claims = claims_of(
-		t, app, type, &request->resources, MAX_CLAIMS - OTHER_CLAIMS - strlen(ret->scope));
+	apis = claims_apis_with_scope(t, &apis, ret->scope);
+	claims = claims_of(t, app, type, &apis, MAX_CLAIMS - OTHER_CLAIMS - strlen(ret->scope));
 	add_standard_claims(t, claims, jti, ret->scope, t->now_s, t->now_s + ret->expires_in_s);
 	ret->text = signing_token(t->arena, &k->keys[KEYRING_CURRENT], claims);
 	return true;
@@ -161,7 +161,7 @@ static const struct json *opaque_claims(struct txn *t, const struct application 
 	const struct vec resources = json_texts(t->arena, json_get(content, "resources"));
 	const struct vec apis = claims_apis(t, app, type, &resources);
 	const char *scope = claims_scope(t, app, type, &apis, json_get_str(content, "scope"));
-	struct json *claims = claims_of(t, app, type, &resources, SEAL_MAX_TEXT);
+	struct json *claims = claims_of(t, app, type, &apis, SEAL_MAX_TEXT);
 
 	add_standard_claims(t, claims, json_get_str(content, "jti"), scope,
 		json_get_int(content, "iat", 0), json_get_int(content, "exp", 0));

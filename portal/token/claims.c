@@ -132,6 +132,18 @@ const char *claims_scope(struct txn *t, const struct application *app, enum key_
 	return granted.ptr;
 }
 
+struct vec claims_apis_with_scope(struct txn *t, const struct vec *apis, const char *granted)
+{
+	struct vec known = { .n = 0 };
+
+	if (str_eq(granted, APPLICATION_SCOPE " default"))
+		return *apis;
+	vec_foreach (struct subscribed *, s, apis)
+		if (s->api->api.name || s->api->scopes)
+			vec_add(t->arena, &known, s);
+	return known;
+}
+
 const char *claims_response_scope(struct txn *t, const char *granted, const char *requested)
 {
 	/* `granted` begins with APPLICATION_SCOPE. Omit it if only other scopes were requested. */
@@ -181,16 +193,15 @@ static void add_apis(struct arena *a, struct json *claims, const struct vec *api
 }
 
 struct json *claims_of(struct txn *t, const struct application *app, enum key_type type,
-	const struct vec *resources, size_t max_bytes)
+	const struct vec *apis, size_t max_bytes)
 {
 	const char *client = client_id(t->arena, app->id, type);
-	struct vec apis = claims_apis(t, app, type, resources);
 	struct json *claims = json_format(t->arena,
 		"{'iss':%s,'sub':%s,'client_id':%s,'consumerKey':%s,'keytype':%s,"
 		"'application':{'owner':%s,'tier':%s,'name':%s,'id':%l,'uuid':null}}",
 		claims_issuer(t), arena_printf(t->arena, "%s@" TENANT, app->owner), client, client,
 		key_type_name(type), app->owner, app->policy, app->name, app->number);
 
-	add_apis(t->arena, claims, &apis, max_bytes);
+	add_apis(t->arena, claims, apis, max_bytes);
 	return claims;
 }

@@ -31,15 +31,19 @@ struct vec claims_apis(struct txn *t, const struct application *app, enum key_ty
 const char *claims_scope(struct txn *t, const struct application *app, enum key_type type,
 	const struct vec *apis, const char *scope);
 
+/* Returns the APIs that a JWT with the result of claims_scope may list. If a scope was granted,
+ * this omits the APIs that do not run, because they may restrict that scope once they do. */
+struct vec claims_apis_with_scope(struct txn *t, const struct vec *apis, const char *granted);
+
 /* Adapts the result of claims_scope for a token response. Clients such as oauthlib refuse scopes
  * that they did not request, so "am_application_scope" is left out if the request names only
  * others. */
 const char *claims_response_scope(struct txn *t, const char *granted, const char *requested);
 
-/* Returns all claims except scope, aud, iat, exp and jti, with as many subscriptions as fit into
+/* Returns all claims except scope, aud, iat, exp and jti, with as many of the APIs as fit into
  * max_bytes. */
 struct json *claims_of(struct txn *t, const struct application *app, enum key_type type,
-	const struct vec *resources, size_t max_bytes);
+	const struct vec *apis, size_t max_bytes);
 
 /* Returns the issuer of all tokens. */
 const char *claims_issuer(const struct txn *t);

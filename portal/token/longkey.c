@@ -117,7 +117,7 @@ struct long_key *long_key_issue(struct txn *t, struct application *app, enum key
 	const struct keyring *k = keyring_get(t);
 	const char *family = k ? family_choose(t, app, type) : NULL;
 	const struct vec apis = claims_apis(t, app, type, resources);
-	struct json *claims = claims_of(t, app, type, resources, MAX_CLAIMS);
+	struct json *claims = claims_of(t, app, type, &apis, MAX_CLAIMS);
 	const struct json *covered = family ? subscriptions_covered(t, &apis, claims) : NULL;
 	struct long_key *key;
 
