@@ -77,9 +77,7 @@ struct vec claims_apis(struct txn *t, const struct application *app, enum key_ty
 
 /* ---- scopes ---- */
 
-/* Returns the groups that the owner had at the last sign-in. An owner without such a record, such
- * as a team, has the groups that are stored with the key. */
-static struct vec owner_groups(struct txn *t, const struct application *app, enum key_type type)
+struct vec claims_owner_groups(struct txn *t, const struct application *app, enum key_type type)
 {
 	const char *text = binding_watched(t, t->arena, app->owner).groups;
 	struct err ignored; /* a damaged record grants no group */
@@ -117,7 +115,7 @@ static bool scope_is_allowed(const struct vec *groups, const struct vec *apis, c
 const char *claims_scope(struct txn *t, const struct application *app, enum key_type type,
 	const struct vec *apis, const char *scope)
 {
-	const struct vec groups = owner_groups(t, app, type);
+	const struct vec groups = claims_owner_groups(t, app, type);
 	char *rest = arena_dup(t->arena, scope ? scope : "");
 	struct str granted;
 	char *word;
