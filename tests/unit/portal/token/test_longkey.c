@@ -1,5 +1,6 @@
 /* Long-lived API keys: what gateways can check of them, and how they end. */
 #include "gateway/core/auth/apikey.h"
+#include "portal/keys/marks.h"
 #include "portal/keys/signing.h"
 #include "portal/token/longkey.h"
 #include "tests/unit/portal/token/scene.h"
@@ -128,7 +129,7 @@ static void revoked_key_is_in_the_live_text_until_it_would_have_ended(void **sta
 	assert_int_equal(scene_application(s).long_keys.n, 0);
 	assert_string_equal(scene_get(s, "/gateway/live").text,
 		arena_printf(s->a, "%s\n", json_get_str(claims, "jti")));
-	s->memory.now_ms += 60 * 1000;
+	s->memory.now_ms += (60 + MARKS_SKEW_S) * 1000;
 	assert_string_equal(scene_get(s, "/gateway/live").text, "");
 }
 
@@ -142,6 +143,8 @@ static void keys_end_with_the_subscription_that_they_name(void **state)
 	(void)scene_run(s, issue);
 	before = json_get_str(claims, "jti");
 	app = scene_application(s);
+	/* Keys of earlier releases do not record their subscriptions. */
+	((struct long_key *)app.long_keys.at[0])->subscriptions = NULL;
 	((struct subscription *)app.subscriptions.at[0])->since_s = s->memory.now_ms / 1000 + 5;
 	scene_write(s, &app);
 	s->memory.now_ms += 5 * 1000;
@@ -166,7 +169,7 @@ static void one_line_ends_all_keys_of_an_application(void **state)
 	(void)scene_run(s, issue);
 	id = json_get_str(claims, "jti");
 	assert_int_equal(scene_run(s, revoke_all).response.status, 200);
-	s->memory.now_ms += 89 * 1000;
+	s->memory.now_ms += (89 + MARKS_SKEW_S) * 1000;
 	assert_string_equal(scene_get(s, "/gateway/live").text,
 		arena_printf(s->a, "%.*s.*\n", (int)strcspn(id, "."), id));
 	s->memory.now_ms += 60 * 1000;
@@ -183,6 +186,8 @@ static void too_many_keys_are_refused_until_one_ends(void **state)
 	to_revoke = key;
 	assert_int_equal(scene_run(s, issue).response.status, 409);
 	(void)scene_run(s, revoke);
+	assert_int_equal(scene_run(s, issue).response.status, 200);
+	s->memory.now_ms += 60 * 1000;
 	assert_int_equal(scene_run(s, issue).response.status, 200);
 }
 
