@@ -3,6 +3,7 @@
 #include <openssl/evp.h>
 
 #include "gateway/core/auth/apikey.h"
+#include "gateway/core/auth/challenge.h"
 #include "gateway/core/auth/claim_rule.h"
 #include "gateway/core/auth/jwt/jwks.h"
 #include "gateway/core/auth/jwt/token_cache.h"
@@ -396,7 +397,7 @@ static bool caller_is_admitted(struct decision *d)
 {
 	const struct contract_api *api = d->route.api;
 
-	if (credentials_are_needed(d) && !caller_is_authorized(d))
+	if (!caller_is_authorized(d))
 		return false;
 	if (api->request_headers || api->authorization)
 		d->request = request_settle(d->a, d->request, d->token, d->verdict);
@@ -449,7 +450,7 @@ void core_decide(
 		i++;
 	if (i == ARRAY_LEN(steps))
 		forward(&d);
-	else if (ret->status == 401)
+	else
 		challenges_add(&d);
 	if (d.mcp)
 		mcp_conclude(&d);

@@ -106,20 +106,14 @@ bool decision_has_method(struct decision *d, enum method method, const char *all
 /* ---- steps ---- */
 
 bool client_is_known(struct decision *d); /* authenticate.c: by a certificate, if one is needed */
-bool credentials_are_needed(const struct decision *d);
 
-/* authenticate.c: the caller satisfies an entry of the operation's `security`. */
+/* authenticate.c: the caller satisfies an entry of the operation's `security`, or need not. */
 bool caller_is_authorized(struct decision *d);
-void challenges_add(struct decision *d); /* WWW-Authenticate */
 
 /* deny.c. The first is called whenever core.credentials change. The second fills t->values from
  * t->payload, before t is cached. */
 void deny_lists_update(struct core *core);
 void token_select_values(struct arena *a, const struct core *core, struct token *t);
-
-/* t is d->key, or the credentials of the header. So that no other Security is a way around a list,
- * it meets those of all the operation's Securities with its issuer, or else with its type. */
-bool caller_is_not_denied(struct decision *d, const struct token *t);
 
 /* authorization.c: for an API that has a service. */
 bool service_allows_call(struct decision *d);

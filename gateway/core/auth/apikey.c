@@ -185,15 +185,11 @@ bool portal_key_read(
 	return p.token.signer != NULL;
 }
 
-enum refusal_id portal_key_judge(const struct api_key_portal *portal, const struct token *key,
-	const struct contract_api *api, const char *object, int64_t skew_s, int64_t now_s)
+enum refusal_id portal_key_judge(
+	const struct api_key_portal *portal, const struct token *key, int64_t skew_s, int64_t now_s)
 {
 	const struct contract_issuer issuer = { .issuer = portal->issuer,
 		.audience = API_KEY_PORTAL_AUDIENCE };
-	enum refusal_id why = token_claims(key, &issuer, skew_s, now_s);
 
-	if (why)
-		return why;
-	return token_is_subscribed(key, api->title, api->version, object) ? REFUSAL_NONE
-									  : REFUSAL_SUBSCRIPTION;
+	return token_claims(key, &issuer, skew_s, now_s);
 }

@@ -51,8 +51,8 @@ enum refusal_id api_key_judge(const struct credential_set *set, const struct tok
 bool portal_key_read(struct arena *a, const struct api_key_portal *portal, struct span sent,
 	struct token *ret) MUST_CHECK;
 
-/* As api_key_judge. object: the contract's. */
+/* Checks the key's issuer, audience and lifetime. */
 enum refusal_id portal_key_judge(const struct api_key_portal *portal, const struct token *key,
-	const struct contract_api *api, const char *object, int64_t skew_s, int64_t now_s);
+	int64_t skew_s, int64_t now_s);
 
 #endif

@@ -1,10 +1,10 @@
 /* Who calls, and whether that satisfies an entry of the operation's `security`. */
 #include "gateway/core/auth/apikey.h"
-#include "gateway/core/auth/claim_rule.h"
 #include "gateway/core/auth/consumers.h"
 #include "gateway/core/auth/credentials.h"
 #include "gateway/core/auth/jwt/claims.h"
 #include "gateway/core/auth/jwt/token_cache.h"
+#include "gateway/core/auth/permission.h"
 #include "gateway/core/auth/place.h"
 #include "gateway/core/auth/revoked.h"
 #include "gateway/core/cors.h"
@@ -161,8 +161,7 @@ static bool issued_key_is_valid(struct decision *d, const struct credential_set 
 	const char *audience =
 		d->key.signer ? API_KEY_PORTAL_AUDIENCE : set->rules[set->n_rules - 1].audience;
 	enum refusal_id why =
-		d->key.signer ? portal_key_judge(&d->core->portal, &d->key, d->route.api, c->object,
-					c->clock_skew_s, now_s)
+		d->key.signer ? portal_key_judge(&d->core->portal, &d->key, c->clock_skew_s, now_s)
 			      : api_key_judge(set, &d->key, d->route.api, c->clock_skew_s, now_s);
 
 	if (why == REFUSAL_AUDIENCE)
@@ -199,19 +198,6 @@ static struct span text_copy(struct arena *a, const char *text)
 	return span_of(str_empty(text) ? "" : arena_dup(a, text));
 }
 
-static bool scopes_suffice(
-	const struct decision *d, const struct contract_requirement *r, const struct token *t)
-{
-	const struct contract_words *scopes = &r->scopes;
-
-	if (scopes->n == 0 || t->is_judged)
-		return true;
-	for (size_t i = 0; d->verdict->operation->all_scopes && i < scopes->n; i++)
-		if (!token_has_scope(t, &scopes->at[i], 1))
-			return false;
-	return token_has_scope(t, scopes->at, scopes->n);
-}
-
 static void caller_describe(struct decision *d)
 {
 	const struct token *t = d->token;
@@ -231,53 +217,84 @@ static void caller_describe(struct decision *d)
 				t->introspected.bytes };
 }
 
-static bool claims_suffice(struct decision *d)
+static struct permission header_permission(const struct decision *d)
 {
-	const struct claim_rule *unmet =
-		claim_rules_find_unmet(&d->verdict->operation->claims, d->token);
+	struct credential c = { .kind = CREDENTIAL_PASSWORD,
+		.token = d->token,
+		.required_scopes = d->required->scopes };
 
-	if (!unmet)
-		return true;
-	d->verdict->detail = claim_rule_explain(d->a, unmet, d->token);
-	return decision_refuse(d, REFUSAL_CLAIM);
+	if (d->issuer) {
+		c.kind = CREDENTIAL_JWT;
+		c.needs_subscription = d->issuer->validate_subscription;
+	} else if (d->is_opaque) {
+		c.kind = CREDENTIAL_OPAQUE_TOKEN;
+		c.needs_subscription = d->token->needs_subscription;
+	}
+	return permission_decide(d, &c);
 }
 
-/* Claims go before scopes: a client would ask for more scopes in vain. */
-static bool caller_is_permitted(struct decision *d, bool keys_have_scopes)
-{
-	const struct contract_api *api = d->route.api;
-
-	if (d->core->has_deny_lists && !d->required->is_key && !caller_is_not_denied(d, d->token))
-		return false;
-	if (revoked_blocks_api(d->core->live))
-		return decision_refuse(d, REFUSAL_API_BLOCKED);
-	if (d->verdict->operation->claims.n > 0 && !claims_suffice(d))
-		return false;
-	if (!keys_have_scopes ||
-		(!d->required->is_key && !scopes_suffice(d, d->required, d->token)))
-		return decision_refuse(d, d->is_opaque ? REFUSAL_OPAQUE_SCOPE : REFUSAL_SCOPE);
-	if ((d->token->needs_subscription || (d->issuer && d->issuer->validate_subscription)) &&
-		!token_is_subscribed(d->token, api->title, api->version, d->core->contract->object))
-		return decision_refuse(d, REFUSAL_SUBSCRIPTION);
-	return true;
-}
-
-/* d->required, and all API keys of its entry. first_key is optional. */
-static bool entry_is_satisfied(struct decision *d, struct span first_key)
+/* Returns the next API key of the entry that is being tried, or its first if `previous` is NULL. */
+static const struct contract_requirement *entry_next_key(
+	const struct decision *d, const struct contract_requirement *previous)
 {
 	const struct contract_operation *op = d->verdict->operation;
+	const struct contract_requirement *r = previous ? previous + 1 : op->requirements;
+
+	for (; r < op->requirements + op->n_requirements; r++)
+		if (r->is_key && r->entry == d->required->entry)
+			return r;
+	return NULL;
+}
+
+static struct permission key_permission(
+	const struct decision *d, const struct contract_requirement *r)
+{
+	/* In an entry that has only keys, the last one identifies the caller. */
+	struct credential c = { .kind = CREDENTIAL_GATEWAY_KEY,
+		.token = &d->key,
+		.required_scopes = r->scopes,
+		.is_additional = !d->required->is_key || entry_next_key(d, r) };
+
+	if (d->key.is_consumer) {
+		c.kind = CREDENTIAL_CONSUMER_KEY;
+	} else if (d->key.signer) {
+		c.kind = CREDENTIAL_PORTAL_KEY;
+		c.needs_subscription = true;
+	}
+	return permission_decide(d, &c);
+}
+
+/* Returns the earlier refusal, unless the later one is the only one or has a higher rank. */
+static struct permission permissions_combine(struct permission earlier, struct permission later)
+{
+	if (!earlier.refusal || refusals[later.refusal].rank > refusals[earlier.refusal].rank)
+		return later;
+	return earlier;
+}
+
+static bool permission_enforce(struct decision *d, struct permission p)
+{
+	if (!p.refusal)
+		return true;
+	d->verdict->detail = p.detail;
+	return decision_refuse(d, p.refusal);
+}
+
+/* Checks d->required, and all API keys of its entry. first_key is optional. A missing or invalid
+ * credential is reported rather than a lack of permission. */
+static bool entry_is_satisfied(struct decision *d, struct span first_key)
+{
+	const struct contract_requirement *r = NULL;
+	struct permission permission = { REFUSAL_NONE, NULL };
 	bool ok = d->required->is_key || header_is_good(d);
-	bool keys_have_scopes = true;
 	struct span key;
 
-	for (size_t i = 0; ok && i < op->n_requirements; i++) {
-		const struct contract_requirement *r = &op->requirements[i];
-
-		if (!r->is_key || r->entry != d->required->entry)
-			continue;
-		ok = key_is_good(d, r->schemes[0], r == d->required ? first_key : span_of("")) &&
-		     (!d->core->has_deny_lists || caller_is_not_denied(d, &d->key));
-		keys_have_scopes = keys_have_scopes && ok && scopes_suffice(d, r, &d->key);
+	if (ok && !d->required->is_key)
+		permission = header_permission(d);
+	while (ok && (r = entry_next_key(d, r))) {
+		ok = key_is_good(d, r->schemes[0], r == d->required ? first_key : span_of(""));
+		if (ok)
+			permission = permissions_combine(permission, key_permission(d, r));
 	}
 	if (!d->token)
 		return false;
@@ -286,9 +303,10 @@ static bool entry_is_satisfied(struct decision *d, struct span first_key)
 	if (key.n > 0)
 		d->verdict->key_id = (struct span){ arena_dupn(d->a, key.at, key.n), key.n };
 	d->verdict->application_id = text_copy(d->a, d->token->application_id);
-	if (ok || d->verdict->refusal == REFUSAL_DENIED)
-		caller_describe(d);
-	return ok && caller_is_permitted(d, keys_have_scopes);
+	if (!ok)
+		return false;
+	caller_describe(d);
+	return permission_enforce(d, permission);
 }
 
 /* An API key is tried by itself only where its entry has nothing but keys. */
@@ -315,17 +333,6 @@ bool client_is_known(struct decision *d)
 		d->request->client_is_verified)
 		return true;
 	return decision_refuse(d, REFUSAL_NO_CLIENT_CERTIFICATE);
-}
-
-/* Where a certificate suffices, credentials that are sent all the same have to be good. */
-bool credentials_are_needed(const struct decision *d)
-{
-	const struct contract_operation *op = d->verdict->operation;
-	struct span value;
-
-	return op->secured && (!op->optional || !d->request->client_is_verified ||
-				      decision_header(d, d->route.api->auth_header, &value) > 0 ||
-				      token_find_elsewhere(d, &value) == REFUSAL_NONE);
 }
 
 /* The portal signs its tokens as it signs its keys. */
@@ -368,7 +375,7 @@ static bool bearer_key_is_good(struct decision *d, struct verdict *best)
 	return false;
 }
 
-bool caller_is_authorized(struct decision *d)
+static bool any_entry_is_satisfied(struct decision *d)
 {
 	const struct contract_operation *op = d->verdict->operation;
 	struct verdict *best = NULL;
@@ -408,27 +415,40 @@ bool caller_is_authorized(struct decision *d)
 	return false;
 }
 
-void challenges_add(struct decision *d)
+/* Returns whether the request has something in any place from which the operation reads
+ * credentials. */
+static bool credentials_are_sent(const struct decision *d)
 {
-	const struct contract_operation *op = d->verdict->operation; /* /apikey has none */
-	const char *const texts[] = {
-		[SCHEME_BASIC] = "Basic realm=\"api\", charset=\"UTF-8\"",
-		[SCHEME_OAUTH] = d->verdict->fault_code == refusals[REFUSAL_INACTIVE].code &&
-						 d->credentials.n > 0
-					 ? "Bearer realm=\"api\", error=\"invalid_token\""
-					 : "Bearer realm=\"api\"",
-		[SCHEME_API_KEY] = "ApiKey realm=\"api\"",
-	};
-	bool accepted[ARRAY_LEN(texts)] = {
-		[SCHEME_BASIC] = !op, [SCHEME_OAUTH] = op && op->n_issuers > 0
-	};
-	struct answer_header *headers = arena_alloc(d->a, ARRAY_LEN(texts) * sizeof(*headers));
+	const struct contract_operation *op = d->verdict->operation;
+	struct span value;
 
-	for (size_t i = 0; op && i < op->n_schemes; i++)
-		accepted[d->core->contract->schemes[op->schemes[i]].type] = true;
-	d->verdict->headers = headers;
-	for (size_t i = 0; i < ARRAY_LEN(texts); i++)
-		if (accepted[i])
-			headers[d->verdict->n_headers++] =
-				(struct answer_header){ "WWW-Authenticate", texts[i] };
+	if (decision_header(d, d->route.api->auth_header, &value) > 0 ||
+		token_find_elsewhere(d, &value) == REFUSAL_NONE)
+		return true;
+	for (size_t i = 0; i < op->n_schemes; i++) {
+		const struct contract_scheme *s = &d->core->contract->schemes[op->schemes[i]];
+
+		if (s->type == SCHEME_API_KEY && key_find(d, s, &value) > 0)
+			return true;
+	}
+	return false;
+}
+
+static struct permission certificate_permission(const struct decision *d)
+{
+	const struct token nobody = token_empty();
+
+	return permission_decide(
+		d, &(struct credential){ .kind = CREDENTIAL_CERTIFICATE, .token = &nobody });
+}
+
+bool caller_is_authorized(struct decision *d)
+{
+	const struct contract_operation *op = d->verdict->operation;
+
+	if (!op->secured)
+		return true;
+	if (op->optional && d->request->client_is_verified && !credentials_are_sent(d))
+		return permission_enforce(d, certificate_permission(d));
+	return any_entry_is_satisfied(d);
 }

@@ -5,6 +5,7 @@
  * API keys or opaque tokens). Each has one credential set, which contains its deny list. */
 #include "gateway/core/auth/claim_rule.h"
 #include "gateway/core/auth/credentials.h"
+#include "gateway/core/auth/permission.h"
 #include "gateway/core/decision.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -82,79 +83,89 @@ void token_select_values(struct arena *a, const struct core *core, struct token 
 
 /* Matches a deny rule. For an opaque token, `sub` also matches the username, because that is what
  * the log shows as `user`, and people copy it from there. */
-static enum claim_match rule_match(
-	const struct decision *d, const struct claim_rule *rule, const struct token *t)
+static enum claim_match rule_match(const struct claim_rule *rule, const struct credential *c)
 {
-	if (d->is_opaque && str_eq(rule->name, "sub") && map_get(&rule->set, span_of(t->subject)))
+	const struct token *t = c->token;
+
+	if (c->kind == CREDENTIAL_OPAQUE_TOKEN && str_eq(rule->name, "sub") &&
+		map_get(&rule->set, span_of(t->subject)))
 		return CLAIM_MATCHES;
+	if (t->has_partial_claims && !claim_has(t, rule->name, NULL))
+		return CLAIM_UNREADABLE;
 	return claim_rule_match(rule, t);
 }
 
-/* Returns true if no rule of the deny list matches the token, and otherwise refuses the request. A
- * claim that cannot be read counts as a match. */
-static bool list_admits(struct decision *d, const struct token *t, const struct claim_rules *deny,
-	const char *security)
+/* Refuses the caller if a rule of the deny list matches. A claim that cannot be read counts as a
+ * match. */
+static struct permission list_apply(struct arena *a, const struct credential *c,
+	const struct claim_rules *deny, const char *security)
 {
 	for (size_t i = 0; i < deny->n; i++) {
-		const enum claim_match match = rule_match(d, &deny->at[i], t);
+		const enum claim_match match = rule_match(&deny->at[i], c);
 
-		if (match == CLAIM_DIFFERS)
-			continue;
-		d->verdict->detail = arena_printf(d->a, "claim %s %s deny of Security %s",
-			deny->at[i].name, match == CLAIM_MATCHES ? "matches" : "cannot be read for",
-			security);
-		return decision_refuse(d, REFUSAL_DENIED);
+		if (match != CLAIM_DIFFERS)
+			return (struct permission){ REFUSAL_DENIED,
+				arena_printf(a, "claim %s %s deny of Security %s", deny->at[i].name,
+					match == CLAIM_MATCHES ? "matches" : "cannot be read for",
+					security) };
+	}
+	return (struct permission){ REFUSAL_NONE, NULL };
+}
+
+/* An opaque token whose key manager names no issuer could be from any. */
+static bool issuer_may_know(const struct contract_issuer *s, const struct credential *c)
+{
+	return str_eq(s->issuer, c->token->issuer) ||
+	       (c->kind == CREDENTIAL_OPAQUE_TOKEN && str_empty(c->token->issuer));
+}
+
+static bool scheme_may_know(
+	const struct core *core, const struct contract_scheme *s, const struct credential *c)
+{
+	switch (c->kind) {
+	case CREDENTIAL_CERTIFICATE:
+		return false;
+	case CREDENTIAL_PASSWORD:
+		return s->type == SCHEME_BASIC;
+	case CREDENTIAL_CONSUMER_KEY:
+	case CREDENTIAL_GATEWAY_KEY:
+		return s->type == SCHEME_API_KEY;
+	case CREDENTIAL_PORTAL_KEY:
+		/* The portal could be the key manager. */
+		return s->type == SCHEME_API_KEY || s->type == SCHEME_OAUTH;
+	case CREDENTIAL_JWT:
+	case CREDENTIAL_OPAQUE_TOKEN:
+		/* A Security without consumers accepts the portal's keys. */
+		if (s->type == SCHEME_API_KEY)
+			return !s->has_consumers && str_eq(c->token->issuer, core->portal.issuer);
+		/* A key manager's issuer is not configured, so it could be the token's. */
+		return s->type == SCHEME_OAUTH;
 	}
 	return true;
 }
 
-/* Applies the deny list of each of the operation's Securities that has the token's issuer, even if
- * another Security verified the token. */
-static bool issuers_admit(struct decision *d, const struct token *t)
+struct permission deny_lists_match(const struct decision *d, const struct credential *c)
 {
 	const struct contract_operation *op = d->verdict->operation;
 	const struct core *core = d->core;
+	const struct credentials *files = core->credentials;
+	struct permission p = { REFUSAL_NONE, NULL };
 
-	for (size_t i = 0; i < op->n_issuers; i++) {
-		const struct contract_issuer *s = &core->contract->issuers[op->issuers[i]];
-
-		if (!str_eq(s->issuer, t->issuer) && s != d->issuer)
-			continue;
-		if (issuer_lacks_list(core, op->issuers[i]))
-			return decision_refuse(d, REFUSAL_CREDENTIALS_NOT_LOADED);
-		if (core->credentials &&
-			!list_admits(d, t, &core->credentials->issuers[op->issuers[i]].deny,
-				s->security))
-			return false;
-	}
-	return true;
-}
-
-static bool schemes_admit(struct decision *d, const struct token *t, enum scheme_type type)
-{
-	const struct contract_operation *op = d->verdict->operation;
-	const struct core *core = d->core;
-
-	for (size_t i = 0; core->credentials && i < op->n_schemes; i++) {
+	for (size_t i = 0; files && !p.refusal && i < op->n_schemes; i++) {
 		const struct contract_scheme *s = &core->contract->schemes[op->schemes[i]];
 
-		if (s->type == type &&
-			!list_admits(
-				d, t, &core->credentials->sets[op->schemes[i]].deny, s->security))
-			return false;
+		if (scheme_may_know(core, s, c))
+			p = list_apply(d->a, c, &files->sets[op->schemes[i]].deny, s->security);
 	}
-	return true;
-}
+	for (size_t i = 0; !p.refusal && i < op->n_issuers; i++) {
+		const struct contract_issuer *s = &core->contract->issuers[op->issuers[i]];
 
-/* Applies the deny lists for the caller's kind of credentials: an API key, a JWT, an opaque token
- * or a password. If it returns false, the request has been refused. */
-bool caller_is_not_denied(struct decision *d, const struct token *t)
-{
-	if (t == &d->key)
-		return schemes_admit(d, t, SCHEME_API_KEY);
-	if (d->issuer)
-		return issuers_admit(d, t);
-	if (d->is_opaque)
-		return schemes_admit(d, t, SCHEME_OAUTH) && issuers_admit(d, t);
-	return schemes_admit(d, t, SCHEME_BASIC);
+		if (!issuer_may_know(s, c))
+			continue;
+		if (issuer_lacks_list(core, op->issuers[i]))
+			p.refusal = REFUSAL_CREDENTIALS_NOT_LOADED;
+		else if (files)
+			p = list_apply(d->a, c, &files->issuers[op->issuers[i]].deny, s->security);
+	}
+	return p;
 }

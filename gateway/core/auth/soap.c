@@ -6,11 +6,14 @@
 
 #include "gateway/core/auth/introspection.h"
 #include "lib/base/arena.h"
+#include "lib/base/hash.h"
 #include "lib/base/str.h"
+#include "lib/json/json.h"
 
 #define ENVELOPE "http://schemas.xmlsoap.org/soap/envelope/"
 #define AXIS "http://org.apache.axis2/xsd"
 #define INFO "http://dto.impl.apimgt.carbon.wso2.org/xsd"
+#define PORTAL "urn:apim.wso2.com:portal"
 
 enum {
 	MS = 1000, /* of a second */
@@ -78,6 +81,9 @@ enum field {
 	STOP_ON_QUOTA,
 	VALIDITY_MS,
 	ISSUED_MS,
+	SUBSCRIBER,
+	SCOPES, /* occurs once for each scope */
+	PORTAL_HEADER,
 	FIELDS, /* also: none */
 };
 
@@ -96,7 +102,35 @@ static const char *const names[FIELDS] = {
 	[STOP_ON_QUOTA] = INFO " stopOnQuotaReach",
 	[VALIDITY_MS] = INFO " validityPeriod",
 	[ISSUED_MS] = INFO " issuedTime",
+	[SUBSCRIBER] = INFO " subscriber",
+	[SCOPES] = INFO " scopes",
+	[PORTAL_HEADER] = PORTAL " introspection",
 };
+
+/* The claims have the names that they have in API Manager's JWTs and introspection responses. */
+static const struct {
+	const char *name;
+	enum field field;
+} claims[] = {
+	{ "sub", USER },
+	{ "username", USER },
+	{ "client_id", CONSUMER_KEY },
+	{ "azp", CONSUMER_KEY },
+	{ "consumerKey", CONSUMER_KEY },
+	{ "keytype", KEY_TYPE },
+	{ "application.id", APPLICATION_ID },
+	{ "application.name", APPLICATION_NAME },
+	{ "application.tier", APPLICATION_TIER },
+	{ "application.owner", SUBSCRIBER },
+};
+
+bool soap_reveals_claim(const char *name)
+{
+	for (size_t i = 0; i < ARRAY_LEN(claims); i++)
+		if (str_eq(claims[i].name, name))
+			return true;
+	return false;
+}
 
 struct reading {
 	struct arena *a;
@@ -104,6 +138,8 @@ struct reading {
 	size_t depth;	/* elements that are open, */
 	size_t matched; /* and how many of them, from the outermost on, are those of levels */
 	bool is_found;	/* the last of levels was there */
+	bool is_in_header;
+	struct str scopes;
 	enum field field;
 	struct str text; /* of that field */
 	const char *values[FIELDS];
@@ -120,14 +156,22 @@ static void start_field(struct reading *r, const char *name)
 
 	while (f < FIELDS && strcmp(names[f], name) != 0)
 		f++;
-	if (f == FIELDS)
+	if (f == FIELDS || (f == PORTAL_HEADER) != r->is_in_header)
 		return;
 	if (r->values[f]) {
 		give_up(r);
 		return;
 	}
 	r->field = f;
-	str_init(&r->text, r->a, TOKEN_MAX_BYTES);
+	str_init(&r->text, r->a, f == PORTAL_HEADER ? INTROSPECTION_MAX_BYTES : TOKEN_MAX_BYTES);
+}
+
+/* Returns whether the element that begins is a child of the envelope's header or of `return`. */
+static bool element_may_be_field(const struct reading *r)
+{
+	if (r->is_in_header)
+		return r->depth == 2;
+	return r->matched == ARRAY_LEN(levels) && r->depth == r->matched;
 }
 
 static void XMLCALL on_start(void *data, const XML_Char *name, const XML_Char **attributes)
@@ -135,9 +179,11 @@ static void XMLCALL on_start(void *data, const XML_Char *name, const XML_Char **
 	struct reading *r = data;
 
 	(void)attributes;
+	if (r->depth == 1)
+		r->is_in_header = str_eq(name, ENVELOPE " Header");
 	if (r->field != FIELDS) {
 		give_up(r); /* fields have no parts */
-	} else if (r->matched == ARRAY_LEN(levels) && r->depth == r->matched) {
+	} else if (element_may_be_field(r)) {
 		start_field(r, name);
 	} else if (r->matched == r->depth && strcmp(name, levels[r->depth]) == 0) {
 		r->matched++;
@@ -169,7 +215,10 @@ static void XMLCALL on_end(void *data, const XML_Char *name)
 		r->matched = r->depth;
 	if (r->field == FIELDS)
 		return;
-	r->values[r->field] = r->text.ptr;
+	if (r->field != SCOPES)
+		r->values[r->field] = r->text.ptr;
+	else if (r->text.len > 0)
+		str_addf(&r->scopes, "%s%s", r->scopes.len > 0 ? " " : "", r->text.ptr);
 	r->field = FIELDS;
 }
 
@@ -191,6 +240,7 @@ static bool parse(struct reading *r, struct span body)
 	if (!p)
 		abort(); /* as arenas do */
 	r->parser = p;
+	str_init(&r->scopes, r->a, INTROSPECTION_MAX_BYTES);
 	XML_SetUserData(p, r);
 	XML_SetElementHandler(p, on_start, on_end);
 	XML_SetCharacterDataHandler(p, on_text);
@@ -251,6 +301,16 @@ static struct texts subscription(struct arena *a, const struct contract_api *api
 	return (struct texts){ s.ptr, s.len };
 }
 
+static const struct json *claims_read(const struct reading *r)
+{
+	struct json *payload = json_object(r->a);
+
+	for (size_t i = 0; i < ARRAY_LEN(claims); i++)
+		if (*value(r, claims[i].field))
+			json_set_str(r->a, payload, claims[i].name, value(r, claims[i].field));
+	return payload;
+}
+
 static void read_authorized(const struct reading *r, const struct core_question *q, int64_t now_s,
 	struct introspection *ret)
 {
@@ -258,6 +318,9 @@ static void read_authorized(const struct reading *r, const struct core_question 
 
 	ret->is_active = true;
 	t->is_judged = true;
+	t->has_partial_claims = true;
+	t->payload = claims_read(r);
+	t->scope = r->scopes.ptr;
 	t->subject = value(r, USER);
 	t->client = value(r, CONSUMER_KEY);
 	t->application_id = value(r, APPLICATION_ID);
@@ -284,6 +347,16 @@ static int refusal(const struct reading *r)
 	return (int)status;
 }
 
+/* Returns the JSON in the portal's header, or an empty span if it is not valid base64. */
+static struct span portal_header_decode(const struct reading *r)
+{
+	const char *encoded = value(r, PORTAL_HEADER);
+	size_t n = 0;
+	const char *text = base64_decode(r->a, encoded, strlen(encoded), &n);
+
+	return text ? (struct span){ text, n } : span_of("");
+}
+
 void soap_read(struct arena *a, const struct core_question *q, int status, struct span body,
 	int64_t now_s, int64_t believe_s, struct introspection *ret)
 {
@@ -293,6 +366,10 @@ void soap_read(struct arena *a, const struct core_question *q, int status, struc
 	if (!introspection_begin(a, status, now_s, believe_s, ret))
 		return;
 	authorized = parse(&r, body) ? value(&r, AUTHORIZED) : "";
+	if (*authorized && r.values[PORTAL_HEADER]) {
+		introspection_read(a, status, portal_header_decode(&r), now_s, believe_s, ret);
+		return;
+	}
 	if (str_eq(authorized, "true")) {
 		read_authorized(&r, q, now_s, ret);
 	} else if (!str_eq(authorized, "false")) {

@@ -5,6 +5,9 @@
  * there is one. It comes from a server that is only half trusted: what is not the one answer that
  * is expected (a document type, a field twice, another namespace) is a failure, entities are never
  * declared, and nothing outside of the answer is looked at.
+ *
+ * Our portal also sends its introspection response, in a SOAP header. The gateway then ignores the
+ * body, and decides by itself (ADR 141).
  */
 #ifndef GATEWAY_CORE_AUTH_SOAP_H
 #define GATEWAY_CORE_AUTH_SOAP_H
@@ -17,6 +20,9 @@ struct arena;
 struct introspection;
 
 #define SOAP_ACTION "urn:validateKey"
+
+/* Returns whether the body of a response has a field for this claim. */
+bool soap_reveals_claim(const char *name);
 
 /* Body of the question, text/xml in UTF-8. The token is printable ASCII. */
 struct span soap_question(struct arena *a, const struct core_question *q);

@@ -281,6 +281,7 @@ struct contract_operation {
 	const char **scopes; /* of all requirements */
 	size_t n_scopes;
 	bool all_scopes;	   /* else one of a requirement's suffices */
+	bool has_rule_scopes;	   /* its SOAP key manager does not know these scopes */
 	struct claim_rules claims; /* of the caller, whichever requirement admits it */
 	struct contract_requirement *requirements;
 	size_t n_requirements;

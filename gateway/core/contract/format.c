@@ -433,6 +433,7 @@ static const struct row operation_rows[] = {
 	{ "scopes", ROW_TEXT, LIST(scopes, n_scopes, CONTRACT_MAX_SCOPES), REQUIRED,
 		VALID(text_is_scope, "words") },
 	{ "allScopes", ROW_FLAG, ONE(all_scopes) },
+	{ "ruleScopes", ROW_FLAG, ONE(has_rule_scopes) },
 	{ "claims", ROW_OBJECT, CLAIMS },
 	{ "security", ROW_OBJECT, LIST(requirements, n_requirements, CONTRACT_MAX_REQUIREMENTS),
 		.form = &requirement_form, .is_written = operation_lists_requirements },

@@ -121,6 +121,7 @@ static bool security_is_stricter(
 	if (!theirs->secured)
 		return false;
 	if (!ours->secured || (ours->optional && !theirs->optional) ||
+		(theirs->has_rule_scopes && !ours->has_rule_scopes) ||
 		!claim_rules_imply(&ours->claims, &theirs->claims))
 		return true;
 	/* Each way to authenticate for `ours` must satisfy some requirement of `theirs`. */

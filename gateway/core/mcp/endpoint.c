@@ -120,7 +120,7 @@ static bool caller_may_use(struct decision *d, const struct mcp_tool *tool)
 {
 	d->verdict->path = tool->path;
 	d->verdict->operation = tool->operation;
-	return client_is_known(d) && (!credentials_are_needed(d) || caller_is_authorized(d));
+	return client_is_known(d) && caller_is_authorized(d);
 }
 
 static enum mcp_access access_of(enum refusal_id refusal)

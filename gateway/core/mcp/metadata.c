@@ -4,6 +4,7 @@
 
 #include <ctype.h>
 
+#include "gateway/core/auth/challenge.h"
 #include "gateway/core/cors.h"
 #include "gateway/core/decision.h"
 #include "gateway/core/fault.h"
@@ -100,20 +101,6 @@ static struct json *servers_of(const struct decision *d, const struct contract_a
 	return list;
 }
 
-/* Returns the name under which a client must request the scope from that server. Entra ID expects a
- * prefix, although its tokens contain only the short name. */
-static const char *scope_at_server(const struct decision *d, const struct contract_operation *op,
-	struct span server, const char *scope)
-{
-	for (size_t i = 0; i < op->n_issuers; i++) {
-		const struct contract_issuer *s = &d->core->contract->issuers[op->issuers[i]];
-
-		if (s->scope_prefix && span_is(server, s->issuer))
-			return arena_printf(d->a, "%s%s", s->scope_prefix, scope);
-	}
-	return scope;
-}
-
 static struct span server_first(const struct json *servers)
 {
 	return span_of(json_str(json_first(servers)));
@@ -189,33 +176,12 @@ bool mcp_metadata_handle(struct decision *d)
 
 /* ---- challenges ---- */
 
-/* Appends the challenge's scope parameter. For a caller with a token, the scopes are named as that
- * token's issuer expects them. */
-static void scopes_add(const struct decision *d, const struct json *servers, struct str *s)
-{
-	const struct verdict *v = d->verdict;
-	const struct contract_operation *op = v->operation;
-	const struct span server = v->issuer.n > 0 ? v->issuer : server_first(servers);
-	bool has_scope = false;
-
-	for (size_t i = 0; i < op->n_scopes; i++) {
-		const char *scope = scope_at_server(d, op, server, op->scopes[i]);
-
-		if (span_is_printable(span_of(scope)) && !strpbrk(scope, "\"\\")) {
-			str_addf(s, "%s%s", has_scope ? " " : ", scope=\"", scope);
-			has_scope = true;
-		}
-	}
-	str_add(s, has_scope ? "\"" : "");
-}
-
 /* Clients read only the first challenge, so Bearer goes before the others. */
 void mcp_challenge_add(struct decision *d, bool names_scopes)
 {
 	struct verdict *v = d->verdict;
 	struct answer_header *headers = arena_alloc(d->a, (v->n_headers + 2) * sizeof(*headers));
-	const char *bearer =
-		v->status == 403 ? "Bearer realm=\"api\", error=\"insufficient_scope\"" : NULL;
+	const char *bearer = v->status == 403 ? CHALLENGE_INSUFFICIENT_SCOPE : NULL;
 	const struct json *servers = servers_of(d, v->api);
 	size_t n = 1;
 	struct str s;
@@ -233,7 +199,7 @@ void mcp_challenge_add(struct decision *d, bool names_scopes)
 	if (json_len(servers) > 0)
 		str_addf(&s, ", resource_metadata=\"%s\"", url_of(d, v->api, MCP_METADATA_PATH));
 	if (names_scopes)
-		scopes_add(d, servers, &s);
+		challenge_add_scopes(d, v->issuer.n > 0 ? v->issuer : server_first(servers), &s);
 	headers[0] = (struct answer_header){ "WWW-Authenticate", s.overflow ? bearer : s.ptr };
 	if (v->cors.origin.n > 0)
 		headers[n++] = (struct answer_header){ "Access-Control-Expose-Headers",

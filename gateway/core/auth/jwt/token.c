@@ -291,10 +291,10 @@ bool subscription_is_for(const char *gateway, const char *object)
 	return str_empty(gateway) || str_empty(object) || strcmp(gateway, object) == 0;
 }
 
-/* The tier of the first subscription to that API; NULL when there is none. */
-static const char *subscription(
+struct token_subscription token_subscription_find(
 	const struct token *t, const char *name, const char *version, const char *object)
 {
+	struct token_subscription found = { 0 };
 	const char *end = t->subscribed.at + t->subscribed.bytes;
 
 	for (const char *p = t->subscribed.at; p < end;) {
@@ -303,21 +303,25 @@ static const char *subscription(
 		const char *gateway = tier + strlen(tier) + 1;
 
 		if (strcmp(p, name) == 0 && strcmp(entry_version, version) == 0 &&
-			subscription_is_for(gateway, object))
-			return tier;
+			subscription_is_for(gateway, object)) {
+			if (*gateway)
+				return (struct token_subscription){ tier, true };
+			if (!found.tier)
+				found.tier = tier;
+		}
 		p = gateway + strlen(gateway) + 1;
 	}
-	return NULL;
+	return found;
 }
 
 bool token_is_subscribed(
 	const struct token *t, const char *name, const char *version, const char *object)
 {
-	return subscription(t, name, version, object) != NULL;
+	return token_subscription_find(t, name, version, object).tier != NULL;
 }
 
 const char *token_subscription_tier(
 	const struct token *t, const char *name, const char *version, const char *object)
 {
-	return or_empty(subscription(t, name, version, object));
+	return or_empty(token_subscription_find(t, name, version, object).tier);
 }

@@ -56,6 +56,7 @@ struct token {
 	bool sandbox;
 	bool over_quota;	 /* the limit of its subscription refuses nothing */
 	bool needs_subscription; /* its key manager named the APIs that it is subscribed to */
+	bool has_partial_claims; /* its key manager reveals only some of its claims */
 	bool is_judged; /* whoever vouches for it looked at the operation, scopes included */
 	int refused;	/* the fault that a key manager named; 0: it named none */
 	const struct contract_key *signer; /* verified the signature; NULL: nobody yet */
@@ -114,6 +115,15 @@ bool token_has_scope(const struct token *t, const char *const *scopes, size_t n)
 /* An entry of subscribedAPIs may name the API object whose gateway it is for, since two namespaces
  * may have an API of the same title and version. Either may be unknown: NULL or "". */
 bool subscription_is_for(const char *gateway, const char *object);
+
+struct token_subscription {
+	const char *tier; /* NULL if the token has no subscription to the API */
+	bool names_gateway;
+};
+
+/* Finds the subscription to an API, and prefers one that names the gateway. */
+struct token_subscription token_subscription_find(
+	const struct token *t, const char *name, const char *version, const char *object);
 
 /* object: the contract's. */
 bool token_is_subscribed(

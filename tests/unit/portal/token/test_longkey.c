@@ -81,7 +81,6 @@ static void key_is_for_the_apis_of_its_application(void **state)
 /* What the gateway says of the key: NULL, or why not. */
 static const char *judged(struct scene *s, const char *text, const char *version)
 {
-	const struct contract_api api = { .title = "Online-Store", .version = version };
 	struct api_key_portal portal = { .issuer = "https://wso2apim:32001/oauth2/token" };
 	const char *keys = scene_get(s, "/oauth2/jwks").text;
 	struct token t = { .signer = NULL };
@@ -90,9 +89,9 @@ static const char *judged(struct scene *s, const char *text, const char *version
 	assert_true(jwks_read(s->a, keys, strlen(keys), &portal.keys, &err));
 	if (!portal_key_read(s->a, &portal, (struct span){ text, strlen(text) }, &t))
 		return "unknown";
-	return refusals[portal_key_judge(
-				&portal, &t, &api, "shop/online-store", 0, s->memory.now_ms / 1000)]
-		.reason;
+	if (!token_is_subscribed(&t, "Online-Store", version, "shop/online-store"))
+		return "subscription";
+	return refusals[portal_key_judge(&portal, &t, 0, s->memory.now_ms / 1000)].reason;
 }
 
 static void gateway_accepts_it_for_subscribed_apis(void **state)
