@@ -135,6 +135,7 @@ struct toolkit_security {
 	bool has_exact_endpoint; /* "oauth": endpoint is the Security's introspectionUrl */
 	bool is_own_default; /* the default Security is the namespace's, so an API may forward its
 				tokens */
+	const struct json *deny; /* the deny list, only for warnings; NULL if it is not known */
 };
 
 /* A TargetEndpoint by the name documents use, "products" or "products.backends", and where it is.

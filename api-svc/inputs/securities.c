@@ -136,6 +136,7 @@ static struct toolkit_security security_of_policy(
 		.type = security_type_name(policy->type),
 		.issuers = issuers,
 		.has_deny = policy->deny != NULL,
+		.deny = policy->deny,
 		.has_consumers = policy->consumers != NULL };
 
 	if (policy->type == SECURITY_JWT)

@@ -5,6 +5,7 @@
 #include "compiler/compile/limit.h"
 #include "compiler/compile/scripts.h"
 #include "compiler/compile/trust.h"
+#include "compiler/compile/unmet_guards.h"
 #include "compiler/document/openapi.h"
 #include "compiler/mcp/tools.h"
 #include "compiler/openapi/cors.h"
@@ -249,7 +250,7 @@ static void put_operation(
 	to->method = from->method;
 	to->id = from->id;
 	to->secured = from->secured;
-	to->optional = from->optional && to->claims.n == 0; /* a certificate has no claims */
+	to->optional = from->optional;
 	to->endpoint = from->production ? from->production->number : SIZE_MAX;
 	to->sandbox = from->sandbox ? from->sandbox->number : SIZE_MAX;
 	to->tier = limits_tier(&k->limits, &from->tier);
@@ -261,11 +262,11 @@ static void put_operation(
 		to->examples[to->n_examples++] = *e;
 	if (!from->secured)
 		return;
-	issuers_accepted(k->issuers, from, to);
 	to->n_scopes = from->scopes->n;
 	to->scopes = arena_alloc(k->a, (to->n_scopes + 1) * sizeof(*to->scopes));
 	for (size_t i = 0; i < to->n_scopes; i++)
 		to->scopes[i] = from->scopes->at[i];
+	issuers_accepted(k->issuers, from, to);
 }
 
 static void put_path(struct compiler *k, const struct model_path *from, struct contract_path *to)
@@ -382,6 +383,7 @@ static struct contract *emit(struct compiler *k)
 	c->apis = arena_alloc(k->a, k->models.n * sizeof(*c->apis));
 	vec_foreach (struct model *, m, &k->models) {
 		put_api(k, m, &c->apis[c->n_apis]);
+		unmet_guards_warn(k->in, m, c, &c->apis[c->n_apis]);
 		put_cors_headers(k->a, c, &c->apis[c->n_apis]);
 		forward_token_put(k->in, m, c, &c->apis[c->n_apis]);
 		tools_put(m, c, &c->apis[c->n_apis++]);

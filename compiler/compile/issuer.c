@@ -538,6 +538,22 @@ bool issuers_name_tiers(const struct issuers *s)
 	return false;
 }
 
+/* A gateway that derives the requirements asks no scopes of an API key. So if the default Security
+ * has keys, the scopes that they would need in a named Security are written out. */
+static void default_key_put(
+	const struct issuers *s, const struct model_operation *op, struct contract_operation *ret)
+{
+	const struct toolkit_security *security = s->by_default.securities[0];
+
+	if (!security_is_key(security) || ret->n_scopes == 0 ||
+		!(op->required_scopes || security->has_consumers))
+		return;
+	ret->requirements = arena_alloc(s->a, sizeof(*ret->requirements));
+	ret->requirements[ret->n_requirements++] = (struct contract_requirement){
+		.schemes = ret->schemes, .n_schemes = 1, .scopes = { ret->scopes, ret->n_scopes }
+	};
+}
+
 void issuers_accepted(
 	const struct issuers *s, const struct model_operation *op, struct contract_operation *ret)
 {
@@ -551,4 +567,9 @@ void issuers_accepted(
 	ret->n_schemes = set->n_schemes;
 	if (set != &s->by_default)
 		requirements_put(s->a, s->list, s->schemes, op, ret);
+	else
+		default_key_put(s, op, ret);
+	for (size_t i = 0; op->required_scopes && i < set->n_schemes; i++)
+		if (s->schemes[set->schemes[i]].is_soap)
+			ret->has_rule_scopes = ret->n_scopes > 0;
 }

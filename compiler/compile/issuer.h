@@ -27,7 +27,8 @@ bool issuers_key_manager(const struct issuers *s, struct contract_endpoint *ret)
 /* A key manager names tiers of APIs that no document knows. */
 bool issuers_name_tiers(const struct issuers *s);
 
-/* What an operation's `security` accepts, or else the default Security. */
+/* What an operation's `security` accepts, or else the default Security. ret->scopes must already be
+ * set. */
 void issuers_accepted(
 	const struct issuers *s, const struct model_operation *op, struct contract_operation *ret);
 

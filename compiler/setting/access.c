@@ -172,6 +172,21 @@ static void operation_apply(struct model *m, struct model_operation *op)
 	op->security = s;
 }
 
+/* Requires further credentials if the operation has guards that a client certificate cannot meet.
+ * The document's scopes belong to its other alternatives, unless the API has replaced those. */
+static void certificate_restrict(struct model *m, struct model_operation *op)
+{
+	const bool has_scopes = op->scopes->n > 0 && (op->required_scopes || m->securities);
+
+	if (!op->optional || (!has_scopes && op->contract.claims.n == 0))
+		return;
+	op->optional = false;
+	reader_warn(&m->reader, "GuardCannotBeMet", op->place,
+		"needs %s, which a client certificate does not have, so callers need further credentials; "
+		"confirm this with x-wso2-application-security: {optional: false} on the operation",
+		has_scopes ? "scopes" : "claims");
+}
+
 static void hidden_add(struct model *m, const struct json *v)
 {
 	vec_add(m->reader.a, &m->hidden, (void *)(uintptr_t)v);
@@ -215,8 +230,10 @@ void access_apply(struct model *m)
 	securities_check_use(m);
 	vec_foreach (struct model_path *, p, &m->paths) {
 		path_hide_operations(m, p);
-		vec_foreach (struct model_operation *, op, &p->operations)
+		vec_foreach (struct model_operation *, op, &p->operations) {
 			if (op->secured && (m->securities || op->required_scopes))
 				operation_apply(m, op);
+			certificate_restrict(m, op);
+		}
 	}
 }

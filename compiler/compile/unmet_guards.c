@@ -1,0 +1,138 @@
+#include "compiler/compile/unmet_guards.h"
+
+#include "compiler/compile/requirement.h"
+#include "gateway/core/auth/claim_rule.h"
+#include "gateway/core/auth/soap.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+#define SOAP_REMEDY "use introspection, or a claim such as sub or client_id"
+
+/* One scheme, and an operation that accepts it. */
+struct combination {
+	struct arena *a;
+	const struct toolkit_inputs *in;
+	const struct contract *contract;
+	const struct contract_scheme *scheme;
+	const struct contract_operation *op;
+};
+
+/* Returns a claim of the Security's deny list that SOAP does not reveal, or NULL. */
+static const char *hidden_deny_claim(const struct combination *c, const char *security)
+{
+	json_foreach (entry, security_find(c->in, security)->deny)
+		if (!soap_reveals_claim(json_get_str(entry, "claim")))
+			return json_get_str(entry, "claim");
+	return NULL;
+}
+
+static const char *soap_problem(const struct combination *c)
+{
+	const struct contract_operation *op = c->op;
+	const char *denied = hidden_deny_claim(c, c->scheme->security);
+
+	for (size_t i = 0; !denied && i < op->n_issuers; i++)
+		denied = hidden_deny_claim(c, c->contract->issuers[op->issuers[i]].security);
+	if (denied)
+		return arena_printf(c->a,
+			"has a deny list for the claim \"%.100s\", which only the portal reveals by SOAP, "
+			"so the tokens of other key managers are refused; " SOAP_REMEDY,
+			denied);
+	for (size_t i = 0; i < op->claims.n; i++)
+		if (!soap_reveals_claim(op->claims.at[i].name))
+			return arena_printf(c->a,
+				"needs the claim \"%.100s\", which only the portal reveals by SOAP, "
+				"so the tokens of other key managers are refused; " SOAP_REMEDY,
+				op->claims.at[i].name);
+	return NULL;
+}
+
+/* Returns a claim that the operation needs and that a credential with these claims lacks. */
+static const char *missing_claim(
+	const struct contract_operation *op, const char *const *supplied, size_t n)
+{
+	for (size_t i = 0; i < op->claims.n; i++) {
+		const struct span first_step = span_before(span_of(op->claims.at[i].name), '.');
+		bool is_supplied = false;
+
+		for (size_t k = 0; k < n; k++)
+			is_supplied |= span_is(first_step, supplied[k]);
+		if (!is_supplied)
+			return op->claims.at[i].name;
+	}
+	return NULL;
+}
+
+static const char *claim_problem(
+	const struct combination *c, const char *claim, const char *credentials)
+{
+	if (!claim)
+		return NULL;
+	return arena_printf(c->a,
+		"needs the claim \"%.100s\", which %s do not have, so they are refused; "
+		"require the claim sub instead, or accept only tokens and consumers",
+		claim, credentials);
+}
+
+static const char *issued_key_problem(const struct combination *c)
+{
+	/* The claims of a gateway's keys, and those that the portal adds. */
+	static const char *const claims[] = { "iss", "aud", "sub", "jti", "keytype", "client_id",
+		"consumerKey", "application" };
+	const struct contract_operation *op = c->op;
+
+	for (size_t i = 0; i < op->n_requirements; i++) {
+		const struct contract_requirement *r = &op->requirements[i];
+
+		if (r->scopes.n > 0 && r->n_schemes > 0 &&
+			&c->contract->schemes[r->schemes[0]] == c->scheme)
+			return "needs scopes, which issued API keys do not have, so they are refused; "
+			       "declare spec.consumers in the Security, or add a Security for tokens";
+	}
+	if (op->key_too)
+		return NULL; /* the other credential supplies the claims */
+	return claim_problem(c, missing_claim(op, claims, ARRAY_LEN(claims)), "issued API keys");
+}
+
+/* Returns why the operation refuses all callers of the scheme, or NULL if it does not. */
+static const char *combination_problem(const struct combination *c)
+{
+	static const char *const subject = "sub";
+
+	switch (c->scheme->type) {
+	case SCHEME_BASIC:
+		return claim_problem(c, missing_claim(c->op, &subject, 1), "passwords");
+	case SCHEME_OAUTH:
+		return c->scheme->is_soap ? soap_problem(c) : NULL;
+	case SCHEME_API_KEY:
+		return c->scheme->has_consumers ? NULL : issued_key_problem(c);
+	}
+	return NULL;
+}
+
+static void operation_check(struct reader *r, struct combination c, const char *path)
+{
+	for (size_t i = 0; i < c.op->n_schemes; i++) {
+		const char *problem;
+
+		c.scheme = &c.contract->schemes[c.op->schemes[i]];
+		problem = combination_problem(&c);
+		if (problem)
+			reader_warn(r, "GuardCannotBeMet",
+				(struct place){ .path = c.scheme->security }, "%s %.200s %s",
+				method_name(c.op->method), path, problem);
+	}
+}
+
+void unmet_guards_warn(const struct toolkit_inputs *in, struct model *m, const struct contract *c,
+	const struct contract_api *api)
+{
+	struct combination combination = { .a = m->reader.a, .in = in, .contract = c };
+
+	for (const struct contract_path *p = api->paths; p < api->paths + api->n_paths; p++)
+		for (size_t i = 0; i < p->n_operations; i++) {
+			combination.op = &p->operations[i];
+			operation_check(&m->reader, combination, p->template);
+		}
+}

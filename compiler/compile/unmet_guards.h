@@ -1,0 +1,12 @@
+/* Warns of guards that need a claim or a scope which an accepted kind of credential cannot supply.
+ * The gateway refuses every such caller, which the author may not expect. */
+#ifndef COMPILER_COMPILE_UNMET_GUARDS_H
+#define COMPILER_COMPILE_UNMET_GUARDS_H
+
+#include "compiler/openapi/model.h"
+
+/* Checks the operations of `api`, which was compiled from m. Each Security is reported once. */
+void unmet_guards_warn(const struct toolkit_inputs *in, struct model *m, const struct contract *c,
+	const struct contract_api *api);
+
+#endif
