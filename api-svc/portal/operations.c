@@ -80,6 +80,27 @@ static struct json *scopes(struct arena *a, const struct contract_operation *op)
 	return op->n_scopes > 0 ? list : NULL;
 }
 
+/* Returns the scopes of each alternative that accepts tokens by SOAP. Returns NULL if there is
+ * none, or if all alternatives need the same scopes. */
+static struct json *soap_scopes(
+	struct arena *a, const struct contract *c, const struct contract_operation *op)
+{
+	struct json *alternatives = json_array(a);
+
+	for (size_t i = 0; !op->has_derived_requirements && i < op->n_requirements; i++) {
+		const struct contract_requirement *r = &op->requirements[i];
+		struct json *list;
+
+		if (r->n_schemes == 0 || !c->schemes[r->schemes[0]].is_soap)
+			continue;
+		list = json_array(a);
+		for (size_t k = 0; k < r->scopes.n; k++)
+			json_add_str(a, list, r->scopes.at[k]);
+		json_add(alternatives, list);
+	}
+	return json_len(alternatives) > 0 ? alternatives : NULL;
+}
+
 static void set_security(struct arena *a, const struct contract *c,
 	const struct contract_operation *op, struct json *json)
 {
@@ -163,6 +184,7 @@ static struct json *operation_json(struct arena *a, const struct operations_sour
 	json_set_str(a, json, "fields",
 		from->includes_search_text ? field_names(a, from->root, method, key) : NULL);
 	json_set(a, json, "scopes", scopes(a, op));
+	json_set(a, json, "soapScopes", soap_scopes(a, from->contract, op));
 	if (op->all_scopes && op->n_scopes > 1)
 		json_set_bool(a, json, "allScopes", true);
 	json_set(a, json, "limit", operations_limit(a, &op->tier, &op->rate_limits));

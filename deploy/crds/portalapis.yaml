@@ -137,6 +137,11 @@ spec:
                       tool: {type: string, description: "The operation's name as an MCP tool, if it is one."}
                       issuers: {type: array, x-kubernetes-list-type: atomic, items: {type: string}, description: "The issuers whose JWTs the operation accepts, if the portal is not among them."}
                       scopes: {type: array, x-kubernetes-list-type: atomic, items: {type: string}, description: "The operation's scopes. A caller needs one of them, unless allScopes is true."}
+                      soapScopes:
+                        type: array
+                        description: The scopes of each security alternative that checks tokens by SOAP, if the operation's alternatives differ in their scopes.
+                        x-kubernetes-list-type: atomic
+                        items: {type: array, x-kubernetes-list-type: atomic, items: {type: string}}
                       allScopes: {type: boolean, description: A caller needs all of the operation's scopes.}
                       limit:
                         type: object

@@ -203,3 +203,13 @@ const struct json *access_token_read(
 
 	return json_get_int(claims, "exp", 0) > t->now_s ? claims : NULL;
 }
+
+struct json *access_introspection(struct arena *a, const struct json *claims)
+{
+	struct json *response = json_dup(a, claims);
+
+	json_set_bool(a, response, "active", true);
+	json_set_str(a, response, "token_type", "Bearer");
+	json_set_str(a, response, "username", json_get_str(claims, "sub"));
+	return response;
+}

@@ -58,6 +58,9 @@ const struct json *access_token_read(
 const struct json *access_token_read_revocable(
 	struct txn *t, const char *text, struct application *ret_app, enum key_type *ret_type);
 
+/* Returns the introspection response (RFC 7662) for a valid token with these claims. */
+struct json *access_introspection(struct arena *a, const struct json *claims);
+
 /* Returns the key's current id. New tokens have the jti "<key id>.<generation>.<random>". */
 const char *access_key_id(struct txn *t, const struct application *app, enum key_type type);
 

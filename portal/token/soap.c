@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "lib/base/arena.h"
+#include "lib/base/hash.h"
 #include "lib/base/str.h"
 
 enum {
@@ -133,6 +134,15 @@ static void add_authorized(struct str *s, const struct soap_response *response)
 	add_number(s, "validityPeriod", (response->expires_s - response->issued_s) * MS_PER_S);
 }
 
+/* Clients ignore a header that they do not know (SOAP 1.1, 4.2.3). */
+static void add_header(struct str *s, const char *introspection)
+{
+	str_add(s, "<soapenv:Header xmlns:x=\"urn:apim.wso2.com:portal\">");
+	add_element(
+		s, "introspection", base64_encode(s->arena, introspection, strlen(introspection)));
+	str_add(s, "</soapenv:Header>");
+}
+
 char *soap_response_text(struct arena *a, const struct soap_response *response)
 {
 	struct str s;
@@ -140,7 +150,10 @@ char *soap_response_text(struct arena *a, const struct soap_response *response)
 	str_init(&s, a, RESPONSE_MAX);
 	str_add(&s,
 		"<?xml version=\"1.0\" encoding=\"UTF-8\"?>"
-		"<soapenv:Envelope xmlns:soapenv=\"http://schemas.xmlsoap.org/soap/envelope/\">"
+		"<soapenv:Envelope xmlns:soapenv=\"http://schemas.xmlsoap.org/soap/envelope/\">");
+	if (response->introspection)
+		add_header(&s, response->introspection);
+	str_add(&s,
 		"<soapenv:Body><ns:validateKeyResponse xmlns:ns=\"http://org.apache.axis2/xsd\">"
 		"<ns:return xmlns:x=\"http://dto.impl.apimgt.carbon.wso2.org/xsd\">");
 	add_element(&s, "authorized", response->refused ? "false" : "true");

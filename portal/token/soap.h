@@ -25,7 +25,8 @@ bool soap_request_read(
 	struct arena *a, const char *text, size_t n, struct soap_request *ret) MUST_CHECK;
 
 struct soap_response {
-	/* A WSO2 error code such as 900901, or 0 if the call is authorized. The other members are
+	const char *introspection; /* JSON for the header, or NULL */
+	/* A WSO2 error code such as 900901, or 0 if the call is authorized. The members below are
 	 * used only if this is 0. */
 	int refused;
 	const char *tier;

@@ -1,5 +1,10 @@
 /* POST /services/APIKeyValidationService checks whether a token is valid for one operation of an
- * API. */
+ * API.
+ *
+ * The response has two parts (ADR 141). Its header describes the token, and our gateways decide
+ * from that. Its body has a verdict for older images and WSO2's gateways. The request does not
+ * identify the gateway, so that verdict must be right for every API with the request's context and
+ * version. */
 #include "lib/api/document/published.h"
 #include "lib/api/object.h"
 #include "lib/base/arena.h"
@@ -8,6 +13,7 @@
 #include "lib/json/json.h"
 #include "lib/yaml/yaml.h"
 #include "portal/core/catalog.h"
+#include "portal/core/portal.h"
 #include "portal/core/suspension.h"
 #include "portal/core/txn.h"
 #include "portal/token/access.h"
@@ -29,30 +35,69 @@ enum {
 static bool is_requested_api(
 	struct arena *a, const struct entry *e, const struct soap_request *request)
 {
+	const char *base_path = str_eq(e->context, "/") ? "" : e->context;
+
 	return str_eq(e->version, request->version) &&
-	       (str_eq(e->context, request->context) ||
-		       str_eq(arena_printf(a, "%s/%s", e->context, e->version), request->context));
+	       (str_eq(base_path, request->context) ||
+		       str_eq(arena_printf(a, "%s/%s", base_path, e->version), request->context));
 }
 
-/* Returns whether the token includes the API. A token may cover only some of the subscriptions. */
-static bool is_in_token(const struct json *claims, const struct entry *e)
+/* Returns "<namespace>/<API>", or NULL for an import that has not joined an API. */
+static const char *gateway_of(struct arena *a, const struct entry *e)
 {
-	json_foreach (api, json_get(claims, "subscribedAPIs"))
-		if (str_eq(json_get_str(api, "name"), e->title) &&
-			str_eq(json_get_str(api, "version"), e->version))
+	return e->api.name ? arena_printf(a, "%s/%s", e->api.ns, e->api.name) : NULL;
+}
+
+/* Returns the API's item of the claim subscribedAPIs, or NULL. A token may cover only some of the
+ * subscriptions. */
+static const struct json *claim_item_find(
+	struct arena *a, const struct json *claims, const struct entry *e)
+{
+	json_foreach (item, json_get(claims, "subscribedAPIs")) {
+		const char *gateway = json_get_str(item, "gateway");
+
+		if (str_eq(json_get_str(item, "name"), e->title) &&
+			str_eq(json_get_str(item, "version"), e->version) &&
+			(!gateway || str_eq(gateway, gateway_of(a, e))))
+			return item;
+	}
+	return NULL;
+}
+
+/* Returns the active subscriptions (struct subscribed *) that the token covers, and that the
+ * request could be about. */
+static struct vec subscriptions_find(struct txn *t, const struct application *app,
+	enum key_type type, const struct json *claims, const struct soap_request *request)
+{
+	const struct vec apis = claims_apis(t, app, type, NULL);
+	struct vec found = { .n = 0 };
+
+	vec_foreach (struct subscribed *, s, &apis)
+		if (is_requested_api(t->arena, s->api, request) &&
+			claim_item_find(t->arena, claims, s->api))
+			vec_add(t->arena, &found, s);
+	return found;
+}
+
+static bool subscriptions_include(const struct vec *subscriptions, const struct entry *e)
+{
+	vec_foreach (const struct subscribed *, s, subscriptions)
+		if (str_eq(s->api->id, e->id))
 			return true;
 	return false;
 }
 
-static const struct subscribed *subscription_find(struct txn *t, const struct application *app,
-	enum key_type type, const struct json *claims, const struct soap_request *request)
+/* Returns whether there is a subscription to each running API that could have sent the request. */
+static bool subscriptions_cover_namesakes(
+	struct txn *t, const struct vec *subscriptions, const struct soap_request *request)
 {
-	const struct vec apis = claims_apis(t, app, type, NULL);
+	const struct vec *entries = catalog_entries(t->portal->catalog);
 
-	vec_foreach (const struct subscribed *, s, &apis)
-		if (is_requested_api(t->arena, s->api, request) && is_in_token(claims, s->api))
-			return s;
-	return NULL;
+	vec_foreach (const struct entry *, e, entries)
+		if (e->api.name && is_requested_api(t->arena, e, request) &&
+			!subscriptions_include(subscriptions, e))
+			return false;
+	return subscriptions->n > 0;
 }
 
 /* ---- scopes ---- */
@@ -74,10 +119,8 @@ static bool has_word(const char *scope, const char *word)
 	return false;
 }
 
-/* Checks the token's scopes against an item of the PortalAPI's spec.operations. */
-static bool operation_accepts(const struct json *operation, const char *scope)
+static bool scopes_suffice(const struct json *required, bool needs_all, const char *scope)
 {
-	const struct json *required = json_get(operation, "scopes");
 	size_t n_granted = 0;
 
 	json_foreach (word, required)
@@ -85,7 +128,33 @@ static bool operation_accepts(const struct json *operation, const char *scope)
 			n_granted++;
 	if (n_granted == json_len(required))
 		return true;
-	return n_granted > 0 && !json_get_bool(operation, "allScopes", false);
+	return n_granted > 0 && !needs_all;
+}
+
+/* Checks the token's scopes against an item of the PortalAPI's spec.operations. */
+static bool operation_accepts(const struct json *operation, const char *scope)
+{
+	const struct json *alternatives = json_get(operation, "soapScopes");
+	const bool needs_all = json_get_bool(operation, "allScopes", false);
+
+	if (!alternatives)
+		return scopes_suffice(json_get(operation, "scopes"), needs_all, scope);
+	json_foreach (required, alternatives)
+		if (scopes_suffice(required, needs_all, scope))
+			return true;
+	return false;
+}
+
+/* Finds the request's operation, whose path may end with a slash in the document. */
+static const struct json *document_operation(
+	struct arena *a, const struct json *document, const struct soap_request *request)
+{
+	const char *method = str_lower(a, request->method);
+	const struct json *paths = json_get(document, "paths");
+	const struct json *exact = json_path(paths, request->path, method, NULL);
+
+	return exact ? exact
+		     : json_path(paths, arena_printf(a, "%s/", request->path), method, NULL);
 }
 
 /* Checks the token's scopes against an operation of an OpenAPI document. Any one is enough. */
@@ -96,6 +165,8 @@ static bool document_accepts(
 	const char *x_scope = json_get_str(operation, "x-scope");
 	bool needs_scope = false;
 
+	if (!operation)
+		return false;
 	if (x_scope)
 		return has_word(scope, x_scope);
 	/* "security" looks like [{"oauth": ["read", "write"]}]. */
@@ -124,6 +195,8 @@ static bool may_use(
 		if (str_eq(json_get_str(operation, "path"), request->path) &&
 			str_eq_nocase(json_get_str(operation, "method"), request->method))
 			return operation_accepts(operation, scope);
+	if (json_len(e->operations) > 0)
+		return false;
 	if (json_len(e->scopes) == 0)
 		return true;
 	if (!txn_get(t, e->document, &object))
@@ -132,10 +205,7 @@ static bool may_use(
 	document = text ? yaml_parse(t->arena, text, strlen(text), NULL, &ignored) : NULL;
 	if (!document)
 		return false;
-	return document_accepts(document,
-		json_path(document, "paths", request->path, str_lower(t->arena, request->method),
-			NULL),
-		scope);
+	return document_accepts(document, document_operation(t->arena, document, request), scope);
 }
 
 /* ---- the response ---- */
@@ -147,19 +217,52 @@ static void reply(struct txn *t, const struct soap_response *result)
 	web_reply_header(t->arena, &t->response, "Cache-Control", "no-store");
 }
 
+/* Returns the token's introspection response, with the present state of those subscriptions. */
+static const char *introspection_text(
+	struct arena *a, const struct json *claims, const struct vec *subscriptions)
+{
+	struct json *response = access_introspection(a, claims);
+	struct json *items = json_array(a);
+
+	vec_foreach (const struct subscribed *, s, subscriptions) {
+		struct json *item = json_dup(a, claim_item_find(a, claims, s->api));
+
+		json_set_str(a, item, "subscriptionTier", s->subscription->policy);
+		json_set_str(a, item, "gateway", gateway_of(a, s->api));
+		json_add(items, item);
+	}
+	json_set(a, response, "subscribedAPIs", items);
+	return json_text(a, response);
+}
+
+/* Returns the error code for the response's body, or 0 if the call is authorized. */
+static int refusal_find(struct txn *t, const struct vec *subscriptions,
+	const struct soap_request *request, const char *scope)
+{
+	if (!subscriptions_cover_namesakes(t, subscriptions, request))
+		return REFUSED_SUBSCRIPTION;
+	vec_foreach (const struct subscribed *, s, subscriptions)
+		if (!may_use(t, s->api, request, scope))
+			return REFUSED_SCOPE;
+	return 0;
+}
+
 static void validate_token(
 	struct txn *t, const struct soap_request *request, struct soap_response *result)
 {
 	struct application app;
 	enum key_type type;
 	const struct json *claims = access_token_read(t, request->token, &app, &type);
-	const struct subscribed *s =
-		claims ? subscription_find(t, &app, type, claims, request) : NULL;
+	struct vec subscriptions = { .n = 0 };
+	const struct subscribed *s;
 
-	if (!s || suspension_of(t, app.owner)) {
+	if (claims)
+		subscriptions = subscriptions_find(t, &app, type, claims, request);
+	if (subscriptions.n == 0 || suspension_of(t, app.owner)) {
 		result->refused = claims ? REFUSED_SUBSCRIPTION : REFUSED_TOKEN;
 		return;
 	}
+	s = subscriptions.at[0];
 	*result = (struct soap_response){ .tier = s->subscription->policy,
 		.application_tier = app.policy,
 		.application_id = arena_printf(t->arena, "%lld", (long long)app.number),
@@ -169,8 +272,8 @@ static void validate_token(
 		.client = json_get_str(claims, "client_id"),
 		.issued_s = json_get_int(claims, "iat", 0),
 		.expires_s = json_get_int(claims, "exp", 0) };
-	if (!may_use(t, s->api, request, json_get_str(claims, "scope")))
-		result->refused = REFUSED_SCOPE;
+	result->refused = refusal_find(t, &subscriptions, request, json_get_str(claims, "scope"));
+	result->introspection = introspection_text(t->arena, claims, &subscriptions);
 }
 
 void endpoint_soap(struct txn *t)

@@ -14,7 +14,6 @@ void endpoint_introspect(struct txn *t)
 	const struct json *claims;
 	struct application app;
 	enum key_type type;
-	struct json *body;
 
 	if (!inquirer_is_known(t))
 		return;
@@ -29,9 +28,5 @@ void endpoint_introspect(struct txn *t)
 		oauth_reply(t, json_format(t->arena, "{'active':false}"));
 		return;
 	}
-	body = json_dup(t->arena, claims);
-	json_set_bool(t->arena, body, "active", true);
-	json_set_str(t->arena, body, "token_type", "Bearer");
-	json_set_str(t->arena, body, "username", json_get_str(claims, "sub"));
-	oauth_reply(t, body);
+	oauth_reply(t, access_introspection(t->arena, claims));
 }

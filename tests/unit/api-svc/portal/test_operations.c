@@ -81,12 +81,34 @@ static void all_scopes_of_a_rule_are_listed_as_required(void **state UNUSED)
 	assert_true(json_get_bool(operation, "allScopes", false));
 }
 
+static void the_scopes_for_soap_are_listed_apart_from_other_alternatives(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_new(a);
+	const char *security = json_text(a,
+		json_format(a,
+			"{'type':'oauth','entries':[{'endpoint':'https://km/services/APIKeyValidationService',"
+			"'username':'u','password':'p'}]}"));
+
+	served_configure(s, "portal", "{}");
+	served_put(s, "Security", "km", "'spec':{}");
+	served_put(s, "Secret", "km-security",
+		arena_printf(a, "'data':{'security.json':'%s'}",
+			base64_encode(a, security, strlen(security))));
+	served_document(s, "v1", "security: [km: [read, write], km: [admin]]");
+	served_spec(s, "{'operations':[{'match':'*','open':false}]}");
+	served_settle(s);
+	served_assert_has(s, served_get(s, KIND_PORTAL_API, "store"),
+		"\"soapScopes\":[[\"read\",\"write\"],[\"admin\"]]");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(each_operation_of_the_document_is_listed),
 		cmocka_unit_test(all_scopes_of_a_rule_are_listed_as_required),
 		cmocka_unit_test(a_limit_is_listed_with_what_it_counts_by),
+		cmocka_unit_test(the_scopes_for_soap_are_listed_apart_from_other_alternatives),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

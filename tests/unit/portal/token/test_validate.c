@@ -35,8 +35,8 @@ static const char *get_token(struct scene *s, const char *scope)
 		"access_token");
 }
 
-static struct introspection ask_about(
-	struct scene *s, const char *token, const struct contract_operation *operation)
+static struct introspection validate(struct scene *s, const char *token,
+	const struct contract_operation *operation, bool reads_header)
 {
 	const struct core_question q = { .token = { token, strlen(token) },
 		.api = &api,
@@ -45,15 +45,26 @@ static struct introspection ask_about(
 	const struct span body = soap_question(s->a, &q);
 	struct introspection i;
 	struct answer a;
+	char *text, *namespace;
 
 	scene_request(s, "POST", "/services/APIKeyValidationService", "admin:secret");
 	s->request.body = body.at;
 	s->request.body_n = body.n;
 	a = scene_ask_on(s, &s->portal);
-	soap_read(s->a, &q, a.status, (struct span){ a.text, strlen(a.text) },
-		s->memory.now_ms / 1000, 7200, &i);
+	text = arena_dup(s->a, a.text);
+	namespace = strstr(text, "urn:apim.wso2.com:portal");
+	if (namespace && !reads_header)
+		*namespace = 'x';
+	soap_read(s->a, &q, a.status, span_of(text), s->memory.now_ms / 1000, 7200, &i);
 	assert_null(i.failure);
 	return i;
+}
+
+/* Asks as an older image does, which does not know the portal's header. */
+static struct introspection ask_about(
+	struct scene *s, const char *token, const struct contract_operation *operation)
+{
+	return validate(s, token, operation, false);
 }
 
 static void gateway_hears_whose_the_token_is(void **state)
@@ -154,6 +165,45 @@ static void a_call_is_refused_if_its_scopes_cannot_be_determined(void **state)
 	assert_int_equal(ask_about(s, get_token(s, ""), &post).token.refused, 900910);
 }
 
+static void an_unknown_operation_is_refused(void **state)
+{
+	struct scene *s = *state;
+
+	entry_edit(s, "'document':'{paths: {/products/: {get: {}}}}'");
+	assert_true(ask_about(s, get_token(s, ""), &get).is_active);
+	assert_int_equal(ask_about(s, get_token(s, ""), &post).token.refused, 900910);
+	entry_edit(s, "'operations':[{'method':'POST','path':'/products'}]");
+	assert_int_equal(ask_about(s, get_token(s, ""), &get).token.refused, 900910);
+}
+
+static void scopes_of_another_alternative_do_not_count(void **state)
+{
+	struct scene *s = *state;
+
+	entry_edit(s,
+		"'scopes':[{'name':'read'},{'name':'list'}],'operations':["
+		"{'method':'GET','path':'/products','scopes':['read','list'],'soapScopes':[['list']]}]");
+	assert_int_equal(ask_about(s, get_token(s, "read"), &get).token.refused, 900910);
+	assert_true(ask_about(s, get_token(s, "list"), &get).is_active);
+}
+
+static void among_namesakes_only_a_gateway_that_decides_itself_admits_the_token(void **state)
+{
+	struct scene *s = *state;
+	const char *token = get_token(s, "read");
+	struct introspection i;
+
+	scene_put(s, "{'apiVersion':'wso2.com/v1alpha1','kind':'PortalAPI','metadata':"
+		     "{'namespace':'live','name':'online-store'},'spec':{'title':'Online-Store',"
+		     "'version':'v1.0.0','context':'/store/v1.0.0','api':'online-store'}}");
+	assert_int_equal(ask_about(s, token, &get).token.refused, 900908);
+	i = validate(s, token, &get, true);
+	assert_true(i.is_active && i.token.needs_subscription && !i.token.is_judged);
+	assert_string_equal(i.token.scope, "am_application_scope read");
+	assert_true(token_is_subscribed(&i.token, api.title, api.version, "shop/online-store"));
+	assert_false(token_is_subscribed(&i.token, api.title, api.version, "live/online-store"));
+}
+
 static void other_documents_are_no_questions(void **state)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -180,6 +230,9 @@ int main(void)
 		TEST(scopes_that_the_document_lacks_are_required_too),
 		TEST(an_operation_can_require_all_of_its_scopes),
 		TEST(a_call_is_refused_if_its_scopes_cannot_be_determined),
+		TEST(an_unknown_operation_is_refused),
+		TEST(scopes_of_another_alternative_do_not_count),
+		TEST(among_namesakes_only_a_gateway_that_decides_itself_admits_the_token),
 		cmocka_unit_test(other_documents_are_no_questions),
 	};
 
