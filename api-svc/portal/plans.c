@@ -146,7 +146,8 @@ static bool contract_excludes_portal(const struct contract *c, const char *porta
 			for (size_t k = 0; k < api->paths[i].n_operations; k++) {
 				const struct contract_operation *op = &api->paths[i].operations[k];
 
-				if (op->secured && operation_accepts_portal(c, op, portal_issuer))
+				if (operation_checks_credentials(op) &&
+					operation_accepts_portal(c, op, portal_issuer))
 					return false;
 				is_secured = is_secured || op->secured;
 			}

@@ -52,8 +52,10 @@ static void operation_add(
 	s->n_open += !op->secured;
 	if (op->request || op->n_parameters > 0)
 		name_add(s->a, s->modes, modes[validation_of(api, op).requests]);
-	if (!api->replaces_default_limits)
-		name_add(s->a, s->limits, op->secured ? POLICY_DEFAULT : POLICY_UNAUTHENTICATED);
+	if (!api->replaces_default_limits && operation_checks_credentials(op))
+		name_add(s->a, s->limits, POLICY_DEFAULT);
+	if (!api->replaces_default_limits && !op->secured)
+		name_add(s->a, s->limits, POLICY_UNAUTHENTICATED);
 	limits_add(s, op->tier, &op->rate_limits);
 }
 

@@ -37,10 +37,12 @@ static void show_requirements(
 static void show_security(
 	struct str *s, const struct contract *c, const struct contract_operation *op)
 {
-	if (!op->secured) {
+	if (!operation_checks_credentials(op)) {
 		str_add(s, "open");
 		return;
 	}
+	if (op->identifies_callers)
+		str_add(s, "open or ");
 	if (op->n_requirements > 0 && !op->has_derived_requirements) {
 		show_requirements(s, c, op);
 		return;

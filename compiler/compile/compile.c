@@ -260,7 +260,7 @@ static void put_operation(
 	to->examples = arena_alloc(k->a, (from->examples.n + 1) * sizeof(*to->examples));
 	vec_foreach (const struct contract_example *, e, &from->examples)
 		to->examples[to->n_examples++] = *e;
-	if (!from->secured)
+	if (!model_checks_credentials(from))
 		return;
 	to->n_scopes = from->scopes->n;
 	to->scopes = arena_alloc(k->a, (to->n_scopes + 1) * sizeof(*to->scopes));

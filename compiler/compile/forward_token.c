@@ -40,7 +40,8 @@ static bool model_accepts(
 {
 	vec_foreach (const struct model_path *, p, &m->paths)
 		vec_foreach (const struct model_operation *, op, &p->operations)
-			if (op->secured && operation_accepts(m->reader.a, in, op, s))
+			if (model_checks_credentials(op) &&
+				operation_accepts(m->reader.a, in, op, s))
 				return true;
 	return false;
 }

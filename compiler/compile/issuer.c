@@ -196,7 +196,7 @@ static void check_all_types(struct issuers *s, const struct vec *models)
 	vec_foreach (struct model *, m, models)
 		vec_foreach (const struct model_path *, p, &m->paths)
 			vec_foreach (const struct model_operation *, op, &p->operations)
-				if (op->secured && !m->securities)
+				if (model_checks_credentials(op) && !m->securities)
 					check_operation_types(s, &m->reader, op);
 }
 
@@ -205,14 +205,14 @@ static void use(struct issuers *s, struct reader *r, const struct model_operatio
 	struct model_security *security = op->security;
 	struct accepted *set;
 
-	if (op->secured && security && s->weight <= MAX_WEIGHT) {
+	if (model_checks_credentials(op) && security && s->weight <= MAX_WEIGHT) {
 		s->weight += security->names.n * (security->names.n + op->scopes->n);
 		if (s->weight > MAX_WEIGHT)
 			reader_refuse(r, "LimitExceeded", security->place,
 				"has too many names and scopes for this many operations; "
 				"list only what each operation needs");
 	}
-	if (!op->secured || (security && security->accepted))
+	if (!model_checks_credentials(op) || (security && security->accepted))
 		return;
 	if (!security || security->names.n == 0) {
 		const struct place root = { .path = "", .at = r->root };

@@ -38,7 +38,8 @@ static void want(struct arena *a, const struct model *m, struct wanted *w)
 		vec_add(a, &w->tiers, (void *)(uintptr_t)&m->tier);
 	vec_foreach (const struct model_path *, p, &m->paths)
 		vec_foreach (const struct model_operation *, op, &p->operations) {
-			*(op->secured ? &w->secured : &w->open) = true;
+			w->secured |= model_checks_credentials(op);
+			w->open |= !op->secured;
 			if (is_tier(&op->tier))
 				vec_add(a, &w->tiers, (void *)(uintptr_t)&op->tier);
 		}

@@ -36,7 +36,7 @@ static void add_operation(struct arena *a, const struct model_operation *op, str
 {
 	if (op->tier.name && !str_eq(op->tier.name, "Unlimited"))
 		add(a, &f->tiers, op->tier.name);
-	if (!op->secured)
+	if (!model_checks_credentials(op))
 		return;
 	if (!op->security || op->security->names.n == 0) {
 		ret->needs_default_security = true;

@@ -112,7 +112,7 @@ static bool security_is_kept(
 {
 	const struct json *before = entries_of(d->a, old), *after = entries_of(d->a, fresh);
 
-	if (!old->secured)
+	if (!model_checks_credentials(old) || (fresh->secured && !old->secured))
 		return false;
 	json_foreach (entry, before)
 		if (!diff_list_has(after, entry))
@@ -123,7 +123,7 @@ static bool security_is_kept(
 						   security_types_get(d->fresh, fresh)))
 		return false;
 	/* A client certificate was enough, but now credentials are needed. */
-	if (old->optional && !fresh->optional)
+	if (old->optional && fresh->secured && !fresh->optional)
 		return false;
 	/* Named schemes have replaced the default Security. */
 	if (json_len(before) == 0 && json_len(after) > 0)
@@ -191,6 +191,9 @@ void diff_security(
 		reader_refuse(d->fresh, "SecurityChanged", fresh->place, "needs %s",
 			old->secured ? "other credentials or scopes"
 				     : "credentials now, but needed none before");
+	else if (fresh->contract.identifies_callers && !security_is_kept(d, old, fresh))
+		reader_refuse(d->fresh, "SecurityChanged", fresh->place,
+			"admits guests, but refuses credentials that passed before");
 	else if (!claim_rules_imply(&old->contract.claims, &fresh->contract.claims))
 		reader_refuse(d->fresh, "SecurityChanged", fresh->place,
 			"needs another claim, or accepts fewer of a claim's values");

@@ -160,6 +160,19 @@ static struct place nearest_key(const struct writer *w, const char *own, const c
 	return p.at ? p : place_get(w->r, w->root, inherited);
 }
 
+static void scopes_add(const struct writer *w)
+{
+	const struct contract_operation *compiled = w->subject->compiled;
+
+	if (compiled->n_scopes > 0)
+		line_add(w, "scopes",
+			words_text(w->a,
+				(struct contract_words){ compiled->scopes, compiled->n_scopes },
+				compiled->all_scopes ? " and " : " or "),
+			source_text(w, w->subject->op, "x-apim-scopes",
+				place_text(w, nearest_key(w, "x-scope", "security"))));
+}
+
 /* Adds the lines about the operation's credentials and scopes. */
 static void access_add(const struct writer *w)
 {
@@ -173,6 +186,10 @@ static void access_add(const struct writer *w)
 		line_add(w, "security", "open",
 			source_text(w, op, disable_key,
 				place_text(w, nearest_key(w, "x-auth-type", disable_key))));
+		if (compiled->identifies_callers)
+			line_add(w, "identifyCallers", security_text(w),
+				source_text(w, op, "x-apim-identify-callers", ""));
+		scopes_add(w);
 		return;
 	}
 	/* If the default Security comes from an APIPolicy, name that policy as the source. */
@@ -189,13 +206,7 @@ static void access_add(const struct writer *w)
 		line_add(w, "open", "false",
 			arena_printf(w->a, "APIPolicy %s, openOperations",
 				policy_closer(w->subject->m, op)));
-	if (compiled->n_scopes > 0)
-		line_add(w, "scopes",
-			words_text(w->a,
-				(struct contract_words){ compiled->scopes, compiled->n_scopes },
-				compiled->all_scopes ? " and " : " or "),
-			source_text(w, op, "x-apim-scopes",
-				place_text(w, nearest_key(w, "x-scope", "security"))));
+	scopes_add(w);
 }
 
 /* ---- limits ---- */
@@ -217,7 +228,7 @@ static const char *limit_text(const struct writer *w, enum policy_list list, con
 		       ? arena_printf(w->a, "%s %s", str_eq(unit, "hour") ? "an" : "a", unit)
 		       : arena_printf(w->a, "in %lld %ss", (long long)p->unit_time, unit);
 	/* An open operation has no token with claims, so its calls are counted by address. */
-	if (p->per == POLICY_PER_CLAIM && !w->subject->op->secured)
+	if (p->per == POLICY_PER_CLAIM && !model_checks_credentials(w->subject->op))
 		text = text_join(w->a, text, " by ", "address");
 	else if (p->per != POLICY_PER_NOTHING)
 		text = text_join(w->a, text, " by ", p->per_name ? p->per_name : "address");
@@ -234,18 +245,22 @@ static void tiers_add(const struct writer *w)
 {
 	const struct model_tier *tier =
 		w->subject->m->tier.name ? &w->subject->m->tier : &w->subject->op->tier;
-	const bool secured = w->subject->op->secured;
 
 	if (tier->name)
 		line_add(w, "rateLimits", limit_text(w, POLICY_RESOURCE, tier->name),
 			place_text(w, tier->place));
-	if (!w->subject->api->replaces_default_limits)
+	if (w->subject->api->replaces_default_limits)
+		return;
+	if (model_checks_credentials(w->subject->op))
 		line_add(w, "rateLimits",
-			text_join(w->a,
-				limit_text(w, POLICY_SUBSCRIPTION,
-					secured ? POLICY_DEFAULT : POLICY_UNAUTHENTICATED),
-				" by ", secured ? "caller" : "address"),
-			secured ? "built in, unless the caller has a plan" : "built in");
+			text_join(w->a, limit_text(w, POLICY_SUBSCRIPTION, POLICY_DEFAULT), " by ",
+				"caller"),
+			"built in, unless the caller has a plan");
+	if (!w->subject->op->secured)
+		line_add(w, "rateLimits",
+			text_join(w->a, limit_text(w, POLICY_SUBSCRIPTION, POLICY_UNAUTHENTICATED),
+				" by ", "address"),
+			"built in");
 }
 
 /* ---- settings ---- */
@@ -335,7 +350,7 @@ static void withheld_tokens_add(const struct writer *w)
 static void setting_add(const struct writer *w, const struct setting_row *row)
 {
 	static const char *const shown_elsewhere[] = { "basePath", "publishedVersion", "security",
-		"open", "scopes", "hidden", "backends" };
+		"open", "identifyCallers", "scopes", "hidden", "backends" };
 	const struct contract_operation *compiled = w->subject->compiled;
 	struct merged own = { 0 };
 

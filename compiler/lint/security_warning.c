@@ -119,7 +119,8 @@ void security_warning_check(struct model *m, const struct model_operation *op)
 	struct reader *r = &m->reader;
 
 	if (!op->secured) {
-		if (!setting_place(m, op, "x-wso2-disable-security").at)
+		if (!op->contract.identifies_callers &&
+			!setting_place(m, op, "x-wso2-disable-security").at)
 			open_operation_check(r, op);
 		return;
 	}

@@ -77,6 +77,11 @@ bool model_security_is_own(const struct model_operation *op)
 	return op->security && (op->security->is_copy || json_get(op->place.at, "security"));
 }
 
+bool model_checks_credentials(const struct model_operation *op)
+{
+	return op->secured || op->contract.identifies_callers;
+}
+
 struct vec model_security_lists(struct arena *a, const struct model *m, bool secured)
 {
 	struct vec lists = { 0 };
@@ -84,7 +89,7 @@ struct vec model_security_lists(struct arena *a, const struct model *m, bool sec
 
 	vec_foreach (const struct model_path *, p, &m->paths)
 		vec_foreach (const struct model_operation *, op, &p->operations) {
-			if (!op->security || op->secured != secured ||
+			if (!op->security || model_checks_credentials(op) != secured ||
 				(has_inherited && !model_security_is_own(op)))
 				continue;
 			has_inherited |= !model_security_is_own(op);

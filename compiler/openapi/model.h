@@ -202,7 +202,11 @@ char *model_path_template(struct arena *a, const char *key);
 /* For a key of `responses`: "200" → 200, "2XX" → 2, "default" → 0. False for any other key. */
 bool model_status_parse(const char *key, uint16_t *ret);
 
-/* struct model_security *, each once: those of the secured operations, or of the open ones. */
+/* Returns whether the operation is secured, or is open and identifies its callers. */
+bool model_checks_credentials(const struct model_operation *op);
+
+/* struct model_security *, each once: those of the operations that check credentials, or of the
+ * others. */
 struct vec model_security_lists(struct arena *a, const struct model *m, bool secured);
 
 /* The operation has a `security` of its own, and does not inherit the root's. */

@@ -8,6 +8,7 @@
 
 #include "compiler/setting/rule.h"
 #include "compiler/setting/security.h"
+#include "compiler/setting/value.h"
 #include "lib/api/name.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -85,6 +86,12 @@ void access_read_hidden(const struct setting *s)
 		reader_refuse(s->r, "InvalidSecurity", s->p, "%s, expected true or false",
 			json_type_name(s->p.at));
 	s->op->is_hidden = json_is_true(s->p.at);
+}
+
+/* A secured operation identifies its callers anyway. It may be one that a policy has closed. */
+void access_read_identify_callers(const struct setting *s)
+{
+	s->op->contract.identifies_callers = value_flag(s->r, s->p) && !s->op->secured;
 }
 
 /* ---- operations ---- */
@@ -219,7 +226,7 @@ static void securities_check_use(struct model *m)
 		return;
 	vec_foreach (const struct model_path *, p, &m->paths)
 		vec_foreach (const struct model_operation *, op, &p->operations)
-			if (op->secured)
+			if (model_checks_credentials(op))
 				return;
 	reader_warn(&m->reader, "SecurityNotUsable", m->securities->place,
 		"secures no operation, because the rule for \"*\" opens all; remove one of them, or add rules with open: false");
@@ -231,7 +238,7 @@ void access_apply(struct model *m)
 	vec_foreach (struct model_path *, p, &m->paths) {
 		path_hide_operations(m, p);
 		vec_foreach (struct model_operation *, op, &p->operations) {
-			if (op->secured && (m->securities || op->required_scopes))
+			if (model_checks_credentials(op) && (m->securities || op->required_scopes))
 				operation_apply(m, op);
 			certificate_restrict(m, op);
 		}

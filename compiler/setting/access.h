@@ -7,6 +7,7 @@
 void access_read_securities(const struct setting *s); /* x-apim-security */
 void access_read_scopes(const struct setting *s);     /* x-apim-scopes */
 void access_read_hidden(const struct setting *s);     /* x-apim-hidden */
+void access_read_identify_callers(const struct setting *s);
 
 /* Takes hidden operations out of the model, and sets `security` and scopes of the others. */
 void access_apply(struct model *m);

@@ -8,7 +8,7 @@
 void verdict_set_forward(struct arena *a, const struct contract *c, const struct route *route,
 	struct span query, struct verdict *v)
 {
-	v->strip_auth = c->remove_auth_header && v->operation->secured;
+	v->strip_auth = c->remove_auth_header && operation_checks_credentials(v->operation);
 	v->forward = route_forward(
 		a, route, v->strip_auth ? place_strip(a, c, v, KEY_IN_QUERY, query) : query);
 	v->is_base_path = route->is_base_path;

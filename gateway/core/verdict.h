@@ -126,6 +126,7 @@ struct verdict {
 	struct violations violations; /* how the request violates the OpenAPI document */
 	bool is_only_reported;	      /* the request passed despite its violations */
 	const struct authorization *authorization; /* NULL if no service was asked */
+	bool has_caller; /* a token, a password or an API key has identified the caller */
 	bool sandbox;
 	struct verdict_limit limit;	 /* the limit that the client will reach first */
 	struct verdict_limit plan_limit; /* the limit of the caller's subscription */

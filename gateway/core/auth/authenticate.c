@@ -203,6 +203,7 @@ static void caller_describe(struct decision *d)
 	const struct token *t = d->token;
 	struct verdict *v = d->verdict;
 
+	v->has_caller = true;
 	if (!t->has_application)
 		v->issuer = text_copy(d->a, t->issuer);
 	v->subject = text_copy(d->a, t->subject);
@@ -446,7 +447,7 @@ bool caller_is_authorized(struct decision *d)
 {
 	const struct contract_operation *op = d->verdict->operation;
 
-	if (!op->secured)
+	if (!op->secured && !(op->identifies_callers && credentials_are_sent(d)))
 		return true;
 	if (op->optional && d->request->client_is_verified && !credentials_are_sent(d))
 		return permission_enforce(d, certificate_permission(d));

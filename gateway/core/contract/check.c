@@ -187,14 +187,16 @@ bool operation_finish(struct loader *l, void *object)
 {
 	struct contract_operation *op = object;
 
-	if (op->secured && op->n_issuers + op->n_schemes == 0)
+	if (operation_checks_credentials(op) && op->n_issuers + op->n_schemes == 0)
 		return field_bad(
 			l, "issuers", "at least one, or a scheme, since the operation is secured");
 	if ((op->endpoint == SIZE_MAX && op->sandbox == SIZE_MAX) == (op->n_examples == 0))
 		return field_bad(l, "endpoint", "an endpoint or a sandbox, or examples");
+	if (op->secured && op->identifies_callers)
+		return field_bad(l, "identifyCallers", "an operation that is not secured");
 	if (op->claims.n > 0 && (!op->secured || op->optional))
 		return field_bad(l, "claims", "an operation that always needs credentials");
-	if (op->secured && op->n_requirements == 0)
+	if (operation_checks_credentials(op) && op->n_requirements == 0)
 		requirements_derive(l, op);
 	op->number = l->c->n_operations++;
 	if (op->number == CONTRACT_MAX_OPERATIONS)

@@ -272,8 +272,9 @@ struct contract_operation {
 	const char *id; /* operationId or "<METHOD> <path>" */
 	size_t number;	/* filled by the loader: among all of the contract */
 	bool secured;
-	bool optional;	 /* a verified client certificate is enough */
-	size_t *issuers; /* indices into contract.issuers that this operation accepts */
+	bool identifies_callers; /* it is open, but checks the credentials that are sent */
+	bool optional;		 /* a verified client certificate is enough */
+	size_t *issuers;	 /* indices into contract.issuers that this operation accepts */
 	size_t n_issuers;
 	size_t *schemes; /* indices into contract.schemes that it accepts as well */
 	size_t n_schemes;
@@ -305,6 +306,11 @@ struct contract_operation {
 	uint32_t attempts;	/* the first one and the retries; 0: as the endpoint has it */
 	int64_t max_body_bytes; /* of requests; 0: only the contract's limit applies */
 };
+
+static inline bool operation_checks_credentials(const struct contract_operation *op)
+{
+	return op->secured || op->identifies_callers;
+}
 
 /* How a document writes a path. Joined paths may have both bits. */
 enum path_ending {

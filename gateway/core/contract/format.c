@@ -426,6 +426,7 @@ static const struct row operation_rows[] = {
 	{ "method", ROW_WORD, ONE(method), REQUIRED, WORDS(methods, "the name of an HTTP method") },
 	{ "id", ROW_TEXT, ONE(id), REQUIRED },
 	{ "secured", ROW_FLAG, ONE(secured), REQUIRED },
+	{ "identifyCallers", ROW_FLAG, ONE(identifies_callers) },
 	{ "optional", ROW_FLAG, ONE(optional) },
 	{ "issuers", ROW_INDEX, ISSUERS, REQUIRED },
 	{ "schemes", ROW_INDEX, SCHEMES },

@@ -231,7 +231,8 @@ static bool api_has_secured_calls_to(const struct contract_api *api, size_t endp
 		for (size_t k = 0; k < api->paths[i].n_operations; k++) {
 			const struct contract_operation *op = &api->paths[i].operations[k];
 
-			if (op->secured && (op->endpoint == endpoint || op->sandbox == endpoint))
+			if (operation_checks_credentials(op) &&
+				(op->endpoint == endpoint || op->sandbox == endpoint))
 				return true;
 		}
 	return false;

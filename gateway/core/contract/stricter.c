@@ -118,9 +118,11 @@ static bool requirement_is_implied(const struct contract_operation *theirs,
 static bool security_is_stricter(
 	const struct contract_operation *theirs, const struct contract_operation *ours)
 {
-	if (!theirs->secured)
+	if (!operation_checks_credentials(theirs))
 		return false;
-	if (!ours->secured || (ours->optional && !theirs->optional) ||
+	if (!operation_checks_credentials(ours) || (theirs->secured && !ours->secured))
+		return true;
+	if ((ours->optional && !theirs->optional) ||
 		(theirs->has_rule_scopes && !ours->has_rule_scopes) ||
 		!claim_rules_imply(&ours->claims, &theirs->claims))
 		return true;
@@ -149,7 +151,7 @@ bool access_is_stricter(struct api_operation theirs, struct api_operation ours)
 	 * credentials may be refused there, because each API has its own subscriptions. */
 	if (api != ours.api && (api->source_ranges || api->transport.only != TRANSPORT_BOTH ||
 				       api->transport.client_cert == CLIENT_CERT_MANDATORY ||
-				       theirs.operation->secured))
+				       operation_checks_credentials(theirs.operation)))
 		return true;
 	return security_is_stricter(theirs.operation, ours.operation);
 }

@@ -142,8 +142,9 @@ static void listing_add(struct decision *d, const struct mcp_tool *tool)
 	const enum mcp_access access = access_of(v->refusal);
 	/* The credentials are valid if a secured tool accepts them, or misses only a scope or
 	 * claim. */
-	const bool identifies_caller = access == MCP_ACCESS_LACKS_SCOPE ||
-				       (access == MCP_ACCESS_ALLOWED && tool->operation->secured);
+	const bool identifies_caller =
+		access == MCP_ACCESS_LACKS_SCOPE ||
+		(access == MCP_ACCESS_ALLOWED && (tool->operation->secured || v->has_caller));
 
 	listing->access[listing->n_checked] = access;
 	listing->has_failed_login |=

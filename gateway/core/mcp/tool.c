@@ -127,7 +127,8 @@ static bool indices_eq(const size_t *x, size_t n_x, const size_t *y, size_t n_y)
 /* Returns whether two operations accept the same credentials, ignoring scopes. */
 static bool credentials_eq(const struct contract_operation *x, const struct contract_operation *y)
 {
-	if (x->n_requirements != y->n_requirements || x->optional != y->optional)
+	if (x->n_requirements != y->n_requirements || x->optional != y->optional ||
+		x->secured != y->secured)
 		return false;
 	for (size_t i = 0; i < x->n_requirements; i++) {
 		const struct contract_requirement *p = &x->requirements[i];

@@ -168,7 +168,9 @@ static struct span key_build(const struct apim *m, const struct ctx *ctx)
 	for (size_t i = 0; v->authorization && i < v->authorization->n_headers; i++)
 		str_addf(&key, "\r%s:%s", v->authorization->headers[i].name,
 			v->authorization->headers[i].value);
-	if (v->bearer) /* hashed, because nginx writes the key to disk */
+	if (v->has_caller && v->operation->identifies_callers)
+		str_add(&key, "\ridentified"); /* never the response for a guest */
+	if (v->bearer)			       /* hashed, because nginx writes the key to disk */
 		str_addf(&key, "\r%s", sha256_hex(ctx->arena, v->bearer, strlen(v->bearer)));
 	return (struct span){ key.ptr, key.len };
 }
@@ -265,7 +267,8 @@ static bool request_has_credentials(ngx_http_request_t *r, const struct ctx *ctx
 /* RFC 9111, 3.5: an answer to somebody who said who he is is for him alone, unless it says more. */
 static bool is_for_all(ngx_http_request_t *r, const struct ctx *ctx)
 {
-	if (!ctx->verdict.operation->secured && !request_has_credentials(r, ctx))
+	if (!ctx->verdict.operation->secured && !ctx->verdict.has_caller &&
+		!request_has_credentials(r, ctx))
 		return true;
 	return answer_says(r, "public") || answer_says(r, "s-maxage") ||
 	       answer_says(r, "must-revalidate");

@@ -22,8 +22,8 @@ static bool response_is_inspected(const struct verdict *v)
  * backend's own credentials in it, or only a token that it has verified. */
 static bool authorization_is_reserved(const struct verdict *v)
 {
-	return v->endpoint->username ||
-	       (v->api && v->api->forwards_token && v->operation && v->operation->secured);
+	return v->endpoint->username || (v->api && v->api->forwards_token && v->operation &&
+						operation_checks_credentials(v->operation));
 }
 
 /* Returns whether the header could cause a partial or compressed response, which validation or a

@@ -145,7 +145,7 @@ void metrics_request(struct apim *m, const struct ctx *ctx, ngx_uint_t status, u
 	count_duration(c, ms);
 	if (ctx && ctx->fault != 0)
 		count(&c->faults[fault_find(ctx->fault) - faults], 1);
-	if (v->kind == VERDICT_FORWARD && v->operation && v->operation->secured)
+	if (v->kind == VERDICT_FORWARD && v->has_caller)
 		count(v->token_cached ? &c->cache_hits : &c->cache_misses, 1);
 	if (ctx && v->operation) {
 		count(&reports_of(m, v->operation)[0], v->is_only_reported);

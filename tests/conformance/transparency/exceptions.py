@@ -23,7 +23,7 @@ def base_path_add(call, response):
 
 
 def credentials_remove(call, request):
-    if call.api.has("open"):
+    if call.api.has("open") and not call.api.has("member"):
         return
     request.remove("authorization", "x-token")
     request.set("cookie", request.get("cookie").partition("; token=")[0])

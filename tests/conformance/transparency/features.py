@@ -7,6 +7,7 @@ import functools
 
 URL = "http://@STRICT@"
 TOKEN = {"x-apim-security": ["staff"], "x-wso2-disable-security": False}
+GUESTS = {"x-wso2-disable-security": True, "x-apim-identify-callers": True}
 RESPONSE_HOOK = '--! body 512 kB\nif response.headers["Content-Type"] ~= "text/event-stream" then %s end'
 
 # These features handle bodies or repeat requests, so every sample has all their pairs.
@@ -26,13 +27,15 @@ BODY_FEATURES = {
 
 FEATURES = BODY_FEATURES | {
     "open": {"root": {"x-wso2-disable-security": True}, "credential": "bearer"},
+    "member": {"operation": GUESTS},
+    "guest": {"root": {"x-wso2-disable-security": True}, "operation": GUESTS, "credential": "none"},
     "password": {"root": {"x-apim-security": ["users"]}, "credential": "password"},
     "own-header": {"root": TOKEN | {"x-wso2-auth-header": {"name": "X-Token", "scheme": "token"}}, "credential": "header"},
     "token-in-cookie": {"root": TOKEN | {"x-apim-token-from": {"cookie": "token"}}, "credential": "cookie"},
     "token-in-query": {"root": TOKEN | {"x-apim-token-from": {"query": "token"}}, "credential": "query"},
     "forward-token": {"root": TOKEN | {"x-apim-forward-token": True}},
     "claims": {"root": TOKEN | {"x-wso2-scopes": "all"},
-               "operation": {"x-apim-scopes": ["default"], "x-apim-claims": {"sub": ["ann", "bob"]}}},
+               "operation": {"x-wso2-disable-security": False, "x-apim-scopes": ["default"], "x-apim-claims": {"sub": ["ann", "bob"]}}},
     "authorization": {"root": {"x-apim-authorization": {"url": f"{URL}/service/allow", "timeoutMs": 60000, "headers": ["X-Call"]}}},
     "source-ranges": {"root": {"x-apim-source-ranges": {"allow": ["127.0.0.0/8", "192.0.2.0/24"], "deny": ["127.9.0.0/16"]}}},
     "rate-limits": {"root": {"x-apim-rate-limits": ["plenty"]}},
