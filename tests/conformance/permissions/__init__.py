@@ -1,0 +1,1 @@
+"""Crosses every kind of credential, alone and in pairs, with every guard."""

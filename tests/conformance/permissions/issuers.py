@@ -1,0 +1,137 @@
+"""Issues each kind of credential to the model's people, and plays their key manager."""
+import base64
+import http.server
+import json
+import threading
+import urllib.parse
+
+from support import validatekey
+from support.consumers import consumer, consumers
+from support.world import CLAIMS, api_key, api_keys, base64url, basic, key_manager, openssl, users
+
+from .model import PEOPLE
+
+GATEWAY = "online/store"
+TITLE = "Store"
+JOINED_KEY = b"0123456789abcdef"
+LIVE_REVOCATIONS = ["revoked.*"]
+
+
+def scope_of(person):
+    return "other" if person == "no-scope" else "admin"
+
+
+def role_of(person):
+    return "guest" if person == "no-role" else "boss"
+
+
+def claims_of(person, issuer, versions):
+    claims = {"sub": person, "client_id": person, "exp": CLAIMS["exp"], "scope": scope_of(person), "role": role_of(person),
+              "keytype": "SANDBOX" if person == "sandbox" else "PRODUCTION",
+              "jti": f"P_{JOINED_KEY.decode()}.1" if person == "joined" else f"{person}.1"}
+    if not issuer:
+        return claims
+    gateway = {"unbound": {}, "joined": {}, "elsewhere": {"gateway": "staging/store"}}.get(person, {"gateway": GATEWAY})
+    name = "Canteen" if person == "unsubscribed" else TITLE
+    apis = [{"name": name, "version": version, "subscriptionTier": "Unlimited"} | gateway for version in versions]
+    return claims | {"iss": issuer, "subscribedAPIs": apis}
+
+
+def joined_line(version):
+    """Returns the line of the portal's live list for the subscription of "joined"."""
+    digest = openssl("mac", "-macopt", f"hexkey:{JOINED_KEY.hex()}", "SIPHASH", data=f"{GATEWAY}\0{TITLE}\0{version}\0".encode())
+    return f"hash:{digest[:24].decode().lower()} Unlimited"
+
+
+def portal_keys(tokens):
+    modulus = openssl("rsa", "-in", tokens.key, "-noout", "-modulus").decode().strip().removeprefix("Modulus=")
+    return json.dumps({"keys": [{"kty": "RSA", "e": "AQAB", "n": base64url(bytes.fromhex(modulus))}]})
+
+
+def security_files():
+    """Returns what security-svc would mount for each Security."""
+    known = [person for person in PEOPLE if person != "forged"]
+    files = {"staff": '{"type": "jwt"}', "portal": '{"type": "jwt"}', "opaque": key_manager(), "keys": api_keys(False),
+             "users": users(*((person, "word", scope_of(person)) for person in known)),
+             "jobs": consumers(*(consumer(p, f"key-{p}", scopes=[scope_of(p)], claims={"role": role_of(p)}) for p in known))}
+    deny = {name: [{"claim": "sub", "values": [f"denied-by-{name}"]}] for name in files}
+    deny["opaque"].append({"claim": "client_id", "values": ["bad-client"]})
+    deny["staff"].append({"claim": "role", "values": ["intern"]})
+    return {name: json.dumps(json.loads(text) | {"deny": deny[name]}) for name, text in files.items()}
+
+
+def credential_headers(tokens, credential, versions):
+    kind, person = credential.kind, credential.person
+    claims = claims_of(person, kind.issuer, versions)
+    key = tokens.other if person == "forged" else tokens.key
+    match kind.constant:
+        case "JWT":
+            return {"Authorization": "Bearer " + tokens.sign(claims, key=key)}
+        case "OPAQUE_TOKEN":
+            return {"Authorization": f"Bearer {person}~{kind.issuer}"}
+        case "PASSWORD":
+            return {"Authorization": basic(person, "word")}
+        case "CONSUMER_KEY":
+            return {"Cookie": f"job=key-{person}"}
+        case "GATEWAY_KEY":
+            return {"api_key": api_key("00" * 32) if person == "forged" else api_key(sub=person, jti=claims["jti"])}
+        case "PORTAL_KEY":
+            del claims["scope"], claims["role"]
+            return {"api_key": tokens.sign(claims | {"aud": "http://org.wso2.apimgt/apikey"}, key=key)}
+
+
+class Handler(http.server.BaseHTTPRequestHandler):
+    protocol_version = "HTTP/1.1"
+    disable_nagle_algorithm = True
+
+    def introspect(self, token):
+        person, separator, issuer = token.partition("~")
+        if not separator or person == "forged":
+            return {"active": False}
+        return claims_of(person, issuer, self.server.versions) | {"active": True}
+
+    def validate(self, request):
+        token = self.introspect(request["accessToken"])
+        if not token["active"]:
+            return validatekey.answer({"authorized": "false", "validationStatus": "900901"})
+        fields = {"authorized": "true", "endUserName": token["sub"], "consumerKey": token["client_id"], "tier": "Unlimited",
+                  "applicationTier": "Unlimited", "type": token["keytype"]}
+        if token.get("iss") == "portal":
+            encoded = base64.b64encode(json.dumps(token).encode())
+            header = b'<soapenv:Header><introspection xmlns="urn:apim.wso2.com:portal">%s</introspection></soapenv:Header>' % encoded
+            return validatekey.answer(fields).replace(b"<soapenv:Body>", header + b"<soapenv:Body>")
+        # A third party judges the document's scopes, and does not know the API's rules.
+        if not request["matchingResource"].startswith(("/document-scope/", "/x-scope/")):
+            return validatekey.answer(fields | {"scopes": token["scope"]})
+        return validatekey.answer(fields if token["scope"] == "admin" else {"authorized": "false", "validationStatus": "900910"})
+
+    def do_POST(self):
+        request = self.rfile.read(int(self.headers["Content-Length"]))
+        if self.path == validatekey.PATH:
+            body = self.validate(validatekey.read(request))
+        else:
+            body = json.dumps(self.introspect(urllib.parse.parse_qs(request.decode())["token"][0])).encode()
+        self.send_response(200)
+        self.send_header("Content-Length", str(len(body)))
+        self.end_headers()
+        self.wfile.write(body)
+
+    def log_message(self, *_):
+        pass
+
+
+class KeyManager(http.server.ThreadingHTTPServer):
+    """An opaque token is "<person>~<issuer>", and is subscribed to these versions of the API."""
+    daemon_threads = True
+
+    def __init__(self, versions):
+        super().__init__(("127.0.0.1", 0), Handler)
+        self.versions = versions
+        threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()
+
+    def url(self, protocol):
+        return f"http://127.0.0.1:{self.server_address[1]}" + (validatekey.PATH if protocol == "soap" else "/introspect")
+
+    def stop(self):
+        self.shutdown()
+        self.server_close()
