@@ -1,6 +1,7 @@
 #include "api-svc/image/known_faults.h"
 
 #include "api-svc/inputs/inputs.h"
+#include "api-svc/inputs/portal_issuer.h"
 #include "api-svc/inputs/stage_version.h"
 #include "gateway/core/contract/contract.h"
 #include "lib/base/err.h"
@@ -11,8 +12,17 @@ enum {
 	MAX_EFFECTS_BYTES = 1024,
 };
 
+/* An operation that the pinned image serves. */
+struct served_operation {
+	const struct inputs *in;
+	const struct contract *contract;
+	const struct contract_api *api;
+	const struct contract_operation *op;
+};
+
 struct known_fault {
-	bool (*affects)(const struct contract_api *api, const struct contract_operation *op);
+	int fixed_in; /* a stage version */
+	bool (*affects)(const struct served_operation *s);
 	const char *effect;
 };
 
@@ -29,38 +39,98 @@ static bool hook_reads_body(const struct contract_script *script)
 
 /* Returns whether the gateway buffers the request's body. Mode "report" streams a body of unknown
  * length, so it is not affected. */
-static bool request_is_buffered(const struct contract_api *api, const struct contract_operation *op)
+static bool request_is_buffered(const struct served_operation *s)
 {
-	return (op->request && validation_of(api, op).requests != VALIDATION_REPORT) ||
-	       hook_reads_body(api->hooks.request) || hook_reads_body(op->hooks.request);
+	return (s->op->request && validation_of(s->api, s->op).requests != VALIDATION_REPORT) ||
+	       hook_reads_body(s->api->hooks.request) || hook_reads_body(s->op->hooks.request);
 }
 
-static bool response_is_cached(const struct contract_api *api, const struct contract_operation *op)
+static bool response_is_cached(const struct served_operation *s)
 {
-	return api->cache_s > 0 && op->method == METHOD_GET;
+	return s->api->cache_s > 0 && s->op->method == METHOD_GET;
 }
 
-static bool cached_response_is_inspected(
-	const struct contract_api *api, const struct contract_operation *op)
+static bool cached_response_is_inspected(const struct served_operation *s)
 {
-	return response_is_cached(api, op) &&
-	       (op->n_answers > 0 || hook_reads_body(api->hooks.response) ||
-		       hook_reads_body(op->hooks.response));
+	return response_is_cached(s) &&
+	       (s->op->n_answers > 0 || hook_reads_body(s->api->hooks.response) ||
+		       hook_reads_body(s->op->hooks.response));
+}
+
+/* Returns the operation's first scheme of that type, or NULL. */
+static const struct contract_scheme *scheme_find(
+	const struct served_operation *s, enum scheme_type type)
+{
+	for (size_t i = 0; i < s->op->n_schemes; i++)
+		if (s->contract->schemes[s->op->schemes[i]].type == type)
+			return &s->contract->schemes[s->op->schemes[i]];
+	return NULL;
+}
+
+static bool scopes_can_be_bypassed(const struct served_operation *s)
+{
+	return s->op->has_rule_scopes || s->op->had_unchecked_scopes;
+}
+
+static bool certificate_skips_checks(const struct served_operation *s)
+{
+	return s->op->optional && (scheme_find(s, SCHEME_API_KEY) || portal_issuer_get(s->in));
+}
+
+/* The deny lists that the portal's credentials can bypass are covered by portal_is_accepted. */
+static bool deny_list_can_be_bypassed(const struct served_operation *s)
+{
+	const struct contract_scheme *oauth = scheme_find(s, SCHEME_OAUTH);
+
+	if (!oauth || (!oauth->is_soap && s->op->n_issuers == 0))
+		return false;
+	for (size_t i = 0; i < s->op->n_issuers; i++)
+		if (s->contract->issuers[s->op->issuers[i]].needs_deny_list)
+			return true;
+	for (size_t i = 0; i < s->in->n_securities; i++)
+		if (str_eq(s->in->securities[i].name, oauth->security))
+			return s->in->securities[i].has_deny;
+	return false;
+}
+
+static bool portal_is_accepted(const struct served_operation *s)
+{
+	const char *issuer = portal_issuer_get(s->in);
+
+	return issuer && operation_accepts_portal(s->contract, s->op, issuer);
 }
 
 static const struct known_fault faults[] = {
-	{ request_is_buffered, "an HTTP/2 body can reach the backend as an unchecked request" },
-	{ response_is_cached, "the cache can give one caller another's response" },
-	{ cached_response_is_inspected, "a range request can get a corrupt response" },
+	{ STAGE_VERSION_TRANSPARENT, request_is_buffered,
+		"an HTTP/2 body can reach the backend as an unchecked request" },
+	{ STAGE_VERSION_TRANSPARENT, response_is_cached,
+		"the cache can give one caller another's response" },
+	{ STAGE_VERSION_TRANSPARENT, cached_response_is_inspected,
+		"a range request can get a corrupt response" },
+	{ STAGE_VERSION_PERMISSIONS, scopes_can_be_bypassed,
+		"some credentials pass without the required scopes" },
+	{ STAGE_VERSION_PERMISSIONS, certificate_skips_checks,
+		"a client certificate skips the checks of API keys and of a blocked API" },
+	{ STAGE_VERSION_PERMISSIONS, deny_list_can_be_bypassed,
+		"a denied caller can get in with another kind of token" },
+	{ STAGE_VERSION_PERMISSIONS, portal_is_accepted,
+		"a credential that the portal issued for another API can get in" },
 };
 
-static bool contract_is_affected(const struct contract *c, const struct known_fault *fault)
+static bool contract_is_affected(
+	const struct inputs *in, const struct contract *c, const struct known_fault *fault)
 {
-	for (const struct contract_api *api = c->apis; api < c->apis + c->n_apis; api++)
-		for (size_t i = 0; i < api->n_paths; i++)
-			for (size_t k = 0; k < api->paths[i].n_operations; k++)
-				if (fault->affects(api, &api->paths[i].operations[k]))
+	struct served_operation s = { .in = in, .contract = c };
+
+	if (in->image_stage_version >= fault->fixed_in)
+		return false;
+	for (s.api = c->apis; s.api < c->apis + c->n_apis; s.api++)
+		for (size_t i = 0; i < s.api->n_paths; i++)
+			for (size_t k = 0; k < s.api->paths[i].n_operations; k++) {
+				s.op = &s.api->paths[i].operations[k];
+				if (fault->affects(&s))
 					return true;
+			}
 	return false;
 }
 
@@ -68,18 +138,18 @@ struct check known_faults_check(const struct inputs *in, const struct contract *
 {
 	struct str effects;
 
-	if (!contract || in->image_stage_version >= STAGE_VERSION_TRANSPARENT)
+	if (!contract)
 		return CHECK_NONE;
 	str_init(&effects, in->arena, MAX_EFFECTS_BYTES);
 	for (size_t i = 0; i < ARRAY_LEN(faults); i++)
-		if (contract_is_affected(contract, &faults[i]))
+		if (contract_is_affected(in, contract, &faults[i]))
 			str_addf(&effects, "%s%s", effects.len > 0 ? ", and " : "",
 				faults[i].effect);
 	if (effects.len == 0)
 		return CHECK_NONE;
 	return check_failed(in->arena, COND_IMAGE_OUTDATED, REASON_KNOWN_FAULTS, PATIENCE_NONE,
 		"the image of %s is not known to have stageVersion %d, so with this API's settings %s; %s",
-		in->rollback ? "spec.rollbackTo" : "spec.image", STAGE_VERSION_TRANSPARENT,
+		in->rollback ? "spec.rollbackTo" : "spec.image", STAGE_VERSION_PERMISSIONS,
 		effects.ptr,
 		in->rollback
 			? "restore its documents and end the rollback"

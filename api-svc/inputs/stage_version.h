@@ -18,7 +18,8 @@ enum {
 	STAGE_VERSION_POLICIES = 3,
 	STAGE_VERSION_DENY = 3, /* also covers spec.consumers */
 	STAGE_VERSION_LIVE_PLANS = 4,
-	STAGE_VERSION_TRANSPARENT = 5, /* has none of the faults in known_faults.c */
+	STAGE_VERSION_TRANSPARENT = 5,
+	STAGE_VERSION_PERMISSIONS = 6, /* has none of the faults in known_faults.c */
 };
 
 /* Returns the newest version of a stage that the API's image is known to read. is_own_build means

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "api-svc/inputs/inputs.h"
+#include "api-svc/inputs/portal_issuer.h"
 #include "api-svc/inputs/securities.h"
 #include "api-svc/inputs/stage_version.h"
 #include "api-svc/stage/stage.h"
@@ -117,24 +118,6 @@ void plans_read(struct inputs *in)
 
 /* ---- gateways that refuse the portal's credentials ---- */
 
-static bool operation_accepts_portal(
-	const struct contract *c, const struct contract_operation *op, const char *portal_issuer)
-{
-	/* Basic authentication and a Security with its own consumers accept only the callers that
-	 * they list. Other schemes may accept the portal's keys or tokens. */
-	for (size_t i = 0; i < op->n_schemes; i++)
-		if (c->schemes[op->schemes[i]].type != SCHEME_BASIC &&
-			!c->schemes[op->schemes[i]].has_consumers)
-			return true;
-	for (size_t i = 0; i < op->n_issuers; i++) {
-		const char *issuer = c->issuers[op->issuers[i]].issuer;
-
-		if (!issuer || str_eq(issuer, portal_issuer))
-			return true;
-	}
-	return false;
-}
-
 /* Returns whether the API has secured operations, and none of them accepts the portal's
  * credentials. */
 static bool contract_excludes_portal(const struct contract *c, const char *portal_issuer)
@@ -152,14 +135,6 @@ static bool contract_excludes_portal(const struct contract *c, const char *porta
 				is_secured = is_secured || op->secured;
 			}
 	return is_secured;
-}
-
-static const char *portal_issuer_get(const struct inputs *in)
-{
-	const struct json *portal =
-		world_get(in->world, KIND_CONFIG_MAP, in->world->system_ns, PORTAL_CONFIG_MAP);
-
-	return json_get_str(json_get(portal, "data"), "issuer");
 }
 
 /* Returns whether an APIPolicy enforces Securities of which none accepts the portal's

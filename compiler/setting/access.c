@@ -180,14 +180,15 @@ static void operation_apply(struct model *m, struct model_operation *op)
 }
 
 /* Requires further credentials if the operation has guards that a client certificate cannot meet.
- * The document's scopes belong to its other alternatives, unless the API has replaced those. */
+ * The document's scopes belong to its other alternatives. */
 static void certificate_restrict(struct model *m, struct model_operation *op)
 {
-	const bool has_scopes = op->scopes->n > 0 && (op->required_scopes || m->securities);
+	const bool has_scopes = op->required_scopes && op->required_scopes->n > 0;
 
 	if (!op->optional || (!has_scopes && op->contract.claims.n == 0))
 		return;
 	op->optional = false;
+	op->contract.had_unchecked_scopes = op->contract.claims.n == 0;
 	reader_warn(&m->reader, "GuardCannotBeMet", op->place,
 		"needs %s, which a client certificate does not have, so callers need further credentials; "
 		"confirm this with x-wso2-application-security: {optional: false} on the operation",

@@ -75,6 +75,6 @@ now "the rebuilt API has no known fault" is followed ImageOutdated ''
 within 120 "the pinned API reports the fault of its image" is pinned ImageOutdated 'True KnownFaults: *HTTP/2 body*'
 now "which fails no strict pipeline" "$B/bin/apictl" wait api/pinned --namespace "$NS" --strict --timeout "$PATIENCE"
 now "and it still serves" request 200 pinned /pinned/orders -H 'api_key: key-of-shop'
-edit pinned '{"image": "'"$(built_image)"'", "imageStageVersion": 5}'
+edit pinned '{"image": "'"$(built_image)"'", "imageStageVersion": 6}'
 within 180 "the pinned API takes the new image" ready pinned
 now "which ends the condition" is pinned ImageOutdated ''

@@ -1,4 +1,5 @@
 #include "lib/base/arena.h"
+#include "lib/base/hash.h"
 #include "lib/json/json.h"
 #include "lib/plan/conditions.h"
 #include "lib/plan/reasons.h"
@@ -57,6 +58,80 @@ static void only_the_faults_that_the_settings_expose_are_named(void **state UNUS
 	}
 }
 
+#define CERTIFICATE "x-wso2-mutual-ssl: mandatory\nx-wso2-application-security: {optional: true}"
+#define DENY ",'deny':[{'claim':'groups','values':['left']}]}"
+#define JWT(issuer) "{'type':'jwt','entries':[{'issuer':'" issuer "','jwksURL':'https://keys'}]"
+#define OAUTH(path)                                                                                \
+	"{'type':'oauth','entries':[{'endpoint':'https://km" path                                  \
+	"','username':'u','password':'p'}]"
+#define SOAP OAUTH("/services/APIKeyValidationService")
+
+static void securities_put(struct served *s)
+{
+	static const char *const securities[][2] = {
+		{ "jwt", JWT("idp") "}" },
+		{ "jwt-deny", JWT("idp") DENY },
+		{ "portal", JWT("portal") "}" },
+		{ "oauth", OAUTH("") "}" },
+		{ "oauth-deny", OAUTH("") DENY },
+		{ "soap", SOAP "}" },
+		{ "soap-deny", SOAP DENY },
+		{ "jobs", "{'type':'apikey','entries':[],'consumers':[]}" },
+	};
+	struct arena *a = s->arena;
+
+	for (size_t i = 0; i < ARRAY_LEN(securities); i++) {
+		const char *text = json_text(a, json_format(a, securities[i][1]));
+
+		served_put(s, "Security", securities[i][0], "'spec':{}");
+		served_put(s, "Secret", arena_printf(a, "%s-security", securities[i][0]),
+			arena_printf(a, "'data':{'security.json':'%s'}",
+				base64_encode(a, text, strlen(text))));
+	}
+}
+
+static void faults_of_access_are_named_until_the_image_is_replaced(void **state UNUSED)
+{
+	static const struct {
+		const char *extensions;
+		const char *securities;
+		const char *scopes;
+		bool has_portal;
+		const char *expected;
+	} cases[] = {
+		{ "", "'jwt-deny','jobs'", "'admin'", true, "absent" },
+		{ "", "'jwt','soap'", "", false, "absent" },
+		{ "", "'oauth-deny'", "'admin'", false, "absent" },
+		{ CERTIFICATE, "'jwt'", "", false, "absent" },
+		{ CERTIFICATE, "'jwt'", "'admin'", false, "without the required scopes" },
+		{ CERTIFICATE, "'jobs'", "", false, "skips the checks of API keys" },
+		{ "", "'soap'", "'admin'", false, "without the required scopes" },
+		{ "", "'soap-deny'", "", false, "a denied caller" },
+		{ "", "'jwt','oauth-deny'", "", false, "a denied caller" },
+		{ "", "'jwt-deny','oauth'", "", false, "a denied caller" },
+		{ "", "'portal'", "", true, "issued for another API" },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		struct served *s = served_pinned(a, cases[i].extensions, "{'imageStageVersion':5}");
+
+		securities_put(s);
+		if (cases[i].has_portal)
+			served_configure(s, "portal", "{'issuer':'portal'}");
+		served_spec(s,
+			arena_printf(a,
+				"{'security':[%s],'operations':[{'match':'*','open':false,'scopes':[%s]}]}",
+				cases[i].securities, cases[i].scopes));
+		served_settle(s);
+		served_says(s, "Ready", "True");
+		served_says(s, "ImageOutdated", cases[i].expected);
+		served_spec(s, "{'imageStageVersion':6}");
+		served_settle(s);
+		served_says(s, "ImageOutdated", "absent");
+	}
+}
+
 static void the_condition_fails_no_strict_pipeline(void **state UNUSED)
 {
 	const struct condition_rule *rule =
@@ -70,6 +145,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(only_the_faults_that_the_settings_expose_are_named),
+		cmocka_unit_test(faults_of_access_are_named_until_the_image_is_replaced),
 		cmocka_unit_test(the_condition_fails_no_strict_pipeline),
 	};
 
