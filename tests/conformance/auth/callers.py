@@ -223,3 +223,26 @@ def callers_that_are_consumers_are_known_by_their_names(world, _):
         expect(gateway, [("/x", {"api_key": "new"}, 200), ("/x", {"api_key": "old"}, 429), ("/x", {"api_key": "other"}, 200)])
     assert {"user": "billing", "application": "billing"}.items() <= gateway.logged("/a/first")[0].items()
     return gateway
+
+
+@pytest.mark.story
+def callers_that_lack_a_scope_get_a_challenge(world, _):
+    gateway = serve(world, """paths:
+  /tokens: {get: {security: [staff: [], opaque: []], x-apim-scopes: [audit, 'q"uote', sign]}}
+  /users: {get: {security: [users: [audit]]}}""", {"issuers": [issuer(world, "staff", scopePrefix="api://")]})
+    challenge = 'Bearer realm="api", error="insufficient_scope", scope="%s"'
+    for path, caller, expected in (("/a/tokens", bearer(world, "staff"), [challenge % "api://audit api://sign"]),
+                                   ("/a/tokens", {"Authorization": "Bearer good"}, [challenge % "audit sign"]),
+                                   ("/a/users", {"Authorization": basic("admin", "admin")}, None)):
+        response = call(gateway, path, caller)
+        assert (response.status, response.headers.get_all("WWW-Authenticate")) == (403, expected)
+    return gateway
+
+
+@pytest.mark.story
+def callers_with_a_key_of_the_default_security_need_the_scopes(world, _):
+    files = {"jobs": consumers(consumer("reader", "r", scopes=["read"]), consumer("other", "o"))}
+    gateway = serve(world, "paths: {/rule: {get: {x-apim-scopes: [read]}}, /own: {get: {x-scope: read}}}", files=files,
+                    settings={"defaultSecurity": "jobs"})
+    expect(gateway, [(path, {"api_key": key}, status) for path in ("/rule", "/own") for key, status in (("r", 200), ("o", 403))])
+    return gateway

@@ -57,6 +57,9 @@ test_each_breaking_change_has_its_code() {
 	fails_with 1 'has lost or changed flows.password' toolkit diff flows.yaml new.yaml
 	sed 's,//a/t,//b/t,' flows.yaml >new.yaml
 	fails_with 1 'has lost or changed flows.password' toolkit diff flows.yaml new.yaml
+	sed 's/security: true/&, x-apim-identify-callers: true/' open.yaml >guests.yaml
+	toolkit diff guests.yaml guests.yaml --strict
+	fails_with 1 'admits guests, but refuses credentials' toolkit diff open.yaml guests.yaml
 	cat open.yaml - <<<'x-wso2-mutual-ssl: mandatory' >mutual.yaml
 	fails_with 1 'no client certificate any more' toolkit diff mutual.yaml open.yaml --strict
 	sed s/mandatory/optional/ mutual.yaml >new.yaml
