@@ -113,13 +113,55 @@ rest=$customer store subscriptions '{"applicationId": "'"$trial"'", "apiId": "'"
 sign_in ann ann | grep publisher
 password=$(personal_token ann)
 script=$(ask POST /client-registration/v0.17/register -u "ann:$password" "${json[@]}" -d '{"clientName": "script"}' | jq -er '.clientId + ":" + .clientSecret')
-publisher=$(ask POST /oauth2/token -u "$script" -d grant_type=password -d username=ann -d "password=$password" -d 'scope=apim:api_view apim:api_publish' |
+publisher=$(ask POST /oauth2/token -u "$script" -d grant_type=password -d username=ann -d "password=$password" -d 'scope=apim:api_view apim:api_publish apim:api_create' |
 	jq -er .access_token)
 publisher_get() { ask GET "/api/portal/v1/$1" -H "Authorization: Bearer $publisher"; }
 rest=$customer store "applications/$trial/api-keys/PRODUCTION/generate" '{}' | jq -e .apikey
 owner=$(k get portalapplications --all-namespaces -o json | jq -e '.items[].spec | select(.name == "trial").owner')
 ask POST /api/portal/v1/customers/suspend -H "Authorization: Bearer $publisher" "${json[@]}" -d '{"owner": '"$owner"', "reason": "overdue"}'
 publisher_get customers | grep overdue
+
+# ---- imports that have joined running APIs, and an API with two documents ----
+
+publish() { ask "$1" "$2" -H "Authorization: Bearer $publisher" "${json[@]}" -d "$3"; }
+subscribe() { store subscriptions '{"applicationId": "'"$office"'", "apiId": "'"$1"'"}' | jq -er .subscriptionId; }
+# import_api TITLE: prints the id.
+import_api() {
+	local id
+	id=$(publish POST /api/am/publisher/v1/apis '{"name": "'"$1"'", "version": "v1", "context": "/'"${1,,}"'"}' | jq -er .id)
+	publish POST "/api/am/publisher/v1/apis/change-lifecycle?apiId=$id&action=Publish" '{}' | jq -e .lifecycleState >&2
+	echo "$id"
+}
+has_gateway() { publisher_get apis | jq -e --arg title "$1" '.apis[] | select(.title == $title).hasGateway'; }
+# deploy NAME TITLE
+deploy() {
+	k apply -f - <<END
+apiVersion: wso2.com/v1alpha1
+kind: PortalAPI
+metadata: {name: $1, namespace: default}
+spec: {title: $2, version: v1, context: /${2,,}/v1, state: PUBLISHED, api: ${1%.*}, operations: [{method: GET, path: /items}]}
+END
+	eventually has_gateway "$2"
+}
+
+office=$(store applications '{"name": "office"}' | jq -er .applicationId)
+office_client=$(store "applications/$office/generate-keys" '{"keyType": "PRODUCTION"}' | jq -er '.consumerKey + ":" + .consumerSecret')
+payroll=$(import_api Payroll)
+subscribe "$payroll"
+# Credentials from before the deployment have no claim "gateway".
+early_token=$(client=$office_client token)
+application=$office api_key >/dev/null
+deploy payroll Payroll
+deploy travel Travel
+travel=$(import_api Travel)
+subscribe "$travel"
+publish PATCH "/api/portal/v1/apis/$travel/settings" '{"audience": {"visibility": "roles", "roles": ["hr"]}, "approval": true}' | jq -e .approval
+subscribe "$(import_api Planned)"
+deploy canteen Menu
+deploy canteen.2 Kitchen
+subscribe "$(api_id Kitchen)"
+office_token=$(client=$office_client token)
+application=$office api_key >/dev/null
 
 # ---- usage ----
 
@@ -166,6 +208,11 @@ dialogs() {
 		dialog "a customer's $path" fromjson GET "/api/am/store/v1/$path" "Bearer $customer"
 	done
 	dialog "a customer's plans" 'fromjson | {plans}' GET "/api/portal/v1/apis/$orders" "Bearer $customer"
+	dialog "subscriptions to imports and documents" fromjson GET "/api/am/store/v1/subscriptions?applicationId=$office" "Bearer $rest"
+	dialog "a publisher's APIs" fromjson GET /api/portal/v1/apis "Bearer $publisher"
+	dialog "a joined import's settings" fromjson GET "/api/portal/v1/apis/$travel/settings" "Bearer $publisher"
+	dialog "a token from before the join" fromjson POST /oauth2/introspect "$(basic "$office_client")" "token=$early_token"
+	dialog "a token from after the join" fromjson POST /oauth2/introspect "$(basic "$office_client")" "token=$office_token"
 	dialog "usage" fromjson GET "$usage" "Bearer $rest"
 	dialog "usage by client" fromjson GET "/api/portal/v1/apis/$api/clients" "Bearer $publisher"
 	dialog "the suspension" fromjson GET /api/portal/v1/customers "Bearer $publisher"
