@@ -83,6 +83,33 @@ static void warn_document_too_large(
 			in->definitions[i].config_map);
 }
 
+/* Returns the PortalAPIs' spec.documentSet, or NULL for an only document. They are written one by
+ * one, and the portal must see all documents at once to tell which is which. */
+static struct json *document_set(const struct inputs *in)
+{
+	struct json *names = json_array(in->arena);
+
+	if (in->api.definitions.n < 2)
+		return NULL;
+	for (size_t i = 0; i < in->api.definitions.n; i++) {
+		const struct toolkit_scanned *d = &in->scan.documents[i];
+
+		json_add(names, json_format(in->arena, "[%s,%s,%s]", d->base_path, d->title,
+					d->published_version));
+	}
+	return json_format(in->arena, "{'count':%d,'hash':%s}", (int)in->api.definitions.n,
+		arena_printf(in->arena, "%.16s", json_sha256(in->arena, names)));
+}
+
+static bool other_documents_are_listed(const struct inputs *in)
+{
+	const struct json *first =
+		world_get(in->world, KIND_PORTAL_API, in->ns, portal_api_name(in, 0));
+
+	return first && !str_eq(json_str(json_path(first, "spec", "documentSet", "hash", NULL)),
+				json_get_str(document_set(in), "hash"));
+}
+
 /* Returns the PortalAPI's spec for document i, or NULL if it is not to be listed yet. */
 static struct json *desired_spec(
 	struct plan *p, const struct inputs *in, const struct portal_stage *stage, size_t i)
@@ -91,8 +118,8 @@ static struct json *desired_spec(
 		world_get(in->world, KIND_PORTAL_API, in->ns, portal_api_name(in, i));
 	struct json *spec;
 
-	/* Keep the existing entry while the API is invalid or its new image is not built. */
-	if (!stage->is_valid || (live && !stage->is_built)) {
+	/* Keep the existing entries while the API is invalid or its new image is not built. */
+	if (!stage->is_valid || (!stage->is_built && (live || other_documents_are_listed(in)))) {
 		spec = json_dup(p->arena, json_get(live, "spec"));
 		if (spec)
 			plans_list(in, NULL, false, spec);
@@ -101,6 +128,7 @@ static struct json *desired_spec(
 	spec = entry_spec(in, i, stage->contract);
 	plans_list(in, stage->contract, true, spec);
 	json_set_str(p->arena, spec, "digest", stage->digest);
+	json_set(p->arena, spec, "documentSet", document_set(in));
 	if (!json_get(spec, "document"))
 		warn_document_too_large(p, in, i, live);
 	return spec;

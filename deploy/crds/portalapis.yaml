@@ -164,5 +164,11 @@ spec:
                           required: {type: boolean, description: Whether the key is required in addition to other credentials.}
                       open: {type: boolean, description: No credentials are needed.}
                 api: {type: string, description: The API object in this namespace whose gateway serves this entry.}
+                documentSet:
+                  type: object
+                  description: Identifies the documents that the API serves together. Absent if it has only one.
+                  properties:
+                    count: {type: integer, description: The number of documents.}
+                    hash: {type: string, description: "A hash of their base paths, titles and versions."}
                 project: {type: string, description: The ConfigMap with the project that was imported.}
                 document: {type: string, description: "The OpenAPI document as JSON, without backend addresses and passwords. A document over 1 MB is compressed with gzip and encoded in base64."}

@@ -80,6 +80,27 @@ static void each_document_is_listed(void **state UNUSED)
 	assert_string_equal(listed(p, "store.2", "api"), "store");
 }
 
+static void documents_are_listed_as_one_set(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct test_world *t = a_world(a, "[one, two]", "{}");
+	const struct json *set;
+	struct plan *p;
+
+	test_world_add(t, PORTAL);
+	add_document(t, "one", "");
+	add_document(t, "two", "");
+	p = decide(t);
+	set = json_path(test_applied(p, KIND_PORTAL_API, "store"), "spec", "documentSet", NULL);
+	assert_int_equal(json_get_int(set, "count", 0), 2);
+	assert_true(json_equal(set, json_path(test_applied(p, KIND_PORTAL_API, "store.2"), "spec",
+					    "documentSet", NULL)));
+	/* A listed API gains a document only when its image is built. */
+	test_world_add(t,
+		"{kind: PortalAPI, metadata: {name: store, namespace: shop}, spec: {title: two}}");
+	assert_null(test_applied(decide(t), KIND_PORTAL_API, "store.2"));
+}
+
 /* Random letters, of which gzip saves a quarter. */
 static const char *noise(struct arena *a, size_t n)
 {
@@ -260,6 +281,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(nothing_is_listed_without_a_portal),
 		cmocka_unit_test(each_document_is_listed),
+		cmocka_unit_test(documents_are_listed_as_one_set),
 		cmocka_unit_test(a_document_of_700_kb_in_gzip_is_listed),
 		cmocka_unit_test(a_large_document_is_listed_without_its_text_and_told_once),
 		cmocka_unit_test(a_document_that_the_api_lost_is_listed_until_the_rest_is_built),
