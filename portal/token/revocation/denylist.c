@@ -201,15 +201,26 @@ static void list_compact(struct txn *t, struct vec *list)
 	list->n = kept;
 }
 
-bool denylist_add(struct txn *t, const struct application *app, const struct mark *marks, size_t n)
+static bool marks_store(struct txn *t, const struct vec *added)
 {
 	struct vec list;
 
-	if (n == 0)
+	if (added->n == 0)
 		return true;
 	if (!marks_copy(t, MARK_REVOKED, &list))
 		return false;
 	list_complete_owners(t, &list);
+	vec_foreach (struct mark *, m, added)
+		list_add(t->arena, &list, m);
+	marks_sort(&list);
+	list_compact(t, &list);
+	return marks_write(t, MARK_REVOKED, &list);
+}
+
+bool denylist_add(struct txn *t, const struct application *app, const struct mark *marks, size_t n)
+{
+	struct vec added = { 0 };
+
 	for (size_t i = 0; i < n; i++) {
 		struct mark *m = arena_alloc(t->arena, sizeof(*m));
 
@@ -217,11 +228,22 @@ bool denylist_add(struct txn *t, const struct application *app, const struct mar
 			.value = 1,
 			.expires_s = marks[i].expires_s,
 			.owner = marks_owner(t->arena, app->owner) };
-		list_add(t->arena, &list, m);
+		vec_add(t->arena, t->revocations ? t->revocations : &added, m);
 	}
-	marks_sort(&list);
-	list_compact(t, &list);
-	return marks_write(t, MARK_REVOKED, &list);
+	return marks_store(t, &added);
+}
+
+void denylist_batch_begin(struct txn *t)
+{
+	t->revocations = arena_alloc(t->arena, sizeof(*t->revocations));
+}
+
+bool denylist_batch_end(struct txn *t)
+{
+	const struct vec *added = t->revocations;
+
+	t->revocations = NULL;
+	return marks_store(t, added);
 }
 
 /* ---- new families ---- */

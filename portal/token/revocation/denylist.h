@@ -26,6 +26,11 @@ struct txn;
 bool denylist_add(struct txn *t, const struct application *app, const struct mark *marks,
 	size_t n) MUST_CHECK;
 
+/* Between these calls, denylist_add only collects its marks. Each write copies the whole list, so a
+ * handler that revokes for many applications would otherwise run out of memory. */
+void denylist_batch_begin(struct txn *t);
+bool denylist_batch_end(struct txn *t) MUST_CHECK;
+
 /* Sets *ret to whether the list has the family's wildcard. Returns false if the handler must return
  * (see txn.h). */
 bool denylist_has_family(struct txn *t, const char *family, bool *ret) MUST_CHECK;
