@@ -18,7 +18,7 @@ Q       := $(if $(V),,@)
 PLUGINS  := kubectl-apim kubectl-add kubectl-update apimcli
 SERVICES := security-svc ratelimit-svc endpoint-svc api-svc builder-svc watcher
 LIBS     := base json yaml x509 api conf msg plan http kube bus svc
-PORTAL   := web core keys token project people mail rest usage site
+PORTAL   := web core keys token project people mail rest identity usage site
 
 # What another clone or variant compiled alike is used again. Debug information is relative to the top of the tree.
 COMPILE   = $(CCACHE) $(CC)
@@ -108,7 +108,7 @@ $(foreach p,$(SERVICES) bus-access,$(eval $(call program,$p,$p)))
 $(eval $(call program,portal-svc,portal/server))
 $(eval $(call program,apictl,cli/apictl))
 $B/bin/portal-svc: $(portal_obj)
-$B/bin/apictl $B/static/apictl: $(check_obj) $(call obj,$(call src,portal/project) portal/core/catalog.c portal/core/indexer.c)
+$B/bin/apictl $B/static/apictl: $(check_obj) $(call obj,$(call src,portal/project) $(addprefix portal/core/,catalog.c entry.c identity.c indexer.c))
 # deploy/dist/apictl.sh builds STATIC_LIBRARIES.
 $B/static/apictl: $(call obj,$(call below,cli/apictl,*.c) deploy/dist/static.c) $B/libcore.a $B/libgateway.a $(STATIC_LIBRARIES)
 	@mkdir -p $(@D)

@@ -8,6 +8,7 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "portal/core/entry.h"
 #include "portal/core/indexer.h"
 
 enum {
@@ -160,6 +161,7 @@ static void decode_subscription(struct arena *a, const struct json *s, struct ve
 		.user = json_get_str(s, "user"),
 		.reason = json_get_str(s, "reason"),
 		.requested_s = json_get_int(s, "requested", 0),
+		.is_provisional = json_get_bool(s, "provisional", false),
 		.decision = { json_get_str(decision, "policy"),
 			json_get_bool(decision, "approved", false),
 			json_get_str(decision, "reason"), json_get_int(decision, "time", 0) } };
@@ -269,6 +271,8 @@ static struct json *subscription_json(struct arena *a, const struct subscription
 		json_set_int(a, json, "policyChanged", s->policy_changed_s);
 	if (s->requested_s > 0)
 		json_set_int(a, json, "requested", s->requested_s);
+	if (s->is_provisional)
+		json_set_bool(a, json, "provisional", true);
 	json_set_str(a, json, "formerPolicy", s->former_policy);
 	json_set_str(a, json, "user", s->user);
 	json_set_str(a, json, "reason", s->reason);
@@ -311,6 +315,51 @@ struct subscription *application_subscription(const struct application *app, con
 		if (str_eq(s->api, api))
 			return s;
 	return NULL;
+}
+
+struct subscription *application_subscription_to(
+	const struct application *app, const struct entry *e)
+{
+	struct subscription *s = application_subscription(app, e->id);
+
+	return s ? s : application_subscription(app, e->other_id);
+}
+
+struct subscriber_visit {
+	const struct entry *entry;
+	const char *id; /* the entry's id that is being searched for */
+	application_fn *fn;
+	void *arg;
+};
+
+static void subscriber_visit_step(void *arg, const struct application *app)
+{
+	const struct subscriber_visit *v = arg;
+	const struct subscription *s = application_subscription_to(app, v->entry);
+
+	if (s && str_eq(s->api, v->id))
+		v->fn(v->arg, app);
+}
+
+void applications_each_subscribed(const struct indexer *x, const char *owner, const struct entry *e,
+	application_fn *fn, void *arg)
+{
+	const char *const ids[] = { e->id, e->other_id };
+
+	for (size_t i = 0; i < ARRAY_LEN(ids) && ids[i]; i++)
+		applications_each(x, owner, ids[i], subscriber_visit_step,
+			&(struct subscriber_visit){ e, ids[i], fn, arg });
+}
+
+bool subscription_grants(const struct application *app, const struct subscription *s,
+	const struct entry *e, enum key_type type)
+{
+	if (e->is_removed || (s->is_provisional && e->gateway))
+		return false;
+	/* Of two subscriptions to one entry, only the one that publishers see counts. */
+	if (e->other_id && s != application_subscription_to(app, e))
+		return false;
+	return subscription_is_active(s, type);
 }
 
 bool subscription_is_waiting(const struct subscription *s)

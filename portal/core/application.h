@@ -13,6 +13,7 @@
 #include "lib/base/vec.h"
 
 struct arena;
+struct entry;
 struct indexer;
 struct json;
 
@@ -113,6 +114,9 @@ struct subscription {
 	const char *reason;  /* the reason for the pending request, or NULL */
 	int64_t requested_s; /* the time of that request, or 0 if it is unknown */
 	struct plan_decision decision;
+	/* The subscription was made to an import without a running API. It opens no API that the
+	 * import joins until portal/identity/review.h has checked it. */
+	bool is_provisional;
 };
 
 struct application {
@@ -147,6 +151,18 @@ void applications_each(const struct indexer *x, const char *owner, const char *t
 const char *application_owner(const struct json *object);
 
 struct subscription *application_subscription(const struct application *app, const char *api);
+
+/* Returns the subscription to either id of an entry, or NULL. */
+struct subscription *application_subscription_to(
+	const struct application *app, const struct entry *e);
+
+/* Works like applications_each, for the applications that subscribe to the entry. */
+void applications_each_subscribed(const struct indexer *x, const char *owner, const struct entry *e,
+	application_fn *fn, void *arg);
+
+/* Returns whether a subscription to the entry lets keys of that type call it. */
+bool subscription_grants(const struct application *app, const struct subscription *s,
+	const struct entry *e, enum key_type type);
 
 /* Returns whether the subscription, or a change of its plan, is waiting for approval. */
 bool subscription_is_waiting(const struct subscription *s);

@@ -4,322 +4,326 @@
 #include <string.h>
 
 #include "lib/base/arena.h"
-#include "lib/base/clock.h"
 #include "lib/base/err.h"
-#include "lib/base/hash.h"
+#include "lib/base/map.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "portal/core/identity.h"
 #include "portal/core/indexer.h"
-
-enum {
-	GATEWAY_PORT = 9095, /* the default of httpsPort in apim-config */
-};
 
 struct catalog {
 	const struct indexer *apis;
+	const struct indexer *config_maps;
 	const char *ns; /* the namespace that contains the imports */
 	struct arena *arena;
 	struct vec entries;
-	uint64_t changes; /* indexer_changes at the time when the entries were computed */
-	bool computed;
+	struct vec documents;
+	struct vec identities;
+	uint64_t revision; /* 0 until the entries have been computed */
+	/* The caches' change counters at that time. */
+	uint64_t api_changes;
+	uint64_t identity_changes;
 };
 
-/* ---- lifecycle ---- */
-
-static const char *const states[STATE_COUNT] = { "CREATED", "PROTOTYPED", "PUBLISHED", "BLOCKED",
-	"DEPRECATED", "RETIRED" };
-
-static const struct {
-	enum lifecycle from, to;
-	const char *action;
-} transitions[] = {
-	{ STATE_CREATED, STATE_PUBLISHED, "Publish" },
-	{ STATE_CREATED, STATE_PROTOTYPED, "Deploy as a Prototype" },
-	{ STATE_PROTOTYPED, STATE_PUBLISHED, "Publish" },
-	{ STATE_PROTOTYPED, STATE_CREATED, "Demote to Created" },
-	{ STATE_PROTOTYPED, STATE_PROTOTYPED, "Deploy as a Prototype" },
-	{ STATE_PUBLISHED, STATE_BLOCKED, "Block" },
-	{ STATE_PUBLISHED, STATE_PROTOTYPED, "Deploy as a Prototype" },
-	{ STATE_PUBLISHED, STATE_PROTOTYPED, "Demote to Prototyped" },
-	{ STATE_PUBLISHED, STATE_CREATED, "Demote to Created" },
-	{ STATE_PUBLISHED, STATE_DEPRECATED, "Deprecate" },
-	{ STATE_PUBLISHED, STATE_PUBLISHED, "Publish" },
-	{ STATE_BLOCKED, STATE_PUBLISHED, "Re-Publish" },
-	{ STATE_BLOCKED, STATE_DEPRECATED, "Deprecate" },
-	{ STATE_DEPRECATED, STATE_RETIRED, "Retire" },
-	{ STATE_DEPRECATED, STATE_PUBLISHED, "Re-Publish" },
+/* An import and its annotations. */
+struct import {
+	struct entry *entry;
+	const struct json *join; /* CATALOG_JOIN, or NULL */
+	bool was_joined;	 /* CATALOG_JOINED */
 };
 
-const char *lifecycle_name(enum lifecycle s)
-{
-	return states[s];
-}
-
-bool lifecycle_parse(const char *text, enum lifecycle *ret)
-{
-	for (int s = 0; s < STATE_COUNT; s++)
-		if (str_eq_nocase(text, states[s])) {
-			*ret = (enum lifecycle)s;
-			return true;
-		}
-	return false;
-}
-
-bool lifecycle_next(enum lifecycle from, const char *action, enum lifecycle *ret)
-{
-	for (size_t i = 0; i < ARRAY_LEN(transitions); i++)
-		if (transitions[i].from == from && str_eq_nocase(transitions[i].action, action)) {
-			*ret = transitions[i].to;
-			return true;
-		}
-	return false;
-}
-
-const char *lifecycle_actions(struct arena *a, enum lifecycle from)
-{
-	struct str s;
-
-	str_init(&s, a, 512);
-	for (size_t i = 0; i < ARRAY_LEN(transitions); i++)
-		if (transitions[i].from == from)
-			str_addf(&s, "%s%s", s.len > 0 ? ", " : "", transitions[i].action);
-	return s.ptr;
-}
-
-/* ---- one entry ---- */
-
-/* Formats a hash of the namespace and name as a version 4 UUID. */
-char *catalog_id(struct arena *a, struct ref portal_api)
-{
-	const char *text = arena_printf(a, "%s/%s", portal_api.ns, portal_api.name);
-	unsigned char h[SHA256_BYTES];
-
-	sha256(text, strlen(text), h);
-	return arena_printf(a,
-		"%02x%02x%02x%02x-%02x%02x-4%01x%02x-%02x%02x-%02x%02x%02x%02x%02x%02x", h[0], h[1],
-		h[2], h[3], h[4], h[5], (unsigned int)h[6] & 15, h[7], (h[8] & 63) | 128, h[9],
-		h[10], h[11], h[12], h[13], h[14], h[15]);
-}
-
-static const char *text_or(const struct json *spec, const char *key, const char *otherwise)
-{
-	const char *text = json_get_str(spec, key);
-
-	return text ? text : otherwise;
-}
-
-const char *visibility_name(enum visibility v)
-{
-	static const char *const names[] = { "public", "signedIn", "roles" };
-
-	return names[v];
-}
-
-static enum visibility visibility_of(const struct json *spec)
-{
-	const char *word = json_get_str(spec, "visibility");
-
-	if (str_eq_nocase(word, "public"))
-		return VISIBLE_TO_ALL;
-	return str_eq_nocase(word, "roles") ? VISIBLE_TO_ROLES : VISIBLE_SIGNED_IN;
-}
-
-/* Returns "<uid> <state>". The uid is that of the API that owns the PortalAPI, so a recreated API
- * does not inherit the state that a publisher chose for its predecessor. */
-static const char *declared_state(struct arena *a, const struct json *object, enum lifecycle state)
-{
-	const struct json *owner =
-		json_first(json_path(object, "metadata", "ownerReferences", NULL));
-	const char *uid = json_get_str(owner, "uid");
-
-	return arena_printf(a, "%s %s", uid ? uid : "", lifecycle_name(state));
-}
-
-void entry_decode(struct arena *a, const struct json *object, struct entry *e)
-{
-	const struct json *spec = json_get(object, "spec");
-	const char *successor = json_get_str(spec, "successor");
-	const struct ref r = ref_of(object);
-
-	*e = (struct entry){ .id = catalog_id(a, r),
-		.title = text_or(spec, "title", r.name),
-		.version = text_or(spec, "version", ""),
-		.context = text_or(spec, "context", ""),
-		.scheme = text_or(spec, "scheme", "https"),
-		.port = json_get_int(spec, "port", GATEWAY_PORT),
-		.provider = text_or(spec, "provider", "admin"),
-		.description = text_or(spec, "description", ""),
-		.category = json_get_str(spec, "category"),
-		.state = STATE_PUBLISHED,
-		.visibility = visibility_of(spec),
-		.roles = json_texts(a, json_get(spec, "roles")),
-		.approval = json_get_bool(spec, "approval", false),
-		.policies = json_texts(a, json_get(spec, "policies")),
-		.plans = json_len(json_get(spec, "plans")) > 0 ? json_get(spec, "plans") : NULL,
-		.tags = json_texts(a, json_get(spec, "tags")),
-		.security = json_texts(a, json_get(spec, "security")),
-		.scopes = json_get(spec, "scopes"),
-		.limit = json_get(spec, "limit"),
-		.operations = json_get(spec, "operations"),
-		.api = { KIND_API, r.ns, json_get_str(spec, "api") },
-		.digest = json_get_str(spec, "digest"),
-		.errors = json_get_str(spec, "errors"),
-		.has_limit_headers = json_get_bool(spec, "limitHeaders", false),
-		.auth_header = text_or(spec, "authHeader", "Authorization"),
-		.mcp_path = text_or(spec, "mcpPath", "/mcp"),
-		.deprecated_s = json_get_int(spec, "deprecated", 0),
-		.document = r };
-	e->usage_id = e->id;
-	if (successor)
-		e->successor = catalog_id(a, (struct ref){ KIND_PORTAL_API, r.ns, successor });
-	(void)clock_parse(json_get_str(spec, "sunset"), &e->sunset_s);
-	(void)lifecycle_parse(json_get_str(spec, "state"), &e->state);
-	if (e->api.name)
-		e->declared_state = declared_state(a, object, e->state);
-	if (e->policies.n == 0) /* a WSO2 client crashes on an API without a tier */
-		vec_add(a, &e->policies, arena_dup(a, "Unlimited"));
-}
-
-const char *operation_document_path(const struct json *operation)
-{
-	const char *key = json_get_str(operation, "documentPath");
-
-	return key ? key : json_get_str(operation, "path");
-}
-
-bool entry_is_deprecated(const struct entry *e)
-{
-	return e->state == STATE_DEPRECATED || e->state == STATE_RETIRED;
-}
-
-/* ---- overrides by publishers ---- */
-
-struct json *entry_settings(struct arena *a, const struct entry *e)
-{
-	return json_format(a,
-		"{'audience':{'visibility':%s,'roles':%j},'approval':%b,'sunset':%s,'successor':%s}",
-		visibility_name(e->visibility), json_of_texts(a, &e->roles), e->approval,
-		e->sunset_s > 0 ? clock_date(a, e->sunset_s) : "",
-		e->successor ? e->successor : "");
-}
-
-/* Returns the value of a setting. A publisher's override applies only while the declared value
- * still equals "over", the value that the publisher replaced. */
-static const struct json *setting_in_force(const struct entry *e, const char *name)
-{
-	const struct json *declared = json_get(e->declared, name);
-	const struct json *override = json_get(e->overrides, name);
-
-	return json_equal(json_get(override, "over"), declared) ? json_get(override, "value")
-								: declared;
-}
-
-static void apply_overrides(struct arena *a, struct entry *e)
-{
-	const struct json *audience;
-
-	e->declared = entry_settings(a, e);
-	audience = setting_in_force(e, "audience");
-	e->visibility = visibility_of(audience);
-	e->roles = json_texts(a, json_get(audience, "roles"));
-	e->approval = json_is_true(setting_in_force(e, "approval"));
-	e->successor = json_str(setting_in_force(e, "successor"));
-	if (str_empty(e->successor))
-		e->successor = NULL;
-	if (!clock_parse(json_str(setting_in_force(e, "sunset")), &e->sunset_s))
-		e->sunset_s = 0;
-}
-
-/* ---- the catalog ---- */
-
+/* The catalog while it is being computed. */
 struct gathering {
 	struct catalog *catalog;
-	struct vec running;
-	struct vec imported;
+	struct arena *arena;
+	struct vec imports;	  /* struct import * */
+	struct map state_records; /* struct entry *, by id */
+	struct map identities;	  /* struct api_identity *, by the name of the ConfigMap */
+	struct map documents;	  /* struct entry *, by the document's id */
+	struct map portal_apis;	  /* struct entry *, by the catalog_id of a running PortalAPI */
+	struct map taken_ids;	  /* of the imports that have joined a document with another id */
 };
 
-/* Decodes one PortalAPI and adds it to the running or the imported entries. */
-static bool entry_gather(void *arg, const char *text, size_t n)
+/* ---- reading the caches ---- */
+
+/* Parses an annotation. Returns NULL if it is missing, and the value null if it is damaged. */
+static const struct json *annotation_parse(
+	struct arena *a, const struct json *object, const char *key)
+{
+	const char *text = meta_annotation(object, key);
+	const struct json *value;
+	struct err ignored;
+
+	if (!text)
+		return NULL;
+	value = json_parse(a, text, strlen(text), &ignored);
+	return json_is_object(value) ? value : json_null(a);
+}
+
+static bool identity_gather(void *arg, const char *text, size_t n)
 {
 	struct gathering *g = arg;
-	struct arena *a = g->catalog->arena;
-	struct entry *e = arena_alloc(a, sizeof(*e));
-	struct err err;
-	const struct json *object = json_parse(a, text, n, &err);
+	struct api_identity *api = arena_alloc(g->arena, sizeof(*api));
+	struct err impossible; /* the cache contains only valid JSON */
+	const struct json *object = json_parse(g->arena, text, n, &impossible);
+	const char *name = ref_of(object).name;
 
-	if (!object)
-		return true;
-	entry_decode(a, object, e);
-	/* An import is a PortalAPI in the portal's namespace that names no running API. */
-	if (!e->api.name && str_eq(e->document.ns, g->catalog->ns)) {
-		const char *overrides = meta_annotation(object, CATALOG_SETTINGS);
-
-		e->overrides = overrides ? json_parse(a, overrides, strlen(overrides), &err) : NULL;
-		e->id = e->document.name;
-		e->import = e->document;
-		e->stores_only_state = meta_annotation(object, CATALOG_STATE_OF) != NULL;
-		e->declared_state = meta_annotation(object, CATALOG_STATE_OVER);
-		/* An import that once described a running API is restricted to an empty list of
-		 * roles, so that deleting the API does not reveal the import. */
-		if (meta_annotation(object, CATALOG_JOINED)) {
-			e->visibility = VISIBLE_TO_ROLES;
-			e->roles = (struct vec){ .n = 0 };
-		}
-		vec_add(a, &g->imported, e);
-	} else {
-		vec_add(a, &g->running, e);
-	}
+	identity_decode(g->arena, object, api);
+	map_set(g->arena, &g->identities, span_of(name), api);
+	/* Without the right name of its API, it is of no use until that API runs. */
+	if (api->gateway && str_eq(name, identity_config_map(g->arena, api->gateway)))
+		vec_add(g->arena, &g->catalog->identities, api);
+	else
+		api->gateway = NULL;
 	return true;
 }
 
-static bool same_api(const struct entry *x, const struct entry *y)
+static void running_gather(struct gathering *g, struct entry *e)
 {
-	return str_eq(x->title, y->title) && str_eq(x->version, y->version);
+	const struct span key = span_of(identity_config_map(g->arena, e->gateway));
+	struct api_identity *api = map_get(&g->identities, key);
+
+	if (!api) {
+		api = arena_alloc(g->arena, sizeof(*api));
+		map_set(g->arena, &g->identities, key, api);
+	}
+	if (!api->gateway) {
+		api->gateway = e->gateway;
+		vec_add(g->arena, &g->catalog->identities, api);
+	}
+	vec_add(g->arena, &api->running, e);
+	map_set(g->arena, &g->portal_apis, span_of(e->id), e);
 }
 
-/* Returns the running API that an import or a state record belongs to, or NULL. An API with the
- * same id matches directly. Otherwise an import matches by title and version, provided that exactly
- * one API has them. */
-static struct entry *find_running_api(const struct gathering *g, const struct entry *import)
+static void record_gather(struct gathering *g, const struct json *object, struct entry *e)
 {
-	struct entry *found = NULL;
+	struct import *import;
+	const char *document;
 
-	vec_foreach (struct entry *, e, &g->running) {
-		if (str_eq(e->id, import->id))
-			return e;
-		if (!import->stores_only_state && same_api(e, import)) {
-			if (found)
-				return NULL;
-			found = e;
-		}
+	e->id = e->document.name;
+	e->overrides = annotation_parse(g->arena, object, CATALOG_SETTINGS);
+	e->declared_state = meta_annotation(object, CATALOG_STATE_OVER);
+	if (meta_annotation(object, CATALOG_STATE_OF)) {
+		map_set(g->arena, &g->state_records, span_of(e->id), e);
+		return;
 	}
+	import = arena_alloc(g->arena, sizeof(*import));
+	*import = (struct import){ .entry = e,
+		.join = annotation_parse(g->arena, object, CATALOG_JOIN),
+		.was_joined = meta_annotation(object, CATALOG_JOINED) != NULL };
+	vec_add(g->arena, &g->imports, import);
+	document = json_get_str(import->join, "document");
+	if (document && !str_eq(document, e->id))
+		map_set(g->arena, &g->taken_ids, span_of(e->id), e);
+}
+
+static bool entry_gather(void *arg, const char *text, size_t n)
+{
+	struct gathering *g = arg;
+	struct entry *e = arena_alloc(g->arena, sizeof(*e));
+	struct err impossible; /* the cache contains only valid JSON */
+	const struct json *object = json_parse(g->arena, text, n, &impossible);
+
+	entry_decode(g->arena, object, e);
+	if (e->api.name)
+		running_gather(g, e);
+	else if (str_eq(e->document.ns, g->catalog->ns))
+		record_gather(g, object, e);
+	else
+		vec_add(g->arena, &g->catalog->entries, e);
+	return true;
+}
+
+/* ---- documents ---- */
+
+static void document_add(
+	struct gathering *g, const struct api_identity *api, const struct document_identity *d)
+{
+	struct entry *e = d->running;
+
+	if (!e) {
+		e = arena_alloc(g->arena, sizeof(*e));
+		*e = (struct entry){ .title = d->title,
+			.version = d->version,
+			.context = d->context,
+			.gateway = api->gateway,
+			.is_removed = d->is_removed };
+		/* An API declares one state for all of its documents. */
+		if (api->running.n > 0)
+			e->state = ((const struct entry *)api->running.at[0])->state;
+	}
+	e->id = e->usage_id = d->id;
+	e->record = map_get(&g->state_records, span_of(d->id));
+	map_set(g->arena, &g->documents, span_of(d->id), e);
+	vec_add(g->arena, &g->catalog->documents, e);
+}
+
+static struct vec namesakes_find(
+	const struct catalog *c, struct arena *a, const struct entry *import)
+{
+	struct vec found = { 0 };
+
+	vec_foreach (struct entry *, e, &c->documents)
+		if (e->api.name && entries_are_namesakes(e, import))
+			vec_add(a, &found, e);
 	return found;
 }
 
-/* Merges an import into the entry of its running API. Descriptive fields come from the import, and
- * the gateway's behaviour from the running API. */
-static void import_merge(struct entry *running, const struct entry *import)
+/* ---- joins ---- */
+
+const char *catalog_join_text(struct arena *a, const struct entry *e)
 {
-	running->id = import->id;
-	running->import = import->import;
-	running->stores_only_state = import->stores_only_state;
-	/* Use the state that a publisher chose, unless the API has been recreated or has declared
-	 * another state since. */
-	if (!import->declared_state || str_eq(import->declared_state, running->declared_state)) {
-		running->state = import->state;
-		running->deprecated_s = import->deprecated_s;
-	}
-	running->overrides = import->overrides;
-	if (import->stores_only_state)
-		return;
-	running->provider = import->provider;
-	if (!running->plans)
-		running->policies = import->policies;
-	if (!str_empty(import->description))
-		running->description = import->description;
-	if (import->tags.n > 0)
-		running->tags = import->tags;
+	if (e->join == JOIN_NONE)
+		return NULL;
+	if (e->join != JOIN_DONE)
+		return json_text(a, json_format(a, "{'state':%s}",
+					    e->join == JOIN_WAITING ? "waiting" : "undecided"));
+	return json_text(
+		a, json_format(a, "{'state':'joined','api':%s,'document':%s,'listedAs':%s}",
+			   e->gateway, e->usage_id, e->id));
 }
+
+/* Returns the document that an import has joined, or NULL. */
+static struct entry *joined_document(struct gathering *g, const struct import *import)
+{
+	const char *id = json_get_str(import->join, "document");
+	/* A project that was imported for a running document has that document's id. */
+	struct entry *e = map_get(&g->documents, span_of(id ? id : import->entry->id));
+	struct vec namesakes;
+
+	if (e || import->join)
+		return e;
+	/* Earlier releases matched by title and version. The migration stores this result. */
+	namesakes = namesakes_find(g->catalog, g->arena, import->entry);
+	return namesakes.n == 1 ? namesakes.at[0] : NULL;
+}
+
+/* Restricts an entry to an empty list of groups, so that only publishers see it. */
+static void entry_hide(struct entry *e)
+{
+	e->visibility = VISIBLE_TO_ROLES;
+	e->roles = (struct vec){ 0 };
+}
+
+/* Lists an import that has not joined a document. */
+static void import_list(struct gathering *g, const struct import *import)
+{
+	struct entry *e = arena_alloc(g->arena, sizeof(*e));
+	const bool is_waiting = import->join
+					? str_eq(json_get_str(import->join, "state"), "waiting")
+					: !import->was_joined;
+
+	*e = *import->entry;
+	e->record = import->entry;
+	e->join = is_waiting ? JOIN_WAITING : JOIN_UNDECIDED;
+	e->is_join_stored = import->join != NULL;
+	if (import->was_joined)
+		entry_hide(e);
+	vec_add(g->arena, &g->catalog->entries, e);
+}
+
+static void import_attach(struct gathering *g, const struct import *import)
+{
+	const char *id = json_get_str(import->join, "document");
+	const char *gateway = json_get_str(import->join, "api");
+	const struct entry *record = import->entry;
+	struct entry *e;
+
+	/* The join holds even if the portal no longer remembers the document. */
+	if (id && gateway && !map_get(&g->documents, span_of(id)))
+		document_add(g, &(struct api_identity){ .gateway = gateway },
+			&(struct document_identity){ .id = id,
+				.context = record->context,
+				.title = record->title,
+				.version = record->version,
+				.is_removed = true });
+	e = joined_document(g, import);
+	if (!e || e->join == JOIN_DONE) {
+		import_list(g, import);
+		return;
+	}
+	e->record = record;
+	e->join = JOIN_DONE;
+	e->is_join_stored = id != NULL;
+	if (str_eq(record->id, e->usage_id))
+		return;
+	if (str_eq(json_get_str(import->join, "listedAs"), e->usage_id)) {
+		e->other_id = record->id;
+	} else {
+		e->other_id = e->usage_id;
+		e->id = record->id;
+	}
+}
+
+/* ---- records ---- */
+
+/* Merges a running document's record into its entry. Descriptive fields come from the import, and
+ * the gateway's behaviour from the running API. */
+static void running_merge(struct arena *a, struct entry *e)
+{
+	const struct entry *record = e->record;
+	const char *over = record->declared_state;
+
+	if (!over || str_eq(over, e->declared_state) ||
+		str_eq(over, entry_state_over(a, e, record->state))) {
+		e->state = record->state;
+		e->deprecated_s = record->deprecated_s;
+	}
+	e->overrides = record->overrides;
+	if (e->join == JOIN_NONE)
+		return;
+	e->provider = record->provider;
+	if (!e->plans)
+		e->policies = record->policies;
+	if (!str_empty(record->description))
+		e->description = record->description;
+	if (record->tags.n > 0)
+		e->tags = record->tags;
+}
+
+/* Describes an absent document by its record, but keeps its identity. */
+static void absent_merge(struct entry *e)
+{
+	const struct entry identity = *e;
+
+	*e = *identity.record;
+	e->id = identity.id;
+	e->other_id = identity.other_id;
+	e->usage_id = identity.usage_id;
+	e->title = identity.title;
+	e->version = identity.version;
+	e->context = identity.context;
+	e->gateway = identity.gateway;
+	e->is_removed = identity.is_removed;
+	e->join = identity.join;
+	e->is_join_stored = identity.is_join_stored;
+	e->record = identity.record;
+}
+
+/* Replaces the id of the PortalAPI that spec.portal.successor names with that of its document. */
+static void successor_resolve(const struct gathering *g, struct entry *e)
+{
+	const struct entry *next =
+		e->successor ? map_get(&g->portal_apis, span_of(e->successor)) : NULL;
+
+	if (next)
+		e->successor = next->usage_id;
+}
+
+static void settings_apply(struct arena *a, struct entry *e)
+{
+	const bool is_damaged = json_is_null(e->overrides);
+
+	if (e->overrides)
+		entry_apply_overrides(a, e);
+	/* In both cases, the API may have restrictions that are unknown. */
+	if (is_damaged || entry_is_absent(e))
+		entry_hide(e);
+	if (is_damaged)
+		e->approval = true;
+}
+
+/* ---- the catalog ---- */
 
 static int by_title(const void *x, const void *y)
 {
@@ -331,39 +335,90 @@ static int by_title(const void *x, const void *y)
 	return order ? order : strcmp(a->id, b->id);
 }
 
-/* Rebuilds the sorted entries from the cached PortalAPIs. An import and the running API that it
- * describes become one entry. */
+static int by_import_id(const void *x, const void *y)
+{
+	return strcmp((*(const struct import *const *)x)->entry->id,
+		(*(const struct import *const *)y)->entry->id);
+}
+
+/* Returns whether the import is tied to a document by a stored join or by its id. */
+static bool import_names_document(const struct gathering *g, const struct import *import)
+{
+	return json_get(import->join, "document") ||
+	       map_get(&g->documents, span_of(import->entry->id));
+}
+
+/* A document has at most one import. The order makes all replicas choose the same one. */
+static void imports_attach(struct gathering *g)
+{
+	struct vec others = { 0 };
+
+	if (g->imports.n > 0)
+		qsort(g->imports.at, g->imports.n, sizeof(void *), by_import_id);
+	vec_foreach (struct import *, import, &g->imports) {
+		if (import_names_document(g, import))
+			import_attach(g, import);
+		else
+			vec_add(g->arena, &others, import);
+	}
+	vec_foreach (const struct import *, import, &others)
+		import_attach(g, import);
+}
+
 static void entries_rebuild(struct catalog *c)
 {
-	struct gathering g = { .catalog = c };
+	struct gathering g = { .catalog = c, .arena = c->arena };
 
 	arena_reset(c->arena);
-	c->entries = (struct vec){ .n = 0 };
+	c->entries = c->documents = c->identities = (struct vec){ 0 };
+	indexer_each(c->config_maps, IDENTITY_PREFIX, identity_gather, &g);
 	indexer_each(c->apis, NULL, entry_gather, &g);
-	vec_foreach (struct entry *, import, &g.imported) {
-		struct entry *running = find_running_api(&g, import);
-
-		if (running)
-			import_merge(running, import);
-		else if (!import->stores_only_state)
-			vec_add(c->arena, &c->entries, import);
+	vec_foreach (struct api_identity *, api, &c->identities) {
+		identity_match(c->arena, api, &g.taken_ids);
+		vec_foreach (const struct document_identity *, d, &api->documents)
+			document_add(&g, api, d);
 	}
-	vec_foreach (struct entry *, e, &g.running)
-		vec_add(c->arena, &c->entries, e);
+	imports_attach(&g);
+	vec_foreach (struct entry *, e, &c->documents) {
+		successor_resolve(&g, e);
+		if (e->record && e->api.name)
+			running_merge(c->arena, e);
+		else if (e->record)
+			absent_merge(e);
+		if (e->api.name || e->join == JOIN_DONE)
+			vec_add(c->arena, &c->entries, e);
+		else
+			entry_hide(e);
+	}
 	vec_foreach (struct entry *, e, &c->entries)
-		if (e->overrides)
-			apply_overrides(c->arena, e);
+		settings_apply(c->arena, e);
 	if (c->entries.n > 0)
 		qsort(c->entries.at, c->entries.n, sizeof(void *), by_title);
 }
 
-struct catalog *catalog_new(const struct indexer *apis, const char *ns)
+static void catalog_refresh(struct catalog *c)
+{
+	const uint64_t api_changes = indexer_changes(c->apis);
+	const uint64_t identity_changes = indexer_group_changes(c->config_maps, IDENTITY_PREFIX);
+
+	if (c->revision > 0 && c->api_changes == api_changes &&
+		c->identity_changes == identity_changes)
+		return;
+	entries_rebuild(c);
+	c->revision++;
+	c->api_changes = api_changes;
+	c->identity_changes = identity_changes;
+}
+
+struct catalog *catalog_new(
+	const struct indexer *apis, const struct indexer *config_maps, const char *ns)
 {
 	struct catalog *c = calloc(1, sizeof(*c));
 
 	if (!c)
 		abort();
 	c->apis = apis;
+	c->config_maps = config_maps;
 	c->ns = ns;
 	c->arena = arena_new();
 	return c;
@@ -377,31 +432,49 @@ void catalog_free(struct catalog *c)
 	free(c);
 }
 
+uint64_t catalog_revision(struct catalog *c)
+{
+	catalog_refresh(c);
+	return c->revision;
+}
+
 const struct vec *catalog_entries(struct catalog *c)
 {
-	if (!c->computed || c->changes != indexer_changes(c->apis)) {
-		entries_rebuild(c);
-		c->computed = true;
-		c->changes = indexer_changes(c->apis);
-	}
+	catalog_refresh(c);
 	return &c->entries;
+}
+
+const struct vec *catalog_documents(struct catalog *c)
+{
+	catalog_refresh(c);
+	return &c->documents;
+}
+
+const struct vec *catalog_identities(struct catalog *c)
+{
+	catalog_refresh(c);
+	return &c->identities;
+}
+
+struct vec catalog_namesakes(struct catalog *c, struct arena *a, const struct entry *import)
+{
+	catalog_refresh(c);
+	return namesakes_find(c, a, import);
 }
 
 const struct entry *catalog_by_id(struct catalog *c, const char *id)
 {
-	vec_foreach (const struct entry *, e, catalog_entries(c))
-		if (str_eq(e->id, id))
+	const struct vec *entries = catalog_entries(c);
+
+	vec_foreach (const struct entry *, e, entries)
+		if (entry_has_id(e, id))
 			return e;
 	return NULL;
 }
 
 const struct entry *catalog_successor(struct catalog *c, const struct entry *e)
 {
-	if (!e->successor)
-		return NULL;
-	vec_foreach (const struct entry *, other, catalog_entries(c))
-		if (other != e &&
-			(str_eq(other->id, e->successor) || str_eq(other->usage_id, e->successor)))
-			return other;
-	return NULL;
+	const struct entry *next = catalog_by_id(c, e->successor);
+
+	return next == e ? NULL : next;
 }

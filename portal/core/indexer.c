@@ -20,6 +20,7 @@ TAILQ_HEAD(item_list, item);
 struct group {
 	UT_hash_handle hh;
 	struct item_list items; /* oldest first */
+	uint64_t changes;	/* the indexer's counter when an item last changed or left */
 	char key[];
 };
 
@@ -95,6 +96,7 @@ static void group_leave(struct indexer *x, struct item *it)
 		return;
 	TAILQ_REMOVE(&g->items, it, sibling);
 	it->group = NULL;
+	g->changes = ++x->changes;
 	if (TAILQ_EMPTY(&g->items)) {
 		HASH_DEL(x->groups, g);
 		free(g);
@@ -193,6 +195,8 @@ void indexer_put(struct indexer *x, const struct json *object)
 		regroup(x, it, object);
 		set_text(x, it, object);
 		x->changes++;
+		if (it->group)
+			it->group->changes = x->changes;
 	}
 	arena_reset(x->scratch);
 }
@@ -257,6 +261,13 @@ size_t indexer_count(const struct indexer *x)
 uint64_t indexer_changes(const struct indexer *x)
 {
 	return x->changes;
+}
+
+uint64_t indexer_group_changes(const struct indexer *x, const char *group)
+{
+	const struct group *g = group_find(x, group);
+
+	return g ? g->changes : 0;
 }
 
 void indexer_free(struct indexer *x)

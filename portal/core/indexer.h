@@ -51,4 +51,7 @@ size_t indexer_count(const struct indexer *x);
 /* Returns a counter that grows with every change, so that callers can detect stale results. */
 uint64_t indexer_changes(const struct indexer *x);
 
+/* Returns a number that differs after every change of the group, and is 0 for an empty group. */
+uint64_t indexer_group_changes(const struct indexer *x, const char *group);
+
 #endif

@@ -4,6 +4,7 @@
 #include "lib/base/str.h"
 #include "portal/core/application.h"
 #include "portal/core/catalog.h"
+#include "portal/core/identity.h"
 #include "portal/core/indexer.h"
 
 void portal_init(struct portal *p, const char *ns, const char *system_ns, const char *url)
@@ -12,9 +13,9 @@ void portal_init(struct portal *p, const char *ns, const char *system_ns, const 
 	p->applications = indexer_new((struct indexer_options){ .group = application_owner });
 	p->portal_apis = indexer_new((struct indexer_options){ .leave_out = "document" });
 	p->apis = indexer_new((struct indexer_options){ .group = NULL });
-	p->settings = indexer_new((struct indexer_options){ .group = NULL });
+	p->settings = indexer_new((struct indexer_options){ .group = identity_group });
 	p->secrets = indexer_new((struct indexer_options){ .group = NULL });
-	p->catalog = catalog_new(p->portal_apis, p->ns);
+	p->catalog = catalog_new(p->portal_apis, p->settings, p->ns);
 	p->arena = arena_new();
 }
 

@@ -80,7 +80,7 @@ static struct vec publisher_addresses(const struct composer *c)
 
 struct subscribers {
 	const struct composer *composer;
-	const char *api; /* NULL selects all APIs */
+	const struct entry *api; /* NULL selects all APIs */
 	struct vec addresses;
 };
 
@@ -89,7 +89,7 @@ static void subscriber_add(void *arg, const struct application *app)
 	struct subscribers *all = arg;
 
 	vec_foreach (const struct subscription *, s, &app->subscriptions)
-		if ((!all->api || str_eq(s->api, all->api)) && !str_eq(s->status, "REJECTED"))
+		if ((!all->api || entry_has_id(all->api, s->api)) && !str_eq(s->status, "REJECTED"))
 			address_add(all->composer->t->arena, &all->addresses,
 				user_address(all->composer, notice_recipient(app, s)));
 }
@@ -225,7 +225,7 @@ static void quota_compose(struct composer *c, const struct entry *e, const struc
 		indexer_get(t->portal->applications, a, t->portal->ns,
 			json_get_str(notice, "application")),
 		&app);
-	s = application_subscription(&app, e->id);
+	s = application_subscription_to(&app, e);
 	limit = json_get(plans_find(e->plans, s ? s->policy : NULL), "limit");
 	/* Ignore the notice unless it matches the current plan's quota, that quota lasts a day or
 	 * longer, and its reset lies within the next two periods. */
@@ -316,7 +316,7 @@ static void deprecation_compose(struct composer *c, const struct entry *e)
 {
 	struct arena *a = c->t->arena;
 	const bool is_deprecated = e->state == STATE_DEPRECATED;
-	struct subscribers all = { .composer = c, .api = e->id };
+	struct subscribers all = { .composer = c, .api = e };
 	const char *terms = NULL;
 
 	if (is_deprecated)
@@ -325,7 +325,7 @@ static void deprecation_compose(struct composer *c, const struct entry *e)
 	if ((!is_deprecated && e->state != STATE_PUBLISHED) ||
 		!ledger_take_deprecation(&c->ledger, e->id, terms))
 		return;
-	applications_each(c->t->portal->applications, NULL, e->id, subscriber_add, &all);
+	applications_each_subscribed(c->t->portal->applications, NULL, e, subscriber_add, &all);
 	mails_add(c, &all.addresses,
 		arena_printf(a, "%s is %s", api_name(a, e),
 			is_deprecated ? "deprecated" : "not deprecated any more"),
@@ -347,9 +347,9 @@ static void notice_compose(struct composer *c, const struct json *notice)
 	vec_foreach (const struct entry *, e, catalog_entries(c->t->portal->catalog))
 		if (str_eq(kind, NOTICE_QUOTA) && str_eq(api, e->usage_id))
 			quota_compose(c, e, notice);
-		else if (str_eq(kind, NOTICE_REQUEST) && str_eq(api, e->id))
+		else if (str_eq(kind, NOTICE_REQUEST) && entry_has_id(e, api))
 			request_compose(c, e, notice);
-		else if (str_eq(kind, NOTICE_DECISION) && str_eq(api, e->id))
+		else if (str_eq(kind, NOTICE_DECISION) && entry_has_id(e, api))
 			decision_compose(c, e, notice);
 }
 

@@ -20,7 +20,7 @@ static bool context_is_free(struct txn *t, const struct record *r, const char *t
 	const char *context = json_get_str(r->spec, "context");
 
 	vec_foreach (const struct entry *, e, catalog_entries(t->portal->catalog)) {
-		if (str_eq(e->id, r->id) || e->api.name || str_eq_nocase(e->title, title) ||
+		if (entry_has_id(e, r->id) || e->api.name || str_eq_nocase(e->title, title) ||
 			str_eq(context, "/") || !str_eq(e->context, context))
 			continue;
 		fault_reply(t, 409, "context \"%s\" belongs to %s %s: choose another one", context,
@@ -77,7 +77,7 @@ static bool exists_as_expected(
 	if (how == INTAKE_REPLACE && !e)
 		fault_reply(t, 404, "there is no API %s %s to update: import it without --update",
 			project_name(p), project_version(p));
-	else if (how == INTAKE_NEW && e && e->import.name && !e->stores_only_state)
+	else if (how == INTAKE_NEW && e && api_has_import(e, project_name(p), project_version(p)))
 		fault_reply(t, 409, "%s %s already exists: use --update, or another version",
 			e->title, e->version);
 	else
@@ -100,6 +100,7 @@ bool intake(struct txn *t, struct project *p, enum intake how, struct record *re
 {
 	const struct entry *e = api_named(t, project_name(p), project_version(p));
 	enum lifecycle state;
+	const char *id;
 
 	if (!name_and_version_are_valid(t, p) || !exists_as_expected(t, p, e, how) ||
 		!state_after(t, p, e, &state))
@@ -108,14 +109,16 @@ bool intake(struct txn *t, struct project *p, enum intake how, struct record *re
 		: record_new(t, project_name(p), project_version(p), ret)) ||
 		!record_set_project(t, ret, p) || !context_is_free(t, ret, project_name(p)))
 		return false;
+	ret->is_hidden = false; /* a new project sets the visibility again */
 	record_set_state(t, ret, state);
 	record_write(t, ret);
-	txn_event(t, "api.imported", ret->id,
+	id = e ? e->id : ret->id;
+	txn_event(t, "api.imported", id,
 		json_format(t->arena,
 			"{'id':%s,'name':%s,'version':%s,'context':%s,'provider':%s,'state':%s,'user':%s}",
-			ret->id, project_name(p), project_version(p),
-			json_get_str(ret->spec, "context"), json_get_str(ret->spec, "provider"),
-			lifecycle_name(state), t->caller.user));
+			id, project_name(p), project_version(p), json_get_str(ret->spec, "context"),
+			json_get_str(ret->spec, "provider"), lifecycle_name(state),
+			t->caller.user));
 	return true;
 }
 
@@ -128,7 +131,7 @@ void intake_reply(struct txn *t, const struct record *r, const struct project *p
 			"{'kind':'PortalAPI','metadata':{'namespace':%s,'name':%s},'spec':%j}",
 			t->portal->ns, r->id, r->spec),
 		&e);
-	e.id = r->id;
+	e.id = r->entry ? r->entry->id : r->id;
 	if (r->entry && r->entry->api.name) { /* the running gateway determines these fields */
 		e.context = r->entry->context;
 		e.scheme = r->entry->scheme;

@@ -59,6 +59,11 @@ static bool is_named(const struct entry *e, const char *name, const char *versio
 	return str_eq_nocase(e->title, name) && str_eq(e->version, version);
 }
 
+bool api_has_import(const struct entry *e, const char *name, const char *version)
+{
+	return e->join != JOIN_NONE && is_named(e->record, name, version);
+}
+
 size_t apis_named(struct txn *t, const char *name, const char *version)
 {
 	size_t n = 0;
@@ -70,16 +75,16 @@ size_t apis_named(struct txn *t, const char *name, const char *version)
 
 const struct entry *api_named(struct txn *t, const char *name, const char *version)
 {
-	const struct entry *running = NULL;
+	const struct entry *found = NULL;
 
 	vec_foreach (const struct entry *, e, catalog_entries(t->portal->catalog)) {
 		if (!is_named(e, name, version))
 			continue;
-		if (e->import.name && !e->stores_only_state)
+		if (api_has_import(e, name, version))
 			return e;
-		running = e;
+		found = e;
 	}
-	return apis_named(t, name, version) == 1 ? running : NULL;
+	return apis_named(t, name, version) == 1 ? found : NULL;
 }
 
 bool api_is_offered(const void *arg, const struct entry *e)

@@ -25,4 +25,8 @@ size_t apis_named(struct txn *t, const char *name, const char *version);
  * transaction. */
 bool api_is_offered(const void *arg, const struct entry *e);
 
+/* Returns whether the entry has an import of that title and version. A joined API may have been
+ * released under another version since its import. */
+bool api_has_import(const struct entry *e, const char *name, const char *version);
+
 #endif

@@ -12,7 +12,7 @@
 #include "portal/core/txn.h"
 #include "portal/people/people.h"
 #include "portal/rest/apiview.h"
-#include "portal/rest/application/owned.h"
+#include "portal/rest/application/subscribers.h"
 #include "portal/rest/handlers.h"
 #include "portal/rest/listed.h"
 #include "portal/rest/page.h"
@@ -63,8 +63,8 @@ void rest_api(struct txn *t)
  * for such an API can be deleted if nobody has subscribed. */
 static bool may_delete(struct txn *t, const struct entry *e)
 {
-	const bool is_import = e->import.name && !e->stores_only_state;
-	const size_t n = subscribers_count(t, e->id);
+	const bool is_import = e->join != JOIN_NONE;
+	const size_t n = subscribers_of(t, e).n;
 
 	if (e->api.name && (!is_import || n > 0))
 		fault_reply(t, 409,
@@ -86,13 +86,17 @@ void rest_api_delete(struct txn *t)
 	const struct entry *e = api_listed(t, t->params[1]);
 	struct record r;
 
-	if (!e || !record_open(t, e, &r) || !may_delete(t, e) || !subscribers_delete(t, e->id))
+	if (!e || !record_open(t, e, &r) || !may_delete(t, e) ||
+		!subscribers_change(t, e, subscription_delete))
+		return;
+	if (e->api.name && !record_leave_state(t, &r))
 		return;
 	txn_event(t, "api.deleted", e->id,
 		json_format(t->arena, "{'id':%s,'name':%s,'version':%s,'user':%s}", e->id, e->title,
 			e->version, t->caller.user));
 	web_reply_json(t->arena, &t->response, 200, json_object(t->arena));
-	record_delete(t, &r);
+	if (!e->api.name || e->other_id) /* otherwise the state record has replaced it */
+		record_delete(t, &r);
 }
 
 void rest_api_action(struct txn *t)

@@ -11,7 +11,6 @@
 #include "lib/json/json.h"
 #include "lib/plan/reasons.h"
 #include "portal/core/fault.h"
-#include "portal/core/indexer.h"
 #include "portal/core/plans.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
@@ -66,16 +65,20 @@ static bool read_objects(struct txn *t, struct record *r)
 		return false;
 	r->history = history_of(t->arena, r->object);
 	r->overrides = meta_annotation(r->object, CATALOG_SETTINGS);
+	r->is_hidden = meta_annotation(r->object, CATALOG_JOINED) != NULL;
+	r->join = meta_annotation(r->object, CATALOG_JOIN);
 	return true;
 }
 
 bool record_open(struct txn *t, const struct entry *e, struct record *ret)
 {
-	*ret = (struct record){ .id = e->id, .entry = e, .deprecated_s = e->deprecated_s };
+	*ret = (struct record){
+		.id = e->record ? e->record->id : e->id, .entry = e, .deprecated_s = e->deprecated_s
+	};
 	if (!read_objects(t, ret))
 		return false;
 	/* An import has its own spec. For any other API, build one from the catalog entry. */
-	ret->spec = ret->object && !e->stores_only_state
+	ret->spec = ret->object && e->join != JOIN_NONE
 			    ? json_dup(t->arena, json_get(ret->object, "spec"))
 			    : spec_of(t->arena, e);
 	json_set_str(t->arena, ret->spec, "state", lifecycle_name(e->state));
@@ -84,13 +87,17 @@ bool record_open(struct txn *t, const struct entry *e, struct record *ret)
 
 bool record_new(struct txn *t, const char *title, const char *version, struct record *ret)
 {
-	const struct ref name = { KIND_PORTAL_API, t->portal->ns,
+	struct ref name = { KIND_PORTAL_API, t->portal->ns,
 		arena_printf(t->arena, "%s/%s", title, version) };
 
+	/* An earlier import keeps this id after its API has got another title or version. */
+	while (catalog_by_id(t->portal->catalog, catalog_id(t->arena, name)))
+		name.name = arena_printf(t->arena, "%s\n", name.name);
 	*ret = (struct record){ .id = catalog_id(t->arena, name) };
 	if (!read_objects(t, ret))
 		return false;
 	ret->spec = json_object(t->arena);
+	ret->join = catalog_join_text(t->arena, &(struct entry){ .join = JOIN_WAITING });
 	return true;
 }
 
@@ -310,25 +317,49 @@ static void write_object(struct txn *t, const struct json *before, struct json *
 		txn_create(t, body);
 }
 
+/* Returns the value of CATALOG_STATE_OVER, or NULL if the state applies whatever the API declares.
+ */
+static const char *state_over(struct arena *a, const struct record *r)
+{
+	enum lifecycle state = STATE_CREATED;
+
+	(void)lifecycle_parse(json_get_str(r->spec, "state"), &state);
+	if (r->entry->api.name)
+		return entry_state_over(a, r->entry, state);
+	/* The API is absent. A block must hold in whichever state it returns. */
+	if (lifecycle_blocks_calls(state) && state != r->entry->state)
+		return NULL;
+	if (!r->entry->declared_state && !lifecycle_blocks_calls(state))
+		return "absent"; /* the API's own state will apply */
+	return r->entry->declared_state;
+}
+
+/* Adds the annotations that tie a record to the document of an API. */
+static void ties_annotate(struct arena *a, const struct record *r, struct json *annotations)
+{
+	struct entry joined = *r->entry;
+
+	if (json_get(r->spec, "project"))
+		joined.join = JOIN_DONE;
+	if (joined.join == JOIN_NONE)
+		json_set_str(a, annotations, CATALOG_STATE_OF, joined.gateway);
+	json_set_str(a, annotations, CATALOG_JOIN, catalog_join_text(a, &joined));
+	json_set_str(a, annotations, CATALOG_JOINED, "true");
+	json_set_str(a, annotations, CATALOG_STATE_OVER, state_over(a, r));
+}
+
 void record_write(struct txn *t, const struct record *r)
 {
 	struct json *annotations =
 		json_format(t->arena, "{%s:%s}", HISTORY, history_text(t, r->history));
-	const bool is_running = r->entry && r->entry->api.name;
 
 	json_set_str(t->arena, annotations, CATALOG_SETTINGS, r->overrides);
+	json_set_str(t->arena, annotations, CATALOG_JOIN, r->join);
 	json_set_int(t->arena, r->spec, "deprecated", r->deprecated_s);
-	/* A record without a project only stores the state of a running API. */
-	if (!json_get(r->spec, "project") && r->entry)
-		json_set_str(t->arena, annotations, CATALOG_STATE_OF,
-			arena_printf(t->arena, "%s/%s", r->entry->api.ns, r->entry->api.name));
-	/* The stored state applies only until the running API declares another one. */
-	if (is_running)
-		json_set_str(t->arena, annotations, CATALOG_STATE_OVER, r->entry->declared_state);
-	/* CATALOG_JOINED hides an import from subscribers once its running API is deleted. Keep the
-	 * annotation until a new project sets the visibility again. */
-	if (is_running || (!r->new_project_map && meta_annotation(r->object, CATALOG_JOINED)))
+	if (r->is_hidden)
 		json_set_str(t->arena, annotations, CATALOG_JOINED, "true");
+	if (r->entry && r->entry->gateway)
+		ties_annotate(t->arena, r, annotations);
 	/* Write the PortalAPI first, so that a conflict on it also skips the project's
 	 * ConfigMap. */
 	write_object(t, r->object,
@@ -340,63 +371,28 @@ void record_write(struct txn *t, const struct record *r)
 		write_object(t, r->project_map, r->new_project_map);
 }
 
+bool record_leave_state(struct txn *t, const struct record *import)
+{
+	struct entry api = *import->entry;
+	struct record state;
+
+	api.id = api.usage_id;
+	api.join = JOIN_NONE;
+	api.record = NULL;
+	if (!record_open(t, &api, &state))
+		return false;
+	state.overrides = import->overrides;
+	state.history = import->history;
+	record_write(t, &state);
+	if (state.project_map)
+		txn_delete(t, state.project_map);
+	return true;
+}
+
 void record_delete(struct txn *t, const struct record *r)
 {
 	if (r->object)
 		txn_delete(t, r->object);
 	if (r->project_map)
 		txn_delete(t, r->project_map);
-}
-
-/* ---- orphaned records ---- */
-
-struct search {
-	struct txn *t;
-	struct vec candidates; /* struct json *, the records whose API is not in the cache */
-};
-
-/* Returns the API in the annotation CATALOG_STATE_OF. Its name is NULL if there is none. */
-static struct ref api_of_state(struct arena *a, const struct json *object)
-{
-	const char *name = meta_annotation(object, CATALOG_STATE_OF);
-	const size_t n = name ? strcspn(name, "/") : 0;
-
-	if (!name || name[n] != '/')
-		return (struct ref){ .name = NULL };
-	/* Split "<namespace>/<name>". */
-	return (struct ref){ KIND_API, arena_dupn(a, name, n), name + n + 1 };
-}
-
-/* Adds a cached PortalAPI to the candidates if it stores the state of an unknown API. Always
- * returns true, which continues the iteration. */
-static bool collect_orphan(void *arg, const char *text, size_t n)
-{
-	struct search *s = arg;
-	struct arena *a = s->t->arena;
-	const struct portal *p = s->t->portal;
-	struct err impossible; /* the cache contains only valid JSON */
-	struct json *object;
-	struct ref api;
-
-	if (!memmem(text, n, CATALOG_STATE_OF, strlen(CATALOG_STATE_OF)))
-		return true;
-	object = json_parse(a, text, n, &impossible);
-	api = api_of_state(a, object);
-	if (str_eq(ref_of(object).ns, p->ns) && api.name &&
-		!indexer_get(p->apis, a, api.ns, api.name))
-		vec_add(a, &s->candidates, object);
-	return true;
-}
-
-void record_delete_orphans(struct txn *t)
-{
-	struct search s = { .t = t };
-	const struct json *live;
-
-	indexer_each(t->portal->portal_apis, NULL, collect_orphan, &s);
-	vec_foreach (const struct json *, object, &s.candidates)
-		/* The cache may lag, so let the API server confirm that the API is gone. */
-		if (txn_get(t, api_of_state(t->arena, object), &live) && !live)
-			txn_delete(t, object);
-	t->response.status = 204;
 }

@@ -29,6 +29,8 @@ struct record {
 	struct json *spec;	   /* the PortalAPI's spec, as record_write will store it */
 	struct json *history;	   /* the changes of the lifecycle state, newest last */
 	const char *overrides;	   /* the annotation CATALOG_SETTINGS, or NULL */
+	const char *join;	   /* CATALOG_JOIN, unless the entry has a gateway */
+	bool is_hidden;		   /* CATALOG_JOINED, likewise */
 	int64_t deprecated_s;	   /* the time of the deprecation, or 0 */
 
 	const struct json *object;	/* the stored PortalAPI, or NULL */
@@ -58,9 +60,9 @@ void record_set_state(struct txn *t, struct record *r, enum lifecycle state);
 void record_write(struct txn *t, const struct record *r);
 void record_delete(struct txn *t, const struct record *r);
 
-/* Deletes the records that only store the state of an API that no longer exists. This is a
- * background task. */
-void record_delete_orphans(struct txn *t);
+/* Writes a joined import's state and settings to a state record, so that the API keeps them without
+ * the import. If the import has the id of the API's document, the state record replaces it. */
+bool record_leave_state(struct txn *t, const struct record *import) MUST_CHECK;
 
 /* Reads the published OpenAPI document. *ret is NULL if there is none. */
 bool record_document(struct txn *t, const struct entry *e, const struct json **ret) MUST_CHECK;

@@ -33,6 +33,7 @@ struct scheduled_task {
 	bool running;
 	bool failed; /* the last run failed, and the error has been logged */
 	int64_t due_s;
+	uint64_t revision; /* at the start of the last run */
 };
 
 struct dispatcher {
@@ -108,6 +109,8 @@ static void end_task(struct job *j)
 
 	scheduled->running = false;
 	scheduled->due_s = now_s(j->dispatcher) + (ok ? scheduled->task.every_s : RETRY_S);
+	if (j->txn.response.status == 202)
+		scheduled->due_s = 0;
 	if (!ok && !scheduled->failed)
 		log_error("background task failed, will retry",
 			kv_str("what", scheduled->task.name), kv_str("err", j->txn.response.body));
@@ -211,14 +214,22 @@ static void begin_tasks(struct dispatcher *d)
 {
 	for (struct scheduled_task *scheduled = d->tasks; scheduled < d->tasks + d->n_tasks;
 		scheduled++) {
+		const struct task *task = &scheduled->task;
+		uint64_t revision;
 		struct job *j;
 
-		if (scheduled->running || now_s(d) < scheduled->due_s)
+		if (scheduled->running)
+			continue;
+		revision = task->revision ? task->revision(task->arg) : 1;
+		if (revision != scheduled->revision && !scheduled->failed)
+			scheduled->due_s = 0;
+		if (revision == 0 || now_s(d) < scheduled->due_s)
 			continue;
 		j = find_idle_job(d);
 		if (!j)
 			continue;
 		scheduled->running = true;
+		scheduled->revision = revision;
 		job_begin(j, NULL, NULL, scheduled);
 	}
 }
@@ -233,9 +244,9 @@ size_t dispatcher_turn(struct dispatcher *d)
 	for (struct job *j = d->jobs; j < d->jobs + DISPATCHER_MAX_JOBS; j++) {
 		if (!j->busy)
 			continue;
-		if (fiber_resume(j->fiber))
-			left++;
-		else
+		/* A finished job may have made a task due, so it needs another turn, too. */
+		left++;
+		if (!fiber_resume(j->fiber))
 			job_end(j);
 	}
 	return left;

@@ -41,13 +41,17 @@ struct dispatcher_counts {
 };
 
 /* A background task, which is a transaction without a request. It runs at startup and then every
- * every_s seconds. It is retried sooner if its status is 400 or higher. */
+ * every_s seconds. It is retried sooner if its status is 400 or higher, and runs again at once if
+ * its status is 202. */
 struct task {
 	const char *name;
 	int64_t every_s;
 	void (*handle)(struct txn *t);
 	void (*then)(void *arg, struct txn *t); /* is called after a success; may be NULL */
 	void *arg;
+	/* Returns a number whose change makes the task due, or 0 while the task must not run. This
+	 * function is optional. */
+	uint64_t (*revision)(void *arg);
 };
 
 struct dispatcher *dispatcher_new(const struct dispatcher_options *options);
@@ -60,7 +64,7 @@ void dispatcher_handle(void *self, struct web_exchange *x, const struct web_requ
 /* Registers a copy of at most DISPATCHER_MAX_TASKS tasks. Call it only once. */
 void dispatcher_set_tasks(struct dispatcher *d, const struct task *tasks, size_t n);
 
-/* Starts the tasks that are due and resumes all jobs. Returns the number of unfinished jobs. */
+/* Starts the tasks that are due and resumes all jobs. Returns the number of jobs resumed. */
 size_t dispatcher_turn(struct dispatcher *d);
 
 /* Aborts the unfinished jobs at shutdown. Their requests get 503. */

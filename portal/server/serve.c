@@ -16,11 +16,12 @@
 #include "lib/svc/options.h"
 #include "lib/svc/probe.h"
 #include "lib/svc/signals.h"
+#include "portal/core/catalog.h"
 #include "portal/core/indexer.h"
 #include "portal/core/portal.h"
 #include "portal/core/route.h"
+#include "portal/identity/task.h"
 #include "portal/people/people.h"
-#include "portal/rest/record.h"
 #include "portal/server/dispatcher.h"
 #include "portal/server/events.h"
 #include "portal/server/fetch.h"
@@ -230,16 +231,24 @@ static void publish_events(struct serving *s)
 	events_publish(s->events, &bus, now_us(s));
 }
 
+/* The catalog is incomplete until the watches have synced, and nothing may be concluded from it. */
+static uint64_t synced_catalog_revision(void *arg)
+{
+	const struct serving *s = arg;
+
+	return kube_watch_synced(s->watch) ? catalog_revision(s->portal.catalog) : 0;
+}
+
 static void set_tasks(struct serving *s)
 {
 	const struct task tasks[] = {
-		{ "certificates", MINUTE_S, task_ensure_certificates, use_certificates, s },
-		{ "announcement", MINUTE_S, task_announce, NULL, NULL },
-		{ "administrator password", MINUTE_S, people_ensure_local_user, NULL, NULL },
-		{ "token signing keys", MINUTE_S, token_maintain_keys, NULL, NULL },
-		{ "API lifecycle states", MINUTE_S, record_delete_orphans, NULL, NULL },
-		{ "message bus credentials", MINUTE_S, task_read_bus_secret, use_bus_credentials,
-			s },
+		{ "certificates", MINUTE_S, task_ensure_certificates, use_certificates, s, NULL },
+		{ "announcement", MINUTE_S, task_announce, NULL, NULL, NULL },
+		{ "administrator password", MINUTE_S, people_ensure_local_user, NULL, NULL, NULL },
+		{ "token signing keys", MINUTE_S, token_maintain_keys, NULL, NULL, NULL },
+		{ "API identities", MINUTE_S, identity_maintain, NULL, s, synced_catalog_revision },
+		{ "message bus credentials", MINUTE_S, task_read_bus_secret, use_bus_credentials, s,
+			NULL },
 	};
 
 	dispatcher_set_tasks(s->dispatcher, tasks, ARRAY_LEN(tasks));

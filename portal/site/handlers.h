@@ -43,4 +43,9 @@ void site_settings(struct txn *t);
 void site_settings_change(struct txn *t);
 void site_requests(struct txn *t);
 
+/* join.c */
+void site_join(struct txn *t);
+void site_join_choose(struct txn *t);
+void site_join_undo(struct txn *t);
+
 #endif

@@ -13,6 +13,7 @@
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
 #include "portal/rest/listed.h"
+#include "portal/rest/overrides.h"
 #include "portal/rest/record.h"
 #include "portal/site/handlers.h"
 
@@ -69,6 +70,9 @@ static const char *check_successor(struct txn *t, const struct entry *e, const c
 
 static const char *check_setting(struct txn *t, const struct entry *e, const struct json *v)
 {
+	if (entry_is_absent(e) &&
+		(str_eq(json_key(v), "audience") || str_eq(json_key(v), "approval")))
+		return "the API is not running: deploy it again first, or undo the join";
 	if (str_eq(json_key(v), "audience"))
 		return check_audience(v);
 	if (str_eq(json_key(v), "approval"))
@@ -86,16 +90,13 @@ void site_settings_change(struct txn *t)
 {
 	struct arena *a = t->arena;
 	const struct entry *e = api_listed(t, t->params[0]);
-	struct json *overrides = json_object(a);
-	const struct json *declared;
+	struct json *changed;
 	struct json *settings;
 	struct record r;
 
 	if (!e || !record_open(t, e, &r))
 		return;
 	settings = entry_settings(a, e);
-	/* Without overrides, the current settings are the declared ones. */
-	declared = e->declared ? e->declared : json_dup(a, settings);
 	json_foreach (v, t->json) {
 		/* Validate only changed values, so that a past sunset date can be sent back. */
 		const char *remedy = json_equal(v, json_get(settings, json_key(v)))
@@ -109,12 +110,13 @@ void site_settings_change(struct txn *t)
 		}
 		json_set(a, settings, json_key(v), json_dup(a, v));
 	}
-	json_foreach (v, settings)
-		if (!json_equal(v, json_get(declared, json_key(v))))
-			json_set(a, overrides, json_key(v),
-				json_format(a, "{'value':%j,'over':%j}", v,
-					json_get(declared, json_key(v))));
-	r.overrides = json_text(a, overrides);
+	changed = json_dup(a, settings);
+	/* An absent API's entry does not show the restrictions that apply when it returns. */
+	if (entry_is_absent(e)) {
+		json_remove(changed, "audience");
+		json_remove(changed, "approval");
+	}
+	overrides_set(a, &r, e, changed);
 	record_write(t, &r);
 	txn_event(t, "api.settings", e->id,
 		json_format(a, "{'id':%s,'name':%s,'version':%s,'settings':%j,'user':%s}", e->id,
@@ -162,8 +164,13 @@ static bool add_requests(void *arg, const char *text, size_t n)
 void site_requests(struct txn *t)
 {
 	struct requests all = { t, json_array(t->arena) };
+	struct json *imports = json_array(t->arena);
 
 	indexer_each(t->portal->applications, NULL, add_requests, &all);
-	web_reply_json(
-		t->arena, &t->response, 200, json_format(t->arena, "{'requests':%j}", all.list));
+	vec_foreach (const struct entry *, e, catalog_entries(t->portal->catalog))
+		if (e->join == JOIN_UNDECIDED)
+			json_add(imports, json_format(t->arena, "{'id':%s,'title':%s,'version':%s}",
+						  e->id, e->title, e->version));
+	web_reply_json(t->arena, &t->response, 200,
+		json_format(t->arena, "{'requests':%j,'undecidedImports':%j}", all.list, imports));
 }

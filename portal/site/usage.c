@@ -86,7 +86,8 @@ static void report_add_names(struct txn *t, struct json *report, const struct en
 static bool row_is_visible(const struct txn *t, const struct application *app,
 	const struct json *row, const struct entry *e)
 {
-	if (application_subscription(app, e ? e->id : json_get_str(row, "api")))
+	if (e ? application_subscription_to(app, e)
+	      : application_subscription(app, json_get_str(row, "api")))
 		return true;
 	/* A deleted API is shown only if the application has called it successfully. */
 	return e ? people_may_open(&t->caller, e)

@@ -12,6 +12,7 @@
 #include "portal/people/binding.h"
 
 #define TENANT "carbon.super" /* WSO2's default tenant, to which all users belong */
+#define NO_GATEWAY "-"	      /* matches no "<namespace>/<API>" */
 #define APPLICATION_SCOPE "am_application_scope"
 
 enum {
@@ -34,7 +35,7 @@ static bool resource_matches_api(const char *url, const struct entry *e)
 	const char *path;
 
 	if (str_starts(url, RESOURCE_ID_PREFIX))
-		return str_eq(url + strlen(RESOURCE_ID_PREFIX), e->id);
+		return entry_has_id(e, url + strlen(RESOURCE_ID_PREFIX));
 	if (!authority || authority == url || strchr(url, '#') || n == 0)
 		return false;
 	authority += strlen("://");
@@ -65,7 +66,7 @@ struct vec claims_apis(struct txn *t, const struct application *app, enum key_ty
 		const struct entry *e = catalog_by_id(t->portal->catalog, s->api);
 		struct subscribed *found;
 
-		if (!e || e->state == STATE_RETIRED || !subscription_is_active(s, type) ||
+		if (!e || e->state == STATE_RETIRED || !subscription_grants(app, s, e, type) ||
 			!api_is_requested(resources, e))
 			continue;
 		found = arena_alloc(t->arena, sizeof(*found));
@@ -161,8 +162,11 @@ static struct json *api_claim(struct arena *a, const struct subscribed *s)
 		"'subscriberTenantDomain':'" TENANT "','subscriptionTier':%s}",
 		e->title, e->version, e->context, e->provider, s->subscription->policy);
 
-	if (e->api.name)
-		json_set_str(a, claim, "gateway", arena_printf(a, "%s/%s", e->api.ns, e->api.name));
+	/* Older gateway images take a missing claim to mean every gateway. So only a waiting
+	 * import, which has no namesake, goes without it. The live list binds such a token after
+	 * the join. */
+	if (e->join != JOIN_WAITING)
+		json_set_str(a, claim, "gateway", e->gateway ? e->gateway : NO_GATEWAY);
 	return claim;
 }
 

@@ -42,23 +42,16 @@ static bool is_requested_api(
 		       str_eq(arena_printf(a, "%s/%s", base_path, e->version), request->context));
 }
 
-/* Returns "<namespace>/<API>", or NULL for an import that has not joined an API. */
-static const char *gateway_of(struct arena *a, const struct entry *e)
-{
-	return e->api.name ? arena_printf(a, "%s/%s", e->api.ns, e->api.name) : NULL;
-}
-
 /* Returns the API's item of the claim subscribedAPIs, or NULL. A token may cover only some of the
  * subscriptions. */
-static const struct json *claim_item_find(
-	struct arena *a, const struct json *claims, const struct entry *e)
+static const struct json *claim_item_find(const struct json *claims, const struct entry *e)
 {
 	json_foreach (item, json_get(claims, "subscribedAPIs")) {
 		const char *gateway = json_get_str(item, "gateway");
 
 		if (str_eq(json_get_str(item, "name"), e->title) &&
 			str_eq(json_get_str(item, "version"), e->version) &&
-			(!gateway || str_eq(gateway, gateway_of(a, e))))
+			(!gateway || str_eq(gateway, e->gateway)))
 			return item;
 	}
 	return NULL;
@@ -73,8 +66,7 @@ static struct vec subscriptions_find(struct txn *t, const struct application *ap
 	struct vec found = { .n = 0 };
 
 	vec_foreach (struct subscribed *, s, &apis)
-		if (is_requested_api(t->arena, s->api, request) &&
-			claim_item_find(t->arena, claims, s->api))
+		if (is_requested_api(t->arena, s->api, request) && claim_item_find(claims, s->api))
 			vec_add(t->arena, &found, s);
 	return found;
 }
@@ -225,10 +217,10 @@ static const char *introspection_text(
 	struct json *items = json_array(a);
 
 	vec_foreach (const struct subscribed *, s, subscriptions) {
-		struct json *item = json_dup(a, claim_item_find(a, claims, s->api));
+		struct json *item = json_dup(a, claim_item_find(claims, s->api));
 
 		json_set_str(a, item, "subscriptionTier", s->subscription->policy);
-		json_set_str(a, item, "gateway", gateway_of(a, s->api));
+		json_set_str(a, item, "gateway", s->api->gateway);
 		json_add(items, item);
 	}
 	json_set(a, response, "subscribedAPIs", items);

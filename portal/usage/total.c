@@ -109,7 +109,7 @@ static void identify_caller(
 	l->owner = arena_dup(a, *app.owner ? app.owner : owner_remembered(scratch, p, application));
 	if (!l->owner)
 		return;
-	l->plan = arena_dup(a, plan_of_line(l, application_subscription(&app, e->id)));
+	l->plan = arena_dup(a, plan_of_line(l, application_subscription_to(&app, e)));
 	l->application = application;
 	is_api_key = dot[-1] == 'k';
 	l->key = is_api_key ? key : secret_id(a, application, type, strtoll(dot + 1, NULL, 10));

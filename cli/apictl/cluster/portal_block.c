@@ -2,7 +2,9 @@
 
 #include "cli/apictl/cluster/publish.h"
 #include "lib/base/arena.h"
+#include "lib/base/err.h"
 #include "lib/base/str.h"
+#include "portal/core/identity.h"
 #include "portal/core/indexer.h"
 
 /* The default of portal-svc's PORTAL_NAMESPACE. */
@@ -23,7 +25,7 @@ static void blocked_entry_find(
 		if (!e->api.name || !ref_eq(e->api, api))
 			continue;
 		*ret = (struct entry){ .id = NULL };
-		if (e->state != STATE_BLOCKED && e->state != STATE_RETIRED)
+		if (!lifecycle_blocks_calls(e->state))
 			return;
 		*ret = (struct entry){ .id = copy_or_empty(a, e->id),
 			.title = copy_or_empty(a, e->title),
@@ -32,14 +34,26 @@ static void blocked_entry_find(
 	}
 }
 
-/* The PortalAPIs of all namespaces are needed. A lifecycle state that was set in the portal is
- * stored in the portal's namespace, and the catalog compares the titles of all APIs to find the API
- * that the state belongs to. */
+/* Reads the ConfigMap with the ids of the API's documents. Returns NULL if there is none or the
+ * user may not read it. The documents then have the ids of their PortalAPIs. */
+static const struct json *identity_read(struct cli *cli, struct ref api)
+{
+	const char *gateway = arena_printf(cli->arena, "%s/%s", api.ns, api.name);
+	struct object map = { .ref = { KIND_CONFIG_MAP, PORTAL_NAMESPACE,
+				      identity_config_map(cli->arena, gateway) } };
+	struct err ignored;
+
+	return cli->kube.get(cli->kube.self, cli->arena, &map, 1, &ignored) ? map.json : NULL;
+}
+
+/* A lifecycle state that was set in the portal is stored in the portal's namespace, so the
+ * PortalAPIs of the API's own namespace are not enough. */
 bool portal_block_find(struct cli *cli, struct ref api, struct entry *ret, struct err *err)
 {
 	const struct kube_query all = { .kind = KIND_PORTAL_API, .recent = true };
 	const struct json *portal_api = NULL;
 	struct vec objects = { 0 };
+	struct indexer *identities;
 	struct indexer *index;
 	struct catalog *catalog;
 
@@ -53,9 +67,12 @@ bool portal_block_find(struct cli *cli, struct ref api, struct entry *ret, struc
 	index = indexer_new((struct indexer_options){ .leave_out = "document" });
 	vec_foreach (const struct object *, o, &objects)
 		indexer_put(index, o->json);
-	catalog = catalog_new(index, PORTAL_NAMESPACE);
+	identities = indexer_new((struct indexer_options){ .group = identity_group });
+	indexer_put(identities, identity_read(cli, api));
+	catalog = catalog_new(index, identities, PORTAL_NAMESPACE);
 	blocked_entry_find(cli->arena, catalog_entries(catalog), api, ret);
 	catalog_free(catalog);
+	indexer_free(identities);
 	indexer_free(index);
 	return true;
 }

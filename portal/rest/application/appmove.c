@@ -183,7 +183,7 @@ static struct json *subscribe_all(struct txn *t, struct application *app, const 
 			e ? plan_for(t, e, json_get_str(item, "throttlingPolicy")) : NULL;
 
 		/* An existing subscription is kept, and is not reported as skipped. */
-		if (e && application_subscription(app, e->id))
+		if (e && application_subscription_to(app, e))
 			continue;
 		if (plan && api_is_offered(t, e) &&
 			app->subscriptions.n < APPLICATION_MAX_SUBSCRIPTIONS &&

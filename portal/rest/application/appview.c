@@ -109,16 +109,17 @@ struct json *application_details(struct txn *t, const struct application *app, b
 struct json *subscription_view(struct txn *t, const struct application *app,
 	const struct subscription *s, const struct entry *api, bool is_old)
 {
+	const char *api_id = api ? api->id : s->api;
 	struct json *v;
 
 	if (is_old)
 		return json_format(t->arena,
 			"{'subscriptionId':%s,'applicationId':%s,'apiIdentifier':%s,'tier':%s,'status':%s}",
-			s->id, app->id, s->api, s->policy, s->status);
+			s->id, app->id, api_id, s->policy, s->status);
 	v = json_format(t->arena,
 		"{'subscriptionId':%s,'applicationId':%s,'apiId':%s,'throttlingPolicy':%s,'status':%s,"
 		"'apiInfo':%j,'applicationInfo':%j,'redirectionParams':null}",
-		s->id, app->id, s->api, s->policy, s->status,
+		s->id, app->id, api_id, s->policy, s->status,
 		api ? api_item(t->arena, api, false) : NULL, application_item(t, app, false));
 	json_set_str(t->arena, v, "requestedThrottlingPolicy", s->requested_policy);
 	json_set(t->arena, v, "decision", plan_decision_json(t->arena, &s->decision));

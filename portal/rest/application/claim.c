@@ -32,7 +32,7 @@ struct claim {
 static void holder_find(void *arg, const struct application *other)
 {
 	struct claim *c = arg;
-	const struct subscription *s = application_subscription(other, c->api->id);
+	const struct subscription *s = application_subscription_to(other, c->api);
 
 	if (s && !str_eq(other->id, c->app->id) && !str_eq(s->status, "REJECTED") &&
 		(str_eq(s->policy, c->plan) || str_eq(s->requested_policy, c->plan)))
@@ -73,7 +73,7 @@ bool plan_claim(struct txn *t, const struct application *app, const struct entry
 
 	if (!json_get_bool(plan, "onePerOwner", false))
 		return true;
-	applications_each(t->portal->applications, app->owner, api->id, holder_find, &c);
+	applications_each_subscribed(t->portal->applications, app->owner, api, holder_find, &c);
 	if (c.holder) {
 		fault_reply(t, 409,
 			"the plan %s allows one subscription for each owner, and application \"%s\" has it: use that application, or choose another plan",

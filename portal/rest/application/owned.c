@@ -119,8 +119,7 @@ bool subscription_revoke(struct txn *t, struct application *app, const struct su
 	const bool is_active =
 		subscription_is_active(s, KEY_PRODUCTION) || subscription_is_active(s, KEY_SANDBOX);
 
-	/* Nothing needs to be revoked if the subscription is inactive or its API is gone. */
-	if (!is_active || !catalog_by_id(t->portal->catalog, s->api))
+	if (!is_active)
 		return true;
 	return revoke_tokens(t, app) && long_keys_revoke_for(t, app, s);
 }
@@ -157,10 +156,9 @@ struct key_label key_label_make(const struct txn *t, const char *text)
  * below gets one application, and returns true to continue the search. */
 struct scan {
 	struct txn *t;
-	const char *text;  /* only objects whose JSON contains this text are parsed */
-	subscriber_fn *fn; /* used only by find_subscriber */
-	void *arg;	/* fn's argument, the name for find_name, or the result of find_highest */
-	const char *id; /* the result of find_name */
+	const char *text; /* only objects whose JSON contains this text are parsed */
+	void *arg;	  /* the name for find_name, or the result of find_highest */
+	const char *id;	  /* the result of find_name */
 };
 
 static bool decode_if_matching(struct scan *s, const char *text, size_t n, struct application *ret)
@@ -200,42 +198,6 @@ void applications_each_own(struct txn *t, indexer_fn *fn, void *arg)
 
 	vec_foreach (const char *, owner, &owners)
 		indexer_each(t->portal->applications, owner, fn, arg);
-}
-
-static bool find_subscriber(void *arg, const char *text, size_t n)
-{
-	struct scan *s = arg;
-	struct application app;
-	const struct subscription *subscription;
-
-	if (!decode_if_matching(s, text, n, &app))
-		return true;
-	subscription = application_subscription(&app, s->text); /* the text is the API's id */
-	if (subscription)
-		s->fn(s->arg, &app, subscription);
-	return true;
-}
-
-void subscribers_each(struct txn *t, const char *api, subscriber_fn *fn, void *arg)
-{
-	struct scan s = { .t = t, .text = api, .fn = fn, .arg = arg };
-
-	indexer_each(t->portal->applications, NULL, find_subscriber, &s);
-}
-
-static void count_subscriber(void *arg, const struct application *app, const struct subscription *s)
-{
-	(void)app;
-	(void)s;
-	++*(size_t *)arg;
-}
-
-size_t subscribers_count(struct txn *t, const char *api)
-{
-	size_t n = 0;
-
-	subscribers_each(t, api, count_subscriber, &n);
-	return n;
 }
 
 /* ---- numbers ---- */
@@ -412,7 +374,8 @@ struct subscription *subscription_add(
 		.api = api->id,
 		.policy = json_get_str(plan, "name"),
 		.status = json_get_bool(plan, "approval", true) ? "ON_HOLD" : "UNBLOCKED",
-		.since_s = t->now_s };
+		.since_s = t->now_s,
+		.is_provisional = api->join != JOIN_NONE && !api->api.name };
 	s->user = t->caller.user;
 	if (subscription_is_waiting(s))
 		subscription_request(s, NULL, t->now_s);

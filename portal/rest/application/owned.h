@@ -86,14 +86,4 @@ struct client_key *key_prepare(struct txn *t, struct application *app, enum key_
 /* Gives the OAuth client a new secret, and creates the client if necessary. */
 void key_renew(struct txn *t, struct application *app, enum key_type type);
 
-/* Calls fn for every subscription to an API, of any owner. */
-typedef void subscriber_fn(
-	void *arg, const struct application *app, const struct subscription *subscription);
-void subscribers_each(struct txn *t, const char *api, subscriber_fn *fn, void *arg);
-size_t subscribers_count(struct txn *t, const char *api);
-
-/* Queues the deletion of all subscriptions to a retired API. The applications keep their tokens,
- * because no token includes that API any more. */
-bool subscribers_delete(struct txn *t, const char *api) MUST_CHECK;
-
 #endif

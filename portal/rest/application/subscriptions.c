@@ -24,6 +24,7 @@
 #include "portal/rest/application/appview.h"
 #include "portal/rest/application/claim.h"
 #include "portal/rest/application/owned.h"
+#include "portal/rest/application/subscribers.h"
 #include "portal/rest/handlers.h"
 #include "portal/rest/listed.h"
 #include "portal/rest/page.h"
@@ -37,7 +38,7 @@ enum {
 
 struct listing {
 	struct txn *t;
-	const char *api; /* NULL selects all APIs */
+	const struct entry *api; /* NULL selects all APIs */
 	struct page page;
 	size_t n; /* the matches so far, on all pages */
 	struct json *list;
@@ -53,7 +54,7 @@ static void list_application(struct listing *l, const struct application *app)
 		const struct entry *e = catalog_by_id(t->portal->catalog, s->api);
 
 		/* Count every match in l->n, but list only those on the requested page. */
-		if (e && (!l->api || str_eq(s->api, l->api)) && page_has(&l->page, l->n++))
+		if (e && (!l->api || e == l->api) && page_has(&l->page, l->n++))
 			json_add(l->list, subscription_view(t, app, s, e, is_old_family(t)));
 	}
 }
@@ -65,7 +66,7 @@ static bool list_one(void *arg, const char *text, size_t n)
 	struct err impossible; /* the cache contains only valid JSON */
 
 	/* Avoid parsing an application whose JSON does not mention the API. */
-	if (l->api && !memmem(text, n, l->api, strlen(l->api)))
+	if (l->api && !l->api->other_id && !memmem(text, n, l->api->id, strlen(l->api->id)))
 		return true;
 	application_decode(l->t->arena, json_parse(l->t->arena, text, n, &impossible), &app);
 	list_application(l, &app);
@@ -88,7 +89,7 @@ void rest_subscriptions(struct txn *t)
 		e = api_listed(t, api);
 		if (!e)
 			return;
-		l.api = e->id;
+		l.api = e;
 	}
 	if (str_empty(application))
 		applications_each_own(t, list_one, &l);
@@ -99,9 +100,10 @@ void rest_subscriptions(struct txn *t)
 	page_of_items(t, &l.page, l.n, l.list);
 }
 
-static void list_subscriber(void *arg, const struct application *app, const struct subscription *s)
+static void list_subscriber(void *arg, const struct application *app)
 {
 	struct listing *l = arg;
+	const struct subscription *s = application_subscription_to(app, l->api);
 	struct arena *a = l->t->arena;
 
 	if (page_has(&l->page, l->n++))
@@ -120,7 +122,8 @@ void rest_subscribers(struct txn *t)
 
 	if (!e || !page_read(t, &l.page))
 		return;
-	subscribers_each(t, e->id, list_subscriber, &l);
+	l.api = e;
+	applications_each_subscribed(t->portal->applications, NULL, e, list_subscriber, &l);
 	page_of_items(t, &l.page, l.n, l.list);
 }
 
@@ -160,22 +163,6 @@ static void reply(
 			t, app, s, catalog_by_id(t->portal->catalog, s->api), is_old_family(t)));
 }
 
-static void subscription_queue_event(struct txn *t, const struct application *app,
-	const struct subscription *s, const char *what)
-{
-	const struct entry *e = catalog_by_id(t->portal->catalog, s->api);
-	struct json *data = json_format(t->arena,
-		"{'id':%s,'application':%s,'name':%s,'owner':%s,'api':%s,'apiName':%s,"
-		"'apiVersion':%s,'policy':%s,'status':%s,'user':%s}",
-		s->id, app->id, app->name, app->owner, s->api, e ? e->title : NULL,
-		e ? e->version : NULL, s->policy, s->status, t->caller.user);
-
-	json_set_str(t->arena, data, "requestedPolicy", s->requested_policy);
-	json_set_str(t->arena, data, "reason", s->reason);
-	json_set(t->arena, data, "decision", plan_decision_json(t->arena, &s->decision));
-	txn_event(t, what, arena_printf(t->arena, "%s/%s", app->owner, app->name), data);
-}
-
 void rest_subscription(struct txn *t)
 {
 	struct subscription *s;
@@ -185,18 +172,6 @@ void rest_subscription(struct txn *t)
 		reply(t, &app, s, 200);
 }
 
-static void delete_one(struct txn *t, struct application *app, const struct subscription *gone)
-{
-	struct vec left = { .n = 0 };
-
-	vec_foreach (struct subscription *, s, &app->subscriptions)
-		if (s != gone)
-			vec_add(t->arena, &left, s);
-	app->subscriptions = left;
-	application_write(t, app);
-	subscription_queue_event(t, app, gone, "subscription.deleted");
-}
-
 /* Refuses the removal of a blocked subscription, because subscribing again would lift the block. */
 static bool may_remove(struct txn *t, const struct subscription *s)
 {
@@ -204,11 +179,11 @@ static bool may_remove(struct txn *t, const struct subscription *s)
 	const bool is_blocked =
 		str_eq(s->status, "BLOCKED") || str_eq(s->status, "PROD_ONLY_BLOCKED");
 
-	if (!is_blocked || !e || t->caller.role >= ROLE_PUBLISHER)
+	if (!is_blocked || t->caller.role >= ROLE_PUBLISHER)
 		return true;
 	fault_reply(t, 403,
-		"a publisher of %s %s blocked the subscription: ask the publisher to unblock it",
-		e->title, e->version);
+		"a publisher of %s blocked the subscription: ask the publisher to unblock it",
+		e ? arena_printf(t->arena, "%s %s", e->title, e->version) : "the API");
 	return false;
 }
 
@@ -218,43 +193,10 @@ void rest_unsubscribe(struct txn *t)
 	struct application app;
 
 	if (!subscription_load(t, t->params[1], false, &app, &gone) || !may_remove(t, gone) ||
-		!subscription_revoke(t, &app, gone))
+		!subscription_delete(t, &app, gone))
 		return;
-	delete_one(t, &app, gone);
+	application_write(t, &app);
 	web_reply_json(t->arena, &t->response, 200, json_object(t->arena));
-}
-
-struct subscribers {
-	struct arena *arena;
-	struct vec ids; /* const char *, of applications */
-};
-
-static void add_subscriber(void *arg, const struct application *app, const struct subscription *s)
-{
-	struct subscribers *all = arg;
-
-	(void)s;
-	vec_add(all->arena, &all->ids, arena_dup(all->arena, app->id));
-}
-
-/* Deletes all subscriptions to an API. The loop continues if an application has not been read yet.
- * That queues all the reads at once, so the handler is repeated only once for them (see txn.h). */
-bool subscribers_delete(struct txn *t, const char *api)
-{
-	struct subscribers all = { .arena = t->arena };
-	bool is_complete = true;
-
-	subscribers_each(t, api, add_subscriber, &all);
-	vec_foreach (const char *, id, &all.ids) {
-		const struct subscription *s;
-		struct application app;
-
-		if (!application_load_any(t, id, &app))
-			is_complete = false;
-		else if ((s = application_subscription(&app, api)))
-			delete_one(t, &app, s);
-	}
-	return is_complete;
 }
 
 /* ---- subscribing ---- */
@@ -347,7 +289,7 @@ void rest_subscribe(struct txn *t)
 	if (!e || !reason_read(t, &reason) ||
 		!application_load_owned(t, json_get_str(t->json, "applicationId"), &app))
 		return;
-	s = application_subscription(&app, e->id);
+	s = application_subscription_to(&app, e);
 	/* Subscribing is idempotent, because two pipelines may do it at the same time. */
 	if (s && (str_empty(policy) || str_eq(s->policy, policy))) {
 		reply(t, &app, s, 200);

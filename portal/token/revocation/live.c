@@ -29,7 +29,7 @@ struct live_cache {
 	const char *etag;
 	/* The change counters (indexer_changes) of the portal's caches when the text was built. */
 	uint64_t settings_changes;
-	uint64_t apis_changes;
+	uint64_t catalog_revision;
 	uint64_t applications_changes;
 	int64_t made_s;
 	/* Caches each application's lines by the hash of its object, because parsing is slow. */
@@ -41,6 +41,7 @@ struct draft {
 	struct txn *t;
 	struct str text;
 	struct map known_plans; /* live_cache.plans of the previous list */
+	struct map joined;	/* the entries with a joined import, by the import's id */
 };
 
 static void cache_free(void *arg)
@@ -59,30 +60,27 @@ static struct live_cache *cache_of(struct portal *p)
 	return p->live;
 }
 
-static bool is_blocked(const struct entry *e)
+/* Returns whether all documents of the API are blocked, because gateways can only block an API as a
+ * whole. */
+static bool api_is_blocked(const struct vec *documents, const struct entry *e)
 {
-	return e->state == STATE_BLOCKED || e->state == STATE_RETIRED;
-}
-
-/* Returns whether all entries of the API are blocked. An API has an entry for each document, but
- * gateways can only block it as a whole. */
-static bool api_is_blocked(const struct vec *entries, const struct entry *e)
-{
-	if (!e->api.name || !is_blocked(e))
+	if (e->is_removed || !lifecycle_blocks_calls(e->state))
 		return false;
-	vec_foreach (const struct entry *, other, entries)
-		if (other->api.name && ref_eq(other->api, e->api) && !is_blocked(other))
+	vec_foreach (const struct entry *, other, documents)
+		if (str_eq(other->gateway, e->gateway) && !other->is_removed &&
+			!lifecycle_blocks_calls(other->state))
 			return false;
 	return true;
 }
 
-static void add_apis(struct str *s, const struct vec *entries)
+/* Adds the states of APIs. An absent API remains blocked, because its pods may still be running. */
+static void add_apis(struct str *s, const struct vec *documents)
 {
-	vec_foreach (const struct entry *, e, entries) {
-		if (api_is_blocked(entries, e))
-			str_addf(s, "api:%s/%s blocked\n", e->api.ns, e->api.name);
+	vec_foreach (const struct entry *, e, documents) {
+		if (api_is_blocked(documents, e))
+			str_addf(s, "api:%s blocked\n", e->gateway);
 		if (e->api.name && entry_is_deprecated(e) && !strchr(e->context, '\n'))
-			str_addf(s, "api:%s/%s deprecated %lld %lld %s\n", e->api.ns, e->api.name,
+			str_addf(s, "api:%s deprecated %lld %lld %s\n", e->gateway,
 				(long long)e->deprecated_s, (long long)e->sunset_s, e->context);
 	}
 }
@@ -117,8 +115,9 @@ static void add_suspended(void *arg, const struct application *app)
 	}
 }
 
-/* Adds a line for each subscription whose plan has changed, because existing tokens still name the
- * former plan. */
+/* Adds a line for each subscription that existing tokens may describe wrongly: they name a former
+ * plan, or were issued for an import before it joined its API. A gateway accepts a token without
+ * the claim "gateway" only if it finds this line. */
 static void add_plans(struct draft *d, const char *text, size_t n)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -129,14 +128,13 @@ static void add_plans(struct draft *d, const char *text, size_t n)
 	vec_foreach (const struct subscription *, s, &app.subscriptions) {
 		const struct entry *e = s->policy_changed_s > 0
 						? catalog_by_id(d->t->portal->catalog, s->api)
-						: NULL;
+						: map_get(&d->joined, span_of(s->api));
 		const char *client = client_id(a, app.id, KEY_PRODUCTION);
 
-		if (client && e && e->api.name && name_is_title(s->policy))
+		if (client && e && e->gateway && name_is_title(s->policy) &&
+			subscription_grants(&app, s, e, KEY_SANDBOX))
 			str_addf(&d->text, "%s %s\n",
-				revoked_hash(a, client,
-					arena_printf(a, "%s/%s", e->api.ns, e->api.name), e->title,
-					e->version),
+				revoked_hash(a, client, e->gateway, e->title, e->version),
 				s->policy);
 	}
 }
@@ -150,7 +148,7 @@ static bool add_plans_cached(void *arg, const char *text, size_t n)
 	const size_t start = d->text.len;
 	unsigned char key[SHA256_BYTES];
 
-	if (!memmem(text, n, "policyChanged", strlen("policyChanged")))
+	if (d->joined.n == 0 && !memmem(text, n, "policyChanged", strlen("policyChanged")))
 		return true;
 	sha256(text, n, key);
 	if (map_get(&d->known_plans, MAP_KEY(key)))
@@ -187,14 +185,17 @@ static void rebuild(struct txn *t, struct live_cache *c, const struct vec *revok
 	struct draft d = { .t = t };
 
 	/* The cached lines depend on the APIs, so reuse them only if no API has changed. */
-	if (c->apis_changes == indexer_changes(t->portal->portal_apis))
+	if (c->catalog_revision == catalog_revision(t->portal->catalog))
 		d.known_plans = c->plans;
 	*c = (struct live_cache){ .arena = arena_new() };
 	str_init(&d.text, t->arena, MAX_BYTES);
 	vec_foreach (const struct mark *, m, revoked)
 		if (!expiry_has_passed_everywhere(m->expires_s, t->now_s))
 			str_addf(&d.text, "%s\n", m->id);
-	add_apis(&d.text, catalog_entries(t->portal->catalog));
+	add_apis(&d.text, catalog_documents(t->portal->catalog));
+	vec_foreach (struct entry *, e, catalog_documents(t->portal->catalog))
+		if (e->join == JOIN_DONE)
+			map_set(t->arena, &d.joined, span_of(e->record->id), e);
 	json_foreach (s, suspensions_all(t))
 		applications_each(
 			t->portal->applications, json_get_str(s, "owner"), "", add_suspended, &d);
@@ -204,14 +205,14 @@ static void rebuild(struct txn *t, struct live_cache *c, const struct vec *revok
 	c->etag = etag_make(c->arena, d.text.ptr);
 	c->applications_changes = indexer_changes(t->portal->applications);
 	c->settings_changes = indexer_changes(t->portal->settings);
-	c->apis_changes = indexer_changes(t->portal->portal_apis);
+	c->catalog_revision = catalog_revision(t->portal->catalog);
 	c->made_s = t->now_s;
 }
 
 static bool is_current(const struct live_cache *c, const struct txn *t)
 {
 	return c->text && c->settings_changes == indexer_changes(t->portal->settings) &&
-	       c->apis_changes == indexer_changes(t->portal->portal_apis) &&
+	       c->catalog_revision == catalog_revision(t->portal->catalog) &&
 	       c->applications_changes == indexer_changes(t->portal->applications) &&
 	       t->now_s < c->made_s + REFRESH_S;
 }

@@ -8,6 +8,7 @@
 struct scene {
 	struct arena *a;
 	struct indexer *apis;
+	struct indexer *config_maps;
 	struct catalog *catalog;
 	int version;
 };
@@ -19,7 +20,8 @@ static int begin(void **state)
 
 	s->a = a;
 	s->apis = indexer_new((struct indexer_options){ .leave_out = "document" });
-	s->catalog = catalog_new(s->apis, "wso2");
+	s->config_maps = indexer_new((struct indexer_options){ .group = NULL });
+	s->catalog = catalog_new(s->apis, s->config_maps, "wso2");
 	*state = s;
 	return 0;
 }
@@ -29,6 +31,7 @@ static int end(void **state)
 	struct scene *s = *state;
 
 	catalog_free(s->catalog);
+	indexer_free(s->config_maps);
 	indexer_free(s->apis);
 	arena_free(s->a);
 	return 0;

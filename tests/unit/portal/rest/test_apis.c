@@ -202,34 +202,6 @@ static void state_of_a_running_api_is_kept_beside_it(void **state)
 	assert_int_equal(json_len(json_get(history.json, "availableTransitions")), 6);
 }
 
-static void delete_orphans(struct scene *s)
-{
-	struct txn t = { .arena = s->a,
-		.portal = &s->portal,
-		.clock = &s->clock,
-		.now_s = s->memory.now_ms / 1000 };
-
-	txn_run(&t, record_delete_orphans, &s->kube);
-	assert_int_equal(t.response.status, 204);
-}
-
-static void state_goes_with_its_api(void **state)
-{
-	struct scene *s = *state;
-	const char *id = put_running(s, "Bells", "v1", "");
-
-	put(s, "{'apiVersion':'wso2.com/v1alpha1','kind':'API','metadata':{'namespace':'shop',"
-	       "'name':'a0'},'spec':{}}");
-	assert_int_equal(act(s, id, "Block"), 200);
-	assert_int_equal(act(s, id, "Re-Publish"), 200);
-	delete_orphans(s);
-	assert_non_null(memory_get(&s->memory, KIND_PORTAL_API, "wso2", id));
-	memory_delete(&s->memory, KIND_API, "shop", "a0");
-	indexer_remove(s->portal.apis, "shop", "a0");
-	delete_orphans(s);
-	assert_null(memory_get(&s->memory, KIND_PORTAL_API, "wso2", id));
-}
-
 static void state_in_the_cluster_counts_once_it_changes(void **state)
 {
 	static const char *const states[] = { "PUBLISHED", "BLOCKED" };
@@ -684,7 +656,6 @@ int main(void)
 		SCENE_TEST(bad_archives_get_a_reason),
 		SCENE_TEST(project_that_kubernetes_cannot_store_is_refused_with_its_size),
 		SCENE_TEST(state_of_a_running_api_is_kept_beside_it),
-		SCENE_TEST(state_goes_with_its_api),
 		SCENE_TEST(state_in_the_cluster_counts_once_it_changes),
 		SCENE_TEST(id_names_one_of_two_with_the_same_name),
 		SCENE_TEST(retired_api_is_deleted_with_its_subscriptions),

@@ -393,7 +393,7 @@ static void subscription_to_an_api_that_is_gone_is_not_listed(void **state)
 	assert_int_equal(
 		ask(s, "DELETE", arena_printf(s->a, STORE "/subscriptions/%s", id), NULL).status,
 		200);
-	assert_string_equal(revoked(s), "");
+	assert_string_not_equal(revoked(s), "");
 }
 
 static void application_moves_with_its_subscriptions(void **state)

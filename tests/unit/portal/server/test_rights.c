@@ -102,6 +102,7 @@ static const struct {
 	{ "/api/portal/v1/apis" ID "/usage", "p...." },
 	{ "/api/portal/v1/apis" ID "/impact", ".p..." },
 	{ "/api/portal/v1/apis" ID "/settings", "p..p." },
+	{ "/api/portal/v1/apis" ID "/join", "p.p.p" },
 	{ "/api/portal/v1/brand", "*...." },
 	{ "/api/portal/v1/brand/style.css", "*...." },
 	{ "/api/portal/v1/brand/files/logo.svg", "*...." },

@@ -138,6 +138,10 @@ static void deleting_an_api_does_not_publish_its_import(void **state)
 		import_project(s, "overwrite=true", "Shop", "v1", "PUBLISHED").status, 200);
 	portal_cache_object(&s->portal, (struct ref){ KIND_PORTAL_API, "shop", "a0" }, NULL);
 	assert_int_equal(open_as_subscriber(s, api).status, 404);
+	assert_int_equal(set(s, api, "{'audience':{'visibility':'signedIn'}}").status, 400);
+	api = text_of(
+		ask(s, "DELETE", arena_printf(s->a, "/api/portal/v1/apis/%s/join", api), NULL).json,
+		"import");
 	assert_int_equal(set(s, api, "{'approval':true}").status, 200);
 	assert_int_equal(open_as_subscriber(s, api).status, 404);
 	assert_int_equal(set(s, api, "{'audience':{'visibility':'signedIn'}}").status, 200);

@@ -1,0 +1,310 @@
+#include "portal/core/identity.h"
+
+#include <string.h>
+
+#include "lib/base/arena.h"
+#include "lib/base/clock.h"
+#include "lib/base/err.h"
+#include "lib/base/hash.h"
+#include "lib/base/map.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "portal/core/entry.h"
+
+enum {
+	MAX_REMOVED = 50, /* removed documents that are remembered for each API */
+	MAX_NAMES = 200,  /* for each document */
+	MS_PER_S = 1000,
+};
+
+/* ---- the ConfigMap ---- */
+
+const char *identity_config_map(struct arena *a, const char *gateway)
+{
+	return arena_printf(a, IDENTITY_PREFIX "%.32s", sha256_hex(a, gateway, strlen(gateway)));
+}
+
+const char *identity_group(const struct json *config_map)
+{
+	return str_starts(ref_of(config_map).name, IDENTITY_PREFIX) ? IDENTITY_PREFIX : NULL;
+}
+
+void identity_decode(struct arena *a, const struct json *config_map, struct api_identity *ret)
+{
+	const struct json *data = json_get(config_map, "data");
+	const char *text = json_get_str(data, "documents");
+	struct err ignored;
+	const struct json *list = text ? json_parse(a, text, strlen(text), &ignored) : NULL;
+
+	*ret = (struct api_identity){ .gateway = json_get_str(data, "api"), .stored = text };
+	(void)clock_parse(json_get_str(data, "absentSince"), &ret->absent_s);
+	json_foreach (item, list) {
+		struct document_identity *d = arena_alloc(a, sizeof(*d));
+
+		*d = (struct document_identity){ .id = json_get_str(item, "id"),
+			.context = json_get_str(item, "context"),
+			.title = json_get_str(item, "title"),
+			.version = json_get_str(item, "version"),
+			.is_removed = json_get_bool(item, "removed", false),
+			.names = json_texts(a, json_get(item, "names")) };
+		if (d->id && d->context && d->title && d->version)
+			vec_add(a, &ret->documents, d);
+	}
+	ret->is_unreadable = !json_is_array(list) || ret->documents.n != json_len(list);
+}
+
+static const char *documents_text(struct arena *a, const struct api_identity *api)
+{
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	struct json *list = json_array(scratch);
+
+	vec_foreach (const struct document_identity *, d, &api->documents)
+		json_add(list,
+			json_format(scratch,
+				"{'id':%s,'context':%s,'title':%s,'version':%s,'removed':%b,'names':%j}",
+				d->id, d->context, d->title, d->version, d->is_removed,
+				json_of_texts(scratch, &d->names)));
+	return json_text(a, list);
+}
+
+struct json *identity_encode(struct arena *a, const struct api_identity *api)
+{
+	return json_prune(json_format(a, "{'api':%s,'documents':%s,'absentSince':%s}", api->gateway,
+		documents_text(a, api),
+		api->absent_s > 0 ? clock_rfc3339(a, api->absent_s * MS_PER_S) : NULL));
+}
+
+/* ---- complete sets of documents ---- */
+
+static const struct entry *first_document(const struct api_identity *api)
+{
+	vec_foreach (const struct entry *, e, &api->running)
+		if (str_eq(e->document.name, e->api.name))
+			return e;
+	return api->running.at[0];
+}
+
+/* Collects the PortalAPIs that were written together with the API's first one, and returns whether
+ * they are all of its documents. api-svc writes them one by one, so a document can be missing or
+ * appear twice in between. */
+static bool complete_set_find(struct arena *a, const struct api_identity *api, struct vec *ret)
+{
+	const struct json *set = first_document(api)->document_set;
+	struct vec contexts = { 0 };
+
+	vec_foreach (struct entry *, e, &api->running) {
+		if (!str_eq(json_get_str(e->document_set, "hash"), json_get_str(set, "hash")))
+			continue;
+		if (vec_has_str(&contexts, e->context))
+			return false;
+		vec_add(a, &contexts, arena_dup(a, e->context));
+		vec_add(a, ret, e);
+	}
+	return !set || json_get_int(set, "count", 0) == (int64_t)ret->n;
+}
+
+/* ---- matching ---- */
+
+typedef bool match_fn(const struct document_identity *d, const struct entry *e);
+
+static bool has_same_base_path(const struct document_identity *d, const struct entry *e)
+{
+	return !d->is_removed && str_eq(d->context, e->context);
+}
+
+static bool has_returned(const struct document_identity *d, const struct entry *e)
+{
+	return d->is_removed && str_eq(d->context, e->context) && str_eq(d->title, e->title);
+}
+
+static bool has_same_title(const struct document_identity *d, const struct entry *e)
+{
+	return !d->is_removed && str_eq(d->title, e->title);
+}
+
+static bool has_same_name(const struct document_identity *d, const struct entry *e)
+{
+	return has_same_title(d, e) && str_eq(d->version, e->version);
+}
+
+static bool is_current(const struct document_identity *d, const struct entry *e UNUSED)
+{
+	return !d->is_removed;
+}
+
+static bool entry_is_matched(const struct api_identity *api, const struct entry *e)
+{
+	vec_foreach (const struct document_identity *, d, &api->documents)
+		if (d->running == e)
+			return true;
+	return false;
+}
+
+/* Counts the remaining documents that match the entry. */
+static size_t documents_count(
+	const struct api_identity *api, const struct entry *e, match_fn *matches)
+{
+	size_t n = 0;
+
+	vec_foreach (const struct document_identity *, d, &api->documents)
+		if (!d->running && matches(d, e))
+			n++;
+	return n;
+}
+
+/* Pairs the remaining documents and entries that match each other and nothing else. */
+static void pairs_match(struct api_identity *api, const struct vec *entries, match_fn *matches)
+{
+	vec_foreach (struct document_identity *, d, &api->documents) {
+		struct entry *found = NULL;
+		size_t n = 0;
+
+		vec_foreach (struct entry *, e, entries)
+			if (!d->running && matches(d, e) && !entry_is_matched(api, e)) {
+				found = e;
+				n++;
+			}
+		if (n == 1 && documents_count(api, found, matches) == 1)
+			d->running = found;
+	}
+}
+
+static void complete_set_match(struct api_identity *api, const struct vec *entries)
+{
+	const bool has_only_document =
+		entries->n == 1 && documents_count(api, NULL, is_current) == 1;
+
+	pairs_match(api, entries, has_same_base_path);
+	pairs_match(api, entries, has_returned);
+	pairs_match(api, entries, has_same_name);
+	pairs_match(api, entries, has_same_title);
+	if (has_only_document)
+		pairs_match(api, entries, is_current);
+}
+
+/* Applies only the first rule, whose result the missing documents cannot change. */
+static void partial_set_match(struct api_identity *api)
+{
+	vec_foreach (struct document_identity *, d, &api->documents)
+		vec_foreach (struct entry *, e, &api->running)
+			if (has_same_base_path(d, e))
+				d->running = e;
+}
+
+/* ---- updating ---- */
+
+static bool id_is_used(const struct api_identity *api, const char *id)
+{
+	vec_foreach (const struct document_identity *, d, &api->documents)
+		if (str_eq(d->id, id))
+			return true;
+	return false;
+}
+
+/* Returns an unused id that all replicas agree on. An API's first documents get the ids of their
+ * PortalAPIs, which are the ids that earlier releases gave them. */
+static const char *id_choose(struct arena *a, const struct api_identity *api, const struct entry *e,
+	const struct map *taken_ids)
+{
+	const char *id = api->stored ? NULL : e->id;
+
+	for (int n = 0; !id || id_is_used(api, id) || map_get(taken_ids, span_of(id)); n++)
+		id = catalog_id(a, (struct ref){ KIND_PORTAL_API, api->gateway,
+					   arena_printf(a, "%d %s %s", n, e->context, e->title) });
+	return id;
+}
+
+static void documents_add(struct arena *a, struct api_identity *api, const struct vec *entries,
+	const struct map *taken_ids)
+{
+	vec_foreach (struct entry *, e, entries) {
+		struct document_identity *d;
+
+		if (entry_is_matched(api, e))
+			continue;
+		d = arena_alloc(a, sizeof(*d));
+		*d = (struct document_identity){ .id = id_choose(a, api, e, taken_ids),
+			.running = e };
+		vec_add(a, &api->documents, d);
+	}
+}
+
+static char *name_hash(struct arena *a, const struct entry *e)
+{
+	const char *name = arena_printf(a, "%s\n%s", e->title, e->version);
+
+	return arena_printf(a, "%.12s", sha256_hex(a, name, strlen(name)));
+}
+
+/* Removes a name from a document, and returns whether the document had it. */
+static bool name_remove(struct document_identity *d, const char *name)
+{
+	const size_t n = d->names.n;
+
+	d->names.n = 0;
+	for (size_t i = 0; i < n; i++)
+		if (!str_eq(d->names.at[i], name))
+			d->names.at[d->names.n++] = d->names.at[i];
+	return d->names.n < n;
+}
+
+/* Copies the running entry's description to its document, which becomes the only owner of that
+ * title and version. */
+static void document_update(struct arena *a, struct api_identity *api, struct document_identity *d)
+{
+	char *name = name_hash(a, d->running);
+
+	d->context = d->running->context;
+	d->title = d->running->title;
+	d->version = d->running->version;
+	vec_foreach (struct document_identity *, other, &api->documents) {
+		const bool shares_name =
+			other->running && entries_are_namesakes(other->running, d->running);
+
+		if (!shares_name && name_remove(other, name))
+			other->has_lost_name = true;
+	}
+	if (!vec_has_str(&d->names, name))
+		vec_add(a, &d->names, name);
+	if (d->names.n > MAX_NAMES)
+		(void)name_remove(d, d->names.at[0]);
+}
+
+/* Puts the running documents first, followed by those that were removed most recently. */
+static void documents_update(struct arena *a, struct api_identity *api)
+{
+	struct vec kept = { 0 };
+	size_t n_removed = 0;
+
+	vec_foreach (struct document_identity *, d, &api->documents) {
+		d->is_removed = !d->running;
+		if (d->running) {
+			document_update(a, api, d);
+			vec_add(a, &kept, d);
+		}
+	}
+	vec_foreach (struct document_identity *, d, &api->documents)
+		if (d->is_removed && n_removed++ < MAX_REMOVED)
+			vec_add(a, &kept, d);
+	api->documents = kept;
+}
+
+void identity_match(struct arena *a, struct api_identity *api, const struct map *taken_ids)
+{
+	struct vec entries = { 0 };
+
+	if (api->is_unreadable || api->running.n == 0)
+		return;
+	if (complete_set_find(a, api, &entries)) {
+		complete_set_match(api, &entries);
+		documents_add(a, api, &entries, taken_ids);
+		documents_update(a, api);
+		api->has_changed =
+			api->absent_s > 0 || !str_eq(api->stored, documents_text(a, api));
+		api->absent_s = 0;
+	} else if (api->stored) {
+		partial_set_match(api);
+	} else {
+		documents_add(a, api, &api->running, taken_ids);
+	}
+}

@@ -1,0 +1,70 @@
+/* The stored identities of an API's documents (ADR 137).
+ *
+ * Subscriptions, restrictions and usage belong to a document's id. api-svc names PortalAPIs by
+ * position and they are deleted with their API, so the portal stores the ids in one ConfigMap for
+ * each API. Recreating an API is therefore no different from editing it.
+ *
+ * A running document gets the id of the stored document that, in this order,
+ * 1. has its base path;
+ * 2. was removed earlier, and had its base path and title;
+ * 3. has its title and version, or else its title, if there is only one such pair;
+ * 4. was the API's only document, if the API still has only one.
+ * Any other document gets a new id.
+ */
+#ifndef PORTAL_CORE_IDENTITY_H
+#define PORTAL_CORE_IDENTITY_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "lib/api/object.h"
+#include "lib/base/vec.h"
+
+/* The prefix of the ConfigMaps' names, and their group in the portal's cache. */
+#define IDENTITY_PREFIX "portal-identity-"
+
+struct arena;
+struct entry;
+struct json;
+struct map;
+
+struct document_identity {
+	const char *id;
+	const char *context;
+	const char *title;
+	const char *version;
+	bool is_removed; /* the API was last seen without this document */
+	/* Hashes (const char *) of the titles and versions that the document has had, oldest first.
+	 * Tokens and API keys identify a document by these names. */
+	struct vec names;
+
+	/* identity_match sets these members. */
+	struct entry *running; /* NULL while no PortalAPI describes the document */
+	bool has_lost_name;    /* another document of the API now has one of its names */
+};
+
+struct api_identity {
+	const char *gateway;  /* "<namespace>/<API>" */
+	struct vec documents; /* struct document_identity * */
+	int64_t absent_s;     /* when the API was found to be absent, or 0 */
+	const char *stored;   /* the documents as the ConfigMap has them; NULL without one */
+	bool is_unreadable;   /* the ConfigMap is damaged, so no document gets an id */
+	struct vec running;   /* struct entry *, one for each of the API's PortalAPIs */
+	bool has_changed;     /* identity_match found something that must be stored */
+};
+
+const char *identity_config_map(struct arena *a, const char *gateway);
+
+/* Returns IDENTITY_PREFIX if the ConfigMap stores identities, and otherwise NULL. */
+const char *identity_group(const struct json *config_map);
+
+void identity_decode(struct arena *a, const struct json *config_map, struct api_identity *ret);
+
+/* Returns the data of the ConfigMap. */
+struct json *identity_encode(struct arena *a, const struct api_identity *api);
+
+/* Matches api->running with api->documents, and updates the latter. No new document gets an id that
+ * is a key of `taken_ids`. */
+void identity_match(struct arena *a, struct api_identity *api, const struct map *taken_ids);
+
+#endif

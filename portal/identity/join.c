@@ -1,0 +1,175 @@
+#include "portal/identity/join.h"
+
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "portal/core/catalog.h"
+#include "portal/core/portal.h"
+#include "portal/core/txn.h"
+#include "portal/project/project.h"
+#include "portal/rest/application/owned.h"
+#include "portal/rest/application/subscribers.h"
+#include "portal/rest/overrides.h"
+#include "portal/rest/record.h"
+
+static void unjoined_write(struct txn *t, struct record *r, enum join join)
+{
+	r->entry = NULL;
+	r->join = catalog_join_text(t->arena, &(struct entry){ .join = join });
+	record_write(t, r);
+}
+
+/* ---- joining ---- */
+
+/* Returns the settings that an import brings to a join. A hidden import's entry has no audience, so
+ * the one that a publisher last chose is used. */
+static struct json *import_settings(struct arena *a, const struct record *r)
+{
+	const struct json *chosen = json_path(r->entry->overrides, "audience", "value", NULL);
+	struct json *settings = entry_settings(a, r->entry);
+
+	if (!r->is_hidden)
+		return settings;
+	if (!chosen)
+		chosen = json_get(entry_settings(a, r->entry->record), "audience");
+	json_set(a, settings, "audience", json_dup(a, chosen));
+	return settings;
+}
+
+/* Returns the entry whose lifecycle state applies after the join. PUBLISHED is an API's default, so
+ * any other state of the API was chosen on purpose. */
+static const struct entry *state_source(const struct entry *import, const struct entry *api)
+{
+	if (lifecycle_blocks_calls(api->state))
+		return api;
+	return api->state == STATE_PUBLISHED || lifecycle_blocks_calls(import->state) ? import
+										      : api;
+}
+
+bool join_store(struct txn *t, const struct entry *import, const struct entry *api)
+{
+	const struct entry *source = state_source(import, api);
+	struct entry joined = *api;
+	struct record state;
+	struct record r;
+
+	if (!record_open(t, import, &r) || !record_open(t, api, &state))
+		return false;
+	joined.join = JOIN_DONE;
+	if (subscribers_of(t, api).n == 0)
+		joined.id = import->id;
+	if (state.overrides)
+		r.overrides = state.overrides;
+	overrides_restrict(t->arena, &r, api, import_settings(t->arena, &r));
+	json_set_str(t->arena, r.spec, "state", lifecycle_name(source->state));
+	r.deprecated_s = source->deprecated_s;
+	r.entry = &joined;
+	record_write(t, &r);
+	record_delete(t, &state);
+	return true;
+}
+
+/* ---- undoing ---- */
+
+/* An approval was given for the former API, so it does not count at the next one. */
+static bool subscription_detach(struct txn *t, struct application *app, struct subscription *s)
+{
+	s->is_provisional = true;
+	if (s->decision.is_approved)
+		s->decision = (struct plan_decision){ .policy = NULL };
+	return subscription_revoke(t, app, s);
+}
+
+/* Copies an import's project to a record with a new id. */
+static bool import_copy(struct txn *t, struct record *from, struct record *ret)
+{
+	struct project p;
+
+	if (!record_project(t, from, &p) ||
+		!record_new(t, project_name(&p), project_version(&p), ret))
+		return false;
+	ret->entry = from->entry;
+	ret->spec = from->spec;
+	ret->overrides = from->overrides;
+	return record_set_project(t, ret, &p);
+}
+
+bool join_undo(struct txn *t, const struct entry *e, const char **ret_id)
+{
+	struct record joined;
+	struct record import;
+
+	if (!record_open(t, e, &joined))
+		return false;
+	import = joined;
+	/* Subscriptions stay with their id, and an import made for a running API has the API's. */
+	if (e->other_id) {
+		if (!subscribers_change(t, e->record, subscription_detach) ||
+			!record_leave_state(t, &joined))
+			return false;
+	} else if (!import_copy(t, &joined, &import)) {
+		return false;
+	}
+	import.is_hidden = true;
+	unjoined_write(t, &import, JOIN_UNDECIDED);
+	*ret_id = import.id;
+	/* This state record replaces the import, so it is written after the copy. */
+	return e->other_id || record_leave_state(t, &joined);
+}
+
+/* ---- in the background ---- */
+
+static bool subscription_make_provisional(
+	struct txn *t UNUSED, struct application *app UNUSED, struct subscription *s)
+{
+	s->is_provisional = true;
+	return true;
+}
+
+/* Returns whether recreating the API would end a publisher's block. */
+static bool block_is_outdated(struct arena *a, const struct entry *e)
+{
+	return e->api.name && lifecycle_blocks_calls(e->state) && e->state == e->record->state &&
+	       !str_eq(e->record->declared_state, entry_state_over(a, e, e->state));
+}
+
+/* Stores what the catalog has concluded about a record of an earlier release. The subscribers of a
+ * joined import already call its API, so they are not reviewed. */
+static void record_migrate(struct txn *t, const struct entry *e)
+{
+	const bool has_namesakes = catalog_namesakes(t->portal->catalog, t->arena, e).n > 0;
+	struct record r;
+
+	if (!record_open(t, e, &r))
+		return;
+	if (e->gateway)
+		record_write(t, &r);
+	else if (subscribers_change(t, e, subscription_make_provisional))
+		unjoined_write(t, &r, has_namesakes ? JOIN_UNDECIDED : e->join);
+}
+
+bool join_advance(struct txn *t, const struct entry *e)
+{
+	const struct entry *api;
+	struct vec namesakes;
+	struct record r;
+
+	if (!e->record)
+		return false;
+	if ((e->join != JOIN_NONE && !e->is_join_stored) || block_is_outdated(t->arena, e)) {
+		record_migrate(t, e);
+		return true;
+	}
+	if (e->join != JOIN_WAITING)
+		return false;
+	namesakes = catalog_namesakes(t->portal->catalog, t->arena, e);
+	if (namesakes.n == 0)
+		return false;
+	api = namesakes.at[0];
+	if (namesakes.n == 1 && api->join == JOIN_NONE)
+		return join_store(t, e, api) || t->incomplete;
+	/* The ambiguity is stored, so that deleting one namesake does not choose the other. */
+	if (record_open(t, e, &r))
+		unjoined_write(t, &r, JOIN_UNDECIDED);
+	return true;
+}

@@ -1,0 +1,117 @@
+#include "portal/rest/application/subscribers.h"
+
+#include "lib/base/arena.h"
+#include "lib/json/json.h"
+#include "portal/core/application.h"
+#include "portal/core/catalog.h"
+#include "portal/core/portal.h"
+#include "portal/core/txn.h"
+#include "portal/rest/application/owned.h"
+#include "portal/token/revocation/denylist.h"
+
+void subscription_queue_event(struct txn *t, const struct application *app,
+	const struct subscription *s, const char *what)
+{
+	const struct entry *e = catalog_by_id(t->portal->catalog, s->api);
+	struct json *data = json_format(t->arena,
+		"{'id':%s,'application':%s,'name':%s,'owner':%s,'api':%s,'apiName':%s,"
+		"'apiVersion':%s,'policy':%s,'status':%s,'user':%s}",
+		s->id, app->id, app->name, app->owner, s->api, e ? e->title : NULL,
+		e ? e->version : NULL, s->policy, s->status, t->caller.user);
+
+	json_set_str(t->arena, data, "requestedPolicy", s->requested_policy);
+	json_set_str(t->arena, data, "reason", s->reason);
+	json_set(t->arena, data, "decision", plan_decision_json(t->arena, &s->decision));
+	txn_event(t, what, arena_printf(t->arena, "%s/%s", app->owner, app->name), data);
+}
+
+bool subscription_delete(struct txn *t, struct application *app, struct subscription *s)
+{
+	struct vec left = { 0 };
+
+	if (!subscription_revoke(t, app, s))
+		return false;
+	vec_foreach (struct subscription *, other, &app->subscriptions)
+		if (other != s)
+			vec_add(t->arena, &left, other);
+	app->subscriptions = left;
+	subscription_queue_event(t, app, s, "subscription.deleted");
+	return true;
+}
+
+struct subscribers {
+	struct arena *arena;
+	struct vec ids;
+};
+
+static void subscriber_add(void *arg, const struct application *app)
+{
+	struct subscribers *all = arg;
+
+	vec_add(all->arena, &all->ids, arena_dup(all->arena, app->id));
+}
+
+struct vec subscribers_of(struct txn *t, const struct entry *e)
+{
+	struct subscribers all = { .arena = t->arena };
+
+	applications_each_subscribed(t->portal->applications, NULL, e, subscriber_add, &all);
+	return all.ids;
+}
+
+/* Asks for all applications at once, so that the handler is repeated only once for them. */
+static bool applications_load(struct txn *t, const struct vec *ids, struct vec *ret)
+{
+	vec_foreach (const char *, id, ids) {
+		const struct ref ref = { KIND_PORTAL_APPLICATION, t->portal->ns, id };
+		const struct json *object;
+		struct application *app;
+
+		if (!txn_get(t, ref, &object) || !object)
+			continue;
+		app = arena_alloc(t->arena, sizeof(*app));
+		application_decode(t->arena, object, app);
+		vec_add(t->arena, ret, app);
+	}
+	return !t->incomplete;
+}
+
+static bool application_change(struct txn *t, struct application *app, const struct vec *entries,
+	subscription_change_fn *change)
+{
+	const struct vec before = app->subscriptions; /* a change may replace the list */
+
+	vec_foreach (struct subscription *, s, &before)
+		vec_foreach (const struct entry *, e, entries)
+			if (entry_has_id(e, s->api) && !change(t, app, s))
+				return false;
+	return true;
+}
+
+bool subscriptions_change(struct txn *t, const struct vec *applications, const struct vec *entries,
+	subscription_change_fn *change)
+{
+	struct vec loaded = { 0 };
+	bool is_changed = true;
+
+	if (!applications_load(t, applications, &loaded))
+		return false;
+	denylist_batch_begin(t);
+	vec_foreach (struct application *, app, &loaded)
+		is_changed = is_changed && application_change(t, app, entries, change);
+	if (!denylist_batch_end(t) || !is_changed)
+		return false;
+	vec_foreach (const struct application *, app, &loaded)
+		application_write(t, app);
+	return true;
+}
+
+bool subscribers_change(struct txn *t, const struct entry *e, subscription_change_fn *change)
+{
+	const struct vec applications = subscribers_of(t, e);
+	struct entry copy = *e;
+	struct vec entries = { 0 };
+
+	vec_add(t->arena, &entries, &copy);
+	return subscriptions_change(t, &applications, &entries, change);
+}

@@ -1,0 +1,213 @@
+/* Documents keep their ids while an API is edited, deleted and recreated. */
+#include "portal/core/identity.h"
+#include "tests/unit/portal/rest/identity.h"
+
+enum {
+	MAX_DOCUMENTS = 3,
+	DAY_MS = 24 * 3600 * 1000,
+};
+
+static const char *const names[MAX_DOCUMENTS] = { "pay", "pay.2", "pay.3" };
+
+/* Writes PortalAPIs one by one as api-svc does, and lets the portal see each step. A document has
+ * three characters, for its base path, title and version: "aA1 bB1". */
+static void documents_write(struct scene *s, const char *documents, bool is_backwards)
+{
+	const size_t n = (strlen(documents) + 1) / 4;
+	const char *set =
+		n > 1 ? arena_printf(s->a, ",'documentSet':{'count':%zu,'hash':'%s'}", n, documents)
+		      : "";
+
+	for (size_t step = 0; step < MAX_DOCUMENTS; step++) {
+		const size_t i = is_backwards ? MAX_DOCUMENTS - 1 - step : step;
+
+		if (i < n)
+			document_put(s, "prod", names[i],
+				arena_printf(s->a, "'context':'/%c','title':'%c','version':'%c'%s",
+					documents[4 * i], documents[4 * i + 1],
+					documents[4 * i + 2], set));
+		else if (memory_get(&s->memory, KIND_PORTAL_API, "prod", names[i]))
+			document_delete(s, "prod", names[i]);
+		settle(s);
+	}
+}
+
+struct history {
+	const char *steps[3];
+	const char *origins; /* for each final document, its first base path, or "+" if it is new */
+};
+
+static void history_check(const struct history *h, bool is_backwards, bool recreates)
+{
+	const char *last = NULL;
+	const char *id_of_a;
+	const char *id_of_b;
+	struct scene *s;
+	void *state;
+
+	scene_begin(&state);
+	s = state;
+	documents_write(s, h->steps[0], is_backwards);
+	id_of_a = id_at(s, "prod", "/a");
+	id_of_b = id_at(s, "prod", "/b");
+	assert_string_equal(
+		id_of_a, catalog_id(s->a, (struct ref){ KIND_PORTAL_API, "prod", "pay" }));
+	for (size_t i = 1; i < ARRAY_LEN(h->steps) && h->steps[i]; i++) {
+		if (recreates)
+			documents_write(s, "", is_backwards);
+		last = h->steps[i];
+		documents_write(s, last, is_backwards);
+	}
+	assert_int_equal(catalog_entries(s->portal.catalog)->n, strlen(h->origins));
+	for (size_t i = 0; last && h->origins[i]; i++) {
+		const char *id = id_at(s, "prod", arena_printf(s->a, "/%c", last[4 * i]));
+
+		if (str_eq(id, id_of_a) != (h->origins[i] == 'a') ||
+			str_eq(id, id_of_b) != (h->origins[i] == 'b'))
+			fail_msg("from %s to %s: document %zu has the wrong id", h->steps[0], last,
+				i);
+	}
+	scene_end(&state);
+}
+
+static void documents_are_matched_by_base_path_and_title(void **state UNUSED)
+{
+	static const struct history histories[] = {
+		{ { "aA1", "xX2" }, "a" },
+		{ { "aA1", "bB1 aA1" }, "+a" },
+		{ { "aA1", "xX1 yY1" }, "++" },
+		{ { "aA1 bB1", "bB1" }, "b" },
+		{ { "aA1 bB1", "xX1" }, "+" },
+		{ { "aA1 bB1", "bB1 aA1" }, "ba" },
+		{ { "aA1 bB1", "xB2 aY1" }, "ba" },
+		{ { "aA1 bB1", "aB1 bA1" }, "ab" },
+		{ { "aA1 bB1", "aA1 xX1" }, "a+" },
+		{ { "aA1 bA2", "yA2 xA1" }, "ba" },
+		{ { "aA1 bA2", "xA3 yA4" }, "++" },
+		{ { "aA1 bB1", "aA1", "aA1 xX1" }, "a+" },
+		{ { "aA1 bB1", "aA1", "aA1 bX1" }, "a+" },
+		{ { "aA1 bB1", "aA1", "xX1 bB2 aA1" }, "+ba" },
+		{ { "aA1 bB1", "aA1", "bB1" }, "b" },
+		{ { "aA1 bB1", "bB1", "xX1" }, "b" },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(histories); i++)
+		for (int way = 0; way < 4; way++)
+			history_check(&histories[i], way & 1, way & 2);
+}
+
+static void keys_end_when_another_document_takes_their_title_and_version(void **state)
+{
+	struct scene *s = *state;
+	const struct json *key;
+	struct subscriber ann;
+
+	documents_write(s, "aA1 bB1", false);
+	ann = subscriber_new(s, "ann", id_at(s, "prod", "/a"));
+	key = key_new(s, ann);
+	documents_write(s, "bB1 aA2", false);
+	assert_false(is_revoked(s, key));
+	documents_write(s, "bA1 aA2", false);
+	assert_true(is_revoked(s, key));
+	key = key_new(s, ann);
+	documents_write(s, "aA2 bA1 cC1", false);
+	assert_false(is_revoked(s, key));
+}
+
+static void replica_that_lags_undoes_nothing(void **state)
+{
+	struct scene *s = *state;
+	const char *name = identity_config_map(s->a, "prod/pay");
+	const struct json *stored;
+	const char *version;
+	struct portal other;
+
+	portal_init(&other, "wso2", "wso2-system", "https://other");
+	documents_write(s, "aA1", false);
+	indexer_put(other.portal_apis, memory_get(&s->memory, KIND_PORTAL_API, "prod", "pay"));
+	documents_write(s, "bB1 aA2", false);
+	stored = memory_get(&s->memory, KIND_CONFIG_MAP, "wso2", name);
+	version = arena_dup(s->a, meta_version(stored));
+	assert_int_equal(maintain(s, &other), 204);
+	assert_string_equal(
+		meta_version(memory_get(&s->memory, KIND_CONFIG_MAP, "wso2", name)), version);
+	portal_fini(&other);
+}
+
+static void restrictions_and_blocks_outlast_the_api(void **state)
+{
+	struct scene *s = *state;
+	const char *id = deploy(s, "prod", "v1", "");
+
+	assert_int_equal(site(s, "PATCH", id, "/settings", HR_ONLY).status, 200);
+	lifecycle(s, id, "Block");
+	document_delete(s, "prod", "pay");
+	assert_true(revoked_blocks_api(live_at(s, "prod/pay")));
+	assert_string_equal(deploy(s, "prod", "v2", ""), id);
+	assert_true(revoked_blocks_api(live_at(s, "prod/pay")));
+	lifecycle(s, id, "Re-Publish");
+	assert_false(revoked_blocks_api(live_at(s, "prod/pay")));
+	assert_false(outsider_sees(s, id));
+}
+
+static void absent_api_is_forgotten_once_nobody_subscribes(void **state)
+{
+	struct scene *s = *state;
+	const char *id = deploy(s, "prod", "v1", "");
+	const struct subscriber ann = subscriber_new(s, "ann", id);
+
+	lifecycle(s, id, "Block");
+	document_delete(s, "prod", "pay");
+	s->memory.now_ms += 91LL * DAY_MS;
+	settle(s);
+	assert_non_null(memory_get(&s->memory, KIND_PORTAL_API, "wso2", id));
+	assert_int_equal(subscription_ask(s, "DELETE", ann).status, 200);
+	s->memory.now_ms += 91LL * DAY_MS;
+	settle(s);
+	assert_null(memory_get(&s->memory, KIND_PORTAL_API, "wso2", id));
+	assert_int_equal(catalog_identities(s->portal.catalog)->n, 0);
+}
+
+static void subscription_that_ends_while_the_api_is_absent_loses_its_keys(void **state)
+{
+	struct scene *s = *state;
+	const char *id = deploy(s, "prod", "v1", "");
+	const struct subscriber ann = subscriber_new(s, "ann", id);
+	const struct subscriber bob = subscriber_new(s, "bob", id);
+	const struct json *keys[] = { key_new(s, ann), key_new(s, bob) };
+
+	document_delete(s, "prod", "pay");
+	subscription_act(s, "block", ann);
+	assert_int_equal(subscription_ask(s, "DELETE", bob).status, 200);
+	assert_true(is_revoked(s, keys[0]));
+	assert_true(is_revoked(s, keys[1]));
+	as("ann", ROLE_SUBSCRIBER);
+	assert_int_equal(subscription_ask(s, "DELETE", ann).status, 403);
+}
+
+static void damaged_identity_is_an_error_and_opens_nothing(void **state)
+{
+	struct scene *s = *state;
+	const struct subscriber ann = subscriber_new(s, "ann", deploy(s, "prod", "v1", ""));
+
+	put(s, arena_printf(s->a,
+		       "{'apiVersion':'v1','kind':'ConfigMap','metadata':{'namespace':'wso2','name':'%s'},'data':{'documents':'['}}",
+		       identity_config_map(s->a, "prod/pay")));
+	assert_int_equal(maintain(s, &s->portal), 500);
+	assert_string_equal(opens(s, ann), "nothing");
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(documents_are_matched_by_base_path_and_title),
+		SCENE_TEST(keys_end_when_another_document_takes_their_title_and_version),
+		SCENE_TEST(replica_that_lags_undoes_nothing),
+		SCENE_TEST(restrictions_and_blocks_outlast_the_api),
+		SCENE_TEST(absent_api_is_forgotten_once_nobody_subscribes),
+		SCENE_TEST(subscription_that_ends_while_the_api_is_absent_loses_its_keys),
+		SCENE_TEST(damaged_identity_is_an_error_and_opens_nothing),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

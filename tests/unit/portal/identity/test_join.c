@@ -1,0 +1,332 @@
+/* An import joins one running API, once. */
+#include "tests/unit/portal/rest/identity.h"
+
+static const char *join_state(struct scene *s, const char *id)
+{
+	return text_of(site(s, "GET", id, "/join", NULL).json, "state");
+}
+
+static int choose(struct scene *s, const char *id, const char *api)
+{
+	const int status =
+		site(s, "PUT", id, "/join", arena_printf(s->a, "{'api':'%s'}", api)).status;
+
+	settle(s);
+	return status;
+}
+
+static const char *status_of(struct scene *s, struct subscriber who)
+{
+	return text_of(subscription_ask(s, "GET", who).json, "status");
+}
+
+static bool is_bound(struct scene *s, const struct json *key, const char *gateway)
+{
+	return revoked_plan(live_at(s, gateway), s->a, text_of(key, "jti"), "Payroll", "v1") !=
+	       NULL;
+}
+
+/* Checks that neither a namesake, a release nor a deletion moves the import of staging's API. */
+static void join_holds(struct scene *s, const char *id)
+{
+	const struct subscriber ann = subscriber_new(s, "ann", id);
+	const char *prod;
+
+	assert_int_equal(site(s, "PATCH", id, "/settings", HR_ONLY).status, 200);
+	prod = deploy(s, "prod", "v1", "");
+	assert_string_equal(deploy(s, "staging", "v2", ""), id);
+	assert_string_equal(opens(s, ann), "staging/pay");
+	document_delete(s, "staging", "pay");
+	assert_string_equal(join_state(s, id), "absent");
+	assert_string_equal(opens(s, ann), "staging/pay");
+	assert_string_equal(id_at(s, "prod", "/pay"), prod);
+	assert_int_equal(site(s, "PATCH", id, "/settings", "{'sunset':'2099-01-01'}").status, 200);
+	assert_int_equal(
+		site(s, "PATCH", id, "/settings", "{'audience':{'visibility':'public'}}").status,
+		400);
+	assert_false(outsider_sees(s, id));
+	assert_string_equal(deploy(s, "staging", "v3", ""), id);
+	assert_false(outsider_sees(s, id));
+	assert_string_equal(status_of(s, ann), "UNBLOCKED");
+}
+
+static void import_before_the_deployment_stays_with_its_api(void **state)
+{
+	struct scene *s = *state;
+	const char *id = import(s, "v1", "");
+
+	assert_string_equal(join_state(s, id), "waiting");
+	assert_string_equal(deploy(s, "staging", "v1", ""), id);
+	join_holds(s, id);
+}
+
+static void import_after_the_deployment_stays_with_its_api(void **state)
+{
+	struct scene *s = *state;
+	const char *id = deploy(s, "staging", "v1", "");
+
+	assert_string_equal(import(s, "v1", ""), id);
+	join_holds(s, id);
+}
+
+static void later_imports_do_not_disturb_a_join(void **state)
+{
+	struct scene *s = *state;
+	const char *id = import(s, "v1", "");
+
+	deploy(s, "prod", "v1", "");
+	deploy(s, "prod", "v2", "");
+	assert_string_not_equal(import(s, "v1", ""), id);
+	assert_string_equal(import(s, "v2", ""), id);
+	assert_string_equal(id_at(s, "prod", "/pay"), id);
+}
+
+static void early_key_is_bound_to_the_joined_api(void **state)
+{
+	struct scene *s = *state;
+	const struct subscriber ann = subscriber_new(s, "ann", import(s, "v1", ""));
+	const struct json *key = key_new(s, ann);
+
+	assert_string_equal(opens(s, ann), "");
+	assert_false(is_bound(s, key, "staging/pay"));
+	deploy(s, "staging", "v1", "");
+	deploy(s, "prod", "v1", "");
+	assert_true(is_bound(s, key, "staging/pay"));
+	assert_false(is_bound(s, key, "prod/pay"));
+	assert_false(is_revoked(s, key));
+}
+
+static void joining_holds_the_subscriptions_that_the_api_would_refuse(void **state UNUSED)
+{
+	static const struct {
+		const char *api, *owner, *status;
+	} cases[] = {
+		{ "", "ann", "UNBLOCKED" },
+		{ ",'approval':true", "ann", "ON_HOLD" },
+		{ ",'state':'CREATED'", "ann", "ON_HOLD" },
+		{ ",'visibility':'roles','roles':['hr']", "ann", "ON_HOLD" },
+		{ ",'visibility':'roles','roles':['hr']", "group:hr", "UNBLOCKED" },
+		{ ",'plans':[{'name':'Bronze'}]", "ann", "ON_HOLD" },
+		{ ",'plans':[{'name':'Unlimited','approval':true}]", "ann", "ON_HOLD" },
+		{ ",'plans':[{'name':'Unlimited','onePerOwner':true}]", "ann", "ON_HOLD" },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		const struct json *key;
+		struct subscriber last;
+		struct scene *s;
+		const char *id;
+		void *scene;
+
+		scene_begin(&scene);
+		s = scene;
+		id = import(s, "v1", "");
+		for (int n = 0; n < 20; n++) /* more than one transaction reviews */
+			last = subscriber_new(s, cases[i].owner, id);
+		key = key_new(s, last);
+		deploy(s, "prod", "v1", cases[i].api);
+		assert_string_equal(status_of(s, last), cases[i].status);
+		assert_int_equal(is_revoked(s, key), str_eq(cases[i].status, "ON_HOLD"));
+		subscription_act(s, "unblock", last);
+		assert_string_equal(opens(s, last), "prod/pay");
+		scene_end(&scene);
+	}
+}
+
+static void joining_keeps_the_restrictions_and_approvals_of_the_import(void **state)
+{
+	struct scene *s = *state;
+	const char *id = import(s, "v1", "");
+	struct subscriber hr;
+
+	assert_int_equal(site(s, "PATCH", id, "/settings", HR_ONLY).status, 200);
+	hr = subscriber_new(s, "group:hr", id);
+	subscription_act(s, "unblock", hr);
+	deploy(s, "prod", "v1", ",'visibility':'roles','roles':['staff','hr']");
+	assert_non_null(
+		strstr(site(s, "GET", id, "/settings", NULL).text, "[\"hr\"]},\"approval\":true"));
+	assert_string_equal(opens(s, hr), "prod/pay");
+}
+
+static void joining_lifts_no_block(void **state)
+{
+	struct scene *s = *state;
+
+	import(s, "v1", "");
+	deploy(s, "prod", "v1", ",'state':'BLOCKED'");
+	assert_true(revoked_blocks_api(live_at(s, "prod/pay")));
+}
+
+static void publisher_chooses_among_namesakes(void **state)
+{
+	struct scene *s = *state;
+	const char *staging = deploy(s, "staging", "v1", "");
+	const char *prod = deploy(s, "prod", "v1", "");
+	const char *id = import(s, "v1", "");
+	const struct subscriber ann = subscriber_new(s, "ann", id);
+	const struct subscriber bob = subscriber_new(s, "bob", prod);
+	const struct subscriber eve = subscriber_new(s, "eve", prod);
+	const struct answer why = site(s, "GET", id, "/join", NULL);
+
+	subscription_act(s, "block", eve);
+	subscription_make(s, eve.application, id);
+	assert_non_null(strstr(text_of(why.json, "reason"), "2 running APIs"));
+	assert_int_equal(json_len(json_get(why.json, "candidates")), 2);
+	assert_non_null(strstr(ask(s, "GET", "/api/portal/v1/requests", NULL).text, id));
+	assert_int_equal(choose(s, staging, prod), 409);
+	document_delete(s, "staging", "pay");
+	assert_string_equal(join_state(s, id), "undecided");
+	assert_string_equal(opens(s, ann), "-");
+	assert_int_equal(choose(s, id, staging), 400);
+
+	assert_int_equal(
+		site(s, "PUT", id, "/join", arena_printf(s->a, "{'api':'%s'}", prod)).status, 200);
+	assert_string_equal(opens(s, ann), "nothing"); /* until the review */
+	assert_int_equal(choose(s, id, prod), 200);
+	assert_string_equal(id_at(s, "prod", "/pay"), prod);
+	assert_string_equal(opens(s, ann), "prod/pay");
+	assert_string_equal(opens(s, bob), "prod/pay");
+	assert_string_equal(opens(s, eve), "nothing");
+	assert_int_equal(
+		json_get_int(ask(s, "GET",
+				     arena_printf(s->a,
+					     "/api/am/publisher/v1/subscriptions?apiId=%s", id),
+				     NULL)
+				     .json,
+			"count", 0),
+		3);
+
+	assert_int_equal(site(s, "DELETE", prod, "/join", NULL).status, 200);
+	assert_string_equal(opens(s, ann), "-");
+	assert_string_equal(opens(s, bob), "prod/pay");
+}
+
+static void undoing_a_join_ends_its_access_and_keeps_the_restrictions(void **state)
+{
+	struct scene *s = *state;
+	const char *id = import(s, "v1", "");
+	const struct json *key;
+	struct subscriber hr;
+
+	assert_int_equal(site(s, "DELETE", id, "/join", NULL).status, 409);
+	deploy(s, "staging", "v1", "");
+	assert_int_equal(site(s, "PATCH", id, "/settings", HR_ONLY).status, 200);
+	hr = subscriber_new(s, "group:hr", id);
+	subscription_act(s, "unblock", hr);
+	key = key_new(s, hr);
+	assert_int_equal(site(s, "DELETE", id, "/join", NULL).status, 200);
+	settle(s);
+	assert_string_equal(join_state(s, id), "undecided");
+	assert_true(is_revoked(s, key));
+	assert_false(outsider_sees(s, id));
+	assert_false(outsider_sees(s, id_at(s, "staging", "/pay")));
+	assert_int_equal(choose(s, id, deploy(s, "prod", "v1", "")), 200);
+	assert_false(outsider_sees(s, id));
+	assert_string_equal(status_of(s, hr), "ON_HOLD");
+}
+
+static void api_keeps_its_own_id_and_subscribers_without_the_import(void **state)
+{
+	struct scene *s = *state;
+	const char *id = deploy(s, "prod", "v1", "");
+	const struct subscriber ann =
+		subscriber_new(s, "ann", import(s, "v1", ",'description':'Wages'"));
+	const char *undone = text_of(site(s, "DELETE", id, "/join", NULL).json, "import");
+
+	settle(s);
+	assert_string_equal(join_state(s, id), "none");
+	assert_string_equal(opens(s, ann), "prod/pay");
+	assert_string_equal(join_state(s, undone), "undecided");
+	assert_string_equal(text_of(site(s, "GET", undone, "", NULL).json, "description"), "Wages");
+}
+
+static void deleting_an_import_keeps_the_restrictions_of_its_api(void **state)
+{
+	struct scene *s = *state;
+
+	import(s, "v1", "");
+	assert_int_equal(
+		site(s, "PATCH", deploy(s, "prod", "v1", ""), "/settings", HR_ONLY).status, 200);
+	/* The first import has its own id, and the second that of the API. */
+	for (int i = 0; i < 2; i++) {
+		const char *path = arena_printf(
+			s->a, "/api/am/publisher/v1/apis/%s", id_at(s, "prod", "/pay"));
+
+		assert_int_equal(ask(s, "DELETE", path, NULL).status, 200);
+		assert_string_equal(join_state(s, id_at(s, "prod", "/pay")), "none");
+		assert_false(outsider_sees(s, id_at(s, "prod", "/pay")));
+		import(s, "v1", "");
+	}
+}
+
+static void deleting_a_retired_import_revokes_all_its_keys(void **state)
+{
+	struct scene *s = *state;
+	const char *id = import(s, "v1", "");
+	const struct json *keys[] = { key_new(s, subscriber_new(s, "ann", id)),
+		key_new(s, subscriber_new(s, "bob", id)) };
+
+	lifecycle(s, id, "Deprecate");
+	lifecycle(s, id, "Retire");
+	assert_int_equal(
+		ask(s, "DELETE", arena_printf(s->a, "/api/am/publisher/v1/apis/%s", id), NULL)
+			.status,
+		200);
+	assert_true(is_revoked(s, keys[0]));
+	assert_true(is_revoked(s, keys[1]));
+}
+
+/* ---- imports of earlier releases ---- */
+
+static void released_import_put(struct scene *s, const char *id)
+{
+	put(s, arena_printf(s->a,
+		       "{'apiVersion':'wso2.com/v1alpha1','kind':'PortalAPI','metadata':{'namespace':'wso2',"
+		       "'name':'%s','annotations':{'" CATALOG_JOINED "':'true'}},"
+		       "'spec':{'title':'Payroll','version':'v1','project':'p'}}",
+		       id));
+}
+
+static void released_import_without_its_api_joins_no_other(void **state)
+{
+	struct scene *s = *state;
+	const char *id = catalog_id(s->a, (struct ref){ KIND_PORTAL_API, "staging", "pay" });
+
+	released_import_put(s, id);
+	settle(s);
+	assert_string_not_equal(deploy(s, "prod", "v1", ""), id);
+	assert_string_equal(deploy(s, "staging", "v1", ""), id);
+	assert_string_equal(join_state(s, id), "joined");
+}
+
+static void id_of_a_released_import_that_has_moved_is_not_given_out_again(void **state)
+{
+	struct scene *s = *state;
+	const char *id = catalog_id(s->a, (struct ref){ KIND_PORTAL_API, "staging", "pay" });
+
+	released_import_put(s, id);
+	assert_string_equal(deploy(s, "prod", "v1", ""), id);
+	assert_string_not_equal(deploy(s, "staging", "v1", ""), id);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		SCENE_TEST(import_before_the_deployment_stays_with_its_api),
+		SCENE_TEST(import_after_the_deployment_stays_with_its_api),
+		SCENE_TEST(later_imports_do_not_disturb_a_join),
+		SCENE_TEST(early_key_is_bound_to_the_joined_api),
+		cmocka_unit_test(joining_holds_the_subscriptions_that_the_api_would_refuse),
+		SCENE_TEST(joining_keeps_the_restrictions_and_approvals_of_the_import),
+		SCENE_TEST(joining_lifts_no_block),
+		SCENE_TEST(publisher_chooses_among_namesakes),
+		SCENE_TEST(undoing_a_join_ends_its_access_and_keeps_the_restrictions),
+		SCENE_TEST(api_keeps_its_own_id_and_subscribers_without_the_import),
+		SCENE_TEST(deleting_an_import_keeps_the_restrictions_of_its_api),
+		SCENE_TEST(deleting_a_retired_import_revokes_all_its_keys),
+		SCENE_TEST(released_import_without_its_api_joins_no_other),
+		SCENE_TEST(id_of_a_released_import_that_has_moved_is_not_given_out_again),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
