@@ -154,19 +154,32 @@ subscriber_reads() {
 	env "${subscriber[@]}" NATS_URL="$url" "$B/bin/apictl" events -o json | jq -es "$1"
 }
 
-# An application with a token and an API key, a revoked one of each, and usage; a subscriber. Sets $TOKEN to that token.
-portal_use() {
-	local password program id
+# portal_login SCOPES: sets $rest_token to a token of the administrator.
+portal_login() {
+	local password program
 	password=$(kubectl get secret wso2apim-admin -n wso2 -o 'jsonpath={.data.password}' | base64 -d)
 	program=$(portal /client-registration/v0.17/register -u "admin:$password" -H 'Content-Type: application/json' -d '{"clientName": "script"}' |
 		jq -er '.clientId + ":" + .clientSecret')
-	rest_token=$(portal /oauth2/token -u "$program" -d grant_type=password -d username=admin --data-urlencode "password=$password" -d scope=apim:subscribe |
+	rest_token=$(portal /oauth2/token -u "$program" -d grant_type=password -d username=admin --data-urlencode "password=$password" --data-urlencode "scope=$1" |
 		jq -er .access_token)
+}
+
+# application_create API_ID...: subscribes a new application, and sets $application and $client.
+application_create() {
+	local id
 	application=$(store applications -d '{"name": "till", "throttlingPolicy": "Unlimited"}' | jq -er .applicationId)
-	for id in $(store apis | jq -r '.list[].id'); do
+	for id in "$@"; do
 		store subscriptions -d '{"applicationId": "'"$application"'", "apiId": "'"$id"'", "throttlingPolicy": "Unlimited"}' >/dev/null
 	done
 	client=$(store "applications/$application/generate-keys" -d '{"keyType": "PRODUCTION"}' | jq -er '.consumerKey + ":" + .consumerSecret')
+}
+
+# An application with a token and an API key, a revoked one of each, and usage; a subscriber. Sets $TOKEN to that token.
+portal_use() {
+	local api_ids
+	portal_login apim:subscribe
+	mapfile -t api_ids < <(store apis | jq -r '.list[].id')
+	application_create "${api_ids[@]}"
 	TOKEN=$(token_get) revoked_token=$(token_get) portal_key=$(key_get) revoked_key=$(key_get)
 	within 60 "a token of the portal is accepted" token_gives 200 "$revoked_token"
 	within 60 "an API key of the portal is accepted" key_gives 200 "$revoked_key"
