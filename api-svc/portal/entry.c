@@ -4,9 +4,10 @@
 #include "api-svc/portal/entry.h"
 
 #include "api-svc/inputs/inputs.h"
-#include "api-svc/portal/hidden.h"
 #include "api-svc/portal/operations.h"
+#include "compiler/setting/scope_groups.h"
 #include "gateway/core/contract/contract.h"
+#include "lib/api/document/hidden.h"
 #include "lib/api/document/published.h"
 #include "lib/api/portal.h"
 #include "lib/api/security.h"
@@ -26,6 +27,7 @@ struct entry {
 	const struct inputs *in;
 	const struct toolkit_scanned *scanned;
 	const struct json *root; /* of the document */
+	const struct json *scope_groups;
 	const struct contract *contract;
 	const struct contract_api *api; /* the document's part of the contract, or NULL */
 };
@@ -59,42 +61,24 @@ static struct json *auth_types_list(const struct entry *e, const struct json *op
 
 /* ---- scopes ---- */
 
-/* Splits a list such as "admin, partner". */
-static struct json *roles_split(struct arena *a, const char *text)
-{
-	static const char separators[] = ", ";
-	struct json *list = json_array(a);
-
-	for (text = text ? text : ""; *text; text += strspn(text, separators)) {
-		size_t n = strcspn(text, separators);
-
-		if (n > 0)
-			json_add_str(a, list, arena_dupn(a, text, n));
-		text += n;
-	}
-	return list;
-}
-
-static void add_scope(struct arena *a, struct json *list, const char *name, const char *description,
-	const char *bound_roles)
+static void add_scope(
+	const struct entry *e, struct json *list, const char *name, const char *description)
 {
 	struct json *scope;
 
 	json_foreach (s, list)
 		if (str_eq(json_get_str(s, "name"), name))
 			return;
-	scope = json_format(a, "{'name':%s,'description':%s}", name, description);
-	if (bound_roles)
-		json_set(a, scope, "roles", roles_split(a, bound_roles));
+	scope = json_format(e->a, "{'name':%s,'description':%s}", name, description);
+	json_set(e->a, scope, "roles", json_dup(e->a, json_get(e->scope_groups, name)));
 	json_add(list, scope);
 }
 
 /* Adds the scopes of an OpenAPI 3 flow or a Swagger 2 scheme. */
-static void add_declared(struct arena *a, const struct json *flow, struct json *list)
+static void add_declared(const struct entry *e, const struct json *flow, struct json *list)
 {
 	json_foreach (s, json_get(flow, "scopes"))
-		add_scope(a, list, json_key(s), json_str(s),
-			json_get_str(json_get(flow, "x-scopes-bindings"), json_key(s)));
+		add_scope(e, list, json_key(s), json_str(s));
 }
 
 static struct json *scopes_list(const struct entry *e)
@@ -103,9 +87,11 @@ static struct json *scopes_list(const struct entry *e)
 
 	json_foreach (scheme, json_path(e->root, "components", "securitySchemes", NULL))
 		json_foreach (flow, json_get(scheme, "flows"))
-			add_declared(e->a, flow, list);
+			add_declared(e, flow, list);
 	json_foreach (scheme, json_get(e->root, "securityDefinitions"))
-		add_declared(e->a, scheme, list);
+		add_declared(e, scheme, list);
+	json_foreach (groups, e->scope_groups)
+		add_scope(e, list, json_key(groups), NULL);
 	if (!e->api)
 		return list;
 	/* Add the scopes that operations require, but no scheme declares. */
@@ -114,7 +100,7 @@ static struct json *scopes_list(const struct entry *e)
 			const struct contract_operation *op = &e->api->paths[i].operations[k];
 
 			for (size_t n = 0; n < op->n_scopes; n++)
-				add_scope(e->a, list, op->scopes[n], NULL, NULL);
+				add_scope(e, list, op->scopes[n], NULL);
 		}
 	return list;
 }
@@ -226,6 +212,7 @@ struct json *entry_spec(const struct inputs *in, size_t number, const struct con
 	struct json *spec;
 
 	e.root = hidden_remove(in->arena, in->documents[number].root, &e.scanned->hidden);
+	e.scope_groups = scope_groups_of(in->arena, in->documents[number].root);
 	find_in_contract(&e);
 	spec = json_prune(json_format(in->arena,
 		"{'title':%s,'version':%s,'context':%s,'description':%s,'policies':['Unlimited'],'api':%s}",

@@ -19,6 +19,7 @@
 #include "compiler/setting/backends.h"
 #include "compiler/setting/extension.h"
 #include "compiler/setting/rule.h"
+#include "compiler/setting/scope_groups.h"
 #include "compiler/setting/security.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -301,6 +302,7 @@ struct model *openapi_read(struct arena *a, const struct toolkit_document *d,
 	extensions_read(m, NULL, root, EXTENSION_AT_ROOT);
 	policy_apply_to_root(m);
 	security_check_types(r, root);
+	(void)scope_groups_read(r); /* only the portal applies them */
 	if (!backends_are_given(m))
 		endpoint_read_named(r, m, root);
 	rules_read(m);

@@ -101,6 +101,51 @@ static void documents_are_listed_as_one_set(void **state UNUSED)
 	assert_null(test_applied(decide(t), KIND_PORTAL_API, "store.2"));
 }
 
+static void groups_of_a_scope_are_listed_or_refused(void **state UNUSED)
+{
+	static const struct {
+		const char *scheme;
+		const char *groups; /* NULL if the document is invalid */
+	} cases[] = {
+		{ "flows: {implicit: {scopes: {admin: a}, x-scopes-bindings: {admin: [hr]}}}",
+			"['hr']" },
+		{ "flows: {implicit: {scopes: {admin: a}}, password: {scopes: {}, x-scopes-bindings: {admin: hr}}}",
+			"['hr']" },
+		{ "x-scopes-bindings: {admin: 'HR Admins , it'}", "['HR Admins','it']" },
+		{ "$ref: '#/x-scheme'", "['it']" },
+		{ "x-scopes-bindings: {admin: {hr: true}}", NULL },
+		{ "x-scopes-bindings: {admin: [hr, 7]}", NULL },
+		{ "x-scopes-bindings: {admin: []}", NULL },
+		{ "x-scopes-bindings: {admin: null}", NULL },
+		{ "x-scopes-bindings: [admin]", NULL },
+		{ "x-scopes-bindings: {admin: hr}, flows: {implicit: {x-scopes-bindings: {admin: it}}}",
+			NULL },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		struct test_world *t = a_world(a, "[one]", "{}");
+		const struct json *entry;
+
+		test_world_add(t, PORTAL);
+		test_world_add(t,
+			arena_printf(a,
+				"{kind: ConfigMap, metadata: {name: one, namespace: shop}, data: {doc.yaml: \"{openapi: 3.0.0, "
+				"info: {title: one, version: v1}, x-wso2-basePath: /one, x-wso2-disable-security: true, "
+				"x-wso2-production-endpoints: {urls: ['http://b']}, paths: {/a: {get: {responses: {}}}}, "
+				"x-scheme: {x-scopes-bindings: {admin: it}}, components: {securitySchemes: {o: {%s}}}}\"}}",
+				cases[i].scheme));
+		entry = test_applied(decide(t), KIND_PORTAL_API, "store");
+		if (cases[i].groups)
+			assert_true(json_equal(
+				json_get(json_first(json_path(entry, "spec", "scopes", NULL)),
+					"roles"),
+				json_format(a, cases[i].groups)));
+		else
+			assert_null(entry);
+	}
+}
+
 /* Random letters, of which gzip saves a quarter. */
 static const char *noise(struct arena *a, size_t n)
 {
@@ -281,6 +326,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(nothing_is_listed_without_a_portal),
 		cmocka_unit_test(each_document_is_listed),
+		cmocka_unit_test(groups_of_a_scope_are_listed_or_refused),
 		cmocka_unit_test(documents_are_listed_as_one_set),
 		cmocka_unit_test(a_document_of_700_kb_in_gzip_is_listed),
 		cmocka_unit_test(a_large_document_is_listed_without_its_text_and_told_once),

@@ -1,6 +1,6 @@
 /* Removes hidden operations from a document before it is published. */
-#ifndef API_SVC_PORTAL_HIDDEN_H
-#define API_SVC_PORTAL_HIDDEN_H
+#ifndef LIB_API_DOCUMENT_HIDDEN_H
+#define LIB_API_DOCUMENT_HIDDEN_H
 
 struct arena;
 struct json;

@@ -1,7 +1,7 @@
 /* Works like a mark-and-sweep collector. The first pass marks the components that hidden operations
  * refer to, and the second those that the rest of the document refers to. The document is then
  * copied without the parts that have only the first mark. */
-#include "api-svc/portal/hidden.h"
+#include "lib/api/document/hidden.h"
 
 #include <stdint.h>
 #include <stdlib.h>

@@ -1,0 +1,12 @@
+/* Lists of groups, as OpenAPI documents and projects spell them. */
+#ifndef LIB_API_DOCUMENT_GROUPS_H
+#define LIB_API_DOCUMENT_GROUPS_H
+
+struct arena;
+struct json;
+
+/* Returns the names in a list of strings, or in a string that separates them with commas. Returns
+ * NULL for any other value. */
+struct json *groups_parse(struct arena *a, const struct json *v);
+
+#endif
