@@ -153,6 +153,7 @@ static void document_add(
 			e->state = ((const struct entry *)api->running.at[0])->state;
 	}
 	e->id = e->usage_id = d->id;
+	e->names = d->names;
 	e->record = map_get(&g->state_records, span_of(d->id));
 	map_set(g->arena, &g->documents, span_of(d->id), e);
 	vec_add(g->arena, &g->catalog->documents, e);
@@ -295,6 +296,7 @@ static void absent_merge(struct entry *e)
 	e->context = identity.context;
 	e->gateway = identity.gateway;
 	e->is_removed = identity.is_removed;
+	e->names = identity.names;
 	e->join = identity.join;
 	e->is_join_stored = identity.is_join_stored;
 	e->record = identity.record;

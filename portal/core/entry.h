@@ -71,7 +71,8 @@ struct entry {
 	/* "<namespace>/<API>", even while that API is absent. It is NULL for an import that has not
 	 * joined an API. */
 	const char *gateway;
-	bool is_removed; /* the API no longer has this document */
+	bool is_removed;  /* the API no longer has this document */
+	struct vec names; /* document_identity.names */
 	enum join join;
 	bool is_join_stored;	    /* CATALOG_JOIN agrees with `join` */
 	const struct entry *record; /* the import or state record by itself, or NULL */

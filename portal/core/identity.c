@@ -229,9 +229,9 @@ static void documents_add(struct arena *a, struct api_identity *api, const struc
 	}
 }
 
-static char *name_hash(struct arena *a, const struct entry *e)
+char *identity_name(struct arena *a, const char *title, const char *version)
 {
-	const char *name = arena_printf(a, "%s\n%s", e->title, e->version);
+	const char *name = arena_printf(a, "%s\n%s", title ? title : "", version ? version : "");
 
 	return arena_printf(a, "%.12s", sha256_hex(a, name, strlen(name)));
 }
@@ -252,7 +252,7 @@ static bool name_remove(struct document_identity *d, const char *name)
  * title and version. */
 static void document_update(struct arena *a, struct api_identity *api, struct document_identity *d)
 {
-	char *name = name_hash(a, d->running);
+	char *name = identity_name(a, d->running->title, d->running->version);
 
 	d->context = d->running->context;
 	d->title = d->running->title;

@@ -55,6 +55,9 @@ struct api_identity {
 
 const char *identity_config_map(struct arena *a, const char *gateway);
 
+/* Returns the hash of a title and a version, as in document_identity.names. */
+char *identity_name(struct arena *a, const char *title, const char *version);
+
 /* Returns IDENTITY_PREFIX if the ConfigMap stores identities, and otherwise NULL. */
 const char *identity_group(const struct json *config_map);
 

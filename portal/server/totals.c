@@ -318,7 +318,7 @@ static bool add_events(struct totals *x, bool *ret_more, struct err *err)
 		};
 
 		if (!usage_event_read(a, x->portal, &event, now_s(x), &lines))
-			is_complete = false; /* the gateway could not count some calls */
+			is_complete = false; /* some calls could not be counted */
 	}
 	if (!is_complete && !cursor_mark_gap(x, a, &c, err))
 		return false;

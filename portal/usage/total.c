@@ -11,6 +11,7 @@
 #include "lib/json/json.h"
 #include "portal/core/application.h"
 #include "portal/core/catalog.h"
+#include "portal/core/identity.h"
 #include "portal/core/indexer.h"
 #include "portal/core/owner.h"
 #include "portal/core/portal.h"
@@ -44,30 +45,40 @@ const char *total_filter(struct arena *a, const char *api, const char *applicati
 
 /* ---- events ---- */
 
+/* Includes absent documents, because events arrive after the calls that they count. */
 static struct vec entries_of_gateway(struct arena *a, struct portal *p, const char *gateway)
 {
-	char *name = arena_dup(a, gateway);
-	const char *ns = strsep(&name, "/");
+	const struct vec *documents = catalog_documents(p->catalog);
 	struct vec entries = { .n = 0 };
 
-	vec_foreach (struct entry *, e, catalog_entries(p->catalog))
-		if (name && str_eq(e->api.name, name) && str_eq(e->api.ns, ns))
+	vec_foreach (struct entry *, e, documents)
+		if (str_eq(e->gateway, gateway))
 			vec_add(a, &entries, e);
 	return entries;
 }
 
-/* Finds the catalog entry of a line: the one with its title and version, or else the first with its
- * title, or else the gateway's only entry. The fallbacks are needed because some pods report the
- * former title or version during a rollout. */
-static const struct entry *entry_of_line(const struct vec *entries, const struct json *line)
+/* Finds the document that has or had a line's title and version. The portal may have missed a
+ * release, so the only document with that title, or the API's only document, also counts. */
+static const struct entry *entry_of_line(
+	struct arena *a, const struct vec *entries, const struct json *line)
 {
-	const struct entry *found = entries->n == 1 ? entries->at[0] : NULL;
+	const char *title = json_get_str(line, "api");
+	const struct entry *found = NULL;
+	size_t n_found = 0;
+	const char *name;
 
-	vec_foreach (const struct entry *, e, entries)
-		if (str_eq(e->title, json_get_str(line, "api")) &&
-			(!found || str_eq(e->version, json_get_str(line, "version"))))
+	if (entries->n == 1)
+		return entries->at[0];
+	name = identity_name(a, title, json_get_str(line, "version"));
+	vec_foreach (const struct entry *, e, entries) {
+		if (vec_has_str(&e->names, name))
+			return e;
+		if (str_eq(e->title, title)) {
 			found = e;
-	return found;
+			n_found++;
+		}
+	}
+	return n_found == 1 ? found : NULL;
 }
 
 /* Returns the line's plan, or else the subscription's plan at that time. Gateways report no plan
@@ -109,7 +120,7 @@ static void identify_caller(
 	l->owner = arena_dup(a, *app.owner ? app.owner : owner_remembered(scratch, p, application));
 	if (!l->owner)
 		return;
-	l->plan = arena_dup(a, plan_of_line(l, application_subscription_to(&app, e)));
+	l->plan = arena_dup(a, plan_of_line(l, e ? application_subscription_to(&app, e) : NULL));
 	l->application = application;
 	is_api_key = dot[-1] == 'k';
 	l->key = is_api_key ? key : secret_id(a, application, type, strtoll(dot + 1, NULL, 10));
@@ -135,6 +146,8 @@ bool usage_event_read(struct arena *a, struct portal *p, const struct usage_even
 	struct err ignored;
 	const struct json *json = json_parse(a, event->text, strlen(event->text), &ignored);
 	const struct vec entries = entries_of_gateway(a, p, event->gateway);
+	/* Calls that the gateway reports as lost matter only if its API is in the catalog. */
+	bool is_complete = entries.n == 0 || json_get_int(json, "lost", 0) == 0;
 	int64_t time_s;
 
 	/* Ignore an event whose time is missing, more than a day ahead, or too old to report. */
@@ -142,24 +155,29 @@ bool usage_event_read(struct arena *a, struct portal *p, const struct usage_even
 		time_s < now_s - TOTAL_DAYS * TOTAL_DAY_S)
 		return true;
 	json_foreach (line, json_get(json, "usage")) {
-		const struct entry *e = entry_of_line(&entries, line);
+		const struct entry *e = entry_of_line(a, &entries, line);
 		struct usage_line *l;
 
-		if (!e || json_get_int(line, "count", 0) <= 0)
+		if (json_get_int(line, "count", 0) <= 0)
 			continue;
 		l = arena_alloc(a, sizeof(*l));
-		*l = (struct usage_line){ .api = arena_dup(a, e->usage_id),
-			.gateway = event->gateway,
+		*l = (struct usage_line){ .gateway = event->gateway,
 			.time_s = time_s,
 			.position = event->position,
 			.json = line };
 		identify_caller(a, p, e, l);
+		/* The calls of an owner are billed, so the month's report must mention their loss.
+		 */
+		if (!e && l->owner)
+			is_complete = false;
+		if (!e)
+			continue;
+		l->api = arena_dup(a, e->usage_id);
 		l->subject = arena_printf(
 			a, "totals.%s.%s.%s", l->api, l->application, clock_date(a, time_s));
 		vec_add(a, ret, l);
 	}
-	/* Calls that the gateway reports as lost matter only if its API is in the catalog. */
-	return entries.n == 0 || json_get_int(json, "lost", 0) == 0;
+	return is_complete;
 }
 
 /* ---- totals ---- */

@@ -60,8 +60,8 @@ struct usage_event {
 };
 
 /* Appends an event's lines (struct usage_line *) to ret. Skips data that is malformed, older than
- * TOTAL_DAYS, from the future, or about an unlisted API. Returns false if the gateway reports calls
- * that it could not count. */
+ * TOTAL_DAYS, from the future, or about an unknown API. Returns false if the gateway reports calls
+ * that it could not count, or if calls of an application had to be skipped. */
 bool usage_event_read(struct arena *a, struct portal *p, const struct usage_event *event,
 	int64_t now_s, struct vec *ret);
 

@@ -1,5 +1,7 @@
 /* Documents keep their ids while an API is edited, deleted and recreated. */
+#include "lib/base/clock.h"
 #include "portal/core/identity.h"
+#include "portal/usage/total.h"
 #include "tests/unit/portal/rest/identity.h"
 
 enum {
@@ -114,6 +116,39 @@ static void keys_end_when_another_document_takes_their_title_and_version(void **
 	assert_false(is_revoked(s, key));
 }
 
+/* Returns the id under which a call is billed, or "a gap". */
+static const char *billed_as(struct scene *s, const struct json *key, const char *title)
+{
+	const struct json *event = json_format(s->a,
+		"{'to':%s,'usage':[{'api':%s,'version':'1','count':1,'keyId':%s}]}",
+		clock_rfc3339(s->a, s->memory.now_ms), title, text_of(key, "jti"));
+	struct vec lines = { 0 };
+
+	if (!usage_event_read(s->a, &s->portal,
+		    &(struct usage_event){ "prod/pay", json_text(s->a, event), 1 },
+		    s->memory.now_ms / 1000, &lines))
+		return "a gap";
+	assert_int_equal(lines.n, 1);
+	return ((const struct usage_line *)lines.at[0])->api;
+}
+
+static void late_calls_are_billed_to_their_document(void **state)
+{
+	static const char *const later[] = { "bB1 aX2", "bB1", "" };
+	struct scene *s = *state;
+	const struct json *key;
+	const char *id;
+
+	documents_write(s, "aA1 bB1", false);
+	id = id_at(s, "prod", "/a");
+	key = key_new(s, subscriber_new(s, "ann", id));
+	for (size_t i = 0; i < ARRAY_LEN(later); i++) {
+		documents_write(s, later[i], false);
+		assert_string_equal(billed_as(s, key, "A"), id);
+	}
+	assert_string_equal(billed_as(s, key, "unknown"), "a gap");
+}
+
 static void replica_that_lags_undoes_nothing(void **state)
 {
 	struct scene *s = *state;
@@ -202,6 +237,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(documents_are_matched_by_base_path_and_title),
 		SCENE_TEST(keys_end_when_another_document_takes_their_title_and_version),
+		SCENE_TEST(late_calls_are_billed_to_their_document),
 		SCENE_TEST(replica_that_lags_undoes_nothing),
 		SCENE_TEST(restrictions_and_blocks_outlast_the_api),
 		SCENE_TEST(absent_api_is_forgotten_once_nobody_subscribes),
