@@ -203,9 +203,24 @@ static bool is_key(struct span *entry)
 	return true;
 }
 
+struct revoked_alias revoked_alias(const char *api, const char *base_path)
+{
+	static const unsigned char zeros[SIPHASH_KEY_BYTES];
+	struct revoked_alias alias = { "~" };
+	uint64_t key[2];
+	uint64_t sum[2];
+
+	siphash(zeros, api, strlen(api), key);
+	siphash((const unsigned char *)key, base_path, strlen(base_path), sum);
+	for (size_t i = 0; i < sizeof(alias.text) - 2; i++)
+		alias.text[i + 1] = "0123456789abcdef"[sum[i / 16] >> (i % 16 * 4) & 15];
+	return alias;
+}
+
 struct revoked *revoked_read_live(struct arena *a, const char *text, size_t n, const char *api)
 {
 	const char *own = api ? arena_printf(a, "api:%s", api) : NULL;
+	const char *alias = api ? arena_printf(a, "api:%s", revoked_alias(api, "").text) : NULL;
 	struct revoked *r = arena_alloc(a, sizeof(*r));
 	struct span left = { text, n };
 	struct span entry;
@@ -225,8 +240,11 @@ struct revoked *revoked_read_live(struct arena *a, const char *text, size_t n, c
 			   str_starts(entry.at, HASH_PREFIX)) {
 			entry = next_word(&entry);
 			*slot_of(&r->hashes, entry) = entry;
-		} else if (own && equals(next_word(&entry), own)) {
-			read_api_state(a, r, entry);
+		} else if (own) {
+			const struct span name = next_word(&entry);
+
+			if (equals(name, own) || equals(name, alias))
+				read_api_state(a, r, entry);
 		}
 	}
 	return r;
@@ -304,10 +322,13 @@ size_t revoked_count(const struct revoked *r)
 
 const struct deprecation *revoked_deprecation(const struct revoked *r, const char *base_path)
 {
+	const char *path = *base_path ? base_path : "/";
+
 	if (!r)
 		return NULL;
 	vec_foreach (const struct deprecation *, d, &r->deprecations)
-		if (str_eq(d->base_path, *base_path ? base_path : "/"))
+		if (str_eq(d->base_path, path) ||
+			str_eq(d->base_path, revoked_alias(r->api, path).text))
 			return d;
 	return NULL;
 }

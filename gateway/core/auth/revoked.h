@@ -14,6 +14,7 @@
  *     hash:<of an application> suspended
  *                                      the reason why other lines revoke all its keys
  *
+ *   A revoked_alias can replace "<namespace>/<API>" and the base path.
  *   Other lines of more than one word are skipped: a newer portal may write them.
  *
  * Pure: the caller reads the text again when it changes. A look-up does not depend on the number of
@@ -52,6 +53,13 @@ const char *revoked_hash(
 const char *revoked_plan(const struct revoked *r, struct arena *a, const char *id,
 	const char *title, const char *version);
 bool revoked_is_suspended(const struct revoked *r, struct arena *a, const char *id);
+
+struct revoked_alias {
+	char text[26];
+};
+
+/* Returns a hash that stands for an API's base path, or for the API if base_path is "". */
+struct revoked_alias revoked_alias(const char *api, const char *base_path);
 
 struct deprecation {
 	const char *base_path;

@@ -19,6 +19,7 @@
 #include "portal/token/endpoints.h"
 
 enum {
+	STAGE_VERSION_ALIASES = 6,   /* the first gateway images that read a revoked_alias */
 	MAX_BYTES = 4 * 1024 * 1024, /* the largest list that gateways accept */
 	REFRESH_S = 60,		     /* the list is rebuilt this often, to drop expired marks */
 };
@@ -29,6 +30,7 @@ struct live_cache {
 	const char *etag;
 	/* The change counters (indexer_changes) of the portal's caches when the text was built. */
 	uint64_t settings_changes;
+	uint64_t apis_changes;
 	uint64_t catalog_revision;
 	uint64_t applications_changes;
 	int64_t made_s;
@@ -73,15 +75,59 @@ static bool api_is_blocked(const struct vec *documents, const struct entry *e)
 	return true;
 }
 
-/* Adds the states of APIs. An absent API remains blocked, because its pods may still be running. */
-static void add_apis(struct str *s, const struct vec *documents)
+static bool image_reads_aliases(const struct json *image)
 {
+	return json_get_int(image, "stageVersion", 1) >= STAGE_VERSION_ALIASES;
+}
+
+/* Returns whether all pods of an API read aliases. Until it is ready, they may have an earlier
+ * image. */
+static bool pods_read_aliases(const struct json *status)
+{
+	if (!image_reads_aliases(json_get(status, "image")))
+		return false;
+	json_foreach (condition, json_get(status, "conditions"))
+		if (str_eq(json_get_str(condition, "type"), "Ready") &&
+			str_eq(json_get_str(condition, "status"), "True"))
+			return true;
+	return false;
+}
+
+/* Anybody can read the list, so it avoids the names of APIs that visitors do not see. A gateway
+ * that needs the name gets it, because it would otherwise serve a blocked API. If the image is
+ * unknown, only an API that is restricted to groups gets an alias. */
+static bool api_needs_alias(const struct portal *p, const struct entry *e)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const struct ref api = gateway_ref(a, KIND_API, e->gateway);
+	const struct json *status = json_get(indexer_get(p->apis, a, api.ns, api.name), "status");
+
+	if (!json_get(status, "image"))
+		return e->visibility == VISIBLE_TO_ROLES;
+	return e->visibility != VISIBLE_TO_ALL && pods_read_aliases(status);
+}
+
+/* Adds the states of APIs. An absent API remains blocked, because its pods may still be running. */
+static void add_apis(struct str *s, const struct portal *p)
+{
+	const struct vec *documents = catalog_documents(p->catalog);
+
 	vec_foreach (const struct entry *, e, documents) {
-		if (api_is_blocked(documents, e))
-			str_addf(s, "api:%s blocked\n", e->gateway);
-		if (e->api.name && entry_is_deprecated(e) && !strchr(e->context, '\n'))
-			str_addf(s, "api:%s deprecated %lld %lld %s\n", e->gateway,
-				(long long)e->deprecated_s, (long long)e->sunset_s, e->context);
+		const bool is_blocked = api_is_blocked(documents, e);
+		const bool is_deprecated =
+			e->api.name && entry_is_deprecated(e) && !strchr(e->context, '\n');
+		const char *name = e->gateway;
+		const char *path = e->context;
+
+		if ((is_blocked || is_deprecated) && api_needs_alias(p, e)) {
+			name = arena_dup(s->arena, revoked_alias(e->gateway, "").text);
+			path = arena_dup(s->arena, revoked_alias(e->gateway, e->context).text);
+		}
+		if (is_blocked)
+			str_addf(s, "api:%s blocked\n", name);
+		if (is_deprecated)
+			str_addf(s, "api:%s deprecated %lld %lld %s\n", name,
+				(long long)e->deprecated_s, (long long)e->sunset_s, path);
 	}
 }
 
@@ -192,7 +238,7 @@ static void rebuild(struct txn *t, struct live_cache *c, const struct vec *revok
 	vec_foreach (const struct mark *, m, revoked)
 		if (!expiry_has_passed_everywhere(m->expires_s, t->now_s))
 			str_addf(&d.text, "%s\n", m->id);
-	add_apis(&d.text, catalog_documents(t->portal->catalog));
+	add_apis(&d.text, t->portal);
 	vec_foreach (struct entry *, e, catalog_documents(t->portal->catalog))
 		if (e->join == JOIN_DONE)
 			map_set(t->arena, &d.joined, span_of(e->record->id), e);
@@ -206,6 +252,7 @@ static void rebuild(struct txn *t, struct live_cache *c, const struct vec *revok
 	c->applications_changes = indexer_changes(t->portal->applications);
 	c->settings_changes = indexer_changes(t->portal->settings);
 	c->catalog_revision = catalog_revision(t->portal->catalog);
+	c->apis_changes = indexer_changes(t->portal->apis);
 	c->made_s = t->now_s;
 }
 
@@ -214,6 +261,7 @@ static bool is_current(const struct live_cache *c, const struct txn *t)
 	return c->text && c->settings_changes == indexer_changes(t->portal->settings) &&
 	       c->catalog_revision == catalog_revision(t->portal->catalog) &&
 	       c->applications_changes == indexer_changes(t->portal->applications) &&
+	       c->apis_changes == indexer_changes(t->portal->apis) &&
 	       t->now_s < c->made_s + REFRESH_S;
 }
 
