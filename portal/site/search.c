@@ -126,7 +126,7 @@ static struct vec apis_find(struct txn *t, const struct rank_query *q, struct js
 		/* Group by category only if there are no search words. */
 		struct hit hit = { .api = e, .category = q->n == 0 ? e->category : NULL };
 
-		if (!site_lists(t, e) || (!str_empty(id) && !str_eq(id, e->id)))
+		if (!site_lists(t, e) || (!str_empty(id) && !entry_has_id(e, id)))
 			continue;
 		hit.match.score = api_score(q, e);
 		if (hit.match.score == 0)

@@ -1,6 +1,7 @@
 // One API for its publisher: state, access, plans, subscribers, usage, and what a change would break.
 import {form} from './action.js'
 import {el, select, show, soft, table} from './dom.js'
+import {joinView} from './join.js'
 import {stateView} from './lifecycle.js'
 import {requirePublisher} from './publisher.js'
 import {ask, get, getAll, portal, publisher} from './server.js'
@@ -68,8 +69,8 @@ export async function managePage(main, id) {
 		show(state, apiHeading(api), el('p', {}, el('a', {href: `/devportal${path}`}, 'The page that developers see')), el('h2', {}, 'State'), stateView(api, lifecycle, all, fill))
 		show(subscribers, el('h2', {}, 'Plans'), plansView(api, all), el('h2', {}, 'Subscribers'), subscribersView(api, all, fill))
 	}
-	await fill()
-	show(main, state,
+	const [join] = await Promise.all([joinView(id), fill()])
+	show(main, state, join,
 		el('h2', {}, 'Settings'), settingsForm(id, settings, fill),
 		subscribers,
 		usageView({path, days: DAYS, first: readUsage(path, DAYS), column: 'Application', nameOf: callerName, details: report => [byApplication(report), byClient(report)], request: 'Request', empty: 'No calls in this period.'}),

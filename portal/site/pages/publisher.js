@@ -15,12 +15,15 @@ const requestCell = ({api: {plans}, policy, requestedPolicy, requested, reason})
 	el('div', {}, requestedPolicy ? `Plan ${planTitle(plans, requestedPolicy)} instead of ${planTitle(plans, policy)}` : `Plan ${planTitle(plans, policy)}`),
 	el('div', {class: 'soft'}, moment(requested)), reasonView(reason)]
 
+const undecidedView = ({id, title, version}) => el('p', {class: 'panel warn'},
+	`The import ${title} ${version} has not joined a running API. `, el('a', {href: `/devportal/publisher/${id}`}, 'Choose its API'))
+
 export async function publisherPage(main) {
 	await requirePublisher()
 	const waiting = el('div', {})
 	async function fill() {
-		const {requests} = await get(portal('/requests'))
-		show(waiting, requests.length ? table('Subscriptions that wait for approval', ['Application', 'Owner', 'API', 'Asks for', 'Action'], requests.map(request =>
+		const {requests, undecidedImports} = await get(portal('/requests'))
+		show(waiting, undecidedImports.map(undecidedView), requests.length ? table('Subscriptions that wait for approval', ['Application', 'Owner', 'API', 'Asks for', 'Action'], requests.map(request =>
 			[request.name, ownerCell(request), el('a', {href: `/devportal/publisher/${request.api.id}`}, `${request.api.title} ${request.api.version}`), requestCell(request),
 				el('div', {class: 'actions'}, decisions(request.api.plans, {...request, status: 'ON_HOLD'}, fill))]))
 			: soft('No subscription waits for approval.'))
