@@ -142,6 +142,7 @@ static void record_migrate(struct txn *t, const struct entry *e)
 
 	if (!record_open(t, e, &r))
 		return;
+	record_publish_document(t, &r); /* it may still show hidden operations */
 	if (e->gateway)
 		record_write(t, &r);
 	else if (subscribers_change(t, e, subscription_make_provisional))

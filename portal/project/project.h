@@ -60,6 +60,13 @@ const char *project_write(struct arena *a, const struct project *p, size_t *ret_
 const char *project_name(const struct project *p);
 const char *project_version(const struct project *p);
 
+/* Checks the audience and the marks of hidden operations, where a typo would reveal too much. */
+bool project_check_restrictions(
+	struct arena *a, const struct project *p, struct err *err) MUST_CHECK;
+
+/* Returns the document as the portal shows it, without backends and hidden operations. */
+struct json *project_published(struct arena *a, const struct project *p);
+
 /* Returns the spec of the project's PortalAPI, without the state. */
 struct json *project_listing(struct arena *a, const struct project *p);
 

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "lib/api/document/outline.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -49,6 +50,7 @@ const char *api_verb_member(const char *verb)
 }
 
 #define AUTH_NONE "None" /* the authType of an operation that needs no credentials */
+#define AUTH_ANY "Application & Application User"
 
 /* Returns an operation's authType, by the same rules that gateways apply. */
 static const char *auth_type(const struct json *document, const struct json *operation)
@@ -65,7 +67,7 @@ static const char *auth_type(const struct json *document, const struct json *ope
 		is_open = str_eq(type, AUTH_NONE) || json_get_bool(document, disabled, false);
 	if (is_open)
 		return AUTH_NONE;
-	return type && !str_eq(type, AUTH_NONE) ? type : "Application & Application User";
+	return type && !str_eq(type, AUTH_NONE) ? type : AUTH_ANY;
 }
 
 /* Returns the scopes of an operation. A token needs any one of them. */
@@ -119,6 +121,32 @@ static struct json *operations_view(struct arena *a, const struct json *document
 	return list;
 }
 
+/* Returns the same for a running API, whose rules and policies can differ from its document. */
+static struct json *served_operations_view(
+	struct arena *a, const struct entry *e, const struct json *document)
+{
+	struct json *list = json_array(a);
+
+	json_foreach (served, e->operations) {
+		const char *path = operation_document_path(served);
+		const char *verb = json_get_str(served, "method");
+		const struct vec scopes = json_texts(a, json_get(served, "scopes"));
+		struct json *v;
+
+		if (!path || !verb)
+			continue;
+		v = operation_view(
+			a, document, path, verb, outline_operation(a, document, verb, path));
+		json_set(a, v, "scopes", json_of_texts(a, &scopes));
+		if (json_get_bool(served, "open", false))
+			json_set_str(a, v, "authType", AUTH_NONE);
+		else if (str_eq(json_get_str(v, "authType"), AUTH_NONE))
+			json_set_str(a, v, "authType", AUTH_ANY);
+		json_add(list, v);
+	}
+	return list;
+}
+
 struct json *api_details(
 	const struct txn *t, const struct entry *e, const struct json *document, bool is_old)
 {
@@ -137,7 +165,9 @@ struct json *api_details(
 	json_set(a, v, "businessInformation", json_object(a));
 	/* The portal does not reveal backends, and clients accept only an object or null here. */
 	json_set(a, v, "endpointConfig", json_null(a));
-	json_set(a, v, "operations", operations_view(a, document));
+	json_set(a, v, "operations",
+		e->operations ? served_operations_view(a, e, document)
+			      : operations_view(a, document));
 	return v;
 }
 

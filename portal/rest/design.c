@@ -17,6 +17,7 @@
 #include "portal/rest/handlers.h"
 #include "portal/rest/intake.h"
 #include "portal/rest/listed.h"
+#include "portal/rest/overrides.h"
 #include "portal/rest/sketch.h"
 #include "portal/rest/upload.h"
 
@@ -156,24 +157,55 @@ void rest_api_copy(struct txn *t)
 		return;
 	}
 	sketch_version(t->arena, &p, version);
-	if (intake(t, &p, INTAKE_NEW, &r))
+	record_copy_audience(t->arena, &r, &p);
+	if (intake(t, &p, e->approval ? INTAKE_NEW_WITH_APPROVAL : INTAKE_NEW, &r))
 		intake_reply(t, &r, &p, 201);
 }
 
 /* ---- changes ---- */
 
+/* Puts the audience of the record's new project in force. */
+static bool audience_apply(struct txn *t, struct record *r)
+{
+	const struct entry *e = r->entry;
+	const struct entry import = record_as_entry(t, r);
+	const struct json *audience = json_get(entry_settings(t->arena, &import), "audience");
+
+	if (!entry_is_absent(e)) {
+		r->is_hidden = false;
+		overrides_set(t->arena, r, e->api.name ? e : &import,
+			json_format(t->arena, "{'audience':%j}", audience));
+	} else if (!json_equal(audience, json_get(entry_settings(t->arena, e), "audience"))) {
+		fault_reply(t, 400,
+			"visibility: API %s is not running: deploy it again first, or undo the join",
+			e->gateway);
+		return false;
+	}
+	return true;
+}
+
 void rest_api_update(struct txn *t)
 {
+	const bool names_audience =
+		json_get(t->json, "visibility") || json_get(t->json, "visibleRoles");
+	const struct json *api;
 	struct project p;
 	struct record r;
 	const struct entry *e = open_project(t, t->params[1], &r, &p);
-	const struct json *api = e ? sketch_change(t, e, &p) : NULL;
 
+	if (!e)
+		return;
+	/* The request changes the audience that is in force, which may not be the project's. */
+	if (names_audience)
+		record_copy_audience(t->arena, &r, &p);
+	api = sketch_change(t, e, &p);
 	if (!api)
 		return;
 	project_set_api(t->arena, &p, api);
-	if (save(t, &r, &p))
-		intake_reply(t, &r, &p, 200);
+	if (!record_set_project(t, &r, &p) || (names_audience && !audience_apply(t, &r)))
+		return;
+	record_write(t, &r);
+	intake_reply(t, &r, &p, 200);
 }
 
 /* Responds with the project's original document, which includes the backends. */

@@ -11,6 +11,7 @@
 #include "portal/project/project.h"
 #include "portal/rest/apiview.h"
 #include "portal/rest/listed.h"
+#include "portal/rest/overrides.h"
 
 /* Checks that no other imported API has the same base path (its "context"). Versions of one API may
  * share a base path, and any API may use "/". Running APIs are ignored, because each has its own
@@ -77,7 +78,8 @@ static bool exists_as_expected(
 	if (how == INTAKE_REPLACE && !e)
 		fault_reply(t, 404, "there is no API %s %s to update: import it without --update",
 			project_name(p), project_version(p));
-	else if (how == INTAKE_NEW && e && api_has_import(e, project_name(p), project_version(p)))
+	else if (how != INTAKE_REPLACE && e &&
+		 api_has_import(e, project_name(p), project_version(p)))
 		fault_reply(t, 409, "%s %s already exists: use --update, or another version",
 			e->title, e->version);
 	else
@@ -96,6 +98,18 @@ static bool name_and_version_are_valid(struct txn *t, const struct project *p)
 	return false;
 }
 
+/* Applies a project's restrictions to its running API, as a join does. Importing the same
+ * restrictions again leaves a publisher's later changes alone. */
+static void running_api_restrict(struct txn *t, struct record *r)
+{
+	const struct entry *api = r->entry;
+	const struct entry import = record_as_entry(t, r);
+	const struct json *settings = entry_settings(t->arena, &import);
+
+	if (api->join == JOIN_NONE || !json_equal(settings, entry_settings(t->arena, api->record)))
+		overrides_restrict(t->arena, r, api, settings);
+}
+
 bool intake(struct txn *t, struct project *p, enum intake how, struct record *ret)
 {
 	const struct entry *e = api_named(t, project_name(p), project_version(p));
@@ -109,6 +123,10 @@ bool intake(struct txn *t, struct project *p, enum intake how, struct record *re
 		: record_new(t, project_name(p), project_version(p), ret)) ||
 		!record_set_project(t, ret, p) || !context_is_free(t, ret, project_name(p)))
 		return false;
+	if (how == INTAKE_NEW_WITH_APPROVAL)
+		json_set_bool(t->arena, ret->spec, "approval", true);
+	if (e && e->api.name)
+		running_api_restrict(t, ret);
 	ret->is_hidden = false; /* a new project sets the visibility again */
 	record_set_state(t, ret, state);
 	record_write(t, ret);
@@ -124,13 +142,8 @@ bool intake(struct txn *t, struct project *p, enum intake how, struct record *re
 
 void intake_reply(struct txn *t, const struct record *r, const struct project *p, int status)
 {
-	struct entry e;
+	struct entry e = record_as_entry(t, r);
 
-	entry_decode(t->arena,
-		json_format(t->arena,
-			"{'kind':'PortalAPI','metadata':{'namespace':%s,'name':%s},'spec':%j}",
-			t->portal->ns, r->id, r->spec),
-		&e);
 	e.id = r->entry ? r->entry->id : r->id;
 	if (r->entry && r->entry->api.name) { /* the running gateway determines these fields */
 		e.context = r->entry->context;
@@ -138,8 +151,9 @@ void intake_reply(struct txn *t, const struct record *r, const struct project *p
 		e.security = r->entry->security;
 		if (r->entry->plans)
 			e.policies = r->entry->policies;
-		e.visibility = r->entry->visibility;
-		e.roles = r->entry->roles;
+		e.operations = r->entry->operations;
 	}
-	web_reply_json(t->arena, &t->response, status, api_details(t, &e, p->document, false));
+	overrides_preview_audience(t->arena, r, &e);
+	web_reply_json(t->arena, &t->response, status,
+		api_details(t, &e, project_published(t->arena, p), false));
 }

@@ -12,8 +12,9 @@ struct project;
 struct txn;
 
 enum intake {
-	INTAKE_NEW,	/* refused if the API was imported before */
-	INTAKE_REPLACE, /* refused if there is no such API */
+	INTAKE_NEW,		  /* refused if the API was imported before */
+	INTAKE_NEW_WITH_APPROVAL, /* likewise; a project itself cannot require approval */
+	INTAKE_REPLACE,		  /* refused if there is no such API */
 };
 
 /* Validates the project and queues its writes. If a gateway already serves the API, the project is

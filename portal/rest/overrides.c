@@ -6,17 +6,39 @@
 #include "lib/json/json.h"
 #include "portal/rest/record.h"
 
-void overrides_set(
-	struct arena *a, struct record *r, const struct entry *e, const struct json *settings)
+static struct json *overrides_parse(struct arena *a, const struct record *r)
 {
-	/* Without overrides, the current settings are the declared ones. */
-	const struct json *declared = e->declared ? e->declared : entry_settings(a, e);
 	struct err ignored;
 	struct json *overrides =
 		r->overrides ? json_parse(a, r->overrides, strlen(r->overrides), &ignored) : NULL;
 
-	if (!json_is_object(overrides))
-		overrides = json_object(a);
+	return json_is_object(overrides) ? overrides : json_object(a);
+}
+
+/* Without overrides, an entry's current settings are the declared ones. */
+static const struct json *declared_settings(struct arena *a, const struct entry *e)
+{
+	return e->declared ? e->declared : entry_settings(a, e);
+}
+
+void overrides_preview_audience(struct arena *a, const struct record *r, struct entry *e)
+{
+	if (r->entry && (r->entry->api.name || r->is_hidden)) {
+		const struct json *declared = json_get(declared_settings(a, r->entry), "audience");
+
+		e->visibility = visibility_of(declared);
+		e->roles = json_texts(a, json_get(declared, "roles"));
+	}
+	e->overrides = overrides_parse(a, r);
+	entry_apply_overrides(a, e);
+}
+
+void overrides_set(
+	struct arena *a, struct record *r, const struct entry *e, const struct json *settings)
+{
+	const struct json *declared = declared_settings(a, e);
+	struct json *overrides = overrides_parse(a, r);
+
 	json_foreach (v, settings) {
 		const struct json *over = json_get(declared, json_key(v));
 

@@ -17,4 +17,7 @@ void overrides_set(
 void overrides_restrict(
 	struct arena *a, struct record *r, const struct entry *e, const struct json *settings);
 
+/* Gives the result of record_as_entry the audience that applies once the record is written. */
+void overrides_preview_audience(struct arena *a, const struct record *r, struct entry *e);
+
 #endif

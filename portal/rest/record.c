@@ -171,7 +171,43 @@ bool record_project(struct txn *t, struct record *r, struct project *ret)
 			"{'swagger':'2.0','info':{'title':%s,'version':%s},'paths':{}}",
 			r->entry->title, r->entry->version);
 	project_new(t->arena, api_yaml_of(t->arena, r->entry), document, ret);
+	if (r->entry->visibility == VISIBLE_TO_ROLES)
+		record_copy_audience(t->arena, r, ret);
 	return true;
+}
+
+void record_copy_audience(struct arena *a, const struct record *r, struct project *p)
+{
+	struct json *api = json_dup(a, p->api);
+
+	json_set_str(a, api, "visibility", visibility_word(r->entry->visibility));
+	json_set(a, api, "visibleRoles",
+		r->entry->roles.n > 0 ? json_of_texts(a, &r->entry->roles) : NULL);
+	project_set_api(a, p, api);
+}
+
+struct entry record_as_entry(struct txn *t, const struct record *r)
+{
+	struct entry e;
+
+	entry_decode(t->arena,
+		json_format(t->arena,
+			"{'kind':'PortalAPI','metadata':{'namespace':%s,'name':%s},'spec':%j}",
+			t->portal->ns, r->id, r->spec),
+		&e);
+	return e;
+}
+
+void record_publish_document(struct txn *t, struct record *r)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	size_t n = 0;
+	const char *archive = data_entry(a, r->project_map, ARCHIVE, &n);
+	struct project p;
+	struct err ignored;
+
+	if (archive && project_read(a, archive, n, &p, &ignored))
+		json_set_str(t->arena, r->spec, "document", json_text(a, project_published(a, &p)));
 }
 
 static bool check_size(
@@ -186,17 +222,13 @@ static bool check_size(
 	return false;
 }
 
-/* Refuses an unknown visibility, because a typo would otherwise make a restricted API public. */
-static bool visibility_is_known(struct txn *t, const struct project *p)
+static bool restrictions_are_valid(struct txn *t, const struct project *p)
 {
-	const char *word = json_get_str(p->api, "visibility");
+	struct err err;
 
-	if (str_empty(word))
+	if (project_check_restrictions(t->arena, p, &err))
 		return true;
-	for (int v = VISIBLE_TO_ALL; v <= VISIBLE_TO_ROLES; v++)
-		if (str_eq_nocase(word, visibility_word((enum visibility)v)))
-			return true;
-	fault_reply(t, 400, "visibility is \"%.50s\": use public, private or restricted", word);
+	fault_reply(t, 400, "%s", err.msg);
 	return false;
 }
 
@@ -245,7 +277,7 @@ bool record_set_project(struct txn *t, struct record *r, struct project *p)
 		"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'namespace':%s,'name':%s,"
 		"'labels':{%s:%s}},'binaryData':{'" ARCHIVE "':%s}}",
 		t->portal->ns, name, LABEL_PART_OF, PART_OF, base64_encode(t->arena, archive, n));
-	return visibility_is_known(t, p) && tiers_exist(t, spec) &&
+	return restrictions_are_valid(t, p) && tiers_exist(t, spec) &&
 	       check_size(t, spec, "the OpenAPI document",
 		       "shorten descriptions and examples, or split the API") &&
 	       check_size(t, r->new_project_map, "the project",

@@ -54,6 +54,15 @@ bool record_project(struct txn *t, struct record *r, struct project *ret) MUST_C
 /* Replaces the project and the spec that is derived from it. The lifecycle state is unchanged. */
 bool record_set_project(struct txn *t, struct record *r, struct project *p) MUST_CHECK;
 
+/* Writes the audience that is in force for the record's entry into a project. */
+void record_copy_audience(struct arena *a, const struct record *r, struct project *p);
+
+/* Decodes the record's spec by itself, without a running API and without overrides. */
+struct entry record_as_entry(struct txn *t, const struct record *r);
+
+/* Derives spec.document from the stored project again, if there is one. */
+void record_publish_document(struct txn *t, struct record *r);
+
 void record_set_state(struct txn *t, struct record *r, enum lifecycle state);
 
 /* Queues the writes of the PortalAPI and, if it has changed, of the project. */

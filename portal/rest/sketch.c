@@ -44,7 +44,7 @@ static bool policies_are_names(struct txn *t, const struct json *policies)
 static void copy_editable_fields(struct arena *a, struct json *api, const struct json *fields)
 {
 	const struct json *policies = json_get(fields, "policies");
-	const char *visibility = json_get_str(fields, "visibility");
+	const struct json *visibility = json_get(fields, "visibility");
 	struct json *tiers = json_array(a);
 
 	json_foreach (name, policies)
@@ -52,8 +52,10 @@ static void copy_editable_fields(struct arena *a, struct json *api, const struct
 			json_add(tiers, json_format(a, "{'name':%s}", json_str(name)));
 	if (json_len(tiers) > 0)
 		json_set(a, api, "availableTiers", tiers);
-	if (visibility)
-		json_set_str(a, api, "visibility", str_lower(a, visibility));
+	if (!str_empty(json_str(visibility)))
+		json_set_str(a, api, "visibility", str_lower(a, json_str(visibility)));
+	else if (visibility && !json_is_str(visibility) && !json_is_null(visibility))
+		json_set(a, api, "visibility", json_dup(a, visibility)); /* to be refused later */
 	if (json_get(fields, "visibleRoles"))
 		json_set(a, api, "visibleRoles", json_dup(a, json_get(fields, "visibleRoles")));
 	if (json_get(fields, "tags"))
@@ -110,7 +112,7 @@ const struct json *sketch_api(struct txn *t, const struct json *fields, const st
 
 const struct json *sketch_change(struct txn *t, const struct entry *e, const struct project *p)
 {
-	const struct json *current = api_details(t, e, p->document, false);
+	const struct json *current = api_details(t, e, project_published(t->arena, p), false);
 	static const struct {
 		const char *field;
 		const char *remedy;

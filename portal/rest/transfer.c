@@ -133,6 +133,9 @@ void rest_export_api(struct txn *t)
 	if (!e || !record_open(t, e, &r) || !record_project(t, &r, &p) || !set_format(t, &p))
 		return;
 	set_state(t, &p, e);
+	/* The project may be imported elsewhere, so it needs the groups that are in force. */
+	if (e->visibility == VISIBLE_TO_ROLES && e->roles.n > 0 && (e->api.name || e->overrides))
+		record_copy_audience(t->arena, &r, &p);
 	bytes = project_write(t->arena, &p, &n);
 	upload_reply(t,
 		arena_printf(t->arena, "%s_%s.zip", name_for_tag(t->arena, e->title),
