@@ -5,9 +5,9 @@ import json
 import threading
 import urllib.parse
 
-from support import validatekey
+from support import algorithms, validatekey
 from support.consumers import consumer, consumers
-from support.world import CLAIMS, api_key, api_keys, base64url, basic, key_manager, openssl, users
+from support.world import CLAIMS, api_key, api_keys, basic, key_manager, openssl, users
 
 from .model import PEOPLE
 
@@ -44,8 +44,7 @@ def joined_line(version):
 
 
 def portal_keys(tokens):
-    modulus = openssl("rsa", "-in", tokens.key, "-noout", "-modulus").decode().strip().removeprefix("Modulus=")
-    return json.dumps({"keys": [{"kty": "RSA", "e": "AQAB", "n": base64url(bytes.fromhex(modulus))}]})
+    return json.dumps({"keys": [algorithms.jwk(tokens.key, "RSA")]})
 
 
 def security_files():
