@@ -3,6 +3,7 @@
 #include "compiler/compile/requirement.h"
 #include "gateway/core/auth/claim_rule.h"
 #include "gateway/core/auth/soap.h"
+#include "lib/api/apipolicy.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -92,6 +93,9 @@ static const char *issued_key_problem(const struct combination *c)
 	}
 	if (op->key_too)
 		return NULL; /* the other credential supplies the claims */
+	/* A team cannot remove the keys that a policy accepts besides tokens. */
+	if (api_policy_object(c->scheme->security) && op->n_issuers > 0)
+		return NULL;
 	return claim_problem(c, missing_claim(op, claims, ARRAY_LEN(claims)), "issued API keys");
 }
 

@@ -120,6 +120,18 @@ static void an_override_is_the_only_way_in(void **state)
 	trusts_only(s, "company");
 }
 
+static void a_rule_with_claims_gets_no_warning_for_the_keys_of_a_policy(void **state)
+{
+	struct served *s = company(*state, "");
+
+	security_put(s, SYSTEM, "keys", KEYS);
+	served_spec(s, "{'operations':[{'match':'*','open':false,'claims':{'roles':['admin']}}]}");
+	policy_put(s, "{'overrides':{'security':['keys']}}");
+	served_says(s, "DocumentWarnings", "which issued API keys do not have");
+	policy_put(s, LOGIN_OR_KEYS);
+	served_says(s, "DocumentWarnings", "absent");
+}
+
 static void a_default_replaces_only_the_default_security_of_the_operator(void **state)
 {
 	struct served *s = company(*state,
@@ -405,6 +417,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		WITH_ARENA(an_override_is_the_only_way_in),
+		WITH_ARENA(a_rule_with_claims_gets_no_warning_for_the_keys_of_a_policy),
 		WITH_ARENA(a_default_replaces_only_the_default_security_of_the_operator),
 		WITH_ARENA(a_deny_entry_reaches_an_api_with_an_invalid_edit),
 		WITH_ARENA(a_missing_object_or_one_with_secrets_is_refused),
