@@ -62,7 +62,7 @@ const char *breaking_compare(const struct inputs *in, const struct json *config_
 		/* The backend was rolled back. Forget the hash, so that deploying the newer release
 		 * again is compared and not taken for a rollback. */
 		previous = NULL;
-	} else if (fetched->stored_sha256 && !str_eq(fetched->sha256, fetched->stored_sha256)) {
+	} else if (fetched->is_changed) {
 		previous = fetched->stored_sha256;
 		changes = changes_find(in, stored, fetched->text, &reason);
 	}

@@ -221,6 +221,8 @@ static const char *document_store(
 	const bool is_packed = bytes.n > MAX_PLAIN;
 	struct json *annotations = json_object(a);
 
+	if (!errors && fetched.is_changed)
+		errors = definitions_find_lost_guards(in, stored_bytes(p->world), text);
 	if (errors)
 		return errors;
 	if (is_packed)

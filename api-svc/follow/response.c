@@ -120,6 +120,7 @@ bool response_read(
 	if (stored.n > 0 && toolkit_parse(scratch, &before, &ignored) &&
 		json_get(before.root, "paths"))
 		ret->stored_sha256 = arena_dup(a, json_sha256(scratch, before.root));
+	ret->is_changed = ret->stored_sha256 && !str_eq(ret->sha256, ret->stored_sha256);
 	ret->text =
 		document_text(a, str_eq(ret->sha256, ret->stored_sha256) ? &before : &fetched, err);
 	return ret->text != NULL;

@@ -14,6 +14,7 @@ struct fetched {
 	const char *sha256;
 	const char *stored_sha256; /* NULL if no document is stored */
 	const char *path_prefix;   /* of the server that the document named, or NULL */
+	bool is_changed;	   /* a different document is stored */
 };
 
 /* Parses the response body. Fails if it is not an OpenAPI document, in which case the error does

@@ -10,6 +10,7 @@
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/names.h"
 #include "compiler/bundle.h"
+#include "compiler/diff/lost_guard.h"
 #include "compiler/document/overlay.h"
 #include "compiler/merge/configmap.h"
 #include "lib/base/arena.h"
@@ -170,7 +171,7 @@ static struct parsed *parse_documents(struct arena *a, const struct inputs *in,
 		return ret;
 	}
 	ret->error = documents_finish(a, in, ret->documents);
-	if (ret->error)
+	if (ret->error || !scan)
 		return ret;
 	scan(a,
 		&(struct toolkit_inputs){ .documents = ret->documents,
@@ -226,7 +227,8 @@ void definitions_read(struct inputs *in)
 		in->scan.n_documents == 1 ? in->scan.documents[0].mode : NULL, &in->findings);
 }
 
-/* Parses the text as the API's only document. Returns NULL while an overlay is missing. */
+/* Parses the text as the API's only document, and scans it unless `scan` is NULL. Returns NULL
+ * while an overlay is missing. */
 static const struct parsed *text_parse(struct arena *a, const struct inputs *in, struct span text,
 	void (*scan)(struct arena *, const struct toolkit_inputs *, struct toolkit_scan *))
 {
@@ -277,6 +279,31 @@ const char *definitions_try(const struct inputs *in, const char *text)
 			x->line = 0;
 		}
 	return diagnostics_errors(in->arena, &parsed->scan.diagnostics);
+}
+
+const char *definitions_find_lost_guards(
+	const struct inputs *in, struct span stored, const char *text)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const struct parsed *old = text_parse(a, in, stored, NULL);
+	const struct parsed *fresh = text_parse(a, in, span_of(text), NULL);
+	const struct toolkit_document plain = { .name = "", .text = stored.at, .n = stored.n };
+	struct toolkit_diagnostics found = { 0 };
+
+	if (!old || !fresh)
+		return "the document cannot be checked while an overlay is missing; create its ConfigMap, or correct spec.definition.overlays";
+	/* The overlays may fit only the new document. The rules still apply to the old one. */
+	const bool overlays_fit = !old->error && old->documents->errors.n == 0;
+
+	toolkit_find_lost_guards(a,
+		&(struct toolkit_inputs){ .documents = overlays_fit ? old->documents : &plain,
+			.fields = in->api.settings },
+		&(struct toolkit_inputs){ .documents = fresh->documents,
+			.settings = { .validate_requests = in->conf.validate_requests,
+				.validate_responses = in->conf.validate_responses },
+			.fields = in->api.settings },
+		&found);
+	return found.errors > 0 ? diagnostics_errors(in->arena, &found) : NULL;
 }
 
 static bool copy_is_recorded(const struct inputs *in, const char *name)

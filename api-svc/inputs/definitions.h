@@ -22,6 +22,11 @@ void definitions_need(const struct inputs *in, struct needs *n);
 /* Returns the errors that the API would have with this text as its only document, or NULL. */
 const char *definitions_try(const struct inputs *in, const char *text);
 
+/* Returns why `text` must not replace the API's only document `stored`, or NULL if no operation
+ * would lose a guard. */
+const char *definitions_find_lost_guards(
+	const struct inputs *in, struct span stored, const char *text);
+
 /* Prepares the compiler's inputs for comparing two versions of a document. They consist of `text`
  * and the API's overlays, settings and Securities. Returns false if the overlays cannot be
  * applied. */

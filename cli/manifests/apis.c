@@ -152,6 +152,9 @@ static size_t documents_check(struct api_checker *k, const struct cluster *c, bo
 	else
 		toolkit_check_inputs(k->r.a, &in, &scan);
 	diagnostics_add(&k->r, &scan.diagnostics, true);
+	vec_foreach (const char *, note, &scan.diagnostics.notes)
+		vec_add(k->r.a, &k->r.diagnostics->notes,
+			arena_printf(k->r.a, "note: %s: %s", k->place.path, note));
 	changes_note(k->r.a, k->place.path, &k->in.scan.changes, k->r.diagnostics);
 	return scan.diagnostics.errors;
 }

@@ -24,7 +24,7 @@ static const char *variable_get(const void *api, const char *name)
 	return NULL;
 }
 
-/* Adds notes about settings that were written but have no effect. */
+/* Adds notes about settings that have no effect, or a wider one than their author may expect. */
 static void scan_note(struct arena *a, const struct toolkit_scan *scan, struct json *notes)
 {
 	vec_foreach (const struct toolkit_change *, change, &scan->changes)
@@ -37,6 +37,8 @@ static void scan_note(struct arena *a, const struct toolkit_scan *scan, struct j
 	vec_foreach (const struct toolkit_diagnostic *, d, &scan->diagnostics.list)
 		if (str_eq(d->code, "GuardDropped"))
 			json_add_str(a, notes, toolkit_diagnostic_text(a, d));
+	vec_foreach (const char *, note, &scan->diagnostics.notes)
+		json_add_str(a, notes, note);
 }
 
 static struct json *inputs_explain(const struct cluster *c, const struct inputs *in,

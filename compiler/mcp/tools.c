@@ -139,8 +139,7 @@ static size_t tool_read(struct model *m, struct resources *all, const struct mod
 	struct model_tool *t;
 	const char *why;
 
-	/* Without tool.enabled, only GET operations are tools. */
-	if (!(s.enabled.at ? json_is_true(s.enabled.at) : op->method == METHOD_GET))
+	if (!tool_is_enabled(m, op))
 		return 0;
 	t = definition_make(m, all, op, json_str(s.name.at), json_str(s.description.at), &why);
 	if (t) {

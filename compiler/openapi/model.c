@@ -97,3 +97,12 @@ struct vec model_security_lists(struct arena *a, const struct model *m, bool sec
 		}
 	return lists;
 }
+
+struct map model_paths_by_shape(struct arena *a, const struct model *m)
+{
+	struct map paths = { 0 };
+
+	vec_foreach (struct model_path *, p, &m->paths)
+		map_set(a, &paths, span_of(contract_template_shape(a, p->template)), p);
+	return paths;
+}

@@ -12,6 +12,7 @@
 #include "compiler/openapi/reader.h"
 #include "gateway/core/contract/contract.h"
 #include "gateway/core/validate/parameter.h"
+#include "lib/base/map.h"
 #include "lib/base/vec.h"
 
 #define EXTENSION_MULTI_SEGMENT "x-apim-multi-segment" /* of a parameter */
@@ -198,6 +199,9 @@ char *model_path_decode(struct arena *a, const char *text);
 
 /* The template that a key of `paths` stands for. NULL: as for model_path_decode. */
 char *model_path_template(struct arena *a, const char *key);
+
+/* Returns the paths (struct model_path *) by their contract_template_shape. */
+struct map model_paths_by_shape(struct arena *a, const struct model *m);
 
 /* For a key of `responses`: "200" → 200, "2XX" → 2, "default" → 0. False for any other key. */
 bool model_status_parse(const char *key, uint16_t *ret);

@@ -133,3 +133,10 @@ struct tool_setting tool_setting_read(struct model *m, const struct model_operat
 		source_apply(r, ((const struct setting_origin *)origins.at[i])->place, &t);
 	return t;
 }
+
+bool tool_is_enabled(struct model *m, const struct model_operation *op)
+{
+	const struct json *enabled = tool_setting_read(m, op).enabled.at;
+
+	return enabled ? json_is_true(enabled) : op->method == METHOD_GET;
+}

@@ -28,4 +28,7 @@ void tool_rules_check(struct model *m);
 
 struct tool_setting tool_setting_read(struct model *m, const struct model_operation *op);
 
+/* Returns whether the operation should be a tool. Without tool.enabled, only GET operations are. */
+bool tool_is_enabled(struct model *m, const struct model_operation *op);
+
 #endif

@@ -5,7 +5,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
-static bool tiers_contain(const struct tiers *list, const char *name)
+bool rate_limits_contain(const struct tiers *list, const char *name)
 {
 	for (size_t i = 0; i < list->n; i++)
 		if (str_eq(list->at[i].name, name))
@@ -23,7 +23,7 @@ static void name_read(const struct setting *s, struct place p, struct tiers *lis
 		reader_refuse(s->r, "InvalidRateLimit", p, "expected the name of a RateLimiting");
 		return;
 	}
-	if (str_eq(name, "Unlimited") || tiers_contain(list, name))
+	if (str_eq(name, "Unlimited") || rate_limits_contain(list, name))
 		return;
 	*named = (struct model_tier){ name, p };
 	vec_add(s->r->a, &s->m->rate_limits, named);

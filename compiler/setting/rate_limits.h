@@ -7,4 +7,6 @@
 /* Writes the names into the contract's struct, and adds them to m->rate_limits. */
 void rate_limits_read(const struct setting *s);
 
+bool rate_limits_contain(const struct tiers *list, const char *name);
+
 #endif

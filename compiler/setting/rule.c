@@ -14,6 +14,7 @@
 enum {
 	/* The first version of the gateway's settings format that supports MATCH_ALL. */
 	MATCH_ALL_STAGE_VERSION = 3,
+	MAX_LISTED_ROUTES_BYTES = 1000,
 };
 
 /* ---- reading ---- */
@@ -286,6 +287,35 @@ static const char *match_remedy(struct arena *a, const struct vec *models, const
 	return "write an operationId, \"GET /path\" without the base path, \"tag:NAME\" or \"*\".";
 }
 
+/* Adds a note if rule i opens operations of several documents. A `match` has no base path, so its
+ * author may have meant only one of them. */
+static void opening_note(const struct vec *models, size_t i)
+{
+	struct model *first = models->at[0];
+	const struct model_rule *rule = first->rules.at[i];
+	struct reader *r = &first->reader;
+	size_t n_documents = 0;
+	struct str routes;
+
+	if (rule->is_for_all || !json_is_true(json_get(rule->place.at, "open")))
+		return;
+	str_init(&routes, r->a, MAX_LISTED_ROUTES_BYTES);
+	vec_foreach (const struct model *, m, models) {
+		const struct model_rule *own = m->rules.at[i];
+		const struct model_operation *op =
+			own->operations.n > 0 ? own->operations.at[0] : NULL;
+
+		if (op)
+			str_addf(&routes, "%s%s %.200s%.200s", n_documents++ > 0 ? ", " : "",
+				method_name(op->method), m->base_path, op->template);
+	}
+	if (n_documents > 1)
+		vec_add(r->a, &r->diagnostics->notes,
+			arena_printf(r->a,
+				"%s opens operations of %zu documents (%s); to open only one, match an operationId that the others lack",
+				rule->place.path, n_documents, routes.ptr));
+}
+
 void rules_check_matches(const struct vec *models)
 {
 	struct model *first = models->n > 0 ? models->at[0] : NULL;
@@ -297,6 +327,7 @@ void rules_check_matches(const struct vec *models)
 		const struct place match = place_get(&first->reader, rule->place, "match");
 		size_t n_matches = 0;
 
+		opening_note(models, i);
 		vec_foreach (const struct model *, m, models)
 			n_matches += ((const struct model_rule *)m->rules.at[i])->operations.n;
 		if (n_matches > 0 || str_empty(json_str(match.at)) ||

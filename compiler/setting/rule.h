@@ -29,7 +29,8 @@ void rules_match(struct model *m, struct model_operation *op);
 /* Returns whether the rules give both operations the same settings. */
 bool rules_are_equal(const struct model_operation *x, const struct model_operation *y);
 
-/* Refuses each rule that matches no operation of any model, unless the rule is optional. */
+/* Refuses each rule that matches no operation of any model, unless the rule is optional. Adds
+ * a note for each rule that opens operations of several models. */
 void rules_check_matches(const struct vec *models);
 
 /* Returns a copy of the fields in which each `match` is resolved, or NULL if `fields` is NULL. */

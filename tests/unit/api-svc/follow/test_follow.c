@@ -402,6 +402,81 @@ static void a_dropped_path_prefix_is_a_warning(void **state UNUSED)
 	served_says(s, "DocumentFetched", "True Fetched");
 }
 
+#define USERS(members) DOCUMENT("paths: {/x: {get: {}}, '/users/{id}': {get: {" members "}}}")
+#define ADMIN_RULE "{'match':'tag:admin','optional':true,'claims':{'roles':['admin']}}"
+
+static void a_renamed_tag_is_refused_until_a_rule_covers_it(void **state UNUSED)
+{
+	static const char *const remedies[] = {
+		ADMIN_RULE ",{'match':'tag:Admin','claims':{'roles':['admin']}}",
+		ADMIN_RULE ",{'match':'GET /users/{id}','claims':{}}",
+		"{'match':'GET /users/{id}','claims':{}}," ADMIN_RULE,
+	};
+	AUTO(arena_auto) struct arena *a = arena_new();
+
+	for (size_t i = 0; i < ARRAY_LEN(remedies); i++) {
+		struct served *s = served_following(a, USERS("tags: [admin]"));
+
+		served_spec(s, "{'operations':[" ADMIN_RULE "]}");
+		release(s, USERS("tags: [Admin]"));
+		served_says(s, "DocumentFetched",
+			"False InvalidDefinition: GET /doc of Service \"app\": GET /users/{id}: would admit callers with other claims, "
+			"because the rule for \"tag:admin\" no longer matches it; at the end of spec.operations, add a rule for the "
+			"new tag \"Admin\", or accept the change with a rule that sets claims for \"GET /users/{id}\"");
+		served_says(s, "Stalled", "True");
+		served_assert_lacks(s, served_get(s, KIND_CONFIG_MAP, "store-fetched"), "Admin");
+		served_spec(s, arena_printf(a, "{'operations':[%s]}", remedies[i]));
+		served_reconcile(s);
+		served_settle(s);
+		served_says(s, "DocumentFetched", "True Fetched");
+	}
+}
+
+static void guards_are_checked_where_documents_are_not_compared(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_following(a, USERS(""));
+
+	served_spec(s, "{'operations':[{'match':'tag:admin','optional':true,'hidden':true}]}");
+	release(s, USERS("tags: [admin]"));
+	release(s, USERS("")); /* a rollback */
+	served_says(s, "Stalled", "would no longer be hidden");
+	served_says(s, "Ready", "True");
+	release(s,
+		"{swagger: '2.0', info: {title: t, version: v1}, paths: {'/users/{name}/': {get: {}}}}");
+	served_says(s, "Stalled", "GET /users/{name}: would no longer be hidden");
+}
+
+static void an_overlay_loses_no_operation_either(void **state UNUSED)
+{
+	static const char *const actions[] = { "remove: true", "update: {x-apim-hidden: true}" };
+	AUTO(arena_auto) struct arena *a = arena_new();
+
+	for (size_t i = 0; i < ARRAY_LEN(actions); i++) {
+		struct served *s = served_following(a, USERS("deprecated: true"));
+
+		served_spec(s, "{'definition':{'overlays':['fixes']}}");
+		release(s, USERS(""));
+		served_says(s, "DocumentFetched", "while an overlay is missing");
+		served_put(s, "ConfigMap", "fixes",
+			arena_printf(a,
+				"'data':{'a.yaml':'{overlay: 1.1.0, actions: [{target: \\\"$.paths.*[?@.deprecated]\\\", %s}]}'}",
+				actions[i]));
+		served_reconcile(s);
+		served_says(s, "DocumentFetched", "would no longer be hidden");
+	}
+}
+
+static void a_scope_that_the_document_drops_is_only_reported(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_following(a, USERS("security: [oauth: [admin]]"));
+
+	release(s, USERS("security: [oauth: []]"));
+	served_says(s, "DocumentFetched", "True Fetched");
+	served_says(s, "BreakingChanges", "needs other credentials or scopes");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -420,6 +495,10 @@ int main(void)
 		cmocka_unit_test(each_breaking_release_is_reported_once),
 		cmocka_unit_test(releases_are_compared_under_the_rules_of_the_api),
 		cmocka_unit_test(a_dropped_path_prefix_is_a_warning),
+		cmocka_unit_test(a_renamed_tag_is_refused_until_a_rule_covers_it),
+		cmocka_unit_test(guards_are_checked_where_documents_are_not_compared),
+		cmocka_unit_test(an_overlay_loses_no_operation_either),
+		cmocka_unit_test(a_scope_that_the_document_drops_is_only_reported),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
