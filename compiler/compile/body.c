@@ -71,7 +71,7 @@ static bool schema_restricts_text(struct reader *r, const struct json *schema)
 {
 	static const char *const keywords[] = { "properties", "required", "items", "allOf", "anyOf",
 		"oneOf", "enum", "const", "pattern", "minLength", "maxLength" };
-	const struct json *s = reference_followed(r->a, r->root, schema);
+	const struct json *s = reference_followed(r, schema);
 	bool restricts = json_get(s, "type") && !str_eq(json_get_str(s, "type"), "string");
 
 	for (size_t i = 0; i < ARRAY_LEN(keywords); i++)
@@ -186,7 +186,7 @@ static bool body_compile(struct bodies *b, struct reader *r, struct body *body)
 
 static struct place followed(struct reader *r, struct place p)
 {
-	const struct json *at = reference_followed(r->a, r->root, p.at);
+	const struct json *at = reference_followed(r, p.at);
 
 	if (json_get(p.at, "$ref") && !at)
 		reader_refuse(r, "InvalidDocument", place_get(r, p, "$ref"),

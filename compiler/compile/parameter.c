@@ -78,7 +78,7 @@ static struct place content_read(
 	to->explode = false;
 	to->style = is_json ? STYLE_JSON : is_form ? STYLE_FORM : STYLE_SIMPLE;
 	media.at = is_json || is_form || str_eq(type, "text/plain")
-			   ? reference_followed(r->a, r->root, media.at)
+			   ? reference_followed(r, media.at)
 			   : NULL;
 	return place_get(r, media, "schema");
 }

@@ -9,7 +9,6 @@
 #include "compiler/diff/diff.h"
 
 #include <string.h>
-#include <sys/param.h>
 
 #include "compiler/diff/message.h"
 #include "compiler/diff/path.h"
@@ -28,7 +27,6 @@
 enum {
 	DIFF_MAX_BYTES = 2000 * 1000 * 1000,
 	STEPS_PER_BYTE = 4, /* steps allowed for each byte of the memory budget */
-	STEPS_PER_TEMPLATE = 10,
 };
 
 /* ---- operations ---- */
@@ -92,15 +90,11 @@ static const struct model_operation *path_operation(
 	return NULL;
 }
 
-/* Finds the path with that shape. `shapes` lists the shape of each of m->paths, in the same order.
- * There is at most one match, because paths of the same shape are merged. */
+/* Finds the path with the shape of `other`, in a map of model_paths_by_shape. */
 static const struct model_path *path_find(
-	const struct model *m, const struct vec *shapes, const char *shape)
+	struct arena *a, const struct map *paths, const struct model_path *other)
 {
-	for (size_t i = 0; i < shapes->n; i++)
-		if (str_eq(shapes->at[i], shape))
-			return m->paths.at[i];
-	return NULL;
+	return map_get(paths, span_of(contract_template_shape(a, other->template)));
 }
 
 /* Compares a new HEAD or OPTIONS operation with the implicit one that it replaces. Without them,
@@ -146,7 +140,7 @@ static void shadow_compare(
 		const bool is_hidden = added->operations.n == 0 || (added->hidden & op->method);
 
 		if ((d->only && op != d->only) ||
-			!template_takes_calls(d->old, added->template, old->template, op))
+			!template_takes_calls(d, added->template, old->template, op))
 			continue;
 		takes_calls = true;
 		if (now)
@@ -192,19 +186,6 @@ static void paths_compare(
 			reader_warn(d->fresh, "OperationOpened", op->place,
 				"is not hidden any more; check that callers may see it");
 	}
-}
-
-static struct vec paths_added(struct arena *a, const struct model *old, const struct model *fresh)
-{
-	struct json *known = json_object(a);
-	struct vec added = { 0 };
-
-	vec_foreach (const struct model_path *, path, &old->paths)
-		json_set_bool(a, known, contract_template_shape(a, path->template), true);
-	vec_foreach (struct model_path *, path, &fresh->paths)
-		if (!json_get(known, contract_template_shape(a, path->template)))
-			vec_add(a, &added, path);
-	return added;
 }
 
 static bool words_contain(const struct contract_words *all, const char *word)
@@ -321,59 +302,44 @@ static void roots_compare(struct diff *d, const struct model *old, struct model 
 /* Compares an old path with every path that now receives its calls: its new version, and the added
  * paths that shadow it. */
 static void calls_compare(struct diff *d, const struct model_path *old,
-	const struct model_path *fresh, const struct vec *added)
+	const struct model_path *fresh, const struct added_paths *added)
 {
+	if (!diff_spend(d, 1))
+		return;
 	/* A final multi-segment parameter matches longer paths, as a wildcard does. */
 	const char *template =
 		old->spanning && contract_template_takes_rest(old->template, old->spanning)
 			? arena_printf(d->a, "%s/*", old->template)
 			: old->template;
+	const struct vec shadowing = paths_shadowing(d, added, template);
 
-	vec_foreach (const struct model_path *, other, added)
-		if (diff_spend(d, STEPS_PER_TEMPLATE) &&
-			template_shadows(other->template, template))
-			shadow_compare(d, old, other);
+	vec_foreach (const struct model_path *, other, &shadowing)
+		shadow_compare(d, old, other);
 	paths_compare(d, old, fresh);
-}
-
-/* Returns the size of the largest object or array in v. */
-static size_t value_width(const struct json *v)
-{
-	size_t width = json_len(v);
-
-	json_foreach (member, v) {
-		const size_t below = value_width(member);
-
-		width = MAX(width, below);
-	}
-	return width;
 }
 
 static void budget_fill(struct diff *d, size_t max_bytes)
 {
 	d->budget = (struct diff_budget){ .steps = (int64_t)max_bytes * STEPS_PER_BYTE,
-		.used = arena_used(d->a),
-		.max_used = arena_used(d->a) + max_bytes,
-		.width = d->budget.width };
+		.max_used = arena_used(d->a) + max_bytes };
 }
 
 /* Returns whether this operation has a breaking change. It is compared again on its own, because
- * the full comparison reports a shared schema only once. */
-static bool operation_breaks(struct diff d, const struct model_operation *op,
-	const struct model_path *old, const struct model_path *fresh, const struct vec *added)
+ * the full comparison reports a shared schema only once. Once the budget is spent, every
+ * operation counts as broken. */
+static bool operation_breaks(struct diff *d, const struct model_operation *op,
+	const struct model_path *old, const struct model_path *fresh,
+	const struct added_paths *added)
 {
-	struct toolkit_diagnostics *all = d.old->diagnostics, own = { 0 };
+	struct toolkit_diagnostics *all = d->old->diagnostics, own = { 0 };
 
-	/* d is a copy, which gets its own visited pairs and budget. The readers are shared, so
-	 * their diagnostics have to be restored. */
-	d.only = op;
-	d.compared = NULL;
-	budget_fill(&d, DIFF_MAX_BYTES);
-	d.old->diagnostics = d.fresh->diagnostics = &own;
-	calls_compare(&d, old, fresh, added);
-	d.old->diagnostics = d.fresh->diagnostics = all;
-	diff_release(&d);
-	return own.errors > 0;
+	d->only = op;
+	d->walk = arena_alloc(d->a, sizeof(*d->walk));
+	d->old->diagnostics = d->fresh->diagnostics = &own;
+	calls_compare(d, old, fresh, added);
+	d->old->diagnostics = d->fresh->diagnostics = all;
+	d->walk->is_clean = own.errors == 0 && !d->budget.is_spent;
+	return !d->walk->is_clean;
 }
 
 /* Compares two versions of a document. Unless ret_broken is NULL, also lists the operations that
@@ -382,10 +348,9 @@ static void models_compare(
 	struct diff d, struct model *old, struct model *fresh, struct vec *ret_broken)
 {
 	struct toolkit_diagnostics *found = old->reader.diagnostics;
-	const size_t old_width = value_width(old->reader.root);
-	const size_t fresh_width = value_width(fresh->reader.root);
 	struct arena *a = d.a;
-	struct vec shapes = { 0 }, added;
+	const struct map fresh_paths = model_paths_by_shape(a, fresh);
+	const struct added_paths added = paths_added(a, old, fresh);
 	const size_t errors = found->errors;
 	struct broken_document *broken = arena_alloc(a, sizeof(*broken));
 	bool breaks_all, lists_broken;
@@ -396,22 +361,15 @@ static void models_compare(
 	d.fresh_model = fresh;
 	diff_complete_cors(a, d.before, old);
 	diff_complete_cors(a, d.after, fresh);
-	d.budget.width = MAX(old_width, fresh_width);
+	d.walk = arena_alloc(a, sizeof(*d.walk));
 	roots_compare(&d, old, fresh);
 	diff_traffic(&d, old, fresh);
 	diff_schemes(&d, old);
 	/* An error up to here concerns the whole API, and so breaks every operation. */
 	breaks_all = found->errors > errors;
 	diff_tools(&d, old, fresh);
-	added = paths_added(a, old, fresh);
-	vec_foreach (const struct model_path *, path, &fresh->paths)
-		vec_add(a, &shapes, contract_template_shape(a, path->template));
-	vec_foreach (const struct model_path *, path, &old->paths) {
-		const struct model_path *now =
-			path_find(fresh, &shapes, contract_template_shape(a, path->template));
-
-		calls_compare(&d, path, now, &added);
-	}
+	vec_foreach (const struct model_path *, path, &old->paths)
+		calls_compare(&d, path, path_find(a, &fresh_paths, path), &added);
 	/* Restore the diagnostics, which diff_spend redirects when the budget runs out. */
 	d.old->diagnostics = d.fresh->diagnostics = found;
 	/* If there were errors and the comparison was complete, find the operations that they
@@ -419,18 +377,16 @@ static void models_compare(
 	lists_broken = ret_broken && found->errors > errors && !d.budget.is_spent;
 	for (size_t i = 0; lists_broken && i < old->paths.n; i++) {
 		const struct model_path *path = old->paths.at[i];
-		const struct model_path *now =
-			path_find(fresh, &shapes, contract_template_shape(a, path->template));
+		const struct model_path *now = path_find(a, &fresh_paths, path);
 
 		vec_foreach (struct model_operation *, op, &path->operations)
-			if (breaks_all || operation_breaks(d, op, path, now, &added))
+			if (breaks_all || operation_breaks(&d, op, path, now, &added))
 				vec_add(a, &broken->operations, op);
 	}
 	broken->title = old->title;
 	broken->version = old->version;
 	if (broken->operations.n > 0)
 		vec_add(a, ret_broken, broken);
-	diff_release(&d);
 }
 
 static struct vec models_read(

@@ -33,7 +33,7 @@ static void contents_compare(
 	json_foreach (media, old) {
 		const struct place now = place_get(d->fresh, p, json_key(media));
 
-		if (!diff_spend(d, json_len(old) * json_len(p.at)))
+		if (!diff_spend(d, STEPS_PER_LOOKUP * (1 + json_len(p.at))))
 			return;
 		if (now.at)
 			media_compare(d, media, now, is_request);
@@ -42,7 +42,8 @@ static void contents_compare(
 		if (!json_is_object(p.at))
 			continue;
 		json_foreach (added, p.at)
-			if (!json_get(old, json_key(added)) &&
+			if (!reference_get(d->old, old, json_key(added)) &&
+				diff_spend(d, strlen(json_key(media)) * strlen(json_key(added))) &&
 				fnmatch(json_key(media), json_key(added), 0) == 0)
 				media_compare(d, media, place_get(d->fresh, p, json_key(added)),
 					is_request);
@@ -53,8 +54,10 @@ static void contents_compare(
 static void payloads_compare(
 	struct diff *d, const struct json *old, struct place p, bool is_request)
 {
-	old = reference_followed(d->a, d->old->root, old);
-	p.at = reference_followed(d->a, d->fresh->root, p.at);
+	old = reference_followed(d->old, old);
+	p.at = reference_followed(d->fresh, p.at);
+	if (!diff_spend(d, STEPS_PER_LOOKUP * (json_len(old) + json_len(p.at))))
+		return;
 	if (is_request && json_get_bool(p.at, "required", false) &&
 		!json_get_bool(old, "required", false))
 		reader_refuse(d->fresh, "NowRequired", p, "is now required");
@@ -113,13 +116,20 @@ static const char *parameter_key(
 	return arena_printf(a, "%d %s", (int)in, in == PARAMETER_IN_BODY ? "" : name);
 }
 
+/* Finds an operation's parameter by its parameter_key. */
 static const struct model_parameter *parameter_find(
-	struct arena *a, const struct model_operation *op, const char *key)
+	struct diff *d, const struct model_operation *op, const char *key)
 {
-	vec_foreach (const struct model_parameter *, p, &op->parameters)
-		if (str_eq(parameter_key(a, op, p->in, p->name), key))
-			return p;
-	return NULL;
+	bool is_new;
+	struct map *by_key = diff_memo(d, MEMO_PARAMETERS, op, sizeof(*by_key), &is_new);
+
+	/* Go backwards, so that the first of two duplicates is kept. */
+	for (size_t i = op->parameters.n; is_new && i-- > 0;) {
+		struct model_parameter *p = op->parameters.at[i];
+
+		map_set(d->a, by_key, span_of(parameter_key(d->a, op, p->in, p->name)), p);
+	}
+	return map_get(by_key, span_of(key));
 }
 
 static struct place parameter_place(struct diff *d, const struct model_operation *fresh,
@@ -163,7 +173,7 @@ static void parameters_compare(
 {
 	vec_foreach (const struct model_parameter *, before, &old->parameters) {
 		const struct model_parameter *now = parameter_find(
-			d->a, fresh, parameter_key(d->a, old, before->in, before->name));
+			d, fresh, parameter_key(d->a, old, before->in, before->name));
 
 		if (!diff_spend(d, 1))
 			return;
@@ -179,25 +189,26 @@ static void parameters_compare(
 	}
 	vec_foreach (const struct model_parameter *, now, &fresh->parameters)
 		if (now->in != PARAMETER_UNKNOWN && diff_spend(d, 1) &&
-			!parameter_find(d->a, old, parameter_key(d->a, fresh, now->in, now->name)))
+			!parameter_find(d, old, parameter_key(d->a, fresh, now->in, now->name)))
 			added_parameter_compare(
 				d, now, parameter_place(d, fresh, now->name, now->place.at));
 }
 
 bool path_parameter_may_be(
-	struct reader *r, const struct model_operation *op, const char *name, const char *text)
+	struct diff *d, const struct model_operation *op, const char *name, const char *text)
 {
 	const struct model_parameter *p =
-		parameter_find(r->a, op, parameter_key(r->a, op, PARAMETER_IN_PATH, name));
-	const struct vec parts = parts_of(r, p ? p->schema.at : NULL);
-	const char *type = json_str(parts_get(&parts, "type", NULL));
-	const struct json *values = parts_values(r->a, &parts);
+		parameter_find(d, op, parameter_key(d->a, op, PARAMETER_IN_PATH, name));
+	const struct vec parts = parts_of(d, d->old, p ? p->schema.at : NULL);
+	const char *type = json_str(parts_get(&parts, "type"));
+	const struct json *values = parts_values(d->a, &parts);
 
 	if (str_eq(type, "integer") || str_eq(type, "number"))
 		return text[strspn(text, "0123456789+-.eE")] == '\0';
-	if (str_eq(json_str(parts_get(&parts, "format", NULL)), "uuid"))
+	if (str_eq(json_str(parts_get(&parts, "format")), "uuid"))
 		return strlen(text) == strlen("00000000-0000-0000-0000-000000000000");
-	return !values || !str_eq(type, "string") || diff_list_has(values, json_string(r->a, text));
+	return !values || !str_eq(type, "string") ||
+	       diff_list_find(d, values, json_string(d->a, text));
 }
 
 /* ---- responses ---- */
@@ -212,7 +223,7 @@ static void headers_compare(struct diff *d, const struct json *old, struct place
 		struct place now = place_get(d->fresh, headers, json_key(header));
 		struct model_parameter after;
 
-		if (!diff_spend(d, 1))
+		if (!diff_spend(d, STEPS_PER_LOOKUP * json_len(headers.at)))
 			return;
 		if (json_is_object(headers.at))
 			json_foreach (v, headers.at)
@@ -259,14 +270,13 @@ static const struct json *former_response_find(const struct json *responses, con
 static void response_compare(
 	struct diff *d, const struct json *old, struct place responses, const char *status)
 {
-	const struct json *before =
-		reference_followed(d->a, d->old->root, former_response_find(old, status));
+	const struct json *before = reference_followed(d->old, former_response_find(old, status));
 	struct place now = place_get(d->fresh, responses, status);
 
 	now.at = response_find(responses.at, status);
 	if (!now.at && (status[0] == '2' || status[0] == '3'))
 		reader_refuse(d->fresh, "ResponseRemoved", now, "was removed");
-	now.at = reference_followed(d->a, d->fresh->root, now.at);
+	now.at = reference_followed(d->fresh, now.at);
 	payloads_compare(d, before, now, false);
 	if (now.at)
 		headers_compare(
@@ -275,23 +285,28 @@ static void response_compare(
 
 static void responses_compare(struct diff *d, const struct json *old, struct place responses)
 {
+	const size_t steps = STEPS_PER_LOOKUP * (json_len(old) + json_len(responses.at));
+
 	if (json_is_object(old))
 		json_foreach (v, old)
-			response_compare(d, old, responses, json_key(v));
+			if (diff_spend(d, steps))
+				response_compare(d, old, responses, json_key(v));
 	/* An added status may have been covered by an old range or default. */
 	if (json_is_object(responses.at))
 		json_foreach (v, responses.at)
-			if (!json_get(old, json_key(v)))
+			if (diff_spend(d, steps) && !json_get(old, json_key(v)))
 				response_compare(d, old, responses, json_key(v));
 }
 
 /* Compares Swagger 2's `consumes` or `produces`, which default to JSON. */
 static void media_lists_compare(struct diff *d, const struct json *before, struct place now)
 {
+	if (!before && !now.at)
+		return;
 	const struct json *implied = json_format(d->a, "['application/json']");
 
 	json_foreach (type, before ? before : implied)
-		if (!diff_list_has(now.at ? now.at : implied, type))
+		if (diff_spend(d, 1) && !diff_list_find(d, now.at ? now.at : implied, type))
 			reader_refuse(d->fresh, "MediaTypeRemoved", now, "no longer has %.100s",
 				json_text(d->a, type));
 }

@@ -10,6 +10,6 @@ void diff_messages(
 
 /* Returns false if the type, format or enum of the parameter rules the text out. */
 bool path_parameter_may_be(
-	struct reader *r, const struct model_operation *op, const char *name, const char *text);
+	struct diff *d, const struct model_operation *op, const char *name, const char *text);
 
 #endif

@@ -1,5 +1,6 @@
 #include "compiler/diff/path.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "compiler/diff/message.h"
@@ -66,15 +67,96 @@ bool template_shadows(const char *added, const char *old)
 }
 
 bool template_takes_calls(
-	struct reader *r, const char *added, const char *old, const struct model_operation *op)
+	struct diff *d, const char *added, const char *old, const struct model_operation *op)
 {
 	while (*added && *old) {
 		const struct span x = segment_take(&added), y = segment_take(&old);
 
 		if (segment_is_parameter(y) && !segment_has_parameter(x) && !span_is(x, "*") &&
-			!path_parameter_may_be(r, op, arena_dupn(r->a, y.at + 1, y.n - 2),
-				arena_dupn(r->a, x.at, x.n)))
+			!path_parameter_may_be(d, op, arena_dupn(d->a, y.at + 1, y.n - 2),
+				arena_dupn(d->a, x.at, x.n)))
 			return false;
 	}
 	return true;
+}
+
+/* ---- all added paths ---- */
+
+struct added_path {
+	const char *shape; /* the template without parameter names */
+	struct model_path *path;
+};
+
+static int shapes_compare(const void *x, const void *y)
+{
+	return strcmp(((const struct added_path *)x)->shape, ((const struct added_path *)y)->shape);
+}
+
+struct added_paths paths_added(struct arena *a, const struct model *old, const struct model *fresh)
+{
+	const struct map known = model_paths_by_shape(a, old);
+	struct added_paths added = { .at = arena_alloc(
+					     a, (fresh->paths.n + 1) * sizeof(*added.at)) };
+
+	vec_foreach (struct model_path *, path, &fresh->paths) {
+		const char *shape = contract_template_shape(a, path->template);
+
+		if (!map_get(&known, span_of(shape)))
+			added.at[added.n++] = (struct added_path){ shape, path };
+	}
+	qsort(added.at, added.n, sizeof(*added.at), shapes_compare);
+	return added;
+}
+
+enum bound {
+	BOUND_FIRST,
+	BOUND_END,
+};
+
+/* Returns a bound of the range of shapes that begin with the prefix, by binary search. */
+static size_t range_bound(const struct added_paths *added, struct span prefix, enum bound bound)
+{
+	size_t low = 0, high = added->n;
+
+	while (low < high) {
+		const size_t middle = low + (high - low) / 2;
+		const int order = strncmp(added->at[middle].shape, prefix.at, prefix.n);
+
+		if (order < 0 || (order == 0 && bound == BOUND_END))
+			low = middle + 1;
+		else
+			high = middle;
+	}
+	return low;
+}
+
+static void range_search(struct diff *d, const struct added_path *first,
+	const struct added_path *end, const char *old, struct vec *ret)
+{
+	for (const struct added_path *p = first; p < end && diff_spend(d, strlen(old)); p++)
+		if (template_shadows(p->path->template, old))
+			vec_add(d->a, ret, p->path);
+}
+
+/* A literal segment is tried first, so a shadowing path must first differ from the old one where
+ * that has a parameter or a wildcard. Only such paths are searched. */
+struct vec paths_shadowing(struct diff *d, const struct added_paths *added, const char *old)
+{
+	const char *shape = arena_printf(d->a, "%s/", contract_template_shape(d->a, old));
+	struct vec found = { 0 };
+
+	for (const char *rest = shape; rest[0] && rest[1];) {
+		const struct span before = { shape, (size_t)(rest - shape) };
+		const struct span segment = segment_take(&rest);
+		const struct span through = { shape, (size_t)(rest - shape) + 1 };
+
+		if (!segment_has_parameter(segment) && !span_is(segment, "*"))
+			continue;
+		/* The paths that agree before the segment surround those that agree in it, too. */
+		range_search(d, added->at + range_bound(added, before, BOUND_FIRST),
+			added->at + range_bound(added, through, BOUND_FIRST), old, &found);
+		range_search(d, added->at + range_bound(added, through, BOUND_END),
+			added->at + range_bound(added, before, BOUND_END), old, &found);
+	}
+	return found;
 }

@@ -13,11 +13,13 @@
 
 #include "compiler/diff/null.h"
 #include "compiler/diff/variant.h"
+#include "compiler/openapi/reference.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
 enum {
+	MAX_TRIVIAL_VALUES = 16,
 	PATH_END = 200, /* bytes that are kept at each end of a long path */
 };
 
@@ -44,7 +46,7 @@ static bool keyword_has_rule(const char *keyword)
 /* Returns the sender's types, or the types of its const or enum values if it declares none. */
 static const struct json *sender_types(const struct comparison *c)
 {
-	struct json *types = parts_types(c->d->a, SENDER(c));
+	struct json *types = parts_types(c->d, SENDER(c));
 	int64_t n;
 
 	if (json_first(types))
@@ -57,16 +59,16 @@ static const struct json *sender_types(const struct comparison *c)
 static void types_compare(const struct comparison *c)
 {
 	struct arena *a = c->d->a;
-	const struct json *sent = sender_types(c), *accepted = parts_types(a, RECEIVER(c));
-	const struct json *old = parts_types(a, &c->old);
+	const struct json *sent = sender_types(c), *accepted = parts_types(c->d, RECEIVER(c));
+	const struct json *old = parts_types(c->d, &c->old);
 	bool fit = json_len(sent) > 0; /* an empty list means any type */
 
 	/* The receiver must accept every sent type. An integer is also a number, and null is left
 	 * to nulls_compare. */
 	json_foreach (type, sent)
-		fit = fit && (diff_list_has(accepted, type) || str_eq(json_str(type), "null") ||
-				     (str_eq(json_str(type), "integer") &&
-					     diff_list_has(accepted, json_string(a, "number"))));
+		fit = fit &&
+		      (diff_list_find(c->d, accepted, type) || str_eq(json_str(type), "null") ||
+			      (str_eq(json_str(type), "integer") && type_has(accepted, "number")));
 	if (!fit && json_len(accepted) > 0)
 		reader_refuse(c->d->fresh, "TypeChanged", c->place,
 			"changed its type, which was %s",
@@ -129,21 +131,12 @@ static void bounds_compare(const struct comparison *c, const struct json *receiv
 				arena_printf(a, "no longer keeps %s %g", *keyword, bound));
 }
 
-static bool enums_allow(const struct vec *parts, const struct json *value)
+static bool enums_allow(struct diff *d, const struct vec *parts, const struct json *value)
 {
 	vec_foreach (const struct json *, part, parts)
-		if (json_get(part, "enum") && !diff_list_has(json_get(part, "enum"), value))
+		if (json_get(part, "enum") && !diff_list_find(d, json_get(part, "enum"), value))
 			return false;
 	return true;
-}
-
-static size_t enums_length(const struct vec *parts)
-{
-	size_t n = 0;
-
-	vec_foreach (const struct json *, part, parts)
-		n += json_len(json_get(part, "enum"));
-	return n;
 }
 
 static void enums_compare(const struct comparison *c)
@@ -151,12 +144,11 @@ static void enums_compare(const struct comparison *c)
 	const struct json *sent = parts_values(c->d->a, SENDER(c));
 	struct arena *a = c->d->a;
 
-	if (!diff_spend(c->d, json_len(sent) * (enums_length(&c->old) + enums_length(&c->fresh))))
-		return;
-	if (!sent && parts_get(RECEIVER(c), "enum", NULL))
+	if (!sent && parts_get(RECEIVER(c), "enum"))
 		values_report(c, "now accepts only the values of its enum", "lost its enum");
 	json_foreach (v, sent)
-		if (!json_is_null(v) && enums_allow(SENDER(c), v) && !enums_allow(RECEIVER(c), v))
+		if (diff_spend(c->d, 1) && !json_is_null(v) && enums_allow(c->d, SENDER(c), v) &&
+			!enums_allow(c->d, RECEIVER(c), v))
 			values_report(c,
 				arena_printf(a, "no longer accepts %.100s", json_text(a, v)),
 				arena_printf(a, "may now be %.100s", json_text(a, v)));
@@ -164,23 +156,24 @@ static void enums_compare(const struct comparison *c)
 
 static void defaults_compare(const struct comparison *c)
 {
-	const struct json *old = parts_get(&c->old, "default", NULL);
+	const struct json *old = parts_get(&c->old, "default");
 
-	if (c->is_request && old && !json_equal(old, parts_get(&c->fresh, "default", NULL)))
+	if (c->is_request && old &&
+		!diff_literals_are_equal(c->d, old, parts_get(&c->fresh, "default")))
 		reader_warn(c->d->fresh, "BehaviorChanged", c->place,
 			"no longer has the default %.100s", json_text(c->d->a, old));
 }
 
 static const char *parts_encoded_format(const struct vec *parts)
 {
-	const char *format = json_str(parts_get(parts, "format", NULL));
+	const char *format = json_str(parts_get(parts, "format"));
 
 	return str_eq(format, "byte") || str_eq(format, "binary") ? format : NULL;
 }
 
 static const char *parts_collection_format(const struct vec *parts)
 {
-	const char *format = json_str(parts_get(parts, "collectionFormat", NULL));
+	const char *format = json_str(parts_get(parts, "collectionFormat"));
 
 	return format ? format : "csv";
 }
@@ -192,8 +185,8 @@ static const char *encodings_differ(const struct comparison *c)
 	static const char *const keywords[] = { "xml", "contentEncoding", "contentMediaType" };
 
 	for (size_t i = 0; i < ARRAY_LEN(keywords); i++)
-		if (!diff_values_are_equal(c->d, parts_get(&c->old, keywords[i], NULL),
-			    parts_get(&c->fresh, keywords[i], NULL)))
+		if (!diff_values_are_equal(c->d, parts_get(&c->old, keywords[i]),
+			    parts_get(&c->fresh, keywords[i])))
 			return keywords[i];
 	if (!str_eq(parts_encoded_format(&c->old), parts_encoded_format(&c->fresh)))
 		return "format";
@@ -215,7 +208,7 @@ static bool sender_has_only(const struct comparison *c, const struct json *value
 	const struct json *sent = parts_values(c->d->a, SENDER(c));
 
 	json_foreach (v, sent)
-		if (!json_is_null(v) && !json_equal(v, value))
+		if (!json_is_null(v) && !diff_literals_are_equal(c->d, v, value))
 			return false;
 	return sent != NULL;
 }
@@ -237,7 +230,8 @@ static bool sender_has_constraint(
 			return true;
 	}
 	vec_foreach (const struct json *, part, SENDER(c)) {
-		const struct json *own = json_get(part, json_key(constraint));
+		const struct json *own =
+			reference_get(SENDER_READER(c), part, json_key(constraint));
 		const struct json *old = c->is_request ? own : constraint;
 		const struct json *fresh = c->is_request ? constraint : own;
 
@@ -262,6 +256,7 @@ static void others_compare(const struct comparison *c, const struct json *receiv
 {
 	json_foreach (v, receiver)
 		if (!keyword_is_annotation(json_key(v)) && !keyword_has_rule(json_key(v)) &&
+			diff_spend(c->d, STEPS_PER_LOOKUP * SENDER(c)->n) &&
 			!sender_has_constraint(c, receiver, v))
 			constraint_report(c, json_key(v));
 }
@@ -270,7 +265,7 @@ static bool part_restricts(const struct json *part, const char *keyword)
 {
 	const struct json *rule = json_get(part, keyword);
 
-	return schema_is_false(rule) || json_len(rule) > 0;
+	return schema_is_false(rule) || json_first(rule);
 }
 
 static bool parts_restrict(const struct vec *parts, const char *keyword)
@@ -305,10 +300,9 @@ static void exemptions_compare(const struct comparison *c)
 	};
 
 	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
-		const struct json *sent = parts_get(SENDER(c), rows[i].exempting, NULL);
+		const struct json *sent = parts_get(SENDER(c), rows[i].exempting);
 
-		if (!sent || schema_is_false(sent) ||
-			parts_get(RECEIVER(c), rows[i].exempting, NULL))
+		if (!sent || schema_is_false(sent) || parts_get(RECEIVER(c), rows[i].exempting))
 			continue;
 		if (parts_restrict(RECEIVER(c), rows[i].catch_all) ||
 			receiver_restricts(c, rows[i].unevaluated))
@@ -327,8 +321,9 @@ static struct comparison comparison_below(
 	const struct comparison *c, const char *keyword, const char *name)
 {
 	struct comparison below = { c->d, place_get(c->d->fresh, c->place, name ? name : keyword),
-		parts_below(c->d->old, &c->old, keyword, name),
-		parts_below(c->d->fresh, &c->fresh, keyword, name), .is_request = c->is_request };
+		parts_below(c->d, c->d->old, &c->old, keyword, name),
+		parts_below(c->d, c->d->fresh, &c->fresh, keyword, name),
+		.is_request = c->is_request };
 
 	below.place.at = parts_first(&below.fresh);
 	return below;
@@ -348,14 +343,17 @@ static const char *path_shorten(struct arena *a, const char *path)
 				: path;
 }
 
-/* Returns whether both sides are equal and have no subschemas, which is the common case. */
+/* Returns whether both sides are equal and have no subschemas, which is the common case.
+ * A long enum is queued instead, so that it is compared only once. */
 static bool comparison_is_trivial(const struct comparison *c)
 {
 	json_foreach (keyword, parts_first(&c->old))
-		if (json_is_object(keyword) || str_eq(json_key(keyword), "discriminator") ||
+		if (json_is_object(keyword) || json_at(keyword, MAX_TRIVIAL_VALUES) ||
+			str_eq(json_key(keyword), "discriminator") ||
 			(json_is_array(keyword) && !str_eq(json_key(keyword), "enum")))
 			return false;
-	return c->old.n == 1 && c->fresh.n == 1 && json_equal(c->old.at[0], c->fresh.at[0]);
+	return c->old.n == 1 && c->fresh.n == 1 &&
+	       diff_literals_are_equal(c->d, c->old.at[0], c->fresh.at[0]);
 }
 
 /* Queues a comparison. Comparing breadth first needs no depth limit, and reports each change at its
@@ -381,11 +379,19 @@ static bool property_is_left_out(const struct comparison *c, const struct vec *p
 
 /* Returns whether a part forbids the property. additionalProperties looks only at the properties
  * beside it, not at those of other parts. */
-static bool parts_reject(const struct vec *parts, const char *name)
+static bool parts_reject(struct reader *r, const struct vec *parts, const char *name)
 {
 	vec_foreach (const struct json *, part, parts)
 		if (schema_is_false(json_get(part, "additionalProperties")) &&
-			!json_path(part, "properties", name, NULL))
+			!reference_get(r, json_get(part, "properties"), name))
+			return true;
+	return false;
+}
+
+static bool parts_declare(struct reader *r, const struct vec *parts, const char *name)
+{
+	vec_foreach (const struct json *, part, parts)
+		if (reference_get(r, json_get(part, "properties"), name))
 			return true;
 	return false;
 }
@@ -397,10 +403,11 @@ static void property_compare(const struct comparison *c, const char *name)
 
 	if (property_is_left_out(c, &property.old))
 		return;
-	if (c->is_request && parts_reject(&c->fresh, name) && !parts_reject(&c->old, name))
+	if (c->is_request && parts_reject(c->d->fresh, &c->fresh, name) &&
+		!parts_reject(c->d->old, &c->old, name))
 		reader_refuse(c->d->fresh, "PropertyRemoved", property.place,
 			"is refused by additionalProperties: false, which knows only the properties beside it");
-	else if (parts_get(&c->fresh, "properties", name) &&
+	else if (parts_declare(c->d->fresh, &c->fresh, name) &&
 		 !property_is_left_out(c, &property.fresh))
 		comparison_enqueue(&property);
 	else if (!c->is_request)
@@ -439,15 +446,16 @@ static void alternatives_rules_compare(
 		const struct json *alternatives = queue.at[i];
 
 		/* A subtype inherits its parent's list, but not the rules of its siblings. */
-		if (parts_are_alternative(r, old, alternatives))
+		if (parts_are_alternative(property->d, r, old, alternatives))
 			continue;
 		json_foreach (alternative, alternatives) {
-			const struct vec parts = parts_of(r, alternative);
+			const struct vec parts = parts_of(property->d, r, alternative);
 			const struct vec nested = parts_lists(r->a, &parts);
 
-			former_rule_enqueue(*property, parts_below(r, &parts, "properties", name));
+			former_rule_enqueue(
+				*property, parts_below(property->d, r, &parts, "properties", name));
 			vec_foreach (void *, list, &nested)
-				if (!vec_holds(&queue, list))
+				if (diff_spend(property->d, queue.n) && !vec_holds(&queue, list))
 					vec_add(r->a, &queue, list);
 		}
 	}
@@ -459,11 +467,12 @@ static void direct_rules_compare(
 {
 	struct reader *r = property->d->old;
 
-	former_rule_enqueue(*property, parts_below(r, old, "properties", name));
-	former_rule_enqueue(*property, parts_below(r, old, "additionalProperties", NULL));
+	former_rule_enqueue(*property, parts_below(property->d, r, old, "properties", name));
+	former_rule_enqueue(
+		*property, parts_below(property->d, r, old, "additionalProperties", NULL));
 	vec_foreach (const struct json *, part, old)
 		json_foreach (rule, json_get(part, "patternProperties"))
-			former_rule_enqueue(*property, parts_of(r, rule));
+			former_rule_enqueue(*property, parts_of(property->d, r, rule));
 }
 
 /* Compares a new property with the rules that applied to its name before. The old schema had such a
@@ -493,7 +502,8 @@ static void required_compare(const struct comparison *c, const struct json *name
 	const struct comparison property = comparison_below(c, "properties", json_str(name));
 
 	if (!property_is_left_out(c, RECEIVER(&property)) &&
-		(!parts_require(SENDER(c), name) || property_is_left_out(c, SENDER(&property))))
+		(!parts_require(c->d, SENDER(c), name) ||
+			property_is_left_out(c, SENDER(&property))))
 		reader_refuse(c->d->fresh, c->is_request ? "NowRequired" : "PropertyRemoved",
 			property.place, "%s",
 			c->is_request ? "is now required" : "may now be missing");
@@ -562,12 +572,16 @@ static void comparison_run(const struct comparison *c)
 
 void diff_schemas(struct diff *d, const struct json *old, struct place fresh, bool is_request)
 {
-	struct comparison c = { d, fresh, parts_of(d->old, old), parts_of(d->fresh, fresh.at),
+	struct comparison c = { d, fresh, parts_of(d, d->old, old), parts_of(d, d->fresh, fresh.at),
 		.is_request = is_request };
 
 	c.place.at = parts_first(&c.fresh);
 	comparison_run(&c);
-	for (size_t i = 0; i < d->pending.n; i++)
+	for (size_t i = 0; i < d->pending.n; i++) {
+		/* One error is enough to know that a single operation breaks. */
+		if (d->only && d->fresh->diagnostics->errors > 0)
+			break;
 		comparison_run(d->pending.at[i]);
+	}
 	d->pending.n = 0;
 }

@@ -6,6 +6,7 @@
 
 #include "compiler/compile/requirement.h"
 #include "compiler/openapi/cors.h"
+#include "compiler/openapi/reference.h"
 #include "compiler/setting/security.h"
 #include "gateway/core/auth/claim_rule.h"
 #include "lib/base/str.h"
@@ -40,6 +41,8 @@ static bool name_is_kept(struct diff *d, const struct model_name *x, const struc
 static bool names_are_kept(
 	struct diff *d, const struct model_security *old, const struct model_security *fresh)
 {
+	if (!diff_spend(d, old->names.n * fresh->names.n))
+		return false;
 	vec_foreach (const struct model_name *, x, &old->names)
 		vec_foreach (const struct model_name *, y, &fresh->names)
 			if (str_eq(x->name, y->name) && !name_is_kept(d, x, y))
@@ -91,10 +94,12 @@ static const char *type_normalize(const struct json *type)
 
 /* Returns whether security-types still has all its types. The list must name the type of every
  * Security, so a removed type is no longer accepted. */
-static bool types_are_kept(const struct json *old, const struct json *fresh)
+static bool types_are_kept(struct diff *d, const struct json *old, const struct json *fresh)
 {
 	if (json_len(fresh) == 0)
 		return true; /* without a list, no type is excluded */
+	if (!diff_spend(d, json_len(old) * json_len(fresh)))
+		return false;
 	json_foreach (x, old) {
 		bool is_listed = false;
 
@@ -115,11 +120,11 @@ static bool security_is_kept(
 	if (!model_checks_credentials(old) || (fresh->secured && !old->secured))
 		return false;
 	json_foreach (entry, before)
-		if (!diff_list_has(after, entry))
+		if (!diff_list_find(d, after, entry))
 			return false;
 	if (before && after && !names_are_kept(d, old->security, fresh->security))
 		return false;
-	if (!d->fresh_model->securities && !types_are_kept(security_types_get(d->old, old),
+	if (!d->fresh_model->securities && !types_are_kept(d, security_types_get(d->old, old),
 						   security_types_get(d->fresh, fresh)))
 		return false;
 	/* A client certificate was enough, but now credentials are needed. */
@@ -158,28 +163,36 @@ static void flows_compare(struct diff *d, const char *name)
 		reader_refuse(
 			d->fresh, "SecurityChanged", fresh, "has another flow or URL for tokens");
 	json_foreach (flow, json_get(old, "flows"))
-		if (json_key(flow) &&
-			!flow_is_kept(flow, json_path(fresh.at, "flows", json_key(flow), NULL)))
+		if (json_key(flow) && diff_spend(d, json_len(fresh.at)) &&
+			!flow_is_kept(flow, reference_get(d->fresh, json_get(fresh.at, "flows"),
+						    json_key(flow))))
 			reader_refuse(d->fresh, "SecurityChanged", fresh,
 				"has lost or changed flows.%.64s, by which callers get tokens",
 				json_key(flow));
 }
 
+/* Compares the schemes of a `security` list, except those that are in the set `compared`. */
+static void schemes_compare(struct diff *d, const struct json *list, struct map *compared)
+{
+	json_foreach (entry, list)
+		json_foreach (scheme, entry) {
+			if (!diff_spend(d, STEPS_PER_LOOKUP))
+				return;
+			if (!json_is_object(entry) || map_get(compared, span_of(json_key(scheme))))
+				continue;
+			map_set(d->a, compared, span_of(json_key(scheme)), d);
+			flows_compare(d, json_key(scheme));
+		}
+}
+
 void diff_schemes(struct diff *d, const struct model *old)
 {
-	struct json *used = json_object(d->a);
+	struct map compared = { 0 };
 
 	vec_foreach (const struct model_path *, path, &old->paths)
-		vec_foreach (const struct model_operation *, op, &path->operations) {
-			if (!op->security)
-				continue;
-			json_foreach (entry, op->security->place.at)
-				if (json_is_object(entry))
-					json_foreach (scheme, entry)
-						json_set_bool(d->a, used, json_key(scheme), true);
-		}
-	json_foreach (scheme, used)
-		flows_compare(d, json_key(scheme));
+		vec_foreach (const struct model_operation *, op, &path->operations)
+			if (op->security)
+				schemes_compare(d, op->security->place.at, &compared);
 }
 
 void diff_security(

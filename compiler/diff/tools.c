@@ -51,6 +51,8 @@ static void tools_compare(
 	for (const struct mcp_argument *p = x->arguments; p < x->arguments + x->n_arguments; p++) {
 		bool is_kept = false;
 
+		if (!diff_spend(d, y->n_arguments))
+			return;
 		for (size_t i = 0; i < y->n_arguments; i++)
 			is_kept |=
 				str_eq(y->arguments[i].key, p->key) && y->arguments[i].in == p->in;
@@ -72,7 +74,7 @@ void diff_tools(struct diff *d, const struct model *old, const struct model *fre
 			d->old, "ToolRemoved", old->mcp->place, "the API has no tools any more");
 		return;
 	}
-	if (!fresh->mcp)
+	if (!fresh->mcp || (old->mcp && !diff_spend(d, old->mcp->tools.n * fresh->mcp->tools.n)))
 		return;
 	vec_foreach (const struct model_tool *, t, &fresh->mcp->tools) {
 		const struct model_tool *before = tool_by_name(old, t->contract.name);

@@ -8,6 +8,8 @@
 #include <string.h>
 
 #include "compiler/diff/null.h"
+#include "compiler/diff/overlap.h"
+#include "compiler/diff/subtype.h"
 #include "compiler/openapi/reference.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -20,8 +22,8 @@ static void pair_compare(const struct comparison *c, comparison_fn *compare, con
 {
 	struct comparison below = { .d = c->d,
 		.place = place_get(c->d->fresh, c->place, name),
-		.old = parts_of(c->d->old, c->is_request ? sent : accepted),
-		.fresh = parts_of(c->d->fresh, c->is_request ? accepted : sent),
+		.old = parts_of(c->d, c->d->old, c->is_request ? sent : accepted),
+		.fresh = parts_of(c->d, c->d->fresh, c->is_request ? accepted : sent),
 		.is_request = c->is_request,
 		.depth = c->depth + 1,
 		.outer = c };
@@ -36,9 +38,9 @@ static void pair_compare(const struct comparison *c, comparison_fn *compare, con
 
 static const struct json *parts_alternatives(const struct vec *parts)
 {
-	const struct json *list = parts_get(parts, "oneOf", NULL);
+	const struct json *list = parts_get(parts, "oneOf");
 
-	return list ? list : parts_get(parts, "anyOf", NULL);
+	return list ? list : parts_get(parts, "anyOf");
 }
 
 /* ---- discriminators ---- */
@@ -62,204 +64,86 @@ static const char *parent_property(const struct json *parent)
 	return json_is_str(d) ? json_str(d) : json_get_str(d, "propertyName");
 }
 
-/* Returns whether the parent lists the schema in oneOf or anyOf. If it has no such list, its
- * subtypes are the schemas that include it through allOf. */
-static bool schema_is_subtype(
-	struct reader *r, const struct json *schema, const struct json *parent)
-{
-	const struct json *listed = json_get(parent, json_get(parent, "oneOf") ? "oneOf" : "anyOf");
-	struct vec parts = { 0 };
-
-	json_foreach (v, listed)
-		if (reference_followed(r->a, r->root, v) == schema)
-			return true;
-	if (!listed && schema != parent && json_get(schema, "allOf"))
-		parts = parts_of(r, schema);
-	vec_foreach (const struct json *, part, &parts)
-		if (part == parent)
-			return true;
-	return false;
-}
-
-/* Maps each value of the discriminator to a `$ref`. A subtype without an explicit mapping is
- * selected by its name. */
-static const struct json *subtypes_of(struct reader *r, const struct json *parent)
-{
-	const char *prefix = r->swagger2 ? "#/definitions/" : "#/components/schemas/";
-	const struct json *all = r->swagger2 ? json_get(r->root, "definitions")
-					     : json_path(r->root, "components", "schemas", NULL);
-	struct json *subtypes = json_object(r->a);
-
-	/* A mapping's value is either a reference, which has a slash, or a schema's bare name. */
-	json_foreach (v, json_path(parent, "discriminator", "mapping", NULL))
-		if (json_key(v) && json_str(v))
-			json_set(r->a, subtypes, json_key(v),
-				json_format(r->a, "{'$ref':%s}",
-					arena_printf(r->a, "%s%s",
-						strchr(json_str(v), '/') ? "" : prefix,
-						json_str(v))));
-	if (!json_is_object(all))
-		return subtypes;
-	json_foreach (v, all) {
-		struct json *ref;
-
-		if (!schema_is_subtype(r, v, parent))
-			continue;
-		ref = json_format(
-			r->a, "{'$ref':%s}", arena_printf(r->a, "%s%s", prefix, json_key(v)));
-		if (!diff_list_has(subtypes, ref))
-			json_set(r->a, subtypes, json_key(v), ref);
-	}
-	return subtypes;
-}
-
 /* Compares the subtypes by their discriminator values, and returns how many the sender has. */
 static size_t subtypes_compare(const struct comparison *c, comparison_fn *compare)
 {
 	const struct json *old = parts_parent(&c->old), *fresh = parts_parent(&c->fresh);
-	const struct json *before, *after;
+	const struct subtype_table *sent, *accepted;
 
 	if (parts_parent(RECEIVER(c)) && !str_eq(parent_property(old), parent_property(fresh)))
 		reader_refuse(
 			c->d->fresh, "ConstraintChanged", c->place, "has another discriminator");
 	if (!old || !fresh)
 		return 0;
-	before = subtypes_of(c->d->old, old);
-	after = subtypes_of(c->d->fresh, fresh);
-	json_foreach (sent, c->is_request ? before : after)
-		pair_compare(c, compare, json_key(sent), sent,
-			json_get(c->is_request ? after : before, json_key(sent)));
-	return json_len(c->is_request ? before : after);
-}
-
-/* ---- oneOf: a value must not match two alternatives ---- */
-
-static bool lists_are_disjoint(struct diff *d, const struct json *x, const struct json *y)
-{
-	if (!diff_spend(d, json_len(x) * json_len(y)))
-		return false;
-	json_foreach (v, x)
-		if (diff_list_has(y, v))
-			return false;
-	/* An empty or absent list allows everything, so it overlaps with any other. */
-	return json_len(x) > 0 && json_len(y) > 0;
-}
-
-/* Returns whether two schemas have no type, or no enum value, in common. */
-static bool values_are_disjoint(struct diff *d, const struct vec *x, const struct vec *y)
-{
-	struct arena *a = d->a;
-	struct json *types = parts_types(a, x);
-
-	/* Integers are numbers, so either type overlaps with both. */
-	if (diff_list_has(types, json_string(a, "number")) ||
-		diff_list_has(types, json_string(a, "integer"))) {
-		json_add_str(a, types, "number");
-		json_add_str(a, types, "integer");
-	}
-	return lists_are_disjoint(d, types, parts_types(a, y)) ||
-	       lists_are_disjoint(d, parts_values(a, x), parts_values(a, y));
-}
-
-/* Returns whether no value can match both schemas, judging by their own types and values and those
- * of required properties. */
-static bool schemas_are_disjoint(struct diff *d, const struct json *one, const struct json *other)
-{
-	struct reader *r = d->fresh;
-	const struct vec x = parts_of(r, one), y = parts_of(r, other);
-
-	vec_foreach (const struct json *, part, &x)
-		json_foreach (name, json_get(part, "required")) {
-			const struct vec in_x = parts_below(r, &x, "properties", json_str(name));
-			const struct vec in_y = parts_below(r, &y, "properties", json_str(name));
-
-			if (json_str(name) && values_are_disjoint(d, &in_x, &in_y))
-				return true;
-		}
-	return values_are_disjoint(d, &x, &y);
-}
-
-static const struct json *old_equal_to(
-	struct diff *d, const struct json *old_list, const struct json *fresh)
-{
-	json_foreach (v, old_list)
-		if (diff_values_are_equal(d, v, fresh))
-			return v;
-	return NULL;
-}
-
-/* Returns whether the alternative existed before. An added duplicate counts as new. */
-static bool alternative_is_kept(
-	struct diff *d, const struct json *old, const struct json *fresh, const struct json *one)
-{
-	const struct json *former = old_equal_to(d, old, one);
-	long n_added = 0;
-
-	/* Count the alternative's copies in the new list, minus those in the old list. */
-	if (former)
-		json_foreach (v, fresh)
-			n_added += diff_values_are_equal(d, former, v);
-	json_foreach (v, old)
-		n_added -= diff_values_are_equal(d, v, one);
-	return former && n_added <= 0;
-}
-
-/* Warns of each new or changed alternative that may overlap with another one. */
-static void overlaps_check(
-	const struct comparison *c, const struct json *old, const struct json *fresh)
-{
-	json_foreach (changed, fresh) {
-		if (!diff_spend(c->d, 1) || alternative_is_kept(c->d, old, fresh, changed))
-			continue;
-		json_foreach (other, fresh)
-			if (other != changed && !schemas_are_disjoint(c->d, changed, other))
-				reader_warn(c->d->fresh, "NotCompared",
-					place_get(c->d->fresh, c->place, "oneOf"),
-					"has a new or changed alternative that may overlap with another; check that no request matches two");
-	}
+	sent = subtypes_of(c->d, SENDER_READER(c), parts_parent(SENDER(c)));
+	accepted = subtypes_of(c->d, RECEIVER_READER(c), parts_parent(RECEIVER(c)));
+	if (!comparison_pair_is_new(c, sent->refs, accepted->refs))
+		return sent->n;
+	json_foreach (one, sent->refs)
+		if (diff_spend(c->d, 1))
+			pair_compare(c, compare, json_key(one), one,
+				reference_get(RECEIVER_READER(c), accepted->refs, json_key(one)));
+	return sent->n;
 }
 
 /* ---- alternatives ---- */
 
-/* Finds the receiver's counterpart of an alternative by its `$ref`, or else by its content, or else
- * by its position. */
-static const struct json *alternative_find(
-	const struct comparison *c, const struct json *accepted, const struct json *one, size_t i)
+static bool alternatives_are_equal(
+	const struct comparison *c, const struct json *sent, const struct json *accepted)
 {
-	json_foreach (v, accepted)
-		if (json_equal(v, one))
-			return v;
 	/* diff_values_are_equal takes the old value first, which is the sender's in a request. */
+	return c->is_request ? diff_values_are_equal(c->d, sent, accepted)
+			     : diff_values_are_equal(c->d, accepted, sent);
+}
+
+/* Finds the receiver's alternative with the same tag or, if they have no tags, an equal one. */
+static const struct json *alternative_find_by_content(const struct comparison *c,
+	const struct json *accepted, const struct json *one, const struct json *opposite)
+{
+	const struct tagged_union *tagged = tagged_union_of(c->d, RECEIVER_READER(c), accepted);
+
+	if (tagged)
+		return tagged_union_select(c->d, tagged, SENDER_READER(c), one);
+	if (alternatives_are_equal(c, one, opposite))
+		return opposite;
 	json_foreach (v, accepted)
-		if (c->is_request ? diff_values_are_equal(c->d, one, v)
-				  : diff_values_are_equal(c->d, v, one))
+		if (alternatives_are_equal(c, one, v))
 			return v;
-	/* The position i does not count null alternatives, so skip a leading one. */
-	if (schema_is_null(json_first(accepted)))
-		i++;
+	return NULL;
+}
+
+/* Finds the receiver's counterpart of an alternative by its `$ref`, or else by its content, or else
+ * by its position. `opposite` is the receiver's alternative at that position, or NULL. */
+static const struct json *alternative_find(const struct comparison *c, const struct json *accepted,
+	const struct json *one, const struct json *opposite)
+{
+	const struct json *same = diff_list_find(c->d, accepted, one);
+
+	if (!same)
+		same = alternative_find_by_content(c, accepted, one, opposite);
+	if (same)
+		return same;
 	/* An alternative that the sender also has is already paired with its equal. */
-	return diff_list_has(parts_alternatives(SENDER(c)), json_at(accepted, i))
-		       ? NULL
-		       : json_at(accepted, i);
+	return diff_list_find(c->d, parts_alternatives(SENDER(c)), opposite) ? NULL : opposite;
 }
 
 static void alternatives_compare(const struct comparison *c, comparison_fn *compare,
 	const struct json *sent, const struct json *accepted)
 {
-	struct comparison lists = { .d = c->d }; /* only a key for comparison_is_new */
-	size_t i = 0;
+	const struct json *opposite = json_first(accepted);
 
-	json_foreach (one, sent)
-		if (!schema_is_null(one) && diff_spend(c->d, 1))
-			pair_compare(c, compare, json_key(accepted), one,
-				alternative_find(c, accepted, one, i++));
-	if (!c->is_request || !str_eq(json_key(accepted), "oneOf"))
-		return;
-	/* Check each pair of lists only once, because every subtype includes its parent's list. */
-	vec_add(c->d->a, &lists.old, (void *)(uintptr_t)sent);
-	vec_add(c->d->a, &lists.fresh, (void *)(uintptr_t)accepted);
-	if (comparison_is_new(&lists))
-		/* An old anyOf allowed overlaps, so all alternatives count as new in that case. */
+	/* Positions do not count null alternatives, so skip a leading one. */
+	if (schema_is_null(opposite))
+		opposite = json_next(opposite);
+	json_foreach (one, sent) {
+		if (schema_is_null(one) || !diff_spend(c->d, 1))
+			continue;
+		pair_compare(c, compare, json_key(accepted), one,
+			alternative_find(c, accepted, one, opposite));
+		opposite = opposite ? json_next(opposite) : NULL;
+	}
+	/* An old anyOf allowed overlaps, so all alternatives count as new in that case. */
+	if (c->is_request && str_eq(json_key(accepted), "oneOf"))
 		overlaps_check(c, str_eq(json_key(sent), "oneOf") ? sent : NULL, accepted);
 }
 
@@ -275,24 +159,24 @@ struct vec parts_lists(struct arena *a, const struct vec *parts)
 	return lists;
 }
 
-bool parts_are_alternative(struct reader *r, const struct vec *parts, const struct json *list)
+bool parts_are_alternative(
+	struct diff *d, struct reader *r, const struct vec *parts, const struct json *list)
 {
-	json_foreach (v, list)
-		vec_foreach (const struct json *, part, parts)
-			if (reference_followed(r->a, r->root, v) == part)
-				return true;
-	return false;
-}
+	bool is_new;
+	struct map *targets = diff_memo(d, MEMO_TARGETS, list, sizeof(*targets), &is_new);
 
-/* Returns whether an outer comparison is already processing these lists, which happens because a
- * subtype includes its parent's list. */
-static bool lists_are_in_progress(
-	const struct comparison *c, const struct json *sent, const struct json *accepted)
-{
-	for (; c; c = c->outer)
-		if (parts_alternatives(SENDER(c)) == sent &&
-			parts_alternatives(RECEIVER(c)) == accepted)
+	if (is_new)
+		json_foreach (v, list) {
+			const uintptr_t address = (uintptr_t)reference_followed(r, v);
+
+			map_set(d->a, targets, MAP_KEY(address), targets);
+		}
+	vec_foreach (const struct json *, part, parts) {
+		const uintptr_t address = (uintptr_t)part;
+
+		if (map_get(targets, MAP_KEY(address)))
 			return true;
+	}
 	return false;
 }
 
@@ -305,7 +189,7 @@ static bool schema_is_wrapped(const struct comparison *c, const struct json *acc
 	if (!c->is_request || c->fresh.n != 1 || json_len(c->fresh.at[0]) != 1)
 		return false;
 	json_foreach (v, accepted)
-		if (old_equal_to(c->d, old, v)) {
+		if (diff_values_are_equal(c->d, json_first(old), v)) {
 			if (str_eq(json_key(accepted), "oneOf"))
 				overlaps_check(c, old, accepted);
 			return true;
@@ -329,12 +213,12 @@ bool variants_compare(const struct comparison *c, comparison_fn *compare)
 	if (accepted.n > sent.n)
 		reader_refuse(c->d->fresh, "ConstraintChanged", c->place, "has %s oneOf or anyOf",
 			c->is_request ? "another" : "lost a");
-	/* Compare the lists in pairs, except for a single list that subtypes_compare has
-	 * covered. */
 	for (size_t i = 0; i < sent.n && i < accepted.n; i++) {
-		const bool is_covered = sent.n == 1 && n_subtypes >= json_len(sent.at[i]);
-
-		if (!is_covered && !lists_are_in_progress(c->outer, sent.at[i], accepted.at[i]))
+		/* Compare two lists only once, because every subtype includes its parent's list. */
+		if (!comparison_pair_is_new(c, sent.at[i], accepted.at[i]))
+			continue;
+		/* subtypes_compare may have covered a single list. */
+		if (sent.n > 1 || n_subtypes < json_len(sent.at[i]))
 			alternatives_compare(c, compare, sent.at[i], accepted.at[i]);
 	}
 	return true;

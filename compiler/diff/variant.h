@@ -9,7 +9,8 @@
 struct vec parts_lists(struct arena *a, const struct vec *parts);
 
 /* Returns whether the schema is itself one of the list's alternatives. */
-bool parts_are_alternative(struct reader *r, const struct vec *parts, const struct json *list);
+bool parts_are_alternative(
+	struct diff *d, struct reader *r, const struct vec *parts, const struct json *list);
 
 typedef void comparison_fn(const struct comparison *c);
 

@@ -263,7 +263,7 @@ static bool follow(struct reader *r, struct root *root, struct place *p)
 			"more than %d paths are a $ref; write some of them inline", MAX_REF_ITEMS);
 	check_beside(r, *p);
 	p->around = p->at;
-	p->at = reference_followed(r->a, r->root, p->at);
+	p->at = reference_followed(r, p->at);
 	if (p->at)
 		return true;
 	return reader_refuse(r, "InvalidDocument", place,

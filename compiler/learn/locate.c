@@ -20,9 +20,9 @@ static const char *text_or_empty(const char *text)
 
 /* ---- the parts of an operation ---- */
 
-static const struct json *dereference(const struct reader *r, const struct json *v)
+static const struct json *dereference(struct reader *r, const struct json *v)
 {
-	return reference_followed(r->a, r->root, v);
+	return reference_followed(r, v);
 }
 
 /* Finds a parameter by the log's name for it, such as "query seats". */
@@ -36,7 +36,7 @@ static const struct model_parameter *parameter_find(
 	return NULL;
 }
 
-const struct json *site_request(const struct reader *r, const struct model_operation *op)
+const struct json *site_request(struct reader *r, const struct model_operation *op)
 {
 	vec_foreach (const struct model_parameter *, p, &op->parameters)
 		if (r->swagger2 && p->in == PARAMETER_IN_BODY)
@@ -46,7 +46,7 @@ const struct json *site_request(const struct reader *r, const struct model_opera
 
 /* Finds the response for a status such as 404. Tries "404", then "4XX", then "default". */
 static const struct json *response_find(
-	const struct reader *r, const struct model_operation *op, int status)
+	struct reader *r, const struct model_operation *op, int status)
 {
 	const int wanted[] = { status, status / 100, 0 };
 	uint16_t declared_status;
@@ -61,8 +61,7 @@ static const struct json *response_find(
 
 /* Returns the body's schema for a media type, or NULL. `type` is the part that a cause names, so it
  * may also be something else, such as "query seats". */
-static const struct json *body_schema(
-	const struct reader *r, const struct json *body, const char *type)
+static const struct json *body_schema(struct reader *r, const struct json *body, const char *type)
 {
 	json_foreach (v, json_get(body, "content"))
 		if (span_is_nocase(media_essence(span_of(json_key(v))), type) &&
@@ -184,7 +183,7 @@ static const struct model_parameter *form_field_find(
 struct site site_find(struct resources *all, const struct model_operation *op, int status,
 	const struct json *cause)
 {
-	const struct reader *r = all->r;
+	struct reader *r = all->r;
 	/* Either "request" or "response" names the part, such as "query seats" or a media type. */
 	const char *request = json_get_str(cause, "request");
 	const char *part = request ? request : text_or_empty(json_get_str(cause, "response"));

@@ -26,7 +26,7 @@ struct site site_find(struct resources *all, const struct model_operation *op, i
 	const struct json *cause);
 
 /* Returns the requestBody or Swagger 2's body parameter, or NULL if there is none. */
-const struct json *site_request(const struct reader *r, const struct model_operation *op);
+const struct json *site_request(struct reader *r, const struct model_operation *op);
 
 /* Returns the JSONPath of a value of the document. */
 const char *site_path(struct arena *a, const struct json *root, const struct json *v);

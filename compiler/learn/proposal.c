@@ -17,7 +17,7 @@ struct json *proposal_update(
 }
 
 /* Returns an action that adds a media type to the operation's request body. */
-static struct json *type_declare(const struct reader *r, const struct model_operation *op,
+static struct json *type_declare(struct reader *r, const struct model_operation *op,
 	const char *type, const struct json *schema)
 {
 	struct json *list = json_array(r->a);
@@ -38,8 +38,8 @@ static struct json *type_declare(const struct reader *r, const struct model_oper
 
 /* Proposes to accept a media type. The body may be mislabelled JSON, because by default fetch()
  * sends text/plain and curl sends application/x-www-form-urlencoded. */
-static void type_propose(const struct reader *r, const struct model_operation *op, const char *type,
-	struct proposal *to)
+static void type_propose(
+	struct reader *r, const struct model_operation *op, const char *type, struct proposal *to)
 {
 	const enum media_format format = media_format_of(span_of(type));
 	const struct json *body = site_request(r, op);
@@ -65,7 +65,7 @@ static void type_propose(const struct reader *r, const struct model_operation *o
 /* Returns an action that declares the member or removes the violated keyword. Returns NULL if the
  * schema lacks the keyword. */
 static struct json *keyword_relax(
-	const struct reader *r, const struct json *schema, const char *keyword, const char *member)
+	struct reader *r, const struct json *schema, const char *keyword, const char *member)
 {
 	bool is_leaf = true;
 
@@ -78,7 +78,7 @@ static struct json *keyword_relax(
 	if (str_eq(keyword, "enum") && !json_get(schema, keyword))
 		keyword = "const";
 	if (!json_get(schema, keyword))
-		schema = reference_followed(r->a, r->root, schema);
+		schema = reference_followed(r, schema);
 	if (!json_get(schema, keyword))
 		return NULL;
 	json_foreach (v, schema)
@@ -90,7 +90,7 @@ static struct json *keyword_relax(
 			keyword));
 }
 
-void proposal_admit(const struct reader *r, const struct model_operation *op, const struct site *s,
+void proposal_admit(struct reader *r, const struct model_operation *op, const struct site *s,
 	const struct json *cause, struct proposal *to)
 {
 	const char *keyword = span_of(json_get_str(cause, "keyword")).at;

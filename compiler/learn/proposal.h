@@ -19,7 +19,7 @@ struct json *proposal_update(
 
 /* Adds the narrowest action that permits the logged validation error (`cause`), and appends details
  * to the proposal's text. */
-void proposal_admit(const struct reader *r, const struct model_operation *op, const struct site *s,
+void proposal_admit(struct reader *r, const struct model_operation *op, const struct site *s,
 	const struct json *cause, struct proposal *to);
 
 #endif

@@ -132,7 +132,7 @@ static void media_consider(
 
 static struct place place_followed(struct reader *r, struct place p)
 {
-	p.at = reference_followed(r->a, r->root, p.at);
+	p.at = reference_followed(r, p.at);
 	return p;
 }
 

@@ -87,7 +87,7 @@ static void add(struct reader *r, struct model_operation *op, struct place p,
 
 static const struct json *schema_example(struct reader *r, const struct json *schema)
 {
-	const struct json *s = reference_followed(r->a, r->root, schema);
+	const struct json *s = reference_followed(r, schema);
 	const struct json *e = json_get(s, "example");
 
 	return e ? e : json_at(json_get(s, "examples"), 0);
@@ -95,7 +95,7 @@ static const struct json *schema_example(struct reader *r, const struct json *sc
 
 static const struct json *example_value(struct reader *r, const struct json *example)
 {
-	const struct json *e = reference_followed(r->a, r->root, example);
+	const struct json *e = reference_followed(r, example);
 
 	if (json_get(e, "value") || !r->has_query)
 		return json_get(e, "value");
@@ -110,7 +110,7 @@ static void read_media(
 	const struct json *one;
 
 	if (r->has_query)
-		p.at = reference_followed(r->a, r->root, p.at);
+		p.at = reference_followed(r, p.at);
 	examples = place_get(r, p, "examples");
 	one = json_get(p.at, "example");
 	if (!one && !examples.at)
@@ -153,7 +153,7 @@ static void read_headers(struct reader *r, struct place p, struct response *ret)
 
 	ret->headers = arena_alloc(r->a, MOCK_MAX_HEADERS * sizeof(*ret->headers));
 	json_foreach (v, list.at) {
-		const char *value = header_value(r, reference_followed(r->a, r->root, v));
+		const char *value = header_value(r, reference_followed(r, v));
 		const char *why = value ? mock_header_wrong(json_key(v), value) : NULL;
 
 		if (!value)
@@ -195,7 +195,7 @@ static void read_response(
 	struct place content;
 
 	p.around = p.at;
-	p.at = reference_followed(r->a, r->root, p.at);
+	p.at = reference_followed(r, p.at);
 	if (r->swagger2) {
 		read_swagger2(r, op, p, &of);
 		return;

@@ -82,7 +82,7 @@ static struct model_parameter parameter_read(
 static struct model_parameter *entry_read(struct reader *r, struct place p)
 {
 	struct model_parameter *ret = arena_alloc(r->a, sizeof(*ret));
-	const struct json *target = reference_followed(r->a, r->root, p.at);
+	const struct json *target = reference_followed(r, p.at);
 	const char *ref = json_get_str(p.at, "$ref");
 
 	/* A reference to another file is reported once for the whole document. */
@@ -156,7 +156,7 @@ struct model_parameter parameter_of_header(struct reader *r, struct place header
 {
 	const char *name = json_key(header.at);
 
-	header.at = reference_followed(r->a, r->root, header.at);
+	header.at = reference_followed(r, header.at);
 	return parameter_read(r, place_settle(r, header), name, PARAMETER_IN_HEADER);
 }
 

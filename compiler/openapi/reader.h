@@ -13,6 +13,7 @@
 #include "lib/base/attr.h"
 
 struct json;
+struct reference_index;
 struct yaml_lines;
 
 /* One document, and the list that receives its diagnostics. */
@@ -22,6 +23,7 @@ struct reader {
 	const char *document;
 	const struct json *root;
 	const struct yaml_lines *lines;
+	struct reference_index *index; /* see reference.h; NULL until it is needed */
 	bool swagger2;
 	bool only_warns;	/* errors count as warnings */
 	bool is_after_policies; /* the value is merged, so it may name objects of APIPolicies */

@@ -2,6 +2,7 @@
 
 #include <ctype.h>
 
+#include "compiler/openapi/reader.h"
 #include "lib/base/arena.h"
 #include "lib/base/map.h"
 #include "lib/base/str.h"
@@ -9,7 +10,8 @@
 #include "lib/json/json.h"
 
 enum {
-	MAX_REFS = 10, /* one behind the other */
+	MAX_SEARCHED = 16, /* a larger object gets an index */
+	MAX_REFS = 10,	   /* one behind the other */
 };
 
 /* "%7B" → "{": a pointer is the fragment of a URI. */
@@ -64,10 +66,11 @@ const struct json *reference_member(
 	struct arena *a, struct map *index, const struct json *v, const char *token)
 {
 	const uintptr_t address = (uintptr_t)v;
-	struct map *members = map_get(index, MAP_KEY(address));
+	struct map *members;
 
-	if (!json_is_object(v))
+	if (!json_is_object(v) || !json_at(v, MAX_SEARCHED))
 		return reference_child(v, token);
+	members = map_get(index, MAP_KEY(address));
 	if (!members) {
 		members = arena_alloc(a, sizeof(*members));
 		json_foreach (m, v)
@@ -90,28 +93,57 @@ struct vec reference_tokens(struct arena *a, const char *fragment)
 	return tokens;
 }
 
-const struct json *reference_target(struct arena *a, const struct json *root, const char *ref)
+struct reference_index {
+	struct arena *a;    /* a copy of the reader may have an arena that is freed sooner */
+	struct map members; /* for reference_member */
+	struct map targets; /* const struct json *, by the text of the reference */
+};
+
+static struct reference_index *index_of(struct reader *r)
 {
-	const struct json *v = root;
+	if (!r->index) {
+		r->index = arena_alloc(r->a, sizeof(*r->index));
+		r->index->a = r->a;
+	}
+	return r->index;
+}
+
+const struct json *reference_get(struct reader *r, const struct json *object, const char *key)
+{
+	struct reference_index *index = index_of(r);
+
+	return json_is_object(object) ? reference_member(index->a, &index->members, object, key)
+				      : NULL;
+}
+
+const struct json *reference_target(struct reader *r, const char *ref)
+{
+	struct reference_index *index = index_of(r);
+	const struct json *v;
 	struct vec tokens;
 
 	if (!str_starts(ref, "#/"))
 		return NULL;
-	tokens = reference_tokens(a, ref + 1);
+	v = map_get(&index->targets, span_of(ref));
+	if (v)
+		return v;
+	v = r->root;
+	tokens = reference_tokens(r->a, ref + 1);
 	vec_foreach (const char *, token, &tokens)
-		v = reference_child(v, token);
+		v = reference_member(index->a, &index->members, v, token);
+	if (v)
+		map_set(index->a, &index->targets, span_of(ref), (void *)(uintptr_t)v);
 	return v;
 }
 
-const struct json *reference_followed(
-	struct arena *a, const struct json *root, const struct json *v)
+const struct json *reference_followed(struct reader *r, const struct json *v)
 {
 	for (int i = 0; json_is_object(v); i++) {
-		const char *ref = json_get_str(v, "$ref");
+		const char *ref = json_str(reference_get(r, v, "$ref"));
 
 		if (!ref)
 			return v;
-		v = i < MAX_REFS ? reference_target(a, root, ref) : NULL;
+		v = i < MAX_REFS ? reference_target(r, ref) : NULL;
 	}
 	return NULL;
 }

@@ -1,4 +1,6 @@
-/* Resolves `$ref` within one document. */
+/* Resolves `$ref` within one document.
+ *
+ * A reader remembers targets and indexes large objects, so its document must not change. */
 #ifndef COMPILER_OPENAPI_REFERENCE_H
 #define COMPILER_OPENAPI_REFERENCE_H
 
@@ -7,14 +9,17 @@
 struct arena;
 struct json;
 struct map;
+struct reader;
 
 /* Follows a chain of references to an object. Returns NULL if it does not end at an object of this
  * document. */
-const struct json *reference_followed(
-	struct arena *a, const struct json *root, const struct json *v);
+const struct json *reference_followed(struct reader *r, const struct json *v);
 
 /* Returns the value that one `$ref` names, or NULL. */
-const struct json *reference_target(struct arena *a, const struct json *root, const char *ref);
+const struct json *reference_target(struct reader *r, const char *ref);
+
+/* Works like json_get, but takes constant time even in a large object. */
+const struct json *reference_get(struct reader *r, const struct json *object, const char *key);
 
 /* Splits and decodes the JSON pointer in a URI fragment. "/a~1b/%7B" gives "a/b" and "{". */
 struct vec reference_tokens(struct arena *a, const char *fragment);

@@ -60,16 +60,16 @@ static uint32_t parameter_segment(struct arena *a, const char *template, const c
 
 /* Returns the multi-segment parameter of a path item or an operation, or NULL if it has none. */
 static const char *multi_segment_find(
-	struct arena *a, const struct json *root, const struct json *owner, const char *template)
+	struct reader *r, const struct json *owner, const char *template)
 {
 	if (!strchr(template, '{'))
 		return NULL;
 	json_foreach (v, json_get(owner, "parameters")) {
-		const struct json *parameter = reference_followed(a, root, v);
+		const struct json *parameter = reference_followed(r, v);
 		const char *name = json_get_str(parameter, "name");
 
 		if (json_get_bool(parameter, EXTENSION_MULTI_SEGMENT, false) &&
-			parameter_segment(a, template, name) > 0)
+			parameter_segment(r->a, template, name) > 0)
 			return name;
 	}
 	return NULL;
@@ -86,11 +86,10 @@ static const char *shape_cut(struct arena *a, const char *shape, uint32_t segmen
 }
 
 /* Reads a member of `paths`. Returns NULL if the gateway would not serve it. */
-static struct served_path *path_read(
-	struct arena *a, const struct json *root, const struct json *member)
+static struct served_path *path_read(struct reader *r, const struct json *member)
 {
-	const struct reader r = { .has_query = true }; /* accepts the method QUERY */
-	const struct json *item = reference_followed(a, root, member);
+	struct arena *a = r->a;
+	const struct json *item = reference_followed(r, member);
 	const char *template = template_of(a, json_key(member));
 	struct served_path *p = arena_alloc(a, sizeof(*p));
 
@@ -98,12 +97,12 @@ static struct served_path *path_read(
 		return NULL;
 	p->key = json_key(member);
 	p->shape = contract_template_shape(a, template);
-	p->multi_segment = multi_segment_find(a, root, item, template);
+	p->multi_segment = multi_segment_find(r, item, template);
 	json_foreach (v, item) {
 		/* The mask drops METHOD_OTHER, the result for a key that is not a method. */
-		p->methods |= model_method_of(&r, json_key(v)) & (METHOD_OTHER - 1);
+		p->methods |= model_method_of(r, json_key(v)) & (METHOD_OTHER - 1);
 		if (!p->multi_segment)
-			p->multi_segment = multi_segment_find(a, root, v, template);
+			p->multi_segment = multi_segment_find(r, v, template);
 	}
 	if (p->multi_segment)
 		p->reach = shape_cut(a, p->shape, parameter_segment(a, template, p->multi_segment));
@@ -113,9 +112,10 @@ static struct served_path *path_read(
 void removed_note_marks(struct draft *d, const struct json *root)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
+	struct reader r = { .a = a, .root = root, .has_query = true };
 
 	json_foreach (item, json_get(root, "paths")) {
-		const struct served_path *p = path_read(a, root, item);
+		const struct served_path *p = path_read(&r, item);
 		struct served_path *kept;
 
 		if (!p || !p->multi_segment || map_get(&d->marked_paths, span_of(p->shape)))
@@ -131,9 +131,10 @@ void removed_note_marks(struct draft *d, const struct json *root)
 static struct served_paths paths_of(struct arena *a, const struct json *root)
 {
 	struct served_paths all = { 0 };
+	struct reader r = { .a = a, .root = root, .has_query = true };
 
 	json_foreach (item, json_get(root, "paths")) {
-		struct served_path *p = path_read(a, root, item), *twin;
+		struct served_path *p = path_read(&r, item), *twin;
 
 		if (!p)
 			continue;
@@ -345,15 +346,14 @@ void removed_hide(struct model *m)
 	struct reader *r = &m->reader;
 	const struct place list =
 		place_get(r, (struct place){ .path = "", .at = r->root }, EXTENSION);
-	struct map by_shape = { 0 };
+	struct map by_shape;
 	size_t i = 0;
 
 	if (!list.at || m->paths.n == 0)
 		return;
 	if (!json_is_array(list.at))
 		reader_refuse(r, "InvalidSetting", list, "expected a list such as [GET /export]");
-	vec_foreach (struct model_path *, p, &m->paths)
-		map_set(r->a, &by_shape, span_of(contract_template_shape(r->a, p->template)), p);
+	by_shape = model_paths_by_shape(r->a, m);
 	json_foreach (v, list.at)
 		route_hide(m, place_element(r, list, i++, v), &by_shape);
 	if (m->paths.n > CONTRACT_MAX_OPERATIONS)

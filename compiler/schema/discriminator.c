@@ -231,6 +231,17 @@ static void mapping_add(struct reading *d, struct located schema, bool has_alter
 			RANK_MAPPING);
 }
 
+bool enum_is_shorter(const struct json *x, const struct json *y)
+{
+	x = json_first(x);
+	y = json_first(y);
+	while (x && y) {
+		x = json_next(x);
+		y = json_next(y);
+	}
+	return y != NULL;
+}
+
 struct enum_search {
 	const struct json *shortest; /* an enum, or a const */
 	int visits;
@@ -249,7 +260,7 @@ static void enum_find(
 
 	if (!v || s->visits++ > MAX_VISITS)
 		return;
-	if (!property && own && (!s->shortest || json_len(own) < json_len(s->shortest)))
+	if (!property && own && (!s->shortest || enum_is_shorter(own, s->shortest)))
 		s->shortest = own;
 	if (property) {
 		part.place.at = json_path(v, "properties", property, NULL);

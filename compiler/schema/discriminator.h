@@ -39,4 +39,8 @@ struct subtypes {
 bool discriminator_read(struct resources *all, struct subtypes *subtypes, struct located schema,
 	struct discriminator_table *ret);
 
+/* Compares the lengths of two enums in the time that the shorter one takes, because each subtype
+ * may inherit an enum with the values of all. */
+bool enum_is_shorter(const struct json *x, const struct json *y);
+
 #endif

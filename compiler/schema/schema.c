@@ -199,7 +199,7 @@ struct contract_schema *schemas_list(const struct schemas *all, size_t *ret_n)
 
 bool schema_is_file(struct reader *r, const struct json *schema)
 {
-	schema = reference_followed(r->a, r->root, schema);
+	schema = reference_followed(r, schema);
 	return str_eq(json_get_str(schema, "type"), "file") ||
 	       str_eq(json_get_str(schema, "format"), "binary");
 }

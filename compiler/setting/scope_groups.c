@@ -64,7 +64,7 @@ static void schemes_read(struct reader *r, struct place schemes, struct json *al
 		struct place scheme = place_member(r, schemes, v);
 		struct place flows;
 
-		scheme.at = reference_followed(r->a, r->root, v);
+		scheme.at = reference_followed(r, v);
 		flows = place_get(r, scheme, "flows");
 		bindings_read(r, scheme, all);
 		if (!json_is_object(flows.at))

@@ -20,12 +20,16 @@ struct place security_schemes_place(struct reader *r)
 struct place security_scheme_declared(struct reader *r, const char *name)
 {
 	const struct place root = { .path = "", .at = r->root };
-	struct place p = place_get(r, security_schemes_place(r), name);
+	const struct place schemes = security_schemes_place(r);
+	const struct json *declared = reference_get(r, schemes.at, name);
+	struct place p;
 
 	/* The original's operator wrote them at the root. */
-	if (!p.at)
+	if (declared)
+		p = place_member(r, schemes, declared);
+	else
 		p = place_get(r, place_get(r, root, "securitySchemes"), name);
-	p.at = reference_followed(r->a, r->root, p.at);
+	p.at = reference_followed(r, p.at);
 	return p;
 }
 

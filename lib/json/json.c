@@ -7,6 +7,10 @@
 #include "lib/base/str.h"
 #include "lib/json/node.h"
 
+enum {
+	MAX_SEARCHED = 64, /* json_equal sorts the members of larger objects */
+};
+
 const struct json *json_get(const struct json *object, const char *key)
 {
 	if (!cJSON_IsObject(raw_const(object)))
@@ -165,6 +169,21 @@ const struct json *json_next(const struct json *member)
 	return (const struct json *)raw_const(member)->next;
 }
 
+/* Compares two objects of the same size by sorting their members. */
+static bool large_objects_are_equal(const struct json *x, const struct json *y)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	size_t n;
+	const cJSON **of_x = json_sorted(a, raw_const(x), &n);
+	const cJSON **of_y = json_sorted(a, raw_const(y), &n);
+
+	for (size_t i = 0; i < n; i++)
+		if (strcmp(of_x[i]->string, of_y[i]->string) != 0 ||
+			!json_equal((const struct json *)of_x[i], (const struct json *)of_y[i]))
+			return false;
+	return true;
+}
+
 /* cJSON_Compare visits each member of an object twice, which doubles the time with each level. */
 bool json_equal(const struct json *x, const struct json *y)
 {
@@ -175,6 +194,8 @@ bool json_equal(const struct json *x, const struct json *y)
 		return cJSON_Compare(raw_const(x), raw_const(y), 1);
 	if (json_len(x) != json_len(y))
 		return false;
+	if (are_objects && json_at(x, MAX_SEARCHED))
+		return large_objects_are_equal(x, y);
 	json_foreach (member, x) {
 		const bool is_in_order =
 			!are_objects || strcmp(json_key(member), json_key(next)) == 0;

@@ -50,6 +50,32 @@ static bool router_moves_a_url(char *added, char *old, const struct vec *urls)
 	return false;
 }
 
+/* Asserts that the indexed search finds the same paths as a comparison with each template. */
+static void search_check(struct arena *a, const struct vec *templates)
+{
+	struct diff d = { .a = a, .budget = { .steps = INT64_MAX, .max_used = SIZE_MAX } };
+	struct model all = { 0 };
+
+	vec_foreach (char *, template, templates) {
+		struct model_path *path = arena_alloc(a, sizeof(*path));
+
+		path->template = template;
+		vec_add(a, &all.paths, path);
+	}
+	const struct added_paths added = paths_added(a, &(struct model){ 0 }, &all);
+
+	vec_foreach (const char *, old, templates) {
+		const struct vec paths = paths_shadowing(&d, &added, old);
+		struct vec found = { 0 };
+
+		vec_foreach (const struct model_path *, path, &paths)
+			vec_add(a, &found, arena_dup(a, path->template));
+		vec_foreach (const char *, other, templates)
+			if (template_shadows(other, old) != vec_has_str(&found, other))
+				fail_msg("new %s, old %s: paths_shadowing disagrees", other, old);
+	}
+}
+
 static void a_path_shadows_another_exactly_if_the_router_moves_a_url(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -67,6 +93,7 @@ static void a_path_shadows_another_exactly_if_the_router_moves_a_url(void **stat
 						    router_moves_a_url(added, old, &urls))
 				fail_msg("new %s, old %s: template_shadows returns %d", added, old,
 					template_shadows(added, old));
+	search_check(a, &templates);
 }
 
 int main(void)

@@ -182,6 +182,23 @@ static void deeply_nested_objects_are_compared(void **state UNUSED)
 	assert_false(json_equal(x, other));
 }
 
+static void large_objects_are_equal_in_any_order(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct json *x = json_object(a), *y = json_object(a);
+
+	for (int i = 0; i <= 100; i++) {
+		json_set_int(a, x, arena_printf(a, "%d", i), i);
+		json_set_int(a, y, arena_printf(a, "%d", 100 - i), 100 - i);
+	}
+	assert_true(json_equal(x, y));
+	json_set_int(a, y, "99", 0);
+	assert_false(json_equal(x, y));
+	json_remove(y, "99");
+	json_set_int(a, y, "other", 99);
+	assert_false(json_equal(x, y));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -201,6 +218,7 @@ int main(void)
 		cmocka_unit_test(pruning_removes_null_members_at_every_depth),
 		cmocka_unit_test(setting_replaces_and_null_removes),
 		cmocka_unit_test(deeply_nested_objects_are_compared),
+		cmocka_unit_test(large_objects_are_equal_in_any_order),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
