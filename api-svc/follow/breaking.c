@@ -15,6 +15,15 @@
 
 enum {
 	MAX_COMPARISON_BYTES = 64 * 1024 * 1024,
+	MAX_COMPARISON_S =
+		30, /* after that time, a comparison without a result has been interrupted */
+};
+
+/* The two documents of a comparison. */
+struct release {
+	struct inputs in;
+	struct span stored;
+	struct fetched fetched;
 };
 
 static const struct json *annotation_read(struct arena *a, const struct json *config_map)
@@ -50,12 +59,29 @@ static const char *changes_find(
 	return found.errors > 0 ? diagnostics_errors(in->arena, &found) : NULL;
 }
 
-const char *breaking_compare(const struct inputs *in, const struct json *config_map,
-	struct span stored, const struct fetched *fetched)
+static void release_compare(const void *arg, struct json *config_map)
+{
+	const struct release *release = arg;
+	struct arena *a = release->in.arena;
+	struct json *result = json_format(a, "{'previous':%s}", release->fetched.stored_sha256);
+	const char *reason;
+	const char *changes =
+		changes_find(&release->in, release->stored, release->fetched.text, &reason);
+
+	if (changes) {
+		json_set_str(a, result, "reason", reason);
+		json_set_str(a, result, "message", utf8_repair(a, changes));
+	}
+	json_set_str(a, json_sub(a, json_sub(a, config_map, "metadata"), "annotations"),
+		ANNOTATION_COMPARISON, json_text(a, result));
+}
+
+struct plan_amendment breaking_prepare(const struct inputs *in, const struct json *config_map,
+	struct span stored, const struct fetched *fetched, struct json *annotations)
 {
 	struct arena *a = in->arena;
 	const char *previous = json_get_str(annotation_read(a, config_map), "previous");
-	const char *reason = NULL, *changes = NULL;
+	struct plan_amendment comparison = { 0 };
 	struct json *result = json_object(a);
 
 	if (str_eq(fetched->sha256, previous)) {
@@ -63,15 +89,31 @@ const char *breaking_compare(const struct inputs *in, const struct json *config_
 		 * again is compared and not taken for a rollback. */
 		previous = NULL;
 	} else if (fetched->is_changed) {
+		struct release *release = arena_alloc(a, sizeof(*release));
+
+		*release = (struct release){ *in, stored, *fetched };
+		comparison = (struct plan_amendment){ release_compare, release };
 		previous = fetched->stored_sha256;
-		changes = changes_find(in, stored, fetched->text, &reason);
+		json_set_str(a, result, "reason", REASON_NOT_COMPARED);
+		json_set_str(a, result, "message",
+			"the comparison was interrupted, and is not repeated; review the changes yourself");
+		json_set_int(a, result, "pendingUntil", in->world->now_s + MAX_COMPARISON_S);
 	}
 	json_set_str(a, result, "previous", previous);
-	if (changes) {
-		json_set_str(a, result, "reason", reason);
-		json_set_str(a, result, "message", utf8_repair(a, changes));
-	}
-	return json_text(a, result);
+	json_set_str(a, annotations, ANNOTATION_COMPARISON, json_text(a, result));
+	return comparison;
+}
+
+struct check breaking_await(const struct world *w, const struct json *config_map, struct check ok)
+{
+	const int64_t left_s =
+		json_get_int(annotation_read(w->arena, config_map), "pendingUntil", 0) - w->now_s;
+
+	if (left_s <= 0)
+		return ok;
+	return check_again(check_progressing(w->arena, COND_DOCUMENT_FETCHED, REASON_PROGRESSING,
+				   "the document is being compared with the previous one"),
+		left_s);
 }
 
 void breaking_report(struct plan *p, const struct json *config_map)

@@ -233,15 +233,16 @@ static const char *document_store(
 	json_set_str(a, annotations, ANNOTATION_SOURCE, source_hash(a, s, bytes));
 	json_set_str(a, annotations, ANNOTATION_PORT, arena_printf(a, "%lld", (long long)s->port));
 	json_set_str(a, annotations, ANNOTATION_PREFIX, fetched.path_prefix);
-	json_set_str(a, annotations, ANNOTATION_COMPARISON,
-		breaking_compare(in, stored_map(p->world), stored_bytes(p->world), &fetched));
-	plan_apply(p,
+	const struct plan_amendment comparison = breaking_prepare(
+		in, stored_map(p->world), stored_bytes(p->world), &fetched, annotations);
+
+	plan_apply_and_amend(p,
 		json_format(a,
 			"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'name':%s,'annotations':%j},"
 			"%s:{'" ENTRY "':%s}}",
 			stored_name(p->world), annotations, is_packed ? "binaryData" : "data",
 			is_packed ? base64_encode(a, bytes.at, bytes.n) : text),
-		PLAN_UNOWNED);
+		PLAN_UNOWNED, comparison);
 	return NULL;
 }
 
@@ -296,6 +297,8 @@ void follow_apply(struct plan *p, struct inputs *in)
 	c = stored_check(p->world, in->api.from_service, &s);
 	if (!c.type) /* a fetch was due, so there is a response to process */
 		c = response_apply(p, in, &s);
+	if (c.state == CHECK_OK)
+		c = breaking_await(p->world, stored_map(p->world), c);
 	plan_check(p, c.state == CHECK_OK ? prefix_check(p->world, &s, c) : c);
 	/* While a new document is being stored, the result for the old one is obsolete. */
 	if (c.state != CHECK_PROGRESSING)

@@ -78,7 +78,8 @@ static void adopt(struct plan *p, struct json *body, unsigned int flags)
 			w->traceparent);
 }
 
-static void add_apply(struct plan *p, struct json *body, unsigned int flags, const char *salt)
+static struct plan_apply *add_apply(
+	struct plan *p, struct json *body, unsigned int flags, const char *salt)
 {
 	struct plan_apply *apply = arena_alloc(p->arena, sizeof(*apply));
 	struct json *meta = json_sub(p->arena, body, "metadata");
@@ -88,14 +89,21 @@ static void add_apply(struct plan *p, struct json *body, unsigned int flags, con
 		json_set_str(p->arena, meta, "namespace", p->world->root_ref.ns);
 	if (!(flags & PLAN_FOREIGN))
 		adopt(p, body, flags);
-	*apply = (struct plan_apply){ body, flags, salt };
+	*apply = (struct plan_apply){ body, flags, .salt = salt };
 	if (!p->refusal)
 		vec_add(p->arena, &p->applies, apply);
+	return apply;
 }
 
 void plan_apply(struct plan *p, struct json *body, unsigned int flags)
 {
 	add_apply(p, body, flags, NULL);
+}
+
+void plan_apply_and_amend(
+	struct plan *p, struct json *body, unsigned int flags, struct plan_amendment amendment)
+{
+	add_apply(p, body, flags, NULL)->amendment = amendment;
 }
 
 void plan_apply_secret(struct plan *p, struct json *body, const struct json *source)

@@ -44,10 +44,17 @@ enum plan_apply_flags {
  * this plan creates. With PLAN_CREATE or PLAN_LATE. */
 #define PLAN_CREATED_UID "(created)"
 
+/* A pure computation that completes an object's body after the body has been written once. */
+struct plan_amendment {
+	void (*run)(const void *arg, struct json *body);
+	const void *arg;
+};
+
 struct plan_apply {
 	struct json *body;
 	unsigned int flags;
-	const char *salt; /* of the hash in status.children; NULL: none */
+	const char *salt;		 /* of the hash in status.children; NULL: none */
+	struct plan_amendment amendment; /* `run` is NULL if there is none */
 };
 
 struct plan_event {
@@ -110,6 +117,13 @@ void plan_apply(struct plan *p, struct json *body, unsigned int flags);
  * the hash is salted with the source's uid, which they cannot read. source may be NULL.
  * It is PLAN_URGENT, because it may take access away. */
 void plan_apply_secret(struct plan *p, struct json *body, const struct json *source);
+
+/* Works like plan_apply, but writes the object twice: as it is, and again after the amendment. If
+ * the amendment kills the process, the next reconcile finds the first version, and can go on
+ * without repeating it (ADR 150). */
+void plan_apply_and_amend(
+	struct plan *p, struct json *body, unsigned int flags, struct plan_amendment amendment);
+
 void plan_delete(struct plan *p, struct ref ref, const char *uid);
 
 /* NULL: the plan does not apply that object. */

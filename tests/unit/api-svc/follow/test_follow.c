@@ -3,6 +3,7 @@
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/plan/plan.h"
 #include "lib/plan/world.h"
 #include "lib/svc/service.h"
 #include "tests/support/served.h"
@@ -477,6 +478,57 @@ static void a_scope_that_the_document_drops_is_only_reported(void **state UNUSED
 	served_says(s, "BreakingChanges", "needs other credentials or scopes");
 }
 
+static struct {
+	const struct service *service;
+	jmp_buf restart;
+	int count;
+} crashes;
+
+static void comparison_crash(const void *arg UNUSED, struct json *body UNUSED)
+{
+	crashes.count++;
+	longjmp(crashes.restart, 1);
+}
+
+/* Works like api-svc, except that no comparison returns. */
+static bool reconcile_crashing(const struct world *w, struct plan *p, struct err *err)
+{
+	const bool ok = crashes.service->reconcile(w, p, err);
+
+	vec_foreach (struct plan_apply *, apply, &p->applies)
+		if (apply->amendment.run)
+			apply->amendment.run = comparison_crash;
+	return ok;
+}
+
+static void release_until_crash(struct served *s, const char *document)
+{
+	if (setjmp(crashes.restart) == 0)
+		release(s, document);
+}
+
+static void a_comparison_that_kills_the_process_is_not_repeated(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_following(a, FIRST);
+	struct service crashing = *s->rt.service;
+	const char *first = digest(s);
+
+	crashes.service = s->rt.service;
+	crashing.reconcile = reconcile_crashing;
+	s->rt.service = &crashing;
+	release_until_crash(s, ONLY_Y);
+	assert_int_equal(crashes.count, 1);
+	s->rt.service = crashes.service;
+	served_settle(s);
+	assert_string_not_equal(digest(s), first);
+	served_says(s, "DocumentFetched", "is being compared");
+	served_assert_lacks(s, served_status(s, "conditions"), "BreakingChanges");
+	served_reconcile_after(s, 30);
+	served_says(s, "DocumentFetched", "True Fetched");
+	served_says(s, "BreakingChanges", "the comparison was interrupted");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -499,6 +551,7 @@ int main(void)
 		cmocka_unit_test(guards_are_checked_where_documents_are_not_compared),
 		cmocka_unit_test(an_overlay_loses_no_operation_either),
 		cmocka_unit_test(a_scope_that_the_document_drops_is_only_reported),
+		cmocka_unit_test(a_comparison_that_kills_the_process_is_not_repeated),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
