@@ -220,8 +220,9 @@ static void show_traffic(struct str *s, const struct contract_api *api)
 		str_addf(s, "    source ranges: %zu allowed, %zu denied\n",
 			api->source_ranges->allow.texts.n, api->source_ranges->deny.texts.n);
 	if (api->authorization)
-		str_addf(s, "    authorization by %s, timeout %u ms\n", api->authorization->url,
-			api->authorization->timeout_ms);
+		str_addf(s, "    %s by %s, timeout %u ms\n",
+			api_uses_forward_auth(api) ? "forward authentication" : "authorization",
+			api->authorization->url, api->authorization->timeout_ms);
 	show_headers(s, "request", api->request_headers);
 	show_headers(s, "response", api->response_headers);
 	str_add(s, api->compresses ? "    responses compressed\n" : "");

@@ -11,6 +11,7 @@
 #include <strings.h>
 
 #include "compiler/openapi/cors.h"
+#include "compiler/setting/authorization.h"
 #include "compiler/setting/merge.h"
 #include "compiler/setting/rule.h"
 #include "compiler/setting/setting.h"
@@ -207,6 +208,9 @@ static const struct json *origin_add(
 
 	if (!value)
 		return NULL;
+	/* Older gateways would merge even those members by key that do not apply here. */
+	if (s->path && str_eq(s->row->field, "authorization"))
+		authorization_raise_need(s->m->reader.a, value, &s->m->policy_need);
 	o = arena_alloc(s->m->reader.a, sizeof(*o));
 	*o = (struct setting_origin){ .value = value,
 		.policy = p->name,

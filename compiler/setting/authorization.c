@@ -2,10 +2,28 @@
 
 #include "compiler/setting/value.h"
 #include "gateway/core/auth/authorization.h"
+#include "gateway/core/auth/forward_auth.h"
+#include "gateway/core/http/header.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+
+enum {
+	FORWARD_STAGE_VERSION = 6,
+};
+
+/* The members of forward authentication. They decide how the service's response is read. */
+static const char *const forward_members[] = { "protocol", "responseHeaders", "signInUrl" };
+
+static enum authorization_protocol protocol_read(struct reader *r, struct place p)
+{
+	if (str_eq(json_str(p.at), "forward"))
+		return AUTHORIZATION_FORWARD;
+	if (p.at && !str_eq(json_str(p.at), "opa"))
+		value_refuse(r, p, "opa or forward");
+	return AUTHORIZATION_OPA;
+}
 
 static void url_read(struct reader *r, struct place p, struct contract_authorization *service)
 {
@@ -14,12 +32,42 @@ static void url_read(struct reader *r, struct place p, struct contract_authoriza
 	service->url = json_str(p.at);
 	if (!service->url)
 		value_refuse(r, p, "a URL such as http://opa:8181/v1/data/orders");
-	else if (!contract_target_parse(r->a, service->url, &service->target, &err))
+	else if (!authorization_url_parse(r->a, service, &err))
 		reader_refuse(r, "InvalidSetting", p, "%s", err.msg);
 }
 
-static void headers_read(struct reader *r, struct place p, struct contract_words *ret)
+/* Returns why a list must not have this header, or NULL. */
+typedef const char *header_error_fn(const struct setting *s, const char *name);
+
+static const char *request_header_error(const struct setting *s, const char *name)
 {
+	const enum authorization_protocol protocol = s->m->contract.authorization->protocol;
+
+	/* A merged list may have been written for OPA. That must not block a policy, so the gateway
+	 * skips such a header instead. */
+	if (protocol == AUTHORIZATION_FORWARD && !s->r->is_after_policies &&
+		forward_auth_header_is_reserved(name))
+		return "is reserved for the gateway, which describes the call itself; remove it";
+	return authorization_header_error(name, protocol);
+}
+
+static const char *response_header_error(const struct setting *s UNUSED, const char *name)
+{
+	return authorization_response_header_error(name);
+}
+
+static bool headers_contain(const struct contract_words *headers, const char *name)
+{
+	for (size_t i = 0; i < headers->n; i++)
+		if (header_names_match(span_of(headers->at[i]), span_of(name)))
+			return true;
+	return false;
+}
+
+static void headers_read(
+	const struct setting *s, struct place p, header_error_fn *error, struct contract_words *ret)
+{
+	struct reader *r = s->r;
 	size_t i = 0;
 
 	if ((json_is_array(p.at) && json_len(p.at) == 0) ||
@@ -32,25 +80,67 @@ static void headers_read(struct reader *r, struct place p, struct contract_words
 
 		if (!name)
 			value_refuse(r, at, "a header name");
-		else if (authorization_header_error(name))
-			reader_refuse(r, "InvalidSetting", at, "\"%.60s\" %s", name,
-				authorization_header_error(name));
-		else
+		else if (error(s, name))
+			reader_refuse(
+				r, "InvalidSetting", at, "\"%.60s\" %s", name, error(s, name));
+		else if (!api_uses_forward_auth(&s->m->contract) || !headers_contain(ret, name))
 			ret->at[ret->n++] = str_lower(r->a, name);
 	}
 }
 
+static void forward_members_read(const struct setting *s, struct contract_authorization *service)
+{
+	const struct place headers = place_get(s->r, s->p, "responseHeaders");
+	const struct place sign_in = place_get(s->r, s->p, "signInUrl");
+	struct err err;
+
+	if (service->protocol != AUTHORIZATION_FORWARD && (headers.at || sign_in.at))
+		reader_refuse(s->r, "InvalidSetting", headers.at ? headers : sign_in,
+			"applies only to forward authentication; set protocol: forward, or remove it");
+	headers_read(s, headers, response_header_error, &service->response_headers);
+	service->sign_in_url = json_str(sign_in.at);
+	if (sign_in.at && !service->sign_in_url)
+		value_refuse(s->r, sign_in, "a URL such as https://login.example/oauth2/start");
+	else if (sign_in.at &&
+		 !authorization_sign_in_url_check(s->r->a, service->sign_in_url, &err))
+		reader_refuse(s->r, "InvalidSetting", sign_in, "%s", err.msg);
+}
+
+void authorization_raise_need(struct arena *a, const struct json *value, struct stage_need *need)
+{
+	for (size_t i = 0; i < ARRAY_LEN(forward_members); i++)
+		if (json_get(value, forward_members[i]))
+			stage_need_raise(need, FORWARD_STAGE_VERSION,
+				arena_printf(a, "authorization.%s", forward_members[i]));
+}
+
 void authorization_read_setting(const struct setting *s)
 {
-	static const char *const known[] = { "url", "timeoutMs", "headers", NULL };
+	static const char *const known[] = { "url", "timeoutMs", "headers", "protocol",
+		"responseHeaders", "signInUrl", NULL };
 	const struct place timeout = place_get(s->r, s->p, "timeoutMs");
 	struct contract_authorization *service = arena_alloc(s->r->a, sizeof(*service));
 
 	if (!value_is_object(s->r, s->p, known))
 		return;
+	s->m->contract.authorization = service;
+	service->protocol = protocol_read(s->r, place_get(s->r, s->p, "protocol"));
 	url_read(s->r, place_get(s->r, s->p, "url"), service);
 	service->timeout_ms = timeout.at ? value_integer(s->r, timeout, 1, AUTHORIZATION_MAX_MS)
 					 : AUTHORIZATION_DEFAULT_MS;
-	headers_read(s->r, place_get(s->r, s->p, "headers"), &service->headers);
-	s->m->contract.authorization = service;
+	headers_read(s, place_get(s->r, s->p, "headers"), request_header_error, &service->headers);
+	forward_members_read(s, service);
+	authorization_raise_need(s->r->a, s->p.at, &s->m->need);
+}
+
+void authorization_check_jwt(struct model *m, const char *jwt_header)
+{
+	const struct contract_authorization *service = m->contract.authorization;
+
+	if (service && headers_contain(&service->response_headers, jwt_header))
+		reader_refuse(&m->reader, "InvalidSetting",
+			place_get(&m->reader, setting_place(m, NULL, "x-apim-authorization"),
+				"responseHeaders"),
+			"\"%.60s\" is reserved for the gateway's backend JWT; remove this entry",
+			jwt_header);
 }

@@ -1,5 +1,6 @@
 #include "compiler/setting/headers.h"
 
+#include "compiler/setting/authorization.h"
 #include "compiler/setting/value.h"
 #include "gateway/core/http/header.h"
 #include "gateway/core/http/header_rules.h"
@@ -186,6 +187,7 @@ void headers_check_jwt(struct model *m, const char *jwt_header)
 {
 	const struct header_rules *rules = m->contract.request_headers;
 
+	authorization_check_jwt(m, jwt_header);
 	if (rules && rules_set_header(rules, jwt_header))
 		reader_refuse(&m->reader, "InvalidSetting",
 			place_get(&m->reader, setting_place(m, NULL, "x-apim-headers"), "request"),

@@ -107,11 +107,30 @@ static struct json *values_merge(
 	return merged;
 }
 
+/* Returns the members of a weaker `authorization` that also apply to the stronger one's URL. The
+ * protocol is never among them: read as forward authentication, OPA's 200 would admit everybody. */
+static const struct json *authorization_remainder(
+	struct arena *a, const struct json *weak, const struct json *strong)
+{
+	struct json *rest = json_dup(a, weak);
+
+	json_remove(rest, "protocol");
+	json_remove(rest, "responseHeaders");
+	json_remove(rest, "signInUrl");
+	/* The headers for forward authentication are credentials, which OPA must not get. */
+	if (str_eq(json_get_str(weak, "protocol"), "forward") &&
+		!str_eq(json_get_str(strong, "protocol"), "forward"))
+		json_remove(rest, "headers");
+	return rest;
+}
+
 const struct json *policy_merge(
 	struct arena *a, const char *field, const struct json *weak, const struct json *strong)
 {
 	if (!weak || !strong)
 		return weak ? weak : strong;
+	if (str_eq(field, "authorization")) /* every valid source has a URL */
+		weak = authorization_remainder(a, weak, strong);
 	if (str_eq(field, "headers") && json_is_object(weak) && json_is_object(strong)) {
 		struct json *rest = json_dup(a, weak);
 

@@ -11,6 +11,7 @@
 #   mkdocs    builds the manual's site: from PyPI
 #   helm      packages and installs the chart: from conda-forge
 #   opa       Open Policy Agent, an authorization service: from conda-forge
+#   oauth2-proxy  a service for forward authentication: from conda-forge
 #   cosign    signs releases: from conda-forge
 #   syft      lists the components of an image, to check our lists: from conda-forge
 #   actionlint  checks the workflow that publishes a release: from conda-forge
@@ -72,6 +73,8 @@ HELM=kubernetes-helm-4.2.0-h519d9b9_0
 HELM_SHA256=3ffe57d53a8e727ac8c896efad0c2cd334bda2aa9d79332a0b63beccbbff693b
 OPA=opa-1.17.0-hfc2019e_0
 OPA_SHA256=e3ce2cdba5e28141de81e466294c083f4e2266ebff2c50ebc7e9e4bd6cc235b6
+OAUTH2_PROXY=oauth2-proxy-7.15.1-ha8f183a_0
+OAUTH2_PROXY_SHA256=8783036839c1f9ea9bf7225aa0c2ac33243628e574385eea63865077d99835f5
 COSIGN=cosign-3.0.4-ha1ccbab_0
 COSIGN_SHA256=047e710de2ebe65c847d811f9f9d8cc39fec1ecca160ef2d38522bd5e825793b
 SYFT=syft-1.44.0-hfc2019e_0
@@ -163,6 +166,7 @@ install_from_conda() { # FOLDER PACKAGE SHA256
 }
 install_helm() { install_from_conda "$1" "$HELM" "$HELM_SHA256"; }
 install_opa() { install_from_conda "$1" "$OPA" "$OPA_SHA256"; }
+install_oauth2-proxy() { install_from_conda "$1" "$OAUTH2_PROXY" "$OAUTH2_PROXY_SHA256"; }
 install_traefik() { install_from_conda "$1" "$TRAEFIK" "$TRAEFIK_SHA256"; }
 # module_fetch MODULE SUM: prints the folder of a Go module.
 module_fetch() { "$here/go.sh" >&2 && GOWORK=off go mod download -json "$1" | jq -er --arg sum "$2" 'select(.Sum == $sum).Dir'; }
@@ -303,6 +307,7 @@ for name in "${names[@]}"; do
 	schemathesis) key=$(key_of "$SCHEMATHESIS" "$(python3 -V)") ;;
 	helm) key=$(key_of "$HELM_SHA256") ;;
 	opa) key=$(key_of "$OPA_SHA256") ;;
+	oauth2-proxy) key=$(key_of "$OAUTH2_PROXY_SHA256") ;;
 	traefik) key=$(key_of "$TRAEFIK_SHA256") ;;
 	gateway-api) key=$(key_of "$GATEWAY_API_SUM") ;;
 	streams) key=$(key_of "${STREAMS[@]}" "$(python3 -V)") ;;

@@ -450,7 +450,7 @@ void core_decide(
 		i++;
 	if (i == ARRAY_LEN(steps))
 		forward(&d);
-	else
+	else if (!ret->authorization) /* the service's denial has its own challenges */
 		challenges_add(&d);
 	if (d.mcp)
 		mcp_conclude(&d);

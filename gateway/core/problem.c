@@ -45,7 +45,8 @@ void problem_convert(struct arena *a, struct verdict *v)
 	const struct refusal_row *row = &refusals[v->refusal];
 	const char *detail = v->description;
 
-	if (v->refusal == REFUSAL_NONE)
+	/* A refusal may be a redirect to a sign-in, which has no body. */
+	if (v->refusal == REFUSAL_NONE || v->status < 400)
 		return;
 	if (!detail)
 		detail = arena_dupn(a, v->body.at, v->body.n);

@@ -275,6 +275,10 @@ const struct refusal_row refusals[REFUSALS] = {
 		.code = 900908,
 		.reason = "authorization service failed",
 		.description = "The authorization service gave no decision about this call" },
+	[REFUSAL_SIGN_IN_REQUIRED] = { .status = 401,
+		.code = 900902,
+		.reason = "sign-in required",
+		.description = "The authorization service requires a sign-in" },
 
 	/* Bodies. */
 	[REFUSAL_BODY_TOO_LARGE] = { .status = 413, .code = 413, .reason = "body too large" },

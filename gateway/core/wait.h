@@ -59,6 +59,8 @@ struct wait {
 		struct {
 			struct span path;
 			struct span claims; /* JSON */
+			const char *host;   /* this and the next only for forward authentication */
+			const char *uri;
 			const struct authorization *result;
 		} authorization;
 		struct {

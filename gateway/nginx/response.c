@@ -6,6 +6,7 @@
 #include "gateway/core/auth/revoked.h"
 #include "gateway/core/fault.h"
 #include "gateway/core/http/header_rules.h"
+#include "gateway/nginx/auth/authorization.h"
 #include "gateway/nginx/body/body.h"
 #include "gateway/nginx/body/compression.h"
 #include "gateway/nginx/body/unread_body.h"
@@ -306,6 +307,8 @@ static const struct {
 	{ cors_add, ALL },
 	{ deprecation_add, ALL },
 	{ header_rules_apply, ALL },
+	{ authorization_add_cookies,
+		ALL }, /* after the cache and the hooks, which must not see them */
 	{ compression_choose, ALL },
 	{ revision_add, ALL },
 	{ grpc_answer, ALL },

@@ -2,8 +2,12 @@
  * builds the JSON query and interprets the response; the nginx module does the I/O. */
 #include "gateway/core/auth/authorization.h"
 
+#include <ctype.h>
+
+#include "gateway/core/auth/place.h"
 #include "gateway/core/contract/field.h"
 #include "gateway/core/decision.h"
+#include "gateway/core/fault.h"
 #include "gateway/core/http/header.h"
 #include "gateway/core/http/header_rules.h"
 #include "lib/base/arena.h"
@@ -13,12 +17,64 @@
 
 /* ---- in the contract ---- */
 
-const char *authorization_header_error(const char *name)
+/* Parses a URL that may have a query. The target gets the part before the query. */
+static bool url_with_query_parse(
+	struct arena *a, const char *url, struct contract_target *ret, struct err *err)
+{
+	if (strchr(url, '$'))
+		return err_set(err, ERR_INVALID,
+			"\"%.200s\": variables are not supported; write a fixed URL", url);
+	if (strlen(url) > CONTRACT_MAX_TEXT || strpbrk(url, " #") ||
+		!span_is_printable(span_of(url)))
+		return err_set(err, ERR_INVALID,
+			"\"%.200s\": expected a URL of up to %d ASCII characters, without spaces or a fragment",
+			url, CONTRACT_MAX_TEXT);
+	return contract_target_parse(a, arena_dupn(a, url, strcspn(url, "?")), ret, err);
+}
+
+bool authorization_url_parse(
+	struct arena *a, struct contract_authorization *service, struct err *err)
+{
+	struct contract_target *to = &service->target;
+	const char *query = service->url + strcspn(service->url, "?");
+	const bool ok = service->protocol == AUTHORIZATION_FORWARD
+				? url_with_query_parse(a, service->url, to, err)
+				: contract_target_parse(a, service->url, to, err);
+
+	if (!ok)
+		return false;
+	/* to->path is stored without the URL's trailing slash. */
+	service->request_target = arena_printf(
+		a, "%s%s%s", to->path, !*to->path || str_ends(to->url, "/") ? "/" : "", query);
+	return true;
+}
+
+bool authorization_sign_in_url_check(struct arena *a, const char *url, struct err *err)
+{
+	struct contract_target unused;
+
+	if (strstr(url, "?rd=") || strstr(url, "&rd="))
+		return err_set(err, ERR_INVALID,
+			"\"%.200s\": the gateway adds the parameter rd itself; remove it", url);
+	return url_with_query_parse(a, url, &unused, err);
+}
+
+const char *authorization_response_header_error(const char *name)
+{
+	/* Unlike a header rule, the service can supply a token without storing it in the API. */
+	if (str_eq_nocase(name, "authorization"))
+		return NULL;
+	return header_rule_name_error(name, HEADER_SET_IN_REQUEST);
+}
+
+const char *authorization_header_error(const char *name, enum authorization_protocol protocol)
 {
 	const struct span s = span_of(name);
 
 	if (s.n > HEADER_RULES_MAX_NAME || !header_name_is_valid(s))
 		return "is not a header name; use up to 128 letters, digits and hyphens";
+	if (protocol == AUTHORIZATION_FORWARD)
+		return NULL; /* each call decides which credentials the service gets */
 	if (header_names_match(s, span_of("authorization")) ||
 		header_names_match(s, span_of("proxy-authorization")))
 		return "carries the caller's credentials, which the service never gets; use input.claims";
@@ -32,11 +88,16 @@ bool authorization_finish(struct loader *l, void *object)
 	struct contract_authorization *service = object;
 
 	for (size_t i = 0; i < service->headers.n; i++)
-		if (authorization_header_error(service->headers.at[i]))
+		if (authorization_header_error(service->headers.at[i], service->protocol))
 			return field_bad(l, "headers", "no credentials and no reserved headers");
+	for (size_t i = 0; i < service->response_headers.n; i++)
+		if (authorization_response_header_error(service->response_headers.at[i]))
+			return field_bad(l, "responseHeaders", "no reserved headers");
+	if (service->sign_in_url &&
+		!authorization_sign_in_url_check(l->a, service->sign_in_url, l->err))
+		return err_wrap(l->err, "signInUrl");
 	l->c->asks_for_authorization = true;
-	return contract_target_parse(l->a, service->url, &service->target, l->err) ||
-	       err_wrap(l->err, "url");
+	return authorization_url_parse(l->a, service, l->err) || err_wrap(l->err, "url");
 }
 
 /* ---- the request ---- */
@@ -186,19 +247,75 @@ static const struct authorization *without_locked_headers(
 	return copy;
 }
 
+/* Returns the call's path and query, without credentials. The path is spelled as for the backend,
+ * so that "/%61dmin" cannot bypass the service's rule for "/admin". */
+static const char *call_uri(const struct decision *d)
+{
+	const struct route base_route = { .rest = span_of(d->route.api->base_path) };
+	const struct span base = route_forward(d->a, &base_route, span_of(""));
+	const struct span query =
+		place_strip_all(d->a, d->core->contract, KEY_IN_QUERY, d->target.query);
+	const struct span rest =
+		d->route.is_base_path ? query : route_forward(d->a, &d->route, query);
+
+	return arena_printf(d->a, "%.*s%.*s", (int)base.n, base.at, (int)rest.n, rest.at);
+}
+
+/* Returns the call's Host, or NULL if it is not a host and a port. With a character such as "?",
+ * the caller could change the path of the URL that the service judges. */
+static const char *call_host(const struct decision *d)
+{
+	struct span host;
+
+	if (decision_header(d, "host", &host) != 1 || host.n == 0)
+		return NULL;
+	for (size_t i = 0; i < host.n; i++)
+		if (!isalnum((unsigned char)host.at[i]) && !strchr("-._:[]", host.at[i]))
+			return NULL;
+	return arena_dupn(d->a, host.at, host.n);
+}
+
+/* Refuses the call with the status, Location and challenges of the service. */
+static bool denial_relay(struct decision *d, const struct authorization *result)
+{
+	struct answer_header *headers =
+		arena_alloc(d->a, (result->challenges.n + 1) * sizeof(*headers));
+	const bool is_redirect = result->status / 100 == 3;
+	struct verdict *v = d->verdict;
+
+	decision_refuse(d, is_redirect || result->status == 401 ? REFUSAL_SIGN_IN_REQUIRED
+								: REFUSAL_AUTHORIZATION_DENIED);
+	/* Clients of gRPC and MCP cannot sign in on a web page, so they keep the 401. */
+	if (is_redirect && !d->request->is_stream && !d->mcp)
+		fault_text(result->status, "", v);
+	v->headers = headers;
+	v->n_headers = 0;
+	if (result->location)
+		headers[v->n_headers++] = (struct answer_header){ "Location", result->location };
+	vec_foreach (const char *, challenge, &result->challenges)
+		headers[v->n_headers++] = (struct answer_header){ "WWW-Authenticate", challenge };
+	return false;
+}
+
 /* Returns false if the request is refused, or still has to wait for the service's response. */
 bool service_allows_call(struct decision *d)
 {
 	struct wait w = { .kind = WAIT_AUTHORIZATION,
 		.authorization = { .path = d->target.path, .claims = claims_of(d) } };
 
+	if (api_uses_forward_auth(d->verdict->api)) {
+		w.authorization.host = call_host(d);
+		w.authorization.uri = call_uri(d);
+		if (!w.authorization.host)
+			return decision_refuse(d, REFUSAL_MALFORMED_REQUEST);
+	}
 	if (!verdict_await(d->request, &w, d->verdict))
 		return false;
 	d->verdict->authorization = without_locked_headers(
 		d->a, d->verdict->api->request_headers, w.authorization.result);
 	if (w.authorization.result->outcome == AUTHORIZATION_ALLOWED)
 		return true;
-	return decision_refuse(d, w.authorization.result->outcome == AUTHORIZATION_DENIED
-					  ? REFUSAL_AUTHORIZATION_DENIED
-					  : REFUSAL_AUTHORIZATION_FAILED);
+	if (w.authorization.result->outcome == AUTHORIZATION_DENIED)
+		return denial_relay(d, w.authorization.result);
+	return decision_refuse(d, REFUSAL_AUTHORIZATION_FAILED);
 }

@@ -4,7 +4,7 @@
  *   request    {"input": {"method", "path", "operation", "client", "claims", "headers"}}
  *   response   {"result": true}, or {"result": {"allow": true, "headers": {"X-Role": "admin"}}}
  *
- * Nothing else allows a call.
+ * Nothing else allows a call. forward_auth.h has the messages of the other protocol.
  */
 #ifndef GATEWAY_CORE_AUTH_AUTHORIZATION_H
 #define GATEWAY_CORE_AUTH_AUTHORIZATION_H
@@ -20,15 +20,37 @@ enum {
 	AUTHORIZATION_MAX_BYTES = 64 * 1024, /* of a response */
 };
 
-struct contract_authorization {
-	const char *url;
-	uint32_t timeout_ms;
-	struct contract_words headers; /* the request headers to send, in lower case */
-	struct contract_target target; /* filled by the loader */
+enum authorization_protocol {
+	AUTHORIZATION_OPA,
+	AUTHORIZATION_FORWARD,
 };
 
-/* Returns why this header must not be sent to the service, with a remedy, or NULL if it may be. */
-const char *authorization_header_error(const char *name);
+struct contract_authorization {
+	const char *url;
+	enum authorization_protocol protocol;
+	uint32_t timeout_ms;
+	struct contract_words headers;		/* the request headers to send, in lower case */
+	struct contract_words response_headers; /* those that the backend gets, in lower case */
+	const char *sign_in_url;		/* where a 401 redirects to, or NULL */
+	struct contract_target target; /* filled by authorization_url_parse, as is the next */
+	const char *request_target;
+};
+
+/* Returns whether the API has a service for forward authentication. */
+static inline bool api_uses_forward_auth(const struct contract_api *api)
+{
+	return api->authorization && api->authorization->protocol == AUTHORIZATION_FORWARD;
+}
+
+/* Checks and splits service->url, which may have a query for forward authentication. */
+bool authorization_url_parse(
+	struct arena *a, struct contract_authorization *service, struct err *err) MUST_CHECK;
+bool authorization_sign_in_url_check(struct arena *a, const char *url, struct err *err) MUST_CHECK;
+
+/* These return why a header must not be sent to the service, or taken from its response, with a
+ * remedy. They return NULL if it may be. */
+const char *authorization_header_error(const char *name, enum authorization_protocol protocol);
+const char *authorization_response_header_error(const char *name);
 
 bool authorization_finish(struct loader *l, void *object);
 
@@ -57,6 +79,12 @@ struct authorization {
 	struct answer_header *headers;
 	size_t n_headers;
 	uint64_t ms; /* the duration of the call */
+
+	/* The parts of the response that reach the caller, with forward authentication. */
+	int status;	       /* of a denial, or 0 */
+	const char *location;  /* may be NULL */
+	struct vec challenges; /* const char *: the values of WWW-Authenticate */
+	struct vec cookies;    /* const char *: those of Set-Cookie */
 };
 
 /* Parses the service's response. An undefined result is a failure rather than a denial, because the

@@ -46,6 +46,7 @@ static const char *const validation_levels[] = { NULL, "report", "enforce" };
 static const char *const read_only_modes[] = { NULL, "refuse", "allow" };
 static const char *const client_certs[] = { NULL, "optional", "mandatory" };
 static const char *const error_formats[] = { NULL, "problem" };
+static const char *const authorization_protocols[] = { NULL, "forward" };
 static const char *const mcp_outputs[] = { NULL, "object", "wrapped" };
 static const char *const limit_pers[] = { NULL, "claim", "header", "address" };
 
@@ -492,6 +493,9 @@ static const struct row authorization_rows[] = {
 	{ "url", ROW_TEXT, ONE(url), REQUIRED },
 	{ "timeoutMs", ROW_NUMBER, ONE(timeout_ms), REQUIRED, RANGE(1, AUTHORIZATION_MAX_MS) },
 	{ "headers", ROW_TEXT, ALL(headers, AUTHORIZATION_MAX_HEADERS), A_HEADER },
+	{ "protocol", ROW_WORD, ONE(protocol), WORDS(authorization_protocols, "forward") },
+	{ "responseHeaders", ROW_TEXT, ALL(response_headers, AUTHORIZATION_MAX_HEADERS), A_HEADER },
+	{ "signInUrl", ROW_TEXT, ONE(sign_in_url) },
 	{ 0 } };
 static const struct form authorization_form = { authorization_rows, sizeof(OF),
 	authorization_finish };

@@ -52,19 +52,25 @@ static int status_of(struct span line)
 	return status;
 }
 
-bool answer_header(const struct answer *answer, const char *name, struct span *ret)
+bool header_lines_next(struct span *lines, const char *name, struct span *ret)
 {
-	struct span rest = answer->headers;
 	size_t n = strlen(name);
 	struct span line;
 
-	while (next_line(&rest, &line)) {
+	while (next_line(lines, &line)) {
 		if (line.n <= n || line.at[n] != ':' || strncasecmp(line.at, name, n) != 0)
 			continue;
 		*ret = span_trim(rest_of(line, n + 1));
 		return true;
 	}
 	return false;
+}
+
+bool answer_header(const struct answer *answer, const char *name, struct span *ret)
+{
+	struct span lines = answer->headers;
+
+	return header_lines_next(&lines, name, ret);
 }
 
 /* Status line and headers; *rest begins with the body. */

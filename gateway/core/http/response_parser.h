@@ -31,4 +31,8 @@ enum answer_state answer_read(
 /* The first header of that name, in any case; false: there is none. */
 bool answer_header(const struct answer *answer, const char *name, struct span *ret);
 
+/* Finds the next header of that name in *lines, which starts as answer.headers, and advances *lines
+ * past it. Returns false if there is none. */
+bool header_lines_next(struct span *lines, const char *name, struct span *ret);
+
 #endif

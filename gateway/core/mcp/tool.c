@@ -78,7 +78,7 @@ static bool header_has_rule(const struct header_rules *rules, struct span name)
 }
 
 /* Returns whether the gateway sets, removes or relies on the header. That includes the headers that
- * it sends to an authorization service. */
+ * it exchanges with an authorization service. */
 static bool header_is_reserved(
 	const struct contract *c, const struct contract_api *api, struct span name)
 {
@@ -90,6 +90,9 @@ static bool header_is_reserved(
 			return true;
 	for (size_t i = 0; api->authorization && i < api->authorization->headers.n; i++)
 		if (header_is(name, api->authorization->headers.at[i]))
+			return true;
+	for (size_t i = 0; api->authorization && i < api->authorization->response_headers.n; i++)
+		if (header_is(name, api->authorization->response_headers.at[i]))
 			return true;
 	return !header_name_is_usual(name) || span_starts_nocase(name, "mcp-") ||
 	       header_is_denied(name, HEADER_BY_CLIENT | HEADER_BY_HOOK) ||

@@ -4,16 +4,22 @@
 #include "gateway/nginx/auth/authorization.h"
 
 #include "gateway/core/auth/authorization.h"
+#include "gateway/core/auth/forward_auth.h"
 #include "gateway/core/auth/place.h"
+#include "gateway/core/contract/login.h"
+#include "gateway/core/http/header_rules.h"
 #include "gateway/core/http/settled.h"
+#include "gateway/nginx/client/client.h"
 #include "gateway/nginx/fetch/fetch.h"
 #include "gateway/nginx/header.h"
+#include "gateway/nginx/send.h"
 #include "gateway/nginx/telemetry/metrics.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
 enum {
 	LOG_EVERY_S = 10, /* while a service fails, each request would log the same line */
+	MAX_HEADER_LINES = 16 * 1024 * 1024, /* bytes; more than the headers of a call can have */
 };
 
 /* A worker's state for the authorization service of one API. */
@@ -23,8 +29,9 @@ struct service {
 
 /* One request's call to the authorization service. */
 struct inquiry {
-	struct span claims; /* the claims that were sent */
-	struct fetch *call; /* NULL once the result has arrived */
+	struct span claims;	       /* the claims that were sent */
+	struct fetch *call;	       /* NULL once the result has arrived */
+	struct forward_call described; /* only for forward authentication */
 	ngx_msec_t started_ms;
 	struct authorization result;
 };
@@ -85,7 +92,94 @@ static struct span request_body(const struct ctx *ctx, const struct wait *w)
 			    });
 }
 
+/* Returns whether the backend gets the caller's Authorization header as it was sent. */
+static bool backend_gets_authorization(
+	const struct contract *c, const struct contract_operation *op)
+{
+	if (operation_checks_credentials(op) || op->endpoint == SIZE_MAX)
+		return false;
+	const struct contract_endpoint *e = &c->endpoints[op->endpoint];
+
+	return !e->username && !endpoint_has_secret_header(e, span_of("authorization"));
+}
+
+/* Works like header_text for forward authentication, whose service needs the caller's credentials.
+ * It gets only those that are not kept from the backend. */
+static const char *forwarded_header_text(const struct ctx *ctx, const char *name)
+{
+	const struct verdict *v = &ctx->verdict;
+	const struct header_rules *rules = v->api->request_headers;
+	struct span value;
+	const bool is_removed = rules && header_rules_replace(rules, span_of(name)) &&
+				!header_is_supplied(v, span_of(name), &value);
+
+	if (is_removed || forward_auth_header_is_reserved(name))
+		return NULL;
+	if (!str_eq(name, "authorization") ||
+		!backend_gets_authorization(apim_of(ctx->request)->contract, v->operation))
+		return header_text(ctx, name);
+	value = header_list(ctx->request, ctx->arena, name);
+	return arena_dupn(ctx->arena, value.at, value.n);
+}
+
+static struct forward_call call_describe(const struct ctx *ctx, const struct wait *w)
+{
+	const ngx_str_t method = ctx->request->method_name;
+
+	return (struct forward_call){
+		.method = arena_dupn(ctx->arena, method.data, method.len),
+		.scheme = client_scheme(ctx).at,
+		.host = w->authorization.host,
+		.uri = w->authorization.uri,
+		.client = arena_dupn(ctx->arena, ctx->client.at, ctx->client.n),
+	};
+}
+
+static void forwarded_headers_add(const struct ctx *ctx, struct str *lines)
+{
+	const struct contract_words *names = &ctx->verdict.api->authorization->headers;
+
+	for (size_t i = 0; i < names->n; i++) {
+		const char *value = forwarded_header_text(ctx, names->at[i]);
+
+		if (!str_empty(value))
+			str_addf(lines, "%s: %s\r\n", names->at[i], value);
+	}
+}
+
+/* Sets the method, headers and body, which depend on the service's protocol. */
+static void request_fill(const struct ctx *ctx, const struct wait *w, struct fetch_request *request)
+{
+	struct str lines;
+
+	str_init(&lines, ctx->arena, MAX_HEADER_LINES);
+	if (api_uses_forward_auth(ctx->verdict.api)) {
+		request->method = "GET";
+		request->body = span_of("");
+		inquiry_of(ctx)->described = call_describe(ctx, w);
+		forward_auth_describe(&lines, &inquiry_of(ctx)->described);
+		forwarded_headers_add(ctx, &lines);
+	} else {
+		request->method = "POST";
+		request->body = request_body(ctx, w);
+		str_add(&lines, "Content-Type: application/json\r\n");
+	}
+	str_addf(&lines, "X-Request-ID: %.*s\r\n", (int)ctx->id.n, ctx->id.at);
+	request->headers = lines.ptr;
+}
+
 /* ---- the response ---- */
+
+static struct authorization response_read(const struct ctx *ctx, const struct answer *response)
+{
+	const struct contract_api *api = ctx->verdict.api;
+
+	if (api_uses_forward_auth(api))
+		return forward_auth_read(
+			ctx->arena, api->authorization, &inquiry_of(ctx)->described, response);
+	return authorization_read(
+		ctx->arena, apim_of(ctx->request)->contract, response->status, response->body);
+}
 
 static void failure_log(const struct apim *m, const struct contract_api *api, const char *why)
 {
@@ -106,8 +200,7 @@ static void inquiry_on_response(void *arg, const struct answer *response, const 
 	const struct apim *m = apim_of(ctx->request);
 
 	inquiry->call = NULL;
-	inquiry->result = response ? authorization_read(ctx->arena, m->contract, response->status,
-					     response->body)
+	inquiry->result = response ? response_read(ctx, response)
 				   : (struct authorization){ .outcome = AUTHORIZATION_FAILED,
 					     .failure = arena_dup(ctx->arena, why) };
 	inquiry->result.ms = ngx_current_msec - inquiry->started_ms;
@@ -134,18 +227,11 @@ bool authorization_poll(struct ctx *ctx, struct wait *w)
 ngx_int_t authorization_wait(struct ctx *ctx, const struct wait *w)
 {
 	const struct contract_authorization *service = ctx->verdict.api->authorization;
-	const struct contract_target *to = &service->target;
 	struct inquiry *inquiry =
 		ctx_state(ctx, FEATURE_AUTHORIZATION, sizeof(*inquiry), inquiry_cancel);
 	struct fetch_request request = {
-		.to = { .target = to },
-		.method = "POST",
-		/* to->path is stored without the URL's trailing slash. */
-		.target = arena_printf(ctx->arena, "%s%s", to->path,
-			!*to->path || str_ends(to->url, "/") ? "/" : ""),
-		.headers = arena_printf(ctx->arena,
-			"Content-Type: application/json\r\nX-Request-ID: %.*s\r\n", (int)ctx->id.n,
-			ctx->id.at),
+		.to = { .target = &service->target },
+		.target = service->request_target,
 		.max_bytes = AUTHORIZATION_MAX_BYTES,
 		.timeout_ms = service->timeout_ms,
 		.done = inquiry_on_response,
@@ -157,9 +243,9 @@ ngx_int_t authorization_wait(struct ctx *ctx, const struct wait *w)
 	for (size_t i = 0; i < service->headers.n; i++)
 		if (!headers_join(ctx->request, ctx->arena, service->headers.at[i]))
 			return NGX_HTTP_INTERNAL_SERVER_ERROR;
-	request.body = request_body(ctx, w);
 	*inquiry = (struct inquiry){ .claims = w->authorization.claims,
 		.started_ms = ngx_current_msec };
+	request_fill(ctx, w, &request);
 	inquiry->call = fetch_start(apim_of(ctx->request), &request);
 	request_wait(ctx, NULL);
 	return NGX_AGAIN;
@@ -185,4 +271,16 @@ bool authorization_set_headers(struct ctx *ctx)
 		ok = header_add(&r->headers_in.headers, result->headers[i].name,
 			span_of(result->headers[i].value));
 	return ok;
+}
+
+ngx_int_t authorization_add_cookies(ngx_http_request_t *r, struct ctx *ctx)
+{
+	const struct inquiry *inquiry = inquiry_of(ctx);
+
+	if (!inquiry)
+		return NGX_OK;
+	vec_foreach (const char *, cookie, &inquiry->result.cookies)
+		if (!response_header_push(r, "Set-Cookie", span_of(cookie)))
+			return NGX_ERROR;
+	return NGX_OK;
 }

@@ -4,6 +4,7 @@
 #include "gateway/nginx/body/mcp.h"
 
 #include "gateway/core/mcp/result.h"
+#include "gateway/nginx/auth/authorization.h"
 #include "gateway/nginx/body/body.h"
 #include "gateway/nginx/compat.h"
 #include "gateway/nginx/header.h"
@@ -117,6 +118,9 @@ static ngx_int_t result_send(ngx_http_request_t *r, struct ctx *ctx, enum mcp_bo
 	s->outcome.body =
 		s->body.n > 0 ? (struct span){ (const char *)s->body.at, s->body.n } : span_of("");
 	headers_take(r, &s->outcome);
+	/* That has removed all cookies, but a renewed sign-in belongs to the client. */
+	if (authorization_add_cookies(r, ctx) != NGX_OK)
+		return NGX_ERROR;
 	ctx->operation_status = (ngx_uint_t)s->outcome.status;
 	r->headers_out.status =
 		(ngx_uint_t)mcp_result_of_outcome(ctx->arena, ctx->mcp, &s->outcome, &text);

@@ -266,7 +266,7 @@ static void request_format(struct fetch *f, const struct fetch_request *r)
 {
 	const struct contract_target *to = r->to.target;
 
-	str_init(&f->request, f->arena, r->body.n + MAX_HEAD_BYTES);
+	str_init(&f->request, f->arena, r->body.n + strlen(r->headers) + MAX_HEAD_BYTES);
 	str_addf(&f->request, "%s %s HTTP/1.1\r\nHost: %s", r->method, r->target, to->host);
 	if (to->port != (to->tls ? 443 : 80))
 		str_addf(&f->request, ":%u", to->port);

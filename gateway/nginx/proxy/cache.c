@@ -165,12 +165,16 @@ static struct span key_build(const struct apim *m, const struct ctx *ctx)
 	}
 	for (size_t i = 0; v->claim_values && i < v->api->request_headers->n_from_claims; i++)
 		str_addf(&key, "\r%.*s", (int)v->claim_values[i].n, v->claim_values[i].at);
-	for (size_t i = 0; v->authorization && i < v->authorization->n_headers; i++)
-		str_addf(&key, "\r%s:%s", v->authorization->headers[i].name,
-			v->authorization->headers[i].value);
 	if (v->has_caller && v->operation->identifies_callers)
 		str_add(&key, "\ridentified"); /* never the response for a guest */
-	if (v->bearer)			       /* hashed, because nginx writes the key to disk */
+	/* The rest may contain tokens. It is hashed, because nginx writes the key to disk. */
+	for (size_t i = 0; v->authorization && i < v->authorization->n_headers; i++) {
+		const struct answer_header *h = &v->authorization->headers[i];
+
+		str_addf(&key, "\r%s:%s", h->name,
+			sha256_hex(ctx->arena, h->value, strlen(h->value)));
+	}
+	if (v->bearer)
 		str_addf(&key, "\r%s", sha256_hex(ctx->arena, v->bearer, strlen(v->bearer)));
 	return (struct span){ key.ptr, key.len };
 }
@@ -264,11 +268,23 @@ static bool request_has_credentials(ngx_http_request_t *r, const struct ctx *ctx
 	return false;
 }
 
+/* Returns whether forward authentication has admitted the caller without naming them in a header.
+ * The key then cannot tell one signed-in caller from another. */
+static bool caller_is_unnamed(const struct verdict *v)
+{
+	if (!api_uses_forward_auth(v->api))
+		return false;
+	for (size_t i = 0; i < v->authorization->n_headers; i++)
+		if (*v->authorization->headers[i].value)
+			return false;
+	return true;
+}
+
 /* RFC 9111, 3.5: an answer to somebody who said who he is is for him alone, unless it says more. */
 static bool is_for_all(ngx_http_request_t *r, const struct ctx *ctx)
 {
 	if (!ctx->verdict.operation->secured && !ctx->verdict.has_caller &&
-		!request_has_credentials(r, ctx))
+		!request_has_credentials(r, ctx) && !caller_is_unnamed(&ctx->verdict))
 		return true;
 	return answer_says(r, "public") || answer_says(r, "s-maxage") ||
 	       answer_says(r, "must-revalidate");

@@ -135,7 +135,7 @@ def has_backend(caller):
 
 
 def admits(operation, credentials, has_certificate, is_blocked):
-    if operation.guard == "hidden" or operation.mode in ("other-addresses", "service-denies"):
+    if operation.guard == "hidden" or operation.mode in ("other-addresses", "service-denies", "not-signed-in"):
         return False
     if operation.mode.startswith("certificate") and not has_certificate:
         return False

@@ -32,12 +32,14 @@ MODES = {
     "certificate-suffices": {"x-wso2-mutual-ssl": "mandatory", "x-wso2-application-security": {"optional": True}},
     "other-addresses": {"x-apim-source-ranges": {"allow": ["192.0.2.0/24"]}},
     "service-denies": {"x-apim-authorization": {"url": "@SERVICE@", "timeoutMs": 60000}},
+    "signed-in": {"x-apim-authorization": {"url": "@SERVICE@", "timeoutMs": 60000, "protocol": "forward"}},
+    "not-signed-in": {"x-apim-authorization": {"url": "@SERVICE@unknown", "timeoutMs": 60000, "protocol": "forward"}},
 }
 SCHEMES = {"jobs": {"type": "apiKey", "in": "cookie", "name": "job"}, "keys": {"type": "apiKey", "in": "header", "name": "api_key"}}
 
 
 def operation_is_crossed(operation):
-    if operation.mode in ("other-addresses", "service-denies"):
+    if operation.mode in ("other-addresses", "service-denies", "not-signed-in"):
         return operation.guard == "none"
     # The compiler refuses claims on an open operation, and refuses or drops issued keys where a rule needs scopes.
     if operation.mode == "guests" and "x-apim-claims" in GUARDS[operation.guard]:

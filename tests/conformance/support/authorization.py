@@ -21,6 +21,15 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.end_headers()
         self.wfile.write(body)
 
+    def do_GET(self):
+        """Forward authentication. At /unknown, nobody is signed in."""
+        self.server.inputs.append({name.lower(): ", ".join(self.headers.get_all(name)) for name in self.headers})
+        self.server.requests.append((self.path, self.client_address))
+        self.send_response(401 if self.path == "/unknown" else self.server.status)
+        for name, value in [*self.server.headers, ("Content-Length", "0")]:
+            self.send_header(name, value)
+        self.end_headers()
+
     def log_message(self, *_):
         pass
 
@@ -31,12 +40,15 @@ class Service(http.server.ThreadingHTTPServer):
     def __init__(self):
         super().__init__(("127.0.0.1", 0), Handler)
         self.status, self.body, self.inputs, self.requests, self.responds = 200, {"result": True}, [], [], threading.Event()
+        self.headers = []
         self.responds.set()
         threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()
 
+    def setting(self, **more):
+        return {"url": f"http://127.0.0.1:{self.server_address[1]}/v1/data/a", "timeoutMs": 60000} | more
+
     def extension(self, **more):
-        setting = {"url": f"http://127.0.0.1:{self.server_address[1]}/v1/data/a", "timeoutMs": 60000} | more
-        return f"x-apim-authorization: {json.dumps(setting)}\n"
+        return f"x-apim-authorization: {json.dumps(self.setting(**more))}\n"
 
     def allow(self, headers):
         self.body = {"result": {"allow": True, "headers": headers}}

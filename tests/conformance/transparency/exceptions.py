@@ -109,6 +109,17 @@ def response_rules_apply(call, response):
         response.remove("x-powered-by")
 
 
+def service_headers_apply(call, request):
+    if call.api.has("forward-auth"):
+        request.set("x-signed-in", f"user={call.user}")
+        request.remove("x-debug")
+
+
+def service_cookies_add(call, response):
+    if call.api.has("forward-auth"):
+        response.add("set-cookie", f"renewed={call.request.get('x-call')}; Path=/")
+
+
 def compression_apply(call, response):
     is_text = response.get("content-type") == "application/json" or response.status == 304
     if not call.api.has("compression") or not is_text or response.get("content-digest"):
@@ -135,6 +146,7 @@ EXCEPTIONS = {
     "Hooks": (request_hooks_apply, response_hooks_apply),
     "CORS": (None, cors_apply),
     "Header rules": (request_rules_apply, response_rules_apply),
+    "Authorization service": (service_headers_apply, service_cookies_add),
     "Compression": (None, compression_apply),
 }
 

@@ -36,6 +36,12 @@ class StrictBackend:
         """Returns whether the connection stays open."""
         (method, target), headers = await head_read(reader, r"([A-Z]+) (/\S*) HTTP/1\.1")
         request = Message(headers, method=method, target=target)
+        if target == "/service/forward":
+            assert method == "GET" and not request.get("content-length") and not request.get("transfer-encoding"), request.headers
+            assert "token=" not in request.get("cookie") + request.get("x-original-url"), "the service got a token"
+            lines = f"X-Signed-In: {request.get('cookie')}\r\nSet-Cookie: renewed={request.get('x-call')}; Path=/\r\n"
+            writer.write(f"HTTP/1.1 202 Accepted\r\nContent-Length: 0\r\n{lines}\r\n".encode())
+            return True
         if target.startswith("/service/"):  # the authorization service and the collector of traces
             await body_read(reader, request)
             writer.write(b'HTTP/1.1 200 OK\r\nContent-Length: 15\r\n\r\n{"result":true}')

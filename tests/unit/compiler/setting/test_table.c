@@ -189,6 +189,8 @@ static void bounds_compare(struct arena *a, struct slot at, const struct json *s
 
 static const char *required_members(const char *path)
 {
+	if (str_eq(path, "spec.authorization"))
+		return "protocol: forward, ";
 	if (str_eq(path, "spec.backends[0]"))
 		return "url: 'http://b', ";
 	return str_eq(path, "spec.operations[0]") ? "match: '*', " : "";

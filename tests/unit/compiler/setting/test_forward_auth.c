@@ -1,0 +1,116 @@
+/* The sources of forward authentication, and the images that it needs. */
+#include "compiler/document/openapi.h"
+#include "gateway/core/auth/authorization.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "tests/support/unit.h"
+
+#define DOCUMENT                                                                                   \
+	"{openapi: 3.0.0, info: {title: t, version: v1}, servers: [url: 'http://t/t'], paths: {/x: {get: {x-auth-type: None}}}}"
+#define FORWARD "'url':'http://forward','protocol':'forward'"
+
+enum {
+	SOURCES = 5, /* two defaults, the API, and two overrides */
+	VALUES = 4,
+};
+
+static const struct toolkit_document document = {
+	.name = "doc", .text = DOCUMENT, .n = sizeof(DOCUMENT) - 1
+};
+
+/* Returns one of the VALUES that a source can have. The first is none. */
+static const struct json *value_make(struct arena *a, unsigned int i)
+{
+	static const char *const texts[VALUES] = {
+		NULL, "{'url':'http://opa'}", "{" FORWARD "}",
+		"{" FORWARD
+		",'headers':['Authorization'],'responseHeaders':['X-User'],'signInUrl':'http://login'}"
+	};
+
+	return texts[i] ? json_format(a, texts[i]) : NULL;
+}
+
+static void sources_check(unsigned int combination)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const struct json *v[SOURCES], *strongest = NULL;
+	struct toolkit_scan scan;
+
+	for (size_t i = 0; i < SOURCES; i++, combination /= VALUES) {
+		v[i] = value_make(a, combination % VALUES);
+		strongest = v[i] ? v[i] : strongest;
+	}
+	const struct json *fields = json_prune(json_format(a,
+		"{'authorization':%j,'apiPolicies':["
+		"{'name':'a','defaults':{'authorization':%j},'overrides':{'authorization':%j}},"
+		"{'name':'b','defaults':{'authorization':%j},'overrides':{'authorization':%j}}]}",
+		v[2], v[0], v[3], v[1], v[4]));
+
+	toolkit_scan(a, &(struct toolkit_inputs){ &document, 1, .fields = fields }, &scan);
+	const struct model *m = openapi_read(a, &document, scan.fields, &scan.diagnostics);
+	const struct contract_authorization *service = m->contract.authorization;
+
+	assert_int_equal(scan.diagnostics.errors, 0);
+	assert_string_equal(service->url, json_get_str(strongest, "url"));
+	assert_int_equal(
+		api_uses_forward_auth(&m->contract), json_get(strongest, "protocol") != NULL);
+	assert_int_equal(
+		service->response_headers.n, json_len(json_get(strongest, "responseHeaders")));
+	assert_true(str_eq(service->sign_in_url, json_get_str(strongest, "signInUrl")));
+	/* An older image must never get a stage with a member that it does not know. */
+	assert_int_equal(
+		scan.need.version == 6, strstr(json_text(a, scan.fields), "protocol") != NULL);
+}
+
+static void the_protocol_comes_from_the_source_of_the_url(void **state UNUSED)
+{
+	for (unsigned int i = 1; i < VALUES * VALUES * VALUES * VALUES * VALUES; i++)
+		sources_check(i);
+}
+
+static void wrong_members_are_named(void **state UNUSED)
+{
+	static const char *const cases[][2] = {
+		{ "'protocol':'forward'", "authorization.url: " },
+		{ "'url':'http://a','protocol':'Forward'", "expected opa or forward" },
+		{ "'url':'http://a','responseHeaders':['X']", "set protocol: forward" },
+		{ "'url':'http://a','signInUrl':'http://b'", "set protocol: forward" },
+		{ "'url':'http://a?b c','protocol':'forward'", "without spaces" },
+		{ FORWARD ",'headers':['Content-Length']",
+			"headers[0]: \"Content-Length\" is reserved" },
+		{ FORWARD ",'headers':['X_Original_Method']", "is reserved" },
+		{ FORWARD ",'responseHeaders':['Host']",
+			"responseHeaders[0]: \"Host\" is reserved" },
+		{ FORWARD ",'responseHeaders':['X-JWT-Assertion']", "backend JWT" },
+		{ FORWARD ",'signInUrl':1", "expected a URL" },
+		{ FORWARD ",'signInUrl':'/start'", "begins with http" },
+		{ FORWARD ",'signInUrl':'https://a?b\\nc'", "ASCII characters" },
+		{ FORWARD ",'signInUrl':'https://$host/start'", "variables are not supported" },
+		{ FORWARD ",'signInUrl':'https://a/start?rd=b'", "adds the parameter rd" },
+	};
+	AUTO(arena_auto) struct arena *a = arena_new();
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		const struct toolkit_inputs in = { &document, 1,
+			.settings = toolkit_settings_default(),
+			.fields = json_format(
+				a, arena_printf(a, "{'authorization':{%s}}", cases[i][0])) };
+		struct toolkit_diagnostics found = { 0 };
+
+		assert_null(toolkit_compile(a, &in, &found));
+		if (!strstr(toolkit_diagnostic_text(a, found.list.at[0]), cases[i][1]))
+			fail_msg("%s: %s", cases[i][0],
+				toolkit_diagnostic_text(a, found.list.at[0]));
+	}
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(the_protocol_comes_from_the_source_of_the_url),
+		cmocka_unit_test(wrong_members_are_named),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
