@@ -113,6 +113,7 @@ struct apim {
 	struct apim *current;	  /* for new requests; NULL outside of workers */
 	const char **environment; /* the master's: nginx removes it from workers */
 	ngx_shm_zone_t *progress; /* see revision/follow.c */
+	ngx_atomic_t *served;	  /* by worker: a hash of what it serves, in shared memory */
 	bool has_changes;	  /* of the revision or of files, which are not reported yet */
 
 	/* directives */

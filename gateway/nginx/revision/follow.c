@@ -31,7 +31,6 @@ enum {
 struct progress {
 	ngx_atomic_t has_started; /* see follow_has_started */
 	ngx_atomic_t passed; /* hash of the path of the last candidate to pass candidate_check */
-	ngx_atomic_t served[NGX_MAX_PROCESSES]; /* by worker: hash of served_json */
 };
 
 /* This worker's attempt to load and serve an offered revision. */
@@ -180,7 +179,7 @@ static void served_publish(struct apim *root)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 
-	progress_of(root)->served[ngx_worker] = text_hash(json_text(a, served_json(a, root)));
+	root->served[ngx_worker] = text_hash(json_text(a, served_json(a, root)));
 	root->has_changes = false;
 }
 
@@ -189,7 +188,7 @@ static bool all_workers_serve(const struct apim *root, ngx_atomic_uint_t hash)
 	const ngx_core_conf_t *core = (void *)ngx_get_conf(ngx_cycle->conf_ctx, ngx_core_module);
 
 	for (ngx_int_t i = 0; i < (core->master ? core->worker_processes : 1); i++)
-		if (progress_of(root)->served[i] != hash)
+		if (root->served[i] != hash)
 			return false;
 	return true;
 }
@@ -384,6 +383,30 @@ static ngx_int_t progress_on_zone(ngx_shm_zone_t *zone, void *old)
 	return zone->data ? NGX_OK : NGX_ERROR;
 }
 
+static void served_unmap(void *memory)
+{
+	ngx_shm_free(memory);
+}
+
+/* Maps the hashes that served_publish stores. Each reload gets new ones, because the old workers
+ * run beside the new ones for a while, under the same numbers. */
+static bool served_map(ngx_conf_t *cf, struct apim *root)
+{
+	ngx_pool_cleanup_t *cleanup = ngx_pool_cleanup_add(cf->pool, sizeof(ngx_shm_t));
+	ngx_shm_t *memory;
+
+	if (!cleanup)
+		return false;
+	memory = cleanup->data;
+	*memory = (ngx_shm_t){ .size = NGX_MAX_PROCESSES * sizeof(*root->served),
+		.log = &cf->cycle->new_log };
+	if (ngx_shm_alloc(memory) != NGX_OK)
+		return false;
+	cleanup->handler = served_unmap;
+	root->served = (ngx_atomic_t *)memory->addr;
+	return true;
+}
+
 bool follow_configure(ngx_conf_t *cf, struct apim *root)
 {
 	static ngx_str_t name = ngx_string("apim_progress");
@@ -392,5 +415,5 @@ bool follow_configure(ngx_conf_t *cf, struct apim *root)
 		cf, &name, sizeof(struct progress) + 16 * ngx_pagesize, &ngx_http_apim_module);
 	if (root->progress)
 		root->progress->init = progress_on_zone;
-	return root->progress != NULL;
+	return root->progress && served_map(cf, root);
 }

@@ -12,6 +12,7 @@ import pytest
 
 from support.compiled import compile_documents, curl, document
 from support.standalone import PATHS
+from support.pod import renew
 from support.world import PATIENCE, Load, is_ending, openssl, paused, wait
 
 
@@ -100,21 +101,6 @@ def a_client_certificate_may_be_enough(world, _):
     assert curl(gateway, "/a/both", *known) == (401, 900902)
     assert curl(gateway, "/a/both", *known, token=world.tokens.get("")) == (200, None)
     return gateway
-
-
-def renew(folder, name):
-    """A key and certificate of that name, in the place of what is there, as Kubernetes does it: by a link to a folder."""
-    fresh = folder / f"..{name}"
-    fresh.mkdir(parents=True)
-    openssl("req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", f"/CN={name}", "-addext", f"subjectAltName=DNS:{name}", "-days", "2",
-            "-keyout", fresh / "tls.key", "-out", fresh / "tls.crt")
-    link = folder / "..data_tmp"
-    link.symlink_to(fresh.name)
-    link.rename(folder / "..data")
-    for file in ("tls.key", "tls.crt"):
-        if not (folder / file).is_symlink():
-            (folder / file).symlink_to(f"..data/{file}")
-    return (fresh / "tls.crt").read_text().split()
 
 
 @pytest.mark.story

@@ -5,7 +5,7 @@ import re
 import subprocess
 from pathlib import Path
 
-from support.world import CLAIMS, PATIENCE, wait
+from support.world import CLAIMS, PATIENCE, openssl, wait
 
 FILES = ("conf", "revision", "candidate", "candidate.revision", "documents.sha256", "new-issuers")
 
@@ -74,3 +74,18 @@ class Pod:
         """Of all its processes; a shared page counts once."""
         pids = [self.gateway.process.pid, (self.gateway.folder / "run/nginx.pid").read_text().strip(), *self.gateway.workers()]
         return sum(int(re.search(r"^Pss: +(\d+)", Path(f"/proc/{pid}/smaps_rollup").read_text(), re.M)[1]) for pid in pids) / 1024
+
+
+def renew(folder, name):
+    """A key and certificate of that name, in the place of what is there, as Kubernetes does it: by a link to a folder."""
+    fresh = folder / f"..{name}"
+    fresh.mkdir(parents=True)
+    openssl("req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", f"/CN={name}", "-addext", f"subjectAltName=DNS:{name}", "-days", "2",
+            "-keyout", fresh / "tls.key", "-out", fresh / "tls.crt")
+    link = folder / "..data_tmp"
+    link.symlink_to(fresh.name)
+    link.rename(folder / "..data")
+    for file in ("tls.key", "tls.crt"):
+        if not (folder / file).is_symlink():
+            (folder / file).symlink_to(f"..data/{file}")
+    return (fresh / "tls.crt").read_text().split()
