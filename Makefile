@@ -109,12 +109,13 @@ $(eval $(call program,portal-svc,portal/server))
 $(eval $(call program,apictl,cli/apictl))
 $B/bin/portal-svc: $(portal_obj)
 $B/bin/apictl $B/static/apictl: $(check_obj) $(call obj,$(call src,portal/project) $(addprefix portal/core/,catalog.c entry.c identity.c indexer.c))
-# deploy/dist/apictl.sh builds STATIC_LIBRARIES.
+# deploy/dist/apictl.sh builds STATIC_LIBRARIES. lib/bus/tls_guard.c wraps the functions in STATIC_WRAPPED.
+STATIC_WRAPPED := SSL_set_fd SSL_read SSL_write SSL_get_error
 $B/static/apictl: $(call obj,$(call below,cli/apictl,*.c) deploy/dist/static.c) $B/libcore.a $B/libgateway.a $(STATIC_LIBRARIES)
 	@mkdir -p $(@D)
 	@echo "  LD   $@"
 	$(Q)$(CC) -static -s $(filter %.o,$^) $B/libcore.a $B/libgateway.a $B/libcore.a -o $@ $(STATIC_LIBRARIES) \
-		-lssl -lcrypto -lz -lzstd -lyaml -llua5.4 -lprotobuf-c -lexpat -lpcre2-8 -lm
+		$(STATIC_WRAPPED:%=-Wl,--wrap=%) -lssl -lcrypto -lz -lzstd -lyaml -llua5.4 -lprotobuf-c -lexpat -lpcre2-8 -lm
 
 $(PLUGINS:%=$B/bin/%): $B/bin/apictl
 	$(Q)ln -sf apictl $@

@@ -12,7 +12,7 @@ gateways=${1:?how many gateways}
 namespaces=$((gateways * 2 / 3))
 # shellcheck disable=SC2046 # a list of flags
 cc -std=c17 -D_GNU_SOURCE -O2 -I. bench/bus/gateway.c "$bin"/../obj/gateway/{usage/{login,quota/*},nginx/limit/memory}.o \
-	"$bin"/../lib{core,gateway,core}.a -o "$TMP/gateway" $(pkg-config --libs libnats libcrypto libcjson) -lm
+	"$bin"/../lib{core,gateway,core}.a -o "$TMP/gateway" $(pkg-config --libs libnats libssl libcrypto libcjson) -lm
 
 install_bus_pod
 jq -n --argjson n "$namespaces" '{apiVersion: "v1", kind: "List", items: [range($n) | "team-\(.)" |

@@ -8,7 +8,7 @@ trap 'rm -f "$program"' EXIT
 mapfile -t objects < <(git ls-files 'portal/*.c' ':!portal/server' | sed 's|^|build/release/obj/|; s|c$|o|')
 # shellcheck disable=SC2046
 cc -std=c17 -D_GNU_SOURCE -O2 -I. bench/portal/search.c "${objects[@]}" build/release/libgateway.a build/release/libcore.a -o "$program" \
-	$(pkg-config --libs libcurl libcrypto libcjson yaml-0.1 libprotobuf-c libnats libmicrohttpd libzip expat zlib) -lm -lpthread
+	$(pkg-config --libs libcurl libssl libcrypto libcjson yaml-0.1 libprotobuf-c libnats libmicrohttpd libzip expat zlib) -lm -lpthread
 echo '# Portal'
 echo
 echo "\`bench/portal/run.sh\`, commit $(git rev-parse --short HEAD), $(date -u +%F). Machine: $(awk -F': ' '/model name/ { print $2; exit }' /proc/cpuinfo)," \

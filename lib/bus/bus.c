@@ -8,6 +8,7 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/bus/link.h"
+#include "lib/bus/tls_guard.h"
 #include "lib/bus/topology.h"
 #include "lib/json/json.h"
 
@@ -67,6 +68,7 @@ static natsStatus set_options(natsOptions *n, const struct bus_options *o)
 	TRY(natsOptions_SetSendAsap(n, true));
 	TRY(natsOptions_SetErrorHandler(n, ignore_error, NULL));
 	TRY(natsOptions_SetRetryOnFailedConnect(n, true, ignore_connected, NULL));
+	TRY(tls_guard_configure(n));
 	if (o->is_local)
 		return natsOptions_SkipServerVerification(n, true);
 	if (!o->ca_file && str_empty(o->ca_pem))
