@@ -48,7 +48,7 @@ BEGIN {
 	internal["gateway/core/decision.h"] = 1
 	internal["gateway/schema/ecma.h"] = internal["gateway/schema/evaluate.h"] = internal["gateway/schema/node.h"] = 1
 
-	# Members of nginx's structs that only gateway/nginx/compat.c may use.
+	# Members of nginx's structs that only gateway/nginx/compat*.c may use.
 	nginx_internals = "->(listening|reusable|lingering_close|expect_tested|process_header|create_request|reinit_request|request_bufs|busy_bufs|cacheable|gzip_ok|gzip_tested|buffering)[^a-z_]|->(stream|cache|request_body)->|upstream->(conf|finalize_request|header_sent)|->(unparsed_uri|http_version) = [^r]"
 
 	foreign["cjson/"] = "lib/json"
@@ -127,8 +127,8 @@ is_free(layer) {
 	nextfile
 }
 
-layer == "gateway/nginx" && FILENAME !~ /\/compat\.c$/ && $0 ~ nginx_internals {
-	complain("nginx's internals are used in gateway/nginx/compat.c only")
+layer == "gateway/nginx" && FILENAME !~ /\/compat(_overload)?\.c$/ && $0 ~ nginx_internals {
+	complain("nginx's internals are used in gateway/nginx/compat*.c only")
 }
 
 # nginx' headers include each other in one order and are not written from our root.

@@ -1,6 +1,6 @@
-/* Contains all code that depends on nginx's internals, so that only this file needs a review for a
- * new nginx version. compat.h describes what each function does. The comments here explain the
- * behaviour of nginx that it relies on. */
+/* This file and compat_overload.c contain all code that depends on nginx's internals, so that only
+ * they need a review for a new nginx version. compat.h describes what each function does. The
+ * comments here explain the behaviour of nginx that it relies on. */
 #include "gateway/nginx/compat.h"
 
 #include <nginx.h>
@@ -8,7 +8,7 @@
 #include "gateway/nginx/context.h"
 
 #if nginx_version / 1000 != 1022 && nginx_version / 1000 != 1026
-#error "the module supports nginx 1.22 and 1.26: compare each function of compat.c with the new source, run the conformance tests, and add the version"
+#error "the module supports nginx 1.22 and 1.26: compare each function of compat*.c with the new source, run the conformance tests, and add the version"
 #endif
 
 enum {
@@ -82,88 +82,6 @@ bool compat_connection_is_idle(const ngx_connection_t *c, bool is_http2)
 void compat_http2_end_after_next_request(ngx_connection_t *c)
 {
 	c->requests = NGX_MAX_INT32_VALUE;
-}
-
-/* ---- overload ---- */
-
-static ngx_int_t (*events_process)(ngx_cycle_t *cycle, ngx_msec_t timer, ngx_uint_t flags);
-static void (*on_turned)(void);
-
-static ngx_int_t event_loop_turn(ngx_cycle_t *cycle, ngx_msec_t timer, ngx_uint_t flags)
-{
-	const ngx_int_t rc = events_process(cycle, timer, flags);
-
-	on_turned();
-	return rc;
-}
-
-void compat_event_loop_intercept(void (*turned)(void))
-{
-	on_turned = turned;
-	events_process = ngx_event_actions.process_events;
-	ngx_event_actions.process_events = event_loop_turn;
-}
-
-void compat_connection_close(ngx_connection_t *c)
-{
-	/* The handlers that read a handshake or request headers ignore `close`, but obey a
-	 * timeout. */
-	if (!c->reusable) {
-		c->close = c->error = c->read->timedout = 1;
-		c->read->handler(c->read);
-	}
-	/* As in ngx_drain_connections, a second call may be needed: after the first one, HTTP/2
-	 * only sends GOAWAY and lingers. */
-	for (int i = 0; i < 2 && c->reusable; i++) {
-		c->close = 1;
-		c->read->handler(c->read);
-	}
-}
-
-size_t compat_http2_count_streams(const ngx_http_request_t *r)
-{
-	return r->stream ? r->stream->connection->processing : 0;
-}
-
-off_t compat_request_traffic(const ngx_http_request_t *r)
-{
-	const ngx_connection_t *backend = r->upstream ? r->upstream->peer.connection : NULL;
-
-	return r->connection->sent + (backend ? backend->sent : 0);
-}
-
-/* Drops the whole pages behind a buffer's data. The kernel supplies new ones on the next write. */
-static void buffer_tail_discard(const ngx_buf_t *b)
-{
-	const uintptr_t from = ngx_align((uintptr_t)b->last, ngx_pagesize);
-	const uintptr_t to = (uintptr_t)b->end & ~(ngx_pagesize - 1);
-
-	if (from < to)
-		(void)madvise((void *)from, to - from, MADV_DONTNEED);
-}
-
-static void tls_buffer_release(ngx_connection_t *c)
-{
-	if (c && c->ssl && c->ssl->buf && c->ssl->buf->pos == c->ssl->buf->last)
-		ngx_ssl_free_buffer(c);
-}
-
-/* nginx allocates the buffers for TLS and for a tunnel's client again when it needs them. It does
- * not do so for the response's buffer, which a buffered response also shares with its pipe. */
-void compat_request_buffers_release(ngx_http_request_t *r)
-{
-	ngx_http_upstream_t *u = r->upstream;
-
-	tls_buffer_release(compat_client_connection(r));
-	if (!u)
-		return;
-	tls_buffer_release(u->peer.connection);
-	/* Free the buffer of a tunnel's client if it is empty. */
-	if (u->from_client.start && u->from_client.pos == u->from_client.last &&
-		ngx_pfree(r->pool, u->from_client.start) == NGX_OK)
-		u->from_client = (ngx_buf_t){ 0 };
-	if (u->header_sent && (u->upgrade || !u->buffering))
-		buffer_tail_discard(&u->buffer);
 }
 
 /* ---- requests ---- */

@@ -42,6 +42,16 @@ off_t compat_request_traffic(const ngx_http_request_t *r);
 /* Gives the memory of the request's empty buffers back. They remain usable. */
 void compat_request_buffers_release(ngx_http_request_t *r);
 
+/* Returns how much nginx may buffer of an HTTP/2 body that nobody reads yet, or 0 for HTTP/1. */
+size_t compat_http2_body_buffer_bytes(const ngx_http_request_t *r);
+
+/* Drops what has arrived of an unread HTTP/2 body, and all that follows. */
+void compat_http2_body_discard(ngx_http_request_t *r);
+
+/* Works like compat_request_terminate, but frees the request's memory even if the client does not
+ * read. It then resets the connection, which ends all other streams on it, too. */
+void compat_request_abort(ngx_http_request_t *r);
+
 /* ---- requests ---- */
 
 /* Returns whether nginx's status 400 was caused by headers that are too large. */

@@ -17,6 +17,8 @@
 #include "gateway/nginx/health.h"
 #include "gateway/nginx/limit/counters.h"
 #include "gateway/nginx/overload/calls.h"
+#include "gateway/nginx/overload/pending.h"
+#include "gateway/nginx/overload/workers.h"
 #include "gateway/nginx/proxy/cache.h"
 #include "gateway/nginx/proxy/forward_headers.h"
 #include "gateway/nginx/proxy/grpc.h"
@@ -73,17 +75,39 @@ static const struct apim_location *location_of(ngx_http_request_t *r)
 	return ngx_http_get_module_loc_conf(r, ngx_http_apim_module);
 }
 
+/* Returns whether the request has to wait before its caller is authenticated and authorized. That
+ * includes logins at the key manager, and MCP messages, which have no operation yet. */
+static bool verdict_is_pending(const struct verdict *v)
+{
+	if (v->kind != VERDICT_WAIT)
+		return v->kind == VERDICT_RELAY;
+	return !v->operation || v->wait.kind == WAIT_LOGIN_BUDGET ||
+	       v->wait.kind == WAIT_ISSUER_KEYS || v->wait.kind == WAIT_INTROSPECTION ||
+	       v->wait.kind == WAIT_AUTHORIZATION;
+}
+
+/* Returns whether there is room for a request that waits or is relayed. */
+static bool wait_admit(struct ctx *ctx)
+{
+	if (!verdict_is_pending(&ctx->verdict)) {
+		pending_release(ctx);
+	} else if (!budget_charge_pending(ctx)) {
+		workers_record_shed(SHED_REFUSED);
+		return false;
+	}
+	return call_admit(ctx, NO_OPERATION);
+}
+
 static ngx_int_t verdict_follow(struct ctx *ctx)
 {
 	switch (ctx->verdict.kind) {
 	case VERDICT_FORWARD:
+		pending_release(ctx);
 		return NGX_OK;
 	case VERDICT_RELAY:
-		return call_admit(ctx, NO_OPERATION) ? NGX_OK
-						     : request_fail(ctx, REFUSAL_OVERLOADED);
+		return wait_admit(ctx) ? NGX_OK : request_fail(ctx, REFUSAL_OVERLOADED);
 	case VERDICT_WAIT:
-		/* An MCP message waits for its body before it has an operation. */
-		if (!call_admit(ctx, NO_OPERATION))
+		if (!wait_admit(ctx))
 			return request_fail(ctx, REFUSAL_OVERLOADED);
 		return wait_begin(ctx, &ctx->verdict.wait);
 	case VERDICT_HEALTH:
@@ -251,6 +275,15 @@ static const struct {
 	{ request_choose_location, false },
 };
 
+/* A refusal is sent in any case, but late: that slows a client which waits for it. It is sent at
+ * once if the client's address has no room for another waiting request. */
+static void refusal_delay(struct ctx *ctx)
+{
+	compat_http2_body_discard(ctx->request);
+	if (budget_charge_pending(ctx))
+		(void)budget_spend(ctx, BUDGET_REFUSAL);
+}
+
 ngx_int_t request_access(ngx_http_request_t *r)
 {
 	struct ctx *ctx = ctx_ensure(r);
@@ -274,9 +307,8 @@ ngx_int_t request_access(ngx_http_request_t *r)
 	}
 	if (!ctx->target && !call_answer(ctx))
 		return NGX_HTTP_CLOSE;
-	/* A refusal is sent in any case, but late: that slows a client which waits for it. */
 	if (refusals[ctx->verdict.refusal].status / 100 == 4)
-		(void)budget_spend(ctx, BUDGET_REFUSAL);
+		refusal_delay(ctx);
 	else if (ctx->verdict.kind != VERDICT_HEALTH)
 		client_refund_handshake(r);
 	return ctx->is_waiting ? NGX_AGAIN : NGX_OK;

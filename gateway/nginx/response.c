@@ -10,9 +10,12 @@
 #include "gateway/nginx/body/body.h"
 #include "gateway/nginx/body/compression.h"
 #include "gateway/nginx/body/unread_body.h"
+#include "gateway/nginx/client/budget.h"
 #include "gateway/nginx/client/client.h"
 #include "gateway/nginx/compat.h"
 #include "gateway/nginx/header.h"
+#include "gateway/nginx/overload/calls.h"
+#include "gateway/nginx/overload/pending.h"
 #include "gateway/nginx/proxy/cache.h"
 #include "gateway/nginx/proxy/grpc.h"
 #include "gateway/nginx/proxy/response_buffer.h"
@@ -275,6 +278,19 @@ static ngx_int_t connection_drain(ngx_http_request_t *r, struct ctx *ctx)
 	return NGX_OK;
 }
 
+/* A response without a call, such as a refusal, is pending until the client has taken it. The
+ * stream is reset if such responses pile up beyond the share of the client's address. */
+static ngx_int_t response_charge(ngx_http_request_t *r, struct ctx *ctx)
+{
+	if (call_is_open(ctx)) {
+		if (ctx->verdict.kind == VERDICT_ANSWER)
+			pending_release(ctx);
+		return NGX_OK;
+	}
+	compat_http2_body_discard(r);
+	return budget_charge_pending(ctx) || !calls_responses_pile_up(ctx) ? NGX_OK : NGX_ERROR;
+}
+
 /* Runs the remaining steps of a response that was held, and sends its whole body. */
 static ngx_int_t response_release(ngx_http_request_t *r, struct ctx *ctx, struct span body);
 
@@ -314,6 +330,7 @@ static const struct {
 	{ grpc_answer, ALL },
 	{ server_hide, ALL },
 	{ connection_drain, ALL },
+	{ response_charge, ALL },
 	{ unread_body_slice, ALL },
 };
 

@@ -6,6 +6,7 @@
 
 #include "gateway/core/auth/jwt/token_cache.h"
 #include "gateway/core/limit/condition.h"
+#include "gateway/nginx/overload/pending.h"
 #include "gateway/nginx/send.h"
 #include "gateway/nginx/telemetry/metrics.h"
 
@@ -180,4 +181,19 @@ void budget_finish(struct ctx *ctx, enum budget_kind kind, int64_t units)
 
 	if (request_claims)
 		budget_settle(&request_claims[kind], units);
+}
+
+bool budget_charge_pending(struct ctx *ctx)
+{
+	/* The client's address is not known if nginx has refused the request itself. */
+	const struct span address =
+		ctx->client.n > 0 ? ctx->client : span_of_ngx(&ctx->request->connection->addr_text);
+
+	if (pending_charge(ctx, &budget_of(address)->pending_bytes))
+		return true;
+	if (ctx->features[FEATURE_BUDGET]) {
+		request_claims_cancel(ctx);
+		ctx->is_waiting = false;
+	}
+	return false;
 }

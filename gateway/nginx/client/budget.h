@@ -17,6 +17,7 @@ struct budget {
 	} buckets[BUDGET_KINDS];
 	size_t uploaded;	  /* body.c: bytes of request bodies */
 	size_t held;		  /* body.c: other buffered bytes, such as responses */
+	int64_t pending_bytes;	  /* pending.c: the memory of pending requests */
 	uint64_t validation_turn; /* validation.c: when this client was last served */
 	uint64_t last_slice;	  /* timeslice.c: when it last got a slice */
 };
@@ -62,5 +63,9 @@ void budget_cancel(struct budget_claim *c);
 bool budget_spend(struct ctx *ctx, enum budget_kind kind);
 ngx_int_t budget_wait(struct ctx *ctx, const struct wait *w);
 void budget_finish(struct ctx *ctx, enum budget_kind kind, int64_t units);
+
+/* Charges a pending request (overload/pending.h) to its address. Returns false if the address has
+ * no room for it. The request then no longer waits for any claim. */
+bool budget_charge_pending(struct ctx *ctx);
 
 #endif

@@ -104,16 +104,19 @@ static bool slots_admit(size_t operation_slot)
 	/* Count a backend connection for each call, even if it has not connected yet. */
 	const int64_t taken =
 		ngx_max(all - unused, calls.n_connections + own_load->n_calls) - calls.n_vacant;
+	/* The reserve of 1/8 grows by one slot for every eight open calls of this operation. */
+	const int64_t spare =
+		all - taken - (all + own_load->calls_by_operation[operation_slot]) / 8;
 
-	/* At least 1/32 of the slots must be free right now. The reserve of 1/8 grows by one slot
-	 * for every eight open calls of this operation. */
-	return unused > all / 32 &&
-	       all - taken > (all + own_load->calls_by_operation[operation_slot]) / 8;
+	if (spare < all / 16)
+		calls.is_near_refusal = true;
+	/* At least 1/32 of the slots must be free right now. */
+	return unused > all / 32 && spare > 0;
 }
 
 void call_close(struct call *call)
 {
-	if (!call->client)
+	if (!call || !call->client)
 		return;
 	ngx_queue_remove(&call->queue);
 	own_load->n_calls--;
@@ -162,6 +165,19 @@ bool call_admit(struct ctx *ctx, size_t operation_id)
 	return true;
 }
 
+bool call_is_open(const struct ctx *ctx)
+{
+	const struct call *call = ctx->features[FEATURE_CALLS];
+
+	return call && call->client;
+}
+
+bool calls_responses_pile_up(const struct ctx *ctx)
+{
+	return compat_http2_count_streams(ctx->request) >
+	       connection_of(ctx)->n_calls + GUARANTEED_CALLS;
+}
+
 /* Records that the gateway responds to the request itself. Returns false if there is no memory even
  * for that. */
 bool call_answer(struct ctx *ctx)
@@ -170,16 +186,14 @@ bool call_answer(struct ctx *ctx)
 
 	/* Only a refusal closes the call early. Other responses may be large, and their connection
 	 * must not look vacant while they are sent. */
-	if (ctx->verdict.refusal && ctx->features[FEATURE_CALLS])
+	if (ctx->verdict.refusal)
 		call_close(ctx->features[FEATURE_CALLS]);
 	/* Move a vacant connection to the end of the queue, so that it is closed last. */
 	if (client->n_calls == 0) {
 		vacancy_end(client);
 		vacancy_begin(client);
 	}
-	/* Responses pile up on an HTTP/2 connection whose client does not read them. Each is a
-	 * stream without a call, so memory is checked once there are many of those. */
-	if (compat_http2_count_streams(ctx->request) <= client->n_calls + GUARANTEED_CALLS)
+	if (!calls_responses_pile_up(ctx))
 		return true;
 	headroom_sample();
 	return !headroom_is_below(HEADROOM_REFUSE_ALL);

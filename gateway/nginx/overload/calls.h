@@ -40,7 +40,7 @@ struct calls {
 
 	/* relief.c clears these when it has acted on them. */
 	bool has_traffic;     /* calls or connections have come or gone */
-	bool is_near_refusal; /* a call has found little or no memory to spare */
+	bool is_near_refusal; /* a call has found little memory or few slots to spare */
 };
 
 extern struct calls calls;
@@ -51,8 +51,14 @@ void calls_add_connection(ngx_connection_t *c);
  * all workers. A call that is open already is not refused again for the same operation. */
 bool call_admit(struct ctx *ctx, size_t operation_id);
 
-/* Stops counting a call, which may be closed already. */
+/* Stops counting a call, which may be NULL or closed already. */
 void call_close(struct call *call);
+
+bool call_is_open(const struct ctx *ctx);
+
+/* Returns whether the request's HTTP/2 connection has many streams without a call. That happens if
+ * the gateway's own responses are delayed, or if the client does not read them. */
+bool calls_responses_pile_up(const struct ctx *ctx);
 
 /* Records that the gateway responds to the request itself. Returns false if there is no memory
  * even for that, and the request's HTTP/2 stream must be reset. */

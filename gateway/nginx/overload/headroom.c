@@ -69,3 +69,9 @@ void headroom_promise(int64_t change)
 	else if (change > 0)
 		headroom.available -= change;
 }
+
+void headroom_reserve(int64_t change)
+{
+	own_load->promised_bytes += change;
+	headroom.available -= change;
+}

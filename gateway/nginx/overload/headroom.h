@@ -9,8 +9,8 @@
 /* Levels of free memory, in 32nds of the limit. Each name says what happens below the level. */
 enum headroom_level {
 	HEADROOM_TRIM = 16,
-	HEADROOM_CLOSE_OLD = 8, /* connections without a call */
-	HEADROOM_CLOSE_YOUNG = 6,
+	HEADROOM_CLOSE_OLD = 8,	  /* connections without a call */
+	HEADROOM_CLOSE_YOUNG = 6, /* pending requests are ended, too */
 	HEADROOM_REFUSE_BUSY = 5, /* calls of busy operations, and large request bodies */
 	HEADROOM_REFUSE_ALL = 4,
 	HEADROOM_END_CALLS = 2,
@@ -52,5 +52,9 @@ bool headroom_make(size_t n, enum headroom_level level);
 /* Adjusts the count of promised bytes: memory that is allocated but not written yet, and so does
  * not show in measurements. */
 void headroom_promise(int64_t change);
+
+/* Works like headroom_promise for memory that may never be allocated. Returned bytes are therefore
+ * available again without a new sample. */
+void headroom_reserve(int64_t change);
 
 #endif

@@ -1,7 +1,7 @@
 /* Frees memory and connection slots as the headroom, the memory left below the pod's limit,
- * shrinks. pressure_relieve escalates in three steps: it releases unused buffers, closes vacant
- * connections (those without a request in progress), and finally aborts calls (requests in
- * progress) to avoid the OOM killer. */
+ * shrinks. pressure_relieve escalates in four steps: it releases unused buffers, ends pending
+ * requests (those that are refused or not yet authenticated), closes vacant connections (those
+ * without a call), and finally aborts calls (requests in progress) to avoid the OOM killer. */
 #include "gateway/nginx/overload/relief.h"
 
 #include <malloc.h>
@@ -10,6 +10,7 @@
 #include "gateway/nginx/overload/calls.h"
 #include "gateway/nginx/overload/footprint.h"
 #include "gateway/nginx/overload/headroom.h"
+#include "gateway/nginx/overload/pending.h"
 #include "gateway/nginx/overload/workers.h"
 #include "gateway/nginx/tick.h"
 
@@ -25,7 +26,8 @@ enum {
 	OLD_HANDSHAKE_MS = 10 * 1000,
 	/* The newest connections without a call are spared, since one may be a probe. */
 	SPARED_CONNECTIONS = 32,
-	BATCH = 32, /* connections or calls that end between two samples */
+	SPARED_PENDING = 32, /* so that logins work while calls fill the pod */
+	BATCH = 32,	     /* connections or calls that end between two samples */
 };
 
 static ngx_event_t timer;
@@ -80,6 +82,27 @@ static void memory_reclaim(bool is_tight)
 	reclaimed_at_ms = ngx_current_msec;
 	if (buffers_release(is_tight ? 0 : interval_ms) || is_tight)
 		heap_trim();
+}
+
+/* ---- pending requests ---- */
+
+static void request_end(struct ctx *ctx)
+{
+	pending_release(ctx);
+	call_close(ctx->features[FEATURE_CALLS]);
+	ctx->reason = refusals[REFUSAL_OVERLOADED].reason;
+	workers_record_shed(SHED_ENDED);
+	compat_request_abort(ctx->request);
+}
+
+/* Ends a batch of pending requests, and returns whether there were more than n_spared. */
+static bool pending_end(int64_t n_spared)
+{
+	int n = 0;
+
+	for (; n < BATCH && pending_count() > n_spared; n++)
+		request_end(pending_find_victim());
+	return n > 0;
 }
 
 /* ---- vacant connections ---- */
@@ -166,10 +189,7 @@ static void calls_end(void)
 
 		if (!call)
 			return;
-		call_close(call);
-		call->ctx->reason = refusals[REFUSAL_OVERLOADED].reason;
-		workers_record_shed(SHED_ENDED);
-		compat_request_terminate(call->ctx->request);
+		request_end(call->ctx);
 	}
 }
 
@@ -184,12 +204,16 @@ static void pressure_relieve(void)
 	memory_reclaim(is_tight);
 	if (headroom_is_below(HEADROOM_CLOSE_OLD) || calls.is_near_refusal)
 		(void)connections_close(connection_is_old);
+	if (calls.is_near_refusal && pending_end(SPARED_PENDING))
+		heap_trim();
+	while (headroom_is_below(HEADROOM_CLOSE_YOUNG) && pending_end(SPARED_PENDING))
+		heap_trim();
 	while ((headroom_is_below(HEADROOM_CLOSE_YOUNG) || slots_are_short()) &&
 		connections_close_any())
 		heap_trim();
 	while (oom_kill_is_near() && own_load->n_calls > GUARANTEED_CALLS) {
-		/* End calls only if there are no buffers left to release. */
-		if (!buffers_release(0))
+		/* End calls only if nothing else is left to free. */
+		if (!buffers_release(0) && !pending_end(0))
 			calls_end();
 		heap_trim();
 	}
@@ -214,7 +238,10 @@ static void pressure_check(ngx_event_t *ev)
 
 static void relief_on_loop_turn(void)
 {
-	if (ngx_current_msec - checked_at_ms < headroom.valid_ms && !slots_are_short())
+	const bool is_urgent =
+		slots_are_short() || (calls.is_near_refusal && pending_count() > SPARED_PENDING);
+
+	if (ngx_current_msec - checked_at_ms < headroom.valid_ms && !is_urgent)
 		return;
 	if (calls.n_connections > 0 || calls.has_traffic)
 		pressure_check(&timer);
