@@ -1,15 +1,19 @@
 #include "gateway/launcher/cgroup.h"
 
+#include <libgen.h>
 #include <limits.h>
 #include <sched.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "lib/base/arena.h"
 #include "lib/base/file.h"
+#include "lib/base/str.h"
 
 enum {
-	MOST_UNLIMITED = 4
+	MOST_UNLIMITED = 4,
+	MIB_PER_WORKER = 16, /* an idle worker takes about a quarter of this */
 };
 
 unsigned int cpu_of_quota(long quota, long period)
@@ -83,10 +87,22 @@ static const char *path_find(struct arena *a, const char *membership, const char
 	return "";
 }
 
-/* A container may have its own cgroup mounted as the root, and still see the node's path. */
-unsigned int cgroup_memory_mib(const char *root, const char *membership)
+static struct cgroup_memory memory_describe(struct arena *a, const char *file, const char *text)
 {
-	AUTO(arena_auto) struct arena *a = arena_new();
+	/* Without a limit, the file contains "max", or almost 2^63 in version 1. */
+	const unsigned long long mib = strtoull(text, NULL, 10) >> 20;
+	struct cgroup_memory memory = { .mib = mib <= UINT_MAX ? (unsigned int)mib : 0,
+		.limit_file = file };
+
+	/* A cgroup without a limit may be a whole desktop's, with the sockets of other programs. */
+	if (memory.mib > 0 && str_ends(file, "/memory.max"))
+		memory.stat_file = arena_printf(a, "%s/memory.stat", dirname(arena_dup(a, file)));
+	return memory;
+}
+
+/* A container may have its own cgroup mounted as the root, and still see the node's path. */
+struct cgroup_memory cgroup_memory_find(struct arena *a, const char *root, const char *membership)
+{
 	const char *const files[] = {
 		arena_printf(a, "%s/memory.max", path_find(a, membership, "0::")),
 		"memory.max",
@@ -94,12 +110,15 @@ unsigned int cgroup_memory_mib(const char *root, const char *membership)
 			a, "memory%s/memory.limit_in_bytes", path_find(a, membership, ":memory:")),
 		"memory/memory.limit_in_bytes",
 	};
-	char text[64] = "";
-	unsigned long long mib;
+	char text[64];
 
 	for (size_t i = 0; i < ARRAY_LEN(files); i++)
 		if (read_line(root, files[i], text, sizeof(text)))
-			break;
-	mib = strtoull(text, NULL, 10) >> 20; /* no limit is "max", or almost 2^63 in version 1 */
-	return mib <= UINT_MAX ? (unsigned int)mib : 0;
+			return memory_describe(a, arena_printf(a, "%s/%s", root, files[i]), text);
+	return (struct cgroup_memory){ 0 };
+}
+
+unsigned int workers_fit_memory(unsigned int workers, unsigned int memory_mib)
+{
+	return memory_mib == 0 ? workers : MIN(workers, MAX(memory_mib / MIB_PER_WORKER, 1));
 }

@@ -15,7 +15,18 @@ unsigned int cpu_parse_max(const char *text);
 /* Version 1: quota and period in microseconds; quota -1: no limit. */
 unsigned int cpu_of_quota(long quota, long period);
 
-/* The memory limit of this process's cgroup; 0: none. membership is "/proc/self/cgroup". */
-unsigned int cgroup_memory_mib(const char *root, const char *membership);
+struct arena;
+
+struct cgroup_memory {
+	unsigned int mib;	/* the limit, or 0 if there is none */
+	const char *limit_file; /* NULL without a cgroup */
+	const char *stat_file;	/* NULL unless socket buffers count towards the limit */
+};
+
+/* Finds the memory limit of this process's cgroup. membership is "/proc/self/cgroup". */
+struct cgroup_memory cgroup_memory_find(struct arena *a, const char *root, const char *membership);
+
+/* Reduces a number of workers to what a memory limit has room for. A limit of 0 means none. */
+unsigned int workers_fit_memory(unsigned int workers, unsigned int memory_mib);
 
 #endif

@@ -76,12 +76,16 @@ static bool make_run_dir(struct arena *a, const struct settings *s, bool has_key
 static bool write_conf(struct arena *a, const struct settings *s, const struct contract *c,
 	bool has_key, struct err *err)
 {
+	const struct cgroup_memory cgroup =
+		cgroup_memory_find(a, "/sys/fs/cgroup", "/proc/self/cgroup");
+	const unsigned int memory_mib = s->memory_mib ? s->memory_mib : cgroup.mib;
+	const unsigned int workers = workers_fit_memory(cpu_workers("/sys/fs/cgroup"), memory_mib);
 	struct surroundings around = {
 		.has_http2_directive = nginx_version >= 1025001,
-		.workers = s->workers ? s->workers : cpu_workers("/sys/fs/cgroup"),
-		.memory_mib = s->memory_mib
-				      ? s->memory_mib
-				      : cgroup_memory_mib("/sys/fs/cgroup", "/proc/self/cgroup"),
+		.workers = s->workers ? s->workers : workers,
+		.memory_mib = memory_mib,
+		.memory_limit_file = s->memory_mib ? NULL : cgroup.limit_file,
+		.memory_stat_file = cgroup.stat_file,
 		.max_files = max_files(),
 		.ipv6 = has_ipv6(),
 		.is_root = geteuid() == 0,

@@ -88,6 +88,19 @@ static const char *number_text(struct arena *a, int64_t n)
 	return arena_printf(a, "%lld", (long long)n);
 }
 
+/* Quotes a path, which may be NULL. The name of a cgroup can contain any character. */
+static const char *path_text(struct arena *a, const char *path)
+{
+	struct str s;
+
+	str_init(&s, a, MAX_CONF);
+	str_add(&s, "\"");
+	for (const char *c = path; c && *c; c++)
+		str_addf(&s, "%s%c", *c == '"' || *c == '\\' ? "\\" : "", *c);
+	str_add(&s, "\"");
+	return s.ptr;
+}
+
 static const char *trust_text(struct arena *a, const char *const *files)
 {
 	struct str s;
@@ -167,7 +180,9 @@ char *render(struct arena *a, const struct settings *s, const struct contract *c
 		{ "HTTP_SERVER", s->https_only ? "" : arena_printf(a, API_SERVER, http, cached) },
 		{ "LISTEN_METRICS", listen_text(a, s, ipv6, s->metrics_port, c->metrics_port, "") },
 		{ "LOG_LEVEL", s->log_level },
+		{ "MEMORY_LIMIT_FILE", path_text(a, around->memory_limit_file) },
 		{ "MEMORY_MIB", number_text(a, around->memory_mib) },
+		{ "MEMORY_STAT_FILE", path_text(a, around->memory_stat_file) },
 		{ "MODULE", s->module },
 		{ "MOUNTED", around->mounted ? around->mounted : "" },
 		{ "REPLICAS", !s->replicas ? ""

@@ -23,6 +23,10 @@ struct surroundings {
 	const char *mounted;	  /* of mounted_directives; optional */
 	bool has_http2_directive; /* nginx 1.25.1 and later warn of "listen ... http2" */
 	bool client_trust;	  /* run_dir/clients.crt is there */
+
+	/* The files of the cgroup that workers read. Both are optional. */
+	const char *memory_limit_file;
+	const char *memory_stat_file;
 };
 
 /* NULL and ERR_BUG when the template asks for something unknown. */

@@ -51,6 +51,7 @@ enum feature {
 	FEATURE_LOG,
 	FEATURE_POD_MEMORY,
 	FEATURE_WORKERS,
+	FEATURE_CGROUP,
 	FEATURE_FOOTPRINT,
 	FEATURE_HEADROOM,
 	FEATURE_RELIEF,
@@ -126,13 +127,15 @@ struct apim {
 	ngx_str_t credentials_dir;
 	ngx_str_t revoked_file;
 	ngx_str_t live_file;
+	ngx_str_t memory_limit_file;
+	ngx_str_t memory_stat_file;
 	ngx_str_t usage_dir;
 	ngx_str_t revision;
 	ngx_uint_t revision_everywhere; /* 1: not only on /health */
 	ngx_array_t *trust_files;	/* ngx_str_t */
 	ngx_array_t *mounted_files;	/* ngx_keyval_t: path and hash; NULL: none */
 	ngx_uint_t n_counters;
-	ngx_uint_t memory_mib;	   /* the pod's limit, or 0 if it has none */
+	ngx_uint_t memory_mib;	   /* the pod's limit at the start, or 0 if it has none */
 	ngx_uint_t proxies;	   /* trusted, in front of the gateway */
 	ngx_uint_t budget_percent; /* 0: clients have no budgets */
 	ngx_str_t *replicas_args;  /* name, address, port, key file; NULL: no others */

@@ -19,6 +19,7 @@
 #include "gateway/nginx/limit/counters.h"
 #include "gateway/nginx/limit/replicas.h"
 #include "gateway/nginx/log.h"
+#include "gateway/nginx/overload/cgroup.h"
 #include "gateway/nginx/overload/footprint.h"
 #include "gateway/nginx/overload/headroom.h"
 #include "gateway/nginx/overload/relief.h"
@@ -58,6 +59,7 @@ static const struct {
 	[FEATURE_LOG] = { .stop = log_stop },
 	[FEATURE_POD_MEMORY] = { pod_memory_configure, pod_memory_start, pod_memory_stop, NULL },
 	[FEATURE_WORKERS] = { workers_configure, workers_start, workers_stop, NULL },
+	[FEATURE_CGROUP] = { .start = cgroup_start },
 	[FEATURE_FOOTPRINT] = { .configure = footprint_configure, .start = footprint_start },
 	[FEATURE_HEADROOM] = { .start = headroom_start },
 	[FEATURE_RELIEF] = { .start = relief_start },

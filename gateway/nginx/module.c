@@ -130,6 +130,8 @@ static ngx_command_t commands[] = {
 		NGX_HTTP_MAIN_CONF_OFFSET, offsetof(struct apim, n_counters), NULL },
 	{ ngx_string("apim_memory_mib"), NGX_HTTP_MAIN_CONF | NGX_CONF_TAKE1, ngx_conf_set_num_slot,
 		NGX_HTTP_MAIN_CONF_OFFSET, offsetof(struct apim, memory_mib), NULL },
+	MAIN_FILE("apim_memory_limit_file", memory_limit_file),
+	MAIN_FILE("apim_memory_stat_file", memory_stat_file),
 	{ ngx_string("apim_trusted_proxies"), NGX_HTTP_MAIN_CONF | NGX_CONF_TAKE1,
 		ngx_conf_set_num_slot, NGX_HTTP_MAIN_CONF_OFFSET, offsetof(struct apim, proxies),
 		NULL },

@@ -29,12 +29,12 @@ static struct {
  * worker dies. */
 static int used_fd;
 
-/* The state of this worker. */
-static size_t budget;
+/* The state of this worker. The validation thread reads the atomic variables. */
+static _Atomic size_t budget;
 static size_t n_workers;
 static size_t retired_bytes;
 static size_t peak_bytes; /* the most that this worker has reserved since the last malloc_trim */
-static off_t validation_slot;
+static _Atomic off_t validation_slot;
 
 bool pod_memory_configure(ngx_conf_t *cf, struct apim *m)
 {
@@ -54,17 +54,21 @@ bool pod_memory_configure(ngx_conf_t *cf, struct apim *m)
 	return true;
 }
 
-bool pod_memory_start(struct apim *m, ngx_cycle_t *cycle)
+void pod_memory_set_limit(size_t mib)
 {
-	const ngx_core_conf_t *core = (void *)ngx_get_conf(cycle->conf_ctx, ngx_core_module);
-	const size_t pod_mib = m->memory_mib > 0
-				       ? m->memory_mib
-				       : (size_t)core->worker_processes * UNLIMITED_WORKER_MIB;
+	const size_t pod_mib = mib > 0 ? mib : n_workers * UNLIMITED_WORKER_MIB;
 	const size_t limit_mib = ngx_max(pod_mib, BASE_MIB + 2 * MIN_BUDGET_MIB);
 
 	budget = ((limit_mib - BASE_MIB) << 20) / 2;
-	n_workers = (size_t)core->worker_processes;
 	validation_slot = (off_t)(ngx_worker % ngx_max(limit_mib / LIMIT_MIB_PER_VALIDATION, 1));
+}
+
+bool pod_memory_start(struct apim *m, ngx_cycle_t *cycle)
+{
+	const ngx_core_conf_t *core = (void *)ngx_get_conf(cycle->conf_ctx, ngx_core_module);
+
+	n_workers = (size_t)core->worker_processes;
+	pod_memory_set_limit(m->memory_mib);
 	pod_memory_stop(m); /* release what a crashed worker in this process slot had reserved */
 	return true;
 }
@@ -148,21 +152,18 @@ size_t pod_memory_validation_bytes(size_t body_bytes, size_t n_separators)
 	return ngx_min(bytes, budget);
 }
 
-/* Locks or unlocks this worker's validation slot. nginx's threads block all signals, so the wait is
- * not interrupted. */
-static void validation_lock_set(short type)
-{
-	const struct flock lock = { .l_type = type, .l_start = validation_slot, .l_len = 1 };
-
-	(void)fcntl(used_fd, F_SETLKW, &lock);
-}
-
+/* nginx's threads block all signals, so the wait is not interrupted. */
 void pod_memory_validation_lock(void)
 {
-	validation_lock_set(F_WRLCK);
+	const struct flock slot = { .l_type = F_WRLCK, .l_start = validation_slot, .l_len = 1 };
+
+	(void)fcntl(used_fd, F_SETLKW, &slot);
 }
 
+/* Unlocks the whole file, because a new limit may have changed this worker's slot meanwhile. */
 void pod_memory_validation_unlock(void)
 {
-	validation_lock_set(F_UNLCK);
+	const struct flock all = { .l_type = F_UNLCK };
+
+	(void)fcntl(used_fd, F_SETLK, &all);
 }

@@ -14,6 +14,10 @@ bool pod_memory_configure(ngx_conf_t *cf, struct apim *m);
 bool pod_memory_start(struct apim *m, ngx_cycle_t *cycle);
 void pod_memory_stop(struct apim *m);
 
+/* Derives the budget from a new limit, which is 0 if there is none. Reserved bytes stay reserved.
+ */
+void pod_memory_set_limit(size_t mib);
+
 size_t pod_memory_budget(void);
 size_t pod_memory_used(void);
 

@@ -86,7 +86,7 @@ static bool url_is_valid(const struct setting_variable *s UNUSED, const char *te
 const struct setting_variable setting_variables[] = {
 	NUMBER("GATEWAY_WORKERS", 0, 0, 256,
 		"The number of nginx workers. 0 starts one per CPU of the container's limit, or "
-		"up to 4 if there is no limit."),
+		"up to 4 if there is no limit, but at most one per 16 MiB of memory."),
 	NUMBER("GATEWAY_MEMORY_MIB", 0, 0, 1048576,
 		"The memory limit in MiB, which sets the budget for bodies and the point at which "
 		"calls are shed. 0 uses the cgroup's limit."),

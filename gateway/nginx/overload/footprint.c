@@ -6,6 +6,7 @@
 #include <pthread.h>
 
 #include "gateway/core/contract/setting.h"
+#include "gateway/nginx/overload/cgroup.h"
 #include "gateway/nginx/overload/workers.h"
 
 enum {
@@ -151,7 +152,7 @@ void footprint_survey(ngx_msec_t max_age_ms)
 
 int64_t footprint_measure(void)
 {
-	int64_t bytes = 0;
+	int64_t bytes = cgroup_read_socket_bytes();
 
 	(void)pthread_mutex_lock(&processes_lock);
 	for (size_t i = 0; counts_processes && i < n_processes; i++) {

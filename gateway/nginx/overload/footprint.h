@@ -1,7 +1,8 @@
 /* Measures the memory that the gateway's processes really use (ADR 130).
  *
- * The footprint is their anonymous and shared memory, plus a fixed amount for each socket. The
- * cgroup's usage would include the file cache, which the kernel frees by itself. */
+ * The footprint is their anonymous and shared memory, a fixed amount for each socket, and the
+ * socket buffers that the cgroup reports. The cgroup's usage would include the file cache, which
+ * the kernel frees by itself. */
 #ifndef GATEWAY_NGINX_OVERLOAD_FOOTPRINT_H
 #define GATEWAY_NGINX_OVERLOAD_FOOTPRINT_H
 

@@ -5,8 +5,10 @@
 
 #include <malloc.h>
 
+#include "gateway/nginx/overload/cgroup.h"
 #include "gateway/nginx/overload/footprint.h"
 #include "gateway/nginx/overload/workers.h"
+#include "gateway/nginx/pod_memory.h"
 
 enum {
 	MAX_GROWTH_PER_MS = 1024 * 1024, /* the bytes that a worker can fault in */
@@ -15,9 +17,17 @@ enum {
 
 struct headroom headroom;
 
-bool headroom_start(struct apim *m, ngx_cycle_t *cycle UNUSED)
+void headroom_follow_limit(void)
 {
-	headroom.limit = (int64_t)m->memory_mib << 20;
+	const size_t mib = cgroup_read_limit_mib();
+
+	headroom.limit = (int64_t)mib << 20;
+	pod_memory_set_limit(mib);
+}
+
+bool headroom_start(struct apim *m UNUSED, ngx_cycle_t *cycle UNUSED)
+{
+	headroom_follow_limit();
 	headroom_sample();
 	return true;
 }

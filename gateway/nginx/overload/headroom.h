@@ -18,7 +18,7 @@ enum headroom_level {
 
 /* A worker's last sample, in bytes. Without a limit, `free` is above all levels. */
 struct headroom {
-	int64_t limit; /* 0 if there is none */
+	_Atomic int64_t limit; /* 0 if there is none */
 	int64_t free;
 	int64_t available;   /* `free` minus what is allocated for bodies but not yet written */
 	ngx_msec_t valid_ms; /* the time until a new sample is needed */
@@ -28,6 +28,9 @@ extern struct headroom headroom;
 
 bool headroom_start(struct apim *m, ngx_cycle_t *cycle);
 void headroom_sample(void);
+
+/* Reads the memory limit again, because Kubernetes can resize a running pod. */
+void headroom_follow_limit(void);
 
 static inline int64_t headroom_level_bytes(enum headroom_level level)
 {

@@ -225,6 +225,7 @@ static void pressure_relieve(void)
 static void pressure_check(ngx_event_t *ev)
 {
 	checked_at_ms = ngx_current_msec;
+	headroom_follow_limit();
 	headroom_sample();
 	pressure_relieve();
 	if (calls.has_traffic && headroom_is_below(HEADROOM_TRIM))

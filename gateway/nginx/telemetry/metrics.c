@@ -9,6 +9,7 @@
 #include "gateway/nginx/limit/counters.h"
 #include "gateway/nginx/limit/replicas.h"
 #include "gateway/nginx/overload/footprint.h"
+#include "gateway/nginx/overload/headroom.h"
 #include "gateway/nginx/overload/workers.h"
 #include "gateway/nginx/pod_memory.h"
 #include "gateway/nginx/send.h"
@@ -350,7 +351,7 @@ static void failures_add(struct out *o, const struct apim *m, const struct count
 					NULL);
 }
 
-static void overload_add(struct out *o, const struct apim *m)
+static void overload_add(struct out *o)
 {
 	static const char *const actions[SHED_ACTIONS] = { "refused", "closed", "ended" };
 	int64_t n_calls = 0;
@@ -365,7 +366,7 @@ static void overload_add(struct out *o, const struct apim *m)
 		"Calls in progress, including WebSockets and streams.");
 	single_add(o, "gateway_memory_used_bytes", (uint64_t)footprint_measure(),
 		"Anonymous and shared memory of the gateway's processes, and their sockets.");
-	single_add(o, "gateway_memory_limit_bytes", (uint64_t)m->memory_mib << 20,
+	single_add(o, "gateway_memory_limit_bytes", (uint64_t)headroom.limit,
 		"The memory limit, or 0 if there is none.");
 }
 
@@ -548,7 +549,7 @@ ngx_int_t metrics_handler(ngx_http_request_t *r)
 	limits_add(&o, m);
 	requests_add(&o, m, c);
 	failures_add(&o, m, c);
-	overload_add(&o, m);
+	overload_add(&o);
 	reports_add(&o, m);
 	backends_add(&o, m->contract, series_of(m)->backends);
 	ejections_add(&o, m->contract, series_of(m)->backends);

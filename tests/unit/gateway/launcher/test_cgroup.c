@@ -91,15 +91,17 @@ static void memory_limit_of_version_2_is_that_of_the_own_cgroup(void **state)
 	const char *self = arena_printf(a, "%s/self", root);
 
 	(void)state;
-	assert_int_equal(cgroup_memory_mib(root, self), 0);
+	assert_int_equal(cgroup_memory_find(a, root, self).mib, 0);
 	put("self", "0::/pod\n");
 	put("memory.max", "134217728\n");
-	assert_int_equal(cgroup_memory_mib(root, self), 128);
+	assert_int_equal(cgroup_memory_find(a, root, self).mib, 128);
 	assert_int_equal(mkdir(arena_printf(a, "%s/pod", root), 0700), 0);
 	put("pod/memory.max", "67108864\n");
-	assert_int_equal(cgroup_memory_mib(root, self), 64);
+	assert_int_equal(cgroup_memory_find(a, root, self).mib, 64);
+	assert_non_null(strstr(cgroup_memory_find(a, root, self).stat_file, "/pod/memory.stat"));
 	put("pod/memory.max", "max\n");
-	assert_int_equal(cgroup_memory_mib(root, self), 0);
+	assert_null(cgroup_memory_find(a, root, self).stat_file);
+	assert_int_equal(cgroup_memory_find(a, root, self).mib, 0);
 }
 
 static void memory_limit_of_version_1_is_found_in_a_container(void **state)
@@ -110,15 +112,26 @@ static void memory_limit_of_version_1_is_found_in_a_container(void **state)
 	put("self", "5:cpu:/\n4:memory:/kubepods/pod1/gateway\n0::/\n");
 	assert_int_equal(mkdir(arena_printf(a, "%s/memory", root), 0700), 0);
 	put("memory/memory.limit_in_bytes", "268435456\n");
-	assert_int_equal(cgroup_memory_mib(root, self), 256);
+	assert_int_equal(cgroup_memory_find(a, root, self).mib, 256);
+	assert_null(cgroup_memory_find(a, root, self).stat_file);
 	put("memory/memory.limit_in_bytes", "9223372036854771712\n");
-	assert_int_equal(cgroup_memory_mib(root, self), 0);
+	assert_int_equal(cgroup_memory_find(a, root, self).mib, 0);
+}
+
+static void the_memory_limit_caps_the_workers(void **state)
+{
+	(void)state;
+	assert_int_equal(workers_fit_memory(64, 128), 8);
+	assert_int_equal(workers_fit_memory(2, 128), 2);
+	assert_int_equal(workers_fit_memory(2, 15), 1);
+	assert_int_equal(workers_fit_memory(64, 0), 64);
 }
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(parts_of_a_processor_are_rounded_up),
+		cmocka_unit_test(the_memory_limit_caps_the_workers),
 		cmocka_unit_test(no_quota_is_no_limit),
 		cmocka_unit_test_setup_teardown(version_2_is_read, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(version_1_is_read, set_up, tear_down),

@@ -82,6 +82,14 @@ static void connections_follow_the_memory_limit_and_the_descriptors(void **state
 	contains("worker_connections 960;");
 }
 
+static void the_path_of_a_cgroup_stays_one_argument(void **state)
+{
+	(void)state;
+	around.memory_limit_file = "/a\\x2db; \"c/memory.max";
+	contains("apim_memory_limit_file \"/a\\\\x2db; \\\"c/memory.max\";");
+	contains("apim_memory_stat_file \"\";");
+}
+
 static void every_place_of_the_template_is_filled(void **state)
 {
 	char place[] = "@A";
@@ -258,6 +266,8 @@ static void an_own_address_is_needed_beside_the_name_of_all(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test_setup_teardown(
+			the_path_of_a_cgroup_stays_one_argument, set_up, tear_down),
 		TEST(https_only_leaves_out_the_plain_listener),
 		TEST(connections_follow_the_memory_limit_and_the_descriptors),
 		TEST(every_place_of_the_template_is_filled),
