@@ -30,6 +30,9 @@ void compat_http2_end_after_next_request(ngx_connection_t *c); /* with GOAWAY */
 /* Calls `turned` each time nginx has handled the ready sockets, before its timers run. */
 void compat_event_loop_intercept(void (*turned)(void));
 
+/* Calls `prepare` for each listening socket now, and later for each outgoing connection. */
+void compat_sockets_intercept(ngx_cycle_t *cycle, void (*prepare)(int fd, bool is_outgoing));
+
 /* Closes a client's connection in any state. Call it outside of the connection's own events. */
 void compat_connection_close(ngx_connection_t *c);
 
@@ -38,6 +41,9 @@ size_t compat_http2_count_streams(const ngx_http_request_t *r);
 
 /* Returns the bytes that the request has sent to its client and its backend. */
 off_t compat_request_traffic(const ngx_http_request_t *r);
+
+/* Returns whether the request has data that its client or its backend is not ready to take. */
+bool compat_request_is_blocked(const ngx_http_request_t *r);
 
 /* Gives the memory of the request's empty buffers back. They remain usable. */
 void compat_request_buffers_release(ngx_http_request_t *r);

@@ -24,6 +24,27 @@ void compat_event_loop_intercept(void (*turned)(void))
 	ngx_event_actions.process_events = event_loop_turn;
 }
 
+static ngx_int_t (*connection_add)(ngx_connection_t *c);
+static void (*socket_prepare)(int fd, bool is_outgoing);
+
+/* With epoll, nginx calls add_conn only for the connections that it opens itself. */
+static ngx_int_t outgoing_connection_add(ngx_connection_t *c)
+{
+	socket_prepare(c->fd, true);
+	return connection_add(c);
+}
+
+void compat_sockets_intercept(ngx_cycle_t *cycle, void (*prepare)(int fd, bool is_outgoing))
+{
+	const ngx_listening_t *listeners = cycle->listening.elts;
+
+	for (ngx_uint_t i = 0; i < cycle->listening.nelts; i++)
+		prepare(listeners[i].fd, false);
+	socket_prepare = prepare;
+	connection_add = ngx_event_actions.add_conn;
+	ngx_event_actions.add_conn = outgoing_connection_add;
+}
+
 void compat_connection_close(ngx_connection_t *c)
 {
 	/* The handlers that read a handshake or request headers ignore `close`, but obey a
@@ -50,6 +71,16 @@ off_t compat_request_traffic(const ngx_http_request_t *r)
 	const ngx_connection_t *backend = r->upstream ? r->upstream->peer.connection : NULL;
 
 	return r->connection->sent + (backend ? backend->sent : 0);
+}
+
+bool compat_request_is_blocked(const ngx_http_request_t *r)
+{
+	const ngx_http_upstream_t *u = r->upstream;
+
+	if (u && u->upgrade)
+		return u->buffer.pos != u->buffer.last || u->from_client.pos != u->from_client.last;
+	return r->out || (r->connection->buffered & NGX_LOWLEVEL_BUFFERED) ||
+	       (u && u->request_body_blocked);
 }
 
 /* Drops the whole pages behind a buffer's data. The kernel supplies new ones on the next write. */
@@ -109,18 +140,26 @@ void compat_http2_body_discard(ngx_http_request_t *r)
 	r->stream->preread = NULL;
 }
 
+/* After an orderly close, the kernel would keep the unsent data. */
+static void connection_reset_on_close(const ngx_connection_t *c)
+{
+	const struct linger reset = { .l_onoff = 1 };
+
+	(void)setsockopt(c->fd, SOL_SOCKET, SO_LINGER, &reset, sizeof(reset));
+}
+
 void compat_request_abort(ngx_http_request_t *r)
 {
-	static const struct linger reset = { .l_onoff = 1 };
 	ngx_connection_t *c = compat_client_connection(r);
 
+	if (r->upstream && r->upstream->peer.connection)
+		connection_reset_on_close(r->upstream->peer.connection);
 	/* nginx keeps a stream for as long as it has frames that the socket does not take. */
 	if (r->stream && r->stream->queued == 0) {
 		compat_request_terminate(r);
 		return;
 	}
-	/* After an orderly close, the kernel would keep the unsent data. */
-	(void)setsockopt(c->fd, SOL_SOCKET, SO_LINGER, &reset, sizeof(reset));
+	connection_reset_on_close(c);
 	c->close = c->error = 1;
 	c->read->handler(c->read);
 }

@@ -402,6 +402,7 @@ static ngx_int_t body_stream(ngx_http_request_t *r, struct ctx *ctx, ngx_chain_t
 		in = ctx->tail;
 		ctx->tail = NULL;
 	}
+	call_speed_up(ctx);
 	/* Cork the socket, because OpenSSL writes each TLS record separately. */
 	is_corked = client_is_tls(r) && ngx_buf_size(in->buf) > NGX_SSL_BUFSIZE &&
 		    ngx_tcp_nopush(r->connection->fd) == 0;

@@ -7,6 +7,7 @@
 #include "gateway/nginx/header.h"
 #include "gateway/nginx/limit/counters.h"
 #include "gateway/nginx/overload/calls.h"
+#include "gateway/nginx/overload/sockets.h"
 #include "gateway/nginx/telemetry/error_log.h"
 #include "lib/base/hash.h"
 
@@ -126,6 +127,7 @@ static void client_on_connection(ngx_connection_t *c, bool is_tls)
 
 	c->log->handler = error_log_describe;
 	calls_add_connection(c);
+	socket_limit_receive_buffer(c->fd);
 	/* Behind a proxy the handshakes are the proxy's. */
 	if (m && m->proxies == 0 && is_tls)
 		cleanup = ngx_pool_cleanup_add(c->pool, sizeof(struct budget_claim));

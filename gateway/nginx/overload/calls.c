@@ -7,12 +7,15 @@
 
 #include "gateway/nginx/compat.h"
 #include "gateway/nginx/overload/headroom.h"
+#include "gateway/nginx/overload/sockets.h"
 #include "gateway/nginx/overload/workers.h"
 
 enum {
 	BUSY_CALLS = 32,		/* an operation with this many open calls counts as busy */
 	CALL_RESERVE_BYTES = 10 * 1024, /* must remain free for each open call of the operation */
 	CALLS_PER_SAMPLE = 32, /* memory is measured again after this many additional calls */
+	BULK_RESPONSE_BYTES = 1024 * 1024,
+	MAX_BULK_CONNECTIONS = 2,
 };
 
 struct calls calls = {
@@ -38,8 +41,11 @@ static void vacancy_end(struct client_connection *client)
 }
 
 /* nginx frees a connection's requests first, so the connection has no open calls by now. */
-static void connection_forget(void *client)
+static void connection_forget(void *arg)
 {
+	struct client_connection *client = arg;
+
+	calls.n_bulk -= client->is_bulk;
 	vacancy_end(client);
 	calls.n_connections--;
 }
@@ -65,6 +71,21 @@ static struct client_connection *connection_of(const struct ctx *ctx)
 	if (!client)
 		abort();
 	return client;
+}
+
+void call_speed_up(const struct ctx *ctx)
+{
+	struct client_connection *client;
+
+	if (ctx->request->connection->sent < BULK_RESPONSE_BYTES ||
+		calls.n_bulk == MAX_BULK_CONNECTIONS)
+		return;
+	client = connection_of(ctx);
+	if (client->is_bulk)
+		return;
+	client->is_bulk = true;
+	calls.n_bulk++;
+	socket_raise_unsent_limit(client->connection->fd);
 }
 
 /* ---- admission ---- */

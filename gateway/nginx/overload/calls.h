@@ -20,6 +20,7 @@ struct client_connection {
 	ngx_connection_t *connection;
 	ngx_msec_t vacant_since_ms;
 	size_t n_calls;
+	bool is_bulk; /* see call_speed_up */
 };
 
 struct call {
@@ -37,6 +38,7 @@ struct calls {
 	ngx_queue_t vacant; /* struct client_connection */
 	int64_t n_connections;
 	int64_t n_vacant;
+	int64_t n_bulk;
 
 	/* relief.c clears these when it has acted on them. */
 	bool has_traffic;     /* calls or connections have come or gone */
@@ -53,6 +55,10 @@ bool call_admit(struct ctx *ctx, size_t operation_id);
 
 /* Stops counting a call, which may be NULL or closed already. */
 void call_close(struct call *call);
+
+/* Lets the kernel queue more data for the client once a response has turned out to be large. Only a
+ * few connections of a worker get this, and keep it until they close. */
+void call_speed_up(const struct ctx *ctx);
 
 bool call_is_open(const struct ctx *ctx);
 

@@ -11,6 +11,7 @@
 #include "gateway/nginx/overload/footprint.h"
 #include "gateway/nginx/overload/headroom.h"
 #include "gateway/nginx/overload/pending.h"
+#include "gateway/nginx/overload/sockets.h"
 #include "gateway/nginx/overload/workers.h"
 #include "gateway/nginx/tick.h"
 
@@ -34,6 +35,22 @@ static ngx_event_t timer;
 static ngx_msec_t checked_at_ms;
 static ngx_msec_t reclaimed_at_ms;
 static int64_t most_free; /* the peak of headroom.free since the last heap_trim */
+
+/* A blocked call waits for its client or backend to read. Its buffers are full, so it takes many
+ * times the memory of another call. */
+static bool call_is_blocked(const struct call *call)
+{
+	return compat_request_is_blocked(call->ctx->request);
+}
+
+static int64_t blocked_calls_count(void)
+{
+	int64_t n = 0;
+
+	for (ngx_queue_t *q = calls.open.next; q != &calls.open; q = q->next)
+		n += call_is_blocked((struct call *)q);
+	return n;
+}
 
 /* ---- memory that nothing needs ---- */
 
@@ -80,6 +97,7 @@ static void memory_reclaim(bool is_tight)
 	if (ngx_current_msec - reclaimed_at_ms < interval_ms && !(is_tight && has_grown))
 		return;
 	reclaimed_at_ms = ngx_current_msec;
+	own_load->n_blocked = blocked_calls_count();
 	if (buffers_release(is_tight ? 0 : interval_ms) || is_tight)
 		heap_trim();
 }
@@ -165,32 +183,57 @@ static bool oom_kill_is_near(void)
 	return headroom.free < headroom_level_bytes(HEADROOM_END_CALLS);
 }
 
-/* Returns the youngest call of the busiest operation. */
-static struct call *victim_find(void)
+static bool another_worker_has_blocked_calls(void)
+{
+	for (size_t i = 0; i < workers->n; i++) {
+		const struct worker_load *load = workers_get_load(i);
+
+		if (load != own_load && ngx_min(load->n_blocked, load->n_calls) > GUARANTEED_CALLS)
+			return true;
+	}
+	return false;
+}
+
+/* Returns the youngest call of the busiest operation, among those that match, or among all if
+ * `matches` is NULL. */
+static struct call *victim_find(bool (*matches)(const struct call *call))
 {
 	struct call *victim = NULL;
 	int64_t most = 0;
 
 	for (ngx_queue_t *q = calls.open.prev; q != &calls.open; q = q->prev) {
-		const int64_t n = workers_count_calls(((struct call *)q)->operation_slot);
+		struct call *call = (struct call *)q;
+		const int64_t n = workers_count_calls(call->operation_slot);
 
-		if (n > most) {
+		if (n > most && (!matches || matches(call))) {
 			most = n;
-			victim = (struct call *)q;
+			victim = call;
 		}
 	}
 	return victim;
 }
 
-static void calls_end(void)
+/* Ends a batch of calls, and returns whether there were any. */
+static bool calls_end(bool (*matches)(const struct call *call))
 {
-	for (int i = 0; i < BATCH && own_load->n_calls > GUARANTEED_CALLS; i++) {
-		struct call *call = victim_find();
+	int n = 0;
+
+	for (; n < BATCH && own_load->n_calls > GUARANTEED_CALLS; n++) {
+		const struct call *call = victim_find(matches);
 
 		if (!call)
-			return;
+			break;
 		request_end(call->ctx);
 	}
+	return n > 0;
+}
+
+/* Frees memory in the least harmful way that is left, and returns false if there is none. */
+static bool oom_kill_avert(void)
+{
+	if (buffers_release(0) || pending_end(0) || calls_end(call_is_blocked))
+		return true;
+	return !another_worker_has_blocked_calls() && calls_end(NULL);
 }
 
 /* ---- when it runs ---- */
@@ -211,12 +254,8 @@ static void pressure_relieve(void)
 	while ((headroom_is_below(HEADROOM_CLOSE_YOUNG) || slots_are_short()) &&
 		connections_close_any())
 		heap_trim();
-	while (oom_kill_is_near() && own_load->n_calls > GUARANTEED_CALLS) {
-		/* End calls only if nothing else is left to free. */
-		if (!buffers_release(0) && !pending_end(0))
-			calls_end();
+	while (oom_kill_is_near() && own_load->n_calls > GUARANTEED_CALLS && oom_kill_avert())
 		heap_trim();
-	}
 }
 
 /* Measures the memory, relieves any pressure and schedules the next check. An idle worker keeps
@@ -228,7 +267,7 @@ static void pressure_check(ngx_event_t *ev)
 	headroom_follow_limit();
 	headroom_sample();
 	pressure_relieve();
-	if (calls.has_traffic && headroom_is_below(HEADROOM_TRIM))
+	if ((calls.has_traffic || own_load->n_blocked > 0) && headroom_is_below(HEADROOM_TRIM))
 		ngx_add_timer(ev, RECLAIM_MS);
 	else if (!calls.has_traffic && calls.n_connections == 0)
 		heap_trim();
@@ -255,6 +294,7 @@ bool relief_start(struct apim *m UNUSED, ngx_cycle_t *cycle)
 	timer = (ngx_event_t){
 		.handler = pressure_check, .data = &none, .log = cycle->log, .cancelable = 1
 	};
+	compat_sockets_intercept(cycle, socket_limit_unsent);
 	compat_event_loop_intercept(relief_on_loop_turn);
 	return true;
 }

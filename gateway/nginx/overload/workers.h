@@ -24,6 +24,7 @@ struct worker_load {
 	int64_t n_sockets;
 	int64_t promised_bytes; /* allocated for bodies, but not written yet */
 	int64_t n_calls;
+	int64_t n_blocked; /* calls with full buffers, as last counted by relief.c */
 	int32_t calls_by_operation[OPERATION_SLOTS];
 };
 

@@ -11,6 +11,7 @@
 #include "gateway/nginx/body/body.h"
 #include "gateway/nginx/compat.h"
 #include "gateway/nginx/fetch/trust.h"
+#include "gateway/nginx/overload/sockets.h"
 #include "gateway/nginx/proxy/backends.h"
 #include "gateway/nginx/proxy/cache.h"
 #include "gateway/nginx/proxy/grpc.h"
@@ -371,6 +372,8 @@ static bool response_is_accepted(ngx_http_request_t *r)
 	const ngx_uint_t status = r->upstream->headers_in.status_n;
 	const struct contract_endpoint *c = p->contract;
 
+	if (!r->upstream->peer.cached)
+		socket_limit_receive_buffer(r->upstream->peer.connection->fd);
 	addresses_worked(&p->backend->addresses, protocol_of(p->ctx), &p->remote.address);
 	/* Count the outcome now, because a stream may last for hours. gRPC has to wait, since its
 	 * status comes at the end. */
