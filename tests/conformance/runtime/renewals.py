@@ -25,7 +25,7 @@ def a_renewal_stays_confirmed_when_an_old_worker_reads_the_portals_list_late(wor
         old = gateway.start().workers()
         wait("the first certificate", is_confirmed)
         gateway.wait_until_idle()
-        with paused(int(min(old))):
+        with paused(int(max(old, key=int))):
             portal.lines = ["revoked"]
             second = renew(certificate.parent, "second")
             wait("the portal's new list", lambda: "revoked" in live_list.read_text())

@@ -12,6 +12,7 @@ import re
 import resource
 import socket
 import ssl
+import struct
 import subprocess
 import sys
 from concurrent.futures import ThreadPoolExecutor
@@ -26,6 +27,8 @@ UPGRADE = b"Connection: Upgrade\r\nUpgrade: websocket\r\n"
 STREAMS_PER_CONNECTION = 100
 THREADS = 8
 MOCK_BYTES = 10_000
+FILE_BYTES = 16 << 20
+NO_WINDOW = struct.pack(">HI", 4, 0)  # SETTINGS_INITIAL_WINDOW_SIZE: the client takes no body
 FINE, SHED, SWITCHED = (200, None), (503, "5"), (101, None)  # status and Retry-After
 
 
@@ -42,13 +45,30 @@ def document(url):
             "responses": {"200": {"description": "fine", "content": {"text/plain": {"example": "x" * MOCK_BYTES}}}}}
     return {"openapi": "3.0.0", "info": {"title": "Shop", "version": "1"}, "x-wso2-basePath": "/shop", "x-wso2-disable-security": True,
             "x-wso2-production-endpoints": {"urls": [url]},
-            "paths": {"/fine": get, "/hang": get, "/chat": get, "/mock": {"get": mock}, "/body": {"post": get["get"] | body}}}
+            "paths": {"/fine": get, "/hang": get, "/chat": get, "/file": get | {"put": get["get"]}, "/mock": {"get": mock},
+                      "/body": {"post": get["get"] | body}}}
 
 
 # ---- the backend ----
 
+async def file_send(writer):
+    part = bytes(256 * 1024)
+    writer.get_extra_info("socket").setsockopt(socket.SOL_SOCKET, socket.SO_SNDBUF, len(part))  # spares the machine's memory
+    writer.write(b"HTTP/1.1 200 OK\r\nContent-Length: %d\r\n\r\n" % FILE_BYTES)
+    for _ in range(FILE_BYTES // len(part)):
+        writer.write(part)
+        await writer.drain()
+
+
+async def file_begin_to_receive(reader):
+    await reader.readexactly(FILE_BYTES // 8)
+    await asyncio.sleep(10 * PATIENCE)
+
+
 async def serve(address, port):
-    """/hang waits for /release?SIZE, /count returns the number of calls that wait, and /chat is a WebSocket that echoes."""
+    """/hang waits for /release?SIZE, /count returns the number of calls that wait, and /chat is a WebSocket that echoes.
+
+    GET /file sends a large file. PUT /file reads an eighth of one, and then pauses."""
     hanging = set()
 
     def respond(writer, body):
@@ -57,6 +77,9 @@ async def serve(address, port):
     async def handle_request(reader, writer):
         head = await reader.readuntil(b"\r\n\r\n")
         target = head.split()[1]
+        if b"/file" in target:
+            await (file_send(writer) if head.startswith(b"GET") else file_begin_to_receive(reader))
+            return
         if length := re.search(rb"(?i)\ncontent-length: (\d+)", head):
             await reader.readexactly(int(length[1]))
         if b"/hang" in target:
@@ -148,6 +171,21 @@ def http2_body(connection):
     return body
 
 
+def http2_deliver(connection, frames):
+    """Sends the frames, and waits until the gateway has handled them or has closed the connection."""
+    mark, received = b"all seen", b""
+    with contextlib.suppress(ConnectionError, ssl.SSLError):
+        connection.sendall(frames + h2.frame(h2.PING, 0, 0, mark))
+        while mark not in received and (more := connection.recv(65536)):
+            received += more
+
+
+def socket_buffer_bytes(selection, prefix=()):
+    """Returns the kernel's memory for the data in the sockets that a filter of ss selects. cgroup v2 charges this amount."""
+    text = subprocess.run([*prefix, "ss", "-Htnm", selection], check=True, capture_output=True, text=True).stdout
+    return sum(map(int, re.findall(r"[(,][rwf](\d+)", text)))
+
+
 def echo(websocket, size):
     websocket.sendall(b"x" * size)
     with websocket.makefile("rb") as file:
@@ -162,13 +200,14 @@ def times(n, function):
 class Crowd(contextlib.ExitStack):
     """Clients with TLS. Each keeps its connection until the crowd is closed, even after a refusal."""
 
-    def __init__(self, address, port):
+    def __init__(self, address, port, source=""):
         super().__init__()
         allow_descriptors()
+        self.source = (source, 0) if source else None
         self.server, self.contexts = (address, port), {p: tls_context(p) for p in ("http/1.1", "h2")}
 
     def connect(self, data, protocol="http/1.1"):
-        plain = socket.create_connection(self.server, PATIENCE)
+        plain = socket.create_connection(self.server, PATIENCE, self.source)
         plain.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         connection = self.enter_context(self.contexts[protocol].wrap_socket(plain))
         connection.sendall(data)
@@ -200,6 +239,27 @@ class Crowd(contextlib.ExitStack):
         frames = b"".join(h2.frame(h2.HEADERS, h2.END_HEADERS | h2.END_STREAM, 2 * i + 1, h2.get(path))
                           for i in range(STREAMS_PER_CONNECTION))
         return times(n // STREAMS_PER_CONNECTION, lambda: self.http2(frames, settings))
+
+    def paused_download(self):
+        """Reads enough of a file for the kernel to enlarge its buffers. Returns the response, which can be read further."""
+        connection = self.get("/shop/file")
+        connection.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 256 * 1024)  # spares the machine's memory
+        response = self.enter_context(http.client.HTTPResponse(connection))
+        response.begin()
+        response.read(FILE_BYTES // 8)
+        return response
+
+    def late_uploads(self, n, path, headers=(), settings=b""):
+        """Begins n uploads over HTTP/2, and sends 60 kB of each only after the gateway has seen all their headers."""
+        fields = [(b":method", b"POST"), (b":scheme", b"https"), (b":path", path), (b":authority", b"shop"), *headers]
+        head = b"".join(h2.literal(*field) for field in fields)
+        streams = range(1, 2 * STREAMS_PER_CONNECTION, 2)
+        heads = b"".join(h2.frame(h2.HEADERS, h2.END_HEADERS, stream, head) for stream in streams)
+        bodies = b"".join(h2.frame(h2.DATA, 0, stream, bytes(15_000)) * 4 for stream in streams)
+        connections = times(n // STREAMS_PER_CONNECTION, lambda: self.http2(b"", settings))
+        for frames in (heads, bodies):
+            for connection in connections:
+                http2_deliver(connection, frames)
 
     def websockets(self, n):
         """Returns those that were admitted. All others must have been shed."""

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# A pod with the shipped memory limit gets more calls, WebSockets, heads and bodies than it can hold.
+# A pod with the shipped memory limit gets more calls, WebSockets, heads, bodies and refusals than it can hold.
 # alone: its clients keep the processors busy
 # full (gateways): the conformance suite has smaller loads without a cluster
 # shellcheck source=tests/e2e/lib.sh
@@ -26,6 +26,7 @@ processes() {
 	sort -n "$cgroup/cgroup.procs"
 }
 before=$(processes)
+export GATEWAY_PID=${before%%[[:space:]]*}
 
 # survives SENTENCE LOAD...
 survives() {
@@ -40,4 +41,6 @@ survives "5,000 WebSockets" websockets
 now "at least 1,200 of them were admitted" test "$(cut -d ' ' -f 2 "$TMP/result")" -ge 1200
 survives "2,000 unfinished heads" heads
 survives "all three beside large validated bodies" calls websockets heads bodies
+survives "200 paused downloads" downloads
+survives "8,000 refused uploads" refusals
 now "no probe of the kubelet has failed" lacks '(Liveness|Readiness) probe' k get events --field-selector "involvedObject.name=${pod#pod/}"

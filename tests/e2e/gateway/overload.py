@@ -1,6 +1,7 @@
 """overload.py GATEWAY-ADDRESS BACKEND-ADDRESS BACKEND-PORT LOAD...: runs the loads at once, beside calls that must pass."""
 import collections
 import http.client
+import os
 import re
 import sys
 from concurrent.futures import ThreadPoolExecutor
@@ -38,6 +39,23 @@ def heads():
     return "2000 heads were begun"
 
 
+def refusals():
+    opened["websockets"] = clients.websockets(100)
+    clients.late_uploads(8000, b"/shop/missing")
+    return f"8000 uploads were refused beside {len(opened['websockets'])} WebSockets"
+
+
+def downloads():
+    with crowd.Crowd(address, 9095) as readers:
+        responses = times(200, readers.paused_download)
+        assert {response.status for response in responses} == {200}
+        buffers = crowd.socket_buffer_bytes("dport > 0", ["nsenter", "--net", "--target", os.environ["GATEWAY_PID"]])
+        assert 10 * MIB < buffers < 80 * MIB, buffers
+        for response in responses[::20]:
+            assert len(response.read()) == crowd.FILE_BYTES * 7 // 8
+    return f"200 paused downloads hold {buffers // MIB} MiB in socket buffers"
+
+
 def bodies():
     """Uploads until the other loads are complete, and once more into the full pod."""
     found, is_last = collections.Counter(), False
@@ -50,7 +68,7 @@ def bodies():
 
 
 def main():
-    loads = {load.__name__: load for load in (calls, websockets, heads, bodies)}
+    loads = {load.__name__: load for load in (calls, websockets, heads, refusals, downloads, bodies)}
     healthy, peak = collections.Counter(), 0
     with clients, ThreadPoolExecutor(len(loads)) as pool:
         for name in sys.argv[4:]:
