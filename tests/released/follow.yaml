@@ -32,3 +32,5 @@ spec:
   tokenFrom: {cookie: session}
   preserveHost: true
   rewriteCookiePaths: true
+  # This one needs version 5.
+  forwardToken: true

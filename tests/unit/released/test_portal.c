@@ -5,14 +5,19 @@
 #include <fnmatch.h>
 #include <glob.h>
 
+#include "gateway/core/auth/revoked.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "portal/core/application.h"
+#include "portal/core/catalog.h"
+#include "portal/core/indexer.h"
 #include "portal/core/portal.h"
 #include "portal/core/route.h"
 #include "portal/core/txn.h"
+#include "portal/identity/task.h"
 #include "portal/keys/keygen.h"
 #include "portal/keys/keyring.h"
 #include "portal/keys/signing.h"
@@ -27,6 +32,7 @@ struct replay {
 	struct memory memory;
 	struct portal portal;
 	struct signing_key key;
+	struct str subscriptions; /* as office_check found them */
 };
 
 /* The recording has no private keys, so the Secret gets a new one for each role. */
@@ -63,6 +69,9 @@ static void objects_load(struct replay *r)
 
 		if (str_eq(ref.name, KEYRING_SECRET))
 			keyring_complete(r, object);
+		/* The store in memory counts its own versions. */
+		json_set_str(
+			r->arena, json_sub(r->arena, object, "metadata"), "resourceVersion", "0");
 		store_slot(&r->memory.store, ref)->json = object;
 		portal_cache_object(&r->portal, ref, object);
 	}
@@ -125,6 +134,19 @@ static bool json_includes(const struct json *whole, const struct json *part)
 	return i == 0 || i == json_len(whole);
 }
 
+/* The live list may have gained lines that bind subscriptions to the APIs of their imports. */
+static bool live_list_matches(struct arena *a, const char *text, const char *expected)
+{
+	char *added = str_starts(text, expected) ? arena_dup(a, text + strlen(expected)) : NULL;
+
+	if (!added)
+		return false;
+	for (const char *line; (line = strsep(&added, "\n"));)
+		if (*line && fnmatch("hash:* Unlimited", line, 0) != 0)
+			return false;
+	return true;
+}
+
 static void dialog_check(struct replay *r, const struct json *dialog)
 {
 	struct arena *a = r->arena;
@@ -135,27 +157,54 @@ static void dialog_check(struct replay *r, const struct json *dialog)
 
 	if (response.status != json_get_int(dialog, "status", 0) ||
 		!(json_str(expected)
-				? str_eq(json_str(expected), text)
+				? live_list_matches(a, text, json_str(expected))
 				: json_includes(json_parse(a, text, strlen(text), &err), expected)))
 		fail_msg("%s: the response was\n%s\nand is now %d\n%s",
 			json_get_str(dialog, "name"), json_text(a, expected), response.status,
 			text);
 }
 
+static void migrate(struct replay *r)
+{
+	struct clock_ops clock = memory_clock(&r->memory);
+	struct kube_ops kube = memory_kube(&r->memory);
+	int status = 202;
+
+	for (int run = 0; run < 100 && status == 202; run++) {
+		struct txn t = { .arena = r->arena,
+			.portal = &r->portal,
+			.clock = &clock,
+			.now_s = r->memory.now_ms / 1000 };
+
+		txn_run(&t, identity_maintain, &kube);
+		status = t.response.status;
+	}
+	assert_int_equal(status, 204);
+}
+
+static void recording_open(struct replay *r, const char *path)
+{
+	struct err err;
+	size_t n;
+	const char *text = test_file(r->arena, path, &n);
+
+	r->file = json_parse(r->arena, text, n, &err);
+	assert_true(json_len(json_get(r->file, "dialogs")) > 0);
+	memory_init(&r->memory, r->arena);
+	r->memory.now_ms = json_get_int(r->file, "now", 0) * 1000;
+	portal_init(&r->portal, "wso2", "wso2-system", json_get_str(r->file, "url"));
+	objects_load(r);
+}
+
 static void recording_replay(const char *path)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct replay r = { .arena = a };
-	struct err err;
-	size_t n;
-	const char *text = test_file(a, path, &n);
 
-	r.file = json_parse(a, text, n, &err);
-	assert_true(json_len(json_get(r.file, "dialogs")) > 0);
-	memory_init(&r.memory, a);
-	r.memory.now_ms = json_get_int(r.file, "now", 0) * 1000;
-	portal_init(&r.portal, "wso2", "wso2-system", json_get_str(r.file, "url"));
-	objects_load(&r);
+	recording_open(&r, path);
+	json_foreach (dialog, json_get(r.file, "dialogs"))
+		dialog_check(&r, dialog);
+	migrate(&r);
 	json_foreach (dialog, json_get(r.file, "dialogs"))
 		dialog_check(&r, dialog);
 	portal_fini(&r.portal);
@@ -171,10 +220,62 @@ static void applications_tokens_revocations_and_usage_hold(void **state UNUSED)
 	globfree(&files);
 }
 
+static void document_put(struct replay *r, const char *ns, const char *name, const char *title)
+{
+	memory_put(&r->memory,
+		arena_printf(r->arena,
+			"{'apiVersion':'wso2.com/v1alpha1','kind':'PortalAPI','metadata':{'namespace':'%s','name':'%s'},"
+			"'spec':{'api':'%.*s','title':'%s','version':'v1','context':'/%s/v1','approval':true}}",
+			ns, name, (int)strcspn(name, "."), name, title,
+			str_lower(r->arena, title)));
+	indexer_remove(r->portal.portal_apis, ns, name);
+	indexer_put(r->portal.portal_apis, memory_get(&r->memory, KIND_PORTAL_API, ns, name));
+	migrate(r);
+}
+
+static void office_check(void *arg, const struct application *app)
+{
+	struct replay *r = arg;
+	const char *live =
+		request_send(r, json_format(r->arena, "{'method':'GET','path':'/gateway/live'}"))
+			.body;
+	const char *client = client_id(r->arena, app->id, KEY_PRODUCTION);
+
+	vec_foreach (const struct subscription *, s, &app->subscriptions) {
+		const struct entry *e = catalog_by_id(r->portal.catalog, s->api);
+
+		str_addf(&r->subscriptions, "%s %s %s\n", e->title, e->gateway, s->status);
+	}
+	assert_non_null(
+		strstr(live, revoked_hash(r->arena, client, "default/payroll", "Payroll", "v1")));
+}
+
+static void migration_stores_the_matches_of_a_release(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct replay r = { .arena = a };
+
+	recording_open(&r, "tests/released/6-1046330/portal.json");
+	migrate(&r);
+	document_put(&r, "prod", "payroll", "Payroll");
+	document_put(&r, "prod", "travel", "Travel");
+	document_put(&r, "prod", "planned", "Planned");
+	document_put(&r, "default", "canteen", "Kitchen");
+	document_put(&r, "default", "canteen.2", "Menu");
+	str_init(&r.subscriptions, a, 1000);
+	applications_each(r.portal.applications, NULL, "\"office\"", office_check, &r);
+	assert_string_equal(r.subscriptions.ptr, "Payroll default/payroll UNBLOCKED\n"
+						 "Travel default/travel UNBLOCKED\n"
+						 "Planned prod/planned ON_HOLD\n"
+						 "Kitchen default/canteen UNBLOCKED\n");
+	portal_fini(&r.portal);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(applications_tokens_revocations_and_usage_hold),
+		cmocka_unit_test(migration_stores_the_matches_of_a_release),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
