@@ -27,6 +27,7 @@
 #include "api-svc/portal/plans.h"
 #include "api-svc/portal/portal.h"
 #include "api-svc/rollout/backend_wait.h"
+#include "api-svc/rollout/orphans.h"
 #include "api-svc/rollout/policy_update.h"
 #include "api-svc/rollout/refresh.h"
 #include "api-svc/rollout/rollout.h"
@@ -115,6 +116,7 @@ static const struct aspect aspects[] = {
 	{ .need = backend_services_need, .check = backend_services_check, .finish = backend_services_record },
 	{ .apply = networkpolicy_apply },
 	{ .read = volumes_read, .need = volumes_need, .finish = volumes_record },
+	{ .need = orphans_need }, /* last, so that an input is not taken for a child */
 };
 /* clang-format on */
 

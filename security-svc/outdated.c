@@ -96,8 +96,9 @@ void outdated_secret_apply(struct plan *p, const struct security *s)
 	const struct json *live = world_get(p->world, KIND_SECRET, root->ns, name);
 	struct json *data;
 	const char *text;
+	struct child recorded;
 
-	if (!live)
+	if (!live || !world_child(p->world, KIND_SECRET, name, &recorded))
 		return;
 	data = json_dup(p->arena, json_get(live, "data"));
 	text = policy_restrict(p->arena, live, s);

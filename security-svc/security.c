@@ -38,11 +38,10 @@ void security_needs(const struct world *w, struct needs *n)
 	const char *compiled = security_policy_name(n->arena, w->root_ref.name);
 	struct findings ignored;
 	struct security s;
-	struct child recorded;
 
 	operator_needs(w, n);
 	announcement_need(w, n);
-	if (world_child(w, KIND_SECRET, compiled, &recorded))
+	if (w->root)
 		need_kept_child(n, KIND_SECRET, w->root_ref.ns, compiled);
 	findings_init(&ignored, n->arena);
 	security_decode(n->arena, w->root, &s, &ignored);

@@ -14,6 +14,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/conditions.h"
+#include "lib/plan/orphan.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
@@ -125,7 +126,8 @@ static struct route route_part(
 	return part;
 }
 
-/* Returns the API that owns a route object, or a reference of KIND_NONE if no API does. */
+/* Returns the API that owns a route object, or a reference of KIND_NONE if no API does. An orphan
+ * keeps its claims for the API that will adopt it. */
 static struct ref owning_api(const struct object *o, const char **ret_uid)
 {
 	json_foreach (owner, json_path(o->json, "metadata", "ownerReferences", NULL)) {
@@ -134,6 +136,8 @@ static struct ref owning_api(const struct object *o, const char **ret_uid)
 		*ret_uid = json_get_str(owner, "uid");
 		return (struct ref){ KIND_API, o->ref.ns, json_get_str(owner, "name") };
 	}
+	if (object_is_orphan(o->json) && meta_label(o->json, LABEL_OWNER))
+		return (struct ref){ KIND_API, o->ref.ns, meta_label(o->json, LABEL_OWNER) };
 	return (struct ref){ KIND_NONE, NULL, NULL };
 }
 
@@ -216,7 +220,8 @@ static bool owner_is_other_live_api(const struct inputs *in, const struct object
 	struct ref api = owning_api(o, &uid);
 	const struct json *json = world_get(in->world, api.kind, api.ns, api.name);
 
-	return json && !meta_deleting(json) && str_eq(meta_uid(json), uid) &&
+	return json && !meta_deleting(json) &&
+	       (str_eq(meta_uid(json), uid) || object_is_orphan_of(o->json, api)) &&
 	       !(str_eq(api.ns, in->ns) && str_eq(api.name, in->name));
 }
 

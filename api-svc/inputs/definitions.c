@@ -20,6 +20,7 @@
 #include "lib/base/span.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/plan/orphan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 
@@ -333,8 +334,9 @@ const char *definitions_copy_name(const struct inputs *in, const char *config_ma
 {
 	const char *usual_name = names_processed(in->arena, in->name, config_map);
 	const char *long_name = names_processed_long(in->arena, in->name, config_map);
-	const char *owner = json_get_str(
-		meta_controller(world_get(in->world, KIND_CONFIG_MAP, in->ns, usual_name)), "name");
+	const struct json *copy = world_get(in->world, KIND_CONFIG_MAP, in->ns, usual_name);
+	const char *owner = object_is_orphan(copy) ? meta_label(copy, LABEL_OWNER)
+						   : json_get_str(meta_controller(copy), "name");
 
 	if (copy_is_recorded(in, long_name) || (owner && !str_eq(owner, in->name)))
 		return long_name;

@@ -12,6 +12,7 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/plan/orphan.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
@@ -221,7 +222,8 @@ static const char *live_value(const struct inputs *in, const char *name)
  * signing key. */
 static const char *startup_keys(const struct inputs *in, const char *announced)
 {
-	const char *live = live_value(in, KEYS);
+	const struct json *deployment = world_get(in->world, KIND_DEPLOYMENT, in->ns, in->name);
+	const char *live = object_is_orphan(deployment) ? NULL : live_value(in, KEYS);
 	struct err ignored;
 	const struct json *set =
 		announced ? json_parse(in->arena, announced, strlen(announced), &ignored) : NULL;

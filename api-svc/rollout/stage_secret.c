@@ -23,6 +23,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/deployment.h"
+#include "lib/plan/orphan.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
@@ -275,10 +276,12 @@ static struct json *secret_data(const struct trial *t, bool is_open)
 	if (is_open) {
 		static const char *const kept[] = { STAGE_ACCEPTED, STAGE_ACCEPTED_REVISION,
 			STAGE_NEW_ISSUERS };
+		/* A policy update is made from the accepted stage, even from that of an orphan. */
+		const bool is_trusted = !object_is_orphan(t->live) || t->wanted->is_policy_update;
 
 		/* During a trial, the live Secret's accepted stage overwrites the entries that were
 		 * set above, and the wanted stage is only the candidate. */
-		for (size_t i = 0; i < ARRAY_LEN(kept); i++)
+		for (size_t i = 0; is_trusted && i < ARRAY_LEN(kept); i++)
 			entry_set(a, data, kept[i], data_entry(a, t->live, kept[i], NULL));
 		entry_set(a, data, STAGE_CANDIDATE, t->wanted->text);
 		entry_set(a, data, STAGE_CANDIDATE_REVISION, t->wanted->revision);
@@ -343,7 +346,7 @@ struct check stage_secret_follow(struct plan *p, const struct inputs *in)
 	const struct stage newest = stage_of_secret(in, secret_get(in, name));
 
 	if (!newest.text || !newest.revision || newest.is_policy_update ||
-		plan_apply_find(p, KIND_SECRET, name))
+		plan_apply_find(p, KIND_SECRET, name) || object_is_orphan(secret_get(in, name)))
 		return CHECK_NONE;
 	return stage_secret_apply(p, in, name, &newest);
 }

@@ -17,6 +17,7 @@
 #include "lib/json/json.h"
 #include "lib/plan/conditions.h"
 #include "lib/plan/deployment.h"
+#include "lib/plan/orphan.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
@@ -117,6 +118,9 @@ static struct json *volumes_hash(const struct plan *p, const struct inputs *in, 
  * with new pods. */
 static bool contents_have_changed(const struct inputs *in, const struct json *hashes)
 {
+	/* After a restore, the status does not show which contents the running pods have. */
+	if (json_len(hashes) > 0 && !volumes_status(in, "hashes"))
+		return object_is_orphan(world_get(in->world, KIND_DEPLOYMENT, in->ns, in->name));
 	json_foreach (before, volumes_status(in, "hashes")) {
 		const struct json *now = json_get(hashes, json_key(before));
 

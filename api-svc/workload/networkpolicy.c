@@ -22,7 +22,7 @@ static struct json *metrics_rule(const struct inputs *in)
 }
 
 /* Returns a name with a suffix, because a team may have its own policy with the API's name. */
-static const char *policy_name(const struct inputs *in)
+const char *networkpolicy_name(const struct inputs *in)
 {
 	return arena_printf(in->arena, "%s-mgw", in->name);
 }
@@ -39,8 +39,8 @@ static struct json *policy_manifest(const struct inputs *in)
 		"'spec':{'podSelector':%j,'policyTypes':['Ingress'],'ingress':["
 		"{'ports':[{'protocol':'TCP','port':%l},{'protocol':'TCP','port':%l}]},%j,"
 		"{'ports':[{'protocol':'UDP'}],'from':[{'podSelector':%j}]}]}}",
-		policy_name(in), pods, in->conf.https_port, in->conf.http_port, metrics_rule(in),
-		pods);
+		networkpolicy_name(in), pods, in->conf.https_port, in->conf.http_port,
+		metrics_rule(in), pods);
 }
 
 void networkpolicy_apply(struct plan *p, const struct inputs *in)
@@ -49,6 +49,7 @@ void networkpolicy_apply(struct plan *p, const struct inputs *in)
 
 	if (in->conf.network_policies && in->conf.deploy)
 		plan_apply(p, policy_manifest(in), 0);
-	else if (world_child(p->world, KIND_NETWORK_POLICY, policy_name(in), &recorded))
-		plan_delete(p, (struct ref){ KIND_NETWORK_POLICY, in->ns, policy_name(in) }, NULL);
+	else if (world_child(p->world, KIND_NETWORK_POLICY, networkpolicy_name(in), &recorded))
+		plan_delete(p, (struct ref){ KIND_NETWORK_POLICY, in->ns, networkpolicy_name(in) },
+			NULL);
 }

@@ -6,6 +6,7 @@
 struct inputs;
 struct plan;
 
+const char *networkpolicy_name(const struct inputs *in);
 void networkpolicy_apply(struct plan *p, const struct inputs *in);
 
 #endif

@@ -10,6 +10,7 @@
 #include "lib/kube/kube.h"
 #include "lib/kube/list.h"
 #include "lib/kube/ops.h"
+#include "lib/kube/patch.h"
 #include "lib/kube/path.h"
 #include "lib/kube/stream.h"
 
@@ -48,6 +49,17 @@ static bool set_body(struct call *c, const char *body, size_t n, struct err *err
 	c->request.body = body;
 	c->request.body_n = n;
 	return true;
+}
+
+static bool run_one(
+	struct kube *k, struct arena *a, struct call *c, const struct json **ret, struct err *err)
+{
+	bool ok;
+
+	calls_run(k, c, 1);
+	ok = call_ok(c, err) && (!ret || parse_answer(a, c, ret, err));
+	calls_free(c, 1);
+	return ok;
 }
 
 /* ---- get ---- */
@@ -109,6 +121,46 @@ static const char *dry_run_value(const struct kube *k)
 	return k->dry_run ? "All" : NULL;
 }
 
+static bool patch_send(struct kube *k, struct arena *mem, const struct kube_apply *x,
+	const struct json *patch, const struct json **ret_live, struct err *err)
+{
+	struct call c = { .verb = VERB_APPLY,
+		.request = { .method = "PATCH",
+			.content_type = "application/json-patch+json",
+			.max_response = STREAM_MAX_TEXT } };
+	const char *text = json_text(mem, patch);
+	const char *object;
+	struct str path;
+
+	if (!path_object(mem, ref_of(x->body), NULL, &object, err))
+		return false;
+	path = path_begin(mem, object);
+	path_query(&path, "fieldManager", x->manager);
+	path_query(&path, "dryRun", dry_run_value(k));
+	c.request.path = path.ptr;
+	return str_ok(&path, "path", err) && set_body(&c, text, strlen(text), err) &&
+	       run_one(k, mem, &c, ret_live, err);
+}
+
+/* Stores x->replacement, and gives x a copy of its body with the resulting resourceVersion. */
+static bool replacement_store(
+	struct kube *k, struct arena *mem, struct kube_apply *x, struct err *err)
+{
+	const struct json *live = NULL;
+
+	if (!patch_send(k, mem, x, patch_replace_contents(mem, x->replacement), &live, err) ||
+		!patch_send(k, mem, x, patch_release_fields(mem, live, x->manager), &live, err)) {
+		/* As for an apply, an object that was deleted meanwhile is a conflict. */
+		if (err->code == ERR_NOT_FOUND)
+			err->code = ERR_CONFLICT;
+		return false;
+	}
+	x->body = json_dup(mem, x->body);
+	json_set_str(
+		mem, json_sub(mem, x->body, "metadata"), "resourceVersion", meta_version(live));
+	return true;
+}
+
 static bool prepare_apply(const struct kube *k, struct arena *mem, const struct kube_apply *x,
 	struct call *c, struct err *err)
 {
@@ -141,12 +193,15 @@ static bool apply(
 	bool ok = true;
 
 	for (size_t i = 0; i < n; i++) {
+		struct kube_apply x = applies[i];
+
 		applies[i].live = NULL;
 		calls[i] = (struct call){ .verb = VERB_APPLY,
 			.request = { .method = "PATCH",
 				.content_type = "application/apply-patch+yaml",
 				.max_response = STREAM_MAX_TEXT } };
-		(void)prepare_apply(self, mem, &applies[i], &calls[i], &calls[i].err);
+		if (!x.replacement || replacement_store(self, mem, &x, &calls[i].err))
+			(void)prepare_apply(self, mem, &x, &calls[i], &calls[i].err);
 	}
 	calls_run(self, calls, n);
 	for (size_t i = 0; i < n; i++) {
@@ -164,17 +219,6 @@ static bool apply(
 }
 
 /* ---- create, remove ---- */
-
-static bool run_one(
-	struct kube *k, struct arena *a, struct call *c, const struct json **ret, struct err *err)
-{
-	bool ok;
-
-	calls_run(k, c, 1);
-	ok = call_ok(c, err) && (!ret || parse_answer(a, c, ret, err));
-	calls_free(c, 1);
-	return ok;
-}
 
 static bool create(void *self, struct arena *a, const struct json *body, const char *manager,
 	const struct json **ret_live, struct err *err)

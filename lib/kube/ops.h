@@ -29,6 +29,10 @@ struct kube_apply {
 	bool force;		 /* in: take over fields of other managers */
 	bool status;		 /* in: the status subresource */
 	const struct json *live; /* out: the object as it now is */
+	/* in, optional: before the apply, the labels, annotations, spec and data of the existing
+	 * object become exactly these, and all field managers lose their fields. Its
+	 * metadata.resourceVersion is the precondition. A failure may leave only this step done. */
+	const struct json *replacement;
 };
 
 /* Which objects of a kind. */

@@ -1,6 +1,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/plan/orphan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/route_status.h"
 #include "lib/plan/world.h"
@@ -26,6 +27,9 @@ const char *child_version(struct arena *a, enum kind kind, const struct json *ob
 	/* The autoscaler owns the replicas; scaling is no drift. */
 	if (kind == KIND_DEPLOYMENT)
 		json_remove(spec, "replicas");
+	/* Losing the owner is a change, which the watcher has to report. */
+	if (object_is_orphan(object))
+		json_set_bool(a, spec, "orphan", true);
 	return arena_dupn(a, json_sha256(a, spec), VERSION_DIGITS);
 }
 

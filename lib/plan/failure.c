@@ -108,6 +108,7 @@ static const char *refusal_remedy(const char *text)
 		{ "metadata.annotations: ",
 			"correct that annotation, for example in spec.service.annotations" },
 		{ "when `immutable` is set", "delete it, and the operator creates it again" },
+		{ "field is immutable", "delete it, and the operator creates it again" },
 		{ " is invalid: ", "correct the setting that this value comes from" },
 	};
 

@@ -10,9 +10,11 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/deployment.h"
+#include "lib/plan/orphan.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
+#include "lib/svc/adopt.h"
 #include "lib/svc/cache.h"
 #include "lib/svc/log.h"
 #include "lib/svc/runtime.h"
@@ -117,6 +119,12 @@ static bool annotations_have_drifted(const struct item *it, const struct json *w
 	       !contains(json_path(it->live, "metadata", "annotations", NULL), annotations);
 }
 
+static bool is_adoptable(const struct plan *p, const struct item *it)
+{
+	return !(it->plan->flags & (PLAN_FOREIGN | PLAN_UNOWNED)) &&
+	       object_is_orphan_of(it->live, p->world->root_ref);
+}
+
 static void item_compare(struct plan *p, struct item *it)
 {
 	const struct world *w = p->world;
@@ -134,7 +142,7 @@ static void item_compare(struct plan *p, struct item *it)
 	it->recorded = world_child(w, it->ref.kind, it->ref.name, &it->record);
 	it->write = !it->recorded || !str_eq(it->record.applied, it->hash) ||
 		    (it->looked && !it->live) || has_drifted(p, it, wanted) ||
-		    annotations_have_drifted(it, wanted);
+		    annotations_have_drifted(it, wanted) || is_adoptable(p, it);
 }
 
 /* What exists and will be written again must be looked at first. */
@@ -192,7 +200,8 @@ static bool fence(struct plan *p, struct item *it, struct err *err)
 	const char *text = meta_annotation(it->live, ANNOTATION_GENERATION);
 	long long theirs = text ? strtoll(text, NULL, 10) : 0;
 
-	if (!it->live || (it->plan->flags & PLAN_FOREIGN))
+	/* The generation of an orphan is that of its former owner. */
+	if (!it->live || (it->plan->flags & PLAN_FOREIGN) || is_adoptable(p, it))
 		return true;
 	if (!is_ours(p, it) && is_a_predecessors(p, it))
 		return err_set(err, ERR_CONFLICT,
@@ -245,6 +254,22 @@ static bool prepare(struct runtime *rt, struct plan *p, struct item *it, struct 
 		.force = (it->live && !(it->plan->flags & PLAN_FOREIGN)) ||
 			 (it->plan->flags & PLAN_FORCED),
 	};
+	return !is_adoptable(p, it) || adoption_prepare(rt, p->world, it->live, &it->apply, err);
+}
+
+static bool apply_one(struct runtime *rt, struct plan *p, struct item *it, struct err *err)
+{
+	return prepare(rt, p, it, err) &&
+	       rt->kube.apply(rt->kube.self, p->arena, &it->apply, 1, err);
+}
+
+static bool item_read(struct runtime *rt, struct plan *p, struct item *it, struct err *err)
+{
+	struct object o = { .ref = it->ref };
+
+	if (!rt->kube.get(rt->kube.self, p->arena, &o, 1, err))
+		return false;
+	it->live = o.json;
 	return true;
 }
 
@@ -260,16 +285,21 @@ static bool create(struct runtime *rt, struct plan *p, struct item *it, struct e
 		rt->counts.applied++;
 		return true;
 	}
+	/* An orphan may have the name. A Job is immutable, so it cannot be replaced. */
+	if (failure.code == ERR_CONFLICT && it->ref.kind != KIND_JOB &&
+		!(it->plan->flags & PLAN_UNOWNED)) {
+		if (!item_read(rt, p, it, err))
+			return false;
+		if (is_adoptable(p, it))
+			return apply_one(rt, p, it, err);
+	}
 	*err = failure;
 	return err_wrap(err, "create %s", ref_text(p->arena, it->ref));
 }
 
 static bool write_alone(struct runtime *rt, struct plan *p, struct item *it, struct err *err)
 {
-	if (it->plan->flags & PLAN_CREATE
-			? create(rt, p, it, err)
-			: prepare(rt, p, it, err) &&
-				  rt->kube.apply(rt->kube.self, p->arena, &it->apply, 1, err))
+	if (it->plan->flags & PLAN_CREATE ? create(rt, p, it, err) : apply_one(rt, p, it, err))
 		return true;
 	if (!(it->plan->flags & PLAN_OPTIONAL) || err->code == ERR_TIMEOUT ||
 		err->code == ERR_UNAVAILABLE)
@@ -312,17 +342,16 @@ static bool write_each(
 }
 
 /* A conflict on what we believed to be new: there is one already. Either we wrote it and died
- * before the record, or it is somebody else's. */
+ * before the record, or it is an orphan, or somebody else's. */
 static bool resolve_conflict(struct runtime *rt, struct plan *p, struct item *it, struct err *err)
 {
-	struct object o = { .ref = it->ref };
 	struct err again = { .code = ERR_NONE };
 
 	/* Kubernetes before 1.30 has no preStop.sleep. Backends then end without draining. */
 	if (err->code == ERR_INVALID && it->ref.kind == KIND_DEPLOYMENT &&
 		strstr(err->msg, ".lifecycle.preStop")) {
 		deployment_drop(p->arena, json_sub(p->arena, it->apply.body, "spec"), "lifecycle");
-		if (rt->kube.apply(rt->kube.self, p->arena, &it->apply, 1, err))
+		if (apply_one(rt, p, it, err))
 			return true;
 	}
 	/* The cached copy is stale, and would cause the same conflict again. */
@@ -330,9 +359,8 @@ static bool resolve_conflict(struct runtime *rt, struct plan *p, struct item *it
 		object_cache_forget(rt->cache, p->arena, it->ref);
 	if (err->code != ERR_CONFLICT || it->live || (it->plan->flags & PLAN_FOREIGN))
 		return err_wrap(err, "apply %s", ref_text(p->arena, it->ref));
-	if (!rt->kube.get(rt->kube.self, p->arena, &o, 1, err))
+	if (!item_read(rt, p, it, err))
 		return false;
-	it->live = o.json;
 	/* The plan assumed that the name is free, and the next one may choose another. */
 	if (it->looked && it->live && !is_ours(p, it))
 		return err_set(

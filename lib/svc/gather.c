@@ -5,6 +5,7 @@
 #include "lib/json/json.h"
 #include "lib/msg/msg.h"
 #include "lib/plan/mark.h"
+#include "lib/plan/orphan.h"
 #include "lib/plan/world.h"
 #include "lib/svc/cache.h"
 #include "lib/svc/denied.h"
@@ -236,6 +237,14 @@ static void need_moved_children(const struct world *w, struct needs *n)
 			need_child(n, r->kind, r->ns, r->name);
 }
 
+static void orphans_record(struct world *w)
+{
+	vec_foreach (const struct need *, need, &w->needed)
+		if (need->role != REF_INPUT)
+			orphan_record(
+				w, world_get(w, need->ref.kind, need->ref.ns, need->ref.name));
+}
+
 /* The cached root is as new as the message, or newer: builder-svc may read an API before its status
  * is written. If it is stale after all, the status cannot be written, and the next attempt reads.
  */
@@ -307,6 +316,7 @@ bool runtime_gather(struct runtime *rt, const struct msg *msg, struct world *w, 
 		if (!read_objects(rt, w, &n, &grew, err) || !read_lists(rt, w, &n, &grew, err))
 			return false;
 		w->needed = n.refs;
+		orphans_record(w);
 		budget_wait_to_parse(rt, w);
 		if (!grew)
 			return true;

@@ -11,6 +11,7 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/plan/orphan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 #include "tests/sim/gateways.h"
@@ -115,6 +116,9 @@ void check_change(struct sim *s, const struct change *c)
 {
 	if (c->after)
 		check_generations(s, c);
+	if (!c->after && object_is_orphan(c->before) &&
+		(c->ref.kind == KIND_DEPLOYMENT || c->ref.kind == KIND_SERVICE))
+		sim_violated(s, "%s is deleted instead of adopted", ref_text(s->arena, c->ref));
 	if (c->ref.kind == KIND_JOB)
 		check_job(s, c);
 	if (c->ref.kind == KIND_JOB && str_eq(c->ref.ns, BUILD_NS))
@@ -176,6 +180,9 @@ static void check_children(struct sim *s, const struct slot *x)
 		if (!live)
 			sim_violated(s, "%s records a child that is not there, %s",
 				ref_text(s->arena, x->ref), ref_text(s->arena, r));
+		else if (object_is_orphan(live))
+			sim_violated(s, "%s has not adopted %s", ref_text(s->arena, x->ref),
+				ref_text(s->arena, r));
 		else if (!str_eq(child_version(s->arena, r.kind, live), json_get_str(c, "version")))
 			sim_violated(s, "%s records another version of %s than there is",
 				ref_text(s->arena, x->ref), ref_text(s->arena, r));

@@ -93,6 +93,15 @@ static void spoil(struct sim *s, struct task *t)
 	store_update(&s->store, t->ref, next, "kubectl-edit");
 }
 
+static void restore(struct sim *s, struct task *t)
+{
+	sim_trace(s, "user", "restores namespace %s from a backup", t->ref.ns);
+	for (enum kind kind = KIND_API; kind_is_ours(kind); kind++)
+		vec_foreach (const struct slot *, x, &s->store.slots[kind])
+			if (str_eq(x->ref.ns, t->ref.ns))
+				store_restore(&s->store, x->ref);
+}
+
 /* ---- planning them ---- */
 
 static void plan(struct user *u, void (*run)(struct sim *, struct task *), struct ref ref,
@@ -461,6 +470,9 @@ int64_t script_plan(struct sim *s, const struct script_size *size)
 	mend(&u);
 	if (s->script % 4 >= 2) {
 		u.now_us += (int64_t)ROLLED_OUT_S * US_PER_S;
+		/* The edits that follow overlap with the adoption. */
+		if (s->script % 4 == 3)
+			plan(&u, restore, (struct ref){ .ns = "shop" }, NULL);
 		edit_settings(&u);
 		u.now_us += US_PER_S;
 		mend(&u);

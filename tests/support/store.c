@@ -344,15 +344,41 @@ static void forget_preconditions(struct arena *a, struct json *body)
 	json_remove(meta, "resourceVersion");
 }
 
+static void contents_replace(struct store *s, struct slot *x, const struct kube_apply *apply)
+{
+	static const char *const contents[] = { "spec", "data", "binaryData" };
+	static const char *const maps[] = { "labels", "annotations" };
+	struct arena *a = s->arena;
+	struct json *next = json_dup(a, x->json);
+
+	for (size_t i = 0; i < ARRAY_LEN(contents); i++) {
+		json_remove(next, contents[i]);
+		json_set(a, next, contents[i],
+			json_dup(a, json_get(apply->replacement, contents[i])));
+	}
+	for (size_t i = 0; i < ARRAY_LEN(maps); i++) {
+		json_remove(metadata(a, next), maps[i]);
+		json_set(a, metadata(a, next), maps[i],
+			json_dup(a, json_path(apply->replacement, "metadata", maps[i], NULL)));
+	}
+	put(s, x, next, &(struct managers){ .list = { .n = 0 } }, apply->manager);
+}
+
 static bool apply_one(struct store *s, struct kube_apply *x, struct vec *ret_taken, struct err *err)
 {
 	struct slot *slot = store_slot(s, ref_of(x->body));
 	struct json *body = body_of(s->arena, slot->ref.kind, x->body, x->status);
-	struct json *next = slot->json ? json_dup(s->arena, slot->json) : json_object(s->arena);
+	struct json *next;
 	struct managers managers = { .list = { .n = 0 } };
 
 	if (!check_preconditions(slot, x->body, x->status, err))
 		return false;
+	if (x->replacement) {
+		if (!check_immutable(slot, x->replacement, err))
+			return false;
+		contents_replace(s, slot, x);
+	}
+	next = slot->json ? json_dup(s->arena, slot->json) : json_object(s->arena);
 	forget_preconditions(s->arena, body);
 	if (!slot->json)
 		slot->managers = managers;
@@ -446,6 +472,37 @@ void store_update(struct store *s, struct ref ref, struct json *next, const char
 		return;
 	fields_updated(s->arena, ref.kind, x->json, next, &x->managers, writer, &m);
 	put(s, x, next, &m, writer);
+}
+
+/* Removes the owners. As after a backup tool has created the object, all fields are the tool's. */
+static void slot_orphan(struct store *s, struct slot *x)
+{
+	struct json *next = json_dup(s->arena, x->json);
+	struct managers m;
+
+	json_remove(metadata(s->arena, next), "ownerReferences");
+	fields_created(s->arena, x->ref.kind, next, "backup-tool", &m);
+	put(s, x, next, &m, "backup-tool");
+}
+
+void store_restore(struct store *s, struct ref root)
+{
+	const struct json *old = store_get(s, root);
+	struct kube_apply again = { .manager = "kubectl" };
+	struct err err;
+
+	if (!old)
+		return;
+	for (size_t kind = 0; kind < KIND_COUNT; kind++)
+		vec_foreach (struct slot *, x, &s->slots[kind])
+			if (str_eq(json_get_str(meta_controller(x->json), "uid"), meta_uid(old)))
+				slot_orphan(s, x);
+	again.body = json_prune(json_format(s->arena,
+		"{'apiVersion':%s,'kind':%s,'metadata':{'namespace':%s,'name':%s},'spec':%j}",
+		kind_info(root.kind)->api_version, kind_info(root.kind)->kind, root.ns, root.name,
+		json_get(old, "spec")));
+	if (!remove_one(s, s->arena, root, NULL, &err) || !apply(s, s->arena, &again, 1, &err))
+		abort();
 }
 
 void store_set_status(

@@ -73,6 +73,10 @@ void store_update(struct store *s, struct ref ref, struct json *next, const char
 void store_set_status(
 	struct store *s, struct ref ref, const char *uid, struct json *status, const char *writer);
 
+/* Imitates a restore from a backup: the object gets a new uid and loses its status, and its
+ * children lose their owner. Nothing happens if the object is missing. */
+void store_restore(struct store *s, struct ref root);
+
 /* "a=b,c" against labels. NULL: true. */
 bool store_selects(const char *selector, const struct json *object);
 

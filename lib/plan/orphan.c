@@ -1,0 +1,92 @@
+#include "lib/plan/orphan.h"
+
+#include <string.h>
+
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/reasons.h"
+#include "lib/plan/world.h"
+
+enum {
+	MAX_LABEL = 63,
+};
+
+bool object_is_orphan(const struct json *object)
+{
+	return meta_label(object, LABEL_OWNER_KIND) && !meta_controller(object);
+}
+
+bool object_is_orphan_of(const struct json *object, struct ref owner)
+{
+	/* A name that is too long for a label appears only in the name of the child. */
+	const char *label = strlen(owner.name) <= MAX_LABEL ? owner.name : NULL;
+
+	return object_is_orphan(object) && str_eq(ref_of(object).ns, owner.ns) &&
+	       str_eq(meta_label(object, LABEL_OWNER_KIND), kind_info(owner.kind)->token) &&
+	       str_eq(meta_label(object, LABEL_OWNER), label);
+}
+
+void orphan_record(struct world *w, const struct json *object)
+{
+	const struct ref ref = ref_of(object);
+	struct arena *a = w->arena;
+	struct child recorded;
+
+	if (!w->root || !object_is_orphan_of(object, w->root_ref) ||
+		world_child(w, ref.kind, ref.name, &recorded))
+		return;
+	struct json *root = json_dup(a, w->root);
+	const struct json *before = json_path(root, "status", "children", NULL);
+	struct json *children = before ? json_dup(a, before) : json_array(a);
+
+	json_add(children,
+		json_format(a, "{'kind':%s,'name':%s,'version':%s,'state':%s,'applied':''}",
+			kind_info(ref.kind)->kind, ref.name, child_version(a, ref.kind, object),
+			child_state(a, ref.kind, object)));
+	json_set(a, json_sub(a, root, "status"), "children", children);
+	w->root = root;
+}
+
+/* ---- the replacement ---- */
+
+static void member_keep(struct arena *a, struct json *to, const struct json *member)
+{
+	if (member && !json_get(to, json_key(member)))
+		json_set(a, to, json_key(member), json_dup(a, member));
+}
+
+/* Keeps the labels or annotations of other controllers and tools. */
+static void metadata_keep(
+	struct arena *a, struct json *next, const struct json *orphan, const char *map)
+{
+	json_foreach (entry, json_path(orphan, "metadata", map, NULL))
+		if (!str_starts(json_key(entry), "apim.wso2.com/"))
+			member_keep(a, json_sub(a, json_sub(a, next, "metadata"), map), entry);
+}
+
+/* Keeps a Service's addresses, and the restriction of who may reach them. The API server itself
+ * keeps the cluster IPs and node ports that an update omits. */
+static void addresses_keep(struct arena *a, struct json *spec, const struct json *orphan_spec)
+{
+	member_keep(a, spec, json_get(orphan_spec, "externalIPs"));
+	if (!str_eq(json_get_str(spec, "type"), "LoadBalancer"))
+		return;
+	member_keep(a, spec, json_get(orphan_spec, "loadBalancerIP"));
+	member_keep(a, spec, json_get(orphan_spec, "loadBalancerClass"));
+	member_keep(a, spec, json_get(orphan_spec, "loadBalancerSourceRanges"));
+}
+
+struct json *orphan_replacement(
+	struct arena *a, const struct json *orphan, const struct json *wanted)
+{
+	const enum kind kind = ref_of(wanted).kind;
+	struct json *next = json_dup(a, wanted);
+
+	metadata_keep(a, next, orphan, "labels");
+	/* The annotations of these two kinds are routing rules, such as rewrites and mirrors. */
+	if (kind != KIND_INGRESS && kind != KIND_ROUTE)
+		metadata_keep(a, next, orphan, "annotations");
+	if (kind == KIND_SERVICE)
+		addresses_keep(a, json_sub(a, next, "spec"), json_get(orphan, "spec"));
+	return next;
+}
