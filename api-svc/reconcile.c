@@ -270,6 +270,7 @@ bool api_reconcile(const struct world *w, struct plan *p, struct err *err UNUSED
 		return true;
 	}
 	api_inputs_read(w, &in);
+	plan_inherit_labels(p, in.conf.inherited_labels);
 	follow_apply(p, &in);
 	if (inputs_are_valid(&in))
 		build_compile(&in, &build);

@@ -70,6 +70,7 @@ bool build_reconcile(const struct world *w, struct plan *p, struct err *err UNUS
 
 	build_load(p->arena, w, &b);
 	p->keep_status = true;
+	plan_inherit_labels(p, b.config.conf.inherited_labels);
 	trace_continue(&b, p);
 	auth_pull_write(&b, p);
 	t = transition_find(state_of(&b), b.lookup.outcome);

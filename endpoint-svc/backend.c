@@ -52,7 +52,8 @@ static struct json *pod_labels(struct arena *a, const struct backend *b)
 	struct json *out = selector(a, b);
 
 	json_foreach (label, b->labels)
-		if (json_key(label) && !label_is_tracking(json_key(label)))
+		if (json_key(label) && (!label_is_tracking(json_key(label)) ||
+					       vec_has_str(b->inherited_labels, json_key(label))))
 			json_set_str(a, out, json_key(label), json_str(label));
 	return out;
 }

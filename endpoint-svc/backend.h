@@ -18,14 +18,15 @@ struct vec;
 #define ANNOTATION_SPEC_HASH "apim.wso2.com/spec-hash"
 
 struct backend {
-	const struct target_endpoint *te; /* resources and replicas complete */
-	const struct json *labels;	  /* the user's, of the TargetEndpoint; may be NULL */
-	const struct json *metrics;	  /* list of autoscaling/v2 metrics */
-	const struct json *behavior;	  /* of the autoscaler; may be NULL */
-	const struct vec *pull_secrets;	  /* const char *: the administrator's */
-	const struct json *ports;	  /* the Service's */
-	const char *live_hash;		  /* ANNOTATION_SPEC_HASH of the live object; or NULL */
-	int64_t replicas;		  /* that the Deployment is to have now */
+	const struct target_endpoint *te;   /* resources and replicas complete */
+	const struct json *labels;	    /* the user's, of the TargetEndpoint; may be NULL */
+	const struct vec *inherited_labels; /* const char *: keys that are never filtered out */
+	const struct json *metrics;	    /* list of autoscaling/v2 metrics */
+	const struct json *behavior;	    /* of the autoscaler; may be NULL */
+	const struct vec *pull_secrets;	    /* const char *: the administrator's */
+	const struct json *ports;	    /* the Service's */
+	const char *live_hash;		    /* ANNOTATION_SPEC_HASH of the live object; or NULL */
+	int64_t replicas;		    /* that the Deployment is to have now */
 };
 
 struct json *backend_deployment(struct arena *a, const struct backend *b);

@@ -183,6 +183,7 @@ static void run(struct plan *p, const struct target_endpoint *te, const struct c
 		.labels = json_path(p->world->root, "metadata", "labels", NULL),
 		.metrics = conf->backend_metrics,
 		.behavior = metrics_behavior(p->arena, conf->scale_up_window_s),
+		.inherited_labels = &conf->inherited_labels,
 		.pull_secrets = &conf->registry.pull_secrets,
 		.ports = service_ports(p, te),
 		.live_hash = meta_annotation(live, ANNOTATION_SPEC_HASH),
@@ -237,6 +238,7 @@ static void run_serverless(
 		world_get(w, KIND_KNATIVE_SERVICE, w->root_ref.ns, w->root_ref.name);
 	const struct backend b = { .te = te,
 		.labels = json_path(w->root, "metadata", "labels", NULL),
+		.inherited_labels = &conf->inherited_labels,
 		.pull_secrets = &conf->registry.pull_secrets,
 		.live_hash = meta_annotation(live, ANNOTATION_SPEC_HASH) };
 	struct json *service;
@@ -335,6 +337,7 @@ static void decide(struct plan *p, struct target_endpoint *te, struct findings *
 
 	if (has_workload) {
 		read_conf(p, &conf);
+		plan_inherit_labels(p, conf.inherited_labels);
 		complete(p->arena, te, &conf);
 	}
 	plan_check(p, accepted_check(p->arena, f));

@@ -3,6 +3,7 @@
 #include "lib/api/finding.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
+#include "lib/conf/conf.h"
 #include "lib/json/json.h"
 #include "lib/plan/accept.h"
 #include "lib/plan/plan.h"
@@ -28,6 +29,8 @@ void ratelimit_needs(const struct world *w, struct needs *n)
 	const struct live *self;
 	struct vec all;
 
+	need_input(n, KIND_CONFIG_MAP, w->system_ns, conf_object_name(CONF_CONTROLLER));
+	need_input(n, KIND_CONFIG_MAP, w->system_ns, CONF_STATUS);
 	need_child(n, KIND_CONFIG_MAP, ns, POLICIES_CONFIG_MAP);
 	need_child(n, KIND_CONFIG_MAP, ns, CALLER_POLICIES_CONFIG_MAP);
 	if (!world_find(w, KIND_CONFIG_MAP, ns, POLICIES_CONFIG_MAP))
@@ -117,6 +120,13 @@ static struct check published_check(struct plan *p, const struct live *l)
 		POLICIES_CONFIG_MAP);
 }
 
+static struct vec inherited_labels(const struct world *w)
+{
+	return conf_inherited_labels(w->arena,
+		world_get(w, KIND_CONFIG_MAP, w->system_ns, conf_object_name(CONF_CONTROLLER)),
+		world_get(w, KIND_CONFIG_MAP, w->system_ns, CONF_STATUS));
+}
+
 bool ratelimit_reconcile(const struct world *w, struct plan *p, struct err *err)
 {
 	struct rate_limiting self;
@@ -124,6 +134,7 @@ bool ratelimit_reconcile(const struct world *w, struct plan *p, struct err *err)
 	struct vec all;
 
 	(void)err;
+	plan_inherit_labels(p, inherited_labels(w));
 	live_collect(p->arena, w, &all);
 	render(p, &all);
 	if (!w->root || meta_deleting(w->root))

@@ -6,6 +6,7 @@
 #include "lib/base/clock.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
+#include "lib/conf/conf.h"
 #include "lib/json/json.h"
 #include "lib/plan/accept.h"
 #include "lib/plan/plan.h"
@@ -41,6 +42,8 @@ void security_needs(const struct world *w, struct needs *n)
 
 	operator_needs(w, n);
 	announcement_need(w, n);
+	need_input(n, KIND_CONFIG_MAP, w->system_ns, conf_object_name(CONF_CONTROLLER));
+	need_input(n, KIND_CONFIG_MAP, w->system_ns, CONF_STATUS);
 	if (w->root)
 		need_kept_child(n, KIND_SECRET, w->root_ref.ns, compiled);
 	findings_init(&ignored, n->arena);
@@ -162,6 +165,13 @@ static void check_and_apply(struct plan *p, const struct compiled *c)
 			c->credentials);
 }
 
+static struct vec inherited_labels(const struct world *w)
+{
+	return conf_inherited_labels(w->arena,
+		world_get(w, KIND_CONFIG_MAP, w->system_ns, conf_object_name(CONF_CONTROLLER)),
+		world_get(w, KIND_CONFIG_MAP, w->system_ns, CONF_STATUS));
+}
+
 bool security_reconcile(const struct world *w, struct plan *p, struct err *err)
 {
 	struct compiled c = { 0 };
@@ -171,6 +181,7 @@ bool security_reconcile(const struct world *w, struct plan *p, struct err *err)
 	(void)err;
 	if (!w->root || meta_deleting(w->root))
 		return true;
+	plan_inherit_labels(p, inherited_labels(w));
 	findings_init(&f, p->arena);
 	security_decode(p->arena, w->root, &s, &f);
 	check_name(w, &f);

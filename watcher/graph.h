@@ -96,7 +96,7 @@ struct root {
 	int64_t generation;
 	int64_t observed;
 	int64_t told_generation;
-	struct labels { /* fingerprints; 0 unless it is a TargetEndpoint */
+	struct labels { /* fingerprints; 0 unless it passes labels on */
 		uint64_t live;
 		uint64_t observed;
 		uint64_t told;

@@ -183,8 +183,11 @@ static void update_root(struct index *ix, struct node *n, const struct json *obj
 	}
 	r->generation = meta_generation(object);
 	r->observed = json_get_int(json_get(object, "status"), "observedGeneration", 0);
-	if (n->kind == KIND_TARGET_ENDPOINT)
+	if (n->kind == KIND_TARGET_ENDPOINT ||
+		json_path(object, "status", STATUS_OBSERVED_LABELS, NULL))
 		read_labels(ix, &r->labels, object);
+	else
+		r->labels = (struct labels){ 0 };
 	r->deleting = meta_deleting(object);
 	r->ready = status_is_settled(object);
 	r->has_problem = json_path(object, "status", "problem", NULL) != NULL;

@@ -4,7 +4,7 @@
  * kinds what their status records: inputs read, children written), and compares. An object gets a
  * change event when
  *   - its generation is not the observed one, it is being deleted, or it is gone;
- *   - it is a TargetEndpoint, and its labels are not the observed ones;
+ *   - it passes labels on, and they are not the observed ones;
  *   - an input has a newer version than the recorded one, exists although it was recorded as
  * missing, or the reverse;
  *   - a child is not as it was recorded (spec or readiness);

@@ -9,6 +9,8 @@
 #include "lib/conf/metrics.h"
 #include "lib/conf/pod.h"
 #include "lib/json/json.h"
+#include "lib/plan/labels.h"
+#include "lib/plan/world.h"
 
 enum {
 	/* On a busy node, a pod with a small CPU request waits seconds for its TLS handshake. */
@@ -87,6 +89,7 @@ struct json *workload_deployment(const struct inputs *in, struct pod *pod, int64
 
 	conf_pod_apply_to(
 		in->arena, in->conf.gateway_pod, template, json_get_str(pod->gateway, "name"));
+	labels_inherit(in->arena, &in->conf.inherited_labels, in->world->root, template);
 	return json_format(in->arena,
 		"{'apiVersion':'apps/v1','kind':'Deployment','metadata':{'name':%s,'labels':%j},"
 		"'spec':{'replicas':%l,'revisionHistoryLimit':%d,'progressDeadlineSeconds':%d,"

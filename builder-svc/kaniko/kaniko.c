@@ -12,6 +12,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/plan/labels.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
@@ -248,14 +249,17 @@ static void created_job_resume(const struct build *b, struct plan *p)
 static void job_create(const struct build *b, struct plan *p)
 {
 	const struct job j = job_of(b);
+	struct json *job;
 
 	if (!j.recipe && !kaniko_runs_both_stages(b)) {
 		result_waiting(b, p, REASON_BUILD_PENDING, build_recipe_problem(b));
 		return;
 	}
 	auth_push_write(b, p);
-	plan_apply(p, job_manifest(p->arena, &j),
-		PLAN_CREATE | (j.build_namespace ? PLAN_UNOWNED : 0));
+	job = job_manifest(p->arena, &j);
+	labels_inherit(p->arena, &p->inherited_labels, b->w->root,
+		json_sub(p->arena, json_sub(p->arena, job, "spec"), "template"));
+	plan_apply(p, job, PLAN_CREATE | (j.build_namespace ? PLAN_UNOWNED : 0));
 	if (copies_fit_new_job(b))
 		created_job_resume(b, p);
 	else if (j.queued_at)

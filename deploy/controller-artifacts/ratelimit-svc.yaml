@@ -47,6 +47,31 @@ rules:
     resources: [events]
     verbs: [create, patch]
 ---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: ratelimit-svc
+  namespace: wso2-system
+  labels: {app.kubernetes.io/name: ratelimit-svc, app.kubernetes.io/part-of: apim-operator}
+rules:
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [controller-config, operator-status]
+    verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: ratelimit-svc
+  namespace: wso2-system
+  labels: {app.kubernetes.io/name: ratelimit-svc, app.kubernetes.io/part-of: apim-operator}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: ratelimit-svc
+subjects:
+  - {kind: ServiceAccount, name: ratelimit-svc, namespace: wso2-system}
+---
 apiVersion: apps/v1
 kind: Deployment
 metadata:

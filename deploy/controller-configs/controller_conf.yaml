@@ -57,6 +57,9 @@ data:
   # The keys that APIs may set in spec.service.annotations, between commas.
   # allowedServiceAnnotations: networking.gke.io/load-balancer-type
 
+  # The labels that generated objects and pods inherit from their owner, such as an API.
+  # inheritedLabels: team, example.com/cost-center
+
   # What a gateway and its probes have unless you say otherwise:
   # resourceRequestCPU: 20m
   # resourceRequestMemory: 32Mi

@@ -180,6 +180,9 @@ spec:
                   type: integer
                   format: int64
                   description: The metadata.generation that this status is based on.
+                observedLabels:
+                  type: string
+                  description: A hash of the metadata.labels that were reconciled, if the operator is configured with inheritedLabels.
                 conditions:
                   type: array
                   description: >-

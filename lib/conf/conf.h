@@ -211,6 +211,7 @@ struct conf {
 	struct vec service_annotations; /* const char *: keys that tenants may set; or prefixes with
 					   a star */
 	const struct json *allowed_hosts; /* {"shop":["*.shop.example"]}; NULL: not set */
+	struct vec inherited_labels;	  /* const char *: keys */
 
 	const struct json *default_service_annotations; /* never NULL */
 	struct conf_ingress ingress;
@@ -269,6 +270,11 @@ struct conf_input {
 };
 
 void conf_read(struct arena *a, const struct conf_input *in, struct conf *ret, struct findings *f);
+
+/* Returns conf.inherited_labels for a service that needs no other key. The arguments are the
+ * ConfigMaps controller-config and CONF_STATUS, and may be NULL. */
+struct vec conf_inherited_labels(
+	struct arena *a, const struct json *controller, const struct json *status);
 
 /* Tenant isolation: adds to c those mounts of a namespace's own configuration that change nothing
  * of the administrator's. Each other one is a finding. */

@@ -108,6 +108,9 @@ const struct conf_key conf_keys[] = {
 	PLAIN(CONTROLLER, "resourceMaxMemory", CONF_QUANTITY, max_memory,
 		"The maximum memory that an API may request. Defaults to resourceLimitMemory."),
 	READ(CONTROLLER, "toleratedTaints", "A list of the taints that APIs may tolerate, or `*`."),
+	READ(CONTROLLER, "inheritedLabels",
+		"A list of label keys. The objects and pods that the operator generates inherit "
+		"these labels from their owner. Do not list keys that a NetworkPolicy trusts."),
 	READ(CONTROLLER, "gatewayPod", "Defaults for gateway pods, in YAML."),
 	READ(CONTROLLER, "buildPod", "Defaults for build pods, in YAML."),
 	READ(CONTROLLER, "serviceAnnotations",

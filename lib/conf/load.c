@@ -492,6 +492,8 @@ static void read_all(
 	read_deploy(&r, &c);
 	read_shared_endpoints(&r, &c);
 	read_list(&r, CONF_CONTROLLER, "toleratedTaints", &c.tolerated_taints);
+	read_list(&r, CONF_CONTROLLER, "inheritedLabels", &c.inherited_labels);
+	conf_check_labels(&r, &c.inherited_labels);
 	read_list(&r, CONF_CONTROLLER, "allowedServiceAnnotations", &c.service_annotations);
 	read_list(&r, CONF_APIM, "jwtAudience", &c.backend_jwt_audience);
 	read_list(&r, CONF_APIM, "jwtRestrictedClaims", &c.backend_jwt_restricted);

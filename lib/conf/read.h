@@ -32,6 +32,8 @@ bool conf_is_default(enum conf_type type, const char *text);
 
 void conf_read_exposure(struct conf_read *r, struct conf *ret);
 void conf_read_hosts(struct conf_read *r, struct conf *ret);
+/* Removes the keys of inheritedLabels that cannot be inherited, with a finding for each. */
+void conf_check_labels(struct conf_read *r, struct vec *keys);
 void conf_read_mounts(struct conf_read *r, struct conf *ret);
 /* NULL: the key of controller-config is not set, or not valid. */
 const struct conf_pod *conf_read_pod(struct conf_read *r, const char *key);

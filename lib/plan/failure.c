@@ -8,6 +8,10 @@
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 
+/* A policy's message is free text, so it does not reliably show whether a label is missing. */
+#define LABEL_REMEDY                                                                               \
+	"; if it demands a label, set that on this resource and list its key in config.inheritedLabels"
+
 enum {
 	MAX_MESSAGE = 1000,
 	MAX_LOG = 8 * 1024,
@@ -102,8 +106,8 @@ static const char *refusal_remedy(const char *text)
 		{ "serviceaccount \"", "create that ServiceAccount in this namespace" },
 		{ "\" cannot ",
 			"apply deploy/controller-artifacts, which has the permissions of the operator" },
-		{ "admission webhook", "permit it in the policy of that webhook" },
-		{ "AdmissionPolicy", "permit it in that policy" },
+		{ "admission webhook", "permit it in the policy of that webhook" LABEL_REMEDY },
+		{ "AdmissionPolicy", "permit it in that policy" LABEL_REMEDY },
 		{ "typed patch object", "correct that field in spec.placement" },
 		{ "metadata.annotations: ",
 			"correct that annotation, for example in spec.service.annotations" },

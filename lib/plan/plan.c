@@ -8,6 +8,7 @@
 #include "lib/json/json.h"
 #include "lib/msg/msg.h"
 #include "lib/plan/conditions.h"
+#include "lib/plan/labels.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 
@@ -78,6 +79,27 @@ static void adopt(struct plan *p, struct json *body, unsigned int flags)
 			w->traceparent);
 }
 
+void plan_inherit_labels(struct plan *p, struct vec keys)
+{
+	p->inherited_labels = keys;
+	/* This record makes the watcher report edits of the labels. */
+	if (keys.n > 0)
+		json_set_str(p->arena, p->status, STATUS_OBSERVED_LABELS,
+			labels_version(p->arena, p->world->root));
+}
+
+static void add_inherited_labels(struct plan *p, struct json *body, unsigned int flags)
+{
+	const struct ref ref = ref_of(body);
+
+	/* A shared object keeps its first values. Otherwise its roots would overwrite each other's
+	 * without end. */
+	if (flags & PLAN_UNOWNED)
+		labels_inherit(p->arena, &p->inherited_labels,
+			world_get(p->world, ref.kind, ref.ns, ref.name), body);
+	labels_inherit(p->arena, &p->inherited_labels, p->world->root, body);
+}
+
 static struct plan_apply *add_apply(
 	struct plan *p, struct json *body, unsigned int flags, const char *salt)
 {
@@ -87,8 +109,10 @@ static struct plan_apply *add_apply(
 	json_prune(body);
 	if (!json_get(meta, "namespace"))
 		json_set_str(p->arena, meta, "namespace", p->world->root_ref.ns);
-	if (!(flags & PLAN_FOREIGN))
+	if (!(flags & PLAN_FOREIGN)) {
 		adopt(p, body, flags);
+		add_inherited_labels(p, body, flags);
+	}
 	*apply = (struct plan_apply){ body, flags, .salt = salt };
 	if (!p->refusal)
 		vec_add(p->arena, &p->applies, apply);

@@ -99,6 +99,7 @@ struct plan {
 	const struct check *refusal; /* see plan_new_refused; NULL: none */
 	const char *traceparent;     /* of messages; at first that of the world */
 	bool keep_status;	     /* do not write status: another service owns it */
+	struct vec inherited_labels; /* const char *: see plan_inherit_labels */
 };
 
 struct plan *plan_new(struct arena *a, const struct world *w);
@@ -125,6 +126,10 @@ void plan_apply_and_amend(
 	struct plan *p, struct json *body, unsigned int flags, struct plan_amendment amendment);
 
 void plan_delete(struct plan *p, struct ref ref, const char *uid);
+
+/* Makes all children that the plan applies from now on inherit the root's labels with these keys.
+ * A pod template needs labels_inherit, because services hash it before they apply it. */
+void plan_inherit_labels(struct plan *p, struct vec keys);
 
 /* NULL: the plan does not apply that object. */
 const struct plan_apply *plan_apply_find(const struct plan *p, enum kind kind, const char *name);

@@ -140,7 +140,7 @@ bool world_child(const struct world *w, enum kind kind, const char *name, struct
 /* The condition of that type in the object's status; NULL: it has none. */
 const struct json *status_condition(const struct json *object, const char *type);
 
-/* An edit of labels raises no generation. A TargetEndpoint passes its labels on, so its status has
+/* An edit of labels raises no generation. If an object passes labels on, its status has
  * the labels_version() that was reconciled. A status of an earlier release has none. */
 #define STATUS_OBSERVED_LABELS "observedLabels"
 

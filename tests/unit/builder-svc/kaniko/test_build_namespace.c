@@ -287,6 +287,19 @@ static void the_administrator_sizes_and_places_the_pod(void **state)
 	assert_null(strstr(container_text(f, "containers", 1), "https_proxy"));
 }
 
+static void a_build_inherits_the_listed_labels_of_its_api(void **state)
+{
+	struct fixture *f = *state;
+
+	configure(f, ",'buildNamespace':'builds','inheritedLabels':'team'");
+	memory_put(&f->memory,
+		"{'kind':'API','metadata':{'namespace':'shop','name':'online-store','labels':{'team':'blue'}}}");
+	settle(f);
+	assert_string_equal(meta_label(job(f), "team"), "blue");
+	assert_string_equal(
+		meta_label(json_path(job(f), "spec", "template", NULL), "team"), "blue");
+}
+
 static void a_refusal_of_root_holds_for_one_request(void **state)
 {
 	struct fixture *f = *state;
@@ -585,6 +598,7 @@ int main(void)
 		OF_A_BUILD(kaniko_runs_a_dockerfile_that_the_compiler_cannot_reach),
 		OF_A_BUILD(the_configuration_chooses_the_builder_and_the_result_names_it),
 		OF_A_BUILD(the_administrator_sizes_and_places_the_pod),
+		OF_A_BUILD(a_build_inherits_the_listed_labels_of_its_api),
 		OF_A_BUILD(a_refusal_of_root_holds_for_one_request),
 		OF_A_BUILD(both_stages_start_together_and_share_a_pipe),
 		OF_A_BUILD(another_toolkit_compiles_in_an_init_container),

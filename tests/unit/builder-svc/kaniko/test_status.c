@@ -128,7 +128,8 @@ static void a_pod_that_is_refused_is_told_within_seconds(void **state)
 	assert_int_equal(r.state, BUILD_WAITING);
 	assert_string_equal(r.message,
 		"Job online-store-kaniko: admission webhook \"w\" denied the request: Pod online-store-kaniko is "
-		"root; permit it in the policy of that webhook");
+		"root; permit it in the policy of that webhook; if it demands a label, "
+		"set that on this resource and list its key in config.inheritedLabels");
 	assert_int_equal(memory_published(&f->memory, "build.result."), 1);
 }
 

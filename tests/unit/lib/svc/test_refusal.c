@@ -158,7 +158,8 @@ static void a_refused_write_stalls_and_a_forbidden_one_is_tried_again(void **sta
 	assert_false(look(&rollout, a).again);
 	assert_string_equal(json_get_str(condition(COND_STALLED), "status"), "True");
 	assert_non_null(strstr(json_get_str(condition(COND_STALLED), "message"),
-		"permit it in the policy of that webhook"));
+		"permit it in the policy of that webhook; if it demands a label, "
+		"set that on this resource and list its key in config.inheritedLabels"));
 	assert_null(condition(COND_RECONCILING));
 	refusal = ERR_DENIED;
 	assert_false(look(&rollout, a).again);

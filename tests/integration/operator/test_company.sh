@@ -1,0 +1,51 @@
+#!/usr/bin/env bash
+# test_company.sh: what a company's cluster demands of generated objects, with a real API server and the rights of the manifests.
+# full (features): unit tests cover the same rules
+# shellcheck disable=SC2317 # tests are called by name
+set -uo pipefail
+# shellcheck source=tests/integration/support/shell.sh
+. "$(dirname "$0")/../support/shell.sh"
+# shellcheck source=tests/integration/support/services.sh
+. "$(dirname "$0")/../support/services.sh"
+
+diagnose() { k get apis,securities,ratelimitings -A; tail -n 5 "$TMP"/*-svc.log; }
+has_problem() { k get "$1" -o 'jsonpath={.status.problem}' | grep -F "$2"; }
+# put KIND NAME TEAM SPEC
+put() { k apply -f - <<<"{apiVersion: wso2.com/v1alpha1, kind: $1, metadata: {name: $2, labels: {team: $3}}, spec: $4}"; }
+# api NAME TEAM [FIELDS]
+api() { put API "$1" "$2" "{definition: {configmapName: document}, image: 'registry.example/store:1', imageStageVersion: 5, ${3:-}}"; }
+
+test_1_inherited_labels_satisfy_an_admission_policy() {
+	local object
+	k apply -f - <<-END
+		---
+		{apiVersion: admissionregistration.k8s.io/v1, kind: ValidatingAdmissionPolicy, metadata: {name: team}, spec: {
+		  matchConstraints: {resourceRules: [{apiGroups: ["*"], apiVersions: ["*"], operations: [CREATE, UPDATE],
+		    resources: [deployments, services, secrets, configmaps, horizontalpodautoscalers]}]},
+		  validations: [{expression: "has(object.metadata.labels) && 'team' in object.metadata.labels", message: whose is it}]}}
+		---
+		{apiVersion: admissionregistration.k8s.io/v1, kind: ValidatingAdmissionPolicyBinding, metadata: {name: team}, spec: {policyName: team,
+		  validationActions: [Deny], matchResources: {namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: default}}}}}
+	END
+	eventually fails k create configmap probe --dry-run=server
+	api store blue
+	api stall green
+	put Security login blue '{type: JWT, securityConfig: [{issuer: i, audience: a, jwksURL: "https://127.0.0.1/keys"}]}'
+	put RateLimiting few blue '{type: advance, timeUnit: min, unitTime: 1, requestCount: {limit: 7}}'
+	put RateLimiting many green '{type: advance, timeUnit: min, unitTime: 1, requestCount: {limit: 70}}'
+	for object in api/store security/login ratelimiting/few; do eventually has_problem "$object" config.inheritedLabels; done
+	k create configmap controller-config -n wso2-system --from-literal=inheritedLabels=team
+	eventually expect 'blue green' k get deployment store stall -o 'jsonpath={.items[*].spec.template.metadata.labels.team}'
+	k wait --for=condition=Ready --timeout="${PATIENCE}s" security/login ratelimiting/few ratelimiting/many
+	exists service mgw-replicas
+	k label --overwrite api/store security/login team=red
+	eventually expect 'red red' k get service/store secret/login-security -o 'jsonpath={.items[*].metadata.labels.team}'
+}
+
+install_operator
+k create configmap document --from-literal=api.yaml='{openapi: 3.0.0, info: {title: t, version: v1}, x-wso2-basePath: /t,
+  x-wso2-production-endpoints: {urls: ["http://192.0.2.1"]}, paths: {/x: {get: {x-wso2-disable-security: true}}}}' >/dev/null || exit 1
+k create secret generic apim-api-keys -n wso2-system --from-literal=key="$(printf '%032d' 0)" >/dev/null || exit 1
+start_bus
+for service in api-svc security-svc ratelimit-svc watcher; do start_service "$service"; done
+run_tests
