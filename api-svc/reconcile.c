@@ -44,6 +44,7 @@
 #include "api-svc/status/summary.h"
 #include "api-svc/validate/configuration.h"
 #include "api-svc/validate/isolation.h"
+#include "api-svc/workload/balancer.h"
 #include "api-svc/workload/networkpolicy.h"
 #include "api-svc/workload/peers.h"
 #include "api-svc/workload/sizing.h"
@@ -93,6 +94,7 @@ static const struct aspect aspects[] = {
 	{ .read = targets_read, .need = targets_need, .fill = targets_fill, .check = backends_check },
 	{ .read = mounts_validate, .need = mounts_need, .apply = mounts_apply, .fill = mounts_fill,
 	  .check = mounts_check, .finish = mounts_finish },
+	{ .read = balancer_validate },
 	{ .read = isolation_check },
 	{ .read = variables_read },
 	{ .read = shutdown_read, .fill = shutdown_fill },

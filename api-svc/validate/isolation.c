@@ -152,9 +152,9 @@ static void check_affinity(struct inputs *in)
 			"tenantIsolation refuses namespaces and namespaceSelector, which could keep other teams' pods from being scheduled; remove them");
 }
 
-static bool annotation_is_allowed(const struct conf *c, const char *key)
+static bool list_allows(const struct vec *list, const char *key)
 {
-	vec_foreach (const char *, entry, &c->service_annotations)
+	vec_foreach (const char *, entry, list)
 		if (str_ends(entry, "*") ? strncmp(key, entry, strlen(entry) - 1) == 0
 					 : str_eq(key, entry))
 			return true;
@@ -166,11 +166,41 @@ static bool annotation_is_allowed(const struct conf *c, const char *key)
 static void check_annotations(struct inputs *in)
 {
 	json_foreach (annotation, in->api.service_annotations)
-		if (!annotation_is_allowed(&in->conf, json_key(annotation)))
+		if (!list_allows(&in->conf.service_annotations, json_key(annotation)))
 			inputs_problem(in, PROBLEM_UNRESOLVED, REASON_REF_NOT_PERMITTED,
 				"spec.service.annotations: tenantIsolation refuses %.200s; ask the operator's administrator to add it to "
 				"allowedServiceAnnotations in ConfigMap controller-config",
 				json_key(annotation));
+}
+
+/* Refuses a class that is not allowed, because the class decides which network reaches the gateway.
+ */
+static void check_balancer_class(struct inputs *in)
+{
+	if (in->api.balancer_class &&
+		!list_allows(&in->conf.balancer_classes, in->api.balancer_class))
+		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_REF_NOT_PERMITTED,
+			"spec.service.loadBalancerClass: tenantIsolation refuses %.200s; ask the operator's administrator to add it to "
+			"allowedLoadBalancerClasses in ConfigMap controller-config",
+			in->api.balancer_class);
+}
+
+/* Protects the ranges that the administrator sets by annotation, because the field overrides them.
+ */
+static void check_balancer_ranges(struct inputs *in)
+{
+	static const char *const keys[] = {
+		"service.beta.kubernetes.io/load-balancer-source-ranges",
+		"service.beta.kubernetes.io/azure-allowed-ip-ranges"
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(keys) && in->api.balancer_ranges.n > 0; i++)
+		if (json_get(in->conf.default_service_annotations, keys[i]) &&
+			!list_allows(&in->conf.service_annotations, keys[i]))
+			inputs_problem(in, PROBLEM_UNRESOLVED, REASON_REF_NOT_PERMITTED,
+				"spec.service.loadBalancerSourceRanges: tenantIsolation refuses this field, because the operator's "
+				"administrator sets the ranges with %s; use spec.sourceRanges to narrow them",
+				keys[i]);
 }
 
 static void check_image(struct inputs *in)
@@ -199,6 +229,8 @@ static const struct field_check {
 	{ "httpRoute.hostnames", NULL },
 	{ "placement.affinity", check_affinity },
 	{ "service.annotations", check_annotations },
+	{ "service.loadBalancerClass", check_balancer_class },
+	{ "service.loadBalancerSourceRanges", check_balancer_ranges },
 };
 
 static const struct field_check *check_find(const struct spec_field *row)

@@ -5,6 +5,7 @@
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/names.h"
 #include "api-svc/pod/pod.h"
+#include "api-svc/workload/balancer.h"
 #include "lib/base/arena.h"
 #include "lib/conf/metrics.h"
 #include "lib/conf/pod.h"
@@ -125,19 +126,23 @@ struct json *workload_service(const struct inputs *in)
 	struct arena *a = in->arena;
 	const bool is_balanced = in->conf.mode == OPERATOR_DEFAULT;
 	struct json *ports = json_array(a);
+	struct json *service;
 
 	json_add(ports, service_port(a, "https", in->conf.https_port));
 	if (routes_allow_http(in))
 		json_add(ports, service_port(a, "http", in->conf.http_port));
 	if (in->conf.observability)
 		json_add(ports, service_port(a, "metrics", GATEWAY_METRICS_PORT));
-	return json_format(a,
+	service = json_format(a,
 		"{'apiVersion':'v1','kind':'Service','metadata':{'name':%s,'labels':%j,'annotations':%j},"
 		"'spec':{'type':%s,'selector':%j,'ports':%j,'ipFamilyPolicy':%s,'externalTrafficPolicy':%s}}",
 		in->name, gateway_labels(in), service_annotations(in),
 		is_balanced ? "LoadBalancer" : "ClusterIP", gateway_labels(in), ports,
 		in->api.dual_stack ? "PreferDualStack" : NULL,
 		is_balanced && in->conf.keep_client_address ? "Local" : NULL);
+	if (is_balanced)
+		balancer_fill(in, json_sub(a, service, "spec"));
+	return service;
 }
 
 struct json *workload_hpa(const struct inputs *in)

@@ -467,6 +467,16 @@ spec:
                       description: Annotations for the Service, for example to request an internal load balancer.
                       additionalProperties: {type: string}
                     dualStack: {type: boolean, description: "Give the Service both an IPv4 and an IPv6 address, if the cluster supports both."}
+                    loadBalancerClass:
+                      type: string
+                      description: >-
+                        The load balancer implementation, such as service.k8s.aws/nlb. Defaults to that of the cluster. To change
+                        the class of a running gateway, you must also delete its Service.
+                    loadBalancerSourceRanges:
+                      type: array
+                      description: The CIDR ranges from which the load balancer accepts connections. Defaults to all addresses.
+                      x-kubernetes-list-type: atomic
+                      items: {type: string}
                 portal:
                   type: object
                   description: How the API is listed in the portal, if the portal is installed. Changes do not trigger a build.

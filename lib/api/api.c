@@ -93,6 +93,8 @@ const struct spec_field api_fields[] = {
 	SPEC_FIELD("drainSeconds", api.drain_s, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_INT, 0, 1, 3600),
 	SPEC_FIELD("service.annotations", api.service_annotations, EFFECT_UPDATE, TENANTS_CHECKED, FIELD_OBJECT),
 	SPEC_FIELD("service.dualStack", api.dual_stack, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_BOOL),
+	SPEC_FIELD("service.loadBalancerClass", api.balancer_class, EFFECT_UPDATE, TENANTS_CHECKED, FIELD_STRING),
+	SPEC_FIELD("service.loadBalancerSourceRanges", api.balancer_ranges, EFFECT_UPDATE, TENANTS_CHECKED, FIELD_STRINGS),
 	SPEC_FIELD("portal.state", api.portal.state, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_STRING),
 	SPEC_FIELD("portal.visibility", api.portal.visibility, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_STRING),
 	SPEC_FIELD("portal.roles", api.portal.roles, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_STRINGS),

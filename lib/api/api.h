@@ -95,6 +95,8 @@ struct api {
 	struct vec spread_over; /* const char *: topology keys */
 	const struct json *service_annotations;
 	bool dual_stack;
+	const char *balancer_class;
+	struct vec balancer_ranges; /* const char * */
 	const char *tls_secret;
 };
 

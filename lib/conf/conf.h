@@ -212,6 +212,7 @@ struct conf {
 					   a star */
 	const struct json *allowed_hosts; /* {"shop":["*.shop.example"]}; NULL: not set */
 	struct vec inherited_labels;	  /* const char *: keys */
+	struct vec balancer_classes;	  /* const char *: those that tenants may choose */
 
 	const struct json *default_service_annotations; /* never NULL */
 	struct conf_ingress ingress;

@@ -164,6 +164,9 @@ const struct conf_key conf_keys[] = {
 	READ(CONTROLLER, "allowedServiceAnnotations",
 		"A list of the keys that tenantIsolation allows in spec.service.annotations. A "
 		"trailing `*` matches any suffix. Do not list annotations that select an address."),
+	READ(CONTROLLER, "allowedLoadBalancerClasses",
+		"A list of the values that tenantIsolation allows in "
+		"spec.service.loadBalancerClass. A trailing `*` matches any suffix."),
 	PLAIN(CONTROLLER, "networkPolicies", CONF_BOOL, network_policies,
 		"Creates a NetworkPolicy for each gateway."),
 	READ(CONTROLLER, "chartConfigMaps",

@@ -495,6 +495,7 @@ static void read_all(
 	read_list(&r, CONF_CONTROLLER, "inheritedLabels", &c.inherited_labels);
 	conf_check_labels(&r, &c.inherited_labels);
 	read_list(&r, CONF_CONTROLLER, "allowedServiceAnnotations", &c.service_annotations);
+	read_list(&r, CONF_CONTROLLER, "allowedLoadBalancerClasses", &c.balancer_classes);
 	read_list(&r, CONF_APIM, "jwtAudience", &c.backend_jwt_audience);
 	read_list(&r, CONF_APIM, "jwtRestrictedClaims", &c.backend_jwt_restricted);
 	read_autoscaling(&r, &c);

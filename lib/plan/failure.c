@@ -112,6 +112,8 @@ static const char *refusal_remedy(const char *text)
 		{ "metadata.annotations: ",
 			"correct that annotation, for example in spec.service.annotations" },
 		{ "when `immutable` is set", "delete it, and the operator creates it again" },
+		{ "may not change once set",
+			"undo the edit, or delete the Service, and the operator creates it again with a new address" },
 		{ "field is immutable", "delete it, and the operator creates it again" },
 		{ " is invalid: ", "correct the setting that this value comes from" },
 	};

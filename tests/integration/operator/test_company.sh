@@ -42,6 +42,16 @@ test_1_inherited_labels_satisfy_an_admission_policy() {
 	eventually expect 'red red' k get service/store secret/login-security -o 'jsonpath={.items[*].metadata.labels.team}'
 }
 
+test_2_a_load_balancer_gets_its_class_and_source_ranges() {
+	balancer() { k get service internal -o 'jsonpath={.spec.loadBalancerClass} {.spec.loadBalancerSourceRanges[*]}'; }
+	api internal blue 'service: {loadBalancerClass: example.com/a, loadBalancerSourceRanges: [10.0.0.0/8]}'
+	eventually expect 'example.com/a 10.0.0.0/8' balancer
+	api internal blue 'service: {loadBalancerClass: example.com/b}'
+	eventually has_problem api/internal 'delete the Service'
+	k delete service internal
+	eventually expect 'example.com/b ' balancer
+}
+
 install_operator
 k create configmap document --from-literal=api.yaml='{openapi: 3.0.0, info: {title: t, version: v1}, x-wso2-basePath: /t,
   x-wso2-production-endpoints: {urls: ["http://192.0.2.1"]}, paths: {/x: {get: {x-wso2-disable-security: true}}}}' >/dev/null || exit 1

@@ -74,6 +74,8 @@ static const char *const edits[][3] = {
 	{ "drainSeconds", "300" },
 	{ "service.annotations", "{'a':'b'}" },
 	{ "service.dualStack", "true" },
+	{ "service.loadBalancerClass", "'example.com/internal'" },
+	{ "service.loadBalancerSourceRanges", "['10.0.0.0/8']" },
 	{ "portal.state", "'BLOCKED'" },
 	{ "portal.visibility", "'public'" },
 	{ "portal.roles", "['b']", "{'portal':{'visibility':'roles','roles':['a']}}" },
@@ -154,6 +156,8 @@ static int effect_of(const char *const edit[3])
 
 	for (char *dot; (dot = strrchr(path, '.')); *dot = '\0')
 		spec = json_format(a, "{%s:%j}", dot + 1, spec);
+	if (str_starts(edit[0], "service."))
+		served_configure(s, "controller-config", "{'operatorMode':'default'}");
 	served_spec(s, edit[2] ? edit[2] : "{}");
 	served_settle(s);
 	before = outcome_of(s);

@@ -1,0 +1,52 @@
+#include "api-svc/workload/balancer.h"
+
+#include <string.h>
+
+#include "api-svc/inputs/inputs.h"
+#include "gateway/core/http/source_ranges.h"
+#include "lib/api/name.h"
+#include "lib/base/err.h"
+#include "lib/json/json.h"
+
+#define CLASS_PATH "spec.service.loadBalancerClass"
+#define RANGES_PATH "spec.service.loadBalancerSourceRanges"
+
+static void range_validate(struct findings *f, const char *range)
+{
+	struct err err;
+
+	if (!strchr(range, '/'))
+		finding_add(f, FINDING_INVALID_FIELD, RANGES_PATH,
+			"\"%.64s\" is not a CIDR range, expected one such as 10.0.0.0/8 or 192.0.2.1/32",
+			range);
+	else if (!source_range_check(range, &err))
+		finding_add(f, FINDING_INVALID_FIELD, RANGES_PATH, "%s", err.msg);
+}
+
+void balancer_validate(struct inputs *in)
+{
+	const struct api *api = &in->api;
+
+	if (api->balancer_class && !name_is_annotation(api->balancer_class))
+		finding_add(&in->findings, FINDING_INVALID_FIELD, CLASS_PATH,
+			"is \"%.100s\", expected a name such as service.k8s.aws/nlb",
+			api->balancer_class);
+	vec_foreach (const char *, range, &api->balancer_ranges)
+		range_validate(&in->findings, range);
+	if (in->conf.mode == OPERATOR_DEFAULT)
+		return;
+	if (api->balancer_class)
+		finding_add(&in->findings, FINDING_UNUSED, CLASS_PATH,
+			"has no effect, because this gateway has no load balancer of its own; remove it");
+	if (api->balancer_ranges.n > 0)
+		finding_add(&in->findings, FINDING_UNUSED, RANGES_PATH,
+			"has no effect, because this gateway has no load balancer of its own; use spec.sourceRanges");
+}
+
+void balancer_fill(const struct inputs *in, struct json *spec)
+{
+	json_set_str(in->arena, spec, "loadBalancerClass", in->api.balancer_class);
+	if (in->api.balancer_ranges.n > 0)
+		json_set(in->arena, spec, "loadBalancerSourceRanges",
+			json_of_texts(in->arena, &in->api.balancer_ranges));
+}
