@@ -35,6 +35,7 @@
 #include "api-svc/rollout/volume_sync.h"
 #include "api-svc/stage/stage.h"
 #include "api-svc/stage/tiers.h"
+#include "api-svc/status/backend_pods.h"
 #include "api-svc/status/cloudevents.h"
 #include "api-svc/status/expiry.h"
 #include "api-svc/status/foreign_services.h"
@@ -116,6 +117,7 @@ static const struct aspect aspects[] = {
 	{ .need = health_check_need, .apply = health_check_apply },
 	{ .read = foreign_services_read, .need = foreign_services_need, .check = foreign_services_check },
 	{ .need = backend_services_need, .check = backend_services_check, .finish = backend_services_record },
+	{ .need = backend_pods_need, .finish = backend_pods_report },
 	{ .apply = networkpolicy_apply },
 	{ .read = volumes_read, .need = volumes_need, .finish = volumes_record },
 	{ .need = orphans_need }, /* last, so that an input is not taken for a child */

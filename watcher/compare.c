@@ -45,6 +45,8 @@ static enum verdict compare_version(const struct index *ix, const struct edge *e
 	const struct node *n = e->node;
 	uint64_t known = n->present ? n->version : 0;
 
+	if (n->kind == KIND_READY_ENDPOINTS)
+		return n->present == (e->recorded != 0) ? VERDICT_SETTLED : VERDICT_UNSURE;
 	if (known == e->recorded)
 		return VERDICT_SETTLED;
 	/* Which of two versions of a collection is the later one cannot be seen. An edit that

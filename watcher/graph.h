@@ -37,7 +37,7 @@ struct node {
 	struct job *job;	/* of Jobs */
 	uint64_t version; /* resourceVersion as last seen, its deletion included; 0: never seen */
 	uint64_t spec;	  /* fingerprint of child_version, of kinds that are watched whole */
-	uint64_t state;	  /* of child_state */
+	uint64_t state;	  /* of child_state; for endpoints, the number of ready slices */
 	uint32_t owned;	  /* Jobs that it owns */
 	uint32_t list;	  /* number of the list that it was last seen in or since */
 	uint8_t kind;

@@ -8,6 +8,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/conditions.h"
+#include "lib/plan/endpoints.h"
 #include "lib/plan/mark.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
@@ -67,6 +68,8 @@ void index_free(struct index *ix)
 
 static bool is_watched(const struct index *ix, enum kind kind)
 {
+	if (kind == KIND_READY_ENDPOINTS)
+		kind = KIND_ENDPOINT_SLICE;
 	return kind > KIND_NONE && kind < KIND_COUNT && (ix->kinds & KIND_BIT(kind));
 }
 
@@ -336,6 +339,28 @@ static void toggle(struct index *ix, const struct node *n)
 	graph_release(ix, all);
 }
 
+/* Counts the slices of a Service that have a ready endpoint. Only a change from or to zero is news.
+ */
+static void slice_set_ready(struct index *ix, struct node *slice, bool is_ready)
+{
+	const char *name = node_name(slice);
+	struct node *service;
+
+	if (is_ready == (slice->state > 0))
+		return;
+	slice->state = is_ready;
+	service = graph_node(ix, KIND_READY_ENDPOINTS,
+		arena_dupn(ix->scratch, slice->key, slice->ns_len),
+		arena_dupn(ix->scratch, name, strcspn(name, "/")));
+	service->state = is_ready ? service->state + 1 : service->state - 1;
+	if (service->present != (service->state > 0)) {
+		service->present = service->state > 0;
+		service->version = slice->version;
+		look_at_users(ix, service);
+	}
+	graph_release(ix, service);
+}
+
 static struct ref event_ref(const struct index *ix, enum kind kind, const struct json *object)
 {
 	struct ref ref = ref_of(object);
@@ -373,6 +398,8 @@ void index_upsert(struct index *ix, enum kind kind, const struct json *object, c
 	mark_change(ix, n);
 	if (compare_is_collected(kind))
 		toggle(ix, n);
+	if (kind == KIND_ENDPOINT_SLICE)
+		slice_set_ready(ix, n, slice_has_ready_endpoint(object));
 	if (kind == KIND_SERVICE && !str_eq(meta_label(object, LABEL_PART_OF), PART_OF)) {
 		n->spec = n->state = 0; /* no child, or one that has lost its label */
 	} else if (!compare_by_version(kind)) {
@@ -412,6 +439,8 @@ static void gone(struct index *ix, struct node *n, uint64_t version)
 	n->present = false;
 	n->version = version > n->version ? version : n->version;
 	mark_change(ix, n);
+	if (n->kind == KIND_ENDPOINT_SLICE)
+		slice_set_ready(ix, n, false);
 	if (n->root)
 		graph_bury_root(ix, n->root);
 	if (n->job)

@@ -49,7 +49,7 @@ static const struct watch_spec watches[] = {
 	{ .kind = KIND_PORTAL_API, .selector = OURS, .metadata_only = true, .optional = true },
 	{ .kind = KIND_REFERENCE_GRANT, .metadata_only = true, .optional = true },
 	{ .kind = KIND_API_POLICY, .metadata_only = true, .optional = true },
-	{ .kind = KIND_ENDPOINT_SLICE, .selector = LABEL_SERVICE_NAME, .metadata_only = true },
+	{ .kind = KIND_ENDPOINT_SLICE, .selector = LABEL_SERVICE_NAME },
 	/* Of builds only: to know a moment earlier than from the Job that one has ended. */
 	{ .kind = KIND_POD,
 		.selector = OURS "," LABEL_OWNER_KIND "=api,batch.kubernetes.io/job-name" },

@@ -36,7 +36,7 @@ struct watcher {
 	struct kube_watch *watch;
 	struct bindings *bindings;
 	struct namespaced *secrets; /* of the operator, and where the watcher has a RoleBinding */
-	struct namespaced *slices;  /* where an API follows a Service */
+	struct namespaced *slices;  /* where an API follows or calls a Service */
 	struct loop turn;
 	long bus_replicas;
 	bool watch_fails;
@@ -83,7 +83,8 @@ static void relist(void *self)
 
 static bool slices_are_needed(const struct watcher *w, const char *ns)
 {
-	return index_has_dependents(w->turn.index, KIND_ENDPOINT_SLICE, ns);
+	return index_has_dependents(w->turn.index, KIND_ENDPOINT_SLICE, ns) ||
+	       index_has_dependents(w->turn.index, KIND_READY_ENDPOINTS, ns);
 }
 
 static void on_turn_event(void *arg, size_t watch, enum watch_event event, const struct json *json,

@@ -175,6 +175,20 @@ void backend_services_need(const struct inputs *in, struct needs *n)
 	}
 }
 
+struct vec backend_services_local(const struct inputs *in)
+{
+	struct vec names = { 0 };
+
+	json_foreach (host, hosts_stored(in)) {
+		struct service_host h;
+
+		if (json_str(host) && host_parse(in, json_str(host), &h) &&
+			str_eq(h.ref.ns, in->ns) && !service_is_gateway(in, h.ref))
+			vec_add(in->arena, &names, arena_dup(in->arena, h.ref.name));
+	}
+	return names;
+}
+
 /* Returns whether a Service that was not found is really missing, rather than unreadable or an
  * external host. */
 static bool absence_is_certain(const struct inputs *in, const struct service_host *h)

@@ -10,6 +10,7 @@
 
 #include <stdbool.h>
 
+#include "lib/base/vec.h"
 #include "lib/plan/check.h"
 
 struct contract;
@@ -28,5 +29,8 @@ struct check backend_services_check(const struct inputs *in);
 
 /* Writes status.backendHosts. */
 void backend_services_record(struct plan *p, const struct inputs *in, bool rolled_out);
+
+/* Returns the names of the Services in status.backendHosts that are in the API's namespace. */
+struct vec backend_services_local(const struct inputs *in);
 
 #endif

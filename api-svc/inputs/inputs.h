@@ -47,6 +47,7 @@ struct definition {
 struct backend {
 	struct ref ref;
 	const char *url;
+	bool has_workload; /* false if it refers to an existing Service */
 };
 
 struct inputs {

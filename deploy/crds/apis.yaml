@@ -687,6 +687,10 @@ spec:
                     port.
                   x-kubernetes-list-type: atomic
                   items: {type: string}
+                unreadyBackends:
+                  type: object
+                  description: The backends' Services that have no ready pod, each with the time at which this was first seen.
+                  additionalProperties: {type: string}
                 volumes:
                   type: object
                   description: The Secrets and ConfigMaps that the gateway's pods mount.

@@ -49,6 +49,7 @@ static const struct kind_info kinds[KIND_COUNT] = {
 		"healthcheckpolicies", NULL },
 	[KIND_API_POLICY] = { "APIPolicy", "wso2.com/v1alpha1", "apipolicies", NULL },
 	[KIND_ENDPOINT_SLICE] = { "EndpointSlice", "discovery.k8s.io/v1", "endpointslices", NULL },
+	[KIND_READY_ENDPOINTS] = { "ReadyEndpoints", "", "", NULL },
 };
 
 _Static_assert(KIND_COUNT <= 64, "a set of kinds is a uint64_t");

@@ -41,7 +41,9 @@ enum kind {
 	KIND_HEALTH_CHECK_POLICY, /* of GKE */
 	KIND_API_POLICY, /* cluster-scoped; as an input it is filed under the operator's namespace
 			  */
-	KIND_ENDPOINT_SLICE, /* as an input: all slices of the Service with that name */
+	KIND_ENDPOINT_SLICE,  /* as an input: all slices of the Service with that name */
+	KIND_READY_ENDPOINTS, /* only an input, and no kind of Kubernetes: see lib/plan/endpoints.h
+			       */
 	KIND_COUNT,
 };
 

@@ -47,6 +47,10 @@ static const struct condition_rule api[] = {
 	 * search domain of the nodes. */
 	{ COND_BACKENDS_READY, REASON_SERVICE_NOT_FOUND, .role = ROLE_ADVISORY, .event = EVENT_ON_MESSAGE,
 	  .flags = SHOW_PROBLEM | SHOW_WARNING | SHOW_OBSTACLE, .title = "backends" },
+	/* No SHOW_WARNING, because a pipeline may deploy the API before its backend. No title,
+	 * because apictl status reads the endpoints itself. */
+	{ COND_BACKEND_UNAVAILABLE, .role = ROLE_ADVISORY, .event = EVENT_ON_MESSAGE, .flags = SHOW_PROBLEM,
+	  .failed_status = "True" },
 	/* No SHOW_WARNING, because `apictl wait --strict` would then fail after an upgrade of the
 	 * operator. */
 	{ COND_IMAGE_OUTDATED, .role = ROLE_ADVISORY, .event = EVENT_ON_MESSAGE, .flags = SHOW_PROBLEM,

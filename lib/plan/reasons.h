@@ -21,6 +21,7 @@
 #define COND_KEY_COMPROMISED "KeyCompromised"	      /* True or absent */
 #define COND_IMAGE_OUTDATED "ImageOutdated"	      /* True or absent */
 #define COND_AUTOSCALER_INACTIVE "AutoscalerInactive" /* True or absent */
+#define COND_BACKEND_UNAVAILABLE "BackendUnavailable" /* True or absent */
 #define COND_DEFAULT_SECURITY "DefaultSecurity"	      /* True or absent */
 #define COND_ROLLED_BACK "RolledBack"		      /* True or absent */
 #define COND_POLICY_APPLIED "PolicyApplied" /* absent unless an APIPolicy selects the API */
@@ -128,6 +129,7 @@
 #define REASON_REVISION_REFUSED "RevisionRefused"
 #define REASON_DOCUMENT_TOO_LARGE "DocumentTooLarge" /* an event: for the portal */
 #define REASON_NO_METRICS "NoMetrics"		     /* AutoscalerInactive */
+#define REASON_NO_READY_PODS "NoReadyPods"	     /* BackendUnavailable */
 #define REASON_OBJECTS_IGNORED "ObjectsIgnored"	     /* DocumentWarnings: spec.image has its own */
 
 /* Labels and annotations on everything we make. */

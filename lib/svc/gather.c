@@ -4,6 +4,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/msg/msg.h"
+#include "lib/plan/endpoints.h"
 #include "lib/plan/mark.h"
 #include "lib/plan/orphan.h"
 #include "lib/plan/world.h"
@@ -54,25 +55,31 @@ static bool get_reachable(struct runtime *rt, struct world *w, const struct need
 	return true;
 }
 
+static bool is_made_of_slices(enum kind kind)
+{
+	return kind == KIND_ENDPOINT_SLICE || kind == KIND_READY_ENDPOINTS;
+}
+
 /* A kind that the server does not know has no objects. An outdated list would stay until the next
  * resync, which is too long for policies and endpoints. */
 static bool get_all(struct runtime *rt, struct world *w, struct object *o, struct err *err)
 {
+	const bool of_service = is_made_of_slices(o->ref.kind);
 	struct vec items = { 0 };
 
 	runtime_keep_alive(rt);
 	if (!rt->kube.list(rt->kube.self, w->arena,
-		    &(struct kube_query){ .kind = o->ref.kind,
+		    &(struct kube_query){ .kind = of_service ? KIND_ENDPOINT_SLICE : o->ref.kind,
 			    .ns = o->ref.ns,
-			    .labels = o->ref.kind == KIND_ENDPOINT_SLICE
-					      ? arena_printf(w->arena, LABEL_SERVICE_NAME "=%s",
-							o->ref.name)
-					      : NULL,
+			    .labels = of_service ? arena_printf(w->arena, LABEL_SERVICE_NAME "=%s",
+							   o->ref.name)
+						 : NULL,
 			    .recent = o->ref.kind == KIND_REFERENCE_GRANT },
 		    &items, err) &&
 		err->code != ERR_NOT_FOUND)
 		return false;
-	o->json = collection_json(w->arena, &items);
+	o->json = o->ref.kind == KIND_READY_ENDPOINTS ? ready_endpoints_json(w->arena, &items)
+						      : collection_json(w->arena, &items);
 	return true;
 }
 
@@ -186,7 +193,7 @@ static bool read_objects(
 		*ret_grew = true;
 		if (is_known(rt, w, need, &known[n_known])) {
 			vec_add(w->arena, &w->objects, &known[n_known++]);
-		} else if (str_eq(r.name, ALL_NAMES) || r.kind == KIND_ENDPOINT_SLICE) {
+		} else if (str_eq(r.name, ALL_NAMES) || is_made_of_slices(r.kind)) {
 			if (!get_all(rt, w, &known[n_known], err))
 				return false;
 			remember(rt, w, n, &known[n_known]);

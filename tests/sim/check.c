@@ -11,6 +11,7 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/plan/endpoints.h"
 #include "lib/plan/orphan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
@@ -147,10 +148,12 @@ static const struct json *input_get(struct sim *s, struct ref ref)
 	struct vec slices = { 0 };
 	struct err ignored;
 
-	if (ref.kind != KIND_ENDPOINT_SLICE)
+	if (ref.kind != KIND_ENDPOINT_SLICE && ref.kind != KIND_READY_ENDPOINTS)
 		return store_get(&s->store, ref);
-	(void)!k.list(
-		k.self, s->arena, &(struct kube_query){ .kind = ref.kind }, &slices, &ignored);
+	(void)!k.list(k.self, s->arena, &(struct kube_query){ .kind = KIND_ENDPOINT_SLICE },
+		&slices, &ignored);
+	if (ref.kind == KIND_READY_ENDPOINTS)
+		return ready_endpoints_json(s->arena, &slices);
 	return collection_json(s->arena, &slices);
 }
 

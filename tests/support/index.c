@@ -21,7 +21,7 @@ static uint64_t scene_random(void *self)
 static const enum kind watched[] = { KIND_API, KIND_TARGET_ENDPOINT, KIND_SECURITY,
 	KIND_RATE_LIMITING, KIND_CONFIG_MAP, KIND_SECRET, KIND_SERVICE, KIND_DEPLOYMENT, KIND_HPA,
 	KIND_JOB, KIND_INGRESS, KIND_ROUTE, KIND_VIRTUAL_SERVICE, KIND_ISTIO_GATEWAY,
-	KIND_REFERENCE_GRANT, KIND_API_POLICY, KIND_POD };
+	KIND_REFERENCE_GRANT, KIND_API_POLICY, KIND_ENDPOINT_SLICE, KIND_POD };
 
 static int64_t scene_ms(void *self)
 {
@@ -30,10 +30,10 @@ static int64_t scene_ms(void *self)
 
 static void make_index(struct scene *s)
 {
-	unsigned int kinds = 0;
+	uint64_t kinds = 0;
 
 	for (size_t i = 0; i < ARRAY_LEN(watched); i++)
-		kinds |= 1U << watched[i];
+		kinds |= KIND_BIT(watched[i]);
 	s->index = index_new(&s->clock, kinds, "wso2-system");
 	index_lead(s->index, true);
 }

@@ -6,6 +6,7 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/plan/endpoints.h"
 
 /* Returns true if the Service exists but has no ready endpoint. A missing Service gives false,
  * because the API's condition BackendsReady already reports it. */
@@ -22,11 +23,7 @@ static bool service_lacks_pods(struct cli *cli, struct ref ref)
 		str_eq(json_get_str(json_get(service.json, "spec"), "type"), "ExternalName") ||
 		!cli->kube.list(cli->kube.self, cli->arena, &query, &slices, &ignored))
 		return false;
-	vec_foreach (const struct object *, slice, &slices)
-		json_foreach (endpoint, json_get(slice->json, "endpoints"))
-			if (json_get_bool(json_get(endpoint, "conditions"), "ready", true))
-				return false;
-	return true;
+	return !ready_endpoints_json(cli->arena, &slices);
 }
 
 struct vec backends_without_pods(struct cli *cli, const struct json *api)

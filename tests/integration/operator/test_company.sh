@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # test_company.sh: what a company's cluster demands of generated objects, with a real API server and the rights of the manifests.
-# full (features): unit tests cover the same rules
+# full (features): a backend is reported only after a minute, and unit tests cover the same rules
 # shellcheck disable=SC2317 # tests are called by name
 set -uo pipefail
 # shellcheck source=tests/integration/support/shell.sh
@@ -50,6 +50,26 @@ test_2_a_load_balancer_gets_its_class_and_source_ranges() {
 	eventually has_problem api/internal 'delete the Service'
 	k delete service internal
 	eventually expect 'example.com/b ' balancer
+}
+
+test_3_a_backend_without_ready_pods_is_a_problem_that_changes_no_exit_code() {
+	pod_becomes() {
+		k apply -f - <<<"{apiVersion: discovery.k8s.io/v1, kind: EndpointSlice, metadata: {name: orders, labels: {kubernetes.io/service-name: orders}},
+  addressType: IPv4, endpoints: [{addresses: [192.0.2.1], conditions: {ready: $1}}]}"
+	}
+	k apply -f - <<<'{apiVersion: v1, kind: Service, metadata: {name: orders, labels: {team: blue}}, spec: {selector: {app: orders}, ports: [{port: 80}]}}'
+	pod_becomes true
+	api shop blue 'backends: [{url: "http://orders"}]'
+	eventually exists deployment/shop service/shop
+	k patch deployment shop --subresource=status --type=merge -p 'status: {observedGeneration: 100, replicas: 1, updatedReplicas: 1,
+  readyReplicas: 1, availableReplicas: 1, conditions: [{type: Progressing, status: "True", reason: NewReplicaSetAvailable}]}'
+	k patch service shop --subresource=status --type=merge -p '{"status": {"loadBalancer": {"ingress": [{"ip": "127.0.0.1"}]}}}'
+	"$bin/apictl" wait api/shop --strict --timeout="$PATIENCE"
+	pod_becomes false
+	eventually has_problem api/shop 'Service "orders" has had no ready pod'
+	"$bin/apictl" wait api/shop --strict --timeout="$PATIENCE"
+	pod_becomes true
+	eventually condition api shop BackendUnavailable '' ''
 }
 
 install_operator
