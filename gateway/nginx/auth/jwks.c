@@ -183,6 +183,12 @@ static void on_timer(ngx_event_t *ev)
 		refresh_start(f);
 }
 
+/* Reads a variable that has two spellings. As in curl, the one in lower case wins. */
+static const char *variable_get(const char *lower, const char *upper)
+{
+	return getenv(str_empty(getenv(lower)) ? upper : lower);
+}
+
 /* ---- for the rest of the module ---- */
 
 bool jwks_configure(ngx_conf_t *cf UNUSED, struct apim *m)
@@ -195,7 +201,8 @@ bool jwks_configure(ngx_conf_t *cf UNUSED, struct apim *m)
 		all->first_issuer = arena_dup(m->arena, issuer);
 		all->first_keys = arena_dup(m->arena, keys);
 	}
-	all->proxy = https_proxy_parse(m->arena, getenv("https_proxy"), getenv("no_proxy"));
+	all->proxy = https_proxy_parse(m->arena, variable_get("https_proxy", "HTTPS_PROXY"),
+		variable_get("no_proxy", "NO_PROXY"));
 	m->features[FEATURE_JWKS] = all;
 	return true;
 }

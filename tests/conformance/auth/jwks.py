@@ -215,4 +215,12 @@ def keys_are_fetched_through_https_proxy_unless_no_proxy_has_the_host(world, _):
             gateway.stop()
             log = gateway.err_path.read_text()
             assert (f"{host}:{issuer.port}" in proxy.asked) == is_asked and (error or "") in log and "secret" not in log, (url, proxy.asked, log)
+        unset = dict.fromkeys(["https_proxy", "no_proxy", "HTTPS_PROXY", "NO_PROXY"], "")
+        for variables, is_asked in [({"HTTPS_PROXY": good}, True), ({"https_proxy": good, "NO_PROXY": "tls.test"}, False),
+                                    ({"https_proxy": good, "HTTPS_PROXY": at}, True)]:
+            proxy.asked.clear()
+            gateway = started(world, f"https://tls.test:{issuer.port}/keys", **(unset | variables), GATEWAY_WORKERS="1")
+            assert status(gateway, world.tokens.get("")) == 200, variables
+            gateway.stop()
+            assert bool(proxy.asked) == is_asked, variables
     return gateway
