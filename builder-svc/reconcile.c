@@ -95,5 +95,5 @@ void build_show_refusal(const struct world *w, const struct err *refusal, struct
 	if (!b.builder->explain_refusal(&b, refusal->msg, p))
 		result_waiting(&b, p, REASON_BUILD_PENDING,
 			arena_printf(p->arena, "the build is refused: %s",
-				failure_of_refusal(p->arena, refusal->msg)));
+				failure_of_refusal(p->arena, refusal->msg, KIND_JOB)));
 }

@@ -197,7 +197,7 @@ static void progress_read(const struct build *b, struct job_status *s)
 	pod_failure = pods_blocker(b->arena, s->pods);
 	/* If no pod was created, only the Job's Events contain the reason. */
 	s->blocker = job_lacks_pod(s) && refusal
-			     ? failure_of_refused_pod(b->arena, refusal, s->job->ref.name)
+			     ? failure_of_refused_pod(b->arena, refusal, s->job->ref)
 			     : pod_failure.message;
 	s->digest = pods_digest(b->arena, s->pods);
 	s->holds_slot = !s->digest && job_is_unfinished(b->arena, s->job->json) &&

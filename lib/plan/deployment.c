@@ -175,7 +175,7 @@ struct failure deployment_failure(const struct world *w)
 	if (refusal)
 		return (struct failure){ REASON_POD_REFUSED,
 			arena_printf(w->arena, "the pod is refused: %s",
-				failure_of_refused_pod(w->arena, refusal, w->root_ref.name)),
+				failure_of_refused_pod(w->arena, refusal, w->root_ref)),
 			NULL, 0 };
 	return failure_of_pod(
 		w->arena, unready_pod(w), world_list(w, KIND_EVENT, w->root_ref.ns, NULL));
@@ -274,10 +274,9 @@ struct check deployment_replicas_check(const struct world *w, int64_t minimum)
 
 	if (!deployment_lacks_replicas(w, minimum))
 		return CHECK_NONE;
-	remedy = replica_refusal(w)
-			 ? failure_of_refused_pod(a, replica_refusal(w), w->root_ref.name)
-			 : arena_printf(a, "see kubectl describe pod -n %s -l %s", w->root_ref.ns,
-				   pods_selector(w));
+	remedy = replica_refusal(w) ? failure_of_refused_pod(a, replica_refusal(w), w->root_ref)
+				    : arena_printf(a, "see kubectl describe pod -n %s -l %s",
+					      w->root_ref.ns, pods_selector(w));
 	return check_again(check_failed(a, COND_REPLICAS_AVAILABLE, REASON_TOO_FEW_REPLICAS,
 				   PATIENCE_LATE, "%lld of at least %lld pods are available; %s",
 				   (long long)available_replicas(w), (long long)minimum, remedy),

@@ -85,9 +85,19 @@ bool failure_is_webhooks(const char *text)
 	return strstr(text, "failed calling webhook") != NULL;
 }
 
-static const char *refusal_remedy(const char *text)
+/* Names the settings that size the pods of an API, of a TargetEndpoint or of a build. */
+static const char *limit_range_remedy(enum kind kind)
 {
-	static const struct {
+	if (kind == KIND_API)
+		return "change the LimitRange, or set spec.resources.limits.cpu, limits.memory or requests of the API (for a sidecar, spec.deploy of its TargetEndpoint)";
+	if (kind == KIND_TARGET_ENDPOINT)
+		return "change the LimitRange, or set spec.deploy.cpuLimit, memoryLimit, requestCPU or reqMemory of the TargetEndpoint";
+	return "change the LimitRange, or set buildLimitCPU, buildLimitMemory, buildRequestCPU or buildRequestMemory of ConfigMap controller-config";
+}
+
+static const char *refusal_remedy(const char *text, enum kind kind)
+{
+	const struct {
 		const char *symptom; /* a part of the error text; the first match wins */
 		const char *remedy;
 	} remedies[] = {
@@ -97,8 +107,8 @@ static const char *refusal_remedy(const char *text)
 		{ "PodSecurity",
 			"set spec.deploy.restricted of its TargetEndpoints, or label the namespace pod-security.kubernetes.io/enforce=baseline" },
 		{ "quota", "raise the quota or delete something that counts against it" },
-		{ "usage per ",
-			"change the LimitRange or the resources; a build has buildLimitCPU and buildLimitMemory of ConfigMap controller-config" },
+		{ "usage per ", limit_range_remedy(kind) },
+		{ "limit to request ratio per ", limit_range_remedy(kind) },
 		{ "range is full",
 			"the cluster has no node ports or addresses left: choose operatorMode ingress, or let APIs share a gateway" },
 		{ "Too long",
@@ -124,7 +134,7 @@ static const char *refusal_remedy(const char *text)
 	return "correct the cause that the message names";
 }
 
-const char *failure_of_refusal(struct arena *a, const char *text)
+const char *failure_of_refusal(struct arena *a, const char *text, enum kind kind)
 {
 	static const char *const markers[] = { "from the API server: ", "Error creating: ",
 		" is forbidden: ", "Internal error occurred: " };
@@ -132,12 +142,12 @@ const char *failure_of_refusal(struct arena *a, const char *text)
 	for (size_t i = 0; i < ARRAY_LEN(markers); i++)
 		text = text_after(text, markers[i]);
 	return arena_printf(
-		a, "%.*s; %s", MAX_MESSAGE, failure_plain(a, text), refusal_remedy(text));
+		a, "%.*s; %s", MAX_MESSAGE, failure_plain(a, text), refusal_remedy(text, kind));
 }
 
-const char *failure_of_refused_pod(struct arena *a, const char *text, const char *owner)
+const char *failure_of_refused_pod(struct arena *a, const char *text, struct ref owner)
 {
-	const char *stem = arena_printf(a, "%s-", owner);
+	const char *stem = arena_printf(a, "%s-", owner.name);
 	struct str s;
 
 	str_init(&s, a, MAX_LOG);
@@ -158,7 +168,7 @@ const char *failure_of_refused_pod(struct arena *a, const char *text, const char
 		}
 	}
 	str_add(&s, text);
-	return failure_of_refusal(a, s.ptr);
+	return failure_of_refusal(a, s.ptr, owner.kind);
 }
 
 /* ---- pods ---- */

@@ -5,6 +5,8 @@
 
 #include <stdbool.h>
 
+#include "lib/api/object.h"
+
 struct arena;
 struct json;
 struct world_list;
@@ -20,12 +22,12 @@ struct failure {
 bool failure_is_webhooks(const char *text);
 
 /* Explains a rejected write. `text` is the API server's error message, to which we may have added a
- * prefix. */
-const char *failure_of_refusal(struct arena *a, const char *text);
+ * prefix. The remedy is for an object of this kind, or for a build if it is KIND_JOB. */
+const char *failure_of_refusal(struct arena *a, const char *text, enum kind kind);
 
-/* Explains a rejected pod of the Job or ReplicaSet `owner`. The generated suffix of the pod's name
- * is removed, since it changes at each attempt. */
-const char *failure_of_refused_pod(struct arena *a, const char *text, const char *owner);
+/* Explains a rejected pod of the Job, API or TargetEndpoint `owner`. The generated suffix of the
+ * pod's name is removed, since it changes at each attempt. */
+const char *failure_of_refused_pod(struct arena *a, const char *text, struct ref owner);
 
 /* Explains why a pod does not run. `events` lists the Warnings about the pod, and may be NULL. */
 struct failure failure_of_pod(

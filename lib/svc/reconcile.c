@@ -23,10 +23,10 @@ enum {
 };
 
 /* `apply Service "a/b": 403 from the API server: …` */
-static const char *refusal_message(struct arena *a, const struct err *refusal)
+static const char *refusal_message(struct arena *a, const struct err *refusal, enum kind kind)
 {
 	return arena_printf(a, "cannot %.*s: %s", (int)strcspn(refusal->msg, ":"), refusal->msg,
-		failure_of_refusal(a, refusal->msg));
+		failure_of_refusal(a, refusal->msg, kind));
 }
 
 static const char *refusal_reason(const struct err *refusal)
@@ -55,7 +55,8 @@ static bool report_refusal(struct runtime *rt, const struct world *w, const stru
 	struct plan *p = plan_new_refused(w->arena, w,
 		check_failed(w->arena, COND_PROGRAMMED, refusal_reason(why),
 			name_is_taken ? PATIENCE_PRUNE : patience, "%s",
-			name_is_taken ? why->msg : refusal_message(w->arena, why)));
+			name_is_taken ? why->msg
+				      : refusal_message(w->arena, why, w->root_ref.kind)));
 
 	return rt->service->reconcile(w, p, err) &&
 	       report(rt, p, json_path(w->root, "status", "children", NULL), err);

@@ -72,6 +72,22 @@ test_3_a_backend_without_ready_pods_is_a_problem_that_changes_no_exit_code() {
 	eventually condition api shop BackendUnavailable '' ''
 }
 
+test_4_the_remedy_for_a_limit_range_works() {
+	local refusal
+	pod_create() { k get deployment small -o json | jq '.spec.template * {apiVersion: "v1", kind: "Pod", metadata: {name: "small"}}' | k create --dry-run=server -f -; }
+	k apply -f - <<<'{apiVersion: v1, kind: LimitRange, metadata: {name: small}, spec: {limits: [{type: Container, max: {cpu: 500m}}]}}'
+	api small blue
+	eventually exists deployment small
+	eventually fails pod_create
+	# No controller runs here, so the test reports the refusal as the Deployment's controller would.
+	refusal=$(pod_create 2>&1 || true)
+	k patch deployment small --subresource=status --type=merge -p "$(jq -n --arg message "$refusal" \
+		'{status: {observedGeneration: 1, conditions: [{type: "ReplicaFailure", status: "True", reason: "FailedCreate", $message}]}}')"
+	eventually has_problem api/small spec.resources.limits.cpu
+	api small blue 'resources: {limits: {cpu: 500m}}'
+	eventually pod_create
+}
+
 install_operator
 k create configmap document --from-literal=api.yaml='{openapi: 3.0.0, info: {title: t, version: v1}, x-wso2-basePath: /t,
   x-wso2-production-endpoints: {urls: ["http://192.0.2.1"]}, paths: {/x: {get: {x-wso2-disable-security: true}}}}' >/dev/null || exit 1

@@ -28,10 +28,28 @@ static void a_refusal_is_the_api_servers_reason_and_a_remedy(void **state UNUSED
 	AUTO(arena_auto) struct arena *a = arena_new();
 
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-		const char *text = failure_of_refusal(a, cases[i][0]);
+		const char *text = failure_of_refusal(a, cases[i][0], KIND_JOB);
 
 		if (!str_starts(text, cases[i][1]))
 			fail_msg("%s", text);
+	}
+}
+
+static void the_remedy_for_a_limit_range_names_the_owners_settings(void **state UNUSED)
+{
+	static const char *const refusals[] = {
+		"maximum cpu usage per Container is 1, but limit is 2",
+		"cpu max limit to request ratio per Container is 2, but provided ratio is 20",
+	};
+	AUTO(arena_auto) struct arena *a = arena_new();
+
+	for (size_t i = 0; i < ARRAY_LEN(refusals); i++) {
+		assert_non_null(strstr(
+			failure_of_refusal(a, refusals[i], KIND_API), "spec.resources.limits.cpu"));
+		assert_non_null(strstr(failure_of_refusal(a, refusals[i], KIND_TARGET_ENDPOINT),
+			"spec.deploy.cpuLimit"));
+		assert_non_null(
+			strstr(failure_of_refusal(a, refusals[i], KIND_JOB), "buildLimitCPU"));
 	}
 }
 
@@ -39,6 +57,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_refusal_is_the_api_servers_reason_and_a_remedy),
+		cmocka_unit_test(the_remedy_for_a_limit_range_names_the_owners_settings),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
