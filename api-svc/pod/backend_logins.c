@@ -10,13 +10,13 @@
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 
-/* The pod annotation that triggers a rollout when a Secret changes. It has resourceVersions,
- * because a hash of the contents would let readers test guessed passwords. */
+/* The pod annotation that triggers a rollout when a Secret changes. */
 #define ANNOTATION_LOGINS "apim.wso2.com/backend-secrets"
 
 enum {
 	/* The first version of the gateway's settings format with logins other than passwords. */
 	HEADER_AND_TLS_STAGE_VERSION = 3,
+	HASH_DIGITS = 16,
 };
 
 static const struct json *secret_of(const struct inputs *in, const char *name)
@@ -88,17 +88,42 @@ void logins_need(const struct inputs *in, struct needs *n)
 		need_input(n, KIND_SECRET, in->ns, name);
 }
 
+/* Returns the value of ANNOTATION_LOGINS, a hash of the Secrets' data. Readers of the pod cannot
+ * read the uids that salt the hash, so they cannot test a guessed password. */
+static const char *secrets_hash(const struct inputs *in)
+{
+	const struct json *deployment = world_get(in->world, KIND_DEPLOYMENT, in->ns, in->name);
+	const char *live =
+		meta_annotation(json_path(deployment, "spec", "template", NULL), ANNOTATION_LOGINS);
+	struct arena *a = in->arena;
+	struct json *contents = json_array(a);
+	const char *versions = NULL;
+
+	vec_foreach (const char *, name, &in->api.backend_secrets) {
+		const struct json *secret = secret_of(in, name);
+
+		json_add(contents,
+			json_format(a, "[%s,%j]", meta_uid(secret), json_get(secret, "data")));
+		versions = versions ? arena_printf(a, "%s,%s", versions, meta_version(secret))
+				    : meta_version(secret);
+	}
+	/* Earlier releases wrote the resourceVersions. Keep them while they are current, so that an
+	 * upgrade restarts no pod. */
+	if (live && str_eq(live, versions))
+		return live;
+	return arena_dupn(a, json_sha256(a, contents), HASH_DIGITS);
+}
+
 /* Adds a variable that refers to each entry of each Secret, unless the image gets no
  * credentials. */
 void logins_fill(const struct inputs *in, struct pod *pod)
 {
 	struct arena *a = in->arena;
-	const char *versions = NULL;
 
-	for (size_t i = 0; i < in->api.backend_secrets.n && !in->no_credentials; i++) {
+	if (in->no_credentials || in->api.backend_secrets.n == 0)
+		return;
+	for (size_t i = 0; i < in->api.backend_secrets.n; i++) {
 		const char *name = in->api.backend_secrets.at[i];
-		const char *version =
-			json_get_str(json_get(secret_of(in, name), "metadata"), "resourceVersion");
 
 		for (size_t k = 0; k < LOGIN_ENTRIES; k++)
 			if (data_entry(a, secret_of(in, name), login_entry_names[k], NULL))
@@ -107,9 +132,8 @@ void logins_fill(const struct inputs *in, struct pod *pod)
 						"{'name':%s,'valueFrom':{'secretKeyRef':{'name':%s,'key':%s}}}",
 						login_variable(a, i, login_entry_names[k]), name,
 						login_entry_names[k]));
-		versions = versions ? arena_printf(a, "%s,%s", versions, version) : version;
 	}
-	json_set_str(a, pod->annotations, ANNOTATION_LOGINS, versions);
+	json_set_str(a, pod->annotations, ANNOTATION_LOGINS, secrets_hash(in));
 }
 
 /* A valid Secret of spec.backendSecrets. */
