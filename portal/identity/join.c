@@ -149,6 +149,36 @@ static void record_migrate(struct txn *t, const struct entry *e)
 		unjoined_write(t, &r, has_namesakes ? JOIN_UNDECIDED : e->join);
 }
 
+/* Returns the overrides of a running API that its manifest has not replaced since. */
+static struct json *overrides_in_force(struct arena *a, const struct entry *e)
+{
+	struct json *kept = json_object(a);
+
+	json_foreach (override, e->overrides)
+		if (json_equal(
+			    json_get(override, "over"), json_get(e->declared, json_key(override))))
+			json_set(a, kept, json_key(override), json_dup(a, override));
+	return kept;
+}
+
+/* Removes the overrides that have ended, which would apply again if the manifest returned to its
+ * former value. Returns whether there are any. */
+static bool ended_overrides_remove(struct txn *t, const struct entry *e)
+{
+	const struct json *kept = overrides_in_force(t->arena, e);
+	const struct json *current;
+	struct record r;
+
+	if (json_len(kept) == json_len(e->overrides))
+		return false;
+	/* Reading the PortalAPI updates the cache, which may be older than the override. */
+	if (record_open(t, e, &r) && txn_get(t, e->document, &current)) {
+		r.overrides = json_text(t->arena, kept);
+		record_write(t, &r);
+	}
+	return true;
+}
+
 bool join_advance(struct txn *t, const struct entry *e)
 {
 	const struct entry *api;
@@ -161,6 +191,8 @@ bool join_advance(struct txn *t, const struct entry *e)
 		record_migrate(t, e);
 		return true;
 	}
+	if (e->api.name)
+		return ended_overrides_remove(t, e);
 	if (e->join != JOIN_WAITING)
 		return false;
 	namesakes = catalog_namesakes(t->portal->catalog, t->arena, e);
