@@ -144,6 +144,20 @@ static bool scheme_may_know(
 	return true;
 }
 
+/* Returns whether a scheme's deny list concerns the operation. The compiler removes the schemes of
+ * issued API keys from an operation with scopes, which must not lift their lists for tokens. */
+static bool scheme_guards(const struct decision *d, size_t scheme, const struct credential *c)
+{
+	const struct contract_operation *op = d->verdict->operation;
+	const bool is_token = c->kind == CREDENTIAL_JWT || c->kind == CREDENTIAL_OPAQUE_TOKEN;
+
+	for (size_t i = 0; i < op->n_schemes; i++)
+		if (op->schemes[i] == scheme)
+			return true;
+	return is_token && op->n_scopes > 0 &&
+	       d->core->contract->schemes[scheme].type == SCHEME_API_KEY;
+}
+
 struct permission deny_lists_match(const struct decision *d, const struct credential *c)
 {
 	const struct contract_operation *op = d->verdict->operation;
@@ -151,11 +165,11 @@ struct permission deny_lists_match(const struct decision *d, const struct creden
 	const struct credentials *files = core->credentials;
 	struct permission p = { REFUSAL_NONE, NULL };
 
-	for (size_t i = 0; files && !p.refusal && i < op->n_schemes; i++) {
-		const struct contract_scheme *s = &core->contract->schemes[op->schemes[i]];
+	for (size_t i = 0; files && !p.refusal && i < core->contract->n_schemes; i++) {
+		const struct contract_scheme *s = &core->contract->schemes[i];
 
-		if (scheme_may_know(core, s, c))
-			p = list_apply(d->a, c, &files->sets[op->schemes[i]].deny, s->security);
+		if (scheme_guards(d, i, c) && scheme_may_know(core, s, c))
+			p = list_apply(d->a, c, &files->sets[i].deny, s->security);
 	}
 	for (size_t i = 0; !p.refusal && i < op->n_issuers; i++) {
 		const struct contract_issuer *s = &core->contract->issuers[op->issuers[i]];

@@ -79,6 +79,9 @@ def deny_lists_of(kind):
 
 def is_denied(operation, credential):
     lists = deny_lists_of(credential.kind) & operation.securities
+    # An operation with scopes can lose its Security for issued keys, so the portal's tokens always meet that list there.
+    if operation.guard.endswith("-scope") and credential.kind.issuer == "portal":
+        lists.add("keys")
     if credential.person == "bad-client" and "opaque" in lists:
         return True
     # The list of "staff" names a role, which a third party's SOAP service does not reveal.
