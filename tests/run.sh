@@ -99,6 +99,7 @@ every_change_run() {
 		cluster_start && stage_begin "scenarios" make e2e FULL=
 	fi
 	stage_join "simulation"
+	stage "histories of access" job_run make access
 	programs_wait && stage "integration" make -j"$STAGE_JOBS" integration PART=every-change
 	stage_wait "scenarios"
 	stage_join "conformance of the gateway"

@@ -118,3 +118,16 @@ soak: $(SIM) ## the same for SEEDS=n seeds from FROM=n; every five hundredth onc
 	$(Q)$< --seeds $(SEEDS) --from $(FROM)
 	$(Q)$< --seeds $$((($(SEEDS) + 499) / 500)) --from $(FROM) --apis 200 --edits 400 --pace-ms 500
 	@echo "ok - $(SEEDS) seeds from $(FROM)"
+
+# ---- access: histories of APIs, subscriptions and credentials, compared with a model (tests/access/README.md) ----
+ACCESS := $B/tests/access/installation
+$(ACCESS): $(call obj,$(wildcard tests/access/installation/*.c) $(addprefix tests/support/,memory.c store.c fields.c) \
+		$(call src,api-svc security-svc portal/server)) $(portal_obj) $B/libcore.a $B/libgateway.a
+	@mkdir -p $(@D)
+	$(Q)$(LINK_TEST) $(filter %.o,$^) $B/libcore.a $B/libgateway.a $B/libcore.a -o $@ $(LDLIBS)
+
+.PHONY: access access-servers
+access: $(ACCESS) ## who may see and call an API after HISTORIES=n generated histories, from seed FROM=n
+	$(Q)python3 -B tests/access/run.py $B --file tests/access/histories.txt --histories $(or $(HISTORIES),30) --first-seed $(FROM)
+access-servers: $(ACCESS) services gateway $B/bin/toolkit $B/bin/apictl ## the same against real servers
+	$(Q)APICTL=$B/bin/apictl tests/access/servers.sh --histories $(or $(HISTORIES),30) --first-seed $(FROM)

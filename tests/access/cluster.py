@@ -1,0 +1,170 @@
+"""Applies manifests, and plays the parts that neither installation has: builder-svc, Kubernetes' controllers and the kubelet."""
+import base64
+import hashlib
+import json
+
+SYSTEM, PORTAL = "wso2-system", "wso2"
+DEFAULT_SECURITY = "default-security-jwt"
+AUDIENCE = "http://org.wso2.apimgt/gateway"
+
+
+class Failure(Exception):
+    """The product disagrees with the model. A history is shortened only while it fails with the same kind."""
+
+    def __init__(self, kind, text):
+        super().__init__(f"{kind}: {text}")
+        self.kind = kind
+
+
+def openapi(document):
+    """Returns a document whose operation /admin needs the scope admin, and whose /me needs none."""
+    responses = {"200": {"description": "ok", "content": {"application/json": {"example": {}}}}}
+    flow = {"tokenUrl": "https://portal.example/token", "scopes": {"admin": "administration"}}
+    if document.admins != "all":
+        flow["x-scopes-bindings"] = {"admin": document.admins}
+    return json.dumps({
+        "openapi": "3.0.3",
+        "info": {"title": document.title, "version": document.version},
+        "x-wso2-basePath": document.path,
+        "x-wso2-endpoint-implementation-type": "MOCKED_OAS",
+        "components": {"securitySchemes": {"oauth": {"type": "oauth2", "flows": {"clientCredentials": flow}}}},
+        "paths": {"/me": {"get": {"responses": responses}},
+                  "/admin": {"get": {"security": [{"oauth": ["admin"]}], "responses": responses}}},
+    })
+
+
+def audience_fields(audience):
+    if audience in ("public", "signedIn"):
+        return {"visibility": audience, "roles": []}
+    return {"visibility": "roles", "roles": [audience]}
+
+
+def require_ready(body):
+    status = body.get("status", {})
+    conditions = status.get("conditions", [])
+    is_ready = any(c["type"] == "Ready" and c["status"] == "True" for c in conditions)
+    if not is_ready or status["observedGeneration"] != body["metadata"]["generation"]:
+        problems = [c.get("message") for c in conditions if c["status"] != "True"]
+        raise Failure("not ready", f"{body['kind']} {body['metadata']['name']}: {problems}")
+
+
+class Cluster:
+    def __init__(self, installation):
+        self.installation = installation
+        self.securities = set()
+        self.documents = {}  # the texts in each API's image
+        self.pods = {}
+        self.apply("ConfigMap", SYSTEM, "controller-config", data={"dockerRegistry": "registry.example/apis", "operatorMode": "clusterIP"})
+        self.apply("ConfigMap", PORTAL, "portal-people",
+                   data={"issuer": installation.provider_url, "clientId": "portal", "publishers": "publishers"})
+        self.apply_security(SYSTEM, DEFAULT_SECURITY, denied=[])
+
+    def apply(self, kind, namespace, name, **fields):
+        def write():
+            body = self.installation.get(kind, namespace, name) or {
+                "apiVersion": "v1" if "data" in fields else "wso2.com/v1alpha1",
+                "kind": kind,
+                "metadata": {"namespace": namespace, "name": name}}
+            self.installation.put(body | fields)
+
+        self.installation.eventually(write)
+
+    def apply_security(self, namespace, name, denied):
+        url = self.installation.portal_url
+        issuer = {"issuer": f"{url}/oauth2/token", "jwksURL": f"{url}/oauth2/jwks", "audience": AUDIENCE}
+        kind, config = {
+            DEFAULT_SECURITY: ("JWT", issuer | {"issuer": "https://other.example"}),  # security-svc adds the portal
+            "unsubscribed": ("JWT", issuer),
+            "introspection": ("Oauth", {"endpoint": url, "credentials": "login"}),
+            "soap": ("Oauth", {"endpoint": url, "credentials": "login", "external": False}),
+            "keys": ("apiKey", {"credentials": "login"}),
+        }[name]
+        spec = {"type": kind, "securityConfig": [config]}
+        if denied:
+            spec["deny"] = [{"claim": "client_id", "values": denied}]
+        self.apply("Secret", namespace, "login", data=self.installation.get("Secret", PORTAL, "wso2apim-admin")["data"])
+        self.apply("Security", namespace, name, spec=spec)
+        self.installation.reconcile_until("Security", namespace, name, lambda: require_ready(self.installation.get("Security", namespace, name)))
+        self.securities.add((namespace, name))
+
+    def deploy(self, api, manifest):
+        namespace, name = api.split("/")
+        for security in manifest.securities:
+            if security != DEFAULT_SECURITY and (namespace, security) not in self.securities:
+                self.apply_security(namespace, security, denied=[])
+        # ConfigMaps are named by their content, as with kustomize, so the API's generation shows each edit.
+        texts = {f"{name}-{hashlib.sha256(text.encode()).hexdigest()[:8]}": text for text in map(openapi, manifest.documents)}
+        for config_map, text in texts.items():
+            self.apply("ConfigMap", namespace, config_map, data={"openapi.json": text})
+        self.documents[api] = texts
+        # The category tells the test which API an entry of the portal belongs to.
+        portal = {"category": api, "approval": manifest.approval, **audience_fields(manifest.audience)}
+        self.apply("API", namespace, name, spec={
+            "replicas": 1, "definition": {"swaggerConfigmapNames": list(texts)}, "security": list(manifest.securities), "portal": portal})
+        self.roll_out(api)
+
+    def delete(self, api):
+        namespace, name = api.split("/")
+        children = self.installation.get("API", namespace, name)["status"]["children"]
+        self.installation.delete("API", namespace, name)
+        for child in children:
+            self.installation.delete(child["kind"], namespace, child["name"])
+        self.installation.stop_gateway(api)
+        del self.pods[api]
+
+    def roll_out(self, api):
+        namespace, name = api.split("/")
+
+        def advance():
+            self.finish_build(namespace, name)
+            self.finish_deployment(namespace, name)
+            require_ready(self.installation.get("API", namespace, name))
+
+        self.installation.reconcile_until("API", namespace, name, advance)
+        self.update_pod(api)
+
+    def finish_build(self, namespace, name):
+        record = self.installation.get("ConfigMap", namespace, f"{name}-dockerfile")
+        if not record:
+            return
+        annotations = record["metadata"]["annotations"]
+        request = json.loads(annotations["apim.wso2.com/build"])
+        result = json.dumps({"state": "ready", "inputHash": request["inputHash"], "force": "", "image": request["image"],
+                             "digest": f"sha256:{request['inputHash']}", "source": "build"})
+        if annotations.get("apim.wso2.com/build-result") != result:
+            annotations["apim.wso2.com/build-result"] = result
+            self.installation.put(record)
+
+    def finish_deployment(self, namespace, name):
+        deployment = self.installation.get("Deployment", namespace, name)
+        if not deployment or deployment.get("status", {}).get("observedGeneration") == deployment["metadata"]["generation"]:
+            return
+        deployment["status"] = {
+            "observedGeneration": deployment["metadata"]["generation"],
+            "replicas": 1, "updatedReplicas": 1, "readyReplicas": 1, "availableReplicas": 1,
+            "conditions": [{"type": "Progressing", "status": "True", "reason": "NewReplicaSetAvailable"}]}
+        self.installation.put_status(deployment)
+
+    def volume_files(self, namespace, volume):
+        files = {}
+        for source in volume["projected"]["sources"] if "projected" in volume else [volume]:
+            mount = source["secret"]
+            secret = self.installation.get("Secret", namespace, mount.get("name") or mount["secretName"]) or {}
+            data = secret.get("data", {})
+            for item in mount.get("items") or [{"key": key, "path": key} for key in data]:
+                files[item["path"]] = base64.b64decode(data[item["key"]]).decode()
+        return files
+
+    def update_pod(self, api):
+        """Starts a gateway with the files and variables that api-svc has given the pod, if they have changed."""
+        namespace, name = api.split("/")
+        spec = self.installation.get("Deployment", namespace, name)["spec"]["template"]["spec"]
+        volumes = {volume["name"]: volume for volume in spec["volumes"]}
+        stage = self.volume_files(namespace, volumes["stage"])
+        pod = {"documents": self.documents[api],
+               "stage": stage.get("candidate") or stage["conf"],
+               "credentials": self.volume_files(namespace, volumes["credentials"]),
+               "variables": {v["name"]: v["value"] for v in spec["containers"][0]["env"] if v["name"].startswith(("PORTAL_", "API_"))}}
+        if pod != self.pods.get(api):
+            self.installation.start_gateway(api, pod)
+            self.pods[api] = pod

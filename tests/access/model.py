@@ -1,0 +1,333 @@
+"""The rules of docs/concepts/access.md. This file imports nothing from the product, and never sees its responses."""
+from dataclasses import dataclass, field
+
+CLOCK_SKEW = 60
+PUBLISHER = "pat"
+NOBODY = "nobody"  # an audience: the group that has no members
+JWT_SECURITIES = {"default-security-jwt", "unsubscribed"}
+
+
+@dataclass(frozen=True)
+class Document:
+    title: str
+    version: str
+    path: str
+    admins: str = "all"  # the group to which the scope admin is restricted
+
+    @property
+    def name(self):
+        return self.title, self.version
+
+
+@dataclass(frozen=True)
+class Manifest:
+    documents: tuple
+    securities: tuple
+    audience: str  # public, signedIn or a group
+    approval: bool
+
+
+@dataclass(eq=False)
+class Entry:
+    """What the portal lists: a document of an API, an import, or both after a join."""
+    document: Document
+    declared: dict  # audience and approval, as the manifest or the import has them
+    api: str = None
+    is_running: bool = False
+    is_removed: bool = False  # from its API's documents
+    former_names: set = field(default_factory=set)
+    imported: "Entry" = None  # the import that has joined this document
+    has_id_of_import: bool = False
+    is_waiting: bool = False  # this import may still join by itself
+    is_edited: bool = False  # a publisher has stored a project for this document
+    state: str = "PUBLISHED"
+    overrides: dict = field(default_factory=dict)
+
+    def setting(self, name):
+        return self.overrides.get(name, self.declared[name])
+
+    def override(self, name, value):
+        self.overrides[name] = value
+
+    @property
+    def has_project(self):
+        return not self.api or self.is_edited or bool(self.imported)
+
+    @property
+    def is_blocked(self):
+        return self.state in ("BLOCKED", "RETIRED")
+
+    @property
+    def is_listed(self):
+        return self.is_running or self.has_project
+
+
+@dataclass(eq=False)
+class Subscription:
+    entry: Entry
+    status: str  # active, waiting, rejected or blocked
+    is_through_import: bool  # it was made with an import's own ID
+    is_approved: bool = False
+
+
+@dataclass(eq=False)
+class Application:
+    owner: str
+    token_kind: str  # jwt or opaque
+    subscriptions: list = field(default_factory=list)
+    credentials: list = field(default_factory=list)
+    is_suspended: bool = False
+
+    def subscription(self, entry):
+        return next((s for s in self.subscriptions if s.entry is entry), None)
+
+
+@dataclass(eq=False)
+class Credential:
+    application: Application
+    kind: str  # jwt, opaque or key
+    expires: int
+    only: Entry  # the entry that it was limited to, or None
+    covers: dict  # for each subscription, the title and version under which it is valid
+    unbound: set  # the titles and versions of the waiting imports among them
+    has_admin: bool
+    is_revoked: bool = False
+
+
+def narrower(one, other):
+    for wide in ("public", "signedIn"):
+        if wide in (one, other):
+            return other if one == wide else one
+    return one if one == other else NOBODY
+
+
+class Model:
+    def __init__(self):
+        self.now = 0
+        self.manifests = {}
+        self.entries = []
+        self.groups = {}  # each person's, at the last sign-in
+        self.applications = {}  # by owner
+        self.denied = {}  # the owner whose application each (namespace, Security) denies
+
+    # ---- who may see an API ----
+
+    def is_in_audience(self, person, entry):
+        audience = entry.setting("audience")
+        if audience == "public":
+            return True
+        return person is not None and (audience == "signedIn" or audience in self.groups[person])
+
+    def may_see(self, person, entry):
+        if person == PUBLISHER:
+            return entry.is_listed
+        is_absent = entry.api and not entry.is_running
+        return not is_absent and entry.state in ("PUBLISHED", "DEPRECATED") and self.is_in_audience(person, entry)
+
+    # ---- who may call an operation ----
+
+    def usable_subscriptions(self, application, only):
+        return [s for s in application.subscriptions
+                if s.status == "active" and s.entry.is_listed and s.entry.state != "RETIRED" and only in (None, s.entry)]
+
+    def grants_admin(self, application, subscriptions):
+        restrictions = {s.entry.document.admins for s in subscriptions if s.entry.is_running}
+        return bool(restrictions) and restrictions <= {"all", *self.groups[application.owner]}
+
+    def credential(self, application, kind, lifetime, only=None):
+        """Returns what a new credential would be. Tokens always ask for the scope admin."""
+        subscriptions = self.usable_subscriptions(application, only)
+        has_admin = kind != "key" and self.grants_admin(application, subscriptions)
+        covers = {}
+        for s in subscriptions:
+            can_open = s.entry.is_running or (not has_admin and (s.entry.api or s.entry.is_waiting))
+            covers[s] = s.entry.document.name if can_open else None
+        unbound = {name for s, name in covers.items() if s.entry.is_waiting}
+        return Credential(application, kind, self.now + lifetime, only, covers, unbound, has_admin)
+
+    def is_denied(self, credential, api):
+        for security in self.manifests[api].securities:
+            namespace = "wso2-system" if security == "default-security-jwt" else api.split("/")[0]
+            if self.denied.get((namespace, security)) == credential.application.owner:
+                return True
+        return False
+
+    def refusal(self, credential, entry, needs_admin):
+        """Returns why the gateway must refuse the call, or None if it must admit it."""
+        application = credential.application
+        securities = set(self.manifests[entry.api].securities)
+        is_verified_locally = credential.kind == "key" or (credential.kind == "jwt" and securities & JWT_SECURITIES)
+        if not is_verified_locally and not securities & {"introspection", "soap"}:
+            return "no Security accepts it"
+        if self.now >= credential.expires + (CLOCK_SKEW if is_verified_locally else 0):
+            return "expired"
+        if credential.is_revoked:
+            return "revoked"
+        if application.is_suspended:
+            return "suspended"
+        if self.is_denied(credential, entry.api):
+            return "denied"
+        if all(e.is_blocked for e in self.running(entry.api)):
+            return "the API is blocked"
+        if credential.kind == "jwt" and "unsubscribed" in securities and not needs_admin:
+            return None
+
+        subscription = application.subscription(entry)
+        if not subscription or subscription.status != "active":
+            return "no active subscription"
+        if credential.kind == "opaque":
+            usable = self.usable_subscriptions(application, credential.only)
+            is_covered = subscription in usable
+            has_admin = credential.has_admin and self.grants_admin(application, usable)
+        else:
+            is_covered = credential.covers.get(subscription) == entry.document.name
+            is_to_import = subscription.is_through_import or (entry.is_edited and not entry.imported)
+            is_covered |= is_to_import and entry.document.name in credential.unbound
+            has_admin = credential.has_admin
+        if not is_covered:
+            return "not issued for this API"
+        return "no scope" if needs_admin and not has_admin else None
+
+    # ---- subscriptions ----
+
+    def may_subscribe(self, person, entry):
+        return entry.state == "PUBLISHED" and self.may_see(person, entry)
+
+    def subscribe(self, application, entry):
+        """Returns the new subscription, or None if the portal must refuse it."""
+        if not self.may_subscribe(application.owner, entry):
+            return None
+        status = "waiting" if entry.setting("approval") else "active"
+        application.subscriptions.append(Subscription(entry, status, not entry.api or entry.has_id_of_import))
+        return application.subscriptions[-1]
+
+    def subscribers(self, entry):
+        return [(a, a.subscription(entry)) for a in self.applications.values() if a.subscription(entry)]
+
+    def revoke_for(self, application, subscription):
+        if subscription.status != "active":
+            return
+        for credential in application.credentials:
+            if credential.kind != "key" or subscription in credential.covers:
+                credential.is_revoked = True
+
+    def approve(self, subscription):
+        subscription.is_approved |= subscription.status in ("waiting", "rejected")
+        subscription.status = "active"
+
+    def block(self, application, subscription):
+        self.revoke_for(application, subscription)
+        subscription.status = "rejected" if subscription.status == "waiting" else "blocked"
+
+    def unsubscribe(self, application, subscription):
+        self.revoke_for(application, subscription)
+        application.subscriptions.remove(subscription)
+
+    # ---- which API is which ----
+
+    def running(self, api=None):
+        return [e for e in self.entries if e.is_running and api in (None, e.api)]
+
+    def match(self, api, documents):
+        """Returns the entry that each document continues, if there is one."""
+        present = [e for e in self.entries if e.api == api and not e.is_removed]
+        removed = [e for e in self.entries if e.api == api and e.is_removed]
+        rules = [(present, lambda d: d.path), (removed, lambda d: (d.path, d.title)), (present, lambda d: d.name), (present, lambda d: d.title)]
+        if len(present) == len(documents) == 1:
+            rules.append((present, lambda d: True))
+        matches = {}
+        for entries, key in rules:
+            for document in documents:
+                before = [e for e in entries if e not in matches.values() and key(e.document) == key(document)]
+                after = [d for d in documents if d not in matches and key(d) == key(document)]
+                if len(before) == 1 and after == [document]:
+                    matches[document] = before[0]
+        return matches
+
+    def deploy(self, api, manifest):
+        matches = self.match(api, manifest.documents)
+        declared = {"audience": manifest.audience, "approval": manifest.approval}
+        self.manifests[api] = manifest
+        for entry in self.entries:
+            if entry.api == api:
+                entry.is_running, entry.is_removed = False, True
+        for document in manifest.documents:
+            if document not in matches:
+                matches[document] = Entry(document, declared, api)
+                self.entries.append(matches[document])
+            entry = matches[document]
+            entry.overrides = {name: value for name, value in entry.overrides.items() if entry.declared[name] == declared[name]}
+            entry.document, entry.declared, entry.is_running, entry.is_removed = document, declared, True, False
+        for entry in self.running(api):
+            self.take_name(entry)
+        self.join_waiting_imports()
+
+    def take_name(self, entry):
+        """Credentials name a document by title and version, so those of the name's former bearer must end."""
+        for other in self.entries:
+            if other is not entry and other.api == entry.api and entry.document.name in other.former_names:
+                other.former_names.remove(entry.document.name)
+                for application, subscription in self.subscribers(other):
+                    self.revoke_for(application, subscription)
+        entry.former_names.add(entry.document.name)
+
+    def delete(self, api):
+        del self.manifests[api]
+        for entry in self.entries:
+            if entry.api == api:
+                entry.is_running = False
+                if not entry.is_blocked:
+                    entry.state = "PUBLISHED"
+
+    def namesakes(self, document):
+        return [e for e in self.running() if e.document.name == document.name]
+
+    def add_import(self, document, audience):
+        """Returns the entry that holds the import."""
+        namesakes = self.namesakes(document)
+        if len(namesakes) == 1:
+            namesakes[0].is_edited = True
+            namesakes[0].override("audience", narrower(namesakes[0].setting("audience"), audience))
+            return namesakes[0]
+        self.entries.append(Entry(document, {"audience": audience, "approval": False}, is_waiting=not namesakes))
+        return self.entries[-1]
+
+    def delete_import(self, entry):
+        for application, subscription in self.subscribers(entry):
+            self.unsubscribe(application, subscription)
+        self.entries.remove(entry)
+
+    def join_waiting_imports(self):
+        for imported in [e for e in self.entries if e.is_waiting]:
+            namesakes = self.namesakes(imported.document)
+            imported.is_waiting = not namesakes
+            if len(namesakes) == 1 and not namesakes[0].has_project:
+                self.join(imported, namesakes[0])
+
+    def join(self, imported, entry):
+        self.entries.remove(imported)
+        imported.is_waiting = False
+        entry.imported, entry.has_id_of_import = imported, not self.subscribers(entry)
+        entry.override("audience", narrower(entry.setting("audience"), imported.setting("audience")))
+        entry.override("approval", entry.setting("approval") or imported.setting("approval"))
+        if entry.state == "PUBLISHED" or (imported.is_blocked and not entry.is_blocked):
+            entry.state = imported.state
+        for application, subscription in self.subscribers(imported):
+            if application.subscription(entry):
+                self.unsubscribe(application, subscription)
+                continue
+            subscription.entry = entry
+            lacks_approval = entry.setting("approval") and not subscription.is_approved
+            if subscription.status == "active" and (lacks_approval or not self.may_subscribe(application.owner, entry)):
+                self.revoke_for(application, subscription)
+                subscription.status = "waiting"
+
+    def undo_join(self, entry):
+        imported = entry.imported
+        entry.imported, entry.has_id_of_import, entry.is_edited = None, False, False
+        imported.state, imported.overrides = entry.state, {"audience": NOBODY}
+        self.entries.append(imported)
+        for application, subscription in self.subscribers(entry):
+            if subscription.is_through_import:
+                self.revoke_for(application, subscription)
+                subscription.entry, subscription.is_approved = imported, False

@@ -1,0 +1,387 @@
+"""The steps of a history. Each is a line of words: the name of a function below, and its arguments.
+
+A step first checks that it is possible, and then changes both the product and the model.
+"""
+from dataclasses import replace
+
+from cluster import DEFAULT_SECURITY, SYSTEM, audience_fields
+from history import DAY, PEOPLE, label
+from model import NOBODY, PUBLISHER, Document, Manifest
+from portal import PUBLISHING, SITE, STORE
+
+APIS = ["staging/hr", "prod/hr", "prod/canteen"]
+TITLES = ["payroll", "payroll", "menu", "leave"]
+VERSIONS = ["v1", "v1", "v2"]
+PATHS = ["/a", "/a", "/b", "/c"]
+ADMINS = ["admins=all", "admins=all", "admins=hr", "admins=sales"]
+AUDIENCES = ["public", "signedIn", "signedIn", "hr", "sales"]
+APPROVALS = ["approval=no", "approval=no", "approval=yes"]
+SECURITIES = {
+    "jwt": (DEFAULT_SECURITY, "keys"),
+    "introspection": ("introspection", "keys"),
+    "soap": ("soap", "keys"),
+    "jwt+introspection": (DEFAULT_SECURITY, "introspection", "keys"),
+    "unsubscribed": ("unsubscribed", "keys"),  # trusts the portal, without validateSubscription
+}
+ACTIONS = {  # the states in which each is allowed, and its result
+    "Block": (["PUBLISHED"], "BLOCKED"),
+    "Re-Publish": (["BLOCKED", "DEPRECATED"], "PUBLISHED"),
+    "Deprecate": (["PUBLISHED", "BLOCKED"], "DEPRECATED"),
+    "Retire": (["DEPRECATED"], "RETIRED"),
+}
+SHORT_LIFETIME = 210  # it ends between two steps, so the next one falls into the clock skew
+
+STEPS = {}
+
+
+class Impossible(Exception):
+    """The step does not apply to the present state, and has changed nothing."""
+
+
+def require(value):
+    if not value:
+        raise Impossible
+    return value
+
+
+def step(weight, *choices):
+    """Registers a step. Each choice lists the values of an argument, or is a function that takes them from the model."""
+    def register(function):
+        STEPS[function.__name__.replace("_", "-")] = function
+        function.weight, function.choices = weight, choices
+        return function
+    return register
+
+
+def invent(model, random, names):
+    name = random.choices(names, [STEPS[name].weight for name in names])[0]
+    values = [choice(model) if callable(choice) else list(choice) for choice in STEPS[name].choices]
+    return " ".join([name, *(random.choice(require(options)) for options in values)])
+
+
+def take(h, line):
+    name, *arguments = line.split()
+    h.steps.append(line)
+    try:
+        STEPS[name](h, *arguments)
+    except Impossible:
+        h.steps.pop()
+        raise
+    h.counts[f"step: {name}"] += 1
+    h.compare()
+
+
+def apis(model):
+    return list(model.manifests)
+
+
+def documents(model):
+    return [label(entry) for entry in model.running()]
+
+
+def entries(model):
+    return [label(entry) for entry in model.entries]
+
+
+def imports(model):
+    return [label(entry) for entry in model.entries if not entry.api]
+
+
+def subscriptions(model):
+    return [f"{owner} {label(s.entry)}" for owner, application in model.applications.items() for s in application.subscriptions]
+
+
+def find_entry(h, word):
+    """A removed document may share its base path with a running one, which is then preferred."""
+    return require(next((entry for entry in h.model.running() + h.model.entries if label(entry) == word), None))
+
+
+def find_listed(h, word):
+    entry = find_entry(h, word)
+    require(entry.is_listed)
+    return entry
+
+
+def find_subscription(h, person, word):
+    application = h.model.applications[person]
+    return application, require(next((s for s in application.subscriptions if label(s.entry) == word), None))
+
+
+# ---- teams and their manifests ----
+
+def apply(h, api, manifest):
+    require(manifest != h.model.manifests.get(api) and manifest.documents)
+    require(len({d.path for d in manifest.documents}) == len({d.name for d in manifest.documents}) == len(manifest.documents))
+    h.model.deploy(api, manifest)
+    h.cluster.deploy(api, manifest)
+
+
+def edit_manifest(h, api, **fields):
+    apply(h, api, replace(require(h.model.manifests.get(api)), **fields))
+
+
+def documents_of(h, api):
+    return require(h.model.manifests.get(api)).documents
+
+
+def edit_document(h, word, **fields):
+    entry = find_entry(h, word)
+    edit_manifest(h, entry.api, documents=tuple(replace(d, **fields) if d == entry.document else d for d in documents_of(h, entry.api)))
+
+
+@step(12, APIS, TITLES, VERSIONS, PATHS, ADMINS, SECURITIES, AUDIENCES, APPROVALS)
+def deploy(h, api, title, version, path, admins, securities, audience, approval):
+    require(api not in h.model.manifests)
+    document = Document(title, version, path, admins.removeprefix("admins="))
+    apply(h, api, Manifest((document,), SECURITIES[securities], audience, approval == "approval=yes"))
+
+
+@step(4, apis, APIS)
+def promote(h, source, target):
+    manifest = require(h.model.manifests.get(source))
+    apply(h, target, replace(h.model.manifests.get(target, manifest), documents=manifest.documents))
+
+
+@step(4, apis)
+def delete(h, api):
+    h.deleted[api] = require(h.model.manifests.get(api))
+    h.model.delete(api)
+    h.cluster.delete(api)
+
+
+@step(25, APIS)
+def recreate(h, api):
+    require(api not in h.model.manifests)
+    apply(h, api, require(h.deleted.get(api)))
+
+
+@step(14, apis, TITLES, VERSIONS, PATHS, ADMINS)
+def add_document(h, api, title, version, path, admins):
+    edit_manifest(h, api, documents=(*documents_of(h, api), Document(title, version, path, admins.removeprefix("admins="))))
+
+
+@step(10, documents)
+def remove_document(h, word):
+    entry = find_entry(h, word)
+    edit_manifest(h, entry.api, documents=tuple(d for d in documents_of(h, entry.api) if d != entry.document))
+
+
+@step(10, apis)
+def reorder(h, api):
+    edit_manifest(h, api, documents=documents_of(h, api)[::-1])
+
+
+@step(4, documents, TITLES)
+def retitle(h, word, title):
+    edit_document(h, word, title=title)
+
+
+@step(5, documents, VERSIONS)
+def release(h, word, version):
+    edit_document(h, word, version=version)
+
+
+@step(3, documents, PATHS, VERSIONS)
+def move(h, word, path, version):
+    edit_document(h, word, path=path, version=version)
+
+
+@step(2, documents, ADMINS)
+def restrict_scope(h, word, admins):
+    edit_document(h, word, admins=admins.removeprefix("admins="))
+
+
+@step(2, apis, AUDIENCES, APPROVALS)
+def declare(h, api, audience, approval):
+    edit_manifest(h, api, audience=audience, approval=approval == "approval=yes")
+
+
+@step(1, apis, SECURITIES)
+def secure(h, api, securities):
+    edit_manifest(h, api, securities=SECURITIES[securities])
+
+
+@step(6, apis, [DEFAULT_SECURITY, "introspection", "soap", "keys"], [*PEOPLE, "nobody"])
+def deny(h, api, security, person):
+    require(security in require(h.model.manifests.get(api)).securities)
+    namespace = SYSTEM if security == DEFAULT_SECURITY else api.split("/")[0]
+    require(h.model.denied.get((namespace, security), "nobody") != person)
+    h.model.denied[namespace, security] = person
+    h.cluster.apply_security(namespace, security, [h.clients[h.model.applications[person]]["client_id"]] if person in PEOPLE else [])
+    for other in h.model.manifests:
+        h.cluster.roll_out(other)
+
+
+# ---- the publisher ----
+
+@step(6, TITLES, VERSIONS, AUDIENCES)
+def import_api(h, title, version, audience):
+    document = Document(title, version, f"/{title}")
+    projects = [e for e in h.model.entries if e.has_project] + [e.imported for e in h.model.entries if e.imported]
+    require(not any(document.name in e.former_names | {e.document.name} for e in projects))
+    entry = h.model.add_import(document, audience)
+    created = h.portal.ask(PUBLISHER, "POST", f"{PUBLISHING}/apis", {
+        "name": title, "version": version, "context": document.path,
+        "visibility": {"public": "PUBLIC", "signedIn": "PRIVATE"}.get(audience, "RESTRICTED"),
+        "visibleRoles": audience_fields(audience)["roles"]})
+    if not entry.api:
+        h.ids[entry] = created["id"]
+        h.portal.ask(PUBLISHER, "POST", f"{PUBLISHING}/apis/change-lifecycle", apiId=created["id"], action="Publish")
+
+
+@step(2, documents)
+def describe(h, word):
+    entry = find_listed(h, word)
+    entry.is_edited = True
+    h.portal.ask(PUBLISHER, "PUT", f"{PUBLISHING}/apis/{h.ids[entry]}", {"description": "edited"})
+
+
+@step(2, imports)
+def delete_import(h, word):
+    entry = find_entry(h, word)
+    for action in ("Deprecate", "Retire"):
+        if entry.state in ACTIONS[action][0]:
+            change_state(h, word, action)
+    h.model.delete_import(entry)
+    h.portal.ask(PUBLISHER, "DELETE", f"{PUBLISHING}/apis/{h.ids[entry]}")
+
+
+@step(10, imports, documents)
+def join(h, import_word, word):
+    imported, entry = find_entry(h, import_word), find_entry(h, word)
+    require(entry.is_running and not entry.has_project and imported.setting("audience") != NOBODY)
+    h.model.join(imported, entry)
+    h.portal.ask(PUBLISHER, "PUT", f"{SITE}/apis/{h.ids[imported]}/join", {"api": h.ids[entry]})
+
+
+@step(12, documents)
+def undo_join(h, word):
+    entry = find_entry(h, word)
+    require(entry.is_running and entry.imported)
+    listed_id = h.ids.pop(entry) if entry.has_id_of_import else h.ids[entry]
+    h.model.undo_join(entry)
+    h.portal.ask(PUBLISHER, "DELETE", f"{SITE}/apis/{listed_id}/join")
+
+
+@step(3, entries, AUDIENCES, APPROVALS)
+def override(h, word, audience, approval):
+    entry = find_entry(h, word)
+    require(entry.is_running or not entry.api)
+    entry.override("audience", audience)
+    entry.override("approval", approval == "approval=yes")
+    settings = {"audience": audience_fields(audience), "approval": entry.setting("approval")}
+    h.portal.ask(PUBLISHER, "PATCH", f"{SITE}/apis/{h.ids[entry]}/settings", settings)
+
+
+@step(8, entries, [*ACTIONS, "Re-Publish", "Retire"])
+def change_state(h, word, action):
+    entry = find_entry(h, word)
+    allowed_in, result = ACTIONS[action]
+    require(entry.state in allowed_in and (entry.is_running or not entry.api))
+    entry.state = result
+    h.portal.ask(PUBLISHER, "POST", f"{PUBLISHING}/apis/change-lifecycle", apiId=h.ids[entry], action=action)
+
+
+@step(12, subscriptions)
+def approve(h, person, word):
+    _, subscription = find_subscription(h, person, word)
+    require(subscription.status != "active")
+    h.model.approve(subscription)
+    h.portal.ask(PUBLISHER, "POST", f"{PUBLISHING}/subscriptions/unblock-subscription", subscriptionId=h.ids[subscription])
+
+
+@step(3, subscriptions)
+def block(h, person, word):
+    application, subscription = find_subscription(h, person, word)
+    h.model.block(application, subscription)
+    h.portal.ask(PUBLISHER, "POST", f"{PUBLISHING}/subscriptions/block-subscription", subscriptionId=h.ids[subscription])
+
+
+@step(1, PEOPLE)
+def suspend(h, person):
+    application = h.model.applications[person]
+    require(application.credentials and not application.is_suspended)
+    application.is_suspended = True
+    h.portal.ask(PUBLISHER, "POST", f"{SITE}/customers/suspend", {"owner": person, "reason": "unpaid"})
+
+
+@step(20, PEOPLE)
+def resume(h, person):
+    application = h.model.applications[person]
+    require(application.is_suspended)
+    application.is_suspended = False
+    h.portal.ask(PUBLISHER, "POST", f"{SITE}/customers/resume", {"owner": person})
+
+
+# ---- subscribers ----
+
+@step(30, PEOPLE, entries)
+def subscribe(h, person, word):
+    """People also try the IDs of APIs that they may not see."""
+    application, entry = h.model.applications[person], find_entry(h, word)
+    require(not application.subscription(entry))
+    subscription = h.model.subscribe(application, entry)
+    fields = {"applicationId": h.ids[application], "apiId": h.ids[entry]}
+    response = h.portal.ask(person, "POST", f"{STORE}/subscriptions", fields, expect=(201,) if subscription else (404, 400))
+    if subscription:
+        h.ids[subscription] = response["subscriptionId"]
+
+
+@step(3, subscriptions)
+def unsubscribe(h, person, word):
+    application, subscription = find_subscription(h, person, word)
+    is_allowed = subscription.status != "blocked"
+    if is_allowed:
+        h.model.unsubscribe(application, subscription)
+    h.portal.ask(person, "DELETE", f"{STORE}/subscriptions/{h.ids[subscription]}", expect=(200,) if is_allowed else (403,))
+
+
+def issue(h, application, kind, lifetime, only=None):
+    credential = h.model.credential(application, application.token_kind if kind == "token" else kind, lifetime, only)
+    require(credential.covers and not application.is_suspended)
+    h.issue(credential)
+    h.keep(credential)
+
+
+@step(8, PEOPLE, ["token", "key"])
+def issue_short_lived(h, person, kind):
+    require(h.installation.has_simulated_clock)
+    issue(h, h.model.applications[person], kind, SHORT_LIFETIME)
+
+
+@step(3, subscriptions, ["token", "key"])
+def issue_for_one_api(h, person, word, kind):
+    application, subscription = find_subscription(h, person, word)
+    issue(h, application, kind, DAY, subscription.entry)
+
+
+@step(8, PEOPLE, ["token", "key"])
+def revoke(h, person, kind):
+    """Revokes the person's newest credential of that kind."""
+    application = h.model.applications[person]
+    credential = require([c for c in application.credentials if (c.kind == "key") == (kind == "key") and not c.is_revoked])[-1]
+    credential.is_revoked = True
+    if kind == "key":
+        h.portal.ask(person, "POST", f"{STORE}/applications/{h.ids[application]}/api-keys/PRODUCTION/revoke", {"apikey": h.texts[credential]})
+    else:
+        h.portal.ask(None, "POST", "/oauth2/revoke", form={"token": h.texts[credential], **h.clients[application]})
+
+
+@step(4, PEOPLE, ["groups=staff", "groups=hr", "groups=sales", "groups=hr,sales"])
+def sign_in(h, person, groups):
+    require(h.model.entries)
+    h.sign_in(person, groups.removeprefix("groups=").split(","))
+
+
+# ---- the installation ----
+
+@step(2)
+def restart_portal(h):
+    require(h.model.entries)
+    h.installation.restart_portal()
+
+
+@step(1, ["1", "70"])
+def wait_minutes(h, minutes):
+    require(h.installation.has_simulated_clock and h.texts and h.model.now < 4 * 3600)  # sessions last eight hours
+    h.wait(60 * (int(minutes) - 1))
