@@ -3,6 +3,7 @@
 #include <stdbool.h>
 #include <string.h>
 
+#include "gateway/core/limit/directory.h"
 #include "gateway/core/limit/period.h"
 
 enum {
@@ -15,7 +16,7 @@ struct window_table {
 	uint64_t evicted;
 	uint64_t n_buckets;
 	uint32_t joins;
-	struct window_entry entries[]; /* of the buckets, and of the spare one */
+	struct window_entry entries[]; /* the spare bucket, the others, and then their directory */
 };
 
 static size_t buckets_for(size_t entries)
@@ -26,7 +27,13 @@ static size_t buckets_for(size_t entries)
 size_t window_table_bytes(size_t entries)
 {
 	return sizeof(struct window_table) +
-	       (buckets_for(entries) + 1) * WINDOW_WAYS * sizeof(struct window_entry);
+	       (buckets_for(entries) + 1) * WINDOW_WAYS * sizeof(struct window_entry) +
+	       directory_bytes(buckets_for(entries));
+}
+
+static struct directory *directory_of(struct window_table *t)
+{
+	return (void *)&t->entries[window_entries(t)];
 }
 
 struct window_table *window_table_init(
@@ -35,6 +42,7 @@ struct window_table *window_table_init(
 	struct window_table *t = memory;
 
 	t->n_buckets = buckets_for(entries);
+	directory_of(t)->n_buckets = (uint32_t)t->n_buckets;
 	memcpy(t->secret, secret, WINDOW_SECRET_BYTES);
 	return t;
 }
@@ -63,12 +71,12 @@ int64_t window_now_ms(struct window_table *t, int64_t now_ms)
 
 static struct window_entry *bucket(struct window_table *t, const struct window_key *key)
 {
-	return &t->entries[key->a % t->n_buckets * WINDOW_WAYS];
+	return &t->entries[(1 + directory_ensure(directory_of(t), key->a)) * WINDOW_WAYS];
 }
 
 static struct window_entry *spare_bucket(struct window_table *t)
 {
-	return &t->entries[t->n_buckets * WINDOW_WAYS];
+	return t->entries;
 }
 
 /* Also ended when no window of the limit would end then: the clock was put back. */
@@ -82,6 +90,11 @@ static bool has_ended(const struct window_entry *e, const struct limit *l, int64
 size_t window_entries(const struct window_table *t)
 {
 	return (t->n_buckets + 1) * WINDOW_WAYS;
+}
+
+size_t window_entries_used(struct window_table *t)
+{
+	return (1 + (size_t)directory_of(t)->n_used) * WINDOW_WAYS;
 }
 
 struct window_entry *window_at(struct window_table *t, size_t index)
@@ -104,7 +117,8 @@ static struct window_entry *bucket_find(struct window_entry *at, const struct wi
 
 struct window_entry *window_find(struct window_table *t, const struct window_key *key)
 {
-	struct window_entry *e = bucket_find(bucket(t, key), key);
+	struct window_entry *e =
+		directory_has(directory_of(t), key->a) ? bucket_find(bucket(t, key), key) : NULL;
 
 	return e || !window_key_is_address(key) ? e : bucket_find(spare_bucket(t), key);
 }

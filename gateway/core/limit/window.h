@@ -124,6 +124,8 @@ uint32_t window_table_joins(const struct window_table *t);
 
 struct window_entry *window_at(struct window_table *t, size_t index);
 size_t window_entries(const struct window_table *t);
+/* Returns the index at which a scan can stop, because no later entry has ever been used. */
+size_t window_entries_used(struct window_table *t);
 size_t window_index(const struct window_table *t, const struct window_entry *e);
 
 /* NULL: there is none. Its window may have ended. */

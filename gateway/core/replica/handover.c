@@ -58,7 +58,7 @@ static void slot_fill(struct share *s, size_t index)
 	struct handover_slot *slot = &h->slots[index];
 
 	/* The cursor visits each measure (calls and bytes) of each entry in the table. */
-	while (h->cursor < window_entries(s->table) * WINDOW_MEASURES) {
+	while (h->cursor < window_entries_used(s->table) * WINDOW_MEASURES) {
 		const enum window_measure m = (enum window_measure)(h->cursor % WINDOW_MEASURES);
 		struct window_entry *e = window_at(s->table, h->cursor++ / WINDOW_MEASURES);
 		struct lease *lease;

@@ -14,7 +14,7 @@ enum {
 size_t share_memory_bytes(size_t counters)
 {
 	return sizeof(struct share_memory) + counters * sizeof(struct lease) +
-	       pool_count(counters) * sizeof(struct pool);
+	       pools_bytes(counters);
 }
 
 struct share_memory *share_memory_init(void *memory, size_t counters, uint64_t id,
@@ -25,7 +25,7 @@ struct share_memory *share_memory_init(void *memory, size_t counters, uint64_t i
 
 	m->id = (uint64_t)ID_MARK << ID_MARK_SHIFT | id % (UINT64_C(1) << ID_MARK_SHIFT);
 	m->n_leases = counters;
-	m->n_pools = pool_count(counters);
+	pools_init(m, counters);
 	m->n_members = 1;
 	memcpy(self->address, address, ADDRESS_BYTES);
 	self->is_used = true;

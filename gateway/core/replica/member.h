@@ -102,7 +102,7 @@ struct share_memory {
 	int64_t inherited[SHARE_MEMBERS][HANDOVER_SLOTS]; /* the last sequence numbers */
 	size_t n_leases;
 	size_t n_pools;
-	struct lease leases[]; /* behind them the pools */
+	struct lease leases[]; /* followed by the pools and their directory */
 };
 
 /* The member that owns the key: of those that are there and stay. */
@@ -133,8 +133,8 @@ void handover_confirm(struct share *s, size_t from, const struct share_item *ite
 
 /* ---- owner.c: the owner's part ---- */
 
-size_t pool_count(size_t counters);
-struct pool *pools_of(struct share_memory *m);
+size_t pools_bytes(size_t counters);
+void pools_init(struct share_memory *m, size_t counters);
 
 /* The pool of the key's window, made and completed as far as possible: asks who has not declared.
  * NULL: that window is over. */

@@ -1,5 +1,6 @@
 #include <string.h>
 
+#include "gateway/core/limit/directory.h"
 #include "gateway/core/replica/member.h"
 
 enum {
@@ -9,16 +10,39 @@ enum {
 	EVERYBODY_GETS = 2, /* a lease is at most the fair share of what is left, through this */
 };
 
-size_t pool_count(size_t counters)
+static size_t pool_count(size_t counters)
 {
 	size_t buckets = counters / COUNTERS_OF_A_POOL / POOL_WAYS;
 
 	return (buckets > 0 ? buckets : 1) * POOL_WAYS;
 }
 
-struct pool *pools_of(struct share_memory *m)
+static struct pool *pools_of(struct share_memory *m)
 {
 	return (struct pool *)(void *)&m->leases[m->n_leases];
+}
+
+static struct directory *directory_of(struct share_memory *m)
+{
+	return (void *)&pools_of(m)[m->n_pools];
+}
+
+static size_t pools_used(struct share_memory *m)
+{
+	return (size_t)directory_of(m)->n_used * POOL_WAYS;
+}
+
+size_t pools_bytes(size_t counters)
+{
+	const size_t n = pool_count(counters);
+
+	return n * sizeof(struct pool) + directory_bytes(n / POOL_WAYS);
+}
+
+void pools_init(struct share_memory *m, size_t counters)
+{
+	m->n_pools = pool_count(counters);
+	directory_of(m)->n_buckets = (uint32_t)(m->n_pools / POOL_WAYS);
 }
 
 static uint32_t bit(size_t member)
@@ -28,9 +52,7 @@ static uint32_t bit(size_t member)
 
 static struct pool *bucket(struct share *s, const struct window_key *key)
 {
-	size_t n = s->memory->n_pools / POOL_WAYS;
-
-	return &pools_of(s->memory)[key->a % n * POOL_WAYS];
+	return &pools_of(s->memory)[directory_ensure(directory_of(s->memory), key->a) * POOL_WAYS];
 }
 
 static bool is_of(const struct pool *p, const struct window_key *key)
@@ -40,8 +62,11 @@ static bool is_of(const struct pool *p, const struct window_key *key)
 
 struct pool *pool_find(struct share *s, const struct window_key *key)
 {
-	struct pool *at = bucket(s, key);
+	struct pool *at;
 
+	if (!directory_has(directory_of(s->memory), key->a))
+		return NULL;
+	at = bucket(s, key);
 	for (size_t i = 0; i < POOL_WAYS; i++)
 		if (is_of(&at[i], key))
 			return at[i].end_s > s->now_ms / 1000 ? &at[i] : NULL;
@@ -402,7 +427,7 @@ void pool_drop_member(struct share *s, size_t member)
 
 	if (has_heirs)
 		pool_doubt_all(s);
-	for (size_t i = 0; i < s->memory->n_pools; i++) {
+	for (size_t i = 0; i < pools_used(s->memory); i++) {
 		if (!has_heirs && !(all[i].absentees & bit(member)))
 			all[i].absent += all[i].held[member];
 		if (all[i].absent > all[i].limit)
@@ -421,7 +446,7 @@ void pool_doubt_member(struct share *s, size_t member)
 {
 	struct pool *all = pools_of(s->memory);
 
-	for (size_t i = 0; i < s->memory->n_pools; i++) {
+	for (size_t i = 0; i < pools_used(s->memory); i++) {
 		all[i].known &= ~bit(member);
 		all[i].declared &= ~bit(member);
 		all[i].probed_ms = 0;
@@ -433,7 +458,7 @@ void pool_doubt_all(struct share *s)
 {
 	struct pool *all = pools_of(s->memory);
 
-	for (size_t i = 0; i < s->memory->n_pools; i++) {
+	for (size_t i = 0; i < pools_used(s->memory); i++) {
 		all[i].known = 0;
 		begin_round(s, &all[i], all[i].round);
 	}
@@ -443,7 +468,7 @@ void pool_check_owners(struct share *s)
 {
 	struct pool *all = pools_of(s->memory);
 
-	for (size_t i = 0; i < s->memory->n_pools; i++)
+	for (size_t i = 0; i < pools_used(s->memory); i++)
 		if (all[i].is_owned && member_owner(s, &all[i].key) != MEMBER_SELF)
 			all[i].is_owned = false;
 }

@@ -1,5 +1,8 @@
 #include "gateway/nginx/limit/counters.h"
 
+#include <sys/mman.h>
+
+#include "gateway/core/contract/setting.h"
 #include "gateway/core/limit/window.h"
 #include "gateway/core/replica/share.h"
 #include "gateway/nginx/limit/replicas.h"
@@ -8,12 +11,14 @@
 enum {
 	DEFAULT_COUNTERS = 65536, /* 5 MiB */
 	LOAD_TIMEOUT_MS = 1500,
+	PAGES_PER_QUERY = 4096,
 	SILENT_S = 60, /* between two complaints of a worker */
 };
 
 /* In the zone. */
 struct zone {
 	struct counter_memory *memory;
+	pid_t launcher; /* starts gateway-quotas; 0 if quotas are not stored */
 	ngx_msec_t created_ms;
 	struct window_table *table;
 	struct share_memory *share; /* NULL: no other replicas */
@@ -34,6 +39,13 @@ static size_t entries_of(const struct apim *m)
 	return m->n_counters == NGX_CONF_UNSET_UINT ? DEFAULT_COUNTERS : m->n_counters;
 }
 
+/* Allocates from a new zone, whose pages are zero already. Clearing them would make the kernel
+ * allocate them all. */
+static void *zone_alloc(ngx_slab_pool_t *pool, size_t bytes)
+{
+	return ngx_slab_alloc(pool, ngx_align(bytes, ngx_pagesize));
+}
+
 static struct counter_memory *memory_new(ngx_slab_pool_t *pool, size_t bytes)
 {
 	const int fd = counter_memory_fd();
@@ -41,7 +53,7 @@ static struct counter_memory *memory_new(ngx_slab_pool_t *pool, size_t bytes)
 
 	if (fd >= 0)
 		return ftruncate(fd, (off_t)bytes) == 0 ? counter_memory_map(fd) : NULL;
-	memory = ngx_slab_calloc(pool, bytes);
+	memory = zone_alloc(pool, bytes);
 	if (memory)
 		memory->is_loaded = true;
 	return memory;
@@ -50,6 +62,7 @@ static struct counter_memory *memory_new(ngx_slab_pool_t *pool, size_t bytes)
 static bool fill(struct zone *z, ngx_slab_pool_t *pool, const struct apim *m)
 {
 	unsigned char secret[WINDOW_SECRET_BYTES];
+	const char *launcher = getenv(SETTING_LAUNCHER_PID);
 	void *memory;
 
 	if (replicas_of(m))
@@ -61,11 +74,13 @@ static bool fill(struct zone *z, ngx_slab_pool_t *pool, const struct apim *m)
 		return false;
 	counter_memory_init(z->memory, entries_of(m), secret);
 	z->table = counter_memory_table(z->memory);
+	if (launcher && counter_memory_fd() >= 0)
+		z->launcher = (pid_t)strtol(launcher, NULL, 10);
 	ngx_time_update(); /* a large contract takes long to load */
 	z->created_ms = ngx_current_msec;
 	if (!replicas_of(m))
 		return true;
-	memory = ngx_slab_calloc(pool, share_memory_bytes(window_entries(z->table)));
+	memory = zone_alloc(pool, share_memory_bytes(window_entries(z->table)));
 	z->share =
 		memory ? replicas_memory(replicas_of(m), memory, window_entries(z->table)) : NULL;
 	return z->share != NULL;
@@ -92,7 +107,7 @@ static ngx_int_t on_zone(ngx_shm_zone_t *zone, void *old)
 static ngx_str_t *name_of(const struct apim *m)
 {
 	const char *suffix = replicas_of(m) ? replicas_fingerprint(replicas_of(m)) : "";
-	const char *text = arena_printf(m->arena, "apim_counters_5%s", suffix);
+	const char *text = arena_printf(m->arena, "apim_counters_6%s", suffix);
 	ngx_str_t *name = arena_alloc(m->arena, sizeof(*name));
 
 	*name = (ngx_str_t){ strlen(text), (u_char *)(uintptr_t)text };
@@ -145,6 +160,41 @@ uint64_t counters_evicted(const struct apim *m)
 	return window_table_evicted(((const struct zone *)zone_of(m)->data)->table);
 }
 
+/* Returns the size of the pages in a page-aligned range that the kernel has not allocated yet. */
+static size_t untouched_bytes(void *start, size_t bytes)
+{
+	const size_t n_pages = bytes / ngx_pagesize;
+	unsigned char is_resident[PAGES_PER_QUERY];
+	size_t n_untouched = 0;
+
+	for (size_t first = 0; first < n_pages; first += PAGES_PER_QUERY) {
+		const size_t n = ngx_min(n_pages - first, PAGES_PER_QUERY);
+
+		if (mincore((char *)start + first * ngx_pagesize, n * ngx_pagesize, is_resident) !=
+			0)
+			return bytes;
+		for (size_t i = 0; i < n; i++)
+			n_untouched += !(is_resident[i] & 1);
+	}
+	return n_untouched * ngx_pagesize;
+}
+
+size_t counters_untouched_bytes(const struct apim *m)
+{
+	const struct zone *z = zone_of(m)->data;
+	size_t bytes = untouched_bytes(z->memory, counter_memory_bytes(entries_of(m)));
+
+	if (z->share)
+		bytes += untouched_bytes(z->share, share_memory_bytes(window_entries(z->table)));
+	return bytes;
+}
+
+/* Returns whether the gateway could store quotas, but has none. gateway-quotas may not run then. */
+static bool store_is_unused(const struct zone *z)
+{
+	return z->launcher != 0 && z->memory->quotas == COUNTER_QUOTAS_NONE;
+}
+
 bool counters_are_loaded(const struct apim *m)
 {
 	const struct zone *z = zone_of(m)->data;
@@ -154,7 +204,7 @@ bool counters_are_loaded(const struct apim *m)
 
 bool counters_are_stored(const struct apim *m)
 {
-	return memory_of(m)->is_stored;
+	return memory_of(m)->is_stored || store_is_unused(zone_of(m)->data);
 }
 
 bool counters_overflow_store(const struct apim *m)
@@ -179,7 +229,13 @@ void counters_load(struct apim *m)
 
 void counters_replace(struct apim *m, struct apim *old UNUSED)
 {
-	memory_of(m->root)->quotas = quotas_of(&m->contract->limits);
+	const struct zone *z = zone_of(m->root)->data;
+
+	z->memory->quotas = quotas_of(&m->contract->limits);
+	if (store_is_unused(z))
+		z->memory->is_loaded = true;
+	else if (z->launcher != 0)
+		(void)kill(z->launcher, SIGIO);
 }
 
 void counters_complain(ngx_http_request_t *r, const struct apim *m)

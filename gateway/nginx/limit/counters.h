@@ -14,14 +14,17 @@ struct core_counters counters_of(struct apim *m);
 const unsigned char *counters_secret(const struct apim *m); /* the same in all replicas */
 uint64_t counters_evicted(const struct apim *m);
 
+/* Returns how much more memory the tables will occupy once they are full. */
+size_t counters_untouched_bytes(const struct apim *m);
+
 /* Returns whether the stored quotas have been loaded, or the wait for the bus has timed out. */
 bool counters_are_loaded(const struct apim *m);
 bool counters_are_stored(const struct apim *m); /* the bus is reachable */
 /* Returns whether some quota counters did not fit into the store on the bus. */
 bool counters_overflow_store(const struct apim *m);
 
-/* These tell the process gateway-quotas whether it needs the bus. It connects as soon as a revision
- * with a quota is loaded, and disconnects once a revision without quotas is served. */
+/* These tell the process gateway-quotas whether it needs the bus. It starts and connects as soon as
+ * a revision with a quota is loaded, and disconnects once a revision without quotas is served. */
 void counters_load(struct apim *m);
 void counters_replace(struct apim *m, struct apim *old);
 

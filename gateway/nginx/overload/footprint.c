@@ -6,6 +6,7 @@
 #include <pthread.h>
 
 #include "gateway/core/contract/setting.h"
+#include "gateway/nginx/limit/counters.h"
 #include "gateway/nginx/overload/cgroup.h"
 #include "gateway/nginx/overload/workers.h"
 
@@ -32,6 +33,8 @@ static struct process {
 static size_t n_processes;
 static pthread_mutex_t processes_lock = PTHREAD_MUTEX_INITIALIZER;
 static long root_pid;
+static const struct apim *root;
+static _Atomic int64_t reserved_bytes;
 
 bool footprint_configure(ngx_conf_t *cf UNUSED, struct apim *m UNUSED)
 {
@@ -41,8 +44,9 @@ bool footprint_configure(ngx_conf_t *cf UNUSED, struct apim *m UNUSED)
 	return true;
 }
 
-bool footprint_start(struct apim *m UNUSED, ngx_cycle_t *cycle UNUSED)
+bool footprint_start(struct apim *m, ngx_cycle_t *cycle UNUSED)
 {
+	root = m;
 	footprint_survey(0);
 	return true;
 }
@@ -138,6 +142,7 @@ void footprint_survey(ngx_msec_t max_age_ms)
 	for (size_t i = 0; i < n_processes; i++)
 		if (processes[i].statm_fd >= 0)
 			(void)close(processes[i].statm_fd);
+	reserved_bytes = (int64_t)counters_untouched_bytes(root);
 	n_processes = 0;
 	process_add(root_pid);
 	for (size_t i = 0; i < workers->n; i++) /* not every kernel lists children */
@@ -148,6 +153,11 @@ void footprint_survey(ngx_msec_t max_age_ms)
 		children_add(processes[i].pid);
 	}
 	(void)pthread_mutex_unlock(&processes_lock);
+}
+
+int64_t footprint_reserved(void)
+{
+	return reserved_bytes;
 }
 
 int64_t footprint_measure(void)

@@ -15,6 +15,10 @@ bool footprint_start(struct apim *m, ngx_cycle_t *cycle);
  * max_age_ms or a worker has started since. A survey can take a millisecond. */
 void footprint_survey(ngx_msec_t max_age_ms);
 
+/* Returns the bytes by which the counter tables could still grow at the last survey. They need a
+ * reserve, because only the next survey notices that growth. */
+int64_t footprint_reserved(void);
+
 /* Returns the current footprint in bytes, within microseconds. Any thread may call it. */
 int64_t footprint_measure(void);
 

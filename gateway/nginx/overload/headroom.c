@@ -1,6 +1,6 @@
 /* Measures the headroom: the memory that is left below the pod's limit. Memory that is allocated
- * for a body but not yet written does not show in measurements, so it is counted separately as
- * "promised". */
+ * for a body or for counters but not yet written does not show in measurements, so it is counted
+ * separately as "promised". */
 #include "gateway/nginx/overload/headroom.h"
 
 #include <malloc.h>
@@ -39,7 +39,7 @@ static int64_t free_bytes_measure(void)
 
 static int64_t promised_bytes(void)
 {
-	int64_t bytes = 0;
+	int64_t bytes = footprint_reserved();
 
 	for (size_t i = 0; i < workers->n; i++)
 		bytes += workers_get_load(i)->promised_bytes;

@@ -20,7 +20,7 @@ enum headroom_level {
 struct headroom {
 	_Atomic int64_t limit; /* 0 if there is none */
 	int64_t free;
-	int64_t available;   /* `free` minus what is allocated for bodies but not yet written */
+	int64_t available;   /* `free` minus what is allocated but not yet written */
 	ngx_msec_t valid_ms; /* the time until a new sample is needed */
 };
 

@@ -272,7 +272,7 @@ static struct window_entry *changed_entry_lock(struct ledger *l, int64_t now_s)
 	const struct core_counters *c = &l->counters;
 
 	c->lock(c->arg);
-	for (const size_t n = window_entries(c->table); l->cursor < n; l->cursor++) {
+	for (const size_t n = window_entries_used(c->table); l->cursor < n; l->cursor++) {
 		struct window_entry *e = window_at(c->table, l->cursor);
 		const struct record *r;
 
