@@ -10,7 +10,7 @@ NGINX_INC  := $(addprefix -isystem $(NGINX_TREE)/,src/core src/event src/event/m
 GATEWAY_MODULE := $B/gateway/ngx_http_apim_module.so
 
 module_obj   := $(call obj,$(call src,gateway/nginx gateway/shared))
-launcher_obj := $(call obj,$(wildcard gateway/launcher/*.c))
+launcher_obj := $(call obj,$(wildcard gateway/launcher/*.c) gateway/shared/memory.c)
 
 gateway: $(GATEWAY_MODULE) $B/bin/gateway $B/bin/gateway-local $B/bin/gateway-usage $B/bin/build-gateway $B/bin/toolkit ## the gateway: nginx module and launcher
 
@@ -61,4 +61,4 @@ $B/bin/build-gateway: $B/bin/gateway
 	$(Q)ln -sf gateway $@
 
 # What unit tests of the gateway need beside the libraries.
-gateway_test_obj := $(addprefix $B/obj/gateway/,nginx/fetch/resolv.o $(addprefix launcher/,cgroup.o key.o render.o settings.o template.o)) $(usage_obj)
+gateway_test_obj := $(addprefix $B/obj/gateway/,nginx/fetch/authorities.o nginx/fetch/resolv.o $(addprefix launcher/,cgroup.o key.o render.o settings.o template.o)) $(usage_obj)

@@ -8,6 +8,7 @@
 #include "gateway/core/auth/credentials.h"
 #include "gateway/nginx/context.h"
 #include "gateway/nginx/credential_files.h"
+#include "gateway/nginx/fetch/authorities.h"
 #include "gateway/nginx/fetch/lookup.h"
 #include "lib/base/str.h"
 
@@ -116,19 +117,17 @@ static bool trust_make(struct apim *m, ngx_log_t *log, struct err *err)
 	if (!t)
 		abort();
 	trust_use(m, t);
-	t->store = X509_STORE_new();
+	t->store = authorities_new();
 	t->tls.log = log;
-	if (!t->store || ngx_ssl_create(&t->tls, NGX_SSL_TLSv1_2 | NGX_SSL_TLSv1_3, NULL) != NGX_OK)
+	if (ngx_ssl_create(&t->tls, NGX_SSL_TLSv1_2 | NGX_SSL_TLSv1_3, NULL) != NGX_OK)
 		return err_set(err, ERR_UNAVAILABLE, "cannot initialize TLS");
 	for (ngx_uint_t i = 0; i < m->trust_files->nelts; i++)
-		if (X509_STORE_load_file(t->store, (const char *)files[i].data) != 1) {
-			ERR_clear_error();
+		if (!authorities_add(t->store, BIO_new_file((const char *)files[i].data, "r")))
 			return err_set(err, ERR_INVALID,
 				"apim_trust \"%s\": contains no valid PEM certificate",
 				(const char *)files[i].data);
-		}
 	for (size_t i = 0; i < m->contract->trust.n; i++)
-		if (!store_add(t->store, m->contract->trust.at[i]))
+		if (!authorities_add(t->store, BIO_new_mem_buf(m->contract->trust.at[i], -1)))
 			return err_set(
 				err, ERR_INVALID, "trust[%zu]: expected PEM certificates", i);
 	return true;
