@@ -10,8 +10,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "gateway/core/limit/window.h"
 #include "gateway/launcher/settings.h"
+#include "gateway/shared/memory.h"
 
 enum {
 	AGAIN_MS = 5000,
@@ -37,12 +37,12 @@ void companion_prepare(const struct settings *s)
 void companion_init(struct companion *c, const struct settings *s)
 {
 	c->settings = s;
-	c->processes[0] = (struct companion_process){ .name = "gateway-usage",
+	c->processes[COMPANION_USAGE] = (struct companion_process){ .name = "gateway-usage",
 		.argument = s->run_dir,
 		.start_ms = s->usage_url && !s->quiet ? 0 : -1 };
-	c->processes[1] = (struct companion_process){ .name = "gateway-quotas",
-		.argument = s->replicas_key,
-		.start_ms = getenv(WINDOW_FD_VARIABLE) ? 0 : -1 };
+	c->processes[COMPANION_QUOTAS] = (struct companion_process){
+		.name = "gateway-quotas", .argument = s->replicas_key, .start_ms = -1
+	};
 }
 
 static _Noreturn void become(const struct settings *s, const struct companion_process *p)
@@ -57,6 +57,10 @@ static _Noreturn void become(const struct settings *s, const struct companion_pr
 
 void companion_run(struct companion *c, int64_t now_ms)
 {
+	struct companion_process *quotas = &c->processes[COMPANION_QUOTAS];
+
+	if (quotas->start_ms < 0 && counter_memory_has_quotas(counter_memory_fd()))
+		quotas->start_ms = now_ms;
 	for (size_t i = 0; i < ARRAY_LEN(c->processes); i++) {
 		struct companion_process *p = &c->processes[i];
 

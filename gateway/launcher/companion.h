@@ -15,9 +15,15 @@ struct companion_process {
 	int64_t start_ms; /* monotonic: when it is to be started; -1: not */
 };
 
+enum {
+	COMPANION_USAGE,
+	COMPANION_QUOTAS,
+	COMPANIONS,
+};
+
 struct companion {
 	const struct settings *settings;
-	struct companion_process processes[2];
+	struct companion_process processes[COMPANIONS];
 };
 
 /* Before nginx starts: creates the memory that it shares with gateway-quotas. */
@@ -25,7 +31,8 @@ void companion_prepare(const struct settings *s);
 
 void companion_init(struct companion *c, const struct settings *s);
 
-/* Starts those that are due. */
+/* Starts those that are due. gateway-quotas is due once the gateway has a quota, which nginx
+ * announces with SIGIO. */
 void companion_run(struct companion *c, int64_t now_ms);
 
 /* When companion_run has to be called again, unless something happens; -1: never. */

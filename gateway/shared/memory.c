@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 enum {
 	SPINS = 100, /* spin first, since the lock is held for less time than a sleep takes */
@@ -51,6 +52,14 @@ struct counter_memory *counter_memory_map(int fd)
 		return NULL;
 	memory = mmap(NULL, (size_t)st.st_size, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
 	return memory == MAP_FAILED ? NULL : memory;
+}
+
+bool counter_memory_has_quotas(int fd)
+{
+	struct counter_memory copy;
+
+	return pread(fd, &copy, sizeof(copy), 0) == sizeof(copy) &&
+	       copy.quotas == COUNTER_QUOTAS_SOME;
 }
 
 struct window_table *counter_memory_table(struct counter_memory *m)

@@ -44,6 +44,9 @@ int counter_memory_fd(void);
  * failure. */
 struct counter_memory *counter_memory_map(int fd);
 
+/* Reads from the memfd whether nginx has loaded a contract with a quota. */
+bool counter_memory_has_quotas(int fd);
+
 struct window_table *counter_memory_table(struct counter_memory *m);
 
 /* These are the lock and unlock callbacks of struct core_counters. */

@@ -24,7 +24,6 @@ enum {
 	/* Ticks between two exchanges, which are spaced out because the writes of all gateways go
 	 * to the NATS server's disk. */
 	EXCHANGE_TICKS = 3,
-	START_POLL_MS = 10,
 	CONNECT_MS = 500,
 	MAX_CONFLICTS = 64, /* per exchange */
 	WARNING_INTERVAL_S = 60,
@@ -233,8 +232,6 @@ static void sync_tick(struct sync *s, bool is_last)
 	if (has_quotas)
 		return;
 	bus_close(s);
-	/* Without quotas, there is nothing left to load or to store. */
-	s->memory->is_loaded = s->memory->is_stored = true;
 	s->memory->is_full = false;
 }
 
@@ -245,12 +242,10 @@ int quotas_sync(const char *key_file)
 		.folder = dirname(arena_dup(a, key_file)),
 		.subject = arena_printf(a, BUS_QUOTA_PREFIX "%s", getenv("GATEWAY_REPLICAS")) };
 
-	/* Wait until nginx has created the table and loaded the contract. */
-	while (!s.memory || s.memory->quotas == COUNTER_QUOTAS_UNKNOWN) {
-		if (!pause_ms(START_POLL_MS))
-			return EXIT_SUCCESS;
-		if (!s.memory)
-			s.memory = counter_memory_map(counter_memory_fd());
+	s.memory = counter_memory_map(counter_memory_fd());
+	if (!s.memory) {
+		perror("gateway-quotas: cannot map the counters");
+		return EXIT_FAILURE;
 	}
 	s.ledger = ledger_new(&(struct core_counters){ .table = counter_memory_table(s.memory),
 		.lock = counter_memory_lock,

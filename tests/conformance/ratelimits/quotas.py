@@ -4,6 +4,7 @@ import contextlib
 import http.client
 import json
 import os
+import re
 import signal
 import subprocess
 
@@ -14,7 +15,7 @@ from support.bus import Bus, Client
 from support.limits import ask, contract, limit, passed
 from support.pod import Pod
 from support.replicas import PATH, Replicas, assert_limit, numbers, processes
-from support.world import PATIENCE, free_port, running, wait
+from support.world import PATIENCE, free_port, proc_read, running, wait
 
 RECORD_BYTES = 34
 
@@ -67,6 +68,15 @@ def quota(world, count, version="v1.0.0"):
     for api in c["apis"]:
         api["version"] = version
     return json.dumps(c)
+
+
+def children(gateway):
+    """Returns the processes that the launcher has started."""
+    return proc_read(gateway.process.pid, f"task/{gateway.process.pid}/children").split()
+
+
+def shared_kib(gateway):
+    return sum(int(re.search(r"Pss_Shmem: +(\d+)", proc_read(pid, "smaps_rollup"))[1]) for pid in children(gateway) + list(gateway.workers()))
 
 
 def users_passed(gateway, users):
@@ -170,8 +180,8 @@ def quotas_that_an_edit_adds_and_raises_are_stored(world, _):
         pod = Pod(world, edits.document(world.backend.port), **store.environment,
                   GATEWAY_REPLICAS="alone", GATEWAY_REPLICAS_ADDRESS="127.0.0.1", GATEWAY_REPLICAS_PORT=str(free_port()))
         gateway = pod.gateway.start()
-        wait("gateway-quotas", lambda: gateway.metric("gateway_quota_store_up"))
-        assert not store.gateways()
+        assert gateway.metric("gateway_quota_store_up") and not store.gateways()
+        assert not any("gateway-quotas" in proc_read(pid, "cmdline") for pid in children(gateway))
         pod.edit(api={"rateLimits": ["quota"]}, policies=edits.quota(5))
         wait("a connection", store.gateways)
         assert passed(gateway, "/shop/open", 7)[0] == 5
@@ -201,4 +211,19 @@ def an_idle_pod_reads_the_store_only_after_another_has_written(world, _):  # ful
         other.say(f"PUB {store.api('MSG.GET', {'seq': 1})['message']['subject']} {len(batch)}", batch[:26] + (8).to_bytes(6, "big") + batch[32:])
         wait("two reads", lambda: store.gateways()[0]["in_msgs"] == sent + 2)
         assert passed(idle, PATH, 5)[0] == 2
+        return r.end()
+
+
+@pytest.mark.story
+def counters_take_memory_only_for_the_callers_that_came(world, _):
+    """Storing quotas scans the counters, and a replica that comes or goes makes the others scan their leases."""
+    with running(Store(world).start()) as store:
+        r = Replicas(world, 2, quota(world, 10), **store.environment)
+        staying, leaving = r.all
+        assert users_passed(leaving, range(50)) == 50
+        wait("the counts in the store", lambda: store.calls() == 50)
+        leaving.stop(signal.SIGTERM)
+        r.forget(leaving)
+        r.meet()
+        assert shared_kib(staying) < 1536  # full tables take ten times as much
         return r.end()
