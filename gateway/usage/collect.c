@@ -19,6 +19,7 @@ struct collector {
 	pthread_t thread;
 	int socket;
 	int signals;
+	char datagram[USAGE_MAX_DATAGRAM]; /* on the stack, it would be cleared each time */
 
 	pthread_mutex_t lock; /* guards what stands below */
 	pthread_cond_t news;
@@ -56,11 +57,10 @@ static void take_in(struct collector *c, const char *bytes, size_t n)
 
 static void take_all_in(struct collector *c)
 {
-	char datagram[USAGE_MAX_DATAGRAM];
 	ssize_t n;
 
-	while ((n = recv(c->socket, datagram, sizeof(datagram), MSG_DONTWAIT)) >= 0)
-		take_in(c, datagram, (size_t)n);
+	while ((n = recv(c->socket, c->datagram, sizeof(c->datagram), MSG_DONTWAIT)) >= 0)
+		take_in(c, c->datagram, (size_t)n);
 }
 
 static void *collect(void *arg)

@@ -18,7 +18,6 @@
 #include "lib/base/str.h"
 
 enum {
-	BATCH_LINES = 500, /* published before the time is over */
 	DEFAULT_S = 5,
 	MAX_S = 3600,
 	LAST_WORDS_MS = 2000,
@@ -93,7 +92,7 @@ static void publish_for_ever(
 		uint64_t published, told = lost; /* those of the last tally were counted */
 		const struct tally *t;
 
-		collector_wait(c, seconds * 1000, BATCH_LINES);
+		collector_wait(c, seconds * 1000, TALLY_BATCH_LINES);
 		is_last = collector_has_ended(c);
 		t = collector_take(c);
 		publish_tally(p, t, c, &published, &lost);

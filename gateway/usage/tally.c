@@ -51,6 +51,8 @@ void tally_clear(struct tally *t)
 {
 	struct arena *a = t->arena;
 
+	if (t->since_ms == 0)
+		return;
 	arena_reset(a);
 	*t = (struct tally){ .arena = a };
 }
@@ -259,11 +261,11 @@ static void add_if_known(struct out *o, const struct line *l)
 	quota_write(o, ",\"planQuota\":", &l->plan_quota);
 }
 
-static const char *line_text(struct arena *a, const struct line *l)
+/* Writes the line as JSON, and returns its length. */
+static size_t line_write(const struct line *l, char text[LONGEST_LINE])
 {
 	const struct usage *k = &l->key;
-	char line[LONGEST_LINE];
-	struct out o = { line, line + sizeof(line) };
+	struct out o = { text, text + LONGEST_LINE };
 
 	add_text(&o, "{\"api\":", k->api);
 	add_text(&o, ",\"version\":", k->version);
@@ -278,7 +280,7 @@ static const char *line_text(struct arena *a, const struct line *l)
 	add(&o, "}");
 	add_if_known(&o, l);
 	add(&o, "}");
-	return arena_dupn(a, line, (size_t)(o.at - line));
+	return (size_t)(o.at - text);
 }
 
 /* The parameters of the events of one day. */
@@ -322,24 +324,27 @@ static void end_event(struct arena *a, struct str *s, uint64_t requests, struct 
 
 static void day_to_events(const struct tally *t, struct arena *a, struct report *r, struct vec *ret)
 {
+	char text[LONGEST_LINE];
 	uint64_t requests = 0;
 	struct str s;
 
 	str_init(&s, a, r->max_bytes);
 	str_add(&s, head_text(t, a, r));
 	vec_foreach (const struct line *, l, &t->lines) {
-		const char *text;
+		size_t n;
 
 		if (day_of(&l->key) != r->day)
 			continue;
-		text = line_text(a, l);
-		if (requests > 0 && s.len + strlen(text) + strlen(",]}") > r->max_bytes) {
+		n = line_write(l, text);
+		if (requests > 0 && s.len + n + strlen(",]}") > r->max_bytes) {
 			end_event(a, &s, requests, ret);
 			str_init(&s, a, r->max_bytes);
 			str_add(&s, head_text(t, a, r));
 			requests = 0;
 		}
-		str_addf(&s, "%s%s", requests > 0 ? "," : "", text);
+		if (requests > 0)
+			str_add(&s, ",");
+		str_addn(&s, text, n);
 		requests += l->count;
 	}
 	end_event(a, &s, requests, ret);

@@ -16,8 +16,10 @@
 #include "lib/base/vec.h"
 
 enum {
-	TALLY_MAX_LINES = 4096,
-	TALLY_MAX_NAMED_LINES = 2048,
+	TALLY_MAX_LINES = 5120,
+	TALLY_MAX_NAMED_LINES = 3072,
+	/* A tally of this size is published early, while it still has room for a burst. */
+	TALLY_BATCH_LINES = TALLY_MAX_NAMED_LINES / 2,
 };
 
 struct arena;
