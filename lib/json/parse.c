@@ -181,11 +181,20 @@ static const char *digits_keep(struct arena *a, cJSON *v, const char *at, const 
 	return at;
 }
 
+/* Returns whether any number may be an integer of more than DBL_DIG characters, with its sign. */
+static bool has_long_number(const cJSON *v)
+{
+	for (const cJSON *m = v->child; m; m = m->next)
+		if (has_long_number(m))
+			return true;
+	return fabs(v->valuedouble) >= 1e14;
+}
+
 struct json *json_parse_exact(struct arena *a, const char *text, size_t n, struct err *err)
 {
 	struct json *v = json_parse(a, text, n, err);
 
-	if (v)
+	if (v && has_long_number(raw(v)))
 		(void)digits_keep(a, raw(v), text, text + n);
 	return v;
 }

@@ -94,6 +94,13 @@ struct texts token_audience(struct arena *a, const struct json *aud)
 	return (struct texts){ s.ptr, s.len };
 }
 
+static void scopes_add(struct str *s, const char *scopes)
+{
+	if (s->len > 0)
+		str_add(s, " ");
+	str_add(s, scopes);
+}
+
 const char *token_scopes(struct arena *a, const struct json *claims)
 {
 	static const char *const names[] = { "scope", "scp", "roles" };
@@ -104,10 +111,10 @@ const char *token_scopes(struct arena *a, const struct json *claims)
 		const struct json *claim = json_get(claims, names[i]);
 
 		if (json_is_str(claim))
-			str_addf(&s, "%s%s", s.len > 0 ? " " : "", json_str(claim));
+			scopes_add(&s, json_str(claim));
 		json_foreach (v, json_is_array(claim) ? claim : NULL)
 			if (!str_empty(json_str(v)) && !strchr(json_str(v), ' '))
-				str_addf(&s, "%s%s", s.len > 0 ? " " : "", json_str(v));
+				scopes_add(&s, json_str(v));
 	}
 	return s.ptr;
 }
