@@ -28,6 +28,14 @@ bool ingress_calls_https(const struct inputs *in)
 	return ingress_is_wanted(in) && !ingress_calls_http(in);
 }
 
+bool ingress_may_copy_probe(const struct inputs *in)
+{
+	const char *class =
+		json_get_str(in->conf.ingress.annotations, "kubernetes.io/ingress.class");
+
+	return !class || str_starts(class, "gce") || str_starts(class, "azure");
+}
+
 /* Ingress controllers read booleans with Go's strconv.ParseBool, which has these spellings. */
 static bool is_false(const char *value)
 {

@@ -13,6 +13,10 @@ bool ingress_calls_http(const struct inputs *in);
 /* Returns whether the API has an Ingress whose backend is the gateway's https port. */
 bool ingress_calls_https(const struct inputs *in);
 
+/* Returns whether the configured ingress controller may derive its health check from the readiness
+ * probe, as those of GKE and Azure do. Such a probe must use a port that serves calls. */
+bool ingress_may_copy_probe(const struct inputs *in);
+
 bool ingress_ends_tls(const struct inputs *in);
 const char *ingress_common_host(const struct inputs *in);
 struct route ingress_make(const struct inputs *in, const char *const *paths, size_t n);

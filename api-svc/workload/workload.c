@@ -41,6 +41,19 @@ static struct json *gateway_probe(const struct inputs *in, struct conf_probe tim
 	return p;
 }
 
+/* The frequent readiness probe uses the metrics port, because TLS handshakes would be most of an
+ * idle gateway's work. Every released image serves /health there. */
+static struct json *readiness_probe(const struct inputs *in)
+{
+	struct json *p = gateway_probe(in, in->conf.readiness, 0);
+
+	if (!ingress_may_copy_probe(in) && !api_sets_variable(&in->api, "GATEWAY_METRICS_PORT"))
+		json_set(in->arena, p, "httpGet",
+			json_format(in->arena, "{'path':'/health','port':%d,'scheme':'HTTP'}",
+				GATEWAY_METRICS_PORT));
+	return p;
+}
+
 static struct json *container_port(struct arena *a, const char *name, int64_t port)
 {
 	return json_format(a, "{'name':%s,'containerPort':%l,'protocol':'TCP'}", name, port);
@@ -71,7 +84,7 @@ void workload_pod(const struct inputs *in, struct pod *ret)
 		"'allowPrivilegeEscalation':false,'readOnlyRootFilesystem':true,"
 		"'capabilities':{'drop':['ALL']}}}",
 		names_gateway_container(a, in->name), resources_json(a, &c->gateway),
-		gateway_probe(in, c->startup, STARTUP_TRIES), gateway_probe(in, c->readiness, 0),
+		gateway_probe(in, c->startup, STARTUP_TRIES), readiness_probe(in),
 		gateway_probe(in, c->liveness, LIVENESS_TRIES), id, id);
 	ret->ports = json_array(a);
 	json_add(ret->ports, container_port(a, "https", c->https_port));
