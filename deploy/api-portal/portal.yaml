@@ -167,10 +167,15 @@ spec:
                 fieldRef: {fieldPath: metadata.name}
           ports:
             - {name: http, containerPort: 8080}
+          startupProbe:
+            timeoutSeconds: 10
+            httpGet: {path: /readyz, port: http}
+            periodSeconds: 1
+            failureThreshold: 3600
           readinessProbe:
             timeoutSeconds: 10
             httpGet: {path: /readyz, port: http}
-            periodSeconds: 2
+            periodSeconds: 10
           livenessProbe:
             timeoutSeconds: 10
             httpGet: {path: /healthz, port: http}
@@ -191,10 +196,15 @@ spec:
           ports:
             - {name: https, containerPort: 9443}
             - {name: https-gateway, containerPort: 8243}
+          startupProbe:
+            timeoutSeconds: 10
+            httpGet: {path: /openapi.json, port: https, scheme: HTTPS}
+            periodSeconds: 1
+            failureThreshold: 3600
           readinessProbe:
             timeoutSeconds: 10
             httpGet: {path: /openapi.json, port: https, scheme: HTTPS}
-            periodSeconds: 2
+            periodSeconds: 10
           volumeMounts:
             - {name: run, mountPath: /run/portal}
           resources:

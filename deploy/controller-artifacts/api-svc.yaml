@@ -221,10 +221,15 @@ spec:
               value: 172.30.0.1:5000/kaniko:latest
           ports:
             - {name: http, containerPort: 8080}
+          startupProbe:
+            timeoutSeconds: 10
+            httpGet: {path: /readyz, port: http}
+            periodSeconds: 1
+            failureThreshold: 3600
           readinessProbe:
             timeoutSeconds: 10
             httpGet: {path: /readyz, port: http}
-            periodSeconds: 2
+            periodSeconds: 10
           livenessProbe:
             timeoutSeconds: 10
             httpGet: {path: /healthz, port: http}

@@ -148,10 +148,15 @@ spec:
                 fieldRef: {fieldPath: metadata.name}
           ports:
             - {name: http, containerPort: 8080}
+          startupProbe:
+            timeoutSeconds: 10
+            httpGet: {path: /readyz, port: http}
+            periodSeconds: 1
+            failureThreshold: 3600
           readinessProbe:
             timeoutSeconds: 10
             httpGet: {path: /readyz, port: http}
-            periodSeconds: 2
+            periodSeconds: 10
           livenessProbe:
             timeoutSeconds: 10
             httpGet: {path: /healthz, port: http}
