@@ -25,6 +25,7 @@
 enum {
 	LEASE_S = 20,
 	LATE_EVENTS_S = 60, /* how long to wait for late events before closing a month */
+	IDLE_ROUND_S = 20,  /* the time between full rounds while no event arrives */
 	MIN_PAUSE_US = 2 * 1000 * 1000,
 	MAX_PAUSE_US = 15 * 1000 * 1000,
 	/* The pause grows with the duration of a round, because each total is a disk write on the
@@ -46,9 +47,11 @@ struct totals {
 	bool is_running;
 	bool is_failing; /* the last round failed, and the error has been logged */
 	uint64_t failures;
-	int64_t due_us; /* when the next round may start */
-	size_t readers; /* reports that are reading totals */
-	size_t waiting; /* reports that wait for a reader to finish */
+	int64_t due_us;	       /* when the next round may start */
+	int64_t idle_sequence; /* the end of USAGE at the last round that found no events */
+	int64_t idle_since_s;  /* the time of that round */
+	size_t readers;	       /* reports that are reading totals */
+	size_t waiting;	       /* reports that wait for a reader to finish */
 };
 
 struct totals *totals_new(
@@ -192,8 +195,11 @@ static bool cursor_reset_if_recreated(
 	if (!bus_last_sequence(x->bus, BUS_STREAM_USAGE, &last, err))
 		return false;
 	/* Only a recreated stream can end before the cursor. */
-	if (last >= c->after)
+	if (last >= c->after) {
+		x->idle_sequence = c->after;
+		x->idle_since_s = now_s(x);
 		return true;
+	}
 	c->base += POSITIONS_OF_A_STREAM;
 	c->after = 0;
 	return cursor_mark_gap(x, a, c, err) && cursor_write(x, a, c, err);
@@ -297,6 +303,7 @@ static bool add_events(struct totals *x, bool *ret_more, struct err *err)
 	int64_t last;
 	bool is_complete;
 
+	x->idle_since_s = 0;
 	if (!cursor_read(x, a, &c, err))
 		return false;
 	if (c.holder != x->id && now_s(x) < c.until_s)
@@ -336,13 +343,24 @@ static bool add_events(struct totals *x, bool *ret_more, struct err *err)
 	return cursor_close_month(x, a, &c, err);
 }
 
+/* Returns whether a round would find no events. This takes one request, and a round takes three. */
+static bool usage_is_unchanged(struct totals *x)
+{
+	struct err ignored;
+	int64_t last;
+
+	return !x->is_failing && llabs(now_s(x) - x->idle_since_s) < IDLE_ROUND_S &&
+	       bus_last_sequence(x->bus, BUS_STREAM_USAGE, &last, &ignored) &&
+	       last == x->idle_sequence;
+}
+
 static void run_round(void *arg)
 {
 	struct totals *x = arg;
 	const int64_t since_us = x->clock.monotonic_us(x->clock.self);
 	struct err err;
 	bool more = false;
-	const bool ok = add_events(x, &more, &err);
+	const bool ok = usage_is_unchanged(x) || add_events(x, &more, &err);
 	/* A conflict only means that another replica took the lease. */
 	const bool failed = !ok && err.code != ERR_CONFLICT;
 	const int64_t now_us = x->clock.monotonic_us(x->clock.self);
