@@ -24,7 +24,9 @@
 
 enum {
 	EXIT_USAGE = 2,
-	TURN_MS = 200, /* how long one turn of the main loop waits for work */
+	TURN_MS = 200,	     /* how long one turn of the main loop waits for work */
+	IDLE_TURN_MS = 1000, /* the same after IDLE_AFTER_MS without watch events */
+	IDLE_AFTER_MS = 5000,
 	/* The wait for watch events if the turn has already waited for quota requests. */
 	WATCH_POLL_MS = 1,
 	RETRY_MS = 250,
@@ -50,6 +52,7 @@ struct loop {
 	struct quota_store quotas;
 	int64_t due_ms; /* the monotonic time of the next reconcile */
 	int64_t backoff_ms;
+	int64_t last_event_ms;
 	int64_t ready_at_ms;   /* when to report ready at the latest; 0 while disconnected */
 	int64_t health_due_ms; /* limits health checks, because the server logs each failure */
 };
@@ -173,6 +176,7 @@ static void on_subscriber_event(void *arg, size_t watch UNUSED, enum watch_event
 	struct loop *l = arg;
 	const int64_t observed = json_get_int(json_get(object, "status"), "observedGeneration", -1);
 
+	l->last_event_ms = monotonic_ms();
 	/* Reconcile at once after a deletion or a change of the spec, but not of the status. */
 	if (event == WATCH_DELETE ||
 		(event == WATCH_UPSERT && observed != meta_generation(object))) {
@@ -189,6 +193,7 @@ static void on_api_event(void *arg, size_t watch UNUSED, enum watch_event event,
 	struct loop *l = arg;
 	struct tenant *t;
 
+	l->last_event_ms = monotonic_ms();
 	if (event != WATCH_UPSERT && event != WATCH_DELETE)
 		return;
 	t = tenants_ensure(&l->quotas.tenants, span_of(ref_of(object).ns));
@@ -301,9 +306,9 @@ static void probe_update(struct loop *l)
 	probe_ready(l->probe, is_ready, is_ready ? NULL : err.msg);
 }
 
-/* Serves quota requests for TURN_MS. Returns false if the store is unavailable; the main loop then
+/* Serves quota requests for turn_ms. Returns false if the store is unavailable; the main loop then
  * waits for watch events instead, so that it does not spin. */
-static bool quotas_turn(struct loop *l)
+static bool quotas_turn(struct loop *l, int turn_ms)
 {
 	if (!server_has_loaded(l))
 		return false;
@@ -311,7 +316,18 @@ static bool quotas_turn(struct loop *l)
 	 * it up and stores the new connection's number in quotas.session. */
 	if (l->quotas.session == bus_session(l->quotas.bus) && bus_connected(l->quotas.bus))
 		quotas_reconcile(&l->quotas, &l->loaded, monotonic_ms() + TURN_MS);
-	return quotas_serve(&l->quotas, monotonic_ms() + TURN_MS);
+	return quotas_serve(&l->quotas, monotonic_ms() + turn_ms);
+}
+
+/* Serves quota requests, and then watch events. No call can wait for both at once. */
+static bool work_await(struct loop *l, struct kube_watch *watch, struct err *err)
+{
+	const bool is_idle =
+		kube_watch_synced(watch) && monotonic_ms() - l->last_event_ms >= IDLE_AFTER_MS;
+
+	if (!quotas_turn(l, is_idle ? IDLE_TURN_MS : TURN_MS))
+		return kube_watch_run(watch, TURN_MS, err);
+	return kube_watch_run(watch, is_idle ? 0 : WATCH_POLL_MS, err);
 }
 
 static bool serve(struct loop *l, struct err *err)
@@ -339,9 +355,7 @@ static bool serve(struct loop *l, struct err *err)
 			(kube_watch_synced(watch) || kube_watch_error(watch)))
 			reconcile_and_requeue(l);
 		probe_update(l);
-		const bool has_waited = quotas_turn(l);
-
-		ok = kube_watch_run(watch, has_waited ? WATCH_POLL_MS : TURN_MS, err);
+		ok = work_await(l, watch, err);
 	}
 	kube_watch_free(watch);
 	access_free(&l->loaded);

@@ -12,9 +12,11 @@
 #define OURS LABEL_PART_OF "=" PART_OF
 
 enum {
-	TURN_MS = 250,	   /* the longest wait of the loop: how late a reconnection is noticed */
-	TROUBLE_MS = 200,  /* between two attempts at a bus that does not take messages */
-	TELL_AT_ONCE = 64, /* messages between two looks at the watches */
+	TURN_MS = 250,	     /* the longest wait of the loop: how late a timer runs */
+	IDLE_TURN_MS = 1000, /* the same after IDLE_AFTER_S without events */
+	IDLE_AFTER_S = 5,
+	TROUBLE_MS = 200,	     /* between two attempts at a bus that does not take messages */
+	TELL_AT_ONCE = 64,	     /* messages between two looks at the watches */
 	TOPOLOGY_EVERY_S = 60,	     /* somebody may delete a consumer under us */
 	RELISTED_PER_RESYNC = 10000, /* objects, on average: about a second of CPU time */
 	US_PER_MS = 1000,
@@ -109,6 +111,7 @@ void loop_on_event(void *arg, size_t watch, enum watch_event event, const struct
 	enum kind kind = watches[watch].kind;
 
 	w->saw_event = true;
+	w->idle_from_us = now_us(w) + IDLE_AFTER_S * (int64_t)US_PER_S;
 	switch (event) {
 	case WATCH_UPSERT:
 		index_upsert(w->index, kind, json, version);
@@ -258,7 +261,9 @@ static void lead_or_follow(struct loop *w)
 /* While the bus takes nothing, what is due must not keep us spinning. */
 static int patience(struct loop *w)
 {
-	int ms = index_tick(w->index, TURN_MS);
+	const bool is_idle =
+		now_us(w) >= w->idle_from_us && w->ops.connected(w->ops.self) && !w->lacks_topology;
+	int ms = index_tick(w->index, is_idle ? IDLE_TURN_MS : TURN_MS);
 	int64_t bus_ms = (w->bus_us - now_us(w) + US_PER_MS - 1) / US_PER_MS;
 
 	if (ms > 0)

@@ -52,6 +52,7 @@ struct loop {
 	struct arena *memory; /* of one turn */
 	struct metrics metrics;
 	unsigned int session; /* of the bus, for which the topology was seen to */
+	int64_t idle_from_us;
 	bool saw_event;
 	bool topology_due;
 	bool upgrade_is_stopped;

@@ -16,9 +16,9 @@ enum {
 	CONNECT_TIMEOUT_MS = 1000,
 	RECONNECT_WAIT_MS = 100,
 	RECONNECT_JITTER_MS = 200,
-	PING_INTERVAL_MS = 2000,
-	SLOWDOWN = 5, /* of the four times above, for one of many clients */
-	PINGS_UNANSWERED = 2,
+	PING_INTERVAL_MS = 4000,
+	SLOWDOWN = 5,	      /* of the four times above, for one of many clients */
+	PINGS_UNANSWERED = 1, /* the server has one interval to respond */
 	OUTAGE_BUFFER = 64 * 1024,
 	FLUSH_MS = 1000,
 	CLOSE_MS = 1000,
@@ -62,7 +62,7 @@ static natsStatus set_options(natsOptions *n, const struct bus_options *o)
 	TRY(natsOptions_SetReconnectJitter(
 		n, factor * RECONNECT_JITTER_MS, factor * RECONNECT_JITTER_MS));
 	TRY(natsOptions_SetReconnectBufSize(n, OUTAGE_BUFFER));
-	TRY(natsOptions_SetPingInterval(n, factor * PING_INTERVAL_MS));
+	TRY(natsOptions_SetPingInterval(n, (o->is_local ? SLOWDOWN : factor) * PING_INTERVAL_MS));
 	TRY(natsOptions_SetMaxPingsOut(n, PINGS_UNANSWERED));
 	TRY(natsOptions_SetNoEcho(n, o->subject != NULL));
 	TRY(natsOptions_SetSendAsap(n, true));

@@ -9,8 +9,8 @@
 #include "lib/json/json.h"
 
 enum {
-	SLICE_MS = 50,	      /* how late a broken connection or a refusal is noticed */
-	FETCH_SLICE_MS = 250, /* the same in a fetch, where idle services spend their time */
+	SLICE_MS = 50,	       /* how late a broken connection or a refusal is noticed */
+	FETCH_SLICE_MS = 1000, /* the same in a fetch, where idle services spend their time */
 	API_TIMEOUT_MS = 5000,
 	REOPEN_WAIT_US = 1000 * 1000,
 	US_PER_MS = 1000,

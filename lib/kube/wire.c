@@ -559,8 +559,9 @@ void wire_turn(struct wire *w, int timeout_ms)
 		return;
 	if (w->queued && timeout_ms > SLOW_MS)
 		timeout_ms = SLOW_MS;
-	(void)poll(fds, ARRAY_LEN(fds), wait_ms(w, timeout_ms));
-	w->was_called = fds[0].revents & POLLIN;
+	/* A signal ends the wait too, so that the caller can stop at once. */
+	w->was_called =
+		poll(fds, ARRAY_LEN(fds), wait_ms(w, timeout_ms)) < 0 || fds[0].revents & POLLIN;
 	/* Who was called is in a hurry: the next turn moves what has arrived here. */
 	if (!w->was_called)
 		perform(w);

@@ -72,7 +72,8 @@ void wire_turn(struct wire *w, int timeout_ms);
 /* The owner of an exchange that got bytes or ended since it was last returned; NULL: none. */
 void *wire_next_news(struct wire *w);
 
-/* wire_turn also returns when fd is readable (-1: none); wire_was_called: that is why it did. */
+/* wire_turn also returns when fd is readable (-1: none) or a signal arrives. wire_was_called
+ * returns whether that is why it did. */
 void wire_listen(struct wire *w, int fd);
 bool wire_was_called(const struct wire *w);
 

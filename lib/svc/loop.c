@@ -26,6 +26,7 @@ enum {
 	WRITE_MS = 35 * 1000, /* an admission webhook may take 30 s */
 	TROUBLE_MS = 500,     /* pause when the bus does not answer */
 	METRICS_EVERY_US = 10 * 1000 * 1000,
+	IDLE_METRICS_EVERY_US = 30 * 1000 * 1000, /* each update asks the bus for the backlog */
 };
 
 struct loop {
@@ -36,6 +37,7 @@ struct loop {
 	struct runtime rt;
 	struct scheduler *scheduler;
 	int64_t metrics_us;   /* when the metrics were last updated */
+	bool was_busy;	      /* since then */
 	bool is_idle;	      /* the last fetch was empty */
 	struct outage outage; /* of the bus */
 };
@@ -114,8 +116,10 @@ static void loop_update_metrics(struct loop *l)
 {
 	int64_t now = l->rt.clock.monotonic_us(l->rt.clock.self);
 
-	if (now - l->metrics_us < METRICS_EVERY_US)
+	l->was_busy |= !l->is_idle;
+	if (now - l->metrics_us < (l->was_busy ? METRICS_EVERY_US : IDLE_METRICS_EVERY_US))
 		return;
+	l->was_busy = !l->is_idle;
 	l->metrics_us = now;
 	/* A burst leaves free memory behind that others can use. */
 	scheduler_trim(l->scheduler);
