@@ -29,7 +29,7 @@ BODY = '{"name":"Apples", "id":101, "reviewScore":"0", "stockAvailability":false
 
 # ---- inputs ----
 
-def make_contract(work, name, programs, backend, operations, cache=10000, limits=True, few=0, kind="jwt", km=0):
+def make_contract(work, name, programs, backend, operations, cache=10000, limits=True, few=0, kind="jwt", km=0, unit="year"):
     """A compiled contract with that many operations, a scope, and limits at three levels that nobody reaches; with few, one more
     operation that so many may call in an hour. kind is that of its Security, km the port of a key manager."""
     folder = work / name
@@ -43,7 +43,7 @@ def make_contract(work, name, programs, backend, operations, cache=10000, limits
         "paths": {f"/r{i}/items/{{id}}": {"get": {"operationId": f"get{i}", "x-wso2-throttling-tier": "bench", "x-scope": "default", "responses": answers, "parameters": [
             {"name": "id", "in": "path", "required": True, "schema": {"type": "string"}}]}} for i in range(operations)},
     }
-    never = [{"bench": {"count": 10 ** 12, "unitTime": 1, "timeUnit": "year"}}]
+    never = [{"bench": {"count": 10 ** 12, "unitTime": 1, "timeUnit": unit}}]
     if kind != "jwt":
         document["security"] = [{"bench": []}]
         document["components"] = {"securitySchemes": {"bench": {"type": "apiKey", "in": "header", "name": "apikey"}}} if kind == "apikey" else {}
@@ -208,6 +208,7 @@ class Candidate:
         self.title, self.server, self.operations, self.unique, self.callers = title, server, operations, unique, callers
         self.rps, self.cpu_us, self.p50, self.p99 = [], [], [], []
         self.paced = []  # (p50, p99) of requests at a fixed rate
+        self.requests, self.accounted_s = 0, 0.0
 
     def load(self, tokens, seconds):
         os.ftruncate(self.server.log.fileno(), 0)
@@ -219,7 +220,18 @@ class Candidate:
         n, us, not_2xx, failed, p50, p99 = map(int, line.split()[1:])
         if not_2xx or failed or n == 0:
             raise SystemExit(f"{self.title}: {n} requests, {not_2xx} answers other than 2xx, {failed} failed")
-        return n / us * 1e6, (self.server.cpu_s() - before) / n * 1e6, p50 / 1000, p99 / 1000
+        cpu_s = self.server.cpu_s() - before
+        self.requests += n
+        self.accounted_s += cpu_s
+        return n / us * 1e6, cpu_s / n * 1e6, p50 / 1000, p99 / 1000
+
+    def begin_accounting(self):
+        self.requests, self.accounted_s = 0, self.server.cpu_s()
+
+    def add_deferred_cpu(self):
+        """Spreads the CPU time that the server used between its rounds, for example on usage reports, over their requests."""
+        deferred_us = (self.server.cpu_s() - self.accounted_s) / self.requests * 1e6
+        self.cpu_us = [us + deferred_us for us in self.cpu_us]
 
     def round(self, tokens, seconds):
         for to, value in zip((self.rps, self.cpu_us, self.p50, self.p99), self.load(tokens, seconds)):

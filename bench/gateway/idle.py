@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""CPU time of idle gateways beside those of an earlier checkout, and of gateways with few calls beside plain nginx.
+"""Measures idle gateways and an idle operator beside those of an earlier checkout. With --calls, measures gateways with few calls instead.
 
 Both checkouts must be built, with deploy/local/build.sh too. Prints the figures for bench/results/gateway.md."""
 import argparse
@@ -10,6 +10,7 @@ import json
 import os
 import pathlib
 import random
+import re
 import sched
 import signal
 import ssl
@@ -17,6 +18,8 @@ import subprocess
 import sys
 import tempfile
 import time
+
+import yaml
 
 import bench
 import credentials
@@ -26,9 +29,9 @@ from support.backend import NameServer  # noqa: E402
 from support.world import wait  # noqa: E402
 
 CALLS_PER_S = 20
-PROBE_S = 5  # the kubelet's readiness probe
 WORKERS = 2  # of the shipped CPU limit
-SETTLE_S = 10
+MEMORY_MIB = 128  # the shipped limit
+GATEWAY_PLAN = "tests/golden/api-svc/image-provided/plan.json"  # contains a gateway's probes
 PATH = "/bench/v1/r0/items/1"
 TLS = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
 TLS.check_hostname, TLS.verify_mode = False, ssl.CERT_NONE
@@ -40,54 +43,84 @@ def cpu_ns(pids):
                for root in pids for pid in bench.children(root) for thread in pathlib.Path(f"/proc/{pid}/task").iterdir())
 
 
+def memory_mib(pids):
+    """Returns the anonymous and shared memory of these processes and their descendants, with their page tables."""
+    text = "".join(pathlib.Path(f"/proc/{pid}/{name}").read_text() for root in pids for pid in bench.children(root) for name in ("smaps_rollup", "status"))
+    return sum(map(int, re.findall(r"^(?:Pss_Anon|Pss_Shmem|VmPTE):\s+(\d+)", text, re.MULTILINE))) / 1024
+
+
 def server_stop(server):
     server.process.terminate()
     server.process.wait()
 
 
-class Client:
-    def __init__(self, port, tokens):
-        self.port, self.tokens = port, tokens
-        self.kept = self.connect()
+def get(connection, path, headers):
+    connection.request("GET", path, headers=headers)
+    response = connection.getresponse()
+    text = response.read()
+    assert response.status == 200, (path, response.status, text)
 
-    def connect(self):
-        return http.client.HTTPSConnection("127.0.0.1", self.port, context=TLS)
 
-    def get(self, connection, path, headers):
-        connection.request("GET", path, headers=headers)
-        response = connection.getresponse()
-        text = response.read()
-        assert response.status == 200, (response.status, text)
+def connect(port, scheme):
+    if scheme == "HTTPS":
+        return http.client.HTTPSConnection("127.0.0.1", port, context=TLS)
+    return http.client.HTTPConnection("127.0.0.1", port)
+
+
+def probes_of(container, http_port, https_port):
+    """Returns the period and the function of each probe that the kubelet sends to a running container."""
+    def send(request):
+        scheme = request.get("scheme", "HTTP")
+        with contextlib.closing(connect(https_port if scheme == "HTTPS" else http_port, scheme)) as connection:
+            get(connection, request["path"], {"Connection": "close"})
+    probes = [container[name] for name in ("readinessProbe", "livenessProbe") if name in container]
+    return [(probe["periodSeconds"], functools.partial(send, probe["httpGet"])) for probe in probes]
+
+
+def containers_of(objects):
+    return [c for o in objects if o and o["kind"] in ("Deployment", "StatefulSet") for c in o["spec"]["template"]["spec"]["containers"]]
+
+
+class Proxy:
+    """A running gateway or nginx, with a client that keeps its connection."""
+
+    def __init__(self, server, https_port, tokens, probes):
+        self.pid, self.tokens, self.probes = server.process.pid, tokens, probes
+        self.connection = connect(https_port, "HTTPS")
+        for token in tokens:
+            get(self.connection, PATH, {"Authorization": token})
+        self.connection.close()
 
     def call(self):
-        self.get(self.kept, PATH, {"Authorization": random.choice(self.tokens)})
-
-    def probe(self):
-        with contextlib.closing(self.connect()) as connection:
-            self.get(connection, "/health", {})
+        get(self.connection, PATH, {"Authorization": random.choice(self.tokens)})
 
 
-def millicores(groups, seconds, probed=(), called=()):
-    """Of each group of processes, during the same seconds."""
-    def load(duration_s):
-        plan = sched.scheduler()
-        for actions, period_s in (([c.probe for c in probed], PROBE_S), ([c.call for c in called], 1 / CALLS_PER_S)):
-            for turn in range(round(duration_s / period_s)):
-                for i, action in enumerate(random.sample(actions, len(actions))):
-                    plan.enter((turn + i / len(actions)) * period_s, 0, action)
-        plan.enter(duration_s, 0, lambda: None)
-        plan.run()
-    load(SETTLE_S)
+def repeat(actions, seconds):
+    """Runs each pair of a period and a function, beginning at a random point of its period."""
+    plan = sched.scheduler()
+    for period_s, action in actions:
+        phase = random.random()
+        for turn in range(int(seconds / period_s)):
+            plan.enter((turn + phase) * period_s, 0, action)
+    plan.enter(seconds, 0, lambda: None)
+    plan.run()
+
+
+def millicores(o, groups, actions):
+    """Measures each group of processes during the same seconds."""
+    repeat(actions, o.settle)
     before, since = {name: cpu_ns(pids) for name, pids in groups.items()}, time.monotonic()
-    load(seconds)
+    repeat(actions, o.seconds)
     return {name: (cpu_ns(pids) - before[name]) / 1e6 / (time.monotonic() - since) for name, pids in groups.items()}
 
 
 class Installation:
-    """The bus, the portal and the gateways of one checkout."""
+    """The operator, the bus, the portal and the gateways of one checkout."""
 
     def __init__(self, stack, checkout, work, backend, names):
         self.work, self.backend, self.names, self.programs = work, backend, names, checkout / "build/release"
+        self.checkout = checkout
+        self.gateway_container = containers_of(child["body"] for child in json.loads((checkout / GATEWAY_PLAN).read_text())["apply"])[0]
         self.commit = subprocess.check_output(["git", "rev-parse", "--short=8", "HEAD"], cwd=checkout, text=True).strip()
         self.process = stack.enter_context(subprocess.Popen(["tests/integration/support/with-apiserver.sh", bench.HERE / "installation.sh"],
                                                             cwd=checkout, stdin=subprocess.PIPE, stdout=subprocess.PIPE))
@@ -97,12 +130,17 @@ class Installation:
         """Waits for the start."""
         return json.loads(self.process.stdout.readline() or sys.exit(f"{self.commit}: the bus or the portal did not start"))
 
+    def probes(self):
+        files = [file for folder in ("controller-artifacts", "api-portal") for file in (self.checkout / "deploy" / folder).glob("*.yaml")]
+        manifests = {c["name"]: c for file in files for c in containers_of(yaml.safe_load_all(file.read_text()))}
+        return [probe for c in self.parts["containers"] for probe in probes_of(manifests[c["name"]], c["port"], c["port"])]
+
     def gateway(self, stack, tokens, has_quota, is_installed=True):
         name = f"gateway-{len(self.names.names)}"
         self.names.names[f"{name}.test"] = ["127.0.0.1"]
-        contract = bench.make_contract(self.work, name, self.programs, self.backend, 10, limits=has_quota)
+        contract = bench.make_contract(self.work, name, self.programs, self.backend, 10, unit="year" if has_quota else "min")
         env = bench.settings_of(self.work, self.programs, name, contract, WORKERS) | {
-            "GATEWAY_TLS_DIR": str(self.work / "tls"), "GATEWAY_RESOLV_CONF": str(self.work / "resolv.conf")}
+            "GATEWAY_TLS_DIR": str(self.work / "tls"), "GATEWAY_RESOLV_CONF": str(self.work / "resolv.conf"), "GATEWAY_MEMORY_MIB": str(MEMORY_MIB)}
         if is_installed:
             env |= self.parts["variables"] | {"GATEWAY_REPLICAS": f"{name}.test", "GATEWAY_REPLICAS_ADDRESS": "127.0.0.1",
                                               "GATEWAY_REPLICAS_PORT": str(bench.free_port()), "GATEWAY_USAGE_API": f"default/{name}"}
@@ -111,11 +149,8 @@ class Installation:
         wait(name, lambda: bench.answers(server.port, "/health"))
         if is_installed:
             stack.callback(connections_check, int(env["GATEWAY_METRICS_PORT"]))
-        client = Client(int(env["GATEWAY_HTTPS_PORT"]), tokens)
-        for token in tokens:
-            client.get(client.kept, PATH, {"Authorization": token})
-        client.kept.close()
-        return server.process.pid, client
+        https = int(env["GATEWAY_HTTPS_PORT"])
+        return Proxy(server, https, tokens, probes_of(self.gateway_container, int(env["GATEWAY_METRICS_PORT"]), https))
 
 
 def connections_check(metrics_port):
@@ -126,7 +161,8 @@ def connections_check(metrics_port):
     assert metrics["gateway_quota_store_up"] == "1" and int(metrics["gateway_portal_list_age_seconds"]) <= 15, metrics
 
 
-def plain_proxy(stack, work, backend, tokens, access_log):
+def plain_proxy(stack, side, tokens, access_log):
+    work, backend = side.work, side.backend
     run, port, https = pathlib.Path(tempfile.mkdtemp(dir=work)), bench.free_port(), bench.free_port()
     tls = f"listen 127.0.0.1:{https} ssl; ssl_protocols TLSv1.3; ssl_certificate {work}/tls/tls.crt; ssl_certificate_key {work}/tls/tls.key;"
     conf = bench.NGINX_CONF.format(run=run, port=port, http=bench.upstream(backend), server=tls + bench.PROXIED, access_log=access_log,
@@ -135,33 +171,43 @@ def plain_proxy(stack, work, backend, tokens, access_log):
     server = bench.Server([bench.NGINX, "-e", "stderr", "-p", run, "-c", run / "nginx.conf"], port, run / "log")
     stack.callback(server_stop, server)
     wait("nginx", lambda: bench.answers(port, "/health"))
-    return server.process.pid, Client(https, tokens)
+    return Proxy(server, https, tokens, probes_of(side.gateway_container, port, https))
 
 
-def idle_print(o, sides, tokens):
-    shared = {(side, part): side.parts[part] for side in sides for part in ("bus", "portal")}
-    without = millicores(shared, o.seconds)
+def idle_print(o, old, new, tokens):
+    kinds = {"gateway": False, "gateway with quotas": True}
+    total = "operator, bus and portal"
+    groups, actions = {}, []
     with contextlib.ExitStack() as stack:
-        gateways = {side: dict(side.gateway(stack, tokens, has_quota=True) for _ in range(o.gateways)) for side in sides}
-        found = millicores(shared | gateways, o.seconds, probed=[client for side in sides for client in gateways[side].values()])
-    rows = [[found[side], *(found[side, part] - without[side, part] for part in ("bus", "portal"))] for side in sides]
-    print("| Idle, millicores for each gateway | Gateway | Bus | Portal | Sum | Ratio |\n|---|---|---|---|---|---|")
-    for side, row in zip(sides, rows, strict=True):
-        print(f"| {side.commit} |", *(f"{n / o.gateways:.2f} |" for n in (*row, sum(row))), f"{sum(row) / sum(rows[0]):.2f} |")
+        for side in (old, new):
+            for name, has_quota in kinds.items():
+                gateway = side.gateway(stack, tokens, has_quota)
+                groups[side, name] = [gateway.pid]
+                actions += gateway.probes
+            for container in side.parts["containers"]:
+                for name in (total, container["name"]):
+                    groups.setdefault((side, name), []).append(container["pid"])
+            actions += side.probes()
+        cpu = millicores(o, groups, actions)
+        rows = {f"{name}, MiB": [memory_mib(groups[side, name]) for side in (old, new)] for name in kinds}
+    rows |= {f"{name}, millicores": [cpu[old, name], cpu[new, name]] for _, name in groups}
+    print(f"| Idle | {old.commit} | {new.commit} | Ratio |\n|---|---|---|---|")
+    for title, (before, after) in rows.items():
+        print(f"| {title} | {before:.2f} | {after:.2f} | {after / before:.2f} |")
 
 
 def calls_print(o, old, new, tokens):
     with contextlib.ExitStack() as stack:
         servers = {
-            "plain nginx with its access log": plain_proxy(stack, new.work, new.backend, tokens, "/dev/stdout"),
-            "plain nginx without a log": plain_proxy(stack, new.work, new.backend, tokens, "off"),
+            "plain nginx with its access log": plain_proxy(stack, new, tokens, "/dev/stdout"),
+            "plain nginx without a log": plain_proxy(stack, new, tokens, "off"),
             "gateway, without portal and bus": new.gateway(stack, tokens, has_quota=False, is_installed=False),
             "gateway, with portal and usage": new.gateway(stack, tokens, has_quota=False),
             "gateway, with stored quotas too": new.gateway(stack, tokens, has_quota=True),
             f"{old.commit}, with portal and usage": old.gateway(stack, tokens, has_quota=False),
             f"{old.commit}, with stored quotas too": old.gateway(stack, tokens, has_quota=True)}
-        clients = [client for _, client in servers.values()]
-        found = millicores({name: [pid] for name, (pid, _) in servers.items()}, o.seconds, probed=clients, called=clients)
+        actions = [action for proxy in servers.values() for action in (*proxy.probes, (1 / CALLS_PER_S, proxy.call))]
+        found = millicores(o, {name: [proxy.pid] for name, proxy in servers.items()}, actions)
     logged, silent, *_ = found.values()
     print(f"\n| {CALLS_PER_S} calls a second | Millicores | To nginx with log | To nginx without |\n|---|---|---|---|")
     for name, n in found.items():
@@ -172,7 +218,8 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("old", type=pathlib.Path, help="the earlier checkout")
     parser.add_argument("--seconds", type=int, default=60, help="of each measurement")
-    parser.add_argument("--gateways", type=int, default=10, help="idle ones of each checkout")
+    parser.add_argument("--settle", type=int, default=20, help="seconds before the measurement")
+    parser.add_argument("--calls", action="store_true", help=f"send {CALLS_PER_S} calls a second, and compare with plain nginx")
     o = parser.parse_args()
     signal.signal(signal.SIGTERM, signal.default_int_handler)  # so that the servers are stopped
     credentials.TOKENS = 20
@@ -187,8 +234,7 @@ def main():
         backend = bench.nginx(work, "backend", "", f"location / {{ return 200 '{bench.BODY}'; }}")
         stack.callback(server_stop, backend)
         old, new = (Installation(stack, checkout, work, backend.port, names) for checkout in (o.old.resolve(), bench.ROOT))
-        idle_print(o, (old, new), tokens)
-        calls_print(o, old, new, tokens)
+        (calls_print if o.calls else idle_print)(o, old, new, tokens)
     print(f"\n{os.cpu_count()} processors, load average {os.getloadavg()[1]:.1f}.")
 
 

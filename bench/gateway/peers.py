@@ -5,6 +5,7 @@ Before anything is measured, each has to refuse what it should refuse and to kee
 """
 import argparse
 import base64
+import functools
 import http.client
 import json
 import pathlib
@@ -16,6 +17,7 @@ import subprocess
 import bench
 from bench import HERE, ROOT, Candidate, Server, free_port, span
 from credentials import ISSUER, TOKENS, base64url, make_tokens
+from usage_reports import UsageReports
 
 AUDIENCE = "http://org.wso2.apimgt/gateway"
 LIMIT = 5  # of the operation that few may call
@@ -200,10 +202,10 @@ def version(*command):
     return found[0] if found else "?"
 
 
-def ours(o, values):
-    name, entries = ("peers-cached", 10000) if values["HAS_CACHE"] == "true" else ("peers-verifying", 0)
-    contract = bench.make_contract(o.work, name, o.programs, values["BACKEND"], 1, cache=entries, few=LIMIT)
-    return bench.gateway(o.work, o.programs, name, contract)
+def ours(programs, reports, o, values):
+    name, entries = f"peers-{values['PORT']}", 10000 if values["HAS_CACHE"] == "true" else 0
+    contract = bench.make_contract(o.work, name, programs, values["BACKEND"], 1, cache=entries, few=LIMIT)
+    return bench.gateway(o.work, programs, name, contract, env=reports.variables() | {"GATEWAY_MEMORY_MIB": "128"})
 
 
 def measure(o, servers):
@@ -213,6 +215,7 @@ def measure(o, servers):
         return server
 
     tokens = make_tokens(o.work)
+    reports = UsageReports(o.work)
     backend = keep(bench.nginx(o.work, "backend", "default_type application/json;",
                                f"location = /status {{ stub_status; }} location / {{ return 200 '{bench.BODY}'; }}"))
 
@@ -229,7 +232,8 @@ def measure(o, servers):
         return c
 
     starts = {
-        OURS: ours,
+        OURS: functools.partial(ours, o.programs, reports),
+        **({f"{OURS}, earlier build": functools.partial(ours, o.old.resolve(), reports)} if o.old else {}),
         f"nginx {version('chroot', o.root, '/usr/sbin/nginx', '-v')} with Lua": nginx_lua,
         f"HAProxy {version('chroot', o.root, '/usr/sbin/haproxy', '-v')}": haproxy,
         f"Envoy {version(o.envoy, '--version')}": envoy,
@@ -240,11 +244,18 @@ def measure(o, servers):
     plain = Candidate(f"nginx {version(bench.NGINX, '-v')} as a plain proxy", keep(bench.proxy(o.work, "plain", backend.port)))
     plain.load(tokens, 1)
     tables = {"Cached token": [*cached.values(), plain], "Token that must be verified": list(verifying.values())}
+    gateways = [c for candidates in tables.values() for c in candidates if c.title.startswith(OURS)]
+    reports.await_published()
+    for c in gateways:
+        c.begin_accounting()
     for i in range(o.rounds):
         for heading, candidates in tables.items():
             for c in candidates:
                 c.round(tokens, o.seconds)
             print(f"round {i + 1}, {heading.lower()}: " + "; ".join(f"{c.title} {c.cpu_us[-1]:.0f} µs" for c in candidates), flush=True)
+    reports.await_published()
+    for c in gateways:
+        c.add_deferred_cpu()
     check_verification(cached, verifying)
     return report(tables, o)
 
@@ -272,6 +283,7 @@ def main(measuring=measure, name="peers", rounds=15):
     p.add_argument("--work", type=pathlib.Path, required=True)
     p.add_argument("--root", type=pathlib.Path, required=True)
     p.add_argument("--envoy", type=pathlib.Path, required=True)
+    p.add_argument("--old", type=pathlib.Path, help="the programs of an earlier commit, to measure beside these")
     p.add_argument("--rounds", type=int, default=rounds)
     p.add_argument("--seconds", type=int, default=1)
     p.add_argument("--out", type=pathlib.Path, default=ROOT / f"build/bench/gateway-{name}.md")

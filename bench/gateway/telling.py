@@ -52,10 +52,13 @@ def measure(o, servers, bus, collector):
         candidates.append(Candidate(title, server))
     for c in candidates:
         c.load(tokens, 1)
+        c.begin_accounting()
     for _ in range(o.rounds):
         for c in candidates:
             c.round(tokens, o.seconds)
     time.sleep(6)  # more than usage waits
+    for c in candidates:
+        c.add_deferred_cpu()
     usage = [counter(ports["usage"], "gateway_usage_requests_total", r) for r in ("published", "lost")]
     spans = [counter(ports["spans of every call"], "gateway_spans_total", r) for r in ("exported", "dropped")]
     return "\n".join([
