@@ -72,6 +72,9 @@ static struct json *kaniko_arguments(struct arena *a, const struct job *j)
 	json_add_str(a, args, "--digest-file=/dev/termination-log");
 	/* Detect changed files by name, size and time instead of hashing them. */
 	json_add_str(a, args, "--snapshot-mode=redo");
+	/* kind puts this file into every container and makes it undeletable, so Kaniko would fail
+	 * whenever it clears its file system. */
+	json_add_str(a, args, "--ignore-path=/product_uuid");
 	/* If Kaniko compiles the documents, it gets the expected hashes as build arguments. */
 	if (!j->recipe)
 		json_foreach (hash, expected_hashes(a, j->request))

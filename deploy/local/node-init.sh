@@ -22,6 +22,10 @@ cat >"$home/cni/10-pods.conflist" <<JSON
 	{"type": "portmap", "capabilities": {"portMappings": true}}]}
 JSON
 
+# A test can provide the OCI specification from which all containers start, to imitate the nodes of other clusters.
+runtime_spec=$STATE/runtime-spec.json
+[[ -f $runtime_spec ]] || runtime_spec=
+
 # Without CAP_SYS_RESOURCE no oom score can be lowered, and every pod would fail.
 cat >"$home/containerd.toml" <<TOML
 version = 2
@@ -35,6 +39,9 @@ disabled_plugins = ["io.containerd.snapshotter.v1.btrfs", "io.containerd.snapsho
 [plugins."io.containerd.grpc.v1.cri"]
   sandbox_image = "$(image_of pause)"
   restrict_oom_score_adj = true
+[plugins."io.containerd.grpc.v1.cri".containerd.runtimes.runc]
+  runtime_type = "io.containerd.runc.v2"
+  base_runtime_spec = "$runtime_spec"
 [plugins."io.containerd.grpc.v1.cri".cni]
   bin_dir = "/usr/lib/cni"
   conf_dir = "$home/cni"

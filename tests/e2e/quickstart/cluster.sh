@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # cluster.sh: starts the local cluster as bare as kind. It has two nodes, DNS, storage and NetworkPolicies, but no load balancer,
-# no metrics-server, no registry and no settings for one.
+# no metrics-server, no registry and no settings for one. Its containers have the mounts of kind.
 #
 # The nodes cannot reach the public image of the registry, so they get one that is made from Debian's build of the same program.
 set -euo pipefail
@@ -46,6 +46,15 @@ volumes_add() {
 	done
 }
 
+runtime_spec_write() {
+	mkdir -p "$STATE"
+	ctr oci spec | jq --arg hook "$REPO/tests/e2e/quickstart/kind-hook.sh" --argjson files "$(ulimit -Hn)" '
+		.hooks.createContainer = [{path: $hook}]
+		| .process.rlimits = [{type: "RLIMIT_NOFILE", soft: 1024, hard: $files}] # as in containerd 2
+	' >"$STATE/runtime-spec.json"
+}
+
+runtime_spec_write
 NODES=2 deploy/local/up.sh
 deploy/local/addons.sh storage dns policies
 volumes_add

@@ -72,14 +72,22 @@ now "the portal opens at the printed address" curl -sSfk https://localhost:9443/
 within 60 "the printed password leads to a token of the portal, which the API accepts" portal_token_works
 kill "$gateway_forward" "$forward"
 
+# ---- the containers ----
+
+# processes_of KUBECTL-ARGUMENT…: prints the folders in /proc of all processes of the selected pods.
+processes_of() {
+	kubectl get pods "$@" -o json | jq -r '.items[].status.containerStatuses[].containerID | sub(".*//"; "")' >"$TMP/containers"
+	{ grep -lsFf "$TMP/containers" /proc/[0-9]*/cgroup || true; } | sed 's|/cgroup||'
+}
+backend_process=$(processes_of -n $NS -l app=products | sed -n 1p)
+same "containers have the three mounts of kind" 3 "$(grep -c ' /product_' "$backend_process/mountinfo")"
+
 # ---- the trial registry ----
 
 registry_ip=$(kubectl get -n apim-trial-registry service/registry -o 'jsonpath={.spec.clusterIP}')
 upload_status() { # NETWORK-NAMESPACE ADDRESS
 	nsenter --net="$1" curl -s --max-time 5 -o /dev/null -w '%{http_code}' -d '' "http://$2/v2/apim/gateway/blobs/uploads/" || true
 }
-backend_id=$(k get pods -l app=products -o 'jsonpath={.items[0].status.containerStatuses[0].containerID}')
-backend_process=$({ grep -ls "${backend_id#*//}" /proc/[0-9]*/cgroup || true; } | sed -n '1s|/cgroup||p')
 same "a node cannot push through its mirror" 405 "$(upload_status "/run/netns/${NETNS_PREFIX}2" 127.0.0.1:5095)"
 same "a pod cannot push to the read-only port" 405 "$(upload_status "$backend_process/ns/net" "$registry_ip:5001")"
 same "and does not reach the writable port" 000 "$(upload_status "$backend_process/ns/net" "$registry_ip:5000")"
