@@ -4,6 +4,7 @@ recipe_samples() {
 	local sample=$REPO/deploy/samples/backend file
 	rootfs_nginx "$1"
 	rootfs_file "$1" "$sample/nginx.conf" /etc/nginx/nginx.conf
+	rootfs_file "$1" "$sample/ipv6.conf" /etc/sample/ipv6.conf
 	while IFS= read -r file; do
 		rootfs_file "$1" "$file" "/srv/${file#"$sample/data/"}"
 	done < <(find "$sample/data" -name '*.json' | sort)

@@ -81,6 +81,9 @@ processes_of() {
 }
 backend_process=$(processes_of -n $NS -l app=products | sed -n 1p)
 same "containers have the three mounts of kind" 3 "$(grep -c ' /product_' "$backend_process/mountinfo")"
+if [[ -d /proc/sys/net/ipv6 ]]; then
+	now "the sample's backend answers over IPv6" nsenter --net="$backend_process/ns/net" curl -fsS --noproxy '*' 'http://[::1]:8080/health'
+fi
 
 # ---- the trial registry ----
 
