@@ -84,6 +84,13 @@ same "containers have the three mounts of kind" 3 "$(grep -c ' /product_' "$back
 if [[ -d /proc/sys/net/ipv6 ]]; then
 	now "the sample's backend answers over IPv6" nsenter --net="$backend_process/ns/net" curl -fsS --noproxy '*' 'http://[::1]:8080/health'
 fi
+portal_file_limits() {
+	local process
+	for process in $(processes_of -n wso2); do
+		! grep -q 'nginx: worker' "$process/cmdline" || awk '/open files/ { print $4 }' "$process/limits"
+	done | sort -u
+}
+same "the portal's workers can open enough files for their connections" 8192 "$(portal_file_limits)"
 
 # ---- the trial registry ----
 
