@@ -205,12 +205,21 @@ packages_find() {
 digest_of() { sed -n "s/^$1: //p" "$images/digests.yaml"; } # IMAGE
 blob_path() { printf '%s\n' "$images/blobs/sha256/${1#sha256:}"; } # DIGEST
 
-cluster_check() {
-	version_is_at_least "$server_version" 1 27 || fail "the cluster runs Kubernetes $server_version: use one with 1.27 or later"
-	found=$(kube get storageclasses --no-headers --ignore-not-found)
+storage_check() {
+	found=$(kube get storageclasses --sort-by .metadata.creationTimestamp --no-headers --ignore-not-found)
 	echo "$found" | grep -qF '(default)' || fail "the cluster has no default StorageClass, which the operator needs for its volumes.
 On MicroK8s, run microk8s enable hostpath-storage. Elsewhere, install a provisioner if there is none, and run
   kubectl annotate --overwrite storageclass NAME storageclass.kubernetes.io/is-default-class=true"
+	# If several classes are the default, Kubernetes uses the newest.
+	provisioner=$(echo "$found" | awk '$2 == "(default)" { print $3 }' | tail -n 1)
+	[ "$provisioner" != k8s.io/minikube-hostpath ] || [ "$(kube get nodes -o name | grep -c .)" -le 1 ] ||
+		fail "this minikube has several nodes, but its default StorageClass creates writable volumes only on the first.
+Use a cluster with one node, or run minikube addons enable storage-provisioner-rancher."
+}
+
+cluster_check() {
+	version_is_at_least "$server_version" 1 27 || fail "the cluster runs Kubernetes $server_version: use one with 1.27 or later"
+	storage_check
 	index=$(blob_path "$(digest_of operator)")
 	found=$(kube get nodes -o 'jsonpath={.items[*].status.nodeInfo.architecture}')
 	for architecture in $found; do

@@ -58,6 +58,24 @@ test_a_cluster_needs_a_default_storage_class() {
 	refuses 'microk8s enable hostpath-storage' --yes
 }
 
+test_the_volumes_of_minikube_need_a_single_node() {
+	trap 'kubectl delete storageclass/standard node/first node/second; default_class_set true' EXIT
+	default_class_set false
+	kubectl create -f - <<-END
+		apiVersion: storage.k8s.io/v1
+		kind: StorageClass
+		metadata: {name: standard, annotations: {storageclass.kubernetes.io/is-default-class: "true"}}
+		provisioner: k8s.io/minikube-hostpath
+	END
+	kubectl create -f - <<<'{apiVersion: v1, kind: Node, metadata: {name: first}}'
+	refuses 'add --yes' </dev/null
+	kubectl create -f - <<<'{apiVersion: v1, kind: Node, metadata: {name: second}}'
+	refuses 'this minikube has several nodes' </dev/null
+	kubectl annotate storageclass standard storageclass.kubernetes.io/is-default-class-
+	default_class_set true
+	refuses 'add --yes' </dev/null
+}
+
 test_the_images_must_fit_the_nodes() {
 	trap 'kubectl delete node mac' EXIT
 	kubectl create -f - <<<'{apiVersion: v1, kind: Node, metadata: {name: mac}, status: {nodeInfo: {architecture: arm64}}}'
