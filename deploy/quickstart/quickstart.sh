@@ -22,6 +22,7 @@ TRIAL_ADDRESS=http://registry.$REGISTRY_NAMESPACE.svc:5000/apim
 MIRROR_ADDRESS=127.0.0.1:5095/apim
 SAMPLE_PATH=/store/v1.0.0/products
 TIMEOUT=5m
+PULL_SECONDS=60
 
 registry_image=docker.io/library/registry:2.8.3@sha256:a3d8aaa63ed8681a604f1dea0aa03f100d5895b6a58ace528858a7b332415373
 action=trial_install confirmed=false registry='' node_address='' push_address='' forward_pid=''
@@ -304,6 +305,60 @@ trial_registry_start() {
 	rollout_wait $REGISTRY_NAMESPACE daemonset/mirror "check that every node is ready and has ${MIRROR_ADDRESS%/*} free, or use --registry"
 }
 
+# ---- a test pull ----
+
+pull_pod_delete() { quietly kube -n $NAMESPACE delete pod/pull-test --ignore-not-found; }
+
+pull_pod_create() {
+	quietly kube -n $NAMESPACE create -f - <<-END
+		apiVersion: v1
+		kind: Pod
+		metadata: {name: pull-test}
+		spec:
+		  restartPolicy: Never
+		  terminationGracePeriodSeconds: 0
+		  automountServiceAccountToken: false
+		  nodeSelector: {kubernetes.io/os: linux}
+		  containers: [{name: nginx, image: "$pull_address/products@$(digest_of products)", imagePullPolicy: Always, args: [-v]}]
+	END
+}
+
+# Fails only if a node reports a failed pull. A pod that is refused or slow proves nothing, and is left to the later steps to explain.
+pull_try() {
+	pull_pod_delete && pull_pod_create || return 0
+	seconds=0
+	while [ $seconds -lt $PULL_SECONDS ]; do
+		found=$(kube -n $NAMESPACE get pod/pull-test -o 'jsonpath={.status.phase} {..waiting.reason}: {..waiting.message}') || return 0
+		case $found in
+		*ErrImagePull* | *ImagePullBackOff* | *RegistryUnavailable*) printf '%s\n' "${found#* }" && return 1 ;;
+		Pending*) sleep 1 ;;
+		*) return 0 ;;
+		esac
+		seconds=$((seconds + 1))
+	done
+}
+
+pull_remedy() {
+	if kube get node desktop-control-plane >/dev/null 2>&1; then
+		echo "In kind mode, Docker Desktop sends pulls through its own mirror, which may not reach this registry."
+		echo "Choose kubeadm in Docker Desktop's Kubernetes settings, or create a cluster with kind, k3d or minikube."
+	elif $uses_trial_registry; then
+		echo "Allow that address without TLS in the nodes' container runtime, or name another registry with --registry."
+	else
+		echo "Give the address at which the nodes reach the registry with --node-address."
+	fi
+}
+
+pull_check() {
+	echo "Checking that a node can pull the images"
+	can_pull=true
+	retry 3 pull_try || can_pull=false
+	pull_pod_delete
+	$can_pull || fail "a node could not pull from $pull_address.
+$(pull_remedy)
+To remove the trial from this cluster, run $(shell_quote "$0") --uninstall"
+}
+
 # ---- the operator and the sample ----
 
 # The sample token is public, so no Service may be reachable from outside the cluster.
@@ -317,7 +372,6 @@ values_write() { # REGISTRY-NAMESPACE
 
 operator_install() {
 	echo "Installing the operator"
-	namespace_create $NAMESPACE baseline
 	quietly helm_run upgrade --install apim "$chart" --reset-then-reuse-values --values - <"$work/values.yaml" ||
 		fail "Helm failed: correct the error above and run this script again, or start over with --uninstall"
 	remedy="check that the nodes have free CPU and can pull from $pull_address (docs/how-to/troubleshoot.md)"
@@ -411,9 +465,6 @@ plan_print() {
 	if $uses_trial_registry; then
 		echo "  - a registry, in the namespace $REGISTRY_NAMESPACE"
 		echo "That registry is for trials only: where NetworkPolicies are not enforced, any pod can push to it."
-		if kube get node desktop-control-plane >/dev/null 2>&1; then
-			echo "Docker Desktop's kind mode may be unable to pull from it. If so, use its kubeadm mode, kind or k3d."
-		fi
 	else
 		echo "The images are pushed to $push_origin$push_prefix."
 	fi
@@ -438,12 +489,15 @@ trial_install() {
 	confirm
 	echo
 
+	# The namespace comes first, so that it has its ServiceAccount before the test pull needs it.
+	namespace_create $NAMESPACE baseline
 	if $uses_trial_registry; then
 		trial_registry_start
 	else
 		echo "Pushing the images"
 		images_push || fail "the images were not pushed to $push_origin$push_prefix: check that the registry allows pushes without a password"
 	fi
+	pull_check
 	operator_install
 	sample_install
 	sample_show "with the sample token" 200 -H "Authorization: Bearer $token"

@@ -128,6 +128,12 @@ now "apart from the user's own document" kubectl get -n default configmap/elsewh
 
 deploy/local/registry.sh start >/dev/null
 mv "$STATE/certs.d/$LOCAL_REGISTRY" "$STATE/certs.d/localhost:5001"
-now "quickstart.sh uses the cluster's own registry" quickstart dist --yes \
-	--registry "http://$LOCAL_REGISTRY/apim" --node-address localhost:5001/apim --push-address "http://$LOCAL_REGISTRY/apim"
+with_node_address() { quickstart dist --yes --registry "http://$LOCAL_REGISTRY/apim" --push-address "http://$LOCAL_REGISTRY/apim" --node-address "$1"; }
+failed_pull_names() { ! with_node_address localhost:5002/apim && grep 'connection refused' "$TMP/said" && grep -F -e "$1" "$TMP/said"; } # REMEDY
+
+now "a wrong address stops the script with the node's error" failed_pull_names 'with --node-address'
+now "before the operator is installed" gone namespace/wso2-system
+kubectl create -f - >/dev/null <<<'{apiVersion: v1, kind: Node, metadata: {name: desktop-control-plane}}'
+now "on Docker Desktop, a failed pull names the alternatives" failed_pull_names 'Choose kubeadm'
+now "if the pull works, quickstart.sh uses the cluster's own registry" with_node_address localhost:5001/apim
 now "and starts no other" gone namespace/apim-trial-registry
