@@ -370,10 +370,23 @@ values_write() { # REGISTRY-NAMESPACE
 	END
 }
 
+# Early releases of Kubernetes 1.35 never update a StatefulSet's pod that is not ready, so a second run could not repair NATS.
+broken_bus_pods_delete() {
+	generation=$(kube -n wso2-system get statefulset/nats -o 'jsonpath={.metadata.generation}')
+	quietly kube -n wso2-system wait statefulset/nats --for "jsonpath={.status.observedGeneration}=$generation" --timeout $TIMEOUT
+	revision=$(kube -n wso2-system get statefulset/nats -o 'jsonpath={.status.updateRevision}')
+	found=$(kube -n wso2-system get pods -l "app.kubernetes.io/name=nats,controller-revision-hash!=$revision" \
+		-o 'jsonpath={range .items[*]}{.metadata.name} {.status.conditions[?(@.type=="Ready")].status}{"\n"}{end}')
+	for pod in $(echo "$found" | awk '$2 != "True" { print $1 }'); do
+		quietly kube -n wso2-system delete "pod/$pod" --ignore-not-found --wait=false
+	done
+}
+
 operator_install() {
 	echo "Installing the operator"
 	quietly helm_run upgrade --install apim "$chart" --reset-then-reuse-values --values - <"$work/values.yaml" ||
 		fail "Helm failed: correct the error above and run this script again, or start over with --uninstall"
+	broken_bus_pods_delete
 	remedy="check that the nodes have free CPU and can pull from $pull_address (docs/how-to/troubleshoot.md)"
 	rollout_wait wso2-system statefulsets,deployments "$remedy"
 	rollout_wait wso2 deployments "$remedy"
@@ -411,7 +424,7 @@ sample_install() {
 	echo "Building and starting the gateway of the sample API"
 	token=$(tr -d '\r\n' <"$images/sample/sample-token.jwt")
 	sample_print | quietly kube -n $NAMESPACE apply -f -
-	rollout_wait $NAMESPACE deployment/products-deployment "check that the nodes can pull from $pull_address"
+	rollout_wait $NAMESPACE deployment/products-deployment "correct the problem that the events above show"
 	if quietly kube -n $NAMESPACE wait --for condition=Ready api.wso2.com/online-store --timeout $TIMEOUT; then return; fi
 	kube -n $NAMESPACE get api.wso2.com/online-store >&2
 	fail "the sample API is not ready: look up its problem in docs/how-to/troubleshoot.md, and run this script again"

@@ -137,3 +137,13 @@ kubectl create -f - >/dev/null <<<'{apiVersion: v1, kind: Node, metadata: {name:
 now "on Docker Desktop, a failed pull names the alternatives" failed_pull_names 'Choose kubeadm'
 now "if the pull works, quickstart.sh uses the cluster's own registry" with_node_address localhost:5001/apim
 now "and starts no other" gone namespace/apim-trial-registry
+
+# ---- a broken pod of NATS that Kubernetes does not replace ----
+
+# With a partition, the controller leaves the pod alone, as that of Kubernetes 1.35.0 does.
+bus_patch() { ks patch statefulset/nats -p "{\"spec\": $1}" >/dev/null; }
+bus_is_unschedulable() { ks get pod/nats-0 -o 'jsonpath={.spec.nodeSelector.missing}' | grep label; }
+bus_patch '{"template": {"spec": {"nodeSelector": {"missing": "label"}}}}'
+quietly_within 120 "the pod of NATS is broken" bus_is_unschedulable
+bus_patch '{"template": {"spec": {"nodeSelector": {"missing": null}}}, "updateStrategy": {"rollingUpdate": {"partition": 1}}}'
+now "another run replaces a broken, outdated pod of NATS" with_node_address localhost:5001/apim
