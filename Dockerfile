@@ -23,6 +23,8 @@ RUN /deploy/local/apt.sh --gateway ccache golang-go npm
 ARG ARCHITECTURES=""
 COPY deploy/dist/lib.sh deploy/dist/tools.sh /deploy/dist/
 RUN ARCHITECTURES="${ARCHITECTURES:-$(dpkg --print-architecture)}" /deploy/dist/tools.sh
+# Without a limit, one process of Go's compiler grows to 1.5 GiB, and Docker's virtual machine often has little memory.
+ENV GOMEMLIMIT=800MiB
 
 FROM packages AS build
 ARG ARCHITECTURES=""
