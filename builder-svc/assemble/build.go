@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -26,6 +27,15 @@ type printedError string
 
 func (e printedError) Error() string { return string(e) }
 
+// plainCopy matches the Dockerfile that builder-svc writes. An administrator can name another one in kanikoArguments.
+var plainCopy = regexp.MustCompile(`^FROM \S+\nCOPY --chown=0:0 \S+ \S+\n$`)
+
+// needsBaseFiles reports whether the executor must unpack the runtime image to run the Dockerfile.
+func needsBaseFiles(o order) bool {
+	dockerfile, err := os.ReadFile(o.options.DockerfilePath)
+	return err != nil || !plainCopy.Match(dockerfile)
+}
+
 // execute has Kaniko build and push one image. The context gets a copy of the file, which the first stage cannot change.
 func execute(o order, flags []string) (v1.Hash, error) {
 	if err := os.MkdirAll(o.options.SrcContext, 0o755); err != nil {
@@ -36,6 +46,10 @@ func execute(o order, flags []string) (v1.Hash, error) {
 	}
 	executor := exec.Command(executorPath, slices.Concat(flags, []string{"--digest-file=" + executorDigest})...)
 	executor.Dir = "/" // --cleanup deletes the working directory
+	if !needsBaseFiles(o) {
+		// kaniko.patch adds the first variable. Without the second, the executor would still download the layers.
+		executor.Env = append(os.Environ(), "KANIKO_SKIP_UNPACK=true", "FF_KANIKO_SHARED_BASE_CACHE=false")
+	}
 	var log strings.Builder
 	executor.Stdin, executor.Stdout, executor.Stderr = os.Stdin, os.Stdout, io.MultiWriter(os.Stderr, &log)
 	if err := executor.Run(); executor.ProcessState.ExitCode() > 0 {
@@ -65,7 +79,11 @@ func platformTag(image string, platform *v1.Platform) string {
 func executeFor(o order, platform *v1.Platform) (v1.Image, error) {
 	destination := platformTag(o.options.Destinations[0], platform)
 	flags := slices.DeleteFunc(slices.Clone(o.flags), func(flag string) bool { return strings.HasPrefix(flag, destinationFlag) })
-	digest, err := execute(o, append(flags, destinationFlag+destination, "--custom-platform="+platform.String(), "--cleanup"))
+	flags = append(flags, destinationFlag+destination, "--custom-platform="+platform.String())
+	if needsBaseFiles(o) {
+		flags = append(flags, "--cleanup") // the next platform must not see this one's files
+	}
+	digest, err := execute(o, flags)
 	if err != nil {
 		digest, err = keepImmutable(o, destination, err)
 	}

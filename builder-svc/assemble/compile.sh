@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # compile.sh DIR: builds the programs of the build image, executor and assemble, into DIR.
+# With UNPATCHED=1, it leaves out kaniko.patch, so that a test can compare the two executors.
 set -euo pipefail
 dir=$(readlink -m "${1:?usage: compile.sh DIR}")
 cd "$(dirname "$(readlink -f "$0")")"
@@ -16,6 +17,7 @@ trap 'rm -rf "$work"' EXIT
 go mod download $kaniko # without it, Go names no folder
 cp -r --no-preserve=mode "$(go list -m -f '{{.Dir}}' $kaniko)" "$work/kaniko"
 rm "$work"/kaniko/pkg/buildcontext/{gcs,s3,azureblob}.go
+[[ -n ${UNPATCHED:-} ]] || git -C "$work/kaniko" --git-dir=/dev/null apply <kaniko.patch # fails unless every hunk matches exactly
 cp -r . "$work/assemble"
 cd "$work/assemble"
 go mod edit -replace=$kaniko=../kaniko # a relative path, because the program records it
