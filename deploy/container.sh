@@ -25,8 +25,15 @@ engine=${ENGINE:-$(command -v docker || command -v podman)} || fail "neither doc
 terminal=false
 [ ! -t 0 ] || terminal=true
 
-# The pinned tools of tests and releases are programs for amd64, and all targets share one build folder.
-build_options='--platform linux/amd64' run_options='--platform linux/amd64'
+# The pinned tools of tests and releases are programs for amd64. The other targets run natively on arm64, where they need their own
+# image and cache.
+case $1/$(uname -m | sed s/aarch64/arm64/) in
+try/arm64 | dist/arm64 | dist-images/arm64) platform=linux/arm64 suffix=-arm64 ;;
+*) platform=linux/amd64 suffix='' ;;
+esac
+build_options="--platform $platform" run_options="--platform $platform"
+# The packages have a build folder for each architecture, but try would share one with the tests.
+[ "$1/$platform" != try/linux/arm64 ] || run_options="$run_options --env BUILD=build/native"
 export ARCHITECTURES="${ARCHITECTURES:-amd64 arm64}"
 for name in ARCHITECTURES DEBIAN_MIRROR DEBIAN_SECURITY_MIRROR EXTRA_CA_CERTS http_proxy https_proxy no_proxy HTTP_PROXY HTTPS_PROXY NO_PROXY; do
 	printenv "$name" >/dev/null || continue
@@ -54,7 +61,7 @@ fi
 cd "$(dirname "$0")/.."
 mkdir -p build # otherwise root would own it
 # shellcheck disable=SC2086 # several words
-"$engine" build $build_options --network host --target "$stage" --tag "apim-$stage" .
+"$engine" build $build_options --network host --target "$stage" --tag "apim-$stage$suffix" .
 # shellcheck disable=SC2086 # several words
 exec "$engine" run $run_options --rm --init --interactive=$terminal --tty=$terminal --privileged=$privileged --network "$network" \
-	--security-opt label=disable --volume "$PWD:/src" --volume apim-cache:/root "apim-$stage" sh -c "$command" make "$@"
+	--security-opt label=disable --volume "$PWD:/src" --volume "apim-cache$suffix:/root" "apim-$stage$suffix" sh -c "$command" make "$@"

@@ -23,6 +23,17 @@ call() { bash -c "$(grep -m 1 '^  curl ' "$work/try.log") -sS --noproxy 127.0.0.
 is_silent() { ! call; }
 plans_one_architecture() { ARCHITECTURES=amd64 deploy/container.sh dist --dry-run | grep 'for arch in amd64;'; }
 
+# uses_platform MACHINE TARGET PLATFORM: on that kind of machine, the script builds and runs the image for that platform.
+uses_platform() {
+	mkdir -p "$work/bin"
+	printf '#!/bin/sh\necho %s\n' "$1" >"$work/bin/uname"
+	chmod +x "$work/bin/uname"
+	[[ $(PATH=$work/bin:$PATH ENGINE=/bin/echo deploy/container.sh "$2" | grep -c -e "--platform $3 ") == 2 ]]
+}
+check "try needs no emulator on Linux for arm64" uses_platform aarch64 try linux/arm64
+check "dist needs no emulator on a Mac" uses_platform arm64 dist linux/arm64
+check "the tests keep the architecture of their tools" uses_platform aarch64 unit linux/amd64
+
 # Like Docker Desktop, slirp4netns makes only published ports reachable.
 for network in '' slirp4netns; do
 	rm -f "$work/try.log"
