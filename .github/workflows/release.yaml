@@ -8,12 +8,14 @@ permissions:
 jobs:
   test:
     uses: ./.github/workflows/test.yaml
+  quickstart:
+    uses: ./.github/workflows/quickstart.yaml
   packages:
     uses: ./.github/workflows/make.yaml
     with:
       targets: '["test FULL=upgrade", "test FULL=helm", "test FULL=images"]'
   release:
-    needs: [test, packages]
+    needs: [test, quickstart, packages]
     permissions:
       contents: write
       packages: write
