@@ -184,7 +184,7 @@ class Speed(Bench):
         self.splits[builder] = {what: statistics.mean(s.get(what, 0) for s in splits) for what in splits[0]}
 
     def kaniko(self) -> None:
-        self.one_by_one("kaniko", 2.5)
+        self.one_by_one("kaniko", 1.7)
 
     def append(self) -> None:
         self.one_by_one("append", 1.8)
