@@ -28,6 +28,7 @@
 #   envoy-gateway  a controller of the Gateway API, and its chart: from its Go module
 #   cert-manager  its controllers for certificates and CA issuers, and its CRDs: from its Go module
 #   kube-router  enforces NetworkPolicies in the local cluster: from its Go module
+#   unpatched-kaniko  Kaniko's executor without our patch, which a test compares with ours: from its Go module
 #   traefik   a controller and proxy of the Gateway API: from conda-forge
 #   gateway-api  the standard CRDs of the Gateway API: from its Go module
 #   streams   grpcio and websockets, for tests/e2e/streams.py: from PyPI
@@ -125,6 +126,8 @@ install_keycloak() { # FOLDER
 	sh "$1/bin/kc.sh" build "${KEYCLOAK_BUILD[@]}"
 	rm -rf "$file" "$1.download"
 }
+
+install_unpatched-kaniko() { UNPATCHED=1 "$(shipped_module_of kaniko)/compile.sh" "$1"; }
 
 install_from_pypi() { # FOLDER PACKAGE...
 	python3 -c 'import ensurepip' 2>/dev/null || "$here/apt.sh" --gateway python3-venv
@@ -329,6 +332,10 @@ for name in "${names[@]}"; do
 	kube-router)
 		program ipset ipset
 		key=$(key_of "$KUBE_ROUTER_SUM")
+		;;
+	unpatched-kaniko)
+		"$here/go.sh"
+		key=$(key_of "$(cat "$(shipped_module_of kaniko)"/{go.mod,compile.sh})")
 		;;
 	*)
 		echo "counterparts: no such program: $name (there are: $(sed -n 's/^#   \([a-z-]*\) .*/\1/p' "$0" | xargs))" >&2

@@ -5,6 +5,7 @@
 set -uo pipefail
 APISERVER=none # no server is needed
 "$(dirname "$0")/../../../deploy/local/build.sh" kaniko >&2 || exit 1 # before shell.sh hides the caches in HOME
+"$(dirname "$0")/../../../deploy/local/counterparts.sh" unpatched-kaniko >&2 || exit 1
 # shellcheck source=tests/integration/support/shell.sh
 . "$(dirname "$0")/../support/shell.sh"
 # shellcheck source=tests/integration/support/services.sh
@@ -53,12 +54,60 @@ test_each_architecture_is_built_and_the_index_is_reproducible() {
 	for arch in amd64 arm64; do
 		inspect shop:1 --override-arch "$arch" >"$TMP/image"
 		same "$digest $arch a, \"b\"" "$(jq -r '"\(.Digest) \(.Architecture) \(.Labels.title)"' "$TMP/image")"
-		same "$(inspect "gateway:$arch" | jq '.Layers[0]')" "$(jq '.Layers[0]' "$TMP/image")"
-		same documents "$(curl -fsS "http://$registry/v2/shop/blobs/$(jq -r '.Layers[1]' "$TMP/image")" | tar -xzO)"
+		same "$(inspect "gateway:$arch" | jq .Layers)" "$(jq '.Layers[:-1]' "$TMP/image")"
+		same documents "$(curl -fsS "http://$registry/v2/shop/blobs/$(jq -r '.Layers[-1]' "$TMP/image")" | tar -xzO)"
 	done
 	root_prepare both
 	build "bank:$(printf 'x%.0s' {1..128})" --label='title=a, "b"' # the longest tag
 	same "$digest" "$(<"$root/kaniko/result")"
+}
+
+# digests_agree BASE-TAG DESTINATION-REGISTRY [FLAG...]: the patched executor pushes a complete image with the digest of the unpatched one.
+digests_agree() {
+	local digest repository=compared-$SRANDOM
+	root_prepare "$1"
+	registry=$2 build "$repository:patched" "${@:3}"
+	test ! -e "$root/etc/passwd"
+	digest=$(<"$root/kaniko/result")
+	skopeo copy -q --all --src-tls-verify=false "docker://$2/$repository@$digest" "dir:$root/pulled"
+	root_prepare "$1"
+	cp "$TREE/build/tools/unpatched-kaniko/executor" "$root/kaniko/executor"
+	registry=$2 build "$repository:unpatched" --cleanup "${@:3}" 2>&1 | tee "$TMP/log"
+	fails grep 'Skipping unpacking' "$TMP/log"
+	same "$(<"$root/kaniko/result")" "$digest"
+}
+
+test_the_patch_keeps_the_digest_of_every_kind_of_base() {
+	local kind
+	skopeo copy -q --{src,dest}-tls-verify=false --format v2s2 "docker://$registry/gateway:"{amd64,docker}
+	for kind in amd64 both docker; do digests_agree "$kind" "$registry" --label=title=Shop; done
+}
+
+test_the_patch_keeps_the_digest_if_the_base_is_in_another_registry() {
+	eventually curl -fs "http://$other/v2/"
+	digests_agree both "$other"
+}
+
+test_the_patch_keeps_the_digest_with_an_administrators_options() {
+	local flag
+	for flag in --single-snapshot --compression=zstd --image-format=docker; do digests_agree both "$registry" "$flag"; done
+	FF_KANIKO_REPRODUCIBLE_PRESERVE_BASE_LAYERS=false digests_agree amd64 "$registry"
+}
+
+test_the_layers_of_the_base_are_not_read() {
+	local layer
+	base_push unread
+	layer=$(inspect gateway:unread | jq -r '.Layers[-1] | ltrimstr("sha256:")')
+	shred --exact "$TMP/registry/docker/registry/v2/blobs/sha256/${layer:0:2}/$layer/data"
+	root_prepare unread
+	build unread:1
+}
+
+test_another_dockerfile_gets_the_files_of_the_base() {
+	root_prepare both
+	echo 'COPY --chown=apim:0 bundle /owned' >>"$root/kaniko/recipe" # only the base knows this user
+	build owned:1
+	test ! -e "$root/amd64"
 }
 
 test_with_the_images_variables_a_login_holds_for_its_whole_registry() {
@@ -125,9 +174,12 @@ test_only_a_regular_file_reaches_kaniko() {
 
 # base_push ARCHITECTURE: prints its entry of an index.
 base_push() {
-	touch "$TMP/$1"
-	tar -C "$TMP" --owner=0 --group=0 -czf "$TMP/base.tar.gz" "$1"
-	eventually skopeo copy -q --dest-tls-verify=false "tarball:$TMP/base.tar.gz" "docker://$registry/gateway:$1" >&2 || return
+	install -d -m 755 "$TMP"/base/etc{,/gateway}
+	echo 'apim:x:0:0::/:/sbin/nologin' >"$TMP/base/etc/passwd"
+	touch "$TMP/base/$1"
+	tar -C "$TMP/base" --owner=0 --group=0 -czf "$TMP/etc.tar.gz" etc
+	tar -C "$TMP/base" --owner=0 --group=0 -czf "$TMP/base.tar.gz" "$1"
+	eventually skopeo copy -q --dest-tls-verify=false "tarball:$TMP/etc.tar.gz:$TMP/base.tar.gz" "docker://$registry/gateway:$1" >&2 || return
 	inspect "gateway:$1" --raw >"$TMP/manifest"
 	jq -n --arg architecture "$1" --arg digest "$(skopeo manifest-digest "$TMP/manifest")" --argjson size "$(wc -c <"$TMP/manifest")" \
 		'{mediaType: "application/vnd.oci.image.manifest.v1+json", $digest, $size, platform: {os: "linux", $architecture}}'
@@ -136,6 +188,9 @@ base_push() {
 registry=127.0.0.1:$(free_port)
 printf '%s\n' 'version: 0.1' 'log: {level: error}' "storage: {filesystem: {rootdirectory: $TMP/registry}}" "http: {addr: '$registry'}" >"$TMP/registry.yml"
 start registry docker-registry serve "$TMP/registry.yml"
+other=127.0.0.1:$(free_port)
+sed "s/$registry/$other/; s|$TMP/registry|$TMP/other|" "$TMP/registry.yml" >"$TMP/other.yml"
+start other docker-registry serve "$TMP/other.yml"
 locked=127.0.0.1:$(free_port)
 htpasswd -Bbn user right >"$TMP/passwords"
 { sed "s/$registry/$locked/" "$TMP/registry.yml" && echo "auth: {htpasswd: {realm: test, path: $TMP/passwords}}"; } >"$TMP/locked.yml"
