@@ -13,7 +13,8 @@ within 30 "and answers" request 200 store /store/1.0.0/products
 kubectl logs -n wso2-builds "job/$NS.store-kaniko" -c storegen-container >"$TMP/log"
 sed 's/^/# /' "$TMP/log"
 now "Kaniko's log has the stage" grep -F "Building stage '$(image gateway)'" "$TMP/log"
-now "its COPY" grep -E 'Unpacking rootfs as cmd COPY .* /etc/gateway/documents.jsonl' "$TMP/log"
+now "its COPY" grep -E 'COPY .* /etc/gateway/documents.jsonl' "$TMP/log"
+now "for which it does not unpack the runtime image" grep -F 'Skipping unpacking' "$TMP/log"
 running=$(k get pods -l app=store -o jsonpath='{.items[0].spec.containers[0].image}')
 now "and the push of the image that runs" grep -E "Pushed .*/$NS.store@${running#*@}" "$TMP/log"
 now "the build's test gateway ended without an alert of nginx" lacks '\[alert\]' kubectl logs -n wso2-builds "job/$NS.store-kaniko" -c compile
