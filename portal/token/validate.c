@@ -209,6 +209,11 @@ static void reply(struct txn *t, const struct soap_response *result)
 	web_reply_header(t->arena, &t->response, "Cache-Control", "no-store");
 }
 
+static bool is_to_joined_import(const struct subscribed *s)
+{
+	return s->api->join == JOIN_DONE && str_eq(s->subscription->api, s->api->record->id);
+}
+
 /* Returns the token's introspection response, with the present state of those subscriptions. */
 static const char *introspection_text(
 	struct arena *a, const struct json *claims, const struct vec *subscriptions)
@@ -219,6 +224,9 @@ static const char *introspection_text(
 	vec_foreach (const struct subscribed *, s, subscriptions) {
 		struct json *item = json_dup(a, claim_item_find(claims, s->api));
 
+		/* An item without a gateway was issued for an import, and not for its namesakes. */
+		if (!json_get(item, "gateway") && s->api->gateway && !is_to_joined_import(s))
+			continue;
 		json_set_str(a, item, "subscriptionTier", s->subscription->policy);
 		json_set_str(a, item, "gateway", s->api->gateway);
 		json_add(items, item);
