@@ -175,6 +175,8 @@ class Model:
         subscription = application.subscription(entry)
         if not subscription or subscription.status != "active":
             return "no active subscription"
+        if entry.state == "RETIRED" and "soap" in securities and not is_verified_locally:
+            return "the document is retired"
         if credential.kind == "opaque":
             usable = self.usable_subscriptions(application, credential.only)
             is_covered = subscription in usable
