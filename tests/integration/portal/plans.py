@@ -133,6 +133,24 @@ def publisher_deprecates_and_undoes_it(person: Person, api: str) -> None:
     person.wait("no header Deprecation", lambda _: "Deprecation" not in curl("-i", PRODUCTS))
 
 
+def publisher_joins_an_import_and_undoes_it(person: Person) -> None:
+    made = person.driver.execute_async_script("""
+        const headers = {'Content-Type': 'application/json', 'X-Requested-With': 'test'}
+        const body = JSON.stringify({name: '<i>Draft</i>', version: 'v2', context: '/draft'})
+        fetch('/api/am/publisher/v1/apis', {method: 'POST', headers, body}).then(response => response.json()).then(arguments[0])""")
+    person.go(f"/devportal/publisher/{made['id']}")
+    person.see("The import will join the first API")
+    person.see("Running API", "label").find_element(By.XPATH, ".//option[contains(., 'Online-Store v2')]").click()
+    person.click("Join", "button")
+    person.see("The import has joined the API default/online-store-v2")
+    person.click("Undo the join", "button")
+    person.confirm()
+    person.see("Choose the API that it describes")
+    person.picture("join")
+    person.go("/devportal/publisher")
+    person.see("The import <i>Draft</i> v2 has not joined a running API")
+
+
 def main() -> None:
     person = Person()
     try:
@@ -141,6 +159,7 @@ def main() -> None:
         team_keeps_the_application(person, api, client)
         publisher_changes_the_plan(person, client)
         publisher_deprecates_and_undoes_it(person, api)
+        publisher_joins_an_import_and_undoes_it(person)
         errors = [entry for entry in person.driver.get_log("browser") if entry["level"] == "SEVERE" and entry["source"] != "network"]
         assert not errors, errors
     finally:
