@@ -128,7 +128,8 @@ class Model:
 
     def usable_subscriptions(self, application, only):
         return [s for s in application.subscriptions
-                if s.status == "active" and s.entry.is_listed and s.entry.state != "RETIRED" and only in (None, s.entry)]
+                if s.status == "active" and only in (None, s.entry, s.entry.imported)
+                and s.entry.is_listed and not s.entry.is_removed and s.entry.state != "RETIRED"]
 
     def grants_admin(self, application, subscriptions):
         restrictions = {s.entry.document.admins for s in subscriptions if s.entry.is_running}
