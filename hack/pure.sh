@@ -35,7 +35,7 @@ impure_exports='clock_real|contract_load_file|cert_make'
 # Regular expressions for the functions of other libraries that work only on memory.
 foreign=(
 	'mem(r?chr|cmp|p?cpy|mem|move|set)|st[rp]cpy|v?snprintf|basename|fnmatch|inet_(pton|ntop)|(hton|ntoh)[ls]|atoll'
-	'str(r?chr|chrnul|n?cmp|n?casecmp|n?len|c?spn|pbrk|str|casestr|tou?ll?|tod)|to(lower|upper)|__ctype_.*_loc'
+	'str(r?chr|chrnul|n?cmp|n?casecmp|n?len|c?spn|pbrk|sep|str|casestr|tou?ll?|tod)|to(lower|upper)|__ctype_.*_loc'
 	'malloc|calloc|realloc|reallocarray|free|abort|__errno_location|qsort(_r)?|bsearch|t(search|find|destroy)'
 	'pow|floor|ceil|fabs|fmax|trunc|l?round|timegm|gmtime_r|str[fp]time'
 	'_GLOBAL_OFFSET_TABLE_|__stack_chk_(fail|guard)|__u?(mod|div)ti3|__aarch64_.*|__(asan|ubsan|tsan|sanitizer)_.*'
