@@ -69,6 +69,27 @@ bool join_store(struct txn *t, const struct entry *import, const struct entry *a
 	return true;
 }
 
+/* Replaces the project of an API's import with that of a waiting import, as if that had been
+ * imported after the release. The waiting import is deleted last, so this is repeated after a
+ * crash. */
+static void project_replace(struct txn *t, const struct record *import, const struct entry *api)
+{
+	const struct json *settings = import_settings(t->arena, import);
+	struct record r;
+
+	if (!record_open(t, api, &r))
+		return;
+	record_copy_project(t, &r, import);
+	/* Importing the same restrictions again leaves a publisher's later changes alone. */
+	if (!json_equal(settings, entry_settings(t->arena, api->record)))
+		overrides_restrict(t->arena, &r, api, settings);
+	/* CREATED is a project's default, and must not withdraw a published API. */
+	if (import->entry->state != STATE_CREATED)
+		record_set_state(t, &r, state_source(import->entry, api)->state);
+	record_write(t, &r);
+	record_delete(t, import);
+}
+
 /* ---- undoing ---- */
 
 /* An approval was given for the former API, so it does not count at the next one. */
@@ -201,8 +222,14 @@ bool join_advance(struct txn *t, const struct entry *e)
 	api = namesakes.at[0];
 	if (namesakes.n == 1 && api->join == JOIN_NONE)
 		return join_store(t, e, api) || t->incomplete;
+	if (!record_open(t, e, &r))
+		return true;
+	/* A replacement ends the import's id, which its subscribers would need. */
+	if (namesakes.n == 1 && r.project_map && subscribers_of(t, e).n == 0) {
+		project_replace(t, &r, api);
+		return true;
+	}
 	/* The ambiguity is stored, so that deleting one namesake does not choose the other. */
-	if (record_open(t, e, &r))
-		unjoined_write(t, &r, JOIN_UNDECIDED);
+	unjoined_write(t, &r, JOIN_UNDECIDED);
 	return true;
 }

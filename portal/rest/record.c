@@ -260,13 +260,11 @@ static void plans_remove(struct arena *a, const struct entry *e, struct json *sp
 	json_set(a, spec, "policies", tiers);
 }
 
-bool record_set_project(struct txn *t, struct record *r, struct project *p)
+/* Puts a project's spec and its archive, in base64, into the record. */
+static void project_put(struct txn *t, struct record *r, struct json *spec, const char *archive)
 {
-	struct json *spec = project_listing(t->arena, p);
 	const char *name = project_map_name(t, r->id);
 	const char *state = json_get_str(r->spec, "state");
-	size_t n;
-	const char *archive = project_write(t->arena, p, &n);
 
 	json_set_str(t->arena, spec, "state", state ? state : lifecycle_name(STATE_CREATED));
 	json_set_bool(t->arena, spec, "approval", json_get_bool(r->spec, "approval", false));
@@ -276,12 +274,27 @@ bool record_set_project(struct txn *t, struct record *r, struct project *p)
 	r->new_project_map = json_format(t->arena,
 		"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'namespace':%s,'name':%s,"
 		"'labels':{%s:%s}},'binaryData':{'" ARCHIVE "':%s}}",
-		t->portal->ns, name, LABEL_PART_OF, PART_OF, base64_encode(t->arena, archive, n));
+		t->portal->ns, name, LABEL_PART_OF, PART_OF, archive);
+}
+
+bool record_set_project(struct txn *t, struct record *r, struct project *p)
+{
+	struct json *spec = project_listing(t->arena, p);
+	size_t n;
+	const char *archive = project_write(t->arena, p, &n);
+
+	project_put(t, r, spec, base64_encode(t->arena, archive, n));
 	return restrictions_are_valid(t, p) && tiers_exist(t, spec) &&
 	       check_size(t, spec, "the OpenAPI document",
 		       "shorten descriptions and examples, or split the API") &&
 	       check_size(t, r->new_project_map, "the project",
 		       "remove what the portal does not need from Docs, Image and libs");
+}
+
+void record_copy_project(struct txn *t, struct record *r, const struct record *from)
+{
+	project_put(t, r, json_dup(t->arena, from->spec),
+		json_get_str(json_get(from->project_map, "binaryData"), ARCHIVE));
 }
 
 /* ---- state ---- */

@@ -54,6 +54,9 @@ bool record_project(struct txn *t, struct record *r, struct project *ret) MUST_C
 /* Replaces the project and the spec that is derived from it. The lifecycle state is unchanged. */
 bool record_set_project(struct txn *t, struct record *r, struct project *p) MUST_CHECK;
 
+/* Does the same with the stored project of another record, which must have one. */
+void record_copy_project(struct txn *t, struct record *r, const struct record *from);
+
 /* Writes the audience that is in force for the record's entry into a project. */
 void record_copy_audience(struct arena *a, const struct record *r, struct project *p);
 

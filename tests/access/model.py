@@ -40,6 +40,7 @@ class Entry:
     has_id_of_import: bool = False
     is_waiting: bool = False  # this import may still join by itself
     is_edited: bool = False  # a publisher has stored a project for this document
+    project_settings: dict = None  # audience and approval, as this document's latest project has them
     state: str = "PUBLISHED"
     overrides: dict = field(default_factory=dict)
 
@@ -288,12 +289,32 @@ class Model:
     def add_import(self, document, audience):
         """Returns the entry that holds the import."""
         namesakes = self.namesakes(document)
+        imported = Entry(document, {"audience": audience, "approval": False}, is_waiting=not namesakes)
         if len(namesakes) == 1:
-            namesakes[0].is_edited = True
-            namesakes[0].override("audience", narrower(namesakes[0].setting("audience"), audience))
+            self.store_project(imported, namesakes[0])
             return namesakes[0]
-        self.entries.append(Entry(document, {"audience": audience, "approval": False}, is_waiting=not namesakes))
-        return self.entries[-1]
+        self.entries.append(imported)
+        return imported
+
+    def describe(self, entry):
+        if not entry.has_project:
+            entry.project_settings = {"audience": entry.setting("audience"), "approval": False}
+        entry.is_edited = True
+
+    def store_project(self, imported, entry):
+        self.restrict(imported, entry)
+        entry.is_edited = True
+        if entry.imported:
+            entry.imported.document, entry.imported.declared = imported.document, imported.declared
+
+    def restrict(self, imported, entry):
+        settings = {name: imported.setting(name) for name in imported.declared}
+        if not entry.has_project or settings != entry.project_settings:
+            entry.override("audience", narrower(entry.setting("audience"), settings["audience"]))
+            entry.override("approval", entry.setting("approval") or settings["approval"])
+        entry.project_settings = imported.declared
+        if entry.state == "PUBLISHED" or (imported.is_blocked and not entry.is_blocked):
+            entry.state = imported.state
 
     def delete_import(self, entry):
         for application, subscription in self.subscribers(entry):
@@ -306,15 +327,15 @@ class Model:
             imported.is_waiting = not namesakes
             if len(namesakes) == 1 and not namesakes[0].has_project:
                 self.join(imported, namesakes[0])
+            elif len(namesakes) == 1 and not self.subscribers(imported):
+                self.entries.remove(imported)
+                self.store_project(imported, namesakes[0])
 
     def join(self, imported, entry):
         self.entries.remove(imported)
         imported.is_waiting = False
+        self.restrict(imported, entry)
         entry.imported, entry.has_id_of_import = imported, not self.subscribers(entry)
-        entry.override("audience", narrower(entry.setting("audience"), imported.setting("audience")))
-        entry.override("approval", entry.setting("approval") or imported.setting("approval"))
-        if entry.state == "PUBLISHED" or (imported.is_blocked and not entry.is_blocked):
-            entry.state = imported.state
         for application, subscription in self.subscribers(imported):
             if application.subscription(entry):
                 self.unsubscribe(application, subscription)

@@ -232,7 +232,7 @@ def import_api(h, title, version, audience):
 @step(2, documents)
 def describe(h, word):
     entry = find_listed(h, word)
-    entry.is_edited = True
+    h.model.describe(entry)
     h.portal.ask(PUBLISHER, "PUT", f"{PUBLISHING}/apis/{h.ids[entry]}", {"description": "edited"})
 
 

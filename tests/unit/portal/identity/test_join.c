@@ -276,6 +276,105 @@ static void deleting_a_retired_import_revokes_all_its_keys(void **state)
 	assert_true(is_revoked(s, keys[1]));
 }
 
+/* ---- importing before each release ---- */
+
+static void assert_only_entry(struct scene *s, const char *id, const char *version)
+{
+	const char *path = arena_printf(s->a, "/api/am/publisher/v1/apis/%s/swagger", id);
+
+	assert_int_equal(catalog_entries(s->portal.catalog)->n, 1);
+	assert_string_equal(id_at(s, "prod", "/pay"), id);
+	assert_string_equal(
+		text_of(json_get(ask(s, "GET", path, NULL).json, "info"), "version"), version);
+}
+
+static void next_import_replaces_the_project_at_its_release(void **state)
+{
+	struct scene *s = *state;
+	const char *id = import(s, "v1", "");
+	const struct subscriber ann = subscriber_new(s, "ann", deploy(s, "prod", "v1", ""));
+
+	import(s, "v2", ",'visibility':'RESTRICTED','visibleRoles':['hr']");
+	assert_true(outsider_sees(s, id));
+	deploy(s, "prod", "v2", "");
+	assert_only_entry(s, id, "v2");
+	assert_false(outsider_sees(s, id));
+	assert_string_equal(opens(s, ann), "prod/pay");
+
+	lifecycle(s, id, "Block");
+	import(s, "v3", ",'visibility':'PUBLIC','description':'Wages'");
+	deploy(s, "prod", "v3", "");
+	assert_only_entry(s, id, "v3");
+	assert_string_equal(text_of(site(s, "GET", id, "", NULL).json, "description"), "Wages");
+	assert_true(revoked_blocks_api(live_at(s, "prod/pay")));
+	lifecycle(s, id, "Re-Publish");
+	assert_false(outsider_sees(s, id));
+}
+
+static void unpublished_next_import_leaves_the_api_published(void **state)
+{
+	struct scene *s = *state;
+	const char *id = deploy(s, "prod", "v1", "");
+	const char *next = "{'name':'Payroll','version':'v2','context':'/pay'}";
+
+	import(s, "v1", "");
+	assert_int_equal(ask(s, "POST", "/api/am/publisher/v1/apis", next).status, 201);
+	deploy(s, "prod", "v2", "");
+	assert_only_entry(s, id, "v2");
+	assert_true(outsider_sees(s, id));
+}
+
+static void next_import_with_subscribers_stays_undecided(void **state)
+{
+	struct scene *s = *state;
+	const char *next = import(s, "v2", "");
+	const struct subscriber ann = subscriber_new(s, "ann", next);
+
+	import(s, "v1", "");
+	deploy(s, "prod", "v1", "");
+	deploy(s, "prod", "v2", "");
+	assert_string_equal(join_state(s, next), "undecided");
+	assert_string_equal(opens(s, ann), "-");
+}
+
+static size_t writes_before_crash;
+
+/* Runs the background task, but cuts off the writes that begin with a record. */
+static void maintain_until_crash(struct txn *t)
+{
+	identity_maintain(t);
+	if (t->changes.n > writes_before_crash &&
+		((const struct txn_change *)t->changes.at[0])->ref.kind == KIND_PORTAL_API) {
+		t->changes.n = writes_before_crash;
+		t->response.status = 503;
+	}
+}
+
+static void replacement_is_finished_after_a_crash(void **state)
+{
+	struct scene *s = *state;
+	const char *id = import(s, "v0", "");
+
+	deploy(s, "prod", "v0", "");
+	for (writes_before_crash = 1; writes_before_crash <= 3; writes_before_crash++) {
+		const char *version = arena_printf(s->a, "v%zu", writes_before_crash);
+		struct txn t;
+
+		import(s, version, ",'visibility':'RESTRICTED','visibleRoles':['hr']");
+		document_put(s, "prod", "pay",
+			arena_printf(s->a, "'title':'Payroll','version':'%s','context':'/pay'",
+				version));
+		do {
+			t = (struct txn){ .arena = s->a, .portal = &s->portal, .clock = &s->clock };
+			txn_run(&t, maintain_until_crash, &s->kube);
+		} while (t.response.status == 202);
+		assert_int_equal(t.response.status, 503);
+		settle(s);
+		assert_only_entry(s, id, version);
+		assert_false(outsider_sees(s, id));
+	}
+}
+
 /* ---- imports of earlier releases ---- */
 
 static void released_import_put(struct scene *s, const char *id)
@@ -324,6 +423,10 @@ int main(void)
 		SCENE_TEST(api_keeps_its_own_id_and_subscribers_without_the_import),
 		SCENE_TEST(deleting_an_import_keeps_the_restrictions_of_its_api),
 		SCENE_TEST(deleting_a_retired_import_revokes_all_its_keys),
+		SCENE_TEST(next_import_replaces_the_project_at_its_release),
+		SCENE_TEST(unpublished_next_import_leaves_the_api_published),
+		SCENE_TEST(next_import_with_subscribers_stays_undecided),
+		SCENE_TEST(replacement_is_finished_after_a_crash),
 		SCENE_TEST(released_import_without_its_api_joins_no_other),
 		SCENE_TEST(id_of_a_released_import_that_has_moved_is_not_given_out_again),
 	};
