@@ -13,7 +13,7 @@ cd "$(dirname "$(readlink -f "$0")")/.."
 mapfile -t all_parts < <(parts_list)
 [[ ${1:-} != --parts ]] || exec printf '%s\n' "${all_parts[@]}"
 case ${FULL:-} in
-'') parts=() STAGES=10 ;;
+'') parts=() STAGES=11 ;;
 1) parts=("${all_parts[@]}") ;;
 *)
 	parts=("$FULL")
@@ -26,7 +26,7 @@ cluster_obstacle=
 if preflight=$(deploy/local/preflight.sh cluster 2>&1); then
 	[[ -z $preflight ]] || echo "$preflight"
 elif [[ -z ${FULL:-} ]]; then
-	cluster_obstacle=${preflight##*$'\n'} STAGES=8
+	cluster_obstacle=${preflight##*$'\n'} STAGES=9
 else
 	printf '%s\n' "$preflight" "Without FULL, 'make test' runs the tests that need no cluster. CI runs the part wide for every pull request." >&2
 	exit 1
