@@ -268,23 +268,11 @@ static bool request_has_credentials(ngx_http_request_t *r, const struct ctx *ctx
 	return false;
 }
 
-/* Returns whether forward authentication has admitted the caller without naming them in a header.
- * The key then cannot tell one signed-in caller from another. */
-static bool caller_is_unnamed(const struct verdict *v)
-{
-	if (!api_uses_forward_auth(v->api))
-		return false;
-	for (size_t i = 0; i < v->authorization->n_headers; i++)
-		if (*v->authorization->headers[i].value)
-			return false;
-	return true;
-}
-
 /* RFC 9111, 3.5: an answer to somebody who said who he is is for him alone, unless it says more. */
 static bool is_for_all(ngx_http_request_t *r, const struct ctx *ctx)
 {
 	if (!ctx->verdict.operation->secured && !ctx->verdict.has_caller &&
-		!request_has_credentials(r, ctx) && !caller_is_unnamed(&ctx->verdict))
+		!request_has_credentials(r, ctx) && !api_uses_forward_auth(ctx->verdict.api))
 		return true;
 	return answer_says(r, "public") || answer_says(r, "s-maxage") ||
 	       answer_says(r, "must-revalidate");
