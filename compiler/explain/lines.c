@@ -201,11 +201,9 @@ static void access_add(const struct writer *w)
 					policy_of_default_security(w->subject->m));
 	line_add(w, "security", security_text(w), source_text(w, NULL, "x-apim-security", source));
 	/* The operation is secured. If the API itself does not require that, an APIPolicy has
-	 * closed it with openOperations. */
+	 * closed it. */
 	if (!security_is_required(w->subject->m, op))
-		line_add(w, "open", "false",
-			arena_printf(w->a, "APIPolicy %s, openOperations",
-				policy_closer(w->subject->m, op)));
+		line_add(w, "open", "false", policy_closer(w->subject->m, op));
 	scopes_add(w);
 }
 

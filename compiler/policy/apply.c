@@ -11,6 +11,7 @@
 #include <strings.h>
 
 #include "compiler/openapi/cors.h"
+#include "compiler/policy/displaced.h"
 #include "compiler/setting/authorization.h"
 #include "compiler/setting/merge.h"
 #include "compiler/setting/rule.h"
@@ -283,6 +284,40 @@ static void lists_merge(
 			policy_merge(s->m->reader.a, s->row->field, ret->value, added), ret);
 }
 
+static struct merged subject_merge(const struct subject *s, const struct model_policy *trial);
+
+static struct merged authorization_merge(struct model *m, const struct model_policy *trial)
+{
+	const struct subject s = { m, .row = setting_row_get(m, "x-apim-authorization") };
+
+	return subject_merge(&s, trial);
+}
+
+/* Keeps callers from sending the headers that a displaced authentication service would supply. */
+static void displaced_headers_merge(
+	const struct subject *s, const struct model_policy *trial, struct merged *ret)
+{
+	struct arena *a = s->m->reader.a;
+	const struct merged authorization = authorization_merge(s->m, trial);
+	const struct json *rules =
+		displaced_header_rules(a, authorization.value, &authorization.origins);
+	const struct model_policy *cause = overriding_policy(s->m, trial, "authorization"), *p;
+	const bool is_default = !cause;
+	struct setting_origin *o;
+
+	for (size_t i = s->m->policies.n; !cause && (p = policy_next(s->m, trial, &i));)
+		if (json_get(p->defaults, "authorization"))
+			cause = p;
+	if (!rules || !cause)
+		return;
+	o = arena_alloc(a, sizeof(*o));
+	*o = (struct setting_origin){
+		.value = rules, .policy = cause->name, .is_default = is_default
+	};
+	vec_add(a, &ret->origins, o);
+	merged_update(s, cause, policy_merge(a, "headers", rules, ret->value), ret);
+}
+
 /* Merges all sources of a setting. They are applied in order of decreasing precedence, so that a
  * later source never undoes a change that was already recorded. */
 static struct merged subject_merge(const struct subject *s, const struct model_policy *trial)
@@ -305,6 +340,8 @@ static struct merged subject_merge(const struct subject *s, const struct model_p
 		lists_merge(s, trial, &ret);
 	else if (!s->op)
 		defaults_merge(s, trial, &ret);
+	if (!s->op && str_eq(s->row->field, "headers"))
+		displaced_headers_merge(s, trial, &ret);
 	return ret;
 }
 
@@ -397,13 +434,29 @@ static const char *route_text(struct model *m, const struct model_operation *op)
 	return arena_printf(m->reader.a, "%s %.200s", method_name(op->method), op->template);
 }
 
-/* Returns the policy that forbids this route to be open, or NULL. Only the strongest policy with
- * openOperations counts, and it allows the routes that it lists. */
-static const struct model_policy *closing_policy(
-	const struct model *m, const struct model_policy *trial, const char *shape)
+/* Returns the policy that puts OPA in the place of forward authentication, or NULL. */
+static const struct model_policy *displacing_policy(
+	struct model *m, const struct model_policy *trial)
 {
-	const struct model_policy *p;
+	const struct model_policy *p = overriding_policy(m, trial, "authorization");
 
+	if (!p)
+		return NULL;
+	const struct merged authorization = authorization_merge(m, trial);
+
+	return authentication_is_displaced(authorization.value, &authorization.origins) ? p : NULL;
+}
+
+/* Returns the policy that forbids this route to be open, or NULL. One that displaces forward
+ * authentication closes all routes. Otherwise, only the strongest policy with openOperations
+ * counts, and it allows the routes that it lists. */
+static const struct model_policy *closing_policy(
+	struct model *m, const struct model_policy *trial, const char *shape)
+{
+	const struct model_policy *p = displacing_policy(m, trial);
+
+	if (p)
+		return p;
 	for (size_t i = m->policies.n; (p = policy_next(m, trial, &i));) {
 		vec_foreach (const char *, open, &p->open)
 			if (str_eq(open, shape))
@@ -421,11 +474,13 @@ static const char *route_shape(struct arena *a, const struct model_operation *op
 		a, "%s %s", method_name(op->method), contract_template_shape(a, op->template));
 }
 
-const char *policy_closer(const struct model *m, const struct model_operation *op)
+const char *policy_closer(struct model *m, const struct model_operation *op)
 {
 	const struct model_policy *p = closing_policy(m, NULL, route_shape(m->reader.a, op));
+	const char *field =
+		displacing_policy(m, NULL) ? "overrides.authorization" : "openOperations";
 
-	return p ? p->name : NULL;
+	return p ? arena_printf(m->reader.a, "APIPolicy %s, %s", p->name, field) : NULL;
 }
 
 bool policy_closes(struct model *m, const struct model_operation *op)
@@ -451,7 +506,11 @@ bool policy_closes(struct model *m, const struct model_operation *op)
 				arena_printf(a, "%s: %s", route_text(m, op),
 					would_open ? "open" : "needs credentials"));
 	}
-	if (closing)
+	if (closing && displacing_policy(m, NULL))
+		reader_warn(&m->reader, "OverriddenByPolicy", source.at ? source : op->place,
+			"%s needs credentials, because APIPolicy \"%.253s\" replaces forward authentication with OPA; secure the operation, or ask an administrator",
+			route_text(m, op), closing->name);
+	else if (closing)
 		reader_warn(&m->reader, "OverriddenByPolicy", source.at ? source : op->place,
 			"%s needs credentials, because openOperations of APIPolicy \"%.253s\" does not list it; secure the operation, or ask an administrator",
 			route_text(m, op), closing->name);

@@ -29,8 +29,8 @@ void policy_apply_to_root(struct model *m);
  * that change. The operation's method, template and rules must be set. */
 bool policy_closes(struct model *m, const struct model_operation *op);
 
-/* Returns the name of the policy that closes the operation, or NULL. */
-const char *policy_closer(const struct model *m, const struct model_operation *op);
+/* Names the policy and the field that close the operation, or returns NULL. */
+const char *policy_closer(struct model *m, const struct model_operation *op);
 
 /* Applies the policies to an operation whose own settings and backends have been read. */
 void policy_apply_to_operation(struct model *m, struct model_operation *op);

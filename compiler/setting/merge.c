@@ -31,7 +31,7 @@ struct vec policy_header_names(struct arena *a, const struct json *rules)
 	return names;
 }
 
-static bool names_match(const struct vec *names, const char *name)
+bool policy_header_is_among(const struct vec *names, const char *name)
 {
 	vec_foreach (const char *, other, names)
 		if (name && header_names_match(span_of(name), span_of(other)))
@@ -50,7 +50,7 @@ struct json *policy_headers_without(
 		struct json *kept = json_is_object(rule) ? json_object(a) : json_array(a);
 
 		json_foreach (entry, rule)
-			if (names_match(names, entry_name(rule, entry)))
+			if (policy_header_is_among(names, entry_name(rule, entry)))
 				continue;
 			else if (json_is_object(rule))
 				json_append(a, kept, json_key(entry), json_dup(a, entry));

@@ -18,6 +18,9 @@ const struct json *policy_merge(
 /* Returns the headers (const char *) that `headers.request` or `headers.response` names. */
 struct vec policy_header_names(struct arena *a, const struct json *rules);
 
+/* Returns whether the list has this header, in any spelling. */
+bool policy_header_is_among(const struct vec *names, const char *name);
+
 /* Returns a copy of `headers.request` or `headers.response` without the rules for these names. */
 struct json *policy_headers_without(
 	struct arena *a, const struct json *rules, const struct vec *names);

@@ -106,7 +106,7 @@ def response_headers_come_only_from_the_service_and_count_for_limits(world, _):
 
 @pytest.mark.story
 def the_cache_keeps_signed_in_users_apart_and_stores_no_cookie(world, _):
-    path = "/a" + say("{n}", "Cache-Control:max-age=60")
+    path = "/a" + say("{n}", "Cache-Control:public,max-age=60")
 
     def body(user, cookie=None):
         service.headers = [("X-User", user), ("Set-Cookie", cookie or "")]
@@ -116,7 +116,9 @@ def the_cache_keeps_signed_in_users_apart_and_stores_no_cookie(world, _):
     with running(Service()) as service:
         gateway = serve(world, service.extension(**FORWARD) + CACHED + OPEN + ANY)
         assert body("ann", "s=1") == body("ann") == body("ann", "s=2") != body("bob")
-        assert body("") != body(""), "nothing tells unnamed users apart"
+        service.headers = [("X-Groups", "staff")]
+        personal = "/a" + say("{n}", "Cache-Control:max-age=60")
+        assert call(gateway, personal, {"Cookie": "s=ann"}).body != call(gateway, personal, {"Cookie": "s=bob"}).body
         service.status, service.headers = 401, [("X-User", "ann")]
         assert call(gateway, path).status == 401
     return gateway
@@ -144,8 +146,8 @@ def a_team_cannot_change_how_the_service_of_a_policy_is_read(world, _):
     with running(Service()) as service:
         service.body = {"result": False}
         policies = [{"name": "company", "overrides": {"authorization": service.setting()}}]
-        gateway = serve(world, service.extension(**FORWARD, **SIGN_IN) + OPEN + ANY, api={"apiPolicies": policies})
-        assert call(gateway, "/a/x", {"Cookie": "a=1"}).status == 403 and service.inputs.pop()["headers"] == {}
+        gateway = serve(world, service.extension(**FORWARD, **SIGN_IN) + SECURED + ANY, api={"apiPolicies": policies})
+        assert call(gateway, "/a/x", bearer(world, "staff") | {"Cookie": "a=1"}).status == 403 and service.inputs.pop()["headers"] == {}
     return gateway
 
 
@@ -157,4 +159,25 @@ def a_team_cannot_add_headers_that_mislead_the_service_of_a_policy(world, _):
         gateway = serve(world, own + OPEN + ANY, api={"apiPolicies": policies})
         assert call(gateway, "/a/x", {"X-Original-Method": "GET"}, "POST", "body").status == 200
         assert service.inputs[0]["x-original-method"] == "POST" and "content-length" not in service.inputs[0]
+    return gateway
+
+
+@pytest.mark.story
+def operations_are_closed_if_opa_displaces_forward_authentication(world, _):
+    with running(Service()) as service:
+        service.body = {"result": True}
+        policies = [{"name": "company", "overrides": {"authorization": service.setting()}}]
+        gateway = serve(world, service.extension(**FORWARD) + SECURED + OPEN + ANY, api={"apiPolicies": policies})
+        assert call(gateway, "/a/x").status == 401
+        assert identity(call(gateway, "/a/x", bearer(world, "staff") | {"X-User": "root", "x_groups": "admin"})) == []
+    return gateway
+
+
+@pytest.mark.story
+def callers_cannot_send_displaced_response_headers(world, _):
+    with running(Service()) as service:
+        service.headers = [("X-User", "ann")]
+        policies = [{"name": "company", "overrides": {"authorization": service.setting(protocol="forward", responseHeaders=["x-user"])}}]
+        gateway = serve(world, service.extension(**FORWARD) + OPEN + ANY, api={"apiPolicies": policies})
+        assert identity(call(gateway, "/a/x", {"X-User": "root", "X-Groups": "admin"})) == [("x-user", "ann")]
     return gateway

@@ -1,6 +1,7 @@
 /* The sources of forward authentication, and the images that it needs. */
 #include "compiler/document/openapi.h"
 #include "gateway/core/auth/authorization.h"
+#include "gateway/core/http/header_rules.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -31,6 +32,24 @@ static const struct json *value_make(struct arena *a, unsigned int i)
 	return texts[i] ? json_format(a, texts[i]) : NULL;
 }
 
+/* Checks that the backend loses no protection with a source that is displaced. */
+static void displaced_check(const struct model *m, const struct json *const v[SOURCES])
+{
+	const struct header_rules *rules = m->contract.request_headers;
+	const struct model_path *path = m->paths.at[0];
+	const struct model_operation *op = path->operations.at[0];
+	const struct json *by_default = v[1] ? v[1] : v[0];
+	const bool expects_sign_in =
+		json_get(v[2] ? v[2] : by_default, "protocol") || json_get(v[3], "protocol");
+	bool expects_user = false;
+
+	for (size_t i = 0; i < SOURCES; i++)
+		expects_user |= json_get(v[i], "responseHeaders") != NULL;
+	assert_int_equal(op->secured, expects_sign_in && !api_uses_forward_auth(&m->contract));
+	assert_int_equal(rules ? rules->remove.n : 0,
+		expects_user && m->contract.authorization->response_headers.n == 0);
+}
+
 static void sources_check(unsigned int combination)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -58,6 +77,7 @@ static void sources_check(unsigned int combination)
 	assert_int_equal(
 		service->response_headers.n, json_len(json_get(strongest, "responseHeaders")));
 	assert_true(str_eq(service->sign_in_url, json_get_str(strongest, "signInUrl")));
+	displaced_check(m, v);
 	/* An older image must never get a stage with a member that it does not know. */
 	assert_int_equal(
 		scan.need.version == 6, strstr(json_text(a, scan.fields), "protocol") != NULL);

@@ -1,0 +1,45 @@
+#include "compiler/policy/displaced.h"
+
+#include "compiler/setting/merge.h"
+#include "gateway/core/http/header_rules.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+static bool value_is_forward(const struct json *value)
+{
+	return str_eq(json_get_str(value, "protocol"), "forward");
+}
+
+bool authentication_is_displaced(const struct json *value, const struct vec *origins)
+{
+	if (value_is_forward(value))
+		return false;
+	vec_foreach (const struct setting_origin *, o, origins) {
+		if (value_is_forward(o->value))
+			return true;
+		if (!o->policy || o->is_default)
+			break; /* weaker sources would not apply without the overrides either */
+	}
+	return false;
+}
+
+const struct json *displaced_header_rules(
+	struct arena *a, const struct json *value, const struct vec *origins)
+{
+	struct vec covered = json_texts(a, json_get(value, "responseHeaders"));
+	struct json *removed = json_array(a);
+
+	vec_foreach (const struct setting_origin *, o, origins) {
+		const struct vec names = json_texts(a, json_get(o->value, "responseHeaders"));
+
+		vec_foreach (char *, name, &names) {
+			/* The gateway removes reserved headers without a rule. */
+			if (policy_header_is_among(&covered, name) ||
+				header_rule_name_error(name, HEADER_REMOVE_FROM_REQUEST))
+				continue;
+			vec_add(a, &covered, name);
+			json_add_str(a, removed, name);
+		}
+	}
+	return json_first(removed) ? json_format(a, "{'request':{'remove':%j}}", removed) : NULL;
+}
