@@ -8,7 +8,11 @@
 void verdict_set_forward(struct arena *a, const struct contract *c, const struct route *route,
 	struct span query, struct verdict *v)
 {
-	v->strip_auth = c->remove_auth_header && operation_checks_credentials(v->operation);
+	/* A guest's credentials, such as a cookie from another origin, have not been verified. */
+	const bool is_guest = v->operation->identifies_callers && !v->has_caller;
+
+	v->strip_auth =
+		is_guest || (c->remove_auth_header && operation_checks_credentials(v->operation));
 	v->forward = route_forward(
 		a, route, v->strip_auth ? place_strip(a, c, v, KEY_IN_QUERY, query) : query);
 	v->is_base_path = route->is_base_path;

@@ -71,3 +71,12 @@ def guests_and_members_use_one_tool(world, _):
         assert not use(gateway, "feed", {}, caller).get("isError")
     assert rpc(gateway, "tools/call", {"name": "feed"}, bearer(world, "staff", exp=1)).status == 401
     return gateway
+
+
+@pytest.mark.story
+def a_guest_loses_its_cookie_even_if_credentials_are_kept(world, _):
+    gateway = world.gateway(contract(world, ANY, api=FIELDS | {"tokenFrom": {"cookie": "session"}}, settings={"removeAuthHeader": False})).start()
+    cookie = "a=1; session=" + bearer(world, "staff")["Authorization"].removeprefix("Bearer ")
+    assert ("cookie", cookie) in seen(call(gateway, "/a/feed", {"Cookie": cookie}))
+    assert ("cookie", "a=1") in seen(call(gateway, "/a/feed", {"Cookie": cookie, "Origin": "https://other.test"}))
+    return gateway
