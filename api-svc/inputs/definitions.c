@@ -103,8 +103,8 @@ static const char *source_name(struct arena *a, const struct inputs *in, const c
 
 /* Applies the overlays and serializes rewritten documents. Returns an error or NULL. Errors inside
  * documents and overlays are left to the scan. */
-static const char *documents_finish(
-	struct arena *a, const struct inputs *in, struct toolkit_document *documents)
+static const char *documents_finish(struct arena *a, const struct inputs *in,
+	struct toolkit_document *documents, bool is_lenient)
 {
 	struct vec overlays = { 0 };
 	struct err err;
@@ -113,7 +113,10 @@ static const char *documents_finish(
 		if (!overlays_add(a, world_get(in->world, KIND_CONFIG_MAP, in->ns, map),
 			    source_name(a, in, map), &overlays, &err))
 			return arena_printf(a, "ConfigMap \"%s\" %s", map, err.msg);
-	overlays_apply(a, &overlays, documents, &in->api.definitions);
+	if (is_lenient)
+		overlays_apply_leniently(a, &overlays, documents, &in->api.definitions);
+	else
+		overlays_apply(a, &overlays, documents, &in->api.definitions);
 	for (size_t i = 0; i < in->n_documents; i++) {
 		struct toolkit_document *d = &documents[i];
 
@@ -171,7 +174,9 @@ static struct parsed *parse_documents(struct arena *a, const struct inputs *in,
 		ret->error = arena_printf(a, "ConfigMap \"%s\", %s", from->config_map, err.msg);
 		return ret;
 	}
-	ret->error = documents_finish(a, in, ret->documents);
+	/* Without a scan, the documents are only compared. An action may fit just the newer one,
+	 * and the other actions must still guard the older one. */
+	ret->error = documents_finish(a, in, ret->documents, !scan);
 	if (ret->error || !scan)
 		return ret;
 	scan(a,
@@ -293,7 +298,7 @@ const char *definitions_find_lost_guards(
 
 	if (!old || !fresh)
 		return "the document cannot be checked while an overlay is missing; create its ConfigMap, or correct spec.definition.overlays";
-	/* The overlays may fit only the new document. The rules still apply to the old one. */
+	/* If the overlays make the old document too large, the rules still apply to it. */
 	const bool overlays_fit = !old->error && old->documents->errors.n == 0;
 
 	toolkit_find_lost_guards(a,

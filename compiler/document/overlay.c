@@ -266,8 +266,8 @@ static bool documents_parse(struct arena *a, struct toolkit_document *documents,
 	return n > 0;
 }
 
-void overlays_apply(struct arena *a, const struct vec *overlays, struct toolkit_document *documents,
-	const struct vec *names)
+static void overlays_run(struct arena *a, const struct vec *overlays,
+	struct toolkit_document *documents, const struct vec *names, bool is_lenient)
 {
 	struct overlay_state state = {
 		.a = a, .budget = { MAX_STEPS, MAX_BYTES }, .documents = documents, .names = names
@@ -277,9 +277,10 @@ void overlays_apply(struct arena *a, const struct vec *overlays, struct toolkit_
 		return;
 	state.drafts = arena_alloc(a, names->n * sizeof(*state.drafts));
 	vec_foreach (struct toolkit_document *, overlay, overlays) {
-		struct reader r = {
-			.a = a, .diagnostics = &state.diagnostics, .document = overlay->name
-		};
+		struct reader r = { .a = a,
+			.diagnostics = &state.diagnostics,
+			.document = overlay->name,
+			.only_warns = is_lenient };
 		const size_t before = arena_used(a);
 		const bool is_parsed = openapi_parse(&r, overlay);
 
@@ -287,8 +288,11 @@ void overlays_apply(struct arena *a, const struct vec *overlays, struct toolkit_
 		if (!is_parsed || !overlay_run(&state, &r))
 			break;
 	}
+	const bool has_succeeded =
+		state.diagnostics.errors == 0 && state.budget.steps >= 0 && state.budget.bytes >= 0;
+
 	/* Replace the documents with their working copies only if all overlays succeeded. */
-	for (size_t i = 0; i < names->n && state.diagnostics.errors == 0; i++)
+	for (size_t i = 0; i < names->n && has_succeeded; i++)
 		if (state.drafts[i].root) {
 			removed_record(&state.drafts[i], documents[i].root);
 			yaml_lines_finish(state.drafts[i].lines);
@@ -301,4 +305,16 @@ void overlays_apply(struct arena *a, const struct vec *overlays, struct toolkit_
 		vec_add(a, d->severity == TOOLKIT_ERROR ? &documents->errors : &documents->warnings,
 			d);
 	}
+}
+
+void overlays_apply(struct arena *a, const struct vec *overlays, struct toolkit_document *documents,
+	const struct vec *names)
+{
+	overlays_run(a, overlays, documents, names, false);
+}
+
+void overlays_apply_leniently(struct arena *a, const struct vec *overlays,
+	struct toolkit_document *documents, const struct vec *names)
+{
+	overlays_run(a, overlays, documents, names, true);
 }

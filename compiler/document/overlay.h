@@ -19,4 +19,8 @@ bool overlays_add(struct arena *a, const struct json *configmap, const char *nam
 void overlays_apply(struct arena *a, const struct vec *overlays, struct toolkit_document *documents,
 	const struct vec *names);
 
+/* Works like overlays_apply, but an action that fails is only a warning, and the others apply. */
+void overlays_apply_leniently(struct arena *a, const struct vec *overlays,
+	struct toolkit_document *documents, const struct vec *names);
+
 #endif

@@ -468,6 +468,19 @@ static void an_overlay_loses_no_operation_either(void **state UNUSED)
 	}
 }
 
+static void an_action_that_fits_only_the_new_document_disables_no_other(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_following(a, USERS("deprecated: true"));
+
+	served_spec(s, "{'definition':{'overlays':['fixes']}}");
+	served_put(s, "ConfigMap", "fixes",
+		"'data':{'a.yaml':'{overlay: 1.1.0, actions: [{target: $.info.title, copy: $..summary},"
+		" {target: \\\"$.paths.*[?@.deprecated]\\\", remove: true}]}'}");
+	release(s, USERS("summary: Users"));
+	served_says(s, "DocumentFetched", "would no longer be hidden");
+}
+
 static void a_scope_that_the_document_drops_is_only_reported(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -550,6 +563,7 @@ int main(void)
 		cmocka_unit_test(a_renamed_tag_is_refused_until_a_rule_covers_it),
 		cmocka_unit_test(guards_are_checked_where_documents_are_not_compared),
 		cmocka_unit_test(an_overlay_loses_no_operation_either),
+		cmocka_unit_test(an_action_that_fits_only_the_new_document_disables_no_other),
 		cmocka_unit_test(a_scope_that_the_document_drops_is_only_reported),
 		cmocka_unit_test(a_comparison_that_kills_the_process_is_not_repeated),
 	};
