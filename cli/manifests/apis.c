@@ -138,6 +138,37 @@ static void diagnostics_add(
 	r->diagnostics->warnings += with_warnings ? more->warnings : 0;
 }
 
+static bool securities_are_all_jwt(const struct toolkit_inputs *in)
+{
+	for (size_t i = 0; i < in->n_securities; i++)
+		if (!str_eq(in->securities[i].type, security_type_name(SECURITY_JWT)))
+			return false;
+	return true;
+}
+
+/* Warns of guards that a kind of credentials cannot meet. Only a full compilation finds them. Its
+ * other diagnostics are dropped, because they may concern the placeholders for missing objects. */
+static void guards_check(
+	struct api_checker *k, struct toolkit_inputs in, struct toolkit_diagnostics *ret)
+{
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	struct reader r = { .a = k->r.a, .diagnostics = ret };
+	struct toolkit_diagnostics found = { 0 };
+
+	if (securities_are_all_jwt(&in))
+		return; /* a JWT can have any claim and scope */
+	declared_complete(&k->in, &in, json_array(k->in.arena));
+	if (!toolkit_compile(scratch, &in, &found))
+		return;
+	vec_foreach (const struct toolkit_diagnostic *, d, &found.list) {
+		if (!str_eq(d->code, "GuardCannotBeMet"))
+			continue;
+		r.document = arena_dup(r.a, d->document);
+		reader_warn(&r, "GuardCannotBeMet",
+			(struct place){ .path = arena_dup(r.a, d->path) }, "%s", d->message);
+	}
+}
+
 /* Checks the API's documents, and returns the number of errors. With spec.image, the documents are
  * only scanned, as in the operator. */
 static size_t documents_check(struct api_checker *k, const struct cluster *c, bool has_image)
@@ -151,6 +182,8 @@ static size_t documents_check(struct api_checker *k, const struct cluster *c, bo
 		toolkit_scan(k->r.a, &in, &scan);
 	else
 		toolkit_check_inputs(k->r.a, &in, &scan);
+	if (scan.diagnostics.errors == 0)
+		guards_check(k, in, &scan.diagnostics);
 	diagnostics_add(&k->r, &scan.diagnostics, true);
 	vec_foreach (const char *, note, &scan.diagnostics.notes)
 		vec_add(k->r.a, &k->r.diagnostics->notes,

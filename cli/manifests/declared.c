@@ -26,6 +26,14 @@ static void security_add(struct arena *a, struct toolkit_security s, struct tool
 	to->securities = all;
 }
 
+static bool security_uses_soap(const struct security *s)
+{
+	const struct security_entry *e = s->entries.n > 0 ? s->entries.at[0] : NULL;
+
+	return s->type == SECURITY_OAUTH && e && e->endpoint &&
+	       (!e->external || str_ends(e->endpoint, SECURITY_SOAP_PATH));
+}
+
 /* Adds the Security `name` to the compiler's inputs, if it exists. Only its spec is read, so a
  * placeholder URL replaces its keys and endpoints. */
 static void security_add_from_spec(const struct cluster *c, const struct inputs *in,
@@ -50,6 +58,9 @@ static void security_add_from_spec(const struct cluster *c, const struct inputs 
 	ret.type = security_type_name(s.type);
 	ret.is_own_default = securities_is_own_default(in, name, ref_of(object).ns);
 	ret.has_consumers = s.consumers.valid != NULL;
+	ret.deny = s.deny;
+	if (security_uses_soap(&s))
+		ret.endpoint = PLACEHOLDER_URL SECURITY_SOAP_PATH;
 	ret.issuers = issuers = arena_alloc(in->arena, (s.entries.n + 1) * sizeof(*issuers));
 	vec_foreach (const struct security_entry *, e, &s.entries)
 		if (s.type == SECURITY_JWT)

@@ -16,6 +16,7 @@
 #include "compiler/overlay/removed.h"
 #include "compiler/policy/apply.h"
 #include "compiler/setting/access.h"
+#include "compiler/setting/authorization.h"
 #include "compiler/setting/backends.h"
 #include "compiler/setting/extension.h"
 #include "compiler/setting/rule.h"
@@ -301,6 +302,7 @@ struct model *openapi_read(struct arena *a, const struct toolkit_document *d,
 	m->contract.transport = transport_of(r, root);
 	extensions_read(m, NULL, root, EXTENSION_AT_ROOT);
 	policy_apply_to_root(m);
+	authorization_check_sign_in(m);
 	security_check_types(r, root);
 	(void)scope_groups_read(r); /* only the portal applies them */
 	if (!backends_are_given(m))

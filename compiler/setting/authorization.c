@@ -4,6 +4,7 @@
 #include "gateway/core/auth/authorization.h"
 #include "gateway/core/auth/forward_auth.h"
 #include "gateway/core/http/header.h"
+#include "gateway/core/http/header_rules.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -131,6 +132,26 @@ void authorization_read_setting(const struct setting *s)
 	headers_read(s, place_get(s->r, s->p, "headers"), request_header_error, &service->headers);
 	forward_members_read(s, service);
 	authorization_raise_need(s->r->a, s->p.at, &s->m->need);
+}
+
+void authorization_check_sign_in(struct model *m)
+{
+	const struct contract_authorization *service = m->contract.authorization;
+	const struct header_rules *rules = m->contract.request_headers;
+	const char *remedy;
+
+	if (!service || !service->sign_in_url)
+		return;
+	if (!headers_contain(&service->headers, "cookie"))
+		remedy = "add Cookie to authorization.headers";
+	else if (rules && headers_contain(&rules->remove, "cookie"))
+		remedy = "take Cookie out of headers.request.remove";
+	else
+		return;
+	reader_warn(&m->reader, "SignInLoops",
+		(struct place){ .path = "authorization.signInUrl", .is_field = true },
+		"the service gets no cookies, so callers who have signed in are redirected again; %s",
+		remedy);
 }
 
 void authorization_check_jwt(struct model *m, const char *jwt_header)
