@@ -115,7 +115,8 @@ def a_body_is_refused_if_calls_have_taken_the_memory_for_its_validation(world, _
 def a_form_needs_only_the_memory_for_its_values(world, _):  # full (wide): it needs a cgroup
     with short_of_memory(world, 1, 128) as (gateway, backend, clients):
         n_calls = 0
-        while gateway.metric("gateway_memory_used_bytes") < 76 * MIB:
+        reserved_for_counters = 5 * MIB
+        while gateway.metric("gateway_memory_used_bytes") + reserved_for_counters < 76 * MIB:
             clients.hanging_streams(100)
             n_calls += 100
             assert wait_for_decisions(gateway, backend, n_calls) == n_calls
