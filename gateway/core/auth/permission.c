@@ -40,9 +40,8 @@ static bool caller_is_subscribed(const struct decision *d, const struct token *t
 		return false;
 	if (s.names_gateway || !object || !str_eq(t->issuer, core->portal.issuer))
 		return true;
-	/* The portal issued this for an import that had not joined a running API. Its live list has
-	 * the subscription's plan only for the API that the import has joined since. */
-	return revoked_plan(core->live, d->a, t->id, api->title, api->version) != NULL;
+	/* The portal issued this for an import that had not joined a running API. */
+	return revoked_is_bound(core->live, d->a, t->id, api->title, api->version);
 }
 
 struct permission permission_decide(const struct decision *d, const struct credential *c)

@@ -310,6 +310,24 @@ bool revoked_is_suspended(const struct revoked *r, struct arena *a, const char *
 	return r && r->hashes.slots && hash_value(r, a, revoked_hash(a, id, "", "", ""));
 }
 
+/* No API's name has a blank, so no gateway can take a binding for a plan. */
+const char *revoked_binding_hash(
+	struct arena *a, const char *id, const char *api, const char *title, const char *version)
+{
+	return revoked_hash(a, id, arena_printf(a, "joined %s", api), title, version);
+}
+
+bool revoked_is_bound(const struct revoked *r, struct arena *a, const char *id, const char *title,
+	const char *version)
+{
+	const char *keys;
+
+	if (!r || !r->hashes.slots)
+		return false;
+	keys = hash_value(r, a, revoked_binding_hash(a, id, r->api, title, version));
+	return str_eq(keys, "all") || (str_eq(keys, "sandbox") && str_starts(id, "S_"));
+}
+
 bool revoked_blocks_api(const struct revoked *r)
 {
 	return r && r->api_is_blocked;

@@ -11,6 +11,7 @@
  *     api:<namespace>/<API> deprecated <since> <sunset> <base path>
  *                                      its responses have headers; Unix times, sunset 0: none
  *     hash:<of a subscription> <plan>  replaces the plan that its tokens and API keys name
+ *     hash:<of a binding> all|sandbox  those credentials for an import open the API that it joined
  *     hash:<of an application> suspended
  *                                      the reason why other lines revoke all its keys
  *
@@ -53,6 +54,14 @@ const char *revoked_hash(
 const char *revoked_plan(const struct revoked *r, struct arena *a, const char *id,
 	const char *title, const char *version);
 bool revoked_is_suspended(const struct revoked *r, struct arena *a, const char *id);
+
+/* Works like revoked_hash, for the binding of a subscription to the API that its import joined. */
+const char *revoked_binding_hash(
+	struct arena *a, const char *id, const char *api, const char *title, const char *version);
+
+/* Returns whether a credential that names no gateway is bound to this API. */
+bool revoked_is_bound(const struct revoked *r, struct arena *a, const char *id, const char *title,
+	const char *version);
 
 struct revoked_alias {
 	char text[26];

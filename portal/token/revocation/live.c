@@ -161,9 +161,34 @@ static void add_suspended(void *arg, const struct application *app)
 	}
 }
 
-/* Adds a line for each subscription that existing tokens may describe wrongly: they name a former
- * plan, or were issued for an import before it joined its API. A gateway accepts a token without
- * the claim "gateway" only if it finds this line. */
+/* Existing tokens may name a former plan. */
+static void add_plan(struct draft *d, struct arena *a, const struct application *app,
+	const struct subscription *s)
+{
+	const struct entry *e = catalog_by_id(d->t->portal->catalog, s->api);
+	const char *client = client_id(a, app->id, KEY_PRODUCTION);
+
+	if (client && e && e->gateway && name_is_title(s->policy) &&
+		subscription_grants(app, s, e, KEY_SANDBOX))
+		str_addf(&d->text, "%s %s\n",
+			revoked_hash(a, client, e->gateway, e->title, e->version), s->policy);
+}
+
+/* Tokens that were issued for an import before it joined its API lack the claim "gateway". A
+ * gateway accepts them only if it finds this line. */
+static void add_binding(struct draft *d, struct arena *a, const struct application *app,
+	const struct subscription *s)
+{
+	const struct entry *e = map_get(&d->joined, span_of(s->api));
+	const char *client = client_id(a, app->id, KEY_PRODUCTION);
+
+	if (client && e && e->gateway && subscription_grants(app, s, e, KEY_SANDBOX))
+		str_addf(&d->text, "%s %s\n",
+			revoked_binding_hash(a, client, e->gateway, e->title, e->version),
+			subscription_grants(app, s, e, KEY_PRODUCTION) ? "all" : "sandbox");
+}
+
+/* Adds the changed plans and the bindings of an application. */
 static void add_plans(struct draft *d, const char *text, size_t n)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -172,16 +197,9 @@ static void add_plans(struct draft *d, const char *text, size_t n)
 
 	application_decode(a, json_parse(a, text, n, &impossible), &app);
 	vec_foreach (const struct subscription *, s, &app.subscriptions) {
-		const struct entry *e = s->policy_changed_s > 0
-						? catalog_by_id(d->t->portal->catalog, s->api)
-						: map_get(&d->joined, span_of(s->api));
-		const char *client = client_id(a, app.id, KEY_PRODUCTION);
-
-		if (client && e && e->gateway && name_is_title(s->policy) &&
-			subscription_grants(&app, s, e, KEY_SANDBOX))
-			str_addf(&d->text, "%s %s\n",
-				revoked_hash(a, client, e->gateway, e->title, e->version),
-				s->policy);
+		if (s->policy_changed_s > 0)
+			add_plan(d, a, &app, s);
+		add_binding(d, a, &app, s);
 	}
 }
 

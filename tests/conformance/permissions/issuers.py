@@ -39,8 +39,8 @@ def claims_of(person, issuer, versions):
 
 def joined_line(version):
     """Returns the line of the portal's live list for the subscription of "joined"."""
-    digest = openssl("mac", "-macopt", f"hexkey:{JOINED_KEY.hex()}", "SIPHASH", data=f"{GATEWAY}\0{TITLE}\0{version}\0".encode())
-    return f"hash:{digest[:24].decode().lower()} Unlimited"
+    digest = openssl("mac", "-macopt", f"hexkey:{JOINED_KEY.hex()}", "SIPHASH", data=f"joined {GATEWAY}\0{TITLE}\0{version}\0".encode())
+    return f"hash:{digest[:24].decode().lower()} all"
 
 
 def portal_keys(tokens):

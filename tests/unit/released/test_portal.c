@@ -142,7 +142,7 @@ static bool live_list_matches(struct arena *a, const char *text, const char *exp
 	if (!added)
 		return false;
 	for (const char *line; (line = strsep(&added, "\n"));)
-		if (*line && fnmatch("hash:* Unlimited", line, 0) != 0)
+		if (*line && fnmatch("hash:* all", line, 0) != 0)
 			return false;
 	return true;
 }
@@ -246,8 +246,8 @@ static void office_check(void *arg, const struct application *app)
 
 		str_addf(&r->subscriptions, "%s %s %s\n", e->title, e->gateway, s->status);
 	}
-	assert_non_null(
-		strstr(live, revoked_hash(r->arena, client, "default/payroll", "Payroll", "v1")));
+	assert_non_null(strstr(
+		live, revoked_binding_hash(r->arena, client, "default/payroll", "Payroll", "v1")));
 }
 
 static void migration_stores_the_matches_of_a_release(void **state UNUSED)

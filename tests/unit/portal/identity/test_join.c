@@ -1,4 +1,5 @@
 /* An import joins one running API, once. */
+#include "gateway/core/auth/jwt/token.h"
 #include "tests/unit/portal/rest/identity.h"
 
 static const char *join_state(struct scene *s, const char *id)
@@ -22,8 +23,7 @@ static const char *status_of(struct scene *s, struct subscriber who)
 
 static bool is_bound(struct scene *s, const struct json *key, const char *gateway)
 {
-	return revoked_plan(live_at(s, gateway), s->a, text_of(key, "jti"), "Payroll", "v1") !=
-	       NULL;
+	return revoked_is_bound(live_at(s, gateway), s->a, text_of(key, "jti"), "Payroll", "v1");
 }
 
 /* Checks that neither a namesake, a release nor a deletion moves the import of staging's API. */
@@ -408,6 +408,43 @@ static void id_of_a_released_import_that_has_moved_is_not_given_out_again(void *
 	assert_string_not_equal(deploy(s, "staging", "v1", ""), id);
 }
 
+static void changed_plan_binds_no_key_to_a_namesake(void **state)
+{
+	struct scene *s = *state;
+	const struct subscriber ann = subscriber_new(s, "ann", import(s, "v1", ""));
+	const struct json *key = key_new(s, ann);
+	const char *prod;
+	const char *path;
+
+	deploy(s, "staging", "v1", "");
+	prod = deploy(s, "prod", "v1", ",'policies':['Unlimited','Gold']");
+	path = arena_printf(s->a, "/api/am/store/v1/subscriptions/%s",
+		subscription_make(s, ann.application, prod));
+	assert_int_equal(ask(s, "PUT", path, "{'throttlingPolicy':'Gold'}").status, 200);
+	assert_non_null(
+		revoked_plan(live_at(s, "prod/pay"), s->a, text_of(key, "jti"), "Payroll", "v1"));
+	assert_false(is_bound(s, key, "prod/pay"));
+	assert_true(is_bound(s, key, "staging/pay"));
+}
+
+static void blocking_production_leaves_only_sandbox_keys_bound(void **state)
+{
+	struct scene *s = *state;
+	const struct subscriber ann = subscriber_new(s, "ann", import(s, "v1", ""));
+	const struct json *key = key_new(s, ann);
+	const char *generate = arena_printf(s->a,
+		"/api/am/store/v1/applications/%s/api-keys/SANDBOX/generate", ann.application);
+	const char *sandbox_key = text_of(ask(s, "POST", generate, "{}").json, "apikey");
+	const char *block = arena_printf(s->a,
+		"/api/am/publisher/v1/subscriptions/block-subscription?subscriptionId=%s&blockState=PROD_ONLY_BLOCKED",
+		ann.subscription);
+
+	deploy(s, "prod", "v1", "");
+	assert_int_equal(ask(s, "POST", block, NULL).status, 200);
+	assert_false(is_bound(s, key, "prod/pay"));
+	assert_true(is_bound(s, token_payload(s->a, span_of(sandbox_key)), "prod/pay"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -429,6 +466,8 @@ int main(void)
 		SCENE_TEST(replacement_is_finished_after_a_crash),
 		SCENE_TEST(released_import_without_its_api_joins_no_other),
 		SCENE_TEST(id_of_a_released_import_that_has_moved_is_not_given_out_again),
+		SCENE_TEST(changed_plan_binds_no_key_to_a_namesake),
+		SCENE_TEST(blocking_production_leaves_only_sandbox_keys_bound),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
