@@ -7,6 +7,7 @@
 #include "api-svc/pod/pod.h"
 #include "api-svc/workload/balancer.h"
 #include "lib/base/arena.h"
+#include "lib/base/str.h"
 #include "lib/conf/metrics.h"
 #include "lib/conf/pod.h"
 #include "lib/json/json.h"
@@ -41,17 +42,31 @@ static struct json *gateway_probe(const struct inputs *in, struct conf_probe tim
 	return p;
 }
 
-/* The frequent readiness probe uses the metrics port, because TLS handshakes would be most of an
- * idle gateway's work. Every released image serves /health there. */
-static struct json *readiness_probe(const struct inputs *in)
+static bool metrics_port_may_differ(const struct json *container)
 {
-	struct json *p = gateway_probe(in, in->conf.readiness, 0);
+	json_foreach (variable, json_get(container, "env"))
+		if (str_eq(json_get_str(variable, "name"), "GATEWAY_METRICS_PORT"))
+			return true;
+	return json_len(json_get(container, "envFrom")) > 0;
+}
 
-	if (!ingress_may_copy_probe(in) && !api_sets_variable(&in->api, "GATEWAY_METRICS_PORT"))
-		json_set(in->arena, p, "httpGet",
-			json_format(in->arena, "{'path':'/health','port':%d,'scheme':'HTTP'}",
-				GATEWAY_METRICS_PORT));
-	return p;
+/* Moves the frequent readiness probe to the metrics port, because TLS handshakes would be most of
+ * an idle gateway's work. Every released image serves /health there. The template must already have
+ * all its variables. */
+static void readiness_probe_move(struct arena *a, struct json *template, const char *gateway)
+{
+	struct json *containers = json_array(a);
+
+	json_foreach (container, json_path(template, "spec", "containers", NULL)) {
+		struct json *copy = json_dup(a, container);
+
+		if (str_eq(json_get_str(copy, "name"), gateway) && !metrics_port_may_differ(copy))
+			json_set(a, json_sub(a, copy, "readinessProbe"), "httpGet",
+				json_format(a, "{'path':'/health','port':%d,'scheme':'HTTP'}",
+					GATEWAY_METRICS_PORT));
+		json_add(containers, copy);
+	}
+	json_set(a, json_sub(a, template, "spec"), "containers", containers);
 }
 
 static struct json *container_port(struct arena *a, const char *name, int64_t port)
@@ -84,7 +99,7 @@ void workload_pod(const struct inputs *in, struct pod *ret)
 		"'allowPrivilegeEscalation':false,'readOnlyRootFilesystem':true,"
 		"'capabilities':{'drop':['ALL']}}}",
 		names_gateway_container(a, in->name), resources_json(a, &c->gateway),
-		gateway_probe(in, c->startup, STARTUP_TRIES), readiness_probe(in),
+		gateway_probe(in, c->startup, STARTUP_TRIES), gateway_probe(in, c->readiness, 0),
 		gateway_probe(in, c->liveness, LIVENESS_TRIES), id, id);
 	ret->ports = json_array(a);
 	json_add(ret->ports, container_port(a, "https", c->https_port));
@@ -103,6 +118,8 @@ struct json *workload_deployment(const struct inputs *in, struct pod *pod, int64
 
 	conf_pod_apply_to(
 		in->arena, in->conf.gateway_pod, template, json_get_str(pod->gateway, "name"));
+	if (!ingress_may_copy_probe(in))
+		readiness_probe_move(in->arena, template, json_get_str(pod->gateway, "name"));
 	labels_inherit(in->arena, &in->conf.inherited_labels, in->world->root, template);
 	return json_format(in->arena,
 		"{'apiVersion':'apps/v1','kind':'Deployment','metadata':{'name':%s,'labels':%j},"
