@@ -10,6 +10,7 @@
 #include "lib/json/json.h"
 #include "portal/core/identity.h"
 #include "portal/core/indexer.h"
+#include "portal/core/lasting_state.h"
 
 struct catalog {
 	const struct indexer *apis;
@@ -257,6 +258,14 @@ static void import_attach(struct gathering *g, const struct import *import)
 }
 
 /* ---- records ---- */
+
+const char *entry_state_over(struct arena *a, const struct entry *e, enum lifecycle chosen)
+{
+	const char *without_uid = strchr(e->declared_state, ' ');
+
+	return lifecycle_is_lasting(chosen) ? arena_printf(a, "*%s", without_uid)
+					    : e->declared_state;
+}
 
 /* Merges a running document's record into its entry. Descriptive fields come from the import, and
  * the gateway's behaviour from the running API. */

@@ -212,14 +212,6 @@ bool entries_are_namesakes(const struct entry *x, const struct entry *y)
 
 /* ---- overrides by publishers ---- */
 
-const char *entry_state_over(struct arena *a, const struct entry *e, enum lifecycle chosen)
-{
-	const char *without_uid = strchr(e->declared_state, ' ');
-
-	return lifecycle_blocks_calls(chosen) ? arena_printf(a, "*%s", without_uid)
-					      : e->declared_state;
-}
-
 struct json *entry_settings(struct arena *a, const struct entry *e)
 {
 	return json_format(a,

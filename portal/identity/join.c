@@ -4,6 +4,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "portal/core/catalog.h"
+#include "portal/core/lasting_state.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
 #include "portal/project/project.h"
@@ -147,10 +148,10 @@ static bool subscription_make_provisional(
 	return true;
 }
 
-/* Returns whether recreating the API would end a publisher's block. */
+/* Returns whether recreating the API would end a publisher's block or demotion. */
 static bool block_is_outdated(struct arena *a, const struct entry *e)
 {
-	return e->api.name && lifecycle_blocks_calls(e->state) && e->state == e->record->state &&
+	return e->api.name && lifecycle_is_lasting(e->state) && e->state == e->record->state &&
 	       !str_eq(e->record->declared_state, entry_state_over(a, e, e->state));
 }
 

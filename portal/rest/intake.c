@@ -55,7 +55,7 @@ static bool state_after(
 	}
 	if (!e || *ret == e->state)
 		return true;
-	if (e->api.name && *ret == STATE_CREATED) {
+	if (e->gateway && *ret == STATE_CREATED) {
 		*ret = e->state;
 		return true;
 	}

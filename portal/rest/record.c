@@ -11,6 +11,7 @@
 #include "lib/json/json.h"
 #include "lib/plan/reasons.h"
 #include "portal/core/fault.h"
+#include "portal/core/lasting_state.h"
 #include "portal/core/plans.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
@@ -371,10 +372,10 @@ static const char *state_over(struct arena *a, const struct record *r)
 	(void)lifecycle_parse(json_get_str(r->spec, "state"), &state);
 	if (r->entry->api.name)
 		return entry_state_over(a, r->entry, state);
-	/* The API is absent. A block must hold in whichever state it returns. */
-	if (lifecycle_blocks_calls(state) && state != r->entry->state)
+	/* The API is absent. A block or demotion must hold in whichever state it returns. */
+	if (lifecycle_is_lasting(state) && state != r->entry->state)
 		return NULL;
-	if (!r->entry->declared_state && !lifecycle_blocks_calls(state))
+	if (!r->entry->declared_state && !lifecycle_is_lasting(state))
 		return "absent"; /* the API's own state will apply */
 	return r->entry->declared_state;
 }

@@ -280,7 +280,7 @@ class Model:
         for entry in self.entries:
             if entry.api == api:
                 entry.is_running = False
-                if not entry.is_blocked:
+                if not entry.is_blocked and entry.state != "CREATED":
                     entry.state = "PUBLISHED"
 
     def namesakes(self, document):

@@ -28,6 +28,8 @@ ACTIONS = {  # the states in which each is allowed, and its result
     "Re-Publish": (["BLOCKED", "DEPRECATED"], "PUBLISHED"),
     "Deprecate": (["PUBLISHED", "BLOCKED"], "DEPRECATED"),
     "Retire": (["DEPRECATED"], "RETIRED"),
+    "Demote_to_Created": (["PUBLISHED"], "CREATED"),
+    "Publish": (["CREATED"], "PUBLISHED"),
 }
 SHORT_LIFETIME = 210  # it ends between two steps, so the next one falls into the clock skew
 
@@ -239,7 +241,7 @@ def describe(h, word):
 @step(2, imports)
 def delete_import(h, word):
     entry = find_entry(h, word)
-    for action in ("Deprecate", "Retire"):
+    for action in ("Publish", "Deprecate", "Retire"):
         if entry.state in ACTIONS[action][0]:
             change_state(h, word, action)
     h.model.delete_import(entry)
@@ -279,7 +281,7 @@ def change_state(h, word, action):
     allowed_in, result = ACTIONS[action]
     require(entry.state in allowed_in and (entry.is_running or not entry.api))
     entry.state = result
-    h.portal.ask(PUBLISHER, "POST", f"{PUBLISHING}/apis/change-lifecycle", apiId=h.ids[entry], action=action)
+    h.portal.ask(PUBLISHER, "POST", f"{PUBLISHING}/apis/change-lifecycle", apiId=h.ids[entry], action=action.replace("_", " "))
 
 
 @step(12, subscriptions)

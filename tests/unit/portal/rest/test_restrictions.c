@@ -154,6 +154,34 @@ static void live_list_names_a_hidden_api_only_for_older_gateways(void **state)
 	}
 }
 
+static void demotion_of_an_absent_api_holds_until_its_state_is_edited(void **state)
+{
+	struct scene *s = *state;
+	const char *id = import(s, "v1", "");
+
+	deploy(s, "prod", "v1", "");
+	document_delete(s, "prod", "pay");
+	lifecycle(s, id, "Demote to Created");
+	assert_false(outsider_sees(s, deploy(s, "prod", "v1", "")));
+	assert_false(outsider_sees(s, deploy(s, "prod", "v1", "")));
+	assert_true(outsider_sees(s, deploy(s, "prod", "v1", ",'state':'PROTOTYPED'")));
+}
+
+static void import_does_not_demote_an_absent_api(void **state)
+{
+	struct scene *s = *state;
+	const char *id = import(s, "v1", "");
+
+	deploy(s, "prod", "v1", "");
+	document_delete(s, "prod", "pay");
+	assert_int_equal(import_project(s, "overwrite=true&preserveProvider=false", "Payroll", "v1",
+				 "CREATED")
+				 .status,
+		200);
+	deploy(s, "prod", "v1", "");
+	assert_true(outsider_sees(s, id));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -164,6 +192,8 @@ int main(void)
 		SCENE_TEST(import_does_not_show_hidden_operations),
 		SCENE_TEST(publisher_api_reports_the_scopes_that_the_gateway_requires),
 		SCENE_TEST(live_list_names_a_hidden_api_only_for_older_gateways),
+		SCENE_TEST(demotion_of_an_absent_api_holds_until_its_state_is_edited),
+		SCENE_TEST(import_does_not_demote_an_absent_api),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
