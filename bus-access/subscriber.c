@@ -9,7 +9,9 @@
 #include "lib/base/str.h"
 #include "lib/bus/admin.h"
 #include "lib/bus/topology.h"
+#include "lib/conf/conf.h"
 #include "lib/json/json.h"
+#include "lib/plan/labels.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
@@ -80,6 +82,25 @@ static struct json *secret_manifest(
 		x->external_address ? arena_printf(a, "%s://%s", scheme, x->external_address)
 				    : NULL,
 		c->user, c->password, x->ca));
+}
+
+static bool secret_inherit_labels(
+	const struct access *x, const struct json *subscriber, struct json *secret, struct err *err)
+{
+	const char *ns = x->options->system_namespace;
+	struct object maps[] = {
+		{ .ref = { KIND_CONFIG_MAP, ns, conf_object_name(CONF_CONTROLLER) } },
+		{ .ref = { KIND_CONFIG_MAP, ns, CONF_STATUS } },
+	};
+	struct vec keys;
+
+	if (json_len(json_path(subscriber, "metadata", "labels", NULL)) == 0)
+		return true;
+	if (!x->kube.get(x->kube.self, x->arena, maps, ARRAY_LEN(maps), err))
+		return false;
+	keys = conf_inherited_labels(x->arena, maps[0].json, maps[1].json);
+	labels_inherit(x->arena, &keys, subscriber, secret);
+	return true;
 }
 
 /* Creates or replaces the subscriber's Secret. We may not read Secrets in other namespaces, so its
@@ -171,7 +192,7 @@ bool subscriber_reconcile(
 	const struct access *x, const struct json *subscriber, const struct err *tls_failure)
 {
 	const struct account c = account_of(x, subscriber);
-	const struct json *secret = secret_manifest(x, subscriber, &c);
+	struct json *secret = secret_manifest(x, subscriber, &c);
 	struct plan *p = status_begin(x, subscriber);
 	const struct json *created = NULL;
 	struct err why = { .code = ERR_NONE };
@@ -182,7 +203,8 @@ bool subscriber_reconcile(
 	else if (tls_failure)
 		plan_check(p, check_failed(p->arena, COND_READY, REASON_INVALID_CONFIGURATION,
 				      PATIENCE_ENDLESS, "%s", tls_failure->msg));
-	else if (!secret_ensure(x, secret, p->status, &created, &why))
+	else if (!secret_inherit_labels(x, subscriber, secret, &why) ||
+		 !secret_ensure(x, secret, p->status, &created, &why))
 		plan_check(p, check_failed(p->arena, COND_READY, "SecretNotCreated",
 				      PATIENCE_ENDLESS, "%s", why.msg));
 	else

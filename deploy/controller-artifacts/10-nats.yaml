@@ -66,6 +66,11 @@ rules:
     resources: [configmaps]
     resourceNames: [bus-config]
     verbs: [get, patch]
+  # The Secrets of EventSubscribers get the labels in inheritedLabels.
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [controller-config, operator-status]
+    verbs: [get]
   - apiGroups: [""]
     resources: [secrets]
     resourceNames: [apim-bus-credentials, apim-bus-portal, apim-bus-tls]

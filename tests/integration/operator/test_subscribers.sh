@@ -121,6 +121,14 @@ test_status_names_what_hinders_a_subscriber() {
 	done
 }
 
+test_the_secret_inherits_the_listed_labels() {
+	start_pod
+	k create configmap controller-config -n wso2-system --from-literal=inheritedLabels=team --dry-run=client -o json | k apply -f -
+	apictl events grant labelled --namespaces default --dry-run | k label --local -f - team=shop other=1 -o json | k apply -f -
+	eventually has_reason labelled True Granted
+	same '{"apim.wso2.com/owner":"labelled","team":"shop"}' "$(k get secret labelled-events -o 'jsonpath={.metadata.labels}')"
+}
+
 test_an_external_address_gets_into_certificate_and_secrets() {
 	start_pod
 	subscribe outside
