@@ -1,6 +1,9 @@
 #include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/file.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/yaml/yaml.h"
 #include "tests/support/served.h"
 #include "tests/support/unit.h"
 
@@ -63,12 +66,63 @@ static void invalid_and_ineffective_values_are_reported(void **state UNUSED)
 	}
 }
 
+/* Returns the member `key` of the manual's example for load balancers. */
+static const struct json *example_read(struct arena *a, const char *key)
+{
+	struct err err;
+	size_t n;
+	const char *text = file_read(a, "docs/reference/api.md", JSON_MAX_TEXT, &n, &err);
+
+	assert_non_null(text);
+	text = strstr(text, "## The load balancer");
+	assert_non_null(text);
+	text = strstr(text, arena_printf(a, "\n%s:\n", key));
+	assert_non_null(text);
+	return json_get(yaml_parse(a, text, strcspn(text, "`"), NULL, &err), key);
+}
+
+static struct served *example_apply(struct arena *a, const struct json *config)
+{
+	struct served *s = served_isolated(a);
+
+	served_configure(s, "controller-config", "{'operatorMode':'default'}");
+	served_configure(s, "controller-config", json_text(a, config));
+	served_spec(s, json_text(a, example_read(a, "spec")));
+	served_settle(s);
+	return s;
+}
+
+static void the_manuals_example_needs_exactly_the_settings_that_it_names(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const struct json *config = example_read(a, "config");
+	const struct json *annotations =
+		json_path(example_read(a, "spec"), "service", "annotations", NULL);
+	const struct json *service = served_get(example_apply(a, config), KIND_SERVICE, "store");
+
+	assert_non_null(service);
+	assert_true(json_len(annotations) > 0);
+	json_foreach (annotation, annotations)
+		assert_string_equal(
+			meta_annotation(service, json_key(annotation)), json_str(annotation));
+	json_foreach (setting, config) {
+		struct json *others = json_dup(a, config);
+		struct served *s;
+
+		json_remove(others, json_key(setting));
+		s = example_apply(a, others);
+		served_says(s, "ResolvedRefs", json_key(setting));
+		assert_null(served_get(s, KIND_SERVICE, "store"));
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_tenant_chooses_among_the_allowed_classes),
 		cmocka_unit_test(a_tenant_sets_ranges_unless_the_administrator_does),
 		cmocka_unit_test(invalid_and_ineffective_values_are_reported),
+		cmocka_unit_test(the_manuals_example_needs_exactly_the_settings_that_it_names),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
