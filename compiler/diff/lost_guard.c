@@ -39,12 +39,10 @@ static bool credentials_go_unchecked(const struct change *c)
 	       !c->fresh->secured;
 }
 
-/* Returns the scopes that a rule or an overlay sets, or NULL if the document's own apply. */
-static const struct vec *configured_scopes(const struct model_operation *op)
+/* Returns whether a rule or an overlay sets the scopes. Otherwise the document's own apply. */
+static bool scopes_are_configured(const struct model_operation *op)
 {
-	if (op->required_scopes)
-		return op->required_scopes;
-	return json_get(op->place.at, "x-scope") ? op->scopes : NULL;
+	return op->required_scopes || json_get(op->place.at, "x-scope");
 }
 
 /* The scopes of one alternative of an operation's security. */
@@ -55,14 +53,14 @@ struct scope_demand {
 
 static size_t demand_count(const struct model_operation *op)
 {
-	return configured_scopes(op) || op->scopes->n == 0 ? 1 : op->security->names.n;
+	return scopes_are_configured(op) || op->scopes->n == 0 ? 1 : op->security->names.n;
 }
 
 static struct scope_demand demand_at(const struct model_operation *op, size_t i)
 {
-	if (configured_scopes(op))
-		return (struct scope_demand){ configured_scopes(op), true };
-	if (op->scopes->n == 0)
+	if (op->required_scopes)
+		return (struct scope_demand){ op->required_scopes, true };
+	if (scopes_are_configured(op) || op->scopes->n == 0)
 		return (struct scope_demand){ op->scopes, true };
 	const struct model_name *name = op->security->names.at[i];
 
@@ -87,7 +85,7 @@ static bool demand_implies(struct scope_demand given, struct scope_demand needed
 static bool scopes_are_weaker(const struct change *c)
 {
 	/* The service decides about the scopes that only its document declares. */
-	if (!configured_scopes(c->old) && !configured_scopes(c->fresh))
+	if (!scopes_are_configured(c->old) && !scopes_are_configured(c->fresh))
 		return false;
 	if (!c->old->secured || !c->fresh->secured)
 		return false;
