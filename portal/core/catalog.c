@@ -259,7 +259,7 @@ static void import_attach(struct gathering *g, const struct import *import)
 
 /* ---- records ---- */
 
-const char *entry_state_over(struct arena *a, const struct entry *e, enum lifecycle chosen)
+const char *catalog_state_over(struct arena *a, const struct entry *e, enum lifecycle chosen)
 {
 	const char *without_uid = strchr(e->declared_state, ' ');
 
@@ -275,7 +275,7 @@ static void running_merge(struct arena *a, struct entry *e)
 	const char *over = record->declared_state;
 
 	if (!over || str_eq(over, e->declared_state) ||
-		str_eq(over, entry_state_over(a, e, record->state))) {
+		str_eq(over, catalog_state_over(a, e, record->state))) {
 		e->state = record->state;
 		e->deprecated_s = record->deprecated_s;
 	}

@@ -27,7 +27,7 @@
 
 /* Records which state a publisher has overridden: the API's uid and the state that the API declared
  * at that time, such as "<uid> PUBLISHED". The override ends when either of them changes.
- * A state that blocks calls has the uid "*", because recreating the API must not end it. */
+ * BLOCKED, RETIRED and CREATED have the uid "*", because recreating the API must not end them. */
 #define CATALOG_STATE_OVER "apim.wso2.com/state-over"
 
 /* Stores the settings that publishers have overridden, as JSON. For example,
@@ -78,5 +78,9 @@ uint64_t catalog_revision(struct catalog *c);
 
 /* Returns the value of CATALOG_JOIN for an entry, or NULL if it has no import. */
 const char *catalog_join_text(struct arena *a, const struct entry *e);
+
+/* Returns the value of CATALOG_STATE_OVER for a state that a publisher chooses for a running API.
+ */
+const char *catalog_state_over(struct arena *a, const struct entry *e, enum lifecycle chosen);
 
 #endif

@@ -99,10 +99,6 @@ struct json *entry_settings(struct arena *a, const struct entry *e);
 /* Replaces the entry's settings with those of e->overrides that are still in force. */
 void entry_apply_overrides(struct arena *a, struct entry *e);
 
-/* Returns the value of CATALOG_STATE_OVER for a state that a publisher chooses for a running API.
- */
-const char *entry_state_over(struct arena *a, const struct entry *e, enum lifecycle chosen);
-
 bool entry_has_id(const struct entry *e, const char *id);
 
 /* Returns whether the entry belongs to a document that is not running at present. */

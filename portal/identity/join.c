@@ -152,7 +152,7 @@ static bool subscription_make_provisional(
 static bool block_is_outdated(struct arena *a, const struct entry *e)
 {
 	return e->api.name && lifecycle_is_lasting(e->state) && e->state == e->record->state &&
-	       !str_eq(e->record->declared_state, entry_state_over(a, e, e->state));
+	       !str_eq(e->record->declared_state, catalog_state_over(a, e, e->state));
 }
 
 /* Stores what the catalog has concluded about a record of an earlier release. The subscribers of a

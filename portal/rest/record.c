@@ -371,7 +371,7 @@ static const char *state_over(struct arena *a, const struct record *r)
 
 	(void)lifecycle_parse(json_get_str(r->spec, "state"), &state);
 	if (r->entry->api.name)
-		return entry_state_over(a, r->entry, state);
+		return catalog_state_over(a, r->entry, state);
 	/* The API is absent. A block or demotion must hold in whichever state it returns. */
 	if (lifecycle_is_lasting(state) && state != r->entry->state)
 		return NULL;
