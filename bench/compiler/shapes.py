@@ -95,7 +95,7 @@ def listed_subtypes(n: int, word: str) -> Json:
 
 
 def inheriting_subtypes(n: int, word: str) -> Json:
-    schemas = {f"S{i}": {"allOf": [ref("Root"), record(**{"kind": {"enum": [f"S{i}"]}, word: STRING})]} for i in range(n)}
+    schemas = {f"S{i}": {"allOf": [ref("Root"), record(kind={"enum": [f"S{i}"]}, **{word: STRING})]} for i in range(n)}
     return one_operation(record(kind={"enum": list(schemas)}) | DISCRIMINATOR, schemas)
 
 
@@ -111,7 +111,7 @@ def many_discriminators(n: int, word: str) -> Json:
 
 
 def tagged_union(n: int, word: str) -> Json:
-    return one_operation({"oneOf": [record(**{"kind": {"const": i}, word: STRING}) for i in range(n)]})
+    return one_operation({"oneOf": [record(kind={"const": i}, **{word: STRING}) for i in range(n)]})
 
 
 def untagged_union(n: int, word: str) -> Json:
