@@ -111,6 +111,8 @@ test_6_apictl_changes_between_a_service_and_a_url() {
 		apictl add api orders --override "--from-file=http://127.0.0.1:$port/absent"
 	apictl add api orders --override "--from-file=http://127.0.0.1:$port/doc"
 	eventually exists configmap orders-swagger-mgw
+	# The Service is still the backend, and its endpoints are watched until the API has another.
+	k patch api orders --type=merge -p '{"spec": {"backends": [{"url": "http://127.0.0.1:1"}]}}'
 	eventually watches 0
 	add --override
 	eventually condition api orders DocumentFetched True Fetched
