@@ -88,6 +88,22 @@ enum feature {
 	FEATURES,
 };
 
+/* One API object in one worker, with the state that outlives its revisions.
+ *
+ * Every gateway has a default member, which gets the requests that no other member claims. In a
+ * dedicated pod, that is the pod's API. In a shared pod, its contract has no APIs.
+ *
+ * A deleted member is freed with its last revision. An API that returns under the same name is
+ * another member, so both can exist for a while. */
+struct apim_member {
+	const char *name;	  /* of the API; NULL for the default member */
+	struct arena *arena;	  /* is freed with the member */
+	struct apim *current;	  /* for new requests; NULL if it serves nothing */
+	void *features[FEATURES]; /* the private state of each, made on demand */
+	size_t n_holds;		  /* its revisions, and one until it is deleted */
+	bool has_changes;	  /* of the revision or of files, which are not reported yet */
+};
+
 /* One revision in one worker: a contract, and the features' state for it. It begins as a copy of
  * the root, which is nginx's configuration and has the state that outlives revisions. The root
  * serves no request, and its contract is only the one that nginx started with.
@@ -95,6 +111,7 @@ enum feature {
  * Features read this struct, and write only their own slot. */
 struct apim {
 	struct apim *root;
+	struct apim_member *member; /* the root has the default member */
 	struct contract *contract;
 	struct contract_shared *shared;
 	const char *contract_path;
@@ -112,11 +129,9 @@ struct apim {
 	size_t retired_bytes; /* 0: it has not been replaced */
 
 	/* of the root */
-	struct apim *current;	  /* for new requests; NULL outside of workers */
 	const char **environment; /* the master's: nginx removes it from workers */
 	ngx_shm_zone_t *progress; /* see revision/follow.c */
 	ngx_atomic_t *served;	  /* by worker: a hash of what it serves, in shared memory */
-	bool has_changes;	  /* of the revision or of files, which are not reported yet */
 
 	/* directives */
 	ngx_str_t contract_file;
@@ -149,6 +164,11 @@ static inline struct apim *apim_root_of(const ngx_http_request_t *r)
 static inline struct apim *apim_of_cycle(ngx_cycle_t *cycle)
 {
 	return ngx_http_cycle_get_module_main_conf(cycle, ngx_http_apim_module);
+}
+
+static inline bool apim_is_current(const struct apim *m)
+{
+	return m->member->current == m;
 }
 
 static inline bool feature_is_on(const struct apim *m, enum feature feature)

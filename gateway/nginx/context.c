@@ -65,7 +65,7 @@ struct ctx *ctx_ensure(ngx_http_request_t *r)
 	if (!ctx || !cleanup)
 		return NULL;
 	ctx->request = r;
-	ctx->apim = apim_root_of(r)->current;
+	ctx->apim = apim_root_of(r)->member->current;
 	ngx_queue_insert_tail(&ctx->apim->requests, &ctx->of_revision);
 	ctx->arena = arena_take();
 	cleanup->handler = ctx_release;

@@ -66,7 +66,7 @@ static inline struct apim *apim_of(const ngx_http_request_t *r)
 
 	if (!ctx)
 		ctx = ctx_get(r);
-	return ctx ? ctx->apim : apim_root_of(r)->current;
+	return ctx ? ctx->apim : apim_root_of(r)->member->current;
 }
 
 /* ctx_state returns a feature's state for this request. Its first call allocates and zeroes that

@@ -142,7 +142,7 @@ static void file_reload(struct apim *root, struct watched_file *f)
 	}
 	for (const struct apim *m = root->next; m; m = m->next)
 		file_apply(f, m);
-	root->has_changes = true;
+	root->member->has_changes = true;
 }
 
 void credential_files_poll(struct apim *root)
@@ -251,7 +251,7 @@ static bool file_is_lacking(const struct apim *m, size_t i)
 	if (f->contents.arena)
 		return false;
 	if (f->kind != FILE_OF_ISSUER)
-		return !file_is_used(f, m->root->current);
+		return !file_is_used(f, m->member->current);
 	return f->contents.set.is_invalid ||
 	       m->contract->issuers[i - m->contract->n_schemes].needs_deny_list;
 }

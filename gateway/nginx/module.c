@@ -270,7 +270,7 @@ static void exit_process(ngx_cycle_t *cycle)
 {
 	struct apim *m = apim_of_cycle(cycle);
 
-	if (!m || !m->current)
+	if (!m || !m->member || !m->member->current)
 		return;
 	follow_stop(m);
 	features_stop(m);

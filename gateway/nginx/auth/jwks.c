@@ -220,7 +220,7 @@ static void trust_portal(struct apim *m)
 /* The current revision's fetcher of the same keys, or NULL. */
 static const struct fetcher *fetcher_find_current(const struct fetcher *f)
 {
-	const struct apim *current = f->apim->root->current;
+	const struct apim *current = f->apim->member->current;
 	const struct contract_issuer *x = issuer_of(f);
 
 	for (size_t i = 0; current && i < fetchers_of(current)->n; i++) {

@@ -65,7 +65,7 @@ static void list_reload(const struct revocations *v, struct list *l)
 				   : revoked_read(a, text, n);
 	for (const struct apim *m = v->apim->next; m; m = m->next)
 		revocation_files_apply(m);
-	v->apim->has_changes = true;
+	v->apim->member->has_changes = true;
 	ngx_log_error(NGX_LOG_NOTICE, ngx_cycle->log, 0, "%uz revoked tokens and keys in \"%s\"",
 		revoked_count(l->revoked), l->path);
 	arena_free(l->arena);

@@ -20,8 +20,8 @@ struct trust {
 
 X509_STORE *trust_default_store(const struct apim *m)
 {
-	/* m->current is set if m is the module's root state rather than a revision. */
-	const struct trust *t = (m->current ? m->current : m)->features[FEATURE_TRUST];
+	const struct apim *current = m == m->root ? m->member->current : NULL;
+	const struct trust *t = (current ? current : m)->features[FEATURE_TRUST];
 
 	return t ? t->store : NULL;
 }

@@ -110,7 +110,7 @@ static void trial_serve(struct trial *t)
 
 static bool trial_is_served(const struct apim *root, const struct trial *t)
 {
-	return str_eq(t->offered.contract, root->current->contract_path);
+	return str_eq(t->offered.contract, root->member->current->contract_path);
 }
 
 /* Returns whether the candidate has passed candidate_check in any worker. One worker's success
@@ -157,7 +157,7 @@ static enum trial_state trial_run(struct apim *root, struct trial *t)
 
 static struct json *served_json(struct arena *a, const struct apim *root)
 {
-	const struct apim *m = root->current;
+	const struct apim *m = root->member->current;
 	struct json *labels = json_object(a);
 	struct json *files = json_object(a);
 
@@ -180,7 +180,7 @@ static void served_publish(struct apim *root)
 	AUTO(arena_auto) struct arena *a = arena_new();
 
 	root->served[ngx_worker] = text_hash(json_text(a, served_json(a, root)));
-	root->has_changes = false;
+	root->member->has_changes = false;
 }
 
 static bool all_workers_serve(const struct apim *root, ngx_atomic_uint_t hash)
@@ -198,7 +198,7 @@ static bool all_workers_serve(const struct apim *root, ngx_atomic_uint_t hash)
 static bool new_issuers_check(const struct apim *root, struct err *err)
 {
 	return follow_has_started(root) || !follower.new_issuers ||
-	       jwks_check_listed(root->current, follower.new_issuers, err);
+	       jwks_check_listed(root->member->current, follower.new_issuers, err);
 }
 
 /* Describes the refused revision for the report. Returns NULL if none is refused. */
@@ -207,12 +207,12 @@ static struct json *refused_json(struct arena *a, const struct apim *root)
 	static const char form[] = "{'revision':%s,'reason':%s,'message':%s}";
 	const struct trial *t =
 		follower.candidate.offered.contract ? &follower.candidate : &follower.accepted;
-	const ngx_str_t *name = &root->current->revision;
+	const ngx_str_t *name = &root->member->current->revision;
 	struct err err;
 
 	if (t->reason)
 		return json_format(a, form, t->offered.name, t->reason, t->err.msg);
-	if (jwks_are_tried(root->current) && !new_issuers_check(root, &err))
+	if (jwks_are_tried(root->member->current) && !new_issuers_check(root, &err))
 		return json_format(a, form, arena_dupn(a, name->data, name->len),
 			"IssuerKeysUnavailable", err.msg);
 	return NULL;
@@ -290,7 +290,7 @@ static void follow_on_timer(ngx_event_t *ev)
 	if (is_settled)
 		progress_of(root)->has_started = 1;
 	revisions_sweep(root);
-	if (root->has_changes)
+	if (root->member->has_changes)
 		served_publish(root);
 	if (!is_settled)
 		tick_schedule(ev, WAIT_MS);

@@ -93,6 +93,8 @@ static void memory_trim(void)
 bool revision_root_load(struct apim *root, struct err *err)
 {
 	root->root = root;
+	root->member = arena_alloc(root->arena, sizeof(*root->member));
+	*root->member = (struct apim_member){ .arena = root->arena, .n_holds = 1 };
 	root->environment = environment_copy(root->arena);
 	if (!contract_read(root, apim_text(root, &root->contract_file, ""), err))
 		return false;
@@ -121,7 +123,7 @@ static bool revision_fill(struct apim *m, const char *path, struct err *err)
 	/* As a copy of the root, m already has the root's contract. Any other contract is read, and
 	 * shares unchanged data with the one that is being served. */
 	if (!str_eq(path, root->contract_path)) {
-		m->shared = root->current ? root->current->shared : root->shared;
+		m->shared = root->member->current ? root->member->current->shared : root->shared;
 		if (!contract_read(m, path, err) || !listeners_check(m, err))
 			return false;
 	}
@@ -135,7 +137,6 @@ struct apim *revision_load(struct apim *root, const char *path, const char *name
 
 	*m = *root;
 	m->arena = a;
-	m->current = NULL;
 	m->n_holds = 1;
 	ngx_queue_init(&m->requests);
 	if (name)
@@ -153,7 +154,7 @@ struct apim *revision_load(struct apim *root, const char *path, const char *name
 
 void revision_serve(struct apim *m)
 {
-	struct apim *old = m->root->current;
+	struct apim *old = m->member->current;
 
 	if (old) {
 		features_replace(m, old);
@@ -161,8 +162,8 @@ void revision_serve(struct apim *m)
 		old->n_holds--;
 		memory_trim();
 	}
-	m->root->current = m;
-	m->root->has_changes = true;
+	m->member->current = m;
+	m->member->has_changes = true;
 }
 
 /* Terminates the revision's open requests. It works from a separate queue, because ending one
@@ -193,7 +194,7 @@ static void requests_terminate(struct apim *m)
  * OOM killer would end all calls. The latest replaced revision is kept whatever its size. */
 static void retired_limit(const struct apim *root)
 {
-	const struct contract_shared *counted = root->current->shared;
+	const struct contract_shared *counted = root->member->current->shared;
 	size_t bytes = 0;
 
 	for (struct apim *m = root->next; m; m = m->next) {
@@ -233,7 +234,7 @@ void revisions_sweep(struct apim *root)
 
 void revisions_free(struct apim *root)
 {
-	root->current = NULL;
+	root->member->current = NULL;
 	while (root->next) {
 		struct apim *m = root->next;
 
