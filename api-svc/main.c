@@ -2,6 +2,7 @@
  * builder-svc reports image-ready.
  *
  * consumes   ResourceChanged  cr.api.>
+ * consumes   ResourceChanged  cr.sharedgateway.>
  * consumes   ImageReady       build.result.image-ready.>
  * consumes   BuildFailed      build.result.failed.>
  * consumes   ResourceChanged  build.result.>

@@ -39,8 +39,8 @@ static const struct role {
 	const char *account;
 	uint64_t kinds; /* bit set of the kinds whose objects need this role */
 } roles[] = {
-	{ WATCHER, KIND_BIT(KIND_API) | KIND_BIT(KIND_SECURITY) },
-	{ "api-svc", KIND_BIT(KIND_API) },
+	{ WATCHER, KIND_BIT(KIND_API) | KIND_BIT(KIND_SHARED_GATEWAY) | KIND_BIT(KIND_SECURITY) },
+	{ "api-svc", KIND_BIT(KIND_API) | KIND_BIT(KIND_SHARED_GATEWAY) },
 	{ "builder-svc", KIND_BIT(KIND_API) },
 	{ "endpoint-svc", KIND_BIT(KIND_TARGET_ENDPOINT) },
 	{ "ratelimit-svc", KIND_BIT(KIND_RATE_LIMITING) },

@@ -34,7 +34,7 @@ struct bindings *bindings_new(const struct bindings_options *options);
 void bindings_free(struct bindings *b); /* accepts NULL */
 
 /* Handles an event from the cluster-wide watch of APIs, TargetEndpoints, Securities, RateLimitings,
- * EventSubscribers or RoleBindings. Ignores other kinds. */
+ * SharedGateways, EventSubscribers or RoleBindings. Ignores other kinds. */
 void bindings_see(
 	struct bindings *b, enum kind kind, enum watch_event event, const struct json *object);
 

@@ -1,6 +1,6 @@
 /* The watcher's index of the cluster. It finds the objects that need a ResourceChanged.
  *
- * Fed with the events of its watches, it keeps of every object a version (and of our own four
+ * Fed with the events of its watches, it keeps of every object a version (and of our own
  * kinds what their status records: inputs read, children written), and compares. An object gets a
  * change event when
  *   - its generation is not the observed one, it is being deleted, or it is gone;

@@ -64,7 +64,7 @@ void requeue_tick(struct index *ix)
 
 	if (now_s < ix->requeue_s)
 		return;
-	for (enum kind kind = KIND_API; kind <= KIND_RATE_LIMITING; kind++)
+	for (enum kind kind = KIND_API; kind_is_ours(kind); kind++)
 		for (struct node *n = ix->nodes[kind]; n; n = n->hh.next) {
 			struct root *r = n->root;
 

@@ -103,7 +103,7 @@ void index_compare_all(struct index *ix)
 	if (!compare_is_active(ix))
 		return;
 	/* This range contains the operator's own kinds, whose objects are the roots. */
-	for (enum kind kind = KIND_API; kind <= KIND_RATE_LIMITING; kind++)
+	for (enum kind kind = KIND_API; kind_is_ours(kind); kind++)
 		for (struct node *n = ix->nodes[kind]; n; n = n->hh.next)
 			if (n->root)
 				resync_root(ix, n->root);

@@ -1,4 +1,4 @@
-# API: an OpenAPI document that is to be served by a gateway of its own.
+# API: an OpenAPI document that is to be served by a gateway.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -40,7 +40,7 @@ spec:
         openAPIV3Schema:
           type: object
           description: >-
-            An API serves one or more OpenAPI documents through a dedicated gateway. The operator compiles the documents into an
+            An API serves one or more OpenAPI documents through a gateway. The operator compiles the documents into an
             image, runs the image, and reports its progress in the status.
           required: [spec]
           properties:
@@ -322,6 +322,11 @@ spec:
                     The deployment mode, one of privateJet, sidecar, shared or serverless (case-insensitive). With one document,
                     the default is privateJet, and the document's x-wso2-mode takes precedence over this field. With several
                     documents, the default is shared.
+                sharedGateway:
+                  type: string
+                  description: >-
+                    A SharedGateway in the same namespace whose pods serve this API. The fields for pods and Services then belong
+                    in the SharedGateway. By default, the API has its own pods.
                 replicas:
                   type: integer
                   format: int64
@@ -643,6 +648,7 @@ spec:
                           The object's state in one word, such as Available or Failed. Empty if there is no state to report.
                       applied: {type: string, description: A fingerprint of the object as the operator applied it.}
                 mode: {type: string, description: The deployment mode in effect.}
+                sharedGateway: {type: string, description: "The SharedGateway whose pods the API's Service selects. During a move, it changes when the new gateway serves the API."}
                 policies:
                   type: array
                   description: >-

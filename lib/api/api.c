@@ -27,6 +27,33 @@ struct written {
 };
 
 /* clang-format off */
+/* The fields for pods and Services, which an API and a SharedGateway have in common. */
+#define POD_FIELDS \
+	SPEC_FIELD("replicas", api.replicas, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_INT, 0, 0, INT32_MAX), \
+	SPEC_FIELD("environmentVariables", env, EFFECT_ROLLOUT, TENANTS_CHECKED, FIELD_STRINGS), \
+	SPEC_FIELD("tlsSecretName", api.tls_secret, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_STRING, FIELD_NAME), \
+	SPEC_FIELD("resources.requests.cpu", api.resources.request_cpu, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_QUANTITY), \
+	SPEC_FIELD("resources.requests.memory", api.resources.request_memory, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_QUANTITY), \
+	SPEC_FIELD("resources.limits.cpu", api.resources.limit_cpu, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_QUANTITY), \
+	SPEC_FIELD("resources.limits.memory", api.resources.limit_memory, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_QUANTITY), \
+	SPEC_FIELD("autoscaling.maxReplicas", api.max_replicas, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_INT, 0, 1, INT32_MAX), \
+	SPEC_FIELD("autoscaling.cpuPercent", api.cpu_percent, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_INT, 0, 1, 1000), \
+	SPEC_FIELD("placement.nodeSelector", api.node_selector, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_OBJECT), \
+	SPEC_FIELD("placement.affinity", api.affinity, EFFECT_ROLLOUT, TENANTS_CHECKED, FIELD_OBJECT), \
+	SPEC_FIELD("placement.tolerations", api.tolerations, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_LIST), \
+	SPEC_FIELD("placement.spreadOver", api.spread_over, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_STRINGS), \
+	SPEC_FIELD("disruptionBudget.maxUnavailable", api.max_unavailable, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_INT, 0, 1, INT32_MAX), \
+	SPEC_FIELD("drainSeconds", api.drain_s, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_INT, 0, 1, 3600), \
+	SPEC_FIELD("service.annotations", api.service_annotations, EFFECT_UPDATE, TENANTS_CHECKED, FIELD_OBJECT), \
+	SPEC_FIELD("service.dualStack", api.dual_stack, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_BOOL), \
+	SPEC_FIELD("service.loadBalancerClass", api.balancer_class, EFFECT_UPDATE, TENANTS_CHECKED, FIELD_STRING), \
+	SPEC_FIELD("service.loadBalancerSourceRanges", api.balancer_ranges, EFFECT_UPDATE, TENANTS_CHECKED, FIELD_STRINGS)
+
+const struct spec_field shared_gateway_fields[] = {
+	POD_FIELDS,
+	{ .field.key = NULL },
+};
+
 const struct spec_field api_fields[] = {
 	SPEC_FIELD("definition.configmapName", configmap, EFFECT_BUILD, TENANTS_CHECKED, FIELD_STRING, FIELD_NAME),
 	SPEC_FIELD("definition.swaggerConfigmapNames", configmaps, EFFECT_BUILD, TENANTS_CHECKED, FIELD_STRINGS, FIELD_NAME),
@@ -63,10 +90,8 @@ const struct spec_field api_fields[] = {
 	SPEC_SETTING("maxBodySize", TENANTS_ALLOWED, FIELD_QUANTITY),
 	SPEC_SETTING("mcp", TENANTS_ALLOWED, FIELD_OBJECT),
 	SPEC_SETTING("operations", TENANTS_ALLOWED, FIELD_LIST),
-	SPEC_FIELD("replicas", api.replicas, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_INT, 0, 0, INT32_MAX),
 	SPEC_FIELD("mode", mode, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_STRING),
 	SPEC_FIELD("version", api.version, EFFECT_BUILD, TENANTS_ALLOWED, FIELD_STRING),
-	SPEC_FIELD("environmentVariables", env, EFFECT_ROLLOUT, TENANTS_CHECKED, FIELD_STRINGS),
 	SPEC_FIELD("image", api.image, EFFECT_ROLLOUT, TENANTS_CHECKED, FIELD_STRING),
 	SPEC_FIELD("imageStageVersion", api.image_stage_version, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_INT, 0, 1, 1000),
 	SPEC_FIELD("rollbackTo", api.rollback_to, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_STRING),
@@ -77,24 +102,9 @@ const struct spec_field api_fields[] = {
 	SPEC_FIELD("httpRoute.parentRef.namespace", api.http_route.gateway_ns, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_STRING, FIELD_NAME),
 	SPEC_FIELD("httpRoute.parentRef.sectionName", api.http_route.section, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_STRING, FIELD_NAME),
 	SPEC_FIELD("httpRoute.hostnames", api.http_route.hostnames, EFFECT_ROLLOUT, TENANTS_CHECKED, FIELD_STRINGS),
-	SPEC_FIELD("tlsSecretName", api.tls_secret, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_STRING, FIELD_NAME),
 	SPEC_FIELD("backendSecrets", api.backend_secrets, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_STRINGS, FIELD_NAME),
-	SPEC_FIELD("resources.requests.cpu", api.resources.request_cpu, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_QUANTITY),
-	SPEC_FIELD("resources.requests.memory", api.resources.request_memory, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_QUANTITY),
-	SPEC_FIELD("resources.limits.cpu", api.resources.limit_cpu, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_QUANTITY),
-	SPEC_FIELD("resources.limits.memory", api.resources.limit_memory, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_QUANTITY),
-	SPEC_FIELD("autoscaling.maxReplicas", api.max_replicas, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_INT, 0, 1, INT32_MAX),
-	SPEC_FIELD("autoscaling.cpuPercent", api.cpu_percent, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_INT, 0, 1, 1000),
-	SPEC_FIELD("placement.nodeSelector", api.node_selector, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_OBJECT),
-	SPEC_FIELD("placement.affinity", api.affinity, EFFECT_ROLLOUT, TENANTS_CHECKED, FIELD_OBJECT),
-	SPEC_FIELD("placement.tolerations", api.tolerations, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_LIST),
-	SPEC_FIELD("placement.spreadOver", api.spread_over, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_STRINGS),
-	SPEC_FIELD("disruptionBudget.maxUnavailable", api.max_unavailable, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_INT, 0, 1, INT32_MAX),
-	SPEC_FIELD("drainSeconds", api.drain_s, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_INT, 0, 1, 3600),
-	SPEC_FIELD("service.annotations", api.service_annotations, EFFECT_UPDATE, TENANTS_CHECKED, FIELD_OBJECT),
-	SPEC_FIELD("service.dualStack", api.dual_stack, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_BOOL),
-	SPEC_FIELD("service.loadBalancerClass", api.balancer_class, EFFECT_UPDATE, TENANTS_CHECKED, FIELD_STRING),
-	SPEC_FIELD("service.loadBalancerSourceRanges", api.balancer_ranges, EFFECT_UPDATE, TENANTS_CHECKED, FIELD_STRINGS),
+	SPEC_FIELD("sharedGateway", api.shared_gateway, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_STRING, FIELD_NAME),
+	POD_FIELDS,
 	SPEC_FIELD("portal.state", api.portal.state, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_STRING),
 	SPEC_FIELD("portal.visibility", api.portal.visibility, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_STRING),
 	SPEC_FIELD("portal.roles", api.portal.roles, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_STRINGS),
@@ -362,11 +372,74 @@ static void check(const struct api *api, struct findings *f)
 	if (api->image && api->rollback_to)
 		finding_add(f, FINDING_INVALID_FIELD, "spec.rollbackTo",
 			"cannot be set together with spec.image: remove one of them");
+}
+
+static void check_sizing(const struct api *api, struct findings *f)
+{
 	if (api->max_replicas > 0 && api->max_replicas < api->replicas)
 		finding_add(f, FINDING_INVALID_FIELD, "spec.autoscaling.maxReplicas",
 			"is %lld, expected at least spec.replicas (%lld)",
 			(long long)api->max_replicas, (long long)api->replicas);
 	resources_check(&api->resources, &api_resource_paths, f);
+}
+
+/* Templates write empty values for fields that they do not use. */
+static bool pod_field_is_set(const struct field *field, const struct written *w)
+{
+	const void *value = (const char *)w + field->offset;
+
+	switch (field->type) {
+	case FIELD_INT:
+		return *(const int64_t *)value != (value == &w->api.replicas ? 1 : 0);
+	case FIELD_BOOL:
+		return *(const bool *)value;
+	case FIELD_STRINGS:
+		return ((const struct vec *)value)->n > 0;
+	case FIELD_OBJECT:
+	case FIELD_LIST:
+		return json_len(*(const struct json *const *)value) > 0;
+	case FIELD_STRING:
+	case FIELD_QUANTITY:
+		break;
+	}
+	return *(const char *const *)value != NULL;
+}
+
+struct vec api_pod_fields(struct arena *a, const struct json *object)
+{
+	struct findings ignored = { .arena = a };
+	struct written w = { .api.replicas = 1 };
+	struct vec paths = { 0 };
+
+	spec_read(&ignored, json_get(object, "spec"), shared_gateway_fields, &w);
+	for (const struct spec_field *row = shared_gateway_fields; row->field.key; row++)
+		if (pod_field_is_set(&row->field, &w))
+			vec_add(a, &paths, arena_printf(a, "spec.%s", row->field.key));
+	return paths;
+}
+
+/* api-svc checks a member's environment variables one by one, because some configure the API and
+ * not its pods. */
+static void check_member(const struct json *object, const char *gateway, struct findings *f)
+{
+	const struct vec paths = api_pod_fields(f->arena, object);
+
+	vec_foreach (const char *, path, &paths)
+		if (!str_eq(path, "spec.environmentVariables"))
+			finding_add(f, FINDING_INVALID_FIELD, path,
+				"cannot be set for a member of a shared gateway: move it to SharedGateway \"%s\", or remove spec.sharedGateway",
+				gateway);
+}
+
+void shared_gateway_decode(
+	struct arena *a, const struct json *object, struct api *ret, struct findings *f)
+{
+	struct written w = { .api.replicas = 1 };
+
+	spec_read(f, json_get(object, "spec"), shared_gateway_fields, &w);
+	*ret = w.api;
+	decode_envs(a, &w, ret, f);
+	check_sizing(ret, f);
 }
 
 void api_decode(struct arena *a, const struct json *object, struct api *ret, struct findings *f)
@@ -392,6 +465,9 @@ void api_decode(struct arena *a, const struct json *object, struct api *ret, str
 	check_portal(&ret->portal, f);
 	note_unused(spec, ret, f);
 	check(ret, f);
+	check_sizing(ret, f);
+	if (ret->shared_gateway)
+		check_member(object, ret->shared_gateway, f);
 }
 
 enum mode api_effective_mode(const struct api *api, const char *document_mode, struct findings *f)

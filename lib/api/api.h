@@ -76,7 +76,8 @@ struct api {
 	int64_t image_stage_version; /* of spec.image; 0: not known */
 
 	/* NULL: not said. */
-	const char *from_service; /* then the only definition is api_fetched_name() */
+	const char *from_service;   /* then the only definition is api_fetched_name() */
+	const char *shared_gateway; /* the SharedGateway of which the API is a member */
 	const char *version;
 	const char *image; /* ready-made: nothing is built */
 	const char *ingress_hostname;
@@ -115,6 +116,15 @@ char *api_fetched_name(struct arena *a, const char *api);
 
 /* object: the whole API object. */
 void api_decode(struct arena *a, const struct json *object, struct api *ret, struct findings *f);
+
+/* Decodes a SharedGateway, whose fields are the API's fields for pods and Services. The other
+ * members of *ret are zero. */
+void shared_gateway_decode(
+	struct arena *a, const struct json *object, struct api *ret, struct findings *f);
+
+/* Returns the paths (const char *) of the fields for pods and Services that an API object sets,
+ * such as "spec.drainSeconds". The CRD's default `replicas: 1` and empty values count as unset. */
+struct vec api_pod_fields(struct arena *a, const struct json *object);
 
 /* The mode in force, given x-wso2-mode of the only document (NULL: none; ignored with several): the
  * document's, else spec.mode, else privateJet; with several documents spec.mode, else shared. Never

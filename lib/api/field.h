@@ -103,6 +103,7 @@ extern const struct spec_field api_fields[];
 extern const struct spec_field api_policy_fields[];
 extern const struct spec_field rate_limiting_fields[];
 extern const struct spec_field security_fields[];
+extern const struct spec_field shared_gateway_fields[];
 extern const struct spec_field target_endpoint_fields[];
 
 void spec_read(

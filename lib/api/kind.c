@@ -11,6 +11,8 @@ static const struct kind_info kinds[KIND_COUNT] = {
 	[KIND_SECURITY] = { "Security", "wso2.com/v1alpha1", "securities", "security" },
 	[KIND_RATE_LIMITING] = { "RateLimiting", "wso2.com/v1alpha1", "ratelimitings",
 		"ratelimiting" },
+	[KIND_SHARED_GATEWAY] = { "SharedGateway", "wso2.com/v1alpha1", "sharedgateways",
+		"sharedgateway" },
 	[KIND_CONFIG_MAP] = { "ConfigMap", "v1", "configmaps", NULL },
 	[KIND_SECRET] = { "Secret", "v1", "secrets", NULL },
 	[KIND_SERVICE] = { "Service", "v1", "services", NULL },
@@ -85,7 +87,7 @@ const char *kind_in_manifests(enum kind kind)
 
 bool kind_is_ours(enum kind kind)
 {
-	return kind >= KIND_API && kind <= KIND_RATE_LIMITING;
+	return kind >= KIND_API && kind <= KIND_SHARED_GATEWAY;
 }
 
 bool kind_is_cluster_scoped(enum kind kind)

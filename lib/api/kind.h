@@ -12,6 +12,7 @@ enum kind {
 	KIND_TARGET_ENDPOINT,
 	KIND_SECURITY,
 	KIND_RATE_LIMITING,
+	KIND_SHARED_GATEWAY,
 	/* inputs and children */
 	KIND_CONFIG_MAP,
 	KIND_SECRET,
@@ -70,7 +71,7 @@ enum kind kind_by_name(const char *kind); /* "ConfigMap" */
 enum kind kind_of_manifest(const char *api_version, const char *kind);
 const char *kind_in_manifests(enum kind kind);
 
-/* One of the four kinds of group wso2.com. */
+/* Returns whether a service reconciles objects of this kind. */
 bool kind_is_ours(enum kind kind);
 
 /* A request for such objects ignores the namespace, as kubectl does. */

@@ -13,6 +13,7 @@ static const struct subject_info subjects[SUBJECT_COUNT] = {
 	[SUBJECT_RATE_LIMITING]   = { "cr.ratelimiting",          MSG_RESOURCE_CHANGED, "ratelimit-svc", { "watcher" } },
 	[SUBJECT_TARGET_ENDPOINT] = { "cr.targetendpoint",        MSG_RESOURCE_CHANGED, "endpoint-svc",  { "watcher" } },
 	[SUBJECT_API]             = { "cr.api",                   MSG_RESOURCE_CHANGED, "api-svc",       { "watcher" } },
+	[SUBJECT_SHARED_GATEWAY]  = { "cr.sharedgateway",         MSG_RESOURCE_CHANGED, "api-svc",       { "watcher" } },
 	[SUBJECT_BUILD_REQUEST]   = { "build.request",            MSG_BUILD_REQUESTED,  "builder-svc",   { "api-svc", "builder-svc" } },
 	[SUBJECT_JOB]             = { "job",                      MSG_RESOURCE_CHANGED, "builder-svc",   { "watcher" } },
 	[SUBJECT_IMAGE_READY]     = { "build.result.image-ready", MSG_IMAGE_READY,      "api-svc",       { "builder-svc" } },

@@ -80,6 +80,31 @@ static const struct condition_rule api[] = {
 	{ .type = NULL },
 };
 
+static const struct condition_rule shared_gateway[] = {
+	{ COND_ACCEPTED, .role = ROLE_REQUIRED, .event = EVENT_ON_REASON },
+	{ COND_RESOLVED_REFS, .role = ROLE_REQUIRED, .event = EVENT_ON_REASON },
+	{ COND_PROGRAMMED, .role = ROLE_REQUIRED, .event = EVENT_ON_REASON },
+
+	{ COND_ACCESS_ENFORCED, .role = ROLE_DEGRADING, .event = EVENT_ON_REASON, .flags = SHOW_WARNING,
+	  .title = "access" },
+	{ COND_EXPOSED, .role = ROLE_DEGRADING, .event = EVENT_ON_REASON, .flags = SHOW_OBSTACLE },
+	{ COND_CERTIFICATES_VALID, .role = ROLE_DEGRADING, .event = EVENT_ON_REASON,
+	  .flags = SHOW_WARNING | SHOW_OBSTACLE, .title = "certificates" },
+	{ COND_CONFIGURATION_VALID, .role = ROLE_DEGRADING, .event = EVENT_ON_REASON, .title = "settings" },
+	{ COND_REPLICAS_AVAILABLE, .role = ROLE_DEGRADING, .event = EVENT_ON_STALLED, .title = "replicas" },
+	{ CHECK_LIVE, .role = ROLE_DEGRADING, .event = EVENT_ON_STALLED },
+
+	{ COND_UNUSED_FIELDS, .role = ROLE_ADVISORY, .event = EVENT_ON_REASON, .flags = SHOW_WARNING,
+	  .failed_status = "True", .title = "unused" },
+	{ COND_CERTIFICATES_VALID, REASON_CERT_EXPIRES_SOON, .role = ROLE_ADVISORY, .event = EVENT_ON_MESSAGE,
+	  .flags = SHOW_PROBLEM, .failed_status = "True" },
+	{ COND_AUTOSCALER_INACTIVE, .role = ROLE_ADVISORY, .failed_status = "True", .title = "no metrics" },
+	{ COND_EXPOSED, REASON_ADDRESS_PENDING, .role = ROLE_ADVISORY,
+	  .flags = SHOW_PROBLEM | SHOW_PENDING | SHOW_OBSTACLE },
+	{ COND_EXPOSED, REASON_NOT_STARTED, .role = ROLE_ADVISORY, .flags = SHOW_OBSTACLE },
+	{ .type = NULL },
+};
+
 static const struct condition_rule target_endpoint[] = {
 	{ COND_ACCEPTED, .role = ROLE_REQUIRED, .event = EVENT_ON_REASON },
 	{ COND_PROGRAMMED, .role = ROLE_REQUIRED, .event = EVENT_ON_REASON },
@@ -138,6 +163,7 @@ const struct condition_rule *condition_rules(enum kind kind)
 		[KIND_TARGET_ENDPOINT] = target_endpoint,
 		[KIND_SECURITY] = security,
 		[KIND_RATE_LIMITING] = rate_limiting,
+		[KIND_SHARED_GATEWAY] = shared_gateway,
 		[KIND_EVENT_SUBSCRIBER] = event_subscriber,
 	};
 

@@ -85,11 +85,13 @@ bool failure_is_webhooks(const char *text)
 	return strstr(text, "failed calling webhook") != NULL;
 }
 
-/* Names the settings that size the pods of an API, of a TargetEndpoint or of a build. */
+/* Names the settings that size the pods of a gateway, of a TargetEndpoint or of a build. */
 static const char *limit_range_remedy(enum kind kind)
 {
 	if (kind == KIND_API)
 		return "change the LimitRange, or set spec.resources.limits.cpu, limits.memory or requests of the API (for a sidecar, spec.deploy of its TargetEndpoint)";
+	if (kind == KIND_SHARED_GATEWAY)
+		return "change the LimitRange, or set spec.resources.limits.cpu, limits.memory or requests of the SharedGateway";
 	if (kind == KIND_TARGET_ENDPOINT)
 		return "change the LimitRange, or set spec.deploy.cpuLimit, memoryLimit, requestCPU or reqMemory of the TargetEndpoint";
 	return "change the LimitRange, or set buildLimitCPU, buildLimitMemory, buildRequestCPU or buildRequestMemory of ConfigMap controller-config";

@@ -53,6 +53,7 @@
 #define REASON_SIDECAR_CONFLICT "SidecarConflict"
 #define REASON_REF_NOT_PERMITTED "RefNotPermitted"
 #define REASON_INVALID_API_POLICY "InvalidApiPolicy"
+#define REASON_SHARED_GATEWAY_NOT_FOUND "SharedGatewayNotFound"
 /* DocumentFetched */
 #define REASON_FETCHED "Fetched"
 #define REASON_PATH_PREFIX_DROPPED "PathPrefixDropped"
@@ -98,6 +99,9 @@
 #define REASON_NO_WORKLOAD "NoWorkload"
 #define REASON_NOT_STARTED "NotStarted"
 #define REASON_TARGET_ENDPOINT_NOT_READY "TargetEndpointNotReady"
+#define REASON_SHARED_GATEWAY_NOT_READY "SharedGatewayNotReady"
+#define REASON_SHARED_GATEWAY_FULL "SharedGatewayFull"
+#define REASON_BASE_PATH_TAKEN "BasePathTaken"
 /* Published */
 #define REASON_PUBLISHED "Published"
 #define REASON_NAME_CONFLICT "NameConflict"

@@ -15,6 +15,7 @@ static const struct kind_table {
 	const struct spec_field *rows;
 } kinds[] = {
 	{ "API", "apis", api_fields },
+	{ "SharedGateway", "sharedgateways", shared_gateway_fields },
 	{ "TargetEndpoint", "targetendpoints", target_endpoint_fields },
 	{ "Security", "securities", security_fields },
 	{ "RateLimiting", "ratelimitings", rate_limiting_fields },
