@@ -21,7 +21,7 @@ rules:
     verbs: [list, watch]
   # Their metadata: the gateways of each namespace get a user.
   - apiGroups: [wso2.com]
-    resources: [apis]
+    resources: [apis, sharedgateways]
     verbs: [list, watch]
   - apiGroups: [wso2.com]
     resources: [eventsubscribers/status]

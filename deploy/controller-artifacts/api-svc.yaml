@@ -13,7 +13,7 @@ metadata:
   labels: {app.kubernetes.io/name: api-svc, app.kubernetes.io/part-of: apim-operator}
 rules:
   - apiGroups: [wso2.com]
-    resources: [apis, targetendpoints, securities, ratelimitings]
+    resources: [apis, targetendpoints, securities, ratelimitings, sharedgateways]
     verbs: [get]
   # Before it deletes a document of an API that is gone, it looks whether another API names the document.
   - apiGroups: [wso2.com]
@@ -23,7 +23,7 @@ rules:
     resources: [apipolicies]
     verbs: [list]
   - apiGroups: [wso2.com]
-    resources: [apis/status]
+    resources: [apis/status, sharedgateways/status]
     verbs: [patch]
   - apiGroups: [networking.istio.io, gateway.networking.k8s.io]
     resources: [gateways]
@@ -62,7 +62,7 @@ roleRef:
 subjects:
   - {kind: ServiceAccount, name: api-svc, namespace: wso2-system}
 ---
-# Bound in each namespace that has APIs (docs/rights.md).
+# Bound in each namespace that has APIs or SharedGateways (docs/rights.md).
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -75,7 +75,7 @@ rules:
     verbs: [get, create, patch, delete]
   # Asked for by clusters that check who may make an object the owner of others (OwnerReferencesPermissionEnforcement).
   - apiGroups: [wso2.com]
-    resources: [apis/finalizers]
+    resources: [apis/finalizers, sharedgateways/finalizers]
     verbs: [update]
   # Reads documents and configuration, writes the inputs of the build.
   - apiGroups: [""]

@@ -13,7 +13,7 @@ metadata:
   labels: {app.kubernetes.io/name: watcher, app.kubernetes.io/part-of: apim-operator}
 rules:
   - apiGroups: [wso2.com]
-    resources: [apis, targetendpoints, securities, ratelimitings, portalapis, eventsubscribers, apipolicies]
+    resources: [apis, targetendpoints, securities, ratelimitings, sharedgateways, portalapis, eventsubscribers, apipolicies]
     verbs: [list, watch]
   # What the operator made, and the Services of backends. Rights cannot be limited to a label.
   - apiGroups: [""]

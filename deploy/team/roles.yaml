@@ -7,7 +7,7 @@ kind: Role
 metadata: {name: apim-reader}
 rules:
   - apiGroups: [wso2.com]
-    resources: [apis, targetendpoints, securities, ratelimitings]
+    resources: [apis, targetendpoints, securities, ratelimitings, sharedgateways]
     verbs: [get, list, watch]
 ---
 # Publishes APIs, and reads no Secret. Enough for apictl add, update, wait and rollback.
@@ -16,7 +16,7 @@ kind: Role
 metadata: {name: apim-author}
 rules:
   - apiGroups: [wso2.com]
-    resources: [targetendpoints, securities, ratelimitings]
+    resources: [targetendpoints, securities, ratelimitings, sharedgateways]
     verbs: [get, list, watch]
   - apiGroups: [wso2.com]
     resources: [apis]
@@ -43,5 +43,5 @@ kind: Role
 metadata: {name: apim-owner}
 rules:
   - apiGroups: [wso2.com]
-    resources: [apis, targetendpoints, securities, ratelimitings]
+    resources: [apis, targetendpoints, securities, ratelimitings, sharedgateways]
     verbs: [get, list, watch, create, update, patch, delete]
