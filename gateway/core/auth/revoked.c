@@ -30,6 +30,7 @@ struct revoked {
 	const char *api;
 	size_t n;
 	bool api_is_blocked;
+	bool lacks_bindings;
 	struct vec deprecations; /* struct deprecation * */
 };
 
@@ -229,6 +230,7 @@ struct revoked *revoked_read_live(struct arena *a, const char *text, size_t n, c
 	set_init(&r->keys, a, occurrences(text, n, '*'));
 	if (api && memmem(text, n, HASH_PREFIX, strlen(HASH_PREFIX)))
 		set_init(&r->hashes, a, occurrences(text, n, ':'));
+	r->lacks_bindings = span_is(span_before(left, '\n'), REVOKED_WITHOUT_BINDINGS);
 	r->end = text + n;
 	r->api = arena_dup(a, api);
 	while (next_entry(&left, &entry)) {
@@ -322,6 +324,8 @@ bool revoked_is_bound(const struct revoked *r, struct arena *a, const char *id, 
 {
 	const char *keys;
 
+	if (r && r->lacks_bindings)
+		return true;
 	if (!r || !r->hashes.slots)
 		return false;
 	keys = hash_value(r, a, revoked_binding_hash(a, id, r->api, title, version));

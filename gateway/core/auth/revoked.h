@@ -31,6 +31,12 @@
 struct arena;
 struct revoked;
 
+/* The ETag of a live list with bindings contains this text. */
+#define REVOKED_ETAG_BINDINGS "bindings-"
+
+/* The gateway stores the list of an earlier portal with this first line. */
+#define REVOKED_WITHOUT_BINDINGS "portal:bindings unknown"
+
 enum {
 	REVOKED_MAX_BYTES = 16 * 1024 * 1024
 };
@@ -59,7 +65,8 @@ bool revoked_is_suspended(const struct revoked *r, struct arena *a, const char *
 const char *revoked_binding_hash(
 	struct arena *a, const char *id, const char *api, const char *title, const char *version);
 
-/* Returns whether a credential that names no gateway is bound to this API. */
+/* Returns whether a credential that names no gateway is bound to this API. A portal without
+ * bindings matches imports by title alone, so its credentials are bound until it is upgraded. */
 bool revoked_is_bound(const struct revoked *r, struct arena *a, const char *id, const char *title,
 	const char *version);
 

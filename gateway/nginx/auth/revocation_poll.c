@@ -131,12 +131,13 @@ static bool write_all(int fd, struct span text)
 
 /* Replaces the file atomically. The temporary name contains the pid, because workers of two
  * configurations may write at the same time. */
-static bool write_list(struct poller *poller, struct span text)
+static bool write_list(struct poller *poller, struct span head, struct span text)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	const char *temporary = arena_printf(a, "%s.%d", poller->file, (int)getpid());
 	int fd = open(temporary, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
-	bool ok = fd >= 0 && write_all(fd, text) && fstat(fd, &poller->written) == 0;
+	bool ok = fd >= 0 && write_all(fd, head) && write_all(fd, text) &&
+		  fstat(fd, &poller->written) == 0;
 
 	if (fd >= 0 && close(fd) != 0)
 		ok = false;
@@ -200,6 +201,15 @@ static bool check_list(const struct answer *answer, struct span *etag, struct er
 	return true;
 }
 
+/* Returns the text that precedes the stored list. During an upgrade, the portal may be older than
+ * the gateway. */
+static struct span list_head(struct span etag)
+{
+	if (memmem(etag.at, etag.n, REVOKED_ETAG_BINDINGS, strlen(REVOKED_ETAG_BINDINGS)))
+		return span_of("");
+	return span_of(REVOKED_WITHOUT_BINDINGS "\n");
+}
+
 static bool list_store(struct poller *poller, const struct answer *answer, struct err *err)
 {
 	struct span etag = { "", 0 };
@@ -211,7 +221,7 @@ static bool list_store(struct poller *poller, const struct answer *answer, struc
 	if (!check_list(answer, &etag, err))
 		return false;
 	poller->etag[0] = '\0';
-	if (!write_list(poller, answer->body))
+	if (!write_list(poller, list_head(etag), answer->body))
 		return err_set(err, ERR_BUG, "\"%s\" cannot be written", poller->file);
 	ngx_memcpy(poller->etag, etag.at, etag.n);
 	poller->etag[etag.n] = '\0';

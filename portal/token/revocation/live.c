@@ -238,7 +238,7 @@ static const char *etag_make(struct arena *a, char *text)
 		sum[0] += hash[0];
 		sum[1] += hash[1];
 	}
-	return arena_printf(a, "\"%s\"", hex(a, sum, sizeof(sum)));
+	return arena_printf(a, "\"" REVOKED_ETAG_BINDINGS "%s\"", hex(a, sum, sizeof(sum)));
 }
 
 /* Rebuilds the list. Plans come last, so that the size limit cuts them off before any

@@ -51,3 +51,19 @@ def a_new_gateway_whose_first_requests_to_the_portal_fail_refuses_no_call(world,
         gateway = started(world, port, **portal_variables(world))
         assert gateway.in_each_worker(lambda: get(gateway, PATH, token)[0] == 200)
     return gateway
+
+
+@pytest.mark.story
+def a_key_without_a_gateway_needs_a_binding_once_the_portal_is_upgraded(world, _):
+    port = free_port()
+    key = world.tokens.sign(CLAIMS | {"aud": "http://org.wso2.apimgt/apikey", "jti": "key", "subscribedAPIs": [{"name": "Users", "version": "1"}]})
+    with running(Portal(port)) as portal:
+        portal.etag_prefix = ""
+        gateway = started(world, port, **portal_variables(world))
+
+        def status():
+            return get(gateway, "/users/key", headers={"x-pet-key": key})[0]
+        assert gateway.in_each_worker(lambda: status() == 200)
+        portal.etag_prefix = Portal.etag_prefix
+        gateway.wait_in_each_worker("the refusal", lambda: status() == 403)
+    return gateway

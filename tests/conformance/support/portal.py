@@ -20,6 +20,7 @@ class Portal(http.server.ThreadingHTTPServer):
     """GET /gateway/live as the portal serves it, after the broken responses that it has to give first."""
     daemon_threads = True
     allow_reuse_address = True
+    etag_prefix = "bindings-"
 
     def __init__(self, port, *lines, certificate=None, key=None):
         self.lines, self.broken, self.open, self.requests = lines, [], set(), []
@@ -55,7 +56,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
     def do_GET(self):  # pylint: disable=invalid-name
         text = "".join(f"{line}\n" for line in self.server.lines).encode()
-        etag = f'"{hashlib.sha256(text).hexdigest()[:32]}"'
+        etag = f'"{self.server.etag_prefix}{hashlib.sha256(text).hexdigest()[:32]}"'
         known = self.headers.get("If-None-Match") == etag
         self.server.requests.append((self.client_address[1], self.path, 304 if known else 200))
         if self.server.broken:

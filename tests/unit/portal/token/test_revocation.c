@@ -1,6 +1,7 @@
 /* Tokens that end before their time, what others are told about tokens, and what gateways are told
  * every two seconds. */
 #include "gateway/core/auth/introspection.h"
+#include "gateway/core/auth/revoked.h"
 #include "portal/keys/marks.h"
 #include "portal/token/revocation/revoke.h"
 #include "tests/unit/portal/token/scene.h"
@@ -176,6 +177,7 @@ static void live_text_is_sent_when_it_has_changed(void **state)
 	struct answer second;
 
 	assert_int_equal(first.status, 200);
+	assert_non_null(strstr(web_get(&first.headers, "ETag"), REVOKED_ETAG_BINDINGS));
 	assert_string_equal(first.text, "");
 	scene_request(s, "GET", "/gateway/live", NULL);
 	web_add(s->a, &s->request.headers, "If-None-Match", web_get(&first.headers, "ETag"));
