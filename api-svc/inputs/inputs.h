@@ -50,13 +50,24 @@ struct backend {
 	bool has_workload; /* false if it refers to an existing Service */
 };
 
+/* The gateways that have an API. There are several while it moves. A gateway is the name of a
+ * SharedGateway, or NULL for the API's own pods. The API wants api.shared_gateway. */
+struct gateways {
+	const char *routed; /* the gateway that the API's Service selects now */
+	struct vec shared;  /* const char *: the SharedGateways that it has joined or wants */
+	bool has_own_pods;  /* the object has its own Deployment, or wants one */
+};
+
+/* A SharedGateway uses this struct, too. It has no documents, and only the fields for pods. */
 struct inputs {
 	const struct world *world;
 	struct arena *arena;
 	const char *ns;
 	const char *name;
+	bool is_shared_gateway; /* the object is a SharedGateway, and not an API */
 
 	struct api api;
+	struct gateways gateways;
 	struct findings findings; /* of the API's own fields */
 	struct conf conf;
 	struct findings conf_findings; /* of the operator's configuration; never fatal */

@@ -6,6 +6,9 @@
  * may use that label too. */
 #define LABEL_GATEWAY "apim.wso2.com/gateway"
 
+/* The pods of a SharedGateway have its name in both labels, and also in this one. */
+#define LABEL_SHARED_GATEWAY "apim.wso2.com/shared-gateway"
+
 /* The start of the container's name. The container is listed after any sidecar backends. */
 #define GATEWAY_CONTAINER_PREFIX "mgw"
 

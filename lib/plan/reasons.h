@@ -127,7 +127,8 @@
 #define REASON_VOLUMES_SYNCING "VolumesSyncing"	  /* Reconciling: pods may have old files */
 #define REASON_REPLICAS_JOINING "ReplicasJoining" /* Reconciling: limits are not shared yet */
 #define REASON_DRAINING "Draining"		  /* Reconciling: old pods have not stopped yet */
-#define REASON_NOT_SUPPORTED "NotSupported"	  /* valid, but this version cannot do it */
+#define REASON_MOVING "Moving"		    /* Reconciling: the former gateway still has the API */
+#define REASON_NOT_SUPPORTED "NotSupported" /* valid, but this version cannot do it */
 #define REASON_INVALID_CONFIGURATION "InvalidConfiguration"
 #define REASON_DEPLOYMENT_EDITED "DeploymentEdited"
 #define REASON_REVISION_REFUSED "RevisionRefused"
