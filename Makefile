@@ -219,6 +219,13 @@ up: ## the same up to the running operator, with metrics-server and the NATS CLI
 down: ## stop the local cluster; installed packages, kernel modules and images are kept
 	$(Q)deploy/local/down.sh
 
+# ---- benchmarks: bench/README.md ----
+.PHONY: bench bench-prepare
+bench: ## measure the published tables, in about half an hour (SECTIONS=names: only those; OLD=checkout: beside an earlier version)
+	$(Q)bench/run.sh $(SECTIONS)
+bench-prepare: ## download and build what make bench needs
+	$(Q)bench/run.sh --prepare
+
 # ---- packages: docs/how-to/build-the-packages.md ----
 DIST := $(BUILD)/dist
 with_cosign = $(if $(COSIGN_KEY),deploy/local/counterparts.sh cosign && PATH=$(CURDIR)/build/tools/cosign/bin:$$PATH)

@@ -44,5 +44,5 @@ for service in "${services[@]}"; do
 done
 disown -a # those that are killed need no mention
 script=alone.py
-[[ ! ${1:-} =~ ^(replicas|size)$ ]] || script=$1.py
+[[ ${1:-} != size ]] || script=size.py
 PIDS=$(pgrep -P $$ | tr '\n' ' ') TMP=$TMP python3 "$here/$script" "$@"

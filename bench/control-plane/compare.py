@@ -1,48 +1,37 @@
-"""Measures one product with one number of APIs, and prints the table of all measurements so far. compare.sh runs it."""
+"""Measures one product with one number of APIs, and appends the results to the samples. compare.sh runs it."""
 import argparse
-import collections
 import contextlib
 import http.client
 import json
 import os
 import pathlib
 import socket
-import statistics
 import subprocess
 import sys
 import time
 from collections.abc import Callable
 
-from by_hand import UNVERIFIED
-from products import PRODUCTS, Object, Product
-from run import machine
+from by_hand import UNVERIFIED, builder_check, config_set
+from products import ApimOperator, EnvoyGateway, Object, Product, SharedGateways
 
 FIRST_PATH, ADDED_PATH = "/products", "/products/101"
 LOW_LIMIT, HIGH_LIMIT = 3, 1000  # calls a minute
 BURST = 2 * LOW_LIMIT + 1  # exceeds the low limit even if a new window begins meanwhile
-TIMEOUT_S = 600
+TIMEOUT_S = 120
+BULK_TIMEOUT_S = 8  # more for each API that is created at once
+PAIRED_RUNS = 5
 SETTLE_S = 10
 CGROUPS = pathlib.Path("/sys/fs/cgroup")
 HAS_CGROUP_V1 = (CGROUPS / "cpuacct").exists()
-ROWS = {  # the title and the number of decimals
-    "pods": ("pods", 0),
-    "memory": ("memory of all pods, MiB", 0),
-    "proxy memory": ("memory of the proxies alone, MiB", 0),
-    "cpu": ("idle CPU of all pods, millicores", 1),
-    "create": ("from `kubectl apply` to the first 200 of a new API, s", 2),
-    "limit": ("until a changed rate limit is served, s", 2),
-    "operation": ("until a new operation is served, s", 2),
-    "others": ("creating all other APIs at once, s", 1),
-}
 
 
-def poll(what: str, is_done: Callable[[], object], min_pause_s: float = 0.02) -> None:
+def poll(what: str, is_done: Callable[[], object], min_pause_s: float = 0.02, timeout_s: float = TIMEOUT_S) -> None:
     """Waits for a condition. The pause grows to 2% of the time waited, because polling takes CPU time from the product."""
     start = time.monotonic()
     while not is_done():
         waited = time.monotonic() - start
-        if waited > TIMEOUT_S:
-            sys.exit(f"compare: waited {TIMEOUT_S} s until {what}")
+        if waited > timeout_s:
+            sys.exit(f"compare: waited {timeout_s} s until {what}")
         time.sleep(max(min_pause_s, waited / 50))
 
 
@@ -71,9 +60,9 @@ def working_set_mib(cgroup: pathlib.Path) -> float:
 class Client:
     """Calls one API at the cluster IP of its Service, because the local load balancer reaches only the first node."""
 
-    def __init__(self, product: Product, name: str, token: str) -> None:
-        self.name, self.token = name, token
-        poll(f"{name} has a Service", lambda: product.services(name), 0.2)
+    def __init__(self, product: Product, name: str, token: str, timeout_s: float) -> None:
+        self.product, self.name, self.token, self.timeout_s = product, name, token, timeout_s
+        poll(f"{name} has a Service", lambda: product.services(name), 0.2, timeout_s)
         self.address = (product.services(name)[0]["spec"]["clusterIP"], product.port)
         self.connection = http.client.HTTPConnection(*self.address)
 
@@ -112,13 +101,14 @@ class Client:
 
         def is_served() -> bool:
             nonlocal served_at
-            self.close()  # an open connection would stay with the old pod, or with Envoy's old listener
-            if path != FIRST_PATH:
+            if not self.product.edits_reach_open_connections:
+                self.close()  # an open connection would stay with the old pod, or with Envoy's old listener
+            if path != FIRST_PATH and self.connection.sock is None:
                 self.status(FIRST_PATH)  # the gateway slows down clients whose connections have no accepted call
             status = self.status(path)
             served_at = time.monotonic()
             return status == 200 and self.status(path, has_token=False) == 401
-        poll(f"/{self.name}{path} responds with 200, and with 401 without a token", is_served)
+        poll(f"/{self.name}{path} responds with 200, and with 401 without a token", is_served, timeout_s=self.timeout_s)
         return served_at
 
     def await_high_limit(self) -> float:
@@ -139,14 +129,23 @@ class Measurement:
 
     def __init__(self, args: argparse.Namespace) -> None:
         self.args = args
-        self.product = PRODUCTS[args.product](args.namespace, args.folder / "partner.crt")
         self.token = (args.folder / "token").read_text().strip()
+        self.prefix = f"{args.product}{args.gateways}-{args.size}"  # no measurement reuses the objects or images of another
+        place = (args.namespace, args.folder / "partner.crt")
+        self.dedicated = ApimOperator(*place)
+        self.product: Product
+        if args.product == "envoy":
+            self.product, self.title = EnvoyGateway(*place), "Envoy Gateway"
+        elif args.product == "shared":
+            self.product = SharedGateways(*place, [f"{self.prefix}-gateway-{i}" for i in range(args.gateways)])
+            self.title = "One shared gateway" if args.gateways == 1 else f"{args.gateways} shared gateways"
+        else:
+            self.product, self.title = self.dedicated, "Dedicated gateways"
 
     def record(self, row: str, value: float) -> None:
-        title, decimals = ROWS[row]
-        print(f"{column_title(self.args.size, self.args.product)}: {title}: {value:.{decimals}f}")
+        print(f"{self.title}, {self.args.size} APIs: {row}: {value:.2f}")
         with (self.args.folder / "samples").open("a") as samples:
-            print(json.dumps([row, self.args.size, self.args.product, value]), file=samples)
+            print(json.dumps([row, self.args.size, self.title, value]), file=samples)
 
     def kubectl(self, *words: str, text: str = "") -> None:
         subprocess.run(["kubectl", "-n", self.args.namespace, *words], input=text, text=True, stdout=subprocess.DEVNULL, check=True)
@@ -165,22 +164,28 @@ class Measurement:
         poll(f"{self.args.product} has settled with {size} APIs", lambda: self.product.is_settled(size), 1)
         time.sleep(pause_s)
 
-    def client(self, name: str) -> contextlib.closing[Client]:
-        return contextlib.closing(Client(self.product, name, self.token))
+    def client(self, product: Product, name: str, timeout_s: float = TIMEOUT_S) -> contextlib.closing[Client]:
+        return contextlib.closing(Client(product, name, self.token, timeout_s))
+
+    def reset(self) -> None:
+        self.delete("bench-api")
+        poll("the previous APIs are gone", self.product.is_empty, 1, 3 * TIMEOUT_S)
+        if gateways := self.product.gateways():
+            self.apply(*gateways)
+        self.settle(0, 0)
 
     def create_others(self) -> None:
-        names = [f"other-{self.args.size}-{i}" for i in range(1, self.args.size)]
-        self.settle(0, 0)
+        names = [f"{self.prefix}-other-{i}" for i in range(1, self.args.size)]
         start = self.apply(*(o for name in names for o in self.product.api(name, HIGH_LIMIT, [FIRST_PATH])))
         for name in names:
-            with self.client(name) as client:
+            with self.client(self.product, name, TIMEOUT_S + BULK_TIMEOUT_S * len(names)) as client:
                 client.await_operation(FIRST_PATH)
         self.record("others", time.monotonic() - start)
 
     def create_and_edit(self, name: str, pause_s: float) -> None:
         self.settle(self.args.size - 1, pause_s)
         start = self.apply(*self.product.api(name, LOW_LIMIT, [FIRST_PATH]))
-        with self.client(name) as client:
+        with self.client(self.product, name) as client:
             self.record("create", client.await_operation(FIRST_PATH) - start)
 
             self.settle(self.args.size, pause_s)
@@ -205,54 +210,48 @@ class Measurement:
         self.record("memory", sum(map(working_set_mib, cgroups_of(pods, "memory"))))
         self.record("proxy memory", sum(map(working_set_mib, cgroups_of(proxies, "memory"))))
 
+    def create_timed(self, product: Product, name: str, builder: str, pause_s: float) -> float:
+        time.sleep(pause_s)
+        start = self.apply(*product.api(name, HIGH_LIMIT, [FIRST_PATH]))
+        with self.client(product, name) as client:
+            took = client.await_operation(FIRST_PATH) - start
+        self.kubectl("wait", "--for=condition=Ready", f"--timeout={TIMEOUT_S}s", f"api/{name}")
+        builder_check(self.args.namespace, name, builder)
+        return took
+
+    def create_pairs(self, builder: str) -> None:
+        """Creates members and dedicated APIs in turn. None is deleted, because that work would overlap the next run."""
+        config_set(builder=builder)
+        for i in range(PAIRED_RUNS):
+            for kind, product in (("member", self.product), ("dedicated", self.dedicated)):
+                self.record(f"{kind} {builder}", self.create_timed(product, f"{self.prefix}-{builder}-{kind}-{i}", builder, 1 + i / PAIRED_RUNS))
+
     def run(self) -> None:
-        self.delete("bench-api")
+        self.reset()
         if self.args.size > 1:
             self.create_others()
-        names = [f"timed-{self.args.size}-{i}" for i in range(self.args.runs)]
+        names = [f"{self.prefix}-timed{i}-0" for i in range(self.args.runs)]
         for i, name in enumerate(names):
             # The kubelet acts once a second, so the runs start at evenly spaced points within that second.
             self.create_and_edit(name, 0.5 + i / len(names))
             if name != names[-1]:
                 self.delete(f"bench-api={name}")
         self.idle()
-
-
-def column_title(size: int, product: str) -> str:
-    return f"{product}, {size} {'API' if size == 1 else 'APIs'}"
-
-
-def cell(values: list[float], decimals: int) -> str:
-    if not values:
-        return "–"
-    median, low, high = (f"{value:.{decimals}f}" for value in (statistics.median(values), min(values), max(values)))
-    return f"{median} ({low}–{high})" if len(values) > 1 else median
-
-
-def report(folder: pathlib.Path) -> None:
-    samples = collections.defaultdict(list)
-    for row, size, product, value in map(json.loads, (folder / "samples").read_text().splitlines()):
-        samples[row, size, product].append(value)
-    columns = [(size, product) for size in sorted({size for _, size, _ in samples}) for product in PRODUCTS]
-    print(f"\n| | {' | '.join(column_title(*column) for column in columns)} |")
-    print("|---" * (1 + len(columns)) + "|")
-    for row, (title, decimals) in ROWS.items():
-        print(f"| {title} | {' | '.join(cell(samples[row, size, product], decimals) for size, product in columns)} |")
-    print()
+        for builder in self.args.pairs:
+            self.create_pairs(builder)
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("folder", type=pathlib.Path, help="contains the issuer's certificate, a token and the samples")
-    parser.add_argument("product", choices=PRODUCTS)
+    parser.add_argument("product", choices=("dedicated", "shared", "envoy"))
     parser.add_argument("size", type=int)
+    parser.add_argument("--gateways", type=int, default=1, help="the number of shared gateways")
+    parser.add_argument("--pairs", nargs="+", default=[], metavar="BUILDER", help="also compare new members with new dedicated APIs")
     parser.add_argument("--namespace", required=True)
     parser.add_argument("--runs", type=int, required=True)
     parser.add_argument("--idle-seconds", type=int, required=True)
-    args = parser.parse_args()
-    print(machine())
-    Measurement(args).run()
-    report(args.folder)
+    Measurement(parser.parse_args()).run()
 
 
 if __name__ == "__main__":

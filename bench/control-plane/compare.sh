@@ -1,11 +1,13 @@
 #!/usr/bin/env bash
-# [RUNS=5] [IDLE_SECONDS=30] compare.sh [SIZE...]: compares the whole system with Envoy Gateway, for each number of APIs (default: 1 60).
+# [APIS=60] [MEMBERS=N] [RUNS=3] [IDLE_SECONDS=30] [PRODUCTS="envoy shared dedicated"] compare.sh: compares the whole system with Envoy Gateway.
+# MEMBERS adds a measurement of one shared gateway with that many members.
 #
 # Needs the operator on a local cluster with one node and no APIs (hack/up.sh --minimal). The products take turns, so that neither takes CPU time from the other.
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/../../tests/e2e/lib.sh"
 only_locally "it reads the cgroups of pods"
 MAX_APIS_ON_ONE_NODE=25 # by their CPU requests, beside the operator and its builds on two cores
+MEMBERS_OF_A_TEAM=5
 CHART=build/tools/envoy-gateway/gateway-helm
 
 usage_error() { echo "compare: $*" >&2 && exit 2; }
@@ -39,30 +41,58 @@ envoy_gateway_remove() {
 	kubectl wait --for=delete namespace/envoy-gateway-system --timeout=5m
 }
 
-measure() { # PRODUCT SIZE
-	/usr/bin/python3 -u bench/control-plane/compare.py "$TMP" "$@" --namespace "$NS" --runs "$RUNS" --idle-seconds "$IDLE_SECONDS"
+# After a failure, the other measurements still run.
+measure() { # PRODUCT SIZE [OPTION...]
+	set_key builder kaniko # an earlier measurement may have chosen another
+	/usr/bin/python3 -u bench/control-plane/compare.py "$TMP" "$@" --namespace "$NS" --runs "$RUNS" --idle-seconds "$IDLE_SECONDS" && return
+	failures=$((failures + 1))
+	picture || true
 }
 
-(($#)) || set -- 1 60
-for number in "$@" "${RUNS:=5}" "${IDLE_SECONDS:=30}"; do
-	[[ $number =~ ^[1-9][0-9]*$ ]] || usage_error "\"$number\" is not a positive number: check the sizes, RUNS and IDLE_SECONDS"
+envoy_measure() {
+	HOME=$OWN_HOME deploy/local/counterparts.sh helm envoy-gateway
+	envoy_gateway_install
+	measure envoy 1
+	measure envoy "$APIS"
+	now "Envoy Gateway is removed" envoy_gateway_remove
+}
+
+shared_measure() {
+	measure shared "$APIS" --pairs kaniko direct
+	((APIS < 2 * MEMBERS_OF_A_TEAM)) || measure shared "$APIS" --gateways $((APIS / MEMBERS_OF_A_TEAM))
+}
+
+dedicated_measure() {
+	((APIS <= MAX_APIS_ON_ONE_NODE)) || nodes_add
+	afterwards "k delete apis,sharedgateways --all --wait=false" # before the nodes are drained
+	measure dedicated "$APIS"
+}
+
+is_selected() { [[ " $PRODUCTS " == *" $1 "* ]]; }
+
+(($# == 0)) || usage_error "there are no arguments: set APIS to choose the number of APIs"
+for number in "${APIS:=60}" "${MEMBERS:-1}" "${RUNS:=3}" "${IDLE_SECONDS:=30}"; do
+	[[ $number =~ ^[1-9][0-9]*$ ]] || usage_error "\"$number\" is not a positive number: check APIS, MEMBERS, RUNS and IDLE_SECONDS"
+done
+for product in ${PRODUCTS=envoy shared dedicated}; do
+	[[ $product =~ ^(envoy|shared|dedicated)$ ]] || usage_error "PRODUCTS contains \"$product\": use envoy, shared or dedicated"
 done
 lacks . kubectl get apis -A -o name || usage_error "the cluster must run the operator without any API: run make down, and then hack/up.sh --minimal"
 lacks gateway.networking kubectl get crds -o name || usage_error "the cluster already has the Gateway API: run make down, and then hack/up.sh --minimal"
-HOME=$OWN_HOME deploy/local/counterparts.sh helm envoy-gateway
 
-story "apim-operator and Envoy Gateway, sizes $*"
+story "apim-operator and Envoy Gateway, with $APIS APIs"
 (cd "$TMP" && "$TREE/deploy/samples/scenario-16/partner.sh" >token)
 backend
 # Without a request, the backend would get no CPU beside the builds.
 k set resources deployment/products --requests=cpu=100m >/dev/null
 
-envoy_gateway_install
-for size in "$@"; do measure "Envoy Gateway" "$size"; done
-now "Envoy Gateway is removed" envoy_gateway_remove
-
-for size in "$@"; do
-	((size <= MAX_APIS_ON_ONE_NODE)) || kubectl get node node2 &>/dev/null || nodes_add
-	afterwards "k delete apis --all --wait=false" # before the nodes are drained
-	measure apim-operator "$size"
-done
+failures=0
+exec 3>&1
+afterwards "/usr/bin/python3 bench/control-plane/compare_tables.py $TMP/samples >&3"
+if is_selected envoy; then envoy_measure; fi
+# The operator's memory shrinks slowly after a burst, so the sizes only grow.
+if is_selected dedicated; then measure dedicated 1; fi
+if is_selected shared; then shared_measure; fi
+if is_selected dedicated; then dedicated_measure; fi
+[[ -z ${MEMBERS:-} ]] || measure shared "$MEMBERS"
+((failures == 0))

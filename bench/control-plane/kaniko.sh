@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# kaniko.sh LAYOUT CHECKOUT...: prints the CPU time of Kaniko's container for one build, and the digest, with the programs of each checkout.
-# LAYOUT is the folder apim-images of the packages, which has the runtime image. The checkouts take turns, RUNS times (default 5).
+# kaniko.sh IMAGE CHECKOUT...: prints the CPU time of Kaniko's container for one build, and the digest, with the programs of each checkout.
+# IMAGE is the runtime image in skopeo's notation, such as oci:build/dist/apim-images:gateway. The checkouts take turns, RUNS times (default 5).
 set -euo pipefail
 (($# >= 2)) || { sed -n '2,3s/^# //p' "$0" >&2 && exit 2; }
 tree=$(dirname "$(readlink -f "$0")")/../..
@@ -10,7 +10,7 @@ trap 'jobs -p | xargs -r kill; rm -rf "$TMP"' EXIT
 . "$tree/tests/port.sh"
 registry=127.0.0.1:$(free_port)
 base=$registry/gateway:1 root=$TMP/root checkouts=("${@:2}") runs=${RUNS:-5}
-export no_proxy=127.0.0.1 USER=root
+export no_proxy=127.0.0.1${no_proxy:+,$no_proxy} USER=root
 
 root_prepare() { # CHECKOUT
 	rm -rf "$root"
@@ -37,7 +37,7 @@ done
 echo "{version: 0.1, storage: {filesystem: {rootdirectory: $TMP/registry}}, http: {addr: '$registry'}}" >"$TMP/registry.yml"
 docker-registry serve "$TMP/registry.yml" >"$TMP/registry.log" 2>&1 &
 curl -fs --retry 30 --retry-delay 1 --retry-connrefused -o /dev/null "http://$registry/v2/"
-skopeo copy -q --all --dest-tls-verify=false "oci:$1:gateway" "docker://$base"
+skopeo copy -q --all --src-tls-verify=false --dest-tls-verify=false "$1" "docker://$base"
 
 for ((run = 0; run < runs; run++)); do
 	for i in "${!checkouts[@]}"; do
@@ -46,7 +46,7 @@ for ((run = 0; run < runs; run++)); do
 		awk 1 "$root/kaniko/result" >>"$TMP/digests-$i"
 	done
 done
-printf '| Checkout | Median CPU seconds | Digests |\n|---|---|---|\n'
+printf '| Commit | Median CPU seconds | Digests |\n|---|---|---|\n'
 for i in "${!checkouts[@]}"; do
-	echo "| ${checkouts[i]} | $(sort -n "$TMP/seconds-$i" | sed -n "$((runs / 2 + 1))p") | $(sort -u "$TMP/digests-$i" | xargs) |"
+	echo "| $(git -C "${checkouts[i]}" rev-parse --short=8 HEAD) | $(sort -n "$TMP/seconds-$i" | sed -n "$((runs / 2 + 1))p") | $(sort -u "$TMP/digests-$i" | xargs) |"
 done

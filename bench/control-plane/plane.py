@@ -155,10 +155,6 @@ class Plane:
             (TMP / f"{service}.log").write_text("")
             self.scale(service, 1)
 
-    def send(self, service: str, number: signal.Signals) -> None:
-        for pid in self.pids[service]:
-            os.kill(pid, number)
-
     # ---- counters ----
 
     def cpu_s(self, program: str) -> float:

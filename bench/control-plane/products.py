@@ -22,6 +22,7 @@ def manifest(version: str, kind: str, name: str, **members: object) -> Object:
 class Product(abc.ABC):
     port: int
     kinds: str  # of the objects that make up an API
+    edits_reach_open_connections = False
 
     def __init__(self, namespace: str, certificate: pathlib.Path) -> None:
         self.kube = Kube()
@@ -30,6 +31,14 @@ class Product(abc.ABC):
 
     def core_objects(self, namespace: str, query: str) -> list[Object]:
         return list(self.kube.request("GET", f"/api/v1/namespaces/{namespace}/{query}")["items"])
+
+    def gateways(self) -> list[Object]:
+        """Returns the objects that are applied before the first API."""
+        return []
+
+    def is_empty(self) -> bool:
+        """Returns whether the objects and pods of the previous measurement are gone."""
+        return self.is_settled(0)
 
     @abc.abstractmethod
     def limit(self, name: str, per_minute: int) -> Object:
@@ -62,7 +71,7 @@ class Product(abc.ABC):
 
 class ApimOperator(Product):
     port = 9095
-    kinds = "apis,securities,ratelimitings,configmaps,secrets"
+    kinds = "apis,sharedgateways,securities,ratelimitings,configmaps,secrets"
 
     def limit(self, name: str, per_minute: int) -> Object:
         return manifest(WSO2, "RateLimiting", name, spec={"type": "advance", "timeUnit": "min", "unitTime": 1, "requestCount": {"limit": per_minute}})
@@ -92,11 +101,41 @@ class ApimOperator(Product):
     def control_pods(self) -> list[Object]:
         return self.core_objects("wso2-system", "pods") + self.core_objects("wso2", "pods")
 
+    def has_ready(self, plural: str, count: int) -> bool:
+        objects = self.kube.request("GET", f"/apis/{WSO2}/namespaces/{self.namespace}/{plural}")["items"]
+        return len(objects) == count and all(c.get("Ready") == "True" and "Reconciling" not in c for c in map(conditions, objects))
+
     def is_settled(self, size: int) -> bool:
-        if len(self.proxy_pods()) != size:
-            return False
-        apis = self.kube.request("GET", f"/apis/{WSO2}/namespaces/{self.namespace}/apis")["items"]
-        return len(apis) == size and all(c.get("Ready") == "True" and "Reconciling" not in c for c in map(conditions, apis))
+        return len(self.proxy_pods()) == size and self.has_ready("apis", size)
+
+
+class SharedGateways(ApimOperator):
+    """Spreads the APIs evenly over the gateways, by the number at the end of their names."""
+    edits_reach_open_connections = True
+
+    def __init__(self, namespace: str, certificate: pathlib.Path, names: list[str]) -> None:
+        super().__init__(namespace, certificate)
+        self.names = names
+
+    def gateway_of(self, name: str) -> str:
+        return self.names[int(name.rpartition("-")[2]) % len(self.names)]
+
+    def gateways(self) -> list[Object]:
+        return [manifest(WSO2, "SharedGateway", name, spec={"replicas": 1}) for name in self.names]
+
+    def api(self, name: str, per_minute: int, paths: list[str]) -> list[Object]:
+        objects = super().api(name, per_minute, paths)
+        objects[-1]["spec"]["sharedGateway"] = self.gateway_of(name)
+        return objects
+
+    def services(self, name: str) -> list[Object]:
+        return super().services(self.gateway_of(name))
+
+    def is_empty(self) -> bool:
+        return super().is_settled(0)
+
+    def is_settled(self, size: int) -> bool:
+        return len(self.proxy_pods()) == len(self.names) and self.has_ready("sharedgateways", len(self.names)) and self.has_ready("apis", size)
 
 
 class EnvoyGateway(Product):
@@ -139,6 +178,3 @@ class EnvoyGateway(Product):
     def is_settled(self, size: int) -> bool:
         routes = self.kube.request("GET", f"/apis/{GATEWAY_API}/v1/namespaces/{self.namespace}/httproutes")["items"]
         return len(routes) == size and all(route.get("status", {}).get("parents") for route in routes)
-
-
-PRODUCTS: dict[str, type[Product]] = {"apim-operator": ApimOperator, "Envoy Gateway": EnvoyGateway}

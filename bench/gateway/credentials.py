@@ -1,14 +1,11 @@
 """What callers of the benchmarks carry: one header line for each of TOKENS callers, and what the gateway has to know about them."""
 import base64
 import hashlib
-import hmac
 import json
 import subprocess
 
 ISSUER = "https://bench.example/oauth2/token"
 TOKENS = 1000
-MAC_KEY = "5e" * 32
-KEY_ISSUER = "https://localhost:9095/apikey"
 
 
 def base64url(data):
@@ -39,32 +36,5 @@ def make_tokens(work):
     return file
 
 
-def api_key(i):
-    text = b".".join(base64url(json.dumps(x).encode()) for x in (
-        {"alg": "HS256", "typ": "JWT"}, {"iss": KEY_ISSUER, "sub": "keeper", "jti": f"bench-{i}", "iat": 1572256179, "keytype": "PRODUCTION"}))
-    return (text + b"." + base64url(hmac.digest(bytes.fromhex(MAC_KEY), text, "sha256"))).decode()
-
-
 def hashed(password):
     return "@sha256:{%s}" % hashlib.sha256(password.encode()).hexdigest()
-
-
-def basic():
-    lines = ["Authorization: Basic " + base64.b64encode(f"user-{i}:password-{i}".encode()).decode() for i in range(TOKENS)]
-    entries = [{"username": f"user-{i}", "password": hashed(f"password-{i}"), "scopes": "default"} for i in range(TOKENS)]
-    return lines, {"type": "basic", "entries": entries}
-
-
-def api_keys():
-    keeper = {"username": "keeper", "password": hashed("of keys")}
-    return [f"apikey: {api_key(i)}" for i in range(TOKENS)], {"type": "apikey", "entries": [
-        {"issuer": KEY_ISSUER, "alias": "bench", "validateAllowedAPIs": False, "key": MAC_KEY} | keeper]}
-
-
-def opaque():
-    lines = [f"Authorization: Bearer {hashlib.md5(str(i).encode()).hexdigest()}" for i in range(TOKENS)]
-    return lines, {"type": "oauth", "entries": [{"endpoint": "ignored", "username": "gateway", "password": "secret", "keys": []}]}
-
-
-# The kinds of a Security: callers' lines and the file that security-svc would make.
-KINDS = {"basic": basic, "apikey": api_keys, "oauth": opaque}

@@ -148,8 +148,8 @@ def measure(options: Any, servers: list[Any]) -> str:
         cells = [cell(field, abuse, ours, b"[1]" if title in own else None)]
         cells += ["–"] * len(PEERS) if title in own else [cell(field, abuse, pair, None) for pair in pairs]
         lines.append(f"| {title} | {' | '.join(cells)} |")
-    return "\n".join(["# One bad client beside a good one", "", field.origin("bench/gateway/fair"), "",
+    return "\n".join(["# One bad client beside a good one", "",
                       METHOD.format(rounds=options.rounds, seconds=options.seconds), *lines, ""])
 
 
-peers.main(measure, "fair", 5)
+peers.main(measure, 5)

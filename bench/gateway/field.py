@@ -2,7 +2,6 @@
 import importlib
 import json
 import pathlib
-import time
 from collections.abc import Callable
 from typing import Any
 
@@ -56,6 +55,3 @@ class Field:
             server.tls = values["TLS"]
             started.append(server)
         return started
-
-    def origin(self, command: str) -> str:
-        return f"`{command}`, commit {bench.commit()}, {time.strftime('%Y-%m-%d', time.gmtime())}. Machine: {bench.machine()}."

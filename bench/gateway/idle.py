@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""Measures idle gateways and an idle operator beside those of an earlier checkout. With --calls, measures gateways with few calls instead.
+"""Measures idle gateways and an idle operator beside those of an earlier checkout.
 
-Both checkouts must be built, with deploy/local/build.sh too. Prints the figures for bench/results/gateway.md."""
+Both checkouts must be built, with deploy/local/build.sh too."""
 import argparse
 import contextlib
 import functools
@@ -28,7 +28,6 @@ sys.path.append(str(bench.ROOT / "tests/conformance"))
 from support.backend import NameServer  # noqa: E402
 from support.world import wait  # noqa: E402
 
-CALLS_PER_S = 20
 WORKERS = 2  # of the shipped CPU limit
 MEMORY_MIB = 128  # the shipped limit
 GATEWAY_PLAN = "tests/golden/api-svc/image-provided/plan.json"  # contains a gateway's probes
@@ -82,17 +81,14 @@ def containers_of(objects):
 
 
 class Proxy:
-    """A running gateway or nginx, with a client that keeps its connection."""
+    """A running gateway that has served one call for each token."""
 
     def __init__(self, server, https_port, tokens, probes):
-        self.pid, self.tokens, self.probes = server.process.pid, tokens, probes
-        self.connection = connect(https_port, "HTTPS")
+        self.pid, self.probes = server.process.pid, probes
+        connection = connect(https_port, "HTTPS")
         for token in tokens:
-            get(self.connection, PATH, {"Authorization": token})
-        self.connection.close()
-
-    def call(self):
-        get(self.connection, PATH, {"Authorization": random.choice(self.tokens)})
+            get(connection, PATH, {"Authorization": token})
+        connection.close()
 
 
 def repeat(actions, seconds):
@@ -135,20 +131,18 @@ class Installation:
         manifests = {c["name"]: c for file in files for c in containers_of(yaml.safe_load_all(file.read_text()))}
         return [probe for c in self.parts["containers"] for probe in probes_of(manifests[c["name"]], c["port"], c["port"])]
 
-    def gateway(self, stack, tokens, has_quota, is_installed=True):
+    def gateway(self, stack, tokens, has_quota):
         name = f"gateway-{len(self.names.names)}"
         self.names.names[f"{name}.test"] = ["127.0.0.1"]
         contract = bench.make_contract(self.work, name, self.programs, self.backend, 10, unit="year" if has_quota else "min")
         env = bench.settings_of(self.work, self.programs, name, contract, WORKERS) | {
             "GATEWAY_TLS_DIR": str(self.work / "tls"), "GATEWAY_RESOLV_CONF": str(self.work / "resolv.conf"), "GATEWAY_MEMORY_MIB": str(MEMORY_MIB)}
-        if is_installed:
-            env |= self.parts["variables"] | {"GATEWAY_REPLICAS": f"{name}.test", "GATEWAY_REPLICAS_ADDRESS": "127.0.0.1",
-                                              "GATEWAY_REPLICAS_PORT": str(bench.free_port()), "GATEWAY_USAGE_API": f"default/{name}"}
+        env |= self.parts["variables"] | {"GATEWAY_REPLICAS": f"{name}.test", "GATEWAY_REPLICAS_ADDRESS": "127.0.0.1",
+                                          "GATEWAY_REPLICAS_PORT": str(bench.free_port()), "GATEWAY_USAGE_API": f"default/{name}"}
         server = bench.Server([self.programs / "bin/gateway"], int(env["GATEWAY_HTTP_PORT"]), self.work / f"{name}.log", env)
         stack.callback(server_stop, server)
         wait(name, lambda: bench.answers(server.port, "/health"))
-        if is_installed:
-            stack.callback(connections_check, int(env["GATEWAY_METRICS_PORT"]))
+        stack.callback(connections_check, int(env["GATEWAY_METRICS_PORT"]))
         https = int(env["GATEWAY_HTTPS_PORT"])
         return Proxy(server, https, tokens, probes_of(self.gateway_container, int(env["GATEWAY_METRICS_PORT"]), https))
 
@@ -159,19 +153,6 @@ def connections_check(metrics_port):
         connection.request("GET", "/metrics")
         metrics = dict(line.rsplit(" ", 1) for line in connection.getresponse().read().decode().splitlines())
     assert metrics["gateway_quota_store_up"] == "1" and int(metrics["gateway_portal_list_age_seconds"]) <= 15, metrics
-
-
-def plain_proxy(stack, side, tokens, access_log):
-    work, backend = side.work, side.backend
-    run, port, https = pathlib.Path(tempfile.mkdtemp(dir=work)), bench.free_port(), bench.free_port()
-    tls = f"listen 127.0.0.1:{https} ssl; ssl_protocols TLSv1.3; ssl_certificate {work}/tls/tls.crt; ssl_certificate_key {work}/tls/tls.key;"
-    conf = bench.NGINX_CONF.format(run=run, port=port, http=bench.upstream(backend), server=tls + bench.PROXIED, access_log=access_log,
-                                   user="user root;" if os.getuid() == 0 else "")
-    (run / "nginx.conf").write_text(conf.replace("worker_processes 1", f"worker_processes {WORKERS}"))
-    server = bench.Server([bench.NGINX, "-e", "stderr", "-p", run, "-c", run / "nginx.conf"], port, run / "log")
-    stack.callback(server_stop, server)
-    wait("nginx", lambda: bench.answers(port, "/health"))
-    return Proxy(server, https, tokens, probes_of(side.gateway_container, port, https))
 
 
 def idle_print(o, old, new, tokens):
@@ -196,30 +177,11 @@ def idle_print(o, old, new, tokens):
         print(f"| {title} | {before:.2f} | {after:.2f} | {after / before:.2f} |")
 
 
-def calls_print(o, old, new, tokens):
-    with contextlib.ExitStack() as stack:
-        servers = {
-            "plain nginx with its access log": plain_proxy(stack, new, tokens, "/dev/stdout"),
-            "plain nginx without a log": plain_proxy(stack, new, tokens, "off"),
-            "gateway, without portal and bus": new.gateway(stack, tokens, has_quota=False, is_installed=False),
-            "gateway, with portal and usage": new.gateway(stack, tokens, has_quota=False),
-            "gateway, with stored quotas too": new.gateway(stack, tokens, has_quota=True),
-            f"{old.commit}, with portal and usage": old.gateway(stack, tokens, has_quota=False),
-            f"{old.commit}, with stored quotas too": old.gateway(stack, tokens, has_quota=True)}
-        actions = [action for proxy in servers.values() for action in (*proxy.probes, (1 / CALLS_PER_S, proxy.call))]
-        found = millicores(o, {name: [proxy.pid] for name, proxy in servers.items()}, actions)
-    logged, silent, *_ = found.values()
-    print(f"\n| {CALLS_PER_S} calls a second | Millicores | To nginx with log | To nginx without |\n|---|---|---|---|")
-    for name, n in found.items():
-        print(f"| {name} | {n:.2f} | {n / logged:.2f} | {n / silent:.2f} |")
-
-
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("old", type=pathlib.Path, help="the earlier checkout")
     parser.add_argument("--seconds", type=int, default=60, help="of each measurement")
     parser.add_argument("--settle", type=int, default=20, help="seconds before the measurement")
-    parser.add_argument("--calls", action="store_true", help=f"send {CALLS_PER_S} calls a second, and compare with plain nginx")
     o = parser.parse_args()
     signal.signal(signal.SIGTERM, signal.default_int_handler)  # so that the servers are stopped
     credentials.TOKENS = 20
@@ -234,8 +196,7 @@ def main():
         backend = bench.nginx(work, "backend", "", f"location / {{ return 200 '{bench.BODY}'; }}")
         stack.callback(server_stop, backend)
         old, new = (Installation(stack, checkout, work, backend.port, names) for checkout in (o.old.resolve(), bench.ROOT))
-        (calls_print if o.calls else idle_print)(o, old, new, tokens)
-    print(f"\n{os.cpu_count()} processors, load average {os.getloadavg()[1]:.1f}.")
+        idle_print(o, old, new, tokens)
 
 
 if __name__ == "__main__":

@@ -1,10 +1,11 @@
 """The memory of an open call in the gateway and in three plain proxies. Started by `open-calls`."""
+import concurrent.futures
 import functools
 import importlib
 import json
-import os
 import pathlib
 import re
+import shutil
 import subprocess
 import sys
 import time
@@ -19,22 +20,20 @@ crowd: Any = importlib.import_module("support.crowd")
 WARM_UP = 100
 CALLS = 700
 IDLE_SECONDS = 5
-METHOD = f"""Figures are KiB of anonymous and shared memory for each of {CALLS} calls, after {IDLE_SECONDS} idle seconds. The kernel's sockets are not included.
-Each figure comes from a new server with one worker, which already holds {WARM_UP} such calls. Clients use TLS 1.3, and the backend plain HTTP.
-The peers are plain proxies with their default buffers: nginx accepts 4 KiB of response headers, where the gateway's buffer holds 31 KiB."""
 
 Start = Callable[[Any, dict[str, Any]], Any]
 Load = Callable[[Any, Any, int], None]
 
 
 def gateway(programs: pathlib.Path, options: Any, values: dict[str, Any]) -> Any:
-    folder = options.work
+    name = f"gateway-{values['PORT']}"
+    folder = options.work / name
     (folder / "swagger").mkdir(parents=True, exist_ok=True)
     (folder / "swagger/shop.json").write_text(json.dumps(crowd.document(f"http://127.0.0.1:{values['BACKEND']}")))
     (folder / "conf.json").write_text(json.dumps({"version": 2, "api": {"rateLimits": [], "timeoutSeconds": 3600}}))
     subprocess.run([programs / "bin/toolkit", "compile", "--swagger", folder / "swagger", "--conf", folder / "conf.json", "--out", folder],
                    check=True, stdout=subprocess.DEVNULL)
-    return bench.gateway(options.work, programs, "open-calls", folder / "contract.json",
+    return bench.gateway(options.work, programs, name, folder / "contract.json",
                          env={"GATEWAY_HTTPS_PORT": str(values["TLS"]), "GATEWAY_TLS_DIR": str(options.work)})
 
 
@@ -69,10 +68,10 @@ def websockets(message_bytes: int, clients: Any, _: Any, n: int) -> None:
 
 
 LOADS: dict[str, Load] = {
-    "a call that waits for its backend": functools.partial(waiting_calls, False),
-    "the same as one of 100 HTTP/2 streams": functools.partial(waiting_calls, True),
-    "an idle WebSocket": functools.partial(websockets, 0),
-    "the same after 40 kB in each direction": functools.partial(websockets, 40_000),
+    "Call that waits for its backend": functools.partial(waiting_calls, False),
+    "The same as one of 100 HTTP/2 streams": functools.partial(waiting_calls, True),
+    "Idle WebSocket": functools.partial(websockets, 0),
+    "The same after 40 kB in each direction": functools.partial(websockets, 40_000),
 }
 
 
@@ -98,18 +97,24 @@ def kib_per_call(options: Any, start: Start, load: Load) -> float:
 
 def measure(options: Any, _: list[Any]) -> str:
     options.work /= "open-calls"  # the other benchmarks keep tokens for their own key
-    options.work.mkdir(exist_ok=True)
+    shutil.rmtree(options.work, ignore_errors=True)
+    options.work.mkdir()
     subprocess.run(["openssl", "genrsa", "-out", options.work / "key.pem", "2048"], check=True, capture_output=True)
-    candidates: dict[str, Start] = {"this gateway": functools.partial(gateway, options.programs)}
-    if old := os.environ.get("OLD"):
+    candidates: dict[str, Start] = {"This gateway": functools.partial(gateway, options.programs)}
+    if old := options.old:
         candidates[f"gateway {peers.version(f'{old}/bin/gateway', '--version')}"] = functools.partial(gateway, pathlib.Path(old).resolve())
     candidates |= {f"nginx {peers.version(bench.NGINX, '-v')}": nginx,
                    f"HAProxy {peers.version('chroot', options.root, '/usr/sbin/haproxy', '-v')}": haproxy,
                    f"Envoy {peers.version(options.envoy, '--version')}": envoy}
-    rows = [f"| {title} | {' | '.join(f'{kib_per_call(options, start, load):.0f}' for load in LOADS.values())} |"
-            for title, start in candidates.items() if options.only in title]
-    origin = f"`bench/gateway/open-calls`, commit {bench.commit()}, {time.strftime('%Y-%m-%d', time.gmtime())}. Machine: {bench.machine()}."
-    return "\n".join(["# The memory of open calls", "", origin, "", METHOD, "", f"| | {' | '.join(LOADS)} |", "|---" * (1 + len(LOADS)) + "|", *rows, ""])
+    peers.certificate(options.work)
+
+    def row(title: str) -> str:
+        return f"| {title} | {' | '.join(f'{kib_per_call(options, candidates[title], load):.0f}' for load in LOADS.values())} |"
+
+    # The servers run at the same time, because they mostly wait, and only their memory is measured.
+    with concurrent.futures.ThreadPoolExecutor(len(candidates)) as pool:
+        rows = list(pool.map(row, [title for title in candidates if options.only in title]))
+    return "\n".join([f"| | {' | '.join(LOADS)} |", "|---" * (1 + len(LOADS)) + "|", *rows])
 
 
-peers.main(measure, "open-calls")
+peers.main(measure)

@@ -15,8 +15,8 @@ import statistics
 import subprocess
 
 import bench
-from bench import HERE, ROOT, Candidate, Server, free_port, span
-from credentials import ISSUER, TOKENS, base64url, make_tokens
+from bench import HERE, Candidate, Server, free_port, span
+from credentials import ISSUER, base64url, make_tokens
 from usage_reports import UsageReports
 
 AUDIENCE = "http://org.wso2.apimgt/gateway"
@@ -257,7 +257,7 @@ def measure(o, servers):
     for c in gateways:
         c.add_deferred_cpu()
     check_verification(cached, verifying)
-    return report(tables, o)
+    return report(tables)
 
 
 def row(c, gateway):
@@ -265,19 +265,15 @@ def row(c, gateway):
     return f"| {c.title} | {ratio} | {span(c.cpu_us)} | {span(c.rps)} | {span(c.p99, '{:.1f}')} |"
 
 
-def report(tables, o):
+def report(tables):
     lines = [""]
     for heading, candidates in tables.items():
         lines += [f"| {heading} | CPU time, {OURS} ÷ this server | CPU per request, µs | Requests/s | p99, ms |", "|---|---|---|---|---|",
                   *[row(c, candidates[0]) for c in candidates], ""]
-    return "\n".join([
-        *lines,
-        f"{o.rounds} rounds of {o.seconds} s with {TOKENS} tokens. The gateway ran on nginx {version(bench.NGINX, '-v')}. "
-        f"The load average before the run was {o.load_before:.1f}.",
-        f"Measured with `bench/gateway/peers.sh` at commit {bench.commit()}, on {bench.machine()}.", ""])
+    return "\n".join(lines)
 
 
-def main(measuring=measure, name="peers", rounds=15):
+def main(measuring=measure, rounds=11):
     p = argparse.ArgumentParser()
     p.add_argument("--programs", type=pathlib.Path, required=True)
     p.add_argument("--work", type=pathlib.Path, required=True)
@@ -286,7 +282,6 @@ def main(measuring=measure, name="peers", rounds=15):
     p.add_argument("--old", type=pathlib.Path, help="the programs of an earlier commit, to measure beside these")
     p.add_argument("--rounds", type=int, default=rounds)
     p.add_argument("--seconds", type=int, default=1)
-    p.add_argument("--out", type=pathlib.Path, default=ROOT / f"build/bench/gateway-{name}.md")
     p.add_argument("--only", default="", help="the rows whose title has this text")
     o = p.parse_args()
     bench.run(o, measuring, "programs", "work", "root", "envoy")

@@ -11,15 +11,7 @@ from collections.abc import Callable
 from typing import Any
 
 from field import ITEMS, PEERS, Field, bench, peers
-
-METHOD = """The job and the peers are those of peers.sh, with the TLS defaults of each and one RSA certificate of 2048 bits.
-Figures are µs of the server's CPU for a request: medians of {rounds} interleaved rounds. Ratios are taken round by round, with their range.
-
-- Each server has a core to itself.
-- HTTP/2 is h2load with 16 connections of 2 streams and one token.
-- A returning client opens a TLS 1.3 connection with X25519 for each request and offers its last ticket.
-  The peers' replicas share no ticket key unless an administrator distributes one; with one, expect the row for the same replica.
-"""
+from usage_reports import UsageReports
 
 
 def http2_cost(field: Field, size: int, server: Any) -> float:
@@ -60,15 +52,21 @@ def pin(field: Field, cores: list[int]) -> None:
 
 
 def against_peers(field: Field) -> list[str]:
-    first = [field.ours(), *field.others()]
-    pairs = [[field.ours(is_replica=True), field.ours(is_replica=True)], *map(list, zip(first[1:], field.others(), strict=True))]
+    reports = UsageReports(field.work)
+
+    def ours(is_replica: bool = False) -> Any:
+        variables: dict[str, Any] = reports.variables() | {"GATEWAY_MEMORY_MIB": "128"}
+        return field.ours(is_replica=is_replica, **variables)
+
+    first = [ours(), *field.others()]
+    pairs = [[ours(is_replica=True), ours(is_replica=True)], *map(list, zip(first[1:], field.others(), strict=True))]
     rows: list[tuple[str, Callable[[Any], float], list[Any]]] = [
-        *[(f"TLS and HTTP/2, {size} kB", functools.partial(http2_cost, field, size), first) for size in (1, 10, 100)],
-        ("returning client, another replica", functools.partial(returning_cost, field), pairs),
-        ("returning client, the same replica", functools.partial(returning_cost, field), [p[:1] for p in pairs])]
+        *[(f"HTTP/2, {size} kB response", functools.partial(http2_cost, field, size), first) for size in (1, 10, 100)],
+        ("new connection to a different replica", functools.partial(returning_cost, field), pairs),
+        ("new connection to the same replica", functools.partial(returning_cost, field), [p[:1] for p in pairs])]
     cores = sorted(os.sched_getaffinity(0))
     pin(field, cores)
-    lines = [f"| | this gateway | {' | '.join(PEERS)} | against the best |", "|---" * 6 + "|"]
+    lines = [f"| Workload | apim-operator | {' | '.join(PEERS)} | apim-operator ÷ fastest peer |", "|---" * 6 + "|"]
     for title, cost, candidates in rows:
         if field.options.only in title:
             found = interleaved(field, cost, candidates)
@@ -79,9 +77,7 @@ def against_peers(field: Field) -> list[str]:
 
 
 def measure(options: Any, servers: list[Any]) -> str:
-    field = Field(options, servers)
-    return "\n".join(["# The gateway's speed where users are", "", field.origin("bench/gateway/speed"), "", METHOD.format(rounds=options.rounds),
-                      *against_peers(field), ""])
+    return "\n".join(against_peers(Field(options, servers)))
 
 
-peers.main(measure, "speed", 7)
+peers.main(measure, 5)

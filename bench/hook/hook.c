@@ -21,11 +21,11 @@ static const struct {
 	const char *text;
 	int runs;
 } scripts[] = {
-	{ "nothing", "", MOST },
-	{ "one header read, one set",
+	{ "does nothing", "", MOST },
+	{ "reads one header and sets another",
 		"local t = request.headers['x-tenant'] if t then request.headers['X-Out'] = t end",
 		MOST },
-	{ "a header checked, two set, one removed, the query changed",
+	{ "checks a header, changes three headers and edits the query",
 		"local t = request.headers['x-tenant']\n"
 		"if not t then return {status = 403} end\n"
 		"request.headers['X-Out'] = t:upper() .. '-1'\n"
@@ -33,25 +33,26 @@ static const struct {
 		"request.headers['X-Old'] = nil\n"
 		"request.query = 'tenant=' .. t",
 		MOST },
-	{ "an answer", "return {status = 403, body = 'no', headers = {['X-Why'] = 'rule'}}", MOST },
-	{ "a body of 1 kB read", "assert(#request.body > 0)", MOST },
-	{ "1 kB of JSON read, 16 objects", "assert(#json.decode(request.body) == 16)", 2000 },
-	{ "1 kB of JSON read, a member set, written",
+	{ "sends its own response",
+		"return {status = 403, body = 'no', headers = {['X-Why'] = 'rule'}}", MOST },
+	{ "reads a 1 kB body", "assert(#request.body > 0)", MOST },
+	{ "parses 1 kB of JSON", "assert(#json.decode(request.body) == 16)", 2000 },
+	{ "parses, changes and encodes 1 kB of JSON",
 		"local v = json.decode(request.body) v[1].name = 'x' request.body = json.encode(v)",
 		2000 },
-	{ "an endless loop", "while true do end", 20 },
-	{ "tables without end", "local t = {} while true do t[#t + 1] = {} end", 20 },
-	{ "long texts compared without end",
+	{ "loops forever", "while true do end", 20 },
+	{ "keeps creating tables", "local t = {} while true do t[#t + 1] = {} end", 20 },
+	{ "keeps comparing long strings",
 		"local a = ('x'):rep(250000) local b = a:sub(1, 249999) .. 'y' while a < b do end",
 		20 },
-	{ "long texts searched without end",
+	{ "keeps searching long strings",
 		"local a = ('ab'):rep(50000) while true do a:find('abac') end", 20 },
-	{ "tables joined without end",
+	{ "keeps joining tables",
 		"local t = {} for i = 1, 5000 do t[i] = '' end while true do table.concat(t) end",
 		20 },
-	{ "JSON of long texts read without end",
+	{ "keeps parsing JSON with long strings",
 		"local s = '\"' .. ('x'):rep(50000) .. '\"' while true do json.decode(s) end", 20 },
-	{ "JSON written without end",
+	{ "keeps encoding JSON",
 		"local t = {} for i = 1, 500 do t[i] = 'x' end while true do json.encode(t) end",
 		20 },
 };

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # What a replica of the portal takes: a real API server, portal-svc behind its nginx, and clients on this machine, without TLS.
-# Prints a table. run.sh runs it.
+# Prints a table.
 # shellcheck disable=SC2154 # portal, portal_pid: of portal.sh
 set -euo pipefail
 here=$(dirname "$(readlink -f "$0")")

@@ -1,11 +1,8 @@
-"""run.py SUITE BUILD ENGINE: prints the figures on validation. run.sh prepares its programs."""
-import datetime
+"""run.py BUILD ENGINE [SUITE]: prints the figures on validation. run.sh prepares its programs."""
 import importlib.metadata
 import json
-import os
 import pathlib
 import random
-import re
 import statistics
 import subprocess
 import sys
@@ -22,11 +19,6 @@ from product import Json, Product, document, ref
 
 ROUNDS = 7
 BYTES_PER_ROUND = 20_000_000
-
-# A child's peak memory begins with its parent's, so a small process starts it.
-MEASURE = """import os, sys
-_, status, usage = os.wait4(os.posix_spawn(sys.argv[1], sys.argv[1:], {}), 0)
-print(status, usage.ru_utime + usage.ru_stime, usage.ru_maxrss)"""
 
 
 def record(properties: Json, *optional: str) -> Json:
@@ -98,18 +90,6 @@ def speed_row(product: Product, size: int) -> str:
     return f"| {len(body):,} bytes | {times} | {statistics.median(ratios):.2f} ({min(ratios):.2f}–{max(ratios):.2f}) |"
 
 
-def compile_cost(product: Product, n: int) -> tuple[int, float, float]:
-    """Bytes, seconds and MB for n operations and n schemas. Each operation reaches all schemas."""
-    schemas = {f"S{i}": record({"id": {"type": "integer", "minimum": i}, "name": text(80), "state": {"enum": ["new", "old", f"s{i}"]},
-                                "next": ref(f"S{(i + 1) % n}"), "others": {"type": "array", "items": ref(f"S{(7 * i + 3) % n}")}}, "next")
-               for i in range(n)}
-    source = json.dumps(document("3.0.3", [ref(name) for name in schemas], schemas))
-    runs = [output(sys.executable, "-S", "-c", MEASURE, *product.compile_command(source)).splitlines()[-1].split() for _ in range(ROUNDS)]
-    if any(status != "0" for status, _, _ in runs):
-        sys.exit("the generated document does not compile")
-    return len(source), statistics.median(float(run[1]) for run in runs), max(int(run[2]) for run in runs) / 1024
-
-
 def suite_row(product: Product, folder: pathlib.Path, name: str) -> str:
     counts = suite.run(product, folder)
     skipped, passed = counts.pop("skipped", 0), counts.pop("passed", 0)
@@ -119,56 +99,30 @@ def suite_row(product: Product, folder: pathlib.Path, name: str) -> str:
     return f"| {name} | {passed:,} of {passed + counts.total():,} | {failures or 'none'} | {skipped} |"
 
 
-def main(product: Product, programs: pathlib.Path, tests: pathlib.Path) -> None:
-    cpu = re.findall("model name.*: (.*)", pathlib.Path("/proc/cpuinfo").read_text()) or ["unknown"]
-    load = os.getloadavg()[0]
-    small, large = compile_cost(product, 200), compile_cost(product, 2000)
-    print(f"""# Validation
+def suite_print(product: Product, root: pathlib.Path) -> None:
+    tests = root / "tests" if (root / "tests").is_dir() else root
+    print("| Draft | Passed | Failed | Skipped |\n|---|---|---|---|")
+    print(suite_row(product, tests / "draft4", "4, as OpenAPI 3.0"))
+    print(suite_row(product, tests / "draft2020-12", "2020-12, as OpenAPI 3.1"))
 
-`bench/validation/run.sh SUITE`, commit {output("git", "rev-parse", "--short", "HEAD")}, {datetime.date.today()}. \
-Machine: {cpu[0]}, {os.cpu_count()} cores; load average before the run {load:.1f}.
 
-## JSON Schema Test Suite
+def costs_print(product: Product, programs: pathlib.Path) -> None:
+    print("| Per call | `requests: none` | `requests: enforce` | Ratio |\n|---|---|---|---|",
+          call.rows(product.folder, programs, ref("Order"), SCHEMAS, order(1000)), "", sep="\n")
+    ajv = output("node", "-p", "require('ajv/package.json').version + ' on Node.js ' + process.versions.node")
+    print(f"| Body | apim-operator | ajv {ajv} | jsonschema-rs {importlib.metadata.version('jsonschema-rs')} | apim-operator ÷ faster peer |",
+          "|---|---|---|---|---|", speed_row(product, 1000), speed_row(product, 100_000), sep="\n")
 
-The required tests. Skipped are those with remote references, and in draft 4 those with `id` or `dependencies`, which OpenAPI 3.0 lacks.
 
-| Draft | Passed | Failed | Skipped |
-|---|---|---|---|
-{suite_row(product, tests / "draft4", "4, as OpenAPI 3.0")}
-{suite_row(product, tests / "draft2020-12", "2020-12, as OpenAPI 3.1")}
-
-## Parsing and validating a body
-
-CPU time in µs for a valid order with formats, patterns, `oneOf` and `uniqueItems`; medians of {ROUNDS} interleaved rounds.
-The peers are ajv {output("node", "-p", "require('ajv/package.json').version")} with `JSON.parse` on Node.js {output("node", "-v")}, \
-and `JsonTextValidator` of jsonschema-rs {importlib.metadata.version("jsonschema-rs")}, called from Python. Goal: a ratio of at most 1.
-
-| Body | Gateway | ajv | jsonschema-rs | Gateway / faster peer |
-|---|---|---|---|---|
-{speed_row(product, 1000)}
-{speed_row(product, 100_000)}
-
-## A call through the gateway
-
-The job of peers.sh as a POST with five parameters and the order of 1 kB: one worker, HTTP/1.1, 32 connections.
-Times are medians of {call.ROUNDS} interleaved rounds, and callgrind counts the instructions. Goal: at most 1.4 times the CPU time.
-
-| For one call | `requests: none` | `requests: enforce` | Ratio |
-|---|---|---|---|
-{call.rows(product.folder, programs, ref("Order"), SCHEMAS, order(1000))}
-
-## Compiling with validation
-
-Goal: at most 1 s and 64 MB, and at most twelve times as much for ten times the size.
-
-| Document | Bytes | CPU seconds | Peak MB |
-|---|---|---|---|
-| 200 operations that share 200 schemas | {small[0]:,} | {small[1]:.3f} | {small[2]:.0f} |
-| 2,000 operations that share 2,000 schemas | {large[0]:,} | {large[1]:.3f} | {large[2]:.0f} |
-| ratio | {large[0] / small[0]:.1f} | {large[1] / small[1]:.1f} | {large[2] / small[2]:.1f} |""")
+def main() -> None:
+    build = pathlib.Path(sys.argv[1]).resolve()
+    with tempfile.TemporaryDirectory() as work:
+        product = Product(f"{build}/bin/toolkit", sys.argv[2], pathlib.Path(work))
+        if sys.argv[3:]:
+            suite_print(product, pathlib.Path(sys.argv[3]))
+        else:
+            costs_print(product, build)
 
 
 if __name__ == "__main__":
-    root, build = pathlib.Path(sys.argv[1]), pathlib.Path(sys.argv[2]).resolve()
-    with tempfile.TemporaryDirectory() as work:
-        main(Product(f"{build}/bin/toolkit", sys.argv[3], pathlib.Path(work)), build, root / "tests" if (root / "tests").is_dir() else root)
+    main()

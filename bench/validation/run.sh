@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# bench/validation/run.sh SUITE: validation beside ajv and jsonschema-rs.
-# SUITE is a checkout of json-schema-org/JSON-Schema-Test-Suite. Needs node, npm, h2load and valgrind. Takes two minutes.
+# bench/validation/run.sh [--prepare | SUITE]: validation beside ajv and jsonschema-rs.
+# With SUITE, a checkout of json-schema-org/JSON-Schema-Test-Suite, it runs those tests instead. Needs node, npm, h2load and valgrind.
 set -euo pipefail
-suite=$(readlink -f "${1:?usage: bench/validation/run.sh SUITE}")
+suite=${1:+$(readlink -f -- "$1")}
 cd "$(dirname "$(readlink -f "$0")")/../.."
 peers=$PWD/build/validation-peers
 make -s gateway build/release/libgateway.a build/release/bin/toolkit
@@ -10,4 +10,5 @@ make -s gateway build/release/libgateway.a build/release/bin/toolkit
 [[ -d $peers/python ]] || pip install --quiet --target "$peers/python" 'jsonschema-rs>=0.66'
 read -ra libraries < <(pkg-config --libs libcrypto libcjson libpcre2-8 lua5.4 expat zlib)
 cc -std=c17 -D_GNU_SOURCE -O2 -g -I. bench/validation/engine.c build/release/libgateway.a -o "$peers/engine" "${libraries[@]}" -lm
-NODE_PATH=$peers/node_modules PYTHONPATH=$peers/python:bench/gateway python3 -B bench/validation/run.py "$suite" build/release "$peers/engine"
+[[ ${1:-} != --prepare ]] || exit 0
+NODE_PATH=$peers/node_modules PYTHONPATH=$peers/python:bench/gateway python3 -B bench/validation/run.py build/release "$peers/engine" ${suite:+"$suite"}

@@ -5,7 +5,6 @@
 #   smtp      aiosmtpd, a mail server for the portal's tests: from PyPI
 #   axe       finds what hinders people with a screen reader or a keyboard: from npm
 #   markdown-it  parses Markdown in the portal's pages, and is part of its image: from npm
-#   references  Scalar and Redoc, which bench/portal compares with the portal: from npm
 #   generator  openapi-python-client and requests, for the portal's document and samples: from PyPI
 #   linters   ruff and mypy, which check Python files: from PyPI
 #   mkdocs    builds the manual's site: from PyPI
@@ -21,7 +20,6 @@
 #   validator  jsonschema, from PyPI: that of Debian 12 fails on unevaluatedProperties
 #   schemathesis  generates valid and invalid requests from a document: from PyPI
 #   mcp       the official MCP SDKs for Python and TypeScript, and the conformance package: from PyPI, npm and conda-forge
-#   fastmcp   an MCP server for OpenAPI documents, which bench/gateway compares with the gateway: from PyPI
 #   applications  Gitea, Prefect and Alertmanager, with their clients: from conda-forge, a Go module, PyPI and Debian
 #   flux      Flux's kustomize-controller, and the CRDs of its sources: from their Go modules
 #   keda      KEDA's three programs, and their manifests: from its Go module
@@ -50,10 +48,6 @@ AXE=4.14.1
 AXE_SHA256=e6b0ce02b84d892e2e33e403485e7f3d6c29e2be6df65daf44d89ba564139745
 MARKDOWN_IT=15.0.3
 MARKDOWN_IT_SHA256=98a7453983ab0e268c17dbd5260bf7190ba46b4cca912327fc1c1a2578e4b56d
-SCALAR=1.82.1
-SCALAR_SHA256=55a806d6ad878392f86f5ef16ab131b39d29bfd274e452b8d7d8c1582d7e6c47
-REDOC=3.0.1
-REDOC_SHA256=d9666cd5a1cb6c08c6d23f2433b025774a11354823d70357c8f506b988dac189
 GENERATOR=(openapi-python-client==0.29.1 requests==2.34.2)
 LINTERS=(ruff==0.17.5 mypy==2.4.1)
 MKDOCS=(mkdocs==1.6.1 markdown==3.11.3)
@@ -64,7 +58,6 @@ MCP_NODE=(@modelcontextprotocol/client@2.6.0 @modelcontextprotocol/conformance@0
 MCP_NODEJS=nodejs=22.22.3
 MICROMAMBA=micromamba-2.9.0-0
 MICROMAMBA_SHA256=8761c382127e6363bd9e0a2451aa3ef90d071a79133f736e2f759a3bf13040dd
-FASTMCP=fastmcp==4.2.11
 GITEA=gitea-1.25.5-h6950dcc_0
 GITEA_SHA256=cc3c56f4561c7ca362adb860708c3b686ff3ecaa31d70242cd59a77dd6c820ec
 GITEA_SDK=code.gitea.io/sdk/gitea@v0.22.1
@@ -151,10 +144,6 @@ install_markdown-it() {
 	install_from_npm "$1" "markdown-it@$MARKDOWN_IT" "$MARKDOWN_IT_SHA256" dist/browser/markdown-it.esm.min.mjs LICENSE
 	mv "$1/markdown-it.esm.min.mjs" "$1/markdown-it.js"
 }
-install_references() {
-	install_from_npm "$1" "@scalar/api-reference@$SCALAR" "$SCALAR_SHA256" dist/browser/standalone.js
-	install_from_npm "$1" "redoc@$REDOC" "$REDOC_SHA256" bundles/redoc.standalone.js
-}
 install_generator() { install_from_pypi "$1" "${GENERATOR[@]}"; }
 install_linters() { install_from_pypi "$1" "${LINTERS[@]}"; }
 install_mkdocs() { install_from_pypi "$1" "${MKDOCS[@]}"; }
@@ -224,7 +213,6 @@ install_mcp() { # FOLDER
 	rm -rf "$1.tar.bz2" "$1.mamba"
 	npm install --silent --no-audit --ignore-scripts --save-exact --prefix "$1" "${MCP_NODE[@]}"
 }
-install_fastmcp() { install_from_pypi "$1" "$FASTMCP"; }
 install_applications() { # FOLDER
 	install_from_pypi "$1" --no-compile "$PREFECT"
 	install_from_conda "$1" "$GITEA" "$GITEA_SHA256"
@@ -302,7 +290,6 @@ for name in "${names[@]}"; do
 	smtp) key=$(key_of "$SMTP" "$(python3 -V)") ;;
 	axe) key=$(key_of "$AXE_SHA256") ;;
 	markdown-it) key=$(key_of "$MARKDOWN_IT_SHA256") ;;
-	references) key=$(key_of "$SCALAR_SHA256" "$REDOC_SHA256") ;;
 	generator) key=$(key_of "${GENERATOR[@]}" "$(python3 -V)") ;;
 	linters) key=$(key_of "${LINTERS[@]}" "$(python3 -V)") ;;
 	mkdocs) key=$(key_of "${MKDOCS[@]}" "$(python3 -V)") ;;
@@ -323,7 +310,6 @@ for name in "${names[@]}"; do
 	frameworks) key=$(key_of "$(cat "${FRAMEWORKS[@]}")" "$(python3 -V)") ;;
 	mcp) key=$(key_of "$MCP_PYTHON" "$MCP_NODEJS" "${MCP_NODE[@]}" "$(python3 -V)") ;;
 	mux) key=$(key_of "$(cat "$MUX")") ;;
-	fastmcp) key=$(key_of "$FASTMCP" "$(python3 -V)") ;;
 	applications) key=$(key_of "$GITEA_SHA256" "$GITEA_SDK" "$PREFECT" "$(cat "$GITEA_CLIENT" /etc/debian_version)" "$(python3 -V)") ;;
 	flux) key=$(key_of "$FLUX_SOURCE_SUM" "$FLUX_KUSTOMIZE_SUM") ;;
 	keda) key=$(key_of "$KEDA_SUM") ;;

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# A quota outlives the only pod of a gateway, with the shipped configuration. bench/control-plane/quota.sh adds edits and rollouts.
+# A quota outlives the only pod of a gateway, with the shipped configuration.
 # full (gateways): it waits for two pods in turn
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/../lib.sh"

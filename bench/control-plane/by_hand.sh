@@ -1,0 +1,11 @@
+#!/usr/bin/env bash
+# by_hand.sh [--runs N] [BUILDER...]: compares the time until a new API responds with that of the same objects applied by hand.
+#
+# Needs the operator on the local cluster (hack/up.sh --minimal).
+# shellcheck source=tests/e2e/lib.sh
+. "$(dirname "$(readlink -f "$0")")/../../tests/e2e/lib.sh"
+
+story "the builders, and objects applied by hand"
+backend
+set_key builder kaniko # restores the key afterwards
+/usr/bin/python3 -u bench/control-plane/by_hand.py --backend "products.$NS" "$@"
