@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "lib/api/object.h"
 #include "lib/api/portal.h"
 #include "lib/base/clock.h"
 #include "lib/base/str.h"
@@ -53,6 +54,8 @@ static enum verdict compare_version(const struct index *ix, const struct edge *e
 	 * follows a policy must not be reconciled without it. */
 	if (compare_is_collected(n->kind))
 		return n->kind == KIND_API_POLICY ? VERDICT_MOVED : VERDICT_UNSURE;
+	if (n->kind == KIND_API && str_eq(node_name(n), ALL_NAMES))
+		return VERDICT_MOVED;
 	/* Of other kinds only our own objects are watched, so an unknown one may exist. */
 	if (n->version == 0 && !compare_by_version(n->kind) && n->kind != KIND_SERVICE)
 		return VERDICT_SETTLED;

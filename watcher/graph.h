@@ -37,9 +37,9 @@ struct node {
 	struct job *job;	/* of Jobs */
 	uint64_t version; /* resourceVersion as last seen, its deletion included; 0: never seen */
 	uint64_t spec;	  /* fingerprint of child_version, of kinds that are watched whole */
-	uint64_t state;	  /* of child_state; for endpoints, the number of ready slices */
-	uint32_t owned;	  /* Jobs that it owns */
-	uint32_t list;	  /* number of the list that it was last seen in or since */
+	uint64_t state; /* of child_state; for endpoints, ready slices; for an API, members_part */
+	uint32_t owned; /* Jobs that it owns */
+	uint32_t list;	/* number of the list that it was last seen in or since */
 	uint8_t kind;
 	bool present;
 	uint16_t ns_len;
@@ -85,7 +85,7 @@ struct root {
 	bool lacks_policy;
 	bool forced; /* reconcile even if nothing changed */
 	bool told_deleting;
-	struct upgrade {	  /* of an API */
+	struct upgrade {	  /* of an API or a SharedGateway */
 		bool is_outdated; /* reconciled with other images of the operator */
 		bool is_rolling;  /* it was ready until its upgrade began */
 		bool is_ready;	  /* condition Ready, even while it is Reconciling */

@@ -10,6 +10,7 @@
 #include "lib/plan/conditions.h"
 #include "lib/plan/endpoints.h"
 #include "lib/plan/mark.h"
+#include "lib/plan/members.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 #include "watcher/compare.h"
@@ -196,10 +197,10 @@ static void update_root(struct index *ix, struct node *n, const struct json *obj
 	r->has_problem = json_path(object, "status", "problem", NULL) != NULL;
 	r->expires = certificate_expires(object);
 	r->lacks_policy = policy_is_pending(object);
-	if (n->kind == KIND_API) {
+	if (n->kind == KIND_API || n->kind == KIND_SHARED_GATEWAY)
 		upgrade_read(ix, r, object);
+	if (n->kind == KIND_API)
 		key_check_read(ix, r, object);
-	}
 	r->patient = false;
 	requeue_read(ix, r, object);
 	graph_not_waiting(ix, r);
@@ -325,18 +326,33 @@ static bool node_is_collection(const struct node *n)
 					      : str_eq(node_name(n), ALL_NAMES);
 }
 
-/* Adds an object to its collection, or takes it out again. */
-static void toggle(struct index *ix, const struct node *n)
+/* Adds a part to the version of the object's collection, or takes it out again. */
+static void collection_toggle(struct index *ix, const struct node *n, uint64_t part)
 {
 	const char *name = node_name(n);
 	const char *slash = strchr(name, '/');
 	struct node *all = graph_node(ix, n->kind, arena_dupn(ix->scratch, n->key, n->ns_len),
 		slash ? arena_dupn(ix->scratch, name, (size_t)(slash - name)) : ALL_NAMES);
 
-	all->version ^= collection_part(slash ? slash + 1 : name, n->version);
+	all->version ^= part;
 	all->present = all->version != 0;
 	look_at_users(ix, all);
 	graph_release(ix, all);
+}
+
+/* Adds an object to its collection, or takes it out again. */
+static void toggle(struct index *ix, const struct node *n)
+{
+	const char *slash = strchr(node_name(n), '/');
+
+	collection_toggle(ix, n, collection_part(slash ? slash + 1 : node_name(n), n->version));
+}
+
+static void api_set_membership(struct index *ix, struct node *api, uint64_t part)
+{
+	if (part != api->state)
+		collection_toggle(ix, api, api->state ^ part);
+	api->state = part;
 }
 
 /* Counts the slices of a Service that have a ready endpoint. Only a change from or to zero is news.
@@ -400,6 +416,8 @@ void index_upsert(struct index *ix, enum kind kind, const struct json *object, c
 		toggle(ix, n);
 	if (kind == KIND_ENDPOINT_SLICE)
 		slice_set_ready(ix, n, slice_has_ready_endpoint(object));
+	if (kind == KIND_API)
+		api_set_membership(ix, n, members_part(ix->scratch, object));
 	if (kind == KIND_SERVICE && !str_eq(meta_label(object, LABEL_PART_OF), PART_OF)) {
 		n->spec = n->state = 0; /* no child, or one that has lost its label */
 	} else if (!compare_by_version(kind)) {
@@ -441,6 +459,8 @@ static void gone(struct index *ix, struct node *n, uint64_t version)
 	mark_change(ix, n);
 	if (n->kind == KIND_ENDPOINT_SLICE)
 		slice_set_ready(ix, n, false);
+	if (n->kind == KIND_API)
+		api_set_membership(ix, n, 0);
 	if (n->root)
 		graph_bury_root(ix, n->root);
 	if (n->job)

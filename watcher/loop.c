@@ -30,7 +30,7 @@ static const struct watch_spec watches[] = {
 	{ .kind = KIND_TARGET_ENDPOINT },
 	{ .kind = KIND_SECURITY },
 	{ .kind = KIND_RATE_LIMITING },
-	{ .kind = KIND_SHARED_GATEWAY, .optional = true }, /* helm upgrade adds no CRDs */
+	{ .kind = KIND_SHARED_GATEWAY, .optional = true }, /* its CRD may arrive after an upgrade */
 	{ .kind = KIND_CONFIG_MAP, .metadata_only = true },
 	{ .kind = KIND_SECRET, .metadata_only = true },
 	{ .kind = KIND_JOB, .selector = OURS },

@@ -71,16 +71,12 @@ struct slot_usage {
 	size_t rolling;
 };
 
-/* Counts the APIs that occupy an upgrade slot: those whose upgrade was just requested or is rolling
- * out, and those that recently became unready, as after an edit. An API whose rollout is overdue is
- * recorded in stopped_by, which pauses the upgrade. */
-static struct slot_usage slots_count(struct index *ix, int64_t now)
+/* Counts the objects that occupy an upgrade slot: those whose upgrade was just requested or is
+ * rolling out, and those that recently became unready, as after an edit. An API whose rollout is
+ * overdue is recorded in stopped_by, which pauses the upgrade. */
+static void slots_count(struct index *ix, enum kind kind, int64_t now, struct slot_usage *c)
 {
-	struct slot_usage c = { 0 };
-
-	ix->upgrade.n_outdated = 0;
-	ix->upgrade.stopped_by[0] = '\0';
-	for (const struct node *n = ix->nodes[KIND_API]; n; n = n->hh.next) {
+	for (const struct node *n = ix->nodes[kind]; n; n = n->hh.next) {
 		const struct upgrade *u = n->root && !n->root->gone ? &n->root->upgrade : NULL;
 		bool is_requested;
 
@@ -88,26 +84,25 @@ static struct slot_usage slots_count(struct index *ix, int64_t now)
 			continue;
 		is_requested = u->is_outdated && is_within(u->requested_us, now, UPGRADE_REPEAT_MS);
 		ix->upgrade.n_outdated += u->is_outdated;
-		c.rolling += u->is_rolling;
+		c->rolling += u->is_rolling;
 		if (u->is_rolling && !is_within(u->unready_us, now, UPGRADE_TIMEOUT_MS))
 			(void)snprintf(ix->upgrade.stopped_by, sizeof(ix->upgrade.stopped_by), "%s",
 				n->key);
 		if (is_requested || u->is_rolling ||
 			(!u->is_ready && is_within(u->unready_us, now, UPGRADE_EDIT_MS))) {
-			c.slots++;
-			c.builds += is_requested || !u->is_built;
+			c->slots++;
+			c->builds += kind == KIND_API && (is_requested || !u->is_built);
 		}
 	}
-	return c;
 }
 
-/* Returns the outdated API that was requested least recently, so that a stuck one cannot block the
- * others. */
-static struct root *outdated_next(const struct index *ix, int64_t now)
+/* Returns the outdated object that was requested least recently, so that a stuck one cannot block
+ * the others. */
+static struct root *outdated_next(const struct index *ix, enum kind kind, int64_t now)
 {
 	struct root *next = NULL;
 
-	for (const struct node *n = ix->nodes[KIND_API]; n; n = n->hh.next) {
+	for (const struct node *n = ix->nodes[kind]; n; n = n->hh.next) {
 		struct root *r = n->root;
 
 		if (r && !r->gone && r->upgrade.is_outdated &&
@@ -118,22 +113,39 @@ static struct root *outdated_next(const struct index *ix, int64_t now)
 	return next;
 }
 
+/* Requests the next reconcile, and returns false if none may start now. SharedGateways come first,
+ * because they need no build, and their members' new revisions may need the new pods. */
+static bool next_request(struct index *ix, int64_t now, struct slot_usage *c)
+{
+	struct root *r;
+
+	if (*ix->upgrade.stopped_by || c->slots++ >= UPGRADE_SLOTS)
+		return false;
+	r = outdated_next(ix, KIND_SHARED_GATEWAY, now);
+	if (!r && c->builds++ < UPGRADE_BUILDS)
+		r = outdated_next(ix, KIND_API, now);
+	if (!r)
+		return false;
+	r->upgrade.requested_us = now;
+	r->forced = true;
+	compare_root(ix, r);
+	return true;
+}
+
 bool upgrade_tick(struct index *ix)
 {
 	const int64_t now = graph_now_us(ix);
-	struct slot_usage c;
-	struct root *r;
+	struct slot_usage c = { 0 };
 
 	if (!ix->upgrade.is_possible || is_within(ix->upgrade.ticked_us, now, UPGRADE_TICK_MS))
 		return ix->upgrade.is_possible;
 	ix->upgrade.ticked_us = now;
-	c = slots_count(ix, now);
-	while (!*ix->upgrade.stopped_by && c.slots++ < UPGRADE_SLOTS &&
-		c.builds++ < UPGRADE_BUILDS && (r = outdated_next(ix, now))) {
-		r->upgrade.requested_us = now;
-		r->forced = true;
-		compare_root(ix, r);
-	}
+	ix->upgrade.n_outdated = 0;
+	ix->upgrade.stopped_by[0] = '\0';
+	slots_count(ix, KIND_API, now, &c);
+	slots_count(ix, KIND_SHARED_GATEWAY, now, &c);
+	while (next_request(ix, now, &c))
+		continue;
 	ix->upgrade.is_possible = ix->upgrade.n_outdated > 0 || c.rolling > 0;
 	return ix->upgrade.is_possible;
 }

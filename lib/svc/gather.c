@@ -6,6 +6,7 @@
 #include "lib/msg/msg.h"
 #include "lib/plan/endpoints.h"
 #include "lib/plan/mark.h"
+#include "lib/plan/members.h"
 #include "lib/plan/orphan.h"
 #include "lib/plan/world.h"
 #include "lib/svc/cache.h"
@@ -60,6 +61,28 @@ static bool is_made_of_slices(enum kind kind)
 	return kind == KIND_ENDPOINT_SLICE || kind == KIND_READY_ENDPOINTS;
 }
 
+static void scratch_free(void *scratch)
+{
+	arena_free(scratch);
+}
+
+/* The APIs are read into a scratch arena, because only a few of their fields are kept. */
+static bool get_members(struct runtime *rt, struct world *w, struct object *o, struct err *err)
+{
+	struct arena *scratch = arena_new();
+	const struct kube_query query = {
+		.kind = KIND_API, .ns = o->ref.ns, .containing = "sharedGateway"
+	};
+	struct vec apis = { 0 };
+
+	arena_defer(w->arena, scratch_free, scratch); /* the fiber may be dropped during the call */
+	if (!rt->kube.list(rt->kube.self, scratch, &query, &apis, err))
+		return false;
+	o->json = members_json(w->arena, &apis);
+	arena_reset(scratch);
+	return true;
+}
+
 /* A kind that the server does not know has no objects. An outdated list would stay until the next
  * resync, which is too long for policies and endpoints. */
 static bool get_all(struct runtime *rt, struct world *w, struct object *o, struct err *err)
@@ -68,6 +91,8 @@ static bool get_all(struct runtime *rt, struct world *w, struct object *o, struc
 	struct vec items = { 0 };
 
 	runtime_keep_alive(rt);
+	if (o->ref.kind == KIND_API)
+		return get_members(rt, w, o, err);
 	if (!rt->kube.list(rt->kube.self, w->arena,
 		    &(struct kube_query){ .kind = of_service ? KIND_ENDPOINT_SLICE : o->ref.kind,
 			    .ns = o->ref.ns,

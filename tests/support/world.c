@@ -7,6 +7,7 @@
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/plan/members.h"
 #include "lib/plan/plan.h"
 #include "lib/yaml/yaml.h"
 #include "tests/support/gateway/gateway.h"
@@ -145,6 +146,8 @@ static const struct json *answer(struct test_world *t, struct ref ref)
 			(kind_is_cluster_scoped(ref.kind) || str_eq(o->ref.ns, ref.ns)) &&
 			stored(t, o->ref) == o->json)
 			vec_add(t->world.arena, &items, o);
+	if (ref.kind == KIND_API)
+		return members_json(t->world.arena, &items);
 	return collection_json(t->world.arena, &items);
 }
 

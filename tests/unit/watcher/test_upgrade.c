@@ -14,10 +14,10 @@ enum progress {
 
 static const char *const images[] = { "gateway:2" };
 
-static void api_put(struct scene *s, const char *name, enum progress at)
+static void root_put(struct scene *s, enum kind kind, const char *name, enum progress at)
 {
 	s->version++;
-	index_upsert(s->index, KIND_API,
+	index_upsert(s->index, kind,
 		json_format(s->arena,
 			"{'metadata':{'namespace':'shop','name':%s,'uid':%s,'generation':1,'resourceVersion':%s},"
 			"'status':{'observedGeneration':1,'conditions':[{'type':'Ready','status':%s},{'type':'Built','status':%s}],"
@@ -27,6 +27,11 @@ static void api_put(struct scene *s, const char *name, enum progress at)
 			at == BUILDING ? "Unknown" : "True",
 			at == OUTDATED ? "gateway:1" : "gateway:2"),
 		text(s, s->version));
+}
+
+static void api_put(struct scene *s, const char *name, enum progress at)
+{
+	root_put(s, KIND_API, name, at);
 }
 
 static void upgrade_begin(struct scene *s, int apis)
@@ -143,6 +148,23 @@ static void a_new_api_begins_no_upgrade(void **state)
 	assert_int_equal(index_figures(s->index).outdated, 0);
 }
 
+static void a_shared_gateway_awaits_no_build_and_can_stop_the_upgrade(void **state)
+{
+	SCENE;
+
+	upgrade_begin(s, 30);
+	assert_int_equal(ticks(s, BUILDING), UPGRADE_BUILDS);
+	root_put(s, KIND_SHARED_GATEWAY, "common", OUTDATED);
+	passes(s, UPGRADE_TICK_MS);
+	says(s, "cr.sharedgateway.shop.common", "the operator's images changed");
+	root_put(s, KIND_SHARED_GATEWAY, "common", ROLLING);
+	for (int i = 0; i < UPGRADE_BUILDS; i++)
+		api_put(s, arena_printf(s->arena, "api-%d", i), UPGRADED);
+	passes(s, UPGRADE_TIMEOUT_MS);
+	is_quiet(s);
+	assert_string_equal(index_figures(s->index).upgrade_stopped_by, "shop/common");
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, index_begin, index_end)
@@ -154,6 +176,7 @@ int main(void)
 		TEST(an_api_that_was_not_ready_stops_nothing),
 		TEST(a_request_that_the_old_version_took_is_repeated),
 		TEST(a_new_api_begins_no_upgrade),
+		TEST(a_shared_gateway_awaits_no_build_and_can_stop_the_upgrade),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
