@@ -7,7 +7,6 @@ import contextlib
 import functools
 import http.client
 import json
-import os
 import pathlib
 import random
 import re
