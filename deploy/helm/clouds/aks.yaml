@@ -1,5 +1,5 @@
 # AKS: an internal load balancer address for each API, and builds that push to ACR with a workload identity.
-# Replace registry, client id and host. docs/how-to/install-on-a-cloud.md lists what must exist.
+# Replace registry, client id and host. docs/how-to/install-in-other-ways.md lists what must exist.
 registry:
   address: example.azurecr.io/apim
 components:

@@ -1,5 +1,5 @@
 # EKS: all APIs behind one Application Load Balancer, and builds that push to ECR with an IAM role.
-# Replace account, region, role and hosts. docs/how-to/install-on-a-cloud.md lists what must exist.
+# Replace account, region, role and hosts. docs/how-to/install-in-other-ways.md lists what must exist.
 registry:
   address: 123456789012.dkr.ecr.eu-central-1.amazonaws.com/apim
 storageClass: gp2

@@ -1,5 +1,5 @@
 # GKE: all APIs behind one Gateway, and builds that push to Artifact Registry with Workload Identity.
-# Replace project, region, Gateway and hosts. docs/how-to/install-on-a-cloud.md lists what must exist.
+# Replace project, region, Gateway and hosts. docs/how-to/install-in-other-ways.md lists what must exist.
 registry:
   address: europe-docker.pkg.dev/my-project/apim
 config:
