@@ -170,7 +170,7 @@ $(UNIT_LOGS): $(shell find tests/data tests/golden/toolkit tests/released deploy
 $(filter %/test_subject.c.log,$(UNIT_LOGS)): deploy/bus/nats.conf $(wildcard */main.c) portal/server/main.c
 $B/tests/unit/docs/test_reference.c.log: $(addprefix docs/reference/,keys.md variables.md commands.md)
 $B/tests/unit/lib/api/test_tables.c.log: docs/reference/fields.md
-$B/tests/unit/compiler/setting/test_table.c.log: docs/reference/settings.md
+$B/tests/unit/compiler/setting/test_table.c.log: $(wildcard docs/reference/*.md)
 $B/tests/unit/api-svc/workload/test_balancer.c.log: docs/reference/api.md
 $(GOLDEN_LOGS): $(shell find $(wildcard tests/golden/*-svc))
 $(UNIT_LOGS) $(GOLDEN_LOGS): $B/%$(some).log: $B/tests/unit-tests

@@ -40,7 +40,9 @@ def member_paths(value, path):
 def every_setting_is_tested_for_transparency(*_):
     table = (ROOT / "compiler/setting/extension.c").read_text()
     fields = dict(re.findall(r'^\t\{ "(x-[\w-]+)"(?:.*\.field = "(\w+)")?', table, re.M))
-    members = re.findall(r"^\| `((?!operations)\w+(?:\[\])?\.\S+)` \|", (ROOT / "docs/reference/settings.md").read_text(), re.M)
+    pages = "".join(page.read_text() for page in (ROOT / "docs/reference").glob("*.md"))
+    tables = "".join(re.findall(r"writes the table of: .*\n\n((?:\|.*\n)+)", pages))
+    members = re.findall(r"^\| `((?!operations)\w+(?:\[\])?\.\S+)` \|", tables, re.M)
     crossed = set()
     for api in map(Api, SINGLES):
         for extension, value in (api.document() | api.settings["operation"]).items():

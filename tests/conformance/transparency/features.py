@@ -64,7 +64,7 @@ FEATURES = BODY_FEATURES | {
     "tracing": {"environment": {"OTEL_EXPORTER_OTLP_ENDPOINT": f"{URL}/service"}},
 }
 
-# The settings that no feature has, by the reason. A member is written as in docs/reference/settings.md.
+# The settings that no feature has, by the reason. A member is written as in the tables of docs/reference.
 NOT_CROSSED = {
     "no effect on calls": ["x-apim-published-version", "x-wso2-mode", "x-wso2-owner", "x-mediation-script"],
     "refused by the compiler": ["x-wso2-request-interceptor", "x-wso2-response-interceptor"],

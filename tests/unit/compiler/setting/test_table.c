@@ -11,6 +11,7 @@
 #include "tests/support/unit.h"
 
 #define API_CRD "deploy/crds/apis.yaml"
+#define TABLE_MARK "<!-- make golden-update writes the table of: "
 
 enum {
 	SPEC_INDENT = 16,
@@ -113,33 +114,92 @@ static void members_add(struct str *s, const char *path, const struct json *sche
 			member);
 }
 
+/* Returns the anchor of the last heading in a text. */
+static const char *last_anchor(struct arena *a, const char *text)
+{
+	struct str s;
+
+	for (const char *next; (next = strstr(text, "\n##"));)
+		text = next + 1;
+	str_init(&s, a, JSON_MAX_TEXT);
+	for (const char *c = text + strspn(text, "# "); *c != '\n'; c++)
+		if (*c == ' ')
+			str_addc(&s, '-');
+		else if (!strchr(",()'`", *c))
+			str_addc(&s, *c);
+	return str_lower(a, s.ptr);
+}
+
+/* Writes a table after each mark of a page, and records the address of its fields in homes. */
+static void page_tables_write(
+	struct arena *a, const char *page, const struct json *spec, struct json *homes)
+{
+	const char *path = arena_printf(a, "docs/reference/%s", page);
+	const char *rest = test_file(a, path, NULL);
+	struct str s;
+
+	str_init(&s, a, JSON_MAX_TEXT);
+	for (const char *mark; (mark = strstr(rest, TABLE_MARK));) {
+		const char *end = strchrnul(mark, '\n');
+		char *words = arena_dupn(a, mark, (size_t)(end - mark)) + strlen(TABLE_MARK);
+
+		str_addn(&s, rest, (size_t)(end - rest));
+		str_add(&s, "\n\n| Field of `spec` | Values | Meaning |\n|---|---|---|\n");
+		for (const char *field; (field = strsep(&words, " ")) && words;) {
+			if (json_get(homes, field) || !json_get(spec, field))
+				fail_msg("%s: %s is unknown, or already has a table", path, field);
+			json_set_str(a, homes, field,
+				arena_printf(a, "%s#%s", page, last_anchor(a, s.ptr)));
+			members_add(&s, field, json_get(spec, field));
+		}
+		rest = end + strspn(end, "\n");
+		while (*rest == '|') {
+			rest = strchrnul(rest, '\n');
+			rest += strspn(rest, "\n");
+		}
+		str_add(&s, *rest ? "\n" : "");
+	}
+	str_add(&s, rest);
+	golden_file(a, path, s.ptr);
+}
+
+static const char *home_of(const struct json *homes, const struct json *spec, const char *field)
+{
+	const char *home = json_get_str(homes, json_get(spec, field) ? field : "operations");
+
+	if (!home)
+		fail_msg("add \"" TABLE_MARK "%s -->\" to the page with its example", field);
+	return home;
+}
+
 static void the_manual_has_each_setting(void **state)
 {
 	static const char path[] = "docs/reference/settings.md";
+	static const char *const pages[] = { "api.md", "authorization.md", "mcp.md",
+		"operations.md", "traffic.md", "validation.md" };
 	static const char *const merges[] = { [MERGE_REPLACES] = "replaces",
 		[MERGE_WHOLE_DEFAULT] = "whole default",
 		[MERGE_MEMBERS] = "by member",
 		[MERGE_ADDS] = "adds" };
 	const struct json *spec = spec_properties(*state);
 	struct str s = head_of(*state, path, "\n## All settings\n\n");
+	struct json *homes = json_object(*state);
 
+	for (size_t i = 0; i < ARRAY_LEN(pages); i++)
+		page_tables_write(*state, pages[i], spec, homes);
 	str_add(&s,
 		"| Field | Extension | API | Rule | Policy | Merge | `stageVersion` |\n|---|---|---|---|---|---|---|\n");
 	rows_foreach(row)
 	{
 		assert_in_range(row->since, row->field ? 2 : 1, STAGE_VERSION);
 		if (row->field)
-			str_addf(&s, "| `%s` | `%s` | %s | %s | %s | %s | %d |\n", row->field,
-				row->name, json_get(spec, row->field) ? "yes" : "",
+			str_addf(&s, "| [`%s`](%s) | `%s` | %s | %s | %s | %s | %d |\n", row->field,
+				home_of(homes, spec, row->field), row->name,
+				json_get(spec, row->field) ? "yes" : "",
 				json_get(rule_properties(spec), row->field) ? "yes" : "",
 				row->levels & SETTING_IN_POLICY ? "yes" : "", merges[row->merge],
 				row->since);
 	}
-	str_add(&s, "\n## Values\n\n| Field of `spec` | Values | Meaning |\n|---|---|---|\n");
-	json_foreach (schema, spec)
-		if (setting_has_field(&table, json_key(schema), EXTENSION_AT_ROOT) ||
-			str_eq(json_key(schema), "operations"))
-			members_add(&s, json_key(schema), schema);
 	golden_file(*state, path, s.ptr);
 }
 

@@ -143,6 +143,25 @@ static void field_add(struct str *s, const struct json *row, const struct json *
 	str_addf(s, " | %s | %s |\n", json_str(json_at(row, 2)), json_str(json_at(row, 3)));
 }
 
+/* Returns the rows without the gateway's settings, which are described beside their examples. */
+static const struct json *manual_rows_of(struct arena *a, const struct spec_field *row)
+{
+	struct json *rows = rows_of(a, row);
+
+	for (; row->field.key; row++)
+		if (row->field.flags & FIELD_SETTING && row->tenants == TENANTS_ALLOWED)
+			json_remove(rows, row->field.key);
+	return rows;
+}
+
+static void shared_gateway_add(struct str *s)
+{
+	str_add(s,
+		"\n## SharedGateway\n\nA SharedGateway has these fields of [an API](#api), with the same meanings:\n\n");
+	json_foreach (field, json_get(schema_of(s->arena, "sharedgateways", "spec"), "properties"))
+		str_addf(s, "- `%s`\n", json_key(field));
+}
+
 static void the_manual_has_the_tables(void **state UNUSED)
 {
 	static const char path[] = "docs/reference/fields.md";
@@ -155,10 +174,14 @@ static void the_manual_has_the_tables(void **state UNUSED)
 	for (size_t i = 0; i < ARRAY_LEN(kinds); i++) {
 		const struct json *spec = schema_of(a, kinds[i].plural, "spec");
 
+		if (kinds[i].rows == shared_gateway_fields) {
+			shared_gateway_add(&s);
+			continue;
+		}
 		str_addf(&s,
 			"\n## %s\n\n| Field of `spec` | Values | Meaning | Edit | Tenants |\n|---|---|---|---|---|\n",
 			kinds[i].kind);
-		json_foreach (row, rows_of(a, kinds[i].rows))
+		json_foreach (row, manual_rows_of(a, kinds[i].rows))
 			field_add(&s, row, schema_at(a, spec, json_key(row)));
 	}
 	str_add(&s, "\n## Status of an API\n\n| Field of `status` | Meaning |\n|---|---|\n");
