@@ -77,7 +77,7 @@ section_run() {
 }
 
 ((EUID == 0)) || usage_error "the benchmarks need root"
-[[ -z $OLD || -e $OLD/.git ]] || usage_error "OLD is \"$OLD\", which is not a git checkout: create one with git worktree add"
+[[ -z $OLD || -f $OLD/Makefile ]] || usage_error "OLD is \"$OLD\", which is not a checkout: create one with git worktree add"
 if [[ ${1:-} == --prepare ]]; then
 	prepare
 	exit

@@ -46,7 +46,7 @@ for ((run = 0; run < runs; run++)); do
 		awk 1 "$root/kaniko/result" >>"$TMP/digests-$i"
 	done
 done
-printf '| Commit | Median CPU seconds | Digests |\n|---|---|---|\n'
+printf '| Checkout | Median CPU seconds | Digests |\n|---|---|---|\n'
 for i in "${!checkouts[@]}"; do
-	echo "| $(git -C "${checkouts[i]}" rev-parse --short=8 HEAD) | $(sort -n "$TMP/seconds-$i" | sed -n "$((runs / 2 + 1))p") | $(sort -u "$TMP/digests-$i" | xargs) |"
+	echo "| $(basename "${checkouts[i]}" | sed 's/^[.]$/this one/') | $(sort -n "$TMP/seconds-$i" | sed -n "$((runs / 2 + 1))p") | $(sort -u "$TMP/digests-$i" | xargs) |"
 done

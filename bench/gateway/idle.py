@@ -116,14 +116,13 @@ class Installation:
         self.work, self.backend, self.names, self.programs = work, backend, names, checkout / "build/release"
         self.checkout = checkout
         self.gateway_container = containers_of(child["body"] for child in json.loads((checkout / GATEWAY_PLAN).read_text())["apply"])[0]
-        self.commit = subprocess.check_output(["git", "rev-parse", "--short=8", "HEAD"], cwd=checkout, text=True).strip()
         self.process = stack.enter_context(subprocess.Popen(["tests/integration/support/with-apiserver.sh", bench.HERE / "installation.sh"],
                                                             cwd=checkout, stdin=subprocess.PIPE, stdout=subprocess.PIPE))
 
     @functools.cached_property
     def parts(self):
         """Waits for the start."""
-        return json.loads(self.process.stdout.readline() or sys.exit(f"{self.commit}: the bus or the portal did not start"))
+        return json.loads(self.process.stdout.readline() or sys.exit(f"{self.checkout}: the bus or the portal did not start"))
 
     def probes(self):
         files = [file for folder in ("controller-artifacts", "api-portal") for file in (self.checkout / "deploy" / folder).glob("*.yaml")]
@@ -171,7 +170,7 @@ def idle_print(o, old, new, tokens):
         cpu = millicores(o, groups, actions)
         rows = {f"{name}, MiB": [memory_mib(groups[side, name]) for side in (old, new)] for name in kinds}
     rows |= {f"{name}, millicores": [cpu[old, name], cpu[new, name]] for _, name in groups}
-    print(f"| Idle | {old.commit} | {new.commit} | Ratio |\n|---|---|---|---|")
+    print(f"| Idle | {old.checkout.name} | This checkout | Ratio |\n|---|---|---|---|")
     for title, (before, after) in rows.items():
         print(f"| {title} | {before:.2f} | {after:.2f} | {after / before:.2f} |")
 
