@@ -26,6 +26,7 @@ enum {
 static struct counter_memory *memory_new(struct arena *a, size_t entries)
 {
 	const int fd = memfd_create("counters", 0);
+	const char *name = getenv("GATEWAY_REPLICAS");
 	struct counter_memory *m;
 
 	if (ftruncate(fd, (off_t)counter_memory_bytes(entries)) != 0 ||
@@ -33,7 +34,8 @@ static struct counter_memory *memory_new(struct arena *a, size_t entries)
 		abort();
 	m = counter_memory_map(fd);
 	counter_memory_init(m, entries, (unsigned char[WINDOW_SECRET_BYTES]){ 0 });
-	m->quotas = COUNTER_QUOTAS_SOME;
+	if (!name || !counter_memory_hold_log(m, name, 0, 0))
+		abort();
 	return m;
 }
 
@@ -44,7 +46,7 @@ static void call_count(struct counter_memory *m, uint64_t caller)
 
 	counter_memory_lock(m);
 	(void)window_take(counter_memory_table(m), NULL, &use, 1, time(NULL));
-	m->is_changed = true;
+	m->logs[0].is_changed = true;
 	counter_memory_unlock(m);
 }
 

@@ -39,11 +39,10 @@ static void core_unload(void *core)
 
 static bool core_load(struct apim *m, struct err *err UNUSED)
 {
-	const struct core_counters counters = counters_of(m->root);
+	const struct core_counters counters = counters_of(m);
 
 	m->core = core_new(m->contract, &(struct core_options){ .counters = &counters });
 	arena_defer(m->arena, core_unload, m->core);
-	counters_load(m);
 	revocation_files_apply(m);
 	return true;
 }
@@ -93,7 +92,8 @@ static const struct {
 	[FEATURE_SERIES] = { .load = series_load },
 	[FEATURE_TRUST] = { .load = trust_load },
 	[FEATURE_FETCH] = { .load = fetch_load },
-	[FEATURE_CORE] = { core_load, counters_replace },
+	[FEATURE_COUNTERS] = { .load = counters_load },
+	[FEATURE_CORE] = { .load = core_load },
 	[FEATURE_CREDENTIALS] = { credential_files_load, credential_files_replace },
 	[FEATURE_INTROSPECTION] = { .load = introspect_load },
 	[FEATURE_JWKS] = { jwks_load, jwks_replace },

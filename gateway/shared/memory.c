@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -56,10 +57,50 @@ struct counter_memory *counter_memory_map(int fd)
 
 bool counter_memory_has_quotas(int fd)
 {
-	struct counter_memory copy;
+	size_t n;
 
-	return pread(fd, &copy, sizeof(copy), 0) == sizeof(copy) &&
-	       copy.quotas == COUNTER_QUOTAS_SOME;
+	return pread(fd, &n, sizeof(n), offsetof(struct counter_memory, n_logs)) == sizeof(n) &&
+	       n > 0;
+}
+
+static struct quota_log *log_find(struct counter_memory *m, const char *name, uint32_t id)
+{
+	for (size_t i = 0; i < m->n_logs; i++)
+		if (m->logs[i].id == id && strcmp(m->logs[i].name, name) == 0)
+			return &m->logs[i];
+	return NULL;
+}
+
+static struct quota_log *log_claim(
+	struct counter_memory *m, const char *name, uint32_t id, uint64_t now_ms)
+{
+	struct quota_log *log = log_find(m, "", 0);
+
+	if (strlen(name) >= QUOTA_LOG_NAME_BYTES || (!log && m->n_logs == QUOTA_LOGS))
+		return NULL;
+	if (!log)
+		log = &m->logs[m->n_logs++];
+	memcpy(log->name, name, strlen(name) + 1);
+	log->id = id;
+	log->claimed_ms = now_ms;
+	return log;
+}
+
+struct quota_log *counter_memory_hold_log(
+	struct counter_memory *m, const char *name, uint32_t id, uint64_t now_ms)
+{
+	struct quota_log *log;
+
+	counter_memory_lock(m);
+	log = log_find(m, name, id);
+	if (!log)
+		log = log_claim(m, name, id, now_ms);
+	if (log) {
+		log->n_holds++;
+		log->is_wanted = true;
+	}
+	counter_memory_unlock(m);
+	return log;
 }
 
 struct window_table *counter_memory_table(struct counter_memory *m)

@@ -102,6 +102,8 @@ struct throttle *throttle_new(const struct contract *c, const struct core_counte
 			abort();
 		t->counters.table = window_table_init(t->own, OWN_COUNTERS, secret);
 	}
+	if (!t->counters.secret)
+		t->counters.secret = window_table_secret(t->counters.table);
 	return t;
 }
 
@@ -132,7 +134,7 @@ static struct window_key key_hash(const struct throttle *t, struct arena *a, enu
 		at = mempcpy(at, &(uint32_t){ (uint32_t)texts[i].n }, sizeof(uint32_t));
 		at = texts[i].n > 0 ? mempcpy(at, texts[i].at, texts[i].n) : at;
 	}
-	siphash(window_table_secret(t->counters.table), bytes, size, hash);
+	siphash(t->counters.secret, bytes, size, hash);
 	return (struct window_key){ hash[0], hash[1] };
 }
 
@@ -214,7 +216,9 @@ static void add(
 		key.a ^= unit_mark(limit);
 		l->has_former = true;
 	}
-	l->uses[l->n] = (struct window_use){ .key = key, .limit = limit };
+	l->uses[l->n] = (struct window_use){
+		.key = key, .limit = limit, .log_id = l->throttle->counters.log_id
+	};
 	l->refusals[l->n++] = refusal;
 }
 

@@ -34,6 +34,10 @@ struct core_counters {
 	void (*unlock)(void *arg);
 	void *arg;
 	struct share *share; /* with other replicas; NULL: there are none */
+
+	/* These keep the members of a shared gateway apart. */
+	const unsigned char *secret; /* for hashing keys; NULL selects the table's */
+	uint32_t log_id;	     /* see struct window_entry */
 };
 
 /* Who calls. Texts are "" when nothing is known. */

@@ -230,7 +230,7 @@ static struct window_entry *current(struct window_table *t, const struct window_
 	e->has_fixed_end = period_is_fixed(u->limit);
 	e->has_largest_unit |= period_largest_unit_s(u->limit) == u->limit->unit_s;
 	if (!e->is_quota && limit_window_s(u->limit) >= WINDOW_QUOTA_S)
-		e->is_quota = true;
+		window_mark_quota(e, u->log_id);
 	return e;
 }
 

@@ -29,6 +29,7 @@ enum {
 		4 + LIMITS_MAX_OF_API + LIMITS_MAX_LISTED, /* counters that one request may need */
 	WINDOW_SECRET_BYTES = 16,
 	WINDOW_QUOTA_S = 3600, /* a limit with a period of this length or more is a quota */
+	WINDOW_LOG_ID_BITS = 29,
 };
 
 /* The launcher sets it to the descriptor of the table's memory, if quotas are stored. */
@@ -85,6 +86,8 @@ struct window_use {
 	int64_t left;	 /* that may still pass, as far as it is known here: 0 if this may not */
 	bool is_lacking; /* not reached: other replicas have to be asked first */
 	bool is_alone;	 /* not reached as far as is known here: they did not answer */
+
+	uint32_t log_id; /* see struct window_entry */
 };
 
 /* ---- for count.h, share.h and the store of quotas ---- */
@@ -102,11 +105,22 @@ struct window_entry {
 	int64_t bytes;
 	int64_t saved[WINDOW_MEASURES];	 /* the part of these two that was added to the store */
 	int64_t stored[WINDOW_MEASURES]; /* the store's total of all replicas, living or not */
-	bool is_quota;
-	bool has_fixed_end;    /* see period_is_fixed */
-	bool has_largest_unit; /* this pod has counted in it for a period in its largest unit */
-	uint32_t searched;     /* window_table_joins when it had no window under a former key */
+	/* Identifies the log that stores a quota. It is 0 except for members of a shared gateway.
+	 */
+	unsigned int log_id : WINDOW_LOG_ID_BITS;
+	bool is_quota : 1;
+	bool has_fixed_end : 1;	   /* see period_is_fixed */
+	bool has_largest_unit : 1; /* this pod has counted in it for a period in its largest unit */
+	uint32_t searched;	   /* window_table_joins when it had no window under a former key */
 };
+
+#define WINDOW_MAX_LOG_ID ((1U << WINDOW_LOG_ID_BITS) - 1)
+
+static inline void window_mark_quota(struct window_entry *e, uint32_t log_id)
+{
+	e->is_quota = true;
+	e->log_id = log_id & WINDOW_MAX_LOG_ID;
+}
 
 static inline int64_t *window_own(struct window_entry *e, enum window_measure m)
 {

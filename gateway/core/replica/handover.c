@@ -22,7 +22,8 @@ static int64_t wire_clamp(int64_t n)
  * ended.
  *
  * A move reuses the fields of other messages: `held` is the count, `amount` is the part of it that
- * the quota store already has, `limit` is the store's total, and `bytes` is nonzero for a quota. */
+ * the quota store already has, `limit` is the store's total, and `bytes` is 1 + log_id for a quota.
+ */
 static struct window_entry *count_add(struct share *s, const struct share_item *item)
 {
 	const enum window_measure m = item->kind == SHARE_MOVE_CALLS ? WINDOW_CALLS : WINDOW_BYTES;
@@ -35,7 +36,7 @@ static struct window_entry *count_add(struct share *s, const struct share_item *
 	if (e->stored[m] < item->limit)
 		e->stored[m] = item->limit;
 	if (item->bytes != 0)
-		e->is_quota = true;
+		window_mark_quota(e, (uint32_t)(item->bytes - 1));
 	return e;
 }
 
@@ -78,7 +79,7 @@ static void slot_fill(struct share *s, size_t index)
 			.held = wire_clamp(*window_own(e, m)),
 			.amount = wire_clamp(e->saved[m]),
 			.limit = wire_clamp(e->stored[m]),
-			.bytes = e->is_quota,
+			.bytes = e->is_quota ? 1 + e->log_id : 0,
 		};
 		/* Give up the lease, which is this replica's part of the limit. is_told keeps the
 		 * replica from admitting more calls than it holds. */

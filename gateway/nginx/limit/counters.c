@@ -7,10 +7,13 @@
 #include "gateway/core/replica/share.h"
 #include "gateway/nginx/limit/replicas.h"
 #include "gateway/shared/memory.h"
+#include "lib/base/hash.h"
 
 enum {
 	DEFAULT_COUNTERS = 65536, /* 5 MiB */
-	LOAD_TIMEOUT_MS = 1500,
+	/* How long an API waits for its stored quotas: if the bus has failed, and at most. */
+	LOAD_RETRY_MS = 1500,
+	LOAD_TIMEOUT_MS = 5000,
 	PAGES_PER_QUERY = 4096,
 	SILENT_S = 60, /* between two complaints of a worker */
 };
@@ -19,19 +22,27 @@ enum {
 struct zone {
 	struct counter_memory *memory;
 	pid_t launcher; /* starts gateway-quotas; 0 if quotas are not stored */
-	ngx_msec_t created_ms;
 	struct window_table *table;
 	struct share_memory *share; /* NULL: no other replicas */
 };
 
+/* A revision's access to the counters. */
+struct view {
+	struct counter_memory *memory;
+	struct replicas *replicas; /* NULL if there are no others */
+	struct quota_log *log;	   /* NULL unless the revision has quotas that are stored */
+	unsigned char secret[SHA256_BYTES]; /* keys use the first WINDOW_SECRET_BYTES */
+	uint32_t log_id;
+};
+
 static ngx_shm_zone_t *zone_of(const struct apim *m)
 {
-	return m->features[FEATURE_COUNTERS];
+	return m->root->features[FEATURE_COUNTERS];
 }
 
-static struct counter_memory *memory_of(const struct apim *m)
+static struct view *view_of(const struct apim *revision)
 {
-	return ((const struct zone *)zone_of(m)->data)->memory;
+	return revision->features[FEATURE_COUNTERS];
 }
 
 static size_t entries_of(const struct apim *m)
@@ -49,14 +60,10 @@ static void *zone_alloc(ngx_slab_pool_t *pool, size_t bytes)
 static struct counter_memory *memory_new(ngx_slab_pool_t *pool, size_t bytes)
 {
 	const int fd = counter_memory_fd();
-	struct counter_memory *memory;
 
 	if (fd >= 0)
 		return ftruncate(fd, (off_t)bytes) == 0 ? counter_memory_map(fd) : NULL;
-	memory = zone_alloc(pool, bytes);
-	if (memory)
-		memory->is_loaded = true;
-	return memory;
+	return zone_alloc(pool, bytes);
 }
 
 static bool fill(struct zone *z, ngx_slab_pool_t *pool, const struct apim *m)
@@ -66,7 +73,7 @@ static bool fill(struct zone *z, ngx_slab_pool_t *pool, const struct apim *m)
 	void *memory;
 
 	if (replicas_of(m))
-		replicas_window_secret(replicas_of(m), secret);
+		replicas_window_secret(replicas_of(m), NULL, secret);
 	else if (RAND_bytes(secret, sizeof(secret)) != 1)
 		return false;
 	z->memory = memory_new(pool, counter_memory_bytes(entries_of(m)));
@@ -76,8 +83,6 @@ static bool fill(struct zone *z, ngx_slab_pool_t *pool, const struct apim *m)
 	z->table = counter_memory_table(z->memory);
 	if (launcher && counter_memory_fd() >= 0)
 		z->launcher = (pid_t)strtol(launcher, NULL, 10);
-	ngx_time_update(); /* a large contract takes long to load */
-	z->created_ms = ngx_current_msec;
 	if (!replicas_of(m))
 		return true;
 	memory = zone_alloc(pool, share_memory_bytes(window_entries(z->table)));
@@ -107,7 +112,7 @@ static ngx_int_t on_zone(ngx_shm_zone_t *zone, void *old)
 static ngx_str_t *name_of(const struct apim *m)
 {
 	const char *suffix = replicas_of(m) ? replicas_fingerprint(replicas_of(m)) : "";
-	const char *text = arena_printf(m->arena, "apim_counters_6%s", suffix);
+	const char *text = arena_printf(m->arena, "apim_counters_7%s", suffix);
 	ngx_str_t *name = arena_alloc(m->arena, sizeof(*name));
 
 	*name = (ngx_str_t){ strlen(text), (u_char *)(uintptr_t)text };
@@ -130,29 +135,39 @@ bool counters_configure(ngx_conf_t *cf, struct apim *m)
 	return true;
 }
 
-static void lock(void *m)
+static void lock(void *view)
 {
-	if (replicas_of(m))
-		replicas_lock(replicas_of(m));
+	const struct view *v = view;
+
+	if (v->replicas)
+		replicas_lock(v->replicas);
 	else
-		counter_memory_lock(memory_of(m));
+		counter_memory_lock(v->memory);
 }
 
-static void unlock(void *m)
+static void unlock(void *view)
 {
-	memory_of(m)->is_changed = true;
-	if (replicas_of(m))
-		replicas_unlock(replicas_of(m));
+	const struct view *v = view;
+
+	if (v->log)
+		v->log->is_changed = true;
+	if (v->replicas)
+		replicas_unlock(v->replicas);
 	else
-		counter_memory_unlock(memory_of(m));
+		counter_memory_unlock(v->memory);
 }
 
-struct core_counters counters_of(struct apim *m)
+struct core_counters counters_of(const struct apim *m)
 {
-	const struct zone *z = zone_of(m)->data;
+	struct view *v = view_of(m);
 
-	return (struct core_counters){ z->table, lock, unlock, m,
-		replicas_of(m) ? replicas_share(replicas_of(m)) : NULL };
+	return (struct core_counters){ .table = counter_memory_table(v->memory),
+		.lock = lock,
+		.unlock = unlock,
+		.arg = v,
+		.share = v->replicas ? replicas_share(v->replicas) : NULL,
+		.secret = v->secret,
+		.log_id = v->log_id };
 }
 
 uint64_t counters_evicted(const struct apim *m)
@@ -189,53 +204,96 @@ size_t counters_untouched_bytes(const struct apim *m)
 	return bytes;
 }
 
-/* Returns whether the gateway could store quotas, but has none. gateway-quotas may not run then. */
-static bool store_is_unused(const struct zone *z)
-{
-	return z->launcher != 0 && z->memory->quotas == COUNTER_QUOTAS_NONE;
-}
-
 bool counters_are_loaded(const struct apim *m)
 {
-	const struct zone *z = zone_of(m)->data;
+	const struct quota_log *log = view_of(m)->log;
 
-	return z->memory->is_loaded || ngx_current_msec - z->created_ms >= LOAD_TIMEOUT_MS;
+	return !log || log->is_loaded ||
+	       ngx_current_msec >=
+		       log->claimed_ms + (log->is_tried ? LOAD_RETRY_MS : LOAD_TIMEOUT_MS);
 }
 
 bool counters_are_stored(const struct apim *m)
 {
-	return memory_of(m)->is_stored || store_is_unused(zone_of(m)->data);
+	const struct zone *z = zone_of(m)->data;
+
+	return view_of(m)->log ? view_of(m)->log->is_stored : z->launcher != 0;
 }
 
 bool counters_overflow_store(const struct apim *m)
 {
-	return memory_of(m)->is_full;
+	return view_of(m)->log && view_of(m)->log->is_full;
 }
 
-static enum counter_quotas quotas_of(const struct limits *l)
+static bool limits_have_quota(const struct limits *l)
 {
 	for (size_t list = 0; list < LIMIT_LISTS; list++)
 		for (size_t i = 0; i < l->n[list]; i++)
 			if (limit_window_s(&l->lists[list][i]) >= WINDOW_QUOTA_S)
-				return COUNTER_QUOTAS_SOME;
-	return COUNTER_QUOTAS_NONE;
+				return true;
+	return false;
 }
 
-void counters_load(struct apim *m)
+static void log_release(void *view)
 {
-	if (memory_of(m->root)->quotas != COUNTER_QUOTAS_SOME)
-		counters_replace(m, NULL);
+	const struct view *v = view;
+
+	counter_memory_lock(v->memory);
+	/* At a reload, the new workers may not have loaded the API yet. */
+	if (--v->log->n_holds == 0 && !ngx_exiting)
+		v->log->is_wanted = false;
+	counter_memory_unlock(v->memory);
 }
 
-void counters_replace(struct apim *m, struct apim *old UNUSED)
+/* Has gateway-quotas load and store the API's quotas for as long as the revision exists. */
+static bool log_hold(const struct apim *m, struct view *v, pid_t launcher, struct err *err)
 {
-	const struct zone *z = zone_of(m->root)->data;
+	const char *name = replicas_name(m->arena, v->replicas, m->member->name);
 
-	z->memory->quotas = quotas_of(&m->contract->limits);
-	if (store_is_unused(z))
-		z->memory->is_loaded = true;
-	else if (z->launcher != 0)
-		(void)kill(z->launcher, SIGIO);
+	ngx_time_update(); /* a large contract takes long to load */
+	v->log = counter_memory_hold_log(v->memory, name, v->log_id, ngx_current_msec);
+	if (!v->log)
+		return err_set(err, ERR_LIMIT,
+			"the gateway stores the quotas of %d APIs already: move this API to another gateway",
+			QUOTA_LOGS);
+	arena_defer(m->arena, log_release, v);
+	if (v->memory->quotas_pid != 0)
+		(void)kill(v->memory->quotas_pid, QUOTA_WAKE_SIGNAL);
+	else
+		(void)kill(launcher, SIGIO);
+	return true;
+}
+
+/* Returns an id that is the same in all replicas. Should two members ever get the same one, each
+ * log also stores the other's counters, whose keys still differ. */
+static uint32_t log_id_of(const struct view *v, const char *member)
+{
+	uint64_t hash[2];
+
+	if (!member)
+		return 0;
+	siphash(v->secret, member, strlen(member), hash);
+	return 1 + (uint32_t)(hash[0] % WINDOW_MAX_LOG_ID);
+}
+
+bool counters_load(struct apim *m, struct err *err)
+{
+	const struct zone *z = zone_of(m)->data;
+	const struct span member = span_of(m->member->name);
+	struct view *v = arena_alloc(m->arena, sizeof(*v));
+
+	m->features[FEATURE_COUNTERS] = v;
+	v->memory = z->memory;
+	v->replicas = replicas_of(m);
+	if (!v->replicas) {
+		hmac_sha256(
+			counters_secret(m), WINDOW_SECRET_BYTES, member.at, member.n, v->secret);
+		return true;
+	}
+	replicas_window_secret(v->replicas, m->member->name, v->secret);
+	v->log_id = log_id_of(v, m->member->name);
+	return z->launcher == 0 || !limits_have_quota(&m->contract->limits) ||
+	       log_hold(m, v, z->launcher, err);
 }
 
 void counters_complain(ngx_http_request_t *r, const struct apim *m)

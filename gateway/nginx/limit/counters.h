@@ -10,23 +10,23 @@
 #include "gateway/nginx/context.h"
 
 bool counters_configure(ngx_conf_t *cf, struct apim *m);
-struct core_counters counters_of(struct apim *m);
 const unsigned char *counters_secret(const struct apim *m); /* the same in all replicas */
 uint64_t counters_evicted(const struct apim *m);
 
 /* Returns how much more memory the tables will occupy once they are full. */
 size_t counters_untouched_bytes(const struct apim *m);
 
-/* Returns whether the stored quotas have been loaded, or the wait for the bus has timed out. */
+/* Gives a revision the keys of its member. If it has a quota, the process gateway-quotas loads and
+ * stores the member's counts until the revision is freed. */
+bool counters_load(struct apim *m, struct err *err);
+struct core_counters counters_of(const struct apim *m);
+
+/* Returns whether a revision's stored quotas have been loaded, or the wait for the bus has timed
+ * out. */
 bool counters_are_loaded(const struct apim *m);
 bool counters_are_stored(const struct apim *m); /* the bus is reachable */
 /* Returns whether some quota counters did not fit into the store on the bus. */
 bool counters_overflow_store(const struct apim *m);
-
-/* These tell the process gateway-quotas whether it needs the bus. It starts and connects as soon as
- * a revision with a quota is loaded, and disconnects once a revision without quotas is served. */
-void counters_load(struct apim *m);
-void counters_replace(struct apim *m, struct apim *old);
 
 /* Logs a warning, at most once a minute, if counters have been evicted. */
 void counters_complain(ngx_http_request_t *r, const struct apim *m);

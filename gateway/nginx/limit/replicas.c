@@ -24,6 +24,8 @@ enum {
 
 struct replicas {
 	struct apim *apim;
+	const char *name;
+	struct span secret; /* of the namespace */
 	struct datagram_keys *keys;
 	unsigned char address[ADDRESS_BYTES];
 	in_port_t port;
@@ -72,7 +74,10 @@ static bool load_key(ngx_conf_t *cf, struct replicas *p, const char *name, const
 			DATAGRAM_LEAST_SECRET);
 		return false;
 	}
-	p->keys = datagram_keys_new(secret, ngx_min(n, DATAGRAM_MOST_SECRET), name);
+	n = ngx_min(n, DATAGRAM_MOST_SECRET);
+	p->name = name;
+	p->secret = (struct span){ memcpy(arena_alloc(a, n), secret, n), n };
+	p->keys = datagram_keys_new(secret, n, name);
 	cleanup->handler = free_keys;
 	cleanup->data = p->keys;
 	datagram_window_secret(p->keys, derived);
@@ -116,9 +121,20 @@ const char *replicas_fingerprint(const struct replicas *p)
 	return p->fingerprint;
 }
 
-void replicas_window_secret(const struct replicas *p, unsigned char ret[WINDOW_SECRET_BYTES])
+const char *replicas_name(struct arena *a, const struct replicas *p, const char *member)
 {
-	datagram_window_secret(p->keys, ret);
+	return member ? arena_printf(a, "%s%s", member, strchrnul(p->name, '.')) : p->name;
+}
+
+void replicas_window_secret(
+	const struct replicas *p, const char *member, unsigned char ret[WINDOW_SECRET_BYTES])
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct datagram_keys *keys =
+		datagram_keys_new(p->secret.at, p->secret.n, replicas_name(a, p, member));
+
+	datagram_window_secret(keys, ret);
+	datagram_keys_free(keys);
 }
 
 /* A cached clock; close enough for all that is told by it. */
@@ -322,7 +338,7 @@ static void take(struct replicas *p, const struct datagram *d)
 	for (size_t i = 0; from != SHARE_NOBODY && i < d->n; i++) {
 		share_receive(s, from, &d->items[i]);
 		if (d->items[i].kind == SHARE_MOVE_CALLS || d->items[i].kind == SHARE_MOVE_BYTES)
-			p->counters->is_changed = true;
+			p->counters->has_inherited = true;
 	}
 }
 

@@ -20,9 +20,14 @@ struct share_memory;
 bool replicas_configure(ngx_conf_t *cf, struct apim *m);
 struct replicas *replicas_of(const struct apim *m); /* NULL: limits count in this replica only */
 
+/* These return the name of the replicas, and the secret of the counters' keys, that a member would
+ * have in a dedicated gateway. If `member` is NULL, they return this gateway's own. */
+const char *replicas_name(struct arena *a, const struct replicas *p, const char *member);
+void replicas_window_secret(
+	const struct replicas *p, const char *member, unsigned char ret[WINDOW_SECRET_BYTES]);
+
 /* For the zone of counters. Another fingerprint: other replicas. */
 const char *replicas_fingerprint(const struct replicas *p);
-void replicas_window_secret(const struct replicas *p, unsigned char ret[WINDOW_SECRET_BYTES]);
 struct share_memory *replicas_memory(const struct replicas *p, void *memory, size_t counters);
 
 /* When that zone exists. */

@@ -20,7 +20,6 @@ enum {
 	RECORD_BYTES = 16 + (1 + WINDOW_MEASURES) * NUMBER_BYTES,
 	HEADER_BYTES = 256, /* the headers of a message count against its size limit */
 	BATCH_RECORDS = (BUS_QUOTA_BATCH_BYTES - HEADER_BYTES - MAGIC_BYTES) / RECORD_BYTES,
-	INDEX_SLOTS = 2 * BUS_QUOTA_BATCHES * BATCH_RECORDS,
 	ENTRIES_PER_LOCK = 128,
 };
 
@@ -35,39 +34,61 @@ struct record {
 struct batch {
 	size_t n;
 	bool is_merged; /* its totals have been copied to the counters */
+	struct record *records;
+};
+
+/* The result of the last ledger_take, kept for ledger_undo. */
+struct draft {
+	size_t n;
 	struct record records[BATCH_RECORDS];
+	int64_t added[BATCH_RECORDS][WINDOW_MEASURES]; /* what this pod added to each record */
+	size_t from;				       /* the cursor at the start of the batch */
+	unsigned char bytes[BUS_QUOTA_BATCH_BYTES];
 };
 
 struct ledger {
 	struct core_counters counters;
 	struct batch log[BUS_QUOTA_BATCHES]; /* a ring buffer */
 	size_t oldest;
-	const struct record *index[INDEX_SLOTS]; /* the last record of each key */
-	size_t n_live;				 /* indexed records whose window has not ended */
-	size_t n_addresses;			 /* live records that count an IP address */
+	const struct record **index; /* the last record of each key */
+	size_t n_slots;
+	size_t n_live;		 /* indexed records whose window has not ended */
+	size_t n_addresses;	 /* live records that count an IP address */
 	int64_t index_expires_s; /* the first end of a live window; 0 forces a new index */
 	size_t cursor;		 /* the next entry to examine in the table of counters */
 	bool has_overflowed;
-
-	/* The result of the last ledger_take, kept for ledger_undo. */
-	struct batch taken;
-	int64_t added[BATCH_RECORDS][WINDOW_MEASURES]; /* what this pod added to each record */
-	size_t taken_from;			       /* the cursor at the start of the batch */
-	unsigned char bytes[BUS_QUOTA_BATCH_BYTES];
+	struct draft *taken; /* NULL between two passes */
 };
+
+/* Frees an array, and returns a zeroed one with n elements. A pod may have hundreds of ledgers, so
+ * each takes only the memory that its log needs. */
+static void *array_renew(void *old, size_t n, size_t size)
+{
+	void *array;
+
+	free(old);
+	array = calloc(n > 0 ? n : 1, size);
+	if (!array)
+		abort();
+	return array;
+}
 
 struct ledger *ledger_new(const struct core_counters *counters)
 {
-	struct ledger *l = calloc(1, sizeof(*l));
+	struct ledger *l = array_renew(NULL, 1, sizeof(*l));
 
-	if (!l)
-		abort();
 	l->counters = *counters;
+	for (size_t i = 0; i < BUS_QUOTA_BATCHES; i++)
+		l->log[i].records = array_renew(NULL, 0, sizeof(struct record));
 	return l;
 }
 
 void ledger_free(struct ledger *l)
 {
+	for (size_t i = 0; i < BUS_QUOTA_BATCHES; i++)
+		free(l->log[i].records);
+	free(l->index);
+	free(l->taken);
 	free(l);
 }
 
@@ -88,9 +109,9 @@ static uint64_t number_get(const unsigned char **at, size_t bytes)
 	return value;
 }
 
-static struct span batch_encode(const struct batch *b, unsigned char *bytes)
+static struct span batch_encode(struct draft *b)
 {
-	unsigned char *at = mempcpy(bytes, magic, MAGIC_BYTES);
+	unsigned char *at = mempcpy(b->bytes, magic, MAGIC_BYTES);
 
 	for (const struct record *r = b->records; r < b->records + b->n; r++) {
 		number_put(&at, sizeof(r->key.a), r->key.a);
@@ -99,7 +120,7 @@ static struct span batch_encode(const struct batch *b, unsigned char *bytes)
 		for (size_t m = 0; m < WINDOW_MEASURES; m++)
 			number_put(&at, NUMBER_BYTES, (uint64_t)r->total[m]);
 	}
-	return (struct span){ (const char *)bytes, (size_t)(at - bytes) };
+	return (struct span){ (const char *)b->bytes, (size_t)(at - b->bytes) };
 }
 
 static void batch_decode(struct span bytes, struct batch *ret)
@@ -114,6 +135,7 @@ static void batch_decode(struct span bytes, struct batch *ret)
 		return;
 	at += MAGIC_BYTES;
 	ret->n = bytes.n / RECORD_BYTES;
+	ret->records = array_renew(ret->records, ret->n, sizeof(struct record));
 	for (struct record *r = ret->records; r < ret->records + ret->n; r++) {
 		r->key.a = number_get(&at, sizeof(r->key.a));
 		r->key.b = number_get(&at, sizeof(r->key.b));
@@ -144,10 +166,10 @@ void ledger_append(struct ledger *l, struct span batch)
  * are free. */
 static const struct record **index_slot(struct ledger *l, const struct window_key *key)
 {
-	size_t i = key->a % INDEX_SLOTS;
+	size_t i = key->a % l->n_slots;
 
 	while (l->index[i] && (l->index[i]->key.a != key->a || l->index[i]->key.b != key->b))
-		i = (i + 1) % INDEX_SLOTS;
+		i = (i + 1) % l->n_slots;
 	return &l->index[i];
 }
 
@@ -165,7 +187,7 @@ static struct window_entry *record_merge(struct ledger *l, const struct record *
 {
 	struct window_entry *e = window_join(l->counters.table, &r->key, r->end_s, now_s);
 
-	e->is_quota = true;
+	window_mark_quota(e, l->counters.log_id);
 	for (size_t m = 0; m < WINDOW_MEASURES; m++)
 		if (e->stored[m] < r->total[m])
 			e->stored[m] = r->total[m];
@@ -206,7 +228,10 @@ void ledger_merge(struct ledger *l, int64_t now_s)
 {
 	if (now_s < l->index_expires_s)
 		return;
-	memset(l->index, 0, sizeof(l->index));
+	l->n_slots = 1;
+	for (size_t i = 0; i < BUS_QUOTA_BATCHES; i++)
+		l->n_slots += 2 * l->log[i].n;
+	l->index = array_renew(l->index, l->n_slots, sizeof(const struct record *));
 	l->n_live = 0;
 	l->n_addresses = 0;
 	l->index_expires_s = INT64_MAX;
@@ -239,8 +264,8 @@ static bool entry_is_ahead(struct window_entry *e, const struct record *r)
 /* Adds the counter's total to the batch that is being built, and marks its counts as saved. */
 static void entry_take(struct ledger *l, struct window_entry *e)
 {
-	int64_t *added = l->added[l->taken.n];
-	struct record *r = &l->taken.records[l->taken.n++];
+	int64_t *added = l->taken->added[l->taken->n];
+	struct record *r = &l->taken->records[l->taken->n++];
 
 	*r = (struct record){ .key = e->key, .end_s = e->end_s };
 	for (enum window_measure m = 0; m < WINDOW_MEASURES; m++) {
@@ -281,7 +306,7 @@ static struct window_entry *changed_entry_lock(struct ledger *l, int64_t now_s)
 			c->unlock(c->arg);
 			c->lock(c->arg);
 		}
-		if (!e->is_quota || e->end_s <= now_s)
+		if (!e->is_quota || e->log_id != l->counters.log_id || e->end_s <= now_s)
 			continue;
 		r = record_find(l, &e->key, now_s);
 		if (r) /* the table may have evicted the counter since ledger_merge */
@@ -326,7 +351,8 @@ struct span ledger_take(struct ledger *l, int64_t now_s)
 {
 	struct window_entry *e;
 
-	l->taken.n = 0;
+	free(l->taken);
+	l->taken = NULL;
 	/* Write a batch only if a counter has changed. The cursor stops at that counter, so the
 	 * loop below finds it again. */
 	if (!changed_entry_lock(l, now_s)) {
@@ -334,11 +360,12 @@ struct span ledger_take(struct ledger *l, int64_t now_s)
 		return span_of("");
 	}
 	l->counters.unlock(l->counters.arg);
-	l->taken_from = l->cursor;
+	l->taken = array_renew(NULL, 1, sizeof(*l->taken));
+	l->taken->from = l->cursor;
 	/* Force a new index, because n_live is about to include counters whose write may fail. */
 	l->index_expires_s = 0;
 	oldest_carry_over(l, now_s);
-	for (; l->taken.n < BATCH_RECORDS && (e = changed_entry_lock(l, now_s)); l->cursor++) {
+	for (; l->taken->n < BATCH_RECORDS && (e = changed_entry_lock(l, now_s)); l->cursor++) {
 		const struct record *r = record_find(l, &e->key, now_s);
 
 		if (!r)
@@ -348,14 +375,14 @@ struct span ledger_take(struct ledger *l, int64_t now_s)
 			entry_take(l, e);
 		l->counters.unlock(l->counters.arg);
 	}
-	return batch_encode(&l->taken, l->bytes);
+	return batch_encode(l->taken);
 }
 
 void ledger_undo(struct ledger *l)
 {
 	l->counters.lock(l->counters.arg);
-	for (size_t i = 0; i < l->taken.n; i++) {
-		const struct record *r = &l->taken.records[i];
+	for (size_t i = 0; i < l->taken->n; i++) {
+		const struct record *r = &l->taken->records[i];
 		struct window_entry *e = window_find(l->counters.table, &r->key);
 
 		/* Skip a counter that has been evicted, or has begun a new window. */
@@ -363,15 +390,15 @@ void ledger_undo(struct ledger *l)
 			continue;
 		for (size_t m = 0; m < WINDOW_MEASURES; m++) {
 			/* Skip a count that has meanwhile moved to another replica. */
-			if (e->saved[m] < l->added[i][m])
+			if (e->saved[m] < l->taken->added[i][m])
 				continue;
-			e->saved[m] -= l->added[i][m];
-			e->stored[m] -= l->added[i][m];
+			e->saved[m] -= l->taken->added[i][m];
+			e->stored[m] -= l->taken->added[i][m];
 		}
 	}
 	l->counters.unlock(l->counters.arg);
-	l->taken.n = 0;
-	l->cursor = l->taken_from;
+	l->taken->n = 0;
+	l->cursor = l->taken->from;
 }
 
 bool ledger_has_overflowed(struct ledger *l)

@@ -22,8 +22,8 @@ enum {
 	LEDGER_MAX_COUNTERS = 13000, /* the rest of the log is room for changes */
 };
 
-/* Creates a ledger for the counters. They must have a lock, which the ledger holds for microseconds
- * at a time. */
+/* Creates a ledger for the counters with that log_id. They must have a lock, which the ledger holds
+ * for microseconds at a time. */
 struct ledger *ledger_new(const struct core_counters *counters);
 void ledger_free(struct ledger *l);
 

@@ -1,7 +1,7 @@
 /* The main loop of gateway-quotas, a process beside nginx that makes quota counters survive
- * restarts. The counters are in memory that it shares with nginx, and are stored in a log on the
- * NATS bus. An exchange reads the other pods' new batches from that log and appends this pod's
- * counts. The ledger is the local copy of the log. */
+ * restarts. The counters are in memory that it shares with nginx, and each API's are stored in a
+ * log on the NATS bus. This file decides which logs need an exchange, and manages their common
+ * connection. */
 #include "gateway/usage/quota/sync.h"
 
 #include <libgen.h>
@@ -9,253 +9,212 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#include "gateway/shared/memory.h"
 #include "gateway/usage/login.h"
-#include "gateway/usage/quota/ledger.h"
+#include "gateway/usage/quota/exchange.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
 #include "lib/base/err.h"
-#include "lib/base/vec.h"
+#include "lib/base/str.h"
 #include "lib/bus/serve.h"
-#include "lib/bus/topology.h"
 
 enum {
 	TICK_MS = 1000,
-	/* Ticks between two exchanges, which are spaced out because the writes of all gateways go
-	 * to the NATS server's disk. */
-	EXCHANGE_TICKS = 3,
+	/* The exchanges of a log are spaced out because the writes of all gateways go to the NATS
+	 * server's disk. */
+	EXCHANGE_INTERVAL_MS = 3000,
 	CONNECT_MS = 500,
-	MAX_CONFLICTS = 64, /* per exchange */
-	WARNING_INTERVAL_S = 60,
 };
 
 struct sync {
 	const char *url;
 	const char *folder; /* contains the login for the bus */
-	const char *subject;
 	struct counter_memory *memory;
-	struct ledger *ledger;
-	struct bus *bus;      /* NULL until it is opened */
-	unsigned int session; /* the bus session in which the log was read; 0 forces a reread */
-	int64_t sequence;     /* of the last batch */
-	int exchanges_due;    /* successful exchanges that are still needed: 0, 1 or 2 */
-	int ticks_to_wait;
-	bool has_logged_failure;
-	int64_t warned_s; /* the time of the last warning about a full store */
+	struct bus *bus;			      /* NULL until it is opened */
+	struct quota_exchange *exchanges[QUOTA_LOGS]; /* by slot; NULL for a free one */
+	size_t n_slots;
+
+	/* Once the bus has failed, the other logs of that tick do not wait for it again. */
+	bool is_bus_down;
+	struct err failure;
 };
 
-static int64_t now_s(void)
+static int64_t monotonic_ms(void)
 {
 	const struct clock_ops clock = clock_real();
 
-	return clock.now_ms(clock.self) / 1000;
+	return clock.monotonic_us(clock.self) / 1000;
 }
 
-/* Sleeps for ms milliseconds. Returns false if SIGTERM arrives. */
-static bool pause_ms(long ms)
+/* Sleeps until the next tick, or until nginx needs another log. Returns false if SIGTERM arrives.
+ */
+static bool tick_await(void)
 {
-	const struct timespec timeout = { ms / 1000, ms % 1000 * 1000000 };
+	const struct timespec timeout = { .tv_sec = TICK_MS / 1000 };
 	sigset_t set;
 
 	(void)sigemptyset(&set);
 	(void)sigaddset(&set, SIGTERM);
-	return sigtimedwait(&set, NULL, &timeout) < 0;
+	(void)sigaddset(&set, QUOTA_WAKE_SIGNAL);
+	return sigtimedwait(&set, NULL, &timeout) != SIGTERM;
 }
 
-static bool log_read(struct sync *s, struct err *err)
+static void wake_signal_enable(struct counter_memory *memory)
 {
-	bool has_more = true;
+	sigset_t set;
 
-	/* Reread everything after a reconnect, since the server may have lost its data. */
-	if (s->session != bus_session(s->bus)) {
-		s->session = bus_session(s->bus);
-		s->sequence = 0;
-		ledger_clear(s->ledger);
-	}
-	while (has_more) {
-		AUTO(arena_auto) struct arena *a = arena_new();
-		const struct bus_range range = bus_quota_range(s->subject, s->sequence);
-		struct vec batches = { 0 };
-
-		if (!bus_read(s->bus, a, &range, &batches, &has_more, err))
-			return false;
-		vec_foreach (const struct bus_record *, r, &batches) {
-			ledger_append(s->ledger, (struct span){ r->text, r->n });
-			s->sequence = r->sequence;
-		}
-	}
-	ledger_merge(s->ledger, now_s());
-	s->memory->is_loaded = true;
-	return true;
+	(void)sigemptyset(&set);
+	(void)sigaddset(&set, QUOTA_WAKE_SIGNAL);
+	(void)sigprocmask(SIG_BLOCK, &set, NULL);
+	memory->quotas_pid = getpid();
 }
 
-static bool log_write(struct sync *s, struct err *err)
-{
-	struct span batch;
+/* ---- the connection ---- */
 
-	while ((batch = ledger_take(s->ledger, now_s())).n > 0) {
-		struct bus_record r = { .subject = s->subject,
-			.text = batch.at,
-			.n = batch.n,
-			.is_binary = true,
-			.sequence = s->sequence };
-
-		if (!bus_write_one(s->bus, &r, err))
-			return false;
-		s->sequence = r.sequence;
-		ledger_append(s->ledger, batch);
-		ledger_merge(s->ledger, now_s());
-	}
-	return true;
-}
-
-/* Reads the new batches of the quota log on the bus, and then appends this pod's unsaved counts. It
- * starts over if another replica has written in between. */
-static bool log_exchange(struct sync *s, struct err *err)
-{
-	ledger_rewind(s->ledger);
-	for (int conflicts = 0; conflicts < MAX_CONFLICTS; conflicts++) {
-		if (!log_read(s, err))
-			return false;
-		if (log_write(s, err))
-			return true;
-		/* Undo only if the write was refused. After other errors, it may have been stored.
-		 */
-		if (err->code == ERR_CONFLICT || err->code == ERR_LIMIT)
-			ledger_undo(s->ledger);
-		if (err->code != ERR_CONFLICT)
-			return false;
-	}
-	return false;
-}
-
-static bool bus_ensure(struct sync *s, struct err *err)
+static bool login_check(const struct sync *s, struct quota_exchange *x, struct err *err)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 
-	if (!s->bus && access(arena_printf(a, "%s/password", s->folder), R_OK) != 0) {
-		/* The counts cannot be loaded, so the gateway must not wait for them. */
-		s->memory->is_loaded = true;
-		return err_set(err, ERR_NOT_FOUND,
-			"%s has no password for the bus: check that bus-access runs", s->folder);
-	}
-	if (!s->bus)
-		s->bus = login_open(s->url, s->folder, s->subject, err);
-	return s->bus && bus_wait_connected(s->bus, CONNECT_MS, err);
+	if (s->bus || access(arena_printf(a, "%s/password", s->folder), R_OK) == 0)
+		return true;
+	/* The counts cannot be loaded, so the gateway must not wait for them. */
+	x->log->is_loaded = true;
+	return err_set(err, ERR_NOT_FOUND,
+		"%s has no password for the bus: check that bus-access runs", s->folder);
 }
 
-static void outcome_report(struct sync *s, const struct err *failure)
+static bool bus_ensure(struct sync *s, const struct quota_exchange *x, struct err *err)
 {
-	if (failure && !s->has_logged_failure)
-		(void)fprintf(stderr, "gateway-quotas: cannot store counts, will retry: %s\n",
-			failure->msg);
-	if (!failure && s->has_logged_failure)
-		(void)fputs("gateway-quotas: counts are stored again\n", stderr);
-	s->has_logged_failure = failure != NULL;
-	if (!failure && s->memory->is_full && now_s() - s->warned_s >= WARNING_INTERVAL_S) {
-		s->warned_s = now_s();
-		(void)fprintf(stderr,
-			"gateway-quotas: the store is full: counters beyond %d are kept only in the pods\n",
-			LEDGER_MAX_COUNTERS);
-	}
+	/* Members come and go, so a shared gateway watches the writes of its whole namespace. */
+	const char *watched = x->log->id == 0 ? x->subject : BUS_QUOTA_PREFIX ">";
+
+	if (!s->bus)
+		s->bus = login_open(s->url, s->folder, watched, err);
+	return s->bus && bus_wait_connected(s->bus, CONNECT_MS, err);
 }
 
 static void bus_close(struct sync *s)
 {
 	bus_free(s->bus);
 	s->bus = NULL;
-	s->session = 0;
+	for (size_t i = 0; i < s->n_slots; i++)
+		if (s->exchanges[i])
+			s->exchanges[i]->session = 0;
 }
 
-static void sync_once(struct sync *s)
-{
-	struct err err;
-	const bool is_connected = bus_ensure(s, &err);
-	const bool ok = is_connected && log_exchange(s, &err);
-	const bool is_bus_full = !ok && err.code == ERR_LIMIT;
+/* ---- the logs ---- */
 
-	s->memory->is_stored = ok;
-	s->memory->is_full = ledger_has_overflowed(s->ledger) || is_bus_full;
-	outcome_report(s, ok ? NULL : &err);
-	s->ticks_to_wait = is_connected ? EXCHANGE_TICKS : 1;
-	if (ok)
-		s->exchanges_due--;
-	else if (!is_bus_full)
-		s->session = 0; /* the state of the log is unknown, so read all of it again */
-	if (s->bus && bus_is_refused(s->bus)) /* the login may have changed */
-		bus_close(s);
-}
-
-/* Returns whether a counter has changed since the last call. */
-static bool counters_take_change(struct counter_memory *m)
+/* Adopts the logs that nginx has claimed, and marks those that need an exchange. It sends nothing
+ * to the bus. */
+static void changes_take(struct sync *s)
 {
-	bool is_changed;
+	struct counter_memory *m = s->memory;
+	const unsigned int session = s->bus && bus_connected(s->bus) ? bus_session(s->bus) : 0;
 
 	counter_memory_lock(m);
-	is_changed = m->is_changed;
-	m->is_changed = false;
+	s->n_slots = m->n_logs;
+	for (size_t i = 0; i < s->n_slots; i++) {
+		struct quota_log *log = &m->logs[i];
+		struct quota_exchange *x = s->exchanges[i];
+
+		if (str_empty(log->name))
+			continue;
+		if (!x)
+			x = s->exchanges[i] = quota_exchange_new(m, log);
+		if (x->n_due == 0 && (log->is_changed || m->has_inherited || session == 0 ||
+					     x->session != session))
+			x->n_due = 1;
+		if (!log->is_wanted && log->is_stored) /* a final save does not wait */
+			x->next_ms = 0;
+		log->is_changed = false;
+	}
+	m->has_inherited = false;
 	counter_memory_unlock(m);
-	return is_changed;
 }
 
-/* Returns whether an exchange is needed, without sending anything to the bus. */
-static bool sync_is_due(struct sync *s)
+/* Marks the logs that other pods have written. A write is seen here before the bus has stored it.
+ * The next read may therefore miss it, so the log is read twice. */
+static void writes_take(struct sync *s)
 {
-	const bool is_current =
-		s->bus && bus_connected(s->bus) && s->session == bus_session(s->bus);
 	struct bus_request *write;
 
-	if ((counters_take_change(s->memory) || !is_current) && s->exchanges_due == 0)
-		s->exchanges_due = 1;
-	/* Another replica's write is seen here before the bus has stored it. The next read may
-	 * therefore miss it, so read twice. */
 	while (s->bus && (write = bus_request_next(s->bus, 0))) {
+		for (size_t i = 0; i < s->n_slots; i++)
+			if (s->exchanges[i] &&
+				str_eq(s->exchanges[i]->subject, write->record.subject))
+				s->exchanges[i]->n_due = 2;
 		free(write);
-		s->exchanges_due = 2;
 	}
-	return s->exchanges_due > 0;
 }
 
-/* Exchanges counters with the bus if that is due. Once the gateway has no quotas, it saves a last
- * time and disconnects. */
+static void log_sync(struct sync *s, struct quota_exchange *x)
+{
+	struct err *err = &s->failure;
+	const bool is_connected =
+		login_check(s, x, err) && !s->is_bus_down && bus_ensure(s, x, err);
+	const bool ok = is_connected && quota_exchange_run(x, s->bus, err);
+
+	s->is_bus_down = !ok && err->code != ERR_LIMIT && err->code != ERR_CONFLICT;
+	x->next_ms = is_connected ? monotonic_ms() + EXCHANGE_INTERVAL_MS : 0;
+	quota_exchange_finish(x, ok ? NULL : err);
+}
+
+/* Frees the logs that nginx no longer wants, once their counts are saved. Returns the number of
+ * logs that remain. */
+static size_t logs_sweep(struct sync *s)
+{
+	size_t n_left = 0;
+
+	counter_memory_lock(s->memory);
+	for (size_t i = 0; i < s->n_slots; i++) {
+		struct quota_exchange *x = s->exchanges[i];
+
+		if (x && !x->log->is_wanted && !x->log->is_changed && x->n_due == 0) {
+			memset(x->log, 0, sizeof(*x->log));
+			quota_exchange_free(x);
+			s->exchanges[i] = NULL;
+		}
+		n_left += s->exchanges[i] != NULL;
+	}
+	counter_memory_unlock(s->memory);
+	return n_left;
+}
+
 static void sync_tick(struct sync *s, bool is_last)
 {
-	const bool has_quotas = s->memory->quotas == COUNTER_QUOTAS_SOME;
+	const int64_t now_ms = monotonic_ms();
 
-	/* Count down to the next exchange. A final save does not wait. */
-	if (has_quotas && !is_last && s->ticks_to_wait > 0)
-		s->ticks_to_wait--;
-	else
-		s->ticks_to_wait = 0;
-	if ((has_quotas || s->bus) && s->ticks_to_wait == 0 && sync_is_due(s))
-		sync_once(s);
-	if (has_quotas)
-		return;
-	bus_close(s);
-	s->memory->is_full = false;
+	changes_take(s);
+	writes_take(s);
+	s->is_bus_down = false;
+	for (size_t i = 0; i < s->n_slots; i++) {
+		struct quota_exchange *x = s->exchanges[i];
+
+		if (x && x->n_due > 0 && (is_last || x->next_ms <= now_ms))
+			log_sync(s, x);
+	}
+	/* After a refusal, the login is read again, since it may have changed. */
+	if (logs_sweep(s) == 0 || (s->bus && bus_is_refused(s->bus)))
+		bus_close(s);
 }
 
 int quotas_sync(const char *key_file)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct sync s = { .url = getenv("GATEWAY_QUOTAS_URL"),
-		.folder = dirname(arena_dup(a, key_file)),
-		.subject = arena_printf(a, BUS_QUOTA_PREFIX "%s", getenv("GATEWAY_REPLICAS")) };
+		.folder = dirname(arena_dup(a, key_file)) };
 
 	s.memory = counter_memory_map(counter_memory_fd());
 	if (!s.memory) {
 		perror("gateway-quotas: cannot map the counters");
 		return EXIT_FAILURE;
 	}
-	s.ledger = ledger_new(&(struct core_counters){ .table = counter_memory_table(s.memory),
-		.lock = counter_memory_lock,
-		.unlock = counter_memory_unlock,
-		.arg = s.memory });
+	wake_signal_enable(s.memory);
 	do {
 		sync_tick(&s, false);
-	} while (pause_ms(TICK_MS));
+	} while (tick_await());
 	sync_tick(&s, true);
-	ledger_free(s.ledger);
+	for (size_t i = 0; i < s.n_slots; i++)
+		quota_exchange_free(s.exchanges[i]);
 	bus_free(s.bus);
 	return EXIT_SUCCESS;
 }

@@ -1,6 +1,6 @@
 /* The process gateway-quotas, which exchanges the pod's counters with the bus (ledger.h).
  *
- * It is connected only while the contract has a quota, and uses the connection only after a call, a
+ * It is connected only while an API has a quota, and uses the connection only after a call, a
  * write by another replica, or a reconnect.
  */
 #ifndef GATEWAY_USAGE_QUOTA_SYNC_H

@@ -1,0 +1,146 @@
+#include "gateway/usage/quota/exchange.h"
+
+#include <stdio.h>
+
+#include "gateway/usage/quota/ledger.h"
+#include "lib/base/arena.h"
+#include "lib/base/clock.h"
+#include "lib/base/err.h"
+#include "lib/base/vec.h"
+#include "lib/bus/store.h"
+
+enum {
+	MAX_CONFLICTS = 64, /* per exchange */
+	WARNING_INTERVAL_S = 60,
+};
+
+struct quota_exchange *quota_exchange_new(struct counter_memory *memory, struct quota_log *log)
+{
+	struct quota_exchange *x = calloc(1, sizeof(*x));
+
+	if (!x)
+		abort();
+	x->log = log;
+	(void)snprintf(x->subject, sizeof(x->subject), BUS_QUOTA_PREFIX "%s", log->name);
+	x->ledger = ledger_new(&(struct core_counters){ .table = counter_memory_table(memory),
+		.lock = counter_memory_lock,
+		.unlock = counter_memory_unlock,
+		.arg = memory,
+		.log_id = log->id });
+	return x;
+}
+
+void quota_exchange_free(struct quota_exchange *x)
+{
+	if (x)
+		ledger_free(x->ledger);
+	free(x);
+}
+
+static int64_t now_s(void)
+{
+	const struct clock_ops clock = clock_real();
+
+	return clock.now_ms(clock.self) / 1000;
+}
+
+static bool log_read(struct quota_exchange *x, struct bus *bus, struct err *err)
+{
+	bool has_more = true;
+
+	/* Reread everything after a reconnect, since the server may have lost its data. */
+	if (x->session != bus_session(bus)) {
+		x->session = bus_session(bus);
+		x->sequence = 0;
+		ledger_clear(x->ledger);
+	}
+	while (has_more) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		const struct bus_range range = bus_quota_range(x->subject, x->sequence);
+		struct vec batches = { 0 };
+
+		if (!bus_read(bus, a, &range, &batches, &has_more, err))
+			return false;
+		vec_foreach (const struct bus_record *, r, &batches) {
+			ledger_append(x->ledger, (struct span){ r->text, r->n });
+			x->sequence = r->sequence;
+		}
+	}
+	ledger_merge(x->ledger, now_s());
+	x->log->is_loaded = true;
+	return true;
+}
+
+static bool log_write(struct quota_exchange *x, struct bus *bus, struct err *err)
+{
+	struct span batch;
+
+	while ((batch = ledger_take(x->ledger, now_s())).n > 0) {
+		struct bus_record r = { .subject = x->subject,
+			.text = batch.at,
+			.n = batch.n,
+			.is_binary = true,
+			.sequence = x->sequence };
+
+		if (!bus_write_one(bus, &r, err))
+			return false;
+		x->sequence = r.sequence;
+		ledger_append(x->ledger, batch);
+		ledger_merge(x->ledger, now_s());
+	}
+	return true;
+}
+
+bool quota_exchange_run(struct quota_exchange *x, struct bus *bus, struct err *err)
+{
+	ledger_rewind(x->ledger);
+	for (int conflicts = 0; conflicts < MAX_CONFLICTS; conflicts++) {
+		if (!log_read(x, bus, err))
+			return false;
+		if (log_write(x, bus, err))
+			return true;
+		/* Undo only if the write was refused. After other errors, it may have been stored.
+		 */
+		if (err->code == ERR_CONFLICT || err->code == ERR_LIMIT)
+			ledger_undo(x->ledger);
+		if (err->code != ERR_CONFLICT)
+			return false;
+	}
+	return false;
+}
+
+static void outcome_log(struct quota_exchange *x, const struct err *failure)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const char *name = x->log->name;
+	const char *member =
+		x->log->id == 0 ? ""
+				: arena_printf(a, ", member: %.*s", (int)strcspn(name, "."), name);
+
+	if (failure && !x->has_logged_failure)
+		(void)fprintf(stderr, "gateway-quotas: cannot store counts, will retry: %s%s\n",
+			failure->msg, member);
+	if (!failure && x->has_logged_failure)
+		(void)fprintf(stderr, "gateway-quotas: counts are stored again%s\n", member);
+	x->has_logged_failure = failure != NULL;
+	if (!failure && x->log->is_full && now_s() - x->warned_s >= WARNING_INTERVAL_S) {
+		x->warned_s = now_s();
+		(void)fprintf(stderr,
+			"gateway-quotas: the store is full: counters beyond %d are kept only in the pods%s\n",
+			LEDGER_MAX_COUNTERS, member);
+	}
+}
+
+void quota_exchange_finish(struct quota_exchange *x, const struct err *failure)
+{
+	const bool is_bus_full = failure && failure->code == ERR_LIMIT;
+
+	x->log->is_tried = true;
+	x->log->is_stored = !failure;
+	x->log->is_full = ledger_has_overflowed(x->ledger) || is_bus_full;
+	outcome_log(x, failure);
+	if (!failure)
+		x->n_due--;
+	else if (!is_bus_full)
+		x->session = 0; /* the state of the log is unknown, so read all of it again */
+}
