@@ -185,6 +185,7 @@ static void add_verdict(struct line *l, const struct ctx *ctx)
 {
 	const struct verdict *v = &ctx->verdict;
 
+	add_text(l, ",\"member\":", span_of(ctx->apim->member->name));
 	if (v->api) {
 		add_text(l, ",\"api\":", span_of(v->api->title));
 		add_text(l, ",\"version\":", span_of(v->api->version));

@@ -13,7 +13,7 @@
 #include "gateway/nginx/response.h"
 #include "gateway/nginx/revision/follow.h"
 #include "gateway/nginx/revision/revision.h"
-#include "gateway/nginx/telemetry/metrics.h"
+#include "gateway/nginx/telemetry/exposition.h"
 #include "gateway/nginx/variable.h"
 
 /* ---- configuration ---- */

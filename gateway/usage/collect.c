@@ -47,9 +47,10 @@ static void take_in(struct collector *c, const char *bytes, size_t n)
 	if (!usage_read(&r, bytes, n))
 		return;
 	(void)pthread_mutex_lock(&c->lock);
-	tally_lose(c->filling, r.lost, now);
-	while (usage_next(&r, &u))
+	while (usage_next(&r, &u)) {
+		tally_lose(c->filling, u.member, u.lost, now);
 		tally_add(c->filling, &u, now);
+	}
 	if (tally_lines(c->filling) >= c->awaited_lines)
 		(void)pthread_cond_signal(&c->news);
 	(void)pthread_mutex_unlock(&c->lock);
@@ -189,10 +190,10 @@ void collector_pause(struct collector *c, int64_t ms)
 	(void)pthread_mutex_unlock(&c->lock);
 }
 
-void collector_lose(struct collector *c, uint64_t requests)
+void collector_lose(struct collector *c, const char *member, uint64_t requests)
 {
 	(void)pthread_mutex_lock(&c->lock);
-	tally_lose(c->filling, requests, now_ms());
+	tally_lose(c->filling, span_of(member), requests, now_ms());
 	(void)pthread_mutex_unlock(&c->lock);
 }
 

@@ -23,7 +23,7 @@ bool collector_has_ended(struct collector *c);
 void collector_pause(struct collector *c, int64_t ms); /* also after the end */
 
 /* These requests were collected and came to nothing. */
-void collector_lose(struct collector *c, uint64_t requests);
+void collector_lose(struct collector *c, const char *member, uint64_t requests);
 
 /* The tally filled so far, for the caller until the next call; from now on the other one fills. */
 struct tally *collector_take(struct collector *c);

@@ -96,7 +96,6 @@ static void publish_for_ever(
 		is_last = collector_has_ended(c);
 		t = collector_take(c);
 		publish_tally(p, t, c, &published, &lost);
-		collector_lose(c, lost);
 		__atomic_fetch_add(&counts->published, published, __ATOMIC_RELAXED);
 		__atomic_fetch_add(&counts->lost, lost + tally_lost(t) - told, __ATOMIC_RELAXED);
 	} while (!is_last);

@@ -21,8 +21,6 @@ enum {
 struct publisher {
 	struct arena *arena;
 	struct publish_options options;
-	const char *subject;
-	const char *about;
 	struct bus *bus; /* NULL: to be opened */
 	uint64_t run;	 /* makes ids differ from those of other runs */
 	uint64_t serial;
@@ -50,8 +48,6 @@ struct publisher *publisher_new(const struct publish_options *o, struct err *err
 	struct clock_ops clock = clock_real();
 
 	*p = (struct publisher){ .arena = a, .options = *o, .run = clock.random(clock.self) };
-	p->subject = subject_for(a, "evt.usage", o->ns, o->api);
-	p->about = arena_printf(a, "%s/%s", o->ns, o->api);
 	if (open_bus(p, err))
 		return p;
 	arena_free(a);
@@ -108,18 +104,19 @@ static bool is_hopeless(const struct err *err)
 }
 
 /* True when it is stored. Tries for as long as c is collecting, and a moment more. */
-static bool publish(struct publisher *p, const char *data, struct collector *c)
+static bool publish(struct publisher *p, const struct tally_event *e, struct collector *c)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	const struct clock_ops clock = clock_real();
-	struct bus_message m = { .subject = p->subject,
-		.data = data,
-		.n = strlen(data),
+	const char *api = *e->member ? e->member : p->options.api;
+	struct bus_message m = { .subject = subject_for(a, "evt.usage", p->options.ns, api),
+		.data = e->data,
+		.n = strlen(e->data),
 		.id = arena_printf(a, "%016" PRIx64 "-%" PRIu64, p->run, ++p->serial),
 		.ce_type = "com.wso2.apim.usage",
 		.ce_source = "/apim.wso2.com/gateway",
 		.ce_time_ms = clock.now_ms(clock.self),
-		.ce_subject = p->about };
+		.ce_subject = arena_printf(a, "%s/%s", p->options.ns, api) };
 	struct err err;
 
 	m.ce_id = m.id;
@@ -143,6 +140,12 @@ void publish_tally(struct publisher *p, const struct tally *t, struct collector 
 	*ret_published = *ret_lost = 0;
 	tally_tell(t, a, p->options.gateway, clock.now_ms(clock.self), BUS_MAX_MESSAGE - ENVELOPE,
 		&events);
-	vec_foreach (const struct tally_event *, e, &events)
-		*(publish(p, e->data, c) ? ret_published : ret_lost) += e->requests;
+	vec_foreach (const struct tally_event *, e, &events) {
+		if (publish(p, e, c)) {
+			*ret_published += e->requests;
+		} else {
+			*ret_lost += e->requests;
+			collector_lose(c, e->member, e->requests);
+		}
+	}
 }

@@ -15,7 +15,7 @@ struct tally;
 struct publish_options {
 	const char *url;       /* nats://host:port[,…] */
 	const char *folder;    /* of the files username, password, and, for TLS, ca.crt */
-	const char *ns, *api;  /* whose usage it is */
+	const char *ns, *api;  /* whose usage it is, unless that names a member */
 	const char *gateway;   /* who tells it */
 	int64_t last_words_ms; /* how long it tries to publish after the collecting has ended */
 };
@@ -25,7 +25,7 @@ struct publisher *publisher_new(const struct publish_options *o, struct err *err
 void publisher_free(struct publisher *p);
 
 /* Returns when the tally is stored, or what is left of it cannot be; both are numbers of requests.
- * Tries for as long as c is collecting. */
+ * Tries for as long as c is collecting, and reports the lost requests to it. */
 void publish_tally(struct publisher *p, const struct tally *t, struct collector *c,
 	uint64_t *ret_published, uint64_t *ret_lost);
 

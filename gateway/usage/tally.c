@@ -22,10 +22,18 @@ struct line {
 	struct verdict_limit plan_quota; /* the same for the subscription's limit */
 };
 
+/* The part of a tally that belongs to one member. */
+struct part {
+	const char *member;
+	struct vec lines; /* struct line *, as they came */
+	uint64_t lost;
+};
+
 struct tally {
 	struct arena *arena;
 	struct line *slots[SLOTS]; /* by hash; the next free one when it is taken */
-	struct vec lines;	   /* struct line *, as they came */
+	struct vec parts;	   /* struct part * */
+	size_t n_lines;
 	uint64_t requests;
 	uint64_t lost;
 	int64_t since_ms; /* 0: nothing happened yet */
@@ -59,7 +67,7 @@ void tally_clear(struct tally *t)
 
 size_t tally_lines(const struct tally *t)
 {
-	return t->lines.n;
+	return t->n_lines;
 }
 
 uint64_t tally_requests(const struct tally *t)
@@ -124,6 +132,19 @@ static struct span keep(struct arena *a, struct span s)
 	return (struct span){ arena_dupn(a, s.n > 0 ? s.at : "", s.n), s.n };
 }
 
+static struct part *part_ensure(struct tally *t, struct span member)
+{
+	struct part *part;
+
+	vec_foreach (struct part *, p, &t->parts)
+		if (span_is(member, p->member))
+			return p;
+	part = arena_alloc(t->arena, sizeof(*part));
+	part->member = keep(t->arena, member).at;
+	vec_add(t->arena, &t->parts, part);
+	return part;
+}
+
 /* NULL: a new line is needed, and there are max_lines already. */
 static struct line *line_of(struct tally *t, const struct usage *u, size_t max_lines)
 {
@@ -134,7 +155,7 @@ static struct line *line_of(struct tally *t, const struct usage *u, size_t max_l
 	for (; t->slots[i]; i = (i + 1) % SLOTS)
 		if (is_about(t->slots[i], u, hash))
 			return t->slots[i];
-	if (t->lines.n >= max_lines)
+	if (t->n_lines >= max_lines)
 		return NULL;
 	l = arena_alloc(t->arena, sizeof(*l));
 	l->key = *u;
@@ -142,7 +163,8 @@ static struct line *line_of(struct tally *t, const struct usage *u, size_t max_l
 		usage_set_text(&l->key, k, keep(t->arena, usage_text(u, k)));
 	l->hash = hash;
 	t->slots[i] = l;
-	vec_add(t->arena, &t->lines, l);
+	t->n_lines++;
+	vec_add(t->arena, &part_ensure(t, u->member)->lines, l);
 	return l;
 }
 
@@ -152,12 +174,13 @@ static void note_begin(struct tally *t, int64_t now_ms)
 		t->since_ms = now_ms;
 }
 
-void tally_lose(struct tally *t, uint64_t requests, int64_t now_ms)
+void tally_lose(struct tally *t, struct span member, uint64_t requests, int64_t now_ms)
 {
 	if (requests == 0)
 		return;
 	note_begin(t, now_ms);
 	t->lost += requests;
+	part_ensure(t, member)->lost += requests;
 }
 
 static void quota_keep_lowest(
@@ -181,7 +204,7 @@ void tally_add(struct tally *t, const struct usage *u, int64_t now_ms)
 		l = line_of(t, &unnamed, TALLY_MAX_LINES);
 	}
 	if (!l) {
-		tally_lose(t, 1, now_ms);
+		tally_lose(t, u->member, 1, now_ms);
 		return;
 	}
 	note_begin(t, now_ms);
@@ -283,8 +306,9 @@ static size_t line_write(const struct line *l, char text[LONGEST_LINE])
 	return (size_t)(o.at - text);
 }
 
-/* The parameters of the events of one day. */
+/* The parameters of the events of one member and day. */
 struct report {
+	const struct part *part;
 	const char *gateway;
 	int64_t now_ms;
 	size_t max_bytes;
@@ -313,12 +337,13 @@ static char *head_text(const struct tally *t, struct arena *a, struct report *r)
 	return arena_printf(a, "%.*s,\"usage\":[", (int)(strlen(text) - 1), text);
 }
 
-static void end_event(struct arena *a, struct str *s, uint64_t requests, struct vec *ret)
+static void end_event(
+	struct arena *a, const struct report *r, struct str *s, uint64_t requests, struct vec *ret)
 {
 	struct tally_event *e = arena_alloc(a, sizeof(*e));
 
 	str_add(s, "]}");
-	*e = (struct tally_event){ s->ptr, requests };
+	*e = (struct tally_event){ r->part->member, s->ptr, requests };
 	vec_add(a, ret, e);
 }
 
@@ -330,14 +355,14 @@ static void day_to_events(const struct tally *t, struct arena *a, struct report 
 
 	str_init(&s, a, r->max_bytes);
 	str_add(&s, head_text(t, a, r));
-	vec_foreach (const struct line *, l, &t->lines) {
+	vec_foreach (const struct line *, l, &r->part->lines) {
 		size_t n;
 
 		if (day_of(&l->key) != r->day)
 			continue;
 		n = line_write(l, text);
 		if (requests > 0 && s.len + n + strlen(",]}") > r->max_bytes) {
-			end_event(a, &s, requests, ret);
+			end_event(a, r, &s, requests, ret);
 			str_init(&s, a, r->max_bytes);
 			str_add(&s, head_text(t, a, r));
 			requests = 0;
@@ -347,15 +372,15 @@ static void day_to_events(const struct tally *t, struct arena *a, struct report 
 		str_addn(&s, text, n);
 		requests += l->count;
 	}
-	end_event(a, &s, requests, ret);
+	end_event(a, r, &s, requests, ret);
 }
 
 /* Returns the first later day that has a line, or INT64_MAX if there is none. */
-static int64_t day_after(const struct tally *t, int64_t day)
+static int64_t day_after(const struct part *part, int64_t day)
 {
 	int64_t next = INT64_MAX;
 
-	vec_foreach (const struct line *, l, &t->lines)
+	vec_foreach (const struct line *, l, &part->lines)
 		if (day_of(&l->key) > day && day_of(&l->key) < next)
 			next = day_of(&l->key);
 	return next;
@@ -364,11 +389,11 @@ static int64_t day_after(const struct tally *t, int64_t day)
 void tally_tell(const struct tally *t, struct arena *a, const char *gateway, int64_t now_ms,
 	size_t max_bytes, struct vec *ret)
 {
-	struct report r = { gateway, now_ms, max_bytes, .lost = t->lost };
+	vec_foreach (const struct part *, part, &t->parts) {
+		struct report r = { part, gateway, now_ms, max_bytes, .lost = part->lost };
 
-	if (t->since_ms == 0)
-		return;
-	r.day = t->lines.n > 0 ? day_after(t, INT64_MIN) : t->since_ms / 1000 / DAY_S;
-	for (; r.day != INT64_MAX; r.day = day_after(t, r.day))
-		day_to_events(t, a, &r, ret);
+		r.day = part->lines.n > 0 ? day_after(part, INT64_MIN) : t->since_ms / 1000 / DAY_S;
+		for (; r.day != INT64_MAX; r.day = day_after(part, r.day))
+			day_to_events(t, a, &r, ret);
+	}
 }

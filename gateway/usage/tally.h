@@ -1,5 +1,6 @@
 /* Usage added up: one line for each API, version, operation, application, key, plan, status and
- * fault. Each day (UTC) has its own lines and events, so that calls are billed in their month.
+ * fault. Each day (UTC) has its own lines and events, so that calls are billed in their month. So
+ * has each member of a shared gateway.
  *
  * What a tally needs of memory is bounded by TALLY_MAX_LINES, whatever the number of requests, so a
  * bus that is away for long costs the times of single requests and nothing else. Requests that
@@ -29,7 +30,7 @@ struct tally *tally_new(void);
 void tally_free(struct tally *t);
 
 void tally_add(struct tally *t, const struct usage *u, int64_t now_ms);
-void tally_lose(struct tally *t, uint64_t requests, int64_t now_ms);
+void tally_lose(struct tally *t, struct span member, uint64_t requests, int64_t now_ms);
 
 size_t tally_lines(const struct tally *t);
 uint64_t tally_requests(const struct tally *t);
@@ -37,7 +38,8 @@ uint64_t tally_lost(const struct tally *t);
 
 /* Part of a tally. */
 struct tally_event {
-	const char *data; /* JSON, of a CloudEvent */
+	const char *member; /* empty in a dedicated gateway */
+	const char *data;   /* JSON, of a CloudEvent */
 	uint64_t requests;
 };
 

@@ -3,26 +3,26 @@
 #include <string.h>
 
 enum {
-	MAGIC = 0x75736737, /* the number at its end is the layout's */
+	MAGIC = 0x75736738, /* the number at its end is the layout's */
 	CLIENT_ID_BYTES = 28,
 };
 
 struct head {
 	uint32_t magic;
-	uint32_t lost;
 };
 
-static const size_t text_offsets[USAGE_TEXTS] = { offsetof(struct usage, api),
-	offsetof(struct usage, version), offsetof(struct usage, operation),
-	offsetof(struct usage, application), offsetof(struct usage, application_id),
-	offsetof(struct usage, key_id), offsetof(struct usage, method),
-	offsetof(struct usage, path), offsetof(struct usage, tool), offsetof(struct usage, plan),
-	offsetof(struct usage, request_id) };
+static const size_t text_offsets[USAGE_TEXTS] = { offsetof(struct usage, member),
+	offsetof(struct usage, api), offsetof(struct usage, version),
+	offsetof(struct usage, operation), offsetof(struct usage, application),
+	offsetof(struct usage, application_id), offsetof(struct usage, key_id),
+	offsetof(struct usage, method), offsetof(struct usage, path), offsetof(struct usage, tool),
+	offsetof(struct usage, plan), offsetof(struct usage, request_id) };
 
 /* The texts follow without anything between them. */
 struct record {
 	struct verdict_limit limit;
 	struct verdict_limit plan_limit;
+	uint32_t lost;
 	uint32_t began_s;
 	uint32_t fault;
 	uint32_t ms;
@@ -57,9 +57,9 @@ struct span usage_key_id(const char *jti)
 	return (struct span){ jti, last[-1] == 'k' ? strlen(jti) : (size_t)(last - jti) };
 }
 
-size_t usage_begin(uint32_t lost, char to[USAGE_MAX_DATAGRAM])
+size_t usage_begin(char to[USAGE_MAX_DATAGRAM])
 {
-	struct head h = { .magic = MAGIC, .lost = lost };
+	struct head h = { .magic = MAGIC };
 
 	memcpy(to, &h, sizeof(h));
 	return sizeof(h);
@@ -80,6 +80,7 @@ size_t usage_write(const struct usage *u, char to[USAGE_MAX_DATAGRAM], size_t n)
 {
 	struct record r = { .limit = u->limit,
 		.plan_limit = u->plan_limit,
+		.lost = u->lost,
 		.began_s = u->began_s,
 		.fault = u->fault,
 		.ms = u->ms,
@@ -108,7 +109,7 @@ bool usage_read(struct usage_reader *r, const char *bytes, size_t n)
 	if (n < sizeof(h))
 		return false;
 	memcpy(&h, bytes, sizeof(h));
-	*r = (struct usage_reader){ .at = bytes + sizeof(h), .end = bytes + n, .lost = h.lost };
+	*r = (struct usage_reader){ .at = bytes + sizeof(h), .end = bytes + n };
 	return h.magic == MAGIC;
 }
 
@@ -122,6 +123,7 @@ bool usage_next(struct usage_reader *r, struct usage *ret)
 	r->at += sizeof(record);
 	*ret = (struct usage){ .limit = record.limit,
 		.plan_limit = record.plan_limit,
+		.lost = record.lost,
 		.began_s = record.began_s,
 		.fault = record.fault,
 		.ms = record.ms,

@@ -20,7 +20,8 @@ enum {
 
 /* One request. */
 struct usage {
-	struct span api; /* title, version and operation as in the contract; empty: not known */
+	struct span member; /* of a shared gateway; empty in a dedicated one */
+	struct span api;    /* title, version and operation as in the contract; empty: not known */
 	struct span version;
 	struct span operation;
 	struct span application;
@@ -33,6 +34,7 @@ struct usage {
 	struct span request_id; /* only of a request that failed */
 	struct verdict_limit limit;
 	struct verdict_limit plan_limit;
+	uint32_t lost;	  /* earlier requests of the member that the worker could not send */
 	uint32_t began_s; /* Unix time */
 	uint32_t fault;	  /* 0: none */
 	uint32_t ms;
@@ -42,8 +44,8 @@ struct usage {
 };
 
 enum {
-	USAGE_TEXTS = 11,
-	USAGE_KEY_TEXTS = 10, /* the first ones, by which requests are added up */
+	USAGE_TEXTS = 12,
+	USAGE_KEY_TEXTS = 11, /* the first ones, by which requests are added up */
 };
 
 /* The texts of a usage, in a fixed order; i < USAGE_TEXTS. */
@@ -54,8 +56,8 @@ void usage_set_text(struct usage *u, size_t i, struct span text);
  * for NULL and for ids of other issuers, which differ from token to token. */
 struct span usage_key_id(const char *jti);
 
-/* Begins a datagram: `lost` requests could not be told since the last one. Returns its length. */
-size_t usage_begin(uint32_t lost, char to[USAGE_MAX_DATAGRAM]);
+/* Begins a datagram, and returns its length. */
+size_t usage_begin(char to[USAGE_MAX_DATAGRAM]);
 
 /* Appends to the n bytes that are there; returns the new length, or n when it does not fit. */
 size_t usage_write(const struct usage *u, char to[USAGE_MAX_DATAGRAM], size_t n);
@@ -63,7 +65,6 @@ size_t usage_write(const struct usage *u, char to[USAGE_MAX_DATAGRAM], size_t n)
 struct usage_reader {
 	const char *at;
 	const char *end;
-	uint32_t lost;
 };
 
 /* False: not a datagram of ours. */

@@ -30,12 +30,17 @@ static const int64_t per_second[BUDGET_KINDS] = {
 static struct budget budgets[SLOTS];
 static ngx_queue_t claims = { &claims, &claims }; /* waiting claims, oldest first */
 
-struct budget *budget_of(struct span address)
+static struct budget *budget_find(struct span address, const char *member)
 {
 	char buffer[ADDRESS_BYTES];
-	const struct span network = address_network(address, buffer);
+	const struct span texts[] = { address_network(address, buffer), span_of(member) };
 
-	return &budgets[cache_key_of(&network, 1).hash[0] % SLOTS];
+	return &budgets[cache_key_of(texts, member ? 2 : 1).hash[0] % SLOTS];
+}
+
+struct budget *budget_of(struct span address)
+{
+	return budget_find(address, NULL);
 }
 
 static int64_t clock_us(void)
@@ -116,7 +121,8 @@ bool budget_claim(
 		return true; /* budgets are turned off */
 	if (c->state != CLAIM_NEW)
 		return c->state == CLAIM_PAID || c->state == CLAIM_SETTLED;
-	c->bucket = &budget_of(address)->buckets[kind];
+	/* Failures at one member must not delay the same client's calls to another. */
+	c->bucket = &budget_find(address, m->member->name)->buckets[kind];
 	/* The price is the time in which the bucket regains one unit. The constant is one second in
 	 * microseconds, times 100 percent. */
 	c->price_us = INT64_C(100000000) / (per_second[kind] * (int64_t)m->budget_percent);

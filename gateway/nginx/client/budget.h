@@ -45,7 +45,7 @@ struct budget_claim {
 struct budget *budget_of(struct span address);
 
 /* Pays for a step, at most once per claim. Returns true if the step may run. Otherwise the claim is
- * waiting or denied. */
+ * waiting or denied. `m` is a revision, and each member has its own buckets. */
 bool budget_claim(
 	const struct apim *m, struct span address, enum budget_kind kind, struct budget_claim *c);
 

@@ -103,7 +103,8 @@ static void handshake_admit(void *connection)
 	if (!claim)
 		abort();
 	if (!c->close && !c->read->timedout &&
-		!budget_claim(m, span_of_ngx(&c->addr_text), BUDGET_HANDSHAKE, claim)) {
+		!budget_claim(
+			m->member->current, span_of_ngx(&c->addr_text), BUDGET_HANDSHAKE, claim)) {
 		if (claim->state == CLAIM_WAITING)
 			return;
 		c->close = 1;

@@ -9,7 +9,7 @@
 #include "gateway/nginx/apim.h"
 
 enum {
-	OPERATION_SLOTS = 4096, /* in a larger API, some operations share a count */
+	OPERATION_SLOTS = 4096, /* if a pod has more operations, some share a count */
 };
 
 enum shed_action {

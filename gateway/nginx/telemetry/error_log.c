@@ -7,6 +7,7 @@ enum {
 static u_char *request_describe(u_char *at, size_t n, ngx_http_request_t *r, ngx_http_request_t *sr)
 {
 	const ngx_http_upstream_t *u = sr ? sr->upstream : NULL;
+	const struct ctx *ctx = ctx_get(r);
 	char path[LONGEST_PATH];
 	char *end = text_path(path, path + sizeof(path), span_before(request_target(r), '?'));
 	u_char *begin = at;
@@ -15,6 +16,9 @@ static u_char *request_describe(u_char *at, size_t n, ngx_http_request_t *r, ngx
 		at, n, ", request: \"%V %*s\"", &r->method_name, (size_t)(end - path), path);
 	if (u && u->peer.name)
 		at = ngx_snprintf(at, n - (size_t)(at - begin), ", backend: %V", u->peer.name);
+	if (ctx && ctx->apim->member->name)
+		at = ngx_snprintf(
+			at, n - (size_t)(at - begin), ", member: %s", ctx->apim->member->name);
 	return at;
 }
 

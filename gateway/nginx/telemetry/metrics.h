@@ -6,15 +6,8 @@
 #ifndef GATEWAY_NGINX_TELEMETRY_METRICS_H
 #define GATEWAY_NGINX_TELEMETRY_METRICS_H
 
-#include "gateway/nginx/client/budget_kind.h"
 #include "gateway/nginx/context.h"
-
-enum upstream_error {
-	UPSTREAM_NAME,	  /* its name could not be resolved */
-	UPSTREAM_CONNECT, /* no connection, or it broke before an answer came */
-	UPSTREAM_TIMEOUT,
-	UPSTREAM_ERRORS,
-};
+#include "gateway/nginx/telemetry/series.h"
 
 enum spans_outcome {
 	SPANS_EXPORTED,
@@ -29,6 +22,17 @@ struct live_numbers {
 	ngx_atomic_t is_tried; /* readiness no longer waits for the first list */
 };
 
+/* The counters that belong to no member. */
+struct pod_series {
+	ngx_atomic_t spans[SPANS_OUTCOMES];
+	struct live_numbers live;
+	ngx_atomic_t lines_lost;
+};
+
+/* The upper bounds of the histogram of durations. */
+extern const uint64_t metrics_buckets_ms[DURATION_BUCKETS];
+
+struct pod_series *metrics_of_pod(const struct apim *m);
 struct live_numbers *metrics_live(const struct apim *m);
 
 bool metrics_configure(ngx_conf_t *cf, struct apim *m);
@@ -47,6 +51,5 @@ void metrics_authorization(const struct apim *m, const struct authorization *res
 void metrics_spans(struct apim *m, enum spans_outcome o, unsigned int n);
 void metrics_lines_lost(const struct apim *m, size_t n);
 void metrics_hook(const struct apim *m, bool is_response, unsigned int outcome);
-ngx_int_t metrics_handler(ngx_http_request_t *r);
 
 #endif

@@ -1,50 +1,77 @@
-/* Allocates the metric counters (series) of each API, operation and backend in shared memory. They
- * are keyed by a hash of their name, so they survive changes of the configuration. Each revision of
- * the configuration looks them up once, and keeps the pointers in an index. */
+/* Allocates metric counters (series) in shared memory. They are keyed by a hash of their member and
+ * name, so they survive changes of the configuration. Each revision looks them up once, and holds
+ * them until it is freed. A row that no revision holds is reused. */
 #include "gateway/nginx/telemetry/series.h"
 
+#include <sys/mman.h>
+
 #include "lib/base/hash.h"
+#include "lib/base/vec.h"
 
 enum {
-	/* Unused rows are never touched, so they take no physical memory. */
-	MAX_ROWS = 4 * CONTRACT_MAX_OPERATIONS,
+	/* Unused pages take no physical memory. There is room for over a million rows, so a pod
+	 * runs out of memory for contracts before one member could crowd out another. */
+	TABLE_BYTES = 128 * 1024 * 1024,
+	BUCKETS = 509, /* a prime, since the low bits of a key are its kind */
 };
 
-/* The table in shared memory. Rows are never removed. */
+enum row_kind {
+	ROW_MEMBER,
+	ROW_OPERATION,
+	ROW_OTHER,
+	ROW_KINDS,
+};
+
+/* The counters follow this header. */
+struct row {
+	struct row *next; /* in its bucket, or among the free rows */
+	uint64_t key;
+	enum row_kind kind;
+	uint32_t number; /* among the rows of its kind, from 1 */
+	size_t n_holds;	 /* by revisions, in all workers */
+};
+
+/* A hash table with chaining. The mutex of the zone guards it. */
 struct table {
-	size_t n;
-	struct table_row {
-		uint64_t key;
-		union series series;
-	} rows[MAX_ROWS];
+	struct row *buckets[BUCKETS];
+	struct row *free[ROW_KINDS];
+	uint32_t n_rows[ROW_KINDS];
+	size_t used_bytes; /* by this struct and the rows that follow it */
 };
 
-struct search {
+/* The rows that one revision holds. */
+struct holder {
 	struct table *table;
-	/* The row after the last match; searches begin there, because each revision looks up its
-	 * names in the same order. */
-	size_t start;
+	ngx_shmtx_t *mutex;
 	struct arena *arena;
+	unsigned char salt[SHA256_BYTES]; /* the hash of the member's name */
+	struct vec rows;
 };
 
+/* The table is mapped apart from the zone, whose allocator would write 24 bytes for each page. */
 static ngx_int_t series_on_zone(ngx_shm_zone_t *zone, void *old)
 {
-	ngx_slab_pool_t *pool = (ngx_slab_pool_t *)zone->shm.addr;
-	struct table *table = old ? old : ngx_slab_alloc(pool, sizeof(*table));
+	struct table *table = old;
 
-	if (table && !old)
-		table->n = 0;
+	if (!table) {
+		table = mmap(NULL, TABLE_BYTES, PROT_READ | PROT_WRITE,
+			MAP_SHARED | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
+		if (table == MAP_FAILED) {
+			ngx_log_error(NGX_LOG_EMERG, zone->shm.log, ngx_errno,
+				"cannot map the memory for metrics");
+			return NGX_ERROR;
+		}
+		table->used_bytes = sizeof(*table);
+	}
 	zone->data = table;
-	return table ? NGX_OK : NGX_ERROR;
+	return NGX_OK;
 }
 
 bool series_configure(ngx_conf_t *cf, struct apim *m)
 {
 	static ngx_str_t name = ngx_string("apim_series");
-	/* The slab allocator keeps a few bytes about every page. */
-	ngx_shm_zone_t *zone = ngx_shared_memory_add(cf, &name,
-		sizeof(struct table) + sizeof(struct table) / 64 + 16 * ngx_pagesize,
-		&ngx_http_apim_module);
+	ngx_shm_zone_t *zone =
+		ngx_shared_memory_add(cf, &name, 8 * ngx_pagesize, &ngx_http_apim_module);
 
 	if (zone)
 		zone->init = series_on_zone;
@@ -52,39 +79,99 @@ bool series_configure(ngx_conf_t *cf, struct apim *m)
 	return zone != NULL;
 }
 
-/* Finds or adds the counters with this name. If the table is full, it returns counters that are
- * private to the revision. */
-static union series *series_ensure(struct search *s, const char *name)
+static void *row_counters(struct row *row)
 {
-	static const unsigned char no_secret[SIPHASH_KEY_BYTES];
-	struct table *t = s->table;
-	uint64_t hash[2];
-
-	siphash(no_secret, name, strlen(name), hash);
-	for (size_t k = 0, i = s->start; k < t->n; k++, i++) {
-		i = i < t->n ? i : 0;
-		if (t->rows[i].key == hash[0]) {
-			s->start = i + 1;
-			return &t->rows[i].series;
-		}
-	}
-	if (t->n == MAX_ROWS)
-		return arena_alloc(s->arena, sizeof(union series));
-	t->rows[t->n] = (struct table_row){ .key = hash[0] };
-	return &t->rows[t->n++].series;
+	return row + 1;
 }
 
-static union series *operation_ensure(struct search *s, const char *name)
+static size_t counters_bytes(enum row_kind kind)
 {
-	union series *series = series_ensure(s, name);
+	return kind == ROW_MEMBER ? sizeof(struct member_series) : sizeof(union series);
+}
 
-	if (series->operation.id == 0) /* it has just been added */
-		series->operation.id = s->table->n;
+/* Returns the link to the key's row, or the link at the end of its bucket. */
+static struct row **row_find(struct table *t, uint64_t key)
+{
+	struct row **link = &t->buckets[key % BUCKETS];
+
+	while (*link && (*link)->key != key)
+		link = &(*link)->next;
+	return link;
+}
+
+/* Returns a row whose counters are zero, or NULL if the table is full. */
+static struct row *row_new(struct table *t, enum row_kind kind, uint64_t key)
+{
+	const size_t bytes = sizeof(struct row) + counters_bytes(kind);
+	struct row *row = t->free[kind];
+
+	if (row) {
+		t->free[kind] = row->next;
+		memset(row_counters(row), 0, counters_bytes(kind));
+	} else if (t->used_bytes + bytes <= TABLE_BYTES) {
+		row = (void *)((char *)t + t->used_bytes);
+		t->used_bytes += bytes;
+		row->kind = kind;
+		row->number = ++t->n_rows[kind];
+	} else {
+		return NULL;
+	}
+	row->next = NULL;
+	row->key = key;
+	return row;
+}
+
+/* Finds or adds the row with this name. If the table is full, it returns a row that is private to
+ * the revision. */
+static struct row *row_hold(struct holder *h, enum row_kind kind, const char *name)
+{
+	struct row **link;
+	uint64_t hash[2];
+
+	siphash(h->salt, name, strlen(name), hash);
+	hash[0] = hash[0] << 2 | kind; /* rows of different sizes never have the same key */
+	link = row_find(h->table, hash[0]);
+	if (!*link)
+		*link = row_new(h->table, kind, hash[0]);
+	if (!*link)
+		return arena_alloc(h->arena, sizeof(struct row) + counters_bytes(kind));
+	(*link)->n_holds++;
+	vec_add(h->arena, &h->rows, *link);
+	return *link;
+}
+
+static void rows_release(void *holder)
+{
+	const struct holder *h = holder;
+
+	ngx_shmtx_lock(h->mutex);
+	vec_foreach (struct row *, row, &h->rows) {
+		/* At a reload, the new workers may not have loaded the member yet. */
+		if (--row->n_holds > 0 || ngx_exiting)
+			continue;
+		*row_find(h->table, row->key) = row->next;
+		row->next = h->table->free[row->kind];
+		h->table->free[row->kind] = row;
+	}
+	ngx_shmtx_unlock(h->mutex);
+}
+
+static union series *series_ensure(struct holder *h, const char *name)
+{
+	return row_counters(row_hold(h, ROW_OTHER, name));
+}
+
+static union series *operation_ensure(struct holder *h, const char *name)
+{
+	struct row *row = row_hold(h, ROW_OPERATION, name);
+	union series *series = row_counters(row);
+
+	series->operation.id = row->number;
 	return series;
 }
 
 static void api_index(
-	struct search *s, const struct contract *c, size_t number, struct series_index *index)
+	struct holder *h, const struct contract *c, size_t number, struct series_index *index)
 {
 	AUTO(arena_auto) struct arena *tmp = arena_new();
 	const struct contract_api *api = &c->apis[number];
@@ -95,11 +182,11 @@ static void api_index(
 		n_same_name += strcmp(c->apis[i].title, api->title) == 0 &&
 			       strcmp(c->apis[i].version, api->version) == 0;
 	name = arena_printf(tmp, "%zu\n%s\n%s", n_same_name, api->title, api->version);
-	index->apis[number] = series_ensure(s, name);
+	index->apis[number] = series_ensure(h, name);
 	for (const struct contract_path *p = api->paths; p < api->paths + api->n_paths; p++)
 		for (size_t i = 0; i < p->n_operations; i++)
 			index->operations[p->operations[i].number] = operation_ensure(
-				s, arena_printf(tmp, "%s\n%s %s", name,
+				h, arena_printf(tmp, "%s\n%s %s", name,
 					   method_name(p->operations[i].method), p->template));
 }
 
@@ -108,18 +195,23 @@ bool series_load(struct apim *m, struct err *err UNUSED)
 	const struct contract *c = m->contract;
 	const ngx_shm_zone_t *zone = m->root->features[FEATURE_SERIES];
 	ngx_slab_pool_t *pool = (ngx_slab_pool_t *)zone->shm.addr;
-	struct search s = { .table = zone->data, .arena = m->arena };
+	const struct span member = span_of(m->member->name);
+	struct holder *h = arena_alloc(m->arena, sizeof(*h));
 	struct series_index *index = arena_alloc(m->arena, sizeof(*index));
 
+	*h = (struct holder){ .table = zone->data, .mutex = &pool->mutex, .arena = m->arena };
+	sha256(member.at, member.n, h->salt);
+	arena_defer(m->arena, rows_release, h);
 	index->operations = arena_alloc(m->arena, (c->n_operations + 1) * sizeof(union series *));
 	index->apis = arena_alloc(m->arena, c->n_apis * sizeof(union series *));
 	index->backends = arena_alloc(m->arena, c->n_targets * sizeof(union series *));
 	ngx_shmtx_lock(&pool->mutex);
-	index->operations[c->n_operations] = series_ensure(&s, "");
+	index->member = row_counters(row_hold(h, ROW_MEMBER, ""));
+	index->operations[c->n_operations] = series_ensure(h, "");
 	for (size_t i = 0; i < c->n_apis; i++)
-		api_index(&s, c, i, index);
+		api_index(h, c, i, index);
 	for (size_t i = 0; i < c->n_targets; i++)
-		index->backends[i] = series_ensure(&s, c->targets[i].url);
+		index->backends[i] = series_ensure(h, c->targets[i].url);
 	ngx_shmtx_unlock(&pool->mutex);
 	m->features[FEATURE_SERIES] = index;
 	return true;

@@ -1,12 +1,38 @@
-/* The metric counters of each operation, API and backend, in shared memory. They are looked up by
- * name, so all workers share them, and they survive changes of the configuration. */
+/* The metric counters of each member, and of its operations, APIs and backends, in shared memory.
+ * They are looked up by name, so all workers share them, and they survive changes of the
+ * configuration. */
 #ifndef GATEWAY_NGINX_TELEMETRY_SERIES_H
 #define GATEWAY_NGINX_TELEMETRY_SERIES_H
 
+#include "gateway/core/auth/authorization.h"
+#include "gateway/core/fault.h"
+#include "gateway/hook/hook.h"
 #include "gateway/nginx/apim.h"
+#include "gateway/nginx/client/budget_kind.h"
 
 enum {
 	STATUS_CLASSES = 5, /* 1xx … 5xx */
+	DURATION_BUCKETS = 12,
+};
+
+enum upstream_error {
+	UPSTREAM_NAME,	  /* its name could not be resolved */
+	UPSTREAM_CONNECT, /* no connection, or it broke before an answer came */
+	UPSTREAM_TIMEOUT,
+	UPSTREAM_ERRORS,
+};
+
+struct member_series {
+	ngx_atomic_t faults[FAULTS_MAX];
+	ngx_atomic_t over_budget[BUDGET_KINDS];
+	ngx_atomic_t upstream[UPSTREAM_ERRORS];
+	ngx_atomic_t hooks[2][HOOK_OUTCOMES]; /* of requests, of responses */
+	ngx_atomic_t authorizations[AUTHORIZATION_OUTCOMES];
+	ngx_atomic_t authorization_ms;
+	ngx_atomic_t cache_hits;
+	ngx_atomic_t cache_misses;
+	ngx_atomic_t duration[DURATION_BUCKETS + 1]; /* the last one has no upper bound */
+	ngx_atomic_t duration_ms;
 };
 
 union series {
@@ -29,6 +55,7 @@ union series {
 
 /* A revision's counters, in arrays parallel to the lists of its contract. */
 struct series_index {
+	struct member_series *member;
 	union series **operations; /* the last is for requests without an operation */
 	union series **apis;
 	union series **backends;

@@ -20,12 +20,18 @@ enum {
 	MAX_HEADERS = 32 * 1024,
 };
 
+/* A batch has a resource for each run of spans of one service. These texts precede its name. */
+#define RESOURCE_START                                                                             \
+	"{\"resource\":{\"attributes\":[{\"key\":\"service.name\",\"value\":{\"stringValue\":\""
+static const char first_resource[] = "{\"resourceSpans\":[" RESOURCE_START;
+static const char next_resource[] = "]}]}," RESOURCE_START;
 static const char tail[] = "]}]}]}";
 
 struct batch {
 	char *text;
 	size_t n; /* 0: empty */
 	unsigned int spans;
+	struct span service; /* of the last resource, within the text */
 };
 
 /* Of this worker. */
@@ -38,8 +44,9 @@ static bool is_told; /* that the collector takes nothing */
 /* Of the configuration. */
 struct exporter {
 	struct trace_settings *settings;
-	struct str head;    /* of a batch */
-	struct str headers; /* of the request that brings it */
+	const char *service; /* the configured name, escaped for JSON */
+	struct str head;     /* of a resource, from the end of that name to the first span */
+	struct str headers;  /* of the request that brings it */
 };
 
 static struct exporter *exporter_of(const struct apim *m)
@@ -54,7 +61,7 @@ static void add_attribute(struct str *s, const char *key, const char *value)
 	char text[4096];
 	char *end;
 
-	str_add(s, s->ptr[s->len - 1] == '[' ? "{\"key\":\"" : ",{\"key\":\"");
+	str_add(s, ",{\"key\":\"");
 	end = text_json(text, text + sizeof(text), span_of(key));
 	str_addn(s, text, (size_t)(end - text));
 	str_add(s, "\",\"value\":{\"stringValue\":\"");
@@ -68,11 +75,15 @@ static void write_head(const struct apim *m, struct str *head)
 	const struct trace_settings *t = spans_settings(m);
 	const char *instance = getenv("GATEWAY_INSTANCE");
 	char host[256] = "";
+	char service[4096];
+	const char *end =
+		text_json(service, service + sizeof(service), span_of(t->resource[0].value));
 
+	exporter_of(m)->service = arena_dupn(m->arena, service, (size_t)(end - service));
 	(void)gethostname(host, sizeof(host) - 1);
 	str_init(head, m->arena, MAX_HEAD);
-	str_add(head, "{\"resourceSpans\":[{\"resource\":{\"attributes\":[");
-	for (size_t i = 0; i < t->n_resource; i++)
+	str_add(head, "\"}}");
+	for (size_t i = 1; i < t->n_resource; i++)
 		add_attribute(head, t->resource[i].name, t->resource[i].value);
 	add_attribute(head, "service.instance.id", str_empty(instance) ? host : instance);
 	str_add(head,
@@ -224,32 +235,46 @@ static void send_batch(struct apim *m)
 	call = fetch_start(m, &c);
 }
 
-void spans_add(struct apim *m, const char *text, size_t n, unsigned int spans)
+static void batch_append(struct batch *b, struct span text)
 {
-	const struct str *head = &exporter_of(m)->head;
+	ngx_memcpy(b->text + b->n, text.at, text.n);
+	b->n += text.n;
+}
+
+static void resource_begin(struct batch *b, const struct exporter *e, const char *service)
+{
+	batch_append(b, span_of(b->n == 0 ? first_resource : next_resource));
+	b->service = (struct span){ b->text + b->n, strlen(service) };
+	batch_append(b, span_of(service));
+	batch_append(b, (struct span){ e->head.ptr, e->head.len });
+}
+
+void spans_add(struct apim *m, const char *member, const char *text, size_t n, unsigned int spans)
+{
+	const struct exporter *e = exporter_of(m);
+	const char *service = member ? member : e->service; /* an API's name needs no escapes */
+	const size_t overhead =
+		sizeof(first_resource) + strlen(service) + e->head.len + sizeof(tail);
 	struct batch *b = &filling;
+	const bool was_full = b->n >= FULL_BYTES;
 
 	if (!b->text)
 		b->text = malloc(BUFFER_BYTES);
-	if (!b->text ||
-		(b->n == 0 ? head->len : b->n) + n + sizeof(",") + sizeof(tail) > BUFFER_BYTES) {
+	if (!b->text || b->n + overhead + n > BUFFER_BYTES) {
 		metrics_spans(m, SPANS_DROPPED, spans);
 		return;
 	}
-	if (b->n == 0) {
-		ngx_memcpy(b->text, head->ptr, head->len);
-		b->n = head->len;
-	} else {
-		b->text[b->n++] = ',';
-	}
-	ngx_memcpy(b->text + b->n, text, n);
-	b->n += n;
+	if (b->n > 0 && span_is(b->service, service))
+		batch_append(b, span_of(","));
+	else
+		resource_begin(b, e, service);
+	batch_append(b, (struct span){ text, n });
 	b->spans += spans;
 	if (call || sending.n > 0)
 		return; /* goes on when that has ended */
 	if (!timer.timer_set)
 		plan(m, FLUSH_MS, false);
-	else if (b->n >= FULL_BYTES && b->n - n < FULL_BYTES)
+	else if (b->n >= FULL_BYTES && !was_full)
 		plan(m, 1, false);
 }
 

@@ -13,7 +13,8 @@ bool spans_configure(ngx_conf_t *cf, struct apim *m);
 const struct trace_settings *spans_settings(const struct apim *m); /* NULL if tracing is off */
 void spans_stop(struct apim *m);
 
-/* Queues the JSON of one or two spans, separated by a comma. */
-void spans_add(struct apim *m, const char *text, size_t n, unsigned int spans);
+/* Queues the JSON of one or two spans, separated by a comma. Their service.name is the member, or
+ * the configured one if that is NULL. */
+void spans_add(struct apim *m, const char *member, const char *text, size_t n, unsigned int spans);
 
 #endif

@@ -287,6 +287,7 @@ static void add_verdict(struct out *o, const struct ctx *ctx)
 {
 	const struct verdict *v = &ctx->verdict;
 
+	add_text(o, "apim.member", span_of(ctx->apim->member->name));
 	if (v->api) {
 		add_text(o, "apim.api.name", span_of(v->api->title));
 		add_text(o, "apim.api.version", span_of(v->api->version));
@@ -399,7 +400,7 @@ static void tell(ngx_http_request_t *r, struct apim *m, const struct ctx *ctx, n
 		add_client_span(&o, r, ctx);
 		spans++;
 	}
-	spans_add(m->root, text, (size_t)(o.at - text), spans);
+	spans_add(m->root, m->member->name, text, (size_t)(o.at - text), spans);
 }
 
 void trace_end(ngx_http_request_t *r, struct apim *m, const struct ctx *ctx, ngx_uint_t status)

@@ -8,14 +8,20 @@
 #include "gateway/core/telemetry/usage.h"
 #include "gateway/nginx/telemetry/flush.h"
 
+/* The requests of a member that could not be sent. Its next record reports them. */
+struct loss {
+	struct loss *next;
+	uint32_t n;
+	char member[];
+};
+
 static void usage_flush(void);
 
+static struct loss *losses;
 static int sock = -1;
 static struct sockaddr_un to;
 static char waiting[USAGE_MAX_DATAGRAM];
-static size_t n_waiting;   /* bytes; 0: nothing */
-static uint32_t n_records; /* of them, and */
-static uint32_t n_lost;	   /* those before that were not sent */
+static size_t n_waiting; /* bytes; 0: nothing */
 static struct flush later = { .write = usage_flush, .period_ms = 1000 };
 
 const struct usage_counts *usage_counts_of(const struct apim *m)
@@ -59,17 +65,62 @@ bool usage_configure(ngx_conf_t *cf, struct apim *m)
 	return true;
 }
 
+/* Returns the link to the member's loss, or the link at the end of the list. */
+static struct loss **loss_find(struct span member)
+{
+	struct loss **link = &losses;
+
+	while (*link && !span_is(member, (*link)->member))
+		link = &(*link)->next;
+	return link;
+}
+
+static void loss_add(struct span member, uint32_t n)
+{
+	struct loss **link = loss_find(member);
+
+	if (!*link) {
+		*link = calloc(1, sizeof(**link) + member.n + 1);
+		if (!*link)
+			abort();
+		memcpy((*link)->member, member.at, member.n);
+	}
+	(*link)->n += n;
+}
+
+static uint32_t loss_take(struct span member)
+{
+	struct loss **link = loss_find(member);
+	struct loss *loss = *link;
+	uint32_t n;
+
+	if (!loss)
+		return 0;
+	n = loss->n;
+	*link = loss->next;
+	free(loss);
+	return n;
+}
+
+static void waiting_lose(void)
+{
+	struct usage_reader reader;
+	struct usage u;
+
+	if (!usage_read(&reader, waiting, n_waiting))
+		return;
+	while (usage_next(&reader, &u))
+		loss_add(u.member, 1 + u.lost);
+}
+
 static void usage_flush(void)
 {
 	if (n_waiting == 0)
 		return;
 	if (sendto(sock, waiting, n_waiting, MSG_DONTWAIT | MSG_NOSIGNAL,
-		    (const struct sockaddr *)&to, sizeof(to)) == (ssize_t)n_waiting)
-		n_lost = 0;
-	else
-		n_lost += n_records;
+		    (const struct sockaddr *)&to, sizeof(to)) != (ssize_t)n_waiting)
+		waiting_lose();
 	n_waiting = 0;
-	n_records = 0;
 }
 
 void usage_stop(struct apim *m UNUSED)
@@ -77,17 +128,18 @@ void usage_stop(struct apim *m UNUSED)
 	usage_flush();
 }
 
-static size_t write_record(const struct usage *u)
+static size_t write_record(struct usage *u)
 {
 	size_t n;
 
 	if (n_waiting == 0)
-		n_waiting = usage_begin(n_lost, waiting);
+		n_waiting = usage_begin(waiting);
 	n = usage_write(u, waiting, n_waiting);
 	if (n > n_waiting)
 		return n;
 	usage_flush();
-	n_waiting = usage_begin(n_lost, waiting);
+	u->lost += loss_take(u->member);
+	n_waiting = usage_begin(waiting);
 	return usage_write(u, waiting, n_waiting);
 }
 
@@ -111,6 +163,8 @@ void usage_tell(ngx_http_request_t *r, struct apim *m, const struct ctx *ctx, ng
 
 	if (!usage_counts_of(m) || !v->api)
 		return;
+	u.member = span_of(m->member->name);
+	u.lost = loss_take(u.member);
 	u.api = span_of(v->api->title);
 	u.plan = span_of(v->plan);
 	u.version = span_of(v->api->version);
@@ -122,6 +176,5 @@ void usage_tell(ngx_http_request_t *r, struct apim *m, const struct ctx *ctx, ng
 		u.request_id = ctx->id;
 	u.backend_ms = (uint32_t)ngx_min(request_upstream_ms(r), UINT32_MAX);
 	n_waiting = write_record(&u);
-	n_records++;
 	flush_later(&later);
 }

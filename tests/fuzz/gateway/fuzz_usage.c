@@ -21,7 +21,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
 
 	if (n > USAGE_MAX_DATAGRAM || !usage_read(&r, (const char *)data, n))
 		return 0;
-	written = usage_begin(r.lost, again);
+	written = usage_begin(again);
 	while (usage_next(&r, &u)) {
 		for (size_t i = 0; i < USAGE_TEXTS; i++)
 			if (!is_within(usage_text(&u, i), data, n))

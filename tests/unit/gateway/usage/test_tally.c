@@ -152,11 +152,30 @@ static void losses_alone_are_told(void **state UNUSED)
 {
 	struct vec events;
 
-	tally_lose(t, 3, NOON_MS);
+	tally_lose(t, span(""), 3, NOON_MS);
 	events = told(MAX_BYTES);
 	assert_int_equal(events.n, 1);
 	assert_int_equal(json_get_int(data_of(&events, 0), "lost", 0), 3);
 	assert_int_equal(json_len(json_get(data_of(&events, 0), "usage")), 0);
+}
+
+static void each_member_gets_its_own_lines_and_losses(void **state UNUSED)
+{
+	static const char *const members[] = { "orders", "twin", "twin" };
+	struct vec events;
+
+	for (size_t i = 0; i < ARRAY_LEN(members); i++)
+		tally_add(t, &(struct usage){ .member = span(members[i]) }, NOON_MS);
+	tally_lose(t, span("twin"), 5, NOON_MS);
+	events = told(MAX_BYTES);
+	assert_int_equal(events.n, 2);
+	for (size_t i = 0; i < 2; i++) {
+		const struct tally_event *e = events.at[i];
+
+		assert_string_equal(e->member, members[i]);
+		assert_int_equal(e->requests, i + 1);
+		assert_int_equal(json_get_int(data_of(&events, i), "lost", -1), 5 * i);
+	}
 }
 
 static void hostile_names_are_text(void **state UNUSED)
@@ -183,7 +202,7 @@ static void calls_are_reported_for_the_day_on_which_they_began(void **state UNUS
 	const int64_t december_s = 1796083200;
 	struct vec events = { 0 };
 
-	tally_lose(t, 7, (december_s - 2) * 1000);
+	tally_lose(t, span(""), 7, (december_s - 2) * 1000);
 	for (size_t i = 0; i < ARRAY_LEN(offsets_s); i++)
 		tally_add(t, &(struct usage){ .began_s = (uint32_t)(december_s + offsets_s[i]) },
 			(december_s + 4) * 1000);
@@ -210,6 +229,7 @@ int main(void)
 		WITH_A_TALLY(what_needs_more_lines_than_there_are_is_counted_as_lost),
 		WITH_A_TALLY(many_clients_leave_room_for_the_portals_callers),
 		WITH_A_TALLY(losses_alone_are_told),
+		WITH_A_TALLY(each_member_gets_its_own_lines_and_losses),
 		WITH_A_TALLY(hostile_names_are_text),
 		cmocka_unit_test_setup_teardown(
 			calls_are_reported_for_the_day_on_which_they_began, set_up, tear_down),

@@ -30,14 +30,17 @@ static void is_text(struct span s, const char *text)
 static void what_was_written_is_read(void **state UNUSED)
 {
 	struct usage first = an_answer("list", 200), second = an_answer("", 401), got;
-	size_t n = usage_begin(3, datagram);
+	size_t n = usage_begin(datagram);
 	struct usage_reader r;
 
+	first.member = span("orders");
+	first.lost = 3;
 	n = usage_write(&first, datagram, n);
 	n = usage_write(&second, datagram, n);
 	assert_true(usage_read(&r, datagram, n));
-	assert_int_equal(r.lost, 3);
 	assert_true(usage_next(&r, &got));
+	assert_int_equal(got.lost, 3);
+	is_text(got.member, "orders");
 	is_text(got.api, "Store");
 	is_text(got.version, "v1");
 	is_text(got.operation, "list");
@@ -62,7 +65,7 @@ static void a_long_text_is_cut_between_two_characters(void **state UNUSED)
 	memset(name, 'x', sizeof(name));
 	memcpy(name + USAGE_MAX_TEXT - 1, "\xc3\xa9", 2);
 	u.application = (struct span){ name, sizeof(name) };
-	n = usage_write(&u, datagram, usage_begin(0, datagram));
+	n = usage_write(&u, datagram, usage_begin(datagram));
 	assert_true(usage_read(&r, datagram, n));
 	assert_true(usage_next(&r, &got));
 	assert_int_equal(got.application.n, USAGE_MAX_TEXT - 1);
@@ -71,7 +74,7 @@ static void a_long_text_is_cut_between_two_characters(void **state UNUSED)
 static void what_does_not_fit_is_not_written(void **state UNUSED)
 {
 	struct usage u = an_answer("list", 200), got;
-	size_t n = usage_begin(0, datagram), next, written = 0, seen = 0;
+	size_t n = usage_begin(datagram), next, written = 0, seen = 0;
 	struct usage_reader r;
 
 	while ((next = usage_write(&u, datagram, n)) > n) {
@@ -79,7 +82,7 @@ static void what_does_not_fit_is_not_written(void **state UNUSED)
 		written++;
 	}
 	assert_true(n <= USAGE_MAX_DATAGRAM);
-	assert_true(written > 300);
+	assert_true(written > 290);
 	assert_true(usage_read(&r, datagram, n));
 	while (usage_next(&r, &got))
 		seen++;
@@ -89,12 +92,12 @@ static void what_does_not_fit_is_not_written(void **state UNUSED)
 static void what_is_no_datagram_of_ours_is_refused(void **state UNUSED)
 {
 	struct usage u = an_answer("list", 200), got;
-	size_t n = usage_write(&u, datagram, usage_begin(0, datagram));
+	size_t n = usage_write(&u, datagram, usage_begin(datagram));
 	struct usage_reader r;
 
 	assert_false(usage_read(&r, "", 0));
 	assert_false(usage_read(&r, "12345678", 8));
-	for (size_t less = n - 1; less >= usage_begin(0, datagram); less--) {
+	for (size_t less = n - 1; less >= usage_begin(datagram); less--) {
 		assert_true(usage_read(&r, datagram, less));
 		assert_false(usage_next(&r, &got));
 	}
