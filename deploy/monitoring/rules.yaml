@@ -4,48 +4,50 @@ groups:
     rules:
       - alert: ApiErrors
         expr: |
-          sum by (namespace, gateway) (rate(gateway_requests_total{status="5xx"}[5m]))
-            / sum by (namespace, gateway) (rate(gateway_requests_total[5m])) > 0.05
+          sum by (namespace, gateway, member) (rate(gateway_requests_total{status="5xx"}[5m]))
+            / sum by (namespace, gateway, member) (rate(gateway_requests_total[5m])) > 0.05
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: API {{ $labels.namespace }}/{{ $labels.gateway }} fails more than 5% of its calls.
+          summary: API {{ $labels.namespace }}/{{ or $labels.member $labels.gateway }} fails more than 5% of its calls.
           description: Read the keys fault and upstream_ms in kubectl logs -n {{ $labels.namespace }} -l app={{ $labels.gateway }}.
       - alert: ApiSlow
         expr: |
-          histogram_quantile(0.95, sum by (namespace, gateway, le) (rate(gateway_request_duration_seconds_bucket[5m]))) > 1
+          histogram_quantile(0.95, sum by (namespace, gateway, member, le) (rate(gateway_request_duration_seconds_bucket[5m]))) > 1
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: API {{ $labels.namespace }}/{{ $labels.gateway }} takes more than a second for 5% of its calls.
+          summary: API {{ $labels.namespace }}/{{ or $labels.member $labels.gateway }} takes more than a second for 5% of its calls.
           description: Compare ms with upstream_ms in kubectl logs -n {{ $labels.namespace }} -l app={{ $labels.gateway }}. If they are close, the backend is slow.
       - alert: ApiRefusesCalls
         expr: |
-          sum by (namespace, gateway) (rate(gateway_requests_total{status="4xx"}[5m]))
-            / sum by (namespace, gateway) (rate(gateway_requests_total[5m])) > 0.5
-          and sum by (namespace, gateway) (rate(gateway_requests_total[5m])) > 0.1
+          sum by (namespace, gateway, member) (rate(gateway_requests_total{status="4xx"}[5m]))
+            / sum by (namespace, gateway, member) (rate(gateway_requests_total[5m])) > 0.5
+          and sum by (namespace, gateway, member) (rate(gateway_requests_total[5m])) > 0.1
+          # A shared gateway's series without a member count the calls that match no API.
+          unless count by (namespace, gateway) (gateway_member_info)
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: API {{ $labels.namespace }}/{{ $labels.gateway }} refuses more than half of its calls.
+          summary: API {{ $labels.namespace }}/{{ or $labels.member $labels.gateway }} refuses more than half of its calls.
           description: Read the key reason in kubectl logs -n {{ $labels.namespace }} -l app={{ $labels.gateway }}.
       - alert: ApiBackendDown
         expr: |
-          sum by (namespace, gateway) (rate(gateway_upstream_errors_total[5m]))
-            / sum by (namespace, gateway) (rate(gateway_requests_total[5m])) > 0.5
+          sum by (namespace, gateway, member) (rate(gateway_upstream_errors_total[5m]))
+            / sum by (namespace, gateway, member) (rate(gateway_requests_total[5m])) > 0.5
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: API {{ $labels.namespace }}/{{ $labels.gateway }} gets no response from its backend.
-          description: Check the backend's pods, and condition BackendsReady in kubectl describe api -n {{ $labels.namespace }} {{ $labels.gateway }}.
+          summary: API {{ $labels.namespace }}/{{ or $labels.member $labels.gateway }} gets no response from its backend.
+          description: Check the backend's pods, and condition BackendsReady in kubectl describe api -n {{ $labels.namespace }} {{ or $labels.member $labels.gateway }}.
       - alert: ApiOneBackendDown
         expr: |
-          sum by (namespace, gateway, backend) (rate(gateway_backend_requests_total{status="error"}[5m]))
-            / sum by (namespace, gateway, backend) (rate(gateway_backend_requests_total[5m])) > 0.9
+          sum by (namespace, gateway, member, backend) (rate(gateway_backend_requests_total{status="error"}[5m]))
+            / sum by (namespace, gateway, member, backend) (rate(gateway_backend_requests_total[5m])) > 0.9
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: API {{ $labels.namespace }}/{{ $labels.gateway }} gets no response from {{ $labels.backend }}.
+          summary: API {{ $labels.namespace }}/{{ or $labels.member $labels.gateway }} gets no response from {{ $labels.backend }}.
           description: Mend that backend, or give it weight 0 in spec.backends.
       - alert: ApiOverloaded
         expr: sum by (namespace, gateway) (rate(gateway_shed_total{action=~"refused|ended"}[5m])) > 0
@@ -56,19 +58,19 @@ groups:
           description: Find the reason overloaded in kubectl logs -n {{ $labels.namespace }} -l app={{ $labels.gateway }}. Repair that operation's backend if it hangs, or raise the replicas or the memory limit.
       - alert: ApiQuotaStoreFull
         expr: |
-          max by (namespace, gateway) (gateway_quota_store_full) == 1
+          max by (namespace, gateway, member) (gateway_quota_store_full) == 1
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: The bus has no room for some quota counts of API {{ $labels.namespace }}/{{ $labels.gateway }}. They end with its pods.
+          summary: The bus has no room for some quota counts of API {{ $labels.namespace }}/{{ or $labels.member $labels.gateway }}. They end with its pods.
           description: The lines of gateway-quotas in kubectl logs -n {{ $labels.namespace }} -l app={{ $labels.gateway }} name the limit.
       - alert: ApiQuotaStoreDown
         expr: |
-          min by (namespace, gateway) (gateway_quota_store_up unless gateway_quota_store_full == 1) == 0
+          min by (namespace, gateway, member) (gateway_quota_store_up unless gateway_quota_store_full == 1) == 0
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: API {{ $labels.namespace }}/{{ $labels.gateway }} cannot store its quota counts. They end with its pods.
+          summary: API {{ $labels.namespace }}/{{ or $labels.member $labels.gateway }} cannot store its quota counts. They end with its pods.
           description: The lines of gateway-quotas in kubectl logs -n {{ $labels.namespace }} -l app={{ $labels.gateway }} name the cause.
   - name: apim-operator
     rules:

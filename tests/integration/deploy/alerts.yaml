@@ -45,6 +45,28 @@ tests:
           - {labels: '{alertname="ApiOverloaded", gateway="full"}', value: 1}
           - {labels: '{alertname="ApiQuotaStoreFull", gateway="crowded"}', value: 1}
           - {labels: '{alertname="ApiQuotaStoreDown", gateway="cut-off"}', value: 1}
+  - name: a busy member hides no fault of another, and unknown paths belong to no member
+    interval: 1m
+    input_series:
+      - {series: 'gateway_member_info{namespace="shop", gateway="all", member="busy"}', values: 1x30}
+      - {series: 'gateway_requests_total{namespace="shop", gateway="all", member="busy", status="2xx"}', values: 0+60000x30}
+      - {series: 'gateway_requests_total{namespace="shop", gateway="all", member="failing", status="5xx"}', values: 0+60x30}
+      - {series: 'gateway_requests_total{namespace="shop", gateway="all", member="refusing", status="4xx"}', values: 0+60x30}
+      - {series: 'gateway_requests_total{namespace="shop", gateway="all", status="4xx"}', values: 0+60x30}
+    promql_expr_test:
+      - expr: count by (alertname, member) (ALERTS{alertstate="firing", gateway="all"})
+        eval_time: 25m
+        exp_samples:
+          - {labels: '{alertname="ApiErrors", member="failing"}', value: 1}
+          - {labels: '{alertname="ApiRefusesCalls", member="refusing"}', value: 1}
+    alert_rule_test:
+      - alertname: ApiErrors
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: shop, gateway: all, member: failing}
+            exp_annotations:
+              summary: API shop/failing fails more than 5% of its calls.
+              description: Read the keys fault and upstream_ms in kubectl logs -n shop -l app=all.
   - name: a healthy operator has no alert, also after a burst
     interval: 1m
     input_series:
