@@ -168,6 +168,20 @@ static void only_changed_quotas_are_written(void **state UNUSED)
 	assert_int_equal(bus.written, 1);
 }
 
+static void the_counters_of_another_log_are_not_written(void **state UNUSED)
+{
+	struct window_use u = use_of(&daily, 1);
+	struct pod *p = pod_start();
+
+	u.log_id = WINDOW_MAX_LOG_ID;
+	assert_int_equal(window_take(p->table, NULL, &u, 1, bus.now_s), 1);
+	pod_call(p, &daily, 2, 1);
+	pod_sync(p);
+	p = pod_start();
+	assert_int_equal(pod_call(p, &daily, 1, 0), 1000);
+	assert_int_equal(pod_call(p, &daily, 2, 0), 999);
+}
+
 static void bytes_are_stored(void **state UNUSED)
 {
 	const struct window_use u = use_of(&daily, 1);
@@ -245,6 +259,7 @@ int main(void)
 		ON_A_BUS(one_pass_stores_all_calls_after_a_pass_that_failed),
 		ON_A_BUS(idle_counters_outlast_the_batches_of_a_busy_one),
 		ON_A_BUS(only_changed_quotas_are_written),
+		ON_A_BUS(the_counters_of_another_log_are_not_written),
 		ON_A_BUS(bytes_are_stored),
 		ON_A_BUS(a_window_of_several_units_begins_with_the_first_call_of_any_pod),
 		ON_A_BUS(a_stored_batch_is_read_and_malformed_ones_are_skipped),
