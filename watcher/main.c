@@ -4,6 +4,7 @@
  * publishes  ResourceChanged  cr.ratelimiting.>
  * publishes  ResourceChanged  cr.targetendpoint.>
  * publishes  ResourceChanged  cr.api.>
+ * publishes  ResourceChanged  cr.sharedgateway.>
  * publishes  ResourceChanged  job.>
  */
 #include "watcher/watch.h"

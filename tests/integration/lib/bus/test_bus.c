@@ -573,6 +573,24 @@ static void backlog_counts_what_waits_and_what_is_in_hand(void **state)
 	assert_int_equal(in_flight, 1);
 }
 
+static void a_released_consumer_gets_shared_gateways_and_loses_no_message(void **state)
+{
+	MEMORY(a);
+	BUS(b, "api-svc");
+	struct err err;
+
+	assert_non_null(asks_api(*state, a, "$JS.API.CONSUMER.DELETE.WORK.api-svc", NULL));
+	assert_non_null(asks_api(*state, a, "$JS.API.CONSUMER.CREATE.WORK.api-svc",
+		"{\"stream_name\":\"WORK\",\"config\":{\"name\":\"api-svc\",\"durable_name\":\"api-svc\","
+		"\"ack_policy\":\"explicit\",\"filter_subjects\":[\"cr.api.>\",\"build.result.>\"]}}"));
+	publishes(*state, "cr.api.shop.store", "before", NULL);
+	if (!bus_ensure_topology(*state, 1, &err))
+		fail_msg("%s", err.msg);
+	publishes(*state, "cr.sharedgateway.shop.common", "after", NULL);
+	acks(b, expect(b, a, "before"));
+	acks(b, expect(b, a, "after"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -610,6 +628,7 @@ int main(void)
 		ON_A_SERVER(a_cloud_event_carries_its_attributes_in_headers),
 		ON_A_SERVER(replicas_share_the_messages),
 		ON_A_SERVER(backlog_counts_what_waits_and_what_is_in_hand),
+		ON_A_SERVER(a_released_consumer_gets_shared_gateways_and_loses_no_message),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -30,7 +30,7 @@ static void consumers_have_the_filters_of_the_releases(void **state UNUSED)
 		{ "security-svc", "cr.security.>" },
 		{ "ratelimit-svc", "cr.ratelimiting.>" },
 		{ "endpoint-svc", "cr.targetendpoint.>" },
-		{ "api-svc", "cr.api.> build.result.>" },
+		{ "api-svc", "cr.api.> cr.sharedgateway.> build.result.>" },
 		{ "builder-svc", "build.request.> job.>" },
 	};
 	AUTO(arena_auto) struct arena *a = arena_new();
