@@ -19,7 +19,7 @@ BEGIN {
 	may["lib/svc"] = "lib/"
 	may["security-svc"] = may["ratelimit-svc"] = may["endpoint-svc"] = "lib/"
 	may["builder-svc"] = "lib/ compiler"
-	may["api-svc"] = "lib/ compiler gateway/core/auth/backend_jwt.h gateway/core/contract/ gateway/core/http/source_ranges.h gateway/core/limit/period.h gateway/core/mcp/tool.h gateway/core/replica/share.h"
+	may["api-svc"] = "lib/ compiler gateway/core/auth/backend_jwt.h gateway/core/contract/ gateway/core/http/members.h gateway/core/http/source_ranges.h gateway/core/limit/period.h gateway/core/mcp/tool.h gateway/core/replica/share.h"
 	may["watcher"] = may["bus-access"] = "lib/"
 	may["portal/server"] = "lib/ portal/ gateway/core/contract/"
 	may["portal/web"] = "lib/base lib/json"

@@ -46,9 +46,11 @@ static bool child_is_recorded(const struct inputs *in, enum kind kind)
 	return world_child(in->world, kind, child_ref(in, kind).name, &c);
 }
 
+/* Shared pods have a wildcard, so that their certificate needs no change when a member joins, and
+ * the member's BackendTLSPolicy needs none when it moves. */
 static const char *server_name(const struct inputs *in)
 {
-	return arena_printf(in->arena, "%s.%s.svc", in->name, in->ns);
+	return arena_printf(in->arena, "%s.%s.svc", in->is_shared_gateway ? "*" : in->name, in->ns);
 }
 
 static bool tls_is_wanted(const struct inputs *in)
@@ -57,11 +59,14 @@ static bool tls_is_wanted(const struct inputs *in)
 	       str_eq(in->conf.http_route.port, "https");
 }
 
-/* Returns whether the pods need their certificate. They keep it until the HTTPRoute has changed or
- * is deleted. */
-static bool certificate_is_needed(const struct inputs *in)
+bool backend_tls_is_replaced(const struct inputs *in)
 {
-	return tls_is_wanted(in) || httproute_live_calls_https(in);
+	if (tls_is_wanted(in))
+		return false;
+	vec_foreach (const struct conf_mount *, m, &in->conf.mounts)
+		if (!m->kaniko && m->path && str_starts(m->path, "/etc/gateway/tls"))
+			return true;
+	return in->api.tls_secret || api_sets_variable(&in->api, "GATEWAY_TLS_DIR");
 }
 
 static const struct object *installation_secret(const struct inputs *in)
@@ -85,6 +90,19 @@ static bool authority_get(const struct inputs *in, struct authority *ret)
 	return true;
 }
 
+/* Returns whether the pods need their certificate. An API's pods keep it until the HTTPRoute has
+ * changed or is deleted. Shared pods get it in advance, so that a member's first HTTPRoute does not
+ * restart them. */
+static bool certificate_is_needed(const struct inputs *in)
+{
+	struct authority ca;
+
+	if (tls_is_wanted(in) || httproute_live_calls_https(in))
+		return true;
+	return in->is_shared_gateway && in->conf.deploy && !backend_tls_is_replaced(in) &&
+	       (authority_get(in, &ca) || child_is_recorded(in, KIND_SECRET));
+}
+
 void backend_tls_read(struct inputs *in)
 {
 	struct authority ca;
@@ -105,11 +123,14 @@ void backend_tls_read(struct inputs *in)
 
 void backend_tls_need(const struct inputs *in, struct needs *n)
 {
-	if (!certificate_is_needed(in))
+	if (!certificate_is_needed(in) && !in->is_shared_gateway)
 		return;
 	need_input(n, KIND_SECRET, in->world->system_ns, SECURITY_KEYS_SECRET);
 	need_child(n, KIND_SECRET, in->ns, child_ref(in, KIND_SECRET).name);
-	need_child(n, KIND_BACKEND_TLS_POLICY, in->ns, child_ref(in, KIND_BACKEND_TLS_POLICY).name);
+	/* Only a policy that was read is written. A SharedGateway leaves that to its members. */
+	if (!in->is_shared_gateway)
+		need_child(n, KIND_BACKEND_TLS_POLICY, in->ns,
+			child_ref(in, KIND_BACKEND_TLS_POLICY).name);
 }
 
 void backend_tls_fill(const struct inputs *in, struct pod *pod)

@@ -4,6 +4,8 @@
  *   ConfigMap <api>.mgw-ca        the certificate of the installation's authority
  *   BackendTLSPolicy <api>.mgw    makes the Gateway verify the pods with that authority
  *
+ * A SharedGateway has the first two, for *.<namespace>.svc.
+ *
  * The authority's key is derived from the Secret apim-api-keys (ADR 91).
  */
 #ifndef API_SVC_EXPOSE_BACKEND_TLS_H
@@ -24,6 +26,9 @@ void backend_tls_fill(const struct inputs *in, struct pod *pod);
 
 /* Renews the certificate even while the API is invalid, because its pods keep running. */
 void backend_tls_apply(struct plan *p, const struct inputs *in, bool rolled_out);
+
+/* Returns whether the pods present a user's certificate instead of the authority's. */
+bool backend_tls_is_replaced(const struct inputs *in);
 
 /* Returns whether the HTTPRoute needs a BackendTLSPolicy, but the cluster lacks that CRD. */
 bool backend_tls_is_unserved(const struct inputs *in);

@@ -1,8 +1,10 @@
 #include "api-svc/expose/expose.h"
 
 #include "api-svc/expose/claims.h"
+#include "api-svc/expose/member_routes.h"
 #include "api-svc/expose/route_kinds.h"
 #include "api-svc/expose/routes.h"
+#include "api-svc/expose/serving_pods.h"
 #include "api-svc/inputs/inputs.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -29,9 +31,18 @@ static const struct json *child_route_get(const struct inputs *in, const struct 
 	return ref.kind == KIND_NONE ? NULL : world_get(in->world, ref.kind, ref.ns, ref.name);
 }
 
+/* `gateway` is the SharedGateway to which the route leads, or NULL for the API's own pods. */
+static struct check allowed_check(
+	const struct inputs *in, const char *gateway, const struct route *r)
+{
+	const struct check c = claims_allowed_check(in, r);
+
+	return c.type ? c : member_route_check(in, gateway, r);
+}
+
 static bool is_allowed(const struct inputs *in, const struct route *r)
 {
-	return !claims_allowed_check(in, r).type;
+	return !allowed_check(in, in->api.shared_gateway, r).type;
 }
 
 /* ---- needs ---- */
@@ -56,6 +67,7 @@ void expose_need(const struct inputs *in, struct needs *n)
 		if (ref.kind != KIND_NONE)
 			need_child(n, ref.kind, ref.ns, ref.name);
 	}
+	serving_pods_need(in, n);
 	if (conf_is_read(in))
 		routes_wanted(in, &wanted);
 	vec_foreach (const struct route *, r, &wanted) {
@@ -178,6 +190,8 @@ void expose_apply(struct plan *p, const struct inputs *in, bool rolled_out)
 {
 	struct vec wanted = { 0 };
 
+	if (!member_routes_are_admitted(in))
+		return;
 	routes_wanted(in, &wanted);
 	vec_foreach (const struct route *, r, &wanted) {
 		const struct route served = rolled_out ? *r : with_former_paths(in, r);
@@ -203,7 +217,7 @@ static struct check refusal_check(const struct route *r, const struct inputs *in
 {
 	const struct route_kind *k = route_kind_find(r->kind);
 	const struct check unserved = k->served_check(in, r);
-	const struct check allowed = claims_allowed_check(in, r);
+	const struct check allowed = allowed_check(in, in->api.shared_gateway, r);
 	const struct check conflict = claims_conflict_check(in, r);
 
 	if (unserved.type)
@@ -244,7 +258,8 @@ static bool is_applied(const struct plan *p)
 		p, (struct ref){ KIND_SERVICE, p->world->root_ref.ns, p->world->root_ref.name });
 }
 
-/* A refused API keeps its gateway, but no host that the administrator has taken from it. */
+/* A refused API keeps its gateway, but no host that the administrator has taken from it, and no
+ * path of another member. */
 static struct check withdraw_forbidden(struct plan *p, const struct inputs *in)
 {
 	struct check found = CHECK_NONE;
@@ -256,11 +271,11 @@ static struct check withdraw_forbidden(struct plan *p, const struct inputs *in)
 		if (!live)
 			continue;
 		r = routes_read(p->arena, live);
-		if (is_allowed(in, &r))
+		if (!allowed_check(in, in->gateways.routed, &r).type)
 			continue;
 		plan_delete(p, ref_of(live), meta_uid(live));
 		json_set_str(p->arena, p->status, "endpoint", "<pending>");
-		found = claims_allowed_check(in, &r);
+		found = allowed_check(in, in->gateways.routed, &r);
 	}
 	return found;
 }
@@ -278,13 +293,17 @@ static const char *route_endpoint(const struct inputs *in, const struct route *r
 /* The first route that is not ok is the result. */
 struct check expose_check(struct plan *p, const struct inputs *in)
 {
-	struct check c = is_applied(p) ? CHECK_NONE : withdraw_forbidden(p, in);
+	const bool is_current = is_applied(p) && member_routes_are_admitted(in);
+	struct check c = is_current ? CHECK_NONE : withdraw_forbidden(p, in);
 	struct vec wanted = { 0 };
 
 	if (c.type || !routes_are_wanted(in))
 		return c;
 	routes_wanted(in, &wanted);
-	if (!is_applied(p) || wanted.n == 0)
+	/* Pods may serve a base path just before the SharedGateway's status lists it. */
+	if (!is_current && is_applied(p) && plan_check_get(p, COND_PROGRAMMED)->state == CHECK_OK)
+		plan_revisit(p, 1);
+	if (!is_current || wanted.n == 0)
 		return stored_check(p);
 	vec_foreach (const struct route *, r, &wanted) {
 		c = route_check(r, in);

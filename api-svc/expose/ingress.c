@@ -57,6 +57,24 @@ const char *ingress_common_host(const struct inputs *in)
 	return in->conf.ingress.host;
 }
 
+static struct json *path_make(const struct inputs *in, const char *path, const char *type)
+{
+	return json_format(in->arena,
+		"{'path':%s,'pathType':%s,'backend':{'service':{'name':%s,'port':{'name':%s}}}}",
+		path, type, in->name, ingress_calls_https(in) ? "https" : "http");
+}
+
+/* Some controllers compare prefixes by character, so "/store" also matches "/storefront". That path
+ * may belong to another member, so a member's base path is matched exactly and with a slash. */
+static void paths_add(const struct inputs *in, const char *path, struct json *list)
+{
+	if (in->api.shared_gateway && !str_ends(path, "/")) {
+		json_add(list, path_make(in, path, "Exact"));
+		path = arena_printf(in->arena, "%s/", path);
+	}
+	json_add(list, path_make(in, path, "Prefix"));
+}
+
 struct route ingress_make(const struct inputs *in, const char *const *paths, size_t n)
 {
 	struct arena *a = in->arena;
@@ -68,10 +86,7 @@ struct route ingress_make(const struct inputs *in, const char *const *paths, siz
 	struct json *body;
 
 	for (size_t i = 0; i < n; i++)
-		json_add(list,
-			json_format(a,
-				"{'path':%s,'pathType':'Prefix','backend':{'service':{'name':%s,'port':{'name':%s}}}}",
-				paths[i], in->name, port));
+		paths_add(in, paths[i], list);
 	body = json_format(a,
 		"{'apiVersion':'networking.k8s.io/v1','kind':'Ingress',"
 		"'metadata':{'name':%s,'labels':{'app':%s},'annotations':%j},"

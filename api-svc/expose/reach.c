@@ -2,6 +2,7 @@
 
 #include "api-svc/expose/route_kinds.h"
 #include "api-svc/expose/routes.h"
+#include "api-svc/expose/serving_pods.h"
 #include "api-svc/inputs/inputs.h"
 #include "gateway/core/contract/contract.h"
 #include "lib/api/limit/policies.h"
@@ -38,10 +39,12 @@ static void document_check(struct inputs *in, enum kind kind, const struct contr
 
 static bool proxy_is_trusted(const struct inputs *in)
 {
-	vec_foreach (const struct api_env *, e, &in->api.env)
+	const struct inputs *pods = serving_pods(in);
+
+	vec_foreach (const struct api_env *, e, &pods->api.env)
 		if (str_eq(e->name, PROXIES_VARIABLE))
 			return !str_eq(e->value, "0");
-	return routes_trusted_proxies(in) > 0;
+	return routes_trusted_proxies(pods) > 0;
 }
 
 /* Warns of rate limits that depend on the client's address. Unless the gateway trusts the proxy,
@@ -67,9 +70,10 @@ static void limits_check(struct inputs *in, enum kind kind)
  */
 static const char *client_address_warning(const struct inputs *in, enum kind kind)
 {
-	const bool has_load_balancer = in->conf.mode == OPERATOR_DEFAULT;
+	const struct inputs *pods = serving_pods(in);
+	const bool has_load_balancer = pods->conf.mode == OPERATOR_DEFAULT;
 	const bool uses_default_proxies =
-		in->conf.trusted_proxies < 0 && !api_sets_variable(&in->api, PROXIES_VARIABLE);
+		in->conf.trusted_proxies < 0 && !api_sets_variable(&pods->api, PROXIES_VARIABLE);
 
 	if (kind != KIND_NONE && !route_kind_find(kind)->ends_tls(in))
 		return arena_printf(in->arena,
@@ -79,9 +83,11 @@ static const char *client_address_warning(const struct inputs *in, enum kind kin
 					     : "the gateway sees the proxy's address");
 	if (proxy_is_trusted(in) &&
 		(has_load_balancer || (kind == KIND_NONE && uses_default_proxies)))
-		return "callers reach the gateway's Service without a proxy, and can forge their address in "
-		       "X-Forwarded-For; set " PROXIES_VARIABLE
-		       " to 0 in spec.environmentVariables";
+		return arena_printf(in->arena,
+			"callers reach the gateway's Service without a proxy, and can forge their address in "
+			"X-Forwarded-For; set " PROXIES_VARIABLE
+			" to 0 in spec.environmentVariables%s",
+			pods == in ? "" : " of the SharedGateway");
 	if (!proxy_is_trusted(in) && kind != KIND_NONE)
 		return arena_printf(in->arena,
 			"the gateway sees the proxy's address for calls through the %s; ask the operator's "

@@ -13,6 +13,8 @@
 
 bool routes_are_wanted(const struct inputs *in)
 {
+	if (in->is_shared_gateway)
+		return false;
 	for (const struct route_kind *k = route_kinds; k->kind != KIND_NONE; k++)
 		if (k->is_wanted(in))
 			return true;
@@ -23,6 +25,8 @@ bool routes_are_handed_over(const struct inputs *in)
 {
 	struct child recorded;
 
+	if (in->is_shared_gateway)
+		return false;
 	return httproute_is_wanted(in) ||
 	       world_child(in->world, KIND_HTTP_ROUTE, in->name, &recorded);
 }

@@ -70,6 +70,8 @@ struct inputs {
 	struct gateways gateways;
 	struct findings findings; /* of the API's own fields */
 	struct conf conf;
+	enum operator_mode configured_mode; /* conf.mode, before spec.httpRoute overrides it */
+
 	struct findings conf_findings; /* of the operator's configuration; never fatal */
 	struct findings own_findings;  /* of the namespace's own mgw-deployment-configs */
 	struct vec api_policies;       /* struct selected_policy *, by name */

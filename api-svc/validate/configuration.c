@@ -130,6 +130,7 @@ static void read_conf(const struct world *w, struct inputs *in)
 		drop_build_mounts(in);
 	if (!in->conf.mode_is_known)
 		in->conf.mode = mode_in_use(in);
+	in->configured_mode = in->conf.mode;
 	/* An API with an HTTPRoute gets no load balancer, because clients could use it to bypass
 	 * the proxy and forge X-Forwarded-For. */
 	if (in->api.http_route.is_set && in->conf.mode == OPERATOR_DEFAULT)

@@ -418,14 +418,15 @@ struct vec api_pod_fields(struct arena *a, const struct json *object)
 	return paths;
 }
 
-/* api-svc checks a member's environment variables one by one, because some configure the API and
- * not its pods. */
+/* api-svc checks a member's environment variables and certificate, because they may belong to its
+ * backends and its Ingress instead of its pods. */
 static void check_member(const struct json *object, const char *gateway, struct findings *f)
 {
 	const struct vec paths = api_pod_fields(f->arena, object);
 
 	vec_foreach (const char *, path, &paths)
-		if (!str_eq(path, "spec.environmentVariables"))
+		if (!str_eq(path, "spec.environmentVariables") &&
+			!str_eq(path, "spec.tlsSecretName"))
 			finding_add(f, FINDING_INVALID_FIELD, path,
 				"cannot be set for a member of a shared gateway: move it to SharedGateway \"%s\", or remove spec.sharedGateway",
 				gateway);

@@ -285,6 +285,31 @@ static void any_json_is_decoded(void **state UNUSED)
 	}
 }
 
+static void a_member_is_refused_each_field_of_pods_but_not_defaults(void **state UNUSED)
+{
+	static const char *const fields[][2] = { { "'replicas':0", "spec.replicas" },
+		{ "'drainSeconds':1", "spec.drainSeconds" },
+		{ "'resources':{'limits':{'cpu':1}}", "spec.resources.limits.cpu" },
+		{ "'placement':{'spreadOver':['zone']}", "spec.placement.spreadOver" },
+		{ "'service':{'annotations':{'a':'b'}}", "spec.service.annotations" },
+		{ "'service':{'dualStack':true}", "spec.service.dualStack" } };
+	AUTO(release)
+	struct fixture unset = decoded(
+		"{" ONE ",'sharedGateway':'common','resources':{},"
+		"'service':{'dualStack':false,'annotations':{}},'placement':{'tolerations':[]}}");
+
+	assert_int_equal(unset.findings.all.n, 0);
+	for (size_t i = 0; i < ARRAY_LEN(fields); i++) {
+		AUTO(release)
+		struct fixture x = decoded(arena_printf(unset.arena,
+			"{'definition':{'configmapName':'a'},'sharedGateway':'common',%s}",
+			fields[i][0]));
+
+		assert_non_null(findings_fatal(&x.findings));
+		assert_string_equal(findings_fatal(&x.findings)->path, fields[i][1]);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -308,6 +333,7 @@ int main(void)
 		cmocka_unit_test(the_portal_takes_what_the_spec_has),
 		cmocka_unit_test(wrong_words_about_the_portal_are_refused),
 		cmocka_unit_test(any_json_is_decoded),
+		cmocka_unit_test(a_member_is_refused_each_field_of_pods_but_not_defaults),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -162,6 +162,16 @@ static void shared_gateway_add(struct str *s)
 		str_addf(s, "- `%s`\n", json_key(field));
 }
 
+static void status_add(struct arena *a, struct str *s, const char *title, const char *plural)
+{
+	str_addf(s, "\n## Status of %s\n\n| Field of `status` | Meaning |\n|---|---|\n", title);
+	json_foreach (field, json_get(schema_of(a, plural, "status"), "properties")) {
+		str_addf(s, "| `%s` | ", json_key(field));
+		description_add(s, field);
+		str_add(s, " |\n");
+	}
+}
+
 static void the_manual_has_the_tables(void **state UNUSED)
 {
 	static const char path[] = "docs/reference/fields.md";
@@ -184,13 +194,19 @@ static void the_manual_has_the_tables(void **state UNUSED)
 		json_foreach (row, manual_rows_of(a, kinds[i].rows))
 			field_add(&s, row, schema_at(a, spec, json_key(row)));
 	}
-	str_add(&s, "\n## Status of an API\n\n| Field of `status` | Meaning |\n|---|---|\n");
-	json_foreach (field, json_get(schema_of(a, "apis", "status"), "properties")) {
-		str_addf(&s, "| `%s` | ", json_key(field));
-		description_add(&s, field);
-		str_add(&s, " |\n");
-	}
+	status_add(a, &s, "an API", "apis");
+	status_add(a, &s, "a SharedGateway", "sharedgateways");
 	golden_file(a, path, s.ptr);
+}
+
+static void a_shared_gateway_has_the_schemas_of_the_apis_fields(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const struct json *of_api = json_get(schema_of(a, "apis", "spec"), "properties");
+
+	json_foreach (field, json_get(schema_of(a, "sharedgateways", "spec"), "properties"))
+		if (!json_equal(field, json_get(of_api, json_key(field))))
+			fail_msg("%s differs from deploy/crds/apis.yaml", json_key(field));
 }
 
 int main(void)
@@ -198,6 +214,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(schemas_have_the_fields_of_the_tables),
 		cmocka_unit_test(the_manual_has_the_tables),
+		cmocka_unit_test(a_shared_gateway_has_the_schemas_of_the_apis_fields),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
