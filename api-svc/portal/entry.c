@@ -3,6 +3,7 @@
  * the portal shows what the gateway enforces. */
 #include "api-svc/portal/entry.h"
 
+#include "api-svc/expose/serving_pods.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/portal/operations.h"
 #include "compiler/setting/scope_groups.h"
@@ -222,6 +223,8 @@ struct json *entry_spec(const struct inputs *in, size_t number, const struct con
 	if (!str_eq(e.scanned->mcp_path, MCP_DEFAULT_PATH))
 		json_set_str(e.a, spec, "mcpPath", e.scanned->mcp_path);
 	set_listener(&e, spec);
+	if (in->api.shared_gateway && serving_pods(in)->api.tls_secret)
+		json_set_bool(e.a, spec, "sharedCertificate", true);
 	set_list(e.a, spec, "tags", tags_list(&e));
 	set_list(e.a, spec, "scopes", scopes_list(&e));
 	if (e.api) {

@@ -160,6 +160,7 @@ void entry_decode(struct arena *a, const struct json *object, struct entry *e)
 		.digest = json_get_str(spec, "digest"),
 		.errors = json_get_str(spec, "errors"),
 		.has_limit_headers = json_get_bool(spec, "limitHeaders", false),
+		.has_shared_certificate = json_get_bool(spec, "sharedCertificate", false),
 		.auth_header = text_or(spec, "authHeader", "Authorization"),
 		.mcp_path = text_or(spec, "mcpPath", "/mcp"),
 		.deprecated_s = json_get_int(spec, "deprecated", 0),

@@ -81,6 +81,7 @@ struct entry {
 	const char *auth_header;
 	const char *errors; /* the gateway's error format, or NULL for "wso2" */
 	bool has_limit_headers;
+	bool has_shared_certificate;
 	const char *mcp_path;
 	int64_t deprecated_s;	      /* the time of the deprecation, or 0 if none is known */
 	int64_t sunset_s;	      /* 0 if there is no sunset date */

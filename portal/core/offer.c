@@ -12,15 +12,15 @@
 
 /* ---- the address ---- */
 
-/* Returns whether the API is behind an Ingress, Route or VirtualService. Clients then use the
- * default port of the URL's scheme instead of the gateway's port. */
+/* Returns whether the API is behind an Ingress, Route, VirtualService or HTTPRoute. Clients then
+ * use the default port of the URL's scheme instead of the gateway's port. */
 static bool is_routed(const struct json *status)
 {
 	json_foreach (child, json_get(status, "children")) {
 		const char *kind = json_get_str(child, "kind");
 
 		if (str_eq(kind, "Ingress") || str_eq(kind, "Route") ||
-			str_eq(kind, "VirtualService"))
+			str_eq(kind, "VirtualService") || str_eq(kind, "HTTPRoute"))
 			return true;
 	}
 	return false;
@@ -33,6 +33,7 @@ struct offer_address offer_address(struct arena *a, const struct portal *p, cons
 	const struct json *status = json_get(api, "status");
 	const char *endpoint = json_get_str(status, "endpoint");
 	const bool is_self_signed = str_eq(e->scheme, "https") && !is_routed(status) &&
+				    !e->has_shared_certificate &&
 				    !json_path(api, "spec", "tlsSecretName", NULL);
 	struct offer_address address = { .is_self_signed = is_self_signed };
 

@@ -361,6 +361,9 @@ static void offer_has_the_url_that_callers_use(void **state)
 	assert_string_equal(
 		url_with(s, id, "{'endpoint':'gw.example','children':[{'kind':'Ingress'}]}"),
 		"https://gw.example");
+	assert_string_equal(
+		url_with(s, id, "{'endpoint':'gw.example','children':[{'kind':'HTTPRoute'}]}"),
+		"https://gw.example");
 }
 
 static void offer_without_tls_says_so(void **state)
