@@ -40,7 +40,7 @@ static bool has_gateway(const struct json *api)
 	json_foreach (child, json_path(api, "status", "children", NULL))
 		if (kind_by_name(json_get_str(child, "kind")) == KIND_DEPLOYMENT)
 			return true;
-	return false;
+	return json_len(json_path(api, "status", "sharedGateways", NULL)) > 0;
 }
 
 /* Its gateways are all of the present generation, and have been for long enough. */

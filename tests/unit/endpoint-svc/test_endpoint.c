@@ -560,6 +560,17 @@ static void images_are_pulled_from_the_registrys_host_on_nodes(void **state UNUS
 	assert_non_null(strstr(json_text(a, deployment(decide(t))), "\"localhost:5001/p:1\""));
 }
 
+static void a_member_of_a_shared_gateway_keeps_the_former_port(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct test_world *t = moved(a, PORT_80);
+
+	test_world_add(t,
+		"{kind: API, metadata: {name: store, namespace: shop}, status: {sharedGateways: [common], "
+		"dependencies: [{kind: TargetEndpoint, namespace: online, name: products, resourceVersion: '30'}]}}");
+	assert_string_equal(ports_of(a, decide(t)), "81 http-port, 80 http-port");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -588,6 +599,7 @@ int main(void)
 		cmocka_unit_test(without_knative_the_former_workload_stays),
 		cmocka_unit_test(pods_of_a_deleted_deployment_are_awaited),
 		cmocka_unit_test(images_are_pulled_from_the_registrys_host_on_nodes),
+		cmocka_unit_test(a_member_of_a_shared_gateway_keeps_the_former_port),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
