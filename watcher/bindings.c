@@ -41,7 +41,7 @@ static const struct role {
 } roles[] = {
 	{ WATCHER, KIND_BIT(KIND_API) | KIND_BIT(KIND_SHARED_GATEWAY) | KIND_BIT(KIND_SECURITY) },
 	{ "api-svc", KIND_BIT(KIND_API) | KIND_BIT(KIND_SHARED_GATEWAY) },
-	{ "builder-svc", KIND_BIT(KIND_API) },
+	{ "builder-svc", KIND_BIT(KIND_API) | KIND_BIT(KIND_SHARED_GATEWAY) },
 	{ "endpoint-svc", KIND_BIT(KIND_TARGET_ENDPOINT) },
 	{ "ratelimit-svc", KIND_BIT(KIND_RATE_LIMITING) },
 	{ "security-svc", KIND_BIT(KIND_SECURITY) },

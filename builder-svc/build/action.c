@@ -181,6 +181,7 @@ void action_clean_up_need(const struct build *b, struct needs *n)
 	if (b->w->root || !b->attempt.is_read || b->attempt.phase != ATTEMPT_NONE)
 		return;
 	need_query(n, &(struct world_list){ .kind = KIND_API, .ns = ns, .limit = 1 });
+	need_child(n, KIND_SHARED_GATEWAY, ns, ALL_NAMES);
 	for (size_t i = 0; i < ARRAY_LEN(shared_objects); i++)
 		need_child(n, shared_objects[i].kind, ns, shared_objects[i].name);
 }
@@ -192,8 +193,10 @@ void action_clean_up(const struct build *b, struct plan *p)
 
 	if (auth_pull_is_managed(b))
 		result_confirm_build_namespace(b, p);
-	/* Delete the shared objects only when the namespace's last API is gone. */
-	if (b->w->root || !apis || apis->items.n > 0)
+	/* Delete the shared objects only when the namespace's last API and SharedGateway are gone.
+	 */
+	if (b->w->root || !apis || apis->items.n > 0 ||
+		world_get(b->w, KIND_SHARED_GATEWAY, ns, ALL_NAMES))
 		return;
 	for (size_t i = 0; i < ARRAY_LEN(shared_objects); i++) {
 		const struct object *o =

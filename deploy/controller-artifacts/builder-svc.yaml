@@ -13,7 +13,7 @@ metadata:
   labels: {app.kubernetes.io/name: builder-svc, app.kubernetes.io/part-of: apim-operator}
 rules:
   - apiGroups: [wso2.com]
-    resources: [apis]
+    resources: [apis, sharedgateways]
     verbs: [get, list]
   # To limit how many builds run at a time.
   - apiGroups: [batch]

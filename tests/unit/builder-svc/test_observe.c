@@ -143,8 +143,13 @@ static void user_and_password_become_the_namespaces_secret(void **state)
 	assert_string_equal(data_entry(f->arena, secret, ".dockerconfigjson", NULL),
 		"{\"auths\":{\"reg:5000\":{\"auth\":\"dTpw\"}}}");
 	assert_null(json_path(secret, "metadata", "ownerReferences", NULL));
-	/* With the last API of the namespace it goes. */
+	/* It is deleted with the namespace's last API or SharedGateway. */
+	memory_put(&f->memory,
+		"{'kind':'SharedGateway','metadata':{'namespace':'shop','name':'common'}}");
 	memory_delete(&f->memory, KIND_API, "shop", "online-store");
+	(void)look(f);
+	assert_non_null(memory_get(&f->memory, KIND_SECRET, "shop", CREDENTIALS_SECRET));
+	memory_delete(&f->memory, KIND_SHARED_GATEWAY, "shop", "common");
 	(void)look(f);
 	assert_null(memory_get(&f->memory, KIND_SECRET, "shop", CREDENTIALS_SECRET));
 }
