@@ -3,7 +3,7 @@
  *
  * "bus-access prepare" writes the files once, before the server starts. Without that argument, the
  * loop in serve() keeps them up to date. A "subscriber" is an EventSubscriber object, and a
- * "tenant" is a namespace with APIs. */
+ * "tenant" is a namespace with APIs or SharedGateways. */
 #include <stdio.h>
 
 #include "bus-access/access.h"
@@ -41,7 +41,10 @@ static const char about[] =
 	"manages TLS, the subscribers and the stored quotas of the NATS server in its pod.\n"
 	"\"" BUS_ACCESS " prepare\" writes the server's files once, before it starts";
 
-static const struct watch_spec apis = { .kind = KIND_API, .metadata_only = true, .optional = true };
+static const struct watch_spec gateways[] = {
+	{ .kind = KIND_API, .metadata_only = true, .optional = true },
+	{ .kind = KIND_SHARED_GATEWAY, .metadata_only = true, .optional = true },
+};
 
 struct loop {
 	struct options options;
@@ -185,10 +188,11 @@ static void on_subscriber_event(void *arg, size_t watch UNUSED, enum watch_event
 	}
 }
 
-/* Tracks the namespaces that have APIs. A new namespace triggers a reconcile, because its gateways
- * need NATS users. After a deletion, the namespace is checked for remaining APIs. */
-static void on_api_event(void *arg, size_t watch UNUSED, enum watch_event event,
-	const struct json *object, const char *version UNUSED)
+/* Tracks the namespaces that have APIs or SharedGateways. A new namespace triggers a reconcile,
+ * because its gateways need NATS users. After a deletion, the namespace is checked for remaining
+ * APIs. */
+static void on_api_event(void *arg, size_t watch, enum watch_event event, const struct json *object,
+	const char *version UNUSED)
 {
 	struct loop *l = arg;
 	struct tenant *t;
@@ -203,14 +207,16 @@ static void on_api_event(void *arg, size_t watch UNUSED, enum watch_event event,
 	}
 	/* After a deletion, assume that other APIs remain until quota/upkeep.c has checked. */
 	t->has_apis = true;
-	t->is_checked = event == WATCH_UPSERT;
+	if (event == WATCH_DELETE || gateways[watch].kind == KIND_API)
+		t->is_checked = event == WATCH_UPSERT;
 }
 
 /* Finds the namespaces with APIs before the server starts, because NATS recovers only the streams
  * of accounts that exist at that time. */
 static bool namespaces_list(struct loop *l, struct err *err)
 {
-	struct kube_watch *watch = kube_watch_new(l->kube, &apis, 1, on_api_event, l);
+	struct kube_watch *watch =
+		kube_watch_new(l->kube, gateways, ARRAY_LEN(gateways), on_api_event, l);
 	bool ok = true;
 
 	while (ok && !kube_watch_synced(watch))
@@ -347,7 +353,8 @@ static bool serve(struct loop *l, struct err *err)
 	if (!l->system)
 		return false;
 	watch = kube_watch_new(l->kube, &spec, 1, on_subscriber_event, l);
-	(void)kube_watch_add(watch, &apis, 0, on_api_event, l);
+	for (size_t i = 0; i < ARRAY_LEN(gateways); i++)
+		(void)kube_watch_add(watch, &gateways[i], i, on_api_event, l);
 	while (ok && !signals_stop_requested()) {
 		/* Wait until the APIs are listed. An earlier reload would lack the gateways' users,
 		 * and disconnect them. */

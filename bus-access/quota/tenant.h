@@ -14,7 +14,7 @@
 
 struct tenant {
 	TAILQ_ENTRY(tenant) link;
-	bool has_apis;
+	bool has_apis;	  /* or SharedGateways */
 	bool is_checked;  /* has_apis is confirmed; otherwise upkeep.c lists the APIs again */
 	bool is_migrated; /* no stream of an earlier release is left (upkeep.c) */
 	int64_t due_ms; /* monotonic time of the next retry, or of its removal if it has no APIs */

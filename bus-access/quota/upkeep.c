@@ -75,24 +75,29 @@ static bool tenant_migrate(
 	       bus_purge(earlier, BUS_STREAM_QUOTAS, from, err);
 }
 
-/* Checks whether the namespace still has an API. If not, purges its counters and schedules the
- * tenant's removal. */
+/* Purges the counters of a namespace without APIs. Also schedules the tenant's removal, unless the
+ * pods of a SharedGateway still need its users. */
 static bool tenant_check(
 	struct quota_store *s, const struct access *x, struct tenant *t, struct err *err)
 {
-	const struct kube_query query = { .kind = KIND_API, .ns = t->ns, .limit = 1 };
-	struct vec apis = { 0 };
+	struct kube_query query = { .kind = KIND_API, .ns = t->ns, .limit = 1 };
+	struct vec found = { 0 };
 
-	if (!x->kube.list(x->kube.self, x->arena, &query, &apis, err))
+	if (!x->kube.list(x->kube.self, x->arena, &query, &found, err))
 		return false;
-	t->has_apis = apis.n > 0;
-	if (!t->has_apis) {
+	if (found.n == 0) {
 		if (!bus_purge(s->bus, BUS_STREAM_QUOTAS,
 			    arena_printf(x->arena, BUS_QUOTA_PREFIX "%s.>", t->ns), err))
 			return false;
 		tenant_forget_logs(&s->tenants, t);
-		t->due_ms = monotonic_ms() + LINGER_MS;
+		query.kind = KIND_SHARED_GATEWAY;
+		if (!x->kube.list(x->kube.self, x->arena, &query, &found, err) &&
+			err->code != ERR_NOT_FOUND)
+			return false;
 	}
+	t->has_apis = found.n > 0;
+	if (!t->has_apis)
+		t->due_ms = monotonic_ms() + LINGER_MS;
 	t->is_checked = true;
 	return true;
 }
