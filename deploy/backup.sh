@@ -3,8 +3,10 @@
 set -euo pipefail
 (($# == 0)) || { sed -n '2s/^# //p' "$0" >&2; exit 2; }
 kinds=$(echo {securities,ratelimitings,targetendpoints,apis,portalapis,portalapplications,eventsubscribers}.wso2.com | tr ' ' ,)
-# A backup comes before an upgrade, and earlier releases lack this kind. It is restored before the APIs that it binds.
-[[ -z $(kubectl get crd apipolicies.wso2.com --ignore-not-found -o name) ]] || kinds=apipolicies.wso2.com,$kinds
+# A backup comes before an upgrade, and earlier releases lack these kinds. They are restored before the APIs that need them.
+for kind in {sharedgateways,apipolicies}.wso2.com; do
+	[[ -z $(kubectl get crd "$kind" --ignore-not-found -o name) ]] || kinds=$kind,$kinds
+done
 objects=$(kubectl get "$kinds" --all-namespaces -l '!apim.wso2.com/owner' -o json)
 mapfile -t namespaces < <(jq -r '[.items[].metadata.namespace // empty, "wso2-system", "wso2"] | unique[]' <<<"$objects")
 

@@ -48,7 +48,7 @@ keep_pod_security() {
 upgrades=$("$kubectl" get configmap controller-config -n wso2-system --ignore-not-found -o name)
 apply crds
 "$kubectl" wait --for=condition=Established --timeout=60s crd/apis.wso2.com crd/targetendpoints.wso2.com crd/securities.wso2.com crd/ratelimitings.wso2.com \
-	crd/portalapis.wso2.com crd/portalapplications.wso2.com crd/eventsubscribers.wso2.com crd/apipolicies.wso2.com >/dev/null
+	crd/portalapis.wso2.com crd/portalapplications.wso2.com crd/eventsubscribers.wso2.com crd/apipolicies.wso2.com crd/sharedgateways.wso2.com >/dev/null
 binder=$("$kubectl" get clusterrole/apim-binder clusterrolebinding/apim-binder --ignore-not-found -o name)
 if [[ -n ${NO_BINDER:-} || ( -n $binder && $binder != *clusterrolebinding* ) ]]; then
 	"$kubectl" delete --ignore-not-found -f "$out/controller-artifacts/30-binder.yaml"

@@ -1,8 +1,8 @@
-# Teaches Argo CD the health of the four kinds, by the conditions that each has:
+# Teaches Argo CD the health of five kinds, by the conditions that each has:
 #   kubectl patch configmap argocd-cm -n argocd --patch-file deploy/argocd/health.yaml
 data:
   resource.customizations.health.wso2.com_API: &health |
-    -- Health of API, TargetEndpoint, Security and RateLimiting, from the conditions that each of them has.
+    -- Health of API, SharedGateway, TargetEndpoint, Security and RateLimiting, from the conditions that each of them has.
     local health = { status = "Progressing", message = "the operator has not looked at it yet" }
     if obj.status == nil or obj.status.conditions == nil or obj.status.observedGeneration ~= obj.metadata.generation then
       return health
@@ -27,6 +27,7 @@ data:
       end
     end
     return health
+  resource.customizations.health.wso2.com_SharedGateway: *health
   resource.customizations.health.wso2.com_TargetEndpoint: *health
   resource.customizations.health.wso2.com_Security: *health
   resource.customizations.health.wso2.com_RateLimiting: *health

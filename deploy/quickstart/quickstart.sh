@@ -532,7 +532,9 @@ trial_uninstall() {
 	[ -z "$apis" ] || printf 'That includes these APIs and their gateways:\n%s\n' "$apis"
 	confirm
 
-	# The APIs go first, so that the operator can still clean up their namespaces.
+	# The gateways and APIs go first, so that the operator can still clean up their namespaces.
+	[ -z "$(kube get sharedgateways.wso2.com -A -o name 2>/dev/null)" ] ||
+		quietly kube delete sharedgateways.wso2.com --all -A --cascade=foreground --timeout $TIMEOUT
 	[ -z "$apis" ] || quietly kube delete apis.wso2.com --all -A --cascade=foreground --timeout $TIMEOUT
 	quietly helm_run uninstall apim --ignore-not-found
 	# shellcheck disable=SC2086 # one argument for each object

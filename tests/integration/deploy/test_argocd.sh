@@ -39,4 +39,6 @@ health "one that is ready and lacks a tier is progressing" "Progressing: no poli
 	'{ observedGeneration = 2, conditions = { { type = "Ready", status = "True", message = "" }, { type = "Reconciling", status = "True", reason = "PolicyNotFound", message = "no policy" } } }'
 health "a backend that is ready is healthy" "Healthy: " TargetEndpoint \
 	'{ observedGeneration = 2, conditions = { { type = "Ready", status = "True", message = "" } } }'
+health "a shared gateway whose pods do not start is degraded" "Degraded: no pod" SharedGateway \
+	'{ observedGeneration = 2, conditions = { { type = "Ready", status = "False", message = "" }, { type = "Stalled", status = "True", message = "no pod" } } }'
 exit "$failed"

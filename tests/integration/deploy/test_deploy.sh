@@ -7,7 +7,7 @@ set -uo pipefail
 . "$(dirname "$0")/../support/shell.sh"
 
 services=(watcher security-svc ratelimit-svc endpoint-svc api-svc builder-svc)
-kinds=(apis.wso2.com targetendpoints.wso2.com securities.wso2.com ratelimitings.wso2.com)
+kinds=(apis.wso2.com targetendpoints.wso2.com securities.wso2.com ratelimitings.wso2.com sharedgateways.wso2.com)
 k() { kubectl "$@"; }
 
 # ---- the kinds ----
@@ -95,6 +95,24 @@ test_columns_tell_readiness_endpoint_and_replicas() {
 	same 'NAME INITIAL-REPLICAS MODE ENDPOINT READY AGE PROBLEM
 store 3 privateJet 172.30.1.10 True' "$(k get apis -n columns | sed -E 's/ +/ /g; s/(True) .*/\1/')"
 	k wait --for=condition=Ready --timeout=5s -n columns api/store
+}
+
+test_only_an_owner_writes_a_shared_gateway_and_a_backup_restores_it() {
+	local role manifest='{apiVersion: wso2.com/v1alpha1, kind: SharedGateway, metadata: {name: shop, namespace: sharing}}'
+	k create namespace sharing
+	k apply -n sharing -f deploy/team/roles.yaml
+	for role in reader author owner; do
+		k create rolebinding "$role" -n sharing --role="apim-$role" --user="$role"
+		eventually k get sharedgateways -n sharing --as="$role"
+	done
+	for role in reader author; do fails k create --as="$role" -f - <<<"$manifest"; done
+	k create --as=owner -f - <<<"$manifest"
+	deploy/backup.sh | jq '.items[] | select(.kind == "SharedGateway")' >"$TMP/gateway.json"
+	k delete sharedgateway shop -n sharing
+	k create -f "$TMP/gateway.json"
+	k patch sharedgateway shop -n sharing --subresource=status --type=merge -p '{"status": {"memberCount": 3, "endpoint": "192.0.2.7"}}'
+	same 'NAME INITIAL-REPLICAS MEMBERS ENDPOINT
+shop 1 3 192.0.2.7' "$(k get sharedgateways -n sharing | awk '{print $1, $2, $3, $4}')"
 }
 
 test_short_names_and_a_category() {

@@ -22,11 +22,12 @@ test_1_what_nobody_has_looked_at_is_in_progress() {
 	kubectl apply -f - <<-END
 		{apiVersion: v1, kind: List, items: [
 		{apiVersion: wso2.com/v1alpha1, kind: API, metadata: {name: new}, spec: {definition: {configmapName: new}, replicas: 1}},
+		{apiVersion: wso2.com/v1alpha1, kind: SharedGateway, metadata: {name: new}},
 		{apiVersion: wso2.com/v1alpha1, kind: TargetEndpoint, metadata: {name: new}, spec: {port: 80, deploy: {}}},
 		{apiVersion: wso2.com/v1alpha1, kind: RateLimiting, metadata: {name: new}, spec: {type: advance, timeUnit: min, unitTime: 1, requestCount: {limit: 5}}},
 		{apiVersion: wso2.com/v1alpha1, kind: Security, metadata: {name: new}, spec: {type: basic, securityConfig: [{credentials: new}]}}]}
 	END
-	for kind in api targetendpoint ratelimiting security; do
+	for kind in api sharedgateway targetendpoint ratelimiting security; do
 		[[ $(kubectl get "$kind" new -o json | "$kstatus") == 'InProgress: '* ]]
 	done
 }
