@@ -13,6 +13,7 @@
 #include "cli/manifests/parts.h"
 #include "gateway/core/contract/endpoint.h"
 #include "gateway/core/contract/setting.h"
+#include "gateway/core/http/members.h"
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -237,12 +238,18 @@ static void problem_report(struct api_checker *k, const struct problem *p)
 		reader_refuse(&k->r, "InvalidObject", k->place, "%s", p->message);
 }
 
+/* Returns whether the finding depends on the operator's configuration, which allows tolerations and
+ * may give a member an Ingress for its certificate. */
+static bool finding_needs_configuration(const struct inputs *in, const struct finding *f)
+{
+	return str_eq(f->path, "spec.placement.tolerations") ||
+	       (in->api.shared_gateway && str_eq(f->path, "spec.tlsSecretName"));
+}
+
 static void findings_check(struct api_checker *k)
 {
 	vec_foreach (const struct finding *, f, &k->in.findings.all)
-		/* Tolerations cannot be judged without the operator's configuration. */
-		if (str_eq(f->path, "spec.placement.tolerations") &&
-			!controller_config_is_given(&k->in))
+		if (finding_needs_configuration(&k->in, f) && !controller_config_is_given(&k->in))
 			note_add(k, f->message);
 		else if (finding_is_fatal(f->kind))
 			reader_refuse(
@@ -252,8 +259,43 @@ static void findings_check(struct api_checker *k)
 				&k->r, "FieldIgnored", field_place(k, f->path), "%s", f->message);
 }
 
-static void api_check(
-	struct manifest_set *set, const struct manifest *m, struct toolkit_diagnostics *ret)
+/* A base path of a member of a SharedGateway. */
+struct member_path {
+	struct ref gateway;
+	const char *api;
+	const char *path;
+};
+
+/* Refuses a base path that overlaps one of an earlier member, and adds it to `taken`. */
+static void member_path_check(struct api_checker *k, const char *path, struct vec *taken)
+{
+	struct member_path *own = arena_alloc(k->r.a, sizeof(*own));
+
+	*own = (struct member_path){ { KIND_SHARED_GATEWAY, k->in.ns, k->in.api.shared_gateway },
+		k->in.name, path };
+	vec_foreach (const struct member_path *, other, taken)
+		if (ref_eq(other->gateway, own->gateway) && !str_eq(other->api, own->api) &&
+			base_paths_overlap(other->path, path))
+			reader_refuse(&k->r, "InvalidObject", field_place(k, "spec.sharedGateway"),
+				"base path %.200s/ overlaps %.200s/ of the member \"%s\"; give one of them another base path or gateway",
+				path, other->path, other->api);
+	vec_add(k->r.a, taken, own);
+}
+
+static void sharing_check(struct api_checker *k, const struct cluster *c, struct vec *taken)
+{
+	const struct inputs *in = &k->in;
+
+	if (cluster_get(c, (struct ref){ KIND_SHARED_GATEWAY, in->ns, in->name }))
+		reader_refuse(&k->r, "InvalidObject", field_place(k, "metadata.name"),
+			"is also the name of a SharedGateway, and both need a Service of that name; rename one of them");
+	for (size_t i = 0; in->api.shared_gateway && i < in->scan.n_documents; i++)
+		if (in->scan.documents[i].base_path)
+			member_path_check(k, in->scan.documents[i].base_path, taken);
+}
+
+static void api_check(struct manifest_set *set, const struct manifest *m, struct vec *member_paths,
+	struct toolkit_diagnostics *ret)
 {
 	struct api_checker k = { .r = { .a = set->a, .diagnostics = ret, .document = m->file },
 		.place = manifest_place(set->a, m),
@@ -269,6 +311,7 @@ static void api_check(
 		build_compile(&k.in, &(struct build){ 0 });
 	diagnostics_add(&k.r, &k.in.diagnostics, false);
 	findings_check(&k);
+	sharing_check(&k, c, member_paths);
 	if (k.in.api.from_service && k.in.n_documents == 0)
 		note_add(&k,
 			"its settings are not checked; save the service's document beside the manifest");
@@ -282,11 +325,12 @@ size_t apis_check(struct arena *a, const struct vec *manifests, bool with_object
 	struct toolkit_diagnostics *ret)
 {
 	struct manifest_set set = { a, manifests, .notes = with_objects ? json_object(a) : NULL };
+	struct vec member_paths = { 0 };
 	size_t n = 0;
 
 	vec_foreach (const struct manifest *, m, manifests)
 		if (manifest_is_api(m)) {
-			api_check(&set, m, ret);
+			api_check(&set, m, &member_paths, ret);
 			n++;
 		}
 	json_foreach (note, set.notes)

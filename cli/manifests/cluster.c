@@ -257,8 +257,13 @@ void cluster_read_api(const struct cluster *c, struct ref api, struct inputs *re
 
 void cluster_preview(struct cluster *c, struct ref api, struct preview *ret)
 {
-	struct plan *p = plan_begin(c, api, api_needs);
+	struct json *alone = json_dup(c->arena, cluster_get(c, api));
+	struct plan *p;
 
+	/* A member behaves the same in a pod of its own, which needs no SharedGateway. */
+	json_remove(json_sub(c->arena, alone, "spec"), "sharedGateway");
+	cluster_apply(c, alone, api.ns);
+	p = plan_begin(c, api, api_needs);
 	api_preview(p->world, p, ret);
 	plan_carry_out(c, p);
 }

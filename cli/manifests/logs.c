@@ -20,14 +20,17 @@ enum {
 /* A document that the logged calls may belong to. */
 struct candidate {
 	const char *name; /* of the document's ConfigMap or file */
+	const char *api;  /* the name of its API, or NULL if the files have no manifest */
 	bool api_has_other_documents;
 	bool has_logged_calls;
 	struct learner *learner;
 };
 
-static void candidates_add(struct arena *a, const struct toolkit_inputs *in, struct vec *to,
-	struct toolkit_diagnostics *ret)
+static void candidates_add(
+	struct arena *a, const struct version *v, struct vec *to, struct toolkit_diagnostics *ret)
 {
+	const struct toolkit_inputs *in = &v->inputs;
+
 	for (size_t i = 0; i < in->n_documents; i++) {
 		struct model *m = openapi_read(a, &in->documents[i], in->fields, ret);
 		const char *name = basename(in->documents[i].name);
@@ -36,6 +39,7 @@ static void candidates_add(struct arena *a, const struct toolkit_inputs *in, str
 		if (!m || ret->errors > 0)
 			return;
 		c->name = strrchr(name, '#') ? strrchr(name, '#') + 1 : name;
+		c->api = v->ref.name;
 		c->api_has_other_documents = in->n_documents > 1;
 		c->learner = learner_new(m);
 		vec_add(a, to, c);
@@ -56,7 +60,7 @@ static bool candidates_read(struct arena *a, const char *folder, struct vec *ret
 			vec_add(a, &files, file);
 	versions = versions_find(a, &files, diagnostics);
 	vec_foreach (const struct version *, v, &versions)
-		candidates_add(a, &v->inputs, ret, diagnostics);
+		candidates_add(a, v, ret, diagnostics);
 	if (diagnostics->errors == 0)
 		return ret->n > 0 ||
 		       err_set(err, ERR_INVALID, "%s has no OpenAPI document", folder);
@@ -72,9 +76,12 @@ static void line_read(const char *text, const struct vec *candidates)
 	const char *start = strchr(text, '{');
 	struct err ignored;
 	const struct json *line = start ? json_parse(a, start, strlen(start), &ignored) : NULL;
+	const char *member = json_get_str(line, "member");
 
+	/* Two members of a shared gateway may have the same title and version. */
 	vec_foreach (struct candidate *, c, candidates)
-		c->has_logged_calls |= learner_read(c->learner, line);
+		if (!member || !c->api || str_eq(member, c->api))
+			c->has_logged_calls |= learner_read(c->learner, line);
 }
 
 static bool log_read(const char *path, const struct vec *candidates, struct err *err)

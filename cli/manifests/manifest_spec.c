@@ -58,6 +58,10 @@ static const struct spec_field *object_decode(
 		api_decode(f->arena, object, &(struct api){ 0 }, f);
 		return api_fields;
 	}
+	if (kind == KIND_SHARED_GATEWAY) {
+		shared_gateway_decode(f->arena, object, &(struct api){ 0 }, f);
+		return shared_gateway_fields;
+	}
 	if (kind == KIND_API_POLICY) {
 		api_policy_decode(f->arena, object, &(struct api_policy){ 0 }, f);
 		return api_policy_fields;

@@ -33,6 +33,7 @@ struct args {
 	const char *ns;	  /* NULL: that of the kubeconfig */
 	struct vec files; /* const char * */
 	int64_t replicas;
+	const char *shared_gateway;
 	const char *mode;
 	struct vec env; /* const char *: NAME=VALUE */
 	const char *image;

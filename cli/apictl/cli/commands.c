@@ -6,7 +6,7 @@
 #define CHANGE_FLAGS "dry-run wait timeout output"
 #define API_FLAGS                                                                                  \
 	"name version namespace from-file backend base-path replicas mode env image hostname "     \
-	"published-version security override strict " CHANGE_FLAGS
+	"published-version security shared-gateway override strict " CHANGE_FLAGS
 
 /* All commands, in the order in which the help lists them. If several rows have the same verb, the
  * help for that verb shows the first. */
@@ -72,7 +72,8 @@ const struct command commands[] = {
 		.more = "Also shows missing throttling tiers, warnings about the document, and whether the portal\n"
 			"blocks calls. The exit status is 1 if you need to fix something.\n"
 			"A backend without ready pods is reported too, but does not affect the exit status.\n\n"
-			"  apictl status online-store\n  apictl status online-store -n shop",
+			"  apictl status online-store\n  apictl status online-store -n shop\n"
+			"  apictl status sharedgateway/common -n shop",
 	},
 	{
 		.verb = "explain",
@@ -127,7 +128,7 @@ const struct command commands[] = {
 		.about = "wait until the last change of an API is rolled out or refused",
 		.more = "If the change is refused, the command prints the reason and exits at once with status 1.\n"
 			"While it waits, it prints each new problem on standard error.\n\n"
-			"  apictl wait api/online-store -n shop",
+			"  apictl wait api/online-store -n shop\n  apictl wait sharedgateway/common -n shop",
 	},
 	{
 		.verb = "rollback",

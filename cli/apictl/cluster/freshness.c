@@ -85,7 +85,7 @@ static int64_t owner_min_replicas(struct arena *a, const struct json *owner)
 	struct target_endpoint te;
 	struct findings ignored;
 
-	if (ref_of(owner).kind == KIND_API)
+	if (ref_of(owner).kind != KIND_TARGET_ENDPOINT)
 		return json_get_int(json_get(owner, "status"), "replicas", 0);
 	findings_init(&ignored, a);
 	target_endpoint_decode(a, owner, &te, &ignored);

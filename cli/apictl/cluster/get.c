@@ -18,6 +18,13 @@ static char *age(struct cli *cli, const struct json *api)
 	return age_text(cli->arena, cli->now_s - created_s);
 }
 
+static const char *replicas(struct arena *a, const struct json *spec)
+{
+	if (!str_empty(json_get_str(spec, "sharedGateway")))
+		return "shared";
+	return arena_printf(a, "%lld", (long long)json_get_int(spec, "replicas", 0));
+}
+
 static void add_row(struct cli *cli, struct table *t, const struct json *api, bool with_namespace)
 {
 	const struct json *ready = api_condition(api, COND_READY);
@@ -29,9 +36,7 @@ static void add_row(struct cli *cli, struct table *t, const struct json *api, bo
 	table_add(cli->arena, t, ready ? json_get_str(ready, "status") : "Unknown");
 	table_add(cli->arena, t, json_get_str(ready, "reason"));
 	table_add(cli->arena, t, json_get_str(json_get(api, "status"), "endpoint"));
-	table_add(cli->arena, t,
-		arena_printf(cli->arena, "%lld",
-			(long long)json_get_int(json_get(api, "spec"), "replicas", 0)));
+	table_add(cli->arena, t, replicas(cli->arena, json_get(api, "spec")));
 	table_add(cli->arena, t, age(cli, api));
 }
 

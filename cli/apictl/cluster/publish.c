@@ -59,10 +59,26 @@ bool api_policies_list(struct cli *cli, struct vec *ret, bool *ret_is_known, str
 	return *ret_is_known || err->code == ERR_DENIED || err->code == ERR_NOT_FOUND;
 }
 
+struct ref publish_target(const struct cli *cli, const char *word)
+{
+	static const char prefix[] = "sharedgateway/";
+
+	if (word && str_starts(word, prefix))
+		return (struct ref){ KIND_SHARED_GATEWAY, cli->ns, word + strlen(prefix) };
+	return (struct ref){ KIND_API, cli->ns, word };
+}
+
+bool publish_get_target(
+	struct cli *cli, struct ref target, const struct json **ret, struct err *err)
+{
+	return publish_get(cli, target.kind, target.name, ret, err) &&
+	       (*ret || err_set(err, ERR_NOT_FOUND, "%s.wso2.com \"%s\" not found",
+				kind_info(target.kind)->plural, target.name));
+}
+
 bool publish_get_api(struct cli *cli, const char *name, const struct json **ret, struct err *err)
 {
-	return publish_get(cli, KIND_API, name, ret, err) &&
-	       (*ret || err_set(err, ERR_NOT_FOUND, "apis.wso2.com \"%s\" not found", name));
+	return publish_get_target(cli, (struct ref){ KIND_API, cli->ns, name }, ret, err);
 }
 
 void publish_definitions(struct arena *a, const struct json *api, struct vec *ret)
@@ -317,6 +333,7 @@ struct json *publish_api_body(struct arena *a, const struct cli *cli, const stru
 	spec_set(a, spec, "publishedVersion", text_or_null(a, args->published_version), live);
 	spec_set(a, spec, "security",
 		args->securities.n > 0 ? json_of_texts(a, &args->securities) : NULL, live);
+	spec_set(a, spec, "sharedGateway", text_or_null(a, args->shared_gateway), live);
 	spec_set(a, spec, "mode", text_or_null(a, args->mode), live);
 	spec_set(a, spec, "version", text_or_null(a, args->version), live);
 	spec_set(a, spec, "image", text_or_null(a, args->image), live);

@@ -64,4 +64,11 @@ void publish_name_next_step(const struct cli *cli, const char *name);
 struct json *publish_api_body(struct arena *a, const struct cli *cli, const struct args *args,
 	const struct vec *configmaps, const struct json *live);
 
+/* Reads "sharedgateway/NAME", or else the name of an API. */
+struct ref publish_target(const struct cli *cli, const char *word);
+
+/* Fails with ERR_NOT_FOUND if the object does not exist. */
+bool publish_get_target(
+	struct cli *cli, struct ref target, const struct json **ret, struct err *err) MUST_CHECK;
+
 #endif

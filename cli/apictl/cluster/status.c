@@ -46,6 +46,11 @@ static const struct step {
 		" --from-file=FILE" },
 	{ REASON_INVALID_POLICY,
 		"correct the RateLimiting that \"policies\" names; see kubectl describe api ", "" },
+	{ REASON_SHARED_GATEWAY_NOT_FOUND,
+		"create the SharedGateway, or choose another: apictl update api ",
+		" --shared-gateway=NAME" },
+	{ REASON_BASE_PATH_TAKEN, "choose another base path: apictl update api ",
+		" --base-path=PATH" },
 	{ REASON_ADDRESS_PENDING,
 		"call it through a tunnel meanwhile: kubectl port-forward service/", " 9095" },
 	{ REASON_CLUSTER_INTERNAL,
@@ -57,12 +62,21 @@ static bool condition_is_true(const struct json *c)
 	return str_eq(json_get_str(c, "status"), "True");
 }
 
-static const char *next_step(struct arena *a, const struct json *c, struct ref api)
+static const char *next_step(struct arena *a, const struct json *c, const struct json *object)
 {
 	const struct step *found = &(struct step){ NULL, "see kubectl describe api ", "" };
+	const char *gateway = json_str(json_path(object, "spec", "sharedGateway", NULL));
+	const char *reason = json_get_str(c, "reason");
+	const struct ref api = ref_of(object);
 
+	if (api.kind == KIND_SHARED_GATEWAY)
+		return arena_printf(
+			a, "see kubectl describe sharedgateway %s -n %s", api.name, api.ns);
+	if (gateway && (str_eq(reason, REASON_SHARED_GATEWAY_NOT_READY) ||
+			       str_eq(reason, REASON_SHARED_GATEWAY_FULL)))
+		return arena_printf(a, "see apictl status sharedgateway/%s -n %s", gateway, api.ns);
 	for (size_t i = 0; i < ARRAY_LEN(steps); i++)
-		if (str_eq(steps[i].reason, json_get_str(c, "reason")))
+		if (str_eq(steps[i].reason, reason))
 			found = &steps[i];
 	return arena_printf(a, "%s%s -n %s%s", found->before, api.name, api.ns, found->after);
 }
@@ -73,8 +87,8 @@ static const struct json *blocking_condition(const struct json *api)
 {
 	const struct json *waiting = NULL;
 
-	for (const struct condition_rule *r = condition_rules(KIND_API); r->type; r++) {
-		const struct check c = status_check(KIND_API, api, r);
+	for (const struct condition_rule *r = condition_rules(ref_of(api).kind); r->type; r++) {
+		const struct check c = status_check(ref_of(api).kind, api, r);
 
 		/* An optional condition blocks only if it is marked as an obstacle. */
 		if (c.state == CHECK_OK ||
@@ -101,11 +115,11 @@ static void add_row(struct cli *cli, struct table *t, const char *title, const s
 /* Adds rows for the conditions that are shown only when they report a problem. */
 static void add_problems(struct cli *cli, struct table *t, const struct json *api)
 {
-	for (const struct condition_rule *r = condition_rules(KIND_API); r->type; r++) {
+	for (const struct condition_rule *r = condition_rules(ref_of(api).kind); r->type; r++) {
 		const struct json *c = api_condition(api, r->type);
 		const char *detail = NULL;
 
-		if (!r->title || status_check(KIND_API, api, r).state != CHECK_FAILED)
+		if (!r->title || status_check(ref_of(api).kind, api, r).state != CHECK_FAILED)
 			continue;
 		if (str_eq(r->type, COND_DOCUMENT_WARNINGS) &&
 			!str_eq(json_get_str(c, "reason"), REASON_OBJECTS_IGNORED))
@@ -152,6 +166,25 @@ static void add_backends(struct cli *cli, struct table *t, const struct json *ap
 	}
 }
 
+/* Adds the SharedGateway of a member, or the members of a SharedGateway. */
+static void add_membership(struct arena *a, struct table *t, const struct json *status)
+{
+	if (json_get_str(status, "sharedGateway")) {
+		table_add(a, t, "gateway");
+		table_add(a, t, "");
+		table_add(a, t,
+			arena_printf(a, "sharedgateway/%s", json_get_str(status, "sharedGateway")));
+	}
+	json_foreach (member, json_get(status, "members")) {
+		const char *name = json_get_str(member, "name");
+		const char *problem = json_get_str(member, "message");
+
+		table_add(a, t, "member");
+		table_add(a, t, problem ? "no" : "yes");
+		table_add(a, t, problem ? arena_printf(a, "%s: %s", name, problem) : name);
+	}
+}
+
 static void add_conditions(struct cli *cli, struct table *t, const struct json *api)
 {
 	const struct json *status = json_get(api, "status");
@@ -163,8 +196,9 @@ static void add_conditions(struct cli *cli, struct table *t, const struct json *
 		add_row(cli, t, "accepted", accepted, NULL);
 	if (resolved && !condition_is_true(resolved))
 		add_row(cli, t, "resolved", resolved, NULL);
-	add_row(cli, t, "built", api_condition(api, COND_BUILT),
-		json_get_str(json_get(status, "image"), "ref"));
+	if (ref_of(api).kind == KIND_API)
+		add_row(cli, t, "built", api_condition(api, COND_BUILT),
+			json_get_str(json_get(status, "image"), "ref"));
 	add_row(cli, t, "deployed", api_condition(api, COND_PROGRAMMED), NULL);
 	add_row(cli, t, "reachable", api_condition(api, COND_EXPOSED),
 		json_get_str(status, "endpoint"));
@@ -173,6 +207,7 @@ static void add_conditions(struct cli *cli, struct table *t, const struct json *
 		table_add(cli->arena, t, "");
 		table_add(cli->arena, t, json_str(url));
 	}
+	add_membership(cli->arena, t, status);
 	add_problems(cli, t, api);
 }
 
@@ -207,31 +242,36 @@ static bool refuse_blocked(const struct entry *e, struct ref api, struct err *er
 
 bool status_run(struct cli *cli, const struct args *args, struct err *err)
 {
+	const struct ref target = publish_target(cli, args->name);
+	const char *kind = kind_info(target.kind)->token;
 	const struct json *api = NULL;
 	struct table t = { .columns = 3, .keeps_empty = true };
 	const struct json *c;
 	struct freshness freshness;
-	struct entry blocked; /* the portal's entry; its id is NULL unless calls are blocked */
+	struct entry blocked = {
+		0
+	}; /* the portal's entry; it has an id only if calls are blocked */
 	struct err read_error;
 	bool is_portal_state_known;
 
-	if (!api_name_check(args->name, err) || !publish_get_api(cli, args->name, &api, err))
+	if (!api_name_check(target.name, err) || !publish_get_target(cli, target, &api, err))
 		return false;
 	if (!status_is_up_to_date(api))
-		return refuse_unseen(arena_printf(cli->arena, "api \"%s\"", args->name), err);
+		return refuse_unseen(arena_printf(cli->arena, "%s \"%s\"", kind, target.name), err);
 	/* A user who may read only APIs still gets their status. */
 	if (freshness_check(cli, api, &freshness, &read_error) &&
 		freshness.unseen.kind != KIND_NONE)
 		return refuse_unseen(ref_text(cli->arena, freshness.unseen), err);
 	c = blocking_condition(api);
-	is_portal_state_known = portal_block_find(cli, ref_of(api), &blocked, &read_error);
+	is_portal_state_known = target.kind != KIND_API ||
+				portal_block_find(cli, ref_of(api), &blocked, &read_error);
 	add_conditions(cli, &t, api);
 	add_backends(cli, &t, api);
 	add_portal(cli, &t, &blocked, is_portal_state_known ? NULL : &read_error);
 	table_print(&t, cli->out);
 	if (c)
-		return err_set(err, ERR_INVALID, "api \"%s\" has %s=%s (%s); %s", args->name,
+		return err_set(err, ERR_INVALID, "%s \"%s\" has %s=%s (%s); %s", kind, target.name,
 			json_get_str(c, "type"), json_get_str(c, "status"),
-			json_get_str(c, "reason"), next_step(cli->arena, c, ref_of(api)));
+			json_get_str(c, "reason"), next_step(cli->arena, c, api));
 	return !blocked.id || refuse_blocked(&blocked, ref_of(api), err);
 }

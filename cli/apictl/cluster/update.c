@@ -71,7 +71,8 @@ bool update_run(struct cli *cli, const struct args *args, struct err *err)
 	const bool settings = args->backends.n > 0 || args->base_path || args->published_version ||
 			      args->securities.n > 0;
 	bool spec = settings || args->replicas >= 0 || args->mode || args->version ||
-		    args->override || args->env.n > 0 || args->image || args->hostname;
+		    args->override || args->env.n > 0 || args->image || args->hostname ||
+		    args->shared_gateway;
 	struct vec documents = { 0 };
 	struct vec stored = { 0 };
 	struct vec names = { 0 };

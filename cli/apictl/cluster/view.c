@@ -58,7 +58,8 @@ static const struct json *object_fetch(void *arg, struct ref ref)
 		return json_get(v->config_maps, ref.name);
 	if (ref.kind == KIND_API_POLICY)
 		return collection_json(cli->arena, &v->policies);
-	if (v->has_failed || str_eq(ref.name, ALL_NAMES) ||
+	/* A SharedGateway changes nothing about a call, and older roles cannot read it. */
+	if (v->has_failed || ref.kind == KIND_SHARED_GATEWAY || str_eq(ref.name, ALL_NAMES) ||
 		(ref.kind != KIND_CONFIG_MAP && !kind_is_ours(ref.kind)))
 		return NULL;
 	if (cli->kube.get(cli->kube.self, cli->arena, &o, 1, &v->err))

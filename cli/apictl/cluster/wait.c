@@ -64,9 +64,9 @@ static void outcome_add_warnings(struct arena *a, struct outcome *o, const struc
 /* Returns a failed condition that only --strict waits for, or NULL. */
 static const struct json *api_pending_condition(const struct json *api)
 {
-	for (const struct condition_rule *r = condition_rules(KIND_API); r->type; r++)
+	for (const struct condition_rule *r = condition_rules(ref_of(api).kind); r->type; r++)
 		if ((r->flags & SHOW_PENDING) &&
-			status_check(KIND_API, api, r).state == CHECK_FAILED)
+			status_check(ref_of(api).kind, api, r).state == CHECK_FAILED)
 			return api_condition(api, r->type);
 	return NULL;
 }
@@ -147,7 +147,7 @@ static bool rollout_poll(struct cli *cli, const char *name, enum wait_goal goal,
 {
 	const struct json *api = NULL;
 
-	if (!publish_get_api(cli, name, &api, err))
+	if (!publish_get_target(cli, publish_target(cli, name), &api, err))
 		return false;
 	ret->api = api;
 	ret->problem = json_get_str(json_get(api, "status"), "problem");
@@ -250,8 +250,7 @@ static bool deletion_poll(struct cli *cli, const char *name, struct outcome *ret
 }
 
 /* Prints the outcome, and copies it to cli->report, which lives in the arena `a`. */
-static void outcome_print(
-	struct cli *cli, struct arena *a, const char *name, const struct outcome *o)
+static void outcome_print(struct cli *cli, struct arena *a, const struct outcome *o)
 {
 	static const char *const members[] = { "image", "revision", "endpoint", "urls" };
 
@@ -260,7 +259,8 @@ static void outcome_print(
 	vec_foreach (const struct json *, warning, &o->warnings)
 		(void)fprintf(stderr, "warning: %s\n", json_get_str(warning, "message"));
 	if (str_eq(o->state, "ready"))
-		cli_print(cli, "api.wso2.com/%s is ready", name);
+		cli_print(cli, "%s.wso2.com/%s is ready", kind_info(ref_of(o->api).kind)->token,
+			ref_of(o->api).name);
 	if (!cli->report)
 		return;
 	json_set_str(a, cli->report, "state", o->state);
@@ -292,6 +292,9 @@ static void problem_print_once(struct last_problem *last, const char *problem)
 bool wait_for(struct cli *cli, const struct args *args, enum wait_goal goal, struct err *err)
 {
 	const char *name = args->name;
+	const struct ref target = publish_target(cli, name);
+	const char *subject =
+		arena_printf(cli->arena, "%s \"%s\"", kind_info(target.kind)->token, target.name);
 	const int64_t seconds = args->timeout < 0 ? DEFAULT_TIMEOUT_S : args->timeout;
 	const time_t end = time(NULL) + seconds;
 	struct last_problem last = { .polls = 0 };
@@ -315,18 +318,18 @@ bool wait_for(struct cli *cli, const struct args *args, enum wait_goal goal, str
 			cli->pause(POLL_MS);
 			continue;
 		}
-		outcome_print(cli, cli->arena, name, &o);
+		outcome_print(cli, cli->arena, &o);
 		if (o.is_breaking)
 			return err_set(
-				err, ERR_INVALID, "api \"%s\" (%s): %s", name, o.reason, o.message);
+				err, ERR_INVALID, "%s (%s): %s", subject, o.reason, o.message);
 		if (str_eq(o.state, "refused"))
-			return err_set(err, ERR_INVALID,
-				"the last change of api \"%s\" %s (%s): %s", name,
+			return err_set(err, ERR_INVALID, "the last change of %s %s (%s): %s",
+				subject,
 				o.is_warned ? "is rolled out, but has a warning" : "is refused",
 				o.reason, o.message);
 		if (!str_eq(o.state, "timeout"))
 			return true;
-		return err_set(err, ERR_INVALID, "api \"%s\" is not %s after %lld s (%s): %s", name,
+		return err_set(err, ERR_INVALID, "%s is not %s after %lld s (%s): %s", subject,
 			goal == WAIT_DELETION ? "deleted" : "ready", (long long)seconds, o.reason,
 			o.message);
 	}
@@ -334,6 +337,6 @@ bool wait_for(struct cli *cli, const struct args *args, enum wait_goal goal, str
 
 bool wait_run(struct cli *cli, const struct args *args, struct err *err)
 {
-	return api_name_check(args->name, err) &&
+	return api_name_check(publish_target(cli, args->name).name, err) &&
 	       wait_for(cli, args, args->strict ? WAIT_STRICT : WAIT_EDIT, err);
 }

@@ -3,6 +3,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
 #include "lib/base/err.h"
+#include "lib/base/str.h"
 #include "lib/json/json.h"
 
 enum {
@@ -84,7 +85,17 @@ static void call_read(struct arena *a, const struct json *line, struct logged_ca
 		ret->ms = -1;
 }
 
-bool calls_add_line(struct calls *c, const char *text, size_t n, struct err *err)
+/* A line without a member matched no API in a shared pod, or comes from the API's own pod during a
+ * move. */
+static bool line_is_of(const struct json *line, const char *member)
+{
+	const char *name = json_get_str(line, "member");
+
+	return name ? str_eq(name, member) : json_get(line, "api") != NULL;
+}
+
+bool calls_add_line(
+	struct calls *c, const char *member, const char *text, size_t n, struct err *err)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct err not_json;
@@ -93,6 +104,8 @@ bool calls_add_line(struct calls *c, const char *text, size_t n, struct err *err
 	struct call_batch *b;
 	int64_t time_s;
 
+	if (member && !line_is_of(line, member))
+		return true;
 	if (!time || !json_is_num(json_get(line, "status")) ||
 		!clock_parse(arena_printf(a, "%.19sZ", time), &time_s))
 		return true;

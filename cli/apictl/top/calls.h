@@ -41,9 +41,10 @@ struct calls {
 	size_t n;
 };
 
-/* Adds the call of one access log line, and ignores other lines. Fails with ERR_LIMIT if there are
- * too many calls. */
-bool calls_add_line(struct calls *c, const char *text, size_t n, struct err *err) MUST_CHECK;
+/* Adds the call of one access log line, and ignores other lines. Unless `member` is NULL, the calls
+ * of other members are ignored too. Fails with ERR_LIMIT if there are too many calls. */
+bool calls_add_line(struct calls *c, const char *member, const char *text, size_t n,
+	struct err *err) MUST_CHECK;
 
 /* Returns the calls from since_s on (struct logged_call *). They are valid until the next
  * calls_forget. */

@@ -6,6 +6,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/kube/logs.h"
+#include "lib/plan/members.h"
 
 struct pod_reader {
 	const char *name;
@@ -70,16 +71,44 @@ static bool pod_has_ended(const struct json *pod)
 	return str_eq(phase, "Failed") || str_eq(phase, "Succeeded");
 }
 
+static bool pods_list(
+	const struct pods *p, struct arena *a, const char *labels, struct vec *ret, struct err *err)
+{
+	const struct kube_query query = { .kind = KIND_POD, .ns = p->cli->ns, .labels = labels };
+	struct vec found = { 0 };
+
+	if (!p->cli->kube.list(p->cli->kube.self, a, &query, &found, err))
+		return false;
+	vec_foreach (struct object *, pod, &found)
+		vec_add(a, ret, pod);
+	return true;
+}
+
+/* Lists the API's own pods and those of its SharedGateways. The API is read each time, because it
+ * may move. */
+static bool pods_find(struct pods *p, struct arena *a, struct vec *ret, struct err *err)
+{
+	struct object api = { .ref = { KIND_API, p->cli->ns, p->api } };
+	struct vec gateways;
+
+	if (!p->cli->kube.get(p->cli->kube.self, a, &api, 1, err))
+		return false;
+	gateways = members_gateways(a, api.json);
+	p->are_shared = gateways.n > 0;
+	vec_foreach (const char *, name, &gateways)
+		if (!pods_list(p, a, arena_printf(a, LABEL_SHARED_GATEWAY "=%s", name), ret, err))
+			return false;
+	return pods_list(p, a, arena_printf(a, LABEL_GATEWAY "=%s,!" LABEL_SHARED_GATEWAY, p->api),
+		ret, err);
+}
+
 bool pods_refresh(struct pods *p, struct err *err)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	const struct kube_query query = { .kind = KIND_POD,
-		.ns = p->cli->ns,
-		.labels = arena_printf(a, LABEL_GATEWAY "=%s", p->api) };
 	struct vec found = { 0 };
 	size_t kept = 0;
 
-	if (!p->cli->kube.list(p->cli->kube.self, a, &query, &found, err))
+	if (!pods_find(p, a, &found, err))
 		return false;
 	vec_foreach (const struct object *, pod, &found)
 		if (!pod_has_ended(pod->json) && gateway_container(pod->json))

@@ -10,6 +10,7 @@ struct pods {
 	const char *api;
 	struct kube_logs *logs;
 	bool follows;
+	bool are_shared; /* some of the pods may serve other APIs too */
 	int64_t since_s; /* the start time for new reads */
 	struct vec list; /* struct pod_reader *: one for each pod that has started */
 };

@@ -36,9 +36,11 @@ static void top_release(struct top *t)
 	calls_clear(&t->calls);
 }
 
-static bool line_add(void *calls, const char *text, size_t n, struct err *err)
+static bool line_add(void *top, const char *text, size_t n, struct err *err)
 {
-	return calls_add_line(calls, text, n, err);
+	struct top *t = top;
+
+	return calls_add_line(&t->calls, t->pods.are_shared ? t->pods.api : NULL, text, n, err);
 }
 
 static void summary_print_text(const struct top *t, struct arena *a, const struct json *summary)
@@ -156,7 +158,7 @@ bool top_run(struct cli *cli, const struct args *args, struct err *err)
 		!api_name_check(args->name, err) || !publish_get_api(cli, args->name, &api, err))
 		return false;
 	t.pods.since_s = t.pods.since_s > 0 ? t.pods.since_s : 0;
-	t.pods.logs = kube_logs_new(cli->client, line_add, &t.calls);
+	t.pods.logs = kube_logs_new(cli->client, line_add, &t);
 	if (pods_refresh(&t.pods, err) &&
 		(t.pods.follows ? top_follow(&t, err) : top_print_once(&t, err)))
 		return true;

@@ -74,6 +74,20 @@ limit of the API   per-tenant   429      1       red (1)        -' top shop --si
 	expect 'shop since TIME, 2 pods: no calls' top shop --since 1s
 }
 
+test_a_member_has_only_its_own_calls_also_during_a_move() {
+	api orders
+	k patch api orders --type=merge -p 'spec: {sharedGateway: common}'
+	pod orders orders-1
+	pod common common-1
+	k label pod common-1 apim.wso2.com/shared-gateway=common
+	log orders-1.mgworders 20 "$(served before 200 1)"
+	log common-1.mgwcommon 10 "$(served after 200 1 '"member":"orders"')" "$(served foreign 200 1 '"member":"twin"')"
+	echo "$(date -u +%FT%T.%NZ) {\"time\":\"$(date -u +%FT%T).000Z\",\"status\":404}" >>"$TMP/common-1.mgwcommon"
+	same '{"after":1,"before":1}' "$("$apictl" top orders --since 1h -o json | operations)"
+	api common
+	fails "$apictl" top common --since 1h
+}
+
 test_a_grpc_call_counts_by_its_own_status() {
 	api grpc
 	pod grpc grpc-1

@@ -32,6 +32,27 @@ test_the_documented_diff_passes_a_rise_of_the_version() {
 	TARGET=HEAD documented 3
 }
 
+test_check_finds_what_a_shared_gateway_refuses() {
+	edited() { # FILE SED: checks the sample with that edit
+		cp -rT "$TREE/deploy/samples/shared-gateway" "$TMP/shared"
+		sed -i "$2" "$TMP/shared/$1"
+		apictl check --strict "$TMP/shared"
+	}
+	edited pets.yaml 's|/pets/v1|/stores/v10|' >"$TMP/output" 2>&1
+	fails grep petshop "$TMP/output"
+	apictl explain pets GET /pets/v1/pet/5 -f "$TMP/shared" | grep getPet
+	fails_with 1 'overlaps /stores/ of the member "pets"' edited pets.yaml 's|/pets/v1|/stores|'
+	fails_with 1 'move it to SharedGateway "petshop"' edited pets.yaml '/^spec:/a\  replicas: 2'
+	fails_with 1 'did you mean replicas?' edited gateway.yaml s/replicas/replica/
+	fails_with 1 'also the name of a SharedGateway' edited gateway.yaml s/petshop/pets/
+}
+
+test_learn_ignores_the_calls_of_another_member_with_the_same_title() {
+	learn() { apictl learn "$TREE/deploy/samples/shared-gateway" - <<<'{"member":"'"$1"'","api":"Pets","version":"v1","status":200,"upstream_ms":1}'; }
+	learn pets
+	fails_with 1 'the logs have no call' learn twin
+}
+
 test_documents_with_one_base_path_are_refused_and_help_is_no_file() {
 	repository
 	cp apis/store.yaml apis/twin.yaml
