@@ -77,6 +77,16 @@ char *names_stage(struct arena *a, const char *api, const char *hash)
 	return arena_printf(a, "%s-stage-%s", api, hash);
 }
 
+char *names_member(struct arena *a, const char *api, const char *gateway)
+{
+	return arena_printf(a, "%s.member-of.%s", api, gateway);
+}
+
+char *names_gateway_state(struct arena *a, const char *gateway)
+{
+	return arena_printf(a, "%s.state", gateway);
+}
+
 char *names_gateway_container(struct arena *a, const char *api)
 {
 	const int room = MAX_LABEL - (int)strlen(GATEWAY_CONTAINER_PREFIX);

@@ -38,6 +38,12 @@ char *names_deny_lists(struct arena *a, const char *api); /* Secret <api>-deny-l
 /* Secret <api>-stage-<hash of the pod template> */
 char *names_stage(struct arena *a, const char *api, const char *hash);
 
+/* Secret <api>.member-of.<gateway>, with the revisions that a member offers to a SharedGateway. */
+char *names_member(struct arena *a, const char *api, const char *gateway);
+
+/* Secret <gateway>.state, in which a SharedGateway describes itself to its members. */
+char *names_gateway_state(struct arena *a, const char *gateway);
+
 /* mgw<api>; the end of a name of more than 60 characters becomes digits of its hash. */
 char *names_gateway_container(struct arena *a, const char *api);
 

@@ -1,4 +1,4 @@
-/* api-svc: from an API object to a gateway that serves it. */
+/* api-svc: from an API object to a gateway that serves it. The root may also be a SharedGateway. */
 #ifndef API_SVC_RECONCILE_H
 #define API_SVC_RECONCILE_H
 

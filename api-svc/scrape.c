@@ -84,7 +84,7 @@ static void reports_get(const struct world *w, struct json *responses)
 		if (!report_is_wanted(w, r))
 			continue;
 		if (timeouts < MAX_TIMEOUTS &&
-			pod_get(a, metrics_port_url(a, r->address, "/stage"), &response, &why)) {
+			pod_get(a, metrics_port_url(w, r->pod, "/stage"), &response, &why)) {
 			json_set(a, responses, r->name, report_parse(a, &response));
 			continue;
 		}

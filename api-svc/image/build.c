@@ -21,6 +21,7 @@
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
+#include "lib/base/gzip.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -140,6 +141,12 @@ static bool bundle_and_stage_make(
 		return false;
 	}
 	ret->documents_sha256 = sha256_hex(in->arena, bundle, strlen(bundle));
+	if (in->api.shared_gateway) {
+		size_t n;
+		const char *packed = gzip_pack(scratch, bundle, strlen(bundle), &n);
+
+		ret->bundle = base64_encode(in->arena, packed, n);
+	}
 	ret->stage = arena_dup(in->arena, stage_text(scratch, inputs));
 	if (strlen(ret->stage) <= STAGE_MAX_PACKED)
 		return true;
@@ -157,6 +164,19 @@ static bool image_has_these_documents(const struct inputs *in, const struct buil
 	const char *name = arena_dupn(in->arena, in->api.image, strcspn(in->api.image, "@"));
 
 	return str_ends(name, arena_printf(in->arena, "-%.12s", b->input_hash));
+}
+
+/* An upgrade of the operator changes the input hash, so a member also records its bundle's hash. */
+bool build_reproduces_image(const struct inputs *in, const struct build *b)
+{
+	const struct json *running = json_path(in->world->root, "status", "image", NULL);
+
+	if (in->rollback)
+		return str_eq(json_get_str(in->rollback, "inputHash"), b->input_hash) ||
+		       str_eq(json_get_str(in->rollback, "documentsHash"), b->documents_sha256);
+	return image_has_these_documents(in, b) ||
+	       (str_eq(json_get_str(running, "ref"), in->api.image) &&
+		       str_eq(json_get_str(running, "documentsHash"), b->documents_sha256));
 }
 
 /* Assumes that the image has the API's documents. They need not be valid, since nothing is built.
@@ -189,6 +209,7 @@ void build_compile(struct inputs *in, struct build *ret)
 {
 	const struct toolkit_inputs inputs = inputs_fit_stage(in);
 	const struct conf_registry *r = &in->conf.registry;
+	const bool runs_image = !in->api.shared_gateway;
 	const struct contract *c;
 	bool is_own_build;
 
@@ -198,11 +219,11 @@ void build_compile(struct inputs *in, struct build *ret)
 	ret->input_hash = input_hash(in->arena, ret);
 	is_own_build = in->api.image && image_has_these_documents(in, ret);
 	in->image_stage_version = stage_version_of_image(in, is_own_build);
-	if (in->image_stage_version < inputs.stage_version) {
+	if (runs_image && in->image_stage_version < inputs.stage_version) {
 		stage_version_refuse(in, stage_need_of(in->arena, &inputs, &in->scan));
 		return;
 	}
-	if (in->api.image && !is_own_build && in->image_stage_version == 1) {
+	if (runs_image && in->api.image && !is_own_build && in->image_stage_version == 1) {
 		api_policies_refuse_image(in);
 		ret->known_faults = unknown_image_check(in, &inputs);
 		return;
@@ -218,7 +239,7 @@ void build_compile(struct inputs *in, struct build *ret)
 		return;
 	reach_check(in, c);
 	ret->contract = c;
-	ret->known_faults = known_faults_check(in, c);
+	ret->known_faults = runs_image ? known_faults_check(in, c) : CHECK_NONE;
 	if (r->type != REGISTRY_NONE && r->repository)
 		ret->image = conf_image(in->arena, r, in->world->root_ref,
 			api_tag_base(in->arena, &in->api, version(in)), ret->input_hash);
@@ -397,7 +418,8 @@ struct check build_decide(
 	return built;
 }
 
-void build_record(struct plan *p, const struct inputs *in, const struct image *image)
+void build_record(
+	struct plan *p, const struct inputs *in, const struct build *b, const struct image *image)
 {
 	struct json *status =
 		json_dup(p->arena, json_path(p->world->root, "status", "image", NULL));
@@ -413,6 +435,8 @@ void build_record(struct plan *p, const struct inputs *in, const struct image *i
 	}
 	if (image->ref && in->image_stage_version > 1)
 		json_set_int(p->arena, status, "stageVersion", in->image_stage_version);
+	if (image->ref && in->api.shared_gateway)
+		json_set_str(p->arena, status, "documentsHash", b->documents_sha256);
 	json_set(p->arena, p->status, "image", status);
 }
 

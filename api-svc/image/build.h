@@ -28,7 +28,8 @@ struct image {
 struct build {
 	const struct contract *contract; /* NULL: nothing was compiled */
 	const char *documents_sha256;
-	const char *stage; /* see compiler/bundle.h */
+	const char *bundle; /* gzip in base64; only a member of a SharedGateway has it */
+	const char *stage;  /* see compiler/bundle.h */
 	const struct build_recipe *recipe;
 	const char *input_hash;
 	const char *image; /* full name with tag; NULL: no registry is configured */
@@ -47,13 +48,18 @@ struct toolkit_inputs build_inputs(const struct inputs *in);
 /* Reports what is wrong as problems of the inputs. */
 void build_compile(struct inputs *in, struct build *ret);
 
+/* Returns whether the image of spec.image or spec.rollbackTo is known to have the compiled bundle.
+ */
+bool build_reproduces_image(const struct inputs *in, const struct build *b);
+
 /* Returns the check Built, and applies the inputs of a build if one is needed. *ret_image is
  * what to run: NULL ref as long as there is nothing. */
 struct check build_decide(
 	struct plan *p, struct inputs *in, const struct build *b, struct image *ret_image);
 
 /* Sets status.image. Without an image it stays as it was. */
-void build_record(struct plan *p, const struct inputs *in, const struct image *image);
+void build_record(
+	struct plan *p, const struct inputs *in, const struct build *b, const struct image *image);
 
 /* Requests the build again until builder-svc has answered with an image. Withdraws a request
  * that the API does not need. */

@@ -49,12 +49,14 @@ bool inputs_are_valid(const struct inputs *in)
 	vec_foreach (const struct problem *, p, &in->problems)
 		if (p->kind != PROBLEM_TOLERATED)
 			return false;
-	return in->scanned && !findings_fatal(&in->findings);
+	return (in->scanned || in->is_shared_gateway) && !findings_fatal(&in->findings);
 }
 
 void inputs_withhold(struct inputs *in, const char *what, const char *name)
 {
-	inputs_problem(in, PROBLEM_TOLERATED, REASON_REF_NOT_PERMITTED,
+	/* Shared pods do not load a member without its credentials. */
+	inputs_problem(in, in->api.shared_gateway ? PROBLEM_UNRESOLVED : PROBLEM_TOLERATED,
+		REASON_REF_NOT_PERMITTED,
 		"%s \"%s\": image %s gets no credentials; ask the operator's administrator to add its "
 		"repository to imagesWithCredentials in ConfigMap \"%s\", or remove spec.image",
 		what, name, in->api.image, conf_object_name(CONF_CONTROLLER));
@@ -100,4 +102,21 @@ bool inputs_use(const struct inputs *in, enum conf_object o)
 bool inputs_use_build_pull_secret(const struct inputs *in)
 {
 	return in->api.image && in->conf.build_namespace && !in->no_credentials;
+}
+
+const struct json *inputs_own_child(const struct inputs *in, enum kind kind)
+{
+	const struct json *child = world_get(in->world, kind, in->ns, in->name);
+	const char *owner_kind = kind_info(in->world->root_ref.kind)->token;
+
+	if (!str_eq(meta_label(child, LABEL_OWNER_KIND), owner_kind) ||
+		!str_eq(meta_label(child, LABEL_OWNER), in->name))
+		return NULL;
+	return child;
+}
+
+bool inputs_are_unsettled(const struct inputs *in)
+{
+	return status_condition(in->world->root, COND_RECONCILING) ||
+	       status_condition(in->world->root, COND_STALLED);
 }

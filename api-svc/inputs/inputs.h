@@ -135,4 +135,11 @@ void inputs_withhold(struct inputs *in, const char *what, const char *name);
 /* spec.image gets the pull password that builder-svc copies to the namespace. */
 bool inputs_use_build_pull_secret(const struct inputs *in);
 
+/* Returns the child of this kind that has the object's own name, or NULL if it was not read, is
+ * missing, or is not labelled as a child. */
+const struct json *inputs_own_child(const struct inputs *in, enum kind kind);
+
+/* Returns whether the stored status is Reconciling or Stalled. */
+bool inputs_are_unsettled(const struct inputs *in);
+
 #endif

@@ -32,12 +32,15 @@ static const char *copied(const struct world *w, const struct json *child)
 
 struct vec credentials_recorded(const struct world *w)
 {
-	struct vec ret = { 0 };
+	/* A member's list also has the copies that its status has lost, as in a restore. */
+	struct vec ret = deny_lists_credentials(
+		w->arena, world_get(w, KIND_SECRET, w->root_ref.ns,
+				  names_deny_lists(w->arena, w->root_ref.name)));
 
 	json_foreach (c, json_path(w->root, "status", "children", NULL)) {
 		const char *security = copied(w, c);
 
-		if (security)
+		if (security && !vec_has_str(&ret, security))
 			vec_add(w->arena, &ret, (void *)(uintptr_t)security);
 	}
 	return ret;

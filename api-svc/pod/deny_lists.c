@@ -3,13 +3,16 @@
 #include <string.h>
 
 #include "api-svc/inputs/api_policies.h"
+#include "api-svc/inputs/gateways.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/inputs/securities.h"
 #include "api-svc/inputs/stage_version.h"
 #include "api-svc/names.h"
 #include "api-svc/pod/pod.h"
+#include "lib/api/name.h"
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
+#include "lib/base/err.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -17,6 +20,11 @@
 #include "lib/plan/world.h"
 
 #define SUFFIX ".json"
+#define ANNOTATION_CREDENTIALS "apim.wso2.com/credentials"
+
+enum {
+	MAX_CREDENTIALS = 100, /* limits what one member makes its SharedGateway read */
+};
 
 static const char *secret_name(const struct inputs *in)
 {
@@ -42,12 +50,43 @@ struct vec deny_lists_securities(const struct inputs *in)
 	return names;
 }
 
+struct vec deny_lists_credentials(struct arena *a, const struct json *secret)
+{
+	const char *text = meta_annotation(secret, ANNOTATION_CREDENTIALS);
+	struct vec names = { 0 };
+	struct err ignored;
+
+	json_foreach (name, text ? json_parse(a, text, strlen(text), &ignored) : NULL)
+		if (json_is_str(name) && name_is_subdomain(json_str(name)) &&
+			names.n < MAX_CREDENTIALS)
+			vec_add(a, &names, arena_dup(a, json_str(name)));
+	return names;
+}
+
+/* Returns the annotations that list a member's copies of credentials, or NULL if it has none. They
+ * follow credentials_apply, which deletes unused copies at the end of a rollout. */
+static struct json *credentials_annotations(const struct inputs *in, bool keeps_unused)
+{
+	struct arena *a = in->arena;
+	struct vec names = deny_lists_credentials(a, keeps_unused ? live_secret(in) : NULL);
+
+	for (const struct toolkit_security *s = in->securities;
+		s < in->securities + in->n_securities; s++)
+		if (security_has_secrets(s) && !vec_has_str(&names, s->name))
+			vec_add(a, &names, arena_dup(a, s->name));
+	if (names.n == 0 || in->gateways.shared.n == 0)
+		return NULL;
+	return json_format(
+		a, "{%s:%s}", ANNOTATION_CREDENTIALS, json_text(a, json_of_texts(a, &names)));
+}
+
 void deny_lists_need(const struct inputs *in, struct needs *n)
 {
 	const struct vec names = deny_lists_securities(in);
 	struct child recorded;
 
-	if (world_child(in->world, KIND_SECRET, secret_name(in), &recorded))
+	if (world_child(in->world, KIND_SECRET, secret_name(in), &recorded) ||
+		in->gateways.shared.n > 0)
 		need_kept_child(n, KIND_SECRET, in->ns, secret_name(in));
 	vec_foreach (const char *, name, &names)
 		securities_need_policy(in, n, name);
@@ -95,14 +134,15 @@ static void secret_apply(struct plan *p, const struct inputs *in, bool keeps_unu
 			plan_requeue(p, 1);
 	plan_apply(p,
 		json_format(p->arena,
-			"{'apiVersion':'v1','kind':'Secret','metadata':{'name':%s},'type':'Opaque','data':%j}",
-			secret_name(in), data),
+			"{'apiVersion':'v1','kind':'Secret','metadata':{'name':%s,'annotations':%j},'type':'Opaque','data':%j}",
+			secret_name(in), credentials_annotations(in, keeps_unused), data),
 		PLAN_URGENT);
 }
 
 void deny_lists_apply(struct plan *p, const struct inputs *in, bool rolled_out)
 {
-	if ((in->conf.deploy && inputs_are_valid(in)) || inputs_have_child(in, KIND_DEPLOYMENT))
+	if ((in->conf.deploy && inputs_are_valid(in)) || inputs_have_child(in, KIND_DEPLOYMENT) ||
+		gateways_have_started(in))
 		secret_apply(p, in, !rolled_out);
 }
 

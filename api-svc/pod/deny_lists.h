@@ -14,6 +14,7 @@
 
 #include "lib/base/vec.h"
 
+struct arena;
 struct inputs;
 struct json;
 struct needs;
@@ -27,6 +28,10 @@ void deny_lists_apply(struct plan *p, const struct inputs *in, bool rolled_out);
 
 /* Returns the names (const char *) of the Securities in the live Secret. */
 struct vec deny_lists_securities(const struct inputs *in);
+
+/* Returns the Securities (const char *) of which a member has copies of credentials. A member lists
+ * them on this Secret, because its SharedGateway may not list Secrets. */
+struct vec deny_lists_credentials(struct arena *a, const struct json *secret);
 
 /* Returns the source for a projected volume, or NULL if the image does not read deny lists. */
 struct json *deny_lists_source(const struct inputs *in);

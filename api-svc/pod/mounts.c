@@ -193,7 +193,8 @@ void mounts_apply(struct plan *p, const struct inputs *in)
 		const char *name = conf_mount_name(p->arena, m, in->name);
 		struct child c;
 
-		if (m->copied && !plan_apply_find(p, m->mounted_as, name) &&
+		if (m->copied && (m->kaniko || in->gateways.has_own_pods) &&
+			!plan_apply_find(p, m->mounted_as, name) &&
 			(inputs_are_valid(in) || world_child(p->world, m->mounted_as, name, &c)))
 			copy(p, in, m);
 	}

@@ -8,6 +8,7 @@ struct arena;
 struct json;
 
 #define POD_STAGE_VOLUME "stage"
+#define POD_MEMBERS_VOLUME "members"
 #define POD_CREDENTIALS_VOLUME "credentials"
 
 struct pod {

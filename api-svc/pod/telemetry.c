@@ -14,7 +14,7 @@
 
 #define BUS_USER "gateway"
 
-static char *secret_name(const struct inputs *in)
+const char *telemetry_secret_name(const struct inputs *in)
 {
 	return arena_printf(in->arena, "%s-usage", in->name);
 }
@@ -45,8 +45,9 @@ static bool usage_is_on(const struct inputs *in)
 	struct child recorded;
 
 	return in->conf.usage ||
-	       (portal_wants_usage(in) && (password(in) || world_child(in->world, KIND_SECRET,
-								   secret_name(in), &recorded)));
+	       (portal_wants_usage(in) &&
+		       (password(in) || world_child(in->world, KIND_SECRET,
+						telemetry_secret_name(in), &recorded)));
 }
 
 void telemetry_need(const struct inputs *in, struct needs *n)
@@ -108,7 +109,7 @@ void telemetry_apply(struct plan *p, const struct inputs *in)
 			json_prune(json_format(p->arena,
 				"{'apiVersion':'v1','kind':'Secret','metadata':{'name':%s},'type':'Opaque',"
 				"'data':%j}",
-				secret_name(in), credentials(in))),
+				telemetry_secret_name(in), credentials(in))),
 			0);
 }
 
@@ -117,8 +118,9 @@ void telemetry_delete_unused(struct plan *p, const struct inputs *in, bool rolle
 	struct child recorded;
 
 	if (rolled_out && !usage_is_on(in) &&
-		world_child(p->world, KIND_SECRET, secret_name(in), &recorded))
-		plan_delete(p, (struct ref){ KIND_SECRET, in->ns, secret_name(in) }, NULL);
+		world_child(p->world, KIND_SECRET, telemetry_secret_name(in), &recorded))
+		plan_delete(
+			p, (struct ref){ KIND_SECRET, in->ns, telemetry_secret_name(in) }, NULL);
 }
 
 static void add_tracing(const struct inputs *in, struct pod *pod)
@@ -138,7 +140,7 @@ static void add_usage(const struct inputs *in, struct pod *pod)
 {
 	struct arena *a = in->arena;
 
-	pod_mount_secret(pod, "usage", secret_name(in), false);
+	pod_mount_secret(pod, "usage", telemetry_secret_name(in), false);
 	pod_add_variable(pod, "GATEWAY_USAGE_URL", telemetry_bus_url(in));
 	pod_add_variable(pod, "GATEWAY_USAGE_API", arena_printf(a, "%s/%s", in->ns, in->name));
 	pod_add_variable(pod, "GATEWAY_USAGE_SECONDS",

@@ -27,6 +27,7 @@ void telemetry_delete_unused(struct plan *p, const struct inputs *in, bool rolle
 
 void telemetry_fill(const struct inputs *in, struct pod *pod);
 
+const char *telemetry_secret_name(const struct inputs *in);
 const char *telemetry_bus_url(const struct inputs *in);
 
 /* The entries of a Secret for a user that bus-access creates. NULL on a bus without it. */

@@ -5,6 +5,7 @@
 #include "api-svc/pod/backend_logins.h"
 #include "gateway/core/contract/endpoint.h"
 #include "gateway/core/contract/load.h"
+#include "gateway/core/contract/login.h"
 #include "gateway/core/contract/setting.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -141,4 +142,50 @@ bool variables_check(struct inputs *in, const struct contract *c)
 	if (urls_are_known(in) && !mounts_set_urls(in))
 		backend_services_collect(in, copy ? copy : c);
 	return true;
+}
+
+bool variable_is_for_backend(const char *name)
+{
+	return setting_looks_like_endpoint(name) || str_ends(name, "_basic_username") ||
+	       str_ends(name, "_basic_password");
+}
+
+/* Copies an entry of a Secret or ConfigMap into a variable. The source's uid is added to the
+ * variable SALT, because hashes of these variables appear in a status, whose readers must not be
+ * able to test a guessed password. */
+static void variable_copy(struct arena *a, struct json *variables, const char *name,
+	const struct json *source, const char *entry)
+{
+	const char *value = data_entry(a, source, entry, NULL);
+
+	if (!value)
+		return;
+	json_set_str(a, variables, name, value);
+	json_set_str(a, variables, "SALT",
+		json_sha256(a, json_format(a, "[%s,%s]", json_get_str(variables, "SALT"),
+				       meta_uid(source))));
+}
+
+struct json *variables_for_backends(const struct inputs *in)
+{
+	struct arena *a = in->arena;
+	struct json *all = json_object(a);
+
+	vec_foreach (const struct conf_mount *, m, &in->conf.mounts)
+		json_foreach (entry, variables_of_mount(in, m))
+			if (variable_is_for_backend(json_key(entry)))
+				variable_copy(a, all, json_key(entry),
+					world_get(in->world, m->kind, m->ns, m->name),
+					json_key(entry));
+	vec_foreach (const struct api_env *, e, &in->api.env)
+		json_set_str(a, all, e->name, e->value);
+	for (size_t i = 0; i < in->api.backend_secrets.n; i++) {
+		const struct json *secret =
+			world_get(in->world, KIND_SECRET, in->ns, in->api.backend_secrets.at[i]);
+
+		for (size_t k = 0; k < LOGIN_ENTRIES; k++)
+			variable_copy(a, all, login_variable(a, i, login_entry_names[k]), secret,
+				login_entry_names[k]);
+	}
+	return all;
 }

@@ -21,4 +21,11 @@ void variables_read(struct inputs *in);
  * Returns false, with a problem, if no gateway would start. */
 bool variables_check(struct inputs *in, const struct contract *c);
 
+/* Returns whether a variable sets a backend's URL, user name or password. */
+bool variable_is_for_backend(const char *name);
+
+/* Returns a JSON object of the variables for backends that the API's own pods would get, with their
+ * passwords. */
+struct json *variables_for_backends(const struct inputs *in);
+
 #endif

@@ -1,6 +1,9 @@
 #include "api-svc/rollout/backend_wait.h"
 
+#include "api-svc/inputs/gateways.h"
 #include "api-svc/inputs/inputs.h"
+#include "api-svc/stage/stage.h"
+#include "api-svc/workload/target_endpoints.h"
 #include "lib/api/object.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -12,22 +15,14 @@
  * of an earlier release lacks this annotation. */
 #define ANNOTATION_BACKENDS "apim.wso2.com/backends"
 
-enum {
-	URLS_TEXT = 64 * 1024,
-};
-
 void backends_annotate(const struct inputs *in, struct json *deployment)
 {
 	struct json *metadata = json_sub(in->arena, deployment, "metadata");
-	struct str s;
 
 	if (!in->compiled)
 		return; /* the backends of an unknown image are unknown */
-	str_init(&s, in->arena, URLS_TEXT);
-	vec_foreach (const struct backend *, b, &in->backends)
-		str_addf(&s, "%s%s", s.len > 0 ? " " : "", b->url);
 	json_set_str(in->arena, json_sub(in->arena, metadata, "annotations"), ANNOTATION_BACKENDS,
-		s.ptr);
+		targets_urls(in));
 }
 
 static bool has_word(const char *words, const char *word)
@@ -73,9 +68,21 @@ static struct check wait_check(
 		in->arena, COND_PROGRAMMED, REASON_TARGET_ENDPOINT_NOT_READY, "%s", message);
 }
 
-struct check backends_wait_check(const struct inputs *in, const struct json *live)
+/* Returns the URLs that the serving gateway calls, or NULL if they are not known. */
+static const char *called_urls(const struct inputs *in)
 {
-	const char *called = meta_annotation(live, ANNOTATION_BACKENDS);
+	if (!in->gateways.routed)
+		return meta_annotation(world_get(in->world, KIND_DEPLOYMENT, in->ns, in->name),
+			ANNOTATION_BACKENDS);
+	const struct stage newest = stage_of_secret(in, gateways_secret(in, in->gateways.routed));
+	const char *urls = stage_file(in->arena, &newest, STAGE_BACKENDS);
+
+	return newest.text && !urls ? "" : urls;
+}
+
+struct check backends_wait_check(const struct inputs *in)
+{
+	const char *called = called_urls(in);
 
 	if (!called || !in->compiled)
 		return CHECK_NONE;

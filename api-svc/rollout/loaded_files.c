@@ -136,14 +136,14 @@ static const char *credentials_find_stale(const struct comparison *c, const stru
 
 /* Returns a stale deny list, or NULL. A pod reports only the lists of the Securities that it
  * uses. */
-static const char *deny_lists_find_stale(const struct comparison *c)
+static const char *deny_lists_find_stale(const struct comparison *c, const char *prefix)
 {
 	const struct json *secret =
 		source_get(c, KIND_SECRET, names_deny_lists(c->in->arena, c->in->name));
 
 	json_foreach (entry, json_get(secret, "data")) {
-		const char *path =
-			arena_printf(c->in->arena, CREDENTIALS_FOLDER "/%s", json_key(entry));
+		const char *path = arena_printf(
+			c->in->arena, CREDENTIALS_FOLDER "/%s%s", prefix, json_key(entry));
 
 		if (json_get(c->files, path) && !file_is_current(c, path, secret, json_key(entry)))
 			return path;
@@ -158,12 +158,14 @@ const char *loaded_files_find_stale(
 		pod_member(r->pod, "containers", names_gateway_container(in->arena, in->name));
 	const struct comparison c = { p, in, json_get(gateway, "volumeMounts"),
 		json_get(r->body, "files") };
-	const char *stale = credentials_find_stale(&c, json_get(r->body, "credentials"));
+	const char *stale = credentials_find_stale(&c,
+		report_lacks_member(r) ? json_object(in->arena) : json_get(r->body, "credentials"));
 
 	if (!c.files) /* without hashes, the whole folder counts as stale */
 		return "/etc/gateway";
 	if (!stale)
-		stale = deny_lists_find_stale(&c);
+		stale = deny_lists_find_stale(
+			&c, r->is_shared ? arena_printf(in->arena, "%s_", in->name) : "");
 	json_foreach (mount, c.mounts)
 		if (!stale)
 			stale = mount_find_stale(&c, r->pod, mount);

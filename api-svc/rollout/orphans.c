@@ -14,13 +14,11 @@
  * reads its Service anyway, so this test costs no request. */
 static bool gateway_precedes_status(const struct inputs *in)
 {
-	const struct json *service = world_get(in->world, KIND_SERVICE, in->ns, in->name);
 	struct child recorded;
 
 	if (world_child(in->world, KIND_SERVICE, in->name, &recorded))
 		return str_eq(recorded.applied, "");
-	return str_eq(meta_label(service, LABEL_OWNER_KIND), kind_info(KIND_API)->token) &&
-	       str_eq(meta_label(service, LABEL_OWNER), in->name);
+	return inputs_own_child(in, KIND_SERVICE) != NULL;
 }
 
 static void mounted_need(

@@ -13,7 +13,6 @@
 #include "api-svc/stage/reports.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "lib/plan/deployment.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
@@ -29,7 +28,6 @@ static const struct json *secret_get(const struct inputs *in, const char *name)
 
 void policy_update_need(const struct inputs *in, struct needs *n)
 {
-	const struct json *api = in->world->root;
 	const struct vec names = stage_secret_names(in);
 
 	policy_stage_need(in, n);
@@ -37,8 +35,8 @@ void policy_update_need(const struct inputs *in, struct needs *n)
 		return;
 	vec_foreach (const char *, name, &names)
 		policy_stage_need_securities(in, secret_get(in, name), n);
-	if (status_condition(api, COND_RECONCILING) || status_condition(api, COND_STALLED))
-		deployment_need_all_pods(in->world, n);
+	if (inputs_are_unsettled(in))
+		reports_need(in, n);
 }
 
 static bool candidate_has_state(const struct json *secret, const char *state)
@@ -97,7 +95,7 @@ static void secret_update(struct plan *p, const struct inputs *in, const char *n
 
 	/* The pods first complete a valid edit that they are loading. */
 	if (!is_updating && candidate_has_state(secret, "offered") &&
-		str_eq(name, stage_live_secret(in))) {
+		stage_secret_is_live(in, name)) {
 		plan_revisit(p, PLAN_POLL_S);
 		return;
 	}
@@ -128,8 +126,7 @@ void policy_update_apply(struct plan *p, const struct inputs *in)
 
 /* ---- condition PolicyApplied ---- */
 
-/* Returns whether the pod has a variable that the policies correct, which takes a rollout. */
-static bool pod_weakens_limits(const struct inputs *in, const struct json *pod)
+bool pod_weakens_limits(const struct inputs *in, const struct json *pod)
 {
 	const struct json *gateway =
 		pod_member(pod, "containers", names_gateway_container(in->arena, in->name));
@@ -182,7 +179,7 @@ struct check policy_update_check(const struct plan *p, const struct inputs *in)
 	if (!api_policies_govern(in))
 		return CHECK_NONE;
 	vec_foreach (const struct report *, r, &reports) {
-		if (!r->is_ready)
+		if (!r->is_ready || report_lacks_member(r))
 			continue;
 		/* Only a rollout can update a pod that has its settings in the pod template. */
 		if (!r->secret || pod_weakens_limits(in, r->pod))

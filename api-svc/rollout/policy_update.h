@@ -8,9 +8,12 @@
 #ifndef API_SVC_ROLLOUT_POLICY_UPDATE_H
 #define API_SVC_ROLLOUT_POLICY_UPDATE_H
 
+#include <stdbool.h>
+
 #include "lib/plan/check.h"
 
 struct inputs;
+struct json;
 struct needs;
 struct plan;
 struct stage;
@@ -28,5 +31,8 @@ void policy_update_apply(struct plan *p, const struct inputs *in);
 /* Returns whether the ready pods serve, load or refuse the present policies, as condition
  * PolicyApplied. Returns CHECK_NONE if no update can be made, or no pod is ready. */
 struct check policy_update_check(const struct plan *p, const struct inputs *in);
+
+/* Returns whether the pod has a variable that the policies correct, which takes a rollout. */
+bool pod_weakens_limits(const struct inputs *in, const struct json *pod);
 
 #endif

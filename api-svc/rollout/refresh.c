@@ -7,7 +7,6 @@
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "lib/plan/deployment.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/world.h"
 
@@ -15,6 +14,7 @@
 
 enum {
 	RECENT_S = 15,
+	SHARED_PERIOD_S = 8,
 };
 
 static bool input_has_changed(const struct world *w)
@@ -35,7 +35,7 @@ static bool input_has_changed(const struct world *w)
 void refresh_need(const struct inputs *in, struct needs *n)
 {
 	if (json_path(in->world->root, "status", "revision", NULL) && input_has_changed(in->world))
-		deployment_need_all_pods(in->world, n);
+		reports_need(in, n);
 }
 
 /* Returns the number of the current attempt. The kubelet may see the pod change before the Secret,
@@ -52,7 +52,7 @@ static int attempt_at(int64_t age_s)
 /* Changes an annotation of the pod, which makes the kubelet update its volumes. The annotation
  * holds the last two marks, because new settings and a changed file may be pending at the same
  * time. The uid prevents the apply from recreating a pod that was just deleted. */
-void refresh_pod(struct plan *p, const struct report *r, const char *version, int64_t since_s)
+static void pod_mark(struct plan *p, const struct report *r, const char *version, int64_t since_s)
 {
 	struct arena *a = p->arena;
 	const char *live = meta_annotation(r->pod, ANNOTATION_REFRESH);
@@ -68,6 +68,18 @@ void refresh_pod(struct plan *p, const struct report *r, const char *version, in
 			live ? arena_printf(a, "%s %.*s", mark, (int)strcspn(live, " "), live)
 			     : mark),
 		PLAN_FOREIGN | PLAN_FORCED | PLAN_OPTIONAL | PLAN_URGENT);
+}
+
+/* A SharedGateway annotates its pods when it has packed a change. Its members help only if that was
+ * not enough, and then all write the same mark, so that they cannot flood the pod. */
+void refresh_pod(struct plan *p, const struct report *r, const char *version, int64_t since_s)
+{
+	const int64_t now_s = p->world->now_s;
+
+	if (!r->is_shared || p->world->root_ref.kind == KIND_SHARED_GATEWAY)
+		pod_mark(p, r, version, since_s);
+	else if (now_s >= since_s + SHARED_PERIOD_S && now_s < since_s + REFRESH_CERTAIN_S)
+		pod_mark(p, r, "members", now_s / SHARED_PERIOD_S * SHARED_PERIOD_S);
 }
 
 struct check refresh_poll(const struct world *w, struct check c, int64_t since_s)

@@ -4,12 +4,15 @@
 
 #include "api-svc/expose/expose.h"
 #include "api-svc/image/build.h"
+#include "api-svc/inputs/gateways.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/names.h"
 #include "api-svc/pod/pod.h"
 #include "api-svc/pod/shutdown.h"
 #include "api-svc/rollout/backend_wait.h"
 #include "api-svc/rollout/drift.h"
+#include "api-svc/rollout/member.h"
+#include "api-svc/rollout/move.h"
 #include "api-svc/rollout/policy_update.h"
 #include "api-svc/rollout/stage_secret.h"
 #include "api-svc/stage/stage.h"
@@ -88,6 +91,19 @@ static void add_pull_secret(struct arena *a, const char *name, struct vec *ret)
 	vec_add(a, ret, arena_dup(a, name));
 }
 
+/* Returns whether a SharedGateway's runtime image is in the registry that builds push to. */
+static bool runtime_is_in_build_registry(const struct inputs *in)
+{
+	const struct conf_registry *r = &in->conf.registry;
+
+	if (!in->is_shared_gateway || r->type == REGISTRY_NONE || !r->repository)
+		return false;
+	const char *built = conf_image(in->arena, r, in->world->root_ref, "", "");
+
+	return str_starts(
+		in->conf.runtime_image, arena_dupn(in->arena, built, strcspn(built, "/") + 1));
+}
+
 /* Without buildNamespace, the Secret has the push password. */
 /* What builder-svc wrote for its own images, and what the administrator names for all. */
 static struct vec pull_secrets(
@@ -95,7 +111,8 @@ static struct vec pull_secrets(
 {
 	struct vec ret = { 0 };
 
-	if ((image->digest || inputs_use_build_pull_secret(in)) &&
+	if ((image->digest || inputs_use_build_pull_secret(in) ||
+		    runtime_is_in_build_registry(in)) &&
 		world_get(p->world, KIND_SECRET, in->ns, PULL_SECRET))
 		add_pull_secret(p->arena, PULL_SECRET, &ret);
 	vec_foreach (const char *, name, &in->conf.registry.pull_secrets)
@@ -103,7 +120,7 @@ static struct vec pull_secrets(
 	return ret;
 }
 
-static void set_image(
+void rollout_set_image(
 	struct plan *p, const struct inputs *in, const struct image *image, struct pod *pod)
 {
 	const struct vec names = pull_secrets(p, in, image);
@@ -143,25 +160,19 @@ static bool scales(const struct plan *p, const char *autoscaler)
 	return world_child(p->world, KIND_HPA, autoscaler, &c) || deployment_is_complete(p);
 }
 
-struct check rollout_apply(struct plan *p, const struct inputs *in, const struct image *image,
-	const struct stage *stage, struct pod *pod)
+static bool pods_serve(const struct plan *p, struct check staged)
 {
-	const struct check wait = backends_wait_check(in, live(p, KIND_DEPLOYMENT));
-	struct json *deployment;
-	struct json *autoscaler;
-	struct check staged;
-	const char *secret;
+	return !rollout_is_starting(p) && deployment_is_complete(p) && !staged.type;
+}
 
-	plan_check(p, wait);
-	if (wait.type)
-		return CHECK_NONE;
+bool rollout_apply_workload(
+	struct plan *p, const struct inputs *in, struct pod *pod, struct check staged)
+{
+	struct json *deployment = workload_deployment(in, pod, replicas(p, in));
+	struct json *autoscaler = workload_hpa(in);
+	bool is_routed;
+
 	drift_announce(p, in, live(p, KIND_DEPLOYMENT));
-	set_image(p, in, image, pod);
-	secret = stage_name_secret(in, pod);
-	staged = secret ? policy_update_overtake(p, in, secret, stage) : CHECK_NONE;
-	if (secret && !staged.type)
-		staged = stage_secret_apply(p, in, secret, stage);
-	deployment = workload_deployment(in, pod, replicas(p, in));
 	backends_annotate(in, deployment);
 	json_set_str(p->arena,
 		json_sub(p->arena, json_sub(p->arena, deployment, "metadata"), "annotations"),
@@ -170,11 +181,29 @@ struct check rollout_apply(struct plan *p, const struct inputs *in, const struct
 	if (!rollout_is_starting(p))
 		plan_check(p, drift_check(in, live(p, KIND_DEPLOYMENT), deployment));
 	deployment_retry_refused_pods(p, in->api.replicas);
-	plan_apply(p, workload_service(in), 0);
-	autoscaler = workload_hpa(in);
+	is_routed = move_apply_service(p, in, pods_serve(p, staged));
 	if (scales(p, ref_of(autoscaler).name))
 		plan_apply(p, autoscaler, 0);
-	expose_apply(p, in, !rollout_is_starting(p) && deployment_is_complete(p) && !staged.type);
+	return is_routed;
+}
+
+struct check rollout_apply(struct plan *p, const struct inputs *in, const struct image *image,
+	const struct stage *stage, struct pod *pod)
+{
+	const struct check wait = backends_wait_check(in);
+	struct check staged;
+	const char *secret;
+
+	plan_check(p, wait);
+	if (wait.type)
+		return CHECK_NONE;
+	rollout_set_image(p, in, image, pod);
+	secret = stage_name_secret(in, pod);
+	staged = secret ? policy_update_overtake(p, in, secret, stage) : CHECK_NONE;
+	if (secret && !staged.type)
+		staged = stage_secret_apply(p, in, secret, stage);
+	if (rollout_apply_workload(p, in, pod, staged))
+		expose_apply(p, in, pods_serve(p, staged));
 	return staged;
 }
 
@@ -199,9 +228,9 @@ static bool service_is_foreign(const struct plan *p)
 /* Beside a foreign Service of its name no gateway starts, so that refusal may hold up the build. */
 void rollout_prepare(struct plan *p, const struct inputs *in)
 {
-	if (live(p, KIND_DEPLOYMENT) || (preparation_was_refused(in) && !service_is_foreign(p)))
+	if (gateways_have_started(in) || (preparation_was_refused(in) && !service_is_foreign(p)))
 		return;
-	plan_apply(p, workload_service(in), 0);
+	plan_apply(p, workload_service(in, in->api.shared_gateway), 0);
 	expose_apply(p, in, true);
 }
 
@@ -245,6 +274,8 @@ static struct check programmed_check(const struct plan *p, const struct inputs *
 			in->ns, in->name),
 	};
 
+	if (in->api.shared_gateway)
+		return member_programmed_check(p, in);
 	if (!d && !wanted(p))
 		return check_progressing(
 			a, COND_PROGRAMMED, REASON_NOT_STARTED, "no gateway was started yet");
@@ -296,11 +327,13 @@ static struct check not_started_check(struct plan *p)
 static struct check service_check(struct plan *p, const struct inputs *in)
 {
 	const struct json *s = live(p, KIND_SERVICE);
-	const char *address = known_state(p, KIND_SERVICE, in->name);
+	const char *gateway = move_destination(p, in); /* a member has its gateway's address */
+	const char *address = gateway ? gateways_state(in, gateway).address
+				      : known_state(p, KIND_SERVICE, in->name);
 	const char *type = json_get_str(json_get(s, "spec"), "type");
 	/* The live one may still be of another mode. */
-	bool internal = wanted(p) || !type ? in->conf.mode != OPERATOR_DEFAULT
-					   : !str_eq(type, "LoadBalancer");
+	bool internal = wanted(p) || gateway || !type ? in->conf.mode != OPERATOR_DEFAULT
+						      : !str_eq(type, "LoadBalancer");
 
 	if (!address && !wanted(p))
 		return not_started_check(p);
@@ -324,7 +357,7 @@ static struct check service_check(struct plan *p, const struct inputs *in)
 	return check_failed(p->arena, COND_EXPOSED, REASON_ADDRESS_PENDING, PATIENCE_NONE,
 		"the Service waits for a load balancer address; see kubectl describe service -n %s "
 		"%s. A cluster without load balancers needs another operatorMode",
-		in->ns, in->name);
+		in->ns, gateway ? gateway : in->name);
 }
 
 void rollout_add_checks(struct plan *p, const struct inputs *in, struct check staged)
@@ -332,18 +365,18 @@ void rollout_add_checks(struct plan *p, const struct inputs *in, struct check st
 	const struct check followed = stage_secret_follow(p, in);
 	struct check exposed;
 
-	plan_revisit(p, followed.recheck_s);
 	if (!plan_check_get(p, COND_PROGRAMMED)) /* it may wait for a backend */
-		plan_check(p, check_worse(programmed_check(p, in), wanted(p) ? staged : followed));
+		plan_check(p, check_worse(programmed_check(p, in),
+				      wanted(p) || staged.type ? staged : followed));
 	plan_check(p, deployment_drain_check(p->world, shutdown_awaited_s(in)));
 	if (wanted(p))
 		plan_check(p, deployment_replicas_check(p->world, in->api.replicas));
 	plan_check(p, autoscaler_check(p, in));
-	exposed = expose_check(p, in);
+	exposed = in->is_shared_gateway ? CHECK_NONE : expose_check(p, in);
 	if (!exposed.type)
 		exposed = service_check(p, in);
 	/* An address without a gateway must not look ready. */
-	if (!wanted(p) && !live(p, KIND_DEPLOYMENT) &&
+	if (!wanted(p) && !gateways_have_started(in) &&
 		(exposed.state == CHECK_OK || str_eq(exposed.reason, REASON_ADDRESS_PENDING)))
 		exposed = not_started_check(p);
 	plan_check(p, exposed);

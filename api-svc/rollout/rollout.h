@@ -21,6 +21,13 @@ void rollout_need(const struct inputs *in, struct needs *n);
 struct check rollout_apply(struct plan *p, const struct inputs *in, const struct image *image,
 	const struct stage *stage, struct pod *pod);
 
+/* The two steps of rollout_apply that a SharedGateway needs, too. The second applies Deployment,
+ * Service and HPA, and returns whether the Service selects these pods. */
+void rollout_set_image(
+	struct plan *p, const struct inputs *in, const struct image *image, struct pod *pod);
+bool rollout_apply_workload(
+	struct plan *p, const struct inputs *in, struct pod *pod, struct check staged);
+
 /* While the image of an API's first gateway is built: applies Service and routes, so that load
  * balancers and proxies get ready meanwhile. If Kubernetes refuses them, they wait for the image.
  */

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "api-svc/inputs/api_policies.h"
+#include "api-svc/inputs/gateways.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/names.h"
 #include "api-svc/pod/shutdown.h"
@@ -36,10 +37,12 @@ struct trial {
 	const char *name;
 	const struct json *live; /* the Secret, or NULL if it is missing */
 	const struct stage *wanted;
-	bool is_mounted; /* the live Deployment mounts the Secret */
-	bool is_written; /* the Secret has the wanted stage, as its newest one */
-	bool is_refused; /* a pod has refused the stage, now or earlier */
-	int64_t since_s; /* when the wanted stage was first offered */
+	const char *gateway;	       /* the SharedGateway that packs the Secret, or NULL */
+	const struct json *not_packed; /* that gateway's refusal of the stage, or NULL */
+	bool is_mounted;	       /* the live Deployment or a SharedGateway uses the Secret */
+	bool is_written;	       /* the Secret has the wanted stage, as its newest one */
+	bool is_refused;	       /* a pod has refused the stage, now or earlier */
+	int64_t since_s;	       /* when the wanted stage was first offered */
 
 	size_t n_pods;
 	size_t n_ready;
@@ -80,18 +83,27 @@ struct vec stage_secret_names(const struct inputs *in)
 			str_starts(name, prefix) && !str_eq(name, live))
 			vec_add(in->arena, &names, arena_dup(in->arena, name));
 	}
+	vec_foreach (const char *, gateway, &in->gateways.shared)
+		vec_add(in->arena, &names, names_member(in->arena, in->name, gateway));
 	return names;
 }
 
 void stage_secret_need(const struct inputs *in, struct needs *n)
 {
-	const struct json *live = secret_get(in, stage_live_secret(in));
 	const struct vec names = stage_secret_names(in);
 
-	vec_foreach (const char *, name, &names)
+	vec_foreach (const char *, name, &names) {
+		const struct json *secret = secret_get(in, name);
+
 		need_kept_child(n, KIND_SECRET, in->ns, name);
-	if (secret_has(live, STAGE_CANDIDATE) || secret_has(live, STAGE_NEW_ISSUERS))
-		deployment_need_all_pods(in->world, n);
+		if (stage_secret_is_live(in, name) &&
+			(secret_has(secret, STAGE_CANDIDATE) ||
+				secret_has(secret, STAGE_NEW_ISSUERS)))
+			reports_need(in, n);
+	}
+	/* A shared pod can be ready without serving this member. */
+	if (in->gateways.shared.n > 0 && inputs_are_unsettled(in))
+		reports_need(in, n);
 }
 
 /* Adds one pod's report to the counts of the trial. */
@@ -110,7 +122,7 @@ static void trial_count(struct trial *t, struct report *r)
 		return;
 	t->n_ready++;
 	t->n_serving += serves;
-	t->has_stale_pod |= served && !serves;
+	t->has_stale_pod |= (served && !serves) || report_lacks_member(r);
 	/* Count the unreachable pods, and remember the first one for the message. */
 	if (r->error && t->n_unreachable++ == 0)
 		t->unreachable = r;
@@ -124,7 +136,9 @@ static struct trial trial_read(
 	const struct vec reports = reports_read(in->world);
 	struct trial t = { .in = in, .name = name, .live = live, .wanted = wanted };
 
-	t.is_mounted = str_eq(name, stage_live_secret(in));
+	t.gateway = gateways_find_by_secret(in, name);
+	t.not_packed = gateways_refusal(in, t.gateway, wanted->revision);
+	t.is_mounted = stage_secret_is_live(in, name);
 	t.is_written =
 		str_eq(newest.revision, wanted->revision) && str_eq(newest.text, wanted->text);
 	/* Take the start time from the Secret's annotation. A new stage starts now. */
@@ -134,7 +148,7 @@ static struct trial trial_read(
 		if (str_eq(r->secret, name))
 			trial_count(&t, r);
 	t.is_refused =
-		t.refusing ||
+		t.refusing || t.not_packed ||
 		(t.is_written && str_eq(meta_annotation(live, ANNOTATION_CANDIDATE), "refused"));
 	return t;
 }
@@ -152,12 +166,13 @@ static bool deployment_has_state(const struct trial *t, const char *state)
 }
 
 /* Returns whether no pod is ready or expected to become ready with the accepted stage. A candidate
- * is then accepted without a trial, because no pod could try it. */
+ * is then accepted without a trial, because no pod could try it. A member's candidate always needs
+ * a trial, because its SharedGateway may refuse it. */
 static bool template_is_down(const struct trial *t)
 {
 	const struct world *w = t->in->world;
 
-	if (!deployment_all_pods(w) || t->n_ready > 0)
+	if (t->gateway || !deployment_all_pods(w) || t->n_ready > 0)
 		return false;
 	if (deployment_has_state(t, REASON_SCALED_TO_ZERO))
 		return true;
@@ -185,7 +200,7 @@ static bool trial_needs_rollout(const struct trial *t)
 {
 	const struct vec names = stage_secret_names(t->in);
 
-	return !t->wanted->is_policy_update && pods_serve(t) && t->n_serving == 0 &&
+	return !t->gateway && !t->wanted->is_policy_update && pods_serve(t) && t->n_serving == 0 &&
 	       new_issuers_list(t->in, t->wanted->text, &names);
 }
 
@@ -214,6 +229,11 @@ static struct check trial_check(const struct trial *t, bool is_open)
 	const struct world *w = t->in->world;
 	struct arena *a = t->in->arena;
 
+	if (t->not_packed)
+		return check_again(
+			check_failed(a, COND_PROGRAMMED, json_get_str(t->not_packed, "reason"),
+				PATIENCE_PRUNE, "%s", json_get_str(t->not_packed, "message")),
+			PLAN_POLL_S);
 	if (t->refusing) {
 		const char *why = json_get_str(json_get(t->refusing->body, "refused"), "message");
 
@@ -227,6 +247,11 @@ static struct check trial_check(const struct trial *t, bool is_open)
 	 * the stage only now. */
 	if (!is_open && (t->is_written || !t->is_mounted))
 		return CHECK_NONE;
+	/* The gateway's state triggers a reconcile when a pod is ready, so polling is not needed.
+	 */
+	if (t->gateway && !gateways_state(t->in, t->gateway).is_available)
+		return check_progressing(a, COND_PROGRAMMED, REASON_SHARED_GATEWAY_NOT_READY,
+			"waiting for the pods of SharedGateway \"%s\"", t->gateway);
 	if (t->unreachable)
 		return refresh_poll(w,
 			check_progressing(a, COND_PROGRAMMED, REASON_PROGRESSING,
@@ -265,29 +290,36 @@ static const char *new_issuers(const struct trial *t)
 	return new_issuers_list(in, t->wanted->text, &names);
 }
 
-static struct json *secret_data(const struct trial *t, bool is_open)
+/* Adds the stage with which new pods start during a trial. */
+static void accepted_keep(const struct trial *t, struct json *data)
 {
 	struct arena *a = t->in->arena;
-	struct json *data = json_object(a);
+	const struct stage accepted = stage_of_data(a, json_get(t->live, "data"), false);
+	/* A policy update is made from the accepted stage, even from that of an orphan. */
+	const bool is_trusted = !object_is_orphan(t->live) || t->wanted->is_policy_update;
 
-	entry_set(a, data, STAGE_ACCEPTED, t->wanted->text);
-	entry_set(a, data, STAGE_ACCEPTED_REVISION, t->wanted->revision);
-	entry_set(a, data, STAGE_DOCUMENTS, t->wanted->documents_sha256);
-	if (is_open) {
-		static const char *const kept[] = { STAGE_ACCEPTED, STAGE_ACCEPTED_REVISION,
-			STAGE_NEW_ISSUERS };
-		/* A policy update is made from the accepted stage, even from that of an orphan. */
-		const bool is_trusted = !object_is_orphan(t->live) || t->wanted->is_policy_update;
+	/* The API's own pods cannot start without an accepted stage. */
+	if (!t->gateway)
+		stage_to_data(a, t->wanted, false, data);
+	if (!is_trusted)
+		return;
+	stage_to_data(a, &accepted, false, data);
+	entry_set(a, data, STAGE_NEW_ISSUERS, data_entry(a, t->live, STAGE_NEW_ISSUERS, NULL));
+}
 
-		/* During a trial, the live Secret's accepted stage overwrites the entries that were
-		 * set above, and the wanted stage is only the candidate. */
-		for (size_t i = 0; is_trusted && i < ARRAY_LEN(kept); i++)
-			entry_set(a, data, kept[i], data_entry(a, t->live, kept[i], NULL));
-		entry_set(a, data, STAGE_CANDIDATE, t->wanted->text);
-		entry_set(a, data, STAGE_CANDIDATE_REVISION, t->wanted->revision);
-	} else {
-		entry_set(a, data, STAGE_NEW_ISSUERS, new_issuers(t));
-	}
+static struct json *secret_data(const struct trial *t, bool is_open)
+{
+	const struct inputs *in = t->in;
+	struct json *data = json_object(in->arena);
+
+	if (is_open)
+		accepted_keep(t, data);
+	else
+		entry_set(in->arena, data, STAGE_NEW_ISSUERS, new_issuers(t));
+	stage_to_data(in->arena, t->wanted, is_open, data);
+	if (t->gateway && !str_eq(t->gateway, in->api.shared_gateway) &&
+		!str_eq(t->gateway, in->gateways.routed))
+		entry_set(in->arena, data, STAGE_LEAVING, "true");
 	return data;
 }
 
@@ -340,15 +372,31 @@ struct check stage_secret_apply(
 	return trial_check(&t, is_open);
 }
 
-struct check stage_secret_follow(struct plan *p, const struct inputs *in)
+static struct check secret_follow(struct plan *p, const struct inputs *in, const char *name)
 {
-	const char *name = stage_live_secret(in);
 	const struct stage newest = stage_of_secret(in, secret_get(in, name));
 
 	if (!newest.text || !newest.revision || newest.is_policy_update ||
 		plan_apply_find(p, KIND_SECRET, name) || object_is_orphan(secret_get(in, name)))
 		return CHECK_NONE;
 	return stage_secret_apply(p, in, name, &newest);
+}
+
+struct check stage_secret_follow(struct plan *p, const struct inputs *in)
+{
+	const struct vec names = stage_secret_names(in);
+	struct check of_wanted = CHECK_NONE;
+
+	vec_foreach (const char *, name, &names) {
+		if (!stage_secret_is_live(in, name))
+			continue;
+		const struct check c = secret_follow(p, in, name);
+
+		plan_revisit(p, c.recheck_s);
+		if (str_eq(gateways_find_by_secret(in, name), in->api.shared_gateway))
+			of_wanted = c;
+	}
+	return of_wanted;
 }
 
 void stage_secret_delete_unused(struct plan *p, const struct inputs *in, bool rolled_out)
@@ -359,6 +407,6 @@ void stage_secret_delete_unused(struct plan *p, const struct inputs *in, bool ro
 	if (!rolled_out || deployment_drain_check(in->world, shutdown_awaited_s(in)).type)
 		return;
 	vec_foreach (const char *, name, &names)
-		if (!plan_apply_find(p, KIND_SECRET, name))
+		if (!plan_apply_find(p, KIND_SECRET, name) && !gateways_find_by_secret(in, name))
 			plan_delete(p, (struct ref){ KIND_SECRET, in->ns, name }, NULL);
 }

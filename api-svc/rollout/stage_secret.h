@@ -26,14 +26,15 @@ struct check stage_secret_apply(
 	struct plan *p, const struct inputs *in, const char *name, const struct stage *wanted);
 
 /* Continues an earlier edit while the API's current spec is invalid or its image is being built.
- * Works like stage_secret_apply on the running Deployment's Secret, with the newest stage in that
- * Secret as the wanted one. Does nothing if the plan already writes the Secret. */
+ * Works like stage_secret_apply on the Secret of each running gateway, with the newest stage in
+ * that Secret as the wanted one. Skips a Secret that the plan already writes. Returns the result
+ * for the gateway that the API wants. */
 struct check stage_secret_follow(struct plan *p, const struct inputs *in);
 
 /* Deletes the Secrets of earlier templates once their pods have stopped. */
 void stage_secret_delete_unused(struct plan *p, const struct inputs *in, bool rolled_out);
 
-/* Returns the names of the Secrets of all pod templates, as const char *. */
+/* Returns the names of the Secrets of all pod templates and SharedGateways, as const char *. */
 struct vec stage_secret_names(const struct inputs *in);
 
 #endif

@@ -6,6 +6,7 @@
 
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/names.h"
+#include "api-svc/pod/credentials.h"
 #include "api-svc/pod/pod.h"
 #include "api-svc/rollout/loaded_files.h"
 #include "api-svc/rollout/refresh.h"
@@ -16,7 +17,6 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/conditions.h"
-#include "lib/plan/deployment.h"
 #include "lib/plan/orphan.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
@@ -56,7 +56,7 @@ static const struct json *volumes_status(const struct inputs *in, const char *me
 void volumes_need(const struct inputs *in, struct needs *n)
 {
 	if (volumes_status(in, "changedAt"))
-		deployment_need_all_pods(in->world, n);
+		reports_need(in, n);
 }
 
 /* Returns a salted hash. Readers of the status cannot read the salt, so they cannot test a guessed
@@ -90,6 +90,17 @@ static void source_add(const struct plan *p, const struct inputs *in, enum kind 
 		json_set_str(a, hashes, key, json_get_str(volumes_status(in, "hashes"), key));
 }
 
+/* Adds the Secrets that reach a member's pods through the packs of a SharedGateway. */
+static void member_sources_add(const struct plan *p, const struct inputs *in, struct json *hashes)
+{
+	const struct vec copies = credentials_recorded(in->world);
+
+	source_add(p, in, KIND_SECRET, names_deny_lists(p->arena, in->name), hashes);
+	vec_foreach (const char *, security, &copies)
+		source_add(p, in, KIND_SECRET, names_credentials(p->arena, in->name, security),
+			hashes);
+}
+
 /* Hashes all mounted objects. The hashes of objects that are no longer mounted are kept until the
  * rollout ends, because the old pods still use those objects. */
 static struct json *volumes_hash(const struct plan *p, const struct inputs *in, bool rolled_out)
@@ -107,10 +118,16 @@ static struct json *volumes_hash(const struct plan *p, const struct inputs *in, 
 			hashes);
 		source_add(p, in, KIND_CONFIG_MAP, json_get_str(json_get(v, "configMap"), "name"),
 			hashes);
+		if (in->is_shared_gateway)
+			continue; /* each member awaits its own files in the packs */
 		json_foreach (source, json_path(v, "projected", "sources", NULL))
 			source_add(p, in, KIND_SECRET,
 				json_get_str(json_get(source, "secret"), "name"), hashes);
 	}
+	if (in->is_shared_gateway && in->conf.backend_jwt)
+		source_add(p, in, KIND_SECRET, BACKEND_JWT_SECRET, hashes);
+	if (in->gateways.shared.n > 0)
+		member_sources_add(p, in, hashes);
 	return hashes;
 }
 

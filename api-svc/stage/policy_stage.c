@@ -216,12 +216,8 @@ enum policy_stage_result policy_stage_make(
 
 	if (!api_policies_are_valid(in))
 		return POLICY_STAGE_IMPOSSIBLE;
-	*ret = (struct stage){
-		.text = data_entry(a, secret, STAGE_ACCEPTED, NULL),
-		.revision = data_entry(a, secret, STAGE_ACCEPTED_REVISION, NULL),
-		.documents_sha256 = data_entry(a, secret, STAGE_DOCUMENTS, NULL),
-		.is_policy_update = true,
-	};
+	*ret = stage_of_data(a, json_get(secret, "data"), false);
+	ret->is_policy_update = true;
 	if (!ret->text || !ret->revision ||
 		!stage_read(a, ret->text, strlen(ret->text), &stage, &ignored) || !stage.policies)
 		return POLICY_STAGE_IMPOSSIBLE;

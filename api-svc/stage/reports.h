@@ -7,7 +7,9 @@
 
 #include "lib/base/vec.h"
 
+struct inputs;
 struct json;
+struct needs;
 struct world;
 
 /* The report of a pod that is neither deleted nor finished. If body and error are NULL, the pod was
@@ -18,6 +20,7 @@ struct report {
 	const char *address; /* NULL if the pod has no IP address yet */
 	/* The Secret with the pod's settings, or NULL if they are in the pod template. */
 	const char *secret;
+	bool is_shared; /* the pod is a SharedGateway's */
 	bool is_ready;
 	const struct json *body;
 	const char *error; /* why the pod has not responded */
@@ -25,7 +28,10 @@ struct report {
 	bool lacks_stage_endpoint;
 };
 
-/* Returns the reports (struct report *), or none unless deployment_need_all_pods was called. The
+/* Requests the pods of all gateways that have the API. */
+void reports_need(const struct inputs *in, struct needs *n);
+
+/* Returns the reports (struct report *), or none unless reports_need was called. The
  * responses are in w->observed: {"reports": {<pod>: {"status": 200, "body": {…}} or {"error":
  * text}}}. */
 struct vec reports_read(const struct world *w);
@@ -33,5 +39,8 @@ struct vec reports_read(const struct world *w);
 /* Returns whether to send GET /stage to the pod. Pods are asked only while the API is Reconciling
  * or Stalled. */
 bool report_is_wanted(const struct world *w, const struct report *r);
+
+/* Returns whether a shared pod has reported that it does not serve the API. */
+bool report_lacks_member(const struct report *r);
 
 #endif

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "api-svc/image/build.h"
+#include "api-svc/inputs/gateways.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/inputs/stage_version.h"
 #include "api-svc/names.h"
@@ -55,20 +56,82 @@ struct stage stage_make(const struct inputs *in, const struct build *b, const st
 		.is_policy_update = false };
 }
 
+static const char *entry_get(struct arena *a, const struct json *data, const char *entry)
+{
+	const char *text = json_get_str(data, entry);
+	size_t n;
+
+	return text ? base64_decode(a, text, strlen(text), &n) : NULL;
+}
+
+static void entry_set(struct arena *a, struct json *data, const char *entry, const char *text)
+{
+	if (text)
+		json_set_str(a, data, entry, base64_encode(a, text, strlen(text)));
+}
+
+static const char *entry_name(struct arena *a, const char *name, bool is_candidate)
+{
+	return is_candidate && !str_starts(name, STAGE_BUNDLE_PREFIX)
+		       ? arena_printf(a, STAGE_CANDIDATE_PREFIX "%s", name)
+		       : name;
+}
+
+/* Returns the further files of a member's revision, or NULL if the data has no bundle for it. */
+static const struct json *files_read(
+	struct arena *a, const struct json *data, const char *documents_sha256, bool is_candidate)
+{
+	const char *bundle = arena_printf(a, STAGE_BUNDLE_PREFIX "%.64s", documents_sha256);
+	const char *const names[] = { bundle, STAGE_ENVIRONMENT, STAGE_BASE_PATHS, STAGE_BACKENDS };
+	struct json *files = json_object(a);
+
+	for (size_t i = 0; i < ARRAY_LEN(names); i++)
+		json_set_str(a, files, names[i],
+			json_get_str(data, entry_name(a, names[i], is_candidate)));
+	return json_get(files, bundle) ? files : NULL;
+}
+
+struct stage stage_of_data(struct arena *a, const struct json *data, bool is_candidate)
+{
+	struct stage stage = {
+		.text = entry_get(a, data, is_candidate ? STAGE_CANDIDATE : STAGE_ACCEPTED),
+		.revision =
+			entry_get(a, data, entry_name(a, STAGE_ACCEPTED_REVISION, is_candidate)),
+		.documents_sha256 =
+			entry_get(a, data, entry_name(a, STAGE_DOCUMENTS, is_candidate)),
+	};
+
+	/* Only a member's candidate can have other documents than the accepted stage. */
+	if (stage.documents_sha256)
+		stage.files = files_read(a, data, stage.documents_sha256, is_candidate);
+	else
+		stage.documents_sha256 = entry_get(a, data, STAGE_DOCUMENTS);
+	return stage;
+}
+
+void stage_to_data(struct arena *a, const struct stage *stage, bool is_candidate, struct json *data)
+{
+	entry_set(a, data, is_candidate ? STAGE_CANDIDATE : STAGE_ACCEPTED, stage->text);
+	entry_set(a, data, entry_name(a, STAGE_ACCEPTED_REVISION, is_candidate), stage->revision);
+	entry_set(a, data, entry_name(a, STAGE_DOCUMENTS, is_candidate && stage->files),
+		stage->documents_sha256);
+	json_foreach (file, stage->files)
+		json_set_str(a, data, entry_name(a, json_key(file), is_candidate), json_str(file));
+}
+
+const char *stage_file(struct arena *a, const struct stage *stage, const char *name)
+{
+	return entry_get(a, stage->files, name);
+}
+
 struct stage stage_of_secret(const struct inputs *in, const struct json *secret)
 {
-	const bool has_candidate = json_path(secret, "data", STAGE_CANDIDATE, NULL) != NULL;
-	struct arena *a = in->arena;
+	const struct json *data = json_get(secret, "data");
+	const bool has_candidate = json_get(data, STAGE_CANDIDATE) != NULL;
+	struct stage stage = stage_of_data(in->arena, data, has_candidate);
 
-	return (struct stage){
-		.text = data_entry(
-			a, secret, has_candidate ? STAGE_CANDIDATE : STAGE_ACCEPTED, NULL),
-		.revision = data_entry(a, secret,
-			has_candidate ? STAGE_CANDIDATE_REVISION : STAGE_ACCEPTED_REVISION, NULL),
-		.documents_sha256 = data_entry(a, secret, STAGE_DOCUMENTS, NULL),
-		.is_policy_update =
-			has_candidate && meta_annotation(secret, ANNOTATION_POLICY_UPDATE),
-	};
+	stage.is_policy_update = has_candidate && meta_annotation(secret, ANNOTATION_POLICY_UPDATE);
+	return stage;
 }
 
 static const struct json *live_template(const struct inputs *in)
@@ -89,7 +152,7 @@ static void file_add(struct pod *pod, struct json *items, const char *path, cons
 
 /* Puts the stage into annotations of the pod template, and mounts them as files with the downward
  * API. Every edit then replaces the pods, which is needed for images that cannot reload. */
-static void template_fill(const struct stage *stage, struct pod *pod)
+void stage_fill_template(const struct stage *stage, struct pod *pod)
 {
 	struct json *items = json_array(pod->arena);
 
@@ -152,7 +215,7 @@ void stage_fill(
 	if (is_old)
 		json_set_str(a, pod->annotations, ANNOTATION_OLD_IMAGE, image_id(image));
 	if (is_old || in->image_stage_version < STAGE_VERSION_IN_PLACE) {
-		template_fill(&stage, pod);
+		stage_fill_template(&stage, pod);
 		return;
 	}
 	json_set_str(a, pod->annotations, ANNOTATION_DOCUMENTS, stage.documents_sha256);
@@ -183,9 +246,16 @@ const char *stage_live_secret(const struct inputs *in)
 	return name && str_starts(name, names_stage(in->arena, in->name, "")) ? name : NULL;
 }
 
+bool stage_secret_is_live(const struct inputs *in, const char *name)
+{
+	return str_eq(name, stage_live_secret(in)) || gateways_find_by_secret(in, name);
+}
+
 const char *stage_of_deployment(const struct inputs *in)
 {
-	const char *name = stage_live_secret(in);
+	const char *name = in->gateways.routed
+				   ? names_member(in->arena, in->name, in->gateways.routed)
+				   : stage_live_secret(in);
 
 	return name ? stage_of_secret(in, world_get(in->world, KIND_SECRET, in->ns, name)).text
 		    : meta_annotation(live_template(in), ANNOTATION_STAGE);

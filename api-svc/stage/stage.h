@@ -10,6 +10,7 @@
 
 #include <stdbool.h>
 
+struct arena;
 struct build;
 struct image;
 struct inputs;
@@ -24,6 +25,15 @@ struct pod;
 #define STAGE_CANDIDATE_REVISION "candidate.revision"
 #define STAGE_DOCUMENTS "documents.sha256"
 #define STAGE_NEW_ISSUERS "new-issuers"
+
+/* Further entries of a member's Secret. Those of its candidate have STAGE_CANDIDATE_PREFIX, except
+ * for the bundle, whose name ends with its hash. */
+#define STAGE_CANDIDATE_PREFIX "candidate."
+#define STAGE_BUNDLE_PREFIX "bundle."
+#define STAGE_ENVIRONMENT "environment"
+#define STAGE_BASE_PATHS "base-paths"
+#define STAGE_BACKENDS "backends" /* see rollout/backend_wait.h */
+#define STAGE_LEAVING "leaving"	  /* makes the pods close the connections of the member's clients */
 
 /* The candidate's state, on the Secret: "none", "offered", "refused", or CANDIDATE_UNCONFIRMED,
  * which triggers a rollout. */
@@ -45,12 +55,28 @@ struct stage {
 	const char *revision;	      /* identifies the image and the stage together */
 	const char *documents_sha256; /* the hash that the image must have, or NULL for any */
 	bool is_policy_update;	      /* see policy_stage.h */
+	/* The further entries of a member's revision, in base64 and without prefix. NULL for the
+	 * API's own pods. */
+	const struct json *files;
 };
 
 struct stage stage_make(const struct inputs *in, const struct build *b, const struct image *image);
 
 /* Returns the candidate of a Secret, or else its accepted stage. text is NULL if it has neither. */
 struct stage stage_of_secret(const struct inputs *in, const struct json *secret);
+
+/* Reads the candidate or the accepted stage from a Secret's data. text is NULL if it is missing. */
+struct stage stage_of_data(struct arena *a, const struct json *data, bool is_candidate);
+
+/* Adds a stage to a Secret's data, as the candidate or as the accepted stage. */
+void stage_to_data(
+	struct arena *a, const struct stage *stage, bool is_candidate, struct json *data);
+
+/* Returns one of stage->files as text, or NULL. */
+const char *stage_file(struct arena *a, const struct stage *stage, const char *name);
+
+/* Mounts a stage that is part of the pod template. */
+void stage_fill_template(const struct stage *stage, struct pod *pod);
 
 /* Mounts the stage in the pod: from a Secret if the image can reload it, and otherwise from the pod
  * template. */
@@ -64,7 +90,12 @@ const char *stage_name_secret(const struct inputs *in, struct pod *pod);
 /* Returns the name of the Secret that the live Deployment mounts, or NULL. */
 const char *stage_live_secret(const struct inputs *in);
 
-/* Returns the newest stage of the live Deployment, or NULL if there is none. */
+/* Returns whether new pods would start from this Secret: those of the live Deployment, or those of
+ * a SharedGateway. */
+bool stage_secret_is_live(const struct inputs *in, const char *name);
+
+/* Returns the newest stage of the gateway that the API's Service selects, or NULL if there is none.
+ */
 const char *stage_of_deployment(const struct inputs *in);
 
 /* Sets status.revision to rolled_out, the revision that all pods serve. During a rollout, pass NULL

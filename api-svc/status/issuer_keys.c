@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "api-svc/inputs/gateways.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/workload/metrics.h"
 #include "api-svc/workload/workload.h"
@@ -49,8 +50,7 @@ static struct json *fetched_issuers(const struct inputs *in)
 
 static bool keys_are_checked(const struct inputs *in)
 {
-	return json_len(fetched_issuers(in)) > 0 &&
-	       world_get(in->world, KIND_DEPLOYMENT, in->ns, in->name);
+	return json_len(fetched_issuers(in)) > 0 && gateways_have_started(in);
 }
 
 void issuers_need(const struct inputs *in, struct needs *n)
@@ -109,10 +109,7 @@ struct check issuers_check(const struct inputs *in)
  * requests a periodic check for only one API of each group. */
 void issuers_record(struct plan *p, const struct inputs *in, bool rolled_out UNUSED)
 {
-	const struct json *deployment = world_get(in->world, KIND_DEPLOYMENT, in->ns, in->name);
-
-	if (keys_are_checked(in) &&
-		json_get_int(json_get(deployment, "status"), "availableReplicas", 0) > 0)
+	if (keys_are_checked(in) && gateways_are_available(in))
 		json_set_str(p->arena, p->status, STATUS_ISSUERS_HASH,
 			arena_dupn(
 				p->arena, json_sha256(p->arena, fetched_issuers(in)), HASH_DIGITS));

@@ -26,7 +26,8 @@ static bool gateway_is_old(const struct inputs *in)
 	const struct vec reports = reports_read(in->world);
 
 	vec_foreach (const struct report *, r, &reports)
-		if (r->is_ready && (r->lacks_stage_endpoint || pod_is_old(in, r->pod)))
+		if (r->is_ready && !r->is_shared &&
+			(r->lacks_stage_endpoint || pod_is_old(in, r->pod)))
 			return true;
 	return template && pod_is_old(in, template);
 }
@@ -51,7 +52,7 @@ static const char *rule_find(const struct inputs *in)
 
 struct check old_gateway_check(const struct inputs *in)
 {
-	const char *rule = gateway_is_old(in) ? rule_find(in) : NULL;
+	const char *rule = in->gateways.has_own_pods && gateway_is_old(in) ? rule_find(in) : NULL;
 
 	if (!rule)
 		return CHECK_NONE;

@@ -1,6 +1,7 @@
 #include "api-svc/status/policy_status.h"
 
 #include "api-svc/inputs/api_policies.h"
+#include "api-svc/inputs/gateways.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/inputs/securities.h"
 #include "api-svc/rollout/policy_update.h"
@@ -188,6 +189,6 @@ void policy_status_record(struct plan *p, const struct inputs *in, bool rolled_o
 		plan_check(p, update);
 	else if (!wanted_hash || str_eq(wanted_hash, served_hash))
 		plan_check(p, applied_check(in));
-	else if (world_get(p->world, KIND_DEPLOYMENT, in->ns, in->name))
+	else if (gateways_have_started(in))
 		plan_check(p, pending_check(p, in));
 }

@@ -147,15 +147,18 @@ static void check_name(struct inputs *in)
 	if (in->conf.deploy && !name_is_service(in->name) &&
 		!world_child(in->world, KIND_SERVICE, in->name, &service))
 		inputs_problem(in, PROBLEM_INVALID, REASON_INVALID_FIELD,
-			"metadata.name: \"%s\" cannot be the name of the gateway's Service: create the API "
+			"metadata.name: \"%s\" cannot be the name of the gateway's Service: create the %s "
 			"again with at most 63 lower-case letters, digits and \"-\", starting with a letter",
-			in->name);
+			in->name, kind_info(in->world->root_ref.kind)->kind);
 }
 
 void configuration_read(struct inputs *in)
 {
 	findings_init(&in->findings, in->arena);
-	api_decode(in->arena, in->world->root, &in->api, &in->findings);
+	if (in->is_shared_gateway)
+		shared_gateway_decode(in->arena, in->world->root, &in->api, &in->findings);
+	else
+		api_decode(in->arena, in->world->root, &in->api, &in->findings);
 	read_conf(in->world, in);
 	check_name(in);
 	if (api_interceptor(&in->api))

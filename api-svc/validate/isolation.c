@@ -269,5 +269,5 @@ void isolation_check(struct inputs *in)
 	if (!in->conf.tenant_isolation)
 		return;
 	check_mounted_passwords(in);
-	isolation_check_fields(in, api_fields);
+	isolation_check_fields(in, in->is_shared_gateway ? shared_gateway_fields : api_fields);
 }

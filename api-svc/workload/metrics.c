@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "api-svc/inputs/gateways.h"
 #include "api-svc/workload/workload.h"
 #include "gateway/core/replica/share.h"
 #include "lib/base/arena.h"
@@ -16,7 +17,9 @@ enum {
 
 static const char *pods_selector(const struct world *w)
 {
-	return arena_printf(w->arena, LABEL_GATEWAY "=%s", w->root_ref.name);
+	const char *shared = json_str(json_path(w->root, "status", STATUS_SHARED_GATEWAY, NULL));
+
+	return arena_printf(w->arena, LABEL_GATEWAY "=%s", shared ? shared : w->root_ref.name);
 }
 
 void metrics_need(const struct world *w, struct needs *n)
@@ -74,14 +77,11 @@ char *address_url(struct arena *a, const char *ip, int port, const char *path)
 		a, strchr(ip, ':') ? "http://[%s]:%d%s" : "http://%s:%d%s", ip, port, path);
 }
 
-char *metrics_port_url(struct arena *a, const char *ip, const char *path)
+char *metrics_port_url(const struct world *w, const struct json *pod, const char *path)
 {
-	return address_url(a, ip, GATEWAY_METRICS_PORT, path);
-}
-
-static char *pod_url(struct arena *a, const struct json *pod)
-{
-	return metrics_port_url(a, pod_address(pod), "/metrics");
+	if (meta_label(pod, LABEL_SHARED_GATEWAY))
+		path = arena_printf(w->arena, "%s?api=%s", path, w->root_ref.name);
+	return address_url(w->arena, pod_address(pod), GATEWAY_METRICS_PORT, path);
 }
 
 struct vec metrics_urls(const struct world *w)
@@ -91,8 +91,8 @@ struct vec metrics_urls(const struct world *w)
 
 	vec_foreach (const struct json *, pod, &pods)
 		if (pod_is_new(w, pod) && ret.n < SHARE_MEMBERS)
-			vec_add(w->arena, &ret, pod_url(w->arena, pod));
+			vec_add(w->arena, &ret, metrics_port_url(w, pod, "/metrics"));
 	if (ret.n == 0 && pods.n > 0)
-		vec_add(w->arena, &ret, pod_url(w->arena, pods.at[0]));
+		vec_add(w->arena, &ret, metrics_port_url(w, pods.at[0], "/metrics"));
 	return ret;
 }

@@ -9,6 +9,7 @@
 
 struct arena;
 struct err;
+struct json;
 struct needs;
 struct world;
 
@@ -24,7 +25,9 @@ struct vec metrics_pods(const struct world *w);
 bool metrics_have_new_pods(const struct world *w);
 
 char *address_url(struct arena *a, const char *ip, int port, const char *path);
-char *metrics_port_url(struct arena *a, const char *ip, const char *path);
+
+/* Returns a URL on the pod's metrics port. A shared pod is asked to leave out other members. */
+char *metrics_port_url(const struct world *w, const struct json *pod, const char *path);
 
 /* Returns the URLs (const char *) of all new pods, or else that of one ready pod. */
 struct vec metrics_urls(const struct world *w);

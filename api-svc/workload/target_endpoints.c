@@ -14,6 +14,10 @@
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 
+enum {
+	URLS_TEXT = 64 * 1024,
+};
+
 /* ---- beside the gateway ---- */
 
 /* A backend must outlast its gateway. */
@@ -206,4 +210,14 @@ void targets_need(const struct inputs *in, struct needs *n)
 void targets_fill(const struct inputs *in, struct pod *pod)
 {
 	pod->sidecars = json_dup(in->arena, in->sidecars);
+}
+
+const char *targets_urls(const struct inputs *in)
+{
+	struct str s;
+
+	str_init(&s, in->arena, URLS_TEXT);
+	vec_foreach (const struct backend *, b, &in->backends)
+		str_addf(&s, "%s%s", s.len > 0 ? " " : "", b->url);
+	return s.ptr;
 }

@@ -22,4 +22,7 @@ void targets_need(const struct inputs *in, struct needs *n);
 
 void targets_fill(const struct inputs *in, struct pod *pod);
 
+/* Returns the URLs of in->backends, separated by spaces. */
+const char *targets_urls(const struct inputs *in);
+
 #endif

@@ -151,10 +151,18 @@ static const struct json *service_annotations(const struct inputs *in)
 	return json_len(all) > 0 ? all : NULL;
 }
 
-struct json *workload_service(const struct inputs *in)
+/* The third label keeps a member's Service from selecting the pods of an API with that name. */
+static struct json *shared_pods_labels(struct arena *a, const char *gateway)
+{
+	return json_format(a, "{'app':%s,%s:%s,%s:%s}", gateway, LABEL_GATEWAY, gateway,
+		LABEL_SHARED_GATEWAY, gateway);
+}
+
+struct json *workload_service(const struct inputs *in, const char *gateway)
 {
 	struct arena *a = in->arena;
-	const bool is_balanced = in->conf.mode == OPERATOR_DEFAULT;
+	const bool is_balanced =
+		in->conf.mode == OPERATOR_DEFAULT && !gateway && !in->api.shared_gateway;
 	struct json *ports = json_array(a);
 	struct json *service;
 
@@ -167,7 +175,8 @@ struct json *workload_service(const struct inputs *in)
 		"{'apiVersion':'v1','kind':'Service','metadata':{'name':%s,'labels':%j,'annotations':%j},"
 		"'spec':{'type':%s,'selector':%j,'ports':%j,'ipFamilyPolicy':%s,'externalTrafficPolicy':%s}}",
 		in->name, gateway_labels(in), service_annotations(in),
-		is_balanced ? "LoadBalancer" : "ClusterIP", gateway_labels(in), ports,
+		is_balanced ? "LoadBalancer" : "ClusterIP",
+		gateway ? shared_pods_labels(a, gateway) : gateway_labels(in), ports,
 		in->api.dual_stack ? "PreferDualStack" : NULL,
 		is_balanced && in->conf.keep_client_address ? "Local" : NULL);
 	if (is_balanced)

@@ -23,7 +23,10 @@ enum {
 void workload_pod(const struct inputs *in, struct pod *ret);
 
 struct json *workload_deployment(const struct inputs *in, struct pod *pod, int64_t replicas);
-struct json *workload_service(const struct inputs *in);
+
+/* The Service selects the pods of that SharedGateway, or the object's own if gateway is NULL. */
+struct json *workload_service(const struct inputs *in, const char *gateway);
+
 struct json *workload_hpa(const struct inputs *in);
 const char *workload_hpa_name(const struct inputs *in);
 

@@ -649,6 +649,12 @@ spec:
                       applied: {type: string, description: A fingerprint of the object as the operator applied it.}
                 mode: {type: string, description: The deployment mode in effect.}
                 sharedGateway: {type: string, description: "The SharedGateway whose pods the API's Service selects. During a move, it changes when the new gateway serves the API."}
+                sharedGateways:
+                  type: array
+                  description: The SharedGateways that the API has joined or is joining. During a move, the former one is listed too.
+                  x-kubernetes-list-type: atomic
+                  items: {type: string}
+                movedAt: {type: string, description: When the API's Service changed to another gateway. Present only while the former gateway still has the API.}
                 policies:
                   type: array
                   description: >-
@@ -724,6 +730,7 @@ spec:
                       title: {type: string, description: Has the same meaning as in status.image.}
                       version: {type: string, description: Has the same meaning as in status.image.}
                       builtBy: {type: string, description: Has the same meaning as in status.image.}
+                      documentsHash: {type: string, description: Has the same meaning as in status.image.}
                       stageVersion: {type: integer, description: Has the same meaning as in status.image.}
                       time:
                         type: string
@@ -758,6 +765,7 @@ spec:
                     title: {type: string, description: The info.title of the image's first document.}
                     version: {type: string, description: The info.version of the image's first document.}
                     builtBy: {type: string, description: The operator release that built the image.}
+                    documentsHash: {type: string, description: The SHA-256 of the image's documents and hooks. Only a member of a SharedGateway records it.}
                     stageVersion: {type: integer, description: "Determines which settings the image supports. If absent, the version is 1, which supports no settings in the spec."}
                 revision:
                   type: string

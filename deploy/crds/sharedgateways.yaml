@@ -271,3 +271,16 @@ spec:
                     required: [name]
                     properties:
                       name: {type: string, description: Name of the API.}
+                      revision: {type: string, description: The newest revision that the API offers. Absent until its image is built.}
+                      reason: {type: string, description: "Why the gateway refuses that revision: BasePathTaken or SharedGatewayFull."}
+                      message: {type: string, description: Explains the refusal.}
+                      basePaths:
+                        type: array
+                        description: The base paths that the API holds in this gateway.
+                        items: {type: string}
+                packs:
+                  type: object
+                  description: The Secrets in which the pods get the members' documents, settings and credentials.
+                  properties:
+                    hash: {type: string, description: A salted hash of their contents.}
+                    changedAt: {type: string, description: When the contents last changed. Present only for a few seconds.}

@@ -1,0 +1,54 @@
+/* Finds the gateways that have an API, and reads what SharedGateways report about themselves.
+ *
+ * A SharedGateway's status changes with every member's edit, so members do not depend on it. They
+ * depend on its "state", a small Secret that seldom changes (ADR 156). */
+#ifndef API_SVC_INPUTS_GATEWAYS_H
+#define API_SVC_INPUTS_GATEWAYS_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+struct inputs;
+struct json;
+struct needs;
+
+#define STATUS_SHARED_GATEWAY "sharedGateway"
+#define STATUS_SHARED_GATEWAYS "sharedGateways"
+
+#define GATEWAY_STATE_KEY "state.json"
+
+/* A SharedGateway's state. All members are zero if it has not written one. */
+struct gateway_state {
+	int64_t generation;  /* a member's routes depend on the gateway's spec */
+	bool is_available;   /* one of its pods is ready */
+	bool has_failed;     /* no pod is ready, and none is starting */
+	bool weakens_limits; /* a pod has fewer counters than an APIPolicy needs */
+	const char *address; /* of its load balancer; "" without one, and NULL without a Service */
+	const struct json *unfit; /* by member, the name of a Security that does not fit */
+};
+
+/* Fills in->gateways, and reports a missing SharedGateway. */
+void gateways_read(struct inputs *in);
+void gateways_need(const struct inputs *in, struct needs *n);
+
+struct gateway_state gateways_state(const struct inputs *in, const char *gateway);
+const char *gateways_state_text(const struct inputs *in, const struct gateway_state *state);
+
+/* Returns the API's Secret for a SharedGateway, or NULL if it is missing. */
+const struct json *gateways_secret(const struct inputs *in, const char *gateway);
+
+/* Returns the SharedGateway for which the API has a Secret of this name, or NULL. */
+const char *gateways_find_by_secret(const struct inputs *in, const char *secret);
+
+/* Returns the API's entry in status.members of a SharedGateway if that refuses the revision, and
+ * otherwise NULL. */
+const struct json *gateways_refusal(
+	const struct inputs *in, const char *gateway, const char *revision);
+
+/* Returns whether the API has a Deployment, or has offered a revision to a SharedGateway. */
+bool gateways_have_started(const struct inputs *in);
+
+/* Returns whether the gateway that the API's Service selects has a ready pod. */
+bool gateways_are_available(const struct inputs *in);
+
+#endif

@@ -1,0 +1,81 @@
+#include "api-svc/rollout/member.h"
+
+#include "api-svc/expose/expose.h"
+#include "api-svc/inputs/gateways.h"
+#include "api-svc/inputs/inputs.h"
+#include "api-svc/names.h"
+#include "api-svc/rollout/backend_wait.h"
+#include "api-svc/rollout/move.h"
+#include "api-svc/rollout/policy_update.h"
+#include "api-svc/rollout/stage_secret.h"
+#include "api-svc/stage/stage.h"
+#include "lib/json/json.h"
+#include "lib/plan/plan.h"
+#include "lib/plan/reasons.h"
+#include "lib/plan/world.h"
+
+struct check member_apply(struct plan *p, const struct inputs *in, const struct stage *release)
+{
+	const char *gateway = in->api.shared_gateway;
+	const char *secret = names_member(p->arena, in->name, gateway);
+	struct check staged = backends_wait_check(in);
+
+	if (staged.type)
+		return staged;
+	staged = policy_update_overtake(p, in, secret, release);
+	if (!staged.type)
+		staged = stage_secret_apply(p, in, secret, release);
+	const bool is_served = !staged.type && gateways_state(in, gateway).is_available;
+
+	if (move_apply_service(p, in, is_served))
+		expose_apply(p, in, is_served);
+	return staged;
+}
+
+struct check member_programmed_check(const struct plan *p, const struct inputs *in)
+{
+	const char *gateway = in->api.shared_gateway;
+	const struct gateway_state state = gateways_state(in, gateway);
+	const struct object *object = world_find(in->world, KIND_SHARED_GATEWAY, in->ns, gateway);
+	struct arena *a = p->arena;
+
+	if (!gateways_secret(in, gateway) &&
+		!plan_apply_find(p, KIND_SECRET, names_member(a, in->name, gateway)))
+		return check_progressing(a, COND_PROGRAMMED, REASON_NOT_STARTED,
+			"the API has not joined SharedGateway \"%s\" yet", gateway);
+	if (state.has_failed || (object && !object->json))
+		return check_failed(a, COND_PROGRAMMED, REASON_SHARED_GATEWAY_NOT_READY,
+			PATIENCE_LATE,
+			"SharedGateway \"%s\" has no ready pod; see kubectl describe sharedgateway -n %s %s",
+			gateway, in->ns, gateway);
+	if (!state.is_available)
+		return check_progressing(a, COND_PROGRAMMED, REASON_SHARED_GATEWAY_NOT_READY,
+			"waiting for the pods of SharedGateway \"%s\"", gateway);
+	return check_ok(
+		a, COND_PROGRAMMED, REASON_APPLIED, "SharedGateway \"%s\" serves the API", gateway);
+}
+
+struct check member_access_check(const struct inputs *in)
+{
+	vec_foreach (const char *, gateway, &in->gateways.shared) {
+		const char *security = json_get_str(gateways_state(in, gateway).unfit, in->name);
+
+		if (security)
+			return check_failed(in->arena, COND_ACCESS_ENFORCED,
+				REASON_SHARED_GATEWAY_FULL, PATIENCE_NONE,
+				"Security \"%s\" does not fit into SharedGateway \"%s\", so it refuses all callers; shorten its consumers or its deny list, or change spec.sharedGateway",
+				security, gateway);
+	}
+	return CHECK_NONE;
+}
+
+struct check member_counters_check(const struct inputs *in)
+{
+	vec_foreach (const char *, gateway, &in->gateways.shared)
+		if (gateways_state(in, gateway).weakens_limits)
+			return check_failed(in->arena, COND_POLICY_APPLIED,
+				REASON_SHARED_GATEWAY_NOT_READY, PATIENCE_NONE,
+				"the pods of SharedGateway \"%s\" have too few counters for the rate limits of an APIPolicy until they are replaced; see kubectl describe sharedgateway -n %s %s",
+				gateway, in->ns, gateway);
+	return CHECK_NONE;
+}

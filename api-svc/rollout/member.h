@@ -1,0 +1,24 @@
+/* Rolls out a member of a SharedGateway. The member offers its release in its own Secret, which the
+ * SharedGateway's reconcile packs for the pods. */
+#ifndef API_SVC_ROLLOUT_MEMBER_H
+#define API_SVC_ROLLOUT_MEMBER_H
+
+#include "lib/plan/check.h"
+
+struct inputs;
+struct plan;
+struct stage;
+
+/* Applies the member's Secret, Service and routes. Returns the result of stage_secret_apply. */
+struct check member_apply(struct plan *p, const struct inputs *in, const struct stage *release);
+
+/* Returns condition Programmed, as far as it depends on the SharedGateway's pods. */
+struct check member_programmed_check(const struct plan *p, const struct inputs *in);
+
+/* Fails AccessEnforced if a Security does not fit into one of the API's SharedGateways. */
+struct check member_access_check(const struct inputs *in);
+
+/* Fails PolicyApplied while one of the API's SharedGateways has too few counters. */
+struct check member_counters_check(const struct inputs *in);
+
+#endif

@@ -1,0 +1,174 @@
+#include "api-svc/rollout/move.h"
+
+#include "api-svc/inputs/gateways.h"
+#include "api-svc/inputs/inputs.h"
+#include "api-svc/pod/telemetry.h"
+#include "api-svc/stage/stage.h"
+#include "api-svc/workload/networkpolicy.h"
+#include "api-svc/workload/workload.h"
+#include "lib/api/gateway_pod.h"
+#include "lib/api/name.h"
+#include "lib/base/arena.h"
+#include "lib/base/clock.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/conditions.h"
+#include "lib/plan/plan.h"
+#include "lib/plan/reasons.h"
+#include "lib/plan/world.h"
+
+#define STATUS_MOVED_AT "movedAt"
+
+enum {
+	/* Proxies learn the Service's new endpoints within this time. The API's own pods then drain
+	 * like any deleted pod. */
+	OWN_PODS_S = 5,
+	/* Shared pods keep running, so the member must outlast their idle connections. This exceeds
+	 * keepalive_timeout in nginx.conf. */
+	SHARED_PODS_S = 130,
+};
+
+/* An interrupted reconcile may have created a Deployment that the status does not record. A member
+ * finds it by its pods, because a Deployment with the API's name may also be the backend. */
+void move_need(const struct inputs *in, struct needs *n)
+{
+	const struct json *root = in->world->root;
+	const char *selector =
+		arena_printf(in->arena, "app=%s," LABEL_GATEWAY "=%s", in->name, in->name);
+	const struct world_list *pods = world_list(in->world, KIND_POD, in->ns, selector);
+	const bool is_edited = json_get_int(json_get(root, "status"), "observedGeneration", 0) !=
+			       meta_generation(root);
+
+	if (meta_generation(root) > 1 && name_is_service(in->name) &&
+		(is_edited || inputs_are_unsettled(in)))
+		need_recent_list(n, KIND_POD, in->ns, selector, NULL);
+	if (pods && pods->items.n > 0)
+		need_child(n, KIND_DEPLOYMENT, in->ns, in->name);
+}
+
+static bool gateway_has_api(const struct inputs *in, const char *gateway)
+{
+	return (gateway ? gateways_secret(in, gateway) : inputs_own_child(in, KIND_DEPLOYMENT)) !=
+	       NULL;
+}
+
+bool move_apply_service(struct plan *p, const struct inputs *in, bool is_served)
+{
+	const char *routed = in->gateways.routed;
+
+	if (is_served || str_eq(routed, in->api.shared_gateway) || !gateway_has_api(in, routed)) {
+		plan_apply(p, workload_service(in, in->api.shared_gateway), 0);
+		return true;
+	}
+	/* An existing Service is unchanged, because a member's spec no longer has the fields that
+	 * restrict its load balancer. */
+	if (!inputs_own_child(in, KIND_SERVICE))
+		plan_apply(p, workload_service(in, routed), 0);
+	return false;
+}
+
+const char *move_destination(const struct plan *p, const struct inputs *in)
+{
+	const struct plan_apply *service = plan_apply_find(p, KIND_SERVICE, in->name);
+
+	return service ? json_str(json_path(
+				 service->body, "spec", "selector", LABEL_SHARED_GATEWAY, NULL))
+		       : in->gateways.routed;
+}
+
+/* Returns the gateways (const char *, or NULL for the API's own pods) that have the API, other than
+ * the wanted one. */
+static struct vec former_gateways(const struct inputs *in)
+{
+	struct vec former = { 0 };
+
+	if (in->api.shared_gateway && gateway_has_api(in, NULL))
+		vec_add(in->arena, &former, NULL);
+	vec_foreach (char *, gateway, &in->gateways.shared)
+		if (!str_eq(gateway, in->api.shared_gateway) && gateway_has_api(in, gateway))
+			vec_add(in->arena, &former, gateway);
+	return former;
+}
+
+/* Deletes the children that only the API's own pods need. Their stage and mounts are deleted like
+ * those of any earlier rollout. */
+static void pod_children_delete(struct plan *p, const struct inputs *in)
+{
+	const struct ref children[] = {
+		{ KIND_HPA, in->ns, workload_hpa_name(in) },
+		{ KIND_PDB, in->ns, in->name },
+		{ KIND_NETWORK_POLICY, in->ns, networkpolicy_name(in) },
+		{ KIND_SECRET, in->ns, telemetry_secret_name(in) },
+	};
+	struct child recorded;
+
+	for (size_t i = 0; i < ARRAY_LEN(children); i++)
+		if (world_child(in->world, children[i].kind, children[i].name, &recorded))
+			plan_delete(p, children[i], NULL);
+}
+
+/* Returns since when the Service has selected the wanted gateway. */
+static int64_t moved_at_s(const struct inputs *in)
+{
+	const struct json *status = json_get(in->world->root, "status");
+	const char *wanted = in->api.shared_gateway;
+	int64_t since_s;
+
+	if (str_eq(in->gateways.routed, wanted) &&
+		str_eq(json_get_str(status, STATUS_SHARED_GATEWAY), wanted) &&
+		clock_parse(json_get_str(status, STATUS_MOVED_AT), &since_s))
+		return since_s;
+	return in->world->now_s;
+}
+
+static void gateway_leave(struct plan *p, const struct inputs *in, const char *gateway)
+{
+	const struct json *object =
+		gateway ? gateways_secret(in, gateway) : inputs_own_child(in, KIND_DEPLOYMENT);
+	/* A SharedGateway that has never served the API has none of its clients. */
+	const bool has_clients = json_path(object, "data", STAGE_ACCEPTED, NULL) != NULL;
+	const int64_t due_s = moved_at_s(in) + (has_clients ? SHARED_PODS_S : OWN_PODS_S);
+	const int64_t left_s = due_s - in->world->now_s;
+
+	plan_check(
+		p, check_progressing(p->arena, CHECK_LIVE, REASON_MOVING,
+			   "the API has moved; its former gateway serves open connections until %s",
+			   clock_rfc3339(p->arena, due_s * 1000)));
+	if (left_s <= 0)
+		plan_delete(p, ref_of(object), meta_uid(object));
+	/* The next reconcile sees the deletion, or marks the Secret with STAGE_LEAVING. */
+	plan_revisit(p, left_s <= 0 || str_eq(gateway, in->gateways.routed) ? 1 : left_s);
+}
+
+/* A SharedGateway packs only the APIs that name it in their spec or in this list. */
+static void gateways_record(struct plan *p, const struct inputs *in)
+{
+	struct json *names = json_array(p->arena);
+
+	vec_foreach (const char *, gateway, &in->gateways.shared) {
+		if (str_eq(gateway, in->api.shared_gateway) || gateway_has_api(in, gateway))
+			json_add_str(p->arena, names, gateway);
+		else if (!str_eq(gateway, move_destination(p, in)))
+			plan_requeue(p, 1); /* to drop the dependency on that gateway */
+	}
+	json_set(p->arena, p->status, STATUS_SHARED_GATEWAYS, json_first(names) ? names : NULL);
+	json_set_str(p->arena, p->status, STATUS_SHARED_GATEWAY, move_destination(p, in));
+}
+
+bool move_finish(struct plan *p, const struct inputs *in)
+{
+	const struct vec former = former_gateways(in);
+
+	gateways_record(p, in);
+	if (!in->gateways.has_own_pods)
+		pod_children_delete(p, in);
+	if (former.n == 0)
+		return true;
+	if (!str_eq(move_destination(p, in), in->api.shared_gateway))
+		return false;
+	json_set_str(p->arena, p->status, STATUS_MOVED_AT,
+		clock_rfc3339(p->arena, moved_at_s(in) * 1000));
+	vec_foreach (const char *, gateway, &former)
+		gateway_leave(p, in, gateway);
+	return false;
+}

@@ -1,0 +1,28 @@
+/* Moves an API between its own pods and SharedGateways (ADR 157).
+ *
+ * The API's Service selects the former gateway until the wanted one serves the API. The former
+ * gateway is removed after its clients have had time to leave. */
+#ifndef API_SVC_ROLLOUT_MOVE_H
+#define API_SVC_ROLLOUT_MOVE_H
+
+#include <stdbool.h>
+
+struct inputs;
+struct needs;
+struct plan;
+
+void move_need(const struct inputs *in, struct needs *n);
+
+/* Applies the Service, and returns whether it selects the wanted gateway. is_served means that this
+ * gateway serves the API's present revision. */
+bool move_apply_service(struct plan *p, const struct inputs *in, bool is_served);
+
+/* Returns the SharedGateway that the Service selects after the plan, or NULL for the API's own
+ * pods. */
+const char *move_destination(const struct plan *p, const struct inputs *in);
+
+/* Removes former gateways when they are due, and records the move in the status. Returns whether
+ * only the wanted gateway has the API. Call it after the Service is in the plan. */
+bool move_finish(struct plan *p, const struct inputs *in);
+
+#endif

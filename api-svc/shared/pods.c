@@ -1,0 +1,130 @@
+#include "api-svc/shared/pods.h"
+
+#include <string.h>
+
+#include "api-svc/image/build.h"
+#include "api-svc/inputs/gateways.h"
+#include "api-svc/inputs/inputs.h"
+#include "api-svc/names.h"
+#include "api-svc/pod/credentials.h"
+#include "api-svc/pod/pod.h"
+#include "api-svc/pod/variables.h"
+#include "api-svc/rollout/rollout.h"
+#include "api-svc/shared/packs.h"
+#include "api-svc/stage/stage.h"
+#include "compiler/bundle.h"
+#include "lib/api/gateway_pod.h"
+#include "lib/base/arena.h"
+#include "lib/base/hash.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/plan.h"
+#include "lib/plan/world.h"
+
+#define MEMBERS_FOLDER "/etc/gateway/members"
+#define VARIABLE_MEMBERS "GATEWAY_MEMBERS_DIR"
+#define VARIABLE_ROLLOUT "GATEWAY_ROLLOUT"
+#define FILE_SETTLED "settled"
+
+enum {
+	ID_DIGITS = 16,
+	STARTUP_TRIES = 300, /* a pod compiles all members before it passes this probe */
+};
+
+void shared_pods_read(struct inputs *in)
+{
+	vec_foreach (const struct api_env *, e, &in->api.env) {
+		if (variable_is_for_backend(e->name))
+			finding_add(&in->findings, FINDING_INVALID_ENV, "spec.environmentVariables",
+				"%.100s configures a backend; set it in the API that calls this backend",
+				e->name);
+		if (str_eq(e->name, VARIABLE_MEMBERS) || str_eq(e->name, VARIABLE_ROLLOUT))
+			finding_add(&in->findings, FINDING_INVALID_ENV, "spec.environmentVariables",
+				"%s is set by the operator; remove it", e->name);
+	}
+}
+
+/* The gateway's own stage has only the ports, so that other settings do not roll the pods. */
+static void listeners_fill(const struct inputs *in, struct pod *pod)
+{
+	struct toolkit_inputs root = { .settings = toolkit_settings_default() };
+
+	root.settings.http_port = (uint16_t)in->conf.http_port;
+	root.settings.https_port = (uint16_t)in->conf.https_port;
+	stage_fill_template(&(struct stage){ .text = stage_text(in->arena, &root) }, pod);
+}
+
+static void projection_mount(
+	struct pod *pod, const char *name, const struct json *sources, const char *folder)
+{
+	pod_mount(pod,
+		json_format(pod->arena, "{'name':%s,'projected':{'defaultMode':%d,'sources':%j}}",
+			name, 0440, sources),
+		folder, NULL);
+}
+
+static void packs_mount(const struct inputs *in, struct pod *pod)
+{
+	struct json *access = packs_sources(in, PACK_ACCESS);
+
+	/* The key is optional, because a missing source would stop the updates of all deny lists.
+	 */
+	if (in->conf.backend_jwt)
+		json_add(access,
+			json_format(in->arena,
+				"{'secret':{'name':%s,'optional':true,'items':[{'key':'tls.key','path':%s}]}}",
+				BACKEND_JWT_SECRET, CREDENTIALS_SIGNING_KEY));
+	projection_mount(pod, POD_CREDENTIALS_VOLUME, access, CREDENTIALS_FOLDER);
+	projection_mount(pod, POD_MEMBERS_VOLUME, packs_sources(in, PACK_RELEASE), MEMBERS_FOLDER);
+	pod_add_variable(pod, VARIABLE_MEMBERS, MEMBERS_FOLDER);
+}
+
+void shared_pods_apply(struct plan *p, const struct inputs *in, struct pod *pod)
+{
+	struct arena *a = in->arena;
+
+	json_set_str(a, pod->labels, LABEL_SHARED_GATEWAY, in->name);
+	pod_add_variable(pod, "API_NAMESPACE", in->ns);
+	listeners_fill(in, pod);
+	packs_mount(in, pod);
+	rollout_set_image(p, in, &(struct image){ .ref = in->conf.runtime_image }, pod);
+	/* A pod must start without the registry, unless the image's tag is meant to move. */
+	if (!str_ends(in->conf.runtime_image, ":latest"))
+		json_set_str(a, pod->gateway, "imagePullPolicy", "IfNotPresent");
+	json_set_int(
+		a, json_sub(a, pod->gateway, "startupProbe"), "failureThreshold", STARTUP_TRIES);
+	const char *id =
+		json_sha256(a, json_format(a, "[%s,%j]", pod_sha256(pod), in->conf.gateway_pod));
+
+	pod_add_variable(pod, VARIABLE_ROLLOUT, arena_dupn(a, id, ID_DIGITS));
+	rollout_apply_workload(p, in, pod, CHECK_NONE);
+}
+
+/* Returns the id of a Deployment's pod template as a line of text, or "". */
+static const char *template_line(const struct inputs *in, const struct json *deployment)
+{
+	const struct json *gateway = pod_member(json_path(deployment, "spec", "template", NULL),
+		"containers", names_gateway_container(in->arena, in->name));
+
+	json_foreach (e, json_get(gateway, "env"))
+		if (str_eq(json_get_str(e, "name"), VARIABLE_ROLLOUT) && json_get_str(e, "value"))
+			return arena_printf(
+				in->arena, "%.*s\n", ID_DIGITS, json_get_str(e, "value"));
+	return "";
+}
+
+void shared_pods_settle(const struct plan *p, const struct inputs *in, struct pack *pack)
+{
+	const struct plan_apply *wanted = plan_apply_find(p, KIND_DEPLOYMENT, in->name);
+	const struct json *live = inputs_own_child(in, KIND_DEPLOYMENT);
+	const char *text = data_entry(in->arena, pack->live, FILE_SETTLED, NULL);
+
+	/* Without a ready pod, there is nothing to protect by stopping the rollout. */
+	if (!gateways_are_available(in))
+		text = template_line(in, wanted ? wanted->body : live);
+	else if (str_eq(child_state(in->arena, KIND_DEPLOYMENT, live), "Available"))
+		text = template_line(in, live);
+	if (!str_empty(text))
+		json_set_str(in->arena, pack->data, FILE_SETTLED,
+			base64_encode(in->arena, text, strlen(text)));
+}

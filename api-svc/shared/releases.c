@@ -1,0 +1,235 @@
+#include "api-svc/shared/releases.h"
+
+#include <string.h>
+
+#include "api-svc/inputs/inputs.h"
+#include "api-svc/names.h"
+#include "api-svc/shared/members.h"
+#include "api-svc/shared/packs.h"
+#include "api-svc/stage/release.h"
+#include "gateway/core/http/members.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/plan.h"
+#include "lib/plan/reasons.h"
+
+/* New members leave room in a pack for edits, and edits leave room for policy updates. */
+enum {
+	JOIN_MAX_BYTES = 512 * 1024,
+	EDIT_MAX_BYTES = 800 * 1024,
+};
+
+/* What one member offers, and how much of it is admitted. */
+struct offer {
+	struct member *member;
+	struct stage accepted;
+	struct stage candidate;
+	const char *leaving; /* the entry STAGE_LEAVING, or NULL */
+
+	struct pack *pack;  /* NULL if the member is in none */
+	size_t bytes;	    /* its share of that pack */
+	struct vec paths;   /* const char *: the base paths that it holds */
+	struct json *files; /* the admitted files */
+	const char *reason; /* why a revision is refused, or NULL */
+	const char *message;
+};
+
+struct packing {
+	const struct inputs *in;
+	struct packs *packs;
+	struct vec offers; /* struct offer * */
+};
+
+/* ---- base paths ---- */
+
+static void paths_add(struct arena *a, const struct stage *stage, struct vec *ret)
+{
+	const char *text = stage_file(a, stage, STAGE_BASE_PATHS);
+
+	while (!str_empty(text)) {
+		const size_t n = strcspn(text, "\n");
+		char *path = arena_dupn(a, text, n);
+
+		if (!vec_has_str(ret, path))
+			vec_add(a, ret, path);
+		text += n + strspn(text + n, "\n");
+	}
+}
+
+/* The gateway writes the root as "". */
+static const char *path_in_contract(const char *path)
+{
+	return str_eq(path, "/") ? "" : path;
+}
+
+static const char *overlap_find(const struct vec *paths, const char *path)
+{
+	vec_foreach (const char *, held, paths)
+		if (base_paths_overlap(path_in_contract(held), path_in_contract(path)))
+			return held;
+	return NULL;
+}
+
+/* Returns false, and refuses the offer, if another member holds an overlapping path. */
+static bool path_is_free(const struct packing *g, struct offer *o, const char *path)
+{
+	vec_foreach (const struct offer *, other, &g->offers) {
+		const char *held = other == o ? NULL : overlap_find(&other->paths, path);
+
+		if (!held)
+			continue;
+		o->reason = REASON_BASE_PATH_TAKEN;
+		o->message = arena_printf(g->in->arena,
+			"base path %.200s overlaps %.200s of API \"%s\" in SharedGateway \"%s\"; change spec.basePath or spec.sharedGateway",
+			path, held, other->member->name, g->in->name);
+		return false;
+	}
+	return true;
+}
+
+/* Lets the member keep the packed base paths that it still wants. If two replicas of api-svc have
+ * packed a path for two members, the older API keeps it. */
+static void paths_keep(const struct packing *g, struct offer *o, const struct json *packed)
+{
+	struct arena *a = g->in->arena;
+	const struct stage accepted = stage_of_data(a, packed, false);
+	const struct stage candidate = stage_of_data(a, packed, true);
+	struct vec held = { 0 };
+	struct vec wanted = { 0 };
+
+	paths_add(a, &accepted, &held);
+	paths_add(a, &candidate, &held);
+	paths_add(a, &o->accepted, &wanted);
+	paths_add(a, &o->candidate, &wanted);
+	vec_foreach (char *, path, &held)
+		if (vec_has_str(&wanted, path) && path_is_free(g, o, path))
+			vec_add(a, &o->paths, path);
+}
+
+/* ---- admission ---- */
+
+static struct offer *offer_read(const struct packing *g, struct member *m)
+{
+	const struct inputs *in = g->in;
+	struct offer *o = arena_alloc(in->arena, sizeof(*o));
+	const struct json *packed = NULL;
+	const struct json *secret;
+	const enum source_state state =
+		member_source(in, m, names_member(in->arena, m->name, in->name), &secret);
+
+	o->member = m;
+	for (size_t i = 0; i < g->packs->n && !o->pack && state != SOURCE_NONE; i++) {
+		packed = pack_files(in, &g->packs->at[i], m->name);
+		if (!json_first(packed))
+			continue;
+		o->pack = &g->packs->at[i];
+		o->bytes = release_files_bytes(packed);
+		o->pack->bytes += o->bytes;
+	}
+	const struct json *data = secret ? json_get(secret, "data") : packed;
+
+	o->accepted = stage_of_data(in->arena, data, false);
+	o->candidate = stage_of_data(in->arena, data, true);
+	o->candidate.is_policy_update = meta_annotation(secret, ANNOTATION_POLICY_UPDATE) != NULL;
+	o->leaving = json_get_str(data, STAGE_LEAVING);
+	paths_keep(g, o, packed);
+	return o;
+}
+
+static void share_set(struct offer *o, size_t bytes)
+{
+	o->pack->bytes = o->pack->bytes - o->bytes + bytes;
+	o->bytes = bytes;
+}
+
+/* Raises the member's share of its pack, or refuses the offer and returns false. */
+static bool room_reserve(const struct packing *g, struct offer *o, size_t bytes, size_t limit)
+{
+	if (!o->pack)
+		o->pack = packs_find_room(g->packs, o->member->name, bytes, JOIN_MAX_BYTES);
+	if (!o->pack)
+		o->pack = packs_find_room(g->packs, o->member->name, bytes, limit);
+	if (o->pack && (bytes <= o->bytes || o->pack->bytes - o->bytes + bytes <= limit)) {
+		share_set(o, bytes > o->bytes ? bytes : o->bytes);
+		return true;
+	}
+	o->reason = REASON_SHARED_GATEWAY_FULL;
+	o->message = arena_printf(g->in->arena,
+		"SharedGateway \"%s\" has no room for the %zu KiB that this API needs; name another one in spec.sharedGateway, or remove the field",
+		g->in->name, (bytes + 1023) / 1024);
+	return false;
+}
+
+static size_t candidate_limit(const struct offer *o)
+{
+	if (o->candidate.is_policy_update)
+		return PACK_MAX_BYTES;
+	return o->pack ? EDIT_MAX_BYTES : JOIN_MAX_BYTES;
+}
+
+static void revision_admit(const struct packing *g, struct offer *o, bool is_candidate)
+{
+	const struct stage *stage = is_candidate ? &o->candidate : &o->accepted;
+	struct arena *a = g->in->arena;
+	struct vec paths = { 0 };
+
+	if (!stage->text || !stage->revision || !stage->files)
+		return;
+	paths_add(a, stage, &paths);
+	vec_foreach (const char *, path, &paths)
+		if (!path_is_free(g, o, path))
+			return;
+	struct json *files = o->files ? json_dup(a, o->files) : json_object(a);
+
+	stage_to_data(a, stage, is_candidate, files);
+	json_set_str(a, files, STAGE_LEAVING, o->leaving);
+	if (!room_reserve(g, o, release_files_bytes(files),
+		    is_candidate ? candidate_limit(o) : PACK_MAX_BYTES))
+		return;
+	paths_add(a, stage, &o->paths);
+	o->files = files;
+	o->reason = o->message = NULL;
+}
+
+static struct json *offer_status(struct arena *a, const struct offer *o)
+{
+	const char *revision = o->candidate.text ? o->candidate.revision : o->accepted.revision;
+
+	return json_prune(
+		json_format(a, "{'name':%s,'revision':%s,'reason':%s,'message':%s,'basePaths':%j}",
+			o->member->name,
+			revision ? arena_printf(a, "%.*s", STAGE_REVISION_DIGITS, revision) : NULL,
+			o->reason, o->message, o->files ? json_of_texts(a, &o->paths) : NULL));
+}
+
+/* Space that a member gives up is free for the others in the next reconcile, which follows every
+ * change of the packs. */
+void releases_pack(
+	struct plan *p, const struct inputs *in, const struct vec *members, struct packs *packs)
+{
+	struct packing g = { .in = in, .packs = packs };
+	struct json *status = json_array(p->arena);
+	int64_t n_packed = 0;
+
+	vec_foreach (struct member *, m, members)
+		vec_add(in->arena, &g.offers, offer_read(&g, m));
+	/* Accepted revisions come first, so they also keep their paths if the packs were deleted.
+	 */
+	vec_foreach (struct offer *, o, &g.offers)
+		revision_admit(&g, o, false);
+	vec_foreach (struct offer *, o, &g.offers) {
+		revision_admit(&g, o, true);
+		json_add(status, offer_status(p->arena, o));
+		if (o->member->is_unlisted)
+			plan_revisit(p, PLAN_POLL_S);
+		if (!o->files)
+			continue;
+		pack_add_files(in, o->pack, o->member->name, o->files);
+		member_record(in, o->member, o->pack);
+		o->member->is_packed = true;
+		n_packed++;
+	}
+	json_set(p->arena, p->status, "members", members->n > 0 ? status : NULL);
+	json_set_int(p->arena, p->status, "memberCount", n_packed);
+}

@@ -1,0 +1,57 @@
+#include "api-svc/shared/state.h"
+
+#include <string.h>
+
+#include "api-svc/inputs/gateways.h"
+#include "api-svc/inputs/inputs.h"
+#include "api-svc/names.h"
+#include "api-svc/rollout/policy_update.h"
+#include "api-svc/stage/reports.h"
+#include "lib/base/hash.h"
+#include "lib/json/json.h"
+#include "lib/plan/plan.h"
+#include "lib/plan/reasons.h"
+#include "lib/plan/world.h"
+
+void state_need(const struct inputs *in, struct needs *n)
+{
+	need_child(n, KIND_SERVICE, in->ns, in->name);
+	/* Without the Service, a Deployment of this name is somebody else's. */
+	if (inputs_own_child(in, KIND_SERVICE))
+		need_child(n, KIND_DEPLOYMENT, in->ns, in->name);
+}
+
+static bool pods_weaken_limits(const struct inputs *in)
+{
+	const struct vec reports = reports_read(in->world);
+
+	vec_foreach (const struct report *, r, &reports)
+		if (pod_weakens_limits(in, r->pod))
+			return true;
+	return false;
+}
+
+void state_apply(struct plan *p, const struct inputs *in, const struct json *unfit)
+{
+	const struct json *service = inputs_own_child(in, KIND_SERVICE);
+	const bool is_available = gateways_are_available(in);
+	const bool is_starting = inputs_are_valid(in) &&
+				 plan_check_get(p, COND_PROGRAMMED)->state == CHECK_PROGRESSING &&
+				 !status_condition(in->world->root, COND_STALLED);
+	const struct gateway_state state = {
+		.generation = meta_generation(in->world->root),
+		.is_available = is_available,
+		.has_failed = !is_available && !is_starting,
+		.weakens_limits = pods_weaken_limits(in),
+		.address = service ? child_state(p->arena, KIND_SERVICE, service) : NULL,
+		.unfit = unfit,
+	};
+	const char *text = gateways_state_text(in, &state);
+
+	plan_apply(p,
+		json_format(p->arena,
+			"{'apiVersion':'v1','kind':'Secret','metadata':{'name':%s},'type':'Opaque','data':{%s:%s}}",
+			names_gateway_state(p->arena, in->name), GATEWAY_STATE_KEY,
+			base64_encode(p->arena, text, strlen(text))),
+		PLAN_URGENT);
+}

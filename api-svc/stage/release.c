@@ -1,0 +1,61 @@
+#include "api-svc/stage/release.h"
+
+#include <string.h>
+
+#include "api-svc/image/build.h"
+#include "api-svc/inputs/inputs.h"
+#include "api-svc/pod/variables.h"
+#include "api-svc/workload/target_endpoints.h"
+#include "gateway/core/contract/contract.h"
+#include "lib/base/arena.h"
+#include "lib/base/hash.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+enum {
+	NAME_BYTES = 256, /* the API server stores each name twice, also in managedFields */
+};
+
+static void file_add(struct arena *a, struct json *files, const char *name, const char *text)
+{
+	if (!str_empty(text))
+		json_set_str(a, files, name, base64_encode(a, text, strlen(text)));
+}
+
+static const char *base_paths_text(struct arena *a, const struct contract *c)
+{
+	const char *text = "";
+
+	for (const struct contract_api *api = c->apis; api < c->apis + c->n_apis; api++)
+		text = arena_printf(a, "%s%s\n", text, *api->base_path ? api->base_path : "/");
+	return text;
+}
+
+struct stage release_make(const struct inputs *in, const struct build *b)
+{
+	struct arena *a = in->arena;
+	const struct json *variables = variables_for_backends(in);
+	const char *hash = json_sha256(
+		a, json_format(a, "[%s,%s,%j]", b->documents_sha256, b->stage, variables));
+	struct json *files = json_object(a);
+
+	json_set_str(a, files, arena_printf(a, STAGE_BUNDLE_PREFIX "%s", b->documents_sha256),
+		b->bundle);
+	file_add(a, files, STAGE_ENVIRONMENT,
+		json_first(variables) ? json_canonical(a, variables) : NULL);
+	file_add(a, files, STAGE_BASE_PATHS, base_paths_text(a, b->contract));
+	file_add(a, files, STAGE_BACKENDS, targets_urls(in));
+	return (struct stage){ .text = b->stage,
+		.revision = arena_dupn(a, hash, STAGE_REVISION_DIGITS),
+		.documents_sha256 = b->documents_sha256,
+		.files = files };
+}
+
+size_t release_files_bytes(const struct json *files)
+{
+	size_t bytes = 0;
+
+	json_foreach (file, files)
+		bytes += NAME_BYTES + (json_is_str(file) ? strlen(json_str(file)) / 4 * 3 : 0);
+	return bytes;
+}
