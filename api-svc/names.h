@@ -16,6 +16,23 @@ struct arena;
 	"docker-registry-credentials" /* builder-svc writes it where the registry asks for a       \
 					 password */
 
+/* Entries of a stage's Secret, which the launcher reads as files. */
+#define STAGE_ACCEPTED "conf"
+#define STAGE_ACCEPTED_REVISION "revision"
+#define STAGE_CANDIDATE "candidate"
+#define STAGE_CANDIDATE_REVISION "candidate.revision"
+#define STAGE_DOCUMENTS "documents.sha256"
+#define STAGE_NEW_ISSUERS "new-issuers"
+
+/* Further entries of a member's Secret. Those of its candidate have STAGE_CANDIDATE_PREFIX, except
+ * for the bundle, whose name ends with its hash. */
+#define STAGE_CANDIDATE_PREFIX "candidate."
+#define STAGE_BUNDLE_PREFIX "bundle."
+#define STAGE_ENVIRONMENT "environment"
+#define STAGE_BASE_PATHS "base-paths"
+#define STAGE_BACKENDS "backends" /* see rollout/backend_wait.h */
+#define STAGE_LEAVING "leaving"	  /* makes the pods close the connections of the member's clients */
+
 char *names_dockerfile(struct arena *a, const char *api);   /* ConfigMap <api>-dockerfile */
 char *names_gateway_conf(struct arena *a, const char *api); /* Secret <api>-mgw-conf */
 

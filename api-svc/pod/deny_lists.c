@@ -9,6 +9,7 @@
 #include "api-svc/inputs/stage_version.h"
 #include "api-svc/names.h"
 #include "api-svc/pod/pod.h"
+#include "compiler/bundle.h"
 #include "lib/api/name.h"
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
@@ -110,6 +111,24 @@ static void entry_update(const struct inputs *in, const char *security, struct j
 		base64_encode(a, text, strlen(text)));
 }
 
+/* Adds the Securities of the candidate for a SharedGateway, whose pods need a file for each. A
+ * policy update can have Securities that the API's present documents do not name. */
+static void candidate_entries_add(
+	const struct plan *p, const struct inputs *in, const char *gateway, struct json *data)
+{
+	struct arena *a = in->arena;
+	const struct plan_apply *secret =
+		plan_apply_find(p, KIND_SECRET, names_member(a, in->name, gateway));
+	const char *text = secret ? data_entry(a, secret->body, STAGE_CANDIDATE, NULL) : NULL;
+	struct toolkit_inputs stage = { .policies = NULL };
+	struct err ignored;
+
+	if (!text || !stage_read(a, text, strlen(text), &stage, &ignored))
+		return;
+	for (size_t i = 0; i < stage.n_securities; i++)
+		entry_update(in, stage.securities[i].name, data);
+}
+
 /* Writes the Secret with the deny list of each Security. keeps_unused retains the entries that the
  * API no longer uses, because old pods need them until the rollout ends. */
 static void secret_apply(struct plan *p, const struct inputs *in, bool keeps_unused)
@@ -128,6 +147,8 @@ static void secret_apply(struct plan *p, const struct inputs *in, bool keeps_unu
 	for (size_t i = 0; i < in->n_securities; i++)
 		if (!security_has_secrets(&in->securities[i]))
 			entry_update(in, in->securities[i].name, data);
+	vec_foreach (const char *, gateway, &in->gateways.shared)
+		candidate_entries_add(p, in, gateway, data);
 	/* Reconcile again, to remove the dependency on the Security of a dropped entry. */
 	json_foreach (entry, json_get(live_secret(in), "data"))
 		if (!json_get(data, json_key(entry)))

@@ -10,6 +10,8 @@
 
 #include <stdbool.h>
 
+#include "api-svc/names.h"
+
 struct arena;
 struct build;
 struct image;
@@ -17,23 +19,6 @@ struct inputs;
 struct json;
 struct plan;
 struct pod;
-
-/* Entries of the Secret, which the launcher reads as files. */
-#define STAGE_ACCEPTED "conf"
-#define STAGE_ACCEPTED_REVISION "revision"
-#define STAGE_CANDIDATE "candidate"
-#define STAGE_CANDIDATE_REVISION "candidate.revision"
-#define STAGE_DOCUMENTS "documents.sha256"
-#define STAGE_NEW_ISSUERS "new-issuers"
-
-/* Further entries of a member's Secret. Those of its candidate have STAGE_CANDIDATE_PREFIX, except
- * for the bundle, whose name ends with its hash. */
-#define STAGE_CANDIDATE_PREFIX "candidate."
-#define STAGE_BUNDLE_PREFIX "bundle."
-#define STAGE_ENVIRONMENT "environment"
-#define STAGE_BASE_PATHS "base-paths"
-#define STAGE_BACKENDS "backends" /* see rollout/backend_wait.h */
-#define STAGE_LEAVING "leaving"	  /* makes the pods close the connections of the member's clients */
 
 /* The candidate's state, on the Secret: "none", "offered", "refused", or CANDIDATE_UNCONFIRMED,
  * which triggers a rollout. */

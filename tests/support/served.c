@@ -85,17 +85,18 @@ void served_reconcile(struct served *s)
 	assert_false(runtime_reconcile(&s->rt, s->arena, &wake, 1).again);
 }
 
-static void answer_build(struct served *s)
+void served_answer_build(struct served *s, const char *api)
 {
 	struct arena *a = s->arena;
+	const char *name = arena_printf(a, "%s-dockerfile", api);
 	struct build_request r;
 
-	if (build_request_read(a, served_get(s, KIND_CONFIG_MAP, "store-dockerfile"), &r))
+	if (build_request_read(a, served_get(s, KIND_CONFIG_MAP, name), &r))
 		memory_put(&s->memory,
 			json_text(a,
 				json_format(a,
-					"{'kind':'ConfigMap','metadata':{'namespace':'shop','name':'store-dockerfile','annotations':{%s:%s}}}",
-					ANNOTATION_BUILD_RESULT,
+					"{'kind':'ConfigMap','metadata':{'namespace':'shop','name':%s,'annotations':{%s:%s}}}",
+					name, ANNOTATION_BUILD_RESULT,
 					build_result_text(
 						a, &(struct build_result){ .state = BUILD_READY,
 							   .input_hash = r.input_hash,
@@ -109,7 +110,7 @@ static void answer_build(struct served *s)
 void served_settle(struct served *s)
 {
 	served_reconcile(s);
-	answer_build(s);
+	served_answer_build(s, "store");
 	served_reconcile(s);
 	if (served_template(s))
 		served_put(s, "Deployment", "store",

@@ -34,6 +34,9 @@ void served_document(struct served *s, const char *version, const char *more);
 void served_reconcile(struct served *s);
 void served_reconcile_after(struct served *s, int64_t seconds);
 
+/* Reports the image that the API has requested as built. */
+void served_answer_build(struct served *s, const char *api);
+
 /* Reconciles, and plays builder-svc and the Deployment controller, until the API is rolled out. */
 void served_settle(struct served *s);
 

@@ -1,0 +1,151 @@
+/* An API moves between gateways, and its Service always selects pods that serve it. */
+#include "lib/base/arena.h"
+#include "tests/support/sharing.h"
+#include "tests/support/unit.h"
+
+static void move_to(struct served *s, const char *gateway)
+{
+	served_spec(s, arena_printf(s->arena, "{'sharedGateway':'%s'}", gateway));
+	sharing_settle_under_calls(s);
+}
+
+static void move_complete(struct served *s)
+{
+	s->memory.now_ms += 130000;
+	sharing_settle_under_calls(s);
+	served_says(s, "Ready", "True");
+	served_says(s, "Reconciling", "absent");
+	assert_null(served_status(s, "movedAt"));
+}
+
+static void access_withdraw(struct served *s)
+{
+	sharing_put_security(s, "login", SHARING_JWT("mallory"));
+	sharing_put_security(s, "keys", SHARING_KEYS("second"));
+	sharing_put_policy(s, "{'overrides':{'sourceRanges':{'allow':['10.9.0.0/16']}}}");
+	served_reconcile(s);
+	served_says(s, "PolicyApplied", "Unknown");
+	sharing_settle_under_calls(s);
+	served_says(s, "PolicyApplied", "True");
+}
+
+static void an_api_gives_up_its_own_pods(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_new(a);
+
+	served_configure(
+		s, "controller-config", "{'operatorMode':'default','networkPolicies':'true'}");
+	sharing_settle(s);
+	const char *stage = ref_of(served_stage_secret(s)).name;
+	const char *uid = meta_uid(served_get(s, KIND_SERVICE, "store"));
+
+	move_to(s, "team");
+	move_complete(s);
+	assert_null(served_template(s));
+	assert_null(served_get(s, KIND_HPA, "store-hpa"));
+	assert_null(served_get(s, KIND_NETWORK_POLICY, "store-mgw"));
+	assert_null(served_get(s, KIND_SECRET, stage));
+	assert_string_equal(meta_uid(served_get(s, KIND_SERVICE, "store")), uid);
+	served_assert_has(s, served_get(s, KIND_SERVICE, "store"), "\"type\":\"ClusterIP\"");
+}
+
+static void a_member_leaves_after_the_idle_connections_of_its_clients(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_with_member(a);
+
+	served_put(s, "SharedGateway", "other", "'spec':{'replicas':1}");
+	move_to(s, "other");
+	served_says(s, "Ready", "True");
+	served_says(s, "Reconciling", "Moving");
+	s->memory.now_ms += 120000;
+	sharing_step(s);
+	assert_non_null(sharing_file(s, "team", "store_leaving"));
+	assert_null(sharing_file(s, "other", "store_leaving"));
+	move_complete(s);
+	assert_null(sharing_file(s, "team", "store_conf"));
+	move_to(s, "");
+	move_complete(s);
+	assert_null(sharing_file(s, "other", "store_conf"));
+	assert_null(served_status(s, "sharedGateway"));
+	assert_null(served_status(s, "sharedGateways"));
+}
+
+static void a_move_can_be_undone(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_with_member(a);
+
+	move_to(s, "");
+	move_to(s, "team");
+	move_complete(s);
+	assert_null(sharing_file(s, "team", "store_leaving"));
+	assert_null(served_template(s));
+}
+
+static void own_pods_lose_access_while_the_gateway_refuses_the_api(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_new(a);
+
+	served_configure(s, "controller-config", "{'operatorMode':'default'}");
+	sharing_add_member(s, "first", "/v1");
+	sharing_settle(s);
+	sharing_protect(s);
+	served_spec(s, "{'service':{'loadBalancerSourceRanges':['10.0.0.0/8']}}");
+	sharing_settle(s);
+	served_spec(s, "{'service':{'loadBalancerSourceRanges':[]}}");
+	move_to(s, "team");
+	served_says(s, "Ready", "False BasePathTaken");
+	served_assert_has(s, served_get(s, KIND_SERVICE, "store"), "10.0.0.0/8");
+	access_withdraw(s);
+	assert_non_null(strstr(served_stage(s), "10.9.0.0/16"));
+	assert_non_null(strstr(
+		data_entry(a, served_get(s, KIND_SECRET, "store-deny-lists"), "login.json", NULL),
+		"mallory"));
+}
+
+static void shared_pods_lose_access_while_the_own_pods_do_not_start(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_with_member(a);
+
+	sharing_protect(s);
+	sharing_settle(s);
+	sharing_hold_rollouts(true);
+	move_to(s, "");
+	access_withdraw(s);
+	sharing_assert_file(s, "team", "store_conf", "10.9.0.0/16");
+	sharing_assert_file(s, "team", "store_login.json", "mallory");
+	sharing_assert_file(s, "team", "store_keys.json", "second");
+	assert_non_null(strstr(served_stage(s), "10.9.0.0/16"));
+}
+
+static void a_restore_keeps_the_gateway_that_still_serves(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_with_member(a);
+
+	move_to(s, "absent");
+	store_restore(&s->memory.store, (struct ref){ KIND_API, "shop", "store" });
+	sharing_reconcile(s, KIND_SHARED_GATEWAY, "team");
+	sharing_settle_under_calls(s);
+	move_to(s, "");
+	move_complete(s);
+	assert_null(sharing_file(s, "team", "store_conf"));
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(an_api_gives_up_its_own_pods),
+		cmocka_unit_test(a_member_leaves_after_the_idle_connections_of_its_clients),
+		cmocka_unit_test(a_move_can_be_undone),
+		cmocka_unit_test(own_pods_lose_access_while_the_gateway_refuses_the_api),
+		cmocka_unit_test(shared_pods_lose_access_while_the_own_pods_do_not_start),
+		cmocka_unit_test(a_restore_keeps_the_gateway_that_still_serves),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,318 @@
+/* Members join, change and leave a SharedGateway without disturbing each other. */
+#include "lib/base/arena.h"
+#include "lib/json/json.h"
+#include "tests/support/sharing.h"
+#include "tests/support/unit.h"
+
+static void a_member_is_packed_after_its_build_and_accepted_after_a_pod_serves_it(
+	void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_new(a);
+
+	sharing_reconcile(s, KIND_SHARED_GATEWAY, "team");
+	served_spec(s, "{'sharedGateway':'team'}");
+	sharing_step(s);
+	assert_null(sharing_file(s, "team", "store_candidate"));
+	sharing_step(s);
+	served_says(s, "Ready", "Unknown");
+	assert_null(sharing_file(s, "team", "store_conf"));
+	served_assert_has(s, served_get(s, KIND_POD, "team"), "apim.wso2.com/refresh");
+	sharing_settle(s);
+	served_says(s, "Ready", "True");
+	served_says(s, "Reconciling", "absent");
+	sharing_says(s, KIND_SHARED_GATEWAY, "team", "Ready", "True");
+	sharing_assert_file(s, "team", "store_revision", json_str(served_status(s, "revision")));
+	assert_null(sharing_file(s, "team", "store_candidate"));
+	assert_null(served_template(s));
+	assert_null(served_get(s, KIND_HPA, "store-hpa"));
+	assert_non_null(served_get(s, KIND_HPA, "team-hpa"));
+	/* The Job verifies the same hash. */
+	served_assert_has(s, served_get(s, KIND_CONFIG_MAP, "store-dockerfile"),
+		sharing_file(s, "team", "store_documents.sha256"));
+}
+
+static void a_member_has_a_cluster_ip_and_the_address_of_its_gateway(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_with_member(a);
+
+	served_configure(s, "controller-config", "{'operatorMode':'default'}");
+	served_put(
+		s, "Service", "team", "'status':{'loadBalancer':{'ingress':[{'ip':'192.0.2.7'}]}}");
+	sharing_settle(s);
+	served_assert_has(s, served_get(s, KIND_SERVICE, "store"), "\"type\":\"ClusterIP\"");
+	served_assert_has(s, served_get(s, KIND_SERVICE, "team"), "\"type\":\"LoadBalancer\"");
+	served_assert_has(s, served_status(s, "urls"), "https://192.0.2.7:9095/v1");
+}
+
+/* An unchanged status means that no dependency has changed, so the watcher requests nothing. */
+static void others_change_neither_a_member_nor_the_pods(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_with_member(a);
+	const struct json *api = served_get(s, KIND_API, "store");
+	const struct json *deployment = served_get(s, KIND_DEPLOYMENT, "team");
+
+	sharing_add_member(s, "pets", "/pets");
+	sharing_settle_under_calls(s);
+	sharing_add_member(s, "pets", "/v1");
+	sharing_settle_under_calls(s);
+	served_put(s, "API", "pets", "'spec':" SHARING_TYPO);
+	sharing_settle_under_calls(s);
+	sharing_assert_file(s, "team", "pets_base-paths", "/pets\n");
+	memory_delete(&s->memory, KIND_API, "shop", "pets");
+	sharing_settle_under_calls(s);
+	assert_null(sharing_file(s, "team", "pets_conf"));
+	assert_true(json_equal(api, served_get(s, KIND_API, "store")));
+	assert_true(json_equal(deployment, served_get(s, KIND_DEPLOYMENT, "team")));
+	assert_null(served_status(s, "requeue"));
+	s->memory.writes = 0;
+	sharing_settle(s);
+	assert_int_equal(s->memory.writes, 0);
+}
+
+static void an_edited_document_is_tried_beside_the_accepted_one(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_with_member(a);
+	const char *bundle = arena_printf(
+		a, "store_bundle.%s", sharing_file(s, "team", "store_documents.sha256"));
+
+	served_document(s, "v2", "");
+	sharing_step(s);
+	sharing_step(s);
+	assert_non_null(sharing_file(s, "team", bundle));
+	sharing_assert_file(s, "team", "store_base-paths", "/v1\n");
+	sharing_assert_file(s, "team", "store_candidate.base-paths", "/v2\n");
+	sharing_settle_under_calls(s);
+	assert_null(sharing_file(s, "team", bundle));
+	sharing_assert_file(s, "team", "store_base-paths", "/v2\n");
+}
+
+static void the_earlier_member_keeps_its_base_path(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_with_member(a);
+	static const char *const overlapping[] = { "/v1", "/v1/below", "/V1", "/" };
+
+	sharing_add_member(s, "beside", "/v10");
+	for (size_t i = 0; i < ARRAY_LEN(overlapping); i++) {
+		sharing_add_member(s, "late", overlapping[i]);
+		sharing_settle_under_calls(s);
+		sharing_says(s, KIND_API, "late", "Ready", "False BasePathTaken");
+		assert_null(sharing_file(s, "team", "late_candidate"));
+	}
+	sharing_says(s, KIND_API, "beside", "Ready", "True");
+	sharing_add_member(s, "late", "/v1");
+	served_spec(s, "{'basePath':'/v10'}");
+	sharing_settle_under_calls(s);
+	served_says(s, "Ready", "overlaps /v10 of API \"beside\"");
+	memory_delete(&s->memory, KIND_API, "shop", "beside");
+	sharing_settle_under_calls(s);
+	served_says(s, "Ready", "True");
+	sharing_says(s, KIND_API, "late", "Ready", "True");
+}
+
+static void members_report_a_deleted_gateway_and_return_with_it(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_with_member(a);
+
+	sharing_add_member(s, "late", "/v1");
+	memory_delete(&s->memory, KIND_SHARED_GATEWAY, "shop", "team");
+	sharing_settle(s);
+	served_says(s, "Ready", "False SharedGatewayNotFound");
+	served_put(s, "SharedGateway", "team", "'spec':{'replicas':1}");
+	sharing_settle(s);
+	served_says(s, "Ready", "True");
+	sharing_says(s, KIND_API, "late", "Ready", "False BasePathTaken");
+}
+
+static void a_deleted_secret_does_not_remove_its_member(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_with_member(a);
+
+	memory_delete(&s->memory, KIND_SECRET, "shop", "store.member-of.team");
+	sharing_reconcile(s, KIND_SHARED_GATEWAY, "team");
+	assert_non_null(sharing_file(s, "team", "store_conf"));
+	sharing_settle_under_calls(s);
+	served_says(s, "Ready", "True");
+}
+
+static void only_secrets_that_the_member_controls_are_packed(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_with_member(a);
+
+	sharing_add_member(s, "pets", "/pets");
+	served_put(s, "Secret", "pets.member-of.team",
+		"'data':{'conf':'e30=','revision':'eA==','documents.sha256':'eA==','bundle.x':'eA=='}");
+	memory_delete(&s->memory, KIND_SECRET, "shop", "store-deny-lists");
+	served_put(s, "Secret", "store-deny-lists", "'data':{'payroll.json':'e30='}");
+	sharing_reconcile(s, KIND_SHARED_GATEWAY, "team");
+	assert_null(sharing_file(s, "team", "pets_conf"));
+	assert_null(sharing_file(s, "team", "store_payroll.json"));
+}
+
+static void a_restore_interrupts_no_member(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_with_member(a);
+
+	sharing_protect(s);
+	sharing_settle(s);
+	served_spec(s, SHARING_TYPO);
+	store_restore(&s->memory.store, (struct ref){ KIND_API, "shop", "store" });
+	store_restore(&s->memory.store, (struct ref){ KIND_SHARED_GATEWAY, "shop", "team" });
+	sharing_reconcile(s, KIND_SHARED_GATEWAY, "team");
+	sharing_assert_file(s, "team", "store_keys.json", "first");
+	sharing_put_security(s, "keys", SHARING_KEYS("second"));
+	sharing_settle_under_calls(s);
+	sharing_assert_file(s, "team", "store_keys.json", "second");
+	served_spec(s, "{'operations':[]}");
+	sharing_settle_under_calls(s);
+	served_says(s, "Ready", "True");
+	assert_non_null(meta_controller(served_get(s, KIND_SECRET, "store.member-of.team")));
+	assert_non_null(meta_controller(served_get(s, KIND_DEPLOYMENT, "team")));
+}
+
+static void access_and_policies_are_packed_while_member_and_gateway_are_invalid(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_with_member(a);
+
+	sharing_protect(s);
+	sharing_settle(s);
+	served_spec(s, SHARING_TYPO);
+	served_put(s, "SharedGateway", "team", "'spec':{'tlsSecretName':'absent'}");
+	sharing_settle(s);
+	sharing_says(s, KIND_SHARED_GATEWAY, "team", "Ready", "False SecretNotFound");
+	sharing_put_security(s, "login", SHARING_JWT("mallory"));
+	sharing_put_security(s, "keys", SHARING_KEYS("second"));
+	sharing_put_policy(s, "{'overrides':{'sourceRanges':{'allow':['10.9.0.0/16']}}}");
+	sharing_settle_under_calls(s);
+	sharing_assert_file(s, "team", "store_login.json", "mallory");
+	sharing_assert_file(s, "team", "store_keys.json", "second");
+	sharing_assert_file(s, "team", "store_conf", "10.9.0.0/16");
+	served_says(s, "PolicyApplied", "True");
+}
+
+static void a_member_is_reconciling_until_the_pods_have_its_new_password(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_with_member(a);
+
+	sharing_protect(s);
+	sharing_settle(s);
+	sharing_put_security(s, "keys", SHARING_KEYS("second"));
+	served_reconcile_after(s, 1);
+	served_reconcile_after(s, 1);
+	served_says(s, "Reconciling", "VolumesSyncing");
+	sharing_settle(s);
+	served_says(s, "Reconciling", "absent");
+	served_spec(s, "{'security':['login']}");
+	sharing_settle(s);
+	assert_null(sharing_file(s, "team", "store_keys.json"));
+	assert_null(served_get(s, KIND_SECRET, "store-credentials-keys"));
+}
+
+static void a_security_that_does_not_fit_loses_its_file(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_with_member(a);
+
+	sharing_protect(s);
+	sharing_settle(s);
+	sharing_put_security(
+		s, "keys", arena_printf(a, SHARING_KEYS("%s"), sharing_noise(s, "", 1030000)));
+	sharing_step(s);
+	served_reconcile(s);
+	assert_null(sharing_file(s, "team", "store_keys.json"));
+	sharing_assert_file(s, "team", "store_login.json", "eve");
+	served_says(s, "AccessEnforced", "False SharedGatewayFull: Security \"keys\"");
+	sharing_put_security(s, "keys", SHARING_KEYS("short"));
+	sharing_settle(s);
+	sharing_assert_file(s, "team", "store_keys.json", "short");
+	served_says(s, "AccessEnforced", "absent");
+}
+
+static void a_full_gateway_refuses_the_last_member(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_with_member(a);
+	const char *large =
+		arena_printf(a, "'spec':{'environmentVariables':['x_basic_password=%s']}",
+			sharing_noise(s, "", 270000));
+
+	for (int i = 1; i <= 9; i++) {
+		sharing_add_member(s, arena_printf(a, "m%d", i), arena_printf(a, "/m%d", i));
+		served_put(s, "API", arena_printf(a, "m%d", i), large);
+	}
+	for (int i = 0; i < 3; i++)
+		sharing_step(s);
+	sharing_says(s, KIND_API, "m8", "Ready", "True");
+	sharing_says(s, KIND_API, "m9", "Ready", "False SharedGatewayFull");
+	sharing_says(s, KIND_SHARED_GATEWAY, "team", "Ready", "True");
+}
+
+static void a_backend_password_is_copied_only_for_the_api_that_it_names(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_with_member(a);
+
+	served_put(s, "Secret", "backend",
+		"'data':{'api':'cGV0cw==','backends':'aHR0cDovL3Byb2R1Y3Rz','username':'eA==','password':'b25l'}");
+	served_spec(s, "{'backendSecrets':['backend']}");
+	sharing_settle(s);
+	served_says(s, "ResolvedRefs", "RefNotPermitted");
+	assert_null(sharing_file(s, "team", "store_environment"));
+	served_put(s, "Secret", "backend", "'data':{'api':'c3RvcmU='}");
+	sharing_settle(s);
+	sharing_assert_file(s, "team", "store_environment", "\"one\"");
+	const char *before = sharing_file(s, "team", "store_revision");
+
+	served_put(s, "Secret", "backend", "'data':{'password':'dHdv'}");
+	sharing_settle(s);
+	sharing_assert_file(s, "team", "store_environment", "\"two\"");
+	assert_string_not_equal(sharing_file(s, "team", "store_revision"), before);
+}
+
+static void a_policy_closes_an_open_member_whose_document_is_gone(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_with_member(a);
+
+	sharing_put_security(s, "default-security-jwt", SHARING_JWT("eve"));
+	memory_delete(&s->memory, KIND_CONFIG_MAP, "shop", "doc");
+	sharing_put_policy(s, "{'openOperations':[]}");
+	sharing_settle(s);
+	sharing_assert_file(s, "team", "store_conf", "https://keys");
+	sharing_assert_file(s, "team", "store_default-security-jwt.json", "eve");
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(
+			a_member_is_packed_after_its_build_and_accepted_after_a_pod_serves_it),
+		cmocka_unit_test(a_member_has_a_cluster_ip_and_the_address_of_its_gateway),
+		cmocka_unit_test(others_change_neither_a_member_nor_the_pods),
+		cmocka_unit_test(an_edited_document_is_tried_beside_the_accepted_one),
+		cmocka_unit_test(the_earlier_member_keeps_its_base_path),
+		cmocka_unit_test(members_report_a_deleted_gateway_and_return_with_it),
+		cmocka_unit_test(a_deleted_secret_does_not_remove_its_member),
+		cmocka_unit_test(only_secrets_that_the_member_controls_are_packed),
+		cmocka_unit_test(a_restore_interrupts_no_member),
+		cmocka_unit_test(
+			access_and_policies_are_packed_while_member_and_gateway_are_invalid),
+		cmocka_unit_test(a_member_is_reconciling_until_the_pods_have_its_new_password),
+		cmocka_unit_test(a_security_that_does_not_fit_loses_its_file),
+		cmocka_unit_test(a_full_gateway_refuses_the_last_member),
+		cmocka_unit_test(a_backend_password_is_copied_only_for_the_api_that_it_names),
+		cmocka_unit_test(a_policy_closes_an_open_member_whose_document_is_gone),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

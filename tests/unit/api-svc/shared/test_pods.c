@@ -1,0 +1,114 @@
+/* A SharedGateway's pods follow the same rules as those of an API. */
+#include "lib/base/arena.h"
+#include "lib/json/json.h"
+#include "tests/support/sharing.h"
+#include "tests/support/unit.h"
+
+static const struct json *template_of(struct served *s)
+{
+	return json_path(served_get(s, KIND_DEPLOYMENT, "team"), "spec", "template", NULL);
+}
+
+static const char *settled_id(struct served *s)
+{
+	return arena_printf(s->arena, "%.16s", sharing_file(s, "team", "settled"));
+}
+
+static void an_upgrade_awaits_no_build_and_is_settled_after_its_rollout(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_with_member(a);
+	const char *revision = sharing_file(s, "team", "store_revision");
+
+	served_assert_has(s, template_of(s), settled_id(s));
+	s->rt.env = json_format(a, "{'TOOLKIT_IMAGE':'t:2','RUNTIME_IMAGE':'g:2'}");
+	sharing_hold_rollouts(true);
+	sharing_reconcile(s, KIND_SHARED_GATEWAY, "team");
+	served_assert_has(s, template_of(s), "\"g:2\"");
+	sharing_settle_under_calls(s);
+	served_assert_lacks(s, template_of(s), settled_id(s));
+	served_says(s, "Ready", "True");
+	sharing_hold_rollouts(false);
+	sharing_settle_under_calls(s);
+	served_assert_has(s, template_of(s), settled_id(s));
+	sharing_assert_file(s, "team", "store_revision", revision);
+}
+
+static void the_rules_for_tenants_apply(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_with_member(a);
+
+	served_configure(
+		s, "controller-config", "{'tenantIsolation':'true','networkPolicies':'true'}");
+	sharing_settle(s);
+	assert_non_null(served_get(s, KIND_NETWORK_POLICY, "team-mgw"));
+	assert_null(served_get(s, KIND_NETWORK_POLICY, "store-mgw"));
+	served_put(s, "SharedGateway", "team",
+		"'spec':{'environmentVariables':['GATEWAY_TRUST_DIR=/x']}");
+	sharing_step(s);
+	sharing_says(s, KIND_SHARED_GATEWAY, "team", "Accepted",
+		"tenantIsolation refuses GATEWAY_TRUST_DIR");
+}
+
+static void a_policy_is_not_applied_while_the_pods_have_too_few_counters(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_with_member(a);
+
+	served_configure(s, "controller-config", "{'tenantIsolation':'true'}");
+	served_put(s, "SharedGateway", "team",
+		"'spec':{'environmentVariables':['GATEWAY_LIMIT_COUNTERS=16']}");
+	sharing_settle(s);
+	sharing_hold_rollouts(true);
+	memory_put(&s->memory,
+		"{'kind':'RateLimiting','metadata':{'namespace':'wso2-system','name':'all'},"
+		"'spec':{'type':'advance','timeUnit':'min','unitTime':1,'requestCount':{'limit':5}}}");
+	sharing_put_policy(s, "{'overrides':{'rateLimits':['all']}}");
+	sharing_settle(s);
+	served_assert_has(s, template_of(s), "65536");
+	served_says(s, "PolicyApplied", "too few counters");
+	sharing_hold_rollouts(false);
+	sharing_settle(s);
+	served_says(s, "PolicyApplied", "True");
+}
+
+static void pods_and_packs_inherit_labels(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_with_member(a);
+
+	served_configure(s, "controller-config", "{'inheritedLabels':'owner'}");
+	memory_put(&s->memory,
+		"{'kind':'SharedGateway','metadata':{'namespace':'shop','name':'team','labels':{'owner':'sales'}}}");
+	sharing_step(s);
+	served_assert_has(s, template_of(s), "\"owner\":\"sales\"");
+	served_assert_has(s, served_get(s, KIND_SECRET, "team.access-0"), "\"owner\":\"sales\"");
+}
+
+static void the_later_of_two_namesakes_is_refused(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_with_member(a);
+
+	served_put(s, "SharedGateway", "store", "'spec':{'replicas':1}");
+	served_put(s, "API", "team", "'spec':{'definition':{'configmapName':'doc'}}");
+	sharing_settle_under_calls(s);
+	sharing_says(s, KIND_SHARED_GATEWAY, "store", "Accepted", "False NameConflict");
+	sharing_says(s, KIND_API, "team", "Accepted", "False NameConflict");
+	sharing_says(s, KIND_SHARED_GATEWAY, "team", "Ready", "True");
+	served_says(s, "Ready", "True");
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(an_upgrade_awaits_no_build_and_is_settled_after_its_rollout),
+		cmocka_unit_test(the_rules_for_tenants_apply),
+		cmocka_unit_test(a_policy_is_not_applied_while_the_pods_have_too_few_counters),
+		cmocka_unit_test(pods_and_packs_inherit_labels),
+		cmocka_unit_test(the_later_of_two_namesakes_is_refused),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
