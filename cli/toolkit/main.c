@@ -8,6 +8,7 @@
 #include "cli/toolkit/prove.h"
 #include "cli/toolkit/show.h"
 #include "compiler/bundle.h"
+#include "compiler/compile/compile.h"
 #include "compiler/compile/defaults.h"
 #include "compiler/policy/policy.h"
 #include "compiler/toolkit.h"
@@ -40,6 +41,8 @@ static const char help[] =
 	"  toolkit bundle --swagger DIR --out DIR [--conf FILE]\n"
 	"      write documents.jsonl, the documents and scripts as an API's image has them;\n"
 	"      compile reads it with --bundle FILE instead of --swagger\n"
+	"  toolkit listeners --out DIR [--conf FILE]\n"
+	"      write a contract.json without APIs, with which a shared gateway starts\n"
 	"  toolkit check FILE|DIR|-... [--format text|json|sarif|github] [--strict]\n"
 	"      say what is wrong with documents and which objects they name; files may be\n"
 	"        Kubernetes manifests; with --strict a warning fails, too\n"
@@ -175,23 +178,31 @@ static bool read_documents(
 		       o->swagger);
 }
 
-static bool read_inputs(
-	struct arena *a, const struct options *o, struct toolkit_inputs *ret, struct err *err)
+static bool read_conf(
+	struct arena *a, const char *path, struct toolkit_inputs *ret, struct err *err)
 {
 	const char *text = "{}";
 	size_t n = 2;
 
-	if (o->conf && !(text = file_read(a, o->conf, MAX_CONF_BYTES, &n, err)))
+	if (path && !(text = file_read(a, path, MAX_CONF_BYTES, &n, err)))
 		return false;
-	if (!stage_read(a, text, n, ret, err))
-		return err_wrap(err, "%s", o->conf);
+	return stage_read(a, text, n, ret, err) || err_wrap(err, "%s", path);
+}
+
+static bool read_inputs(
+	struct arena *a, const struct options *o, struct toolkit_inputs *ret, struct err *err)
+{
+	if (!read_conf(a, o->conf, ret, err))
+		return false;
 	/* A pod compiles a bundle, and its validateRequests is the cluster's switch for all APIs.
 	 */
 	ret->settings.request_level = o->bundle ? VALIDATION_COMPATIBLE : VALIDATION_ENFORCE;
 	if (o->policy && !read_policies(a, o->policy, ret, err))
 		return false;
 	if (o->bundle) {
-		text = file_read(a, o->bundle, BUNDLE_MAX_BYTES, &n, err);
+		size_t n;
+		const char *text = file_read(a, o->bundle, BUNDLE_MAX_BYTES, &n, err);
+
 		return text && (bundle_read(a, text, ret, err) || err_wrap(err, "%s", o->bundle));
 	}
 	return read_documents(a, o, ret, err) && read_scripts(a, o->swagger, ret, err);
@@ -301,6 +312,24 @@ static int bundle(struct arena *a, int argc, char **argv)
 	return EXIT_SUCCESS;
 }
 
+static int listeners(struct arena *a, int argc, char **argv)
+{
+	struct toolkit_inputs in = { 0 };
+	struct options o = { 0 };
+	struct err err;
+	const char *text;
+
+	if (!parse(argc, argv, &o) || optind < argc || !o.out)
+		return misuse("listeners needs --out DIR");
+	if (!read_conf(a, o.conf, &in, &err))
+		return fail(exit_status_of(&err), &err);
+	text = toolkit_contract_text(a, compile_listeners(a, &in.settings));
+	if (!folder_make(o.out, &err) ||
+		!file_write(a, path_join(a, o.out, "contract.json"), text, strlen(text), &err))
+		return fail(EXIT_FILES, &err);
+	return EXIT_SUCCESS;
+}
+
 static int files_command(struct arena *a, int argc, char **argv, files_command_fn *run)
 {
 	struct options o = { 0 };
@@ -362,6 +391,7 @@ static const struct {
 	{ "compile", compile },
 	{ "build", build },
 	{ "bundle", bundle },
+	{ "listeners", listeners },
 	{ "show", show },
 	{ "prove", prove },
 };

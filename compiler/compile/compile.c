@@ -1,3 +1,5 @@
+#include "compiler/compile/compile.h"
+
 #include "compiler/compile/body.h"
 #include "compiler/compile/conflicts.h"
 #include "compiler/compile/forward_token.h"
@@ -452,6 +454,15 @@ struct contract *toolkit_compile(
 		return NULL;
 	c = emit(&k);
 	return ret->errors > 0 ? NULL : checked(&k, c);
+}
+
+struct contract *compile_listeners(struct arena *a, const struct toolkit_settings *settings)
+{
+	struct contract *c = arena_alloc(a, sizeof(*c));
+
+	c->version = CONTRACT_VERSION;
+	put_settings(settings, c);
+	return c;
 }
 
 char *toolkit_contract_text(struct arena *a, const struct contract *c)

@@ -270,7 +270,7 @@ static const struct contract_api *common_api_find(const struct contract *c)
 		if (c->apis[i].errors != c->apis[0].errors ||
 			!header_rules_eq(c->apis[i].response_headers, c->apis[0].response_headers))
 			return NULL;
-	return &c->apis[0];
+	return c->n_apis > 0 ? &c->apis[0] : NULL;
 }
 
 bool contract_finish(struct loader *l, void *object)

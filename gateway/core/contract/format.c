@@ -632,7 +632,7 @@ static const struct row contract_rows[] = {
 	{ "backendJwt", ROW_POINTER, ONE(assertion), .form = &assertion_form },
 	{ "limits", ROW_OBJECT, ONE(limits), .form = &limits_form,
 		.is_written = contract_has_limits },
-	{ "apis", ROW_OBJECT, LIST(apis, n_apis, CONTRACT_MAX_APIS), NOT_EMPTY, .form = &api_form },
+	{ "apis", ROW_OBJECT, LIST(apis, n_apis, CONTRACT_MAX_APIS), REQUIRED, .form = &api_form },
 	{ 0 } };
 const struct form contract_form = { contract_rows, sizeof(OF), contract_finish };
 #undef OF
