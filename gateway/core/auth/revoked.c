@@ -31,6 +31,7 @@ struct revoked {
 	size_t n;
 	bool api_is_blocked;
 	bool lacks_bindings;
+	struct vec api_lines;	 /* const char *: the states of all APIs */
 	struct vec deprecations; /* struct deprecation * */
 };
 
@@ -218,38 +219,49 @@ struct revoked_alias revoked_alias(const char *api, const char *base_path)
 	return alias;
 }
 
+struct revoked *revoked_for_api(struct arena *a, const struct revoked *list, const char *api)
+{
+	const char *own = arena_printf(a, "api:%s", api);
+	const char *alias = arena_printf(a, "api:%s", revoked_alias(api, "").text);
+	struct revoked *r = arena_alloc(a, sizeof(*r));
+
+	*r = *list;
+	r->api = arena_dup(a, api);
+	vec_foreach (const char *, line, &list->api_lines) {
+		struct span state = span_of(line);
+		const struct span name = next_word(&state);
+
+		if (equals(name, own) || equals(name, alias))
+			read_api_state(a, r, state);
+	}
+	return r;
+}
+
 struct revoked *revoked_read_live(struct arena *a, const char *text, size_t n, const char *api)
 {
-	const char *own = api ? arena_printf(a, "api:%s", api) : NULL;
-	const char *alias = api ? arena_printf(a, "api:%s", revoked_alias(api, "").text) : NULL;
 	struct revoked *r = arena_alloc(a, sizeof(*r));
 	struct span left = { text, n };
 	struct span entry;
 
 	set_init(&r->ids, a, occurrences(text, n, '\n') + 1);
 	set_init(&r->keys, a, occurrences(text, n, '*'));
-	if (api && memmem(text, n, HASH_PREFIX, strlen(HASH_PREFIX)))
+	if (memmem(text, n, HASH_PREFIX, strlen(HASH_PREFIX)))
 		set_init(&r->hashes, a, occurrences(text, n, ':'));
 	r->lacks_bindings = span_is(span_before(left, '\n'), REVOKED_WITHOUT_BINDINGS);
 	r->end = text + n;
-	r->api = arena_dup(a, api);
 	while (next_entry(&left, &entry)) {
 		if (word_length(entry) == entry.n) {
 			struct set *to = is_key(&entry) ? &r->keys : &r->ids;
 
 			add(r, to, entry);
-		} else if (own && entry.n > strlen(HASH_PREFIX) &&
-			   str_starts(entry.at, HASH_PREFIX)) {
+		} else if (entry.n > strlen(HASH_PREFIX) && str_starts(entry.at, HASH_PREFIX)) {
 			entry = next_word(&entry);
 			*slot_of(&r->hashes, entry) = entry;
-		} else if (own) {
-			const struct span name = next_word(&entry);
-
-			if (equals(name, own) || equals(name, alias))
-				read_api_state(a, r, entry);
+		} else if (span_starts_nocase(entry, "api:")) {
+			vec_add(a, &r->api_lines, arena_dupn(a, entry.at, entry.n));
 		}
 	}
-	return r;
+	return api ? revoked_for_api(a, r, api) : r;
 }
 
 /* ---- look-ups ---- */
@@ -289,6 +301,11 @@ const char *revoked_hash(
 	return text;
 }
 
+static bool has_hashes(const struct revoked *r)
+{
+	return r && r->api && r->hashes.slots;
+}
+
 static const char *hash_value(const struct revoked *r, struct arena *a, const char *word)
 {
 	struct span rest = *slot_of(&r->hashes, span_of(word));
@@ -303,13 +320,12 @@ static const char *hash_value(const struct revoked *r, struct arena *a, const ch
 const char *revoked_plan(const struct revoked *r, struct arena *a, const char *id,
 	const char *title, const char *version)
 {
-	return r && r->hashes.slots ? hash_value(r, a, revoked_hash(a, id, r->api, title, version))
-				    : NULL;
+	return has_hashes(r) ? hash_value(r, a, revoked_hash(a, id, r->api, title, version)) : NULL;
 }
 
 bool revoked_is_suspended(const struct revoked *r, struct arena *a, const char *id)
 {
-	return r && r->hashes.slots && hash_value(r, a, revoked_hash(a, id, "", "", ""));
+	return has_hashes(r) && hash_value(r, a, revoked_hash(a, id, "", "", ""));
 }
 
 /* No API's name has a blank, so no gateway can take a binding for a plan. */
@@ -326,7 +342,7 @@ bool revoked_is_bound(const struct revoked *r, struct arena *a, const char *id, 
 
 	if (r && r->lacks_bindings)
 		return true;
-	if (!r || !r->hashes.slots)
+	if (!has_hashes(r))
 		return false;
 	keys = hash_value(r, a, revoked_binding_hash(a, id, r->api, title, version));
 	return str_eq(keys, "all") || (str_eq(keys, "sandbox") && str_starts(id, "S_"));

@@ -45,6 +45,10 @@ enum {
 struct revoked *revoked_read(struct arena *a, const char *text, size_t n);
 struct revoked *revoked_read_live(struct arena *a, const char *text, size_t n, const char *api);
 
+/* Returns a list as the gateway of `api` sees it, without parsing it again. The result points into
+ * `list`, which was read without an API. */
+struct revoked *revoked_for_api(struct arena *a, const struct revoked *list, const char *api);
+
 /* r NULL: nothing is revoked or blocked. */
 bool revoked_has(const struct revoked *r, const char *id); /* the token, or its key */
 bool revoked_has_key(const struct revoked *r, const char *key_id);
