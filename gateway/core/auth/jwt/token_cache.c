@@ -8,6 +8,7 @@
 enum {
 	MAX_BYTES = 2048, /* of an entry on average: larger tokens leave room for fewer */
 	MAX_STORED_TOKEN = 1536,
+	KEPT_ENTRIES = 8, /* a budget takes none of these from a cache */
 };
 
 struct entry {
@@ -28,20 +29,44 @@ struct cache {
 	size_t bytes;
 	struct entry *newest;
 	struct entry *oldest;
+	struct cache_budget *budget; /* may be NULL */
+	struct cache *next;	     /* in budget->caches, while it has more than KEPT_ENTRIES */
 };
+
+static struct entry **bucket(struct cache *c, const struct cache_key *key)
+{
+	return &c->buckets[key->hash[0] & c->mask];
+}
+
+/* The table follows the number of entries, because most caches of a shared gateway are empty. n is
+ * a power of two. */
+static void buckets_resize(struct cache *c, size_t n)
+{
+	free(c->buckets);
+	c->buckets = calloc(n, sizeof(struct entry *));
+	if (!c->buckets)
+		abort();
+	c->mask = n - 1;
+	for (struct entry *e = c->oldest; e; e = e->newer) {
+		e->chain = *bucket(c, &e->key);
+		*bucket(c, &e->key) = e;
+	}
+}
 
 struct cache *cache_new(size_t max_entries)
 {
 	struct cache *c = calloc(1, sizeof(*c));
-	size_t buckets = 1;
 
-	while (buckets < max_entries)
-		buckets *= 2;
-	if (!c || !(c->buckets = calloc(buckets, sizeof(struct entry *))))
+	if (!c)
 		abort();
-	c->mask = buckets - 1;
+	buckets_resize(c, 1);
 	c->max = max_entries;
 	return c;
+}
+
+void cache_join(struct cache *c, struct cache_budget *budget)
+{
+	c->budget = budget;
 }
 
 void cache_free(struct cache *c)
@@ -90,11 +115,6 @@ static bool key_eq(const struct cache_key *x, const struct cache_key *y)
 	       memcmp(x->text.at, y->text.at, x->text.n) == 0;
 }
 
-static struct entry **bucket(struct cache *c, const struct cache_key *key)
-{
-	return &c->buckets[key->hash[0] & c->mask];
-}
-
 static struct entry *find(struct cache *c, const struct cache_key *key)
 {
 	struct entry *e = *bucket(c, key);
@@ -118,6 +138,27 @@ static void link_newest(struct cache *c, struct entry *e)
 	c->newest = e;
 }
 
+static void budget_charge(struct cache *c, const struct entry *added)
+{
+	c->budget->bytes += sizeof(*added) + added->size;
+	if (c->n != KEPT_ENTRIES + 1)
+		return;
+	c->next = c->budget->caches;
+	c->budget->caches = c;
+}
+
+static void budget_refund(struct cache *c, const struct entry *removed)
+{
+	struct cache **link = &c->budget->caches;
+
+	c->budget->bytes -= sizeof(*removed) + removed->size;
+	if (c->n != KEPT_ENTRIES)
+		return;
+	while (*link != c)
+		link = &(*link)->next;
+	*link = c->next;
+}
+
 static void drop(struct cache *c, struct entry *e)
 {
 	struct entry **at = bucket(c, &e->key);
@@ -127,8 +168,29 @@ static void drop(struct cache *c, struct entry *e)
 	*at = e->chain;
 	unlink_age(c, e);
 	c->bytes -= e->size;
-	free(e);
 	c->n--;
+	if (c->budget)
+		budget_refund(c, e);
+	free(e);
+	if (c->n < c->mask / 8)
+		buckets_resize(c, (c->mask + 1) / 2);
+}
+
+static size_t cache_bytes(const struct cache *c)
+{
+	return c->bytes + c->n * sizeof(struct entry);
+}
+
+static void budget_enforce(struct cache_budget *budget)
+{
+	while (budget->caches && budget->bytes > budget->max_bytes) {
+		struct cache *largest = budget->caches;
+
+		for (struct cache *c = largest->next; c; c = c->next)
+			if (cache_bytes(c) > cache_bytes(largest))
+				largest = c;
+		drop(largest, largest->oldest);
+	}
 }
 
 const struct token *cache_get(struct cache *c, const struct cache_key *key)
@@ -235,6 +297,12 @@ void cache_put(struct cache *c, const struct cache_key *key, const struct token 
 	*bucket(c, key) = e;
 	link_newest(c, e);
 	c->n++;
+	if (c->n > c->mask)
+		buckets_resize(c, 2 * (c->mask + 1));
+	if (c->budget) {
+		budget_charge(c, e);
+		budget_enforce(c->budget);
+	}
 }
 
 void cache_clear(struct cache *c)
@@ -246,10 +314,7 @@ void cache_clear(struct cache *c)
 void cache_disable(struct cache *c)
 {
 	cache_clear(c);
-	free(c->buckets);
-	*c = (struct cache){ .buckets = calloc(1, sizeof(struct entry *)) };
-	if (!c->buckets)
-		abort();
+	c->max = 0;
 }
 
 size_t cache_entries(const struct cache *c)

@@ -30,6 +30,18 @@ struct cache_key cache_key_of_signed(struct span token);
 struct cache *cache_new(size_t max_entries); /* 0: remembers nothing */
 void cache_free(struct cache *c);	     /* accepts NULL */
 
+/* The memory that several caches divide. When it is used up, the largest cache loses its oldest
+ * entry. A cache keeps its few latest entries, so that a put to another cache frees no token that a
+ * request is using. */
+struct cache_budget {
+	size_t max_bytes;
+	size_t bytes;
+	struct cache *caches; /* a list of those with entries to spare */
+};
+
+/* Makes an empty cache count towards the budget, which may be NULL. */
+void cache_join(struct cache *c, struct cache_budget *budget);
+
 /* NULL when not there. */
 const struct token *cache_get(struct cache *c, const struct cache_key *key);
 
