@@ -165,11 +165,12 @@ bool edit_apply(const struct edit *e, struct err *err)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	const char *run_dir = path_join(a, e->gateway_dir, "run");
-	const struct offer offer = { .accepted = offered_of(a, e->served_dir),
+	struct member_offer api = { .accepted = offered_of(a, e->served_dir),
 		.candidate = offered_of(a, e->dir) };
+	const struct offer offer = { .members = &api, .n_members = 1 };
 	const bool ok = mounts_mirror(a, e, err) && offer_write(run_dir, &offer, err) &&
-			revision_await(e->metrics_fd, offer.candidate.name, err);
-	const struct offer settled = { .accepted = ok ? offer.candidate : offer.accepted };
+			revision_await(e->metrics_fd, api.candidate.name, err);
 
-	return offer_write(run_dir, &settled, err) && ok;
+	api = (struct member_offer){ .accepted = ok ? api.candidate : api.accepted };
+	return offer_write(run_dir, &offer, err) && ok;
 }

@@ -61,13 +61,26 @@ void core_free(struct core *core)
 	free(core);
 }
 
-size_t core_retire(struct core *core)
+void core_join_gateway(struct core *core, struct cache_budget *budget)
+{
+	core->is_member = true;
+	cache_join(core->cache, budget);
+	cache_join(core->active, budget);
+	cache_join(core->inactive, budget);
+	cache_join(core->keys, budget);
+}
+
+size_t core_bytes(const struct core *core)
+{
+	return arena_used(core->arena);
+}
+
+void core_retire(struct core *core)
 {
 	cache_disable(core->cache);
 	cache_disable(core->active);
 	cache_disable(core->inactive);
 	cache_disable(core->keys);
-	return arena_used(core->arena);
 }
 
 void core_set_revoked(struct core *core, const struct revoked *revoked)
@@ -140,6 +153,10 @@ static bool target_is_clear(struct decision *d)
 		why = route_refusal(
 			d->a, d->core->routes, &d->route, &d->target, d->request->method);
 	}
+	/* A proxy that decodes twice would have routed this path as another member's. The path of a
+	 * tool call has passed no proxy. */
+	if (!why && d->core->is_member && !d->mcp && target_hides_dot_segment(d->a, &d->target))
+		why = "dot segment in the path";
 	if (!why)
 		return true;
 	/* Only an address that may call the API learns about its settings. */
@@ -175,6 +192,8 @@ static bool source_is_allowed(struct decision *d)
 	const struct contract_api *api = d->route.api;
 
 	if ((api && api_admits_source(api, d->request)) || route_is_health(&d->route, &d->target))
+		return true;
+	if (c->n_apis == 0)
 		return true;
 	for (size_t i = 0; !api && i < c->n_apis; i++)
 		if (api_admits_source(&c->apis[i], d->request))

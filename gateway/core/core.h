@@ -14,6 +14,7 @@
 #include "gateway/core/verdict.h"
 #include "lib/base/span.h"
 
+struct cache_budget;
 struct core_counters;
 struct credentials;
 struct deprecation;
@@ -31,8 +32,15 @@ struct core_options {
 struct core *core_new(const struct contract *c, const struct core_options *options);
 void core_free(struct core *core);
 
-/* For a core that only finishes its requests: frees the caches. Returns the bytes that remain. */
-size_t core_retire(struct core *core);
+/* Makes a new core that of a shared gateway's member. Such a core does not serve /apikey and the
+ * key manager's endpoints, which have no base path. Its caches join the budget, which may be NULL.
+ */
+void core_join_gateway(struct core *core, struct cache_budget *budget);
+
+size_t core_bytes(const struct core *core); /* without its caches */
+
+/* For a core that only finishes its requests: frees the caches. */
+void core_retire(struct core *core);
 
 /* Until the next call; keeps the pointer. Without credentials users are refused as an internal
  * error. */

@@ -39,6 +39,7 @@ struct core {
 	const struct revoked *live;	       /* by the portal */
 	bool has_deny_lists;		       /* or lacks one that it needs */
 	uint64_t denied_claims[2];	       /* a hash of the names in them */
+	bool is_member;			       /* of a shared gateway */
 	uint64_t hits;
 	uint64_t misses;
 };

@@ -30,7 +30,7 @@ bool relay_handle(struct decision *d)
 	const enum method asked = d->request->method;
 	struct verdict *v = d->verdict;
 
-	if (!to || !d->request->is_tls || !is_relayed(&d->target))
+	if (!to || d->core->is_member || !d->request->is_tls || !is_relayed(&d->target))
 		return false;
 	*v = (struct verdict){ .kind = VERDICT_RELAY, .endpoint = to };
 	if (asked & (METHOD_GET | METHOD_HEAD | METHOD_POST | METHOD_OPTIONS)) {

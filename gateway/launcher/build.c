@@ -3,7 +3,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <ftw.h>
-#include <malloc.h>
 #include <netinet/in.h>
 #include <signal.h>
 #include <stdio.h>
@@ -36,8 +35,7 @@ static int wait_for(pid_t pid)
 	return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
 }
 
-/* messages: a file for its standard error, or NULL. */
-static pid_t start(struct arena *a, struct vec *args, const char *messages)
+static pid_t start(struct arena *a, struct vec *args)
 {
 	char **argv;
 	pid_t pid;
@@ -50,8 +48,6 @@ static pid_t start(struct arena *a, struct vec *args, const char *messages)
 
 		(void)sigemptyset(&none);
 		(void)sigprocmask(SIG_SETMASK, &none, NULL);
-		if (messages)
-			(void)dup2(creat(messages, 0600), STDERR_FILENO);
 		(void)execv(argv[0], argv);
 		(void)fprintf(stderr, "build-gateway: %s: %s\n", argv[0], strerrordesc_np(errno));
 		_exit(127);
@@ -109,7 +105,7 @@ static int prove(struct arena *a, const struct settings *s, pid_t nginx)
 	add(a, &args, "prove");
 	add_option(a, &args, "--contract", s->contract);
 	add_option(a, &args, "--url", arena_printf(a, "http://127.0.0.1:%u", s->http_port));
-	prover = start(a, &args, NULL);
+	prover = start(a, &args);
 	if (prover > 0 && first_to_end(prover, nginx) == nginx) {
 		(void)kill(prover, SIGKILL);
 		(void)wait_for(prover);
@@ -158,7 +154,7 @@ int build_check(struct settings *s)
 	add(a, &argv, s->run_dir);
 	add_option(a, &argv, "-c", arena_printf(a, "%s/nginx.conf", s->run_dir));
 	if (prepare(s))
-		status = wait_for(start(a, &argv, NULL));
+		status = wait_for(start(a, &argv));
 	build_folder_remove(s->run_dir);
 	return status;
 }
@@ -233,7 +229,7 @@ static int build_run(struct settings *s, const char *in, const char *out)
 	int status;
 
 	add_option(a, &args, "--swagger", arena_printf(a, "%s/swagger", in));
-	status = wait_for(start(a, &args, NULL));
+	status = wait_for(start(a, &args));
 	if (status != 0)
 		return status;
 	if (!bundle_has_hash(bundle, getenv("DOCUMENTS_SHA256"),
@@ -245,7 +241,7 @@ static int build_run(struct settings *s, const char *in, const char *out)
 	add_option(a, &args, "--bundle", bundle);
 	if (!str_empty(contract_sha256))
 		add_option(a, &args, "--expect", contract_sha256);
-	status = wait_for(start(a, &args, NULL));
+	status = wait_for(start(a, &args));
 	if (status != 0)
 		return status;
 	s->contract = arena_printf(a, "%s/contract.json", out);
@@ -271,55 +267,4 @@ int build(struct settings *s, const char *in, const char *out)
 		status = EXIT_FAILURE;
 	(void)close(fd);
 	return status;
-}
-
-/* Prints the toolkit's messages. If it has failed, err gets the first error instead. */
-static bool toolkit_conclude(
-	struct arena *a, const char *dir, const char *messages, int status, struct err *err)
-{
-	size_t n;
-	char *rest = file_read(a, messages, JSON_MAX_TEXT, &n, &(struct err){ 0 });
-	const char *prefix = arena_printf(a, "toolkit: %s/", dir);
-	const char *error = NULL;
-
-	(void)unlink(messages);
-	while (!str_empty(rest)) {
-		const char *line = strsep(&rest, "\n");
-
-		if (status != 0 && !error && !strstr(line, "warning: "))
-			error = line;
-		else
-			(void)fprintf(stderr, "%s\n", line);
-	}
-	/* The copy of the stage has another path at each attempt, and means nothing to a user. */
-	if (error && str_starts(error, prefix))
-		error += strlen(prefix);
-	if (error)
-		return err_set(err, ERR_INVALID, "%s", error);
-	return status == 0 ||
-	       err_set(err, ERR_UNAVAILABLE,
-		       "the compiler ended with status %d: check the gateway's memory limit",
-		       status);
-}
-
-bool build_contract(const struct settings *s, const char *conf, const char *documents_sha256,
-	const char *dir, struct err *err)
-{
-	AUTO(arena_auto) struct arena *a = arena_new();
-	const char *copy = conf ? arena_printf(a, "%s/conf", dir) : "";
-	const char *messages = arena_printf(a, "%s/messages", dir);
-	struct vec args;
-
-	if (!bundle_has_hash(s->bundle, documents_sha256,
-		    "the image has other documents or hooks than the API: update spec.image, or apply its documents",
-		    err))
-		return false;
-	(void)malloc_trim(0); /* the bundle's text */
-	if (mkdir(dir, 0750) != 0 && errno != EEXIST)
-		return err_set(err, ERR_UNAVAILABLE, "%s: %s", dir, strerrordesc_np(errno));
-	if (conf && !file_replace(a, copy, conf, err))
-		return false;
-	args = toolkit_command(a, s, "compile", copy, dir);
-	add_option(a, &args, "--bundle", s->bundle);
-	return toolkit_conclude(a, dir, messages, wait_for(start(a, &args, messages)), err);
 }

@@ -13,18 +13,10 @@
 #ifndef GATEWAY_LAUNCHER_BUILD_H
 #define GATEWAY_LAUNCHER_BUILD_H
 
-#include <stdbool.h>
-
-struct err;
 struct settings;
 
 /* Exit status. */
 int build(struct settings *s, const char *in, const char *out);
-
-/* Compiles the image's bundle with the text of a stage to dir/contract.json. conf and the hash are
- * optional. ERR_CONFLICT: the bundle has another hash. */
-bool build_contract(const struct settings *s, const char *conf, const char *documents_sha256,
-	const char *dir, struct err *err);
 
 void build_folder_remove(const char *path);
 

@@ -50,7 +50,7 @@ static int serve(struct settings *s)
 		return EXIT_FAILURE;
 	stage_start(s);
 	nginx = supervise_start(s);
-	return nginx < 0 ? EXIT_FAILURE : supervise(s, nginx, &mounted, stage_poll);
+	return nginx < 0 ? EXIT_FAILURE : supervise(s, nginx, &mounted);
 }
 
 static int prepare_only(struct settings *s)
@@ -139,7 +139,7 @@ int main(int argc, char **argv)
 	if (argc > at + 1 || (argc > at && argv[at][0] == '-'))
 		return misuse();
 	if (argc == at && run != print_help && run != print_version &&
-		access(s.contract, F_OK) != 0 && access(s.bundle, F_OK) == 0)
+		(s.members_dir || (access(s.contract, F_OK) != 0 && access(s.bundle, F_OK) == 0)))
 		return stage_compile_and_run(&s, run);
 	if (argc > at && !settings_of_directory(&s, argv[at], &err)) {
 		(void)fprintf(stderr, "gateway: %s\n", err.msg);

@@ -22,6 +22,8 @@ static const struct {
 	{ "GATEWAY_CONTRACT", offsetof(struct settings, contract) },
 	{ "GATEWAY_BUNDLE", offsetof(struct settings, bundle) },
 	{ "GATEWAY_STAGE_DIR", offsetof(struct settings, stage_dir) },
+	{ "GATEWAY_MEMBERS_DIR", offsetof(struct settings, members_dir) },
+	{ "GATEWAY_ROLLOUT", offsetof(struct settings, rollout) },
 	{ "GATEWAY_REVISION", offsetof(struct settings, revision) },
 	{ "GATEWAY_RUN_DIR", offsetof(struct settings, run_dir) },
 	{ "GATEWAY_TLS_DIR", offsetof(struct settings, tls_dir) },

@@ -4,6 +4,9 @@
  * - GATEWAY_CONTRACT (/etc/gateway/contract.json)
  * - GATEWAY_BUNDLE (/etc/gateway/documents.jsonl), GATEWAY_STAGE_DIR (/etc/gateway/stage): compiled
  *   where there is no contract: at the start, and after each change if it has a file revision
+ * - GATEWAY_MEMBERS_DIR: the stages and bundles of a shared gateway's members. GATEWAY_STAGE_DIR
+ *   then has only the settings of the listeners
+ * - GATEWAY_ROLLOUT: the id of a shared pod's template
  * - GATEWAY_REVISION: header X-Apim-Revision of /health; with GATEWAY_REVISION_HEADER=1 of all
  *   responses
  * - GATEWAY_RUN_DIR (/tmp/gateway): the only place that is written to
@@ -66,7 +69,9 @@ struct settings {
 	const char *contract;
 	const char *bundle;
 	const char *stage_dir;
-	const char *revision; /* NULL: none */
+	const char *members_dir; /* NULL in a dedicated pod */
+	const char *rollout;	 /* may be NULL */
+	const char *revision;	 /* NULL: none */
 	const char *run_dir;
 	const char *tls_dir;
 	const char *trust_dir;
@@ -113,6 +118,12 @@ MUST_CHECK bool settings_read(struct settings *ret, struct err *err);
 /* Contract and run directory are dir's contract.json and run, whatever the environment says. dir is
  * kept by the process: once is enough. */
 MUST_CHECK bool settings_of_directory(struct settings *s, const char *dir, struct err *err);
+
+/* Returns the folder whose changes apply while the gateway runs. */
+static inline const char *settings_followed_dir(const struct settings *s)
+{
+	return s->members_dir ? s->members_dir : s->stage_dir;
+}
 
 /* The path of a file in this program's folder. */
 char *settings_sibling(struct arena *a, const char *name);

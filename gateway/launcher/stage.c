@@ -1,223 +1,214 @@
-/* Watches the stage, a mounted folder with the API's settings, and compiles it with the image's
- * OpenAPI documents into a contract, the configuration that nginx's workers load.
+/* Follows the mounted stages of all members, and offers their contracts to nginx's workers.
  *
- * The folder holds the accepted settings (`conf`) and, during an edit, a candidate. Each has a
- * revision name. Both are compiled and offered to the workers, which fall back to the accepted
- * settings if the candidate fails. */
+ * A member has accepted settings and, during an edit, a candidate. Its entry in the offer changes
+ * only when both are compiled, so workers never see half of an edit. */
 #include "gateway/launcher/stage.h"
 
+#include <malloc.h>
 #include <stdio.h>
-#include <sys/stat.h>
 #include <sysexits.h>
 #include <unistd.h>
 
 #include "gateway/core/contract/offer.h"
-#include "gateway/launcher/build.h"
+#include "gateway/launcher/compilation.h"
 #include "gateway/launcher/settings.h"
+#include "gateway/launcher/snapshot.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
-#include "lib/base/file.h"
-#include "lib/base/hash.h"
+#include "lib/base/map.h"
 #include "lib/base/str.h"
-#include "lib/json/json.h"
 
 enum {
 	POLL_MS = 1000,
-	RETRY_MS = 15 * 1000, /* a compilation may have failed for lack of memory or disk */
-	MAX_NAME = 64,
+	RETRY_MS = 15 * 1000, /* files may have been unwritable */
 };
 
-enum stage_file {
-	CONF,
-	REVISION,
-	CANDIDATE,
-	CANDIDATE_REVISION,
-	DOCUMENTS_SHA256, /* identifies the documents that the image must contain */
-	NEW_ISSUERS,	  /* token issuers whose keys a starting gateway must fetch */
-	STAGE_FILES,
+/* Holds on two compilations, either of which may be NULL. */
+struct revisions {
+	struct compilation *accepted;
+	struct compilation *candidate;
 };
 
-static const char *const file_names[STAGE_FILES] = { "conf", "revision", "candidate",
-	"candidate.revision", "documents.sha256", "new-issuers" };
-
-/* The contents of all files at one moment. A missing or empty file is NULL. */
-struct snapshot {
-	const char *texts[STAGE_FILES];
-};
-
-/* The result of compiling one version of the settings. */
-struct compiled {
-	struct arena *arena;
-	const char *inputs_sha256;
-	/* The contract's folder, or NULL for the run folder, which is kept because nginx rereads
-	 * its contract at a reload. */
-	const char *dir;
-	struct offered offered;
+struct staged_member {
+	struct member_offer offer; /* without its revisions */
+	struct revisions wanted;   /* by its files */
+	struct revisions offered;
+	bool has_been_compiled;
 };
 
 struct stage {
-	const char *paths[STAGE_FILES];
-	struct file_version versions[STAGE_FILES];
-	const char *revisions_dir;
-	struct compiled *accepted;
-	struct compiled *candidate; /* may be NULL */
-	uint64_t n_compiled;	    /* numbers the folders in revisions_dir */
-	int64_t retry_ms;	    /* when to retry, or 0 if nothing has failed */
+	struct snapshot_watch *watch;
+	struct compilation *root; /* nginx reads this contract again at a reload */
+	struct arena *arena;	  /* of the members, which each snapshot replaces */
+	struct vec members;	  /* struct staged_member * */
+	bool is_slot_taken[OFFER_SLOTS];
+	int64_t last_id;
+	bool is_rollout;
+	bool has_changes; /* that are not offered yet */
+	int64_t retry_ms; /* when to read the files again, or 0 if nothing has failed */
 };
 
-/* ---- the files ---- */
-
-static bool files_have_changed(struct stage *stage)
+static void revisions_release(const struct revisions *r)
 {
-	bool has_changed = false;
-
-	for (size_t i = 0; i < STAGE_FILES; i++)
-		has_changed |= file_has_changed(stage->paths[i], &stage->versions[i]);
-	return has_changed;
+	compilation_release(r->accepted);
+	compilation_release(r->candidate);
 }
 
-/* Reads a consistent set of files. It starts over if the kubelet replaces them between two
- * reads. */
-static struct snapshot snapshot_take(struct arena *a, struct stage *stage)
+static struct revisions revisions_hold(const struct revisions *r)
 {
-	struct snapshot now;
-
-	(void)files_have_changed(stage); /* records the current versions */
-	do {
-		for (size_t i = 0; i < STAGE_FILES; i++) {
-			const bool is_one_line =
-				i == REVISION || i == CANDIDATE_REVISION || i == DOCUMENTS_SHA256;
-			struct err ignored;
-			size_t n = 0;
-			char *text = file_read(a, stage->paths[i], JSON_MAX_TEXT, &n, &ignored);
-
-			if (text && is_one_line)
-				text[strcspn(text, "\r\n")] = '\0';
-			now.texts[i] = str_empty(text) ? NULL : text;
-		}
-	} while (files_have_changed(stage));
-	return now;
+	return (struct revisions){ compilation_hold(r->accepted), compilation_hold(r->candidate) };
 }
 
-/* ---- compiling ---- */
+/* ---- members ---- */
 
-struct inputs {
-	const char *conf;
-	const char *name;
-	const char *documents_sha256;
-};
-
-static const char *text_or_empty(const char *text)
+/* Sets up a member that the last snapshot did not have. Returns false if there is no room. */
+static bool member_admit(struct stage *stage, struct staged_member *m, const char *name)
 {
-	return text ? text : "";
+	size_t slot = 1;
+
+	m->offer.is_late = stage->arena != NULL;
+	if (!name) {
+		m->offered.accepted = stage->root;
+		return true;
+	}
+	while (slot < OFFER_SLOTS && stage->is_slot_taken[slot])
+		slot++;
+	if (slot == OFFER_SLOTS) {
+		(void)fprintf(stderr, "gateway: member %s is ignored: a gateway has at most %d\n",
+			name, OFFER_SLOTS - 1);
+		return false;
+	}
+	stage->is_slot_taken[slot] = true;
+	m->offer.slot = slot;
+	m->offer.id = ++stage->last_id;
+	return true;
 }
 
-static const char *inputs_sha256(struct arena *a, const struct inputs *in)
+static struct compilation *revision_ensure(
+	const struct settings *s, const struct revision_files *files)
 {
-	AUTO(arena_auto) struct arena *tmp = arena_new();
-	const char *text = arena_printf(tmp, "%s\n%s\n%s", text_or_empty(in->name),
-		text_or_empty(in->documents_sha256), text_or_empty(in->conf));
-
-	return sha256_hex(a, text, strlen(text));
+	return files->conf && files->name ? compilation_ensure(s, files) : NULL;
 }
 
-/* Checks a revision's name, which must be safe as the value of a header. */
-static bool name_check(const char *name, struct err *err)
+/* Updates a copy of a member, which gets its own texts and holds. */
+static void member_update(struct arena *a, const struct settings *s, struct staged_member *m,
+	const struct member_files *files)
 {
-	static const char letters[] =
-		"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-";
+	struct compilation *last = m->wanted.accepted ? m->wanted.accepted : s->stage->root;
 
-	return !name || (strlen(name) <= MAX_NAME && name[strspn(name, letters)] == '\0') ||
-	       err_set(err, ERR_INVALID,
-		       "revision: is \"%.100s\", expected at most %d letters, digits and \"._-\"",
-		       name, MAX_NAME);
+	m->offer.name = arena_dup(a, files->name);
+	m->offer.new_issuers = arena_dup(a, files->new_issuers);
+	m->offer.base_paths = arena_dup(a, files->base_paths);
+	m->offer.is_leaving = files->is_leaving;
+	m->offered = revisions_hold(&m->offered);
+	m->wanted.accepted = revision_ensure(s, &files->accepted);
+	m->wanted.candidate = revision_ensure(s, &files->candidate);
+	/* A dedicated pod keeps serving if its stage disappears. */
+	if (!m->wanted.accepted && !files->name)
+		m->wanted.accepted = compilation_hold(last);
 }
 
-/* Compiles a contract into dir. On failure, it sets both offered.error of the result and
- * *ret_err. */
-static struct compiled *compiled_new(
-	const struct settings *s, const struct inputs *in, const char *dir, struct err *ret_err)
+static void members_free(struct stage *stage)
 {
-	struct arena *a = arena_new();
-	struct compiled *c = arena_alloc(a, sizeof(*c));
-	const char *out = dir ? dir : s->run_dir;
-
-	c->arena = a;
-	c->inputs_sha256 = inputs_sha256(a, in);
-	c->dir = arena_dup(a, dir);
-	c->offered.name = arena_dup(a, in->name);
-	c->offered.contract = arena_printf(a, "%s/contract.json", out);
-	if (!name_check(in->name, ret_err) ||
-		!build_contract(s, in->conf, in->documents_sha256, out, ret_err))
-		c->offered.error = arena_dup(a, ret_err->msg);
-	return c;
+	vec_foreach (const struct staged_member *, m, &stage->members) {
+		stage->is_slot_taken[m->offer.slot] = false;
+		revisions_release(&m->wanted);
+		revisions_release(&m->offered);
+	}
+	arena_free(stage->arena);
 }
 
-static void compiled_free(struct compiled *c)
-{
-	if (!c)
-		return;
-	if (c->dir)
-		build_folder_remove(c->dir);
-	arena_free(c->arena);
-}
-
-/* Returns the contract for these inputs, and compiles it only if it is new. A candidate that
- * becomes the accepted stage keeps its contract, so workers have nothing to do. */
-static struct compiled *compiled_ensure(const struct settings *s, const struct inputs *in)
+/* Replaces the members by those of the mounted files. */
+static bool members_refresh(const struct settings *s)
 {
 	AUTO(arena_auto) struct arena *tmp = arena_new();
 	struct stage *stage = s->stage;
-	struct compiled *const known[] = { stage->accepted, stage->candidate };
-	const char *sum = inputs_sha256(tmp, in);
-	struct err err;
+	struct vec members = { 0 };
+	struct map known = { 0 };
+	struct snapshot now;
+	struct arena *a;
 
-	for (size_t i = 0; i < ARRAY_LEN(known); i++)
-		if (known[i] && !known[i]->offered.error && str_eq(known[i]->inputs_sha256, sum))
-			return known[i];
-	(void)mkdir(stage->revisions_dir, 0750); /* build_contract reports a failure */
-	return compiled_new(s, in,
-		arena_printf(tmp, "%s/%llu", stage->revisions_dir,
-			(unsigned long long)++stage->n_compiled),
-		&err);
+	if (!snapshot_take(tmp, s, &now))
+		return false;
+	a = arena_new();
+	vec_foreach (struct staged_member *, m, &stage->members)
+		map_set(tmp, &known, span_of(m->offer.name), m);
+	vec_foreach (const struct member_files *, files, &now.members) {
+		const struct staged_member *old = map_get(&known, span_of(files->name));
+		struct staged_member *m = arena_alloc(a, sizeof(*m));
+
+		if (old)
+			*m = *old;
+		else if (!member_admit(stage, m, files->name))
+			continue;
+		member_update(a, s, m, files);
+		vec_add(a, &members, m);
+	}
+	members_free(stage);
+	vec_foreach (const struct staged_member *, m, &members)
+		stage->is_slot_taken[m->offer.slot] = true;
+	stage->arena = a;
+	stage->members = members;
+	stage->is_rollout = now.is_rollout;
+	stage->has_changes = true;
+	return true;
 }
 
 /* ---- offering ---- */
 
-/* Compiles the accepted stage and the candidate, and writes the offer, the file from which nginx's
- * workers learn of both contracts. Returns false if any step has failed. */
+static void replaced_release(void *revisions)
+{
+	revisions_release(revisions);
+}
+
+/* Returns the member's entry. The contracts that it replaces are kept as long as the arena, because
+ * a starting worker may read the old offer until the new one is written. */
+static struct member_offer member_advance(struct arena *a, struct staged_member *m)
+{
+	struct member_offer entry = m->offer;
+
+	if (!compilation_is_pending(m->wanted.accepted) &&
+		!compilation_is_pending(m->wanted.candidate)) {
+		struct revisions *replaced = arena_alloc(a, sizeof(*replaced));
+
+		*replaced = m->offered;
+		arena_defer(a, replaced_release, replaced);
+		m->offered = revisions_hold(&m->wanted);
+		m->has_been_compiled = true;
+	}
+	entry.accepted = compilation_result(m->offered.accepted);
+	if (m->offered.candidate != m->offered.accepted)
+		entry.candidate = compilation_result(m->offered.candidate);
+	return entry;
+}
+
+/* Writes the offer. Returns false if that or any compilation has failed. */
 static bool stage_offer(const struct settings *s)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct stage *stage = s->stage;
-	const struct snapshot now = snapshot_take(a, stage);
-	const char *const *texts = now.texts;
-	struct compiled *const old[] = { stage->accepted, stage->candidate };
-	struct compiled *accepted = stage->accepted;
-	struct compiled *candidate = NULL;
-	struct offer offer = { .new_issuers = texts[NEW_ISSUERS] };
+	struct offer offer = { .members = arena_alloc(a, stage->members.n * sizeof(*offer.members)),
+		.is_incomplete = stage->arena == NULL,
+		.is_rollout = stage->is_rollout };
 	struct err err;
-	bool ok;
+	bool ok = true;
 
-	if (texts[CONF] && texts[REVISION])
-		accepted = compiled_ensure(s,
-			&(struct inputs){ texts[CONF], texts[REVISION], texts[DOCUMENTS_SHA256] });
-	if (texts[CANDIDATE] && texts[CANDIDATE_REVISION])
-		candidate = compiled_ensure(
-			s, &(struct inputs){ texts[CANDIDATE], texts[CANDIDATE_REVISION],
-				   texts[DOCUMENTS_SHA256] });
-	stage->accepted = accepted;
-	offer.accepted = accepted->offered;
-	stage->candidate = candidate == accepted ? NULL : candidate;
-	if (stage->candidate)
-		offer.candidate = stage->candidate->offered;
-	ok = offer_write(s->run_dir, &offer, &err);
-	if (!ok)
-		(void)fprintf(stderr, "gateway: %s\n", err.msg);
-	for (size_t i = 0; i < ARRAY_LEN(old); i++)
-		if (old[i] != accepted && old[i] != candidate)
-			compiled_free(old[i]);
-	return ok && !offer.accepted.error && !offer.candidate.error;
+	vec_foreach (struct staged_member *, m, &stage->members) {
+		const struct member_offer entry = member_advance(a, m);
+
+		offer.members[offer.n_members++] = entry;
+		offer.is_incomplete |= !m->has_been_compiled && !entry.is_late;
+		ok = ok && !entry.accepted.error && !entry.candidate.error;
+	}
+	/* The first named members are offered together, so that no candidate can take the base path
+	 * of an accepted revision that is compiled later. */
+	if (offer.is_incomplete && s->members_dir)
+		offer.n_members = 0;
+	stage->has_changes = false;
+	if (offer_write(s->run_dir, &offer, &err))
+		return ok;
+	(void)fprintf(stderr, "gateway: %s\n", err.msg);
+	return false;
 }
 
 void stage_start(const struct settings *s)
@@ -227,9 +218,10 @@ void stage_start(const struct settings *s)
 	(void)unlink(arena_printf(a, "%s/" OFFER_FILE, s->run_dir));
 	if (!s->stage)
 		return;
-	build_folder_remove(s->stage->revisions_dir);
-	if (!stage_offer(s))
-		s->stage->retry_ms = 1; /* retry at the first poll */
+	compilations_clean(s);
+	s->stage->has_changes = true;
+	s->stage->retry_ms = 1;
+	(void)stage_poll(s, 1);
 }
 
 int64_t stage_poll(const struct settings *s, int64_t now_ms)
@@ -238,41 +230,51 @@ int64_t stage_poll(const struct settings *s, int64_t now_ms)
 
 	if (!stage)
 		return -1;
-	if (files_have_changed(stage) || (stage->retry_ms != 0 && now_ms >= stage->retry_ms))
-		stage->retry_ms = stage_offer(s) ? 0 : now_ms + RETRY_MS;
+	if (snapshot_is_stale(stage->watch) || (stage->retry_ms != 0 && now_ms >= stage->retry_ms))
+		stage->retry_ms = members_refresh(s) ? 0 : now_ms + POLL_MS;
+	if (stage->has_changes) {
+		if (!stage_offer(s) && stage->retry_ms == 0)
+			stage->retry_ms = now_ms + RETRY_MS;
+		(void)malloc_trim(0);
+	}
+	compilations_start(s, now_ms);
 	return now_ms + POLL_MS;
+}
+
+void stage_reap(const struct settings *s, pid_t pid, int status, int64_t now_ms)
+{
+	if (s->stage && compilations_reap(pid, status, now_ms))
+		s->stage->has_changes = true;
+}
+
+static int start_refuse(const struct settings *s, const struct err *err)
+{
+	(void)fprintf(stderr, "gateway: %s\n", err->msg);
+	if (err->code == ERR_CONFLICT)
+		return EX_CONFIG; /* api-svc reports it as ImageMismatch */
+	(void)fprintf(stderr,
+		"gateway: not started; issuers, limits and backends are read from %s/conf\n",
+		s->stage_dir);
+	return EXIT_FAILURE;
 }
 
 int stage_compile_and_run(struct settings *s, int (*run)(struct settings *s))
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
+	const struct revision_files files = snapshot_take_root(a, s);
 	struct stage *stage = arena_alloc(a, sizeof(*stage));
-	struct err err = { .code = ERR_NONE };
-	struct snapshot now;
-	int status = EXIT_FAILURE;
+	struct err err;
+	int status;
 
-	for (size_t i = 0; i < STAGE_FILES; i++)
-		stage->paths[i] = arena_printf(a, "%s/%s", s->stage_dir, file_names[i]);
-	stage->revisions_dir = arena_printf(a, "%s/revisions", s->run_dir);
-	now = snapshot_take(a, stage);
-	stage->accepted = compiled_new(s,
-		&(struct inputs){
-			now.texts[CONF], now.texts[REVISION], now.texts[DOCUMENTS_SHA256] },
-		NULL, &err);
-	if (!stage->accepted->offered.error) {
-		s->contract = arena_dup(a, stage->accepted->offered.contract);
-		/* The files are followed for changes only if they name a revision. */
-		s->stage = now.texts[REVISION] ? stage : NULL;
-		status = run(s);
-	} else if (err.code == ERR_CONFLICT) {
-		(void)fprintf(stderr, "gateway: %s\n", err.msg);
-		status = EX_CONFIG; /* api-svc reports it as ImageMismatch */
-	} else {
-		(void)fprintf(stderr,
-			"gateway: %s\ngateway: not started; issuers, limits and backends are read from %s\n",
-			err.msg, stage->paths[CONF]);
-	}
-	compiled_free(stage->accepted);
-	compiled_free(stage->candidate);
+	stage->watch = snapshot_watch_new(a, s);
+	stage->root = compilation_run_root(s, &files, &err);
+	if (!stage->root)
+		return start_refuse(s, &err);
+	s->contract = compilation_result(stage->root).contract;
+	/* A dedicated pod follows its files only if they name a revision. */
+	s->stage = files.name || s->members_dir ? stage : NULL;
+	status = run(s);
+	members_free(stage);
+	compilation_release(stage->root);
 	return status;
 }

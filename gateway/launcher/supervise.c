@@ -14,6 +14,7 @@
 #include "gateway/launcher/mounted.h"
 #include "gateway/launcher/prepare.h"
 #include "gateway/launcher/settings.h"
+#include "gateway/launcher/stage.h"
 #include "lib/base/arena.h"
 #include "lib/base/file.h"
 #include "lib/base/str.h"
@@ -110,6 +111,7 @@ static bool reap(pid_t nginx, struct companion *c, int *ret_status)
 			ended = true;
 		} else {
 			companion_ended(c, pid, status, now_ms());
+			stage_reap(c->settings, pid, status, now_ms());
 		}
 	return ended;
 }
@@ -289,15 +291,15 @@ static int64_t sooner(int64_t x, int64_t y)
 /* A change in the folder sends SIGIO. */
 static int stage_watch(const struct settings *s)
 {
-	const int fd = folders_watch(&s->stage_dir, 1);
+	const char *dir = settings_followed_dir(s);
+	const int fd = folders_watch(&dir, 1);
 
 	if (fd >= 0 && fcntl(fd, F_SETOWN, getpid()) == 0)
 		(void)fcntl(fd, F_SETFL, O_ASYNC | O_NONBLOCK);
 	return fd;
 }
 
-int supervise(const struct settings *s, pid_t nginx, const struct mounted *mounted,
-	int64_t (*poll)(const struct settings *s, int64_t now_ms))
+int supervise(const struct settings *s, pid_t nginx, const struct mounted *mounted)
 {
 	struct supervisor v = { .settings = s, .nginx = nginx, .mounted = *mounted };
 	struct companion c;
@@ -310,7 +312,7 @@ int supervise(const struct settings *s, pid_t nginx, const struct mounted *mount
 	v.has_key = v.mounted.has_key;
 	v.until_ms = now_ms() + LOOK_MS;
 	for (;;) {
-		const int64_t poll_ms = v.phase == STOPPING ? -1 : poll(s, now_ms());
+		const int64_t poll_ms = v.phase == STOPPING ? -1 : stage_poll(s, now_ms());
 		int number;
 
 		companion_run(&c, now_ms());

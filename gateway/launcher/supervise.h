@@ -21,10 +21,8 @@ struct settings;
 /* Starts nginx with the prepared configuration; -1 when that cannot be done. */
 pid_t supervise_start(const struct settings *s);
 
-/* Until nginx ends; returns its exit status. mounted was read before nginx.conf was written. poll
- * returns the time of its next call, or -1; a change in the stage's folder calls it at once. */
-int supervise(const struct settings *s, pid_t nginx, const struct mounted *mounted,
-	int64_t (*poll)(const struct settings *s, int64_t now_ms));
+/* Until nginx ends; returns its exit status. mounted was read before nginx.conf was written. */
+int supervise(const struct settings *s, pid_t nginx, const struct mounted *mounted);
 
 /* Blocks the signals above, so that none is lost before supervise waits for them. */
 void supervise_block_signals(void);

@@ -101,6 +101,10 @@ struct apim_member {
 	struct apim *current;	  /* for new requests; NULL if it serves nothing */
 	void *features[FEATURES]; /* the private state of each, made on demand */
 	size_t n_holds;		  /* its revisions, and one until it is deleted */
+	const char *log_suffix;	  /* ends its lines in the error log */
+	size_t retired_bytes;	  /* scratch space of revision/revision.c */
+	ngx_msec_t deleted_ms;	  /* 0 until it is deleted */
+	bool is_leaving;	  /* its responses end their connections */
 	bool has_changes;	  /* of the revision or of files, which are not reported yet */
 };
 
@@ -126,12 +130,13 @@ struct apim {
 	struct core *core;
 	ngx_queue_t requests; /* struct ctx */
 	size_t n_holds;	      /* its other users */
+	size_t loaded_bytes;  /* see revision/room.h */
 	size_t retired_bytes; /* 0: it has not been replaced */
 
 	/* of the root */
 	const char **environment; /* the master's: nginx removes it from workers */
-	ngx_shm_zone_t *progress; /* see revision/follow.c */
-	ngx_atomic_t *served;	  /* by worker: a hash of what it serves, in shared memory */
+	ngx_shm_zone_t *progress; /* see revision/progress.h */
+	ngx_atomic_t *served;	  /* by worker and slot: a hash of what is served */
 
 	/* directives */
 	ngx_str_t contract_file;
@@ -164,6 +169,11 @@ static inline struct apim *apim_root_of(const ngx_http_request_t *r)
 static inline struct apim *apim_of_cycle(ngx_cycle_t *cycle)
 {
 	return ngx_http_cycle_get_module_main_conf(cycle, ngx_http_apim_module);
+}
+
+static inline bool apim_is_shared(const struct apim *m)
+{
+	return m->root->contract->n_apis == 0;
 }
 
 static inline bool apim_is_current(const struct apim *m)

@@ -1,5 +1,7 @@
 #include "gateway/nginx/context.h"
 
+#include "gateway/nginx/revision/members.h"
+
 enum {
 	SPARE_ARENAS = 64,
 };
@@ -65,9 +67,9 @@ struct ctx *ctx_ensure(ngx_http_request_t *r)
 	if (!ctx || !cleanup)
 		return NULL;
 	ctx->request = r;
-	ctx->apim = apim_root_of(r)->member->current;
-	ngx_queue_insert_tail(&ctx->apim->requests, &ctx->of_revision);
 	ctx->arena = arena_take();
+	ctx->apim = member_routes_select(r, ctx->arena, &ctx->lacks_revision);
+	ngx_queue_insert_tail(&ctx->apim->requests, &ctx->of_revision);
 	cleanup->handler = ctx_release;
 	cleanup->data = ctx;
 	ngx_http_set_ctx(r, ctx, ngx_http_apim_module);

@@ -17,7 +17,8 @@ struct ctx {
 	struct span forwarded_for; /* X-Forwarded-For as received; set only with a response cache */
 	ngx_uint_t http_version;   /* of the client */
 	size_t head_bytes;	   /* the memory that the request line and headers take */
-	bool is_https; /* the caller's scheme, which a trusted proxy may have reported */
+	bool is_https;	     /* the caller's scheme, which a trusted proxy may have reported */
+	bool lacks_revision; /* its member serves none, so `apim` is the default member's */
 	bool is_websocket;
 	bool is_grpc;
 	bool has_gzip_etag; /* in If-Match or If-None-Match; see compression.c */

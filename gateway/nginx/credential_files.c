@@ -2,6 +2,7 @@
 
 #include "gateway/core/auth/backend_jwt.h"
 #include "gateway/core/auth/credentials.h"
+#include "gateway/nginx/pod_memory.h"
 #include "lib/base/file.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
@@ -13,12 +14,13 @@ enum {
 
 enum file_kind {
 	FILE_OF_SCHEME,
-	FILE_OF_ISSUER, /* may be missing */
+	FILE_OF_ISSUER, /* the default member may lack it */
 	FILE_SIGNING_KEY,
 };
 
 struct contents {
-	struct arena *arena; /* NULL: the file has never been valid */
+	struct arena *arena; /* NULL: the file is not loaded */
+	unsigned char digest[SHA256_BYTES];
 	const char *label;
 	const char *sha256;	   /* NULL for the file of a scheme, which has passwords */
 	struct credential_set set; /* of a Security */
@@ -29,7 +31,8 @@ struct watched_file {
 	ngx_queue_t queue;
 	struct arena *arena;
 	size_t n_users;
-	const char *name;
+	const struct apim_member *member;
+	const char *name; /* without the member's prefix */
 	const char *path;
 	const char *label_path;
 	enum file_kind kind;
@@ -58,24 +61,15 @@ static struct used_files *used_by(const struct apim *m)
 static bool key_is_valid(struct span pem, struct err *err)
 {
 	static const struct contract none;
-	struct assertions *trial = assertions_new(&none);
+	struct assertions *trial = assertions_new(&none, NULL);
 	const bool ok = assertions_take_key(trial, pem.at, pem.n, err);
 
 	assertions_free(trial);
 	return ok;
 }
 
-/* The label is read first: if both change meanwhile, it does not claim too much. */
-static bool contents_read(struct watched_file *f, struct contents *c)
+static bool contents_parse(struct watched_file *f, const char *text, size_t n, struct contents *c)
 {
-	AUTO(arena_auto) struct arena *tmp = arena_new();
-	size_t n = 0;
-	const char *label = file_read(tmp, f->label_path, MAX_LABEL, &n, &f->err);
-	const char *text = file_read(tmp, f->path, CREDENTIALS_MAX_BYTES, &n, &f->err);
-
-	if (!text)
-		return false;
-	c->label = label ? arena_dupn(c->arena, label, strcspn(label, "\r\n")) : "";
 	if (f->kind == FILE_OF_SCHEME) {
 		if (!credential_set_read(c->arena, f->type, text, n, &c->set, &f->err))
 			return false;
@@ -102,12 +96,13 @@ static void file_apply(const struct watched_file *f, const struct apim *m)
 	for (size_t i = 0; i < used->n; i++) {
 		if (used->at[i] != f)
 			continue;
+		m->member->has_changes = true;
 		if (f->kind != FILE_SIGNING_KEY) {
 			used->credentials->sets[i] = c->set;
 			has_set = true;
 		} else if (c->arena &&
 			   !assertions_take_key(used->assertions, c->key.at, c->key.n, &err)) {
-			abort(); /* contents_read has checked it */
+			abort(); /* contents_parse has checked it */
 		}
 	}
 	if (has_set)
@@ -121,39 +116,84 @@ static bool file_is_stale(struct watched_file *f)
 	return file_has_changed(f->path, &f->version) || has_new_label;
 }
 
-static void file_reload(struct apim *root, struct watched_file *f)
+static bool file_is_optional(const struct watched_file *f)
 {
-	struct contents fresh = { .arena = arena_new() };
-
-	if (contents_read(f, &fresh)) {
-		arena_free(f->contents.arena);
-		f->contents = fresh;
-	} else {
-		const bool is_missing = f->err.code == ERR_NOT_FOUND;
-
-		if (f->kind != FILE_OF_ISSUER || !is_missing)
-			ngx_log_error(NGX_LOG_ERR, ngx_cycle->log, 0, "%s \"%s\": %s",
-				f->kind == FILE_SIGNING_KEY ? "key of backend JWTs" : "credentials",
-				f->path, f->err.msg);
-		arena_free(fresh.arena);
-		if (f->contents.arena)
-			return;
-		f->contents.set.is_invalid = !is_missing;
-	}
-	for (const struct apim *m = root->next; m; m = m->next)
-		file_apply(f, m);
-	root->member->has_changes = true;
+	return f->kind == FILE_OF_ISSUER && !f->member->name;
 }
 
-void credential_files_poll(struct apim *root)
+/* Handles f->err. Returns whether the contents have changed. */
+static bool file_fail(struct watched_file *f)
 {
+	const bool is_absent = f->err.code == ERR_NOT_FOUND;
+	const bool is_of_member = f->member->name != NULL;
+
+	if (!file_is_optional(f) || !is_absent)
+		ngx_log_error(NGX_LOG_ERR, ngx_cycle->log, 0, "%s \"%s\": %s%s",
+			f->kind == FILE_SIGNING_KEY ? "key of backend JWTs" : "credentials",
+			f->path, f->err.msg, f->member->log_suffix);
+	if (f->contents.arena && !(is_absent && is_of_member))
+		return false;
+	arena_free(f->contents.arena);
+	f->contents = (struct contents){ .set = { .is_invalid = !is_absent,
+						 .is_missing = is_of_member } };
+	return true;
+}
+
+/* Reads the file, and returns whether the contents have changed. The kubelet rewrites all files
+ * when any of them changes, which must not empty the caches of other members. */
+static bool file_read_contents(struct watched_file *f)
+{
+	AUTO(arena_auto) struct arena *tmp = arena_new();
+	struct contents fresh = { 0 };
+	const char *label, *text;
+	size_t n = 0;
+
+	/* A file can seem to be missing while the kubelet replaces it. */
+	do {
+		label = file_read(tmp, f->label_path, MAX_LABEL, &n, &f->err);
+		text = file_read(tmp, f->path, CREDENTIALS_MAX_BYTES, &n, &f->err);
+	} while (file_is_stale(f));
+	if (!text)
+		return file_fail(f);
+	label = label ? arena_dupn(tmp, label, strcspn(label, "\r\n")) : "";
+	sha256(text, n, fresh.digest);
+	if (str_eq(label, f->contents.label) &&
+		memcmp(fresh.digest, f->contents.digest, sizeof(fresh.digest)) == 0)
+		return false;
+	fresh.arena = arena_new();
+	fresh.label = arena_dup(fresh.arena, label);
+	if (!contents_parse(f, text, n, &fresh)) {
+		arena_free(fresh.arena);
+		return file_fail(f);
+	}
+	arena_free(f->contents.arena);
+	f->contents = fresh;
+	return true;
+}
+
+static bool folder_has_changed(const struct apim *root)
+{
+	static struct file_version version;
+
+	/* nginx ends the arguments of directives with a NUL. */
+	return root->credentials_dir.len > 0 &&
+	       file_has_changed((const char *)root->credentials_dir.data, &version);
+}
+
+void credential_files_poll(struct apim *root, bool is_notified)
+{
+	const bool examines_members = folder_has_changed(root) || is_notified;
+
 	for (ngx_queue_t *q = files.next; q != &files; q = q->next) {
 		struct watched_file *f = ngx_queue_data(q, struct watched_file, queue);
 
-		if (!file_is_stale(f))
+		if ((f->member->name && !examines_members) || !file_is_stale(f) ||
+			!file_read_contents(f))
 			continue;
-		file_reload(root, f);
-		ngx_log_error(NGX_LOG_NOTICE, ngx_cycle->log, 0, "credentials reloaded");
+		for (const struct apim *m = root->next; m; m = m->next)
+			file_apply(f, m);
+		ngx_log_error(NGX_LOG_NOTICE, ngx_cycle->log, 0, "credentials reloaded%s",
+			f->member->log_suffix);
 	}
 }
 
@@ -173,24 +213,27 @@ static struct watched_file *file_ensure(
 {
 	const char *name =
 		security ? arena_printf(m->arena, "%s.json", security) : "backend-jwt.key";
+	const struct apim_member *member = security ? m->member : m->root->member;
+	const char *prefix = member->name ? arena_printf(m->arena, "%s_", member->name) : "";
 	struct watched_file *f;
 	struct arena *a;
 
 	for (ngx_queue_t *q = files.next; q != &files; q = q->next) {
 		f = ngx_queue_data(q, struct watched_file, queue);
-		if (str_eq(f->name, name) && f->kind == kind && f->type == type)
+		if (f->member == member && str_eq(f->name, name) && f->kind == kind &&
+			f->type == type)
 			return f;
 	}
 	a = arena_new();
 	f = arena_alloc(a, sizeof(*f));
 	*f = (struct watched_file){
-		.arena = a, .name = arena_dup(a, name), .kind = kind, .type = type
+		.arena = a, .member = member, .name = arena_dup(a, name), .kind = kind, .type = type
 	};
-	f->path = arena_printf(a, "%s/%s", apim_text(m, &m->credentials_dir, ""), name);
+	f->path = arena_printf(a, "%s/%s%s", apim_text(m, &m->credentials_dir, ""), prefix, name);
 	f->label_path = arena_printf(a, "%s.version", f->path);
 	ngx_queue_insert_tail(&files, &f->queue);
 	(void)file_is_stale(f);
-	file_reload(m->root, f);
+	(void)file_read_contents(f);
 	return f;
 }
 
@@ -222,7 +265,8 @@ bool credential_files_load(struct apim *m, struct err *err UNUSED)
 	for (size_t i = 0; i < c->n_issuers; i++)
 		file_use(m, file_ensure(m, FILE_OF_ISSUER, c->issuers[i].security, 0));
 	if (c->assertion) {
-		used->assertions = assertions_new(c);
+		used->assertions =
+			assertions_new(c, m->member->name ? pod_memory_cache_budget() : NULL);
 		arena_defer(m->arena, assertions_unload, used->assertions);
 		file_use(m, file_ensure(m, FILE_SIGNING_KEY, NULL, 0));
 	}
@@ -250,8 +294,8 @@ static bool file_is_lacking(const struct apim *m, size_t i)
 
 	if (f->contents.arena)
 		return false;
-	if (f->kind != FILE_OF_ISSUER)
-		return !file_is_used(f, m->member->current);
+	if (!file_is_optional(f))
+		return !m->member->current || !file_is_used(f, m->member->current);
 	return f->contents.set.is_invalid ||
 	       m->contract->issuers[i - m->contract->n_schemes].needs_deny_list;
 }

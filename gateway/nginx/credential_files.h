@@ -2,6 +2,9 @@
  * share them, so a change applies to every revision. If a file becomes missing or invalid, its last
  * contents remain in use.
  *
+ * The files of a named member begin with "<member>_". Each of its Securities must have one, and
+ * refuses all callers while it is missing.
+ *
  * The gateway's report (GET /stage) identifies FILE by the optional label in FILE.version. A hash
  * of FILE would let readers of the report test guessed passwords.
  */
@@ -13,8 +16,9 @@
 bool credential_files_load(struct apim *m, struct err *err);
 void credential_files_replace(struct apim *m, struct apim *old);
 
-/* Reads the files that have changed. */
-void credential_files_poll(struct apim *root);
+/* Reads the files that have changed. Those of named members are examined only if the folder has
+ * changed, or `is_notified` is set. */
+void credential_files_poll(struct apim *root, bool is_notified);
 
 /* Fails if m needs a file that the current revision does not, and that file has never been
  * valid. */

@@ -43,6 +43,8 @@ static bool core_load(struct apim *m, struct err *err UNUSED)
 
 	m->core = core_new(m->contract, &(struct core_options){ .counters = &counters });
 	arena_defer(m->arena, core_unload, m->core);
+	if (m->member->name)
+		core_join_gateway(m->core, pod_memory_cache_budget());
 	revocation_files_apply(m);
 	return true;
 }

@@ -12,6 +12,7 @@
 #include "gateway/nginx/request.h"
 #include "gateway/nginx/response.h"
 #include "gateway/nginx/revision/follow.h"
+#include "gateway/nginx/revision/progress.h"
 #include "gateway/nginx/revision/revision.h"
 #include "gateway/nginx/telemetry/exposition.h"
 #include "gateway/nginx/variable.h"
@@ -203,7 +204,7 @@ static bool prepare(ngx_conf_t *cf, struct apim *m)
 		ngx_conf_log_error(NGX_LOG_EMERG, cf, 0, "%s", err.msg);
 		return false;
 	}
-	return map_state(cf, m) && features_configure(cf, m) && follow_configure(cf, m);
+	return map_state(cf, m) && features_configure(cf, m) && progress_configure(cf, m);
 }
 
 static char *init_main(ngx_conf_t *cf, void *conf)

@@ -8,10 +8,13 @@
 #include <malloc.h>
 #include <sys/mman.h>
 
+#include "gateway/core/auth/jwt/token_cache.h"
+
 enum {
 	UNLIMITED_WORKER_MIB = 128, /* assumed if the pod has no memory limit */
 	BASE_MIB = 16,
 	MIN_BUDGET_MIB = 4,
+	CACHES_DIVISOR = 8, /* of the limit */
 	LIMIT_MIB_PER_VALIDATION = 128,
 	/* These estimate a validation's memory. The factors multiply the body's size. */
 	VALIDATION_FACTOR = 10,
@@ -32,6 +35,8 @@ static int used_fd;
 /* The state of this worker. The validation thread reads the atomic variables. */
 static _Atomic size_t budget;
 static size_t n_workers;
+static size_t worker_limit;
+static struct cache_budget caches;
 static size_t retired_bytes;
 static size_t peak_bytes; /* the most that this worker has reserved since the last malloc_trim */
 static _Atomic off_t validation_slot;
@@ -60,6 +65,8 @@ void pod_memory_set_limit(size_t mib)
 	const size_t limit_mib = ngx_max(pod_mib, BASE_MIB + 2 * MIN_BUDGET_MIB);
 
 	budget = ((limit_mib - BASE_MIB) << 20) / 2;
+	worker_limit = (limit_mib << 20) / n_workers;
+	caches.max_bytes = worker_limit / CACHES_DIVISOR;
 	validation_slot = (off_t)(ngx_worker % ngx_max(limit_mib / LIMIT_MIB_PER_VALIDATION, 1));
 }
 
@@ -76,6 +83,16 @@ bool pod_memory_start(struct apim *m, ngx_cycle_t *cycle)
 void pod_memory_stop(struct apim *m UNUSED)
 {
 	pod_memory_return(used->by_process[ngx_process_slot]);
+}
+
+size_t pod_memory_worker_limit(void)
+{
+	return worker_limit;
+}
+
+struct cache_budget *pod_memory_cache_budget(void)
+{
+	return &caches;
 }
 
 size_t pod_memory_budget(void)

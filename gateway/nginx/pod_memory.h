@@ -18,6 +18,12 @@ void pod_memory_stop(struct apim *m);
  */
 void pod_memory_set_limit(size_t mib);
 
+/* Returns the pod's limit in bytes, divided by the number of workers. */
+size_t pod_memory_worker_limit(void);
+
+/* Returns the budget that the token caches of this worker's named members divide. */
+struct cache_budget *pod_memory_cache_budget(void);
+
 size_t pod_memory_budget(void);
 size_t pod_memory_used(void);
 

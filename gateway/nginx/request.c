@@ -140,6 +140,8 @@ static ngx_int_t request_begin(ngx_http_request_t *r, struct apim *m, struct ctx
 		return NGX_HTTP_INTERNAL_SERVER_ERROR;
 	ctx->is_grpc = grpc_is_call(r);
 	trace_begin(r, m, ctx);
+	if (ctx->lacks_revision)
+		return request_fail(ctx, REFUSAL_UNAVAILABLE);
 	return fits ? NGX_OK : request_fail(ctx, REFUSAL_HEADERS_TOO_LARGE);
 }
 

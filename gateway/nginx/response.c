@@ -264,8 +264,9 @@ static ngx_int_t server_hide(ngx_http_request_t *r, struct ctx *ctx UNUSED)
  * elsewhere. */
 static ngx_int_t connection_drain(ngx_http_request_t *r, struct ctx *ctx)
 {
-	(void)ctx;
-	if (ngx_exiting || apim_is_draining(apim_of(r)))
+	const bool is_leaving = ngx_exiting || ctx->apim->member->is_leaving;
+
+	if (is_leaving || apim_is_draining(apim_of(r)))
 		r->keepalive = 0;
 	/* nginx closes the connection after an unfinished upload, and after a filter's error.
 	 * Without "Connection: close", the client would lose its next request. */
@@ -273,7 +274,7 @@ static ngx_int_t connection_drain(ngx_http_request_t *r, struct ctx *ctx)
 		r->keepalive = 0;
 	/* On HTTP/2, make the connection's next request trigger a GOAWAY. Before a reload, clients
 	 * would only reconnect to the old workers, so drain.c sends GOAWAY when those exit. */
-	if (r->stream && (ngx_exiting || apim_is_ending(apim_of(r))))
+	if (r->stream && (is_leaving || apim_is_ending(apim_of(r))))
 		compat_http2_end_after_next_request(compat_client_connection(r));
 	return NGX_OK;
 }

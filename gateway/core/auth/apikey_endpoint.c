@@ -57,7 +57,7 @@ bool issue_handle(struct decision *d)
 	size_t scheme = 0;
 
 	if (!r->is_tls || r->is_for_key_manager || !span_is(d->target.path, "/apikey") ||
-		!issues_keys(d->core->contract))
+		d->core->is_member || !issues_keys(d->core->contract))
 		return false;
 	if (r->method != METHOD_GET && r->method != METHOD_POST) {
 		fault_set(d->a, REFUSAL_NO_METHOD, d->verdict);

@@ -30,7 +30,7 @@ struct assertions {
 	struct cache *made; /* by caller; an entry has backend_jwt and exp */
 };
 
-struct assertions *assertions_new(const struct contract *c)
+struct assertions *assertions_new(const struct contract *c, struct cache_budget *budget)
 {
 	struct assertions *s = calloc(1, sizeof(*s));
 
@@ -38,6 +38,7 @@ struct assertions *assertions_new(const struct contract *c)
 		abort();
 	s->contract = c;
 	s->made = cache_new(c->token_cache_entries);
+	cache_join(s->made, budget);
 	return s;
 }
 

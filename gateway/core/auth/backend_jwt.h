@@ -17,6 +17,7 @@
 #include "lib/base/attr.h"
 
 struct arena;
+struct cache_budget;
 struct err;
 
 enum {
@@ -29,7 +30,7 @@ enum {
 struct assertions;
 
 /* Keeps a pointer to c. */
-struct assertions *assertions_new(const struct contract *c);
+struct assertions *assertions_new(const struct contract *c, struct cache_budget *budget);
 void assertions_free(struct assertions *s);   /* accepts NULL */
 void assertions_retire(struct assertions *s); /* as core_retire */
 

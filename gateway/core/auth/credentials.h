@@ -54,7 +54,8 @@ struct api_key_rule {
 
 struct credential_set {
 	bool is_loaded;
-	bool is_invalid;	 /* not loaded, although its file exists */
+	bool is_invalid; /* not loaded, although its file exists */
+	bool is_missing; /* a member's file, so all callers that it may concern are refused */
 	struct claim_rules deny; /* a caller that matches any of them */
 
 	/* basic: who may call; apikey: who may have keys */

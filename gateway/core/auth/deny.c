@@ -27,6 +27,8 @@ static bool issuer_lacks_list(const struct core *core, size_t issuer)
 	const struct credential_set *set =
 		core->credentials ? &core->credentials->issuers[issuer] : NULL;
 
+	if (set && set->is_missing)
+		return true;
 	if (set && (set->is_loaded || set->is_invalid))
 		return set->is_invalid;
 	return core->contract->issuers[issuer].needs_deny_list;
@@ -43,7 +45,7 @@ void deny_lists_update(struct core *core)
 	for (size_t i = 0; i < sets_count(core); i++) {
 		const struct claim_rules *deny = &core->credentials->sets[i].deny;
 
-		core->has_deny_lists |= deny->n > 0;
+		core->has_deny_lists |= deny->n > 0 || core->credentials->sets[i].is_missing;
 		for (size_t k = 0; k < deny->n; k++)
 			/* Hash all claim names together, by using each hash as the key for the next
 			 * name. */
@@ -168,7 +170,11 @@ struct permission deny_lists_match(const struct decision *d, const struct creden
 	for (size_t i = 0; files && !p.refusal && i < core->contract->n_schemes; i++) {
 		const struct contract_scheme *s = &core->contract->schemes[i];
 
-		if (scheme_guards(d, i, c) && scheme_may_know(core, s, c))
+		if (!scheme_guards(d, i, c) || !scheme_may_know(core, s, c))
+			continue;
+		if (files->sets[i].is_missing)
+			p.refusal = REFUSAL_CREDENTIALS_NOT_LOADED;
+		else
 			p = list_apply(d->a, c, &files->sets[i].deny, s->security);
 	}
 	for (size_t i = 0; !p.refusal && i < op->n_issuers; i++) {

@@ -76,6 +76,28 @@ static bool has_dot_segment(struct span path)
 	return false;
 }
 
+bool target_hides_dot_segment(struct arena *a, const struct target *t)
+{
+	char *out;
+	size_t n = 0;
+
+	if (t->path.n == t->sent.n)
+		return false; /* nothing was encoded */
+	out = arena_alloc(a, t->path.n);
+	/* Decoding at the end of the output undoes any number of encodings in one pass. */
+	for (size_t i = 0; i < t->path.n; i++) {
+		out[n++] = t->path.at[i];
+		while (n >= 3 && out[n - 3] == '%' && hex_digit(out[n - 2]) >= 0 &&
+			hex_digit(out[n - 1]) >= 0) {
+			out[n - 3] = (char)(hex_digit(out[n - 2]) << 4 | hex_digit(out[n - 1]));
+			n -= 2;
+		}
+		if (out[n - 1] == '\\' || out[n - 1] == ROUTE_ENCODED_SLASH)
+			out[n - 1] = '/';
+	}
+	return has_dot_segment((struct span){ out, n });
+}
+
 bool target_read(struct arena *a, struct span raw, struct target *ret, const char **ret_why)
 {
 	const char *mark = raw.n > 0 ? memchr(raw.at, '?', raw.n) : NULL;

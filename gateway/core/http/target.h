@@ -27,4 +27,7 @@ bool target_read(struct arena *a, struct span raw, struct target *ret, const cha
  * segments. */
 struct span target_with_slashes(struct arena *a, const struct target *t);
 
+/* Returns whether the path would have a dot segment if it were decoded more than once. */
+bool target_hides_dot_segment(struct arena *a, const struct target *t);
+
 #endif

@@ -11,11 +11,11 @@
 
 enum {
 	TIMEOUT_MS = 5000,
-	MAX_QUESTIONS = 1000, /* of a worker, at one time */
+	MAX_QUESTIONS = 1000, /* of a member in a worker, at one time */
 };
 
 struct question {
-	ngx_queue_t queue; /* in questions */
+	ngx_queue_t queue; /* in questions.open */
 	struct apim *apim;
 	struct arena *arena;
 	struct core_question asked;
@@ -27,12 +27,24 @@ struct question {
 	bool may_retry; /* with their other spelling */
 };
 
-static ngx_queue_t questions = { &questions, &questions }; /* a worker has one thread */
-static size_t n_questions;
+/* The state of one member. */
+struct questions {
+	ngx_queue_t open;
+	size_t n;
+	/* RFC 6749, 2.3.1 wants a client's credentials form-encoded. API Manager does not decode
+	 * them, so a 401 gets the other spelling, and the one that worked is used from then on. */
+	bool plain_worked;
+};
 
-/* RFC 6749, 2.3.1 wants a client's credentials form-encoded. API Manager does not decode them, so
- * a 401 gets the other spelling, and the one that worked is used from then on. */
-static bool plain_worked;
+static struct questions *questions_of(const struct apim *m)
+{
+	return m->member->features[FEATURE_INTROSPECTION];
+}
+
+static bool login_is_loaded(const struct apim *m, const struct core_question *asked)
+{
+	return credential_files_get(m)->sets[asked->scheme].is_loaded;
+}
 
 static void question_send(struct question *q);
 
@@ -47,7 +59,7 @@ static void question_release(void *question)
 static void question_end(struct question *q, const struct introspection *result)
 {
 	ngx_queue_remove(&q->queue);
-	n_questions--;
+	questions_of(q->apim)->n--;
 	q->call = NULL;
 	q->result = *result;
 	core_learn(q->apim->core, &q->asked, result);
@@ -68,14 +80,15 @@ static void on_outcome(void *arg, const struct answer *answer, const char *why)
 	const struct contract_scheme *s = &c->schemes[q->asked.scheme];
 	struct introspection outcome = { .failure = why ? arena_dup(q->arena, why) : NULL };
 
-	if (answer && answer->status == 401 && q->may_retry) {
+	if (answer && answer->status == 401 && q->may_retry &&
+		login_is_loaded(q->apim, &q->asked)) {
 		q->is_plain = !q->is_plain;
 		question_send(q);
 		q->may_retry = false;
 		return;
 	}
 	if (answer && answer->status == 200 && !s->is_soap)
-		plain_worked = q->is_plain;
+		questions_of(q->apim)->plain_worked = q->is_plain;
 	if (answer && s->is_soap)
 		soap_read(q->arena, &q->asked, answer->status, answer->body, ngx_time(),
 			c->token_cache_s, &outcome);
@@ -83,8 +96,8 @@ static void on_outcome(void *arg, const struct answer *answer, const char *why)
 		introspection_read(q->arena, answer->status, answer->body, ngx_time(),
 			c->token_cache_s, &outcome);
 	if (outcome.failure)
-		ngx_log_error(NGX_LOG_ERR, ngx_cycle->log, 0, "key manager \"%s\": %s",
-			s->key_manager.url, outcome.failure);
+		ngx_log_error(NGX_LOG_ERR, ngx_cycle->log, 0, "key manager \"%s\": %s%s",
+			s->key_manager.url, outcome.failure, q->apim->member->log_suffix);
 	question_end(q, &outcome);
 }
 
@@ -112,8 +125,9 @@ static const char *headers(
 
 static struct question *find(const struct apim *m, const struct core_question *asked)
 {
-	for (ngx_queue_t *i = ngx_queue_head(&questions); i != ngx_queue_sentinel(&questions);
-		i = ngx_queue_next(i)) {
+	const ngx_queue_t *open = &questions_of(m)->open;
+
+	for (ngx_queue_t *i = open->next; i != open; i = i->next) {
 		struct question *q = ngx_queue_data(i, struct question, queue);
 
 		if (q->apim == m && question_eq(&q->asked, asked))
@@ -149,23 +163,22 @@ static struct question *ask(struct apim *m, const struct core_question *asked)
 	struct arena *a = arena_new();
 	struct question *q = arena_alloc(a, sizeof(*q));
 
-	*q = (struct question){
-		.apim = m, .arena = a, .asked = *asked, .n_users = 1, .is_plain = plain_worked
-	};
+	*q = (struct question){ .apim = m,
+		.arena = a,
+		.asked = *asked,
+		.n_users = 1,
+		.is_plain = questions_of(m)->plain_worked };
 	q->asked.token.at = arena_dupn(a, asked->token.at, asked->token.n);
 	ngx_queue_init(&q->waiting);
-	ngx_queue_insert_head(&questions, &q->queue);
-	n_questions++;
+	ngx_queue_insert_head(&questions_of(m)->open, &q->queue);
+	questions_of(m)->n++;
 	question_send(q);
 	return q;
 }
 
 static bool can_ask(const struct apim *m, const struct core_question *asked)
 {
-	const struct credentials *credentials = credential_files_get(m);
-
-	return credentials && credentials->sets[asked->scheme].is_loaded &&
-	       n_questions < MAX_QUESTIONS;
+	return login_is_loaded(m, asked) && questions_of(m)->n < MAX_QUESTIONS;
 }
 
 bool introspect_poll(struct ctx *ctx, struct wait *w)
@@ -198,7 +211,9 @@ ngx_int_t introspect_wait(struct ctx *ctx, const struct wait *w)
 /* A question outlives the requests that have given up on it. */
 static void questions_cancel(void *apim)
 {
-	for (ngx_queue_t *i = questions.next, *next; i != &questions; i = next) {
+	const ngx_queue_t *open = &questions_of(apim)->open;
+
+	for (ngx_queue_t *i = open->next, *next; i != open; i = next) {
 		struct question *q = ngx_queue_data(i, struct question, queue);
 
 		next = i->next;
@@ -206,13 +221,19 @@ static void questions_cancel(void *apim)
 			continue;
 		fetch_cancel(q->call);
 		ngx_queue_remove(&q->queue);
-		n_questions--;
+		questions_of(q->apim)->n--;
 		question_release(q);
 	}
 }
 
 bool introspect_load(struct apim *m, struct err *err UNUSED)
 {
+	if (!questions_of(m)) {
+		struct questions *all = arena_alloc(m->member->arena, sizeof(*all));
+
+		ngx_queue_init(&all->open);
+		m->member->features[FEATURE_INTROSPECTION] = all;
+	}
 	arena_defer(m->arena, questions_cancel, m);
 	return true;
 }

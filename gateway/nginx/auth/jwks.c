@@ -68,8 +68,8 @@ static void refresh_end(struct fetcher *f, const char *why)
 	f->n_done++;
 	if (why) {
 		ngx_log_error(NGX_LOG_ERR, ngx_cycle->log, 0,
-			"JWKS fetch failed for issuer \"%s\" at \"%s\": %s", issuer_of(f)->issuer,
-			f->url, why);
+			"JWKS fetch failed for issuer \"%s\" at \"%s\": %s%s", issuer_of(f)->issuer,
+			f->url, why, f->apim->member->log_suffix);
 		(void)snprintf(f->error, sizeof(f->error), "%.250s: %.340s", f->url, why);
 		plan(f, f->retry_ms);
 		f->retry_ms = ngx_min(2 * f->retry_ms, LONGEST_RETRY_MS);
@@ -123,8 +123,8 @@ static void keys_on_response(void *fetcher, const struct answer *response, const
 	f->call = NULL;
 	if (response_is_ok(response, why, &err) &&
 		core_take_keys(f->apim->core, f->issuer, response->body.at, response->body.n, &err))
-		ngx_log_error(NGX_LOG_NOTICE, ngx_cycle->log, 0, "JWKS of issuer \"%s\" loaded",
-			issuer_of(f)->issuer);
+		ngx_log_error(NGX_LOG_NOTICE, ngx_cycle->log, 0, "JWKS of issuer \"%s\" loaded%s",
+			issuer_of(f)->issuer, f->apim->member->log_suffix);
 	refresh_end(f, err.code == ERR_NONE ? NULL : err.msg);
 }
 

@@ -6,6 +6,7 @@
 #include "gateway/nginx/auth/revocation_poll.h"
 #include "lib/base/file.h"
 #include "lib/base/hash.h"
+#include "lib/base/map.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
@@ -13,6 +14,7 @@ struct list {
 	const char *path;    /* NULL: not configured */
 	struct arena *arena; /* of the list in use; NULL: none yet */
 	const struct revoked *revoked;
+	struct map views; /* of the live list: a struct revoked for each API */
 	const char *hash;
 	struct file_version seen;
 };
@@ -29,10 +31,21 @@ static struct revocations *revocations_of(const struct apim *m)
 	return m->features[FEATURE_REVOCATION_FILES];
 }
 
+/* Returns the portal's list as one API sees it. `api` may be NULL. */
+static const struct revoked *live_view(struct list *l, const char *api)
+{
+	if (!l->arena || !api)
+		return l->revoked;
+	if (!map_get(&l->views, span_of(api)))
+		map_set(l->arena, &l->views, span_of(api),
+			revoked_for_api(l->arena, l->revoked, api));
+	return map_get(&l->views, span_of(api));
+}
+
 void revocation_files_apply(const struct apim *m)
 {
 	core_set_revoked(m->core, revocations_of(m)->user.revoked);
-	core_set_live(m->core, revocations_of(m)->live.revoked);
+	core_set_live(m->core, live_view(&revocations_of(m)->live, m->contract->object));
 }
 
 void revocation_files_describe(struct arena *a, const struct apim *m, struct json *hashes)
@@ -60,16 +73,17 @@ static void list_reload(const struct revocations *v, struct list *l)
 		arena_free(a);
 		return;
 	}
-	l->hash = arena_printf(a, "%.16s", sha256_hex(a, text, n));
-	l->revoked = l == &v->live ? revoked_read_live(a, text, n, v->apim->contract->object)
-				   : revoked_read(a, text, n);
-	for (const struct apim *m = v->apim->next; m; m = m->next)
-		revocation_files_apply(m);
-	v->apim->member->has_changes = true;
-	ngx_log_error(NGX_LOG_NOTICE, ngx_cycle->log, 0, "%uz revoked tokens and keys in \"%s\"",
-		revoked_count(l->revoked), l->path);
 	arena_free(l->arena);
 	l->arena = a;
+	l->views = (struct map){ 0 };
+	l->hash = arena_printf(a, "%.16s", sha256_hex(a, text, n));
+	l->revoked = l == &v->live ? revoked_read_live(a, text, n, NULL) : revoked_read(a, text, n);
+	for (const struct apim *m = v->apim->next; m; m = m->next) {
+		revocation_files_apply(m);
+		m->member->has_changes |= l == &v->user;
+	}
+	ngx_log_error(NGX_LOG_NOTICE, ngx_cycle->log, 0, "%uz revoked tokens and keys in \"%s\"",
+		revoked_count(l->revoked), l->path);
 }
 
 void revocation_files_poll(const struct apim *m)

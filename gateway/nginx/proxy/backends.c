@@ -225,17 +225,18 @@ void backends_report(const struct apim *m, const struct contract_endpoint *e, si
 
 	if (change == EJECTION_ENDED) {
 		ngx_log_error(NGX_LOG_WARN, ngx_cycle->log, 0,
-			"backend \"%s\" is no longer ejected: its trial has succeeded", url);
+			"backend \"%s\" is no longer ejected: its trial has succeeded%s", url,
+			m->member->log_suffix);
 		return;
 	}
 	if (change == EJECTION_BEGUN) {
 		ngx_log_error(NGX_LOG_WARN, ngx_cycle->log, 0,
-			"backend \"%s\" is ejected for %uD s after %uD failures in a row", url,
-			seconds, e->ejection->failures);
+			"backend \"%s\" is ejected for %uD s after %uD failures in a row%s", url,
+			seconds, e->ejection->failures, m->member->log_suffix);
 	} else {
 		ngx_log_error(NGX_LOG_WARN, ngx_cycle->log, 0,
-			"backend \"%s\" is ejected for %uD s more: its trial has failed", url,
-			seconds);
+			"backend \"%s\" is ejected for %uD s more: its trial has failed%s", url,
+			seconds, m->member->log_suffix);
 	}
 	metrics_ejection(m, e->targets[target]);
 	metrics_ejected_until(

@@ -1,6 +1,6 @@
 /* Manages the lifetime of revisions. A revision is a struct apim with one version of the contract,
  * the gateway's compiled configuration. It begins as a copy of the root, which lists all revisions,
- * newest first, and points to the current one.
+ * newest first. Each member points to its current one.
  *
  * A replaced (retired) revision is freed once it has no requests and no other references
  * (n_holds). */
@@ -14,6 +14,8 @@
 #include "gateway/nginx/context.h"
 #include "gateway/nginx/features.h"
 #include "gateway/nginx/pod_memory.h"
+#include "gateway/nginx/revision/members.h"
+#include "gateway/nginx/revision/room.h"
 #include "lib/base/file.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
@@ -48,6 +50,23 @@ static const char *environment_get(const void *variables, const char *name)
 	return NULL;
 }
 
+struct member_environment {
+	const struct apim *revision;
+	const struct json *variables;
+};
+
+/* A named member gets none of the pod's logins and endpoints. */
+static const char *member_environment_get(const void *member_environment, const char *name)
+{
+	const struct member_environment *e = member_environment;
+	const struct apim *m = e->revision;
+
+	if (!m->member->name || str_eq(name, "API_NAMESPACE") ||
+		str_eq(name, "GATEWAY_API_KEY_MAX_SECONDS"))
+		return environment_get(m->root->environment, name);
+	return str_eq(name, "API_NAME") ? m->member->name : json_get_str(e->variables, name);
+}
+
 /* Returns the distinct names of the APIs' authorization headers, followed by NULL. */
 static const char **auth_headers_list(struct arena *a, const struct contract *c)
 {
@@ -65,12 +84,15 @@ static const char **auth_headers_list(struct arena *a, const struct contract *c)
 	return names;
 }
 
-static bool contract_read(struct apim *m, const char *path, struct err *err)
+static bool contract_read(struct apim *m, const struct offered *offered, struct err *err)
 {
 	AUTO(arena_auto) struct arena *tmp = arena_new();
-	const struct environment environment = { environment_get, m->root->environment };
+	const struct member_environment own = { m,
+		offered_environment_read(m->arena, offered, err) };
+	const struct environment environment = { member_environment_get, &own };
+	const char *path = offered->contract;
 	size_t n = 0;
-	const char *text = file_read(tmp, path, JSON_MAX_TEXT, &n, err);
+	const char *text = own.variables ? file_read(tmp, path, JSON_MAX_TEXT, &n, err) : NULL;
 
 	if (!text)
 		return false;
@@ -92,11 +114,13 @@ static void memory_trim(void)
 
 bool revision_root_load(struct apim *root, struct err *err)
 {
+	const struct offered first = { .contract = apim_text(root, &root->contract_file, "") };
+
 	root->root = root;
-	root->member = arena_alloc(root->arena, sizeof(*root->member));
-	*root->member = (struct apim_member){ .arena = root->arena, .n_holds = 1 };
+	root->member = apim_member_new(NULL);
+	arena_defer(root->arena, apim_member_release, root->member);
 	root->environment = environment_copy(root->arena);
-	if (!contract_read(root, apim_text(root, &root->contract_file, ""), err))
+	if (!contract_read(root, &first, err))
 		return false;
 	memory_trim();
 	return true;
@@ -116,32 +140,55 @@ static bool listeners_check(const struct apim *m, struct err *err)
 		       has, needs);
 }
 
-static bool revision_fill(struct apim *m, const char *path, struct err *err)
+/* A member's ports and sizes may differ from the pod's, because both cannot change at one moment.
+ * It must not be served without a guard or a location that it relies on. */
+static bool member_listeners_check(const struct apim *m, struct err *err)
 {
-	const struct apim *root = m->root;
+	const struct contract *c = m->contract;
+
+	if (!c->asks_for_certificates && !c->caches_responses)
+		return true;
+	return err_set(err, ERR_INVALID,
+		"the API needs %s, which a shared gateway does not have: remove spec.sharedGateway",
+		c->asks_for_certificates ? "client certificates" : "the response cache");
+}
+
+static bool revision_fill(struct apim *m, const struct offered *offered, struct err *err)
+{
+	const struct apim *current = m->member->current;
 
 	/* As a copy of the root, m already has the root's contract. Any other contract is read, and
-	 * shares unchanged data with the one that is being served. */
-	if (!str_eq(path, root->contract_path)) {
-		m->shared = root->member->current ? root->member->current->shared : root->shared;
-		if (!contract_read(m, path, err) || !listeners_check(m, err))
+	 * shares unchanged data with the one that its member serves. */
+	if (!str_eq(offered->contract, m->root->contract_path)) {
+		if (current)
+			m->shared = current->shared;
+		else if (m->member->name)
+			m->shared = NULL;
+		if (!contract_read(m, offered, err))
+			return false;
+		if (m->member->name ? !member_listeners_check(m, err) : !listeners_check(m, err))
 			return false;
 	}
 	return features_load(m, err);
 }
 
-struct apim *revision_load(struct apim *root, const char *path, const char *name, struct err *err)
+struct apim *revision_load(struct apim *root, struct apim_member *member,
+	const struct offered *offered, struct err *err)
 {
 	struct arena *a = arena_new();
 	struct apim *m = arena_alloc(a, sizeof(*m));
 
 	*m = *root;
 	m->arena = a;
+	m->member = member;
+	member->n_holds++;
+	arena_defer(a, apim_member_release, member);
 	m->n_holds = 1;
 	ngx_queue_init(&m->requests);
-	if (name)
-		m->revision = span_to_ngx(span_of(arena_dup(a, name)));
-	if (revision_fill(m, path, err)) {
+	if (offered->name)
+		m->revision = span_to_ngx(span_of(arena_dup(a, offered->name)));
+	if (revision_fill(m, offered, err)) {
+		m->loaded_bytes = room_estimate_bytes(m);
 		/* This prepends m to the list, because m->next was copied from the root. */
 		root->next = m;
 	} else {
@@ -152,31 +199,36 @@ struct apim *revision_load(struct apim *root, const char *path, const char *name
 	return m;
 }
 
+void revision_withdraw(struct apim_member *member)
+{
+	struct apim *old = member->current;
+
+	if (!old)
+		return;
+	core_retire(old->core);
+	old->retired_bytes = core_bytes(old->core) + arena_used(old->arena);
+	old->n_holds--;
+	member->current = NULL;
+	member->has_changes = true;
+}
+
 void revision_serve(struct apim *m)
 {
-	struct apim *old = m->member->current;
-
-	if (old) {
-		features_replace(m, old);
-		old->retired_bytes = core_retire(old->core) + arena_used(old->arena);
-		old->n_holds--;
-		memory_trim();
-	}
+	if (m->member->current)
+		features_replace(m, m->member->current);
+	revision_withdraw(m->member);
 	m->member->current = m;
 	m->member->has_changes = true;
 }
 
 /* Terminates the revision's open requests. It works from a separate queue, because ending one
  * request may end others, or may complete only in a later event. */
-static void requests_terminate(struct apim *m)
+static void requests_terminate(struct apim *m, const char *reason)
 {
 	ngx_queue_t left;
 
 	if (ngx_queue_empty(&m->requests))
 		return;
-	ngx_log_error(NGX_LOG_WARN, ngx_cycle->log, 0,
-		"replaced revisions take more than %uz MiB: ending the open calls of revision %V; raise the memory limit to keep them",
-		pod_memory_retired_max() >> 20, &m->revision);
 	ngx_queue_init(&left);
 	ngx_queue_add(&left, &m->requests);
 	ngx_queue_init(&m->requests);
@@ -185,34 +237,77 @@ static void requests_terminate(struct apim *m)
 
 		ngx_queue_remove(&ctx->of_revision);
 		ngx_queue_insert_tail(&m->requests, &ctx->of_revision);
-		ctx->reason = "its revision was replaced too long ago";
+		ctx->reason = reason;
 		compat_request_terminate(ctx->request);
 	}
 }
 
+/* Returns the memory of a replaced revision. Shared data counts for the latest revision that has
+ * it, and the root's data not at all. */
+static size_t retired_size(const struct apim *m)
+{
+	const struct apim *latest = m->root;
+
+	while (latest->shared != m->shared)
+		latest = latest->next;
+	return m->retired_bytes + (latest == m ? contract_shared_bytes(m->shared) : 0);
+}
+
+/* Returns the memory of all replaced revisions, and counts the members that have any. Terminates
+ * the requests of each revision whose member's later ones exceed `share`. */
+static size_t retired_trim(const struct apim *root, size_t share, size_t *ret_n_members)
+{
+	size_t total = 0;
+
+	*ret_n_members = 0;
+	for (const struct apim *m = root->next; m; m = m->next)
+		m->member->retired_bytes = 0;
+	for (struct apim *m = root->next; m; m = m->next) {
+		const size_t bytes = m->retired_bytes > 0 ? retired_size(m) : 0;
+
+		if (bytes == 0)
+			continue; /* not replaced */
+		if (m->member->retired_bytes > share) {
+			ngx_log_error(NGX_LOG_WARN, ngx_cycle->log, 0,
+				"replaced revisions take more than %uz MiB: ending the open calls of revision %V; raise the memory limit to keep them%s",
+				pod_memory_retired_max() >> 20, &m->revision,
+				m->member->log_suffix);
+			requests_terminate(m, "its revision was replaced too long ago");
+		}
+		*ret_n_members += m->member->retired_bytes == 0;
+		m->member->retired_bytes += bytes;
+		total += bytes;
+	}
+	return total;
+}
+
 /* Terminates the requests of the oldest replaced revisions if these use too much memory, before the
- * OOM killer would end all calls. The latest replaced revision is kept whatever its size. */
+ * OOM killer would end all calls. Only members above an equal share lose calls, and each keeps its
+ * latest replaced revision whatever its size. */
 static void retired_limit(const struct apim *root)
 {
-	const struct contract_shared *counted = root->member->current->shared;
-	size_t bytes = 0;
+	size_t n_members;
+	const size_t bytes = retired_trim(root, SIZE_MAX, &n_members);
 
-	for (struct apim *m = root->next; m; m = m->next) {
-		if (m->retired_bytes == 0)
-			continue; /* not replaced */
-		if (bytes > pod_memory_retired_max())
-			requests_terminate(m);
-		bytes += m->retired_bytes;
-		/* Count data that consecutive revisions share only once, and the root's data not at
-		 * all. */
-		if (m->shared != counted && m->shared != root->shared)
-			bytes += contract_shared_bytes(m->shared);
-		counted = m->shared;
-	}
+	if (n_members > 0 && bytes > pod_memory_retired_max())
+		(void)retired_trim(root, pod_memory_retired_max() / n_members, &n_members);
 	pod_memory_retired_set(bytes);
 }
 
-void revisions_sweep(struct apim *root)
+/* The open calls of a deleted member get as much time as those of a deleted pod. */
+static void deleted_drain(const struct apim *root)
+{
+	const ngx_core_conf_t *core = (void *)ngx_get_conf(ngx_cycle->conf_ctx, ngx_core_module);
+
+	for (struct apim *m = root->next; m; m = m->next) {
+		const ngx_msec_t deleted_ms = m->member->deleted_ms;
+
+		if (deleted_ms != 0 && ngx_current_msec - deleted_ms >= core->shutdown_timeout)
+			requests_terminate(m, "its API has left the gateway");
+	}
+}
+
+void revisions_free_unused(struct apim *root)
 {
 	bool has_freed = false;
 
@@ -229,6 +324,12 @@ void revisions_sweep(struct apim *root)
 	}
 	if (has_freed)
 		memory_trim();
+}
+
+void revisions_sweep(struct apim *root)
+{
+	revisions_free_unused(root);
+	deleted_drain(root);
 	retired_limit(root);
 }
 

@@ -50,7 +50,7 @@ static void set_up(struct fixture *f)
 {
 	*f = (struct fixture){ .a = arena_new() };
 	f->contract = a_contract(f->a, test_file(f->a, valid, NULL));
-	f->assertions = assertions_new(f->contract);
+	f->assertions = assertions_new(f->contract, NULL);
 	called_by(f, "{\"sub\":\"alice\"}");
 }
 

@@ -1,0 +1,1 @@
+"""Several APIs as members of one shared gateway."""
