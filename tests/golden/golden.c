@@ -27,7 +27,7 @@
 #define SPEC_HASH "apim.wso2.com/spec"
 
 static const char *const api_bases[] = { "new", "security-not-found", "image-provided",
-	"mode-ingress-waits-for-an-address", NULL };
+	"mode-ingress-waits-for-an-address", "shared-gateway", NULL };
 
 static const struct service {
 	const char *folder;
