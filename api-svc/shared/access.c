@@ -12,6 +12,7 @@
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
+#include "lib/json/edit.h"
 #include "lib/json/json.h"
 #include "lib/plan/world.h"
 
@@ -61,8 +62,8 @@ static const char *version_file(struct arena *a, const char *file)
 static struct json *security_copy(
 	struct arena *a, const char *file, const struct json *from, struct json *to)
 {
-	json_set_str(a, to, file, json_get_str(from, file));
-	json_set_str(a, to, version_file(a, file), json_get_str(from, version_file(a, file)));
+	json_share_str(a, to, file, json_get(from, file));
+	json_share_str(a, to, version_file(a, file), json_get(from, version_file(a, file)));
 	return to;
 }
 
@@ -88,10 +89,10 @@ static const struct json *files_collect(
 			security_copy(a, file, packed, files);
 			continue;
 		}
-		json_set_str(a, files, file,
-			json_get_str(json_get(secret, "data"), SECURITY_POLICY_KEY));
-		json_set_str(a, files, version_file(a, file),
-			json_get_str(json_get(secret, "data"), CREDENTIALS_VERSION));
+		json_share_str(
+			a, files, file, json_get(json_get(secret, "data"), SECURITY_POLICY_KEY));
+		json_share_str(a, files, version_file(a, file),
+			json_get(json_get(secret, "data"), CREDENTIALS_VERSION));
 	}
 	return files;
 }
@@ -114,7 +115,7 @@ static void items_add(
 
 	for (size_t i = 0; i < packs->n; i++)
 		json_foreach (file, pack_files(in, &packs->at[i], m->name))
-			json_set_str(a, packed, json_key(file), json_str(file));
+			json_share_str(a, packed, json_key(file), file);
 	const struct json *files = files_collect(in, m, packed);
 
 	json_foreach (entry, files) {

@@ -10,6 +10,7 @@
 #include "lib/base/clock.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
+#include "lib/json/edit.h"
 #include "lib/json/json.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/world.h"
@@ -70,8 +71,7 @@ struct json *pack_files(const struct inputs *in, const struct pack *pack, const 
 
 	json_foreach (entry, json_get(pack->live, "data"))
 		if (str_starts(json_key(entry), prefix))
-			json_set_str(in->arena, files, json_key(entry) + strlen(prefix),
-				json_str(entry));
+			json_share_str(in->arena, files, json_key(entry) + strlen(prefix), entry);
 	return files;
 }
 
@@ -79,8 +79,8 @@ void pack_add_files(
 	const struct inputs *in, struct pack *pack, const char *member, const struct json *files)
 {
 	json_foreach (file, files)
-		json_set_str(in->arena, pack->data,
-			arena_printf(in->arena, "%s_%s", member, json_key(file)), json_str(file));
+		json_share_str(in->arena, pack->data,
+			arena_printf(in->arena, "%s_%s", member, json_key(file)), file);
 }
 
 /* The packs are not optional, so a kubelet keeps the pod's files while one of them is missing. */

@@ -10,6 +10,7 @@
 #include "gateway/core/http/members.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
+#include "lib/json/edit.h"
 #include "lib/json/json.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
@@ -180,8 +181,10 @@ static void revision_admit(const struct packing *g, struct offer *o, bool is_can
 	vec_foreach (const char *, path, &paths)
 		if (!path_is_free(g, o, path))
 			return;
-	struct json *files = o->files ? json_dup(a, o->files) : json_object(a);
+	struct json *files = json_object(a);
 
+	json_foreach (file, o->files)
+		json_share_str(a, files, json_key(file), file);
 	stage_to_data(a, stage, is_candidate, files);
 	json_set_str(a, files, STAGE_LEAVING, o->leaving);
 	if (!room_reserve(g, o, release_files_bytes(files),

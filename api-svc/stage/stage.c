@@ -13,6 +13,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
+#include "lib/json/edit.h"
 #include "lib/json/json.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/world.h"
@@ -86,8 +87,8 @@ static const struct json *files_read(
 	struct json *files = json_object(a);
 
 	for (size_t i = 0; i < ARRAY_LEN(names); i++)
-		json_set_str(a, files, names[i],
-			json_get_str(data, entry_name(a, names[i], is_candidate)));
+		json_share_str(
+			a, files, names[i], json_get(data, entry_name(a, names[i], is_candidate)));
 	return json_get(files, bundle) ? files : NULL;
 }
 
@@ -116,7 +117,7 @@ void stage_to_data(struct arena *a, const struct stage *stage, bool is_candidate
 	entry_set(a, data, entry_name(a, STAGE_DOCUMENTS, is_candidate && stage->files),
 		stage->documents_sha256);
 	json_foreach (file, stage->files)
-		json_set_str(a, data, entry_name(a, json_key(file), is_candidate), json_str(file));
+		json_share_str(a, data, entry_name(a, json_key(file), is_candidate), file);
 }
 
 const char *stage_file(struct arena *a, const struct stage *stage, const char *name)

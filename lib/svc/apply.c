@@ -129,7 +129,8 @@ static void item_compare(struct plan *p, struct item *it)
 {
 	const struct world *w = p->world;
 	const struct object *seen = world_find(w, it->ref.kind, it->ref.ns, it->ref.name);
-	const struct json *wanted = essence(p->arena, &it->ref, it->plan->body);
+	AUTO(arena_auto) struct arena *scratch = arena_new(); /* an object may have a megabyte */
+	const struct json *wanted = essence(scratch, &it->ref, it->plan->body);
 
 	it->looked = seen != NULL;
 	it->live = seen ? seen->json : NULL;
@@ -138,7 +139,7 @@ static void item_compare(struct plan *p, struct item *it)
 			    (it->plan->flags & PLAN_DISOWNED);
 		return;
 	}
-	it->hash = hash_of(p->arena, wanted, it->plan->salt);
+	it->hash = arena_dup(p->arena, hash_of(scratch, wanted, it->plan->salt));
 	it->recorded = world_child(w, it->ref.kind, it->ref.name, &it->record);
 	it->write = !it->recorded || !str_eq(it->record.applied, it->hash) ||
 		    (it->looked && !it->live) || has_drifted(p, it, wanted) ||

@@ -165,7 +165,7 @@ static void garbage_collect(struct served *s, enum kind kind)
 	}
 }
 
-void sharing_reconcile(struct served *s, enum kind kind, const char *name)
+size_t sharing_reconcile(struct served *s, enum kind kind, const char *name)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	const struct msg wake = { .ref = { kind, "shop", name }, .cause = "test" };
@@ -173,6 +173,7 @@ void sharing_reconcile(struct served *s, enum kind kind, const char *name)
 	assert_false(runtime_reconcile(&s->rt, a, &wake, 1).again);
 	if (cluster.are_calls_made)
 		call_make(s);
+	return arena_used(a);
 }
 
 void sharing_step(struct served *s)

@@ -28,7 +28,8 @@ void sharing_hold_rollouts(bool are_held);
 /* Writes a Security's compiled policy, as security-svc does. */
 void sharing_put_security(struct served *s, const char *name, const char *policy);
 
-void sharing_reconcile(struct served *s, enum kind kind, const char *name);
+/* Returns the bytes that the reconcile has allocated. */
+size_t sharing_reconcile(struct served *s, enum kind kind, const char *name);
 
 /* Lets a second pass, reconciles all objects, and plays builder-svc and Kubernetes' controllers. */
 void sharing_step(struct served *s);

@@ -254,6 +254,8 @@ static void a_full_gateway_refuses_the_last_member(void **state UNUSED)
 		sharing_step(s);
 	sharing_says(s, KIND_API, "m8", "Ready", "True");
 	sharing_says(s, KIND_API, "m9", "Ready", "False SharedGatewayFull");
+	/* The releases take 2.9 MB in base64, and a reconcile must not copy them. */
+	assert_in_range(sharing_reconcile(s, KIND_SHARED_GATEWAY, "team"), 1, 2000000);
 	sharing_says(s, KIND_SHARED_GATEWAY, "team", "Ready", "True");
 }
 
