@@ -11,7 +11,7 @@ struct encoded_ca {
 	unsigned long subject_hash;
 	bool is_in_store;
 	int n_bytes;
-	unsigned char der[];
+	unsigned char *der;
 };
 
 struct authorities {
@@ -95,8 +95,8 @@ static void authority_add(struct authorities *known, const X509 *certificate)
 
 	if (n_bytes <= 0)
 		abort(); /* out of memory */
-	ca = arena_alloc(known->arena, sizeof(*ca) + (size_t)n_bytes);
-	der = ca->der;
+	ca = arena_alloc(known->arena, sizeof(*ca));
+	der = ca->der = arena_alloc(known->arena, (size_t)n_bytes);
 	ca->n_bytes = i2d_X509_AUX(certificate, &der);
 	ca->subject_hash = name_hash(X509_get_subject_name(certificate));
 	vec_add(known->arena, &known->all, ca);
@@ -117,4 +117,18 @@ bool authorities_add(X509_STORE *store, BIO *pem)
 	ERR_clear_error();
 	BIO_free(pem);
 	return is_at_end && known->all.n > n_before;
+}
+
+void authorities_inherit(X509_STORE *store, const X509_STORE *base)
+{
+	struct authorities *known = X509_STORE_get_ex_data(store, data_index());
+	const struct authorities *inherited = X509_STORE_get_ex_data(base, data_index());
+
+	vec_foreach (const struct encoded_ca *, from, &inherited->all) {
+		struct encoded_ca *ca = arena_alloc(known->arena, sizeof(*ca));
+
+		*ca = *from;
+		ca->is_in_store = false;
+		vec_add(known->arena, &known->all, ca);
+	}
 }

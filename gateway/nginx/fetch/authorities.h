@@ -16,4 +16,8 @@ X509_STORE *authorities_new(void);
  * has no certificate, or has a malformed one. */
 bool authorities_add(X509_STORE *store, BIO *pem);
 
+/* Adds the CAs of another such store without copying them, so `base` must outlive the use of
+ * `store`. */
+void authorities_inherit(X509_STORE *store, const X509_STORE *base);
+
 #endif

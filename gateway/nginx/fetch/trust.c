@@ -108,10 +108,28 @@ static void trust_use(struct apim *m, struct trust *t)
 	arena_defer(m->arena, trust_release, t);
 }
 
+/* Adds the CAs of nginx.conf. Parsing the public ones would stall a worker, so they come from the
+ * root's store if that has no others. */
+static bool pod_authorities_add(const struct apim *m, X509_STORE *store, struct err *err)
+{
+	const struct trust *of_root = m->root->features[FEATURE_TRUST];
+	const ngx_str_t *files = m->trust_files->elts;
+
+	if (m != m->root && of_root && m->root->contract->trust.n == 0) {
+		authorities_inherit(store, of_root->store);
+		return true;
+	}
+	for (ngx_uint_t i = 0; i < m->trust_files->nelts; i++)
+		if (!authorities_add(store, BIO_new_file((const char *)files[i].data, "r")))
+			return err_set(err, ERR_INVALID,
+				"apim_trust \"%s\": contains no valid PEM certificate",
+				(const char *)files[i].data);
+	return true;
+}
+
 /* Gives m a new store with the CAs of nginx.conf and of its contract. */
 static bool trust_make(struct apim *m, ngx_log_t *log, struct err *err)
 {
-	const ngx_str_t *files = m->trust_files->elts;
 	struct trust *t = calloc(1, sizeof(*t));
 
 	if (!t)
@@ -121,11 +139,8 @@ static bool trust_make(struct apim *m, ngx_log_t *log, struct err *err)
 	t->tls.log = log;
 	if (ngx_ssl_create(&t->tls, NGX_SSL_TLSv1_2 | NGX_SSL_TLSv1_3, NULL) != NGX_OK)
 		return err_set(err, ERR_UNAVAILABLE, "cannot initialize TLS");
-	for (ngx_uint_t i = 0; i < m->trust_files->nelts; i++)
-		if (!authorities_add(t->store, BIO_new_file((const char *)files[i].data, "r")))
-			return err_set(err, ERR_INVALID,
-				"apim_trust \"%s\": contains no valid PEM certificate",
-				(const char *)files[i].data);
+	if (!pod_authorities_add(m, t->store, err))
+		return false;
 	for (size_t i = 0; i < m->contract->trust.n; i++)
 		if (!authorities_add(t->store, BIO_new_mem_buf(m->contract->trust.at[i], -1)))
 			return err_set(
@@ -162,7 +177,9 @@ bool trust_require(ngx_conf_t *cf, struct apim *m)
 
 bool trust_configure(ngx_conf_t *cf, struct apim *m)
 {
-	return !contract_uses_tls(m->contract) || trust_require(cf, m);
+	const bool may_use_tls = contract_uses_tls(m->contract) || apim_is_shared(m);
+
+	return !may_use_tls || trust_require(cf, m);
 }
 
 static bool words_eq(const struct contract_words *x, const struct contract_words *y)

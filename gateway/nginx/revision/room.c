@@ -7,7 +7,7 @@
 enum {
 	/* The memory that Lua and OpenSSL allocate outside of arenas. */
 	HOOKS_BYTES = 64 * 1024,
-	OWN_TRUST_BYTES = 256 * 1024,
+	OWN_TRUST_BYTES = 64 * 1024,
 
 	/* The budget for all members, in 16ths of the memory limit. A gateway that takes no new
 	 * member still takes edits, and a new pod has room for all that other pods have accepted.
