@@ -15,6 +15,7 @@ struct sparing {
 	bool is_spared;
 	bool is_http2;
 	bool has_waited;
+	bool is_leaving; /* it has called a member that moves to another gateway */
 };
 
 static void forget(void *data)
@@ -55,6 +56,9 @@ static void after_request(ngx_event_t *ev)
 		ngx_post_event(ev, &ngx_posted_events);
 		return;
 	}
+	/* HTTP/2 gets its GOAWAY only with another request, when the member may be gone. */
+	if (is_idle && l->is_leaving)
+		ngx_add_timer(c->read, SPARED_MS);
 	if (is_idle && c->read->handler != on_idle_read)
 		l->idle = compat_read_handler_swap(c, on_idle_read);
 }
@@ -81,6 +85,7 @@ void drain_prepare(ngx_http_request_t *r)
 		l->event.log = ngx_cycle->log;
 		cleanup->handler = forget;
 	}
+	l->is_leaving |= apim_of(r)->member->is_leaving;
 	l->has_waited = false;
 	if (!l->event.posted) {
 		ngx_post_event(&l->event, &ngx_posted_events);

@@ -208,9 +208,10 @@ def a_leaving_member_ends_the_connections_of_its_clients(world, _):
     gateway = pod.gateway.start()
     kept = http.client.HTTPConnection("127.0.0.1", gateway.http, timeout=PATIENCE)
     assert [(get(gateway, path, connection=kept)[0], kept.sock is None) for path in ("/b/open", "/a/open")] == [(200, False), (200, True)]
-    client = h2.Http2(gateway.https)
-    for stream in (1, 3):
+    busy, idle = h2.Http2(gateway.https), h2.Http2(gateway.https)
+    for client, stream in ((idle, 1), (busy, 1), (busy, 3)):
         client.send(h2.frame(h2.HEADERS, h2.END_STREAM | h2.END_HEADERS, stream, h2.get(b"/a/open")))
         streams.expect(client.socket, json.dumps("/a/open").encode())
-    wait("the connection's end", lambda: not client.socket.recv(4096))
+    idle.socket.settimeout(100)  # nginx closes any idle connection after 120 seconds
+    wait("the end of both connections", lambda: not busy.socket.recv(4096) and not idle.socket.recv(4096))
     return gateway
