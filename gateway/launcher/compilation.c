@@ -36,8 +36,7 @@ static const struct {
 	unsigned int seconds;
 	size_t memory_eighths; /* of the pod's limit */
 } lane_limits[LANES] = {
-	[LANE_QUICK] = { 2, 1 },
-	[LANE_SLOW] = { 60, 3 },
+	[LANE_QUICK] = { 2, 1 }, [LANE_SLOW] = { 20, 3 }, /* well within a pod's startup probe */
 };
 
 struct compilation {
@@ -235,6 +234,14 @@ bool compilation_is_pending(const struct compilation *c)
 struct offered compilation_result(const struct compilation *c)
 {
 	return c ? c->offered : (struct offered){ 0 };
+}
+
+bool compilations_are_stored(void)
+{
+	for (const struct compilation *c = compilations; c; c = c->next)
+		if (!c->is_prepared && c->err.code == ERR_UNAVAILABLE)
+			return false;
+	return true;
 }
 
 void compilations_clean(const struct settings *s)

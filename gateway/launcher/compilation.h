@@ -29,6 +29,9 @@ void compilation_release(struct compilation *c);
 bool compilation_is_pending(const struct compilation *c); /* it has no result yet */
 struct offered compilation_result(const struct compilation *c);
 
+/* Returns false if inputs could not be written, so that compilation_ensure must be repeated. */
+bool compilations_are_stored(void);
+
 /* Removes the contracts that an earlier gateway has left in the run folder. */
 void compilations_clean(const struct settings *s);
 

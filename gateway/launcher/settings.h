@@ -119,12 +119,6 @@ MUST_CHECK bool settings_read(struct settings *ret, struct err *err);
  * kept by the process: once is enough. */
 MUST_CHECK bool settings_of_directory(struct settings *s, const char *dir, struct err *err);
 
-/* Returns the folder whose changes apply while the gateway runs. */
-static inline const char *settings_followed_dir(const struct settings *s)
-{
-	return s->members_dir ? s->members_dir : s->stage_dir;
-}
-
 /* The path of a file in this program's folder. */
 char *settings_sibling(struct arena *a, const char *name);
 

@@ -23,16 +23,27 @@ struct snapshot_watch {
 	struct file_version versions[MAX_WATCHED];
 };
 
+/* Returns the folder with the members' files. The kubelet links new files into the volume only
+ * after the update. Until then, a member whose candidate has just been accepted would seem to be
+ * deleted. */
+static const char *members_folder(struct arena *a, const struct settings *s)
+{
+	const char *data = arena_printf(a, "%s/" KUBELET_DATA, s->members_dir);
+
+	return access(data, F_OK) == 0 ? data : s->members_dir;
+}
+
 struct snapshot_watch *snapshot_watch_new(struct arena *a, const struct settings *s)
 {
 	static const char *const of_stage[MAX_WATCHED] = { "conf", "revision", "candidate",
 		"candidate.revision", "documents.sha256", "new-issuers" };
-	static const char *const of_members[MAX_WATCHED] = { ".", KUBELET_DATA };
-	const char *const *names = s->members_dir ? of_members : of_stage;
 	struct snapshot_watch *w = arena_alloc(a, sizeof(*w));
 
-	for (size_t i = 0; i < MAX_WATCHED && names[i]; i++)
-		w->paths[i] = arena_printf(a, "%s/%s", settings_followed_dir(s), names[i]);
+	if (s->members_dir)
+		w->paths[0] = members_folder(a, s);
+	else
+		for (size_t i = 0; i < MAX_WATCHED; i++)
+			w->paths[i] = arena_printf(a, "%s/%s", s->stage_dir, of_stage[i]);
 	(void)snapshot_is_stale(w);
 	return w;
 }
@@ -146,10 +157,7 @@ static bool text_has_line(const char *text, const char *wanted)
 
 static bool members_read(struct arena *a, const struct settings *s, struct snapshot *ret)
 {
-	/* The kubelet links new files into the folder only after the update. Until then, a member
-	 * whose candidate has just been accepted would seem to be deleted. */
-	const char *data = arena_printf(a, "%s/" KUBELET_DATA, s->members_dir);
-	const char *dir = access(data, F_OK) == 0 ? data : s->members_dir;
+	const char *dir = members_folder(a, s);
 	struct vec names = { 0 };
 
 	if (!names_list(a, dir, &names))

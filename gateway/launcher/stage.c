@@ -182,7 +182,6 @@ static struct member_offer member_advance(struct arena *a, struct staged_member 
 	return entry;
 }
 
-/* Writes the offer. Returns false if that or any compilation has failed. */
 static bool stage_offer(const struct settings *s)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -191,14 +190,12 @@ static bool stage_offer(const struct settings *s)
 		.is_incomplete = stage->arena == NULL,
 		.is_rollout = stage->is_rollout };
 	struct err err;
-	bool ok = true;
 
 	vec_foreach (struct staged_member *, m, &stage->members) {
 		const struct member_offer entry = member_advance(a, m);
 
 		offer.members[offer.n_members++] = entry;
 		offer.is_incomplete |= !m->has_been_compiled && !entry.is_late;
-		ok = ok && !entry.accepted.error && !entry.candidate.error;
 	}
 	/* The first named members are offered together, so that no candidate can take the base path
 	 * of an accepted revision that is compiled later. */
@@ -206,7 +203,7 @@ static bool stage_offer(const struct settings *s)
 		offer.n_members = 0;
 	stage->has_changes = false;
 	if (offer_write(s->run_dir, &offer, &err))
-		return ok;
+		return true;
 	(void)fprintf(stderr, "gateway: %s\n", err.msg);
 	return false;
 }
@@ -220,7 +217,7 @@ void stage_start(const struct settings *s)
 		return;
 	compilations_clean(s);
 	s->stage->has_changes = true;
-	s->stage->retry_ms = 1;
+	s->stage->retry_ms = 1; /* makes the poll read the files */
 	(void)stage_poll(s, 1);
 }
 
@@ -233,7 +230,7 @@ int64_t stage_poll(const struct settings *s, int64_t now_ms)
 	if (snapshot_is_stale(stage->watch) || (stage->retry_ms != 0 && now_ms >= stage->retry_ms))
 		stage->retry_ms = members_refresh(s) ? 0 : now_ms + POLL_MS;
 	if (stage->has_changes) {
-		if (!stage_offer(s) && stage->retry_ms == 0)
+		if (!stage_offer(s) || !compilations_are_stored())
 			stage->retry_ms = now_ms + RETRY_MS;
 		(void)malloc_trim(0);
 	}

@@ -291,7 +291,7 @@ static int64_t sooner(int64_t x, int64_t y)
 /* A change in the folder sends SIGIO. */
 static int stage_watch(const struct settings *s)
 {
-	const char *dir = settings_followed_dir(s);
+	const char *dir = s->members_dir ? s->members_dir : s->stage_dir;
 	const int fd = folders_watch(&dir, 1);
 
 	if (fd >= 0 && fcntl(fd, F_SETOWN, getpid()) == 0)
