@@ -8,8 +8,9 @@ import sys
 
 import pytest
 
+from support.shared import SharedPod, api
 from support.standalone import answers, built
-from support.world import HERE, free_port
+from support.world import HERE, basic, free_port, get, wait
 
 ROOT = HERE.parents[1]
 
@@ -19,6 +20,21 @@ pytestmark = pytest.mark.skipif('"san-" in config.getoption("build")', reason="a
 def ports_of(gateway):
     return [part for name, port in (("HTTP", gateway.http), ("HTTPS", gateway.https), ("METRICS", gateway.metrics), ("TOKEN", gateway.tokens))
             for part in ("-e", f"GATEWAY_{name}_PORT={port}")]
+
+
+def members_are_served(world, image):
+    """With a folder of members, the image ignores its own contract."""
+    pod = SharedPod(world)
+    gateway = pod.gateway
+    options = ["-v", f"{pod.members.folder}:/etc/gateway/members", "-v", f"{pod.credentials.folder}:/etc/gateway/credentials",
+               "-e", "GATEWAY_MEMBERS_DIR=/etc/gateway/members", "-e", "GATEWAY_PRE_STOP_SECONDS=0"]
+    with open(gateway.err_path, "ab") as err:
+        gateway.process = subprocess.Popen([HERE / "container.sh", image, *ports_of(gateway), *options], stdout=subprocess.DEVNULL, stderr=err)
+    wait("the gateway's health", gateway.is_healthy)
+    pod.add("a", api("/a"), environment={"GATEWAY_LOGIN_0_backends": f"http://127.0.0.1:{world.backend.port}", "GATEWAY_LOGIN_0_username": "u",
+                                         "GATEWAY_LOGIN_0_password": "p"})
+    assert basic("u", "p").encode() in get(gateway, "/a/secured", world.tokens.get(""))[1]
+    assert gateway.stop(signal.SIGTERM) == 0
 
 
 @pytest.mark.story
@@ -33,6 +49,7 @@ def an_image_of_a_folder_of_documents_needs_no_cluster(world, _):
                                            stdout=subprocess.DEVNULL, stderr=err)
     assert answers(world, gateway) == ["401", "200", "200", "200", "404"], gateway.err_path.read_text()
     assert gateway.stop(signal.SIGTERM) == 0
+    members_are_served(world, image)
     missing = subprocess.run([ROOT / "deploy/images/gateway.sh", world.folder, f"oci:{image}2"], capture_output=True, text=True, check=False)
     assert missing.returncode == 2 and "toolkit build makes it" in missing.stderr, missing
 

@@ -30,6 +30,7 @@ class Volume:
         shutil.rmtree(folder, ignore_errors=True)
         folder.mkdir()
         self.folder, self.files, self.linked, self.n_updates = folder, {}, set(), 0
+        self.update()
 
     def update(self, changes=None):
         """None as a content removes the file."""

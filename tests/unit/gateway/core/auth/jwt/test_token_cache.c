@@ -123,6 +123,36 @@ static void a_signature_does_not_vouch_for_other_claims(void **state)
 	cache_free(c);
 }
 
+static void a_budget_takes_entries_from_the_largest_cache(void **state UNUSED)
+{
+	struct cache_budget budget = { .max_bytes = SIZE_MAX };
+	struct cache *busy = cache_new(1000), *quiet = cache_new(1000);
+
+	cache_join(busy, &budget);
+	cache_join(quiet, &budget);
+	for (unsigned int n = 0; n < 100; n++)
+		put(busy, n, "a");
+	budget.max_bytes = budget.bytes;
+	for (unsigned int n = 0; n < 30; n++)
+		put(quiet, n, "b");
+	for (unsigned int n = 100; n < 500; n++)
+		put(busy, n, "a");
+	assert_int_equal(cache_entries(busy), 70);
+	assert_int_equal(cache_entries(quiet), 30);
+	assert_null(get(busy, 0));
+	assert_string_equal(get(quiet, 0)->subject, "b");
+
+	/* A request may still use the token that it has just read. */
+	budget.max_bytes = 0;
+	put(busy, 500, "a");
+	assert_non_null(get(quiet, 0));
+	assert_null(get(quiet, 1));
+	cache_free(busy);
+	cache_free(quiet);
+	assert_int_equal(budget.bytes, 0);
+	assert_null(budget.caches);
+}
+
 /* Replicas of the release make the keys of their counters with OpenSSL's. */
 static void siphash_equals_that_of_openssl(void **state)
 {
@@ -148,6 +178,7 @@ int main(void)
 		cmocka_unit_test(size_is_bounded_under_any_load),
 		cmocka_unit_test(no_entries_means_no_memory_of_anything),
 		cmocka_unit_test(a_signature_does_not_vouch_for_other_claims),
+		cmocka_unit_test(a_budget_takes_entries_from_the_largest_cache),
 		cmocka_unit_test(siphash_equals_that_of_openssl),
 	};
 

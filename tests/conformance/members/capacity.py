@@ -1,0 +1,86 @@
+"""A shared gateway has room for many members, and refuses those that do not fit."""
+# full (wide): it compiles hundreds of members
+import pytest
+
+from support import streams
+from support.edits import OPEN, marked
+from support.shared import SharedPod, api, statuses, unlimited
+from support.world import Load, running
+
+without_sanitizers = pytest.mark.skipif('"san-" in config.getoption("build")', reason="sanitizers take more memory than a pod has")
+
+
+def large(base_path, n_operations, *port):
+    return api(base_path, *port, paths={"/stream": {"get": OPEN}} | {f"/things/{n}/parts/{{id}}": {"get": OPEN} for n in range(n_operations)})
+
+
+@without_sanitizers
+@pytest.mark.story
+def sixty_members_take_little_memory_and_250_fit_the_default_limit(world, _):
+    pod = SharedPod(world)
+
+    def offer(numbers):
+        revisions = {f"m{n}": pod.put(f"m{n}", api("/any"), unlimited(basePath=f"/m{n}/v1"), is_candidate=True) for n in numbers}
+        pod.mount()
+        return revisions
+
+    def all_answer(count):
+        return statuses(pod.gateway, *(f"/m{n}/v1/secured" for n in range(count)), token=world.tokens.get("")) == [200] * count
+    offer(range(60))
+    pod.gateway.start()
+    assert all_answer(60)
+    assert pod.memory_mib() < 17, pod.memory_mib()
+    for name, revision in offer(range(60, 250)).items():
+        assert not pod.refusal(name, revision), pod.report(name)
+    assert all_answer(250)
+    return pod.gateway
+
+
+@pytest.mark.story
+def a_full_gateway_refuses_a_new_member_until_another_leaves(world, _):
+    pod = SharedPod(world, GATEWAY_MEMORY_MIB="64", GATEWAY_WORKERS="4")
+    gateway, refusal = pod.gateway.start(), None
+    for name in (f"m{n}" for n in range(20)):
+        revision = pod.offer(name, large(f"/{name}", 500))
+        if refusal := pod.refusal(name, revision):
+            break
+        pod.accept(name)
+    assert refusal and refusal["reason"] == "SharedGatewayFull" and "memory limit" in refusal["message"], refusal
+    pod.add("m0", large("/m0", 1000))
+    gateway.stop()
+    gateway.start()
+    assert [member for member, report in pod.report()["members"].items() if "revision" not in report] == [name]
+    pod.delete("m0")
+    pod.serves(name, revision)
+    return gateway
+
+
+@pytest.mark.story
+def the_replaced_revisions_of_a_member_cost_only_its_own_streams(world, _):
+    with running(streams.StreamBackend()) as backend:
+        pod = SharedPod(world, GATEWAY_MEMORY_MIB="32", GATEWAY_WORKERS="1")
+        pod.add("modest", api("/modest", backend.port))
+        gateway, opened = pod.gateway.start(), []
+        oldest = streams.WebSocket(gateway, "/modest/stream")
+        pod.add("modest", api("/modest", backend.port), {"api": marked("new")})
+        for _ in range(12):
+            pod.add("restless", large("/restless", 500, backend.port), {"api": {"timeoutSeconds": 3600}})
+            opened.append(streams.WebSocket(gateway, "/restless/stream"))
+        assert opened[0].socket.recv(1) == b""
+        oldest.echo()
+        for stream in (oldest, *opened):
+            stream.socket.close()
+    return gateway
+
+
+@without_sanitizers
+@pytest.mark.story
+def a_member_whose_compiler_exceeds_its_memory_is_refused(world, _):
+    pod = SharedPod(world, GATEWAY_MEMORY_MIB="48")
+    pod.add("small", api("/small"), unlimited())
+    gateway = pod.gateway.start()
+    with Load(gateway, "/small/open", 1) as load:
+        refusal = pod.refusal("huge", pod.offer("huge", large("/huge", 9000)))
+    assert refusal and "the compiler needs more than 18 MiB" in refusal["message"], refusal
+    assert not load.failures, load.failures[:3]
+    return gateway
