@@ -129,5 +129,6 @@ $(ACCESS): $(call obj,$(wildcard tests/access/installation/*.c) $(addprefix test
 .PHONY: access access-servers
 access: $(ACCESS) ## who may see and call an API after HISTORIES=n generated histories, from seed FROM=n
 	$(Q)python3 -B tests/access/run.py $B --file tests/access/histories.txt --histories $(or $(HISTORIES),30) --first-seed $(FROM)
+	$(Q)python3 -B tests/access/run.py $B --members --file tests/access/histories.txt --histories $(or $(HISTORIES),5) --first-seed $(FROM)
 access-servers: $(ACCESS) services gateway $B/bin/toolkit $B/bin/apictl ## the same against real servers
 	$(Q)APICTL=$B/bin/apictl tests/access/servers.sh --histories $(or $(HISTORIES),30) --first-seed $(FROM)

@@ -16,7 +16,7 @@ class Failure(Exception):
         self.kind = kind
 
 
-def openapi(document):
+def openapi(document, base_path):
     """Returns a document whose operation /admin needs the scope admin, and whose /me needs none."""
     responses = {"200": {"description": "ok", "content": {"application/json": {"example": {}}}}}
     flow = {"tokenUrl": "https://portal.example/token", "scopes": {"admin": "administration"}}
@@ -25,7 +25,7 @@ def openapi(document):
     return json.dumps({
         "openapi": "3.0.3",
         "info": {"title": document.title, "version": document.version},
-        "x-wso2-basePath": document.path,
+        "x-wso2-basePath": base_path,
         "x-wso2-endpoint-implementation-type": "MOCKED_OAS",
         "components": {"securitySchemes": {"oauth": {"type": "oauth2", "flows": {"clientCredentials": flow}}}},
         "paths": {"/me": {"get": {"responses": responses}},
@@ -46,6 +46,10 @@ def require_ready(body):
     if not is_ready or status["observedGeneration"] != body["metadata"]["generation"]:
         problems = [c.get("message") for c in conditions if c["status"] != "True"]
         raise Failure("not ready", f"{body['kind']} {body['metadata']['name']}: {problems}")
+
+
+def portal_variables(pod_spec):
+    return {v["name"]: v["value"] for v in pod_spec["containers"][0]["env"] if v["name"].startswith(("PORTAL_", "API_"))}
 
 
 class Cluster:
@@ -87,30 +91,39 @@ class Cluster:
         self.installation.reconcile_until("Security", namespace, name, lambda: require_ready(self.installation.get("Security", namespace, name)))
         self.securities.add((namespace, name))
 
+    def base_path(self, _api, document):
+        return document.path
+
     def deploy(self, api, manifest):
+        self.apply_api(api, manifest)
+        self.roll_out(api)
+
+    def apply_api(self, api, manifest, **fields):
         namespace, name = api.split("/")
         for security in manifest.securities:
             if security != DEFAULT_SECURITY and (namespace, security) not in self.securities:
                 self.apply_security(namespace, security, denied=[])
+        documents = [openapi(document, self.base_path(api, document)) for document in manifest.documents]
         # ConfigMaps are named by their content, as with kustomize, so the API's generation shows each edit.
-        texts = {f"{name}-{hashlib.sha256(text.encode()).hexdigest()[:8]}": text for text in map(openapi, manifest.documents)}
+        texts = {f"{name}-{hashlib.sha256(text.encode()).hexdigest()[:8]}": text for text in documents}
         for config_map, text in texts.items():
             self.apply("ConfigMap", namespace, config_map, data={"openapi.json": text})
         self.documents[api] = texts
         # The category tells the test which API an entry of the portal belongs to.
         portal = {"category": api, "approval": manifest.approval, **audience_fields(manifest.audience)}
         self.apply("API", namespace, name, spec={
-            "replicas": 1, "definition": {"swaggerConfigmapNames": list(texts)}, "security": list(manifest.securities), "portal": portal})
-        self.roll_out(api)
+            "replicas": 1, "definition": {"swaggerConfigmapNames": list(texts)}, "security": list(manifest.securities), "portal": portal} | fields)
 
     def delete(self, api):
+        self.delete_api(api)
+        self.stop_gateway(api)
+
+    def delete_api(self, api):
         namespace, name = api.split("/")
         children = self.installation.get("API", namespace, name)["status"]["children"]
         self.installation.delete("API", namespace, name)
         for child in children:
             self.installation.delete(child["kind"], namespace, child["name"])
-        self.installation.stop_gateway(api)
-        del self.pods[api]
 
     def roll_out(self, api):
         namespace, name = api.split("/")
@@ -146,13 +159,16 @@ class Cluster:
         self.installation.put_status(deployment)
 
     def volume_files(self, namespace, volume):
+        return {name: content.decode() for name, content in self.volume_bytes(namespace, volume).items()}
+
+    def volume_bytes(self, namespace, volume):
         files = {}
         for source in volume["projected"]["sources"] if "projected" in volume else [volume]:
             mount = source["secret"]
             secret = self.installation.get("Secret", namespace, mount.get("name") or mount["secretName"]) or {}
             data = secret.get("data", {})
             for item in mount.get("items") or [{"key": key, "path": key} for key in data]:
-                files[item["path"]] = base64.b64decode(data[item["key"]]).decode()
+                files[item["path"]] = base64.b64decode(data[item["key"]])
         return files
 
     def update_pod(self, api):
@@ -164,7 +180,17 @@ class Cluster:
         pod = {"documents": self.documents[api],
                "stage": stage.get("candidate") or stage["conf"],
                "credentials": self.volume_files(namespace, volumes["credentials"]),
-               "variables": {v["name"]: v["value"] for v in spec["containers"][0]["env"] if v["name"].startswith(("PORTAL_", "API_"))}}
+               "variables": portal_variables(spec)}
+        self.start_gateway(api, pod)
+
+    def start_gateway(self, api, pod):
         if pod != self.pods.get(api):
             self.installation.start_gateway(api, pod)
             self.pods[api] = pod
+
+    def stop_gateway(self, api):
+        self.installation.stop_gateway(api)
+        del self.pods[api]
+
+    def call(self, api, paths, callers):
+        return self.installation.call(api, paths, callers)

@@ -17,12 +17,14 @@ def label(entry):
 
 
 class History:
+    cluster_class = Cluster
+
     def __init__(self, installation, counts):
         installation.reset()
         self.installation = installation
         self.counts = counts
         self.model = Model()
-        self.cluster = Cluster(installation)
+        self.cluster = self.cluster_class(installation)
         self.portal = Portal(installation)
         self.steps = []
         self.deleted = {}  # the last manifest of each deleted API
@@ -128,7 +130,7 @@ class History:
         found = {(item["category"], item["context"]): item["id"] for item in listed if item["hasGateway"]}
         ids = dict(self.ids)
         for entry in self.model.running():
-            actual = found.get((entry.api, entry.document.path))
+            actual = found.get((entry.api, self.cluster.base_path(entry.api, entry.document)))
             if not actual:
                 raise Failure("not listed", label(entry))
             if entry.has_id_of_import:
@@ -154,16 +156,19 @@ class History:
     def compare_calls(self, api, credentials):
         if not self.installation.has_simulated_clock:
             self.cluster.update_pod(api)  # a real api-svc passes a deny list on in the background
-        operations = [(entry, operation) for entry in self.model.running(api) for operation in ("/me", "/admin")]
+        self.compare_calls_with(self.model, api, credentials)
+
+    def compare_calls_with(self, model, api, credentials):
+        operations = [(entry, operation) for entry in model.running(api) for operation in ("/me", "/admin")]
         callers = [{"api_key": self.texts[c]} if c.kind == "key" else {"authorization": f"Bearer {self.texts[c]}"} for c in credentials]
-        statuses = iter(self.installation.call(api, [entry.document.path + operation for entry, operation in operations], callers))
+        statuses = iter(self.cluster.call(api, [self.cluster.base_path(api, entry.document) + operation for entry, operation in operations], callers))
         outcomes = []
         for entry, operation in operations:
             for credential in credentials:
-                status, refusal = next(statuses), self.model.refusal(credential, entry, operation == "/admin")
+                status, refusal = next(statuses), model.refusal(credential, entry, operation == "/admin")
                 if status not in ((401, 403) if refusal else (200,)):
                     kind = f"not refused ({refusal})" if refusal else "locked out"
                     who = f"{credential.application.owner}'s {credential.kind} from step {self.issued_at[credential]}"
                     raise Failure(kind, f"{who} gets {status} from {label(entry)}{operation}")
-                outcomes.append(f"refused: {refusal}" if refusal else f"admitted: {credential.kind} by {self.model.manifests[api].securities[0]}")
+                outcomes.append(f"refused: {refusal}" if refusal else f"admitted: {credential.kind} by {model.manifests[api].securities[0]}")
         self.counts.update(outcomes)

@@ -4,12 +4,14 @@ import argparse
 import sys
 from collections import Counter
 from contextlib import closing, suppress
+from functools import partial
 from pathlib import Path
 from random import Random
 
 import steps
 from cluster import Failure
 from history import History
+from members import MemberHistory
 from servers import Servers
 from simulated import Simulated
 
@@ -26,13 +28,13 @@ def generate(history, seed, names):
             steps.take(history, steps.invent(history.model, random, names))
 
 
-def shorten(installation, lines, failure):
+def shorten(new_history, lines, failure):
     """Removes one step after another, as long as the history fails in the same way."""
     length = None
     while length != len(lines):
         length = len(lines)
         for i in reversed(range(length)):
-            history = History(installation, Counter())
+            history = new_history(Counter())
             try:
                 for line in lines[:i] + lines[i + 1:]:
                     with suppress(steps.Impossible):
@@ -50,12 +52,12 @@ def report(name, lines, failure):
     print(f"    # {failure}", flush=True)
 
 
-def run_written(installation, file):
+def run_written(new_history, file):
     """Runs each paragraph of the file as a history, and returns the number of failures."""
     failures = 0
     for paragraph in file.read_text().strip().split("\n\n"):
         name = paragraph.splitlines()[0].strip("# ")
-        history = History(installation, Counter())
+        history = new_history(Counter())
         try:
             for line in filter(None, (line.partition("#")[0].strip() for line in paragraph.splitlines())):
                 steps.take(history, line)
@@ -66,16 +68,16 @@ def run_written(installation, file):
     return failures
 
 
-def run_generated(installation, seeds, names):
+def run_generated(new_history, seeds, names):
     counts = Counter()
     failures = 0
     for seed in seeds:
-        history = History(installation, counts)
+        history = new_history(counts)
         try:
             generate(history, seed, names)
         except Failure as failure:
             found = history.steps, failure
-            report(f"seed {seed}", *(shorten(installation, *found) if installation.has_simulated_clock else found))
+            report(f"seed {seed}", *(shorten(new_history, *found) if history.installation.has_simulated_clock else found))
             failures += 1
             if failures == MAX_FAILURES:
                 break
@@ -93,15 +95,18 @@ def main():
     parser.add_argument("--first-seed", type=int, default=1)
     parser.add_argument("--without", nargs="+", default=[], choices=steps.STEPS, metavar="STEP", help="steps that are not generated")
     parser.add_argument("--file", type=Path, help="a file of written histories")
-    parser.add_argument("--servers", type=Path, metavar="FOLDER", help="use the real servers of servers.sh, and this folder for their files")
+    mode = parser.add_mutually_exclusive_group()
+    mode.add_argument("--members", action="store_true", help="run each API as a member of a SharedGateway, beside a twin")
+    mode.add_argument("--servers", type=Path, metavar="FOLDER", help="use the real servers of servers.sh, and this folder for their files")
     options = parser.parse_args()
     if options.histories < 1 and not options.file:
         parser.error("nothing to run: pass --histories or --file")
     seeds = range(options.first_seed, options.first_seed + options.histories)
     with closing(Servers(options.build, options.servers) if options.servers else Simulated(options.build)) as installation:
-        failures = run_written(installation, options.file) if options.file else 0
+        new_history = partial(MemberHistory if options.members else History, installation)
+        failures = run_written(new_history, options.file) if options.file else 0
         if seeds:
-            failures += run_generated(installation, seeds, [name for name in steps.STEPS if name not in options.without])
+            failures += run_generated(new_history, seeds, [name for name in steps.STEPS if name not in options.without])
     return 1 if failures else 0
 
 

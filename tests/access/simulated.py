@@ -62,9 +62,12 @@ class Simulated:
         """Nothing happens in the background here, so the first attempt must succeed."""
         check()
 
+    def reconcile(self, kind, namespace, name):
+        self.process.send("reconcile", kind=kind, namespace=namespace, name=name)
+
     def reconcile_until(self, kind, namespace, name, check):
         for attempts_left in reversed(range(8)):
-            self.process.send("reconcile", kind=kind, namespace=namespace, name=name)
+            self.reconcile(kind, namespace, name)
             try:
                 return check()
             except Failure:
@@ -98,3 +101,6 @@ class Simulated:
 
     def call(self, api, paths, callers):
         return self.process.send("call", gateway=self.gateways[api], paths=paths, callers=callers)
+
+    def call_members(self, members, paths, callers):
+        return self.process.send("call", members=[{"gateway": self.gateways[api]} for api in members], paths=paths, callers=callers)

@@ -10,6 +10,7 @@
 #include "gateway/core/contract/endpoint.h"
 #include "gateway/core/contract/load.h"
 #include "gateway/core/core.h"
+#include "gateway/core/http/members.h"
 #include "lib/base/arena.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
@@ -35,6 +36,7 @@ static struct contract *pod_compile(struct arena *a, const struct json *pod)
 	const struct json *texts = json_get(pod, "documents");
 	struct toolkit_document *documents = arena_alloc(a, json_len(texts) * sizeof(*documents));
 	const char *stage = json_get_str(pod, "stage");
+	const char *bundle = json_get_str(pod, "bundle");
 	struct toolkit_diagnostics diagnostics = { .errors = 0 };
 	struct toolkit_inputs inputs = { .n_documents = 0 };
 	struct contract *contract;
@@ -49,6 +51,8 @@ static struct contract *pod_compile(struct arena *a, const struct json *pod)
 			(struct toolkit_document){ .name = json_key(member),
 				.text = json_str(member),
 				.n = strlen(json_str(member)) };
+	if (bundle && !bundle_read(a, bundle, &inputs, &err))
+		installation_fail("bundle", err.msg);
 	contract = toolkit_compile(a, &inputs, &diagnostics);
 	if (!contract)
 		installation_fail("the documents do not compile with this stage", stage);
@@ -60,7 +64,7 @@ static struct contract *pod_compile(struct arena *a, const struct json *pod)
 }
 
 static struct credentials *credentials_read(
-	struct arena *a, const struct contract *c, const struct json *files)
+	struct arena *a, const struct contract *c, const struct json *files, bool is_member)
 {
 	struct credentials *all = credentials_new(a, c);
 	struct err err;
@@ -69,6 +73,7 @@ static struct credentials *credentials_read(
 		const char *name = arena_printf(a, "%s.json", c->schemes[i].security);
 		const char *text = json_get_str(files, name);
 
+		all->sets[i].is_missing = is_member && !text;
 		if (text && !credential_set_read(
 				    a, c->schemes[i].type, text, strlen(text), &all->sets[i], &err))
 			installation_fail(name, err.msg);
@@ -77,6 +82,7 @@ static struct credentials *credentials_read(
 		const char *name = arena_printf(a, "%s.json", c->issuers[i].security);
 		const char *text = json_get_str(files, name);
 
+		all->issuers[i].is_missing = is_member && !text;
 		if (text && !credential_set_read_jwt(a, text, strlen(text), &all->issuers[i], &err))
 			installation_fail(name, err.msg);
 	}
@@ -88,20 +94,24 @@ static void core_release(void *core)
 	core_free(core);
 }
 
-/* Returns the number of the new gateway, which lives until the history ends. */
+/* Returns the number of the new gateway or member, which lives until the history ends. */
 const struct json *command_start_gateway(
 	struct installation *in, struct arena *a, const struct json *args)
 {
 	const struct json *pod = json_dup(in->arena, args);
 	const struct json *variables = json_get(pod, "variables");
 	const char *keys = json_get_str(variables, "PORTAL_KEYS");
+	const bool is_member = json_get(pod, "bundle") != NULL;
 	struct gateway *g = arena_alloc(in->arena, sizeof(*g));
 	struct err err;
 
 	g->contract = pod_compile(in->arena, pod);
-	g->credentials = credentials_read(in->arena, g->contract, json_get(pod, "credentials"));
+	g->credentials =
+		credentials_read(in->arena, g->contract, json_get(pod, "credentials"), is_member);
 	g->core = core_new(g->contract, &(struct core_options){ 0 });
 	arena_defer(in->arena, core_release, g->core);
+	if (is_member)
+		core_join_gateway(g->core, NULL);
 	core_set_credentials(g->core, g->credentials);
 	if (!core_set_portal(g->core, json_get_str(variables, "PORTAL_ISSUER"), keys, &err))
 		installation_fail("PORTAL_KEYS", err.msg);
@@ -194,21 +204,45 @@ static int gateway_call(struct installation *in, const struct gateway *g, const 
 	return verdict.status;
 }
 
+/* Returns the dedicated gateway, or the member of a shared one, that gets the path. */
+static const struct gateway *gateway_select(
+	struct installation *in, struct arena *a, const struct json *args, const char *path)
+{
+	struct member_table *table = member_table_new(a);
+	const struct gateway *found;
+
+	if (json_get(args, "gateway"))
+		return in->gateways.at[json_get_int(args, "gateway", 0)];
+	json_foreach (item, json_get(args, "members")) {
+		struct gateway *member = in->gateways.at[json_get_int(item, "gateway", 0)];
+
+		member_table_add(a, table, member->contract, member);
+	}
+	found = member_table_find(a, table, span_of(path));
+	if (!found)
+		installation_fail(path, "no member has this path");
+	return found;
+}
+
 /* Calls each of the paths with each set of headers, and returns the statuses in that order. */
 const struct json *command_call(struct installation *in, struct arena *a, const struct json *args)
 {
-	const struct gateway *g = in->gateways.at[json_get_int(args, "gateway", 0)];
 	const struct web_request poll = { .method = "GET", .path = "/gateway/live", .body = "" };
 	const struct web_response live = portal_send(in, a, &poll, NULL);
 	struct json *statuses = json_array(a);
 
 	if (live.status != 200)
 		installation_fail(poll.path, live.body);
-	core_set_live(g->core, revoked_read_live(a, live.body, live.body_n, g->contract->object));
-	json_foreach (path, json_get(args, "paths"))
+	const struct revoked *list = revoked_read_live(a, live.body, live.body_n, NULL);
+
+	json_foreach (path, json_get(args, "paths")) {
+		const struct gateway *g = gateway_select(in, a, args, json_str(path));
+
+		core_set_live(g->core, revoked_for_api(a, list, g->contract->object));
 		json_foreach (headers, json_get(args, "callers"))
 			json_add(statuses,
 				json_number(a, gateway_call(in, g, json_str(path), headers)));
-	core_set_live(g->core, NULL);
+		core_set_live(g->core, NULL);
+	}
 	return statuses;
 }

@@ -5,10 +5,12 @@
 #include <string.h>
 
 #include "api-svc/reconcile.h"
+#include "api-svc/stage/reports.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/msg/msg.h"
+#include "lib/plan/world.h"
 #include "lib/svc/log.h"
 #include "lib/svc/runtime.h"
 #include "lib/svc/service.h"
@@ -18,8 +20,27 @@
 #include "security-svc/security.h"
 #include "tests/access/installation/installation.h"
 
+/* Replaces api-svc's requests to shared pods. ../members.py stores their revisions in their status.
+ */
+static bool pods_observe(struct world *w, struct err *err UNUSED)
+{
+	const struct vec reports = reports_read(w);
+	struct arena *a = w->arena;
+	struct json *observed = json_object(a);
+
+	vec_foreach (const struct report *, r, &reports)
+		if (report_is_wanted(w, r))
+			json_set(a, json_sub(a, observed, "reports"), r->name,
+				json_format(a,
+					"{'status':200,'body':{'revision':%s,'credentials':{},'files':{}}}",
+					json_str(json_path(r->pod, "status", "revisions",
+						w->root_ref.name, NULL))));
+	w->observed = observed;
+	return true;
+}
+
 static const struct service api_svc = {
-	.name = "api-svc", .needs = api_needs, .reconcile = api_reconcile
+	.name = "api-svc", .needs = api_needs, .reconcile = api_reconcile, .observe = pods_observe
 };
 static const struct service security_svc = { .name = "security-svc",
 	.needs = security_needs,
@@ -144,13 +165,14 @@ static const struct json *command_reconcile(
 	struct installation *in, struct arena *a, const struct json *args)
 {
 	const struct msg event = { .ref = ref_read(args), .cause = "test" };
-	struct runtime runtime = { .service = event.ref.kind == KIND_API ? &api_svc : &security_svc,
+	struct runtime runtime = {
+		.service = event.ref.kind == KIND_SECURITY ? &security_svc : &api_svc,
 		.kube = in->memory.kube,
 		.bus = memory_bus(&in->memory),
 		.clock = in->clock,
 		.system_ns = SYSTEM_NAMESPACE,
-		.env = json_format(
-			a, "{'TOOLKIT_IMAGE':'toolkit:1','RUNTIME_IMAGE':'gateway:1'}") };
+		.env = json_format(a, "{'TOOLKIT_IMAGE':'toolkit:1','RUNTIME_IMAGE':'gateway:1'}")
+	};
 
 	(void)runtime_reconcile(
 		&runtime, a, &event, 1); /* the caller repeats it until the object is ready */

@@ -41,6 +41,13 @@ static void task_run(struct installation *in, txn_fn *task)
 	installation_fail("a task of the portal", "it never finishes");
 }
 
+/* Hides the twins of ../members.py, whose titles would otherwise make every import ambiguous. */
+static void object_deliver(struct installation *in, struct ref ref, const struct json *object)
+{
+	if (ref.kind != KIND_PORTAL_API || !strstr(ref.name, "-twin"))
+		portal_cache_object(&in->portal, ref, object);
+}
+
 void portal_start(struct installation *in)
 {
 	static txn_fn *const tasks[] = { task_ensure_certificates, token_maintain_keys,
@@ -50,7 +57,7 @@ void portal_start(struct installation *in)
 	for (int kind = 0; kind < KIND_COUNT; kind++)
 		vec_foreach (const struct slot *, slot, &in->memory.store.slots[kind])
 			if (slot->json)
-				portal_cache_object(&in->portal, slot->ref, slot->json);
+				object_deliver(in, slot->ref, slot->json);
 	for (size_t i = 0; i < ARRAY_LEN(tasks); i++)
 		task_run(in, tasks[i]);
 }
@@ -58,7 +65,7 @@ void portal_start(struct installation *in)
 void portal_catch_up(struct installation *in)
 {
 	vec_foreach (const struct change *, c, &in->changes) {
-		portal_cache_object(&in->portal, c->ref, c->after);
+		object_deliver(in, c->ref, c->after);
 		/* The task also meets an edit of several documents that has only partly arrived. */
 		if (c->ref.kind == KIND_PORTAL_API)
 			task_run(in, identity_maintain);
