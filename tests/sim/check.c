@@ -12,10 +12,12 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/endpoints.h"
+#include "lib/plan/members.h"
 #include "lib/plan/orphan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 #include "tests/sim/gateways.h"
+#include "tests/sim/members.h"
 #include "tests/sim/releases.h"
 #include "tests/sim/script.h"
 #include "tests/sim/sim.h"
@@ -113,12 +115,21 @@ static void check_copies(struct sim *s, const struct change *c)
 				ref_text(s->arena, copies[i]));
 }
 
+/* An API that has moved to a SharedGateway no longer needs its Deployment. */
+static bool orphan_is_needed(struct sim *s, struct ref ref)
+{
+	const struct json *api = store_get(&s->store, (struct ref){ KIND_API, ref.ns, ref.name });
+
+	return ref.kind == KIND_SERVICE ||
+	       (ref.kind == KIND_DEPLOYMENT && !json_path(api, "spec", "sharedGateway", NULL));
+}
+
 void check_change(struct sim *s, const struct change *c)
 {
+	members_check_change(s, c);
 	if (c->after)
 		check_generations(s, c);
-	if (!c->after && object_is_orphan(c->before) &&
-		(c->ref.kind == KIND_DEPLOYMENT || c->ref.kind == KIND_SERVICE))
+	if (!c->after && object_is_orphan(c->before) && orphan_is_needed(s, c->ref))
 		sim_violated(s, "%s is deleted instead of adopted", ref_text(s->arena, c->ref));
 	if (c->ref.kind == KIND_JOB)
 		check_job(s, c);
@@ -148,6 +159,13 @@ static const struct json *input_get(struct sim *s, struct ref ref)
 	struct vec slices = { 0 };
 	struct err ignored;
 
+	if (ref.kind == KIND_API && str_eq(ref.name, ALL_NAMES)) {
+		struct vec apis = { 0 };
+
+		(void)!k.list(k.self, s->arena,
+			&(struct kube_query){ .kind = KIND_API, .ns = ref.ns }, &apis, &ignored);
+		return members_json(s->arena, &apis);
+	}
 	if (ref.kind != KIND_ENDPOINT_SLICE && ref.kind != KIND_READY_ENDPOINTS)
 		return store_get(&s->store, ref);
 	(void)!k.list(k.self, s->arena, &(struct kube_query){ .kind = KIND_ENDPOINT_SLICE },
@@ -286,6 +304,7 @@ static bool is_judged(struct sim *s, enum kind kind)
 void check_quiet(struct sim *s)
 {
 	gateways_check_quiet(s);
+	members_check_quiet(s);
 	releases_check_quiet(s);
 	for (enum kind kind = KIND_API; kind < KIND_COUNT; kind++)
 		vec_foreach (const struct slot *, x, &s->store.slots[kind]) {

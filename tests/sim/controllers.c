@@ -179,10 +179,17 @@ static void autoscaler_scales(struct sim *s, struct task *t)
 
 /* ---- Services ---- */
 
-static void address_is_given(struct sim *s, struct task *t)
+static bool service_is_balanced(const struct json *service)
 {
-	if (!still(s, t))
+	return str_eq(json_str(json_path(service, "spec", "type", NULL)), "LoadBalancer");
+}
+
+static void address_update(struct sim *s, struct task *t)
+{
+	if (!service_is_balanced(still(s, t))) {
+		store_set_status(&s->store, t->ref, t->uid, json_object(s->arena), controller);
 		return;
+	}
 	store_set_status(&s->store, t->ref, t->uid,
 		json_format(s->arena, "{'loadBalancer':{'ingress':[{'ip':'172.30.1.%d'}]}}",
 			10 + (int)strlen(t->ref.name)),
@@ -255,7 +262,6 @@ static bool job_may_run(const struct json *job)
 void controllers_see(struct sim *s, const struct change *c)
 {
 	const char *uid = meta_uid(c->after);
-	const char *type = json_str(json_path(c->after, "spec", "type", NULL));
 
 	if (!c->after) {
 		collect_dependents(s, meta_uid(c->before));
@@ -274,6 +280,7 @@ void controllers_see(struct sim *s, const struct change *c)
 			(struct ref){ KIND_HPA, c->ref.ns,
 				arena_printf(s->arena, "%s-hpa", c->ref.name) },
 			NULL, 0);
-	if (c->ref.kind == KIND_SERVICE && str_eq(type, "LoadBalancer") && !c->before)
-		later(s, soon(s, 50, 2000), address_is_given, c->ref, uid, 0);
+	if (c->ref.kind == KIND_SERVICE &&
+		service_is_balanced(c->after) != service_is_balanced(c->before))
+		later(s, soon(s, 50, 2000), address_update, c->ref, uid, 0);
 }

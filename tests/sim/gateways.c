@@ -6,6 +6,7 @@
 #include "api-svc/stage/reports.h"
 #include "api-svc/stage/stage.h"
 #include "api-svc/workload/workload.h"
+#include "lib/api/gateway_pod.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -27,8 +28,33 @@ static const struct json *pod_report(const struct json *pod)
 	return json_path(pod, "status", "report", NULL);
 }
 
+/* Returns the sources of a shared pod's volume with the members, or NULL for any other pod. */
+static const struct json *pod_packs(const struct json *pod)
+{
+	return json_path(
+		pod_member(pod, "volumes", POD_MEMBERS_VOLUME), "projected", "sources", NULL);
+}
+
+static const char *pack_name(const struct json *source)
+{
+	return json_get_str(json_get(source, "secret"), "name");
+}
+
+const struct json *gateways_report(struct sim *s, const struct json *pod, const char *api)
+{
+	const struct json *members = json_get(pod_report(pod), "members");
+
+	if (!members)
+		return pod_report(pod);
+	return json_get(members, api) ? json_get(members, api)
+				      : json_format(s->arena, "{'files':{}}");
+}
+
 static bool pod_mounts(const struct slot *x, struct ref secret)
 {
+	json_foreach (source, pod_packs(x->json))
+		if (str_eq(pack_name(source), secret.name))
+			return str_eq(x->ref.ns, secret.ns);
 	return str_eq(x->ref.ns, secret.ns) && str_eq(pod_stage_secret(x->json), secret.name);
 }
 
@@ -57,14 +83,55 @@ static struct json *report_make(struct arena *a, const struct json *secret)
 	return report;
 }
 
+static const struct json *mount_get(struct sim *s, const struct json *pod, const char *name)
+{
+	return name ? store_get(&s->store, (struct ref){ KIND_SECRET, ref_of(pod).ns, name })
+		    : NULL;
+}
+
+/* Adds the report on each member of a pack. */
+static void pack_load(struct arena *a, const struct json *pack, struct json *reports)
+{
+	struct json *secrets = json_object(a);
+
+	json_foreach (entry, json_get(pack, "data")) {
+		const size_t n = strcspn(json_key(entry), "_");
+
+		if (json_key(entry)[n] == '\0')
+			continue;
+		struct json *secret = json_sub(a, secrets, arena_dupn(a, json_key(entry), n));
+
+		json_set_str(a, secret, "kind", "Secret");
+		json_set_str(
+			a, json_sub(a, secret, "data"), json_key(entry) + n + 1, json_str(entry));
+	}
+	json_foreach (secret, secrets)
+		json_set(a, reports, json_key(secret), report_make(a, secret));
+}
+
+/* Returns the report that the pod's Secrets lead to, or NULL while one of them is missing. */
+static struct json *mounts_load(struct sim *s, const struct json *pod)
+{
+	const struct json *stage = mount_get(s, pod, pod_stage_secret(pod));
+	struct json *report = json_object(s->arena);
+
+	if (!pod_packs(pod))
+		return stage ? report_make(s->arena, stage) : NULL;
+	json_foreach (source, pod_packs(pod)) {
+		const struct json *pack = mount_get(s, pod, pack_name(source));
+
+		if (!pack)
+			return NULL;
+		pack_load(s->arena, pack, json_sub(s->arena, report, "members"));
+	}
+	return report;
+}
+
 static void pod_loads(struct sim *s, struct task *t)
 {
 	const struct json *pod = store_get(&s->store, t->ref);
-	const struct json *secret = pod ? store_get(&s->store, (struct ref){ KIND_SECRET, t->ref.ns,
-								       pod_stage_secret(pod) })
-					: NULL;
 	struct arena *a = s->arena;
-	struct json *report = secret ? report_make(a, secret) : NULL;
+	struct json *report = mounts_load(s, pod);
 	struct json *status;
 
 	if (!report || json_equal(report, pod_report(pod)))
@@ -76,7 +143,9 @@ static void pod_loads(struct sim *s, struct task *t)
 				  "{'podIP':'192.0.2.1','startedMs':%l,'conditions':[{'type':'Ready','status':'True'}]}",
 				  s->now_us / US_PER_MS);
 	sim_trace(s, kubelet, "%s reports %s", ref_text(a, t->ref), json_text(a, report));
-	json_set_bool(a, json_sub(a, status, "hasServed"), json_get_str(report, "revision"), true);
+	if (!pod_packs(pod))
+		json_set_bool(a, json_sub(a, status, "hasServed"), json_get_str(report, "revision"),
+			true);
 	json_set(a, status, "report", report);
 	store_set_status(&s->store, t->ref, t->uid, status, kubelet);
 }
@@ -87,30 +156,42 @@ static void load_later(struct sim *s, const struct json *pod, int64_t ms)
 		(struct task){ .run = pod_loads, .ref = ref_of(pod), .uid = meta_uid(pod) });
 }
 
+/* Returns how the names of a template's pods begin, or NULL if those pods are not simulated. */
+static const char *template_prefix(struct arena *a, const struct json *template)
+{
+	if (pod_packs(template))
+		return arena_printf(a, "%s-%.8s", meta_label(template, LABEL_SHARED_GATEWAY),
+			json_sha256(a, template));
+	return pod_stage_secret(template);
+}
+
 void gateways_create(struct sim *s, const struct json *deployment)
 {
 	const struct json *template = json_path(deployment, "spec", "template", NULL);
 	const int64_t replicas = json_get_int(json_get(deployment, "spec"), "replicas", 1);
-	const char *secret = pod_stage_secret(template);
+	const char *prefix = template_prefix(s->arena, template);
 	const struct kube_ops k = store_ops(&s->store);
 	const struct ref owner = ref_of(deployment);
 	struct err ignored;
 
-	for (int i = 0; secret && i < replicas; i++)
+	for (int i = 0; prefix && i < replicas; i++)
 		(void)!k.create(k.self, s->arena,
 			json_format(s->arena,
 				"{'apiVersion':'v1','kind':'Pod','metadata':{'name':%s,'namespace':%s,'labels':%j,"
 				"'ownerReferences':[{'kind':'Deployment','name':%s,'uid':%s}]},'spec':{'volumes':[%j]}}",
-				arena_printf(s->arena, "%s-%s-%d", secret, meta_uid(deployment), i),
+				arena_printf(s->arena, "%s-%s-%d", prefix, meta_uid(deployment), i),
 				owner.ns, json_path(template, "metadata", "labels", NULL),
 				owner.name, meta_uid(deployment),
-				pod_member(template, "volumes", POD_STAGE_VOLUME)),
+				pod_member(template, "volumes",
+					pod_packs(template) ? POD_MEMBERS_VOLUME
+							    : POD_STAGE_VOLUME)),
 			kubelet, NULL, &ignored);
 }
 
 void gateways_delete_old(struct sim *s, const struct json *deployment)
 {
-	const char *secret = pod_stage_secret(json_path(deployment, "spec", "template", NULL));
+	const char *prefix =
+		template_prefix(s->arena, json_path(deployment, "spec", "template", NULL));
 	const struct kube_ops k = store_ops(&s->store);
 	const struct ref owner = ref_of(deployment);
 	struct err ignored;
@@ -118,7 +199,7 @@ void gateways_delete_old(struct sim *s, const struct json *deployment)
 	vec_foreach (const struct slot *, x, &s->store.slots[KIND_POD])
 		if (str_eq(x->ref.ns, owner.ns) &&
 			str_eq(meta_label(x->json, LABEL_GATEWAY), owner.name) &&
-			!str_eq(pod_stage_secret(x->json), secret))
+			!(prefix && str_starts(x->ref.name, prefix)))
 			(void)!k.remove(k.self, s->arena, x->ref, NULL, &ignored);
 }
 
@@ -129,7 +210,8 @@ void gateways_observe(struct sim *s, struct world *w)
 	struct json *observed = json_object(a);
 
 	vec_foreach (const struct report *, r, &reports) {
-		const struct json *body = pod_report(store_get(&s->store, ref_of(r->pod)));
+		const struct json *body =
+			gateways_report(s, store_get(&s->store, ref_of(r->pod)), w->root_ref.name);
 
 		if (report_is_wanted(w, r))
 			json_set(a, json_sub(a, observed, "reports"), r->name,
@@ -182,15 +264,15 @@ static void api_see(struct sim *s, const struct change *c)
 		store_get(&s->store, (struct ref){ KIND_DEPLOYMENT, c->ref.ns, c->ref.name });
 	const char *secret = pod_stage_secret(json_path(d, "spec", "template", NULL));
 
-	if (secret && api_revision(c->before) &&
-		!str_eq(api_revision(c->before), api_revision(c->after)))
+	if (secret && !json_path(c->after, "status", "sharedGateways", NULL) &&
+		api_revision(c->before) && !str_eq(api_revision(c->before), api_revision(c->after)))
 		check_served(s, (struct ref){ KIND_SECRET, c->ref.ns, secret },
 			api_revision(c->after), "in the status");
 }
 
 void gateways_see(struct sim *s, const struct change *c)
 {
-	if (c->ref.kind == KIND_POD && pod_stage_secret(c->after) &&
+	if (c->ref.kind == KIND_POD && (pod_stage_secret(c->after) || pod_packs(c->after)) &&
 		(!c->before || !str_eq(c->writer, kubelet)))
 		load_later(s, c->after, REFRESH_MS);
 	if (c->ref.kind == KIND_SECRET && c->after)
@@ -204,8 +286,9 @@ void gateways_check_quiet(struct sim *s)
 	vec_foreach (const struct slot *, x, &s->store.slots[KIND_POD]) {
 		const struct ref api = { KIND_API, x->ref.ns, meta_label(x->json, LABEL_GATEWAY) };
 
-		if (api.name && !str_eq(json_get_str(pod_report(x->json), "revision"),
-					api_revision(store_get(&s->store, api))))
+		if (api.name && !pod_packs(x->json) &&
+			!str_eq(json_get_str(pod_report(x->json), "revision"),
+				api_revision(store_get(&s->store, api))))
 			sim_violated(s, "%s does not serve the revision of its API",
 				ref_text(s->arena, x->ref));
 	}

@@ -3,6 +3,7 @@
  *
  *   sim --seeds N [--from N] [--workers N] [--apis N] [--edits N] [--pace-ms N]
  *   sim --seed N --trace                   one, told line by line
+ *   sim --seed N --trace --calm            the same for its run without faults
  *   sim --named FILE                       those that once failed: lines of
  *                                          "seed apis edits pace-ms sentence"
  */
@@ -34,6 +35,7 @@ struct options {
 	uint64_t seeds;
 	long workers;
 	bool trace;
+	bool traces_calm; /* the run without faults instead */
 	const char *named;
 	struct script_size size;
 };
@@ -118,7 +120,7 @@ static void run(
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct trouble t = faults ? trouble_of(seed) : calm();
-	struct sim *s = sim_new(script, seed, &t, o->trace && faults);
+	struct sim *s = sim_new(script, seed, &t, o->trace && faults != o->traces_calm);
 
 	*ret = (struct result){ .ok = run_phases(s, o), .steps = s->steps };
 	(void)snprintf(ret->why, sizeof(ret->why), "%s", s->violation);
@@ -289,7 +291,7 @@ int main(int argc, char **argv)
 	static const struct option known[] = { { "seeds", 1, NULL, 'n' }, { "from", 1, NULL, 'f' },
 		{ "seed", 1, NULL, 's' }, { "workers", 1, NULL, 'w' }, { "trace", 0, NULL, 't' },
 		{ "named", 1, NULL, 'l' }, { "apis", 1, NULL, 'a' }, { "edits", 1, NULL, 'e' },
-		{ "pace-ms", 1, NULL, 'p' }, { NULL, 0, NULL, 0 } };
+		{ "pace-ms", 1, NULL, 'p' }, { "calm", 0, NULL, 'c' }, { NULL, 0, NULL, 0 } };
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct options o = { .from = 1, .workers = sysconf(_SC_NPROCESSORS_ONLN) };
 	int c;
@@ -311,6 +313,9 @@ int main(int argc, char **argv)
 			break;
 		case 't':
 			o.trace = true;
+			break;
+		case 'c':
+			o.traces_calm = true;
 			break;
 		case 'l':
 			o.named = optarg;

@@ -1,5 +1,6 @@
 #include "tests/sim/script.h"
 
+#include "api-svc/shared/packs.h"
 #include "lib/api/portal.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -15,6 +16,8 @@ enum {
 	ENDPOINTS = 2,
 	DOCUMENTS = 3, /* contents of a document */
 	SETTING_EDITS = 8,
+	GATEWAYS = 2, /* SharedGateways, in the namespace shop */
+	GATEWAY_EDITS = 8,
 	ROLLED_OUT_S = 90, /* after so long, most gateways run */
 };
 
@@ -26,8 +29,9 @@ struct entry {
 	const char *name;
 	bool exists;
 	int document;
-	int security; /* -1: the default one */
-	int endpoint; /* -1: a URL */
+	int security;	     /* -1: the default one */
+	int endpoint;	     /* -1: a URL */
+	const char *gateway; /* NULL: its own pods */
 	int replicas;
 	int timeout_s; /* a setting; 0: none */
 	bool image;    /* is given: nothing is built */
@@ -69,6 +73,7 @@ static void removal(struct sim *s, struct task *t)
 	if (!store_get(&s->store, t->ref))
 		return;
 	sim_trace(s, "user", "deletes %s", ref_text(s->arena, t->ref));
+	vec_add(s->arena, &s->deletions, t);
 	(void)!k.remove(k.self, s->arena, t->ref, NULL, &err);
 }
 
@@ -137,6 +142,23 @@ static const char *script_build_namespace(const struct user *u)
 	return u->sim->script % 8 == 0 || u->sim->script % 8 == 3 ? BUILD_NS : NULL;
 }
 
+static bool script_shares_gateways(const struct user *u)
+{
+	return u->sim->script % 8 == 3 || u->sim->script % 16 == 10 || u->sim->script % 16 == 12;
+}
+
+static void put_gateway(struct user *u, size_t i)
+{
+	const int replicas = 1 + (int)any(u, 2);
+	const int drain_s = 5 + (int)any(u, 2); /* a change replaces the pods */
+
+	plan_put(u,
+		json_format(u->arena,
+			"{'apiVersion':'wso2.com/v1alpha1','kind':'SharedGateway','metadata':{'name':%s,"
+			"'namespace':'shop'},'spec':{'replicas':%d,'drainSeconds':%d}}",
+			numbered(u, "shared", i), replicas, drain_s));
+}
+
 static void put_configuration(struct user *u, bool good)
 {
 	plan_put(u,
@@ -185,8 +207,10 @@ static void put_api(struct user *u, struct entry *e)
 	struct json *api = json_format(u->arena,
 		"{'apiVersion':'wso2.com/v1alpha1','kind':'API','metadata':{'name':%s,'namespace':%s},"
 		"'spec':{'definition':{'configmapName':%s,'type':'swagger'},'replicas':%d}}",
-		e->name, e->ns, arena_printf(u->arena, "%s-swagger", e->name), e->replicas);
+		e->name, e->ns, arena_printf(u->arena, "%s-swagger", e->name),
+		e->gateway ? 1 : e->replicas);
 
+	json_set_str(u->arena, json_sub(u->arena, api, "spec"), "sharedGateway", e->gateway);
 	if (e->image)
 		json_set_str(u->arena, json_sub(u->arena, api, "spec"), "image", "gateway:given");
 	else if (e->timeout_s > 0)
@@ -403,6 +427,50 @@ static void edit_settings(struct user *u)
 	}
 }
 
+/* Chooses a SharedGateway or the API's own pods. A member cannot have an unknown image. */
+static void gateway_choose(struct user *u, struct entry *e)
+{
+	const size_t i = any(u, GATEWAYS + 1);
+
+	e->gateway = i < GATEWAYS && !e->image && str_eq(e->ns, "shop") ? numbered(u, "shared", i)
+									: NULL;
+}
+
+static void edit_sharing(struct user *u)
+{
+	struct entry *e = any_api(u);
+	const size_t i = any(u, GATEWAYS);
+
+	switch (any(u, 10)) {
+	case 0:
+		plan_removal(u, KIND_SHARED_GATEWAY, "shop", numbered(u, "shared", i));
+		break;
+	case 1:
+	case 2:
+		put_gateway(u, i);
+		break;
+	case 3:
+		plan_removal(u, KIND_SECRET, "shop",
+			arena_printf(u->arena, "shared%zu.release-%zu", i, any(u, RELEASE_PACKS)));
+		break;
+	default:
+		gateway_choose(u, e);
+		if (e->exists)
+			put_api(u, e);
+	}
+}
+
+/* Moves running APIs. Some moves have time to end, and others are overtaken by the next edit. */
+static void edit_running_gateways(struct user *u)
+{
+	for (int i = 0; i < GATEWAY_EDITS; i++) {
+		const size_t longest_s = any(u, 2) == 0 ? 3 : 30;
+
+		edit_sharing(u);
+		u->now_us += (int64_t)any(u, longest_s * US_PER_S);
+	}
+}
+
 /* ---- the whole ---- */
 
 static void begin(struct user *u, const struct script_size *size)
@@ -417,6 +485,8 @@ static void begin(struct user *u, const struct script_size *size)
 			.endpoint = (int)any(u, ENDPOINTS + 1) - 1,
 			.replicas = 1,
 			.image = any(u, 8) == 0 };
+	for (size_t i = 0; script_shares_gateways(u) && i < u->n; i++)
+		gateway_choose(u, &u->apis[i]);
 }
 
 /* Everything that may be named is there. */
@@ -435,6 +505,8 @@ static void mend(struct user *u)
 		for (size_t i = 0; i < ENDPOINTS; i++)
 			put_endpoint(u, namespaces[n], i);
 	}
+	for (size_t i = 0; script_shares_gateways(u) && i < GATEWAYS; i++)
+		put_gateway(u, i);
 	for (size_t i = 0; i < u->n; i++)
 		if (u->apis[i].exists)
 			put_document(u, &u->apis[i], true);
@@ -463,6 +535,8 @@ int64_t script_plan(struct sim *s, const struct script_size *size)
 			plan_removal(&u, KIND_CONFIG_MAP, SYSTEM_NS, PORTAL_CONFIG_MAP);
 		u.now_us += (int64_t)any(&u, (size_t)size->pace_us);
 		edit(&u);
+		if (script_shares_gateways(&u) && i % 2 == 1)
+			edit_sharing(&u);
 		if (i % 4 == 3)
 			edit_service(&u, s->script + i);
 	}
@@ -470,6 +544,8 @@ int64_t script_plan(struct sim *s, const struct script_size *size)
 	mend(&u);
 	if (s->script % 4 >= 2) {
 		u.now_us += (int64_t)ROLLED_OUT_S * US_PER_S;
+		if (script_shares_gateways(&u))
+			edit_running_gateways(&u);
 		/* The edits that follow overlap with the adoption. */
 		if (s->script % 4 == 3)
 			plan(&u, restore, (struct ref){ .ns = "shop" }, NULL);
