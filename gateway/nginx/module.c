@@ -14,6 +14,7 @@
 #include "gateway/nginx/revision/follow.h"
 #include "gateway/nginx/revision/progress.h"
 #include "gateway/nginx/revision/revision.h"
+#include "gateway/nginx/telemetry/error_log.h"
 #include "gateway/nginx/telemetry/exposition.h"
 #include "gateway/nginx/variable.h"
 
@@ -239,7 +240,8 @@ static bool add_handler(ngx_conf_t *cf, ngx_http_phases phase, ngx_http_handler_
 
 static ngx_int_t postconfiguration(ngx_conf_t *cf)
 {
-	if (!add_handler(cf, NGX_HTTP_ACCESS_PHASE, request_access) ||
+	if (!add_handler(cf, NGX_HTTP_POST_READ_PHASE, error_log_on_request) ||
+		!add_handler(cf, NGX_HTTP_ACCESS_PHASE, request_access) ||
 		!add_handler(cf, NGX_HTTP_LOG_PHASE, log_request))
 		return NGX_ERROR;
 	mcp_init();

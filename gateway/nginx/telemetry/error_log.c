@@ -36,3 +36,9 @@ u_char *error_log_describe(ngx_log_t *log, u_char *buf, size_t n)
 					  context->current_request)
 				: at;
 }
+
+ngx_int_t error_log_on_request(ngx_http_request_t *r)
+{
+	r->connection->log->handler = error_log_describe;
+	return NGX_DECLINED;
+}

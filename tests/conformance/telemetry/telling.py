@@ -3,6 +3,8 @@ import http.client
 
 import pytest
 
+from support import edits
+from support.pod import Pod
 from support.world import PATIENCE, get, wait
 
 
@@ -40,3 +42,13 @@ def the_log_tells_what_happened(world, gateway):
     get(gateway, "/store/v1.0.0/products/expired-log", world.tokens.get("expired"))
     line = gateway.logged("/store/v1.0.0/products/expired-log")[0]
     assert line["fault"] == 900901 and line["reason"], line
+
+
+@pytest.mark.story
+def the_error_log_has_no_query_of_a_later_request_on_a_connection(world, _):
+    gateway = Pod(world, edits.document(world.refused)).gateway.start()
+    connection = http.client.HTTPConnection("127.0.0.1", gateway.http, timeout=PATIENCE)
+    assert [get(gateway, path, connection=connection)[0] for path in ("/health", "/shop/open?key=secret")] == [200, 500]
+    text = gateway.err_path.read_text()
+    assert 'request: "GET /shop/open' in text and "key=" not in text, text
+    return gateway
