@@ -329,7 +329,7 @@ static void oldest_carry_over(struct ledger *l, int64_t now_s)
 
 	for (const struct record *r = b->records; r < b->records + b->n; r++) {
 		/* Skip a record that has expired, or that a newer batch has replaced. */
-		if (record_find(l, &r->key, now_s) != r)
+		if (r->end_s <= now_s || *index_slot(l, &r->key) != r)
 			continue;
 		if (l->n_live > LEDGER_MAX_COUNTERS && window_key_is_address(&r->key)) {
 			l->n_live--;
