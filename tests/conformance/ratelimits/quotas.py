@@ -1,5 +1,4 @@
 """Counts outlive their pods: by the handover, and in the store on the bus."""
-import base64
 import contextlib
 import http.client
 import json
@@ -11,53 +10,12 @@ import subprocess
 import pytest
 
 from support import edits
-from support.bus import Bus, Client
+from support.bus import Client
 from support.limits import ask, contract, limit, passed
 from support.pod import Pod
-from support.replicas import PATH, Replicas, assert_limit, numbers, processes
+from support.replicas import PATH, Replicas, assert_limit, processes
+from support.store import Store
 from support.world import PATIENCE, free_port, proc_read, running, wait
-
-RECORD_BYTES = 34
-
-
-class Store(Bus):
-    """A plain stream, which takes the same requests as bus-access. test_quotas.sh tests that program."""
-
-    def __init__(self, world):
-        super().__init__(world.folder / f"store{next(numbers)}")
-        conf = self.folder / "nats.conf"
-        conf.write_text(conf.read_text().replace("accounts {", "accounts {\nshop {jetstream: enabled, users: [{user: shop, password: shop}]}"))
-        for name in ("username", "password"):
-            (self.folder / name).write_text("shop")
-        (self.folder / "key").write_bytes(os.urandom(32))
-        self.environment = {"GATEWAY_QUOTAS_URL": self.url, "GATEWAY_REPLICAS_KEY": str(self.folder / "key")}
-
-    def api(self, subject, question):
-        client = Client(self.port, "shop", "_INBOX.test")
-        with client.socket:
-            return client.ask(f"$JS.API.STREAM.{subject}.QUOTAS", question)
-
-    def start(self):
-        super().start()
-        self.api("CREATE", {"name": "QUOTAS", "subjects": ["quotas.>"], "allow_direct": True, "max_msgs_per_subject": 32, "max_msg_size": 16384})
-        return self
-
-    def gateways(self):
-        with contextlib.closing(http.client.HTTPConnection("127.0.0.1", self.monitoring_port, timeout=PATIENCE)) as connection:
-            connection.request("GET", "/connz")
-            return [c for c in json.load(connection.getresponse())["connections"] if c.get("name") == "gateway"]
-
-    def batches(self):
-        state = self.api("INFO", {})["state"]
-        found = []
-        for sequence in range(state["first_seq"], state["last_seq"] + 1):
-            with contextlib.suppress(AssertionError):  # dropped meanwhile
-                found.append(base64.b64decode(self.api("MSG.GET", {"seq": sequence})["message"]["data"]))
-        return found
-
-    def calls(self):
-        totals = {batch[i:i + 16]: int.from_bytes(batch[i + 22:i + 28], "big") for batch in self.batches() for i in range(4, len(batch), RECORD_BYTES)}
-        return sum(totals.values())
 
 
 def quota(world, count, version="v1.0.0"):

@@ -50,16 +50,20 @@ def short_of_memory(world, workers, mib=SMALL_MIB, conf=None, **environment):
             check_recovery(gateway, backend)
 
 
+def open_files_limit(gateway):
+    script = gateway.folder / "limited.sh"
+    script.write_text(f'#!/bin/sh\nulimit -n 512 && exec "{gateway.binary}"\n')
+    script.chmod(0o755)
+    gateway.binary = script
+
+
 @contextlib.contextmanager
 def short_of_connections(world, workers, conf=None):
     """Runs a gateway whose workers may open 512 files each. This works with sanitizers, too."""
     with running(crowd.Backend()) as backend:
         pod = pod_of(world, backend, workers, conf)
         gateway = pod.gateway
-        script = gateway.folder / "limited.sh"
-        script.write_text(f'#!/bin/sh\nulimit -n 512 && exec "{gateway.binary}"\n')
-        script.chmod(0o755)
-        gateway.binary = script
+        open_files_limit(gateway)
         with Crowd(gateway.start().address, gateway.https) as clients:
             yield pod, backend, clients
 

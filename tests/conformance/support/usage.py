@@ -6,8 +6,12 @@ from support.world import PATIENCE
 
 
 def publishing(world, bus, password="gateway", contract=None, **environment):
-    gateway = world.gateway(contract, GATEWAY_USAGE_URL=bus.url, GATEWAY_USAGE_API="shop/online.store", GATEWAY_USAGE_SECONDS="1",
-                            GATEWAY_USAGE_PROGRAM=str(world.build / "bin/gateway-usage"), **environment)
+    return usage_enable(world, world.gateway(contract, **environment), bus, password)
+
+
+def usage_enable(world, gateway, bus, password="gateway"):
+    gateway.environment.update(GATEWAY_USAGE_URL=bus.url, GATEWAY_USAGE_API="shop/online.store", GATEWAY_USAGE_SECONDS="1",
+                               GATEWAY_USAGE_PROGRAM=str(world.build / "bin/gateway-usage"))
     folder = gateway.folder / "usage"
     folder.mkdir()
     (folder / "username").write_text("gateway\n")
