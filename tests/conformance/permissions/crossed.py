@@ -11,6 +11,7 @@ from .table import GUARDS, MODES, table_check
 
 ROOT = Path(__file__).resolve().parents[3]
 SHARE_OF_PAIRS = 0.02
+SHARE_OF_MEMBER_CALLS = 0.15
 
 # The gateway's refusals for lack of permission that the table does not provoke, with the reason.
 NOT_PROVOKED = {
@@ -36,7 +37,7 @@ def a_sample_of_credentials_and_guards_agrees_with_the_model(world, _, protocol)
         is_new = protocol == "introspection" or "opaque" in operation.securities
         return (is_new and len(operation.securities) == 1) or draw.random() < SHARE_OF_PAIRS
 
-    gateway = table_check(world, protocol, select)
+    gateway = table_check(world, protocol, select, lambda: draw.random() < SHARE_OF_MEMBER_CALLS)
     gateway.stop()
     missing = guard_reasons() - {line.get("reason") for line in gateway.log()}
     assert not missing, f"no call was refused for {missing}: add that guard to permissions/table.py"

@@ -25,13 +25,13 @@ def role_of(person):
     return "guest" if person == "no-role" else "boss"
 
 
-def claims_of(person, issuer, versions):
+def claims_of(person, issuer, versions, own_gateway=GATEWAY):
     claims = {"sub": person, "client_id": person, "exp": CLAIMS["exp"], "scope": scope_of(person), "role": role_of(person),
               "keytype": "SANDBOX" if person == "sandbox" else "PRODUCTION",
               "jti": f"P_{JOINED_KEY.decode()}.1" if person == "joined" else f"{person}.1"}
     if not issuer:
         return claims
-    gateway = {"unbound": {}, "joined": {}, "elsewhere": {"gateway": "staging/store"}}.get(person, {"gateway": GATEWAY})
+    gateway = {"unbound": {}, "joined": {}, "elsewhere": {"gateway": "staging/store"}}.get(person, {"gateway": own_gateway})
     name = "Canteen" if person == "unsubscribed" else TITLE
     apis = [{"name": name, "version": version, "subscriptionTier": "Unlimited"} | gateway for version in versions]
     return claims | {"iss": issuer, "subscribedAPIs": apis}
@@ -57,6 +57,13 @@ def security_files():
     deny["opaque"].append({"claim": "client_id", "values": ["bad-client"]})
     deny["staff"].append({"claim": "role", "values": ["intern"]})
     return {name: json.dumps(json.loads(text) | {"deny": deny[name]}) for name, text in files.items()}
+
+
+def twin_security_files():
+    """Returns the files of a twin, which knows only the person "forged", and whose deny lists name "ann"."""
+    files = {"staff": '{"type": "jwt"}', "portal": '{"type": "jwt"}', "opaque": key_manager(), "keys": api_keys(False, "00" * 32),
+             "users": users(("forged", "word", "admin")), "jobs": consumers(consumer("forged", "key-forged", scopes=["admin"]))}
+    return {name: json.dumps(json.loads(text) | {"deny": [{"claim": "sub", "values": ["ann"]}]}) for name, text in files.items()}
 
 
 def credential_headers(tokens, credential, versions):
@@ -85,9 +92,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
     def introspect(self, token):
         person, separator, issuer = token.partition("~")
-        if not separator or person == "forged":
+        if not separator or (person == "forged") != self.server.is_twin:
             return {"active": False}
-        return claims_of(person, issuer, self.server.versions) | {"active": True}
+        return claims_of(person, issuer, self.server.versions, "online/twin" if self.server.is_twin else GATEWAY) | {"active": True}
 
     def validate(self, request):
         token = self.introspect(request["accessToken"])
@@ -120,12 +127,12 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
 
 class KeyManager(http.server.ThreadingHTTPServer):
-    """An opaque token is "<person>~<issuer>", and is subscribed to these versions of the API."""
+    """An opaque token is "<person>~<issuer>", and is subscribed to these versions of the API. The twin's server knows only "forged"."""
     daemon_threads = True
 
-    def __init__(self, versions):
+    def __init__(self, versions, is_twin=False):
         super().__init__(("127.0.0.1", 0), Handler)
-        self.versions = versions
+        self.versions, self.is_twin = versions, is_twin
         threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()
 
     def url(self, protocol):

@@ -9,6 +9,8 @@ import ssl
 from support.authorization import Service
 from support.compiled import compile_documents
 from support.portal import API, Portal
+from support.shared import SharedPod
+from support.twins import other_pem
 from support.world import PATIENCE, free_port, running, wait
 
 from . import issuers
@@ -66,40 +68,64 @@ def credential_sets(operation, kinds):
                 yield Credential(kind, person), Credential(other, "ann")
 
 
-def document_text(mode, operations):
+def document_text(mode, operations, prefix):
     paths = {}
     for operation in operations:
         scopes = ["admin"] if operation.guard == "document-scope" else []
         security = [dict.fromkeys(alternative, scopes) for alternative in operation.alternatives]
         guests = {"x-apim-identify-callers": True} if mode == "guests" else {}
         paths[operation.path] = {"get": {"security": security} | GUARDS[operation.guard] | guests}
-    return json.dumps({"openapi": "3.0.0", "info": {"title": issuers.TITLE, "version": mode}, "x-wso2-basePath": f"/{mode}",
-                       "x-wso2-production-endpoints": {"urls": ["http://127.0.0.1:@BACKEND@"]}, "x-apim-rate-limits": [],
+    return json.dumps({"openapi": "3.0.0", "info": {"title": issuers.TITLE, "version": mode}, "x-wso2-basePath": f"{prefix}/{mode}",
+                       "x-wso2-production-endpoints": {"urls": [f"http://127.0.0.1:@BACKEND@{prefix}"]}, "x-apim-rate-limits": [],
                        "components": {"securitySchemes": SCHEMES}, "paths": paths} | MODES[mode])
 
 
-def gateway_start(world, operations, key_manager_url, portal, service):
-    keys = [{"pem": world.tokens.pem}]
-    securities = [{"name": "staff", "type": "JWT", "issuers": [{"issuer": "staff", "keys": keys, "validateSubscription": True}]},
-                  {"name": "portal", "type": "JWT", "issuers": [{"issuer": "portal", "keys": keys}]},
-                  {"name": "opaque", "type": "oauth", "endpoint": key_manager_url}, {"name": "users", "type": "basic"},
-                  {"name": "jobs", "type": "apikey", "consumers": True}, {"name": "keys", "type": "apikey"}]
+def securities_of(pem, key_manager_url, needs_subscription=True):
+    keys = [{"pem": pem}]
+    return [{"name": "staff", "type": "JWT", "issuers": [{"issuer": "staff", "keys": keys, "validateSubscription": needs_subscription}]},
+            {"name": "portal", "type": "JWT", "issuers": [{"issuer": "portal", "keys": keys}]},
+            {"name": "opaque", "type": "oauth", "endpoint": key_manager_url}, {"name": "users", "type": "basic"},
+            {"name": "jobs", "type": "apikey", "consumers": True}, {"name": "keys", "type": "apikey"}]
+
+
+def documents_of(operations, service, prefix=""):
     service_url = f"http://127.0.0.1:{service.server_address[1]}/"
-    documents = {f"{mode}.json": document_text(mode, group).replace("@SERVICE@", service_url)
-                 for mode, group in itertools.groupby(operations, lambda operation: operation.mode)}
-    gateway = world.gateway(compile_documents(world, documents, securities), GATEWAY_WORKERS="1", GATEWAY_CLIENT_BUDGET="0",
-                            GATEWAY_CLIENT_TRUST_DIR=str(world.folder / "trust"), PORTAL_ISSUER="portal",
-                            PORTAL_KEYS=issuers.portal_keys(world.tokens),
-                            PORTAL_LIVE_URL=f"http://127.0.0.1:{portal.server_address[1]}/gateway/live", **API)
+    return {f"{mode}.json": document_text(mode, group, prefix).replace("@SERVICE@", service_url)
+            for mode, group in itertools.groupby(operations, lambda operation: operation.mode)}
+
+
+def environment_of(world, portal):
+    return API | {"GATEWAY_WORKERS": "1", "GATEWAY_CLIENT_BUDGET": "0", "PORTAL_ISSUER": "portal", "PORTAL_KEYS": issuers.portal_keys(world.tokens),
+                  "PORTAL_LIVE_URL": f"http://127.0.0.1:{portal.server_address[1]}/gateway/live"}
+
+
+def suits_member(operation):
+    """A member cannot ask for client certificates."""
+    return not operation.mode.startswith("certificate")
+
+
+def shared_gateway_start(world, operations, key_manager_url, twin_key_manager_url, portal, service):
+    """Runs the API beside a twin with the same documents, at which only the forged credentials are valid."""
+    operations = list(filter(suits_member, operations))
+    pod = SharedPod(world, **environment_of(world, portal))
+    pod.add(API["API_NAME"], documents_of(operations, service), {"securities": securities_of(world.tokens.pem, key_manager_url)},
+            issuers.security_files())
+    pod.add("twin", documents_of(operations, service, "/twin"),
+            {"securities": securities_of(other_pem(world), twin_key_manager_url, needs_subscription=False)}, issuers.twin_security_files())
+    return pod.gateway.start()
+
+
+def gateway_start(world, operations, key_manager_url, portal, service):
+    contract = compile_documents(world, documents_of(operations, service), securities_of(world.tokens.pem, key_manager_url))
+    gateway = world.gateway(contract, GATEWAY_CLIENT_TRUST_DIR=str(world.folder / "trust"), **environment_of(world, portal))
     for name, text in issuers.security_files().items():
         gateway.write_credentials(name, text)
     return gateway.start()
 
 
 class Client:
-    def __init__(self, world, gateway):
-        self.headers_of = functools.cache(lambda credential: issuers.credential_headers(world.tokens, credential, MODES))
-        self.connections = {}
+    def __init__(self, world, gateway, headers_of):
+        self.headers_of, self.connections = headers_of, {}
         for has_certificate in (False, True):
             context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
             context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
@@ -107,22 +133,51 @@ class Client:
                 context.load_cert_chain(world.folder / "server.crt", world.folder / "server.key")
             self.connections[has_certificate] = http.client.HTTPSConnection("127.0.0.1", gateway.https, timeout=PATIENCE, context=context)
 
-    def status(self, operation, credentials, has_certificate=False):
+    def result(self, operation, credentials, has_certificate=False, prefix=""):
+        """Returns the status, and the body of a refusal or the path at the backend."""
         headers = collections.ChainMap(*map(self.headers_of, credentials))
         connection = self.connections[has_certificate]
-        connection.request("GET", f"/{operation.mode}{operation.path}", headers=headers)
+        connection.request("GET", f"{prefix}/{operation.mode}{operation.path}", headers=headers)
         response = connection.getresponse()
-        response.read()
-        return response.status
+        body = response.read()
+        return response.status, json.loads(body)["target"] if response.status == 200 else body
 
-    def disagreements(self, calls, is_blocked):
-        for operation, credentials, has_certificate in calls:
-            status = self.status(operation, credentials, has_certificate)
-            refusals = (404,) if operation.guard == "hidden" else (401, 403)
-            if status not in ((200,) if admits(operation, credentials, has_certificate, is_blocked) else refusals):
-                yield f"{status} at /{operation.mode}{operation.path} for {credentials}, {has_certificate=}, {is_blocked=}"
+    def close(self):
         for connection in self.connections.values():
             connection.close()
+
+
+def twin_statuses(operation, credentials):
+    """Returns the statuses that the twin may respond with, or None if the test does not predict them."""
+    if (operation.mode, operation.guard, len(operation.securities), len(credentials)) != ("plain", "none", 1, 1):
+        return None
+    if credentials[0].kind.issuer == "portal":  # the namespace has one portal, and nobody has subscribed to the twin
+        return None if credentials[0].person == "forged" else (401, 403)
+    return (200,) if credentials[0].person == "forged" else (401, 403)
+
+
+def disagreements(dedicated, shared, calls, is_blocked, select_shared):
+    """Compares the dedicated gateway with the model, and the member with that gateway. The twin gets each call first, to fill its caches."""
+    for call in calls:
+        operation, credentials, has_certificate = call
+        where = f"at /{operation.mode}{operation.path} for {credentials}, {has_certificate=}, {is_blocked=}"
+        result = dedicated.result(*call)
+        refusals = (404,) if operation.guard == "hidden" else (401, 403)
+        if result[0] not in ((200,) if admits(*call, is_blocked) else refusals):
+            yield f"{result[0]} {where}"
+        expected = twin_statuses(operation, credentials)
+        if not suits_member(operation):
+            shared.close()  # it would time out during these modes
+            continue
+        if has_certificate or not (expected or select_shared()):
+            continue
+        status, _ = shared.result(*call, prefix="/twin")
+        if expected and status not in expected:
+            yield f"{status} from the twin {where}"
+        if (of_member := shared.result(*call)) != result:
+            yield f"{of_member} from the member, instead of {result}, {where}"
+    dedicated.close()
+    shared.close()
 
 
 def is_faultless(credentials):
@@ -138,24 +193,32 @@ def calls_list(operations, kinds):
                 yield operation, credentials, not needs_certificate
 
 
-def table_check(world, protocol, select):
-    """Makes the calls for which select(operation, credentials) is true, and returns the gateway."""
+def table_check(world, protocol, select, select_shared):
+    """Makes the calls for which select(operation, credentials) is true, and returns the dedicated gateway.
+
+    A call is repeated at a member of a shared gateway if select_shared() is true."""
     operations = operations_list()
     calls = [call for call in calls_list(operations, COMMON_KINDS + OPAQUE_KINDS[protocol]) if select(*call[:2])]
     blocked_calls = [call for call in calls if call[0].guard == "none" and is_faultless(call[1])]
+    twin_calls = [call for call in calls if twin_statuses(*call[:2]) == (200,)]  # the block must not affect the twin
     probe = Operation("plain", "none", (("portal",),)), [Credential(COMMON_KINDS[1], "ann")]
     live = [*issuers.LIVE_REVOCATIONS, *map(issuers.joined_line, MODES)]
-    with running(issuers.KeyManager(MODES), Portal(free_port(), *live), Service()) as (key_manager, portal, service):
+    headers_of = functools.cache(lambda credential: issuers.credential_headers(world.tokens, credential, MODES))
+    servers = issuers.KeyManager(MODES), issuers.KeyManager(MODES, is_twin=True), Portal(free_port(), *live), Service()
+    with running(*servers) as (key_manager, twin_key_manager, portal, service):
         service.body = {"result": False}
         gateway = gateway_start(world, operations, key_manager.url(protocol), portal, service)
-        client = Client(world, gateway)
-        wait("the live list", lambda: client.status(*probe) == 200)
-        wrong = list(client.disagreements(calls, False))
+        shared = shared_gateway_start(world, operations, key_manager.url(protocol), twin_key_manager.url(protocol), portal, service)
+        clients = Client(world, gateway, headers_of), Client(world, shared, headers_of)
+        wait("the live list", lambda: all(client.result(*probe)[0] == 200 for client in clients))
+        wrong = list(disagreements(*clients, calls, False, select_shared))
         portal.lines = [*live, f"api:{issuers.GATEWAY} blocked"]
-        wait("the block", lambda: client.status(*probe) == 401)
-        wrong += client.disagreements(blocked_calls, True)
+        wait("the block", lambda: all(client.result(*probe)[0] == 401 for client in clients))
+        wrong += disagreements(*clients, blocked_calls + twin_calls, True, select_shared)
+    shared.stop()
+    wrong += shared.findings()
     report = world.folder / f"wrong-{protocol}.txt"
     report.write_text("\n".join(wrong))
-    print(f"# {len(calls) + len(blocked_calls)} calls")
+    print(f"# {len(calls) + len(blocked_calls)} calls, and {len(shared.log())} to a member and its twin")
     assert len(wrong) == 0, "\n".join([f"{len(wrong)} calls disagree with the model; see {report}", *wrong[:20]])
     return gateway

@@ -25,6 +25,11 @@ def a_sample_of_calls_keeps_transparency(world, _):
     plan_check(world, plan)
 
 
+@pytest.mark.story
+def a_sample_of_calls_keeps_transparency_in_a_shared_gateway(world, _):
+    plan_check(world, {features: cases_draw(features, 0, 12) for features in SINGLES}, as_members=True)
+
+
 def member_paths(value, path):
     """Yields the path of a value and those of all its members, such as backends[].when.header."""
     yield path

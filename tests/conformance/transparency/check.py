@@ -38,6 +38,15 @@ class Call:
     is_compressed: bool = False  # by the gateway
 
 
+def securities_of(pem):
+    issuer = {"issuer": CLAIMS["iss"], "keys": [{"pem": pem}]}
+    return [*({"name": name, "type": "JWT", "issuers": [issuer]} for name in ("default-security-jwt", "staff")), {"name": "users", "type": "basic"}]
+
+
+def users_with(password):
+    return users(*((user, password) for user in USERS))
+
+
 def messages_compare(what, actual, expected):
     for part in ("method", "target", "status"):
         assert getattr(actual, part) == getattr(expected, part), f"{what} has another {part}: {getattr(actual, part)}, {actual.body[:200]}"
@@ -95,15 +104,17 @@ class Run:
         self.failures += [(f"a valid call is reported: {line}", gateway.folder)
                           for line in gateway.log_path.read_text().splitlines() if "violation" in line]
 
+    def encode(self, value):
+        return json.dumps(value).replace("@STRICT@", self.backend.address)
+
+    def environment(self, api):
+        return {"GATEWAY_CLIENT_BUDGET": "0"} | json.loads(self.encode(api.settings["environment"]))
+
     def start_gateway(self, apis):
-        def encode(value):
-            return json.dumps(value).replace("@STRICT@", self.backend.address)
-        issuer = {"issuer": CLAIMS["iss"], "keys": [{"pem": self.world.tokens.pem}]}
-        securities = [{"name": name, "type": "JWT", "issuers": [issuer]} for name in ("default-security-jwt", "staff")]
-        securities.append({"name": "users", "type": "basic"})
-        contract = compile_documents(self.world, {f"{i}.json": encode(api.document()) for i, api in enumerate(apis)}, securities, CONF)
-        gateway = self.world.gateway(contract, GATEWAY_CLIENT_BUDGET="0", **json.loads(encode(apis[0].settings["environment"])))
-        gateway.write_credentials("users", users(*((user, "secret") for user in USERS)))
+        documents = {f"{i}.json": self.encode(api.document()) for i, api in enumerate(apis)}
+        contract = compile_documents(self.world, documents, securities_of(self.world.tokens.pem), CONF)
+        gateway = self.world.gateway(contract, **self.environment(apis[0]))
+        gateway.write_credentials("users", users_with("secret"))
         return gateway.start()
 
     async def check_api(self, gateway, api, cases):
