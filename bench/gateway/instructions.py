@@ -9,14 +9,19 @@ A candidate is a build folder, such as build/release, optionally followed by a c
 Its operation is GET /r0/items/{id}. The other members change the request; with a body, it is a POST.
 "@ISSUER@" and "@KEYS@" stand for the issuer of the tokens and its list of keys.
 "credentials" has the files of Securities by their names, such as {"default-security-jwt": {"type": "jwt", "deny": [...]}}.
+With --members N, each candidate is also measured as one of N equal members of a shared gateway.
 """
 import argparse
 import contextlib
+import gzip
+import hashlib
 import http.client
 import importlib
 import json
 import pathlib
 import re
+import shlex
+import shutil
 import socket
 import subprocess
 import tempfile
@@ -55,13 +60,37 @@ def compile_job(work: pathlib.Path, name: str, programs: pathlib.Path, backend: 
     return contract
 
 
-def start_counted(work: pathlib.Path, name: str, programs: pathlib.Path, contract: pathlib.Path) -> Any:
+def members_write(folder: pathlib.Path, programs: pathlib.Path, n: int) -> dict[str, str]:
+    """Writes n members with the job in this folder, the first with the job's base path. Returns the shared gateway's variables."""
+    members, source = folder / "members", folder / "swagger/bench.json"
+    members.mkdir()
+    document, conf = json.loads(source.read_text()), (folder / "conf.json").read_text()
+    for name in ["bench", *(f"api-{i}" for i in range(1, n))]:
+        source.write_text(json.dumps(document | {"x-wso2-basePath": f"/{name}/v1"}))
+        subprocess.run([programs / "bin/toolkit", "bundle", "--swagger", source.parent, "--out", folder], check=True, stdout=subprocess.DEVNULL)
+        bundle = (folder / "documents.jsonl").read_bytes()
+        digest = hashlib.sha256(bundle).hexdigest()
+        (members / f"{name}_bundle.{digest}").write_bytes(gzip.compress(bundle))
+        for file, text in (("conf", conf), ("revision", "first"), ("documents.sha256", digest)):
+            (members / f"{name}_{file}").write_text(text)
+        for security in json.loads(conf)["securities"]:
+            given = folder / f"{security['name']}.json"
+            (folder / f"{name}_{given.name}").write_text(given.read_text() if given.exists() else '{"type": "jwt"}')
+    return {"GATEWAY_MEMBERS_DIR": str(members), "GATEWAY_STAGE_DIR": str(folder / "stage"), "API_NAMESPACE": "bench"}
+
+
+def start_counted(work: pathlib.Path, name: str, programs: pathlib.Path, contract: pathlib.Path, members: int) -> Any:
     settings = bench.settings_of(work, programs, name, contract) | {"GATEWAY_CREDENTIALS_DIR": str(contract.parent)}
     settings["GATEWAY_MEMORY_MIB"] = "1024"  # as in a pod, the gateway watches a limit; valgrind needs much of it
-    conf = subprocess.run([programs / "bin/gateway", "--prepare"], env=settings, check=True, stdout=subprocess.PIPE, text=True).stdout.strip()
-    server = bench.Server(["valgrind", "--tool=callgrind", f"--callgrind-out-file={work / name}.callgrind", "--instr-atstart=no",
-                           bench.NGINX, "-e", "stderr", "-c", conf, "-g", "master_process off;"],
-                          int(settings["GATEWAY_HTTP_PORT"]), work / f"{name}.log", settings)
+    if members:
+        settings |= members_write(contract.parent, programs, members)
+    # The launcher compiles the members, so it has to run. It starts this script in place of nginx.
+    script = work / f"{name}.sh"
+    command = [shutil.which("valgrind") or "valgrind", "--tool=callgrind", f"--callgrind-out-file={work / name}.callgrind", "--instr-atstart=no",
+               bench.NGINX, "-g", "master_process off;"]
+    script.write_text(f'#!/bin/sh\ncase "$*" in *nginx.conf) exec {shlex.join(command)} "$@";; esac\nexec {shlex.quote(bench.NGINX)} "$@"\n')
+    script.chmod(0o755)
+    server = bench.Server([programs / "bin/gateway"], int(settings["GATEWAY_HTTP_PORT"]), work / f"{name}.log", settings | {"GATEWAY_NGINX": str(script)})
     while not bench.answers(server.port, "/health"):
         if server.process.poll() is not None or time.monotonic() - server.started > START_SECONDS:
             server.stop()
@@ -83,14 +112,15 @@ def send(client: http.client.HTTPConnection, job: dict[str, Any], tokens: list[s
             raise SystemExit(f"the gateway answered {response.status}, expected 200: {body!r}")
 
 
-def count_instructions(work: pathlib.Path, name: str, candidate: str, backend: int, tokens: list[str], requests: int) -> float:
+def count_instructions(work: pathlib.Path, name: str, candidate: str, backend: int, tokens: list[str], requests: int, members: int = 0) -> float:
     folder, _, patch = candidate.partition(",")
     programs = pathlib.Path(folder).resolve()
     job = json.loads(pathlib.Path(patch).read_text()) if patch else {}
-    server = start_counted(work, name, programs, compile_job(work, name, programs, backend, job))
+    server = start_counted(work, name, programs, compile_job(work, name, programs, backend, job), members)
+    pid = (work / f"run-{name}/nginx.pid").read_text().strip()
 
     def control(option: str) -> None:
-        subprocess.run(["callgrind_control", option, str(server.process.pid)], check=True, capture_output=True)
+        subprocess.run(["callgrind_control", option, pid], check=True, capture_output=True)
     try:
         client = http.client.HTTPConnection("127.0.0.1", server.port, timeout=START_SECONDS)
         client.connect()
@@ -108,8 +138,10 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("candidates", nargs="+", metavar="BUILD[,JOB.json]", help="the first is the baseline; @BACKEND@ in a job is the backend's port")
     parser.add_argument("--requests", type=int, default=1000)
+    parser.add_argument("--members", type=int, default=0, metavar="N", help="also measure each candidate in a shared gateway with N members")
     parser.add_argument("--keep", type=pathlib.Path, help="a new folder in which the profiles stay, for callgrind_annotate")
     options = parser.parse_args()
+    runs = [(candidate, members) for candidate in options.candidates for members in sorted({0, options.members})]
     with contextlib.ExitStack() as stack:
         work = (options.keep or pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory()))).resolve()
         work.mkdir(exist_ok=True)
@@ -118,10 +150,11 @@ def main() -> None:
         backend = bench.nginx(work, "backend", "default_type application/json;", f"location / {{ return 200 '{bench.BODY}'; }}")
         stack.callback(backend.stop)
         backend.wait_ready()
-        counts = [count_instructions(work, f"candidate{i}", c, backend.port, tokens, options.requests) for i, c in enumerate(options.candidates)]
+        counts = [count_instructions(work, f"candidate{i}", c, backend.port, tokens, options.requests, n) for i, (c, n) in enumerate(runs)]
     print("| candidate | instructions for a request | against the first |\n|---|---|---|")
-    for candidate, count in zip(options.candidates, counts, strict=True):
-        print(f"| {candidate} | {count:,.0f} | {count / counts[0] - 1:+.1%} |")
+    for (candidate, members), count in zip(runs, counts, strict=True):
+        title = f"{candidate}, one of {members} members" if members else candidate
+        print(f"| {title} | {count:,.0f} | {count / counts[0] - 1:+.1%} |")
 
 
 if __name__ == "__main__":
