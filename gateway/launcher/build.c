@@ -2,7 +2,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <ftw.h>
 #include <netinet/in.h>
 #include <signal.h>
 #include <stdio.h>
@@ -12,6 +11,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "gateway/launcher/folder.h"
 #include "gateway/launcher/prepare.h"
 #include "gateway/launcher/settings.h"
 #include "gateway/launcher/supervise.h"
@@ -126,19 +126,6 @@ static bool make_run_dir(struct arena *a, struct settings *s)
 	return s->run_dir != NULL;
 }
 
-static int remove_entry(const char *path, const struct stat *st, int type, struct FTW *at)
-{
-	(void)st;
-	(void)type;
-	(void)at;
-	return remove(path);
-}
-
-void build_folder_remove(const char *path)
-{
-	(void)nftw(path, remove_entry, 8, FTW_DEPTH | FTW_PHYS);
-}
-
 int build_check(struct settings *s)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -155,7 +142,7 @@ int build_check(struct settings *s)
 	add_option(a, &argv, "-c", arena_printf(a, "%s/nginx.conf", s->run_dir));
 	if (prepare(s))
 		status = wait_for(start(a, &argv));
-	build_folder_remove(s->run_dir);
+	folder_remove(s->run_dir);
 	return status;
 }
 
@@ -181,7 +168,7 @@ int build_prove(struct settings *s)
 		(void)kill(nginx, SIGTERM);
 		(void)wait_for(nginx);
 	}
-	build_folder_remove(s->run_dir);
+	folder_remove(s->run_dir);
 	return status;
 }
 

@@ -18,8 +18,6 @@ struct settings;
 /* Exit status. */
 int build(struct settings *s, const char *in, const char *out);
 
-void build_folder_remove(const char *path);
-
 /* Loads the contract of the settings and checks the configuration, without starting anything. */
 int build_check(struct settings *s);
 

@@ -7,9 +7,9 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "gateway/launcher/build.h"
 #include "gateway/launcher/cgroup.h"
 #include "gateway/launcher/compiler.h"
+#include "gateway/launcher/folder.h"
 #include "gateway/launcher/settings.h"
 #include "gateway/launcher/snapshot.h"
 #include "lib/base/arena.h"
@@ -222,7 +222,7 @@ void compilation_release(struct compilation *c)
 		link = &(*link)->next;
 	*link = c->next;
 	if (!c->is_root)
-		build_folder_remove(c->job.dir);
+		folder_remove(c->job.dir);
 	arena_free(c->arena);
 }
 
@@ -248,7 +248,7 @@ void compilations_clean(const struct settings *s)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 
-	build_folder_remove(revisions_dir(a, s));
+	folder_remove(revisions_dir(a, s));
 }
 
 /* ---- lanes ---- */
