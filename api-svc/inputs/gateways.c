@@ -35,6 +35,16 @@ static void wanted_check(struct inputs *in, const char *gateway)
 			gateway, in->ns);
 }
 
+static const struct json *annotated_gateways(const struct inputs *in)
+{
+	const char *text = meta_annotation(
+		world_get(in->world, KIND_SECRET, in->ns, names_deny_lists(in->arena, in->name)),
+		ANNOTATION_GATEWAYS);
+	struct err ignored;
+
+	return text ? json_parse(in->arena, text, strlen(text), &ignored) : NULL;
+}
+
 void gateways_read(struct inputs *in)
 {
 	const struct json *status = json_get(in->world->root, "status");
@@ -50,6 +60,8 @@ void gateways_read(struct inputs *in)
 	shared_add(in, wanted);
 	shared_add(in, in->gateways.routed);
 	json_foreach (name, json_get(status, STATUS_SHARED_GATEWAYS))
+		shared_add(in, json_str(name));
+	json_foreach (name, annotated_gateways(in))
 		shared_add(in, json_str(name));
 	if (wanted)
 		wanted_check(in, wanted);
@@ -150,4 +162,14 @@ bool gateways_are_available(const struct inputs *in)
 	if (in->gateways.routed)
 		return gateways_state(in, in->gateways.routed).is_available;
 	return json_get_int(json_get(deployment, "status"), "availableReplicas", 0) > 0;
+}
+
+struct json *gateways_joined(const struct inputs *in)
+{
+	struct json *names = json_array(in->arena);
+
+	vec_foreach (const char *, gateway, &in->gateways.shared)
+		if (str_eq(gateway, in->api.shared_gateway) || gateways_secret(in, gateway))
+			json_add_str(in->arena, names, gateway);
+	return json_first(names) ? names : NULL;
 }

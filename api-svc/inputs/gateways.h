@@ -15,6 +15,10 @@ struct needs;
 #define STATUS_SHARED_GATEWAY "sharedGateway"
 #define STATUS_SHARED_GATEWAYS "sharedGateways"
 
+/* A copy of status.sharedGateways on the Secret with the API's deny lists. It survives a restore,
+ * and a crash before the status is written. */
+#define ANNOTATION_GATEWAYS "apim.wso2.com/shared-gateways"
+
 #define GATEWAY_STATE_KEY "state.json"
 
 /* A SharedGateway's state. All members are zero if it has not written one. */
@@ -50,5 +54,9 @@ bool gateways_have_started(const struct inputs *in);
 
 /* Returns whether the gateway that the API's Service selects has a ready pod. */
 bool gateways_are_available(const struct inputs *in);
+
+/* Returns the names of the SharedGateways that the API wants or has a Secret for, or NULL if there
+ * are none. */
+struct json *gateways_joined(const struct inputs *in);
 
 #endif

@@ -64,21 +64,22 @@ struct vec deny_lists_credentials(struct arena *a, const struct json *secret)
 	return names;
 }
 
-/* Returns the annotations that list a member's copies of credentials, or NULL if it has none. They
- * follow credentials_apply, which deletes unused copies at the end of a rollout. */
-static struct json *credentials_annotations(const struct inputs *in, bool keeps_unused)
+/* Returns the annotations that list a member's gateways and its copies of credentials, or NULL for
+ * another API. As in credentials_apply, unused copies are kept until the end of a rollout. */
+static struct json *member_annotations(const struct inputs *in, bool keeps_unused)
 {
 	struct arena *a = in->arena;
+	const struct json *gateways = gateways_joined(in);
 	struct vec names = deny_lists_credentials(a, keeps_unused ? live_secret(in) : NULL);
 
 	for (const struct toolkit_security *s = in->securities;
 		s < in->securities + in->n_securities; s++)
 		if (security_has_secrets(s) && !vec_has_str(&names, s->name))
 			vec_add(a, &names, arena_dup(a, s->name));
-	if (names.n == 0 || in->gateways.shared.n == 0)
+	if (!gateways)
 		return NULL;
-	return json_format(
-		a, "{%s:%s}", ANNOTATION_CREDENTIALS, json_text(a, json_of_texts(a, &names)));
+	return json_format(a, "{%s:%s,%s:%s}", ANNOTATION_GATEWAYS, json_text(a, gateways),
+		ANNOTATION_CREDENTIALS, json_text(a, json_of_texts(a, &names)));
 }
 
 void deny_lists_need(const struct inputs *in, struct needs *n)
@@ -156,14 +157,14 @@ static void secret_apply(struct plan *p, const struct inputs *in, bool keeps_unu
 	plan_apply(p,
 		json_format(p->arena,
 			"{'apiVersion':'v1','kind':'Secret','metadata':{'name':%s,'annotations':%j},'type':'Opaque','data':%j}",
-			secret_name(in), credentials_annotations(in, keeps_unused), data),
+			secret_name(in), member_annotations(in, keeps_unused), data),
 		PLAN_URGENT);
 }
 
 void deny_lists_apply(struct plan *p, const struct inputs *in, bool rolled_out)
 {
 	if ((in->conf.deploy && inputs_are_valid(in)) || inputs_have_child(in, KIND_DEPLOYMENT) ||
-		gateways_have_started(in))
+		gateways_have_started(in) || meta_annotation(live_secret(in), ANNOTATION_GATEWAYS))
 		secret_apply(p, in, !rolled_out);
 }
 

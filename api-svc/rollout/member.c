@@ -8,11 +8,31 @@
 #include "api-svc/rollout/move.h"
 #include "api-svc/rollout/policy_update.h"
 #include "api-svc/rollout/stage_secret.h"
+#include "api-svc/stage/reports.h"
 #include "api-svc/stage/stage.h"
+#include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
+
+/* Returns whether this reconcile has asked a ready pod of the Secret's gateway. An API that returns
+ * to a former gateway needs no trial there, but that gateway may be gone. */
+static bool pods_were_asked(const struct inputs *in, const char *secret)
+{
+	const struct vec reports = reports_read(in->world);
+
+	vec_foreach (const struct report *, r, &reports)
+		if (r->is_ready && str_eq(r->secret, secret) && (r->body || r->error))
+			return true;
+	return false;
+}
+
+static struct check waiting_check(const struct inputs *in)
+{
+	return check_progressing(in->arena, COND_PROGRAMMED, REASON_SHARED_GATEWAY_NOT_READY,
+		"waiting for the pods of SharedGateway \"%s\"", in->api.shared_gateway);
+}
 
 struct check member_apply(struct plan *p, const struct inputs *in, const struct stage *release)
 {
@@ -25,6 +45,8 @@ struct check member_apply(struct plan *p, const struct inputs *in, const struct 
 	staged = policy_update_overtake(p, in, secret, release);
 	if (!staged.type)
 		staged = stage_secret_apply(p, in, secret, release);
+	if (!staged.type && !str_eq(in->gateways.routed, gateway) && !pods_were_asked(in, secret))
+		staged = check_again(waiting_check(in), PLAN_POLL_S);
 	const bool is_served = !staged.type && gateways_state(in, gateway).is_available;
 
 	if (move_apply_service(p, in, is_served))
@@ -49,8 +71,7 @@ struct check member_programmed_check(const struct plan *p, const struct inputs *
 			"SharedGateway \"%s\" has no ready pod; see kubectl describe sharedgateway -n %s %s",
 			gateway, in->ns, gateway);
 	if (!state.is_available)
-		return check_progressing(a, COND_PROGRAMMED, REASON_SHARED_GATEWAY_NOT_READY,
-			"waiting for the pods of SharedGateway \"%s\"", gateway);
+		return waiting_check(in);
 	return check_ok(
 		a, COND_PROGRAMMED, REASON_APPLIED, "SharedGateway \"%s\" serves the API", gateway);
 }

@@ -143,15 +143,12 @@ static void gateway_leave(struct plan *p, const struct inputs *in, const char *g
 /* A SharedGateway packs only the APIs that name it in their spec or in this list. */
 static void gateways_record(struct plan *p, const struct inputs *in)
 {
-	struct json *names = json_array(p->arena);
+	struct json *names = gateways_joined(in);
 
-	vec_foreach (const char *, gateway, &in->gateways.shared) {
-		if (str_eq(gateway, in->api.shared_gateway) || gateway_has_api(in, gateway))
-			json_add_str(p->arena, names, gateway);
-		else if (!str_eq(gateway, move_destination(p, in)))
+	vec_foreach (const char *, gateway, &in->gateways.shared)
+		if (!json_has_str(names, gateway) && !str_eq(gateway, move_destination(p, in)))
 			plan_requeue(p, 1); /* to drop the dependency on that gateway */
-	}
-	json_set(p->arena, p->status, STATUS_SHARED_GATEWAYS, json_first(names) ? names : NULL);
+	json_set(p->arena, p->status, STATUS_SHARED_GATEWAYS, names);
 	json_set_str(p->arena, p->status, STATUS_SHARED_GATEWAY, move_destination(p, in));
 }
 

@@ -14,15 +14,6 @@
 #include "lib/plan/orphan.h"
 #include "lib/plan/world.h"
 
-/* A pack has an annotation for each of its members, with the API's uid. */
-#define ANNOTATION_MEMBER "member.apim.wso2.com/"
-
-void member_record(const struct inputs *in, const struct member *m, struct pack *pack)
-{
-	json_set_str(in->arena, pack->annotations,
-		arena_printf(in->arena, ANNOTATION_MEMBER "%s", m->name), m->uid);
-}
-
 /* Returns the uid of each packed member, by name. */
 static struct json *packed_uids(const struct inputs *in)
 {
@@ -30,10 +21,8 @@ static struct json *packed_uids(const struct inputs *in)
 	struct json *uids = json_object(in->arena);
 
 	for (size_t i = 0; i < packs.n; i++)
-		json_foreach (note, json_path(packs.at[i].live, "metadata", "annotations", NULL))
-			if (str_starts(json_key(note), ANNOTATION_MEMBER))
-				json_set_str(in->arena, uids,
-					json_key(note) + strlen(ANNOTATION_MEMBER), json_str(note));
+		json_foreach (uid, pack_members(in, &packs.at[i]))
+			json_set_str(in->arena, uids, json_key(uid), json_str(uid));
 	return uids;
 }
 

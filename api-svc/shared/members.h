@@ -9,7 +9,6 @@
 struct inputs;
 struct json;
 struct needs;
-struct pack;
 
 struct member {
 	const char *name;
@@ -35,8 +34,5 @@ void members_need(const struct inputs *in, struct needs *n);
 /* Judges one of a member's Secrets. *ret is NULL unless the member controls it. */
 enum source_state member_source(
 	const struct inputs *in, const struct member *m, const char *name, const struct json **ret);
-
-/* Records on a pack which API its files with this name belong to. */
-void member_record(const struct inputs *in, const struct member *m, struct pack *pack);
 
 #endif

@@ -8,12 +8,15 @@
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
+#include "lib/base/err.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/edit.h"
 #include "lib/json/json.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/world.h"
+
+#define ANNOTATION_MEMBERS "apim.wso2.com/members"
 
 enum {
 	HASH_DIGITS = 16,
@@ -34,7 +37,7 @@ struct packs packs_read(const struct inputs *in, enum pack_kind kind)
 		packs.at[i] = (struct pack){ .name = name,
 			.live = world_get(in->world, KIND_SECRET, in->ns, name),
 			.data = json_object(a),
-			.annotations = json_object(a) };
+			.members = json_object(a) };
 	}
 	return packs;
 }
@@ -62,6 +65,16 @@ struct pack *packs_find_room(struct packs *packs, const char *member, size_t byt
 			return pack;
 	}
 	return NULL;
+}
+
+const struct json *pack_members(const struct inputs *in, const struct pack *pack)
+{
+	const char *text = meta_annotation(pack->live, ANNOTATION_MEMBERS);
+	struct err ignored;
+	const struct json *members =
+		text ? json_parse(in->arena, text, strlen(text), &ignored) : NULL;
+
+	return json_is_object(members) ? members : NULL;
 }
 
 struct json *pack_files(const struct inputs *in, const struct pack *pack, const char *member)
@@ -108,8 +121,8 @@ static void secrets_apply(
 	for (struct pack *pack = packs->at; pack < packs->at + packs->n; pack++) {
 		AUTO(arena_auto) struct arena *scratch = arena_new();
 		struct json *secret = json_format(p->arena,
-			"{'apiVersion':'v1','kind':'Secret','metadata':{'name':%s,'annotations':%j},'type':'Opaque'}",
-			pack->name, pack->annotations);
+			"{'apiVersion':'v1','kind':'Secret','metadata':{'name':%s,'annotations':{%s:%s}},'type':'Opaque'}",
+			pack->name, ANNOTATION_MEMBERS, json_canonical(scratch, pack->members));
 
 		json_add_str(p->arena, hashes, json_sha256(scratch, pack->data));
 		json_set(p->arena, secret, "data", json_first(pack->data) ? pack->data : NULL);

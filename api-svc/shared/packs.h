@@ -26,8 +26,8 @@ struct pack {
 	const char *name;
 	const struct json *live; /* the Secret, or NULL if it is missing */
 	struct json *data;	 /* the entries to write */
-	struct json *annotations;
-	size_t bytes; /* the space that is taken or reserved */
+	struct json *members;	 /* the uid of each API with a release in `data`, by name */
+	size_t bytes;		 /* the space that is taken or reserved */
 };
 
 struct packs {
@@ -42,6 +42,9 @@ void packs_need(const struct inputs *in, struct needs *n);
 /* Returns a pack that stays within `limit` with so many further bytes, or NULL. The search begins
  * at a hash of the member's name, so that replicas of api-svc agree. */
 struct pack *packs_find_room(struct packs *packs, const char *member, size_t bytes, size_t limit);
+
+/* Returns the `members` with which the live pack was written, or NULL. */
+const struct json *pack_members(const struct inputs *in, const struct pack *pack);
 
 /* Returns a member's files in the live pack, without their prefix. */
 struct json *pack_files(const struct inputs *in, const struct pack *pack, const char *member);

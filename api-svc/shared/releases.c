@@ -229,7 +229,7 @@ void releases_pack(
 		if (!o->files)
 			continue;
 		pack_add_files(in, o->pack, o->member->name, o->files);
-		member_record(in, o->member, o->pack);
+		json_set_str(in->arena, o->pack->members, o->member->name, o->member->uid);
 		o->member->is_packed = true;
 		n_packed++;
 	}

@@ -18,7 +18,7 @@ enum {
 
 static void file_add(struct arena *a, struct json *files, const char *name, const char *text)
 {
-	if (!str_empty(text))
+	if (text && *text)
 		json_set_str(a, files, name, base64_encode(a, text, strlen(text)));
 }
 

@@ -4,6 +4,7 @@
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/names.h"
 #include "api-svc/pod/pod.h"
+#include "api-svc/workload/workload.h"
 #include "lib/api/name.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -28,7 +29,7 @@ static enum operator_mode mode_in_use(const struct inputs *in)
 		return OPERATOR_DEFAULT; /* only a load balancer has addresses */
 	if (!type)
 		return in->conf.mode;
-	if (str_eq(type, "LoadBalancer"))
+	if (str_eq(type, "LoadBalancer") || meta_annotation(service, ANNOTATION_BALANCED))
 		return OPERATOR_DEFAULT;
 	if (inputs_have_child(in, KIND_HTTP_ROUTE) && !in->api.http_route.is_set)
 		return OPERATOR_GATEWAY;

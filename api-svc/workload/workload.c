@@ -181,6 +181,10 @@ struct json *workload_service(const struct inputs *in, const char *gateway)
 		is_balanced && in->conf.keep_client_address ? "Local" : NULL);
 	if (is_balanced)
 		balancer_fill(in, json_sub(a, service, "spec"));
+	else if (in->conf.mode == OPERATOR_DEFAULT)
+		json_set_str(a,
+			json_sub(a, json_sub(a, json_prune(service), "metadata"), "annotations"),
+			ANNOTATION_BALANCED, "true");
 	return service;
 }
 

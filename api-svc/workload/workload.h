@@ -15,6 +15,9 @@ struct inputs;
 struct json;
 struct pod;
 
+/* Marks a member's Service that would be a load balancer if the API had its own pods. */
+#define ANNOTATION_BALANCED "apim.wso2.com/shared-load-balancer"
+
 enum {
 	GATEWAY_METRICS_PORT = 9797,
 };

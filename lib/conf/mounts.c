@@ -57,6 +57,7 @@ static const struct reserved {
 	{ "/etc/gateway/contract.json", false, false },
 	{ "/etc/gateway/credentials", false, false },
 	{ "/etc/gateway/documents.jsonl", false, false },
+	{ "/etc/gateway/members", false, false },
 	{ "/etc/gateway/replicas", false, false },
 	{ "/etc/gateway/stage", false, false },
 	{ "/etc/gateway/usage", false, false },

@@ -108,10 +108,10 @@ static bool pack_has(struct arena *a, const struct json *pack, const char *membe
 /* Returns whether the pack has the member of a deleted API with the same name. */
 static bool pack_has_predecessor(struct sim *s, const struct json *pack, const struct slot *api)
 {
-	const char *note = arena_printf(s->arena, "member.apim.wso2.com/%s", api->ref.name);
+	const char *note = meta_annotation(pack, "apim.wso2.com/members");
+	const char *uid = arena_printf(s->arena, "\"%s\"", meta_uid(api->json));
 
-	return !str_eq(meta_annotation(pack, note), meta_uid(api->json)) &&
-	       user_has_deleted(s, api->ref, 0);
+	return !(note && strstr(note, uid)) && user_has_deleted(s, api->ref, 0);
 }
 
 static bool pack_has_member(struct arena *a, const struct json *pack, const char *member)

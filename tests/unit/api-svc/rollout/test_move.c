@@ -136,6 +136,43 @@ static void a_restore_keeps_the_gateway_that_still_serves(void **state UNUSED)
 	assert_null(sharing_file(s, "team", "store_conf"));
 }
 
+static void a_restore_does_not_forget_the_former_gateway(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_with_member(a);
+
+	move_to(s, "");
+	store_restore(&s->memory.store, (struct ref){ KIND_API, "shop", "store" });
+	sharing_settle_under_calls(s);
+	assert_non_null(sharing_file(s, "team", "store_conf"));
+	move_complete(s);
+	assert_null(served_get(s, KIND_SECRET, "store.member-of.team"));
+}
+
+static void an_api_does_not_return_to_a_gateway_without_pods(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_with_member(a);
+
+	move_to(s, "");
+	memory_delete(&s->memory, KIND_POD, "shop", "team");
+	move_to(s, "team");
+	served_says(s, "Ready", "Unknown SharedGatewayNotReady");
+}
+
+static void a_member_remembers_an_operator_mode_that_is_not_configured(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_new(a);
+
+	memory_delete(&s->memory, KIND_CONFIG_MAP, "wso2-system", "controller-config");
+	served_configure(s, "controller-config", "{'dockerRegistry':'http://reg:5000/gw'}");
+	served_spec(s, "{'sharedGateway':'team'}");
+	sharing_settle(s);
+	move_to(s, "");
+	served_assert_has(s, served_get(s, KIND_SERVICE, "store"), "\"type\":\"LoadBalancer\"");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -145,6 +182,9 @@ int main(void)
 		cmocka_unit_test(own_pods_lose_access_while_the_gateway_refuses_the_api),
 		cmocka_unit_test(shared_pods_lose_access_while_the_own_pods_do_not_start),
 		cmocka_unit_test(a_restore_keeps_the_gateway_that_still_serves),
+		cmocka_unit_test(a_restore_does_not_forget_the_former_gateway),
+		cmocka_unit_test(an_api_does_not_return_to_a_gateway_without_pods),
+		cmocka_unit_test(a_member_remembers_an_operator_mode_that_is_not_configured),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
