@@ -32,7 +32,7 @@ void member_validate(struct inputs *in)
 			json_get_str(sidecar, "name"));
 }
 
-static void features_check(struct inputs *in, const struct contract *c)
+void member_validate_features(struct inputs *in, const struct contract *c)
 {
 	for (const struct contract_api *api = c->apis; api < c->apis + c->n_apis; api++) {
 		if (api->transport.client_cert != CLIENT_CERT_NONE)
@@ -93,7 +93,7 @@ static void size_check(struct inputs *in, const struct build *b)
 
 void member_validate_build(struct inputs *in, const struct build *b)
 {
-	features_check(in, b->contract);
+	member_validate_features(in, b->contract);
 	endpoints_warn(in, b->contract);
 	image_check(in, b);
 	size_check(in, b);

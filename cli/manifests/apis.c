@@ -8,6 +8,7 @@
 #include "api-svc/image/build.h"
 #include "api-svc/inputs/diagnostics.h"
 #include "api-svc/inputs/inputs.h"
+#include "api-svc/validate/member.h"
 #include "cli/manifests/configmaps.h"
 #include "cli/manifests/declared.h"
 #include "cli/manifests/parts.h"
@@ -147,20 +148,25 @@ static bool securities_are_all_jwt(const struct toolkit_inputs *in)
 	return true;
 }
 
-/* Warns of guards that a kind of credentials cannot meet. Only a full compilation finds them. Its
- * other diagnostics are dropped, because they may concern the placeholders for missing objects. */
-static void guards_check(
+/* Warns of guards that a kind of credentials cannot meet, and refuses the features that a member
+ * cannot have. Only a full compilation finds them. Its other diagnostics are dropped, because they
+ * may concern the placeholders for missing objects. */
+static void contract_check(
 	struct api_checker *k, struct toolkit_inputs in, struct toolkit_diagnostics *ret)
 {
 	AUTO(arena_auto) struct arena *scratch = arena_new();
 	struct reader r = { .a = k->r.a, .diagnostics = ret };
 	struct toolkit_diagnostics found = { 0 };
+	const struct contract *contract;
 
-	if (securities_are_all_jwt(&in))
+	if (securities_are_all_jwt(&in) && !k->in.api.shared_gateway)
 		return; /* a JWT can have any claim and scope */
 	declared_complete(&k->in, &in, json_array(k->in.arena));
-	if (!toolkit_compile(scratch, &in, &found))
+	contract = toolkit_compile(scratch, &in, &found);
+	if (!contract)
 		return;
+	if (k->in.api.shared_gateway)
+		member_validate_features(&k->in, contract);
 	vec_foreach (const struct toolkit_diagnostic *, d, &found.list) {
 		if (!str_eq(d->code, "GuardCannotBeMet"))
 			continue;
@@ -184,7 +190,7 @@ static size_t documents_check(struct api_checker *k, const struct cluster *c, bo
 	else
 		toolkit_check_inputs(k->r.a, &in, &scan);
 	if (scan.diagnostics.errors == 0)
-		guards_check(k, in, &scan.diagnostics);
+		contract_check(k, in, &scan.diagnostics);
 	diagnostics_add(&k->r, &scan.diagnostics, true);
 	vec_foreach (const char *, note, &scan.diagnostics.notes)
 		vec_add(k->r.a, &k->r.diagnostics->notes,
@@ -282,13 +288,10 @@ static void member_path_check(struct api_checker *k, const char *path, struct ve
 	vec_add(k->r.a, taken, own);
 }
 
-static void sharing_check(struct api_checker *k, const struct cluster *c, struct vec *taken)
+static void member_paths_check(struct api_checker *k, struct vec *taken)
 {
 	const struct inputs *in = &k->in;
 
-	if (cluster_get(c, (struct ref){ KIND_SHARED_GATEWAY, in->ns, in->name }))
-		reader_refuse(&k->r, "InvalidObject", field_place(k, "metadata.name"),
-			"is also the name of a SharedGateway, and both need a Service of that name; rename one of them");
 	for (size_t i = 0; in->api.shared_gateway && i < in->scan.n_documents; i++)
 		if (in->scan.documents[i].base_path)
 			member_path_check(k, in->scan.documents[i].base_path, taken);
@@ -311,7 +314,7 @@ static void api_check(struct manifest_set *set, const struct manifest *m, struct
 		build_compile(&k.in, &(struct build){ 0 });
 	diagnostics_add(&k.r, &k.in.diagnostics, false);
 	findings_check(&k);
-	sharing_check(&k, c, member_paths);
+	member_paths_check(&k, member_paths);
 	if (k.in.api.from_service && k.in.n_documents == 0)
 		note_add(&k,
 			"its settings are not checked; save the service's document beside the manifest");
@@ -319,6 +322,19 @@ static void api_check(struct manifest_set *set, const struct manifest *m, struct
 	vec_foreach (const struct problem *, p, &k.in.problems)
 		if (k.in.diagnostics.errors == 0)
 			problem_report(&k, p);
+}
+
+static void shared_gateway_check(
+	struct manifest_set *set, const struct manifest *m, struct toolkit_diagnostics *ret)
+{
+	struct api_checker k = { .r = { .a = set->a, .diagnostics = ret, .document = m->file },
+		.place = manifest_place(set->a, m),
+		.notes = set->notes };
+
+	cluster_read_api(cluster_for(set, ref_of(m->object).ns), cluster_ref(m->object), &k.in);
+	findings_check(&k);
+	vec_foreach (const struct problem *, p, &k.in.problems)
+		problem_report(&k, p);
 }
 
 size_t apis_check(struct arena *a, const struct vec *manifests, bool with_objects,
@@ -332,6 +348,9 @@ size_t apis_check(struct arena *a, const struct vec *manifests, bool with_object
 		if (manifest_is_api(m)) {
 			api_check(&set, m, &member_paths, ret);
 			n++;
+		} else if (ref_of(m->object).kind == KIND_SHARED_GATEWAY &&
+			   ref_of(m->object).name) {
+			shared_gateway_check(&set, m, ret);
 		}
 	json_foreach (note, set.notes)
 		vec_add(a, &ret->notes, arena_printf(a, "note: %s", json_key(note)));

@@ -40,11 +40,13 @@ test_check_finds_what_a_shared_gateway_refuses() {
 	}
 	edited pets.yaml 's|/pets/v1|/stores/v10|' >"$TMP/output" 2>&1
 	fails grep petshop "$TMP/output"
-	apictl explain pets GET /pets/v1/pet/5 -f "$TMP/shared" | grep getPet
+	apictl explain pets GET /pets/v1/pet/5 -f "$TREE/deploy/samples/shared-gateway" | grep getPet
 	fails_with 1 'overlaps /stores/ of the member "pets"' edited pets.yaml 's|/pets/v1|/stores|'
 	fails_with 1 'move it to SharedGateway "petshop"' edited pets.yaml '/^spec:/a\  replicas: 2'
 	fails_with 1 'did you mean replicas?' edited gateway.yaml s/replicas/replica/
-	fails_with 1 'also the name of a SharedGateway' edited gateway.yaml s/petshop/pets/
+	fails_with 1 "cache needs the API's own pods" edited stores.yaml '/info:/a\    x-wso2-response-cache: {enabled: true, cacheTimeoutInSeconds: 5}'
+	fails_with 1 GATEWAY_WORKERS edited gateway.yaml '/^spec:/a\  environmentVariables: [GATEWAY_WORKERS=many]'
+	fails_with 1 'API "pets" already has this name' edited gateway.yaml s/petshop/pets/
 }
 
 test_learn_ignores_the_calls_of_another_member_with_the_same_title() {
