@@ -297,12 +297,12 @@ struct check expose_check(struct plan *p, const struct inputs *in)
 	struct check c = is_current ? CHECK_NONE : withdraw_forbidden(p, in);
 	struct vec wanted = { 0 };
 
-	if (c.type || !routes_are_wanted(in))
-		return c;
-	routes_wanted(in, &wanted);
 	/* Pods may serve a base path just before the SharedGateway's status lists it. */
 	if (!is_current && is_applied(p) && plan_check_get(p, COND_PROGRAMMED)->state == CHECK_OK)
 		plan_revisit(p, 1);
+	if (c.type || !routes_are_wanted(in))
+		return c;
+	routes_wanted(in, &wanted);
 	if (!is_current || wanted.n == 0)
 		return stored_check(p);
 	vec_foreach (const struct route *, r, &wanted) {

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "api-svc/expose/member_routes.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/names.h"
 #include "api-svc/pod/pod.h"
@@ -111,6 +112,13 @@ static bool other_documents_are_listed(const struct inputs *in)
 				json_get_str(document_set(in), "hash"));
 }
 
+/* Returns whether the present documents replace the listed ones. A member's base paths must be
+ * admitted first, or the portal could send its callers to another member. */
+static bool is_released(const struct inputs *in, const struct portal_stage *stage)
+{
+	return stage->is_built && member_routes_are_admitted(in);
+}
+
 /* Returns the PortalAPI's spec for document i, or NULL if it is not to be listed yet. */
 static struct json *desired_spec(
 	struct plan *p, const struct inputs *in, const struct portal_stage *stage, size_t i)
@@ -119,8 +127,9 @@ static struct json *desired_spec(
 		world_get(in->world, KIND_PORTAL_API, in->ns, portal_api_name(in, i));
 	struct json *spec;
 
-	/* Keep the existing entries while the API is invalid or its new image is not built. */
-	if (!stage->is_valid || (!stage->is_built && (live || other_documents_are_listed(in)))) {
+	/* Keep the existing entries while the API is invalid or its edit is not released. */
+	if (!stage->is_valid ||
+		(!is_released(in, stage) && (live || other_documents_are_listed(in)))) {
 		spec = json_dup(p->arena, json_get(live, "spec"));
 		if (spec)
 			plans_list(in, NULL, false, spec);
@@ -187,7 +196,7 @@ void portal_apply(struct plan *p, const struct inputs *in, const struct portal_s
 	}
 	if (portal_config(in))
 		portal_apis_apply(p, in, stage);
-	if (stage->is_built || !portal_config(in))
+	if (is_released(in, stage) || !portal_config(in))
 		delete_others(p, in);
 }
 

@@ -111,6 +111,22 @@ static void a_path_item_behind_a_reference_gets_its_security(void **state)
 
 #define a_test(name) cmocka_unit_test_setup_teardown(name, scene_begin, scene_end)
 
+static void a_member_has_the_certificate_of_its_shared_gateway(void **state)
+{
+	struct scene *s = *state;
+	struct entry e;
+
+	for (int has_certificate = 0; has_certificate < 2; has_certificate++) {
+		entry_decode(s->a,
+			json_format(s->a,
+				"{'kind':'PortalAPI','metadata':{'namespace':'shop','name':'a'},'spec':{'api':'a','sharedCertificate':%b}}",
+				has_certificate),
+			&e);
+		assert_int_equal(
+			offer_address(s->a, &s->portal, &e).is_self_signed, !has_certificate);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -121,6 +137,7 @@ int main(void)
 		a_test(another_header_is_described_as_a_key),
 		a_test(a_path_item_behind_a_reference_gets_its_security),
 		a_test(a_webhook_keeps_the_authors_scheme),
+		a_test(a_member_has_the_certificate_of_its_shared_gateway),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
