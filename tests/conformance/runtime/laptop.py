@@ -85,6 +85,17 @@ def a_laptop_serves_the_manifests_of_a_cluster(world, _):
 
 
 @pytest.mark.story
+def a_laptop_serves_a_member_without_its_shared_gateway(world, _):
+    folder = manifests(world, "member")
+    member = API.replace("\nspec:\n", "\nspec:\n  sharedGateway: common\n")
+    assert member != API
+    (folder / "api.yaml").write_text(member)
+    gateway = serve(world, folder)
+    assert [get(gateway, "/orders/users", headers=h)[0] for h in ({}, ALICE)] == [401, 200]
+    assert gateway.stop(signal.SIGQUIT) == 0
+
+
+@pytest.mark.story
 def a_laptop_knows_consumers_and_follows_a_deny_list(world, _):
     folder = manifests(world, "callers")
     listed = f"consumers: [{{name: job, keySha256: [{hashlib.sha256(b'key').hexdigest()}]}}]"

@@ -144,9 +144,9 @@ test_8c_an_api_is_deleted_after_its_bindings() {
 	eventually has_heard
 }
 
-# Last: it replaces the watcher by one that lists often.
+# Late, because it replaces the watcher by one that lists often.
 test_9_unused_bindings_are_deleted_and_those_of_administrators_stay() {
-	k apply -f deploy/controller-artifacts/30-binder.yaml
+	k apply -f deploy/controller-artifacts/30-binder.yaml -f deploy/crds/sharedgateways.yaml
 	k create rolebinding apim-api-svc -n team --clusterrole=apim-api-svc-namespace --serviceaccount=wso2-system:api-svc
 	k delete security basic -n team
 	kill "$watcher"
@@ -155,7 +155,19 @@ test_9_unused_bindings_are_deleted_and_those_of_administrators_stay() {
 	eventually has_bindings default 'apim-endpoint-svc apim-ratelimit-svc'
 }
 
+test_9a_a_shared_gateway_alone_gets_its_bindings_and_leaves_nothing() {
+	start_service watcher
+	k create namespace sharing
+	eventually k apply -n sharing -f deploy/samples/shared-gateway/gateway.yaml
+	eventually exists -n sharing deployment/petshop service/petshop secret/mgw-replicas networkpolicy/petshop-mgw
+	eventually condition sharedgateway petshop Accepted True Valid sharing
+	k delete sharedgateway petshop -n sharing
+	eventually gone secret mgw-replicas -n sharing
+}
+
 install_operator
+# In an upgrade, the services may start before a new CRD is applied.
+k delete crd sharedgateways.wso2.com >/dev/null
 k apply -f deploy/admission/ >/dev/null 2>&1 || [[ $(k version -o json | jq -r .serverVersion.minor) -lt 30 ]] || exit 1
 start_registry
 configure >>"$TMP/setup.log" 2>&1 || { cat "$TMP/setup.log"; exit 1; }

@@ -82,6 +82,21 @@ test_a_namespace_that_fills_its_part_stops_no_other_and_no_work() {
 	eventually expect null stored
 }
 
+test_a_namespace_with_only_a_shared_gateway_has_rights_and_a_bus_user() {
+	begin
+	start_pod
+	k create namespace green
+	k create -n green -f - <<<'{apiVersion: wso2.com/v1alpha1, kind: SharedGateway, metadata: {name: common}}'
+	eventually expect quotas-green entry mgw-replicas green username
+	password[green]=$(entry mgw-replicas green password)
+	eventually is_served green
+	"$bin/apictl" add api -n store --namespace green --shared-gateway common "--from-file=$TMP/api.yaml"
+	writes green store of-green
+	k delete api store -n green
+	eventually expect null stored
+	is_served green
+}
+
 test_the_streams_of_a_killed_earlier_bus_are_moved() {
 	begin
 	cat >"$TMP/earlier.conf" <<-END
