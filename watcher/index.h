@@ -107,7 +107,7 @@ void index_told(struct index *ix, const struct index_message *m);
 
 struct index_figures {
 	size_t objects;			/* known to exist */
-	size_t roots;			/* of our four kinds */
+	size_t roots;			/* of our own kinds */
 	size_t problems;		/* roots with status.problem */
 	size_t expiring;		/* roots with a certificate that expires soon, or has */
 	size_t without_policy;		/* APIs whose PolicyApplied is False or Unknown */

@@ -81,7 +81,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: A certificate of an API or a Security expires within 30 days.
-          description: Renew the certificate that condition CertificatesValid names in kubectl describe apis,securities -A.
+          description: Renew the certificate that condition CertificatesValid names in kubectl describe apis,sharedgateways,securities -A.
       - alert: ApimObjectStalled
         expr: |
           max(apim_watcher_problems) > 0
@@ -89,7 +89,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: An API or another object of the operator has a problem.
-          description: Read column PROBLEM of kubectl get apis,securities,ratelimitings,targetendpoints -A.
+          description: Read column PROBLEM of kubectl get apis,sharedgateways,securities,ratelimitings,targetendpoints -A.
       - alert: ApimPolicyNotApplied
         expr: |
           max(apim_watcher_policy_not_applied) > 0
