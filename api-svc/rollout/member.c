@@ -10,28 +10,38 @@
 #include "api-svc/rollout/stage_secret.h"
 #include "api-svc/stage/reports.h"
 #include "api-svc/stage/stage.h"
+#include "api-svc/workload/workload.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 
-/* Returns whether this reconcile has asked a ready pod of the Secret's gateway. An API that returns
- * to a former gateway needs no trial there, but that gateway may be gone. */
-static bool pods_were_asked(const struct inputs *in, const char *secret)
-{
-	const struct vec reports = reports_read(in->world);
-
-	vec_foreach (const struct report *, r, &reports)
-		if (r->is_ready && str_eq(r->secret, secret) && (r->body || r->error))
-			return true;
-	return false;
-}
-
 static struct check waiting_check(const struct inputs *in)
 {
 	return check_progressing(in->arena, COND_PROGRAMMED, REASON_SHARED_GATEWAY_NOT_READY,
 		"waiting for the pods of SharedGateway \"%s\"", in->api.shared_gateway);
+}
+
+/* Delays a move until a ready pod of the new gateway has reported in this reconcile. An accepted
+ * revision proves too little: its trial may have ended by timeout, or its gateway may be gone. */
+static struct check arrival_check(const struct inputs *in, const char *secret)
+{
+	const struct vec reports = reports_read(in->world);
+	struct check c = waiting_check(in);
+
+	vec_foreach (const struct report *, r, &reports) {
+		if (!r->is_ready || !str_eq(r->secret, secret))
+			continue;
+		if (r->body)
+			return CHECK_NONE;
+		if (r->error)
+			c = check_failed(in->arena, COND_PROGRAMMED,
+				REASON_SHARED_GATEWAY_NOT_READY, PATIENCE_LATE,
+				"the API does not move until a pod of SharedGateway \"%s\" confirms that it serves it; allow namespace \"%s\" to reach port %d of those pods, in NetworkPolicies and without the mTLS of a service mesh",
+				in->api.shared_gateway, in->world->system_ns, GATEWAY_METRICS_PORT);
+	}
+	return check_again(c, PLAN_POLL_S);
 }
 
 struct check member_apply(struct plan *p, const struct inputs *in, const struct stage *release)
@@ -45,8 +55,8 @@ struct check member_apply(struct plan *p, const struct inputs *in, const struct 
 	staged = policy_update_overtake(p, in, secret, release);
 	if (!staged.type)
 		staged = stage_secret_apply(p, in, secret, release);
-	if (!staged.type && !str_eq(in->gateways.routed, gateway) && !pods_were_asked(in, secret))
-		staged = check_again(waiting_check(in), PLAN_POLL_S);
+	if (!staged.type && !str_eq(in->gateways.routed, gateway))
+		staged = arrival_check(in, secret);
 	const bool is_served = !staged.type && gateways_state(in, gateway).is_available;
 
 	if (move_apply_service(p, in, is_served))

@@ -22,6 +22,7 @@ enum {
 static struct {
 	struct served *s;
 	bool are_rollouts_held;
+	bool are_reports_blocked;
 	bool are_calls_made;
 } cluster;
 
@@ -91,6 +92,8 @@ static struct json *pod_report(struct served *s, const struct json *pod, const c
 	struct arena *a = s->arena;
 	const char *deny = pod_file(s, pod, api, "login.json");
 
+	if (cluster.are_reports_blocked)
+		return json_format(a, "{'error':'timed out'}");
 	return json_prune(json_format(a,
 		"{'body':{'revision':%s,'credentials':{'keys.json':%s},'files':{%s:%s}}}",
 		pod_revision(s, pod, api), pod_file(s, pod, api, "keys.json.version"),
@@ -216,6 +219,11 @@ void sharing_hold_rollouts(bool are_held)
 	cluster.are_rollouts_held = are_held;
 }
 
+void sharing_block_reports(bool are_blocked)
+{
+	cluster.are_reports_blocked = are_blocked;
+}
+
 /* ---- objects ---- */
 
 struct served *sharing_new(struct arena *a)
@@ -227,7 +235,7 @@ struct served *sharing_new(struct arena *a)
 	service->observe = pods_respond;
 	s->rt.service = service;
 	cluster.s = s;
-	cluster.are_rollouts_held = cluster.are_calls_made = false;
+	cluster.are_rollouts_held = cluster.are_reports_blocked = cluster.are_calls_made = false;
 	served_installation_key(s, 'k');
 	served_put(s, "SharedGateway", "team", "'spec':{'replicas':1}");
 	served_put(s, "Service", "products", "'spec':{'ports':[{'port':80}]}");

@@ -25,6 +25,9 @@ void sharing_add_member(struct served *s, const char *name, const char *base_pat
 /* Stops or resumes the rollouts of all Deployments. */
 void sharing_hold_rollouts(bool are_held);
 
+/* Keeps api-svc from reaching any pod, as a NetworkPolicy can. */
+void sharing_block_reports(bool are_blocked);
+
 /* Writes a Security's compiled policy, as security-svc does. */
 void sharing_put_security(struct served *s, const char *name, const char *policy);
 

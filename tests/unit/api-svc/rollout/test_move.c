@@ -173,6 +173,25 @@ static void a_member_remembers_an_operator_mode_that_is_not_configured(void **st
 	served_assert_has(s, served_get(s, KIND_SERVICE, "store"), "\"type\":\"LoadBalancer\"");
 }
 
+static void an_api_keeps_its_pods_until_a_shared_pod_confirms_it(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_new(a);
+
+	sharing_settle(s);
+	sharing_block_reports(true);
+	move_to(s, "team");
+	s->memory.now_ms += 600000;
+	sharing_settle_under_calls(s);
+	assert_non_null(served_template(s));
+	assert_null(served_status(s, "sharedGateway"));
+	served_says(s, "Programmed", "to reach port 9797");
+	sharing_block_reports(false);
+	sharing_step(s);
+	move_complete(s);
+	assert_null(served_template(s));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -185,6 +204,7 @@ int main(void)
 		cmocka_unit_test(a_restore_does_not_forget_the_former_gateway),
 		cmocka_unit_test(an_api_does_not_return_to_a_gateway_without_pods),
 		cmocka_unit_test(a_member_remembers_an_operator_mode_that_is_not_configured),
+		cmocka_unit_test(an_api_keeps_its_pods_until_a_shared_pod_confirms_it),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
