@@ -86,6 +86,17 @@ struct check member_programmed_check(const struct plan *p, const struct inputs *
 		a, COND_PROGRAMMED, REASON_APPLIED, "SharedGateway \"%s\" serves the API", gateway);
 }
 
+const char *member_address(const struct plan *p, const struct inputs *in, const char *gateway)
+{
+	const struct plan_apply *planned =
+		plan_apply_find(p, KIND_SECRET, names_member(p->arena, in->name, gateway));
+	const struct json *secret = planned ? planned->body : gateways_secret(in, gateway);
+
+	if (!json_path(secret, "data", STAGE_ACCEPTED, NULL))
+		return NULL;
+	return gateways_state(in, gateway).address;
+}
+
 struct check member_access_check(const struct inputs *in)
 {
 	vec_foreach (const char *, gateway, &in->gateways.shared) {

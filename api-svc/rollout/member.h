@@ -15,6 +15,10 @@ struct check member_apply(struct plan *p, const struct inputs *in, const struct 
 /* Returns condition Programmed, as far as it depends on the SharedGateway's pods. */
 struct check member_programmed_check(const struct plan *p, const struct inputs *in);
 
+/* Returns the address in a SharedGateway's state, or NULL until that gateway has served the API.
+ * Before that, the API's base path may lead to another member. */
+const char *member_address(const struct plan *p, const struct inputs *in, const char *gateway);
+
 /* Fails AccessEnforced if a Security does not fit into one of the API's SharedGateways. */
 struct check member_access_check(const struct inputs *in);
 

@@ -328,8 +328,8 @@ static struct check service_check(struct plan *p, const struct inputs *in)
 {
 	const struct json *s = live(p, KIND_SERVICE);
 	const char *gateway = move_destination(p, in); /* a member has its gateway's address */
-	const char *address = gateway ? gateways_state(in, gateway).address
-				      : known_state(p, KIND_SERVICE, in->name);
+	const char *address =
+		gateway ? member_address(p, in, gateway) : known_state(p, KIND_SERVICE, in->name);
 	const char *type = json_get_str(json_get(s, "spec"), "type");
 	/* The live one may still be of another mode. */
 	bool internal = wanted(p) || gateway || !type ? in->conf.mode != OPERATOR_DEFAULT

@@ -12,6 +12,7 @@
 #include "api-svc/rollout/refresh.h"
 #include "api-svc/rollout/rollout.h"
 #include "api-svc/stage/reports.h"
+#include "lib/api/gateway_pod.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
 #include "lib/base/str.h"
@@ -148,7 +149,7 @@ static bool contents_have_changed(const struct inputs *in, const struct json *ha
 }
 
 /* Waits for the kubelet's periodic sync, for pods that cannot be asked. */
-static struct check timer_check(const struct inputs *in, int64_t since_s)
+static struct check timer_check(const struct inputs *in, const struct report *r, int64_t since_s)
 {
 	const int64_t until_s = since_s + REFRESH_CERTAIN_S;
 	struct arena *a = in->arena;
@@ -160,7 +161,7 @@ static struct check timer_check(const struct inputs *in, int64_t since_s)
 			"a mounted Secret or ConfigMap has changed, and pods that cannot be asked may use its old contents until %s; "
 			"to be done sooner, replace the pods that were created until %s: kubectl rollout restart deployment -n %s %s",
 			clock_rfc3339(a, until_s * 1000), clock_rfc3339(a, since_s * 1000), in->ns,
-			in->name),
+			r->is_shared ? meta_label(r->pod, LABEL_SHARED_GATEWAY) : in->name),
 		until_s - in->world->now_s);
 }
 
@@ -209,7 +210,7 @@ static struct check pod_check(
 		return report_check(p, in, r, since_s);
 	/* Without a usable report, assume that a pod has the new contents if it was created after
 	 * the change, or once the kubelet's periodic sync must have run. */
-	timer = pod_is_newer(r->pod, since_s) ? CHECK_NONE : timer_check(in, since_s);
+	timer = pod_is_newer(r->pod, since_s) ? CHECK_NONE : timer_check(in, r, since_s);
 	if (!timer.type)
 		return timer;
 	if (!r->secret) /* a pod with its settings in the template cannot report */

@@ -98,7 +98,8 @@ static bool member_has_left(const struct inputs *in, const struct member *m)
 
 	if (!api)
 		return !object_is_orphan_of(secret, ref);
-	if (!json_path(api, "status", "conditions", NULL))
+	/* A foreground deletion removes the Secret first, and may keep the API for long. */
+	if (meta_deleting(api) || !json_path(api, "status", "conditions", NULL))
 		return !secret;
 	return !api_names_gateway(api, in->name);
 }

@@ -294,6 +294,48 @@ static void a_policy_closes_an_open_member_whose_document_is_gone(void **state U
 	sharing_assert_file(s, "team", "store_default-security-jwt.json", "eve");
 }
 
+static void a_member_stops_serving_during_its_foreground_deletion(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_with_member(a);
+	struct json *api = json_dup(a, served_get(s, KIND_API, "store"));
+
+	json_set_str(a, json_sub(a, api, "metadata"), "deletionTimestamp", "2026-01-01T00:00:00Z");
+	store_slot(&s->memory.store, ref_of(api))->json = api;
+	memory_delete(&s->memory, KIND_SECRET, "shop", "store.member-of.team");
+	sharing_reconcile(s, KIND_SHARED_GATEWAY, "team");
+	assert_null(sharing_file(s, "team", "store_conf"));
+}
+
+static void a_refused_member_has_no_address(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_with_member(a);
+
+	sharing_add_member(s, "late", "/v1");
+	sharing_settle(s);
+	sharing_says(s, KIND_API, "late", "Exposed", "Unknown NotStarted");
+	served_assert_has(s, served_get(s, KIND_API, "late"), "\"endpoint\":\"<pending>\"");
+	sharing_add_member(s, "late", "/late");
+	sharing_settle(s);
+	sharing_add_member(s, "late", "/v1");
+	sharing_settle(s);
+	sharing_says(s, KIND_API, "late", "Exposed", "True");
+}
+
+static void the_advice_to_restart_pods_names_the_shared_ones(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_with_member(a);
+
+	sharing_protect(s);
+	sharing_settle(s);
+	sharing_block_reports(true);
+	sharing_put_security(s, "keys", SHARING_KEYS("second"));
+	sharing_settle(s);
+	served_says(s, "Reconciling", "restart deployment -n shop team");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -314,6 +356,9 @@ int main(void)
 		cmocka_unit_test(a_full_gateway_refuses_the_last_member),
 		cmocka_unit_test(a_backend_password_is_copied_only_for_the_api_that_it_names),
 		cmocka_unit_test(a_policy_closes_an_open_member_whose_document_is_gone),
+		cmocka_unit_test(a_member_stops_serving_during_its_foreground_deletion),
+		cmocka_unit_test(a_refused_member_has_no_address),
+		cmocka_unit_test(the_advice_to_restart_pods_names_the_shared_ones),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
