@@ -170,13 +170,15 @@ static bool image_has_these_documents(const struct inputs *in, const struct buil
 bool build_reproduces_image(const struct inputs *in, const struct build *b)
 {
 	const struct json *running = json_path(in->world->root, "status", "image", NULL);
+	const char *ref = in->api.image ? in->api.image : json_get_str(in->rollback, "ref");
 
+	if (str_eq(json_get_str(running, "ref"), ref) &&
+		str_eq(json_get_str(running, "documentsHash"), b->documents_sha256))
+		return true;
 	if (in->rollback)
 		return str_eq(json_get_str(in->rollback, "inputHash"), b->input_hash) ||
 		       str_eq(json_get_str(in->rollback, "documentsHash"), b->documents_sha256);
-	return image_has_these_documents(in, b) ||
-	       (str_eq(json_get_str(running, "ref"), in->api.image) &&
-		       str_eq(json_get_str(running, "documentsHash"), b->documents_sha256));
+	return image_has_these_documents(in, b);
 }
 
 /* Assumes that the image has the API's documents. They need not be valid, since nothing is built.

@@ -102,6 +102,21 @@ static void a_rollback_needs_the_hooks_of_its_image(void **state UNUSED)
 	served_says(s, "Accepted", "False ImageMismatch: spec.rollbackTo");
 }
 
+static void a_rollback_to_an_image_of_its_own_pods_survives_an_upgrade(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_new(a);
+
+	sharing_settle(s);
+	served_spec(s, arena_printf(a, "{'sharedGateway':'team','rollbackTo':'%s'}",
+			       json_get_str(served_status(s, "image"), "digest")));
+	sharing_settle(s);
+	served_says(s, "Ready", "True");
+	s->rt.env = json_format(a, "{'TOOLKIT_IMAGE':'t:2','RUNTIME_IMAGE':'g:2'}");
+	sharing_settle_under_calls(s);
+	served_says(s, "Ready", "True");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -110,6 +125,7 @@ int main(void)
 		cmocka_unit_test(a_member_that_needs_an_endpoint_of_the_gateway_is_warned),
 		cmocka_unit_test(a_provided_image_with_the_same_documents_survives_an_upgrade),
 		cmocka_unit_test(a_rollback_needs_the_hooks_of_its_image),
+		cmocka_unit_test(a_rollback_to_an_image_of_its_own_pods_survives_an_upgrade),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
