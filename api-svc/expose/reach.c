@@ -8,6 +8,7 @@
 #include "lib/api/limit/policies.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
+#include "lib/plan/reasons.h"
 
 /* Warns if requests through this kind of route cannot reach the document's operations. */
 static void document_check(struct inputs *in, enum kind kind, const struct contract_api *api)
@@ -37,14 +38,17 @@ static void document_check(struct inputs *in, enum kind kind, const struct contr
 
 #define PROXIES_VARIABLE "GATEWAY_TRUSTED_PROXIES"
 
-static bool proxy_is_trusted(const struct inputs *in)
+static bool pods_trust_proxy(const struct inputs *pods)
 {
-	const struct inputs *pods = serving_pods(in);
-
 	vec_foreach (const struct api_env *, e, &pods->api.env)
 		if (str_eq(e->name, PROXIES_VARIABLE))
 			return !str_eq(e->value, "0");
 	return routes_trusted_proxies(pods) > 0;
+}
+
+static bool proxy_is_trusted(const struct inputs *in)
+{
+	return pods_trust_proxy(serving_pods(in));
 }
 
 /* Warns of rate limits that depend on the client's address. Unless the gateway trusts the proxy,
@@ -105,7 +109,16 @@ static void ranges_check(struct inputs *in, enum kind kind, const struct contrac
 
 	for (size_t i = 0; i < c->n_apis; i++)
 		has_ranges = has_ranges || c->apis[i].source_ranges;
-	if (has_ranges && client_address_warning(in, kind))
+	if (!has_ranges)
+		return;
+	/* Sharing a gateway must not disable ranges that the API's own pods would enforce. */
+	if (kind != KIND_NONE && pods_trust_proxy(in) && !proxy_is_trusted(in))
+		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_REF_NOT_PERMITTED,
+			"sourceRanges: the pods of SharedGateway \"%s\" trust no proxy, so they would check the proxy's "
+			"address for calls through the %s; remove spec.sharedGateway, or use a SharedGateway that "
+			"is reachable only through the proxy and trusts it",
+			in->api.shared_gateway, kind_info(kind)->kind);
+	else if (client_address_warning(in, kind))
 		finding_add(&in->findings, FINDING_ADJUSTED, "sourceRanges", "%s",
 			client_address_warning(in, kind));
 }

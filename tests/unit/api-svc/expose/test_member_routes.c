@@ -247,6 +247,25 @@ static void the_portal_lists_a_new_base_path_only_once_it_is_admitted(void **sta
 	served_assert_has(s, served_get(s, KIND_PORTAL_API, "store"), "\"context\":\"/admin\"");
 }
 
+static void a_move_cannot_hide_callers_from_the_ranges_of_a_policy(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_new(a);
+
+	mode_set(s, "default");
+	sharing_put_policy(s, "{'overrides':{'sourceRanges':{'allow':['10.0.0.0/8']}}}");
+	served_spec(s, "{'httpRoute':{}}");
+	sharing_settle(s);
+	served_says(s, "UnusedFields", "absent");
+	served_spec(s, "{'sharedGateway':'team'}");
+	sharing_settle_under_calls(s);
+	assert_null(sharing_file(s, "team", "store_conf"));
+	served_says(s, "ResolvedRefs", "False RefNotPermitted: sourceRanges");
+	mode_set(s, "gateway");
+	sharing_settle_under_calls(s);
+	sharing_assert_file(s, "team", "store_conf", "10.0.0.0/8");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -259,6 +278,7 @@ int main(void)
 		cmocka_unit_test(a_member_has_a_certificate_only_for_its_ingress),
 		cmocka_unit_test(warnings_about_the_clients_address_follow_the_shared_pods),
 		cmocka_unit_test(the_portal_lists_a_new_base_path_only_once_it_is_admitted),
+		cmocka_unit_test(a_move_cannot_hide_callers_from_the_ranges_of_a_policy),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
