@@ -67,13 +67,12 @@ static void packs_mount(const struct inputs *in, struct pod *pod)
 {
 	struct json *access = packs_sources(in, PACK_ACCESS);
 
-	/* The key is optional, because a missing source would stop the updates of all deny lists.
-	 */
-	if (in->conf.backend_jwt)
-		json_add(access,
-			json_format(in->arena,
-				"{'secret':{'name':%s,'optional':true,'items':[{'key':'tls.key','path':%s}]}}",
-				BACKEND_JWT_SECRET, CREDENTIALS_SIGNING_KEY));
+	/* The key is always mounted, because members start and stop using it at different times. It
+	 * is optional, because a missing source would stop the updates of all deny lists. */
+	json_add(access,
+		json_format(in->arena,
+			"{'secret':{'name':%s,'optional':true,'items':[{'key':'tls.key','path':%s}]}}",
+			BACKEND_JWT_SECRET, CREDENTIALS_SIGNING_KEY));
 	projection_mount(pod, POD_CREDENTIALS_VOLUME, access, CREDENTIALS_FOLDER);
 	projection_mount(pod, POD_MEMBERS_VOLUME, packs_sources(in, PACK_RELEASE), MEMBERS_FOLDER);
 	pod_add_variable(pod, VARIABLE_MEMBERS, MEMBERS_FOLDER);

@@ -167,6 +167,8 @@ class Cluster:
             mount = source["secret"]
             secret = self.installation.get("Secret", namespace, mount.get("name") or mount["secretName"]) or {}
             data = secret.get("data", {})
+            if not secret and mount.get("optional"):
+                continue
             for item in mount.get("items") or [{"key": key, "path": key} for key in data]:
                 files[item["path"]] = base64.b64decode(data[item["key"]])
         return files

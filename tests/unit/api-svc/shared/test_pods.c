@@ -1,6 +1,7 @@
 /* A SharedGateway's pods follow the same rules as those of an API. */
 #include "lib/base/arena.h"
 #include "lib/json/json.h"
+#include "tests/support/gateway/gateway.h"
 #include "tests/support/sharing.h"
 #include "tests/support/unit.h"
 
@@ -100,6 +101,26 @@ static void the_later_of_two_namesakes_is_refused(void **state UNUSED)
 	served_says(s, "Ready", "True");
 }
 
+static void pods_keep_the_signing_key_for_an_invalid_member(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_with_member(a);
+
+	served_put(s, "Secret", "gateway-backend-jwt",
+		arena_printf(
+			a, "'data':{'tls.key':'%s'}", test_key_private_base64(a, test_key(0))));
+	served_configure(s, "apim-config", "{'enabledJwtGenerator':'true'}");
+	sharing_settle(s);
+	const char *revision = sharing_file(s, "team", "store_revision");
+
+	served_spec(s, SHARING_TYPO);
+	served_configure(s, "apim-config", "{'enabledJwtGenerator':'false'}");
+	sharing_settle(s);
+	sharing_assert_file(s, "team", "store_revision", revision);
+	served_assert_has(s, template_of(s), "backend-jwt.key");
+	assert_int_equal(meta_generation(served_get(s, KIND_DEPLOYMENT, "team")), 1);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -108,6 +129,7 @@ int main(void)
 		cmocka_unit_test(a_policy_is_not_applied_while_the_pods_have_too_few_counters),
 		cmocka_unit_test(pods_and_packs_inherit_labels),
 		cmocka_unit_test(the_later_of_two_namesakes_is_refused),
+		cmocka_unit_test(pods_keep_the_signing_key_for_an_invalid_member),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
