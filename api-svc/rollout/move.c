@@ -26,7 +26,22 @@ enum {
 	/* Shared pods keep running, so the member must outlast their idle connections. This exceeds
 	 * keepalive_timeout in nginx.conf. */
 	SHARED_PODS_S = 130,
+	POD_CHILDREN = 4,
 };
+
+/* Names one of the children that only the API's own pods need. Their stage and mounts are deleted
+ * like those of any earlier rollout. */
+static struct ref pod_child(const struct inputs *in, size_t i)
+{
+	const struct ref children[POD_CHILDREN] = {
+		{ KIND_HPA, in->ns, workload_hpa_name(in) },
+		{ KIND_PDB, in->ns, in->name },
+		{ KIND_NETWORK_POLICY, in->ns, networkpolicy_name(in) },
+		{ KIND_SECRET, in->ns, telemetry_secret_name(in) },
+	};
+
+	return children[i];
+}
 
 /* An interrupted reconcile may have created a Deployment that the status does not record. A member
  * finds it by its pods, because a Deployment with the API's name may also be the backend. */
@@ -44,6 +59,9 @@ void move_need(const struct inputs *in, struct needs *n)
 		need_recent_list(n, KIND_POD, in->ns, selector, NULL);
 	if (pods && pods->items.n > 0)
 		need_child(n, KIND_DEPLOYMENT, in->ns, in->name);
+	for (size_t i = 0; i < POD_CHILDREN && in->gateways.has_own_pods && in->gateways.routed;
+		i++)
+		need_child(n, pod_child(in, i).kind, in->ns, pod_child(in, i).name);
 }
 
 static bool gateway_has_api(const struct inputs *in, const char *gateway)
@@ -90,21 +108,18 @@ static struct vec former_gateways(const struct inputs *in)
 	return former;
 }
 
-/* Deletes the children that only the API's own pods need. Their stage and mounts are deleted like
- * those of any earlier rollout. */
 static void pod_children_delete(struct plan *p, const struct inputs *in)
 {
-	const struct ref children[] = {
-		{ KIND_HPA, in->ns, workload_hpa_name(in) },
-		{ KIND_PDB, in->ns, in->name },
-		{ KIND_NETWORK_POLICY, in->ns, networkpolicy_name(in) },
-		{ KIND_SECRET, in->ns, telemetry_secret_name(in) },
-	};
-	struct child recorded;
+	for (size_t i = 0; i < POD_CHILDREN; i++) {
+		const struct ref ref = pod_child(in, i);
+		const struct json *live = world_get(in->world, ref.kind, ref.ns, ref.name);
+		const char *owner = json_get_str(meta_controller(live), "uid");
+		struct child recorded;
 
-	for (size_t i = 0; i < ARRAY_LEN(children); i++)
-		if (world_child(in->world, children[i].kind, children[i].name, &recorded))
-			plan_delete(p, children[i], NULL);
+		if (world_child(in->world, ref.kind, ref.name, &recorded) ||
+			(owner && str_eq(owner, meta_uid(in->world->root))))
+			plan_delete(p, ref, meta_uid(live));
+	}
 }
 
 /* Returns since when the Service has selected the wanted gateway. */
@@ -134,6 +149,8 @@ static void gateway_leave(struct plan *p, const struct inputs *in, const char *g
 		p, check_progressing(p->arena, CHECK_LIVE, REASON_MOVING,
 			   "the API has moved; its former gateway serves open connections until %s",
 			   clock_rfc3339(p->arena, due_s * 1000)));
+	if (left_s <= 0 && !gateway)
+		pod_children_delete(p, in);
 	if (left_s <= 0)
 		plan_delete(p, ref_of(object), meta_uid(object));
 	/* The next reconcile sees the deletion, or marks the Secret with STAGE_LEAVING. */
