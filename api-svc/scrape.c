@@ -2,6 +2,7 @@
 #include "api-svc/follow/follow.h"
 #include "api-svc/stage/reports.h"
 #include "api-svc/workload/metrics.h"
+#include "api-svc/workload/workload.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/http/http.h"
@@ -71,6 +72,14 @@ static struct json *report_parse(struct arena *a, const struct http_response *re
 		arena_printf(a, "the response has status %ld and no report", response->status));
 }
 
+/* A SharedGateway asks an unready pod about all members, because one of them may be the cause. */
+static const char *report_url(const struct world *w, const struct report *r)
+{
+	if (w->root_ref.kind == KIND_SHARED_GATEWAY && !r->is_ready)
+		return address_url(w->arena, r->address, GATEWAY_METRICS_PORT, "/stage");
+	return metrics_port_url(w, r->pod, "/stage");
+}
+
 static void reports_get(const struct world *w, struct json *responses)
 {
 	const struct vec reports = reports_read(w);
@@ -83,8 +92,7 @@ static void reports_get(const struct world *w, struct json *responses)
 
 		if (!report_is_wanted(w, r))
 			continue;
-		if (timeouts < MAX_TIMEOUTS &&
-			pod_get(a, metrics_port_url(w, r->pod, "/stage"), &response, &why)) {
+		if (timeouts < MAX_TIMEOUTS && pod_get(a, report_url(w, r), &response, &why)) {
 			json_set(a, responses, r->name, report_parse(a, &response));
 			continue;
 		}

@@ -47,6 +47,8 @@ void shared_gateway_reconcile(struct plan *p, const struct inputs *in)
 		shared_pods_apply(p, in, &pod);
 	}
 	aspects_check(p, in);
+	if (!rollout_is_starting(p))
+		plan_check(p, shared_pods_check(in));
 	rollout_add_checks(p, in, CHECK_NONE);
 	const bool is_programmed = plan_check_get(p, COND_PROGRAMMED)->state == CHECK_OK;
 

@@ -11,6 +11,7 @@
 #include "api-svc/pod/variables.h"
 #include "api-svc/rollout/rollout.h"
 #include "api-svc/shared/packs.h"
+#include "api-svc/stage/reports.h"
 #include "api-svc/stage/stage.h"
 #include "compiler/bundle.h"
 #include "lib/api/gateway_pod.h"
@@ -19,6 +20,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/plan.h"
+#include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 
 #define MEMBERS_FOLDER "/etc/gateway/members"
@@ -126,4 +128,39 @@ void shared_pods_settle(const struct plan *p, const struct inputs *in, struct pa
 	if (!str_empty(text))
 		json_set_str(in->arena, pack->data, FILE_SETTLED,
 			base64_encode(in->arena, text, strlen(text)));
+}
+
+static bool member_is_accepted(const struct inputs *in, const char *member)
+{
+	const struct packs packs = packs_read(in, PACK_RELEASE);
+
+	for (size_t i = 0; i < packs.n; i++)
+		if (json_get(pack_files(in, &packs.at[i], member), STAGE_ACCEPTED))
+			return true;
+	return false;
+}
+
+struct check shared_pods_check(const struct inputs *in)
+{
+	const char *state =
+		child_state(in->arena, KIND_DEPLOYMENT, inputs_own_child(in, KIND_DEPLOYMENT));
+	const struct vec reports = reports_read(in->world);
+
+	if (str_eq(state, "Available") || !gateways_are_available(in))
+		return CHECK_NONE;
+	vec_foreach (const struct report *, r, &reports)
+		json_foreach (member, json_get(r->body, "members")) {
+			const char *why = json_get_str(json_get(member, "refused"), "message");
+
+			if (!why || !json_key(member) || json_get_str(member, "revision") ||
+				!member_is_accepted(in, json_key(member)))
+				continue;
+			return check_again(
+				check_failed(in->arena, COND_PROGRAMMED, REASON_REVISION_REFUSED,
+					str_eq(state, "Stuck") ? PATIENCE_NONE : PATIENCE_ENDLESS,
+					"the old pods keep serving, because new pods cannot load API \"%s\": %.600s; undo the change of the gateway, or correct or move that API",
+					json_key(member), why),
+				PLAN_POLL_S);
+		}
+	return CHECK_NONE;
 }

@@ -1,6 +1,8 @@
 /* A SharedGateway's pods follow the same rules as those of an API. */
 #include "lib/base/arena.h"
 #include "lib/json/json.h"
+#include "lib/plan/world.h"
+#include "lib/svc/service.h"
 #include "tests/support/gateway/gateway.h"
 #include "tests/support/sharing.h"
 #include "tests/support/unit.h"
@@ -121,6 +123,30 @@ static void pods_keep_the_signing_key_for_an_invalid_member(void **state UNUSED)
 	assert_int_equal(meta_generation(served_get(s, KIND_DEPLOYMENT, "team")), 1);
 }
 
+static bool new_pod_refuses(struct world *w, struct err *err UNUSED)
+{
+	w->observed = json_format(w->arena,
+		"{'reports':{'team':{'body':{'members':{'newcomer':{'refused':{'message':'other'}},"
+		"'store':{'refused':{'message':'too little memory'}}}}}}}");
+	return true;
+}
+
+static void a_stopped_rollout_names_the_member(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_with_member(a);
+	struct service service = *s->rt.service;
+
+	sharing_hold_rollouts(true);
+	served_put(s, "SharedGateway", "team", "'spec':{'resources':{'limits':{'memory':'32Mi'}}}");
+	sharing_step(s);
+	service.observe = new_pod_refuses;
+	s->rt.service = &service;
+	sharing_reconcile(s, KIND_SHARED_GATEWAY, "team");
+	sharing_says(s, KIND_SHARED_GATEWAY, "team", "Ready",
+		"cannot load API \"store\": too little memory");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -130,6 +156,7 @@ int main(void)
 		cmocka_unit_test(pods_and_packs_inherit_labels),
 		cmocka_unit_test(the_later_of_two_namesakes_is_refused),
 		cmocka_unit_test(pods_keep_the_signing_key_for_an_invalid_member),
+		cmocka_unit_test(a_stopped_rollout_names_the_member),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
