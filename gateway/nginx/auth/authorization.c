@@ -189,8 +189,8 @@ static void failure_log(const struct apim *m, const struct contract_api *api, co
 	if (ngx_time() < s->quiet_until_s)
 		return;
 	s->quiet_until_s = ngx_time() + LOG_EVERY_S;
-	ngx_log_error(NGX_LOG_ERR, ngx_cycle->log, 0, "authorization service \"%s\": %s",
-		api->authorization->url, why);
+	ngx_log_error(NGX_LOG_ERR, ngx_cycle->log, 0, "authorization service \"%s\": %s%s",
+		api->authorization->url, why, m->member->log_suffix);
 }
 
 static void inquiry_on_response(void *arg, const struct answer *response, const char *why)

@@ -29,8 +29,8 @@ static void backend_on_lookup(void *arg, const struct lookup_result *found)
 	b->has_failed = found->n == 0;
 	if (b->has_failed) {
 		ngx_log_error(NGX_LOG_WARN, ngx_cycle->log, 0,
-			"DNS lookup for backend \"%s\" failed: %s", b->lookup.host,
-			ngx_resolver_strerror(found->state));
+			"DNS lookup for backend \"%s\" failed: %s%s", b->lookup.host,
+			ngx_resolver_strerror(found->state), b->member->log_suffix);
 	} else {
 		/* The last argument lets addresses that were already known keep their state. */
 		addresses_set(&b->addresses, found->addresses, found->n, &b->addresses);
@@ -115,6 +115,7 @@ bool backends_load(struct apim *m, struct err *err)
 	for (size_t i = 0; i < c->n_targets; i++) {
 		struct backend *b = &upstreams_of(m)->backends[i];
 
+		b->member = m->member;
 		b->lookup = (struct lookup){ .done = backend_on_lookup,
 			.arg = b,
 			.timeout_ms = LOOKUP_TIMEOUT_MS,

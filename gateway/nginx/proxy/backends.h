@@ -31,6 +31,7 @@ struct endpoint {
 };
 
 struct backend {
+	const struct apim_member *member;
 	struct lookup lookup;
 	struct addresses addresses;
 	ngx_msec_t lookup_at; /* when the next lookup is due */

@@ -1,6 +1,7 @@
 """Nothing that one member of a shared gateway trusts, caches or is given counts for another."""
 import base64
 import json
+import re
 import socket
 import ssl
 
@@ -145,4 +146,16 @@ def a_silent_key_manager_takes_no_introspections_from_another_member(world, _): 
             with socket.create_connection(("127.0.0.1", gateway.http), PATIENCE) as client:
                 client.sendall(f"GET /a/secured HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer token-{n}\r\n\r\n".encode())
         assert statuses(gateway, "/b/secured", "/a/secured", token="good-1") == [200, 500]
+    return gateway
+
+
+@pytest.mark.story
+def failed_lookups_and_authorizations_name_their_member_in_the_log(world, _):
+    pod = SharedPod(world)
+    pod.add("a", api("/a"), {"api": {"authorization": {"url": url(world.refused)}}})
+    pod.add("b", api("/b"), {"api": {"backends": [{"url": "http://unknown.test"}]}})
+    gateway = pod.gateway.start()
+    assert 200 not in statuses(gateway, "/a/secured", "/b/secured", token=world.tokens.get(""))
+    log = gateway.err_path.read_text()
+    assert re.search(r"authorization service .*, member: a$", log, re.M) and re.search(r"DNS lookup .*, member: b$", log, re.M), log
     return gateway
