@@ -12,7 +12,8 @@
 enum {
 	STRIDE = 200,		  /* instructions between two looks at the bounds */
 	MAX_GARBAGE = 256 * 1024, /* bytes that ended runs leave before they are collected */
-	MAX_COMPILE = 64 << 20,	  /* bytes that compiling all scripts may take */
+	MAX_COMMON_GARBAGE = 4 * MAX_GARBAGE, /* of a struct hook_garbage */
+	MAX_COMPILE = 64 << 20,		      /* bytes that compiling all scripts may take */
 	MAX_WHY = 200,
 };
 
@@ -24,6 +25,7 @@ struct hooks {
 	int env;  /* in the registry: the metatable of scripts' globals */
 	size_t left;
 	size_t garbage;
+	struct hooks *next; /* in limits.garbage, while it has garbage */
 	uint64_t steps;
 	uint64_t since_ns; /* 0: nobody has looked at the clock yet */
 	enum hook_outcome outcome;
@@ -140,6 +142,55 @@ bool hooks_add(struct hooks *h, const char *text, size_t n, struct err *err)
 	return ok;
 }
 
+/* ---- garbage ---- */
+
+static void garbage_forget(struct hooks *h)
+{
+	struct hook_garbage *common = h->limits.garbage;
+
+	if (common && h->garbage > 0) {
+		struct hooks **link = &common->first;
+
+		while (*link != h)
+			link = &(*link)->next;
+		*link = h->next;
+		common->bytes -= h->garbage;
+	}
+	h->garbage = 0;
+}
+
+static void garbage_collect(struct hooks *h)
+{
+	(void)lua_gc(h->lua, LUA_GCCOLLECT);
+	garbage_forget(h);
+}
+
+static void garbage_add(struct hooks *h, size_t bytes)
+{
+	struct hook_garbage *common = h->limits.garbage;
+
+	if (common && h->garbage == 0 && bytes > 0) {
+		h->next = common->first;
+		common->first = h;
+	}
+	if (common)
+		common->bytes += bytes;
+	h->garbage += bytes;
+}
+
+/* Collects where there is most to gain, since each collection takes about the same time. */
+static void garbage_limit(struct hook_garbage *common)
+{
+	while (common && common->first && common->bytes > MAX_COMMON_GARBAGE) {
+		struct hooks *largest = common->first;
+
+		for (struct hooks *h = largest->next; h; h = h->next)
+			if (h->garbage > largest->garbage)
+				largest = h;
+		garbage_collect(largest);
+	}
+}
+
 /* ---- start and end ---- */
 
 static int set_up(lua_State *L)
@@ -181,6 +232,7 @@ void hooks_free(struct hooks *h)
 {
 	if (!h)
 		return;
+	garbage_forget(h);
 	lua_close(h->lua);
 	free(h);
 }
@@ -288,12 +340,11 @@ static const char *why_it_ended(struct arena *a, lua_State *L)
 
 static void clean_up(struct hooks *h, bool failed)
 {
-	h->garbage += h->limits.kilobytes * 1024 - h->left;
+	garbage_add(h, h->limits.kilobytes * 1024 - h->left);
 	h->left = MAX_COMPILE; /* collecting needs none of it */
-	if (!failed && h->garbage < MAX_GARBAGE)
-		return;
-	(void)lua_gc(h->lua, LUA_GCCOLLECT);
-	h->garbage = 0;
+	if (failed || h->garbage >= MAX_GARBAGE)
+		garbage_collect(h);
+	garbage_limit(h->limits.garbage);
 }
 
 enum hook_outcome hooks_run(struct hooks *h, struct arena *a, size_t script, enum hook_phase phase,

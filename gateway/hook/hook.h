@@ -30,10 +30,17 @@
 struct arena;
 struct err;
 
+/* Bounds the garbage that several struct hooks of one thread keep together. It begins as zeroes. */
+struct hook_garbage {
+	size_t bytes;
+	struct hooks *first; /* a list of those that have any */
+};
+
 struct hook_limits {
 	uint32_t ms; /* of processor time, and HOOK_STEPS_PER_MS steps each */
 	size_t kilobytes;
-	uint64_t (*clock_ns)(void); /* processor time of this thread; NULL: steps alone count */
+	uint64_t (*clock_ns)(void);   /* processor time of this thread; NULL: steps alone count */
+	struct hook_garbage *garbage; /* may be NULL */
 };
 
 enum hook_outcome {

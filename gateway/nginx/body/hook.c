@@ -27,7 +27,8 @@ static struct hooks *hooks_of(const struct apim *m)
 
 static struct hooks *compile(const struct contract_scripts *s, struct err *err)
 {
-	struct hook_limits limits = { s->ms, s->kilobytes, budget_cpu_ns };
+	static struct hook_garbage garbage; /* of all revisions in this worker */
+	struct hook_limits limits = { s->ms, s->kilobytes, budget_cpu_ns, &garbage };
 	struct hooks *h = hooks_new(&limits);
 
 	if (!h) {
