@@ -580,6 +580,11 @@ void schema_set_limit_memory(struct schema_set *set, size_t mib)
 	set->max_mib = mib;
 }
 
+size_t schema_set_pattern_bytes(const struct schema_set *set)
+{
+	return set->pattern_bytes;
+}
+
 const struct schema *schema_set_add(
 	struct schema_set *set, const struct json *entry, struct err *err)
 {

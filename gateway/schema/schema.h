@@ -36,6 +36,9 @@ struct schema_set *schema_set_new(struct arena *a); /* lives as long as the aren
 /* Makes schema_set_add fail with ERR_LIMIT once the arena and the patterns take more than that. */
 void schema_set_limit_memory(struct schema_set *set, size_t mib);
 
+/* Returns the memory of the compiled patterns, which is not in the arena. */
+size_t schema_set_pattern_bytes(const struct schema_set *set);
+
 /* Loads the next entry of the list. Refuses an unknown keyword, so none is ever ignored. */
 const struct schema *schema_set_add(
 	struct schema_set *set, const struct json *entry, struct err *err) MUST_CHECK;

@@ -8,6 +8,7 @@
 #include <stdint.h>
 
 #include "lib/base/attr.h"
+#include "lib/base/hash.h"
 #include "lib/base/map.h"
 
 struct arena;
@@ -19,8 +20,9 @@ struct schema_set;
 /* The members of shared rows, for all revisions of a contract that have the same schemas. */
 struct contract_shared {
 	struct arena *arena;
-	const char *schemas_sha256;
-	struct map members; /* by a hash of the row's key and JSON */
+	unsigned char sha256[SHA256_BYTES]; /* of the JSON of all its members */
+	struct map members;		    /* by a hash of the row's key and JSON */
+	size_t pattern_bytes;		    /* outside of the arena */
 	size_t n_users;
 };
 

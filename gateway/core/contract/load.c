@@ -3,12 +3,13 @@
  * struct contract_shared. */
 #include "gateway/core/contract/load.h"
 
+#include <string.h>
+
 #include "gateway/core/contract/format.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/file.h"
 #include "lib/base/hash.h"
-#include "lib/base/str.h"
 #include "lib/json/json.h"
 
 struct json *contract_json(struct arena *a, const struct contract *c)
@@ -24,21 +25,48 @@ static void shared_release(void *contract_shared)
 		arena_free(s->arena);
 }
 
-/* Returns `s` if it has the same schemas, or else a new shared part. The arena `user` holds a
- * reference to the result until it is freed. */
-static struct contract_shared *shared_join(
-	struct arena *user, struct contract_shared *s, const struct json *schemas)
+static void hash_add(unsigned char sum[SHA256_BYTES], const struct json *v)
 {
 	AUTO(arena_auto) struct arena *tmp = arena_new();
-	const char *text = schemas ? json_text(tmp, schemas) : "";
-	const char *sum = sha256_hex(tmp, text, strlen(text));
+	const char *text = json_text(tmp, v);
+	unsigned char both[2][SHA256_BYTES];
 
-	if (!s || !str_eq(s->schemas_sha256, sum)) {
+	memcpy(both[0], sum, SHA256_BYTES);
+	sha256(text, strlen(text), both[1]);
+	sha256(both, sizeof(both), sum);
+}
+
+/* Adds the shared members of an object, or of a list of objects, to the hash. */
+static void shared_hash(unsigned char sum[SHA256_BYTES], const struct form *f, const struct json *v)
+{
+	if (json_is_array(v)) {
+		json_foreach (element, v)
+			shared_hash(sum, f, element);
+		return;
+	}
+	for (const struct row *r = f->rows; v && r->key; r++) {
+		if (r->is_shared && json_get(v, r->key))
+			hash_add(sum, json_get(v, r->key));
+		else if (r->form)
+			shared_hash(sum, r->form, json_get(v, r->key));
+	}
+}
+
+/* Returns `s` if it has exactly the contract's shared members, or else a new shared part. A part
+ * that took further members would grow with each edit of a document. The arena `user` holds a
+ * reference to the result until it is freed. */
+static struct contract_shared *shared_join(
+	struct arena *user, struct contract_shared *s, const struct json *contract)
+{
+	unsigned char sum[SHA256_BYTES] = { 0 };
+
+	shared_hash(sum, &contract_form, contract);
+	if (!s || memcmp(s->sha256, sum, sizeof(sum)) != 0) {
 		struct arena *a = arena_new();
 
 		s = arena_alloc(a, sizeof(*s));
 		s->arena = a;
-		s->schemas_sha256 = arena_dup(a, sum);
+		memcpy(s->sha256, sum, sizeof(sum));
 	}
 	s->n_users++;
 	arena_defer(user, shared_release, s);
@@ -47,7 +75,7 @@ static struct contract_shared *shared_join(
 
 size_t contract_shared_bytes(const struct contract_shared *shared)
 {
-	return arena_used(shared->arena);
+	return arena_used(shared->arena) + shared->pattern_bytes;
 }
 
 struct contract *contract_load_sharing(struct arena *a, const char *text, size_t n,
@@ -59,7 +87,7 @@ struct contract *contract_load_sharing(struct arena *a, const char *text, size_t
 	const struct json *root = json_parse(tmp, text, n, err);
 
 	if (shared)
-		l.shared = *shared = shared_join(a, *shared, json_get(root, "schemas"));
+		l.shared = *shared = shared_join(a, *shared, root);
 	/* Check the version first, because another version may have other fields. */
 	if (root && json_get_int(root, "version", 0) != CONTRACT_VERSION)
 		err_set(err, ERR_INVALID, "version: expected %d", CONTRACT_VERSION);

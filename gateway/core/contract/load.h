@@ -16,8 +16,8 @@ struct contract *contract_load_file(struct arena *a, const char *path, struct er
 struct contract_shared;
 
 /* Works like contract_load, but saves memory in a gateway that holds several revisions. If the
- * contract has the same schemas as *shared, it reuses them, along with the parameters, bodies and
- * examples of operations. Otherwise, or if *shared is NULL, a new *shared is created. It lives as
+ * contract has the same schemas, parameters, bodies, examples and tools as *shared, it reuses them.
+ * Otherwise, or if *shared is NULL, a new *shared is created. It lives as
  * long as any arena that uses it. */
 struct contract *contract_load_sharing(struct arena *a, const char *text, size_t n,
 	struct contract_shared **shared, struct err *err) MUST_CHECK;

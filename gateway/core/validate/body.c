@@ -32,6 +32,8 @@ bool body_schemas_link(struct loader *l)
 {
 	size_t entry;
 
+	if (l->schemas && l->shared)
+		l->shared->pattern_bytes = schema_set_pattern_bytes(l->schemas);
 	return !l->schemas || schema_set_link(l->schemas, &entry, l->err) ||
 	       field_within(l->err, "schemas", entry);
 }
