@@ -38,6 +38,19 @@ static size_t budget_bytes(const struct apim_member *member, bool is_candidate)
 	return sixteenth * (member->current ? SHARE_FOR_EDITS : SHARE_FOR_NEW_MEMBERS);
 }
 
+/* Returns the room that a revision takes. One that waits to replace another counts only with its
+ * growth, or a refused edit of one member would use up the room for the edits of all others. */
+static size_t taken_bytes(const struct apim *m)
+{
+	const struct apim *current = m->member->current;
+
+	if (m->n_holds == 0 || m->retired_bytes > 0)
+		return 0; /* it is about to be freed, or the limit for replaced revisions applies */
+	if (!current || m == current)
+		return m->loaded_bytes;
+	return m->loaded_bytes - ngx_min(m->loaded_bytes, current->loaded_bytes);
+}
+
 bool room_check_memory(const struct apim *root, const struct apim_member *member, size_t bytes,
 	bool is_candidate, struct err *err)
 {
@@ -46,10 +59,9 @@ bool room_check_memory(const struct apim *root, const struct apim_member *member
 
 	if (!member->name)
 		return true;
-	/* Replaced revisions have no holds, and their own limit. */
 	for (const struct apim *m = root->next; m; m = m->next)
-		if (m->member != member && m->n_holds > 0)
-			taken += m->loaded_bytes;
+		if (m->member != member)
+			taken += taken_bytes(m);
 	return taken + bytes <= budget ||
 	       err_set(err, ERR_LIMIT,
 		       "the API needs %zu KiB in each worker, but other members take %zu of %zu KiB: raise the gateway's memory limit, or move the API to another gateway",
