@@ -1,10 +1,14 @@
 """A shared gateway has room for many members, and refuses those that do not fit."""
 # full (wide): it compiles hundreds of members
+import json
+
 import pytest
 
 from support import streams
 from support.edits import OPEN, marked
+from support.pod import jwt
 from support.shared import SharedPod, api, statuses, unlimited
+from support.traffic import url
 from support.world import Load, running
 
 without_sanitizers = pytest.mark.skipif('"san-" in config.getoption("build")', reason="sanitizers take more memory than a pod has")
@@ -83,4 +87,63 @@ def a_member_whose_compiler_exceeds_its_memory_is_refused(world, _):
         refusal = pod.refusal("huge", pod.offer("huge", large("/huge", 9000)))
     assert refusal and "the compiler needs more than 18 MiB" in refusal["message"], refusal
     assert not load.failures, load.failures[:3]
+    return gateway
+
+
+def small_pod(world):
+    """Each worker has 2 MiB for new members, and 2.5 MiB for edits."""
+    pod = SharedPod(world, GATEWAY_MEMORY_MIB="64", GATEWAY_WORKERS="8")
+    pod.gateway.start()
+    return pod
+
+
+def validating(schemas, prefix="p"):
+    """Returns a document with a parameter for each schema, and the settings that validate them."""
+    parameters = [{"name": f"{prefix}{n}", "in": "query", "schema": schema} for n, schema in enumerate(schemas)]
+    paths = {f"/{n}": {"get": OPEN | {"parameters": parameters[n:n + 50]}} for n in range(0, len(parameters), 50)}
+    return api("/a", paths=paths), {"api": {"validation": {"requests": "enforce"}}}
+
+
+@pytest.mark.story
+def earlier_documents_of_a_member_take_no_room(world, _):
+    pod = small_pod(world)
+    for letter in "abcdefghijkl":
+        pod.add("a", *validating([{"type": "integer"}] * 1500, letter * 100))
+    return pod.gateway
+
+
+@pytest.mark.story
+def compiled_patterns_count_towards_the_size_of_a_member(world, _):
+    pod = small_pod(world)
+    pod.add("a", *validating({"type": "string", "maxLength": n} for n in range(300)))
+    refusal = pod.refusal("a", pod.offer("a", *validating({"type": "string", "pattern": f"^{n}" + "[a-z]+-[0-9]+," * 20} for n in range(300))))
+    assert refusal and refusal["reason"] == "SharedGatewayFull", refusal
+    return pod.gateway
+
+
+@pytest.mark.story
+def a_refused_edit_takes_no_room_from_other_members(world, _):
+    pod = small_pod(world)
+    pod.add("a", large("/a", 1300))
+    pod.add("b", api("/b"))
+    secured = large("/a", 1300)
+    secured["paths"] |= api("/a")["paths"]
+    revision = pod.offer("a", secured, {"securities": [jwt({"jwksUrl": url(world.refused)})]})
+    assert pod.refusal("a", revision)["reason"] == "IssuerKeysUnavailable"
+    pod.add("b", api("/b"), {"api": marked("new")})
+    return pod.gateway
+
+
+@without_sanitizers
+@pytest.mark.story
+def the_garbage_of_hooks_does_not_grow_with_the_number_of_members(world, _):
+    pod, names = SharedPod(world, GATEWAY_WORKERS="1"), [f"m{n}" for n in range(40)]
+    files = {"api.json": json.dumps(api("/any") | {"x-apim-request-hook": "waste.lua"}), "waste.lua": 'local s = string.rep("x", 100000)'}
+    for name in names:
+        pod.put(name, files, unlimited(basePath=f"/{name}"))
+    pod.mount()
+    gateway = pod.gateway.start()
+    before = pod.memory_mib()
+    assert set(statuses(gateway, *(f"/{name}/open" for name in names))) == {200}
+    assert pod.memory_mib() - before < 2, (before, pod.memory_mib())
     return gateway
