@@ -12,6 +12,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/orphan.h"
+#include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 
 /* Returns the uid of each packed member, by name. */
@@ -98,8 +99,9 @@ static bool member_has_left(const struct inputs *in, const struct member *m)
 
 	if (!api)
 		return !object_is_orphan_of(secret, ref);
-	/* A foreground deletion removes the Secret first, and may keep the API for long. */
-	if (meta_deleting(api) || !json_path(api, "status", "conditions", NULL))
+	/* A foreground deletion removes the Secret first, and may keep the API for long. A restored
+	 * API lists its gateways only after a reconcile has succeeded. */
+	if (meta_deleting(api) || !status_condition(api, COND_ACCEPTED))
 		return !secret;
 	return !api_names_gateway(api, in->name);
 }
