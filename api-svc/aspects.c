@@ -4,6 +4,7 @@
 #include "api-svc/expose/expose.h"
 #include "api-svc/expose/health_check.h"
 #include "api-svc/expose/member_routes.h"
+#include "api-svc/expose/reach.h"
 #include "api-svc/follow/follow.h"
 #include "api-svc/image/build.h"
 #include "api-svc/image/history.h"
@@ -124,7 +125,7 @@ static const struct aspect aspects[] = {
 	{ OF_API, .need = stage_secret_need, .finish = stage_secret_delete_unused },
 	{ OF_API, .need = policy_update_need },
 	{ OF_API, .need = refresh_need },
-	{ OF_API, .read = member_routes_read, .need = expose_need },
+	{ OF_API, .read = member_routes_read, .need = expose_need, .check = reach_policy_check },
 	{ OF_API, .need = health_check_need, .apply = health_check_apply },
 	{ OF_PODS, .read = foreign_services_read, .need = foreign_services_need, .check = foreign_services_check },
 	{ OF_API, .need = backend_services_need, .check = backend_services_check, .finish = backend_services_record },

@@ -2,6 +2,7 @@
 
 #include "api-svc/expose/claims.h"
 #include "api-svc/expose/member_routes.h"
+#include "api-svc/expose/reach.h"
 #include "api-svc/expose/route_kinds.h"
 #include "api-svc/expose/routes.h"
 #include "api-svc/expose/serving_pods.h"
@@ -258,8 +259,8 @@ static bool is_applied(const struct plan *p)
 		p, (struct ref){ KIND_SERVICE, p->world->root_ref.ns, p->world->root_ref.name });
 }
 
-/* A refused API keeps its gateway, but no host that the administrator has taken from it, and no
- * path of another member. */
+/* A refused API keeps its gateway, but no host that the administrator has taken from it, no
+ * path of another member, and no route that bypasses a policy. */
 static struct check withdraw_forbidden(struct plan *p, const struct inputs *in)
 {
 	struct check found = CHECK_NONE;
@@ -271,11 +272,14 @@ static struct check withdraw_forbidden(struct plan *p, const struct inputs *in)
 		if (!live)
 			continue;
 		r = routes_read(p->arena, live);
-		if (!allowed_check(in, in->gateways.routed, &r).type)
+		const struct check refusal = check_worse(allowed_check(in, in->gateways.routed, &r),
+			reach_withheld_check(in, COND_EXPOSED, r.kind));
+
+		if (!refusal.type)
 			continue;
 		plan_delete(p, ref_of(live), meta_uid(live));
 		json_set_str(p->arena, p->status, "endpoint", "<pending>");
-		found = allowed_check(in, in->gateways.routed, &r);
+		found = refusal;
 	}
 	return found;
 }

@@ -4,10 +4,12 @@
 #include "api-svc/expose/routes.h"
 #include "api-svc/expose/serving_pods.h"
 #include "api-svc/inputs/inputs.h"
+#include "compiler/policy/policy.h"
 #include "gateway/core/contract/contract.h"
 #include "lib/api/limit/policies.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
+#include "lib/json/json.h"
 #include "lib/plan/reasons.h"
 
 /* Warns if requests through this kind of route cannot reach the document's operations. */
@@ -103,6 +105,17 @@ static const char *client_address_warning(const struct inputs *in, enum kind kin
 	return NULL;
 }
 
+/* Returns whether a SharedGateway sees the proxy's address where the API's own pods would see the
+ * caller's. Those trust the proxy of an HTTPRoute in every mode. */
+static bool gateway_hides_callers(const struct inputs *in, const char *gateway, enum kind kind)
+{
+	const bool own_pods_trust = kind == KIND_HTTP_ROUTE ? in->conf.trusted_proxies != 0
+							    : routes_trusted_proxies(in) > 0;
+
+	return gateway && kind != KIND_NONE && own_pods_trust &&
+	       !pods_trust_proxy(serving_pods_of(in, gateway));
+}
+
 static void ranges_check(struct inputs *in, enum kind kind, const struct contract *c)
 {
 	bool has_ranges = false;
@@ -112,7 +125,7 @@ static void ranges_check(struct inputs *in, enum kind kind, const struct contrac
 	if (!has_ranges)
 		return;
 	/* Sharing a gateway must not disable ranges that the API's own pods would enforce. */
-	if (kind != KIND_NONE && pods_trust_proxy(in) && !proxy_is_trusted(in))
+	if (gateway_hides_callers(in, in->api.shared_gateway, kind))
 		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_REF_NOT_PERMITTED,
 			"sourceRanges: the pods of SharedGateway \"%s\" trust no proxy, so they would check the proxy's "
 			"address for calls through the %s; remove spec.sharedGateway, or use a SharedGateway that "
@@ -123,13 +136,17 @@ static void ranges_check(struct inputs *in, enum kind kind, const struct contrac
 			client_address_warning(in, kind));
 }
 
-void reach_check(struct inputs *in, const struct contract *c)
+static enum kind wanted_kind(const struct inputs *in)
 {
 	struct vec routes = { 0 };
 
 	routes_wanted(in, &routes);
-	const enum kind kind =
-		routes.n > 0 ? ((const struct route *)routes.at[0])->kind : KIND_NONE;
+	return routes.n > 0 ? ((const struct route *)routes.at[0])->kind : KIND_NONE;
+}
+
+void reach_check(struct inputs *in, const struct contract *c)
+{
+	const enum kind kind = wanted_kind(in);
 
 	ranges_check(in, kind, c);
 	if (kind == KIND_NONE)
@@ -137,4 +154,41 @@ void reach_check(struct inputs *in, const struct contract *c)
 	for (size_t i = 0; i < c->n_apis; i++)
 		document_check(in, kind, &c->apis[i]);
 	limits_check(in, kind);
+}
+
+/* Reads no documents, because a policy also reaches an API whose documents are broken. */
+static bool policies_set_ranges(const struct inputs *in)
+{
+	const char *field = "sourceRanges";
+	const struct api_policy *forced =
+		policy_strongest(&in->api_policies, POLICY_OVERRIDES, field);
+	const struct api_policy *offered =
+		policy_strongest(&in->api_policies, POLICY_DEFAULTS, field);
+	const struct json *ranges = NULL;
+
+	if (forced)
+		ranges = json_get(forced->overrides, field);
+	else if (offered && !json_get(in->api.settings, field))
+		ranges = json_get(offered->defaults, field);
+	return json_first(json_get(ranges, "allow")) || json_first(json_get(ranges, "deny"));
+}
+
+struct check reach_withheld_check(const struct inputs *in, const char *type, enum kind kind)
+{
+	const char *gateway = in->gateways.routed;
+	const bool has_passed_ranges_check =
+		inputs_are_valid(in) && str_eq(gateway, in->api.shared_gateway);
+
+	if (has_passed_ranges_check || !policies_set_ranges(in) ||
+		!gateway_hides_callers(in, gateway, kind))
+		return CHECK_NONE;
+	return check_failed(in->arena, type, REASON_REF_NOT_PERMITTED, PATIENCE_LATE,
+		"the %s is withheld, because SharedGateway \"%s\" would check the proxy's address against the "
+		"sourceRanges of an APIPolicy; it returns when the API has moved to its own pods, or to a SharedGateway that trusts the proxy",
+		kind_info(kind)->kind, gateway);
+}
+
+struct check reach_policy_check(const struct inputs *in)
+{
+	return reach_withheld_check(in, COND_POLICY_APPLIED, wanted_kind(in));
 }

@@ -12,15 +12,15 @@ void serving_pods_need(const struct inputs *in, struct needs *n)
 	need_child(n, KIND_SHARED_GATEWAY, in->ns, in->gateways.routed);
 }
 
-const struct inputs *serving_pods(const struct inputs *in)
+const struct inputs *serving_pods_of(const struct inputs *in, const char *gateway)
 {
 	struct inputs *pods;
 
-	if (!in->api.shared_gateway)
+	if (!gateway)
 		return in;
 	pods = arena_alloc(in->arena, sizeof(*pods));
 	*pods = *in;
-	pods->name = in->api.shared_gateway;
+	pods->name = gateway;
 	pods->is_shared_gateway = true;
 	pods->conf.mode = in->configured_mode;
 	findings_init(&pods->findings, in->arena);
@@ -28,4 +28,9 @@ const struct inputs *serving_pods(const struct inputs *in)
 		world_get(in->world, KIND_SHARED_GATEWAY, in->ns, pods->name), &pods->api,
 		&pods->findings);
 	return pods;
+}
+
+const struct inputs *serving_pods(const struct inputs *in)
+{
+	return serving_pods_of(in, in->api.shared_gateway);
 }

@@ -12,4 +12,7 @@ void serving_pods_need(const struct inputs *in, struct needs *n);
  * and the operator's mode of its SharedGateway. A missing SharedGateway has the default fields. */
 const struct inputs *serving_pods(const struct inputs *in);
 
+/* Does the same for any gateway of a moving API. NULL stands for its own pods. */
+const struct inputs *serving_pods_of(const struct inputs *in, const char *gateway);
+
 #endif

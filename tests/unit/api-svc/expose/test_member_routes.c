@@ -266,6 +266,39 @@ static void a_move_cannot_hide_callers_from_the_ranges_of_a_policy(void **state 
 	sharing_assert_file(s, "team", "store_conf", "10.0.0.0/8");
 }
 
+static void a_route_that_hides_callers_from_a_new_policy_is_withdrawn(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	static const char *const edits[] = { "{}", SHARING_TYPO, "{'sharedGateway':'missing'}",
+		"{'sharedGateway':''}" };
+
+	for (size_t i = 0; i < ARRAY_LEN(edits); i++) {
+		struct served *s = sharing_with_member(a);
+
+		mode_set(s, "default");
+		served_spec(s, "{'httpRoute':{}}");
+		sharing_settle(s);
+		sharing_hold_rollouts(true);
+		served_spec(s, edits[i]);
+		sharing_put_policy(s,
+			"{'mode':'report','overrides':{'sourceRanges':{'allow':['10.0.0.0/8']}}}");
+		sharing_settle(s);
+		assert_non_null(served_get(s, KIND_HTTP_ROUTE, "store"));
+		sharing_put_policy(s,
+			"{'mode':'enforce','overrides':{'sourceRanges':{'allow':['10.0.0.0/8']}}}");
+		sharing_settle(s);
+		assert_null(served_get(s, KIND_HTTP_ROUTE, "store"));
+		sharing_assert_file(s, "team", "store_conf", "10.0.0.0/8");
+		served_says(s, "Exposed", "False RefNotPermitted: the HTTPRoute is withheld");
+		served_says(s, "PolicyApplied", "False RefNotPermitted: the HTTPRoute is withheld");
+		sharing_hold_rollouts(false);
+		served_spec(s, "{'sharedGateway':'','operations':[]}");
+		sharing_settle(s);
+		assert_non_null(served_get(s, KIND_HTTP_ROUTE, "store"));
+		served_says(s, "PolicyApplied", "True");
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -279,6 +312,7 @@ int main(void)
 		cmocka_unit_test(warnings_about_the_clients_address_follow_the_shared_pods),
 		cmocka_unit_test(the_portal_lists_a_new_base_path_only_once_it_is_admitted),
 		cmocka_unit_test(a_move_cannot_hide_callers_from_the_ranges_of_a_policy),
+		cmocka_unit_test(a_route_that_hides_callers_from_a_new_policy_is_withdrawn),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
