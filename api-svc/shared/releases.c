@@ -17,9 +17,12 @@
 
 /* New members leave room in a pack for edits, and edits leave room for policy updates. */
 enum {
-	JOIN_MAX_BYTES = 512 * 1024,
+	JOIN_MAX_BYTES = 400 * 1024,
 	EDIT_MAX_BYTES = 800 * 1024,
 };
+
+_Static_assert(JOIN_MAX_BYTES + RELEASE_MAX_BYTES < EDIT_MAX_BYTES,
+	"the largest candidate must fit into a pack that new members have filled");
 
 /* What one member offers, and how much of it is admitted. */
 struct offer {

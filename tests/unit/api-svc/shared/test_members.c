@@ -238,17 +238,21 @@ static void a_security_that_does_not_fit_loses_its_file(void **state UNUSED)
 	served_says(s, "AccessEnforced", "absent");
 }
 
+static void member_resize(struct served *s, const char *name, size_t bytes)
+{
+	served_put(s, "API", name,
+		arena_printf(s->arena, "'spec':{'environmentVariables':['x_basic_password=%s']}",
+			sharing_noise(s, "", bytes)));
+}
+
 static void a_full_gateway_refuses_the_last_member(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct served *s = sharing_with_member(a);
-	const char *large =
-		arena_printf(a, "'spec':{'environmentVariables':['x_basic_password=%s']}",
-			sharing_noise(s, "", 270000));
 
 	for (int i = 1; i <= 9; i++) {
 		sharing_add_member(s, arena_printf(a, "m%d", i), arena_printf(a, "/m%d", i));
-		served_put(s, "API", arena_printf(a, "m%d", i), large);
+		member_resize(s, arena_printf(a, "m%d", i), 270000);
 	}
 	for (int i = 0; i < 3; i++)
 		sharing_step(s);
@@ -336,6 +340,23 @@ static void the_advice_to_restart_pods_names_the_shared_ones(void **state UNUSED
 	served_says(s, "Reconciling", "restart deployment -n shop team");
 }
 
+static void new_members_leave_room_for_an_edit_of_the_largest_one(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_with_member(a);
+
+	member_resize(s, "store", 380000);
+	sharing_settle(s);
+	/* Both names have hashes that select the same pack. */
+	sharing_add_member(s, "offers", "/offers");
+	member_resize(s, "offers", 120000);
+	sharing_settle(s);
+	member_resize(s, "store", 381000);
+	sharing_settle(s);
+	served_says(s, "Ready", "True");
+	sharing_says(s, KIND_API, "offers", "Ready", "True");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -359,6 +380,7 @@ int main(void)
 		cmocka_unit_test(a_member_stops_serving_during_its_foreground_deletion),
 		cmocka_unit_test(a_refused_member_has_no_address),
 		cmocka_unit_test(the_advice_to_restart_pods_names_the_shared_ones),
+		cmocka_unit_test(new_members_leave_room_for_an_edit_of_the_largest_one),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
