@@ -117,6 +117,27 @@ static void a_rollback_to_an_image_of_its_own_pods_survives_an_upgrade(void **st
 	served_says(s, "Ready", "True");
 }
 
+static void a_promoted_image_needs_its_tag_beside_the_digest(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *tested = sharing_new(a);
+
+	sharing_settle(tested);
+	const char *tag = strrchr(json_get_str(served_status(tested, "image"), "ref"), ':');
+	const char *digest = json_get_str(served_status(tested, "image"), "digest");
+	struct served *s = sharing_new(a);
+
+	served_spec(s,
+		arena_printf(a, "{'sharedGateway':'team','image':'r/staging-store@%s'}", digest));
+	sharing_settle(s);
+	served_says(s, "Accepted", "False ImageMismatch");
+	served_says(s, "Accepted", "NAME:TAG@DIGEST");
+	served_spec(s, arena_printf(a, "{'image':'r/staging-store%s@%s'}", tag, digest));
+	sharing_settle(s);
+	served_says(s, "Built", "ImageProvided");
+	served_says(s, "Ready", "True");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -126,6 +147,7 @@ int main(void)
 		cmocka_unit_test(a_provided_image_with_the_same_documents_survives_an_upgrade),
 		cmocka_unit_test(a_rollback_needs_the_hooks_of_its_image),
 		cmocka_unit_test(a_rollback_to_an_image_of_its_own_pods_survives_an_upgrade),
+		cmocka_unit_test(a_promoted_image_needs_its_tag_beside_the_digest),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
