@@ -140,8 +140,10 @@ static void gateway_leave(struct plan *p, const struct inputs *in, const char *g
 {
 	const struct json *object =
 		gateway ? gateways_secret(in, gateway) : inputs_own_child(in, KIND_DEPLOYMENT);
-	/* A SharedGateway that has never served the API has none of its clients. */
-	const bool has_clients = json_path(object, "data", STAGE_ACCEPTED, NULL) != NULL;
+	const struct object *shared = world_find(in->world, KIND_SHARED_GATEWAY, in->ns, gateway);
+	const bool is_deleted = shared && !shared->json;
+	/* A SharedGateway that is deleted or has never served the API has none of its clients. */
+	const bool has_clients = !is_deleted && json_path(object, "data", STAGE_ACCEPTED, NULL);
 	const int64_t due_s = moved_at_s(in) + (has_clients ? SHARED_PODS_S : OWN_PODS_S);
 	const int64_t left_s = due_s - in->world->now_s;
 

@@ -192,6 +192,19 @@ static void an_api_keeps_its_pods_until_a_shared_pod_confirms_it(void **state UN
 	assert_null(served_template(s));
 }
 
+static void a_deleted_gateway_has_no_clients_to_wait_for(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_with_member(a);
+
+	memory_delete(&s->memory, KIND_SHARED_GATEWAY, "shop", "team");
+	served_spec(s, "{'sharedGateway':''}");
+	sharing_settle(s);
+	sharing_settle(s);
+	served_says(s, "Reconciling", "absent");
+	assert_null(served_get(s, KIND_SECRET, "store.member-of.team"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -205,6 +218,7 @@ int main(void)
 		cmocka_unit_test(an_api_does_not_return_to_a_gateway_without_pods),
 		cmocka_unit_test(a_member_remembers_an_operator_mode_that_is_not_configured),
 		cmocka_unit_test(an_api_keeps_its_pods_until_a_shared_pod_confirms_it),
+		cmocka_unit_test(a_deleted_gateway_has_no_clients_to_wait_for),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
