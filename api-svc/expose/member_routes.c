@@ -53,18 +53,12 @@ static const struct json *members_of(const struct inputs *in, const char *gatewa
 		"members", NULL);
 }
 
-/* A route writes the root as "/", and a contract as "". */
-static const char *as_base_path(const char *path)
-{
-	return str_eq(path, "/") ? "" : path;
-}
-
 static bool path_is_admitted(const struct inputs *in, const char *path)
 {
 	json_foreach (member, members_of(in, in->api.shared_gateway))
 		json_foreach (admitted, json_get(member, "basePaths"))
 			if (str_eq(json_get_str(member, "name"), in->name) &&
-				str_eq(as_base_path(json_str(admitted)), path))
+				str_eq(json_str(admitted), str_eq(path, "") ? "/" : path))
 				return true;
 	return false;
 }
@@ -81,8 +75,7 @@ static bool route_reaches(const struct route *r, const struct json *member)
 {
 	json_foreach (taken, json_get(member, "basePaths"))
 		for (size_t i = 0; i < r->n_paths; i++)
-			if (base_paths_overlap(
-				    as_base_path(r->paths[i]), as_base_path(json_str(taken))))
+			if (base_paths_overlap(r->paths[i], json_str(taken)))
 				return true;
 	return false;
 }

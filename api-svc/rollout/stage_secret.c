@@ -20,7 +20,6 @@
 #include "api-svc/workload/workload.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
-#include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/deployment.h"
@@ -267,12 +266,6 @@ static struct check trial_check(const struct trial *t, bool is_open)
 
 /* ---- writing ---- */
 
-static void entry_set(struct arena *a, struct json *data, const char *entry, const char *text)
-{
-	if (text)
-		json_set_str(a, data, entry, base64_encode(a, text, strlen(text)));
-}
-
 /* Returns the entry STAGE_NEW_ISSUERS, the token issuers that a new pod must reach before it
  * becomes ready. Returns NULL once a pod is ready, so that an issuer's later outage does not keep
  * further pods from starting. */
@@ -304,7 +297,8 @@ static void accepted_keep(const struct trial *t, struct json *data)
 	if (!is_trusted)
 		return;
 	stage_to_data(a, &accepted, false, data);
-	entry_set(a, data, STAGE_NEW_ISSUERS, data_entry(a, t->live, STAGE_NEW_ISSUERS, NULL));
+	stage_entry_set(
+		a, data, STAGE_NEW_ISSUERS, data_entry(a, t->live, STAGE_NEW_ISSUERS, NULL));
 }
 
 static struct json *secret_data(const struct trial *t, bool is_open)
@@ -315,11 +309,11 @@ static struct json *secret_data(const struct trial *t, bool is_open)
 	if (is_open)
 		accepted_keep(t, data);
 	else
-		entry_set(in->arena, data, STAGE_NEW_ISSUERS, new_issuers(t));
+		stage_entry_set(in->arena, data, STAGE_NEW_ISSUERS, new_issuers(t));
 	stage_to_data(in->arena, t->wanted, is_open, data);
 	if (t->gateway && !str_eq(t->gateway, in->api.shared_gateway) &&
 		!str_eq(t->gateway, in->gateways.routed))
-		entry_set(in->arena, data, STAGE_LEAVING, "true");
+		stage_entry_set(in->arena, data, STAGE_LEAVING, "true");
 	return data;
 }
 

@@ -126,8 +126,7 @@ void shared_pods_settle(const struct plan *p, const struct inputs *in, struct pa
 	else if (str_eq(child_state(in->arena, KIND_DEPLOYMENT, live), "Available"))
 		text = template_line(in, live);
 	if (!str_empty(text))
-		json_set_str(in->arena, pack->data, FILE_SETTLED,
-			base64_encode(in->arena, text, strlen(text)));
+		stage_entry_set(in->arena, pack->data, FILE_SETTLED, text);
 }
 
 static bool member_is_accepted(const struct inputs *in, const char *member)

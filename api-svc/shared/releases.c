@@ -61,16 +61,10 @@ static void paths_add(struct arena *a, const struct stage *stage, struct vec *re
 	}
 }
 
-/* The gateway writes the root as "". */
-static const char *path_in_contract(const char *path)
-{
-	return str_eq(path, "/") ? "" : path;
-}
-
 static const char *overlap_find(const struct vec *paths, const char *path)
 {
 	vec_foreach (const char *, held, paths)
-		if (base_paths_overlap(path_in_contract(held), path_in_contract(path)))
+		if (base_paths_overlap(held, path))
 			return held;
 	return NULL;
 }

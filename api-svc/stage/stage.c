@@ -65,7 +65,7 @@ static const char *entry_get(struct arena *a, const struct json *data, const cha
 	return text ? base64_decode(a, text, strlen(text), &n) : NULL;
 }
 
-static void entry_set(struct arena *a, struct json *data, const char *entry, const char *text)
+void stage_entry_set(struct arena *a, struct json *data, const char *entry, const char *text)
 {
 	if (text)
 		json_set_str(a, data, entry, base64_encode(a, text, strlen(text)));
@@ -112,9 +112,10 @@ struct stage stage_of_data(struct arena *a, const struct json *data, bool is_can
 
 void stage_to_data(struct arena *a, const struct stage *stage, bool is_candidate, struct json *data)
 {
-	entry_set(a, data, is_candidate ? STAGE_CANDIDATE : STAGE_ACCEPTED, stage->text);
-	entry_set(a, data, entry_name(a, STAGE_ACCEPTED_REVISION, is_candidate), stage->revision);
-	entry_set(a, data, entry_name(a, STAGE_DOCUMENTS, is_candidate && stage->files),
+	stage_entry_set(a, data, is_candidate ? STAGE_CANDIDATE : STAGE_ACCEPTED, stage->text);
+	stage_entry_set(
+		a, data, entry_name(a, STAGE_ACCEPTED_REVISION, is_candidate), stage->revision);
+	stage_entry_set(a, data, entry_name(a, STAGE_DOCUMENTS, is_candidate && stage->files),
 		stage->documents_sha256);
 	json_foreach (file, stage->files)
 		json_share_str(a, data, entry_name(a, json_key(file), is_candidate), file);

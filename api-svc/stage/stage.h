@@ -53,6 +53,9 @@ struct stage stage_of_secret(const struct inputs *in, const struct json *secret)
 /* Reads the candidate or the accepted stage from a Secret's data. text is NULL if it is missing. */
 struct stage stage_of_data(struct arena *a, const struct json *data, bool is_candidate);
 
+/* Adds one entry to a Secret's data, unless the text is NULL. */
+void stage_entry_set(struct arena *a, struct json *data, const char *entry, const char *text);
+
 /* Adds a stage to a Secret's data, as the candidate or as the accepted stage. */
 void stage_to_data(
 	struct arena *a, const struct stage *stage, bool is_candidate, struct json *data);

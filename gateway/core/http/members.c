@@ -14,7 +14,7 @@ struct member_table {
 
 static bool path_contains(const char *outer, const char *inner)
 {
-	const size_t n = strlen(outer);
+	const size_t n = strcmp(outer, "/") == 0 ? 0 : strlen(outer);
 
 	return strncasecmp(outer, inner, n) == 0 && (inner[n] == '\0' || inner[n] == '/');
 }

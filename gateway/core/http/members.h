@@ -17,7 +17,7 @@ struct contract;
 struct member_table;
 
 /* Returns whether the base paths are equal or one is below the other. Letter case is ignored,
- * because some proxies ignore it. The root is "". */
+ * because some proxies ignore it. The root is "" or "/". */
 bool base_paths_overlap(const char *x, const char *y);
 
 /* Returns a claim of `c` that overlaps a claim of `other`, or NULL if there is none. */

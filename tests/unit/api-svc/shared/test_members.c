@@ -357,6 +357,19 @@ static void new_members_leave_room_for_an_edit_of_the_largest_one(void **state U
 	sharing_says(s, KIND_API, "offers", "Ready", "True");
 }
 
+static void the_root_overlaps_every_base_path(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_with_member(a);
+
+	served_spec(s, "{'basePath':'/','httpRoute':{}}");
+	sharing_settle(s);
+	sharing_add_member(s, "late", "/late");
+	sharing_settle(s);
+	assert_non_null(served_get(s, KIND_HTTP_ROUTE, "store"));
+	sharing_says(s, KIND_API, "late", "Programmed", "overlaps / of API");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -381,6 +394,7 @@ int main(void)
 		cmocka_unit_test(a_refused_member_has_no_address),
 		cmocka_unit_test(the_advice_to_restart_pods_names_the_shared_ones),
 		cmocka_unit_test(new_members_leave_room_for_an_edit_of_the_largest_one),
+		cmocka_unit_test(the_root_overlaps_every_base_path),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
