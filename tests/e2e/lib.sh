@@ -76,6 +76,7 @@ not_ok() {
 picture() {
 	{
 		k get apis,jobs,pods,deployments,services,hpa -o wide
+		k get sharedgateways -o wide --ignore-not-found || true # earlier releases lack the kind
 		k get apis -o jsonpath='{range .items[*]}{.metadata.name}{"\n"}{range .status.conditions[*]}  {.type}={.status} {.reason}: {.message}{"\n"}{end}{end}'
 		k get events --sort-by=.lastTimestamp | tail -n 25
 		ks get pods -o wide

@@ -1,7 +1,7 @@
 /* Steady requests to one address, and an honest count of those that failed.
  *
  *   load --rate=200 --seconds=30 [--connections=8] [--header='Authorization: Bearer …'…]
- * [--expect=200] URL
+ * [--expect=200] [--http1.1] [--reconnect] URL
  *
  * Open loop: a request is due at its time whatever became of the one before. A connection that the
  * server closed while it was idle is made anew, as HTTP allows (RFC 9112, 9.3.1); anything else
@@ -31,6 +31,8 @@ static struct {
 	long rate;
 	long seconds;
 	long connections;
+	bool is_http1;
+	bool reconnects; /* for every request */
 } options = { .expect = 200, .rate = 200, .seconds = 10, .connections = 8 };
 
 static atomic_bool stopped;
@@ -67,6 +69,9 @@ static CURL *connection(struct curl_slist *headers)
 	curl_easy_setopt(c, CURLOPT_TIMEOUT_MS, (long)TIMEOUT_MS);
 	curl_easy_setopt(c, CURLOPT_NOSIGNAL, 1L);
 	curl_easy_setopt(c, CURLOPT_WRITEFUNCTION, swallow);
+	curl_easy_setopt(c, CURLOPT_FORBID_REUSE, (long)options.reconnects);
+	if (options.is_http1)
+		curl_easy_setopt(c, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
 	return c;
 }
 
@@ -138,6 +143,10 @@ static bool parse(int argc, char **argv)
 		if (str_starts(a, "--header="))
 			options.headers =
 				curl_slist_append(options.headers, a + strlen("--header="));
+		else if (str_eq(a, "--http1.1"))
+			options.is_http1 = true;
+		else if (str_eq(a, "--reconnect"))
+			options.reconnects = true;
 		else if (!str_starts(a, "--"))
 			options.url = a;
 		else if (!number(a, "--rate=", &options.rate) &&
@@ -156,8 +165,9 @@ int main(int argc, char **argv)
 	double seconds;
 
 	if (!parse(argc, argv)) {
-		fprintf(stderr, "usage: load [--rate=N] [--seconds=N] [--connections=N] "
-				"[--header=TEXT] [--expect=STATUS] URL\n");
+		fprintf(stderr,
+			"usage: load [--rate=N] [--seconds=N] [--connections=N] "
+			"[--header=TEXT] [--expect=STATUS] [--http1.1] [--reconnect] URL\n");
 		return 2;
 	}
 	curl_global_init(CURL_GLOBAL_ALL);

@@ -2,8 +2,10 @@
 
 streams.py serve ADDRESS                      prints the ports of WebSocket and gRPC, and serves
 streams.py websocket|grpc ADDRESS:PORT HOST CA  calls the backend through a proxy with TLS
+streams.py hold URL                           uses one WebSocket until SIGTERM
 """
 
+import signal
 import socket
 import ssl
 import sys
@@ -49,6 +51,21 @@ def websocket_call(address, host, ca):
             assert connection.recv(TIMEOUT_S) == word.upper()
 
 
+def websocket_hold(url):
+    context = ssl.create_default_context()
+    context.check_hostname = False
+    context.verify_mode = ssl.CERT_NONE  # a gateway's default certificate is self-signed
+    signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGTERM])
+    with connect(url, ssl=context, proxy=None) as connection:
+        print("open", flush=True)
+        is_last = False
+        while not is_last:
+            is_last = signal.sigtimedwait([signal.SIGTERM], 0.5) is not None
+            connection.send("ping")
+            assert connection.recv(TIMEOUT_S) == "PING"
+        print("still open", flush=True)
+
+
 def grpc_call(address, host, ca):
     options = [("grpc.ssl_target_name_override", host), ("grpc.default_authority", host), ("grpc.enable_http_proxy", 0)]
     with grpc.secure_channel(address, grpc.ssl_channel_credentials(Path(ca).read_bytes()), options) as channel:
@@ -58,4 +75,4 @@ def grpc_call(address, host, ca):
 
 
 if __name__ == "__main__":
-    {"serve": backend_run, "websocket": websocket_call, "grpc": grpc_call}[sys.argv[1]](*sys.argv[2:])
+    {"serve": backend_run, "websocket": websocket_call, "hold": websocket_hold, "grpc": grpc_call}[sys.argv[1]](*sys.argv[2:])
