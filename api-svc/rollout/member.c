@@ -75,7 +75,10 @@ struct check member_programmed_check(const struct plan *p, const struct inputs *
 		!plan_apply_find(p, KIND_SECRET, names_member(a, in->name, gateway)))
 		return check_progressing(a, COND_PROGRAMMED, REASON_NOT_STARTED,
 			"the API has not joined SharedGateway \"%s\" yet", gateway);
-	if (state.has_failed || (object && !object->json))
+	if (object && !object->json)
+		return check_failed(a, COND_PROGRAMMED, REASON_SHARED_GATEWAY_NOT_READY,
+			PATIENCE_LATE, "SharedGateway \"%s\" does not exist", gateway);
+	if (state.has_failed)
 		return check_failed(a, COND_PROGRAMMED, REASON_SHARED_GATEWAY_NOT_READY,
 			PATIENCE_LATE,
 			"SharedGateway \"%s\" has no ready pod; see kubectl describe sharedgateway -n %s %s",

@@ -317,9 +317,14 @@ static struct check autoscaler_check(const struct plan *p, const struct inputs *
 		in->ns, name);
 }
 
-static struct check not_started_check(struct plan *p)
+static struct check not_started_check(struct plan *p, const struct inputs *in)
 {
+	const char *gateway = move_destination(p, in);
+
 	json_set_str(p->arena, p->status, "endpoint", endpoint_pending);
+	if (gateway && gateways_have_started(in))
+		return check_progressing(p->arena, COND_EXPOSED, REASON_NOT_STARTED,
+			"the API has no address until SharedGateway \"%s\" serves it", gateway);
 	return check_progressing(
 		p->arena, COND_EXPOSED, REASON_NOT_STARTED, "no gateway was started yet");
 }
@@ -336,7 +341,7 @@ static struct check service_check(struct plan *p, const struct inputs *in)
 						      : !str_eq(type, "LoadBalancer");
 
 	if (!address && !wanted(p))
-		return not_started_check(p);
+		return not_started_check(p, in);
 	if (internal) {
 		json_set_str(p->arena, p->status, "endpoint",
 			arena_printf(p->arena, "%s.%s.svc", in->name, in->ns));
@@ -378,6 +383,6 @@ void rollout_add_checks(struct plan *p, const struct inputs *in, struct check st
 	/* An address without a gateway must not look ready. */
 	if (!wanted(p) && !gateways_have_started(in) &&
 		(exposed.state == CHECK_OK || str_eq(exposed.reason, REASON_ADDRESS_PENDING)))
-		exposed = not_started_check(p);
+		exposed = not_started_check(p, in);
 	plan_check(p, exposed);
 }

@@ -123,6 +123,8 @@ static void members_report_a_deleted_gateway_and_return_with_it(void **state UNU
 	memory_delete(&s->memory, KIND_SHARED_GATEWAY, "shop", "team");
 	sharing_settle(s);
 	served_says(s, "Ready", "False SharedGatewayNotFound");
+	served_says(s, "Programmed", "SharedGateway \"team\" does not exist");
+	served_says(s, "Exposed", "no address until SharedGateway \"team\" serves it");
 	served_put(s, "SharedGateway", "team", "'spec':{'replicas':1}");
 	sharing_settle(s);
 	served_says(s, "Ready", "True");
