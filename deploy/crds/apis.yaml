@@ -34,6 +34,7 @@ spec:
         - {name: Validation, type: string, priority: 1, jsonPath: .status.summary.validation}
         - {name: Limits, type: string, priority: 1, jsonPath: .status.summary.limits}
         - {name: Gateway, type: string, priority: 1, jsonPath: .status.image.builtBy}
+        - {name: Shared-Gateway, type: string, priority: 1, jsonPath: .status.sharedGateway}
         - {name: Age, type: date, jsonPath: .metadata.creationTimestamp}
         - {name: Problem, type: string, jsonPath: .status.problem}
       schema:

@@ -148,9 +148,9 @@ test_a_cluster_gives_the_same_and_says_what_its_pods_serve() {
 	k create configmap fixes --from-file "$TMP/api/fixes.yaml"
 	says 'note: no pod serves this yet' explain orders
 	status '{observedGeneration: 1, revision: abc, policies: [{name: company, mode: enforce, changes: ["errors: problem"]}],
-  summary: {security: staff, openOperations: 1, validation: cluster, limits: writes}, image: {builtBy: 0.3.0},
+  summary: {security: staff, openOperations: 1, validation: cluster, limits: writes}, image: {builtBy: 0.3.0}, sharedGateway: common,
   conditions: [{type: Ready, status: "True", reason: Ready, observedGeneration: 1, lastTransitionTime: "2026-01-01T00:00:00Z"}]}'
-	k get apis -o wide | grep -E 'staff +1 +cluster +writes +0.3.0'
+	k get apis -o wide | grep -E 'staff +1 +cluster +writes +0.3.0 +common'
 	expect "$deletion" explain api/orders DELETE '/orders/users/7?a=b'
 	k patch api orders --type=merge -p 'spec: {retries: 1}'
 	says 'the pods may serve the older revision abc' explain orders
