@@ -35,7 +35,7 @@ static const struct flag_row rows[] = {
 	{ "security", 0, LIST(securities), "NAME", "Security that checks callers (repeatable)" },
 	{ "replicas", 0, NUMBER(replicas), "N", "gateway pods to start with" },
 	{ "shared-gateway", 0, TEXT(shared_gateway), "NAME",
-		"SharedGateway whose pods serve the API" },
+		"SharedGateway to join; to leave it, see above" },
 	{ "mode", 'm', TEXT(mode), "MODE", "see above" },
 	{ "env", 'e', LIST(env), "NAME=VALUE", "environment variable of the gateway (repeatable)" },
 	{ "image", 'i', TEXT(image), "IMAGE", "existing gateway image to run; nothing is built" },

@@ -4,6 +4,11 @@
 #include "lib/base/version.h"
 
 #define CHANGE_FLAGS "dry-run wait timeout output"
+#define GATEWAY_HELP                                                                                \
+	"MODE is privateJet, sidecar, shared or serverless. The mode shared is for one API with\n"  \
+	"several documents. To share pods with other APIs, use --shared-gateway instead. To give\n" \
+	"the API its own pods again, remove spec.sharedGateway with kubectl edit api NAME.\n\n"
+
 #define API_FLAGS                                                                                  \
 	"name version namespace from-file backend base-path replicas mode env image hostname "     \
 	"published-version security shared-gateway override strict " CHANGE_FLAGS
@@ -22,8 +27,7 @@ const struct command commands[] = {
 		.arguments = "-n NAME --from-file=FILE",
 		.about = "add an API from an OpenAPI document",
 		.more = "Stores the document in a ConfigMap, and creates an API that refers to it. If you pass\n"
-			"several documents, one gateway serves them all. MODE is privateJet, sidecar, shared or\n"
-			"serverless.\n\n"
+			"several documents, one gateway serves them all.\n\n" GATEWAY_HELP
 			"If the API portal is installed, it shows the API to all signed-in users, unless\n"
 			"spec.portal changes that (kubectl explain api.spec.portal).\n\n"
 			"  apictl add api -n online-store --from-file=products_swagger.yaml\n"
@@ -43,8 +47,7 @@ const struct command commands[] = {
 		.about = "give an API a new document",
 		.more = "Replaces the documents in the API's ConfigMaps, which starts a rolling update of the\n"
 			"gateway. If you omit a flag, its field is unchanged. --env replaces all environment\n"
-			"variables.\n"
-			"MODE is privateJet, sidecar, shared or serverless.\n\n"
+			"variables.\n\n" GATEWAY_HELP
 			"  apictl update api -n online-store --from-file=products_swagger.yaml",
 	},
 	{

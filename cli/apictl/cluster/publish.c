@@ -68,12 +68,28 @@ struct ref publish_target(const struct cli *cli, const char *word)
 	return (struct ref){ KIND_API, cli->ns, word };
 }
 
+/* Returns a hint if a SharedGateway has the name of a missing API, and otherwise "". */
+static const char *namesake_hint(struct cli *cli, struct ref missing)
+{
+	const struct json *gateway = NULL;
+	struct err ignored;
+
+	if (missing.kind != KIND_API ||
+		!publish_get(cli, KIND_SHARED_GATEWAY, missing.name, &gateway, &ignored) ||
+		!gateway)
+		return "";
+	return arena_printf(cli->arena,
+		", but a SharedGateway has that name; see apictl status sharedgateway/%s -n %s",
+		missing.name, missing.ns);
+}
+
 bool publish_get_target(
 	struct cli *cli, struct ref target, const struct json **ret, struct err *err)
 {
 	return publish_get(cli, target.kind, target.name, ret, err) &&
-	       (*ret || err_set(err, ERR_NOT_FOUND, "%s.wso2.com \"%s\" not found",
-				kind_info(target.kind)->plural, target.name));
+	       (*ret || err_set(err, ERR_NOT_FOUND, "%s.wso2.com \"%s\" not found%s",
+				kind_info(target.kind)->plural, target.name,
+				namesake_hint(cli, target)));
 }
 
 bool publish_get_api(struct cli *cli, const char *name, const struct json **ret, struct err *err)

@@ -178,9 +178,14 @@ static void add_membership(struct arena *a, struct table *t, const struct json *
 	json_foreach (member, json_get(status, "members")) {
 		const char *name = json_get_str(member, "name");
 		const char *problem = json_get_str(member, "message");
+		const bool is_served = json_get(member, "basePaths") != NULL;
 
+		if (is_served && problem)
+			problem = arena_printf(a, "its last change is refused: %s", problem);
+		if (!is_served && !problem)
+			problem = "it is refused or not built yet; see its own status";
 		table_add(a, t, "member");
-		table_add(a, t, problem ? "no" : "yes");
+		table_add(a, t, is_served ? "yes" : "no");
 		table_add(a, t, problem ? arena_printf(a, "%s: %s", name, problem) : name);
 	}
 }
@@ -190,6 +195,7 @@ static void add_conditions(struct cli *cli, struct table *t, const struct json *
 	const struct json *status = json_get(api, "status");
 	const struct json *accepted = api_condition(api, COND_ACCEPTED);
 	const struct json *resolved = api_condition(api, COND_RESOLVED_REFS);
+	const struct json *reconciling = api_condition(api, COND_RECONCILING);
 
 	/* Show these when they fail, because the later conditions only refer to them. */
 	if (accepted && !condition_is_true(accepted))
@@ -208,6 +214,8 @@ static void add_conditions(struct cli *cli, struct table *t, const struct json *
 		table_add(cli->arena, t, json_str(url));
 	}
 	add_membership(cli->arena, t, status);
+	if (str_eq(json_get_str(reconciling, "reason"), REASON_MOVING))
+		add_row(cli, t, "moving", reconciling, NULL);
 	add_problems(cli, t, api);
 }
 

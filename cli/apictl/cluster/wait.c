@@ -84,6 +84,18 @@ static const struct json *api_refusal_condition(const struct json *api, enum wai
 	return condition_if(api, COND_STALLED, "status", "True");
 }
 
+/* Returns the text to print while waiting, or NULL during an ordinary rollout. Reconciling has the
+ * cause of the wait, whereas status.problem may be mere advice. */
+static const char *api_delay_text(const struct json *api)
+{
+	const struct json *cause = condition_if(api, COND_RECONCILING, "status", "True");
+	const char *problem = json_get_str(json_get(api, "status"), "problem");
+
+	if (cause && (problem || str_eq(json_get_str(cause, "reason"), REASON_MOVING)))
+		return json_get_str(cause, "message");
+	return problem;
+}
+
 static void outcome_set(struct outcome *o, const char *state, const struct json *condition)
 {
 	o->state = state;
@@ -150,7 +162,7 @@ static bool rollout_poll(struct cli *cli, const char *name, enum wait_goal goal,
 	if (!publish_get_target(cli, publish_target(cli, name), &api, err))
 		return false;
 	ret->api = api;
-	ret->problem = json_get_str(json_get(api, "status"), "problem");
+	ret->problem = api_delay_text(api);
 	if (api_refusal_condition(api, goal))
 		outcome_set(ret, "refused", api_refusal_condition(api, goal));
 	else if (status_awaited(api))

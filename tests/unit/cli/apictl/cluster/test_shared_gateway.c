@@ -34,9 +34,11 @@ static void the_status_of_a_member_refers_to_its_gateway(void **state)
 	memory_put(&f->memory,
 		"{'kind':'API','metadata':{'namespace':'shop','name':'orders'},'spec':{'sharedGateway':'common'},"
 		"'status':{'observedGeneration':1,'sharedGateway':'common','conditions':["
+		"{'type':'Reconciling','status':'True','reason':'Moving','message':'until noon'},"
 		"{'type':'Programmed','status':'False','reason':'SharedGatewayNotReady','message':'no pod'}]}}");
 	assert_false(run(f, status_run, &(struct args){ .name = "orders" }));
-	assert_non_null(strstr(f->output, "gateway          sharedgateway/common\n"));
+	assert_non_null(strstr(f->output, "gateway           sharedgateway/common\n"));
+	assert_non_null(strstr(f->output, "moving      yes   until noon\n"));
 	assert_true(str_ends(f->err.msg, "see apictl status sharedgateway/common -n shop"));
 }
 
@@ -50,16 +52,22 @@ static void status_and_wait_accept_a_shared_gateway(void **state)
 	memory_put(&f->memory,
 		"{'kind':'SharedGateway','metadata':{'namespace':'shop','name':'common'},'spec':{'replicas':1},"
 		"'status':{'observedGeneration':1,'endpoint':'192.0.2.7',"
-		"'members':[{'name':'orders'},{'name':'twin','message':'the path is taken'}],"
+		"'members':[{'name':'orders','basePaths':['/o']},{'name':'new'},"
+		"{'name':'old','basePaths':['/p'],'message':'no room'},{'name':'twin','message':'the path is taken'}],"
 		"'conditions':[{'type':'Ready','status':'True'},{'type':'Exposed','status':'True'},"
 		"{'type':'Programmed','status':'True','message':'rolled out'}]}}");
 	assert_true(run(f, wait_run, &args));
 	assert_string_equal(f->output, "sharedgateway.wso2.com/common is ready\n");
 	assert_true(run(f, status_run, &args));
-	assert_string_equal(f->output, "deployed    yes   rolled out\n"
-				       "reachable   yes   192.0.2.7\n"
-				       "member      yes   orders\n"
-				       "member      no    twin: the path is taken\n");
+	assert_string_equal(f->output,
+		"deployed    yes   rolled out\n"
+		"reachable   yes   192.0.2.7\n"
+		"member      yes   orders\n"
+		"member      no    new: it is refused or not built yet; see its own status\n"
+		"member      yes   old: its last change is refused: no room\n"
+		"member      no    twin: the path is taken\n");
+	assert_false(run(f, status_run, &(struct args){ .name = "common" }));
+	assert_true(str_ends(f->err.msg, "see apictl status sharedgateway/common -n shop"));
 
 	memory_put(&f->memory,
 		"{'kind':'SharedGateway','metadata':{'namespace':'shop','name':'common'},'spec':{'replicas':2}}");
