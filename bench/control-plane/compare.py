@@ -222,6 +222,7 @@ class Measurement:
     def create_pairs(self, builder: str) -> None:
         """Creates members and dedicated APIs in turn. None is deleted, because that work would overlap the next run."""
         config_set(builder=builder)
+        time.sleep(SETTLE_S)  # a new configuration reconciles every API
         for i in range(PAIRED_RUNS):
             for kind, product in (("member", self.product), ("dedicated", self.dedicated)):
                 self.record(f"{kind} {builder}", self.create_timed(product, f"{self.prefix}-{builder}-{kind}-{i}", builder, 1 + i / PAIRED_RUNS))
