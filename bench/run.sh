@@ -49,7 +49,7 @@ section_measure() {
 	members) bench/gateway/instructions.py build/release --members 60 ;;
 	idle) /usr/bin/python3 bench/gateway/idle.py "$OLD" ;;
 	kaniko) cluster_start && bench/control-plane/kaniko.sh "docker://$(sed -n 's/^gateway=//p' build/release/images.env)" ${OLD:+"$OLD"} . ;;
-	builders) cluster_start && bench/control-plane/by_hand.sh ;;
+	builders) cluster_start && bench/control-plane/builders.sh ;;
 	compare) cluster_start && bench/control-plane/compare.sh ;;
 	esac
 }

@@ -1,4 +1,4 @@
-"""Compares each builder with the same objects applied by hand, and prints the table. by_hand.sh runs it."""
+"""Compares each builder with the same objects applied by hand, and prints the table. builders.sh runs it."""
 import argparse
 import copy
 import http.client
