@@ -154,23 +154,69 @@ static void the_manual_has_each_variable_of_the_gateway(void **state)
 	golden_file(*state, path, s.ptr);
 }
 
+static char *help_text(struct arena *a, const struct command *c)
+{
+	char *help = NULL, *copy;
+	size_t n;
+	FILE *out = open_memstream(&help, &n);
+
+	assert_non_null(out);
+	help_print(c, out);
+	assert_int_equal(fclose(out), 0);
+	copy = arena_dupn(a, help, n);
+	free(help);
+	return copy;
+}
+
+/* Returns whether a line of a help text describes a flag that three or more commands have. */
+static bool flag_is_common(const char *all_help, const char *line)
+{
+	int uses = 0;
+
+	if (line[0] != ' ' || line[strspn(line, " ")] != '-' || strstr(line, "see above"))
+		return false;
+	for (const char *at = all_help; (at = strstr(at, line)); at++)
+		uses++;
+	return uses >= 3;
+}
+
+/* Adds a command's section, which only names the common flags. Their lines go to `common`. */
+static void command_add(
+	struct str *s, struct str *common, const struct command *c, const char *all_help)
+{
+	char *rest = help_text(s->arena, c);
+	const char *names = "";
+
+	str_addf(s, "\n## apictl %s%s%s\n\n```text\n", c->verb, c->noun ? " " : "",
+		c->noun ? c->noun : "");
+	for (const char *line; (line = strsep(&rest, "\n")) && rest;) {
+		const char *flag = strstr(line, "--");
+
+		if (!flag || !flag_is_common(all_help, line)) {
+			str_addf(s, "%s\n", line);
+			continue;
+		}
+		names = arena_printf(s->arena, "%s %.*s", names, (int)strcspn(flag, "= "), flag);
+		if (!strstr(common->ptr, line))
+			str_addf(common, "%s\n", line);
+	}
+	str_addf(s, "  common flags:%s\n```\n", names);
+}
+
 static void the_manual_has_each_command(void **state)
 {
 	static const char path[] = "docs/reference/commands.md";
 	struct str s = page_begin(*state, path);
+	struct str all_help, common;
 
-	for (const struct command *c = commands; c < commands + commands_n; c++) {
-		char *help = NULL;
-		size_t n;
-		FILE *out = open_memstream(&help, &n);
-
-		assert_non_null(out);
-		help_print(c, out);
-		assert_int_equal(fclose(out), 0);
-		str_addf(&s, "\n## apictl %s%s%s\n\n```text\n%s```\n", c->verb, c->noun ? " " : "",
-			c->noun ? c->noun : "", help);
-		free(help);
-	}
+	str_init(&all_help, *state, JSON_MAX_TEXT);
+	for (size_t i = 0; i < commands_n; i++)
+		str_add(&all_help, help_text(*state, &commands[i]));
+	str_init(&common, *state, JSON_MAX_TEXT);
+	str_add(&common, "\n## Common flags\n\n```text\n");
+	for (size_t i = 0; i < commands_n; i++)
+		command_add(&s, &common, &commands[i], all_help.ptr);
+	str_addf(&s, "%s```\n", common.ptr);
 	golden_file(*state, path, s.ptr);
 }
 

@@ -162,10 +162,15 @@ static void shared_gateway_add(struct str *s)
 		str_addf(s, "- `%s`\n", json_key(field));
 }
 
-static void status_add(struct arena *a, struct str *s, const char *title, const char *plural)
+/* Adds the table of a status, without the fields that have the same text in `described`. */
+static void status_add(struct arena *a, struct str *s, const char *title, const char *plural,
+	const struct json *described)
 {
 	str_addf(s, "\n## Status of %s\n\n| Field of `status` | Meaning |\n|---|---|\n", title);
 	json_foreach (field, json_get(schema_of(a, plural, "status"), "properties")) {
+		if (str_eq(json_get_str(field, "description"),
+			    json_get_str(json_get(described, json_key(field)), "description")))
+			continue;
 		str_addf(s, "| `%s` | ", json_key(field));
 		description_add(s, field);
 		str_add(s, " |\n");
@@ -194,8 +199,11 @@ static void the_manual_has_the_tables(void **state UNUSED)
 		json_foreach (row, manual_rows_of(a, kinds[i].rows))
 			field_add(&s, row, schema_at(a, spec, json_key(row)));
 	}
-	status_add(a, &s, "an API", "apis");
-	status_add(a, &s, "a SharedGateway", "sharedgateways");
+	status_add(a, &s, "an API", "apis", NULL);
+	status_add(a, &s, "a SharedGateway", "sharedgateways",
+		json_get(schema_of(a, "apis", "status"), "properties"));
+	str_add(&s,
+		"\nIts other fields have the same meaning as in [the status of an API](#status-of-an-api).\n");
 	golden_file(a, path, s.ptr);
 }
 
