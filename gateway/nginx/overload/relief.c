@@ -137,14 +137,15 @@ static bool connection_is_old(const struct client_connection *client)
 }
 
 /* Closes a batch of the oldest vacant connections that match, or of all if `matches` is NULL.
- * Returns whether there are fewer connections now. */
-static bool connections_close(bool (*matches)(const struct client_connection *client))
+ * The newest n_spared remain. Returns whether there are fewer connections now. */
+static bool connections_close(
+	bool (*matches)(const struct client_connection *client), int64_t n_spared)
 {
 	/* Closing a connection may remove others from the queue, so a dummy entry marks the
 	 * position. */
 	static ngx_queue_t marker;
 	const int64_t before = calls.n_connections;
-	int64_t n_candidates = calls.n_vacant - SPARED_CONNECTIONS;
+	int64_t n_candidates = calls.n_vacant - n_spared;
 	ngx_queue_t *q = calls.vacant.next;
 
 	while (q != &calls.vacant && n_candidates-- > 0 && before - calls.n_connections < BATCH) {
@@ -162,11 +163,13 @@ static bool connections_close(bool (*matches)(const struct client_connection *cl
 }
 
 /* Closes connections that have not sent a request yet only as a last resort, because they may be
- * the kubelet's probes. */
+ * the kubelet's probes. The connections that the step before has spared must not displace them, so
+ * the last step spares twice as many. */
 static bool connections_close_any(void)
 {
-	return connections_close(connection_is_old) ||
-	       connections_close(connection_has_had_request) || connections_close(NULL);
+	return connections_close(connection_is_old, SPARED_CONNECTIONS) ||
+	       connections_close(connection_has_had_request, SPARED_CONNECTIONS) ||
+	       connections_close(NULL, 2 * (int64_t)SPARED_CONNECTIONS);
 }
 
 /* Returns whether less than 1/12 of the connection slots are free. nginx reclaims slots itself at
@@ -246,7 +249,7 @@ static void pressure_relieve(void)
 		footprint_survey(is_tight ? SURVEY_MS : RELAXED_SURVEY_MS);
 	memory_reclaim(is_tight);
 	if (headroom_is_below(HEADROOM_CLOSE_OLD) || calls.is_near_refusal)
-		(void)connections_close(connection_is_old);
+		(void)connections_close(connection_is_old, SPARED_CONNECTIONS);
 	if (calls.is_near_refusal && pending_end(SPARED_PENDING))
 		heap_trim();
 	while (headroom_is_below(HEADROOM_CLOSE_YOUNG) && pending_end(SPARED_PENDING))

@@ -65,6 +65,20 @@ def unfinished_heads_and_idle_connections_make_room_for_calls(world, _, workers)
         crowd.echo(websocket, 1)
 
 
+@pytest.mark.story
+def a_new_connection_outlasts_younger_ones_that_have_had_a_request(world, _):  # full (wide): it needs a cgroup
+    with short_of_memory(world, 1) as (gateway, backend, clients):
+        clients.hanging_streams(3000)
+        wait_for_decisions(gateway, backend, 3000)
+        assert len(clients.websockets(300)) < 300  # They take the room that the first operation has left.
+        probe = clients.connect(b"")
+        closed = gateway.metric(CLOSED)
+        times(100, clients.unfinished_head)
+        assert gateway.metric(CLOSED) > closed
+        probe.sendall(b"GET /health HTTP/1.1\r\nHost: shop\r\n\r\n")
+        assert outcome(probe) == FINE
+
+
 @pytest.mark.story(variants=WORKERS)
 def calls_are_ended_before_their_unread_responses_kill_the_pod(world, _, workers):  # full (wide): it needs a cgroup
     with short_of_memory(world, workers) as (gateway, backend, clients):
