@@ -82,6 +82,8 @@ document store '!/products' /more | give store-swagger
 quietly_within 120 "another image is built" has_problem store 'the pod is refused*'
 curl -fsS -X DELETE "http://$LOCAL_REGISTRY/v2/private/manifests/$(digest store)"
 k delete quota no-gateway >/dev/null
-reports 60 "an image that the registry no longer has" store '*no longer has image*built again*'
+# The status shows this problem only during the build, which can end between two polls.
+warned() { k get events --field-selector reason=ImageMissing | grep 'no longer has image.*built again'; }
+within 60 "an image that the registry no longer has" warned
 within 120 "it is built again and runs" ready store
 within 30 "and answers" request 401 store /store/1.0.0/more
