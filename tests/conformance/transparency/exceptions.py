@@ -171,5 +171,5 @@ def expected_refusal(call):
     if call.api.has("read-request", "rewrite-request") and call.request.get("content-encoding"):
         return 415
     if call.api.has("token-in-cookie") and call.request.get("origin") and not call.api.has("cors"):
-        return 401
+        return None if call.api.has("member") else 401  # with identifyCallers, the call passes as a guest
     return None
