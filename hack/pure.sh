@@ -43,7 +43,7 @@ foreign=(
 	'(ASN1|BN|CRYPTO|ECDSA|ERR|EVP|OSSL_PARAM|X509|X509V3|d2i|i2d)_.*|PEM_(read|write)_bio.*|HMAC|OPENSSL_cleanse'
 	'BIO_(new|new_mem_buf|s_mem|ctrl|free)'
 )
-foreign_io='[Ff]ile|_fp$|_load_' # the members of those families that use files
+foreign_io='[Ff]ile|_fp$|^X509.*_load_' # the members of those families that use files
 
 pure_files() {
 	find "${libraries[@]}" "$@" -name '*.c' ! -name main.c | sed 's/\.c$//' |
