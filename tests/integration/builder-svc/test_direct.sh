@@ -95,17 +95,19 @@ test_2_equal_inputs_give_an_equal_digest_unless_forced() {
 	eventually expect "${first/gateways/second}" image_of store
 	api store 'updateTimeStamp: now'
 	eventually fails expect "${first/gateways/second}" image_of store
+	k delete api store # its forced builds would start Jobs in the next test
 }
 
 test_3_a_switch_of_builders_reuses_the_tags() {
+	local first
 	api switched
 	eventually condition api switched Built True BuildSucceeded
-	configure '{"builder": "kaniko"}'
-	k delete api switched
-	k delete configmap switched-dockerfile
-	k delete configmap,secret,service,deployment,hpa,networkpolicy -l apim.wso2.com/owner=switched
-	api switched
-	eventually condition api switched Built True ImageExists
+	first=$(image_of switched)
+	configure "{\"dockerRegistry\": \"http://$own/third\"}"
+	eventually expect "${first/second/third}" image_of switched
+	configure "{\"dockerRegistry\": \"http://$own/second\", \"builder\": \"kaniko\"}"
+	eventually expect "$first" image_of switched
+	condition api switched Built True ImageExists
 	same '' "$(k get jobs -A -o name)"
 	configure '{"builder": "direct"}'
 }
