@@ -527,13 +527,12 @@ static void an_api_with_an_image_of_its_own_gets_no_result(void **state)
 	assert_int_equal(memory_published(&f->memory, "build.result."), 0);
 }
 
-static void request_withdraw(struct fixture *f)
+static void annotation_remove(struct fixture *f, const char *key)
 {
 	struct json *map =
 		json_dup(f->arena, get(f, KIND_CONFIG_MAP, "shop", "online-store-dockerfile"));
 
-	json_remove(json_sub(f->arena, json_sub(f->arena, map, "metadata"), "annotations"),
-		ANNOTATION_BUILD);
+	json_remove(json_sub(f->arena, json_sub(f->arena, map, "metadata"), "annotations"), key);
 	store_update(&f->memory.store, ref_of(map), map, "user");
 }
 
@@ -543,8 +542,27 @@ static void a_withdrawn_request_stops_its_job(void **state)
 
 	settle(f);
 	assert_true(job_runs(f));
-	request_withdraw(f);
+	annotation_remove(f, ANNOTATION_BUILD);
 	settle(f);
+	assert_null(job(f));
+}
+
+/* A restore loses the result, without which the name of an API's first Job is chosen again. */
+static void a_running_job_is_found_without_its_result(void **state)
+{
+	struct fixture *f = *state;
+	struct build_request forced = the_request(f);
+
+	settle(f);
+	pod_ends(f, JOB_BUILT);
+	memory_delete(&f->memory, KIND_JOB, "builds", JOB);
+	forced.override = true;
+	forced.attempt = "second";
+	edit_notes(f, DOCKERFILE, &forced);
+	settle(f);
+	annotation_remove(f, ANNOTATION_BUILD_RESULT);
+	settle(f);
+	assert_non_null(get(f, KIND_JOB, "builds", JOB "-second"));
 	assert_null(job(f));
 }
 
@@ -554,7 +572,7 @@ static void an_earlier_push_password_is_replaced_without_a_request(void **state)
 	struct build_result r;
 
 	build_before_the_setting(f);
-	request_withdraw(f);
+	annotation_remove(f, ANNOTATION_BUILD);
 	settle(f);
 	assert_true(has_login(f, "shop", "docker-registry-credentials", "puller"));
 	assert_true(result(f, &r));
@@ -614,6 +632,7 @@ int main(void)
 		OF_A_BUILD(a_deleted_api_takes_its_job_and_not_that_of_its_namesake),
 		OF_A_BUILD(a_namespace_that_builds_nothing_gets_the_pull_password),
 		OF_A_BUILD(a_withdrawn_request_stops_its_job),
+		OF_A_BUILD(a_running_job_is_found_without_its_result),
 		OF_A_BUILD(an_earlier_push_password_is_replaced_without_a_request),
 		OF_A_BUILD(an_api_with_an_image_of_its_own_gets_no_result),
 		OF_A_BUILD(only_the_containers_images_have_the_registrys_host_on_nodes),
