@@ -91,22 +91,15 @@ static bool contains(const struct json *have, const struct json *want)
 	return have && json_equal(have, want);
 }
 
-/* A replica marked the Secret of a Security as outdated and crashed before it recorded that. */
-static bool is_still_marked(const struct json *live, const struct json *wanted)
-{
-	return meta_annotation(live, ANNOTATION_OUTDATED) &&
-	       !meta_annotation(wanted, ANNOTATION_OUTDATED);
-}
-
 /* Somebody changed it since the record. What others may add (a note on a ConfigMap) is no reason to
- * write. An addition to a spec is one: it may be our own, from a reconcile whose status was not
- * written. */
+ * write. An addition to a spec or a Secret is one: it may be our own, from a reconcile whose status
+ * was not written. */
 static bool has_drifted(const struct plan *p, const struct item *it, const struct json *wanted)
 {
 	return it->live &&
 	       !str_eq(it->record.version, child_version(p->arena, it->ref.kind, it->live)) &&
 	       (world_has_moved(p->world, it->ref) || json_get(wanted, "spec") ||
-		       !contains(it->live, wanted) || is_still_marked(it->live, wanted));
+		       it->ref.kind == KIND_SECRET || !contains(it->live, wanted));
 }
 
 /* A Deployment's version covers only its spec. A reconcile whose status was not written may have

@@ -246,46 +246,55 @@ static void a_child_that_is_looked_at_is_mended_without_being_told(void **state 
 	assert_int_equal(f.memory.writes, writes);
 }
 
-static bool mark(const struct world *w, struct plan *p, struct err *err)
+static void secret_needs(const struct world *w, struct needs *n)
 {
-	bool ok = copier.reconcile(w, p, err);
-
-	vec_foreach (struct plan_apply *, x, &p->applies)
-		json_set_str(p->arena,
-			json_sub(p->arena, json_sub(p->arena, x->body, "metadata"), "annotations"),
-			ANNOTATION_OUTDATED, "true");
-	return ok;
+	need_child(n, KIND_SECRET, w->root_ref.ns, "copy");
 }
 
-/* The recorded manifest has no mark, and the object has all that is in that manifest. */
-static void a_mark_that_was_not_recorded_is_removed(void **state UNUSED)
+/* Writes a Secret with the annotations and data that the environment has. */
+static bool secret_reconcile(const struct world *w, struct plan *p, struct err *err UNUSED)
 {
-	const struct service marker = {
-		.name = "copier", .about = "test", .needs = looking_needs, .reconcile = mark
-	};
-	const struct service looker = { .name = "copier",
+	plan_apply(p,
+		json_format(p->arena,
+			"{'apiVersion':'v1','kind':'Secret','metadata':{'name':'copy','annotations':%j},'data':%j}",
+			json_get(w->env, "annotations"), json_get(w->env, "data")),
+		0);
+	return true;
+}
+
+static void assert_addition_is_removed(const char *member, const char *key)
+{
+	const struct service writer = { .name = "copier",
 		.about = "test",
-		.needs = looking_needs,
-		.reconcile = copier.reconcile };
+		.needs = secret_needs,
+		.reconcile = secret_reconcile };
 
 	for (unsigned int call = 1; call < 8; call++) {
 		AUTO(arena_auto) struct arena *a = arena_new();
 		struct copier f;
 
 		copier_start(&f, a);
-		f.rt.service = &looker;
-		copier_put_original(&f);
+		f.rt.service = &writer;
 		assert_false(copier_look(&f, NULL).again);
-		f.rt.service = &marker;
+		f.rt.env = json_format(a, "{%s:{%s:'true'}}", member, key);
 		f.memory.fail_call = f.memory.calls + call;
-		f.memory.fail_code = ERR_UNAVAILABLE;
 		(void)copier_look(&f, NULL);
 		f.memory.fail_call = 0;
-		f.rt.service = &looker;
+		f.rt.env = NULL;
 		assert_false(copier_look(&f, NULL).again);
-		assert_null(meta_annotation(memory_get(&f.memory, KIND_CONFIG_MAP, "shop", "copy"),
-			ANNOTATION_OUTDATED));
+		const struct json *secret = memory_get(&f.memory, KIND_SECRET, "shop", "copy");
+
+		assert_non_null(secret);
+		assert_null(strstr(json_text(a, secret), key));
 	}
+}
+
+/* The Secret still has everything that is in the recorded manifest. */
+static void an_unrecorded_addition_to_a_secret_is_removed(void **state UNUSED)
+{
+	assert_addition_is_removed("annotations", ANNOTATION_OUTDATED);
+	assert_addition_is_removed("data", "login.json");
+	assert_addition_is_removed("annotations", "apim.wso2.com/shared-gateways");
 }
 
 static void in_a_namespace_that_ends_nothing_is_made_nor_told(void **state UNUSED)
@@ -466,7 +475,7 @@ int main(void)
 		cmocka_unit_test(a_child_of_a_deleted_root_of_the_same_name_is_waited_out),
 		cmocka_unit_test(a_child_spoilt_while_nothing_is_wanted_of_it_is_mended_later),
 		cmocka_unit_test(a_child_that_is_looked_at_is_mended_without_being_told),
-		cmocka_unit_test(a_mark_that_was_not_recorded_is_removed),
+		cmocka_unit_test(an_unrecorded_addition_to_a_secret_is_removed),
 		cmocka_unit_test(in_a_namespace_that_ends_nothing_is_made_nor_told),
 		cmocka_unit_test(an_object_that_goes_meanwhile_is_left_alone),
 		cmocka_unit_test(failing_at_any_call_still_converges),
