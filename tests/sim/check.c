@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "api-svc/follow/breaking.h"
+#include "api-svc/stage/stage.h"
 #include "builder-svc/kaniko/job.h"
 #include "lib/api/build.h"
 #include "lib/api/portal.h"
@@ -79,13 +80,14 @@ static bool is_unfinished(struct sim *s, const struct json *job)
 	return str_empty(child_state(s->arena, KIND_JOB, job));
 }
 
+/* builder-svc does not rely on a Job that has lost its owner in a restore, and builds again. */
 static void check_job(struct sim *s, const struct change *c)
 {
 	if (c->before || !c->after)
 		return;
 	vec_foreach (const struct slot *, x, &s->store.slots[KIND_JOB]) {
 		if (!x->json || ref_eq(x->ref, c->ref) || !str_eq(x->ref.ns, c->ref.ns) ||
-			!is_unfinished(s, x->json))
+			!is_unfinished(s, x->json) || object_is_orphan(x->json))
 			continue;
 		if (str_eq(meta_annotation(x->json, ANNOTATION_IMAGE),
 			    meta_annotation(c->after, ANNOTATION_IMAGE)) &&
@@ -258,11 +260,16 @@ static bool is_recorded(const struct json *root, struct ref ref)
 }
 
 /* api-svc cannot list Secrets. One that it wrote just before a crash, for a template that the next
- * edit replaces, stays until its API goes. */
+ * edit replaces, stays until its API goes. So does a first offer to a SharedGateway that one
+ * replica writes while another already handles the next move. members.c checks that no pod serves
+ * it. */
 static bool is_forgotten_stage(struct sim *s, const struct slot *x)
 {
 	const struct ref api = { KIND_API, x->ref.ns, meta_label(x->json, LABEL_OWNER) };
-	const struct json *root = strstr(x->ref.name, "-stage-") ? store_get(&s->store, api) : NULL;
+	const bool is_first_offer = strstr(x->ref.name, ".member-of.") &&
+				    !json_path(x->json, "data", STAGE_ACCEPTED, NULL);
+	const bool is_stage = is_first_offer || strstr(x->ref.name, "-stage-");
+	const struct json *root = is_stage ? store_get(&s->store, api) : NULL;
 
 	return root && !is_recorded(root, x->ref);
 }
