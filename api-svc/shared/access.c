@@ -43,13 +43,13 @@ void access_need(const struct inputs *in, struct needs *n)
 		if (!m->packed_uid && !world_get(in->world, KIND_SECRET, in->ns,
 					      names_member(in->arena, m->name, in->name)))
 			continue;
-		need_input(n, KIND_SECRET, in->ns, name);
+		member_source_need(in, m, name, n);
 		member_source(in, m, name, &deny_lists);
 		const struct vec copies = deny_lists_credentials(in->arena, deny_lists);
 
 		vec_foreach (const char *, security, &copies)
-			need_input(n, KIND_SECRET, in->ns,
-				names_credentials(in->arena, m->name, security));
+			member_source_need(
+				in, m, names_credentials(in->arena, m->name, security), n);
 	}
 }
 

@@ -64,16 +64,32 @@ static struct vec members_find(const struct inputs *in)
 	return members;
 }
 
+/* A restore gives an API a new uid. A copy of its Secret from before the restore would look like
+ * that of a deleted namesake. */
+void member_source_need(
+	const struct inputs *in, const struct member *m, const char *name, struct needs *n)
+{
+	if (m->packed_uid && !str_eq(m->packed_uid, m->uid))
+		need_fresh_input(n, (struct ref){ KIND_SECRET, in->ns, name });
+	else
+		need_input(n, KIND_SECRET, in->ns, name);
+}
+
 void members_need(const struct inputs *in, struct needs *n)
 {
 	const struct vec members = members_find(in);
+	const struct ref apis = { KIND_API, in->ns, ALL_NAMES };
 
-	need_input(n, KIND_API, in->ns, ALL_NAMES);
+	/* A restored gateway has no status, and a cached list may have the former uids. */
+	if (world_dependency(in->world, apis))
+		need_input(n, apis.kind, apis.ns, apis.name);
+	else
+		need_fresh_input(n, apis);
 	vec_foreach (const struct member *, m, &members) {
 		const char *secret = names_member(in->arena, m->name, in->name);
 
 		if (!m->is_unlisted) {
-			need_input(n, KIND_SECRET, in->ns, secret);
+			member_source_need(in, m, secret, n);
 			continue;
 		}
 		/* Inputs may come from the cache, which is not enough to remove a member. */

@@ -34,5 +34,7 @@ void members_need(const struct inputs *in, struct needs *n);
 /* Judges one of a member's Secrets. *ret is NULL unless the member controls it. */
 enum source_state member_source(
 	const struct inputs *in, const struct member *m, const char *name, const struct json **ret);
+void member_source_need(
+	const struct inputs *in, const struct member *m, const char *name, struct needs *n);
 
 #endif

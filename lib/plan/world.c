@@ -97,6 +97,11 @@ void need_optional_input(struct needs *n, struct ref ref)
 	need(n, (struct need){ .ref = ref, .role = REF_INPUT, .is_optional = true });
 }
 
+void need_fresh_input(struct needs *n, struct ref ref)
+{
+	need(n, (struct need){ .ref = ref, .role = REF_INPUT, .is_fresh = true });
+}
+
 void need_input(struct needs *n, enum kind kind, const char *ns, const char *name)
 {
 	need(n, (struct need){ .ref = { kind, ns, name }, .role = REF_INPUT });

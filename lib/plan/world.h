@@ -84,6 +84,7 @@ struct need {
 	struct ref ref;
 	enum ref_role role;
 	bool is_optional; /* without the right to read it, the object counts as missing */
+	bool is_fresh;	  /* never taken from the cache */
 };
 
 struct needs {
@@ -105,6 +106,7 @@ struct json *collection_json(struct arena *a, const struct vec *items);
 /* Ask for an object. Empty names and repeats are ignored. Strings are borrowed. */
 void need_input(struct needs *n, enum kind kind, const char *ns, const char *name);
 void need_optional_input(struct needs *n, struct ref ref);
+void need_fresh_input(struct needs *n, struct ref ref);
 void need_child(struct needs *n, enum kind kind, const char *ns, const char *name);
 
 /* A child that is compared by resourceVersion, or one that mark.h covers. It may be a moment old,

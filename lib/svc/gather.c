@@ -134,7 +134,7 @@ static bool is_known(
 		.now_ms = rt->clock.now_ms(rt->clock.self) };
 
 	ret->ref = need->ref;
-	if (need->role == REF_CHILD || world_has_moved(w, need->ref))
+	if (need->role == REF_CHILD || need->is_fresh || world_has_moved(w, need->ref))
 		return false;
 	if (need->role == REF_KEPT && !(hint.recorded = recorded_child(w, need->ref)) && !hint.mark)
 		return false;

@@ -1,6 +1,8 @@
 /* Members join, change and leave a SharedGateway without disturbing each other. */
 #include "lib/base/arena.h"
 #include "lib/json/json.h"
+#include "lib/plan/world.h"
+#include "lib/svc/cache.h"
 #include "tests/support/sharing.h"
 #include "tests/support/unit.h"
 
@@ -178,6 +180,37 @@ static void a_restore_interrupts_no_member(void **state UNUSED)
 	served_says(s, "Ready", "True");
 	assert_non_null(meta_controller(served_get(s, KIND_SECRET, "store.member-of.team")));
 	assert_non_null(meta_controller(served_get(s, KIND_DEPLOYMENT, "team")));
+}
+
+/* Restores the namespace, and leaves an earlier copy of one of the gateway's inputs in the cache.
+ */
+static void assert_member_outlasts_cached(enum kind kind, const char *name)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_with_member(a);
+	struct object earlier = { .ref = { kind, "shop", name } };
+
+	sharing_protect(s);
+	sharing_settle(s);
+	s->rt.cache = object_cache_new();
+	sharing_reconcile(s, KIND_SHARED_GATEWAY, "team");
+	assert_true(object_cache_get(s->rt.cache, a, &earlier,
+		(struct object_cache_hint){ .now_ms = s->memory.now_ms }));
+	store_restore(&s->memory.store, (struct ref){ KIND_API, "shop", "store" });
+	store_restore(&s->memory.store, (struct ref){ KIND_SHARED_GATEWAY, "shop", "team" });
+	s->memory.now_ms += OBJECT_CACHE_NEW_MS + 1;
+	served_reconcile(s);
+	object_cache_put(s->rt.cache, a, &earlier, 0, s->memory.now_ms);
+	sharing_reconcile(s, KIND_SHARED_GATEWAY, "team");
+	object_cache_free(s->rt.cache);
+	sharing_assert_file(s, "team", "store_keys.json", "first");
+}
+
+static void inputs_cached_before_a_restore_remove_no_member(void **state UNUSED)
+{
+	assert_member_outlasts_cached(KIND_SECRET, "store.member-of.team");
+	assert_member_outlasts_cached(KIND_SECRET, "store-deny-lists");
+	assert_member_outlasts_cached(KIND_API, ALL_NAMES);
 }
 
 static void access_and_policies_are_packed_while_member_and_gateway_are_invalid(void **state UNUSED)
@@ -385,6 +418,7 @@ int main(void)
 		cmocka_unit_test(a_deleted_secret_does_not_remove_its_member),
 		cmocka_unit_test(only_secrets_that_the_member_controls_are_packed),
 		cmocka_unit_test(a_restore_interrupts_no_member),
+		cmocka_unit_test(inputs_cached_before_a_restore_remove_no_member),
 		cmocka_unit_test(
 			access_and_policies_are_packed_while_member_and_gateway_are_invalid),
 		cmocka_unit_test(a_member_is_reconciling_until_the_pods_have_its_new_password),
