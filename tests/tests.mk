@@ -114,10 +114,8 @@ $(SIM): $(call obj,$(wildcard tests/sim/*.c)) $(call obj,tests/support/store.c t
 .PHONY: sim soak
 sim: $(SIM) ## the operator in memory: crashes, lost messages, failing calls (SEED=n: one of them, told)
 	$(Q)$(if $(SEED),$< --seed $(SEED) --trace,$< --named tests/sim/seeds && $< --seeds $(SEEDS) --from $(FROM))
-soak: $(SIM) ## the same for SEEDS=n seeds from FROM=n; every five hundredth once more with 200 APIs
-	$(Q)$< --seeds $(SEEDS) --from $(FROM)
+soak: $(SIM) ## the same with 200 APIs, for one in 500 of SEEDS=n seeds from FROM=n
 	$(Q)$< --seeds $$((($(SEEDS) + 499) / 500)) --from $(FROM) --apis 200 --edits 400 --pace-ms 500
-	@echo "ok - $(SEEDS) seeds from $(FROM)"
 
 # ---- access: histories of APIs, subscriptions and credentials, compared with a model (tests/access/README.md) ----
 ACCESS := $B/tests/access/installation
