@@ -177,7 +177,8 @@ $(UNIT_LOGS) $(GOLDEN_LOGS): $B/%$(some).log: $B/tests/unit-tests
 	@hack/check.sh $@ $(EMULATOR) $< $* $T
 
 .PHONY: unit golden golden-update $(if $T,$(UNIT_LOGS) $(GOLDEN_LOGS))
-unit: $(UNIT_LOGS) ## unit tests; all run again after an edit of linked code (T=text: only those whose file or name has the text)
+# The longest test starts first, so that the others run beside it.
+unit: $(filter %/released/test_cluster.c.log,$(UNIT_LOGS)) $(UNIT_LOGS) ## unit tests; all run again after an edit of linked code (T=text: only those whose file or name has the text)
 golden: $(GOLDEN_LOGS) ## what the services decide, compared with tests/golden/<service>/<case>
 unit golden:
 	$(Q)awk -f hack/count.awk -v all=1 $^ /dev/null
