@@ -76,7 +76,7 @@ $(FUZZ:%=fuzz-%): fuzz-%: fuzz-build
 	@mkdir -p $F/corpus/$*
 	$(Q)$F/fuzz_$* -max_total_time=$(TIME) -seed=$(CHANCE) -timeout=20 -rss_limit_mb=2048 -print_final_stats=1 \
 		$(addprefix -dict=,$(wildcard tests/fuzz/*/$*.dict)) -artifact_prefix=$F/$*- $F/corpus/$* $(wildcard tests/fuzz/corpus/$*)
-	@echo "ok - fuzzer $* found nothing in $(TIME) s"
+	@printf '\nok - fuzzer $* found nothing in $(TIME) s\n' # another fuzzer may have begun a line
 
 $(foreach s,$(FUZZ_SOURCES),$(eval $(BUILD)/$(basename $(notdir $s)): $(call obj,$s)))
 $(FUZZERS:%=$(BUILD)/fuzz_%): $(service_obj) $B/libcore.a $B/libgateway.a
