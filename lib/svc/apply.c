@@ -355,8 +355,9 @@ static bool resolve_conflict(struct runtime *rt, struct plan *p, struct item *it
 		return err_wrap(err, "apply %s", ref_text(p->arena, it->ref));
 	if (!item_read(rt, p, it, err))
 		return false;
-	/* The plan assumed that the name is free, and the next one may choose another. */
-	if (it->looked && it->live && !is_ours(p, it))
+	/* The plan assumed that the object is missing. The next one may choose another name, or
+	 * keep what another replica has written. */
+	if (it->looked && it->live)
 		return err_set(
 			err, ERR_CONFLICT, "%s was created meanwhile", ref_text(p->arena, it->ref));
 	if (!prepare(rt, p, it, err))

@@ -297,6 +297,38 @@ static void an_unrecorded_addition_to_a_secret_is_removed(void **state UNUSED)
 	assert_addition_is_removed("annotations", "apim.wso2.com/shared-gateways");
 }
 
+static struct copier *rival;
+
+/* Lets another replica reconcile between this one's reads and its writes. */
+static bool overtaken_reconcile(const struct world *w, struct plan *p, struct err *err)
+{
+	struct copier *f = rival;
+
+	rival = NULL;
+	if (f) {
+		f->rt.env = json_format(f->memory.arena, "{'data':{'newer':'true'}}");
+		assert_false(copier_look(f, NULL).again);
+	}
+	return secret_reconcile(w, p, err);
+}
+
+static void a_plan_for_a_missing_child_does_not_overwrite_a_new_one(void **state UNUSED)
+{
+	const struct service writer = { .name = "copier",
+		.about = "test",
+		.needs = secret_needs,
+		.reconcile = overtaken_reconcile };
+	AUTO(arena_auto) struct arena *a = arena_new();
+	static struct copier f;
+
+	copier_start(&f, a);
+	f.rt.service = &writer;
+	rival = &f;
+	(void)copier_look(&f, NULL);
+	assert_non_null(json_path(
+		memory_get(&f.memory, KIND_SECRET, "shop", "copy"), "data", "newer", NULL));
+}
+
 static void in_a_namespace_that_ends_nothing_is_made_nor_told(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -476,6 +508,7 @@ int main(void)
 		cmocka_unit_test(a_child_spoilt_while_nothing_is_wanted_of_it_is_mended_later),
 		cmocka_unit_test(a_child_that_is_looked_at_is_mended_without_being_told),
 		cmocka_unit_test(an_unrecorded_addition_to_a_secret_is_removed),
+		cmocka_unit_test(a_plan_for_a_missing_child_does_not_overwrite_a_new_one),
 		cmocka_unit_test(in_a_namespace_that_ends_nothing_is_made_nor_told),
 		cmocka_unit_test(an_object_that_goes_meanwhile_is_left_alone),
 		cmocka_unit_test(failing_at_any_call_still_converges),
