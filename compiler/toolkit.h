@@ -82,6 +82,7 @@ struct toolkit_document {
 	size_t n;
 	const struct json *root; /* of toolkit_parse; NULL: each function parses the text */
 	struct yaml_lines *lines;
+	const struct toolkit_document *original; /* before overlays were applied, or NULL */
 
 	/* Of a document that was merged from several files (merge/merge.h). Its text is the root's.
 	 */

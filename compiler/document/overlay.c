@@ -294,6 +294,10 @@ static void overlays_run(struct arena *a, const struct vec *overlays,
 	/* Replace the documents with their working copies only if all overlays succeeded. */
 	for (size_t i = 0; i < names->n && has_succeeded; i++)
 		if (state.drafts[i].root) {
+			struct toolkit_document *original = arena_alloc(a, sizeof(*original));
+
+			*original = documents[i];
+			documents[i].original = original;
 			removed_record(&state.drafts[i], documents[i].root);
 			yaml_lines_finish(state.drafts[i].lines);
 			documents[i].root = state.drafts[i].root;

@@ -80,6 +80,16 @@ void reader_warn(struct reader *r, const char *code, struct place p, const char 
 	va_end(ap);
 }
 
+void reader_note(struct reader *r, struct place p, const char *text)
+{
+	struct vec *notes = &r->diagnostics->notes;
+	const char *note = arena_printf(r->a, "%s: %s", place_settle(r, p).path, text);
+
+	note = one_line(r->a, p.is_field ? note : arena_printf(r->a, "%s: %s", r->document, note));
+	if (notes->n < TOOLKIT_MAX_DIAGNOSTICS && !vec_has_str(notes, note))
+		vec_add(r->a, notes, arena_dup(r->a, note));
+}
+
 bool reader_has_reported(const struct reader *r, const char *code)
 {
 	vec_foreach (const struct toolkit_diagnostic *, d, &r->diagnostics->list)

@@ -45,6 +45,9 @@ bool reader_refuse(struct reader *r, const char *code, struct place p, const cha
 void reader_warn(struct reader *r, const char *code, struct place p, const char *fmt, ...)
 	PRINTF_LIKE(4, 5);
 
+/* Adds a note about the document or field at p. Unlike a warning, a note fails no strict check. */
+void reader_note(struct reader *r, struct place p, const char *text);
+
 /* These functions return whether a code has been reported, so that a warning is not repeated for
  * every operation. The second considers only paths that end with the key. */
 bool reader_has_reported(const struct reader *r, const char *code);

@@ -279,6 +279,11 @@ const struct refusal_row refusals[REFUSALS] = {
 		.code = 900902,
 		.reason = "sign-in required",
 		.description = "The authorization service requires a sign-in" },
+	[REFUSAL_NO_SIGN_IN_SERVICE] = { .status = 403,
+		.code = 900908,
+		.reason = "no sign-in service",
+		.description =
+			"The operation requires a sign-in, but the API has no service for it" },
 
 	/* Bodies. */
 	[REFUSAL_BODY_TOO_LARGE] = { .status = 413, .code = 413, .reason = "body too large" },

@@ -57,10 +57,14 @@ struct wait {
 			const struct introspection *result;
 		} introspection;
 		struct {
+			const struct contract_authorization *service;
+			const struct contract_operation *operation;
 			struct span path;
 			struct span claims; /* JSON */
-			const char *host;   /* this and the next only for forward authentication */
+			/* These three are only for forward authentication; see forward_call. */
+			const char *host;
 			const char *uri;
+			const char *return_uri;
 			const struct authorization *result;
 		} authorization;
 		struct {

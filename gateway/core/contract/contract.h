@@ -267,6 +267,13 @@ struct contract_validation {
 	enum read_only_mode read_only;
 };
 
+/* How an operation uses forward authentication (ADR 170). */
+enum sign_in {
+	SIGN_IN_UNSET,	  /* the API's services are asked, if it has any */
+	SIGN_IN_REQUIRED, /* without a forward service, all calls are refused */
+	SIGN_IN_SKIPPED,  /* the forward service that no policy enforces is not asked */
+};
+
 struct contract_operation {
 	enum method method;
 	const char *id; /* operationId or "<METHOD> <path>" */
@@ -308,11 +315,20 @@ struct contract_operation {
 	uint32_t timeout_ms;	/* 0: the endpoint's */
 	uint32_t attempts;	/* the first one and the retries; 0: as the endpoint has it */
 	int64_t max_body_bytes; /* of requests; 0: only the contract's limit applies */
+
+	enum sign_in sign_in;
+	uint32_t ending; /* enum path_ending; 0 unless the API has forward authentication */
 };
 
 static inline bool operation_checks_credentials(const struct contract_operation *op)
 {
 	return op->secured || op->identifies_callers;
+}
+
+/* Returns whether callers need neither credentials nor a sign-in. */
+static inline bool operation_is_open(const struct contract_operation *op)
+{
+	return !op->secured && op->sign_in != SIGN_IN_REQUIRED;
 }
 
 /* How a document writes a path. Joined paths may have both bits. */
@@ -394,6 +410,8 @@ struct contract_api {
 	struct contract_words forwarded; /* the Securities whose tokens the backend gets */
 	struct contract_transport transport;
 	struct contract_authorization *authorization; /* NULL: no service is asked */
+	/* The API's own forward service if `authorization` is a policy's override, or NULL. */
+	struct contract_authorization *second_authorization;
 	struct contract_validation validation;
 	struct contract_cors *cors;   /* NULL: nothing is said about origins */
 	struct tier tier;	      /* for all operations together */

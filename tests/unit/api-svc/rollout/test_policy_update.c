@@ -167,7 +167,7 @@ static struct served *running(struct arena *a, const char *spec)
 	return s;
 }
 
-static bool operation_is_open(void)
+static bool gateway_is_open(void)
 {
 	return !pod.contract->apis->paths->operations->secured;
 }
@@ -197,7 +197,7 @@ static void policies_reach_the_pods_whatever_holds_back_an_edit(void **state)
 		converge(s);
 		policy_put(s, STRICT);
 		converge(s);
-		if (operation_is_open())
+		if (gateway_is_open())
 			fail_msg("the policy does not apply after %s", edits[i]);
 		assert_string_equal(pod.contract->issuers->issuer, "login");
 		served_assert_has(
@@ -246,7 +246,7 @@ static void a_closed_operation_gets_its_security_until_the_policy_is_deleted(voi
 		assert_string_equal(pod.contract->issuers->issuer, cases[i][2]);
 		memory_delete(&s->memory, KIND_API_POLICY, NULL, "company");
 		converge(s);
-		assert_true(operation_is_open());
+		assert_true(gateway_is_open());
 		served_spec(s, "{'definition':{'configmapName':'doc'}}");
 		converge(s);
 		served_says(s, "Ready", "True");
@@ -306,7 +306,7 @@ static void a_closed_operation_gets_the_security_of_the_accepted_stage(void **st
 		served_spec(s, cases[i][1]);
 		policy_put(s, "{'openOperations':[]}");
 		converge(s);
-		assert_false(operation_is_open());
+		assert_false(gateway_is_open());
 		assert_string_equal(pod.contract->issuers->issuer, cases[i][2]);
 	}
 }
@@ -350,7 +350,7 @@ static void a_closed_operation_forwards_only_the_tokens_of_an_own_default(void *
 		served_spec(s, "{'definition':{'configmapName':'gone'},'forwardToken':false}");
 		policy_put(s, "{'openOperations':[]}");
 		converge(s);
-		assert_false(operation_is_open());
+		assert_false(gateway_is_open());
 		assert_int_equal(pod.contract->apis->forwarded.n, cases[i].forwards);
 		assert_int_equal(strstr(entry(s, "conf"), "ownDefault") != NULL, cases[i].forwards);
 	}
@@ -396,7 +396,7 @@ static void a_pod_with_too_few_counters_does_not_count_as_complying(void **state
 	served_spec(s, TYPO);
 	policy_put(s, STRICT);
 	converge(s);
-	assert_false(operation_is_open());
+	assert_false(gateway_is_open());
 	served_says(s, "PolicyApplied", "False");
 }
 
@@ -414,7 +414,7 @@ static void a_refused_write_of_another_object_does_not_hold_back_a_policy(void *
 	served_says(s, "Programmed", "False");
 	policy_put(s, STRICT);
 	converge(s);
-	assert_false(operation_is_open());
+	assert_false(gateway_is_open());
 	limit_put(s, 50);
 	converge(s);
 	assert_int_equal(pod.contract->apis->rate_limits.at->limit->count, 50);
@@ -433,7 +433,7 @@ static void a_conflict_that_never_ends_does_not_hold_back_a_policy(void **state)
 	for (unsigned int attempt = 1; attempt <= RECONCILES; attempt++)
 		assert_true(runtime_reconcile(&s->rt, *state, &msg, attempt).again);
 	pod_load(s);
-	assert_false(operation_is_open());
+	assert_false(gateway_is_open());
 }
 
 int main(void)
