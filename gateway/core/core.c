@@ -8,6 +8,7 @@
 #include "gateway/core/auth/jwt/jwks.h"
 #include "gateway/core/auth/jwt/token_cache.h"
 #include "gateway/core/auth/revoked.h"
+#include "gateway/core/auth/subscription.h"
 #include "gateway/core/contract/login.h"
 #include "gateway/core/cors.h"
 #include "gateway/core/decision.h"
@@ -35,6 +36,7 @@ struct core *core_new(const struct contract *c, const struct core_options *optio
 	core->contract = c;
 	core->arena = arena_new();
 	core->routes = route_table_new(core->arena, c);
+	core->documents = arena_alloc(core->arena, c->n_apis * sizeof(*core->documents));
 	if (entries == 0)
 		entries = c->token_cache_entries;
 	core->cache = cache_new(entries);
@@ -91,6 +93,8 @@ void core_set_revoked(struct core *core, const struct revoked *revoked)
 void core_set_live(struct core *core, const struct revoked *live)
 {
 	core->live = live;
+	for (size_t i = 0; i < core->contract->n_apis; i++)
+		core->documents[i] = revoked_document(live, core->contract->apis[i].base_path);
 	cache_clear(core->inactive); /* a suspension may have ended */
 }
 
@@ -293,28 +297,13 @@ static bool method_exists(struct decision *d)
 	return false;
 }
 
-/* A token names the plan of the day when it was issued. "": it names no subscription. */
-static const char *plan_find(const struct decision *d)
-{
-	const struct contract_api *api = d->route.api;
-	const struct token *t = d->token;
-	const char *issued =
-		token_subscription_tier(t, api->title, api->version, d->core->contract->object);
-	const char *changed =
-		*issued ? revoked_plan(d->core->live, d->a, *t->id ? t->id : t->client, api->title,
-				  api->version)
-			: NULL;
-
-	return changed ? changed : issued;
-}
-
 static bool is_within_limits(struct decision *d)
 {
 	const struct token *t = d->token;
 	struct caller who = { .is_known = t != NULL, .token = t };
 
 	if (who.is_known) {
-		const char *tier = plan_find(d);
+		const char *tier = subscription_resolve(d);
 
 		who.user = t->subject;
 		who.issuer = t->issuer;

@@ -13,6 +13,7 @@
 #include "gateway/core/auth/apikey.h"
 #include "gateway/core/auth/jwt/token.h"
 #include "gateway/core/auth/jwt/token_cache.h"
+#include "gateway/core/auth/revoked.h"
 #include "gateway/core/http/route.h"
 #include "gateway/core/verdict.h"
 #include "lib/base/hash.h"
@@ -20,7 +21,6 @@
 struct arena;
 struct credentials;
 struct jwks;
-struct revoked;
 struct throttle;
 
 struct core {
@@ -37,6 +37,7 @@ struct core {
 	const struct credentials *credentials; /* NULL: none yet */
 	const struct revoked *revoked;	       /* by the user's list */
 	const struct revoked *live;	       /* by the portal */
+	struct live_document *documents;       /* from `live`, for each of contract.apis */
 	bool has_deny_lists;		       /* or lacks one that it needs */
 	uint64_t denied_claims[2];	       /* a hash of the names in them */
 	bool is_member;			       /* of a shared gateway */
@@ -77,6 +78,17 @@ void decision_forget_refusal(struct decision *d);
 /* By the user's list or the portal. Looked at on every request, whatever is remembered about the
  * token. False: the request is refused. */
 bool token_is_not_revoked(struct decision *d, const struct token *t);
+
+static inline bool token_is_from_portal(const struct core *core, const struct token *t)
+{
+	return core->portal.issuer && strcmp(t->issuer, core->portal.issuer) == 0;
+}
+
+/* Returns the portal's state of the document that is called. */
+static inline const struct live_document *decision_document(const struct decision *d)
+{
+	return &d->core->documents[d->route.api - d->core->contract->apis];
+}
 
 /* The requirement's first scheme of that type. */
 bool decision_accepts(const struct decision *d, enum scheme_type type, size_t *ret);

@@ -267,6 +267,27 @@ const struct refusal_row refusals[REFUSALS] = {
 		.code = 900908,
 		.reason = "subscription",
 		.rank = RANK_FORBIDDEN },
+	[REFUSAL_TOKEN_COVERAGE] = { .status = 403,
+		.code = 900908,
+		.reason = "subscription",
+		.rank = RANK_FORBIDDEN,
+		.description =
+			"The token does not cover this API. Subscribe, and then request a new token. "
+			"If the application has more subscriptions than a token can list, "
+			"add the parameter resource with the URL of this API to that request" },
+	[REFUSAL_KEY_COVERAGE] = { .status = 403,
+		.code = 900908,
+		.reason = "subscription",
+		.rank = RANK_FORBIDDEN,
+		.description =
+			"The API key does not cover this API. Subscribe, and then create a key "
+			"that includes this API" },
+	[REFUSAL_SUBSCRIPTION_BLOCKED] = { .status = 403,
+		.code = 900908,
+		.reason = "subscription blocked",
+		.rank = RANK_FORBIDDEN,
+		.description =
+			"The subscription to this API is blocked. Ask the publisher of the API" },
 	[REFUSAL_AUTHORIZATION_DENIED] = { .status = 403,
 		.code = 900908,
 		.reason = "authorization denied",

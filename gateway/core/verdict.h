@@ -136,6 +136,9 @@ struct verdict {
 	const struct window_use *charged; /* limits on bytes: for core_charge */
 	size_t n_charged;
 	struct span backend_jwt; /* the JWT that describes the caller to the backend, or empty */
+	/* The document's name in the caller's credential, or NULL if it is the document's own. */
+	const char *subscribed_title;
+	const char *subscribed_version;
 	/* The Authorization header was refused, even if an API key was valid. */
 	bool has_wrong_header;
 	bool token_cached; /* signature was not verified again */

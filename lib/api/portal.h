@@ -16,6 +16,9 @@ struct json;
 
 #define PORTAL_CONFIG_MAP "portal"
 
+/* This entry is "true" while the revocations do not fit into version 1 of the live list. */
+#define PORTAL_LIVE_LIST_FULL "liveListFull"
+
 struct portal_trust {
 	const char *issuer;
 	const char *audience;

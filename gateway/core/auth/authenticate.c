@@ -14,23 +14,29 @@
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 
-static bool token_is_revoked(const struct core *core, const struct token *t)
+static enum live_status token_status(const struct decision *d, const struct token *t)
 {
-	/* An id contains its client's generation. Without an id, only the client is known. */
-	return revoked_has(core->revoked, t->id) || revoked_has(core->live, t->id) ||
-	       (!*t->id && revoked_has_key(core->live, t->client));
+	const struct core *core = d->core;
+	const bool is_foreign = core->portal.issuer && !token_is_from_portal(core, t);
+
+	if (*t->id)
+		return revoked_judge(core->live, d->a, t->id, is_foreign ? INT64_MAX : t->iat);
+	/* Without an id, only the client is known. */
+	if (revoked_is_suspended(core->live, d->a, t->client))
+		return LIVE_SUSPENDED;
+	return revoked_has_key(core->live, t->client) ? LIVE_REVOKED : LIVE_VALID;
 }
 
 bool token_is_not_revoked(struct decision *d, const struct token *t)
 {
 	const struct core *core = d->core;
+	const enum live_status status = token_status(d, t);
 
-	if (token_is_revoked(core, t))
-		return decision_refuse(
-			d, revoked_is_suspended(core->live, d->a, *t->id ? t->id : t->client)
-				   ? REFUSAL_SUSPENDED
-				   : REFUSAL_REVOKED);
-	if (!core->live && core->portal.issuer && str_eq(t->issuer, core->portal.issuer))
+	if (status == LIVE_SUSPENDED)
+		return decision_refuse(d, REFUSAL_SUSPENDED);
+	if (status == LIVE_REVOKED || revoked_has(core->revoked, t->id))
+		return decision_refuse(d, REFUSAL_REVOKED);
+	if (!core->live && token_is_from_portal(core, t))
 		return decision_refuse(d, REFUSAL_REVOCATIONS_NOT_LOADED);
 	return true;
 }

@@ -160,11 +160,14 @@ static void say_application(struct claims *c, const struct json *application, co
 }
 
 static void say_subscription(struct claims *c, const struct json *subscribed,
-	const struct contract_api *api, const char *object)
+	const struct verdict *v, const char *object)
 {
+	const char *title = v->subscribed_title ? v->subscribed_title : v->api->title;
+	const char *version = v->subscribed_title ? v->subscribed_version : v->api->version;
+
 	json_foreach (entry, subscribed) {
-		if (!str_eq(json_get_str(entry, "name"), api->title) ||
-			!str_eq(json_get_str(entry, "version"), api->version) ||
+		if (!str_eq(json_get_str(entry, "name"), title) ||
+			!str_eq(json_get_str(entry, "version"), version) ||
 			!subscription_is_for(json_get_str(entry, "gateway"), object))
 			continue;
 		say(c, "tier", json_get_str(entry, "subscriptionTier"));
@@ -222,7 +225,7 @@ static const char *claims_text(struct arena *a, const struct contract *contract,
 	say(&c, "apiname", v->api->title);
 	say(&c, "apicontext", *v->api->base_path ? v->api->base_path : "/");
 	say(&c, "version", v->api->version);
-	say_subscription(&c, json_get(payload, "subscribedAPIs"), v->api, contract->object);
+	say_subscription(&c, json_get(payload, "subscribedAPIs"), v, contract->object);
 	say(&c, "keytype", v->sandbox ? "SANDBOX" : "PRODUCTION");
 	say(&c, "usertype", "Application_User");
 	repeat(&c, payload);

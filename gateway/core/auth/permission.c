@@ -1,9 +1,8 @@
 #include "gateway/core/auth/permission.h"
 
 #include "gateway/core/auth/claim_rule.h"
-#include "gateway/core/auth/revoked.h"
+#include "gateway/core/auth/subscription.h"
 #include "gateway/core/decision.h"
-#include "lib/base/str.h"
 
 static bool scopes_suffice(const struct contract_operation *op, const struct credential *c)
 {
@@ -25,23 +24,19 @@ static bool scopes_suffice(const struct contract_operation *op, const struct cre
 static bool subscription_is_needed(const struct core *core, const struct credential *c)
 {
 	return c->needs_subscription ||
-	       (c->required_scopes.n > 0 && str_eq(c->token->issuer, core->portal.issuer));
+	       (c->required_scopes.n > 0 && token_is_from_portal(core, c->token));
 }
 
-static bool caller_is_subscribed(const struct decision *d, const struct token *t)
+static enum refusal_id subscription_refusal(const struct decision *d, const struct credential *c)
 {
-	const struct contract_api *api = d->route.api;
-	const struct core *core = d->core;
-	const char *object = core->contract->object;
-	const struct token_subscription s =
-		token_subscription_find(t, api->title, api->version, object);
-
-	if (!s.tier)
-		return false;
-	if (s.names_gateway || !object || !str_eq(t->issuer, core->portal.issuer))
-		return true;
-	/* The portal issued this for an import that had not joined a running API. */
-	return revoked_is_bound(core->live, d->a, t->id, api->title, api->version);
+	if (subscription_is_blocked(d, c->token))
+		return REFUSAL_SUBSCRIPTION_BLOCKED;
+	if (!subscription_is_needed(d->core, c) || subscription_is_covered(d, c->token))
+		return REFUSAL_NONE;
+	if (c->kind == CREDENTIAL_PORTAL_KEY)
+		return REFUSAL_KEY_COVERAGE;
+	return token_is_from_portal(d->core, c->token) ? REFUSAL_TOKEN_COVERAGE
+						       : REFUSAL_SUBSCRIPTION;
 }
 
 struct permission permission_decide(const struct decision *d, const struct credential *c)
@@ -54,7 +49,7 @@ struct permission permission_decide(const struct decision *d, const struct crede
 		if (p.refusal)
 			return p;
 	}
-	if (revoked_blocks_api(d->core->live))
+	if (decision_document(d)->is_blocked)
 		return (struct permission){ REFUSAL_API_BLOCKED, NULL };
 	/* Claims come before scopes, because a client would ask for more scopes in vain. */
 	if (op->claims.n > 0 && !c->is_additional) {
@@ -70,7 +65,5 @@ struct permission permission_decide(const struct decision *d, const struct crede
 		return (struct permission){ is_opaque ? REFUSAL_OPAQUE_SCOPE : REFUSAL_SCOPE,
 			NULL };
 	}
-	if (subscription_is_needed(d->core, c) && !caller_is_subscribed(d, c->token))
-		return (struct permission){ REFUSAL_SUBSCRIPTION, NULL };
-	return (struct permission){ REFUSAL_NONE, NULL };
+	return (struct permission){ subscription_refusal(d, c), NULL };
 }

@@ -2,19 +2,11 @@
 
 #include <stdint.h>
 
+#include "gateway/core/auth/live/client.h"
 #include "lib/base/arena.h"
-#include "lib/base/hash.h"
 #include "lib/base/span.h"
 #include "lib/base/str.h"
 #include "lib/base/vec.h"
-
-#define HASH_PREFIX "hash:"
-
-enum {
-	HASH_BYTES = 12,
-	CLIENT_TYPE_BYTES = 2, /* "P_" or "S_" */
-	MAX_TIME_DIGITS = 12,
-};
 
 /* Open addressing; at least half of the slots are free. */
 struct set {
@@ -25,12 +17,19 @@ struct set {
 struct revoked {
 	struct set ids;
 	struct set keys;
-	struct set hashes; /* the rest of each one's line follows it, before end */
+	/* The first words of lines. The rest of each line follows its word, before `end`. */
+	struct set records;
 	const char *end;
 	const char *api;
 	size_t n;
+	int64_t horizon_s;
 	bool api_is_blocked;
 	bool lacks_bindings;
+	bool announces_bindings;
+	/* These save the hashing if the list has no line of that kind. */
+	bool has_hashes;
+	bool has_blocks;
+	bool has_suspensions;
 	struct vec api_lines;	 /* const char *: the states of all APIs */
 	struct vec deprecations; /* struct deprecation * */
 };
@@ -146,52 +145,19 @@ struct revoked *revoked_read(struct arena *a, const char *text, size_t n)
 
 /* ---- the portal's ---- */
 
-static size_t word_length(struct span s)
-{
-	size_t n = 0;
-
-	while (n < s.n && !is_blank(s.at[n]))
-		n++;
-	return n;
-}
-
-static bool equals(struct span s, const char *text)
-{
-	return s.n == strlen(text) && memcmp(s.at, text, s.n) == 0;
-}
-
-/* Cuts the first word off. */
-static struct span next_word(struct span *left)
-{
-	const struct span word = { left->at, word_length(*left) };
-
-	left->at += word.n;
-	for (left->n -= word.n; left->n > 0 && is_blank(*left->at); left->n--)
-		left->at++;
-	return word;
-}
-
 static bool next_time(struct span *left, int64_t *ret)
 {
-	const struct span word = next_word(left);
-
-	*ret = 0;
-	for (size_t i = 0; i < word.n; i++) {
-		if (i == MAX_TIME_DIGITS || word.at[i] < '0' || word.at[i] > '9')
-			return false;
-		*ret = *ret * 10 + (word.at[i] - '0');
-	}
-	return word.n > 0;
+	return live_number_parse(live_next_word(left), ret);
 }
 
 static void read_api_state(struct arena *a, struct revoked *r, struct span state)
 {
 	struct deprecation *d = arena_alloc(a, sizeof(*d));
 
-	if (equals(state, "blocked")) {
+	if (span_is(state, "blocked")) {
 		r->api_is_blocked = true;
-	} else if (equals(next_word(&state), "deprecated") && next_time(&state, &d->since_s) &&
-		   next_time(&state, &d->sunset_s)) {
+	} else if (span_is(live_next_word(&state), "deprecated") &&
+		   next_time(&state, &d->since_s) && next_time(&state, &d->sunset_s)) {
 		d->base_path = arena_dupn(a, state.at, state.n);
 		vec_add(a, &r->deprecations, d);
 	}
@@ -205,20 +171,6 @@ static bool is_key(struct span *entry)
 	return true;
 }
 
-struct revoked_alias revoked_alias(const char *api, const char *base_path)
-{
-	static const unsigned char zeros[SIPHASH_KEY_BYTES];
-	struct revoked_alias alias = { "~" };
-	uint64_t key[2];
-	uint64_t sum[2];
-
-	siphash(zeros, api, strlen(api), key);
-	siphash((const unsigned char *)key, base_path, strlen(base_path), sum);
-	for (size_t i = 0; i < sizeof(alias.text) - 2; i++)
-		alias.text[i + 1] = "0123456789abcdef"[sum[i / 16] >> (i % 16 * 4) & 15];
-	return alias;
-}
-
 struct revoked *revoked_for_api(struct arena *a, const struct revoked *list, const char *api)
 {
 	const char *own = arena_printf(a, "api:%s", api);
@@ -229,38 +181,91 @@ struct revoked *revoked_for_api(struct arena *a, const struct revoked *list, con
 	r->api = arena_dup(a, api);
 	vec_foreach (const char *, line, &list->api_lines) {
 		struct span state = span_of(line);
-		const struct span name = next_word(&state);
+		const struct span name = live_next_word(&state);
 
-		if (equals(name, own) || equals(name, alias))
+		if (span_is(name, own) || span_is(name, alias))
 			read_api_state(a, r, state);
 	}
 	return r;
+}
+
+/* Returns the set to which a line belongs, and shortens the line to its text in that set. */
+static struct set *set_for(struct revoked *r, struct span *line)
+{
+	struct span rest = *line;
+
+	*line = live_next_word(&rest);
+	if (rest.n > 0)
+		return &r->records;
+	return is_key(line) ? &r->keys : &r->ids;
+}
+
+static void sets_init(struct arena *a, struct revoked *r, struct span left)
+{
+	size_t n_records = 0;
+	size_t n_keys = 0;
+	size_t n_ids = 0;
+	struct span line;
+
+	while (next_entry(&left, &line)) {
+		const struct set *s = set_for(r, &line);
+
+		n_records += s == &r->records;
+		n_keys += s == &r->keys;
+		n_ids += s == &r->ids;
+	}
+	set_init(&r->records, a, n_records);
+	set_init(&r->keys, a, n_keys);
+	set_init(&r->ids, a, n_ids);
+}
+
+/* Returns the rest of the line that begins with the word. It is empty if there is no such line. */
+static struct span record_get(const struct revoked *r, const char *word)
+{
+	struct span rest;
+
+	if (!r || !r->records.slots)
+		return span_of("");
+	rest = *slot_of(&r->records, span_of(word));
+	if (!rest.at)
+		return span_of("");
+	rest = span_from((struct span){ rest.at, (size_t)(r->end - rest.at) }, rest.n);
+	return line_of(&rest);
+}
+
+static void line_read(struct arena *a, struct revoked *r, struct span line)
+{
+	struct span word = line;
+	struct set *to = set_for(r, &word);
+
+	if (to != &r->records) {
+		add(r, to, word);
+		return;
+	}
+	*slot_of(to, word) = word;
+	r->has_hashes |= span_starts_nocase(line, "hash:");
+	r->has_blocks |= span_starts_nocase(line, "block:");
+	r->has_suspensions |= span_is(span_trim(span_from(line, word.n)), "suspended");
+	r->lacks_bindings |= span_is(line, REVOKED_WITHOUT_BINDINGS);
+	r->announces_bindings |= span_is(line, LIVE_BINDINGS_KNOWN);
+	if (span_starts_nocase(line, "api:"))
+		vec_add(a, &r->api_lines, arena_dupn(a, line.at, line.n));
 }
 
 struct revoked *revoked_read_live(struct arena *a, const char *text, size_t n, const char *api)
 {
 	struct revoked *r = arena_alloc(a, sizeof(*r));
 	struct span left = { text, n };
-	struct span entry;
+	struct span horizon;
+	struct span line;
 
-	set_init(&r->ids, a, occurrences(text, n, '\n') + 1);
-	set_init(&r->keys, a, occurrences(text, n, '*'));
-	if (memmem(text, n, HASH_PREFIX, strlen(HASH_PREFIX)))
-		set_init(&r->hashes, a, occurrences(text, n, ':'));
-	r->lacks_bindings = span_is(span_before(left, '\n'), REVOKED_WITHOUT_BINDINGS);
 	r->end = text + n;
-	while (next_entry(&left, &entry)) {
-		if (word_length(entry) == entry.n) {
-			struct set *to = is_key(&entry) ? &r->keys : &r->ids;
-
-			add(r, to, entry);
-		} else if (entry.n > strlen(HASH_PREFIX) && str_starts(entry.at, HASH_PREFIX)) {
-			entry = next_word(&entry);
-			*slot_of(&r->hashes, entry) = entry;
-		} else if (span_starts_nocase(entry, "api:")) {
-			vec_add(a, &r->api_lines, arena_dupn(a, entry.at, entry.n));
-		}
-	}
+	sets_init(a, r, left);
+	while (next_entry(&left, &line))
+		line_read(a, r, line);
+	horizon = record_get(r, "portal:clients");
+	if (horizon.n > 0 && !next_time(&horizon, &r->horizon_s))
+		r->horizon_s = INT64_MAX; /* fail closed */
 	return api ? revoked_for_api(a, r, api) : r;
 }
 
@@ -285,36 +290,59 @@ bool revoked_has_key(const struct revoked *r, const char *key_id)
 	return r && r->n > 0 && set_has(&r->keys, (struct span){ key_id, strlen(key_id) });
 }
 
-/* The random part of the client id is the key, so only its holders can find a line. */
-const char *revoked_hash(
-	struct arena *a, const char *id, const char *api, const char *title, const char *version)
+enum live_status revoked_judge(
+	const struct revoked *r, struct arena *a, const char *jti, int64_t issued_s)
 {
-	const size_t n = strlen(api) + strlen(title) + strlen(version) + 3;
-	char *text = arena_alloc(a, n + sizeof(HASH_PREFIX) + (size_t)2 * HASH_BYTES);
-	uint64_t sum[2];
+	const struct span client = live_client_id(jti);
+	char word[sizeof("client:") + LIVE_HASH_DIGITS];
+	struct span state;
 
-	if (strlen(id) < CLIENT_TYPE_BYTES + SIPHASH_KEY_BYTES || id[1] != '_')
-		return NULL;
-	stpcpy(stpcpy(stpcpy(text, api) + 1, title) + 1, version);
-	siphash((const unsigned char *)id + CLIENT_TYPE_BYTES, text, n, sum);
-	stpcpy(stpcpy(text, HASH_PREFIX), hex(a, sum, HASH_BYTES));
-	return text;
+	if (revoked_is_suspended(r, a, jti))
+		return LIVE_SUSPENDED;
+	if (revoked_has(r, jti))
+		return LIVE_REVOKED;
+	if (!r || client.n == 0)
+		return LIVE_VALID;
+	stpcpy(stpcpy(word, "client:"), live_id_hash(client).text);
+	state = record_get(r, word);
+	if (state.n > 0)
+		return live_client_revokes(state, jti) ? LIVE_REVOKED : LIVE_VALID;
+	/* The client was either deleted long ago, or is newer than the list. */
+	return issued_s < r->horizon_s ? LIVE_REVOKED : LIVE_VALID;
+}
+
+struct live_document revoked_document(const struct revoked *r, const char *base_path)
+{
+	struct live_document d = { .is_blocked = revoked_blocks_api(r), .names = span_of("") };
+	char word[sizeof("document:") + sizeof(struct revoked_alias)];
+	struct span rest;
+	struct span key;
+
+	if (!r || !r->api)
+		return d;
+	stpcpy(stpcpy(word, "document:"), revoked_alias(r->api, *base_path ? base_path : "/").text);
+	rest = record_get(r, word);
+	if (rest.n == 0)
+		return d;
+	key = live_next_word(&rest);
+	if (key.n == LIVE_HASH_DIGITS)
+		memcpy(d.key.text, key.at, key.n);
+	/* A malformed line fails closed. */
+	d.is_blocked |= !span_is(live_next_word(&rest), "served") || !*d.key.text;
+	d.names = rest;
+	return d;
 }
 
 static bool has_hashes(const struct revoked *r)
 {
-	return r && r->api && r->hashes.slots;
+	return r && r->api && r->has_hashes;
 }
 
 static const char *hash_value(const struct revoked *r, struct arena *a, const char *word)
 {
-	struct span rest = *slot_of(&r->hashes, span_of(word));
+	const struct span value = record_get(r, word);
 
-	if (!rest.at)
-		return NULL;
-	rest = span_from((struct span){ rest.at, (size_t)(r->end - rest.at) }, rest.n);
-	rest = line_of(&rest);
-	return arena_dupn(a, rest.at, rest.n);
+	return value.n > 0 ? arena_dupn(a, value.at, value.n) : NULL;
 }
 
 const char *revoked_plan(const struct revoked *r, struct arena *a, const char *id,
@@ -325,14 +353,18 @@ const char *revoked_plan(const struct revoked *r, struct arena *a, const char *i
 
 bool revoked_is_suspended(const struct revoked *r, struct arena *a, const char *id)
 {
-	return has_hashes(r) && hash_value(r, a, revoked_hash(a, id, "", "", ""));
+	return r && r->has_suspensions && hash_value(r, a, revoked_hash(a, id, "", "", ""));
 }
 
-/* No API's name has a blank, so no gateway can take a binding for a plan. */
-const char *revoked_binding_hash(
-	struct arena *a, const char *id, const char *api, const char *title, const char *version)
+bool revoked_blocks_subscription(
+	const struct revoked *r, struct arena *a, const char *id, const char *key)
 {
-	return revoked_hash(a, id, arena_printf(a, "joined %s", api), title, version);
+	struct span keys;
+
+	if (!r || !r->api || !r->has_blocks)
+		return false;
+	keys = record_get(r, live_subscription_hash(a, LIVE_BLOCK, id, r->api, key));
+	return keys.n > 0 && !(span_is(keys, "production") && str_starts(id, "S_"));
 }
 
 bool revoked_is_bound(const struct revoked *r, struct arena *a, const char *id, const char *title,
@@ -340,7 +372,7 @@ bool revoked_is_bound(const struct revoked *r, struct arena *a, const char *id, 
 {
 	const char *keys;
 
-	if (r && r->lacks_bindings)
+	if (r && r->lacks_bindings && !r->announces_bindings)
 		return true;
 	if (!has_hashes(r))
 		return false;

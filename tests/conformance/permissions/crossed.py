@@ -16,6 +16,7 @@ SHARE_OF_MEMBER_CALLS = 0.15
 # The gateway's refusals for lack of permission that the table does not provoke, with the reason.
 NOT_PROVOKED = {
     "SUSPENDED": "a revocation with another message",
+    "SUBSCRIPTION_BLOCKED": "a revocation at one document, which test_live_list.c crosses with the credentials",
     "AUTHORIZATION_FAILED": "an outage of the service",
     "MCP_ORIGIN": "does not depend on credentials",
 }

@@ -180,6 +180,7 @@ static enum refusal_id read_claims(struct arena *a, const struct json *claims, s
 		!token_read_time(claims, "nbf", &t->has_nbf, &t->nbf))
 		return REFUSAL_TIME_NOT_A_NUMBER;
 	t->payload = claims;
+	t->iat = json_get_int(claims, "iat", 0);
 	t->audience = token_audience(a, json_get(claims, "aud"));
 	t->backend_jwt = token_backend_jwt(json_get_str(claims, "backendJwt"));
 	t->id = or_empty(json_get_str(claims, "jti"));
@@ -298,26 +299,43 @@ bool subscription_is_for(const char *gateway, const char *object)
 	return str_empty(gateway) || str_empty(object) || strcmp(gateway, object) == 0;
 }
 
+static const char *texts_next(struct texts *rest)
+{
+	const char *text = rest->at;
+	const size_t n = strlen(text) + 1;
+
+	rest->at += n;
+	rest->bytes -= n < rest->bytes ? n : rest->bytes;
+	return text;
+}
+
+bool token_subscription_next(struct texts *rest, const char *object, struct token_subscription *ret)
+{
+	while (rest->bytes > 0) {
+		const char *gateway;
+
+		ret->title = texts_next(rest);
+		ret->version = texts_next(rest);
+		ret->tier = texts_next(rest);
+		gateway = texts_next(rest);
+		ret->names_gateway = *gateway != '\0';
+		if (subscription_is_for(gateway, object))
+			return true;
+	}
+	return false;
+}
+
 struct token_subscription token_subscription_find(
 	const struct token *t, const char *name, const char *version, const char *object)
 {
 	struct token_subscription found = { 0 };
-	const char *end = t->subscribed.at + t->subscribed.bytes;
+	struct texts rest = t->subscribed;
+	struct token_subscription s;
 
-	for (const char *p = t->subscribed.at; p < end;) {
-		const char *entry_version = p + strlen(p) + 1;
-		const char *tier = entry_version + strlen(entry_version) + 1;
-		const char *gateway = tier + strlen(tier) + 1;
-
-		if (strcmp(p, name) == 0 && strcmp(entry_version, version) == 0 &&
-			subscription_is_for(gateway, object)) {
-			if (*gateway)
-				return (struct token_subscription){ tier, true };
-			if (!found.tier)
-				found.tier = tier;
-		}
-		p = gateway + strlen(gateway) + 1;
-	}
+	while (!found.names_gateway && token_subscription_next(&rest, object, &s))
+		if ((!found.tier || s.names_gateway) && strcmp(s.title, name) == 0 &&
+			strcmp(s.version, version) == 0)
+			found = s;
 	return found;
 }
 
@@ -325,10 +343,4 @@ bool token_is_subscribed(
 	const struct token *t, const char *name, const char *version, const char *object)
 {
 	return token_subscription_find(t, name, version, object).tier != NULL;
-}
-
-const char *token_subscription_tier(
-	const struct token *t, const char *name, const char *version, const char *object)
-{
-	return or_empty(token_subscription_find(t, name, version, object).tier);
 }

@@ -53,6 +53,7 @@ struct token {
 	bool has_nbf;
 	int64_t exp;
 	int64_t nbf;
+	int64_t iat; /* 0 if it is absent */
 	bool sandbox;
 	bool over_quota;	 /* the limit of its subscription refuses nothing */
 	bool needs_subscription; /* its key manager named the APIs that it is subscribed to */
@@ -118,8 +119,15 @@ bool subscription_is_for(const char *gateway, const char *object);
 
 struct token_subscription {
 	const char *tier; /* NULL if the token has no subscription to the API */
+	const char *title;
+	const char *version;
 	bool names_gateway;
 };
+
+/* Moves the next subscription for that API object from *rest to *ret. *rest begins as a copy of
+ * token.subscribed. Returns false if there is none left. */
+bool token_subscription_next(
+	struct texts *rest, const char *object, struct token_subscription *ret);
 
 /* Finds the subscription to an API, and prefers one that names the gateway. */
 struct token_subscription token_subscription_find(
@@ -127,10 +135,6 @@ struct token_subscription token_subscription_find(
 
 /* object: the contract's. */
 bool token_is_subscribed(
-	const struct token *t, const char *name, const char *version, const char *object);
-
-/* Of the subscription to that API; "" when there is none, or it says nothing. */
-const char *token_subscription_tier(
 	const struct token *t, const char *name, const char *version, const char *object);
 
 #endif

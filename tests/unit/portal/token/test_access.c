@@ -53,7 +53,8 @@ static void gateway_accepts_the_token(void **state)
 	assert_true(token_is_subscribed(&p.token, "Online-Store", "v1.0.0", "shop/online-store"));
 	assert_false(token_is_subscribed(&p.token, "Online-Store", "v1.0.0", "other/online-store"));
 	assert_string_equal(
-		token_subscription_tier(&p.token, "Online-Store", "v1.0.0", "shop/online-store"),
+		token_subscription_find(&p.token, "Online-Store", "v1.0.0", "shop/online-store")
+			.tier,
 		"Gold");
 	assert_string_equal(p.token.application_id, "7");
 	assert_string_equal(p.token.application_tier, "Unlimited");

@@ -84,7 +84,8 @@ static void gateway_hears_whose_the_token_is(void **state)
 	assert_string_equal(i.token.application_id, "7");
 	assert_string_equal(i.token.application_tier, "Unlimited");
 	assert_string_equal(
-		token_subscription_tier(&i.token, "Online-Store", "v1.0.0", "shop/online-store"),
+		token_subscription_find(&i.token, "Online-Store", "v1.0.0", "shop/online-store")
+			.tier,
 		"Gold");
 	assert_int_equal(i.token.exp, s->memory.now_ms / 1000 + 3600);
 	assert_false(i.token.over_quota);

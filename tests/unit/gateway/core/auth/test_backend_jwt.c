@@ -126,6 +126,19 @@ static void it_says_who_calls_what(void **state UNUSED)
 	assert_null(json_get(c, "subscribedAPIs"));
 }
 
+static void the_tier_survives_a_new_name_of_the_document(void **state UNUSED)
+{
+	AUTO(release) struct fixture f;
+
+	set_up(&f);
+	take(&f, test_key(0));
+	called_by(&f,
+		"{\"subscribedAPIs\":[{\"name\":\"Shop\",\"version\":\"v0\",\"subscriptionTier\":\"Gold\"}]}");
+	f.verdict.subscribed_title = "Shop";
+	f.verdict.subscribed_version = "v0";
+	assert_string_equal(json_get_str(claims(&f), DIALECT "tier"), "Gold");
+}
+
 static void the_tier_is_of_the_subscription_to_this_gateway(void **state UNUSED)
 {
 	AUTO(release) struct fixture f;
@@ -268,6 +281,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(it_says_who_calls_what),
+		cmocka_unit_test(the_tier_survives_a_new_name_of_the_document),
 		cmocka_unit_test(the_tier_is_of_the_subscription_to_this_gateway),
 		cmocka_unit_test(callers_without_a_token_are_named_too),
 		cmocka_unit_test(its_signature_is_the_keys),

@@ -46,7 +46,7 @@ static void an_answer_may_name_subscriptions(void **state UNUSED)
 		"\"Gold\"}]}");
 
 	assert_true(i.token.needs_subscription);
-	assert_string_equal(token_subscription_tier(&i.token, "Store", "v1", NULL), "Gold");
+	assert_string_equal(token_subscription_find(&i.token, "Store", "v1", NULL).tier, "Gold");
 	assert_string_equal(i.token.client, "k1");
 	assert_string_equal(i.token.application, "shop");
 	assert_string_equal(i.token.application_id, "7");

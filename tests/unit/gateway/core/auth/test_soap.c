@@ -100,7 +100,7 @@ static void an_authorized_token_brings_all_that_is_said_of_it(void **state)
 	assert_string_equal(i.token.application_tier, "50PerMin");
 	assert_string_equal(i.token.api_tier, "10kPerMin");
 	assert_string_equal(
-		token_subscription_tier(&i.token, api.title, api.version, "a/b"), "Gold");
+		token_subscription_find(&i.token, api.title, api.version, "a/b").tier, "Gold");
 	assert_string_equal(i.token.backend_jwt, "a.b.c");
 	assert_true(i.token.sandbox && i.token.over_quota && i.token.is_judged);
 	assert_int_equal(i.token.exp, NOW + 100);
@@ -117,7 +117,8 @@ static void what_is_not_said_is_nothing(void **state)
 	assert_string_equal(i.token.subject, "");
 	assert_string_equal(i.token.api_tier, "");
 	assert_string_equal(i.token.backend_jwt, "");
-	assert_string_equal(token_subscription_tier(&i.token, api.title, api.version, NULL), "");
+	assert_string_equal(
+		token_subscription_find(&i.token, api.title, api.version, NULL).tier, "");
 	assert_false(i.token.sandbox || i.token.over_quota);
 	assert_int_equal(i.token.exp, NOW + BELIEVE_S);
 }

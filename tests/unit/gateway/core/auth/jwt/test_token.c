@@ -234,8 +234,10 @@ static void a_subscription_to_another_gateway_is_none(void **state)
 			token_subscribed(*state, json_parse(*state, text, strlen(text), &err));
 		if (token_is_subscribed(&t, "Store", "v1", "online/store") != cases[i].counts)
 			fail_msg("%s", text);
-		assert_string_equal(token_subscription_tier(&t, "Store", "v1", "online/store"),
-			cases[i].counts ? "Gold" : "");
+		if (cases[i].counts)
+			assert_string_equal(
+				token_subscription_find(&t, "Store", "v1", "online/store").tier,
+				"Gold");
 		assert_true(token_is_subscribed(&t, "Store", "v1", NULL));
 		assert_false(token_is_subscribed(&t, "Store", "v2", NULL));
 	}

@@ -1,0 +1,87 @@
+#include "gateway/core/auth/subscription.h"
+
+#include "gateway/core/auth/revoked.h"
+#include "gateway/core/decision.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+
+/* Returns a text that begins with the token's client id. */
+static const char *client_of(const struct token *t)
+{
+	return *t->id ? t->id : t->client;
+}
+
+/* Finds the subscription under any name of the document, and prefers one that names the gateway.
+ * Other issuers do not know that the portal treats these names as one document. */
+static struct token_subscription subscription_find(const struct decision *d, const struct token *t)
+{
+	const struct contract_api *api = d->route.api;
+	const struct span names = decision_document(d)->names;
+	const char *object = d->core->contract->object;
+	struct token_subscription found =
+		token_subscription_find(t, api->title, api->version, object);
+	struct texts rest = t->subscribed;
+	struct token_subscription s;
+
+	if (names.n == 0 || !object || !token_is_from_portal(d->core, t))
+		return found;
+	while (!found.names_gateway && token_subscription_next(&rest, object, &s)) {
+		const char *name = live_document_name(d->a, s.title, s.version);
+
+		if ((!found.tier || s.names_gateway) &&
+			live_words_have(names, "", live_name_hash(object, name)))
+			found = s;
+	}
+	return found;
+}
+
+bool subscription_is_covered(const struct decision *d, const struct token *t)
+{
+	const struct token_subscription s = subscription_find(d, t);
+	const struct live_document *document = decision_document(d);
+	const struct contract_api *api = d->route.api;
+	const struct core *core = d->core;
+
+	if (!s.tier)
+		return false;
+	if (s.names_gateway || !core->contract->object || !token_is_from_portal(core, t))
+		return true;
+	/* The portal issued this for an import that had not joined a running API. */
+	if (*document->key.text)
+		return revoked_is_bound(core->live, d->a, t->id, document->key.text, "");
+	return revoked_is_bound(core->live, d->a, t->id, api->title, api->version);
+}
+
+bool subscription_is_blocked(const struct decision *d, const struct token *t)
+{
+	return revoked_blocks_subscription(
+		d->core->live, d->a, client_of(t), decision_document(d)->key.text);
+}
+
+/* Returns NULL if the plan has never changed. */
+static const char *changed_plan(const struct decision *d)
+{
+	const struct live_document *document = decision_document(d);
+	const struct contract_api *api = d->route.api;
+	const char *client = client_of(d->token);
+
+	if (*document->key.text)
+		return revoked_plan(d->core->live, d->a, client, document->key.text, "");
+	return revoked_plan(d->core->live, d->a, client, api->title, api->version);
+}
+
+const char *subscription_resolve(struct decision *d)
+{
+	const struct token_subscription s = subscription_find(d, d->token);
+	const struct contract_api *api = d->route.api;
+	const char *changed;
+
+	if (str_empty(s.tier))
+		return "";
+	if (!str_eq(s.title, api->title) || !str_eq(s.version, api->version)) {
+		d->verdict->subscribed_title = arena_dup(d->a, s.title);
+		d->verdict->subscribed_version = arena_dup(d->a, s.version);
+	}
+	changed = changed_plan(d);
+	return changed ? changed : s.tier;
+}

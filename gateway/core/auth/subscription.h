@@ -1,0 +1,18 @@
+/* The caller's subscription to the document that is called. A credential describes it as it was on
+ * the day of issue, and the portal's live list has the changes since then. */
+#ifndef GATEWAY_CORE_AUTH_SUBSCRIPTION_H
+#define GATEWAY_CORE_AUTH_SUBSCRIPTION_H
+
+#include <stdbool.h>
+
+struct decision;
+struct token;
+
+bool subscription_is_covered(const struct decision *d, const struct token *t);
+bool subscription_is_blocked(const struct decision *d, const struct token *t);
+
+/* Returns the current plan of d->token, or "" if it names no subscription. If the token calls the
+ * document by another name, that name is recorded in the verdict. */
+const char *subscription_resolve(struct decision *d);
+
+#endif
