@@ -53,20 +53,25 @@ static const char *server_name(const struct inputs *in)
 	return arena_printf(in->arena, "%s.%s.svc", in->is_shared_gateway ? "*" : in->name, in->ns);
 }
 
-static bool tls_is_wanted(const struct inputs *in)
+static bool pods_are_verified(const struct conf *c, enum operator_mode mode, const struct api *spec)
 {
-	return in->conf.deploy && httproute_is_wanted(in) &&
-	       str_eq(in->conf.http_route.port, "https");
+	return c->deploy && (mode == OPERATOR_GATEWAY || spec->http_route.is_set) &&
+	       str_eq(c->http_route.port, "https");
 }
 
-bool backend_tls_is_replaced(const struct inputs *in)
+static bool tls_is_wanted(const struct inputs *in)
 {
-	if (tls_is_wanted(in))
+	return pods_are_verified(&in->conf, in->conf.mode, &in->api);
+}
+
+bool backend_tls_is_replaced(const struct conf *c, enum operator_mode mode, const struct api *spec)
+{
+	if (pods_are_verified(c, mode, spec))
 		return false;
-	vec_foreach (const struct conf_mount *, m, &in->conf.mounts)
+	vec_foreach (const struct conf_mount *, m, &c->mounts)
 		if (!m->kaniko && m->path && str_starts(m->path, "/etc/gateway/tls"))
 			return true;
-	return in->api.tls_secret || api_sets_variable(&in->api, "GATEWAY_TLS_DIR");
+	return spec->tls_secret || api_sets_variable(spec, "GATEWAY_TLS_DIR");
 }
 
 static const struct object *installation_secret(const struct inputs *in)
@@ -99,7 +104,8 @@ static bool certificate_is_needed(const struct inputs *in)
 
 	if (tls_is_wanted(in) || httproute_live_calls_https(in))
 		return true;
-	return in->is_shared_gateway && in->conf.deploy && !backend_tls_is_replaced(in) &&
+	return in->is_shared_gateway && in->conf.deploy &&
+	       !backend_tls_is_replaced(&in->conf, in->conf.mode, &in->api) &&
 	       (authority_get(in, &ca) || child_is_recorded(in, KIND_SECRET));
 }
 

@@ -13,8 +13,10 @@
 
 #include <stdbool.h>
 
+#include "lib/conf/conf.h"
 #include "lib/plan/check.h"
 
+struct api;
 struct inputs;
 struct needs;
 struct plan;
@@ -27,8 +29,9 @@ void backend_tls_fill(const struct inputs *in, struct pod *pod);
 /* Renews the certificate even while the API is invalid, because its pods keep running. */
 void backend_tls_apply(struct plan *p, const struct inputs *in, bool rolled_out);
 
-/* Returns whether the pods present a user's certificate instead of the authority's. */
-bool backend_tls_is_replaced(const struct inputs *in);
+/* Returns whether pods with these settings present a user's certificate instead of the authority's.
+ */
+bool backend_tls_is_replaced(const struct conf *c, enum operator_mode mode, const struct api *spec);
 
 /* Returns whether the HTTPRoute needs a BackendTLSPolicy, but the cluster lacks that CRD. */
 bool backend_tls_is_unserved(const struct inputs *in);

@@ -1,9 +1,7 @@
 #include "api-svc/expose/member_routes.h"
 
-#include "api-svc/expose/backend_tls.h"
 #include "api-svc/expose/ingress.h"
 #include "api-svc/expose/route_kinds.h"
-#include "api-svc/expose/routes.h"
 #include "api-svc/expose/serving_pods.h"
 #include "api-svc/inputs/inputs.h"
 #include "gateway/core/http/members.h"
@@ -14,7 +12,7 @@
 
 static void kind_check(struct inputs *in, const struct route_kind *k)
 {
-	const struct inputs *pods = serving_pods(in);
+	const struct serving_pods pods = serving_pods(in);
 	const char *kind = kind_info(k->kind)->kind;
 
 	if (!k->ends_tls(in))
@@ -22,16 +20,16 @@ static void kind_check(struct inputs *in, const struct route_kind *k)
 			"spec.sharedGateway: the %s passes TLS through, so it would reach all members; remove this "
 			"field, or ask the operator's administrator to end TLS at the proxy",
 			kind);
-	else if (k->calls_http(in) && !routes_allow_http(pods))
+	else if (k->calls_http(in) && !pods.has_http_port)
 		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_REF_NOT_PERMITTED,
 			"spec.sharedGateway: the %s calls the http port, which httpsOnly closes in shared pods; remove "
 			"this field, or ask the operator's administrator to set the route's transport mode to https",
 			kind);
-	else if (k->kind == KIND_HTTP_ROUTE && !k->calls_http(in) && backend_tls_is_replaced(pods))
+	else if (k->kind == KIND_HTTP_ROUTE && !k->calls_http(in) && pods.has_users_certificate)
 		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_REF_NOT_PERMITTED,
 			"spec.httpRoute: the Gateway cannot verify the pods of SharedGateway \"%s\", because they have "
 			"a certificate from tlsSecretName or a mount; remove that certificate, or choose another SharedGateway",
-			pods->name);
+			in->api.shared_gateway);
 }
 
 void member_routes_read(struct inputs *in)

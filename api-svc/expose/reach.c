@@ -38,26 +38,13 @@ static void document_check(struct inputs *in, enum kind kind, const struct contr
 			proxy);
 }
 
-#define PROXIES_VARIABLE "GATEWAY_TRUSTED_PROXIES"
-
-static bool pods_trust_proxy(const struct inputs *pods)
-{
-	vec_foreach (const struct api_env *, e, &pods->api.env)
-		if (str_eq(e->name, PROXIES_VARIABLE))
-			return !str_eq(e->value, "0");
-	return routes_trusted_proxies(pods) > 0;
-}
-
-static bool proxy_is_trusted(const struct inputs *in)
-{
-	return pods_trust_proxy(serving_pods(in));
-}
-
 /* Warns of rate limits that depend on the client's address. Unless the gateway trusts the proxy,
  * all calls through the route appear to come from the proxy. */
 static void limits_check(struct inputs *in, enum kind kind)
 {
-	for (enum policy_list list = 0; list < POLICY_LISTS && !proxy_is_trusted(in); list++)
+	if (serving_pods(in).trusts_proxy)
+		return;
+	for (enum policy_list list = 0; list < POLICY_LISTS; list++)
 		vec_foreach (const struct policy *, limit, &in->policies->lists[list])
 			if (limit->address_first || limit->per == POLICY_PER_ADDRESS)
 				finding_add(&in->findings, FINDING_ADJUSTED,
@@ -76,30 +63,27 @@ static void limits_check(struct inputs *in, enum kind kind)
  */
 static const char *client_address_warning(const struct inputs *in, enum kind kind)
 {
-	const struct inputs *pods = serving_pods(in);
-	const bool has_load_balancer = pods->conf.mode == OPERATOR_DEFAULT;
-	const bool uses_default_proxies =
-		in->conf.trusted_proxies < 0 && !api_sets_variable(&pods->api, PROXIES_VARIABLE);
+	const struct serving_pods pods = serving_pods(in);
 
 	if (kind != KIND_NONE && !route_kind_find(kind)->ends_tls(in))
 		return arena_printf(in->arena,
 			"the %s passes TLS through, so %s; ask the operator's administrator to end TLS there",
 			kind_info(kind)->kind,
-			proxy_is_trusted(in) ? "callers can forge their address in X-Forwarded-For"
-					     : "the gateway sees the proxy's address");
-	if (proxy_is_trusted(in) &&
-		(has_load_balancer || (kind == KIND_NONE && uses_default_proxies)))
+			pods.trusts_proxy ? "callers can forge their address in X-Forwarded-For"
+					  : "the gateway sees the proxy's address");
+	if (pods.trusts_proxy &&
+		(pods.has_load_balancer || (kind == KIND_NONE && pods.has_default_proxies)))
 		return arena_printf(in->arena,
 			"callers reach the gateway's Service without a proxy, and can forge their address in "
 			"X-Forwarded-For; set " PROXIES_VARIABLE
 			" to 0 in spec.environmentVariables%s",
-			pods == in ? "" : " of the SharedGateway");
-	if (!proxy_is_trusted(in) && kind != KIND_NONE)
+			in->api.shared_gateway ? " of the SharedGateway" : "");
+	if (!pods.trusts_proxy && kind != KIND_NONE)
 		return arena_printf(in->arena,
 			"the gateway sees the proxy's address for calls through the %s; ask the operator's "
 			"administrator to set trustedProxies in ConfigMap controller-config",
 			kind_info(kind)->kind);
-	if (has_load_balancer && !in->conf.keep_client_address)
+	if (pods.has_load_balancer && !in->conf.keep_client_address)
 		return "the gateway may see a node's address instead of the caller's; ask the operator's "
 		       "administrator to set preserveClientAddress in ConfigMap controller-config";
 	return NULL;
@@ -109,11 +93,12 @@ static const char *client_address_warning(const struct inputs *in, enum kind kin
  * caller's. Those trust the proxy of an HTTPRoute in every mode. */
 static bool gateway_hides_callers(const struct inputs *in, const char *gateway, enum kind kind)
 {
-	const bool own_pods_trust = kind == KIND_HTTP_ROUTE ? in->conf.trusted_proxies != 0
-							    : routes_trusted_proxies(in) > 0;
+	const bool own_pods_trust = kind == KIND_HTTP_ROUTE
+					    ? in->conf.trusted_proxies != 0
+					    : routes_trusted_proxies(&in->conf, in->conf.mode) > 0;
 
 	return gateway && kind != KIND_NONE && own_pods_trust &&
-	       !pods_trust_proxy(serving_pods_of(in, gateway));
+	       !serving_pods_of(in, gateway).trusts_proxy;
 }
 
 static void ranges_check(struct inputs *in, enum kind kind, const struct contract *c)

@@ -55,6 +55,7 @@ static struct check gateway_api_check(const struct inputs *in, const struct rout
 const struct route_kind route_kinds[] = {
 	{
 		.kind = KIND_INGRESS,
+		.mode = OPERATOR_INGRESS,
 		.is_wanted = ingress_is_wanted,
 		.calls_http = ingress_calls_http,
 		.ends_tls = ingress_ends_tls,
@@ -69,6 +70,7 @@ const struct route_kind route_kinds[] = {
 	},
 	{
 		.kind = KIND_ROUTE,
+		.mode = OPERATOR_ROUTE,
 		.has_one_path = true,
 		.is_wanted = openshift_route_is_wanted,
 		.calls_http = openshift_route_calls_http,
@@ -82,6 +84,7 @@ const struct route_kind route_kinds[] = {
 	},
 	{
 		.kind = KIND_VIRTUAL_SERVICE,
+		.mode = OPERATOR_ISTIO,
 		.is_wanted = virtual_service_is_wanted,
 		.calls_http = virtual_service_calls_http,
 		.ends_tls = virtual_service_ends_tls,
@@ -96,6 +99,7 @@ const struct route_kind route_kinds[] = {
 	},
 	{
 		.kind = KIND_HTTP_ROUTE,
+		.mode = OPERATOR_GATEWAY,
 		.is_wanted = httproute_is_wanted,
 		.calls_http = httproute_calls_http,
 		.ends_tls = gateway_api_ends_tls,

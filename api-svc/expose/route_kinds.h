@@ -6,13 +6,15 @@
 #include <stdbool.h>
 
 #include "api-svc/expose/route.h"
+#include "lib/conf/conf.h"
 #include "lib/plan/check.h"
 
 struct needs;
 
 struct route_kind {
 	enum kind kind;
-	bool has_one_path; /* each base path is an object of its own */
+	enum operator_mode mode; /* in which every API gets such a route */
+	bool has_one_path;	 /* each base path is an object of its own */
 
 	/* These functions read the configuration. */
 	bool (*is_wanted)(const struct inputs *in);

@@ -13,8 +13,6 @@
 
 bool routes_are_wanted(const struct inputs *in)
 {
-	if (in->is_shared_gateway)
-		return false;
 	for (const struct route_kind *k = route_kinds; k->kind != KIND_NONE; k++)
 		if (k->is_wanted(in))
 			return true;
@@ -25,8 +23,6 @@ bool routes_are_handed_over(const struct inputs *in)
 {
 	struct child recorded;
 
-	if (in->is_shared_gateway)
-		return false;
 	return httproute_is_wanted(in) ||
 	       world_child(in->world, KIND_HTTP_ROUTE, in->name, &recorded);
 }
@@ -67,10 +63,17 @@ bool routes_allow_http(const struct inputs *in)
 	return routes_live_call(in, KIND_NONE, "http");
 }
 
-int64_t routes_trusted_proxies(const struct inputs *in)
+bool routes_mode_allows_http(const struct inputs *in, enum operator_mode mode)
 {
-	return in->conf.trusted_proxies >= 0 ? in->conf.trusted_proxies
-					     : in->conf.mode != OPERATOR_DEFAULT;
+	for (const struct route_kind *k = route_kinds; k->kind != KIND_NONE; k++)
+		if (k->mode == mode && k->calls_http(in))
+			return true;
+	return !in->conf.https_only;
+}
+
+int64_t routes_trusted_proxies(const struct conf *c, enum operator_mode mode)
+{
+	return c->trusted_proxies >= 0 ? c->trusted_proxies : mode != OPERATOR_DEFAULT;
 }
 
 const char *routes_resource_path(const char *path)

@@ -10,6 +10,7 @@
 #include "api-svc/expose/route.h"
 #include "lib/api/object.h"
 #include "lib/base/vec.h"
+#include "lib/conf/conf.h"
 
 struct arena;
 struct inputs;
@@ -22,8 +23,11 @@ bool routes_are_wanted(const struct inputs *in);
  * proxy that is configured to call it. */
 bool routes_allow_http(const struct inputs *in);
 
+/* Returns the same for shared pods, whose ports depend only on the operator's mode. */
+bool routes_mode_allows_http(const struct inputs *in, enum operator_mode mode);
+
 /* Key trustedProxies, or the default of the operator's mode. */
-int64_t routes_trusted_proxies(const struct inputs *in);
+int64_t routes_trusted_proxies(const struct conf *c, enum operator_mode mode);
 
 /* For the path of MCP metadata, the endpoint that it describes. Any other path stays. */
 const char *routes_resource_path(const char *path);

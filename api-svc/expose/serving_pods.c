@@ -1,7 +1,9 @@
 #include "api-svc/expose/serving_pods.h"
 
+#include "api-svc/expose/backend_tls.h"
+#include "api-svc/expose/routes.h"
 #include "api-svc/inputs/inputs.h"
-#include "lib/base/arena.h"
+#include "lib/base/str.h"
 #include "lib/plan/world.h"
 
 /* The SharedGateway is not a dependency, because each update of its status would then reconcile all
@@ -12,25 +14,44 @@ void serving_pods_need(const struct inputs *in, struct needs *n)
 	need_child(n, KIND_SHARED_GATEWAY, in->ns, in->gateways.routed);
 }
 
-const struct inputs *serving_pods_of(const struct inputs *in, const char *gateway)
+static bool proxy_is_trusted(const struct conf *c, enum operator_mode mode, const struct api *spec)
 {
-	struct inputs *pods;
-
-	if (!gateway)
-		return in;
-	pods = arena_alloc(in->arena, sizeof(*pods));
-	*pods = *in;
-	pods->name = gateway;
-	pods->is_shared_gateway = true;
-	pods->conf.mode = in->configured_mode;
-	findings_init(&pods->findings, in->arena);
-	shared_gateway_decode(in->arena,
-		world_get(in->world, KIND_SHARED_GATEWAY, in->ns, pods->name), &pods->api,
-		&pods->findings);
-	return pods;
+	vec_foreach (const struct api_env *, e, &spec->env)
+		if (str_eq(e->name, PROXIES_VARIABLE))
+			return !str_eq(e->value, "0");
+	return routes_trusted_proxies(c, mode) > 0;
 }
 
-const struct inputs *serving_pods(const struct inputs *in)
+static struct api gateway_spec(const struct inputs *in, const char *gateway)
+{
+	struct findings ignored;
+	struct api spec;
+
+	findings_init(&ignored, in->arena);
+	shared_gateway_decode(in->arena, world_get(in->world, KIND_SHARED_GATEWAY, in->ns, gateway),
+		&spec, &ignored);
+	return spec;
+}
+
+struct serving_pods serving_pods_of(const struct inputs *in, const char *gateway)
+{
+	const struct api spec = gateway ? gateway_spec(in, gateway) : in->api;
+	/* A member's spec.httpRoute does not change the mode of shared pods. */
+	const enum operator_mode mode = gateway ? in->configured_mode : in->conf.mode;
+
+	return (struct serving_pods){
+		.has_load_balancer = mode == OPERATOR_DEFAULT,
+		.has_http_port =
+			gateway ? routes_mode_allows_http(in, mode) : routes_allow_http(in),
+		.has_tls_secret = spec.tls_secret != NULL,
+		.has_users_certificate = backend_tls_is_replaced(&in->conf, mode, &spec),
+		.trusts_proxy = proxy_is_trusted(&in->conf, mode, &spec),
+		.has_default_proxies =
+			in->conf.trusted_proxies < 0 && !api_sets_variable(&spec, PROXIES_VARIABLE),
+	};
+}
+
+struct serving_pods serving_pods(const struct inputs *in)
 {
 	return serving_pods_of(in, in->api.shared_gateway);
 }

@@ -3,16 +3,29 @@
 #ifndef API_SVC_EXPOSE_SERVING_PODS_H
 #define API_SVC_EXPOSE_SERVING_PODS_H
 
+#include <stdbool.h>
+
 struct inputs;
 struct needs;
 
+struct serving_pods {
+	bool has_load_balancer;
+	bool has_http_port;
+	bool has_tls_secret;	    /* spec.tlsSecretName is set */
+	bool has_users_certificate; /* they present it instead of one from the operator's CA */
+	bool trusts_proxy;
+	bool has_default_proxies; /* no setting has the number of trusted proxies */
+};
+
+#define PROXIES_VARIABLE "GATEWAY_TRUSTED_PROXIES"
+
 void serving_pods_need(const struct inputs *in, struct needs *n);
 
-/* Returns `in` for an API with its own pods. For a member, returns a copy with the name, the fields
- * and the operator's mode of its SharedGateway. A missing SharedGateway has the default fields. */
-const struct inputs *serving_pods(const struct inputs *in);
+/* Describes the pods of a SharedGateway, or the API's own pods if `gateway` is NULL. A missing
+ * SharedGateway has the default fields. */
+struct serving_pods serving_pods_of(const struct inputs *in, const char *gateway);
 
-/* Does the same for any gateway of a moving API. NULL stands for its own pods. */
-const struct inputs *serving_pods_of(const struct inputs *in, const char *gateway);
+/* Describes the pods that the API's spec asks for. */
+struct serving_pods serving_pods(const struct inputs *in);
 
 #endif

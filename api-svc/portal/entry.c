@@ -223,7 +223,7 @@ struct json *entry_spec(const struct inputs *in, size_t number, const struct con
 	if (!str_eq(e.scanned->mcp_path, MCP_DEFAULT_PATH))
 		json_set_str(e.a, spec, "mcpPath", e.scanned->mcp_path);
 	set_listener(&e, spec);
-	if (in->api.shared_gateway && serving_pods(in)->api.tls_secret)
+	if (in->api.shared_gateway && serving_pods(in).has_tls_secret)
 		json_set_bool(e.a, spec, "sharedCertificate", true);
 	set_list(e.a, spec, "tags", tags_list(&e));
 	set_list(e.a, spec, "scopes", scopes_list(&e));

@@ -194,7 +194,7 @@ static const char *log_level(const struct conf *c)
 
 void configuration_fill(const struct inputs *in, struct pod *pod)
 {
-	const int64_t proxies = routes_trusted_proxies(in);
+	const int64_t proxies = routes_trusted_proxies(&in->conf, in->conf.mode);
 
 	vec_foreach (const struct api_env *, e, &in->api.env)
 		pod_add_variable(pod, e->name, e->value);
