@@ -15,6 +15,7 @@
 #include "api-svc/inputs/gateways.h"
 #include "api-svc/inputs/hook_scripts.h"
 #include "api-svc/inputs/inputs.h"
+#include "api-svc/inputs/membership.h"
 #include "api-svc/inputs/securities.h"
 #include "api-svc/inputs/warnings.h"
 #include "api-svc/pod/backend_certificates.h"
@@ -101,6 +102,7 @@ static const struct aspect aspects[] = {
 	{ OF_ALL, .check = expiry_check },
 	{ OF_API, .need = issuers_need, .check = issuers_check, .finish = issuers_record },
 	{ OF_API, .need = credentials_need, .fill = credentials_fill, .finish = credentials_apply },
+	{ OF_API, .need = membership_need, .finish = membership_finish },
 	{ OF_API, .need = deny_lists_need, .check = old_gateway_check, .finish = deny_lists_apply },
 	{ OF_API, .read = tiers_read, .need = tiers_need, .check = tiers_check },
 	{ OF_API, .read = plans_read, .need = plans_need },

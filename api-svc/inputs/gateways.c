@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "api-svc/inputs/inputs.h"
+#include "api-svc/inputs/membership.h"
 #include "api-svc/names.h"
 #include "lib/api/gateway_pod.h"
 #include "lib/api/name.h"
@@ -12,12 +13,6 @@
 #include "lib/json/json.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
-
-static void shared_add(struct inputs *in, const char *gateway)
-{
-	if (gateway && name_is_service(gateway) && !vec_has_str(&in->gateways.shared, gateway))
-		vec_add(in->arena, &in->gateways.shared, arena_dup(in->arena, gateway));
-}
 
 /* A missing gateway does not stop the member's builds and edits, so that the gateway returns with
  * the present revision. */
@@ -35,16 +30,6 @@ static void wanted_check(struct inputs *in, const char *gateway)
 			gateway, in->ns);
 }
 
-static const struct json *annotated_gateways(const struct inputs *in)
-{
-	const char *text = meta_annotation(
-		world_get(in->world, KIND_SECRET, in->ns, names_deny_lists(in->arena, in->name)),
-		ANNOTATION_GATEWAYS);
-	struct err ignored;
-
-	return text ? json_parse(in->arena, text, strlen(text), &ignored) : NULL;
-}
-
 void gateways_read(struct inputs *in)
 {
 	const struct json *status = json_get(in->world->root, "status");
@@ -57,12 +42,7 @@ void gateways_read(struct inputs *in)
 	in->gateways.routed = service ? json_str(json_path(service, "spec", "selector",
 						LABEL_SHARED_GATEWAY, NULL))
 				      : json_get_str(status, STATUS_SHARED_GATEWAY);
-	shared_add(in, wanted);
-	shared_add(in, in->gateways.routed);
-	json_foreach (name, json_get(status, STATUS_SHARED_GATEWAYS))
-		shared_add(in, json_str(name));
-	json_foreach (name, annotated_gateways(in))
-		shared_add(in, json_str(name));
+	membership_read(in);
 	if (wanted)
 		wanted_check(in, wanted);
 }
@@ -77,20 +57,26 @@ static const struct json *state_secret(const struct inputs *in, const char *gate
 		       : NULL;
 }
 
+static void gateway_need(const struct inputs *in, const char *gateway, struct needs *n)
+{
+	const char *state = names_gateway_state(in->arena, gateway);
+
+	need_child(n, KIND_SERVICE, in->ns, in->name);
+	need_input(n, KIND_SECRET, in->ns, state);
+	if (!world_find(in->world, KIND_SECRET, in->ns, state))
+		return;
+	if (!state_secret(in, gateway))
+		need_input(n, KIND_SHARED_GATEWAY, in->ns, gateway);
+	else if (inputs_are_unsettled(in) && gateways_secret(in, gateway))
+		need_child(n, KIND_SHARED_GATEWAY, in->ns, gateway); /* for a refusal */
+}
+
 void gateways_need(const struct inputs *in, struct needs *n)
 {
-	vec_foreach (const char *, gateway, &in->gateways.shared) {
-		const char *state = names_gateway_state(in->arena, gateway);
-
-		need_child(n, KIND_SERVICE, in->ns, in->name);
-		need_input(n, KIND_SECRET, in->ns, state);
-		if (!world_find(in->world, KIND_SECRET, in->ns, state))
-			continue;
-		if (!state_secret(in, gateway))
-			need_input(n, KIND_SHARED_GATEWAY, in->ns, gateway);
-		else if (inputs_are_unsettled(in) && gateways_secret(in, gateway))
-			need_child(n, KIND_SHARED_GATEWAY, in->ns, gateway); /* for a refusal */
-	}
+	if (in->api.shared_gateway && name_is_service(in->api.shared_gateway))
+		gateway_need(in, in->api.shared_gateway, n);
+	vec_foreach (const char *, gateway, &in->gateways.shared)
+		gateway_need(in, gateway, n);
 }
 
 struct gateway_state gateways_state(const struct inputs *in, const char *gateway)
@@ -122,6 +108,8 @@ const char *gateways_state_text(const struct inputs *in, const struct gateway_st
 
 const struct json *gateways_secret(const struct inputs *in, const char *gateway)
 {
+	if (!vec_has_str(&in->gateways.shared, gateway))
+		return NULL;
 	return world_get(
 		in->world, KIND_SECRET, in->ns, names_member(in->arena, in->name, gateway));
 }
@@ -162,14 +150,4 @@ bool gateways_are_available(const struct inputs *in)
 	if (in->gateways.routed)
 		return gateways_state(in, in->gateways.routed).is_available;
 	return json_get_int(json_get(deployment, "status"), "availableReplicas", 0) > 0;
-}
-
-struct json *gateways_joined(const struct inputs *in)
-{
-	struct json *names = json_array(in->arena);
-
-	vec_foreach (const char *, gateway, &in->gateways.shared)
-		if (str_eq(gateway, in->api.shared_gateway) || gateways_secret(in, gateway))
-			json_add_str(in->arena, names, gateway);
-	return json_first(names) ? names : NULL;
 }

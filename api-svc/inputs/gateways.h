@@ -13,12 +13,6 @@ struct json;
 struct needs;
 
 #define STATUS_SHARED_GATEWAY "sharedGateway"
-#define STATUS_SHARED_GATEWAYS "sharedGateways"
-
-/* A copy of status.sharedGateways on the Secret with the API's deny lists. It survives a restore,
- * and a crash before the status is written. */
-#define ANNOTATION_GATEWAYS "apim.wso2.com/shared-gateways"
-
 #define GATEWAY_STATE_KEY "state.json"
 
 /* A SharedGateway's state. All members are zero if it has not written one. */
@@ -38,7 +32,7 @@ void gateways_need(const struct inputs *in, struct needs *n);
 struct gateway_state gateways_state(const struct inputs *in, const char *gateway);
 const char *gateways_state_text(const struct inputs *in, const struct gateway_state *state);
 
-/* Returns the API's Secret for a SharedGateway, or NULL if it is missing. */
+/* Returns the API's offer to a SharedGateway, or NULL if it is missing or forgotten. */
 const struct json *gateways_secret(const struct inputs *in, const char *gateway);
 
 /* Returns the SharedGateway for which the API has a Secret of this name, or NULL. */
@@ -54,9 +48,5 @@ bool gateways_have_started(const struct inputs *in);
 
 /* Returns whether the gateway that the API's Service selects has a ready pod. */
 bool gateways_are_available(const struct inputs *in);
-
-/* Returns the names of the SharedGateways that the API wants or has a Secret for, or NULL if there
- * are none. */
-struct json *gateways_joined(const struct inputs *in);
 
 #endif

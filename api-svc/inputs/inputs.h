@@ -54,7 +54,7 @@ struct backend {
  * SharedGateway, or NULL for the API's own pods. The API wants api.shared_gateway. */
 struct gateways {
 	const char *routed; /* the gateway that the API's Service selects now */
-	struct vec shared;  /* const char *: the SharedGateways that it has joined or wants */
+	struct vec shared;  /* const char *: the SharedGateways that it has joined */
 	bool has_own_pods;  /* the object has its own Deployment, or wants one */
 };
 

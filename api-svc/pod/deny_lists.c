@@ -5,6 +5,7 @@
 #include "api-svc/inputs/api_policies.h"
 #include "api-svc/inputs/gateways.h"
 #include "api-svc/inputs/inputs.h"
+#include "api-svc/inputs/membership.h"
 #include "api-svc/inputs/securities.h"
 #include "api-svc/inputs/stage_version.h"
 #include "api-svc/names.h"
@@ -69,17 +70,17 @@ struct vec deny_lists_credentials(struct arena *a, const struct json *secret)
 static struct json *member_annotations(const struct inputs *in, bool keeps_unused)
 {
 	struct arena *a = in->arena;
-	const struct json *gateways = gateways_joined(in);
+	struct json *annotations = membership_annotations(in);
 	struct vec names = deny_lists_credentials(a, keeps_unused ? live_secret(in) : NULL);
 
 	for (const struct toolkit_security *s = in->securities;
 		s < in->securities + in->n_securities; s++)
 		if (security_has_secrets(s) && !vec_has_str(&names, s->name))
 			vec_add(a, &names, arena_dup(a, s->name));
-	if (!gateways)
-		return NULL;
-	return json_format(a, "{%s:%s,%s:%s}", ANNOTATION_GATEWAYS, json_text(a, gateways),
-		ANNOTATION_CREDENTIALS, json_text(a, json_of_texts(a, &names)));
+	if (annotations)
+		json_set_str(a, annotations, ANNOTATION_CREDENTIALS,
+			json_text(a, json_of_texts(a, &names)));
+	return annotations;
 }
 
 void deny_lists_need(const struct inputs *in, struct needs *n)
@@ -87,8 +88,7 @@ void deny_lists_need(const struct inputs *in, struct needs *n)
 	const struct vec names = deny_lists_securities(in);
 	struct child recorded;
 
-	if (world_child(in->world, KIND_SECRET, secret_name(in), &recorded) ||
-		in->gateways.shared.n > 0)
+	if (world_child(in->world, KIND_SECRET, secret_name(in), &recorded))
 		need_kept_child(n, KIND_SECRET, in->ns, secret_name(in));
 	vec_foreach (const char *, name, &names)
 		securities_need_policy(in, n, name);
@@ -164,7 +164,7 @@ static void secret_apply(struct plan *p, const struct inputs *in, bool keeps_unu
 void deny_lists_apply(struct plan *p, const struct inputs *in, bool rolled_out)
 {
 	if ((in->conf.deploy && inputs_are_valid(in)) || inputs_have_child(in, KIND_DEPLOYMENT) ||
-		gateways_have_started(in) || meta_annotation(live_secret(in), ANNOTATION_GATEWAYS))
+		gateways_have_started(in) || membership_exists(in, in->name))
 		secret_apply(p, in, !rolled_out);
 }
 

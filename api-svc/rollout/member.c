@@ -52,6 +52,11 @@ struct check member_apply(struct plan *p, const struct inputs *in, const struct 
 
 	if (staged.type)
 		return staged;
+	/* This plan writes the record, and the next one the offer. */
+	if (!vec_has_str(&in->gateways.shared, gateway)) {
+		plan_requeue(p, 1);
+		return waiting_check(in);
+	}
 	staged = policy_update_overtake(p, in, secret, release);
 	if (!staged.type)
 		staged = stage_secret_apply(p, in, secret, release);

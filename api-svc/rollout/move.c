@@ -159,23 +159,22 @@ static void gateway_leave(struct plan *p, const struct inputs *in, const char *g
 	plan_revisit(p, left_s <= 0 || str_eq(gateway, in->gateways.routed) ? 1 : left_s);
 }
 
-/* A SharedGateway packs only the APIs that name it in their spec or in this list. */
-static void gateways_record(struct plan *p, const struct inputs *in)
+static void destination_record(struct plan *p, const struct inputs *in)
 {
-	struct json *names = gateways_joined(in);
+	const char *destination = move_destination(p, in);
 
 	vec_foreach (const char *, gateway, &in->gateways.shared)
-		if (!json_has_str(names, gateway) && !str_eq(gateway, move_destination(p, in)))
+		if (!str_eq(gateway, in->api.shared_gateway) && !str_eq(gateway, destination) &&
+			!gateway_has_api(in, gateway))
 			plan_requeue(p, 1); /* to drop the dependency on that gateway */
-	json_set(p->arena, p->status, STATUS_SHARED_GATEWAYS, names);
-	json_set_str(p->arena, p->status, STATUS_SHARED_GATEWAY, move_destination(p, in));
+	json_set_str(p->arena, p->status, STATUS_SHARED_GATEWAY, destination);
 }
 
 bool move_finish(struct plan *p, const struct inputs *in)
 {
 	const struct vec former = former_gateways(in);
 
-	gateways_record(p, in);
+	destination_record(p, in);
 	if (!in->gateways.has_own_pods)
 		pod_children_delete(p, in);
 	if (former.n == 0)

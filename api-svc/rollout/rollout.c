@@ -6,6 +6,7 @@
 #include "api-svc/image/build.h"
 #include "api-svc/inputs/gateways.h"
 #include "api-svc/inputs/inputs.h"
+#include "api-svc/inputs/membership.h"
 #include "api-svc/names.h"
 #include "api-svc/pod/pod.h"
 #include "api-svc/pod/shutdown.h"
@@ -230,6 +231,8 @@ void rollout_prepare(struct plan *p, const struct inputs *in)
 {
 	if (gateways_have_started(in) || (preparation_was_refused(in) && !service_is_foreign(p)))
 		return;
+	if (membership_is_blocked(in))
+		return; /* the gateway that the Service selects counts as joined */
 	plan_apply(p, workload_service(in, in->api.shared_gateway), 0);
 	expose_apply(p, in, true);
 }

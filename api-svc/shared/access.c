@@ -43,7 +43,6 @@ void access_need(const struct inputs *in, struct needs *n)
 		if (!m->packed_uid && !world_get(in->world, KIND_SECRET, in->ns,
 					      names_member(in->arena, m->name, in->name)))
 			continue;
-		member_source_need(in, m, name, n);
 		member_source(in, m, name, &deny_lists);
 		const struct vec copies = deny_lists_credentials(in->arena, deny_lists);
 

@@ -3,8 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "api-svc/inputs/gateways.h"
 #include "api-svc/inputs/inputs.h"
+#include "api-svc/inputs/membership.h"
 #include "api-svc/names.h"
 #include "api-svc/shared/packs.h"
 #include "lib/api/name.h"
@@ -12,7 +12,6 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/orphan.h"
-#include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 
 /* Returns the uid of each packed member, by name. */
@@ -87,21 +86,21 @@ void members_need(const struct inputs *in, struct needs *n)
 		need_fresh_input(n, apis);
 	vec_foreach (const struct member *, m, &members) {
 		const char *secret = names_member(in->arena, m->name, in->name);
+		const char *record = names_deny_lists(in->arena, m->name);
 
 		if (!m->is_unlisted) {
-			member_source_need(in, m, secret, n);
+			member_source_need(in, m, record, n);
+			/* Reading the offer after the record ensures that it is not a forgotten
+			 * one. */
+			if (m->packed_uid || membership_lists(in, m->name, in->name))
+				member_source_need(in, m, secret, n);
 			continue;
 		}
 		/* Inputs may come from the cache, which is not enough to remove a member. */
 		need_child(n, KIND_API, in->ns, m->name);
 		need_child(n, KIND_SECRET, in->ns, secret);
+		need_fresh_input(n, (struct ref){ KIND_SECRET, in->ns, record });
 	}
-}
-
-static bool api_names_gateway(const struct json *api, const char *gateway)
-{
-	return str_eq(json_str(json_path(api, "spec", "sharedGateway", NULL)), gateway) ||
-	       json_has_str(json_path(api, "status", STATUS_SHARED_GATEWAYS, NULL), gateway);
 }
 
 /* Like the pods of an orphaned Deployment, an orphaned member serves until its API returns (ADR
@@ -115,11 +114,10 @@ static bool member_has_left(const struct inputs *in, const struct member *m)
 
 	if (!api)
 		return !object_is_orphan_of(secret, ref);
-	/* A foreground deletion removes the Secret first, and may keep the API for long. A restored
-	 * API lists its gateways only after a reconcile has succeeded. */
-	if (meta_deleting(api) || !status_condition(api, COND_ACCEPTED))
+	/* A foreground deletion removes the Secret first, and may keep the API for long. */
+	if (meta_deleting(api) || !membership_exists(in, m->name))
 		return !secret;
-	return !api_names_gateway(api, in->name);
+	return !membership_lists(in, m->name, in->name);
 }
 
 static int member_compare(const void *left, const void *right)

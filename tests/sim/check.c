@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "api-svc/follow/breaking.h"
-#include "api-svc/stage/stage.h"
 #include "builder-svc/kaniko/job.h"
 #include "lib/api/build.h"
 #include "lib/api/portal.h"
@@ -260,16 +259,11 @@ static bool is_recorded(const struct json *root, struct ref ref)
 }
 
 /* api-svc cannot list Secrets. One that it wrote just before a crash, for a template that the next
- * edit replaces, stays until its API goes. So does a first offer to a SharedGateway that one
- * replica writes while another already handles the next move. members.c checks that no pod serves
- * it. */
+ * edit replaces, stays until its API goes. */
 static bool is_forgotten_stage(struct sim *s, const struct slot *x)
 {
 	const struct ref api = { KIND_API, x->ref.ns, meta_label(x->json, LABEL_OWNER) };
-	const bool is_first_offer = strstr(x->ref.name, ".member-of.") &&
-				    !json_path(x->json, "data", STAGE_ACCEPTED, NULL);
-	const bool is_stage = is_first_offer || strstr(x->ref.name, "-stage-");
-	const struct json *root = is_stage ? store_get(&s->store, api) : NULL;
+	const struct json *root = strstr(x->ref.name, "-stage-") ? store_get(&s->store, api) : NULL;
 
 	return root && !is_recorded(root, x->ref);
 }

@@ -32,6 +32,7 @@ apiVersion: v1
 kind: Secret
 metadata:
   name: store-deny-lists
+  annotations: {apim.wso2.com/shared-gateways: '["team"]'}
   namespace: shop
   ownerReferences: [{kind: API, name: store, uid: uid-store, controller: true}]
 data:
@@ -41,6 +42,14 @@ apiVersion: wso2.com/v1alpha1
 kind: API
 metadata: {name: pets, namespace: shop, uid: uid-pets}
 spec: {sharedGateway: team}
+---
+apiVersion: v1
+kind: Secret
+metadata:
+  name: pets-deny-lists
+  annotations: {apim.wso2.com/shared-gateways: '["team"]'}
+  namespace: shop
+  ownerReferences: [{kind: API, name: pets, uid: uid-pets, controller: true}]
 ---
 apiVersion: v1
 kind: Secret

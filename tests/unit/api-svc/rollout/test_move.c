@@ -1,5 +1,6 @@
 /* An API moves between gateways, and its Service always selects pods that serve it. */
 #include "lib/base/arena.h"
+#include "lib/json/json.h"
 #include "tests/support/sharing.h"
 #include "tests/support/unit.h"
 
@@ -205,6 +206,66 @@ static void a_deleted_gateway_has_no_clients_to_wait_for(void **state UNUSED)
 	assert_null(served_get(s, KIND_SECRET, "store.member-of.team"));
 }
 
+/* Moves the open member to its own pods and protects it. Returns its former offer. */
+static const char *open_member_leave(struct served *s)
+{
+	struct json *offer = json_dup(s->arena, served_get(s, KIND_SECRET, "store.member-of.team"));
+
+	json_remove(json_sub(s->arena, offer, "metadata"), "resourceVersion");
+	json_remove(json_sub(s->arena, offer, "metadata"), "uid");
+	sharing_protect(s);
+	move_to(s, "");
+	move_complete(s);
+	return json_text(s->arena, offer);
+}
+
+static void a_forgotten_offer_is_never_served(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_with_member(a);
+	const char *offer = open_member_leave(s);
+
+	s->memory.now_ms += 3600000;
+	sharing_step(s);
+	memory_put(&s->memory, offer);
+	served_spec(s, "{'sharedGateway':'team','replicas':2}");
+	for (int i = 0; i < 4; i++) {
+		sharing_reconcile(s, KIND_SHARED_GATEWAY, "team");
+		assert_null(sharing_file(s, "team", "store_conf"));
+		served_reconcile_after(s, 1);
+	}
+	served_says(s, "Accepted", "False");
+	assert_null(served_get(s, KIND_SECRET, "store.member-of.team"));
+	served_spec(s, "{'replicas':1}");
+	sharing_settle_under_calls(s);
+	sharing_assert_file(s, "team", "store_conf", "https://keys");
+}
+
+static void an_offer_that_appears_after_the_move_is_deleted(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_with_member(a);
+
+	memory_put(&s->memory, open_member_leave(s));
+	served_reconcile_after(s, 600);
+	assert_null(served_get(s, KIND_SECRET, "store.member-of.team"));
+}
+
+static void a_member_without_a_record_keeps_its_offers(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_with_member(a);
+
+	served_put(s, "SharedGateway", "other", "'spec':{'replicas':1}");
+	move_to(s, "other");
+	served_spec(s, SHARING_TYPO);
+	memory_delete(&s->memory, KIND_SECRET, "shop", "store-deny-lists");
+	sharing_settle_under_calls(s);
+	served_assert_has(s, served_get(s, KIND_SECRET, "store-deny-lists"), "other");
+	assert_non_null(served_get(s, KIND_SECRET, "store.member-of.other"));
+	assert_non_null(sharing_file(s, "team", "store_conf"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -219,6 +280,9 @@ int main(void)
 		cmocka_unit_test(a_member_remembers_an_operator_mode_that_is_not_configured),
 		cmocka_unit_test(an_api_keeps_its_pods_until_a_shared_pod_confirms_it),
 		cmocka_unit_test(a_deleted_gateway_has_no_clients_to_wait_for),
+		cmocka_unit_test(a_forgotten_offer_is_never_served),
+		cmocka_unit_test(an_offer_that_appears_after_the_move_is_deleted),
+		cmocka_unit_test(a_member_without_a_record_keeps_its_offers),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
