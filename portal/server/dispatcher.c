@@ -36,12 +36,20 @@ struct scheduled_task {
 	uint64_t revision; /* at the start of the last run */
 };
 
+struct waiting_request {
+	struct web_exchange *exchange;
+	const struct web_request *request;
+};
+
 struct dispatcher {
 	struct dispatcher_options options;
 	struct dispatcher_counts counts;
 	struct job jobs[DISPATCHER_MAX_JOBS];
 	struct scheduled_task tasks[DISPATCHER_MAX_TASKS];
 	size_t n_tasks;
+	struct waiting_request waiting[DISPATCHER_MAX_WAITING]; /* a ring buffer */
+	size_t first_waiting;
+	size_t n_waiting;
 };
 
 struct dispatcher *dispatcher_new(const struct dispatcher_options *options)
@@ -186,18 +194,39 @@ size_t dispatcher_max_body(void *self, const char *method, const char *path)
 	return router_max_body(router_find(d->options.router, a, method, path, params, &allow));
 }
 
+static struct waiting_request waiting_take(struct dispatcher *d)
+{
+	const struct waiting_request oldest = d->waiting[d->first_waiting];
+
+	d->first_waiting = (d->first_waiting + 1) % DISPATCHER_MAX_WAITING;
+	d->n_waiting--;
+	return oldest;
+}
+
+static void begin_requests(struct dispatcher *d)
+{
+	struct job *j;
+
+	while (d->n_waiting > 0 && (j = find_idle_job(d))) {
+		const struct waiting_request next = waiting_take(d);
+
+		job_begin(j, next.exchange, next.request, NULL);
+	}
+}
+
 void dispatcher_handle(void *self, struct web_exchange *x, const struct web_request *request)
 {
 	struct dispatcher *d = self;
-	struct job *j = find_idle_job(d);
 
 	d->counts.requests++;
-	if (j) {
-		job_begin(j, x, request, NULL);
+	if (d->n_waiting == DISPATCHER_MAX_WAITING) {
+		d->counts.failed++;
+		reply_unavailable(x);
 		return;
 	}
-	d->counts.failed++;
-	reply_unavailable(x);
+	d->waiting[(d->first_waiting + d->n_waiting++) % DISPATCHER_MAX_WAITING] =
+		(struct waiting_request){ x, request };
+	begin_requests(d);
 }
 
 /* ---- background tasks ---- */
@@ -241,6 +270,7 @@ size_t dispatcher_turn(struct dispatcher *d)
 	size_t left = 0;
 
 	begin_tasks(d);
+	begin_requests(d);
 	for (struct job *j = d->jobs; j < d->jobs + DISPATCHER_MAX_JOBS; j++) {
 		if (!j->busy)
 			continue;
@@ -254,6 +284,8 @@ size_t dispatcher_turn(struct dispatcher *d)
 
 void dispatcher_abandon(struct dispatcher *d)
 {
+	while (d->n_waiting > 0)
+		reply_unavailable(waiting_take(d).exchange);
 	for (struct job *j = d->jobs; j < d->jobs + DISPATCHER_MAX_JOBS; j++) {
 		if (!j->busy)
 			continue;

@@ -20,7 +20,8 @@ struct router;
 struct web_exchange;
 
 enum {
-	DISPATCHER_MAX_JOBS = 64, /* further concurrent requests are refused with 503 */
+	DISPATCHER_MAX_JOBS = 64,     /* further requests wait for a job to end */
+	DISPATCHER_MAX_WAITING = 512, /* further requests are refused with 503 */
 	DISPATCHER_MAX_TASKS = 16,
 };
 
