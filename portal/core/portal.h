@@ -19,6 +19,7 @@ struct json;
 struct keyring_cache;
 struct live_cache;
 struct marks_cache;
+struct turn;
 struct watch_spec;
 
 struct portal {
@@ -32,6 +33,7 @@ struct portal {
 	struct indexer *settings;     /* ConfigMaps of its namespace with label part-of */
 	struct indexer *secrets;      /* Secrets of its namespace with label part-of */
 	struct catalog *catalog;
+	struct turn *turns; /* see turns.h */
 
 	/* The caches of keys and tokens, which are NULL until their first use. Their arena lives as
 	 * long as the portal. */

@@ -1,10 +1,15 @@
 /* Implements txn_run. A handler does no I/O, and only records what it wants to read and write. If
  * it lacked an object (t->incomplete) or one of its writes conflicts, the object is read and the
  * handler runs again from the start. */
+#include "lib/base/arena.h"
 #include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
 #include "lib/kube/ops.h"
 #include "portal/core/fault.h"
+#include "portal/core/indexer.h"
 #include "portal/core/portal.h"
+#include "portal/core/turns.h"
 #include "portal/core/txn.h"
 
 #define MANAGER "portal-svc"
@@ -13,25 +18,69 @@ enum {
 	MAX_RUNS = 20, /* runs of one handler, including the repeats after reads and conflicts */
 };
 
-/* Stores an object in the transaction, and in the cache for later requests. */
-static void remember_object(struct txn *t, struct ref ref, const struct json *object)
-{
-	struct txn_read *r = txn_read_entry(t, ref);
+struct runner {
+	struct txn *t;
+	const struct kube_ops *kube;
+	struct arena *arena; /* the memory of the latest run */
+	struct turn turn;
+};
 
-	r->object.json = object;
-	r->done = true;
-	portal_cache_object(t->portal, ref, object);
+static void arena_release(void *arena)
+{
+	arena_free(arena);
 }
 
-static bool read_all(struct txn *t, const struct kube_ops *kube, struct err *err)
+static void runner_release(void *arg)
 {
-	vec_foreach (struct txn_read *, r, &t->reads) {
-		if (r->done)
-			continue;
-		if (!kube->get(kube->self, t->arena, &r->object, 1, err))
+	struct runner *r = arg;
+
+	turn_end(&r->turn);
+	arena_free(r->arena);
+}
+
+/* Stores a copy of an object for txn_get. The previous copy is freed with the latest run, whose
+ * results may point into it. */
+static void read_complete(struct runner *r, struct txn_read *read, const struct json *object)
+{
+	struct json *copy;
+
+	arena_defer(r->arena, arena_release, read->arena);
+	read->arena = arena_new();
+	copy = object ? json_dup(read->arena, object) : NULL;
+	if (copy)
+		json_remove(json_sub(read->arena, copy, "metadata"), "managedFields");
+	read->object.json = copy;
+	read->done = true;
+}
+
+static const char *cached_version(const struct portal *p, struct arena *a, struct ref ref)
+{
+	const struct indexer *x = portal_indexer(p, ref.kind);
+
+	return x ? meta_version(indexer_get(x, a, ref.ns, ref.name)) : NULL;
+}
+
+static bool read_one(struct runner *r, struct txn_read *read, struct err *err)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct portal *p = r->t->portal;
+	struct object found = { .ref = read->object.ref };
+	const char *version = cached_version(p, a, found.ref);
+
+	if (!r->kube->get(r->kube->self, a, &found, 1, err))
+		return false;
+	read_complete(r, read, found.json);
+	/* A late "not found" must not evict an object that was created in the meantime. */
+	if (found.json || str_eq(version, cached_version(p, a, found.ref)))
+		portal_cache_object(p, found.ref, found.json);
+	return true;
+}
+
+static bool read_all(struct runner *r, struct err *err)
+{
+	vec_foreach (struct txn_read *, read, &r->t->reads)
+		if (!read->done && !read_one(r, read, err))
 			return false;
-		remember_object(t, r->object.ref, r->object.json);
-	}
 	return true;
 }
 
@@ -50,33 +99,48 @@ static void fetch_all(struct txn *t)
 	}
 }
 
-static bool write_one(
-	struct txn *t, const struct txn_change *c, const struct kube_ops *kube, struct err *err)
+static bool write_one(struct runner *r, const struct txn_change *c, struct err *err)
 {
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const struct kube_ops *kube = r->kube;
 	struct kube_apply apply = { .body = c->body, .manager = MANAGER, .force = true };
 
-	if (c->type == CHANGE_DELETE) {
-		if (!kube->remove(kube->self, t->arena, c->ref, c->uid, err))
-			return false;
-		remember_object(t, c->ref, NULL);
-		return true;
-	}
-	if (!kube->apply(kube->self, t->arena, &apply, 1, err))
+	if (c->type == CHANGE_DELETE ? !kube->remove(kube->self, a, c->ref, c->uid, err)
+				     : !kube->apply(kube->self, a, &apply, 1, err))
 		return false;
-	remember_object(t, c->ref, apply.live);
+	read_complete(r, txn_read_entry(r->t, c->ref), apply.live);
+	portal_cache_object(r->t->portal, c->ref, apply.live);
 	return true;
 }
 
-static bool write_all(struct txn *t, const struct kube_ops *kube, struct err *err)
+/* Carries out the changes. Returns the first that could not be written, or NULL on success. */
+static const struct txn_change *write_all(struct runner *r, struct err *err)
 {
-	vec_foreach (const struct txn_change *, c, &t->changes)
-		if (!write_one(t, c, kube, err)) {
-			/* The handler used a stale object, so read it again. */
-			if (err->code == ERR_CONFLICT)
-				txn_read_entry(t, c->ref)->done = false;
-			return false;
+	/* A new writer must not overtake those that are waiting, or they might never succeed. */
+	vec_foreach (const struct txn_change *, c, &r->t->changes)
+		if (turn_is_needed(&r->turn, c->ref)) {
+			err->code = ERR_CONFLICT;
+			return c;
 		}
-	return true;
+	vec_foreach (const struct txn_change *, c, &r->t->changes)
+		if (!write_one(r, c, err))
+			return c;
+	return NULL;
+}
+
+/* Waits for the object's other writers, and marks it as unread. The objects that were read after it
+ * are read again too, because a handler may rely on the order of its reads. */
+static bool conflict_resolve(struct runner *r, struct ref ref, struct err *err)
+{
+	const struct txn_read *stale = txn_read_entry(r->t, ref);
+	bool is_stale = false;
+
+	vec_foreach (struct txn_read *, read, &r->t->reads) {
+		is_stale = is_stale || read == stale;
+		if (is_stale)
+			read->done = false;
+	}
+	return turn_wait(&r->turn, stale->object.ref, r->t->clock, err);
 }
 
 static void reset_results(struct txn *t)
@@ -84,6 +148,7 @@ static void reset_results(struct txn *t)
 	t->response = (struct web_response){ .status = 500 };
 	t->changes = (struct vec){ .n = 0 };
 	t->events = t->notices = (struct vec){ .n = 0 };
+	t->json = NULL;
 	t->incomplete = false;
 }
 
@@ -105,23 +170,51 @@ static void reply_with_error(struct txn *t, const struct err *err)
 		web_reply_header(t->arena, &t->response, "Retry-After", "5");
 }
 
+/* Runs the handler in a new arena, and frees that of the previous run. Requests to other servers
+ * and for totals are made only once and point into their run, so such a run is kept. */
+static void handler_run(struct runner *r, txn_fn *handler)
+{
+	struct txn *t = r->t;
+
+	if (t->fetches.n > 0 || t->totals.filter)
+		arena_defer(t->lasting, arena_release, r->arena);
+	else
+		arena_free(r->arena);
+	reset_results(t);
+	t->arena = r->arena = arena_new();
+	handler(t);
+	t->arena = t->lasting;
+}
+
+static bool runs_repeat(struct runner *r, txn_fn *handler, struct err *err)
+{
+	for (int run = 0; run < MAX_RUNS; run++) {
+		handler_run(r, handler);
+		if (!r->t->incomplete) {
+			const struct txn_change *failed = write_all(r, err);
+
+			if (!failed)
+				return true;
+			if (err->code != ERR_CONFLICT || !conflict_resolve(r, failed->ref, err))
+				return false;
+		}
+		if (!read_all(r, err))
+			return false;
+		fetch_all(r->t);
+	}
+	err->code = ERR_CONFLICT;
+	return false;
+}
+
 void txn_run(struct txn *t, txn_fn *handler, const struct kube_ops *kube)
 {
+	struct runner *r = arena_alloc(t->arena, sizeof(*r));
 	struct err err = { .code = ERR_CONFLICT };
 
-	for (int run = 0; run < MAX_RUNS; run++) {
-		reset_results(t);
-		handler(t);
-		if (!t->incomplete) {
-			if (write_all(t, kube, &err))
-				return;
-			if (err.code != ERR_CONFLICT)
-				break;
-		}
-		if (!read_all(t, kube, &err))
-			break;
-		fetch_all(t);
-		err.code = ERR_CONFLICT;
-	}
-	reply_with_error(t, &err);
+	*r = (struct runner){ .t = t, .kube = kube, .turn.queue = &t->portal->turns };
+	arena_defer(t->arena, runner_release, r);
+	t->lasting = t->arena;
+	if (!runs_repeat(r, handler, &err))
+		reply_with_error(t, &err);
+	turn_end(&r->turn);
 }

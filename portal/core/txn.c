@@ -10,17 +10,25 @@
 #include "lib/plan/reasons.h"
 #include "portal/core/portal.h"
 
+static void read_release(void *arg)
+{
+	const struct txn_read *r = arg;
+
+	arena_free(r->arena);
+}
+
 struct txn_read *txn_read_entry(struct txn *t, struct ref ref)
 {
+	struct arena *a = t->lasting ? t->lasting : t->arena;
 	struct txn_read *r;
 
 	vec_foreach (struct txn_read *, known, &t->reads)
 		if (ref_eq(known->object.ref, ref))
 			return known;
-	r = arena_alloc(t->arena, sizeof(*r));
-	r->object.ref = (struct ref){ ref.kind, arena_dup(t->arena, ref.ns),
-		arena_dup(t->arena, ref.name) };
-	vec_add(t->arena, &t->reads, r);
+	r = arena_alloc(a, sizeof(*r));
+	r->object.ref = (struct ref){ ref.kind, arena_dup(a, ref.ns), arena_dup(a, ref.name) };
+	arena_defer(a, read_release, r);
+	vec_add(a, &t->reads, r);
 	return r;
 }
 

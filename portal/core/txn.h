@@ -71,7 +71,8 @@ struct totals_ops {
 
 struct txn {
 	/* Handlers use these members directly. */
-	struct arena *arena;
+	struct arena *arena;   /* a handler's allocations are freed before it runs again */
+	struct arena *lasting; /* lives as long as the transaction; txn_run sets it */
 	struct portal *portal;
 	const struct router *router;
 	const struct web_request *request;
@@ -98,6 +99,7 @@ struct txn {
 
 struct txn_read {
 	struct object object;
+	struct arena *arena; /* owns object.json */
 	bool done;
 };
 

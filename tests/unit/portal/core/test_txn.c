@@ -1,5 +1,6 @@
 /* Transactions: what a handler decides is written once, from what is true, or refused. */
 #include "lib/base/arena.h"
+#include "lib/base/fiber.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "portal/core/catalog.h"
@@ -175,6 +176,92 @@ static void silent_api_server_is_503_and_nothing_is_announced(void **state)
 	assert_int_equal(t.events.n, 0);
 }
 
+static int runs_in_memory;
+
+static void run_forget(void *arg UNUSED)
+{
+	runs_in_memory--;
+}
+
+static void conflict_forever(struct txn *t)
+{
+	assert_int_equal(++runs_in_memory, 1);
+	arena_defer(t->arena, run_forget, NULL);
+	txn_create(t, counter_json(t->arena, 1));
+}
+
+static void retry_frees_the_memory_of_the_previous_run(void **state)
+{
+	struct scene *s = *state;
+
+	(void)run(s, count);
+	(void)run(s, count);
+	assert_int_equal(run(s, conflict_forever).response.status, 409);
+}
+
+/* Lets other requests run between the API server's response and its arrival. */
+static bool get_slowly(
+	void *self, struct arena *a, struct object *objects, size_t n, struct err *err)
+{
+	const bool ok = memory_kube(self).get(self, a, objects, n, err);
+
+	if (fiber_inside())
+		fiber_wait();
+	return ok;
+}
+
+static void count_in_fiber(void *scene)
+{
+	assert_int_equal(run(scene, count).response.status, 200);
+}
+
+static void simultaneous_writers_of_one_object_take_turns(void **state)
+{
+	struct scene *s = *state;
+	struct fiber *fibers[60];
+	size_t left = ARRAY_LEN(fibers);
+
+	s->kube.get = get_slowly;
+	for (size_t i = 0; i < ARRAY_LEN(fibers); i++) {
+		fibers[i] = fiber_new();
+		assert_true(fiber_start(fibers[i], count_in_fiber, s));
+	}
+	for (size_t i = 0; left > 0; i = (i + 1) % ARRAY_LEN(fibers))
+		if (fibers[i] && !fiber_resume(fibers[i])) {
+			fiber_free(fibers[i]);
+			fibers[i] = NULL;
+			left--;
+		}
+	assert_string_equal(value(s), "60");
+	assert_in_range(s->memory.calls, 0, 4 * ARRAY_LEN(fibers));
+}
+
+static void look(struct txn *t)
+{
+	const struct json *object;
+
+	if (txn_get(t, counter, &object))
+		assert_null(object);
+}
+
+static void look_in_fiber(void *scene)
+{
+	(void)run(scene, look);
+}
+
+static void late_not_found_leaves_a_new_object_in_the_cache(void **state)
+{
+	struct scene *s = *state;
+	struct fiber *reader = fiber_new();
+
+	s->kube.get = get_slowly;
+	assert_true(fiber_start(reader, look_in_fiber, s));
+	(void)run(s, count);
+	assert_false(fiber_resume(reader));
+	fiber_free(reader);
+	assert_non_null(indexer_get(s->portal.settings, s->a, "wso2", "counter"));
+}
+
 static void uuid_is_of_version_4(void **state)
 {
 	struct scene *s = *state;
@@ -198,6 +285,12 @@ int main(void)
 			written_object_is_known_before_the_watch_has_it, begin, end),
 		cmocka_unit_test_setup_teardown(
 			silent_api_server_is_503_and_nothing_is_announced, begin, end),
+		cmocka_unit_test_setup_teardown(
+			retry_frees_the_memory_of_the_previous_run, begin, end),
+		cmocka_unit_test_setup_teardown(
+			simultaneous_writers_of_one_object_take_turns, begin, end),
+		cmocka_unit_test_setup_teardown(
+			late_not_found_leaves_a_new_object_in_the_cache, begin, end),
 		cmocka_unit_test_setup_teardown(uuid_is_of_version_4, begin, end),
 	};
 
