@@ -75,7 +75,7 @@ spec:
                           The owner's groups when the secret was last changed. They determine which restricted scopes are granted.
                         x-kubernetes-list-type: atomic
                         items: {type: string}
-                      revokedBefore: {type: integer, format: int64, description: Tokens issued before this Unix time are refused.}
+                      revokedBefore: {type: integer, format: int64, description: A Unix time that is part of the ids of new tokens. It rises whenever all tokens are revoked.}
                 apiKeys:
                   description: The API keys that were issued. The keys themselves are not stored.
                   type: array

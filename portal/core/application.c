@@ -13,6 +13,7 @@
 
 enum {
 	TOKEN_LIFE_S = 3600,
+	DAY_S = 24 * 3600,
 };
 
 static const char *const key_types[KEY_TYPES] = { "PRODUCTION", "SANDBOX" };
@@ -78,9 +79,9 @@ void key_replace_secret(struct client_key *k, int64_t now_s)
 
 void key_advance_id(struct client_key *k, int64_t now_s)
 {
-	/* The key's id, by which its tokens are revoked, includes revoked_before_s. Set that to
-	 * now, or add 1 if it is not in the past, so that every call gives a new id. */
-	k->revoked_before_s = now_s > k->revoked_before_s ? now_s : k->revoked_before_s + 1;
+	/* The key's id, by which its tokens are revoked, includes revoked_before_s. Within a day
+	 * the ids are consecutive, so that one mark revokes them all. */
+	k->revoked_before_s = now_s - k->revoked_before_s > DAY_S ? now_s : k->revoked_before_s + 1;
 }
 
 const char *secret_id(

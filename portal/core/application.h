@@ -18,8 +18,6 @@ struct indexer;
 struct json;
 
 enum {
-	/* This limits the size of the gateways' list of revoked tokens, to which each application
-	 * can add four entries. */
 	APPLICATION_MAX_PER_OWNER = 500,
 	APPLICATION_MAX_PER_CUSTOMER = 20,
 	APPLICATION_MAX_SUBSCRIPTIONS = 1000,
@@ -63,7 +61,7 @@ struct client_key {
 	/* The owner's groups (const char *) when a secret last changed. They decide on scopes
 	 * unless a sign-in has recorded the owner's groups (people/binding.h). */
 	struct vec groups;
-	int64_t revoked_before_s; /* if not 0, tokens that were issued earlier are refused */
+	int64_t revoked_before_s; /* part of the ids of its tokens: see key_advance_id */
 };
 
 bool secret_is_live(const struct key_secret *s, int64_t now_s);

@@ -7,13 +7,22 @@
 #include "portal/core/identity.h"
 #include "portal/core/indexer.h"
 
+static const char *settings_group(const struct json *config_map)
+{
+	const char *name = ref_of(config_map).name;
+
+	if (str_starts(name, PORTAL_REVOKED_PREFIX))
+		return PORTAL_REVOKED_PREFIX;
+	return str_eq(name, MARKS_CONFIG_MAP) ? MARKS_CONFIG_MAP : identity_group(config_map);
+}
+
 void portal_init(struct portal *p, const char *ns, const char *system_ns, const char *url)
 {
 	*p = (struct portal){ .ns = ns, .system_ns = system_ns, .url = url };
 	p->applications = indexer_new((struct indexer_options){ .group = application_owner });
 	p->portal_apis = indexer_new((struct indexer_options){ .leave_out = "document" });
 	p->apis = indexer_new((struct indexer_options){ .group = NULL });
-	p->settings = indexer_new((struct indexer_options){ .group = identity_group });
+	p->settings = indexer_new((struct indexer_options){ .group = settings_group });
 	p->secrets = indexer_new((struct indexer_options){ .group = NULL });
 	p->catalog = catalog_new(p->portal_apis, p->settings, p->ns);
 	p->arena = arena_new();

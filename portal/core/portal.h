@@ -12,6 +12,10 @@
 
 #define PORTAL_TLS_SECRET "wso2apim-tls" /* the certificate of the portal's public URL */
 
+/* The ConfigMaps of portal/keys/marks.h. Both texts are also groups of the indexer `settings`. */
+#define MARKS_CONFIG_MAP "wso2apim-tokens"
+#define PORTAL_REVOKED_PREFIX "portal-revoked-" /* followed by an application's id */
+
 struct arena;
 struct catalog;
 struct indexer;
@@ -33,6 +37,7 @@ struct portal {
 	struct indexer *settings;     /* ConfigMaps of its namespace with label part-of */
 	struct indexer *secrets;      /* Secrets of its namespace with label part-of */
 	struct catalog *catalog;
+	bool is_loading;    /* the watches have not delivered their first lists yet */
 	struct turn *turns; /* see turns.h */
 
 	/* The caches of keys and tokens, which are NULL until their first use. Their arena lives as

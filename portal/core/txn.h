@@ -83,12 +83,11 @@ struct txn {
 	struct web_response response;
 
 	/* Handlers fill these members through the functions below. */
-	struct vec reads;	 /* struct txn_read * */
-	struct vec fetches;	 /* struct txn_fetch * */
-	struct vec changes;	 /* struct txn_change * */
-	struct vec events;	 /* struct txn_event * */
-	struct vec notices;	 /* struct json *: see portal/mail/notice.h */
-	struct vec *revocations; /* see denylist_batch_begin */
+	struct vec reads;   /* struct txn_read * */
+	struct vec fetches; /* struct txn_fetch * */
+	struct vec changes; /* struct txn_change * */
+	struct vec events;  /* struct txn_event * */
+	struct vec notices; /* struct json *: see portal/mail/notice.h */
 	struct txn_totals totals;
 	bool incomplete; /* the handler has to run again after a read */
 

@@ -8,48 +8,19 @@
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "lib/plan/reasons.h"
-#include "portal/core/fault.h"
 #include "portal/core/indexer.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
+
+#define GRANTS_PREFIX "portal-grants-"
 
 enum {
 	OWNER_BYTES = 9, /* long enough that nobody can find a name with another user's hash */
 };
 
-/* The ConfigMap has one key for each type of mark, with lines "<id> <value> <expiry>[ <owner>]". A
- * separate key for each mark would be expensive, because the API server tracks a field manager for
- * every key. */
+/* A ConfigMap has one key for each type of mark, with lines "<id> <value> <expiry>". A separate key
+ * for each mark would be expensive, because the API server tracks a field manager for every key. */
 static const char *const entries[MARK_TYPES] = { "revoked", "grants" };
-
-struct marks_cache {
-	struct arena *arena;
-	const char *version; /* the ConfigMap's resourceVersion, or NULL if it did not exist */
-	uint64_t changes;    /* indexer_changes at the last comparison of the version */
-	struct vec marks[MARK_TYPES];
-};
-
-static void cache_free(void *arg)
-{
-	struct marks_cache *c = arg;
-
-	arena_free(c->arena);
-}
-
-static struct marks_cache *cache_of(struct portal *p)
-{
-	if (!p->marks) {
-		p->marks = arena_alloc(p->arena, sizeof(*p->marks));
-		arena_defer(p->arena, cache_free, p->marks);
-	}
-	return p->marks;
-}
-
-static struct ref map_ref(const struct txn *t)
-{
-	return (struct ref){ KIND_CONFIG_MAP, t->portal->ns, MARKS_CONFIG_MAP };
-}
 
 const char *marks_owner(struct arena *a, const char *user)
 {
@@ -86,8 +57,126 @@ static bool read_mark(char *line, struct mark *ret)
 	if (end == value || *end != ' ')
 		return false;
 	ret->expires_s = strtoll(end, &end, 10);
-	ret->owner = *end == ' ' ? end + 1 : NULL;
 	return true;
+}
+
+void marks_decode(
+	struct arena *a, const struct json *object, enum mark_type type, struct marks *ret)
+{
+	const struct json *data = json_get(object, "data");
+	char *rest = arena_dup(a, json_get_str(data, entries[type]));
+	struct mark m;
+
+	*ret = (struct marks){ .type = type,
+		.name = ref_of(object).name,
+		.object = object,
+		.owner = json_get_str(data, "owner") };
+	for (char *line; (line = strsep(&rest, "\n"));)
+		if (read_mark(line, &m))
+			vec_add(a, &ret->list, memcpy(arena_alloc(a, sizeof(m)), &m, sizeof(m)));
+}
+
+void marks_drop_expired(struct marks *m, int64_t now_s)
+{
+	size_t kept = 0;
+
+	vec_foreach (struct mark *, mark, &m->list)
+		if (!mark_has_expired(mark, m->type, now_s))
+			m->list.at[kept++] = mark;
+	m->list.n = kept;
+}
+
+/* ---- the marks of an application or user ---- */
+
+static const char *name_of(struct arena *a, enum mark_type type, const char *subject)
+{
+	if (type == MARK_REVOKED)
+		return arena_printf(a, PORTAL_REVOKED_PREFIX "%s", subject);
+	return arena_printf(a, GRANTS_PREFIX "%.32s", sha256_hex(a, subject, strlen(subject)));
+}
+
+static struct ref map_ref(const struct txn *t, const char *name)
+{
+	return (struct ref){ KIND_CONFIG_MAP, t->portal->ns, name };
+}
+
+/* Returns the ConfigMap that this transaction has queued for writing, or NULL. */
+static struct json *queued_body(const struct txn *t, const char *name)
+{
+	vec_foreach (const struct txn_change *, change, &t->changes)
+		if (change->ref.kind == KIND_CONFIG_MAP && str_eq(change->ref.name, name))
+			return change->body;
+	return NULL;
+}
+
+static bool marks_load(
+	struct txn *t, enum mark_type type, const char *subject, bool uses_cache, struct marks *ret)
+{
+	const char *name = name_of(t->arena, type, subject);
+	const struct json *object = queued_body(t, name);
+
+	if (!object && uses_cache)
+		object = indexer_get(t->portal->settings, t->arena, t->portal->ns, name);
+	else if (!object && !txn_get(t, map_ref(t, name), &object))
+		return false;
+	marks_decode(t->arena, object, type, ret);
+	ret->name = name;
+	return true;
+}
+
+bool marks_open(struct txn *t, enum mark_type type, const char *subject, struct marks *ret)
+{
+	return marks_load(t, type, subject, !t->portal->is_loading, ret);
+}
+
+bool marks_open_latest(struct txn *t, enum mark_type type, const char *subject, struct marks *ret)
+{
+	return marks_load(t, type, subject, false, ret);
+}
+
+void marks_write(struct txn *t, struct marks *m)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct json *queued = queued_body(t, m->name);
+	struct json *data = json_object(a);
+	struct str text;
+
+	marks_drop_expired(m, t->now_s);
+	str_init(&text, a, SIZE_MAX / 2);
+	vec_foreach (const struct mark *, mark, &m->list)
+		str_addf(&text, "%s %lld %lld\n", mark->id, (long long)mark->value,
+			(long long)mark->expires_s);
+	json_set_str(a, data, entries[m->type], text.ptr);
+	json_set_str(a, data, "owner", m->owner);
+	if (queued)
+		json_set(t->arena, queued, "data", json_dup(t->arena, data));
+	else
+		txn_put_config_map(t, m->object, m->name, data);
+}
+
+/* ---- the shared marks ---- */
+
+struct marks_cache {
+	struct arena *arena;
+	const char *version; /* the ConfigMap's resourceVersion, or NULL if it did not exist */
+	uint64_t changes;    /* indexer_group_changes at the last comparison of the version */
+	struct vec marks[MARK_TYPES];
+};
+
+static void cache_free(void *arg)
+{
+	struct marks_cache *c = arg;
+
+	arena_free(c->arena);
+}
+
+static struct marks_cache *cache_of(struct portal *p)
+{
+	if (!p->marks) {
+		p->marks = arena_alloc(p->arena, sizeof(*p->marks));
+		arena_defer(p->arena, cache_free, p->marks);
+	}
+	return p->marks;
 }
 
 static int by_id(const void *x, const void *y)
@@ -95,170 +184,49 @@ static int by_id(const void *x, const void *y)
 	return strcmp((*(const struct mark *const *)x)->id, (*(const struct mark *const *)y)->id);
 }
 
-void marks_sort(struct vec *marks)
-{
-	if (marks->n > 0)
-		qsort(marks->at, marks->n, sizeof(void *), by_id);
-}
-
-static struct vec read_marks(
-	struct arena *a, const struct json *map, enum mark_type type, int64_t now_s)
-{
-	const char *text = json_get_str(json_get(map, "data"), entries[type]);
-	struct vec marks = { .n = 0 };
-	char *rest = arena_dup(a, text ? text : "");
-	char *line;
-
-	while ((line = strsep(&rest, "\n"))) {
-		struct mark m;
-
-		if (!read_mark(line, &m) || mark_has_expired(&m, type, now_s))
-			continue;
-		vec_add(a, &marks, memcpy(arena_alloc(a, sizeof(m)), &m, sizeof(m)));
-	}
-	marks_sort(&marks);
-	return marks;
-}
-
-static void read_map(struct marks_cache *c, const struct json *map, int64_t now_s)
+static void cache_fill(struct marks_cache *c, const struct json *map, int64_t now_s)
 {
 	arena_free(c->arena);
 	c->arena = arena_new();
 	c->version = arena_dup(c->arena, meta_version(map));
-	for (enum mark_type type = 0; type < MARK_TYPES; type++)
-		c->marks[type] = read_marks(c->arena, map, type, now_s);
+	for (enum mark_type type = 0; type < MARK_TYPES; type++) {
+		struct marks m;
+
+		marks_decode(c->arena, map, type, &m);
+		marks_drop_expired(&m, now_s);
+		if (m.list.n > 0)
+			qsort(m.list.at, m.list.n, sizeof(void *), by_id);
+		c->marks[type] = m.list;
+	}
 }
 
-static struct json *map_of(struct txn *t, const struct json *data)
-{
-	return json_format(t->arena,
-		"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'namespace':%s,'name':%s,"
-		"'labels':{%s:%s}},'data':%j}",
-		t->portal->ns, MARKS_CONFIG_MAP, LABEL_PART_OF, PART_OF, data);
-}
-
-/* Returns the ConfigMap that this transaction has queued for writing, or NULL. */
-static struct json *queued_body(const struct txn *t)
-{
-	vec_foreach (const struct txn_change *, change, &t->changes)
-		if (ref_eq(change->ref, map_ref(t)))
-			return change->body;
-	return NULL;
-}
-
-/* Returns the cached marks, and parses the ConfigMap again if it has changed. Queues the creation
- * of a missing ConfigMap. Returns NULL if the handler must return (see txn.h). */
-static const struct marks_cache *marks_of(struct txn *t)
+const struct vec *marks_shared(struct txn *t, enum mark_type type)
 {
 	struct marks_cache *c = cache_of(t->portal);
 	const struct indexer *settings = t->portal->settings;
+	const uint64_t changes = indexer_group_changes(settings, MARKS_CONFIG_MAP);
 	const struct json *map;
 
-	if (c->version && c->changes == indexer_changes(settings))
-		return c;
+	if (c->version && c->changes == changes)
+		return &c->marks[type];
 	map = indexer_get(settings, t->arena, t->portal->ns, MARKS_CONFIG_MAP);
-	/* The cache may lag, so ask the API server before creating the ConfigMap. */
-	if (!map && !txn_get(t, map_ref(t), &map))
+	if (!map && !txn_get(t, map_ref(t, MARKS_CONFIG_MAP), &map))
 		return NULL;
-	if (!map && !queued_body(t))
-		txn_create(t, map_of(t, json_object(t->arena)));
-	c->changes = indexer_changes(settings);
+	/* An empty ConfigMap lets the cache answer from now on. */
+	if (!map && !queued_body(t, MARKS_CONFIG_MAP))
+		txn_put_config_map(t, NULL, MARKS_CONFIG_MAP, NULL);
+	c->changes = changes;
 	if (!map || !str_eq(c->version, meta_version(map)))
-		read_map(c, map, t->now_s);
-	return c;
+		cache_fill(c, map, t->now_s);
+	return &c->marks[type];
 }
 
-const struct vec *marks_all(struct txn *t, enum mark_type type)
+int64_t marks_shared_value(const struct vec *shared, const char *id)
 {
-	const struct marks_cache *c = marks_of(t);
+	const struct mark *wanted = &(struct mark){ .id = id };
+	struct mark *const *found =
+		shared->n > 0 ? bsearch(&wanted, shared->at, shared->n, sizeof(void *), by_id)
+			      : NULL;
 
-	return c ? &c->marks[type] : NULL;
-}
-
-bool marks_get(struct txn *t, enum mark_type type, const char *id, int64_t *ret)
-{
-	const struct marks_cache *c = marks_of(t);
-	const struct mark wanted = { .id = id };
-	const struct mark *key = &wanted;
-	struct mark *const *found;
-
-	if (!c)
-		return false;
-	found = c->marks[type].n == 0
-			? NULL
-			: bsearch(&key, c->marks[type].at, c->marks[type].n, sizeof(void *), by_id);
-	*ret = found ? (*found)->value : 0;
-	return true;
-}
-
-bool marks_revoked(struct txn *t, const char *jti, bool *ret)
-{
-	int64_t value;
-
-	if (!marks_get(t, MARK_REVOKED, jti, &value))
-		return false;
-	/* Also try the wildcards that cover the id: "a.*" and "a.b.*" for "a.b.c". */
-	for (const char *dot = strchr(jti, '.'); dot && value == 0; dot = strchr(dot + 1, '.'))
-		if (!marks_get(t, MARK_REVOKED,
-			    arena_printf(t->arena, "%.*s.*", (int)(dot - jti), jti), &value))
-			return false;
-	*ret = value != 0;
-	return true;
-}
-
-/* ---- writing ---- */
-
-/* Returns the ConfigMap that this transaction will write, and queues that write if necessary.
- * Returns NULL if the handler must return (see txn.h). */
-static struct json *body_to_write(struct txn *t)
-{
-	const struct json *map;
-	struct json *body;
-
-	if (!marks_of(t))
-		return NULL;
-	body = queued_body(t);
-	if (body)
-		return body;
-	map = indexer_get(t->portal->settings, t->arena, t->portal->ns, MARKS_CONFIG_MAP);
-	if (!map && !txn_get(t, map_ref(t), &map))
-		return NULL;
-	body = map_of(t, json_get(map, "data"));
-	txn_update(t, map, body);
-	return body;
-}
-
-bool marks_copy(struct txn *t, enum mark_type type, struct vec *ret)
-{
-	const struct json *body = body_to_write(t);
-
-	*ret = read_marks(t->arena, body, type, t->now_s);
-	return body != NULL;
-}
-
-bool marks_write(struct txn *t, enum mark_type type, const struct vec *marks)
-{
-	AUTO(arena_auto) struct arena *scratch = arena_new();
-	struct json *body = body_to_write(t);
-	struct json *data;
-	const char *other;
-	struct str text;
-
-	if (!body)
-		return false;
-	data = json_sub(t->arena, body, "data");
-	/* Both types of mark share the size limit, so subtract the size of the other type. */
-	other = json_get_str(data, entries[type == MARK_REVOKED ? MARK_GRANT : MARK_REVOKED]);
-	str_init(&text, scratch, MARKS_MAX_BYTES - (other ? strnlen(other, MARKS_MAX_BYTES) : 0));
-	vec_foreach (const struct mark *, m, marks)
-		str_addf(&text, "%s %lld %lld%s%s\n", m->id, (long long)m->value,
-			(long long)m->expires_s, m->owner ? " " : "", m->owner ? m->owner : "");
-	if (text.overflow) {
-		fault_reply(t, 503,
-			"ConfigMap %s/%s is full of revoked tokens: try again when some have expired",
-			t->portal->ns, MARKS_CONFIG_MAP);
-		return false;
-	}
-	json_set_str(t->arena, data, entries[type], text.ptr);
-	return true;
+	return found ? (*found)->value : 0;
 }

@@ -1,9 +1,12 @@
 /* The portal does not store the tokens that it issues. It only records which ones were revoked or
- * refreshed. These records are called marks, and are stored in the ConfigMap MARKS_CONFIG_MAP of
- * the portal's namespace.
+ * refreshed. Such a record is called a mark, and is an id with a value and an expiry time.
  *
- * A mark is an id with a value and an expiry time. Marks are written in the request's transaction,
- * so a handler that used stale marks runs again. Each write drops the expired marks.
+ * Each application and each user has its own ConfigMap of marks, so they share neither room nor
+ * conflicts (ADR 158). Marks are written in the request's transaction, so a handler that used stale
+ * marks runs again. Each write drops the expired marks.
+ *
+ * Earlier releases stored all marks in MARKS_CONFIG_MAP. These shared marks still apply, but none
+ * is added.
  *
  * The functions that take a transaction return false or NULL if the handler must return (see
  * txn.h).
@@ -18,12 +21,11 @@
 #include "lib/base/vec.h"
 
 struct arena;
+struct json;
 struct txn;
 
-#define MARKS_CONFIG_MAP "wso2apim-tokens"
-
 enum mark_type {
-	MARK_REVOKED, /* The jti of a revoked token, or "<key id>.*". Gateways get these marks. */
+	MARK_REVOKED, /* see portal/token/revocation/family.h */
 	/* The id of a password grant. The value is the serial of the last refresh token that was
 	 * used, or MARK_ENDED. A mark with the id "user:<owner>" instead ends all grants of that
 	 * user that expire up to the time in its value. */
@@ -32,8 +34,7 @@ enum mark_type {
 };
 
 enum {
-	MARK_ENDED = INT32_MAX,	       /* above every serial, so all refresh tokens count as used */
-	MARKS_MAX_BYTES = 1040 * 1000, /* of all types together; Kubernetes stores up to 1 MiB */
+	MARK_ENDED = INT32_MAX, /* above every serial, so all refresh tokens count as used */
 	/* Gateways accept a token after its expiry, for a clock skew of at most this long. */
 	MARKS_SKEW_S = 3600,
 };
@@ -42,7 +43,15 @@ struct mark {
 	const char *id;
 	int64_t value;
 	int64_t expires_s; /* 0 if it never expires */
-	const char *owner; /* see marks_owner; NULL if the stored line has none */
+};
+
+/* The marks of one application or user. */
+struct marks {
+	enum mark_type type;
+	const char *name;	   /* of the ConfigMap */
+	const struct json *object; /* the stored ConfigMap, or NULL */
+	const char *owner;	   /* see marks_owner */
+	struct vec list;	   /* struct mark *, of which some may have expired */
 };
 
 /* Returns whether every gateway refuses a token or key with this expiry (0 for never). Until then,
@@ -52,23 +61,27 @@ bool expiry_has_passed_everywhere(int64_t expires_s, int64_t now_s);
 /* Returns the short hash by which marks identify a user. */
 const char *marks_owner(struct arena *a, const char *user);
 
-/* Returns the marks (struct mark *) that had not expired when they were read, sorted by id. They
- * are valid until the handler returns. */
-const struct vec *marks_all(struct txn *t, enum mark_type type);
+void marks_decode(
+	struct arena *a, const struct json *object, enum mark_type type, struct marks *ret);
+void marks_drop_expired(struct marks *m, int64_t now_s);
 
-/* Sets *ret to the value of a mark, or to 0 if there is none. */
-bool marks_get(struct txn *t, enum mark_type type, const char *id, int64_t *ret) MUST_CHECK;
+/* Gets the cached marks of an application's id (MARK_REVOKED) or of a user (MARK_GRANT), including
+ * this transaction's changes. */
+bool marks_open(
+	struct txn *t, enum mark_type type, const char *subject, struct marks *ret) MUST_CHECK;
 
-/* Copies the unexpired marks, sorted by id, including this transaction's changes. */
-bool marks_copy(struct txn *t, enum mark_type type, struct vec *ret) MUST_CHECK;
+/* Works like marks_open, but asks the API server. */
+bool marks_open_latest(
+	struct txn *t, enum mark_type type, const char *subject, struct marks *ret) MUST_CHECK;
 
-/* Replaces all marks of the type. Responds with 503 if they exceed MARKS_MAX_BYTES. */
-bool marks_write(struct txn *t, enum mark_type type, const struct vec *marks) MUST_CHECK;
+/* Queues the write of the marks. The caller limits their number. */
+void marks_write(struct txn *t, struct marks *m);
 
-void marks_sort(struct vec *marks); /* by id */
+/* Returns the shared marks (struct mark *), sorted by id. They are valid until the handler returns.
+ */
+const struct vec *marks_shared(struct txn *t, enum mark_type type);
 
-/* Sets *ret to whether the jti is revoked, either directly or by a wildcard for its key or
- * secret. */
-bool marks_revoked(struct txn *t, const char *jti, bool *ret) MUST_CHECK;
+/* Returns the value of a mark in the result of marks_shared, or 0 if there is none. */
+int64_t marks_shared_value(const struct vec *shared, const char *id);
 
 #endif

@@ -102,21 +102,33 @@ static bool scope_is_subset(const char *scope, const char *whole)
 
 /* Returns the id of a user's cutoff mark. Its value is a time, and all of the user's grants that
  * expire up to that time count as ended. */
-static const char *cutoff_id(struct txn *t, const char *owner)
+static const char *cutoff_id(struct txn *t, const char *user)
 {
-	return arena_printf(t->arena, "user:%s", owner);
+	return arena_printf(t->arena, "user:%s", marks_owner(t->arena, user));
+}
+
+/* Returns the highest value that the user's own marks or the shared ones have for the id, or 0. */
+static int64_t mark_value(const struct marks *own, const struct vec *shared, const char *id)
+{
+	const int64_t value = marks_shared_value(shared, id);
+
+	vec_foreach (const struct mark *, m, &own->list)
+		if (str_eq(m->id, id) && m->value > value)
+			return m->value;
+	return value;
 }
 
 /* Sets *ret to the serial of the last refresh token that was used, or MARK_ENDED. */
 static bool grant_get_mark(struct txn *t, const struct json *grant, int64_t *ret)
 {
-	const char *owner = marks_owner(t->arena, json_get_str(grant, "user"));
-	int64_t cutoff_s;
+	const char *user = json_get_str(grant, "user");
+	const struct vec *shared = marks_shared(t, MARK_GRANT);
+	struct marks own;
 
-	if (!marks_get(t, MARK_GRANT, cutoff_id(t, owner), &cutoff_s) ||
-		!marks_get(t, MARK_GRANT, json_get_str(grant, "grant"), ret))
+	if (!shared || !marks_open(t, MARK_GRANT, user, &own))
 		return false;
-	if (json_get_int(grant, "end", 0) <= cutoff_s)
+	*ret = mark_value(&own, shared, json_get_str(grant, "grant"));
+	if (json_get_int(grant, "end", 0) <= mark_value(&own, shared, cutoff_id(t, user)))
 		*ret = MARK_ENDED;
 	return true;
 }
@@ -131,7 +143,7 @@ static int by_expiry(const void *x, const void *y)
 
 /* Ends the older half of one user's grants, by replacing their marks with a single cutoff mark. Any
  * earlier cutoff mark is dropped too, because the new one covers it. */
-static void grants_halve(struct txn *t, struct vec *user_marks)
+static void grants_halve(struct txn *t, const char *user, struct vec *user_marks)
 {
 	struct mark *cutoff;
 	size_t kept = 0;
@@ -139,7 +151,7 @@ static void grants_halve(struct txn *t, struct vec *user_marks)
 	qsort(user_marks->at, user_marks->n, sizeof(*user_marks->at), by_expiry);
 	/* Turn the median mark into the cutoff mark. */
 	cutoff = user_marks->at[user_marks->n / 2];
-	cutoff->id = cutoff_id(t, cutoff->owner);
+	cutoff->id = cutoff_id(t, user);
 	cutoff->value = cutoff->expires_s;
 	vec_foreach (struct mark *, m, user_marks)
 		if (m == cutoff || m->expires_s > cutoff->expires_s)
@@ -153,29 +165,28 @@ static bool grant_set_mark(struct txn *t, const struct json *grant, int64_t valu
 {
 	struct mark added = { .id = json_get_str(grant, "grant"),
 		.value = value,
-		.expires_s = json_get_int(grant, "end", 0),
-		.owner = marks_owner(t->arena, json_get_str(grant, "user")) };
-	struct vec others = { .n = 0 };
-	struct vec user_marks = { .n = 0 };
-	struct vec all;
+		.expires_s = json_get_int(grant, "end", 0) };
+	const char *user = json_get_str(grant, "user");
+	struct vec kept = { .n = 0 };
+	struct marks own;
 	int64_t before;
 
 	if (!grant_get_mark(t, grant, &before))
 		return false;
 	if (before == MARK_ENDED)
 		return true;
-	if (!marks_copy(t, MARK_GRANT, &all))
+	if (!marks_open(t, MARK_GRANT, user, &own))
 		return false;
-	/* Drop the grant's previous mark, and set this user's marks apart to apply the limit. */
-	vec_foreach (struct mark *, m, &all)
+	marks_drop_expired(&own, t->now_s);
+	vec_foreach (struct mark *, m, &own.list)
 		if (!str_eq(m->id, added.id))
-			vec_add(t->arena, str_eq(m->owner, added.owner) ? &user_marks : &others, m);
-	vec_add(t->arena, &user_marks, &added);
-	if (user_marks.n > MAX_USER_MARKS)
-		grants_halve(t, &user_marks);
-	vec_foreach (struct mark *, m, &user_marks)
-		vec_add(t->arena, &others, m);
-	return marks_write(t, MARK_GRANT, &others);
+			vec_add(t->arena, &kept, m);
+	vec_add(t->arena, &kept, &added);
+	if (kept.n > MAX_USER_MARKS)
+		grants_halve(t, user, &kept);
+	own.list = kept;
+	marks_write(t, &own);
+	return true;
 }
 
 /* ---- tokens ---- */

@@ -31,6 +31,8 @@
 #include "portal/server/tasks.h"
 #include "portal/server/tls.h"
 #include "portal/server/totals.h"
+#include "portal/token/revocation/denylist.h"
+#include "portal/token/revocation/live.h"
 #include "portal/token/task.h"
 #include "portal/web/server.h"
 
@@ -43,7 +45,9 @@ enum {
 	DRAIN_US = 8 * 1000 * 1000,
 	METRICS_MAX = 64 * 1024,
 	WATCHES = 5,
+	MEASURE_EVERY_S = 10,
 	MINUTE_S = 60,
+	HOUR_S = 3600,
 };
 
 struct serving {
@@ -138,6 +142,10 @@ static void publish_metrics(struct serving *s)
 	add_metric(&text, "mails_sent_total", outbox_counts(s->outbox)->sent);
 	add_metric(&text, "mails_dropped_total", outbox_counts(s->outbox)->dropped);
 	add_metric(&text, "usage_failures_total", totals_failures(s->totals));
+	str_addf(&text, "apim_store_used_ratio{store=\"live-list\"} %.3f\n",
+		live_used_ratio(&s->portal, LIVE_V2));
+	str_addf(&text, "apim_store_used_ratio{store=\"legacy-live-list\"} %.3f\n",
+		live_used_ratio(&s->portal, LIVE_V1));
 	kube_metrics_add(s->kube, &text);
 	probe_metrics(s->probe, text.ptr, text.len);
 }
@@ -239,11 +247,28 @@ static uint64_t synced_catalog_revision(void *arg)
 	return kube_watch_synced(s->watch) ? catalog_revision(s->portal.catalog) : 0;
 }
 
+static uint64_t loaded_revision(void *arg)
+{
+	const struct serving *s = arg;
+
+	return !s->portal.is_loading;
+}
+
+/* The announcement reports whether the list for earlier gateway images is full. */
+static uint64_t announcement_revision(void *arg)
+{
+	const struct serving *s = arg;
+
+	return loaded_revision(arg) + (live_used_ratio(&s->portal, LIVE_V1) > 1);
+}
+
 static void set_tasks(struct serving *s)
 {
 	const struct task tasks[] = {
 		{ "certificates", MINUTE_S, task_ensure_certificates, use_certificates, s, NULL },
-		{ "announcement", MINUTE_S, task_announce, NULL, NULL, NULL },
+		{ "live lists", MEASURE_EVERY_S, live_measure, NULL, s, loaded_revision },
+		{ "announcement", MINUTE_S, task_announce, NULL, s, announcement_revision },
+		{ "expired revocations", HOUR_S, denylist_sweep, NULL, s, loaded_revision },
 		{ "administrator password", MINUTE_S, people_ensure_local_user, NULL, NULL, NULL },
 		{ "token signing keys", MINUTE_S, token_maintain_keys, NULL, NULL, NULL },
 		{ "API identities", MINUTE_S, identity_maintain, NULL, s, synced_catalog_revision },
@@ -273,6 +298,8 @@ static void loop_run_once(struct serving *s)
 		kube_turn(s->kube, wait_ms);
 	if (!kube_watch_run(s->watch, busy ? 0 : wait_ms, &err))
 		log_error("watch loop failed", kv_str("err", err.msg));
+	if (kube_watch_synced(s->watch))
+		s->portal.is_loading = false;
 	web_server_run(s->server);
 	if (events_waiting(s->events) > 0 && bus_connected(s->bus))
 		publish_events(s);
@@ -348,6 +375,7 @@ static bool open_all(struct serving *s, struct err *err)
 		.timeout_ms = KUBE_TIMEOUT_MS };
 
 	portal_init(&s->portal, o->portal_namespace, o->system_namespace, o->portal_url);
+	s->portal.is_loading = true;
 	if (!open_probe(s, err) || !(s->kube = kube_new(&kube, err)) || !open_bus(s, err) ||
 		!open_server(s, err))
 		return false;

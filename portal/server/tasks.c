@@ -6,6 +6,7 @@
 #include "gateway/core/contract/contract.h"
 #include "lib/api/access/bus.h"
 #include "lib/api/object.h"
+#include "lib/api/portal.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/hash.h"
@@ -18,6 +19,7 @@
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
 #include "portal/keys/keyring.h"
+#include "portal/token/revocation/live.h"
 
 #define SERVICE "wso2apim"
 #define ANNOTATION_NAMES "apim.wso2.com/names"
@@ -144,8 +146,7 @@ static struct json *announcement(struct txn *t, const char *ca, const char *jwks
 {
 	const char *internal_url =
 		arena_printf(t->arena, "https://" SERVICE ".%s.svc:9443", t->portal->ns);
-
-	return json_format(t->arena,
+	struct json *map = json_format(t->arena,
 		"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'namespace':%s,'name':%s,"
 		"'labels':{'" LABEL_PART_OF "':'" PART_OF "'}},'data':{'issuer':%s,'audience':%s,"
 		"'jwksURL':%s,'liveURL':%s,'jwks':%s,'ca.crt':%s}}",
@@ -154,6 +155,11 @@ static struct json *announcement(struct txn *t, const char *ca, const char *jwks
 		"http://org.wso2.apimgt/gateway",
 		arena_printf(t->arena, "%s/oauth2/jwks", internal_url),
 		arena_printf(t->arena, "%s/gateway/live", internal_url), jwks, ca);
+
+	if (live_used_ratio(t->portal, LIVE_V1) > 1)
+		json_set_str(
+			t->arena, json_sub(t->arena, map, "data"), PORTAL_LIVE_LIST_FULL, "true");
+	return map;
 }
 
 void task_announce(struct txn *t)

@@ -14,6 +14,7 @@
 #include "portal/site/handlers.h"
 #include "portal/token/client.h"
 #include "portal/token/longkey.h"
+#include "portal/token/revocation/live.h"
 #include "portal/token/revocation/revoke.h"
 
 enum {
@@ -129,7 +130,7 @@ void site_secret_add(struct txn *t)
 	if (!application_load_owned(t, t->params[0], &app) || !fields_are_known(t) ||
 		!key_name_is_valid(t) ||
 		!key_type_read(t, type_name ? type_name : "PRODUCTION", &type) ||
-		!read_expiry(t, &expires_s))
+		!read_expiry(t, &expires_s) || !live_require_room(t, app.owner))
 		return;
 	if (!key_add_secret(key_prepare(t, &app, type), t->now_s, expires_s)) {
 		fault_reply(t, 409,

@@ -38,16 +38,20 @@ const char *access_key_id(struct txn *t, const struct application *app, enum key
  * updating the application. */
 static bool key_id_renew(struct txn *t, struct application *app, enum key_type type)
 {
-	bool is_revoked;
+	const int64_t before_s = app->keys[type].revoked_before_s;
 
-	if (!denylist_has_family(t, access_key_id(t, app, type), &is_revoked))
-		return false;
-	if (!is_revoked)
-		return true;
-	if (!denylist_require_room(t, app->owner))
-		return false;
-	key_advance_id(&app->keys[type], t->now_s);
-	txn_update(t, app->object, application_json(t->arena, app, t->portal->ns));
+	for (;;) {
+		const char *all = arena_printf(t->arena, "%s.*", access_key_id(t, app, type));
+		bool is_revoked;
+
+		if (!denylist_has(t, app, all, &is_revoked))
+			return false;
+		if (!is_revoked)
+			break;
+		key_advance_id(&app->keys[type], t->now_s);
+	}
+	if (app->keys[type].revoked_before_s != before_s)
+		txn_update(t, app->object, application_json(t->arena, app, t->portal->ns));
 	return true;
 }
 
@@ -191,7 +195,7 @@ const struct json *access_token_read_revocable(
 	if (!client_find(
 		    t, json_get_str(payload, claims ? "client_id" : "client"), ret_app, ret_type))
 		return NULL;
-	if (!marks_revoked(t, json_get_str(payload, "jti"), &revoked) || revoked)
+	if (!denylist_has(t, ret_app, json_get_str(payload, "jti"), &revoked) || revoked)
 		return NULL;
 	return claims ? claims : opaque_claims(t, ret_app, *ret_type, content);
 }

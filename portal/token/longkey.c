@@ -15,6 +15,7 @@
 #include "portal/token/access.h"
 #include "portal/token/claims.h"
 #include "portal/token/revocation/denylist.h"
+#include "portal/token/revocation/live.h"
 
 enum {
 	MAX_CLAIMS = ACCESS_MAX_BYTES / 2,
@@ -25,20 +26,19 @@ enum {
 static bool forget_expired(struct txn *t, struct application *app)
 {
 	const bool is_full = app->long_keys.n >= APPLICATION_MAX_API_KEYS;
-	struct mark *marks = arena_alloc(t->arena, app->long_keys.n * sizeof(*marks));
+	struct vec revoked = { .n = 0 };
 	struct vec kept = { .n = 0 };
-	size_t n = 0;
 
 	vec_foreach (struct long_key *, k, &app->long_keys) {
 		if (expiry_has_passed_everywhere(k->expires_s, t->now_s))
 			continue;
 		if (is_full && k->expires_s > 0 && k->expires_s <= t->now_s)
-			marks[n++] = (struct mark){ .id = k->id, .expires_s = k->expires_s };
+			vec_add(t->arena, &revoked, k);
 		else
 			vec_add(t->arena, &kept, k);
 	}
 	app->long_keys = kept;
-	return denylist_add(t, app, marks, n);
+	return denylist_add_keys(t, app, &revoked);
 }
 
 bool long_keys_forget_revoked(struct txn *t, struct application *app)
@@ -48,7 +48,7 @@ bool long_keys_forget_revoked(struct txn *t, struct application *app)
 	vec_foreach (struct long_key *, k, &app->long_keys) {
 		bool is_revoked;
 
-		if (!marks_revoked(t, k->id, &is_revoked))
+		if (!denylist_has(t, app, k->id, &is_revoked))
 			return false;
 		if (!is_revoked)
 			vec_add(t->arena, &kept, k);
@@ -57,30 +57,7 @@ bool long_keys_forget_revoked(struct txn *t, struct application *app)
 	return true;
 }
 
-/* ---- ids ---- */
-
-/* Returns the id prefix for a new API key, which denylist.h calls its family. This is the first of
- * "<client id>-k", "<client id>-1k", … that is not revoked. The final "k" lets gateways distinguish
- * API keys from access tokens. Returns NULL if the handler must return (see txn.h). */
-static const char *family_choose(struct txn *t, const struct application *app, enum key_type type)
-{
-	const char *client = client_id(t->arena, app->id, type);
-	const char *family = arena_printf(t->arena, "%s-k", client);
-	bool is_revoked;
-
-	/* denylist_has_family returns whether it could read the list. Its answer is is_revoked. */
-	for (int n = 1; denylist_has_family(t, family, &is_revoked); n++) {
-		if (is_revoked) {
-			family = arena_printf(t->arena, "%s-%dk", client, n);
-			continue;
-		}
-		/* Any family after the first can add a line to the denylist, so it needs room. */
-		if (n > 1 && !denylist_require_room(t, app->owner))
-			return NULL;
-		return family;
-	}
-	return NULL;
-}
+/* ---- issuing ---- */
 
 static const char *new_id(struct txn *t, const char *family)
 {
@@ -89,8 +66,6 @@ static const char *new_id(struct txn *t, const char *family)
 	return arena_printf(
 		t->arena, "%s.%s", family, base64url_encode(t->arena, bits, sizeof(bits)));
 }
-
-/* ---- issuing ---- */
 
 /* Returns the ids of the subscriptions that a new key covers. Responds with 409 and returns NULL if
  * some of them did not fit into its claims. */
@@ -115,14 +90,15 @@ struct long_key *long_key_issue(struct txn *t, struct application *app, enum key
 	const struct vec *resources, int64_t validity_s, const char **ret_text)
 {
 	const struct keyring *k = keyring_get(t);
-	const char *family = k ? family_choose(t, app, type) : NULL;
+	const char *family = k ? denylist_next_key_family(t, app, type) : NULL;
 	const struct vec apis = claims_apis(t, app, type, resources);
 	struct json *claims = claims_of(t, app, type, &apis, MAX_CLAIMS);
 	const struct json *covered = family ? subscriptions_covered(t, &apis, claims) : NULL;
 	struct long_key *key;
 
 	if (!covered || !suspension_require_none(t, app->owner) ||
-		!long_keys_forget_revoked(t, app) || !forget_expired(t, app))
+		!live_require_room(t, app->owner) || !long_keys_forget_revoked(t, app) ||
+		!forget_expired(t, app))
 		return NULL;
 	if (app->long_keys.n >= APPLICATION_MAX_API_KEYS) {
 		fault_reply(t, 409, "application %s has %d API keys: revoke one that is not used",
@@ -149,13 +125,15 @@ struct long_key *long_key_issue(struct txn *t, struct application *app, enum key
 
 bool long_key_revoke_id(struct txn *t, struct application *app, const char *id, int64_t expires_s)
 {
+	struct vec revoked = { .n = 0 };
 	struct vec kept = { .n = 0 };
 
 	vec_foreach (struct long_key *, key, &app->long_keys)
-		if (!str_eq(key->id, id))
-			vec_add(t->arena, &kept, key);
+		vec_add(t->arena, str_eq(key->id, id) ? &revoked : &kept, key);
 	app->long_keys = kept;
-	return denylist_add(t, app, &(struct mark){ .id = id, .expires_s = expires_s }, 1);
+	/* A restored application does not list the keys that were issued after its backup. */
+	return revoked.n > 0 ? denylist_add_keys(t, app, &revoked)
+			     : denylist_add(t, app, id, expires_s);
 }
 
 const char *long_key_revoke(
@@ -185,32 +163,25 @@ static bool long_key_covers(const struct long_key *k, const struct subscription 
 
 bool long_keys_revoke_for(struct txn *t, struct application *app, const struct subscription *s)
 {
-	struct mark *marks = arena_alloc(t->arena, app->long_keys.n * sizeof(*marks));
+	struct vec revoked = { .n = 0 };
 	struct vec kept = { .n = 0 };
-	size_t n = 0;
 
 	vec_foreach (struct long_key *, k, &app->long_keys)
-		if (!long_key_covers(k, s))
-			vec_add(t->arena, &kept, k);
-		else
-			marks[n++] = (struct mark){ .id = k->id, .expires_s = k->expires_s };
+		vec_add(t->arena, long_key_covers(k, s) ? &revoked : &kept, k);
 	app->long_keys = kept;
-	return denylist_add(t, app, marks, n);
+	return denylist_add_keys(t, app, &revoked);
 }
 
-/* Adds a wildcard for each key's family. Among duplicates, the denylist keeps the one that expires
- * last. */
-bool long_keys_revoke_all(struct txn *t, const struct application *app)
+bool long_keys_revoke_all(struct txn *t, struct application *app)
 {
-	struct mark *marks = arena_alloc(t->arena, app->long_keys.n * sizeof(*marks));
-	size_t n = 0;
+	const struct vec all = app->long_keys;
 
-	vec_foreach (const struct long_key *, k, &app->long_keys) {
-		/* "<family>.<random>" becomes "<family>.*". */
-		const char *wildcard =
-			arena_printf(t->arena, "%.*s.*", (int)strcspn(k->id, "."), k->id);
-
-		marks[n++] = (struct mark){ .id = wildcard, .expires_s = k->expires_s };
-	}
-	return denylist_add(t, app, marks, n);
+	app->long_keys = (struct vec){ .n = 0 };
+	/* Wildcards also cover the families that keys of earlier releases share. */
+	vec_foreach (const struct long_key *, k, &all)
+		if (!denylist_add(t, app,
+			    arena_printf(t->arena, "%.*s.*", (int)strcspn(k->id, "."), k->id),
+			    k->expires_s))
+			return false;
+	return denylist_add_keys(t, app, &all);
 }

@@ -17,7 +17,7 @@ struct txn;
 
 #define API_KEY_AUDIENCE "http://org.wso2.apimgt/apikey"
 
-/* All functions except the last change app->long_keys, so the caller must write the application.
+/* All functions change app->long_keys, so the caller must write the application.
  * They return false or NULL if the handler must return (see txn.h). */
 
 /* Issues a key for the APIs that `resources` selects (see claims_apis), unless they do not fit or
@@ -43,6 +43,6 @@ bool long_keys_revoke_for(
 	struct txn *t, struct application *app, const struct subscription *s) MUST_CHECK;
 
 /* Revokes all keys of an application that is being deleted. */
-bool long_keys_revoke_all(struct txn *t, const struct application *app) MUST_CHECK;
+bool long_keys_revoke_all(struct txn *t, struct application *app) MUST_CHECK;
 
 #endif

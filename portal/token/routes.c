@@ -64,6 +64,10 @@ static const struct route routes[] = {
 		.path = "/gateway/live",
 		.summary = "revoked tokens and blocked APIs, for gateways",
 		.handle = endpoint_live },
+	{ .method = "GET",
+		.path = "/gateway/live/v2",
+		.summary = "the same in a shorter format, for current gateways",
+		.handle = endpoint_live_v2 },
 };
 
 const struct route_table token_routes = { routes, ARRAY_LEN(routes) };

@@ -6,6 +6,6 @@
 
 void token_maintain_keys(struct txn *t)
 {
-	if (marks_all(t, MARK_REVOKED))
+	if (marks_shared(t, MARK_REVOKED))
 		keyring_maintain(t);
 }

@@ -20,6 +20,7 @@
 #include "portal/rest/handlers.h"
 #include "portal/rest/listed.h"
 #include "portal/rest/upload.h"
+#include "portal/token/revocation/live.h"
 
 /* Exports and imports an application as an archive with one file: {applicationInfo, subscribedAPIs:
  * [{apiId: {providerName, apiName, version}, throttlingPolicy}]}. The archive contains no secrets,
@@ -214,7 +215,9 @@ static bool open_target(
 				 ? application_named(t, owner, name)
 				 : NULL;
 
-	return id ? application_load_owned(t, id, app) : application_new(t, owner, app);
+	if (!id)
+		return application_new(t, owner, app);
+	return application_load_owned(t, id, app) && live_require_room(t, owner);
 }
 
 void rest_import_application(struct txn *t)

@@ -19,6 +19,7 @@
 #include "portal/rest/page.h"
 #include "portal/token/access.h"
 #include "portal/token/client.h"
+#include "portal/token/revocation/live.h"
 
 enum {
 	SCOPE_MAX = 4096,
@@ -236,6 +237,9 @@ static void regenerate(struct txn *t, struct application *app, enum key_type typ
 {
 	const char *secret;
 
+	/* Replacing a secret takes access away, so only a client without one needs room. */
+	if (app->keys[type].n_secrets == 0 && !live_require_room(t, app->owner))
+		return;
 	key_renew(t, app, type);
 	secret = client_secret(t, app, type);
 	if (!secret)

@@ -21,7 +21,7 @@
 #include "portal/rest/application/claim.h"
 #include "portal/rest/tiers.h"
 #include "portal/token/longkey.h"
-#include "portal/token/revocation/denylist.h"
+#include "portal/token/revocation/live.h"
 #include "portal/token/revocation/revoke.h"
 
 #define COUNTER_CONFIG_MAP "portal-numbers"
@@ -250,7 +250,7 @@ static bool application_count(void *arg, const char *text UNUSED, size_t n UNUSE
 	return ++*(size_t *)arg < APPLICATION_MAX_PER_OWNER;
 }
 
-/* Checks the limit on an owner's applications. Each application can add lines to the denylist,
+/* Checks the limit on an owner's applications. Each application can add lines to the live list,
  * which all users share. */
 static bool owner_has_room(struct txn *t, const char *owner)
 {
@@ -263,7 +263,7 @@ static bool owner_has_room(struct txn *t, const char *owner)
 		return true;
 	indexer_each(t->portal->applications, owner, application_count, &n);
 	if (n < max)
-		return denylist_require_room(t, owner);
+		return live_require_room(t, owner);
 	fault_reply(t, 409, "%s \"%s\" has %zu applications, which is the limit: delete one",
 		group ? "group" : "user", group ? group : owner, max);
 	return false;

@@ -7,7 +7,6 @@
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
 #include "portal/rest/application/owned.h"
-#include "portal/token/revocation/denylist.h"
 
 void subscription_queue_event(struct txn *t, const struct application *app,
 	const struct subscription *s, const char *what)
@@ -92,17 +91,14 @@ bool subscriptions_change(struct txn *t, const struct vec *applications, const s
 	subscription_change_fn *change)
 {
 	struct vec loaded = { 0 };
-	bool is_changed = true;
 
 	if (!applications_load(t, applications, &loaded))
 		return false;
-	denylist_batch_begin(t);
-	vec_foreach (struct application *, app, &loaded)
-		is_changed = is_changed && application_change(t, app, entries, change);
-	if (!denylist_batch_end(t) || !is_changed)
-		return false;
-	vec_foreach (const struct application *, app, &loaded)
+	vec_foreach (struct application *, app, &loaded) {
+		if (!application_change(t, app, entries, change))
+			return false;
 		application_write(t, app);
+	}
 	return true;
 }
 

@@ -28,6 +28,7 @@
 #include "portal/rest/handlers.h"
 #include "portal/rest/listed.h"
 #include "portal/rest/page.h"
+#include "portal/token/revocation/live.h"
 
 enum {
 	UUID_CHARACTERS = 36,
@@ -312,7 +313,7 @@ void rest_subscribe(struct txn *t)
 			app.name, APPLICATION_MAX_SUBSCRIPTIONS);
 		return;
 	}
-	if (!plan_claim(t, &app, e, plan))
+	if (!live_require_room(t, app.owner) || !plan_claim(t, &app, e, plan))
 		return;
 	s = subscription_add(t, &app, e, plan);
 	if (subscription_is_waiting(s)) {
@@ -379,7 +380,12 @@ void rest_subscription_update(struct txn *t)
 		return;
 	}
 	e = api_listed(t, s->api);
-	if (!e || !plan_read(t, e, s, name, &plan) || !plan_claim(t, &app, e, plan))
+	if (!e || !plan_read(t, e, s, name, &plan))
+		return;
+	/* Only the first change of a plan adds a line to the live list. */
+	if (plan && s->policy_changed_s == 0 && !live_require_room(t, app.owner))
+		return;
+	if (!plan_claim(t, &app, e, plan))
 		return;
 	s->user = t->caller.user;
 	/* A plan that needs approval is only requested. Any other new plan applies at once. */

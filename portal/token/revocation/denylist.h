@@ -1,44 +1,44 @@
-/* The list of revoked tokens and API keys. Its size is limited, but a revocation must always
- * succeed (ADR 70).
+/* The revoked tokens and API keys of each application (ADR 158). A revocation never needs room,
+ * and affects no other client. family.h describes the ids.
  *
- * Ids with the same text before their first dot form a family. A family is either a client's API
- * keys, or its access tokens since they were last all revoked. The wildcard "<family>.*" revokes a
- * whole family.
- *
- * When the list is full, the entries of the owner who has the most are replaced by wildcards.
- * Wildcards cannot be compacted further, so an owner with too many of them cannot start a new
- * family.
+ * The functions return false or NULL if the handler must return (see txn.h).
  */
 #ifndef PORTAL_TOKEN_REVOCATION_DENYLIST_H
 #define PORTAL_TOKEN_REVOCATION_DENYLIST_H
 
 #include <stdbool.h>
-#include <stddef.h>
+#include <stdint.h>
 
 #include "lib/base/attr.h"
+#include "portal/core/application.h"
 
-struct application;
-struct mark;
 struct txn;
 
-/* Revokes ids or wildcards of the application. Only id and expires_s of each mark are read. Returns
- * false if the handler must return (see txn.h). */
-bool denylist_add(struct txn *t, const struct application *app, const struct mark *marks,
-	size_t n) MUST_CHECK;
+enum {
+	/* A client that revokes more unexpired tokens than this loses all of its tokens. */
+	DENYLIST_MAX_TOKENS = 200,
+	/* The allowance of an owner who takes too much of a nearly full live list. */
+	DENYLIST_MIN_TOKENS = 10,
+};
 
-/* Between these calls, denylist_add only collects its marks. Each write copies the whole list, so a
- * handler that revokes for many applications would otherwise run out of memory. */
-void denylist_batch_begin(struct txn *t);
-bool denylist_batch_end(struct txn *t) MUST_CHECK;
+/* Sets *ret to whether a jti of the application, or all that a wildcard matches, is revoked. */
+bool denylist_has(
+	struct txn *t, const struct application *app, const char *id, bool *ret) MUST_CHECK;
 
-/* Sets *ret to whether the list has the family's wildcard. Returns false if the handler must return
- * (see txn.h). */
-bool denylist_has_family(struct txn *t, const char *family, bool *ret) MUST_CHECK;
+/* Revokes a jti or a wildcard until expires_s. */
+bool denylist_add(
+	struct txn *t, const struct application *app, const char *id, int64_t expires_s) MUST_CHECK;
 
-/* Returns whether the user may begin another family, or false if t->incomplete is set. */
-bool denylist_has_room(struct txn *t, const char *user) MUST_CHECK;
+/* Revokes API keys (struct long_key *) that the caller has just removed from app->long_keys. */
+bool denylist_add_keys(
+	struct txn *t, const struct application *app, const struct vec *keys) MUST_CHECK;
 
-/* Works like denylist_has_room, and responds with 429 if there is no room. */
-bool denylist_require_room(struct txn *t, const char *user) MUST_CHECK;
+/* Returns the family for a new API key. The application must have been read with txn_get. */
+const char *denylist_next_key_family(
+	struct txn *t, const struct application *app, enum key_type type);
+
+/* The background task that deletes the ConfigMaps of deleted applications, once all their marks
+ * have expired. It needs complete caches. */
+void denylist_sweep(struct txn *t);
 
 #endif

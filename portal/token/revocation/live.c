@@ -1,56 +1,82 @@
-/* GET /gateway/live lists revocations, API states and plan changes. Every gateway polls it every
- * two seconds. gateway/core/auth/revoked.h has the format. */
-#include "gateway/core/auth/revoked.h"
-#include "lib/api/name.h"
+#include "portal/token/revocation/live.h"
+
+#include "gateway/core/auth/live/format.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/hash.h"
-#include "lib/base/map.h"
-#include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "portal/core/application.h"
 #include "portal/core/catalog.h"
+#include "portal/core/fault.h"
 #include "portal/core/indexer.h"
 #include "portal/core/portal.h"
-#include "portal/core/suspension.h"
 #include "portal/core/txn.h"
 #include "portal/keys/marks.h"
-#include "portal/token/access.h"
 #include "portal/token/endpoints.h"
+#include "portal/token/revocation/draft.h"
+
+#define CROWDED_RATIO 0.8 /* the alert ApimStoreNearlyFull has the same threshold */
 
 enum {
-	STAGE_VERSION_ALIASES = 6,   /* the first gateway images that read a revoked_alias */
-	MAX_BYTES = 4 * 1024 * 1024, /* the largest list that gateways accept */
-	REFRESH_S = 60,		     /* the list is rebuilt this often, to drop expired marks */
+	STAGE_VERSION_LIVE_V2 = 7, /* the first gateway images that read version 2 */
+	REFRESH_S = 60,		   /* a list is rebuilt this often, to drop expired marks */
+	POLLED_S = 300,		   /* a list counts as needed for this long after a poll */
+	SHARE_BYTES = 64 * 1024,   /* one owner's fair share of a list */
+	/* Room is also scarce if there are this many more ConfigMaps of marks than applications,
+	 * because those of deleted applications take memory. */
+	CROWDED_DELETED = 20000,
+};
+
+static const struct {
+	size_t full_bytes; /* the size that counts as 100 % */
+	size_t max_bytes;  /* the longest list that gateways accept */
+} limits[LIVE_VERSIONS] = {
+	[LIVE_V1] = { LIVE_V1_MAX_BYTES, LIVE_V1_MAX_BYTES },
+	[LIVE_V2] = { LIVE_FULL_BYTES, LIVE_MAX_BYTES },
+};
+
+/* All zero, so that replicas agree on the ETag. */
+static const unsigned char hash_key[SIPHASH_KEY_BYTES];
+
+/* The lines that were written for one object. The next list reuses them, because parsing is slow.
+ */
+struct chunk {
+	size_t start; /* in list.lines */
+	size_t n;
+	const char *owner; /* see marks_owner */
+	int64_t expires_s; /* the earliest expiry of its marks, or 0 */
+};
+
+struct list {
+	struct arena *arena;
+	const char *text; /* what gateways get */
+	const char *etag;
+	struct span lines; /* equals the text, unless the list does not fit */
+	struct map marks;  /* struct chunk *, by the hash of a ConfigMap */
+	struct map plans;  /* struct chunk *, by the hash of an application */
+	struct map shares; /* size_t *: the bytes of each owner's chunks */
+	uint64_t changes;  /* see changes_of */
+	uint64_t catalog_revision;
+	int64_t made_s;
 };
 
 struct live_cache {
-	struct arena *arena;
-	const char *text;
-	const char *etag;
-	/* The change counters (indexer_changes) of the portal's caches when the text was built. */
-	uint64_t settings_changes;
-	uint64_t apis_changes;
-	uint64_t catalog_revision;
-	uint64_t applications_changes;
-	int64_t made_s;
-	/* Caches each application's lines by the hash of its object, because parsing is slow. */
-	struct map plans;
+	struct list lists[LIVE_VERSIONS];
+	int64_t v1_polled_s;
 };
 
-/* The list while it is being rebuilt. */
-struct draft {
-	struct txn *t;
-	struct str text;
-	struct map known_plans; /* live_cache.plans of the previous list */
-	struct map joined;	/* the entries with a joined import, by the import's id */
+struct builder {
+	struct draft draft;
+	struct list *list;
+	struct list previous;
 };
 
 static void cache_free(void *arg)
 {
 	struct live_cache *c = arg;
 
-	arena_free(c->arena);
+	for (enum live_version v = 0; v < LIVE_VERSIONS; v++)
+		arena_free(c->lists[v].arena);
 }
 
 static struct live_cache *cache_of(struct portal *p)
@@ -62,244 +88,278 @@ static struct live_cache *cache_of(struct portal *p)
 	return p->live;
 }
 
-/* Returns whether all documents of the API are blocked, because gateways can only block an API as a
- * whole. */
-static bool api_is_blocked(const struct vec *documents, const struct entry *e)
+/* ---- chunks ---- */
+
+/* Writes the lines of an object, and sets the chunk's owner and expiry. */
+typedef void chunk_fn(
+	struct draft *d, struct arena *a, const struct json *object, struct chunk *ret);
+
+static void chunk_of_marks(
+	struct draft *d, struct arena *a, const struct json *object, struct chunk *ret)
 {
-	if (e->is_removed || !lifecycle_blocks_calls(e->state))
-		return false;
-	vec_foreach (const struct entry *, other, documents)
-		if (str_eq(other->gateway, e->gateway) && !other->is_removed &&
-			!lifecycle_blocks_calls(other->state))
-			return false;
-	return true;
+	struct marks marks;
+
+	marks_decode(a, object, MARK_REVOKED, &marks);
+	marks_drop_expired(&marks, d->t->now_s);
+	draft_add_marks(d, a, &marks);
+	ret->owner = marks.owner ? marks.owner : "";
+	vec_foreach (const struct mark *, m, &marks.list)
+		if (m->expires_s > 0 && (ret->expires_s == 0 || m->expires_s < ret->expires_s))
+			ret->expires_s = m->expires_s;
 }
 
-static bool image_reads_aliases(const struct json *image)
+static void chunk_of_plans(
+	struct draft *d, struct arena *a, const struct json *object, struct chunk *ret)
 {
-	return json_get_int(image, "stageVersion", 1) >= STAGE_VERSION_ALIASES;
-}
-
-/* Returns whether all pods of an API read aliases. Until it is ready, they may have an earlier
- * image. */
-static bool pods_read_aliases(const struct json *status)
-{
-	if (!image_reads_aliases(json_get(status, "image")))
-		return false;
-	json_foreach (condition, json_get(status, "conditions"))
-		if (str_eq(json_get_str(condition, "type"), "Ready") &&
-			str_eq(json_get_str(condition, "status"), "True"))
-			return true;
-	return false;
-}
-
-/* Anybody can read the list, so it avoids the names of APIs that visitors do not see. A gateway
- * that needs the name gets it, because it would otherwise serve a blocked API. If the image is
- * unknown, only an API that is restricted to groups gets an alias. */
-static bool api_needs_alias(const struct portal *p, const struct entry *e)
-{
-	AUTO(arena_auto) struct arena *a = arena_new();
-	const struct ref api = gateway_ref(a, KIND_API, e->gateway);
-	const struct json *status = json_get(indexer_get(p->apis, a, api.ns, api.name), "status");
-
-	if (!json_get(status, "image"))
-		return e->visibility == VISIBLE_TO_ROLES;
-	return e->visibility != VISIBLE_TO_ALL && pods_read_aliases(status);
-}
-
-/* Adds the states of APIs. An absent API remains blocked, because its pods may still be running. */
-static void add_apis(struct str *s, const struct portal *p)
-{
-	const struct vec *documents = catalog_documents(p->catalog);
-
-	vec_foreach (const struct entry *, e, documents) {
-		const bool is_blocked = api_is_blocked(documents, e);
-		const bool is_deprecated =
-			e->api.name && entry_is_deprecated(e) && !strchr(e->context, '\n');
-		const char *name = e->gateway;
-		const char *path = e->context;
-
-		if ((is_blocked || is_deprecated) && api_needs_alias(p, e)) {
-			name = arena_dup(s->arena, revoked_alias(e->gateway, "").text);
-			path = arena_dup(s->arena, revoked_alias(e->gateway, e->context).text);
-		}
-		if (is_blocked)
-			str_addf(s, "api:%s blocked\n", name);
-		if (is_deprecated)
-			str_addf(s, "api:%s deprecated %lld %lld %s\n", name,
-				(long long)e->deprecated_s, (long long)e->sunset_s, path);
-	}
-}
-
-/* Adds the lines of a suspended application. Older gateway images do not know "suspended", so its
- * keys are also listed as revoked. */
-static void add_suspended(void *arg, const struct application *app)
-{
-	struct draft *d = arg;
-	struct arena *a = d->t->arena;
-	const char *client = client_id(a, app->id, KEY_PRODUCTION);
-	const size_t start = d->text.len;
-
-	if (!client)
-		return;
-	/* With an empty API, title and version, the hash identifies the whole application. */
-	str_addf(&d->text, "%s suspended\n", revoked_hash(a, client, "", "", ""));
-	for (enum key_type type = 0; type < KEY_TYPES; type++) {
-		if (app->keys[type].exists)
-			str_addf(&d->text, "%s.*\n", client_id(a, app->id, type));
-		/* After a revocation, tokens begin with a new key id instead of the client id. */
-		if (app->keys[type].revoked_before_s > 0)
-			str_addf(&d->text, "%s.*\n", access_key_id(d->t, app, type));
-	}
-	vec_foreach (const struct long_key *, k, &app->long_keys) {
-		/* "<prefix>.<random>" becomes the wildcard "<prefix>.*". */
-		const char *line = arena_printf(a, "%.*s.*\n", (int)strcspn(k->id, "."), k->id);
-
-		/* Several API keys can share one wildcard, so add it only once. */
-		if (!strstr(d->text.ptr + start, line))
-			str_add(&d->text, line);
-	}
-}
-
-/* Existing tokens may name a former plan. */
-static void add_plan(struct draft *d, struct arena *a, const struct application *app,
-	const struct subscription *s)
-{
-	const struct entry *e = catalog_by_id(d->t->portal->catalog, s->api);
-	const char *client = client_id(a, app->id, KEY_PRODUCTION);
-
-	if (client && e && e->gateway && name_is_title(s->policy) &&
-		subscription_grants(app, s, e, KEY_SANDBOX))
-		str_addf(&d->text, "%s %s\n",
-			revoked_hash(a, client, e->gateway, e->title, e->version), s->policy);
-}
-
-/* Tokens that were issued for an import before it joined its API lack the claim "gateway". A
- * gateway accepts them only if it finds this line. */
-static void add_binding(struct draft *d, struct arena *a, const struct application *app,
-	const struct subscription *s)
-{
-	const struct entry *e = map_get(&d->joined, span_of(s->api));
-	const char *client = client_id(a, app->id, KEY_PRODUCTION);
-
-	if (client && e && e->gateway && subscription_grants(app, s, e, KEY_SANDBOX))
-		str_addf(&d->text, "%s %s\n",
-			revoked_binding_hash(a, client, e->gateway, e->title, e->version),
-			subscription_grants(app, s, e, KEY_PRODUCTION) ? "all" : "sandbox");
-}
-
-/* Adds the changed plans and the bindings of an application. */
-static void add_plans(struct draft *d, const char *text, size_t n)
-{
-	AUTO(arena_auto) struct arena *a = arena_new();
 	struct application app;
-	struct err impossible; /* the cache contains only valid JSON */
 
-	application_decode(a, json_parse(a, text, n, &impossible), &app);
-	vec_foreach (const struct subscription *, s, &app.subscriptions) {
-		if (s->policy_changed_s > 0)
-			add_plan(d, a, &app, s);
-		add_binding(d, a, &app, s);
+	application_decode(a, object, &app);
+	draft_add_plans(d, a, &app);
+	ret->owner = marks_owner(a, app.owner);
+}
+
+static void share_add(struct list *l, const struct chunk *c)
+{
+	size_t *bytes = map_get(&l->shares, span_of(c->owner));
+
+	if (!bytes) {
+		bytes = arena_alloc(l->arena, sizeof(*bytes));
+		map_set(l->arena, &l->shares, span_of(c->owner), bytes);
 	}
+	*bytes += c->n;
 }
 
-/* Works like add_plans, but reuses the lines from the previous list if the application is
- * unchanged. */
-static bool add_plans_cached(void *arg, const char *text, size_t n)
+/* Adds an object's lines, from the previous list if possible. Returns false if the draft is full.
+ */
+static bool chunk_add(struct builder *b, struct span object, chunk_fn *write,
+	const struct map *known, struct map *chunks)
 {
-	struct draft *d = arg;
-	struct live_cache *c = d->t->portal->live;
-	const size_t start = d->text.len;
-	unsigned char key[SHA256_BYTES];
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct chunk *c = arena_alloc(b->list->arena, sizeof(*c));
+	struct str *text = &b->draft.text;
+	const size_t start = text->len;
+	const struct chunk *old;
+	struct err impossible; /* the cache contains only valid JSON */
+	uint64_t key[2];
 
-	if (d->joined.n == 0 && !memmem(text, n, "policyChanged", strlen("policyChanged")))
+	siphash(hash_key, object.at, object.n, key);
+	old = map_get(known, MAP_KEY(key));
+	if (old && !expiry_has_passed_everywhere(old->expires_s, b->draft.t->now_s)) {
+		*c = *old;
+		str_addn(text, b->previous.lines.at + old->start, old->n);
+	} else {
+		write(&b->draft, a, json_parse(a, object.at, object.n, &impossible), c);
+	}
+	c->start = start;
+	c->n = text->len - start;
+	c->owner = arena_dup(b->list->arena, c->owner);
+	share_add(b->list, c);
+	if (!text->overflow)
+		map_set(b->list->arena, chunks, MAP_KEY(key), c);
+	return !text->overflow;
+}
+
+static bool add_marks(void *arg, const char *text, size_t n)
+{
+	struct builder *b = arg;
+
+	return chunk_add(
+		b, (struct span){ text, n }, chunk_of_marks, &b->previous.marks, &b->list->marks);
+}
+
+static bool add_plans(void *arg, const char *text, size_t n)
+{
+	struct builder *b = arg;
+
+	if (b->draft.joined.n == 0 && !memmem(text, n, "policyChanged", strlen("policyChanged")))
 		return true;
-	sha256(text, n, key);
-	if (map_get(&d->known_plans, MAP_KEY(key)))
-		str_add(&d->text, map_get(&d->known_plans, MAP_KEY(key)));
-	else
-		add_plans(d, text, n);
-	if (!d->text.overflow)
-		map_set(c->arena, &c->plans, MAP_KEY(key),
-			arena_dup(c->arena, d->text.ptr + start));
-	return true;
+	return chunk_add(
+		b, (struct span){ text, n }, chunk_of_plans, &b->previous.plans, &b->list->plans);
 }
 
-/* Returns an ETag that ignores the order of lines, which differs between replicas. This modifies
- * the text. */
-static const char *etag_make(struct arena *a, char *text)
+/* ---- building ---- */
+
+/* Returns an ETag that ignores the order of lines, which differs between replicas. */
+static const char *etag_make(struct arena *a, const char *text)
 {
-	static const unsigned char key[SIPHASH_KEY_BYTES]; /* all zero, so that replicas agree */
 	uint64_t sum[2] = { 0 };
 	uint64_t hash[2];
 
-	for (const char *line; (line = strsep(&text, "\n"));) {
-		siphash(key, line, strlen(line), hash);
+	for (const char *end; (end = strchr(text, '\n')); text = end + 1) {
+		siphash(hash_key, text, (size_t)(end - text), hash);
 		sum[0] += hash[0];
 		sum[1] += hash[1];
 	}
 	return arena_printf(a, "\"" REVOKED_ETAG_BINDINGS "%s\"", hex(a, sum, sizeof(sum)));
 }
 
-/* Rebuilds the list. Plans come last, so that the size limit cuts them off before any
- * revocation. */
-static void rebuild(struct txn *t, struct live_cache *c, const struct vec *revoked)
+static void lines_add(struct builder *b, const struct vec *shared)
 {
-	struct arena *previous_arena = c->arena; /* holds d.known_plans, so it is freed later */
-	struct draft d = { .t = t };
+	struct draft *d = &b->draft;
+	const struct portal *p = d->t->portal;
 
-	/* The cached lines depend on the APIs, so reuse them only if no API has changed. */
-	if (c->catalog_revision == catalog_revision(t->portal->catalog))
-		d.known_plans = c->plans;
-	*c = (struct live_cache){ .arena = arena_new() };
-	str_init(&d.text, t->arena, MAX_BYTES);
-	vec_foreach (const struct mark *, m, revoked)
-		if (!expiry_has_passed_everywhere(m->expires_s, t->now_s))
-			str_addf(&d.text, "%s\n", m->id);
-	add_apis(&d.text, t->portal);
-	vec_foreach (struct entry *, e, catalog_documents(t->portal->catalog))
+	if (d->version == LIVE_V2)
+		str_add(&d->text, LIVE_BINDINGS_KNOWN "\n");
+	vec_foreach (const struct mark *, m, shared)
+		if (!expiry_has_passed_everywhere(m->expires_s, d->t->now_s))
+			str_addf(&d->text, "%s\n", m->id);
+	indexer_each(p->settings, PORTAL_REVOKED_PREFIX, add_marks, b);
+	draft_add_apis(d);
+	draft_add_suspensions(d);
+	vec_foreach (struct entry *, e, catalog_documents(p->catalog))
 		if (e->join == JOIN_DONE)
-			map_set(t->arena, &d.joined, span_of(e->record->id), e);
-	json_foreach (s, suspensions_all(t))
-		applications_each(
-			t->portal->applications, json_get_str(s, "owner"), "", add_suspended, &d);
-	indexer_each(t->portal->applications, NULL, add_plans_cached, &d);
-	arena_free(previous_arena);
-	c->text = arena_dup(c->arena, d.text.ptr);
-	c->etag = etag_make(c->arena, d.text.ptr);
-	c->applications_changes = indexer_changes(t->portal->applications);
-	c->settings_changes = indexer_changes(t->portal->settings);
-	c->catalog_revision = catalog_revision(t->portal->catalog);
-	c->apis_changes = indexer_changes(t->portal->apis);
-	c->made_s = t->now_s;
+			map_set(d->t->arena, &d->joined, span_of(e->record->id), e);
+	indexer_each(p->applications, NULL, add_plans, b);
 }
 
-static bool is_current(const struct live_cache *c, const struct txn *t)
+/* Returns a counter that grows with each change of the caches from which a list is built. */
+static uint64_t changes_of(const struct portal *p)
 {
-	return c->text && c->settings_changes == indexer_changes(t->portal->settings) &&
-	       c->catalog_revision == catalog_revision(t->portal->catalog) &&
-	       c->applications_changes == indexer_changes(t->portal->applications) &&
-	       c->apis_changes == indexer_changes(t->portal->apis) &&
-	       t->now_s < c->made_s + REFRESH_S;
+	return indexer_changes(p->settings) + indexer_changes(p->applications) +
+	       indexer_changes(p->apis);
+}
+
+static void list_rebuild(
+	struct txn *t, struct list *l, enum live_version version, const struct vec *shared)
+{
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	struct builder b = { .draft = { .t = t, .version = version }, .list = l, .previous = *l };
+	struct str *text = &b.draft.text;
+
+	*l = (struct list){ .arena = arena_new(),
+		.changes = changes_of(t->portal),
+		.catalog_revision = catalog_revision(t->portal->catalog),
+		.made_s = t->now_s };
+	/* The lines of plans depend on the APIs, so reuse them only if no API has changed. */
+	if (l->catalog_revision != b.previous.catalog_revision)
+		b.previous.plans = (struct map){ .n = 0 };
+	/* Go on beyond the limit, to measure by how much it is exceeded, and by whom. */
+	str_init(text, scratch, 2 * limits[version].max_bytes);
+	str_reserve(text, b.previous.lines.n);
+	lines_add(&b, shared);
+	arena_free(b.previous.arena);
+	l->text = arena_dupn(l->arena, text->ptr, text->len);
+	l->lines = (struct span){ l->text, text->len };
+	if (text->overflow || text->len > limits[version].max_bytes) {
+		str_init(text, l->arena, limits[version].max_bytes);
+		draft_block_all(&b.draft);
+		l->text = text->ptr;
+	}
+	l->etag = etag_make(l->arena, l->text);
+}
+
+/* Returns the current list, or NULL if the handler must return (see txn.h). */
+static const struct list *list_get(struct txn *t, enum live_version version)
+{
+	struct list *l = &cache_of(t->portal)->lists[version];
+	const struct vec *shared;
+
+	if (t->portal->is_loading) {
+		fault_reply(t, 503, "the portal is still loading its data: try again");
+		return NULL;
+	}
+	if (l->text && l->changes == changes_of(t->portal) &&
+		l->catalog_revision == catalog_revision(t->portal->catalog) &&
+		t->now_s < l->made_s + REFRESH_S)
+		return l;
+	shared = marks_shared(t, MARK_REVOKED);
+	if (!shared)
+		return NULL;
+	list_rebuild(t, l, version, shared);
+	return l;
+}
+
+/* ---- routes ---- */
+
+static void list_reply(struct txn *t, enum live_version version)
+{
+	const char *if_none_match = web_header(t->request, "if-none-match");
+	const struct list *l = list_get(t, version);
+
+	if (!l)
+		return;
+	if (if_none_match && strstr(if_none_match, l->etag))
+		t->response.status = 304;
+	else
+		web_reply_text(&t->response, 200, "text/plain; charset=utf-8",
+			arena_dup(t->arena, l->text));
+	web_reply_header(t->arena, &t->response, "ETag", arena_dup(t->arena, l->etag));
+	web_reply_header(t->arena, &t->response, "Cache-Control", "no-cache");
 }
 
 void endpoint_live(struct txn *t)
 {
-	struct live_cache *c = cache_of(t->portal);
-	const char *if_none_match = web_header(t->request, "if-none-match");
-	const struct vec *revoked;
+	cache_of(t->portal)->v1_polled_s = t->now_s;
+	list_reply(t, LIVE_V1);
+}
 
-	if (!is_current(c, t)) {
-		revoked = marks_all(t, MARK_REVOKED);
-		if (!revoked)
-			return;
-		rebuild(t, c, revoked);
+void endpoint_live_v2(struct txn *t)
+{
+	list_reply(t, LIVE_V2);
+}
+
+/* ---- room ---- */
+
+static bool v1_image_find(void *arg, const char *text, size_t n)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct err impossible; /* the cache contains only valid JSON */
+	const struct json *image =
+		json_get(json_get(json_parse(a, text, n, &impossible), "status"), "image");
+	bool *is_found = arg;
+
+	*is_found = image && json_get_int(image, "stageVersion", 1) < STAGE_VERSION_LIVE_V2;
+	return !*is_found;
+}
+
+void live_measure(struct txn *t)
+{
+	struct live_cache *c = cache_of(t->portal);
+	bool needs_v1 = t->now_s < c->v1_polled_s + POLLED_S;
+
+	if (!needs_v1)
+		indexer_each(t->portal->apis, NULL, v1_image_find, &needs_v1);
+	if (!needs_v1) {
+		arena_free(c->lists[LIVE_V1].arena);
+		c->lists[LIVE_V1] = (struct list){ .text = NULL };
 	}
-	if (if_none_match && strstr(if_none_match, c->etag))
-		t->response.status = 304;
-	else
-		web_reply_text(&t->response, 200, "text/plain; charset=utf-8",
-			arena_dup(t->arena, c->text));
-	web_reply_header(t->arena, &t->response, "ETag", c->etag);
-	web_reply_header(t->arena, &t->response, "Cache-Control", "no-cache");
+	if (list_get(t, LIVE_V2) && (!needs_v1 || list_get(t, LIVE_V1)))
+		t->response.status = 204;
+}
+
+double live_used_ratio(const struct portal *p, enum live_version version)
+{
+	return p->live ? (double)p->live->lists[version].lines.n /
+				 (double)limits[version].full_bytes
+		       : 0;
+}
+
+bool live_share_is_exceeded(const struct portal *p, const char *owner)
+{
+	for (enum live_version v = 0; p->live && v < LIVE_VERSIONS; v++) {
+		const struct list *l = &p->live->lists[v];
+		const size_t *bytes = map_get(&l->shares, span_of(owner));
+		const bool is_crowded =
+			live_used_ratio(p, v) >= CROWDED_RATIO ||
+			l->marks.n >= indexer_count(p->applications) + CROWDED_DELETED;
+
+		if (is_crowded && bytes && *bytes > SHARE_BYTES)
+			return true;
+	}
+	return false;
+}
+
+bool live_require_room(struct txn *t, const char *user)
+{
+	if (live_share_is_exceeded(t->portal, marks_owner(t->arena, user))) {
+		fault_reply(t, 429,
+			"the applications of user \"%s\" have too many revocations and changed plans: try again when the revoked tokens and keys have expired, or ask an administrator",
+			user);
+		return false;
+	}
+	if (live_used_ratio(t->portal, LIVE_V2) < 1)
+		return true;
+	fault_reply(t, 503,
+		"the list of revocations and changed plans for gateways is full: ask an administrator to delete unused applications and subscriptions");
+	return false;
 }

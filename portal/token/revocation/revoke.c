@@ -4,19 +4,11 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "portal/core/txn.h"
-#include "portal/keys/marks.h"
 #include "portal/keys/rest.h"
 #include "portal/token/access.h"
 #include "portal/token/endpoints.h"
 #include "portal/token/oauth/oauth.h"
 #include "portal/token/revocation/denylist.h"
-
-/* Adds a token id to the deny list until expires_s. An id that ends in ".*" covers all tokens whose
- * ids have that prefix. */
-static bool revoke(struct txn *t, const struct application *app, const char *id, int64_t expires_s)
-{
-	return denylist_add(t, app, &(struct mark){ .id = id, .expires_s = expires_s }, 1);
-}
 
 bool client_tokens_revoke(struct txn *t, struct application *app, enum key_type type)
 {
@@ -25,12 +17,9 @@ bool client_tokens_revoke(struct txn *t, struct application *app, enum key_type 
 
 	if (!k->exists)
 		return true;
-	if (!revoke(t, app, all, t->now_s + ACCESS_MAX_LIFE_S))
+	if (!denylist_add(t, app, all, t->now_s + ACCESS_MAX_LIFE_S))
 		return false;
-	/* If the owner has no room in the deny list, the key keeps its revoked id. Revoking it
-	 * again then adds no entry. */
-	if (denylist_has_room(t, app->owner))
-		key_advance_id(k, t->now_s);
+	key_advance_id(k, t->now_s);
 	return true;
 }
 
@@ -45,7 +34,7 @@ bool client_secret_revoke(struct txn *t, struct application *app, enum key_type 
 	 * valid. */
 	if (k->n_secrets == 0)
 		return client_tokens_revoke(t, app, type);
-	return revoke(t, app, tokens, t->now_s + ACCESS_MAX_LIFE_S);
+	return denylist_add(t, app, tokens, t->now_s + ACCESS_MAX_LIFE_S);
 }
 
 /* ---- POST /oauth2/revoke (RFC 7009) ---- */
@@ -85,7 +74,7 @@ static void application_token_revoke(
 		refuse_foreign_token(t);
 		return;
 	}
-	if (!revoke(t, &c->app, id, json_get_int(claims, "exp", 0)))
+	if (!denylist_add(t, &c->app, id, json_get_int(claims, "exp", 0)))
 		return;
 	txn_event(t, "token.revoked", arena_printf(t->arena, "%s/%s", c->app.owner, c->app.name),
 		json_format(t->arena, "{'client':%s,'token':%s}", c->id, id));

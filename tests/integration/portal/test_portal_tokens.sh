@@ -86,6 +86,25 @@ test_revocation_reaches_the_other_replica_and_outlives_both() {
 	kill "$portal_pid"
 }
 
+test_simultaneous_revocations_at_two_replicas_all_take_effect() {
+	local calls=() kept t i replica
+	kept=$(token "$one")
+	for i in {1..100}; do
+		t=$(token "$one") replica=$one
+		((i % 5)) || replica=$two
+		payload "$t" >>"$TMP/claims"
+		calls+=(--next -s -o /dev/null -w '%{http_code}\n' -u "$client:$client_secret" -d "token=$t" "$replica/revoke")
+	done
+	same 200 "$(curl --no-progress-meter --parallel --parallel-immediate --parallel-max 100 "${calls[@]:1}" | sort -u)"
+	jq -r .jti "$TMP/claims" >"$TMP/revoked"
+	lists_all() { [[ $(curl -s "$1/gateway/live" | grep -cxFf "$TMP/revoked") == 100 ]]; }
+	eventually lists_all "$one"
+	eventually lists_all "$two"
+	same true "$(curl -s -u "$client:$client_secret" -d "token=$kept" "$two/oauth2/introspect" | jq .active)"
+	has_gauge() { curl -s "$one_probe/metrics" | grep -F 'apim_store_used_ratio{store="legacy-live-list"} 0.001'; }
+	eventually has_gauge
+}
+
 register() { curl -s -u "admin:$1" -H 'Content-Type: application/json' -d '{"clientName": "rest_api_store"}' "$one/client-registration/v0.16/register"; }
 test_rest_client_of_one_replica_signs_in_at_the_other() {
 	local password id first second stolen

@@ -315,12 +315,7 @@ static void api_keys_are_made_and_revoked(void **state)
 /* What gateways are told is revoked. */
 static const char *revoked(struct scene *s)
 {
-	const char *text = json_get_str(
-		json_get(
-			memory_get(&s->memory, KIND_CONFIG_MAP, "wso2", "wso2apim-tokens"), "data"),
-		"revoked");
-
-	return text ? text : "";
+	return ask(s, "GET", "/gateway/live", NULL).text;
 }
 
 static void api_key_covers_all_selected_apis_or_is_refused(void **state)
@@ -349,9 +344,9 @@ static void api_key_covers_all_selected_apis_or_is_refused(void **state)
 		ask(s, "POST", generate, arena_printf(s->a, "{'apiIds':['%s']}", apis[0])).status,
 		200);
 	assert_int_equal(ask(s, "DELETE", subscriptions[1], NULL).status, 200);
-	assert_null(strstr(revoked(s), "-k."));
+	assert_null(strstr(revoked(s), "-1k.*"));
 	assert_int_equal(ask(s, "DELETE", subscriptions[0], NULL).status, 200);
-	assert_non_null(strstr(revoked(s), "-k."));
+	assert_non_null(strstr(revoked(s), "-1k.*"));
 }
 
 static void api_keys_end_with_their_subscription_or_application(void **state)
@@ -368,11 +363,11 @@ static void api_keys_end_with_their_subscription_or_application(void **state)
 		ask(s, "DELETE", arena_printf(s->a, STORE "/subscriptions/%s", subscription), NULL)
 			.status,
 		200);
-	assert_non_null(strstr(revoked(s), "-k."));
-	assert_null(strstr(revoked(s), "-k.*"));
+	assert_non_null(strstr(revoked(s), "-1k.*"));
+	assert_null(strstr(revoked(s), "-2k.*"));
 	assert_int_equal(ask(s, "POST", generate, NULL).status, 200);
 	assert_int_equal(ask(s, "DELETE", path, NULL).status, 200);
-	assert_non_null(strstr(revoked(s), "-k.* 1 0 "));
+	assert_non_null(strstr(revoked(s), "-2k.*"));
 }
 
 static void subscription_to_an_api_that_is_gone_is_not_listed(void **state)

@@ -1,281 +1,238 @@
-/* Revocation when one subscriber has filled the list. The list is read as a gateway reads it. */
-#include "gateway/core/auth/revoked.h"
+/* Revocation at the limits of its stores, and with the data of earlier releases. */
 #include "gateway/core/telemetry/usage.h"
-#include "lib/base/hash.h"
-#include "portal/core/application.h"
-#include "tests/unit/portal/rest/scene.h"
-
-#define APPLICATIONS "/api/am/store/v1/applications"
+#include "lib/api/portal.h"
+#include "portal/keys/marks.h"
+#include "portal/server/tasks.h"
+#include "portal/token/revocation/denylist.h"
+#include "portal/token/revocation/live.h"
+#include "tests/unit/portal/rest/clients.h"
 
 enum {
-	FULL_BYTES = 450 * 1000, /* the limit of the released portal */
-	MAX_LIST_BYTES = 1000 * 1000,
+	V1_LINE_BYTES = 38, /* of a key with a five-digit number */
 };
 
-struct client {
-	const char *application;
-	const char *id;
-	const char *secret;
-};
-
-static struct client client_new(struct scene *s, const char *user, const char *name)
-{
-	struct answer made;
-	struct client c;
-
-	as(user, ROLE_SUBSCRIBER);
-	made = ask(s, "POST", APPLICATIONS, arena_printf(s->a, "{'name':'%s'}", name));
-	assert_int_equal(made.status, 201);
-	c.application = text_of(made.json, "applicationId");
-	made = ask(s, "POST", arena_printf(s->a, APPLICATIONS "/%s/generate-keys", c.application),
-		"{'keyType':'PRODUCTION'}");
-	assert_int_equal(made.status, 200);
-	c.id = text_of(made.json, "consumerKey");
-	c.secret = text_of(made.json, "consumerSecret");
-	return c;
-}
-
-static struct answer oauth_post(
-	struct scene *s, struct client c, const char *path, const char *name, const char *value)
-{
-	struct web_request r = scene_request(s, "POST", path);
-
-	web_add(s->a, &r.form, "client_id", c.id);
-	web_add(s->a, &r.form, "client_secret", c.secret);
-	web_add(s->a, &r.form, name, value);
-	return scene_send(s, &s->portal, &r);
-}
-
-static struct answer token_request(struct scene *s, struct client c)
-{
-	return oauth_post(s, c, "/token", "grant_type", "client_credentials");
-}
-
-static const char *token_new(struct scene *s, struct client c)
-{
-	const struct answer a = token_request(s, c);
-
-	assert_int_equal(a.status, 200);
-	return text_of(a.json, "access_token");
-}
-
-static void token_revoke(struct scene *s, struct client c, const char *token)
-{
-	assert_int_equal(oauth_post(s, c, "/revoke", "token", token).status, 200);
-}
-
-static struct answer api_key_post(
-	struct scene *s, struct client c, const char *action, const char *body)
-{
-	return ask(s, "POST",
-		arena_printf(
-			s->a, APPLICATIONS "/%s/api-keys/PRODUCTION/%s", c.application, action),
-		body);
-}
-
-static const char *api_key_new(struct scene *s, struct client c)
-{
-	const struct answer a = api_key_post(s, c, "generate", "{}");
-
-	assert_int_equal(a.status, 200);
-	return text_of(a.json, "apikey");
-}
-
-static void api_key_revoke(struct scene *s, struct client c, const char *key)
-{
-	assert_int_equal(
-		api_key_post(s, c, "revoke", arena_printf(s->a, "{'apikey':'%s'}", key)).status,
-		200);
-}
-
-static void application_delete(struct scene *s, struct client c)
-{
-	assert_int_equal(
-		ask(s, "DELETE", arena_printf(s->a, APPLICATIONS "/%s", c.application), NULL)
-			.status,
-		200);
-}
-
-/* ---- the list ---- */
-
-static const char *jti_of(struct scene *s, const char *token)
-{
-	const char *payload = strchr(token, '.') + 1;
-	struct err err;
-	size_t n;
-
-	payload = base64url_decode(s->a, payload, strcspn(payload, "."), &n);
-	return json_get_str(json_parse(s->a, payload, n, &err), "jti");
-}
-
-static const char *live_text(struct scene *s)
-{
-	const struct web_request r = scene_request(s, "GET", "/gateway/live");
-
-	return scene_send(s, &s->portal, &r).text;
-}
-
-static bool id_is_revoked(struct scene *s, const char *id)
-{
-	const char *text = live_text(s);
-
-	return revoked_has(revoked_read_live(s->a, text, strlen(text), NULL), id);
-}
-
-static bool is_revoked(struct scene *s, const char *token)
-{
-	return id_is_revoked(s, jti_of(s, token));
-}
-
-static struct str list_new(struct scene *s)
-{
-	struct str list;
-
-	str_init(&list, s->a, MAX_LIST_BYTES);
-	return list;
-}
-
-/* Adds lines in the released format, "<id> 1 <expiry>", until the list has that size. */
-static void list_fill(struct str *list, const char *prefix, const char *suffix, size_t bytes)
-{
-	for (int i = 1; list->len < bytes; i++)
-		str_addf(list, "%s%022d%s 1 0\\n", prefix, i, suffix);
-}
-
-static void list_store(struct scene *s, const struct str *list)
+static void marks_put(struct scene *s, const char *name, const char *owner, const char *lines)
 {
 	put(s, arena_printf(s->a,
 		       "{'apiVersion':'v1','kind':'ConfigMap','metadata':{'namespace':'wso2',"
-		       "'name':'wso2apim-tokens'},'data':{'revoked':'%s'}}",
-		       list->ptr));
+		       "'name':'%s'},'data':{'owner':'%s','revoked':'%s'}}",
+		       name, marks_owner(s->a, owner), lines));
 }
 
-static void store_full_list(struct scene *s, struct client c, const char *infix, const char *suffix)
+/* Stores what that many rotations of an API key leave behind. */
+static void rotations_put(struct scene *s, struct client c, const char *owner, int n)
 {
-	struct str list = list_new(s);
+	marks_put(s, arena_printf(s->a, PORTAL_REVOKED_PREFIX "%s", c.application), owner,
+		arena_printf(s->a, "%s-1k.* %d 0\\n", c.id, n));
+	task_run(s, live_measure);
+}
 
-	list_fill(&list, arena_printf(s->a, "%s%s", c.id, infix), suffix, FULL_BYTES + 10000);
-	list_store(s, &list);
+/* Fills the ConfigMap of earlier releases with lines of about that many bytes. */
+static void shared_marks_fill(struct scene *s, size_t bytes)
+{
+	struct str lines;
+
+	str_init(&lines, s->a, 2 * bytes);
+	for (int i = 0; lines.len < bytes; i++)
+		str_addf(&lines, "P_%025da-k.%022d 1 0 gbY32PzSxtpj\\n", i, i);
+	marks_put(s, MARKS_CONFIG_MAP, "", lines.ptr);
+}
+
+static void api_put(struct scene *s, int stage_version)
+{
+	portal_cache_object(&s->portal, (struct ref){ KIND_API, "shop", "orders" },
+		json_format(s->a,
+			"{'apiVersion':'wso2.com/v1alpha1','kind':'API','metadata':{'namespace':'shop','name':'orders','resourceVersion':'1'},"
+			"'status':{'image':{'stageVersion':%d}}}",
+			stage_version));
+}
+
+static bool overflow_is_announced(struct scene *s)
+{
+	task_run(s, live_measure);
+	task_run(s, task_ensure_certificates);
+	task_run(s, task_announce);
+	return json_get(
+		json_get(memory_get(&s->memory, KIND_CONFIG_MAP, "wso2-system", PORTAL_CONFIG_MAP),
+			"data"),
+		PORTAL_LIVE_LIST_FULL);
 }
 
 /* ---- tests ---- */
 
-static void list_full_of_api_keys_recovers_at_the_cost_of_their_application(void **state)
+static void rotations_add_nothing_to_the_store_or_the_list(void **state)
 {
 	struct scene *s = *state;
-	const struct client eve = client_new(s, "eve", "loop");
-	const char *eves_key = api_key_new(s, eve);
-	const char *eves_token = token_new(s, eve);
+	const struct client ann = client_new(s, "ann", "shop");
+	const char *pinned = api_key_new(s, ann);
+	const char *current = api_key_new(s, ann);
+
+	for (int i = 0; i < 30; i++) {
+		const char *old = current;
+
+		current = api_key_new(s, ann);
+		api_key_revoke(s, ann, old);
+		assert_true(is_revoked(s, old));
+		assert_false(is_revoked(s, current));
+	}
+	assert_false(is_revoked(s, pinned));
+	assert_string_equal(text_of(json_get(record_of(s, ann), "data"), "revoked"),
+		arena_printf(s->a, "%s-2k.* 30 0\n", ann.id));
+	assert_in_range(ask(s, "GET", V2, NULL).n, 0, 100);
+	assert_null(strstr(ask(s, "GET", V2, NULL).text, ann.id + 2));
+	assert_int_equal(usage_key_id(jti_of(s, current)).n, strlen(jti_of(s, current)));
+}
+
+static void full_list_of_a_release_stays_in_force_and_stops_no_revocation(void **state)
+{
+	struct scene *s = *state;
 	const struct client ann = client_new(s, "ann", "shop");
 	const char *kept = api_key_new(s, ann);
 	const char *gone = api_key_new(s, ann);
+	const char *earlier = arena_printf(s->a, "P_%025da-k.%022d", 7, 7);
 
-	store_full_list(s, eve, "-k.", "");
+	shared_marks_fill(s, 1060 * 1000);
 	api_key_revoke(s, ann, gone);
 	assert_true(is_revoked(s, gone));
 	assert_false(is_revoked(s, kept));
-	assert_true(id_is_revoked(s, arena_printf(s->a, "%s-k.%022d", eve.id, 7)));
-	assert_true(is_revoked(s, eves_key));
-	assert_false(is_revoked(s, eves_token));
-	assert_true(strlen(live_text(s)) < 200);
-
-	as("eve", ROLE_SUBSCRIBER);
-	eves_key = api_key_new(s, eve);
-	assert_false(is_revoked(s, eves_key));
-	assert_int_equal(usage_key_id(jti_of(s, eves_key)).n, strlen(jti_of(s, eves_key)));
-	application_delete(s, eve);
-	assert_true(is_revoked(s, eves_key));
+	application_delete(s, ann);
+	assert_true(is_revoked(s, kept));
+	assert_true(list_refuses(s, list_of(s, V1), earlier));
+	assert_true(list_refuses(s, list_of(s, V2), earlier));
 }
 
-static void client_gets_valid_tokens_after_its_overflow(void **state)
+static void client_beyond_its_allowance_loses_only_its_own_tokens(void **state)
 {
 	struct scene *s = *state;
+	const char *neighbours = token_new(s, client_new(s, "eve", "quiet"));
 	const struct client eve = client_new(s, "eve", "busy");
-	const char *first = token_new(s, eve);
+	const char *key = api_key_new(s, eve);
+	const char *kept = token_new(s, eve);
+
+	for (int i = 0; i < DENYLIST_MAX_TOKENS; i++)
+		token_revoke(s, eve, token_new(s, eve));
+	assert_false(is_revoked(s, kept));
+	token_revoke(s, eve, token_new(s, eve));
+	assert_true(is_revoked(s, kept));
+	assert_false(is_revoked(s, key));
+	assert_false(is_revoked(s, neighbours));
+	assert_false(is_revoked(s, token_new(s, eve)));
+	assert_string_equal(ask(s, "GET", V1, NULL).text, arena_printf(s->a, "%s.*\n", eve.id));
+}
+
+static void replica_with_a_stale_cache_issues_a_valid_key_and_loses_no_revocation(void **state)
+{
+	struct scene *s = *state;
+	const struct client ann = client_new(s, "ann", "shop");
+	const char *first = api_key_new(s, ann);
+	const char *token = token_new(s, ann);
+	const struct revoked *before;
 	const char *second;
 
-	store_full_list(s, eve, ".1.", "");
-	token_revoke(s, eve, first);
-	second = token_new(s, eve);
+	api_key_revoke(s, ann, first);
+	before = list_of(s, V2);
+	portal_cache_object(&s->portal, ref_of(record_of(s, ann)), NULL);
+	second = api_key_new(s, ann);
+	assert_false(list_refuses(s, before, jti_of(s, second)));
+	portal_cache_object(&s->portal, ref_of(record_of(s, ann)), NULL);
+	token_revoke(s, ann, token);
 	assert_true(is_revoked(s, first));
+	assert_true(is_revoked(s, token));
 	assert_false(is_revoked(s, second));
-	application_delete(s, eve);
-	assert_true(is_revoked(s, second));
 }
 
-static void overflow_spread_over_many_applications_harms_only_their_owner(void **state)
+static void replica_sends_no_list_before_its_caches_are_complete(void **state)
 {
 	struct scene *s = *state;
-	const struct client ann = client_new(s, "ann", "shop");
-	const char *kept = api_key_new(s, ann);
-	const char *gone = api_key_new(s, ann);
-	struct str list = list_new(s);
 
-	/* Ann's application has more lines than any of Eve's. */
-	list_fill(&list, arena_printf(s->a, "%s-k.", ann.id), "", 40000);
-	for (int i = 0; list.len < FULL_BYTES + 10000; i++) {
-		const struct client eve = client_new(s, "eve", arena_printf(s->a, "app %d", i));
-
-		list_fill(&list, arena_printf(s->a, "%s-k.", eve.id), "", list.len + 30000);
-	}
-	list_store(s, &list);
-	as("ann", ROLE_SUBSCRIBER);
-	api_key_revoke(s, ann, gone);
-	assert_true(is_revoked(s, gone));
-	assert_false(is_revoked(s, kept));
+	s->portal.is_loading = true;
+	assert_int_equal(ask(s, "GET", V1, NULL).status, 503);
+	assert_int_equal(ask(s, "GET", V2, NULL).status, 503);
 }
 
-static void owner_of_thousands_of_wildcards_can_revoke_but_gets_nothing_new(void **state)
+static void owner_who_crowds_a_list_can_revoke_but_gets_nothing_new(void **state)
 {
 	struct scene *s = *state;
-	const struct client ann = client_new(s, "ann", "shop");
 	const struct client eve = client_new(s, "eve", "loop");
 	const struct client other = client_new(s, "eve", "other");
+	const char *key = api_key_new(s, other);
 	const char *token = token_new(s, other);
-	const char *kept = token_new(s, ann);
-	const char *gone = token_new(s, ann);
-	struct answer refused;
 
-	store_full_list(s, eve, "-", ".*");
-	application_delete(s, eve);
-	assert_int_equal(ask(s, "DELETE",
-				 arena_printf(s->a, "/api/portal/v1/applications/%s/keys/%s.1",
-					 other.application, other.id),
-				 NULL)
-				 .status,
-		204);
+	api_put(s, 7);
+	rotations_put(s, eve, "eve", LIVE_V1_MAX_BYTES / V1_LINE_BYTES * 9 / 10);
+	assert_true(live_used_ratio(&s->portal, LIVE_V1) == 0);
+	(void)api_key_new(s, eve);
+
+	api_put(s, 6);
+	assert_false(overflow_is_announced(s));
+	assert_in_range(100 * live_used_ratio(&s->portal, LIVE_V1), 88, 90);
+	assert_int_equal(api_key_post(s, eve, "generate", "{}").status, 429);
+	assert_int_equal(ask(s, "POST", APPLICATIONS, "{'name':'next'}").status, 429);
+	api_key_revoke(s, other, key);
+	for (int i = 0; i <= DENYLIST_MIN_TOKENS; i++)
+		token_revoke(s, other, token_new(s, other));
+	assert_true(is_revoked(s, key));
 	assert_true(is_revoked(s, token));
-	refused = ask(s, "POST", APPLICATIONS, "{'name':'next'}");
-	assert_int_equal(refused.status, 429);
-	assert_non_null(strstr(refused.text, "too many revocations"));
-	assert_int_equal(
-		ask(s, "POST",
-			arena_printf(s->a, APPLICATIONS "/%s/keys/PRODUCTION/generate-token",
-				other.application),
-			"{}")
-			.status,
-		429);
-
-	token_revoke(s, ann, gone);
-	token_revoke(s, ann, token_new(s, ann));
-	assert_true(is_revoked(s, gone));
-	assert_false(is_revoked(s, kept));
-	(void)client_new(s, "ann", "second");
+	(void)api_key_new(s, client_new(s, "ann", "shop"));
 }
 
-static void wildcard_replaces_the_lines_that_it_outlasts(void **state)
+static void first_version_fails_closed_while_it_does_not_fit(void **state)
 {
 	struct scene *s = *state;
+	const struct client eve = client_new(s, "eve", "loop");
 	const struct client ann = client_new(s, "ann", "shop");
-	const char *endless = api_key_new(s, ann);
+	const char *key = api_key_new(s, ann);
 
-	token_revoke(s, ann, token_new(s, ann));
-	api_key_revoke(s, ann, endless);
-	assert_int_equal(api_key_post(s, ann, "generate", "{'validityPeriod':60}").status, 200);
-	application_delete(s, ann);
-	assert_null(strstr(live_text(s), arena_printf(s->a, "%s.1.", ann.id)));
-	s->memory.now_ms += 3600 * 1000;
-	assert_true(is_revoked(s, endless));
+	api_put(s, 6);
+	rotations_put(s, eve, "eve", LIVE_V1_MAX_BYTES / V1_LINE_BYTES + 1000);
+	assert_true(overflow_is_announced(s));
+	assert_true(revoked_blocks_api(list_of(s, V1)));
+	assert_false(revoked_blocks_api(list_of(s, V2)));
+	api_key_revoke(s, ann, key);
+	assert_true(list_refuses(s, list_of(s, V2), jti_of(s, key)));
+	assert_false(list_refuses(s, list_of(s, V2), jti_of(s, api_key_new(s, ann))));
+
+	rotations_put(s, eve, "eve", LIVE_V1_MAX_BYTES / V1_LINE_BYTES);
+	assert_false(overflow_is_announced(s));
+	assert_false(revoked_blocks_api(list_of(s, V1)));
+	assert_true(is_revoked(s, key));
+}
+
+static void full_second_version_refuses_only_new_things(void **state)
+{
+	struct scene *s = *state;
+	const struct client eve = client_new(s, "eve", "loop");
+	const struct client ann = client_new(s, "ann", "shop");
+	const char *key = api_key_new(s, ann);
+
+	/* Each valid key below a revoked one is an item of the client's line. */
+	marks_put(s, arena_printf(s->a, PORTAL_REVOKED_PREFIX "%s", eve.application), "eve",
+		arena_printf(
+			s->a, "%s-%dk.* 1 0\\n", eve.id, LIVE_FULL_BYTES / (2 + LIVE_HASH_DIGITS)));
+	task_run(s, live_measure);
+	assert_int_equal(api_key_post(s, ann, "generate", "{}").status, 503);
+	assert_int_equal(ask(s, "POST", APPLICATIONS, "{'name':'next'}").status, 503);
+	api_key_revoke(s, ann, key);
+	assert_true(is_revoked(s, key));
+	assert_false(is_revoked(s, token_new(s, ann)));
+}
+
+static void deleted_application_is_forgotten_when_its_credentials_have_expired(void **state)
+{
+	struct scene *s = *state;
+	const struct client brief = client_new(s, "ann", "brief");
+	const struct client endless = client_new(s, "ann", "endless");
+	const char *key = api_key_new(s, endless);
+
+	assert_int_equal(api_key_post(s, brief, "generate", "{'validityPeriod':60}").status, 200);
+	application_delete(s, brief);
+	application_delete(s, endless);
+	task_run(s, denylist_sweep);
+	assert_non_null(record_of(s, brief));
+	s->memory.now_ms += INT64_C(31) * 24 * 3600 * 1000;
+	task_run(s, denylist_sweep);
+	assert_null(record_of(s, brief));
+	assert_true(is_revoked(s, key));
 }
 
 static void subscriber_has_at_most_500_applications(void **state)
@@ -299,11 +256,15 @@ static void subscriber_has_at_most_500_applications(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		SCENE_TEST(list_full_of_api_keys_recovers_at_the_cost_of_their_application),
-		SCENE_TEST(client_gets_valid_tokens_after_its_overflow),
-		SCENE_TEST(overflow_spread_over_many_applications_harms_only_their_owner),
-		SCENE_TEST(owner_of_thousands_of_wildcards_can_revoke_but_gets_nothing_new),
-		SCENE_TEST(wildcard_replaces_the_lines_that_it_outlasts),
+		SCENE_TEST(rotations_add_nothing_to_the_store_or_the_list),
+		SCENE_TEST(full_list_of_a_release_stays_in_force_and_stops_no_revocation),
+		SCENE_TEST(client_beyond_its_allowance_loses_only_its_own_tokens),
+		SCENE_TEST(replica_with_a_stale_cache_issues_a_valid_key_and_loses_no_revocation),
+		SCENE_TEST(replica_sends_no_list_before_its_caches_are_complete),
+		SCENE_TEST(owner_who_crowds_a_list_can_revoke_but_gets_nothing_new),
+		SCENE_TEST(first_version_fails_closed_while_it_does_not_fit),
+		SCENE_TEST(full_second_version_refuses_only_new_things),
+		SCENE_TEST(deleted_application_is_forgotten_when_its_credentials_have_expired),
 		SCENE_TEST(subscriber_has_at_most_500_applications),
 	};
 

@@ -42,6 +42,7 @@ static const struct {
 	{ "/.well-known/oauth-authorization-server", "*...." },
 	{ "/.well-known/oauth-authorization-server/oauth2/token", "*...." },
 	{ "/gateway/live", "*...." },
+	{ "/gateway/live/v2", "*...." },
 
 	{ ADMIN "/import/api", ".p..." },
 	{ ADMIN "/export/api", "p...." },

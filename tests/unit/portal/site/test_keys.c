@@ -110,7 +110,7 @@ static void keys_are_listed_without_secrets_and_revoked_by_id(void **state)
 	assert_null(strstr(shown.text, text_of(secret, "consumerSecret")));
 	api_key = json_at(json_get(shown.json, "keys"), 1);
 	assert_int_equal(revoke_key(s, app, api_key), 204);
-	assert_non_null(strstr(ask(s, "GET", "/gateway/live", NULL).text, text_of(api_key, "id")));
+	assert_non_null(strstr(ask(s, "GET", "/gateway/live", NULL).text, "-1k.*\n"));
 }
 
 static void last_secret_ends_the_tokens_of_earlier_ones(void **state)

@@ -314,7 +314,8 @@ static void user_cannot_fill_the_list_of_ended_grants(void **state)
 		(void)grant_new(s, "eve");
 		assert_int_equal(scene_run(s, grant_revoke).response.status, 200);
 	}
-	map = memory_get(&s->memory, KIND_CONFIG_MAP, "wso2", "wso2apim-tokens");
+	map = memory_get(&s->memory, KIND_CONFIG_MAP, "wso2",
+		arena_printf(s->a, "portal-grants-%.32s", sha256_hex(s->a, "eve", 3)));
 	assert_true(strlen(json_get_str(json_get(map, "data"), "grants")) < 30000);
 	assert_false(opens_rest(s, first));
 	assert_true(opens_rest(s, anns));

@@ -114,6 +114,14 @@ static void gateway_accepts_it_for_subscribed_apis(void **state)
 	assert_string_equal(judged(s, key, "v1.0.0"), "token expired");
 }
 
+/* Returns the line that revokes the latest key. */
+static const char *line_of_key(struct scene *s)
+{
+	const char *id = json_get_str(claims, "jti");
+
+	return arena_printf(s->a, "%.*s.*\n", (int)strcspn(id, "."), id);
+}
+
 static void revoked_key_is_in_the_live_text_until_it_would_have_ended(void **state)
 {
 	struct scene *s = *state;
@@ -126,8 +134,7 @@ static void revoked_key_is_in_the_live_text_until_it_would_have_ended(void **sta
 	revoked_type = KEY_PRODUCTION;
 	assert_int_equal(scene_run(s, revoke).response.status, 200);
 	assert_int_equal(scene_application(s).long_keys.n, 0);
-	assert_string_equal(scene_get(s, "/gateway/live").text,
-		arena_printf(s->a, "%s\n", json_get_str(claims, "jti")));
+	assert_string_equal(scene_get(s, "/gateway/live").text, line_of_key(s));
 	s->memory.now_ms += (60 + MARKS_SKEW_S) * 1000;
 	assert_string_equal(scene_get(s, "/gateway/live").text, "");
 }
@@ -150,27 +157,26 @@ static void keys_end_with_the_subscription_that_they_name(void **state)
 	(void)scene_run(s, issue);
 	to_revoke = NULL;
 	assert_int_equal(scene_run(s, revoke).response.status, 200);
-	assert_string_equal(scene_get(s, "/gateway/live").text,
-		arena_printf(s->a, "%s\n", json_get_str(claims, "jti")));
+	assert_string_equal(scene_get(s, "/gateway/live").text, line_of_key(s));
 	app = scene_application(s);
 	assert_int_equal(app.long_keys.n, 1);
 	assert_string_equal(((struct long_key *)app.long_keys.at[0])->id, before);
 }
 
-static void one_line_ends_all_keys_of_an_application(void **state)
+static void all_keys_of_an_application_are_listed_until_the_last_expires(void **state)
 {
 	struct scene *s = *state;
-	const char *id;
+	const char *first;
 
 	validity_s = 60;
 	(void)scene_run(s, issue);
+	first = line_of_key(s);
 	validity_s = 90;
 	(void)scene_run(s, issue);
-	id = json_get_str(claims, "jti");
 	assert_int_equal(scene_run(s, revoke_all).response.status, 200);
 	s->memory.now_ms += (89 + MARKS_SKEW_S) * 1000;
 	assert_string_equal(scene_get(s, "/gateway/live").text,
-		arena_printf(s->a, "%.*s.*\n", (int)strcspn(id, "."), id));
+		arena_printf(s->a, "%s%s", first, line_of_key(s)));
 	s->memory.now_ms += 60 * 1000;
 	assert_string_equal(scene_get(s, "/gateway/live").text, "");
 }
@@ -199,7 +205,7 @@ int main(void)
 		TEST(gateway_accepts_it_for_subscribed_apis),
 		TEST(revoked_key_is_in_the_live_text_until_it_would_have_ended),
 		TEST(keys_end_with_the_subscription_that_they_name),
-		TEST(one_line_ends_all_keys_of_an_application),
+		TEST(all_keys_of_an_application_are_listed_until_the_last_expires),
 		TEST(too_many_keys_are_refused_until_one_ends),
 	};
 

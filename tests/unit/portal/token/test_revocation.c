@@ -226,7 +226,7 @@ static void expired_revocations_are_forgotten(void **state)
 	s->memory.now_ms += 60 * 1000;
 	assert_string_equal(scene_get(s, "/gateway/live").text, "");
 	(void)revoke(s, scene_client(s, APPLICATION), get_token(s));
-	map = memory_get(&s->memory, KIND_CONFIG_MAP, "wso2", MARKS_CONFIG_MAP);
+	map = memory_get(&s->memory, KIND_CONFIG_MAP, "wso2", PORTAL_REVOKED_PREFIX APPLICATION);
 	assert_int_equal(strcspn(json_get_str(json_get(map, "data"), "revoked"), "\n") + 1,
 		strlen(json_get_str(json_get(map, "data"), "revoked")));
 }

@@ -1,0 +1,162 @@
+/* The live list's lines about applications: revocations, suspensions, plans and bindings. */
+#include "gateway/core/auth/live/format.h"
+#include "lib/api/name.h"
+#include "lib/base/arena.h"
+#include "lib/json/json.h"
+#include "portal/core/application.h"
+#include "portal/core/catalog.h"
+#include "portal/core/portal.h"
+#include "portal/core/suspension.h"
+#include "portal/core/txn.h"
+#include "portal/token/access.h"
+#include "portal/token/revocation/draft.h"
+#include "portal/token/revocation/family.h"
+
+/* ---- revocations ---- */
+
+/* Version 1 has no ranges, so each family needs its own line. */
+static void add_mark_v1(struct draft *d, struct arena *a, const struct mark *m)
+{
+	struct family f = family_of(m->id);
+
+	str_addf(&d->text, "%s\n", m->id);
+	for (int64_t i = 1; i < m->value && !d->text.overflow; i++) {
+		f.number++;
+		str_addf(&d->text, "%s.*\n", family_text(a, f));
+	}
+}
+
+/* Returns the first number from f.number on that no range revokes. Ranges are never adjacent. */
+static int64_t next_valid_number(const struct marks *marks, struct family f)
+{
+	vec_foreach (const struct mark *, m, &marks->list) {
+		const struct family first = family_of(m->id);
+
+		if (mark_is_range(m) && family_is_related(first, f) && first.number == f.number)
+			return f.number + m->value;
+	}
+	return f.number;
+}
+
+/* Adds the client's line, if it has any marks. */
+static void add_client_v2(
+	struct draft *d, struct arena *a, const struct marks *marks, const char *client)
+{
+	struct family keys = family_of(arena_printf(a, "%s-k", client));
+	const int64_t next_key = ranges_end(marks, keys);
+	struct vec own = { .n = 0 };
+
+	vec_foreach (struct mark *, m, &marks->list)
+		if (str_starts(m->id, client))
+			vec_add(a, &own, m);
+	if (own.n == 0)
+		return;
+	str_addf(&d->text, "client:%s %lld %lld", live_id_hash(span_of(client)).text,
+		(long long)ranges_end(marks, family_of(client)), (long long)next_key);
+	while ((keys.number = next_valid_number(marks, keys)) < next_key && !d->text.overflow) {
+		str_addf(&d->text, " +%s", live_id_hash(span_of(family_text(a, keys))).text);
+		keys.number++;
+	}
+	vec_foreach (const struct mark *, m, &own) {
+		const size_t n = strlen(m->id) - (str_ends(m->id, ".*") ? strlen(".*") : 0);
+
+		if (!mark_is_range(m))
+			str_addf(&d->text, " -%s", live_id_hash((struct span){ m->id, n }).text);
+	}
+	str_addc(&d->text, '\n');
+}
+
+void draft_add_marks(struct draft *d, struct arena *a, const struct marks *marks)
+{
+	if (d->version == LIVE_V1) {
+		vec_foreach (const struct mark *, m, &marks->list)
+			add_mark_v1(d, a, m);
+		return;
+	}
+	for (enum key_type type = 0; type < KEY_TYPES; type++) {
+		const char *client =
+			client_id(a, marks->name + strlen(PORTAL_REVOKED_PREFIX), type);
+
+		if (client)
+			add_client_v2(d, a, marks, client);
+	}
+}
+
+/* ---- suspensions ---- */
+
+/* Adds the lines of a suspended application. In version 1, "suspended" is only a reason, so its
+ * keys are also listed as revoked. */
+static void add_suspended(void *arg, const struct application *app)
+{
+	struct draft *d = arg;
+	struct arena *a = d->t->arena;
+	const char *client = client_id(a, app->id, KEY_PRODUCTION);
+	const size_t start = d->text.len;
+
+	if (!client)
+		return;
+	/* With an empty API, title and version, the hash identifies the whole application. */
+	str_addf(&d->text, "%s suspended\n", revoked_hash(a, client, "", "", ""));
+	if (d->version != LIVE_V1)
+		return;
+	for (enum key_type type = 0; type < KEY_TYPES; type++) {
+		if (app->keys[type].exists)
+			str_addf(&d->text, "%s.*\n", client_id(a, app->id, type));
+		/* After a revocation, tokens begin with a new key id instead of the client id. */
+		if (app->keys[type].revoked_before_s > 0)
+			str_addf(&d->text, "%s.*\n", access_key_id(d->t, app, type));
+	}
+	vec_foreach (const struct long_key *, k, &app->long_keys) {
+		/* "<prefix>.<random>" becomes the wildcard "<prefix>.*". */
+		const char *line = arena_printf(a, "%.*s.*\n", (int)strcspn(k->id, "."), k->id);
+
+		/* Several API keys can share one wildcard, so add it only once. */
+		if (!strstr(d->text.ptr + start, line))
+			str_add(&d->text, line);
+	}
+}
+
+void draft_add_suspensions(struct draft *d)
+{
+	json_foreach (s, suspensions_all(d->t))
+		applications_each(
+			d->t->portal->applications, json_get_str(s, "owner"), "", add_suspended, d);
+}
+
+/* ---- subscriptions ---- */
+
+/* Existing tokens may name a former plan. */
+static void add_plan(struct draft *d, struct arena *a, const struct application *app,
+	const struct subscription *s)
+{
+	const struct entry *e = catalog_by_id(d->t->portal->catalog, s->api);
+	const char *client = client_id(a, app->id, KEY_PRODUCTION);
+
+	if (client && e && e->gateway && name_is_title(s->policy) &&
+		subscription_grants(app, s, e, KEY_SANDBOX))
+		str_addf(&d->text, "%s %s\n",
+			revoked_hash(a, client, e->gateway, e->title, e->version), s->policy);
+}
+
+/* Tokens that were issued for an import before it joined its API lack the claim "gateway". A
+ * gateway accepts them only if it finds this line. */
+static void add_binding(struct draft *d, struct arena *a, const struct application *app,
+	const struct subscription *s)
+{
+	const struct entry *e = map_get(&d->joined, span_of(s->api));
+	const char *client = client_id(a, app->id, KEY_PRODUCTION);
+
+	if (client && e && e->gateway && subscription_grants(app, s, e, KEY_SANDBOX))
+		str_addf(&d->text, "%s %s\n",
+			revoked_binding_hash(a, client, e->gateway, e->title, e->version),
+			subscription_grants(app, s, e, KEY_PRODUCTION) ? "all" : "sandbox");
+}
+
+void draft_add_plans(struct draft *d, struct arena *a, const struct application *app)
+{
+	vec_foreach (const struct subscription *, s, &app->subscriptions) {
+		if (s->policy_changed_s > 0)
+			add_plan(d, a, app, s);
+		add_binding(d, a, app, s);
+	}
+}

@@ -1,0 +1,103 @@
+/* The live list's lines about APIs and their documents. */
+#include "gateway/core/auth/live/format.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/json/json.h"
+#include "portal/core/catalog.h"
+#include "portal/core/indexer.h"
+#include "portal/core/portal.h"
+#include "portal/core/txn.h"
+#include "portal/token/revocation/draft.h"
+
+enum {
+	STAGE_VERSION_ALIASES = 6, /* the first gateway images that read a revoked_alias */
+};
+
+/* Returns whether all documents of the API are blocked, because gateways can only block an API as a
+ * whole. */
+static bool api_is_blocked(const struct vec *documents, const struct entry *e)
+{
+	if (e->is_removed || !lifecycle_blocks_calls(e->state))
+		return false;
+	vec_foreach (const struct entry *, other, documents)
+		if (str_eq(other->gateway, e->gateway) && !other->is_removed &&
+			!lifecycle_blocks_calls(other->state))
+			return false;
+	return true;
+}
+
+static bool image_reads_aliases(const struct json *image)
+{
+	return json_get_int(image, "stageVersion", 1) >= STAGE_VERSION_ALIASES;
+}
+
+/* Returns whether all pods of an API read aliases. Until it is ready, they may have an earlier
+ * image. */
+static bool pods_read_aliases(const struct json *status)
+{
+	if (!image_reads_aliases(json_get(status, "image")))
+		return false;
+	json_foreach (condition, json_get(status, "conditions"))
+		if (str_eq(json_get_str(condition, "type"), "Ready") &&
+			str_eq(json_get_str(condition, "status"), "True"))
+			return true;
+	return false;
+}
+
+/* Anybody can read the list, so it avoids the names of APIs that visitors do not see. A gateway
+ * that needs the name gets it, because it would otherwise serve a blocked API. If the image is
+ * unknown, only an API that is restricted to groups gets an alias. */
+static bool api_needs_alias(const struct portal *p, const struct entry *e)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const struct ref api = gateway_ref(a, KIND_API, e->gateway);
+	const struct json *status = json_get(indexer_get(p->apis, a, api.ns, api.name), "status");
+
+	if (!json_get(status, "image"))
+		return e->visibility == VISIBLE_TO_ROLES;
+	return e->visibility != VISIBLE_TO_ALL && pods_read_aliases(status);
+}
+
+void draft_add_apis(struct draft *d)
+{
+	const struct portal *p = d->t->portal;
+	struct str *s = &d->text;
+	const struct vec *documents = catalog_documents(p->catalog);
+
+	vec_foreach (const struct entry *, e, documents) {
+		const bool is_blocked = api_is_blocked(documents, e);
+		const bool is_deprecated =
+			e->api.name && entry_is_deprecated(e) && !strchr(e->context, '\n');
+		const char *name = e->gateway;
+		const char *path = e->context;
+
+		if ((is_blocked || is_deprecated) && api_needs_alias(p, e)) {
+			name = arena_dup(s->arena, revoked_alias(e->gateway, "").text);
+			path = arena_dup(s->arena, revoked_alias(e->gateway, e->context).text);
+		}
+		if (is_blocked)
+			str_addf(s, "api:%s blocked\n", name);
+		if (is_deprecated)
+			str_addf(s, "api:%s deprecated %lld %lld %s\n", name,
+				(long long)e->deprecated_s, (long long)e->sunset_s, path);
+	}
+}
+
+static bool api_block(void *arg, const char *text, size_t n)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct draft *d = arg;
+	struct err impossible; /* the cache contains only valid JSON */
+	const struct json *api = json_parse(a, text, n, &impossible);
+	const char *name = arena_printf(a, "%s/%s", ref_of(api).ns, ref_of(api).name);
+
+	if (d->version == LIVE_V2 || pods_read_aliases(json_get(api, "status")))
+		name = arena_dup(a, revoked_alias(name, "").text);
+	str_addf(&d->text, "api:%s blocked\n", name);
+	return true;
+}
+
+void draft_block_all(struct draft *d)
+{
+	indexer_each(d->t->portal->apis, NULL, api_block, d);
+}

@@ -1,0 +1,39 @@
+/* A live list while it is being built, and the writers of its lines.
+ * gateway/core/auth/live/format.h describes the lines. */
+#ifndef PORTAL_TOKEN_REVOCATION_DRAFT_H
+#define PORTAL_TOKEN_REVOCATION_DRAFT_H
+
+#include "lib/base/map.h"
+#include "lib/base/str.h"
+#include "portal/token/revocation/live.h"
+
+struct application;
+struct marks;
+
+struct draft {
+	struct txn *t;
+	enum live_version version;
+	struct str text;
+	struct map joined; /* the entries with a joined import, by the import's id */
+};
+
+/* ---- documents.c ---- */
+
+/* Adds the states of APIs. An absent API remains blocked, because its pods may still be running. */
+void draft_add_apis(struct draft *d);
+
+/* Adds lines that block every API. */
+void draft_block_all(struct draft *d);
+
+/* ---- applications.c; `a` is for temporary allocations ---- */
+
+/* Adds an application's revoked tokens and keys. */
+void draft_add_marks(struct draft *d, struct arena *a, const struct marks *marks);
+
+/* Adds an application's changed plans and its bindings. */
+void draft_add_plans(struct draft *d, struct arena *a, const struct application *app);
+
+/* Adds the applications of suspended owners. */
+void draft_add_suspensions(struct draft *d);
+
+#endif

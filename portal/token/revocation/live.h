@@ -1,0 +1,38 @@
+/* The live lists, with revocations, the states of APIs and changed plans. Every gateway polls one
+ * of them every two seconds.
+ *
+ * A list is never cut off. If it does not fit, it is replaced by one that blocks every API. To keep
+ * that from happening, the portal refuses new things first (ADR 159).
+ */
+#ifndef PORTAL_TOKEN_REVOCATION_LIVE_H
+#define PORTAL_TOKEN_REVOCATION_LIVE_H
+
+#include <stdbool.h>
+
+#include "lib/base/attr.h"
+
+struct portal;
+struct txn;
+
+enum live_version {
+	LIVE_V1, /* for the gateway images of earlier releases */
+	LIVE_V2,
+	LIVE_VERSIONS,
+};
+
+/* The background task that keeps the results of the following functions current, even on a replica
+ * that no gateway polls. */
+void live_measure(struct txn *t);
+
+/* Returns the share of a list's room that is used, which exceeds 1 if the list is full. For
+ * version 1, it is 0 while no gateway needs that list. */
+double live_used_ratio(const struct portal *p, enum live_version version);
+
+/* Returns whether room is scarce, and an owner (see marks_owner) has more than a fair share. */
+bool live_share_is_exceeded(const struct portal *p, const char *owner);
+
+/* Checks that the user may add something that can lengthen the lists. Otherwise sets an error
+ * response and returns false. Never call this for a request that takes access away. */
+bool live_require_room(struct txn *t, const char *user) MUST_CHECK;
+
+#endif
