@@ -115,5 +115,6 @@ spec:
                           reason: {type: string, description: The publisher's text for the subscriber.}
                           time: {type: integer, format: int64, description: The Unix time of the decision.}
                       status: {type: string, enum: [UNBLOCKED, BLOCKED, PROD_ONLY_BLOCKED, ON_HOLD, REJECTED], description: "The state of the subscription. UNBLOCKED means active, and ON_HOLD means waiting for a publisher's approval."}
+                      rank: {type: integer, format: int64, description: A token that cannot list all subscriptions leaves out those with the highest rank.}
                       provisional: {type: boolean, description: "The subscription was made while no API was running, and has not been checked against that API's restrictions yet."}
                       since: {type: integer, format: int64, description: The Unix time of its creation.}

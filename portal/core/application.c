@@ -11,6 +11,8 @@
 #include "portal/core/entry.h"
 #include "portal/core/indexer.h"
 
+#define APICTL_APPLICATION "default-apictl-app"
+
 enum {
 	TOKEN_LIFE_S = 3600,
 	DAY_S = 24 * 3600,
@@ -162,6 +164,7 @@ static void decode_subscription(struct arena *a, const struct json *s, struct ve
 		.user = json_get_str(s, "user"),
 		.reason = json_get_str(s, "reason"),
 		.requested_s = json_get_int(s, "requested", 0),
+		.rank = json_get_int(s, "rank", 0),
 		.is_provisional = json_get_bool(s, "provisional", false),
 		.decision = { json_get_str(decision, "policy"),
 			json_get_bool(decision, "approved", false),
@@ -272,6 +275,8 @@ static struct json *subscription_json(struct arena *a, const struct subscription
 		json_set_int(a, json, "policyChanged", s->policy_changed_s);
 	if (s->requested_s > 0)
 		json_set_int(a, json, "requested", s->requested_s);
+	if (s->rank > 0)
+		json_set_int(a, json, "rank", s->rank);
 	if (s->is_provisional)
 		json_set_bool(a, json, "provisional", true);
 	json_set_str(a, json, "formerPolicy", s->former_policy);
@@ -366,6 +371,19 @@ bool subscription_grants(const struct application *app, const struct subscriptio
 bool subscription_is_waiting(const struct subscription *s)
 {
 	return s->requested_policy || str_eq(s->status, "ON_HOLD");
+}
+
+void subscription_rank_last(const struct application *app, struct subscription *s)
+{
+	int64_t highest = 0;
+
+	/* "apictl get-keys" subscribes to an API, and expects it in the next token. */
+	if (str_eq(app->name, APICTL_APPLICATION))
+		return;
+	vec_foreach (const struct subscription *, other, &app->subscriptions)
+		if (other->rank > highest)
+			highest = other->rank;
+	s->rank = highest + 1;
 }
 
 void subscription_request(struct subscription *s, const char *reason, int64_t now_s)

@@ -115,6 +115,7 @@ struct subscription {
 	/* The subscription was made to an import without a running API. It opens no API that the
 	 * import joins until portal/identity/review.h has checked it. */
 	bool is_provisional;
+	int64_t rank; /* see subscription_rank_last; 0 if an earlier release has activated it */
 };
 
 struct application {
@@ -164,6 +165,10 @@ bool subscription_grants(const struct application *app, const struct subscriptio
 
 /* Returns whether the subscription, or a change of its plan, is waiting for approval. */
 bool subscription_is_waiting(const struct subscription *s);
+
+/* Ranks a subscription that becomes active behind all others. A full token leaves out the highest
+ * ranks, so it keeps the APIs that it has covered so far. */
+void subscription_rank_last(const struct application *app, struct subscription *s);
 
 /* Records the time of a request, and forgets the last decision. */
 void subscription_request(struct subscription *s, const char *reason, int64_t now_s);

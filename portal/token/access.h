@@ -26,9 +26,9 @@ struct access_token {
 	int64_t expires_in_s;
 };
 
-/* Issues a token for the application's newest subscriptions that fit into ACCESS_MAX_BYTES. `scope`
- * is a space-separated list or NULL, and claims_scope decides which scopes are granted. Returns
- * false if the handler must return (see txn.h). */
+/* Issues a token for the application's subscriptions, as far as they fit into ACCESS_MAX_BYTES.
+ * `scope` is a space-separated list or NULL, and claims_scope decides which scopes are granted.
+ * Returns false if the handler must return (see txn.h). */
 bool access_token_issue(struct txn *t, const struct application *app, enum key_type type,
 	const char *scope, struct access_token *ret) MUST_CHECK;
 

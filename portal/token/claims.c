@@ -55,12 +55,25 @@ static bool api_is_requested(const struct vec *resources, const struct entry *e)
 	return false;
 }
 
+/* One step of a stable insertion sort. */
+static void insert_by_rank(struct arena *a, struct vec *apis, struct subscribed *added)
+{
+	vec_add(a, apis, added);
+	for (size_t i = apis->n - 1; i > 0; i--) {
+		struct subscribed *before = apis->at[i - 1];
+
+		if (before->subscription->rank <= added->subscription->rank)
+			return;
+		apis->at[i] = before;
+		apis->at[i - 1] = added;
+	}
+}
+
 struct vec claims_apis(struct txn *t, const struct application *app, enum key_type type,
 	const struct vec *resources)
 {
 	struct vec apis = { .n = 0 };
 
-	/* List the newest subscriptions first, because a full token omits the last ones. */
 	for (size_t i = app->subscriptions.n; i > 0; i--) {
 		const struct subscription *s = app->subscriptions.at[i - 1];
 		const struct entry *e = catalog_by_id(t->portal->catalog, s->api);
@@ -71,7 +84,7 @@ struct vec claims_apis(struct txn *t, const struct application *app, enum key_ty
 			continue;
 		found = arena_alloc(t->arena, sizeof(*found));
 		*found = (struct subscribed){ e, s };
-		vec_add(t->arena, &apis, found);
+		insert_by_rank(t->arena, &apis, found);
 	}
 	return apis;
 }

@@ -21,8 +21,8 @@ struct subscribed {
 	const struct subscription *subscription;
 };
 
-/* Returns the active subscriptions (struct subscribed *), newest first. If `resources` has URLs
- * (const char *), only the subscriptions to those APIs are returned. */
+/* Returns the active subscriptions (struct subscribed *) by rank, and within a rank newest first.
+ * If `resources` has URLs (const char *), only the subscriptions to those APIs are returned. */
 struct vec claims_apis(struct txn *t, const struct application *app, enum key_type type,
 	const struct vec *resources);
 

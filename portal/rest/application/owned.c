@@ -379,6 +379,7 @@ struct subscription *subscription_add(
 	s->user = t->caller.user;
 	if (subscription_is_waiting(s))
 		subscription_request(s, NULL, t->now_s);
+	subscription_rank_last(app, s);
 	vec_add(t->arena, &app->subscriptions, s);
 	return s;
 }

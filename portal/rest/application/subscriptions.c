@@ -452,6 +452,8 @@ static void change_status(struct txn *t, const char *status, bool is_block)
 	if (decides_request) {
 		const bool is_approved = !is_block;
 
+		if (is_approved)
+			subscription_rank_last(&app, s);
 		subscription_decide(s, is_approved, reason, t->now_s);
 		notice_decision(t, &app, s);
 	}

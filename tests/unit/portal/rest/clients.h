@@ -97,14 +97,19 @@ static inline void application_delete(struct scene *s, struct client c)
 
 /* ---- the lists ---- */
 
-static inline const char *jti_of(struct scene *s, const char *token)
+static inline const struct json *payload_of(struct scene *s, const char *token)
 {
 	const char *payload = strchr(token, '.') + 1;
 	struct err err;
 	size_t n;
 
 	payload = base64url_decode(s->a, payload, strcspn(payload, "."), &n);
-	return json_get_str(json_parse(s->a, payload, n, &err), "jti");
+	return json_parse(s->a, payload, n, &err);
+}
+
+static inline const char *jti_of(struct scene *s, const char *token)
+{
+	return json_get_str(payload_of(s, token), "jti");
 }
 
 static inline const struct revoked *list_of(struct scene *s, const char *path)
