@@ -9,9 +9,10 @@
 
 /* Reports the error GuardDropped for each operation that keeps its method and path, but has a
  * weaker guard in `after`. A rule that sets the field for that method and path accepts the change.
+ * The schemes, scopes and schemas that only the document declares are not compared.
  *
- * Each input has one document, and the API's fields as their author wrote them. The check takes
- * linear time, so it has no budget and is never cut short. */
+ * Each input has one document, and the API's fields as their author wrote them. The check has
+ * no budget, so it is never cut short. */
 void toolkit_find_lost_guards(struct arena *a, const struct toolkit_inputs *before,
 	const struct toolkit_inputs *after, struct toolkit_diagnostics *ret);
 

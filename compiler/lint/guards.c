@@ -10,6 +10,8 @@
 
 #include <string.h>
 
+#include "compiler/lint/guard_table.h"
+#include "compiler/lint/security_order.h"
 #include "compiler/setting/merge.h"
 #include "compiler/setting/setting.h"
 #include "lib/base/arena.h"
@@ -18,26 +20,6 @@
 #include "lib/base/vec.h"
 #include "lib/json/json.h"
 
-/* Returns the first text of `needed` that is not in `present`, or NULL. */
-static const char *text_lacking(const struct vec *needed, const struct vec *present)
-{
-	vec_foreach (const char *, text, needed)
-		if (!vec_has_str(present, text))
-			return text;
-	return NULL;
-}
-
-/* Returns a scope of the operation that `present` lacks, or NULL if `present` satisfies the
- * operation. Unless it requires all of its scopes, any one is enough. */
-static const char *scope_lacking(const struct model_operation *op, const struct vec *present)
-{
-	if (!op->contract.all_scopes)
-		vec_foreach (const char *, scope, op->scopes)
-			if (vec_has_str(present, scope))
-				return NULL;
-	return text_lacking(op->scopes, present);
-}
-
 /* Returns a string of the JSON list `needed` that the list `present` lacks, or NULL. */
 static const char *entry_lacking(
 	struct arena *a, const struct json *needed, const struct json *present)
@@ -45,7 +27,10 @@ static const char *entry_lacking(
 	const struct vec needed_texts = json_texts(a, needed);
 	const struct vec present_texts = json_texts(a, present);
 
-	return text_lacking(&needed_texts, &present_texts);
+	vec_foreach (const char *, text, &needed_texts)
+		if (!vec_has_str(&present_texts, text))
+			return text;
+	return NULL;
 }
 
 /* ---- sources ---- */
@@ -114,7 +99,7 @@ static void declared_scopes_compare(
 		place_get(r, op->place, json_get(op->place.at, "x-scope") ? "x-scope" : "security");
 
 	if (p.at && op->required_scopes && origin_width(strong) > 1)
-		loss_warn(r, p, scope_lacking(op, op->required_scopes), strong->place);
+		loss_warn(r, p, security_scope_lacking(op, op->required_scopes), strong->place);
 }
 
 /* Compares the strongest source of a setting with each weaker one. */
@@ -166,78 +151,34 @@ void guards_check_sources(struct model *m)
 
 /* ---- wildcards ---- */
 
-static const char *access_lacking(struct model *m, const struct model_operation *sibling,
-	const struct model_operation *wildcard)
+/* Reports each guard of the sibling (pair->strict) that the wildcard lacks, up to the first that
+ * deserves a warning. */
+static void wildcard_check(const struct guard_pair *pair)
 {
-	const struct setting_row *claims = setting_row_get(m, "x-apim-claims");
-	const char *scope = scope_lacking(sibling, wildcard->scopes);
-	struct arena *a = m->reader.a;
+	struct reader *r = &pair->lax_model->reader;
 
-	if (!wildcard->secured)
-		return "the credentials";
-	if (scope)
-		return arena_printf(a, "the scope \"%.100s\"", scope);
-	json_foreach (sibling_claim, setting_own_value(m, sibling, claims)) {
-		const struct json *wildcard_values =
-			json_get(setting_own_value(m, wildcard, claims), json_key(sibling_claim));
+	for (const struct guard *g = NULL; (g = guard_next_weakened(pair, g));) {
+		const char *text = arena_printf(r->a,
+			"lacks %s of %s %.200s, and takes its calls that have more segments; give both the same guards, or replace the wildcard by " EXTENSION_MULTI_SEGMENT,
+			g->find_lacking(pair), method_name(pair->strict->method),
+			pair->strict->template);
 
-		/* More values make a claim weaker, unlike other guards. So look for a value that
-		 * the wildcard accepts and the sibling lacks. */
-		if (!wildcard_values || entry_lacking(a, wildcard_values, sibling_claim))
-			return arena_printf(a, "the claim \"%.100s\"", json_key(sibling_claim));
+		if (g->flags & GUARD_WARNS) {
+			reader_warn(r, "GuardDropped", pair->lax->place, "%s", text);
+			return;
+		}
+		reader_note(r, pair->lax->place, text);
 	}
-	return NULL;
-}
-
-static bool body_is_enforced(const struct model *m, const struct model_operation *op)
-{
-	bool has_body = op->request_body.at != NULL;
-
-	vec_foreach (const struct model_parameter *, p, &op->parameters)
-		has_body |= str_eq(json_get_str(p->place.at, "in"), "body");
-	return has_body &&
-	       validation_of(&m->contract, &op->contract).requests == VALIDATION_ENFORCE;
-}
-
-/* Describes a guard of the sibling that the wildcard operation lacks, or returns NULL. */
-static const char *guard_lacking(struct model *m, const struct model_operation *sibling,
-	const struct model_operation *wildcard)
-{
-	const struct setting_row *limits = setting_row_get(m, "x-apim-rate-limits");
-	const char *limit = entry_lacking(m->reader.a, setting_own_value(m, sibling, limits),
-		setting_own_value(m, wildcard, limits));
-	const char *access = sibling->secured ? access_lacking(m, sibling, wildcard) : NULL;
-	/* A size of 0 means that the operation sets no limit. */
-	const int64_t sibling_max = sibling->contract.max_body_bytes;
-	const int64_t wildcard_max = wildcard->contract.max_body_bytes;
-
-	if (sibling->is_hidden)
-		return "the setting hidden";
-	if (access)
-		return access;
-	if (limit)
-		return arena_printf(m->reader.a, "the limit \"%.100s\"", limit);
-	if (sibling_max > 0 && (wildcard_max == 0 || wildcard_max > sibling_max))
-		return "the maxBodySize";
-	return body_is_enforced(m, sibling) && !body_is_enforced(m, wildcard)
-		       ? "the body validation"
-		       : NULL;
 }
 
 static void siblings_compare(
 	struct model *m, const struct vec *siblings, const struct model_path *path)
 {
 	vec_foreach (const struct model_operation *, sibling, siblings)
-		vec_foreach (const struct model_operation *, wildcard, &path->operations) {
-			const char *guard = wildcard->method == sibling->method
-						    ? guard_lacking(m, sibling, wildcard)
-						    : NULL;
-
-			if (guard)
-				reader_warn(&m->reader, "GuardDropped", wildcard->place,
-					"lacks %s of %s %.200s, and takes its calls that have more segments; give both the same guards, or replace the wildcard by " EXTENSION_MULTI_SEGMENT,
-					guard, method_name(sibling->method), sibling->template);
-		}
+		vec_foreach (const struct model_operation *, wildcard, &path->operations)
+			if (wildcard->method == sibling->method)
+				wildcard_check(
+					&(struct guard_pair){ m, m, sibling, wildcard, NULL });
 }
 
 void guards_check_wildcards(struct model *m)

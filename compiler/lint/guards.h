@@ -9,8 +9,8 @@
  * access_apply, which replaces the scopes. */
 void guards_check_sources(struct model *m);
 
-/* Warns if a path that ends in a wildcard lacks a guard of the same path with a parameter. Call it
- * after access_apply. */
+/* Reports a path that ends in a wildcard and lacks a guard of the same path with a parameter. Call
+ * it after access_apply. */
 void guards_check_wildcards(struct model *m);
 
 #endif

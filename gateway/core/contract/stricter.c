@@ -39,9 +39,7 @@ static size_t words_count_among(const struct contract_words *some, const struct 
 	return n;
 }
 
-/* Returns whether every token that satisfies `given` also satisfies `needed`. The flags mean that
- * all scopes of that list are required, rather than any one. */
-static bool scopes_imply(const struct contract_words *given, bool all_are_given,
+bool scopes_imply(const struct contract_words *given, bool all_are_given,
 	const struct contract_words *needed, bool needs_all)
 {
 	if (needed->n == 0)

@@ -10,6 +10,11 @@ struct api_operation {
 	const struct contract_operation *operation;
 };
 
+/* Returns whether every token that satisfies `given` also satisfies `needed`. The flags mean that
+ * all scopes of that list are required, rather than any one. */
+bool scopes_imply(const struct contract_words *given, bool all_are_given,
+	const struct contract_words *needed, bool needs_all);
+
 /* Compares credentials, scopes, claims, client certificates and source ranges. */
 bool access_is_stricter(struct api_operation theirs, struct api_operation ours);
 

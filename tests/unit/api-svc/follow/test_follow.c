@@ -468,6 +468,35 @@ static void an_overlay_loses_no_operation_either(void **state UNUSED)
 	}
 }
 
+static void a_release_keeps_the_hook_scope_and_tier_of_an_overlay(void **state UNUSED)
+{
+	static const char *const cases[][3] = {
+		{ "x-apim-request-hook", "local x = 1", "would lose its request hook" },
+		{ "security", "[oauth: [admin]]", "would lose a required scope" },
+		{ "x-wso2-throttling-tier", "10kPerMin", "would lose its throttling tier" },
+	};
+	AUTO(arena_auto) struct arena *a = arena_new();
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		struct served *s = served_following(a, USERS("deprecated: true"));
+		const char *start = arena_printf(a,
+			"'data':{'a.yaml':'{overlay: 1.1.0, actions: [{target: \\\"$.paths.*[?@.deprecated]\\\", update: {%s: %s}}",
+			cases[i][0], cases[i][1]);
+
+		served_spec(s, "{'definition':{'overlays':['fixes']}}");
+		served_put(s, "ConfigMap", "fixes", arena_printf(a, "%s]}'}", start));
+		release(s, USERS(""));
+		served_says(s, "DocumentFetched", cases[i][2]);
+		served_put(s, "ConfigMap", "fixes",
+			arena_printf(a,
+				"%s, {target: \\\"$.paths.*.get[\\u0027%s\\u0027]\\\", remove: true}]}'}",
+				start, cases[i][0]));
+		served_reconcile(s);
+		served_settle(s);
+		served_says(s, "DocumentFetched", "True Fetched");
+	}
+}
+
 static void an_action_that_fits_only_the_new_document_disables_no_other(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -563,6 +592,7 @@ int main(void)
 		cmocka_unit_test(a_renamed_tag_is_refused_until_a_rule_covers_it),
 		cmocka_unit_test(guards_are_checked_where_documents_are_not_compared),
 		cmocka_unit_test(an_overlay_loses_no_operation_either),
+		cmocka_unit_test(a_release_keeps_the_hook_scope_and_tier_of_an_overlay),
 		cmocka_unit_test(an_action_that_fits_only_the_new_document_disables_no_other),
 		cmocka_unit_test(a_scope_that_the_document_drops_is_only_reported),
 		cmocka_unit_test(a_comparison_that_kills_the_process_is_not_repeated),

@@ -93,8 +93,7 @@ static void each_field_of_a_rule_is_a_guard_or_known_to_be_none(void **state UNU
 		for (size_t i = 0; i < ARRAY_LEN(guards); i++)
 			is_known |= str_eq(guards[i].field, row->field);
 		if (!is_known)
-			fail_msg(
-				"add %s to the guards of lost_guard.c, or to `others`", row->field);
+			fail_msg("add %s to the guards of this file, or to `others`", row->field);
 	}
 }
 

@@ -1,0 +1,243 @@
+#include "compiler/lint/guard_table.h"
+
+#include "compiler/lint/security_order.h"
+#include "compiler/setting/mcp.h"
+#include "compiler/setting/rate_limits.h"
+#include "gateway/core/auth/claim_rule.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+static const char *named(const struct guard_pair *p, const char *kind, const char *name)
+{
+	return arena_printf(p->lax_model->reader.a, "the %s \"%.100s\"", kind, name);
+}
+
+/* ---- who may call ---- */
+
+static bool both_are_secured(const struct guard_pair *p)
+{
+	return p->strict->secured && p->lax->secured;
+}
+
+static const char *hiding_lacking(const struct guard_pair *p)
+{
+	return p->strict->is_hidden ? "the setting hidden" : NULL;
+}
+
+static const char *credentials_lacking(const struct guard_pair *p)
+{
+	return p->strict->secured && !p->lax->secured ? "the credentials" : NULL;
+}
+
+static const char *identification_lacking(const struct guard_pair *p)
+{
+	if (!p->strict->contract.identifies_callers || model_checks_credentials(p->lax))
+		return NULL;
+	return "the setting identifyCallers";
+}
+
+static const char *scopes_lacking(const struct guard_pair *p)
+{
+	if (!both_are_secured(p) || security_implies(p->lax, p->strict, SECURITY_SCOPES))
+		return NULL;
+	return "the required scopes";
+}
+
+/* Works like scopes_lacking, but only for a scope that no alternative of `lax` mentions. */
+static const char *named_scope_lacking(const struct guard_pair *p)
+{
+	const char *scope = security_scope_lacking(p->strict, p->lax->scopes);
+
+	return scope && scopes_lacking(p) ? named(p, "scope", scope) : NULL;
+}
+
+static const char *scheme_lacking(const struct guard_pair *p)
+{
+	/* The API's Securities have not replaced the schemes of a hidden operation. */
+	if (!both_are_secured(p) || (p->strict->is_hidden && p->strict_model->securities))
+		return NULL;
+	/* Weaker scopes have their own row. Otherwise, each scheme must keep its own scopes. */
+	const unsigned int parts = SECURITY_SCHEMES | (scopes_lacking(p) ? 0 : SECURITY_SCOPES);
+
+	return security_implies(p->lax, p->strict, parts) ? NULL : "the security schemes";
+}
+
+static const char *further_credentials_lacking(const struct guard_pair *p)
+{
+	if (!both_are_secured(p) || p->strict->optional || !p->lax->optional)
+		return NULL;
+	return "the credentials besides the client certificate";
+}
+
+static const char *claim_lacking(const struct guard_pair *p)
+{
+	const struct claim_rules *needed = &p->strict->contract.claims;
+
+	for (size_t i = 0; p->lax->secured && i < needed->n; i++)
+		if (!claim_rules_imply(
+			    &p->lax->contract.claims, &(struct claim_rules){ &needed->at[i], 1 }))
+			return named(p, "claim", needed->at[i].name);
+	return NULL;
+}
+
+static const char *tool_exclusion_lacking(const struct guard_pair *p)
+{
+	const bool can_be_tool = p->lax_model->mcp && !str_ends(p->lax->template, "/*");
+
+	if (!can_be_tool || tool_is_enabled(p->strict_model, p->strict))
+		return NULL;
+	return tool_is_enabled(p->lax_model, p->lax) ? "the setting tool.enabled" : NULL;
+}
+
+/* ---- hooks ---- */
+
+/* Any hook may refuse a call or remove data, so only the same script is as strict. */
+static bool hook_is_lost(const struct model_script *strict, const struct model_script *lax)
+{
+	return strict && (!lax || !str_eq(strict->text, lax->text));
+}
+
+static const char *request_hook_lacking(const struct guard_pair *p)
+{
+	return hook_is_lost(p->strict->hooks.request, p->lax->hooks.request) ? "the request hook"
+									     : NULL;
+}
+
+static const char *response_hook_lacking(const struct guard_pair *p)
+{
+	return hook_is_lost(p->strict->hooks.response, p->lax->hooks.response) ? "the response hook"
+									       : NULL;
+}
+
+/* ---- what may be sent ---- */
+
+static const char *limit_lacking(const struct guard_pair *p)
+{
+	const struct tiers *needed = &p->strict->contract.rate_limits;
+
+	for (size_t i = 0; i < needed->n; i++)
+		if (!rate_limits_contain(&p->lax->contract.rate_limits, needed->at[i].name))
+			return named(p, "limit", needed->at[i].name);
+	return NULL;
+}
+
+static const char *tier_lacking(const struct guard_pair *p)
+{
+	const char *tier = p->strict->tier.name;
+
+	if (!tier || str_eq(tier, "Unlimited") || str_eq(tier, p->lax->tier.name))
+		return NULL;
+	return named(p, "throttling tier", tier);
+}
+
+static const char *body_size_lacking(const struct guard_pair *p)
+{
+	/* A size of 0 means that the operation sets no limit. */
+	const int64_t strict = p->strict->contract.max_body_bytes;
+	const int64_t lax = p->lax->contract.max_body_bytes;
+
+	return strict > 0 && (lax == 0 || lax > strict) ? "the maxBodySize" : NULL;
+}
+
+static struct contract_validation strict_validation(const struct guard_pair *p)
+{
+	return validation_of(&p->strict_model->contract, &p->strict->contract);
+}
+
+static struct contract_validation lax_validation(const struct guard_pair *p)
+{
+	return validation_of(&p->lax_model->contract, &p->lax->contract);
+}
+
+/* Returns whether `lax` lets messages pass that `strict` refuses. The default level refuses some
+ * messages if the operator's configuration turns validation on. */
+static bool level_is_lower(
+	enum validation_level strict, enum validation_level lax, bool default_refuses)
+{
+	if (lax == strict || lax == VALIDATION_ENFORCE)
+		return false;
+	return strict == VALIDATION_ENFORCE || (strict == VALIDATION_COMPATIBLE && default_refuses);
+}
+
+static const char *request_validation_lacking(const struct guard_pair *p)
+{
+	const bool is_lower = level_is_lower(strict_validation(p).requests,
+		lax_validation(p).requests, p->settings && p->settings->validate_requests);
+
+	return is_lower ? "the request validation" : NULL;
+}
+
+static const char *response_validation_lacking(const struct guard_pair *p)
+{
+	const bool is_lower = level_is_lower(strict_validation(p).responses,
+		lax_validation(p).responses, p->settings && p->settings->validate_responses);
+
+	return is_lower ? "the response validation" : NULL;
+}
+
+static const char *read_only_lacking(const struct guard_pair *p)
+{
+	if (strict_validation(p).read_only == READ_ONLY_ALLOW ||
+		lax_validation(p).read_only != READ_ONLY_ALLOW)
+		return NULL;
+	return "the setting validation.readOnly";
+}
+
+static bool body_is_enforced(const struct model_operation *op, struct contract_validation levels)
+{
+	bool has_body = op->request_body.at != NULL;
+
+	vec_foreach (const struct model_parameter *, p, &op->parameters)
+		has_body |= str_eq(json_get_str(p->place.at, "in"), "body");
+	return has_body && levels.requests == VALIDATION_ENFORCE;
+}
+
+static const char *body_schema_lacking(const struct guard_pair *p)
+{
+	if (!body_is_enforced(p->strict, strict_validation(p)) ||
+		body_is_enforced(p->lax, lax_validation(p)))
+		return NULL;
+	return "the body validation";
+}
+
+/* ---- all guards ---- */
+
+/* clang-format off */
+static const struct guard guards[] = {
+	{ hiding_lacking, "no longer be hidden", GUARD_WARNS, .field = "hidden" },
+	{ credentials_lacking, "need no credentials", GUARD_WARNS, .field = "open" },
+	{ identification_lacking, "pass credentials on unchecked", .field = "identifyCallers" },
+	{ named_scope_lacking, "lose a required scope", GUARD_WARNS | GUARD_IN_SECURITY, .field = "scopes" },
+	{ scopes_lacking, "lose a required scope", GUARD_IN_SECURITY, .field = "scopes" },
+	{ scheme_lacking, "accept other credentials", GUARD_IN_SECURITY, .key = "security" },
+	{ claim_lacking, "admit callers with other claims", GUARD_WARNS, .field = "claims" },
+	{ further_credentials_lacking, "need only a client certificate", .key = "x-wso2-application-security" },
+	{ tool_exclusion_lacking, "become an MCP tool", .field = "tool", .member = "enabled" },
+	{ request_hook_lacking, "lose its request hook", .key = "x-apim-request-hook" },
+	{ response_hook_lacking, "lose its response hook", .key = "x-apim-response-hook" },
+	{ limit_lacking, "lose a rate limit", GUARD_WARNS, .field = "rateLimits" },
+	{ tier_lacking, "lose its throttling tier", .key = "x-wso2-throttling-tier" },
+	{ body_size_lacking, "accept larger bodies", GUARD_WARNS, .field = "maxBodySize" },
+	{ request_validation_lacking, "accept invalid requests", .field = "validation", .member = "requests" },
+	{ response_validation_lacking, "return invalid responses", .field = "validation", .member = "responses" },
+	{ read_only_lacking, "accept read-only properties", .field = "validation", .member = "readOnly" },
+	{ body_schema_lacking, "accept any body", GUARD_WARNS | GUARD_IN_SCHEMA, .key = "requestBody" },
+};
+/* clang-format on */
+
+const struct guard *guard_next_weakened(const struct guard_pair *pair, const struct guard *previous)
+{
+	if (pair->lax->is_hidden)
+		return NULL;
+	for (const struct guard *g = previous ? previous + 1 : guards;
+		g < guards + ARRAY_LEN(guards); g++)
+		if (g->find_lacking(pair))
+			return g;
+	return NULL;
+}
+
+const struct guard *guard_find_weakened(const struct guard_pair *pair)
+{
+	return guard_next_weakened(pair, NULL);
+}

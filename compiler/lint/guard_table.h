@@ -1,0 +1,42 @@
+/* The table of guards, which decides whether one operation is less protected than another
+ * (ADR 169). A guard is a setting that restricts who may call an operation, or what may be sent. */
+#ifndef COMPILER_LINT_GUARD_TABLE_H
+#define COMPILER_LINT_GUARD_TABLE_H
+
+#include "compiler/openapi/model.h"
+
+/* Two operations of complete models. The table looks for guards of `strict` that `lax` lacks. */
+struct guard_pair {
+	struct model *strict_model;
+	struct model *lax_model;
+	const struct model_operation *strict;
+	const struct model_operation *lax;
+	const struct toolkit_settings *settings; /* may be NULL */
+};
+
+enum guard_flag {
+	/* A wildcard without the guard gets a warning instead of a note. A new row must not have
+	 * this flag, because a warning fails the pipelines that use --strict. */
+	GUARD_WARNS = 1 << 0,
+	GUARD_IN_SECURITY = 1 << 1, /* OpenAPI's `security` can declare it */
+	GUARD_IN_SCHEMA = 1 << 2,   /* it follows from the document's schemas */
+};
+
+struct guard {
+	/* Names what `lax` lacks, such as `the scope "admin"`, or returns NULL. */
+	const char *(*find_lacking)(const struct guard_pair *pair);
+	const char *effect; /* continues "the operation would …" */
+	unsigned int flags;
+	const char *field;  /* the field of a rule that sets the guard, or NULL */
+	const char *member; /* of that field, or NULL if the field applies as a whole */
+	const char *key;    /* if there is no field: the operation's key in the document */
+};
+
+/* Returns the first guard of `strict` that `lax` lacks or has in a weaker form, or NULL. */
+const struct guard *guard_find_weakened(const struct guard_pair *pair);
+
+/* Works like guard_find_weakened, but continues after `previous` unless that is NULL. */
+const struct guard *guard_next_weakened(
+	const struct guard_pair *pair, const struct guard *previous);
+
+#endif

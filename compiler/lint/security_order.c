@@ -1,0 +1,115 @@
+/* A `security` list has alternatives, called entries, and a caller needs all schemes of one entry.
+ * The model stores the schemes of all entries in one list, in which each entry is a range. */
+#include "compiler/lint/security_order.h"
+
+#include "gateway/core/contract/stricter.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+struct entry {
+	const struct model_operation *op;
+	size_t begin;
+	size_t end;
+};
+
+/* The scopes that a caller needs with one scheme. */
+struct demand {
+	struct contract_words scopes;
+	bool needs_all; /* otherwise, any one of them is enough */
+};
+
+bool security_scopes_are_replaced(const struct model_operation *op)
+{
+	return op->required_scopes || json_get(op->place.at, "x-scope");
+}
+
+const char *security_scope_lacking(const struct model_operation *op, const struct vec *present)
+{
+	const char *lacking = NULL;
+
+	vec_foreach (const char *, scope, op->scopes) {
+		const bool is_present = vec_has_str(present, scope);
+
+		if (is_present && !op->contract.all_scopes)
+			return NULL;
+		if (!is_present && !lacking)
+			lacking = scope;
+	}
+	return lacking;
+}
+
+/* Returns scheme i, or NULL after the last. An operation that names none has the default Security
+ * as its only scheme. */
+static const struct model_name *scheme_at(const struct model_operation *op, size_t i)
+{
+	static const struct model_name by_default = { .name = "default" };
+
+	if (op->security && i < op->security->names.n)
+		return op->security->names.at[i];
+	return i == 0 ? &by_default : NULL;
+}
+
+/* Advances to the next entry, or from an empty range to the first. Returns false at the end. */
+static bool entry_next(struct entry *e)
+{
+	const struct model_name *first = scheme_at(e->op, e->end), *scheme;
+
+	if (!first)
+		return false;
+	e->begin = e->end;
+	while ((scheme = scheme_at(e->op, e->end)) && scheme->entry == first->entry)
+		e->end++;
+	return true;
+}
+
+static struct demand demand_of(const struct model_operation *op, const struct model_name *scheme)
+{
+	const bool are_replaced = security_scopes_are_replaced(op);
+	/* A hidden operation still has the document's scopes in op->scopes. */
+	const struct vec *replacement = op->required_scopes ? op->required_scopes : op->scopes;
+	const struct vec *scopes = are_replaced ? replacement : &scheme->scopes;
+
+	return (struct demand){ { (const char **)(uintptr_t)scopes->at, scopes->n },
+		are_replaced || op->contract.all_scopes };
+}
+
+/* Returns whether the callers of an entry satisfy one scheme of another operation. */
+static bool entry_satisfies(struct entry given, const struct model_operation *other,
+	const struct model_name *needed, unsigned int parts)
+{
+	const struct demand wanted = demand_of(other, needed);
+
+	for (size_t i = given.begin; i < given.end; i++) {
+		const struct model_name *scheme = scheme_at(given.op, i);
+		const struct demand met = demand_of(given.op, scheme);
+
+		if (parts & SECURITY_SCHEMES && !str_eq(scheme->name, needed->name))
+			continue;
+		if (!(parts & SECURITY_SCOPES) ||
+			scopes_imply(&met.scopes, met.needs_all, &wanted.scopes, wanted.needs_all))
+			return true;
+	}
+	return false;
+}
+
+static bool entry_implies(struct entry given, struct entry needed, unsigned int parts)
+{
+	for (size_t i = needed.begin; i < needed.end; i++)
+		if (!entry_satisfies(given, needed.op, scheme_at(needed.op, i), parts))
+			return false;
+	return true;
+}
+
+bool security_implies(const struct model_operation *given, const struct model_operation *needed,
+	unsigned int parts)
+{
+	for (struct entry met = { .op = given }; entry_next(&met);) {
+		bool is_enough = false;
+
+		for (struct entry wanted = { .op = needed }; !is_enough && entry_next(&wanted);)
+			is_enough = entry_implies(met, wanted, parts);
+		if (!is_enough)
+			return false;
+	}
+	return true;
+}
