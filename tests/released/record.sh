@@ -43,7 +43,8 @@ for api in $(jq -r '.objects[].object | select(.kind == "API").metadata.name' "$
 	$B/bin/toolkit bundle --swagger "$tmp/sample-$api" --conf "$tmp/$api.conf" --out "$tmp/out" >/dev/null
 	cp "$tmp/out/documents.jsonl" "$images/$api.jsonl"
 	jq -j --arg name "$api" '[.objects[].object] |
-		(.[] | select(.kind == "Deployment" and .metadata.name == $name).spec.template.spec.volumes[].secret.secretName) as $secret |
+		(.[] | select(.metadata.name == $name) | (select(.kind == "Deployment").spec.template.spec.volumes[].secret.secretName,
+			(select(.spec.sharedGateway) | "\($name).member-of.\(.spec.sharedGateway)"))) as $secret |
 		.[] | select(.kind == "Secret" and .metadata.name == $secret).data.conf // empty | @base64d' "$cluster" >"$images/$api.stage"
 done
 RECORD=$name $B/tests/unit-tests tests/unit/released/test_contracts.c

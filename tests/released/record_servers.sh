@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # record_servers.sh FOLDER: uses the portal and bus-access of this tree against real servers, and writes what they stored to
-# FOLDER/portal.json, subscriber.json and quotas.json. record.sh calls it.
+# FOLDER/portal.json, subscriber.json, quotas.json and backup.json. record.sh calls it.
 # shellcheck disable=SC2016,SC2154 # programs of jq; variables of portal.sh
 set -euo pipefail
 out=${1:?which folder}
@@ -163,6 +163,27 @@ subscribe "$(api_id Kitchen)"
 office_token=$(client=$office_client token)
 application=$office api_key >/dev/null
 
+# ---- overrides: one that applies, and one that an edit of the manifest has ended ----
+
+state_is() { publisher_get apis | jq -e --arg title "$1" --arg state "$2" '.apis[] | select(.title == $title).state == $state'; }
+for title in Blocked Reopened; do
+	deploy "${title,,}" "$title"
+	id=$(api_id "$title")
+	publish PATCH "/api/portal/v1/apis/$id/settings" '{"audience": {"visibility": "roles", "roles": ["hr"]}, "approval": true}' | jq -e .approval
+	publish POST "/api/am/publisher/v1/apis/change-lifecycle?apiId=$id&action=Block" '{}' | jq -e .lifecycleState
+done
+k patch portalapi reopened -n default --type=merge -p '{"spec": {"state": "DEPRECATED"}}'
+eventually state_is Reopened DEPRECATED
+
+# ---- an application that has lost a key with the end of a subscription ----
+
+kiosk=$(store applications '{"name": "kiosk"}' | jq -er .applicationId)
+ended=$(office=$kiosk subscribe "$(api_id Menu)")
+office=$kiosk subscribe "$api"
+application=$kiosk api_key >/dev/null
+ask DELETE "/api/am/store/v1/subscriptions/$ended" -H "Authorization: Bearer $rest"
+application=$kiosk api_key >/dev/null
+
 # ---- usage ----
 
 as_user() { nats --no-context -s "nats://$bus" --user "$1" --password "$2" --inbox-prefix "_INBOX.$1" request --raw "${@:3}"; }
@@ -182,6 +203,16 @@ totals() {
 	for sequence in {1..30}; do
 		as_user portal-svc "$PORTAL_SVC_PASSWORD" '$JS.API.DIRECT.GET.TOTALS' "{\"seq\": $sequence}" 2>/dev/null | jq -cR 'fromjson? | select(.hours)'
 	done | jq -s .
+}
+
+# Prints every record of the stream, with its subject. These include the month's totals and the cursor.
+records() {
+	local sequence
+	for sequence in {1..60}; do
+		nats --no-context -s "nats://$bus" --user portal-svc --password "$PORTAL_SVC_PASSWORD" --inbox-prefix _INBOX.portal-svc \
+			request '$JS.API.DIRECT.GET.TOTALS' "{\"seq\": $sequence}" 2>&1 |
+			jq -Rsc 'capture("Nats-Subject: (?<subject>\\S+)") + capture("\n(?<text>[{].*)")'
+	done | jq -se 'select(any(.subject | startswith("totals.month.")))'
 }
 
 # ---- requests that a later portal must answer alike ----
@@ -213,8 +244,11 @@ dialogs() {
 	dialog "a joined import's settings" fromjson GET "/api/portal/v1/apis/$travel/settings" "Bearer $publisher"
 	dialog "a token from before the join" fromjson POST /oauth2/introspect "$(basic "$office_client")" "token=$early_token"
 	dialog "a token from after the join" fromjson POST /oauth2/introspect "$(basic "$office_client")" "token=$office_token"
+	dialog "the key that is left" fromjson GET "/api/portal/v1/applications/$kiosk" "Bearer $rest"
 	dialog "usage" fromjson GET "$usage" "Bearer $rest"
 	dialog "usage by client" fromjson GET "/api/portal/v1/apis/$api/clients" "Bearer $publisher"
+	dialog "the month's bill" fromjson GET "/api/portal/v1/usage/$(date -u +%Y-%m)" "Bearer $publisher"
+	dialog "its CSV" . GET "/api/portal/v1/usage/$(date -u +%Y-%m).csv" "Bearer $publisher"
 	dialog "the suspension" fromjson GET /api/portal/v1/customers "Bearer $publisher"
 	dialog "the list for gateways" . GET /gateway/live ""
 	dialog "a valid token" fromjson POST /oauth2/introspect "$(basic "$client")" "token=$valid"
@@ -233,7 +267,16 @@ objects() {
 		sort_by(.metadata.resourceVersion | tonumber)'
 }
 jq -n --arg url "$portal" --argjson objects "$(objects)" --argjson totals "$(totals)" --argjson dialogs "$(dialogs | jq -s .)" \
-	'{now: (now | floor), $url, $objects, $totals, $dialogs}' >"$out/portal.json"
+	--argjson records "$(records)" '{now: (now | floor), $url, $objects, $totals, $records, $dialogs}' >"$out/portal.json"
 
 # shellcheck source=tests/released/record_quotas.sh
 . tests/released/record_quotas.sh
+
+# ---- a backup of all that, and of a SharedGateway, without private keys or generated passwords ----
+
+k create namespace market
+k apply --server-side --field-manager=pipeline -f tests/released/shared.yaml
+deploy/backup.sh | jq '.items |= map(select(.type != "kubernetes.io/tls") |
+	if .kind == "Secret" and .data then .data |= with_entries(select(.value | @base64d | contains("PRIVATE KEY") | not)) else . end |
+	if .metadata.name | IN("mgw-replicas", "apim-bus-credentials", "apim-bus-portal") then
+		.data |= with_entries(if .key | IN("ca.crt", "username") then . else .value = ("test-value-of-no-bus-or-gateway-" | @base64) end) else . end)' >"$out/backup.json"

@@ -84,6 +84,18 @@ static size_t rollouts(struct sim *s, const char *name)
 	return n;
 }
 
+static bool is_member(const struct json *api)
+{
+	return json_path(api, "spec", "sharedGateway", NULL) != NULL;
+}
+
+/* Returns the name of the Deployment that serves an API. */
+static const char *gateway_of(const struct json *api)
+{
+	return is_member(api) ? json_str(json_path(api, "spec", "sharedGateway", NULL))
+			      : ref_of(api).name;
+}
+
 static size_t builds(struct sim *s)
 {
 	size_t n = 0;
@@ -103,10 +115,12 @@ static const struct json *spec_without_behavior(struct arena *a, const struct js
 }
 
 /* The input of a build, a certificate whose key the recording leaves out, and a stage, which is
- * named after its pod template. */
+ * named after its pod template. A member's stage and its pack name the new image. */
 static bool secret_is_rewritten(const char *name)
 {
-	return str_ends(name, "-mgw-conf") || str_ends(name, ".mgw-tls") || strstr(name, "-stage-");
+	return str_ends(name, "-mgw-conf") || str_ends(name, ".mgw-tls") ||
+	       strstr(name, "-stage-") || strstr(name, ".member-of.") ||
+	       strstr(name, ".release-") || str_ends(name, ".state");
 }
 
 /* Each API is reached as before, and lets in the same callers. An image names the operator's
@@ -119,7 +133,9 @@ static void gateways_are_taken_over(struct sim *s, const struct json *file)
 		const struct json *is = store_get(&s->store, ref);
 
 		if (ref.kind == KIND_API)
-			assert_int_equal(rollouts(s, ref.name), 1);
+			assert_int_equal(rollouts(s, ref.name), is_member(was) ? 0 : 1);
+		if (ref.kind == KIND_SHARED_GATEWAY)
+			assert_in_range(rollouts(s, ref.name), 0, 1);
 		if (ref.kind == KIND_SERVICE || ref.kind == KIND_HPA || ref.kind == KIND_INGRESS ||
 			ref.kind == KIND_HTTP_ROUTE || ref.kind == KIND_BACKEND_TLS_POLICY)
 			is_the_same(s, ref, "spec", spec_without_behavior(s->arena, was),
@@ -329,9 +345,9 @@ static void each_is_replaced(struct sim *s, size_t times)
 {
 	all_are_ready(s);
 	vec_foreach (const struct slot *, x, &s->store.slots[KIND_API])
-		if (rollouts(s, x->ref.name) != times)
+		if (rollouts(s, gateway_of(x->json)) != times)
 			fail_msg("%s is replaced %zu times, expected %zu", x->ref.name,
-				rollouts(s, x->ref.name), times);
+				rollouts(s, gateway_of(x->json)), times);
 }
 
 /* The portal comes and goes: its issuer is in the stage, its address in the environment. */

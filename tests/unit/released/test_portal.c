@@ -81,6 +81,11 @@ static void totals_read(void *self, struct arena *a, struct txn_totals *wanted)
 {
 	const struct replay *r = self;
 
+	json_foreach (record, json_get(r->file, "records"))
+		if (str_starts(wanted->filter, "totals.month.") &&
+			strncmp(wanted->filter, json_get_str(record, "subject"),
+				strcspn(wanted->filter, "*>")) == 0)
+			vec_add(a, &wanted->texts, arena_dup(a, json_get_str(record, "text")));
 	json_foreach (total, json_get(r->file, "totals")) {
 		const char *subject = arena_printf(a, "totals.%s.%s.day",
 			json_get_str(total, "api"), json_get_str(total, "application"));

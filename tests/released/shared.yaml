@@ -1,0 +1,56 @@
+# A SharedGateway with two members, which use the same Security. The consumer's key is test-value-of-partners-job.
+apiVersion: wso2.com/v1alpha1
+kind: SharedGateway
+metadata: {name: market, namespace: market}
+spec: {}
+---
+apiVersion: wso2.com/v1alpha1
+kind: Security
+metadata: {name: traders, namespace: market}
+spec:
+  type: apiKey
+  consumers: [{name: job, keySha256: [923638bdd0cf9bf0576400fe6b9cb37aac6dc9e534d4c9112951d82ea8f0e1d6]}]
+  deny: [{claim: sub, values: [former]}]
+---
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: stall-openapi, namespace: market}
+data:
+  openapi.yaml: |
+    openapi: 3.0.3
+    info: {title: Stall, version: v1}
+    x-wso2-endpoint-implementation-type: MOCKED_OAS
+    paths:
+      /offers: {get: {responses: {"200": {description: fine}}}}
+      /orders: {get: {responses: {"200": {description: fine}}}}
+---
+apiVersion: wso2.com/v1alpha1
+kind: API
+metadata: {name: fruit, namespace: market}
+spec:
+  definition: {configmapName: stall-openapi}
+  sharedGateway: market
+  basePath: /fruit
+  security: [default-security-jwt, traders]
+  # This rule needs a stage of version 6.
+  operations: [{match: GET /offers, open: true, identifyCallers: true}]
+---
+apiVersion: wso2.com/v1alpha1
+kind: API
+metadata: {name: flowers, namespace: market}
+spec:
+  definition: {configmapName: stall-openapi}
+  sharedGateway: market
+  basePath: /flowers
+  security: [traders]
+---
+apiVersion: wso2.com/v1alpha1
+kind: API
+metadata: {name: board, namespace: market}
+spec:
+  definition: {configmapName: stall-openapi}
+  basePath: /board
+  security: [default-security-jwt]
+  # So does forward authentication. This API has its own pods.
+  authorization: {url: "http://sign-in/oauth2/auth", protocol: forward, headers: [Cookie]}
+  operations: [{match: GET /offers, open: true}]
