@@ -39,6 +39,7 @@ char *file_read(struct arena *a, const char *path, size_t max_bytes, size_t *ret
 	AUTO(arena_auto) struct arena *tmp = arena_new(); /* holds the buffer while it grows */
 	AUTO(file_auto) FILE *f = fopen(path, "rbe");
 	char chunk[16 * 1024];
+	struct stat st;
 	struct str s;
 	size_t n;
 
@@ -47,6 +48,8 @@ char *file_read(struct arena *a, const char *path, size_t max_bytes, size_t *ret
 		return NULL;
 	}
 	str_init(&s, tmp, max_bytes);
+	if (fstat(fileno(f), &st) == 0)
+		str_reserve(&s, (size_t)st.st_size);
 	while (!s.overflow && (n = fread(chunk, 1, sizeof(chunk), f)) > 0)
 		str_addn(&s, chunk, n);
 	if (ferror(f)) {

@@ -17,10 +17,9 @@
 static enum live_status token_status(const struct decision *d, const struct token *t)
 {
 	const struct core *core = d->core;
-	const bool is_foreign = core->portal.issuer && !token_is_from_portal(core, t);
 
 	if (*t->id)
-		return revoked_judge(core->live, d->a, t->id, is_foreign ? INT64_MAX : t->iat);
+		return revoked_judge(core->live, d->a, t->id);
 	/* Without an id, only the client is known. */
 	if (revoked_is_suspended(core->live, d->a, t->client))
 		return LIVE_SUSPENDED;

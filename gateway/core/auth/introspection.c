@@ -38,7 +38,6 @@ static void read_active(
 	t->subject = *user ? user : span_of(json_id(a, json_get(o, "sub"))).at;
 	t->id = text(o, "jti");
 	t->issuer = text(o, "iss");
-	t->iat = json_get_int(o, "iat", 0);
 	t->client = text(o, "client_id");
 	token_read_application(a, o, NULL, t);
 	t->application_tier = "Unlimited";

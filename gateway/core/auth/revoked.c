@@ -8,21 +8,27 @@
 #include "lib/base/str.h"
 #include "lib/base/vec.h"
 
+/* A part of the list's text. A span would take twice the memory. */
+struct slot {
+	uint32_t start;
+	uint32_t n; /* 0 if the slot is free */
+};
+
 /* Open addressing; at least half of the slots are free. */
 struct set {
-	struct span *slots; /* at NULL: free */
+	const char *list;
+	struct slot *slots;
 	size_t mask;
 };
 
 struct revoked {
 	struct set ids;
 	struct set keys;
-	/* The first words of lines. The rest of each line follows its word, before `end`. */
+	/* The first words of lines. The rest of each line follows its word in `text`. */
 	struct set records;
-	const char *end;
+	struct span text;
 	const char *api;
 	size_t n;
-	int64_t horizon_s;
 	bool api_is_blocked;
 	bool lacks_bindings;
 	bool announces_bindings;
@@ -36,13 +42,14 @@ struct revoked {
 
 /* ---- sets of texts ---- */
 
-static void set_init(struct set *s, struct arena *a, size_t n)
+static void set_init(struct set *s, struct arena *a, const char *list, size_t n)
 {
 	size_t slots = 2;
 
 	while (slots < 2 * n)
 		slots *= 2;
 	s->slots = arena_alloc(a, slots * sizeof(*s->slots));
+	s->list = list;
 	s->mask = slots - 1;
 }
 
@@ -67,19 +74,24 @@ static uint64_t hash(struct span text)
 }
 
 /* Its slot, or the free one where it belongs. */
-static struct span *slot_of(const struct set *s, struct span text)
+static struct slot *slot_of(const struct set *s, struct span text)
 {
 	size_t i = hash(text) & s->mask;
 
-	while (s->slots[i].at &&
-		(s->slots[i].n != text.n || memcmp(s->slots[i].at, text.at, text.n) != 0))
+	while (s->slots[i].n > 0 && (s->slots[i].n != text.n || memcmp(s->list + s->slots[i].start,
+									text.at, text.n) != 0))
 		i = (i + 1) & s->mask;
 	return &s->slots[i];
 }
 
 static bool set_has(const struct set *s, struct span text)
 {
-	return s->slots && text.n > 0 && slot_of(s, text)->at;
+	return s->slots && text.n > 0 && slot_of(s, text)->n > 0;
+}
+
+static void set_add(struct set *s, struct span text)
+{
+	*slot_of(s, text) = (struct slot){ (uint32_t)(text.at - s->list), (uint32_t)text.n };
 }
 
 /* ---- reading ---- */
@@ -127,7 +139,7 @@ static size_t occurrences(const char *text, size_t n, char c)
 
 static void add(struct revoked *r, struct set *to, struct span text)
 {
-	*slot_of(to, text) = text;
+	set_add(to, text);
 	r->n++;
 }
 
@@ -137,7 +149,7 @@ struct revoked *revoked_read(struct arena *a, const char *text, size_t n)
 	struct span left = { text, n };
 	struct span entry;
 
-	set_init(&r->ids, a, occurrences(text, n, '\n') + 1);
+	set_init(&r->ids, a, text, occurrences(text, n, '\n') + 1);
 	while (next_entry(&left, &entry))
 		add(r, &r->ids, entry);
 	return r;
@@ -200,8 +212,9 @@ static struct set *set_for(struct revoked *r, struct span *line)
 	return is_key(line) ? &r->keys : &r->ids;
 }
 
-static void sets_init(struct arena *a, struct revoked *r, struct span left)
+static void sets_init(struct arena *a, struct revoked *r)
 {
+	struct span left = r->text;
 	size_t n_records = 0;
 	size_t n_keys = 0;
 	size_t n_ids = 0;
@@ -214,22 +227,23 @@ static void sets_init(struct arena *a, struct revoked *r, struct span left)
 		n_keys += s == &r->keys;
 		n_ids += s == &r->ids;
 	}
-	set_init(&r->records, a, n_records);
-	set_init(&r->keys, a, n_keys);
-	set_init(&r->ids, a, n_ids);
+	set_init(&r->records, a, r->text.at, n_records);
+	set_init(&r->keys, a, r->text.at, n_keys);
+	set_init(&r->ids, a, r->text.at, n_ids);
 }
 
 /* Returns the rest of the line that begins with the word. It is empty if there is no such line. */
 static struct span record_get(const struct revoked *r, const char *word)
 {
+	const struct slot *slot;
 	struct span rest;
 
 	if (!r || !r->records.slots)
 		return span_of("");
-	rest = *slot_of(&r->records, span_of(word));
-	if (!rest.at)
+	slot = slot_of(&r->records, span_of(word));
+	if (slot->n == 0)
 		return span_of("");
-	rest = span_from((struct span){ rest.at, (size_t)(r->end - rest.at) }, rest.n);
+	rest = span_from(r->text, (size_t)slot->start + slot->n);
 	return line_of(&rest);
 }
 
@@ -242,7 +256,7 @@ static void line_read(struct arena *a, struct revoked *r, struct span line)
 		add(r, to, word);
 		return;
 	}
-	*slot_of(to, word) = word;
+	set_add(to, word);
 	r->has_hashes |= span_starts_nocase(line, "hash:");
 	r->has_blocks |= span_starts_nocase(line, "block:");
 	r->has_suspensions |= span_is(span_trim(span_from(line, word.n)), "suspended");
@@ -256,16 +270,12 @@ struct revoked *revoked_read_live(struct arena *a, const char *text, size_t n, c
 {
 	struct revoked *r = arena_alloc(a, sizeof(*r));
 	struct span left = { text, n };
-	struct span horizon;
 	struct span line;
 
-	r->end = text + n;
-	sets_init(a, r, left);
+	r->text = left;
+	sets_init(a, r);
 	while (next_entry(&left, &line))
 		line_read(a, r, line);
-	horizon = record_get(r, "portal:clients");
-	if (horizon.n > 0 && !next_time(&horizon, &r->horizon_s))
-		r->horizon_s = INT64_MAX; /* fail closed */
 	return api ? revoked_for_api(a, r, api) : r;
 }
 
@@ -290,8 +300,7 @@ bool revoked_has_key(const struct revoked *r, const char *key_id)
 	return r && r->n > 0 && set_has(&r->keys, (struct span){ key_id, strlen(key_id) });
 }
 
-enum live_status revoked_judge(
-	const struct revoked *r, struct arena *a, const char *jti, int64_t issued_s)
+enum live_status revoked_judge(const struct revoked *r, struct arena *a, const char *jti)
 {
 	const struct span client = live_client_id(jti);
 	char word[sizeof("client:") + LIVE_HASH_DIGITS];
@@ -305,10 +314,7 @@ enum live_status revoked_judge(
 		return LIVE_VALID;
 	stpcpy(stpcpy(word, "client:"), live_id_hash(client).text);
 	state = record_get(r, word);
-	if (state.n > 0)
-		return live_client_revokes(state, jti) ? LIVE_REVOKED : LIVE_VALID;
-	/* The client was either deleted long ago, or is newer than the list. */
-	return issued_s < r->horizon_s ? LIVE_REVOKED : LIVE_VALID;
+	return state.n > 0 && live_client_revokes(state, jti) ? LIVE_REVOKED : LIVE_VALID;
 }
 
 struct live_document revoked_document(const struct revoked *r, const char *base_path)

@@ -43,10 +43,8 @@ enum live_status {
 	LIVE_SUSPENDED,
 };
 
-/* Judges a credential by all lines that can revoke it. issued_s is its `iat`, or INT64_MAX if it
- * has another issuer, whose clients the portal does not list. */
-enum live_status revoked_judge(
-	const struct revoked *r, struct arena *a, const char *jti, int64_t issued_s);
+/* Judges a credential by all lines that can revoke it. */
+enum live_status revoked_judge(const struct revoked *r, struct arena *a, const char *jti);
 
 struct live_document {
 	struct live_hash key; /* empty if the list has no line for the document */

@@ -11,25 +11,37 @@ static const char *client_of(const struct token *t)
 	return *t->id ? t->id : t->client;
 }
 
+static bool has_name_of(const struct token_subscription *s, const struct contract_api *api)
+{
+	return str_eq(s->title, api->title) && str_eq(s->version, api->version);
+}
+
+static bool has_listed_name(const struct decision *d, const struct token_subscription *s)
+{
+	const struct span names = decision_document(d)->names;
+	const char *object = d->core->contract->object;
+
+	return names.n > 0 && object &&
+	       live_words_have(names, "",
+		       live_name_hash(object, live_document_name(d->a, s->title, s->version)));
+}
+
 /* Finds the subscription under any name of the document, and prefers one that names the gateway.
- * Other issuers do not know that the portal treats these names as one document. */
+ * Other issuers do not know which names the portal treats as one document. */
 static struct token_subscription subscription_find(const struct decision *d, const struct token *t)
 {
 	const struct contract_api *api = d->route.api;
-	const struct span names = decision_document(d)->names;
 	const char *object = d->core->contract->object;
-	struct token_subscription found =
-		token_subscription_find(t, api->title, api->version, object);
+	struct token_subscription found = { 0 };
 	struct texts rest = t->subscribed;
 	struct token_subscription s;
 
-	if (names.n == 0 || !object || !token_is_from_portal(d->core, t))
-		return found;
+	if (!token_is_from_portal(d->core, t))
+		return token_subscription_find(t, api->title, api->version, object);
 	while (!found.names_gateway && token_subscription_next(&rest, object, &s)) {
-		const char *name = live_document_name(d->a, s.title, s.version);
-
-		if ((!found.tier || s.names_gateway) &&
-			live_words_have(names, "", live_name_hash(object, name)))
+		if (!has_name_of(&s, api) && !has_listed_name(d, &s))
+			continue;
+		if (!found.tier || s.names_gateway)
 			found = s;
 	}
 	return found;
@@ -78,7 +90,7 @@ const char *subscription_resolve(struct decision *d)
 
 	if (str_empty(s.tier))
 		return "";
-	if (!str_eq(s.title, api->title) || !str_eq(s.version, api->version)) {
+	if (!has_name_of(&s, api)) {
 		d->verdict->subscribed_title = arena_dup(d->a, s.title);
 		d->verdict->subscribed_version = arena_dup(d->a, s.version);
 	}

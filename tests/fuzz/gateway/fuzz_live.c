@@ -27,12 +27,12 @@ static void list_check(struct arena *a, const char *word, struct span data)
 	const struct revoked *r = revoked_read_live(a, text, head.n + data.n, API);
 	const struct live_document d = revoked_document(r, "");
 
-	if (!d.is_blocked || revoked_judge(r, a, CLIENT "-1k.a", 1) == LIVE_VALID)
+	if (!d.is_blocked || revoked_judge(r, a, CLIENT "-1k.a") == LIVE_VALID)
 		abort();
 	(void)live_words_have(d.names, "", live_name_hash(API, jti));
 	(void)revoked_deprecation(r, "");
 	for (size_t i = 0; i < ARRAY_LEN(ids); i++) {
-		(void)revoked_judge(r, a, ids[i], 1);
+		(void)revoked_judge(r, a, ids[i]);
 		(void)revoked_plan(r, a, ids[i], d.key.text, "");
 		(void)revoked_is_bound(r, a, ids[i], d.key.text, "");
 		(void)revoked_blocks_subscription(r, a, ids[i], d.key.text);

@@ -180,7 +180,6 @@ static enum refusal_id read_claims(struct arena *a, const struct json *claims, s
 		!token_read_time(claims, "nbf", &t->has_nbf, &t->nbf))
 		return REFUSAL_TIME_NOT_A_NUMBER;
 	t->payload = claims;
-	t->iat = json_get_int(claims, "iat", 0);
 	t->audience = token_audience(a, json_get(claims, "aud"));
 	t->backend_jwt = token_backend_jwt(json_get_str(claims, "backendJwt"));
 	t->id = or_empty(json_get_str(claims, "jti"));
@@ -302,10 +301,12 @@ bool subscription_is_for(const char *gateway, const char *object)
 static const char *texts_next(struct texts *rest)
 {
 	const char *text = rest->at;
-	const size_t n = strlen(text) + 1;
+	const size_t n = strnlen(text, rest->bytes) + 1;
 
+	if (n > rest->bytes)
+		return NULL;
 	rest->at += n;
-	rest->bytes -= n < rest->bytes ? n : rest->bytes;
+	rest->bytes -= n;
 	return text;
 }
 
@@ -318,6 +319,8 @@ bool token_subscription_next(struct texts *rest, const char *object, struct toke
 		ret->version = texts_next(rest);
 		ret->tier = texts_next(rest);
 		gateway = texts_next(rest);
+		if (!gateway) /* the list was too long, and is cut off here */
+			return false;
 		ret->names_gateway = *gateway != '\0';
 		if (subscription_is_for(gateway, object))
 			return true;

@@ -53,7 +53,6 @@ struct token {
 	bool has_nbf;
 	int64_t exp;
 	int64_t nbf;
-	int64_t iat; /* 0 if it is absent */
 	bool sandbox;
 	bool over_quota;	 /* the limit of its subscription refuses nothing */
 	bool needs_subscription; /* its key manager named the APIs that it is subscribed to */

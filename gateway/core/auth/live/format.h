@@ -14,11 +14,9 @@
  *                                      also need lines that revoke them
  *   portal:bindings known|unknown      whether the portal writes bindings
  *
- * Version 2 describes what is valid, so it does not grow with each rotation of a key:
+ * Version 2 adds the following lines, and does not grow with each rotation of a key:
  *
- *   client:<live_id_hash> <state>      client.h describes the state
- *   portal:clients <horizon>           a credential that was issued before this Unix time is
- *                                      revoked if its client has no line
+ *   client:<live_id_hash> <state>      a client with revocations; client.h describes the state
  *   document:<alias> <key> served|blocked [<name>]...
  *                                      the document at a base path. Lines about its subscriptions
  *                                      use the key. Credentials may call it by any of the names

@@ -123,7 +123,7 @@ static inline const struct revoked *list_of(struct scene *s, const char *path)
 
 static inline bool list_refuses(struct scene *s, const struct revoked *list, const char *jti)
 {
-	return revoked_judge(list, s->a, jti, INT64_MAX) != LIVE_VALID;
+	return revoked_judge(list, s->a, jti) != LIVE_VALID;
 }
 
 /* Both lists must agree. */

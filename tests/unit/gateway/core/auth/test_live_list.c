@@ -108,9 +108,9 @@ static struct verdict call_with(struct fixture *f, enum form form, const char *j
 	struct arena *a = f->a;
 	const char *claims = json_text(a,
 		json_format(a,
-			"{'active':true,'iss':%s,'aud':%s,'jti':%s,'iat':%d,'subscribedAPIs':["
+			"{'active':true,'iss':%s,'aud':%s,'jti':%s,'subscribedAPIs':["
 			"{'name':'Store','version':%s,'gateway':%s,'subscriptionTier':'Unlimited'}]}",
-			f->issuer, form == API_KEY ? API_KEY_PORTAL_AUDIENCE : "gateway", jti, NOW,
+			f->issuer, form == API_KEY ? API_KEY_PORTAL_AUDIENCE : "gateway", jti,
 			f->version, f->gateway));
 	const char *token = form == OPAQUE ? sha256_hex(a, claims, strlen(claims))
 					   : a_token(a, test_key(0), claims);
@@ -157,19 +157,6 @@ static void a_client_s_line_revokes_exactly_its_own_credentials(void **state)
 		assert_string_equal(outcome(&f, valid[i]), "ok");
 	for (size_t i = 0; i < ARRAY_LEN(revoked); i++)
 		assert_string_equal(outcome(&f, revoked[i]), "revoked");
-}
-
-static void an_unlisted_client_is_refused_only_before_the_horizon(void **state)
-{
-	struct fixture f = fixture_new(*state);
-
-	LIST(&f, "portal:clients %d", NOW);
-	assert_string_equal(outcome(&f, ANN "-k.a"), "ok");
-	LIST(&f, "portal:clients %d\nclient:%s 0 0", NOW + 1, hashed(&f, BOB));
-	assert_string_equal(outcome(&f, ANN "-k.a"), "revoked");
-	assert_string_equal(outcome(&f, BOB "-k.a"), "ok");
-	f.issuer = "other";
-	assert_int_equal(call_with(&f, JWT, ANN ".1.a").kind, VERDICT_FORWARD);
 }
 
 static void a_suspension_needs_no_line_with_a_client_id(void **state)
@@ -269,8 +256,6 @@ static void malformed_lines_fail_closed(void **state)
 
 	LIST(&f, "client:%s 0", hashed(&f, ANN));
 	assert_string_equal(outcome(&f, ANN ".1.a"), "revoked");
-	list_set(&f, "portal:clients soon");
-	assert_string_equal(outcome(&f, ANN ".1.a"), "revoked");
 	LIST(&f, "document:%s " KEY "0 served", revoked_alias(OBJECT, "/v1").text);
 	assert_string_equal(outcome(&f, ANN ".1.a"), "API blocked");
 }
@@ -294,7 +279,6 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		WITH_ARENA(a_client_s_line_revokes_exactly_its_own_credentials),
-		WITH_ARENA(an_unlisted_client_is_refused_only_before_the_horizon),
 		WITH_ARENA(a_suspension_needs_no_line_with_a_client_id),
 		WITH_ARENA(a_blocked_document_leaves_the_others_open),
 		WITH_ARENA(a_former_name_opens_only_its_own_document),
