@@ -76,7 +76,7 @@ static const struct {
 	[FEATURE_CLIENT] = { .start = client_start },
 	[FEATURE_JWKS] = { .configure = jwks_configure, .is_ready = jwks_are_tried },
 	[FEATURE_REVOCATION_POLL] = { revocation_poll_configure, revocation_poll_start,
-		revocation_poll_stop, revocation_poll_is_tried },
+		revocation_poll_stop, NULL },
 	[FEATURE_REVOCATION_FILES] = { NULL, revocation_files_start, revocation_files_stop, NULL },
 	[FEATURE_VALIDATION] = { .configure = validation_configure },
 	[FEATURE_HOOKS] = { .configure = hook_configure },

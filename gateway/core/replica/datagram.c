@@ -146,7 +146,7 @@ size_t datagram_write(
 	ret[4] = (unsigned char)(d->n >> 8);
 	ret[5] = (unsigned char)d->n;
 	ret[6] = d->is_guest;
-	ret[7] = 0;
+	ret[7] = d->is_partial;
 	at = put(at, d->id);
 	at = put(at, (uint64_t)d->sent_ms);
 	for (size_t i = 0; i < d->n; i++)
@@ -172,7 +172,7 @@ bool datagram_read(struct datagram_keys *k, const unsigned char *bytes, size_t n
 	unsigned char mac[KEY_BYTES];
 
 	if (n < DATAGRAM_HEAD + DATAGRAM_MAC || memcmp(bytes, magic, sizeof(magic)) != 0 ||
-		bytes[6] > 1 || bytes[7] != 0)
+		bytes[6] > 1 || bytes[7] > 1)
 		return false;
 	ret->n = (size_t)bytes[4] << 8 | bytes[5];
 	if (ret->n > DATAGRAM_ITEMS || n != DATAGRAM_HEAD + ret->n * DATAGRAM_ITEM + DATAGRAM_MAC)
@@ -181,6 +181,7 @@ bool datagram_read(struct datagram_keys *k, const unsigned char *bytes, size_t n
 	if (CRYPTO_memcmp(mac, bytes + n - DATAGRAM_MAC, DATAGRAM_MAC) != 0)
 		return false;
 	ret->is_guest = bytes[6] == 1;
+	ret->is_partial = bytes[7] == 1;
 	ret->id = get(bytes + 8);
 	ret->sent_ms = (int64_t)get(bytes + 16);
 	if (ret->id == 0 || !is_fresh((uint64_t)ret->sent_ms, now_ms))

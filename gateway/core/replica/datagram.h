@@ -1,7 +1,8 @@
 /* What replicas say to each other (share.h), as bytes.
  *
  *    0  "APL1"
- *    4  number of items, 2 bytes; 1 byte: 1 if the sender is a guest, else 0; 1 byte of zero
+ *    4  number of items, 2 bytes; 1 byte: 1 if the sender is a guest, else 0
+ *    7  1 byte: 1 if the sender has SERVICE_PARTIAL, else 0
  *    8  id of the sender's memory
  *   16  the sender's clock in ms
  *   24  items of 72 bytes: kind and 7 bytes of zero, key, end, round, limit, held, amount, bytes
@@ -38,6 +39,7 @@ struct datagram {
 	uint64_t id;
 	int64_t sent_ms;
 	bool is_guest;
+	bool is_partial;
 	size_t n;
 	struct share_item items[DATAGRAM_ITEMS];
 };

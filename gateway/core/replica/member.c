@@ -188,7 +188,7 @@ static void look_at_all(struct share *s)
 static void come_or_leave(struct share *s)
 {
 	struct member *self = &s->memory->members[MEMBER_SELF];
-	bool is_guest = s->is_leaving || !s->memory->is_met;
+	bool is_guest = s->is_leaving || !s->memory->is_met || s->memory->service == SERVICE_NONE;
 
 	if (self->is_guest == is_guest)
 		return;
@@ -291,6 +291,36 @@ size_t share_hear(
 	count(s);
 	s->memory->beat_ms = 0; /* whoever comes hears of us at once */
 	return at;
+}
+
+void share_set_service(struct share *s, enum share_service service)
+{
+	if (s->memory->service == service)
+		return;
+	s->memory->service = service;
+	come_or_leave(s);
+}
+
+bool share_is_partial(const struct share *s)
+{
+	return s->memory->service == SERVICE_PARTIAL;
+}
+
+void share_hear_partial(struct share *s, size_t member, bool is_partial)
+{
+	if (member != SHARE_NOBODY)
+		s->memory->members[member].is_partial = is_partial;
+}
+
+bool share_has_full_sibling(const struct share *s)
+{
+	for (size_t i = 1; i < SHARE_MEMBERS; i++) {
+		const struct member *m = &s->memory->members[i];
+
+		if (m->is_used && m->heard_ms != 0 && !m->is_away && !m->is_guest && !m->is_partial)
+			return true;
+	}
+	return false;
 }
 
 void member_end(struct share *s, size_t member)

@@ -19,8 +19,9 @@ struct member {
 	bool is_used;	  /* the slot has a member */
 	bool is_listed;	  /* the Service's name has it */
 	bool is_away;
-	bool is_guest;	/* it said so: it has just come or will end, and owns nothing */
-	bool is_ending; /* it hands over its counts */
+	bool is_guest;	 /* it said so: it has just come or will end, and owns nothing */
+	bool is_ending;	 /* it hands over its counts */
+	bool is_partial; /* it has announced SERVICE_PARTIAL */
 };
 
 /* What this replica knows as the owner of a key, in one window. */
@@ -88,6 +89,7 @@ struct share_memory {
 	uint64_t news;
 	uint64_t refused;
 	uint64_t alone;
+	enum share_service service;
 	bool is_listed;	   /* the name was looked up */
 	bool is_met;	   /* and those that it has were heard, or had the time */
 	int64_t listed_ms; /* first, or tried */

@@ -133,6 +133,22 @@ size_t share_hear(
 /* This replica has not met the others yet, or will end: it owns nothing, and says so. */
 bool share_is_guest(const struct share *s);
 
+/* Which of its callers a replica can serve. */
+enum share_service {
+	SERVICE_FULL,
+	SERVICE_PARTIAL, /* all but the portal's, because it has no live list */
+	SERVICE_NONE,	 /* it waits for that list, and is a guest until then */
+};
+
+void share_set_service(struct share *s, enum share_service service);
+bool share_is_partial(const struct share *s);
+
+/* Records the flag in the datagram of a member that share_hear has returned. */
+void share_hear_partial(struct share *s, size_t member, bool is_partial);
+
+/* Returns whether another replica is heard that serves all callers. */
+bool share_has_full_sibling(const struct share *s);
+
 /* Now and then: who is away, who is gone; all others hear of this one. */
 void share_tick(struct share *s);
 

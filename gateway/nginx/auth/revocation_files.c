@@ -3,6 +3,7 @@
 #include <sys/stat.h>
 
 #include "gateway/core/auth/revoked.h"
+#include "gateway/nginx/auth/first_list.h"
 #include "gateway/nginx/auth/revocation_poll.h"
 #include "lib/base/file.h"
 #include "lib/base/hash.h"
@@ -58,6 +59,9 @@ void revocation_files_describe(struct arena *a, const struct apim *m, struct jso
 
 static void list_reload(const struct revocations *v, struct list *l)
 {
+	/* The poller may have added a line to the portal's list. */
+	const size_t max_bytes =
+		l == &v->live ? LIVE_MAX_BYTES + 2 * LIVE_HEADER_BYTES : REVOKED_MAX_BYTES;
 	struct arena *a;
 	const char *text;
 	struct err err;
@@ -66,7 +70,7 @@ static void list_reload(const struct revocations *v, struct list *l)
 	if (!l->path || (!file_has_changed(l->path, &l->seen) && l->arena) || l->seen.inode == 0)
 		return;
 	a = arena_new();
-	text = file_read(a, l->path, REVOKED_MAX_BYTES, &n, &err);
+	text = file_read(a, l->path, max_bytes, &n, &err);
 	if (!text) {
 		ngx_log_error(NGX_LOG_ERR, ngx_cycle->log, 0, "revoked tokens cannot be read: %s",
 			err.msg);
@@ -76,7 +80,8 @@ static void list_reload(const struct revocations *v, struct list *l)
 	arena_free(l->arena);
 	l->arena = a;
 	l->views = (struct map){ 0 };
-	l->hash = arena_printf(a, "%.16s", sha256_hex(a, text, n));
+	if (l == &v->user)
+		l->hash = arena_printf(a, "%.16s", sha256_hex(a, text, n));
 	l->revoked = l == &v->live ? revoked_read_live(a, text, n, NULL) : revoked_read(a, text, n);
 	for (const struct apim *m = v->apim->next; m; m = m->next) {
 		revocation_files_apply(m);
@@ -89,11 +94,11 @@ static void list_reload(const struct revocations *v, struct list *l)
 void revocation_files_poll(const struct apim *m)
 {
 	struct revocations *v = revocations_of(m);
-	const bool is_tried = revocation_poll_is_tried(v->apim);
+	const bool is_stored = first_list_progress(v->apim) == FIRST_LIST_STORED;
 
 	list_reload(v, &v->user);
 	list_reload(v, &v->live);
-	v->is_known = is_tried && v->live.revoked;
+	v->is_known = is_stored && v->live.revoked;
 }
 
 void revocation_files_catch_up(const struct apim *m)

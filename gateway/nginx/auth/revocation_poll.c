@@ -8,7 +8,8 @@
 #include <sys/stat.h>
 
 #include "gateway/core/auth/jwt/jwks.h"
-#include "gateway/core/auth/revoked.h"
+#include "gateway/core/auth/live/format.h"
+#include "gateway/nginx/auth/first_list.h"
 #include "gateway/nginx/fetch/fetch.h"
 #include "gateway/nginx/fetch/trust.h"
 #include "gateway/nginx/telemetry/metrics.h"
@@ -16,12 +17,14 @@
 #include "lib/base/str.h"
 
 enum {
-	START_MS = 10 * 1000, /* how long a gateway without a list delays its readiness */
+	START_MS = 10 * 1000, /* after this time, the first list is overdue */
 	START_RETRY_MS = 250,
 	FIRST_TIMEOUT_MS = 2000,
 	/* Failures double the timeout, to give a busy portal time. */
 	MAX_TIMEOUT_MS = 10 * 1000,
-	MAX_BYTES = 4 * 1024 * 1024, /* the maximum size of the portal's list */
+	/* While the portal is upgraded, an old replica's list lacks what a new one has revoked. So
+	 * version 1 is not used for this long after a response with version 2. */
+	FALLBACK_DELAY_S = 60,
 	MAX_ETAG = 200,
 	MAX_CAUSE = 200,
 };
@@ -29,13 +32,16 @@ enum {
 struct poller {
 	const char *url;
 	struct contract_target server;
-	const char *path;
+	const char *v1_path;
+	const char *v2_path;
 	X509_STORE *trust; /* if NULL, the CAs of backends are used */
 	const char *file;  /* where the list is stored */
 
 	/* Only the worker that polls uses the rest. */
 	struct apim *apim;
 	struct fetch *call; /* in progress */
+	bool is_v1;	    /* the version that the call asks for */
+	bool etag_is_v1;
 	ngx_event_t timer;
 	ngx_msec_t timeout_ms;
 	ngx_msec_t started_ms;
@@ -95,19 +101,18 @@ bool revocation_poll_configure(ngx_conf_t *cf, struct apim *m)
 	poller = arena_alloc(m->arena, sizeof(*poller));
 	poller->url = arena_dup(m->arena, url);
 	poller->file = arena_dupn(m->arena, (const char *)m->live_file.data, m->live_file.len);
-	if (!jwks_url_parse(m->arena, poller->url, &poller->server, &poller->path, &err)) {
+	if (!jwks_url_parse(m->arena, poller->url, &poller->server, &poller->v1_path, &err)) {
 		ngx_conf_log_error(
 			NGX_LOG_EMERG, cf, 0, "PORTAL_LIVE_URL: \"%s\": %s", poller->url, err.msg);
 		return false;
 	}
+	const struct span path = span_before(span_of(poller->v1_path), '?');
+
+	poller->v2_path = arena_printf(
+		m->arena, "%.*s" LIVE_V2_SUFFIX "%s", (int)path.n, path.at, path.at + path.n);
 	set_trust(cf, m, poller);
 	m->features[FEATURE_REVOCATION_POLL] = poller;
 	return !poller->server.tls || trust_require(cf, m);
-}
-
-bool revocation_poll_is_tried(const struct apim *m)
-{
-	return !poller_of(m) || metrics_live(m)->is_tried;
 }
 
 const char *revocation_poll_file(const struct apim *m)
@@ -210,11 +215,16 @@ static struct span list_head(struct span etag)
 	return span_of(REVOKED_WITHOUT_BINDINGS "\n");
 }
 
+static bool has_etag(const struct poller *poller)
+{
+	return poller->etag[0] && poller->etag_is_v1 == poller->is_v1;
+}
+
 static bool list_store(struct poller *poller, const struct answer *answer, struct err *err)
 {
 	struct span etag = { "", 0 };
 
-	if (answer->status == 304 && poller->etag[0])
+	if (answer->status == 304 && has_etag(poller))
 		return true;
 	if (answer->status != 200)
 		return err_set(err, ERR_INVALID, "status %d, expected 200", answer->status);
@@ -225,6 +235,7 @@ static bool list_store(struct poller *poller, const struct answer *answer, struc
 		return err_set(err, ERR_BUG, "\"%s\" cannot be written", poller->file);
 	ngx_memcpy(poller->etag, etag.at, etag.n);
 	poller->etag[etag.n] = '\0';
+	poller->etag_is_v1 = poller->is_v1;
 	return true;
 }
 
@@ -236,6 +247,8 @@ static bool list_exists(const struct poller *poller)
 static void note_success(struct poller *poller)
 {
 	metrics_live(poller->apim)->answered_s = (ngx_atomic_t)ngx_time();
+	if (!poller->is_v1)
+		metrics_live(poller->apim)->v2_answered_s = (ngx_atomic_t)ngx_time();
 	poller->timeout_ms = FIRST_TIMEOUT_MS;
 	if (poller->cause[0])
 		ngx_log_error(NGX_LOG_WARN, ngx_cycle->log, 0,
@@ -257,24 +270,47 @@ static void note_failure(struct poller *poller, const char *cause)
 			: "its tokens and API keys get 503 until its revocation list is fetched");
 }
 
+static bool is_starting(const struct poller *poller)
+{
+	return first_list_progress(poller->apim) < FIRST_LIST_OVERDUE;
+}
+
+static bool needs_fallback(const struct poller *poller, const struct answer *answer)
+{
+	const time_t v2_answered_s = (time_t)metrics_live(poller->apim)->v2_answered_s;
+
+	return !poller->is_v1 && answer && answer->status == NGX_HTTP_NOT_FOUND &&
+	       ngx_time() - v2_answered_s >= FALLBACK_DELAY_S;
+}
+
+static enum first_list progress_now(const struct poller *poller)
+{
+	if (list_exists(poller))
+		return FIRST_LIST_STORED;
+	return ngx_current_msec - poller->started_ms >= START_MS ? FIRST_LIST_OVERDUE
+								 : FIRST_LIST_FAILED;
+}
+
 static void on_response(void *arg, const struct answer *answer, const char *why)
 {
 	struct poller *poller = arg;
 	struct err err;
 
 	poller->call = NULL;
+	if (needs_fallback(poller, answer)) {
+		poller->is_v1 = true;
+		ngx_add_timer(&poller->timer, 1);
+		return;
+	}
 	if (!answer)
 		note_failure(poller, why);
 	else if (!list_store(poller, answer, &err))
 		note_failure(poller, err.msg);
 	else
 		note_success(poller);
-	/* Stop delaying the gateway's readiness once there is a list, or after START_MS. */
-	if (!revocation_poll_is_tried(poller->apim) &&
-		(list_exists(poller) || ngx_current_msec - poller->started_ms >= START_MS))
-		metrics_live(poller->apim)->is_tried = 1;
-	tick_schedule(&poller->timer,
-		revocation_poll_is_tried(poller->apim) ? TICK_IDLE_MS : START_RETRY_MS);
+	poller->is_v1 = false;
+	first_list_advance(poller->apim, progress_now(poller));
+	tick_schedule(&poller->timer, is_starting(poller) ? START_RETRY_MS : TICK_IDLE_MS);
 }
 
 static void list_fetch(struct poller *poller)
@@ -283,17 +319,17 @@ static void list_fetch(struct poller *poller)
 	struct fetch_request call = {
 		.to = { .target = &poller->server, .trust = poller->trust },
 		.method = "GET",
-		.target = poller->path,
+		.target = poller->is_v1 ? poller->v1_path : poller->v2_path,
 		.headers = headers,
 		.is_optional = true,
-		.max_bytes = MAX_BYTES,
+		.max_bytes = LIVE_MAX_BYTES + LIVE_HEADER_BYTES,
 		.timeout_ms = poller->timeout_ms,
 		.done = on_response,
 		.arg = poller,
 	};
 
 	/* While readiness waits for this call, make it end soon after START_MS at the latest. */
-	if (!revocation_poll_is_tried(poller->apim)) {
+	if (is_starting(poller)) {
 		const ngx_msec_t waited_ms =
 			ngx_min(ngx_current_msec - poller->started_ms, START_MS);
 
@@ -302,7 +338,7 @@ static void list_fetch(struct poller *poller)
 	/* The ETag describes only the file that this worker has written. */
 	if (!file_is_unchanged(poller))
 		poller->etag[0] = '\0';
-	if (poller->etag[0])
+	if (has_etag(poller))
 		(void)snprintf(headers, sizeof(headers),
 			"Accept: text/plain\r\nIf-None-Match: %s\r\n", poller->etag);
 	poller->call = fetch_start(poller->apim, &call);

@@ -2,9 +2,9 @@
  *
  * One worker requests the list from the portal every two seconds and writes it to a file that all
  * workers watch (revocation_files.c). If a request fails, the last list stays in use, even after a
- * restart of the gateway. Until the first list arrives, requests with credentials from the portal
- * get 503. A new gateway therefore delays its readiness, but only for some seconds, because other
- * clients do not need the list.
+ * restart of the gateway. first_list.h describes the time before the first list.
+ *
+ * Each poll asks for version 2 of the list, and then for version 1 if the portal responds with 404.
  */
 #ifndef GATEWAY_NGINX_AUTH_REVOCATION_POLL_H
 #define GATEWAY_NGINX_AUTH_REVOCATION_POLL_H
@@ -17,7 +17,5 @@ bool revocation_poll_start(struct apim *m, ngx_cycle_t *cycle);
 void revocation_poll_stop(struct apim *m);
 /* Returns the path of the file with the portal's last list, or NULL if there is no portal. */
 const char *revocation_poll_file(const struct apim *m);
-/* Returns whether readiness no longer has to wait for the portal. */
-bool revocation_poll_is_tried(const struct apim *m);
 
 #endif

@@ -244,9 +244,10 @@ static void send_all(ngx_event_t *ev)
 {
 	struct replicas *p = ev->data;
 	struct share *s = &p->share;
-	struct datagram d = {
-		.id = share_id(s), .sent_ms = now_ms(), .is_guest = share_is_guest(s)
-	};
+	struct datagram d = { .id = share_id(s),
+		.sent_ms = now_ms(),
+		.is_guest = share_is_guest(s),
+		.is_partial = share_is_partial(s) };
 	unsigned char bytes[DATAGRAM_BYTES];
 	struct sockaddr_storage to;
 
@@ -335,6 +336,7 @@ static void take(struct replicas *p, const struct datagram *d)
 	struct share *s = &p->share;
 	size_t from = share_hear(s, d->from, d->id, d->is_guest);
 
+	share_hear_partial(s, from, d->is_partial);
 	for (size_t i = 0; from != SHARE_NOBODY && i < d->n; i++) {
 		share_receive(s, from, &d->items[i]);
 		if (d->items[i].kind == SHARE_MOVE_CALLS || d->items[i].kind == SHARE_MOVE_BYTES)

@@ -1,18 +1,12 @@
 """A new gateway before its first revocation list."""
 import http.client
-import json
 
 import pytest
 
-from support import algorithms
-from support.portal import Portal, a_token, head, started
+from support.portal import Portal, a_token, head, portal_variables, started
 from support.world import CLAIMS, PATIENCE, api_key, free_port, get, in_parallel, running
 
 PATH = "/store/v1.0.0/products"
-
-
-def portal_variables(world, issuer=CLAIMS["iss"]):
-    return {"PORTAL_ISSUER": issuer, "PORTAL_KEYS": json.dumps({"keys": [algorithms.jwk(world.tokens.key, "RSA")]})}
 
 
 @pytest.mark.story
@@ -66,4 +60,7 @@ def a_key_without_a_gateway_needs_a_binding_once_the_portal_is_upgraded(world, _
         assert gateway.in_each_worker(lambda: status() == 200)
         portal.etag_prefix = Portal.etag_prefix
         gateway.wait_in_each_worker("the refusal", lambda: status() == 403)
+        portal.lines, portal.etag_prefix = ["portal:bindings known", "other"], "replaced-"
+        gateway.wait_in_each_worker("the list with a replaced ETag", lambda: get(gateway, PATH, a_token(world, "other"))[0] == 401)
+        assert gateway.in_each_worker(lambda: status() == 403)
     return gateway

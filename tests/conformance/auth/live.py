@@ -10,7 +10,7 @@ import pytest
 
 from support.compiled import curl
 from support.portal import API, Portal, a_token, head, started, tls_server
-from support.world import PATIENCE, api_key, free_port, get, running, wait
+from support.world import PATIENCE, api_key, free_port, get, openssl, proc_read, running, wait
 
 SOON = timedelta(seconds=5)
 
@@ -115,12 +115,58 @@ def one_worker_asks_the_portal_over_one_connection(world, _):  # full (wide): it
         assert refused(gateway, a_token(world, "k1.one")), "a gateway is healthy after it has the list"
         wait("four requests", lambda: len(portal.requests) >= 4)
         connections, paths, statuses = zip(*portal.requests, strict=True)
-        assert len(set(connections)) == 1 and set(paths) == {"/gateway/live"}, portal.requests
+        assert len(set(connections)) == 1 and set(paths) == {"/gateway/live/v2"}, portal.requests
         assert statuses == (200,) + (304,) * (len(statuses) - 1), portal.requests
         wait("a 304 to renew the list", lambda: gateway.metric("gateway_portal_list_age_seconds") <= 1)
         assert gateway.metric("gateway_portal_failures_total") == 0
     wait("a failure and the list's age", lambda: gateway.metric("gateway_portal_failures_total") > 0
          and gateway.metric("gateway_portal_list_age_seconds") > 5)
+    return gateway
+
+
+CLIENT = "P_0123456789abcdefghijklmnoa"
+
+
+def hashed(text):
+    """Computes live_id_hash independently, because gateways of all releases must agree on it."""
+    digest = openssl("mac", "-macopt", f"hexkey:{text[2:18].encode().hex()}", "SIPHASH", data=text.encode())
+    return bytes.fromhex(digest[:16].decode())[::-1].hex()[::-1]
+
+
+@pytest.mark.story
+def the_first_version_of_the_list_is_used_only_until_the_portal_has_the_second(world, _):
+    port = free_port()
+    keys = [a_token(world, f"{CLIENT}-{n}k.random") for n in (1, 2, 3, 4)]
+
+    def refusals():
+        return [refused(gateway, key) for key in keys]
+    with running(Portal(port, f"{CLIENT}-1k.*")) as portal:
+        portal.has_v2 = False
+        gateway = started(world, port, GATEWAY_WORKERS="1")
+        assert refusals() == [True, False, False, False]
+        wait("a 304", lambda: ("/gateway/live", 304) in [request[1:] for request in portal.requests])
+        assert "status 404" not in gateway.err_path.read_text()
+        portal.has_v2 = True
+        wait("version 2", lambda: ("/gateway/live/v2", 200) in [request[1:] for request in portal.requests])
+        portal.lines = [f"client:{hashed(CLIENT)} 0 4 +{hashed(CLIENT + '-2k')}"]
+        wait("the client's line", lambda: refusals() == [True, False, True, False])
+        portal.has_v2, portal.lines = False, []
+        wait("a request to an old replica", lambda: "status 404" in gateway.err_path.read_text())
+        assert refusals() == [True, False, True, False]
+    return gateway
+
+
+@pytest.mark.story
+def the_longest_list_of_the_portal_is_accepted_within_the_default_memory(world, _):
+    port, longest = free_port(), 16 << 20
+    clients = "\n".join(f"client:{n:016x} 0 8" for n in range(longest // 28))
+    with running(Portal(port, clients.ljust(longest - 3), "0")) as portal:
+        gateway = started(world, port, GATEWAY_WORKERS="1")
+        for jti in "01":
+            portal.lines = [portal.lines[0], jti]
+            wait("the list's last line", lambda jti=jti: refused(gateway, a_token(world, jti)))
+    peak_kib = int(re.search(r"VmHWM:\s*(\d+)", proc_read(*gateway.workers(), "status"))[1])
+    assert "san-" in str(world.build) or peak_kib < 100 * 1024, f"{peak_kib} KiB leave too little of a pod's 128 MiB"
     return gateway
 
 
@@ -182,7 +228,7 @@ def broken_answers_of_the_portal_change_nothing_and_are_told_once(world, _):  # 
             assert refused(gateway, token), errors(gateway)[before:]
             served_during_a_fetch |= failures() - failed < begun
             time.sleep(0.1)
-        assert {path for _, path, _ in portal.requests} == {"/gateway/live"}, "a redirect is not followed"
+        assert {path for _, path, _ in portal.requests} == {"/gateway/live/v2"}, "a redirect is not followed"
         asked, portal.lines = len(portal.requests), []
         wait("more failures", lambda: failures() - failed >= 2 * len(BROKEN) + 3)
         assert gateway.in_each_worker(lambda: refused(gateway, token)) and len(portal.requests) == asked

@@ -1,10 +1,12 @@
 """The portal's list of revocations and blocks, and a gateway that polls it."""
 import hashlib
 import http.server
+import json
 import socket
 import ssl
 import threading
 
+from support import algorithms
 from support.world import CLAIMS
 
 API = {"API_NAMESPACE": "online", "API_NAME": "store"}
@@ -21,6 +23,7 @@ class Portal(http.server.ThreadingHTTPServer):
     daemon_threads = True
     allow_reuse_address = True
     etag_prefix = "bindings-"
+    has_v2 = True
 
     def __init__(self, port, *lines, certificate=None, key=None):
         self.lines, self.broken, self.open, self.requests = lines, [], set(), []
@@ -55,6 +58,10 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.server.open.add(self.connection)
 
     def do_GET(self):  # pylint: disable=invalid-name
+        if self.path.endswith("/v2") and not self.server.has_v2:
+            self.server.requests.append((self.client_address[1], self.path, 404))
+            self.wfile.write(head("404 Not Found", "Content-Length: 0"))
+            return
         text = "".join(f"{line}\n" for line in self.server.lines).encode()
         etag = f'"{self.server.etag_prefix}{hashlib.sha256(text).hexdigest()[:32]}"'
         known = self.headers.get("If-None-Match") == etag
@@ -75,6 +82,10 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
     def log_message(self, *_):
         pass
+
+
+def portal_variables(world, issuer=CLAIMS["iss"]):
+    return {"PORTAL_ISSUER": issuer, "PORTAL_KEYS": json.dumps({"keys": [algorithms.jwk(world.tokens.key, "RSA")]})}
 
 
 def started(world, port, **environment):

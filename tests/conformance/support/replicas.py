@@ -24,13 +24,13 @@ class Replicas:
             self.add()
         self.meet()
 
-    def add(self, **environment):
+    def add(self, probe="/health", **environment):
         address = f"127.0.{next(numbers) % 250}.2"
         self.world.names.names[self.name] = [g.address for g in self.all] + [address]
         gateway = self.world.gateway(self.text, GATEWAY_TRUSTED_PROXIES="1", GATEWAY_CLIENT_BUDGET="0", **{
             "GATEWAY_BIND": address, "GATEWAY_REPLICAS": self.name.split(".")[0], "GATEWAY_REPLICAS_ADDRESS": address,
             "GATEWAY_REPLICAS_PORT": str(self.port), "GATEWAY_REPLICAS_KEY": str(self.key), **self.environment, **environment})
-        self.all.append(gateway.start())
+        self.all.append(gateway.start(probe))
         return gateway
 
     def forget(self, gateway):
