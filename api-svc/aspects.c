@@ -27,6 +27,7 @@
 #include "api-svc/pod/shutdown.h"
 #include "api-svc/pod/telemetry.h"
 #include "api-svc/pod/variables.h"
+#include "api-svc/portal/live_list.h"
 #include "api-svc/portal/plans.h"
 #include "api-svc/portal/portal.h"
 #include "api-svc/rollout/backend_wait.h"
@@ -121,6 +122,8 @@ static const struct aspect aspects[] = {
 	{ OF_PODS, .read = telemetry_validate, .need = telemetry_need, .apply = telemetry_apply, .fill = telemetry_fill,
 	  .finish = telemetry_delete_unused },
 	{ OF_ALL, .need = portal_need, .fill = portal_fill },
+	{ OF_PODS, .fill = live_list_fill },
+	{ OF_API, .check = live_list_check },
 	{ OF_PODS, .read = peers_validate, .need = peers_need, .apply = peers_apply, .fill = peers_fill },
 	{ OF_API, .need = build_need },
 	{ OF_ALL, .need = rollout_need },

@@ -1,0 +1,92 @@
+/* Gateways of both versions of the portal's live list. */
+#include "lib/base/arena.h"
+#include "lib/base/hash.h"
+#include "lib/json/json.h"
+#include "tests/support/served.h"
+#include "tests/support/unit.h"
+
+static struct served *pinned_api(struct arena *a)
+{
+	struct served *s = served_new(a);
+
+	served_configure(s, "portal",
+		"{'issuer':'https://portal/oauth2/token','audience':'gateway',"
+		"'jwksURL':'https://portal/oauth2/jwks','liveURL':'https://portal/gateway/live'}");
+	served_spec(s, "{'image':'reg:5000/gw/old:1','imageStageVersion':6}");
+	served_settle(s);
+	return s;
+}
+
+static void api_secure(struct served *s)
+{
+	const char *policy = json_text(s->arena,
+		json_format(s->arena,
+			"{'type':'jwt','entries':[{'issuer':'i','jwksURL':'https://keys'}]}"));
+
+	served_put(s, "Secret", "staff-security",
+		arena_printf(s->arena, "'data':{'security.json':'%s'}",
+			base64_encode(s->arena, policy, strlen(policy))));
+	served_document(s, "v1", "security: [staff: []]");
+	served_settle(s);
+}
+
+static void image_unpin(struct served *s)
+{
+	served_spec(s, "{'image':null,'imageStageVersion':null}");
+	served_reconcile(s);
+}
+
+static void list_set_full(struct served *s, bool is_full)
+{
+	served_configure(
+		s, "portal", is_full ? "{'liveListFull':'true'}" : "{'liveListFull':null}");
+	served_settle(s);
+}
+
+static void a_full_old_list_is_reported_while_an_old_image_runs(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = pinned_api(a);
+
+	list_set_full(s, true);
+	served_says(s, "AccessEnforced", "absent"); /* all its operations are open */
+	api_secure(s);
+	served_says(s, "AccessEnforced", "False ImageTooOld: the portal has more revocations");
+	list_set_full(s, false);
+	served_says(s, "AccessEnforced", "absent");
+	list_set_full(s, true);
+	image_unpin(s);
+	served_says(s, "AccessEnforced", "if no new image rolls out");
+	served_settle(s);
+	served_says(s, "AccessEnforced", "absent");
+}
+
+static const char *probe_path(struct served *s, const char *probe)
+{
+	const struct json *containers = json_path(served_template(s), "spec", "containers", NULL);
+
+	return json_str(json_path(json_at(containers, 0), probe, "httpGet", "path", NULL));
+}
+
+static void only_the_readiness_probe_waits_for_the_list(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = pinned_api(a);
+
+	assert_string_equal(probe_path(s, "livenessProbe"), "/health");
+	image_unpin(s);
+	served_settle(s);
+	assert_string_equal(probe_path(s, "startupProbe"), "/health?live");
+	assert_string_equal(probe_path(s, "livenessProbe"), "/health?live");
+	assert_string_equal(probe_path(s, "readinessProbe"), "/health");
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_full_old_list_is_reported_while_an_old_image_runs),
+		cmocka_unit_test(only_the_readiness_probe_waits_for_the_list),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
