@@ -32,7 +32,9 @@ struct vec versions_find(struct arena *a, const struct vec *files, struct toolki
 		if (!manifest_is_api(m))
 			continue;
 		c = api_resolve(&set, m, &in, ret);
-		*v = (struct version){ ref_of(m->object), m->file, declared_inputs(c, &in) };
+		*v = (struct version){ ref_of(m->object), m->file, declared_inputs(c, &in),
+			in.api.shared_gateway,
+			in.api.ingress_hostname || in.api.http_route.is_set };
 		vec_add(a, &versions, v);
 	}
 	if (versions.n == 0)

@@ -10,6 +10,8 @@ struct version {
 	struct ref ref;	  /* without a name if the files have only documents */
 	const char *file; /* the file of its manifest */
 	struct toolkit_inputs inputs;
+	const char *shared_gateway; /* NULL if it has its own pods */
+	bool has_route;		    /* its manifest asks for an Ingress or an HTTPRoute */
 };
 
 /* Returns a struct version for each API in a list of struct toolkit_document. */

@@ -17,6 +17,28 @@ edits_have_codes() {
 	done
 }
 
+test_a_move_changes_the_address_of_an_api_without_a_route() {
+	cat >old.yaml <<'END'
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: doc}
+data: {openapi.yaml: "{openapi: 3.0.0, info: {title: t, version: v1}, paths: {/a: {get: {}}}}"}
+---
+apiVersion: wso2.com/v1alpha1
+kind: API
+metadata: {name: store}
+spec: {sharedGateway: shop, definition: {configmapName: doc}, basePath: /store, backends: [{url: "http://products"}]}
+END
+	edits_have_codes <<'END'
+s/shop,/market,/|AddressChanged
+s/shop,/market, httpRoute: {},/|AddressChanged
+s/sharedGateway: shop,//|AddressChanged
+END
+	fails_with 1 'moves from its own pods to SharedGateway "shop"' toolkit diff new.yaml old.yaml --strict
+	sed -i 's/shop,/& httpRoute: {},/' old.yaml
+	edits_have_codes <<<'s/shop,/market,/|'
+}
+
 test_each_breaking_change_has_its_code() {
 	local edit codes
 	repository
