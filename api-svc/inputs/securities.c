@@ -83,13 +83,23 @@ static const struct json *find_policy(const struct world *w, const char *ns, con
 	return world_get(w, KIND_SECRET, w->system_ns, secret);
 }
 
+/* Reads a policy with an empty list in place of its consumers. They can take several megabytes in
+ * each reconcile, and only their presence matters here. */
 static bool policy_parse(struct arena *a, const struct json *secret, struct security_policy *ret)
 {
+	AUTO(arena_auto) struct arena *scratch = arena_new();
 	size_t n = 0;
-	const char *text = data_entry(a, secret, SECURITY_POLICY_KEY, &n);
+	const char *text = data_entry(scratch, secret, SECURITY_POLICY_KEY, &n);
 	struct err ignored;
+	struct json *policy = text ? json_parse(scratch, text, n, &ignored) : NULL;
 
-	return text && security_policy_read(a, text, n, ret, &ignored);
+	if (!policy)
+		return false;
+	if (json_get(policy, "consumers")) {
+		json_set(scratch, policy, "consumers", json_array(scratch));
+		text = json_text(scratch, policy);
+	}
+	return security_policy_read(a, text, strlen(text), ret, &ignored);
 }
 
 bool securities_policy_get(const struct inputs *in, const char *name, struct security_policy *ret)

@@ -28,7 +28,7 @@ const char *securities_default(const struct inputs *in);
 const char *securities_audience(const struct inputs *in, const char *name, const char *audience);
 
 /* These functions request and get a Security's compiled policy, even if the documents no longer
- * name it. */
+ * name it. If the policy has consumers, their list is returned empty. */
 void securities_need_policy(const struct inputs *in, struct needs *n, const char *name);
 bool securities_policy_get(const struct inputs *in, const char *name, struct security_policy *ret);
 
