@@ -18,13 +18,22 @@ enum file_kind {
 	FILE_SIGNING_KEY,
 };
 
+/* A parsed file. Files with equal texts share it. */
 struct contents {
-	struct arena *arena; /* NULL: the file is not loaded */
+	struct arena *arena;
+	size_t n_users;
 	unsigned char digest[SHA256_BYTES];
-	const char *label;
-	const char *sha256;	   /* NULL for the file of a scheme, which has passwords */
-	struct credential_set set; /* of a Security */
-	struct span key;	   /* of backend JWTs, as PEM */
+	struct file_version version; /* of the last file that had this text */
+	const char *sha256;	     /* NULL for the file of a scheme, which has passwords */
+	struct credential_set set;   /* of a Security */
+	struct span key;	     /* of backend JWTs, as PEM */
+};
+
+struct location {
+	const char *path;
+	const char *label_path;
+	struct file_version version;
+	struct file_version label_version;
 };
 
 struct watched_file {
@@ -33,14 +42,15 @@ struct watched_file {
 	size_t n_users;
 	const struct apim_member *member;
 	const char *name; /* without the member's prefix */
-	const char *path;
-	const char *label_path;
+	const char *path; /* for the log and the report */
+	struct location own;
+	struct location shared; /* used while `own` is missing. Only named members have it */
 	enum file_kind kind;
-	enum scheme_type type; /* of FILE_OF_SCHEME */
-	struct file_version version;
-	struct file_version label_version;
-	struct contents contents;
-	struct err err; /* of the last failure */
+	enum scheme_type type;	   /* of FILE_OF_SCHEME */
+	struct contents *contents; /* NULL if the file is not loaded */
+	char label[MAX_LABEL + 1];
+	bool is_invalid; /* it is not loaded, although it exists */
+	struct err err;	 /* of the last failure */
 };
 
 /* Of a revision. */
@@ -89,7 +99,9 @@ static bool contents_parse(struct watched_file *f, const char *text, size_t n, s
 static void file_apply(const struct watched_file *f, const struct apim *m)
 {
 	const struct used_files *used = used_by(m);
-	const struct contents *c = &f->contents;
+	const struct contents *c = f->contents;
+	const struct credential_set unloaded = { .is_invalid = f->is_invalid,
+		.is_missing = f->member->name != NULL };
 	bool has_set = false;
 	struct err err;
 
@@ -98,10 +110,9 @@ static void file_apply(const struct watched_file *f, const struct apim *m)
 			continue;
 		m->member->has_changes = true;
 		if (f->kind != FILE_SIGNING_KEY) {
-			used->credentials->sets[i] = c->set;
+			used->credentials->sets[i] = c ? c->set : unloaded;
 			has_set = true;
-		} else if (c->arena &&
-			   !assertions_take_key(used->assertions, c->key.at, c->key.n, &err)) {
+		} else if (c && !assertions_take_key(used->assertions, c->key.at, c->key.n, &err)) {
 			abort(); /* contents_parse has checked it */
 		}
 	}
@@ -109,11 +120,24 @@ static void file_apply(const struct watched_file *f, const struct apim *m)
 		core_set_credentials(m->core, used->credentials);
 }
 
+static bool location_is_stale(struct location *l)
+{
+	const bool has_new_label = file_has_changed(l->label_path, &l->label_version);
+
+	return file_has_changed(l->path, &l->version) || has_new_label;
+}
+
 static bool file_is_stale(struct watched_file *f)
 {
-	const bool has_new_label = file_has_changed(f->label_path, &f->label_version);
+	const bool is_shared_stale = f->shared.path && location_is_stale(&f->shared);
 
-	return file_has_changed(f->path, &f->version) || has_new_label;
+	return location_is_stale(&f->own) || is_shared_stale;
+}
+
+static void contents_release(struct contents *c)
+{
+	if (c && --c->n_users == 0)
+		arena_free(c->arena);
 }
 
 static bool file_is_optional(const struct watched_file *f)
@@ -131,12 +155,53 @@ static bool file_fail(struct watched_file *f)
 		ngx_log_error(NGX_LOG_ERR, ngx_cycle->log, 0, "%s \"%s\": %s%s",
 			f->kind == FILE_SIGNING_KEY ? "key of backend JWTs" : "credentials",
 			f->path, f->err.msg, f->member->log_suffix);
-	if (f->contents.arena && !(is_absent && is_of_member))
+	if (f->contents && !(is_absent && is_of_member))
 		return false;
-	arena_free(f->contents.arena);
-	f->contents = (struct contents){ .set = { .is_invalid = !is_absent,
-						 .is_missing = is_of_member } };
+	contents_release(f->contents);
+	f->contents = NULL;
+	f->is_invalid = !is_absent;
 	return true;
+}
+
+/* Returns loaded contents that suit f and have this digest, or this version if digest is NULL. */
+static struct contents *contents_find(const struct watched_file *f,
+	const struct file_version *version, const unsigned char *digest)
+{
+	for (ngx_queue_t *q = files.next; q != &files; q = q->next) {
+		const struct watched_file *other = ngx_queue_data(q, struct watched_file, queue);
+		struct contents *c = other->contents;
+
+		if (!c || other->kind != f->kind || other->type != f->type)
+			continue;
+		if (digest && memcmp(c->digest, digest, sizeof(c->digest)) == 0)
+			return c;
+		if (!digest && str_eq(other->name, f->name) &&
+			memcmp(&c->version, version, sizeof(*version)) == 0)
+			return c;
+	}
+	return NULL;
+}
+
+/* Returns the contents with this text, which is parsed unless a file already has it. Returns NULL
+ * if the text is invalid. */
+static struct contents *contents_ensure(struct watched_file *f, const char *text, size_t n)
+{
+	unsigned char digest[SHA256_BYTES];
+	struct contents *c;
+	struct arena *a;
+
+	sha256(text, n, digest);
+	c = contents_find(f, NULL, digest);
+	if (c)
+		return c;
+	a = arena_new();
+	c = arena_alloc(a, sizeof(*c));
+	c->arena = a;
+	memcpy(c->digest, digest, sizeof(digest));
+	if (contents_parse(f, text, n, c))
+		return c;
+	arena_free(a);
+	return NULL;
 }
 
 /* Reads the file, and returns whether the contents have changed. The kubelet rewrites all files
@@ -144,30 +209,33 @@ static bool file_fail(struct watched_file *f)
 static bool file_read_contents(struct watched_file *f)
 {
 	AUTO(arena_auto) struct arena *tmp = arena_new();
-	struct contents fresh = { 0 };
+	const struct location *from;
 	const char *label, *text;
+	struct contents *c;
 	size_t n = 0;
 
 	/* A file can seem to be missing while the kubelet replaces it. */
 	do {
-		label = file_read(tmp, f->label_path, MAX_LABEL, &n, &f->err);
-		text = file_read(tmp, f->path, CREDENTIALS_MAX_BYTES, &n, &f->err);
+		const bool is_shared = f->own.version.inode == 0 && f->shared.version.inode != 0;
+
+		from = is_shared ? &f->shared : &f->own;
+		/* Only the first member that notices the change of a shared file reads it. */
+		c = is_shared ? contents_find(f, &from->version, NULL) : NULL;
+		label = file_read(tmp, from->label_path, MAX_LABEL, &n, &f->err);
+		text = c ? NULL : file_read(tmp, from->path, CREDENTIALS_MAX_BYTES, &n, &f->err);
 	} while (file_is_stale(f));
-	if (!text)
+	if (text)
+		c = contents_ensure(f, text, n);
+	if (!c)
 		return file_fail(f);
+	c->version = from->version;
 	label = label ? arena_dupn(tmp, label, strcspn(label, "\r\n")) : "";
-	sha256(text, n, fresh.digest);
-	if (str_eq(label, f->contents.label) &&
-		memcmp(fresh.digest, f->contents.digest, sizeof(fresh.digest)) == 0)
+	if (c == f->contents && str_eq(label, f->label))
 		return false;
-	fresh.arena = arena_new();
-	fresh.label = arena_dup(fresh.arena, label);
-	if (!contents_parse(f, text, n, &fresh)) {
-		arena_free(fresh.arena);
-		return file_fail(f);
-	}
-	arena_free(f->contents.arena);
-	f->contents = fresh;
+	c->n_users++;
+	contents_release(f->contents);
+	f->contents = c;
+	(void)snprintf(f->label, sizeof(f->label), "%s", label);
 	return true;
 }
 
@@ -204,8 +272,20 @@ static void file_release(void *watched_file)
 	if (--f->n_users > 0)
 		return;
 	ngx_queue_remove(&f->queue);
-	arena_free(f->contents.arena);
+	contents_release(f->contents);
 	arena_free(f->arena);
+}
+
+/* The kubelet links new files into a volume only after it has replaced the folder "..data". Reading
+ * from there ensures that a shared file appears at the moment at which a member's own one goes. */
+static struct location location_new(
+	struct arena *a, const char *volume, const char *prefix, const char *name)
+{
+	const char *data = arena_printf(a, "%s/..data", volume);
+	const char *path = arena_printf(
+		a, "%s/%s%s", *prefix && access(data, F_OK) == 0 ? data : volume, prefix, name);
+
+	return (struct location){ .path = path, .label_path = arena_printf(a, "%s.version", path) };
 }
 
 static struct watched_file *file_ensure(
@@ -215,6 +295,7 @@ static struct watched_file *file_ensure(
 		security ? arena_printf(m->arena, "%s.json", security) : "backend-jwt.key";
 	const struct apim_member *member = security ? m->member : m->root->member;
 	const char *prefix = member->name ? arena_printf(m->arena, "%s_", member->name) : "";
+	const char *volume = apim_text(m, &m->credentials_dir, "");
 	struct watched_file *f;
 	struct arena *a;
 
@@ -229,8 +310,10 @@ static struct watched_file *file_ensure(
 	*f = (struct watched_file){
 		.arena = a, .member = member, .name = arena_dup(a, name), .kind = kind, .type = type
 	};
-	f->path = arena_printf(a, "%s/%s%s", apim_text(m, &m->credentials_dir, ""), prefix, name);
-	f->label_path = arena_printf(a, "%s.version", f->path);
+	f->path = arena_printf(a, "%s/%s%s", volume, prefix, name);
+	f->own = location_new(a, volume, prefix, name);
+	if (member->name)
+		f->shared = location_new(a, volume, "_", name);
 	ngx_queue_insert_tail(&files, &f->queue);
 	(void)file_is_stale(f);
 	(void)file_read_contents(f);
@@ -292,12 +375,11 @@ static bool file_is_lacking(const struct apim *m, size_t i)
 {
 	const struct watched_file *f = used_by(m)->at[i];
 
-	if (f->contents.arena)
+	if (f->contents)
 		return false;
 	if (!file_is_optional(f))
 		return !m->member->current || !file_is_used(f, m->member->current);
-	return f->contents.set.is_invalid ||
-	       m->contract->issuers[i - m->contract->n_schemes].needs_deny_list;
+	return f->is_invalid || m->contract->issuers[i - m->contract->n_schemes].needs_deny_list;
 }
 
 bool credential_files_check_added(const struct apim *m, struct err *err)
@@ -318,11 +400,11 @@ void credential_files_describe(
 	for (size_t i = 0; i < used_by(m)->n; i++) {
 		const struct watched_file *f = used_by(m)->at[i];
 
-		if (f->contents.sha256)
+		if (f->contents && f->contents->sha256)
 			json_set_str(
-				a, hashes, f->path, arena_printf(a, "%.16s", f->contents.sha256));
+				a, hashes, f->path, arena_printf(a, "%.16s", f->contents->sha256));
 		else if (f->kind != FILE_OF_ISSUER)
-			json_set_str(a, labels, f->name, f->contents.label);
+			json_set_str(a, labels, f->name, f->contents ? f->label : NULL);
 	}
 }
 

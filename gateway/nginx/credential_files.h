@@ -2,8 +2,8 @@
  * share them, so a change applies to every revision. If a file becomes missing or invalid, its last
  * contents remain in use.
  *
- * The files of a named member begin with "<member>_". Each of its Securities must have one, and
- * refuses all callers while it is missing.
+ * The files of a named member begin with "<member>_". Without such a file, it uses the one that
+ * begins with "_", which all members share. A Security refuses all callers while both are missing.
  *
  * The gateway's report (GET /stage) identifies FILE by the optional label in FILE.version. A hash
  * of FILE would let readers of the report test guessed passwords.
