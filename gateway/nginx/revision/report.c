@@ -4,6 +4,7 @@
 #include "gateway/nginx/auth/revocation_files.h"
 #include "gateway/nginx/credential_files.h"
 #include "gateway/nginx/revision/progress.h"
+#include "gateway/nginx/revision/room.h"
 #include "gateway/nginx/send.h"
 #include "lib/json/json.h"
 
@@ -70,6 +71,18 @@ static struct json *member_json(struct arena *a, const struct apim *root, const 
 	return report;
 }
 
+static struct json *summary_json(
+	struct arena *a, const struct apim *root, const struct trials *named)
+{
+	struct json *unserved = json_array(a);
+
+	for (const struct trials *t = named; t; t = t->next)
+		if (t->accepted.reason && !t->member->current)
+			json_add_str(a, unserved, t->member->name);
+	return json_format(a, "{'sharesCredentials':%b,'memoryPercent':%d,'unserved':%j}", true,
+		(int)room_used_percent(root), unserved);
+}
+
 static struct json *shared_json(ngx_http_request_t *r, struct arena *a, const struct trials *named)
 {
 	const struct apim *root = apim_root_of(r);
@@ -79,6 +92,7 @@ static struct json *shared_json(ngx_http_request_t *r, struct arena *a, const st
 	struct json *members;
 	ngx_str_t wanted;
 
+	json_set(a, pod, "gateway", summary_json(a, root, named));
 	if (ngx_http_arg(r, key, sizeof(key) - 1, &wanted) == NGX_OK) {
 		for (const struct trials *t = named; t; t = t->next)
 			if (span_is(span_of_ngx(&wanted), t->member->name))

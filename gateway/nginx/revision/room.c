@@ -15,6 +15,10 @@ enum {
 	SHARE_FOR_NEW_MEMBERS = 4,
 	SHARE_FOR_EDITS = 5,
 	SHARE_FOR_ACCEPTED = 6,
+
+	/* An edit that grows by no more, such as a longer key or a policy's rule, has the largest
+	 * share. */
+	MINOR_GROWTH_BYTES = 16 * 1024,
 };
 
 size_t room_estimate_bytes(const struct apim *m)
@@ -29,11 +33,12 @@ size_t room_estimate_bytes(const struct apim *m)
 	return bytes;
 }
 
-static size_t budget_bytes(const struct apim_member *member, bool is_candidate)
+static size_t budget_bytes(const struct apim_member *member, size_t bytes, bool is_candidate)
 {
 	const size_t sixteenth = pod_memory_worker_limit() / 16;
 
-	if (!is_candidate)
+	if (!is_candidate ||
+		(member->current && bytes <= member->current->loaded_bytes + MINOR_GROWTH_BYTES))
 		return sixteenth * SHARE_FOR_ACCEPTED;
 	return sixteenth * (member->current ? SHARE_FOR_EDITS : SHARE_FOR_NEW_MEMBERS);
 }
@@ -54,10 +59,10 @@ static size_t taken_bytes(const struct apim *m)
 bool room_check_memory(const struct apim *root, const struct apim_member *member, size_t bytes,
 	bool is_candidate, struct err *err)
 {
-	const size_t budget = budget_bytes(member, is_candidate);
+	const size_t budget = budget_bytes(member, bytes, is_candidate);
 	size_t taken = 0;
 
-	if (!member->name)
+	if (!member->name || (member->current && bytes <= member->current->loaded_bytes))
 		return true;
 	for (const struct apim *m = root->next; m; m = m->next)
 		if (m->member != member)
@@ -66,6 +71,15 @@ bool room_check_memory(const struct apim *root, const struct apim_member *member
 	       err_set(err, ERR_LIMIT,
 		       "the API needs %zu KiB in each worker, but other members take %zu of %zu KiB: raise the gateway's memory limit, or move the API to another gateway",
 		       bytes >> 10, taken >> 10, budget >> 10);
+}
+
+size_t room_used_percent(const struct apim *root)
+{
+	size_t taken = 0;
+
+	for (const struct apim *m = root->next; m; m = m->next)
+		taken += taken_bytes(m);
+	return 100 * taken / (pod_memory_worker_limit() / 16 * SHARE_FOR_NEW_MEMBERS);
 }
 
 bool room_check_paths(const struct apim *m, struct err *err)

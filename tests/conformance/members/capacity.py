@@ -1,5 +1,6 @@
 """A shared gateway has room for many members, and refuses those that do not fit."""
 # full (wide): it compiles hundreds of members
+import hashlib
 import json
 
 import pytest
@@ -9,7 +10,7 @@ from support.edits import OPEN, marked
 from support.pod import jwt
 from support.shared import SharedPod, api, statuses, unlimited
 from support.traffic import url
-from support.world import Load, running
+from support.world import Load, running, wait
 
 without_sanitizers = pytest.mark.skipif('"san-" in config.getoption("build")', reason="sanitizers take more memory than a pod has")
 
@@ -146,4 +147,48 @@ def the_garbage_of_hooks_does_not_grow_with_the_number_of_members(world, _):
     before = pod.memory_mib()
     assert set(statuses(gateway, *(f"/{name}/open" for name in names))) == {200}
     assert pod.memory_mib() - before < 2, (before, pod.memory_mib())
+    return gateway
+
+
+def consumers(numbers):
+    return json.dumps({"type": "apikey", "consumers": [{"name": f"partner-{n}", "scopes": ["read"],
+                                                        "keySha256": [hashlib.sha256(f"key-{n}".encode()).hexdigest()]} for n in numbers]})
+
+
+@without_sanitizers
+@pytest.mark.story
+def sixty_members_share_5000_consumers_within_the_default_limit(world, _):
+    pod, names = SharedPod(world), [f"m{n}" for n in range(60)]
+    for name in names:
+        pod.put(name, api("/any"), unlimited(basePath=f"/{name}", security=["partners"]) | {"securities": [{"name": "partners", "type": "apikey"}]})
+    pod.credentials.files["_partners.json"] = consumers(range(5000))
+    pod.mount()
+    gateway = pod.gateway.start()
+
+    def responses(key):
+        return set(statuses(gateway, *(f"/{name}/secured" for name in names), headers={"api_key": key}))
+    assert (responses("key-0"), responses("key-5000")) == ({200}, {401})
+    pod.credentials.update({"_partners.json": consumers(range(1, 5001)), "_partners.json.version": "2"})
+    wait("the new list", lambda: all(report.get("credentials") == {"partners.json": "2"} for report in pod.report()["members"].values()))
+    assert (responses("key-0"), responses("key-5000")) == ({401}, {200})
+    assert pod.memory_mib() < 128 / 4, pod.memory_mib()
+    return gateway
+
+
+@pytest.mark.story
+def a_gateway_with_further_workers_refuses_only_edits_that_grow(world, _):
+    pod = SharedPod(world, GATEWAY_MEMORY_MIB="64", GATEWAY_WORKERS="4")
+    gateway = pod.gateway.start()
+    pod.add("a", api("/a"), {"api": marked("old")})
+    while pod.report()["gateway"]["memoryPercent"] < 87:
+        name = f"m{pod.n_revisions}"
+        pod.add(name, large(f"/{name}", 200))
+    gateway.stop()
+    gateway.environment["GATEWAY_WORKERS"] = "6"
+    gateway.start()
+    assert pod.report()["gateway"]["memoryPercent"] > 125
+    pod.add("a", api("/a"), {"api": marked("new")})
+    pod.add("a", api("/a"), {"api": marked("new") | {"sourceRanges": {"allow": ["192.0.2.0/24"]}}})
+    assert statuses(gateway, "/a/open") == [403]
+    assert pod.refusal("a", pod.offer("a", large("/a", 200)))["reason"] == "SharedGatewayFull"
     return gateway

@@ -38,7 +38,7 @@ def a_gateway_without_members_is_ready_and_takes_its_first(world, _):
     revision = pod.add("a", api("/a"), {"api": {"security": ["users"]}, "securities": [{"name": "users", "type": "basic"}]})
     report = pod.report()
     assert report["members"] == {"a": pod.report("a")} == {"a": {"revision": revision, "credentials": {"users.json": "7"}, "files": report["files"]}}
-    assert pod.report("unknown") == {"files": report["files"]}
+    assert pod.report("unknown") == {"files": report["files"], "gateway": {"sharesCredentials": True, "memoryPercent": 0, "unserved": []}}
     assert statuses(gateway, "/a/open", "/a/secured", "/ab/open") == [200, 401, 404]
     assert statuses(gateway, "/a/open", headers={"Content-Length": "101"}) == [413]
     return gateway
@@ -133,6 +133,7 @@ def a_member_that_cannot_load_stops_a_rollout_but_not_a_restart(world, _):
     pod.members.update({"settled": "old\nnew\n"})
     wait("the readiness", gateway.is_healthy)
     assert statuses(gateway, "/good/open", "/bad/open", "/worse", "/badly") == [200, 503, 503, 404]
+    assert pod.report()["gateway"]["unserved"] == ["bad"]
     gateway.stop()
     pod.members.update({"settled": None, "bad_conf": None})
     return gateway.start()
@@ -214,4 +215,19 @@ def a_leaving_member_ends_the_connections_of_its_clients(world, _):
         streams.expect(client.socket, json.dumps("/a/open").encode())
     idle.socket.settimeout(100)  # nginx closes any idle connection after 120 seconds
     wait("the end of both connections", lambda: not busy.socket.recv(4096) and not idle.socket.recv(4096))
+    return gateway
+
+
+@pytest.mark.story
+def a_shared_file_replaces_those_of_the_members_without_a_failed_call(world, _):
+    pod, token = SharedPod(world), world.tokens.get("")
+    for name in "ab":
+        pod.add(name, api(f"/{name}"), unlimited())
+    gateway, own = pod.gateway.start(), dict(pod.credentials.files)
+    shared = {file[1:]: text for file, text in own.items()}
+    for files in 10 * [own, shared]:
+        pod.credentials.update(dict.fromkeys(own | shared) | files)
+        assert statuses(gateway, "/a/secured", "/b/secured", token=token) == [200, 200]
+    pod.credentials.update(dict.fromkeys(shared))
+    wait("the refusals", lambda: statuses(gateway, "/a/secured", "/b/secured", token=token) == [500, 500])
     return gateway
