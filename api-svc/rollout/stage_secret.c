@@ -113,6 +113,10 @@ static void trial_count(struct trial *t, struct report *r)
 	const bool serves = t->is_written && str_eq(served, t->wanted->revision);
 
 	t->n_pods++;
+	/* The unready pods of a stopped rollout get no calls, and must not veto what the others
+	 * serve. */
+	if (r->is_shared && !r->is_ready && refused)
+		return;
 	if (t->is_written && str_eq(refused, t->wanted->revision))
 		t->refusing = t->refusing ? t->refusing : r;
 	else if (!serves)

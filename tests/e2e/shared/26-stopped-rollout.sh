@@ -30,6 +30,8 @@ within 60 "a new pod with too little memory cannot load the member" new_pod_refu
 within 180 "the SharedGateway reports that its rollout has stopped" gateway_is shop Stalled True
 sed 's/^/# /;q' "$TMP/seen"
 now "the old pod keeps running" pods_are_undisturbed shop "$history"
+edit orders '{"timeoutSeconds": 7}'
+now "the new pod does not hold up an edit of the member" apictl wait api/orders --timeout="$PATIENCE"
 gateway_edit shop '{resources: null, environmentVariables: [GATEWAY_REVISION_HEADER=1]}'
 within 120 "a corrected rollout replaces it" gone "$pod"
 within 60 "the SharedGateway is ready again" gateway_is shop Ready True
