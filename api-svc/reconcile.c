@@ -190,10 +190,11 @@ static void reconcile_api(struct plan *p, struct inputs *in)
 	const bool has_one_gateway = move_finish(p, in);
 	const bool rolled_out = stage.revision && is_programmed(p) && has_one_gateway;
 
-	stage_record(p, rolled_out ? stage.revision : NULL);
+	stage_record(p, is_programmed(p) && move_has_switched(p, in) ? stage.revision : NULL);
 	aspects_finish(p, in, rolled_out);
 	summary_record(p, build.contract, rolled_out);
 	list_in_portal(p, in, &build, &image);
+	plan_check(p, move_check(p, in));
 	plan_readiness(p);
 	plan_warn_configuration(p, &in->conf_findings);
 	cloudevents_publish(p, in, build.contract);

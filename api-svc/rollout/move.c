@@ -64,10 +64,15 @@ void move_need(const struct inputs *in, struct needs *n)
 		need_child(n, pod_child(in, i).kind, in->ns, pod_child(in, i).name);
 }
 
+/* Returns the offer or the Deployment by which a gateway has the API, or NULL. */
+static const struct json *gateway_object(const struct inputs *in, const char *gateway)
+{
+	return gateway ? gateways_secret(in, gateway) : inputs_own_child(in, KIND_DEPLOYMENT);
+}
+
 static bool gateway_has_api(const struct inputs *in, const char *gateway)
 {
-	return (gateway ? gateways_secret(in, gateway) : inputs_own_child(in, KIND_DEPLOYMENT)) !=
-	       NULL;
+	return gateway_object(in, gateway) != NULL;
 }
 
 bool move_apply_service(struct plan *p, const struct inputs *in, bool is_served)
@@ -92,6 +97,11 @@ const char *move_destination(const struct plan *p, const struct inputs *in)
 	return service ? json_str(json_path(
 				 service->body, "spec", "selector", LABEL_SHARED_GATEWAY, NULL))
 		       : in->gateways.routed;
+}
+
+bool move_has_switched(const struct plan *p, const struct inputs *in)
+{
+	return str_eq(move_destination(p, in), in->api.shared_gateway);
 }
 
 /* Returns the gateways (const char *, or NULL for the API's own pods) that have the API, other than
@@ -136,21 +146,23 @@ static int64_t moved_at_s(const struct inputs *in)
 	return in->world->now_s;
 }
 
-static void gateway_leave(struct plan *p, const struct inputs *in, const char *gateway)
+/* Returns when the API is removed from a former gateway. */
+static int64_t leave_due_s(const struct inputs *in, const char *gateway)
 {
-	const struct json *object =
-		gateway ? gateways_secret(in, gateway) : inputs_own_child(in, KIND_DEPLOYMENT);
+	const struct json *object = gateway_object(in, gateway);
 	const struct object *shared = world_find(in->world, KIND_SHARED_GATEWAY, in->ns, gateway);
 	const bool is_deleted = shared && !shared->json;
 	/* A SharedGateway that is deleted or has never served the API has none of its clients. */
 	const bool has_clients = !is_deleted && json_path(object, "data", STAGE_ACCEPTED, NULL);
-	const int64_t due_s = moved_at_s(in) + (has_clients ? SHARED_PODS_S : OWN_PODS_S);
-	const int64_t left_s = due_s - in->world->now_s;
 
-	plan_check(
-		p, check_progressing(p->arena, CHECK_LIVE, REASON_MOVING,
-			   "the API has moved; its former gateway serves open connections until %s",
-			   clock_rfc3339(p->arena, due_s * 1000)));
+	return moved_at_s(in) + (has_clients ? SHARED_PODS_S : OWN_PODS_S);
+}
+
+static void gateway_leave(struct plan *p, const struct inputs *in, const char *gateway)
+{
+	const struct json *object = gateway_object(in, gateway);
+	const int64_t left_s = leave_due_s(in, gateway) - in->world->now_s;
+
 	if (left_s <= 0 && !gateway)
 		pod_children_delete(p, in);
 	if (left_s <= 0)
@@ -179,11 +191,22 @@ bool move_finish(struct plan *p, const struct inputs *in)
 		pod_children_delete(p, in);
 	if (former.n == 0)
 		return true;
-	if (!str_eq(move_destination(p, in), in->api.shared_gateway))
+	if (!move_has_switched(p, in))
 		return false;
 	json_set_str(p->arena, p->status, STATUS_MOVED_AT,
 		clock_rfc3339(p->arena, moved_at_s(in) * 1000));
 	vec_foreach (const char *, gateway, &former)
 		gateway_leave(p, in, gateway);
 	return false;
+}
+
+struct check move_check(const struct plan *p, const struct inputs *in)
+{
+	const struct vec former = former_gateways(in);
+
+	if (former.n == 0 || !move_has_switched(p, in))
+		return CHECK_NONE;
+	return check_progressing(p->arena, CHECK_LIVE, REASON_MOVING,
+		"the API has moved; its former gateway serves open connections until %s",
+		clock_rfc3339(p->arena, leave_due_s(in, former.at[former.n - 1]) * 1000));
 }

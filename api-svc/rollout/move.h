@@ -7,6 +7,8 @@
 
 #include <stdbool.h>
 
+#include "lib/plan/check.h"
+
 struct inputs;
 struct needs;
 struct plan;
@@ -21,8 +23,15 @@ bool move_apply_service(struct plan *p, const struct inputs *in, bool is_served)
  * pods. */
 const char *move_destination(const struct plan *p, const struct inputs *in);
 
+/* Returns whether that is the wanted gateway. */
+bool move_has_switched(const struct plan *p, const struct inputs *in);
+
 /* Removes former gateways when they are due, and records the move in the status. Returns whether
  * only the wanted gateway has the API. Call it after the Service is in the plan. */
 bool move_finish(struct plan *p, const struct inputs *in);
+
+/* Keeps the API Reconciling until its former gateways are removed. Add this check last: `apictl
+ * wait` does not wait for it, so it must not hide another one. */
+struct check move_check(const struct plan *p, const struct inputs *in);
 
 #endif

@@ -84,6 +84,12 @@ static const struct json *api_refusal_condition(const struct json *api, enum wai
 	return condition_if(api, COND_STALLED, "status", "True");
 }
 
+/* Returns the condition that shows that only a former gateway is left to be removed, or NULL. */
+static const struct json *api_moved_condition(const struct json *api)
+{
+	return condition_if(api, COND_RECONCILING, "reason", REASON_MOVING);
+}
+
 /* Returns the text to print while waiting, or NULL during an ordinary rollout. Reconciling has the
  * cause of the wait, whereas status.problem may be mere advice. */
 static const char *api_delay_text(const struct json *api)
@@ -91,7 +97,7 @@ static const char *api_delay_text(const struct json *api)
 	const struct json *cause = condition_if(api, COND_RECONCILING, "status", "True");
 	const char *problem = json_get_str(json_get(api, "status"), "problem");
 
-	if (cause && (problem || str_eq(json_get_str(cause, "reason"), REASON_MOVING)))
+	if (cause && problem)
 		return json_get_str(cause, "message");
 	return problem;
 }
@@ -165,7 +171,7 @@ static bool rollout_poll(struct cli *cli, const char *name, enum wait_goal goal,
 	ret->problem = api_delay_text(api);
 	if (api_refusal_condition(api, goal))
 		outcome_set(ret, "refused", api_refusal_condition(api, goal));
-	else if (status_awaited(api))
+	else if (status_awaited(api) && status_awaited(api) != api_moved_condition(api))
 		outcome_set(ret, "timeout", status_awaited(api));
 	else
 		outcome_set(ret, "ready", api_condition(api, COND_READY));
@@ -268,6 +274,9 @@ static void outcome_print(struct cli *cli, struct arena *a, const struct outcome
 
 	if (o->freshness.denied[KIND_SECRET])
 		(void)fprintf(stderr, "note: %s\n", denial_text(a, cli, KIND_SECRET));
+	if (api_moved_condition(o->api))
+		(void)fprintf(
+			stderr, "note: %s\n", json_get_str(api_moved_condition(o->api), "message"));
 	vec_foreach (const struct json *, warning, &o->warnings)
 		(void)fprintf(stderr, "warning: %s\n", json_get_str(warning, "message"));
 	if (str_eq(o->state, "ready"))

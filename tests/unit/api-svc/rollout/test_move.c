@@ -266,6 +266,21 @@ static void a_member_without_a_record_keeps_its_offers(void **state UNUSED)
 	assert_non_null(sharing_file(s, "team", "store_conf"));
 }
 
+static void the_end_of_a_move_hides_no_pending_password(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_with_member(a);
+
+	served_put(s, "SharedGateway", "other", "'spec':{'replicas':1}");
+	sharing_protect(s);
+	move_to(s, "other");
+	served_says(s, "Reconciling", "Moving");
+	sharing_assert_file(s, "other", "store_revision", json_str(served_status(s, "revision")));
+	sharing_put_security(s, "keys", SHARING_KEYS("second"));
+	served_reconcile(s);
+	served_says(s, "Reconciling", "VolumesSyncing");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -283,6 +298,7 @@ int main(void)
 		cmocka_unit_test(a_forgotten_offer_is_never_served),
 		cmocka_unit_test(an_offer_that_appears_after_the_move_is_deleted),
 		cmocka_unit_test(a_member_without_a_record_keeps_its_offers),
+		cmocka_unit_test(the_end_of_a_move_hides_no_pending_password),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
