@@ -39,11 +39,11 @@
 #include "api-svc/rollout/rollout.h"
 #include "api-svc/rollout/stage_secret.h"
 #include "api-svc/rollout/volume_sync.h"
-#include "api-svc/shared/access.h"
 #include "api-svc/shared/members.h"
 #include "api-svc/shared/packs.h"
 #include "api-svc/shared/pods.h"
 #include "api-svc/shared/state.h"
+#include "api-svc/shared/used_securities.h"
 #include "api-svc/stage/tiers.h"
 #include "api-svc/status/backend_pods.h"
 #include "api-svc/status/expiry.h"
@@ -90,7 +90,7 @@ struct aspect {
 /* clang-format off */
 static const struct aspect aspects[] = {
 	{ OF_ALL, .read = configuration_read, .need = configuration_need, .fill = configuration_fill },
-	{ OF_ALL, .read = gateways_read, .need = gateways_need, .check = member_access_check },
+	{ OF_ALL, .read = gateways_read, .need = gateways_need, .finish = member_report_unfit },
 	{ OF_ALL, .read = namesake_read, .need = namesake_need },
 	{ OF_PODS, .read = sizing_read, .apply = sizing_apply, .fill = sizing_fill },
 	{ OF_API, .read = history_read, .need = history_need, .check = history_check, .finish = history_record },
@@ -141,7 +141,7 @@ static const struct aspect aspects[] = {
 	{ OF_SHARED_GATEWAY, .read = shared_pods_read, .need = state_need },
 	{ OF_SHARED_GATEWAY, .need = packs_need },
 	{ OF_SHARED_GATEWAY, .need = members_need },
-	{ OF_SHARED_GATEWAY, .need = access_need },
+	{ OF_SHARED_GATEWAY, .need = used_securities_need },
 	{ OF_ALL, .need = orphans_need }, /* last, so that an input is not taken for a child */
 };
 /* clang-format on */

@@ -7,6 +7,7 @@
 #include "api-svc/shared/access.h"
 #include "api-svc/shared/members.h"
 #include "api-svc/shared/packs.h"
+#include "api-svc/shared/pod_reports.h"
 #include "api-svc/shared/pods.h"
 #include "api-svc/shared/releases.h"
 #include "api-svc/shared/state.h"
@@ -26,10 +27,12 @@ static void members_pack(struct plan *p, const struct inputs *in)
 	const struct vec members = members_read(in);
 	struct packs releases = packs_read(in, PACK_RELEASE);
 	struct packs access = packs_read(in, PACK_ACCESS);
+	const bool is_shared = pod_reports_allow_sharing(p, in, access_is_shared(in));
 
 	releases_pack(p, in, &members, &releases);
 	shared_pods_settle(p, in, &releases.at[0]);
-	state_apply(p, in, access_pack(in, &members, &access));
+	state_apply(p, in, access_pack(p, in, &members, &access, is_shared));
+	pod_reports_record_memory(p, in);
 	packs_apply(p, in, &releases, &access);
 }
 

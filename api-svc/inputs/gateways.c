@@ -94,6 +94,7 @@ struct gateway_state gateways_state(const struct inputs *in, const char *gateway
 		.weakens_limits = json_get_bool(state, "weakensLimits", false),
 		.address = json_get_str(state, "address"),
 		.unfit = json_get(state, "unfit"),
+		.unserved = json_get(state, "unserved"),
 	};
 }
 
@@ -101,9 +102,9 @@ const char *gateways_state_text(const struct inputs *in, const struct gateway_st
 {
 	return json_canonical(in->arena,
 		json_format(in->arena,
-			"{'generation':%l,'available':%b,'failed':%b,'weakensLimits':%b,'address':%s,'unfit':%j}",
+			"{'generation':%l,'available':%b,'failed':%b,'weakensLimits':%b,'address':%s,'unfit':%j,'unserved':%j}",
 			state->generation, state->is_available, state->has_failed,
-			state->weakens_limits, state->address, state->unfit));
+			state->weakens_limits, state->address, state->unfit, state->unserved));
 }
 
 const struct json *gateways_secret(const struct inputs *in, const char *gateway)

@@ -15,6 +15,10 @@ struct needs;
 #define STATUS_SHARED_GATEWAY "sharedGateway"
 #define GATEWAY_STATE_KEY "state.json"
 
+/* How much of a Security does not fit into a SharedGateway. */
+#define UNFIT_ADDITIONS "additions"
+#define UNFIT_ALL "all"
+
 /* A SharedGateway's state. All members are zero if it has not written one. */
 struct gateway_state {
 	int64_t generation;  /* a member's routes depend on the gateway's spec */
@@ -22,7 +26,8 @@ struct gateway_state {
 	bool has_failed;     /* no pod is ready, and none is starting */
 	bool weakens_limits; /* a pod has fewer counters than an APIPolicy needs */
 	const char *address; /* of its load balancer; "" without one, and NULL without a Service */
-	const struct json *unfit; /* by member, the name of a Security that does not fit */
+	const struct json *unfit;    /* by member and Security: UNFIT_ADDITIONS or UNFIT_ALL */
+	const struct json *unserved; /* by member, a ready pod that cannot load it */
 };
 
 /* Fills in->gateways, and reports a missing SharedGateway. */

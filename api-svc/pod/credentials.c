@@ -67,11 +67,14 @@ void credentials_need(const struct inputs *in, struct needs *n)
 			n, KIND_SECRET, w->root_ref.ns, security_policy_name(w->arena, security));
 }
 
-/* In base64. Readers of a pod's report cannot read the uid, so they cannot test a guess. */
-static const char *version_of(struct arena *a, const struct json *source, const char *text)
+/* Readers of a pod's report cannot read the uid, so they cannot test a guess. */
+const char *credentials_version(struct arena *a, const struct json *policy_secret)
 {
-	return base64_encode(a, json_sha256(a, json_format(a, "[%s,%s]", meta_uid(source), text)),
-		VERSION_DIGITS);
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	const struct json *salted = json_format(scratch, "[%s,%j]", meta_uid(policy_secret),
+		json_path(policy_secret, "data", SECURITY_POLICY_KEY, NULL));
+
+	return base64_encode(a, json_sha256(scratch, salted), VERSION_DIGITS);
 }
 
 /* A Security that is gone leaves its copy as it is. */
@@ -87,7 +90,7 @@ static void copy(struct plan *p, const struct inputs *in, const char *security)
 				"{'apiVersion':'v1','kind':'Secret','metadata':{'name':%s},'type':'Opaque',"
 				"'data':{'" SECURITY_POLICY_KEY "':%s,%s:%s}}",
 				names_credentials(p->arena, in->name, security), text,
-				CREDENTIALS_VERSION, version_of(p->arena, from, text)),
+				CREDENTIALS_VERSION, credentials_version(p->arena, from)),
 			from);
 }
 

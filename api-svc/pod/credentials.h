@@ -13,7 +13,9 @@
 
 #include "lib/base/vec.h"
 
+struct arena;
 struct inputs;
+struct json;
 struct needs;
 struct plan;
 struct pod;
@@ -22,6 +24,9 @@ struct world;
 #define CREDENTIALS_FOLDER "/etc/gateway/credentials"
 #define CREDENTIALS_SIGNING_KEY "backend-jwt.key"
 #define CREDENTIALS_VERSION "version" /* entry of a copy: what a pod reports once it uses it */
+
+/* Returns that entry, in base64, for the Secret with a Security's compiled policy. */
+const char *credentials_version(struct arena *a, const struct json *policy_secret);
 
 /* const char *: the Securities of which there are copies. */
 struct vec credentials_recorded(const struct world *w);

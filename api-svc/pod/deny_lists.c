@@ -94,9 +94,7 @@ void deny_lists_need(const struct inputs *in, struct needs *n)
 		securities_need_policy(in, n, name);
 }
 
-/* Updates a Security's entry. The entry is unchanged if the Security is gone or now has another
- * type. */
-static void entry_update(const struct inputs *in, const char *security, struct json *data)
+const char *deny_lists_entry(const struct inputs *in, const char *security)
 {
 	struct arena *a = in->arena;
 	struct toolkit_security s;
@@ -105,11 +103,19 @@ static void entry_update(const struct inputs *in, const char *security, struct j
 
 	if (!securities_policy_get(in, security, &policy) ||
 		!securities_get_public(in, security, &s))
-		return;
+		return NULL;
 	text = json_canonical(
 		a, json_prune(json_format(a, "{'type':%s,'deny':%j}", s.type, policy.deny)));
-	json_set_str(a, data, arena_printf(a, "%s" SUFFIX, security),
-		base64_encode(a, text, strlen(text)));
+	return base64_encode(a, text, strlen(text));
+}
+
+static void entry_update(const struct inputs *in, const char *security, struct json *data)
+{
+	const char *entry = deny_lists_entry(in, security);
+
+	if (entry)
+		json_set_str(
+			in->arena, data, arena_printf(in->arena, "%s" SUFFIX, security), entry);
 }
 
 /* Adds the Securities of the candidate for a SharedGateway, whose pods need a file for each. A

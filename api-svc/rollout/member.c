@@ -23,6 +23,34 @@ static struct check waiting_check(const struct inputs *in)
 		"waiting for the pods of SharedGateway \"%s\"", in->api.shared_gateway);
 }
 
+/* Fails condition `type` for an entry of the state's `unfit`. */
+static struct check unfit_check(
+	const struct inputs *in, const char *type, const char *gateway, const struct json *unfit)
+{
+	return check_failed(in->arena, type, REASON_SHARED_GATEWAY_FULL, PATIENCE_NONE,
+		"Security \"%s\" does not fit into SharedGateway \"%s\", so %s; shorten the consumers or deny lists of that gateway's members, or change spec.sharedGateway",
+		json_key(unfit), gateway,
+		str_eq(json_str(unfit), UNFIT_ALL)
+			? "it refuses all callers"
+			: "callers that were added or enlarged may be refused, while removals and its deny list apply");
+}
+
+/* Fails Programmed if the wanted gateway lacks that much of a Security. Former Securities do not
+ * count, because they are only dropped once Programmed is true. */
+static struct check securities_fit_check(const struct inputs *in, const char *lacking)
+{
+	const char *gateway = in->api.shared_gateway;
+	const struct json *all = json_get(gateways_state(in, gateway).unfit, in->name);
+
+	for (size_t i = 0; i < in->n_securities; i++) {
+		const struct json *unfit = json_get(all, in->securities[i].name);
+
+		if (str_eq(json_str(unfit), lacking))
+			return unfit_check(in, COND_PROGRAMMED, gateway, unfit);
+	}
+	return CHECK_NONE;
+}
+
 /* Delays a move until a ready pod of the new gateway has reported in this reconcile. An accepted
  * revision proves too little: its trial may have ended by timeout, or its gateway may be gone. */
 static struct check arrival_check(const struct inputs *in, const char *secret)
@@ -34,7 +62,8 @@ static struct check arrival_check(const struct inputs *in, const char *secret)
 		if (!r->is_ready || !str_eq(r->secret, secret))
 			continue;
 		if (r->body)
-			return CHECK_NONE;
+			return check_worse(securities_fit_check(in, UNFIT_ALL),
+				securities_fit_check(in, UNFIT_ADDITIONS));
 		if (r->error)
 			c = check_failed(in->arena, COND_PROGRAMMED,
 				REASON_SHARED_GATEWAY_NOT_READY, PATIENCE_LATE,
@@ -90,8 +119,15 @@ struct check member_programmed_check(const struct plan *p, const struct inputs *
 			gateway, in->ns, gateway);
 	if (!state.is_available)
 		return waiting_check(in);
-	return check_ok(
-		a, COND_PROGRAMMED, REASON_APPLIED, "SharedGateway \"%s\" serves the API", gateway);
+	const char *pod = json_get_str(state.unserved, in->name);
+
+	if (pod)
+		return check_failed(a, COND_PROGRAMMED, REASON_REVISION_REFUSED, PATIENCE_LATE,
+			"pod %s of SharedGateway \"%s\" cannot load the API; see kubectl logs -n %s %s",
+			pod, gateway, in->ns, pod);
+	return check_worse(check_ok(a, COND_PROGRAMMED, REASON_APPLIED,
+				   "SharedGateway \"%s\" serves the API", gateway),
+		securities_fit_check(in, UNFIT_ALL));
 }
 
 const char *member_address(const struct plan *p, const struct inputs *in, const char *gateway)
@@ -105,18 +141,16 @@ const char *member_address(const struct plan *p, const struct inputs *in, const 
 	return gateways_state(in, gateway).address;
 }
 
-struct check member_access_check(const struct inputs *in)
+void member_report_unfit(struct plan *p, const struct inputs *in, bool rolled_out UNUSED)
 {
-	vec_foreach (const char *, gateway, &in->gateways.shared) {
-		const char *security = json_get_str(gateways_state(in, gateway).unfit, in->name);
+	vec_foreach (const char *, gateway, &in->gateways.shared)
+		json_foreach (unfit, json_get(gateways_state(in, gateway).unfit, in->name)) {
+			const char *type = str_eq(json_str(unfit), UNFIT_ALL)
+						   ? COND_ACCESS_ENFORCED
+						   : COND_CONFIGURATION_VALID;
 
-		if (security)
-			return check_failed(in->arena, COND_ACCESS_ENFORCED,
-				REASON_SHARED_GATEWAY_FULL, PATIENCE_NONE,
-				"Security \"%s\" does not fit into SharedGateway \"%s\", so it refuses all callers; shorten its consumers or its deny list, or change spec.sharedGateway",
-				security, gateway);
-	}
-	return CHECK_NONE;
+			plan_check(p, unfit_check(in, type, gateway, unfit));
+		}
 }
 
 struct check member_counters_check(const struct inputs *in)

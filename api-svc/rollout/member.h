@@ -3,6 +3,8 @@
 #ifndef API_SVC_ROLLOUT_MEMBER_H
 #define API_SVC_ROLLOUT_MEMBER_H
 
+#include <stdbool.h>
+
 #include "lib/plan/check.h"
 
 struct inputs;
@@ -19,8 +21,8 @@ struct check member_programmed_check(const struct plan *p, const struct inputs *
  * Before that, the API's base path may lead to another member. */
 const char *member_address(const struct plan *p, const struct inputs *in, const char *gateway);
 
-/* Fails AccessEnforced if a Security does not fit into one of the API's SharedGateways. */
-struct check member_access_check(const struct inputs *in);
+/* Reports the Securities that do not fit into one of the API's SharedGateways. */
+void member_report_unfit(struct plan *p, const struct inputs *in, bool rolled_out);
 
 /* Fails PolicyApplied while one of the API's SharedGateways has too few counters. */
 struct check member_counters_check(const struct inputs *in);

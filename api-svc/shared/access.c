@@ -2,174 +2,238 @@
 
 #include <string.h>
 
+#include "api-svc/inputs/gateways.h"
 #include "api-svc/inputs/inputs.h"
-#include "api-svc/names.h"
-#include "api-svc/pod/credentials.h"
-#include "api-svc/pod/deny_lists.h"
 #include "api-svc/shared/members.h"
 #include "api-svc/shared/packs.h"
+#include "api-svc/shared/trim.h"
+#include "api-svc/shared/used_securities.h"
 #include "api-svc/stage/release.h"
-#include "lib/api/security.h"
 #include "lib/base/arena.h"
+#include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/edit.h"
 #include "lib/json/json.h"
+#include "lib/plan/plan.h"
 #include "lib/plan/world.h"
-
-#define SUFFIX ".json"
-#define VERSION_SUFFIX ".version"
 
 enum {
 	MAX_KEY = 253, /* characters in the name of a Secret's entry */
+
+	/* New callers leave room in a pack for edits of known ones, and those leave room for deny
+	 * lists. */
+	NEW_CALLERS_MAX_BYTES = 900 * 1024,
+	KNOWN_CALLERS_MAX_BYTES = 920 * 1024,
+	DENY_LISTS_MAX_BYTES = 1020 * 1024,
 };
 
-/* The files of one member's Security, which must be in the same pack. */
+/* A file for the pods. It is in several packs while it moves from one to another. */
 struct item {
-	const char *member;
-	const char *file; /* <security>.json */
-	struct json *files;
-	struct pack *pack; /* where it is now, or NULL */
-	size_t packed_bytes;
+	const struct used_security *security;
+	const char *member; /* NULL if all members share the file */
+	const char *key;
+	struct security_file wanted;
+	struct security_file packed[ACCESS_PACKS];
+	struct pack *home; /* the pack that it is placed in, or NULL */
 };
 
-void access_need(const struct inputs *in, struct needs *n)
+struct packing {
+	struct plan *plan;
+	const struct inputs *in;
+	struct packs *packs;
+	struct vec items; /* struct item * */
+};
+
+bool access_is_shared(const struct inputs *in)
 {
-	const struct vec members = members_read(in);
+	const struct packs packs = packs_read(in, PACK_ACCESS);
 
-	vec_foreach (const struct member *, m, &members) {
-		const char *name = names_deny_lists(in->arena, m->name);
-		const struct json *deny_lists;
+	for (size_t i = 0; i < packs.n; i++)
+		if (json_first(pack_files(in, &packs.at[i], "")))
+			return true;
+	return false;
+}
 
-		if (!m->packed_uid && !world_get(in->world, KIND_SECRET, in->ns,
-					      names_member(in->arena, m->name, in->name)))
-			continue;
-		member_source(in, m, name, &deny_lists);
-		const struct vec copies = deny_lists_credentials(in->arena, deny_lists);
+/* ---- files ---- */
 
-		vec_foreach (const char *, security, &copies)
-			member_source_need(
-				in, m, names_credentials(in->arena, m->name, security), n);
+static size_t file_bytes(struct security_file file)
+{
+	return release_file_bytes(file.text) + release_file_bytes(file.version);
+}
+
+static const char *file_decode(struct arena *a, struct security_file file)
+{
+	const char *text = json_str(file.text);
+	size_t n;
+
+	text = text ? base64_decode(a, text, strlen(text), &n) : NULL;
+	return text ? text : "";
+}
+
+static struct security_file file_trim(struct arena *a, struct security_file wanted,
+	struct security_file packed, size_t spare_bytes)
+{
+	if (!wanted.version || json_equal(wanted.text, packed.text))
+		return wanted;
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	const char *whole = file_decode(scratch, wanted);
+	const char *trimmed =
+		trim_additions(scratch, whole, file_decode(scratch, packed), spare_bytes);
+
+	if (trimmed != whole)
+		wanted.text =
+			trimmed ? json_string(a, base64_encode(scratch, trimmed, strlen(trimmed)))
+				: NULL;
+	return wanted;
+}
+
+/* ---- placing ---- */
+
+/* Adds an item, and reserves the space that it has now, so that no other can displace it. A shared
+ * file takes the place of the members' own files in each pack that has any. */
+static void item_add(struct packing *g, const struct used_security *s, const char *member,
+	struct security_file wanted)
+{
+	const struct inputs *in = g->in;
+	struct item *item = arena_alloc(in->arena, sizeof(*item));
+
+	*item = (struct item){ .security = s, .member = member, .wanted = wanted };
+	item->key = arena_printf(
+		in->arena, "%s_%s" SECURITY_FILE_SUFFIX, member ? member : "", s->name);
+	for (size_t i = 0; i < ACCESS_PACKS; i++) {
+		struct pack *pack = &g->packs->at[i];
+
+		item->packed[i] = security_file_read(
+			in, pack, member ? item->key : security_file_find(in, pack, s->name));
+		pack->bytes += file_bytes(item->packed[i]);
 	}
+	vec_add(in->arena, &g->items, item);
 }
 
-static const char *version_file(struct arena *a, const char *file)
+/* Puts the file into pack i, unless the pack would exceed the limit. */
+static bool item_write(const struct packing *g, const struct item *item, size_t i,
+	struct security_file file, size_t limit)
 {
-	return arena_printf(a, "%s" VERSION_SUFFIX, file);
-}
+	struct arena *a = g->in->arena;
+	struct pack *pack = &g->packs->at[i];
+	const char *version_key = arena_printf(a, "%s" SECURITY_VERSION_SUFFIX, item->key);
+	const size_t bytes = pack->bytes - file_bytes(item->packed[i]) + file_bytes(file);
 
-/* Sets a Security's file and its version in `to` as they are in `from`, and returns `to`. */
-static struct json *security_copy(
-	struct arena *a, const char *file, const struct json *from, struct json *to)
-{
-	json_share_str(a, to, file, json_get(from, file));
-	json_share_str(a, to, version_file(a, file), json_get(from, version_file(a, file)));
-	return to;
-}
-
-/* Returns all files of a member. While a Security changes its type, its credentials replace its
- * deny list. */
-static const struct json *files_collect(
-	const struct inputs *in, const struct member *m, const struct json *packed)
-{
-	struct arena *a = in->arena;
-	const struct json *secret;
-
-	if (member_source(in, m, names_deny_lists(a, m->name), &secret) == SOURCE_AWAITED)
-		return packed;
-	const struct vec copies = deny_lists_credentials(a, secret);
-	struct json *files =
-		json_get(secret, "data") ? json_dup(a, json_get(secret, "data")) : json_object(a);
-
-	vec_foreach (const char *, security, &copies) {
-		const char *file = arena_printf(a, "%s" SUFFIX, security);
-
-		if (member_source(in, m, names_credentials(a, m->name, security), &secret) ==
-			SOURCE_AWAITED) {
-			security_copy(a, file, packed, files);
-			continue;
-		}
-		json_share_str(
-			a, files, file, json_get(json_get(secret, "data"), SECURITY_POLICY_KEY));
-		json_share_str(a, files, version_file(a, file),
-			json_get(json_get(secret, "data"), CREDENTIALS_VERSION));
-	}
-	return files;
-}
-
-static struct pack *pack_find(struct packs *packs, const char *key)
-{
-	for (size_t i = 0; i < packs->n; i++)
-		if (json_path(packs->at[i].live, "data", key, NULL))
-			return &packs->at[i];
-	return NULL;
-}
-
-/* Adds a member's items, and reserves the space that they have now. A Security that grows can
- * therefore displace no other. */
-static void items_add(
-	const struct inputs *in, const struct member *m, struct packs *packs, struct vec *items)
-{
-	struct arena *a = in->arena;
-	struct json *packed = json_object(a);
-
-	for (size_t i = 0; i < packs->n; i++)
-		json_foreach (file, pack_files(in, &packs->at[i], m->name))
-			json_share_str(a, packed, json_key(file), file);
-	const struct json *files = files_collect(in, m, packed);
-
-	json_foreach (entry, files) {
-		const char *file = json_key(entry);
-
-		if (!str_ends(file, SUFFIX))
-			continue;
-		struct item *item = arena_alloc(a, sizeof(*item));
-
-		*item = (struct item){
-			.member = m->name,
-			.file = file,
-			.files = security_copy(a, file, files, json_object(a)),
-			.pack = pack_find(packs, arena_printf(a, "%s_%s", m->name, file)),
-			.packed_bytes =
-				release_files_bytes(security_copy(a, file, packed, json_object(a))),
-		};
-		if (item->pack)
-			item->pack->bytes += item->packed_bytes;
-		vec_add(a, items, item);
-	}
-}
-
-/* Returns false if the item does not fit. It changes its pack only if it must, because pods may
- * lack it for a moment then. */
-static bool item_place(const struct inputs *in, const struct item *item, struct packs *packs)
-{
-	const size_t bytes = release_files_bytes(item->files);
-	struct pack *pack = item->pack;
-
-	if (pack)
-		pack->bytes -= item->packed_bytes;
-	if (!pack || pack->bytes + bytes > PACK_MAX_BYTES)
-		pack = packs_find_room(packs, item->member, bytes, PACK_MAX_BYTES);
-	if (!pack ||
-		strlen(item->member) + strlen(item->file) + strlen("_" VERSION_SUFFIX) > MAX_KEY)
+	if (!file.text || bytes > limit || strlen(version_key) > MAX_KEY)
 		return false;
-	pack->bytes += bytes;
-	pack_add_files(in, pack, item->member, item->files);
+	pack->bytes = bytes;
+	json_share_str(a, pack->data, item->key, file.text);
+	json_share_str(a, pack->data, version_key, file.version);
 	return true;
 }
 
-const struct json *access_pack(
-	const struct inputs *in, const struct vec *members, struct packs *packs)
+/* Tries each pack, beginning with the one at index `first`. */
+static bool item_find_home(const struct packing *g, struct item *item, size_t first,
+	struct security_file file, size_t limit)
 {
-	struct json *unfit = json_object(in->arena);
-	struct vec items = { 0 };
+	for (size_t i = first; i < first + ACCESS_PACKS && !item->home; i++)
+		if (item_write(g, item, i % ACCESS_PACKS, file, limit))
+			item->home = &g->packs->at[i % ACCESS_PACKS];
+	return item->home != NULL;
+}
 
-	vec_foreach (const struct member *, m, members)
+/* Returns the index of the pack with the item's most complete file. */
+static size_t item_find_packed(const struct item *item)
+{
+	size_t largest = 0;
+
+	for (size_t i = 1; i < ACCESS_PACKS; i++)
+		if (file_bytes(item->packed[i]) > file_bytes(item->packed[largest]))
+			largest = i;
+	return largest;
+}
+
+/* Returns NULL if all of the item is placed, and otherwise UNFIT_ADDITIONS or UNFIT_ALL. */
+static const char *item_place(const struct packing *g, struct item *item)
+{
+	const size_t first =
+		packs_first_choice(g->packs, item->member ? item->member : item->security->name);
+
+	if (item_find_home(g, item, first, item->wanted, NEW_CALLERS_MAX_BYTES))
+		return NULL;
+	const size_t i = item_find_packed(item);
+	const size_t taken = g->packs->at[i].bytes;
+
+	if (item->wanted.version && !item->packed[i].text)
+		return UNFIT_ALL;
+	const struct security_file trimmed = file_trim(g->in->arena, item->wanted, item->packed[i],
+		taken < KNOWN_CALLERS_MAX_BYTES ? KNOWN_CALLERS_MAX_BYTES - taken : 0);
+
+	if (!item_find_home(g, item, i, trimmed, DENY_LISTS_MAX_BYTES))
+		return UNFIT_ALL;
+	return trimmed.text == item->wanted.text ? NULL : UNFIT_ADDITIONS;
+}
+
+/* A kubelet fetches the packs one by one, so a moved file also remains in its former packs until
+ * the kubelets have its new one. Pods may get either file, so both take access away. */
+static void item_leave_former_packs(const struct packing *g, const struct item *item)
+{
+	const bool is_moving =
+		item->home && (!json_path(item->home->live, "data", item->key, NULL) ||
+				      packs_have_just_changed(g->in));
+
+	for (size_t i = 0; i < ACCESS_PACKS; i++) {
+		struct security_file file = { 0 };
+
+		if (!item->packed[i].text || item->home == &g->packs->at[i])
+			continue;
+		if (is_moving)
+			file = file_trim(g->in->arena, item->wanted, item->packed[i], 0);
+		if (file.text != item->wanted.text)
+			file.version =
+				item->packed[i].version; /* members wait for the whole edit */
+		if (item_write(g, item, i, file, DENY_LISTS_MAX_BYTES))
+			plan_revisit(g->plan, 1);
+		else
+			g->packs->at[i].bytes -= file_bytes(item->packed[i]);
+	}
+}
+
+static void items_add(struct packing *g, const struct vec *members, bool is_shared)
+{
+	struct vec packed = { 0 };
+
+	vec_foreach (struct member *, m, members)
 		if (m->is_packed)
-			items_add(in, m, packs, &items);
-	vec_foreach (const struct item *, item, &items)
-		if (!item_place(in, item, packs))
-			json_set_str(in->arena, unfit, item->member,
-				arena_dupn(in->arena, item->file,
-					strlen(item->file) - strlen(SUFFIX)));
+			vec_add(g->in->arena, &packed, m);
+	const struct vec securities = used_securities_find(g->in, &packed);
+
+	vec_foreach (const struct used_security *, s, &securities) {
+		const struct security_file wanted = used_security_file(g->in, s);
+
+		if (!wanted.text)
+			continue;
+		if (is_shared)
+			item_add(g, s, NULL, wanted);
+		else
+			vec_foreach (const struct member *, m, &s->members)
+				item_add(g, s, m->name, wanted);
+	}
+}
+
+const struct json *access_pack(struct plan *p, const struct inputs *in, const struct vec *members,
+	struct packs *packs, bool is_shared)
+{
+	struct packing g = { .plan = p, .in = in, .packs = packs };
+	struct arena *a = in->arena;
+	struct json *unfit = json_object(a);
+
+	items_add(&g, members, is_shared);
+	vec_foreach (struct item *, item, &g.items) {
+		const char *lacking = item_place(&g, item);
+
+		vec_foreach (const struct member *, m, &item->security->members)
+			if (lacking && (!item->member || str_eq(item->member, m->name)))
+				json_set_str(a, json_sub(a, unfit, m->name), item->security->name,
+					lacking);
+	}
+	vec_foreach (const struct item *, item, &g.items)
+		item_leave_former_packs(&g, item);
+	packs_record_use(p, packs, "credentials", NEW_CALLERS_MAX_BYTES, json_first(unfit) != NULL);
 	return unfit;
 }

@@ -1,19 +1,23 @@
-/* Packs the members' deny lists and credentials. A Security that does not fit is left out, and the
- * pods then refuse all its callers. */
+/* Packs the members' deny lists and credentials (ADR 179). An edit that does not fit is packed
+ * without its additions. If even that does not fit, the Security is left out, and the pods refuse
+ * all its callers. */
 #ifndef API_SVC_SHARED_ACCESS_H
 #define API_SVC_SHARED_ACCESS_H
 
+#include <stdbool.h>
+
 struct inputs;
 struct json;
-struct needs;
 struct packs;
+struct plan;
 struct vec;
 
-void access_need(const struct inputs *in, struct needs *n);
+/* Returns whether the live packs have files that all members share. */
+bool access_is_shared(const struct inputs *in);
 
-/* Fills the packs for the members that have a packed release. Returns an object that maps a
- * member's name to one of its Securities that does not fit. */
-const struct json *access_pack(
-	const struct inputs *in, const struct vec *members, struct packs *packs);
+/* Fills the packs for the members that have a packed release. Unless is_shared is set, each member
+ * gets its own files. Returns `unfit` of struct gateway_state. */
+const struct json *access_pack(struct plan *p, const struct inputs *in, const struct vec *members,
+	struct packs *packs, bool is_shared);
 
 #endif

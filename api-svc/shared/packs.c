@@ -13,6 +13,7 @@
 #include "lib/base/str.h"
 #include "lib/json/edit.h"
 #include "lib/json/json.h"
+#include "lib/plan/members.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/world.h"
 
@@ -53,18 +54,38 @@ void packs_need(const struct inputs *in, struct needs *n)
 	reports_need(in, n);
 }
 
-struct pack *packs_find_room(struct packs *packs, const char *member, size_t bytes, size_t limit)
+size_t packs_first_choice(const struct packs *packs, const char *name)
 {
 	unsigned char hash[SHA256_BYTES];
 
-	sha256(member, strlen(member), hash);
+	sha256(name, strlen(name), hash);
+	return hash[0] % packs->n;
+}
+
+struct pack *packs_find_room(struct packs *packs, const char *member, size_t bytes, size_t limit)
+{
+	const size_t first = packs_first_choice(packs, member);
+
 	for (size_t i = 0; i < packs->n; i++) {
-		struct pack *pack = &packs->at[(hash[0] + i) % packs->n];
+		struct pack *pack = &packs->at[(first + i) % packs->n];
 
 		if (pack->bytes + bytes <= limit)
 			return pack;
 	}
 	return NULL;
+}
+
+void packs_record_use(struct plan *p, const struct packs *packs, const char *field, size_t limit,
+	bool has_refused)
+{
+	size_t bytes = 0;
+
+	for (size_t i = 0; i < packs->n; i++)
+		bytes += packs->at[i].bytes;
+	const size_t percent = 100 * bytes / (packs->n * limit);
+
+	json_set_int(p->arena, json_sub(p->arena, p->status, STATUS_USED_PERCENT), field,
+		has_refused && percent < 100 ? 100 : (int64_t)percent);
 }
 
 const struct json *pack_members(const struct inputs *in, const struct pack *pack)
@@ -128,6 +149,11 @@ static void secrets_apply(
 		json_set(p->arena, secret, "data", json_first(pack->data) ? pack->data : NULL);
 		plan_apply_secret(p, secret, salt_source(in));
 	}
+}
+
+bool packs_have_just_changed(const struct inputs *in)
+{
+	return json_path(in->world->root, "status", "packs", "changedAt", NULL) != NULL;
 }
 
 static void pods_refresh(struct plan *p, const struct inputs *in, const char *hash)

@@ -3,6 +3,7 @@
 #ifndef API_SVC_SHARED_PACKS_H
 #define API_SVC_SHARED_PACKS_H
 
+#include <stdbool.h>
 #include <stddef.h>
 
 struct inputs;
@@ -14,7 +15,6 @@ struct plan;
 enum {
 	RELEASE_PACKS = 8,
 	ACCESS_PACKS = 4,
-	PACK_MAX_BYTES = 1000 * 1024, /* a Secret holds 1 MiB */
 };
 
 enum pack_kind {
@@ -39,9 +39,20 @@ struct packs {
 struct packs packs_read(const struct inputs *in, enum pack_kind kind);
 void packs_need(const struct inputs *in, struct needs *n);
 
-/* Returns a pack that stays within `limit` with so many further bytes, or NULL. The search begins
- * at a hash of the member's name, so that replicas of api-svc agree. */
+/* Returns the index at which a search for room begins. It is a hash of the name, so that replicas
+ * of api-svc agree. */
+size_t packs_first_choice(const struct packs *packs, const char *name);
+
+/* Returns a pack that stays within `limit` with so many further bytes, or NULL. */
 struct pack *packs_find_room(struct packs *packs, const char *member, size_t bytes, size_t limit);
+
+/* Sets a field of status.usedPercent from the limit of one pack. Packs that have refused something
+ * count as full. */
+void packs_record_use(struct plan *p, const struct packs *packs, const char *field, size_t limit,
+	bool has_refused);
+
+/* Returns whether the kubelets may not have seen the last change of the packs yet. */
+bool packs_have_just_changed(const struct inputs *in);
 
 /* Returns the `members` with which the live pack was written, or NULL. */
 const struct json *pack_members(const struct inputs *in, const struct pack *pack);

@@ -15,10 +15,14 @@
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 
-/* New members leave room in a pack for edits, and edits leave room for policy updates. */
+/* New members leave room in a pack for edits, and edits leave room for policy updates and for minor
+ * edits, such as the replacement of a key. */
 enum {
 	JOIN_MAX_BYTES = 400 * 1024,
 	EDIT_MAX_BYTES = 800 * 1024,
+	MINOR_EDIT_MAX_BYTES = 900 * 1024,
+	PACK_MAX_BYTES = 1000 * 1024, /* a Secret holds 1 MiB */
+	MINOR_GROWTH_BYTES = 4 * 1024,
 };
 
 _Static_assert(JOIN_MAX_BYTES + RELEASE_MAX_BYTES < EDIT_MAX_BYTES,
@@ -29,6 +33,7 @@ struct offer {
 	struct member *member;
 	struct stage accepted;
 	struct stage candidate;
+	bool is_refused;     /* the member has seen a refusal of its candidate */
 	const char *leaving; /* the entry STAGE_LEAVING, or NULL */
 
 	struct pack *pack;  /* NULL if the member is in none */
@@ -130,6 +135,7 @@ static struct offer *offer_read(const struct packing *g, struct member *m)
 	o->accepted = stage_of_data(in->arena, data, false);
 	o->candidate = stage_of_data(in->arena, data, true);
 	o->candidate.is_policy_update = meta_annotation(secret, ANNOTATION_POLICY_UPDATE) != NULL;
+	o->is_refused = str_eq(meta_annotation(secret, ANNOTATION_CANDIDATE), "refused");
 	o->leaving = json_get_str(data, STAGE_LEAVING);
 	paths_keep(g, o, packed);
 	return o;
@@ -159,11 +165,53 @@ static bool room_reserve(const struct packing *g, struct offer *o, size_t bytes,
 	return false;
 }
 
-static size_t candidate_limit(const struct offer *o)
+/* Returns the files of one revision, together with `others`. */
+static struct json *revision_files(
+	struct arena *a, const struct offer *o, bool is_candidate, const struct json *others)
 {
-	if (o->candidate.is_policy_update)
-		return PACK_MAX_BYTES;
-	return o->pack ? EDIT_MAX_BYTES : JOIN_MAX_BYTES;
+	struct json *files = json_object(a);
+
+	json_foreach (file, others)
+		json_share_str(a, files, json_key(file), file);
+	stage_to_data(a, is_candidate ? &o->candidate : &o->accepted, is_candidate, files);
+	json_set_str(a, files, STAGE_LEAVING, o->leaving);
+	return files;
+}
+
+static struct json *accepted_fit(const struct packing *g, struct offer *o)
+{
+	struct json *files = revision_files(g->in->arena, o, false, NULL);
+
+	return room_reserve(g, o, release_files_bytes(files), PACK_MAX_BYTES) ? files : NULL;
+}
+
+/* Returns whether a candidate of this size leaves its member about as large as it is. */
+static bool edit_is_minor(const struct offer *o, size_t bytes)
+{
+	const size_t accepted = release_files_bytes(o->files);
+
+	if (!o->files || bytes > accepted + MINOR_GROWTH_BYTES)
+		return false;
+	return bytes <= accepted || o->pack->bytes - o->bytes + bytes <= MINOR_EDIT_MAX_BYTES;
+}
+
+/* Reserves room for the candidate. Returns all files of the member, or NULL if they do not fit. */
+static struct json *candidate_fit(const struct packing *g, struct offer *o)
+{
+	struct json *both = revision_files(g->in->arena, o, true, o->files);
+	struct json *alone = revision_files(g->in->arena, o, true, NULL);
+	const bool is_minor = edit_is_minor(o, release_files_bytes(alone));
+	size_t limit = o->pack ? EDIT_MAX_BYTES : JOIN_MAX_BYTES;
+
+	if (is_minor || o->candidate.is_policy_update)
+		limit = PACK_MAX_BYTES;
+	if (room_reserve(g, o, release_files_bytes(both), limit))
+		return both;
+	/* A minor edit can take the place of the accepted revision, which returns if pods refuse
+	 * the edit. */
+	return is_minor && !o->is_refused && room_reserve(g, o, release_files_bytes(alone), limit)
+		       ? alone
+		       : NULL;
 }
 
 static void revision_admit(const struct packing *g, struct offer *o, bool is_candidate)
@@ -178,14 +226,9 @@ static void revision_admit(const struct packing *g, struct offer *o, bool is_can
 	vec_foreach (const char *, path, &paths)
 		if (!path_is_free(g, o, path))
 			return;
-	struct json *files = json_object(a);
+	struct json *files = is_candidate ? candidate_fit(g, o) : accepted_fit(g, o);
 
-	json_foreach (file, o->files)
-		json_share_str(a, files, json_key(file), file);
-	stage_to_data(a, stage, is_candidate, files);
-	json_set_str(a, files, STAGE_LEAVING, o->leaving);
-	if (!room_reserve(g, o, release_files_bytes(files),
-		    is_candidate ? candidate_limit(o) : PACK_MAX_BYTES))
+	if (!files)
 		return;
 	paths_add(a, stage, &o->paths);
 	o->files = files;
@@ -211,6 +254,7 @@ void releases_pack(
 	struct packing g = { .in = in, .packs = packs };
 	struct json *status = json_array(p->arena);
 	int64_t n_packed = 0;
+	bool is_full = false;
 
 	vec_foreach (struct member *, m, members)
 		vec_add(in->arena, &g.offers, offer_read(&g, m));
@@ -221,6 +265,7 @@ void releases_pack(
 	vec_foreach (struct offer *, o, &g.offers) {
 		revision_admit(&g, o, true);
 		json_add(status, offer_status(p->arena, o));
+		is_full |= str_eq(o->reason, REASON_SHARED_GATEWAY_FULL);
 		if (o->member->is_unlisted)
 			plan_revisit(p, PLAN_POLL_S);
 		if (!o->files)
@@ -232,4 +277,5 @@ void releases_pack(
 	}
 	json_set(p->arena, p->status, "members", members->n > 0 ? status : NULL);
 	json_set_int(p->arena, p->status, "memberCount", n_packed);
+	packs_record_use(p, packs, "documents", JOIN_MAX_BYTES, is_full);
 }

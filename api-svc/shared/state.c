@@ -6,6 +6,7 @@
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/names.h"
 #include "api-svc/rollout/policy_update.h"
+#include "api-svc/shared/pod_reports.h"
 #include "api-svc/stage/reports.h"
 #include "lib/base/hash.h"
 #include "lib/json/json.h"
@@ -45,6 +46,7 @@ void state_apply(struct plan *p, const struct inputs *in, const struct json *unf
 		.weakens_limits = pods_weaken_limits(in),
 		.address = service ? child_state(p->arena, KIND_SERVICE, service) : NULL,
 		.unfit = unfit,
+		.unserved = pod_reports_list_unserved(p, in),
 	};
 	const char *text = gateways_state_text(in, &state);
 

@@ -51,11 +51,16 @@ struct stage release_make(const struct inputs *in, const struct build *b)
 		.files = files };
 }
 
+size_t release_file_bytes(const struct json *file)
+{
+	return json_is_str(file) ? NAME_BYTES + strlen(json_str(file)) / 4 * 3 : 0;
+}
+
 size_t release_files_bytes(const struct json *files)
 {
 	size_t bytes = 0;
 
 	json_foreach (file, files)
-		bytes += NAME_BYTES + (json_is_str(file) ? strlen(json_str(file)) / 4 * 3 : 0);
+		bytes += release_file_bytes(file);
 	return bytes;
 }

@@ -17,5 +17,6 @@ struct stage release_make(const struct inputs *in, const struct build *b);
 
 /* Returns the size of a Secret's entries, with an allowance for their names. */
 size_t release_files_bytes(const struct json *files);
+size_t release_file_bytes(const struct json *file); /* 0 for NULL */
 
 #endif

@@ -50,9 +50,7 @@ static struct report *report_read(const struct world *w, const struct object *po
 	return r;
 }
 
-/* Returns whether the pod has terminated. An evicted pod is still listed, and another pod may have
- * its address. */
-static bool pod_has_ended(const struct json *pod)
+bool pod_has_ended(const struct json *pod)
 {
 	const char *phase = json_get_str(json_get(pod, "status"), "phase");
 
@@ -77,7 +75,8 @@ struct vec reports_read(const struct world *w)
 bool report_is_wanted(const struct world *w, const struct report *r)
 {
 	return r->secret && r->address &&
-	       (status_condition(w->root, COND_RECONCILING) ||
+	       (w->root_ref.kind == KIND_SHARED_GATEWAY ||
+		       status_condition(w->root, COND_RECONCILING) ||
 		       status_condition(w->root, COND_STALLED));
 }
 

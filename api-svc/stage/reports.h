@@ -36,8 +36,12 @@ void reports_need(const struct inputs *in, struct needs *n);
  * text}}}. */
 struct vec reports_read(const struct world *w);
 
-/* Returns whether to send GET /stage to the pod. Pods are asked only while the API is Reconciling
- * or Stalled. */
+/* Returns whether the pod has terminated. An evicted pod is still listed, and another pod may have
+ * its address. */
+bool pod_has_ended(const struct json *pod);
+
+/* Returns whether to send GET /stage to the pod. An API asks only while it is Reconciling or
+ * Stalled. */
 bool report_is_wanted(const struct world *w, const struct report *r);
 
 /* Returns whether a shared pod has reported that it does not serve the API. */

@@ -262,6 +262,13 @@ spec:
                   format: int64
                   description: The spec.replicas that the gateway was deployed with.
                 memberCount: {type: integer, description: The number of APIs that the gateway serves.}
+                usedPercent:
+                  type: object
+                  description: How full the gateway is. At 100, it refuses new members or new callers.
+                  properties:
+                    documents: {type: integer, description: "The room for the members' documents, hooks and settings."}
+                    credentials: {type: integer, description: The room for the credentials and deny lists of their Securities.}
+                    memory: {type: integer, description: The memory for loaded members. Absent if no ready pod reports it.}
                 members:
                   type: array
                   description: The gateway's members.

@@ -9,6 +9,9 @@
 
 #include "lib/base/vec.h"
 
+/* In a SharedGateway's status: how much of each of its limits the members use. */
+#define STATUS_USED_PERCENT "usedPercent"
+
 struct arena;
 struct json;
 

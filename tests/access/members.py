@@ -77,7 +77,7 @@ class SharedCluster(Cluster):
             self.start_gateway(f"{namespace}/{member}", {
                 "bundle": gzip.decompress(files["bundle." + files[f"{prefix}documents.sha256"].decode()]).decode(),
                 "stage": (files.get("candidate") or files["conf"]).decode(),
-                "credentials": {name: content.decode() for name, content in files_of(member, access).items()},
+                "credentials": {name: content.decode() for name, content in (files_of("", access) | files_of(member, access)).items()},
                 "variables": portal_variables(spec) | {"API_NAME": member}})
         for api in list(self.pods):
             if api.startswith(f"{namespace}/") and api.split("/")[1] not in revisions:

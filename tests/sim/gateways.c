@@ -46,8 +46,9 @@ const struct json *gateways_report(struct sim *s, const struct json *pod, const 
 
 	if (!members)
 		return pod_report(pod);
-	return json_get(members, api) ? json_get(members, api)
-				      : json_format(s->arena, "{'files':{}}");
+	return json_get(members, api)
+		       ? json_get(members, api)
+		       : json_format(s->arena, "{'files':{},'gateway':{'sharesCredentials':true}}");
 }
 
 static bool pod_mounts(const struct slot *x, struct ref secret)

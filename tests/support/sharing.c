@@ -24,6 +24,7 @@ static struct {
 	bool are_rollouts_held;
 	bool are_reports_blocked;
 	bool are_calls_made;
+	struct json *reports; /* those that a test has set, by pod */
 } cluster;
 
 static struct vec objects_of(struct served *s, enum kind kind)
@@ -56,7 +57,9 @@ const char *sharing_file(struct served *s, const char *gateway, const char *file
 	vec_foreach (const struct slot *, x, &packs)
 		if (json_path(x->json, "data", file, NULL))
 			return data_entry(s->arena, x->json, file, NULL);
-	return NULL;
+	const char *shared = strchr(file, '_');
+
+	return shared && shared != file ? sharing_file(s, gateway, shared) : NULL;
 }
 
 void sharing_assert_file(struct served *s, const char *gateway, const char *file, const char *text)
@@ -94,8 +97,10 @@ static struct json *pod_report(struct served *s, const struct json *pod, const c
 
 	if (cluster.are_reports_blocked)
 		return json_format(a, "{'error':'timed out'}");
+	if (json_get(cluster.reports, ref_of(pod).name))
+		return json_format(a, "{'body':%j}", json_get(cluster.reports, ref_of(pod).name));
 	return json_prune(json_format(a,
-		"{'body':{'revision':%s,'credentials':{'keys.json':%s},'files':{%s:%s}}}",
+		"{'body':{'gateway':{'sharesCredentials':true},'revision':%s,'credentials':{'keys.json':%s},'files':{%s:%s}}}",
 		pod_revision(s, pod, api), pod_file(s, pod, api, "keys.json.version"),
 		arena_printf(a, "/etc/gateway/credentials/%s_login.json", api),
 		deny ? arena_dupn(a, sha256_hex(a, deny, strlen(deny)), 16) : NULL));
@@ -224,6 +229,22 @@ void sharing_block_reports(bool are_blocked)
 	cluster.are_reports_blocked = are_blocked;
 }
 
+void sharing_add_pod(struct served *s, const char *name, bool is_ready, const char *report)
+{
+	struct arena *a = s->arena;
+	struct json *labels =
+		json_dup(a, json_path(served_get(s, KIND_POD, "team"), "metadata", "labels", NULL));
+
+	json_set_str(a, labels, "pod-template-hash", name);
+	memory_put(&s->memory,
+		json_text(a,
+			json_format(a,
+				"{'apiVersion':'v1','kind':'Pod','metadata':{'namespace':'shop','name':%s,'labels':%j},"
+				"'status':{'podIP':'192.0.2.2','conditions':[{'type':'Ready','status':%s}]}}",
+				name, labels, is_ready ? "True" : "False")));
+	json_set(a, cluster.reports, name, json_format(a, report));
+}
+
 /* ---- objects ---- */
 
 struct served *sharing_new(struct arena *a)
@@ -235,6 +256,7 @@ struct served *sharing_new(struct arena *a)
 	service->observe = pods_respond;
 	s->rt.service = service;
 	cluster.s = s;
+	cluster.reports = json_object(a);
 	cluster.are_rollouts_held = cluster.are_reports_blocked = cluster.are_calls_made = false;
 	served_installation_key(s, 'k');
 	served_put(s, "SharedGateway", "team", "'spec':{'replicas':1}");

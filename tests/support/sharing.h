@@ -28,6 +28,9 @@ void sharing_hold_rollouts(bool are_held);
 /* Keeps api-svc from reaching any pod, as a NetworkPolicy can. */
 void sharing_block_reports(bool are_blocked);
 
+/* Adds a pod of "team" that has another template, and always sends this report. */
+void sharing_add_pod(struct served *s, const char *name, bool is_ready, const char *report);
+
 /* Writes a Security's compiled policy, as security-svc does. */
 void sharing_put_security(struct served *s, const char *name, const char *policy);
 
@@ -42,7 +45,8 @@ void sharing_step(struct served *s);
 void sharing_settle(struct served *s);
 void sharing_settle_under_calls(struct served *s);
 
-/* Returns a file in the packs of a SharedGateway, or NULL. */
+/* Returns a file in the packs of a SharedGateway, or NULL. As in a pod, a shared file stands in for
+ * a member's. */
 const char *sharing_file(struct served *s, const char *gateway, const char *file);
 
 /* Fails unless that file exists and contains the text. */

@@ -261,12 +261,13 @@ static void a_security_that_does_not_fit_loses_its_file(void **state UNUSED)
 	sharing_protect(s);
 	sharing_settle(s);
 	sharing_put_security(
-		s, "keys", arena_printf(a, SHARING_KEYS("%s"), sharing_noise(s, "", 1030000)));
+		s, "keys", arena_printf(a, SHARING_KEYS("%s"), sharing_noise(s, "", 1045000)));
 	sharing_step(s);
 	served_reconcile(s);
 	assert_null(sharing_file(s, "team", "store_keys.json"));
 	sharing_assert_file(s, "team", "store_login.json", "eve");
 	served_says(s, "AccessEnforced", "False SharedGatewayFull: Security \"keys\"");
+	served_says(s, "Ready", "False SharedGatewayFull");
 	sharing_put_security(s, "keys", SHARING_KEYS("short"));
 	sharing_settle(s);
 	sharing_assert_file(s, "team", "store_keys.json", "short");
@@ -405,6 +406,22 @@ static void the_root_overlaps_every_base_path(void **state UNUSED)
 	sharing_says(s, KIND_API, "late", "Programmed", "overlaps / of API");
 }
 
+static void a_full_pack_takes_an_edit_that_does_not_grow(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_with_member(a);
+
+	sharing_add_member(s, "offers", "/offers");
+	sharing_settle(s);
+	member_resize(s, "store", 380000);
+	member_resize(s, "offers", 380000);
+	sharing_settle(s);
+	served_variable(s, arena_printf(a, "x_basic_password=new%s", sharing_noise(s, "", 379900)));
+	sharing_settle_under_calls(s);
+	served_says(s, "Ready", "True");
+	sharing_assert_file(s, "team", "store_environment", "\"new");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -431,6 +448,7 @@ int main(void)
 		cmocka_unit_test(the_advice_to_restart_pods_names_the_shared_ones),
 		cmocka_unit_test(new_members_leave_room_for_an_edit_of_the_largest_one),
 		cmocka_unit_test(the_root_overlaps_every_base_path),
+		cmocka_unit_test(a_full_pack_takes_an_edit_that_does_not_grow),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -147,6 +147,40 @@ static void a_stopped_rollout_names_the_member(void **state UNUSED)
 		"cannot load API \"store\": too little memory");
 }
 
+static void a_pod_of_a_stopped_rollout_vetoes_no_edit(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_with_member(a);
+
+	served_spec(s, "{'timeoutSeconds':7}");
+	sharing_step(s);
+	const char *edit = sharing_file(s, "team", "store_candidate.revision");
+	const char *refusal =
+		arena_printf(a, "{'refused':{'revision':'%s','message':'full'}}", edit);
+
+	sharing_add_pod(s, "new", true, refusal);
+	sharing_step(s);
+	served_says(s, "Ready", "False RevisionRefused");
+	sharing_add_pod(s, "new", false, refusal);
+	sharing_step(s);
+	served_says(s, "Ready", "True");
+	sharing_assert_file(s, "team", "store_revision", edit);
+}
+
+static void a_member_that_a_ready_pod_cannot_load_is_not_ready(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = sharing_with_member(a);
+
+	sharing_add_pod(s, "small", true, "{'gateway':{'memoryPercent':140,'unserved':['store']}}");
+	sharing_settle(s);
+	served_says(s, "Ready", "False RevisionRefused: pod small");
+	served_assert_has(s, served_get(s, KIND_SHARED_GATEWAY, "team"), "\"memory\":140");
+	memory_delete(&s->memory, KIND_POD, "shop", "small");
+	sharing_settle(s);
+	served_says(s, "Ready", "True");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -157,6 +191,8 @@ int main(void)
 		cmocka_unit_test(the_later_of_two_namesakes_is_refused),
 		cmocka_unit_test(pods_keep_the_signing_key_for_an_invalid_member),
 		cmocka_unit_test(a_stopped_rollout_names_the_member),
+		cmocka_unit_test(a_pod_of_a_stopped_rollout_vetoes_no_edit),
+		cmocka_unit_test(a_member_that_a_ready_pod_cannot_load_is_not_ready),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
