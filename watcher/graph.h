@@ -85,6 +85,7 @@ struct root {
 	bool lacks_policy;
 	bool forced; /* reconcile even if nothing changed */
 	bool told_deleting;
+	uint8_t used_percent;	  /* of a SharedGateway: the highest in its status */
 	struct upgrade {	  /* of an API or a SharedGateway */
 		bool is_outdated; /* reconciled with other images of the operator */
 		bool is_rolling;  /* it was ready until its upgrade began */

@@ -154,6 +154,17 @@ static void node_count(struct index *ix, const struct node *n, int sign)
 	ix->n_without_policy += (size_t)(r && r->lacks_policy ? sign : 0);
 }
 
+static uint8_t used_percent_read(const struct json *object)
+{
+	int64_t highest = 0;
+	int64_t percent;
+
+	json_foreach (used, json_path(object, "status", STATUS_USED_PERCENT, NULL))
+		if (json_int(used, &percent) && percent > highest)
+			highest = percent;
+	return highest < UINT8_MAX ? (uint8_t)highest : UINT8_MAX;
+}
+
 /* Until a status has a record, the labels that were seen first count as observed. */
 static void read_labels(struct index *ix, struct labels *labels, const struct json *object)
 {
@@ -201,6 +212,7 @@ static void update_root(struct index *ix, struct node *n, const struct json *obj
 		upgrade_read(ix, r, object);
 	if (n->kind == KIND_API)
 		key_check_read(ix, r, object);
+	r->used_percent = used_percent_read(object);
 	r->patient = false;
 	requeue_read(ix, r, object);
 	graph_not_waiting(ix, r);
@@ -578,5 +590,10 @@ struct index_figures index_figures(const struct index *ix)
 					     HASH_COUNT(ix->nodes[kind]) * sizeof(UT_hash_handle)
 				   : 0;
 	}
+	for (const struct node *n = ix->nodes[KIND_SHARED_GATEWAY]; n; n = n->hh.next)
+		if (n->present && n->root && n->root->used_percent >= f.fullest_percent) {
+			f.fullest_gateway = n->key;
+			f.fullest_percent = n->root->used_percent;
+		}
 	return f;
 }

@@ -116,6 +116,8 @@ struct index_figures {
 	size_t bytes;			/* of our own structures */
 	size_t outdated;		/* APIs that the upgrade has not reached */
 	const char *upgrade_stopped_by; /* "namespace/name" of an API; NULL: none */
+	const char *fullest_gateway;	/* "namespace/name" of a SharedGateway, or NULL */
+	unsigned int fullest_percent;
 };
 
 struct index_figures index_figures(const struct index *ix);

@@ -69,6 +69,9 @@ void metrics_export(const struct metrics *f, struct probe *p, struct arena *a,
 	add(&s, "wake_failures_total", f->failures);
 	add(&s, "comparisons_total", f->comparisons);
 	add(&s, "bus_sessions_total", bus_session(b));
+	if (known.fullest_gateway)
+		str_addf(&s, "apim_store_used_ratio{store=\"member-packs\",object=\"%s\"} %.3f\n",
+			known.fullest_gateway, known.fullest_percent / 100.0);
 	add_latency(&s, f);
 	kube_metrics_add(k, &s);
 	probe_metrics(p, s.ptr, s.len);

@@ -11,6 +11,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/conditions.h"
+#include "lib/plan/members.h"
 #include "lib/plan/reasons.h"
 
 /* The advice for each reason. "NAME -n NAMESPACE" is inserted between `before` and `after`. */
@@ -174,6 +175,13 @@ static void add_membership(struct arena *a, struct table *t, const struct json *
 		table_add(a, t, "");
 		table_add(a, t,
 			arena_printf(a, "sharedgateway/%s", json_get_str(status, "sharedGateway")));
+	}
+	json_foreach (percent, json_get(status, STATUS_USED_PERCENT)) {
+		table_add(a, t, "used");
+		table_add(a, t, "");
+		table_add(a, t,
+			arena_printf(a, "%s%% of the limit for %s", json_text(a, percent),
+				json_key(percent)));
 	}
 	json_foreach (member, json_get(status, "members")) {
 		const char *name = json_get_str(member, "name");

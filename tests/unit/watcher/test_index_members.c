@@ -66,6 +66,19 @@ static void a_relist_keeps_members_and_finds_a_missed_deletion(void **state)
 	gateway_records(s, NULL);
 }
 
+static void the_metrics_have_the_fullest_gateway(void **state)
+{
+	SCENE;
+
+	assert_null(index_figures(s->index).fullest_gateway);
+	puts_object(s, KIND_SHARED_GATEWAY, "a",
+		"\"status\":{\"usedPercent\":{\"documents\":3,\"memory\":85}}");
+	puts_object(
+		s, KIND_SHARED_GATEWAY, "b", "\"status\":{\"usedPercent\":{\"credentials\":40}}");
+	assert_string_equal(index_figures(s->index).fullest_gateway, "shop/a");
+	assert_int_equal(index_figures(s->index).fullest_percent, 85);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -73,6 +86,8 @@ int main(void)
 			only_joining_and_leaving_cause_a_change_event, index_begin, index_end),
 		cmocka_unit_test_setup_teardown(
 			a_relist_keeps_members_and_finds_a_missed_deletion, index_begin, index_end),
+		cmocka_unit_test_setup_teardown(
+			the_metrics_have_the_fullest_gateway, index_begin, index_end),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

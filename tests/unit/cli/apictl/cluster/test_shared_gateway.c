@@ -51,7 +51,7 @@ static void status_and_wait_accept_a_shared_gateway(void **state)
 	assert_string_equal(f->err.msg, "sharedgateways.wso2.com \"common\" not found");
 	memory_put(&f->memory,
 		"{'kind':'SharedGateway','metadata':{'namespace':'shop','name':'common'},'spec':{'replicas':1},"
-		"'status':{'observedGeneration':1,'endpoint':'192.0.2.7',"
+		"'status':{'observedGeneration':1,'endpoint':'192.0.2.7','usedPercent':{'memory':85},"
 		"'members':[{'name':'orders','basePaths':['/o']},{'name':'new'},"
 		"{'name':'old','basePaths':['/p'],'message':'no room'},{'name':'twin','message':'the path is taken'}],"
 		"'conditions':[{'type':'Ready','status':'True'},{'type':'Exposed','status':'True'},"
@@ -62,6 +62,7 @@ static void status_and_wait_accept_a_shared_gateway(void **state)
 	assert_string_equal(f->output,
 		"deployed    yes   rolled out\n"
 		"reachable   yes   192.0.2.7\n"
+		"used              85% of the limit for memory\n"
 		"member      yes   orders\n"
 		"member      no    new: it is refused or not built yet; see its own status\n"
 		"member      yes   old: its last change is refused: no room\n"
@@ -76,6 +77,23 @@ static void status_and_wait_accept_a_shared_gateway(void **state)
 		f->err.msg, "sharedgateway \"common\" is not ready after 0 s (NotReconciled)"));
 }
 
+static bool wait_ends_during(struct fixture *f, const char *reason)
+{
+	memory_put(&f->memory,
+		arena_printf(f->arena,
+			"{'kind':'API','metadata':{'namespace':'shop','name':'orders'},'spec':{'sharedGateway':'common'},"
+			"'status':{'observedGeneration':1,'conditions':[{'type':'Ready','status':'True'},"
+			"{'type':'Reconciling','status':'True','reason':'%s','message':'until noon'}]}}",
+			reason));
+	return run(f, wait_run, &(struct args){ .name = "orders" });
+}
+
+static void wait_returns_when_the_new_gateway_serves(void **state)
+{
+	assert_false(wait_ends_during(*state, "VolumesSyncing"));
+	assert_true(wait_ends_during(*state, "Moving"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -85,6 +103,8 @@ int main(void)
 			the_status_of_a_member_refers_to_its_gateway, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(
 			status_and_wait_accept_a_shared_gateway, set_up, tear_down),
+		cmocka_unit_test_setup_teardown(
+			wait_returns_when_the_new_gateway_serves, set_up, tear_down),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
