@@ -45,6 +45,12 @@ static bool request_is_buffered(const struct served_operation *s)
 	       hook_reads_body(s->api->hooks.request) || hook_reads_body(s->op->hooks.request);
 }
 
+/* The compiler records a path's ending only for forward authentication. */
+static bool forward_service_is_asked(const struct served_operation *s)
+{
+	return s->op->ending != 0;
+}
+
 static bool response_is_cached(const struct served_operation *s)
 {
 	return s->api->cache_s > 0 && s->op->method == METHOD_GET;
@@ -115,6 +121,8 @@ static const struct known_fault faults[] = {
 		"a denied caller can get in with another kind of token" },
 	{ STAGE_VERSION_PERMISSIONS, portal_is_accepted,
 		"a credential that the portal issued for another API can get in" },
+	{ STAGE_VERSION_SIGN_IN, forward_service_is_asked,
+		"a last slash can bypass a rule of the forward service" },
 };
 
 static bool contract_is_affected(
@@ -137,20 +145,22 @@ static bool contract_is_affected(
 struct check known_faults_check(const struct inputs *in, const struct contract *contract)
 {
 	struct str effects;
+	int fixed_in = 0;
 
 	if (!contract)
 		return CHECK_NONE;
 	str_init(&effects, in->arena, MAX_EFFECTS_BYTES);
 	for (size_t i = 0; i < ARRAY_LEN(faults); i++)
-		if (contract_is_affected(in, contract, &faults[i]))
+		if (contract_is_affected(in, contract, &faults[i])) {
 			str_addf(&effects, "%s%s", effects.len > 0 ? ", and " : "",
 				faults[i].effect);
+			fixed_in = faults[i].fixed_in;
+		}
 	if (effects.len == 0)
 		return CHECK_NONE;
 	return check_failed(in->arena, COND_IMAGE_OUTDATED, REASON_KNOWN_FAULTS, PATIENCE_NONE,
 		"the image of %s is not known to have stageVersion %d, so with this API's settings %s; %s",
-		in->rollback ? "spec.rollbackTo" : "spec.image", STAGE_VERSION_PERMISSIONS,
-		effects.ptr,
+		in->rollback ? "spec.rollbackTo" : "spec.image", fixed_in, effects.ptr,
 		in->rollback
 			? "restore its documents and end the rollback"
 			: "build the image again with this operator, and set spec.imageStageVersion");

@@ -49,7 +49,7 @@ static void operation_add(
 		[VALIDATION_ENFORCE] = "enforce",
 		[VALIDATION_NONE] = NULL };
 
-	s->n_open += !op->secured;
+	s->n_open += operation_is_open(op);
 	if (op->request || op->n_parameters > 0)
 		name_add(s->a, s->modes, modes[validation_of(api, op).requests]);
 	if (!api->replaces_default_limits && operation_checks_credentials(op))

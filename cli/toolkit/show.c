@@ -37,8 +37,12 @@ static void show_requirements(
 static void show_security(
 	struct str *s, const struct contract *c, const struct contract_operation *op)
 {
+	if (op->sign_in == SIGN_IN_REQUIRED)
+		str_add(s, operation_checks_credentials(op) ? "sign-in, and " : "sign-in");
+	if (op->sign_in == SIGN_IN_SKIPPED)
+		str_add(s, "no sign-in, ");
 	if (!operation_checks_credentials(op)) {
-		str_add(s, "open");
+		str_add(s, operation_is_open(op) ? "open" : "");
 		return;
 	}
 	if (op->identifies_callers)
@@ -216,13 +220,15 @@ static void show_headers(struct str *s, const char *message, const struct header
 
 static void show_traffic(struct str *s, const struct contract_api *api)
 {
+	const struct contract_authorization *service;
+
 	if (api->source_ranges)
 		str_addf(s, "    source ranges: %zu allowed, %zu denied\n",
 			api->source_ranges->allow.texts.n, api->source_ranges->deny.texts.n);
-	if (api->authorization)
+	for (size_t i = 0; (service = api_service(api, i)); i++)
 		str_addf(s, "    %s by %s, timeout %u ms\n",
-			api_uses_forward_auth(api) ? "forward authentication" : "authorization",
-			api->authorization->url, api->authorization->timeout_ms);
+			service_is_forward(service) ? "forward authentication" : "authorization",
+			service->url, service->timeout_ms);
 	show_headers(s, "request", api->request_headers);
 	show_headers(s, "response", api->response_headers);
 	str_add(s, api->compresses ? "    responses compressed\n" : "");

@@ -14,6 +14,7 @@
 #include "compiler/openapi/model.h"
 #include "compiler/setting/headers.h"
 #include "compiler/setting/traffic.h"
+#include "gateway/core/auth/authorization.h"
 #include "gateway/core/auth/backend_jwt.h"
 #include "gateway/core/contract/endpoint.h"
 #include "gateway/core/contract/load.h"
@@ -271,7 +272,18 @@ static void put_operation(
 	issuers_accepted(k->issuers, from, to);
 }
 
-static void put_path(struct compiler *k, const struct model_path *from, struct contract_path *to)
+/* Returns how the document ends the operation's path (enum path_ending). */
+static uint32_t operation_ending(const struct model_operation *op)
+{
+	uint32_t ending = op->has_last_slash ? PATH_ENDS_IN_SLASH : PATH_ENDS_BARE;
+
+	vec_foreach (const struct model_operation *, twin, &op->twins)
+		ending |= operation_ending(twin);
+	return ending;
+}
+
+static void put_path(struct compiler *k, const struct contract_api *api,
+	const struct model_path *from, struct contract_path *to)
 {
 	to->spanning = from->spanning;
 	to->matrix = from->matrix;
@@ -279,7 +291,11 @@ static void put_path(struct compiler *k, const struct model_path *from, struct c
 	to->template = from->template;
 	to->operations = arena_alloc(k->a, from->operations.n * sizeof(*to->operations));
 	vec_foreach (const struct model_operation *, op, &from->operations) {
-		put_operation(k, op, &to->operations[to->n_operations++]);
+		struct contract_operation *compiled = &to->operations[to->n_operations++];
+
+		put_operation(k, op, compiled);
+		if (api_uses_forward_auth(api))
+			compiled->ending = operation_ending(op);
 		to->methods |= op->method;
 	}
 }
@@ -316,7 +332,7 @@ static void put_api(struct compiler *k, const struct model *from, struct contrac
 	to->hooks = scripts_placed(&from->hooks);
 	to->paths = arena_alloc(k->a, from->paths.n * sizeof(*to->paths));
 	vec_foreach (const struct model_path *, p, &from->paths)
-		put_path(k, p, &to->paths[to->n_paths++]);
+		put_path(k, to, p, &to->paths[to->n_paths++]);
 	put_endings(from, to);
 }
 

@@ -8,6 +8,7 @@
 #include "compiler/openapi/cors.h"
 #include "compiler/openapi/reference.h"
 #include "compiler/setting/security.h"
+#include "gateway/core/auth/authorization.h"
 #include "gateway/core/auth/claim_rule.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -195,9 +196,37 @@ void diff_schemes(struct diff *d, const struct model *old)
 				schemes_compare(d, op->security->place.at, &compared);
 }
 
+static bool sign_in_is_needed(const struct model *m, const struct model_operation *op)
+{
+	const enum sign_in use = op->contract.sign_in;
+
+	return use == SIGN_IN_REQUIRED ||
+	       (use == SIGN_IN_UNSET && api_uses_forward_auth(&m->contract));
+}
+
+/* A changed service has its own warning, so only a changed signIn is reported here. */
+static void sign_in_compare(
+	struct diff *d, const struct model_operation *old, const struct model_operation *fresh)
+{
+	const bool was_needed = sign_in_is_needed(d->old_model, old);
+	const bool is_needed = sign_in_is_needed(d->fresh_model, fresh);
+
+	if (old->contract.sign_in == fresh->contract.sign_in)
+		return;
+	if (is_needed && !was_needed)
+		reader_refuse(d->fresh, "SecurityChanged", fresh->place, "needs a sign-in now");
+	if (fresh->contract.sign_in != SIGN_IN_REQUIRED && was_needed)
+		reader_warn(d->fresh, "OperationOpened", fresh->place,
+			"no longer requires a sign-in; check who may call it");
+	else if (is_needed && old->secured && !fresh->secured)
+		reader_warn(d->fresh, "OperationOpened", fresh->place,
+			"a sign-in is enough now; check that all users may call it");
+}
+
 void diff_security(
 	struct diff *d, const struct model_operation *old, const struct model_operation *fresh)
 {
+	sign_in_compare(d, old, fresh);
 	/* The claims are compared in both directions: first to find callers who lose access, and
 	 * last to find callers who gain it. */
 	if (fresh->secured && !security_is_kept(d, old, fresh))

@@ -22,6 +22,7 @@
 #include "compiler/setting/rule.h"
 #include "compiler/setting/scope_groups.h"
 #include "compiler/setting/security.h"
+#include "compiler/setting/sign_in.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/gzip.h"
@@ -314,6 +315,7 @@ struct model *openapi_read(struct arena *a, const struct toolkit_document *d,
 		security_warning_check_document(r, m);
 	guards_check_sources(m);
 	access_apply(m);
+	sign_in_check(m);
 	guards_check_wildcards(m);
 	removed_hide(m);
 	policy_lock_headers(m);

@@ -15,6 +15,7 @@
 #include "compiler/setting/extension.h"
 #include "compiler/setting/rule.h"
 #include "compiler/setting/security.h"
+#include "compiler/setting/sign_in.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -186,6 +187,8 @@ static void read_operation(struct reader *r, struct model *m, struct root *root,
 	op->operation_id = json_get_str(p.at, "operationId");
 	op->tags = json_get(p.at, "tags");
 	rules_match(m, op);
+	op->contract = m->inherited;
+	op->contract.sign_in = sign_in_read(m, op);
 	op->secured = security_is_required(m, op) || policy_closes(m, op);
 	op->optional = op->secured && transport_certificate_suffices(r, root->place, p);
 	op->security = security_of(r, p);
@@ -204,7 +207,6 @@ static void read_operation(struct reader *r, struct model *m, struct root *root,
 	else
 		choose_endpoints(r, m, item->place, root, op);
 	security_check_types(r, p);
-	op->contract = m->inherited;
 	extensions_read(m, op, p, EXTENSION_AT_OPERATION);
 	policy_apply_to_operation(m, op);
 	security_warning_check(m, op);

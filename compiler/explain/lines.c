@@ -7,6 +7,8 @@
 
 #include "compiler/policy/apply.h"
 #include "compiler/setting/security.h"
+#include "compiler/setting/sign_in.h"
+#include "gateway/core/auth/authorization.h"
 #include "gateway/core/auth/claim_rule.h"
 #include "gateway/core/contract/login.h"
 #include "gateway/core/forward.h"
@@ -183,9 +185,16 @@ static void access_add(const struct writer *w)
 		op->security ? place_text(w, op->security->place) : "the default Security";
 
 	if (!op->secured) {
-		line_add(w, "security", "open",
-			source_text(w, op, disable_key,
-				place_text(w, nearest_key(w, "x-auth-type", disable_key))));
+		if (compiled->sign_in == SIGN_IN_REQUIRED)
+			line_add(w, "security",
+				api_uses_forward_auth(w->subject->api)
+					? "a sign-in"
+					: "refuses all calls: no sign-in service",
+				source_text(w, op, EXTENSION_SIGN_IN, ""));
+		else
+			line_add(w, "security", "open",
+				source_text(w, op, disable_key,
+					place_text(w, nearest_key(w, "x-auth-type", disable_key))));
 		if (compiled->identifies_callers)
 			line_add(w, "identifyCallers", security_text(w),
 				source_text(w, op, "x-apim-identify-callers", ""));
@@ -243,6 +252,9 @@ static void tiers_add(const struct writer *w)
 {
 	const struct model_tier *tier =
 		w->subject->m->tier.name ? &w->subject->m->tier : &w->subject->op->tier;
+	const char *user_header = w->subject->compiled->sign_in == SIGN_IN_REQUIRED
+					  ? api_user_header(w->subject->api)
+					  : NULL;
 
 	if (tier->name)
 		line_add(w, "rateLimits", limit_text(w, POLICY_RESOURCE, tier->name),
@@ -257,7 +269,7 @@ static void tiers_add(const struct writer *w)
 	if (!w->subject->op->secured)
 		line_add(w, "rateLimits",
 			text_join(w->a, limit_text(w, POLICY_SUBSCRIPTION, POLICY_UNAUTHENTICATED),
-				" by ", "address"),
+				" by ", user_header ? user_header : "address"),
 			"built in");
 }
 
@@ -353,9 +365,11 @@ static void setting_add(const struct writer *w, const struct setting_row *row)
 	struct merged own = { 0 };
 
 	/* Skip settings that other functions show. If the operation has no timeout or retries of
-	 * its own (0), those of the backend apply, and backends_add shows them. */
+	 * its own (0), those of the backend apply, and backends_add shows them. A policy may have
+	 * cancelled signIn. */
 	if (str_is_among(row->field, shown_elsewhere, ARRAY_LEN(shown_elsewhere)) ||
 		(str_eq(row->field, "timeoutSeconds") && compiled->timeout_ms == 0) ||
+		(str_eq(row->field, "signIn") && compiled->sign_in == SIGN_IN_UNSET) ||
 		(str_eq(row->field, "retries") && compiled->attempts == 0))
 		return;
 	/* `levels` is a bit mask of where the setting may appear. The operation's value hides the
@@ -368,6 +382,11 @@ static void setting_add(const struct writer *w, const struct setting_row *row)
 	parts_add(w, row->field, "", own, NULL);
 	if (str_eq(row->field, "rateLimits"))
 		tiers_add(w);
+	if (str_eq(row->field, "authorization") && w->subject->api->second_authorization)
+		line_add(w, row->field,
+			arena_printf(w->a, "second service: %s",
+				w->subject->api->second_authorization->url),
+			place_text(w, setting_source(w->subject->m, NULL, row)));
 	if (str_eq(row->field, "forwardToken") && w->subject->api->forwards_token)
 		withheld_tokens_add(w);
 }

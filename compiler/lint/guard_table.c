@@ -3,6 +3,8 @@
 #include "compiler/lint/security_order.h"
 #include "compiler/setting/mcp.h"
 #include "compiler/setting/rate_limits.h"
+#include "compiler/setting/sign_in.h"
+#include "gateway/core/auth/authorization.h"
 #include "gateway/core/auth/claim_rule.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -27,7 +29,32 @@ static const char *hiding_lacking(const struct guard_pair *p)
 
 static const char *credentials_lacking(const struct guard_pair *p)
 {
-	return p->strict->secured && !p->lax->secured ? "the credentials" : NULL;
+	return p->strict->secured && model_operation_is_open(p->lax) ? "the credentials" : NULL;
+}
+
+static const char *credentials_replaced(const struct guard_pair *p)
+{
+	const bool needs_only_sign_in =
+		!p->lax->secured && p->lax->contract.sign_in == SIGN_IN_REQUIRED;
+
+	return p->strict->secured && needs_only_sign_in ? "the credentials" : NULL;
+}
+
+static bool service_is_asked(const struct model *m, const struct model_operation *op)
+{
+	return api_uses_forward_auth(&m->contract) && op->contract.sign_in != SIGN_IN_SKIPPED;
+}
+
+static const char *sign_in_lacking(const struct guard_pair *p)
+{
+	if (p->lax->contract.sign_in == SIGN_IN_REQUIRED)
+		return NULL;
+	const bool is_required = p->strict->contract.sign_in == SIGN_IN_REQUIRED;
+
+	/* An open operation admits everybody once its service is gone. */
+	if (service_is_asked(p->lax_model, p->lax))
+		return is_required && !p->lax->secured ? "the sign-in" : NULL;
+	return is_required || service_is_asked(p->strict_model, p->strict) ? "the sign-in" : NULL;
 }
 
 static const char *identification_lacking(const struct guard_pair *p)
@@ -207,6 +234,8 @@ static const char *body_schema_lacking(const struct guard_pair *p)
 static const struct guard guards[] = {
 	{ hiding_lacking, "no longer be hidden", GUARD_WARNS, .field = "hidden" },
 	{ credentials_lacking, "need no credentials", GUARD_WARNS, .field = "open" },
+	{ credentials_replaced, "accept a sign-in instead of credentials", .field = "signIn" },
+	{ sign_in_lacking, "no longer require a sign-in", .field = "signIn" },
 	{ identification_lacking, "pass credentials on unchecked", .field = "identifyCallers" },
 	{ named_scope_lacking, "lose a required scope", GUARD_WARNS | GUARD_IN_SECURITY, .field = "scopes" },
 	{ scopes_lacking, "lose a required scope", GUARD_IN_SECURITY, .field = "scopes" },

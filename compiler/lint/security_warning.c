@@ -119,7 +119,7 @@ void security_warning_check(struct model *m, const struct model_operation *op)
 	struct reader *r = &m->reader;
 
 	if (!op->secured) {
-		if (!op->contract.identifies_callers &&
+		if (!op->contract.identifies_callers && op->contract.sign_in != SIGN_IN_REQUIRED &&
 			!setting_place(m, op, "x-wso2-disable-security").at)
 			open_operation_check(r, op);
 		return;
@@ -195,6 +195,15 @@ static const struct model_security *root_list_find(const struct reader *r, const
 	return NULL;
 }
 
+static bool sign_in_is_required(const struct model *m)
+{
+	vec_foreach (const struct model_path *, p, &m->paths)
+		vec_foreach (const struct model_operation *, op, &p->operations)
+			if (op->contract.sign_in == SIGN_IN_REQUIRED)
+				return true;
+	return false;
+}
+
 void security_warning_check_document(struct reader *r, const struct model *m)
 {
 	const struct vec open_lists = model_security_lists(r->a, m, false);
@@ -203,9 +212,9 @@ void security_warning_check_document(struct reader *r, const struct model *m)
 	size_t n_compared = 0;
 
 	/* Warn if only open operations inherit the root's `security`, unless the API's rules open
-	 * all operations. */
+	 * all operations, or a sign-in replaces it. */
 	if (root_list && security_is_deliberate(root_list) && !root_list_find(r, &lists) &&
-		!rules_open_all(m))
+		!rules_open_all(m) && !sign_in_is_required(m))
 		reader_warn(r, "SecurityNotUsable", root_list->place,
 			"secures no operation, because x-wso2-disable-security or x-auth-type opens each one that inherits it; "
 			"remove one of them");

@@ -16,6 +16,7 @@
 #include "compiler/setting/merge.h"
 #include "compiler/setting/rule.h"
 #include "compiler/setting/setting.h"
+#include "compiler/setting/sign_in.h"
 #include "gateway/core/http/header_rules.h"
 #include "lib/api/apipolicy.h"
 #include "lib/base/arena.h"
@@ -28,6 +29,7 @@ enum {
 	/* The first version of the gateway's settings format (the "stage") in which a policy can
 	 * name objects, and an API's value can replace a default as a whole. */
 	EXTENDED_POLICIES_VERSION = 4,
+	SECOND_SERVICE_VERSION = 7, /* older gateways would drop the API's own service */
 	MAX_COMPARED_CHANGES = 256, /* limits the search for duplicates across documents */
 };
 
@@ -112,6 +114,23 @@ static const struct model_policy *overriding_policy(
 		if (json_get(p->overrides, field))
 			break;
 	return p;
+}
+
+/* Returns the API's own value of `authorization`, or NULL. */
+static const struct json *own_service(struct model *m)
+{
+	return setting_own_value(m, NULL, setting_row_get(m, "x-apim-authorization"));
+}
+
+/* Returns the policy whose service is asked before the API's own, or NULL. */
+static const struct model_policy *preceding_policy(
+	struct model *m, const struct model_policy *trial)
+{
+	const struct model_policy *p = overriding_policy(m, trial, "authorization");
+
+	return p && authentication_is_kept(own_service(m), json_get(p->overrides, "authorization"))
+		       ? p
+		       : NULL;
 }
 
 static void change_add(struct model *m, const struct model_policy *p, const char *text)
@@ -233,6 +252,8 @@ static void overrides_merge(
 	if (cors_policy && ret->value && str_eq(field, "headers"))
 		merged_update(s, cors_policy, headers_without_cors(a, ret->value), ret);
 	own = ret->value;
+	if (str_eq(field, "authorization") && preceding_policy(s->m, trial))
+		ret->value = NULL; /* the override adds a service, so the API loses nothing */
 	for (size_t i = s->m->policies.n; (p = policy_next(s->m, trial, &i));) {
 		const struct json *weaker = origin_add(s, p, false, ret);
 
@@ -390,9 +411,29 @@ static void setting_apply_policies(struct model *m, struct model_operation *op,
 
 	if (m->changes.n > before)
 		value_read(m, op, row, value);
-	vec_foreach (const struct model_policy *, p, &m->policies)
+	vec_foreach (const struct model_policy *, p, &m->policies) {
+		const bool adds_service =
+			str_eq(row->field, "authorization") && preceding_policy(m, p) == p;
+
 		if (p->is_report)
-			changes_add(&s, p, value, subject_merge(&silent, p).value);
+			changes_add(&s, p, adds_service ? NULL : value,
+				subject_merge(&silent, p).value);
+		if (adds_service)
+			change_add(m, p, "authorization: the API's own service is asked as well");
+	}
+}
+
+/* Keeps the API's own forward service, as it would be without overrides, as its second service. */
+static void own_service_keep(struct model *m)
+{
+	const struct subject s = { m, .row = setting_row_get(m, "x-apim-authorization") };
+	struct merged own = { .value = own_service(m) };
+
+	defaults_merge(&s, NULL, &own);
+	value_read(m, NULL, s.row, own.value);
+	m->contract.second_authorization = m->contract.authorization;
+	stage_need_raise(&m->policy_need, SECOND_SERVICE_VERSION,
+		"asking the API's forward service in addition to an APIPolicy's");
 }
 
 /* Applies the policies to forwardToken. Only a policy can forward the tokens of a shared Security.
@@ -420,6 +461,8 @@ static void forward_token_apply_policies(struct model *m)
 void policy_apply_to_root(struct model *m)
 {
 	policies_attach(m);
+	if (preceding_policy(m, NULL))
+		own_service_keep(m);
 	for (size_t i = 0; m->policies.n > 0 && i < m->n_settings; i++)
 		if (m->settings[i].levels & SETTING_IN_POLICY)
 			setting_apply_policies(m, NULL, &m->settings[i], m->settings[i].field);
@@ -447,16 +490,25 @@ static const struct model_policy *displacing_policy(
 	return authentication_is_displaced(authorization.value, &authorization.origins) ? p : NULL;
 }
 
-/* Returns the policy that forbids this route to be open, or NULL. One that displaces forward
- * authentication closes all routes. Otherwise, only the strongest policy with openOperations
- * counts, and it allows the routes that it lists. */
-static const struct model_policy *closing_policy(
-	struct model *m, const struct model_policy *trial, const char *shape)
+/* Returns the policy that enforces a forward service, or NULL. */
+static const struct model_policy *sign_in_policy(
+	const struct model *m, const struct model_policy *trial)
 {
-	const struct model_policy *p = displacing_policy(m, trial);
+	const struct model_policy *p = overriding_policy(m, trial, "authorization");
 
-	if (p)
-		return p;
+	return p && authorization_is_forward(json_get(p->overrides, "authorization")) ? p : NULL;
+}
+
+/* Returns the policy whose openOperations lack the operation, or NULL. Only the strongest policy
+ * with that field counts. */
+static const struct model_policy *limiting_policy(
+	struct model *m, const struct model_policy *trial, const struct model_operation *op)
+{
+	struct arena *a = m->reader.a;
+	const char *shape = arena_printf(
+		a, "%s %s", method_name(op->method), contract_template_shape(a, op->template));
+	const struct model_policy *p;
+
 	for (size_t i = m->policies.n; (p = policy_next(m, trial, &i));) {
 		vec_foreach (const char *, open, &p->open)
 			if (str_eq(open, shape))
@@ -467,54 +519,97 @@ static const struct model_policy *closing_policy(
 	return p;
 }
 
-/* Returns the operation's method and path without parameter names, such as "GET /items/{}". */
-static const char *route_shape(struct arena *a, const struct model_operation *op)
+/* Why an operation needs the gateway's credentials, although the API does not require them. */
+struct closure {
+	const struct model_policy *policy; /* NULL if it needs none */
+	const char *field;
+	const char *effect; /* continues "FIELD of APIPolicy NAME …" */
+};
+
+/* A team could name a service that admits everybody, so its own does not satisfy openOperations.
+ * Without any service, the operation refuses all calls anyway. */
+static struct closure sign_in_closure(
+	struct model *m, const struct model_policy *trial, const struct model_operation *op)
 {
-	return arena_printf(
-		a, "%s %s", method_name(op->method), contract_template_shape(a, op->template));
+	const struct model_policy *p = overriding_policy(m, trial, "security");
+
+	if (p && !str_eq(p->pinned_default, "security"))
+		return (struct closure){ p, "overrides.security",
+			"applies in addition to a sign-in" };
+	if (sign_in_policy(m, trial) || !authorization_is_forward(own_service(m)))
+		return (struct closure){ 0 };
+	return (struct closure){ limiting_policy(m, trial, op), "openOperations",
+		"does not list it, and its sign-in service is not a policy's" };
+}
+
+static struct closure closure_find(
+	struct model *m, const struct model_policy *trial, const struct model_operation *op)
+{
+	if (op->contract.sign_in == SIGN_IN_REQUIRED)
+		return sign_in_closure(m, trial, op);
+	const struct model_policy *p = displacing_policy(m, trial);
+
+	if (p)
+		return (struct closure){ p, "overrides.authorization",
+			"replaces forward authentication with OPA" };
+	return (struct closure){ limiting_policy(m, trial, op), "openOperations",
+		"does not list it" };
 }
 
 const char *policy_closer(struct model *m, const struct model_operation *op)
 {
-	const struct model_policy *p = closing_policy(m, NULL, route_shape(m->reader.a, op));
-	const char *field =
-		displacing_policy(m, NULL) ? "overrides.authorization" : "openOperations";
+	const struct closure c = closure_find(m, NULL, op);
 
-	return p ? arena_printf(m->reader.a, "APIPolicy %s, %s", p->name, field) : NULL;
+	return c.policy ? arena_printf(m->reader.a, "APIPolicy %s, %s", c.policy->name, c.field)
+			: NULL;
 }
 
 bool policy_closes(struct model *m, const struct model_operation *op)
 {
-	struct arena *a = m->reader.a;
-
 	if (m->policies.n == 0)
 		return false;
-	const char *shape = route_shape(a, op);
-	const struct model_policy *closing = closing_policy(m, NULL, shape);
-	const bool is_closed = closing != NULL;
-	const struct place source = setting_place(m, op, "x-wso2-disable-security");
+	const struct closure closure = closure_find(m, NULL, op);
+	const bool is_closed = closure.policy != NULL;
+	const bool signs_in = op->contract.sign_in == SIGN_IN_REQUIRED;
+	const char *unclosed = signs_in ? "needs only a sign-in" : "open";
+	const struct place source =
+		setting_place(m, op, signs_in ? EXTENSION_SIGN_IN : "x-wso2-disable-security");
 
 	/* Record a change for the policy that closes the route, and for each report-only policy
 	 * that would reverse the outcome. */
 	vec_foreach (const struct model_policy *, p, &m->policies) {
 		const bool would_reverse =
-			p->is_report && (closing_policy(m, p, shape) != NULL) != is_closed;
+			p->is_report && (closure_find(m, p, op).policy != NULL) != is_closed;
 		const bool would_open = would_reverse && is_closed;
 
-		if (p == closing || would_reverse)
+		if (p == closure.policy || would_reverse)
 			change_add(m, p,
-				arena_printf(a, "%s: %s", route_text(m, op),
-					would_open ? "open" : "needs credentials"));
+				arena_printf(m->reader.a, "%s: %s", route_text(m, op),
+					would_open ? unclosed : "needs credentials"));
 	}
-	if (closing && displacing_policy(m, NULL))
+	if (is_closed)
 		reader_warn(&m->reader, "OverriddenByPolicy", source.at ? source : op->place,
-			"%s needs credentials, because APIPolicy \"%.253s\" replaces forward authentication with OPA; secure the operation, or ask an administrator",
-			route_text(m, op), closing->name);
-	else if (closing)
-		reader_warn(&m->reader, "OverriddenByPolicy", source.at ? source : op->place,
-			"%s needs credentials, because openOperations of APIPolicy \"%.253s\" does not list it; secure the operation, or ask an administrator",
-			route_text(m, op), closing->name);
+			"%s needs credentials, because %s of APIPolicy \"%.253s\" %s; secure the operation, or ask an administrator",
+			route_text(m, op), closure.field, closure.policy->name, closure.effect);
 	return is_closed;
+}
+
+/* Keeps `signIn: false` from skipping a service that a policy enforces. */
+static void skip_restrict(struct model *m, struct model_operation *op)
+{
+	const struct model_policy *enforcing = sign_in_policy(m, NULL);
+	const char *text = arena_printf(
+		m->reader.a, "%s: the policy's sign-in service is asked", route_text(m, op));
+
+	vec_foreach (const struct model_policy *, p, &m->policies)
+		if (sign_in_policy(m, p) == p)
+			change_add(m, p, text);
+	if (!enforcing)
+		return;
+	reader_warn(&m->reader, "OverriddenByPolicy", setting_place(m, op, EXTENSION_SIGN_IN),
+		IS_OVERRIDDEN, enforcing->name, text);
+	if (!m->contract.second_authorization)
+		op->contract.sign_in = SIGN_IN_UNSET;
 }
 
 /* Drops a default timeout or retry count if the backend has its own, because the document takes
@@ -551,6 +646,8 @@ void policy_apply_to_operation(struct model *m, struct model_operation *op)
 		if ((row->levels & SETTING_IN_POLICY) && applies_to_operations)
 			operation_apply_policies(m, op, row);
 	}
+	if (op->contract.sign_in == SIGN_IN_SKIPPED)
+		skip_restrict(m, op);
 	/* A client certificate must not bypass the policy's Security. */
 	if (overriding_policy(m, NULL, "security"))
 		op->optional = false;
@@ -612,7 +709,8 @@ void policy_lock_headers(struct model *m)
 {
 	struct header_rules *rules = m->contract.request_headers;
 	const bool has_own_service =
-		m->contract.authorization && !overriding_policy(m, NULL, "authorization");
+		m->contract.second_authorization ||
+		(m->contract.authorization && !overriding_policy(m, NULL, "authorization"));
 	const struct json *overrides = NULL;
 	struct arena *a = m->reader.a;
 	struct vec names;

@@ -25,8 +25,9 @@ struct merged setting_merge(
  * settings are read. */
 void policy_apply_to_root(struct model *m);
 
-/* Returns whether a policy requires credentials for an operation that the API opens, and records
- * that change. The operation's method, template and rules must be set. */
+/* Returns whether a policy requires credentials for an operation that the API opens or leaves to
+ * a sign-in, and records that change. The operation's method, template, rules and signIn must be
+ * set. */
 bool policy_closes(struct model *m, const struct model_operation *op);
 
 /* Names the policy and the field that close the operation, or returns NULL. */

@@ -2,21 +2,33 @@
 
 #include "compiler/setting/merge.h"
 #include "gateway/core/http/header_rules.h"
+#include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
-static bool value_is_forward(const struct json *value)
+bool authorization_is_forward(const struct json *value)
 {
 	return str_eq(json_get_str(value, "protocol"), "forward");
 }
 
+bool authentication_is_kept(const struct json *own, const struct json *override)
+{
+	return authorization_is_forward(own) &&
+	       !str_eq(json_get_str(own, "url"), json_get_str(override, "url"));
+}
+
+static bool origin_is_kept(const struct setting_origin *o, const struct json *value)
+{
+	return !o->policy && authentication_is_kept(o->value, value);
+}
+
 bool authentication_is_displaced(const struct json *value, const struct vec *origins)
 {
-	if (value_is_forward(value))
+	if (authorization_is_forward(value))
 		return false;
 	vec_foreach (const struct setting_origin *, o, origins) {
-		if (value_is_forward(o->value))
-			return true;
+		if (authorization_is_forward(o->value))
+			return !origin_is_kept(o, value);
 		if (!o->policy || o->is_default)
 			break; /* weaker sources would not apply without the overrides either */
 	}
@@ -29,6 +41,10 @@ const struct json *displaced_header_rules(
 	struct vec covered = json_texts(a, json_get(value, "responseHeaders"));
 	struct json *removed = json_array(a);
 
+	vec_foreach (const struct setting_origin *, o, origins)
+		if (origin_is_kept(o, value))
+			json_foreach (name, json_get(o->value, "responseHeaders"))
+				vec_add(a, &covered, arena_dup(a, span_of(json_str(name)).at));
 	vec_foreach (const struct setting_origin *, o, origins) {
 		const struct vec names = json_texts(a, json_get(o->value, "responseHeaders"));
 

@@ -8,6 +8,7 @@
 
 #include "compiler/setting/rule.h"
 #include "compiler/setting/security.h"
+#include "compiler/setting/sign_in.h"
 #include "compiler/setting/value.h"
 #include "lib/api/name.h"
 #include "lib/base/arena.h"
@@ -74,7 +75,7 @@ void access_read_scopes(const struct setting *s)
 
 	security_scopes_read(s->r, s->p, scopes);
 	s->op->required_scopes = scopes;
-	if (!s->op->secured && scopes->n > 0)
+	if (model_operation_is_open(s->op) && scopes->n > 0)
 		reader_warn(s->r, "ScopeDropped", s->p,
 			"are not checked for %s %.200s, which is open; set open: false in a later rule, or match fewer operations",
 			method_name(s->op->method), s->op->template);

@@ -84,7 +84,8 @@ static void headers_read(
 		else if (error(s, name))
 			reader_refuse(
 				r, "InvalidSetting", at, "\"%.60s\" %s", name, error(s, name));
-		else if (!api_uses_forward_auth(&s->m->contract) || !headers_contain(ret, name))
+		else if (!service_is_forward(s->m->contract.authorization) ||
+			 !headers_contain(ret, name))
 			ret->at[ret->n++] = str_lower(r->a, name);
 	}
 }
@@ -134,13 +135,12 @@ void authorization_read_setting(const struct setting *s)
 	authorization_raise_need(s->r->a, s->p.at, &s->m->need);
 }
 
-void authorization_check_sign_in(struct model *m)
+static void cookies_check(struct model *m, const struct contract_authorization *service)
 {
-	const struct contract_authorization *service = m->contract.authorization;
 	const struct header_rules *rules = m->contract.request_headers;
 	const char *remedy;
 
-	if (!service || !service->sign_in_url)
+	if (!service->sign_in_url)
 		return;
 	if (!headers_contain(&service->headers, "cookie"))
 		remedy = "add Cookie to authorization.headers";
@@ -154,14 +154,22 @@ void authorization_check_sign_in(struct model *m)
 		remedy);
 }
 
+void authorization_check_sign_in(struct model *m)
+{
+	for (size_t i = 0; api_service(&m->contract, i); i++)
+		cookies_check(m, api_service(&m->contract, i));
+}
+
 void authorization_check_jwt(struct model *m, const char *jwt_header)
 {
-	const struct contract_authorization *service = m->contract.authorization;
+	const struct contract_authorization *service;
 
-	if (service && headers_contain(&service->response_headers, jwt_header))
-		reader_refuse(&m->reader, "InvalidSetting",
-			place_get(&m->reader, setting_place(m, NULL, "x-apim-authorization"),
-				"responseHeaders"),
-			"\"%.60s\" is reserved for the gateway's backend JWT; remove this entry",
-			jwt_header);
+	for (size_t i = 0; (service = api_service(&m->contract, i)); i++)
+		if (headers_contain(&service->response_headers, jwt_header))
+			reader_refuse(&m->reader, "InvalidSetting",
+				place_get(&m->reader,
+					setting_place(m, NULL, "x-apim-authorization"),
+					"responseHeaders"),
+				"\"%.60s\" is reserved for the gateway's backend JWT; remove this entry",
+				jwt_header);
 }

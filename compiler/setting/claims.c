@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "compiler/setting/sign_in.h"
 #include "gateway/core/auth/claim_rule.h"
 #include "lib/api/caller/claims.h"
 #include "lib/base/arena.h"
@@ -41,7 +42,7 @@ struct claim_rules claim_rules_read(struct reader *r, struct place p)
 void claims_read_setting(const struct setting *s)
 {
 	s->op->contract.claims = claim_rules_read(s->r, s->p);
-	if (!s->op->secured && s->op->contract.claims.n > 0)
+	if (model_operation_is_open(s->op) && s->op->contract.claims.n > 0)
 		reader_refuse(s->r, "InvalidSecurity", s->p,
 			"cannot be checked for %s %.200s, which is open; close it by a later rule with open: false, or drop its claims by one with claims: {}",
 			method_name(s->op->method), s->op->template);

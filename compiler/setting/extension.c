@@ -150,6 +150,7 @@ static const struct setting_row extensions[] = {
 	{ "x-wso2-sandbox-endpoints", ROOT | OPERATION, DIFF_COMPARES, .since = 1 },
 	{ "x-wso2-disable-security", ROOT | OPERATION, DIFF_COMPARES, .since = 2, .field = "open" },
 	{ "x-apim-identify-callers", OPERATION, DIFF_COMPARES, .since = 6, .field = "identifyCallers", .read = access_read_identify_callers },
+	{ "x-apim-sign-in", OPERATION, DIFF_COMPARES, .since = 7, .field = "signIn" },
 	{ "x-wso2-application-security", ROOT | OPERATION, DIFF_COMPARES, .since = 1 },
 	{ "x-auth-type", OPERATION, DIFF_COMPARES, .since = 1 },
 	{ "x-scope", OPERATION, DIFF_COMPARES, .since = 1 },

@@ -100,6 +100,7 @@ static void settings_check(struct model *m, const struct model_rule *rule)
 {
 	struct reader *r = &m->reader;
 	const struct place open = place_get(r, rule->place, "open");
+	const struct place sign_in = place_get(r, rule->place, "signIn");
 	const struct place optional = place_get(r, rule->place, "optional");
 
 	if (optional.at && !json_is_bool(optional.at))
@@ -118,6 +119,10 @@ static void settings_check(struct model *m, const struct model_rule *rule)
 		reader_refuse(r, "InvalidRule", open,
 			"cannot be used with a tag, because a new operation with that tag would be open, too; "
 			"write one rule for each operation, or match \"*\" to open all");
+	if (sign_in.at && rule->tag)
+		reader_refuse(r, "InvalidRule", sign_in,
+			"cannot be used with a tag, because it would change who may call a new operation with that tag, too; "
+			"write one rule for each operation, or match \"*\"");
 	if (json_is_true(open.at) && json_len(json_get(rule->place.at, "scopes")) > 0)
 		reader_refuse(r, "InvalidRule", open,
 			"needs no credentials, so the rule's scopes cannot be checked; remove one of them");
@@ -173,6 +178,13 @@ static bool list_has(const struct json *list, const char *text)
 	return false;
 }
 
+/* Returns whether the rule may admit further callers. Both values of signIn may: one replaces the
+ * gateway's credentials, and the other skips the service. */
+static bool rule_opens(const struct model_rule *rule)
+{
+	return json_is_true(json_get(rule->place.at, "open")) || json_get(rule->place.at, "signIn");
+}
+
 /* Links a rule and an operation that it matches. A rule must not open several operations through a
  * duplicated operationId. */
 static void rule_add_operation(
@@ -181,7 +193,7 @@ static void rule_add_operation(
 	const struct model_operation *first = rule->operations.n ? rule->operations.at[0] : op;
 	const bool matches_by_id = !rule->shape && rule->operation_id;
 
-	if (first != op && matches_by_id && json_is_true(json_get(rule->place.at, "open")))
+	if (first != op && matches_by_id && rule_opens(rule))
 		reader_refuse(r, "InvalidRule", place_get(r, rule->place, "match"),
 			"\"%.100s\" is the operationId of several operations; write \"%s %.200s\" to open only that one",
 			rule->operation_id, method_name(first->method), first->template);
@@ -297,7 +309,7 @@ static void opening_note(const struct vec *models, size_t i)
 	size_t n_documents = 0;
 	struct str routes;
 
-	if (rule->is_for_all || !json_is_true(json_get(rule->place.at, "open")))
+	if (rule->is_for_all || !rule_opens(rule))
 		return;
 	str_init(&routes, r->a, MAX_LISTED_ROUTES_BYTES);
 	vec_foreach (const struct model *, m, models) {

@@ -195,6 +195,8 @@ bool security_is_required(struct model *m, const struct model_operation *op)
 	int here = disabled(m, op);
 	int above = disabled(m, NULL);
 
+	if (op->contract.sign_in == SIGN_IN_REQUIRED)
+		return false;
 	if (here >= 0)
 		return !here;
 	if (str_eq(json_get_str(op->place.at, "x-auth-type"), "None"))

@@ -284,6 +284,7 @@ spec:
                       match: {type: string, description: "Selects operations by operationId, by METHOD /path (without the base path) or by tag:NAME. Use * for all operations."}
                       optional: {type: boolean, description: Allow the rule to match no operation. Use this for an operation that exists only in some releases.}
                       open: {type: boolean, description: Allow calls without credentials. Cannot be true in a rule that matches by tag.}
+                      signIn: {type: boolean, description: "If true, callers must be admitted by forward authentication, which replaces the gateway's credentials. If false, that service is not asked. Cannot be set in a rule that matches by tag."}
                       identifyCallers: {type: boolean, description: "On an open operation, check any credentials that a caller sends, as a secured operation does. Calls without credentials pass as guests."}
                       scopes: {type: array, items: {type: string}, description: "The scopes that a caller needs. All of them are required, and they replace the document's scopes."}
                       claims:

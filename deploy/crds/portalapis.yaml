@@ -163,7 +163,8 @@ spec:
                           name: {type: string, description: The name of the header or parameter.}
                           in: {type: string, enum: [header, query], description: The part of the request that carries the key.}
                           required: {type: boolean, description: Whether the key is required in addition to other credentials.}
-                      open: {type: boolean, description: No credentials are needed.}
+                      open: {type: boolean, description: The gateway itself requires no credentials.}
+                      signIn: {type: boolean, description: "Callers must have signed in at the API's authentication service, even if open is true."}
                 api: {type: string, description: The API object in this namespace whose gateway serves this entry.}
                 documentSet:
                   type: object

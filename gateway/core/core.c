@@ -409,7 +409,7 @@ static bool caller_is_admitted(struct decision *d)
 		return false;
 	if (api->request_headers || api->authorization)
 		d->request = request_settle(d->a, d->request, d->token, d->verdict);
-	return !api->authorization || service_allows_call(d);
+	return !api->authorization || services_admit_call(d);
 }
 
 /* A body of unknown length is counted while the module reads it. */
@@ -441,6 +441,7 @@ static bool (*const steps[])(struct decision *d) = {
 	method_exists,
 	gateway_has_room,
 	client_is_known,
+	sign_in_is_possible,
 	caller_is_admitted,
 	declared_length_fits,
 	request_is_valid,

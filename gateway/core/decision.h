@@ -128,8 +128,16 @@ bool caller_is_authorized(struct decision *d);
 void deny_lists_update(struct core *core);
 void token_select_values(struct arena *a, const struct core *core, struct token *t);
 
-/* authorization.c: for an API that has a service. */
-bool service_allows_call(struct decision *d);
+/* services.c. If the operation requires a sign-in, checks that the API has a service for it, and
+ * that no other site has caused the call. */
+bool sign_in_is_possible(struct decision *d);
+
+/* services.c. Asks each service that the operation does not skip. */
+bool services_admit_call(struct decision *d);
+
+/* services.c. If the tool's operation requires a sign-in, asks the forward services about the
+ * request to the MCP endpoint. */
+bool services_reveal_tool(struct decision *d);
 
 /* bearer.c: decision.credentials is a token that the operation takes. */
 bool bearer_is_good(struct decision *d);

@@ -199,7 +199,7 @@ static void add_verdict(struct line *l, const struct ctx *ctx)
 	add_text(l, ",\"application\":", v->application);
 	if (v->sandbox)
 		add(l, ",\"key_type\":\"SANDBOX\"");
-	if (v->authorization)
+	if (v->authorization && !v->authorization->is_skipped)
 		add_number(l, ",\"authorization_ms\":", v->authorization->ms);
 	if (ctx->fault != 0)
 		add_number(l, ",\"fault\":", (uint64_t)ctx->fault);

@@ -137,6 +137,7 @@ static void add_operation(struct arena *a, struct str *text, const struct json *
 	str_addf(text, "- `%s %s`%s%s", json_get_str(o, "method"), json_get_str(o, "path"),
 		summary ? ": " : "", summary ? markdown_safe(a, summary) : "");
 	add_scopes(a, text, o);
+	str_add(text, json_get_bool(o, "signIn", false) ? " (needs a sign-in)" : "");
 	str_add(text, json_get_bool(o, "open", false) ? " (no token)\n" : "\n");
 }
 

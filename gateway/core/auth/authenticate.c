@@ -440,12 +440,12 @@ static bool credentials_are_sent(const struct decision *d)
 	return false;
 }
 
-static struct permission certificate_permission(const struct decision *d)
+/* Decides about a credential that has neither claims nor scopes. */
+static struct permission bare_permission(const struct decision *d, enum credential_kind kind)
 {
 	const struct token nobody = token_empty();
 
-	return permission_decide(
-		d, &(struct credential){ .kind = CREDENTIAL_CERTIFICATE, .token = &nobody });
+	return permission_decide(d, &(struct credential){ .kind = kind, .token = &nobody });
 }
 
 bool caller_is_authorized(struct decision *d)
@@ -453,8 +453,9 @@ bool caller_is_authorized(struct decision *d)
 	const struct contract_operation *op = d->verdict->operation;
 
 	if (!op->secured && !(op->identifies_callers && credentials_are_sent(d)))
-		return true;
+		return operation_is_open(op) ||
+		       permission_enforce(d, bare_permission(d, CREDENTIAL_SESSION));
 	if (op->optional && d->request->client_is_verified && !credentials_are_sent(d))
-		return permission_enforce(d, certificate_permission(d));
+		return permission_enforce(d, bare_permission(d, CREDENTIAL_CERTIFICATE));
 	return any_entry_is_satisfied(d);
 }

@@ -2,14 +2,10 @@
  * builds the JSON query and interprets the response; the nginx module does the I/O. */
 #include "gateway/core/auth/authorization.h"
 
-#include <ctype.h>
-
-#include "gateway/core/auth/place.h"
 #include "gateway/core/contract/field.h"
-#include "gateway/core/decision.h"
-#include "gateway/core/fault.h"
 #include "gateway/core/http/header.h"
 #include "gateway/core/http/header_rules.h"
+#include "gateway/core/http/target.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -98,6 +94,16 @@ bool authorization_finish(struct loader *l, void *object)
 		return err_wrap(l->err, "signInUrl");
 	l->c->asks_for_authorization = true;
 	return authorization_url_parse(l->a, service, l->err) || err_wrap(l->err, "url");
+}
+
+const char *api_user_header(const struct contract_api *api)
+{
+	const struct contract_authorization *service;
+
+	for (size_t i = 0; (service = api_service(api, i)); i++)
+		if (service->response_headers.n > 0)
+			return service->response_headers.at[0];
+	return NULL;
 }
 
 /* ---- the request ---- */
@@ -202,120 +208,4 @@ struct authorization authorization_read(
 		return (struct authorization){ .outcome = AUTHORIZATION_DENIED };
 	why = headers_read(a, c, json_get(result, "headers"), &allowed);
 	return why ? failure(why) : allowed;
-}
-
-/* ---- the decision ---- */
-
-/* Returns the caller's claims as JSON. They are copied, because the cache may evict the token while
- * the request waits. */
-static struct span claims_of(const struct decision *d)
-{
-	const struct token *t = d->token;
-	struct json *claims;
-
-	/* A JWT has its payload, and an opaque token may have an introspection response. For other
-	 * callers, only the subject and the scopes are known. */
-	if (d->issuer)
-		return token_payload_text(d->a, d->credentials);
-	if (t && t->introspected.bytes > 0)
-		return (struct span){ arena_dupn(d->a, t->introspected.at, t->introspected.bytes),
-			t->introspected.bytes };
-	claims = json_object(d->a);
-	if (t && !str_empty(t->subject))
-		json_set_str(d->a, claims, "sub", t->subject);
-	if (t && !str_empty(t->scope))
-		json_set_str(d->a, claims, "scope", t->scope);
-	return span_of(json_text(d->a, claims));
-}
-
-/* Returns the service's result without the headers that the API's header rules forbid it to
- * change. */
-static const struct authorization *without_locked_headers(
-	struct arena *a, const struct header_rules *rules, const struct authorization *result)
-{
-	struct authorization *copy;
-
-	if (!rules || !rules->locks_service)
-		return result;
-	copy = arena_alloc(a, sizeof(*copy));
-	*copy = *result;
-	copy->headers = arena_alloc(a, (result->n_headers + 1) * sizeof(*copy->headers));
-	copy->n_headers = 0;
-	for (size_t i = 0; i < result->n_headers; i++)
-		if (!header_rules_lock(rules, result->headers[i].name))
-			copy->headers[copy->n_headers++] = result->headers[i];
-	return copy;
-}
-
-/* Returns the call's path and query, without credentials. The path is spelled as for the backend,
- * so that "/%61dmin" cannot bypass the service's rule for "/admin". */
-static const char *call_uri(const struct decision *d)
-{
-	const struct route base_route = { .rest = span_of(d->route.api->base_path) };
-	const struct span base = route_forward(d->a, &base_route, span_of(""));
-	const struct span query =
-		place_strip_all(d->a, d->core->contract, KEY_IN_QUERY, d->target.query);
-	const struct span rest =
-		d->route.is_base_path ? query : route_forward(d->a, &d->route, query);
-
-	return arena_printf(d->a, "%.*s%.*s", (int)base.n, base.at, (int)rest.n, rest.at);
-}
-
-/* Returns the call's Host, or NULL if it is not a host and a port. With a character such as "?",
- * the caller could change the path of the URL that the service judges. */
-static const char *call_host(const struct decision *d)
-{
-	struct span host;
-
-	if (decision_header(d, "host", &host) != 1 || host.n == 0)
-		return NULL;
-	for (size_t i = 0; i < host.n; i++)
-		if (!isalnum((unsigned char)host.at[i]) && !strchr("-._:[]", host.at[i]))
-			return NULL;
-	return arena_dupn(d->a, host.at, host.n);
-}
-
-/* Refuses the call with the status, Location and challenges of the service. */
-static bool denial_relay(struct decision *d, const struct authorization *result)
-{
-	struct answer_header *headers =
-		arena_alloc(d->a, (result->challenges.n + 1) * sizeof(*headers));
-	const bool is_redirect = result->status / 100 == 3;
-	struct verdict *v = d->verdict;
-
-	decision_refuse(d, is_redirect || result->status == 401 ? REFUSAL_SIGN_IN_REQUIRED
-								: REFUSAL_AUTHORIZATION_DENIED);
-	/* Clients of gRPC and MCP cannot sign in on a web page, so they keep the 401. */
-	if (is_redirect && !d->request->is_stream && !d->mcp)
-		fault_text(result->status, "", v);
-	v->headers = headers;
-	v->n_headers = 0;
-	if (result->location)
-		headers[v->n_headers++] = (struct answer_header){ "Location", result->location };
-	vec_foreach (const char *, challenge, &result->challenges)
-		headers[v->n_headers++] = (struct answer_header){ "WWW-Authenticate", challenge };
-	return false;
-}
-
-/* Returns false if the request is refused, or still has to wait for the service's response. */
-bool service_allows_call(struct decision *d)
-{
-	struct wait w = { .kind = WAIT_AUTHORIZATION,
-		.authorization = { .path = d->target.path, .claims = claims_of(d) } };
-
-	if (api_uses_forward_auth(d->verdict->api)) {
-		w.authorization.host = call_host(d);
-		w.authorization.uri = call_uri(d);
-		if (!w.authorization.host)
-			return decision_refuse(d, REFUSAL_MALFORMED_REQUEST);
-	}
-	if (!verdict_await(d->request, &w, d->verdict))
-		return false;
-	d->verdict->authorization = without_locked_headers(
-		d->a, d->verdict->api->request_headers, w.authorization.result);
-	if (w.authorization.result->outcome == AUTHORIZATION_ALLOWED)
-		return true;
-	if (w.authorization.result->outcome == AUTHORIZATION_DENIED)
-		return denial_relay(d, w.authorization.result);
-	return decision_refuse(d, REFUSAL_AUTHORIZATION_FAILED);
 }

@@ -18,6 +18,7 @@ enum {
 	AUTHORIZATION_MAX_MS = 60 * 1000,
 	AUTHORIZATION_MAX_HEADERS = 64,	     /* sent to the service, or set by it */
 	AUTHORIZATION_MAX_BYTES = 64 * 1024, /* of a response */
+	AUTHORIZATION_MAX_SERVICES = 2,	     /* of an API */
 };
 
 enum authorization_protocol {
@@ -36,11 +37,30 @@ struct contract_authorization {
 	const char *request_target;
 };
 
+/* Returns service i of the API, in the order in which they are asked, or NULL after the last. */
+static inline const struct contract_authorization *api_service(
+	const struct contract_api *api, size_t i)
+{
+	if (i >= AUTHORIZATION_MAX_SERVICES)
+		return NULL;
+	return i == 0 ? api->authorization : api->second_authorization;
+}
+
+/* Returns whether the service, which may be NULL, is one for forward authentication. */
+static inline bool service_is_forward(const struct contract_authorization *service)
+{
+	return service && service->protocol == AUTHORIZATION_FORWARD;
+}
+
 /* Returns whether the API has a service for forward authentication. */
 static inline bool api_uses_forward_auth(const struct contract_api *api)
 {
-	return api->authorization && api->authorization->protocol == AUTHORIZATION_FORWARD;
+	return service_is_forward(api->authorization) ||
+	       service_is_forward(api->second_authorization);
 }
+
+/* Returns the header that names a user who has signed in, or NULL if the API has none. */
+const char *api_user_header(const struct contract_api *api);
 
 /* Checks and splits service->url, which may have a query for forward authentication. */
 bool authorization_url_parse(
@@ -78,7 +98,8 @@ struct authorization {
 	/* Headers to set in the request to the backend. An empty value removes the header. */
 	struct answer_header *headers;
 	size_t n_headers;
-	uint64_t ms; /* the duration of the call */
+	uint64_t ms;	 /* the duration of the call */
+	bool is_skipped; /* no service was asked, and `headers` only removes headers */
 
 	/* The parts of the response that reach the caller, with forward authentication. */
 	int status;	       /* of a denial, or 0 */

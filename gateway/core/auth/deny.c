@@ -126,6 +126,7 @@ static bool scheme_may_know(
 {
 	switch (c->kind) {
 	case CREDENTIAL_CERTIFICATE:
+	case CREDENTIAL_SESSION:
 		return false;
 	case CREDENTIAL_PASSWORD:
 		return s->type == SCHEME_BASIC;

@@ -5,6 +5,43 @@
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 
+/* ---- the caller ---- */
+
+static struct span request_header(const struct core_request *r, const char *name)
+{
+	struct span value;
+	size_t n;
+
+	return r->header && r->header(r->arg, name, &value, &n) ? value : span_of("");
+}
+
+/* Returns whether an Accept header names media types, but not HTML. A wildcard beside them does not
+ * count, because libraries for JSON add one. */
+static bool accept_excludes_page(struct span accept)
+{
+	bool names_type = false;
+	struct span item;
+
+	while (span_next(&accept, ',', &item)) {
+		const struct span type = span_trim(span_before(item, ';'));
+
+		if (span_is_nocase(type, "text/html") || span_is_nocase(type, "text/*"))
+			return false;
+		names_type |= type.n > 0 && !span_is(type, "*/*");
+	}
+	return names_type;
+}
+
+bool request_may_be_navigation(const struct core_request *r)
+{
+	const struct span mode = request_header(r, "sec-fetch-mode");
+
+	if (!(r->method & (METHOD_GET | METHOD_HEAD)) || request_header(r, "upgrade").n > 0)
+		return false;
+	return (mode.n == 0 || span_is(mode, "navigate")) &&
+	       !accept_excludes_page(request_header(r, "accept"));
+}
+
 /* ---- the request ---- */
 
 bool forward_auth_header_is_reserved(const char *name)
@@ -19,9 +56,9 @@ bool forward_auth_header_is_reserved(const char *name)
 	return header_is_denied(span_of(name), HEADER_BY_CLIENT | HEADER_BY_HOOK);
 }
 
-static const char *call_url(struct arena *a, const struct forward_call *call)
+static const char *call_url(struct arena *a, const struct forward_call *call, const char *uri)
 {
-	return arena_printf(a, "%s://%s%s", call->scheme, call->host, call->uri);
+	return arena_printf(a, "%s://%s%s", call->scheme, call->host, uri);
 }
 
 void forward_auth_describe(struct str *lines, const struct forward_call *call)
@@ -34,7 +71,7 @@ void forward_auth_describe(struct str *lines, const struct forward_call *call)
 	str_addf(lines, "X-Forwarded-For: %s\r\n", call->client);
 	/* Those of ingress-nginx. */
 	str_addf(lines, "X-Original-Method: %s\r\n", call->method);
-	str_addf(lines, "X-Original-URL: %s\r\n", call_url(lines->arena, call));
+	str_addf(lines, "X-Original-URL: %s\r\n", call_url(lines->arena, call, call->uri));
 	str_addf(lines, "X-Original-URI: %s\r\n", call->uri);
 	str_addf(lines, "X-Real-IP: %s\r\n", call->client);
 }
@@ -107,7 +144,7 @@ static struct authorization denial_read(struct reading *r)
 static const char *sign_in_location(
 	struct arena *a, const char *sign_in_url, const struct forward_call *call)
 {
-	const char *url = call_url(a, call);
+	const char *url = call_url(a, call, call->return_uri);
 	struct str s;
 
 	str_init(&s, a, strlen(sign_in_url) + sizeof("?rd=") + 3 * strlen(url));
@@ -129,7 +166,7 @@ struct authorization forward_auth_read(struct arena *a,
 	if (r.failure)
 		return (struct authorization){ .outcome = AUTHORIZATION_FAILED,
 			.failure = r.failure };
-	if (result.status == 401 && service->sign_in_url) {
+	if (result.status == 401 && service->sign_in_url && call->return_uri) {
 		result.status = 302;
 		result.location = sign_in_location(a, service->sign_in_url, call);
 	}

@@ -16,7 +16,11 @@ struct forward_call {
 	const char *host;
 	const char *uri; /* the path and the query */
 	const char *client;
+	const char *return_uri; /* where a sign-in ends, or NULL if the caller cannot follow one */
 };
+
+/* Returns false if the request plainly does not come from a browser that opens a page. */
+bool request_may_be_navigation(const struct core_request *r);
 
 /* Returns whether the request to the service has this header anyway, to describe the call or to
  * frame the request. A caller's header of that name must never be added. */

@@ -9,6 +9,7 @@ struct decision;
 
 enum credential_kind {
 	CREDENTIAL_CERTIFICATE,
+	CREDENTIAL_SESSION, /* a forward service verifies it afterwards */
 	CREDENTIAL_PASSWORD,
 	CREDENTIAL_JWT,
 	CREDENTIAL_OPAQUE_TOKEN,

@@ -256,6 +256,8 @@ bool api_finish(struct loader *l, void *object)
 	if (api->transport.client_cert == CLIENT_CERT_MANDATORY &&
 		api->transport.only == TRANSPORT_HTTP)
 		return field_bad(l, "mutualSsl", "https among the transports");
+	if (api->second_authorization && !api->authorization)
+		return field_bad(l, "secondAuthorization", "an API that also has authorization");
 	if (!contract_base_path_ok(api->base_path, l->err))
 		return err_wrap(l->err, "basePath");
 	return tier_finish(l, &api->tier) && tiers_finish(l, &api->rate_limits) &&

@@ -47,6 +47,7 @@ static const char *const read_only_modes[] = { NULL, "refuse", "allow" };
 static const char *const client_certs[] = { NULL, "optional", "mandatory" };
 static const char *const error_formats[] = { NULL, "problem" };
 static const char *const authorization_protocols[] = { NULL, "forward" };
+static const char *const sign_ins[] = { NULL, "required", "skipped" };
 static const char *const mcp_outputs[] = { NULL, "object", "wrapped" };
 static const char *const limit_pers[] = { NULL, "claim", "header", "address" };
 
@@ -428,6 +429,8 @@ static const struct row operation_rows[] = {
 	{ "id", ROW_TEXT, ONE(id), REQUIRED },
 	{ "secured", ROW_FLAG, ONE(secured), REQUIRED },
 	{ "identifyCallers", ROW_FLAG, ONE(identifies_callers) },
+	{ "signIn", ROW_WORD, ONE(sign_in), WORDS(sign_ins, "required or skipped") },
+	{ "ending", ROW_NUMBER, ONE(ending), RANGE(1, PATH_ENDS_BARE | PATH_ENDS_IN_SLASH) },
 	{ "optional", ROW_FLAG, ONE(optional) },
 	{ "issuers", ROW_INDEX, ISSUERS, REQUIRED },
 	{ "schemes", ROW_INDEX, SCHEMES },
@@ -557,6 +560,7 @@ static const struct row api_rows[] = {
 	{ "forwardToken", ROW_FLAG, ONE(forwards_token) },
 	{ "forwarded", ROW_TEXT, ALL(forwarded, CONTRACT_MAX_ISSUERS + CONTRACT_MAX_SCHEMES) },
 	{ "authorization", ROW_POINTER, ONE(authorization), .form = &authorization_form },
+	{ "secondAuthorization", ROW_POINTER, ONE(second_authorization), .form = &authorization_form },
 	{ "cors", ROW_POINTER, ONE(cors), .form = &cors_form },
 	{ "tier", ROW_TEXT, ONE(tier.name) },
 	{ "rateLimits", ROW_TEXT, ALL(rate_limits, LIMITS_MAX_OF_API) },

@@ -141,6 +141,16 @@ static bool security_is_stricter(
 	return false;
 }
 
+static bool sign_in_is_stricter(struct api_operation theirs, struct api_operation ours)
+{
+	const enum sign_in our_use = ours.operation->sign_in;
+
+	if (theirs.operation->sign_in == SIGN_IN_REQUIRED)
+		return theirs.api != ours.api || our_use != SIGN_IN_REQUIRED;
+	return theirs.operation->sign_in == SIGN_IN_UNSET && theirs.api->authorization &&
+	       our_use == SIGN_IN_SKIPPED;
+}
+
 bool access_is_stricter(struct api_operation theirs, struct api_operation ours)
 {
 	const struct contract_api *api = theirs.api;
@@ -151,7 +161,8 @@ bool access_is_stricter(struct api_operation theirs, struct api_operation ours)
 				       api->transport.client_cert == CLIENT_CERT_MANDATORY ||
 				       operation_checks_credentials(theirs.operation)))
 		return true;
-	return security_is_stricter(theirs.operation, ours.operation);
+	return sign_in_is_stricter(theirs, ours) ||
+	       security_is_stricter(theirs.operation, ours.operation);
 }
 
 static bool hooks_are_stricter(

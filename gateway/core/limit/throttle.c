@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
+#include "gateway/core/auth/authorization.h"
 #include "gateway/core/auth/jwt/token.h"
 #include "gateway/core/fault.h"
 #include "gateway/core/http/settled.h"
@@ -40,6 +41,7 @@ enum level {
 	LEVEL_APPLICATION = 'p',
 	LEVEL_ADDRESS = 'i',
 	LEVEL_LISTED = 'l',
+	LEVEL_USER = 'u',
 };
 
 struct levels {
@@ -348,6 +350,18 @@ static bool add_caller(
 	return true;
 }
 
+/* Returns the user that the forward service has named for a required sign-in, or an empty span. */
+static struct span signed_in_user(const struct verdict *v)
+{
+	const char *header =
+		v->operation->sign_in == SIGN_IN_REQUIRED ? api_user_header(v->api) : NULL;
+	struct span user = { 0 };
+
+	if (header)
+		(void)header_is_supplied(v, span_of(header), &user);
+	return user;
+}
+
 static bool add_address(struct throttle *t, const struct verdict *v, struct levels *l)
 {
 	const struct limit *limit =
@@ -357,7 +371,15 @@ static bool add_address(struct throttle *t, const struct verdict *v, struct leve
 		return true;
 	if (!limit)
 		return tier_is_missing(l, "Unauthenticated");
-	if (condition_holds(limit, &l->facts)) {
+	if (!condition_holds(limit, &l->facts))
+		return true;
+	const struct span user = signed_in_user(v);
+	const struct span texts[] = { l->document, user };
+
+	if (user.n > 0) {
+		add(l, REFUSAL_ADDRESS_LIMIT, limit,
+			key_hash(t, l->a, LEVEL_USER, texts, ARRAY_LEN(texts)));
+	} else {
 		add(l, REFUSAL_ADDRESS_LIMIT, limit, address_key(l));
 		last_mark_address(l);
 	}

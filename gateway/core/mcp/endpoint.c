@@ -120,7 +120,7 @@ static bool caller_may_use(struct decision *d, const struct mcp_tool *tool)
 {
 	d->verdict->path = tool->path;
 	d->verdict->operation = tool->operation;
-	return client_is_known(d) && caller_is_authorized(d);
+	return client_is_known(d) && sign_in_is_possible(d) && caller_is_authorized(d);
 }
 
 static enum mcp_access access_of(enum refusal_id refusal)
@@ -144,7 +144,8 @@ static void listing_add(struct decision *d, const struct mcp_tool *tool)
 	 * claim. */
 	const bool identifies_caller =
 		access == MCP_ACCESS_LACKS_SCOPE ||
-		(access == MCP_ACCESS_ALLOWED && (tool->operation->secured || v->has_caller));
+		(access == MCP_ACCESS_ALLOWED &&
+			(!operation_is_open(tool->operation) || v->has_caller));
 
 	listing->access[listing->n_checked] = access;
 	listing->has_failed_login |=
@@ -180,7 +181,9 @@ static bool listing_advance(struct decision *d, bool needs_all)
 			continue;
 		}
 		decision_forget_refusal(d);
-		if (!caller_may_use(d, tool) && d->verdict->kind == VERDICT_WAIT)
+		const bool is_visible = caller_may_use(d, tool) && services_reveal_tool(d);
+
+		if (!is_visible && d->verdict->kind == VERDICT_WAIT)
 			return false;
 		listing_add(d, tool);
 	}
@@ -258,6 +261,8 @@ static void tool_call(struct decision *d)
 		exchange->is_called = true;
 		return;
 	}
+	if (!services_reveal_tool(d))
+		return;
 	v->violations = violations;
 	fault_describe(d->a, REFUSAL_MCP_ARGUMENTS, violations_text(d->a, &violations), v);
 }

@@ -77,6 +77,17 @@ static bool header_has_rule(const struct header_rules *rules, struct span name)
 	return false;
 }
 
+static bool service_uses_header(const struct contract_authorization *service, struct span name)
+{
+	for (size_t i = 0; i < service->headers.n; i++)
+		if (header_is(name, service->headers.at[i]))
+			return true;
+	for (size_t i = 0; i < service->response_headers.n; i++)
+		if (header_is(name, service->response_headers.at[i]))
+			return true;
+	return false;
+}
+
 /* Returns whether the gateway sets, removes or relies on the header. That includes the headers that
  * it exchanges with an authorization service. */
 static bool header_is_reserved(
@@ -88,11 +99,8 @@ static bool header_is_reserved(
 	for (size_t i = 0; i < ARRAY_LEN(names); i++)
 		if (header_is(name, names[i]))
 			return true;
-	for (size_t i = 0; api->authorization && i < api->authorization->headers.n; i++)
-		if (header_is(name, api->authorization->headers.at[i]))
-			return true;
-	for (size_t i = 0; api->authorization && i < api->authorization->response_headers.n; i++)
-		if (header_is(name, api->authorization->response_headers.at[i]))
+	for (size_t i = 0; api_service(api, i); i++)
+		if (service_uses_header(api_service(api, i), name))
 			return true;
 	return !header_name_is_usual(name) || span_starts_nocase(name, "mcp-") ||
 	       header_is_denied(name, HEADER_BY_CLIENT | HEADER_BY_HOOK) ||
@@ -131,7 +139,7 @@ static bool indices_eq(const size_t *x, size_t n_x, const size_t *y, size_t n_y)
 static bool credentials_eq(const struct contract_operation *x, const struct contract_operation *y)
 {
 	if (x->n_requirements != y->n_requirements || x->optional != y->optional ||
-		x->secured != y->secured)
+		x->secured != y->secured || x->sign_in != y->sign_in)
 		return false;
 	for (size_t i = 0; i < x->n_requirements; i++) {
 		const struct contract_requirement *p = &x->requirements[i];

@@ -1,4 +1,4 @@
-/* Calls an API's external authorization service. authorization_wait sends the query and pauses the
+/* Calls an API's external authorization services. authorization_wait sends the query and pauses the
  * client's request. When the response arrives, the request's checks run again, and get the result
  * from authorization_poll. */
 #include "gateway/nginx/auth/authorization.h"
@@ -22,16 +22,18 @@ enum {
 	MAX_HEADER_LINES = 16 * 1024 * 1024, /* bytes; more than the headers of a call can have */
 };
 
-/* A worker's state for the authorization service of one API. */
+/* A worker's state for the authorization services of one API. */
 struct service {
 	time_t quiet_until_s; /* failures are not logged before this time */
 };
 
-/* One request's call to the authorization service. */
+/* One request's call to one authorization service. A request has one for each possible service. */
 struct inquiry {
-	struct span claims;	       /* the claims that were sent */
-	struct fetch *call;	       /* NULL once the result has arrived */
-	struct forward_call described; /* only for forward authentication */
+	struct ctx *ctx;
+	const struct contract_authorization *service; /* NULL until it is asked */
+	struct span claims;			      /* the claims that were sent */
+	struct fetch *call;			      /* NULL once the result has arrived */
+	struct forward_call described;		      /* only for forward authentication */
 	ngx_msec_t started_ms;
 	struct authorization result;
 };
@@ -44,14 +46,15 @@ bool authorization_load(struct apim *m, struct err *err UNUSED)
 	return true;
 }
 
-static struct inquiry *inquiry_of(const struct ctx *ctx)
+static struct inquiry *inquiries_of(const struct ctx *ctx)
 {
 	return ctx->features[FEATURE_AUTHORIZATION];
 }
 
-static void inquiry_cancel(void *ctx)
+static void inquiries_cancel(void *ctx)
 {
-	fetch_cancel(inquiry_of(ctx)->call);
+	for (size_t i = 0; i < AUTHORIZATION_MAX_SERVICES; i++)
+		fetch_cancel(inquiries_of(ctx)[i].call);
 }
 
 /* ---- the request ---- */
@@ -76,7 +79,7 @@ static const char *header_text(const struct ctx *ctx, const char *name)
 
 static struct span request_body(const struct ctx *ctx, const struct wait *w)
 {
-	const struct contract_words *names = &ctx->verdict.api->authorization->headers;
+	const struct contract_words *names = &w->authorization.service->headers;
 	struct json *headers = json_object(ctx->arena);
 
 	for (size_t i = 0; i < names->n; i++)
@@ -85,7 +88,7 @@ static struct span request_body(const struct ctx *ctx, const struct wait *w)
 		ctx->arena, &(struct authorization_input){
 				    .method = span_of_ngx(&ctx->request->method_name),
 				    .path = w->authorization.path,
-				    .operation = ctx->verdict.operation->id,
+				    .operation = w->authorization.operation->id,
 				    .client = ctx->client,
 				    .claims = w->authorization.claims,
 				    .headers = headers,
@@ -105,7 +108,8 @@ static bool backend_gets_authorization(
 
 /* Works like header_text for forward authentication, whose service needs the caller's credentials.
  * It gets only those that are not kept from the backend. */
-static const char *forwarded_header_text(const struct ctx *ctx, const char *name)
+static const char *forwarded_header_text(
+	const struct ctx *ctx, const struct wait *w, const char *name)
 {
 	const struct verdict *v = &ctx->verdict;
 	const struct header_rules *rules = v->api->request_headers;
@@ -116,10 +120,13 @@ static const char *forwarded_header_text(const struct ctx *ctx, const char *name
 	if (is_removed || forward_auth_header_is_reserved(name))
 		return NULL;
 	if (!str_eq(name, "authorization") ||
-		!backend_gets_authorization(apim_of(ctx->request)->contract, v->operation))
+		!backend_gets_authorization(
+			apim_of(ctx->request)->contract, w->authorization.operation))
 		return header_text(ctx, name);
-	value = header_list(ctx->request, ctx->arena, name);
-	return arena_dupn(ctx->arena, value.at, value.n);
+	/* A policy's service may have replaced or removed the header. */
+	if (!header_is_supplied(v, span_of(name), &value))
+		value = header_list(ctx->request, ctx->arena, name);
+	return value.at ? arena_dupn(ctx->arena, value.at, value.n) : NULL;
 }
 
 static struct forward_call call_describe(const struct ctx *ctx, const struct wait *w)
@@ -131,34 +138,47 @@ static struct forward_call call_describe(const struct ctx *ctx, const struct wai
 		.scheme = client_scheme(ctx).at,
 		.host = w->authorization.host,
 		.uri = w->authorization.uri,
+		.return_uri = w->authorization.return_uri,
 		.client = arena_dupn(ctx->arena, ctx->client.at, ctx->client.n),
 	};
 }
 
-static void forwarded_headers_add(const struct ctx *ctx, struct str *lines)
+static void forwarded_header_add(
+	const struct ctx *ctx, const struct wait *w, const char *name, struct str *lines)
 {
-	const struct contract_words *names = &ctx->verdict.api->authorization->headers;
+	const char *value = forwarded_header_text(ctx, w, name);
 
-	for (size_t i = 0; i < names->n; i++) {
-		const char *value = forwarded_header_text(ctx, names->at[i]);
+	if (!str_empty(value))
+		str_addf(lines, "%s: %s\r\n", name, value);
+}
 
-		if (!str_empty(value))
-			str_addf(lines, "%s: %s\r\n", names->at[i], value);
-	}
+static void forwarded_headers_add(const struct ctx *ctx, const struct wait *w, struct str *lines)
+{
+	/* Authelia chooses between a redirect and 401 by these headers. */
+	static const char *const always[] = { "accept", "x-requested-with" };
+	const struct contract_words *names = &w->authorization.service->headers;
+
+	for (size_t i = 0; i < names->n; i++)
+		forwarded_header_add(ctx, w, names->at[i], lines);
+	for (size_t i = 0; i < ARRAY_LEN(always); i++)
+		if (!str_is_among(always[i], names->at, names->n))
+			forwarded_header_add(ctx, w, always[i], lines);
 }
 
 /* Sets the method, headers and body, which depend on the service's protocol. */
-static void request_fill(const struct ctx *ctx, const struct wait *w, struct fetch_request *request)
+static void request_fill(
+	struct inquiry *inquiry, const struct wait *w, struct fetch_request *request)
 {
+	const struct ctx *ctx = inquiry->ctx;
 	struct str lines;
 
 	str_init(&lines, ctx->arena, MAX_HEADER_LINES);
-	if (api_uses_forward_auth(ctx->verdict.api)) {
+	if (service_is_forward(inquiry->service)) {
 		request->method = "GET";
 		request->body = span_of("");
-		inquiry_of(ctx)->described = call_describe(ctx, w);
-		forward_auth_describe(&lines, &inquiry_of(ctx)->described);
-		forwarded_headers_add(ctx, &lines);
+		inquiry->described = call_describe(ctx, w);
+		forward_auth_describe(&lines, &inquiry->described);
+		forwarded_headers_add(ctx, w, &lines);
 	} else {
 		request->method = "POST";
 		request->body = request_body(ctx, w);
@@ -170,51 +190,63 @@ static void request_fill(const struct ctx *ctx, const struct wait *w, struct fet
 
 /* ---- the response ---- */
 
-static struct authorization response_read(const struct ctx *ctx, const struct answer *response)
+static struct authorization response_read(
+	const struct inquiry *inquiry, const struct answer *response)
 {
-	const struct contract_api *api = ctx->verdict.api;
+	const struct ctx *ctx = inquiry->ctx;
 
-	if (api_uses_forward_auth(api))
+	if (service_is_forward(inquiry->service))
 		return forward_auth_read(
-			ctx->arena, api->authorization, &inquiry_of(ctx)->described, response);
+			ctx->arena, inquiry->service, &inquiry->described, response);
 	return authorization_read(
 		ctx->arena, apim_of(ctx->request)->contract, response->status, response->body);
 }
 
-static void failure_log(const struct apim *m, const struct contract_api *api, const char *why)
+static void failure_log(const struct apim *m, const struct inquiry *inquiry)
 {
 	struct service *services = m->features[FEATURE_AUTHORIZATION];
-	struct service *s = &services[api - m->contract->apis];
+	struct service *s = &services[inquiry->ctx->verdict.api - m->contract->apis];
 
 	if (ngx_time() < s->quiet_until_s)
 		return;
 	s->quiet_until_s = ngx_time() + LOG_EVERY_S;
 	ngx_log_error(NGX_LOG_ERR, ngx_cycle->log, 0, "authorization service \"%s\": %s%s",
-		api->authorization->url, why, m->member->log_suffix);
+		inquiry->service->url, inquiry->result.failure, m->member->log_suffix);
 }
 
 static void inquiry_on_response(void *arg, const struct answer *response, const char *why)
 {
-	struct ctx *ctx = arg;
-	struct inquiry *inquiry = inquiry_of(ctx);
+	struct inquiry *inquiry = arg;
+	struct ctx *ctx = inquiry->ctx;
 	const struct apim *m = apim_of(ctx->request);
 
 	inquiry->call = NULL;
-	inquiry->result = response ? response_read(ctx, response)
+	inquiry->result = response ? response_read(inquiry, response)
 				   : (struct authorization){ .outcome = AUTHORIZATION_FAILED,
 					     .failure = arena_dup(ctx->arena, why) };
 	inquiry->result.ms = ngx_current_msec - inquiry->started_ms;
 	if (inquiry->result.failure)
-		failure_log(m, ctx->verdict.api, inquiry->result.failure);
+		failure_log(m, inquiry);
 	metrics_authorization(m, &inquiry->result);
 	request_resume(ctx);
+}
+
+static const struct inquiry *inquiry_find(
+	const struct ctx *ctx, const struct contract_authorization *service)
+{
+	const struct inquiry *all = inquiries_of(ctx);
+
+	for (size_t i = 0; all && i < AUTHORIZATION_MAX_SERVICES; i++)
+		if (all[i].service == service)
+			return &all[i];
+	return NULL;
 }
 
 /* The result is used only if the claims are unchanged. A repeated decision may identify another
  * caller, for example if a token has expired and an API key is valid. */
 bool authorization_poll(struct ctx *ctx, struct wait *w)
 {
-	const struct inquiry *inquiry = inquiry_of(ctx);
+	const struct inquiry *inquiry = inquiry_find(ctx, w->authorization.service);
 	const struct span claims = w->authorization.claims;
 
 	if (!inquiry || inquiry->call || inquiry->claims.n != claims.n ||
@@ -226,16 +258,17 @@ bool authorization_poll(struct ctx *ctx, struct wait *w)
 
 ngx_int_t authorization_wait(struct ctx *ctx, const struct wait *w)
 {
-	const struct contract_authorization *service = ctx->verdict.api->authorization;
-	struct inquiry *inquiry =
-		ctx_state(ctx, FEATURE_AUTHORIZATION, sizeof(*inquiry), inquiry_cancel);
+	const struct contract_authorization *service = w->authorization.service;
+	struct inquiry *all = ctx_state(ctx, FEATURE_AUTHORIZATION,
+		AUTHORIZATION_MAX_SERVICES * sizeof(*all), inquiries_cancel);
+	struct inquiry *inquiry = &all[service == ctx->verdict.api->authorization ? 0 : 1];
 	struct fetch_request request = {
 		.to = { .target = &service->target },
 		.target = service->request_target,
 		.max_bytes = AUTHORIZATION_MAX_BYTES,
 		.timeout_ms = service->timeout_ms,
 		.done = inquiry_on_response,
-		.arg = ctx,
+		.arg = inquiry,
 	};
 
 	/* Backends differ in how they read repeated and misspelt headers. Join them, so that the
@@ -243,9 +276,11 @@ ngx_int_t authorization_wait(struct ctx *ctx, const struct wait *w)
 	for (size_t i = 0; i < service->headers.n; i++)
 		if (!headers_join(ctx->request, ctx->arena, service->headers.at[i]))
 			return NGX_HTTP_INTERNAL_SERVER_ERROR;
-	*inquiry = (struct inquiry){ .claims = w->authorization.claims,
+	*inquiry = (struct inquiry){ .ctx = ctx,
+		.service = service,
+		.claims = w->authorization.claims,
 		.started_ms = ngx_current_msec };
-	request_fill(ctx, w, &request);
+	request_fill(inquiry, w, &request);
 	inquiry->call = fetch_start(apim_of(ctx->request), &request);
 	request_wait(ctx, NULL);
 	return NGX_AGAIN;
@@ -275,12 +310,11 @@ bool authorization_set_headers(struct ctx *ctx)
 
 ngx_int_t authorization_add_cookies(ngx_http_request_t *r, struct ctx *ctx)
 {
-	const struct inquiry *inquiry = inquiry_of(ctx);
+	const struct inquiry *all = inquiries_of(ctx);
 
-	if (!inquiry)
-		return NGX_OK;
-	vec_foreach (const char *, cookie, &inquiry->result.cookies)
-		if (!response_header_push(r, "Set-Cookie", span_of(cookie)))
-			return NGX_ERROR;
+	for (size_t i = 0; all && i < AUTHORIZATION_MAX_SERVICES; i++)
+		vec_foreach (const char *, cookie, &all[i].result.cookies)
+			if (!response_header_push(r, "Set-Cookie", span_of(cookie)))
+				return NGX_ERROR;
 	return NGX_OK;
 }

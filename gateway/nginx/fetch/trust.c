@@ -157,7 +157,8 @@ static bool contract_uses_tls(const struct contract *c)
 	for (size_t i = 0; i < c->n_schemes; i++)
 		uses_tls |= c->schemes[i].key_manager.tls;
 	for (size_t i = 0; i < c->n_apis; i++)
-		uses_tls |= c->apis[i].authorization && c->apis[i].authorization->target.tls;
+		for (size_t k = 0; api_service(&c->apis[i], k); k++)
+			uses_tls |= api_service(&c->apis[i], k)->target.tls;
 	/* An issuer with an http URL may still publish its keys at an https URL. */
 	for (size_t i = 0; i < c->n_issuers; i++)
 		uses_tls |= c->issuers[i].uses_discovery ||

@@ -35,7 +35,7 @@ def forward_authentication_describes_the_call_as_the_gateway_has_routed_it(world
         assert got == described | sent and service.requests[0][0] == "/v1/data/a?groups=a,b"
         assert curl(gateway, "/a?x", "--http2", "-H", "Cookie: a=1", "-H", "Cookie: b=2")[0] == 200
         got = service.inputs.pop()
-        assert (got["x-original-url"], got["cookie"]) == (f"https://127.0.0.1:{gateway.https}/a?x", "a=1; b=2")
+        assert (got["x-original-url"], got["cookie"]) == (f"https://127.0.0.1:{gateway.https}/a/?x", "a=1; b=2")
         for host in ("shop.test?", "shop.test#", "shop.test@other.test"):
             assert call(gateway, "/a/admin", {"Host": host}).status == 400 and not service.inputs, host
     return gateway
@@ -167,7 +167,8 @@ def operations_are_closed_if_opa_displaces_forward_authentication(world, _):
     with running(Service()) as service:
         service.body = {"result": True}
         policies = [{"name": "company", "overrides": {"authorization": service.setting()}}]
-        gateway = serve(world, service.extension(**FORWARD) + SECURED + OPEN + ANY, api={"apiPolicies": policies})
+        policies[0]["defaults"] = {"authorization": service.setting(**FORWARD)}
+        gateway = serve(world, SECURED + OPEN + ANY, api={"apiPolicies": policies})
         assert call(gateway, "/a/x").status == 401
         assert identity(call(gateway, "/a/x", bearer(world, "staff") | {"X-User": "root", "x_groups": "admin"})) == []
     return gateway

@@ -49,7 +49,7 @@ def a_sample_of_credentials_and_guards_agrees_with_the_model(world, _, protocol)
 def the_table_has_every_kind_of_credential_and_every_guard(*_):
     constants = set(re.findall(r"^\tCREDENTIAL_(\w+),", (ROOT / "gateway/core/auth/permission.h").read_text(), re.M))
     crossed = {kind.constant for kinds in (COMMON_KINDS, *OPAQUE_KINDS.values()) for kind in kinds}
-    assert constants - crossed == {"CERTIFICATE"}, "add the kind to permissions/model.py; only certificates are a mode"
+    assert constants - crossed == {"CERTIFICATE", "SESSION"}, "add the kind to permissions/model.py; only certificates and sessions are modes"
     settings = set(re.findall(r'^\t\{ "(x-[\w-]+)",[^,]*\bGUARDS\b', (ROOT / "compiler/setting/extension.c").read_text(), re.M))
     used = {name for extensions in (*GUARDS.values(), *MODES.values()) for name in extensions}
     assert settings - used == {"x-apim-headers", "x-apim-rate-limits"}, "add the guard to permissions/table.py if it decides who may call"

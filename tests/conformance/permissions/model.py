@@ -17,6 +17,7 @@ class Kind:
         return self.security in KEY_SECURITIES
 
 
+CLOSED_MODES = ("other-addresses", "service-denies", "not-signed-in", "no-session", "no-service", "opa-not-skipped")
 KEY_SECURITIES = ("jobs", "keys")
 SECURITIES = ("staff", "portal", "opaque", "users", *KEY_SECURITIES)
 COMMON_KINDS = [
@@ -138,7 +139,7 @@ def has_backend(caller):
 
 
 def admits(operation, credentials, has_certificate, is_blocked):
-    if operation.guard == "hidden" or operation.mode in ("other-addresses", "service-denies", "not-signed-in"):
+    if operation.guard == "hidden" or operation.mode in CLOSED_MODES:
         return False
     if operation.mode.startswith("certificate") and not has_certificate:
         return False
@@ -146,6 +147,8 @@ def admits(operation, credentials, has_certificate, is_blocked):
         return True
     if is_blocked:
         return False
+    if operation.mode == "session":
+        return True
     if operation.mode == "certificate-suffices" and not credentials:
         return operation.guard not in ("rule-scope", "subject", "role")
     for alternative in operation.alternatives:

@@ -14,7 +14,7 @@ from support.twins import other_pem
 from support.world import PATIENCE, free_port, running, wait
 
 from . import issuers
-from .model import COMMON_KINDS, KEY_SECURITIES, OPAQUE_KINDS, PEOPLE, SECURITIES, Credential, Operation, admits
+from .model import CLOSED_MODES, COMMON_KINDS, KEY_SECURITIES, OPAQUE_KINDS, PEOPLE, SECURITIES, Credential, Operation, admits
 
 # The extensions of an operation. Those with the prefix x-apim- are what the rules of an API set.
 GUARDS = {
@@ -37,12 +37,20 @@ MODES = {
     "signed-in": {"x-apim-authorization": {"url": "@SERVICE@", "timeoutMs": 60000, "protocol": "forward"}},
     "not-signed-in": {"x-apim-authorization": {"url": "@SERVICE@unknown", "timeoutMs": 60000, "protocol": "forward"}},
 }
+MODES |= {"session": MODES["signed-in"], "no-session": MODES["not-signed-in"], "no-service": {}, "service-skipped": MODES["not-signed-in"],
+          "opa-not-skipped": MODES["service-denies"]}
+# The extensions that a mode adds to each operation.
+MODE_RULES = {"guests": {"x-apim-identify-callers": True}}
+MODE_RULES |= dict.fromkeys(["session", "no-session", "no-service"], {"x-apim-sign-in": True})
+MODE_RULES |= dict.fromkeys(["service-skipped", "opa-not-skipped"], {"x-apim-sign-in": False})
 SCHEMES = {"jobs": {"type": "apiKey", "in": "cookie", "name": "job"}, "keys": {"type": "apiKey", "in": "header", "name": "api_key"}}
 
 
 def operation_is_crossed(operation):
-    if operation.mode in ("other-addresses", "service-denies", "not-signed-in"):
+    if operation.mode in CLOSED_MODES:
         return operation.guard == "none"
+    if operation.mode == "session":  # the compiler refuses scopes and claims
+        return operation.guard in ("none", "hidden")
     # The compiler refuses claims on an open operation, and refuses or drops issued keys where a rule needs scopes.
     if operation.mode == "guests" and "x-apim-claims" in GUARDS[operation.guard]:
         return False
@@ -73,8 +81,7 @@ def document_text(mode, operations, prefix):
     for operation in operations:
         scopes = ["admin"] if operation.guard == "document-scope" else []
         security = [dict.fromkeys(alternative, scopes) for alternative in operation.alternatives]
-        guests = {"x-apim-identify-callers": True} if mode == "guests" else {}
-        paths[operation.path] = {"get": {"security": security} | GUARDS[operation.guard] | guests}
+        paths[operation.path] = {"get": {"security": security} | GUARDS[operation.guard] | MODE_RULES.get(mode, {})}
     return json.dumps({"openapi": "3.0.0", "info": {"title": issuers.TITLE, "version": mode}, "x-wso2-basePath": f"{prefix}/{mode}",
                        "x-wso2-production-endpoints": {"urls": [f"http://127.0.0.1:@BACKEND@{prefix}"]}, "x-apim-rate-limits": [],
                        "components": {"securitySchemes": SCHEMES}, "paths": paths} | MODES[mode])

@@ -111,12 +111,13 @@ def response_rules_apply(call, response):
 
 def service_headers_apply(call, request):
     if call.api.has("forward-auth"):
-        request.set("x-signed-in", f"user={call.user}")
+        if not call.api.has("no-sign-in"):
+            request.set("x-signed-in", f"user={call.user}")
         request.remove("x-debug")
 
 
 def service_cookies_add(call, response):
-    if call.api.has("forward-auth"):
+    if call.api.has("forward-auth") and not call.api.has("no-sign-in"):
         response.add("set-cookie", f"renewed={call.request.get('x-call')}; Path=/")
 
 

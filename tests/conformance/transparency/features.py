@@ -40,6 +40,7 @@ FEATURES = BODY_FEATURES | {
     "forward-auth": {"root": {"x-apim-authorization": {
         "url": f"{URL}/service/forward", "protocol": "forward", "timeoutMs": 60000, "headers": ["X-Call", "Cookie", "Authorization"],
         "responseHeaders": ["X-Signed-In", "X-Debug"], "signInUrl": "https://login.test/start"}}},
+    "no-sign-in": {"operation": {"x-apim-sign-in": False}},
     "source-ranges": {"root": {"x-apim-source-ranges": {"allow": ["127.0.0.0/8", "192.0.2.0/24"], "deny": ["127.9.0.0/16"]}}},
     "rate-limits": {"root": {"x-apim-rate-limits": ["plenty"]}},
     "body-size": {"root": {"x-apim-max-body-size": "2Mi"}},

@@ -55,9 +55,10 @@ function responsesView(context, {responses}, enforced) {
 const callbacksView = (context, {callbacks}) => callbacks.length > 0 && [el('h2', {}, 'Callbacks'), callbacks.map(callback => lazyDetails(operationName(callback), () =>
 	[markdown(callback.written.description ?? callback.written.summary), requestParts(context, detailsOf(context.root, callback), 'h3')]))]
 
-function requirements({api}, {open, security, apiKey, issuers, scopes, limit}) {
+function requirements({api}, {open, signIn, security, apiKey, issuers, scopes, limit}) {
 	return api.hasGateway && facts(
-		['Credentials', open ? 'none' : waysText(security, apiKey?.required ? ' and ' : ', or '), issuers && ` of ${issuers.join(' or ')}`],
+		['Credentials', open ? (signIn ? 'a sign-in' : 'none') : waysText(security, apiKey?.required ? ' and ' : ', or '), issuers && ` of ${issuers.join(' or ')}`,
+			signIn && !open && ', and a sign-in'],
 		['Scope', scopes?.map((scope, i) => [i > 0 && ' ', el('code', {}, scope)])],
 		['Limit', limitText(limit ?? api.limit), ` for ${limitScope(limit ?? api.limit ?? {})}, counted for ${limit ? 'this operation' : 'the whole API'}`])
 }

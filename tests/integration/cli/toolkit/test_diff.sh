@@ -82,6 +82,9 @@ test_each_breaking_change_has_its_code() {
 	sed 's/security: true/&, x-apim-identify-callers: true/' open.yaml >guests.yaml
 	toolkit diff guests.yaml guests.yaml --strict
 	fails_with 1 'admits guests, but refuses credentials' toolkit diff open.yaml guests.yaml
+	sed 's/security: true/&, x-apim-sign-in: true/' open.yaml >sign-in.yaml
+	fails_with 1 'needs a sign-in now' toolkit diff open.yaml sign-in.yaml
+	fails_with 1 'no longer requires a sign-in' toolkit diff sign-in.yaml open.yaml --strict
 	cat open.yaml - <<<'x-wso2-mutual-ssl: mandatory' >mutual.yaml
 	fails_with 1 'no client certificate any more' toolkit diff mutual.yaml open.yaml --strict
 	sed s/mandatory/optional/ mutual.yaml >new.yaml

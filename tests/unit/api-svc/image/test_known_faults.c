@@ -58,6 +58,25 @@ static void only_the_faults_that_the_settings_expose_are_named(void **state UNUS
 	}
 }
 
+static void an_old_image_reports_what_it_lacks_for_forward_authentication(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_pinned(a,
+		"x-apim-authorization: {url: \"http://login?g=hr\", protocol: forward}",
+		"{'imageStageVersion':6}");
+
+	served_says(s, "Ready", "True");
+	served_says(s, "ImageOutdated", "stageVersion 7, so with this API's settings a last slash");
+	memory_put(&s->memory,
+		"{'kind':'APIPolicy','metadata':{'name':'p'},'spec':{'overrides':{'authorization':{'url':'http://login','protocol':'forward'}}}}");
+	served_settle(s);
+	served_says(s, "Ready", "in addition to an APIPolicy's needs an image with stageVersion 7");
+	served_spec(s, "{'imageStageVersion':7}");
+	served_settle(s);
+	served_says(s, "Ready", "True");
+	served_says(s, "ImageOutdated", "absent");
+}
+
 #define CERTIFICATE "x-wso2-mutual-ssl: mandatory\nx-wso2-application-security: {optional: true}"
 #define DENY ",'deny':[{'claim':'groups','values':['left']}]}"
 #define JWT(issuer) "{'type':'jwt','entries':[{'issuer':'" issuer "','jwksURL':'https://keys'}]"
@@ -144,6 +163,7 @@ static void the_condition_fails_no_strict_pipeline(void **state UNUSED)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(an_old_image_reports_what_it_lacks_for_forward_authentication),
 		cmocka_unit_test(only_the_faults_that_the_settings_expose_are_named),
 		cmocka_unit_test(faults_of_access_are_named_until_the_image_is_replaced),
 		cmocka_unit_test(the_condition_fails_no_strict_pipeline),

@@ -62,6 +62,23 @@ static void a_policy_applies_without_a_build_or_a_rollout(void **state UNUSED)
 	has_no_condition(s);
 }
 
+static void an_api_reports_that_its_sign_in_service_is_gone(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_new(a);
+
+	policy_put(s, "{'defaults':{'authorization':{'url':'http://login','protocol':'forward'}}}");
+	served_spec(s, "{'operations':[{'match':'*','signIn':true}]}");
+	served_settle(s);
+	served_says(s, "DocumentWarnings", "absent");
+	served_assert_has(s, served_status(s, "summary"), "\"openOperations\":0");
+	assert_non_null(strstr(served_stage(s), "//login"));
+	memory_delete(&s->memory, KIND_API_POLICY, NULL, "company");
+	served_settle(s);
+	served_says(s, "DocumentWarnings", "True NoSignInService");
+	assert_null(strstr(served_stage(s), "//login"));
+}
+
 /* An API server with the CRDs of an earlier release refuses unknown fields. */
 static void the_status_has_no_new_field_without_a_policy_for_the_namespace(void **state UNUSED)
 {
@@ -246,6 +263,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_policy_applies_without_a_build_or_a_rollout),
 		cmocka_unit_test(the_status_has_no_new_field_without_a_policy_for_the_namespace),
+		cmocka_unit_test(an_api_reports_that_its_sign_in_service_is_gone),
 		cmocka_unit_test(a_default_yields_to_the_switch_of_the_cluster),
 		cmocka_unit_test(mode_report_changes_only_the_status),
 		cmocka_unit_test(without_pods_a_policy_waits_for_a_valid_api),

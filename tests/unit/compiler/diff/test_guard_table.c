@@ -11,15 +11,19 @@
 
 static const struct example {
 	const char *key;
-	const char *strict;
-	const char *lax; /* NULL if the key is absent */
-	bool warns;	 /* of a wildcard, as 0.5.0 did */
+	const char *strict; /* this and the next are NULL if the key is absent */
+	const char *lax;
+	bool warns; /* of a wildcard, as 0.5.0 did */
 	const char *beside;
 } examples[] = {
 	{ "x-apim-hidden", "true", .warns = true },
 	{ "x-wso2-disable-security", "false", "true", .warns = true },
 	{ "x-auth-type", "Any", "None", .warns = true },
 	{ "x-apim-identify-callers", "true", .beside = OPEN },
+	{ "x-apim-sign-in", "true", .beside = OPEN },
+	{ "x-apim-sign-in", "true", .lax = "false" },
+	{ "x-apim-sign-in", NULL, .lax = "false" },
+	{ "x-apim-sign-in", NULL, .lax = "true" },
 	{ "x-apim-scopes", "[a]", .warns = true },
 	{ "x-scope", "a", .warns = true },
 	{ "x-wso2-scopes", "all", .beside = "security: [o: [a, b]]" },
@@ -127,7 +131,7 @@ static void a_release_keeps_the_guards_of_an_overlay(void **state UNUSED)
 		const char *rejection = rejection_of(a, actions, "tags: [strict]", "tags: [lax]");
 
 		if (!rejection)
-			fail_msg("%s: %s is lost", e->key, e->strict);
+			fail_msg("example %td (%s) is lost", e - examples, e->key);
 		assert_null(rejection_of(a, actions, "tags: [strict]", "tags: [strict, new]"));
 		if (strstr(rejection, "a rule that sets"))
 			continue; /* test_lost_guard.c tries that remedy */
@@ -166,7 +170,8 @@ static void wildcard_check(struct arena *a, const struct example *e, bool is_wea
 	vec_foreach (const char *, note, &scan.diagnostics.notes)
 		has_note |= strstr(note, "paths./f/*.get: lacks ") != NULL;
 	if (has_warning != (is_weaker && e->warns) || has_note != (is_weaker && !e->warns))
-		fail_msg("%s: %s: warning %d, note %d", e->key, e->strict, has_warning, has_note);
+		fail_msg("example %td (%s): warning %d, note %d", e - examples, e->key, has_warning,
+			has_note);
 }
 
 static void a_wildcard_is_compared_by_the_same_guards(void **state UNUSED)

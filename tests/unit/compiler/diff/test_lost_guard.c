@@ -13,6 +13,7 @@ static const struct {
 } guards[] = {
 	{ "open", "false", "true" },
 	{ "identifyCallers", "true,'open':true", "false,'open':true" },
+	{ "signIn", "true", "false,'open':true" },
 	{ "hidden", "true", "false" },
 	{ "scopes", "['a']", "[]" },
 	{ "scopes", "['a','b']", "['b']" },

@@ -39,15 +39,21 @@ static void displaced_check(const struct model *m, const struct json *const v[SO
 	const struct model_path *path = m->paths.at[0];
 	const struct model_operation *op = path->operations.at[0];
 	const struct json *by_default = v[1] ? v[1] : v[0];
+	const struct json *override = v[4] ? v[4] : v[3];
+	/* All forward services have one URL here, so the API's own is kept only beside OPA. */
+	const bool is_kept =
+		json_get(v[2], "protocol") && override && !json_get(override, "protocol");
 	const bool expects_sign_in =
-		json_get(v[2] ? v[2] : by_default, "protocol") || json_get(v[3], "protocol");
+		(!v[2] && json_get(by_default, "protocol")) || json_get(v[3], "protocol");
 	bool expects_user = false;
 
 	for (size_t i = 0; i < SOURCES; i++)
 		expects_user |= json_get(v[i], "responseHeaders") != NULL;
-	assert_int_equal(op->secured, expects_sign_in && !api_uses_forward_auth(&m->contract));
-	assert_int_equal(rules ? rules->remove.n : 0,
-		expects_user && m->contract.authorization->response_headers.n == 0);
+	assert_int_equal(
+		op->secured, expects_sign_in && !service_is_forward(m->contract.authorization));
+	assert_int_equal(m->contract.second_authorization != NULL, is_kept);
+	assert_int_equal(
+		rules ? rules->remove.n : 0, expects_user && !api_user_header(&m->contract));
 }
 
 static void sources_check(unsigned int combination)
@@ -72,15 +78,14 @@ static void sources_check(unsigned int combination)
 
 	assert_int_equal(scan.diagnostics.errors, 0);
 	assert_string_equal(service->url, json_get_str(strongest, "url"));
-	assert_int_equal(
-		api_uses_forward_auth(&m->contract), json_get(strongest, "protocol") != NULL);
+	assert_int_equal(service_is_forward(service), json_get(strongest, "protocol") != NULL);
 	assert_int_equal(
 		service->response_headers.n, json_len(json_get(strongest, "responseHeaders")));
 	assert_true(str_eq(service->sign_in_url, json_get_str(strongest, "signInUrl")));
 	displaced_check(m, v);
 	/* An older image must never get a stage with a member that it does not know. */
 	assert_int_equal(
-		scan.need.version == 6, strstr(json_text(a, scan.fields), "protocol") != NULL);
+		scan.need.version >= 6, strstr(json_text(a, scan.fields), "protocol") != NULL);
 }
 
 static void the_protocol_comes_from_the_source_of_the_url(void **state UNUSED)
