@@ -123,6 +123,18 @@ static bool secret_is_rewritten(const char *name)
 	       strstr(name, ".release-") || str_ends(name, ".state");
 }
 
+/* Returns an entry of a Secret or ConfigMap. A member's file in an access pack becomes a file that
+ * all members share, in any of those packs. */
+static const struct json *entry_find(struct sim *s, struct ref ref, const char *key)
+{
+	const struct json *found = json_path(store_get(&s->store, ref), "data", key, NULL);
+
+	vec_foreach (const struct slot *, x, &s->store.slots[KIND_SECRET])
+		if (!found && strstr(ref.name, ".access-") && str_eq(x->ref.ns, ref.ns))
+			found = json_path(x->json, "data", strchr(key, '_'), NULL);
+	return found;
+}
+
 /* Each API is reached as before, and lets in the same callers. An image names the operator's
  * version, so each is built and rolled out once. */
 static void gateways_are_taken_over(struct sim *s, const struct json *file)
@@ -144,7 +156,7 @@ static void gateways_are_taken_over(struct sim *s, const struct json *file)
 			str_ends(ref.name, "-fetched"))
 			json_foreach (entry, json_get(was, "data"))
 				is_the_same(s, ref, json_key(entry), entry,
-					json_path(is, "data", json_key(entry), NULL));
+					entry_find(s, ref, json_key(entry)));
 	}
 	assert_true(builds(s) <= s->store.slots[KIND_API].n);
 }
