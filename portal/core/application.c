@@ -315,6 +315,16 @@ const char *application_owner(const struct json *object)
 	return json_get_str(json_get(object, "spec"), "owner");
 }
 
+struct vec application_api_ids(struct arena *a, const struct json *object)
+{
+	struct vec ids = { 0 };
+
+	json_foreach (s, json_path(object, "spec", "subscriptions", NULL))
+		if (json_get_str(s, "api"))
+			vec_add(a, &ids, arena_dup(a, json_get_str(s, "api")));
+	return ids;
+}
+
 struct subscription *application_subscription(const struct application *app, const char *api)
 {
 	vec_foreach (struct subscription *, s, &app->subscriptions)

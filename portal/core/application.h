@@ -149,6 +149,10 @@ void applications_each(const struct indexer *x, const char *owner, const char *t
 /* Returns the owner of a PortalApplication. The indexer groups applications by it. */
 const char *application_owner(const struct json *object);
 
+/* Returns the API ids (const char *) of a PortalApplication's subscriptions, which are its tags in
+ * the indexer. */
+struct vec application_api_ids(struct arena *a, const struct json *object);
+
 struct subscription *application_subscription(const struct application *app, const char *api);
 
 /* Returns the subscription to either id of an entry, or NULL. */

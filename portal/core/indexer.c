@@ -12,6 +12,7 @@
 #include "lib/api/object.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
+#include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
@@ -31,13 +32,17 @@ struct item {
 	uint32_t list_number; /* the indexer's list_number when the item was last stored */
 	size_t n;
 	char *text;
-	char key[]; /* "ns/name" */
+	size_t n_tags;
+	uint64_t *tags; /* their hashes */
+	char key[];	/* "ns/name" */
 };
 
 struct indexer {
 	struct indexer_options options;
 	struct item *items;
 	struct group *groups;
+	struct vec sorted_groups; /* their keys; emptied when a group comes or goes */
+	struct arena *sorted_arena;
 	struct arena *scratch;
 	uint32_t list_number; /* counts the calls of indexer_list_begins */
 	uint64_t changes;
@@ -58,6 +63,7 @@ struct indexer *indexer_new(struct indexer_options options)
 
 	x->options = options;
 	x->scratch = arena_new();
+	x->sorted_arena = arena_new();
 	return x;
 }
 
@@ -83,6 +89,7 @@ static void group_join(struct indexer *x, struct item *it, const char *key)
 		memcpy(g->key, key, n);
 		TAILQ_INIT(&g->items);
 		HASH_ADD_STR(x->groups, key, g);
+		x->sorted_groups.n = 0;
 	}
 	it->group = g;
 	TAILQ_INSERT_TAIL(&g->items, it, sibling);
@@ -100,6 +107,7 @@ static void group_leave(struct indexer *x, struct item *it)
 	if (TAILQ_EMPTY(&g->items)) {
 		HASH_DEL(x->groups, g);
 		free(g);
+		x->sorted_groups.n = 0;
 	}
 }
 
@@ -112,6 +120,36 @@ static void regroup(struct indexer *x, struct item *it, const struct json *objec
 	group_leave(x, it);
 	if (key)
 		group_join(x, it, key);
+}
+
+int indexer_group_compare(const void *x, const void *y)
+{
+	const char *a = *(const char *const *)x;
+	const char *b = *(const char *const *)y;
+	const int order = strcasecmp(a, b);
+
+	return order ? order : strcmp(a, b);
+}
+
+struct vec indexer_groups(const struct indexer *x, struct arena *a)
+{
+	struct vec keys = { 0 };
+
+	for (struct group *g = x->groups; g; g = g->hh.next)
+		vec_add(a, &keys, g->key);
+	return keys;
+}
+
+const struct vec *indexer_sorted_groups(struct indexer *x)
+{
+	struct vec *keys = &x->sorted_groups;
+
+	if (keys->n == 0 && x->groups) {
+		arena_reset(x->sorted_arena);
+		*keys = indexer_groups(x, x->sorted_arena);
+		qsort(keys->at, keys->n, sizeof(void *), indexer_group_compare);
+	}
+	return keys;
 }
 
 /* ---- items ---- */
@@ -143,6 +181,7 @@ static void discard(struct indexer *x, struct item *it)
 	group_leave(x, it);
 	HASH_DEL(x->items, it);
 	free(it->text);
+	free(it->tags);
 	free(it);
 	x->changes++;
 }
@@ -181,6 +220,35 @@ static void set_text(struct indexer *x, struct item *it, const struct json *obje
 	memcpy(it->text, text, it->n + 1);
 }
 
+static uint64_t tag_hash(const char *tag)
+{
+	static const unsigned char key[SIPHASH_KEY_BYTES];
+	uint64_t hash[2];
+
+	siphash(key, tag, strlen(tag), hash);
+	return hash[0];
+}
+
+static void set_tags(struct indexer *x, struct item *it, const struct json *object)
+{
+	const struct vec tags =
+		x->options.tags ? x->options.tags(x->scratch, object) : (struct vec){ 0 };
+
+	free(it->tags);
+	it->tags = tags.n > 0 ? allocate(tags.n * sizeof(*it->tags)) : NULL;
+	it->n_tags = tags.n;
+	for (size_t i = 0; i < tags.n; i++)
+		it->tags[i] = tag_hash(tags.at[i]);
+}
+
+static bool item_has_tag(const struct item *it, uint64_t hash)
+{
+	for (size_t i = 0; i < it->n_tags; i++)
+		if (it->tags[i] == hash)
+			return true;
+	return false;
+}
+
 void indexer_put(struct indexer *x, const struct json *object)
 {
 	const struct ref r = ref_of(object);
@@ -194,6 +262,7 @@ void indexer_put(struct indexer *x, const struct json *object)
 	if (!object_is_stale(x, it, object)) {
 		regroup(x, it, object);
 		set_text(x, it, object);
+		set_tags(x, it, object);
 		x->changes++;
 		if (it->group)
 			it->group->changes = x->changes;
@@ -253,6 +322,20 @@ void indexer_each(const struct indexer *x, const char *group, indexer_fn *fn, vo
 	}
 }
 
+void indexer_each_tagged(
+	const struct indexer *x, const char *tag, const char *except, indexer_fn *fn, void *arg)
+{
+	const uint64_t wanted = tag_hash(tag);
+	const uint64_t unwanted = except ? tag_hash(except) : 0;
+
+	for (const struct item *it = x->items; it; it = it->hh.next) {
+		if (!item_has_tag(it, wanted) || (except && item_has_tag(it, unwanted)))
+			continue;
+		if (!fn(arg, it->text, it->n))
+			return;
+	}
+}
+
 size_t indexer_count(const struct indexer *x)
 {
 	return HASH_COUNT(x->items);
@@ -282,5 +365,6 @@ void indexer_free(struct indexer *x)
 		discard(x, it);
 	}
 	arena_free(x->scratch);
+	arena_free(x->sorted_arena);
 	free(x);
 }

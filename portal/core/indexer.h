@@ -12,6 +12,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "lib/base/vec.h"
+
 struct arena;
 struct indexer;
 struct json;
@@ -20,6 +22,10 @@ struct indexer_options {
 	/* Returns a secondary key of the object, such as its owner. The key may point into the
 	 * object. This function is optional. */
 	const char *(*group)(const struct json *object);
+
+	/* Returns further keys (const char *) of the object, for indexer_each_tagged. This function
+	 * is optional. */
+	struct vec (*tags)(struct arena *a, const struct json *object);
 
 	/* A field of spec that is too large to be cached, or NULL. */
 	const char *leave_out;
@@ -45,6 +51,19 @@ const struct json *indexer_get(
  * all objects. */
 typedef bool indexer_fn(void *arg, const char *text, size_t n);
 void indexer_each(const struct indexer *x, const char *group, indexer_fn *fn, void *arg);
+
+/* Works like indexer_each, for the objects that have the tag, but not the tag `except`, which may
+ * be NULL. It reads no object's text to find them. */
+void indexer_each_tagged(
+	const struct indexer *x, const char *tag, const char *except, indexer_fn *fn, void *arg);
+
+/* These functions return the keys of all groups (const char *), oldest first or sorted by
+ * indexer_group_compare. The lists are valid until the next change. */
+struct vec indexer_groups(const struct indexer *x, struct arena *a);
+const struct vec *indexer_sorted_groups(struct indexer *x);
+
+/* Compares two keys for qsort, alphabetically. Case only breaks ties. */
+int indexer_group_compare(const void *x, const void *y);
 
 size_t indexer_count(const struct indexer *x);
 

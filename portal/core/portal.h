@@ -11,6 +11,8 @@
 #include "lib/api/object.h"
 
 #define PORTAL_TLS_SECRET "wso2apim-tls" /* the certificate of the portal's public URL */
+/* Begins the name of a suspension's ConfigMap, and is its group in `settings`. */
+#define SUSPENSION_PREFIX "portal-suspension-"
 
 /* The ConfigMaps of portal/keys/marks.h. Both texts are also groups of the indexer `settings`. */
 #define MARKS_CONFIG_MAP "wso2apim-tokens"

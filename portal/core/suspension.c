@@ -12,8 +12,6 @@
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
 
-#define SUSPENSION_PREFIX "portal-suspension-"
-
 struct search {
 	struct txn *t;
 	struct json *list;
@@ -37,9 +35,7 @@ static bool suspension_collect(void *arg, const char *text, size_t n)
 {
 	const struct search *s = arg;
 	struct err impossible;
-	const struct json *object = memmem(text, n, SUSPENSION_PREFIX, strlen(SUSPENSION_PREFIX))
-					    ? json_parse(s->t->arena, text, n, &impossible)
-					    : NULL;
+	const struct json *object = json_parse(s->t->arena, text, n, &impossible);
 	const char *owner = json_get_str(json_get(object, "data"), "owner");
 
 	if (owner && str_eq(ref_of(object).name, suspension_object(s->t, owner)))
@@ -51,7 +47,7 @@ const struct json *suspensions_all(struct txn *t)
 {
 	struct search s = { t, json_array(t->arena) };
 
-	indexer_each(t->portal->settings, NULL, suspension_collect, &s);
+	indexer_each(t->portal->settings, SUSPENSION_PREFIX, suspension_collect, &s);
 	return s.list;
 }
 

@@ -101,19 +101,33 @@ void rest_subscriptions(struct txn *t)
 	page_of_items(t, &l.page, l.n, l.list);
 }
 
-static void list_subscriber(void *arg, const struct application *app)
+static void subscriber_add(struct listing *l, const char *text, size_t n)
 {
-	struct listing *l = arg;
-	const struct subscription *s = application_subscription_to(app, l->api);
+	AUTO(arena_auto) struct arena *scratch = arena_new();
 	struct arena *a = l->t->arena;
+	const struct subscription *s;
+	struct application app;
+	struct err impossible;
 
-	if (page_has(&l->page, l->n++))
+	application_decode(scratch, json_parse(scratch, text, n, &impossible), &app);
+	s = application_subscription_to(&app, l->api);
+	if (s)
 		json_add(l->list,
 			json_prune(json_format(a,
 				"{'subscriptionId':%s,'applicationInfo':%j,'throttlingPolicy':%s,"
 				"'requestedThrottlingPolicy':%s,'subscriptionStatus':%s,'reason':%s}",
-				s->id, application_item(l->t, app, false), s->policy,
+				s->id, application_item(l->t, &app, false), s->policy,
 				s->requested_policy, s->status, s->reason)));
+}
+
+/* Counts a subscriber, but parses it only if it is on the requested page. */
+static bool list_subscriber(void *arg, const char *text, size_t n)
+{
+	struct listing *l = arg;
+
+	if (page_has(&l->page, l->n++))
+		subscriber_add(l, text, n);
+	return true;
 }
 
 void rest_subscribers(struct txn *t)
@@ -124,7 +138,10 @@ void rest_subscribers(struct txn *t)
 	if (!e || !page_read(t, &l.page))
 		return;
 	l.api = e;
-	applications_each_subscribed(t->portal->applications, NULL, e, list_subscriber, &l);
+	indexer_each_tagged(t->portal->applications, e->id, NULL, list_subscriber, &l);
+	if (e->other_id)
+		indexer_each_tagged(
+			t->portal->applications, e->other_id, e->id, list_subscriber, &l);
 	page_of_items(t, &l.page, l.n, l.list);
 }
 
