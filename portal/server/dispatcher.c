@@ -6,6 +6,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/fiber.h"
 #include "lib/svc/log.h"
+#include "portal/core/fault.h"
 #include "portal/core/portal.h"
 #include "portal/core/route.h"
 #include "portal/core/txn.h"
@@ -15,7 +16,8 @@
 
 enum {
 	MS_PER_S = 1000,
-	RETRY_S = 5, /* the delay before a failed task runs again */
+	RETRY_S = 5,	 /* the delay before a failed task runs again */
+	MAX_STREAMS = 8, /* each occupies a job for as long as its download takes */
 };
 
 /* A slot that runs one request or background task in a fiber. */
@@ -50,6 +52,7 @@ struct dispatcher {
 	struct waiting_request waiting[DISPATCHER_MAX_WAITING]; /* a ring buffer */
 	size_t first_waiting;
 	size_t n_waiting;
+	size_t n_streams;
 };
 
 struct dispatcher *dispatcher_new(const struct dispatcher_options *options)
@@ -87,12 +90,30 @@ static int64_t now_s(const struct dispatcher *d)
 
 /* ---- one job ---- */
 
+static void job_stream(struct job *j)
+{
+	struct dispatcher *d = j->dispatcher;
+	struct txn *t = &j->txn;
+
+	if (d->n_streams == MAX_STREAMS) {
+		t->response = (struct web_response){ .status = 0 };
+		fault_reply(t, 503, "too many downloads at the same time: try again");
+		return;
+	}
+	d->n_streams++;
+	if (!web_server_stream(j->exchange, &t->response))
+		t->response.status = 503; /* for the log and the metrics */
+	d->n_streams--;
+}
+
 static void job_run(void *arg)
 {
 	struct job *j = arg;
 
 	txn_run(&j->txn, j->task ? j->task->task.handle : router_handle,
 		&j->dispatcher->options.kube);
+	if (j->txn.response.parts.next)
+		job_stream(j);
 }
 
 static void end_request(struct job *j)

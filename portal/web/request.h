@@ -12,6 +12,7 @@
 
 struct arena;
 struct json;
+struct str;
 
 struct web_pair {
 	const char *name;
@@ -38,12 +39,26 @@ struct web_request {
 	const char *peer; /* address of the client, from the proxy in front */
 };
 
+enum web_part {
+	WEB_PART_MORE,
+	WEB_PART_LAST,
+	WEB_PART_FAILED, /* aborts the response, so that the client sees an error */
+};
+
+/* Produces a body that is too large to be built at once. Other requests run between the parts. */
+struct web_parts {
+	void *self;
+	/* Appends the next part to `out`, whose arena is freed once that part is sent. */
+	enum web_part (*next)(void *self, struct str *out);
+};
+
 struct web_response {
 	int status;
 	const char *type;   /* the Content-Type, or NULL for application/json */
 	struct vec headers; /* struct web_pair * */
 	const char *body;   /* may be NULL if the body is empty */
 	size_t body_n;
+	struct web_parts parts; /* replaces the body if `next` is set */
 };
 
 void web_add(struct arena *a, struct vec *pairs, const char *name, const char *value);

@@ -12,6 +12,8 @@
 
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
+#include "lib/base/fiber.h"
+#include "lib/base/span.h"
 #include "lib/base/str.h"
 
 enum {
@@ -23,6 +25,8 @@ enum {
 	MAX_FIELDS = 200,	/* in one form, because handlers compare all pairs of fields */
 	SMALL_BODY = 64 * 1024, /* a body up to this size needs no reservation */
 	MAX_RESERVED_BYTES = 32 * 1024 * 1024,
+	STREAM_BUFFER = 32 * 1024,
+	MAX_PART_BYTES = 64 * 1024 * 1024,
 };
 
 struct web_server {
@@ -36,7 +40,8 @@ struct web_server {
 /* The state of one request, from its first line until the response is sent. */
 struct web_exchange {
 	struct web_server *server;
-	struct MHD_Connection *connection;
+	struct MHD_Connection
+		*connection; /* NULL once the client of a streamed response has left */
 	struct arena *arena;
 	struct web_request request;
 	struct str body;
@@ -45,9 +50,12 @@ struct web_exchange {
 	bool too_busy;	       /* the body would take the server beyond MAX_RESERVED_BYTES */
 	size_t reserved_bytes; /* this request's share of the server's reserved_bytes */
 	bool is_dispatched;    /* the handler has been called */
-	bool suspended;	       /* the connection waits for web_server_reply */
+	bool suspended;	       /* the connection waits for the response or its next part */
 	struct MHD_Response *response;
 	unsigned int status;
+	bool is_streaming;  /* from web_server_stream until web_server_reply */
+	bool is_complete;   /* the last part of the stream has been sent */
+	struct span unsent; /* the rest of the stream's current part */
 	/* the part of the form that is being read */
 	struct str part;
 	struct web_file *file; /* NULL unless the part is a file */
@@ -197,23 +205,51 @@ static bool read_form(struct web_exchange *x)
 
 /* ---- the response ---- */
 
-static struct MHD_Response *response_of(const struct web_response *r)
+static void exchange_free(struct web_exchange *x)
 {
-	union {
-		const char *in;
-		void *out; /* libmicrohttpd only copies the body, but its parameter is not const */
-	} body = { .in = r->body ? r->body : "" };
-	struct MHD_Response *m =
-		MHD_create_response_from_buffer(r->body_n, body.out, MHD_RESPMEM_MUST_COPY);
+	x->server->reserved_bytes -= x->reserved_bytes;
+	arena_free(x->arena);
+}
 
+static void exchange_suspend(struct web_exchange *x)
+{
+	x->suspended = true;
+	MHD_suspend_connection(x->connection);
+}
+
+static void exchange_resume(struct web_exchange *x)
+{
+	if (!x->suspended)
+		return;
+	x->suspended = false;
+	x->server->has_replies = true;
+	MHD_resume_connection(x->connection);
+}
+
+/* Sets the exchange's response to the body `m`, with the status and headers of `r`. */
+static void response_set(
+	struct web_exchange *x, const struct web_response *r, struct MHD_Response *m)
+{
 	if (!m)
 		abort();
-	if (r->type || r->body_n > 0)
+	if (r->type || r->body_n > 0 || r->parts.next)
 		(void)MHD_add_response_header(
 			m, "Content-Type", r->type ? r->type : "application/json");
 	vec_foreach (const struct web_pair *, h, &r->headers)
 		(void)MHD_add_response_header(m, h->name, h->value);
-	return m;
+	x->response = m;
+	x->status = (unsigned int)r->status;
+}
+
+static void response_set_whole(struct web_exchange *x, const struct web_response *response)
+{
+	union {
+		const char *in;
+		void *out; /* libmicrohttpd only copies the body, but its parameter is not const */
+	} body = { .in = response->body ? response->body : "" };
+
+	response_set(x, response,
+		MHD_create_response_from_buffer(response->body_n, body.out, MHD_RESPMEM_MUST_COPY));
 }
 
 static enum MHD_Result queue_response(struct web_exchange *x)
@@ -225,15 +261,57 @@ static enum MHD_Result queue_response(struct web_exchange *x)
 	return sent;
 }
 
+/* libmicrohttpd calls this whenever it can send more of a streamed body. */
+static ssize_t on_writable(void *arg, uint64_t position UNUSED, char *buffer, size_t max)
+{
+	struct web_exchange *x = arg;
+	const size_t n = x->unsent.n < max ? x->unsent.n : max;
+
+	if (!x->is_streaming)
+		return x->is_complete ? MHD_CONTENT_READER_END_OF_STREAM
+				      : MHD_CONTENT_READER_END_WITH_ERROR;
+	if (n == 0) {
+		exchange_suspend(x);
+		return 0;
+	}
+	memcpy(buffer, x->unsent.at, n);
+	x->unsent = (struct span){ x->unsent.at + n, x->unsent.n - n };
+	return (ssize_t)n;
+}
+
+bool web_server_stream(struct web_exchange *x, const struct web_response *response)
+{
+	response_set(x, response,
+		MHD_create_response_from_callback(
+			MHD_SIZE_UNKNOWN, STREAM_BUFFER, on_writable, x, NULL));
+	x->is_streaming = true;
+	while (x->connection && !x->is_complete) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		enum web_part result;
+		struct str part;
+
+		str_init(&part, a, MAX_PART_BYTES);
+		result = response->parts.next(response->parts.self, &part);
+		if (result == WEB_PART_FAILED || part.overflow)
+			return false;
+		x->unsent = (struct span){ part.ptr, part.len };
+		exchange_resume(x);
+		while (x->connection && x->unsent.n > 0)
+			fiber_wait();
+		x->is_complete = result == WEB_PART_LAST;
+	}
+	return true;
+}
+
 void web_server_reply(struct web_exchange *x, const struct web_response *response)
 {
-	x->response = response_of(response);
-	x->status = (unsigned int)response->status;
-	if (x->suspended) {
-		x->suspended = false;
-		x->server->has_replies = true;
-		MHD_resume_connection(x->connection);
-	}
+	if (!x->is_streaming)
+		response_set_whole(x, response);
+	x->is_streaming = false;
+	if (x->connection)
+		exchange_resume(x);
+	else
+		exchange_free(x);
 }
 
 static enum MHD_Result refuse(struct web_exchange *x, int status, const char *text)
@@ -241,7 +319,7 @@ static enum MHD_Result refuse(struct web_exchange *x, int status, const char *te
 	struct web_response r = { .status = status };
 
 	web_reply_text(&r, status, "application/json", text);
-	web_server_reply(x, &r);
+	response_set_whole(x, &r);
 	return queue_response(x);
 }
 
@@ -277,8 +355,7 @@ static enum MHD_Result dispatch(struct web_exchange *x)
 	if (x->response)
 		return queue_response(x);
 	/* The handler has not responded yet. web_server_reply resumes the connection later. */
-	x->suspended = true;
-	MHD_suspend_connection(x->connection);
+	exchange_suspend(x);
 	return MHD_YES;
 }
 
@@ -316,8 +393,10 @@ static void on_end(
 		return;
 	if (x->response)
 		MHD_destroy_response(x->response);
-	x->server->reserved_bytes -= x->reserved_bytes;
-	arena_free(x->arena);
+	x->connection = NULL;
+	x->suspended = false;
+	if (!x->is_streaming)
+		exchange_free(x);
 	*state = NULL;
 }
 

@@ -42,6 +42,12 @@ void web_server_run(struct web_server *s);
  * anyway. The result is at most max_ms. */
 int web_server_wait_ms(const struct web_server *s, int max_ms);
 
+/* Sends a response with parts, and returns false if one of them fails. It must be called in a
+ * fiber, which waits for the client after each part. web_server_reply must still be called. */
+bool web_server_stream(struct web_exchange *x, const struct web_response *response);
+
+/* Sends the response and releases the exchange. If web_server_stream has begun another response, it
+ * only ends that one, with an error unless it is complete. */
 void web_server_reply(struct web_exchange *x, const struct web_response *response);
 
 /* Listens on a Unix socket ("/run/portal/http.sock") or on loopback ("127.0.0.1:8000", where port 0
