@@ -39,6 +39,7 @@ struct watcher {
 	struct namespaced *slices;  /* where an API follows or calls a Service */
 	struct loop turn;
 	long bus_replicas;
+	long bus_volume_gib;
 	bool watch_fails;
 	int64_t metrics_us;
 	struct outage outage; /* of the bus */
@@ -59,8 +60,9 @@ static unsigned int session(void *self)
 static bool ensure_topology(void *self, struct err *err)
 {
 	struct watcher *w = self;
+	const struct bus_size size = { (int)w->bus_replicas, (int)w->bus_volume_gib };
 
-	return bus_ensure_topology(w->bus, (int)w->bus_replicas, err);
+	return bus_ensure_topology(w->bus, size, err);
 }
 
 static bool run_watches(void *self, int timeout_ms, struct err *err)
@@ -253,6 +255,8 @@ static bool open_all(struct watcher *w, struct err *err)
 
 	if (!parse_number("relist-seconds", o->relist_seconds, 1, 86400, &w->turn.relist_s, err) ||
 		!parse_number("bus-replicas", o->bus_replicas, 1, 5, &w->bus_replicas, err) ||
+		!parse_number(
+			"bus-volume-gib", o->bus_volume_gib, 1, 999, &w->bus_volume_gib, err) ||
 		!open_probe(w, err))
 		return false;
 	if (!(w->kube = kube_new(&kube, err)) || !(w->bus = bus_new(&bus, err)))

@@ -6,7 +6,8 @@ if (($# != 2)) || [[ ! $1 =~ ^(backup|restore|info)$ ]]; then
 	sed -n '2,3s/^# //p' "$0" >&2
 	exit 2
 fi
-streams=(EVT USAGE TOTALS QUOTAS)
+# Calls go on during a backup. In this order, it has every event that its totals have counted, and the portal adds the others.
+streams=(EVT TOTALS BILLS USAGE QUOTAS)
 tmp=$(mktemp -d)
 k() { kubectl -n wso2-system "$@"; }
 secret() { k get secret "$1" -o "jsonpath={.data.$2}" | base64 -d; }
@@ -34,7 +35,10 @@ backup)
 	for stream in "${streams[@]}"; do bus "$stream" backup stream --no-progress --no-consumers --chunk-size 32KB "$stream" "$2/$stream"; done
 	;;
 restore)
-	[[ -e $2/QUOTAS ]] || streams=(EVT USAGE TOTALS) # the backup of an earlier release
+	streams=(EVT TOTALS USAGE)
+	for stream in BILLS QUOTAS; do # the backups of earlier releases lack these
+		[[ ! -e $2/$stream ]] || streams+=("$stream")
+	done
 	for stream in "${streams[@]}"; do
 		jq -e .config.name "$2/$stream/backup.json" >/dev/null
 	done
@@ -44,8 +48,11 @@ restore)
 	trap 'k scale deployment/watcher --replicas="$watchers"; kill "$forward" 2>/dev/null; rm -rf "$tmp"' EXIT
 	k scale deployment/watcher --replicas=0
 	k wait --for=delete pod -l app.kubernetes.io/name=watcher --timeout=2m
-	for stream in "${streams[@]}"; do
+	# All are deleted first, so that the portal never mixes present and restored data. It rebuilds a missing BILLS from TOTALS.
+	for stream in BILLS "${streams[@]}"; do
 		bus "$stream" request --raw "\$JS.API.STREAM.DELETE.$stream" '' >/dev/null
+	done
+	for stream in "${streams[@]}"; do
 		bus "$stream" backup restore stream --no-progress --replicas "$replicas" "$2/$stream"
 	done
 	# Gateways and bus-access read the quotas again when they reconnect.

@@ -105,7 +105,7 @@ data:
     http: 127.0.0.1:8222
     max_payload: 128KB
 
-    # Each acknowledged message is on the disk. The streams' ceilings (lib/bus/topology.c) add up to 592 MB.
+    # Each acknowledged message is on the disk. The streams' ceilings (lib/bus/topology.c) add up to 624 MB.
     # bus-access keeps the stream of quotas below 128 MB.
     jetstream { store_dir: /data, max_mem: 16MB, max_file: 900MB, sync_interval: always }
 
@@ -139,7 +139,7 @@ data:
           { service: "$JS.API.DIRECT.GET.EVT", response_type: stream }
         ]
         users: [
-          # Says what is to be looked at again; keeps the streams and consumers as they should be. Reads nothing.
+          # Says what is to be looked at again; keeps the streams and consumers as they should be. Reads only how full they are.
           { user: watcher, password: $WATCHER_PASSWORD, permissions: {
               publish: [
                 "cr.>", "job.>",
@@ -147,8 +147,9 @@ data:
                 "$JS.API.STREAM.CREATE.EVT", "$JS.API.STREAM.UPDATE.EVT",
                 "$JS.API.STREAM.CREATE.USAGE", "$JS.API.STREAM.UPDATE.USAGE",
                 "$JS.API.STREAM.CREATE.TOTALS", "$JS.API.STREAM.UPDATE.TOTALS",
+                "$JS.API.STREAM.CREATE.BILLS", "$JS.API.STREAM.UPDATE.BILLS",
                 "$JS.API.STREAM.CREATE.DLQ", "$JS.API.STREAM.UPDATE.DLQ",
-                "$JS.API.STREAM.NAMES",
+                "$JS.API.STREAM.NAMES", "$JS.API.STREAM.INFO.*", "$JS.API.DIRECT.GET.TOTALS.totals.cursor",
                 "$JS.API.CONSUMER.CREATE.WORK.*", "$JS.API.CONSUMER.DELETE.WORK.*", "$JS.API.CONSUMER.INFO.WORK.*"
               ]
               subscribe: ["_INBOX.watcher.>"]
@@ -197,8 +198,9 @@ data:
           # The API portal: events about subscriptions and keys; totals of usage.
           { user: portal-svc, password: $PORTAL_SVC_PASSWORD, permissions: {
               publish: [
-                "evt.portal.>", "totals.>",
-                "$JS.API.DIRECT.GET.USAGE", "$JS.API.STREAM.INFO.USAGE", "$JS.API.DIRECT.GET.TOTALS"
+                "evt.portal.>", "totals.>", "bills.>",
+                "$JS.API.DIRECT.GET.USAGE", "$JS.API.STREAM.INFO.USAGE", "$JS.API.DIRECT.GET.TOTALS",
+                "$JS.API.DIRECT.GET.BILLS", "$JS.API.STREAM.INFO.BILLS", "$JS.API.STREAM.PURGE.BILLS"
               ]
               subscribe: ["_INBOX.portal-svc.>"]
           } }
@@ -322,6 +324,11 @@ spec:
           podSelector:
             matchLabels: {app.kubernetes.io/name: portal-svc}
       ports: [{port: client}]
+    # Prometheus, for the metrics of bus-access.
+    - from:
+        - namespaceSelector:
+            matchLabels: {apim.wso2.com/monitoring: "true"}
+      ports: [{port: http}]
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -342,7 +349,7 @@ spec:
       annotations:
         kubectl.kubernetes.io/default-container: nats
         # The server reads its configuration when it starts: a change has to restart it.
-        apim.wso2.com/config-hash: "141ed3989444fe74"
+        apim.wso2.com/config-hash: "e09c62134d591917"
     spec:
       serviceAccountName: nats
       automountServiceAccountToken: false
@@ -474,6 +481,8 @@ spec:
         - name: bus-access
           image: 172.30.0.1:5000/operator:latest
           command: [/usr/bin/bus-access]
+          ports:
+            - {name: http, containerPort: 8080}
           terminationMessagePolicy: FallbackToLogsOnError
           env:
             - {name: NATS_URL, value: "nats://127.0.0.1:4222"}

@@ -105,7 +105,7 @@ bus:
   # After a change, the bus starts with empty streams.
   # Use a backup to carry over events, usage totals and quotas (docs/how-to/survive-a-lost-node.md).
   replicas: 1
-  # The size of each server's volume, in whole Gi. One eighth of it is used for quotas.
+  # The size of each server's volume, in whole Gi. The stores for bills, usage, events and quotas grow with it.
   # To change it later, see docs/how-to/manage-bus-access.md.
   volumeSize: 1Gi
 

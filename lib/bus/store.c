@@ -15,6 +15,7 @@
 enum {
 	/* Per read; the NATS client queues at most 65,536 messages for a subscription. */
 	MAX_RECORDS = 50000,
+	NS_PER_S = 1000 * 1000 * 1000,
 };
 
 /* A group of requests with its own inbox, so that fibers do not take each other's replies. */
@@ -167,6 +168,9 @@ static bool get_direct(struct bus *b, struct arena *a, const struct bus_range *r
 	}
 	*ret_more = reply_number(&x, "Nats-Num-Pending") > 0;
 	status = reply_number(&x, "Status");
+	if (status == 413)
+		return err_set(
+			err, ERR_LIMIT, "bus: too many records of stream %s match", range->stream);
 	return status == 204 || status == 404 ||
 	       err_set(err, ERR_UNAVAILABLE,
 		       "bus: stream %s cannot be read (status %" PRId64
@@ -204,7 +208,44 @@ bool bus_read_last(struct bus *b, struct arena *a, const char *stream, const str
 		json_format(a, "{'multi_last':%j}", json_of_texts(a, subjects)), ret, &more, err);
 }
 
-bool bus_last_sequence(struct bus *b, const char *stream, int64_t *ret, struct err *err)
+struct bus_record *bus_record_of(struct arena *a, const struct vec *stored, const char *subject)
+{
+	struct bus_record *fresh;
+
+	vec_foreach (struct bus_record *, r, stored)
+		if (str_eq(r->subject, subject))
+			return r;
+	fresh = arena_alloc(a, sizeof(*fresh));
+	fresh->subject = subject;
+	return fresh;
+}
+
+/* Parses a time of the server, without its fraction of a second. */
+static bool time_parse(struct arena *a, const char *text, int64_t *ret_s)
+{
+	return text && clock_parse(arena_printf(a, "%.19sZ", text), ret_s);
+}
+
+static struct bus_stream_state stream_state_decode(struct arena *a, const struct json *info)
+{
+	const struct json *config = json_get(info, "config");
+	const struct json *state = json_get(info, "state");
+	struct bus_stream_state s = { .messages = json_get_int(state, "messages", 0),
+		.bytes = json_get_int(state, "bytes", 0),
+		.max_bytes = json_get_int(config, "max_bytes", 0),
+		.last_sequence = json_get_int(state, "last_seq", 0),
+		.max_age_s = json_get_int(config, "max_age", 0) / NS_PER_S };
+	int64_t first_s;
+	int64_t now_s;
+
+	if (s.messages > 0 && time_parse(a, json_get_str(state, "first_ts"), &first_s) &&
+		time_parse(a, json_get_str(info, "ts"), &now_s))
+		s.age_s = now_s - first_s;
+	return s;
+}
+
+bool bus_stream_state(
+	struct bus *b, const char *stream, struct bus_stream_state *ret, struct err *err)
 {
 	AUTO(exchange_end) struct exchange x = { .bus = b };
 	struct bus_message m = { .data = "" };
@@ -215,7 +256,7 @@ bool bus_last_sequence(struct bus *b, const char *stream, int64_t *ret, struct e
 	m.subject = arena_printf(x.arena, "$JS.API.STREAM.INFO.%s", stream);
 	if (!exchange_send(&x, 0, m, err) || !(info = exchange_next_json(&x, err)))
 		return false;
-	*ret = json_get_int(json_get(info, "state"), "last_seq", 0);
+	*ret = stream_state_decode(x.arena, info);
 	return true;
 }
 

@@ -42,9 +42,12 @@ bool bus_read(struct bus *b, struct arena *a, const struct bus_range *range, str
 	bool *ret_more, struct err *err) MUST_CHECK;
 
 /* Appends the last record of each subject (const char *) to ret. Subjects without a record are
- * skipped. */
+ * skipped. With wildcards, the call fails with ERR_LIMIT if more than 1,024 subjects match. */
 bool bus_read_last(struct bus *b, struct arena *a, const char *stream, const struct vec *subjects,
 	struct vec *ret, struct err *err) MUST_CHECK;
+
+/* Returns the subject's record among those that were read, or a new one without text. */
+struct bus_record *bus_record_of(struct arena *a, const struct vec *stored, const char *subject);
 
 /* Stores the records (struct bus_record *), and updates their sequence numbers. Each record's
  * `sequence` must be the last one of its subject, or 0 for a new subject; otherwise the call fails
@@ -53,7 +56,16 @@ bool bus_read_last(struct bus *b, struct arena *a, const char *stream, const str
 bool bus_write(struct bus *b, const struct vec *records, struct err *err) MUST_CHECK;
 bool bus_write_one(struct bus *b, struct bus_record *r, struct err *err) MUST_CHECK;
 
-/* Reads the highest sequence number that the stream has assigned. */
-bool bus_last_sequence(struct bus *b, const char *stream, int64_t *ret, struct err *err) MUST_CHECK;
+struct bus_stream_state {
+	int64_t messages;
+	int64_t bytes;
+	int64_t max_bytes;
+	int64_t last_sequence; /* the highest number that the stream has assigned */
+	int64_t age_s;	       /* of the oldest message */
+	int64_t max_age_s;     /* 0 if there is no limit */
+};
+
+bool bus_stream_state(struct bus *b, const char *stream, struct bus_stream_state *ret,
+	struct err *err) MUST_CHECK;
 
 #endif

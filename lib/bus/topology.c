@@ -29,27 +29,31 @@ struct stream {
 	const char *name;
 	const char *subjects[MAX_LIST];
 	int64_t per_subject; /* messages kept; -1: all */
-	int64_t max_bytes;   /* the oldest go first */
+	int64_t max_bytes;   /* for each GiB of the volume */
 	int64_t max_age_s;   /* 0: no limit */
+	const char *discard; /* which messages a full stream gives up: "old" or "new" */
 };
 
 /* WORK's ceiling is a safety net: ten thousand objects are a few megabytes, and what it would drop
  * first was dealt with long ago or comes back with the next relist. */
 static const struct stream streams[] = {
-	{ BUS_STREAM_WORK, { "cr.>", "job.>", "build.>" }, 1, 256 * MIB, 0 },
+	{ BUS_STREAM_WORK, { "cr.>", "job.>", "build.>" }, 1, 32 * MIB, 0, "old" },
 	{ BUS_STREAM_EVENTS,
 		{ "evt.api.>", "evt.build.>", "evt.deploy.>", "evt.endpoint.>", "evt.portal.>" },
-		-1, 64 * MIB, BUS_EVENTS_KEPT_S },
-	{ BUS_STREAM_USAGE, { "evt.usage.>" }, 10000, 64 * MIB, DAY_S },
+		-1, 64 * MIB, BUS_EVENTS_KEPT_S, "old" },
+	{ BUS_STREAM_USAGE, { "evt.usage.>" }, -1, 192 * MIB, DAY_S, "old" },
 	{ "DLQ",
 		{ "$JS.EVENT.ADVISORY.CONSUMER.MAX_DELIVERIES.>",
 			"$JS.EVENT.ADVISORY.CONSUMER.MSG_TERMINATED.>" },
-		-1, 16 * MIB, 14 * DAY_S },
+		-1, 16 * MIB, 14 * DAY_S, "old" },
 };
 
-/* Only the portal needs it. Its size leaves room for a second WORK: see ensure_stream, and the
- * first release, which creates streams that exist. */
-static const struct stream totals = { BUS_STREAM_TOTALS, { "totals.>" }, 1, 192 * MIB, 91 * DAY_S };
+/* Only the portal needs these. All sizes together leave room for the WORK of 256 MiB that the
+ * watchers of earlier releases ask for. */
+static const struct stream portal_streams[] = {
+	{ BUS_STREAM_BILLS, { "bills.>" }, 1, 128 * MIB, 0, "new" },
+	{ BUS_STREAM_TOTALS, { "totals.>" }, 1, 192 * MIB, 91 * DAY_S, "old" },
+};
 
 /* The names are ours: nothing in them needs escaping. Not lib/json, which writes large integers
  * with an exponent, and the server refuses that. */
@@ -62,16 +66,16 @@ static const char *string_list(struct arena *a, const char *const *texts)
 	return list;
 }
 
-static const char *stream_config(struct arena *a, const struct stream *s, int replicas)
+static const char *stream_config(struct arena *a, const struct stream *s, struct bus_size size)
 {
 	return arena_printf(a,
 		"{\"name\":\"%s\",\"subjects\":[%s],\"retention\":\"limits\",\"storage\":\"file\","
-		"\"discard\":\"old\",\"max_msgs_per_subject\":%" PRId64 ",\"max_bytes\":%" PRId64
-		","
+		"\"discard\":\"%s\",\"max_msgs_per_subject\":%" PRId64 ",\"max_bytes\":%" PRId64 ","
 		"\"max_age\":%" PRId64 ",\"max_msg_size\":%d,\"duplicate_window\":%" PRId64 ","
 		"\"num_replicas\":%d,\"allow_direct\":true}",
-		s->name, string_list(a, s->subjects), s->per_subject, s->max_bytes,
-		s->max_age_s * NS_PER_S, BUS_MAX_MESSAGE, DEDUPLICATION_S * NS_PER_S, replicas);
+		s->name, string_list(a, s->subjects), s->discard, s->per_subject,
+		s->max_bytes * size.volume_gib, s->max_age_s * NS_PER_S, BUS_MAX_MESSAGE,
+		DEDUPLICATION_S * NS_PER_S, size.replicas);
 }
 
 /* A WORK that was created anew counts from 1. */
@@ -83,11 +87,11 @@ static void forget_beyond(struct bus *b, const struct stream *s, int64_t last)
 }
 
 /* *ret_code: the JetStream error, or 0. */
-static bool ensure_stream(
-	struct bus *b, const struct stream *s, int replicas, int64_t *ret_code, struct err *err)
+static bool ensure_stream(struct bus *b, const struct stream *s, struct bus_size size,
+	int64_t *ret_code, struct err *err)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	const char *config = stream_config(a, s, replicas);
+	const char *config = stream_config(a, s, size);
 	const struct json *answer;
 
 	/* The server reserves storage for a stream that is to be created, even if it exists. */
@@ -136,7 +140,7 @@ static bool taken(struct bus *b, const struct stream *s, enum err_code code, str
 /* One that another layout gave subjects of ours to lets go of them when its turn comes, so those
  * that it stands in the way of are tried again after it. */
 static bool ensure_streams(
-	struct bus *b, int replicas, const struct stream **ret_taken, struct err *err)
+	struct bus *b, struct bus_size size, const struct stream **ret_taken, struct err *err)
 {
 	bool done[ARRAY_LEN(streams)] = { false };
 	int64_t code = 0;
@@ -144,7 +148,7 @@ static bool ensure_streams(
 	for (size_t round = 0; round < ARRAY_LEN(streams); round++) {
 		*ret_taken = NULL;
 		for (size_t i = 0; i < ARRAY_LEN(streams); i++) {
-			done[i] = done[i] || ensure_stream(b, &streams[i], replicas, &code, err);
+			done[i] = done[i] || ensure_stream(b, &streams[i], size, &code, err);
 			if (!done[i] && code != SUBJECTS_OVERLAP)
 				return err_wrap(err, "stream %s", streams[i].name);
 			if (!done[i] && !*ret_taken)
@@ -222,18 +226,22 @@ static bool ensure_consumer(struct bus *b, const char *name, int64_t *resume, st
 	return create_consumer(b, a, name, *resume, &code, err);
 }
 
-static bool ensure_totals(struct bus *b, int replicas, struct err *err)
+static bool ensure_portal_streams(struct bus *b, struct bus_size size, struct err *err)
 {
 	int64_t code;
 
-	if (ensure_stream(b, &totals, replicas, &code, err))
-		return true;
-	if (err->code == ERR_DENIED || code == NO_STORAGE || code == SUBJECTS_OVERLAP)
-		err->code = ERR_CONFLICT;
-	return err_wrap(err, "stream %s, without which the portal shows no usage", totals.name);
+	for (size_t i = 0; i < ARRAY_LEN(portal_streams); i++) {
+		if (ensure_stream(b, &portal_streams[i], size, &code, err))
+			continue;
+		if (err->code == ERR_DENIED || code == NO_STORAGE || code == SUBJECTS_OVERLAP)
+			err->code = ERR_CONFLICT;
+		return err_wrap(err, "stream %s, without which the portal shows no usage",
+			portal_streams[i].name);
+	}
+	return true;
 }
 
-bool bus_ensure_topology(struct bus *b, int replicas, struct err *err)
+bool bus_ensure_topology(struct bus *b, struct bus_size size, struct err *err)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	const struct vec consumers = subject_consumers(a);
@@ -242,13 +250,13 @@ bool bus_ensure_topology(struct bus *b, int replicas, struct err *err)
 	if (b->resume_session != link_session(b)) /* the server may have lost its disk */
 		memset(b->resume_at, 0, sizeof(b->resume_at));
 	b->resume_session = link_session(b);
-	if (!ensure_streams(b, replicas, &without, err))
+	if (!ensure_streams(b, size, &without, err))
 		return false;
 	if (without == &streams[0])
 		return taken(b, without, ERR_INVALID, err);
 	for (size_t i = 0; i < consumers.n; i++)
 		if (!ensure_consumer(b, consumers.at[i], &b->resume_at[i], err))
 			return err_wrap(err, "consumer %s", (const char *)consumers.at[i]);
-	return ensure_totals(b, replicas, err) &&
+	return ensure_portal_streams(b, size, err) &&
 	       (!without || taken(b, without, ERR_CONFLICT, err));
 }

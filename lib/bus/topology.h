@@ -7,8 +7,9 @@
  * EVT   evt.api.> evt.build.> evt.deploy.> evt.endpoint.> evt.portal.>
  *                            CloudEvents for people and other systems, 7 days
  * USAGE evt.usage.>          the same about calls of APIs, a day; apart, so that busy gateways push
- *                            out neither the others nor, beyond a bound for each API, each other's
- * TOTALS totals.>            one message per subject, 91 days: usage as the portal has added it up
+ *                            out no other events
+ * TOTALS totals.>            one message per subject, 91 days: the portal's daily statistics
+ * BILLS bills.>              one message per subject: monthly totals, which only the portal drops
  * DLQ   advisories           what was delivered too often or terminated, 14 days
  *
  * bus-access creates one more in an account of its own:
@@ -29,8 +30,11 @@ struct err;
 #define BUS_STREAM_EVENTS "EVT"
 #define BUS_STREAM_USAGE "USAGE"
 #define BUS_STREAM_TOTALS "TOTALS"
+#define BUS_STREAM_BILLS "BILLS"
 #define BUS_STREAM_QUOTAS "QUOTAS"
 #define BUS_QUOTA_PREFIX "quotas."
+/* The record in TOTALS whose member "after" is the last event of USAGE that has been added up. */
+#define BUS_USAGE_CURSOR "totals.cursor"
 
 enum {
 	BUS_ACK_WAIT_S = 10,
@@ -41,11 +45,18 @@ enum {
 	BUS_QUOTA_BATCH_BYTES = 16 * 1024,
 };
 
-/* Creates or updates all streams and consumers; idempotent. `replicas`: of the streams, 1 or 3.
+struct bus_size {
+	int replicas;	/* of each stream, 1 or 3 */
+	int volume_gib; /* of each server; the streams' limits are proportional to it */
+};
+
+#define BUS_DEFAULT_SIZE ((struct bus_size){ .replicas = 1, .volume_gib = 1 })
+
+/* Creates or updates all streams and consumers; idempotent.
  * ERR_CONFLICT: a stream that is not ours has subjects of one of ours and takes what is published
  * there, as after the way back from a newer version; WORK and its consumers are as they should be,
- * so reconciles go on. err says which stream and what to do. The same if the server refuses TOTALS.
- */
-bool bus_ensure_topology(struct bus *b, int replicas, struct err *err) MUST_CHECK;
+ * so reconciles go on. err says which stream and what to do. The same if the server refuses TOTALS
+ * or BILLS. */
+bool bus_ensure_topology(struct bus *b, struct bus_size size, struct err *err) MUST_CHECK;
 
 #endif

@@ -26,6 +26,7 @@ static const struct subject_info subjects[SUBJECT_COUNT] = {
 	[SUBJECT_EVT_PORTAL]      = { "evt.portal",               MSG_CLOUD_EVENT,      NULL,            { "portal-svc" } },
 	[SUBJECT_EVT_USAGE]       = { "evt.usage",                MSG_CLOUD_EVENT,      "portal-svc",    { "gateway" } },
 	[SUBJECT_TOTALS]          = { "totals",                   MSG_USAGE_TOTAL,      "portal-svc",    { "portal-svc" } },
+	[SUBJECT_BILLS]           = { "bills",                    MSG_USAGE_TOTAL,      "portal-svc",    { "portal-svc" } },
 };
 /* clang-format on */
 

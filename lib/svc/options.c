@@ -35,6 +35,8 @@ static const struct option_row rows[] = {
 	{ "log-level", "LOG_LEVEL", "info", "error, info or debug", AT(log_level) },
 	{ "bus-replicas", "BUS_REPLICAS", "1", "watcher, bus-access: copies of each stream, 1 or 3",
 		AT(bus_replicas) },
+	{ "bus-volume-gib", "BUS_VOLUME_GIB", "1",
+		"watcher: size of the bus's volume, which the streams share", AT(bus_volume_gib) },
 	{ "relist-seconds", "RELIST_SECONDS", "600", "watcher: time between full resyncs",
 		AT(relist_seconds) },
 	{ "portal-listen", "PORTAL_LISTEN", "/run/portal/http.sock",

@@ -17,6 +17,7 @@ struct options {
 	const char *listen_port;
 	const char *log_level;
 	const char *bus_replicas;   /* watcher: copies of each stream */
+	const char *bus_volume_gib; /* watcher */
 	const char *relist_seconds; /* watcher: time between two complete comparisons */
 	const char *portal_listen;  /* portal-svc: path of a Unix socket, or 127.0.0.1:port */
 	const char *portal_url;	    /* portal-svc: where people reach it */

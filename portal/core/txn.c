@@ -57,7 +57,7 @@ const struct txn_fetch *txn_fetch(struct txn *t, struct txn_fetch wanted)
 
 const struct vec *txn_totals(struct txn *t, const char *filter, int64_t since_s)
 {
-	if (!t->totals.done) {
+	if (!t->totals.done || !str_eq(t->totals.filter, filter)) {
 		t->totals = (struct txn_totals){ .filter = filter, .since_s = since_s };
 		t->incomplete = true;
 		return NULL;

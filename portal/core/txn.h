@@ -55,8 +55,10 @@ enum {
 
 /* A query for stored usage totals, and its result. See portal/usage/total.h. */
 struct txn_totals {
-	const char *filter; /* a NATS subject filter, or NULL if there is no query */
-	int64_t since_s;
+	/* A NATS subject filter, or NULL if there is no query. A query for monthly totals may have
+	 * several filters, separated by spaces. */
+	const char *filter;
+	int64_t since_s; /* only for daily totals */
 
 	bool done;
 	const char *failure; /* an error message for the user, or NULL on success */
@@ -161,7 +163,7 @@ bool txn_get(struct txn *t, struct ref ref, const struct json **ret) MUST_CHECK;
  * the request has to be made first: the handler must then return at once, and runs again. */
 const struct txn_fetch *txn_fetch(struct txn *t, struct txn_fetch wanted);
 
-/* Returns the usage totals that were written since since_s. A transaction can use only one filter.
+/* Returns the usage totals that were written since since_s. A run can make only one query.
  * Returns NULL on a failure, which t->totals.failure describes, or if the totals have to be read
  * first: the handler must then return at once, and runs again. */
 const struct vec *txn_totals(struct txn *t, const char *filter, int64_t since_s);

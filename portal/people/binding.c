@@ -20,10 +20,14 @@ struct search {
 	const char *user;	    /* the result */
 };
 
+static const char *object_name(struct arena *a, const char *user)
+{
+	return arena_printf(a, "portal-user-%.32s", sha256_hex(a, user, strlen(user)));
+}
+
 const char *binding_object(struct txn *t, const char *user)
 {
-	return arena_printf(
-		t->arena, "portal-user-%.32s", sha256_hex(t->arena, user, strlen(user)));
+	return object_name(t->arena, user);
 }
 
 static struct binding binding_decode(const struct json *object)
@@ -49,7 +53,7 @@ bool binding_get(struct txn *t, const char *user, struct binding *ret)
 struct binding binding_watched(struct txn *t, struct arena *a, const char *user)
 {
 	return binding_decode(
-		indexer_get(t->portal->settings, a, t->portal->ns, binding_object(t, user)));
+		indexer_get(t->portal->settings, a, t->portal->ns, object_name(a, user)));
 }
 
 bool binding_is_for(const struct binding *b, const char *issuer, const char *subject)

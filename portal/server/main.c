@@ -2,8 +2,10 @@
  *
  * consumes   CloudEvent       evt.usage.>
  * consumes   UsageTotal       totals.>
+ * consumes   UsageTotal       bills.>
  * publishes  CloudEvent       evt.portal.>
  * publishes  UsageTotal       totals.>
+ * publishes  UsageTotal       bills.>
  */
 #include "portal/server/serve.h"
 

@@ -31,6 +31,7 @@
 #include "portal/server/tasks.h"
 #include "portal/server/tls.h"
 #include "portal/server/totals.h"
+#include "portal/server/totals_reader.h"
 #include "portal/token/revocation/denylist.h"
 #include "portal/token/revocation/live.h"
 #include "portal/token/task.h"
@@ -65,6 +66,7 @@ struct serving {
 	struct mailer *mailer;
 	struct fetcher *fetcher;
 	struct totals *totals;
+	struct totals_reader totals_reader;
 	struct dispatcher *dispatcher;
 	struct web_server *server;
 	int64_t metrics_due_us;
@@ -352,13 +354,14 @@ static bool open_server(struct serving *s, struct err *err)
 	s->mailer = mailer_new(&s->portal, kube_ops(s->kube), s->clock, s->outbox);
 	s->fetcher = fetcher_new(s->clock);
 	s->totals = totals_new(s->bus, &s->portal, s->mailer, s->clock);
+	s->totals_reader.bus = s->bus;
 	s->dispatcher = dispatcher_new(&(struct dispatcher_options){ .portal = &s->portal,
 		.router = &portal_router,
 		.kube = kube_ops(s->kube),
 		.events = s->events,
 		.mailer = s->mailer,
 		.clock = s->clock,
-		.usage = totals_ops(s->totals),
+		.usage = totals_ops(&s->totals_reader),
 		.fetch = fetch_ops(s->fetcher) });
 	handler = (struct web_handler){ s->dispatcher, dispatcher_max_body, dispatcher_handle };
 	s->server = web_server_new(fd, &handler, err);

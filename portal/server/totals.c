@@ -14,11 +14,12 @@
 #include "lib/json/json.h"
 #include "lib/svc/log.h"
 #include "portal/mail/notice.h"
+#include "portal/server/bills.h"
 #include "portal/server/mailer.h"
 #include "portal/usage/month.h"
 #include "portal/usage/total.h"
 
-#define CURSOR_SUBJECT "totals.cursor"
+#define USAGE_FILTER "evt.usage.>"
 /* The step by which cursor.base grows. It exceeds any sequence number that a stream reaches. */
 #define POSITIONS_OF_A_STREAM INT64_C(1000000000000)
 
@@ -32,9 +33,6 @@ enum {
 	 * bus. */
 	PAUSE_PER_WORK = 10,
 	ROUND_BYTES = 2 * 1024 * 1024, /* of the events that one round reads */
-	REPORT_BYTES = 16 * 1024 * 1024,
-	MAX_READERS = 2,  /* limits the memory of concurrent reports */
-	MAX_WAITING = 16, /* more waiting reports would crowd out token requests */
 };
 
 struct totals {
@@ -46,12 +44,11 @@ struct totals {
 	struct fiber *fiber;
 	bool is_running;
 	bool is_failing; /* the last round failed, and the error has been logged */
+	bool is_full;	 /* BILLS has refused a total, and that has been logged */
 	uint64_t failures;
 	int64_t due_us;	       /* when the next round may start */
 	int64_t idle_sequence; /* the end of USAGE at the last round that found no events */
 	int64_t idle_since_s;  /* the time of that round */
-	size_t readers;	       /* reports that are reading totals */
-	size_t waiting;	       /* reports that wait for a reader to finish */
 };
 
 struct totals *totals_new(
@@ -103,6 +100,9 @@ struct cursor {
 	int64_t holder;	   /* the id of the replica that holds the lease, or -1 */
 	int64_t until_s;   /* when the lease expires */
 	const char *month; /* the month that is still open, or NULL before the first one */
+	/* BILLS has the monthly totals of earlier releases. Those releases drop this member when
+	 * they write the cursor, and their backups lack it, so the migration then runs again. */
+	bool is_migrated;
 };
 
 static bool cursor_read(struct totals *x, struct arena *a, struct cursor *ret, struct err *err)
@@ -112,17 +112,19 @@ static bool cursor_read(struct totals *x, struct arena *a, struct cursor *ret, s
 	const struct json *json;
 	struct err ignored;
 
-	vec_add(a, &subjects, arena_dup(a, CURSOR_SUBJECT));
+	vec_add(a, &subjects, arena_dup(a, BUS_USAGE_CURSOR));
 	if (!bus_read_last(x->bus, a, BUS_STREAM_TOTALS, &subjects, &found, err))
 		return false;
-	ret->record = found.n > 0 ? *(struct bus_record *)found.at[0]
-				  : (struct bus_record){ .subject = CURSOR_SUBJECT, .text = "{}" };
+	ret->record = found.n > 0
+			      ? *(struct bus_record *)found.at[0]
+			      : (struct bus_record){ .subject = BUS_USAGE_CURSOR, .text = "{}" };
 	json = json_parse(a, ret->record.text, strlen(ret->record.text), &ignored);
 	ret->after = json_get_int(json, "after", 0);
 	ret->base = json_get_int(json, "base", 0);
 	ret->holder = json_get_int(json, "holder", -1);
 	ret->until_s = json_get_int(json, "until", 0);
 	ret->month = json_get_str(json, "month");
+	ret->is_migrated = json_get_bool(json, "migrated", false);
 	return true;
 }
 
@@ -134,8 +136,9 @@ static bool cursor_write(struct totals *x, struct arena *a, struct cursor *c, st
 	c->holder = x->id;
 	c->until_s = now_s(x) + LEASE_S;
 	c->record.text = json_text(
-		a, json_format(a, "{'after':%l,'base':%l,'holder':%l,'until':%l,'month':%s}",
-			   c->after, c->base, c->holder, c->until_s, c->month));
+		a, json_format(a,
+			   "{'after':%l,'base':%l,'holder':%l,'until':%l,'month':%s,'migrated':%b}",
+			   c->after, c->base, c->holder, c->until_s, c->month, c->is_migrated));
 	vec_add(a, &one, &c->record);
 	return bus_write(x->bus, &one, err);
 }
@@ -149,19 +152,6 @@ static bool cursor_hold(struct totals *x, struct arena *a, struct cursor *c, str
 	return cursor_write(x, a, c, err);
 }
 
-/* Stores a marker for the beginning or end of a month, or for a gap in its totals
- * (portal/usage/month.h). A conflict means that the marker exists already. */
-static bool mark_write(
-	struct totals *x, struct arena *a, const char *month, const char *mark, struct err *err)
-{
-	const char *day = clock_date(a, now_s(x));
-	struct bus_record r = { .subject =
-					arena_printf(a, MONTH_PREFIX "%s.%s.%s", month, mark, day),
-		.text = json_text(a, json_format(a, "{'mark':%s,'day':%s}", mark, day)) };
-
-	return bus_write_one(x->bus, &r, err) || err->code == ERR_CONFLICT;
-}
-
 /* Marks the open month and the current one as incomplete. */
 static bool cursor_mark_gap(struct totals *x, struct arena *a, struct cursor *c, struct err *err)
 {
@@ -169,8 +159,8 @@ static bool cursor_mark_gap(struct totals *x, struct arena *a, struct cursor *c,
 
 	if (!c->month)
 		c->month = month;
-	return mark_write(x, a, c->month, MONTH_GAP, err) &&
-	       mark_write(x, a, month, MONTH_GAP, err);
+	return bills_mark(x->bus, c->month, MONTH_GAP, now_s(x), err) &&
+	       bills_mark(x->bus, month, MONTH_GAP, now_s(x), err);
 }
 
 /* Closes the open month if it is over. Call it only when all events have been added. */
@@ -182,27 +172,59 @@ static bool cursor_close_month(struct totals *x, struct arena *a, struct cursor 
 	/* Months such as "2026-11" sort in chronological order. */
 	if (!open_month || strcmp(c->month, open_month) <= 0)
 		return true;
-	return mark_write(x, a, open_month, MONTH_END, err) &&
-	       mark_write(x, a, c->month, MONTH_BEGIN, err) && cursor_write(x, a, c, err);
+	return bills_mark(x->bus, open_month, MONTH_END, now_s(x), err) &&
+	       bills_mark(x->bus, c->month, MONTH_BEGIN, now_s(x), err) &&
+	       cursor_write(x, a, c, err);
 }
 
-/* Restarts the cursor if USAGE was recreated, and records that events may have been lost. */
-static bool cursor_reset_if_recreated(
-	struct totals *x, struct arena *a, struct cursor *c, struct err *err)
+/* Moves the cursor back to a stream USAGE that ends before it, and records that events may have
+ * been lost. Such a stream was recreated, or restored from an older snapshot than TOTALS. Its
+ * events from before the cursor's last write have been counted. */
+static bool cursor_rewind(
+	struct totals *x, struct arena *a, struct cursor *c, int64_t last, struct err *err)
 {
-	int64_t last;
+	const struct bus_range range = { .stream = BUS_STREAM_USAGE,
+		.filter = USAGE_FILTER,
+		.since_s = c->until_s - LEASE_S,
+		.max_bytes = 1 };
+	struct vec later = { .n = 0 };
+	bool more;
 
-	if (!bus_last_sequence(x->bus, BUS_STREAM_USAGE, &last, err))
+	if (!bus_read(x->bus, a, &range, &later, &more, err))
 		return false;
-	/* Only a recreated stream can end before the cursor. */
-	if (last >= c->after) {
-		x->idle_sequence = c->after;
-		x->idle_since_s = now_s(x);
-		return true;
-	}
 	c->base += POSITIONS_OF_A_STREAM;
-	c->after = 0;
+	c->after = later.n > 0 ? ((const struct bus_record *)later.at[0])->sequence - 1 : last;
 	return cursor_mark_gap(x, a, c, err) && cursor_write(x, a, c, err);
+}
+
+/* Copies the monthly totals of an earlier release into BILLS. This precedes all other writes,
+ * because a new daily total could evict them. */
+static bool cursor_migrate(struct totals *x, struct arena *a, struct cursor *c, struct err *err)
+{
+	const char *open_month = c->month ? c->month : month_of(a, now_s(x));
+	int64_t after = 0;
+	bool has_room;
+
+	for (bool more = true; more;)
+		if (!bills_make_room(x->bus, open_month, &has_room, err) ||
+			!bills_migrate(x->bus, &after, &more, err) ||
+			(more && !cursor_hold(x, a, c, err)))
+			return false;
+	c->is_migrated = true;
+	/* A new installation gets its cursor with the first event. */
+	return (c->record.sequence == 0 && after == 0) || cursor_write(x, a, c, err);
+}
+
+/* Deals with what a restore or an earlier release has left, before events are added. */
+static bool cursor_recover(struct totals *x, struct arena *a, struct cursor *c, struct err *err)
+{
+	struct bus_stream_state usage;
+
+	if (!bus_stream_state(x->bus, BUS_STREAM_USAGE, &usage, err))
+		return false;
+	if (usage.last_sequence < c->after && !cursor_rewind(x, a, c, usage.last_sequence, err))
+		return false;
+	return c->is_migrated || cursor_migrate(x, a, c, err);
 }
 
 /* ---- adding up ---- */
@@ -215,19 +237,6 @@ static int line_compare(const void *x, const void *y)
 	const int order = strcmp(a->subject, b->subject);
 
 	return order ? order : (a->position > b->position) - (a->position < b->position);
-}
-
-/* Returns the stored record of a subject, or a new one without text. */
-static struct bus_record *record_of(struct arena *a, const struct vec *stored, const char *subject)
-{
-	struct bus_record *fresh;
-
-	vec_foreach (struct bus_record *, r, stored)
-		if (str_eq(r->subject, subject))
-			return r;
-	fresh = arena_alloc(a, sizeof(*fresh));
-	fresh->subject = subject;
-	return fresh;
 }
 
 /* Adds the lines to a daily total, and queues a mail notice if a quota is nearly or fully used.
@@ -244,35 +253,69 @@ static const char *day_add(
 	return total_add(a, stored, lines);
 }
 
-/* Adds usage lines to their totals, for up to BUS_MAX_BATCH subjects. The lines must be sorted by
- * subject. Starts at index *next and advances it. */
-static bool add_batch(struct totals *x, const struct vec *lines, size_t *next, struct err *err)
+/* The lines of up to BUS_MAX_BATCH totals, which are either all daily or all monthly. */
+struct batch {
+	bool is_monthly;
+	struct vec subjects;
+	struct vec lines[BUS_MAX_BATCH]; /* of each subject */
+};
+
+/* Takes a batch from lines that are sorted by subject. Starts at index *next and advances it. */
+static struct batch *batch_take(struct arena *a, const struct vec *lines, size_t *next)
 {
-	AUTO(arena_auto) struct arena *a = arena_new();
-	/* groups[i] has the lines of subjects.at[i]. */
-	struct vec *groups = arena_alloc(a, BUS_MAX_BATCH * sizeof(*groups));
-	struct vec subjects = { .n = 0 };
-	struct vec stored = { .n = 0 };
-	struct vec changed = { .n = 0 };
+	struct batch *b = arena_alloc(a, sizeof(*b));
 
 	for (; *next < lines->n; ++*next) {
 		struct usage_line *l = lines->at[*next];
+		const bool is_monthly = str_starts(l->subject, MONTH_PREFIX);
+		const size_t n = b->subjects.n;
 
-		/* Start a new group of lines whenever the subject changes. */
-		if (subjects.n == 0 || !str_eq(l->subject, subjects.at[subjects.n - 1])) {
-			if (subjects.n == BUS_MAX_BATCH)
+		if (n == 0 || !str_eq(l->subject, b->subjects.at[n - 1])) {
+			if (n == BUS_MAX_BATCH || (n > 0 && is_monthly != b->is_monthly))
 				break;
-			vec_add(a, &subjects, arena_dup(a, l->subject));
+			b->is_monthly = is_monthly;
+			vec_add(a, &b->subjects, arena_dup(a, l->subject));
 		}
-		vec_add(a, &groups[subjects.n - 1], l);
+		vec_add(a, &b->lines[b->subjects.n - 1], l);
 	}
-	if (!bus_read_last(x->bus, a, BUS_STREAM_TOTALS, &subjects, &stored, err))
-		return false;
-	for (size_t i = 0; i < subjects.n; i++) {
-		struct bus_record *r = record_of(a, &stored, subjects.at[i]);
+	return b;
+}
 
-		r->text = str_starts(r->subject, MONTH_PREFIX) ? month_add(a, r->text, &groups[i])
-							       : day_add(x, a, r->text, &groups[i]);
+/* Notes in its month's bill that a new total did not fit. */
+static bool total_refuse(struct totals *x, struct arena *a, const char *subject, struct err *err)
+{
+	if (!x->is_full)
+		log_error("no room for new rows of the bill, raise bus.volumeSize",
+			kv_str("month", month_of_subject(a, subject)));
+	x->is_full = true;
+	return bills_mark(x->bus, month_of_subject(a, subject), MONTH_GAP, now_s(x), err);
+}
+
+/* Adds the next batch of lines to their totals. */
+static bool add_batch(struct totals *x, const char *open_month, const struct vec *lines,
+	size_t *next, struct err *err)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const struct batch *b = batch_take(a, lines, next);
+	const char *stream = b->is_monthly ? BUS_STREAM_BILLS : BUS_STREAM_TOTALS;
+	struct vec stored = { .n = 0 };
+	struct vec changed = { .n = 0 };
+	bool has_room = true;
+
+	if ((b->is_monthly && !bills_make_room(x->bus, open_month, &has_room, err)) ||
+		!bus_read_last(x->bus, a, stream, &b->subjects, &stored, err))
+		return false;
+	if (b->is_monthly && has_room)
+		x->is_full = false;
+	for (size_t i = 0; i < b->subjects.n; i++) {
+		struct bus_record *r = bus_record_of(a, &stored, b->subjects.at[i]);
+
+		if (!b->is_monthly)
+			r->text = day_add(x, a, r->text, &b->lines[i]);
+		else if (r->text || has_room)
+			r->text = month_add(a, r->text, &b->lines[i]);
+		else if (!total_refuse(x, a, r->subject, err))
+			return false;
 		if (r->text)
 			vec_add(a, &changed, r);
 	}
@@ -295,7 +338,7 @@ static bool add_events(struct totals *x, bool *ret_more, struct err *err)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct bus_range range = {
-		.stream = BUS_STREAM_USAGE, .filter = "evt.usage.>", .max_bytes = ROUND_BYTES
+		.stream = BUS_STREAM_USAGE, .filter = USAGE_FILTER, .max_bytes = ROUND_BYTES
 	};
 	struct vec events = { .n = 0 };
 	struct vec lines = { .n = 0 };
@@ -308,12 +351,16 @@ static bool add_events(struct totals *x, bool *ret_more, struct err *err)
 		return false;
 	if (c.holder != x->id && now_s(x) < c.until_s)
 		return true;
+	if (!cursor_recover(x, a, &c, err))
+		return false;
 	range.after = c.after;
 	if (!bus_read(x->bus, a, &range, &events, ret_more, err))
 		return false;
-	if (events.n == 0)
-		return cursor_reset_if_recreated(x, a, &c, err) &&
-		       cursor_close_month(x, a, &c, err);
+	if (events.n == 0) {
+		x->idle_sequence = c.after;
+		x->idle_since_s = now_s(x);
+		return cursor_close_month(x, a, &c, err);
+	}
 	last = ((const struct bus_record *)events.at[events.n - 1])->sequence;
 	/* Events may be missing if this is the first round, or if sequence numbers were skipped. */
 	is_complete = c.month && last - c.after == (int64_t)events.n;
@@ -333,7 +380,7 @@ static bool add_events(struct totals *x, bool *ret_more, struct err *err)
 	if (lines.n > 0)
 		qsort(lines.at, lines.n, sizeof(void *), line_compare);
 	for (size_t next = 0; next < lines.n;)
-		if (!cursor_hold(x, a, &c, err) || !add_batch(x, &lines, &next, err))
+		if (!cursor_hold(x, a, &c, err) || !add_batch(x, c.month, &lines, &next, err))
 			return false;
 	c.after = last;
 	if (!cursor_write(x, a, &c, err))
@@ -346,12 +393,12 @@ static bool add_events(struct totals *x, bool *ret_more, struct err *err)
 /* Returns whether a round would find no events. This takes one request, and a round takes three. */
 static bool usage_is_unchanged(struct totals *x)
 {
+	struct bus_stream_state usage;
 	struct err ignored;
-	int64_t last;
 
 	return !x->is_failing && llabs(now_s(x) - x->idle_since_s) < IDLE_ROUND_S &&
-	       bus_last_sequence(x->bus, BUS_STREAM_USAGE, &last, &ignored) &&
-	       last == x->idle_sequence;
+	       bus_stream_state(x->bus, BUS_STREAM_USAGE, &usage, &ignored) &&
+	       usage.last_sequence == x->idle_sequence;
 }
 
 static void run_round(void *arg)
@@ -383,69 +430,4 @@ bool totals_turn(struct totals *x, bool may_begin)
 	if (!x->is_running && may_begin && x->clock.monotonic_us(x->clock.self) >= x->due_us)
 		x->is_running = fiber_start(x->fiber, run_round, x);
 	return x->is_running;
-}
-
-/* ---- reading ---- */
-
-/* Sorts by subject, and the newest record of each subject first. */
-static int record_compare(const void *x, const void *y)
-{
-	const struct bus_record *a = *(const struct bus_record *const *)x;
-	const struct bus_record *b = *(const struct bus_record *const *)y;
-	const int order = strcmp(a->subject, b->subject);
-
-	return order ? order : (a->sequence < b->sequence) - (a->sequence > b->sequence);
-}
-
-/* Reads the wanted totals. Returns an error message, or NULL on success. */
-static const char *read_texts(struct totals *x, struct arena *a, struct txn_totals *wanted)
-{
-	AUTO(arena_auto) struct arena *scratch = arena_new();
-	const struct bus_range range = { .stream = BUS_STREAM_TOTALS,
-		.filter = wanted->filter,
-		.since_s = wanted->since_s,
-		.max_bytes = REPORT_BYTES };
-	struct vec records = { .n = 0 };
-	const char *last = NULL;
-	struct err err;
-	bool more;
-
-	if (!bus_read(x->bus, scratch, &range, &records, &more, &err))
-		return arena_printf(a,
-			"usage cannot be read now (%s): try again later; API calls are not affected",
-			err.msg);
-	if (more)
-		return "there is too much usage for one report: choose fewer days";
-	if (records.n > 0)
-		qsort(records.at, records.n, sizeof(void *), record_compare);
-	/* A total that was updated during the read appears twice. Keep only its newest record. */
-	vec_foreach (const struct bus_record *, r, &records) {
-		if (!str_eq(r->subject, last))
-			vec_add(a, &wanted->texts, arena_dup(a, r->text));
-		last = r->subject;
-	}
-	return NULL;
-}
-
-/* Reads totals once fewer than MAX_READERS fibers are reading. */
-static void read_in_turn(void *self, struct arena *a, struct txn_totals *wanted)
-{
-	struct totals *x = self;
-
-	if (x->waiting == MAX_WAITING) {
-		wanted->failure = "too many usage reports at the same time: try again";
-		return;
-	}
-	x->waiting++;
-	while (x->readers == MAX_READERS)
-		fiber_wait();
-	x->waiting--;
-	x->readers++;
-	wanted->failure = read_texts(x, a, wanted);
-	x->readers--;
-}
-
-struct totals_ops totals_ops(struct totals *x)
-{
-	return (struct totals_ops){ x, read_in_turn };
 }

@@ -1,6 +1,6 @@
-/* Aggregates the gateways' usage events from the NATS stream USAGE into the stream TOTALS. Only one
- * replica aggregates at a time, and all replicas read the totals. No state is kept in memory, so a
- * replica that is killed loses nothing (ADR 41). */
+/* Aggregates the gateways' usage events from the NATS stream USAGE into the streams TOTALS and
+ * BILLS. Only one replica aggregates at a time. No state is kept in memory, so a replica that is
+ * killed loses nothing (ADR 41). */
 #ifndef PORTAL_SERVER_TOTALS_H
 #define PORTAL_SERVER_TOTALS_H
 
@@ -8,7 +8,6 @@
 #include <stdint.h>
 
 #include "lib/base/clock.h"
-#include "portal/core/txn.h"
 
 struct bus;
 struct mailer;
@@ -25,8 +24,5 @@ void totals_free(struct totals *x); /* accepts NULL */
 bool totals_turn(struct totals *x, bool may_begin);
 
 uint64_t totals_failures(const struct totals *x); /* rounds that failed */
-
-/* Returns the operations with which transactions read totals. They must be called in a fiber. */
-struct totals_ops totals_ops(struct totals *x);
 
 #endif

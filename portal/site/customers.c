@@ -1,10 +1,10 @@
 /* The owners of applications as publishers see them: plans, suspensions, and calls by month. */
+#include <stdlib.h>
 #include <string.h>
 
 #include "lib/api/name.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
-#include "lib/base/map.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "portal/core/catalog.h"
@@ -16,54 +16,75 @@
 #include "portal/mail/notice.h"
 #include "portal/people/binding.h"
 #include "portal/rest/application/owned.h"
+#include "portal/rest/page.h"
 #include "portal/site/handlers.h"
+#include "portal/usage/bill.h"
 #include "portal/usage/month.h"
+#include "portal/usage/total.h"
 
 enum {
-	CLOCK_SKEW_S = 3600, /* between gateways and the bus */
+	CUSTOMERS_PER_PART = 100,
 };
 
-struct customers {
+/* Returns the owners (const char *) in order. Suspended owners are listed even if they have no
+ * application. The names are valid until the handler returns. */
+static struct vec owners_list(struct txn *t)
+{
+	const struct vec *groups = indexer_sorted_groups(t->portal->applications);
+	struct vec others = { 0 };
+	struct vec owners = { 0 };
+
+	json_foreach (s, suspensions_all(t))
+		if (indexer_group_changes(t->portal->applications, json_get_str(s, "owner")) == 0)
+			vec_add(t->arena, &others, arena_dup(t->arena, json_get_str(s, "owner")));
+	if (others.n == 0)
+		return *groups;
+	qsort(others.at, others.n, sizeof(void *), indexer_group_compare);
+	/* Merge the two sorted lists. */
+	for (size_t i = 0, k = 0; i < groups->n || k < others.n;)
+		if (k == others.n ||
+			(i < groups->n && indexer_group_compare(&groups->at[i], &others.at[k]) < 0))
+			vec_add(t->arena, &owners, groups->at[i++]);
+		else
+			vec_add(t->arena, &owners, others.at[k++]);
+	return owners;
+}
+
+/* Returns the owners whose name or address contains the text. A user without an application is
+ * found by the whole name, and can then be suspended. */
+static struct vec owners_search(struct txn *t, const char *text)
+{
+	const struct vec owners = owners_list(t);
+	struct vec found = { 0 };
+
+	if (str_empty(text))
+		return owners;
+	if (!vec_has_str(&owners, text) && binding_watched(t, t->arena, text).user)
+		vec_add(t->arena, &found, arena_dup(t->arena, text));
+	vec_foreach (char *, owner, &owners) {
+		AUTO(arena_auto) struct arena *scratch = arena_new();
+		const char *email = binding_watched(t, scratch, owner).email;
+
+		if (strcasestr(owner, text) || (email && strcasestr(email, text)))
+			vec_add(t->arena, &found, owner);
+	}
+	return found;
+}
+
+struct subscription_list {
 	struct txn *t;
 	struct json *list;
-	struct map subscriptions; /* maps each owner to a JSON list */
 };
 
-static const char *email_of(struct txn *t, const char *owner)
+static void subscriptions_add(void *arg, const struct application *app)
 {
-	AUTO(arena_auto) struct arena *scratch = arena_new();
-
-	return arena_dup(t->arena, binding_watched(t, scratch, owner).email);
-}
-
-/* Adds the owner if necessary, and returns the list for the owner's subscriptions. */
-static struct json *customer_add(struct customers *all, const char *owner)
-{
-	struct arena *a = all->t->arena;
-	struct json *subscriptions = map_get(&all->subscriptions, span_of(owner));
-	struct json *customer;
-
-	if (subscriptions)
-		return subscriptions;
-	subscriptions = json_array(a);
-	customer = json_format(a, "{'owner':%s,'email':%s,'suspension':%j}", owner,
-		email_of(all->t, owner), suspension_of(all->t, owner));
-	json_set(a, customer, "subscriptions", subscriptions);
-	json_add(all->list, customer);
-	map_set(a, &all->subscriptions, span_of(owner), subscriptions);
-	return subscriptions;
-}
-
-static void application_add(void *arg, const struct application *app)
-{
-	struct customers *all = arg;
-	struct json *list = customer_add(all, app->owner);
+	const struct subscription_list *all = arg;
 
 	vec_foreach (const struct subscription *, s, &app->subscriptions) {
 		const struct entry *e = catalog_by_id(all->t->portal->catalog, s->api);
 
 		if (e)
-			json_add(list,
+			json_add(all->list,
 				json_format(all->t->arena,
 					"{'application':%s,'api':%s,'title':%s,'version':%s,'plan':%s,'planTitle':%s,'status':%s}",
 					app->name, e->id, e->title, e->version, s->policy,
@@ -72,17 +93,130 @@ static void application_add(void *arg, const struct application *app)
 	}
 }
 
+static struct json *customer_view(struct txn *t, const char *owner)
+{
+	struct subscription_list all = { t, json_array(t->arena) };
+	struct json *customer = json_format(t->arena, "{'owner':%s,'email':%s,'suspension':%j}",
+		owner, binding_watched(t, t->arena, owner).email, suspension_of(t, owner));
+
+	applications_each(t->portal->applications, owner, "", subscriptions_add, &all);
+	json_set(t->arena, customer, "subscriptions", all.list);
+	return customer;
+}
+
+/* ---- the whole list ---- */
+
+struct download {
+	const struct txn *t;
+	struct vec owners;
+	size_t next;
+};
+
+static enum web_part download_next(void *self, struct str *out)
+{
+	struct download *d = self;
+	struct txn t = *d->t;
+
+	t.arena = out->arena;
+	if (d->next == 0)
+		str_add(out, "{\"customers\":[");
+	for (int i = 0; i < CUSTOMERS_PER_PART && d->next < d->owners.n; i++, d->next++)
+		str_addf(out, "%s%s", d->next > 0 ? "," : "",
+			json_text(t.arena, customer_view(&t, d->owners.at[d->next])));
+	if (d->next < d->owners.n)
+		return WEB_PART_MORE;
+	str_add(out, "]}");
+	return WEB_PART_LAST;
+}
+
+/* Lists the suspended owners first, and then the others. */
+static void download_begin(struct txn *t)
+{
+	const struct vec owners = indexer_groups(t->portal->applications, t->arena);
+	struct download *d = arena_alloc(t->arena, sizeof(*d));
+
+	d->t = t;
+	json_foreach (s, suspensions_all(t))
+		vec_add(t->arena, &d->owners, arena_dup(t->arena, json_get_str(s, "owner")));
+	vec_foreach (const char *, owner, &owners)
+		if (!suspension_of(t, owner))
+			vec_add(t->arena, &d->owners, arena_dup(t->arena, owner));
+	t->response.status = 200;
+	t->response.parts = (struct web_parts){ d, download_next };
+}
+
+/* ---- one page ---- */
+
+/* Returns the month's marks and the owners' totals, as txn_totals does. */
+static const struct vec *totals_read(struct txn *t, const char *month, const struct vec *owners)
+{
+	struct str filters;
+
+	str_init(&filters, t->arena, JSON_MAX_TEXT);
+	str_add(&filters, month_marks_filter(t->arena, month));
+	vec_foreach (const char *, owner, owners)
+		str_addf(&filters, " %s", month_owner_filter(t->arena, month, owner));
+	return txn_totals(t, filters.ptr, 0);
+}
+
+/* Sets a member of the customer to the sum of that column over the customer's rows. */
+static void column_sum(
+	struct arena *a, struct json *customer, const struct vec *rows, const char *column)
+{
+	const char *owner = json_get_str(customer, "owner");
+
+	json_set_int(a, customer, column, 0);
+	vec_foreach (const struct json *, row, rows)
+		if (str_eq(owner, json_get_str(row, "owner")))
+			total_count(a, customer, column, json_get_int(row, column, 0));
+}
+
+/* Responds even if the calls cannot be read, because a suspension must not depend on the bus. */
+static void page_reply(struct txn *t, const struct vec *owners, size_t total, const char *month)
+{
+	struct arena *a = t->arena;
+	const struct vec *totals = month ? totals_read(t, month, owners) : NULL;
+	const struct vec rows = totals ? bill_rows(a, totals) : (struct vec){ 0 };
+	struct json *body = json_object(a);
+	struct json *list = json_array(a);
+
+	if (t->incomplete)
+		return;
+	vec_foreach (const char *, owner, owners) {
+		struct json *customer = customer_view(t, owner);
+
+		if (totals) {
+			column_sum(a, customer, &rows, "calls");
+			column_sum(a, customer, &rows, "succeeded");
+		}
+		json_add(list, customer);
+	}
+	json_set(a, body, "customers", list);
+	json_set_int(a, body, "total", (int64_t)total);
+	json_set(a, body, "missing", totals ? bill_notes(a, totals) : NULL);
+	json_set_str(a, body, "usageError", t->totals.failure);
+	web_reply_json(a, &t->response, 200, body);
+}
+
 void site_customers(struct txn *t)
 {
-	struct customers all = { .t = t, .list = json_array(t->arena) };
-	struct json *body = json_object(t->arena);
+	const struct vec *query = &t->request->query;
+	const char *month = web_get(query, "month");
+	const char *text = web_get(query, "q");
+	struct vec shown = { 0 };
+	struct vec owners;
+	struct page page;
 
-	/* Suspended owners are listed even if they have no application. */
-	json_foreach (s, suspensions_all(t))
-		customer_add(&all, json_get_str(s, "owner"));
-	applications_each(t->portal->applications, NULL, "", application_add, &all);
-	json_set(t->arena, body, "customers", all.list);
-	web_reply_json(t->arena, &t->response, 200, body);
+	if (!month && !text && !web_get(query, "limit") && !web_get(query, "offset")) {
+		download_begin(t);
+		return;
+	}
+	if (!page_read(t, &page) || (month && !site_month_check(t, month)))
+		return;
+	owners = owners_search(t, text);
+	for (size_t i = page.offset; i < owners.n && page_has(&page, i); i++)
+		vec_add(t->arena, &shown, owners.at[i]);
+	page_reply(t, &shown, owners.n, month);
 }
 
 /* ---- suspensions ---- */
@@ -158,51 +292,4 @@ void site_suspend(struct txn *t)
 void site_resume(struct txn *t)
 {
 	suspension_set(t, NULL);
-}
-
-/* ---- months ---- */
-
-static void month_reply(struct txn *t, const struct month_report *report, bool as_csv)
-{
-	struct arena *a = t->arena;
-	struct json *body =
-		json_format(a, "{'month':%s,'missing':%j}", report->month, report->missing);
-	struct json *rows = json_array(a);
-	const char *csv;
-
-	vec_foreach (struct json *, row, &report->rows) {
-		json_set_str(a, row, "email", email_of(t, json_get_str(row, "owner")));
-		json_add(rows, row);
-	}
-	json_set(a, body, "rows", rows);
-	csv = as_csv ? month_csv(a, report) : NULL;
-	if (csv)
-		web_reply_text(&t->response, 200, "text/csv; charset=utf-8", csv);
-	else if (as_csv)
-		fault_reply(t, 503, "there is too much usage for one file");
-	else
-		web_reply_json(a, &t->response, 200, body);
-}
-
-void site_month(struct txn *t)
-{
-	const char *name = t->params[0];
-	const bool as_csv = str_ends(name, ".csv");
-	const char *month =
-		arena_dupn(t->arena, name, strlen(name) - (as_csv ? strlen(".csv") : 0));
-	struct month_report report;
-	int64_t start_s;
-
-	/* Accept only the exact form YYYY-MM, and no month in the future. */
-	if (!clock_parse(arena_printf(t->arena, "%s-01", month), &start_s) ||
-		!str_eq(month, month_of(t->arena, start_s)) || start_s > t->now_s) {
-		fault_reply(t, 400, "the month is \"%.50s\": use %s or an earlier one", month,
-			month_of(t->arena, t->now_s));
-	} else if (txn_totals(t, arena_printf(t->arena, MONTH_PREFIX "%s.>", month),
-			   start_s - CLOCK_SKEW_S)) {
-		report = month_report(t->arena, month, &t->totals.texts);
-		month_reply(t, &report, as_csv);
-	} else if (t->totals.failure) {
-		fault_reply(t, 503, "%s", t->totals.failure);
-	}
 }

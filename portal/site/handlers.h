@@ -2,6 +2,8 @@
 #ifndef PORTAL_SITE_HANDLERS_H
 #define PORTAL_SITE_HANDLERS_H
 
+#include <stdbool.h>
+
 struct txn;
 
 void site_search(struct txn *t); /* search.c */
@@ -36,7 +38,6 @@ void site_impact(struct txn *t);
 void site_customers(struct txn *t);
 void site_suspend(struct txn *t);
 void site_resume(struct txn *t);
-void site_month(struct txn *t);
 
 /* publisher.c */
 void site_settings(struct txn *t);
@@ -47,5 +48,10 @@ void site_requests(struct txn *t);
 void site_join(struct txn *t);
 void site_join_choose(struct txn *t);
 void site_join_undo(struct txn *t);
+
+/* bill.c */
+void site_month(struct txn *t);
+/* Sets an error response and returns false unless the month is YYYY-MM and has begun. */
+bool site_month_check(struct txn *t, const char *month);
 
 #endif

@@ -5,7 +5,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
 #include "lib/base/err.h"
-#include "lib/base/map.h"
+#include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/base/vec.h"
 #include "lib/json/json.h"
@@ -14,15 +14,66 @@
 enum {
 	/* Limits the plans in one total, so that the total fits into a bus message. */
 	MAX_PLANS = 32,
+	OWNER_HASH_BYTES = 12,
+	IDS_HASH_BYTES = 8,
 };
 
-static const char *const columns[] = { "month", "owner", "email", "api", "version", "gateway",
-	"plan", "calls", "succeeded", "clientErrors", "serverErrors", "refused", "sandbox",
-	"note" };
+/* ---- subjects ---- */
 
 const char *month_of(struct arena *a, int64_t time_s)
 {
 	return arena_printf(a, "%.7s", clock_date(a, time_s));
+}
+
+const char *month_of_subject(struct arena *a, const char *subject)
+{
+	const char *month = subject + strlen(MONTH_PREFIX);
+
+	return arena_dupn(a, month, strcspn(month, "."));
+}
+
+/* Returns a subject of the owner. It has a hash, because a name may contain dots and spaces. */
+static const char *owner_subject(
+	struct arena *a, const char *month, const char *owner, const char *suffix)
+{
+	unsigned char hash[SHA256_BYTES];
+
+	sha256(owner, strlen(owner), hash);
+	return arena_printf(a, MONTH_PREFIX "%s.%d.%s.%s", month, hash[0] % MONTH_SHARDS,
+		base64url_encode(a, hash + 1, OWNER_HASH_BYTES), suffix);
+}
+
+/* Returns the subject of a total, whose ids are "<usage id>.<application>". They are hashed,
+ * because the bus keeps all subjects in memory. Their start sorts an owner's totals by API. */
+static const char *total_subject(
+	struct arena *a, const char *month, const char *owner, const char *ids)
+{
+	unsigned char hash[SHA256_BYTES];
+
+	sha256(ids, strlen(ids), hash);
+	return owner_subject(a, month, owner,
+		arena_printf(a, "%.2s%s", ids, base64url_encode(a, hash, IDS_HASH_BYTES)));
+}
+
+const char *month_shard_filter(struct arena *a, const char *month, int shard)
+{
+	return arena_printf(a, MONTH_PREFIX "%s.%d.>", month, shard);
+}
+
+const char *month_owner_filter(struct arena *a, const char *month, const char *owner)
+{
+	return owner_subject(a, month, owner, ">");
+}
+
+const char *month_marks_filter(struct arena *a, const char *month)
+{
+	return arena_printf(a, MONTH_PREFIX "%s.mark.>", month);
+}
+
+const char *month_mark_subject(struct arena *a, const char *month, const struct json *mark)
+{
+	return arena_printf(a, MONTH_PREFIX "%s.mark.%s.%s", month, json_get_str(mark, "mark"),
+		json_get_str(mark, "day"));
 }
 
 /* ---- totals ---- */
@@ -38,8 +89,8 @@ void month_lines_add(struct arena *a, struct vec *lines)
 		/* Append a copy of the line, addressed to the monthly total. */
 		copy = arena_alloc(a, sizeof(*copy));
 		*copy = *l;
-		copy->subject = arena_printf(
-			a, MONTH_PREFIX "%s.%s.%s", month_of(a, l->time_s), l->api, l->application);
+		copy->subject = total_subject(a, month_of(a, l->time_s), l->owner,
+			arena_printf(a, "%s.%s", l->api, l->application));
 		vec_add(a, lines, copy);
 	}
 }
@@ -72,17 +123,18 @@ const char *month_add(struct arena *a, const char *stored, const struct vec *lin
 	struct err ignored;
 	const struct json *before = stored ? json_parse(a, stored, strlen(stored), &ignored) : NULL;
 	const int64_t position = json_get_int(before, "position", 0);
-	struct json *total = json_prune(
-		json_format(a, "{'api':%s,'version':%s,'gateway':%s,'position':%l,'calls':%j}",
-			name_of(a, last->json, "api"), name_of(a, last->json, "version"),
-			last->gateway, last->position, json_get(before, "calls")));
+	struct json *total = json_prune(json_format(a,
+		"{'owner':%s,'api':%s,'version':%s,'gateway':%s,'position':%l,'calls':%j,'migrated':%j}",
+		last->owner, name_of(a, last->json, "api"), name_of(a, last->json, "version"),
+		last->gateway, last->position, json_get(before, "calls"),
+		json_get(before, "migrated")));
 	struct json *calls = json_sub(a, total, "calls");
 
 	vec_foreach (const struct usage_line *, l, lines) {
-		const char *key = arena_printf(a, "%s\n%s", l->owner, l->plan);
+		const char *key = l->plan;
 
 		if (!json_get(calls, key) && json_len(calls) >= MAX_PLANS)
-			key = arena_printf(a, "%s\n" TOTAL_OTHERS, l->owner);
+			key = TOTAL_OTHERS;
 		/* Lines up to the stored position have already been counted. */
 		if (l->position > position)
 			total_count(a, json_sub(a, calls, key), outcome_of(l->json),
@@ -91,114 +143,43 @@ const char *month_add(struct arena *a, const char *stored, const struct vec *lin
 	return last->position > position ? json_text(a, total) : NULL;
 }
 
-/* ---- the report ---- */
+/* ---- migration ---- */
 
-/* Adds the counts of one owner and plan to their row. The key of `counts` is "<owner>\n<plan>".
- * `known` maps the hash of an empty row, which identifies owner, API and plan, to the row
- * itself. */
-static void row_add(struct arena *a, struct map *known, struct vec *rows, const struct json *total,
-	const struct json *counts)
+struct json *month_convert(struct arena *a, const char *subject, const char *text)
 {
-	AUTO(arena_auto) struct arena *scratch = arena_new();
-	char *plan = arena_dup(scratch, json_key(counts));
-	const char *owner = strsep(&plan, "\n");
-	const struct json *empty = json_format(scratch,
-		"{'owner':%s,'api':%j,'version':%j,'gateway':%j,'plan':%s,'calls':0,'succeeded':0,'clientErrors':0,'serverErrors':0,'refused':0,'sandbox':0}",
-		owner, json_get(total, "api"), json_get(total, "version"),
-		json_get(total, "gateway"), plan);
-	const struct span key = span_of(json_sha256(scratch, empty));
-	struct json *row = map_get(known, key);
+	char *ids = arena_dup(a, subject + strlen(MONTH_LEGACY_PREFIX));
+	const char *month = strsep(&ids, ".");
+	struct json *records = json_object(a);
+	struct err ignored;
+	const struct json *legacy = ids ? json_parse(a, text, strlen(text), &ignored) : NULL;
 
-	if (!row) {
-		row = json_dup(a, empty);
-		map_set(a, known, key, row);
-		vec_add(a, rows, row);
+	if (json_get_str(legacy, "mark") && json_get_str(legacy, "day"))
+		json_set(a, records, month_mark_subject(a, month, legacy), json_dup(a, legacy));
+	json_foreach (counts, json_get(legacy, "calls")) {
+		char *plan = arena_dup(a, json_key(counts));
+		const char *owner = strsep(&plan, "\n");
+		struct json *total;
+
+		if (!plan)
+			continue;
+		total = json_sub(a, records, total_subject(a, month, owner, ids));
+		json_set_str(a, total, "owner", owner);
+		json_foreach (member, legacy)
+			if (!str_eq(json_key(member), "calls"))
+				json_set(a, total, json_key(member), json_dup(a, member));
+		json_set(a, json_sub(a, total, "migrated"), plan, json_dup(a, counts));
 	}
-	json_foreach (count, counts) {
-		total_count(a, row, json_key(count), json_get_int(counts, json_key(count), 0));
-		total_count(a, row, "calls", json_get_int(counts, json_key(count), 0));
-	}
+	return records;
 }
 
-struct month_report month_report(struct arena *a, const char *month, const struct vec *texts)
+const char *month_merge(struct arena *a, const char *stored, const struct json *converted)
 {
-	struct vec rows = { 0 };
-	struct json *missing = json_array(a);
-	struct map known = { 0 };
-	bool has_begin = false;
-	bool has_end = false;
+	struct err ignored;
+	const struct json *before = stored ? json_parse(a, stored, strlen(stored), &ignored) : NULL;
+	struct json *total = json_dup(a, converted);
 
-	vec_foreach (const char *, text, texts) {
-		AUTO(arena_auto) struct arena *scratch = arena_new();
-		struct err ignored;
-		const struct json *total = json_parse(scratch, text, strlen(text), &ignored);
-		const char *mark = json_get_str(total, "mark");
-
-		has_begin |= str_eq(mark, MONTH_BEGIN);
-		has_end |= str_eq(mark, MONTH_END);
-		if (str_eq(mark, MONTH_GAP))
-			json_add_str(a, missing,
-				arena_printf(a, "Totals may be missing on or before %s.",
-					name_of(a, total, "day")));
-		json_foreach (counts, json_get(total, "calls"))
-			row_add(a, &known, &rows, total, counts);
-	}
-	if (!has_begin)
-		json_add_str(a, missing, "The totals do not reach back to the start of the month.");
-	if (!has_end)
-		json_add_str(a, missing, "The totals do not reach the end of the month.");
-	return (struct month_report){ month, rows, missing };
-}
-
-/* ---- CSV ---- */
-
-/* Appends a quoted cell and prevents formula injection. Spreadsheets run a cell that begins like a
- * formula, and some begin a cell after a semicolon. */
-static void cell_add(struct str *s, const char *text)
-{
-	bool is_start = true;
-
-	str_addc(s, '"');
-	for (const char *c = text; *c; c++) {
-		if (is_start && strchr("=+-@", *c))
-			str_addc(s, '\'');
-		if (*c == '"')
-			str_addc(s, '"');
-		str_addc(s, *c);
-		/* A cell may start after a separator. Leading spaces and quotes are skipped. */
-		if (strchr(";\t\r\n", *c))
-			is_start = true;
-		else if (*c != ' ' && *c != '"')
-			is_start = false;
-	}
-	str_addc(s, '"');
-}
-
-static void line_add(struct str *s, const char *month, const struct json *row)
-{
-	/* Rows have no member "month", so the loop adds only the comma after this column. */
-	str_add(s, month);
-	for (size_t i = 0; i < ARRAY_LEN(columns); i++) {
-		const struct json *v = json_get(row, columns[i]);
-
-		if (json_is_str(v))
-			cell_add(s, json_str(v));
-		else if (json_is_num(v))
-			str_add(s, json_id(s->arena, v));
-		str_add(s, i + 1 < ARRAY_LEN(columns) ? "," : "\r\n");
-	}
-}
-
-const char *month_csv(struct arena *a, const struct month_report *report)
-{
-	struct str s;
-
-	str_init(&s, a, JSON_MAX_TEXT);
-	for (size_t i = 0; i < ARRAY_LEN(columns); i++)
-		str_addf(&s, "%s%s", columns[i], i + 1 < ARRAY_LEN(columns) ? "," : "\r\n");
-	json_foreach (note, report->missing)
-		line_add(&s, report->month, json_format(a, "{'note':%j}", note));
-	vec_foreach (const struct json *, row, &report->rows)
-		line_add(&s, report->month, row);
-	return s.overflow ? NULL : s.ptr;
+	if (before && json_get_int(converted, "position", 0) <= json_get_int(before, "position", 0))
+		return NULL;
+	json_set(a, total, "calls", json_dup(a, json_get(before, "calls")));
+	return json_text(a, total);
 }

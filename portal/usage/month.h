@@ -1,13 +1,17 @@
-/* Calls of a calendar month (UTC) by owner, API and plan, for invoices (ADR 41).
+/* The stored calls of a calendar month (UTC), from which bills are made (ADR 163).
  *
- * The subjects below totals.month.<month> have:
+ * The subjects below bills.<month> have:
  *
- *     <usage id of the API>.<application>   {api, version, gateway, position,
- *                                            calls: {"<owner>\n<plan>": {"<outcome>": calls}}}
- *     <mark>.<day>                          {mark, day}
+ *     <shard>.<hash of the owner>.<hash of the API's usage id and the application>
+ *         {owner, api, version, gateway, position, calls, migrated}
+ *     mark.<mark>.<day>
+ *         {mark, day}
  *
- * A month is complete if it has the marks MONTH_BEGIN and MONTH_END, and no MONTH_GAP. The stream
- * drops its oldest records first, so a month loses MONTH_BEGIN before any of its totals.
+ * `calls` and `migrated` are {"<plan>": {"<outcome>": calls}}, and a bill has their sum. `migrated`
+ * is a copy of what an earlier release has counted, so a migration can be repeated. All totals of
+ * an owner are in one shard, so a bill can be written shard by shard.
+ *
+ * A month is complete if it has the marks MONTH_BEGIN and MONTH_END, and no MONTH_GAP.
  */
 #ifndef PORTAL_USAGE_MONTH_H
 #define PORTAL_USAGE_MONTH_H
@@ -16,15 +20,30 @@
 
 #include "lib/base/vec.h"
 
-#define MONTH_PREFIX "totals.month."
+#define MONTH_PREFIX "bills."
+/* Releases up to 0.5.0 store months in the stream TOTALS. Below this prefix and the month are
+ * <mark>.<day>, and <usage id>.<application> with "<owner>\n<plan>" as the keys of `calls`. */
+#define MONTH_LEGACY_PREFIX "totals.month."
 #define MONTH_BEGIN "begin"
 #define MONTH_END "end"
 #define MONTH_GAP "gap"
+
+enum {
+	MONTH_SHARDS = 64,
+};
 
 struct arena;
 struct json;
 
 const char *month_of(struct arena *a, int64_t time_s); /* "2026-11" */
+const char *month_of_subject(struct arena *a, const char *subject);
+
+/* These functions return subject filters for parts of a month. */
+const char *month_shard_filter(struct arena *a, const char *month, int shard);
+const char *month_owner_filter(struct arena *a, const char *month, const char *owner);
+const char *month_marks_filter(struct arena *a, const char *month);
+
+const char *month_mark_subject(struct arena *a, const char *month, const struct json *mark);
 
 /* Appends a copy of each struct usage_line * that has an owner, with the subject of its month. */
 void month_lines_add(struct arena *a, struct vec *lines);
@@ -32,16 +51,12 @@ void month_lines_add(struct arena *a, struct vec *lines);
 /* Adds usage lines to the stored monthly total, as total_add does for a daily total. */
 const char *month_add(struct arena *a, const char *stored, const struct vec *lines);
 
-struct month_report {
-	const char *month;
-	struct vec rows; /* struct json *, with the CSV's columns except month, email and note */
-	struct json *missing; /* sentences about missing data; empty if the month is complete */
-};
+/* Converts a record below MONTH_LEGACY_PREFIX. Returns an object that maps subjects to records: one
+ * for a mark, or one for each owner of a total. */
+struct json *month_convert(struct arena *a, const char *subject, const char *text);
 
-/* Builds the report from the texts of all subjects of the month. */
-struct month_report month_report(struct arena *a, const char *month, const struct vec *texts);
-
-/* Formats the report as CSV (RFC 4180). Returns NULL if it is too long. */
-const char *month_csv(struct arena *a, const struct month_report *report);
+/* Merges a converted record into the stored one, which may be NULL. Returns the new record, or NULL
+ * if nothing changes. */
+const char *month_merge(struct arena *a, const char *stored, const struct json *converted);
 
 #endif

@@ -68,7 +68,7 @@ int server_begin(void **state)
 	(void)asks_api(admin, a, "$JS.API.STREAM.DELETE.EVT", NULL);
 	(void)asks_api(admin, a, "$JS.API.STREAM.DELETE.DLQ", NULL);
 	/* The server may still be at deleting the old store. */
-	while (!bus_ensure_topology(admin, 1, &err))
+	while (!bus_ensure_topology(admin, BUS_DEFAULT_SIZE, &err))
 		if (now_ms() - began > PATIENCE_MS)
 			fail_msg("%s", err.msg);
 	*state = admin;

@@ -6,8 +6,13 @@
     {{- range $name, $text := $o.data }}
       {{- $_ := set $o.data $name (replace "max_file: 900MB" (printf "max_file: %dMB" (mul 900 $gi)) $text) }}
     {{- end }}
+  {{- else if and (eq $o.kind "Deployment") (eq $o.metadata.name "watcher") (gt $gi 1) }}
+    {{- $size := dict "name" "BUS_VOLUME_GIB" "value" (toString $gi) }}
+    {{- include "apim.setEnv" (dict "container" (first $o.spec.template.spec.containers) "env" (list $size)) }}
   {{- else if and (eq $o.kind "StatefulSet") (gt $gi 1) }}
     {{- $_ := set (first $o.spec.volumeClaimTemplates).spec.resources.requests "storage" (printf "%dGi" $gi) }}
+    {{- /* The server indexes the portal's totals in memory. */}}
+    {{- $_ := set (first $o.spec.template.spec.containers).resources.limits "memory" (printf "%dMi" (add 256 (mul 160 (sub $gi 1)))) }}
     {{- $size := dict "name" "QUOTA_STORE_MIB" "value" (mul 128 $gi | toString) }}
     {{- include "apim.setEnv" (dict "container" (last $o.spec.template.spec.containers) "env" (list $size)) }}
   {{- end }}

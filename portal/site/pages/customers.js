@@ -6,10 +6,11 @@ import {requirePublisher} from './publisher.js'
 import {ask, get, portal} from './server.js'
 import {ownerCell, reasonView} from './subscribers.js'
 import {ownerText} from './team.js'
-import {sum} from './usage.js'
 import {day, SUBSCRIPTION_STATES} from './words.js'
 
-const MAX_ROWS = 200
+const PAGE_ROWS = 50
+const MONTHS = 14 // the open one, and 13 closed ones
+const TYPING_PAUSE_MS = 250
 
 function monthOption(monthsAgo) {
 	const today = new Date()
@@ -36,42 +37,41 @@ function suspensionButton({owner, suspension}, again) {
 
 export async function customersPage(main) {
 	await requirePublisher()
-	const search = el('input', {type: 'search', oninput: showList})
-	const month = select({onchange: readMonth}, [0, 1, 2].map(monthOption))
+	const search = el('input', {type: 'search', oninput: searchSoon})
+	const month = select({onchange: () => turnTo(offset)}, Array.from({length: MONTHS}, (_, i) => monthOption(i)))
 	const download = el('a', {class: 'main'}, 'Download CSV')
 	const notes = el('div', {'aria-live': 'polite'})
 	const list = el('div', {})
-	let customers = []
-	let usage = null // rows by owner
+	let offset = 0
+	let latest = null // the request whose response is to be shown
+	let timer
 
-	function showList() {
-		const count = (owner, column) => usage ? sum((usage.get(owner) ?? []).map(row => row[column])) : '–'
-		const listed = new Set(customers.map(({owner}) => owner))
-		const former = [...usage ?? []].filter(([owner]) => !listed.has(owner)).map(([owner, [{email}]]) => ({owner, email, subscriptions: []}))
-		const found = [...customers, ...former].filter(({owner, email}) => `${owner} ${email ?? ''}`.toLowerCase().includes(search.value.trim().toLowerCase()))
-			.sort((x, y) => x.owner.localeCompare(y.owner))
-		show(list, found.length ? table('Customers', ['Customer', 'Plans', 'Calls', 'Succeeded', 'State', 'Action'], found.slice(0, MAX_ROWS).map(customer =>
-			[ownerCell({...customer, contact: customer.email}), plansCell(customer.subscriptions), count(customer.owner, 'calls'), count(customer.owner, 'succeeded'),
-				stateCell(customer.suspension), suspensionButton(customer, readCustomers)])) : soft('No customer was found. People appear here with their first application.'),
-		found.length > MAX_ROWS && soft(`These are the first ${MAX_ROWS} of ${found.length.toLocaleString('en')}. Search for the others.`))
+	function searchSoon() {
+		clearTimeout(timer)
+		timer = setTimeout(() => turnTo(0), TYPING_PAUSE_MS)
 	}
 
-	async function readCustomers() {
-		({customers} = await get(portal('/customers')))
-		showList()
+	const turnTo = start => read(start).catch(error => show(notes, failure(error)))
+
+	const pager = total => total > PAGE_ROWS && [
+		soft(`Customers ${(offset + 1).toLocaleString('en')} to ${Math.min(offset + PAGE_ROWS, total).toLocaleString('en')} of ${total.toLocaleString('en')}`),
+		el('div', {class: 'actions'}, offset > 0 && button('Previous', () => read(offset - PAGE_ROWS)), offset + PAGE_ROWS < total && button('Next', () => read(offset + PAGE_ROWS)))]
+
+	async function read(start) {
+		Object.assign(download, {href: portal(`/usage/${month.value}.csv`), download: `usage-${month.value}.csv`})
+		const request = latest = get(portal(`/customers?${new URLSearchParams({q: search.value.trim(), month: month.value, limit: PAGE_ROWS, offset: start})}`))
+		const {customers, total, missing, usageError} = await request
+		if (request !== latest) return
+		if (start > 0 && start >= total) return read(0)
+		offset = start
+		show(notes, usageError ? failure({message: usageError}) : missing.length > 0 && el('p', {class: 'panel'}, el('strong', {}, 'This month is not complete. '), missing.join(' ')))
+		show(list, customers.length ? table('Customers', ['Customer', 'Plans', 'Calls', 'Succeeded', 'State', 'Action'], customers.map(customer =>
+			[ownerCell({...customer, contact: customer.email}), plansCell(customer.subscriptions), customer.calls ?? '–', customer.succeeded ?? '–',
+				stateCell(customer.suspension), suspensionButton(customer, () => read(offset))])) : soft('No customer was found. To find a person without an application, enter the whole user name.'),
+		pager(total))
 	}
 
-	async function readMonth() {
-		const chosen = month.value
-		Object.assign(download, {href: portal(`/usage/${chosen}.csv`), download: `usage-${chosen}.csv`})
-		const {rows, missing, error} = await get(portal(`/usage/${chosen}`)).catch(error => ({error}))
-		if (chosen !== month.value) return
-		usage = rows && Map.groupBy(rows, row => row.owner)
-		show(notes, error ? failure(error) : missing.length > 0 && el('p', {class: 'panel'}, el('strong', {}, 'This month is not complete. '), missing.join(' ')))
-		showList()
-	}
-
-	await Promise.all([readCustomers(), readMonth()])
+	await read(0)
 	show(main, el('h1', {}, 'Customers'),
 		el('form', {class: 'row', onsubmit: event => event.preventDefault()}, el('label', {}, 'Name or address', search), el('label', {}, 'Calls in', month), download), notes, list)
 	return 'Customers'

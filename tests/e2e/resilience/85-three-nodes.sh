@@ -49,7 +49,7 @@ is_replicated() { stream "$1" '.cluster.replicas | length == 2 and all(.current)
 within 120 "they form a cluster" is_replicated WORK
 now "the streams are restored" deploy/bus/streams.sh restore "$TMP/streams"
 kubectl rollout restart -n wso2 deployment/wso2apim >/dev/null
-for name in EVT USAGE TOTALS QUOTAS; do
+for name in EVT USAGE TOTALS BILLS QUOTAS; do
 	within 60 "$name has three copies" is_replicated "$name"
 	now "and its messages" stream "$name" ".state.last_seq >= $(jq .state.last_seq "$TMP/streams/$name/backup.json")"
 done

@@ -90,11 +90,11 @@ test_1_sums_equal_the_calls_through_a_rollout_and_a_restart() {
 	expect '"The totals do not reach back to the start of the month."' notes "$last_month"
 }
 
-# The stream keeps 64 MiB. The portal must not start before it has dropped an event.
+# The stream keeps 192 MiB. The portal must not start before it has dropped an event.
 test_2_events_that_the_bus_dropped_are_noted() {
 	has_gap() { notes "$month" | grep 'may be missing'; }
 	eventually fails curl -s "$url"
-	as_user gateway "$GATEWAY_PASSWORD" request evt.usage.default.online-store --count 1200 --timeout "${PATIENCE}s" \
+	as_user gateway "$GATEWAY_PASSWORD" request evt.usage.default.online-store --count 3500 --timeout "${PATIENCE}s" \
 		"$(printf '%60000s' '{}')" >/dev/null
 	start_portal_again
 	eventually has_gap

@@ -22,9 +22,11 @@
 #include "portal/keys/keyring.h"
 #include "portal/keys/signing.h"
 #include "portal/server/routes.h"
+#include "portal/usage/month.h"
 #include "tests/support/gateway/gateway.h"
 #include "tests/support/memory.h"
 #include "tests/support/unit.h"
+#include "tests/unit/portal/stored.h"
 
 struct replay {
 	struct arena *arena;
@@ -77,15 +79,26 @@ static void objects_load(struct replay *r)
 	}
 }
 
+/* Returns the recorded monthly totals as the migration stores them. */
+static struct json *bills_convert(const struct replay *r, struct arena *a)
+{
+	struct json *bills = json_object(a);
+
+	json_foreach (record, json_get(r->file, "records")) {
+		const char *subject = json_get_str(record, "subject");
+
+		if (str_starts(subject, MONTH_LEGACY_PREFIX))
+			json_foreach (m, month_convert(a, subject, json_get_str(record, "text")))
+				json_set_str(a, bills, json_key(m), month_merge(a, NULL, m));
+	}
+	return bills;
+}
+
 static void totals_read(void *self, struct arena *a, struct txn_totals *wanted)
 {
 	const struct replay *r = self;
 
-	json_foreach (record, json_get(r->file, "records"))
-		if (str_starts(wanted->filter, "totals.month.") &&
-			strncmp(wanted->filter, json_get_str(record, "subject"),
-				strcspn(wanted->filter, "*>")) == 0)
-			vec_add(a, &wanted->texts, arena_dup(a, json_get_str(record, "text")));
+	stored_bills_read(bills_convert(r, a), a, wanted);
 	json_foreach (total, json_get(r->file, "totals")) {
 		const char *subject = arena_printf(a, "totals.%s.%s.day",
 			json_get_str(total, "api"), json_get_str(total, "application"));
@@ -123,6 +136,7 @@ static struct web_response request_send(struct replay *r, const struct json *dia
 	json_foreach (value, json_get(dialog, "form"))
 		web_add(a, &request.form, json_key(value), token_sign_again(r, json_str(value)));
 	txn_run(&t, router_handle, &kube);
+	response_join(a, &t.response);
 	return t.response;
 }
 

@@ -68,8 +68,8 @@ static void topology_can_be_ensured_again_and_puts_changes_right(void **state)
 	assert_non_null(asks_api(admin, a, "$JS.API.STREAM.DELETE.USAGE", NULL));
 	assert_non_null(asks_api(admin, a, "$JS.API.STREAM.UPDATE.EVT",
 		"{\"name\":\"EVT\",\"subjects\":[\"evt.>\"],\"max_msgs\":5}"));
-	assert_true(bus_ensure_topology(admin, 1, &err));
-	assert_true(bus_ensure_topology(admin, 1, &err));
+	assert_true(bus_ensure_topology(admin, BUS_DEFAULT_SIZE, &err));
+	assert_true(bus_ensure_topology(admin, BUS_DEFAULT_SIZE, &err));
 	info = asks_api(admin, a, "$JS.API.CONSUMER.INFO.WORK.api-svc", NULL);
 	assert_int_equal(json_get_int(json_get(info, "config"), "ack_wait", 0),
 		INT64_C(1000000000) * BUS_ACK_WAIT_S);
@@ -91,7 +91,7 @@ static void a_stream_that_has_anothers_subjects_lets_go_of_them(void **state)
 		"{\"name\":\"EVT\",\"subjects\":[\"evt.other.>\"]}"));
 	assert_non_null(asks_api(admin, a, "$JS.API.STREAM.UPDATE.USAGE",
 		"{\"name\":\"USAGE\",\"subjects\":[\"evt.usage.>\",\"evt.api.>\"]}"));
-	assert_true(bus_ensure_topology(admin, 1, &err));
+	assert_true(bus_ensure_topology(admin, BUS_DEFAULT_SIZE, &err));
 	info = asks_api(admin, a, "$JS.API.STREAM.INFO.USAGE", NULL);
 	assert_int_equal(json_len(json_path(info, "config", "subjects", NULL)), 1);
 	info = asks_api(admin, a, "$JS.API.STREAM.INFO.EVT", NULL);
@@ -109,13 +109,13 @@ static void a_stream_of_another_name_that_has_our_subjects_is_named_and_wakes_go
 	assert_non_null(asks_api(admin, a, "$JS.API.CONSUMER.DELETE.WORK.api-svc", NULL));
 	assert_non_null(asks_api(admin, a, "$JS.API.STREAM.CREATE.CALLS",
 		"{\"name\":\"CALLS\",\"subjects\":[\"evt.usage.shop.>\"]}"));
-	assert_false(bus_ensure_topology(admin, 1, &err));
+	assert_false(bus_ensure_topology(admin, BUS_DEFAULT_SIZE, &err));
 	assert_int_equal(err.code, ERR_CONFLICT);
 	assert_non_null(strstr(err.msg, "stream USAGE: stream \"CALLS\" overlaps"));
 	assert_non_null(strstr(err.msg, "nats stream rm CALLS"));
 	assert_non_null(asks_api(admin, a, "$JS.API.CONSUMER.INFO.WORK.api-svc", NULL));
 	assert_non_null(asks_api(admin, a, "$JS.API.STREAM.DELETE.CALLS", NULL));
-	assert_true(bus_ensure_topology(admin, 1, &err));
+	assert_true(bus_ensure_topology(admin, BUS_DEFAULT_SIZE, &err));
 }
 
 static void without_its_own_subjects_nobody_is_woken_and_that_is_said(void **state)
@@ -127,11 +127,11 @@ static void without_its_own_subjects_nobody_is_woken_and_that_is_said(void **sta
 	assert_non_null(asks_api(admin, a, "$JS.API.STREAM.DELETE.WORK", NULL));
 	assert_non_null(asks_api(admin, a, "$JS.API.STREAM.CREATE.JOBS",
 		"{\"name\":\"JOBS\",\"subjects\":[\"job.>\"]}"));
-	assert_false(bus_ensure_topology(admin, 1, &err));
+	assert_false(bus_ensure_topology(admin, BUS_DEFAULT_SIZE, &err));
 	assert_int_equal(err.code, ERR_INVALID);
 	assert_non_null(strstr(err.msg, "stream WORK: stream \"JOBS\" overlaps"));
 	assert_non_null(asks_api(admin, a, "$JS.API.STREAM.DELETE.JOBS", NULL));
-	assert_true(bus_ensure_topology(admin, 1, &err));
+	assert_true(bus_ensure_topology(admin, BUS_DEFAULT_SIZE, &err));
 }
 
 static void usage_pushes_no_other_event_out(void **state)
@@ -164,7 +164,7 @@ static void a_consumer_that_cannot_be_updated_is_made_anew(void **state)
 	assert_non_null(asks_api(admin, a, "$JS.API.CONSUMER.CREATE.WORK.security-svc",
 		"{\"stream_name\":\"WORK\",\"config\":{\"name\":\"security-svc\",\"durable_name\":"
 		"\"security-svc\",\"deliver_policy\":\"new\",\"ack_policy\":\"all\"}}"));
-	if (!bus_ensure_topology(admin, 1, &err))
+	if (!bus_ensure_topology(admin, BUS_DEFAULT_SIZE, &err))
 		fail_msg("%s", err.msg);
 	info = asks_api(admin, a, "$JS.API.CONSUMER.INFO.WORK.security-svc", NULL);
 	assert_string_equal(json_get_str(json_get(info, "config"), "deliver_policy"), "all");
@@ -346,7 +346,7 @@ static void any_number_of_postponed_messages_does_not_hold_up_new_ones(void **st
 	int n = 0;
 
 	set_consumer(*state, "\"max_deliver\":-1");
-	if (!bus_ensure_topology(*state, 1, &err))
+	if (!bus_ensure_topology(*state, BUS_DEFAULT_SIZE, &err))
 		fail_msg("%s", err.msg);
 	for (int i = 0; i < POSTPONED; i++)
 		publishes(*state, arena_printf(a, "cr.api.shop.s%d", i), "later", NULL);
@@ -584,7 +584,7 @@ static void a_released_consumer_gets_shared_gateways_and_loses_no_message(void *
 		"{\"stream_name\":\"WORK\",\"config\":{\"name\":\"api-svc\",\"durable_name\":\"api-svc\","
 		"\"ack_policy\":\"explicit\",\"filter_subjects\":[\"cr.api.>\",\"build.result.>\"]}}"));
 	publishes(*state, "cr.api.shop.store", "before", NULL);
-	if (!bus_ensure_topology(*state, 1, &err))
+	if (!bus_ensure_topology(*state, BUS_DEFAULT_SIZE, &err))
 		fail_msg("%s", err.msg);
 	publishes(*state, "cr.sharedgateway.shop.common", "after", NULL);
 	acks(b, expect(b, a, "before"));

@@ -65,7 +65,7 @@ static void a_wiped_server_is_made_whole_and_the_consumer_goes_on(void **state)
 			assert_int_equal(err.code, ERR_UNAVAILABLE);
 	assert_int_equal(got.n, 0);
 	wait_connected(*state);
-	assert_true(bus_ensure_topology(*state, 1, &err));
+	assert_true(bus_ensure_topology(*state, BUS_DEFAULT_SIZE, &err));
 	publishes(*state, "cr.api.shop.store", "new life", NULL);
 	fetch_until(b, a, "new life");
 }
@@ -100,11 +100,11 @@ static void a_recreated_consumer_skips_acknowledged_messages(void **state)
 
 	publishes(*state, "cr.api.shop.old", "old", NULL);
 	acks(b, expect(b, a, "old"));
-	assert_true(bus_ensure_topology(*state, 1, &err));
+	assert_true(bus_ensure_topology(*state, BUS_DEFAULT_SIZE, &err));
 	assert_non_null(asks_api(*state, a, "$JS.API.CONSUMER.DELETE.WORK.api-svc", NULL));
 	publishes(*state, "cr.api.shop.new", "new", NULL);
-	assert_true(bus_ensure_topology(*state, 1, &err));
-	assert_true(bus_ensure_topology(*state, 1, &err));
+	assert_true(bus_ensure_topology(*state, BUS_DEFAULT_SIZE, &err));
+	assert_true(bus_ensure_topology(*state, BUS_DEFAULT_SIZE, &err));
 	acks(b, expect(b, a, "new"));
 }
 
@@ -135,7 +135,7 @@ static void a_consumer_deleted_during_a_fetch_ends_it_and_comes_back(void **stat
 	(void)!ops.fetch(ops.self, a, 1, PATIENCE_MS, &got, &err);
 	assert_int_equal(got.n, 0);
 	assert_in_range(now_ms() - began, 0, PATIENCE_MS - 1);
-	assert_true(bus_ensure_topology(*state, 1, &err));
+	assert_true(bus_ensure_topology(*state, BUS_DEFAULT_SIZE, &err));
 	publishes(*state, "cr.api.shop.store", "again", NULL);
 	fetch_until(b, a, "again");
 }

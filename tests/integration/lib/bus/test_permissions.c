@@ -151,7 +151,7 @@ static int start(void **state)
 	server_run(s);
 	*state = s;
 	watcher = user(s, "watcher");
-	if (!bus_ensure_topology(watcher, 1, &err))
+	if (!bus_ensure_topology(watcher, BUS_DEFAULT_SIZE, &err))
 		fail_msg("%s", err.msg);
 	bus_free(watcher);
 	return 0;
@@ -223,7 +223,7 @@ static void the_watcher_wakes_and_ensures_the_topology_again(void **state)
 	struct bus *watcher = user(*state, "watcher");
 	struct err err;
 
-	assert_true(bus_ensure_topology(watcher, 1, &err));
+	assert_true(bus_ensure_topology(watcher, BUS_DEFAULT_SIZE, &err));
 	for (size_t i = 0; i < ARRAY_LEN(wakes); i++)
 		is_allowed(watcher, wakes[i]);
 	is_denied(watcher, "build.request.shop.x");
@@ -313,6 +313,7 @@ static void who_tells_what_is_as_designed(void **state)
 	is_denied(portal, "evt.api.accepted.shop.x");
 	is_denied(portal, "cr.api.shop.x");
 	is_allowed(portal, "totals.cursor");
+	is_allowed(portal, "bills.2026-11.mark.end.2026-12-01");
 	is_denied(portal, "evt.usage.shop.x");
 	is_denied(portal, "$JS.API.DIRECT.GET.WORK");
 	bus_free(portal);
@@ -347,6 +348,7 @@ static void gateways_tell_usage_and_nothing_else(void **state)
 	is_denied(gateway, "$JS.API.STREAM.PURGE.USAGE");
 	is_denied(gateway, "$JS.API.CONSUMER.CREATE.USAGE.x");
 	is_denied(gateway, "totals.cursor");
+	is_denied(gateway, "bills.2026-11.mark.end.2026-12-01");
 	is_denied(api, "evt.usage.shop.x");
 	bus_free(gateway);
 	bus_free(api);

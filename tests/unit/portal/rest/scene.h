@@ -16,9 +16,11 @@
 #include "portal/rest/rest.h"
 #include "portal/site/site.h"
 #include "portal/token/routes.h"
+#include "portal/usage/month.h"
 #include "tests/support/keyring.h"
 #include "tests/support/memory.h"
 #include "tests/support/unit.h"
+#include "tests/unit/portal/stored.h"
 
 struct scene {
 	struct arena *a;
@@ -26,8 +28,10 @@ struct scene {
 	struct kube_ops kube;
 	struct clock_ops clock;
 	struct portal portal;
-	struct vec events; /* struct txn_event *, of the last request */
-	struct vec totals; /* const char *: the usage that is stored */
+	struct vec events;  /* struct txn_event *, of the last request */
+	struct vec totals;  /* const char *: the daily totals that are stored */
+	struct json *bills; /* maps the subjects of monthly totals to their texts */
+	int failing_read;   /* if not 0, counts down to a read of totals that fails */
 };
 
 struct answer {
@@ -52,9 +56,16 @@ static inline void as(const char *user, enum role role)
 	scene_caller = (struct caller){ .user = user, .role = role };
 }
 
-static inline void scene_read_totals(void *self, struct arena *a UNUSED, struct txn_totals *wanted)
+static inline void scene_read_totals(void *self, struct arena *a, struct txn_totals *wanted)
 {
-	wanted->texts = ((struct scene *)self)->totals;
+	struct scene *s = self;
+
+	if (s->failing_read > 0 && --s->failing_read == 0)
+		wanted->failure = "the bus is down";
+	else if (str_starts(wanted->filter, MONTH_PREFIX))
+		stored_bills_read(s->bills, a, wanted);
+	else
+		wanted->texts = s->totals;
 }
 
 static inline struct answer scene_send(
@@ -74,6 +85,7 @@ static inline struct answer scene_send(
 	struct err ignored;
 
 	txn_run(&t, router_handle, &s->kube);
+	response_join(s->a, &t.response);
 	s->events = t.events;
 	answer = (struct answer){ .status = t.response.status,
 		.text = t.response.body ? t.response.body : "",

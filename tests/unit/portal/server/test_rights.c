@@ -173,6 +173,7 @@ static struct answer ask_as(
 	if (token)
 		web_add(s->a, &r.headers, "Authorization", arena_printf(s->a, "Bearer %s", token));
 	txn_run(&t, router_handle, &s->kube);
+	response_join(s->a, &t.response);
 	return (struct answer){ .status = t.response.status,
 		.text = t.response.body ? t.response.body : "",
 		.json = json_parse(

@@ -294,10 +294,10 @@ static void month_sums_outcomes_and_keeps_formulas_as_text(void **state)
 		total = month_add(s->a, total, lines);
 		assert_null(month_add(s->a, total, lines));
 	}
-	vec_add(s->a, &s->totals, arena_dup(s->a, total));
-	vec_add(s->a, &s->totals, arena_dup(s->a, total)); /* of the owner's second application */
-	vec_add(s->a, &s->totals, arena_dup(s->a, "{\"mark\":\"begin\"}"));
-	vec_add(s->a, &s->totals, arena_dup(s->a, "{\"mark\":\"end\"}"));
+	s->bills = json_format(s->a,
+		"{'bills.2026-12.7.ann.shop.first':%s,'bills.2026-12.7.ann.shop.second':%s,"
+		"'bills.2026-12.mark.begin.day':%s,'bills.2026-12.mark.end.day':%s}",
+		total, total, "{\"mark\":\"begin\"}", "{\"mark\":\"end\"}");
 	assert_string_equal(ask(s, "GET", "/api/portal/v1/usage/2026-12.csv", NULL).text,
 		"month,owner,email,api,version,gateway,plan,calls,succeeded,clientErrors,serverErrors,refused,sandbox,note\r\n"
 		"2026-12,\"ann\",,\"'=a,b;'+c\",\" '-1\",\"shop/a0\",\"'@p\",62,2,4,8,16,32,\r\n");

@@ -1,0 +1,145 @@
+#include "portal/server/totals_reader.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/fiber.h"
+#include "lib/base/str.h"
+#include "lib/bus/store.h"
+#include "lib/bus/topology.h"
+#include "lib/json/json.h"
+#include "portal/usage/month.h"
+
+enum {
+	REPORT_BYTES = 16 * 1024 * 1024,
+	MAX_READERS = 2,	  /* limits the memory of concurrent reports */
+	MAX_WAITING = 16,	  /* more waiting reports would crowd out token requests */
+	SCAN_BYTES = 1024 * 1024, /* of one read of monthly totals */
+};
+
+/* Sorts by subject, and the newest record of each subject first. */
+static int record_compare(const void *x, const void *y)
+{
+	const struct bus_record *a = *(const struct bus_record *const *)x;
+	const struct bus_record *b = *(const struct bus_record *const *)y;
+	const int order = strcmp(a->subject, b->subject);
+
+	return order ? order : (a->sequence < b->sequence) - (a->sequence > b->sequence);
+}
+
+static const char *failure_of(struct arena *a, const struct err *err)
+{
+	return arena_printf(a,
+		"usage cannot be read now (%s): try again later; API calls are not affected",
+		err->msg);
+}
+
+/* Reads daily totals once fewer than MAX_READERS fibers are reading. Returns an error message, or
+ * NULL on success. */
+static const char *days_read(
+	struct totals_reader *x, struct arena *a, const struct txn_totals *wanted, struct vec *ret)
+{
+	const struct bus_range range = { .stream = BUS_STREAM_TOTALS,
+		.filter = wanted->filter,
+		.since_s = wanted->since_s,
+		.max_bytes = REPORT_BYTES };
+	struct err err;
+	bool more;
+	bool ok;
+
+	if (x->waiting == MAX_WAITING)
+		return "too many usage reports at the same time: try again";
+	x->waiting++;
+	while (x->readers == MAX_READERS)
+		fiber_wait();
+	x->waiting--;
+	x->readers++;
+	ok = bus_read(x->bus, a, &range, ret, &more, &err);
+	x->readers--;
+	if (!ok)
+		return failure_of(a, &err);
+	return more ? "there is too much usage for one report: choose fewer days" : NULL;
+}
+
+/* Fails while BILLS may lack calls that an earlier release has counted. */
+static bool migration_check(struct bus *b, struct arena *a, struct err *err)
+{
+	struct vec subjects = { 0 };
+	struct vec found = { 0 };
+
+	vec_add(a, &subjects, arena_dup(a, BUS_USAGE_CURSOR));
+	if (!bus_read_last(b, a, BUS_STREAM_TOTALS, &subjects, &found, err))
+		return false;
+	vec_foreach (const struct bus_record *, cursor, &found)
+		if (!json_get_bool(json_parse(a, cursor->text, cursor->n, err), "migrated", false))
+			return err_set(err, ERR_UNAVAILABLE,
+				"the monthly totals of an earlier release are being migrated");
+	return true;
+}
+
+/* Reads any number of monthly totals that match a filter. */
+static bool months_scan(
+	struct bus *b, struct arena *a, const char *filter, struct vec *ret, struct err *err)
+{
+	struct bus_range range = {
+		.stream = BUS_STREAM_BILLS, .filter = filter, .max_bytes = SCAN_BYTES
+	};
+	bool more;
+
+	while (bus_read(b, a, &range, ret, &more, err)) {
+		if (!more || ret->n == 0)
+			return true;
+		range.after = ((const struct bus_record *)ret->at[ret->n - 1])->sequence;
+	}
+	return false;
+}
+
+static bool months_read(
+	struct bus *b, struct arena *a, const char *filter_list, struct vec *ret, struct err *err)
+{
+	struct vec filters = { 0 };
+
+	for (char *rest = arena_dup(a, filter_list); rest;)
+		vec_add(a, &filters, strsep(&rest, " "));
+	if (!migration_check(b, a, err))
+		return false;
+	/* A lookup in the server's index is much faster than a scan, but has a limit. */
+	if (bus_read_last(b, a, BUS_STREAM_BILLS, &filters, ret, err))
+		return true;
+	if (err->code != ERR_LIMIT)
+		return false;
+	vec_foreach (const char *, filter, &filters)
+		if (!months_scan(b, a, filter, ret, err))
+			return false;
+	return true;
+}
+
+static void totals_read(void *self, struct arena *a, struct txn_totals *wanted)
+{
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	struct totals_reader *x = self;
+	struct vec records = { 0 };
+	const char *last = NULL;
+	struct err err;
+
+	if (!str_starts(wanted->filter, MONTH_PREFIX))
+		wanted->failure = arena_dup(a, days_read(x, scratch, wanted, &records));
+	else if (!months_read(x->bus, scratch, wanted->filter, &records, &err))
+		wanted->failure = failure_of(a, &err);
+	if (wanted->failure || records.n == 0)
+		return;
+	qsort(records.at, records.n, sizeof(void *), record_compare);
+	/* A total that was updated during the read appears twice. Keep only its newest record. */
+	vec_foreach (const struct bus_record *, r, &records) {
+		if (!str_eq(r->subject, last))
+			vec_add(a, &wanted->texts, arena_dup(a, r->text));
+		last = r->subject;
+	}
+}
+
+struct totals_ops totals_ops(struct totals_reader *x)
+{
+	return (struct totals_ops){ x, totals_read };
+}
