@@ -312,6 +312,15 @@ static void probe_update(struct loop *l)
 	probe_ready(l->probe, is_ready, is_ready ? NULL : err.msg);
 }
 
+static void metrics_update(struct loop *l)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const char *text = arena_printf(a, "apim_store_used_ratio{store=\"quotas\"} %.3f\n",
+		tenants_used_ratio(&l->quotas.tenants));
+
+	probe_metrics(l->probe, text, strlen(text));
+}
+
 /* Serves quota requests for turn_ms. Returns false if the store is unavailable; the main loop then
  * waits for watch events instead, so that it does not spin. */
 static bool quotas_turn(struct loop *l, int turn_ms)
@@ -362,6 +371,7 @@ static bool serve(struct loop *l, struct err *err)
 			(kube_watch_synced(watch) || kube_watch_error(watch)))
 			reconcile_and_requeue(l);
 		probe_update(l);
+		metrics_update(l);
 		ok = work_await(l, watch, err);
 	}
 	kube_watch_free(watch);

@@ -83,7 +83,8 @@ struct root {
 	bool has_problem;
 	bool expires; /* a certificate, soon or already */
 	bool lacks_policy;
-	bool forced; /* reconcile even if nothing changed */
+	bool is_unenforced; /* AccessEnforced is False */
+	bool forced;	    /* reconcile even if nothing changed */
 	bool told_deleting;
 	uint8_t used_percent;	  /* of a SharedGateway: the highest in its status */
 	struct upgrade {	  /* of an API or a SharedGateway */
@@ -179,10 +180,11 @@ struct index {
 	struct job_list due_jobs;
 	struct root_list waiting;
 	size_t n_present;
-	size_t n_roots; /* without tombstones, as the next three */
+	size_t n_roots; /* without tombstones, as the next four */
 	size_t n_problems;
 	size_t n_expiring;
 	size_t n_without_policy;
+	size_t n_unenforced;
 	size_t n_due;
 	size_t n_edges;
 	size_t bytes;

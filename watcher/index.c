@@ -152,6 +152,7 @@ static void node_count(struct index *ix, const struct node *n, int sign)
 	ix->n_problems += (size_t)(r && r->has_problem ? sign : 0);
 	ix->n_expiring += (size_t)(r && r->expires ? sign : 0);
 	ix->n_without_policy += (size_t)(r && r->lacks_policy ? sign : 0);
+	ix->n_unenforced += (size_t)(r && r->is_unenforced ? sign : 0);
 }
 
 static uint8_t used_percent_read(const struct json *object)
@@ -208,6 +209,8 @@ static void update_root(struct index *ix, struct node *n, const struct json *obj
 	r->has_problem = json_path(object, "status", "problem", NULL) != NULL;
 	r->expires = certificate_expires(object);
 	r->lacks_policy = policy_is_pending(object);
+	r->is_unenforced = str_eq(
+		json_get_str(status_condition(object, COND_ACCESS_ENFORCED), "status"), "False");
 	if (n->kind == KIND_API || n->kind == KIND_SHARED_GATEWAY)
 		upgrade_read(ix, r, object);
 	if (n->kind == KIND_API)
@@ -578,6 +581,7 @@ struct index_figures index_figures(const struct index *ix)
 		.problems = ix->n_problems,
 		.expiring = ix->n_expiring,
 		.without_policy = ix->n_without_policy,
+		.unenforced = ix->n_unenforced,
 		.records = ix->n_edges,
 		.due = ix->n_due,
 		.outdated = ix->upgrade.n_outdated,

@@ -44,6 +44,11 @@ static void add_latency(struct str *s, const struct metrics *f)
 		(double)f->latency_sum_us / 1e6, name, so_far);
 }
 
+static void add_store(struct str *s, const char *store, double ratio)
+{
+	str_addf(s, "apim_store_used_ratio{store=\"%s\"} %.3f\n", store, ratio);
+}
+
 void metrics_export(const struct metrics *f, struct probe *p, struct arena *a,
 	const struct index *ix, const struct kube *k, const struct bus *b, bool leading)
 {
@@ -60,6 +65,7 @@ void metrics_export(const struct metrics *f, struct probe *p, struct arena *a,
 	add(&s, "problems", known.problems);
 	add(&s, "certificates_expiring", known.expiring);
 	add(&s, "policy_not_applied", known.without_policy);
+	add(&s, "access_not_enforced", known.unenforced);
 	add(&s, "upgrade_pending", known.outdated);
 	add(&s, "upgrade_stopped", known.upgrade_stopped_by != NULL);
 	add(&s, "records", known.records);
@@ -73,6 +79,12 @@ void metrics_export(const struct metrics *f, struct probe *p, struct arena *a,
 		str_addf(&s, "apim_store_used_ratio{store=\"member-packs\",object=\"%s\"} %.3f\n",
 			known.fullest_gateway, known.fullest_percent / 100.0);
 	add_latency(&s, f);
+	if (leading && f->has_fullness) {
+		add_store(&s, "events", f->fullness.events);
+		add_store(&s, "usage-events", f->fullness.usage_events);
+		add_store(&s, "statistics", f->fullness.statistics);
+		add_store(&s, "bills", f->fullness.bills);
+	}
 	kube_metrics_add(k, &s);
 	probe_metrics(p, s.ptr, s.len);
 }

@@ -5,6 +5,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "lib/bus/fullness.h"
+
 struct arena;
 struct bus;
 struct index;
@@ -23,6 +25,8 @@ struct metrics {
 	uint64_t latency[METRICS_BUCKETS +
 			 1]; /* event → stored by the bus, by bucket; the last is +Inf */
 	int64_t latency_sum_us;
+	struct bus_fullness fullness;
+	bool has_fullness; /* the last measurement succeeded */
 };
 
 void metrics_count_event(struct metrics *f, int64_t latency_us);

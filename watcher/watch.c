@@ -61,8 +61,13 @@ static bool ensure_topology(void *self, struct err *err)
 {
 	struct watcher *w = self;
 	const struct bus_size size = { (int)w->bus_replicas, (int)w->bus_volume_gib };
+	const bool ok = bus_ensure_topology(w->bus, size, err);
+	struct metrics *m = &w->turn.metrics;
+	struct err ignored;
 
-	return bus_ensure_topology(w->bus, size, err);
+	/* Measure now, when the bus is known to respond, because these requests block. */
+	m->has_fullness = ok && bus_fullness_read(w->bus, &m->fullness, &ignored);
+	return ok;
 }
 
 static bool run_watches(void *self, int timeout_ms, struct err *err)

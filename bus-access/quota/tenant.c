@@ -145,6 +145,19 @@ bool tenant_has_room(
 	return t->stored_bytes + growth <= 2 * quarter && ts->stored_bytes + growth <= 3 * quarter;
 }
 
+double tenants_used_ratio(const struct tenants *ts)
+{
+	const double quarter = (double)ts->capacity_bytes / 4;
+	double highest = (double)ts->stored_bytes / (3 * quarter);
+
+	for (const struct tenant *t = TAILQ_FIRST(&ts->all); t; t = TAILQ_NEXT(t, link)) {
+		const double ratio = (double)t->stored_bytes / (2 * quarter);
+
+		highest = ratio > highest ? ratio : highest;
+	}
+	return highest;
+}
+
 /* ---- request queues ---- */
 
 bool tenant_enqueue(struct tenants *ts, struct tenant *t, struct bus_request *r)

@@ -49,6 +49,9 @@ void tenant_forget_logs(struct tenants *ts, struct tenant *t);
 bool tenant_has_room(
 	const struct tenants *ts, const struct tenant *t, const char *subject, size_t n);
 
+/* Returns how near the store is to refusing writes, which it does from 1 on. */
+double tenants_used_ratio(const struct tenants *ts);
+
 /* Queues the request and takes ownership of it. Returns false if the queue is full. */
 bool tenant_enqueue(struct tenants *ts, struct tenant *t, struct bus_request *r);
 

@@ -27,7 +27,7 @@ spec:
     matchExpressions:
       - key: app.kubernetes.io/name
         operator: In
-        values: [watcher, security-svc, ratelimit-svc, endpoint-svc, api-svc, builder-svc, portal-svc]
+        values: [watcher, security-svc, ratelimit-svc, endpoint-svc, api-svc, builder-svc, portal-svc, nats]
   podMetricsEndpoints:
     - port: http
       relabelings:

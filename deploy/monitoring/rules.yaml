@@ -72,6 +72,14 @@ groups:
         annotations:
           summary: API {{ $labels.namespace }}/{{ or $labels.member $labels.gateway }} cannot store its quota counts. They end with its pods.
           description: The lines of gateway-quotas in kubectl logs -n {{ $labels.namespace }} -l app={{ $labels.gateway }} name the cause.
+      - alert: ApiLiveListOld
+        expr: |
+          max by (namespace, gateway) (gateway_portal_list_age_seconds) > 60
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: Gateway {{ $labels.namespace }}/{{ $labels.gateway }} gets no live list from the portal, so revocations do not reach it.
+          description: Check the portal with kubectl get pods -n wso2, and find the cause in kubectl logs -n {{ $labels.namespace }} -l app={{ $labels.gateway }}.
   - name: apim-operator
     rules:
       - alert: ApimCertificateExpires
@@ -98,6 +106,23 @@ groups:
         annotations:
           summary: A gateway does not serve the present version of an APIPolicy.
           description: Find the API in column PROBLEM of kubectl get apis -A, and read its condition PolicyApplied.
+      - alert: ApimAccessNotEnforced
+        expr: |
+          max(apim_watcher_access_not_enforced) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: A gateway does not enforce a rule of access.
+          description: Read condition AccessEnforced in kubectl describe apis,sharedgateways -A.
+      - alert: ApimStoreNearlyFull
+        # Daily statistics use all the room that they have, and then only reach back less far.
+        expr: |
+          max by (store, object) (apim_store_used_ratio{store!="statistics"}) >= 0.8
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: The store {{ $labels.store }}{{ with $labels.object }} of {{ . }}{{ end }} is {{ $value | humanizePercentage }} full.
+          description: docs/reference/limits.md explains what happens when it is full, and how to make room.
       - alert: ApimQueueLong
         expr: |
           max by (component) (workqueue_depth{job="apim-operator"}) > 100

@@ -60,8 +60,9 @@ def check(url):
     groups = yaml.safe_load((FILES / "rules.yaml").read_text())["groups"]
     text = " ".join(rule["expr"] for group in groups for rule in group["rules"])
     metrics = sorted(set(re.findall(r"\b(?:up\b|(?:gateway|apim|workqueue)_\w+)(?:\{[^}]*\})?", text)))
-    # The scenario has no shared gateway.
-    empty = [query for query in [*queries(), *metrics] if "gateway_member_info" not in query and not has_data(url, query)]
+    # The scenario has no shared gateway, and needs no portal.
+    absent = re.compile("gateway_member_info|gateway_portal_list_age_seconds")
+    empty = [query for query in [*queries(), *metrics] if not absent.search(query) and not has_data(url, query)]
     if empty:
         sys.exit("no data for:\n" + "\n".join(empty))
 

@@ -32,6 +32,8 @@ tests:
       - {series: 'gateway_quota_store_up{namespace="shop", gateway="crowded"}', values: 0x30}
       - {series: 'gateway_quota_store_full{namespace="shop", gateway="crowded"}', values: 1x30}
       - {series: 'gateway_quota_store_up{namespace="shop", gateway="cut-off"}', values: 0x30}
+      - {series: 'gateway_portal_list_age_seconds{namespace="shop", gateway="healthy"}', values: 2x30}
+      - {series: 'gateway_portal_list_age_seconds{namespace="shop", gateway="cut-off"}', values: 0+60x30}
     promql_expr_test:
       - expr: count by (alertname, gateway, component) (ALERTS{alertstate="firing", gateway!=""})
         eval_time: 25m
@@ -43,6 +45,7 @@ tests:
           - {labels: '{alertname="ApiBackendDown", gateway="dead"}', value: 1}
           - {labels: '{alertname="ApiOneBackendDown", gateway="half"}', value: 1}
           - {labels: '{alertname="ApiOverloaded", gateway="full"}', value: 1}
+          - {labels: '{alertname="ApiLiveListOld", gateway="cut-off"}', value: 1}
           - {labels: '{alertname="ApiQuotaStoreFull", gateway="crowded"}', value: 1}
           - {labels: '{alertname="ApiQuotaStoreDown", gateway="cut-off"}', value: 1}
   - name: a busy member hides no fault of another, and unknown paths belong to no member
@@ -81,6 +84,9 @@ tests:
       - {series: 'apim_watcher_problems{job="apim-operator"}', values: 0x55 3x14}
       - {series: 'apim_watcher_certificates_expiring{job="apim-operator"}', values: 0x70}
       - {series: 'apim_watcher_policy_not_applied{job="apim-operator"}', values: 0x60 60x9}
+      - {series: 'apim_watcher_access_not_enforced{job="apim-operator"}', values: 0x62 1x7}
+      - {series: 'apim_store_used_ratio{store="bills"}', values: 0.79x70}
+      - {series: 'apim_store_used_ratio{store="statistics"}', values: 1x70}
       - {series: 'workqueue_depth{job="another"}', values: 900x70}
     promql_expr_test:
       - expr: count by (alertname, gateway, component) (ALERTS{alertstate="firing"})
@@ -100,6 +106,8 @@ tests:
       - {series: 'apim_watcher_problems{job="apim-operator"}', values: 1x70}
       - {series: 'apim_watcher_certificates_expiring{job="apim-operator"}', values: 1x70}
       - {series: 'apim_watcher_policy_not_applied{job="apim-operator"}', values: 1x70}
+      - {series: 'apim_watcher_access_not_enforced{job="apim-operator"}', values: 1x70}
+      - {series: 'apim_store_used_ratio{store="bills"}', values: 0.8x70}
     promql_expr_test:
       - expr: count by (alertname, gateway, component) (ALERTS{alertstate="firing"})
         eval_time: 65m
@@ -107,6 +115,8 @@ tests:
           - {labels: '{alertname="ApimCertificateExpires"}', value: 1}
           - {labels: '{alertname="ApimObjectStalled"}', value: 1}
           - {labels: '{alertname="ApimPolicyNotApplied"}', value: 1}
+          - {labels: '{alertname="ApimAccessNotEnforced"}', value: 1}
+          - {labels: '{alertname="ApimStoreNearlyFull"}', value: 1}
           - {labels: '{alertname="ApimQueueLong", component="api-svc"}', value: 1}
           - {labels: '{alertname="ApimServiceDown", component="builder-svc"}', value: 1}
   - name: without the bus, the services report no queue

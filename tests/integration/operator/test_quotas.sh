@@ -61,11 +61,14 @@ test_a_namespace_reads_and_writes_only_its_own_counts() {
 
 test_a_namespace_that_fills_its_part_stops_no_other_and_no_work() {
 	begin
-	QUOTA_STORE_MIB=1 start_pod
+	probe_port=$(free_port)
+	QUOTA_STORE_MIB=1 SIDECAR_PORT=$probe_port start_pod
 	large=$(printf '%16000s' large)
 	for ((i = 0; i < 64; i++)); do writes red "api-$i" "$large" || break; done
 	((i > 16 && i < 32))
 	write red more "$large" | grep 'store of quotas is full'
+	is_reported() { curl -s "http://127.0.0.1:$probe_port/metrics" | grep -F 'apim_store_used_ratio{store="quotas"} 0.9'; }
+	eventually is_reported
 	writes blue store "$large"
 	k patch api store -n red --type=merge -p '{"spec": {"retries": 2}}'
 	is_reconciled() { k get api store -n red -o json | jq -e '.status.observedGeneration == .metadata.generation'; }

@@ -18,7 +18,7 @@ start_server() {
 }
 
 start_sidecar() {
-	start bus-access env LISTEN_PORT=-1 NATS_URL="nats://$bus" NATS_PASSWORD="$BUS_ACCESS_PASSWORD" "$bin/bus-access" --kubeconfig "$TMP/nats.kubeconfig"
+	start bus-access env LISTEN_PORT="${SIDECAR_PORT:--1}" NATS_URL="nats://$bus" NATS_PASSWORD="$BUS_ACCESS_PASSWORD" "$bin/bus-access" --kubeconfig "$TMP/nats.kubeconfig"
 	sidecar=$!
 }
 

@@ -52,9 +52,22 @@ static void apis_without_their_policy_are_counted(void **state)
 	assert_int_equal(index_figures(s->index).without_policy, 0);
 }
 
+static void apis_that_do_not_enforce_access_are_counted(void **state)
+{
+	SCENE;
+
+	puts_object(s, KIND_API, "store",
+		"\"status\":{\"conditions\":[{\"type\":\"AccessEnforced\",\"status\":\"False\"}]}");
+	assert_int_equal(index_figures(s->index).unenforced, 1);
+	puts_object(s, KIND_API, "store", NULL);
+	assert_int_equal(index_figures(s->index).unenforced, 0);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test_setup_teardown(
+			apis_that_do_not_enforce_access_are_counted, index_begin, index_end),
 		cmocka_unit_test_setup_teardown(
 			a_policy_causes_a_change_event_at_once_and_raises_the_mark, index_begin,
 			index_end),

@@ -36,10 +36,13 @@ static void each_namespace_keeps_a_part_whatever_the_others_store(void **state U
 	struct tenants ts;
 
 	tenants_begin(&ts);
+	assert_float_equal(tenants_used_ratio(&ts), 0, 0.01);
 	assert_int_equal(tenant_fill(&ts, "a"), 64);
+	assert_float_equal(tenants_used_ratio(&ts), 1, 0.01);
 	assert_int_equal(tenant_fill(&ts, "b"), 32);
 	assert_int_equal(tenant_fill(&ts, "c"), 8);
 	assert_int_equal(tenant_fill(&ts, "d"), 8);
+	assert_float_equal(tenants_used_ratio(&ts), 112.0 / 96, 0.01);
 	tenants_release(&ts);
 	assert_int_equal(ts.stored_bytes, 0);
 }
