@@ -108,7 +108,7 @@ $(foreach p,$(SERVICES) bus-access,$(eval $(call program,$p,$p)))
 $(eval $(call program,portal-svc,portal/server))
 $(eval $(call program,apictl,cli/apictl))
 $B/bin/portal-svc: $(portal_obj)
-$B/bin/apictl $B/static/apictl: $(check_obj) $(call obj,$(call src,portal/project) $(addprefix portal/core/,catalog.c entry.c identity.c indexer.c))
+$B/bin/apictl $B/static/apictl: $(check_obj) $(call obj,$(call src,portal/project) $(addprefix portal/core/,catalog.c entry.c identity.c indexer.c override.c override_annotations.c))
 # deploy/dist/apictl.sh builds STATIC_LIBRARIES. lib/bus/tls_guard.c wraps the functions in STATIC_WRAPPED.
 STATIC_WRAPPED := SSL_set_fd SSL_read SSL_write SSL_get_error
 $B/static/apictl: $(call obj,$(call below,cli/apictl,*.c) deploy/dist/static.c) $B/libcore.a $B/libgateway.a $(STATIC_LIBRARIES)

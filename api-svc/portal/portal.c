@@ -1,6 +1,7 @@
 #include "api-svc/portal/portal.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #include "api-svc/expose/member_routes.h"
 #include "api-svc/inputs/inputs.h"
@@ -46,8 +47,7 @@ void portal_need(const struct inputs *in, struct needs *n)
 }
 
 /* Copies the fields of spec.portal, which apply even if the documents are invalid or not built. */
-static struct json *portal_fields_set(
-	struct arena *a, struct json *spec, const struct api_portal *from)
+static void portal_fields_set(struct arena *a, struct json *spec, const struct api_portal *from)
 {
 	json_set_str(a, spec, "state", from->state);
 	json_set_str(a, spec, "visibility", from->visibility);
@@ -57,7 +57,34 @@ static struct json *portal_fields_set(
 	json_set_str(a, spec, "successor", from->successor);
 	json_set_str(a, spec, "sunset", from->sunset);
 	json_set_str(a, spec, "category", from->category);
-	return spec;
+}
+
+/* Returns the fields of a PortalAPI's spec that control access, by the portal's names for them. */
+static struct json *access_settings(struct arena *a, const struct json *spec)
+{
+	return json_format(a, "{'state':%j,'audience':[%j,%j],'approval':%b}",
+		json_get(spec, "state"), json_get(spec, "visibility"), json_get(spec, "roles"),
+		json_get_bool(spec, "approval", false));
+}
+
+/* Records when each of those settings was last edited. An edit ends a publisher's loosening, even
+ * if it is undone before the portal has seen it. */
+static void set_edited(struct json *spec, const struct inputs *in)
+{
+	struct arena *a = in->arena;
+	const struct json *live = json_get(
+		world_get(in->world, KIND_PORTAL_API, in->ns, portal_api_name(in, 0)), "spec");
+	const struct json *before = access_settings(a, live ? live : spec);
+
+	json_set(a, spec, "edited", json_dup(a, json_get(live, "edited")));
+	json_foreach (setting, access_settings(a, spec)) {
+		const char *name = json_key(setting);
+		const int64_t last_s = json_get_int(json_get(live, "edited"), name, 0);
+
+		if (!json_equal(setting, json_get(before, name)))
+			json_set_int(a, json_sub(a, spec, "edited"), name,
+				MAX(in->world->now_s, last_s + 1));
+	}
 }
 
 /* Records when the API was deprecated, and keeps that time until it is published again. */
@@ -144,21 +171,36 @@ static struct json *desired_spec(
 	return spec;
 }
 
+/* Counts the documents to list. Removed ones are served until the edit is released, so spec.portal
+ * must still reach them. */
+static size_t listed_count(const struct inputs *in, const struct portal_stage *stage)
+{
+	size_t n = in->api.definitions.n;
+
+	while (!is_released(in, stage) &&
+		world_get(in->world, KIND_PORTAL_API, in->ns, portal_api_name(in, n)))
+		n++;
+	return n;
+}
+
 static void portal_apis_apply(
 	struct plan *p, const struct inputs *in, const struct portal_stage *stage)
 {
-	for (size_t i = 0; i < in->api.definitions.n; i++) {
+	const size_t n = listed_count(in, stage);
+
+	for (size_t i = 0; i < n; i++) {
 		struct json *spec = desired_spec(p, in, stage, i);
 
 		if (!spec)
 			continue;
+		portal_fields_set(p->arena, spec, &in->api.portal);
 		set_deprecated(spec, in, i);
+		set_edited(spec, in);
 		plan_apply(p,
 			json_format(p->arena,
 				"{'apiVersion':'wso2.com/v1alpha1','kind':'PortalAPI',"
 				"'metadata':{'name':%s},'spec':%j}",
-				portal_api_name(in, i),
-				portal_fields_set(p->arena, spec, &in->api.portal)),
+				portal_api_name(in, i), spec),
 			0);
 	}
 }

@@ -172,5 +172,9 @@ spec:
                   properties:
                     count: {type: integer, description: The number of documents.}
                     hash: {type: string, description: "A hash of their base paths, titles and versions."}
+                edited:
+                  type: object
+                  description: The Unix time of the last edit of state, audience and approval in the API's manifest. Settings that were never edited are absent.
+                  additionalProperties: {type: integer, format: int64}
                 project: {type: string, description: The ConfigMap with the project that was imported.}
                 document: {type: string, description: "The OpenAPI document as JSON, without backend addresses and passwords. A document over 1 MB is compressed with gzip and encoded in base64."}

@@ -10,7 +10,8 @@
 #include "lib/json/json.h"
 #include "portal/core/identity.h"
 #include "portal/core/indexer.h"
-#include "portal/core/lasting_state.h"
+#include "portal/core/override.h"
+#include "portal/core/override_annotations.h"
 
 struct catalog {
 	const struct indexer *apis;
@@ -102,8 +103,6 @@ static void record_gather(struct gathering *g, const struct json *object, struct
 	const char *document;
 
 	e->id = e->document.name;
-	e->overrides = annotation_parse(g->arena, object, CATALOG_SETTINGS);
-	e->declared_state = meta_annotation(object, CATALOG_STATE_OVER);
 	if (meta_annotation(object, CATALOG_STATE_OF)) {
 		map_set(g->arena, &g->state_records, span_of(e->id), e);
 		return;
@@ -148,10 +147,10 @@ static void document_add(
 			.version = d->version,
 			.context = d->context,
 			.gateway = api->gateway,
-			.is_removed = d->is_removed };
-		/* An API declares one state for all of its documents. */
-		if (api->running.n > 0)
-			e->state = ((const struct entry *)api->running.at[0])->state;
+			.is_removed = d->is_removed,
+			.declared = api->declared,
+			.edited = api->edited,
+			.is_declared_unknown = !api->declared };
 	}
 	e->id = e->usage_id = d->id;
 	e->names = d->names;
@@ -200,13 +199,6 @@ static struct entry *joined_document(struct gathering *g, const struct import *i
 	return namesakes.n == 1 ? namesakes.at[0] : NULL;
 }
 
-/* Restricts an entry to an empty list of groups, so that only publishers see it. */
-static void entry_hide(struct entry *e)
-{
-	e->visibility = VISIBLE_TO_ROLES;
-	e->roles = (struct vec){ 0 };
-}
-
 /* Lists an import that has not joined a document. */
 static void import_list(struct gathering *g, const struct import *import)
 {
@@ -219,6 +211,7 @@ static void import_list(struct gathering *g, const struct import *import)
 	e->record = import->entry;
 	e->join = is_waiting ? JOIN_WAITING : JOIN_UNDECIDED;
 	e->is_join_stored = import->join != NULL;
+	e->is_declared_unknown = import->was_joined;
 	if (import->was_joined)
 		entry_hide(e);
 	vec_add(g->arena, &g->catalog->entries, e);
@@ -259,27 +252,12 @@ static void import_attach(struct gathering *g, const struct import *import)
 
 /* ---- records ---- */
 
-const char *catalog_state_over(struct arena *a, const struct entry *e, enum lifecycle chosen)
-{
-	const char *without_uid = strchr(e->declared_state, ' ');
-
-	return lifecycle_is_lasting(chosen) ? arena_printf(a, "*%s", without_uid)
-					    : e->declared_state;
-}
-
 /* Merges a running document's record into its entry. Descriptive fields come from the import, and
  * the gateway's behaviour from the running API. */
-static void running_merge(struct arena *a, struct entry *e)
+static void running_merge(struct entry *e)
 {
 	const struct entry *record = e->record;
-	const char *over = record->declared_state;
 
-	if (!over || str_eq(over, e->declared_state) ||
-		str_eq(over, catalog_state_over(a, e, record->state))) {
-		e->state = record->state;
-		e->deprecated_s = record->deprecated_s;
-	}
-	e->overrides = record->overrides;
 	if (e->join == JOIN_NONE)
 		return;
 	e->provider = record->provider;
@@ -309,6 +287,9 @@ static void absent_merge(struct entry *e)
 	e->join = identity.join;
 	e->is_join_stored = identity.is_join_stored;
 	e->record = identity.record;
+	e->declared = identity.declared;
+	e->edited = identity.edited;
+	e->is_declared_unknown = identity.is_declared_unknown;
 }
 
 /* Replaces the id of the PortalAPI that spec.portal.successor names with that of its document. */
@@ -321,17 +302,30 @@ static void successor_resolve(const struct gathering *g, struct entry *e)
 		e->successor = next->usage_id;
 }
 
+/* Gives an absent document the settings that its API last declared. */
+static void absent_declare(struct arena *a, struct entry *e)
+{
+	const struct json *audience = json_get(e->declared, "audience");
+
+	if (!lifecycle_parse(json_get_str(e->declared, "state"), &e->state))
+		e->state = STATE_PUBLISHED;
+	e->visibility = visibility_of(audience);
+	e->roles = json_texts(a, json_get(audience, "roles"));
+	e->approval = json_get_bool(e->declared, "approval", false);
+}
+
 static void settings_apply(struct arena *a, struct entry *e)
 {
-	const bool is_damaged = json_is_null(e->overrides);
-
-	if (e->overrides)
-		entry_apply_overrides(a, e);
-	/* In both cases, the API may have restrictions that are unknown. */
-	if (is_damaged || entry_is_absent(e))
+	if (entry_is_absent(e))
+		absent_declare(a, e);
+	e->declared = entry_declaration(a, e);
+	if (e->record) {
+		overrides_read(a, e);
+		overrides_apply(a, e);
+	}
+	/* The API may return with other restrictions. */
+	if (entry_is_absent(e))
 		entry_hide(e);
-	if (is_damaged)
-		e->approval = true;
 }
 
 /* ---- the catalog ---- */
@@ -390,19 +384,18 @@ static void entries_rebuild(struct catalog *c)
 			document_add(&g, api, d);
 	}
 	imports_attach(&g);
+	vec_foreach (struct entry *, import, &c->entries)
+		settings_apply(c->arena, import);
 	vec_foreach (struct entry *, e, &c->documents) {
 		successor_resolve(&g, e);
 		if (e->record && e->api.name)
-			running_merge(c->arena, e);
+			running_merge(e);
 		else if (e->record)
 			absent_merge(e);
+		settings_apply(c->arena, e);
 		if (e->api.name || e->join == JOIN_DONE)
 			vec_add(c->arena, &c->entries, e);
-		else
-			entry_hide(e);
 	}
-	vec_foreach (struct entry *, e, &c->entries)
-		settings_apply(c->arena, e);
 	if (c->entries.n > 0)
 		qsort(c->entries.at, c->entries.n, sizeof(void *), by_title);
 }

@@ -6,9 +6,9 @@
  * - A "state record" is stored like an import, but is never listed by itself. It only holds the
  *   lifecycle state and settings that a publisher has chosen for a running API.
  *
- * An import and the running document that it has joined are one entry, with the import's state and
- * description and the running API's gateway. The join is stored (portal/identity/join.h), and so is
- * the id of each document (identity.h).
+ * An import and the running document that it has joined are one entry, with the import's overrides
+ * and description and the running API's gateway. The join is stored (portal/identity/join.h), and
+ * so is the id of each document (identity.h).
  *
  * The catalog is recomputed after any PortalAPI or identity has changed, which invalidates all
  * pointers to entries.
@@ -20,21 +20,10 @@
 
 #include "portal/core/entry.h"
 
-/* The following five macros are annotations of PortalAPIs in the portal's namespace. */
+/* The following three macros are annotations of PortalAPIs in the portal's namespace. */
 
 /* Marks a state record. The value is "<namespace>/<name>" of its running API. */
 #define CATALOG_STATE_OF "apim.wso2.com/state-of"
-
-/* Records which state a publisher has overridden: the API's uid and the state that the API declared
- * at that time, such as "<uid> PUBLISHED". The override ends when either of them changes.
- * BLOCKED, RETIRED and CREATED have the uid "*", because recreating the API must not end them. */
-#define CATALOG_STATE_OVER "apim.wso2.com/state-over"
-
-/* Stores the settings that publishers have overridden, as JSON. For example,
- *   {"approval": {"value": true, "over": false}}
- * means that a publisher replaced false with true. This applies as long as the API's spec.portal,
- * or the import, still declares false. */
-#define CATALOG_SETTINGS "apim.wso2.com/settings"
 
 /* Marks an import that has been joined with a running API. A joined entry has the API's visibility,
  * which may be narrower than the import's. So that deleting the API does not reveal the import, a
@@ -78,9 +67,5 @@ uint64_t catalog_revision(struct catalog *c);
 
 /* Returns the value of CATALOG_JOIN for an entry, or NULL if it has no import. */
 const char *catalog_join_text(struct arena *a, const struct entry *e);
-
-/* Returns the value of CATALOG_STATE_OVER for a state that a publisher chooses for a running API.
- */
-const char *catalog_state_over(struct arena *a, const struct entry *e, enum lifecycle chosen);
 
 #endif

@@ -36,6 +36,7 @@ static const struct {
 	{ STATE_BLOCKED, STATE_DEPRECATED, "Deprecate" },
 	{ STATE_DEPRECATED, STATE_RETIRED, "Retire" },
 	{ STATE_DEPRECATED, STATE_PUBLISHED, "Re-Publish" },
+	{ STATE_RETIRED, STATE_PUBLISHED, "Re-Publish" },
 };
 
 const char *lifecycle_name(enum lifecycle s)
@@ -120,20 +121,11 @@ enum visibility visibility_of(const struct json *spec)
 	return str_eq_nocase(word, "roles") ? VISIBLE_TO_ROLES : VISIBLE_SIGNED_IN;
 }
 
-/* Returns "<uid> <state>". The uid is that of the API that owns the PortalAPI. */
-static const char *declared_state(struct arena *a, const struct json *object, enum lifecycle state)
-{
-	const struct json *owner =
-		json_first(json_path(object, "metadata", "ownerReferences", NULL));
-	const char *uid = json_get_str(owner, "uid");
-
-	return arena_printf(a, "%s %s", uid ? uid : "", lifecycle_name(state));
-}
-
 void entry_decode(struct arena *a, const struct json *object, struct entry *e)
 {
 	const struct json *spec = json_get(object, "spec");
 	const char *successor = json_get_str(spec, "successor");
+	const struct json *owners = json_path(object, "metadata", "ownerReferences", NULL);
 	const struct ref r = ref_of(object);
 
 	*e = (struct entry){ .id = catalog_id(a, r),
@@ -157,6 +149,7 @@ void entry_decode(struct arena *a, const struct json *object, struct entry *e)
 		.limit = json_get(spec, "limit"),
 		.operations = json_get(spec, "operations"),
 		.api = { KIND_API, r.ns, json_get_str(spec, "api") },
+		.api_uid = json_get_str(json_first(owners), "uid"),
 		.digest = json_get_str(spec, "digest"),
 		.errors = json_get_str(spec, "errors"),
 		.has_limit_headers = json_get_bool(spec, "limitHeaders", false),
@@ -165,16 +158,16 @@ void entry_decode(struct arena *a, const struct json *object, struct entry *e)
 		.mcp_path = text_or(spec, "mcpPath", "/mcp"),
 		.deprecated_s = json_get_int(spec, "deprecated", 0),
 		.document_set = json_get(spec, "documentSet"),
+		.annotations = json_path(object, "metadata", "annotations", NULL),
+		.edited = json_get(spec, "edited"),
 		.document = r };
 	e->usage_id = e->id;
 	if (successor)
 		e->successor = catalog_id(a, (struct ref){ KIND_PORTAL_API, r.ns, successor });
 	(void)clock_parse(json_get_str(spec, "sunset"), &e->sunset_s);
 	(void)lifecycle_parse(json_get_str(spec, "state"), &e->state);
-	if (e->api.name) {
+	if (e->api.name)
 		e->gateway = arena_printf(a, "%s/%s", e->api.ns, e->api.name);
-		e->declared_state = declared_state(a, object, e->state);
-	}
 	if (e->policies.n == 0) /* a WSO2 client crashes on an API without a tier */
 		vec_add(a, &e->policies, arena_dup(a, "Unlimited"));
 }
@@ -211,7 +204,7 @@ bool entries_are_namesakes(const struct entry *x, const struct entry *y)
 	return str_eq(x->title, y->title) && str_eq(x->version, y->version);
 }
 
-/* ---- overrides by publishers ---- */
+/* ---- settings ---- */
 
 struct json *entry_settings(struct arena *a, const struct entry *e)
 {
@@ -222,29 +215,16 @@ struct json *entry_settings(struct arena *a, const struct entry *e)
 		e->successor ? e->successor : "");
 }
 
-/* Returns the value of a setting. A publisher's override applies only while the declared value
- * still equals "over", the value that the publisher replaced. */
-static const struct json *setting_in_force(const struct entry *e, const char *name)
+struct json *entry_declaration(struct arena *a, const struct entry *e)
 {
-	const struct json *declared = json_get(e->declared, name);
-	const struct json *override = json_get(e->overrides, name);
+	struct json *settings = entry_settings(a, e);
 
-	return json_equal(json_get(override, "over"), declared) ? json_get(override, "value")
-								: declared;
+	json_set_str(a, settings, "state", lifecycle_name(e->state));
+	return settings;
 }
 
-void entry_apply_overrides(struct arena *a, struct entry *e)
+void entry_hide(struct entry *e)
 {
-	const struct json *audience;
-
-	e->declared = entry_settings(a, e);
-	audience = setting_in_force(e, "audience");
-	e->visibility = visibility_of(audience);
-	e->roles = json_texts(a, json_get(audience, "roles"));
-	e->approval = json_is_true(setting_in_force(e, "approval"));
-	e->successor = json_str(setting_in_force(e, "successor"));
-	if (str_empty(e->successor))
-		e->successor = NULL;
-	if (!clock_parse(json_str(setting_in_force(e, "sunset")), &e->sunset_s))
-		e->sunset_s = 0;
+	e->visibility = VISIBLE_TO_ROLES;
+	e->roles = (struct vec){ 0 };
 }

@@ -50,9 +50,8 @@ struct entry {
 	const char *description;
 	const char *category; /* may be NULL */
 	enum lifecycle state;
-	/* The running API's uid and the state that it declares, such as "<uid> PUBLISHED". For a
-	 * record by itself, this is the annotation CATALOG_STATE_OVER, or NULL. */
-	const char *declared_state;
+	/* A retired entry is also created or blocked, so not even a direct link shows it. */
+	bool is_page_hidden;
 	enum visibility visibility;
 	struct vec roles;		 /* const char *, used with VISIBLE_TO_ROLES */
 	bool approval;			 /* subscriptions need a publisher's approval */
@@ -64,6 +63,7 @@ struct entry {
 	const struct json *limit;	 /* the rate limit that all operations share, or NULL */
 	const struct json *operations;	 /* spec.operations of the PortalAPI, or NULL */
 	struct ref api;			 /* the running API; its name is NULL if there is none */
+	const char *api_uid;		 /* of the running API, or NULL */
 	struct ref document;		 /* the PortalAPI whose spec.document is the OpenAPI text */
 	const struct json *document_set; /* spec.documentSet of the PortalAPI, or NULL */
 	const char *usage_id; /* the document's id (identity.h), which a join does not change */
@@ -83,11 +83,17 @@ struct entry {
 	bool has_limit_headers;
 	bool has_shared_certificate;
 	const char *mcp_path;
-	int64_t deprecated_s;	      /* the time of the deprecation, or 0 if none is known */
-	int64_t sunset_s;	      /* 0 if there is no sunset date */
-	const char *successor;	      /* an id of another entry, or NULL */
-	const struct json *overrides; /* CATALOG_SETTINGS, or NULL */
-	const struct json *declared;  /* entry_settings before the overrides, if there are any */
+	int64_t deprecated_s;  /* the time of the deprecation, or 0 if none is known */
+	int64_t sunset_s;      /* 0 if there is no sunset date */
+	const char *successor; /* an id of another entry, or NULL */
+
+	const struct json *annotations; /* of the PortalAPI */
+	const struct json *declared;	/* entry_declaration, before the overrides were applied */
+	const struct json *edited;	/* spec.edited of the API's PortalAPIs, or NULL */
+	const struct json *overrides;	/* see override.h; NULL without a record */
+	/* `declared` is only a substitute, because the portal does not know the API's manifest. */
+	bool is_declared_unknown;
+	bool has_released_overrides; /* the record still has the form of an earlier release */
 };
 
 /* Decodes a single PortalAPI, without joining an import or applying overrides. */
@@ -97,8 +103,11 @@ void entry_decode(struct arena *a, const struct json *object, struct entry *e);
  * sunset, successor}. The last two may be "". */
 struct json *entry_settings(struct arena *a, const struct entry *e);
 
-/* Replaces the entry's settings with those of e->overrides that are still in force. */
-void entry_apply_overrides(struct arena *a, struct entry *e);
+/* Returns entry_settings with the further member "state". */
+struct json *entry_declaration(struct arena *a, const struct entry *e);
+
+/* Restricts an entry to an empty list of groups, so that only publishers see it. */
+void entry_hide(struct entry *e);
 
 bool entry_has_id(const struct entry *e, const char *id);
 

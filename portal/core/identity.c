@@ -33,10 +33,13 @@ void identity_decode(struct arena *a, const struct json *config_map, struct api_
 {
 	const struct json *data = json_get(config_map, "data");
 	const char *text = json_get_str(data, "documents");
+	const char *declared = json_get_str(data, "declared");
 	struct err ignored;
 	const struct json *list = text ? json_parse(a, text, strlen(text), &ignored) : NULL;
 
 	*ret = (struct api_identity){ .gateway = json_get_str(data, "api"), .stored = text };
+	if (declared)
+		ret->declared = json_parse(a, declared, strlen(declared), &ignored);
 	(void)clock_parse(json_get_str(data, "absentSince"), &ret->absent_s);
 	json_foreach (item, list) {
 		struct document_identity *d = arena_alloc(a, sizeof(*d));
@@ -69,8 +72,9 @@ static const char *documents_text(struct arena *a, const struct api_identity *ap
 
 struct json *identity_encode(struct arena *a, const struct api_identity *api)
 {
-	return json_prune(json_format(a, "{'api':%s,'documents':%s,'absentSince':%s}", api->gateway,
-		documents_text(a, api),
+	return json_prune(json_format(a, "{'api':%s,'documents':%s,'declared':%s,'absentSince':%s}",
+		api->gateway, documents_text(a, api),
+		api->declared ? json_text(a, api->declared) : NULL,
 		api->absent_s > 0 ? clock_rfc3339(a, api->absent_s * MS_PER_S) : NULL));
 }
 
@@ -140,19 +144,20 @@ static bool entry_is_matched(const struct api_identity *api, const struct entry 
 	return false;
 }
 
-/* Counts the remaining documents that match the entry. */
+/* Counts the documents that match the entry. */
 static size_t documents_count(
 	const struct api_identity *api, const struct entry *e, match_fn *matches)
 {
 	size_t n = 0;
 
 	vec_foreach (const struct document_identity *, d, &api->documents)
-		if (!d->running && matches(d, e))
+		if (matches(d, e))
 			n++;
 	return n;
 }
 
-/* Pairs the remaining documents and entries that match each other and nothing else. */
+/* Pairs the remaining documents and entries that match each other and nothing else. Those that
+ * are already paired count as rivals, so that v3 does not continue v1 while v2 has their title. */
 static void pairs_match(struct api_identity *api, const struct vec *entries, match_fn *matches)
 {
 	vec_foreach (struct document_identity *, d, &api->documents) {
@@ -160,11 +165,12 @@ static void pairs_match(struct api_identity *api, const struct vec *entries, mat
 		size_t n = 0;
 
 		vec_foreach (struct entry *, e, entries)
-			if (!d->running && matches(d, e) && !entry_is_matched(api, e)) {
+			if (matches(d, e)) {
 				found = e;
 				n++;
 			}
-		if (n == 1 && documents_count(api, found, matches) == 1)
+		if (n == 1 && !d->running && !entry_is_matched(api, found) &&
+			documents_count(api, found, matches) == 1)
 			d->running = found;
 	}
 }
@@ -291,16 +297,20 @@ static void documents_update(struct arena *a, struct api_identity *api)
 
 void identity_match(struct arena *a, struct api_identity *api, const struct map *taken_ids)
 {
+	const struct json *stored_declaration = api->declared;
 	struct vec entries = { 0 };
 
 	if (api->is_unreadable || api->running.n == 0)
 		return;
+	api->declared = entry_declaration(a, first_document(api));
+	api->edited = first_document(api)->edited;
 	if (complete_set_find(a, api, &entries)) {
 		complete_set_match(api, &entries);
 		documents_add(a, api, &entries, taken_ids);
 		documents_update(a, api);
-		api->has_changed =
-			api->absent_s > 0 || !str_eq(api->stored, documents_text(a, api));
+		api->has_changed = api->absent_s > 0 ||
+				   !str_eq(api->stored, documents_text(a, api)) ||
+				   !json_equal(stored_declaration, api->declared);
 		api->absent_s = 0;
 	} else if (api->stored) {
 		partial_set_match(api);

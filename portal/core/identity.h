@@ -7,7 +7,7 @@
  * A running document gets the id of the stored document that, in this order,
  * 1. has its base path;
  * 2. was removed earlier, and had its base path and title;
- * 3. has its title and version, or else its title, if there is only one such pair;
+ * 3. has its title and version, or else its title, if no other document had or has that;
  * 4. was the API's only document, if the API still has only one.
  * Any other document gets a new id.
  */
@@ -51,6 +51,10 @@ struct api_identity {
 	bool is_unreadable;   /* the ConfigMap is damaged, so no document gets an id */
 	struct vec running;   /* struct entry *, one for each of the API's PortalAPIs */
 	bool has_changed;     /* identity_match found something that must be stored */
+
+	/* The API's last entry_declaration, or NULL. It applies to the absent documents. */
+	const struct json *declared;
+	const struct json *edited; /* entry.edited while the API runs; it is not stored */
 };
 
 const char *identity_config_map(struct arena *a, const char *gateway);

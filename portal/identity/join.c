@@ -4,18 +4,17 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "portal/core/catalog.h"
-#include "portal/core/lasting_state.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
 #include "portal/project/project.h"
 #include "portal/rest/application/owned.h"
 #include "portal/rest/application/subscribers.h"
-#include "portal/rest/overrides.h"
 #include "portal/rest/record.h"
 
 static void unjoined_write(struct txn *t, struct record *r, enum join join)
 {
 	r->entry = NULL;
+	json_remove(r->overrides, "state"); /* an import has its state in its spec */
 	r->join = catalog_join_text(t->arena, &(struct entry){ .join = join });
 	record_write(t, r);
 }
@@ -26,30 +25,44 @@ static void unjoined_write(struct txn *t, struct record *r, enum join join)
  * the one that a publisher last chose is used. */
 static struct json *import_settings(struct arena *a, const struct record *r)
 {
-	const struct json *chosen = json_path(r->entry->overrides, "audience", "value", NULL);
+	const struct json *override = json_get(r->entry->overrides, "audience");
+	const struct json *chosen = json_get(override, "value");
 	struct json *settings = entry_settings(a, r->entry);
 
 	if (!r->is_hidden)
 		return settings;
+	if (!chosen)
+		chosen = json_get(override, "restriction");
 	if (!chosen)
 		chosen = json_get(entry_settings(a, r->entry->record), "audience");
 	json_set(a, settings, "audience", json_dup(a, chosen));
 	return settings;
 }
 
-/* Returns the entry whose lifecycle state applies after the join. PUBLISHED is an API's default, so
- * any other state of the API was chosen on purpose. */
-static const struct entry *state_source(const struct entry *import, const struct entry *api)
+/* Gives the record of a joining import the stricter of both states. CREATED is a project's default,
+ * so it replaces only an API's default. */
+static void state_join(struct txn *t, struct record *r, const struct entry *import)
 {
-	if (lifecycle_blocks_calls(api->state))
-		return api;
-	return api->state == STATE_PUBLISHED || lifecycle_blocks_calls(import->state) ? import
-										      : api;
+	enum lifecycle state = r->entry->state;
+
+	if (import->state != STATE_CREATED || state == STATE_PUBLISHED)
+		state = record_restrict_state(t, r, import->state);
+	json_set_str(t->arena, r->spec, "state", lifecycle_name(state));
+	if (r->deprecated_s == 0)
+		r->deprecated_s = import->deprecated_s;
+}
+
+/* Keeps an import's sunset or successor, unless the API has its own. */
+static void announcement_join(
+	struct txn *t, struct record *r, const struct json *settings, const char *name)
+{
+	if (str_empty(json_get_str(entry_settings(t->arena, r->entry), name)))
+		record_override(t, r, name, json_get(settings, name));
 }
 
 bool join_store(struct txn *t, const struct entry *import, const struct entry *api)
 {
-	const struct entry *source = state_source(import, api);
+	const struct json *settings;
 	struct entry joined = *api;
 	struct record state;
 	struct record r;
@@ -59,12 +72,14 @@ bool join_store(struct txn *t, const struct entry *import, const struct entry *a
 	joined.join = JOIN_DONE;
 	if (subscribers_of(t, api).n == 0)
 		joined.id = import->id;
-	if (state.overrides)
-		r.overrides = state.overrides;
-	overrides_restrict(t->arena, &r, api, import_settings(t->arena, &r));
-	json_set_str(t->arena, r.spec, "state", lifecycle_name(source->state));
-	r.deprecated_s = source->deprecated_s;
+	settings = import_settings(t->arena, &r);
 	r.entry = &joined;
+	r.overrides = state.overrides;
+	r.deprecated_s = state.deprecated_s;
+	record_restrict(t, &r, settings);
+	state_join(t, &r, import);
+	announcement_join(t, &r, settings, "sunset");
+	announcement_join(t, &r, settings, "successor");
 	record_write(t, &r);
 	record_delete(t, &state);
 	return true;
@@ -83,10 +98,10 @@ static void project_replace(struct txn *t, const struct record *import, const st
 	record_copy_project(t, &r, import);
 	/* Importing the same restrictions again leaves a publisher's later changes alone. */
 	if (!json_equal(settings, entry_settings(t->arena, api->record)))
-		overrides_restrict(t->arena, &r, api, settings);
+		record_restrict(t, &r, settings);
 	/* CREATED is a project's default, and must not withdraw a published API. */
 	if (import->entry->state != STATE_CREATED)
-		record_set_state(t, &r, state_source(import->entry, api)->state);
+		record_set_state(t, &r, record_restrict_state(t, &r, import->entry->state));
 	record_write(t, &r);
 	record_delete(t, import);
 }
@@ -148,13 +163,6 @@ static bool subscription_make_provisional(
 	return true;
 }
 
-/* Returns whether recreating the API would end a publisher's block or demotion. */
-static bool block_is_outdated(struct arena *a, const struct entry *e)
-{
-	return e->api.name && lifecycle_is_lasting(e->state) && e->state == e->record->state &&
-	       !str_eq(e->record->declared_state, catalog_state_over(a, e, e->state));
-}
-
 /* Stores what the catalog has concluded about a record of an earlier release. The subscribers of a
  * joined import already call its API, so they are not reviewed. */
 static void record_migrate(struct txn *t, const struct entry *e)
@@ -171,36 +179,6 @@ static void record_migrate(struct txn *t, const struct entry *e)
 		unjoined_write(t, &r, has_namesakes ? JOIN_UNDECIDED : e->join);
 }
 
-/* Returns the overrides of a running API that its manifest has not replaced since. */
-static struct json *overrides_in_force(struct arena *a, const struct entry *e)
-{
-	struct json *kept = json_object(a);
-
-	json_foreach (override, e->overrides)
-		if (json_equal(
-			    json_get(override, "over"), json_get(e->declared, json_key(override))))
-			json_set(a, kept, json_key(override), json_dup(a, override));
-	return kept;
-}
-
-/* Removes the overrides that have ended, which would apply again if the manifest returned to its
- * former value. Returns whether there are any. */
-static bool ended_overrides_remove(struct txn *t, const struct entry *e)
-{
-	const struct json *kept = overrides_in_force(t->arena, e);
-	const struct json *current;
-	struct record r;
-
-	if (json_len(kept) == json_len(e->overrides))
-		return false;
-	/* Reading the PortalAPI updates the cache, which may be older than the override. */
-	if (record_open(t, e, &r) && txn_get(t, e->document, &current)) {
-		r.overrides = json_text(t->arena, kept);
-		record_write(t, &r);
-	}
-	return true;
-}
-
 bool join_advance(struct txn *t, const struct entry *e)
 {
 	const struct entry *api;
@@ -209,12 +187,10 @@ bool join_advance(struct txn *t, const struct entry *e)
 
 	if (!e->record)
 		return false;
-	if ((e->join != JOIN_NONE && !e->is_join_stored) || block_is_outdated(t->arena, e)) {
+	if (e->join != JOIN_NONE && !e->is_join_stored) {
 		record_migrate(t, e);
 		return true;
 	}
-	if (e->api.name)
-		return ended_overrides_remove(t, e);
 	if (e->join != JOIN_WAITING)
 		return false;
 	namesakes = catalog_namesakes(t->portal->catalog, t->arena, e);

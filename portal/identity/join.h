@@ -19,7 +19,7 @@ bool join_store(struct txn *t, const struct entry *import, const struct entry *a
 bool join_undo(struct txn *t, const struct entry *e, const char **ret_id) MUST_CHECK;
 
 /* Queues the next write that an entry's record needs, if any: the migration of an earlier release's
- * record, the removal of overrides that have ended, or the join of a waiting import. Returns
+ * record, or the join of a waiting import. Returns
  * whether there was anything to do. */
 bool join_advance(struct txn *t, const struct entry *e);
 

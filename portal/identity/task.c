@@ -2,16 +2,19 @@
 
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
+#include "lib/json/json.h"
 #include "portal/core/catalog.h"
 #include "portal/core/fault.h"
 #include "portal/core/identity.h"
 #include "portal/core/indexer.h"
+#include "portal/core/override.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
 #include "portal/identity/join.h"
 #include "portal/identity/review.h"
 #include "portal/rest/application/owned.h"
 #include "portal/rest/application/subscribers.h"
+#include "portal/rest/record.h"
 
 enum {
 	/* The APIs or imports in one transaction. Each may conflict once with another replica. */
@@ -138,6 +141,29 @@ static bool identity_advance(struct txn *t, const struct api_identity *api)
 	return true;
 }
 
+/* ---- overrides ---- */
+
+/* Queues the write that removes a record's ended overrides or converts those of an earlier release,
+ * and returns whether it needs one. */
+static bool record_advance(struct txn *t, const struct entry *e)
+{
+	struct json *remaining;
+	const struct json *current;
+	struct record r;
+
+	if (!e->record || e->is_declared_unknown)
+		return false;
+	remaining = overrides_remaining(t->arena, e);
+	if (!e->has_released_overrides && json_equal(remaining, e->overrides))
+		return false;
+	/* Reading the PortalAPI updates the cache, which may be older than the override. */
+	if (record_open(t, e, &r) && txn_get(t, e->document, &current)) {
+		r.overrides = remaining;
+		record_write(t, &r);
+	}
+	return true;
+}
+
 /* ---- the task ---- */
 
 static bool identities_advance(struct txn *t)
@@ -160,13 +186,26 @@ static bool joins_advance(struct txn *t)
 	return n > 0;
 }
 
+static bool overrides_advance(struct txn *t)
+{
+	size_t n = 0;
+
+	vec_foreach (const struct entry *, e, catalog_documents(t->portal->catalog))
+		if (!batch_is_full(t, n) && record_advance(t, e))
+			n++;
+	vec_foreach (const struct entry *, e, catalog_entries(t->portal->catalog))
+		if (!e->gateway && !batch_is_full(t, n) && record_advance(t, e))
+			n++;
+	return n > 0;
+}
+
 void identity_maintain(struct txn *t)
 {
 	t->caller.user = "portal-svc"; /* for events */
 	t->response.status = 202;
 	/* Each step builds on what the one before it has stored. */
-	if (identities_advance(t) || joins_advance(t) || review_advance(t) ||
-		t->response.status >= 400)
+	if (identities_advance(t) || joins_advance(t) || overrides_advance(t) ||
+		review_advance(t) || t->response.status >= 400)
 		return;
 	t->response.status = 204;
 	vec_foreach (const struct api_identity *, api, catalog_identities(t->portal->catalog))

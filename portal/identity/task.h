@@ -5,8 +5,9 @@
 
 struct txn;
 
-/* Stores the ids of documents, joins waiting imports, reviews their subscriptions, and forgets APIs
- * that are long gone. The status is 202 if more may be left to do, and 204 otherwise. */
+/* Stores the ids of documents, joins waiting imports, reviews their subscriptions, removes ended
+ * overrides, and forgets APIs that are long gone. The status is 202 if more may be left to do, and
+ * 204 otherwise. */
 void identity_maintain(struct txn *t);
 
 #endif

@@ -37,5 +37,6 @@ bool people_may_see(const struct caller *c, const struct entry *e)
 
 bool people_may_open(const struct caller *c, const struct entry *e)
 {
-	return people_may_see(c, e) || (entry_is_deprecated(e) && is_visible(c, e));
+	return people_may_see(c, e) ||
+	       (entry_is_deprecated(e) && !e->is_page_hidden && is_visible(c, e));
 }

@@ -17,7 +17,6 @@
 #include "portal/rest/handlers.h"
 #include "portal/rest/intake.h"
 #include "portal/rest/listed.h"
-#include "portal/rest/overrides.h"
 #include "portal/rest/sketch.h"
 #include "portal/rest/upload.h"
 
@@ -171,10 +170,11 @@ static bool audience_apply(struct txn *t, struct record *r)
 	const struct entry import = record_as_entry(t, r);
 	const struct json *audience = json_get(entry_settings(t->arena, &import), "audience");
 
-	if (!entry_is_absent(e)) {
+	if (e->api.name) {
+		record_override(t, r, "audience", audience);
+	} else if (!e->gateway) {
 		r->is_hidden = false;
-		overrides_set(t->arena, r, e->api.name ? e : &import,
-			json_format(t->arena, "{'audience':%j}", audience));
+		json_remove(r->overrides, "audience");
 	} else if (!json_equal(audience, json_get(entry_settings(t->arena, e), "audience"))) {
 		fault_reply(t, 400,
 			"visibility: API %s is not running: deploy it again first, or undo the join",

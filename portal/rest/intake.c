@@ -11,7 +11,6 @@
 #include "portal/project/project.h"
 #include "portal/rest/apiview.h"
 #include "portal/rest/listed.h"
-#include "portal/rest/overrides.h"
 
 /* Checks that no other imported API has the same base path (its "context"). Versions of one API may
  * share a base path, and any API may use "/". Running APIs are ignored, because each has its own
@@ -55,13 +54,16 @@ static bool state_after(
 	}
 	if (!e || *ret == e->state)
 		return true;
-	if (e->gateway && *ret == STATE_CREATED) {
+	/* Projects have these states by default, so they neither withdraw an API nor lift a block.
+	 */
+	if ((e->gateway && *ret == STATE_CREATED) ||
+		(e->state == STATE_BLOCKED && *ret == STATE_PUBLISHED)) {
 		*ret = e->state;
 		return true;
 	}
 	/* A pipeline that imports the same project again must not undo a deprecation. */
 	if (transition_exists(t->arena, e->state, *ret) &&
-		!(e->state == STATE_DEPRECATED && *ret == STATE_PUBLISHED))
+		!(entry_is_deprecated(e) && *ret == STATE_PUBLISHED))
 		return true;
 	fault_reply(t, 409,
 		"%s %s is %s and cannot become %s by an import: the allowed actions are %s",
@@ -98,16 +100,16 @@ static bool name_and_version_are_valid(struct txn *t, const struct project *p)
 	return false;
 }
 
-/* Applies a project's restrictions to its running API, as a join does. Importing the same
+/* Applies a project's restrictions to its API, as a join does. Importing the same
  * restrictions again leaves a publisher's later changes alone. */
-static void running_api_restrict(struct txn *t, struct record *r)
+static void api_restrict(struct txn *t, struct record *r)
 {
 	const struct entry *api = r->entry;
 	const struct entry import = record_as_entry(t, r);
 	const struct json *settings = entry_settings(t->arena, &import);
 
 	if (api->join == JOIN_NONE || !json_equal(settings, entry_settings(t->arena, api->record)))
-		overrides_restrict(t->arena, r, api, settings);
+		record_restrict(t, r, settings);
 }
 
 bool intake(struct txn *t, struct project *p, enum intake how, struct record *ret)
@@ -125,8 +127,8 @@ bool intake(struct txn *t, struct project *p, enum intake how, struct record *re
 		return false;
 	if (how == INTAKE_NEW_WITH_APPROVAL)
 		json_set_bool(t->arena, ret->spec, "approval", true);
-	if (e && e->api.name)
-		running_api_restrict(t, ret);
+	if (e && e->gateway)
+		api_restrict(t, ret);
 	ret->is_hidden = false; /* a new project sets the visibility again */
 	record_set_state(t, ret, state);
 	record_write(t, ret);
@@ -142,6 +144,7 @@ bool intake(struct txn *t, struct project *p, enum intake how, struct record *re
 
 void intake_reply(struct txn *t, const struct record *r, const struct project *p, int status)
 {
+	const struct json *audience = record_audience(t, r);
 	struct entry e = record_as_entry(t, r);
 
 	e.id = r->entry ? r->entry->id : r->id;
@@ -153,7 +156,8 @@ void intake_reply(struct txn *t, const struct record *r, const struct project *p
 			e.policies = r->entry->policies;
 		e.operations = r->entry->operations;
 	}
-	overrides_preview_audience(t->arena, r, &e);
+	e.visibility = visibility_of(audience);
+	e.roles = json_texts(t->arena, json_get(audience, "roles"));
 	web_reply_json(t->arena, &t->response, status,
 		api_details(t, &e, project_published(t->arena, p), false));
 }

@@ -114,7 +114,7 @@ void rest_api_action(struct txn *t)
 		fault_reply(t, 400,
 			"%s %s is %s: action \"%.50s\" is not allowed in this state; allowed actions: %s",
 			e->title, e->version, lifecycle_name(e->state), action ? action : "",
-			e->state == STATE_RETIRED ? "none" : lifecycle_actions(t->arena, e->state));
+			lifecycle_actions(t->arena, e->state));
 		return;
 	}
 	if (checks && strstr(checks, ":true")) {

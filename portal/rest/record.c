@@ -11,7 +11,8 @@
 #include "lib/json/json.h"
 #include "lib/plan/reasons.h"
 #include "portal/core/fault.h"
-#include "portal/core/lasting_state.h"
+#include "portal/core/override.h"
+#include "portal/core/override_annotations.h"
 #include "portal/core/plans.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
@@ -65,7 +66,8 @@ static bool read_objects(struct txn *t, struct record *r)
 	if (!is_api_read || !is_project_read)
 		return false;
 	r->history = history_of(t->arena, r->object);
-	r->overrides = meta_annotation(r->object, CATALOG_SETTINGS);
+	r->overrides = r->entry && r->entry->overrides ? json_dup(t->arena, r->entry->overrides)
+						       : json_object(t->arena);
 	r->is_hidden = meta_annotation(r->object, CATALOG_JOINED) != NULL;
 	r->join = meta_annotation(r->object, CATALOG_JOIN);
 	return true;
@@ -78,6 +80,9 @@ bool record_open(struct txn *t, const struct entry *e, struct record *ret)
 	};
 	if (!read_objects(t, ret))
 		return false;
+	/* A stricter state of the manifest can cover a publisher's deprecation for a while. */
+	if (e->record && e->deprecated_s == 0 && json_get(e->overrides, "state"))
+		ret->deprecated_s = e->record->deprecated_s;
 	/* An import has its own spec. For any other API, build one from the catalog entry. */
 	ret->spec = ret->object && e->join != JOIN_NONE
 			    ? json_dup(t->arena, json_get(ret->object, "spec"))
@@ -298,21 +303,55 @@ void record_copy_project(struct txn *t, struct record *r, const struct record *f
 		json_get_str(json_get(from->project_map, "binaryData"), ARCHIVE));
 }
 
-/* ---- state ---- */
+/* ---- state and settings ---- */
 
-/* Removes the sunset date and the successor that a publisher set, because they belong to one
- * deprecation. The values of spec.portal then apply again. */
-static void deprecation_forget(struct arena *a, struct record *r)
+/* Returns the entry to which the overrides apply once the record is written. An import without an
+ * API declares its own settings. */
+static struct entry overridden_entry(struct txn *t, const struct record *r)
 {
-	struct err ignored;
-	struct json *overrides =
-		r->overrides ? json_parse(a, r->overrides, strlen(r->overrides), &ignored) : NULL;
+	struct entry e;
 
-	if (!json_is_object(overrides))
-		return;
-	json_remove(overrides, "sunset");
-	json_remove(overrides, "successor");
-	r->overrides = json_text(a, overrides);
+	if (r->entry && r->entry->gateway)
+		return *r->entry;
+	e = record_as_entry(t, r);
+	if (r->is_hidden)
+		entry_hide(&e);
+	e.declared = entry_declaration(t->arena, &e);
+	return e;
+}
+
+const struct json *record_audience(struct txn *t, const struct record *r)
+{
+	const struct entry e = overridden_entry(t, r);
+
+	return override_result(t->arena, &e, r->overrides, "audience");
+}
+
+void record_override(struct txn *t, struct record *r, const char *name, const struct json *value)
+{
+	override_set(t->arena, r->overrides,
+		(struct override_change){ r->entry, name, value, t->caller.user });
+}
+
+static void restriction_add(
+	struct txn *t, struct record *r, const char *name, const struct json *value)
+{
+	override_restrict(t->arena, r->overrides,
+		(struct override_change){ r->entry, name, value, t->caller.user });
+}
+
+void record_restrict(struct txn *t, struct record *r, const struct json *settings)
+{
+	restriction_add(t, r, "audience", json_get(settings, "audience"));
+	restriction_add(t, r, "approval", json_get(settings, "approval"));
+}
+
+enum lifecycle record_restrict_state(struct txn *t, struct record *r, enum lifecycle state)
+{
+	restriction_add(t, r, "state", json_string(t->arena, lifecycle_name(state)));
+	(void)lifecycle_parse(
+		json_str(override_result(t->arena, r->entry, r->overrides, "state")), &state);
+	return state;
 }
 
 void record_set_state(struct txn *t, struct record *r, enum lifecycle state)
@@ -323,8 +362,13 @@ void record_set_state(struct txn *t, struct record *r, enum lifecycle state)
 	if (str_eq(before, after))
 		return;
 	json_set_str(t->arena, r->spec, "state", after);
-	if (state == STATE_PUBLISHED && str_eq(before, lifecycle_name(STATE_DEPRECATED)))
-		deprecation_forget(t->arena, r);
+	if (r->entry && r->entry->gateway)
+		record_override(t, r, "state", json_get(r->spec, "state"));
+	/* A publisher's sunset date and successor belong to one deprecation. */
+	if (state == STATE_PUBLISHED && r->entry && entry_is_deprecated(r->entry)) {
+		json_remove(r->overrides, "sunset");
+		json_remove(r->overrides, "successor");
+	}
 	/* A retired API keeps the time of its deprecation. */
 	if (state != STATE_RETIRED)
 		r->deprecated_s = state == STATE_DEPRECATED ? t->now_s : 0;
@@ -363,23 +407,6 @@ static void write_object(struct txn *t, const struct json *before, struct json *
 		txn_create(t, body);
 }
 
-/* Returns the value of CATALOG_STATE_OVER, or NULL if the state applies whatever the API declares.
- */
-static const char *state_over(struct arena *a, const struct record *r)
-{
-	enum lifecycle state = STATE_CREATED;
-
-	(void)lifecycle_parse(json_get_str(r->spec, "state"), &state);
-	if (r->entry->api.name)
-		return catalog_state_over(a, r->entry, state);
-	/* The API is absent. A block or demotion must hold in whichever state it returns. */
-	if (lifecycle_is_lasting(state) && state != r->entry->state)
-		return NULL;
-	if (!r->entry->declared_state && !lifecycle_is_lasting(state))
-		return "absent"; /* the API's own state will apply */
-	return r->entry->declared_state;
-}
-
 /* Adds the annotations that tie a record to the document of an API. */
 static void ties_annotate(struct arena *a, const struct record *r, struct json *annotations)
 {
@@ -391,15 +418,15 @@ static void ties_annotate(struct arena *a, const struct record *r, struct json *
 		json_set_str(a, annotations, CATALOG_STATE_OF, joined.gateway);
 	json_set_str(a, annotations, CATALOG_JOIN, catalog_join_text(a, &joined));
 	json_set_str(a, annotations, CATALOG_JOINED, "true");
-	json_set_str(a, annotations, CATALOG_STATE_OVER, state_over(a, r));
 }
 
 void record_write(struct txn *t, const struct record *r)
 {
+	const struct entry overridden = overridden_entry(t, r);
 	struct json *annotations =
 		json_format(t->arena, "{%s:%s}", HISTORY, history_text(t, r->history));
 
-	json_set_str(t->arena, annotations, CATALOG_SETTINGS, r->overrides);
+	overrides_annotate(t->arena, &overridden, r->overrides, annotations);
 	json_set_str(t->arena, annotations, CATALOG_JOIN, r->join);
 	json_set_int(t->arena, r->spec, "deprecated", r->deprecated_s);
 	if (r->is_hidden)
@@ -427,7 +454,7 @@ bool record_leave_state(struct txn *t, const struct record *import)
 	api.record = NULL;
 	if (!record_open(t, &api, &state))
 		return false;
-	state.overrides = import->overrides;
+	state.deprecated_s = import->deprecated_s;
 	state.history = import->history;
 	record_write(t, &state);
 	if (state.project_map)

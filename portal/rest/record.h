@@ -28,7 +28,7 @@ struct record {
 	const struct entry *entry; /* NULL for a new API */
 	struct json *spec;	   /* the PortalAPI's spec, as record_write will store it */
 	struct json *history;	   /* the changes of the lifecycle state, newest last */
-	const char *overrides;	   /* the annotation CATALOG_SETTINGS, or NULL */
+	struct json *overrides;	   /* see portal/core/override.h */
 	const char *join;	   /* CATALOG_JOIN, unless the entry has a gateway */
 	bool is_hidden;		   /* CATALOG_JOINED, likewise */
 	int64_t deprecated_s;	   /* the time of the deprecation, or 0 */
@@ -66,7 +66,20 @@ struct entry record_as_entry(struct txn *t, const struct record *r);
 /* Derives spec.document from the stored project again, if there is one. */
 void record_publish_document(struct txn *t, struct record *r);
 
+/* Puts a publisher's value of one of the entry_settings in force. */
+void record_override(struct txn *t, struct record *r, const char *name, const struct json *value);
+
 void record_set_state(struct txn *t, struct record *r, enum lifecycle state);
+
+/* Restricts the record's API by an import's audience and approval, which `settings` contains. */
+void record_restrict(struct txn *t, struct record *r, const struct json *settings);
+
+/* Restricts the record's API by an import's state, and returns the resulting one. The caller puts
+ * that into the spec. */
+enum lifecycle record_restrict_state(struct txn *t, struct record *r, enum lifecycle state);
+
+/* Returns the audience that applies once the record is written. */
+const struct json *record_audience(struct txn *t, const struct record *r);
 
 /* Queues the writes of the PortalAPI and, if it has changed, of the project. */
 void record_write(struct txn *t, const struct record *r);

@@ -134,7 +134,8 @@ void rest_export_api(struct txn *t)
 		return;
 	set_state(t, &p, e);
 	/* The project may be imported elsewhere, so it needs the groups that are in force. */
-	if (e->visibility == VISIBLE_TO_ROLES && e->roles.n > 0 && (e->api.name || e->overrides))
+	if (e->visibility == VISIBLE_TO_ROLES && e->roles.n > 0 &&
+		(e->api.name || json_get(e->overrides, "audience")))
 		record_copy_audience(t->arena, &r, &p);
 	bytes = project_write(t->arena, &p, &n);
 	upload_reply(t,

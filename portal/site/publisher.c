@@ -13,7 +13,6 @@
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
 #include "portal/rest/listed.h"
-#include "portal/rest/overrides.h"
 #include "portal/rest/record.h"
 #include "portal/site/handlers.h"
 
@@ -84,13 +83,11 @@ static const char *check_setting(struct txn *t, const struct entry *e, const str
 	return "the settings are audience, approval, sunset and successor";
 }
 
-/* Changes an API's settings. A value that differs from the declared one (in spec.portal or the
- * import) is stored as an override, with the declared value in "over". See CATALOG_SETTINGS. */
+/* Stores the settings that the request changes as overrides. */
 void site_settings_change(struct txn *t)
 {
 	struct arena *a = t->arena;
 	const struct entry *e = api_listed(t, t->params[0]);
-	struct json *changed;
 	struct json *settings;
 	struct record r;
 
@@ -98,25 +95,20 @@ void site_settings_change(struct txn *t)
 		return;
 	settings = entry_settings(a, e);
 	json_foreach (v, t->json) {
-		/* Validate only changed values, so that a past sunset date can be sent back. */
-		const char *remedy = json_equal(v, json_get(settings, json_key(v)))
-					     ? NULL
-					     : check_setting(t, e, v);
+		const char *remedy;
 
+		/* Validate only changed values, so that a past sunset date can be sent back. */
+		if (json_equal(v, json_get(settings, json_key(v))))
+			continue;
+		remedy = check_setting(t, e, v);
 		if (remedy) {
 			fault_reply(t, 400, "%.50s is %.200s: %s", json_key(v), json_text(a, v),
 				remedy);
 			return;
 		}
 		json_set(a, settings, json_key(v), json_dup(a, v));
+		record_override(t, &r, json_key(v), v);
 	}
-	changed = json_dup(a, settings);
-	/* An absent API's entry does not show the restrictions that apply when it returns. */
-	if (entry_is_absent(e)) {
-		json_remove(changed, "audience");
-		json_remove(changed, "approval");
-	}
-	overrides_set(a, &r, e, changed);
 	record_write(t, &r);
 	txn_event(t, "api.settings", e->id,
 		json_format(a, "{'id':%s,'name':%s,'version':%s,'settings':%j,'user':%s}", e->id,

@@ -245,15 +245,11 @@ static bool refuse_unseen(const char *object, struct err *err)
 
 static bool refuse_blocked(const struct entry *e, struct ref api, struct err *err)
 {
-	if (e->state == STATE_BLOCKED)
-		return err_set(err, ERR_INVALID,
-			"api \"%s\" is BLOCKED in the portal; unblock it: apictl change-status api -a "
-			"Re-Publish -n \"%s\" -v \"%s\" -e ENV",
-			api.name, e->title, e->version);
 	return err_set(err, ERR_INVALID,
-		"api \"%s\" is RETIRED in the portal; set spec.portal.state to another state, such as "
-		"DEPRECATED: kubectl edit api %s -n %s",
-		api.name, api.name, api.ns);
+		"api \"%s\" is %s in the portal; unblock it: apictl change-status api -a "
+		"Re-Publish -n \"%s\" -v \"%s\" -e ENV%s",
+		api.name, lifecycle_name(e->state), e->title, e->version,
+		e->state == STATE_RETIRED ? ", or edit spec.portal.state if that retired it" : "");
 }
 
 bool status_run(struct cli *cli, const struct args *args, struct err *err)

@@ -18,7 +18,7 @@ const STATES = {
 	CREATED: ['Unpublish', 'Only publishers see it. Existing keys work.'],
 	DEPRECATED: ['Deprecate', 'It takes no new subscribers, and responses have a Deprecation header. Existing keys work.'],
 	BLOCKED: ['Block', 'Calls with a key are refused until it is published again.'],
-	RETIRED: ['Retire', 'Calls with a key are refused. This cannot be undone here.'],
+	RETIRED: ['Retire', 'Calls with a key are refused until it is published again, and new keys do not include it.'],
 }
 
 // ---- whom a change affects ----

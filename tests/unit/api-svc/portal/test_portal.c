@@ -101,6 +101,32 @@ static void documents_are_listed_as_one_set(void **state UNUSED)
 	assert_null(test_applied(decide(t), KIND_PORTAL_API, "store.2"));
 }
 
+static void an_edit_of_the_state_is_recorded_for_every_served_document(void **state UNUSED)
+{
+	static const char *const names[] = { "store", "store.2" };
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct test_world *t =
+		a_world(a, "[one]", "{children: [{kind: PortalAPI, name: store.2}]}");
+	struct plan *p;
+
+	test_world_add(t, PORTAL);
+	add_document(t, "one", "");
+	for (size_t i = 0; i < ARRAY_LEN(names); i++)
+		test_world_add(t,
+			arena_printf(a,
+				"{kind: PortalAPI, metadata: {name: %s, namespace: shop}, spec: {state: CREATED, "
+				"visibility: signedIn, edited: {state: 9000000000, approval: 5}}}",
+				names[i]));
+	p = decide(t);
+	for (size_t i = 0; i < ARRAY_LEN(names); i++) {
+		assert_string_equal(listed(p, names[i], "state"), "PUBLISHED");
+		assert_string_equal(
+			json_canonical(a, json_path(test_applied(p, KIND_PORTAL_API, names[i]),
+						  "spec", "edited", NULL)),
+			"{\"approval\":5,\"state\":9000000001}");
+	}
+}
+
 static void groups_of_a_scope_are_listed_or_refused(void **state UNUSED)
 {
 	static const struct {
@@ -326,6 +352,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(nothing_is_listed_without_a_portal),
 		cmocka_unit_test(each_document_is_listed),
+		cmocka_unit_test(an_edit_of_the_state_is_recorded_for_every_served_document),
 		cmocka_unit_test(groups_of_a_scope_are_listed_or_refused),
 		cmocka_unit_test(documents_are_listed_as_one_set),
 		cmocka_unit_test(a_document_of_700_kb_in_gzip_is_listed),

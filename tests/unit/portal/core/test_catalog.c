@@ -3,6 +3,7 @@
 #include "lib/json/json.h"
 #include "portal/core/catalog.h"
 #include "portal/core/indexer.h"
+#include "portal/core/override_annotations.h"
 #include "tests/support/unit.h"
 
 struct scene {
@@ -146,7 +147,7 @@ static void put_owned(struct scene *s, const char *uid, const char *state, const
 			arena_printf(s->a, "%d", ++s->version), uid, state, policy));
 }
 
-static void state_of_the_portal_holds_until_the_api_has_another(void **state)
+static void state_of_a_released_portal_is_read_by_its_own_rule(void **state)
 {
 	struct scene *s = *state;
 
@@ -156,8 +157,7 @@ static void state_of_the_portal_holds_until_the_api_has_another(void **state)
 			"{'kind':'PortalAPI','apiVersion':'wso2.com/v1alpha1','metadata':{'namespace':'wso2',"
 			"'name':%s,'resourceVersion':'1','annotations':{%s:'shop/store',%s:%s}},"
 			"'spec':{'title':'Store','version':'v1','state':'DEPRECATED','policies':['Gold']}}",
-			only(s)->id, CATALOG_STATE_OF, CATALOG_STATE_OVER,
-			only(s)->declared_state));
+			only(s)->id, CATALOG_STATE_OF, CATALOG_STATE_OVER, "u1 PUBLISHED"));
 	assert_int_equal(only(s)->state, STATE_DEPRECATED);
 	put_owned(s, "u1", "PUBLISHED", "Silver");
 	assert_int_equal(only(s)->state, STATE_DEPRECATED);
@@ -194,7 +194,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(
 			state_of_an_api_that_is_gone_is_not_listed, begin, end),
 		cmocka_unit_test_setup_teardown(
-			state_of_the_portal_holds_until_the_api_has_another, begin, end),
+			state_of_a_released_portal_is_read_by_its_own_rule, begin, end),
 		cmocka_unit_test_setup_teardown(states_change_as_the_original_allows, begin, end),
 	};
 

@@ -85,6 +85,8 @@ static void documents_are_matched_by_base_path_and_title(void **state UNUSED)
 		{ { "aA1 bB1", "aB1 bA1" }, "ab" },
 		{ { "aA1 bB1", "aA1 xX1" }, "a+" },
 		{ { "aA1 bA2", "yA2 xA1" }, "ba" },
+		{ { "aA1 bA2", "bA2 cA3" }, "b+" },
+		{ { "aA1 bA2", "xA2 yA3" }, "b+" },
 		{ { "aA1 bA2", "xA3 yA4" }, "++" },
 		{ { "aA1 bB1", "aA1", "aA1 xX1" }, "a+" },
 		{ { "aA1 bB1", "aA1", "aA1 bX1" }, "a+" },

@@ -154,7 +154,7 @@ static void live_list_names_a_hidden_api_only_for_older_gateways(void **state)
 	}
 }
 
-static void demotion_of_an_absent_api_holds_until_its_state_is_edited(void **state)
+static void demotion_of_an_absent_api_holds_until_a_publisher_lifts_it(void **state)
 {
 	struct scene *s = *state;
 	const char *id = import(s, "v1", "");
@@ -164,7 +164,9 @@ static void demotion_of_an_absent_api_holds_until_its_state_is_edited(void **sta
 	lifecycle(s, id, "Demote to Created");
 	assert_false(outsider_sees(s, deploy(s, "prod", "v1", "")));
 	assert_false(outsider_sees(s, deploy(s, "prod", "v1", "")));
-	assert_true(outsider_sees(s, deploy(s, "prod", "v1", ",'state':'PROTOTYPED'")));
+	assert_false(outsider_sees(s, deploy(s, "prod", "v1", ",'state':'PROTOTYPED'")));
+	lifecycle(s, id, "Publish");
+	assert_true(outsider_sees(s, id));
 }
 
 static void import_does_not_demote_an_absent_api(void **state)
@@ -192,7 +194,7 @@ int main(void)
 		SCENE_TEST(import_does_not_show_hidden_operations),
 		SCENE_TEST(publisher_api_reports_the_scopes_that_the_gateway_requires),
 		SCENE_TEST(live_list_names_a_hidden_api_only_for_older_gateways),
-		SCENE_TEST(demotion_of_an_absent_api_holds_until_its_state_is_edited),
+		SCENE_TEST(demotion_of_an_absent_api_holds_until_a_publisher_lifts_it),
 		SCENE_TEST(import_does_not_demote_an_absent_api),
 	};
 

@@ -21,7 +21,7 @@ static void declare(struct scene *s, const char *spec)
 		       spec));
 }
 
-static void setting_holds_until_the_api_declares_another(void **state)
+static void restriction_holds_until_a_publisher_lifts_it(void **state)
 {
 	struct scene *s = *state;
 	const char *api = put_running(s, "Shop", "v1", "");
@@ -33,6 +33,8 @@ static void setting_holds_until_the_api_declares_another(void **state)
 	declare(s, "'sunset':'2030-01-01'");
 	assert_int_equal(open_as_subscriber(s, api).status, 404);
 	declare(s, "'visibility':'public'");
+	assert_int_equal(open_as_subscriber(s, api).status, 404);
+	assert_int_equal(set(s, api, "{'audience':{'visibility':'public'}}").status, 200);
 	assert_true(json_get_bool(open_as_subscriber(s, api).json, "approval", false));
 }
 
@@ -151,7 +153,7 @@ static void deleting_an_api_does_not_publish_its_import(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		SCENE_TEST(setting_holds_until_the_api_declares_another),
+		SCENE_TEST(restriction_holds_until_a_publisher_lifts_it),
 		SCENE_TEST(invalid_settings_are_refused),
 		SCENE_TEST(deprecation_reaches_gateways_and_subscribers),
 		SCENE_TEST(subscribers_learn_a_successor_that_they_may_see),
