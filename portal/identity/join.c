@@ -7,6 +7,7 @@
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
 #include "portal/project/project.h"
+#include "portal/rest/application/blocked_owners.h"
 #include "portal/rest/application/owned.h"
 #include "portal/rest/application/subscribers.h"
 #include "portal/rest/record.h"
@@ -104,6 +105,7 @@ static void project_replace(struct txn *t, const struct record *import, const st
 		record_set_state(t, &r, record_restrict_state(t, &r, import->entry->state));
 	record_write(t, &r);
 	record_delete(t, import);
+	blocked_owners_delete(t, import->id);
 }
 
 /* ---- undoing ---- */

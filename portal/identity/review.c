@@ -10,6 +10,7 @@
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
 #include "portal/people/people.h"
+#include "portal/rest/application/blocked_owners.h"
 #include "portal/rest/application/owned.h"
 #include "portal/rest/application/subscribers.h"
 #include "portal/token/claims.h"
@@ -53,7 +54,8 @@ static const char *refusal_find(struct txn *t, const struct application *app,
 		return "is not known to be offered to this owner";
 	if (!plan)
 		return "does not offer this plan";
-	if (json_get_bool(plan, "approval", true) &&
+	if ((json_get_bool(plan, "approval", true) ||
+		    (!subscription_has_block(s) && owner_is_blocked(t, app->owner, e))) &&
 		!(s->decision.is_approved && str_eq(s->decision.policy, s->policy)))
 		return "requires approval";
 	if (json_get_bool(plan, "onePerOwner", false))

@@ -12,6 +12,7 @@
 #include "portal/core/txn.h"
 #include "portal/identity/join.h"
 #include "portal/identity/review.h"
+#include "portal/rest/application/blocked_owners.h"
 #include "portal/rest/application/owned.h"
 #include "portal/rest/application/subscribers.h"
 #include "portal/rest/record.h"
@@ -117,6 +118,7 @@ static void api_forget(struct txn *t, const struct api_identity *api)
 
 		if (meta_annotation(record, CATALOG_STATE_OF))
 			txn_delete(t, record);
+		blocked_owners_delete(t, d->id);
 	}
 	txn_delete(t, stored);
 }

@@ -12,6 +12,7 @@
 #include "portal/core/txn.h"
 #include "portal/people/people.h"
 #include "portal/rest/apiview.h"
+#include "portal/rest/application/blocked_owners.h"
 #include "portal/rest/application/subscribers.h"
 #include "portal/rest/handlers.h"
 #include "portal/rest/listed.h"
@@ -97,6 +98,8 @@ void rest_api_delete(struct txn *t)
 	web_reply_json(t->arena, &t->response, 200, json_object(t->arena));
 	if (!e->api.name || e->other_id) /* otherwise the state record has replaced it */
 		record_delete(t, &r);
+	if (!e->gateway || e->other_id) /* otherwise the document keeps this id */
+		blocked_owners_delete(t, r.id);
 }
 
 void rest_api_action(struct txn *t)

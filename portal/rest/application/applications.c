@@ -13,6 +13,7 @@
 #include "portal/core/txn.h"
 #include "portal/rest/apiview.h"
 #include "portal/rest/application/appview.h"
+#include "portal/rest/application/blocked_owners.h"
 #include "portal/rest/application/owned.h"
 #include "portal/rest/handlers.h"
 #include "portal/rest/page.h"
@@ -139,7 +140,9 @@ void rest_application_transfer(struct txn *t)
 	if (!application_load_owned(t, t->params[1], &app))
 		return;
 	if (!str_eq(owner, app.owner)) {
-		if (!application_transfer(t, &app, owner))
+		const struct application before = app;
+
+		if (!application_transfer(t, &app, owner) || !blocked_owners_add(t, &before))
 			return;
 		application_write(t, &app);
 		application_queue_event(t, &app, "application.transferred");
@@ -166,7 +169,7 @@ void rest_application_delete(struct txn *t)
 	struct application app;
 
 	if (!application_load_owned(t, t->params[1], &app) || !application_revoke(t, &app) ||
-		!owner_remember(t, app.id, app.owner))
+		!blocked_owners_add(t, &app) || !owner_remember(t, app.id, app.owner))
 		return;
 	delete_one(t, &app);
 	application_queue_event(t, &app, "application.deleted");

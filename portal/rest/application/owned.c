@@ -18,6 +18,7 @@
 #include "portal/core/portal.h"
 #include "portal/core/suspension.h"
 #include "portal/core/txn.h"
+#include "portal/rest/application/blocked_owners.h"
 #include "portal/rest/application/claim.h"
 #include "portal/rest/tiers.h"
 #include "portal/token/longkey.h"
@@ -341,6 +342,23 @@ static bool plans_claim_all(struct txn *t, const struct application *app)
 	return true;
 }
 
+/* Checks that the application brings its new owner no access that a publisher has blocked. */
+static bool subscriptions_may_move(struct txn *t, const struct application *app)
+{
+	vec_foreach (const struct subscription *, s, &app->subscriptions) {
+		const struct entry *e = catalog_by_id(t->portal->catalog, s->api);
+
+		if (e && subscription_is_active(s, KEY_SANDBOX) &&
+			owner_is_blocked(t, app->owner, e)) {
+			fault_reply(t, 403,
+				"a publisher of %s %s has blocked %s: remove that subscription before you change the owner",
+				e->title, e->version, app->owner);
+			return false;
+		}
+	}
+	return true;
+}
+
 bool application_transfer(struct txn *t, struct application *app, const char *owner)
 {
 	if (owner_group(app->owner) && t->caller.role != ROLE_ADMIN) {
@@ -357,7 +375,8 @@ bool application_transfer(struct txn *t, struct application *app, const char *ow
 	for (int type = 0; type < KEY_TYPES; type++)
 		app->keys[type].groups = owner_groups(t, owner, (struct vec){ .n = 0 });
 	return owner_is_allowed(t, owner) && name_is_free(t, app) && owner_has_room(t, owner) &&
-	       (t->caller.role == ROLE_ADMIN || plans_claim_all(t, app));
+	       (t->caller.role == ROLE_ADMIN ||
+		       (subscriptions_may_move(t, app) && plans_claim_all(t, app)));
 }
 
 /* ---- subscriptions and keys ---- */
@@ -367,13 +386,18 @@ bool application_transfer(struct txn *t, struct application *app, const char *ow
 struct subscription *subscription_add(
 	struct txn *t, struct application *app, const struct entry *api, const struct json *plan)
 {
+	/* A blocked user must not return with a team's application either. */
+	const bool is_blocked =
+		owner_is_blocked(t, app->owner, api) ||
+		(owner_group(app->owner) && owner_is_blocked(t, t->caller.user, api));
 	struct subscription *s = arena_alloc(t->arena, sizeof(*s));
 
 	*s = (struct subscription){ .id = arena_printf(t->arena, "%s-%08x", app->id,
 					    (unsigned int)t->clock->random(t->clock->self)),
 		.api = api->id,
 		.policy = json_get_str(plan, "name"),
-		.status = json_get_bool(plan, "approval", true) ? "ON_HOLD" : "UNBLOCKED",
+		.status = is_blocked || json_get_bool(plan, "approval", true) ? "ON_HOLD"
+									      : "UNBLOCKED",
 		.since_s = t->now_s,
 		.is_provisional = api->join != JOIN_NONE && !api->api.name };
 	s->user = t->caller.user;

@@ -58,7 +58,8 @@ bool application_transfer(struct txn *t, struct application *app, const char *ow
 bool application_parse_fields(
 	struct txn *t, const struct json *from, struct application *app) MUST_CHECK;
 
-/* Adds a subscription with a plan from plans_offered. It is on hold if the plan needs approval. */
+/* Adds a subscription with a plan from plans_offered. It is on hold if the plan needs approval, or
+ * if the owner is blocked (blocked_owners.h). */
 struct subscription *subscription_add(
 	struct txn *t, struct application *app, const struct entry *api, const struct json *plan);
 

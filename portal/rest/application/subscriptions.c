@@ -22,6 +22,7 @@
 #include "portal/mail/notice.h"
 #include "portal/rest/apiview.h"
 #include "portal/rest/application/appview.h"
+#include "portal/rest/application/blocked_owners.h"
 #include "portal/rest/application/claim.h"
 #include "portal/rest/application/owned.h"
 #include "portal/rest/application/subscribers.h"
@@ -194,10 +195,8 @@ void rest_subscription(struct txn *t)
 static bool may_remove(struct txn *t, const struct subscription *s)
 {
 	const struct entry *e = catalog_by_id(t->portal->catalog, s->api);
-	const bool is_blocked =
-		str_eq(s->status, "BLOCKED") || str_eq(s->status, "PROD_ONLY_BLOCKED");
 
-	if (!is_blocked || t->caller.role >= ROLE_PUBLISHER)
+	if (!subscription_has_block(s) || t->caller.role >= ROLE_PUBLISHER)
 		return true;
 	fault_reply(t, 403,
 		"a publisher of %s blocked the subscription: ask the publisher to unblock it",
@@ -461,6 +460,8 @@ static void change_status(struct txn *t, const char *status, bool is_block)
 	if (is_block && str_eq(s->status, "ON_HOLD"))
 		status = "REJECTED";
 	if (is_block && !subscription_revoke(t, &app, s))
+		return;
+	if (!is_block && !blocked_owners_remove(t, app.owner, s))
 		return;
 	if (is_block)
 		decides_request = subscription_is_waiting(s);

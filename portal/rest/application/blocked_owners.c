@@ -1,0 +1,102 @@
+#include "portal/rest/application/blocked_owners.h"
+
+#include <string.h>
+
+#include "lib/base/arena.h"
+#include "lib/base/hash.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "portal/core/application.h"
+#include "portal/core/catalog.h"
+#include "portal/core/indexer.h"
+#include "portal/core/portal.h"
+#include "portal/core/txn.h"
+
+static struct ref config_map_ref(struct txn *t, const char *id)
+{
+	return (struct ref){ KIND_CONFIG_MAP, t->portal->ns,
+		arena_printf(
+			t->arena, "portal-blocked-%.32s", sha256_hex(t->arena, id, strlen(id))) };
+}
+
+/* An owner's name may have characters that a ConfigMap's keys cannot. */
+static const char *owner_key(struct arena *a, const char *owner)
+{
+	return arena_printf(a, "%.32s", sha256_hex(a, owner, strlen(owner)));
+}
+
+static bool owner_is_stored(struct txn *t, const char *owner, const char *id)
+{
+	const struct json *stored;
+
+	return id && txn_get(t, config_map_ref(t, id), &stored) &&
+	       json_path(stored, "data", owner_key(t->arena, owner), NULL);
+}
+
+static void owner_store(struct txn *t, const char *owner, const char *id, bool is_blocked)
+{
+	const struct json *stored;
+	struct json *data;
+
+	if (!id || !txn_get(t, config_map_ref(t, id), &stored) ||
+		owner_is_stored(t, owner, id) == is_blocked)
+		return;
+	data = json_get(stored, "data") ? json_dup(t->arena, json_get(stored, "data"))
+					: json_object(t->arena);
+	json_set_str(t->arena, data, owner_key(t->arena, owner), is_blocked ? owner : NULL);
+	txn_put_config_map(t, stored, config_map_ref(t, id).name, data);
+}
+
+bool subscription_has_block(const struct subscription *s)
+{
+	return str_eq(s->status, "BLOCKED") || str_eq(s->status, "PROD_ONLY_BLOCKED");
+}
+
+struct search {
+	const struct entry *entry;
+	bool is_found;
+};
+
+static void block_find(void *arg, const struct application *app)
+{
+	struct search *search = arg;
+
+	vec_foreach (const struct subscription *, s, &app->subscriptions)
+		if (entry_has_id(search->entry, s->api) && subscription_has_block(s))
+			search->is_found = true;
+}
+
+bool owner_is_blocked(struct txn *t, const char *owner, const struct entry *e)
+{
+	struct search search = { .entry = e };
+
+	applications_each_subscribed(t->portal->applications, owner, e, block_find, &search);
+	return search.is_found || owner_is_stored(t, owner, e->id) ||
+	       owner_is_stored(t, owner, e->other_id);
+}
+
+bool blocked_owners_add(struct txn *t, const struct application *app)
+{
+	vec_foreach (const struct subscription *, s, &app->subscriptions)
+		if (subscription_has_block(s))
+			owner_store(t, app->owner, s->api, true);
+	return !t->incomplete;
+}
+
+bool blocked_owners_remove(struct txn *t, const char *owner, const struct subscription *s)
+{
+	const struct entry *e = catalog_by_id(t->portal->catalog, s->api);
+
+	owner_store(t, owner, e ? e->id : s->api, false);
+	owner_store(t, owner, e ? e->other_id : NULL, false);
+	return !t->incomplete;
+}
+
+void blocked_owners_delete(struct txn *t, const char *id)
+{
+	const struct ref ref = config_map_ref(t, id);
+	const struct json *stored = indexer_get(t->portal->settings, t->arena, ref.ns, ref.name);
+
+	if (stored)
+		txn_delete(t, stored);
+}
