@@ -6,10 +6,11 @@ import json
 SYSTEM, PORTAL = "wso2-system", "wso2"
 DEFAULT_SECURITY = "default-security-jwt"
 AUDIENCE = "http://org.wso2.apimgt/gateway"
+PLANS = ["Unlimited", "Gold"]
 
 
 class Failure(Exception):
-    """The product disagrees with the model. A history is shortened only while it fails with the same kind."""
+    """The product breaks a promise, or disagrees with the model. A history is shortened only while it fails with the same kind."""
 
     def __init__(self, kind, text):
         super().__init__(f"{kind}: {text}")
@@ -17,7 +18,7 @@ class Failure(Exception):
 
 
 def openapi(document, base_path):
-    """Returns a document whose operation /admin needs the scope admin, and whose /me needs none."""
+    """Returns a document whose operation /admin needs the scope admin, whose /me needs none, and whose /status is open."""
     responses = {"200": {"description": "ok", "content": {"application/json": {"example": {}}}}}
     flow = {"tokenUrl": "https://portal.example/token", "scopes": {"admin": "administration"}}
     if document.admins != "all":
@@ -29,6 +30,7 @@ def openapi(document, base_path):
         "x-wso2-endpoint-implementation-type": "MOCKED_OAS",
         "components": {"securitySchemes": {"oauth": {"type": "oauth2", "flows": {"clientCredentials": flow}}}},
         "paths": {"/me": {"get": {"responses": responses}},
+                  "/status": {"get": {"x-wso2-disable-security": True, "responses": responses}},
                   "/admin": {"get": {"security": [{"oauth": ["admin"]}], "responses": responses}}},
     })
 
@@ -110,7 +112,8 @@ class Cluster:
             self.apply("ConfigMap", namespace, config_map, data={"openapi.json": text})
         self.documents[api] = texts
         # The category tells the test which API an entry of the portal belongs to.
-        portal = {"category": api, "approval": manifest.approval, **audience_fields(manifest.audience)}
+        portal = {"category": api, "state": manifest.state, "approval": manifest.approval, **audience_fields(manifest.audience),
+                  "plans": [{"name": plan} for plan in PLANS]}
         self.apply("API", namespace, name, spec={
             "replicas": 1, "definition": {"swaggerConfigmapNames": list(texts)}, "security": list(manifest.securities), "portal": portal} | fields)
 

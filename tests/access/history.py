@@ -1,12 +1,32 @@
 """One history: the product and the model side by side, and their comparison after each step."""
+from dataclasses import dataclass
+
 from cluster import PORTAL, Cluster, Failure
-from model import PUBLISHER, Application, Model
-from portal import SITE, STORE, Portal
+from model import NOBODY, PUBLISHER, Application, Model
+from portal import PUBLISHING, SITE, STORE, Portal
+from promises import Observation, Promises, Shown
 
 PEOPLE = {"ann": ("jwt", []), "bob": ("jwt", ["hr"]), "cat": ("opaque", ["hr"])}
 DAY = 24 * 3600
 STEP_SECONDS = 60  # gateways cache a key manager's response for this long
 MAX_CREDENTIALS = 5  # of each application
+OPERATIONS = ("/me", "/admin")  # those that are not open
+
+
+@dataclass(eq=False, repr=False)
+class Caller:
+    """The holder of a credential, without what the model knows about it."""
+    description: str
+    headers: dict
+    owner: str = None
+    application: str = None  # its ID
+    is_short_lived: bool = False
+
+    def __repr__(self):
+        return self.description
+
+
+STRANGER = Caller("a caller without credentials", {})
 
 
 def label(entry):
@@ -31,19 +51,25 @@ class History:
         self.ids = {}  # the product's, for the model's entries, applications and subscriptions
         self.clients = {}  # each application's client_id and client_secret
         self.texts = {}  # of credentials
-        self.issued_at = {}  # the number of the step after which each credential was issued
+        self.callers = {}  # by credential
+        self.results = {}  # of the present step's calls, by (caller, API, path)
+        self.served = set()  # (API, base path, title) of every document so far
+        self.is_portal_down = False
+        self.promises = Promises(counts)
         self.sign_in(PUBLISHER, ["publishers"])
-        for person, (token_kind, groups) in PEOPLE.items():
+        for person, (_, groups) in PEOPLE.items():
             self.sign_in(person, groups)
-            self.create_application(person, token_kind)
+            self.create_application(person)
 
     def sign_in(self, person, groups):
         self.portal.sign_in(person, groups)
         self.model.groups[person] = groups
 
-    def create_application(self, person, token_kind):
-        application = self.model.applications[person] = Application(person, token_kind)
-        fields = {"name": "app", "tokenType": "JWT" if token_kind == "jwt" else "OAUTH"}
+    def create_application(self, name):
+        """A person's first application has the person's name, such as ann, and the second is ann2."""
+        person = name.removesuffix("2")
+        application = self.model.applications[name] = Application(person, PEOPLE[person][0])
+        fields = {"name": name, "tokenType": "JWT" if application.token_kind == "jwt" else "OAUTH"}
         self.ids[application] = self.portal.ask(person, "POST", f"{STORE}/applications", fields)["applicationId"]
         key = self.portal.ask(person, "POST", f"{SITE}/applications/{self.ids[application]}/keys", {"keyType": "PRODUCTION"})
         self.clients[application] = {"client_id": key["consumerKey"], "client_secret": key["consumerSecret"]}
@@ -55,7 +81,7 @@ class History:
 
     def people_concerned(self):
         """To save time, only the person whom a step names lists the APIs and gets new credentials after it."""
-        return [person for person in PEOPLE if person in self.steps[-1].split()] or list(PEOPLE)
+        return [person for person in PEOPLE if {person, f"{person}2"} & set(self.steps[-1].split())] or list(PEOPLE)
 
     # ---- credentials ----
 
@@ -70,7 +96,10 @@ class History:
             if credential.only:
                 form["resource"] = f"urn:uuid:{self.ids[credential.only]}"
             self.texts[credential] = self.portal.ask(None, "POST", "/oauth2/token", form=form)["access_token"]
-        self.issued_at[credential] = len(self.steps)
+        text = self.texts[credential]
+        headers = {"api_key": text} if credential.kind == "key" else {"authorization": f"Bearer {text}"}
+        self.callers[credential] = Caller(f"{application.owner}'s {credential.kind} from step {len(self.steps)}", headers,
+                                          application.owner, self.ids[application], lifetime < DAY)
 
     def keep(self, credential):
         """Adds a credential to those that call after every step. The oldest and the newest ones stay longest."""
@@ -82,9 +111,9 @@ class History:
     def issue_new_credentials(self):
         """Gets a token for each subscriber, and a key if it would differ. Returns the tokens that are not worth keeping."""
         repeats = []
-        for person in self.people_concerned():
-            application = self.model.applications[person]
-            if application.is_suspended or not (application.subscriptions or application.credentials):
+        people = set(self.people_concerned()) - self.model.suspended
+        for application in self.model.applications.values():
+            if application.owner not in people or not (application.subscriptions or application.credentials):
                 continue
             for kind in (application.token_kind, "key"):
                 new = self.model.credential(application, kind, DAY)
@@ -98,22 +127,76 @@ class History:
                     repeats.append(new)
         return repeats
 
+    def kept_credentials(self):
+        return [c for application in self.model.applications.values() for c in application.credentials]
+
+    # ---- observing ----
+
+    def call(self, api, path, callers):
+        """Returns the status and the plan of each caller. A simulated gateway is asked only once in each step."""
+        wanted = [c for c in callers if (c, api, path) not in self.results or not self.installation.has_simulated_clock]
+        if wanted:
+            for caller, result in zip(wanted, self.cluster.call(api, [path], [c.headers for c in wanted]), strict=True):
+                self.results[caller, api, path] = tuple(result)
+        return [self.results[caller, api, path] for caller in callers]
+
+    def read_catalogs(self):
+        return {person: self.portal.ask(person, "GET", f"{SITE}/apis")["apis"] for person in (PUBLISHER, None, *self.people_concerned())}
+
+    def read_document(self, item):
+        settings = self.portal.ask(PUBLISHER, "GET", f"{SITE}/apis/{item['id']}/settings")
+        visibility, roles = settings["audience"]["visibility"], settings["audience"]["roles"]
+        audience = (",".join(roles) or NOBODY) if visibility == "roles" else visibility
+        subscriptions = self.portal.ask(PUBLISHER, "GET", f"{PUBLISHING}/subscriptions", apiId=item["id"])["list"]
+        return Shown(item["id"], (item["title"], item["version"]), {"state": item["state"], "audience": audience, "approval": settings["approval"]},
+                     {s["applicationInfo"]["applicationId"]: s["subscriptionStatus"] for s in subscriptions})
+
+    def observe(self, lists):
+        now = Observation(dict(self.model.manifests), catalogs={person: {item["id"] for item in listed} for person, listed in lists.items()})
+        now.imports = {item["id"] for item in lists[PUBLISHER] if not item["hasGateway"]}
+        now.documents = {(item["category"], item["context"]): self.read_document(item) for item in lists[PUBLISHER] if item["hasGateway"]}
+        deployed = {(api, self.cluster.base_path(api, d)): d.name for api, manifest in now.manifests.items() for d in manifest.documents}
+        if {place: shown.name for place, shown in now.documents.items()} != deployed:
+            raise Failure("not listed", f"the portal lists {now.documents} instead of {deployed}")
+        return self.observe_calls(now, [])
+
+    def observe_calls(self, now, new_tokens):
+        callers = [STRANGER, *(self.callers[c] for c in new_tokens + self.kept_credentials())]
+        for api, base_path in now.documents:
+            for operation in OPERATIONS:
+                for caller, result in zip(callers, self.call(api, base_path + operation, callers), strict=True):
+                    now.calls[caller, (api, base_path), operation] = result
+        return now
+
     # ---- comparing ----
 
-    def compare(self):
+    def compare(self, step):
+        """Checks the promises first, so that a broken one is reported as such whatever the model says."""
+        def check():
+            lists = self.read_catalogs()
+            now = self.observe(lists)
+            self.promises.check(step, now)
+            self.compare_catalogs(lists, now)
+            return now
+
         self.wait(STEP_SECONDS)
-        self.installation.eventually(self.compare_catalogs)
+        self.results = {}
+        now = self.installation.eventually(check)
         if not self.installation.has_simulated_clock:
             # A real portal works in the background, and must have finished before it issues anything.
             self.installation.eventually(self.require_portal_current)
             self.compare_gateways([])
-        self.compare_gateways(self.issue_new_credentials())
+            now = self.installation.eventually(check)
+        new_tokens = self.issue_new_credentials()
+        self.promises.check_refusals(self.observe_calls(now, new_tokens))
+        self.compare_gateways(new_tokens)
+        self.promises.record(step, self.observe_calls(now, []))
 
     def require_portal_current(self):
         for entry in self.model.running():
             details = self.portal.ask(PUBLISHER, "GET", f"{SITE}/apis/{self.ids[entry]}")
             digest = self.installation.get("PortalAPI", *entry.api.split("/"))["spec"]["digest"]
-            if (details.get("digest"), details["approval"]) != (digest, entry.setting("approval")):
+            if details.get("digest") != digest:
                 raise Failure("outdated", label(entry))
             for application, subscription in self.model.subscribers(entry):
                 stored = self.installation.get("PortalApplication", PORTAL, self.ids[application])["spec"]["subscriptions"]
@@ -121,18 +204,15 @@ class History:
                     raise Failure("not reviewed", f"{application.owner}'s subscription to {label(entry)}")
 
     def compare_gateways(self, new_tokens):
-        credentials = new_tokens + [c for application in self.model.applications.values() for c in application.credentials]
-        for api in self.model.manifests if credentials else ():
+        credentials = new_tokens + self.kept_credentials()
+        for api in self.model.manifests:
             self.installation.eventually(lambda api=api: self.compare_calls(api, credentials))
 
-    def read_ids(self, listed):
+    def read_ids(self, now):
         """Returns the ID of each entry. A new entry must have an unused ID, and any other must keep its own."""
-        found = {(item["category"], item["context"]): item["id"] for item in listed if item["hasGateway"]}
         ids = dict(self.ids)
         for entry in self.model.running():
-            actual = found.get((entry.api, self.cluster.base_path(entry.api, entry.document)))
-            if not actual:
-                raise Failure("not listed", label(entry))
+            actual = now.documents[entry.api, self.cluster.base_path(entry.api, entry.document)].id
             if entry.has_id_of_import:
                 ids[entry] = ids[entry.imported]
             elif entry not in ids and actual not in ids.values():
@@ -141,9 +221,12 @@ class History:
                 raise Failure("wrong ID", f"{label(entry)} has {'that of another entry' if actual in ids.values() else 'a new one'}")
         return ids
 
-    def compare_catalogs(self):
-        lists = {person: self.portal.ask(person, "GET", f"{SITE}/apis")["apis"] for person in (PUBLISHER, None, *self.people_concerned())}
-        ids = self.read_ids(lists[PUBLISHER])
+    def compare_catalogs(self, lists, now):
+        ids = self.read_ids(now)
+        for entry in self.model.running():
+            actual = now.documents[entry.api, self.cluster.base_path(entry.api, entry.document)].settings
+            if actual != {name: entry.setting(name) for name in actual}:
+                raise Failure("wrong settings", f"{label(entry)} has {actual}")
         for person, listed in lists.items():
             actual = {item["id"]: f"{item['title']} {item['version']}" for item in listed}
             expected = {ids[entry]: label(entry) for entry in self.model.entries if self.model.may_see(person, entry)}
@@ -159,16 +242,15 @@ class History:
         self.compare_calls_with(self.model, api, credentials)
 
     def compare_calls_with(self, model, api, credentials):
-        operations = [(entry, operation) for entry in model.running(api) for operation in ("/me", "/admin")]
-        callers = [{"api_key": self.texts[c]} if c.kind == "key" else {"authorization": f"Bearer {self.texts[c]}"} for c in credentials]
-        statuses = iter(self.cluster.call(api, [self.cluster.base_path(api, entry.document) + operation for entry, operation in operations], callers))
+        callers = [STRANGER, *(self.callers[c] for c in credentials)]
         outcomes = []
-        for entry, operation in operations:
-            for credential in credentials:
-                status, refusal = next(statuses), model.refusal(credential, entry, operation == "/admin")
-                if status not in ((401, 403) if refusal else (200,)):
-                    kind = f"not refused ({refusal})" if refusal else "locked out"
-                    who = f"{credential.application.owner}'s {credential.kind} from step {self.issued_at[credential]}"
-                    raise Failure(kind, f"{who} gets {status} from {label(entry)}{operation}")
-                outcomes.append(f"refused: {refusal}" if refusal else f"admitted: {credential.kind} by {model.manifests[api].securities[0]}")
+        for entry in model.running(api):
+            expected = {operation: ["no credential", *(model.refusal(c, entry, operation == "/admin") for c in credentials)] for operation in OPERATIONS}
+            for operation, refusals in (expected | {"/status": [None] * len(callers)}).items():
+                results = self.call(api, self.cluster.base_path(api, entry.document) + operation, callers)
+                for credential, caller, refusal, (status, _) in zip([None, *credentials], callers, refusals, results, strict=True):
+                    if status not in ((401, 403) if refusal else (200,)):
+                        raise Failure(f"not refused ({refusal})" if refusal else "locked out", f"{caller} gets {status} from {label(entry)}{operation}")
+                    if operation in OPERATIONS:
+                        outcomes.append(f"refused: {refusal}" if refusal else f"admitted: {credential.kind} by {model.manifests[api].securities[0]}")
         self.counts.update(outcomes)

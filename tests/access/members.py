@@ -7,7 +7,7 @@ from copy import copy
 
 from cluster import Cluster, portal_variables, require_ready
 from history import History
-from model import Entry
+from model import DEFAULTS, Entry
 
 GATEWAY = "shared"
 
@@ -93,5 +93,5 @@ class MemberHistory(History):
         super().compare_calls(api, credentials)
         model = copy(self.model)
         model.manifests = {twin_of(api): self.model.manifests[api]}
-        model.entries = [Entry(entry.document, {}, twin_of(api), is_running=True) for entry in self.model.running(api)]
+        model.entries = [Entry(entry.document, DEFAULTS, twin_of(api), is_running=True) for entry in self.model.running(api)]
         self.compare_calls_with(model, twin_of(api), credentials)

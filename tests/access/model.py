@@ -5,6 +5,7 @@ CLOCK_SKEW = 60
 PUBLISHER = "pat"
 NOBODY = "nobody"  # an audience: the group that has no members
 JWT_SECURITIES = {"default-security-jwt", "unsubscribed"}
+DEFAULTS = {"state": "PUBLISHED", "audience": "signedIn", "approval": False}
 
 
 @dataclass(frozen=True)
@@ -25,38 +26,52 @@ class Manifest:
     securities: tuple
     audience: str  # public, signedIn or a group
     approval: bool
+    state: str = "PUBLISHED"
+
+
+def stricter(one, other):
+    """Returns the value of a setting under which both apply."""
+    for wide in (False, "public", "signedIn", "PUBLISHED", "DEPRECATED", "CREATED", "BLOCKED"):
+        if wide in (one, other):
+            return other if one == wide else one
+    return one if one == other else NOBODY
 
 
 @dataclass(eq=False)
 class Entry:
     """What the portal lists: a document of an API, an import, or both after a join."""
     document: Document
-    declared: dict  # audience and approval, as the manifest or the import has them
+    declared: dict  # state, audience and approval, as the manifest or the import has them
     api: str = None
     is_running: bool = False
     is_removed: bool = False  # from its API's documents
-    former_names: set = field(default_factory=set)
+    names: set = field(default_factory=set)  # the titles and versions that it has had
     imported: "Entry" = None  # the import that has joined this document
     has_id_of_import: bool = False
     is_waiting: bool = False  # this import may still join by itself
     is_edited: bool = False  # a publisher has stored a project for this document
-    project_settings: dict = None  # audience and approval, as this document's latest project has them
-    state: str = "PUBLISHED"
-    overrides: dict = field(default_factory=dict)
+    project_settings: tuple = None  # audience and approval, as this document's latest project has them
+    chosen: dict = field(default_factory=dict)  # by a publisher, since the manifest's last edit
+    restrictions: dict = field(default_factory=dict)
+    blocked_owners: set = field(default_factory=set)  # of deleted applications
 
     def setting(self, name):
-        return self.overrides.get(name, self.declared[name])
+        return self.chosen.get(name, stricter(self.declared[name], self.restrictions.get(name, self.declared[name])))
 
     def override(self, name, value):
-        self.overrides[name] = value
+        if value != self.setting(name):
+            restricts = any(stricter(value, other) != other for other in (self.setting(name), self.declared[name]))
+            self.restrictions.pop(name, None)
+            self.restrictions |= {name: value} if restricts else {}
+            self.chosen[name] = value
+
+    @property
+    def state(self):
+        return self.setting("state")
 
     @property
     def has_project(self):
         return not self.api or self.is_edited or bool(self.imported)
-
-    @property
-    def is_blocked(self):
-        return self.state in ("BLOCKED", "RETIRED")
 
     @property
     def is_listed(self):
@@ -77,7 +92,6 @@ class Application:
     token_kind: str  # jwt or opaque
     subscriptions: list = field(default_factory=list)
     credentials: list = field(default_factory=list)
-    is_suspended: bool = False
 
     def subscription(self, entry):
         return next((s for s in self.subscriptions if s.entry is entry), None)
@@ -95,21 +109,15 @@ class Credential:
     is_revoked: bool = False
 
 
-def narrower(one, other):
-    for wide in ("public", "signedIn"):
-        if wide in (one, other):
-            return other if one == wide else one
-    return one if one == other else NOBODY
-
-
 class Model:
     def __init__(self):
         self.now = 0
         self.manifests = {}
         self.entries = []
         self.groups = {}  # each person's, at the last sign-in
-        self.applications = {}  # by owner
-        self.denied = {}  # the owner whose application each (namespace, Security) denies
+        self.applications = {}  # by name
+        self.suspended = set()  # owners
+        self.denied = {}  # the application that each (namespace, Security) denies
 
     # ---- who may see an API ----
 
@@ -150,7 +158,7 @@ class Model:
     def is_denied(self, credential, api):
         for security in self.manifests[api].securities:
             namespace = "wso2-system" if security == "default-security-jwt" else api.split("/")[0]
-            if self.denied.get((namespace, security)) == credential.application.owner:
+            if self.denied.get((namespace, security)) is credential.application:
                 return True
         return False
 
@@ -165,28 +173,26 @@ class Model:
             return "expired"
         if credential.is_revoked:
             return "revoked"
-        if application.is_suspended:
+        if application.owner in self.suspended:
             return "suspended"
         if self.is_denied(credential, entry.api):
             return "denied"
-        if all(e.is_blocked for e in self.running(entry.api)):
-            return "the API is blocked"
+        if entry.state in ("BLOCKED", "RETIRED"):
+            return "the document is blocked"
         if credential.kind == "jwt" and "unsubscribed" in securities and not needs_admin:
             return None
 
         subscription = application.subscription(entry)
         if not subscription or subscription.status != "active":
             return "no active subscription"
-        if entry.state == "RETIRED" and "soap" in securities and not is_verified_locally:
-            return "the document is retired"
         if credential.kind == "opaque":
             usable = self.usable_subscriptions(application, credential.only)
             is_covered = subscription in usable
             has_admin = credential.has_admin and self.grants_admin(application, usable)
         else:
-            is_covered = credential.covers.get(subscription) == entry.document.name
+            is_covered = credential.covers.get(subscription) in entry.names
             is_to_import = subscription.is_through_import or (entry.is_edited and not entry.imported)
-            is_covered |= is_to_import and entry.document.name in credential.unbound
+            is_covered |= is_to_import and bool(entry.names & credential.unbound)
             has_admin = credential.has_admin
         if not is_covered:
             return "not issued for this API"
@@ -197,11 +203,15 @@ class Model:
     def may_subscribe(self, person, entry):
         return entry.state == "PUBLISHED" and self.may_see(person, entry)
 
+    def needs_approval(self, owner, entry):
+        blocked = {a.owner for a, s in self.subscribers(entry) if s.status == "blocked"}
+        return entry.setting("approval") or owner in blocked | entry.blocked_owners | (entry.imported or entry).blocked_owners
+
     def subscribe(self, application, entry):
         """Returns the new subscription, or None if the portal must refuse it."""
         if not self.may_subscribe(application.owner, entry):
             return None
-        status = "waiting" if entry.setting("approval") else "active"
+        status = "waiting" if self.needs_approval(application.owner, entry) else "active"
         application.subscriptions.append(Subscription(entry, status, not entry.api or entry.has_id_of_import))
         return application.subscriptions[-1]
 
@@ -215,7 +225,9 @@ class Model:
             if credential.kind != "key" or subscription in credential.covers:
                 credential.is_revoked = True
 
-    def approve(self, subscription):
+    def approve(self, application, subscription):
+        for entry in filter(None, (subscription.entry, subscription.entry.imported)):
+            entry.blocked_owners.discard(application.owner)
         subscription.is_approved |= subscription.status in ("waiting", "rejected")
         subscription.status = "active"
 
@@ -226,6 +238,13 @@ class Model:
     def unsubscribe(self, application, subscription):
         self.revoke_for(application, subscription)
         application.subscriptions.remove(subscription)
+
+    def delete_application(self, application):
+        for credential in application.credentials:
+            credential.is_revoked = True
+        for s in application.subscriptions:
+            if s.status == "blocked":
+                (s.is_through_import and s.entry.imported or s.entry).blocked_owners.add(application.owner)
 
     # ---- which API is which ----
 
@@ -242,26 +261,26 @@ class Model:
         matches = {}
         for entries, key in rules:
             for document in documents:
-                before = [e for e in entries if e not in matches.values() and key(e.document) == key(document)]
-                after = [d for d in documents if d not in matches and key(d) == key(document)]
-                if len(before) == 1 and after == [document]:
+                before = [e for e in entries if key(e.document) == key(document)]
+                after = [d for d in documents if key(d) == key(document)]
+                if len(before) == len(after) == 1 and document not in matches and before[0] not in matches.values():
                     matches[document] = before[0]
         return matches
 
     def deploy(self, api, manifest):
         matches = self.match(api, manifest.documents)
-        declared = {"audience": manifest.audience, "approval": manifest.approval}
+        declared = {name: getattr(manifest, name) for name in DEFAULTS}
         self.manifests[api] = manifest
         for entry in self.entries:
             if entry.api == api:
-                entry.is_running, entry.is_removed = False, True
+                entry.chosen = {name: value for name, value in entry.chosen.items() if entry.declared[name] == declared[name]}
+                entry.declared, entry.is_running, entry.is_removed = declared, False, True
         for document in manifest.documents:
             if document not in matches:
                 matches[document] = Entry(document, declared, api)
                 self.entries.append(matches[document])
             entry = matches[document]
-            entry.overrides = {name: value for name, value in entry.overrides.items() if entry.declared[name] == declared[name]}
-            entry.document, entry.declared, entry.is_running, entry.is_removed = document, declared, True, False
+            entry.document, entry.is_running, entry.is_removed = document, True, False
         for entry in self.running(api):
             self.take_name(entry)
         self.join_waiting_imports()
@@ -269,19 +288,16 @@ class Model:
     def take_name(self, entry):
         """Credentials name a document by title and version, so those of the name's former bearer must end."""
         for other in self.entries:
-            if other is not entry and other.api == entry.api and entry.document.name in other.former_names:
-                other.former_names.remove(entry.document.name)
+            if other is not entry and other.api == entry.api and entry.document.name in other.names:
+                other.names.remove(entry.document.name)
                 for application, subscription in self.subscribers(other):
                     self.revoke_for(application, subscription)
-        entry.former_names.add(entry.document.name)
+        entry.names.add(entry.document.name)
 
     def delete(self, api):
         del self.manifests[api]
-        for entry in self.entries:
-            if entry.api == api:
-                entry.is_running = False
-                if not entry.is_blocked and entry.state != "CREATED":
-                    entry.state = "PUBLISHED"
+        for entry in self.running(api):
+            entry.is_running = False
 
     def namesakes(self, document):
         return [e for e in self.running() if e.document.name == document.name]
@@ -289,7 +305,7 @@ class Model:
     def add_import(self, document, audience):
         """Returns the entry that holds the import."""
         namesakes = self.namesakes(document)
-        imported = Entry(document, {"audience": audience, "approval": False}, is_waiting=not namesakes)
+        imported = Entry(document, DEFAULTS | {"audience": audience}, is_waiting=not namesakes)
         if len(namesakes) == 1:
             self.store_project(imported, namesakes[0])
             return namesakes[0]
@@ -298,7 +314,7 @@ class Model:
 
     def describe(self, entry):
         if not entry.has_project:
-            entry.project_settings = {"audience": entry.setting("audience"), "approval": False}
+            entry.project_settings = entry.setting("audience"), False
         entry.is_edited = True
 
     def store_project(self, imported, entry):
@@ -308,13 +324,15 @@ class Model:
             entry.imported.document, entry.imported.declared = imported.document, imported.declared
 
     def restrict(self, imported, entry):
-        settings = {name: imported.setting(name) for name in imported.declared}
-        if not entry.has_project or settings != entry.project_settings:
-            entry.override("audience", narrower(entry.setting("audience"), settings["audience"]))
-            entry.override("approval", entry.setting("approval") or settings["approval"])
-        entry.project_settings = imported.declared
-        if entry.state == "PUBLISHED" or (imported.is_blocked and not entry.is_blocked):
-            entry.state = imported.state
+        is_repeated = entry.has_project and entry.project_settings == (imported.setting("audience"), imported.setting("approval"))
+        for name in ["state"] if is_repeated else DEFAULTS:
+            value = imported.setting(name)
+            if value == "CREATED" and (entry.has_project or entry.state != "PUBLISHED"):
+                continue
+            if any(stricter(value, other) != other for other in (entry.setting(name), DEFAULTS[name])):
+                entry.chosen[name] = stricter(value, entry.setting(name))
+                entry.restrictions[name] = stricter(value, entry.restrictions.get(name, value))
+        entry.project_settings = imported.declared["audience"], False
 
     def delete_import(self, entry):
         for application, subscription in self.subscribers(entry):
@@ -341,7 +359,7 @@ class Model:
                 self.unsubscribe(application, subscription)
                 continue
             subscription.entry = entry
-            lacks_approval = entry.setting("approval") and not subscription.is_approved
+            lacks_approval = self.needs_approval(application.owner, entry) and not subscription.is_approved
             if subscription.status == "active" and (lacks_approval or not self.may_subscribe(application.owner, entry)):
                 self.revoke_for(application, subscription)
                 subscription.status = "waiting"
@@ -349,7 +367,7 @@ class Model:
     def undo_join(self, entry):
         imported = entry.imported
         entry.imported, entry.has_id_of_import, entry.is_edited = None, False, False
-        imported.state, imported.overrides = entry.state, {"audience": NOBODY}
+        imported.chosen = {"state": entry.state, "audience": NOBODY, "approval": entry.restrictions.get("approval", False)}
         self.entries.append(imported)
         for application, subscription in self.subscribers(entry):
             if subscription.is_through_import:

@@ -81,10 +81,10 @@ def run_generated(new_history, seeds, names):
             failures += 1
             if failures == MAX_FAILURES:
                 break
-    for group in ("step: ", "admitted: ", "refused: "):
+    for group in ("step: ", "promise: ", "admitted: ", "refused: "):
         print(f"# {group}" + ", ".join(f"{name.removeprefix(group)} {n}" for name, n in sorted(counts.items()) if name.startswith(group)))
     if not failures:
-        print(f"ok - {len(seeds)} histories from seed {seeds[0]} agree with the model")
+        print(f"ok - {len(seeds)} histories from seed {seeds[0]} keep the promises, and agree with the model")
     return failures
 
 

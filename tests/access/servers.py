@@ -152,6 +152,9 @@ class Servers:
             process.terminate()
             process.wait()
 
+    def stop_portal(self):
+        self.stop("portal")
+
     def restart_portal(self):
         variables = {"PORTAL_LISTEN": f"127.0.0.1:{self.portal_port}", "LISTEN_PORT": self.probe_port, "PORTAL_URL": self.portal_url, "POD_NAME": "portal"}
         self.start("portal", "portal-svc", variables, self.probe_port, "/readyz")
@@ -185,5 +188,6 @@ class Servers:
     stop_gateway = stop
 
     def call(self, api, paths, callers):
+        """Returns each call's status, and None for its plan, which a response does not name."""
         port = self.gateway_ports[api]["GATEWAY_HTTP_PORT"]
-        return [self.http(port, "GET", path, headers)[0] for path in paths for headers in callers]
+        return [(self.http(port, "GET", path, headers)[0], None) for path in paths for headers in callers]

@@ -60,7 +60,7 @@ class Simulated:
 
     def eventually(self, check):
         """Nothing happens in the background here, so the first attempt must succeed."""
-        check()
+        return check()
 
     def reconcile(self, kind, namespace, name):
         self.process.send("reconcile", kind=kind, namespace=namespace, name=name)
@@ -85,6 +85,9 @@ class Simulated:
 
     def delete(self, kind, namespace, name):
         self.process.send("delete", kind=kind, namespace=namespace, name=name)
+
+    def stop_portal(self):
+        self.process.send("stop_portal")
 
     def restart_portal(self):
         self.process.send("restart_portal")

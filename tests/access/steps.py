@@ -4,18 +4,19 @@ A step first checks that it is possible, and then changes both the product and t
 """
 from dataclasses import replace
 
-from cluster import DEFAULT_SECURITY, SYSTEM, audience_fields
+from cluster import DEFAULT_SECURITY, PLANS, SYSTEM, audience_fields
 from history import DAY, PEOPLE, label
 from model import NOBODY, PUBLISHER, Document, Manifest
 from portal import PUBLISHING, SITE, STORE
 
 APIS = ["staging/hr", "prod/hr", "prod/canteen"]
 TITLES = ["payroll", "payroll", "menu", "leave"]
-VERSIONS = ["v1", "v1", "v2"]
+VERSIONS = ["v1", "v1", "v1", "v2", "v2", "v3"]
 PATHS = ["/a", "/a", "/b", "/c"]
 ADMINS = ["admins=all", "admins=all", "admins=hr", "admins=sales"]
 AUDIENCES = ["public", "signedIn", "signedIn", "hr", "sales"]
 APPROVALS = ["approval=no", "approval=no", "approval=yes"]
+STATES = ["PUBLISHED", "PUBLISHED", "PUBLISHED", "DEPRECATED", "CREATED", "BLOCKED", "RETIRED"]
 SECURITIES = {
     "jwt": (DEFAULT_SECURITY, "keys"),
     "introspection": ("introspection", "keys"),
@@ -25,13 +26,15 @@ SECURITIES = {
 }
 ACTIONS = {  # the states in which each is allowed, and its result
     "Block": (["PUBLISHED"], "BLOCKED"),
-    "Re-Publish": (["BLOCKED", "DEPRECATED"], "PUBLISHED"),
+    "Re-Publish": (["BLOCKED", "DEPRECATED", "RETIRED"], "PUBLISHED"),
     "Deprecate": (["PUBLISHED", "BLOCKED"], "DEPRECATED"),
     "Retire": (["DEPRECATED"], "RETIRED"),
     "Demote_to_Created": (["PUBLISHED"], "CREATED"),
     "Publish": (["CREATED"], "PUBLISHED"),
 }
 SHORT_LIFETIME = 210  # it ends between two steps, so the next one falls into the clock skew
+OFFLINE = "offline "  # before one of the EDITS: the portal is down during the step
+EDITS = {"add-document", "remove-document", "replace-document", "retitle", "release", "move", "declare", "declare-state", "declare-and-undo"}
 
 STEPS = {}
 
@@ -58,11 +61,13 @@ def step(weight, *choices):
 def invent(model, random, names):
     name = random.choices(names, [STEPS[name].weight for name in names])[0]
     values = [choice(model) if callable(choice) else list(choice) for choice in STEPS[name].choices]
-    return " ".join([name, *(random.choice(require(options)) for options in values)])
+    prefix = OFFLINE if name in EDITS and random.random() < 0.25 else ""
+    return prefix + " ".join([name, *(random.choice(require(options)) for options in values)])
 
 
 def take(h, line):
-    name, *arguments = line.split()
+    name, *arguments = line.removeprefix(OFFLINE).split()
+    h.is_portal_down = line.startswith(OFFLINE)
     h.steps.append(line)
     try:
         STEPS[name](h, *arguments)
@@ -70,7 +75,10 @@ def take(h, line):
         h.steps.pop()
         raise
     h.counts[f"step: {name}"] += 1
-    h.compare()
+    if h.is_portal_down:
+        h.counts["step: offline"] += 1
+        h.installation.restart_portal()
+    h.compare(name)
 
 
 def apis(model):
@@ -89,8 +97,12 @@ def imports(model):
     return [label(entry) for entry in model.entries if not entry.api]
 
 
+def applications(model):
+    return list(model.applications)
+
+
 def subscriptions(model):
-    return [f"{owner} {label(s.entry)}" for owner, application in model.applications.items() for s in application.subscriptions]
+    return [f"{name} {label(s.entry)}" for name, application in model.applications.items() for s in application.subscriptions]
 
 
 def find_entry(h, word):
@@ -104,8 +116,12 @@ def find_listed(h, word):
     return entry
 
 
-def find_subscription(h, person, word):
-    application = h.model.applications[person]
+def find_application(h, name):
+    return require(h.model.applications.get(name))
+
+
+def find_subscription(h, name, word):
+    application = find_application(h, name)
     return application, require(next((s for s in application.subscriptions if label(s.entry) == word), None))
 
 
@@ -114,6 +130,10 @@ def find_subscription(h, person, word):
 def apply(h, api, manifest):
     require(manifest != h.model.manifests.get(api) and manifest.documents)
     require(len({d.path for d in manifest.documents}) == len({d.name for d in manifest.documents}) == len(manifest.documents))
+    if h.is_portal_down:
+        h.installation.stop_portal()
+    h.promises.record_edit(api, h.model.manifests.get(api) or h.deleted.get(api, manifest), manifest)
+    h.served |= {(api, d.path, d.title) for d in manifest.documents}
     h.model.deploy(api, manifest)
     h.cluster.deploy(api, manifest)
 
@@ -129,6 +149,14 @@ def documents_of(h, api):
 def edit_document(h, word, **fields):
     entry = find_entry(h, word)
     edit_manifest(h, entry.api, documents=tuple(replace(d, **fields) if d == entry.document else d for d in documents_of(h, entry.api)))
+
+
+def introduce(h, api, kept, document):
+    """Serves a document beside others. It is certainly new unless the API has served it before."""
+    is_new = (api, document.path, document.title) not in h.served
+    edit_manifest(h, api, documents=(*kept, document))
+    if is_new:
+        h.promises.newcomer = api, h.cluster.base_path(api, document)
 
 
 @step(12, APIS, TITLES, VERSIONS, PATHS, ADMINS, SECURITIES, AUDIENCES, APPROVALS)
@@ -159,7 +187,17 @@ def recreate(h, api):
 
 @step(14, apis, TITLES, VERSIONS, PATHS, ADMINS)
 def add_document(h, api, title, version, path, admins):
-    edit_manifest(h, api, documents=(*documents_of(h, api), Document(title, version, path, admins.removeprefix("admins="))))
+    introduce(h, api, documents_of(h, api), Document(title, version, path, admins.removeprefix("admins=")))
+
+
+@step(50, documents, VERSIONS, PATHS)
+def replace_document(h, word, version, path):
+    """Replaces a document with a version of another one, as when [v1, v2] becomes [v2, v3]."""
+    entry = find_entry(h, word)
+    kept = require([d for d in documents_of(h, entry.api) if d != entry.document])
+    document = replace(kept[0], version=version, path=path)
+    require(path != entry.document.path and document.name != entry.document.name)
+    introduce(h, entry.api, kept, document)
 
 
 @step(10, documents)
@@ -178,7 +216,7 @@ def retitle(h, word, title):
     edit_document(h, word, title=title)
 
 
-@step(5, documents, VERSIONS)
+@step(10, documents, VERSIONS)
 def release(h, word, version):
     edit_document(h, word, version=version)
 
@@ -193,9 +231,21 @@ def restrict_scope(h, word, admins):
     edit_document(h, word, admins=admins.removeprefix("admins="))
 
 
-@step(2, apis, AUDIENCES, APPROVALS)
+@step(5, apis, AUDIENCES, APPROVALS)
 def declare(h, api, audience, approval):
     edit_manifest(h, api, audience=audience, approval=approval == "approval=yes")
+
+
+@step(8, apis, STATES)
+def declare_state(h, api, state):
+    edit_manifest(h, api, state=state)
+
+
+@step(3, apis, STATES, AUDIENCES, APPROVALS)
+def declare_and_undo(h, api, state, audience, approval):
+    manifest = require(h.model.manifests.get(api))
+    edit_manifest(h, api, state=state, audience=audience, approval=approval == "approval=yes")
+    apply(h, api, manifest)
 
 
 @step(1, apis, SECURITIES)
@@ -207,9 +257,10 @@ def secure(h, api, securities):
 def deny(h, api, security, person):
     require(security in require(h.model.manifests.get(api)).securities)
     namespace = SYSTEM if security == DEFAULT_SECURITY else api.split("/")[0]
-    require(h.model.denied.get((namespace, security), "nobody") != person)
-    h.model.denied[namespace, security] = person
-    h.cluster.apply_security(namespace, security, [h.clients[h.model.applications[person]]["client_id"]] if person in PEOPLE else [])
+    application = h.model.applications.get(person)
+    require(h.model.denied.get((namespace, security)) is not application)
+    h.model.denied[namespace, security] = application
+    h.cluster.apply_security(namespace, security, [h.clients[application]["client_id"]] if application else [])
     for other in h.model.manifests:
         h.cluster.roll_out(other)
 
@@ -219,13 +270,14 @@ def deny(h, api, security, person):
 @step(6, TITLES, VERSIONS, AUDIENCES)
 def import_api(h, title, version, audience):
     document = Document(title, version, f"/{title}")
-    projects = [e for e in h.model.entries if e.has_project] + [e.imported for e in h.model.entries if e.imported]
-    require(not any(document.name in e.former_names | {e.document.name} for e in projects))
-    entry = h.model.add_import(document, audience)
+    require(all(e.is_running for e in h.model.entries if e.is_listed and e.document.name == document.name))
+    may_exist = any(e.has_project for e in h.model.namesakes(document))
     created = h.portal.ask(PUBLISHER, "POST", f"{PUBLISHING}/apis", {
         "name": title, "version": version, "context": document.path,
         "visibility": {"public": "PUBLIC", "signedIn": "PRIVATE"}.get(audience, "RESTRICTED"),
-        "visibleRoles": audience_fields(audience)["roles"]})
+        "visibleRoles": audience_fields(audience)["roles"]}, expect=(201, 409) if may_exist else (201,))
+    require("id" in created)
+    entry = h.model.add_import(document, audience)
     if not entry.api:
         h.ids[entry] = created["id"]
         h.portal.ask(PUBLISHER, "POST", f"{PUBLISHING}/apis/change-lifecycle", apiId=created["id"], action="Publish")
@@ -265,7 +317,7 @@ def undo_join(h, word):
     h.portal.ask(PUBLISHER, "DELETE", f"{SITE}/apis/{listed_id}/join")
 
 
-@step(3, entries, AUDIENCES, APPROVALS)
+@step(5, entries, AUDIENCES, APPROVALS)
 def override(h, word, audience, approval):
     entry = find_entry(h, word)
     require(entry.is_running or not entry.api)
@@ -275,96 +327,130 @@ def override(h, word, audience, approval):
     h.portal.ask(PUBLISHER, "PATCH", f"{SITE}/apis/{h.ids[entry]}/settings", settings)
 
 
-@step(8, entries, [*ACTIONS, "Re-Publish", "Retire"])
+@step(20, entries, [*ACTIONS, "Re-Publish", "Retire"])
 def change_state(h, word, action):
     entry = find_entry(h, word)
     allowed_in, result = ACTIONS[action]
     require(entry.state in allowed_in and (entry.is_running or not entry.api))
-    entry.state = result
+    entry.override("state", result)
     h.portal.ask(PUBLISHER, "POST", f"{PUBLISHING}/apis/change-lifecycle", apiId=h.ids[entry], action=action.replace("_", " "))
 
 
 @step(12, subscriptions)
-def approve(h, person, word):
-    _, subscription = find_subscription(h, person, word)
+def approve(h, name, word):
+    application, subscription = find_subscription(h, name, word)
     require(subscription.status != "active")
-    h.model.approve(subscription)
+    h.model.approve(application, subscription)
     h.portal.ask(PUBLISHER, "POST", f"{PUBLISHING}/subscriptions/unblock-subscription", subscriptionId=h.ids[subscription])
 
 
-@step(3, subscriptions)
-def block(h, person, word):
-    application, subscription = find_subscription(h, person, word)
+@step(6, subscriptions)
+def block(h, name, word):
+    application, subscription = find_subscription(h, name, word)
     h.model.block(application, subscription)
     h.portal.ask(PUBLISHER, "POST", f"{PUBLISHING}/subscriptions/block-subscription", subscriptionId=h.ids[subscription])
 
 
+@step(6, subscriptions, PLANS)
+def change_plan(h, name, word, plan):
+    _, subscription = find_subscription(h, name, word)
+    require(subscription.entry.is_running)
+    h.portal.ask(PUBLISHER, "POST", f"{PUBLISHING}/subscriptions/change-business-plan", subscriptionId=h.ids[subscription], throttlingPolicy=plan)
+
+
 @step(1, PEOPLE)
 def suspend(h, person):
-    application = h.model.applications[person]
-    require(application.credentials and not application.is_suspended)
-    application.is_suspended = True
+    require(h.model.applications[person].credentials and person not in h.model.suspended)
+    h.model.suspended.add(person)
+    h.promises.suspended.add(person)
     h.portal.ask(PUBLISHER, "POST", f"{SITE}/customers/suspend", {"owner": person, "reason": "unpaid"})
 
 
 @step(20, PEOPLE)
 def resume(h, person):
-    application = h.model.applications[person]
-    require(application.is_suspended)
-    application.is_suspended = False
+    require(person in h.model.suspended)
+    h.model.suspended.remove(person)
+    h.promises.suspended.remove(person)
     h.portal.ask(PUBLISHER, "POST", f"{SITE}/customers/resume", {"owner": person})
 
 
 # ---- subscribers ----
 
-@step(30, PEOPLE, entries)
-def subscribe(h, person, word):
+@step(4, PEOPLE)
+def add_application(h, person):
+    require(h.model.applications[person].subscriptions and f"{person}2" not in h.model.applications and person not in h.model.suspended)
+    h.create_application(f"{person}2")
+
+
+@step(4, applications)
+def delete_application(h, name):
+    """The owner creates another application of the same name, and keeps trying the old credentials."""
+    application = find_application(h, name)
+    require(application.subscriptions and application.owner not in h.model.suspended)
+    h.model.delete_application(application)
+    h.portal.ask(application.owner, "DELETE", f"{STORE}/applications/{h.ids[application]}")
+    h.promises.revoked |= {h.callers[credential] for credential in application.credentials}
+    h.create_application(name)
+    h.model.applications[name].credentials = application.credentials[-2:]
+
+
+@step(3, applications)
+def rotate_secret(h, name):
+    application = find_application(h, name)
+    require(application.credentials and application.owner not in h.model.suspended)
+    key = h.portal.ask(application.owner, "POST", f"{STORE}/applications/{h.ids[application]}/keys/PRODUCTION/regenerate-secret", {})
+    h.clients[application]["client_secret"] = key["consumerSecret"]
+
+
+@step(40, applications, entries)
+def subscribe(h, name, word):
     """People also try the IDs of APIs that they may not see."""
-    application, entry = h.model.applications[person], find_entry(h, word)
+    application, entry = find_application(h, name), find_entry(h, word)
     require(not application.subscription(entry))
     subscription = h.model.subscribe(application, entry)
     fields = {"applicationId": h.ids[application], "apiId": h.ids[entry]}
-    response = h.portal.ask(person, "POST", f"{STORE}/subscriptions", fields, expect=(201,) if subscription else (404, 400))
+    response = h.portal.ask(application.owner, "POST", f"{STORE}/subscriptions", fields, expect=(201,) if subscription else (404, 400))
     if subscription:
         h.ids[subscription] = response["subscriptionId"]
 
 
 @step(3, subscriptions)
-def unsubscribe(h, person, word):
-    application, subscription = find_subscription(h, person, word)
+def unsubscribe(h, name, word):
+    application, subscription = find_subscription(h, name, word)
     is_allowed = subscription.status != "blocked"
     if is_allowed:
         h.model.unsubscribe(application, subscription)
-    h.portal.ask(person, "DELETE", f"{STORE}/subscriptions/{h.ids[subscription]}", expect=(200,) if is_allowed else (403,))
+    h.portal.ask(application.owner, "DELETE", f"{STORE}/subscriptions/{h.ids[subscription]}", expect=(200,) if is_allowed else (403,))
 
 
 def issue(h, application, kind, lifetime, only=None):
     credential = h.model.credential(application, application.token_kind if kind == "token" else kind, lifetime, only)
-    require(credential.covers and not application.is_suspended)
+    require(credential.covers and application.owner not in h.model.suspended)
     h.issue(credential)
     h.keep(credential)
 
 
-@step(8, PEOPLE, ["token", "key"])
-def issue_short_lived(h, person, kind):
+@step(8, applications, ["token", "key"])
+def issue_short_lived(h, name, kind):
     require(h.installation.has_simulated_clock)
-    issue(h, h.model.applications[person], kind, SHORT_LIFETIME)
+    issue(h, find_application(h, name), kind, SHORT_LIFETIME)
 
 
 @step(3, subscriptions, ["token", "key"])
-def issue_for_one_api(h, person, word, kind):
-    application, subscription = find_subscription(h, person, word)
+def issue_for_one_api(h, name, word, kind):
+    application, subscription = find_subscription(h, name, word)
     issue(h, application, kind, DAY, subscription.entry)
 
 
-@step(8, PEOPLE, ["token", "key"])
-def revoke(h, person, kind):
-    """Revokes the person's newest credential of that kind."""
-    application = h.model.applications[person]
+@step(8, applications, ["token", "key"])
+def revoke(h, name, kind):
+    """Revokes the application's newest credential of that kind."""
+    application = find_application(h, name)
     credential = require([c for c in application.credentials if (c.kind == "key") == (kind == "key") and not c.is_revoked])[-1]
     credential.is_revoked = True
+    h.promises.revoked.add(h.callers[credential])
     if kind == "key":
-        h.portal.ask(person, "POST", f"{STORE}/applications/{h.ids[application]}/api-keys/PRODUCTION/revoke", {"apikey": h.texts[credential]})
+        h.portal.ask(application.owner, "POST", f"{STORE}/applications/{h.ids[application]}/api-keys/PRODUCTION/revoke", {"apikey": h.texts[credential]})
     else:
         h.portal.ask(None, "POST", "/oauth2/revoke", form={"token": h.texts[credential], **h.clients[application]})
 

@@ -176,11 +176,10 @@ static bool call_poll(void *arg, struct wait *w)
 	return w->introspection.result != NULL;
 }
 
-/* Returns the response's status. The documents are mocked, so the gateway itself responds. */
-static int gateway_call(struct installation *in, const struct gateway *g, const char *path,
-	const struct json *headers)
+/* Returns [status, plan]. The documents are mocked, so the gateway itself responds. */
+static struct json *gateway_call(struct installation *in, struct arena *a, const struct gateway *g,
+	const char *path, const struct json *headers)
 {
-	AUTO(arena_auto) struct arena *a = arena_new();
 	struct call call = { .headers = headers };
 	const struct core_request request = { .method = METHOD_GET,
 		.method_name = span_of("GET"),
@@ -201,7 +200,7 @@ static int gateway_call(struct installation *in, const struct gateway *g, const 
 	}
 	if (verdict.kind != VERDICT_ANSWER)
 		installation_fail(path, "the gateway does not respond");
-	return verdict.status;
+	return json_format(a, "[%d,%s]", verdict.status, verdict.plan);
 }
 
 /* Returns the dedicated gateway, or the member of a shared one, that gets the path. */
@@ -240,8 +239,7 @@ const struct json *command_call(struct installation *in, struct arena *a, const 
 
 		core_set_live(g->core, revoked_for_api(a, list, g->contract->object));
 		json_foreach (headers, json_get(args, "callers"))
-			json_add(statuses,
-				json_number(a, gateway_call(in, g, json_str(path), headers)));
+			json_add(statuses, gateway_call(in, a, g, json_str(path), headers));
 		core_set_live(g->core, NULL);
 	}
 	return statuses;

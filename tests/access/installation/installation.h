@@ -16,6 +16,7 @@ struct installation {
 	struct chance chance;
 	struct clock_ops clock;
 	struct portal portal;
+	bool is_portal_down;
 	struct vec changes;  /* struct change *, which the portal has not seen yet */
 	struct vec gateways; /* struct gateway * */
 };
@@ -44,6 +45,7 @@ void portal_catch_up(struct installation *in);
 struct web_response portal_send(struct installation *in, struct arena *a,
 	const struct web_request *request, const struct json *pages);
 
+command_fn command_stop_portal;
 command_fn command_restart_portal;
 command_fn command_request;
 

@@ -201,6 +201,7 @@ static command_fn *command_find(const char *name)
 		{ "delete", command_delete },
 		{ "reconcile", command_reconcile },
 		{ "sign", command_sign },
+		{ "stop_portal", command_stop_portal },
 		{ "restart_portal", command_restart_portal },
 		{ "request", command_request },
 		{ "start_gateway", command_start_gateway },

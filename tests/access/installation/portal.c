@@ -64,6 +64,8 @@ void portal_start(struct installation *in)
 
 void portal_catch_up(struct installation *in)
 {
+	if (in->is_portal_down)
+		in->changes.n = 0;
 	vec_foreach (const struct change *, c, &in->changes) {
 		object_deliver(in, c->ref, c->after);
 		/* The task also meets an edit of several documents that has only partly arrived. */
@@ -73,9 +75,17 @@ void portal_catch_up(struct installation *in)
 	in->changes.n = 0;
 }
 
+const struct json *command_stop_portal(
+	struct installation *in, struct arena *a UNUSED, const struct json *args UNUSED)
+{
+	in->is_portal_down = true;
+	return NULL;
+}
+
 const struct json *command_restart_portal(
 	struct installation *in, struct arena *a UNUSED, const struct json *args UNUSED)
 {
+	in->is_portal_down = false;
 	portal_fini(&in->portal);
 	portal_start(in);
 	return NULL;
