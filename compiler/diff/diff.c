@@ -251,7 +251,7 @@ static void roots_compare(struct diff *d, const struct model *old, struct model 
 			"the base path changed from %s/ to %s/", old->base_path, fresh->base_path);
 	if (!str_eq(old->title, fresh->title) || !str_eq(old->version, fresh->version))
 		reader_warn(d->fresh, "IdentityChanged", place_get(d->fresh, root, "info"),
-			"title or version changed; subscriptions and endpoint variables that name the former ones no longer match%s",
+			"title or version changed; endpoint variables and other issuers' subscriptions that name the former ones no longer match%s",
 			str_eq(old->version, fresh->version)
 				? ""
 				: arena_printf(d->fresh->a,

@@ -154,6 +154,8 @@ static void document_add(
 	}
 	e->id = e->usage_id = d->id;
 	e->names = d->names;
+	e->accepted_names = identity_accepted_names(g->arena, d);
+	e->former_context = d->former_context;
 	e->record = map_get(&g->state_records, span_of(d->id));
 	map_set(g->arena, &g->documents, span_of(d->id), e);
 	vec_add(g->arena, &g->catalog->documents, e);
@@ -284,6 +286,8 @@ static void absent_merge(struct entry *e)
 	e->gateway = identity.gateway;
 	e->is_removed = identity.is_removed;
 	e->names = identity.names;
+	e->accepted_names = identity.accepted_names;
+	e->former_context = identity.former_context;
 	e->join = identity.join;
 	e->is_join_stored = identity.is_join_stored;
 	e->record = identity.record;

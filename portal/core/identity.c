@@ -29,6 +29,37 @@ const char *identity_group(const struct json *config_map)
 	return str_starts(ref_of(config_map).name, IDENTITY_PREFIX) ? IDENTITY_PREFIX : NULL;
 }
 
+static struct former_name *former_name_new(struct arena *a, const char *name)
+{
+	struct former_name *former = arena_alloc(a, sizeof(*former));
+
+	former->name = name ? name : "";
+	return former;
+}
+
+/* Decodes a list of [name, until]. */
+static struct vec former_names_decode(struct arena *a, const struct json *list)
+{
+	struct vec names = { 0 };
+
+	json_foreach (item, list) {
+		struct former_name *former = former_name_new(a, json_str(json_at(item, 0)));
+
+		(void)json_int(json_at(item, 1), &former->until_s);
+		vec_add(a, &names, former);
+	}
+	return names;
+}
+
+static struct json *former_names_encode(struct arena *a, const struct vec *names)
+{
+	struct json *list = names->n > 0 ? json_array(a) : NULL;
+
+	vec_foreach (const struct former_name *, former, names)
+		json_add(list, json_format(a, "[%s,%l]", former->name, former->until_s));
+	return list;
+}
+
 void identity_decode(struct arena *a, const struct json *config_map, struct api_identity *ret)
 {
 	const struct json *data = json_get(config_map, "data");
@@ -49,7 +80,9 @@ void identity_decode(struct arena *a, const struct json *config_map, struct api_
 			.title = json_get_str(item, "title"),
 			.version = json_get_str(item, "version"),
 			.is_removed = json_get_bool(item, "removed", false),
-			.names = json_texts(a, json_get(item, "names")) };
+			.names = json_texts(a, json_get(item, "names")),
+			.former_names = former_names_decode(a, json_get(item, "formerNames")),
+			.former_context = json_get_str(item, "formerContext") };
 		if (d->id && d->context && d->title && d->version)
 			vec_add(a, &ret->documents, d);
 	}
@@ -63,10 +96,13 @@ static const char *documents_text(struct arena *a, const struct api_identity *ap
 
 	vec_foreach (const struct document_identity *, d, &api->documents)
 		json_add(list,
-			json_format(scratch,
-				"{'id':%s,'context':%s,'title':%s,'version':%s,'removed':%b,'names':%j}",
+			json_prune(json_format(scratch,
+				"{'id':%s,'context':%s,'title':%s,'version':%s,'removed':%b,'names':%j,"
+				"'formerNames':%j,'formerContext':%s}",
 				d->id, d->context, d->title, d->version, d->is_removed,
-				json_of_texts(scratch, &d->names)));
+				json_of_texts(scratch, &d->names),
+				former_names_encode(scratch, &d->former_names),
+				d->former_context)));
 	return json_text(a, list);
 }
 
@@ -254,12 +290,51 @@ static bool name_remove(struct document_identity *d, const char *name)
 	return d->names.n < n;
 }
 
+/* Works like name_remove, for the former names. */
+static bool former_name_remove(struct document_identity *d, const char *name)
+{
+	const struct vec before = d->former_names;
+
+	d->former_names.n = 0;
+	vec_foreach (struct former_name *, former, &before)
+		if (!str_eq(former->name, name))
+			d->former_names.at[d->former_names.n++] = former;
+	return d->former_names.n < before.n;
+}
+
+struct vec identity_accepted_names(struct arena *a, const struct document_identity *d)
+{
+	struct vec names = { 0 };
+
+	vec_add(a, &names, identity_name(a, d->title, d->version));
+	vec_foreach (const struct former_name *, former, &d->former_names)
+		vec_add(a, &names, arena_dup(a, former->name));
+	return names;
+}
+
+/* Remembers the name and the base path that a running document is about to give up. */
+static void document_remember(struct arena *a, struct document_identity *d)
+{
+	if (!d->title) /* it is new */
+		return;
+	if (!str_eq(d->context, d->running->context))
+		d->former_context = d->context;
+	if (!str_eq(d->title, d->running->title) || !str_eq(d->version, d->running->version)) {
+		const char *name = identity_name(a, d->title, d->version);
+
+		/* Another document may have taken the name already. */
+		if (vec_has_str(&d->names, name))
+			vec_add(a, &d->former_names, former_name_new(a, name));
+	}
+}
+
 /* Copies the running entry's description to its document, which becomes the only owner of that
  * title and version. */
 static void document_update(struct arena *a, struct api_identity *api, struct document_identity *d)
 {
 	char *name = identity_name(a, d->running->title, d->running->version);
 
+	document_remember(a, d);
 	d->context = d->running->context;
 	d->title = d->running->title;
 	d->version = d->running->version;
@@ -268,6 +343,8 @@ static void document_update(struct arena *a, struct api_identity *api, struct do
 			other->running && entries_are_namesakes(other->running, d->running);
 
 		if (!shares_name && name_remove(other, name))
+			other->has_lost_name = true;
+		if (!shares_name && former_name_remove(other, name))
 			other->has_lost_name = true;
 	}
 	if (!vec_has_str(&d->names, name))

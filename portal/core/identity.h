@@ -28,6 +28,12 @@ struct entry;
 struct json;
 struct map;
 
+/* A title and version under which credentials were issued before a release. */
+struct former_name {
+	const char *name; /* a hash, as in document_identity.names */
+	int64_t until_s;  /* the time of that release, or 0 until it is stored */
+};
+
 struct document_identity {
 	const char *id;
 	const char *context;
@@ -37,6 +43,11 @@ struct document_identity {
 	/* Hashes (const char *) of the titles and versions that the document has had, oldest first.
 	 * Tokens and API keys identify a document by these names. */
 	struct vec names;
+	/* The earlier names (struct former_name *) that still open the document, oldest first. Up
+	 * to 0.5.0, a new name ended all credentials, so the names of that time are not among them.
+	 */
+	struct vec former_names;
+	const char *former_context; /* pods serve it until a rollout ends; may be NULL */
 
 	/* identity_match sets these members. */
 	struct entry *running; /* NULL while no PortalAPI describes the document */
@@ -61,6 +72,9 @@ const char *identity_config_map(struct arena *a, const char *gateway);
 
 /* Returns the hash of a title and a version, as in document_identity.names. */
 char *identity_name(struct arena *a, const char *title, const char *version);
+
+/* Returns the present and former names (const char *) that open a document. */
+struct vec identity_accepted_names(struct arena *a, const struct document_identity *d);
 
 /* Returns IDENTITY_PREFIX if the ConfigMap stores identities, and otherwise NULL. */
 const char *identity_group(const struct json *config_map);

@@ -10,6 +10,7 @@
 #include "portal/core/override.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
+#include "portal/identity/former_names.h"
 #include "portal/identity/join.h"
 #include "portal/identity/review.h"
 #include "portal/rest/application/blocked_owners.h"
@@ -88,10 +89,13 @@ static bool identity_read(struct txn *t, const struct api_identity *api, const s
 static void identity_store(struct txn *t, const struct api_identity *api)
 {
 	const struct json *stored = NULL;
+	struct api_identity pruned;
 
 	if (api->stored && (!identity_read(t, api, &stored) || !lost_names_revoke(t, api)))
 		return;
-	txn_put_config_map(t, stored, identity_ref(t, api).name, identity_encode(t->arena, api));
+	pruned = former_names_prune(t, api);
+	txn_put_config_map(
+		t, stored, identity_ref(t, api).name, identity_encode(t->arena, &pruned));
 }
 
 /* ---- absent APIs ---- */

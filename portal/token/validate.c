@@ -5,6 +5,7 @@
  * from that. Its body has a verdict for older images and WSO2's gateways. The request does not
  * identify the gateway, so that verdict must be right for every API with the request's context and
  * version. */
+#include "gateway/core/auth/live/format.h"
 #include "lib/api/document/published.h"
 #include "lib/api/object.h"
 #include "lib/base/arena.h"
@@ -32,26 +33,41 @@ enum {
 
 /* ---- finding the subscription ---- */
 
-static bool is_requested_api(
+/* Ignores the version, because pods have the former one until a rollout ends. */
+static bool has_requested_path(
 	struct arena *a, const struct entry *e, const struct soap_request *request)
 {
 	const char *base_path = str_eq(e->context, "/") ? "" : e->context;
 
-	return str_eq(e->version, request->version) &&
-	       (str_eq(base_path, request->context) ||
-		       str_eq(arena_printf(a, "%s/%s", base_path, e->version), request->context));
+	return str_eq(base_path, request->context) ||
+	       (request->version && str_eq(arena_printf(a, "%s/%s", base_path, request->version),
+					    request->context));
+}
+
+static bool is_requested_api(
+	struct arena *a, const struct entry *e, const struct soap_request *request)
+{
+	return str_eq(e->version, request->version) && has_requested_path(a, e, request);
+}
+
+static bool item_names_document(struct arena *a, const struct json *item, const struct entry *e)
+{
+	const char *title = json_get_str(item, "name");
+	const char *version = json_get_str(item, "version");
+
+	return (str_eq(title, e->title) && str_eq(version, e->version)) ||
+	       vec_has_str(&e->accepted_names, live_document_name(a, title, version));
 }
 
 /* Returns the API's item of the claim subscribedAPIs, or NULL. A token may cover only some of the
  * subscriptions. */
-static const struct json *claim_item_find(const struct json *claims, const struct entry *e)
+static const struct json *claim_item_find(
+	struct arena *a, const struct json *claims, const struct entry *e)
 {
 	json_foreach (item, json_get(claims, "subscribedAPIs")) {
 		const char *gateway = json_get_str(item, "gateway");
 
-		if (str_eq(json_get_str(item, "name"), e->title) &&
-			str_eq(json_get_str(item, "version"), e->version) &&
-			(!gateway || str_eq(gateway, e->gateway)))
+		if ((!gateway || str_eq(gateway, e->gateway)) && item_names_document(a, item, e))
 			return item;
 	}
 	return NULL;
@@ -66,8 +82,21 @@ static struct vec subscriptions_find(struct txn *t, const struct application *ap
 	struct vec found = { .n = 0 };
 
 	vec_foreach (struct subscribed *, s, &apis)
-		if (is_requested_api(t->arena, s->api, request) && claim_item_find(claims, s->api))
+		if (has_requested_path(t->arena, s->api, request) &&
+			claim_item_find(t->arena, claims, s->api))
 			vec_add(t->arena, &found, s);
+	return found;
+}
+
+/* Returns the subscriptions that also have the request's version. Only they count for the body. */
+static struct vec subscriptions_of_version(
+	struct arena *a, const struct vec *subscriptions, const struct soap_request *request)
+{
+	struct vec found = { .n = 0 };
+
+	vec_foreach (struct subscribed *, s, subscriptions)
+		if (is_requested_api(a, s->api, request))
+			vec_add(a, &found, s);
 	return found;
 }
 
@@ -222,7 +251,7 @@ static const char *introspection_text(
 	struct json *items = json_array(a);
 
 	vec_foreach (const struct subscribed *, s, subscriptions) {
-		struct json *item = json_dup(a, claim_item_find(claims, s->api));
+		struct json *item = json_dup(a, claim_item_find(a, claims, s->api));
 
 		/* An item without a gateway was issued for an import, and not for its namesakes. */
 		if (!json_get(item, "gateway") && s->api->gateway && !is_to_joined_import(s))
@@ -255,6 +284,7 @@ static void validate_token(
 	const struct json *claims = access_token_read(t, request->token, &app, &type);
 	struct vec subscriptions = { .n = 0 };
 	const struct subscribed *s;
+	struct vec exact;
 
 	if (claims)
 		subscriptions = subscriptions_find(t, &app, type, claims, request);
@@ -262,7 +292,8 @@ static void validate_token(
 		result->refused = claims ? REFUSED_SUBSCRIPTION : REFUSED_TOKEN;
 		return;
 	}
-	s = subscriptions.at[0];
+	exact = subscriptions_of_version(t->arena, &subscriptions, request);
+	s = exact.n > 0 ? exact.at[0] : subscriptions.at[0];
 	*result = (struct soap_response){ .tier = s->subscription->policy,
 		.application_tier = app.policy,
 		.application_id = arena_printf(t->arena, "%lld", (long long)app.number),
@@ -272,7 +303,7 @@ static void validate_token(
 		.client = json_get_str(claims, "client_id"),
 		.issued_s = json_get_int(claims, "iat", 0),
 		.expires_s = json_get_int(claims, "exp", 0) };
-	result->refused = refusal_find(t, &subscriptions, request, json_get_str(claims, "scope"));
+	result->refused = refusal_find(t, &exact, request, json_get_str(claims, "scope"));
 	result->introspection = introspection_text(t->arena, claims, &subscriptions);
 }
 

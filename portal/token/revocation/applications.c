@@ -125,6 +125,17 @@ void draft_add_suspensions(struct draft *d)
 
 /* ---- subscriptions ---- */
 
+/* Returns the first word of a line about a subscription. */
+static const char *subscription_word(const struct draft *d, struct arena *a,
+	enum live_subscription_line kind, const char *client, const struct entry *e)
+{
+	if (d->version == LIVE_V2)
+		return live_subscription_hash(a, kind, client, e->gateway, document_key(a, e));
+	if (kind == LIVE_BINDING)
+		return revoked_binding_hash(a, client, e->gateway, e->title, e->version);
+	return revoked_hash(a, client, e->gateway, e->title, e->version);
+}
+
 /* Existing tokens may name a former plan. */
 static void add_plan(struct draft *d, struct arena *a, const struct application *app,
 	const struct subscription *s)
@@ -134,8 +145,8 @@ static void add_plan(struct draft *d, struct arena *a, const struct application 
 
 	if (client && e && e->gateway && name_is_title(s->policy) &&
 		subscription_grants(app, s, e, KEY_SANDBOX))
-		str_addf(&d->text, "%s %s\n",
-			revoked_hash(a, client, e->gateway, e->title, e->version), s->policy);
+		str_addf(&d->text, "%s %s\n", subscription_word(d, a, LIVE_PLAN, client, e),
+			s->policy);
 }
 
 /* Tokens that were issued for an import before it joined its API lack the claim "gateway". A
@@ -147,8 +158,7 @@ static void add_binding(struct draft *d, struct arena *a, const struct applicati
 	const char *client = client_id(a, app->id, KEY_PRODUCTION);
 
 	if (client && e && e->gateway && subscription_grants(app, s, e, KEY_SANDBOX))
-		str_addf(&d->text, "%s %s\n",
-			revoked_binding_hash(a, client, e->gateway, e->title, e->version),
+		str_addf(&d->text, "%s %s\n", subscription_word(d, a, LIVE_BINDING, client, e),
 			subscription_grants(app, s, e, KEY_PRODUCTION) ? "all" : "sandbox");
 }
 

@@ -13,8 +13,7 @@ enum {
 	STAGE_VERSION_ALIASES = 6, /* the first gateway images that read a revoked_alias */
 };
 
-/* Returns whether all documents of the API are blocked, because gateways can only block an API as a
- * whole. */
+/* Returns whether all documents of the API are blocked, which is all that version 1 can express. */
 static bool api_is_blocked(const struct vec *documents, const struct entry *e)
 {
 	if (e->is_removed || !lifecycle_blocks_calls(e->state))
@@ -58,12 +57,60 @@ static bool api_needs_alias(const struct portal *p, const struct entry *e)
 	return e->visibility != VISIBLE_TO_ALL && pods_read_aliases(status);
 }
 
+const char *document_key(struct arena *a, const struct entry *e)
+{
+	return arena_dup(a, live_name_hash(e->gateway, e->usage_id).text);
+}
+
+/* The lines "document:" while they are being written. */
+struct document_lines {
+	struct arena *arena;
+	struct str *text;
+	struct map aliases; /* of the base paths that have a line */
+};
+
+/* Adds the line for a base path, unless an earlier document has that path. */
+static void document_line_add(
+	struct document_lines *lines, struct entry *e, const char *path, const struct vec *names)
+{
+	const struct revoked_alias alias = revoked_alias(e->gateway, *path ? path : "/");
+
+	if (map_get(&lines->aliases, span_of(alias.text)))
+		return;
+	map_set(lines->arena, &lines->aliases, span_of(alias.text), e);
+	str_addf(lines->text, "document:%s %s %s", alias.text, document_key(lines->arena, e),
+		lifecycle_blocks_calls(e->state) ? "blocked" : "served");
+	vec_foreach (const char *, name, names)
+		str_addf(lines->text, " %s", live_name_hash(e->gateway, name).text);
+	str_add(lines->text, "\n");
+}
+
+/* The present name is always listed, because a pod may get a release before the portal does.
+ * Abandoned base paths are served until a rollout ends, so they keep their state. They get no
+ * names, which would admit their callers to the next document at that path. */
+static void documents_add(struct str *text, const struct vec *documents)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct document_lines lines = { .arena = a, .text = text };
+	const struct vec no_names = { 0 };
+
+	vec_foreach (struct entry *, e, documents)
+		if (!e->is_removed)
+			document_line_add(&lines, e, e->context, &e->accepted_names);
+	vec_foreach (struct entry *, e, documents)
+		if (e->is_removed || e->former_context)
+			document_line_add(&lines, e, e->is_removed ? e->context : e->former_context,
+				&no_names);
+}
+
 void draft_add_apis(struct draft *d)
 {
 	const struct portal *p = d->t->portal;
 	struct str *s = &d->text;
 	const struct vec *documents = catalog_documents(p->catalog);
 
+	if (d->version == LIVE_V2)
+		documents_add(s, documents);
 	vec_foreach (const struct entry *, e, documents) {
 		const bool is_blocked = api_is_blocked(documents, e);
 		const bool is_deprecated =

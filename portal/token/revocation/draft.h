@@ -8,6 +8,7 @@
 #include "portal/token/revocation/live.h"
 
 struct application;
+struct entry;
 struct marks;
 
 struct draft {
@@ -19,8 +20,12 @@ struct draft {
 
 /* ---- documents.c ---- */
 
-/* Adds the states of APIs. An absent API remains blocked, because its pods may still be running. */
+/* Adds the states of APIs and their documents. An absent API remains blocked, because its pods may
+ * still be running. */
 void draft_add_apis(struct draft *d);
+
+/* Returns the key by which version 2 refers to a document that has a gateway. */
+const char *document_key(struct arena *a, const struct entry *e);
 
 /* Adds lines that block every API. */
 void draft_block_all(struct draft *d);

@@ -226,7 +226,9 @@ static const struct gateway *gateway_select(
 /* Calls each of the paths with each set of headers, and returns the statuses in that order. */
 const struct json *command_call(struct installation *in, struct arena *a, const struct json *args)
 {
-	const struct web_request poll = { .method = "GET", .path = "/gateway/live", .body = "" };
+	const struct web_request poll = {
+		.method = "GET", .path = "/gateway/live" LIVE_V2_SUFFIX, .body = ""
+	};
 	const struct web_response live = portal_send(in, a, &poll, NULL);
 	struct json *statuses = json_array(a);
 

@@ -118,6 +118,72 @@ static void keys_end_when_another_document_takes_their_title_and_version(void **
 	assert_false(is_revoked(s, key));
 }
 
+static struct live_document document_at(struct scene *s, const char *path)
+{
+	const char *text = ask(s, "GET", "/gateway/live" LIVE_V2_SUFFIX, NULL).text;
+
+	return revoked_document(revoked_read_live(s->a, text, strlen(text), "prod/pay"), path);
+}
+
+static bool name_opens(struct scene *s, const char *path, const char *title, const char *version)
+{
+	return live_words_have(document_at(s, path).names, "",
+		live_name_hash("prod/pay", live_document_name(s->a, title, version)));
+}
+
+static void names_that_had_ended_before_the_upgrade_stay_ended(void **state)
+{
+	struct scene *s = *state;
+	const struct json *documents = json_format(s->a,
+		"[{'id':'d','context':'/pay','title':'Payroll','version':'v2','names':[%s,%s]}]",
+		live_document_name(s->a, "Payroll", "v1"),
+		live_document_name(s->a, "Payroll", "v2"));
+
+	put(s, arena_printf(s->a,
+		       "{'apiVersion':'v1','kind':'ConfigMap','metadata':{'namespace':'wso2','name':'%s'},"
+		       "'data':{'api':'prod/pay','documents':%s}}",
+		       identity_config_map(s->a, "prod/pay"),
+		       json_text(s->a, json_string(s->a, json_text(s->a, documents)))));
+	assert_string_equal(deploy(s, "prod", "v3", ""), "d");
+	assert_false(name_opens(s, "/pay", "Payroll", "v1"));
+	assert_true(name_opens(s, "/pay", "Payroll", "v2"));
+}
+
+static void key_outlasts_hundreds_of_releases_while_unused_names_go(void **state)
+{
+	struct scene *s = *state;
+	const struct subscriber ann = subscriber_new(s, "ann", deploy(s, "prod", "0", ""));
+	const struct json *key = NULL;
+
+	for (int day = 1; day <= 220; day++) {
+		deploy(s, "prod", arena_printf(s->a, "%d", day), "");
+		if (day == 7)
+			key = key_new(s, ann);
+		s->memory.now_ms += DAY_MS;
+	}
+	assert_true(name_opens(s, "/pay", "Payroll", "7"));
+	assert_true(name_opens(s, "/pay", "Payroll", "191")); /* a token lives up to 30 days */
+	assert_false(name_opens(s, "/pay", "Payroll", "100"));
+	document_put(s, "prod", "pay.2", "'title':'Payroll','version':'7','context':'/other'");
+	settle(s);
+	assert_true(is_revoked(s, key));
+}
+
+static void block_reaches_the_pods_that_still_serve_an_abandoned_path(void **state)
+{
+	struct scene *s = *state;
+
+	documents_write(s, "aA1 bB1", false);
+	lifecycle(s, id_at(s, "prod", "/a"), "Block");
+	documents_write(s, "xA1 bB1", false);
+	assert_true(document_at(s, "/a").is_blocked);
+	assert_false(name_opens(s, "/a", "A", "1"));
+	documents_write(s, "bB1", false);
+	assert_true(document_at(s, "/x").is_blocked);
+	documents_write(s, "bB1 xC1", false);
+	assert_false(document_at(s, "/x").is_blocked);
+}
+
 /* Returns the id under which a call is billed, or "a gap". */
 static const char *billed_as(struct scene *s, const struct json *key, const char *title)
 {
@@ -239,6 +305,9 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(documents_are_matched_by_base_path_and_title),
 		SCENE_TEST(keys_end_when_another_document_takes_their_title_and_version),
+		SCENE_TEST(names_that_had_ended_before_the_upgrade_stay_ended),
+		SCENE_TEST(key_outlasts_hundreds_of_releases_while_unused_names_go),
+		SCENE_TEST(block_reaches_the_pods_that_still_serve_an_abandoned_path),
 		SCENE_TEST(late_calls_are_billed_to_their_document),
 		SCENE_TEST(replica_that_lags_undoes_nothing),
 		SCENE_TEST(restrictions_and_blocks_outlast_the_api),

@@ -91,6 +91,17 @@ static void gateway_hears_whose_the_token_is(void **state)
 	assert_false(i.token.over_quota);
 }
 
+static void pod_with_the_former_version_still_hears_of_the_subscription(void **state)
+{
+	struct scene *s = *state;
+	const char *token;
+
+	entry_edit(s, "'version':'v2'");
+	token = get_token(s, "");
+	assert_true(validate(s, token, &get, true).is_active);
+	assert_false(ask_about(s, token, &get).is_active);
+}
+
 static void refusal_names_its_reason(void **state)
 {
 	struct scene *s = *state;
@@ -225,6 +236,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(gateway_hears_whose_the_token_is),
+		TEST(pod_with_the_former_version_still_hears_of_the_subscription),
 		TEST(refusal_names_its_reason),
 		TEST(suspended_owner_passes_neither_soap_nor_introspection),
 		TEST(scope_of_the_operation_is_looked_at),
