@@ -106,6 +106,12 @@ static bool portal_is_accepted(const struct served_operation *s)
 	return issuer && operation_accepts_portal(s->contract, s->op, issuer);
 }
 
+static bool block_can_be_missed(const struct served_operation *s)
+{
+	return s->contract->n_apis > 1 && !operation_is_open(s->op) && portal_issuer_get(s->in);
+}
+
+/* Sorted by fixed_in. */
 static const struct known_fault faults[] = {
 	{ STAGE_VERSION_TRANSPARENT, request_is_buffered,
 		"an HTTP/2 body can reach the backend as an unchecked request" },
@@ -123,6 +129,10 @@ static const struct known_fault faults[] = {
 		"a credential that the portal issued for another API can get in" },
 	{ STAGE_VERSION_SIGN_IN, forward_service_is_asked,
 		"a last slash can bypass a rule of the forward service" },
+	{ STAGE_VERSION_DOCUMENTS, block_can_be_missed,
+		"a document that the portal has blocked or retired is served until all are" },
+	{ STAGE_VERSION_DOCUMENTS, portal_is_accepted,
+		"the portal's credentials from another title or version are refused" },
 };
 
 static bool contract_is_affected(

@@ -19,8 +19,9 @@ enum {
 	STAGE_VERSION_DENY = 3, /* also covers spec.consumers */
 	STAGE_VERSION_LIVE_PLANS = 4,
 	STAGE_VERSION_TRANSPARENT = 5,
-	STAGE_VERSION_PERMISSIONS = 6, /* has none of the faults in known_faults.c */
+	STAGE_VERSION_PERMISSIONS = 6,
 	STAGE_VERSION_SIGN_IN = 7,
+	STAGE_VERSION_DOCUMENTS = 7, /* blocks single documents, and knows their former names */
 };
 
 /* Returns the newest version of a stage that the API's image is known to read. is_own_build means

@@ -79,6 +79,9 @@ function deprecationView(api, again) {
 
 // ---- the section ----
 
+const imageWarning = ({imageWarnings}) => imageWarnings?.length > 0 &&
+	el('p', {}, el('strong', {}, 'The gateway runs an older image.'), ` ${imageWarnings.join(' ')} Ask the API's team to build the image again.`)
+
 export function stateView(api, {availableTransitions}, subscribers, again) {
 	const isDeprecated = api.state === 'DEPRECATED'
 	const change = ({event, targetState}) => async () => {
@@ -86,7 +89,7 @@ export function stateView(api, {availableTransitions}, subscribers, again) {
 		const act = () => ask('POST', publisher(`/apis/change-lifecycle?apiId=${api.id}&action=${encodeURIComponent(event)}`), {}).then(again)
 		if (!['DEPRECATED', 'BLOCKED', 'RETIRED'].includes(targetState)) return act()
 		const [affected, deprecation] = await Promise.all([affectedView(api, subscribers), targetState === 'DEPRECATED' ? deprecationFields(api) : null])
-		return confirmation(verb, [el('h2', {}, `${verb} ${api.title} ${api.version}?`), el('p', {}, meaning), deprecation?.fields, affected], async () => {
+		return confirmation(verb, [el('h2', {}, `${verb} ${api.title} ${api.version}?`), el('p', {}, meaning), imageWarning(api), deprecation?.fields, affected], async () => {
 			await deprecation?.save()
 			await act()
 		})
@@ -94,5 +97,5 @@ export function stateView(api, {availableTransitions}, subscribers, again) {
 	const verbOf = ({targetState}) => isDeprecated && targetState === 'PUBLISHED' ? 'Undo the deprecation' : STATES[targetState][0]
 	const steps = Object.keys(STATES).map(state => state !== api.state && availableTransitions.find(step => step.targetState === state)).filter(Boolean)
 	const [details, edit] = isDeprecated ? deprecationView(api, again) : []
-	return [el('p', {}, `It is ${api.state.toLowerCase()}. ${STATES[api.state][1]}`), details, el('div', {class: 'row'}, edit, steps.map(step => button(verbOf(step), change(step))))]
+	return [el('p', {}, `It is ${api.state.toLowerCase()}. ${STATES[api.state][1]}`), imageWarning(api), details, el('div', {class: 'row'}, edit, steps.map(step => button(verbOf(step), change(step))))]
 }

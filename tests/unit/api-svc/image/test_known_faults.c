@@ -145,10 +145,30 @@ static void faults_of_access_are_named_until_the_image_is_replaced(void **state 
 		served_settle(s);
 		served_says(s, "Ready", "True");
 		served_says(s, "ImageOutdated", cases[i].expected);
-		served_spec(s, "{'imageStageVersion':6}");
+		served_spec(s, "{'imageStageVersion':7}");
 		served_settle(s);
 		served_says(s, "ImageOutdated", "absent");
 	}
+}
+
+static void promises_that_an_image_cannot_keep_are_named(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_pinned(a, "", "{'imageStageVersion':6}");
+
+	securities_put(s);
+	served_configure(s, "portal", "{'issuer':'portal'}");
+	served_spec(s, "{'security':['portal'],'operations':[{'match':'*','open':false}]}");
+	served_settle(s);
+	served_says(s, "ImageOutdated",
+		"stageVersion 7, so with this API's settings the portal's credentials from another title");
+	served_put(s, "ConfigMap", "second",
+		"'data':{'a.yaml':'{openapi: 3.0.0, info: {title: u, version: v1}, x-wso2-basePath: /u, "
+		"x-wso2-production-endpoints: {urls: [http://a]}, paths: {/x: {get: {responses: {}}}}}'}");
+	served_spec(s,
+		"{'security':['jwt'],'definition':{'configmapName':null,'swaggerConfigmapNames':['doc','second']}}");
+	served_settle(s);
+	served_says(s, "ImageOutdated", "blocked or retired is served until all are;");
 }
 
 static void the_condition_fails_no_strict_pipeline(void **state UNUSED)
@@ -166,6 +186,7 @@ int main(void)
 		cmocka_unit_test(an_old_image_reports_what_it_lacks_for_forward_authentication),
 		cmocka_unit_test(only_the_faults_that_the_settings_expose_are_named),
 		cmocka_unit_test(faults_of_access_are_named_until_the_image_is_replaced),
+		cmocka_unit_test(promises_that_an_image_cannot_keep_are_named),
 		cmocka_unit_test(the_condition_fails_no_strict_pipeline),
 	};
 

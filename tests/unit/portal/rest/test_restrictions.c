@@ -154,6 +154,25 @@ static void live_list_names_a_hidden_api_only_for_older_gateways(void **state)
 	}
 }
 
+static void publisher_is_warned_that_an_older_image_cannot_block_one_document(void **state)
+{
+	struct scene *s = *state;
+	const char *id = deploy(s, "prod", "v1", "");
+
+	document_put(s, "prod", "pay.2", "'title':'Menu','version':'v1','context':'/menu'");
+	for (int version = 6; version <= 7; version++) {
+		put(s, arena_printf(s->a,
+			       "{'apiVersion':'wso2.com/v1alpha1','kind':'API','metadata':{'namespace':'prod','name':'pay'},"
+			       "'status':{'image':{'stageVersion':%d}}}",
+			       version));
+		as("pat", ROLE_PUBLISHER);
+		assert_int_equal(strstr(site(s, "GET", id, "", NULL).text, "keeps serving") != NULL,
+			version == 6);
+		as("eve", ROLE_SUBSCRIBER);
+		assert_null(json_get(site(s, "GET", id, "", NULL).json, "imageWarnings"));
+	}
+}
+
 static void demotion_of_an_absent_api_holds_until_a_publisher_lifts_it(void **state)
 {
 	struct scene *s = *state;
@@ -194,6 +213,7 @@ int main(void)
 		SCENE_TEST(import_does_not_show_hidden_operations),
 		SCENE_TEST(publisher_api_reports_the_scopes_that_the_gateway_requires),
 		SCENE_TEST(live_list_names_a_hidden_api_only_for_older_gateways),
+		SCENE_TEST(publisher_is_warned_that_an_older_image_cannot_block_one_document),
 		SCENE_TEST(demotion_of_an_absent_api_holds_until_a_publisher_lifts_it),
 		SCENE_TEST(import_does_not_demote_an_absent_api),
 	};
