@@ -74,7 +74,7 @@ static bool subscription_review(struct txn *t, struct application *app, struct s
 		return true;
 	/* The application's subscription to the API itself decides, even if it is blocked. */
 	if (direct && direct != s)
-		return subscription_delete(t, app, s);
+		return subscription_merge(t, app, s, direct);
 	s->is_provisional = false;
 	refusal = subscription_is_active(s, KEY_SANDBOX) ? refusal_find(t, app, s, e) : NULL;
 	if (!refusal)

@@ -355,7 +355,11 @@ class Model:
         self.restrict(imported, entry)
         entry.imported, entry.has_id_of_import = imported, not self.subscribers(entry)
         for application, subscription in self.subscribers(imported):
-            if application.subscription(entry):
+            if direct := application.subscription(entry):
+                if direct.status == "active":
+                    subscription.status = "merged"
+                    for credential in [c for c in application.credentials if subscription in c.covers]:
+                        credential.covers.setdefault(direct, None)
                 self.unsubscribe(application, subscription)
                 continue
             subscription.entry = entry

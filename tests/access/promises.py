@@ -70,10 +70,17 @@ class Promises:
         self.check_refusals(now)
         self.check_restricting_edit(step, now)
         self.check_overrides(step, now)
-        # A join brings the import's state and subscribers, and may end subscriptions.
-        if self.before.imports <= now.imports:
-            self.check_release(step, now)
+        self.check_release(step, now)
+        if not self.import_has_joined(now):
             self.check_newcomer(now)
+
+    def import_has_joined(self, now):
+        return bool(self.before.imports - now.imports)
+
+    def join_may_refuse(self, now, caller, place):
+        """A joining import can bring a block, or a subscription that the API does not accept, which ends the application's tokens."""
+        is_held = any(shown.subscribers.get(caller.application, "UNBLOCKED") != "UNBLOCKED" for shown in now.documents.values())
+        return self.import_has_joined(now) and (is_held or "call" not in now.documents[place].allows("state"))
 
     def check_refusals(self, now):
         for (caller, place, operation), (status, _) in now.calls.items():
@@ -120,12 +127,12 @@ class Promises:
     def check_release(self, step, now):
         if step not in ("release", "retitle"):
             return
-        renamed = [(place[0], shown) for place, shown in now.documents.items() if shown.name != self.before.documents[place].name]
-        if any(self.bearers.get((api, shown.name), shown.id) != shown.id for api, shown in renamed):
+        ids = {place: shown.id for place, shown in self.before.documents.items()}
+        if any(self.bearers.get((place[0], shown.name), ids[place]) != ids[place] for place, shown in now.documents.items()):
             return  # the document has taken another's name
         for (caller, place, operation), result in now.calls.items():
             earlier = self.before.calls.get((caller, place, operation))
-            if earlier and earlier[0] == 200 and not caller.is_short_lived:
+            if earlier and earlier[0] == 200 and not caller.is_short_lived and not self.join_may_refuse(now, caller, place):
                 self.require(3, result == earlier, f"{caller} gets {result} instead of {earlier} from {place}{operation}")
 
     def check_newcomer(self, now):

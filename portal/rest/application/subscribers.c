@@ -24,17 +24,40 @@ void subscription_queue_event(struct txn *t, const struct application *app,
 	txn_event(t, what, arena_printf(t->arena, "%s/%s", app->owner, app->name), data);
 }
 
-bool subscription_delete(struct txn *t, struct application *app, struct subscription *s)
+static void subscription_remove(
+	struct txn *t, struct application *app, const struct subscription *s)
 {
 	struct vec left = { 0 };
 
-	if (!subscription_revoke(t, app, s))
-		return false;
 	vec_foreach (struct subscription *, other, &app->subscriptions)
 		if (other != s)
 			vec_add(t->arena, &left, other);
 	app->subscriptions = left;
 	subscription_queue_event(t, app, s, "subscription.deleted");
+}
+
+bool subscription_delete(struct txn *t, struct application *app, struct subscription *s)
+{
+	if (!subscription_revoke(t, app, s))
+		return false;
+	subscription_remove(t, app, s);
+	return true;
+}
+
+bool subscription_merge(struct txn *t, struct application *app, struct subscription *s,
+	const struct subscription *kept)
+{
+	if (!subscription_is_active(kept, KEY_PRODUCTION))
+		return subscription_delete(t, app, s);
+	vec_foreach (struct long_key *, k, &app->long_keys)
+		if (json_has_str(k->subscriptions, s->id) &&
+			!json_has_str(k->subscriptions, kept->id)) {
+			struct json *ids = json_dup(t->arena, k->subscriptions);
+
+			json_add_str(t->arena, ids, kept->id);
+			k->subscriptions = ids;
+		}
+	subscription_remove(t, app, s);
 	return true;
 }
 

@@ -30,6 +30,11 @@ bool subscribers_change(
 /* Removes a subscription and revokes its credentials. Call application_write afterwards. */
 bool subscription_delete(struct txn *t, struct application *app, struct subscription *s) MUST_CHECK;
 
+/* Removes one of two subscriptions to the same document. If the other is active, no credential is
+ * revoked until that one ends. */
+bool subscription_merge(struct txn *t, struct application *app, struct subscription *s,
+	const struct subscription *kept) MUST_CHECK;
+
 /* Queues an event such as "subscription.changed". */
 void subscription_queue_event(struct txn *t, const struct application *app,
 	const struct subscription *s, const char *what);
