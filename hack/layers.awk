@@ -32,7 +32,7 @@ BEGIN {
 	may["portal/rest"] = "lib/base lib/json lib/yaml lib/api lib/plan/reasons.h portal/"
 	may["portal/identity"] = "lib/base lib/json lib/api portal/core portal/people portal/project portal/rest portal/token"
 	may["portal/site"] = "lib/base lib/json lib/api portal/"
-	may["portal/usage"] = "lib/base lib/json lib/api portal/core"
+	may["portal/usage"] = "lib/base lib/json lib/api portal/core gateway/core/auth/live/"
 	may["compiler"] = "lib/base lib/json lib/yaml lib/x509 lib/api gateway/core gateway/schema gateway/hook/hook.h"
 	may["gateway/core"] = "lib/base lib/json lib/x509 gateway/schema"
 	may["gateway/schema"] = "lib/base lib/json"

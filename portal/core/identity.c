@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "gateway/core/auth/live/format.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
 #include "lib/base/err.h"
@@ -271,13 +272,6 @@ static void documents_add(struct arena *a, struct api_identity *api, const struc
 	}
 }
 
-char *identity_name(struct arena *a, const char *title, const char *version)
-{
-	const char *name = arena_printf(a, "%s\n%s", title ? title : "", version ? version : "");
-
-	return arena_printf(a, "%.12s", sha256_hex(a, name, strlen(name)));
-}
-
 /* Removes a name from a document, and returns whether the document had it. */
 static bool name_remove(struct document_identity *d, const char *name)
 {
@@ -306,7 +300,7 @@ struct vec identity_accepted_names(struct arena *a, const struct document_identi
 {
 	struct vec names = { 0 };
 
-	vec_add(a, &names, identity_name(a, d->title, d->version));
+	vec_add(a, &names, live_document_name(a, d->title, d->version));
 	vec_foreach (const struct former_name *, former, &d->former_names)
 		vec_add(a, &names, arena_dup(a, former->name));
 	return names;
@@ -320,7 +314,7 @@ static void document_remember(struct arena *a, struct document_identity *d)
 	if (!str_eq(d->context, d->running->context))
 		d->former_context = d->context;
 	if (!str_eq(d->title, d->running->title) || !str_eq(d->version, d->running->version)) {
-		const char *name = identity_name(a, d->title, d->version);
+		const char *name = live_document_name(a, d->title, d->version);
 
 		/* Another document may have taken the name already. */
 		if (vec_has_str(&d->names, name))
@@ -332,7 +326,7 @@ static void document_remember(struct arena *a, struct document_identity *d)
  * title and version. */
 static void document_update(struct arena *a, struct api_identity *api, struct document_identity *d)
 {
-	char *name = identity_name(a, d->running->title, d->running->version);
+	char *name = live_document_name(a, d->running->title, d->running->version);
 
 	document_remember(a, d);
 	d->context = d->running->context;

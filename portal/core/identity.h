@@ -40,8 +40,8 @@ struct document_identity {
 	const char *title;
 	const char *version;
 	bool is_removed; /* the API was last seen without this document */
-	/* Hashes (const char *) of the titles and versions that the document has had, oldest first.
-	 * Tokens and API keys identify a document by these names. */
+	/* The live_document_name (const char *) of each title and version that the document has
+	 * had, oldest first. Tokens and API keys identify a document by these names. */
 	struct vec names;
 	/* The earlier names (struct former_name *) that still open the document, oldest first. Up
 	 * to 0.5.0, a new name ended all credentials, so the names of that time are not among them.
@@ -69,9 +69,6 @@ struct api_identity {
 };
 
 const char *identity_config_map(struct arena *a, const char *gateway);
-
-/* Returns the hash of a title and a version, as in document_identity.names. */
-char *identity_name(struct arena *a, const char *title, const char *version);
 
 /* Returns the present and former names (const char *) that open a document. */
 struct vec identity_accepted_names(struct arena *a, const struct document_identity *d);

@@ -3,6 +3,7 @@
  * daily total, whose JSON is described in total.h. */
 #include "portal/usage/total.h"
 
+#include "gateway/core/auth/live/format.h"
 #include "lib/api/name.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
@@ -11,7 +12,6 @@
 #include "lib/json/json.h"
 #include "portal/core/application.h"
 #include "portal/core/catalog.h"
-#include "portal/core/identity.h"
 #include "portal/core/indexer.h"
 #include "portal/core/owner.h"
 #include "portal/core/portal.h"
@@ -69,7 +69,7 @@ static const struct entry *entry_of_line(
 
 	if (entries->n == 1)
 		return entries->at[0];
-	name = identity_name(a, title, json_get_str(line, "version"));
+	name = live_document_name(a, title, json_get_str(line, "version"));
 	vec_foreach (const struct entry *, e, entries) {
 		if (vec_has_str(&e->names, name))
 			return e;
