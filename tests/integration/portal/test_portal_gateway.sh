@@ -129,6 +129,31 @@ test_plan_is_enforced_and_a_new_one_applies_to_the_same_key() {
 	eventually has_status 200 "$key"
 }
 
+test_key_outlasts_a_release_and_a_block_applies_beside_another_document() {
+	local application key
+	begin
+	eventually login
+	has_identity() { k get configmaps -n wso2 -o 'jsonpath={.items[*].data.documents}' | grep -F "$1"; }
+	k patch portalapi online-store --type=merge -p '{"spec": {"version": "v0.9"}}'
+	eventually has_identity v0.9
+	application=$(store POST applications '{"name": "early"}' | jq -r .applicationId)
+	store POST subscriptions '{"applicationId": "'"$application"'", "apiId": "'"$(store GET apis | jq -r '.list[0].id')"'"}' >/dev/null
+	key=$(store POST "applications/$application/api-keys/PRODUCTION/generate" | jq -r .apikey)
+	k patch portalapi online-store --type=merge -p '{"spec": {"version": "v1.0.0"}}'
+	k apply -f - <<-END
+		{apiVersion: wso2.com/v1alpha1, kind: PortalAPI, metadata: {name: online-store.2, namespace: default}, spec: {title: Stock, version: v1, context: /stock, api: online-store}}
+	END
+	eventually has_identity /stock
+	stop "$gateway"
+	start_gateway
+	eventually has_status 200 "$key"
+	k patch portalapi online-store --type=merge -p '{"spec": {"state": "BLOCKED"}}'
+	eventually has_status 401 "$key"
+	k delete portalapi online-store.2
+	k patch portalapi online-store --type=merge -p '{"spec": {"state": "PUBLISHED"}}'
+	eventually has_status 200 "$key"
+}
+
 # Each line of the manual as it is, but for the portal's URL.
 test_walkthrough_of_the_manual_works() {
 	begin
