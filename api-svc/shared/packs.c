@@ -82,7 +82,7 @@ void packs_record_use(struct plan *p, const struct packs *packs, const char *fie
 
 	for (size_t i = 0; i < packs->n; i++)
 		bytes += packs->at[i].bytes;
-	const size_t percent = 100 * bytes / (packs->n * limit);
+	const size_t percent = bytes > 0 ? 100 * bytes / (packs->n * limit) : 0;
 
 	json_set_int(p->arena, json_sub(p->arena, p->status, STATUS_USED_PERCENT), field,
 		has_refused && percent < 100 ? 100 : (int64_t)percent);

@@ -145,7 +145,7 @@ static struct security_file present_file(const struct inputs *in, const struct u
 	struct arena *a = in->arena;
 	struct security_policy parsed;
 
-	if (object_exists(policy) && securities_policy_get(in, s->name, &parsed) &&
+	if (policy && policy->json && securities_policy_get(in, s->name, &parsed) &&
 		parsed.type != SECURITY_JWT)
 		return (struct security_file){ json_path(policy->json, "data", SECURITY_POLICY_KEY,
 						       NULL),
