@@ -16,6 +16,8 @@ backend
 token="Authorization: Bearer $TOKEN"
 within 180 "a large member is ready" ready orders
 quietly_within 30 "it responds" call 200 orders /products -H "$token"
+packs_have_shared_files() { k get secrets shop.access-{0..3} -o json | jq -e 'any(.items[] | .data // {} | keys[]; startswith("_"))'; }
+within 30 "its Security is packed for all members" packs_have_shared_files
 pod=$(pods_of shop)
 history=$(pod_histories shop)
 clients_start orders /products --header="$token"
