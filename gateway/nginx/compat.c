@@ -84,6 +84,17 @@ void compat_http2_end_after_next_request(ngx_connection_t *c)
 	c->requests = NGX_MAX_INT32_VALUE;
 }
 
+/* An exiting worker does the same in ngx_close_idle_connections. */
+void compat_http2_go_away(const ngx_http_request_t *r)
+{
+	ngx_connection_t *c = compat_client_connection(r);
+
+	if (!r->stream || r->stream->connection->goaway || c->error)
+		return;
+	c->close = 1;
+	c->read->handler(c->read);
+}
+
 /* ---- requests ---- */
 
 /* nginx's internal status 494 (headers too large) has already become 400. Only lingering_close

@@ -24,6 +24,9 @@ ngx_event_handler_pt compat_read_handler_swap(ngx_connection_t *c, ngx_event_han
 ngx_connection_t *compat_client_connection(const ngx_http_request_t *r);
 bool compat_connection_is_idle(const ngx_connection_t *c, bool is_http2);
 void compat_http2_end_after_next_request(ngx_connection_t *c); /* with GOAWAY */
+/* Sends GOAWAY on the request's connection, unless it has been sent or the protocol is HTTP/1.
+ * Open streams continue, but a failed write ends them before this function returns. */
+void compat_http2_go_away(const ngx_http_request_t *r);
 
 /* ---- overload ---- */
 

@@ -23,6 +23,7 @@
 
 enum {
 	FINGERPRINT_DIGITS = 12,
+	LONG_CALL_MS = 1000,
 };
 
 /* ---- the contract ---- */
@@ -221,9 +222,9 @@ void revision_serve(struct apim *m)
 	m->member->has_changes = true;
 }
 
-/* Terminates the revision's open requests. It works from a separate queue, because ending one
- * request may end others, or may complete only in a later event. */
-static void requests_terminate(struct apim *m, const char *reason)
+/* Calls a function for each open request of the revision. It works from a separate queue, because
+ * ending one request may end others, or may complete only in a later event. */
+static void requests_visit(struct apim *m, void (*visit)(struct ctx *ctx))
 {
 	ngx_queue_t left;
 
@@ -237,9 +238,33 @@ static void requests_terminate(struct apim *m, const char *reason)
 
 		ngx_queue_remove(&ctx->of_revision);
 		ngx_queue_insert_tail(&m->requests, &ctx->of_revision);
-		ctx->reason = reason;
-		compat_request_terminate(ctx->request);
+		visit(ctx);
 	}
+}
+
+static void request_end_as_outdated(struct ctx *ctx)
+{
+	ctx->reason = "its revision was replaced too long ago";
+	compat_request_terminate(ctx->request);
+}
+
+static void request_end_as_deleted(struct ctx *ctx)
+{
+	ctx->reason = "its API has left the gateway";
+	compat_request_terminate(ctx->request);
+}
+
+/* Makes the client of a long call reconnect for its next one. Short calls are left to response.c,
+ * whose GOAWAY cannot cross the next request of a client that sends one at a time. */
+static void long_call_end_connection(struct ctx *ctx)
+{
+	const ngx_http_request_t *r = ctx->request;
+	const ngx_time_t *now = ngx_timeofday();
+	const int64_t age_ms =
+		(now->sec - r->start_sec) * 1000 + (int64_t)(now->msec - r->start_msec);
+
+	if (age_ms >= LONG_CALL_MS)
+		compat_http2_go_away(r);
 }
 
 /* Returns the memory of a replaced revision. Shared data counts for the latest revision that has
@@ -272,7 +297,7 @@ static size_t retired_trim(const struct apim *root, size_t share, size_t *ret_n_
 				"replaced revisions take more than %uz MiB: ending the open calls of revision %V; raise the memory limit to keep them%s",
 				pod_memory_retired_max() >> 20, &m->revision,
 				m->member->log_suffix);
-			requests_terminate(m, "its revision was replaced too long ago");
+			requests_visit(m, request_end_as_outdated);
 		}
 		*ret_n_members += m->member->retired_bytes == 0;
 		m->member->retired_bytes += bytes;
@@ -294,16 +319,19 @@ static void retired_limit(const struct apim *root)
 	pod_memory_retired_set(bytes);
 }
 
-/* The open calls of a deleted member get as much time as those of a deleted pod. */
-static void deleted_drain(const struct apim *root)
+/* Drains the members that leave or are deleted. The open calls of a deleted member get as much time
+ * as those of a deleted pod. */
+static void members_drain(const struct apim *root)
 {
 	const ngx_core_conf_t *core = (void *)ngx_get_conf(ngx_cycle->conf_ctx, ngx_core_module);
 
 	for (struct apim *m = root->next; m; m = m->next) {
 		const ngx_msec_t deleted_ms = m->member->deleted_ms;
 
+		if (m->member->is_leaving || deleted_ms != 0)
+			requests_visit(m, long_call_end_connection);
 		if (deleted_ms != 0 && ngx_current_msec - deleted_ms >= core->shutdown_timeout)
-			requests_terminate(m, "its API has left the gateway");
+			requests_visit(m, request_end_as_deleted);
 	}
 }
 
@@ -329,7 +357,7 @@ void revisions_free_unused(struct apim *root)
 void revisions_sweep(struct apim *root)
 {
 	revisions_free_unused(root);
-	deleted_drain(root);
+	members_drain(root);
 	retired_limit(root);
 }
 

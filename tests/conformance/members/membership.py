@@ -231,3 +231,33 @@ def a_shared_file_replaces_those_of_the_members_without_a_failed_call(world, _):
     pod.credentials.update(dict.fromkeys(shared))
     wait("the refusals", lambda: statuses(gateway, "/a/secured", "/b/secured", token=token) == [500, 500])
     return gateway
+
+
+@pytest.mark.story
+def the_connection_of_a_leaving_members_stream_gets_goaway(world, _):
+    def frames_until(client, last):
+        kinds = []
+        for kind, *_ in client.frames():
+            kinds.append(kind)
+            if kind == last:
+                return kinds
+        raise AssertionError(f"no frame of type {last} came after {kinds}")
+
+    def echo(client):
+        client.send(h2.frame(h2.DATA, 0, 1, bytes(5)))
+        return frames_until(client, h2.DATA)
+
+    with running(streams.StreamBackend()) as backend:
+        pod = SharedPod(world, GATEWAY_WORKERS="1")
+        for name in "ab":
+            pod.add(name, api(f"/{name}", backend.port))
+        gateway = pod.gateway.start()
+        leaving, staying = (streams.Grpc(gateway, f"/{name}/stream").client for name in "ab")
+        pod.add("a", api("/a", backend.port), unlimited())  # the stream belongs to a replaced revision
+        pod.members.update({"a_leaving": ""})
+        frames_until(leaving, h2.GOAWAY)
+        assert h2.RST_STREAM not in echo(leaving)
+        assert h2.GOAWAY not in echo(staying)
+        leaving.close()
+        staying.close()
+    return gateway

@@ -84,7 +84,8 @@ class WebSocket:
 
 class Grpc:
     def __init__(self, gateway, path):
-        self.socket = h2.Http2(gateway.https).socket
+        self.client = h2.Http2(gateway.https)
+        self.socket = self.client.socket
         post = b"\x83" + h2.get(path.encode())[1:] + h2.literal(b"content-type", b"application/grpc")
         self.socket.sendall(h2.frame(h2.HEADERS, h2.END_HEADERS, 1, post))
         self.echo()
