@@ -5,6 +5,7 @@
 #include "gateway/core/validate/content.h"
 #include "gateway/nginx/client/budget.h"
 #include "gateway/nginx/compat.h"
+#include "gateway/nginx/overload/fairness.h"
 #include "gateway/nginx/overload/headroom.h"
 #include "gateway/nginx/pod_memory.h"
 
@@ -19,11 +20,17 @@ enum {
 
 static ngx_queue_t paused = { &paused, &paused }; /* struct body_state; begun bodies first */
 
+/* The counts to which buffered bytes are charged. */
+struct share {
+	size_t *of_client;
+	struct member_account member;
+};
+
 struct body_block {
 	u_char *bytes;
 	size_t counted;
-	size_t unwritten;  /* of the counted bytes */
-	size_t *of_client; /* the count of its address */
+	size_t unwritten; /* of the counted bytes */
+	struct share share;
 	size_t n_users;
 };
 
@@ -49,26 +56,43 @@ static struct body_state *state_of(struct ctx *ctx)
 	return ctx_state(ctx, FEATURE_BODY, sizeof(struct body_state), body_release);
 }
 
-static bool share_take(size_t *of_client, size_t n, size_t spare)
+static struct share share_of(const struct ctx *ctx, enum member_resource resource)
+{
+	struct budget *own = budget_of(ctx->client);
+
+	return (struct share){
+		.of_client = resource == MEMBER_UPLOADED_BYTES ? &own->uploaded : &own->held,
+		.member = member_account_of(ctx->apim, resource),
+	};
+}
+
+static size_t share_weigh(struct share share)
+{
+	return (size_t)fairness_weigh(share.member, (int64_t)*share.of_client);
+}
+
+static bool share_take(struct share share, size_t n, size_t spare)
 {
 	if (n > 0 && !(headroom_has(n, HEADROOM_END_CALLS) && pod_memory_take(n, spare)))
 		return false;
-	*of_client += n;
+	*share.of_client += n;
+	member_account_add(share.member, (int64_t)n);
 	return true;
 }
 
-static void share_return(size_t *of_client, size_t n)
+static void share_return(struct share share, size_t n)
 {
 	if (n > 0)
 		pod_memory_return(n);
-	*of_client -= n;
+	*share.of_client -= n;
+	member_account_add(share.member, -(int64_t)n);
 }
 
 bool body_hold(struct ctx *ctx, size_t n)
 {
-	size_t *of_client = &budget_of(ctx->client)->held;
+	const struct share share = share_of(ctx, MEMBER_HELD_BYTES);
 
-	if (!share_take(of_client, n, *of_client))
+	if (!share_take(share, n, share_weigh(share)))
 		return false;
 	state_of(ctx)->held += n;
 	return true;
@@ -85,7 +109,7 @@ bool body_hold_head(struct ctx *ctx)
 
 static void unhold(struct ctx *ctx, size_t n)
 {
-	share_return(&budget_of(ctx->client)->held, n);
+	share_return(share_of(ctx, MEMBER_HELD_BYTES), n);
 	state_of(ctx)->held -= n;
 }
 
@@ -114,7 +138,7 @@ static void block_promise(struct body_block *block, size_t written)
 static void block_empty(struct body_block *block)
 {
 	free(block->bytes);
-	share_return(block->of_client, block->counted);
+	share_return(block->share, block->counted);
 	block->bytes = NULL;
 	block->counted = 0;
 	block_promise(block, 0);
@@ -184,7 +208,7 @@ static size_t buffer_final_room(const struct body_buffer *b, size_t room)
  * A request's body also leaves room for its own rest, and for responses, which cannot wait. */
 static size_t buffer_spare(const struct body_buffer *b, size_t room)
 {
-	const size_t others = *b->block->of_client - b->block->counted;
+	const size_t others = share_weigh(b->block->share) - b->block->counted;
 	const size_t for_responses = pod_memory_budget() / 8;
 
 	return b->final_bytes == 0 ? others
@@ -192,13 +216,17 @@ static size_t buffer_spare(const struct body_buffer *b, size_t room)
 }
 
 /* Open calls may have taken memory that the budget still offers. A request's body therefore grows
- * only if its rest and its validation fit into the memory that is really free. */
+ * only if its rest and its validation fit into the memory that is really free. A member also leaves
+ * half as much of that memory as its other bodies hold. */
 static bool buffer_has_headroom(const struct body_buffer *b, size_t room)
 {
 	const size_t expected = ngx_max(room, ngx_min(b->final_bytes, BODY_MAX_BYTES));
+	const int64_t others =
+		member_account_total(b->block->share.member) - (int64_t)b->block->counted;
+	const size_t spare = (size_t)ngx_max(others, 0) / 2;
 
 	return b->final_bytes == 0 || room <= UNCOUNTED_BYTES ||
-	       headroom_has(expected - b->room + pod_memory_validation_bytes(expected, 0),
+	       headroom_has(expected - b->room + pod_memory_validation_bytes(expected, 0) + spare,
 		       HEADROOM_REFUSE_BUSY);
 }
 
@@ -207,17 +235,15 @@ static bool buffer_grow(struct ctx *ctx, struct body_buffer *b, size_t room)
 	const size_t counted = room > UNCOUNTED_BYTES ? room : 0;
 
 	if (!b->block) {
-		struct budget *own = budget_of(ctx->client);
-
 		b->block = calloc(1, sizeof(*b->block));
 		if (!b->block)
 			abort();
-		b->block->of_client = b->final_bytes > 0 ? &own->uploaded : &own->held;
+		b->block->share = share_of(
+			ctx, b->final_bytes > 0 ? MEMBER_UPLOADED_BYTES : MEMBER_HELD_BYTES);
 		body_block_share(b->block, ctx->arena);
 	}
 	if (!buffer_has_headroom(b, room) ||
-		!share_take(
-			b->block->of_client, counted - b->block->counted, buffer_spare(b, room)))
+		!share_take(b->block->share, counted - b->block->counted, buffer_spare(b, room)))
 		return false;
 	if (room > BODY_MAX_BYTES)
 		large_blocks_unmap_when_freed();
@@ -250,7 +276,7 @@ static void buffer_shrink(struct body_buffer *b)
 	b->at = b->block->bytes = realloc(b->at, b->n);
 	if (!b->at)
 		abort();
-	share_return(b->block->of_client, b->room - b->n);
+	share_return(b->block->share, b->room - b->n);
 	b->room = b->block->counted = b->n;
 	block_promise(b->block, b->n);
 }

@@ -90,13 +90,18 @@ void call_speed_up(const struct ctx *ctx)
 
 /* ---- admission ---- */
 
+int64_t call_weigh(const struct call *call)
+{
+	return fairness_weigh(call->member, workers_count_calls(call->operation_slot));
+}
+
 /* Applies dynamic thresholds, as switches do with a shared buffer: the more calls an operation has
  * open, the more memory must be free for its next one. The busiest operation thus stops first, and
  * leaves room for the other operations, and for its own calls to grow. */
-static bool memory_admits(size_t operation_slot)
+static bool memory_admits(const struct call *call)
 {
 	static int64_t fewest_calls; /* since the last sample that was taken here */
-	const int64_t n = workers_count_calls(operation_slot);
+	const int64_t n = call_weigh(call);
 	const int64_t base = headroom_level_bytes(HEADROOM_REFUSE_ALL);
 	const int64_t step = headroom_level_bytes(HEADROOM_REFUSE_BUSY) - base;
 	/* The required headroom rises linearly from `base` for an idle operation to `base + step`
@@ -118,16 +123,17 @@ static bool memory_admits(size_t operation_slot)
 
 /* Applies the same rule to the worker's connection slots, of which an eighth is kept for probes and
  * refusals. Vacant connections do not count, because they are closed when slots run out. */
-static bool slots_admit(size_t operation_slot)
+static bool slots_admit(const struct call *call)
 {
+	const int64_t n = fairness_weigh_in_worker(
+		call->member, own_load->calls_by_operation[call->operation_slot]);
 	const int64_t all = (int64_t)ngx_cycle->connection_n;
 	const int64_t unused = (int64_t)ngx_cycle->free_connection_n;
 	/* Count a backend connection for each call, even if it has not connected yet. */
 	const int64_t taken =
 		ngx_max(all - unused, calls.n_connections + own_load->n_calls) - calls.n_vacant;
 	/* The reserve of 1/8 grows by one slot for every eight open calls of this operation. */
-	const int64_t spare =
-		all - taken - (all + own_load->calls_by_operation[operation_slot]) / 8;
+	const int64_t spare = all - taken - (all + n) / 8;
 
 	if (spare < all / 16)
 		calls.is_near_refusal = true;
@@ -142,20 +148,21 @@ void call_close(struct call *call)
 	ngx_queue_remove(&call->queue);
 	own_load->n_calls--;
 	own_load->calls_by_operation[call->operation_slot]--;
+	member_account_add(call->member, -1);
 	if (--call->client->n_calls == 0)
 		vacancy_begin(call->client);
 	call->client = NULL;
 }
 
-static void call_open(struct call *call, struct ctx *ctx, size_t operation_slot)
+static void call_open(struct call *call, struct ctx *ctx)
 {
 	call->client = connection_of(ctx);
 	call->ctx = ctx;
-	call->operation_slot = operation_slot;
 	call->opened_at_ms = ngx_current_msec;
 	ngx_queue_insert_tail(&calls.open, &call->queue);
 	own_load->n_calls++;
-	own_load->calls_by_operation[operation_slot]++;
+	own_load->calls_by_operation[call->operation_slot]++;
+	member_account_add(call->member, 1);
 	if (call->client->n_calls++ == 0)
 		vacancy_end(call->client);
 	calls.has_traffic = true;
@@ -178,11 +185,13 @@ bool call_admit(struct ctx *ctx, size_t operation_id)
 			return true;
 		call_close(call); /* an MCP message has turned into the call of a tool */
 	}
-	if (own_load->n_calls >= GUARANTEED_CALLS && !(memory_admits(slot) && slots_admit(slot))) {
+	call->operation_slot = slot;
+	call->member = member_account_of(ctx->apim, MEMBER_CALLS);
+	if (own_load->n_calls >= GUARANTEED_CALLS && !(memory_admits(call) && slots_admit(call))) {
 		workers_record_shed(SHED_REFUSED);
 		return false;
 	}
-	call_open(call, ctx, slot);
+	call_open(call, ctx);
 	return true;
 }
 

@@ -8,6 +8,7 @@
 #define GATEWAY_NGINX_OVERLOAD_CALLS_H
 
 #include "gateway/nginx/context.h"
+#include "gateway/nginx/overload/fairness.h"
 
 enum {
 	/* A worker always serves this many calls, so that a pod with a tight limit still works. */
@@ -28,6 +29,7 @@ struct call {
 	struct client_connection *client; /* NULL unless the call is open */
 	struct ctx *ctx;
 	size_t operation_slot; /* its operation's index in calls_by_operation */
+	struct member_account member;
 	ngx_msec_t opened_at_ms;
 	off_t released_at_bytes; /* its traffic when its buffers were last released */
 };
@@ -52,6 +54,10 @@ void calls_add_connection(ngx_connection_t *c);
 /* Opens the request's call, or returns false if it must be shed. An operation has the same id in
  * all workers. A call that is open already is not refused again for the same operation. */
 bool call_admit(struct ctx *ctx, size_t operation_id);
+
+/* Returns how many open calls count against this one: those of its operation, weighed with those of
+ * its member. */
+int64_t call_weigh(const struct call *call);
 
 /* Stops counting a call, which may be NULL or closed already. */
 void call_close(struct call *call);

@@ -1,6 +1,7 @@
 #include "gateway/nginx/overload/pending.h"
 
 #include "gateway/nginx/compat.h"
+#include "gateway/nginx/overload/fairness.h"
 #include "gateway/nginx/overload/headroom.h"
 
 enum {
@@ -14,6 +15,7 @@ struct pending {
 	ngx_queue_t queue; /* must be first: links are cast to this struct */
 	struct ctx *ctx;
 	int64_t *client_bytes; /* NULL unless the request is pending */
+	struct member_account member;
 	int64_t bytes;
 	int64_t body_bytes; /* the part of `bytes` that the client can still fill */
 	bool is_within_share;
@@ -21,6 +23,11 @@ struct pending {
 
 static ngx_queue_t requests = { &requests, &requests }; /* oldest first */
 static int64_t n_requests;
+
+static int64_t pending_weigh(const struct pending *p)
+{
+	return fairness_weigh_in_worker(p->member, *p->client_bytes);
+}
 
 /* An address must leave as much memory to spare as it holds. It therefore stops well before the
  * gateway has to refuse anybody else. */
@@ -36,8 +43,11 @@ static bool share_has_room(int64_t client_bytes)
 
 static void charge_set(struct pending *p, int64_t head_bytes, int64_t body_bytes)
 {
-	*p->client_bytes += head_bytes + body_bytes - p->bytes;
-	p->bytes = head_bytes + body_bytes;
+	const int64_t change = head_bytes + body_bytes - p->bytes;
+
+	*p->client_bytes += change;
+	member_account_add(p->member, change);
+	p->bytes += change;
 	headroom_reserve(body_bytes - p->body_bytes);
 	p->body_bytes = body_bytes;
 }
@@ -66,7 +76,8 @@ bool pending_charge(struct ctx *ctx, int64_t *client_bytes)
 	if (!p->client_bytes) {
 		p->ctx = ctx;
 		p->client_bytes = client_bytes;
-		p->is_within_share = share_has_room(*client_bytes);
+		p->member = member_account_of(ctx->apim, MEMBER_PENDING_BYTES);
+		p->is_within_share = share_has_room(pending_weigh(p));
 		ngx_queue_insert_tail(&requests, &p->queue);
 		n_requests++;
 	}
@@ -87,7 +98,7 @@ struct ctx *pending_find_victim(void)
 	for (ngx_queue_t *q = requests.prev; q != &requests; q = q->prev) {
 		const struct pending *p = (struct pending *)q;
 
-		if (!victim || *p->client_bytes > *victim->client_bytes)
+		if (!victim || pending_weigh(p) > pending_weigh(victim))
 			victim = p;
 	}
 	return victim ? victim->ctx : NULL;

@@ -206,7 +206,7 @@ static struct call *victim_find(bool (*matches)(const struct call *call))
 
 	for (ngx_queue_t *q = calls.open.prev; q != &calls.open; q = q->prev) {
 		struct call *call = (struct call *)q;
-		const int64_t n = workers_count_calls(call->operation_slot);
+		const int64_t n = call_weigh(call);
 
 		if (n > most && (!matches || matches(call))) {
 			most = n;

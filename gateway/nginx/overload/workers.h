@@ -10,6 +10,16 @@
 
 enum {
 	OPERATION_SLOTS = 4096, /* if a pod has more operations, some share a count */
+	MEMBER_SLOTS = 512,	/* the same holds for members */
+};
+
+/* The resources that fairness.h counts for each member. */
+enum member_resource {
+	MEMBER_CALLS,
+	MEMBER_PENDING_BYTES,
+	MEMBER_UPLOADED_BYTES, /* request bodies */
+	MEMBER_HELD_BYTES,     /* other buffered bytes, such as responses */
+	MEMBER_RESOURCES,
 };
 
 enum shed_action {
@@ -26,6 +36,7 @@ struct worker_load {
 	int64_t n_calls;
 	int64_t n_blocked; /* calls with full buffers, as last counted by relief.c */
 	int32_t calls_by_operation[OPERATION_SLOTS];
+	int64_t by_member[MEMBER_SLOTS][MEMBER_RESOURCES];
 };
 
 struct worker_table {

@@ -198,6 +198,7 @@ bool series_load(struct apim *m, struct err *err UNUSED)
 	const struct span member = span_of(m->member->name);
 	struct holder *h = arena_alloc(m->arena, sizeof(*h));
 	struct series_index *index = arena_alloc(m->arena, sizeof(*index));
+	struct row *member_row;
 
 	*h = (struct holder){ .table = zone->data, .mutex = &pool->mutex, .arena = m->arena };
 	sha256(member.at, member.n, h->salt);
@@ -206,7 +207,9 @@ bool series_load(struct apim *m, struct err *err UNUSED)
 	index->apis = arena_alloc(m->arena, c->n_apis * sizeof(union series *));
 	index->backends = arena_alloc(m->arena, c->n_targets * sizeof(union series *));
 	ngx_shmtx_lock(&pool->mutex);
-	index->member = row_counters(row_hold(h, ROW_MEMBER, ""));
+	member_row = row_hold(h, ROW_MEMBER, "");
+	index->member = row_counters(member_row);
+	index->member_id = member_row->number;
 	index->operations[c->n_operations] = series_ensure(h, "");
 	for (size_t i = 0; i < c->n_apis; i++)
 		api_index(h, c, i, index);
