@@ -116,7 +116,8 @@ bool core_take_keys(struct core *core, size_t issuer, const char *text, size_t n
 
 void core_share_keys(struct core *core, size_t issuer, const struct core *from, size_t from_issuer)
 {
-	jwks_share(core->jwks, issuer, from->jwks, from_issuer);
+	if (jwks_share(core->jwks, issuer, from->jwks, from_issuer))
+		cache_clear(core->cache);
 }
 
 bool core_set_portal(struct core *core, const char *issuer, const char *keys, struct err *err)

@@ -60,7 +60,7 @@ const struct deprecation *core_deprecation(const struct core *core, const struct
 bool core_take_keys(
 	struct core *core, size_t issuer, const char *text, size_t n, struct err *err) MUST_CHECK;
 
-/* For a new core: the keys that another has for the same issuer. */
+/* Replaces an issuer's keys by those that another core has for it. */
 void core_share_keys(struct core *core, size_t issuer, const struct core *from, size_t from_issuer);
 
 /* Operations that accept API keys accept those that the portal signed, too: to be called once, with

@@ -98,7 +98,7 @@ static const struct {
 	[FEATURE_CORE] = { .load = core_load },
 	[FEATURE_CREDENTIALS] = { credential_files_load, credential_files_replace },
 	[FEATURE_INTROSPECTION] = { .load = introspect_load },
-	[FEATURE_JWKS] = { jwks_load, jwks_replace },
+	[FEATURE_JWKS] = { .load = jwks_load },
 	[FEATURE_AUTHORIZATION] = { .load = authorization_load },
 	[FEATURE_HOOKS] = { .load = hook_load },
 	[FEATURE_UPSTREAM] = { backends_load, backends_replace },

@@ -1,7 +1,5 @@
-/* Fetches the keys that issuers publish, at a URL or by OpenID discovery: at the start, every few
- * minutes, and when a token names a key that is not known. That token's request waits, unless the
- * last fetch failed. If a fetch fails, the known keys remain in use. Each worker fetches its own
- * keys. */
+/* Connects a revision's issuers to their published keys (key_source.h). A request whose token names
+ * an unknown key waits for a new fetch, unless the last one failed. */
 #ifndef GATEWAY_NGINX_AUTH_JWKS_H
 #define GATEWAY_NGINX_AUTH_JWKS_H
 
@@ -12,7 +10,6 @@ bool jwks_configure(ngx_conf_t *cf, struct apim *m);
 /* Sets up a revision's issuers. An issuer that the current revision also has keeps its keys and its
  * schedule. */
 bool jwks_load(struct apim *m, struct err *err);
-void jwks_replace(struct apim *m, struct apim *old);
 
 /* Fails if an issuer that this revision adds has no keys. */
 bool jwks_check_added(const struct apim *m, struct err *err);

@@ -73,8 +73,45 @@ def members_with_one_issuer_name_have_their_own_keys(world, _):
         found = [statuses(gateway, "/a/secured", "/b/secured", token=token(world, key, "RS256", "same")) for key in keys.values()]
         assert found == [[200, 401], [401, 200]]
         issuers[0].status = 404
-        revision = pod.offer("c", api("/c"), {"securities": [jwt({"jwksUrl": url(issuers[0].port)})]})
+        revision = pod.offer("c", api("/c"), {"securities": [jwt({"jwksUrl": url(issuers[0].port) + "/other"})]})
         assert pod.refusal("c", revision)["reason"] == "IssuerKeysUnavailable"
+    return gateway
+
+
+@pytest.mark.story
+def members_share_the_fetch_of_equal_keys(world, _):
+    names = [f"m{n}" for n in range(12)]
+    old, new = (token(world, key, "RS256", kid) for key, kid in ((world.tokens.key, "old"), (world.tokens.other, "new")))
+
+    def results(text):
+        return set(statuses(gateway, *(f"/{name}/secured" for name in names), token=text))
+
+    with running(Issuer()) as issuer:
+        issuer.keys = [algorithms.jwk(world.tokens.key, "RSA", kid="old")]
+        pod = SharedPod(world, GATEWAY_WORKERS="1")
+        for name in names:
+            pod.add(name, api(f"/{name}"), {"securities": [jwt({"jwksUrl": url(issuer.port)})]})
+        gateway = pod.gateway.start()
+        assert (results(old), len(issuer.asked)) == ({200}, 1)
+        pod.delete(names.pop(0))
+        issuer.keys = [algorithms.jwk(world.tokens.other, "RSA", kid="new")]
+        assert (results(new), len(issuer.asked)) == ({200}, 2)
+        del names[1:-1]  # each call with an unknown key waits for a second
+        assert results(old) == {401}, "a member has kept the withdrawn key, or its cached token"
+    return gateway
+
+
+@pytest.mark.story
+def a_member_gets_no_keys_from_a_server_that_only_another_trusts(world, _):
+    certificate = world.folder / "untrusted.crt"
+    with running(Issuer(certificate, world.folder / "untrusted.key")) as issuer:
+        issuer.keys = [algorithms.jwk(world.tokens.key, "RSA")]
+        keys = {"jwksUrl": f"https://tls.test:{issuer.port}/keys"}
+        pod = SharedPod(world, GATEWAY_WORKERS="1")
+        gateway = pod.gateway.start()
+        pod.add("a", api("/a"), {"securities": [jwt(keys | {"jwksCa": certificate.read_text()})]})
+        pod.add("b", api("/b"), {"securities": [jwt(keys)], "certificates": [{"name": "own", "pem": certificate.read_text()}]})
+        assert pod.refusal("c", pod.offer("c", api("/c"), {"securities": [jwt(keys)]}))["reason"] == "IssuerKeysUnavailable"
     return gateway
 
 

@@ -256,14 +256,17 @@ bool jwks_take(struct jwks *k, size_t issuer, const char *text, size_t n, struct
 	return true;
 }
 
-void jwks_share(struct jwks *k, size_t issuer, const struct jwks *from, size_t from_issuer)
+bool jwks_share(struct jwks *k, size_t issuer, const struct jwks *from, size_t from_issuer)
 {
 	const struct known *known = &from->issuers[from_issuer];
 
+	if (known->arena == k->issuers[issuer].arena)
+		return false;
 	if (known->arena)
 		++*known->n_users;
 	known_release(&k->issuers[issuer]);
 	k->issuers[issuer] = *known;
+	return true;
 }
 
 bool jwks_has_keys(const struct jwks *k, size_t issuer)

@@ -60,8 +60,9 @@ void jwks_free(struct jwks *k); /* accepts NULL */
 bool jwks_take(
 	struct jwks *k, size_t issuer, const char *text, size_t n, struct err *err) MUST_CHECK;
 
-/* Both have the same keys for that issuer, until one of them takes others. */
-void jwks_share(struct jwks *k, size_t issuer, const struct jwks *from, size_t from_issuer);
+/* Both have the same keys for that issuer, until one of them takes others. Returns whether
+ * the keys of k have changed. */
+bool jwks_share(struct jwks *k, size_t issuer, const struct jwks *from, size_t from_issuer);
 
 bool jwks_has_keys(const struct jwks *k, size_t issuer);
 
