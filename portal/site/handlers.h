@@ -27,6 +27,7 @@ void site_backstage(struct txn *t);
 void site_application(struct txn *t);
 void site_secret_add(struct txn *t);
 void site_key_revoke(struct txn *t);
+void site_leaked_key_revoke(struct txn *t);
 
 /* usage.c */
 void site_application_usage(struct txn *t);

@@ -188,3 +188,20 @@ void site_key_revoke(struct txn *t)
 	application_write(t, &app);
 	t->response.status = 204;
 }
+
+void site_leaked_key_revoke(struct txn *t)
+{
+	const char *text = json_get_str(t->json, "apikey");
+	const struct json *claims = text ? long_key_claims(t, text) : NULL;
+	const struct json *application = json_get(claims, "application");
+
+	if (!claims)
+		fault_reply(t, 400,
+			"apikey is not an API key of this portal: send the whole key, not its id, a token or a client secret");
+	else if (long_key_revoke_presented(t, claims))
+		/* The response reveals only what the key itself contains. */
+		web_reply_json(t->arena, &t->response, 200,
+			json_format(t->arena, "{'id':%s,'application':%s,'owner':%s}",
+				json_get_str(claims, "jti"), json_get_str(application, "name"),
+				json_get_str(application, "owner")));
+}

@@ -8,6 +8,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "portal/core/fault.h"
+#include "portal/core/portal.h"
 #include "portal/core/suspension.h"
 #include "portal/core/txn.h"
 #include "portal/keys/keyring.h"
@@ -20,6 +21,15 @@
 enum {
 	MAX_CLAIMS = ACCESS_MAX_BYTES / 2,
 };
+
+void api_key_queue_event(struct txn *t, const struct application *app, enum key_type type,
+	const char *id, const char *what)
+{
+	txn_event(t, what, arena_printf(t->arena, "%s/%s", app->owner, app->name),
+		json_format(t->arena,
+			"{'id':%s,'application':%s,'name':%s,'owner':%s,'type':%s,'user':%s}", id,
+			app->id, app->name, app->owner, key_type_name(type), t->caller.user));
+}
 
 /* Removes expired keys. A key that gateways may still accept is kept, so that it ends with its
  * subscription. If the application needs the room, such a key is revoked instead. */
@@ -136,16 +146,45 @@ bool long_key_revoke_id(struct txn *t, struct application *app, const char *id, 
 			     : denylist_add(t, app, id, expires_s);
 }
 
+const struct json *long_key_claims(struct txn *t, const char *text)
+{
+	const struct keyring *k = keyring_get(t);
+
+	return k ? signing_verify(t->arena, &k->keys[KEYRING_API_KEYS], text) : NULL;
+}
+
+bool long_key_revoke_presented(struct txn *t, const struct json *claims)
+{
+	const char *id = json_get_str(claims, "jti");
+	const struct json *named = json_get(claims, "application");
+	struct application app = { .owner = json_get_str(named, "owner"),
+		.name = json_get_str(named, "name") };
+	const struct json *object;
+	enum key_type type;
+
+	if (!client_id_parse(t->arena, json_get_str(claims, "client_id"), &app.id, &type) ||
+		!txn_get(
+			t, (struct ref){ KIND_PORTAL_APPLICATION, t->portal->ns, app.id }, &object))
+		return false;
+	/* A key outlives an application that was deleted with kubectl, or lost in a restore. */
+	if (object)
+		application_decode(t->arena, object, &app);
+	if (!long_key_revoke_id(t, &app, id, json_get_int(claims, "exp", 0)))
+		return false;
+	if (object)
+		txn_update(t, object, application_json(t->arena, &app, t->portal->ns));
+	api_key_queue_event(t, &app, type, id, "apikey.revoked");
+	return true;
+}
+
 const char *long_key_revoke(
 	struct txn *t, struct application *app, enum key_type type, const char *text)
 {
-	const struct keyring *k = keyring_get(t);
-	const struct json *claims;
+	const struct json *claims = long_key_claims(t, text);
 	const char *id;
 
-	if (!k)
+	if (!keyring_get(t))
 		return NULL;
-	claims = signing_verify(t->arena, &k->keys[KEYRING_API_KEYS], text);
 	if (!claims ||
 		!str_eq(json_get_str(claims, "client_id"), client_id(t->arena, app->id, type))) {
 		fault_reply(t, 400, "apikey: is not a %s API key of application \"%s\"",

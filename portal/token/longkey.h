@@ -13,11 +13,24 @@
 #include "lib/base/attr.h"
 #include "portal/core/application.h"
 
+struct json;
 struct txn;
 
 #define API_KEY_AUDIENCE "http://org.wso2.apimgt/apikey"
 
-/* All functions change app->long_keys, so the caller must write the application.
+/* Queues an event about an API key, such as "apikey.revoked". */
+void api_key_queue_event(struct txn *t, const struct application *app, enum key_type type,
+	const char *id, const char *what);
+
+/* Returns the claims of an API key that this portal has signed, even if it is expired or revoked.
+ * Returns NULL for any other text, or if t->incomplete is set. */
+const struct json *long_key_claims(struct txn *t, const char *text);
+
+/* Revokes the key with those claims, whoever owns it, and writes its application. Returns false if
+ * the handler must return (see txn.h). */
+bool long_key_revoke_presented(struct txn *t, const struct json *claims) MUST_CHECK;
+
+/* The following functions change app->long_keys, so the caller must write the application.
  * They return false or NULL if the handler must return (see txn.h). */
 
 /* Issues a key for the APIs that `resources` selects (see claims_apis), unless they do not fit or

@@ -93,15 +93,6 @@ void client_key_queue_event(
 			client_id(t->arena, app->id, type), t->caller.user));
 }
 
-void api_key_queue_event(struct txn *t, const struct application *app, enum key_type type,
-	const char *id, const char *what)
-{
-	txn_event(t, what, arena_printf(t->arena, "%s/%s", app->owner, app->name),
-		json_format(t->arena,
-			"{'id':%s,'application':%s,'name':%s,'owner':%s,'type':%s,'user':%s}", id,
-			app->id, app->name, app->owner, key_type_name(type), t->caller.user));
-}
-
 static bool revoke_tokens(struct txn *t, struct application *app)
 {
 	for (int type = 0; type < KEY_TYPES; type++)

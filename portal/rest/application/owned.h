@@ -77,9 +77,6 @@ bool reason_read(struct txn *t, const char **ret) MUST_CHECK;
 /* Queues an event about an OAuth client. `what` is the event's type. */
 void client_key_queue_event(
 	struct txn *t, const struct application *app, enum key_type type, const char *what);
-/* Queues an event about an API key, such as "apikey.revoked". */
-void api_key_queue_event(struct txn *t, const struct application *app, enum key_type type,
-	const char *id, const char *what);
 
 /* Returns the OAuth client that is about to get a secret, and creates it if necessary. */
 struct client_key *key_prepare(struct txn *t, struct application *app, enum key_type type);

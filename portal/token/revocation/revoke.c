@@ -7,6 +7,7 @@
 #include "portal/keys/rest.h"
 #include "portal/token/access.h"
 #include "portal/token/endpoints.h"
+#include "portal/token/longkey.h"
 #include "portal/token/oauth/oauth.h"
 #include "portal/token/revocation/denylist.h"
 
@@ -81,6 +82,14 @@ static void application_token_revoke(
 	reply_ok(t);
 }
 
+static void api_key_revoke(struct txn *t, const struct oauth_client *c, const struct json *claims)
+{
+	if (!str_eq(json_get_str(claims, "client_id"), c->id))
+		refuse_foreign_token(t);
+	else if (long_key_revoke_presented(t, claims))
+		reply_ok(t);
+}
+
 void endpoint_revoke(struct txn *t)
 {
 	const char *token = oauth_field(t, "token");
@@ -93,6 +102,11 @@ void endpoint_revoke(struct txn *t)
 		return;
 	if (!token) {
 		oauth_refuse(t, 400, "invalid_request", "token is missing");
+		return;
+	}
+	claims = long_key_claims(t, token);
+	if (claims) {
+		api_key_revoke(t, &c, claims);
 		return;
 	}
 	claims = access_token_read_revocable(t, token, &app, &type);
