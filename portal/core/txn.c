@@ -8,6 +8,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/reasons.h"
+#include "portal/core/catalog.h"
 #include "portal/core/portal.h"
 
 static void read_release(void *arg)
@@ -112,8 +113,11 @@ void txn_put_config_map(
 void txn_event(struct txn *t, const char *what, const char *subject, struct json *data)
 {
 	struct txn_event *e = arena_alloc(t->arena, sizeof(*e));
+	const char *id = json_get_str(data, "api");
+	const struct entry *api = catalog_by_id(t->portal->catalog, id ? id : subject);
 
-	*e = (struct txn_event){ what, arena_dup(t->arena, subject), data };
+	*e = (struct txn_event){ what, arena_dup(t->arena, subject), data,
+		api ? arena_dup(t->arena, api->gateway) : NULL };
 	vec_add(t->arena, &t->events, e);
 }
 

@@ -153,6 +153,7 @@ struct txn_event {
 	const char *what;    /* "subscription.created" */
 	const char *subject; /* "admin/default-apictl-app" */
 	struct json *data;
+	const char *api; /* "<namespace>/<name>" of the API that it concerns, or NULL */
 };
 
 /* Gets an object from the API server. *ret is NULL if it does not exist. Returns false if the
@@ -178,6 +179,7 @@ void txn_delete(struct txn *t, const struct json *object);
 void txn_put_config_map(
 	struct txn *t, const struct json *from, const char *name, const struct json *data);
 
+/* Queues an event. If it concerns an API, the subject or the member "api" of the data is its id. */
 void txn_event(struct txn *t, const char *what, const char *subject, struct json *data);
 
 /* Returns a new version 4 UUID. */

@@ -10,6 +10,7 @@
 #include "portal/core/portal.h"
 #include "portal/core/route.h"
 #include "portal/core/txn.h"
+#include "portal/server/audit.h"
 #include "portal/server/events.h"
 #include "portal/server/mailer.h"
 #include "portal/web/server.h"
@@ -152,6 +153,7 @@ static void job_end(struct job *j)
 {
 	struct dispatcher *d = j->dispatcher;
 
+	audit_log(&j->txn);
 	if (j->task)
 		end_task(j);
 	else

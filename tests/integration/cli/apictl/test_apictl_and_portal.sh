@@ -97,6 +97,8 @@ test_running_apis_of_the_same_name_are_told_apart_by_id() {
 	same 2 "$(find .wso2apictl/exported/migration -name 'Train Travel API_1.1.0*.zip' | wc -l)"
 	apictl change-status api -a Block -n "$id" -e k8s
 	same "$id BLOCKED" "$(apictl list apis -e k8s --format '{{.Id}} {{.LifeCycleStatus}}' | grep BLOCKED)"
+	grep 'what=api.state user=admin api=production/travel .*BLOCKED' "$TMP/portal.log"
+	grep 'what=subscription.created user=admin api=production/travel' "$TMP/portal.log"
 	apictl get-keys -n "$id" -e k8s 2>&1 >"$TMP/token" | grep 'is blocked'
 }
 
