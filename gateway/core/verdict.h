@@ -120,7 +120,11 @@ struct verdict {
 	struct span subject;	 /* claim sub, or the user's name */
 	struct span application; /* the application's name or id, or else the OAuth client id */
 	struct span application_id;
-	struct span key_id;   /* see usage_key_id; set even if a genuine token was refused */
+	struct span key_id; /* see usage_key_id; set even if a genuine token was refused */
+	/* Only for the access log: an API key's jti, and the application of a
+	 * genuine credential that was refused. */
+	struct span api_key_id;
+	struct span refused_application;
 	struct span token;    /* the request's verified JWT, or empty; it must never be shown */
 	struct span consumer; /* the caller's claims as JSON, if it is a declared consumer */
 	struct violations violations; /* how the request violates the OpenAPI document */

@@ -196,7 +196,9 @@ static void add_verdict(struct line *l, const struct ctx *ctx)
 		add_text(l, ",\"tool\":", span_of(ctx->mcp->tool->name));
 	add_text(l, ",\"issuer\":", v->issuer);
 	add_text(l, ",\"user\":", v->subject);
-	add_text(l, ",\"application\":", v->application);
+	add_text(l, ",\"application\":",
+		v->application.n > 0 ? v->application : v->refused_application);
+	add_text(l, ",\"key_id\":", v->api_key_id.n > 0 ? v->api_key_id : v->key_id);
 	if (v->sandbox)
 		add(l, ",\"key_type\":\"SANDBOX\"");
 	if (v->authorization && !v->authorization->is_skipped)

@@ -40,6 +40,11 @@ bool token_is_not_revoked(struct decision *d, const struct token *t)
 	return true;
 }
 
+static struct span text_copy(struct arena *a, const char *text)
+{
+	return span_of(str_empty(text) ? "" : arena_dup(a, text));
+}
+
 /* ---- the header ---- */
 
 static bool user_is_good(struct decision *d)
@@ -189,6 +194,7 @@ static bool key_is_good(struct decision *d, size_t scheme, struct span sent)
 		return decision_refuse(d, REFUSAL_CREDENTIALS_NOT_LOADED);
 	if (!key_is_genuine(d, scheme, sent))
 		return false;
+	d->verdict->api_key_id = text_copy(d->a, d->key.id);
 	if (!d->token)
 		d->token = &d->key;
 	if (d->token == &d->key)
@@ -197,11 +203,6 @@ static bool key_is_good(struct decision *d, size_t scheme, struct span sent)
 }
 
 /* ---- entries of `security` ---- */
-
-static struct span text_copy(struct arena *a, const char *text)
-{
-	return span_of(str_empty(text) ? "" : arena_dup(a, text));
-}
 
 static void caller_describe(struct decision *d)
 {
@@ -309,8 +310,10 @@ static bool entry_is_satisfied(struct decision *d, struct span first_key)
 	if (key.n > 0)
 		d->verdict->key_id = (struct span){ arena_dupn(d->a, key.at, key.n), key.n };
 	d->verdict->application_id = text_copy(d->a, d->token->application_id);
-	if (!ok)
+	if (!ok) {
+		d->verdict->refused_application = text_copy(d->a, d->token->application);
 		return false;
+	}
 	caller_describe(d);
 	return permission_enforce(d, permission);
 }

@@ -139,19 +139,42 @@ static enum refusal_id jwks_verify(
 	return w.keys.has_failed && p->kid ? REFUSAL_ISSUER_KEYS : REFUSAL_SIGNATURE;
 }
 
-/* By one of the issuer's keys that are valid now. */
-static enum refusal_id signature_verify(
-	struct decision *d, const struct contract_issuer *s, struct token_parts *p)
+/* Sets the token's signer, if that is one of the issuer's configured keys that are valid now. */
+static bool configured_signer_find(
+	const struct decision *d, const struct contract_issuer *s, struct token_parts *p)
 {
 	for (size_t i = 0; i < s->n_keys; i++) {
 		const struct contract_key *k = &s->keys[i];
 
 		if (key_is_current(k, d->request->now_s) && token_signed_by(p, k)) {
 			p->token.signer = k;
-			return REFUSAL_NONE;
+			return true;
 		}
 	}
+	return false;
+}
+
+static enum refusal_id signature_verify(
+	struct decision *d, const struct contract_issuer *s, struct token_parts *p)
+{
+	if (configured_signer_find(d, s, p))
+		return REFUSAL_NONE;
 	return s->jwks_url ? jwks_verify(d, s, p) : REFUSAL_SIGNATURE;
+}
+
+/* Returns whether a token that was refused for its claims has a valid signature, so that the log
+ * may name its client. No keys are fetched for this. */
+static bool refused_token_is_genuine(const struct decision *d, struct token_parts *p)
+{
+	for (size_t i = 0; i < d->required->n_issuers && !p->token.signer; i++) {
+		const size_t number = d->required->issuers[i];
+		const struct contract_issuer *s = &d->core->contract->issuers[number];
+
+		if (str_eq(s->issuer, p->token.issuer) && !configured_signer_find(d, s, p) &&
+			s->jwks_url)
+			p->token.signer = jwks_signer(d->core->jwks, number, p);
+	}
+	return p->token.signer != NULL;
 }
 
 /* The signature is known to be good; it must be by a key of this issuer that is valid today. */
@@ -245,10 +268,17 @@ static bool token_is_good(struct decision *d)
 		return false;
 	d->core->misses++;
 	why = token_read(d->a, d->credentials, &d->parts);
-	if (!why)
-		why = issuer_find(d, &d->parts.token, &d->parts);
 	if (why)
-		return d->verdict->kind != VERDICT_WAIT && token_refuse(d, &d->parts.token, why);
+		return decision_refuse(d, why);
+	why = issuer_find(d, &d->parts.token, &d->parts);
+	if (why && d->verdict->kind == VERDICT_WAIT)
+		return false;
+	if (why) {
+		if (why != REFUSAL_SIGNATURE && why != REFUSAL_ISSUER_KEYS &&
+			refused_token_is_genuine(d, &d->parts))
+			d->token = &d->parts.token;
+		return token_refuse(d, &d->parts.token, why);
+	}
 	claims_select(d->a, d->core->contract, &d->parts.token);
 	d->token = &d->parts.token;
 	cache_put(d->core->cache, &key, d->token);

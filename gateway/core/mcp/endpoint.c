@@ -203,6 +203,7 @@ static bool caller_may_list(struct decision *d)
 		v->issuer = listing->best->issuer;
 		v->subject = listing->best->subject;
 		v->application = listing->best->application;
+		v->api_key_id = listing->best->api_key_id;
 	} else if (listing->best) {
 		*v = *listing->best;
 	}

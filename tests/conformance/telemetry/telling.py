@@ -5,7 +5,7 @@ import pytest
 
 from support import edits
 from support.pod import Pod
-from support.world import PATIENCE, get, wait
+from support.world import CLAIMS, PATIENCE, get, wait
 
 
 @pytest.mark.story
@@ -52,3 +52,14 @@ def the_error_log_has_no_query_of_a_later_request_on_a_connection(world, _):
     text = gateway.err_path.read_text()
     assert 'request: "GET /shop/open' in text and "key=" not in text, text
     return gateway
+
+
+@pytest.mark.story
+def a_refused_token_names_its_client_only_if_its_signature_is_valid(world, gateway):
+    expired = world.tokens.sign({**CLAIMS, "exp": 1})
+    foreign = world.tokens.sign({**CLAIMS, "aud": "another"})
+    forged = expired.rpartition(".")[0] + "." + foreign.rpartition(".")[2]
+    for number, (token, application) in enumerate([(expired, "app"), (foreign, "app"), (forged, None)]):
+        path = f"/store/v1.0.0/products/refused-{number}"
+        assert get(gateway, path, token)[0] == 401
+        assert gateway.logged(path)[0].get("application") == application
