@@ -207,6 +207,7 @@ bool application_find(struct portal *p, const char *name, const char *owner,
 	str_init(&path, p->cli->arena, MAX_PATH);
 	str_add(&path, "/applications");
 	query_add(&path, "query", name);
+	query_add(&path, "user", owner);
 	*ret = NULL;
 	if (!portal_get(p, STORE, path.ptr, &found, err))
 		return false;

@@ -33,7 +33,8 @@ const char *api_address(struct portal *p, const struct json *api);
 /* Warns on standard error if no gateway serves the API. `file` appears in the suggested command. */
 void api_warn_if_idle(struct portal *p, const struct json *api, const char *file);
 
-/* Finds the user's application with exactly this name. *ret is NULL if there is none. */
+/* Finds the application with exactly this name, of the owner or else of the user. *ret is NULL if
+ * there is none. */
 bool application_find(struct portal *p, const char *name, const char *owner,
 	const struct json **ret, struct err *err) MUST_CHECK;
 

@@ -53,6 +53,9 @@ test_commands_that_move_apis_and_applications() {
 	apictl get-keys -n Online-Store -e k8s
 	apictl delete app -n default-apictl-app -e k8s
 	apictl import-app -f .wso2apictl/exported/apps/k8s/admin_default-apictl-app.zip -e k8s
+	apictl import-app -f .wso2apictl/exported/apps/k8s/admin_default-apictl-app.zip -o acme -e k8s
+	apictl delete app -n default-apictl-app -o acme -e k8s
+	same 'default-apictl-app admin' "$(apictl list apps -e k8s --format '{{.Name}} {{.Owner}}')"
 	apictl delete app -n default-apictl-app -e k8s
 	apictl delete api -n Online-Store -v v1.0.0 -e k8s
 	apictl import-api -f k8s/Online-Store_v1.0.0.zip -e k8s
