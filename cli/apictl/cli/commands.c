@@ -173,6 +173,16 @@ const struct command commands[] = {
 			"The hash is safe in git. The key is stored nowhere.",
 	},
 	{
+		.verb = "key",
+		.noun = "revoke",
+		.run = key_revoke_run,
+		.flags = "environment",
+		.arguments = "[-e ENV] <FILE",
+		.about = "revoke the API key on standard input",
+		.more = "The key is sent only to the configured portal that issued it, where you must be a publisher.\n"
+			"For any other key, this prints the edit that stops it. The exit status is 1 unless the key is revoked.",
+	},
+	{
 		.verb = "events",
 		.noun = "grant",
 		.run = grant_run,

@@ -75,7 +75,8 @@ command_fn files_check_run;
 command_fn files_diff_run;
 command_fn files_overlay_run;
 command_fn files_learn_run;
-command_fn key_new_run;	   /* prints a random API key and its SHA-256 */
+command_fn key_new_run; /* prints a random API key and its SHA-256 */
+command_fn key_revoke_run;
 command_fn init_run;	   /* makes a project folder from an OpenAPI document */
 command_fn completion_run; /* prints a script for bash or zsh */
 command_fn manual_run;	   /* prints the manual page */

@@ -241,6 +241,19 @@ bool portal_get(struct portal *p, enum portal_part part, const char *path, const
 		       part_url(p, part), (int)strcspn(path, "?"), path);
 }
 
+bool portal_signing_keys(struct portal *p, const struct json **ret, struct err *err)
+{
+	struct arena *a = p->cli->arena;
+	struct http_request q = { .url = arena_printf(a, "%s/oauth2/jwks", p->env.publisher) };
+	struct http_response r;
+
+	if (!request_send(p, &q, 0, &r, err))
+		return false;
+	*ret = json_get(json_parse(a, r.body.ptr, r.body.len, err), "keys");
+	return *ret || err_set(err, ERR_UNAVAILABLE,
+			       "%s sent no JSON object; check the URL: apictl list envs", q.url);
+}
+
 bool portal_save(struct portal *p, const struct portal_response *r, const char *path,
 	unsigned int mode, struct err *err)
 {

@@ -71,6 +71,9 @@ bool portal_send(struct portal *p, const struct portal_request *q, struct portal
 bool portal_get(struct portal *p, enum portal_part part, const char *path, const struct json **ret,
 	struct err *err) MUST_CHECK;
 
+/* Fetches the public signing keys (RFC 7517), without signing in. */
+bool portal_signing_keys(struct portal *p, const struct json **ret, struct err *err) MUST_CHECK;
+
 /* Writes the archive that an export has sent. */
 bool portal_save(struct portal *p, const struct portal_response *r, const char *path,
 	unsigned int mode, struct err *err) MUST_CHECK;

@@ -113,6 +113,47 @@ test_api_key_is_accepted_until_it_is_revoked() {
 	eventually has_status 401 "$other"
 }
 
+test_leaked_key_is_revoked_in_one_step_and_found_in_the_log() {
+	local application key other id
+	begin
+	eventually login
+	application=$(store POST applications '{"name": "careless"}' | jq -r .applicationId)
+	store POST subscriptions '{"applicationId": "'"$application"'", "apiId": "'"$(store GET apis | jq -r '.list[0].id')"'"}' >/dev/null
+	key=$(store POST "applications/$application/api-keys/PRODUCTION/generate" | jq -r .apikey)
+	other=$(store POST "applications/$application/api-keys/PRODUCTION/generate" | jq -r .apikey)
+	eventually has_status 200 "$key"
+
+	apictl() { HOME=$TMP/publisher "$bin/apictl" "$@"; }
+	# is_refused TEXT KEY
+	is_refused() {
+		local status=0
+		apictl key revoke --verbose <<<"$2" >"$TMP/said" 2>&1 || status=$?
+		same 1 "$status"
+		grep -F "$1" "$TMP/said"
+		fails grep POST "$TMP/said"
+	}
+	mkdir "$TMP/publisher"
+	apictl add-env -e down --apim="http://127.0.0.1:$(free_port)"
+	is_refused 'no reachable portal' "$key"
+	apictl add-env -e k8s --apim="$portal"
+	k get secret -n wso2 wso2apim-admin -o jsonpath='{.data.password}' | base64 -d | apictl login k8s -u admin --password-stdin
+	is_refused 'no reachable portal' "$(printf '{"kid":"other"}' | basenc --base64url).${key#*.}"
+	is_refused 'one key' "$key $other"
+	is_refused "$(printf apim_example | sha256sum | cut -c1-64)" apim_example
+	is_refused '{claim: jti, values: ["P_' "$(token)"
+
+	id=$(apictl key revoke <<<"$key" | sed -n 's/^Revoked key \([^ ]*\) of application "careless".*/\1/p')
+	eventually has_status 401 "$key"
+	has_status 200 "$other"
+	is_logged() { grep -hF "\"key_id\":\"$id\"" "$TMP"/gateway*.log | grep "\"status\":$1.*\"application\":\"careless\""; }
+	eventually is_logged 200
+	eventually is_logged 401
+	grep "what=apikey.revoked user=admin .*$id" "$TMP/again.log"
+	fails grep -F "${key##*.}" "$TMP/again.log"
+	store PUT "applications/$application" '{"description": "more careful now"}' >/dev/null
+	grep "what=PUT user=admin .*/applications/$application" "$TMP/again.log"
+}
+
 test_plan_is_enforced_and_a_new_one_applies_to_the_same_key() {
 	local application subscription key
 	begin
