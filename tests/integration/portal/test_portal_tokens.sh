@@ -87,16 +87,16 @@ test_revocation_reaches_the_other_replica_and_outlives_both() {
 }
 
 test_simultaneous_revocations_at_two_replicas_all_take_effect() {
-	local calls=() kept t i replica
+	local calls=() kept t i=0 replica
 	kept=$(token "$one")
-	for i in {1..100}; do
-		t=$(token "$one") replica=$one
-		((i % 5)) || replica=$two
-		payload "$t" >>"$TMP/claims"
+	curl -s -u "$client:$client_secret" -d grant_type=client_credentials "$one/oauth2/token?n=[1-100]" | jq -r .access_token >"$TMP/tokens"
+	for t in $(<"$TMP/tokens"); do
+		replica=$one
+		((++i % 5)) || replica=$two
 		calls+=(--next -s -o /dev/null -w '%{http_code}\n' -u "$client:$client_secret" -d "token=$t" "$replica/revoke")
 	done
 	same 200 "$(curl --no-progress-meter --parallel --parallel-immediate --parallel-max 100 "${calls[@]:1}" | sort -u)"
-	jq -r .jti "$TMP/claims" >"$TMP/revoked"
+	jq -rR 'split(".")[1] | gsub("-"; "+") | gsub("_"; "/") | @base64d | fromjson | .jti' "$TMP/tokens" >"$TMP/revoked"
 	lists_all() { [[ $(curl -s "$1/gateway/live" | grep -cxFf "$TMP/revoked") == 100 ]]; }
 	eventually lists_all "$one"
 	eventually lists_all "$two"
