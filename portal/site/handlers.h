@@ -37,6 +37,7 @@ void site_impact(struct txn *t);
 
 /* customers.c */
 void site_customers(struct txn *t);
+void site_subscriptions(struct txn *t);
 void site_suspend(struct txn *t);
 void site_resume(struct txn *t);
 

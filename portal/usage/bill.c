@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "lib/base/arena.h"
+#include "lib/base/csv.h"
 #include "lib/base/err.h"
 #include "lib/base/map.h"
 #include "lib/base/str.h"
@@ -89,28 +90,6 @@ struct json *bill_notes(struct arena *a, const struct vec *records)
 
 /* ---- CSV ---- */
 
-/* Appends a quoted cell and prevents formula injection. Spreadsheets run a cell that begins like a
- * formula, and some begin a cell after a semicolon. */
-static void cell_add(struct str *s, const char *text)
-{
-	bool is_start = true;
-
-	str_addc(s, '"');
-	for (const char *c = text; *c; c++) {
-		if (is_start && strchr("=+-@", *c))
-			str_addc(s, '\'');
-		if (*c == '"')
-			str_addc(s, '"');
-		str_addc(s, *c);
-		/* A cell may start after a separator. Leading spaces and quotes are skipped. */
-		if (strchr(";\t\r\n", *c))
-			is_start = true;
-		else if (*c != ' ' && *c != '"')
-			is_start = false;
-	}
-	str_addc(s, '"');
-}
-
 void bill_csv_add_row(struct str *s, const char *month, const struct json *row)
 {
 	/* Rows have no member "month", so the loop adds only the comma after this column. */
@@ -119,7 +98,7 @@ void bill_csv_add_row(struct str *s, const char *month, const struct json *row)
 		const struct json *v = json_get(row, columns[i]);
 
 		if (json_is_str(v))
-			cell_add(s, json_str(v));
+			csv_add_cell(s, json_str(v));
 		else if (json_is_num(v))
 			str_add(s, json_id(s->arena, v));
 		str_add(s, i + 1 < ARRAY_LEN(columns) ? "," : "\r\n");

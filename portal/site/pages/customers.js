@@ -73,6 +73,7 @@ export async function customersPage(main) {
 
 	await read(0)
 	show(main, el('h1', {}, 'Customers'),
-		el('form', {class: 'row', onsubmit: event => event.preventDefault()}, el('label', {}, 'Name or address', search), el('label', {}, 'Calls in', month), download), notes, list)
+		el('form', {class: 'row', onsubmit: event => event.preventDefault()}, el('label', {}, 'Name or address', search), el('label', {}, 'Calls in', month), download), notes, list,
+		el('p', {}, el('a', {href: portal('/subscriptions.csv'), download: 'subscriptions.csv'}, 'Export all subscriptions')))
 	return 'Customers'
 }

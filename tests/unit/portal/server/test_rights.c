@@ -111,6 +111,7 @@ static const struct {
 	{ "/api/portal/v1/requests", "p...." },
 	{ "/api/portal/v1/apis" ID "/clients", "p...." },
 	{ "/api/portal/v1/keys/revoke", ".p..." },
+	{ "/api/portal/v1/subscriptions.csv", "p...." },
 	{ "/api/portal/v1/customers", "p...." },
 	{ "/api/portal/v1/customers/suspend", ".p..." },
 	{ "/api/portal/v1/customers/resume", ".p..." },
