@@ -82,14 +82,17 @@ static void subscriptions_add(void *arg, const struct application *app)
 
 	vec_foreach (const struct subscription *, s, &app->subscriptions) {
 		const struct entry *e = catalog_by_id(all->t->portal->catalog, s->api);
+		struct json *view;
 
-		if (e)
-			json_add(all->list,
-				json_format(all->t->arena,
-					"{'application':%s,'api':%s,'title':%s,'version':%s,'plan':%s,'planTitle':%s,'status':%s}",
-					app->name, e->id, e->title, e->version, s->policy,
-					json_get_str(plans_find(e->plans, s->policy), "title"),
-					s->status));
+		if (!e)
+			continue;
+		view = json_format(all->t->arena,
+			"{'application':%s,'api':%s,'title':%s,'version':%s,'plan':%s,'planTitle':%s,'status':%s}",
+			app->name, e->id, e->title, e->version, s->policy,
+			json_get_str(plans_find(e->plans, s->policy), "title"), s->status);
+		if (all->t->caller.role == ROLE_ADMIN)
+			json_set_str(all->t->arena, view, "applicationId", app->id);
+		json_add(all->list, view);
 	}
 }
 

@@ -4,7 +4,7 @@ import {el, select, show, soft, table} from './dom.js'
 import {reasonField} from './plans.js'
 import {requirePublisher} from './publisher.js'
 import {ask, get, portal} from './server.js'
-import {ownerCell, reasonView} from './subscribers.js'
+import {applicationLink, ownerCell, reasonView} from './subscribers.js'
 import {ownerText} from './team.js'
 import {day, SUBSCRIPTION_STATES} from './words.js'
 
@@ -18,9 +18,9 @@ function monthOption(monthsAgo) {
 	return [first.toISOString().slice(0, 7), first.toLocaleDateString('en-GB', {month: 'long', year: 'numeric', timeZone: 'UTC'})]
 }
 
-const plansCell = subscriptions => subscriptions.length ? el('ul', {}, subscriptions.map(({api, title, version, plan, planTitle, application, status}) =>
+const plansCell = subscriptions => subscriptions.length ? el('ul', {}, subscriptions.map(({api, title, version, plan, planTitle, application, applicationId, status}) =>
 	el('li', {}, el('a', {href: `/devportal/publisher/${api}`}, `${title} ${version}`), `: ${planTitle ?? plan}`,
-		el('div', {class: 'soft'}, application, status !== 'UNBLOCKED' && ` (${SUBSCRIPTION_STATES[status]})`)))) : '–'
+		el('div', {class: 'soft'}, applicationLink(application, applicationId), status !== 'UNBLOCKED' && ` (${SUBSCRIPTION_STATES[status]})`)))) : '–'
 
 const stateCell = suspension => suspension ? [el('span', {class: 'mark warn'}, 'Suspended'),
 	el('div', {class: 'soft'}, `by ${suspension.user} on ${day(Date.parse(suspension.since) / 1000)}`), reasonView(suspension.reason)] : 'Active'

@@ -4,7 +4,7 @@ import {el, select, show, soft, table} from './dom.js'
 import {joinView} from './join.js'
 import {stateView} from './lifecycle.js'
 import {requirePublisher} from './publisher.js'
-import {ask, get, getAll, portal, publisher} from './server.js'
+import {ask, get, getAll, person, portal, publisher} from './server.js'
 import {callerName, plansView, subscriberOf, subscribersView} from './subscribers.js'
 import {callsOf, readUsage, sum, usageView} from './usage.js'
 import {apiHeading, counted, operationName} from './words.js'
@@ -67,7 +67,7 @@ export async function managePage(main, id) {
 		const all = items.map(subscriberOf)
 		api = current
 		show(state, apiHeading(api), el('p', {}, el('a', {href: `/devportal${path}`}, 'The page that developers see')), el('h2', {}, 'State'), stateView(api, lifecycle, all, fill))
-		show(subscribers, el('h2', {}, 'Plans'), plansView(api, all), el('h2', {}, 'Subscribers'), subscribersView(api, all, fill))
+		show(subscribers, el('h2', {}, 'Plans'), plansView(api, all), el('h2', {}, 'Subscribers'), subscribersView(api, all, fill, (await person()).role === 'admin'))
 	}
 	const [join] = await Promise.all([joinView(id), fill()])
 	show(main, state, join,

@@ -7,6 +7,8 @@ import {mailLink, ownerText} from './team.js'
 import {SUBSCRIPTION_STATES} from './words.js'
 
 export const callerName = row => row.name ? `${row.name} (${ownerText(row.owner)})` : row.application === 'others' ? 'Callers without a key of this portal' : 'A deleted application'
+// Only administrators may open the applications of others, so anybody else gets no id and no link.
+export const applicationLink = (name, id) => id ? el('a', {href: `/devportal/applications/${id}`}, name) : name
 export const ownerCell = ({owner, contact}) => [el('div', {}, ownerText(owner)), mailLink(contact)]
 
 const post = (action, query) => ask('POST', publisher(`/subscriptions/${action}?${new URLSearchParams(query)}`), {}).then(() => dispatchEvent(new Event('decision')))
@@ -41,10 +43,10 @@ const moveButton = (plans, {id, name, policy}, again) => plans.some(plan => plan
 export const subscriberOf = item => ({...item.applicationInfo, id: item.subscriptionId, status: item.subscriptionStatus,
 	policy: item.throttlingPolicy, requestedPolicy: item.requestedThrottlingPolicy, reason: item.reason})
 
-export function subscribersView({plans}, subscribers, again) {
+export function subscribersView({plans}, subscribers, again, isAdmin) {
 	if (!subscribers.length) return soft('Nobody has subscribed yet. People do that with “Get a key” on the page of the API.')
 	return table('Subscribers', ['Application', 'Owner', 'Plan', 'State', 'Action'], subscribers.map(subscriber =>
-		[subscriber.name, ownerCell(subscriber), [planSummary(plans, subscriber.policy, subscriber.requestedPolicy), reasonView(subscriber.reason)], SUBSCRIPTION_STATES[subscriber.status],
+		[applicationLink(subscriber.name, isAdmin && subscriber.applicationId), ownerCell(subscriber), [planSummary(plans, subscriber.policy, subscriber.requestedPolicy), reasonView(subscriber.reason)], SUBSCRIPTION_STATES[subscriber.status],
 			el('div', {class: 'actions'}, moveButton(plans, subscriber, again), decisions(plans, subscriber, again))]))
 }
 

@@ -278,6 +278,7 @@ def publisher(person: Person) -> None:
     person.go(f"/devportal/apis/{api}")
     person.click("Get a key", "button")
     person.see("Copy the API key now")
+    key = person.value_of("API key")
     person.send("/shelves", "200 The")
     person.click("Use another application", "summary")
     person.click("Get a key", "button")
@@ -302,6 +303,21 @@ def publisher(person: Person) -> None:
     assert "Deprecation" not in curl("-i", os.environ["GATEWAY"] + "/store/products")
     person.go(f"/devportal/apis/{api}")
     person.see("ends on 1 Jan 2099")
+    leaked_key(person, api, key)
+
+
+def leaked_key(person: Person, api: str, key: str) -> None:
+    person.go(f"/devportal/publisher/{api}")
+    person.click("Scanner", "table[@aria-label='Subscribers']//a")
+    person.see("Revoke", "button")
+    person.click("Manage", "nav/a")
+    person.see("The whole API key", "label").find_element(By.TAG_NAME, "input").send_keys(key, Keys.ENTER)
+    person.see("Revoked a key of Scanner (admin)")
+    person.picture("leaked-key")
+    person.click("Customers", "nav/a")
+    person.click("Scanner", "table[@aria-label='Customers']//a")
+    person.see("Scanner", "h1")
+    assert not person.driver.find_elements(By.XPATH, "//button[.='Revoke']")
 
 
 def assert_no_errors(person: Person) -> None:
