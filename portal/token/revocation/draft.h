@@ -5,11 +5,12 @@
 
 #include "lib/base/map.h"
 #include "lib/base/str.h"
-#include "portal/token/revocation/live.h"
+#include "portal/token/revocation/version.h"
 
 struct application;
 struct entry;
 struct marks;
+struct txn;
 
 struct draft {
 	struct txn *t;

@@ -10,15 +10,10 @@
 #include <stdbool.h>
 
 #include "lib/base/attr.h"
+#include "portal/token/revocation/version.h"
 
 struct portal;
 struct txn;
-
-enum live_version {
-	LIVE_V1, /* for the gateway images of earlier releases */
-	LIVE_V2,
-	LIVE_VERSIONS,
-};
 
 /* The background task that keeps the results of the following functions current, even on a replica
  * that no gateway polls. */
