@@ -32,6 +32,8 @@ case $1 in
 info) bus "$2" request --raw "\$JS.API.STREAM.INFO.$2" '' ;;
 backup)
 	mkdir -p "$2"
+	names=$(bus BILLS request --raw "\$JS.API.STREAM.NAMES" '{}' | jq -ce .streams)
+	[[ $names == *'"BILLS"'* ]] || streams=(EVT TOTALS USAGE QUOTAS) # the bus of an earlier release
 	for stream in "${streams[@]}"; do bus "$stream" backup stream --no-progress --no-consumers --chunk-size 32KB "$stream" "$2/$stream"; done
 	;;
 restore)

@@ -136,8 +136,9 @@ test_4_a_restore_brings_back_the_bill_of_its_backup() { # full (outages): it wai
 	bulk events 10
 	local written=$((EPOCHSECONDS + 1))
 	legacy_cursor 12 $((written + 20))
+	request backup "\$JS.API.STREAM.DELETE.BILLS"
 	streams backup "$TMP/released"
-	rm -r "$TMP/released/BILLS"
+	run_watcher
 	new_portal
 	eventually expect '[15,1]' rows_and_notes 0
 	bulk events 7
