@@ -1,6 +1,7 @@
 #include "lib/kube/kubeconfig.h"
 
 #include <errno.h>
+#include <unistd.h>
 
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -113,6 +114,22 @@ static bool read_cluster(const struct source *s, const struct json *cluster,
 	return read_pem(s, cluster, "certificate-authority", &ret->ca, err);
 }
 
+/* Ignoring these fields would make the requests with more rights than the kubeconfig intends. */
+static bool impersonation_refuse(const struct source *s, const struct json *user, struct err *err)
+{
+	static const char *const fields[] = { "as", "as-uid", "as-groups", "as-user-extra" };
+
+	for (size_t i = 0; i < ARRAY_LEN(fields); i++) {
+		const struct json *value = json_get(user, fields[i]);
+
+		if (!str_empty(json_str(value)) || json_len(value) > 0)
+			return err_set(err, ERR_INVALID,
+				"%s: user.%s is set, but impersonation is not supported: use a context with that user's own credentials",
+				s->path, fields[i]);
+	}
+	return true;
+}
+
 static bool read_user(
 	const struct source *s, const struct json *user, struct kube_config *ret, struct err *err)
 {
@@ -124,6 +141,8 @@ static bool read_user(
 			return err_set(err, ERR_INVALID,
 				"%s: user.%s is not supported: use a client certificate, a token or user.exec",
 				s->path, refused[i]);
+	if (!impersonation_refuse(s, user, err))
+		return false;
 	if (!str_empty(file))
 		ret->token_file = relative_to(s, file);
 	else if (!str_empty(json_get_str(user, "token")))
@@ -212,6 +231,15 @@ static bool files_read(struct arena *a, struct files *files, struct err *err)
 	       err_set(err, ERR_NOT_FOUND, "%s: %s", files->paths, strerror(ENOENT));
 }
 
+/* Returns the first current-context of the files, or NULL if none has one. */
+static const char *current_context(const struct files *files)
+{
+	vec_foreach (const struct source *, s, &files->sources)
+		if (!str_empty(json_get_str(s->root, "current-context")))
+			return json_get_str(s->root, "current-context");
+	return NULL;
+}
+
 bool config_from_file(struct arena *a, const char *path, const char *context,
 	struct kube_config *ret, struct err *err)
 {
@@ -220,9 +248,8 @@ bool config_from_file(struct arena *a, const char *path, const char *context,
 
 	if (!files_read(a, &files, err))
 		return false;
-	vec_foreach (const struct source *, s, &files.sources)
-		if (str_empty(context))
-			context = json_get_str(s->root, "current-context");
+	if (str_empty(context))
+		context = current_context(&files);
 	if (str_empty(context))
 		return err_set(err, ERR_INVALID, "%s: has no current-context", path);
 	if (!read_context(&files, context, &c, err))
@@ -262,13 +289,14 @@ bool config_from_pod(struct arena *a, const char *dir, const char *host, const c
 
 /* ---- looking around ---- */
 
-static bool exists(const char *path)
+/* A file that cannot be read counts as a choice, so that its error is reported. */
+static bool file_chooses_cluster(struct arena *a, const char *path)
 {
-	FILE *f = fopen(path, "re");
+	struct files files = { .paths = path };
+	struct err ignored;
 
-	if (f)
-		fclose(f);
-	return f != NULL;
+	return path && access(path, F_OK) == 0 &&
+	       (!files_read(a, &files, &ignored) || current_context(&files));
 }
 
 bool config_load(struct arena *a, const char *path, const char *context, struct kube_config *ret,
@@ -278,13 +306,20 @@ bool config_load(struct arena *a, const char *path, const char *context, struct 
 	const char *host = getenv("KUBERNETES_SERVICE_HOST");
 	const char *port = getenv("KUBERNETES_SERVICE_PORT");
 	const char *home = getenv("HOME");
+	const char *home_file = str_empty(home) ? NULL : arena_printf(a, "%s/.kube/config", home);
+	const bool is_in_pod =
+		!str_empty(host) && access(arena_printf(a, "%s/token", pod_dir), R_OK) == 0;
 
 	if (!str_empty(named))
 		return config_from_file(a, named, context, ret, err);
-	if (host && *host && exists(arena_printf(a, "%s/token", pod_dir)))
+	if (is_in_pod && str_empty(context) && !file_chooses_cluster(a, home_file))
 		return config_from_pod(a, pod_dir, host, str_empty(port) ? "443" : port, ret, err);
-	if (str_empty(home))
+	if (!str_empty(context) && (!home_file || access(home_file, F_OK) != 0))
+		return err_set(err, ERR_NOT_FOUND,
+			"context \"%s\" needs a kubeconfig, but ~/.kube/config does not exist: set KUBECONFIG, or add --kubeconfig=FILE",
+			context);
+	if (!home_file)
 		return err_set(err, ERR_NOT_FOUND,
 			"no cluster is configured: KUBECONFIG, a service account and HOME are all missing");
-	return config_from_file(a, arena_printf(a, "%s/.kube/config", home), context, ret, err);
+	return config_from_file(a, home_file, context, ret, err);
 }

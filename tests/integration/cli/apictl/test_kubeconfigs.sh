@@ -64,6 +64,51 @@ test_the_first_of_several_files_wins() {
 	KUBECONFIG=$TMP/config:$TMP/first/config is_refused Unauthorized
 }
 
+test_impersonation_is_refused() {
+	local fields
+	for fields in 'as: nobody' 'as-groups: [nobody]'; do
+		configure "token: '$APISERVER_TOKEN', $fields"
+		fails kubectl get apis
+		is_refused "user.${fields%:*} is set"
+	done
+}
+
+# chosen_by COMMAND…: runs it with $TMP/account as the pod's service account. No account here has rights, so the refusal names the chosen one.
+chosen_by() {
+	# shellcheck disable=SC2016 # for the inner shell
+	unshare -rm sh -c 'mount -t tmpfs none /var/run/ && mkdir -p /var/run/secrets/kubernetes.io &&
+		cp -r "$0" /var/run/secrets/kubernetes.io/serviceaccount && exec "$@"' "$TMP/account" "$@" 2>&1 </dev/null |
+		grep -oP 'system:serviceaccount:default:\K[a-z-]+' || echo none
+}
+
+test_the_identity_is_that_which_kubectl_chooses() {
+	local name flag variable home context host line want seen=()
+	configure "token: '$APISERVER_TOKEN'"
+	for name in pod {flag,variable,home}{,-other}; do kubectl create serviceaccount "$name"; done
+	mkdir -p "$TMP"/{account,{flag,variable,home,undecided}/.kube}
+	kubectl create token pod >"$TMP/account/token"
+	cp "$APISERVER_CA" "$TMP/account/ca.crt"
+	for name in flag variable home; do
+		kubectl config view --flatten -o json | jq --arg first "$(kubectl create token "$name")" --arg other "$(kubectl create token "$name-other")" '
+			.users = [{name: "u", user: {token: $first}}, {name: "other", user: {token: $other}}]
+			| .contexts += [{name: "other", context: {cluster: "c", user: "other"}}]' >"$TMP/$name/.kube/config"
+	done
+	jq 'del(.["current-context"])' "$TMP/home/.kube/config" >"$TMP/undecided/.kube/config"
+	# Without any configuration, kubectl calls KUBERNETES_MASTER.
+	export KUBERNETES_SERVICE_PORT=${APISERVER##*:} KUBERNETES_MASTER=$APISERVER
+	for line in {,flag}:{,variable}:{nowhere,undecided,home}:{,other,unknown}:{,127.0.0.1}; do
+		IFS=: read -r flag variable home context host <<<"$line"
+		export KUBECONFIG=${variable:+$TMP/variable/.kube/config} HOME=$TMP/$home KUBERNETES_SERVICE_HOST=$host
+		set -- ${flag:+"--kubeconfig=$TMP/flag/.kube/config"} ${context:+"--context=$context"}
+		want=$(chosen_by kubectl get --raw /apis/wso2.com/v1alpha1/apis "$@")
+		same "$line $want" "$line $(chosen_by "$apictl" get apis "$@")"
+		seen+=("$want")
+	done
+	same 'flag flag-other home home-other none pod variable variable-other' "$(printf '%s\n' "${seen[@]}" | sort -u | xargs)"
+	# Here kubectl would fall back to the pod's own cluster.
+	KUBECONFIG=$TMP/missing expect none chosen_by "$apictl" get apis
+}
+
 cat >"$TMP/plugin" <<'END'
 #!/bin/sh
 echo "$KUBERNETES_EXEC_INFO" | tee -a "$HOME/info" | jq "{apiVersion, kind, status: $1}"
