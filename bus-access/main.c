@@ -402,7 +402,8 @@ int main(int argc, char **argv)
 	log_open(BUS_ACCESS, level);
 	signals_setup();
 	l.kube = kube_new(&(struct kube_options){ .kubeconfig = l.options.kubeconfig,
-				  .user_agent = BUS_ACCESS },
+				  .user_agent = BUS_ACCESS,
+				  .on_write = log_object_write },
 		&err);
 	l.quotas.replicas = str_eq(l.options.bus_replicas, "3") ? 3 : 1;
 	tenants_init(&l.quotas.tenants);

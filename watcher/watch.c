@@ -248,9 +248,10 @@ static void open_turn(struct watcher *w)
 static bool open_all(struct watcher *w, struct err *err)
 {
 	const struct options *o = &w->options;
-	struct kube_options kube = {
-		.kubeconfig = o->kubeconfig, .user_agent = "watcher", .timeout_ms = CALL_MS
-	};
+	struct kube_options kube = { .kubeconfig = o->kubeconfig,
+		.user_agent = "watcher",
+		.timeout_ms = CALL_MS,
+		.on_write = log_object_write };
 	struct bus_options bus = { .url = o->nats_url,
 		.user = o->nats_user,
 		.password = o->nats_password,

@@ -21,6 +21,7 @@ struct kube {
 	int timeout_ms;
 	int write_timeout_ms;
 	size_t max_in_flight; /* calls of one batch */
+	void (*on_write)(const char *verb, const char *kind, const char *ns, const char *name);
 	bool dry_run;
 	int listen;	    /* see kube_listen */
 	struct wire *calls; /* watches have connections of their own */

@@ -33,6 +33,7 @@ struct kube *kube_new(const struct kube_options *options, struct err *err)
 	k->user_agent = arena_dup(a, options->user_agent ? options->user_agent : "kube");
 	k->timeout_ms = options->timeout_ms > 0 ? options->timeout_ms : DEFAULT_TIMEOUT_MS;
 	k->write_timeout_ms = options->write_timeout_ms;
+	k->on_write = options->on_write;
 	k->listen = -1;
 	token_init(&k->token, &k->config);
 	k->max_in_flight = options->fibers > 0 ? FIBER_CONNECTIONS : MAX_IN_FLIGHT;

@@ -18,8 +18,8 @@ struct kube_watch;
 struct str;
 
 /* Where the API server is and who we are there. Order: the file named by `kubeconfig`, $KUBECONFIG,
- * the pod's service account (its token is read again when the file changes, at least every minute),
- * ~/.kube/config. */
+ * ~/.kube/config, the pod's service account (its token is read again when the file changes, at
+ * least every minute). The service account never stands in for a file or context that was named. */
 struct kube_options {
 	const char *kubeconfig; /* NULL: look as above */
 	const char *context;	/* NULL: current-context */
@@ -29,6 +29,8 @@ struct kube_options {
 	/* So many fibers call at once. Each gets connections of its own, so that a call that hangs
 	 * delays no other fiber. 0: all calls share a few connections. */
 	int fibers;
+	/* Called before each write, unless it is NULL. */
+	void (*on_write)(const char *verb, const char *kind, const char *ns, const char *name);
 };
 
 struct kube *kube_new(const struct kube_options *options, struct err *err) MUST_CHECK;

@@ -121,6 +121,12 @@ static const char *dry_run_value(const struct kube *k)
 	return k->dry_run ? "All" : NULL;
 }
 
+static void write_announce(const struct kube *k, const char *verb, struct ref r)
+{
+	if (k->on_write)
+		k->on_write(verb, kind_info(r.kind)->kind, r.ns, r.name);
+}
+
 static bool patch_send(struct kube *k, struct arena *mem, const struct kube_apply *x,
 	const struct json *patch, const struct json **ret_live, struct err *err)
 {
@@ -175,7 +181,10 @@ static bool prepare_apply(const struct kube *k, struct arena *mem, const struct 
 		return false;
 	path = path_begin(mem, object);
 	path_query(&path, "fieldManager", x->manager);
-	path_query(&path, "force", x->force ? "true" : "false");
+	if (x->merge)
+		c->request.content_type = "application/merge-patch+json";
+	else
+		path_query(&path, "force", x->force ? "true" : "false");
 	path_query(&path, "dryRun", dry_run_value(k));
 	c->request.path = path.ptr;
 	/* Addresses are allocated under one lock, and a request that timed out keeps its place. */
@@ -195,6 +204,7 @@ static bool apply(
 	for (size_t i = 0; i < n; i++) {
 		struct kube_apply x = applies[i];
 
+		write_announce(self, x.status ? "apply-status" : "apply", ref_of(x.body));
 		applies[i].live = NULL;
 		calls[i] = (struct call){ .verb = VERB_APPLY,
 			.request = { .method = "PATCH",
@@ -237,6 +247,7 @@ static bool create(void *self, struct arena *a, const struct json *body, const c
 	if (!check_kind(r, body, err) ||
 		!path_collection(mem, r.kind, r.ns ? r.ns : "", &collection, err))
 		return err_wrap(err, "create");
+	write_announce(self, "create", r);
 	path = path_begin(mem, collection);
 	path_query(&path, "fieldManager", manager);
 	path_query(&path, "dryRun", dry_run_value(self));
@@ -268,6 +279,7 @@ static bool delete (void *self, struct arena *a, struct ref ref, const char *uid
 	c.request.body_n = strlen(c.request.body);
 	if (!path_object(mem, ref, NULL, &c.request.path, err))
 		return err_wrap(err, "delete");
+	write_announce(self, "delete", ref);
 	return run_one(self, a, &c, NULL, err) || err->code == ERR_NOT_FOUND ||
 	       err_wrap(err, "delete %s", ref_text(mem, ref));
 }

@@ -33,6 +33,9 @@ struct kube_apply {
 	 * object become exactly these, and all field managers lose their fields. Its
 	 * metadata.resourceVersion is the precondition. A failure may leave only this step done. */
 	const struct json *replacement;
+	/* in: sends the body as a JSON merge patch (RFC 7386) instead. The object must exist, null
+	 * removes a field, and the manager gets only the fields whose values change. */
+	bool merge;
 };
 
 /* Which objects of a kind. */

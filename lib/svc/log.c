@@ -143,3 +143,9 @@ void log_write(enum log_level level, const char *msg, const struct kv *pairs)
 	l.text[l.n++] = '\n';
 	(void)fwrite(l.text, 1, l.n, stderr);
 }
+
+void log_object_write(const char *verb, const char *kind, const char *ns, const char *name)
+{
+	log_debug("writing object", kv_str("verb", verb), kv_str("kind", kind),
+		kv_str("namespace", ns), kv_str("name", name));
+}

@@ -63,4 +63,7 @@ struct log_context log_context_get(void);
 bool log_level_parse(const char *text, enum log_level *ret);
 void log_write(enum log_level level, const char *msg, const struct kv *pairs);
 
+/* Logs a write to the API server at the debug level. Pass it as kube_options.on_write. */
+void log_object_write(const char *verb, const char *kind, const char *ns, const char *name);
+
 #endif

@@ -73,7 +73,8 @@ static bool loop_open(struct loop *l, const struct service *s, struct arena *lif
 	struct kube_options kube = { .kubeconfig = o->kubeconfig,
 		.user_agent = s->name,
 		.write_timeout_ms = WRITE_MS,
-		.fibers = SCHEDULER_FIBERS };
+		.fibers = SCHEDULER_FIBERS,
+		.on_write = log_object_write };
 	struct bus_options bus = { .url = o->nats_url,
 		.user = o->nats_user,
 		.password = o->nats_password,

@@ -375,7 +375,8 @@ static bool open_all(struct serving *s, struct err *err)
 	const struct options *o = &s->options;
 	struct kube_options kube = { .kubeconfig = o->kubeconfig,
 		.user_agent = "portal-svc",
-		.timeout_ms = KUBE_TIMEOUT_MS };
+		.timeout_ms = KUBE_TIMEOUT_MS,
+		.on_write = log_object_write };
 
 	portal_init(&s->portal, o->portal_namespace, o->system_namespace, o->portal_url);
 	s->portal.is_loading = true;

@@ -5,6 +5,7 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/json/merge.h"
 
 void store_init(struct store *s, struct arena *a)
 {
@@ -373,6 +374,12 @@ static bool apply_one(struct store *s, struct kube_apply *x, struct vec *ret_tak
 
 	if (!check_preconditions(slot, x->body, x->status, err))
 		return false;
+	if (x->merge) {
+		store_update(
+			s, slot->ref, json_merge_patch(s->arena, slot->json, body), x->manager);
+		x->live = slot->json;
+		return x->live || err_set(err, ERR_NOT_FOUND, "\"%s\" not found", slot->ref.name);
+	}
 	if (x->replacement) {
 		if (!check_immutable(slot, x->replacement, err))
 			return false;

@@ -99,8 +99,18 @@ test_5_a_new_password_reaches_the_gateway_of_an_api_without_its_document() {
 	eventually credentials_differ broken "$before"
 }
 
+test_6_the_debug_level_logs_each_write_without_its_contents() {
+	grep 'level=debug .* verb=apply kind=Secret namespace=restored name=users-security$' "$TMP/security-svc.log"
+	grep 'level=debug .* verb=apply-status kind=API namespace=restored name=store$' "$TMP/api-svc.log"
+	grep 'level=debug .* verb=create kind=Event namespace=restored' "$TMP/api-svc.log"
+	grep 'level=debug .* verb=delete kind=Secret namespace=restored name=store-stage-' "$TMP/api-svc.log"
+	grep 'level=debug .* kind=RoleBinding namespace=restored' "$TMP/watcher.log"
+	fails grep level=debug "$TMP/endpoint-svc.log"
+}
+
 install_operator
 k create configmap controller-config -n wso2-system --from-literal=imagesWithCredentials=registry.example/store >/dev/null || exit 1
 start_bus
-for service in api-svc security-svc endpoint-svc watcher; do start_service "$service"; done
+start_service endpoint-svc
+for service in api-svc security-svc watcher; do LOG_LEVEL=debug start_service "$service"; done
 run_tests
