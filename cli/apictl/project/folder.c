@@ -95,13 +95,19 @@ static bool read_files(struct walk *w, const char *below, int depth, struct err 
 
 static bool replace_variables(struct arena *a, struct archive_file *f, struct err *err)
 {
+	bool ok = true;
+
 	if (str_starts(f->name, "Meta-information/") &&
 		!path_check_text(f->name, f->bytes, f->n, err))
 		return false;
 	/* Leave binary files unchanged. */
 	if (memchr(f->bytes, '\0', f->n))
 		return true;
-	if (!variables_replace(a, f->bytes, &f->bytes, err))
+	if (str_ends(f->name, ".yaml") || str_ends(f->name, ".yml") || str_ends(f->name, ".json"))
+		ok = variables_replace_in_settings(a, f->bytes, &f->bytes, err);
+	else if (str_starts(f->name, "Sequences/"))
+		ok = variables_replace(a, f->bytes, &f->bytes, err);
+	if (!ok)
 		return err_wrap(err, "%s", f->name);
 	f->n = strlen(f->bytes);
 	return true;
