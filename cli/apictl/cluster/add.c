@@ -123,7 +123,10 @@ bool add_run(struct cli *cli, const struct args *args, struct err *err)
 	if (!document_read_all(cli->arena, &args->files, &add.documents, err) ||
 		!look(cli, args, &add, err))
 		return false;
-	body = publish_api_body(cli->arena, cli, args, &add.configmaps, add.api);
+	body = publish_api_body(cli->arena, cli, args);
+	publish_set_definition(cli->arena, body, args->from_service, &add.configmaps, add.api);
+	if (!add.api && args->replicas < 0)
+		json_set_int(cli->arena, json_sub(cli->arena, body, "spec"), "replicas", 1);
 	if (!precheck_api(cli, body, add.api, &add.documents, err))
 		return false;
 	if (make_configmaps(cli, &add, err) && publish_api(cli, body, add.api, err)) {

@@ -15,6 +15,7 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/json/merge.h"
 
 static struct findings spec_decode(struct arena *a, const struct json *object, struct api *ret)
 {
@@ -45,13 +46,9 @@ static bool findings_contain(const struct findings *all, const struct finding *w
 static bool spec_check(struct arena *a, const struct json *body, const struct json *live,
 	struct api *ret, struct err *err)
 {
-	struct json *merged = json_dup(a, live ? live : body);
 	const struct findings before = live ? spec_decode(a, live, ret) : (struct findings){ 0 };
-	struct findings after;
+	const struct findings after = spec_decode(a, json_merge_patch(a, live, body), ret);
 
-	json_foreach (v, json_get(body, "spec"))
-		json_set(a, json_sub(a, merged, "spec"), json_key(v), json_dup(a, v));
-	after = spec_decode(a, merged, ret);
 	vec_foreach (const struct finding *, f, &after.all)
 		if (finding_is_fatal(f->kind) && !findings_contain(&before, f))
 			return err_set(err, ERR_INVALID,

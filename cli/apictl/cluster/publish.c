@@ -9,6 +9,7 @@
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/json/merge.h"
 
 bool api_name_check(const char *name, struct err *err)
 {
@@ -151,22 +152,13 @@ static bool create(struct cli *cli, const struct json *body, bool replaces, stru
 	return false;
 }
 
-/* Everything that `want` says stands in `live` already. */
-static bool says_already(const struct json *live, const struct json *want)
+/* Sends a merge patch. A server-side apply would have to repeat the fields of earlier commands, and
+ * would then share them with a tool that deploys from git, which could no longer remove them. */
+static bool patch(struct cli *cli, struct json *body, const struct json *live, struct err *err)
 {
-	if (!json_is_object(want))
-		return json_equal(live, want);
-	json_foreach (member, want)
-		if (!says_already(json_get(live, json_key(member)), member))
-			return false;
-	return json_is_object(live);
-}
+	struct kube_apply step = { .body = body, .manager = APICTL, .merge = true };
 
-static bool apply(struct cli *cli, struct json *body, const struct json *live, struct err *err)
-{
-	struct kube_apply step = { .body = body, .manager = APICTL, .force = true };
-
-	if (says_already(live, body)) {
+	if (json_equal(live, json_merge_patch(cli->arena, live, body))) {
 		say(cli, body, "unchanged");
 		return true;
 	}
@@ -218,8 +210,8 @@ static bool replace_document(
 	       create(cli, json_prune(body), true, err);
 }
 
-/* Another key would stand beside those that another field manager owns. */
-static bool apply_replaces_entries(const struct json *live, const struct document *d)
+/* A patch with other keys would leave the former entries in place. */
+static bool patch_replaces_entries(const struct json *live, const struct document *d)
 {
 	const bool is_binary = d->entries ? d->is_binary : d->packed != NULL;
 	const struct json *data = json_get(live, is_binary ? "binaryData" : "data");
@@ -238,14 +230,14 @@ bool publish_document(struct cli *cli, const char *name, const struct document *
 
 	if (!live)
 		return create_document(cli, name, d, err);
-	if (apply_replaces_entries(live, d))
-		return apply(cli, configmap_body(cli, name, json_key(first), d), live, err);
+	if (patch_replaces_entries(live, d))
+		return patch(cli, configmap_body(cli, name, json_key(first), d), live, err);
 	return replace_document(cli, live, d, err);
 }
 
 bool publish_api(struct cli *cli, struct json *body, const struct json *live, struct err *err)
 {
-	return live ? apply(cli, body, live, err) : create(cli, body, false, err);
+	return live ? patch(cli, body, live, err) : create(cli, json_prune(body), false, err);
 }
 
 void publish_warn_of_rollback(const struct json *api)
@@ -264,39 +256,20 @@ void publish_name_next_step(const struct cli *cli, const char *name)
 			stderr, "check its progress: apictl status %s -n %s\n", name, cli->ns);
 }
 
-/* One name in the form of the first release, unless the API has the list already, which would win.
- */
-static void add_definition(
-	struct arena *a, struct json *spec, const struct vec *configmaps, const struct json *live)
+/* Sets one source of documents, and removes the others. A single ConfigMap is named in
+ * configmapName, unless the API already has the list. */
+void publish_set_definition(struct arena *a, struct json *body, const char *service,
+	const struct vec *configmaps, const struct json *live)
 {
-	struct json *definition = json_sub(a, spec, "definition");
-	const struct json *before =
+	const struct json *list =
 		json_path(live, "spec", "definition", "swaggerConfigmapNames", NULL);
+	const bool is_single = configmaps->n == 1 && json_len(list) == 0;
 
-	json_set_str(a, definition, "type", "swagger");
-	if (configmaps->n == 1 && !json_len(before)) {
-		json_set_str(a, definition, "configmapName", configmaps->at[0]);
-		return;
-	}
-	json_set(a, definition, "swaggerConfigmapNames", json_of_texts(a, configmaps));
-	/* An apply cannot remove a field that the creation of the API has set. */
-	if (!json_len(before) && json_path(live, "spec", "definition", "configmapName", NULL))
-		json_set_str(a, definition, "configmapName", "");
-}
-
-/* Empties the other source of documents, which another field manager may own. */
-static void add_source(
-	struct arena *a, struct json *spec, const char *service, const struct json *live)
-{
-	const struct json *before = json_path(live, "spec", "definition", NULL);
-	struct json *definition = json_sub(a, spec, "definition");
-
-	if (service || json_get(before, "fromService"))
-		json_set_str(a, definition, "fromService", service ? service : "");
-	if (service && json_get(before, "configmapName"))
-		json_set_str(a, definition, "configmapName", "");
-	if (service && !json_get(before, "swaggerConfigmapNames"))
-		json_remove(definition, "swaggerConfigmapNames");
+	json_set(a, json_sub(a, body, "spec"), "definition",
+		json_format(a,
+			"{'type':'swagger','configmapName':%s,'swaggerConfigmapNames':%j,'fromService':%s}",
+			is_single ? configmaps->at[0] : NULL,
+			is_single || service ? NULL : json_of_texts(a, configmaps), service));
 }
 
 const char *publish_followed_service(const struct json *api)
@@ -304,19 +277,6 @@ const char *publish_followed_service(const struct json *api)
 	const char *name = json_str(json_path(api, "spec", "definition", "fromService", NULL));
 
 	return str_empty(name) ? NULL : name;
-}
-
-/* A field without a flag keeps its value. It has to be repeated, because an apply removes each
- * field that the previous apply of apictl had and this one lacks. */
-static void spec_set(struct arena *a, struct json *spec, const char *key, struct json *given,
-	const struct json *live)
-{
-	json_set(a, spec, key, given ? given : json_dup(a, json_path(live, "spec", key, NULL)));
-}
-
-static struct json *text_or_null(struct arena *a, const char *text)
-{
-	return text ? json_string(a, text) : NULL;
 }
 
 static struct json *backends_or_null(struct arena *a, const struct vec *backends)
@@ -329,33 +289,30 @@ static struct json *backends_or_null(struct arena *a, const struct vec *backends
 	return backends->n > 0 ? list : NULL;
 }
 
-struct json *publish_api_body(struct arena *a, const struct cli *cli, const struct args *args,
-	const struct vec *configmaps, const struct json *live)
+struct json *publish_api_body(struct arena *a, const struct cli *cli, const struct args *args)
 {
-	int64_t before = json_get_int(json_get(live, "spec"), "replicas", 1);
 	struct json *body = json_format(a,
 		"{'apiVersion':'wso2.com/v1alpha1','kind':'API','metadata':{'name':%s,'namespace':%s},'spec':{}}",
 		args->name, cli->ns);
 	struct json *spec = json_sub(a, body, "spec");
 
-	add_definition(a, spec, configmaps, live);
-	add_source(a, spec,
-		args->from_service || configmaps->n > 0 ? args->from_service
-							: publish_followed_service(live),
-		live);
-	json_set_int(a, spec, "replicas", args->replicas >= 0 ? args->replicas : before);
-	spec_set(a, spec, "backends", backends_or_null(a, &args->backends), live);
-	spec_set(a, spec, "basePath", text_or_null(a, args->base_path), live);
-	spec_set(a, spec, "publishedVersion", text_or_null(a, args->published_version), live);
-	spec_set(a, spec, "security",
-		args->securities.n > 0 ? json_of_texts(a, &args->securities) : NULL, live);
-	spec_set(a, spec, "sharedGateway", text_or_null(a, args->shared_gateway), live);
-	spec_set(a, spec, "mode", text_or_null(a, args->mode), live);
-	spec_set(a, spec, "version", text_or_null(a, args->version), live);
-	spec_set(a, spec, "image", text_or_null(a, args->image), live);
-	spec_set(a, spec, "ingressHostname", text_or_null(a, args->hostname), live);
-	spec_set(a, spec, "environmentVariables",
-		args->env.n > 0 ? json_of_texts(a, &args->env) : NULL, live);
+	if (args->replicas >= 0)
+		json_set_int(a, spec, "replicas", args->replicas);
+	json_set(a, spec, "backends", backends_or_null(a, &args->backends));
+	json_set_str(a, spec, "basePath", args->base_path);
+	json_set_str(a, spec, "publishedVersion", args->published_version);
+	if (args->securities.n > 0)
+		json_set(a, spec, "security", json_of_texts(a, &args->securities));
+	if (str_eq(args->shared_gateway, "-"))
+		json_set(a, spec, "sharedGateway", json_null(a));
+	else
+		json_set_str(a, spec, "sharedGateway", args->shared_gateway);
+	json_set_str(a, spec, "mode", args->mode);
+	json_set_str(a, spec, "version", args->version);
+	json_set_str(a, spec, "image", args->image);
+	json_set_str(a, spec, "ingressHostname", args->hostname);
+	if (args->env.n > 0)
+		json_set(a, spec, "environmentVariables", json_of_texts(a, &args->env));
 	if (args->override)
 		json_set_bool(a, spec, "override", true);
 	return body;

@@ -60,8 +60,12 @@ void publish_warn_of_rollback(const struct json *api);
 /* Tells a person at a terminal how to follow what the operator makes of it. */
 void publish_name_next_step(const struct cli *cli, const char *name);
 
-/* The manifest of an API. configmaps: names of its documents (const char *). */
-struct json *publish_api_body(struct arena *a, const struct cli *cli, const struct args *args,
+/* Returns a merge patch for the API, with only the fields whose flags were given. */
+struct json *publish_api_body(struct arena *a, const struct cli *cli, const struct args *args);
+
+/* Adds spec.definition to that patch: the Service to follow, or else the names of the documents'
+ * ConfigMaps (const char *). `live` is the existing API, or NULL. */
+void publish_set_definition(struct arena *a, struct json *body, const char *service,
 	const struct vec *configmaps, const struct json *live);
 
 /* Reads "sharedgateway/NAME", or else the name of an API. */

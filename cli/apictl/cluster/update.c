@@ -6,6 +6,7 @@
 #include "lib/api/object.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
+#include "lib/json/json.h"
 
 static bool same_number(
 	const struct args *args, size_t documents, size_t definitions, struct err *err)
@@ -70,14 +71,12 @@ bool update_run(struct cli *cli, const struct args *args, struct err *err)
 {
 	const bool settings = args->backends.n > 0 || args->base_path || args->published_version ||
 			      args->securities.n > 0;
-	bool spec = settings || args->replicas >= 0 || args->mode || args->version ||
-		    args->override || args->env.n > 0 || args->image || args->hostname ||
-		    args->shared_gateway;
+	struct json *body = publish_api_body(cli->arena, cli, args);
+	const bool spec = json_len(json_get(body, "spec")) > 0;
 	struct vec documents = { 0 };
 	struct vec stored = { 0 };
 	struct vec names = { 0 };
 	const struct json *api = NULL;
-	struct json *body;
 
 	if (!publish_check_args(cli, args, err))
 		return false;
@@ -96,7 +95,6 @@ bool update_run(struct cli *cli, const struct args *args, struct err *err)
 		return false;
 	if (settings && !documents.n && !documents_get(cli, &names, &stored, err))
 		return false;
-	body = publish_api_body(cli->arena, cli, args, &names, api);
 	if (!precheck_api(cli, body, api, documents.n ? &documents : &stored, err) ||
 		!update_documents(cli, &documents, &names, err) ||
 		(spec && !publish_api(cli, body, api, err)))
