@@ -7,7 +7,7 @@
 #define GATEWAY_HELP                                                                                \
 	"MODE is privateJet, sidecar, shared or serverless. The mode shared is for one API with\n"  \
 	"several documents. To share pods with other APIs, use --shared-gateway instead. To give\n" \
-	"the API its own pods again, remove spec.sharedGateway with kubectl edit api NAME.\n\n"
+	"the API its own pods again, update it with --shared-gateway=-.\n\n"
 
 #define API_FLAGS                                                                                  \
 	"name version namespace from-file backend base-path replicas mode env image hostname "     \
@@ -236,9 +236,9 @@ const struct command commands[] = {
 		.verb = "check",
 		.run = files_check_run,
 		.local = true,
-		.flags = "format strict",
+		.flags = "format strict manifests",
 		.takes_words = true,
-		.arguments = "FILE|FOLDER|-...",
+		.arguments = "[-f] FILE|FOLDER|-...",
 		.about = "find what the operator would refuse, without a cluster",
 		.more = "FORMAT is text, json, sarif or github.\n\n  apictl check apis/ --strict",
 	},
@@ -367,8 +367,9 @@ const struct command commands[] = {
 		.required = "file environment",
 		.arguments = "-f FOLDER -e ENV",
 		.about = "import a project into a portal",
-		.more = "${NAME} in the project's files is replaced with the environment variable NAME. If\n"
-			"api_params.yaml has values for ENV, they override the values in api.yaml.\n\n"
+		.more = "${NAME} in the project's files is replaced with the environment variable NAME, except in\n"
+			"descriptions, summaries, examples and comments. If api_params.yaml has values for ENV, they\n"
+			"override the values in api.yaml.\n\n"
 			"  apictl import-api -f online-store/ -e k8s --update",
 	},
 	{

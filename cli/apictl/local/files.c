@@ -16,7 +16,11 @@ static bool files_run(struct cli *cli, const struct args *args, files_command_fn
 
 bool files_check_run(struct cli *cli, const struct args *args, struct err *err UNUSED)
 {
-	return files_run(cli, args, command_check);
+	struct args all = *args;
+
+	vec_foreach (char *, path, &args->files)
+		vec_add(cli->arena, &all.names, path);
+	return files_run(cli, &all, command_check);
 }
 
 bool files_diff_run(struct cli *cli, const struct args *args, struct err *err)
