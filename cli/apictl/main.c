@@ -67,14 +67,30 @@ static int usage_error(const char *text, const struct command *c)
 	return EXIT_USAGE;
 }
 
-/* Returns only if there is no kubectl. */
+/* Returns whether the word is "", or a flag such as "--namespace=". */
+static bool value_is_empty(const char *word)
+{
+	return !*word || (word[0] == '-' && str_eq(strchr(word, '='), "="));
+}
+
+/* Returns only if there is no kubectl, or if a deletion has an empty value, which kubectl would
+ * replace with the current namespace or context. */
 static int run_kubectl(struct arena *a, int argc, char **argv)
 {
 	char **line = arena_alloc(a, ((size_t)argc + 2) * sizeof(*line));
+	bool is_deletion = false, has_empty_value = false;
 
 	line[0] = arena_dup(a, "kubectl");
-	for (int i = 0; i < argc; i++)
+	for (int i = 0; i < argc; i++) {
 		line[i + 1] = argv[i];
+		is_deletion = is_deletion || str_eq(argv[i], "delete");
+		has_empty_value = has_empty_value || value_is_empty(argv[i]);
+	}
+	if (is_deletion && has_empty_value) {
+		(void)fprintf(stderr,
+			"error: an argument is empty: check the shell variable that it comes from\n");
+		return EXIT_USAGE;
+	}
 	(void)execvp(line[0], line);
 	(void)fprintf(stderr, "error: kubectl cannot be run; is it installed and on the PATH?\n");
 	return EXIT_FAILURE;

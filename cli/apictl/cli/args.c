@@ -35,7 +35,7 @@ static const struct flag_row rows[] = {
 	{ "security", 0, LIST(securities), "NAME", "Security that checks callers (repeatable)" },
 	{ "replicas", 0, NUMBER(replicas), "N", "gateway pods to start with" },
 	{ "shared-gateway", 0, TEXT(shared_gateway), "NAME",
-		"SharedGateway to join; to leave it, see above" },
+		"SharedGateway to join, or - to leave it" },
 	{ "mode", 'm', TEXT(mode), "MODE", "see above" },
 	{ "env", 'e', LIST(env), "NAME=VALUE", "environment variable of the gateway (repeatable)" },
 	{ "image", 'i', TEXT(image), "IMAGE", "existing gateway image to run; nothing is built" },
@@ -129,6 +129,7 @@ struct words {
 	int n;
 	char **at;
 	int next;
+	const char *first_name; /* the value of the first -n or --name */
 };
 
 /* Length of an en dash or em dash (UTF-8) at the start of text, or 0. */
@@ -270,6 +271,8 @@ static bool set_flag(struct words *w, const struct flag_row *row, const char *va
 		vec_add(w->arena, (struct vec *)(void *)field, arena_dup(w->arena, value));
 	else
 		*(const char **)(void *)field = value;
+	if (!w->first_name)
+		w->first_name = ret->name;
 	return true;
 }
 
@@ -311,7 +314,7 @@ static bool settle_name(const char *flags, struct args *ret, struct err *err)
 bool args_parse(struct arena *a, int argc, char **argv, const char *flags, struct args *ret,
 	struct err *err)
 {
-	struct words w = { a, argc, argv, 0 };
+	struct words w = { .arena = a, .n = argc, .at = argv };
 	struct args args = { .replicas = -1,
 		.http_request_timeout = -1,
 		.limit = -1,
@@ -333,6 +336,10 @@ bool args_parse(struct arena *a, int argc, char **argv, const char *flags, struc
 		} else
 			vec_add(a, &args.names, arena_dup(a, word));
 	}
+	if (args.name && args.names.n == 0 && !str_eq(w.first_name, args.name))
+		return err_set(err, ERR_INVALID,
+			"the name is given twice: \"%s\" and \"%s\"; for a namespace, use --namespace",
+			w.first_name, args.name);
 	if (!settle_name(flags, &args, err))
 		return false;
 	*ret = args;

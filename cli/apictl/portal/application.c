@@ -112,9 +112,14 @@ static bool application_delete(struct portal *p, const struct args *args, struct
 	struct portal_request q = { .part = STORE, .method = "DELETE" };
 	const struct json *application;
 	struct portal_response r;
+	size_t matches;
 
-	if (!application_find(p, args->name, args->owner, &application, err))
+	if (!application_find(p, args->name, args->owner, &application, &matches, err))
 		return false;
+	if (matches > 1)
+		return err_set(err, ERR_CONFLICT,
+			"%zu applications are named \"%s\": choose one with --owner=USER", matches,
+			args->name);
 	if (!application)
 		return err_set(err, ERR_NOT_FOUND,
 			"application \"%s\" is not in portal %s: see 'apictl list apps -e %s'",

@@ -226,7 +226,7 @@ static bool get_keys(struct portal *p, const struct args *args, struct err *err)
 	const char *id;
 
 	if (!api_find(p, args, &api, err) ||
-		!application_find(p, APPLICATION, NULL, &application, err) ||
+		!application_find(p, APPLICATION, NULL, &application, &(size_t){ 0 }, err) ||
 		(!application && !create_application(p, args, &application, err)))
 		return false;
 	id = json_get_str(application, "applicationId");

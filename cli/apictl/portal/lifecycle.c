@@ -54,7 +54,7 @@ static bool api_change_status(struct portal *p, const struct args *args, struct 
 	const struct json *api;
 	struct str path;
 
-	if (!api_find(p, args, &api, err))
+	if (!api_find_to_change(p, args, &api, err))
 		return false;
 	str_init(&path, p->cli->arena, MAX_PATH);
 	str_add(&path, "/apis/change-lifecycle");
@@ -73,7 +73,7 @@ static bool api_delete(struct portal *p, const struct args *args, struct err *er
 	struct portal_response r;
 	const struct json *api;
 
-	if (!api_find(p, args, &api, err))
+	if (!api_find_to_change(p, args, &api, err))
 		return false;
 	q.path = arena_printf(p->cli->arena, "/apis/%s", json_get_str(api, "id"));
 	if (!portal_send(p, &q, &r, err))

@@ -52,15 +52,16 @@ static const char *search_path(struct arena *a, const struct args *args)
 	return path.ptr;
 }
 
-/* Reports whether x matches better than y: first by exact name, then by version. */
-static bool matches_better(const struct args *args, const struct json *x, const struct json *y)
+/* Reports whether x matches better than y: first by exact name, then by the preferred version,
+ * which may be NULL. */
+static bool matches_better(
+	const struct args *args, const char *version, const struct json *x, const struct json *y)
 {
-	const char *version = args->version ? args->version : "1.0.0";
 	bool exact = str_eq(json_get_str(x, "name"), args->name);
 
 	if (exact != str_eq(json_get_str(y, "name"), args->name))
 		return exact;
-	return str_eq(json_get_str(x, "version"), version) &&
+	return version && str_eq(json_get_str(x, "version"), version) &&
 	       !str_eq(json_get_str(y, "version"), version);
 }
 
@@ -167,7 +168,8 @@ bool api_find_served(struct portal *p, const struct args *args, struct ref objec
 	return fail_not_found(p, args, err);
 }
 
-bool api_find(struct portal *p, const struct args *args, const struct json **ret, struct err *err)
+static bool best_match_find(struct portal *p, const struct args *args,
+	const char *preferred_version, const struct json **ret, struct err *err)
 {
 	struct matches best = { .n = 0 };
 	const struct json *found;
@@ -182,9 +184,9 @@ bool api_find(struct portal *p, const struct args *args, const struct json **ret
 			(args->version && !str_eq(json_get_str(api, "version"), args->version)))
 			continue;
 		/* Keep only the best matches: skip a worse one, and start over for a better one. */
-		if (best.n > 0 && matches_better(args, best.at[0], api))
+		if (best.n > 0 && matches_better(args, preferred_version, best.at[0], api))
 			continue;
-		if (best.n > 0 && matches_better(args, api, best.at[0]))
+		if (best.n > 0 && matches_better(args, preferred_version, api, best.at[0]))
 			best.n = 0;
 		if (best.n < SHOWN)
 			best.at[best.n] = api;
@@ -198,8 +200,19 @@ bool api_find(struct portal *p, const struct args *args, const struct json **ret
 	return !str_empty(json_get_str(*ret, "id")) || fail_not_found(p, args, err);
 }
 
+bool api_find(struct portal *p, const struct args *args, const struct json **ret, struct err *err)
+{
+	return best_match_find(p, args, "1.0.0", ret, err);
+}
+
+bool api_find_to_change(
+	struct portal *p, const struct args *args, const struct json **ret, struct err *err)
+{
+	return best_match_find(p, args, NULL, ret, err);
+}
+
 bool application_find(struct portal *p, const char *name, const char *owner,
-	const struct json **ret, struct err *err)
+	const struct json **ret, size_t *ret_matches, struct err *err)
 {
 	const struct json *found;
 	struct str path;
@@ -209,11 +222,14 @@ bool application_find(struct portal *p, const char *name, const char *owner,
 	query_add(&path, "query", name);
 	query_add(&path, "user", owner);
 	*ret = NULL;
+	*ret_matches = 0;
 	if (!portal_get(p, STORE, path.ptr, &found, err))
 		return false;
 	json_foreach (app, json_get(found, "list"))
 		if (str_eq(json_get_str(app, "name"), name) &&
-			(!owner || str_eq(json_get_str(app, "owner"), owner)))
+			(!owner || str_eq(json_get_str(app, "owner"), owner))) {
 			*ret = app;
+			(*ret_matches)++;
+		}
 	return true;
 }

@@ -22,6 +22,10 @@ struct portal;
 bool api_find(struct portal *p, const struct args *args, const struct json **ret,
 	struct err *err) MUST_CHECK;
 
+/* Works like api_find, but never chooses among several versions. */
+bool api_find_to_change(struct portal *p, const struct args *args, const struct json **ret,
+	struct err *err) MUST_CHECK;
+
 /* Finds the entry with that name and version that this API object serves. */
 bool api_find_served(struct portal *p, const struct args *args, struct ref object,
 	const struct json **ret, struct err *err) MUST_CHECK;
@@ -34,8 +38,8 @@ const char *api_address(struct portal *p, const struct json *api);
 void api_warn_if_idle(struct portal *p, const struct json *api, const char *file);
 
 /* Finds the application with exactly this name, of the owner or else of the user. *ret is NULL if
- * there is none. */
+ * there is none. Without an owner, applications that others share with the user match, too. */
 bool application_find(struct portal *p, const char *name, const char *owner,
-	const struct json **ret, struct err *err) MUST_CHECK;
+	const struct json **ret, size_t *ret_matches, struct err *err) MUST_CHECK;
 
 #endif

@@ -5,7 +5,7 @@ Answers apictl as an API Manager does, with the JSON types of its REST API, and 
 fails.
 /reset?attribute=NAME&strangers=N forgets everything, demands that attribute of new applications, and has N subscriptions
 of others to Online-Store. With twins=1 there are two APIs of the same name and version, and with idle=1 no gateway serves any
-API.
+API. With sharers=USER+USER, each of these users has an application named "shared".
 """
 
 import base64
@@ -67,6 +67,8 @@ class Portal(BaseHTTPRequestHandler):
                 demanded.add(self.query["attribute"])
             for n in range(int(self.query.get("strangers", 0))):
                 subscriptions[f"sub-{n}"] = {"apiId": "Online-Store-v1.0.0", "applicationId": f"stranger-{n}", "status": "UNBLOCKED"}
+            for owner in self.query.get("sharers", "").split():
+                applications[owner] = {"applicationId": owner, "name": "shared", "owner": owner}
             return self.answer(200, b"")
         shown = "(file)" if self.headers.get("Content-Type", "").startswith("multipart/") else self.body.decode()
         with open(sys.argv[2], "a", encoding="utf-8") as log:

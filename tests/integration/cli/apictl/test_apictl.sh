@@ -98,6 +98,46 @@ test_update_of_a_configmap_that_kubectl_made() {
 	k get configmap text
 }
 
+test_update_leaves_the_other_fields_to_git() {
+	new_namespace gitops
+	sync() {
+		k apply --server-side --field-manager=gitops -f - <<<"{apiVersion: wso2.com/v1alpha1, kind: API, metadata: {name: store}, spec: {$1}}"
+	}
+	sync 'definition: {configmapName: a}, ingressHostname: a.example, backends: [{url: "http://a"}], basePath: /a'
+	"$apictl" update api store --replicas=3 --base-path=/a
+	sync 'definition: {configmapName: b}, backends: [{url: "http://b"}]'
+	same '{"backends":[{"url":"http://b"}],"definition":{"configmapName":"b"},"replicas":3}' "$(spec store | jq -c 'del(.definition.type)')"
+}
+
+test_update_unsets_the_shared_gateway() {
+	new_namespace leaving
+	"$apictl" add api store -f "$TMP/next.yaml" --shared-gateway=common
+	expect 'api.wso2.com/store configured' "$apictl" update api store --shared-gateway -
+	same false "$(spec store | jq 'has("sharedGateway")')"
+	expect 'api.wso2.com/store unchanged' "$apictl" update api store --shared-gateway=-
+}
+
+test_delete_refuses_an_empty_or_ambiguous_target() {
+	local mode
+	new_namespace target
+	"$apictl" add api store -f "$TMP/next.yaml"
+	for mode in k8s default; do
+		"$apictl" set --mode "$mode"
+		fails "$apictl" delete api store --namespace ''
+		fails "$apictl" delete api store --ignore-not-found --context=
+		fails "$apictl" delete api/store -n ''
+		fails "$apictl" -n '' delete api store
+		fails "$apictl" delete api -n orders -n store
+	done
+	k get api store
+}
+
+test_check_takes_its_files_with_f_too() {
+	expect "$("$apictl" check "$TMP/next.yaml" 2>&1)" "$apictl" check -f "$TMP/next.yaml"
+	grep -v endpoints "$TMP/next.yaml" >"$TMP/bare.yaml"
+	expect_failure 1 "$("$apictl" check "$TMP/bare.yaml" 2>&1)" "$apictl" check -f "$TMP/bare.yaml"
+}
+
 test_get_prints_a_table() {
 	new_namespace table
 	expect 'No resources found in table namespace.' "$apictl" get apis

@@ -505,7 +505,7 @@ test_values_of_the_environment_are_merged() {
 		    certs: [{hostName: 'https://right', alias: a, path: ../tls.pem}]
 	END
 	cp "$TMP/tls.pem" .
-	echo 'description: for ${STAGE}' >more.yaml
+	printf '%s\n' 'description: for ${STAGE}' 'context: /${STAGE}' >more.yaml
 	apictl init online-store -f --oas="$sample" -d more.yaml
 	mv params.yaml online-store/api_params.yaml
 	refuses 1 '${STAGE} is required, please set the environment variable' apictl import-api -f online-store -e k8s
@@ -513,11 +513,31 @@ test_values_of_the_environment_are_merged() {
 	refuses 1 'api_params.yaml: $BACKEND_PASSWORD is required' apictl import-api -f online-store -e k8s
 	BACKEND_PASSWORD='se${cret}' apictl import-api -f online-store -e k8s
 	sent Meta-information/api.yaml >api.yaml
-	same '["for tests", "{\"endpoint_type\":\"http\",\"production_endpoints\":{\"url\":\"http://right\",\"config\":{\"retryDelay\":1}}}", true, "se${cret}"]' \
+	same '["for ${STAGE}", "/tests", "{\"endpoint_type\":\"http\",\"production_endpoints\":{\"url\":\"http://right\",\"config\":{\"retryDelay\":1}}}", true, "se${cret}"]' \
 		"$(python3 -c 'import json, yaml; a = yaml.safe_load(open("api.yaml"))
-print(json.dumps([a["description"], a["endpointConfig"], a["endpointAuthDigest"], a["endpointUTPassword"]]))')"
+print(json.dumps([a["description"], a["context"], a["endpointConfig"], a["endpointAuthDigest"], a["endpointUTPassword"]]))')"
 	sent Meta-information/endpoint_certificates.yaml | grep >/dev/null 'certificate: MII'
 	fails sent api_params.yaml
+}
+
+test_a_change_needs_the_version_if_there_are_several() {
+	signed_in
+	apictl init plain
+	apictl import-api -f plain -e k8s
+	sed -i 's/1\.0\.0/2.0.0/' plain/Meta-information/*.yaml
+	apictl import-api -f plain -e k8s
+	refuses 1 '2 APIs match "plain"' apictl change-status api -a Publish -n plain -e k8s
+	refuses 1 '2 APIs match "plain"' apictl delete api -n plain -e k8s
+	apictl export-api -n plain -e k8s
+	apictl delete api -n plain -v 1.0.0 -e k8s
+	apictl delete api -n plain -e k8s
+}
+
+test_deleting_an_application_needs_the_owner_if_there_are_several() {
+	signed_in sharers=ann+bob
+	refuses 1 '2 applications are named "shared"' apictl delete app -n shared -e k8s
+	apictl delete app -n shared -o ann -e k8s
+	apictl delete app -n shared -e k8s
 }
 
 test_values_that_are_empty_change_nothing() {
