@@ -72,7 +72,8 @@ static struct access access_new(const struct loop *l)
 		.now_s = clock.now_ms(clock.self) / 1000 };
 
 	for (struct tenant *t = TAILQ_FIRST(&l->quotas.tenants.all); t; t = TAILQ_NEXT(t, link))
-		vec_add(x.arena, &x.namespaces, arena_dup(x.arena, t->ns));
+		if (!tenant_is_retired(t, monotonic_ms()))
+			vec_add(x.arena, &x.namespaces, arena_dup(x.arena, t->ns));
 	return x;
 }
 
@@ -209,6 +210,7 @@ static void on_api_event(void *arg, size_t watch, enum watch_event event, const 
 	t->has_apis = true;
 	if (event == WATCH_DELETE || gateways[watch].kind == KIND_API)
 		t->is_checked = event == WATCH_UPSERT;
+	retention_note_event(t, ref_of(object).name, event == WATCH_DELETE);
 }
 
 /* Finds the namespaces with APIs before the server starts, because NATS recovers only the streams
@@ -356,6 +358,7 @@ static bool serve(struct loop *l, struct err *err)
 	struct kube_watch *watch;
 	bool ok = true;
 
+	l->quotas.kube = kube_ops(l->kube);
 	if (!quotas_open(&l->quotas, &l->options, err))
 		return false;
 	l->system = bus_new(&options, err);

@@ -21,11 +21,14 @@
 struct quota_store {
 	struct tenants tenants;
 	struct bus *bus;
+	struct kube_ops kube;
+	const char *store_dir; /* the server's volume */
 	int replicas;
-	unsigned int session; /* the connection in which the stream was last ensured */
-	int64_t sequence;     /* the last message that is counted in the tenants' sizes */
-	size_t credit_bytes;  /* how much may be written before sizes are read again */
-	int64_t retry_ms;     /* monotonic */
+	unsigned int session;	    /* the connection in which the stream was last ensured */
+	int64_t sequence;	    /* the last message that is counted in the tenants' sizes */
+	size_t credit_bytes;	    /* how much may be written before sizes are read again */
+	int64_t retry_ms;	    /* monotonic */
+	int64_t retention_retry_ms; /* monotonic */
 };
 
 /* ---- accounts.c ---- */
@@ -47,9 +50,22 @@ bool quotas_serve(struct quota_store *s, int64_t until_ms);
  * malformed. */
 const char *quotas_subject(struct arena *a, const char *ns, const char *subject);
 
+/* ---- retention.c ---- */
+
+/* Records whether the log's API exists, and purges and frees a log that has expired. */
+bool retention_check(struct quota_store *s, struct tenant *t, struct tenant_log *log,
+	struct err *err) MUST_CHECK;
+
+/* Schedules that check for the logs that a watch event of this API can affect. */
+void retention_note_event(struct tenant *t, const char *api, bool is_deleted);
+
+/* Purges the logs of deleted APIs until the tenant can write n bytes, or until none is left. */
+bool retention_make_room(struct quota_store *s, const struct tenant *writer, const char *subject,
+	size_t n, struct err *err) MUST_CHECK;
+
 /* ---- upkeep.c ---- */
 
-/* Migrates the streams of earlier releases and purges namespaces without APIs, at most until
+/* Migrates the streams of earlier releases and purges expired logs, at most until
  * until_ms. The server must have loaded the accounts of x. */
 void quotas_reconcile(struct quota_store *s, const struct access *x, int64_t until_ms);
 

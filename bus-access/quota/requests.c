@@ -43,6 +43,7 @@ bool quotas_open(struct quota_store *s, const struct options *o, struct err *err
 			"quota-store-mib is \"%s\": use a number from 1 to %d", o->quota_store_mib,
 			MAX_STORE_MIB);
 	s->tenants.capacity_bytes = (size_t)mib * MIB;
+	s->store_dir = o->store_dir;
 	s->bus = bus_new(&options, err);
 	return s->bus != NULL;
 }
@@ -135,11 +136,16 @@ static bool request_write(struct quota_store *s, const struct tenant *t,
 	record.subject = quotas_subject(a, t->ns, subject);
 	if (!record.subject)
 		return err_set(err, ERR_INVALID, "the request names no API");
+	if (!retention_make_room(s, t, record.subject, record.n, err))
+		return false;
 	if (!tenant_has_room(&s->tenants, t, record.subject, record.n))
 		return err_set(err, ERR_LIMIT,
 			"the store of quotas is full: the namespace uses %zu of its %zu KiB; see docs/how-to/manage-bus-access.md",
 			t->stored_bytes / 1024, s->tenants.capacity_bytes / 1024);
 	s->credit_bytes -= cost < s->credit_bytes ? cost : s->credit_bytes;
+	/* Read a new log back at once, so that its retention is checked even in an idle store. */
+	if (record.sequence == 0)
+		s->credit_bytes = 0;
 	if (!bus_write_one(s->bus, &record, err))
 		return false;
 	bus_reply_stored(s->bus, r, record.sequence);

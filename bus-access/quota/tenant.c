@@ -14,15 +14,6 @@ enum {
 	QUEUE_BYTES = 16 * 1024 * 1024,
 };
 
-/* A log is the series of counter batches that the stream keeps for one API. This struct tracks
- * their sizes. */
-struct tenant_log {
-	struct tenant_log *next;
-	uint32_t sizes[BUS_QUOTA_BATCHES]; /* a ring */
-	size_t oldest;
-	char subject[];
-};
-
 void tenants_init(struct tenants *ts)
 {
 	*ts = (struct tenants){ 0 };
@@ -115,16 +106,41 @@ void tenant_account(struct tenants *ts, struct tenant *t, const char *subject, s
 	log->oldest = (log->oldest + 1) % BUS_QUOTA_BATCHES;
 }
 
+static size_t log_bytes(const struct tenant_log *log)
+{
+	size_t bytes = LOG_OVERHEAD_BYTES;
+
+	for (size_t i = 0; i < BUS_QUOTA_BATCHES; i++)
+		bytes += log->sizes[i];
+	return bytes;
+}
+
+void tenant_forget_log(struct tenants *ts, struct tenant *t, struct tenant_log *log)
+{
+	const size_t bytes = log_bytes(log);
+	struct tenant_log **link = &t->logs;
+
+	t->stored_bytes -= bytes;
+	ts->stored_bytes -= bytes;
+	while (*link != log)
+		link = &(*link)->next;
+	*link = log->next;
+	free(log);
+}
+
 void tenant_forget_logs(struct tenants *ts, struct tenant *t)
 {
-	while (t->logs) {
-		struct tenant_log *log = t->logs;
+	while (t->logs)
+		tenant_forget_log(ts, t, t->logs);
+}
 
-		t->logs = log->next;
-		free(log);
-	}
-	ts->stored_bytes -= t->stored_bytes;
-	t->stored_bytes = 0;
+static size_t write_growth(const struct tenant *t, const char *subject, size_t n)
+{
+	const struct tenant_log *log = log_find(t, subject);
+
+	if (!log)
+		return n + LOG_OVERHEAD_BYTES;
+	return n > log->sizes[log->oldest] ? n - log->sizes[log->oldest] : 0;
 }
 
 /* A write that does not grow its log always fits. A quarter of the capacity is reserved in equal
@@ -133,13 +149,11 @@ void tenant_forget_logs(struct tenants *ts, struct tenant *t)
 bool tenant_has_room(
 	const struct tenants *ts, const struct tenant *t, const char *subject, size_t n)
 {
-	const struct tenant_log *log = log_find(t, subject);
 	const size_t quarter = ts->capacity_bytes / 4;
-	size_t growth;
+	const size_t growth = write_growth(t, subject, n);
 
-	if (log && n <= log->sizes[log->oldest])
+	if (growth == 0)
 		return true;
-	growth = log ? n - log->sizes[log->oldest] : n + LOG_OVERHEAD_BYTES;
 	if (t->stored_bytes + growth <= quarter / ts->n)
 		return ts->stored_bytes + growth <= ts->capacity_bytes;
 	return t->stored_bytes + growth <= 2 * quarter && ts->stored_bytes + growth <= 3 * quarter;
@@ -148,14 +162,44 @@ bool tenant_has_room(
 double tenants_used_ratio(const struct tenants *ts)
 {
 	const double quarter = (double)ts->capacity_bytes / 4;
-	double highest = (double)ts->stored_bytes / (3 * quarter);
+	double total = 0, largest = 0;
 
 	for (const struct tenant *t = TAILQ_FIRST(&ts->all); t; t = TAILQ_NEXT(t, link)) {
-		const double ratio = (double)t->stored_bytes / (2 * quarter);
+		double bytes = 0;
 
-		highest = ratio > highest ? ratio : highest;
+		/* The logs of deleted APIs give way to any write, so they do not count. */
+		for (const struct tenant_log *log = t->logs; log; log = log->next)
+			bytes += log->deleted_s == 0 ? (double)log_bytes(log) : 0;
+		total += bytes;
+		largest = bytes > largest ? bytes : largest;
 	}
-	return highest;
+	return total / 3 > largest / 2 ? total / (3 * quarter) : largest / (2 * quarter);
+}
+
+struct tenant_log *tenants_find_evictable(const struct tenants *ts, const struct tenant *writer,
+	const char *subject, size_t n, struct tenant **ret_tenant)
+{
+	const bool is_at_own_limit =
+		writer->stored_bytes + write_growth(writer, subject, n) > ts->capacity_bytes / 2;
+	struct tenant_log *oldest = NULL;
+
+	for (struct tenant *t = TAILQ_FIRST(&ts->all); t; t = TAILQ_NEXT(t, link)) {
+		if (is_at_own_limit && t != writer)
+			continue;
+		for (struct tenant_log *log = t->logs; log; log = log->next) {
+			if (log->deleted_s == 0 || str_eq(log->subject, subject) ||
+				(oldest && oldest->deleted_s < log->deleted_s))
+				continue;
+			oldest = log;
+			*ret_tenant = t;
+		}
+	}
+	return oldest;
+}
+
+bool tenant_is_retired(const struct tenant *t, int64_t now_ms)
+{
+	return t->is_checked && !t->has_apis && t->due_ms <= now_ms;
 }
 
 /* ---- request queues ---- */

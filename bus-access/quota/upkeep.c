@@ -1,5 +1,5 @@
-/* Moves the quota counters of release 0.2.0 into the shared stream, and removes the counters of
- * namespaces that have no APIs left. A tenant is a namespace, and a log is the series of counter
+/* Moves the quota counters of release 0.2.0 into the shared stream, and finds the namespaces and
+ * logs that have no APIs left. A tenant is a namespace, and a log is the series of counter
  * batches of one API. */
 #include "bus-access/quota/quota.h"
 #include "lib/base/arena.h"
@@ -11,6 +11,7 @@
 
 enum {
 	RETRY_MS = 2000,
+	RETENTION_RETRY_MS = 60 * 1000,
 	/* A tenant outlives its last API by this time, so that the pods can publish their last
 	 * usage. */
 	LINGER_MS = 10 * 60 * 1000,
@@ -75,10 +76,9 @@ static bool tenant_migrate(
 	       bus_purge(earlier, BUS_STREAM_QUOTAS, from, err);
 }
 
-/* Purges the counters of a namespace without APIs. Also schedules the tenant's removal, unless the
- * pods of a SharedGateway still need its users. */
-static bool tenant_check(
-	struct quota_store *s, const struct access *x, struct tenant *t, struct err *err)
+/* Schedules the retirement of a namespace without APIs, unless the pods of a SharedGateway still
+ * need its users. */
+static bool tenant_check(const struct access *x, struct tenant *t, struct err *err)
 {
 	struct kube_query query = { .kind = KIND_API, .ns = t->ns, .limit = 1 };
 	struct vec found = { 0 };
@@ -86,10 +86,6 @@ static bool tenant_check(
 	if (!x->kube.list(x->kube.self, x->arena, &query, &found, err))
 		return false;
 	if (found.n == 0) {
-		if (!bus_purge(s->bus, BUS_STREAM_QUOTAS,
-			    arena_printf(x->arena, BUS_QUOTA_PREFIX "%s.>", t->ns), err))
-			return false;
-		tenant_forget_logs(&s->tenants, t);
 		query.kind = KIND_SHARED_GATEWAY;
 		if (!x->kube.list(x->kube.self, x->arena, &query, &found, err) &&
 			err->code != ERR_NOT_FOUND)
@@ -111,7 +107,32 @@ static bool tenant_reconcile(
 	t->is_migrated = t->is_migrated || !store_has_earlier_quotas(&x, t->ns);
 	if (!t->is_migrated)
 		return tenant_migrate(s, &x, t, err);
-	return t->is_checked || tenant_check(s, &x, t, err);
+	return t->is_checked || tenant_check(&x, t, err);
+}
+
+static void failure_log(const struct tenant *t, const struct err *err)
+{
+	log_error("cannot reconcile the stream of quotas, requeued", kv_str("namespace", t->ns),
+		kv_str("err", err->msg));
+}
+
+/* After a failure, all logs wait, because each request to an unreachable API server would delay the
+ * gateways' writes. */
+static void logs_check(struct quota_store *s, struct tenant *t, int64_t until_ms)
+{
+	struct err err;
+
+	for (struct tenant_log *log = t->logs, *next; log; log = next) {
+		const int64_t now_ms = monotonic_ms();
+
+		if (now_ms >= until_ms || now_ms < s->retention_retry_ms)
+			return;
+		next = log->next;
+		if (log->due_ms <= now_ms && !retention_check(s, t, log, &err)) {
+			s->retention_retry_ms = monotonic_ms() + RETENTION_RETRY_MS;
+			failure_log(t, &err);
+		}
+	}
 }
 
 void quotas_reconcile(struct quota_store *s, const struct access *x, int64_t until_ms)
@@ -127,13 +148,13 @@ void quotas_reconcile(struct quota_store *s, const struct access *x, int64_t unt
 		if (is_due && !(t->is_migrated && t->is_checked)) {
 			if (!tenant_reconcile(s, *x, t, &err)) {
 				t->due_ms = monotonic_ms() + RETRY_MS;
-				log_error("cannot reconcile the stream of quotas, requeued",
-					kv_str("namespace", t->ns), kv_str("err", err.msg));
+				failure_log(t, &err);
 			}
 			now_ms = monotonic_ms();
 			continue;
 		}
-		if (is_due && !t->has_apis)
+		logs_check(s, t, until_ms);
+		if (tenant_is_retired(t, now_ms) && !t->logs)
 			tenants_remove(&s->tenants, t);
 		t = next;
 	}

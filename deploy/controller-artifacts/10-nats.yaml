@@ -495,7 +495,7 @@ spec:
           volumeMounts:
             - {name: token, mountPath: /var/run/secrets/kubernetes.io/serviceaccount, readOnly: true}
             - {name: access, mountPath: /etc/nats-access}
-            - {name: data, mountPath: /data, readOnly: true}
+            - {name: data, mountPath: /data}
           resources:
             requests: {cpu: 10m, memory: 16Mi}
             limits: {memory: 64Mi}

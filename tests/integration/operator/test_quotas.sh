@@ -81,8 +81,48 @@ test_a_namespace_that_fills_its_part_stops_no_other_and_no_work() {
 	is_full() { write red more "$large" | grep 'is full'; }
 	eventually is_full
 	expect "$large" oldest red api-0
-	k delete api store -n red
-	eventually expect null stored
+}
+
+restart_pod() {
+	for pid in "$sidecar" "$server"; do stop "$pid"; done
+	start_server
+	start_sidecar
+}
+marker() { echo "$STORE_DIR/deleted-quotas.$1.mgw-replicas"; }
+create_api() { k create -n "$1" -f - <<<"{apiVersion: wso2.com/v1alpha1, kind: API, metadata: {name: $2}, spec: {definition: {configmapName: none}}}"; }
+
+test_the_counts_of_a_missing_api_are_kept_for_seven_days() {
+	begin
+	start_pod
+	create_api red retired
+	for api in red.store red.retired blue.store; do writes "${api%.*}" "${api#*.}.mgw-replicas" counts; done
+	writes red named.example counts
+	k delete api retired -n red
+	k delete api store -n blue
+	for api in red.retired blue.store; do eventually test -e "$(marker "$api")"; done
+	touch -d '169 hours ago' "$(marker red.retired)"
+	touch -d '167 hours ago' "$(marker blue.store)"
+	# As in a restore, the bus starts before the API of namespace blue exists.
+	restart_pod
+	eventually expect '{"quotas.blue.store.mgw-replicas":1,"quotas.red.named.example":1,"quotas.red.store.mgw-replicas":1}' stored
+	create_api blue store
+	eventually expect counts oldest blue store.mgw-replicas
+	eventually fails compgen -G "$STORE_DIR/deleted-*"
+}
+
+test_deleted_apis_make_room_for_a_new_one() {
+	begin
+	QUOTA_STORE_MIB=1 start_pod
+	large=$(printf '%16000s' large)
+	for ns in red blue; do writes "$ns" store.mgw-replicas counts; done
+	k delete api store -n blue
+	for ((i = 0; i < 30; i++)); do
+		create_api red "preview-$i"
+		writes red "preview-$i.mgw-replicas" "$large"
+		k delete api "preview-$i" -n red
+	done
+	# Namespace red is at its own limit, so it gains nothing from the log of blue.
+	same '[1,1,null,1]' "$(stored | jq -c '[.["quotas.\("red.store", "blue.store", "red.preview-0", "red.preview-20").mgw-replicas"]]')"
 }
 
 test_a_namespace_with_only_a_shared_gateway_has_rights_and_a_bus_user() {
@@ -94,9 +134,9 @@ test_a_namespace_with_only_a_shared_gateway_has_rights_and_a_bus_user() {
 	password[green]=$(entry mgw-replicas green password)
 	eventually is_served green
 	"$bin/apictl" add api -n store --namespace green --shared-gateway common "--from-file=$TMP/api.yaml"
-	writes green store of-green
+	writes green store.mgw-replicas of-green
 	k delete api store -n green
-	eventually expect null stored
+	eventually test -e "$(marker green.store)"
 	is_served green
 }
 

@@ -63,6 +63,27 @@ static void a_full_namespace_can_replace_its_batches(void **state UNUSED)
 	tenants_release(&ts);
 }
 
+static void a_full_store_evicts_the_api_that_was_deleted_first(void **state UNUSED)
+{
+	struct tenant *a, *b, *owner = NULL;
+	struct tenants ts;
+
+	tenants_begin(&ts);
+	(void)tenant_fill(&ts, "a");
+	(void)tenant_fill(&ts, "b");
+	a = tenants_find(&ts, span_of("a"));
+	b = tenants_find(&ts, span_of("b"));
+	assert_null(tenants_find_evictable(&ts, b, "new", BATCH, &owner));
+	b->logs->deleted_s = 2;
+	assert_null(tenants_find_evictable(&ts, a, "new", BATCH, &owner));
+	a->logs->next->deleted_s = 1;
+	assert_ptr_equal(tenants_find_evictable(&ts, b, "new", BATCH, &owner), a->logs->next);
+	assert_false(tenant_has_room(&ts, b, "new", BATCH));
+	tenant_forget_log(&ts, owner, a->logs->next);
+	assert_true(tenant_has_room(&ts, b, "new", BATCH));
+	tenants_release(&ts);
+}
+
 static bool request_is_queued(struct tenants *ts, const char *ns)
 {
 	struct bus_request *r = calloc(1, sizeof(*r));
@@ -101,6 +122,7 @@ int main(void)
 		cmocka_unit_test(each_namespace_keeps_a_part_whatever_the_others_store),
 		cmocka_unit_test(a_full_namespace_can_replace_its_batches),
 		cmocka_unit_test(a_flood_delays_another_namespace_by_one_request),
+		cmocka_unit_test(a_full_store_evicts_the_api_that_was_deleted_first),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
