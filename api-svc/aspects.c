@@ -130,7 +130,7 @@ static const struct aspect aspects[] = {
 	{ OF_API, .need = stage_secret_need, .finish = stage_secret_delete_unused },
 	{ OF_API, .need = policy_update_need },
 	{ OF_API, .need = refresh_need },
-	{ OF_API, .read = member_routes_read, .need = expose_need, .check = reach_policy_check },
+	{ OF_API, .read = member_routes_read, .need = expose_need, .check = reach_policy_check, .finish = expose_update_claims },
 	{ OF_API, .need = health_check_need, .apply = health_check_apply },
 	{ OF_PODS, .read = foreign_services_read, .need = foreign_services_need, .check = foreign_services_check },
 	{ OF_API, .need = backend_services_need, .check = backend_services_check, .finish = backend_services_record },

@@ -2,6 +2,7 @@
 
 #include "api-svc/aspects.h"
 #include "api-svc/expose/backend_tls.h"
+#include "api-svc/expose/claim_records.h"
 #include "api-svc/follow/follow.h"
 #include "api-svc/image/build.h"
 #include "api-svc/image/history.h"
@@ -65,8 +66,10 @@ void api_needs(const struct world *w, struct needs *n)
 		issuers_recheck_need(w, n);
 		return;
 	}
-	if (!w->root && w->root_ref.kind == KIND_API)
+	if (!w->root && w->root_ref.kind == KIND_API) {
 		documents_need_orphans(w, n);
+		claim_records_need_deleted(w, n);
+	}
 	if (is_gone(w))
 		return;
 	api_inputs_read(w, &in);
@@ -81,7 +84,7 @@ static bool deletion_is_recent(const struct world *w)
 }
 
 /* Owner references take the children along; what is left is to say so, to have a build in hand
- * stopped, and to delete the documents that apictl created. */
+ * stopped, to delete the documents that apictl created, and to release the base paths. */
 static void reconcile_deleted(struct plan *p)
 {
 	plan_publish(p, SUBJECT_BUILD_REQUEST, "the API is gone");
@@ -90,6 +93,7 @@ static void reconcile_deleted(struct plan *p)
 	if (deletion_is_recent(p->world))
 		plan_cloud_event(p, "deploy.removed", json_object(p->arena));
 	documents_delete_orphans(p);
+	claim_records_release_deleted(p);
 }
 
 static bool is_programmed(const struct plan *p)

@@ -1,16 +1,12 @@
-/* A claim is a label on the API's route object, such as its Ingress. The label's name contains a
- * hash of the host and the base path, so a list with that label selector finds all claimants in the
- * cluster. The time of a claim is the object's creation, or else an annotation with the label's
- * name. */
 #include "api-svc/expose/claims.h"
 
+#include "api-svc/expose/claim_records.h"
 #include "api-svc/expose/httproute.h"
 #include "api-svc/expose/route_kinds.h"
 #include "api-svc/expose/routes.h"
 #include "api-svc/inputs/inputs.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
-#include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/conditions.h"
@@ -19,111 +15,78 @@
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 
-#define CLAIM_LABEL "apim.wso2.com/claim-"
-
 enum {
-	CLAIM_DIGITS = 16,
-	MAX_DEPTH = 8, /* each path above a base path costs a request to the API server */
+	MAX_DEPTH = 8, /* each path above a base path costs requests to the API server */
+	RESERVATION_POLL_S = 60,
 };
 
-/* Returns the name of the label that claims a path on a host. */
-static const char *claim_key(struct arena *a, const char *host, const char *path)
-{
-	char *text = arena_printf(a, "%s %s", host, path);
+#define NEVER_S INT64_MAX /* the time of a claim that was not made */
 
-	return arena_printf(a, CLAIM_LABEL "%.*s", CLAIM_DIGITS, sha256_hex(a, text, strlen(text)));
+static void claim_append(struct arena *a, struct vec *claims, struct claim c)
+{
+	struct claim *copy = arena_alloc(a, sizeof(*copy));
+
+	*copy = c;
+	vec_add(a, claims, copy);
 }
 
-static const char *claim_selector(struct arena *a, const struct route *r, const char *path)
+/* Some routes match a base path twice: exactly, and then as a prefix with a slash. */
+static bool path_repeats_previous(struct arena *a, const struct route *r, size_t i)
 {
-	return arena_printf(a, "%s=true", claim_key(a, r->host, path));
+	return i > 0 && str_eq(r->paths[i], arena_printf(a, "%s/", r->paths[i - 1]));
 }
 
-/* Returns the paths on which another API's claim would conflict. The route's own paths come first.
- * Under tenant isolation their ancestors follow, such as /shop for /shop/v1, but not "/". */
-static struct vec contested_paths(const struct inputs *in, const struct route *r)
+/* Returns a struct claim * for each host and base path of the route. */
+static struct vec route_claims(struct arena *a, const struct route *r)
+{
+	const struct vec hosts = routes_by_host(a, r);
+	struct vec claims = { 0 };
+
+	vec_foreach (const struct route *, part, &hosts)
+		for (size_t i = 0; i < part->n_paths; i++)
+			if (!path_repeats_previous(a, part, i))
+				claim_append(a, &claims,
+					(struct claim){ r->kind, part->host, part->paths[i] });
+	return claims;
+}
+
+/* Returns the claims by which another API would be in the way of this one. The claim itself comes
+ * first. Under tenant isolation its ancestors follow, such as /shop for /shop/v1, but not "/". */
+static struct vec contested_claims(const struct inputs *in, struct claim c)
 {
 	struct arena *a = in->arena;
-	struct vec ret = { 0 };
+	struct vec claims = { 0 };
 
-	for (size_t i = 0; i < r->n_paths; i++)
-		vec_add(a, &ret, arena_dup(a, r->paths[i]));
-	if (!in->conf.tenant_isolation)
-		return ret;
-	for (size_t i = 0; i < r->n_paths; i++)
-		for (size_t n = 0, depth = 0; r->paths[i][n] && depth < MAX_DEPTH; n++)
-			if (n > 0 && r->paths[i][n] == '/') {
-				vec_add(a, &ret, arena_dupn(a, r->paths[i], n));
-				depth++;
-			}
-	return ret;
+	claim_append(a, &claims, c);
+	for (size_t n = 0; in->conf.tenant_isolation && c.path[n] && claims.n <= MAX_DEPTH; n++)
+		if (n > 0 && c.path[n] == '/')
+			claim_append(a, &claims,
+				(struct claim){ c.kind, c.host, arena_dupn(a, c.path, n) });
+	return claims;
 }
 
-/* Returns the first base path that allowedHosts does not give to the API's namespace, or NULL. */
-static const char *forbidden_path(const struct inputs *in, const struct route *r)
+static bool is_held(const struct inputs *in, struct claim c)
 {
-	const bool is_shared = str_eq(r->host, route_kind_find(r->kind)->common_host(in));
-
-	for (size_t i = 0; i < r->n_paths; i++)
-		if (!conf_host_is_allowed(&in->conf, in->ns, r->host,
-			    routes_resource_path(r->paths[i]), is_shared))
-			return r->paths[i];
-	return NULL;
+	return ref_eq(claim_record_get(in->world, c).holder, in->world->root_ref);
 }
 
-static bool has_claim(const struct json *object, const char *key)
+/* ---- routes without records ---- */
+
+/* Returns the time of a claim as earlier releases stored it: the creation of the route, or a later
+ * time in an annotation with the label's name. A team that may edit routes can change this. */
+static int64_t labelled_since_s(struct arena *a, const struct json *route, struct claim c)
 {
-	return meta_label(object, key) != NULL;
-}
+	const char *label = claim_label(a, c);
+	int64_t created_s, added_s;
 
-/* Adds the labels for one host. A claim that is added to an existing object gets its time as an
- * annotation. */
-static void host_claims_add(
-	struct plan *p, const struct inputs *in, const struct route *r, struct json *meta)
-{
-	struct arena *a = p->arena;
-	const struct json *live = world_get(p->world, r->kind, in->ns, r->name);
-
-	for (size_t i = 0; i < r->n_paths; i++) {
-		const char *key = claim_key(a, r->host, r->paths[i]);
-		const char *since = meta_annotation(live, key);
-
-		if (live && !has_claim(live, key)) {
-			since = clock_rfc3339(a, p->world->now_s * 1000);
-			plan_requeue(p, CLAIM_RECHECK_MS);
-		}
-		json_set_str(a, json_sub(a, meta, "labels"), key, "true");
-		if (since)
-			json_set_str(a, json_sub(a, meta, "annotations"), key, since);
-	}
-}
-
-/* Returns when the object made the last of the route's claims. */
-static const char *claimed_at(struct arena *a, const struct object *o, const struct route *r)
-{
-	const char *last = json_str(json_path(o->json, "metadata", "creationTimestamp", NULL));
-
-	for (size_t i = 0; i < r->n_paths; i++) {
-		const char *since = meta_annotation(o->json, claim_key(a, r->host, r->paths[i]));
-
-		if (since && (!last || strcmp(since, last) > 0))
-			last = since;
-	}
-	return last ? last : "";
-}
-
-/* Returns the route reduced to that path or, if is_ancestor is set, to the paths below it. */
-static struct route route_part(
-	struct arena *a, const struct route *r, const char *path, bool is_ancestor)
-{
-	const char **paths = arena_alloc(a, r->n_paths * sizeof(*paths));
-	struct route part = { .kind = r->kind, .name = r->name, .host = r->host, .paths = paths };
-
-	for (size_t i = 0; i < r->n_paths; i++)
-		if (is_ancestor ? str_starts(r->paths[i], arena_printf(a, "%s/", path))
-				: str_eq(r->paths[i], path))
-			paths[part.n_paths++] = r->paths[i];
-	return part;
+	if (!meta_label(route, label))
+		return NEVER_S;
+	if (!clock_parse(
+		    json_str(json_path(route, "metadata", "creationTimestamp", NULL)), &created_s))
+		created_s = 0;
+	return clock_parse(meta_annotation(route, label), &added_s) && added_s > created_s
+		       ? added_s
+		       : created_s;
 }
 
 /* Returns the API that owns a route object, or a reference of KIND_NONE if no API does. An orphan
@@ -141,77 +104,6 @@ static struct ref owning_api(const struct object *o, const char **ret_uid)
 	return (struct ref){ KIND_NONE, NULL, NULL };
 }
 
-/* Returns this API's live route object if it already claims all paths of r, or else NULL. */
-static const struct object *holder_of_paths(const struct inputs *in, const struct route *r)
-{
-	const struct object *o = world_find(in->world, r->kind, in->ns, r->name);
-
-	for (size_t i = 0; o && i < r->n_paths; i++)
-		if (!has_claim(o->json, claim_key(in->arena, r->host, r->paths[i])))
-			return NULL;
-	return o;
-}
-
-/* Another API's object with an earlier claim on one of our paths. */
-struct rival {
-	const struct object *object;
-	const char *path;
-};
-
-/* Returns whether `other` claimed `path` before `ours` claimed the paths of `part`. `ours` is NULL
- * if this API has no such claim yet. Object names break a tie. */
-static bool claim_is_earlier(struct arena *a, const struct object *other, const char *path,
-	const struct object *ours, const struct route *part)
-{
-	const struct route theirs = { .host = part->host, .paths = &path, .n_paths = 1 };
-	int order;
-
-	if (!ours)
-		return true;
-	order = strcmp(claimed_at(a, other, &theirs), claimed_at(a, ours, part));
-	if (order == 0)
-		order = strcmp(ref_text(a, other->ref), ref_text(a, ours->ref));
-	return order < 0;
-}
-
-/* Finds an object that claimed the path before this API did, and that is_eligible accepts.
- * is_ancestor means that the path is above one of this API's base paths. In that case only objects
- * of other namespaces count. */
-static bool find_rival(const struct inputs *in, const struct route *r, const char *path,
-	bool is_ancestor, bool (*is_eligible)(const struct inputs *, const struct object *),
-	struct rival *ret)
-{
-	const struct world_list *claimants =
-		world_list(in->world, r->kind, NULL, claim_selector(in->arena, r, path));
-	const struct ref own = { r->kind, in->ns, r->name };
-	const struct route part = route_part(in->arena, r, path, is_ancestor);
-	const struct object *ours = is_ancestor ? holder_of_paths(in, &part) : NULL;
-
-	if (!claimants)
-		return false;
-	/* For one of our own paths, our object is among the claimants. It has no label for an
-	 * ancestor, so in that case it was looked up by name above. */
-	vec_foreach (const struct object *, o, &claimants->items)
-		if (ref_eq(o->ref, own) && !is_ancestor)
-			ours = o;
-	vec_foreach (const struct object *, o, &claimants->items) {
-		if (ref_eq(o->ref, own) || (is_ancestor && str_eq(o->ref.ns, in->ns)))
-			continue;
-		if (!claim_is_earlier(in->arena, o, path, ours, &part) || !is_eligible(in, o))
-			continue;
-		*ret = (struct rival){ o, path };
-		return true;
-	}
-	return false;
-}
-
-static bool has_owner(const struct inputs *in UNUSED, const struct object *o)
-{
-	const char *uid = NULL;
-
-	return owning_api(o, &uid).kind == KIND_API;
-}
-
 /* Returns whether the object belongs to another API that still exists. An object briefly outlives
  * its API. */
 static bool owner_is_other_live_api(const struct inputs *in, const struct object *o)
@@ -225,53 +117,215 @@ static bool owner_is_other_live_api(const struct inputs *in, const struct object
 	       !(str_eq(api.ns, in->ns) && str_eq(api.name, in->name));
 }
 
-static bool has_rival(const struct inputs *in, const struct route *r, struct rival *ret)
+/* Returns the other routes (struct object *) that had the label of `contested` before this API's
+ * route had that of `own`. Object names break a tie. Labels count only if neither claim has a
+ * record, as during an upgrade. */
+static struct vec earlier_routes(
+	const struct inputs *in, const struct route *r, struct claim own, struct claim contested)
 {
-	const struct vec paths = contested_paths(in, r);
+	struct arena *a = in->arena;
+	const struct ref ours = { r->kind, in->ns, r->name };
+	const int64_t own_s =
+		labelled_since_s(a, world_get(in->world, r->kind, in->ns, r->name), own);
+	const struct vec all = claim_routes(in->world, contested);
+	struct vec earlier = { 0 };
 
-	/* The paths from index r->n_paths on are ancestors of the route's own paths. */
-	for (size_t i = 0; i < paths.n; i++)
-		if (find_rival(in, r, paths.at[i], i >= r->n_paths, owner_is_other_live_api, ret))
+	if (is_held(in, own) || claim_record_get(in->world, contested).object)
+		return earlier;
+	vec_foreach (struct object *, o, &all) {
+		const int64_t other_s = labelled_since_s(a, o->json, contested);
+
+		if (other_s < own_s ||
+			(other_s == own_s && strcmp(ref_text(a, o->ref), ref_text(a, ours)) < 0))
+			vec_add(a, &earlier, o);
+	}
+	return earlier;
+}
+
+/* ---- rivals ---- */
+
+/* Returns since when this API has the claim. Its route's time is trusted only once, if the status,
+ * which teams cannot write, shows that an earlier release applied the route. */
+static int64_t own_since_s(const struct inputs *in, const struct route *r, struct claim c)
+{
+	struct child applied;
+
+	if (is_held(in, c))
+		return claim_record_get(in->world, c).since_s;
+	if (claim_records_were_read(in->world) ||
+		!world_child(in->world, r->kind, r->name, &applied) || str_empty(applied.applied))
+		return NEVER_S;
+	return labelled_since_s(in->arena, world_get(in->world, r->kind, in->ns, r->name), c);
+}
+
+/* Finds the API whose claim `contested` excludes this API's claim `own`. The claim of an ancestor
+ * does so only if it is older and belongs to another namespace. */
+static bool holder_find(const struct inputs *in, const struct route *r, struct claim own,
+	struct claim contested, struct ref *ret)
+{
+	const struct claim_record record = claim_record_get(in->world, contested);
+	const struct vec routes = earlier_routes(in, r, own, contested);
+	const bool is_ancestor = !str_eq(own.path, contested.path);
+	const char *uid = NULL;
+
+	if (claim_record_is_in_force(in->world, &record)) {
+		*ret = record.holder;
+		if (is_ancestor)
+			return !str_eq(ret->ns, in->ns) && record.since_s < own_since_s(in, r, own);
+		return !is_held(in, own);
+	}
+	vec_foreach (const struct object *, o, &routes) {
+		*ret = owning_api(o, &uid);
+		if (owner_is_other_live_api(in, o) && (!is_ancestor || !str_eq(ret->ns, in->ns)))
 			return true;
+	}
 	return false;
 }
 
-/* Requests the claimants of each contested path. Once those are read, it also requests the API that
- * owns an earlier claim, to learn whether that API still exists. */
-static void need_rivals(const struct inputs *in, const struct route *r, struct needs *n)
+static struct check claim_check(const struct inputs *in, const struct route *r, struct claim own)
 {
-	const struct vec paths = contested_paths(in, r);
-	struct rival rival;
+	const struct vec contested = contested_claims(in, own);
+	struct ref api;
 
-	for (size_t i = 0; i < paths.n; i++) {
-		const bool is_ancestor = i >= r->n_paths;
-		const char *uid = NULL;
-		struct ref api;
-
-		need_list(n, r->kind, NULL, claim_selector(in->arena, r, paths.at[i]));
-		if (!find_rival(in, r, paths.at[i], is_ancestor, has_owner, &rival))
+	vec_foreach (const struct claim *, c, &contested) {
+		if (!holder_find(in, r, own, *c, &api))
 			continue;
-		api = owning_api(rival.object, &uid);
-		need_input(n, KIND_API, api.ns, api.name);
+		if (!world_get(in->world, api.kind, api.ns, api.name))
+			return check_again(
+				check_failed(in->arena, COND_EXPOSED, REASON_BASE_PATH_CONFLICT,
+					PATIENCE_PRUNE,
+					"%s%s is reserved for up to an hour, until API \"%s\" of namespace \"%s\" is restored; wait, or choose another base path or host",
+					c->host, c->path, api.name, api.ns),
+				RESERVATION_POLL_S);
+		return check_failed(in->arena, COND_EXPOSED, REASON_BASE_PATH_CONFLICT,
+			PATIENCE_PRUNE,
+			"%s%s is taken by API \"%s\" of namespace \"%s\"; give one of them another base path or host",
+			c->host, c->path, api.name, api.ns);
 	}
+	return CHECK_NONE;
+}
+
+struct check claims_conflict_check(const struct inputs *in, const struct route *r)
+{
+	const struct vec claims = route_claims(in->arena, r);
+
+	vec_foreach (const struct claim *, c, &claims) {
+		const struct check conflict = claim_check(in, r, *c);
+
+		if (conflict.type)
+			return conflict;
+	}
+	return CHECK_NONE;
+}
+
+/* Requests the record of a contested claim. Until this API holds its own, it also requests the
+ * routes with that label, and then the APIs of the earlier ones. */
+static void rivals_need(const struct inputs *in, const struct route *r, struct claim own,
+	struct claim contested, struct needs *n)
+{
+	const struct vec routes = earlier_routes(in, r, own, contested);
+	const char *uid = NULL;
+
+	claim_record_need(in->world, contested, n);
+	if (claim_record_is_read(in->world, own) && !is_held(in, own))
+		claim_routes_need(contested, n);
+	vec_foreach (const struct object *, o, &routes)
+		need_input(n, KIND_API, o->ref.ns, owning_api(o, &uid).name);
 }
 
 void claims_need(const struct inputs *in, const struct route *r, struct needs *n)
 {
-	const struct vec hosts = routes_by_host(in->arena, r);
+	const struct vec claims = route_claims(in->arena, r);
 
-	vec_foreach (const struct route *, host_route, &hosts)
-		need_rivals(in, host_route, n);
+	vec_foreach (const struct claim *, own, &claims) {
+		const struct vec contested = contested_claims(in, *own);
+
+		vec_foreach (const struct claim *, c, &contested)
+			rivals_need(in, r, *own, *c, n);
+	}
 }
+
+/* ---- taking and releasing ---- */
 
 struct json *claims_add(struct plan *p, const struct inputs *in, const struct route *r)
 {
-	const struct vec hosts = routes_by_host(in->arena, r);
-	struct json *body = json_dup(p->arena, r->body);
+	struct arena *a = p->arena;
+	const struct json *live = world_get(p->world, r->kind, in->ns, r->name);
+	const struct vec claims = route_claims(a, r);
+	struct json *body = json_dup(a, r->body);
+	struct json *meta = json_sub(a, body, "metadata");
 
-	vec_foreach (const struct route *, host_route, &hosts)
-		host_claims_add(p, in, host_route, json_sub(p->arena, body, "metadata"));
+	vec_foreach (const struct claim *, c, &claims) {
+		const char *label = claim_label(a, *c);
+		const char *since = meta_annotation(live, label);
+
+		/* An earlier release reads this time, during an upgrade or after a downgrade. */
+		if (live && !meta_label(live, label))
+			since = clock_rfc3339(a, p->world->now_s * 1000);
+		json_set_str(a, json_sub(a, meta, "labels"), label, "true");
+		if (since)
+			json_set_str(a, json_sub(a, meta, "annotations"), label, since);
+	}
 	return body;
+}
+
+/* Deletes the ancestors' records whose holders are gone. Otherwise a holder that is restored later
+ * would have the older claim, and evict this API. */
+static void lapsed_ancestors_delete(struct plan *p, const struct inputs *in, struct claim own)
+{
+	const struct vec contested = contested_claims(in, own);
+
+	vec_foreach (const struct claim *, c, &contested) {
+		const struct claim_record record = claim_record_get(in->world, *c);
+
+		if (c_i > 0 && record.object && !str_eq(record.holder.ns, in->ns) &&
+			!claim_record_is_in_force(in->world, &record))
+			claim_record_delete(p, &record);
+	}
+}
+
+void claims_record(struct plan *p, const struct inputs *in, const struct route *r)
+{
+	const struct vec claims = route_claims(in->arena, r);
+
+	vec_foreach (const struct claim *, c, &claims) {
+		const int64_t since_s = own_since_s(in, r, *c);
+
+		if (claim_check(in, r, *c).type)
+			continue;
+		if (!is_held(in, *c))
+			claim_record_write(p, *c, since_s == NEVER_S ? p->world->now_s : since_s);
+		lapsed_ancestors_delete(p, in, *c);
+	}
+}
+
+static bool routes_have_claim(struct arena *a, const struct vec *routes, struct claim wanted)
+{
+	vec_foreach (const struct route *, r, routes) {
+		const struct vec claims = route_claims(a, r);
+
+		vec_foreach (const struct claim *, c, &claims)
+			if (c->kind == wanted.kind && str_eq(c->host, wanted.host) &&
+				str_eq(c->path, wanted.path))
+				return true;
+	}
+	return false;
+}
+
+void claims_release(struct plan *p, const struct inputs *in, const struct vec *kept)
+{
+	const struct vec records = claim_records_own(in->world);
+
+	vec_foreach (const struct claim_record *, record, &records) {
+		const struct claim *c = &record->claim;
+		const struct route alone = {
+			.kind = c->kind, .host = c->host, .paths = &c->path, .n_paths = 1
+		};
+
+		if (claims_allowed_check(in, &alone).type ||
+			(kept && !routes_have_claim(in->arena, kept, *c)))
+			claim_record_delete(p, record);
+	}
 }
 
 bool claims_are_held(
@@ -280,9 +334,24 @@ bool claims_are_held(
 	const struct vec hosts = routes_by_host(a, r);
 
 	vec_foreach (const struct route *, host_route, &hosts)
-		if (!has_claim(object, claim_key(a, host_route->host, path)))
+		if (!meta_label(object,
+			    claim_label(a, (struct claim){ r->kind, host_route->host, path })))
 			return false;
 	return true;
+}
+
+/* ---- allowedHosts ---- */
+
+/* Returns the first base path that allowedHosts does not give to the API's namespace, or NULL. */
+static const char *forbidden_path(const struct inputs *in, const struct route *r)
+{
+	const bool is_shared = str_eq(r->host, route_kind_find(r->kind)->common_host(in));
+
+	for (size_t i = 0; i < r->n_paths; i++)
+		if (!conf_host_is_allowed(&in->conf, in->ns, r->host,
+			    routes_resource_path(r->paths[i]), is_shared))
+			return r->paths[i];
+	return NULL;
 }
 
 struct check claims_allowed_check(const struct inputs *in, const struct route *r)
@@ -303,26 +372,6 @@ struct check claims_allowed_check(const struct inputs *in, const struct route *r
 				"namespace \"%s\" may not serve %s%s; ask the operator's administrator to add it to "
 				"allowedHosts in ConfigMap controller-config, or choose another host or base path",
 				in->ns, host_route->host, path);
-	}
-	return CHECK_NONE;
-}
-
-struct check claims_conflict_check(const struct inputs *in, const struct route *r)
-{
-	const struct vec hosts = routes_by_host(in->arena, r);
-
-	vec_foreach (const struct route *, host_route, &hosts) {
-		const char *uid = NULL;
-		struct rival rival;
-		struct ref api;
-
-		if (!has_rival(in, host_route, &rival))
-			continue;
-		api = owning_api(rival.object, &uid);
-		return check_failed(in->arena, COND_EXPOSED, REASON_BASE_PATH_CONFLICT,
-			PATIENCE_PRUNE,
-			"%s%s is taken by API \"%s\" of namespace \"%s\"; give one of them another base path or host",
-			host_route->host, rival.path, api.name, api.ns);
 	}
 	return CHECK_NONE;
 }

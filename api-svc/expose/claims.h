@@ -1,8 +1,8 @@
 /* Decides which API serves a base path of a host.
  *
  * Gateways share hosts, so two APIs of any namespaces may claim the same base path, and the earlier
- * claim wins. A route has a label for each of its claims, by which rivals find it. The losing API
- * depends on the winning one, and takes over when the claim is released.
+ * claim wins. The winner is stored in a record (claim_records.h). The losing API depends on that
+ * record, and takes over when the claim is released.
  *
  * With tenant isolation, an older claim of another namespace also covers the paths below it,
  * because requests go to the longest prefix. The setting allowedHosts is checked before any claim.
@@ -20,17 +20,19 @@ struct json;
 struct needs;
 struct plan;
 struct route;
-
-enum {
-	/* The delay before a new claim is checked again, because another API may have made the same
-	 * claim at the same moment. */
-	CLAIM_RECHECK_MS = 2000,
-};
+struct vec;
 
 void claims_need(const struct inputs *in, const struct route *r, struct needs *n);
 
 /* Returns the route's manifest with a label for each claim. */
 struct json *claims_add(struct plan *p, const struct inputs *in, const struct route *r);
+
+/* Makes the API the holder of each of the route's base paths that no other API has. */
+void claims_record(struct plan *p, const struct inputs *in, const struct route *r);
+
+/* Releases the API's claims that allowedHosts refuses, or that none of the routes in `kept` has
+ * (struct route *). If `kept` is NULL, only the former are released. */
+void claims_release(struct plan *p, const struct inputs *in, const struct vec *kept);
 
 /* Returns whether the object has claimed the path on all hosts of the route. */
 bool claims_are_held(

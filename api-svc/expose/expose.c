@@ -1,5 +1,6 @@
 #include "api-svc/expose/expose.h"
 
+#include "api-svc/expose/claim_records.h"
 #include "api-svc/expose/claims.h"
 #include "api-svc/expose/member_routes.h"
 #include "api-svc/expose/reach.h"
@@ -67,7 +68,16 @@ void expose_need(const struct inputs *in, struct needs *n)
 
 		if (ref.kind != KIND_NONE)
 			need_child(n, ref.kind, ref.ns, ref.name);
+		if (child_route_get(in, c)) {
+			const struct route live = routes_read(in->arena, child_route_get(in, c));
+
+			claims_need(in, &live, n);
+		}
 	}
+	/* A new API inherits the records of a namesake whose deletion was never reconciled. */
+	if (routes_are_wanted(in) || claim_records_were_read(in->world) ||
+		!status_condition(in->world->root, COND_ACCEPTED))
+		claim_records_need_own(in->world, n);
 	serving_pods_need(in, n);
 	if (conf_is_read(in))
 		routes_wanted(in, &wanted);
@@ -125,7 +135,7 @@ static bool is_former_path(const struct inputs *in, const struct json *live)
 	const struct route_kind *k = route_kind_find(former.kind);
 
 	return k->has_one_path && k->is_wanted(in) && str_eq(former.host, k->common_host(in)) &&
-	       is_allowed(in, &former);
+	       is_allowed(in, &former) && !claims_conflict_check(in, &former).type;
 }
 
 /* The route with the paths that its live object has claimed, as far as they are still allowed. */
@@ -138,7 +148,8 @@ static struct route with_former_paths(const struct inputs *in, const struct rout
 	for (size_t i = 0; i < former.n_paths; i++) {
 		const struct route more = routes_extend(in, &all, former.paths[i]);
 
-		if (claims_are_held(in->arena, live, r, former.paths[i]) && is_allowed(in, &more))
+		if (claims_are_held(in->arena, live, r, former.paths[i]) && is_allowed(in, &more) &&
+			!claims_conflict_check(in, &more).type)
 			all = more;
 	}
 	return all;
@@ -196,16 +207,59 @@ void expose_apply(struct plan *p, const struct inputs *in, bool rolled_out)
 	routes_wanted(in, &wanted);
 	vec_foreach (const struct route *, r, &wanted) {
 		const struct route served = rolled_out ? *r : with_former_paths(in, r);
-		struct child c;
 
 		if (route_kind_find(r->kind)->served_check(in, r).type || !is_allowed(in, r) ||
 			claims_conflict_check(in, r).type || (!rolled_out && awaits_pods(in, r)))
 			continue;
 		plan_apply(p, claims_add(p, in, &served), 0);
-		if (!world_child(p->world, r->kind, r->name, &c))
-			plan_requeue(p, CLAIM_RECHECK_MS);
 	}
 	delete_the_rest(p, in, &wanted, rolled_out);
+}
+
+/* ---- claims ---- */
+
+static bool is_deleted(const struct plan *p, struct ref ref)
+{
+	vec_foreach (const struct plan_delete *, d, &p->deletes)
+		if (ref_eq(d->ref, ref))
+			return true;
+	return false;
+}
+
+static void route_append(struct arena *a, struct vec *routes, const struct json *object)
+{
+	struct route *r = arena_alloc(a, sizeof(*r));
+
+	*r = routes_read(a, object);
+	vec_add(a, routes, r);
+}
+
+/* Returns the routes (struct route *) that the API has once the plan is carried out. */
+static struct vec resulting_routes(const struct plan *p, const struct inputs *in)
+{
+	struct vec routes = { 0 };
+
+	vec_foreach (const struct plan_apply *, x, &p->applies)
+		if (route_kind_find(ref_of(x->body).kind))
+			route_append(p->arena, &routes, x->body);
+	json_foreach (c, json_path(p->world->root, "status", "children", NULL)) {
+		const struct ref ref = child_route(in, c);
+
+		if (child_route_get(in, c) && !is_wanted(p, ref) && !is_deleted(p, ref))
+			route_append(p->arena, &routes, child_route_get(in, c));
+	}
+	return routes;
+}
+
+void expose_update_claims(struct plan *p, const struct inputs *in, bool rolled_out UNUSED)
+{
+	struct vec routes = resulting_routes(p, in);
+
+	vec_foreach (const struct route *, r, &routes)
+		claims_record(p, in, r);
+	/* A restored API keeps its claims while it waits for its documents, image or route. */
+	routes_wanted(in, &routes);
+	claims_release(p, in, inputs_are_valid(in) || !routes_are_wanted(in) ? &routes : NULL);
 }
 
 /* ---- condition Exposed ---- */
@@ -260,7 +314,7 @@ static bool is_applied(const struct plan *p)
 }
 
 /* A refused API keeps its gateway, but no host that the administrator has taken from it, no
- * path of another member, and no route that bypasses a policy. */
+ * path of another API, and no route that bypasses a policy. */
 static struct check withdraw_forbidden(struct plan *p, const struct inputs *in)
 {
 	struct check found = CHECK_NONE;
@@ -272,9 +326,11 @@ static struct check withdraw_forbidden(struct plan *p, const struct inputs *in)
 		if (!live)
 			continue;
 		r = routes_read(p->arena, live);
-		const struct check refusal = check_worse(allowed_check(in, in->gateways.routed, &r),
+		struct check refusal = check_worse(allowed_check(in, in->gateways.routed, &r),
 			reach_withheld_check(in, COND_EXPOSED, r.kind));
 
+		if (!refusal.type)
+			refusal = claims_conflict_check(in, &r);
 		if (!refusal.type)
 			continue;
 		plan_delete(p, ref_of(live), meta_uid(live));

@@ -32,4 +32,8 @@ void expose_apply(struct plan *p, const struct inputs *in, bool rolled_out);
  * the Service's address counts. Call it after expose_apply. */
 struct check expose_check(struct plan *p, const struct inputs *in);
 
+/* Records the claims of the routes that the plan leaves, and releases the others. Call it after
+ * expose_check. */
+void expose_update_claims(struct plan *p, const struct inputs *in, bool rolled_out);
+
 #endif

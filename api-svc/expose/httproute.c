@@ -134,7 +134,7 @@ struct route httproute_read(struct arena *a, const struct json *object)
 	json_foreach (match, matches) {
 		const char *path = json_str(json_path(match, "path", "value", NULL));
 
-		paths[n++] = path ? path : "/";
+		paths[n++] = path ? route_base_path(a, path) : "/";
 	}
 	return (struct route){ KIND_HTTP_ROUTE, ref_of(object).name,
 		first_host(json_get(spec, "hostnames")), paths, n, object };

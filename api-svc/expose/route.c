@@ -1,5 +1,7 @@
 #include "api-svc/expose/route.h"
 
+#include <ctype.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "api-svc/inputs/inputs.h"
@@ -21,6 +23,22 @@ char *route_url_path(struct arena *a, const char *base_path)
 		else
 			str_add_url(&s, (const char[]){ *c, '\0' });
 	return s.ptr;
+}
+
+char *route_base_path(struct arena *a, const char *url_path)
+{
+	char *path = arena_alloc(a, strlen(url_path) + 1);
+	size_t n = 0;
+
+	for (const char *c = url_path; *c; c++) {
+		if (*c == '%' && isxdigit((unsigned char)c[1]) && isxdigit((unsigned char)c[2])) {
+			path[n++] = (char)strtol((const char[]){ c[1], c[2], '\0' }, NULL, 16);
+			c += 2;
+		} else {
+			path[n++] = *c;
+		}
+	}
+	return path;
 }
 
 struct ref route_gateway_ref(const struct inputs *in, enum kind kind, const char *text)

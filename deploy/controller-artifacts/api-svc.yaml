@@ -146,6 +146,10 @@ rules:
   - apiGroups: [""]
     resources: [configmaps, secrets]
     verbs: [get]
+  # The ConfigMaps claim-*, which record the API that holds each base path.
+  - apiGroups: [""]
+    resources: [configmaps]
+    verbs: [list, create, patch, delete]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

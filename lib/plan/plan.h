@@ -38,6 +38,7 @@ enum plan_apply_flags {
 				     PLAN_FOREIGN or PLAN_CREATE */
 	PLAN_LATE = 1 << 7,	  /* written only after the objects with PLAN_CREATE exist */
 	PLAN_URGENT = 1 << 8,	  /* also written if another object of the plan is refused */
+	PLAN_FIRST = 1 << 9, /* written before the other objects, which a conflict then stops */
 };
 
 /* In place of metadata.uid, or of the uid of the one owner reference: that of the first object that

@@ -431,17 +431,20 @@ static bool write_all(
 	return true;
 }
 
-/* Writes each object that has an amendment, before and after that amendment runs. */
-static bool write_amended(struct runtime *rt, struct plan *p, struct item *items, struct err *err)
+/* Writes the objects with PLAN_FIRST or an amendment. The latter are written before and after that
+ * amendment runs. */
+static bool write_first(struct runtime *rt, struct plan *p, struct item *items, struct err *err)
 {
 	for (struct item *it = items; it < items + p->applies.n; it++) {
-		if (!it->write || !it->plan->amendment.run)
+		if (!it->write || (!it->plan->amendment.run && !(it->plan->flags & PLAN_FIRST)))
 			continue;
 		if (!write_all(rt, p, it, 1, err))
 			return false;
-		it->plan->amendment.run(it->plan->amendment.arg, it->plan->body);
-		if (!write_all(rt, p, it, 1, err))
-			return false;
+		if (it->plan->amendment.run) {
+			it->plan->amendment.run(it->plan->amendment.arg, it->plan->body);
+			if (!write_all(rt, p, it, 1, err))
+				return false;
+		}
 		it->write = false;
 	}
 	return true;
@@ -549,7 +552,7 @@ bool runtime_apply(struct runtime *rt, struct plan *p, struct applied *ret, stru
 		item_compare(p, &items[i]);
 		rt->counts.unchanged += !items[i].write;
 	}
-	if (!look(rt, p, items, n, err) || !write_amended(rt, p, items, err) ||
+	if (!look(rt, p, items, n, err) || !write_first(rt, p, items, err) ||
 		!write_all(rt, p, items, n, err) || !write_each(rt, p, items, PLAN_CREATE, err) ||
 		!write_each(rt, p, items, PLAN_LATE, err) ||
 		!write_each(rt, p, items, PLAN_OPTIONAL | PLAN_CREATE, err) ||

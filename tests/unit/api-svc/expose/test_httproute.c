@@ -252,6 +252,24 @@ static void the_route_changes_its_port_after_the_rollout(void **state UNUSED)
 	assert_null(certificate_of(s));
 }
 
+static void an_escaped_base_path_is_recorded_as_the_document_spells_it(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = in_mode(a, "gateway");
+	const struct kube_query query = { .kind = KIND_CONFIG_MAP,
+		.labels = "apim.wso2.com/holder" };
+	struct vec records = { 0 };
+	struct err err;
+
+	served_document(s, "käse", "");
+	served_settle(s);
+	served_assert_has(s, route_of(s), "/k%C3%A4se");
+	assert_true(s->rt.kube.list(s->rt.kube.self, a, &query, &records, &err));
+	assert_int_equal(records.n, 1);
+	vec_foreach (const struct object *, record, &records)
+		served_assert_has(s, record->json, "\"/käse\"");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -264,6 +282,7 @@ int main(void)
 		cmocka_unit_test(the_route_stays_until_an_ingress_serves),
 		cmocka_unit_test(a_gateway_of_gke_checks_the_health_path),
 		cmocka_unit_test(the_route_changes_its_port_after_the_rollout),
+		cmocka_unit_test(an_escaped_base_path_is_recorded_as_the_document_spells_it),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
