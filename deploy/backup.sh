@@ -2,25 +2,47 @@
 # backup.sh >backup.json: prints all that is needed to restore the APIs of a cluster, Secrets included. See docs/backup.md.
 set -euo pipefail
 (($# == 0)) || { sed -n '2s/^# //p' "$0" >&2; exit 2; }
-kinds=$(echo {securities,ratelimitings,targetendpoints,apis,portalapis,portalapplications,eventsubscribers}.wso2.com | tr ' ' ,)
-# A backup comes before an upgrade, and earlier releases lack these kinds. They are restored before the APIs that need them.
-for kind in {sharedgateways,apipolicies}.wso2.com; do
-	[[ -z $(kubectl get crd "$kind" --ignore-not-found -o name) ]] || kinds=$kind,$kinds
-done
-objects=$(kubectl get "$kinds" --all-namespaces -l '!apim.wso2.com/owner' -o json)
-mapfile -t namespaces < <(jq -r '[.items[].metadata.namespace // empty, "wso2-system", "wso2"] | unique[]' <<<"$objects")
+tmp=$(mktemp -d)
+trap 'rm -rf "$tmp"' EXIT
+get() { kubectl get "$@" --show-managed-fields -o json | jq -c '(.items // [.])[]'; }
 
+# A backup comes before an upgrade, and earlier releases lack some of these kinds. They are restored in this order.
+get crd {apipolicies,sharedgateways,securities,ratelimitings,targetendpoints,apis,portalapis,portalapplications,eventsubscribers}.wso2.com \
+	--ignore-not-found >"$tmp/definitions"
+[[ -s $tmp/definitions ]] || { echo "error: this cluster has none of the operator's CRDs; check kubectl's context" >&2; exit 1; }
+get "$(jq -rs 'map(.metadata.name) | join(",")' "$tmp/definitions")" --all-namespaces -l '!apim.wso2.com/owner' >"$tmp/resources"
+mapfile -t namespaces < <(jq -rs '[.[].metadata.namespace // empty, "wso2-system", "wso2"] | unique[]' "$tmp/resources")
 {
-	kubectl get namespaces "${namespaces[@]}" --ignore-not-found -o json
-	for namespace in "${namespaces[@]}"; do
-		kubectl get configmaps,secrets -n "$namespace" -l '!apim.wso2.com/owner,owner!=helm' -o json
-	done
-	echo "$objects"
-} | jq -s '{apiVersion: "v1", kind: "List", items: [.[] | (.items // [.])[]
+	get namespaces "${namespaces[@]}" --ignore-not-found
+	for namespace in "${namespaces[@]}"; do get configmaps,secrets -n "$namespace" -l '!apim.wso2.com/owner,owner!=helm'; done
+	cat "$tmp/resources"
+} >"$tmp/items"
+
+# Discovery fails as a whole if any aggregated API is down, but still prints the other kinds.
+served=$(kubectl api-resources -o name) || [[ -n $served ]]
+kinds=configmaps,secrets,services,networkpolicies.networking.k8s.io,deployments.apps,horizontalpodautoscalers,poddisruptionbudgets,ingresses.networking.k8s.io
+for kind in portalapis.wso2.com services.serving.knative.dev routes.route.openshift.io virtualservices.networking.istio.io \
+	{backendtlspolicies,httproutes}.gateway.networking.k8s.io healthcheckpolicies.networking.gke.io; do
+	if grep -qxF "$kind" <<<"$served"; then kinds+=,$kind; fi
+done
+get "$kinds" --all-namespaces -l 'app.kubernetes.io/managed-by in (api-svc,security-svc,endpoint-svc)' >"$tmp/generated"
+
+# The result is a List that kubectl can apply. kubectl ignores the member "restore", which is for restore.sh.
+jq -n --slurpfile items "$tmp/items" --slurpfile definitions "$tmp/definitions" --slurpfile generated "$tmp/generated" '
+	def key: "\(.apiVersion)/\(.kind)/\(.metadata.namespace // "")/\(.metadata.name)";
+	def manifest: del(.status, (.metadata | .resourceVersion, .uid, .generation, .creationTimestamp));
 	# The new cluster makes its own.
-	| select(.metadata.name != "kube-root-ca.crt" and .type != "kubernetes.io/service-account-token")
-	| del(.status, (.metadata | .resourceVersion, .uid, .generation, .creationTimestamp, .managedFields, .ownerReferences))
-	# Both would force a build.
-	| if .kind == "API" then del(.spec.override, .spec.updateTimeStamp) else . end]}'
-jq -r '.items[] | select(.spec.rollbackTo // "" | length > 0) |
-	"warning: API \(.metadata.namespace)/\(.metadata.name) is rolled back; after a restore it waits until you end the rollback"' <<<"$objects" >&2
+	($items | map(select(.metadata.name != "kube-root-ca.crt" and .type != "kubernetes.io/service-account-token"))) as $items
+	| ($items | map({key: key, value: ({status} + (.metadata | {uid, managedFields}))}) | from_entries) as $details
+	| {
+		apiVersion: "v1",
+		kind: "List",
+		items: $items | map(manifest | del(.metadata | .managedFields, .ownerReferences)
+			# Both would force a build.
+			| if .kind == "API" then del(.spec.override, .spec.updateTimeStamp) else . end),
+		restore: {
+			details: $details,
+			definitions: $definitions | map(manifest),
+			generated: $generated | map(select($details[key] or .metadata.deletionTimestamp | not) | manifest)
+		}
+	}'

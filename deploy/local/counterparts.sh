@@ -9,6 +9,7 @@
 #   linters   ruff and mypy, which check Python files: from PyPI
 #   mkdocs    builds the manual's site: from PyPI
 #   helm      packages and installs the chart: from conda-forge
+#   helm3     the previous major version, for restores: from conda-forge
 #   opa       Open Policy Agent, an authorization service: from conda-forge
 #   oauth2-proxy  a service for forward authentication: from conda-forge
 #   cosign    signs releases: from conda-forge
@@ -65,6 +66,8 @@ GITEA_CLIENT=$REPO/tests/conformance/sdk/gitea.go
 PREFECT=prefect==3.9.8
 HELM=kubernetes-helm-4.2.0-h519d9b9_0
 HELM_SHA256=3ffe57d53a8e727ac8c896efad0c2cd334bda2aa9d79332a0b63beccbbff693b
+HELM3=kubernetes-helm-3.19.0-h519d9b9_0
+HELM3_SHA256=fe3c66055645592d83f85603ad03392cb1df5fa205786f6b3dd5e8548009a899
 OPA=opa-1.17.0-hfc2019e_0
 OPA_SHA256=e3ce2cdba5e28141de81e466294c083f4e2266ebff2c50ebc7e9e4bd6cc235b6
 OAUTH2_PROXY=oauth2-proxy-7.15.1-ha8f183a_0
@@ -157,6 +160,7 @@ install_from_conda() { # FOLDER PACKAGE SHA256
 	rm "$1.conda" "$1"/*.zst
 }
 install_helm() { install_from_conda "$1" "$HELM" "$HELM_SHA256"; }
+install_helm3() { install_from_conda "$1" "$HELM3" "$HELM3_SHA256"; }
 install_opa() { install_from_conda "$1" "$OPA" "$OPA_SHA256"; }
 install_oauth2-proxy() { install_from_conda "$1" "$OAUTH2_PROXY" "$OAUTH2_PROXY_SHA256"; }
 install_traefik() { install_from_conda "$1" "$TRAEFIK" "$TRAEFIK_SHA256"; }
@@ -296,6 +300,7 @@ for name in "${names[@]}"; do
 	validator) key=$(key_of "$VALIDATOR" "$(python3 -V)") ;;
 	schemathesis) key=$(key_of "$SCHEMATHESIS" "$(python3 -V)") ;;
 	helm) key=$(key_of "$HELM_SHA256") ;;
+	helm3) key=$(key_of "$HELM3_SHA256") ;;
 	opa) key=$(key_of "$OPA_SHA256") ;;
 	oauth2-proxy) key=$(key_of "$OAUTH2_PROXY_SHA256") ;;
 	traefik) key=$(key_of "$TRAEFIK_SHA256") ;;
@@ -324,7 +329,7 @@ for name in "${names[@]}"; do
 		key=$(key_of "$(cat "$(shipped_module_of kaniko)"/{go.mod,compile.sh})")
 		;;
 	*)
-		echo "counterparts: no such program: $name (there are: $(sed -n 's/^#   \([a-z-]*\) .*/\1/p' "$0" | xargs))" >&2
+		echo "counterparts: no such program: $name (there are: $(sed -n 's/^#   \([a-z0-9-]*\) .*/\1/p' "$0" | xargs))" >&2
 		exit 2
 		;;
 	esac

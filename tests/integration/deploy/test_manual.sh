@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # test_manual.sh: the manual's commands and values for Helm, and the README's example, against a real API server. Tests run in order.
-# full (features): it installs the chart twice
+# full (features): it installs the chart several times
 # shellcheck disable=SC2317 # tests are called by name
 set -uo pipefail
 # shellcheck source=tests/integration/support/shell.sh
@@ -26,21 +26,52 @@ test_2_the_example_of_the_readme_applies() {
 	(cd "$TMP" && block README.md 'apply -f orders.yaml' | grep ^kubectl | bash -ex)
 }
 
-test_3_helm_restores_a_backup_and_still_upgrades() {
-	local before
-	kubectl create secret generic apim-api-keys -n wso2-system --from-literal=key=generated
-	before=$(contents)
-	deploy/backup.sh >"$TMP/backup.json"
-	(cd "$TMP" && block docs/backup.md 'helm get' | grep ^helm | bash -ex)
+uninstall() {
 	helm uninstall apim
 	# No controller runs that could delete a namespace.
 	jq '.items[] | select(.kind != "Namespace")' "$TMP/backup.json" | kubectl delete --ignore-not-found -f -
 	kubectl delete -f deploy/crds
+}
 
-	(cd "$TMP" && block docs/backup.md 'helm install' | bash -ex)
+# restores_and_upgrades FILTER REPLICAS: restores the filtered backup by the commands on standard input, and then sets hpaMaxReplicas.
+restores_and_upgrades() {
+	local before commands
+	commands=$(cat)
+	before=$(contents)
+	deploy/backup.sh | jq "$1" >"$TMP/backup.json"
+	(cd "$TMP" && block docs/backup.md 'helm get' | grep ^helm | bash -ex)
+	uninstall
+	(cd "$TMP" && bash -exc "${commands//deploy\//$TREE/deploy/}")
 	same "$before" "$(contents)"
-	helm upgrade apim "$chart" --reuse-values --set config.hpaMaxReplicas=8
-	expect 8 kubectl get configmap controller-config -n wso2-system -o 'jsonpath={.data.hpaMaxReplicas}'
+	helm upgrade apim "$chart" --reuse-values --set "config.hpaMaxReplicas=$2"
+	expect "$2" kubectl get configmap controller-config -n wso2-system -o 'jsonpath={.data.hpaMaxReplicas}'
+}
+
+test_3_helm_restores_a_backup_and_still_upgrades() {
+	kubectl create secret generic apim-api-keys -n wso2-system --from-literal=key=generated
+	block docs/backup.md 'helm install' | restores_and_upgrades . 8
+}
+
+test_4_helm_restores_a_backup_in_the_format_of_earlier_releases() {
+	block docs/backup.md 'helm install' | restores_and_upgrades 'del(.restore)' 9
+}
+
+test_5_the_commands_of_earlier_releases_restore_a_backup() {
+	restores_and_upgrades . 10 <<-END
+		kubectl apply --server-side --field-manager=helm -f deploy/crds/
+		kubectl wait --for=condition=Established --timeout=${PATIENCE}s -f deploy/crds/
+		kubectl apply --server-side --field-manager=helm --force-conflicts -f backup.json
+		helm install apim $chart -f values.yaml --take-ownership
+	END
+}
+
+test_6_helm_3_restores_a_backup_and_still_upgrades() {
+	uninstall
+	PATH=$TREE/build/tools/helm3/bin:$PATH
+	[[ $(helm version --short) == v3.* ]]
+	helm install apim "$chart" --set registry.address=r.example
+	kubectl wait --for=condition=Established --timeout="${PATIENCE}s" crd --all
+	block docs/backup.md 'helm install' | restores_and_upgrades . 11
 }
 
 run_tests
