@@ -2,17 +2,12 @@
 
 #include <string.h>
 
+#include "lib/api/derived_name.h"
 #include "lib/api/gateway_pod.h"
 #include "lib/base/arena.h"
 #include "lib/base/attr.h"
-#include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/conf/conf.h"
-
-enum {
-	MAX_LABEL = 63, /* characters of one label of a name */
-	HASH_DIGITS = 8,
-};
 
 char *names_dockerfile(struct arena *a, const char *api)
 {
@@ -34,13 +29,13 @@ static bool is_named_after(const char *definition, const char *api)
 char *names_processed(struct arena *a, const char *api, const char *definition)
 {
 	if (is_named_after(definition, api))
-		return arena_printf(a, "%s-mgw", definition);
+		return name_fit(a, definition, "-mgw", SUBDOMAIN_MAX_CHARS);
 	return names_processed_long(a, api, definition);
 }
 
 char *names_processed_long(struct arena *a, const char *api, const char *definition)
 {
-	return arena_printf(a, "%s-mgw-%s", api, definition);
+	return name_fit(a, arena_printf(a, "%s-mgw-%s", api, definition), "", SUBDOMAIN_MAX_CHARS);
 }
 
 char *names_document(struct arena *a, const char *api, const char *processed)
@@ -89,13 +84,9 @@ char *names_gateway_state(struct arena *a, const char *gateway)
 
 char *names_gateway_container(struct arena *a, const char *api)
 {
-	const int room = MAX_LABEL - (int)strlen(GATEWAY_CONTAINER_PREFIX);
-	size_t n = strlen(api);
+	const size_t room = LABEL_MAX_CHARS - strlen(GATEWAY_CONTAINER_PREFIX);
 
-	if (n <= (size_t)room)
-		return arena_printf(a, GATEWAY_CONTAINER_PREFIX "%s", api);
-	return arena_printf(a, GATEWAY_CONTAINER_PREFIX "%.*s-%.*s", room - HASH_DIGITS - 1, api,
-		HASH_DIGITS, sha256_hex(a, api, n));
+	return arena_printf(a, GATEWAY_CONTAINER_PREFIX "%s", name_fit(a, api, "", room));
 }
 
 struct ref names_target_endpoint(struct arena *a, const char *ns, const char *name)

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "api-svc/inputs/inputs.h"
+#include "lib/api/derived_name.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -80,7 +81,8 @@ struct route ingress_make(const struct inputs *in, const char *const *paths, siz
 	struct arena *a = in->arena;
 	const struct conf_ingress *c = &in->conf.ingress;
 	const char *host = in->api.ingress_hostname ? in->api.ingress_hostname : c->host;
-	const char *name = arena_printf(a, "%s-%s", c->resource, in->name);
+	const char *name = name_fit(
+		a, arena_printf(a, "%s-%s", c->resource, in->name), "", SUBDOMAIN_MAX_CHARS);
 	const char *port = ingress_calls_https(in) ? "https" : "http";
 	struct json *list = json_array(a);
 	struct json *body;

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "api-svc/inputs/inputs.h"
+#include "lib/api/derived_name.h"
 #include "lib/api/name.h"
 #include "lib/base/arena.h"
 #include "lib/base/hash.h"
@@ -49,7 +50,10 @@ static const char *route_name(struct arena *a, const char *stem, const char *pat
 	}
 	if (!has_invalid_char && name_is_subdomain(name))
 		return name;
-	return arena_printf(a, "%.200s-%.8s", stem, sha256_hex(a, path, strlen(path)));
+	const char *end = arena_printf(a, "-%.8s", sha256_hex(a, path, strlen(path)));
+
+	name = arena_printf(a, "%.200s%s", stem, end);
+	return name_is_subdomain(name) ? name : name_fit(a, stem, end, SUBDOMAIN_MAX_CHARS);
 }
 
 /* Builds the Route for one base path. With TLS passthrough the router sees only the server name, so

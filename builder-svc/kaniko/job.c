@@ -1,6 +1,7 @@
 #include "builder-svc/kaniko/job.h"
 
 #include "lib/api/build.h"
+#include "lib/api/derived_name.h"
 #include "lib/api/name.h"
 #include "lib/api/object.h"
 #include "lib/base/arena.h"
@@ -10,34 +11,20 @@
 #include "lib/plan/reasons.h"
 
 enum {
-	NAME_MAX_CHARS = 63, /* of a label and of a container */
 	HASH_LABEL_DIGITS = 40,
 	SUFFIX_DIGITS = 8,
 	ATTEMPT_MAX = 16,
 };
 
-/* `<stem><end>` within `max` characters; what is cut off is replaced by digits of its hash. */
-static const char *fitted(struct arena *a, const char *stem, const char *end, size_t max)
-{
-	size_t room = max - strlen(end);
-	char *digits;
-
-	if (strlen(stem) <= room)
-		return arena_printf(a, "%s%s", stem, end);
-	digits = sha256_hex(a, stem, strlen(stem));
-	return arena_printf(a, "%.*s-%.*s%s", (int)(room - SUFFIX_DIGITS - 1), stem, SUFFIX_DIGITS,
-		digits, end);
-}
-
 const char *job_name(struct arena *a, const char *api)
 {
-	return fitted(a, api, "-kaniko", NAME_MAX_CHARS);
+	return name_fit(a, api, "-kaniko", LABEL_MAX_CHARS);
 }
 
 static const char *with_digits(struct arena *a, const char *api, const char *digits)
 {
-	return fitted(
-		a, api, arena_printf(a, "-kaniko-%.*s", SUFFIX_DIGITS, digits), NAME_MAX_CHARS);
+	return name_fit(
+		a, api, arena_printf(a, "-kaniko-%.*s", SUFFIX_DIGITS, digits), LABEL_MAX_CHARS);
 }
 
 const char *job_name_by_all(struct arena *a, const char *api, const struct build_request *r)
@@ -58,7 +45,7 @@ const char *job_name_by_attempt(struct arena *a, const char *api, const struct b
 
 	if (str_empty(attempt) || strlen(attempt) > ATTEMPT_MAX || !name_is_label(attempt))
 		return job_name_by_hash(a, api, r);
-	return fitted(a, api, arena_printf(a, "-kaniko-%s", attempt), NAME_MAX_CHARS);
+	return name_fit(a, api, arena_printf(a, "-kaniko-%s", attempt), LABEL_MAX_CHARS);
 }
 
 const char *job_hash_label(struct arena *a, const char *input_hash)
@@ -95,7 +82,7 @@ const char *job_copy_name(struct arena *a, const char *job, size_t document)
 /* Containers have no dots in their names. */
 const char *job_container_name(struct arena *a, const char *api)
 {
-	char *name = arena_dup(a, fitted(a, api, "gen-container", NAME_MAX_CHARS));
+	char *name = arena_dup(a, name_fit(a, api, "gen-container", LABEL_MAX_CHARS));
 
 	for (char *p = name; *p; p++)
 		if (*p == '.')
@@ -106,7 +93,7 @@ const char *job_container_name(struct arena *a, const char *api)
 struct json *job_labels(struct arena *a, const struct job *j)
 {
 	struct json *l = json_object(a);
-	const char *name = fitted(a, j->api, "-job", NAME_MAX_CHARS);
+	const char *name = name_fit(a, j->api, "-job", LABEL_MAX_CHARS);
 
 	json_set_str(a, l, "app.kubernetes.io/name", name);
 	json_set_str(a, l, LABEL_PART_OF, PART_OF);
@@ -114,7 +101,7 @@ struct json *job_labels(struct arena *a, const struct job *j)
 	/* On the pod too: who sees it end knows whose build it was. */
 	json_set_str(a, l, LABEL_OWNER_KIND, "api");
 	json_set_str(a, l, LABEL_OWNER_NAMESPACE, j->api_ns);
-	if (strlen(j->api) <= NAME_MAX_CHARS)
+	if (strlen(j->api) <= LABEL_MAX_CHARS)
 		json_set_str(a, l, LABEL_OWNER, j->api);
 	return l;
 }

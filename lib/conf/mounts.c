@@ -1,4 +1,5 @@
 /* ConfigMap mgw-deployment-configs: what gateways and their builds see of the administrator's. */
+#include "lib/api/derived_name.h"
 #include "lib/api/finding.h"
 #include "lib/api/name.h"
 #include "lib/base/arena.h"
@@ -17,8 +18,10 @@ char *conf_mount_name(struct arena *a, const struct conf_mount *m, const char *a
 {
 	if (!m->copied)
 		return arena_dup(a, m->name);
-	return arena_printf(a, "%s" CONF_MOUNT_COPY "%s%s", api,
+	const char *copy = arena_printf(a, "%s" CONF_MOUNT_COPY "%s%s", api,
 		m->mounted_as == m->kind ? "" : "configmap-", m->name);
+
+	return name_fit(a, copy, "", SUBDOMAIN_MAX_CHARS);
 }
 
 /* NULL: absent, empty, or no list, which is told. */

@@ -1,3 +1,4 @@
+#include "lib/api/derived_name.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/hash.h"
@@ -61,8 +62,8 @@ static struct json *event_json(struct runtime *rt, const struct plan *p, const s
 		"'reportingComponent':%s,'reportingInstance':%s,'firstTimestamp':%s,'lastTimestamp':%s,"
 		"'count':1}",
 		w->root_ref.ns,
-		arena_printf(
-			p->arena, "%.200s.%s", w->root_ref.name, id_of(p, e->reason, e->message)),
+		arena_printf(p->arena, "%s.%s", name_cut(p->arena, w->root_ref.name, 200),
+			id_of(p, e->reason, e->message)),
 		info->api_version, info->kind, w->root_ref.ns, w->root_ref.name, meta_uid(w->root),
 		meta_version(w->root), e->type, e->reason, message, rt->service->name,
 		rt->service->name, rt->instance, now, now));

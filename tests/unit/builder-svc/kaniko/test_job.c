@@ -1,7 +1,9 @@
 #include "builder-svc/kaniko/job.h"
 #include "builder-svc/kaniko/manifest.h"
 #include "lib/api/build.h"
+#include "lib/api/name.h"
 #include "lib/base/arena.h"
+#include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "tests/support/unit.h"
@@ -287,6 +289,44 @@ static void a_job_is_known_by_hash_and_force(void **state)
 	assert_false(job_is_for(a, job, &r));
 }
 
+/* Fails unless the name is valid, and is that of 0.5.0 wherever that one was valid. */
+static void assert_job_name(struct arena *a, const char *name, const char *stem)
+{
+	const char *end = strstr(name, "-kaniko");
+	const char *released = strlen(stem) + strlen(end) <= 63
+				       ? arena_printf(a, "%s%s", stem, end)
+				       : arena_printf(a, "%.*s-%.8s%s", (int)(54 - strlen(end)),
+						 stem, sha256_hex(a, stem, strlen(stem)), end);
+
+	if (!name_is_subdomain(name) || strlen(name) > 63)
+		fail_msg("%s has the Job %s", stem, name);
+	if (name_is_subdomain(released))
+		assert_string_equal(name, released);
+}
+
+static void every_length_of_namespace_and_api_gives_valid_names(void **state UNUSED)
+{
+	static const char text[] =
+		"preview-feature-checkout-with-saved-cards-second-attempt-of-today";
+
+	for (int n_ns = 0; n_ns < 63; n_ns++)
+		for (int n_api = 0; n_api < 63; n_api++) {
+			AUTO(arena_auto) struct arena *a = arena_new();
+			const char *api = arena_printf(a, "%.*sx", n_api, text);
+			const char *stem = arena_printf(a, "%.*sx.%s", n_ns, text, api);
+			struct build_request r = a_request(a);
+
+			r.attempt = arena_printf(a, "%0*d", 1 + n_api % 16, 0);
+			assert_job_name(a, job_name(a, stem), stem);
+			assert_job_name(a, job_name_by_attempt(a, stem, &r), stem);
+			assert_job_name(a, job_name_by_hash(a, stem, &r), stem);
+			assert_true(name_is_label(job_container_name(a, api)));
+			json_foreach (
+				label, job_labels(a, &(struct job){ .api = api, .request = &r }))
+				assert_true(name_is_annotation(json_str(label)));
+		}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -304,6 +344,7 @@ int main(void)
 		cmocka_unit_test(a_long_or_dotted_name_still_makes_valid_names),
 		cmocka_unit_test(the_update_time_stamp_is_the_suffix_if_it_can),
 		cmocka_unit_test(a_job_is_known_by_hash_and_force),
+		cmocka_unit_test(every_length_of_namespace_and_api_gives_valid_names),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
