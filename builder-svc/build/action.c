@@ -4,6 +4,7 @@
 #include "builder-svc/build/build.h"
 #include "builder-svc/build/result.h"
 #include "lib/api/api.h"
+#include "lib/api/gateway_pod.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -182,8 +183,22 @@ void action_clean_up_need(const struct build *b, struct needs *n)
 		return;
 	need_query(n, &(struct world_list){ .kind = KIND_API, .ns = ns, .limit = 1 });
 	need_child(n, KIND_SHARED_GATEWAY, ns, ALL_NAMES);
+	need_list(n, KIND_DEPLOYMENT, ns, LABEL_GATEWAY);
 	for (size_t i = 0; i < ARRAY_LEN(shared_objects); i++)
 		need_child(n, shared_objects[i].kind, ns, shared_objects[i].name);
+}
+
+/* Returns whether the namespace has a gateway that was kept with --cascade=orphan. A Deployment
+ * that still names its owner is about to be collected. */
+static bool orphaned_gateway_exists(const struct world *w)
+{
+	const struct world_list *gateways =
+		world_list(w, KIND_DEPLOYMENT, w->root_ref.ns, LABEL_GATEWAY);
+
+	vec_foreach (const struct object *, o, &gateways->items)
+		if (!meta_controller(o->json) && !meta_deleting(o->json))
+			return true;
+	return false;
 }
 
 void action_clean_up(const struct build *b, struct plan *p)
@@ -196,7 +211,8 @@ void action_clean_up(const struct build *b, struct plan *p)
 	/* Delete the shared objects only when the namespace's last API and SharedGateway are gone.
 	 */
 	if (b->w->root || !apis || apis->items.n > 0 ||
-		world_get(b->w, KIND_SHARED_GATEWAY, ns, ALL_NAMES))
+		world_get(b->w, KIND_SHARED_GATEWAY, ns, ALL_NAMES) ||
+		orphaned_gateway_exists(b->w))
 		return;
 	for (size_t i = 0; i < ARRAY_LEN(shared_objects); i++) {
 		const struct object *o =

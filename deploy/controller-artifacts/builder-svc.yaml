@@ -69,6 +69,10 @@ rules:
     resources: [secrets, services]
     resourceNames: [mgw-replicas]
     verbs: [get, delete]
+  # Keeps them if a gateway has outlived its API.
+  - apiGroups: [apps]
+    resources: [deployments]
+    verbs: [list]
   # Events on the objects that it looks after; those of a Job say why it may not make a pod.
   - apiGroups: [""]
     resources: [events]

@@ -284,12 +284,43 @@ static void removing_override_keeps_the_forced_image(void **state)
 	assert_string_equal(r.digest, forced);
 }
 
+static void an_orphaned_gateway_keeps_the_objects_of_its_namespace(void **state)
+{
+	static const struct ref shared[] = {
+		{ KIND_SECRET, "shop", "docker-registry-credentials" },
+		{ KIND_SECRET, "shop", "mgw-replicas" },
+		{ KIND_SERVICE, "shop", "mgw-replicas" },
+	};
+	struct fixture *f = *state;
+
+	for (size_t i = 0; i < ARRAY_LEN(shared); i++)
+		memory_put(&f->memory,
+			arena_printf(f->arena,
+				"{'kind':'%s','metadata':{'namespace':'shop','name':'%s','labels':{'" LABEL_PART_OF
+				"':'" PART_OF "'}}}",
+				kind_info(shared[i].kind)->kind, shared[i].name));
+	memory_put(&f->memory,
+		"{'kind':'Deployment','metadata':{'namespace':'shop','name':'kept','labels':{'apim.wso2.com/gateway':'kept'}}}");
+	memory_delete(&f->memory, KIND_API, "shop", "online-store");
+	look(f);
+	for (size_t i = 0; i < ARRAY_LEN(shared); i++)
+		assert_non_null(store_get(&f->memory.store, shared[i]));
+
+	/* After an ordinary deletion, the garbage collector may not have run yet. */
+	memory_put(&f->memory,
+		"{'kind':'Deployment','metadata':{'namespace':'shop','name':'kept','ownerReferences':[{'uid':'gone','controller':true}]}}");
+	look(f);
+	for (size_t i = 0; i < ARRAY_LEN(shared); i++)
+		assert_null(store_get(&f->memory.store, shared[i]));
+}
+
 int main(void)
 {
 #define OF_A_BUILD(test) cmocka_unit_test_setup_teardown(test, build_begin, build_end)
 	const struct CMUnitTest tests[] = {
 		OF_A_BUILD(an_absent_image_gets_one_job),
 		OF_A_BUILD(removing_override_keeps_the_forced_image),
+		OF_A_BUILD(an_orphaned_gateway_keeps_the_objects_of_its_namespace),
 		OF_A_BUILD(a_finished_job_makes_the_image_ready),
 		OF_A_BUILD(a_lost_result_message_is_sent_again),
 		OF_A_BUILD(a_newer_request_ends_the_build_of_the_older),
