@@ -12,9 +12,6 @@ struct arena;
 	"gateway-clients" /* the user's: whom clients have to be vouched for by */
 #define BACKEND_JWT_SECRET                                                                         \
 	"gateway-backend-jwt" /* the user's: tls.key signs what backends are told */
-#define PULL_SECRET                                                                                \
-	"docker-registry-credentials" /* builder-svc writes it where the registry asks for a       \
-					 password */
 
 /* Entries of a stage's Secret, which the launcher reads as files. */
 #define STAGE_ACCEPTED "conf"

@@ -72,7 +72,6 @@ bool build_reconcile(const struct world *w, struct plan *p, struct err *err UNUS
 	p->keep_status = true;
 	plan_inherit_labels(p, b.config.conf.inherited_labels);
 	trace_continue(&b, p);
-	auth_pull_write(&b, p);
 	t = transition_find(state_of(&b), b.lookup.outcome);
 	if (t->action)
 		t->action(&b, p);
@@ -90,8 +89,6 @@ void build_show_refusal(const struct world *w, const struct err *refusal, struct
 		return;
 	/* The refused plan may have written a result, so only the uid is a precondition. */
 	b.version = NULL;
-	/* With a problem, the result does not confirm the pull password. */
-	build_problem_set(&b, REASON_BUILD_PENDING, refusal->msg);
 	if (!b.builder->explain_refusal(&b, refusal->msg, p))
 		result_waiting(&b, p, REASON_BUILD_PENDING,
 			arena_printf(p->arena, "the build is refused: %s",

@@ -485,19 +485,10 @@ void build_follow(struct plan *p, const struct inputs *in)
 		build_record_read(p->arena, world_get(p->world, KIND_CONFIG_MAP, in->ns, name));
 	const bool is_renewed = plan_apply_find(p, KIND_CONFIG_MAP, name);
 
-	if (inputs_use_build_pull_secret(in) &&
-		!str_eq(json_get_str(status_condition(p->world->root, COND_PROGRAMMED), "status"),
-			"True"))
-		plan_publish(p, SUBJECT_BUILD_REQUEST, "spec.image may need the pull password");
 	if (r.has_request && !is_renewed && request_is_obsolete(in, &r)) {
 		request_withdraw(p, in);
 	} else if ((r.has_request || is_renewed) && request_is_open(p, in, &r)) {
 		plan_publish(p, SUBJECT_BUILD_REQUEST, "the image is not built yet");
 		plan_revisit(p, r.result.since > 0 ? QUEUED_S : PLAN_POLL_S);
-	} else if (r.has_result && in->conf.build_namespace &&
-		   !str_eq(r.result.build_namespace, in->conf.build_namespace)) {
-		plan_publish(
-			p, SUBJECT_BUILD_REQUEST, "the namespace may still have the push password");
-		plan_revisit(p, QUEUED_S);
 	}
 }

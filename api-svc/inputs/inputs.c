@@ -99,11 +99,6 @@ bool inputs_use(const struct inputs *in, enum conf_object o)
 	return true;
 }
 
-bool inputs_use_build_pull_secret(const struct inputs *in)
-{
-	return in->api.image && in->conf.build_namespace && !in->no_credentials;
-}
-
 const struct json *inputs_own_child(const struct inputs *in, enum kind kind)
 {
 	const struct json *child = world_get(in->world, kind, in->ns, in->name);

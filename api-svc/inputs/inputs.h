@@ -132,9 +132,6 @@ bool inputs_are_valid(const struct inputs *in);
 /* A problem: spec.image may not see that object. */
 void inputs_withhold(struct inputs *in, const char *what, const char *name);
 
-/* spec.image gets the pull password that builder-svc copies to the namespace. */
-bool inputs_use_build_pull_secret(const struct inputs *in);
-
 /* Returns the child of this kind that has the object's own name, or NULL if it was not read, is
  * missing, or is not labelled as a child. */
 const struct json *inputs_own_child(const struct inputs *in, enum kind kind);

@@ -4,6 +4,7 @@
 
 #include "api-svc/expose/expose.h"
 #include "api-svc/image/build.h"
+#include "api-svc/image/pull_secret.h"
 #include "api-svc/inputs/gateways.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/inputs/membership.h"
@@ -45,7 +46,6 @@ void rollout_need(const struct inputs *in, struct needs *n)
 	const struct world *w = in->world;
 	struct child service;
 
-	need_input(n, KIND_SECRET, in->ns, PULL_SECRET);
 	need_recorded(w, n, KIND_DEPLOYMENT);
 	deployment_need_pods(w, n);
 	/* Its address is recorded; a Service that changes is read by the runtime. */
@@ -84,47 +84,10 @@ static const char *image_by_digest(struct arena *a, const struct image *image)
 	return arena_printf(a, "%.*s@%s", (int)(colon - image->ref), image->ref, image->digest);
 }
 
-static void add_pull_secret(struct arena *a, const char *name, struct vec *ret)
-{
-	vec_foreach (const char *, have, ret)
-		if (str_eq(have, name))
-			return;
-	vec_add(a, ret, arena_dup(a, name));
-}
-
-/* Returns whether a SharedGateway's runtime image is in the registry that builds push to. */
-static bool runtime_is_in_build_registry(const struct inputs *in)
-{
-	const struct conf_registry *r = &in->conf.registry;
-
-	if (!in->is_shared_gateway || r->type == REGISTRY_NONE || !r->repository)
-		return false;
-	const char *built = conf_image(in->arena, r, in->world->root_ref, "", "");
-
-	return str_starts(
-		in->conf.runtime_image, arena_dupn(in->arena, built, strcspn(built, "/") + 1));
-}
-
-/* Without buildNamespace, the Secret has the push password. */
-/* What builder-svc wrote for its own images, and what the administrator names for all. */
-static struct vec pull_secrets(
-	const struct plan *p, const struct inputs *in, const struct image *image)
-{
-	struct vec ret = { 0 };
-
-	if ((image->digest || inputs_use_build_pull_secret(in) ||
-		    runtime_is_in_build_registry(in)) &&
-		world_get(p->world, KIND_SECRET, in->ns, PULL_SECRET))
-		add_pull_secret(p->arena, PULL_SECRET, &ret);
-	vec_foreach (const char *, name, &in->conf.registry.pull_secrets)
-		add_pull_secret(p->arena, name, &ret);
-	return ret;
-}
-
 void rollout_set_image(
 	struct plan *p, const struct inputs *in, const struct image *image, struct pod *pod)
 {
-	const struct vec names = pull_secrets(p, in, image);
+	const struct vec names = pull_secret_names(in, image);
 	struct json *secrets = json_array(p->arena);
 
 	vec_foreach (const char *, name, &names)

@@ -7,6 +7,7 @@
 #include "lib/api/gateway_pod.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
+#include "lib/conf/pull.h"
 #include "lib/json/json.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
@@ -41,13 +42,6 @@ void action_record_existing(const struct build *b, struct plan *p)
 void action_record_forced(const struct build *b, struct plan *p)
 {
 	result_found(b, p, b->record.result.digest);
-}
-
-void action_resend_ready(const struct build *b, struct plan *p)
-{
-	if (auth_pull_is_managed(b))
-		result_confirm_build_namespace(b, p);
-	result_repeat(b, p);
 }
 
 /* ---- gateways cannot pull the image ---- */
@@ -96,7 +90,7 @@ void action_report_pull(const struct build *b, struct plan *p)
 		arena_printf(p->arena,
 			"gateways have no password to pull their images: create Secret \"%s/%s\" with username and "
 			"password of a user who can only pull, or without entries if nodes need no password",
-			b->w->system_ns, b->config.conf.registry.pull_secret));
+			b->w->system_ns, conf_pull_secret(&b->config.conf.registry)));
 }
 
 /* Describes the configuration key that names the registry, and how to turn TLS off there. */
@@ -206,8 +200,6 @@ void action_clean_up(const struct build *b, struct plan *p)
 	const char *ns = b->w->root_ref.ns;
 	const struct world_list *apis = world_list(b->w, KIND_API, ns, NULL);
 
-	if (auth_pull_is_managed(b))
-		result_confirm_build_namespace(b, p);
 	/* Delete the shared objects only when the namespace's last API and SharedGateway are gone.
 	 */
 	if (b->w->root || !apis || apis->items.n > 0 ||

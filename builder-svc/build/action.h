@@ -17,8 +17,6 @@ void action_record_built(const struct build *b, struct plan *p);    /* it was ju
 void action_record_existing(const struct build *b, struct plan *p); /* the registry had it */
 /* Does the same for the image of an earlier forced build with the same inputs. */
 void action_record_forced(const struct build *b, struct plan *p);
-/* Publishes ImageReady again for the recorded image, in case the message was lost. */
-void action_resend_ready(const struct build *b, struct plan *p);
 
 /* These recover when gateway pods cannot pull the image. The first rebuilds an image that the
  * registry has deleted, the second rebuilds when the registry cannot be asked, and the third renews

@@ -7,6 +7,7 @@
 #include "lib/base/err.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
+#include "lib/conf/pull.h"
 #include "lib/json/json.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
@@ -23,23 +24,14 @@ struct ref auth_push_secret(const struct build *b)
 		b->config.conf.build_namespace ? PUSH_SECRET : CREDENTIALS_SECRET };
 }
 
-static struct ref pull_secret(const struct build *b)
-{
-	return (struct ref){ KIND_SECRET, b->w->root_ref.ns, CREDENTIALS_SECRET };
-}
-
 static const struct json *secret_get(const struct build *b, struct ref ref)
 {
 	return world_get(b->w, ref.kind, ref.ns, ref.name);
 }
 
-bool auth_pull_is_managed(const struct build *b)
+static bool pull_is_checked(const struct build *b)
 {
-	const struct conf *conf = &b->config.conf;
-
-	return conf->build_namespace && conf->registry.type != REGISTRY_NONE &&
-	       !b->config.problem &&
-	       (b->record.has_request || b->record.has_result || build_image_is_provided(b));
+	return b->config.conf.build_namespace && b->record.has_request && !b->config.problem;
 }
 
 /* ---- reading ---- */
@@ -124,31 +116,29 @@ static void push_read(struct build *b)
 		b->lookup = (struct lookup){ .outcome = LOOKUP_HIDDEN };
 }
 
-/* Reads the credentials with which gateways pull their images. They are not required if the push
+/* Checks the credentials with which gateways pull their images. They are not required if the push
  * needs no login, if the registry is ECR (whose nodes have an IAM role), if other pull Secrets are
  * configured, or if the administrator has left the pull Secret empty. */
 static void pull_read(struct build *b)
 {
-	struct conf_registry r = b->config.conf.registry;
-	const struct json *secret = world_get(b->w, KIND_SECRET, b->w->system_ns, r.pull_secret);
+	const struct conf_registry *r = &b->config.conf.registry;
+	const struct json *secret =
+		world_get(b->w, KIND_SECRET, b->w->system_ns, conf_pull_secret(r));
 	struct build_auth *auth = &b->auth;
 
-	/* The configured format describes the push Secret, so do not assume it here. */
-	r.secret_is_userpass = false;
-	auth->pull_config = conf_docker_config(b->arena, &r, secret);
 	if (secret)
-		auth->lacks_pull_config =
-			!auth->pull_config && json_len(json_get(secret, "data")) > 0;
+		auth->lacks_pull_config = !conf_pull_config(b->arena, r, secret) &&
+					  json_len(json_get(secret, "data")) > 0;
 	else
-		auth->lacks_pull_config = auth->login.username && r.type != REGISTRY_AMAZON_ECR &&
-					  r.pull_secrets.n == 0;
+		auth->lacks_pull_config = auth->login.username && r->type != REGISTRY_AMAZON_ECR &&
+					  r->pull_secrets.n == 0;
 }
 
 void auth_read(struct build *b)
 {
 	if (b->config.is_read && b->record.has_request && !b->config.problem)
 		push_read(b);
-	if (auth_pull_is_managed(b))
+	if (pull_is_checked(b))
 		pull_read(b);
 }
 
@@ -165,15 +155,13 @@ void auth_push_need(const struct build *b, struct needs *n)
 
 void auth_pull_need(const struct build *b, struct needs *n)
 {
-	const struct ref pull = pull_secret(b);
+	const struct conf_registry *r = &b->config.conf.registry;
 
-	if (!auth_pull_is_managed(b))
+	if (!pull_is_checked(b))
 		return;
 	/* The push Secret shows whether the registry needs a login at all. */
-	if (b->record.has_request)
-		need_input(n, KIND_SECRET, b->w->system_ns, b->config.conf.registry.secret);
-	need_input(n, KIND_SECRET, b->w->system_ns, b->config.conf.registry.pull_secret);
-	need_kept_child(n, pull.kind, pull.ns, pull.name);
+	need_input(n, KIND_SECRET, b->w->system_ns, r->secret);
+	need_input(n, KIND_SECRET, b->w->system_ns, conf_pull_secret(r));
 }
 
 /* ---- writing ---- */
@@ -214,16 +202,4 @@ void auth_push_write(const struct build *b, struct plan *p)
 	if (b->auth.push_config)
 		secret_write(b, p, auth_push_secret(b), b->auth.push_config,
 			b->lookup.token ? token_annotations(b, p->arena) : NULL);
-}
-
-void auth_pull_write(const struct build *b, struct plan *p)
-{
-	const struct json *live = secret_get(b, pull_secret(b));
-
-	if (!auth_pull_is_managed(b))
-		return;
-	if (b->auth.pull_config)
-		secret_write(b, p, pull_secret(b), b->auth.pull_config, NULL);
-	else if (secret_is_ours(live))
-		plan_delete(p, pull_secret(b), meta_uid(live));
 }

@@ -1,5 +1,5 @@
-/* Copies the registry's credentials from the administrator's Secrets to those that builds and
- * gateways use. An existing Secret that the operator did not create is never changed. */
+/* Copies the registry's credentials from the administrator's Secret to the one that builds
+ * use. An existing Secret that the operator did not create is never changed. */
 #ifndef BUILDER_SVC_BUILD_AUTH_H
 #define BUILDER_SVC_BUILD_AUTH_H
 
@@ -33,11 +33,8 @@ struct ref auth_push_secret(const struct build *b);
 void auth_push_need(const struct build *b, struct needs *n);
 void auth_push_write(const struct build *b, struct plan *p);
 
-/* Reports whether buildNamespace is set. The API's namespace then gets a pull-only password, which
- * replaces any push password left there. Without buildNamespace, auth_pull_need and auth_pull_write
- * do nothing. */
-bool auth_pull_is_managed(const struct build *b);
+/* Requests the pull password, because no image is built that gateways could not pull. api-svc
+ * copies that password to the API's namespace. */
 void auth_pull_need(const struct build *b, struct needs *n);
-void auth_pull_write(const struct build *b, struct plan *p);
 
 #endif

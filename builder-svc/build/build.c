@@ -11,8 +11,6 @@
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 
-#define DEFAULT_PULL_SECRET "docker-pull-secret" /* of imagePullSecretName */
-
 enum {
 	FINGERPRINT_DIGITS = 12,
 };
@@ -134,8 +132,6 @@ static void config_read(struct build *b)
 		in.kept[config_objects[i]] = json_get(status, "data");
 	}
 	conf_read(b->arena, &in, conf, &findings);
-	if (!conf->registry.pull_secret)
-		conf->registry.pull_secret = DEFAULT_PULL_SECRET;
 	b->config.ns = conf->build_namespace ? conf->build_namespace : in.ns;
 	b->config.is_read = true;
 }

@@ -36,8 +36,7 @@ struct build_auth {
 	const struct json *secret; /* the administrator's Secret; NULL: missing */
 	struct login login;
 	const char *push_config; /* a .dockerconfigjson; NULL: no credentials */
-	const char *pull_config; /* the same for gateways, with buildNamespace */
-	bool lacks_pull_config;	 /* and gateways cannot pull without it */
+	bool lacks_pull_config;	 /* gateways need a pull password, and there is none */
 	bool lacks_token;	 /* push_config needs a token of Amazon's */
 };
 

@@ -49,21 +49,8 @@ static bool result_write(const struct build *b, struct plan *p, struct build_res
 	r.force = *force ? force : NULL;
 	r.job = b->attempt.name; /* always recorded: the next Job's name depends on it (ADR 25) */
 	r.rootless = r.rootless || build_root_was_refused(b);
-	/* An unusable configuration must not change the recorded namespace. */
-	r.build_namespace =
-		b->config.problem ? record->result.build_namespace : b->config.conf.build_namespace;
-	return annotation_write(b, p, &r);
-}
-
-void result_confirm_build_namespace(const struct build *b, struct plan *p)
-{
-	struct build_result r = b->record.result;
-
-	if (!b->record.has_result || str_eq(r.build_namespace, b->config.conf.build_namespace))
-		return;
 	r.build_namespace = b->config.conf.build_namespace;
-	/* Bypass result_write, which would make the old result answer the current request. */
-	(void)annotation_write(b, p, &r);
+	return annotation_write(b, p, &r);
 }
 
 /* ---- image-ready ---- */

@@ -38,9 +38,4 @@ void result_started(const struct build *b, struct plan *p);
 /* Records that the next attempt must not run as root. */
 void result_rootless(const struct build *b, struct plan *p);
 
-/* Copies the setting buildNamespace into the stored result, if there is one. This confirms that
- * builds have moved there, and that the API's namespace no longer has the password for pushing
- * images. It works even if the ConfigMap has no build request. */
-void result_confirm_build_namespace(const struct build *b, struct plan *p);
-
 #endif

@@ -73,7 +73,7 @@ static const struct transition transitions[] = {
 	{ STATE_DELETING,       LOOKUP_ANY,             action_discard,           TO(DELETING) | TO(PENDING) },
 
 	{ STATE_UNFORCED,       LOOKUP_ANY,             action_record_forced,     TO_READY },
-	{ STATE_READY,          LOOKUP_ANY,             action_resend_ready,      TO(READY) },
+	{ STATE_READY,          LOOKUP_ANY,             result_repeat,            TO(READY) },
 	{ STATE_UNPULLED,       LOOKUP_ABSENT,          action_rebuild,           TO(DELETING) | TO(PENDING) },
 	{ STATE_UNPULLED,       UNKNOWN,                action_rebuild_unchecked, TO(DELETING) | TO(PENDING) | TO(UNPULLED) },
 	{ STATE_UNPULLED,       EXCEPT(NOT_FOUND),      action_renew_secret,      TO(UNPULLED) },

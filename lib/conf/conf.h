@@ -46,7 +46,7 @@ const char *conf_object_name(enum conf_object o); /* "controller-config", … */
 #define CONF_STATUS "operator-status"
 
 /* Credentials in the form of the first releases: Secret with username and password. Which Secret is
- * to be used is conf.registry.secret; it is no configuration, and only builder-svc reads it. */
+ * to be used is conf.registry.secret; it is not part of the configuration. */
 #define CONF_DOCKER_SECRET "docker-secret"
 
 enum operator_mode {

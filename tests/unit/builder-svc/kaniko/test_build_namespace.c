@@ -225,7 +225,7 @@ static void only_the_container_that_pushes_has_the_push_password(void **state)
 
 	settle(f);
 	assert_true(has_login(f, "builds", "docker-registry-push", "pusher"));
-	assert_true(has_login(f, "shop", "docker-registry-credentials", "puller"));
+	assert_null(get(f, KIND_SECRET, "shop", "docker-registry-credentials"));
 	assert_non_null(strstr(container_text(f, "containers", 0), "docker-config"));
 	assert_non_null(strstr(container_text(f, "containers", 1), "build-gateway"));
 	assert_null(strstr(container_text(f, "containers", 1), "docker-config"));
@@ -456,29 +456,16 @@ static void build_before_the_setting(struct fixture *f)
 	configure(f, ",'buildNamespace':'builds'");
 }
 
-static void an_earlier_push_password_is_replaced_without_a_build(void **state)
+static void a_new_build_namespace_rebuilds_nothing(void **state)
 {
 	struct fixture *f = *state;
 	struct build_result r;
 
 	build_before_the_setting(f);
 	settle(f);
-	assert_true(has_login(f, "shop", "docker-registry-credentials", "puller"));
 	assert_null(job(f));
 	assert_true(result(f, &r));
 	assert_int_equal(r.state, BUILD_READY);
-	assert_string_equal(r.build_namespace, "builds");
-}
-
-static void an_earlier_push_password_is_removed_if_there_is_no_other(void **state)
-{
-	struct fixture *f = *state;
-
-	memory_delete(&f->memory, KIND_SECRET, "wso2-system", "docker-pull-secret");
-	build_before_the_setting(f);
-	settle(f);
-	assert_null(get(f, KIND_SECRET, "shop", "docker-registry-credentials"));
-	assert_noted(f, BUILD_READY, NULL);
 }
 
 static void a_deleted_api_takes_its_job_and_not_that_of_its_namesake(void **state)
@@ -496,20 +483,6 @@ static void a_deleted_api_takes_its_job_and_not_that_of_its_namesake(void **stat
 	assert_null(job(f));
 	assert_non_null(get(f, KIND_JOB, "builds", "other"));
 	assert_null(get(f, KIND_SECRET, "shop", "docker-registry-credentials"));
-}
-
-static void a_namespace_that_builds_nothing_gets_the_pull_password(void **state)
-{
-	struct fixture *f = *state;
-
-	memory_delete(&f->memory, KIND_CONFIG_MAP, "shop", "online-store-dockerfile");
-	settle(f);
-	assert_null(get(f, KIND_SECRET, "shop", "docker-registry-credentials"));
-	memory_put(&f->memory,
-		"{'kind':'API','metadata':{'namespace':'shop','name':'online-store'},'spec':{'image':'reg:5000/gateways/test.store:1'}}");
-	settle(f);
-	assert_true(has_login(f, "shop", "docker-registry-credentials", "puller"));
-	assert_null(job(f));
 }
 
 /* api-svc wakes the builder until spec.image is rolled out: an answer would close a loop. */
@@ -566,19 +539,6 @@ static void a_running_job_is_found_without_its_result(void **state)
 	assert_null(job(f));
 }
 
-static void an_earlier_push_password_is_replaced_without_a_request(void **state)
-{
-	struct fixture *f = *state;
-	struct build_result r;
-
-	build_before_the_setting(f);
-	annotation_remove(f, ANNOTATION_BUILD);
-	settle(f);
-	assert_true(has_login(f, "shop", "docker-registry-credentials", "puller"));
-	assert_true(result(f, &r));
-	assert_string_equal(r.build_namespace, "builds");
-}
-
 static void only_the_containers_images_have_the_registrys_host_on_nodes(void **state)
 {
 	struct fixture *f = *state;
@@ -627,13 +587,10 @@ int main(void)
 		OF_A_BUILD(a_document_that_is_no_object_name_starts_nothing),
 		OF_A_BUILD(mounts_of_the_administrator_must_exist_beside_the_job),
 		OF_A_BUILD(a_missing_pull_password_is_reported_until_its_secret_exists),
-		OF_A_BUILD(an_earlier_push_password_is_replaced_without_a_build),
-		OF_A_BUILD(an_earlier_push_password_is_removed_if_there_is_no_other),
+		OF_A_BUILD(a_new_build_namespace_rebuilds_nothing),
 		OF_A_BUILD(a_deleted_api_takes_its_job_and_not_that_of_its_namesake),
-		OF_A_BUILD(a_namespace_that_builds_nothing_gets_the_pull_password),
 		OF_A_BUILD(a_withdrawn_request_stops_its_job),
 		OF_A_BUILD(a_running_job_is_found_without_its_result),
-		OF_A_BUILD(an_earlier_push_password_is_replaced_without_a_request),
 		OF_A_BUILD(an_api_with_an_image_of_its_own_gets_no_result),
 		OF_A_BUILD(only_the_containers_images_have_the_registrys_host_on_nodes),
 	};
