@@ -9,6 +9,7 @@
 #include "api-svc/image/build.h"
 #include "api-svc/image/history.h"
 #include "api-svc/image/pull_secret.h"
+#include "api-svc/image/unpulled.h"
 #include "api-svc/inputs/api_policies.h"
 #include "api-svc/inputs/backend_services.h"
 #include "api-svc/inputs/definitions.h"
@@ -129,6 +130,7 @@ static const struct aspect aspects[] = {
 	{ OF_API, .need = build_need },
 	{ OF_ALL, .need = pull_secret_need, .finish = pull_secret_apply },
 	{ OF_ALL, .need = rollout_need },
+	{ OF_ALL, .need = unpulled_need, .check = unpulled_check },
 	{ OF_API, .need = stage_secret_need, .finish = stage_secret_delete_unused },
 	{ OF_API, .need = policy_update_need },
 	{ OF_API, .need = refresh_need },

@@ -37,7 +37,7 @@ uint64_t compare_knowledge(const struct edge *e)
 
 	/* Only a change of what is compared is news: most events of a Deployment are not. */
 	if (n->present && !compare_by_version(n->kind) && e->role == EDGE_CHILD)
-		known = n->spec ^ (n->state << 1 | n->state >> 63);
+		known = n->spec ^ (n->state << 1 | n->state >> 63) ^ (uint64_t)n->is_short;
 	return known ? known : 1;
 }
 
@@ -76,6 +76,10 @@ static enum verdict compare_child(const struct index *ix, const struct edge *e)
 	}
 	if (!n->present || n->spec != e->recorded)
 		return VERDICT_UNSURE;
+	/* A gateway's missing pod may be unable to pull its image. Most pods start during the
+	 * delay. */
+	if (n->state == e->state && n->is_short && e->root->node->kind != KIND_TARGET_ENDPOINT)
+		return VERDICT_LATER;
 	if (n->state == e->state)
 		return VERDICT_SETTLED;
 	if (n->kind == KIND_SERVICE && !e->root->ready)

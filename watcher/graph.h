@@ -42,6 +42,7 @@ struct node {
 	uint32_t list;	/* number of the list that it was last seen in or since */
 	uint8_t kind;
 	bool present;
+	bool is_short; /* a Deployment that is available, but has fewer pods than it wants */
 	uint16_t ns_len;
 	char key[]; /* "ns/name" */
 };

@@ -8,6 +8,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/conditions.h"
+#include "lib/plan/deployment.h"
 #include "lib/plan/endpoints.h"
 #include "lib/plan/mark.h"
 #include "lib/plan/members.h"
@@ -440,6 +441,7 @@ void index_upsert(struct index *ix, enum kind kind, const struct json *object, c
 
 		n->spec = graph_fingerprint(child_version(ix->scratch, kind, object));
 		n->state = graph_fingerprint(state);
+		n->is_short = str_eq(state, "Available") && deployment_is_short(object);
 		if (kind == KIND_JOB)
 			update_job(ix, n, object, state);
 	}

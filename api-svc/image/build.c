@@ -3,6 +3,7 @@
 #include "api-svc/expose/reach.h"
 #include "api-svc/image/known_faults.h"
 #include "api-svc/image/recipe.h"
+#include "api-svc/image/unpulled.h"
 #include "api-svc/inputs/api_policies.h"
 #include "api-svc/inputs/definitions.h"
 #include "api-svc/inputs/diagnostics.h"
@@ -25,7 +26,6 @@
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "lib/plan/deployment.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
@@ -276,17 +276,6 @@ static void apply_conf(struct plan *p, const struct inputs *in)
 		0);
 }
 
-/* The registry may have pruned the image that runs: builder-svc asks it. */
-static const char *unpulled_digest(const struct inputs *in)
-{
-	const struct failure f = deployment_failure(in->world);
-
-	if (!str_eq(f.reason, REASON_IMAGE_PULL_FAILED) ||
-		!str_eq(f.container, names_gateway_container(in->arena, in->name)))
-		return NULL;
-	return json_str(json_path(in->world->root, "status", "image", "digest", NULL));
-}
-
 static void fill_request(
 	struct plan *p, const struct inputs *in, const struct build *b, struct build_request *ret)
 {
@@ -303,13 +292,13 @@ static void fill_request(
 	};
 }
 
-static void apply_request(struct plan *p, const struct inputs *in, const struct build *b,
-	const struct build_request *request)
+static void apply_request(
+	struct plan *p, const struct inputs *in, const struct build_request *request)
 {
 	struct json *map = json_format(p->arena,
 		"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'name':%s,'annotations':{}},"
 		"'data':{'" DOCKERFILE_KEY "':%s}}",
-		names_dockerfile(p->arena, in->name), dockerfile_text(p->arena, b->recipe));
+		names_dockerfile(p->arena, in->name), dockerfile_text(p->arena, request->recipe));
 	struct json *annotations =
 		json_sub(p->arena, json_sub(p->arena, map, "metadata"), "annotations");
 
@@ -360,7 +349,7 @@ static struct check build_one(
 	fill_request(p, in, b, &request);
 	apply_definitions(p, in, &request);
 	apply_conf(p, in);
-	apply_request(p, in, b, &request);
+	apply_request(p, in, &request);
 	if (build_result_read(p->arena, map, &result) &&
 		build_answers(p->arena, &result, &request)) {
 		if (result.state == BUILD_READY)
@@ -465,16 +454,28 @@ static void request_withdraw(struct plan *p, const struct inputs *in)
 	plan_publish(p, SUBJECT_BUILD_REQUEST, "the request is withdrawn");
 }
 
-static bool request_is_open(
-	const struct plan *p, const struct inputs *in, const struct build_record *r)
+static bool request_is_open(const struct plan *p, const struct inputs *in,
+	const struct build_record *r, bool is_renewed)
 {
 	if (str_eq(plan_condition_get(p, COND_BUILT)->reason, REASON_BUILD_PENDING))
 		return true;
 	if ((r->has_result && r->result.state != BUILD_READY) ||
 		(r->has_request && !r->is_answered))
 		return true;
-	return r->request.unpulled && str_eq(r->request.unpulled, r->result.digest) &&
-	       unpulled_digest(in);
+	return is_renewed && r->result.digest && str_eq(unpulled_digest(in), r->result.digest);
+}
+
+/* Lets the stored request rebuild the running image, while invalid inputs give no new request. */
+static void stored_request_renew(
+	struct plan *p, const struct inputs *in, const struct build_record *r)
+{
+	struct build_request request = r->request;
+
+	request.unpulled = unpulled_digest(in);
+	if (request.unpulled || r->request.unpulled)
+		apply_request(p, in, &request);
+	if (request.unpulled && r->is_answered)
+		plan_check(p, result_check(p, &r->result));
 }
 
 /* builder-svc has no status in which it could ask for a requeue, so api-svc repeats the request. */
@@ -483,11 +484,14 @@ void build_follow(struct plan *p, const struct inputs *in)
 	const char *name = names_dockerfile(p->arena, in->name);
 	const struct build_record r =
 		build_record_read(p->arena, world_get(p->world, KIND_CONFIG_MAP, in->ns, name));
-	const bool is_renewed = plan_apply_find(p, KIND_CONFIG_MAP, name);
+	const bool keeps_stored = !inputs_are_valid(in) && unpulled_can_be_rebuilt(in);
+	const bool is_renewed = keeps_stored || plan_apply_find(p, KIND_CONFIG_MAP, name);
 
+	if (keeps_stored)
+		stored_request_renew(p, in, &r);
 	if (r.has_request && !is_renewed && request_is_obsolete(in, &r)) {
 		request_withdraw(p, in);
-	} else if ((r.has_request || is_renewed) && request_is_open(p, in, &r)) {
+	} else if ((r.has_request || is_renewed) && request_is_open(p, in, &r, is_renewed)) {
 		plan_publish(p, SUBJECT_BUILD_REQUEST, "the image is not built yet");
 		plan_revisit(p, r.result.since > 0 ? QUEUED_S : PLAN_POLL_S);
 	}

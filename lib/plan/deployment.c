@@ -181,6 +181,35 @@ struct failure deployment_failure(const struct world *w)
 		w->arena, unready_pod(w), world_list(w, KIND_EVENT, w->root_ref.ns, NULL));
 }
 
+bool deployment_is_short(const struct json *deployment)
+{
+	return json_get_int(json_get(deployment, "status"), "availableReplicas", 0) <
+	       json_get_int(json_get(deployment, "spec"), "replicas", 0);
+}
+
+void deployment_need_missing_pods(const struct world *w, struct needs *n)
+{
+	if (deployment_is_short(live_deployment(w)) && new_pods_selector(w))
+		need_recent_list(n, KIND_POD, w->root_ref.ns, new_pods_selector(w), NULL);
+}
+
+const char *deployment_pull_failure(const struct world *w, const char *container)
+{
+	const struct world_list *pods =
+		world_list(w, KIND_POD, w->root_ref.ns, new_pods_selector(w));
+
+	if (!pods)
+		return NULL;
+	vec_foreach (const struct object *, pod, &pods->items) {
+		const struct failure f = failure_of_pod(w->arena, pod->json, NULL);
+
+		if (!meta_deleting(pod->json) && str_eq(f.reason, REASON_IMAGE_PULL_FAILED) &&
+			str_eq(f.container, container))
+			return f.message;
+	}
+	return NULL;
+}
+
 /* Returns whether ProgressDeadlineExceeded is left over from the previous rollout. When a failed
  * change is reverted, the Deployment controller updates observedGeneration a moment before it
  * removes that reason. */

@@ -8,6 +8,7 @@
 #include "lib/plan/check.h"
 #include "lib/plan/failure.h"
 
+struct json;
 struct needs;
 struct plan;
 struct world;
@@ -25,6 +26,15 @@ const struct world_list *deployment_all_pods(const struct world *w);
 
 /* Explains why the new pods do not run. The reason is NULL if nothing has failed. */
 struct failure deployment_failure(const struct world *w);
+
+/* Returns whether fewer pods are available than the Deployment wants, even after its rollout. */
+bool deployment_is_short(const struct json *deployment);
+
+/* Requests the pods that deployment_pull_failure reads, if the Deployment is short of pods. */
+void deployment_need_missing_pods(const struct world *w, struct needs *n);
+
+/* Explains why one of the newest pods cannot pull the image of this container, or returns NULL. */
+const char *deployment_pull_failure(const struct world *w, const char *container);
 
 /* The messages for the condition Programmed, which differ between gateways and backends. */
 struct rollout_messages {

@@ -93,7 +93,7 @@ static int64_t owner_min_replicas(struct arena *a, const struct json *owner)
 }
 
 /* Reports a Deployment with fewer available pods than its owner's minimum. The owner's status
- * cannot be used for this, because losing only some pods triggers no reconcile. */
+ * cannot be used for this, because it does not show the loss of some pods at once. */
 static void check_replicas(struct check *c, const struct json *owner, const struct json *live)
 {
 	struct arena *a = c->cli->arena;

@@ -440,6 +440,29 @@ static void an_autoscaler_wakes_its_api_only_when_it_loses_or_regains_metrics(vo
 	wakes(s, "HorizontalPodAutoscaler store-hpa changed its status");
 }
 
+static void a_deployment_that_keeps_lacking_a_pod_wakes_its_api(void **state)
+{
+	static const char lacks_one[] =
+		"\"spec\":{\"image\":\"a\",\"replicas\":2},\"status\":{\"replicas\":2,\"updatedReplicas\":2,"
+		"\"availableReplicas\":1,\"conditions\":[{\"type\":\"Progressing\",\"reason\":\"NewReplicaSetAvailable\"}]}";
+	SCENE;
+
+	settle_with_deployment(s, deployment_up, deployment_up);
+	for (int i = 0; i < 2; i++) {
+		puts_object(s, KIND_DEPLOYMENT, "store", lacks_one);
+		passes(s, INDEX_COMPANY_MS - 1);
+		is_quiet(s);
+		passes(s, 1);
+		wakes(s, "Deployment store changed its status");
+		passes(s, INDEX_COMPANY_MS);
+		is_quiet(s);
+		index_compare_all(s->index); /* the message may have been lost */
+		wakes(s, "Deployment store changed its status");
+		puts_object(s, KIND_DEPLOYMENT, "store", deployment_up);
+		is_quiet(s);
+	}
+}
+
 int main(void)
 {
 #define IN_A_SCENE(test) cmocka_unit_test_setup_teardown(test, index_begin, index_end)
@@ -469,6 +492,7 @@ int main(void)
 		IN_A_SCENE(a_job_in_the_build_namespace_wakes_for_the_namespace_in_its_label),
 		IN_A_SCENE(the_owner_reference_names_the_owner_of_a_job_with_a_long_name),
 		IN_A_SCENE(an_autoscaler_wakes_its_api_only_when_it_loses_or_regains_metrics),
+		IN_A_SCENE(a_deployment_that_keeps_lacking_a_pod_wakes_its_api),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
