@@ -6,11 +6,13 @@
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
 #include "lib/base/err.h"
+#include "lib/base/span.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
 #include "lib/x509/cert.h"
+#include "lib/x509/chain.h"
 #include "lib/x509/pair.h"
 
 enum {
@@ -31,6 +33,11 @@ static void keep_earlier(struct expiry *first, struct expiry other)
 		*first = other;
 }
 
+static struct expiry bundle_expiry(struct span bundle, const char *secret)
+{
+	return (struct expiry){ chain_expiry_s(bundle.at, bundle.n), "Secret", secret };
+}
+
 /* Returns the Ingress's TLS Secret, or NULL if there is no Ingress, the Secret is missing, or
  * spec.tlsSecretName is set. */
 static const struct json *ingress_secret(const struct inputs *in)
@@ -45,17 +52,9 @@ static const struct json *ingress_secret(const struct inputs *in)
 static struct expiry first_expiry(const struct inputs *in)
 {
 	const char *ingress_pem = data_entry(in->arena, ingress_secret(in), "tls.crt", NULL);
-	struct expiry first = { 0 };
-	struct err ignored;
-	struct cert parsed;
+	struct expiry first = bundle_expiry(span_of(in->tls_certificate), in->api.tls_secret);
 
-	if (in->tls_certificate && cert_read(in->arena, in->tls_certificate,
-					   strlen(in->tls_certificate), &parsed, &ignored))
-		first = (struct expiry){ parsed.not_after, "Secret", in->api.tls_secret };
-	if (ingress_pem &&
-		cert_read(in->arena, ingress_pem, strlen(ingress_pem), &parsed, &ignored))
-		keep_earlier(&first,
-			(struct expiry){ parsed.not_after, "Secret", in->conf.ingress.tls_secret });
+	keep_earlier(&first, bundle_expiry(span_of(ingress_pem), in->conf.ingress.tls_secret));
 	for (const struct toolkit_security *s = in->securities;
 		s < in->securities + in->n_securities; s++)
 		for (size_t i = 0; i < s->n_issuers; i++)
@@ -66,14 +65,10 @@ static struct expiry first_expiry(const struct inputs *in)
 	for (size_t i = 0; i < in->n_certificates; i++) {
 		const struct toolkit_certificate *c = &in->certificates[i];
 
-		if (cert_read(in->arena, c->bytes, c->n, &parsed, &ignored))
-			keep_earlier(
-				&first, (struct expiry){ parsed.not_after, "Secret", c->name });
+		keep_earlier(&first, bundle_expiry((struct span){ c->bytes, c->n }, c->name));
 	}
 	vec_foreach (const char *, pem, &in->client_authorities)
-		if (cert_read(in->arena, pem, strlen(pem), &parsed, &ignored))
-			keep_earlier(&first,
-				(struct expiry){ parsed.not_after, "Secret", CLIENT_TRUST_SECRET });
+		keep_earlier(&first, bundle_expiry(span_of(pem), CLIENT_TRUST_SECRET));
 	return first;
 }
 

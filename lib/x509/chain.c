@@ -87,3 +87,29 @@ char *chain_pem(struct arena *a, const void *bytes, size_t n, struct err *err)
 	length = BIO_get_mem_data(out, &at);
 	return arena_dupn(a, at, length > 0 ? (size_t)length : 0);
 }
+
+/* Frees the certificate, and returns the earlier of its notAfter and first_s. 0 stands for none. */
+static int64_t expiry_take(X509 *x, int64_t first_s)
+{
+	struct tm tm;
+	const int64_t own_s =
+		x && ASN1_TIME_to_tm(X509_get0_notAfter(x), &tm) == 1 ? timegm(&tm) : first_s;
+
+	X509_free(x);
+	return first_s == 0 || own_s < first_s ? own_s : first_s;
+}
+
+int64_t chain_expiry_s(const void *bytes, size_t n)
+{
+	if (n == 0 || n > MAX_BYTES)
+		return 0;
+	AUTO(bio_auto) BIO *in = BIO_new_mem_buf(bytes, (int)n);
+	const unsigned char *der = bytes;
+	int64_t first_s = expiry_take(d2i_X509(NULL, &der, (long)n), 0);
+	X509 *x;
+
+	while (in && (x = PEM_read_bio_X509(in, NULL, NULL, NULL)))
+		first_s = expiry_take(x, first_s);
+	ERR_clear_error();
+	return first_s;
+}

@@ -3,6 +3,7 @@
 #define LIB_X509_CHAIN_H
 
 #include <stddef.h>
+#include <stdint.h>
 
 #include "lib/base/attr.h"
 
@@ -12,5 +13,9 @@ struct err;
 /* All certificates of a PEM file, or the one of a DER file, without what stands around them. NULL:
  * there is none, or one is damaged; a private key is refused and never quoted. */
 char *chain_pem(struct arena *a, const void *bytes, size_t n, struct err *err) MUST_CHECK;
+
+/* Returns the earliest notAfter of all certificates in a PEM or DER file, in seconds since 1970.
+ * Returns 0 if the file has none. */
+int64_t chain_expiry_s(const void *bytes, size_t n);
 
 #endif

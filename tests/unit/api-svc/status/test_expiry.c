@@ -1,0 +1,74 @@
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/hash.h"
+#include "lib/x509/make.h"
+#include "tests/support/served.h"
+#include "tests/support/unit.h"
+
+static struct issued certificate_issue(struct served *s, int days)
+{
+	const struct authority ca = { .common_name = "test", .seed = { 1 } };
+	struct issued ret;
+	struct err err;
+
+	assert_true(authority_issue(
+		s->arena, &ca, "a.example", s->memory.now_ms / 1000, days, &ret, &err));
+	return ret;
+}
+
+/* Writes a bundle of three certificates, of which one expires in five days. */
+static void bundle_put(struct served *s, const char *secret, const char *entry, int expiring)
+{
+	struct arena *a = s->arena;
+	const struct issued first = certificate_issue(s, expiring == 0 ? 5 : 100);
+	const char *pem = first.certificate;
+
+	for (int i = 1; i < 3; i++)
+		pem = arena_printf(
+			a, "%s%s", pem, certificate_issue(s, expiring == i ? 5 : 100).certificate);
+	served_put(s, "Secret", secret,
+		arena_printf(a, "'data':{'%s':'%s','tls.key':'%s'}", entry,
+			base64_encode(a, pem, strlen(pem)),
+			base64_encode(a, first.key, strlen(first.key))));
+}
+
+static void every_certificate_of_every_bundle_counts(void **state UNUSED)
+{
+	static const struct {
+		const char *secret;
+		const char *entry;
+		const char *spec;
+		const char *extension;
+	} bundles[] = {
+		{ "gateway-clients", "ca.crt", "{}", "x-wso2-mutual-ssl: optional" },
+		{ "backend", "certificate.crt",
+			"{'definition':{'endpointCertificates':['backend']}}", "" },
+		{ "server", "tls.crt", "{'tlsSecretName':'server'}", "" },
+		{ "ingress", "tls.crt", "{'ingressHostname':'a.example'}", "" },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(bundles); i++)
+		for (int expiring = 0; expiring < 3; expiring++) {
+			AUTO(arena_auto) struct arena *a = arena_new();
+			struct served *s = served_new(a);
+
+			served_configure(s, "ingress-configs", "{'tlsSecretName':'ingress'}");
+			served_document(s, "v1", bundles[i].extension);
+			served_spec(s, bundles[i].spec);
+			bundle_put(s, bundles[i].secret, bundles[i].entry, expiring);
+			served_settle(s);
+			served_says(s, "CertificatesValid",
+				arena_printf(a,
+					"CertificateExpiresSoon: a certificate of Secret \"%s\"",
+					bundles[i].secret));
+		}
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(every_certificate_of_every_bundle_counts),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
