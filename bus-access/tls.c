@@ -21,7 +21,6 @@
 #include "lib/x509/pair.h"
 
 #define SETTINGS "bus-config"
-#define CERTIFICATE "apim-bus-tls"
 /* These annotations record the names and the hash of a generated certificate. The hash reveals
  * whether a user has replaced it. */
 #define ANNOTATION_NAMES "apim.wso2.com/generated-for"
@@ -257,7 +256,7 @@ bool tls_sync(struct access *x, bool before_start, struct err *err)
 	const char *ns = x->options->system_namespace;
 	struct object all[] = {
 		{ .ref = { KIND_CONFIG_MAP, ns, SETTINGS } },
-		{ .ref = { KIND_SECRET, ns, CERTIFICATE } },
+		{ .ref = { KIND_SECRET, ns, BUS_TLS_SECRET } },
 		{ .ref = { KIND_SECRET, ns, BUS_SECRET } },
 		{ .ref = { KIND_SECRET, ns, BUS_PORTAL_SECRET } },
 	};

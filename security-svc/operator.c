@@ -1,5 +1,6 @@
 #include "security-svc/operator.h"
 
+#include "lib/api/access/bus.h"
 #include "lib/api/finding.h"
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
@@ -11,6 +12,7 @@
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
+#include "lib/x509/chain.h"
 
 enum {
 	RESTORED_MS = 10 * 1000, /* `kubectl replace --force` deletes and creates */
@@ -65,6 +67,7 @@ void operator_needs(const struct world *w, struct needs *n)
 		need_input(n, KIND_CONFIG_MAP, w->system_ns, conf_object_name(o));
 	need_child(n, KIND_CONFIG_MAP, w->system_ns, CONF_STATUS);
 	need_input(n, KIND_SECRET, w->system_ns, SECURITY_KEYS_SECRET);
+	need_input(n, KIND_SECRET, w->system_ns, BUS_TLS_SECRET);
 	if (secret_is_missing(w))
 		need_list(n, KIND_SECURITY, NULL, NULL);
 }
@@ -150,6 +153,20 @@ char *operator_secret_missing(struct arena *a, const struct world *w)
 		"kubectl create secret generic " SECURITY_KEYS_SECRET
 		" -n %s --from-literal=key=$(openssl rand -hex 32)",
 		w->system_ns, w->system_ns);
+}
+
+/* ---- the certificates of the bus ---- */
+
+int64_t operator_bus_expiry_s(const struct world *w)
+{
+	if (!operator_owns(w))
+		return 0;
+	const struct json *secret = world_get(w, KIND_SECRET, w->system_ns, BUS_TLS_SECRET);
+	const char *chain = data_entry(w->arena, secret, "tls.crt", NULL);
+	const char *ca = data_entry(w->arena, secret, "ca.crt", NULL);
+	const char *all = arena_printf(w->arena, "%s\n%s", chain ? chain : "", ca ? ca : "");
+
+	return chain_expiry_s(all, strlen(all));
 }
 
 /* ---- operator-status ---- */

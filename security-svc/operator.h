@@ -14,6 +14,7 @@
 #define SECURITY_SVC_OPERATOR_H
 
 #include <stdbool.h>
+#include <stdint.h>
 
 struct arena;
 struct needs;
@@ -31,6 +32,10 @@ void operator_needs(const struct world *w, struct needs *n);
 void operator_report(struct plan *p);
 void operator_keep_secret(struct plan *p); /* creates it from w->observed (observe.h) */
 bool operator_wants_secret(const struct world *w);
+
+/* Returns the earliest expiry of the bus's certificates. Returns 0 if there are none, and for any
+ * other Security. */
+int64_t operator_bus_expiry_s(const struct world *w);
 
 /* Says that the Secret is missing, and how to get it back or a new one. */
 char *operator_secret_missing(struct arena *a, const struct world *w);

@@ -1,5 +1,6 @@
 #include "security-svc/security.h"
 
+#include "lib/api/access/bus.h"
 #include "lib/api/finding.h"
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
@@ -128,6 +129,19 @@ static struct check certificates_check(const struct world *w, const struct compi
 	return check_failed(w->arena, COND_CERTIFICATES_VALID, worst, PATIENCE_NONE, "%s", s.ptr);
 }
 
+/* The default Security also reports the certificates of the bus, which has no status of its own.
+ * The alert for certificates counts these conditions. */
+static void bus_certificates_add(const struct world *w, struct compiled *c)
+{
+	struct compiled_cert *dates = arena_alloc(w->arena, sizeof(*dates));
+
+	*dates = (struct compiled_cert){ BUS_TLS_SECRET, .not_after = operator_bus_expiry_s(w) };
+	if (dates->not_after == 0)
+		return;
+	c->has_certificates = true;
+	vec_add(w->arena, &c->certs, dates);
+}
+
 /* No watch reports that a certificate reaches one of its dates. */
 static void requeue_for_dates(struct plan *p, const struct compiled *c)
 {
@@ -157,8 +171,6 @@ static struct json *secret_manifest(
 
 static void check_and_apply(struct plan *p, const struct compiled *c)
 {
-	plan_check(p, refs_check(p->world, c));
-	plan_check(p, certificates_check(p->world, c));
 	plan_check(p, compromised_check(p->world, c));
 	if (!c->problem)
 		plan_apply_secret(p, secret_manifest(p->arena, p->world->root_ref.name, &c->policy),
@@ -187,11 +199,14 @@ bool security_reconcile(const struct world *w, struct plan *p, struct err *err)
 	check_name(w, &f);
 	if (!findings_fatal(&f))
 		compile(p->arena, w, &s, &f, &c);
+	bus_certificates_add(w, &c);
 	plan_check(p, accepted_check(p->arena, &f));
 	plan_check(p, unused_fields_check(p->arena, &f));
-	if (findings_fatal(&f))
-		plan_check(p, check_blocked(p->arena, COND_RESOLVED_REFS, COND_ACCEPTED));
-	else
+	plan_check(p, findings_fatal(&f)
+			      ? check_blocked(p->arena, COND_RESOLVED_REFS, COND_ACCEPTED)
+			      : refs_check(w, &c));
+	plan_check(p, certificates_check(w, &c));
+	if (!findings_fatal(&f))
 		check_and_apply(p, &c);
 	if (findings_fatal(&f) || c.problem)
 		outdated_secret_apply(p, &s);

@@ -4,6 +4,7 @@
 
 /* The passwords of the users in deploy/bus/nats.conf. `apictl system init` creates it. */
 #define BUS_SECRET "apim-bus-credentials"
+#define BUS_TLS_SECRET "apim-bus-tls"
 
 /* The portal's own password. The portal runs in another namespace and may read only this Secret. */
 #define BUS_PORTAL_SECRET "apim-bus-portal"

@@ -334,6 +334,35 @@ static void a_second_audience_of_a_key_manager_is_reported(void **state UNUSED)
 		test_condition(at(t, FROM_S), COND_UNUSED_FIELDS), "True FieldsIgnored");
 }
 
+static void the_default_security_reports_the_certificates_of_the_bus(void **state UNUSED)
+{
+	static const char *const entries[] = { "tls.crt", "ca.crt" };
+
+	for (size_t i = 0; i < ARRAY_LEN(entries); i++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		struct test_world *t = test_world_new(a);
+		const int64_t soon = TO_S - (int64_t)SECURITY_WARN_DAYS * DAY_S;
+
+		test_world_add(t,
+			arena_printf(a,
+				"kind: Security\n"
+				"metadata: {name: default-security-jwt, namespace: wso2-system, uid: u}\n"
+				"spec: {type: JWT, issuer: https://i.example}\n"
+				"---\n"
+				"kind: Secret\n"
+				"metadata: {name: apim-bus-tls, namespace: wso2-system}\n"
+				"data: {%s: " CERTIFICATE "}\n",
+				entries[i]));
+		test_world_root(t, KIND_SECURITY, "wso2-system", "default-security-jwt");
+		assert_int_equal(at(t, soon - 5)->revisit_s, 5);
+		assert_string_equal(test_condition(at(t, soon), COND_CERTIFICATES_VALID),
+			"True CertificateExpiresSoon");
+		assert_string_equal(test_condition(at(t, TO_S), COND_CERTIFICATES_VALID),
+			"False CertificateExpired");
+		assert_string_equal(test_condition(at(t, TO_S), COND_READY), "True Ready");
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -351,6 +380,7 @@ int main(void)
 		cmocka_unit_test(the_hash_of_a_policy_with_passwords_is_salted),
 		cmocka_unit_test(a_second_certificate_in_a_secret_is_reported),
 		cmocka_unit_test(a_second_audience_of_a_key_manager_is_reported),
+		cmocka_unit_test(the_default_security_reports_the_certificates_of_the_bus),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
