@@ -76,10 +76,26 @@ static natsStatus subject_subscribe(struct bus *b)
 			    : s;
 }
 
-/* cnats gives up a connection when credentials were refused twice, and only then. */
+/* cnats gives up a connection when its credentials were refused twice, or its TLS handshake failed.
+ */
 static bool is_given_up(const struct bus *b)
 {
 	return b->connection && natsConnection_Status(b->connection) == NATS_CONN_STATUS_CLOSED;
+}
+
+static bool is_tls_failure(natsStatus s)
+{
+	return s == NATS_SSL_ERROR || s == NATS_SECURE_CONNECTION_WANTED ||
+	       s == NATS_SECURE_CONNECTION_REQUIRED;
+}
+
+/* Returns why cnats has given up the connection. */
+static natsStatus refusal_cause(const struct bus *b)
+{
+	const char *text;
+	const natsStatus last = natsConnection_GetLastError(b->connection, &text);
+
+	return is_tls_failure(last) ? last : NATS_CONNECTION_AUTH_FAILED;
 }
 
 static void open_connection(struct bus *b)
@@ -97,14 +113,8 @@ static void open_connection(struct bus *b)
 		s = subscribe(b, &b->answers, b->answer_inbox);
 	if (s == NATS_OK)
 		return;
-	b->failure = is_given_up(b) ? NATS_CONNECTION_AUTH_FAILED : s;
+	b->failure = is_given_up(b) ? refusal_cause(b) : s;
 	link_close(b);
-}
-
-static bool is_tls_failure(natsStatus s)
-{
-	return s == NATS_SSL_ERROR || s == NATS_SECURE_CONNECTION_WANTED ||
-	       s == NATS_SECURE_CONNECTION_REQUIRED;
 }
 
 bool link_is_refused(const struct bus *b)
@@ -122,7 +132,7 @@ static bool not_connected(struct bus *b, struct err *err)
 	if (is_tls_failure(last))
 		b->failure = last;
 	if (b->failure == NATS_SSL_ERROR)
-		why = "TLS handshake failed: check the CA certificate and the host name";
+		why = "TLS handshake failed: check the CA certificate, the host name, and whether a certificate has expired";
 	else if (b->failure == NATS_CONNECTION_AUTH_FAILED)
 		why = "Authentication Violation: user or password are wrong, or the access was revoked";
 	else if (b->failure != NATS_OK)
@@ -134,7 +144,7 @@ static bool not_connected(struct bus *b, struct err *err)
 bool link_up(struct bus *b, struct err *err)
 {
 	if (is_given_up(b)) {
-		b->failure = NATS_CONNECTION_AUTH_FAILED;
+		b->failure = refusal_cause(b);
 		link_close(b);
 	}
 	if (!b->connection && link_now_us() >= b->next_open_us)

@@ -146,6 +146,25 @@ test_an_external_address_gets_into_certificate_and_secrets() {
 	configure '{"externalAddress": null}'
 }
 
+test_an_expired_certificate_is_not_blamed_on_the_password() {
+	local pem
+	start_pod
+	stop "$watcher"
+	stop "$server"
+	entry apim-bus-tls wso2-system tls.key >"$TMP/tls.key"
+	pem=$(openssl x509 -in "$TMP/ca.crt" -signkey "$TMP/tls.key" -days 0 | base64 -w0)
+	k patch secret apim-bus-tls -n wso2-system -p "{\"data\": {\"tls.crt\": \"$pem\", \"ca.crt\": \"$pem\"}}"
+	start_server
+	stop "$sidecar"
+	k delete secret apim-bus-tls -n wso2-system # so that the next test gets a new one
+	eventually nats_port_is_open
+	eventually fails openssl verify -CAfile "$TMP/ca.crt" "$TMP/ca.crt"
+	NATS_CA_PEM=$(<"$TMP/ca.crt") start_service watcher
+	eventually has_ended $!
+	grep 'TLS handshake failed.*expired' "$TMP/watcher.log"
+	fails grep password "$TMP/watcher.log"
+}
+
 test_example_chat_loses_nothing_over_restarts() {
 	local hook
 	hook=$(free_port)
