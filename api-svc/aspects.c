@@ -9,6 +9,7 @@
 #include "api-svc/image/build.h"
 #include "api-svc/image/history.h"
 #include "api-svc/image/pull_secret.h"
+#include "api-svc/image/runtime.h"
 #include "api-svc/image/unpulled.h"
 #include "api-svc/inputs/api_policies.h"
 #include "api-svc/inputs/backend_services.h"
@@ -128,6 +129,7 @@ static const struct aspect aspects[] = {
 	{ OF_API, .check = live_list_check },
 	{ OF_PODS, .read = peers_validate, .need = peers_need, .apply = peers_apply, .fill = peers_fill },
 	{ OF_API, .need = build_need },
+	{ OF_DEDICATED, .finish = image_runtime_report },
 	{ OF_ALL, .need = pull_secret_need, .finish = pull_secret_apply },
 	{ OF_ALL, .need = rollout_need },
 	{ OF_ALL, .need = unpulled_need, .check = unpulled_check },

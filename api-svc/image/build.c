@@ -409,6 +409,23 @@ struct check build_decide(
 	return built;
 }
 
+/* Returns the runtime image from which the image was built, or NULL if that is not known. The input
+ * hash covers the runtime image's name. */
+static const char *image_runtime(
+	const struct inputs *in, const struct build *b, const struct image *image)
+{
+	const struct json *running = json_path(in->world->root, "status", "image", NULL);
+
+	if (in->api.image ? image_has_these_documents(in, b)
+			  : str_eq(image->input_hash, b->input_hash))
+		return in->conf.runtime_image;
+	if (in->rollback)
+		return json_get_str(in->rollback, "runtimeImage");
+	return str_eq(json_get_str(running, "ref"), image->ref)
+		       ? json_get_str(running, "runtimeImage")
+		       : NULL;
+}
+
 void build_record(
 	struct plan *p, const struct inputs *in, const struct build *b, const struct image *image)
 {
@@ -416,8 +433,9 @@ void build_record(
 		json_dup(p->arena, json_path(p->world->root, "status", "image", NULL));
 
 	if (image->ref)
-		status = json_prune(json_format(p->arena, "{'ref':%s,'digest':%s,'inputHash':%s}",
-			image->ref, image->digest, image->input_hash));
+		status = json_prune(json_format(p->arena,
+			"{'ref':%s,'digest':%s,'inputHash':%s,'runtimeImage':%s}", image->ref,
+			image->digest, image->input_hash, image_runtime(in, b, image)));
 	if (image->ref && (image->digest || in->compiled)) {
 		json_set_str(p->arena, status, "title", in->scan.documents[0].title);
 		json_set_str(p->arena, status, "version", version(in));

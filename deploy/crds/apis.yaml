@@ -732,6 +732,7 @@ spec:
                       title: {type: string, description: Has the same meaning as in status.image.}
                       version: {type: string, description: Has the same meaning as in status.image.}
                       builtBy: {type: string, description: Has the same meaning as in status.image.}
+                      runtimeImage: {type: string, description: Has the same meaning as in status.image.}
                       documentsHash: {type: string, description: Has the same meaning as in status.image.}
                       stageVersion: {type: integer, description: Has the same meaning as in status.image.}
                       time:
@@ -767,6 +768,7 @@ spec:
                     title: {type: string, description: The info.title of the image's first document.}
                     version: {type: string, description: The info.version of the image's first document.}
                     builtBy: {type: string, description: The operator release that built the image.}
+                    runtimeImage: {type: string, description: "The base image, which contains nginx and the gateway. It is absent if it is not known."}
                     documentsHash: {type: string, description: The SHA-256 of the image's documents and hooks. Only a member of a SharedGateway records it.}
                     stageVersion: {type: integer, description: "Determines which settings the image supports. If absent, the version is 1, which supports no settings in the spec."}
                 revision:

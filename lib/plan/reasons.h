@@ -90,6 +90,7 @@
 #define REASON_FETCH_FAILED "FetchFailed"
 #define REASON_SERVICE_NOT_FOUND "ServiceNotFound"
 #define REASON_KNOWN_FAULTS "KnownFaults"
+#define REASON_RUNTIME_UNKNOWN "RuntimeUnknown"
 #define REASON_IMAGE_TOO_OLD "ImageTooOld"
 #define REASON_IMAGE_MISMATCH "ImageMismatch"
 #define REASON_CONTAINER_FAILED "ContainerFailed"

@@ -77,4 +77,4 @@ now "which fails no strict pipeline" "$B/bin/apictl" wait api/pinned --namespace
 now "and it still serves" request 200 pinned /pinned/orders -H 'api_key: key-of-shop'
 edit pinned '{"image": "'"$(built_image)"'", "imageStageVersion": 6}'
 within 180 "the pinned API takes the new image" ready pinned
-now "which ends the condition" is pinned ImageOutdated ''
+now "whose runtime is unknown only for lack of a tag" is pinned ImageOutdated 'True RuntimeUnknown*'

@@ -338,10 +338,10 @@ static void gateways_get_the_images_of_the_release(void **state)
 	assert_int_equal(s->images.n, 2 * before);
 	json_foreach (item, json_get(file, "objects")) {
 		const struct json *was = json_get(item, "object");
-		const struct json *image = json_path(was, "status", "image", NULL);
+		const struct json *image = json_path(was, "status", "image", "ref", NULL);
 
 		if (image && json_equal(image, json_path(store_get(&s->store, ref_of(was)),
-						       "status", "image", NULL)))
+						       "status", "image", "ref", NULL)))
 			fail_msg("%s has the old image", ref_text(s->arena, ref_of(was)));
 	}
 }

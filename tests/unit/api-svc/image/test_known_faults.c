@@ -7,6 +7,7 @@
 #include "tests/support/unit.h"
 
 #define JSON_BODY "{content: {application/json: {schema: {type: object}}}}"
+#define NO_FAULT "True RuntimeUnknown"
 #define CACHE "x-wso2-response-cache: {enabled: true}"
 
 static struct served *served_pinned(struct arena *a, const char *extensions, const char *spec)
@@ -37,15 +38,15 @@ static void only_the_faults_that_the_settings_expose_are_named(void **state UNUS
 		const char *spec;
 		const char *expected;
 	} cases[] = {
-		{ "", "{}", "absent" },
-		{ "", "{'validation':{'requests':'report','responses':'enforce'}}", "absent" },
+		{ "", "{}", NO_FAULT },
+		{ "", "{'validation':{'requests':'report','responses':'enforce'}}", NO_FAULT },
 		{ "", "{'validation':{'requests':'enforce'}}", framing },
-		{ "x-apim-request-hook: \"local m = request.method\\n\"", "{}", "absent" },
+		{ "x-apim-request-hook: \"local m = request.method\\n\"", "{}", NO_FAULT },
 		{ "x-apim-request-hook: \"--! body\\nlocal b = request.body\"", "{}", framing },
 		{ CACHE, "{}", vary },
 		{ CACHE, "{'validation':{'responses':'enforce'}}", ", and a range request" },
 		{ CACHE, "{'imageStageVersion':null}", vary },
-		{ CACHE, "{'imageStageVersion':5}", "absent" },
+		{ CACHE, "{'imageStageVersion':5}", NO_FAULT },
 		{ CACHE, "{'image':null,'imageStageVersion':null}", "absent" },
 	};
 
@@ -74,7 +75,7 @@ static void an_old_image_reports_what_it_lacks_for_forward_authentication(void *
 	served_spec(s, "{'imageStageVersion':7}");
 	served_settle(s);
 	served_says(s, "Ready", "True");
-	served_says(s, "ImageOutdated", "absent");
+	served_says(s, "ImageOutdated", NO_FAULT);
 }
 
 #define CERTIFICATE "x-wso2-mutual-ssl: mandatory\nx-wso2-application-security: {optional: true}"
@@ -118,10 +119,10 @@ static void faults_of_access_are_named_until_the_image_is_replaced(void **state 
 		bool has_portal;
 		const char *expected;
 	} cases[] = {
-		{ "", "'jwt-deny','jobs'", "'admin'", true, "absent" },
-		{ "", "'jwt','soap'", "", false, "absent" },
-		{ "", "'oauth-deny'", "'admin'", false, "absent" },
-		{ CERTIFICATE, "'jwt'", "", false, "absent" },
+		{ "", "'jwt-deny','jobs'", "'admin'", true, NO_FAULT },
+		{ "", "'jwt','soap'", "", false, NO_FAULT },
+		{ "", "'oauth-deny'", "'admin'", false, NO_FAULT },
+		{ CERTIFICATE, "'jwt'", "", false, NO_FAULT },
 		{ CERTIFICATE, "'jwt'", "'admin'", false, "without the required scopes" },
 		{ CERTIFICATE, "'jobs'", "", false, "skips the checks of API keys" },
 		{ "", "'soap'", "'admin'", false, "without the required scopes" },
@@ -147,7 +148,7 @@ static void faults_of_access_are_named_until_the_image_is_replaced(void **state 
 		served_says(s, "ImageOutdated", cases[i].expected);
 		served_spec(s, "{'imageStageVersion':7}");
 		served_settle(s);
-		served_says(s, "ImageOutdated", "absent");
+		served_says(s, "ImageOutdated", NO_FAULT);
 	}
 }
 
