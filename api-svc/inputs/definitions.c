@@ -8,6 +8,7 @@
 
 #include "api-svc/inputs/diagnostics.h"
 #include "api-svc/inputs/inputs.h"
+#include "api-svc/inputs/rollback_rules.h"
 #include "api-svc/names.h"
 #include "compiler/bundle.h"
 #include "compiler/diff/lost_guard.h"
@@ -35,8 +36,9 @@ enum {
 struct parsed {
 	struct toolkit_document *documents;
 	struct toolkit_scan scan;
-	const char *error; /* NULL if the documents were scanned */
-	bool is_ambiguous; /* the error is reported as AmbiguousDefinition */
+	const struct json *settings; /* the API's, as they were scanned */
+	const char *error;	     /* NULL if the documents were scanned */
+	bool is_ambiguous;	     /* the error is reported as AmbiguousDefinition */
 };
 
 /* Adds a ConfigMap to in->definitions, or records why it is unusable. A ConfigMap with several
@@ -179,14 +181,16 @@ static struct parsed *parse_documents(struct arena *a, const struct inputs *in,
 	ret->error = documents_finish(a, in, ret->documents, !scan);
 	if (ret->error || !scan)
 		return ret;
-	scan(a,
-		&(struct toolkit_inputs){ .documents = ret->documents,
-			.n_documents = n,
-			.settings = { .jwt_header = in->conf.jwt_header,
-				.validate_requests = in->conf.validate_requests,
-				.validate_responses = in->conf.validate_responses },
-			.fields = json_dup(a, in->api.settings) },
-		&ret->scan);
+	struct toolkit_inputs inputs = { .documents = ret->documents,
+		.n_documents = n,
+		.settings = { .jwt_header = in->conf.jwt_header,
+			.validate_requests = in->conf.validate_requests,
+			.validate_responses = in->conf.validate_responses },
+		.fields = json_dup(a, in->api.settings) };
+
+	scan(a, &inputs, &ret->scan);
+	rollback_rules_excuse(a, in, &inputs, &ret->scan);
+	ret->settings = inputs.fields;
 	return ret;
 }
 
@@ -203,6 +207,8 @@ static void scan_documents(struct inputs *in)
 	in->documents = parsed->documents;
 	in->scan = parsed->scan;
 	in->scanned = !parsed->error;
+	if (in->scanned && in->rollback)
+		in->api.settings = parsed->settings;
 	/* Replace the raw content of each rewritten document by its final text. */
 	for (size_t i = 0; in->scanned && i < in->n_documents; i++)
 		if (document_is_rewritten(in, i))
@@ -321,6 +327,7 @@ static bool copy_is_recorded(const struct inputs *in, const char *name)
 
 void definitions_need(const struct inputs *in, struct needs *n)
 {
+	rollback_rules_need(in, n);
 	vec_foreach (const char *, map, &in->api.overlays)
 		need_input(n, KIND_CONFIG_MAP, in->ns, map);
 	vec_foreach (const char *, map, &in->api.definitions) {

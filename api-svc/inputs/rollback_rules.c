@@ -1,0 +1,75 @@
+#include "api-svc/inputs/rollback_rules.h"
+
+#include "api-svc/inputs/inputs.h"
+#include "compiler/diff/rollback.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/world.h"
+
+/* Returns the names of the ConfigMaps with the newest image's documents. */
+static const struct json *newest_config_maps(const struct inputs *in)
+{
+	return json_get(
+		json_first(json_path(in->world->root, "status", "history", NULL)), "documents");
+}
+
+void rollback_rules_need(const struct inputs *in, struct needs *n)
+{
+	if (!in->rollback || !json_get(in->api.settings, "operations"))
+		return;
+	json_foreach (name, newest_config_maps(in))
+		need_input(n, KIND_CONFIG_MAP, in->ns, json_str(name));
+}
+
+/* Replaces the documents of *ret by the newest image's. Fails if one is missing or damaged. */
+static bool newest_documents_read(
+	struct arena *a, const struct inputs *in, struct toolkit_inputs *ret)
+{
+	const struct json *names = newest_config_maps(in);
+	struct toolkit_document *documents =
+		arena_alloc(a, (json_len(names) + 1) * sizeof(*documents));
+
+	ret->documents = documents;
+	ret->n_documents = 0;
+	json_foreach (name, names) {
+		const struct json *map =
+			world_get(in->world, KIND_CONFIG_MAP, in->ns, json_str(name));
+		struct toolkit_document *d = &documents[ret->n_documents++];
+		struct err ignored;
+		size_t n_entries;
+
+		if (!data_only_entry(a, map, &d->name, &d->text, &d->n, &n_entries) ||
+			!toolkit_parse(a, d, &ignored))
+			return false;
+	}
+	return true;
+}
+
+static bool scan_has_unmatched_rule(const struct toolkit_scan *scan)
+{
+	vec_foreach (const struct toolkit_diagnostic *, d, &scan->diagnostics.list)
+		if (d->severity == TOOLKIT_ERROR && str_eq(d->code, "OperationNotFound"))
+			return true;
+	return false;
+}
+
+void rollback_rules_excuse(struct arena *a, const struct inputs *in, struct toolkit_inputs *target,
+	struct toolkit_scan *scan)
+{
+	struct toolkit_diagnostics objections = { 0 };
+	struct toolkit_inputs newest = *target;
+
+	if (!in->rollback || !scan_has_unmatched_rule(scan) ||
+		!newest_documents_read(a, in, &newest))
+		return;
+	const struct json *fields = rollback_excuse_rules(a, target, &newest, &objections);
+
+	if (!fields) {
+		scan->diagnostics = objections;
+		return;
+	}
+	target->fields = fields;
+	toolkit_scan(a, target, scan);
+}
