@@ -142,8 +142,9 @@ const struct command commands[] = {
 		.required = "name",
 		.arguments = "NAME [--to=DIGEST | --end]",
 		.about = "run a previous image of an API",
-		.more = "Each run goes back by one more image. Edits to documents and hooks are not deployed until\n"
-			"you end the rollback with --end.\n\n"
+		.more = "Each run goes back by one more image, and waits until the gateway serves it. If the operator\n"
+			"refuses the rollback, the command undoes it and fails. Edits to documents and hooks are not\n"
+			"deployed until you end the rollback with --end.\n\n"
 			"  apictl rollback online-store\n  apictl rollback online-store --end",
 	},
 	{

@@ -1,15 +1,19 @@
 /* `apictl history` lists the images that an API has run, and `apictl rollback` returns to one of
  * them. */
 #include <string.h>
+#include <time.h>
 
 #include "cli/apictl/cli/commands.h"
 #include "cli/apictl/cli/table.h"
 #include "cli/apictl/cluster/publish.h"
+#include "cli/apictl/cluster/view.h"
+#include "cli/apictl/cluster/wait.h"
 #include "lib/api/api.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/plan/reasons.h"
 
 static const struct json *running_entry(const struct json *api)
 {
@@ -41,39 +45,105 @@ bool history_run(struct cli *cli, const struct args *args, struct err *err)
 	return true;
 }
 
-/* Writes spec.rollbackTo. It uses a separate field manager, so that `update api` and this command
- * do not remove each other's fields. */
-static bool set_rollback(
-	struct cli *cli, const struct json *api, const char *digest, struct err *err)
-{
-	struct kube_apply step = { .manager = "apictl-rollback",
-		.force = true,
-		.body = json_format(cli->arena,
-			"{'apiVersion':'wso2.com/v1alpha1','kind':'API',"
-			"'metadata':{'name':%s,'namespace':%s,'uid':%s},'spec':{'rollbackTo':%s}}",
-			ref_of(api).name, cli->ns, meta_uid(api), digest) };
+/* ---- the operator's verdict ---- */
 
-	if (!cli->kube.apply(cli->kube.self, cli->arena, &step, 1, err))
-		return false;
-	cli_record(cli, ref_of(api), "configured");
-	return true;
+static const char *pinned_digest(const struct json *api)
+{
+	return json_str(json_path(api, "spec", "rollbackTo", NULL));
 }
 
-/* Chooses the history entry to roll back to, normally the one before the running image.
- *
- * If the last edit was refused or is still building, the running image is chosen, because it
- * predates that edit. If the running image never became ready, it is not in the history, and the
- * newest entry is chosen.
- */
+static bool condition_is(const struct json *api, const char *type, const char *status)
+{
+	return str_eq(json_get_str(api_condition(api, type), "status"), status);
+}
+
+static bool status_is_current(const struct json *api)
+{
+	return json_get_int(json_get(api, "status"), "observedGeneration", 0) >=
+	       meta_generation(api);
+}
+
+/* Other problems of the API, such as a backend that is down, must not undo a rollback. */
+static bool rollback_is_served(const struct json *api)
+{
+	return status_is_current(api) && condition_is(api, COND_BUILT, "True") &&
+	       condition_is(api, COND_PROGRAMMED, "True");
+}
+
+/* A rollback needs no build, so only invalid or missing inputs keep Built from being true. */
+static bool rollback_is_refused(const struct json *api)
+{
+	const bool rollout_has_failed = condition_is(api, COND_PROGRAMMED, "False") &&
+					condition_is(api, COND_STALLED, "True");
+
+	return status_is_current(api) &&
+	       (!condition_is(api, COND_BUILT, "True") || rollout_has_failed);
+}
+
+static bool rollback_is_decided(const struct json *api)
+{
+	return rollback_is_served(api) || rollback_is_refused(api);
+}
+
+/* Reads the API until is_done holds or the time is up, and leaves its last state in *ret. */
+static bool api_poll(struct cli *cli, const struct args *args,
+	bool (*is_done)(const struct json *api), const struct json **ret, struct err *err)
+{
+	const time_t end = time(NULL) + (args->timeout < 0 ? WAIT_DEFAULT_S : args->timeout);
+
+	for (;;) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		const struct json *api = NULL;
+		struct cli poll = *cli;
+
+		poll.arena = a;
+		if (!publish_get_api(&poll, args->name, &api, err))
+			return false;
+		if (is_done(api) || !cli->pause || time(NULL) >= end) {
+			*ret = json_dup(cli->arena, api);
+			return true;
+		}
+		cli->pause(WAIT_POLL_MS);
+	}
+}
+
+/* Fails with the reason why the API is not ready. `state` is that of the JSON output. */
+static bool verdict_fail(struct cli *cli, const struct json *api, const char *state,
+	const char *outcome, struct err *err)
+{
+	const struct json *ready = status_is_current(api) ? api_condition(api, COND_READY) : NULL;
+	const char *reason = ready ? json_get_str(ready, "reason") : "NotReconciled";
+	const char *message =
+		ready ? json_get_str(ready, "message")
+		      : "the operator has not seen the last change; check that it runs";
+
+	if (cli->report) {
+		json_set_str(cli->arena, cli->report, "state", state);
+		json_set_str(cli->arena, cli->report, "reason", reason);
+		json_set_str(cli->arena, cli->report, "message", message);
+	}
+	return err_set(err, ERR_INVALID, "the rollback of api \"%s\" %s (%s): %s", ref_of(api).name,
+		outcome, reason, message);
+}
+
+/* ---- the target ---- */
+
+/* Chooses the history entry to roll back to, normally the one before the running image. It is never
+ * newer than the running image or spec.rollbackTo. */
 static const struct json *rollback_target(const struct json *api)
 {
+	const struct json *pinned = api_history_find(api, pinned_digest(api));
 	const struct json *running = running_entry(api);
 
+	/* An image that never became ready is not in the history. */
 	if (!running)
-		return json_first(json_path(api, "status", "history", NULL));
-	return str_eq(json_get_str(api_condition(api, "Built"), "status"), "True")
-		       ? json_next(running)
-		       : running;
+		return pinned ? pinned : json_first(json_path(api, "status", "history", NULL));
+	/* An unfinished rollback is tried again. */
+	for (const struct json *entry = running; entry; entry = json_next(entry))
+		if (entry == pinned && !rollback_is_served(api))
+			return pinned;
+	/* If the last edit was refused or is still building, the running image predates it. */
+	return pinned || condition_is(api, COND_BUILT, "True") ? json_next(running) : running;
 }
 
 /* Fails if a ConfigMap with the saved documents of this history entry is missing. */
@@ -92,35 +162,134 @@ static bool check_documents(struct cli *cli, const struct json *entry, struct er
 	return true;
 }
 
+/* ---- the command ---- */
+
+/* Writes spec.rollbackTo, or removes it if digest is NULL. It uses a separate field manager, so
+ * that `update api` and this command do not remove each other's fields. */
+static bool set_rollback(
+	struct cli *cli, const struct json *api, const char *digest, struct err *err)
+{
+	struct json *body = json_format(cli->arena,
+		"{'apiVersion':'wso2.com/v1alpha1','kind':'API','metadata':{'name':%s,'namespace':%s,'uid':%s}}",
+		ref_of(api).name, cli->ns, meta_uid(api));
+	struct kube_apply step = { .manager = "apictl-rollback", .force = true, .body = body };
+
+	if (digest)
+		json_set_str(cli->arena, json_sub(cli->arena, body, "spec"), "rollbackTo", digest);
+	return cli->kube.apply(cli->kube.self, cli->arena, &step, 1, err);
+}
+
+/* The operator never sees a dry run, so this checks the documents and rules with its code. */
+static bool rollback_preview(
+	struct cli *cli, const struct json *api, const char *digest, struct err *err)
+{
+	struct json *edited = json_dup(cli->arena, api);
+	struct view view;
+
+	if (!view_open(cli, ref_of(api).name, &view, err))
+		return false;
+	json_set_str(cli->arena, json_sub(cli->arena, edited, "spec"), "rollbackTo", digest);
+	view.api = edited;
+	const struct cluster cluster = view_cluster(&view);
+	const char *errors = cluster_document_errors(&cluster, ref_of(api));
+
+	if (view.has_failed) {
+		*err = view.err;
+		return false;
+	}
+	if (errors)
+		return err_set(
+			err, ERR_INVALID, "the operator would refuse this rollback: %s", errors);
+	if (!set_rollback(cli, api, digest, err))
+		return false;
+	cli_record(cli, ref_of(api), "configured");
+	return true;
+}
+
+/* Sets spec.rollbackTo and waits until the gateway serves that image. If the operator refuses it,
+ * the field gets its former value, so that the API does not remain invalid. */
+static bool rollback_carry_out(struct cli *cli, const struct args *args, const struct json *before,
+	const char *digest, struct err *err)
+{
+	const struct json *api = NULL;
+
+	if (!set_rollback(cli, before, digest, err))
+		return false;
+	if (!api_poll(cli, args, rollback_is_decided, &api, err))
+		return err_wrap(err, "spec.rollbackTo is set, but its result is not known");
+	if (!str_eq(pinned_digest(api), digest))
+		return err_set(err, ERR_CONFLICT,
+			"spec.rollbackTo of api \"%s\" was changed by someone else; if a GitOps tool manages the API, roll back in git",
+			args->name);
+	if (rollback_is_refused(api)) {
+		if (!set_rollback(cli, api, pinned_digest(before), err))
+			return err_wrap(
+				err, "the rollback is refused, but spec.rollbackTo is still set");
+		return verdict_fail(
+			cli, api, "refused", "is refused, and spec.rollbackTo is as it was", err);
+	}
+	cli_record(cli, ref_of(api), "configured");
+	return rollback_is_served(api) ||
+	       verdict_fail(cli, api, "timeout", "is not finished, and spec.rollbackTo remains set",
+		       err);
+}
+
+static bool rollback_end(struct cli *cli, const struct json *api, struct err *err)
+{
+	if (!set_rollback(cli, api, "", err))
+		return false;
+	cli_record(cli, ref_of(api), "configured");
+	cli_print(cli, "api.wso2.com/%s follows its documents again", ref_of(api).name);
+	return true;
+}
+
+static void rollback_print(struct cli *cli, const struct json *before, const struct json *entry)
+{
+	const char *name = ref_of(before).name;
+
+	cli_print(cli,
+		"api.wso2.com/%s %srolled back to %.19s of %s\nedits wait until: apictl rollback %s -n %s --end",
+		name, cli->dry_run ? "would be " : "", json_get_str(entry, "digest"),
+		json_get_str(entry, "time"), name, cli->ns);
+	if (entry == running_entry(before) && str_empty(pinned_digest(before)))
+		cli_print(cli,
+			"this image was already running; to go further back: apictl rollback %s -n %s",
+			name, cli->ns);
+}
+
 bool rollback_run(struct cli *cli, const struct args *args, struct err *err)
 {
 	const struct json *api = NULL;
-	const struct json *entry;
 
 	if (args->to && args->end)
 		return cli_misused(cli, err, "--to and --end cannot be used together");
 	if (!api_name_check(args->name, err) || !publish_get_api(cli, args->name, &api, err))
 		return false;
-	if (args->end) {
-		if (!set_rollback(cli, api, "", err))
-			return false;
-		cli_print(cli, "api.wso2.com/%s follows its documents again", args->name);
-		return true;
-	}
+	if (args->end)
+		return rollback_end(cli, api, err);
 	if (!str_empty(json_str(json_path(api, "spec", "image", NULL))))
 		return err_set(err, ERR_INVALID, "api \"%s\" has spec.image: change that instead",
 			args->name);
-	entry = args->to ? api_history_find(api, args->to) : rollback_target(api);
+	/* The target depends on the status, which may still describe a refused rollback. */
+	if (!args->to && json_path(api, "status", "history", NULL)) {
+		if (!api_poll(cli, args, status_is_current, &api, err))
+			return false;
+		if (!status_is_current(api))
+			return verdict_fail(cli, api, "timeout", "was not started", err);
+	}
+	const struct json *entry =
+		args->to ? api_history_find(api, args->to) : rollback_target(api);
+	const char *digest = json_get_str(entry, "digest");
+
 	if (!entry)
 		return err_set(err, ERR_INVALID,
 			"api \"%s\" has no %s image; see apictl history %s -n %s", args->name,
 			args->to ? "such" : "former", args->name, cli->ns);
-	if (!check_documents(cli, entry, err) ||
-		!set_rollback(cli, api, json_get_str(entry, "digest"), err))
+	if (!check_documents(cli, entry, err))
 		return false;
-	cli_print(cli,
-		"api.wso2.com/%s rolled back to %.19s of %s\nedits wait until: apictl rollback %s -n %s --end",
-		args->name, json_get_str(entry, "digest"), json_get_str(entry, "time"), args->name,
-		cli->ns);
+	if (cli->dry_run ? !rollback_preview(cli, api, digest, err)
+			 : !rollback_carry_out(cli, args, api, digest, err))
+		return false;
+	rollback_print(cli, api, entry);
 	return true;
 }

@@ -12,8 +12,6 @@
 #include "lib/plan/reasons.h"
 
 enum {
-	POLL_MS = 250,
-	DEFAULT_TIMEOUT_S = 600,
 	/* A problem is printed after this many polls, because shorter ones occur in any rollout. */
 	POLLS_BEFORE_PRINTING = 12,
 	MAX_PROBLEM = 2048, /* bytes */
@@ -316,7 +314,7 @@ bool wait_for(struct cli *cli, const struct args *args, enum wait_goal goal, str
 	const struct ref target = publish_target(cli, name);
 	const char *subject =
 		arena_printf(cli->arena, "%s \"%s\"", kind_info(target.kind)->token, target.name);
-	const int64_t seconds = args->timeout < 0 ? DEFAULT_TIMEOUT_S : args->timeout;
+	const int64_t seconds = args->timeout < 0 ? WAIT_DEFAULT_S : args->timeout;
 	const time_t end = time(NULL) + seconds;
 	struct last_problem last = { .polls = 0 };
 
@@ -336,7 +334,7 @@ bool wait_for(struct cli *cli, const struct args *args, enum wait_goal goal, str
 			return false;
 		if (str_eq(o.state, "timeout") && !is_last) {
 			problem_print_once(&last, o.problem);
-			cli->pause(POLL_MS);
+			cli->pause(WAIT_POLL_MS);
 			continue;
 		}
 		outcome_print(cli, cli->arena, &o);

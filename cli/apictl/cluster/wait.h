@@ -10,6 +10,11 @@ struct args;
 struct cli;
 struct err;
 
+enum {
+	WAIT_POLL_MS = 250,
+	WAIT_DEFAULT_S = 600,
+};
+
 enum wait_goal {
 	WAIT_EDIT,     /* the last edit is served; fails if a rollback holds it back */
 	WAIT_STRICT,   /* also waits for an address, and fails on a warning */

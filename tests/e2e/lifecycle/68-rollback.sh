@@ -35,7 +35,7 @@ within 60 "the edit has broken the call" request 404 store /store/1.0.0/products
 
 jobs=$(jobs_of store)
 now "apictl rollback" apictl rollback store
-within 60 "the API is ready again" ready store
+now "the API is ready again" ready store
 within 30 "the call works again" request 200 store /store/1.0.0/products
 same "with the former image, and without a build" "$good $jobs" "$(digest store) $(jobs_of store)"
 now "kubectl get apis says so" has_problem store 'rolled back*'

@@ -1,0 +1,220 @@
+/* `apictl rollback` with api-svc, which reconciles whenever the command pauses. */
+#include "cli/apictl/cli/commands.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/json/json.h"
+#include "tests/support/sharing.h"
+#include "tests/support/unit.h"
+
+#define ORDERS "\"/orders/{id}\": {get: {}}"
+#define REFUND ORDERS ", /refunds: {post: {operationId: new}}"
+#define EXPORT ORDERS ", /orders/export: {get: {operationId: new}}"
+#define RULE "{'operations':[{'match':'new','scopes':['admin']}]}"
+
+static struct served *s;
+static char output[1024];
+static struct err err;
+
+static void operator_runs(int ms UNUSED)
+{
+	sharing_step(s);
+}
+
+static bool roll_back_with(struct cli cli, struct args args)
+{
+	bool ok;
+
+	memset(output, 0, sizeof(output));
+	cli.arena = s->arena;
+	cli.kube = memory_kube(&s->memory);
+	cli.ns = "shop";
+	cli.out = fmemopen(output, sizeof(output) - 1, "w");
+	args.name = "store";
+	args.timeout = 60;
+	ok = rollback_run(&cli, &args, &err);
+	(void)fclose(cli.out);
+	return ok;
+}
+
+static bool roll_back(void)
+{
+	return roll_back_with((struct cli){ .pause = operator_runs }, (struct args){ 0 });
+}
+
+static const char *running(void)
+{
+	return json_get_str(served_status(s, "image"), "digest");
+}
+
+static const char *pinned(void)
+{
+	return json_str(json_path(served_get(s, KIND_API, "store"), "spec", "rollbackTo", NULL));
+}
+
+/* Rolls out a document with these paths, and returns the digest of its image. */
+static const char *release(const char *paths, const char *spec)
+{
+	struct arena *a = s->arena;
+	const char *document = arena_printf(
+		a, "{openapi: 3.0.0, info: {title: t, version: v1}, paths: {%s}}", paths);
+
+	served_put(s, "ConfigMap", "doc",
+		arena_printf(a, "'data':{'a.yaml':%s}", json_text(a, json_string(a, document))));
+	served_spec(s, spec);
+	sharing_settle(s);
+	served_says(s, "Ready", "True");
+	return running();
+}
+
+static const char *first_release(struct arena *a, bool is_member)
+{
+	s = sharing_new(a);
+	sharing_put_security(s, "login", SHARING_JWT("x"));
+	served_spec(s,
+		"{'basePath':'/t','backends':[{'url':'http://b.example'}],'security':['login']}");
+	return release(ORDERS, is_member ? "{'sharedGateway':'team'}" : "{}");
+}
+
+static void assert_error(const char *text)
+{
+	if (!strstr(err.msg, text))
+		fail_msg("\"%s\" lacks \"%s\"", err.msg, text);
+	assert_string_equal(output, "");
+}
+
+static void a_release_that_adds_an_operation_and_its_rule_is_rolled_back(void **state UNUSED)
+{
+	for (int i = 0; i < 4; i++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		const char *good = first_release(a, i % 2);
+
+		if (i >= 2)
+			sharing_put_policy(s, "{'overrides':{'maxBodySize':'1Mi'}}");
+		release(REFUND, RULE);
+		const char *bad_revision = json_str(served_status(s, "revision"));
+
+		assert_true(roll_back());
+		assert_non_null(strstr(output, "rolled back to"));
+		assert_string_equal(running(), good);
+		assert_string_not_equal(json_str(served_status(s, "revision")), bad_revision);
+		served_says(s, "Ready", "True");
+	}
+}
+
+static void a_refused_rollback_changes_nothing_however_often_it_runs(void **state UNUSED)
+{
+	for (int is_member = 0; is_member < 2; is_member++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+
+		first_release(a, is_member);
+		const char *bad = release(EXPORT, RULE);
+
+		for (int run = 0; run < 2; run++) {
+			assert_false(roll_back());
+			assert_error("GET /t/orders/{id} would take calls of GET /t/orders/export");
+			assert_error("optional: true");
+			assert_null(pinned());
+		}
+		sharing_settle(s);
+		served_says(s, "Ready", "True");
+		assert_string_equal(running(), bad);
+	}
+}
+
+static void a_dry_run_finds_rules_that_do_not_fit(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+
+	first_release(a, false);
+	release(EXPORT, RULE);
+	assert_false(roll_back_with((struct cli){ .dry_run = true }, (struct args){ 0 }));
+	assert_error("would take calls");
+}
+
+static void a_refused_second_step_keeps_the_first(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+
+	first_release(a, false);
+	const char *second = release(EXPORT, RULE);
+
+	release(EXPORT ", /more: {get: {}}", "{}");
+	assert_true(roll_back());
+	assert_false(roll_back());
+	assert_string_equal(pinned(), second);
+}
+
+static void a_refused_rollback_of_kubectl_is_not_replaced_by_a_newer_image(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const char *first = first_release(a, false);
+
+	release(EXPORT, RULE);
+	release(EXPORT ", /more: {get: {}}", "{}");
+	served_spec(s, arena_printf(a, "{'rollbackTo':'%s'}", first));
+	sharing_settle(s);
+	assert_false(roll_back());
+	assert_string_equal(pinned(), first);
+}
+
+static void each_run_goes_further_back_and_the_first_undoes_a_refused_edit(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const char *first = first_release(a, false);
+	const char *second = release(REFUND, "{}");
+
+	served_put(s, "ConfigMap", "doc", "'data':{'a.yaml':'paths: ['}");
+	sharing_settle(s);
+	assert_true(roll_back());
+	assert_string_equal(pinned(), second);
+	assert_non_null(strstr(output, "was already running"));
+	assert_true(roll_back());
+	assert_string_equal(running(), first);
+	assert_false(roll_back());
+	assert_error("has no former image");
+}
+
+static void a_rollback_that_is_not_served_in_time_fails(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const char *first = first_release(a, false);
+
+	release(REFUND, "{}");
+	assert_false(roll_back_with((struct cli){ .pause = NULL }, (struct args){ 0 }));
+	assert_error("is not finished");
+	assert_string_equal(pinned(), first);
+}
+
+static void pods_never_start(int ms UNUSED)
+{
+	served_reconcile_after(s, 60);
+	served_put(s, "Deployment", "store",
+		"'status':{'observedGeneration':1000,'conditions':[{'type':'Progressing','reason':'ProgressDeadlineExceeded'}]}");
+}
+
+static void an_image_that_does_not_start_is_refused(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+
+	first_release(a, false);
+	release(REFUND, "{}");
+	assert_false(roll_back_with((struct cli){ .pause = pods_never_start }, (struct args){ 0 }));
+	assert_error("progress deadline");
+	assert_null(pinned());
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_release_that_adds_an_operation_and_its_rule_is_rolled_back),
+		cmocka_unit_test(a_refused_rollback_changes_nothing_however_often_it_runs),
+		cmocka_unit_test(a_dry_run_finds_rules_that_do_not_fit),
+		cmocka_unit_test(a_refused_second_step_keeps_the_first),
+		cmocka_unit_test(a_refused_rollback_of_kubectl_is_not_replaced_by_a_newer_image),
+		cmocka_unit_test(each_run_goes_further_back_and_the_first_undoes_a_refused_edit),
+		cmocka_unit_test(a_rollback_that_is_not_served_in_time_fails),
+		cmocka_unit_test(an_image_that_does_not_start_is_refused),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
