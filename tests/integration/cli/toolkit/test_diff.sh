@@ -18,6 +18,7 @@ edits_have_codes() {
 }
 
 test_a_move_changes_the_address_of_an_api_without_a_route() {
+	cd "$(mktemp -d -p "$TMP")" || return
 	cat >old.yaml <<'END'
 apiVersion: v1
 kind: ConfigMap
