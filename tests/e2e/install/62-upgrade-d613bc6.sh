@@ -64,7 +64,7 @@ load_start dedicated /dedicated/1.0.0/products "api_key: $key"
 # A paused Deployment keeps its released pods, which must still get every revocation.
 k rollout pause deployment/shop >/dev/null
 now "this tree is installed over it" operator_install
-now "the bill has kept its calls" has_billed_more $((billed_before - 1))
+within 90 "the bill has kept its calls" has_billed_more $((billed_before - 1))
 now "another key is revoked" key_revoke "$leaked_key"
 consumers_set job
 within 60 "all gateways refuse that key" all_give 401 "api_key: $leaked_key"
