@@ -183,7 +183,7 @@ class Servers:
             "GATEWAY_CREDENTIALS_DIR": folder / "credentials", "GATEWAY_MODULE": self.build / "gateway/ngx_http_apim_module.so",
             "GATEWAY_NGINX": os.environ.get("GATEWAY_NGINX", "/usr/sbin/nginx"),
             "GATEWAY_BIND": "127.0.0.1", "GATEWAY_WORKERS": "1", "GATEWAY_PRE_STOP_SECONDS": "0"}
-        self.start(api, "gateway", variables, variables["GATEWAY_HTTP_PORT"], "/health")
+        self.start(api, "gateway", variables, variables["GATEWAY_HTTP_PORT"], "/health?live")
 
     stop_gateway = stop
 
