@@ -354,6 +354,7 @@ class Model:
         imported.is_waiting = False
         self.restrict(imported, entry)
         entry.imported, entry.has_id_of_import = imported, not self.subscribers(entry)
+        reviewed = {owner for owner in self.groups if self.needs_approval(owner, entry) or self.needs_approval(owner, imported)}
         for application, subscription in self.subscribers(imported):
             if direct := application.subscription(entry):
                 if direct.status == "active":
@@ -363,7 +364,7 @@ class Model:
                 self.unsubscribe(application, subscription)
                 continue
             subscription.entry = entry
-            lacks_approval = self.needs_approval(application.owner, entry) and not subscription.is_approved
+            lacks_approval = application.owner in reviewed and not subscription.is_approved
             if subscription.status == "active" and (lacks_approval or not self.may_subscribe(application.owner, entry)):
                 self.revoke_for(application, subscription)
                 subscription.status = "waiting"
