@@ -52,7 +52,7 @@ state() {
 		elif .kind == "Deployment" then "runs \(.spec.template.spec.containers[0].image)"
 		elif .kind == "Secret" then "has the key of \([.data[]? | @base64d | scan("billing|contractor")] | unique[])"
 		elif .metadata.name == "policy-configmap" then "contains \(.data)"
-		else empty end)'
+		else empty end)' | sort
 	"$bin/apictl" list apis -e k8s --format 'portal/{{.Name}} {{.LifeCycleStatus}}' | sort
 }
 shows() { state >"$TMP/state" && for line; do grep -E "$line" "$TMP/state" || { cat "$TMP/state"; return 1; }; done; }

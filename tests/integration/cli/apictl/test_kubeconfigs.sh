@@ -77,8 +77,8 @@ test_impersonation_is_refused() {
 chosen_by() {
 	# shellcheck disable=SC2016 # for the inner shell
 	unshare -rm sh -c 'mount -t tmpfs none /var/run/ && mkdir -p /var/run/secrets/kubernetes.io &&
-		cp -r "$0" /var/run/secrets/kubernetes.io/serviceaccount && exec "$@"' "$TMP/account" "$@" 2>&1 </dev/null |
-		grep -oP 'system:serviceaccount:default:\K[a-z-]+' || echo none
+		cp -r "$0" /var/run/secrets/kubernetes.io/serviceaccount && exec "$@"' "$TMP/account" "$@" >"$TMP/said" 2>&1 </dev/null || true
+	grep -oP 'system:serviceaccount:default:\K[a-z-]+' "$TMP/said" || echo none
 }
 
 test_the_identity_is_that_which_kubectl_chooses() {
@@ -94,8 +94,9 @@ test_the_identity_is_that_which_kubectl_chooses() {
 			| .contexts += [{name: "other", context: {cluster: "c", user: "other"}}]' >"$TMP/$name/.kube/config"
 	done
 	jq 'del(.["current-context"])' "$TMP/home/.kube/config" >"$TMP/undecided/.kube/config"
-	# Without any configuration, kubectl calls KUBERNETES_MASTER.
-	export KUBERNETES_SERVICE_PORT=${APISERVER##*:} KUBERNETES_MASTER=$APISERVER
+	# Without any configuration, kubectl calls KUBERNETES_MASTER, where nothing listens.
+	KUBERNETES_MASTER=http://127.0.0.1:$(free_port)
+	export KUBERNETES_SERVICE_PORT=${APISERVER##*:} KUBERNETES_MASTER
 	for line in {,flag}:{,variable}:{nowhere,undecided,home}:{,other,unknown}:{,127.0.0.1}; do
 		IFS=: read -r flag variable home context host <<<"$line"
 		export KUBECONFIG=${variable:+$TMP/variable/.kube/config} HOME=$TMP/$home KUBERNETES_SERVICE_HOST=$host
