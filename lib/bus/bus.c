@@ -25,19 +25,12 @@ enum {
 	POLL_US = 20 * 1000,
 };
 
-/* cnats wants handlers: without the first it prints to stderr, without the second it does not
- * retry. */
+/* Without a handler, cnats prints errors to stderr. */
 static void ignore_error(natsConnection *c, natsSubscription *s, natsStatus status, void *closure)
 {
 	(void)c;
 	(void)s;
 	(void)status;
-	(void)closure;
-}
-
-static void ignore_connected(natsConnection *c, void *closure)
-{
-	(void)c;
 	(void)closure;
 }
 
@@ -67,7 +60,6 @@ static natsStatus set_options(natsOptions *n, const struct bus_options *o)
 	TRY(natsOptions_SetNoEcho(n, o->subject != NULL));
 	TRY(natsOptions_SetSendAsap(n, true));
 	TRY(natsOptions_SetErrorHandler(n, ignore_error, NULL));
-	TRY(natsOptions_SetRetryOnFailedConnect(n, true, ignore_connected, NULL));
 	TRY(tls_guard_configure(n));
 	if (o->is_local)
 		return natsOptions_SkipServerVerification(n, true);

@@ -76,8 +76,7 @@ static natsStatus subject_subscribe(struct bus *b)
 			    : s;
 }
 
-/* cnats gives up a connection when its credentials were refused twice, or its TLS handshake failed.
- */
+/* cnats gives up reconnecting when the credentials were refused twice. */
 static bool is_given_up(const struct bus *b)
 {
 	return b->connection && natsConnection_Status(b->connection) == NATS_CONN_STATUS_CLOSED;
@@ -89,13 +88,17 @@ static bool is_tls_failure(natsStatus s)
 	       s == NATS_SECURE_CONNECTION_REQUIRED;
 }
 
-/* Returns why cnats has given up the connection. */
-static natsStatus refusal_cause(const struct bus *b)
+/* cnats connects in the background only if it has this handler. */
+static void ignore_connected(natsConnection *c UNUSED, void *closure UNUSED)
 {
-	const char *text;
-	const natsStatus last = natsConnection_GetLastError(b->connection, &text);
+}
 
-	return is_tls_failure(last) ? last : NATS_CONNECTION_AUTH_FAILED;
+static natsStatus connection_start(struct bus *b, bool retries)
+{
+	const natsStatus s =
+		natsOptions_SetRetryOnFailedConnect(b->options, retries, ignore_connected, NULL);
+
+	return s == NATS_OK ? natsConnection_Connect(&b->connection, b->options) : s;
 }
 
 static void open_connection(struct bus *b)
@@ -103,7 +106,10 @@ static void open_connection(struct bus *b)
 	natsStatus s;
 
 	b->next_open_us = link_now_us() + REOPEN_WAIT_US;
-	s = natsConnection_Connect(&b->connection, b->options);
+	/* With retries, cnats 3.4 does not say why a handshake has failed. */
+	s = connection_start(b, false);
+	if (s == NATS_NO_SERVER)
+		s = connection_start(b, true);
 	b->opened_at_once = s == NATS_OK;
 	if (s == NATS_NOT_YET_CONNECTED)
 		s = NATS_OK;
@@ -113,7 +119,7 @@ static void open_connection(struct bus *b)
 		s = subscribe(b, &b->answers, b->answer_inbox);
 	if (s == NATS_OK)
 		return;
-	b->failure = is_given_up(b) ? refusal_cause(b) : s;
+	b->failure = is_given_up(b) ? NATS_CONNECTION_AUTH_FAILED : s;
 	link_close(b);
 }
 
@@ -144,7 +150,7 @@ static bool not_connected(struct bus *b, struct err *err)
 bool link_up(struct bus *b, struct err *err)
 {
 	if (is_given_up(b)) {
-		b->failure = refusal_cause(b);
+		b->failure = NATS_CONNECTION_AUTH_FAILED;
 		link_close(b);
 	}
 	if (!b->connection && link_now_us() >= b->next_open_us)

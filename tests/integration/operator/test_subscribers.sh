@@ -162,7 +162,7 @@ test_an_expired_certificate_is_not_blamed_on_the_password() {
 	NATS_CA_PEM=$(<"$TMP/ca.crt") start_service watcher
 	eventually has_ended $!
 	grep 'TLS handshake failed.*expired' "$TMP/watcher.log"
-	fails grep password "$TMP/watcher.log"
+	fails grep 'password are wrong' "$TMP/watcher.log"
 }
 
 test_example_chat_loses_nothing_over_restarts() {

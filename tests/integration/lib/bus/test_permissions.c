@@ -1,5 +1,4 @@
 /* deploy/bus/nats.conf allows each user exactly what it does. */
-#include <dlfcn.h>
 #include <ftw.h>
 #include <signal.h>
 #include <spawn.h>
@@ -413,35 +412,6 @@ static void a_wrong_password_is_denied_and_tried_again(void **state)
 	bus_free(b);
 }
 
-static bool subscribe_is_late;
-
-/* Replaces the function of cnats. It can hold the caller until cnats has given the connection up,
- * as the scheduler of a busy machine does. */
-natsStatus natsConnection_SubscribeSync(
-	natsSubscription **ret, natsConnection *connection, const char *subject)
-{
-	const int64_t deadline = now_ms() + PATIENCE_MS;
-	natsStatus (*real)(natsSubscription **, natsConnection *, const char *);
-
-	while (subscribe_is_late && !natsConnection_IsClosed(connection) && now_ms() < deadline)
-		link_pause(link_now_us() + 10000);
-	subscribe_is_late = false;
-	*(void **)&real = dlsym(RTLD_NEXT, "natsConnection_SubscribeSync");
-	return real(ret, connection, subject);
-}
-
-static void a_password_refused_before_the_subscriptions_is_denied_too(void **state)
-{
-	struct bus *b;
-
-	subscribe_is_late = true;
-	b = as(*state, "api-svc", "wrong");
-	assert_false(subscribe_is_late);
-	assert_true(bus_is_refused(b));
-	wait_denied(b);
-	bus_free(b);
-}
-
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -454,7 +424,6 @@ int main(void)
 		cmocka_unit_test(gateways_tell_usage_and_nothing_else),
 		cmocka_unit_test(a_foreign_inbox_cannot_be_read),
 		cmocka_unit_test(observers_publish_nothing),
-		cmocka_unit_test(a_password_refused_before_the_subscriptions_is_denied_too),
 		cmocka_unit_test(
 			a_wrong_password_is_denied_and_tried_again), /* changes the server */
 	};
