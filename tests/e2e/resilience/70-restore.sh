@@ -53,6 +53,7 @@ restore_streams() { awk -v RS='```' '/restore streams/' docs/backup.md | sed "1d
 now "and the streams" restore_streams
 now "the usage totals are back" has_messages TOTALS
 sample scenario-6/petstore-backend.yaml | k apply -f - >/dev/null 2>&1
+backend
 for name in pets store; do within 180 "API $name is ready again" ready "$name"; done
 within 60 "the API key still works" request 200 pets /petstorekey/v1/pet/55 -H "X-Pet-Key: $key"
 is_stored() { k get --raw "/api/v1/namespaces/$NS/pods/$(pods_of store | cut -d/ -f2):9797/proxy/metrics" | grep -x 'gateway_quota_store_up 1'; }
