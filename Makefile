@@ -221,8 +221,12 @@ down: ## stop the local cluster; installed packages, kernel modules and images a
 	$(Q)deploy/local/down.sh
 
 # ---- benchmarks: bench/README.md ----
+$B/bench/past: $(call obj,bench/growth/past.c tests/access/installation/portal.c $(call src,portal/server)) $(portal_obj) $B/libcore.a $B/libgateway.a
+	@mkdir -p $(@D)
+	$(Q)$(LINK_TEST) $(filter %.o,$^) $B/libcore.a $B/libgateway.a $B/libcore.a -o $@ $(LDLIBS)
+
 .PHONY: bench bench-prepare
-bench: ## measure the published tables, in about half an hour (SECTIONS=names: only those; OLD=checkout: beside an earlier version)
+bench: ## measure the published tables, in about an hour (SECTIONS=names: only those; OLD=checkout: beside an earlier version)
 	$(Q)bench/run.sh $(SECTIONS)
 bench-prepare: ## download and build what make bench needs
 	$(Q)bench/run.sh --prepare

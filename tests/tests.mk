@@ -4,8 +4,8 @@
 # On a line of its own, the comment marks its whole file, apart from the functions that have their own.
 of_part = $(if $(PART),$(shell grep -E $(if $(filter every-change,$(PART)),-L '^..? full [(].*[)]:',-l ' full [(]$(PART)[)]:') $1),$1)
 integration_c  := $(patsubst %,$B/%.log,$(call matching,$(call of_part,$(INTEGRATION))))
-# make try runs the ordinary build only.
-integration_sh := $(patsubst %,$B/%.log,$(call matching,$(filter-out $(if $(SAN),%/test_try.sh),$(call of_part,$(call below,tests/integration,test_*.sh)))))
+# make try runs the ordinary build only, and sanitized programs exceed the limits of memory.
+integration_sh := $(patsubst %,$B/%.log,$(call matching,$(filter-out $(if $(SAN),%/test_try.sh %/test_portal_growth.sh),$(call of_part,$(call below,tests/integration,test_*.sh)))))
 .PHONY: integration $(integration_c) $(integration_sh)
 integration: $(integration_sh) $(integration_c) ## tests against a real API server and message bus (T=text: as for unit)
 	$(Q)awk -f hack/count.awk -v all=1 $^ /dev/null
@@ -17,6 +17,7 @@ $(integration_c): $B/%.log: $B/tests/integration-tests
 $(integration_sh): $B/%.log: services $B/bin/apictl
 	@hack/check.sh $@ env APICTL=$B/bin/apictl $*
 $B/tests/integration/deploy/test_kstatus.sh.log $B/tests/integration/operator/test_modes.sh.log: $B/tests/integration-tests
+$B/tests/integration/portal/test_portal_growth.sh.log: gateway $B/bin/toolkit $B/bench/past
 $B/tests/integration/builder-svc/test_direct.sh.log: $B/bin/toolkit
 $B/tests/integration/builder-svc/test_proof_pipe.sh.log $B/tests/integration/cli/apictl/test_top.sh.log $B/tests/integration/deploy/test_alerts.sh.log: gateway
 $B/tests/integration/cli/toolkit/test_pipelines.sh.log $B/tests/integration/cli/toolkit/test_diff.sh.log $B/tests/integration/hack/test_try.sh.log $B/tests/integration/portal/test_portal_gateway.sh.log $B/tests/integration/portal/test_portal_billing.sh.log $B/tests/integration/portal/test_devportal.sh.log: gateway $B/bin/toolkit
