@@ -8,6 +8,7 @@ import atexit
 import json
 import os
 import pathlib
+import re
 import shutil
 import socket
 import statistics
@@ -100,6 +101,19 @@ class Server:
         threads = [t for pid in children(self.process.pid) for t in pathlib.Path(f"/proc/{pid}/task").iterdir()]
         return sum(int((t / "schedstat").read_text().split()[0]) for t in threads) / 1e9
 
+    def system_calls(self, load):
+        """Returns the system calls of all its processes for one request. load() sends requests, and returns their number."""
+        pids = children(self.process.pid)
+        with subprocess.Popen(["strace", "-fc", "-U", "calls", *(f"-p{pid}" for pid in pids)], stderr=subprocess.PIPE, text=True) as strace:
+            try:
+                for _ in pids:
+                    if "attached" not in (line := strace.stderr.readline()):
+                        raise SystemExit(line)
+                requests = load()
+            finally:
+                strace.terminate()
+            return int(re.search(r"(\d+) total", strace.stderr.read())[1]) / requests
+
     def stop(self):
         self.process.terminate()
         try:
@@ -155,7 +169,7 @@ def upstream(backend):
 
 
 def proxy(work, name, backend, access_log="off"):
-    return nginx(work, name, upstream(backend), PROXIED, access_log)
+    return nginx(work, name, f"include {HERE}/peers/tuning.conf; {upstream(backend)}", PROXIED, access_log)
 
 
 # ---- measuring ----
@@ -166,6 +180,7 @@ class Candidate:
         self.title, self.server = title, server
         self.rps, self.cpu_us, self.p50, self.p99 = [], [], [], []
         self.requests, self.accounted_s = 0, 0.0
+        self.system_calls = None
 
     def load(self, tokens, seconds):
         os.ftruncate(self.server.log.fileno(), 0)
@@ -180,6 +195,14 @@ class Candidate:
         self.requests += n
         self.accounted_s += cpu_s
         return n / us * 1e6, cpu_s / n * 1e6, p50 / 1000, p99 / 1000
+
+    def count_system_calls(self, tokens):
+        """Runs a round of its own, because tracing slows the server down."""
+        def load():
+            before = self.requests
+            self.load(tokens, 2)
+            return self.requests - before
+        self.system_calls = self.server.system_calls(load)
 
     def begin_accounting(self):
         self.requests, self.accounted_s = 0, self.server.cpu_s()

@@ -80,7 +80,7 @@ def haproxy(o, values):
 
 
 def nginx_lua(o, values):
-    folder = in_root(o, "nginx", ["nginx.conf", "gateway.lua"], values)
+    folder = in_root(o, "nginx", ["nginx.conf", "tuning.conf", "gateway.lua"], values)
     return Peer(["chroot", o.root, "/usr/sbin/nginx", "-e", "stderr", "-p", "/bench/nginx", "-c", "/bench/nginx/nginx.conf"],
                 values["PORT"], folder / "log")
 
@@ -257,18 +257,21 @@ def measure(o, servers):
     for c in gateways:
         c.add_deferred_cpu()
     check_verification(cached, verifying)
+    for candidates in tables.values():
+        for c in candidates:
+            c.count_system_calls(tokens)
     return report(tables)
 
 
 def row(c, gateway):
     ratio = span(bench.ratios(gateway.cpu_us, c.cpu_us), "{:.2f}") if c is not gateway else ""
-    return f"| {c.title} | {ratio} | {span(c.cpu_us)} | {span(c.rps)} | {span(c.p99, '{:.1f}')} |"
+    return f"| {c.title} | {ratio} | {span(c.cpu_us)} | {c.system_calls:.1f} | {span(c.rps)} | {span(c.p99, '{:.1f}')} |"
 
 
 def report(tables):
     lines = [""]
     for heading, candidates in tables.items():
-        lines += [f"| {heading} | CPU time, {OURS} ÷ this server | CPU per request, µs | Requests/s | p99, ms |", "|---|---|---|---|---|",
+        lines += [f"| {heading} | CPU time, {OURS} ÷ this server | CPU per request, µs | System calls | Requests/s | p99, ms |", "|---|---|---|---|---|---|",
                   *[row(c, candidates[0]) for c in candidates], ""]
     return "\n".join(lines)
 

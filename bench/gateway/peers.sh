@@ -9,12 +9,13 @@ cd "$HERE/../.."
 W=build/bench/peers
 packages=haproxy,nginx,libnginx-mod-http-lua,lua-cjson,lua-luaossl,lua-resty-core,lua-resty-lrucache,apache2-bin,libapache2-mod-auth-openidc
 
-deploy/local/apt.sh --tests mmdebstrap debian-archive-keyring python3-venv wrk nghttp2-client
+deploy/local/apt.sh --tests mmdebstrap debian-archive-keyring python3-venv wrk nghttp2-client libnghttp2-dev strace
 deploy/dist/debian.sh amd64
 deploy/dist/compile.sh amd64 gateway >&2
 deploy/local/build.sh nats
 rm -rf "$W"/run/{run-,}peers-*
-mkdir -p "$W"
+mkdir -p "$W/run"
+cc -O2 -I. "$HERE/http2_load.c" -o "$W/run/http2_load" -lnghttp2 -lssl -lcrypto
 
 if [[ ! -e $W/root/.complete ]]; then
 	rm -rf "$W/root"

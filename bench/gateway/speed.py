@@ -2,7 +2,6 @@
 import functools
 import itertools
 import os
-import re
 import socket
 import ssl
 import statistics
@@ -14,12 +13,17 @@ from field import ITEMS, PEERS, Field, bench, peers
 from usage_reports import UsageReports
 
 
+def http2_load(field: Field, size: int, server: Any, count: int) -> int:
+    output = subprocess.check_output([field.work / "http2_load", str(server.tls), f"{ITEMS}{size}kB", field.tokens, str(count)], text=True)
+    if output.split() != [str(count), str(count * size * 1000)]:
+        raise SystemExit(f"expected {count} responses of {size} kB, but their number and bytes are {output}")
+    return count
+
+
 def http2_cost(field: Field, size: int, server: Any) -> float:
     os.ftruncate(server.log.fileno(), 0)
-    count, before = 400_000 // (size + 25), server.cpu_s()
-    said = subprocess.check_output(["h2load", "-c16", "-m2", f"-n{count}", "-H", field.header, f"https://127.0.0.1:{server.tls}{ITEMS}{size}kB"], text=True)
-    if not re.search(rf"protocol: h2\n.* {count} 2xx.*\({count * size * 1000}\) data", said, re.DOTALL):
-        raise SystemExit(said)
+    before = server.cpu_s()
+    count = http2_load(field, size, server, 400_000 // (size + 25))
     return float(server.cpu_s() - before) / count * 1e6
 
 
@@ -27,10 +31,10 @@ def returning_cost(field: Field, replicas: list[Any]) -> float:
     context = ssl.create_default_context(cafile=field.work / "tls.crt")
     context.set_ecdh_curve("X25519")  # as browsers do
     count, session, before = 200, None, sum(s.cpu_s() for s in replicas)
-    for server in itertools.islice(itertools.cycle(replicas), count):
+    for server, header in zip(itertools.cycle(replicas), field.tokens.read_text().splitlines()[:count], strict=False):
         with context.wrap_socket(socket.create_connection(("127.0.0.1", server.tls)), server_hostname="localhost", session=session) as s:
             s.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-            s.sendall(f"GET {ITEMS}1 HTTP/1.1\r\nHost: localhost\r\n{field.header}\r\n\r\n".encode())
+            s.sendall(f"GET {ITEMS}1 HTTP/1.1\r\nHost: localhost\r\n{header}\r\n\r\n".encode())
             if not s.recv(4096).startswith(b"HTTP/1.1 200"):
                 raise SystemExit("a returning client was refused")
             session = s.session
@@ -72,6 +76,8 @@ def against_peers(field: Field) -> list[str]:
             found = interleaved(field, cost, candidates)
             ratio = bench.span(bench.ratios(found[0], min(found[1:], key=statistics.median)), "{:.2f}")
             lines.append(f"| {title} | {' | '.join(f'{statistics.median(x):.1f}' for x in found)} | {ratio} |")
+    calls = [server.system_calls(functools.partial(http2_load, field, 1, server, 5000)) for server in first]
+    lines.append(f"| system calls for HTTP/2, 1 kB | {' | '.join(f'{n:.1f}' for n in calls)} | |")
     os.sched_setaffinity(0, cores)
     return lines
 
@@ -80,4 +86,4 @@ def measure(options: Any, servers: list[Any]) -> str:
     return "\n".join(against_peers(Field(options, servers)))
 
 
-peers.main(measure, 5)
+peers.main(measure, 9)
