@@ -1,5 +1,5 @@
-/* This file and compat_overload.c contain all code that depends on nginx's internals, so that only
- * they need a review for a new nginx version. compat.h describes what each function does. The
+/* This file and its siblings compat_*.c contain all code that depends on nginx's internals, so that
+ * only they need a review for a new nginx version. compat.h describes what each function does. The
  * comments here explain the behaviour of nginx that it relies on. */
 #include "gateway/nginx/compat.h"
 

@@ -127,6 +127,7 @@ static ngx_int_t request_begin(ngx_http_request_t *r, struct apim *m, struct ctx
 	const bool fits = headers_fit(r, m, &ctx->head_bytes);
 
 	revocation_files_catch_up(m);
+	compat_http2_batch_writes(r);
 	ctx->http_version = r->http_version;
 	ctx->id = request_id(r, ctx->arena);
 	ctx->client = client_address(r, ctx->arena);
