@@ -40,3 +40,8 @@ void log_write(enum log_level level, const char *msg, const struct kv *pairs)
 					   pairs->key, (long long)pairs->number);
 	process_logs(msg, n > 0 ? text : "");
 }
+
+void log_object_write(const char *verb, const char *kind, const char *ns, const char *name)
+{
+	(void)verb, (void)kind, (void)ns, (void)name;
+}
