@@ -25,14 +25,14 @@ static void api_put(const char *problem)
 			problem ? problem : ""));
 }
 
-static void moving_api_put(const char *fields, const char *message)
+static void progressing_api_put(const char *fields, const char *message)
 {
 	memory_delete(&memory, KIND_API, "shop", "store");
 	memory_put(&memory,
 		arena_printf(arena,
 			"{'kind':'API','metadata':{'namespace':'shop','name':'store'},'spec':{'replicas':1},"
 			"'status':{'observedGeneration':1,%s'conditions':[{'type':'Ready','status':'True'},"
-			"{'type':'Reconciling','status':'True','reason':'Moving','message':'%s'}]}}",
+			"{'type':'Reconciling','status':'True','reason':'RollingOut','message':'%s'}]}}",
 			fields, message));
 }
 
@@ -44,9 +44,9 @@ static void operator_reports_problems(int ms UNUSED)
 	else if (pauses == 40)
 		api_put("no keys at b");
 	else if (pauses == 80)
-		moving_api_put("'problem':'mere advice',", "leaving c");
+		progressing_api_put("'problem':'mere advice',", "starting c");
 	else if (pauses == 120)
-		moving_api_put("", "leaving d");
+		progressing_api_put("", "starting d");
 	else if (pauses == 160)
 		api_put(NULL);
 }
@@ -74,8 +74,8 @@ static void each_lasting_problem_is_printed_once_on_standard_error(void **state 
 	(void)fclose(file);
 	(void)fclose(cli.out);
 	assert_true(ok);
-	assert_string_equal(errors,
-		"waiting: no keys at a\nwaiting: no keys at b\nwaiting: leaving c\nwaiting: leaving d\n");
+	assert_string_equal(
+		errors, "waiting: no keys at a\nwaiting: no keys at b\nwaiting: starting c\n");
 	assert_string_equal(output, "api.wso2.com/store is ready\n");
 }
 
