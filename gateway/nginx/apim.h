@@ -104,6 +104,7 @@ struct apim_member {
 	const char *log_suffix;	  /* ends its lines in the error log */
 	size_t retired_bytes;	  /* scratch space of revision/revision.c */
 	ngx_msec_t deleted_ms;	  /* 0 until it is deleted */
+	uint32_t id;		  /* the same in all workers; telemetry/series.c assigns it */
 	bool is_leaving;	  /* its responses end their connections */
 	bool has_changes;	  /* of the revision or of files, which are not reported yet */
 };

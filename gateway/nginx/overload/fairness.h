@@ -10,7 +10,6 @@
 #define GATEWAY_NGINX_OVERLOAD_FAIRNESS_H
 
 #include "gateway/nginx/overload/workers.h"
-#include "gateway/nginx/telemetry/series.h"
 
 /* Identifies one member's count of one resource. It stays valid after the member is freed. */
 struct member_account {
@@ -22,7 +21,7 @@ static inline struct member_account member_account_of(
 	const struct apim *m, enum member_resource resource)
 {
 	return (struct member_account){
-		.slot = m->member->name ? 1 + series_of(m)->member_id % (MEMBER_SLOTS - 1) : 0,
+		.slot = m->member->name ? 1 + m->member->id % (MEMBER_SLOTS - 1) : 0,
 		.resource = resource,
 	};
 }

@@ -209,7 +209,7 @@ bool series_load(struct apim *m, struct err *err UNUSED)
 	ngx_shmtx_lock(&pool->mutex);
 	member_row = row_hold(h, ROW_MEMBER, "");
 	index->member = row_counters(member_row);
-	index->member_id = member_row->number;
+	m->member->id = member_row->number;
 	index->operations[c->n_operations] = series_ensure(h, "");
 	for (size_t i = 0; i < c->n_apis; i++)
 		api_index(h, c, i, index);

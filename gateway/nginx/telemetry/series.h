@@ -56,7 +56,6 @@ union series {
 /* A revision's counters, in arrays parallel to the lists of its contract. */
 struct series_index {
 	struct member_series *member;
-	uint32_t member_id;	   /* the same in all workers and revisions */
 	union series **operations; /* the last is for requests without an operation */
 	union series **apis;
 	union series **backends;
