@@ -37,10 +37,11 @@ now "release $release is installed" operator_install "$old" "$TMP/images.env"
 backend
 no_limits
 resource SharedGateway shop '{}'
+resource Security issued '{type: apiKey}' # one with consumers accepts no key of the portal
 consumers_set job former
 for name in "${apis[@]}"; do document "$name" /products | give "$name-swagger"; done
-for name in orders stock; do member "$name" '{"security": ["keys", "default-security-jwt"]}'; done
-api dedicated '{"security": ["keys", "default-security-jwt"]}'
+for name in orders stock; do member "$name" '{"security": ["keys", "issued", "default-security-jwt"]}'; done
+api dedicated '{"security": ["keys", "issued", "default-security-jwt"]}'
 within 600 "two members and a dedicated gateway are ready" all_ready
 for name in "${apis[@]}"; do first_digest[$name]=$(digest "$name"); done
 first_pods=$(gateway_pods)
