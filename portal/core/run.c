@@ -16,6 +16,8 @@
 
 enum {
 	MAX_RUNS = 20, /* runs of one handler, including the repeats after reads and conflicts */
+	/* The limit after a conflict. A writer can lose to each one in another replica's queue. */
+	MAX_CONTENDED_RUNS = 200,
 };
 
 struct runner {
@@ -188,7 +190,7 @@ static void handler_run(struct runner *r, txn_fn *handler)
 
 static bool runs_repeat(struct runner *r, txn_fn *handler, struct err *err)
 {
-	for (int run = 0; run < MAX_RUNS; run++) {
+	for (int run = 0; run < (r->turn.is_queued ? MAX_CONTENDED_RUNS : MAX_RUNS); run++) {
 		handler_run(r, handler);
 		if (!r->t->incomplete) {
 			const struct txn_change *failed = write_all(r, err);
