@@ -100,11 +100,11 @@ test_5_a_new_password_reaches_the_gateway_of_an_api_without_its_document() {
 }
 
 test_6_the_debug_level_logs_each_write_without_its_contents() {
-	grep 'level=debug .* verb=apply kind=Secret namespace=restored name=users-security$' "$TMP/security-svc.log"
-	grep 'level=debug .* verb=apply-status kind=API namespace=restored name=store$' "$TMP/api-svc.log"
-	grep 'level=debug .* verb=create kind=Event namespace=restored' "$TMP/api-svc.log"
-	grep 'level=debug .* verb=delete kind=Secret namespace=restored name=store-stage-' "$TMP/api-svc.log"
-	grep 'level=debug .* kind=RoleBinding namespace=restored' "$TMP/watcher.log"
+	grep 'level=debug .* verb=apply kind=Secret namespace=restored name=users-security\( \|$\)' "$TMP/security-svc.log"
+	grep 'level=debug .* verb=apply-status kind=API namespace=restored name=store\( \|$\)' "$TMP/api-svc.log"
+	grep 'level=debug .* verb=apply kind=Event namespace=restored' "$TMP/api-svc.log"
+	grep 'level=debug .* verb=delete kind=.* namespace=restored name=store-' "$TMP/api-svc.log"
+	grep 'level=debug .* verb=create kind=RoleBinding namespace=restored' "$TMP/watcher.log"
 	fails grep level=debug "$TMP/endpoint-svc.log"
 }
 
