@@ -57,7 +57,7 @@ static struct vec owners_search(struct txn *t, const char *text)
 	const struct vec owners = owners_list(t);
 	struct vec found = { 0 };
 
-	if (str_empty(text))
+	if (!text || !*text)
 		return owners;
 	if (!vec_has_str(&owners, text) && binding_watched(t, t->arena, text).user)
 		vec_add(t->arena, &found, arena_dup(t->arena, text));

@@ -151,8 +151,10 @@ struct json *month_convert(struct arena *a, const char *subject, const char *tex
 	const char *month = strsep(&ids, ".");
 	struct json *records = json_object(a);
 	struct err ignored;
-	const struct json *legacy = ids ? json_parse(a, text, strlen(text), &ignored) : NULL;
+	const struct json *legacy = json_parse(a, text, strlen(text), &ignored);
 
+	if (!ids)
+		return records;
 	if (json_get_str(legacy, "mark") && json_get_str(legacy, "day"))
 		json_set(a, records, month_mark_subject(a, month, legacy), json_dup(a, legacy));
 	json_foreach (counts, json_get(legacy, "calls")) {
