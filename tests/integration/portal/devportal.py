@@ -277,8 +277,10 @@ def publisher(person: Person) -> None:
     person.see("No subscription waits")
     person.go(f"/devportal/apis/{api}")
     person.click("Get a key", "button")
-    person.see("Copy the API key now")
-    key = person.value_of("API key")
+    # The page abbreviates the key, so only its button has all of it.
+    person.driver.execute_script("navigator.clipboard.writeText = async text => { window.copied = text }")
+    person.see("Copy the API key now", "p").find_element(By.XPATH, "following-sibling::dl//button").send_keys(Keys.ENTER)
+    key = person.wait("the copied key", lambda driver: driver.execute_script("return window.copied"))
     person.send("/shelves", "200 The")
     person.click("Use another application", "summary")
     person.click("Get a key", "button")
