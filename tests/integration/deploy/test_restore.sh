@@ -157,7 +157,7 @@ velero() {
 	jq -c ".[] | select($1)"' | .metadata |= {name, namespace, labels, annotations, managedFields} | del(.status)
 		| if .kind == "Service" and .spec.clusterIP != "None" then del(.spec.clusterIP, .spec.clusterIPs, .spec.ports[].nodePort) else . end' "$TMP/objects.json" |
 		shuf --random-source=<(openssl enc -aes-128-ctr -pbkdf2 -nosalt -k "${SEED:-1}" </dev/zero 2>/dev/null) >"$TMP/shuffled"
-	jq 'del(.metadata.managedFields)' "$TMP/shuffled" | k create --field-manager=velero -f - 2>"$TMP/said" >/dev/null || fails grep -v AlreadyExists "$TMP/said"
+	jq 'del(.metadata.managedFields)' "$TMP/shuffled" | k create --field-manager=velero -f - 2>"$TMP/said" >/dev/null || fails grep -v -e AlreadyExists -e '^Warning: ' "$TMP/said"
 	jq -c 'select(any(.metadata.managedFields[]?; .manager | test("gitops|client-side|portal-svc"))) | {apiVersion, kind, metadata}' "$TMP/shuffled" | while read -r object; do
 		k patch -f - --type=merge -p "$object" <<<"$object" >/dev/null
 	done
