@@ -162,7 +162,8 @@ static bool format_holds(struct evaluation *e, const struct string_format *forma
 {
 	e->steps -= (int64_t)(text.n / 2);
 	if (e->is_strict)
-		return format->is_valid(text);
+		return format->is_valid(text) ||
+		       (e->is_parameter && string_format_accepts_basic_offset(format, text));
 	/* is_tolerated is the format's lenient check. Without one, any text passes. */
 	return !format->is_tolerated || format->is_tolerated(text);
 }
@@ -315,6 +316,7 @@ enum schema_outcome schema_validate(struct arena *a, const struct schema *s, con
 		.is_strict = !options->is_lenient,
 		.allows_read_only = options->allows_read_only,
 		.is_from_text = options->is_from_text,
+		.is_parameter = options->is_parameter,
 		.violations = ret,
 		.max_violations = VIOLATIONS_MAX,
 		.a = a,

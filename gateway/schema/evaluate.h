@@ -18,6 +18,7 @@ struct evaluation {
 	uint8_t hidden;
 	bool is_strict;
 	bool allows_read_only;
+	bool is_parameter;
 	bool is_from_text; /* the value was decoded from a parameter or a form, not from JSON */
 	bool is_condition; /* inside `not` or `if`, where `required` only tests for presence */
 	bool is_summary;   /* only the first violation of an alternative is wanted */

@@ -88,31 +88,31 @@ static bool date_take(struct span *s, bool is_strict)
 	       (year % 4 == 0 && (year % 100 != 0 || year % 400 == 0));
 }
 
-static bool clock_take(struct span *s, int *ret_minutes)
+static bool clock_take(struct span *s, bool has_colon, int *ret_minutes)
 {
 	int hour, minute;
 
-	if (!number_take(s, 2, 0, 23, &hour) || !char_take(s, ":") ||
+	if (!number_take(s, 2, 0, 23, &hour) || (has_colon && !char_take(s, ":")) ||
 		!number_take(s, 2, 0, 59, &minute))
 		return false;
 	*ret_minutes = hour * 60 + minute;
 	return true;
 }
 
-static bool time_check(struct span s, bool is_strict)
+static bool time_check(struct span s, bool is_strict, bool offset_has_colon)
 {
 	const int day_minutes = 24 * 60;
 	int minutes, second;
 	int offset = 0;
 
-	if (!clock_take(&s, &minutes) || !char_take(&s, ":") ||
+	if (!clock_take(&s, true, &minutes) || !char_take(&s, ":") ||
 		!number_take(&s, 2, 0, 60, &second) || (char_take(&s, ".") && !digits_take(&s)))
 		return false;
 	/* The time zone is "Z" or an offset such as "-05:00". */
 	if (!char_take(&s, "Zz")) {
 		const bool is_west = char_take(&s, "-");
 
-		if ((!is_west && !char_take(&s, "+")) || !clock_take(&s, &offset))
+		if ((!is_west && !char_take(&s, "+")) || !clock_take(&s, offset_has_colon, &offset))
 			return false;
 		offset = is_west ? -offset : offset;
 	}
@@ -136,17 +136,17 @@ static bool is_like_date(struct span s)
 
 static bool is_time(struct span s)
 {
-	return time_check(s, true);
+	return time_check(s, true, true);
 }
 
 static bool is_date_time(struct span s)
 {
-	return date_take(&s, true) && char_take(&s, "Tt") && time_check(s, true);
+	return date_take(&s, true) && char_take(&s, "Tt") && time_check(s, true, true);
 }
 
 static bool is_like_date_time(struct span s)
 {
-	return date_take(&s, false) && char_take(&s, "Tt ") && time_check(s, false);
+	return date_take(&s, false) && char_take(&s, "Tt ") && time_check(s, false, true);
 }
 
 /* Consumes numbers that are each followed by one of `units`, in that order. As in ISO 8601, which
@@ -445,6 +445,14 @@ const struct string_format *string_format_find(const char *name)
 		if (str_eq(string_formats[i].name, name))
 			return &string_formats[i];
 	return NULL;
+}
+
+bool string_format_accepts_basic_offset(const struct string_format *format, struct span text)
+{
+	if (format->is_valid == is_date_time)
+		return date_take(&text, true) && char_take(&text, "Tt") &&
+		       time_check(text, true, false);
+	return format->is_valid == is_time && time_check(text, true, false);
 }
 
 const struct number_format *number_format_find(const char *name)

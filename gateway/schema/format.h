@@ -25,4 +25,8 @@ struct number_format {
 const struct string_format *string_format_find(const char *name);
 const struct number_format *number_format_find(const char *name);
 
+/* Returns whether the format is a time, and the text has that format if its offset is read in the
+ * basic form of ISO 8601, such as "+0530". */
+bool string_format_accepts_basic_offset(const struct string_format *format, struct span text);
+
 #endif

@@ -61,6 +61,10 @@ struct schema_options {
 	 * string that reads as a number must then keep the bounds of a schema that allows both. */
 	bool is_from_text;
 
+	/* A time in a parameter may have an offset without a colon, as generated clients write it.
+	 */
+	bool is_parameter;
+
 	/* The object may get further members. Only the scalars that it has are checked, and only
 	 * against the schemas that apply whatever follows. */
 	bool is_partial;

@@ -21,6 +21,7 @@ struct decoder {
 	struct arena *a;
 	int64_t steps; /* the remaining work budget; below 0, every function fails */
 	enum escaping escaping;
+	bool is_parameter;     /* false for a form in a body */
 	bool allows_read_only; /* readOnly members are accepted */
 	const char *place; /* the location that violations name: "query seats", or "" for a body */
 	struct violations *violations;
@@ -40,7 +41,10 @@ bool decoder_spend(struct decoder *d, size_t steps) MUST_CHECK;
 static inline struct schema_options decoder_options(struct decoder *d)
 {
 	return (struct schema_options){
-		.steps = &d->steps, .allows_read_only = d->allows_read_only, .is_from_text = true
+		.steps = &d->steps,
+		.allows_read_only = d->allows_read_only,
+		.is_from_text = true,
+		.is_parameter = d->is_parameter,
 	};
 }
 

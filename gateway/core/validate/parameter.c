@@ -311,6 +311,7 @@ static struct violations parameters_validate(const struct decision *decision)
 	struct attempt t = { .decision = decision,
 		.decoder = { .a = decision->a,
 			.steps = MAX_STEPS,
+			.is_parameter = true,
 			.allows_read_only = allows_read_only } };
 	const struct violations found = variants_validate(&t, decision->verdict->operation);
 
