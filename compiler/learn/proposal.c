@@ -106,6 +106,10 @@ void proposal_admit(struct reader *r, const struct model_operation *op, const st
 			json_format(
 				r->a, "{'match':%s,'validation':{'readOnly':'allow'}}", op->id));
 	} else if (relaxation) {
+		if (str_eq(keyword, "anyOf") || str_eq(keyword, "oneOf"))
+			to->text = arena_printf(r->a,
+				"%s; this drops the checks of all alternatives, so prefer to correct the one that was meant",
+				to->text);
 		json_add(to->actions, relaxation);
 	} else if (str_eq(keyword, "content") && body_type_ok(got) && !strchr(got, '*')) {
 		type_propose(r, op, got, to);

@@ -79,22 +79,53 @@ static bool tag_differs(struct evaluation *e, const struct schema *s, const stru
 	return false;
 }
 
+/* Returns whether the object lacks a member that the schema requires, itself or through $ref and
+ * allOf. A member that may be readOnly or writeOnly does not count. */
+static bool member_is_missing(
+	struct evaluation *e, const struct schema *s, const struct value *v, int depth)
+{
+	if (!s || v->type != VALUE_OBJECT || --e->steps < 0 || depth > SCHEMA_MAX_CHAIN)
+		return false;
+	if (s->object) {
+		const struct named_list *list = &s->object->properties;
+
+		e->steps -= (int64_t)(list->n / 8);
+		for (size_t i = 0; i < list->n; i++)
+			if (list->at[i].is_required && !(list->at[i].access & e->hidden) &&
+				!value_get(v, &list->at[i].name, &e->steps))
+				return true;
+	}
+	if (!s->logic)
+		return false;
+	for (size_t i = 0; i < s->logic->all.n; i++)
+		if (member_is_missing(e, s->logic->all.at[i], v, depth + 1))
+			return true;
+	return member_is_missing(e, s->logic->ref, v, depth + 1);
+}
+
+/* What rules out an alternative. Each level includes the previous ones. */
+enum exclusion {
+	EXCLUDE_BY_TYPE,
+	EXCLUDE_BY_TAG,
+	EXCLUDE_BY_MISSING_MEMBER,
+};
+
 /* The alternatives that the sender may have meant. */
 struct candidates {
 	const struct schema *at[MAX_SUMMARIZED];
 	size_t n; /* may exceed MAX_SUMMARIZED */
 };
 
-/* Finds the alternatives that allow the value's type. With uses_tags, an alternative is also ruled
- * out by tag_differs. */
-static struct candidates candidates_find(
-	struct evaluation *e, const struct value *v, const struct schema_list *list, bool uses_tags)
+static struct candidates candidates_find(struct evaluation *e, const struct value *v,
+	const struct schema_list *list, enum exclusion level)
 {
 	struct candidates c = { .n = 0 };
 
 	for (size_t i = 0; i < list->n; i++) {
 		if (!type_is_among(v, list->at[i]->all_types) ||
-			(uses_tags && tag_differs(e, list->at[i], v)))
+			(level >= EXCLUDE_BY_TAG && tag_differs(e, list->at[i], v)) ||
+			(level >= EXCLUDE_BY_MISSING_MEMBER &&
+				member_is_missing(e, list->at[i], v, 0)))
 			continue;
 		if (c.n < MAX_SUMMARIZED)
 			c.at[c.n] = list->at[i];
@@ -143,9 +174,11 @@ static bool alternatives_refuse(struct evaluation *e, const struct frame *f,
 
 	if (!violations_are_wanted(e))
 		return false;
-	c = candidates_find(e, f->value, list, true);
+	c = candidates_find(e, f->value, list, EXCLUDE_BY_MISSING_MEMBER);
 	if (c.n == 0)
-		c = candidates_find(e, f->value, list, false);
+		c = candidates_find(e, f->value, list, EXCLUDE_BY_TAG);
+	if (c.n == 0)
+		c = candidates_find(e, f->value, list, EXCLUDE_BY_TYPE);
 	for (size_t i = 0; i < list->n; i++)
 		types |= list->at[i]->all_types;
 	if (c.n == 0)

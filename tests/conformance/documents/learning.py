@@ -101,3 +101,27 @@ def a_learned_overlay_admits_what_succeeded_and_nothing_else(world, _):
                 three_steps(world, version, {"basePath": "/shop", "backends": [{"url": f"http://127.0.0.1:{backend.server_port}"}]})
         finally:
             backend.shutdown()
+
+
+@pytest.mark.story
+def a_violation_inside_an_alternative_is_learned_at_its_own_place(world, _):
+    point = {"type": "object", "properties": {"id": {"type": "string", "format": "uuid"}, "name": {"type": "string"}}}
+    schemas = {"Batch": {"allOf": [{"type": "object", "required": ["batch"]}]},
+               "List": {"type": "object", "required": ["points"], "properties": {"points": {"type": "array", "items": point}}}}
+    body = {"content": {"application/json": {"schema": {"anyOf": [{"$ref": f"#/components/schemas/{name}"} for name in schemas]}}}}
+    folder = world.folder / "alternatives"
+    folder.mkdir()
+    (folder / "openapi.json").write_text(json.dumps(
+        document("3.0.3") | {"components": {"schemas": schemas}, "paths": {"/points": {"post": {"requestBody": body}}}}))
+    spec = {"basePath": "/", "backends": [{"url": f"http://127.0.0.1:{world.backend.port}"}]}
+    sent = [{"points": [{"id": "0" * 32}]}, {"points": [{"name": None}]}]
+
+    def statuses(mode, overlays, bodies):
+        with served(world, folder, spec, mode, overlays) as gateway:
+            return [send(gateway.http, "POST", "/points", body)[0] for body in bodies]
+
+    assert statuses("report", [], sent) == [200, 200]
+    (folder / "learned.yaml").write_text(re.sub("(?m)^#", "", learn(world, folder, "learned")))
+    assert statuses("enforce", ["learned"], [*sent, {"points": "nonsense"}, {}]) == [200, 200, 400, 400]
+    assert statuses("report", ["learned"], [{}]) == [200]
+    assert "drops the checks of all alternatives" in learn(world, folder, "unclear")
