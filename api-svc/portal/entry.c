@@ -231,7 +231,9 @@ struct json *entry_spec(const struct inputs *in, size_t number, const struct con
 		json_set(e.a, spec, "limit",
 			operations_limit(e.a, &e.api->tier, &e.api->rate_limits));
 		set_operations(&e, spec, true);
-		if (e.api->errors == ERRORS_PROBLEM)
+		if (e.api->error_body)
+			json_set_str(e.a, spec, "errors", "custom");
+		else if (e.api->errors == ERRORS_PROBLEM)
 			json_set_str(e.a, spec, "errors", "problem");
 		if (contract->limit_headers)
 			json_set_bool(e.a, spec, "limitHeaders", true);

@@ -232,7 +232,10 @@ static void show_traffic(struct str *s, const struct contract_api *api)
 	show_headers(s, "request", api->request_headers);
 	show_headers(s, "response", api->response_headers);
 	str_add(s, api->compresses ? "    responses compressed\n" : "");
-	str_add(s, api->errors == ERRORS_PROBLEM ? "    errors as problem details\n" : "");
+	if (api->error_body)
+		str_add(s, "    errors from a template\n");
+	else if (api->errors == ERRORS_PROBLEM)
+		str_add(s, "    errors as problem details\n");
 	str_add(s, api->allows_encoded_slashes ? "    encoded slashes allowed\n" : "");
 }
 

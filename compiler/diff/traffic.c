@@ -1,7 +1,20 @@
 #include "compiler/diff/traffic.h"
 
 #include "compiler/setting/extension.h"
+#include "gateway/core/error_body.h"
 #include "gateway/core/http/source_ranges.h"
+#include "lib/base/err.h"
+#include "lib/json/json.h"
+
+/* Compares two templates as JSON. Each may be NULL. */
+static bool error_bodies_are_equal(struct arena *a, const char *x, const char *y)
+{
+	struct err ignored;
+
+	if (!x || !y)
+		return x == y;
+	return json_equal(error_body_parse(a, x, &ignored), error_body_parse(a, y, &ignored));
+}
 
 void diff_traffic(struct diff *d, const struct model *old, struct model *fresh)
 {
@@ -14,7 +27,11 @@ void diff_traffic(struct diff *d, const struct model *old, struct model *fresh)
 	if (!source_ranges_contain(x->source_ranges, y->source_ranges))
 		reader_warn(d->fresh, "OperationOpened", ranges,
 			"more addresses can call the API; check that they may");
-	if (x->errors != y->errors)
+	if (!error_bodies_are_equal(d->a, x->error_body, y->error_body))
+		reader_refuse(d->fresh, "ErrorFormatChanged",
+			setting_place(fresh, NULL, "x-apim-error-body"),
+			"the gateway's errors have other bodies");
+	else if (!y->error_body && x->errors != y->errors)
 		reader_refuse(d->fresh, "ErrorFormatChanged",
 			setting_place(fresh, NULL, "x-apim-errors"),
 			"the gateway's errors have other bodies, and failures of backends other statuses");

@@ -305,6 +305,28 @@ static void lists_merge(
 			policy_merge(s->m->reader.a, s->row->field, ret->value, added), ret);
 }
 
+/* Takes the template of the strongest source that sets errorBody or `errors`, because both choose
+ * the format of errors. Otherwise, an API's template would undo an override of `errors`. */
+static void error_body_merge(
+	const struct subject *s, const struct model_policy *trial, struct merged *ret)
+{
+	const struct model_policy *p;
+
+	for (size_t i = s->m->policies.n; (p = policy_next(s->m, trial, &i));)
+		if (json_get(p->overrides, "errorBody") || json_get(p->overrides, "errors")) {
+			ret->origins = (struct vec){ 0 };
+			merged_update(s, p, origin_add(s, p, false, ret), ret);
+			return;
+		}
+	if (ret->value || setting_place(s->m, NULL, "x-apim-errors").at)
+		return;
+	for (size_t i = s->m->policies.n; (p = policy_next(s->m, trial, &i));)
+		if (json_get(p->defaults, "errorBody") || json_get(p->defaults, "errors")) {
+			merged_update(s, p, origin_add(s, p, true, ret), ret);
+			return;
+		}
+}
+
 static struct merged subject_merge(const struct subject *s, const struct model_policy *trial);
 
 static struct merged authorization_merge(struct model *m, const struct model_policy *trial)
@@ -350,6 +372,11 @@ static struct merged subject_merge(const struct subject *s, const struct model_p
 	vec_foreach (struct setting_origin *, o, &own) {
 		o->value = origin_as_field(s, o);
 		ret.value = policy_merge(a, s->row->field, o->value, ret.value);
+	}
+	if (str_eq(s->row->field, "errorBody")) {
+		ret.origins = own;
+		error_body_merge(s, trial, &ret);
+		return ret;
 	}
 	/* An operation without its own value needs no override, because it inherits the root's. */
 	if (s->row->merge != MERGE_ADDS && (!s->op || ret.value))

@@ -126,6 +126,7 @@ static const struct setting_row extensions[] = {
 	{ "x-apim-headers", ROOT | POLICY | GUARDS, DIFF_WARNS, .since = 2, .field = "headers", .read = headers_read },
 	{ "x-apim-compression", ROOT | POLICY, DIFF_IGNORES, .since = 2, .field = "compression", FLAG(compresses) },
 	{ "x-apim-errors", ROOT | POLICY, DIFF_COMPARES, .since = 2, .field = "errors", .read = traffic_read_errors },
+	{ "x-apim-error-body", ROOT | POLICY, DIFF_COMPARES, .since = 7, .field = "errorBody", .read = traffic_read_error_body },
 	{ "x-apim-encoded-slashes", ROOT | POLICY, DIFF_COMPARES, .since = 2, .field = "encodedSlashes", FLAG(allows_encoded_slashes),
 	  .if_turned_off = "path parameters with an encoded slash get 400 now" },
 	{ "x-apim-encoded-semicolons", ROOT | POLICY, DIFF_COMPARES, .since = 3, .field = "encodedSemicolons", FLAG(allows_encoded_semicolons),

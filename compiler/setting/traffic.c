@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "compiler/setting/value.h"
+#include "gateway/core/error_body.h"
 #include "gateway/core/http/source_ranges.h"
 #include "gateway/core/validate/content.h"
 #include "lib/base/arena.h"
@@ -71,6 +72,22 @@ void traffic_read_errors(const struct setting *s)
 		s->m->contract.errors = ERRORS_WSO2;
 	else
 		value_refuse(s->r, s->p, "problem or wso2");
+}
+
+void traffic_read_error_body(const struct setting *s)
+{
+	const char *text = json_str(s->p.at);
+	struct err err;
+
+	s->m->contract.error_body = NULL;
+	if (!s->p.at)
+		return; /* a policy's override of `errors` has dropped the template */
+	if (!text)
+		value_refuse(s->r, s->p, "JSON in a string, such as '{\"error\": \"$detail\"}'");
+	else if (!error_body_parse(s->r->a, text, &err))
+		reader_refuse(s->r, "InvalidSetting", s->p, "%s", err.msg);
+	else
+		s->m->contract.error_body = text;
 }
 
 /* ---- for each operation ---- */

@@ -7,6 +7,7 @@
 
 void traffic_read_source_ranges(const struct setting *s);
 void traffic_read_errors(const struct setting *s);
+void traffic_read_error_body(const struct setting *s);
 
 /* These settings apply to the root or to an operation. */
 void traffic_read_timeout(const struct setting *s);

@@ -254,6 +254,12 @@ spec:
                   description: >-
                     The format of the gateway's own errors. The problem format follows RFC 9457, and reports backend failures as
                     502, 503 or 504. Defaults to wso2.
+                errorBody:
+                  type: string
+                  maxLength: 2048
+                  description: >-
+                    A JSON template for the gateway's own errors, which takes precedence over the field errors. By default, there
+                    is no template.
                 encodedSlashes: {type: boolean, description: "Accept %2F in a path parameter, and forward it unchanged. Defaults to false."}
                 encodedSemicolons: {type: boolean, description: "Accept %3B in a path parameter, and forward it encoded. Defaults to false."}
                 preserveHost: {type: boolean, description: Send the caller's Host header to the backend instead of the backend's own host name. Defaults to false.}

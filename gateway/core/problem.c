@@ -1,5 +1,6 @@
 #include "gateway/core/problem.h"
 
+#include "gateway/core/error_body.h"
 #include "lib/base/arena.h"
 #include "lib/json/json.h"
 
@@ -40,7 +41,8 @@ static const char *status_phrase(int status)
 	return "Error";
 }
 
-void problem_convert(struct arena *a, struct verdict *v)
+void problem_convert(
+	struct arena *a, const struct json *template, struct span request_id, struct verdict *v)
 {
 	const struct refusal_row *row = &refusals[v->refusal];
 	const char *detail = v->description;
@@ -62,9 +64,14 @@ void problem_convert(struct arena *a, struct verdict *v)
 			detail = p->detail ? p->detail : detail;
 		}
 	}
-	v->content_type = "application/problem+json";
-	v->body = span_of(json_text(
-		a, json_format(a,
-			   "{'type':'about:blank','title':%s,'status':%d,'detail':%s,'code':%d}",
-			   status_phrase(v->status), v->status, detail, row->code)));
+	struct json *body = json_format(a,
+		"{'type':'about:blank','title':%s,'status':%d,'detail':%s,'code':%d}",
+		status_phrase(v->status), v->status, detail, row->code);
+
+	if (template) {
+		json_set_str(a, body, "requestId", arena_dupn(a, request_id.at, request_id.n));
+		body = error_body_fill(a, template, body);
+	}
+	v->content_type = template ? "application/json" : "application/problem+json";
+	v->body = span_of(json_text(a, body));
 }

@@ -51,8 +51,8 @@ bool response_set(ngx_http_request_t *r, struct ctx *ctx, struct verdict *v)
 {
 	const struct contract_api *api = ctx_response_api(ctx);
 
-	if (api && api->errors == ERRORS_PROBLEM && !ctx->is_grpc)
-		problem_convert(ctx->arena, v);
+	if (api && (api->errors == ERRORS_PROBLEM || api->error_body) && !ctx->is_grpc)
+		problem_convert(ctx->arena, api->error_template, ctx->id, v);
 	else if (r->headers_in.headers.part.elts) /* the list exists only after the request line */
 		fault_negotiate(ctx->arena, header_list(r, ctx->arena, "accept"), v);
 	ctx->refusal = v->refusal;

@@ -8,6 +8,7 @@
 #include "gateway/core/contract/contract.h"
 #include "gateway/core/contract/endpoint.h"
 #include "gateway/core/contract/finish.h"
+#include "gateway/core/error_body.h"
 #include "gateway/core/http/header.h"
 #include "gateway/core/http/header_rules.h"
 #include "gateway/core/limit/condition.h"
@@ -260,6 +261,11 @@ bool api_finish(struct loader *l, void *object)
 		return field_bad(l, "secondAuthorization", "an API that also has authorization");
 	if (!contract_base_path_ok(api->base_path, l->err))
 		return err_wrap(l->err, "basePath");
+	if (api->error_body) {
+		api->error_template = error_body_parse(l->a, api->error_body, l->err);
+		if (!api->error_template)
+			return err_wrap(l->err, "errorBody");
+	}
 	return tier_finish(l, &api->tier) && tiers_finish(l, &api->rate_limits) &&
 	       paths_differ(l, api) && (!api->mcp || mcp_finish(l, api));
 }
@@ -270,6 +276,7 @@ static const struct contract_api *common_api_find(const struct contract *c)
 {
 	for (size_t i = 1; i < c->n_apis; i++)
 		if (c->apis[i].errors != c->apis[0].errors ||
+			!str_eq(c->apis[i].error_body, c->apis[0].error_body) ||
 			!header_rules_eq(c->apis[i].response_headers, c->apis[0].response_headers))
 			return NULL;
 	return c->n_apis > 0 ? &c->apis[0] : NULL;

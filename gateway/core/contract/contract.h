@@ -424,6 +424,8 @@ struct contract_api {
 	struct header_rules *response_headers;
 	struct contract_mcp *mcp; /* NULL: it has no MCP endpoint */
 	enum error_format errors;
+	const char *error_body;		   /* a template that replaces that format, or NULL */
+	const struct json *error_template; /* the same, parsed by the loader */
 	bool compresses;
 	bool allows_encoded_slashes;
 	bool allows_encoded_semicolons;

@@ -581,6 +581,7 @@ static const struct row api_rows[] = {
 	{ "requestHeaders", ROW_POINTER, ONE(request_headers), .form = &request_headers_form },
 	{ "responseHeaders", ROW_POINTER, ONE(response_headers), .form = &response_headers_form },
 	{ "errors", ROW_WORD, ONE(errors), WORDS(error_formats, "problem") },
+	{ "errorBody", ROW_TEXT, ONE(error_body) },
 	{ "compression", ROW_FLAG, ONE(compresses) },
 	{ "encodedSlashes", ROW_FLAG, ONE(allows_encoded_slashes) },
 	{ "encodedSemicolons", ROW_FLAG, ONE(allows_encoded_semicolons) },

@@ -36,7 +36,9 @@ export function remedy(status, code) {
 
 // [status, code, remedy] for each that the gateway may answer to an operation.
 export function faultsOf(api, operation) {
+	// Only the default format reports a backend's failure as 500.
+	const statusOf = code => api.errors && {101503: 502, 101504: 504}[code] || FAULTS[code][0]
 	const byToken = operation.security.some(way => way !== 'basic')
 	return [!operation.open && 900902, byToken && 900901, operation.security.includes('basic') && 900911, byToken && 900908, operation.scopes && 900910,
-		api.limit && 900800, operation.limit && 900802, 900804, 101503, 101504].filter(Boolean).map(code => [String(FAULTS[code][0]), String(code), FAULTS[code][1]])
+		api.limit && 900800, operation.limit && 900802, 900804, 101503, 101504].filter(Boolean).map(code => [String(statusOf(code)), String(code), FAULTS[code][1]])
 }

@@ -14,6 +14,7 @@ import subprocess
 import tempfile
 from pathlib import Path
 
+from support.compiled import compile_documents
 from support.edits import document, quota
 from support.pod import jwt
 from support.world import PATIENCE, credentials_of, get, proc_read, wait
@@ -154,6 +155,20 @@ def api(base_path, port="@BACKEND@", **root):
 def unlimited(**fields):
     """Returns settings with these fields of the API, and with a limit that no load reaches in place of the default ones."""
     return {"api": {"rateLimits": ["quota"]} | fields, "policies": quota(10**9)}
+
+
+# The variants of a story that passes its third argument to serve_either.
+DEDICATED_AND_MEMBER = [("{name}", False), ("{name} for a member", True)]
+
+
+def serve_either(world, is_member, openapi, conf):
+    """Serves one document with a dedicated gateway, or as a member of a shared one."""
+    environment = {"GATEWAY_WORKERS": "1", "GATEWAY_CLIENT_BUDGET": "0"}
+    if not is_member:
+        return world.gateway(compile_documents(world, {"a.json": json.dumps(openapi)}, conf=conf), **environment).start()
+    pod = SharedPod(world, **environment)
+    pod.add("a", openapi, conf)
+    return pod.gateway.start()
 
 
 def statuses(gateway, *paths, **options):

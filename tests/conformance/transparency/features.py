@@ -53,6 +53,7 @@ FEATURES = BODY_FEATURES | {
                                    "x-apim-response-hook": 'response.headers["X-Hook"] = "ran"'}},
     "cors": {"root": {"x-wso2-cors": {"access-control-allow-origins": ["https://shop.test"], "access-control-allow-credentials": True}}},
     "problem-details": {"root": {"x-apim-errors": "problem"}},
+    "error-body": {"root": {"x-apim-error-body": '{"error": "$detail"}'}},
     "encoded-paths": {"root": {"x-apim-encoded-slashes": True, "x-apim-encoded-semicolons": True}, "suffix": "%2Fa%3Bb"},
     "preserve-host": {"root": {"x-apim-preserve-host": True}},
     "cookie-paths": {"root": {"x-apim-rewrite-cookie-paths": True}},

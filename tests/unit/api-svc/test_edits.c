@@ -38,6 +38,7 @@ static const char *const edits[][3] = {
 	{ "headers", "{'request':{'set':{'X-Team':'shop'}}}" },
 	{ "cors", "{'allowOrigins':['*']}" },
 	{ "errors", "'problem'" },
+	{ "errorBody", "'{}'" },
 	{ "timeoutSeconds", "5" },
 	{ "retries", "1" },
 	{ "maxBodySize", "'1Mi'" },

@@ -49,10 +49,10 @@ function faultCode(status, json) {
 	return status >= 400 && (code === status || code > 100000) ? code : 0
 }
 
-// Without a body in JSON, an error of the gateway looks like one of the backend.
-function sourceOf({status, body}, code, request, {mock}) {
+// Without a body in JSON, or with the API's own errorBody, an error of the gateway looks like one of the backend.
+function sourceOf({status, body}, code, request, {mock}, {errors}) {
 	if (code) return 'The gateway answered'
-	if (status >= 400 && (request.method === 'HEAD' || body && acceptOf(request) && !isJson(acceptOf(request)))) return 'The gateway or the backend answered'
+	if (status >= 400 && (errors === 'custom' || request.method === 'HEAD' || body && acceptOf(request) && !isJson(acceptOf(request)))) return 'The gateway or the backend answered'
 	return mock ? 'The gateway answered with an example of the document' : 'The backend answered'
 }
 
@@ -67,14 +67,14 @@ function limitView({api, access}, subscription) {
 }
 
 // limit: of limitView, if the caller has a subscription.
-function responseView(response, request, enforced, limit) {
+function responseView(api, response, request, enforced, limit) {
 	const {status, ms, headers, body} = response
 	const json = parseExactly(body)
 	const code = faultCode(status, json)
 	const header = wanted => headers.find(([name]) => name.toLowerCase() === wanted)?.[1]
 	const isBinary = /^(image\/(?!svg)|audio\/|video\/)|octet-stream|pdf|zip/.test(header('content-type') ?? '')
 	return el('div', {class: 'response'},
-		el('p', {}, statusMark(status), ` ${sourceOf(response, code, request, enforced)} in ${ms} ms.`,
+		el('p', {}, statusMark(status), ` ${sourceOf(response, code, request, enforced, api)} in ${ms} ms.`,
 			header('ratelimit-remaining') && ` ${header('ratelimit-remaining')} of ${header('ratelimit-limit')} calls are left.`),
 		code > 0 && el('p', {}, remedy(status, code)), code === PLAN_LIMIT_REACHED && limit,
 		code === ADDRESS_REFUSED && el('p', {}, '“Try it” calls through the portal. The gateway sees the portal’s address instead of yours, unless the portal is a trusted proxy. The sample may work from your own machine.'),
@@ -96,7 +96,7 @@ function consoleView(context, operation, fields, {current, renew}) {
 			const request = current()
 			const response = await send(context.api, request)
 			context.access.refresh()
-			return responseView(response, request, operation.enforced, subscription && limitView(context, subscription))
+			return responseView(context.api, response, request, operation.enforced, subscription && limitView(context, subscription))
 		}))
 	// Otherwise the result may appear below the window, and the user sends again.
 	new MutationObserver(() => panel.lastChild.firstChild?.scrollIntoView({block: 'nearest'})).observe(panel.lastChild, {childList: true})

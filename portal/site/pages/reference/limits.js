@@ -8,6 +8,7 @@ const API_LIMIT_REACHED = 900800
 const header = (name, description) => ({name, description, schema: {type: 'integer'}})
 
 function mediaOf({errors}, code) {
+	if (errors === 'custom') return {type: 'application/json', examples: []}
 	const example = (type, value) => ({type, examples: [{name: 'Example', value}]})
 	return errors === 'problem' ? example('application/problem+json', {type: 'about:blank', title: 'Too Many Requests', status: 429, detail: DETAIL, code})
 		: example('application/json', {fault: {code, message: 'Message throttled out', description: DETAIL}})

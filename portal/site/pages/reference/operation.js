@@ -48,7 +48,7 @@ function responseRow(context, {status, description, headers, content}, isOpen) {
 function responsesView(context, {responses}, enforced) {
 	return el('div', {class: 'responses'}, responses.map((response, i) => responseRow(context, response, i === 0)),
 		enforced && context.api.hasGateway && lazyDetails('Errors of the gateway', () => [
-			soft('The gateway sends these itself. Their JSON has a member ', el('code', {}, 'code'), '.'),
+			soft('The gateway sends these itself.', context.api.errors !== 'custom' && [' Their JSON has a member ', el('code', {}, 'code'), '.']),
 			table('Errors of the gateway', ['Status', 'Code', 'Meaning'], faultsOf(context.api, enforced))]))
 }
 

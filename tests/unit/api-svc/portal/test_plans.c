@@ -84,6 +84,9 @@ static void plans_have_titles_and_turn_the_limit_headers_on(void **state UNUSED)
 	assert_json(s, listed(s, "limitHeaders"), "true");
 	assert_string_equal(json_str(listed(s, "errors")), "problem");
 	assert_string_equal(json_get_str(json_first(listed(s, "plans")), "title"), "For shops");
+	served_spec(s, "{'errorBody':'{}'}");
+	served_settle(s);
+	assert_string_equal(json_str(listed(s, "errors")), "custom");
 }
 
 static void an_offer_to_customers_ends_also_while_the_api_is_invalid(void **state UNUSED)

@@ -115,6 +115,28 @@ static void a_setting_that_released_images_lack_needs_version_3(void **state)
 	}
 }
 
+static void a_setting_that_is_newer_than_0_5_0_needs_version_7(void **state)
+{
+	static const char *const rows[][2] = {
+		{ "{'errorBody':'{}'}", "spec.errorBody" },
+		{ "{'apiPolicies':[{'name':'p','overrides':{'errorBody':'{}'}}]}",
+			"x-apim-error-body" },
+		{ "{'errors':'wso2','apiPolicies':[{'name':'p','defaults':{'errorBody':'{}'}}]}",
+			NULL },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+		const struct toolkit_inputs in = inputs_of(*state, SERVER, rows[i][0]);
+		struct toolkit_scan scan;
+
+		toolkit_scan(*state, &in, &scan);
+		const struct stage_need need = stage_need_of(*state, &in, &scan);
+
+		if (!str_eq(need.version == 7 ? need.setting : NULL, rows[i][1]))
+			fail_msg("row %zu: %d for %s", i, need.version, need.setting);
+	}
+}
+
 static void diff_reports_the_settings_that_lock_callers_out(void **state)
 {
 	static const char *const rows[][3] = {
@@ -126,6 +148,9 @@ static void diff_reports_the_settings_that_lock_callers_out(void **state)
 		{ "{}", "{'authHeader':{'name':'X-Token'}}", "another header" },
 		{ "{'encodedSemicolons':true}", "{}", "get 400 now" },
 		{ "{'forwardToken':true}", "{}", "changed" },
+		{ "{}", "{'errorBody':'[1]'}", "other bodies" },
+		{ "{'errorBody':'[1]'}", "{'errorBody':'[2]'}", "other bodies" },
+		{ "{'errorBody':'[1]'}", "{'errorBody':'[ 1 ]','errors':'problem'}", NULL },
 		{ "{'authHeader':{'name':'X-Token'},'cors':{'allowOrigins':['*'],'allowHeaders':['x-token']}}",
 			"{'authHeader':{'name':'X-Token'},'cors':{'allowOrigins':['*']}}", NULL },
 		{ "{'mcp':{'enabled':true,'path':'/a'}}", "{'mcp':{'enabled':true,'path':'/b'}}",
@@ -147,6 +172,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		WITH_ARENA(each_refusal_and_warning_names_its_remedy),
 		WITH_ARENA(a_setting_that_released_images_lack_needs_version_3),
+		WITH_ARENA(a_setting_that_is_newer_than_0_5_0_needs_version_7),
 		WITH_ARENA(diff_reports_the_settings_that_lock_callers_out),
 	};
 

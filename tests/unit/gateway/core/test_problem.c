@@ -10,7 +10,7 @@ static const struct json *converted(struct arena *a, struct verdict *v)
 {
 	struct err err;
 
-	problem_convert(a, v);
+	problem_convert(a, NULL, span_of(""), v);
 	assert_string_equal(v->content_type, "application/problem+json");
 	return json_parse(a, v->body.at, v->body.n, &err);
 }
