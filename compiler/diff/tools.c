@@ -70,8 +70,9 @@ static void tools_compare(
 void diff_tools(struct diff *d, const struct model *old, const struct model *fresh)
 {
 	if (old->mcp && !fresh->mcp) {
-		reader_refuse(
-			d->old, "ToolRemoved", old->mcp->place, "the API has no tools any more");
+		reader_refuse(d->old, "ToolRemoved", old->mcp->place, "%s",
+			old->mcp->is_backend ? "MCP clients can no longer discover where to sign in"
+					     : "the API has no tools any more");
 		return;
 	}
 	if (!fresh->mcp || (old->mcp && !diff_spend(d, old->mcp->tools.n * fresh->mcp->tools.n)))
@@ -94,7 +95,7 @@ void diff_tools(struct diff *d, const struct model *old, const struct model *fre
 	if (!str_eq(old->mcp->path, fresh->mcp->path))
 		reader_refuse(d->fresh, "ToolChanged", fresh->mcp->place,
 			"the MCP endpoint moved from %s to %s", old->mcp->path, fresh->mcp->path);
-	if (fresh->mcp->max_result_bytes < old->mcp->max_result_bytes)
+	if (!fresh->mcp->is_backend && fresh->mcp->max_result_bytes < old->mcp->max_result_bytes)
 		reader_refuse(d->fresh, "ToolChanged", fresh->mcp->place,
 			"responses of more than %u bytes are errors now",
 			fresh->mcp->max_result_bytes);

@@ -110,7 +110,8 @@ static const char *claim_lacking(const struct guard_pair *p)
 
 static const char *tool_exclusion_lacking(const struct guard_pair *p)
 {
-	const bool can_be_tool = p->lax_model->mcp && !str_ends(p->lax->template, "/*");
+	const bool can_be_tool = p->lax_model->mcp && !p->lax_model->mcp->is_backend &&
+				 !str_ends(p->lax->template, "/*");
 
 	if (!can_be_tool || tool_is_enabled(p->strict_model, p->strict))
 		return NULL;

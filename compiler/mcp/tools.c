@@ -3,6 +3,7 @@
 #include <ctype.h>
 #include <stdlib.h>
 
+#include "compiler/mcp/backend.h"
 #include "compiler/mcp/definition.h"
 #include "compiler/mcp/descriptions.h"
 #include "compiler/openapi/resource.h"
@@ -114,7 +115,7 @@ void tools_check_path(struct model *m, const struct vec *models)
 		return;
 	path = arena_printf(m->reader.a, "%s%s", m->base_path, m->mcp->path);
 	vec_foreach (const struct model_path *, p, &m->paths)
-		if (str_eq(p->template, m->mcp->path) && p->operations.n > 0)
+		if (!m->mcp->is_backend && str_eq(p->template, m->mcp->path) && p->operations.n > 0)
 			reader_refuse(&m->reader, "DuplicatePath", p->place,
 				"is the path of the MCP endpoint; set mcp.path to another one, such as /tools");
 	/* The longest base path wins, so another document could take the endpoint's requests. */
@@ -174,6 +175,10 @@ void tools_read(struct model *m)
 	tool_rules_check(m);
 	if (!m->mcp)
 		return;
+	if (m->mcp->is_backend) {
+		mcp_backend_check_operations(m);
+		return;
+	}
 	all = resources_index(&m->reader);
 	m->mcp->instructions = str_empty(text) ? NULL : text;
 	vec_foreach (const struct model_path *, p, &m->paths)
@@ -231,9 +236,12 @@ void tools_put(struct model *m, const struct contract *c, struct contract_api *a
 
 	if (!m->mcp)
 		return;
+	if (m->mcp->is_backend)
+		mcp_backend_check_issuers(m, c, api);
 	mcp = arena_alloc(a, sizeof(*mcp));
 	*mcp = (struct contract_mcp){ .path = str_eq(m->mcp->path, MCP_DEFAULT_PATH) ? NULL
 										     : m->mcp->path,
+		.is_backend = m->mcp->is_backend,
 		.instructions = m->mcp->instructions,
 		.max_result_bytes = m->mcp->max_result_bytes,
 		.tools = arena_alloc(a, (m->mcp->tools.n + 1) * sizeof(*mcp->tools)) };

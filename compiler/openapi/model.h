@@ -170,7 +170,7 @@ struct model {
 	const struct model_security *securities; /* x-apim-security; NULL: none */
 	struct model_endpoint *backends;	 /* x-apim-backends; NULL: none */
 	struct contract_ejection *ejection;	 /* x-apim-ejection; NULL: none */
-	struct model_mcp *mcp;			 /* NULL: the API has no tools */
+	struct model_mcp *mcp;			 /* NULL: the API has no MCP endpoint */
 	const char *title;
 	const char *version; /* the published one */
 	const char *info_version;

@@ -12,6 +12,7 @@ enum {
 	DEFAULT_TOKEN_BUDGET = 10000,
 	/* The first version of the gateway's settings format with `path` and `outputSchemas`. */
 	OPTIONS_STAGE_VERSION = 3,
+	SERVER_STAGE_VERSION = 7,
 };
 
 static const char *path_read(const struct setting *s)
@@ -38,10 +39,24 @@ static bool output_schemas_read(const struct setting *s)
 	return value_flag(s->r, p);
 }
 
+/* Reads `server`, and returns whether it is the backend. */
+static bool server_read(const struct setting *s)
+{
+	const struct place p = place_get(s->r, s->p, "server");
+	const bool is_backend = str_eq(json_str(p.at), "backend");
+
+	if (!p.at)
+		return false;
+	stage_need_raise(&s->m->need, SERVER_STAGE_VERSION, place_settle(s->r, p).path);
+	if (!is_backend && !str_eq(json_str(p.at), "gateway"))
+		value_refuse(s->r, p, "gateway or backend");
+	return is_backend;
+}
+
 void mcp_read_setting(const struct setting *s)
 {
-	static const char *const known[] = { "enabled", "path", "outputSchemas", "maxResultBytes",
-		"tokenBudget", NULL };
+	static const char *const known[] = { "enabled", "server", "path", "outputSchemas",
+		"maxResultBytes", "tokenBudget", NULL };
 	const struct place bytes = place_get(s->r, s->p, "maxResultBytes");
 	const struct place budget = place_get(s->r, s->p, "tokenBudget");
 	struct model_mcp *mcp = arena_alloc(s->r->a, sizeof(*mcp));
@@ -49,6 +64,7 @@ void mcp_read_setting(const struct setting *s)
 	if (!value_is_object(s->r, s->p, known))
 		return;
 	mcp->place = s->p;
+	mcp->is_backend = server_read(s);
 	mcp->path = path_read(s);
 	mcp->has_output_schemas = output_schemas_read(s);
 	mcp->max_result_bytes =

@@ -7,6 +7,7 @@
 struct model_mcp {
 	struct place place;
 	const char *path; /* below the base path */
+	bool is_backend;  /* the backend is the MCP server, so there are no tools */
 	bool has_output_schemas;
 	uint32_t max_result_bytes;
 	uint32_t token_budget;

@@ -135,6 +135,12 @@ spec:
                       description: >-
                         The format of the gateway's own errors. The problem format follows RFC 9457, and reports backend failures as
                         502, 503 or 504. Defaults to wso2.
+                    errorBody:
+                      type: string
+                      maxLength: 2048
+                      description: >-
+                        A JSON template for the gateway's own errors, which takes precedence over the field errors. By default, there
+                        is no template.
                     encodedSlashes: {type: boolean, description: "Accept %2F in a path parameter, and forward it unchanged. Defaults to false."}
                     encodedSemicolons: {type: boolean, description: "Accept %3B in a path parameter, and forward it encoded. Defaults to false."}
                     timeoutSeconds: {type: integer, minimum: 1, maximum: 86400, description: How many seconds the gateway waits for the backend between two reads or writes.}
@@ -153,6 +159,7 @@ spec:
                       required: [enabled]
                       properties:
                         enabled: {type: boolean, description: Whether the gateway serves the MCP endpoint. Setting it to false also overrides x-apim-mcp in the document.}
+                        server: {type: string, enum: [gateway, backend], description: "With backend, the gateway generates no tools. It forwards messages to your own MCP server, and tells clients where to sign in. Defaults to gateway."}
                         path: {type: string, description: "The path of the MCP endpoint, relative to the base path. Defaults to /mcp."}
                         outputSchemas: {type: boolean, description: Whether the tool list includes the schemas of results. Defaults to true.}
                         maxResultBytes: {type: integer, minimum: 1024, maximum: 1048576, description: "The maximum size of a tool's result. If a response is larger, the agent gets an error. Defaults to 102400."}

@@ -273,6 +273,7 @@ spec:
                   required: [enabled]
                   properties:
                     enabled: {type: boolean, description: Whether the gateway serves the MCP endpoint. Setting it to false also overrides x-apim-mcp in the document.}
+                    server: {type: string, enum: [gateway, backend], description: "With backend, the gateway generates no tools. It forwards messages to your own MCP server, and tells clients where to sign in. Defaults to gateway."}
                     path: {type: string, description: "The path of the MCP endpoint, relative to the base path. Defaults to /mcp."}
                     outputSchemas: {type: boolean, description: Whether the tool list includes the schemas of results. Defaults to true.}
                     maxResultBytes: {type: integer, minimum: 1024, maximum: 1048576, description: "The maximum size of a tool's result. If a response is larger, the agent gets an error. Defaults to 102400."}

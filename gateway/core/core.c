@@ -464,6 +464,8 @@ void core_decide(
 		challenges_add(&d);
 	if (d.mcp)
 		mcp_conclude(&d);
+	else if (core->contract->serves_mcp)
+		mcp_challenge_for_backend(&d);
 }
 
 const struct deprecation *core_deprecation(const struct core *core, const struct contract_api *api)

@@ -541,6 +541,7 @@ static const struct form tool_form = { tool_rows, sizeof(OF), NULL };
 static const struct row mcp_rows[] = {
 	{ "path", ROW_TEXT, ONE(path), VALID(mcp_path_is_valid, "a plain path") },
 	{ "instructions", ROW_TEXT, ONE(instructions) },
+	{ "backend", ROW_FLAG, ONE(is_backend) },
 	{ "maxResultBytes", ROW_NUMBER, ONE(max_result_bytes), REQUIRED,
 		RANGE(MCP_MIN_RESULT_BYTES, MCP_MAX_RESULT_BYTES) },
 	{ "tools", ROW_OBJECT, LIST(tools, n_tools, MCP_MAX_TOOLS), REQUIRED, .form = &tool_form },

@@ -20,7 +20,7 @@ static bool route_is_endpoint(const struct route *r)
 {
 	struct span rest = r->rest;
 
-	if (!r->api || !r->api->mcp)
+	if (!r->api || !r->api->mcp || r->api->mcp->is_backend)
 		return false;
 	if (rest.n > 0 && rest.at[rest.n - 1] == '/')
 		rest.n--;
@@ -313,6 +313,16 @@ bool mcp_handle(struct decision *d)
 	if (message_is_valid(d))
 		message_handle(d);
 	return true;
+}
+
+void mcp_challenge_for_backend(struct decision *d)
+{
+	const struct verdict *v = d->verdict;
+
+	/* The challenge of an ordinary operation already names the missing scopes. */
+	if (v->operation && v->api->mcp && v->path == v->api->mcp->forwarded &&
+		mcp_refusal_is_challenge(v->refusal))
+		mcp_challenge_add(d, false);
 }
 
 void mcp_conclude(struct decision *d)

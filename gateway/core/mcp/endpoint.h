@@ -18,4 +18,8 @@ bool mcp_handle(struct decision *d);
 /* Completes the verdict of an MCP request. Call it after the last step of the decision. */
 void mcp_conclude(struct decision *d);
 
+/* Adds the metadata's URL to the challenge, if the verdict refuses a call to a backend's own MCP
+ * server. */
+void mcp_challenge_for_backend(struct decision *d);
+
 #endif

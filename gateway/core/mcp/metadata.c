@@ -58,7 +58,7 @@ static const char *url_of(
 		(int)encoded.n, encoded.at);
 }
 
-static bool issuer_is_url(const struct contract_issuer *s)
+bool mcp_issuer_is_url(const struct contract_issuer *s)
 {
 	return str_starts(s->issuer, "https://") || str_starts(s->issuer, "http://");
 }
@@ -69,6 +69,15 @@ static void list_add_once(struct arena *a, struct json *list, struct map *listed
 	if (!map_get(listed, span_of(word)))
 		json_add_str(a, list, word);
 	map_set(a, listed, span_of(word), list);
+}
+
+/* Returns operation i of those that a client can reach through the endpoint, or NULL after the
+ * last. */
+static const struct contract_operation *operation_at(const struct contract_mcp *mcp, size_t i)
+{
+	if (mcp->is_backend)
+		return i < mcp->forwarded->n_operations ? &mcp->forwarded->operations[i] : NULL;
+	return i < mcp->n_tools ? mcp->tools[i].operation : NULL;
 }
 
 /* Lists the authorization servers. Clients use the first one, so issuers with discovery come first:
@@ -83,17 +92,16 @@ static struct json *servers_of(const struct decision *d, const struct contract_a
 		return list;
 	for (int pass = 0; pass < 2; pass++) {
 		const bool wants_discovery = pass == 0;
+		const struct contract_operation *op;
 
-		for (size_t i = 0; i < api->mcp->n_tools; i++) {
-			const struct mcp_tool *t = &api->mcp->tools[i];
-
-			if (t->same_credentials_as != i)
+		for (size_t i = 0; (op = operation_at(api->mcp, i)); i++) {
+			if (!api->mcp->is_backend && api->mcp->tools[i].same_credentials_as != i)
 				continue; /* an earlier tool has the same issuers */
-			for (size_t k = 0; k < t->operation->n_issuers; k++) {
+			for (size_t k = 0; k < op->n_issuers; k++) {
 				const struct contract_issuer *s =
-					&d->core->contract->issuers[t->operation->issuers[k]];
+					&d->core->contract->issuers[op->issuers[k]];
 
-				if (issuer_is_url(s) && s->uses_discovery == wants_discovery)
+				if (mcp_issuer_is_url(s) && s->uses_discovery == wants_discovery)
 					list_add_once(d->a, list, &listed, s->issuer);
 			}
 		}
@@ -111,10 +119,9 @@ static struct json *scopes_of(
 {
 	struct json *list = json_array(d->a);
 	struct map listed = { 0 };
+	const struct contract_operation *op;
 
-	for (size_t i = 0; i < mcp->n_tools; i++) {
-		const struct contract_operation *op = mcp->tools[i].operation;
-
+	for (size_t i = 0; (op = operation_at(mcp, i)); i++) {
 		for (size_t k = 0; k < op->n_scopes; k++)
 			list_add_once(
 				d->a, list, &listed, scope_at_server(d, op, server, op->scopes[k]));

@@ -6,6 +6,9 @@
 
 struct decision;
 
+/* Returns whether the metadata can list the issuer. */
+bool mcp_issuer_is_url(const struct contract_issuer *s);
+
 /* Handles a request for an API's metadata, sets the verdict and returns true. Returns false for any
  * other request. */
 bool mcp_metadata_handle(struct decision *d);

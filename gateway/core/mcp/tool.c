@@ -196,11 +196,24 @@ static bool tool_finish(struct loader *l, const struct contract_api *api, const 
 	return true;
 }
 
+static bool backend_finish(struct loader *l, struct contract_api *api)
+{
+	struct contract_mcp *mcp = api->mcp;
+
+	for (size_t i = 0; i < api->n_paths; i++)
+		if (str_eq(api->paths[i].template, mcp_path(mcp)))
+			mcp->forwarded = &api->paths[i];
+	return (mcp->forwarded && mcp->n_tools == 0) ||
+	       field_bad(l, "mcp.backend", "an API that has the MCP path, and no tools");
+}
+
 bool mcp_finish(struct loader *l, struct contract_api *api)
 {
 	struct map paths = { 0 }; /* maps an operation's id to its path */
 
 	l->c->serves_mcp = true;
+	if (api->mcp->is_backend)
+		return backend_finish(l, api);
 	for (struct contract_path *p = api->paths; p < api->paths + api->n_paths; p++)
 		for (size_t i = 0; i < p->n_operations; i++)
 			map_set(l->tmp, &paths, span_of(p->operations[i].id), p);

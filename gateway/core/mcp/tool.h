@@ -68,6 +68,10 @@ struct contract_mcp {
 	uint32_t max_result_bytes;
 	struct mcp_tool *tools; /* sorted by name */
 	size_t n_tools;
+	/* The backend is the MCP server, so there are no tools, and the path has ordinary
+	 * operations (ADR 185). */
+	bool is_backend;
+	const struct contract_path *forwarded; /* that path, filled by the loader; otherwise NULL */
 };
 
 bool mcp_name_is_valid(const char *name);

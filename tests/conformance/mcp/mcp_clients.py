@@ -9,7 +9,7 @@ import urllib.parse
 import pytest
 
 from support import mcp_tools
-from support.world import CLAIMS, HERE, basic, running
+from support.world import CLAIMS, HERE, basic, free_port, is_listening, running, wait
 
 TOOLS = HERE.parent.parent / "build/tools/mcp"
 # With the checks that no server with only tools can meet: they need prompts, resources, or a tool that needs a capability of its client.
@@ -77,6 +77,24 @@ def mcp_official_sdks_sign_in_list_and_call(world, _):
                 assert seen["tools"] == ["anything", "list_orders", "place_order", "show_order", "status"], seen
             seen = sdk(language, url, "auto", client, "place_order", {"body": {"seats": 0}})
             assert seen["isError"] and "body/seats: must be at least 1" in seen["text"], seen
+        assert set(issuer.resources) == {url}, issuer.resources
+    return gateway
+
+
+@pytest.mark.story
+def mcp_official_sdks_sign_in_to_the_backends_own_server(world, _):
+    port = free_port()
+    world.servers.append(subprocess.Popen([TOOLS / "bin/python", HERE / "sdk/server.py", str(port)]))
+    wait("the MCP server", lambda: is_listening(port))
+    fields = {"mcp": {"enabled": True, "server": "backend"}, "backends": [{"url": f"http://127.0.0.1:{port}"}],
+              "operations": [{"match": "*", "scopes": ["read"]}]}
+    with running(Issuer(world.tokens)) as issuer:
+        gateway = mcp_tools.serve(world, "paths: {/mcp: {get: {}, post: {}, delete: {}}}", fields, issuer.url)
+        url = f"http://127.0.0.1:{gateway.http}/a/mcp"
+        for language in ("python", "typescript"):
+            for mode in ("auto", "legacy"):
+                seen = sdk(language, url, mode, {"id": "agent", "secret": "password", "issuer": issuer.url}, "add", {"a": 2, "b": 3})
+                assert (seen["tools"], seen["text"]) == (["add"], "5"), seen
         assert set(issuer.resources) == {url}, issuer.resources
     return gateway
 

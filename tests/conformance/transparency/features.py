@@ -1,7 +1,7 @@
 """The features that the test crosses, and the API that has a set of them.
 
 A feature has extensions for the "root" of the document or for each "operation". It may also set the gateway's "environment", the place of
-the caller's "credential", or a "suffix" of the path. Two features that give different values to one member are never paired.
+the caller's "credential", further "paths", or a "suffix" of the path. Two features that give different values to one member are never paired.
 """
 import functools
 
@@ -62,6 +62,7 @@ FEATURES = BODY_FEATURES | {
     "failover": {"root": {"x-wso2-production-endpoints": {"urls": [URL, f"{URL}/"], "type": "failover",
                                                           "advanceEndpointConfig": {"circuitBreaker": {"statusCodes": [500]}}}}},
     "mcp": {"root": {"x-apim-mcp": {"enabled": True}}},
+    "mcp-backend": {"root": {"x-apim-mcp": {"enabled": True, "server": "backend"}}, "paths": {"/mcp": {"post": {}}}},
     "trusted-proxy": {"environment": {"GATEWAY_TRUSTED_PROXIES": "1"}},
     "tracing": {"environment": {"OTEL_EXPORTER_OTLP_ENDPOINT": f"{URL}/service"}},
 }
@@ -104,7 +105,7 @@ class Api:
     def __init__(self, features):
         self.features = features
         self.base_path = "/" + ("_".join(features) or "plain")
-        defaults = {"root": {}, "operation": {}, "environment": {}, "credential": "bearer", "suffix": ""}
+        defaults = {"root": {}, "operation": {}, "paths": {}, "environment": {}, "credential": "bearer", "suffix": ""}
         self.settings = defaults | functools.reduce(merge, (FEATURES[name] for name in features), {})
 
     def has(self, *features):
@@ -114,7 +115,8 @@ class Api:
     def document(self):
         return {"openapi": "3.0.0", "info": {"title": self.base_path[1:], "version": "1"}, "x-wso2-basePath": self.base_path,
                 "x-wso2-production-endpoints": {"urls": [URL]}, **self.settings["root"],
-                "paths": {"/data/{id}": self.operations("application/json"), "/files/{id}": self.operations("application/octet-stream")}}
+                "paths": {"/data/{id}": self.operations("application/json"), "/files/{id}": self.operations("application/octet-stream"),
+                          **self.settings["paths"]}}
 
     def operations(self, response_type):
         binary = {"type": "string", "format": "binary"}

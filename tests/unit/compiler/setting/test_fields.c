@@ -9,6 +9,7 @@
 
 #define OPEN "{'match':'*','open':true}"
 #define SERVER "servers: [{url: 'http://t/api/v2'}]"
+#define OWN_SERVER "'mcp':{'enabled':true,'server':'backend','path':'/add'}"
 
 static struct toolkit_inputs inputs_of(struct arena *a, const char *root, const char *fields)
 {
@@ -57,6 +58,11 @@ static void each_refusal_and_warning_names_its_remedy(void **state)
 		{ "{'validation':{'requests':'enforce'},'maxBodySize':'9Mi'}",
 			"POST /add refuses a larger one" },
 		{ "{'mcp':{'enabled':true}}", "set mcp.path" },
+		{ "{" OWN_SERVER "}", NULL },
+		{ "{" OWN_SERVER ",'operations':[{'match':'*','tool':{'enabled':false}}]}",
+			"the backend chooses its tools" },
+		{ "{'mcp':{'enabled':true,'server':'backend'}}", "does not serve POST /mcp" },
+		{ "{'mcp':{'enabled':false,'server':'mine'}}", "gateway or backend" },
 		{ "{'mcp':{'enabled':true,'path':'/tools','outputSchemas':false}}", NULL },
 		{ "{'mcp':{'enabled':false,'path':'tools'}}", "a path such as /tools" },
 		{ "{'mcp':{'enabled':false,'path':'/a/../{b}'}}", "a path such as /tools" },
@@ -119,6 +125,7 @@ static void a_setting_that_is_newer_than_0_5_0_needs_version_7(void **state)
 {
 	static const char *const rows[][2] = {
 		{ "{'errorBody':'{}'}", "spec.errorBody" },
+		{ "{" OWN_SERVER "}", "spec.mcp.server" },
 		{ "{'apiPolicies':[{'name':'p','overrides':{'errorBody':'{}'}}]}",
 			"x-apim-error-body" },
 		{ "{'errors':'wso2','apiPolicies':[{'name':'p','defaults':{'errorBody':'{}'}}]}",
@@ -148,6 +155,8 @@ static void diff_reports_the_settings_that_lock_callers_out(void **state)
 		{ "{}", "{'authHeader':{'name':'X-Token'}}", "another header" },
 		{ "{'encodedSemicolons':true}", "{}", "get 400 now" },
 		{ "{'forwardToken':true}", "{}", "changed" },
+		{ "{}", "{" OWN_SERVER "}", NULL },
+		{ "{" OWN_SERVER "}", "{}", "where to sign in" },
 		{ "{}", "{'errorBody':'[1]'}", "other bodies" },
 		{ "{'errorBody':'[1]'}", "{'errorBody':'[2]'}", "other bodies" },
 		{ "{'errorBody':'[1]'}", "{'errorBody':'[ 1 ]','errors':'problem'}", NULL },
