@@ -3,6 +3,7 @@
 #include "gateway/core/auth/authorization.h"
 #include "gateway/core/auth/claim_rule.h"
 #include "gateway/core/contract/contract.h"
+#include "gateway/core/http/backend_path.h"
 #include "gateway/core/http/header_rules.h"
 #include "gateway/core/http/source_ranges.h"
 #include "lib/base/arena.h"
@@ -120,6 +121,9 @@ static void show_operation(struct str *s, const struct contract *c, const char *
 	if (op->n_examples > 0)
 		str_add(s, " -> examples");
 	show_tier(s, &op->tier);
+	if (op->backend_path)
+		str_addf(s, ", backend path %s%s", op->backend_path->template,
+			op->backend_path->has_last_slash ? "/" : "");
 	if (op->timeout_ms > 0)
 		str_addf(s, ", timeout %u s", op->timeout_ms / 1000);
 	if (op->attempts > 0)

@@ -5,6 +5,7 @@
 #include "compiler/compile/forward_token.h"
 #include "compiler/compile/issuer.h"
 #include "compiler/compile/limit.h"
+#include "compiler/compile/rivals.h"
 #include "compiler/compile/scripts.h"
 #include "compiler/compile/trust.h"
 #include "compiler/compile/unmet_guards.h"
@@ -398,6 +399,7 @@ static struct contract *emit(struct compiler *k)
 	put_endpoints(k, c);
 	if (k->models.n > 1)
 		qsort(k->models.at, k->models.n, sizeof(void *), by_base_path);
+	rivals_find(&k->whole, &k->models, &k->in->settings);
 	c->apis = arena_alloc(k->a, k->models.n * sizeof(*c->apis));
 	vec_foreach (struct model *, m, &k->models) {
 		put_api(k, m, &c->apis[c->n_apis]);

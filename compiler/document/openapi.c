@@ -17,6 +17,7 @@
 #include "compiler/policy/apply.h"
 #include "compiler/setting/access.h"
 #include "compiler/setting/authorization.h"
+#include "compiler/setting/backend_path.h"
 #include "compiler/setting/backends.h"
 #include "compiler/setting/extension.h"
 #include "compiler/setting/rule.h"
@@ -318,6 +319,7 @@ struct model *openapi_read(struct arena *a, const struct toolkit_document *d,
 	sign_in_check(m);
 	guards_check_wildcards(m);
 	removed_hide(m);
+	backend_paths_check(m);
 	policy_lock_headers(m);
 	tools_read(m);
 	references_check(resources_index(r), NULL, root.at);

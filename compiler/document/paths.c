@@ -432,6 +432,7 @@ void paths_read(struct reader *r, struct model *m, struct place root)
 		inherited.production = endpoint_of_extension(r, m, root, KEY_PRODUCTION, owner);
 	else
 		inherited.production = endpoint_of_servers(r, m, root, owner);
+	m->production = inherited.production;
 	inherited.sandbox = endpoint_of_extension(r, m, root, KEY_SANDBOX, owner);
 	if (!has_paths(r, paths))
 		return;

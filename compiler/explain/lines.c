@@ -423,7 +423,8 @@ static void others_add(const struct writer *w)
 static void backends_add(const struct writer *w)
 {
 	const struct contract *c = w->subject->contract;
-	const struct verdict any_call = { .forward = span_of(w->subject->op->template) };
+	const struct verdict any_call = { .forward = span_of(w->subject->op->template),
+		.operation = w->subject->compiled };
 	const struct contract_endpoint *e;
 	const char *source;
 

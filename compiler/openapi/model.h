@@ -169,6 +169,7 @@ struct model {
 	struct stage_need policy_need;		 /* if the stage has the policies */
 	const struct model_security *securities; /* x-apim-security; NULL: none */
 	struct model_endpoint *backends;	 /* x-apim-backends; NULL: none */
+	struct model_endpoint *production;	 /* what operations inherit; may be NULL */
 	struct contract_ejection *ejection;	 /* x-apim-ejection; NULL: none */
 	struct model_mcp *mcp;			 /* NULL: the API has no MCP endpoint */
 	const char *title;
@@ -182,6 +183,7 @@ struct model {
 	struct contract_api contract;	     /* what extension.c reads */
 	struct contract_operation inherited; /* what operations begin with */
 	bool has_interceptors;
+	bool has_backend_paths;
 	bool forwards_shared_tokens; /* a policy sets forwardToken */
 	bool has_default_limits;     /* rateLimits is from the defaults of a policy */
 	struct vec rate_limits;	     /* struct model_tier *: of the root and of all operations */

@@ -8,6 +8,7 @@
 #include "compiler/setting/access.h"
 #include "compiler/setting/auth_header.h"
 #include "compiler/setting/authorization.h"
+#include "compiler/setting/backend_path.h"
 #include "compiler/setting/backends.h"
 #include "compiler/setting/claims.h"
 #include "compiler/setting/headers.h"
@@ -120,6 +121,7 @@ static const struct setting_row extensions[] = {
 	{ "x-apim-scopes", OPERATION | GUARDS, DIFF_COMPARES, .since = 2, .field = "scopes", .read = access_read_scopes },
 	{ "x-apim-claims", OPERATION | GUARDS, DIFF_COMPARES, .since = 3, .field = "claims", .read = claims_read_setting },
 	{ "x-apim-backends", ROOT, DIFF_COMPARES, .since = 2, .field = "backends", .read = backends_read },
+	{ "x-apim-backend-path", OPERATION, DIFF_WARNS, .since = 7, .field = "backendPath", .read = backend_path_read },
 	{ "x-apim-ejection", ROOT | POLICY, DIFF_IGNORES, .since = 3, .field = "ejection", .read = backends_read_ejection },
 	{ "x-apim-authorization", ROOT | POLICY, DIFF_WARNS, .since = 2, .field = "authorization", .read = authorization_read_setting },
 	{ "x-apim-source-ranges", ROOT | POLICY | GUARDS, DIFF_COMPARES, .since = 2, .field = "sourceRanges", .read = traffic_read_source_ranges },

@@ -328,6 +328,28 @@ static void opening_note(const struct vec *models, size_t i)
 				rule->place.path, n_documents, routes.ptr));
 }
 
+/* Refuses backendPath unless rule i names one operation. Joined operations count as one. */
+static void backend_path_check_match(const struct vec *models, size_t i)
+{
+	struct model *first = models->at[0];
+	const struct model_rule *rule = first->rules.at[i];
+	const struct place p = place_get(&first->reader, rule->place, "backendPath");
+	size_t n_matches = 0, n_twins = 0;
+
+	if (!p.at)
+		return;
+	vec_foreach (const struct model *, m, models) {
+		const struct model_rule *own = m->rules.at[i];
+
+		n_matches += own->operations.n;
+		vec_foreach (const struct model_operation *, op, &own->operations)
+			n_twins += op->twins.n;
+	}
+	if (rule->tag || rule->is_for_all || n_matches > 1 + n_twins)
+		reader_refuse(&first->reader, "InvalidRule", p,
+			"needs a rule for exactly one operation; match a \"METHOD /path\" or an operationId that no other operation has");
+}
+
 void rules_check_matches(const struct vec *models)
 {
 	struct model *first = models->n > 0 ? models->at[0] : NULL;
@@ -340,6 +362,7 @@ void rules_check_matches(const struct vec *models)
 		size_t n_matches = 0;
 
 		opening_note(models, i);
+		backend_path_check_match(models, i);
 		vec_foreach (const struct model *, m, models)
 			n_matches += ((const struct model_rule *)m->rules.at[i])->operations.n;
 		if (n_matches > 0 || str_empty(json_str(match.at)) ||

@@ -302,6 +302,7 @@ spec:
                         additionalProperties: {type: array, minItems: 1, items: {x-kubernetes-preserve-unknown-fields: true}}
                       rateLimits: {type: array, maxItems: 4, items: {type: string}, description: RateLimitings that apply in addition to the API's limits. Each operation is counted separately.}
                       hidden: {type: boolean, description: "Hide the operation. Calls to it get 404, and the portal does not show it."}
+                      backendPath: {type: string, maxLength: 4096, description: "The operation's path below the backend's URL, such as /orders/by-customer/{id}. The rule must match one operation. Defaults to the caller's path."}
                       timeoutSeconds: {type: integer, minimum: 1, maximum: 86400, description: Overrides the API's value for the matching operations.}
                       retries: {type: integer, minimum: 0, maximum: 10, description: Overrides the API's value for the matching operations.}
                       maxBodySize: {x-kubernetes-int-or-string: true, description: Overrides the API's value for the matching operations.}

@@ -14,6 +14,7 @@
 #include "gateway/core/decision.h"
 #include "gateway/core/fault.h"
 #include "gateway/core/forward.h"
+#include "gateway/core/http/backend_path.h"
 #include "gateway/core/http/header_rules.h"
 #include "gateway/core/http/reading.h"
 #include "gateway/core/http/settled.h"
@@ -298,6 +299,18 @@ static bool method_exists(struct decision *d)
 	return false;
 }
 
+static bool backend_path_is_clear(struct decision *d)
+{
+	struct verdict *v = d->verdict;
+
+	if (!v->operation->rivals || !backend_path_reaches_rival(d->a, v->operation, &d->route))
+		return true;
+	fault_set(d->a, REFUSAL_BAD_PATH, v);
+	v->reason = "the backend's path belongs to a guarded operation";
+	v->operation = NULL; /* as for every refused path */
+	return false;
+}
+
 static bool is_within_limits(struct decision *d)
 {
 	const struct token *t = d->token;
@@ -440,6 +453,7 @@ static bool (*const steps[])(struct decision *d) = {
 	path_is_no_endpoint_of_ours,
 	path_exists,
 	method_exists,
+	backend_path_is_clear,
 	gateway_has_room,
 	client_is_known,
 	sign_in_is_possible,

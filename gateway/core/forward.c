@@ -1,6 +1,7 @@
 #include "gateway/core/forward.h"
 
 #include "gateway/core/auth/place.h"
+#include "gateway/core/http/backend_path.h"
 #include "gateway/core/http/route.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -23,6 +24,10 @@ struct span verdict_backend_target(
 {
 	struct span rest;
 
+	if (v->operation && v->operation->backend_path) {
+		rest = backend_path_apply(a, v->operation->backend_path, v->forward);
+		return span_of(arena_printf(a, "%s%.*s", t->path, (int)rest.n, rest.at));
+	}
 	if (!*t->path)
 		return v->forward;
 	/* A request for the bare base path is forwarded as "/". Drop that slash, unless the

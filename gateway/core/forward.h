@@ -12,7 +12,8 @@ struct route;
 void verdict_set_forward(struct arena *a, const struct contract *c, const struct route *route,
 	struct span query, struct verdict *v);
 
-/* Returns the path and query for one of the backend's URLs. */
+/* Returns the path and query for one of the backend's URLs. `backendPath` applies only here, so
+ * that hooks and the cache find the caller's path in v->forward. */
 struct span verdict_backend_target(
 	struct arena *a, const struct verdict *v, const struct contract_target *t);
 

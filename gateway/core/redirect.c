@@ -2,6 +2,7 @@
  * host and path, which clients cannot reach. */
 #include "gateway/core/core.h"
 #include "gateway/core/decision.h"
+#include "gateway/core/http/backend_path.h"
 #include "gateway/core/http/origin.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -75,6 +76,20 @@ static bool location_names_target(const struct location *l, const struct contrac
 	       (location_has_public_port(l) || origin_has_port(&l->origin, t->port));
 }
 
+/* Undoes `backendPath` in a URL with the path of this very call, such as a link to its next page.
+ */
+static struct span caller_path_restore(struct arena *a, const struct verdict *v, struct span url)
+{
+	const struct span called = span_before(v->forward, '?');
+	const struct span sent = backend_path_apply(a, v->operation->backend_path, called);
+	const struct span path = span_before(span_before(url, '#'), '?');
+	const struct span rest = span_from(url, path.n);
+
+	if (path.n != sent.n || memcmp(path.at, sent.at, sent.n) != 0)
+		return url;
+	return span_of(arena_printf(a, "%.*s%.*s", (int)called.n, called.at, (int)rest.n, rest.at));
+}
+
 /* Returns the gateway's URL for a location below the target, or NULL if it must stay unchanged. */
 static const char *location_map(const struct core *core, struct arena *a, const struct verdict *v,
 	const struct location *l, const struct contract_target *t)
@@ -89,6 +104,8 @@ static const char *location_map(const struct core *core, struct arena *a, const 
 
 	if (!location_names_target(l, t) || !url_skip(&rest, t->path))
 		return NULL;
+	if (v->operation && v->operation->backend_path)
+		rest = caller_path_restore(a, v, rest);
 	/* The result must begin with a slash, even if the API has no base path. */
 	if (!*base && !span_starts_nocase(rest, "/"))
 		base = "/";

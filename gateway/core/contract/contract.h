@@ -25,6 +25,8 @@ struct err;
 struct json;
 struct signature_key;
 struct contract_target;
+struct backend_path;
+struct backend_rivals;
 struct claim_rule;
 struct contract_authorization;
 struct contract_body;
@@ -315,6 +317,9 @@ struct contract_operation {
 	uint32_t timeout_ms;	/* 0: the endpoint's */
 	uint32_t attempts;	/* the first one and the retries; 0: as the endpoint has it */
 	int64_t max_body_bytes; /* of requests; 0: only the contract's limit applies */
+
+	struct backend_path *backend_path; /* NULL if the backend gets the caller's path */
+	struct backend_rivals *rivals; /* the backend's paths that a call must not reach, or NULL */
 
 	enum sign_in sign_in;
 	uint32_t ending; /* enum path_ending; 0 unless the API has forward authentication */

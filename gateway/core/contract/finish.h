@@ -22,6 +22,8 @@ bool limits_finish(struct loader *l, void *object);	      /* check.c */
 bool response_finish(struct loader *l, void *object);	      /* body.c */
 bool example_finish(struct loader *l, void *object);	      /* mock.c */
 bool cors_finish(struct loader *l, void *object);	      /* cors.c */
+bool backend_path_finish(struct loader *l, void *object);     /* backend_path.c */
+bool backend_rivals_finish(struct loader *l, void *object);   /* backend_path.c */
 bool source_ranges_finish(struct loader *l, void *object);    /* source_ranges.c */
 bool request_headers_finish(struct loader *l, void *object);  /* header_rules.c */
 bool response_headers_finish(struct loader *l, void *object); /* header_rules.c */

@@ -10,6 +10,7 @@
 #include "gateway/core/auth/claim_rule.h"
 #include "gateway/core/contract/contract.h"
 #include "gateway/core/contract/finish.h"
+#include "gateway/core/http/backend_path.h"
 #include "gateway/core/http/header.h"
 #include "gateway/core/http/header_rules.h"
 #include "gateway/core/http/source_ranges.h"
@@ -423,6 +424,33 @@ static const struct row requirement_rows[] = {
 static const struct form requirement_form = { requirement_rows, sizeof(OF), requirement_finish };
 #undef OF
 
+#define OF struct backend_path
+static const struct row backend_path_rows[] = {
+	{ "template", ROW_TEXT, ONE(template), REQUIRED },
+	{ "lastSlash", ROW_FLAG, ONE(has_last_slash) },
+	{ "sources", ROW_NUMBER, LIST(sources, n_sources, CONTRACT_MAX_SEGMENTS),
+		RANGE(1, CONTRACT_MAX_SEGMENTS) },
+	{ 0 } };
+static const struct form backend_path_form = { backend_path_rows, sizeof(OF), backend_path_finish };
+#undef OF
+
+#define OF struct contract_path
+static const struct row rival_rows[] = {
+	{ "template", ROW_TEXT, ONE(template), REQUIRED },
+	{ "spanning", ROW_NUMBER, ONE(spanning), RANGE(1, CONTRACT_MAX_SEGMENTS) },
+	{ 0 } };
+static const struct form rival_form = { rival_rows, sizeof(OF), NULL };
+#undef OF
+
+#define OF struct backend_rivals
+static const struct row rivals_rows[] = {
+	{ "prefix", ROW_TEXT, ONE(prefix), REQUIRED },
+	{ "paths", ROW_OBJECT, LIST(paths, n_paths, BACKEND_MAX_RIVALS), NOT_EMPTY,
+		.form = &rival_form },
+	{ 0 } };
+static const struct form rivals_form = { rivals_rows, sizeof(OF), backend_rivals_finish };
+#undef OF
+
 #define OF struct contract_operation
 static const struct row operation_rows[] = {
 	{ "method", ROW_WORD, ONE(method), REQUIRED, WORDS(methods, "the name of an HTTP method") },
@@ -464,6 +492,8 @@ static const struct row operation_rows[] = {
 	{ "timeoutMs", ROW_NUMBER, ONE(timeout_ms), RANGE(1, DAY_MS) },
 	{ "attempts", ROW_NUMBER, ONE(attempts), RANGE(1, CONTRACT_MAX_RETRIES + 1) },
 	{ "maxBodyBytes", ROW_NUMBER, ONE(max_body_bytes), RANGE(1, 1LL << 50) },
+	{ "backendPath", ROW_POINTER, ONE(backend_path), .form = &backend_path_form },
+	{ "rivals", ROW_POINTER, ONE(rivals), .form = &rivals_form },
 	{ 0 } };
 static const struct form operation_form = { operation_rows, sizeof(OF), operation_finish };
 #undef OF

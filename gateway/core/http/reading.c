@@ -220,3 +220,25 @@ const char *route_refusal_remedy(const struct route *route, const struct target 
 		return "it has a semicolon, which needs %3B and the API's setting encodedSemicolons";
 	return NULL;
 }
+
+static bool rival_is_any(const void *arg UNUSED, const struct route *rival UNUSED)
+{
+	return true;
+}
+
+bool reading_may_match(struct arena *a, const struct route_table *table, const struct target *t)
+{
+	const struct reading r = { .a = a, .table = table };
+	const struct span split = target_with_slashes(a, t);
+	const struct span paths[] = { t->path, split, target_of_servlet(a, t->path).path,
+		target_of_servlet(a, split).path };
+	struct route exact;
+
+	route_find(table, &(struct target){ .path = t->path }, &exact);
+	if (exact.path)
+		return true;
+	for (size_t i = 0; i < ARRAY_LEN(paths); i++)
+		if (spelling_has_rival(&r, &exact, paths[i], rival_is_any, NULL))
+			return true;
+	return false;
+}

@@ -21,4 +21,7 @@ const char *route_refusal(struct arena *a, const struct route_table *table,
  * none. */
 const char *route_refusal_remedy(const struct route *route, const struct target *t);
 
+/* Returns whether any interpretation of the target matches a table from route_table_of_paths. */
+bool reading_may_match(struct arena *a, const struct route_table *table, const struct target *t);
+
 #endif

@@ -254,6 +254,14 @@ struct route_table *route_table_new(struct arena *a, const struct contract *c)
 	return table;
 }
 
+struct route_table *route_table_of_paths(struct arena *a, struct contract_path *paths, size_t n)
+{
+	struct contract_api *api = arena_alloc(a, sizeof(*api));
+
+	*api = (struct contract_api){ .base_path = "", .paths = paths, .n_paths = n };
+	return route_table_new(a, &(struct contract){ .apis = api, .n_apis = 1 });
+}
+
 /* ---- finding ---- */
 
 bool route_is_health(const struct route *route, const struct target *t)

@@ -29,6 +29,9 @@ struct route_table;
 
 struct route_table *route_table_new(struct arena *a, const struct contract *c);
 
+/* Builds the table of one API that has these paths, and no base path. */
+struct route_table *route_table_of_paths(struct arena *a, struct contract_path *paths, size_t n);
+
 struct route {
 	const struct contract_api *api;	  /* NULL: no document has this base path */
 	const struct contract_path *path; /* NULL: the document has no such path */

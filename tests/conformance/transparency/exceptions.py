@@ -15,6 +15,11 @@ def base_path_remove(call, request):
     request.target = request.target.removeprefix(call.api.base_path)
 
 
+def backend_path_apply(call, request):
+    if call.api.has("backend-path"):
+        request.target = re.sub(r"^/\w+/([^?]+)", r"/moved/\1/here", request.target)
+
+
 def base_path_add(call, response):
     if response.get("location"):
         response.set("location", call.api.base_path + response.get("location"))
@@ -139,6 +144,7 @@ def compression_apply(call, response):
 # The manual's row: the change of the request, and the change of the response.
 EXCEPTIONS = {
     "Base path": (base_path_remove, base_path_add),
+    "Backend path": (backend_path_apply, None),
     "Credentials": (credentials_remove, None),
     "Proxy headers": (proxy_headers_set, server_headers_set),
     "Connection": (hop_headers_remove, hop_headers_remove),

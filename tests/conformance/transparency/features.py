@@ -56,6 +56,7 @@ FEATURES = BODY_FEATURES | {
     "error-body": {"root": {"x-apim-error-body": '{"error": "$detail"}'}},
     "encoded-paths": {"root": {"x-apim-encoded-slashes": True, "x-apim-encoded-semicolons": True}, "suffix": "%2Fa%3Bb"},
     "preserve-host": {"root": {"x-apim-preserve-host": True}},
+    "backend-path": {"operation": {"x-apim-backend-path": "/moved/{id}/here"}},
     "cookie-paths": {"root": {"x-apim-rewrite-cookie-paths": True}},
     "backends": {"root": {"x-apim-backends": [{"url": URL, "weight": 2}, {"url": f"{URL}/", "when": {"header": "X-Canary", "value": "1"}}],
                           "x-apim-ejection": {"failures": 5, "seconds": 30}}},

@@ -75,6 +75,16 @@ test_each_value_has_its_source() {
 	says 'open | false | APIPolicy company, openOperations' of_files orders GET /orders/debug
 }
 
+test_a_backend_path_and_an_error_body_are_explained() {
+	local moved=$TMP/moved
+	cp -r "$TMP/api" "$moved"
+	echo '  /people/{id}: {get: {x-apim-backend-path: "/users/{id}"}}' >>"$moved/orders.yaml"
+	says 'backendPath | /users/{id} | orders:11' explain -f "$moved" GET /orders/people/7
+	says 'backend | http://app:8000/v2/users/7 |' explain -f "$moved" GET /orders/people/7
+	says 'belongs to a guarded operation' explain -f "$moved" GET /orders/people/export
+	says 'errorBody | [1] | APIPolicy company, default' edited 's/errors: problem/errorBody: "[1]"/'
+}
+
 test_the_objects_of_a_policy_are_those_of_the_operators_namespace() {
 	cat >"$TMP/company.yaml" <<'END'
 {apiVersion: wso2.com/v1alpha1, kind: Security, metadata: {name: company-login, namespace: wso2-system},

@@ -9,6 +9,7 @@
 
 #define OPEN "{'match':'*','open':true}"
 #define SERVER "servers: [{url: 'http://t/api/v2'}]"
+#define MOVED "{'operations':[{'match':'add','backendPath':'/sum'}]}"
 #define OWN_SERVER "'mcp':{'enabled':true,'server':'backend','path':'/add'}"
 
 static struct toolkit_inputs inputs_of(struct arena *a, const char *root, const char *fields)
@@ -125,6 +126,7 @@ static void a_setting_that_is_newer_than_0_5_0_needs_version_7(void **state)
 {
 	static const char *const rows[][2] = {
 		{ "{'errorBody':'{}'}", "spec.errorBody" },
+		{ MOVED, "spec.operations[0].backendPath" },
 		{ "{" OWN_SERVER "}", "spec.mcp.server" },
 		{ "{'apiPolicies':[{'name':'p','overrides':{'errorBody':'{}'}}]}",
 			"x-apim-error-body" },
@@ -155,6 +157,7 @@ static void diff_reports_the_settings_that_lock_callers_out(void **state)
 		{ "{}", "{'authHeader':{'name':'X-Token'}}", "another header" },
 		{ "{'encodedSemicolons':true}", "{}", "get 400 now" },
 		{ "{'forwardToken':true}", "{}", "changed" },
+		{ "{}", MOVED, "changed" },
 		{ "{}", "{" OWN_SERVER "}", NULL },
 		{ "{" OWN_SERVER "}", "{}", "where to sign in" },
 		{ "{}", "{'errorBody':'[1]'}", "other bodies" },

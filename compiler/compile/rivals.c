@@ -1,0 +1,232 @@
+/* Only pairs in which at least one operation has a backendPath are compared, because the gateway's
+ * own routing keeps all other pairs apart. */
+#include "compiler/compile/rivals.h"
+
+#include "compiler/lint/guard_table.h"
+#include "gateway/core/http/backend_path.h"
+#include "gateway/core/http/reading.h"
+#include "gateway/core/http/segment.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+
+enum {
+	MAX_BACKEND_PATHS = 1000, /* each is compared with all operations */
+};
+
+/* An operation as its backend routes it. */
+struct backend_route {
+	struct model *model;
+	struct model_operation *op; /* NULL if an overlay has removed it */
+	unsigned int methods;
+	const char *authority;
+	const char *prefix;
+	struct contract_path path; /* begins with the prefix, and is in lower case */
+	bool takes_several;	   /* it has a wildcard or a multi-segment parameter */
+	bool may_shift;		   /* with "%2F" or ";", a value can add or remove segments */
+};
+
+struct search {
+	struct arena *a;
+	const struct toolkit_settings *settings;
+	struct vec all;	  /* struct backend_route * */
+	struct vec moved; /* those with a backendPath */
+	size_t n_overlaps;
+};
+
+/* ---- the backend's routes ---- */
+
+/* Takes the authority and prefix from the first URL, because all URLs of an endpoint serve the same
+ * routes. */
+static void route_locate(struct arena *a, const struct model_endpoint *e, struct backend_route *r)
+{
+	const struct model_target *first = e ? e->targets.at[0] : NULL;
+	struct contract_target target;
+	struct err ignored;
+
+	r->prefix = "";
+	if (!first || !contract_target_parse(a, first->url, &target, &ignored))
+		return;
+	const char *prefix = model_path_decode(a, target.path);
+
+	r->authority = str_lower(a, target.authority);
+	if (prefix && !strchr(prefix, '*') && contract_base_path_ok(prefix, &ignored))
+		r->prefix = prefix;
+}
+
+static void route_add(
+	struct search *s, struct model *m, const struct model_path *p, struct model_operation *op)
+{
+	const struct backend_path *moved = op ? op->contract.backend_path : NULL;
+	const char *template = moved ? moved->template : p->template;
+	struct backend_route *r = arena_alloc(s->a, sizeof(*r));
+
+	r->model = m;
+	r->op = op;
+	r->methods = op ? op->method : p->removed;
+	if (r->methods & METHOD_GET)
+		r->methods |= METHOD_HEAD;
+	route_locate(s->a, op && op->production ? op->production : m->production, r);
+	if (*r->prefix && str_eq(template, "/"))
+		template = "";
+	r->path.template = str_lower(s->a, arena_printf(s->a, "%s%s", r->prefix, template));
+	if (p->spanning && !moved)
+		r->path.spanning =
+			p->spanning + contract_template_segment(r->prefix, strchr(r->prefix, '\0'));
+	r->takes_several = r->path.spanning || str_ends(template, "/*");
+	r->may_shift = p->matrix || m->contract.allows_encoded_slashes ||
+		       m->contract.allows_encoded_semicolons;
+	vec_add(s->a, &s->all, r);
+	if (moved)
+		vec_add(s->a, &s->moved, r);
+}
+
+static void routes_add(struct search *s, struct model *m)
+{
+	vec_foreach (const struct model_path *, p, &m->paths) {
+		vec_foreach (struct model_operation *, op, &p->operations)
+			route_add(s, m, p, op);
+		vec_foreach (struct model_operation *, op, &p->hidden_operations)
+			route_add(s, m, p, op);
+		if (p->removed)
+			route_add(s, m, p, NULL);
+	}
+}
+
+/* ---- pairs ---- */
+
+static bool segment_is_variable(struct span segment)
+{
+	return segment_has_parameter(segment) || span_is(segment, "*");
+}
+
+/* Compares two literal segments without their suffixes, which some backends drop. */
+static bool stems_are_equal(struct span x, struct span y)
+{
+	x = span_before(x, '.');
+	y = span_before(y, '.');
+	return x.n == y.n && memcmp(x.at, y.at, x.n) == 0;
+}
+
+/* Returns false only if no call of `own` can reach `other`. This merely keeps the contract small,
+ * because the gateway matches each call exactly. */
+static bool route_may_reach(const struct backend_route *own, const struct backend_route *other)
+{
+	struct span x = span_of(own->path.template), y = span_of(other->path.template);
+	const bool has_fixed_length =
+		!own->may_shift && !own->takes_several && !other->takes_several;
+
+	if (own == other || !(own->methods & other->methods))
+		return false;
+	if (own->model != other->model && !str_eq(own->authority, other->authority))
+		return false;
+	while (x.n > 0 && y.n > 0) {
+		const struct span s = segment_cut(&x), t = segment_cut(&y);
+		const bool is_variable = segment_is_variable(s) || segment_is_variable(t);
+
+		if (is_variable && !has_fixed_length)
+			return true;
+		if (!is_variable && !stems_are_equal(s, t))
+			return false;
+	}
+	return !has_fixed_length || (x.n == 0 && y.n == 0);
+}
+
+/* Returns whether all calls of `own` reach `other`. The author has then chosen that path, and no
+ * value is to blame. */
+static bool route_always_reaches(const struct backend_route *own, const struct backend_route *other)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const struct target any = { .path = span_of(
+					    contract_template_shape(a, own->path.template)) };
+	struct contract_path path = other->path;
+
+	return !own->takes_several && reading_may_match(a, route_table_of_paths(a, &path, 1), &any);
+}
+
+/* Returns whether `other` has guards at its document's root that a call of `own` may bypass. A
+ * service or a hook may decide by the operation, even within one document. */
+static bool root_is_stricter(const struct model *other, const struct model *own)
+{
+	const struct contract_api *api = &other->contract;
+
+	if (api->authorization || other->hooks.request)
+		return true;
+	return other != own &&
+	       (api->source_ranges || api->transport.client_cert == CLIENT_CERT_MANDATORY);
+}
+
+/* Returns whether the calls of `own` that reach `other` must be refused. If all of them do, a guard
+ * that they bypass only gets a note. */
+static bool pair_check(
+	const struct search *s, const struct backend_route *own, const struct backend_route *other)
+{
+	if (!other->op || other->op->is_hidden)
+		return !route_always_reaches(own, other);
+	const struct guard_pair pair = { other->model, own->model, other->op, own->op,
+		s->settings };
+	const struct guard *lost = guard_find_weakened(&pair);
+
+	if (!route_always_reaches(own, other))
+		return lost || root_is_stricter(other->model, own->model);
+	if (lost)
+		reader_note(&own->model->reader, own->op->place,
+			arena_printf(s->a,
+				"lacks %s of %s %.200s, and has a matching path at the backend; check backendPath",
+				lost->find_lacking(&pair), method_name(other->op->method),
+				other->op->template));
+	return false;
+}
+
+/* Returns the rivals of a route, or NULL if it has none. */
+static struct backend_rivals *rivals_of(struct search *s, const struct backend_route *own)
+{
+	const struct vec *others = own->op->contract.backend_path ? &s->all : &s->moved;
+	struct vec found = { 0 };
+
+	vec_foreach (struct backend_route *, other, others) {
+		if (!route_may_reach(own, other))
+			continue;
+		if (++s->n_overlaps > BACKEND_MAX_RIVALS)
+			return NULL;
+		if (pair_check(s, own, other))
+			vec_add(s->a, &found, &other->path);
+	}
+	if (found.n == 0)
+		return NULL;
+	struct backend_rivals *rivals = arena_alloc(s->a, sizeof(*rivals));
+
+	rivals->prefix = own->prefix;
+	rivals->paths = arena_alloc(s->a, found.n * sizeof(*rivals->paths));
+	vec_foreach (const struct contract_path *, path, &found)
+		rivals->paths[rivals->n_paths++] = *path;
+	return rivals;
+}
+
+void rivals_find(
+	struct reader *whole, const struct vec *models, const struct toolkit_settings *settings)
+{
+	const struct place place = { .path = "backendPath" };
+	struct search s = { .a = whole->a, .settings = settings };
+	bool is_needed = false;
+
+	vec_foreach (const struct model *, m, models)
+		is_needed |= m->has_backend_paths;
+	if (!is_needed)
+		return;
+	vec_foreach (struct model *, m, models)
+		routes_add(&s, m);
+	if (s.moved.n > MAX_BACKEND_PATHS) {
+		reader_refuse(whole, "LimitExceeded", place,
+			"is set for %zu operations, the limit is %d; split the API", s.moved.n,
+			MAX_BACKEND_PATHS);
+		return;
+	}
+	vec_foreach (const struct backend_route *, r, &s.all)
+		if (r->op && !r->op->is_hidden && !r->op->is_mocked)
+			r->op->contract.rivals = rivals_of(&s, r);
+	if (s.n_overlaps > BACKEND_MAX_RIVALS)
+		reader_refuse(whole, "LimitExceeded", place,
+			"makes more than %d pairs of operations overlap at the backend; set it for fewer operations",
+			BACKEND_MAX_RIVALS);
+}

@@ -1,0 +1,73 @@
+#include "compiler/setting/backend_path.h"
+
+#include "compiler/setting/value.h"
+#include "gateway/core/http/backend_path.h"
+#include "gateway/core/http/segment.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+/* Records which segment of the operation's path supplies the parameter. */
+static bool source_add(const struct setting *s, struct span parameter, struct backend_path *to)
+{
+	const char *name = arena_dupn(s->r->a, parameter.at, parameter.n);
+	struct span left = span_of(s->op->template);
+
+	if (!segment_is_parameter(parameter))
+		return reader_refuse(s->r, "InvalidSetting", s->p,
+			"has the segment \"%.100s\"; write a parameter as a whole segment, as in /orders/{id}",
+			name);
+	for (uint32_t number = 1; left.n > 0; number++)
+		if (span_is(segment_cut(&left), name)) {
+			to->sources[to->n_sources++] = number;
+			return true;
+		}
+	return reader_refuse(s->r, "InvalidSetting", s->p,
+		"has the parameter %.100s; use only parameters that are whole segments of %.200s",
+		name, s->op->template);
+}
+
+void backend_path_read(const struct setting *s)
+{
+	struct arena *a = s->r->a;
+	const char *text = json_str(s->p.at);
+	char *template = text ? model_path_decode(a, text) : NULL;
+	struct backend_path *p = arena_alloc(a, sizeof(*p));
+	struct err err;
+
+	if (!template || *template != '/' || strpbrk(template, "*?") || strstr(template, "//")) {
+		value_refuse(
+			s->r, s->p, "a path such as /orders/{id}, without a query or a wildcard");
+		return;
+	}
+	p->has_last_slash = template[1] && str_ends(template, "/");
+	if (p->has_last_slash)
+		template[strlen(template) - 1] = '\0';
+	if (!contract_template_ok(template, &err)) {
+		reader_refuse(s->r, "InvalidSetting", s->p, "is \"%.100s\": %s", text, err.msg);
+		return;
+	}
+	p->template = template;
+	p->sources = arena_alloc(a, CONTRACT_MAX_SEGMENTS * sizeof(*p->sources));
+	for (struct span left = span_of(template); left.n > 0;) {
+		const struct span segment = segment_cut(&left);
+
+		if (segment_has_parameter(segment) && !source_add(s, segment, p))
+			return;
+	}
+	s->op->contract.backend_path = p;
+	s->m->has_backend_paths = true;
+}
+
+void backend_paths_check(struct model *m)
+{
+	vec_foreach (const struct model_path *, p, &m->paths)
+		vec_foreach (const struct model_operation *, op, &p->operations)
+			if (op->contract.backend_path &&
+				(p->spanning || str_ends(p->template, "/*")))
+				reader_refuse(&m->reader, "InvalidSetting",
+					setting_place(m, op, "x-apim-backend-path"),
+					"cannot be used for %.200s, which takes any number of segments; put a prefix into the backend's URL instead",
+					op->template);
+}

@@ -1,0 +1,13 @@
+/* The setting `backendPath` of an operation. compile/rivals.h keeps it from bypassing guards. */
+#ifndef COMPILER_SETTING_BACKEND_PATH_H
+#define COMPILER_SETTING_BACKEND_PATH_H
+
+#include "compiler/setting/setting.h"
+
+void backend_path_read(const struct setting *s);
+
+/* Refuses the setting for a path that takes any number of segments. Call it when the paths are
+ * complete. */
+void backend_paths_check(struct model *m);
+
+#endif

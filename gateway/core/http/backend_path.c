@@ -1,0 +1,94 @@
+#include "gateway/core/http/backend_path.h"
+
+#include "gateway/core/contract/finish.h"
+#include "gateway/core/http/reading.h"
+#include "gateway/core/http/segment.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+
+enum {
+	/* Exceeds what the longest request and template can give, so that no path is cut short. */
+	MAX_TARGET_BYTES = 256 * 1024 * 1024,
+};
+
+/* Returns the segment with that number, from 1. */
+static struct span segment_at(struct span path, uint32_t number)
+{
+	struct span segment = span_of("");
+
+	for (; number > 0 && path.n > 0; number--)
+		segment = segment_cut(&path);
+	return segment;
+}
+
+static struct span literal_encode(struct arena *a, struct span text)
+{
+	return route_forward(a, &(struct route){ .rest = text }, span_of(""));
+}
+
+struct span backend_path_apply(struct arena *a, const struct backend_path *p, struct span forward)
+{
+	const struct span path = span_before(forward, '?');
+	const struct span query = span_from(forward, path.n);
+	size_t n_parameters = 0;
+	struct str s;
+
+	str_init(&s, a, MAX_TARGET_BYTES);
+	for (struct span left = span_of(p->template); left.n > 0;) {
+		const struct span segment = segment_cut(&left);
+		const struct span text = segment_has_parameter(segment)
+						 ? segment_at(path, p->sources[n_parameters++])
+						 : literal_encode(a, segment);
+
+		str_addc(&s, '/');
+		str_addn(&s, text.at, text.n);
+	}
+	if (p->has_last_slash)
+		str_addc(&s, '/');
+	str_addn(&s, query.at, query.n);
+	return (struct span){ s.ptr, s.len };
+}
+
+bool backend_path_reaches_rival(
+	struct arena *a, const struct contract_operation *op, const struct route *route)
+{
+	struct span sent = route_forward(a, route, span_of(""));
+	struct target t;
+	const char *why;
+
+	if (op->backend_path)
+		sent = backend_path_apply(a, op->backend_path, sent);
+	if (!target_read(a, sent, &t, &why))
+		return true;
+	t.path = span_of(arena_printf(a, "%s%.*s", op->rivals->prefix, (int)t.path.n, t.path.at));
+	return reading_may_match(a, op->rivals->table, &t);
+}
+
+/* ---- loading ---- */
+
+bool backend_path_finish(struct loader *l, void *object)
+{
+	const struct backend_path *p = object;
+	size_t n_parameters = 0;
+
+	if (!contract_template_ok(p->template, l->err))
+		return err_wrap(l->err, "template");
+	for (struct span left = span_of(p->template); left.n > 0;)
+		n_parameters += segment_has_parameter(segment_cut(&left));
+	return n_parameters == p->n_sources ||
+	       field_bad(l, "sources", "a segment for each parameter");
+}
+
+bool backend_rivals_finish(struct loader *l, void *object)
+{
+	struct backend_rivals *rivals = object;
+
+	if (!contract_base_path_ok(rivals->prefix, l->err))
+		return err_wrap(l->err, "prefix");
+	for (size_t i = 0; i < rivals->n_paths; i++)
+		if (!contract_template_ok(rivals->paths[i].template, l->err))
+			return field_within(l->err, "paths", i);
+	rivals->table = route_table_of_paths(l->a, rivals->paths, rivals->n_paths);
+	return true;
+}

@@ -1,0 +1,36 @@
+/* Gives an operation another path at the backend (`backendPath`, ADR 187), and keeps the values of
+ * parameters from leading to the path of a hidden or stricter operation. */
+#ifndef GATEWAY_CORE_HTTP_BACKEND_PATH_H
+#define GATEWAY_CORE_HTTP_BACKEND_PATH_H
+
+#include "gateway/core/http/route.h"
+
+enum {
+	BACKEND_MAX_RIVALS = 20000,
+};
+
+struct backend_path {
+	const char *template; /* decoded, and without a last slash; each parameter is a whole
+				 segment */
+	bool has_last_slash;
+	uint32_t *sources; /* for each parameter, its segment in the caller's path, from 1 */
+	size_t n_sources;
+};
+
+/* The backend's paths that the calls of one operation must not reach. */
+struct backend_rivals {
+	const char *prefix;	     /* the decoded path of the operation's backend URL */
+	struct contract_path *paths; /* from the backend's root; they have no operations */
+	size_t n_paths;
+	const struct route_table *table; /* filled by the loader */
+};
+
+/* Translates a result of route_forward into the backend's path and query. Values keep their
+ * encoding. */
+struct span backend_path_apply(struct arena *a, const struct backend_path *p, struct span forward);
+
+/* Returns whether the backend might route the call to one of op->rivals, which must not be NULL. */
+bool backend_path_reaches_rival(
+	struct arena *a, const struct contract_operation *op, const struct route *route);
+
+#endif
