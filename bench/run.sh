@@ -14,7 +14,6 @@ OUT=build/bench/sections
 ALL=(proxies tls open-calls validation hooks members growth ${OLD:+idle} compare kaniko builders)
 
 usage_error() { echo "bench: $*" >&2 && exit 2; }
-cluster_is_up() { [[ -f $RUN/owner ]]; }
 cluster_start() { cluster_is_up || hack/up.sh --minimal; }
 cluster_stop() { ! cluster_is_up || deploy/local/down.sh; }
 

@@ -11,6 +11,10 @@ REPO=$(readlink -f "$IMAGES/../..")
 (($# >= 1)) || { sed -n '2,/^set/{/^#/s/^# \?//p}' "$0" >&2; exit 2; }
 registry=${1%/}
 shift
+APIM_REGISTRY=$registry
+# shellcheck source=deploy/local/env.sh
+. "$REPO/deploy/local/env.sh"
+[[ $registry != "$HOST_IP":* ]] || cluster_require
 B=${B:-$REPO/build/release}
 work=$REPO/build/images
 services=(watcher security-svc ratelimit-svc endpoint-svc api-svc builder-svc)
@@ -74,9 +78,6 @@ for name in "${names[@]}"; do
 	done
 done
 # The images of others that ours work with are pushed by deploy/local/images.sh to the same place.
-APIM_REGISTRY=$registry
-# shellcheck source=deploy/local/env.sh
-. "$REPO/deploy/local/env.sh"
 for name in nats kaniko; do
 	sed -i "/^$name=/d" "$B/images.env"
 	echo "$name=$(image_of "$name")" >>"$B/images.env"

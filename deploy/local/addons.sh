@@ -93,7 +93,7 @@ for name in "${names[@]}"; do
 	[[ " ${known[*]} " == *" $name "* ]] || die "no such add-on: $name (there are: ${known[*]})"
 	mapfile -t -O "${#images[@]}" images < <(image_for "$name")
 done
-[[ -f $ADMIN_CONF ]] || die "there is no cluster; deploy/local/up.sh starts one"
+cluster_require
 ((${#images[@]} == 0)) || "$LOCAL/images.sh" "${images[@]}"
 for name in "${names[@]}"; do install "$name"; done
 for name in "${names[@]}"; do await "$name"; done

@@ -18,6 +18,7 @@ stop() {
 
 case ${1:-}/$# in
 start/[35])
+	cluster_require
 	stop
 	htpasswd -bnB -C 5 "$2" "$3" >"$passwords"
 	(($# == 3)) || htpasswd -bB -C 5 "$passwords" "$4" "$5" 2>/dev/null

@@ -43,6 +43,15 @@ MAX_NODES=3
 node_ip() { echo "172.30.0.$((10 + $1))"; }
 pod_subnet() { echo "10.244.$1.0/24"; }
 
+cluster_is_up() { [[ -f $RUN/owner ]] && grep -q "^ *$BRIDGE:" /proc/net/dev; }
+
+# cluster_require: ends the script if the cluster is down. Without the bridge, traffic to these addresses would leave the machine.
+cluster_require() {
+	cluster_is_up && return
+	echo "${0##*/}: the local cluster is down: start it with 'make up'" >&2
+	exit 1
+}
+
 # No proxy can reach these. Python does not read ranges, so the addresses that it calls are named, too.
 no_proxy=${no_proxy:-${NO_PROXY:-}}
 [[ $no_proxy == '*' || $no_proxy == *$LB_NET* ]] ||

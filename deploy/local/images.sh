@@ -55,6 +55,7 @@ in_registry() {
 
 names=("$@")
 ((${#names[@]})) || names=("${all[@]}")
+cluster_require
 unit_running registry || die "the registry does not run; deploy/local/up.sh starts it"
 exec 8>"$STATE/images.lock"
 flock 8

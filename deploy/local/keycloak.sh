@@ -30,6 +30,7 @@ make_realm() { # FILE
 
 case ${1:-} in
 start)
+	cluster_require
 	"$LOCAL/counterparts.sh" keycloak
 	unit_stop keycloak
 	make_certificate

@@ -38,6 +38,7 @@ stop() {
 
 start() {
 	local cgroup
+	cluster_require
 	! unit_running "$node" || return 0
 	stop
 	plug_in

@@ -7,6 +7,7 @@ LOCAL=$(dirname "$(readlink -f "$0")") && . "$LOCAL/env.sh"
 . "$LOCAL/lib/say.sh"
 # shellcheck source=lib/wait.sh
 . "$LOCAL/lib/wait.sh"
+cluster_require
 ns=smoke
 k=("$LOCAL/kubectl" -n "$ns")
 toolbox=$(image_of toolbox)

@@ -22,6 +22,7 @@ B=${B:-build/release}
 if [[ $CLUSTER == local ]]; then
 	# shellcheck source=deploy/local/env.sh
 	. deploy/local/env.sh
+	cluster_require
 	export KUBECONFIG=$ADMIN_CONF PATH=$TOOLS_BIN:$TREE/build/tools/helm/bin:$PATH APIM_CACHE=$CACHE # HOME is going to be another
 fi
 : "${KUBECONFIG:?names the cluster}"

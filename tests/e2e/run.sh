@@ -63,6 +63,8 @@ if ((${#long[@]} + ${#side_by_side[@]} + ${#alone[@]} == 0)); then
 	echo "no scenario matches \"${pattern:-$FULL}\": see the names in tests/e2e" >&2
 	exit 2
 fi
+# shellcheck source=deploy/local/env.sh
+[[ ${CLUSTER:-local} != local ]] || (. "$here/../../deploy/local/env.sh" && cluster_require)
 mapfile -t parts < <(part_of "${long[@]}" "${side_by_side[@]}" "${alone[@]}")
 (cd "$here/../.." && parts_install "${parts[@]}") | sed 's/^/# /'
 for scenario in "${long[@]}" "${side_by_side[@]}"; do

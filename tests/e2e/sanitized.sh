@@ -5,6 +5,7 @@ set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/../.."
 # shellcheck source=deploy/local/env.sh
 . deploy/local/env.sh
+cluster_require
 export KUBECONFIG=$ADMIN_CONF KUBECTL=$TOOLS_BIN/kubectl PATH=$TOOLS_BIN:$PATH REGISTRY DOCKER_REGISTRY=http://$REGISTRY
 san=$PWD/build/san-address-undefined
 release=$PWD/build/release

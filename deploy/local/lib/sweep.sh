@@ -67,6 +67,7 @@ sweep() {
 		while read -r dir; do rmdir "$dir" 2>/dev/null || true; done <"$RUN/mount-points"
 	fi
 	rm -rf "$RUN"
+	rm -f "$ADMIN_CONF" # kubectl would send its requests to the default route
 	# What belonged to the objects that are gone. Images, certificates and logs stay.
 	rm -rf --one-file-system "$STATE/etcd" "$STATE"/node*/{kubelet,pod-logs} "${NATS_VOLUME%/*}"
 }

@@ -6,6 +6,8 @@ packages=$(readlink -e "${1:?usage: scenario.sh PACKAGES}")
 cd "$(dirname "$(readlink -f "$0")")/../../.."
 deploy/local/down.sh
 export APIM_STATE=$PWD/build/bare-cluster # whose nodes have never pulled an image
+trap 'deploy/local/down.sh --wipe' EXIT   # until lib.sh sets its own
+tests/e2e/quickstart/cluster.sh
 # shellcheck source=tests/e2e/lib.sh
 . tests/e2e/lib.sh
 # shellcheck source=tests/e2e/manual.sh
@@ -15,7 +17,6 @@ USER_ID=4242
 home=$TMP/a\ newcomer
 
 afterwards 'deploy/local/down.sh --wipe'
-now "a bare cluster of two nodes starts" env HOME="$OWN_HOME" tests/e2e/quickstart/cluster.sh
 
 # Besides the three tools, the user has only BusyBox's versions of the standard commands, which lack most of GNU's options.
 mkdir -p "$home"/{bin,.kube,release}

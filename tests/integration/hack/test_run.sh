@@ -15,7 +15,8 @@ tree_make() {
 	local file
 	cd "$(mktemp -d -p "$TMP")"
 	tar c -C "$TREE" tests/{run.sh,parts.sh,parts.txt,jobs.sh,poll.sh,summary.awk,e2e/run.sh} deploy/stage.sh hack/{check.sh,count.awk} | tar x
-	for file in deploy/local/{preflight,env,apt,build,counterparts}.sh hack/up.sh tests/e2e/schemas.sh; do script_write "$file" :; done
+	for file in deploy/local/{preflight,apt,build,counterparts}.sh hack/up.sh tests/e2e/schemas.sh; do script_write "$file" :; done
+	script_write deploy/local/env.sh 'cluster_require() { :; }'
 	for file in tests/{unit,golden,conformance,sim,integration,e2e}/0{1,2}-a.sh; do
 		script_write "$file" 'echo 1 >>load; sleep 0.2; echo -1 >>load; echo "ok - $0"'
 	done
