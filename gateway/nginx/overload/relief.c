@@ -29,6 +29,10 @@ enum {
 	SPARED_CONNECTIONS = 32,
 	SPARED_PENDING = 32, /* so that logins work while calls fill the pod */
 	BATCH = 32,	     /* connections or calls that end between two samples */
+
+	/* A turn of the event loop has 32 events, and each may fill the buffer of a response. */
+	MAX_TURN_BYTES = 32 * 40 * 1024,
+	UNMEASURED_BYTES = 1536 * 1024, /* the kernel's own memory, such as page tables */
 };
 
 static ngx_event_t timer;
@@ -181,9 +185,14 @@ static bool slots_are_short(void)
 
 /* ---- the last resort ---- */
 
+/* Under a small limit, a fixed share of it does not cover what all workers can take before their
+ * next check. Calls are never ended while new ones are still admitted, though. */
 static bool oom_kill_is_near(void)
 {
-	return headroom.free < headroom_level_bytes(HEADROOM_END_CALLS);
+	const int64_t needed = UNMEASURED_BYTES + MAX_TURN_BYTES * (int64_t)workers->n;
+
+	return headroom.free < headroom_level_bytes(HEADROOM_END_CALLS) ||
+	       headroom.free < ngx_min(needed, headroom_level_bytes(HEADROOM_REFUSE_ALL));
 }
 
 static bool another_worker_has_blocked_calls(void)
