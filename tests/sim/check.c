@@ -125,8 +125,21 @@ static bool orphan_is_needed(struct sim *s, struct ref ref)
 	       (ref.kind == KIND_DEPLOYMENT && !json_path(api, "spec", "sharedGateway", NULL));
 }
 
+static void recorded_uids_add(struct sim *s, const struct change *c)
+{
+	json_foreach (child, json_path(c->after, "status", "children", NULL)) {
+		const struct ref ref = { kind_by_name(json_get_str(child, "kind")), c->ref.ns,
+			json_get_str(child, "name") };
+		const struct json *live = store_get(&s->store, ref);
+
+		if (live)
+			(void)json_sub(s->arena, s->recorded_uids, meta_uid(live));
+	}
+}
+
 void check_change(struct sim *s, const struct change *c)
 {
+	recorded_uids_add(s, c);
 	members_check_change(s, c);
 	if (c->after)
 		check_generations(s, c);
@@ -258,21 +271,31 @@ static bool is_recorded(const struct json *root, struct ref ref)
 	return false;
 }
 
-/* api-svc cannot list Secrets. One that it wrote just before a crash, for a template that the next
- * edit replaces, stays until its API goes. */
-static bool is_forgotten_stage(struct sim *s, const struct slot *x)
+static bool is_earlier_document(const struct slot *x)
 {
-	const struct ref api = { KIND_API, x->ref.ns, meta_label(x->json, LABEL_OWNER) };
-	const struct json *root = strstr(x->ref.name, "-stage-") ? store_get(&s->store, api) : NULL;
-
-	return root && !is_recorded(root, x->ref);
+	return x->ref.kind == KIND_CONFIG_MAP && strstr(x->ref.name, "-history-");
 }
 
-/* Which of them exist depends on what happened before. */
-static bool is_history(struct sim *s, const struct slot *x)
+/* Finished builds belong to builder-svc, and no status lists them. */
+static bool is_of_build(const struct slot *x)
 {
-	return x->ref.kind == KIND_JOB || str_eq(x->ref.ns, BUILD_NS) ||
-	       strstr(x->ref.name, "-history-") || is_forgotten_stage(s, x);
+	return x->ref.kind == KIND_JOB || str_eq(x->ref.ns, BUILD_NS);
+}
+
+/* api-svc lists neither Secrets nor ConfigMaps, and finds its children in the status. If it creates
+ * a child but fails to write the status, and the next plan does not need that child, the child
+ * remains until its API is deleted. That is tolerated only where nothing reads it. */
+static bool is_forgotten(struct sim *s, const struct slot *x)
+{
+	const struct ref portal = { KIND_CONFIG_MAP, SYSTEM_NS, PORTAL_CONFIG_MAP };
+
+	if (json_get(s->recorded_uids, meta_uid(x->json)))
+		return false;
+	if (x->ref.kind == KIND_PORTAL_API)
+		return !store_get(&s->store, portal);
+	if (x->ref.kind == KIND_SECRET)
+		return strstr(x->ref.name, "-stage-") != NULL;
+	return is_earlier_document(x);
 }
 
 static void check_child(struct sim *s, const struct slot *x)
@@ -287,19 +310,16 @@ static void check_child(struct sim *s, const struct slot *x)
 		if (!str_eq(meta_uid(root), json_get_str(o, "uid")))
 			sim_violated(s, "%s has outlived %s", ref_text(s->arena, x->ref),
 				ref_text(s->arena, r));
-		else if (!is_history(s, x) && !is_recorded(root, x->ref))
+		else if (!is_recorded(root, x->ref) && !is_of_build(x) && !is_forgotten(s, x))
 			sim_violated(s, "%s is no recorded child of %s", ref_text(s->arena, x->ref),
 				ref_text(s->arena, r));
 	}
 }
 
-/* Ours, or made by us. When the portal is removed, api-svc deletes the PortalAPIs that it recorded;
- * one that it wrote just before a crash stays, without a reader, until its API goes. */
-static bool is_judged(struct sim *s, enum kind kind)
+/* Returns whether the kind is ours, or one that we create. */
+static bool is_judged(enum kind kind)
 {
-	const struct ref portal = { KIND_CONFIG_MAP, SYSTEM_NS, PORTAL_CONFIG_MAP };
-
-	return kind < KIND_POD || (kind == KIND_PORTAL_API && store_get(&s->store, portal));
+	return kind < KIND_POD || kind == KIND_PORTAL_API;
 }
 
 void check_quiet(struct sim *s)
@@ -309,7 +329,7 @@ void check_quiet(struct sim *s)
 	releases_check_quiet(s);
 	for (enum kind kind = KIND_API; kind < KIND_COUNT; kind++)
 		vec_foreach (const struct slot *, x, &s->store.slots[kind]) {
-			if (!x->json || !is_judged(s, kind))
+			if (!x->json || !is_judged(kind))
 				continue;
 			if (kind_is_ours(kind))
 				check_root(s, x);
@@ -395,6 +415,11 @@ static struct json *plain(struct arena *a, const struct slot *x)
 	return o;
 }
 
+static bool depends_on_the_past(struct sim *s, const struct slot *x)
+{
+	return is_of_build(x) || is_earlier_document(x) || is_forgotten(s, x);
+}
+
 static int by_text(const void *x, const void *y)
 {
 	return strcmp(*(char *const *)x, *(char *const *)y);
@@ -407,7 +432,7 @@ char *check_dump(struct sim *s, struct arena *a)
 
 	for (enum kind kind = KIND_API; kind < KIND_COUNT; kind++)
 		vec_foreach (const struct slot *, x, &s->store.slots[kind])
-			if (x->json && is_judged(s, kind) && !is_history(s, x))
+			if (x->json && is_judged(kind) && !depends_on_the_past(s, x))
 				vec_add(a, &lines,
 					arena_printf(a, "%s %s", ref_text(a, x->ref),
 						json_canonical(a, plain(a, x))));

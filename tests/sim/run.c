@@ -4,6 +4,7 @@
 
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
+#include "lib/json/json.h"
 #include "tests/sim/check.h"
 #include "tests/sim/controllers.h"
 #include "tests/sim/gateways.h"
@@ -45,6 +46,7 @@ struct sim *sim_new(uint64_t script, uint64_t seed, const struct trouble *t, boo
 	if (!s)
 		abort();
 	s->arena = arena_new();
+	s->recorded_uids = json_object(s->arena);
 	s->seed = seed;
 	s->script = script;
 	s->trace = trace;
