@@ -24,9 +24,10 @@ backend
 apis=(valid invalid)
 for name in "${apis[@]}"; do
 	document "$name" '!/products' | give "$name-swagger"
-	api "$name"
+	api "$name" '{"replicas": 2}'
 done
 for name in "${apis[@]}"; do within 180 "API $name is ready" ready "$name"; done
+for name in "${apis[@]}"; do quietly_within 60 "both pods are available" has_pods "$name" 2; done
 echo 'paths: [' | give invalid-swagger
 within 30 "the last edit of one is refused" is invalid Accepted 'False *'
 rollouts=$(rollout_of valid && rollout_of invalid)
@@ -43,7 +44,7 @@ afterwards "kubectl uncordon $first"
 kubectl cordon "$first" >/dev/null
 for name in "${apis[@]}"; do
 	curl -fsS -u pusher:open-sesame -X DELETE "http://$AUTH_REGISTRY/v2/gateways/$NS.$name/manifests/$(digest "$name")"
-	k scale deployment "$name" --replicas=2 >/dev/null
+	k delete --wait=false "$(pods_of "$name" | sed -n 1p)" >/dev/null
 done
 for name in "${apis[@]}"; do quietly_within 60 "the second pod is scheduled" is_on_two_nodes "$name"; done
 kubectl uncordon "$first" >/dev/null
