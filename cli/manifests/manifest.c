@@ -143,7 +143,9 @@ void manifests_check_configmaps(
 			arena_printf(r->a, "the overlay %s.yaml", name));
 	vec_foreach (const char *, name, &api->definitions)
 		configmap_check(r, manifests, (struct ref){ KIND_CONFIG_MAP, ns, name },
-			api->from_service ? NULL : "its document");
+			api->from_service ? NULL
+					  : arena_printf(r->a, "its document as %s.yaml or %s.json",
+						    name, name));
 	vec_foreach (const char *, name, &api->hooks)
 		configmap_check(r, manifests, (struct ref){ KIND_CONFIG_MAP, ns, name }, NULL);
 }

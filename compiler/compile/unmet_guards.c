@@ -3,7 +3,6 @@
 #include "compiler/compile/requirement.h"
 #include "gateway/core/auth/claim_rule.h"
 #include "gateway/core/auth/soap.h"
-#include "lib/api/apipolicy.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -65,14 +64,28 @@ static const char *missing_claim(
 	return NULL;
 }
 
+/* Returns whether the operation also accepts credentials that can have any claim. A rule that only
+ * those can meet reserves the operation for them, as its author intends. */
+static bool claims_can_be_supplied(const struct combination *c)
+{
+	for (size_t i = 0; i < c->op->n_schemes; i++) {
+		const struct contract_scheme *s = &c->contract->schemes[c->op->schemes[i]];
+
+		if ((s->type == SCHEME_OAUTH && !s->is_soap) ||
+			(s->has_consumers && !c->op->key_too))
+			return true;
+	}
+	return c->op->n_issuers > 0;
+}
+
 static const char *claim_problem(
 	const struct combination *c, const char *claim, const char *credentials)
 {
-	if (!claim)
+	if (!claim || claims_can_be_supplied(c))
 		return NULL;
 	return arena_printf(c->a,
 		"needs the claim \"%.100s\", which %s do not have, so they are refused; "
-		"require the claim sub instead, or accept only tokens and consumers",
+		"require the claim sub instead, or add a Security for tokens or consumers",
 		claim, credentials);
 }
 
@@ -93,9 +106,6 @@ static const char *issued_key_problem(const struct combination *c)
 	}
 	if (op->key_too)
 		return NULL; /* the other credential supplies the claims */
-	/* A team cannot remove the keys that a policy accepts besides tokens. */
-	if (api_policy_object(c->scheme->security) && op->n_issuers > 0)
-		return NULL;
 	return claim_problem(c, missing_claim(op, claims, ARRAY_LEN(claims)), "issued API keys");
 }
 

@@ -78,7 +78,7 @@ test_a_base_path_that_hides_an_operation_of_another_document_warns() {
 
 test_what_is_missing_hides_nothing() {
 	repository
-	fails_with 3 'ConfigMap store: is not among' toolkit check deleted.yaml api.yaml
+	fails_with 3 'ConfigMap store: is not among the manifests; add it or its document as store.yaml' toolkit check deleted.yaml api.yaml
 	echo '{apiVersion: v1, kind: Pod}' >pod.yaml
 	fails_with 1 'found no OpenAPI document' toolkit check pod.yaml
 }
