@@ -243,7 +243,9 @@ const struct refusal_row refusals[REFUSALS] = {
 	[REFUSAL_API_BLOCKED] = { .status = 401,
 		.code = 900907,
 		.reason = "API blocked",
-		.rank = RANK_FORBIDDEN },
+		.rank = RANK_FORBIDDEN,
+		.description =
+			"The API is blocked or retired. Use another version, or ask its publisher" },
 	[REFUSAL_DENIED] = { .status = 403,
 		.code = 900908,
 		.reason = "caller denied",

@@ -34,7 +34,8 @@ static const struct condition_rule api[] = {
 	  .failed_status = "True", .title = "unused" },
 	{ COND_DOCUMENT_WARNINGS, .role = ROLE_ADVISORY, .event = EVENT_ON_MESSAGE, .flags = SHOW_WARNING,
 	  .failed_status = "True", .title = "warnings" },
-	{ COND_KEY_COMPROMISED, .role = ROLE_ADVISORY, .flags = SHOW_WARNING, .failed_status = "True" },
+	{ COND_KEY_COMPROMISED, .role = ROLE_ADVISORY, .flags = SHOW_WARNING, .failed_status = "True",
+	  .title = "insecure" },
 	{ COND_KEYS_AVAILABLE, REASON_GATEWAY_UNREACHABLE, .role = ROLE_ADVISORY, .flags = SHOW_WARNING,
 	  .failed_status = "Unknown" },
 	{ COND_CERTIFICATES_VALID, REASON_CERT_EXPIRES_SOON, .role = ROLE_ADVISORY, .event = EVENT_ON_MESSAGE,
@@ -75,7 +76,8 @@ static const struct condition_rule api[] = {
 	  .failed_status = "Unknown", .title = "compared" },
 	/* No flags, because many local clusters have no metrics-server. No Event, because the
 	 * autoscaler emits its own. */
-	{ COND_AUTOSCALER_INACTIVE, .role = ROLE_ADVISORY, .failed_status = "True", .title = "no metrics" },
+	{ COND_AUTOSCALER_INACTIVE, .role = ROLE_ADVISORY, .failed_status = "True",
+	  .title = "metrics missing" },
 	/* Advisory, because many clusters never assign an external address. */
 	{ COND_EXPOSED, REASON_ADDRESS_PENDING, .role = ROLE_ADVISORY,
 	  .flags = SHOW_PROBLEM | SHOW_PENDING | SHOW_OBSTACLE },
@@ -101,7 +103,8 @@ static const struct condition_rule shared_gateway[] = {
 	  .failed_status = "True", .title = "unused" },
 	{ COND_CERTIFICATES_VALID, REASON_CERT_EXPIRES_SOON, .role = ROLE_ADVISORY, .event = EVENT_ON_MESSAGE,
 	  .flags = SHOW_PROBLEM, .failed_status = "True" },
-	{ COND_AUTOSCALER_INACTIVE, .role = ROLE_ADVISORY, .failed_status = "True", .title = "no metrics" },
+	{ COND_AUTOSCALER_INACTIVE, .role = ROLE_ADVISORY, .failed_status = "True",
+	  .title = "metrics missing" },
 	{ COND_EXPOSED, REASON_ADDRESS_PENDING, .role = ROLE_ADVISORY,
 	  .flags = SHOW_PROBLEM | SHOW_PENDING | SHOW_OBSTACLE },
 	{ COND_EXPOSED, REASON_NOT_STARTED, .role = ROLE_ADVISORY, .flags = SHOW_OBSTACLE },

@@ -1,5 +1,7 @@
 #include "cli/apictl/top/report.h"
 
+#include <ctype.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "cli/apictl/cli/table.h"
@@ -64,11 +66,34 @@ static const char *text_for_terminal(struct arena *a, const char *text)
 	return strlen(text) > MAX_CELL ? arena_printf(a, "%s...", copy) : copy;
 }
 
+/* Returns a caller's name as the portal shows it: without WSO2's default tenant, and without
+ * percent-encoding. */
+static const char *caller_name(struct arena *a, const char *logged)
+{
+	static const char tenant[] = "@carbon.super";
+	char *name = arena_dup(a, logged);
+	size_t n = 0;
+
+	for (const char *c = logged; *c && !str_eq(c, tenant); c++)
+		if (c[0] == '%' && c[1] != '0' && isxdigit((unsigned char)c[1]) &&
+			isxdigit((unsigned char)c[2])) {
+			name[n++] = (char)strtol(arena_dupn(a, c + 1, 2), NULL, 16);
+			c += 2;
+		} else {
+			name[n++] = *c;
+		}
+	name[n] = '\0';
+	return name;
+}
+
 static const char *cell_text(struct arena *a, const struct json *row, const char *key)
 {
 	const char *text = json_get_str(row, key);
 	const int64_t number = json_get_int(row, key, -1);
 
+	if (text &&
+		(str_eq(key, "caller") || str_eq(key, "application") || str_eq(key, "mostRefused")))
+		text = caller_name(a, text);
 	if (text && str_eq(key, "mostRefused"))
 		return arena_printf(a, "%s (%s)", text_for_terminal(a, text),
 			json_id(a, json_get(row, "mostRefusedCalls")));

@@ -285,6 +285,17 @@ static void a_backend_without_a_ready_pod_has_a_row_and_no_error(void **state UN
 	}
 }
 
+static void public_signing_key_is_shown(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+
+	assert_true(status(a,
+		"[" FINISHED
+		"," CONDITION("KeyCompromised", "True", "SampleKey", "anybody can sign") "]",
+		1));
+	assert_string_equal(output, ALL_YES "insecure    yes   anybody can sign\n");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -303,6 +314,7 @@ int main(void)
 		cmocka_unit_test(change_that_the_operator_has_not_seen_is_said),
 		cmocka_unit_test(an_expired_certificate_fails_and_an_unreachable_gateway_does_not),
 		cmocka_unit_test(a_backend_without_a_ready_pod_has_a_row_and_no_error),
+		cmocka_unit_test(public_signing_key_is_shown),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -205,8 +205,8 @@ static void a_blocked_api_answers_only_calls_that_need_no_token(void **state)
 	v = shop_get(*state, core, "/store/either", token);
 	body_is(&v, 401,
 		"{\"fault\":{\"code\":900907, \"message\":\"The requested API is temporarily blocked\", "
-		"\"description\":\"The requested API is temporarily blocked. Unclassified Authentication "
-		"Failure\"}}");
+		"\"description\":\"The API is blocked or retired. Use another version, or ask its "
+		"publisher\"}}");
 	v = shop_get(*state, core, "/store/open", NULL);
 	forwards(&v, "/open");
 	v = shop_get(*state, core, "/store/either", NULL);
