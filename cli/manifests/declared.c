@@ -34,23 +34,30 @@ static bool security_uses_soap(const struct security *s)
 	       (!e->external || str_ends(e->endpoint, SECURITY_SOAP_PATH));
 }
 
-/* Adds the Security `name` to the compiler's inputs, if it exists. Only its spec is read, so a
- * placeholder URL replaces its keys and endpoints. */
-static void security_add_from_spec(const struct cluster *c, const struct inputs *in,
-	const char *name, struct toolkit_inputs *to)
+const struct json *declared_security(const struct cluster *c, const char *ns, const char *name)
 {
 	/* A Security that an APIPolicy names is in the operator's namespace. */
 	const struct json *object = cluster_get(
 		c, api_policy_object(name)
 			   ? (struct ref){ KIND_SECURITY, c->system_ns, api_policy_object(name) }
-			   : (struct ref){ KIND_SECURITY, in->ns, name });
+			   : (struct ref){ KIND_SECURITY, ns, name });
+
+	if (!object && str_eq(name, DEFAULT_SECURITY))
+		object = cluster_get(c, (struct ref){ KIND_SECURITY, c->system_ns, name });
+	return object;
+}
+
+/* Adds the Security `name` to the compiler's inputs, if it exists. Only its spec is read, so a
+ * placeholder URL replaces its keys and endpoints. */
+static void security_add_from_spec(const struct cluster *c, const struct inputs *in,
+	const char *name, struct toolkit_inputs *to)
+{
+	const struct json *object = declared_security(c, in->ns, name);
 	struct toolkit_security ret = { .name = name, .endpoint = PLACEHOLDER_URL };
 	struct toolkit_issuer *issuers;
 	struct security s = { 0 };
 	struct findings ignored;
 
-	if (!object && str_eq(name, DEFAULT_SECURITY))
-		object = cluster_get(c, (struct ref){ KIND_SECURITY, c->system_ns, name });
 	if (!object || security_find(to, name))
 		return;
 	findings_init(&ignored, in->arena);

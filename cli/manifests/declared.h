@@ -19,4 +19,7 @@ struct toolkit_inputs declared_inputs(const struct cluster *c, const struct inpu
  * description to the list `missing`. */
 void declared_complete(const struct inputs *in, struct toolkit_inputs *to, struct json *missing);
 
+/* Returns the Security that an API of this namespace means by a name, or NULL if it is missing. */
+const struct json *declared_security(const struct cluster *c, const char *ns, const char *name);
+
 #endif

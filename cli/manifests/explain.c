@@ -118,3 +118,17 @@ struct json *explain_paths(struct arena *a, const struct vec *paths,
 	err_set(err, ERR_INVALID, "the files are not valid; correct the errors above");
 	return NULL;
 }
+
+const char *explain_values(
+	struct arena *a, const struct json *operation, const char *name, const char *otherwise)
+{
+	const char *text = NULL;
+
+	json_foreach (line, json_get(operation, "settings"))
+		if (str_eq(json_get_str(line, "name"), name))
+			text = arena_printf(a, "%s%s%s", text ? text : "", text ? "; " : "",
+				json_get_str(line, "value"));
+		else if (str_eq(json_get_str(line, "name"), "hidden") && str_eq(name, "security"))
+			return "hidden";
+	return text ? text : otherwise;
+}

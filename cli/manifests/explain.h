@@ -19,4 +19,9 @@ struct json *explain_cluster(const struct cluster *c, const struct explain_call 
 struct json *explain_paths(struct arena *a, const struct vec *paths,
 	const struct explain_call *call, struct json *notes, struct err *err) MUST_CHECK;
 
+/* Joins the values that an operation has for one setting. For a hidden operation, the setting
+ * "security" is shown as "hidden". */
+const char *explain_values(
+	struct arena *a, const struct json *operation, const char *name, const char *otherwise);
+
 #endif

@@ -88,6 +88,24 @@ static const char *refusal_text(
 	return text;
 }
 
+static void name_add(struct arena *a, struct json *names, const char *name)
+{
+	if (!json_has_str(names, name))
+		json_add_str(a, names, name);
+}
+
+static struct json *securities_list(
+	struct arena *a, const struct contract *c, const struct contract_operation *op)
+{
+	struct json *names = json_array(a);
+
+	for (size_t i = 0; op && i < op->n_issuers; i++)
+		name_add(a, names, c->issuers[op->issuers[i]].security);
+	for (size_t i = 0; op && i < op->n_schemes; i++)
+		name_add(a, names, c->schemes[op->schemes[i]].security);
+	return names;
+}
+
 static void operation_add(struct explained x, const struct model_operation *op,
 	const struct contract_operation *compiled, struct json *to)
 {
@@ -97,6 +115,9 @@ static void operation_add(struct explained x, const struct model_operation *op,
 
 	x.op = op;
 	x.compiled = compiled;
+	json_set_bool(a, entry, "open",
+		compiled && !op->secured && compiled->sign_in != SIGN_IN_REQUIRED);
+	json_set(a, entry, "securities", securities_list(a, x.contract, compiled));
 	json_set(a, entry, "settings", explained_lines(&x));
 	json_add(to, entry);
 }

@@ -13,9 +13,9 @@ struct explain_question {
 	struct environment variables;
 };
 
-/* Returns {operations: [{method, path, settings}]}, with the settings of lines.h. If the gateway
- * responds to the call itself, the result also has {answer: {status, reason}}. Returns NULL if it
- * has added errors to *ret. */
+/* Returns {operations: [{method, path, open, securities, settings}]}, with the settings of lines.h.
+ * If the gateway responds to the call itself, the result also has {answer: {status, reason}}.
+ * Returns NULL if it has added errors to *ret. */
 struct json *toolkit_explain(struct arena *a, const struct toolkit_inputs *in,
 	const struct explain_question *q, struct toolkit_diagnostics *ret);
 

@@ -85,13 +85,15 @@ const struct command commands[] = {
 		.cluster = true,
 		.kubectl = true,
 		.kubectl_word = true,
-		.flags = "namespace manifests output",
+		.flags = "namespace all-namespaces manifests output",
 		.takes_words = true,
 		.arguments = "NAME [METHOD PATH] [-f FOLDER] [-o json]",
 		.about = "show what applies to a call, and where each value comes from",
 		.more = "If you omit METHOD and PATH, all operations are listed. You can omit NAME if the folder\n"
-			"contains only one API.\n\n"
-			"  apictl explain orders DELETE /orders/v1/users/7\n  apictl explain -f apis/orders",
+			"contains only one API. With -o csv and no NAME, the command lists who may call each\n"
+			"operation in the namespace, or with -A in the cluster.\n\n"
+			"  apictl explain orders DELETE /orders/v1/users/7\n  apictl explain -f apis/orders\n"
+			"  apictl explain -A -o csv",
 	},
 	{
 		.verb = "top",

@@ -6,6 +6,7 @@
 
 #include "cli/apictl/cli/commands.h"
 #include "cli/apictl/cli/table.h"
+#include "cli/apictl/cluster/explain_csv.h"
 #include "cli/apictl/cluster/view.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -23,8 +24,11 @@ static bool call_parse(
 
 	*ret = (struct explain_call){ .api = { KIND_API, cli->ns, name } };
 	if (args->output && !str_eq(args->output, "json") && !str_eq(args->output, "text"))
-		return cli_misused(
-			cli, err, "--output is \"%s\", expected text or json", args->output);
+		return cli_misused(cli, err,
+			"--output is \"%s\", expected text or json, or csv for a cluster",
+			args->output);
+	if (args->all_namespaces)
+		return cli_misused(cli, err, "--all-namespaces needs --output=csv");
 	if (n > 3 || (!name && args->files.n == 0))
 		return cli_misused(cli, err, "expected NAME, or NAME METHOD PATH");
 	if (n < 2)
@@ -55,22 +59,6 @@ static void cell_add(struct arena *a, struct table *t, const char *text)
 	table_add(a, t, cell);
 }
 
-/* Joins the values that an operation has for one setting. For a hidden operation, the setting
- * "security" is shown as "hidden". */
-static const char *setting_values_join(
-	struct arena *a, const struct json *operation, const char *name)
-{
-	const char *text = NULL;
-
-	json_foreach (line, json_get(operation, "settings"))
-		if (str_eq(json_get_str(line, "name"), name))
-			text = arena_printf(a, "%s%s%s", text ? text : "", text ? "; " : "",
-				json_get_str(line, "value"));
-		else if (str_eq(json_get_str(line, "name"), "hidden") && str_eq(name, "security"))
-			return "hidden";
-	return text ? text : "-";
-}
-
 static void operations_print(struct cli *cli, const struct json *operations)
 {
 	static const struct {
@@ -89,7 +77,7 @@ static void operations_print(struct cli *cli, const struct json *operations)
 			arena_printf(
 				a, "%s %s", json_get_str(op, "method"), json_get_str(op, "path")));
 		for (size_t i = 0; i < ARRAY_LEN(columns); i++)
-			cell_add(a, &t, setting_values_join(a, op, columns[i].setting));
+			cell_add(a, &t, explain_values(a, op, columns[i].setting, "-"));
 	}
 	table_print(&t, cli->out);
 }
@@ -143,30 +131,14 @@ bool explain_files_run(struct cli *cli, const struct args *args, struct err *err
 
 bool explain_run(struct cli *cli, const struct args *args, struct err *err)
 {
-	struct arena *a = cli->arena;
-	struct view v;
-	struct cluster c;
 	struct explain_call call;
-	const char *revision;
 	struct json *result;
+	struct view v;
 
+	if (str_eq(args->output, "csv"))
+		return explain_csv_run(cli, args, err);
 	if (!call_parse(cli, args, &call, err) || !view_open(cli, call.api.name, &v, err))
 		return false;
-	revision = json_str(json_path(v.api, "status", "revision", NULL));
-	if (!v.is_served)
-		json_add_str(a, v.notes,
-			arena_printf(a, "%s%s; see apictl status %s -n %s",
-				revision
-					? "this is not rolled out, and the pods may serve the older revision "
-					: "no pod serves this yet",
-				revision ? revision : "", call.api.name, cli->ns));
-	c = view_cluster(&v);
-	result = explain_cluster(&c, &call, v.notes, err);
-	if (v.has_failed) {
-		*err = v.err;
-		return false;
-	}
-	if (result)
-		json_set_bool(a, result, "served", v.is_served);
-	return result_print(cli, args, result, v.notes);
+	result = view_explain(&v, &call, err);
+	return !v.has_failed && result_print(cli, args, result, v.notes);
 }

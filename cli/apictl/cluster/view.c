@@ -126,3 +126,27 @@ struct cluster view_cluster(struct view *v)
 		.fetch = object_fetch,
 		.arg = v };
 }
+
+struct json *view_explain(struct view *v, const struct explain_call *call, struct err *err)
+{
+	struct arena *a = v->cli->arena;
+	const char *revision = json_str(json_path(v->api, "status", "revision", NULL));
+	const struct cluster c = view_cluster(v);
+	struct json *result;
+
+	if (!v->is_served)
+		json_add_str(a, v->notes,
+			arena_printf(a, "%s%s; see apictl status %s -n %s",
+				revision
+					? "this is not rolled out, and the pods may serve the older revision "
+					: "no pod serves this yet",
+				revision ? revision : "", call->api.name, v->cli->ns));
+	result = explain_cluster(&c, call, v->notes, err);
+	if (v->has_failed) {
+		*err = v->err;
+		return NULL;
+	}
+	if (result)
+		json_set_bool(a, result, "served", v->is_served);
+	return result;
+}

@@ -5,6 +5,7 @@
 
 #include "cli/apictl/cli/cli.h"
 #include "cli/manifests/cluster.h"
+#include "cli/manifests/explain.h"
 #include "lib/base/err.h"
 
 struct view {
@@ -21,5 +22,9 @@ struct view {
 
 bool view_open(struct cli *cli, const char *name, struct view *ret, struct err *err) MUST_CHECK;
 struct cluster view_cluster(struct view *v);
+
+/* Returns the result of explain_cluster with the member "served", or NULL on an error. */
+struct json *view_explain(
+	struct view *v, const struct explain_call *call, struct err *err) MUST_CHECK;
 
 #endif

@@ -174,6 +174,29 @@ test_a_cluster_gives_the_same_and_says_what_its_pods_serve() {
 	k create clusterrolebinding reader --clusterrole=reader --serviceaccount=default:author
 	eventually says 'you may not read ConfigMap apim-config' explain orders --kubeconfig "$TMP/author"
 	says 'staff, audience orders' explain orders --kubeconfig "$TMP/author"
+	csv_has_all_operations_and_names_what_it_cannot_read
+}
+
+csv_has_all_operations_and_names_what_it_cannot_read() {
+	k create namespace hr
+	k create configmap orders -n hr --from-file "$TMP/api/orders.yaml"
+	k apply -n hr -f - <<END
+{apiVersion: wso2.com/v1alpha1, kind: API, metadata: {name: pay}, spec: {definition: {configmapName: orders}, basePath: /pay,
+ backends: [{url: "http://app"}], security: [jobs, absent], operations: [{match: "tag:admin", claims: {"=a": ['b,"c']}}]}}
+---
+{apiVersion: wso2.com/v1alpha1, kind: Security, metadata: {name: jobs}, spec: {type: apiKey, consumers: [{name: nightly, keySha256: ["$(printf %064d 1)"]}]}}
+END
+	"$apictl" explain -A -o csv >"$TMP/csv"
+	says '"default","orders","DELETE","/orders/users/{id}","false","staff, audience orders","i","write","realm_access.roles: admin",""' cat "$TMP/csv"
+	says '"/orders/status","true"' cat "$TMP/csv"
+	says '"/orders/debug","false"' cat "$TMP/csv" # the policy has closed it
+	says "\"'"'=a: b,""c","nightly"' cat "$TMP/csv"
+	says 'cannot read the issuers and consumers of Security absent' cat "$TMP/csv"
+	k create clusterrole lister --verb=list --resource=apis.wso2.com
+	k create clusterrolebinding lister --clusterrole=lister --serviceaccount=default:author
+	eventually says '"hr","pay","","","","","","","","","","not read: ' explain -A -o csv --kubeconfig "$TMP/author"
+	fails "$apictl" explain -A -o csv --kubeconfig "$TMP/author"
+	says 'needs --output=csv' explain -A
 }
 
 test_each_command_accepts_the_kind_before_the_name() {
