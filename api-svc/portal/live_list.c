@@ -2,6 +2,7 @@
 
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/pod/pod.h"
+#include "api-svc/portal/status.h"
 #include "api-svc/stage/reports.h"
 #include "lib/api/portal.h"
 #include "lib/base/str.h"
@@ -38,7 +39,7 @@ static bool old_list_is_full(const struct inputs *in)
 }
 
 /* Checks both the template and the ready pods, because they differ during a rollout. */
-static bool gateway_reads_old_list(const struct inputs *in)
+bool gateway_reads_old_list(const struct inputs *in)
 {
 	const struct json *template = json_path(
 		world_get(in->world, KIND_DEPLOYMENT, in->ns, in->name), "spec", "template", NULL);
@@ -55,8 +56,14 @@ struct check live_list_check(const struct inputs *in)
 {
 	const bool is_open = inputs_are_valid(in) && in->n_securities == 0;
 
-	if (is_open || !old_list_is_full(in) || !gateway_reads_old_list(in))
+	if (is_open || (!old_list_is_full(in) && !portal_status_entry(in, PORTAL_HAS_BLOCKS)) ||
+		!gateway_reads_old_list(in))
 		return CHECK_NONE;
+	if (!old_list_is_full(in))
+		return check_failed(in->arena, COND_ACCESS_ENFORCED, REASON_IMAGE_TOO_OLD,
+			PATIENCE_NONE,
+			"a namespace's publisher has blocked a subscription, but an image below stageVersion %d still accepts its tokens and keys; use a newer image, or ask a global publisher to revoke them in the portal",
+			STAGE_VERSION_LIVE_V2);
 	return check_failed(in->arena, COND_ACCESS_ENFORCED, REASON_IMAGE_TOO_OLD, PATIENCE_NONE,
 		"the portal has more revocations than an image below stageVersion %d can read, so the gateway refuses every call that needs a credential; %s",
 		STAGE_VERSION_LIVE_V2,

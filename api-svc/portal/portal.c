@@ -8,7 +8,9 @@
 #include "api-svc/names.h"
 #include "api-svc/pod/pod.h"
 #include "api-svc/portal/entry.h"
+#include "api-svc/portal/live_list.h"
 #include "api-svc/portal/plans.h"
+#include "api-svc/portal/status.h"
 #include "lib/api/portal.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -39,6 +41,7 @@ static const char *portal_api_name(const struct inputs *in, size_t i)
 void portal_need(const struct inputs *in, struct needs *n)
 {
 	need_input(n, KIND_CONFIG_MAP, in->world->system_ns, PORTAL_CONFIG_MAP);
+	portal_status_need(in, n);
 	json_foreach (c, json_path(in->world->root, "status", "children", NULL))
 		if (kind_by_name(json_get_str(c, "kind")) == KIND_PORTAL_API)
 			need_kept_child(n, KIND_PORTAL_API, in->ns, json_get_str(c, "name"));
@@ -187,6 +190,7 @@ static void portal_apis_apply(
 	struct plan *p, const struct inputs *in, const struct portal_stage *stage)
 {
 	const size_t n = listed_count(in, stage);
+	struct vec specs = { 0 };
 
 	for (size_t i = 0; i < n; i++) {
 		struct json *spec = desired_spec(p, in, stage, i);
@@ -202,7 +206,20 @@ static void portal_apis_apply(
 				"'metadata':{'name':%s},'spec':%j}",
 				portal_api_name(in, i), spec),
 			0);
+		vec_add(p->arena, &specs, spec);
 	}
+	portal_status_set(p, in, &specs, !gateway_reads_old_list(in));
+}
+
+/* Reports the PortalAPIs that remain listed while the API's spec is invalid. */
+static void listed_report(struct plan *p, const struct inputs *in)
+{
+	struct vec specs = { 0 };
+	const struct json *live;
+
+	while ((live = world_get(in->world, KIND_PORTAL_API, in->ns, portal_api_name(in, specs.n))))
+		vec_add(p->arena, &specs, json_dup(p->arena, json_get(live, "spec")));
+	portal_status_set(p, in, &specs, !gateway_reads_old_list(in));
 }
 
 /* Deletes the PortalAPIs of removed documents, or all of them if the portal is gone. */
@@ -229,8 +246,10 @@ void portal_apply(struct plan *p, const struct inputs *in, const struct portal_s
 	const struct object *first =
 		world_find(in->world, KIND_PORTAL_API, in->ns, portal_api_name(in, 0));
 
-	if (findings_fatal(&in->findings))
+	if (findings_fatal(&in->findings)) {
+		listed_report(p, in);
 		return;
+	}
 	/* The PortalAPI CRD is not installed. */
 	if (portal_config(in) && first && first->no_kind) {
 		plan_requeue(p, CRD_POLL_MS);

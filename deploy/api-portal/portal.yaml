@@ -88,6 +88,31 @@ roleRef:
 subjects:
   - {kind: ServiceAccount, name: portal-svc, namespace: wso2}
 ---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: portal-status-reader
+  namespace: wso2
+  labels: {app.kubernetes.io/name: portal-svc, app.kubernetes.io/part-of: apim-operator}
+rules:
+  # api-svc copies the ConfigMaps portal-status-… into the status of their APIs.
+  - apiGroups: [""]
+    resources: [configmaps]
+    verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: portal-status-reader
+  namespace: wso2
+  labels: {app.kubernetes.io/name: portal-svc, app.kubernetes.io/part-of: apim-operator}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: portal-status-reader
+subjects:
+  - {kind: ServiceAccount, name: api-svc, namespace: wso2-system}
+---
 apiVersion: v1
 kind: Service
 metadata:

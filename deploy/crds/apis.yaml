@@ -694,6 +694,29 @@ spec:
                     openOperations: {type: integer, description: How many operations need no credentials.}
                     validation: {type: string, description: The request validation modes in use. The value "cluster" means that enableRequestValidation applies.}
                     limits: {type: string, description: The rate limits of the API and of its operations.}
+                portal:
+                  type: object
+                  description: The settings that are in force in the portal, including the overrides of publishers.
+                  properties:
+                    blocksSubscriptions: {type: boolean, description: The gateway's image lets a namespace's publisher block a subscription.}
+                    documents:
+                      type: array
+                      description: The documents that the portal lists.
+                      x-kubernetes-list-type: atomic
+                      items:
+                        type: object
+                        properties:
+                          basePath: {type: string, description: The document's base path.}
+                          title: {type: string, description: The document's title.}
+                          version: {type: string, description: The document's published version.}
+                          state: {type: string, description: The lifecycle state that is in force.}
+                          visibility: {type: string, description: The visibility that is in force.}
+                          roles: {type: array, x-kubernetes-list-type: atomic, items: {type: string}, description: The groups that may see the document.}
+                          approval: {type: boolean, description: New subscriptions wait for a publisher's approval.}
+                          overriddenBy:
+                            type: object
+                            description: The user who has changed each setting that differs from spec.portal.
+                            additionalProperties: {type: string}
                 policyHash: {type: string, description: Identifies the enforced APIPolicies that the gateway serves.}
                 boundSchemes:
                   type: array

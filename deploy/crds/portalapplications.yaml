@@ -116,5 +116,6 @@ spec:
                           time: {type: integer, format: int64, description: The Unix time of the decision.}
                       status: {type: string, enum: [UNBLOCKED, BLOCKED, PROD_ONLY_BLOCKED, ON_HOLD, REJECTED], description: "The state of the subscription. UNBLOCKED means active, and ON_HOLD means waiting for a publisher's approval."}
                       rank: {type: integer, format: int64, description: A token that cannot list all subscriptions leaves out those with the highest rank.}
+                      keepsCredentials: {type: boolean, description: "A namespace's publisher has blocked the subscription. Its credentials are refused at this API, but are not revoked."}
                       provisional: {type: boolean, description: "The subscription was made while no API was running, and has not been checked against that API's restrictions yet."}
                       since: {type: integer, format: int64, description: The Unix time of its creation.}

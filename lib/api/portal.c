@@ -1,10 +1,20 @@
 #include "lib/api/portal.h"
 
+#include <string.h>
+
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
+#include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+
+char *portal_status_name(struct arena *a, const char *ns, const char *api)
+{
+	const char *name = arena_printf(a, "%s/%s", ns, api);
+
+	return arena_printf(a, PORTAL_STATUS_PREFIX "%.32s", sha256_hex(a, name, strlen(name)));
+}
 
 static const char *entry_read(struct arena *a, const struct json *config_map, const char *key)
 {

@@ -19,6 +19,20 @@ struct json;
 /* This entry is "true" while the revocations do not fit into version 1 of the live list. */
 #define PORTAL_LIVE_LIST_FULL "liveListFull"
 
+/* This entry names the namespace that has the ConfigMaps of portal_status_name. */
+#define PORTAL_STATUS_NAMESPACE "statusNamespace"
+
+/* The portal has a ConfigMap for each API that publishers have changed (ADR 182). Its entry
+ * "overrides" is a JSON list with the overridden items of the API's status.portal.documents. */
+#define PORTAL_STATUS_PREFIX "portal-status-"
+char *portal_status_name(struct arena *a, const char *ns, const char *api);
+
+/* This entry of that ConfigMap is "true" while a namespace publisher blocks a subscription. */
+#define PORTAL_HAS_BLOCKS "hasBlocks"
+
+/* This member of an API's status.portal is true if all its pods can enforce such a block. */
+#define PORTAL_BLOCKS_SUBSCRIPTIONS "blocksSubscriptions"
+
 struct portal_trust {
 	const char *issuer;
 	const char *audience;

@@ -166,6 +166,7 @@ static void decode_subscription(struct arena *a, const struct json *s, struct ve
 		.requested_s = json_get_int(s, "requested", 0),
 		.rank = json_get_int(s, "rank", 0),
 		.is_provisional = json_get_bool(s, "provisional", false),
+		.keeps_credentials = json_get_bool(s, SUBSCRIPTION_KEEPS_CREDENTIALS, false),
 		.decision = { json_get_str(decision, "policy"),
 			json_get_bool(decision, "approved", false),
 			json_get_str(decision, "reason"), json_get_int(decision, "time", 0) } };
@@ -279,6 +280,8 @@ static struct json *subscription_json(struct arena *a, const struct subscription
 		json_set_int(a, json, "rank", s->rank);
 	if (s->is_provisional)
 		json_set_bool(a, json, "provisional", true);
+	if (s->keeps_credentials)
+		json_set_bool(a, json, SUBSCRIPTION_KEEPS_CREDENTIALS, true);
 	json_set_str(a, json, "formerPolicy", s->former_policy);
 	json_set_str(a, json, "user", s->user);
 	json_set_str(a, json, "reason", s->reason);

@@ -17,6 +17,9 @@ struct entry;
 struct indexer;
 struct json;
 
+/* Only an application whose JSON has this text has a subscription with keeps_credentials. */
+#define SUBSCRIPTION_KEEPS_CREDENTIALS "keepsCredentials"
+
 enum {
 	APPLICATION_MAX_PER_OWNER = 500,
 	APPLICATION_MAX_PER_CUSTOMER = 20,
@@ -115,6 +118,9 @@ struct subscription {
 	/* The subscription was made to an import without a running API. It opens no API that the
 	 * import joins until portal/identity/review.h has checked it. */
 	bool is_provisional;
+	/* A namespace publisher has blocked it. Its credentials may also cover other APIs, so they
+	 * were not revoked, and the live list refuses them at this document. */
+	bool keeps_credentials;
 	int64_t rank; /* see subscription_rank_last; 0 if an earlier release has activated it */
 };
 

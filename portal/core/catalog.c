@@ -480,6 +480,25 @@ const struct entry *catalog_by_id(struct catalog *c, const char *id)
 	return NULL;
 }
 
+const struct entry *catalog_remembered(struct catalog *c, const char *id)
+{
+	const struct entry *listed = catalog_by_id(c, id);
+
+	if (listed)
+		return listed;
+	vec_foreach (const struct entry *, e, &c->documents)
+		if (entry_has_id(e, id))
+			return e;
+	return NULL;
+}
+
+const char *catalog_gateway(struct catalog *c, const char *id)
+{
+	const struct entry *e = catalog_remembered(c, id);
+
+	return e ? e->gateway : NULL;
+}
+
 const struct entry *catalog_successor(struct catalog *c, const struct entry *e)
 {
 	const struct entry *next = catalog_by_id(c, e->successor);

@@ -50,6 +50,12 @@ const struct vec *catalog_entries(struct catalog *c);
 /* Returns the entry with that id, or NULL if there is none. */
 const struct entry *catalog_by_id(struct catalog *c, const char *id);
 
+/* Works like catalog_by_id, but also finds the absent documents that are not listed. */
+const struct entry *catalog_remembered(struct catalog *c, const char *id);
+
+/* Returns the gateway of catalog_remembered, or NULL if there is none. */
+const char *catalog_gateway(struct catalog *c, const char *id);
+
 /* Returns NULL if the entry names no successor, or one that is not listed. */
 const struct entry *catalog_successor(struct catalog *c, const struct entry *e);
 

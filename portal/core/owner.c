@@ -33,7 +33,7 @@ bool owner_includes(const char *owner, const struct caller *c)
 	const char *group = owner_group(owner);
 
 	if (group)
-		return c->user && c->role != ROLE_CUSTOMER && vec_has_str(&c->groups, group);
+		return c->user && c->role > ROLE_CUSTOMER && vec_has_str(&c->groups, group);
 	return c->user && str_eq(owner, c->user);
 }
 

@@ -3,6 +3,7 @@
 #include "lib/api/limit/policies.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "portal/core/caller.h"
 #include "portal/core/catalog.h"
 #include "portal/core/txn.h"
 
@@ -37,7 +38,9 @@ bool plans_admit_customers(const struct entry *e)
 /* Returns whether the user sees only the plans for customers. */
 static bool caller_is_external(const struct entry *e, const struct caller *c)
 {
-	return c->role == ROLE_CUSTOMER || (c->role == ROLE_NONE && plans_admit_customers(e));
+	const enum role role = caller_role_at(c, e->gateway);
+
+	return role == ROLE_CUSTOMER || (role == ROLE_NONE && plans_admit_customers(e));
 }
 
 struct json *plans_offered(struct arena *a, const struct entry *e, const struct caller *c)

@@ -1,5 +1,6 @@
 #include "portal/core/portal.h"
 
+#include "lib/api/portal.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "portal/core/application.h"
@@ -13,6 +14,8 @@ static const char *settings_group(const struct json *config_map)
 
 	if (str_starts(name, PORTAL_REVOKED_PREFIX))
 		return PORTAL_REVOKED_PREFIX;
+	if (str_starts(name, PORTAL_STATUS_PREFIX))
+		return PORTAL_STATUS_PREFIX;
 	if (str_starts(name, SUSPENSION_PREFIX))
 		return SUSPENSION_PREFIX;
 	return str_eq(name, MARKS_CONFIG_MAP) ? MARKS_CONFIG_MAP : identity_group(config_map);

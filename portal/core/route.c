@@ -140,6 +140,26 @@ const char *role_name(enum role r)
 	return names[r];
 }
 
+static bool role_check(struct txn *t, const struct route *route)
+{
+	const struct caller *c = &t->caller;
+	const bool has_namespaces = c->namespaces.n > 0;
+
+	/* Even without another role, a namespace publisher needs applications to try an API. */
+	if (c->role >= route->role ||
+		(has_namespaces && (route->is_namespaced || route->role == ROLE_CUSTOMER)))
+		return true;
+	if (has_namespaces)
+		fault_reply(t, 403,
+			"user \"%s\" is a publisher only for some namespaces, but this request needs role %s for all: ask an administrator",
+			c->user, role_name(route->role));
+	else
+		fault_reply(t, 403,
+			"user \"%s\" has role %s, but this request needs role %s: ask an administrator",
+			c->user, role_name(c->role), role_name(route->role));
+	return false;
+}
+
 static bool authorize(struct txn *t, const struct route *route)
 {
 	if (route->role == ROLE_NONE)
@@ -150,12 +170,8 @@ static bool authorize(struct txn *t, const struct route *route)
 		web_reply_header(t->arena, &t->response, "WWW-Authenticate", "Bearer");
 		return false;
 	}
-	if (t->caller.role < route->role) {
-		fault_reply(t, 403,
-			"user \"%s\" has role %s, but this request needs role %s: ask an administrator",
-			t->caller.user, role_name(t->caller.role), role_name(route->role));
+	if (!role_check(t, route))
 		return false;
-	}
 	if (!has_scope(&t->caller, route->scope)) {
 		fault_reply(t, 403,
 			"the token lacks the required scope: request one with scope \"%s\"",

@@ -43,6 +43,9 @@ struct route {
 	/* The space-separated fields for the OpenAPI document, or NULL. "name!" is required,
 	 * "?limit" is a query parameter, and fields without "?" are in the body. */
 	const char *fields;
+	/* Also admits namespace publishers to a route for ROLE_PUBLISHER. The handler must then
+	 * check each API with caller.h. */
+	bool is_namespaced;
 };
 
 struct route_table {

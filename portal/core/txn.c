@@ -114,10 +114,22 @@ void txn_event(struct txn *t, const char *what, const char *subject, struct json
 {
 	struct txn_event *e = arena_alloc(t->arena, sizeof(*e));
 	const char *id = json_get_str(data, "api");
-	const struct entry *api = catalog_by_id(t->portal->catalog, id ? id : subject);
+	const char *api = catalog_gateway(t->portal->catalog, id ? id : subject);
 
-	*e = (struct txn_event){ what, arena_dup(t->arena, subject), data,
-		api ? arena_dup(t->arena, api->gateway) : NULL };
+	*e = (struct txn_event){ what, arena_dup(t->arena, subject), data, arena_dup(t->arena, api),
+		false };
+	vec_add(t->arena, &t->events, e);
+}
+
+void txn_log(struct txn *t, const char *what, const char *subject, const char *api)
+{
+	struct txn_event *e = arena_alloc(t->arena, sizeof(*e));
+
+	*e = (struct txn_event){ .what = what,
+		.subject = arena_dup(t->arena, subject),
+		.data = json_object(t->arena),
+		.api = arena_dup(t->arena, api),
+		.is_only_logged = true };
 	vec_add(t->arena, &t->events, e);
 }
 

@@ -33,7 +33,7 @@ typedef void txn_fn(struct txn *t);
 
 /* The roles of callers, in ascending order of privilege. */
 enum role {
-	ROLE_NONE,     /* nobody has signed in */
+	ROLE_NONE,     /* a visitor, or a namespace publisher without another role */
 	ROLE_CUSTOMER, /* from outside the company: see plans.h */
 	ROLE_SUBSCRIBER,
 	ROLE_PUBLISHER,
@@ -47,6 +47,7 @@ struct caller {
 	/* The space-separated scopes of the REST token. This is NULL for a session, which is
 	 * limited only by its role. */
 	const char *scope;
+	struct vec namespaces; /* const char *: those of a namespace publisher (caller.h) */
 };
 
 enum {
@@ -154,6 +155,7 @@ struct txn_event {
 	const char *subject; /* "admin/default-apictl-app" */
 	struct json *data;
 	const char *api; /* "<namespace>/<name>" of the API that it concerns, or NULL */
+	bool is_only_logged;
 };
 
 /* Gets an object from the API server. *ret is NULL if it does not exist. Returns false if the
@@ -181,6 +183,9 @@ void txn_put_config_map(
 
 /* Queues an event. If it concerns an API, the subject or the member "api" of the data is its id. */
 void txn_event(struct txn *t, const char *what, const char *subject, struct json *data);
+
+/* Queues a line for the log of changes, without publishing an event. */
+void txn_log(struct txn *t, const char *what, const char *subject, const char *api);
 
 /* Returns a new version 4 UUID. */
 char *txn_uuid(struct txn *t);

@@ -83,6 +83,7 @@ bool join_store(struct txn *t, const struct entry *import, const struct entry *a
 	announcement_join(t, &r, settings, "successor");
 	record_write(t, &r);
 	record_delete(t, &state);
+	txn_log(t, "import.joined", import->id, api->gateway);
 	return true;
 }
 
@@ -105,6 +106,7 @@ static void project_replace(struct txn *t, const struct record *import, const st
 		record_set_state(t, &r, record_restrict_state(t, &r, import->entry->state));
 	record_write(t, &r);
 	record_delete(t, import);
+	txn_log(t, "import.joined", import->id, api->gateway);
 	blocked_owners_delete(t, import->id);
 }
 
@@ -152,6 +154,7 @@ bool join_undo(struct txn *t, const struct entry *e, const char **ret_id)
 	import.is_hidden = true;
 	unjoined_write(t, &import, JOIN_UNDECIDED);
 	*ret_id = import.id;
+	txn_log(t, "import.separated", import.id, e->gateway);
 	/* This state record replaces the import, so it is written after the copy. */
 	return e->other_id || record_leave_state(t, &joined);
 }

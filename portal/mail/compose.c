@@ -8,9 +8,11 @@
 
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
+#include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "portal/core/application.h"
+#include "portal/core/caller.h"
 #include "portal/core/catalog.h"
 #include "portal/core/email.h"
 #include "portal/core/indexer.h"
@@ -62,18 +64,34 @@ static const char *user_address(const struct composer *c, const char *user)
 	return arena_dup(c->t->arena, binding_address(c, &b));
 }
 
-/* Returns the recipients of approval requests: the setting requestsTo, or else the verified
- * addresses of the publishers who have signed in. */
-static struct vec publisher_addresses(const struct composer *c)
+static bool binding_has_namespace_of(
+	const struct composer *c, const struct binding *b, const struct entry *e)
 {
-	struct vec addresses = c->mailing->settings.requests_to;
-	struct vec bindings;
+	struct arena *a = c->t->arena;
+	struct caller person = { .user = b->user };
+	struct err ignored; /* a damaged record grants no group */
 
-	if (addresses.n > 0)
-		return addresses;
-	bindings = bindings_of_publishers(c->t);
+	if (b->groups)
+		person.groups =
+			json_texts(a, json_parse(a, b->groups, strlen(b->groups), &ignored));
+	person.namespaces = provider_namespaces(a, &c->provider, &person.groups);
+	return caller_publishes(&person, e->gateway);
+}
+
+/* Returns the recipients of approval requests: the verified addresses of the API's publishers who
+ * have signed in. The setting requestsTo replaces the global ones. */
+static struct vec publisher_addresses(const struct composer *c, const struct entry *e)
+{
+	const struct vec *configured = &c->mailing->settings.requests_to;
+	const struct vec bindings = bindings_of_publishers(c->t);
+	struct vec addresses = { .n = 0 };
+
+	vec_foreach (const char *, address, configured)
+		address_add(c->t->arena, &addresses, address);
 	vec_foreach (const struct binding *, b, &bindings)
-		if (provider_group_publishes(&c->provider, b->publisher_group))
+		if (binding_has_namespace_of(c, b, e) ||
+			(configured->n == 0 &&
+				provider_group_publishes(&c->provider, b->publisher_group)))
 			address_add(c->t->arena, &addresses, binding_address(c, b));
 	return addresses;
 }
@@ -152,7 +170,7 @@ static void request_compose(struct composer *c, const struct entry *e, const str
 
 	if (!ledger_take_request(&c->ledger, user))
 		return;
-	to = publisher_addresses(c);
+	to = publisher_addresses(c, e);
 	c->mailing->lacks_publishers = to.n == 0;
 	mails_add(c, &to, arena_printf(a, "%s: request for the plan %s", api_name(a, e), plan),
 		arena_printf(a,

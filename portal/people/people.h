@@ -57,8 +57,8 @@ enum people_result people_local_password(
  * background task. */
 void people_ensure_local_user(struct txn *t);
 
-/* Returns whether the portal lists the API for this caller. Publishers see all APIs. Others see
- * prototyped and published APIs whose spec.visibility includes them. Customers also need a plan
+/* Returns whether the portal lists the API for this caller. Publishers see all their APIs. Others
+ * see prototyped and published APIs whose spec.visibility includes them. Customers also need a plan
  * that is offered to them. */
 bool people_may_see(const struct caller *c, const struct entry *e);
 

@@ -40,7 +40,8 @@ static bool api_names_group(const struct entry *e, const char *group)
 static bool group_is_known(const struct txn *t, const struct provider *p, const char *group)
 {
 	if (list_has(p->admins, group) || list_has(p->publishers, group) ||
-		list_has(p->subscribers, group) || list_has(p->customers, group))
+		list_has(p->subscribers, group) || list_has(p->customers, group) ||
+		provider_group_has_namespace(p, group))
 		return true;
 	vec_foreach (const struct entry *, e, catalog_entries(t->portal->catalog))
 		if (api_names_group(e, group))
@@ -113,9 +114,11 @@ const char *person_refusal(struct txn *t, const struct provider *p, const struct
 				"Your account may not use this portal: its claim \"%s\" does not match "
 				"requiredClaims in ConfigMap " PROVIDER_SETTINGS ".",
 				c->name);
-	if (provider_role(p, &groups) == ROLE_NONE)
+	if (provider_role(p, &groups) == ROLE_NONE &&
+		provider_namespaces(t->arena, p, &groups).n == 0)
 		return "Your account may not use this portal: it is in no group of customers, subscribers, "
-		       "publishers or admins in ConfigMap " PROVIDER_SETTINGS ".";
+		       "namespacePublishers, publishers or admins in ConfigMap " PROVIDER_SETTINGS
+		       ".";
 	return NULL;
 }
 
@@ -136,5 +139,6 @@ bool person_read(struct txn *t, const struct json *person, struct caller *ret)
 	*ret = (struct caller){ .user = user,
 		.groups = json_texts(t->arena, json_get(person, "groups")) };
 	ret->role = provider_role(&p, &ret->groups);
+	ret->namespaces = provider_namespaces(t->arena, &p, &ret->groups);
 	return true;
 }

@@ -3,6 +3,7 @@
 #include <ctype.h>
 #include <string.h>
 
+#include "lib/api/name.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -34,6 +35,37 @@ static struct vec required_claims_read(struct arena *a, const char *text)
 	return claims;
 }
 
+/* Splits at the last "=", because an LDAP group such as "cn=shop,ou=teams" contains that sign. */
+static struct namespace_grant namespace_grant_parse(struct arena *a, const char *line)
+{
+	const char *sign = strrchr(line, '=');
+	const char *ns = sign ? settings_first_line(a, sign + 1) : NULL;
+
+	if (!ns || sign == line || !name_is_label(ns))
+		return (struct namespace_grant){ line, NULL };
+	return (struct namespace_grant){
+		settings_first_line(a, arena_dupn(a, line, (size_t)(sign - line))), ns
+	};
+}
+
+static struct vec namespace_grants_read(struct arena *a, const char *text)
+{
+	char *rest = arena_dup(a, text);
+	struct vec grants = { .n = 0 };
+
+	while (rest) {
+		const char *line = settings_first_line(a, strsep(&rest, "\n"));
+		struct namespace_grant *grant;
+
+		if (!line)
+			continue;
+		grant = arena_alloc(a, sizeof(*grant));
+		*grant = namespace_grant_parse(a, line);
+		vec_add(a, &grants, grant);
+	}
+	return grants;
+}
+
 bool provider_get(struct txn *t, struct provider *ret)
 {
 	struct arena *a = t->arena;
@@ -61,6 +93,8 @@ bool provider_get(struct txn *t, struct provider *ret)
 		.default_role = default_role,
 		.required_claims =
 			required_claims_read(a, data_entry(a, s, "requiredClaims", NULL)),
+		.namespace_grants =
+			namespace_grants_read(a, data_entry(a, s, "namespacePublishers", NULL)),
 		.logout_url = settings_line(a, s, "logoutUrl"),
 		.trust_email = settings_line(a, s, "trustEmail"),
 		.hosts = data_entry(a, s, "hosts", NULL),
@@ -102,7 +136,7 @@ static const char *misspelling_error(struct arena *a, const struct json *entries
 {
 	static const char *const names[] = { "clientId", "userClaim", "groupsClaim", "admins",
 		"publishers", "subscribers", "customers", "defaultRole", "requiredClaims",
-		"logoutUrl", "hosts", "ca.crt", "trustEmail" };
+		"logoutUrl", "hosts", "ca.crt", "trustEmail", "namespacePublishers" };
 
 	for (size_t i = 0; i < ARRAY_LEN(names); i++) {
 		if (json_get(entries, names[i]))
@@ -141,6 +175,11 @@ const char *provider_error(struct arena *a, const struct provider *p)
 			return arena_printf(a,
 				"is invalid: requiredClaims has the line \"%s\", expected name=value",
 				c->name);
+	vec_foreach (const struct namespace_grant *, grant, &p->namespace_grants)
+		if (!grant->ns)
+			return arena_printf(a,
+				"is invalid: namespacePublishers has the line \"%s\", expected group=namespace with the name of one namespace",
+				grant->group);
 	return NULL;
 }
 
@@ -177,6 +216,25 @@ bool list_has(const char *list, const char *text)
 bool provider_group_publishes(const struct provider *p, const char *group)
 {
 	return list_has(p->publishers, group) || list_has(p->admins, group);
+}
+
+bool provider_group_has_namespace(const struct provider *p, const char *group)
+{
+	vec_foreach (const struct namespace_grant *, grant, &p->namespace_grants)
+		if (grant->ns && str_eq(grant->group, group))
+			return true;
+	return false;
+}
+
+struct vec provider_namespaces(struct arena *a, const struct provider *p, const struct vec *groups)
+{
+	struct vec namespaces = { .n = 0 };
+
+	vec_foreach (const struct namespace_grant *, grant, &p->namespace_grants)
+		if (grant->ns && vec_has_str(groups, grant->group) &&
+			!vec_has_str(&namespaces, grant->ns))
+			vec_add(a, &namespaces, arena_dup(a, grant->ns));
+	return namespaces;
 }
 
 enum role provider_role(const struct provider *p, const struct vec *groups)

@@ -18,6 +18,12 @@ struct required_claim {
 	const char *value; /* NULL for an invalid line, which matches nothing */
 };
 
+/* A line "group=namespace" of namespacePublishers. */
+struct namespace_grant {
+	const char *group; /* the whole line, if it is invalid */
+	const char *ns;	   /* NULL for an invalid line, which grants nothing */
+};
+
 struct provider {
 	const char *issuer; /* NULL if no provider is configured */
 	const char *client_id;
@@ -28,10 +34,11 @@ struct provider {
 	const char *publishers;
 	const char *subscribers;
 	const char *customers;
-	const char *default_role;   /* for people in none of these groups; never NULL */
-	struct vec required_claims; /* struct required_claim * */
-	const char *trust_email;    /* if "true", an address without email_verified gets mail */
-	const char *logout_url;	    /* a URL, PROVIDER_NO_LOGOUT, or NULL to use discovery */
+	const char *default_role;    /* for people in none of these groups; never NULL */
+	struct vec required_claims;  /* struct required_claim * */
+	struct vec namespace_grants; /* struct namespace_grant * */
+	const char *trust_email;     /* if "true", an address without email_verified gets mail */
+	const char *logout_url;	     /* a URL, PROVIDER_NO_LOGOUT, or NULL to use discovery */
 	const char *hosts; /* hosts besides that of PORTAL_URL, one on each line, or NULL */
 	const char *ca;	   /* a PEM certificate, or NULL */
 	const struct json *entries; /* the ConfigMap's data */
@@ -49,10 +56,15 @@ bool provider_secret(struct txn *t, const char **ret) MUST_CHECK;
 const char *provider_error(struct arena *a, const struct provider *p);
 
 /* Returns the highest role of the groups, or else the default role. ROLE_NONE forbids the
- * sign-in. */
+ * sign-in, except to namespace publishers. */
 enum role provider_role(const struct provider *p, const struct vec *groups);
 
-/* Returns whether the group's members are publishers or administrators. */
+/* Returns the namespaces (const char *) in which the members of these groups are publishers. */
+struct vec provider_namespaces(struct arena *a, const struct provider *p, const struct vec *groups);
+
+bool provider_group_has_namespace(const struct provider *p, const char *group);
+
+/* Returns whether the group's members are global publishers or administrators. */
 bool provider_group_publishes(const struct provider *p, const char *group);
 
 /* Returns whether people may create their own accounts, which requires the default role

@@ -72,14 +72,18 @@ static void password_form_submit(struct txn *t)
 
 static void me(struct txn *t)
 {
+	const struct vec *namespaces = &t->caller.namespaces;
 	struct binding binding;
 
 	if (!binding_get(t, t->caller.user, &binding))
 		return;
 	web_reply_json(t->arena, &t->response, 200,
-		json_prune(json_format(t->arena, "{'user':%s,'role':%s,'groups':%j,'email':%s}",
+		json_prune(json_format(t->arena,
+			"{'user':%s,'role':%s,'groups':%j,'namespaces':%j,'email':%s}",
 			t->caller.user, role_name(t->caller.role),
-			json_of_texts(t->arena, &t->caller.groups), binding.email)));
+			json_of_texts(t->arena, &t->caller.groups),
+			namespaces->n > 0 ? json_of_texts(t->arena, namespaces) : NULL,
+			binding.email)));
 	web_reply_header(t->arena, &t->response, "Cache-Control", "no-store");
 }
 
@@ -141,7 +145,8 @@ static const struct route routes[] = {
 	{ .method = "GET",
 		.path = "/auth/me",
 		.role = ROLE_CUSTOMER,
-		.summary = "who has signed in: user, role, groups, and a verified email",
+		.summary =
+			"who has signed in: user, role, groups, namespaces, and a verified email",
 		.handle = me },
 };
 

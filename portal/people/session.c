@@ -13,6 +13,7 @@
 #include "portal/people/local.h"
 #include "portal/people/people.h"
 #include "portal/people/person.h"
+#include "portal/people/provider.h"
 
 /* ---- the cookie ---- */
 
@@ -132,11 +133,24 @@ static bool identify_session(struct txn *t)
 	return true;
 }
 
+/* A REST token has only the groups, so an edit of namespacePublishers applies to it at once. */
+static bool namespaces_read(struct txn *t, struct caller *c)
+{
+	struct provider p;
+
+	if (c->groups.n == 0 || c->role >= ROLE_PUBLISHER)
+		return true;
+	if (!provider_get(t, &p))
+		return false;
+	c->namespaces = provider_namespaces(t->arena, &p, &c->groups);
+	return true;
+}
+
 static bool identify_token(struct txn *t, const char *token)
 {
 	struct caller caller;
 
-	if (rest_token_read(t, token, &caller)) {
+	if (rest_token_read(t, token, &caller) && namespaces_read(t, &caller)) {
 		t->caller = caller;
 		return true;
 	}

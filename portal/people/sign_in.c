@@ -253,6 +253,18 @@ static bool groups_are_withheld(struct txn *t, const struct provider *p, const s
 	"The OpenID provider did not send your groups, because you have too many. An administrator " \
 	"can use application roles instead: groupsClaim in ConfigMap " PROVIDER_SETTINGS "."
 
+/* Returns a group that makes the person a publisher, preferably a global one, or else NULL. */
+static const char *publisher_group_find(const struct provider *p, const struct json *person)
+{
+	const char *found = NULL;
+
+	json_foreach (group, json_get(person, "groups"))
+		if (provider_group_publishes(p, json_str(group)) ||
+			(!found && provider_group_has_namespace(p, json_str(group))))
+			found = json_str(group);
+	return found;
+}
+
 /* Stores the person's groups, verified address and publisher group. A refused person loses the last
  * two, and so gets no more mail. */
 static void binding_renew(struct txn *t, const struct provider *p, const struct json *claims,
@@ -273,9 +285,8 @@ static void binding_renew(struct txn *t, const struct provider *p, const struct 
 		b.groups = json_text(t->arena, json_get(person, "groups"));
 	if (email_is_valid(email) && is_verified && !person_refusal(t, p, person))
 		b.email = email;
-	json_foreach (group, json_get(person, "groups"))
-		if (b.email && provider_group_publishes(p, json_str(group)))
-			b.publisher_group = json_str(group);
+	if (b.email)
+		b.publisher_group = publisher_group_find(p, person);
 	/* Write the binding only if it is new or has changed. */
 	if (!bound->user || !str_eq(bound->email, b.email) || !str_eq(bound->groups, b.groups) ||
 		!str_eq(bound->publisher_group, b.publisher_group))

@@ -30,7 +30,7 @@ static const char *query_text(const struct txn *t, const char *name)
 static const struct entry *open_project(
 	struct txn *t, const char *id, struct record *r, struct project *p)
 {
-	const struct entry *e = api_listed(t, id);
+	const struct entry *e = api_managed(t, id);
 
 	return e && record_open(t, e, r) && record_project(t, r, p) ? e : NULL;
 }

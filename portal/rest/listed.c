@@ -4,6 +4,7 @@
 
 #include "lib/api/name.h"
 #include "lib/base/str.h"
+#include "portal/core/caller.h"
 #include "portal/core/catalog.h"
 #include "portal/core/fault.h"
 #include "portal/core/portal.h"
@@ -54,6 +55,13 @@ const struct entry *api_listed(struct txn *t, const char *id)
 	return NULL;
 }
 
+const struct entry *api_managed(struct txn *t, const char *id)
+{
+	const struct entry *e = api_listed(t, id);
+
+	return e && caller_require_role(t, ROLE_PUBLISHER, e->gateway) ? e : NULL;
+}
+
 static bool is_named(const struct entry *e, const char *name, const char *version)
 {
 	return str_eq_nocase(e->title, name) && str_eq(e->version, version);
@@ -64,27 +72,39 @@ bool api_has_import(const struct entry *e, const char *name, const char *version
 	return e->join != JOIN_NONE && is_named(e->record, name, version);
 }
 
-size_t apis_named(struct txn *t, const char *name, const char *version)
+const struct entry *api_named_among(
+	const struct vec *entries, const char *name, const char *version, size_t *ret_n)
 {
-	size_t n = 0;
+	const struct entry *found = NULL;
+	const struct entry *import = NULL;
 
-	vec_foreach (const struct entry *, e, catalog_entries(t->portal->catalog))
-		n += is_named(e, name, version);
-	return n;
+	*ret_n = 0;
+	vec_foreach (const struct entry *, e, entries) {
+		if (!is_named(e, name, version))
+			continue;
+		if (!import && api_has_import(e, name, version))
+			import = e;
+		found = e;
+		++*ret_n;
+	}
+	return *ret_n == 1 ? found : import;
 }
 
 const struct entry *api_named(struct txn *t, const char *name, const char *version)
 {
-	const struct entry *found = NULL;
+	size_t ignored;
 
-	vec_foreach (const struct entry *, e, catalog_entries(t->portal->catalog)) {
-		if (!is_named(e, name, version))
-			continue;
-		if (api_has_import(e, name, version))
-			return e;
-		found = e;
-	}
-	return apis_named(t, name, version) == 1 ? found : NULL;
+	return api_named_among(catalog_entries(t->portal->catalog), name, version, &ignored);
+}
+
+struct vec apis_managed(struct txn *t)
+{
+	struct vec managed = { 0 };
+
+	vec_foreach (struct entry *, e, catalog_entries(t->portal->catalog))
+		if (caller_publishes(&t->caller, e->gateway))
+			vec_add(t->arena, &managed, e);
+	return managed;
 }
 
 bool api_is_offered(const void *arg, const struct entry *e)

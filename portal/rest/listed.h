@@ -6,6 +6,8 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include "lib/base/vec.h"
+
 struct entry;
 struct txn;
 
@@ -14,12 +16,19 @@ struct txn;
  * txn.h). */
 const struct entry *api_listed(struct txn *t, const char *id);
 
+/* Works like api_listed, but responds with 403 unless the caller is a publisher of the API. */
+const struct entry *api_managed(struct txn *t, const char *id);
+
 /* Finds an API by its case-insensitive name and its version, and prefers an imported one. Returns
  * NULL if there is none, or if several running APIs match. */
 const struct entry *api_named(struct txn *t, const char *name, const char *version);
 
-/* Counts the APIs with that name and version, regardless of their visibility. */
-size_t apis_named(struct txn *t, const char *name, const char *version);
+/* Does the same for some entries, and counts those with that name and version. */
+const struct entry *api_named_among(
+	const struct vec *entries, const char *name, const char *version, size_t *ret_n);
+
+/* Returns the entries (struct entry *) of which the caller is a publisher. */
+struct vec apis_managed(struct txn *t);
 
 /* Returns whether the store offers the API to the caller. This is a search_filter whose arg is the
  * transaction. */

@@ -84,7 +84,7 @@ static bool may_delete(struct txn *t, const struct entry *e)
 
 void rest_api_delete(struct txn *t)
 {
-	const struct entry *e = api_listed(t, t->params[1]);
+	const struct entry *e = api_managed(t, t->params[1]);
 	struct record r;
 
 	if (!e || !record_open(t, e, &r) || !may_delete(t, e) ||
@@ -107,7 +107,7 @@ void rest_api_action(struct txn *t)
 	const struct vec *query = &t->request->query;
 	const char *action = web_get(query, "action");
 	const char *checks = web_get(query, "lifecycleChecklist");
-	const struct entry *e = api_listed(t, web_get(query, "apiId"));
+	const struct entry *e = api_managed(t, web_get(query, "apiId"));
 	enum lifecycle next;
 	struct record r;
 
@@ -136,7 +136,7 @@ void rest_api_action(struct txn *t)
 
 void rest_api_lifecycle(struct txn *t)
 {
-	const struct entry *e = api_listed(t, t->params[1]);
+	const struct entry *e = api_managed(t, t->params[1]);
 
 	if (e)
 		web_reply_json(t->arena, &t->response, 200, api_lifecycle(t->arena, e->state));
@@ -144,7 +144,7 @@ void rest_api_lifecycle(struct txn *t)
 
 void rest_api_history(struct txn *t)
 {
-	const struct entry *e = api_listed(t, t->params[1]);
+	const struct entry *e = api_managed(t, t->params[1]);
 	struct record r;
 
 	if (e && record_open(t, e, &r))

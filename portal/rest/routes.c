@@ -26,12 +26,17 @@
 
 #define ROUTE(method, path, role, scope, body, summary, handler, fields)                           \
 	{                                                                                          \
-		method, path, role, scope, body, false, summary, handler, fields                   \
+		method, path, role, scope, body, false, summary, handler, fields, false            \
+	}
+/* A route for publishers, including those of single namespaces. */
+#define NAMESPACED(method, path, scope, body, summary, handler, fields)                            \
+	{                                                                                          \
+		method, path, ROLE_PUBLISHER, scope, body, false, summary, handler, fields, true   \
 	}
 #define MISSING(method, body)                                                                      \
 	{                                                                                          \
 		method, "/api/am/" ROUTE_ALL_BELOW, ROLE_NONE, NULL, body, false, NULL,            \
-			rest_missing, NULL                                                         \
+			rest_missing, NULL, false                                                  \
 	}
 
 static const struct route routes[] = {
@@ -39,9 +44,8 @@ static const struct route routes[] = {
 	ROUTE("POST", ADMIN "/import/api", ROLE_PUBLISHER, CREATE, BODY_FILE,
 		"import a project of apictl", rest_import_api,
 		"file! ?overwrite ?preserveProvider"),
-	ROUTE("GET", ADMIN "/export/api", ROLE_PUBLISHER, CREATE, BODY_NONE,
-		"an API as a project of apictl", rest_export_api,
-		"?apiId ?name ?version ?providerName ?format ?preserveStatus"),
+	NAMESPACED("GET", ADMIN "/export/api", CREATE, BODY_NONE, "an API as a project of apictl",
+		rest_export_api, "?apiId ?name ?version ?providerName ?format ?preserveStatus"),
 	ROUTE("POST", ADMIN "/import/applications", ROLE_SUBSCRIBER, MOVE, BODY_FILE,
 		"import an application", rest_import_application,
 		"file! ?appOwner ?update ?preserveOwner ?skipSubscriptions ?skipApplicationKeys"),
@@ -60,10 +64,10 @@ static const struct route routes[] = {
 		"search APIs: name, version, provider", rest_apis, "?query " PAGE),
 	ROUTE("GET", PUBLISHER_NEW "/search", ROLE_CUSTOMER, VIEW, BODY_NONE, "search APIs",
 		rest_apis, "?query " PAGE),
-	ROUTE("GET", PUBLISHER_NEW "/apis/export", ROLE_PUBLISHER, CREATE, BODY_NONE,
+	NAMESPACED("GET", PUBLISHER_NEW "/apis/export", CREATE, BODY_NONE,
 		"an API as a project of apictl; apiId names one of several", rest_export_api,
 		"?apiId ?name ?version ?providerName ?format ?preserveStatus"),
-	ROUTE("POST", PUBLISHER "/apis/change-lifecycle", ROLE_PUBLISHER, PUBLISH, BODY_JSON,
+	NAMESPACED("POST", PUBLISHER "/apis/change-lifecycle", PUBLISH, BODY_JSON,
 		"change the state of an API", rest_api_action,
 		"?apiId! ?action! ?lifecycleChecklist"),
 	ROUTE("GET", PUBLISHER "/apis/{id}", ROLE_CUSTOMER, VIEW, BODY_NONE, "an API", rest_api,
@@ -72,38 +76,39 @@ static const struct route routes[] = {
 		"delete an imported API", rest_api_delete, NULL),
 	/* These two routes accept a large body, which ROUTE cannot express. */
 	{ "POST", PUBLISHER_NEW "/apis", ROLE_PUBLISHER, CREATE, BODY_JSON, true, "create an API",
-		rest_api_create, "name! version! context! operations endpointConfig " ACCESS },
+		rest_api_create, "name! version! context! operations endpointConfig " ACCESS,
+		false },
 	{ "PUT", PUBLISHER_NEW "/apis/{id}", ROLE_PUBLISHER, CREATE, BODY_JSON, true,
-		"change description, tiers, tags and visibility", rest_api_update, ACCESS },
+		"change description, tiers, tags and visibility", rest_api_update, ACCESS, false },
 	ROUTE("POST", PUBLISHER_NEW "/apis/import-openapi", ROLE_PUBLISHER, CREATE, BODY_FILE,
 		"create an API from its OpenAPI document", rest_api_import_document,
 		"file! additionalProperties"),
-	ROUTE("POST", PUBLISHER_NEW "/apis/validate-openapi", ROLE_PUBLISHER, CREATE, BODY_FILE,
+	NAMESPACED("POST", PUBLISHER_NEW "/apis/validate-openapi", CREATE, BODY_FILE,
 		"check an OpenAPI document", rest_api_validate, "file!"),
 	ROUTE("POST", PUBLISHER_NEW "/apis/copy-api", ROLE_PUBLISHER, CREATE, BODY_JSON,
 		"a new version of an API", rest_api_copy, "?apiId! ?newVersion!"),
-	ROUTE("GET", PUBLISHER_NEW "/apis/{id}/swagger", ROLE_PUBLISHER, VIEW, BODY_NONE,
+	NAMESPACED("GET", PUBLISHER_NEW "/apis/{id}/swagger", VIEW, BODY_NONE,
 		"the OpenAPI document", rest_api_document, NULL),
 	ROUTE("PUT", PUBLISHER_NEW "/apis/{id}/swagger", ROLE_PUBLISHER, CREATE, BODY_FILE,
 		"replace the OpenAPI document", rest_api_set_document, "file apiDefinition"),
-	ROUTE("GET", PUBLISHER_NEW "/apis/{id}/thumbnail", ROLE_PUBLISHER, VIEW, BODY_NONE,
+	NAMESPACED("GET", PUBLISHER_NEW "/apis/{id}/thumbnail", VIEW, BODY_NONE,
 		"the picture of an API", rest_api_thumbnail, NULL),
 	ROUTE("PUT", PUBLISHER_NEW "/apis/{id}/thumbnail", ROLE_PUBLISHER, CREATE, BODY_FILE,
 		"replace the picture", rest_api_set_thumbnail, "file!"),
-	ROUTE("GET", PUBLISHER_NEW "/apis/{id}/lifecycle-state", ROLE_PUBLISHER, VIEW, BODY_NONE,
+	NAMESPACED("GET", PUBLISHER_NEW "/apis/{id}/lifecycle-state", VIEW, BODY_NONE,
 		"state and possible actions", rest_api_lifecycle, NULL),
-	ROUTE("GET", PUBLISHER_NEW "/apis/{id}/lifecycle-history", ROLE_PUBLISHER, VIEW, BODY_NONE,
+	NAMESPACED("GET", PUBLISHER_NEW "/apis/{id}/lifecycle-history", VIEW, BODY_NONE,
 		"earlier states", rest_api_history, NULL),
-	ROUTE("GET", PUBLISHER_NEW "/subscriptions", ROLE_PUBLISHER, VIEW, BODY_NONE,
+	NAMESPACED("GET", PUBLISHER_NEW "/subscriptions", VIEW, BODY_NONE,
 		"who has subscribed to an API", rest_subscribers, "?apiId! " PAGE),
-	ROUTE("POST", PUBLISHER_NEW "/subscriptions/block-subscription", ROLE_PUBLISHER, PUBLISH,
-		BODY_JSON, "block a subscription, or reject one that waits",
-		rest_subscription_block, "?subscriptionId! ?blockState ?reason"),
-	ROUTE("POST", PUBLISHER_NEW "/subscriptions/unblock-subscription", ROLE_PUBLISHER, PUBLISH,
-		BODY_JSON, "accept or unblock a subscription", rest_subscription_unblock,
+	NAMESPACED("POST", PUBLISHER_NEW "/subscriptions/block-subscription", PUBLISH, BODY_JSON,
+		"block a subscription, or reject one that waits", rest_subscription_block,
+		"?subscriptionId! ?blockState ?reason"),
+	NAMESPACED("POST", PUBLISHER_NEW "/subscriptions/unblock-subscription", PUBLISH, BODY_JSON,
+		"accept or unblock a subscription", rest_subscription_unblock,
 		"?subscriptionId! ?reason"),
-	ROUTE("POST", PUBLISHER_NEW "/subscriptions/change-business-plan", ROLE_PUBLISHER, PUBLISH,
-		BODY_NONE, "move a subscription to another plan", rest_subscription_move,
+	NAMESPACED("POST", PUBLISHER_NEW "/subscriptions/change-business-plan", PUBLISH, BODY_NONE,
+		"move a subscription to another plan", rest_subscription_move,
 		"?subscriptionId! ?throttlingPolicy! ?reason"),
 
 	/* store */

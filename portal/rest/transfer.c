@@ -95,23 +95,23 @@ static const struct entry *find_api_to_export(struct txn *t)
 	const char *name = web_get(&t->request->query, "name");
 	const char *version = web_get(&t->request->query, "version");
 	const char *provider = web_get(&t->request->query, "providerName");
+	const struct vec managed = apis_managed(t);
 	const struct entry *e;
 	size_t n;
 
 	if (!str_empty(id))
-		return api_listed(t, id);
+		return api_managed(t, id);
 	if (str_empty(name) || str_empty(version)) {
 		fault_reply(t, 400, "%s is missing: send name and version, or apiId",
 			str_empty(name) ? "name" : "version");
 		return NULL;
 	}
-	e = api_named(t, name, version);
+	e = api_named_among(&managed, name, version, &n);
 	if (e && (str_empty(provider) || str_eq(provider, e->provider)))
 		return e;
 	/* Choose the error. If an API was found, only its provider differs (404). Otherwise, either
 	 * several APIs have this name and version (409), or none has (404). */
-	n = e ? 1 : apis_named(t, name, version);
-	if (n > 1) {
+	if (!e && n > 1) {
 		fault_reply(t, 409,
 			"%zu APIs are named %s %s: choose one with apiId instead of name", n, name,
 			version);

@@ -159,7 +159,8 @@ static void job_end(struct job *j)
 	else
 		end_request(j);
 	vec_foreach (const struct txn_event *, e, &j->txn.events)
-		events_add(d->options.events, e, &d->options.clock);
+		if (!e->is_only_logged)
+			events_add(d->options.events, e, &d->options.clock);
 	vec_foreach (const struct json *, notice, &j->txn.notices)
 		mailer_add(d->options.mailer, notice);
 	arena_free(j->txn.arena);

@@ -28,6 +28,7 @@
 #include "portal/server/mailer.h"
 #include "portal/server/outbox.h"
 #include "portal/server/routes.h"
+#include "portal/server/status.h"
 #include "portal/server/tasks.h"
 #include "portal/server/tls.h"
 #include "portal/server/totals.h"
@@ -274,6 +275,7 @@ static void set_tasks(struct serving *s)
 		{ "administrator password", MINUTE_S, people_ensure_local_user, NULL, NULL, NULL },
 		{ "token signing keys", MINUTE_S, token_maintain_keys, NULL, NULL, NULL },
 		{ "API identities", MINUTE_S, identity_maintain, NULL, s, synced_catalog_revision },
+		{ "API statuses", MINUTE_S, statuses_publish, NULL, s, synced_catalog_revision },
 		{ "message bus credentials", MINUTE_S, task_read_bus_secret, use_bus_credentials, s,
 			NULL },
 	};

@@ -156,6 +156,8 @@ static struct json *announcement(struct txn *t, const char *ca, const char *jwks
 		arena_printf(t->arena, "%s/oauth2/jwks", internal_url),
 		arena_printf(t->arena, "%s/gateway/live", internal_url), jwks, ca);
 
+	json_set_str(
+		t->arena, json_sub(t->arena, map, "data"), PORTAL_STATUS_NAMESPACE, t->portal->ns);
 	if (live_used_ratio(t->portal, LIVE_V1) > 1)
 		json_set_str(
 			t->arena, json_sub(t->arena, map, "data"), PORTAL_LIVE_LIST_FULL, "true");

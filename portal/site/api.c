@@ -5,6 +5,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "portal/core/caller.h"
 #include "portal/core/catalog.h"
 #include "portal/core/fault.h"
 #include "portal/core/indexer.h"
@@ -30,9 +31,9 @@ bool site_lists(const struct txn *t, const struct entry *e)
 }
 
 /* Returns whether the caller may see internal details, such as namespaces and image digests. */
-static bool sees_cluster(const struct txn *t)
+static bool sees_cluster(const struct txn *t, const struct entry *e)
 {
-	return t->caller.role >= ROLE_PUBLISHER;
+	return caller_publishes(&t->caller, e->gateway);
 }
 
 struct json *site_api_summary(struct txn *t, const struct entry *e)
@@ -44,7 +45,7 @@ struct json *site_api_summary(struct txn *t, const struct entry *e)
 		"'provider':%s,'namespace':%s,'hasGateway':%b,'tags':%j,'deprecated':%l,'sunset':%l}",
 		e->id, e->title, e->version, e->context,
 		arena_printf(a, "%.*s", MAX_DESCRIPTION, e->description), lifecycle_name(e->state),
-		e->category, e->provider, e->api.name && sees_cluster(t) ? e->api.ns : NULL,
+		e->category, e->provider, e->api.name && sees_cluster(t, e) ? e->api.ns : NULL,
 		e->api.name != NULL, json_of_texts(a, &e->tags), e->deprecated_s, e->sunset_s);
 }
 
@@ -147,8 +148,8 @@ static struct json *api_details(struct txn *t, const struct entry *e)
 	json_set(a, api, "versions", versions_of(t, e));
 	json_set(a, api, "limit", e->limit ? json_dup(a, e->limit) : NULL);
 	json_set_str(a, api, "description", e->description);
-	json_set_str(a, api, "digest", sees_cluster(t) ? e->digest : NULL);
-	json_set_str(a, api, "object", sees_cluster(t) ? e->api.name : NULL);
+	json_set_str(a, api, "digest", sees_cluster(t, e) ? e->digest : NULL);
+	json_set_str(a, api, "object", sees_cluster(t, e) ? e->api.name : NULL);
 	json_set_str(a, api, "errors", e->errors);
 	json_set_bool(a, api, "limitHeaders", e->has_limit_headers);
 	json_set_str(a, api, "authHeader", e->auth_header);
@@ -156,7 +157,8 @@ static struct json *api_details(struct txn *t, const struct entry *e)
 	json_set_str(a, api, "address", address.url);
 	json_set_bool(a, api, "selfSigned", address.is_self_signed);
 	json_set_bool(a, api, "approval", e->approval);
-	if (e->api.name && sees_cluster(t))
+	json_set_bool(a, api, "mayManage", caller_publishes(&t->caller, e->gateway));
+	if (e->api.name && sees_cluster(t, e))
 		json_set(a, api, "imageWarnings", image_warnings(t, e));
 	return api;
 }

@@ -7,6 +7,7 @@
 #include "lib/base/clock.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "portal/core/caller.h"
 #include "portal/core/fault.h"
 #include "portal/core/txn.h"
 #include "portal/people/binding.h"
@@ -64,6 +65,8 @@ static void rows_add(struct download *d, const struct vec *totals, struct str *o
 	const char *email = NULL;
 
 	vec_foreach (struct json *, row, &rows) {
+		if (!caller_publishes(&d->t->caller, json_get_str(row, "gateway")))
+			continue;
 		if (!str_eq(owner, json_get_str(row, "owner"))) {
 			owner = json_get_str(row, "owner");
 			email = binding_watched(d->t, a, owner).email;

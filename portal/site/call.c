@@ -8,6 +8,7 @@
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "portal/core/caller.h"
 #include "portal/core/catalog.h"
 #include "portal/core/fault.h"
 #include "portal/core/portal.h"
@@ -162,7 +163,7 @@ static const struct entry *find_called_api(struct txn *t)
 		fault_reply(t, 404, "there is no API \"%.100s\"", t->params[0]);
 	else if (!e->api.name)
 		fault_reply(t, 409, "no gateway serves %s %s yet", e->title, e->version);
-	else
+	else if (caller_require_role(t, ROLE_CUSTOMER, e->gateway))
 		return e;
 	return NULL;
 }

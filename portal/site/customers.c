@@ -5,8 +5,10 @@
 #include "lib/api/name.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
+#include "lib/base/map.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "portal/core/caller.h"
 #include "portal/core/catalog.h"
 #include "portal/core/fault.h"
 #include "portal/core/plans.h"
@@ -16,6 +18,7 @@
 #include "portal/mail/notice.h"
 #include "portal/people/binding.h"
 #include "portal/rest/application/owned.h"
+#include "portal/rest/listed.h"
 #include "portal/rest/page.h"
 #include "portal/site/handlers.h"
 #include "portal/usage/bill.h"
@@ -25,6 +28,35 @@
 enum {
 	CUSTOMERS_PER_PART = 100,
 };
+
+struct owner_set {
+	struct arena *arena;
+	struct map known;
+	struct vec names;
+};
+
+static void owner_add(void *arg, const struct application *app)
+{
+	struct owner_set *set = arg;
+
+	if (map_get(&set->known, span_of(app->owner)))
+		return;
+	map_set(set->arena, &set->known, span_of(app->owner), set);
+	vec_add(set->arena, &set->names, arena_dup(set->arena, app->owner));
+}
+
+/* Returns the owners (const char *) who subscribe to one of the caller's APIs, in order. */
+static struct vec owners_subscribed(struct txn *t)
+{
+	const struct vec entries = apis_managed(t);
+	struct owner_set set = { .arena = t->arena };
+
+	vec_foreach (const struct entry *, e, &entries)
+		applications_each_subscribed(t->portal->applications, NULL, e, owner_add, &set);
+	if (set.names.n > 0)
+		qsort(set.names.at, set.names.n, sizeof(void *), indexer_group_compare);
+	return set.names;
+}
 
 /* Returns the owners (const char *) in order. Suspended owners are listed even if they have no
  * application. The names are valid until the handler returns. */
@@ -54,12 +86,13 @@ static struct vec owners_list(struct txn *t)
  * found by the whole name, and can then be suspended. */
 static struct vec owners_search(struct txn *t, const char *text)
 {
-	const struct vec owners = owners_list(t);
+	const bool sees_all = caller_publishes_all(&t->caller);
+	const struct vec owners = sees_all ? owners_list(t) : owners_subscribed(t);
 	struct vec found = { 0 };
 
 	if (!text || !*text)
 		return owners;
-	if (!vec_has_str(&owners, text) && binding_watched(t, t->arena, text).user)
+	if (sees_all && !vec_has_str(&owners, text) && binding_watched(t, t->arena, text).user)
 		vec_add(t->arena, &found, arena_dup(t->arena, text));
 	vec_foreach (char *, owner, &owners) {
 		AUTO(arena_auto) struct arena *scratch = arena_new();
@@ -84,7 +117,7 @@ static void subscriptions_add(void *arg, const struct application *app)
 		const struct entry *e = catalog_by_id(all->t->portal->catalog, s->api);
 		struct json *view;
 
-		if (!e)
+		if (!e || !caller_publishes(&all->t->caller, e->gateway))
 			continue;
 		view = json_format(all->t->arena,
 			"{'application':%s,'api':%s,'title':%s,'version':%s,'plan':%s,'planTitle':%s,'status':%s}",
@@ -133,17 +166,25 @@ static enum web_part download_next(void *self, struct str *out)
 }
 
 /* Lists the suspended owners first, and then the others. */
+static struct vec owners_copy(struct txn *t)
+{
+	const struct vec groups = indexer_groups(t->portal->applications, t->arena);
+	struct vec owners = { 0 };
+
+	json_foreach (s, suspensions_all(t))
+		vec_add(t->arena, &owners, arena_dup(t->arena, json_get_str(s, "owner")));
+	vec_foreach (const char *, owner, &groups)
+		if (!suspension_of(t, owner))
+			vec_add(t->arena, &owners, arena_dup(t->arena, owner));
+	return owners;
+}
+
 static void download_begin(struct txn *t)
 {
-	const struct vec owners = indexer_groups(t->portal->applications, t->arena);
 	struct download *d = arena_alloc(t->arena, sizeof(*d));
 
 	d->t = t;
-	json_foreach (s, suspensions_all(t))
-		vec_add(t->arena, &d->owners, arena_dup(t->arena, json_get_str(s, "owner")));
-	vec_foreach (const char *, owner, &owners)
-		if (!suspension_of(t, owner))
-			vec_add(t->arena, &d->owners, arena_dup(t->arena, owner));
+	d->owners = caller_publishes_all(&t->caller) ? owners_copy(t) : owners_subscribed(t);
 	t->response.status = 200;
 	t->response.parts = (struct web_parts){ d, download_next };
 }
@@ -164,14 +205,15 @@ static const struct vec *totals_read(struct txn *t, const char *month, const str
 
 /* Sets a member of the customer to the sum of that column over the customer's rows. */
 static void column_sum(
-	struct arena *a, struct json *customer, const struct vec *rows, const char *column)
+	struct txn *t, struct json *customer, const struct vec *rows, const char *column)
 {
 	const char *owner = json_get_str(customer, "owner");
 
-	json_set_int(a, customer, column, 0);
+	json_set_int(t->arena, customer, column, 0);
 	vec_foreach (const struct json *, row, rows)
-		if (str_eq(owner, json_get_str(row, "owner")))
-			total_count(a, customer, column, json_get_int(row, column, 0));
+		if (str_eq(owner, json_get_str(row, "owner")) &&
+			caller_publishes(&t->caller, json_get_str(row, "gateway")))
+			total_count(t->arena, customer, column, json_get_int(row, column, 0));
 }
 
 /* Responds even if the calls cannot be read, because a suspension must not depend on the bus. */
@@ -189,8 +231,8 @@ static void page_reply(struct txn *t, const struct vec *owners, size_t total, co
 		struct json *customer = customer_view(t, owner);
 
 		if (totals) {
-			column_sum(a, customer, &rows, "calls");
-			column_sum(a, customer, &rows, "succeeded");
+			column_sum(t, customer, &rows, "calls");
+			column_sum(t, customer, &rows, "succeeded");
 		}
 		json_add(list, customer);
 	}

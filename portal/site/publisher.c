@@ -1,4 +1,5 @@
-/* The handlers for the settings that publishers can change, and for pending subscriptions. */
+/* The handlers for a publisher's APIs: their list, their settings and their pending subscriptions.
+ */
 #include "lib/api/name.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
@@ -6,12 +7,14 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "portal/core/application.h"
+#include "portal/core/caller.h"
 #include "portal/core/catalog.h"
 #include "portal/core/fault.h"
 #include "portal/core/indexer.h"
 #include "portal/core/plans.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
+#include "portal/people/people.h"
 #include "portal/rest/listed.h"
 #include "portal/rest/record.h"
 #include "portal/site/handlers.h"
@@ -20,9 +23,42 @@ enum {
 	MAX_REQUESTS = 1000,
 };
 
+/* ---- the list ---- */
+
+static bool subscriber_count(void *arg, const char *text UNUSED, size_t n UNUSED)
+{
+	++*(int64_t *)arg;
+	return true;
+}
+
+static struct json *managed_view(struct txn *t, const struct entry *e)
+{
+	int64_t n = 0;
+
+	indexer_each_tagged(t->portal->applications, e->id, NULL, subscriber_count, &n);
+	if (e->other_id)
+		indexer_each_tagged(
+			t->portal->applications, e->other_id, e->id, subscriber_count, &n);
+	return json_format(t->arena,
+		"{'id':%s,'title':%s,'version':%s,'gateway':%s,'state':%s,'sunset':%l,'subscribers':%l}",
+		e->id, e->title, e->version, e->gateway, lifecycle_name(e->state), e->sunset_s, n);
+}
+
+void site_managed(struct txn *t)
+{
+	const struct vec entries = apis_managed(t);
+	struct json *list = json_array(t->arena);
+
+	vec_foreach (const struct entry *, e, &entries)
+		json_add(list, managed_view(t, e));
+	web_reply_json(t->arena, &t->response, 200, json_format(t->arena, "{'apis':%j}", list));
+}
+
+/* ---- settings ---- */
+
 void site_settings(struct txn *t)
 {
-	const struct entry *e = api_listed(t, t->params[0]);
+	const struct entry *e = api_managed(t, t->params[0]);
 
 	if (e)
 		web_reply_json(t->arena, &t->response, 200, entry_settings(t->arena, e));
@@ -62,7 +98,8 @@ static const char *check_successor(struct txn *t, const struct entry *e, const c
 {
 	const struct entry *next = id ? catalog_by_id(t->portal->catalog, id) : NULL;
 
-	if (str_eq(id, "") || (next && next != e && !entry_is_deprecated(next)))
+	if (str_eq(id, "") || (next && next != e && !entry_is_deprecated(next) &&
+				      people_may_see(&t->caller, next)))
 		return NULL;
 	return "use the id of another API that is not deprecated, or \"\" for none";
 }
@@ -87,7 +124,7 @@ static const char *check_setting(struct txn *t, const struct entry *e, const str
 void site_settings_change(struct txn *t)
 {
 	struct arena *a = t->arena;
-	const struct entry *e = api_listed(t, t->params[0]);
+	const struct entry *e = api_managed(t, t->params[0]);
 	struct json *settings;
 	struct record r;
 
@@ -139,7 +176,8 @@ static bool add_requests(void *arg, const char *text, size_t n)
 	vec_foreach (const struct subscription *, s, &app.subscriptions) {
 		const struct entry *e = catalog_by_id(all->t->portal->catalog, s->api);
 
-		if (e && subscription_is_waiting(s))
+		if (e && subscription_is_waiting(s) &&
+			caller_publishes(&all->t->caller, e->gateway))
 			json_add(all->list,
 				json_format(a,
 					"{'id':%s,'name':%s,'owner':%s,'contact':%s,'since':%l,'policy':%s,"
@@ -160,7 +198,7 @@ void site_requests(struct txn *t)
 
 	indexer_each(t->portal->applications, NULL, add_requests, &all);
 	vec_foreach (const struct entry *, e, catalog_entries(t->portal->catalog))
-		if (e->join == JOIN_UNDECIDED)
+		if (e->join == JOIN_UNDECIDED && caller_publishes(&t->caller, e->gateway))
 			json_add(imports, json_format(t->arena, "{'id':%s,'title':%s,'version':%s}",
 						  e->id, e->title, e->version));
 	web_reply_json(t->arena, &t->response, 200,

@@ -3,6 +3,7 @@
 #include "lib/base/csv.h"
 #include "lib/base/str.h"
 #include "portal/core/application.h"
+#include "portal/core/caller.h"
 #include "portal/core/catalog.h"
 #include "portal/core/indexer.h"
 #include "portal/core/portal.h"
@@ -28,7 +29,7 @@ struct download {
 static void row_add(struct download *d, const struct application *app, const struct subscription *s)
 {
 	static const struct entry absent;
-	const struct entry *found = catalog_by_id(d->t.portal->catalog, s->api);
+	const struct entry *found = catalog_remembered(d->t.portal->catalog, s->api);
 	const struct entry *e = found ? found : &absent;
 	const struct ref api =
 		e->gateway ? gateway_ref(d->t.arena, KIND_API, e->gateway) : absent.api;
@@ -36,6 +37,8 @@ static void row_add(struct download *d, const struct application *app, const str
 		app->name, app->id, s->policy, s->status,
 		suspension_of(&d->t, app->owner) ? "true" : "false" };
 
+	if (!caller_publishes(&d->t.caller, e->gateway))
+		return;
 	for (size_t i = 0; i < ARRAY_LEN(cells); i++) {
 		csv_add_cell(d->out, cells[i] ? cells[i] : "");
 		str_add(d->out, i + 1 < ARRAY_LEN(cells) ? "," : "\r\n");

@@ -114,7 +114,7 @@ void site_application_usage(struct txn *t)
 
 void site_api_usage(struct txn *t)
 {
-	const struct entry *e = api_listed(t, t->params[0]);
+	const struct entry *e = api_managed(t, t->params[0]);
 	struct json *report = e ? read_report(t, e->usage_id, "*", DEFAULT_DAYS) : NULL;
 
 	if (!report)
@@ -152,7 +152,7 @@ static void clients_add(
 void site_clients(struct txn *t)
 {
 	struct arena *a = t->arena;
-	const struct entry *e = api_listed(t, t->params[0]);
+	const struct entry *e = api_managed(t, t->params[0]);
 	struct json *report = e ? read_report(t, e->usage_id, "*", DEFAULT_CLIENT_DAYS) : NULL;
 	struct json *called = json_object(a);
 	struct json *list = json_array(a);
@@ -224,7 +224,7 @@ static struct json *callers_of(struct arena *a, const struct json *report, const
 /* Lists the operations that the uploaded document would remove, each with its recent callers. */
 void site_impact(struct txn *t)
 {
-	const struct entry *e = api_listed(t, t->params[0]);
+	const struct entry *e = api_managed(t, t->params[0]);
 	const struct web_file *file = e ? upload_file(t) : NULL;
 	struct json *report = file ? read_report(t, e->usage_id, "*", DEFAULT_DAYS) : NULL;
 	struct json *removed = json_array(t->arena);

@@ -62,7 +62,7 @@ class Cluster:
         self.pods = {}
         self.apply("ConfigMap", SYSTEM, "controller-config", data={"dockerRegistry": "registry.example/apis", "operatorMode": "clusterIP"})
         self.apply("ConfigMap", PORTAL, "portal-people",
-                   data={"issuer": installation.provider_url, "clientId": "portal", "publishers": "publishers"})
+                   data={"issuer": installation.provider_url, "clientId": "portal", "publishers": "publishers", "namespacePublishers": "team=prod"})
         self.apply_security(SYSTEM, DEFAULT_SECURITY, denied=[])
 
     def apply(self, kind, namespace, name, **fields):

@@ -2,7 +2,7 @@
 from dataclasses import dataclass
 
 from cluster import PORTAL, Cluster, Failure
-from model import NOBODY, PUBLISHER, Application, Model
+from model import NOBODY, PUBLISHER, TEAM_NAMESPACE, TEAM_PUBLISHER, Application, Model
 from portal import PUBLISHING, SITE, STORE, Portal
 from promises import Observation, Promises, Shown
 
@@ -21,6 +21,7 @@ class Caller:
     owner: str = None
     application: str = None  # its ID
     is_short_lived: bool = False
+    is_opaque: bool = False
 
     def __repr__(self):
         return self.description
@@ -55,8 +56,10 @@ class History:
         self.results = {}  # of the present step's calls, by (caller, API, path)
         self.served = set()  # (API, base path, title) of every document so far
         self.is_portal_down = False
+        self.publisher = PUBLISHER  # who takes the present step
         self.promises = Promises(counts)
         self.sign_in(PUBLISHER, ["publishers"])
+        self.sign_in(TEAM_PUBLISHER, ["team"])
         for person, (_, groups) in PEOPLE.items():
             self.sign_in(person, groups)
             self.create_application(person)
@@ -99,7 +102,7 @@ class History:
         text = self.texts[credential]
         headers = {"api_key": text} if credential.kind == "key" else {"authorization": f"Bearer {text}"}
         self.callers[credential] = Caller(f"{application.owner}'s {credential.kind} from step {len(self.steps)}", headers,
-                                          application.owner, self.ids[application], lifetime < DAY)
+                                          application.owner, self.ids[application], lifetime < DAY, credential.kind == "opaque")
 
     def keep(self, credential):
         """Adds a credential to those that call after every step. The oldest and the newest ones stay longest."""
@@ -141,7 +144,7 @@ class History:
         return [self.results[caller, api, path] for caller in callers]
 
     def read_catalogs(self):
-        return {person: self.portal.ask(person, "GET", f"{SITE}/apis")["apis"] for person in (PUBLISHER, None, *self.people_concerned())}
+        return {person: self.portal.ask(person, "GET", f"{SITE}/apis")["apis"] for person in (PUBLISHER, TEAM_PUBLISHER, None, *self.people_concerned())}
 
     def read_document(self, item):
         settings = self.portal.ask(PUBLISHER, "GET", f"{SITE}/apis/{item['id']}/settings")
@@ -176,6 +179,8 @@ class History:
             lists = self.read_catalogs()
             now = self.observe(lists)
             self.promises.check(step, now)
+            if self.publisher == TEAM_PUBLISHER:
+                self.promises.check_other_namespaces(TEAM_NAMESPACE, now)
             self.compare_catalogs(lists, now)
             return now
 

@@ -3,6 +3,7 @@ from dataclasses import dataclass, field
 
 CLOCK_SKEW = 60
 PUBLISHER = "pat"
+TEAM_PUBLISHER, TEAM_NAMESPACE = "sam", "prod"
 NOBODY = "nobody"  # an audience: the group that has no members
 JWT_SECURITIES = {"default-security-jwt", "unsubscribed"}
 DEFAULTS = {"state": "PUBLISHED", "audience": "signedIn", "approval": False}
@@ -74,6 +75,10 @@ class Entry:
         return not self.api or self.is_edited or bool(self.imported)
 
     @property
+    def is_of_team(self):
+        return (self.api or "").startswith(f"{TEAM_NAMESPACE}/")
+
+    @property
     def is_listed(self):
         return self.is_running or self.has_project
 
@@ -84,6 +89,7 @@ class Subscription:
     status: str  # active, waiting, rejected or blocked
     is_through_import: bool  # it was made with an import's own ID
     is_approved: bool = False
+    keeps_credentials: bool = False  # a namespace's publisher has blocked it
 
 
 @dataclass(eq=False)
@@ -128,7 +134,7 @@ class Model:
         return person is not None and (audience == "signedIn" or audience in self.groups[person])
 
     def may_see(self, person, entry):
-        if person == PUBLISHER:
+        if person == PUBLISHER or (person == TEAM_PUBLISHER and entry.is_of_team):
             return entry.is_listed
         is_absent = entry.api and not entry.is_running
         return not is_absent and entry.state in ("PUBLISHED", "DEPRECATED") and self.is_in_audience(person, entry)
@@ -179,10 +185,12 @@ class Model:
             return "denied"
         if entry.state in ("BLOCKED", "RETIRED"):
             return "the document is blocked"
+        subscription = application.subscription(entry)
+        if subscription and subscription.keeps_credentials:
+            return "blocked by the team"
         if credential.kind == "jwt" and "unsubscribed" in securities and not needs_admin:
             return None
 
-        subscription = application.subscription(entry)
         if not subscription or subscription.status != "active":
             return "no active subscription"
         if credential.kind == "opaque":
@@ -219,8 +227,9 @@ class Model:
         return [(a, a.subscription(entry)) for a in self.applications.values() if a.subscription(entry)]
 
     def revoke_for(self, application, subscription):
-        if subscription.status != "active":
+        if subscription.status != "active" and not subscription.keeps_credentials:
             return
+        subscription.keeps_credentials = False
         for credential in application.credentials:
             if credential.kind != "key" or subscription in credential.covers:
                 credential.is_revoked = True
@@ -229,10 +238,13 @@ class Model:
         for entry in filter(None, (subscription.entry, subscription.entry.imported)):
             entry.blocked_owners.discard(application.owner)
         subscription.is_approved |= subscription.status in ("waiting", "rejected")
-        subscription.status = "active"
+        subscription.status, subscription.keeps_credentials = "active", False
 
-    def block(self, application, subscription):
-        self.revoke_for(application, subscription)
+    def block(self, application, subscription, publisher):
+        if publisher == PUBLISHER:
+            self.revoke_for(application, subscription)
+        elif subscription.status == "active":
+            subscription.keeps_credentials = True
         subscription.status = "rejected" if subscription.status == "waiting" else "blocked"
 
     def unsubscribe(self, application, subscription):

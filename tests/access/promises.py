@@ -135,6 +135,16 @@ class Promises:
             if earlier and earlier[0] == 200 and not caller.is_short_lived and not self.join_may_refuse(now, caller, place):
                 self.require(3, result == earlier, f"{caller} gets {result} instead of {earlier} from {place}{operation}")
 
+    def check_other_namespaces(self, namespace, now):
+        """Follows a step by the publisher of that namespace. The exception for scopes is in docs/how-to/portal/give-teams-their-apis.md."""
+        restricts_scope = any(d.admins != "all" for api, m in now.manifests.items() if api.startswith(f"{namespace}/") for d in m.documents)
+        for (caller, place, operation), result in now.calls.items():
+            if restricts_scope and caller.is_opaque and operation == "/admin":
+                continue
+            earlier = self.before.calls.get((caller, place, operation))
+            if earlier and not place[0].startswith(f"{namespace}/") and not caller.is_short_lived:
+                self.require("of namespaces", result == earlier, f"{caller} gets {result} instead of {earlier} from {place}{operation}")
+
     def check_newcomer(self, now):
         if not self.newcomer:
             return

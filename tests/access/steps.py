@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from cluster import DEFAULT_SECURITY, PLANS, SYSTEM, audience_fields
 from history import DAY, PEOPLE, label
-from model import NOBODY, PUBLISHER, Document, Manifest
+from model import NOBODY, PUBLISHER, TEAM_PUBLISHER, Document, Manifest
 from portal import PUBLISHING, SITE, STORE
 
 APIS = ["staging/hr", "prod/hr", "prod/canteen"]
@@ -35,6 +35,8 @@ ACTIONS = {  # the states in which each is allowed, and its result
 SHORT_LIFETIME = 210  # it ends between two steps, so the next one falls into the clock skew
 OFFLINE = "offline "  # before one of the EDITS: the portal is down during the step
 EDITS = {"add-document", "remove-document", "replace-document", "retitle", "release", "move", "declare", "declare-state", "declare-and-undo"}
+TEAM = "team "  # before one of the DECISIONS: the publisher of one namespace takes the step
+DECISIONS = {"override", "change-state", "approve", "block", "change-plan"}
 
 STEPS = {}
 
@@ -62,11 +64,14 @@ def invent(model, random, names):
     name = random.choices(names, [STEPS[name].weight for name in names])[0]
     values = [choice(model) if callable(choice) else list(choice) for choice in STEPS[name].choices]
     prefix = OFFLINE if name in EDITS and random.random() < 0.25 else ""
+    if name in DECISIONS and random.random() < 0.5:
+        prefix = TEAM
     return prefix + " ".join([name, *(random.choice(require(options)) for options in values)])
 
 
 def take(h, line):
-    name, *arguments = line.removeprefix(OFFLINE).split()
+    name, *arguments = line.removeprefix(OFFLINE).removeprefix(TEAM).split()
+    h.publisher = TEAM_PUBLISHER if line.startswith(TEAM) else PUBLISHER
     h.is_portal_down = line.startswith(OFFLINE)
     h.steps.append(line)
     try:
@@ -267,6 +272,13 @@ def deny(h, api, security, person):
 
 # ---- the publisher ----
 
+def decide(h, entry, *request, **query):
+    """Sends a publisher's request, and returns whether it must have had an effect."""
+    is_allowed = h.publisher == PUBLISHER or entry.is_of_team
+    h.portal.ask(h.publisher, *request, expect=(200,) if is_allowed else (403, 404), **query)
+    return is_allowed
+
+
 @step(6, TITLES, VERSIONS, AUDIENCES)
 def import_api(h, title, version, audience):
     document = Document(title, version, f"/{title}")
@@ -321,10 +333,10 @@ def undo_join(h, word):
 def override(h, word, audience, approval):
     entry = find_entry(h, word)
     require(entry.is_running or not entry.api)
-    entry.override("audience", audience)
-    entry.override("approval", approval == "approval=yes")
-    settings = {"audience": audience_fields(audience), "approval": entry.setting("approval")}
-    h.portal.ask(PUBLISHER, "PATCH", f"{SITE}/apis/{h.ids[entry]}/settings", settings)
+    settings = {"audience": audience_fields(audience), "approval": approval == "approval=yes"}
+    if decide(h, entry, "PATCH", f"{SITE}/apis/{h.ids[entry]}/settings", settings):
+        entry.override("audience", audience)
+        entry.override("approval", settings["approval"])
 
 
 @step(20, entries, [*ACTIONS, "Re-Publish", "Retire"])
@@ -332,30 +344,31 @@ def change_state(h, word, action):
     entry = find_entry(h, word)
     allowed_in, result = ACTIONS[action]
     require(entry.state in allowed_in and (entry.is_running or not entry.api))
-    entry.override("state", result)
-    h.portal.ask(PUBLISHER, "POST", f"{PUBLISHING}/apis/change-lifecycle", apiId=h.ids[entry], action=action.replace("_", " "))
+    if decide(h, entry, "POST", f"{PUBLISHING}/apis/change-lifecycle", apiId=h.ids[entry], action=action.replace("_", " ")):
+        entry.override("state", result)
 
 
 @step(12, subscriptions)
 def approve(h, name, word):
     application, subscription = find_subscription(h, name, word)
     require(subscription.status != "active")
-    h.model.approve(application, subscription)
-    h.portal.ask(PUBLISHER, "POST", f"{PUBLISHING}/subscriptions/unblock-subscription", subscriptionId=h.ids[subscription])
+    if decide(h, subscription.entry, "POST", f"{PUBLISHING}/subscriptions/unblock-subscription", subscriptionId=h.ids[subscription]):
+        h.model.approve(application, subscription)
 
 
-@step(6, subscriptions)
+@step(12, subscriptions)
 def block(h, name, word):
     application, subscription = find_subscription(h, name, word)
-    h.model.block(application, subscription)
-    h.portal.ask(PUBLISHER, "POST", f"{PUBLISHING}/subscriptions/block-subscription", subscriptionId=h.ids[subscription])
+    require(h.publisher == PUBLISHER or subscription.entry.is_running)  # the image of a deleted API is unknown
+    if decide(h, subscription.entry, "POST", f"{PUBLISHING}/subscriptions/block-subscription", subscriptionId=h.ids[subscription]):
+        h.model.block(application, subscription, h.publisher)
 
 
 @step(6, subscriptions, PLANS)
 def change_plan(h, name, word, plan):
     _, subscription = find_subscription(h, name, word)
     require(subscription.entry.is_running)
-    h.portal.ask(PUBLISHER, "POST", f"{PUBLISHING}/subscriptions/change-business-plan", subscriptionId=h.ids[subscription], throttlingPolicy=plan)
+    decide(h, subscription.entry, "POST", f"{PUBLISHING}/subscriptions/change-business-plan", subscriptionId=h.ids[subscription], throttlingPolicy=plan)
 
 
 @step(1, PEOPLE)

@@ -4,6 +4,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
+#include "lib/json/json.h"
 #include "portal/core/identity.h"
 #include "portal/core/indexer.h"
 
@@ -75,4 +76,19 @@ bool portal_block_find(struct cli *cli, struct ref api, struct entry *ret, struc
 	indexer_free(identities);
 	indexer_free(index);
 	return true;
+}
+
+bool portal_block_from_status(const struct json *api, struct entry *ret)
+{
+	const struct json *documents = json_path(api, "status", "portal", "documents", NULL);
+
+	json_foreach (document, documents) {
+		*ret = (struct entry){ .title = json_get_str(document, "title"),
+			.version = json_get_str(document, "version") };
+		if (!lifecycle_parse(json_get_str(document, "state"), &ret->state) ||
+			!lifecycle_blocks_calls(ret->state))
+			break;
+		ret->id = ""; /* the status has no ids */
+	}
+	return documents != NULL;
 }

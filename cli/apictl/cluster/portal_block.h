@@ -1,5 +1,5 @@
 /* Finds out whether an API is blocked or retired in the portal. Its gateway then refuses every
- * call, although the API's own status does not show it. */
+ * call, although the API is ready. */
 #ifndef CLI_APICTL_CLUSTER_PORTAL_BLOCK_H
 #define CLI_APICTL_CLUSTER_PORTAL_BLOCK_H
 
@@ -16,5 +16,9 @@ struct err;
  * portal. */
 bool portal_block_find(
 	struct cli *cli, struct ref api, struct entry *ret, struct err *err) MUST_CHECK;
+
+/* Does the same from status.portal, which follows a moment later but needs no further rights.
+ * Returns false if the API has no such status. */
+bool portal_block_from_status(const struct json *api, struct entry *ret);
 
 #endif

@@ -156,6 +156,22 @@ static void add_portal(
 	}
 }
 
+/* Adds a row for each setting that a publisher has changed. Quoting keeps users' texts from
+ * controlling the terminal. */
+static void add_overrides(struct arena *a, struct table *t, const struct json *api)
+{
+	json_foreach (document, json_path(api, "status", "portal", "documents", NULL))
+		json_foreach (user, json_get(document, "overriddenBy")) {
+			table_add(a, t, "portal");
+			table_add(a, t, "");
+			table_add(a, t,
+				arena_printf(a, "user %s has set the %s of %s/ to %s",
+					json_text(a, user), json_key(user),
+					json_get_str(document, "basePath"),
+					json_text(a, json_get(document, json_key(user)))));
+		}
+}
+
 static void add_backends(struct cli *cli, struct table *t, const struct json *api)
 {
 	const struct vec messages = backends_without_pods(cli, api);
@@ -276,9 +292,11 @@ bool status_run(struct cli *cli, const struct args *args, struct err *err)
 		return refuse_unseen(ref_text(cli->arena, freshness.unseen), err);
 	c = blocking_condition(api);
 	is_portal_state_known = target.kind != KIND_API ||
-				portal_block_find(cli, ref_of(api), &blocked, &read_error);
+				portal_block_find(cli, ref_of(api), &blocked, &read_error) ||
+				portal_block_from_status(api, &blocked);
 	add_conditions(cli, &t, api);
 	add_backends(cli, &t, api);
+	add_overrides(cli->arena, &t, api);
 	add_portal(cli, &t, &blocked, is_portal_state_known ? NULL : &read_error);
 	table_print(&t, cli->out);
 	if (c)

@@ -106,13 +106,14 @@ bool application_revoke(struct txn *t, struct application *app)
 	return revoke_tokens(t, app) && long_keys_revoke_all(t, app);
 }
 
-bool subscription_revoke(struct txn *t, struct application *app, const struct subscription *s)
+bool subscription_revoke(struct txn *t, struct application *app, struct subscription *s)
 {
 	const bool is_active =
 		subscription_is_active(s, KEY_PRODUCTION) || subscription_is_active(s, KEY_SANDBOX);
 
-	if (!is_active)
+	if (!is_active && !s->keeps_credentials)
 		return true;
+	s->keeps_credentials = false;
 	return revoke_tokens(t, app) && long_keys_revoke_for(t, app, s);
 }
 
@@ -247,7 +248,7 @@ static bool application_count(void *arg, const char *text UNUSED, size_t n UNUSE
 static bool owner_has_room(struct txn *t, const char *owner)
 {
 	const char *group = owner_group(owner);
-	const size_t max = t->caller.role == ROLE_CUSTOMER ? APPLICATION_MAX_PER_CUSTOMER
+	const size_t max = t->caller.role <= ROLE_CUSTOMER ? APPLICATION_MAX_PER_CUSTOMER
 							   : APPLICATION_MAX_PER_OWNER;
 	size_t n = 0;
 
@@ -272,7 +273,7 @@ static bool owner_is_allowed(struct txn *t, const char *owner)
 	}
 	if (t->caller.role == ROLE_ADMIN || owner_includes(owner, &t->caller))
 		return true;
-	if (t->caller.role == ROLE_CUSTOMER)
+	if (t->caller.role <= ROLE_CUSTOMER)
 		fault_reply(t, 403,
 			"a customer's application cannot belong to a group: leave owner out");
 	else if (group)

@@ -43,9 +43,8 @@ bool application_revoke(struct txn *t, struct application *app) MUST_CHECK;
 
 /* Revokes the credentials for a subscription that is being removed or blocked: all of the
  * application's access tokens, and the API keys that cover the subscription. Does nothing if the
- * subscription is already inactive. Call application_write afterwards. */
-bool subscription_revoke(
-	struct txn *t, struct application *app, const struct subscription *s) MUST_CHECK;
+ * subscription is inactive and has kept no credentials. Call application_write afterwards. */
+bool subscription_revoke(struct txn *t, struct application *app, struct subscription *s) MUST_CHECK;
 
 /* Initializes a new application with an id, a number and an owner. */
 bool application_new(struct txn *t, const char *owner, struct application *ret) MUST_CHECK;

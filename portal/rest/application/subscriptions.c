@@ -9,10 +9,12 @@
  * will be repeated after an object has been read (portal/core/txn.h). */
 #include <string.h>
 
+#include "lib/api/portal.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "portal/core/caller.h"
 #include "portal/core/catalog.h"
 #include "portal/core/fault.h"
 #include "portal/core/indexer.h"
@@ -116,9 +118,9 @@ static void subscriber_add(struct listing *l, const char *text, size_t n)
 		json_add(l->list,
 			json_prune(json_format(a,
 				"{'subscriptionId':%s,'applicationInfo':%j,'throttlingPolicy':%s,"
-				"'requestedThrottlingPolicy':%s,'subscriptionStatus':%s,'reason':%s}",
+				"'requestedThrottlingPolicy':%s,'subscriptionStatus':%s,'reason':%s,'keepsCredentials':%b}",
 				s->id, application_item(l->t, &app, false), s->policy,
-				s->requested_policy, s->status, s->reason)));
+				s->requested_policy, s->status, s->reason, s->keeps_credentials)));
 }
 
 /* Counts a subscriber, but parses it only if it is on the requested page. */
@@ -133,7 +135,7 @@ static bool list_subscriber(void *arg, const char *text, size_t n)
 
 void rest_subscribers(struct txn *t)
 {
-	const struct entry *e = api_listed(t, web_get(&t->request->query, "apiId"));
+	const struct entry *e = api_managed(t, web_get(&t->request->query, "apiId"));
 	struct listing l = { .t = t, .list = json_array(t->arena) };
 
 	if (!e || !page_read(t, &l.page))
@@ -148,8 +150,13 @@ void rest_subscribers(struct txn *t)
 
 /* ---- single subscriptions ---- */
 
+static bool caller_manages(struct txn *t, const struct subscription *s)
+{
+	return caller_publishes(&t->caller, catalog_gateway(t->portal->catalog, s->api));
+}
+
 /* Loads a subscription and its application, whose id is the start of the subscription's id. With
- * is_publisher, the application may belong to anybody. */
+ * is_publisher, the application may belong to anybody, but the API must be the caller's. */
 static bool subscription_load(struct txn *t, const char *id, bool is_publisher,
 	struct application *app, struct subscription **ret)
 {
@@ -166,7 +173,7 @@ static bool subscription_load(struct txn *t, const char *id, bool is_publisher,
 				 : application_load_owned(t, application, app);
 	if (is_loaded)
 		vec_foreach (struct subscription *, s, &app->subscriptions)
-			if (str_eq(s->id, id)) {
+			if (str_eq(s->id, id) && (!is_publisher || caller_manages(t, s))) {
 				*ret = s;
 				return true;
 			}
@@ -196,7 +203,7 @@ static bool may_remove(struct txn *t, const struct subscription *s)
 {
 	const struct entry *e = catalog_by_id(t->portal->catalog, s->api);
 
-	if (!subscription_has_block(s) || t->caller.role >= ROLE_PUBLISHER)
+	if (!subscription_has_block(s) || caller_manages(t, s))
 		return true;
 	fault_reply(t, 403,
 		"a publisher of %s blocked the subscription: ask the publisher to unblock it",
@@ -279,6 +286,8 @@ static const struct json *plan_choose(struct txn *t, const struct entry *e, cons
 	const struct json *chosen = str_empty(name) ? json_first(plans) : plans_find(plans, name);
 	const char *all = NULL;
 
+	if (!caller_require_role(t, ROLE_CUSTOMER, e->gateway))
+		return NULL;
 	if (chosen)
 		return chosen;
 	json_foreach (plan, plans)
@@ -445,6 +454,35 @@ void rest_subscription_move(struct txn *t)
 
 /* ---- blocking and approving ---- */
 
+/* Returns whether api-svc reports that all pods of the API read the live list's lines "block:". */
+static bool gateway_blocks_subscriptions(struct txn *t, const char *gateway)
+{
+	const struct ref ref = gateway_ref(t->arena, KIND_API, gateway);
+	const struct json *api = indexer_get(t->portal->apis, t->arena, ref.ns, ref.name);
+
+	return json_is_true(json_path(api, "status", "portal", PORTAL_BLOCKS_SUBSCRIPTIONS, NULL));
+}
+
+/* Stops the existing credentials of a subscription that is being blocked. They may cover other
+ * namespaces, so only a global publisher revokes them. */
+static bool credentials_stop(struct txn *t, struct application *app, struct subscription *s)
+{
+	const char *gateway = catalog_gateway(t->portal->catalog, s->api);
+
+	if (caller_publishes_all(&t->caller))
+		return subscription_revoke(t, app, s);
+	if (!subscription_is_active(s, KEY_SANDBOX) && !s->keeps_credentials)
+		return true;
+	if (!gateway_blocks_subscriptions(t, gateway)) {
+		fault_reply(t, 403,
+			"API %s is not known to run a gateway image that can block a single subscription: roll out a current image, or ask a global publisher to block it",
+			gateway);
+		return false;
+	}
+	s->keeps_credentials = true;
+	return true;
+}
+
 /* Blocks or unblocks a subscription. Blocking also declines a pending request, and unblocking
  * approves a subscription that is on hold or was rejected. */
 static void change_status(struct txn *t, const char *status, bool is_block)
@@ -459,7 +497,7 @@ static void change_status(struct txn *t, const char *status, bool is_block)
 		return;
 	if (is_block && str_eq(s->status, "ON_HOLD"))
 		status = "REJECTED";
-	if (is_block && !subscription_revoke(t, &app, s))
+	if (is_block && !credentials_stop(t, &app, s))
 		return;
 	if (!is_block && !blocked_owners_remove(t, app.owner, s))
 		return;
@@ -475,6 +513,8 @@ static void change_status(struct txn *t, const char *status, bool is_block)
 		subscription_decide(s, is_approved, reason, t->now_s);
 		notice_decision(t, &app, s);
 	}
+	if (!is_block)
+		s->keeps_credentials = false;
 	s->status = status;
 	change_finish(t, &app, s);
 }

@@ -10,20 +10,20 @@ import {newestFirst, stateMark} from './words.js'
 const WELCOME = '# Find an API\nRead its reference, get a key, and send your first request from the page.'
 
 // The title leads to the newest version that takes subscribers.
-function card(versions, below, level) {
+function card(versions, level) {
 	const api = versions.sort(newestFirst).find(({state}) => state === 'PUBLISHED') ?? versions[0]
 	return el('li', {},
-		el(level, {}, el('a', {href: `${below}/${api.id}`}, api.title)),
+		el(level, {}, el('a', {href: `/devportal/apis/${api.id}`}, api.title)),
 		el('p', {class: 'soft'}, lead(api.description)),
 		el('ul', {class: 'versions', 'aria-label': 'Versions'}, versions.map(version =>
-			el('li', {}, el('a', {class: 'mark', href: `${below}/${version.id}`}, version.version.replace(/^\d+$/, 'Version $&') || 'no version'), ' ', stateMark(version)))))
+			el('li', {}, el('a', {class: 'mark', href: `/devportal/apis/${version.id}`}, version.version.replace(/^\d+$/, 'Version $&') || 'no version'), ' ', stateMark(version)))))
 }
 
-function cards(apis, below) {
+function cards(apis) {
 	const hasCategories = apis.some(api => api.category)
 	const groups = Map.groupBy(Map.groupBy(apis, api => api.title).values(), versions => versions.find(api => api.category)?.category ?? 'Other APIs')
 	return [...groups].map(([category, all]) => [hasCategories && el('h2', {}, category),
-		el('ul', {class: 'apis'}, all.map(versions => card(versions, below, hasCategories ? 'h3' : 'h2')))])
+		el('ul', {class: 'apis'}, all.map(versions => card(versions, hasCategories ? 'h3' : 'h2')))])
 }
 
 function categoryLinks({categories}, chosen) {
@@ -40,8 +40,8 @@ async function empty(who) {
 			: el('div', {class: 'row'}, el('a', {class: 'main', href: signInLink()}, 'Sign in'), await registrationLink()))
 }
 
-// The search field and the APIs. below: where the pages of the APIs are.
-export async function finder(below) {
+// The search field and the APIs.
+async function finder() {
 	const query = new URLSearchParams(location.search)
 	let category = query.get('category') ?? ''
 	const box = searchBox(query.get('q') ?? '', async (found, q) => {
@@ -49,15 +49,15 @@ export async function finder(below) {
 			category = ''
 			history.replaceState(null, '', q ? `?q=${encodeURIComponent(q)}` : location.pathname)
 		}
-		if (q) return [await countText(found, q), resultsView(found, q, below)]
-		return found.total || category ? [await countText(found, q), [categoryLinks(found, category), cards(found.apis, below)]] : ['', await empty(await person())]
+		if (q) return [await countText(found, q), resultsView(found, q)]
+		return found.total || category ? [await countText(found, q), [categoryLinks(found, category), cards(found.apis)]] : ['', await empty(await person())]
 	})
 	await box.update({category})
 	return box.element
 }
 
 export async function cataloguePage(main) {
-	const [settings, apis] = await Promise.all([brand, finder('/devportal/apis')])
+	const [settings, apis] = await Promise.all([brand, finder()])
 	const welcome = settings.welcome?.trim() || WELCOME
 	show(main, el('div', {class: 'welcome'}, markdown(welcome.startsWith('# ') ? welcome : `# Find an API\n${welcome}`, {level: 1, ...brandLinks(settings)})), apis)
 	return 'APIs'

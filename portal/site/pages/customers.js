@@ -3,7 +3,7 @@ import {button, confirmation, failure} from './action.js'
 import {el, select, show, soft, table} from './dom.js'
 import {reasonField} from './plans.js'
 import {requirePublisher} from './publisher.js'
-import {ask, get, portal} from './server.js'
+import {ask, get, isGlobalPublisher, portal} from './server.js'
 import {applicationLink, ownerCell, reasonView} from './subscribers.js'
 import {ownerText} from './team.js'
 import {day, SUBSCRIPTION_STATES} from './words.js'
@@ -36,7 +36,7 @@ function suspensionButton({owner, suspension}, again) {
 }
 
 export async function customersPage(main) {
-	await requirePublisher()
+	const maySuspend = isGlobalPublisher(await requirePublisher())
 	const search = el('input', {type: 'search', oninput: searchSoon})
 	const month = select({onchange: () => turnTo(offset)}, Array.from({length: MONTHS}, (_, i) => monthOption(i)))
 	const download = el('a', {class: 'main'}, 'Download CSV')
@@ -65,9 +65,10 @@ export async function customersPage(main) {
 		if (start > 0 && start >= total) return read(0)
 		offset = start
 		show(notes, usageError ? failure({message: usageError}) : missing.length > 0 && el('p', {class: 'panel'}, el('strong', {}, 'This month is not complete. '), missing.join(' ')))
-		show(list, customers.length ? table('Customers', ['Customer', 'Plans', 'Calls', 'Succeeded', 'State', 'Action'], customers.map(customer =>
+		show(list, customers.length ? table('Customers', ['Customer', 'Plans', 'Calls', 'Succeeded', 'State', ...maySuspend ? ['Action'] : []], customers.map(customer =>
 			[ownerCell({...customer, contact: customer.email}), plansCell(customer.subscriptions), customer.calls ?? '–', customer.succeeded ?? '–',
-				stateCell(customer.suspension), suspensionButton(customer, () => read(offset))])) : soft('No customer was found. To find a person without an application, enter the whole user name.'),
+				stateCell(customer.suspension), ...maySuspend ? [suspensionButton(customer, () => read(offset))] : []]))
+			: soft('No customer was found.', maySuspend && ' To find a person without an application, enter the whole user name.'),
 		pager(total))
 	}
 

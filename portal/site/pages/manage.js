@@ -4,7 +4,7 @@ import {el, select, show, soft, table} from './dom.js'
 import {joinView} from './join.js'
 import {stateView} from './lifecycle.js'
 import {requirePublisher} from './publisher.js'
-import {ask, get, getAll, person, portal, publisher} from './server.js'
+import {ask, get, getAll, isGlobalPublisher, portal, publisher} from './server.js'
 import {callerName, plansView, subscriberOf, subscribersView} from './subscribers.js'
 import {callsOf, readUsage, sum, usageView} from './usage.js'
 import {apiHeading, counted, operationName} from './words.js'
@@ -56,7 +56,7 @@ function impactForm(id) {
 // ---- the page ----
 
 export async function managePage(main, id) {
-	await requirePublisher()
+	const who = await requirePublisher()
 	const path = `/apis/${id}`
 	const settings = await get(portal(`${path}/settings`))
 	const state = el('div', {})
@@ -67,9 +67,9 @@ export async function managePage(main, id) {
 		const all = items.map(subscriberOf)
 		api = current
 		show(state, apiHeading(api), el('p', {}, el('a', {href: `/devportal${path}`}, 'The page that developers see')), el('h2', {}, 'State'), stateView(api, lifecycle, all, fill))
-		show(subscribers, el('h2', {}, 'Plans'), plansView(api, all), el('h2', {}, 'Subscribers'), subscribersView(api, all, fill, (await person()).role === 'admin'))
+		show(subscribers, el('h2', {}, 'Plans'), plansView(api, all), el('h2', {}, 'Subscribers'), subscribersView(api, all, fill, who))
 	}
-	const [join] = await Promise.all([joinView(id), fill()])
+	const [join] = await Promise.all([isGlobalPublisher(who) && joinView(id), fill()])
 	show(main, state, join,
 		el('h2', {}, 'Settings'), settingsForm(id, settings, fill),
 		subscribers,

@@ -15,7 +15,7 @@ function operationItem(api, operation) {
 		operationName(operation), el('span', {class: 'soft'}, operation.summary, operation.field && [' · field ', el('code', {}, operation.field)])))
 }
 
-function apiItem(api, q, below) {
+function apiItem(api, q) {
 	const list = el('ul', {class: 'found'}, api.operations.map(operation => operationItem(api, operation)))
 	const more = el('div', {}, api.matches > api.operations.length && button(`${api.matches - api.operations.length} more`, async () => {
 		const {apis: [all]} = await find({q, api: api.id})
@@ -23,15 +23,15 @@ function apiItem(api, q, below) {
 		list.children[api.operations.length]?.firstChild.focus()
 		show(more, all.matches > all.operations.length && `${all.matches - all.operations.length} more. Add a word to narrow the list.`)
 	}))
-	return el('li', {}, el('h2', {}, el('a', {href: `${below}/${api.id}`}, api.title), ' ', el('span', {class: 'soft'}, api.version), ' ', stateMark(api)), list, more)
+	return el('li', {}, el('h2', {}, el('a', {href: `/devportal/apis/${api.id}`}, api.title), ' ', el('span', {class: 'soft'}, api.version), ' ', stateMark(api)), list, more)
 }
 
 const guideItem = ({title, url, places}) => el('li', {}, el('h2', {}, el('a', {href: url}, title), ' ', el('span', {class: 'soft'}, 'Guide')),
 	el('ul', {class: 'found'}, places.map(place => el('li', {}, el('a', {href: place.url}, el('span', {class: 'method'}, 'GUIDE'), place.heading)))))
 
 // A guide with the words in a heading comes before the APIs.
-export const resultsView = ({apis, guides}, q, below) => el('ul', {class: 'results'},
-	guides.filter(guide => guide.isInHeading).map(guideItem), apis.map(api => apiItem(api, q, below)), guides.filter(guide => !guide.isInHeading).map(guideItem))
+export const resultsView = ({apis, guides}, q) => el('ul', {class: 'results'},
+	guides.filter(guide => guide.isInHeading).map(guideItem), apis.map(api => apiItem(api, q)), guides.filter(guide => !guide.isInHeading).map(guideItem))
 
 export async function countText({total, apis, guides}, q) {
 	if (!total && guides.length) return counted(guides.length, 'guide')
@@ -84,5 +84,5 @@ export function searchBox(value, render) {
 export function openSearch() {
 	const isOpen = api => Number(location.pathname.includes(api.id))
 	dialog('Search', {class: 'searching'}, searchBox('', async (found, q) =>
-		q ? [await countText(found, q), resultsView({...found, apis: found.apis.sort((x, y) => isOpen(y) - isOpen(x))}, q, '/devportal/apis')] : []).element)
+		q ? [await countText(found, q), resultsView({...found, apis: found.apis.sort((x, y) => isOpen(y) - isOpen(x))}, q)] : []).element)
 }

@@ -40,7 +40,7 @@ export async function getAll(path) {
 	}
 }
 
-let known // a promise: {user, role, groups}, or null
+let known // a promise: {user, role, groups, namespaces}, or null
 
 export function person() {
 	known ??= get('/auth/me').catch(trouble => {
@@ -54,5 +54,6 @@ export function person() {
 let options
 
 export const offersRegistration = async () => (await (options ??= get('/auth/options').catch(() => ({})))).registration === true
-export const isPublisher = async () => ['publisher', 'admin'].includes((await person())?.role)
+export const isGlobalPublisher = who => ['publisher', 'admin'].includes(who?.role)
+export const isPublisher = () => person().then(who => isGlobalPublisher(who) || Boolean(who?.namespaces))
 export const signInLink = (way = 'login') => `/auth/${way}?to=${encodeURIComponent(location.pathname + location.search + location.hash)}`

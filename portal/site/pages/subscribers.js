@@ -2,7 +2,7 @@
 import {button, confirmation} from './action.js'
 import {el, soft, table} from './dom.js'
 import {choosePlan, hasPlans, planLimit, planSummary, planTitle, reasonField} from './plans.js'
-import {ask, publisher} from './server.js'
+import {ask, isGlobalPublisher, publisher} from './server.js'
 import {mailLink, ownerText} from './team.js'
 import {SUBSCRIPTION_STATES} from './words.js'
 
@@ -23,15 +23,20 @@ function declineButton(question, act) {
 	})
 }
 
+const blockEffect = who => isGlobalPublisher(who)
+	? 'Its tokens and API keys for this API are revoked within 5 seconds. To stop all calls of its owner and keep the keys, suspend the customer instead.'
+	: 'This API refuses its tokens and API keys within 5 seconds, until you unblock it. They keep working at other APIs.'
+
 // The buttons for a subscription in this state. Moving it to its present plan declines a request.
-export function decisions(plans, {id, name, owner, status, policy, requestedPolicy}, again) {
+export function decisions(plans, {id, name, owner, status, policy, requestedPolicy, keepsCredentials}, again, who) {
 	const decide = what => (reason = '') => post(`${what}-subscription`, {subscriptionId: id, reason}).then(again)
 	if (requestedPolicy) {
 		return [button('Approve', () => move(id, requestedPolicy).then(again)), declineButton(`Keep ${name} on ${planTitle(plans, policy)}?`, reason => move(id, policy, reason).then(again))]
 	}
-	if (status === 'UNBLOCKED') return button('Block', decide('block'), `Block ${name} of ${ownerText(owner)}? Its tokens and API keys for this API are revoked within 5 seconds. To stop all calls of its owner and keep the keys, suspend the customer instead.`)
+	if (status === 'UNBLOCKED') return button('Block', decide('block'), `Block ${name} of ${ownerText(owner)}? ${blockEffect(who)}`)
 	if (status === 'ON_HOLD') return [button('Approve', decide('unblock')), declineButton(`Decline the subscription of ${name}?`, decide('block'))]
-	return button(status === 'REJECTED' ? 'Approve' : 'Unblock', decide('unblock'))
+	return [button(status === 'REJECTED' ? 'Approve' : 'Unblock', decide('unblock')),
+		keepsCredentials && isGlobalPublisher(who) && button('Revoke its keys', decide('block'), blockEffect(who))]
 }
 
 const moveButton = (plans, {id, name, policy}, again) => plans.some(plan => plan.name !== policy) && button('Change plan', () =>
@@ -41,13 +46,13 @@ const moveButton = (plans, {id, name, policy}, again) => plans.some(plan => plan
 
 // From an item of the publisher's list of subscriptions.
 export const subscriberOf = item => ({...item.applicationInfo, id: item.subscriptionId, status: item.subscriptionStatus,
-	policy: item.throttlingPolicy, requestedPolicy: item.requestedThrottlingPolicy, reason: item.reason})
+	policy: item.throttlingPolicy, requestedPolicy: item.requestedThrottlingPolicy, reason: item.reason, keepsCredentials: item.keepsCredentials})
 
-export function subscribersView({plans}, subscribers, again, isAdmin) {
+export function subscribersView({plans}, subscribers, again, who) {
 	if (!subscribers.length) return soft('Nobody has subscribed yet. People do that with “Get a key” on the page of the API.')
 	return table('Subscribers', ['Application', 'Owner', 'Plan', 'State', 'Action'], subscribers.map(subscriber =>
-		[applicationLink(subscriber.name, isAdmin && subscriber.applicationId), ownerCell(subscriber), [planSummary(plans, subscriber.policy, subscriber.requestedPolicy), reasonView(subscriber.reason)], SUBSCRIPTION_STATES[subscriber.status],
-			el('div', {class: 'actions'}, moveButton(plans, subscriber, again), decisions(plans, subscriber, again))]))
+		[applicationLink(subscriber.name, who.role === 'admin' && subscriber.applicationId), ownerCell(subscriber), [planSummary(plans, subscriber.policy, subscriber.requestedPolicy), reasonView(subscriber.reason)], SUBSCRIPTION_STATES[subscriber.status],
+			el('div', {class: 'actions'}, moveButton(plans, subscriber, again), decisions(plans, subscriber, again, who))]))
 }
 
 export function plansView({plans}, subscribers) {

@@ -10,7 +10,7 @@ export const ownerText = owner => groupOf(owner) ? `team ${groupOf(owner)}` : ow
 export const mailLink = address => address && el('a', {href: `mailto:${address.split('@').map(encodeURIComponent).join('@')}`}, address)
 export const createApplication = async fields => (await ask('POST', store('/applications'), fields)).applicationId
 
-const teamsOf = who => who.role === 'customer' ? [] : [...new Set(who.groups)].sort()
+const teamsOf = who => ['anybody', 'customer'].includes(who.role) ? [] : [...new Set(who.groups)].sort()
 const groupOptions = who => teamsOf(who).map(group => [GROUP + group, `Team ${group}`])
 const contactInput = value => el('input', {type: 'email', value, maxlength: 254, placeholder: 'team@example.com'})
 

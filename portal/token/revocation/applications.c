@@ -1,4 +1,5 @@
-/* The live list's lines about applications: revocations, suspensions, plans and bindings. */
+/* The live list's lines about applications: revocations, suspensions, plans, bindings and blocks.
+ */
 #include "gateway/core/auth/live/format.h"
 #include "lib/api/name.h"
 #include "lib/base/arena.h"
@@ -162,11 +163,25 @@ static void add_binding(struct draft *d, struct arena *a, const struct applicati
 			subscription_grants(app, s, e, KEY_PRODUCTION) ? "all" : "sandbox");
 }
 
+/* An absent document keeps the line, because its pods may run before the portal lists it again. */
+static void add_block(struct draft *d, struct arena *a, const struct application *app,
+	const struct subscription *s)
+{
+	const struct entry *e = catalog_remembered(d->t->portal->catalog, s->api);
+	const char *client = client_id(a, app->id, KEY_PRODUCTION);
+
+	if (client && e && e->gateway && !subscription_is_active(s, KEY_PRODUCTION))
+		str_addf(&d->text, "%s %s\n", subscription_word(d, a, LIVE_BLOCK, client, e),
+			subscription_is_active(s, KEY_SANDBOX) ? "production" : "all");
+}
+
 void draft_add_plans(struct draft *d, struct arena *a, const struct application *app)
 {
 	vec_foreach (const struct subscription *, s, &app->subscriptions) {
 		if (s->policy_changed_s > 0)
 			add_plan(d, a, app, s);
 		add_binding(d, a, app, s);
+		if (s->keeps_credentials && d->version == LIVE_V2)
+			add_block(d, a, app, s);
 	}
 }

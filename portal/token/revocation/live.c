@@ -171,7 +171,9 @@ static bool add_plans(void *arg, const char *text, size_t n)
 {
 	struct builder *b = arg;
 
-	if (b->draft.joined.n == 0 && !memmem(text, n, "policyChanged", strlen("policyChanged")))
+	if (b->draft.joined.n == 0 && !memmem(text, n, "policyChanged", strlen("policyChanged")) &&
+		!memmem(text, n, SUBSCRIPTION_KEEPS_CREDENTIALS,
+			strlen(SUBSCRIPTION_KEEPS_CREDENTIALS)))
 		return true;
 	return chunk_add(
 		b, (struct span){ text, n }, chunk_of_plans, &b->previous.plans, &b->list->plans);

@@ -194,7 +194,7 @@ def publisher_downloads_the_month(publisher: Person) -> None:
 
 def publisher_deprecates(publisher: Person) -> None:
     publisher.click("Manage", "header//a")
-    publisher.click("v1", "li[h2[.='Online-Store']]//a")
+    publisher.click("Online-Store v1", "table[@aria-label='APIs']//a")
     publisher.click("Deprecate", "button")
     assert CUSTOMER in publisher.confirm()
     mail(publisher, CUSTOMER, "Online-Store v1 is deprecated")

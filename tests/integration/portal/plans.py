@@ -151,6 +151,52 @@ def publisher_joins_an_import_and_undoes_it(person: Person) -> None:
     person.see("The import <i>Draft</i> v2 has not joined a running API")
 
 
+def other_teams_deploy() -> None:
+    """Brings the number of running APIs to sixty."""
+    items = [{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": f"team-{i}"}} for i in range(12)]
+    for i in range(58):
+        title = ("Payroll", "Invoices and credit notes", "Stock", "Shipping")[i % 4]
+        spec = {"title": f"{title} {i}", "version": "v1", "context": f"/{i}", "api": f"api-{i}", "state": "PUBLISHED" if i % 7 else "DEPRECATED"}
+        items.append({"apiVersion": "wso2.com/v1alpha1", "kind": "PortalAPI", "metadata": {"namespace": f"team-{i % 12}", "name": f"api-{i}"}, "spec": spec})
+    subprocess.run(["kubectl", "create", "-f", "-"], input=json.dumps({"apiVersion": "v1", "kind": "List", "items": items}), text=True, check=True)
+
+
+def status_for_author() -> str:
+    command = [os.environ["APICTL"], "status", "online-store", "--kubeconfig", os.environ["TMP"] + "/author"]
+    return subprocess.run(command, capture_output=True, text=True, check=False).stdout
+
+
+def team_manages_only_its_apis(person: Person, client: str) -> None:
+    other_teams_deploy()
+    person.wait("all APIs", lambda driver: driver.refresh() or person.see(" APIs", "p").text == "61 APIs", 1)
+    person.picture("manage-sixty")
+    fill(person, "Title, namespace or name", "team-11")
+    person.see("4 of 61 APIs")
+
+    sign_in(person, "sam", "/devportal/customers")
+    person.see("Online-Store v1", "table")
+    assert "Suspend" not in person.text()
+    person.click("Manage", "nav/a")
+    person.see("2 APIs")
+    person.click("Online-Store v1", "a")
+    token = token_get(client)
+    person.click("Change plan", "button")
+    person.click("business", "dialog//label")
+    person.confirm()
+    person.wait("the larger plan", lambda _: statuses(token, 1) == [200])
+    person.click("Block", "table[@aria-label='Subscribers']//button")
+    assert "keep working at other APIs" in person.confirm()
+    person.wait("the block", lambda _: statuses(token, 1) == [403])
+    person.click("Unblock", "button")
+    person.wait("the same token works again", lambda _: statuses(token, 1) == [200])
+
+    person.see("Active", "table[@aria-label='Subscribers']")
+    person.click("Block", "button[not(ancestor::table)]")
+    person.confirm()
+    person.wait("the override", lambda _: 'user "sam" has set the state of /store/v1/ to "BLOCKED"' in status_for_author(), 1)
+    assert "its state in the portal is BLOCKED" in status_for_author()
+
+
 def main() -> None:
     person = Person()
     try:
@@ -160,6 +206,7 @@ def main() -> None:
         publisher_changes_the_plan(person, client)
         publisher_deprecates_and_undoes_it(person, api)
         publisher_joins_an_import_and_undoes_it(person)
+        team_manages_only_its_apis(person, client)
         errors = [entry for entry in person.driver.get_log("browser") if entry["level"] == "SEVERE" and entry["source"] != "network"]
         assert not errors, errors
     finally:

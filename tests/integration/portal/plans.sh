@@ -36,7 +36,12 @@ document() {
 # Windows of two days, so that midnight does not end them.
 objects_create() {
 	k create secret generic portal-people -n wso2 --from-literal='clientSecret=s&cret'
-	connect "issuer=https://127.0.0.1:$provider" clientId=portal "ca.crt=$(cat "$TMP/provider.crt")" publishers=api-makers
+	connect "issuer=https://127.0.0.1:$provider" clientId=portal "ca.crt=$(cat "$TMP/provider.crt")" publishers=api-makers \
+		namespacePublishers=team-shop=default
+	k apply -f deploy/api-portal/portal.yaml -f deploy/team/roles.yaml
+	k create serviceaccount author
+	k create rolebinding author --role=apim-author --serviceaccount=default:author
+	k config view --raw -o json | jq --arg token "$(k create token author)" '.users[0].user = {$token}' >"$TMP/author"
 	k apply -f deploy/controller-configs/default_security_cr.yaml
 	k create configmap store-v1 --from-literal="store.yaml=$(document v1)"
 	k create configmap store-v2 --from-literal="store.yaml=$(document v2)"
@@ -65,7 +70,7 @@ document v1 >"$TMP/swagger/store.yaml"
 run_gateway_with_plans "$front" "$http"
 trap 'kill "$gateway" "$nginx_pid"; wait "$gateway"; rm -rf "$TMP"' EXIT
 
-export TMP PORTAL=https://127.0.0.1:$front GATEWAY=http://127.0.0.1:$http SHOTS=${SHOTS:-$bin/../screenshots}
+export TMP APICTL=$bin/apictl PORTAL=https://127.0.0.1:$front GATEWAY=http://127.0.0.1:$http SHOTS=${SHOTS:-$bin/../screenshots}
 mkdir -p "$SHOTS"
 
 test_a_team_changes_its_plan_and_learns_of_a_deprecation() { timeout 900 /usr/bin/python3 -B tests/integration/portal/plans.py; }

@@ -77,6 +77,23 @@ test_apictl_signs_in_with_a_personal_token() {
 	fails "$bin/apictl" login k8s -u ann --password-stdin <<<ann
 }
 
+test_personal_token_of_a_namespace_publisher_changes_only_the_own_apis() {
+	local HOME=$TMP/sam ns
+	mkdir "$HOME"
+	with_provider namespacePublishers=team-shop=shop
+	sign_in sam sam
+	"$bin/apictl" add-env -e k8s --apim "$portal" --token "$portal/oauth2/token"
+	personal_token sam | "$bin/apictl" login k8s -u sam --password-stdin
+	for ns in hr shop; do
+		k create namespace "$ns"
+		k create -n "$ns" -f - <<<"{apiVersion: wso2.com/v1alpha1, kind: PortalAPI, metadata: {name: a}, spec: {title: $ns, version: v1, context: /a, api: a}}"
+	done
+	eventually "$bin/apictl" change-status api -a Block -n shop -v v1 -e k8s
+	grep 'user=sam api=shop/a' "$TMP/one.log"
+	fails "$bin/apictl" change-status api -a Block -n hr -v v1 -e k8s 2>"$TMP/said"
+	grep "outside the user's namespaces" "$TMP/said"
+}
+
 test_host_that_is_not_listed_is_named() {
 	with_provider
 	curl -s --max-time "$PATIENCE" -H 'Host: portal.example.com' "$portal/auth/login" | grep '&quot;portal.example.com&quot; is not a known host name'

@@ -17,7 +17,7 @@ import time
 import urllib.parse
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
-PEOPLE = {"ann": ["api-makers", "sales"], "bob": ["sales"], "cat": ["sales"], "dan": [], "admin": ["admins"]}
+PEOPLE = {"ann": ["api-makers", "sales"], "bob": ["sales"], "cat": ["sales"], "dan": [], "sam": ["team-shop"], "admin": ["admins"]}
 PORT, CERTIFICATE, KEY = int(sys.argv[1]), sys.argv[2], sys.argv[3]
 URL = f"https://127.0.0.1:{PORT}"
 codes = {}

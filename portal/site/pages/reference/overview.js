@@ -36,7 +36,7 @@ function securityFacts({api, tokenService}) {
 	api.takesPortalTokens && lazyDetails('How a program gets a token', () => codeBlock(tokenCommand(tokenService, scopes)))]
 }
 
-function aboutFacts({api, root, isPublisher}) {
+function aboutFacts({api, root}) {
 	const {contact: {name, url, email} = {}, license, termsOfService} = {...root.info, contact: object(root.info?.contact)}
 	const contacts = [text(url) ? link(url, text(name) || url) : text(name), text(email) && link(`mailto:${email}`, email)].filter(Boolean)
 	return facts(
@@ -47,7 +47,7 @@ function aboutFacts({api, root, isPublisher}) {
 			el('a', {href: portal(`/apis/${api.id}/markdown`)}, 'Markdown')]],
 		['Namespace', api.namespace],
 		['Image', api.digest && el('code', {}, api.digest)],
-		['Publisher', isPublisher && el('a', {href: `/devportal/publisher/${api.id}`}, 'Manage this API')])
+		['Publisher', api.mayManage && el('a', {href: `/devportal/publisher/${api.id}`}, 'Manage this API')])
 }
 
 export function overviewView(context) {

@@ -2,7 +2,7 @@
 import {failure} from '../action.js'
 import {el, show} from '../dom.js'
 import {Credentials, takesTokens} from '../key.js'
-import {get, isPublisher, portal, store} from '../server.js'
+import {get, portal, store} from '../server.js'
 import {day, operationKey} from '../words.js'
 import {accessCard} from './access.js'
 import {object, outlineOf} from './document.js'
@@ -33,13 +33,13 @@ const takesPortalTokens = ({security, operations}) => security.includes('oauth')
 
 // An API without a document is still listed, with the operations of its gateway.
 async function load(id, base) {
-	const [listed, written, tokenService, publishes] = await Promise.all([get(portal(`/apis/${id}`)),
-		get(store(`/apis/${id}/swagger`)).catch(error => { if (error.status !== 404) throw error }), get(portal('/token-service')), isPublisher()])
+	const [listed, written, tokenService] = await Promise.all([get(portal(`/apis/${id}`)),
+		get(store(`/apis/${id}/swagger`)).catch(error => { if (error.status !== 404) throw error }), get(portal('/token-service'))])
 	const api = {...listed, takesPortalTokens: takesPortalTokens(listed)}
 	const root = object(written)
 	const outline = outlineOf(root, api, base)
 	const credentials = new Credentials(api)
-	return {api, root, outline, credentials, tokenService, isPublisher: publishes, access: accessCard(api, credentials),
+	return {api, root, outline, credentials, tokenService, access: accessCard(api, credentials),
 		address: api.address ?? `https://GATEWAY${api.context.replace(/\/$/, '')}`, schemaUrls: new Map(outline.schemas.map(({title, url}) => [title, url]))}
 }
 

@@ -1,4 +1,5 @@
 /* Gateways of both versions of the portal's live list. */
+#include "lib/api/portal.h"
 #include "lib/base/arena.h"
 #include "lib/base/hash.h"
 #include "lib/json/json.h"
@@ -81,11 +82,30 @@ static void only_the_readiness_probe_waits_for_the_list(void **state UNUSED)
 	assert_string_equal(probe_path(s, "readinessProbe"), "/health");
 }
 
+static void a_block_that_an_old_image_ignores_is_reported(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = pinned_api(a);
+
+	served_configure(s, "portal", "{'statusNamespace':'wso2-system'}");
+	api_secure(s);
+	served_assert_has(s, served_status(s, "portal"), "\"blocksSubscriptions\":false");
+	served_says(s, "AccessEnforced", "absent");
+	served_configure(s, portal_status_name(a, "shop", "store"), "{'hasBlocks':'true'}");
+	served_settle(s);
+	served_says(s, "AccessEnforced", "still accepts its tokens and keys");
+	image_unpin(s);
+	served_settle(s);
+	served_says(s, "AccessEnforced", "absent");
+	served_assert_has(s, served_status(s, "portal"), "\"blocksSubscriptions\":true");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_full_old_list_is_reported_while_an_old_image_runs),
 		cmocka_unit_test(only_the_readiness_probe_waits_for_the_list),
+		cmocka_unit_test(a_block_that_an_old_image_ignores_is_reported),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -241,6 +241,22 @@ static void suspension_of_a_team_is_mailed_to_those_who_subscribed(void **state)
 	assert_int_equal(compose(s), 1);
 }
 
+static void request_goes_to_the_publishers_of_its_namespace(void **state)
+{
+	struct scene *s = *state;
+	const char *api = portal_prepare(s);
+
+	user_put(s, "sam", "https://id", "team','groups':'[\\'team\\']");
+	config_put(s, MAIL_SETTINGS, SERVER ",'requestsTo':'desk@example.com'");
+	config_put(s, "portal-people", "'namespacePublishers':'team=hr'");
+	requests_add(s, api, "cus", 1);
+	assert_int_equal(compose(s), 1);
+	config_put(s, "portal-people", "'namespacePublishers':'team=shop'");
+	requests_add(s, api, "cus", 1);
+	assert_int_equal(compose(s), 2);
+	assert_string_equal(((struct mail *)mailing.mails.at[1])->to, "sam@example.com");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -252,6 +268,7 @@ int main(void)
 		SCENE_TEST(deprecation_is_mailed_once_to_each_owner_and_few_times_a_day),
 		SCENE_TEST(invalid_settings_are_named_and_send_nothing),
 		SCENE_TEST(subject_adds_no_header_and_no_encoded_word),
+		SCENE_TEST(request_goes_to_the_publishers_of_its_namespace),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

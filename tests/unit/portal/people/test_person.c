@@ -317,6 +317,29 @@ static void guesses_from_the_same_address_do_not_delay_a_personal_token(void **s
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, begin, scene_end)
 
+static void namespace_publisher_may_sign_in_without_another_role(void **state)
+{
+	static const char *const invalid[] = { "team", "=shop", "team=", "team=shop-*",
+		"team=a,b" };
+	struct scene *s = *state;
+	const char *cookie;
+
+	configure(s, "'defaultRole':'none','namespacePublishers':' cn=a,ou=b = shop '");
+	cookie = session_of(
+		s, "{'groups':['cn=a,ou=b'],'email':'ann@example.com','email_verified':true}");
+	assert_non_null(strstr(me(s, cookie), "\"namespaces\":[\"shop\"]"));
+	assert_non_null(json_path(
+		memory_get(&s->memory, KIND_CONFIG_MAP, "wso2", object_of(s, "user", "ann")),
+		"data", "publisherGroup", NULL));
+	for (size_t i = 0; i < ARRAY_LEN(invalid); i++) {
+		configure(s, arena_printf(s->a, "'defaultRole':'none','namespacePublishers':'%s'",
+				     invalid[i]));
+		assert_false(is_signed_in(s, cookie));
+		assert_non_null(strstr(
+			get(s, "/auth/login", NULL, "portal").body, "expected group=namespace"));
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -336,6 +359,7 @@ int main(void)
 		TEST(required_claim_limits_sign_in_sessions_and_tokens),
 		TEST(subscribers_limits_sign_in_to_the_listed_groups),
 		TEST(guesses_from_the_same_address_do_not_delay_a_personal_token),
+		TEST(namespace_publisher_may_sign_in_without_another_role),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

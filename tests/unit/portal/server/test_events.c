@@ -18,7 +18,8 @@ static void subject_with_any_letter_is_a_valid_header(void **state UNUSED)
 	clock = memory_clock(&memory);
 	bus = memory_bus(&memory);
 	events_add(events,
-		&(struct txn_event){ "application.created", "ann/Café 5%", json_object(a), NULL },
+		&(struct txn_event){
+			"application.created", "ann/Café 5%", json_object(a), NULL, false },
 		&clock);
 	events_publish(events, &bus, 1);
 	assert_string_equal(

@@ -1,0 +1,86 @@
+#include "api-svc/portal/status.h"
+
+#include <string.h>
+
+#include "api-svc/inputs/inputs.h"
+#include "lib/api/name.h"
+#include "lib/api/portal.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/plan/plan.h"
+#include "lib/plan/world.h"
+
+/* Finds the name of the portal's ConfigMap about this API. Returns false if the portal writes no
+ * such ConfigMaps. */
+static bool source_find(const struct inputs *in, struct ref *ret)
+{
+	const struct json *portal =
+		world_get(in->world, KIND_CONFIG_MAP, in->world->system_ns, PORTAL_CONFIG_MAP);
+	const char *ns = json_get_str(json_get(portal, "data"), PORTAL_STATUS_NAMESPACE);
+
+	if (!ns || !name_is_label(ns) || in->is_shared_gateway)
+		return false;
+	*ret = (struct ref){ KIND_CONFIG_MAP, ns, portal_status_name(in->arena, in->ns, in->name) };
+	return true;
+}
+
+void portal_status_need(const struct inputs *in, struct needs *n)
+{
+	struct ref source;
+
+	/* The right to read it is removed together with the portal. */
+	if (source_find(in, &source))
+		need_optional_input(n, source);
+}
+
+const char *portal_status_entry(const struct inputs *in, const char *key)
+{
+	struct ref source;
+
+	if (!source_find(in, &source))
+		return NULL;
+	return json_str(json_path(
+		world_get(in->world, source.kind, source.ns, source.name), "data", key, NULL));
+}
+
+/* Returns the portal's settings for a document, or its spec if nobody has overridden them. */
+static const struct json *settings_find(const struct inputs *in, const struct json *spec)
+{
+	const char *text = portal_status_entry(in, "overrides");
+	struct err ignored; /* the portal repairs a damaged ConfigMap */
+	const struct json *overridden =
+		text ? json_parse(in->arena, text, strlen(text), &ignored) : NULL;
+
+	json_foreach (document, overridden)
+		if (str_eq(json_get_str(document, "basePath"), json_get_str(spec, "context")))
+			return document;
+	return spec;
+}
+
+static struct json *document_status(
+	struct arena *a, const struct json *spec, const struct json *settings)
+{
+	return json_prune(json_format(a,
+		"{'basePath':%s,'title':%s,'version':%s,'state':%s,'visibility':%s,'roles':%j,'approval':%b,'overriddenBy':%j}",
+		json_get_str(spec, "context"), json_get_str(spec, "title"),
+		json_get_str(spec, "version"), json_get_str(settings, "state"),
+		json_get_str(settings, "visibility"), json_get(settings, "roles"),
+		json_get_bool(settings, "approval", false), json_get(settings, "overriddenBy")));
+}
+
+void portal_status_set(
+	struct plan *p, const struct inputs *in, const struct vec *specs, bool blocks_subscriptions)
+{
+	struct arena *a = p->arena;
+	struct json *documents = json_array(a);
+	struct ref source;
+
+	if (specs->n == 0 || !source_find(in, &source))
+		return;
+	vec_foreach (const struct json *, spec, specs)
+		json_add(documents, document_status(a, spec, settings_find(in, spec)));
+	json_set(a, p->status, "portal",
+		json_format(a, "{'documents':%j,%s:%b}", documents, PORTAL_BLOCKS_SUBSCRIPTIONS,
+			blocks_subscriptions));
+}

@@ -1,0 +1,123 @@
+#include "portal/server/status.h"
+
+#include "lib/api/portal.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/json/json.h"
+#include "portal/core/application.h"
+#include "portal/core/catalog.h"
+#include "portal/core/indexer.h"
+#include "portal/core/portal.h"
+#include "portal/core/txn.h"
+
+enum {
+	MAX_WRITES = 12, /* in one transaction; each may conflict once with another replica */
+};
+
+struct statuses {
+	struct txn *t;
+	struct json *wanted; /* the data of each ConfigMap, by its name */
+};
+
+static struct json *status_data(struct statuses *all, const struct entry *e)
+{
+	struct arena *a = all->t->arena;
+
+	return json_sub(a, all->wanted, portal_status_name(a, e->api.ns, e->api.name));
+}
+
+/* Returns the user behind each setting that differs from the manifest's. */
+static struct json *overriders_find(struct arena *a, const struct entry *e)
+{
+	static const struct {
+		const char *name;
+		const char *field;
+	} settings[] = { { "state", "state" }, { "audience", "visibility" },
+		{ "approval", "approval" } };
+	const struct json *effective = entry_declaration(a, e);
+	struct json *users = json_object(a);
+
+	for (size_t i = 0; i < ARRAY_LEN(settings); i++) {
+		const char *name = settings[i].name;
+		const char *user = json_get_str(json_get(e->overrides, name), "user");
+
+		if (!json_equal(json_get(effective, name), json_get(e->declared, name)))
+			json_set_str(a, users, settings[i].field, user ? user : "(unknown)");
+	}
+	return users;
+}
+
+static struct json *overridden_documents(struct txn *t, struct ref api)
+{
+	struct arena *a = t->arena;
+	struct json *list = json_array(a);
+
+	vec_foreach (const struct entry *, e, catalog_entries(t->portal->catalog)) {
+		const struct json *users =
+			e->api.name && ref_eq(e->api, api) ? overriders_find(a, e) : NULL;
+
+		if (json_first(users))
+			json_add(list,
+				json_format(a,
+					"{'basePath':%s,'state':%s,'visibility':%s,'roles':%j,'approval':%b,'overriddenBy':%j}",
+					e->context, lifecycle_name(e->state),
+					visibility_name(e->visibility),
+					e->visibility == VISIBLE_TO_ROLES
+						? json_of_texts(a, &e->roles)
+						: NULL,
+					e->approval, users));
+	}
+	return list;
+}
+
+static void overrides_add(struct statuses *all, const struct entry *e)
+{
+	struct arena *a = all->t->arena;
+	const struct json *documents = overridden_documents(all->t, e->api);
+
+	if (json_first(documents))
+		json_set_str(a, status_data(all, e), "overrides", json_text(a, documents));
+}
+
+static void blocks_add(void *arg, const struct application *app)
+{
+	struct statuses *all = arg;
+
+	vec_foreach (const struct subscription *, s, &app->subscriptions) {
+		const struct entry *e = catalog_by_id(all->t->portal->catalog, s->api);
+
+		if (s->keeps_credentials && e && e->api.name)
+			json_set_str(all->t->arena, status_data(all, e), PORTAL_HAS_BLOCKS, "true");
+	}
+}
+
+static bool unwanted_delete(void *arg, const char *text, size_t n)
+{
+	struct statuses *all = arg;
+	struct err impossible; /* the cache contains only valid JSON */
+	const struct json *stored = json_parse(all->t->arena, text, n, &impossible);
+
+	if (!json_get(all->wanted, ref_of(stored).name))
+		txn_delete(all->t, stored);
+	return all->t->changes.n < MAX_WRITES;
+}
+
+void statuses_publish(struct txn *t)
+{
+	const struct portal *p = t->portal;
+	struct statuses all = { t, json_object(t->arena) };
+
+	vec_foreach (const struct entry *, e, catalog_entries(p->catalog))
+		if (e->api.name && json_first(e->overrides))
+			overrides_add(&all, e);
+	applications_each(p->applications, NULL, SUBSCRIPTION_KEEPS_CREDENTIALS, blocks_add, &all);
+	indexer_each(p->settings, PORTAL_STATUS_PREFIX, unwanted_delete, &all);
+	json_foreach (data, all.wanted) {
+		const struct json *stored =
+			indexer_get(p->settings, t->arena, p->ns, json_key(data));
+
+		if (t->changes.n < MAX_WRITES && !json_equal(data, json_get(stored, "data")))
+			txn_put_config_map(t, stored, json_key(data), data);
+	}
+	t->response.status = t->changes.n < MAX_WRITES ? 204 : 202;
+}
