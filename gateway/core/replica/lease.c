@@ -67,32 +67,44 @@ static int64_t wanted(const struct share *s, const struct lease *l, int64_t coun
 	return n > 0 ? n : 1;
 }
 
-static void ask(struct share *s, size_t owner, const struct window_entry *e, struct lease *l,
-	const struct limit *limit, int64_t want)
+static bool ask_send(struct share *s, size_t owner, const struct window_entry *e, struct lease *l,
+	int64_t limit, int64_t want)
 {
 	struct share_item item = { .kind = SHARE_ASK,
 		.key = e->key,
 		.end_s = e->end_s,
 		.round = l->round,
-		.limit = limit->count,
+		.limit = limit,
 		.amount = want,
 		.bytes = e->bytes };
 
-	if (l->asked_ms != 0 && s->now_ms - l->asked_ms < ASK_AGAIN_MS)
-		return;
-	if (!l->is_told && l->held < untold(s, limit, e->end_s))
-		l->held = untold(s, limit, e->end_s);
 	if (l->held < e->count)
 		l->held = e->count;
 	item.held = l->held;
 	if (!member_send(s, owner, &item))
-		return;
+		return false;
 	l->is_told = true;
-	l->limit = limit->count;
-	l->window_s = period_is_fixed(limit) ? 0 : period_longest_s(limit);
+	l->limit = limit;
 	l->asked_ms = s->now_ms;
 	if (s->memory->members[owner].asked_ms == 0)
 		s->memory->members[owner].asked_ms = s->now_ms;
+	return true;
+}
+
+static bool answer_is_awaited(const struct share *s, const struct lease *l)
+{
+	return l->asked_ms != 0 && s->now_ms - l->asked_ms < ASK_AGAIN_MS;
+}
+
+static void ask(struct share *s, size_t owner, const struct window_entry *e, struct lease *l,
+	const struct limit *limit, int64_t want)
+{
+	if (answer_is_awaited(s, l))
+		return;
+	if (!l->is_told && l->held < untold(s, limit, e->end_s))
+		l->held = untold(s, limit, e->end_s);
+	if (ask_send(s, owner, e, l, limit->count, want))
+		l->window_s = period_is_fixed(limit) ? 0 : period_longest_s(limit);
 }
 
 static void ask_for_more(struct share *s, size_t owner, const struct window_entry *e,
@@ -231,6 +243,42 @@ void share_took(struct share *s, struct window_entry *e, const struct window_use
 		l->held = e->count;
 }
 
+/* ---- reports of bytes ---- */
+
+/* Leaves the report to the next tick, so that a burst costs one message. If too many reports wait,
+ * it is sent at once. */
+static void report_defer(
+	struct share *s, size_t owner, const struct window_entry *e, struct lease *l)
+{
+	struct share_memory *m = s->memory;
+
+	if (l->is_deferred)
+		return;
+	if (m->n_deferred == DEFERRED_REPORTS) {
+		(void)ask_send(s, owner, e, l, l->limit, 0);
+		return;
+	}
+	m->deferred[m->n_deferred++] = window_index(s->table, e);
+	l->is_deferred = true;
+}
+
+void leases_report(struct share *s)
+{
+	struct share_memory *m = s->memory;
+
+	for (; m->n_deferred > 0; m->n_deferred--) {
+		const struct window_entry *e = window_at(s->table, m->deferred[m->n_deferred - 1]);
+		struct lease *l = member_lease(s, e);
+		const size_t owner = member_owner(s, &e->key);
+		const bool is_due =
+			l->is_deferred && owner != MEMBER_SELF && e->end_s > s->now_ms / 1000;
+
+		if (is_due && !ask_send(s, owner, e, l, l->limit, 0))
+			return;
+		l->is_deferred = false;
+	}
+}
+
 void share_moved(struct share *s, struct window_entry *e, const struct window_use *u)
 {
 	struct lease *l;
@@ -245,7 +293,10 @@ void share_moved(struct share *s, struct window_entry *e, const struct window_us
 
 		if (p)
 			p->moved[MEMBER_SELF] = e->bytes;
-	} else if (s->now_ms - l->answered_ms >= REPORT_MS) {
+	} else if (l->limit > 0 &&
+		   (answer_is_awaited(s, l) || s->now_ms - l->answered_ms < REPORT_MS)) {
+		report_defer(s, owner, e, l);
+	} else {
 		ask(s, owner, e, l, u->limit, 0);
 	}
 }

@@ -214,6 +214,7 @@ void share_tick(struct share *s)
 	come_or_leave(s);
 	if (is_due(&s->memory->beat_ms, s->now_ms, SHARE_BEAT_MS))
 		beat(s);
+	leases_report(s);
 }
 
 static void be_looked_up(struct share *s)

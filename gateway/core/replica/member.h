@@ -6,8 +6,9 @@
 
 enum {
 	MEMBER_SELF = 0,
-	POOL_WAYS = 4,	      /* places that a key may have */
-	HANDOVER_SLOTS = 128, /* counts that may wait for an acknowledgement */
+	POOL_WAYS = 4,			  /* places that a key may have */
+	HANDOVER_SLOTS = 128,		  /* counts that may wait for an acknowledgement */
+	DEFERRED_REPORTS = SHARE_OUT / 2, /* reports of bytes that may wait for the next tick */
 };
 
 struct member {
@@ -68,6 +69,7 @@ struct lease {
 	uint32_t wanted;     /* requests that found nothing since */
 	bool is_told;	     /* somebody knows what is held here: no more than that passes */
 	bool is_dry;	     /* the owner has nothing left */
+	bool is_deferred;    /* the next tick reports its bytes */
 };
 
 struct handover_slot {
@@ -102,6 +104,8 @@ struct share_memory {
 	struct member members[SHARE_MEMBERS];
 	struct handover handover;
 	int64_t inherited[SHARE_MEMBERS][HANDOVER_SLOTS]; /* the last sequence numbers */
+	size_t deferred[DEFERRED_REPORTS]; /* the indexes of leases with is_deferred */
+	size_t n_deferred;
 	size_t n_leases;
 	size_t n_pools;
 	struct lease leases[]; /* followed by the pools and their directory */
@@ -120,6 +124,9 @@ size_t member_heir(const struct share *s, const struct window_key *key);
 void member_end(struct share *s, size_t member);
 
 struct lease *member_lease(struct share *s, const struct window_entry *e);
+
+/* Sends the reports of bytes that share_moved has deferred. */
+void leases_report(struct share *s);
 
 /* Before anything is relied on: whether this replica stood still so long that others went on
  * without it. */

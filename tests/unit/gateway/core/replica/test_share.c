@@ -146,6 +146,32 @@ static void bytes_count_wherever_they_moved(void **state)
 	assert_in_range(n, 10, 12);
 }
 
+static void the_owner_learns_all_bytes_of_a_burst(void **state UNUSED)
+{
+	const struct limit l = {
+		.name = "l", .count = 1000000, .bytes = 10000, .unit_s = 60, .units = 1
+	};
+
+	for (int is_answered = 0; is_answered < 2; is_answered++) {
+		net_begin_again();
+		net_meet(2);
+		const uint64_t key = net_key_of(0);
+		const struct window_use u = { .key = { key, key * 31 }, .limit = &l };
+		struct share *s = &net.at[1].share;
+
+		assert_int_equal(net_passing(1, 1, &l, key, 10), 10);
+		for (int i = 0; i < 10; i++) {
+			window_charge(s->table, s, &u, 1, 1000, net.now_ms / 1000);
+			if (is_answered)
+				net_deliver();
+			if (i == 8 && is_answered)
+				assert_true(net_passes(0, &l, key));
+		}
+		net_pass_time(200);
+		assert_false(net_passes(0, &l, key));
+	}
+}
+
 static void limits_that_refuse_nobody_are_not_talked_about(void **state)
 {
 	struct limit l = net_limit(3);
@@ -235,6 +261,7 @@ int main(void)
 		ON_A_NETWORK(windows_of_several_units_are_the_same_for_all),
 		ON_A_NETWORK(a_limit_per_second_is_exact_although_clocks_differ),
 		ON_A_NETWORK(bytes_count_wherever_they_moved),
+		ON_A_NETWORK(the_owner_learns_all_bytes_of_a_burst),
 		ON_A_NETWORK(limits_that_refuse_nobody_are_not_talked_about),
 		ON_A_NETWORK(counters_of_one_request_do_not_evict_each_other),
 		ON_A_NETWORK(a_month_that_ends_off_the_calendar_is_the_same_for_all),
