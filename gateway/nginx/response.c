@@ -24,6 +24,7 @@
 
 enum {
 	RETRY_AFTER_S = 5, /* for refusals whose end is not known */
+	LONGEST_RETRY_WAIT_S = 120,
 };
 
 static ngx_http_output_header_filter_pt next_header;
@@ -89,6 +90,15 @@ static bool number_header_add(ngx_http_request_t *r, struct ctx *ctx, const char
 		r, name, span_of(arena_printf(ctx->arena, "%lld", (long long)n)));
 }
 
+/* Returns whether a limit has refused the call for so long that a client should not wait. Without
+ * X-Should-Retry, Anthropic's SDK sleeps for the whole Retry-After, even for a month. */
+static bool retry_is_futile(const struct ctx *ctx)
+{
+	return refusals[ctx->refusal].status == NGX_HTTP_TOO_MANY_REQUESTS &&
+	       ctx->refusal != REFUSAL_CLIENT_BUDGET &&
+	       ctx->verdict.limit.reset_s > LONGEST_RETRY_WAIT_S;
+}
+
 /* Adds Retry-After to temporary refusals, and the RateLimit headers if they are enabled. */
 static ngx_int_t limit_headers_add(ngx_http_request_t *r, struct ctx *ctx)
 {
@@ -100,6 +110,8 @@ static ngx_int_t limit_headers_add(ngx_http_request_t *r, struct ctx *ctx)
 		return number_header_add(r, ctx, "Retry-After", RETRY_AFTER_S) ? NGX_OK : NGX_ERROR;
 	if (refusals[ctx->refusal].status == NGX_HTTP_TOO_MANY_REQUESTS &&
 		!number_header_add(r, ctx, "Retry-After", l->reset_s))
+		return NGX_ERROR;
+	if (retry_is_futile(ctx) && !response_header_add(r, "X-Should-Retry", span_of("false")))
 		return NGX_ERROR;
 	if (l->count == 0 || ctx->has_limit_headers || !apim_of(r)->contract->limit_headers)
 		return NGX_OK;
@@ -171,12 +183,16 @@ static ngx_int_t cookies_rewrite(ngx_http_request_t *r, struct ctx *ctx)
 /* Returns the names of the rate limit headers that a browser's scripts may read. */
 static struct span cors_exposed(const ngx_http_request_t *r, const struct ctx *ctx)
 {
+	const char *names =
+		r->headers_out.status == NGX_HTTP_TOO_MANY_REQUESTS ? "Retry-After" : "";
+
 	if (ctx->verdict.cors.origin.n == 0)
 		return span_of("");
 	if (ctx->has_limit_headers)
-		return span_of(
-			"Retry-After, RateLimit-Limit, RateLimit-Remaining, RateLimit-Reset");
-	return span_of(r->headers_out.status == NGX_HTTP_TOO_MANY_REQUESTS ? "Retry-After" : "");
+		names = "Retry-After, RateLimit-Limit, RateLimit-Remaining, RateLimit-Reset";
+	if (retry_is_futile(ctx))
+		names = arena_printf(ctx->arena, "%s, X-Should-Retry", names);
+	return span_of(names);
 }
 
 /* Adds the CORS headers. They replace the backend's, because browsers reject duplicates. */

@@ -352,7 +352,8 @@ static bool caller_has_key(const struct decision *d)
 
 /* Many SDKs send an API key like a token, which `authHeader` allows. This is tried last, so that
  * tokens cost no more, but before a key manager gets to see it. *best is the verdict so far, which
- * stays if this is no key either. */
+ * stays if this is no key either, unless it claims that credentials are missing or have the wrong
+ * scheme. */
 static bool bearer_key_is_good(struct decision *d, struct verdict *best)
 {
 	const struct contract_operation *op = d->verdict->operation;
@@ -377,7 +378,8 @@ static bool bearer_key_is_good(struct decision *d, struct verdict *best)
 			*best = *d->verdict;
 			return false;
 		}
-		if (caller_has_key(d) || verdict_rank(best) == RANK_ABSENT)
+		if (caller_has_key(d) || verdict_rank(best) == RANK_ABSENT ||
+			verdict_rank(best) == RANK_OTHER_SCHEME)
 			*best = *d->verdict;
 		decision_forget_refusal(d);
 	}
