@@ -195,6 +195,14 @@ void compat_request_terminate(ngx_http_request_t *r)
 	c->read->handler(c->read);
 }
 
+/* ngx_shutdown_timer_handler marks the connection as failed, although its socket is healthy. */
+bool compat_request_is_cut_by_shutdown(const ngx_http_request_t *r)
+{
+	const ngx_connection_t *c = compat_client_connection(r);
+
+	return ngx_exiting && c->error && !c->read->eof && !c->read->error && !c->write->error;
+}
+
 /* ---- upstream ---- */
 
 /* The original handlers of nginx's proxy or gRPC module, and the gateway's callbacks that run after

@@ -103,6 +103,9 @@ void compat_request_upgrade_drop(ngx_http_request_t *r);
  * own event handlers. */
 void compat_request_terminate(ngx_http_request_t *r);
 
+/* Returns whether an exiting worker has closed the request's connection at its deadline. */
+bool compat_request_is_cut_by_shutdown(const ngx_http_request_t *r);
+
 /* ---- upstream ---- */
 
 /* Intercepts the backend's response headers. Call it when the balancer initialises the peer.

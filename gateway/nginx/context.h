@@ -40,6 +40,10 @@ struct ctx {
 	struct violations response_violations; /* violations that were logged, but not refused */
 	const char *ejected; /* the URL of a backend that this request got ejected */
 	bool is_quiet;	     /* a request for health or metrics */
+	bool has_whole_body; /* the end of the response has reached the body filter */
+	/* The state in which the last attempt at a backend ended. */
+	bool backend_has_timed_out;
+	bool client_was_connected;
 
 	/* Where request.c and response.c are in their steps. */
 	size_t step;

@@ -5,6 +5,7 @@
 #include "gateway/core/auth/authorization.h"
 #include "gateway/core/mcp/exchange.h"
 #include "gateway/nginx/client/drain.h"
+#include "gateway/nginx/compat.h"
 #include "gateway/nginx/header.h"
 #include "gateway/nginx/limit/counters.h"
 #include "gateway/nginx/proxy/cache.h"
@@ -276,15 +277,33 @@ static size_t format(ngx_http_request_t *r, const struct ctx *ctx, char *to, siz
 	return (size_t)(l.at - to);
 }
 
+/* Returns whether the client got a status, but not the whole body. r->out has unsent data. */
+static bool response_is_cut(const ngx_http_request_t *r, const struct ctx *ctx)
+{
+	return (!ctx->has_whole_body || r->out) && r->header_sent && !r->header_only &&
+	       r->headers_out.status != NGX_HTTP_SWITCHING_PROTOCOLS;
+}
+
+static const char *cut_reason(const ngx_http_request_t *r, const struct ctx *ctx)
+{
+	if (!ctx->has_whole_body && ctx->client_was_connected)
+		return ctx->backend_has_timed_out ? "backend timed out during the response"
+						  : "backend failed during the response";
+	return compat_request_is_cut_by_shutdown(r) ? "gateway stopped during the response"
+						    : "client left during the response";
+}
+
 ngx_int_t log_request(ngx_http_request_t *r)
 {
 	static char line[PIPE_BUF]; /* on the stack it would be cleared each time */
-	const struct ctx *ctx = ctx_get(r);
+	struct ctx *ctx = ctx_get(r);
 	const ngx_uint_t status = status_of(r, ctx);
 
 	drain_prepare(r);
 	if (ctx && ctx->is_quiet)
 		return NGX_OK;
+	if (ctx && response_is_cut(r, ctx) && !ctx->reason)
+		ctx->reason = cut_reason(r, ctx);
 	if (ctx)
 		counters_charge(r, apim_of(r), ctx);
 	metrics_request(apim_of(r), ctx, status, duration_ms(r));

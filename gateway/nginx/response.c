@@ -435,6 +435,9 @@ static ngx_int_t response_body_filter(ngx_http_request_t *r, ngx_chain_t *in)
 
 	if (!in || !ctx)
 		return next_body(r, in);
+	for (const ngx_chain_t *c = in; c; c = c->next)
+		if (c->buf->last_buf)
+			ctx->has_whole_body = true;
 	if (!ctx->is_page)
 		return ctx->features[FEATURE_RESPONSE_BUFFER]
 			       ? response_buffer_filter(r, ctx, in, body_stream)

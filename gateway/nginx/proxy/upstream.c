@@ -312,9 +312,12 @@ static void peer_free(ngx_peer_connection_t *pc, void *data, ngx_uint_t state)
 	struct peer *p = data;
 	const ngx_http_upstream_t *u = p->ctx->request->upstream;
 	ngx_connection_t *c = pc->connection;
+	const ngx_connection_t *client = p->ctx->request->connection;
 	const bool has_timed_out = c && (c->read->timedout || c->write->timedout);
 
 	trace_backend_ends(p->ctx);
+	p->ctx->backend_has_timed_out = has_timed_out;
+	p->ctx->client_was_connected = !client->error && !client->timedout;
 	if (pc->tries > 0)
 		pc->tries--;
 	p->is_inconclusive = attempt_is_inconclusive(p->ctx, c);
