@@ -1,0 +1,274 @@
+#include "gateway/core/limit/cost.h"
+
+#include <sys/param.h>
+
+#include "lib/base/attr.h"
+
+enum {
+	BYTES_PER_TOKEN = 4,
+};
+
+enum framing {
+	FRAMING_UNKNOWN,
+	FRAMING_JSON,
+	FRAMING_EVENTS,
+};
+
+/* The object or array that surrounds a position. */
+enum scope {
+	SCOPE_OUTSIDE, /* also an array around whole responses */
+	SCOPE_ROOT,
+	SCOPE_RESPONSE,
+	SCOPE_MESSAGE,
+	SCOPE_USAGE,
+	SCOPE_METADATA,
+	SCOPE_TIMINGS,
+	SCOPE_OTHER,
+};
+
+enum format {
+	FORMAT_NONE,
+	FORMAT_OPENAI,
+	FORMAT_ANTHROPIC,
+	FORMAT_GEMINI,
+	FORMAT_OLLAMA,
+	FORMAT_LLAMA_CPP,
+	FORMATS,
+};
+
+/* A member either opens a scope, or is a number in the sum of its format. Whole paths are matched,
+ * because the arguments of a tool may contain "usage" too. */
+static const struct cost_member {
+	enum scope parent;
+	const char *name;
+	enum scope opens;
+	enum format format;
+} members[] = {
+	{ SCOPE_ROOT, "usage", .opens = SCOPE_USAGE },
+	{ SCOPE_ROOT, "response", .opens = SCOPE_RESPONSE },
+	{ SCOPE_ROOT, "message", .opens = SCOPE_MESSAGE },
+	{ SCOPE_ROOT, "usageMetadata", .opens = SCOPE_METADATA },
+	{ SCOPE_ROOT, "timings", .opens = SCOPE_TIMINGS },
+	{ SCOPE_RESPONSE, "usage", .opens = SCOPE_USAGE },
+	{ SCOPE_MESSAGE, "usage", .opens = SCOPE_USAGE },
+	{ SCOPE_USAGE, "total_tokens", .format = FORMAT_OPENAI },
+	{ SCOPE_USAGE, "input_tokens", .format = FORMAT_ANTHROPIC },
+	{ SCOPE_USAGE, "output_tokens", .format = FORMAT_ANTHROPIC },
+	{ SCOPE_USAGE, "cache_read_input_tokens", .format = FORMAT_ANTHROPIC },
+	{ SCOPE_USAGE, "cache_creation_input_tokens", .format = FORMAT_ANTHROPIC },
+	{ SCOPE_METADATA, "totalTokenCount", .format = FORMAT_GEMINI },
+	{ SCOPE_ROOT, "prompt_eval_count", .format = FORMAT_OLLAMA },
+	{ SCOPE_ROOT, "eval_count", .format = FORMAT_OLLAMA },
+	{ SCOPE_TIMINGS, "cache_n", .format = FORMAT_LLAMA_CPP },
+	{ SCOPE_TIMINGS, "prompt_n", .format = FORMAT_LLAMA_CPP },
+	{ SCOPE_TIMINGS, "predicted_n", .format = FORMAT_LLAMA_CPP },
+};
+
+_Static_assert(ARRAY_LEN(members) == COST_MEMBERS, "each member has a maximum");
+
+static bool byte_is_digit(char c)
+{
+	return c >= '0' && c <= '9';
+}
+
+static bool byte_is_space(char c)
+{
+	return c == ' ' || c == '\t' || c == '\r' || c == '\n';
+}
+
+static int64_t number_append(int64_t number, char digit)
+{
+	return MIN(number * 10 + (digit - '0'), COST_MAX_NUMBER);
+}
+
+/* ---- JSON ---- */
+
+static enum scope scope_of(const struct cost_json *j)
+{
+	return j->depth <= COST_MAX_DEPTH ? (enum scope)j->scopes[j->depth] : SCOPE_OTHER;
+}
+
+static void scope_open(struct cost_json *j, enum scope scope)
+{
+	if (++j->depth <= COST_MAX_DEPTH)
+		j->scopes[j->depth] = (unsigned char)scope;
+}
+
+static const struct cost_member *member_find(const struct cost_json *j)
+{
+	const struct span name = { j->name, j->name_bytes };
+	const enum scope scope = scope_of(j);
+
+	for (size_t i = 0; i < ARRAY_LEN(members); i++)
+		if (members[i].parent == scope && span_is(name, members[i].name))
+			return &members[i];
+	return NULL;
+}
+
+static void object_open(struct cost_scan *s)
+{
+	struct cost_json *j = &s->json;
+
+	if (scope_of(j) != SCOPE_OUTSIDE) {
+		scope_open(j, j->member && j->member->format == FORMAT_NONE ? j->member->opens
+									    : SCOPE_OTHER);
+		return;
+	}
+	scope_open(j, SCOPE_ROOT);
+	if (s->framing == FRAMING_JSON)
+		s->n_events++;
+}
+
+/* Keeps the maximum of each member, because streams repeat running totals. */
+static void number_feed(struct cost_scan *s, char digit)
+{
+	struct cost_json *j = &s->json;
+
+	if (!j->member || j->member->format == FORMAT_NONE)
+		return;
+	j->number = number_append(j->number, digit);
+	s->is_provisional = j->scopes[j->depth - 1] == SCOPE_MESSAGE;
+	if (j->number > s->maxima[j->member - members]) {
+		s->maxima[j->member - members] = j->number;
+		s->n_events = 0;
+	}
+}
+
+static void string_feed(struct cost_json *j, char c)
+{
+	if (c == '"' && !j->is_escaped) {
+		j->is_in_string = false;
+		return;
+	}
+	j->is_escaped = c == '\\' && !j->is_escaped;
+	if (j->name_bytes < sizeof(j->name))
+		j->name[j->name_bytes++] = c;
+}
+
+static void punctuation_feed(struct cost_scan *s, char c)
+{
+	struct cost_json *j = &s->json;
+
+	if (c == '"') {
+		j->is_in_string = true;
+		j->name_bytes = 0;
+	} else if (c == '{') {
+		object_open(s);
+	} else if (c == '[') {
+		scope_open(j, j->depth == 0 ? SCOPE_OUTSIDE : SCOPE_OTHER);
+	} else if ((c == '}' || c == ']') && j->depth > 0) {
+		j->depth--;
+	}
+	j->member = c == ':' ? member_find(j) : NULL;
+	j->number = 0;
+}
+
+static void value_feed(struct cost_scan *s, char c)
+{
+	if (s->json.is_in_string)
+		string_feed(&s->json, c);
+	else if (byte_is_digit(c))
+		number_feed(s, c);
+	else if (!byte_is_space(c))
+		punctuation_feed(s, c);
+}
+
+/* ---- server-sent events ---- */
+
+static void line_end(struct cost_scan *s)
+{
+	const struct span line = { s->line, s->line_bytes };
+
+	/* OpenAI's SDK disconnects after this line, possibly before the end of the body. */
+	if (span_is(line, "data: [DONE]") || span_is(line, "data:[DONE]")) {
+		s->is_done = true;
+		s->n_events--;
+	}
+	/* An empty line ends the event, so malformed data cannot hide a later usage. */
+	if (line.n == 0)
+		s->json = (struct cost_json){ 0 };
+	s->line_bytes = 0;
+	s->is_in_data = false;
+}
+
+static void line_feed(struct cost_scan *s, char c)
+{
+	if (s->line_bytes < sizeof(s->line))
+		s->line[s->line_bytes++] = c;
+	if (s->is_in_data) {
+		value_feed(s, c);
+	} else if (span_is((struct span){ s->line, s->line_bytes }, "data:")) {
+		s->is_in_data = true;
+		s->is_stream = true;
+		s->n_events++;
+	}
+}
+
+static void events_feed(struct cost_scan *s, char c)
+{
+	if (c != '\r' && c != '\n')
+		line_feed(s, c);
+	else if (c == '\r' || !s->is_after_cr)
+		line_end(s);
+	s->is_after_cr = c == '\r';
+}
+
+/* ---- the whole response ---- */
+
+/* Skips whitespace and the bytes of a byte order mark. */
+static enum framing framing_of(char first)
+{
+	if (byte_is_space(first) || (unsigned char)first >= 0x80)
+		return FRAMING_UNKNOWN;
+	return first == '{' || first == '[' ? FRAMING_JSON : FRAMING_EVENTS;
+}
+
+void cost_scan_feed(struct cost_scan *s, struct span bytes)
+{
+	for (size_t i = 0; i < bytes.n; i++) {
+		if (s->framing == FRAMING_UNKNOWN)
+			s->framing = (unsigned char)framing_of(bytes.at[i]);
+		if (s->framing == FRAMING_JSON)
+			value_feed(s, bytes.at[i]);
+		else if (s->framing == FRAMING_EVENTS)
+			events_feed(s, bytes.at[i]);
+	}
+}
+
+/* Returns the largest sum, because a response may report the same tokens in several formats. */
+static int64_t tokens_reported(const struct cost_scan *s)
+{
+	int64_t sums[FORMATS] = { 0 };
+	int64_t largest = 0;
+
+	for (size_t i = 0; i < ARRAY_LEN(members); i++) {
+		sums[members[i].format] += s->maxima[i];
+		largest = MAX(largest, sums[members[i].format]);
+	}
+	return largest;
+}
+
+struct cost cost_scan_result(const struct cost_scan *s, bool is_whole, int64_t request_bytes)
+{
+	const int64_t reported = tokens_reported(s);
+	const int64_t known = reported > 0 ? reported : request_bytes / BYTES_PER_TOKEN;
+	const bool is_finished = s->is_done || (is_whole && s->json.depth == 0);
+
+	if (is_finished && !s->is_stream)
+		return (struct cost){ reported > 0 ? COST_REPORTED : COST_MISSING, reported };
+	if (is_finished && reported > 0 && !s->is_provisional)
+		return (struct cost){ COST_REPORTED, reported };
+	return (struct cost){ COST_ESTIMATED, MAX(known + s->n_events, 1) };
+}
+
+struct cost cost_parse(struct span value)
+{
+	struct cost cost = { value.n > 0 ? COST_REPORTED : COST_MISSING, 0 };
+
+	for (size_t i = 0; i < value.n; i++) {
+		if (!byte_is_digit(value.at[i]))
+			return (struct cost){ COST_MISSING, 0 };
+		cost.amount = number_append(cost.amount, value.at[i]);
+	}
+	return cost;
+}

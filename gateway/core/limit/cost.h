@@ -1,0 +1,73 @@
+/* Finds the tokens that a language model reports in its response (ADR 183).
+ *
+ * The scanner reads JSON, a JSON array, lines of JSON or server-sent events, and recognises the
+ * framing by the first byte. It needs no memory beyond its struct, accepts any bytes, and reaches
+ * the same state wherever the response is split.
+ */
+#ifndef GATEWAY_CORE_LIMIT_COST_H
+#define GATEWAY_CORE_LIMIT_COST_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "lib/base/span.h"
+
+/* A larger number in a response counts as this one, so that sums cannot overflow. */
+#define COST_MAX_NUMBER INT64_C(1000000000000)
+
+enum cost_source {
+	COST_FREE, /* the call has failed, or is not metered */
+	COST_REPORTED,
+	COST_ESTIMATED,
+	COST_MISSING, /* a whole response that is no stream has reported nothing */
+};
+
+struct cost {
+	enum cost_source source;
+	int64_t amount;
+};
+
+enum {
+	COST_MEMBERS = 18,
+	COST_MAX_DEPTH = 4, /* [{"response": {"usage": { */
+	COST_MAX_NAME = 32,
+};
+
+/* The position in a JSON value. */
+struct cost_json {
+	size_t depth;
+	unsigned char scopes[COST_MAX_DEPTH + 1]; /* by depth */
+	const struct cost_member *member; /* the known member whose value follows, or NULL */
+	int64_t number;
+	char name[COST_MAX_NAME]; /* the beginning of the last string */
+	size_t name_bytes;
+	bool is_in_string;
+	bool is_escaped;
+};
+
+/* A zeroed struct is ready for use. Only is_stream is public. */
+struct cost_scan {
+	bool is_stream; /* set it if the response's type is that of a stream */
+	unsigned char framing;
+	struct cost_json json;
+	char line[sizeof("data: [DONE]")]; /* the beginning of the current line of an event */
+	size_t line_bytes;
+	bool is_in_data;
+	bool is_after_cr;
+	bool is_done;	     /* the stream has announced its end */
+	bool is_provisional; /* the last usage was that at the start of a message */
+	int64_t maxima[COST_MEMBERS];
+	int64_t n_events; /* since the usage last grew */
+};
+
+void cost_scan_feed(struct cost_scan *s, struct span bytes);
+
+/* Returns the cost of the response so far. An unfinished response, or a stream without usage, gets
+ * an estimate of at least 1: the reported tokens or else a quarter of request_bytes, plus one for
+ * each later event. */
+struct cost cost_scan_result(const struct cost_scan *s, bool is_whole, int64_t request_bytes);
+
+/* Reads a header's value. The cost is missing unless that is a whole number. */
+struct cost cost_parse(struct span value);
+
+#endif

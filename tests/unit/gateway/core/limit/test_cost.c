@@ -1,0 +1,178 @@
+/* The cost of responses. In the texts here, an apostrophe stands for a double quote. */
+#include <stdlib.h>
+
+#include "gateway/core/limit/cost.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "tests/support/unit.h"
+
+#define WORD "data: {'choices':[{'delta':{'content':'plum'}}],'usage':null}\n\n"
+#define USAGE "data: {'usage':{'total_tokens':70}}\n\n"
+#define START                                                                                      \
+	"event: message_start\ndata: {'message':{'usage':{'input_tokens':50,'output_tokens':1}}}\n\n"
+#define DONE "data: [DONE]\n\n"
+
+enum {
+	REQUEST_BYTES = 400,
+	SEEDS = 2000,
+};
+
+static size_t draw(unsigned int *seed, size_t n)
+{
+	return (size_t)rand_r(seed) % n;
+}
+
+static struct cost cost_of(const char *text, bool is_whole, size_t max_piece, unsigned int seed)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct cost_scan scan = { 0 };
+
+	while (*text) {
+		const size_t n = strnlen(text, 1 + draw(&seed, max_piece));
+		char *piece = arena_dupn(a, text, n);
+
+		for (char *quote = piece; (quote = strchr(quote, '\''));)
+			*quote = '"';
+		cost_scan_feed(&scan, (struct span){ piece, n });
+		text += n;
+	}
+	return cost_scan_result(&scan, is_whole, REQUEST_BYTES);
+}
+
+/* Returns members that report input + output tokens, in one of seven formats. */
+static const char *usage_make(struct arena *a, size_t format, size_t input, size_t output)
+{
+	switch (format) {
+	case 0:
+		return arena_printf(a,
+			"'usage':{'details':{'total_tokens':9999999},'total_tokens' : %zu}",
+			input + output);
+	case 1:
+		return arena_printf(a,
+			"'response':{'usage':{'input_tokens':%zu,'output_tokens':%zu,'total_tokens':%zu}}",
+			input, output, input + output);
+	case 2:
+		return arena_printf(a,
+			"'usage':{'input_tokens':%zu,'cache_read_input_tokens':2,'cache_creation_input_tokens':1,'output_tokens':%zu}",
+			input - 3, output);
+	case 3:
+		return arena_printf(a, "'usageMetadata':{'totalTokenCount':%zu}", input + output);
+	case 4:
+		return arena_printf(a, "'prompt_eval_count':%zu,'eval_count':%zu", input, output);
+	case 5:
+		return arena_printf(a, "'timings':{'cache_n':3,'prompt_n':%zu,'predicted_n':%zu}",
+			input - 3, output);
+	default:
+		return arena_printf(a, "%s,%s", usage_make(a, 0, input, output),
+			usage_make(a, 5, input, output));
+	}
+}
+
+static const char *decoy_draw(unsigned int *seed)
+{
+	static const char *const decoys[] = {
+		"'text':'\\',\\'usage\\':{\\'total_tokens\\':9999999}'",
+		"'text':'}]{[ data: [DONE] \\\\'",
+		"'content':[{'input':{'usage':{'total_tokens':9999999}}}]",
+		"'metadata':{'usage':{'total_tokens':9999999},'eval_count':9999999}",
+		"'message':[{'usage':{'input_tokens':9999999}}]",
+		"'a':[[[[[[{'eval_count':9999999}]]]]]]",
+		"'total_tokens':9999999",
+		"'eval_count_of_a_name_that_is_longer_than_any':9999999",
+		"'a':'eval_count','b':9999999",
+	};
+
+	return decoys[draw(seed, ARRAY_LEN(decoys))];
+}
+
+/* Returns a response whose running totals end at input + output. */
+static const char *response_draw(struct arena *a, unsigned int *seed, size_t input, size_t output)
+{
+	static const struct framing {
+		const char *start, *inside, *between, *end;
+	} framings[] = {
+		{ "", "", "\n", "" },
+		{ "\n [", "\n", ",\r\n", "]" },
+		{ "data: ", "", "\n\ndata: ", "\n\n" DONE },
+		{ ": an odd ' {\r\ndata:", "\r\ndata: ", "\r\n\r\nevent: {\r\ndata:", "\r\n\r\n" },
+		{ "\357\273\277data: ", "", "\r\rdata: {'broken\r\rdata: ", "\r\r" },
+	};
+	const struct framing *f = &framings[draw(seed, ARRAY_LEN(framings))];
+	const size_t format = draw(seed, 7);
+	struct str s;
+
+	str_init(&s, a, 1 << 16);
+	str_add(&s, f->start);
+	for (size_t left = 1 + draw(seed, 4); left > 0; left--) {
+		str_addf(&s, "{%s,%s%s,", decoy_draw(seed), f->inside,
+			usage_make(a, format, input, output / left));
+		str_addf(&s, "%s}%s", decoy_draw(seed), left > 1 ? f->between : f->end);
+	}
+	return s.ptr;
+}
+
+static void the_count_is_the_same_wherever_a_response_is_split(void **state UNUSED)
+{
+	static const size_t max_pieces[] = { 1, 7, 100, 1 << 20 };
+
+	for (unsigned int i = 0; i < SEEDS; i++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		unsigned int seed = i;
+		const size_t input = 3 + draw(&seed, 100000);
+		const size_t output = draw(&seed, 5000);
+		const char *text = response_draw(a, &seed, input, output);
+
+		for (size_t k = 0; k < ARRAY_LEN(max_pieces); k++) {
+			const struct cost cost = cost_of(text, true, max_pieces[k], seed);
+
+			if (cost.source != COST_REPORTED || (size_t)cost.amount != input + output)
+				fail_msg("seed %u: %lld for\n%s", i, (long long)cost.amount, text);
+		}
+		text = arena_dupn(a, text, draw(&seed, strlen(text)));
+		assert_true(cost_of(text, false, 7, seed).amount > 0);
+	}
+}
+
+static void a_response_without_a_final_usage_is_estimated(void **state UNUSED)
+{
+	static const struct {
+		const char *text;
+		bool is_whole;
+		struct cost cost;
+	} rows[] = {
+		{ "", false, { COST_ESTIMATED, 100 } },
+		{ WORD WORD, false, { COST_ESTIMATED, 102 } },
+		{ WORD WORD DONE, true, { COST_ESTIMATED, 102 } },
+		{ "data: {'usage':{'total_tokens':0}}\n\n", true, { COST_ESTIMATED, 101 } },
+		{ WORD USAGE, false, { COST_ESTIMATED, 70 } },
+		{ WORD USAGE DONE, false, { COST_REPORTED, 70 } },
+		{ START WORD WORD, false, { COST_ESTIMATED, 53 } },
+		{ START WORD WORD, true, { COST_ESTIMATED, 53 } },
+		{ START WORD "data: {'usage':{'output_tokens':1}}\n\n" WORD, true,
+			{ COST_REPORTED, 51 } },
+		{ "{'done':false}\n{'done':false}\n", false, { COST_ESTIMATED, 102 } },
+		{ "{'choices':[", true, { COST_ESTIMATED, 101 } },
+		{ "{'input_tokens':50}", true, { COST_MISSING, 0 } },
+		{ "{'usage':{'total_tokens':-5}}", true, { COST_MISSING, 0 } },
+		{ "{'eval_count':99999999999999999999999}", true,
+			{ COST_REPORTED, COST_MAX_NUMBER } },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+		const struct cost cost = cost_of(rows[i].text, rows[i].is_whole, 5, 0);
+
+		if (cost.source != rows[i].cost.source || cost.amount != rows[i].cost.amount)
+			fail_msg("row %zu: source %d, amount %lld", i, (int)cost.source,
+				(long long)cost.amount);
+	}
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(the_count_is_the_same_wherever_a_response_is_split),
+		cmocka_unit_test(a_response_without_a_final_usage_is_estimated),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
