@@ -366,6 +366,18 @@ static const char *setting_of_version_5(struct arena *a, const struct toolkit_in
 	return NULL;
 }
 
+/* Older images would ignore the cost of a limit. Plans are not checked, because a stage has all
+ * plans of its namespace, and their cost counts only together with the setting `cost`. */
+static const char *limit_of_version_7(struct arena *a, const struct toolkit_inputs *in)
+{
+	if (!in->policies)
+		return NULL;
+	vec_foreach (const struct policy *, p, &in->policies->lists[POLICY_RESOURCE])
+		if (p->cost > 0)
+			return arena_printf(a, "spec.cost of RateLimiting \"%s\"", p->name);
+	return NULL;
+}
+
 struct stage_need stage_need_of(
 	struct arena *a, const struct toolkit_inputs *in, const struct toolkit_scan *scan)
 {
@@ -376,6 +388,7 @@ struct stage_need stage_need_of(
 	stage_need_raise(&need, 5, setting_of_version_5(a, in));
 	/* The scan has recorded what individual settings need, which covers the other versions. */
 	stage_need_raise(&need, scan->need.version, scan->need.setting);
+	stage_need_raise(&need, 7, limit_of_version_7(a, in));
 	return need;
 }
 

@@ -257,6 +257,7 @@ struct toolkit_scan {
 	struct toolkit_names tiers;	   /* throttling tiers but "Unlimited" */
 	struct toolkit_names rate_limits;  /* those of them that must exist: of rateLimits */
 	bool forwards_token;		   /* forwardToken applies to any document */
+	size_t n_with_cost;		   /* documents to which the setting `cost` applies */
 	bool has_interceptors;		   /* also an error diagnostic */
 	bool asks_for_client_certificates; /* x-wso2-mutual-ssl of any document */
 	const struct json *fields; /* those of the inputs, with each `match` resolved for a stage */

@@ -19,6 +19,7 @@
 #include "gateway/core/contract/contract.h"
 #include "lib/api/build.h"
 #include "lib/api/dockerfile.h"
+#include "lib/api/limit/policies.h"
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -88,6 +89,27 @@ static const struct contract_assertion *backend_jwt(const struct inputs *in)
 	return s;
 }
 
+/* Returns in->policies for the stage. An API without `cost` gets the namespace's plans without
+ * their cost, so that a limit on cost changes neither its stage nor its counters. */
+static const struct policies *limits_of_stage(const struct inputs *in)
+{
+	struct policies *all;
+
+	if (!in->policies || in->scan.n_with_cost > 0)
+		return in->policies;
+	all = arena_alloc(in->arena, sizeof(*all));
+	for (enum policy_list list = 0; list < POLICY_LISTS; list++)
+		vec_foreach (struct policy *, p, &in->policies->lists[list]) {
+			struct policy *copy = arena_alloc(in->arena, sizeof(*copy));
+
+			*copy = *p;
+			if (list != POLICY_RESOURCE)
+				copy->cost = 0;
+			vec_add(in->arena, &all->lists[list], copy);
+		}
+	return all;
+}
+
 struct toolkit_inputs build_inputs(const struct inputs *in)
 {
 	struct toolkit_settings s = toolkit_settings_default();
@@ -108,8 +130,8 @@ struct toolkit_inputs build_inputs(const struct inputs *in)
 	if (targets_have_port(in, s.token_port))
 		s.token_port = 0; /* backends in the pod were there first */
 	ret = (struct toolkit_inputs){ in->documents, in->n_documents, in->securities,
-		in->n_securities, in->endpoints, in->n_endpoints, in->policies, s, in->certificates,
-		in->n_certificates, in->scripts, in->n_scripts, backend_jwt(in),
+		in->n_securities, in->endpoints, in->n_endpoints, limits_of_stage(in), s,
+		in->certificates, in->n_certificates, in->scripts, in->n_scripts, backend_jwt(in),
 		.fields = in->scan.fields };
 	ret.stage_version = stage_need_of(in->arena, &ret, &in->scan).version;
 	return ret;

@@ -36,7 +36,7 @@ struct json *operations_limit(
 	if (period_months(limit) > 0)
 		json_set_int(a, json, "months", period_months(limit));
 	if (limit->bytes > 0)
-		json_set_int(a, json, "bytes", limit->bytes);
+		json_set_int(a, json, limit->counts_cost ? "cost" : "bytes", limit->bytes);
 	json_set_str(a, json, "per", per_words[limit->per]);
 	json_set_str(a, json, "perName", limit->per_name);
 	return json;

@@ -102,12 +102,25 @@ static void plan_report(struct inputs *in, const char *name, bool is_kept)
 			name, findings_fatal(&f) ? "valid" : "of type subscription", effect);
 }
 
+static void plan_check_cost(struct inputs *in, const char *name)
+{
+	const struct policy *p = policies_get(in->policies, POLICY_SUBSCRIPTION, name);
+
+	if (p && p->cost > 0 && in->scan.n_with_cost < in->scan.n_documents)
+		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_INVALID_POLICY,
+			"spec.portal.plans: plan \"%.253s\" limits cost, which this API does not measure; set spec.cost to {format: llm} or {header: NAME}, or remove the plan",
+			name);
+}
+
 void plans_read(struct inputs *in)
 {
+	if (!in->scanned)
+		return;
 	vec_foreach (const struct api_plan *, plan, &in->api.portal.plans) {
 		const struct policy *deployed;
 
-		if (!in->scanned || plan_has_policy(in, plan->name))
+		plan_check_cost(in, plan->name);
+		if (plan_has_policy(in, plan->name))
 			continue;
 		deployed = deployed_policy(in, plan->name);
 		if (deployed)

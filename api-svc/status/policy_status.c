@@ -71,9 +71,11 @@ static struct json *limit_describe(const struct inputs *in, const char *name, en
 		!tiers_get_of_policy(in, name, &limit))
 		return NULL;
 	return json_format(in->arena,
-		"{'name':%s,'requestCount':{'limit':%l},'unitTime':%l,'timeUnit':%s,'per':%j,'stopOnQuotaReach':%b,'hasConditions':%b}",
-		api_policy_object(name), limit.count, limit.unit_time, limit.time_unit,
-		per_describe(in->arena, &limit), !limit.over_quota,
+		"{'name':%s,'requestCount':{'limit':%l},'cost':%j,'unitTime':%l,'timeUnit':%s,'per':%j,'stopOnQuotaReach':%b,'hasConditions':%b}",
+		api_policy_object(name), limit.count,
+		limit.cost > 0 ? json_format(in->arena, "{'limit':%l}", limit.cost) : NULL,
+		limit.unit_time, limit.time_unit, per_describe(in->arena, &limit),
+		!limit.over_quota,
 		limit.header || limit.claim || limit.address_first || limit.n_overrides > 0);
 }
 

@@ -73,7 +73,8 @@ static struct limit_override *overrides_of(struct arena *a, const struct policy 
 
 	for (size_t i = 0; i < p->n_overrides; i++)
 		all[i] = (struct limit_override){ .value = p->overrides[i].value,
-			.count = p->overrides[i].count };
+			.count = p->overrides[i].count,
+			.cost = p->overrides[i].cost };
 	return all;
 }
 
@@ -85,7 +86,8 @@ static void add(struct arena *a, struct limits *l, enum policy_list list, const 
 		.unit_s = policy_unit_s(p),
 		.units = p->unit_time,
 		.over_quota = p->over_quota,
-		.bytes = p->bytes,
+		.bytes = p->cost > 0 ? p->cost : p->bytes,
+		.counts_cost = p->cost > 0,
 		.header = str_lower(a, p->header),
 		.header_value = p->header_value,
 		.address_first = p->address_first,
@@ -136,6 +138,24 @@ static void check(const struct vec *models, const struct limits *l)
 	}
 }
 
+/* Refuses the limits on cost of a document without `cost`, because they would count nothing. */
+static void cost_check(struct arena *a, struct model *m, const struct limits *l)
+{
+	struct wanted w = { 0 };
+
+	if (m->contract.cost != COST_NOWHERE)
+		return;
+	want(a, m, &w);
+	vec_foreach (const struct model_tier *, t, &w.tiers) {
+		const struct limit *limit = limits_find(l, LIMIT_RESOURCE, t->name);
+
+		if (limit && limit->counts_cost)
+			reader_refuse(&m->reader, "InvalidRateLimit", t->place,
+				"RateLimiting \"%.100s\" limits cost, which this API does not measure; set spec.cost to {format: llm} or {header: NAME}",
+				t->name);
+	}
+}
+
 struct limits limits_compile(
 	struct arena *a, const struct vec *models, const struct policies *p, bool all_resources)
 {
@@ -149,6 +169,8 @@ struct limits limits_compile(
 	for (enum policy_list list = 0; list < POLICY_LISTS; list++)
 		put_list(a, &all, &w, list, &l);
 	check(models, &l);
+	vec_foreach (struct model *, m, models)
+		cost_check(a, m, &l);
 	return l;
 }
 

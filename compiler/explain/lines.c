@@ -234,6 +234,8 @@ static const char *limit_text(const struct writer *w, enum policy_list list, con
 	text = p->unit_time == 1
 		       ? arena_printf(w->a, "%s %s", str_eq(unit, "hour") ? "an" : "a", unit)
 		       : arena_printf(w->a, "in %lld %ss", (long long)p->unit_time, unit);
+	if (p->cost > 0)
+		text = arena_printf(w->a, "calls or a cost of %lld %s", (long long)p->cost, text);
 	/* An open operation has no token with claims, so its calls are counted by address. */
 	if (p->per == POLICY_PER_CLAIM && !model_checks_credentials(w->subject->op))
 		text = text_join(w->a, text, " by ", "address");

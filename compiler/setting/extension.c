@@ -125,6 +125,7 @@ static const struct setting_row extensions[] = {
 	{ "x-apim-ejection", ROOT | POLICY, DIFF_IGNORES, .since = 3, .field = "ejection", .read = backends_read_ejection },
 	{ "x-apim-authorization", ROOT | POLICY, DIFF_WARNS, .since = 2, .field = "authorization", .read = authorization_read_setting },
 	{ "x-apim-source-ranges", ROOT | POLICY | GUARDS, DIFF_COMPARES, .since = 2, .field = "sourceRanges", .read = traffic_read_source_ranges },
+	{ "x-apim-cost", ROOT | POLICY, DIFF_WARNS, .since = 7, .field = "cost", .read = rate_limits_read_cost },
 	{ "x-apim-headers", ROOT | POLICY | GUARDS, DIFF_WARNS, .since = 2, .field = "headers", .read = headers_read },
 	{ "x-apim-compression", ROOT | POLICY, DIFF_IGNORES, .since = 2, .field = "compression", FLAG(compresses) },
 	{ "x-apim-errors", ROOT | POLICY, DIFF_COMPARES, .since = 2, .field = "errors", .read = traffic_read_errors },

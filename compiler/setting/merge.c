@@ -129,6 +129,8 @@ const struct json *policy_merge(
 {
 	if (!weak || !strong)
 		return weak ? weak : strong;
+	if (str_eq(field, "cost")) /* its members exclude each other */
+		return strong;
 	if (str_eq(field, "authorization")) /* every valid source has a URL */
 		weak = authorization_remainder(a, weak, strong);
 	if (str_eq(field, "headers") && json_is_object(weak) && json_is_object(strong)) {

@@ -1,5 +1,7 @@
 #include "compiler/setting/rate_limits.h"
 
+#include "compiler/setting/value.h"
+#include "gateway/core/http/header_rules.h"
 #include "lib/api/apipolicy.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -47,4 +49,24 @@ void rate_limits_read(const struct setting *s)
 	*list = (struct tiers){ .at = arena_alloc(s->r->a, max * sizeof(*list->at)) };
 	json_foreach (v, s->p.at)
 		name_read(s, place_element(s->r, s->p, i++, v), list);
+}
+
+void rate_limits_read_cost(const struct setting *s)
+{
+	static const char *const known[] = { "format", "header", NULL };
+	const struct place format = place_get(s->r, s->p, "format");
+	const struct place header = place_get(s->r, s->p, "header");
+	const char *name = json_str(header.at);
+
+	if (!value_is_object(s->r, s->p, known))
+		return;
+	if (!format.at == !header.at)
+		value_refuse(s->r, s->p, "either {format: llm} or {header: NAME}");
+	else if (format.at && !str_eq(json_str(format.at), "llm"))
+		value_refuse(s->r, format, "llm");
+	else if (header.at && (!name || header_rule_name_error(name, HEADER_CHANGE_IN_RESPONSE)))
+		value_refuse(s->r, header,
+			"the name of a header that is not reserved, such as X-Credits");
+	s->m->contract.cost = name ? COST_IN_HEADER : COST_IN_LLM_BODY;
+	s->m->contract.cost_header = str_lower(s->r->a, name);
 }

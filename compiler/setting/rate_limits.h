@@ -7,6 +7,9 @@
 /* Writes the names into the contract's struct, and adds them to m->rate_limits. */
 void rate_limits_read(const struct setting *s);
 
+/* Reads `cost`, the place in a response from which limits on cost are charged. */
+void rate_limits_read_cost(const struct setting *s);
+
 bool rate_limits_contain(const struct tiers *list, const char *name);
 
 #endif

@@ -111,6 +111,12 @@ spec:
                       properties:
                         allow: {type: array, minItems: 1, maxItems: 10000, items: {type: string}, description: The only ranges that may call the API. Defaults to all addresses.}
                         deny: {type: array, maxItems: 10000, items: {type: string}, description: "Ranges that may not call the API, even if the allow list includes them."}
+                    cost:
+                      type: object
+                      description: Measures what each call costs, for limits and bills. Set either format or header.
+                      properties:
+                        format: {type: string, enum: [llm], description: "With llm, the cost is the number of tokens that a language model reports in its response."}
+                        header: {type: string, maxLength: 128, description: "The response header in which the backend reports the cost as a whole number, such as X-Credits."}
                     headers:
                       type: object
                       description: Headers that the gateway sets or removes. Do not put secrets in their values.

@@ -197,6 +197,12 @@ spec:
                     protocol: {type: string, enum: [opa, forward], description: "How the service is asked. Use forward for oauth2-proxy or Authelia, whose response status is the decision. Defaults to opa."}
                     responseHeaders: {type: array, maxItems: 64, items: {type: string}, description: "With the protocol forward, the headers of the service's response that the backend gets. A caller's own headers of these names are removed."}
                     signInUrl: {type: string, description: "With the protocol forward, the URL to which a caller is redirected if the service responds with 401. The gateway adds the call's URL as the parameter rd."}
+                cost:
+                  type: object
+                  description: Measures what each call costs, for limits and bills. Set either format or header.
+                  properties:
+                    format: {type: string, enum: [llm], description: "With llm, the cost is the number of tokens that a language model reports in its response."}
+                    header: {type: string, maxLength: 128, description: "The response header in which the backend reports the cost as a whole number, such as X-Credits."}
                 rateLimits:
                   type: array
                   description: >-
@@ -684,7 +690,7 @@ spec:
                         items: {type: object, x-kubernetes-preserve-unknown-fields: true}
                       rateLimits:
                         type: array
-                        description: The policy's RateLimitings that apply to this API, each with name, requestCount, unitTime, timeUnit, per and stopOnQuotaReach. hasConditions is true if it also has conditions or overrides.
+                        description: The policy's RateLimitings that apply to this API, each with name, requestCount, cost, unitTime, timeUnit, per and stopOnQuotaReach. hasConditions is true if it also has conditions or overrides.
                         items: {type: object, x-kubernetes-preserve-unknown-fields: true}
                 summary:
                   type: object

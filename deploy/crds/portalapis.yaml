@@ -92,6 +92,7 @@ spec:
                           seconds: {type: integer, format: int64, description: The length of the period.}
                           months: {type: integer, format: int64, description: "The length of a calendar period in months. If it is set, the seconds field assumes 30 days for a month and 365 for a year."}
                           bytes: {type: integer, format: int64, description: The number of bytes allowed per period.}
+                          cost: {type: integer, format: int64, description: The cost allowed per period.}
                           soft: {type: boolean, description: "Calls over the limit are counted, but not refused."}
                 tags: {type: array, x-kubernetes-list-type: atomic, items: {type: string}, description: Keywords for the portal's search.}
                 security:
@@ -118,6 +119,7 @@ spec:
                     seconds: {type: integer, format: int64, description: The length of the period.}
                     months: {type: integer, format: int64, description: "The length of a calendar period in months. If it is set, the seconds field assumes 30 days for a month and 365 for a year."}
                     bytes: {type: integer, format: int64, description: The number of bytes allowed per period.}
+                    cost: {type: integer, format: int64, description: The cost allowed per period.}
                     per: {type: string, description: "Each claim, header or address has its own counter. Missing if all callers share one."}
                     perName: {type: string, description: The name of that claim or header.}
                 operations:
@@ -153,6 +155,7 @@ spec:
                           seconds: {type: integer, format: int64, description: The length of the period.}
                           months: {type: integer, format: int64, description: "The length of a calendar period in months. If it is set, the seconds field assumes 30 days for a month and 365 for a year."}
                           bytes: {type: integer, format: int64, description: The number of bytes allowed per period.}
+                          cost: {type: integer, format: int64, description: The cost allowed per period.}
                           per: {type: string, description: "Each claim, header or address has its own counter. Missing if all callers share one."}
                           perName: {type: string, description: The name of that claim or header.}
                       security: {type: array, x-kubernetes-list-type: atomic, items: {type: string}, description: "How callers of this operation authenticate, in the same format as spec.security."}

@@ -109,12 +109,31 @@ spec:
                         format: int64
                         minimum: 1
                         description: The number of calls allowed per period for this value. Replaces requestCount.limit.
+                      cost:
+                        type: integer
+                        format: int64
+                        minimum: 1
+                        maximum: 100000000000000
+                        description: The cost allowed per period for this value. Replaces cost.limit.
                 stopOnQuotaReach:
                   type: boolean
                   description: Whether calls over the limit are refused. If false, they are only counted. Defaults to true.
                 description:
                   type: string
                   description: A human-readable description of the limit.
+                cost:
+                  type: object
+                  description: >-
+                    A limit on the cost of calls, such as the tokens of a language model, in addition to the limit on calls.
+                    Requires spec.cost in the API, and cannot be combined with bandwidth.
+                  required: [limit]
+                  properties:
+                    limit:
+                      type: integer
+                      format: int64
+                      minimum: 1
+                      maximum: 100000000000000
+                      description: The cost allowed per period.
                 bandwidth:
                   type: object
                   description: A limit on the amount of data transferred, in addition to the limit on calls.

@@ -487,7 +487,8 @@ const struct deprecation *core_deprecation(const struct core *core, const struct
 	return revoked_deprecation(core->live, api->base_path);
 }
 
-void core_charge(struct core *core, const struct verdict *v, int64_t bytes, int64_t now_s)
+void core_charge(
+	struct core *core, const struct verdict *v, int64_t bytes, int64_t cost, int64_t now_s)
 {
-	throttle_charge(core->throttle, v, bytes, now_s);
+	throttle_charge(core->throttle, v, bytes, cost, now_s);
 }

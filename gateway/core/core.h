@@ -89,8 +89,9 @@ struct span core_redirect_cookie(struct arena *a, const struct contract_api *api
 void core_learn(struct core *core, const struct core_question *asked,
 	const struct introspection *introspection);
 
-/* When the request has ended: what it moved counts towards its limits on bytes. */
-void core_charge(struct core *core, const struct verdict *v, int64_t bytes, int64_t now_s);
+/* When the request has ended: counts its bytes and its cost towards their limits. */
+void core_charge(
+	struct core *core, const struct verdict *v, int64_t bytes, int64_t cost, int64_t now_s);
 
 struct core_stats {
 	uint64_t token_cache_hits;

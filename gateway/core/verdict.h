@@ -73,6 +73,16 @@ struct verdict_limit {
 	int64_t reset_s; /* until the window ends */
 };
 
+/* The state of the limits on cost. */
+struct verdict_cost {
+	/* Replaces the limit on calls in the RateLimit headers, unless its count is 0. */
+	struct verdict_limit shown;
+	/* For the caller's meter: the plan's limit, or else the one that is nearest to its end.
+	 * core_charge updates it. */
+	struct verdict_limit metered;
+	const struct window_use *metered_use;
+};
+
 struct answer_header {
 	const char *name;
 	const char *value;
@@ -137,9 +147,10 @@ struct verdict {
 	const char *plan;		 /* the plan of a caller with a key_id, or NULL */
 	const char *limit_name; /* the limit that refused the call, or that does not exist */
 	const char *limit_key;	/* that limit's `per` value; NULL if absent or possibly secret */
-	const struct window_use *charged; /* limits on bytes: for core_charge */
+	const struct window_use *charged; /* limits on bytes or cost: for core_charge */
 	size_t n_charged;
-	struct span backend_jwt; /* the JWT that describes the caller to the backend, or empty */
+	struct verdict_cost *cost; /* NULL unless a limit on cost applies */
+	struct span backend_jwt;   /* the JWT that describes the caller to the backend, or empty */
 	/* The document's name in the caller's credential, or NULL if it is the document's own. */
 	const char *subscribed_title;
 	const char *subscribed_version;

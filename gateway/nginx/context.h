@@ -2,6 +2,7 @@
 #ifndef GATEWAY_NGINX_CONTEXT_H
 #define GATEWAY_NGINX_CONTEXT_H
 
+#include "gateway/core/limit/cost.h"
 #include "gateway/nginx/apim.h"
 
 struct ctx {
@@ -37,6 +38,7 @@ struct ctx {
 	int fault;		     /* the fault code of an error response */
 	ngx_uint_t operation_status; /* the status before conversion to MCP or gRPC, or 0 */
 	const char *reason;
+	struct cost cost;
 	struct violations response_violations; /* violations that were logged, but not refused */
 	const char *ejected; /* the URL of a backend that this request got ejected */
 	bool is_quiet;	     /* a request for health or metrics */

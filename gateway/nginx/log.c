@@ -8,6 +8,7 @@
 #include "gateway/nginx/compat.h"
 #include "gateway/nginx/header.h"
 #include "gateway/nginx/limit/counters.h"
+#include "gateway/nginx/limit/meter.h"
 #include "gateway/nginx/proxy/cache.h"
 #include "gateway/nginx/proxy/grpc.h"
 #include "gateway/nginx/telemetry/causes.h"
@@ -182,6 +183,15 @@ static void add_violations(
 		add_text(l, key, span_of(violations_text(ctx->arena, list)));
 }
 
+static void add_cost(struct line *l, struct cost cost)
+{
+	if (cost.source != COST_REPORTED && cost.source != COST_ESTIMATED)
+		return;
+	add_number(l, ",\"cost\":", (uint64_t)cost.amount);
+	if (cost.source == COST_ESTIMATED)
+		add(l, ",\"cost_estimated\":true");
+}
+
 static void add_verdict(struct line *l, const struct ctx *ctx)
 {
 	const struct verdict *v = &ctx->verdict;
@@ -204,6 +214,7 @@ static void add_verdict(struct line *l, const struct ctx *ctx)
 		add(l, ",\"key_type\":\"SANDBOX\"");
 	if (v->authorization && !v->authorization->is_skipped)
 		add_number(l, ",\"authorization_ms\":", v->authorization->ms);
+	add_cost(l, ctx->cost);
 	if (ctx->fault != 0)
 		add_number(l, ",\"fault\":", (uint64_t)ctx->fault);
 	add_text(l, ",\"reason\":", span_of(ctx->reason));
@@ -304,6 +315,8 @@ ngx_int_t log_request(ngx_http_request_t *r)
 		return NGX_OK;
 	if (ctx && response_is_cut(r, ctx) && !ctx->reason)
 		ctx->reason = cut_reason(r, ctx);
+	if (ctx && ctx->verdict.api && ctx->verdict.api->cost != COST_NOWHERE)
+		meter_end(r, ctx);
 	if (ctx)
 		counters_charge(r, apim_of(r), ctx);
 	metrics_request(apim_of(r), ctx, status, duration_ms(r));

@@ -14,6 +14,7 @@
 #include "gateway/nginx/client/client.h"
 #include "gateway/nginx/compat.h"
 #include "gateway/nginx/header.h"
+#include "gateway/nginx/limit/meter.h"
 #include "gateway/nginx/overload/calls.h"
 #include "gateway/nginx/overload/pending.h"
 #include "gateway/nginx/proxy/cache.h"
@@ -113,6 +114,8 @@ static ngx_int_t limit_headers_add(ngx_http_request_t *r, struct ctx *ctx)
 		return NGX_ERROR;
 	if (retry_is_futile(ctx) && !response_header_add(r, "X-Should-Retry", span_of("false")))
 		return NGX_ERROR;
+	if (ctx->verdict.cost && ctx->verdict.cost->shown.count > 0)
+		l = &ctx->verdict.cost->shown;
 	if (l->count == 0 || ctx->has_limit_headers || !apim_of(r)->contract->limit_headers)
 		return NGX_OK;
 	ctx->has_limit_headers = number_header_add(r, ctx, "RateLimit-Limit", l->count) &&
@@ -331,6 +334,7 @@ static const struct {
 	{ error_replace, ALL },
 	{ limit_headers_add, ALL },
 	{ upload_finish, BACKENDS },
+	{ meter_begin, BACKENDS },
 	{ cache_apply, BACKENDS },
 	{ hop_by_hop_remove, BACKENDS },
 	{ location_rewrite, BACKENDS },
@@ -438,6 +442,8 @@ static ngx_int_t response_body_filter(ngx_http_request_t *r, ngx_chain_t *in)
 	for (const ngx_chain_t *c = in; c; c = c->next)
 		if (c->buf->last_buf)
 			ctx->has_whole_body = true;
+	if (ctx->features[FEATURE_METER])
+		meter_feed(ctx, in);
 	if (!ctx->is_page)
 		return ctx->features[FEATURE_RESPONSE_BUFFER]
 			       ? response_buffer_filter(r, ctx, in, body_stream)

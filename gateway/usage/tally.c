@@ -17,9 +17,12 @@ struct line {
 	uint64_t count;
 	uint64_t ms;
 	uint64_t backend_ms;
+	uint64_t cost;
+	uint64_t estimated_cost;
 	uint32_t most_ms;
 	struct verdict_limit quota;	 /* when least of it remained; reset_s is Unix time */
 	struct verdict_limit plan_quota; /* the same for the subscription's limit */
+	struct verdict_limit cost_quota; /* and for the limit on cost */
 };
 
 /* The part of a tally that belongs to one member. */
@@ -200,7 +203,8 @@ void tally_add(struct tally *t, const struct usage *u, int64_t now_ms)
 		struct usage unnamed = *u;
 
 		unnamed.application = unnamed.application_id = span_of("");
-		unnamed.limit = unnamed.plan_limit = (struct verdict_limit){ 0 };
+		unnamed.limit = unnamed.plan_limit = unnamed.cost.limit =
+			(struct verdict_limit){ 0 };
 		l = line_of(t, &unnamed, TALLY_MAX_LINES);
 	}
 	if (!l) {
@@ -212,10 +216,13 @@ void tally_add(struct tally *t, const struct usage *u, int64_t now_ms)
 	l->count++;
 	l->ms += u->ms;
 	l->backend_ms += u->backend_ms;
+	l->cost += u->cost.reported;
+	l->estimated_cost += u->cost.estimated;
 	if (u->ms > l->most_ms)
 		l->most_ms = u->ms;
 	quota_keep_lowest(&l->quota, &u->limit, now_ms);
 	quota_keep_lowest(&l->plan_quota, &u->plan_limit, now_ms);
+	quota_keep_lowest(&l->cost_quota, &u->cost.limit, now_ms);
 }
 
 /* ---- telling ---- */
@@ -282,6 +289,11 @@ static void add_if_known(struct out *o, const struct line *l)
 		add_number(o, ",\"fault\":", k->fault);
 	quota_write(o, ",\"quota\":", &l->quota);
 	quota_write(o, ",\"planQuota\":", &l->plan_quota);
+	quota_write(o, ",\"costQuota\":", &l->cost_quota);
+	if (l->cost > 0)
+		add_number(o, ",\"cost\":", l->cost);
+	if (l->estimated_cost > 0)
+		add_number(o, ",\"estimatedCost\":", l->estimated_cost);
 }
 
 /* Writes the line as JSON, and returns its length. */

@@ -113,6 +113,8 @@ bool limit_finish(struct loader *l, void *object)
 
 	if (!per_finish(l, limit))
 		return false;
+	if (limit->counts_cost && limit->bytes == 0)
+		return field_bad(l, "countsCost", "a limit that also has bytes");
 	if (limit->header_value && !limit->header)
 		return field_bad(l, "header", "a header name");
 	if (limit->claim_value && !limit->claim)
@@ -257,6 +259,8 @@ bool api_finish(struct loader *l, void *object)
 	if (api->transport.client_cert == CLIENT_CERT_MANDATORY &&
 		api->transport.only == TRANSPORT_HTTP)
 		return field_bad(l, "mutualSsl", "https among the transports");
+	if (api->cost == COST_IN_HEADER && !api->cost_header)
+		return field_bad(l, "costHeader", "a header name");
 	if (api->second_authorization && !api->authorization)
 		return field_bad(l, "secondAuthorization", "an API that also has authorization");
 	if (!contract_base_path_ok(api->base_path, l->err))

@@ -395,6 +395,13 @@ enum error_format {
 	ERRORS_PROBLEM, /* RFC 9457 */
 };
 
+/* Where a response reports what the call has cost. */
+enum cost_place {
+	COST_NOWHERE,
+	COST_IN_LLM_BODY,
+	COST_IN_HEADER,
+};
+
 /* An API's MCP endpoint is below its base path. Its metadata has this prefix before both. */
 #define MCP_DEFAULT_PATH "/mcp"
 #define MCP_METADATA_PATH "/.well-known/oauth-protected-resource"
@@ -428,6 +435,8 @@ struct contract_api {
 	struct header_rules *request_headers; /* NULL: no changes */
 	struct header_rules *response_headers;
 	struct contract_mcp *mcp; /* NULL: it has no MCP endpoint */
+	const char *cost_header;  /* in lower case; only for COST_IN_HEADER */
+	enum cost_place cost;
 	enum error_format errors;
 	const char *error_body;		   /* a template that replaces that format, or NULL */
 	const struct json *error_template; /* the same, parsed by the loader */

@@ -51,6 +51,7 @@ static const char *const authorization_protocols[] = { NULL, "forward" };
 static const char *const sign_ins[] = { NULL, "required", "skipped" };
 static const char *const mcp_outputs[] = { NULL, "object", "wrapped" };
 static const char *const limit_pers[] = { NULL, "claim", "header", "address" };
+static const char *const cost_places[] = { NULL, "llm", "header" };
 
 const char *method_name(enum method m)
 {
@@ -274,6 +275,7 @@ const struct form assertion_form = { assertion_rows, sizeof(OF), NULL };
 static const struct row override_rows[] = {
 	{ "value", ROW_TEXT, ONE(value), REQUIRED },
 	{ "count", ROW_NUMBER, ONE(count), REQUIRED, RANGE(1, INT64_MAX) },
+	{ "cost", ROW_NUMBER, ONE(cost), RANGE(1, INT64_MAX) },
 	{ 0 } };
 static const struct form override_form = { override_rows, sizeof(OF), NULL };
 #undef OF
@@ -286,6 +288,7 @@ static const struct row limit_rows[] = {
 	{ "units", ROW_NUMBER, ONE(units), REQUIRED, RANGE(1, INT32_MAX) },
 	{ "overQuota", ROW_FLAG, ONE(over_quota), REQUIRED },
 	{ "bytes", ROW_NUMBER, ONE(bytes), RANGE(1, INT64_MAX) },
+	{ "countsCost", ROW_FLAG, ONE(counts_cost) },
 	{ "header", ROW_TEXT, ONE(header), A_HEADER },
 	{ "headerValue", ROW_TEXT, ONE(header_value) },
 	{ "addressFirst", ROW_TEXT, ONE(address_first) },
@@ -596,6 +599,8 @@ static const struct row api_rows[] = {
 	{ "tier", ROW_TEXT, ONE(tier.name) },
 	{ "rateLimits", ROW_TEXT, ALL(rate_limits, LIMITS_MAX_OF_API) },
 	{ "replacesDefaultLimits", ROW_FLAG, ONE(replaces_default_limits) },
+	{ "cost", ROW_WORD, ONE(cost), WORDS(cost_places, "llm or header") },
+	{ "costHeader", ROW_TEXT, ONE(cost_header), .max = 128, A_HEADER },
 	{ "transports", ROW_WORD, ONE(transport.only), WORDS(transports, "http or https") },
 	{ "mutualSsl", ROW_WORD, ONE(transport.client_cert),
 		WORDS(client_certs, "optional or mandatory") },

@@ -42,6 +42,7 @@ enum limit_per {
 struct limit_override {
 	const char *value;
 	int64_t count;
+	int64_t cost;	 /* 0 keeps the cost of the limit */
 	const char *key; /* filled by the loader: the value as requests are compared with it */
 	size_t key_bytes;
 };
@@ -55,7 +56,8 @@ struct limit {
 	int64_t bytes; /* received and sent; 0: any amount */
 	int64_t unit_s;
 	int64_t units;
-	bool over_quota; /* counted, never refused */
+	bool over_quota;  /* counted, never refused */
+	bool counts_cost; /* `bytes` is a cost, here and in the counters (ADR 184) */
 
 	const char *header;	  /* in lower case; NULL: no condition */
 	const char *header_value; /* NULL: any */

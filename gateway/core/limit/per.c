@@ -77,7 +77,20 @@ static const struct limit_override *override_find(const struct limit *limit, str
 		&wanted, limit->overrides, limit->n_overrides, sizeof(wanted), overrides_compare);
 }
 
-/* Returns the override with the highest count among those that match a value of the claim, which
+static int64_t override_bytes(const struct limit *limit, const struct limit_override *o)
+{
+	return limit->counts_cost && o->cost > 0 ? o->cost : limit->bytes;
+}
+
+static bool override_is_higher(const struct limit *limit, const struct limit_override *o,
+	const struct limit_override *other)
+{
+	if (o->count != other->count)
+		return o->count > other->count;
+	return override_bytes(limit, o) > override_bytes(limit, other);
+}
+
+/* Returns the highest override among those that match a value of the claim, which
  * may be a list. Returns NULL if none matches. */
 static const struct limit_override *override_of_claim(
 	const struct limit *limit, const struct token *t)
@@ -87,7 +100,7 @@ static const struct limit_override *override_of_claim(
 	for (const char *value = NULL; (value = claim_value_next(t, limit->per_name, value));) {
 		const struct limit_override *o = override_find(limit, span_of(value));
 
-		if (o && (!highest || o->count > highest->count))
+		if (o && (!highest || override_is_higher(limit, o, highest)))
 			highest = o;
 	}
 	return highest;
@@ -109,5 +122,6 @@ const struct limit *per_limit(
 	copy = arena_alloc(a, sizeof(*copy));
 	*copy = *limit;
 	copy->count = found->count;
+	copy->bytes = override_bytes(limit, found);
 	return copy;
 }

@@ -12,6 +12,7 @@
 #include "gateway/core/limit/count.h"
 #include "gateway/core/limit/per.h"
 #include "gateway/core/limit/period.h"
+#include "gateway/core/limit/remaining.h"
 #include "gateway/core/limit/window.h"
 #include "gateway/core/replica/share.h"
 #include "lib/base/arena.h"
@@ -22,6 +23,9 @@ enum {
 	OWN_COUNTERS = 4096, /* where there are no shared ones: tests, tools */
 	PER_TEXTS = 2,	     /* of a key: the value and its issuer */
 };
+
+/* Distinguishes the keys of limits on cost, so that no edit turns stored bytes into cost. */
+#define COST_MARK (UINT64_C(0x636f7374) << 32)
 
 struct throttle {
 	const struct contract *contract;
@@ -214,6 +218,8 @@ static void add(
 {
 	/* Each period has its own counter, so a change of plan and back resets none. */
 	key.b ^= (uint64_t)limit_window_s(limit);
+	if (limit->counts_cost)
+		key.a ^= COST_MARK;
 	if (!l->is_former && unit_mark(limit) != 0) {
 		key.a ^= unit_mark(limit);
 		l->has_former = true;
@@ -515,49 +521,6 @@ static size_t take(struct throttle *t, struct levels *l, int64_t now_s, bool may
 	return at;
 }
 
-static struct verdict_limit use_quota(const struct levels *l, const struct window_use *u)
-{
-	return (struct verdict_limit){
-		.count = u->limit->count + l->carried[u - l->uses],
-		.remaining = u->left > 0 ? u->left : 0,
-		.reset_s = u->reset_s,
-	};
-}
-
-/* refused: the index of the limit that refused the call, or l->n. */
-static void plan_quota_set(const struct levels *l, size_t refused, struct verdict *ret)
-{
-	for (size_t i = 0; i < l->n; i++)
-		if (l->refusals[i] == REFUSAL_SUBSCRIPTION_LIMIT &&
-			(refused == l->n || refused == i))
-			ret->plan_limit = use_quota(l, &l->uses[i]);
-}
-
-/* The limit that a client will meet first. */
-static void tell_nearest(const struct levels *l, struct verdict *ret)
-{
-	const struct window_use *nearest = &l->uses[0];
-
-	for (size_t i = 1; i < l->n; i++)
-		if (l->uses[i].left < nearest->left)
-			nearest = &l->uses[i];
-	if (l->n > 0)
-		ret->limit = use_quota(l, nearest);
-}
-
-/* Of the limits that are reached, the one that ends last: a retry before that would fail. */
-static void tell_last_to_end(const struct levels *l, size_t refused, struct verdict *ret)
-{
-	const struct window_use *last = &l->uses[refused];
-
-	for (const struct window_use *u = last + 1; u < l->uses + l->n; u++)
-		if (!u->limit->over_quota && u->reset_s > last->reset_s &&
-			(u->left <= 0 || (u->limit->bytes > 0 && u->bytes >= u->limit->bytes)))
-			last = u;
-	ret->limit = use_quota(l, last);
-	ret->limit.remaining = 0;
-}
-
 /* A header that the caller sent may be its key, so only one that the gateway set is named. */
 static void refusal_name_limit(const struct levels *l, size_t refused, struct verdict *ret)
 {
@@ -571,21 +534,6 @@ static void refusal_name_limit(const struct levels *l, size_t refused, struct ve
 		(void)header_is_supplied(ret, span_of(limit->per_name), &value);
 	ret->limit_name = limit->name;
 	ret->limit_key = value.n > 0 ? arena_dupn(l->a, value.at, value.n) : NULL;
-}
-
-/* What the end of the request has to be told to. */
-static void keep_charged(struct arena *a, const struct levels *l, struct verdict *ret)
-{
-	struct window_use *kept = NULL;
-
-	for (size_t i = 0; i < l->n; i++) {
-		if (l->uses[i].limit->bytes == 0)
-			continue;
-		if (!kept)
-			kept = arena_alloc(a, sizeof(l->uses));
-		kept[ret->n_charged++] = l->uses[i];
-	}
-	ret->charged = kept;
 }
 
 bool throttle_admit(struct throttle *t, struct arena *a, const struct core_request *r,
@@ -614,25 +562,29 @@ bool throttle_admit(struct throttle *t, struct arena *a, const struct core_reque
 			return false;
 		refused = take(t, &l, r->now_s, false);
 	}
-	plan_quota_set(&l, refused, ret);
-	if (refused == l.n) {
-		tell_nearest(&l, ret);
-		keep_charged(a, &l, ret);
+	remaining_set(a, &(struct counted){ l.uses, l.refusals, l.carried, l.n, refused }, ret);
+	if (refused == l.n)
 		return true;
-	}
-	tell_last_to_end(&l, refused, ret);
 	fault_set(a, l.refusals[refused], ret);
 	refusal_name_limit(&l, refused, ret);
 	return false;
 }
 
-void throttle_charge(struct throttle *t, const struct verdict *v, int64_t bytes, int64_t now_s)
+void throttle_charge(
+	struct throttle *t, const struct verdict *v, int64_t bytes, int64_t cost, int64_t now_s)
 {
 	const struct core_counters *c = &t->counters;
 
-	if (v->n_charged == 0 || bytes <= 0)
+	if (v->n_charged == 0)
 		return;
 	lock(c);
-	window_charge(c->table, c->share, v->charged, v->n_charged, bytes, now_s);
+	for (size_t i = 0; i < v->n_charged; i++) {
+		const int64_t amount = v->charged[i].limit->counts_cost ? cost : bytes;
+
+		if (amount > 0)
+			window_charge(c->table, c->share, &v->charged[i], 1, amount, now_s);
+	}
+	if (v->cost)
+		remaining_update_cost(c->table, v->cost, now_s);
 	unlock(c);
 }

@@ -63,6 +63,7 @@ void throttle_free(struct throttle *t); /* accepts NULL */
 bool throttle_admit(struct throttle *t, struct arena *a, const struct core_request *r,
 	const struct caller *who, struct verdict *ret);
 
-void throttle_charge(struct throttle *t, const struct verdict *v, int64_t bytes, int64_t now_s);
+void throttle_charge(
+	struct throttle *t, const struct verdict *v, int64_t bytes, int64_t cost, int64_t now_s);
 
 #endif

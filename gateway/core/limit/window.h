@@ -80,7 +80,7 @@ struct window_use {
 	/* what window_take found */
 	int64_t count; /* with this request if it was counted */
 	int64_t bytes;
-	int64_t other_bytes; /* see window_others */
+	int64_t other_bytes; /* see window_others; replicas may have reported more */
 	int64_t end_s;	     /* of the window */
 	int64_t reset_s;     /* until then */
 	int64_t left;	 /* that may still pass, as far as it is known here: 0 if this may not */

@@ -124,6 +124,8 @@ static bool has_bytes(struct window_use *u, int64_t elsewhere)
 {
 	const struct limit *l = u->limit;
 
+	if (elsewhere > u->other_bytes)
+		u->other_bytes = elsewhere;
 	return l->bytes == 0 || (u->bytes < l->bytes && elsewhere < l->bytes - u->bytes);
 }
 

@@ -3,7 +3,7 @@
 #include <string.h>
 
 enum {
-	MAGIC = 0x75736738, /* the number at its end is the layout's */
+	MAGIC = 0x75736739, /* the number at its end is the layout's */
 	CLIENT_ID_BYTES = 28,
 };
 
@@ -18,7 +18,7 @@ static const size_t text_offsets[USAGE_TEXTS] = { offsetof(struct usage, member)
 	offsetof(struct usage, method), offsetof(struct usage, path), offsetof(struct usage, tool),
 	offsetof(struct usage, plan), offsetof(struct usage, request_id) };
 
-/* The texts follow without anything between them. */
+/* An optional struct usage_cost and the texts follow, without anything between them. */
 struct record {
 	struct verdict_limit limit;
 	struct verdict_limit plan_limit;
@@ -27,7 +27,8 @@ struct record {
 	uint32_t fault;
 	uint32_t ms;
 	uint32_t backend_ms;
-	unsigned int status : 15;
+	unsigned int status : 14;
+	unsigned int has_cost : 1;
 	unsigned int sandbox : 1;
 	uint16_t length[USAGE_TEXTS];
 };
@@ -85,9 +86,10 @@ size_t usage_write(const struct usage *u, char to[USAGE_MAX_DATAGRAM], size_t n)
 		.fault = u->fault,
 		.ms = u->ms,
 		.backend_ms = u->backend_ms,
-		.status = u->status & 0x7fffU,
+		.status = u->status & 0x3fffU,
+		.has_cost = u->has_cost,
 		.sandbox = u->sandbox };
-	size_t size = sizeof(r);
+	size_t size = sizeof(r) + (u->has_cost ? sizeof(u->cost) : 0);
 	char *at = to + n;
 
 	for (size_t i = 0; i < USAGE_TEXTS; i++)
@@ -96,6 +98,8 @@ size_t usage_write(const struct usage *u, char to[USAGE_MAX_DATAGRAM], size_t n)
 		return n;
 	memcpy(at, &r, sizeof(r));
 	at += sizeof(r);
+	if (u->has_cost)
+		at = mempcpy(at, &u->cost, sizeof(u->cost));
 	for (size_t i = 0; i < USAGE_TEXTS; at += r.length[i++])
 		if (r.length[i] > 0)
 			memcpy(at, usage_text(u, i).at, r.length[i]);
@@ -120,6 +124,8 @@ bool usage_next(struct usage_reader *r, struct usage *ret)
 	if ((size_t)(r->end - r->at) < sizeof(record))
 		return false;
 	memcpy(&record, r->at, sizeof(record));
+	if (record.has_cost && (size_t)(r->end - r->at) < sizeof(record) + sizeof(ret->cost))
+		return false;
 	r->at += sizeof(record);
 	*ret = (struct usage){ .limit = record.limit,
 		.plan_limit = record.plan_limit,
@@ -129,7 +135,12 @@ bool usage_next(struct usage_reader *r, struct usage *ret)
 		.ms = record.ms,
 		.backend_ms = record.backend_ms,
 		.status = record.status,
+		.has_cost = record.has_cost == 1,
 		.sandbox = record.sandbox == 1 };
+	if (ret->has_cost) {
+		memcpy(&ret->cost, r->at, sizeof(ret->cost));
+		r->at += sizeof(ret->cost);
+	}
 	for (size_t i = 0; i < USAGE_TEXTS; i++) {
 		if (record.length[i] > USAGE_MAX_TEXT ||
 			record.length[i] > (size_t)(r->end - r->at)) {

@@ -18,6 +18,12 @@ enum {
 	USAGE_MAX_DATAGRAM = 32 * 1024,
 };
 
+struct usage_cost {
+	uint64_t reported;
+	uint64_t estimated;
+	struct verdict_limit limit;
+};
+
 /* One request. */
 struct usage {
 	struct span member; /* of a shared gateway; empty in a dedicated one */
@@ -34,13 +40,15 @@ struct usage {
 	struct span request_id; /* only of a request that failed */
 	struct verdict_limit limit;
 	struct verdict_limit plan_limit;
-	uint32_t lost;	  /* earlier requests of the member that the worker could not send */
-	uint32_t began_s; /* Unix time */
-	uint32_t fault;	  /* 0: none */
+	struct usage_cost cost; /* takes room in a datagram only with has_cost */
+	uint32_t lost;		/* earlier requests of the member that the worker could not send */
+	uint32_t began_s;	/* Unix time */
+	uint32_t fault;		/* 0: none */
 	uint32_t ms;
 	uint32_t backend_ms;
 	uint16_t status;
 	bool sandbox;
+	bool has_cost;
 };
 
 enum {

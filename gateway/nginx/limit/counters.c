@@ -316,7 +316,8 @@ void counters_complain(ngx_http_request_t *r, const struct apim *m)
 void counters_charge(ngx_http_request_t *r, struct apim *m, const struct ctx *ctx)
 {
 	core_charge(m->core, &ctx->verdict,
-		(int64_t)r->request_length + (int64_t)r->connection->sent, ngx_time());
+		(int64_t)r->request_length + (int64_t)r->connection->sent, ctx->cost.amount,
+		ngx_time());
 }
 
 const unsigned char *counters_secret(const struct apim *m)

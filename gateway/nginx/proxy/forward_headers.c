@@ -9,6 +9,7 @@
 #include "gateway/core/validate/body.h"
 #include "gateway/nginx/body/hook.h"
 #include "gateway/nginx/header.h"
+#include "gateway/nginx/limit/meter.h"
 #include "gateway/nginx/proxy/upstream.h"
 #include "gateway/nginx/telemetry/trace.h"
 
@@ -120,15 +121,23 @@ static bool secret_headers_set(ngx_http_request_t *r, const struct contract_endp
 	return true;
 }
 
+static bool header_is_no_accept_encoding(const void *arg UNUSED, ngx_table_elt_t *h)
+{
+	return !header_name_is(span_of_ngx(&h->key), "accept-encoding");
+}
+
 bool headers_strip(ngx_http_request_t *r, const struct apim *m, const struct ctx *ctx)
 {
 	const struct stripping s = { m, ctx };
 	const char *bearer = ctx->verdict.bearer;
 	ngx_list_t *list = &r->headers_in.headers;
+	const bool is_scanned = meter_scans_body(&ctx->verdict);
+	const bool needs_identity = is_scanned || response_is_inspected(&ctx->verdict);
 
+	if (is_scanned && !headers_filter(r, header_is_no_accept_encoding, NULL))
+		return false;
 	return headers_filter(r, header_is_kept, &s) && header_rules_add(list, &ctx->verdict) &&
-	       (!response_is_inspected(&ctx->verdict) ||
-		       identity_coding_add(list, &ctx->verdict)) &&
+	       (!needs_identity || identity_coding_add(list, &ctx->verdict)) &&
 	       secret_headers_set(r, ctx->verdict.endpoint) &&
 	       header_add(
 		       list, "Authorization", bearer ? span_of(bearer) : upstream_login(m, ctx)) &&

@@ -315,6 +315,27 @@ static void response_cache_add(struct out *o, const struct apim *m)
 				"version", apis[i].version, "result", k ? "miss" : "hit", NULL);
 }
 
+static void costs_add(struct out *o, const struct apim *m)
+{
+	const struct contract_api *apis = m->contract->apis;
+
+	for (size_t i = 0; i < m->contract->n_apis; i++)
+		for (size_t k = 0; apis[i].cost != COST_NOWHERE && k < 2; k++)
+			sample_add(o, series_of(m)->apis[i]->api.cost[k], "api", apis[i].title,
+				"version", apis[i].version, "source", k ? "estimated" : "reported",
+				NULL);
+}
+
+static void missing_costs_add(struct out *o, const struct apim *m)
+{
+	const struct contract_api *apis = m->contract->apis;
+
+	for (size_t i = 0; i < m->contract->n_apis; i++)
+		if (apis[i].cost != COST_NOWHERE)
+			sample_add(o, series_of(m)->apis[i]->api.missing_costs, "api",
+				apis[i].title, "version", apis[i].version, NULL);
+}
+
 static void member_info_add(struct out *o, const struct apim *m)
 {
 	if (o->member)
@@ -362,6 +383,10 @@ static const struct family {
 		.help = "Accepted tokens that were in the cache (hit) or had their signature verified (miss)." },
 	{ "gateway_response_cache_total", response_cache_add,
 		.help = "Requests to APIs with a response cache: served from it (hit) or by the backend (miss)." },
+	{ "gateway_cost_total", costs_add,
+		.help = "The cost of calls, as the backend reported it or as the gateway estimated it." },
+	{ "gateway_cost_missing_total", missing_costs_add,
+		.help = "Successful responses that reported no cost, and were therefore free." },
 	{ "gateway_member_info", member_info_add,
 		.help = "The members of a shared gateway, and their contracts." },
 };

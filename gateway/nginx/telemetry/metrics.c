@@ -77,6 +77,14 @@ static void count_answer(struct apim *m, const struct ctx *ctx)
 			1);
 }
 
+static void count_cost(const struct apim *m, const struct ctx *ctx)
+{
+	union series *c = series_of(m)->apis[ctx->verdict.api - m->contract->apis];
+
+	count(&c->api.cost[ctx->cost.source == COST_ESTIMATED], ctx->cost.amount);
+	count(&c->api.missing_costs, ctx->cost.source == COST_MISSING);
+}
+
 static void count_duration(struct member_series *c, uint64_t ms)
 {
 	size_t i = 0;
@@ -107,6 +115,8 @@ void metrics_request(struct apim *m, const struct ctx *ctx, ngx_uint_t status, u
 	}
 	if (ctx && v->kind == VERDICT_FORWARD)
 		count_answer(m, ctx);
+	if (ctx && ctx->cost.source != COST_FREE)
+		count_cost(m, ctx);
 }
 
 void metrics_upstream_error(struct apim *m, enum upstream_error e)

@@ -43,6 +43,8 @@ union series {
 	} operation;
 	struct {
 		ngx_atomic_t responses[2]; /* from the cache, from the backend */
+		ngx_atomic_t cost[2];	   /* reported, estimated */
+		ngx_atomic_t missing_costs;
 	} api;
 	struct {
 		/* Index 0 counts those without a response. */

@@ -143,6 +143,17 @@ static size_t write_record(struct usage *u)
 	return usage_write(u, waiting, n_waiting);
 }
 
+static void usage_set_cost(struct usage *u, const struct ctx *ctx)
+{
+	u->has_cost = true;
+	if (ctx->cost.source == COST_ESTIMATED)
+		u->cost.estimated = (uint64_t)ctx->cost.amount;
+	else
+		u->cost.reported = (uint64_t)ctx->cost.amount;
+	if (ctx->verdict.cost)
+		u->cost.limit = ctx->verdict.cost->metered;
+}
+
 /* What no API was asked for is nobody's usage. */
 void usage_tell(ngx_http_request_t *r, struct apim *m, const struct ctx *ctx, ngx_uint_t status,
 	uint64_t ms)
@@ -174,6 +185,8 @@ void usage_tell(ngx_http_request_t *r, struct apim *m, const struct ctx *ctx, ng
 	u.tool = span_of(ctx->mcp && ctx->mcp->tool ? ctx->mcp->tool->name : NULL);
 	if (status >= NGX_HTTP_BAD_REQUEST)
 		u.request_id = ctx->id;
+	if (v->api->cost != COST_NOWHERE)
+		usage_set_cost(&u, ctx);
 	u.backend_ms = (uint32_t)ngx_min(request_upstream_ms(r), UINT32_MAX);
 	n_waiting = write_record(&u);
 	flush_later(&later);

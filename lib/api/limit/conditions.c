@@ -72,6 +72,23 @@ static void read_bandwidth(
 		invalid(f, path, "dataAmount", "an amount of at most 8388608 GB");
 }
 
+/* ---- cost ---- */
+
+const struct field cost_fields[] = {
+	{ "limit", offsetof(struct policy, cost), FIELD_INT, FIELD_REQUIRED, 1, POLICY_MAX_COST },
+};
+
+static void read_cost(
+	struct findings *f, const char *path, const struct json *o, struct policy *ret)
+{
+	if (!json_is_object(o))
+		return;
+	fields_read(f, path, o, cost_fields, ARRAY_LEN(cost_fields), ret);
+	if (ret->bytes > 0)
+		finding_add(f, FINDING_INVALID_FIELD, path,
+			"cannot be combined with bandwidth; move one of them to another RateLimiting");
+}
+
 /* ---- conditions ---- */
 
 struct header {
@@ -217,15 +234,19 @@ void conditions_read(
 	struct findings *f, const char *path, const struct json *from, struct policy *ret)
 {
 	static const char *const of_bandwidth[] = { "dataAmount", "dataUnit", NULL };
+	static const char *const of_cost[] = { "limit", NULL };
 	static const char *const of_conditions[] = { "headerCondition", "ipCondition",
 		"jwtClaimsCondition", NULL };
 	const struct json *bandwidth = json_get(from, "bandwidth");
+	const struct json *cost = json_get(from, "cost");
 	const struct json *conditions = json_get(from, "conditions");
 	const char *at = field_path(f, path, "conditions");
 
 	check_members(f, field_path(f, path, "bandwidth"), bandwidth, of_bandwidth);
+	check_members(f, field_path(f, path, "cost"), cost, of_cost);
 	check_members(f, at, conditions, of_conditions);
 	read_bandwidth(f, field_path(f, path, "bandwidth"), bandwidth, ret);
+	read_cost(f, field_path(f, path, "cost"), cost, ret);
 	read_header(f, field_path(f, at, "headerCondition"),
 		json_get(conditions, "headerCondition"), ret);
 	read_ip(f, field_path(f, at, "ipCondition"), json_get(conditions, "ipCondition"), ret);
@@ -256,6 +277,8 @@ void conditions_put(struct arena *a, const struct policy *p, struct json *to)
 			arena_printf(a, "%lld", (long long)(p->bytes / units[0].bytes)));
 		json_set_str(a, o, "dataUnit", units[0].name);
 	}
+	if (p->cost > 0)
+		json_set_int(a, json_sub(a, to, "cost"), "limit", p->cost);
 	if (p->header) {
 		o = json_sub(a, json_sub(a, to, "conditions"), "headerCondition");
 		json_set_str(a, o, "headerName", p->header);

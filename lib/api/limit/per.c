@@ -29,6 +29,7 @@ const struct field override_fields[] = {
 	{ "value", offsetof(struct policy_override, value), FIELD_STRING, FIELD_REQUIRED, 0, 0 },
 	{ "limit", offsetof(struct policy_override, count), FIELD_INT, FIELD_REQUIRED, 1,
 		INT64_MAX },
+	{ "cost", offsetof(struct policy_override, cost), FIELD_INT, 0, 1, POLICY_MAX_COST },
 };
 
 /* Reads the field `per`, which gives each value of a claim, each value of a header, or each client
@@ -119,6 +120,9 @@ static void overrides_read(
 		fields_read(f, at, v, override_fields, ARRAY_LEN(override_fields), o);
 		if (o->value)
 			value_check(f, field_path(f, at, "value"), ret, o->value, counters);
+		if (o->cost > 0 && ret->cost == 0)
+			finding_add(f, FINDING_INVALID_FIELD, field_path(f, at, "cost"),
+				"needs a limit on cost that it replaces; add cost: {limit: NUMBER}");
 	}
 }
 
@@ -155,8 +159,13 @@ void per_put(struct arena *a, const struct policy *p, struct json *to)
 	if (p->n_overrides == 0)
 		return;
 	list = json_array(a);
-	for (size_t i = 0; i < p->n_overrides; i++)
-		json_add(list, json_format(a, "{'value':%s,'limit':%l}", p->overrides[i].value,
-				       p->overrides[i].count));
+	for (size_t i = 0; i < p->n_overrides; i++) {
+		const struct policy_override *o = &p->overrides[i];
+		struct json *entry = json_format(a, "{'value':%s,'limit':%l}", o->value, o->count);
+
+		if (o->cost > 0)
+			json_set_int(a, entry, "cost", o->cost);
+		json_add(list, entry);
+	}
 	json_set(a, to, "overrides", list);
 }

@@ -19,6 +19,6 @@ void per_put(struct arena *a, const struct policy *p, struct json *to);
 
 /* The field table of RateLimiting includes these. */
 extern const struct field per_fields[3];
-extern const struct field override_fields[2];
+extern const struct field override_fields[3];
 
 #endif

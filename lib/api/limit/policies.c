@@ -87,6 +87,8 @@ struct json *policy_limit_json(struct arena *a, const struct policy *p)
 		json_set_int(a, limit, "months", INT64_C(12) * p->unit_time);
 	if (p->bytes > 0)
 		json_set_int(a, limit, "bytes", p->bytes);
+	if (p->cost > 0)
+		json_set_int(a, limit, "cost", p->cost);
 	if (p->over_quota)
 		json_set_bool(a, limit, "soft", true);
 	return limit;

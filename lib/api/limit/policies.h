@@ -44,7 +44,7 @@ const char *policy_time_unit(const char *text);
 /* Seconds of one unit; a month has 30 days, a year 365. 0 when p is not valid. */
 int64_t policy_unit_s(const struct policy *p);
 
-/* {count, seconds, bytes, soft}, as a plan of a PortalAPI has it. Returns NULL for NULL. */
+/* {count, seconds, bytes, cost, soft}, as a plan of a PortalAPI has it. Returns NULL for NULL. */
 struct json *policy_limit_json(struct arena *a, const struct policy *p);
 
 void policies_defaults(struct arena *a, struct policies *ret);

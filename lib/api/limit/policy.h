@@ -6,6 +6,9 @@
 #include <stddef.h>
 #include <stdint.h>
 
+/* The store of quotas holds amounts below 2^48. */
+#define POLICY_MAX_COST INT64_C(100000000000000)
+
 enum policy_list {
 	POLICY_RESOURCE,     /* limits an operation (type: advance) */
 	POLICY_APPLICATION,  /* limits an application */
@@ -23,6 +26,7 @@ enum policy_per {
 struct policy_override {
 	const char *value;
 	int64_t count;
+	int64_t cost; /* 0 keeps the cost of the policy */
 };
 
 struct policy {
@@ -34,6 +38,7 @@ struct policy {
 
 	/* The conditions (lib/api/limit/conditions.h). NULL matches every request. */
 	int64_t bytes;	    /* the number of bytes per window, or 0 for no limit */
+	int64_t cost;	    /* the same for the cost of calls; a policy never has both */
 	const char *header; /* the request must have this header */
 	const char *header_value;
 	const char *address_first; /* the client's address must be in this range */

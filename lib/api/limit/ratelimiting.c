@@ -28,6 +28,7 @@ const struct spec_field rate_limiting_fields[] = {
 	SPEC_GROUP("per.", EFFECT_IN_PLACE, TENANTS_ALLOWED, per_fields),
 	SPEC_GROUP("overrides[].", EFFECT_IN_PLACE, TENANTS_ALLOWED, override_fields),
 	SPEC_GROUP("bandwidth.", EFFECT_IN_PLACE, TENANTS_ALLOWED, bandwidth_fields),
+	SPEC_GROUP("cost.", EFFECT_IN_PLACE, TENANTS_ALLOWED, cost_fields),
 	SPEC_GROUP("conditions.headerCondition.", EFFECT_IN_PLACE, TENANTS_ALLOWED, header_fields),
 	SPEC_GROUP("conditions.ipCondition.", EFFECT_IN_PLACE, TENANTS_ALLOWED, ip_fields),
 	SPEC_GROUP("conditions.jwtClaimsCondition.", EFFECT_IN_PLACE, TENANTS_ALLOWED, claim_fields),

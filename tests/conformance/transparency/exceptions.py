@@ -61,7 +61,7 @@ def hop_headers_remove(_, message):
 
 
 def plain_response_demand(call, request):
-    if call.api.has(*READS_RESPONSES, *VALIDATES_RESPONSES):
+    if call.api.has(*READS_RESPONSES, *VALIDATES_RESPONSES) or (call.api.has("llm-cost") and request.method not in ("GET", "HEAD")):
         request.set("accept-encoding", "identity")
     if call.api.has(*READS_RESPONSES) or (call.api.has(*VALIDATES_RESPONSES) and call.resource.path == "data"):
         request.remove("range", "if-range")

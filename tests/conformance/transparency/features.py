@@ -43,6 +43,8 @@ FEATURES = BODY_FEATURES | {
     "no-sign-in": {"operation": {"x-apim-sign-in": False}},
     "source-ranges": {"root": {"x-apim-source-ranges": {"allow": ["127.0.0.0/8", "192.0.2.0/24"], "deny": ["127.9.0.0/16"]}}},
     "rate-limits": {"root": {"x-apim-rate-limits": ["plenty"]}},
+    "llm-cost": {"root": {"x-apim-cost": {"format": "llm"}}},
+    "header-cost": {"root": {"x-apim-cost": {"header": "X-Powered-By"}}},
     "body-size": {"root": {"x-apim-max-body-size": "2Mi"}},
     "read-only": {"root": {"x-apim-validation": {"requests": "enforce", "readOnly": "allow"}}},
     "json-types": {"operation": {"x-apim-json-types": ["text/plain"]}},
@@ -99,7 +101,7 @@ def features_are_compatible(names):
         Api(names)
     except Conflict:
         return False
-    return True
+    return not {"llm-cost", "header-cost"} <= set(names)
 
 
 class Api:

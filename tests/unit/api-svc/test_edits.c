@@ -34,6 +34,7 @@ static const char *const edits[][3] = {
 	{ "authorization", "{'url':'http://opa:8181/v1/data/allow'}" },
 	{ "rateLimits", "['10kPerMin']" },
 	{ "validation", "{'requests':'report'}" },
+	{ "cost", "{'format':'llm'}" },
 	{ "sourceRanges", "{'allow':['10.0.0.0/8']}" },
 	{ "headers", "{'request':{'set':{'X-Team':'shop'}}}" },
 	{ "cors", "{'allowOrigins':['*']}" },

@@ -199,6 +199,14 @@ END
 	says 'needs --output=csv' explain -A
 }
 
+test_explain_and_diff_show_the_cost() {
+	cp -r "$TMP/api" "$TMP/priced"
+	sed -i 's/^  basePath.*/&\n  cost: {format: llm}/; s/per: {claim/cost: {limit: 500}, &/' "$TMP/priced/objects.yaml"
+	says 'cost | format: llm | spec.cost' explain -f "$TMP/priced" DELETE /orders/users/7
+	says 'writes, 10 calls or a cost of 500 a minute by sub' explain -f "$TMP/priced" DELETE /orders/users/7
+	says 'spec.cost: changed' echo "$("$apictl" diff "$TMP/api" "$TMP/priced" 2>&1)"
+}
+
 test_each_command_accepts_the_kind_before_the_name() {
 	local command
 	output() { "$apictl" "$@" 2>&1 || echo "status $?"; }

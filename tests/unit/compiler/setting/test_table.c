@@ -175,7 +175,7 @@ static const char *home_of(const struct json *homes, const struct json *spec, co
 static void the_manual_has_each_setting(void **state)
 {
 	static const char path[] = "docs/reference/settings.md";
-	static const char *const pages[] = { "api.md", "authorization.md", "mcp.md",
+	static const char *const pages[] = { "api.md", "authorization.md", "cost.md", "mcp.md",
 		"operations.md", "traffic.md", "validation.md" };
 	static const char *const merges[] = { [MERGE_REPLACES] = "replaces",
 		[MERGE_WHOLE_DEFAULT] = "whole default",

@@ -479,13 +479,13 @@ static void what_requests_move_counts(void **state)
 
 	(void)state;
 	decide(core, a, METHOD_GET, "/plain/large", NULL, NOW, &v);
-	core_charge(core, &v, 999, NOW);
+	core_charge(core, &v, 999, 0, NOW);
 	decide(core, a, METHOD_GET, "/plain/large", NULL, NOW, &v);
 	assert_int_equal(v.kind, VERDICT_FORWARD);
-	core_charge(core, &v, 999, NOW);
+	core_charge(core, &v, 999, 0, NOW);
 	decide(core, a, METHOD_GET, "/plain/large", NULL, NOW, &v);
 	assert_int_equal(v.fault_code, 900802);
-	core_charge(core, &v, 999, NOW);
+	core_charge(core, &v, 999, 0, NOW);
 	decide(core, a, METHOD_GET, "/plain/open", NULL, NOW, &v);
 	assert_int_equal(v.n_charged, 0);
 }

@@ -75,7 +75,7 @@ static void many_overrides_are_never_cut_from_the_document(void **state)
 	struct policies all = { 0 };
 
 	for (int i = 0; i < 1000; i++)
-		overrides[i] = (struct policy_override){ arena_printf(*state, "%0256d", i), 1 };
+		overrides[i] = (struct policy_override){ arena_printf(*state, "%0256d", i), 1, 0 };
 	for (int i = 0; i < 5; i++)
 		policies_put(*state, &all, POLICY_RESOURCE,
 			&(struct policy){ .name = arena_printf(*state, "p%d", i),

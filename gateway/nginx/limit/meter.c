@@ -1,0 +1,79 @@
+#include "gateway/nginx/limit/meter.h"
+
+#include "gateway/nginx/compat.h"
+#include "gateway/nginx/send.h"
+
+static int64_t request_bytes(const ngx_http_request_t *r)
+{
+	return r->headers_in.content_length_n >= 0 ? r->headers_in.content_length_n
+						   : r->request_length;
+}
+
+/* Returns the estimate for a response of which nothing can be read. */
+static struct cost request_estimate(const ngx_http_request_t *r)
+{
+	return cost_scan_result(&(struct cost_scan){ 0 }, false, request_bytes(r));
+}
+
+static void scan_begin(ngx_http_request_t *r, struct ctx *ctx)
+{
+	const ngx_table_elt_t *coding = response_header(r, "content-encoding");
+	const struct span type = span_of_ngx(&r->headers_out.content_type);
+	struct cost_scan *scan;
+
+	if (coding && !span_is_nocase(span_of_ngx(&coding->value), "identity")) {
+		ctx->cost = request_estimate(r);
+		return;
+	}
+	scan = ctx_state(ctx, FEATURE_METER, sizeof(*scan), NULL);
+	scan->is_stream = span_starts_nocase(type, "text/event-stream") ||
+			  span_starts_nocase(type, "application/x-ndjson");
+	r->filter_need_in_memory = 1;
+}
+
+ngx_int_t meter_begin(ngx_http_request_t *r, struct ctx *ctx)
+{
+	const struct contract_api *api = ctx->verdict.api;
+
+	if (api->cost == COST_NOWHERE || r->cached || r->headers_out.status >= NGX_HTTP_BAD_REQUEST)
+		return NGX_OK;
+	if (api->cost == COST_IN_HEADER) {
+		const ngx_table_elt_t *h = response_header(r, api->cost_header);
+
+		ctx->cost = cost_parse(h ? span_of_ngx(&h->value) : span_of(""));
+	} else if (meter_scans_body(&ctx->verdict) &&
+		   r->headers_out.status != NGX_HTTP_NO_CONTENT) {
+		scan_begin(r, ctx);
+	}
+	return NGX_OK;
+}
+
+void meter_feed(struct ctx *ctx, const ngx_chain_t *in)
+{
+	for (; in; in = in->next)
+		if (ngx_buf_in_memory(in->buf))
+			cost_scan_feed(ctx->features[FEATURE_METER],
+				(struct span){ (const char *)in->buf->pos,
+					(size_t)(in->buf->last - in->buf->pos) });
+}
+
+/* Returns whether the call ended while the backend was working on it. */
+static bool call_is_abandoned(const ngx_http_request_t *r)
+{
+	return r->upstream && compat_upstream_has_sent_body(r) &&
+	       r->upstream->headers_in.status_n == 0;
+}
+
+void meter_end(const ngx_http_request_t *r, struct ctx *ctx)
+{
+	const struct cost_scan *scan = ctx->features[FEATURE_METER];
+
+	if (ctx->refusal)
+		ctx->cost = (struct cost){ COST_FREE, 0 };
+	else if (scan)
+		ctx->cost = cost_scan_result(scan, ctx->has_whole_body, request_bytes(r));
+	else if (call_is_abandoned(r) && meter_scans_body(&ctx->verdict))
+		ctx->cost = request_estimate(r);
+	else if (call_is_abandoned(r) && ctx->verdict.api->cost == COST_IN_HEADER)
+		ctx->cost = (struct cost){ COST_ESTIMATED, 1 };
+}
