@@ -229,6 +229,7 @@ static void quota_compose(struct composer *c, const struct entry *e, const struc
 	struct arena *a = t->arena;
 	const long long percent = json_get_int(notice, "percent", 0);
 	const long long count = json_get_int(json_get(notice, "quota"), "limit", 0);
+	const bool is_cost = json_is_true(json_get(notice, "isCost"));
 	/* Round to the nearest hour. Such quotas reset at a full hour, but the time that gateways
 	 * report can be a few seconds off. */
 	const int64_t end_s = (json_get_int(json_get(notice, "quota"), "resets", 0) + HOUR_S / 2) /
@@ -248,7 +249,7 @@ static void quota_compose(struct composer *c, const struct entry *e, const struc
 	/* Ignore the notice unless it matches the current plan's quota, that quota lasts a day or
 	 * longer, and its reset lies within the next two periods. */
 	if (!s || json_get_int(limit, "seconds", 0) < DAY_S ||
-		json_get_int(limit, "count", 0) != count || end_s <= t->now_s ||
+		json_get_int(limit, is_cost ? "cost" : "count", 0) != count || end_s <= t->now_s ||
 		end_s > t->now_s + 2 * json_get_int(limit, "seconds", 0))
 		return;
 	id = arena_printf(a, "%s %s %s %lld", app.id, e->id, s->policy, count);
@@ -262,8 +263,9 @@ static void quota_compose(struct composer *c, const struct entry *e, const struc
 			arena_printf(
 				a, "%s: %lld %% of your quota is used", api_name(a, e), percent),
 			arena_printf(a,
-				"Your plan allows %lld calls until %s.\nYou can change it on the application's page.\n\n%s",
-				count, clock_rfc3339(a, end_s * 1000),
+				"Your plan allows %lld %s until %s.\nYou can change it on the application's page.\n\n%s",
+				count, is_cost ? "cost units" : "calls",
+				clock_rfc3339(a, end_s * 1000),
 				application_text(c, app.name, app.id)));
 }
 

@@ -12,8 +12,8 @@
 #include "portal/usage/total.h"
 
 static const char *const columns[] = { "month", "owner", "email", "api", "version", "gateway",
-	"plan", "calls", "succeeded", "clientErrors", "serverErrors", "refused", "sandbox",
-	"note" };
+	"plan", "calls", "succeeded", "clientErrors", "serverErrors", "refused", "sandbox", "note",
+	"cost", "estimatedCost" };
 static const char *const outcomes[] = { "succeeded", "clientErrors", "serverErrors", "refused",
 	"sandbox" };
 
@@ -40,6 +40,8 @@ static void row_add(struct arena *a, struct map *known, struct vec *rows, const 
 	total_count(a, row, "calls", calls);
 	for (size_t i = 0; i < ARRAY_LEN(outcomes); i++)
 		total_count(a, row, outcomes[i], json_get_int(counts, outcomes[i], 0));
+	total_count(a, row, "cost", json_get_int(counts, "cost", 0));
+	total_count(a, row, "estimatedCost", json_get_int(counts, "estimatedCost", 0));
 }
 
 struct vec bill_rows(struct arena *a, const struct vec *records)

@@ -110,6 +110,20 @@ static const char *outcome_of(const struct json *line)
 	return json_get(line, "fault") ? "refused" : "clientErrors";
 }
 
+/* Adds a line to the counts of its plan. The cost of sandbox calls is not billed. */
+static void line_count(struct arena *a, struct json *counts, const struct json *line)
+{
+	static const char *const costs[] = { "cost", "estimatedCost" };
+	const char *outcome = outcome_of(line);
+
+	total_count(a, counts, outcome, json_get_int(line, "count", 0));
+	if (str_eq(outcome, "sandbox"))
+		return;
+	for (size_t i = 0; i < ARRAY_LEN(costs); i++)
+		if (json_get_int(line, costs[i], 0) > 0)
+			total_count(a, counts, costs[i], json_get_int(line, costs[i], 0));
+}
+
 static const char *name_of(struct arena *a, const struct json *line, const char *member)
 {
 	const char *text = json_get_str(line, member);
@@ -137,8 +151,7 @@ const char *month_add(struct arena *a, const char *stored, const struct vec *lin
 			key = TOTAL_OTHERS;
 		/* Lines up to the stored position have already been counted. */
 		if (l->position > position)
-			total_count(a, json_sub(a, calls, key), outcome_of(l->json),
-				json_get_int(l->json, "count", 0));
+			line_count(a, json_sub(a, calls, key), l->json);
 	}
 	return last->position > position ? json_text(a, total) : NULL;
 }

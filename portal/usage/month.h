@@ -10,6 +10,7 @@
  * `calls` and `migrated` are {"<plan>": {"<outcome>": calls}}, and a bill has their sum. `migrated`
  * is a copy of what an earlier release has counted, so a migration can be repeated. All totals of
  * an owner are in one shard, so a bill can be written shard by shard.
+ * Beside its outcomes, a plan may have `cost` and `estimatedCost`.
  *
  * A month is complete if it has the marks MONTH_BEGIN and MONTH_END, and no MONTH_GAP.
  */

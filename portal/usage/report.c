@@ -111,6 +111,8 @@ static void row_keep_latest(struct report *r, const struct json *total)
 				a, json_get(total, "recent"), json_get(r->row, "recent")));
 	if (json_get(total, "planQuota"))
 		json_set(a, r->row, "planQuota", json_dup(a, json_get(total, "planQuota")));
+	if (json_get(total, "costQuota"))
+		json_set(a, r->row, "costQuota", json_dup(a, json_get(total, "costQuota")));
 	json_foreach (quota, json_get(total, "planQuotas"))
 		if (json_key(quota))
 			json_set(a, json_sub(a, r->row, "planQuotas"), json_key(quota),

@@ -400,6 +400,7 @@ static void add_quotas(struct arena *a, struct json *total, const struct usage_l
 		json_set(a, total, "lowest", quota_copy(a, quota, l->time_s));
 	quota_keep_latest(a, total, "quota", quota, l->time_s);
 	quota_keep_latest(a, total, "planQuota", plan_quota, l->time_s);
+	quota_keep_latest(a, total, "costQuota", json_get(l->json, "costQuota"), l->time_s);
 	/* Also keep one quota for each limit, because the plan can change during the day. */
 	if (plan_quota && (json_get(by_limit, limit) || json_len(by_limit) < MAX_PLAN_QUOTAS))
 		quota_keep_latest(
@@ -418,7 +419,8 @@ static int quota_percent(const struct json *quota)
 		       : 0;
 }
 
-struct json *total_quota_alert(struct arena *a, const char *stored, const struct vec *lines)
+static struct json *alert_of(
+	struct arena *a, const char *stored, const struct vec *lines, const char *member)
 {
 	const struct usage_line *first = lines->at[0];
 	const struct json *fullest = NULL;
@@ -426,18 +428,28 @@ struct json *total_quota_alert(struct arena *a, const char *stored, const struct
 	struct err ignored;
 
 	vec_foreach (const struct usage_line *, l, lines)
-		if (quota_percent(json_get(l->json, "planQuota")) >= quota_percent(fullest))
-			fullest = json_get(l->json, "planQuota");
+		if (quota_percent(json_get(l->json, member)) >= quota_percent(fullest))
+			fullest = json_get(l->json, member);
 	if (!first->owner || quota_percent(fullest) == 0)
 		return NULL;
-	known = json_get(
-		stored ? json_parse(a, stored, strlen(stored), &ignored) : NULL, "planQuota");
+	known = json_get(stored ? json_parse(a, stored, strlen(stored), &ignored) : NULL, member);
 	/* Do not alert again for a threshold that was already reached in this window. */
 	if (!quota_window_differs(fullest, known) && quota_percent(known) >= quota_percent(fullest))
 		return NULL;
 	return json_format(a, "{'application':%s,'api':%s,'percent':%d,'quota':%j}",
 		first->application, first->api, quota_percent(fullest),
 		quota_copy(a, fullest, first->time_s));
+}
+
+struct json *total_quota_alert(struct arena *a, const char *stored, const struct vec *lines)
+{
+	struct json *of_calls = alert_of(a, stored, lines, "planQuota");
+	struct json *of_cost = alert_of(a, stored, lines, "costQuota");
+
+	if (json_get_int(of_cost, "percent", 0) <= json_get_int(of_calls, "percent", 0))
+		return of_calls;
+	json_set_bool(a, of_cost, "isCost", true);
+	return of_cost;
 }
 
 static struct json *total_new(struct arena *a, const struct usage_line *l)

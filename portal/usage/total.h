@@ -15,6 +15,7 @@
  *     lowest      like quota, but at the call that left the fewest remaining calls
  *     planQuota   like quota, but for the limit of the subscription's plan
  *     planQuotas  {"<limit>": planQuota}: one for each limit, since the plan can change in a day
+ *     costQuota   like quota, but for the plan's limit on cost, or else the nearest such limit
  *
  * Gateways are not trusted, so each member has a size limit. That keeps a total below the bus's
  * limit of 64 kB.
@@ -70,7 +71,8 @@ bool usage_event_read(struct arena *a, struct portal *p, const struct usage_even
 const char *total_add(struct arena *a, const char *stored, const struct vec *lines);
 
 /* Returns {application, api, percent, quota} if the lines bring the plan's quota to 80 or 100
- * percent for the first time in this total. Otherwise it returns NULL. */
+ * percent for the first time in this total. Otherwise it returns NULL. An alert about cost
+ * also has isCost. */
 struct json *total_quota_alert(struct arena *a, const char *stored, const struct vec *lines);
 
 /* Returns the subject filter for the totals of an API and an application. Either may be "*". */

@@ -7,24 +7,39 @@ import {now} from './words.js'
 // Those that gateways have reported, the latest first. Older totals have only planQuota.
 const seenQuotas = row => [...Object.values(row?.planQuotas ?? {}), row?.planQuota].filter(Boolean).sort((x, y) => (y.time ?? 0) - (x.time ?? 0))
 
-function meter(seen, limit) {
+function meter(seen, limit, label, prefix = '') {
 	const isCurrent = seen?.resets > now()
-	return [el('div', {}, isCurrent ? quotaText(seen) : share(limit, limit)),
-		el('meter', {'aria-label': 'Quota left', value: isCurrent ? seen.remaining : limit, max: limit, low: limit / 10, optimum: limit})]
+	return [el('div', {}, prefix + (isCurrent ? quotaText(seen) : share(limit, limit))),
+		el('meter', {'aria-label': label, value: isCurrent ? seen.remaining : limit, max: limit, low: limit / 10, optimum: limit})]
 }
 
-// Plans with the same period share a counter, so the calls under each of them count. Undefined without calls in this window.
-function currentQuota({count, seconds}, plans, row) {
-	const counts = plans.filter(({limit}) => limit?.seconds === seconds).map(({limit}) => limit.count)
-	const seen = seenQuotas(row).filter(({limit, resets}) => counts.includes(limit) && resets > now())
+// Plans with the same period share a counter, unless only one of them limits cost.
+const sharesCounter = (limit, other) => other?.seconds === limit.seconds && Boolean(other.cost) === Boolean(limit.cost)
+
+// The use under each plan with the same counter counts. measure is 'count' or 'cost'. Undefined without calls in this window.
+function currentQuota(own, measure, plans, quotas) {
+	const sizes = plans.filter(({limit}) => sharesCounter(own, limit)).map(({limit}) => limit[measure])
+	const seen = quotas.filter(({limit, resets}) => sizes.includes(limit) && resets > now())
 	const used = Math.max(...seen.map(({limit, remaining}) => limit - remaining))
-	return seen[0] && {...seen[0], limit: count, remaining: Math.max(count - used, 0)}
+	return seen[0] && {...seen[0], limit: own[measure], remaining: Math.max(own[measure] - used, 0)}
+}
+
+function callsView(plan, plans, row) {
+	if (plan?.limit) return meter(currentQuota(plan.limit, 'count', plans, seenQuotas(row)), plan.limit.count, 'Quota left')
+	const isOfOtherPlan = plan && seenQuotas(row).some(({limit}) => limit === row.quota?.limit)
+	return row?.quota && !isOfOtherPlan ? quotaText(row.quota) : null
+}
+
+function costView(plan, plans, seen) {
+	const costMeter = (quota, limit) => meter(quota, limit, 'Cost units left', 'Cost units: ')
+	if (plan?.limit?.cost) return costMeter(currentQuota(plan.limit, 'cost', plans, seen ? [seen] : []), plan.limit.cost)
+	return seen && !plans.some(({limit}) => limit?.cost === seen.limit) ? costMeter(seen, seen.limit) : null
 }
 
 // Without a limit of the plan, it shows the nearest other limit. row: of a usage report, or nothing without calls.
 export function quotaView({api: {plans}, policy}, row) {
 	const plan = planNamed(plans, policy)
-	if (plan?.limit) return meter(currentQuota(plan.limit, plans, row), plan.limit.count)
-	const isOfOtherPlan = plan && seenQuotas(row).some(({limit}) => limit === row.quota?.limit)
-	return row?.quota && !isOfOtherPlan ? quotaText(row.quota) : null
+	const calls = callsView(plan, plans, row)
+	const cost = costView(plan, plans, row?.costQuota)
+	return cost ? [calls, cost].flat() : calls
 }

@@ -10,7 +10,8 @@ const DECISION_S = 14 * DAY_S // how long a decision is shown
 export const PLAN_LIMIT_REACHED = 900804
 
 const canChange = ({status, api}) => status === 'UNBLOCKED' && ['PUBLISHED', 'PROTOTYPED', 'DEPRECATED'].includes(api.state)
-const isLarger = ({limit}, than) => !limit || limit.count > than.count || limit.count / limit.seconds > than.count / than.seconds
+const allowsMore = (limit, than, measure) => !limit[measure] || limit[measure] > than[measure] || limit[measure] / limit.seconds > than[measure] / than.seconds
+const isLarger = ({limit}, than) => !limit || ['count', 'cost'].some(measure => than[measure] && allowsMore(limit, than, measure))
 
 function planDialog({id, api, policy}, verb, chosen, again) {
 	return choosePlan({heading: `Plan for ${api.title} ${api.version}`, verb, plans: api.plans, current: policy, chosen, marksApproval: true,

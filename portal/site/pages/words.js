@@ -21,7 +21,8 @@ export function limitText(limit) {
 	if (!limit) return null
 	const [bytes, size] = SIZES.find(([bytes]) => limit.bytes % bytes === 0) ?? []
 	const data = limit.bytes ? ` or ${(limit.bytes / bytes).toLocaleString('en')} ${size}` : ''
-	return `${counted(limit.count, 'call')}${data} per ${periodText(limit)}`
+	const cost = limit.cost ? ` or ${counted(limit.cost, 'cost unit')}` : ''
+	return `${counted(limit.count, 'call')}${data}${cost} per ${periodText(limit)}`
 }
 
 // Who shares one counter of a limit.

@@ -47,7 +47,7 @@ def visitor_compares_plans(person: Person) -> str:
     person.go("/devportal")
     person.click("Online-Store", "a")
     plans = person.see("starter", "section[@aria-label='Plans']").text
-    for text in ("5 calls per 2 days", "<i>To try it</i>", "20,000 calls or 2 GB per 2 days", "5,000 calls per minute", "Needs approval"):
+    for text in ("5 calls or 9,000 cost units per 2 days", "<i>To try it</i>", "20,000 calls or 2 GB per 2 days", "5,000 calls per minute", "Needs approval"):
         assert text in plans, plans
     return str(person.driver.current_url.rsplit("/", 1)[1])
 
@@ -65,6 +65,7 @@ def subscriber_reaches_the_limit(person: Person, api: str) -> str:
     assert statuses(token_get(client), 7) == [200] * 5 + [429] * 2
     person.click("Till", "a")
     see_after_reload(person, "0 of 5 until")
+    see_after_reload(person, "Cost units: 9,000 of 9,000 until")
     person.click("Change plan", "button")
     person.click("business", "dialog//label")
     person.picture("change-plan")

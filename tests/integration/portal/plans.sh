@@ -28,7 +28,7 @@ start provider python3 tests/integration/support/openid_double.py "$provider" "$
 document() {
 	cat <<-END
 		{openapi: 3.0.0, info: {title: Online-Store, version: $1, description: What the shop sells.}, x-wso2-basePath: /store/$1,
-		 x-wso2-endpoint-implementation-type: MOCKED_OAS,
+		 x-wso2-endpoint-implementation-type: MOCKED_OAS, x-apim-cost: {header: X-Credits},
 		 paths: {/products: {get: {summary: All products, responses: {'200': {description: OK, content: {application/json: {example: []}}}}}}}}
 	END
 }
@@ -47,7 +47,7 @@ objects_create() {
 	k create configmap store-v2 --from-literal="store.yaml=$(document v2)"
 	k apply -f - <<-END
 		{apiVersion: wso2.com/v1alpha1, kind: RateLimiting, metadata: {name: starter},
-		 spec: {type: subscription, description: <i>To try it</i>, timeUnit: day, unitTime: 2, requestCount: {limit: 5}}}
+		 spec: {type: subscription, description: <i>To try it</i>, timeUnit: day, unitTime: 2, requestCount: {limit: 5}, cost: {limit: 9000}}}
 		---
 		{apiVersion: wso2.com/v1alpha1, kind: RateLimiting, metadata: {name: business},
 		 spec: {type: subscription, description: For shops in production., timeUnit: day, unitTime: 2, requestCount: {limit: 20000},

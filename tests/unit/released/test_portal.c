@@ -166,6 +166,21 @@ static bool live_list_matches(struct arena *a, const char *text, const char *exp
 	return true;
 }
 
+/* A CSV file may have gained columns after its last one. */
+static bool csv_matches(const char *text, const char *expected)
+{
+	for (const char *end; (end = strstr(expected, "\r\n")); expected = end + 2) {
+		const size_t n = (size_t)(end - expected);
+		const char *text_end = strstr(text, "\r\n");
+
+		if (!text_end || strncmp(text, expected, n) != 0 ||
+			(text[n] != ',' && text[n] != '\r'))
+			return false;
+		text = text_end + 2;
+	}
+	return str_eq(text, expected);
+}
+
 static void dialog_check(struct replay *r, const struct json *dialog)
 {
 	struct arena *a = r->arena;
@@ -176,7 +191,8 @@ static void dialog_check(struct replay *r, const struct json *dialog)
 
 	if (response.status != json_get_int(dialog, "status", 0) ||
 		!(json_str(expected)
-				? live_list_matches(a, text, json_str(expected))
+				? live_list_matches(a, text, json_str(expected)) ||
+					  csv_matches(text, json_str(expected))
 				: json_includes(json_parse(a, text, strlen(text), &err), expected)))
 		fail_msg("%s: the response was\n%s\nand is now %d\n%s",
 			json_get_str(dialog, "name"), json_text(a, expected), response.status,

@@ -200,6 +200,26 @@ static void long_quota_is_mailed_once_at_each_level_of_a_period(void **state)
 	assert_int_equal(compose_quota(s, app, api, 80), 0);
 }
 
+static void a_quota_of_cost_is_mailed_with_its_unit(void **state)
+{
+	struct scene *s = *state;
+	const char *api, *app;
+
+	portal_prepare(s);
+	api = put_running(s, "Paid", "v1",
+		",'plans':[{'name':'day','limit':{'count':9,'cost':500,'seconds':86400}}]");
+	as("pat", ROLE_SUBSCRIBER);
+	app = application_add(s);
+	subscribe(s, app, api, "day");
+	json_add(notices,
+		json_format(s->a,
+			"{'kind':'quota','isCost':true,'application':%s,'api':%s,'percent':80,'quota':{'limit':500,'resets':%l}}",
+			app, api, (s->memory.now_ms / 86400000 + 1) * 86400));
+	assert_int_equal(compose(s), 1);
+	vec_foreach (const struct mail *, m, &mailing.mails)
+		assert_non_null(strstr(m->body, "allows 500 cost units"));
+}
+
 static void expiry_is_mailed_once_a_week_before(void **state)
 {
 	struct scene *s = *state;
@@ -261,6 +281,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		SCENE_TEST(long_quota_is_mailed_once_at_each_level_of_a_period),
+		SCENE_TEST(a_quota_of_cost_is_mailed_with_its_unit),
 		SCENE_TEST(expiry_is_mailed_once_a_week_before),
 		SCENE_TEST(suspension_of_a_team_is_mailed_to_those_who_subscribed),
 		SCENE_TEST(request_goes_to_present_publishers_only),

@@ -276,10 +276,27 @@ static void quota_alerts_at_80_and_100_percent(void **state)
 	}
 }
 
+static void the_cost_quota_is_reported_and_alerts_beside_that_of_calls(void **state)
+{
+	static const char line[] = "{" KEY ",'count':1,'planQuota':{'limit':100,'remaining':99},"
+				   "'costQuota':{'limit':5000,'remaining':900}}";
+	struct scene *s = *state;
+	const struct json *alert;
+
+	put_both(s);
+	alert = total_quota_alert(s->a, NULL, lines_of(s, 1, TODAY, line));
+	assert_int_equal(json_get_int(alert, "percent", 0), 80);
+	assert_true(json_is_true(json_get(alert, "isCost")));
+	store(s, TODAY, line);
+	assert_json(s, of_first_row(ask(s, "GET", USAGE, NULL), "costQuota"),
+		"{'limit':5000,'remaining':900,'resets':0,'time':1796995800}");
+}
+
 static void month_sums_outcomes_and_keeps_formulas_as_text(void **state)
 {
-	static const char *const kinds[] = { "'status':200", "'status':404", "'status':502",
-		"'status':429,'fault':900804", "'keyType':'SANDBOX'" };
+	static const char *const kinds[] = { "'status':200,'cost':70,'estimatedCost':9",
+		"'status':404", "'status':502", "'status':429,'fault':900804",
+		"'keyType':'SANDBOX','cost':500" };
 	struct scene *s = *state;
 	const char *total = NULL;
 
@@ -299,8 +316,8 @@ static void month_sums_outcomes_and_keeps_formulas_as_text(void **state)
 		"'bills.2026-12.mark.begin.day':%s,'bills.2026-12.mark.end.day':%s}",
 		total, total, "{\"mark\":\"begin\"}", "{\"mark\":\"end\"}");
 	assert_string_equal(ask(s, "GET", "/api/portal/v1/usage/2026-12.csv", NULL).text,
-		"month,owner,email,api,version,gateway,plan,calls,succeeded,clientErrors,serverErrors,refused,sandbox,note\r\n"
-		"2026-12,\"ann\",,\"'=a,b;'+c\",\" '-1\",\"shop/a0\",\"'@p\",62,2,4,8,16,32,\r\n");
+		"month,owner,email,api,version,gateway,plan,calls,succeeded,clientErrors,serverErrors,refused,sandbox,note,cost,estimatedCost\r\n"
+		"2026-12,\"ann\",,\"'=a,b;'+c\",\" '-1\",\"shop/a0\",\"'@p\",62,2,4,8,16,32,,140,18\r\n");
 	assert_int_equal(ask(s, "GET", "/api/portal/v1/usage/2027-01", NULL).status, 400);
 	assert_int_equal(ask(s, "GET", "/api/portal/v1/usage/2026-1", NULL).status, 400);
 	assert_false(usage_event_read(s->a, &s->portal,
@@ -333,6 +350,7 @@ int main(void)
 		SCENE_TEST(clients_beyond_their_bound_count_for_the_operation),
 		SCENE_TEST(usage_does_not_name_an_api_that_is_closed_to_the_caller),
 		SCENE_TEST(quota_alerts_at_80_and_100_percent),
+		SCENE_TEST(the_cost_quota_is_reported_and_alerts_beside_that_of_calls),
 		SCENE_TEST(month_sums_outcomes_and_keeps_formulas_as_text),
 		SCENE_TEST(report_has_the_latest_errors_with_their_request_ids),
 		SCENE_TEST(errors_are_split_by_their_cause),
