@@ -21,6 +21,7 @@
 #   validator  jsonschema, from PyPI: that of Debian 12 fails on unevaluatedProperties
 #   schemathesis  generates valid and invalid requests from a document: from PyPI
 #   mcp       the official MCP SDKs for Python and TypeScript, and the conformance package: from PyPI, npm and conda-forge
+#   llm       llama.cpp, a small model, and the SDKs of OpenAI and Anthropic: from conda-forge, Hugging Face and PyPI
 #   applications  Gitea, Prefect and Alertmanager, with their clients: from conda-forge, a Go module, PyPI and Debian
 #   flux      Flux's kustomize-controller, and the CRDs of its sources: from their Go modules
 #   keda      KEDA's three programs, and their manifests: from its Go module
@@ -57,6 +58,10 @@ SCHEMATHESIS=schemathesis==4.32.5
 MCP_PYTHON=mcp==2.4.1
 MCP_NODE=(@modelcontextprotocol/client@2.6.0 @modelcontextprotocol/conformance@0.2.0-alpha.12)
 MCP_NODEJS=nodejs=22.22.3
+LLAMA_CPP='llama.cpp=9222=cpu*'
+LLM_PYTHON=(openai==3.77.0 anthropic==2.25.0 gguf==0.19.0 huggingface_hub==2.9.0)
+LLM_MODEL=HuggingFaceTB/SmolLM2-135M-Instruct
+LLM_CONVERTER=$REPO/tests/conformance/sdk/to_gguf.py
 MICROMAMBA=micromamba-2.9.0-0
 MICROMAMBA_SHA256=8761c382127e6363bd9e0a2451aa3ef90d071a79133f736e2f759a3bf13040dd
 GITEA=gitea-1.25.5-h6950dcc_0
@@ -206,15 +211,23 @@ install_mux() { # FOLDER
 	"$here/go.sh"
 	GOWORK=off CGO_ENABLED=0 go build -trimpath -gcflags=all=-dwarf=false -o "$1/mux" "$MUX"
 }
+install_with_micromamba() { # FOLDER PACKAGE
+	curl -fsS --retry 2 --connect-timeout 10 -o "$1.tar.bz2" "$CONDA_FORGE/$MICROMAMBA.tar.bz2"
+	sha256sum -c --quiet <<<"$MICROMAMBA_SHA256  $1.tar.bz2"
+	python3 -m tarfile -e "$1.tar.bz2" "$1.mamba"
+	"$1.mamba/bin/micromamba" create -qy -r "$1.mamba" -p "$1" --override-channels -c "${CONDA_FORGE%/*}" "$2"
+	rm -rf "$1.tar.bz2" "$1.mamba"
+}
+install_llm() { # FOLDER
+	install_from_pypi "$1" --no-compile "${LLM_PYTHON[@]}"
+	install_with_micromamba "$1/llama" "$LLAMA_CPP"
+	"$1/bin/python" "$LLM_CONVERTER" "$LLM_MODEL" "$1/model.gguf"
+}
 install_mcp() { # FOLDER
 	program npm npm
 	install_from_pypi "$1" "$MCP_PYTHON"
 	# The conformance package needs a newer Node.js than Debian's, and that has dependencies.
-	curl -fsS --retry 2 --connect-timeout 10 -o "$1.tar.bz2" "$CONDA_FORGE/$MICROMAMBA.tar.bz2"
-	sha256sum -c --quiet <<<"$MICROMAMBA_SHA256  $1.tar.bz2"
-	python3 -m tarfile -e "$1.tar.bz2" "$1.mamba"
-	"$1.mamba/bin/micromamba" create -qy -r "$1.mamba" -p "$1/node" --override-channels -c "${CONDA_FORGE%/*}" "$MCP_NODEJS"
-	rm -rf "$1.tar.bz2" "$1.mamba"
+	install_with_micromamba "$1/node" "$MCP_NODEJS"
 	npm install --silent --no-audit --ignore-scripts --save-exact --prefix "$1" "${MCP_NODE[@]}"
 }
 install_applications() { # FOLDER
@@ -314,6 +327,7 @@ for name in "${names[@]}"; do
 	clients) key=$(key_of "$(cat "${CLIENTS[@]}")" "$(python3 -V)") ;;
 	frameworks) key=$(key_of "$(cat "${FRAMEWORKS[@]}")" "$(python3 -V)") ;;
 	mcp) key=$(key_of "$MCP_PYTHON" "$MCP_NODEJS" "${MCP_NODE[@]}" "$(python3 -V)") ;;
+	llm) key=$(key_of "$LLAMA_CPP" "$LLM_MODEL" "${LLM_PYTHON[@]}" "$(cat "$LLM_CONVERTER")" "$(python3 -V)") ;;
 	mux) key=$(key_of "$(cat "$MUX")") ;;
 	applications) key=$(key_of "$GITEA_SHA256" "$GITEA_SDK" "$PREFECT" "$(cat "$GITEA_CLIENT" /etc/debian_version)" "$(python3 -V)") ;;
 	flux) key=$(key_of "$FLUX_SOURCE_SUM" "$FLUX_KUSTOMIZE_SUM") ;;
