@@ -11,6 +11,7 @@
 #include "compiler/openapi/spelling.h"
 #include "compiler/openapi/transport.h"
 #include "compiler/policy/apply.h"
+#include "compiler/policy/closure.h"
 #include "compiler/setting/backends.h"
 #include "compiler/setting/extension.h"
 #include "compiler/setting/rule.h"
@@ -209,6 +210,8 @@ static void read_operation(struct reader *r, struct model *m, struct root *root,
 	security_check_types(r, p);
 	extensions_read(m, op, p, EXTENSION_AT_OPERATION);
 	policy_apply_to_operation(m, op);
+	if (op->contract.sign_in == SIGN_IN_SKIPPED)
+		policy_restrict_skip(m, op);
 	security_warning_check(m, op);
 	operation_check_fields(r, p);
 	vec_add(r->a, &item->path->operations, op);

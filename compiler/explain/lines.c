@@ -6,6 +6,7 @@
 #include "compiler/explain/lines.h"
 
 #include "compiler/policy/apply.h"
+#include "compiler/policy/closure.h"
 #include "compiler/setting/security.h"
 #include "compiler/setting/sign_in.h"
 #include "gateway/core/auth/authorization.h"

@@ -11,19 +11,15 @@
 #include <strings.h>
 
 #include "compiler/openapi/cors.h"
+#include "compiler/policy/attached.h"
 #include "compiler/policy/displaced.h"
 #include "compiler/setting/authorization.h"
 #include "compiler/setting/merge.h"
-#include "compiler/setting/rule.h"
 #include "compiler/setting/setting.h"
-#include "compiler/setting/sign_in.h"
 #include "gateway/core/http/header_rules.h"
-#include "lib/api/apipolicy.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-
-#define IS_OVERRIDDEN "APIPolicy \"%.253s\" overrides this (%s); remove it, or ask an administrator"
 
 enum {
 	/* The first version of the gateway's settings format (the "stage") in which a policy can
@@ -33,112 +29,16 @@ enum {
 	MAX_COMPARED_CHANGES = 256, /* limits the search for duplicates across documents */
 };
 
-struct model_policy {
-	const char *name;
-	bool is_report;
-	const struct json *defaults;
-	const struct json *overrides;
-	/* Kept out of `defaults`, because a scheme's own Security takes precedence. */
-	const char *default_security;
-	/* A field in `overrides` that the author wrote as a default, or NULL. */
-	const char *pinned_default;
-	bool limits_open; /* only the routes in `open` may be called without credentials */
-	struct vec open;  /* const char *: "GET /items/{}" */
-};
-
-/* Copies a policy's settings, and adds API_POLICY_PREFIX to the object names in them, so that they
- * cannot clash with objects in the API's namespace. */
-static struct json *names_prefix(struct model *m, const struct json *settings)
-{
-	struct arena *a = m->reader.a;
-	struct json *copy = json_is_object(settings) ? json_dup(a, settings) : json_object(a);
-
-	for (const struct setting_row *row = m->settings; row < m->settings + m->n_settings;
-		row++) {
-		if (!(row->levels & SETTING_NAMES_OBJECTS) || !json_get(settings, row->field))
-			continue;
-		const struct vec names = json_texts(a, json_get(settings, row->field));
-
-		for (size_t i = 0; i < names.n; i++)
-			names.at[i] =
-				arena_printf(a, API_POLICY_PREFIX "%s", (const char *)names.at[i]);
-		json_set(a, copy, row->field, json_of_texts(a, &names));
-	}
-	return copy;
-}
-
-static void policies_attach(struct model *m)
-{
-	struct arena *a = m->reader.a;
-
-	json_foreach (v, json_get(m->fields.at, FIELD_API_POLICIES)) {
-		struct model_policy *p = arena_alloc(a, sizeof(*p));
-		struct json *defaults = names_prefix(m, json_get(v, "defaults"));
-
-		p->name = json_get_str(v, "name") ? json_get_str(v, "name") : "";
-		p->is_report = json_get_bool(v, "report", false);
-		p->default_security = json_str(json_first(json_get(defaults, "security")));
-		json_remove(defaults, "security");
-		p->defaults = defaults;
-		p->pinned_default = json_get_str(v, "pinnedDefault");
-		p->overrides = names_prefix(m, json_get(v, "overrides"));
-		p->limits_open = json_get(v, "openOperations") != NULL;
-		json_foreach (route, json_get(v, "openOperations"))
-			if (json_is_str(route))
-				vec_add(a, &p->open, rule_route_shape(a, json_str(route)));
-		vec_add(a, &m->policies, p);
-	}
-}
-
-/* Iterates over the enforced policies, strongest first. *i must start at m->policies.n. `trial` is
- * a policy in report mode that is treated as enforced, or NULL. */
-static const struct model_policy *policy_next(
-	const struct model *m, const struct model_policy *trial, size_t *i)
-{
-	while (*i > 0) {
-		const struct model_policy *p = m->policies.at[--*i];
-
-		if (!p->is_report || p == trial)
-			return p;
-	}
-	return NULL;
-}
-
-/* Returns the strongest policy that overrides the field, or NULL. */
-static const struct model_policy *overriding_policy(
-	const struct model *m, const struct model_policy *trial, const char *field)
-{
-	const struct model_policy *p;
-
-	for (size_t i = m->policies.n; (p = policy_next(m, trial, &i));)
-		if (json_get(p->overrides, field))
-			break;
-	return p;
-}
-
-/* Returns the API's own value of `authorization`, or NULL. */
-static const struct json *own_service(struct model *m)
-{
-	return setting_own_value(m, NULL, setting_row_get(m, "x-apim-authorization"));
-}
-
 /* Returns the policy whose service is asked before the API's own, or NULL. */
 static const struct model_policy *preceding_policy(
 	struct model *m, const struct model_policy *trial)
 {
-	const struct model_policy *p = overriding_policy(m, trial, "authorization");
+	const struct model_policy *p = policy_find_override(m, trial, "authorization");
 
-	return p && authentication_is_kept(own_service(m), json_get(p->overrides, "authorization"))
+	return p && authentication_is_kept(
+			    policy_own_service(m), json_get(p->overrides, "authorization"))
 		       ? p
 		       : NULL;
-}
-
-static void change_add(struct model *m, const struct model_policy *p, const char *text)
-{
-	struct toolkit_change *c = arena_alloc(m->reader.a, sizeof(*c));
-
-	*c = (struct toolkit_change){ p->name, p->is_report, .text = text };
-	vec_add(m->reader.a, &m->changes, c);
 }
 
 /* One setting of the root or of an operation, while policies are applied to it. */
@@ -157,7 +57,7 @@ static void changes_add(const struct subject *s, const struct model_policy *p,
 
 	policy_differences(s->m->reader.a, s->path, before, after, &differences);
 	vec_foreach (const struct policy_difference *, d, &differences) {
-		change_add(s->m, p, d->text);
+		policy_add_change(s->m, p, d->text);
 		if (d->is_loss && !p->is_report)
 			reader_warn(&s->m->reader, "OverriddenByPolicy", s->source, IS_OVERRIDDEN,
 				p->name, d->text);
@@ -243,7 +143,7 @@ static const struct json *origin_add(
 static void overrides_merge(
 	const struct subject *s, const struct model_policy *trial, struct merged *ret)
 {
-	const struct model_policy *cors_policy = overriding_policy(s->m, trial, "cors");
+	const struct model_policy *cors_policy = policy_find_override(s->m, trial, "cors");
 	const struct model_policy *p;
 	const struct json *own, *overrides = NULL;
 	const char *field = s->row->field;
@@ -292,7 +192,7 @@ static void defaults_merge(
 static void lists_merge(
 	const struct subject *s, const struct model_policy *trial, struct merged *ret)
 {
-	const struct model_policy *adding = overriding_policy(s->m, trial, s->row->field), *p;
+	const struct model_policy *adding = policy_find_override(s->m, trial, s->row->field), *p;
 	const struct json *added = adding ? origin_add(s, adding, false, ret) : NULL;
 
 	for (size_t i = s->m->policies.n; !ret->value && (p = policy_next(s->m, trial, &i));) {
@@ -329,7 +229,7 @@ static void error_body_merge(
 
 static struct merged subject_merge(const struct subject *s, const struct model_policy *trial);
 
-static struct merged authorization_merge(struct model *m, const struct model_policy *trial)
+struct merged policy_merge_authorization(struct model *m, const struct model_policy *trial)
 {
 	const struct subject s = { m, .row = setting_row_get(m, "x-apim-authorization") };
 
@@ -341,10 +241,10 @@ static void displaced_headers_merge(
 	const struct subject *s, const struct model_policy *trial, struct merged *ret)
 {
 	struct arena *a = s->m->reader.a;
-	const struct merged authorization = authorization_merge(s->m, trial);
+	const struct merged authorization = policy_merge_authorization(s->m, trial);
 	const struct json *rules =
 		displaced_header_rules(a, authorization.value, &authorization.origins);
-	const struct model_policy *cause = overriding_policy(s->m, trial, "authorization"), *p;
+	const struct model_policy *cause = policy_find_override(s->m, trial, "authorization"), *p;
 	const bool is_default = !cause;
 	struct setting_origin *o;
 
@@ -446,7 +346,8 @@ static void setting_apply_policies(struct model *m, struct model_operation *op,
 			changes_add(&s, p, adds_service ? NULL : value,
 				subject_merge(&silent, p).value);
 		if (adds_service)
-			change_add(m, p, "authorization: the API's own service is asked as well");
+			policy_add_change(
+				m, p, "authorization: the API's own service is asked as well");
 	}
 }
 
@@ -454,7 +355,7 @@ static void setting_apply_policies(struct model *m, struct model_operation *op,
 static void own_service_keep(struct model *m)
 {
 	const struct subject s = { m, .row = setting_row_get(m, "x-apim-authorization") };
-	struct merged own = { .value = own_service(m) };
+	struct merged own = { .value = policy_own_service(m) };
 
 	defaults_merge(&s, NULL, &own);
 	value_read(m, NULL, s.row, own.value);
@@ -470,7 +371,7 @@ static void forward_token_apply_policies(struct model *m)
 	const struct setting_row *row = setting_row_get(m, "x-apim-forward-token");
 	const bool is_set_by_api = json_is_true(setting_own_value(m, NULL, row));
 	const struct model_policy *p;
-	const struct model_policy *deciding = overriding_policy(m, NULL, row->field);
+	const struct model_policy *deciding = policy_find_override(m, NULL, row->field);
 
 	m->contract.forwards_by_default = !deciding && !is_set_by_api;
 	/* Without an override, the strongest default decides. */
@@ -482,7 +383,8 @@ static void forward_token_apply_policies(struct model *m)
 	}
 	m->forwards_shared_tokens = deciding != NULL;
 	if (deciding && is_set_by_api)
-		change_add(m, deciding, "forwardToken: includes the tokens of shared Securities");
+		policy_add_change(
+			m, deciding, "forwardToken: includes the tokens of shared Securities");
 }
 
 void policy_apply_to_root(struct model *m)
@@ -498,146 +400,6 @@ void policy_apply_to_root(struct model *m)
 }
 
 /* ---- operations ---- */
-
-static const char *route_text(struct model *m, const struct model_operation *op)
-{
-	return arena_printf(m->reader.a, "%s %.200s", method_name(op->method), op->template);
-}
-
-/* Returns the policy that puts OPA in the place of forward authentication, or NULL. */
-static const struct model_policy *displacing_policy(
-	struct model *m, const struct model_policy *trial)
-{
-	const struct model_policy *p = overriding_policy(m, trial, "authorization");
-
-	if (!p)
-		return NULL;
-	const struct merged authorization = authorization_merge(m, trial);
-
-	return authentication_is_displaced(authorization.value, &authorization.origins) ? p : NULL;
-}
-
-/* Returns the policy that enforces a forward service, or NULL. */
-static const struct model_policy *sign_in_policy(
-	const struct model *m, const struct model_policy *trial)
-{
-	const struct model_policy *p = overriding_policy(m, trial, "authorization");
-
-	return p && authorization_is_forward(json_get(p->overrides, "authorization")) ? p : NULL;
-}
-
-/* Returns the policy whose openOperations lack the operation, or NULL. Only the strongest policy
- * with that field counts. */
-static const struct model_policy *limiting_policy(
-	struct model *m, const struct model_policy *trial, const struct model_operation *op)
-{
-	struct arena *a = m->reader.a;
-	const char *shape = arena_printf(
-		a, "%s %s", method_name(op->method), contract_template_shape(a, op->template));
-	const struct model_policy *p;
-
-	for (size_t i = m->policies.n; (p = policy_next(m, trial, &i));) {
-		vec_foreach (const char *, open, &p->open)
-			if (str_eq(open, shape))
-				return NULL;
-		if (p->limits_open)
-			break;
-	}
-	return p;
-}
-
-/* Why an operation needs the gateway's credentials, although the API does not require them. */
-struct closure {
-	const struct model_policy *policy; /* NULL if it needs none */
-	const char *field;
-	const char *effect; /* continues "FIELD of APIPolicy NAME …" */
-};
-
-/* A team could name a service that admits everybody, so its own does not satisfy openOperations.
- * Without any service, the operation refuses all calls anyway. */
-static struct closure sign_in_closure(
-	struct model *m, const struct model_policy *trial, const struct model_operation *op)
-{
-	const struct model_policy *p = overriding_policy(m, trial, "security");
-
-	if (p && !str_eq(p->pinned_default, "security"))
-		return (struct closure){ p, "overrides.security",
-			"applies in addition to a sign-in" };
-	if (sign_in_policy(m, trial) || !authorization_is_forward(own_service(m)))
-		return (struct closure){ 0 };
-	return (struct closure){ limiting_policy(m, trial, op), "openOperations",
-		"does not list it, and its sign-in service is not a policy's" };
-}
-
-static struct closure closure_find(
-	struct model *m, const struct model_policy *trial, const struct model_operation *op)
-{
-	if (op->contract.sign_in == SIGN_IN_REQUIRED)
-		return sign_in_closure(m, trial, op);
-	const struct model_policy *p = displacing_policy(m, trial);
-
-	if (p)
-		return (struct closure){ p, "overrides.authorization",
-			"replaces forward authentication with OPA" };
-	return (struct closure){ limiting_policy(m, trial, op), "openOperations",
-		"does not list it" };
-}
-
-const char *policy_closer(struct model *m, const struct model_operation *op)
-{
-	const struct closure c = closure_find(m, NULL, op);
-
-	return c.policy ? arena_printf(m->reader.a, "APIPolicy %s, %s", c.policy->name, c.field)
-			: NULL;
-}
-
-bool policy_closes(struct model *m, const struct model_operation *op)
-{
-	if (m->policies.n == 0)
-		return false;
-	const struct closure closure = closure_find(m, NULL, op);
-	const bool is_closed = closure.policy != NULL;
-	const bool signs_in = op->contract.sign_in == SIGN_IN_REQUIRED;
-	const char *unclosed = signs_in ? "needs only a sign-in" : "open";
-	const struct place source =
-		setting_place(m, op, signs_in ? EXTENSION_SIGN_IN : "x-wso2-disable-security");
-
-	/* Record a change for the policy that closes the route, and for each report-only policy
-	 * that would reverse the outcome. */
-	vec_foreach (const struct model_policy *, p, &m->policies) {
-		const bool would_reverse =
-			p->is_report && (closure_find(m, p, op).policy != NULL) != is_closed;
-		const bool would_open = would_reverse && is_closed;
-
-		if (p == closure.policy || would_reverse)
-			change_add(m, p,
-				arena_printf(m->reader.a, "%s: %s", route_text(m, op),
-					would_open ? unclosed : "needs credentials"));
-	}
-	if (is_closed)
-		reader_warn(&m->reader, "OverriddenByPolicy", source.at ? source : op->place,
-			"%s needs credentials, because %s of APIPolicy \"%.253s\" %s; secure the operation, or ask an administrator",
-			route_text(m, op), closure.field, closure.policy->name, closure.effect);
-	return is_closed;
-}
-
-/* Keeps `signIn: false` from skipping a service that a policy enforces. */
-static void skip_restrict(struct model *m, struct model_operation *op)
-{
-	const struct model_policy *enforcing = sign_in_policy(m, NULL);
-	const char *text = arena_printf(
-		m->reader.a, "%s: the policy's sign-in service is asked", route_text(m, op));
-
-	vec_foreach (const struct model_policy *, p, &m->policies)
-		if (sign_in_policy(m, p) == p)
-			change_add(m, p, text);
-	if (!enforcing)
-		return;
-	reader_warn(&m->reader, "OverriddenByPolicy", setting_place(m, op, EXTENSION_SIGN_IN),
-		IS_OVERRIDDEN, enforcing->name, text);
-	if (!m->contract.second_authorization)
-		op->contract.sign_in = SIGN_IN_UNSET;
-}
 
 /* Drops a default timeout or retry count if the backend has its own, because the document takes
  * precedence over defaults. */
@@ -659,8 +421,8 @@ static void operation_apply_policies(
 {
 	if (setting_source(m, op, row).at)
 		setting_apply_policies(m, op, row,
-			arena_printf(m->reader.a, "%s, %s", route_text(m, op), row->field));
-	else if (!overriding_policy(m, NULL, row->field))
+			arena_printf(m->reader.a, "%s, %s", policy_route_text(m, op), row->field));
+	else if (!policy_find_override(m, NULL, row->field))
 		default_drop_for_backend(m, op, row);
 }
 
@@ -673,10 +435,8 @@ void policy_apply_to_operation(struct model *m, struct model_operation *op)
 		if ((row->levels & SETTING_IN_POLICY) && applies_to_operations)
 			operation_apply_policies(m, op, row);
 	}
-	if (op->contract.sign_in == SIGN_IN_SKIPPED)
-		skip_restrict(m, op);
 	/* A client certificate must not bypass the policy's Security. */
-	if (overriding_policy(m, NULL, "security"))
+	if (policy_find_override(m, NULL, "security"))
 		op->optional = false;
 }
 
@@ -709,7 +469,7 @@ const char *policy_apply_default_security(struct model *m)
 	 * chosen if it were enforced. */
 	vec_foreach (const struct model_policy *, p, &m->policies)
 		if (default_security_policy(m, p) == p)
-			change_add(m, p,
+			policy_add_change(m, p,
 				arena_printf(m->reader.a,
 					"security: %s instead of the operator's default Security",
 					p->default_security));
@@ -737,7 +497,7 @@ void policy_lock_headers(struct model *m)
 	struct header_rules *rules = m->contract.request_headers;
 	const bool has_own_service =
 		m->contract.second_authorization ||
-		(m->contract.authorization && !overriding_policy(m, NULL, "authorization"));
+		(m->contract.authorization && !policy_find_override(m, NULL, "authorization"));
 	const struct json *overrides = NULL;
 	struct arena *a = m->reader.a;
 	struct vec names;
@@ -749,7 +509,7 @@ void policy_lock_headers(struct model *m)
 
 		names = request_headers_of(a, headers);
 		vec_foreach (const char *, name, &names)
-			change_add(m, p,
+			policy_add_change(m, p,
 				arena_printf(a, "%s cannot change the request header %.128s",
 					has_own_service ? "hooks and the authorization service"
 							: "hooks",

@@ -9,6 +9,8 @@
 
 #include "compiler/setting/setting.h"
 
+struct model_policy;
+
 struct merged {
 	const struct json *value; /* in the form of a field, or NULL if no source has a value */
 	/* The sources of the value (struct setting_origin *), strongest first. Each member of the
@@ -21,17 +23,12 @@ struct merged {
 struct merged setting_merge(
 	struct model *m, const struct model_operation *op, const struct setting_row *row);
 
+/* Merges the root's `authorization`, with the policy `trial` as enforced unless it is NULL. */
+struct merged policy_merge_authorization(struct model *m, const struct model_policy *trial);
+
 /* Reads m->policies from m->fields and applies them to the root. Call it after the root's own
  * settings are read. */
 void policy_apply_to_root(struct model *m);
-
-/* Returns whether a policy requires credentials for an operation that the API opens or leaves to
- * a sign-in, and records that change. The operation's method, template, rules and signIn must be
- * set. */
-bool policy_closes(struct model *m, const struct model_operation *op);
-
-/* Names the policy and the field that close the operation, or returns NULL. */
-const char *policy_closer(struct model *m, const struct model_operation *op);
 
 /* Applies the policies to an operation whose own settings and backends have been read. */
 void policy_apply_to_operation(struct model *m, struct model_operation *op);
