@@ -147,7 +147,8 @@ static const char *remedy_text(const struct change *c, const struct guard *g, co
 			new_match_text(c), g->field, g->member ? "." : "",
 			g->member ? g->member : "", route);
 	/* A tier has two spellings. */
-	const char *key = str_ends(g->key, "-tier") ? c->old->tier.place.key : g->key;
+	const char *key =
+		str_ends(g->key, "-tier") && c->old->tier.name ? c->old->tier.place.key : g->key;
 
 	return arena_printf(c->a,
 		"adapt the overlay's target to %s, or accept the change with a last action "

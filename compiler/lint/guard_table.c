@@ -6,6 +6,7 @@
 #include "compiler/setting/sign_in.h"
 #include "gateway/core/auth/authorization.h"
 #include "gateway/core/auth/claim_rule.h"
+#include "gateway/core/http/source_ranges.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -118,43 +119,99 @@ static const char *tool_exclusion_lacking(const struct guard_pair *p)
 	return tool_is_enabled(p->lax_model, p->lax) ? "the setting tool.enabled" : NULL;
 }
 
+static const char *source_ranges_lacking(const struct guard_pair *p)
+{
+	if (source_ranges_contain(
+		    p->strict_model->contract.source_ranges, p->lax_model->contract.source_ranges))
+		return NULL;
+	return "the source ranges";
+}
+
+static const char *certificate_lacking(const struct guard_pair *p)
+{
+	if (p->strict_model->contract.transport.client_cert != CLIENT_CERT_MANDATORY ||
+		p->lax_model->contract.transport.client_cert == CLIENT_CERT_MANDATORY)
+		return NULL;
+	return "the client certificate";
+}
+
+static const char *service_lacking(const struct guard_pair *p)
+{
+	const struct contract_authorization *needed;
+
+	for (size_t i = 0; (needed = api_service(&p->strict_model->contract, i)); i++) {
+		const struct contract_authorization *asked =
+			api_service(&p->lax_model->contract, i);
+
+		if (!asked || !str_eq(asked->url, needed->url))
+			return "the authorization service";
+	}
+	return NULL;
+}
+
 /* ---- hooks ---- */
 
-/* Any hook may refuse a call or remove data, so only the same script is as strict. */
-static bool hook_is_lost(const struct model_script *strict, const struct model_script *lax)
+/* Any hook may refuse a call or remove data, so only the same script is as strict. It may be the
+ * operation's own, or that of the document's root. */
+static bool hook_is_lost(const struct model_script *strict, const struct model_script *own,
+	const struct model_script *root)
 {
-	return strict && (!lax || !str_eq(strict->text, lax->text));
+	return strict && !(own && str_eq(strict->text, own->text)) &&
+	       !(root && str_eq(strict->text, root->text));
 }
 
 static const char *request_hook_lacking(const struct guard_pair *p)
 {
-	return hook_is_lost(p->strict->hooks.request, p->lax->hooks.request) ? "the request hook"
-									     : NULL;
+	const struct model_script *own = p->lax->hooks.request, *root = p->lax_model->hooks.request;
+	const bool is_lost = hook_is_lost(p->strict->hooks.request, own, root) ||
+			     hook_is_lost(p->strict_model->hooks.request, own, root);
+
+	return is_lost ? "the request hook" : NULL;
 }
 
 static const char *response_hook_lacking(const struct guard_pair *p)
 {
-	return hook_is_lost(p->strict->hooks.response, p->lax->hooks.response) ? "the response hook"
-									       : NULL;
+	const struct model_script *own = p->lax->hooks.response,
+				  *root = p->lax_model->hooks.response;
+	const bool is_lost = hook_is_lost(p->strict->hooks.response, own, root) ||
+			     hook_is_lost(p->strict_model->hooks.response, own, root);
+
+	return is_lost ? "the response hook" : NULL;
 }
 
 /* ---- what may be sent ---- */
 
-static const char *limit_lacking(const struct guard_pair *p)
+static const char *limit_find_lacking(
+	const struct guard_pair *p, const struct tiers *needed, const struct tiers *given)
 {
-	const struct tiers *needed = &p->strict->contract.rate_limits;
-
 	for (size_t i = 0; i < needed->n; i++)
-		if (!rate_limits_contain(&p->lax->contract.rate_limits, needed->at[i].name))
+		if (!rate_limits_contain(given, needed->at[i].name))
 			return named(p, "limit", needed->at[i].name);
 	return NULL;
 }
 
+static const char *limit_lacking(const struct guard_pair *p)
+{
+	return limit_find_lacking(
+		p, &p->strict->contract.rate_limits, &p->lax->contract.rate_limits);
+}
+
+static const char *root_limit_lacking(const struct guard_pair *p)
+{
+	return limit_find_lacking(
+		p, &p->strict_model->contract.rate_limits, &p->lax_model->contract.rate_limits);
+}
+
+static const char *tier_of(const struct model *m, const struct model_operation *op)
+{
+	return m->tier.name ? m->tier.name : op->tier.name;
+}
+
 static const char *tier_lacking(const struct guard_pair *p)
 {
-	const char *tier = p->strict->tier.name;
+	const char *tier = tier_of(p->strict_model, p->strict);
 
-	if (!tier || str_eq(tier, "Unlimited") || str_eq(tier, p->lax->tier.name))
+	if (!tier || str_eq(tier, "Unlimited") || str_eq(tier, tier_of(p->lax_model, p->lax)))
 		return NULL;
 	return named(p, "throttling tier", tier);
 }
@@ -253,6 +310,10 @@ static const struct guard guards[] = {
 	{ response_validation_lacking, "return invalid responses", .field = "validation", .member = "responses" },
 	{ read_only_lacking, "accept read-only properties", .field = "validation", .member = "readOnly" },
 	{ body_schema_lacking, "accept any body", GUARD_WARNS | GUARD_IN_SCHEMA, .key = "requestBody" },
+	{ source_ranges_lacking, "admit other addresses", .key = "x-apim-source-ranges" },
+	{ certificate_lacking, "need no client certificate", .key = "x-wso2-mutual-ssl" },
+	{ service_lacking, "lose its authorization service", .key = "x-apim-authorization" },
+	{ root_limit_lacking, "lose a rate limit", .key = "x-apim-rate-limits" },
 };
 /* clang-format on */
 

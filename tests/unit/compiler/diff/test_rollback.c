@@ -159,11 +159,50 @@ static void no_tolerated_rollback_routes_a_call_of_the_ruled_operation(void **st
 	assert_true(n_tolerated > 100 && n_refused > 100);
 }
 
+static struct toolkit_inputs inputs_with_root(struct arena *a, const char *paths, const char *line)
+{
+	struct toolkit_inputs in = inputs_of(a, paths, RULE);
+	struct toolkit_document *d = arena_alloc(a, sizeof(*d));
+
+	d->name = "api.yaml";
+	d->text = arena_printf(a, "%s%s\n", in.documents->text, line);
+	d->n = strlen(d->text);
+	in.documents = d;
+	return in;
+}
+
+static void guards_at_the_root_of_the_document_count(void **state UNUSED)
+{
+	static const char *const guards[] = {
+		"x-apim-request-hook: a.lua",
+		"x-apim-response-hook: a.lua",
+		"x-wso2-throttling-tier: Gold",
+		"x-apim-rate-limits: [slow]",
+		"x-apim-source-ranges: {allow: [10.0.0.0/8]}",
+		"x-apim-authorization: {url: 'http://opa/v1/data/allow'}",
+		"x-wso2-mutual-ssl: mandatory",
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(guards); i++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		const struct toolkit_inputs newest =
+			inputs_with_root(a, GET("/o") RULED("get", "/p"), guards[i]);
+		const struct toolkit_inputs guarded = inputs_with_root(a, GET("/o"), guards[i]);
+		const struct toolkit_inputs bare = inputs_with_root(a, GET("/o"), "");
+		struct toolkit_diagnostics found = { 0 };
+
+		assert_non_null(rollback_excuse_rules(a, &guarded, &newest, &found));
+		if (rollback_excuse_rules(a, &bare, &newest, &found))
+			fail_msg("the rollback may lose %s", guards[i]);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_rule_is_ignored_only_if_that_opens_nothing),
 		cmocka_unit_test(no_tolerated_rollback_routes_a_call_of_the_ruled_operation),
+		cmocka_unit_test(guards_at_the_root_of_the_document_count),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
