@@ -25,17 +25,33 @@ struct expiry {
 	int64_t at_s; /* 0 if nothing expires */
 	const char *kind;
 	const char *name;
+	/* It has expired, but is not the first of its bundle. Bundles often have unused CAs. */
+	bool is_tolerated;
 };
 
-static void keep_earlier(struct expiry *first, struct expiry other)
+/* A tolerated expiry comes after all others that are reported, so that it hides none. */
+static int64_t expiry_rank(const struct inputs *in, struct expiry e)
 {
-	if (other.at_s > 0 && (first->at_s == 0 || other.at_s < first->at_s))
+	return e.is_tolerated ? in->world->now_s + WARN_S : e.at_s;
+}
+
+static void keep_earlier(const struct inputs *in, struct expiry *first, struct expiry other)
+{
+	if (other.at_s > 0 &&
+		(first->at_s == 0 || expiry_rank(in, other) < expiry_rank(in, *first)))
 		*first = other;
 }
 
-static struct expiry bundle_expiry(struct span bundle, const char *secret)
+static struct expiry bundle_expiry(const struct inputs *in, struct span bundle, const char *secret)
 {
-	return (struct expiry){ chain_expiry_s(bundle.at, bundle.n), "Secret", secret };
+	struct expiry e = { chain_expiry_s(bundle.at, bundle.n), "Secret", secret, false };
+	struct err ignored;
+	struct cert first;
+
+	e.is_tolerated = e.at_s > 0 && e.at_s <= in->world->now_s &&
+			 !(cert_read(in->arena, bundle.at, bundle.n, &first, &ignored) &&
+				 first.not_after <= in->world->now_s);
+	return e;
 }
 
 /* Returns the Ingress's TLS Secret, or NULL if there is no Ingress, the Secret is missing, or
@@ -52,23 +68,25 @@ static const struct json *ingress_secret(const struct inputs *in)
 static struct expiry first_expiry(const struct inputs *in)
 {
 	const char *ingress_pem = data_entry(in->arena, ingress_secret(in), "tls.crt", NULL);
-	struct expiry first = bundle_expiry(span_of(in->tls_certificate), in->api.tls_secret);
+	struct expiry first = bundle_expiry(in, span_of(in->tls_certificate), in->api.tls_secret);
 
-	keep_earlier(&first, bundle_expiry(span_of(ingress_pem), in->conf.ingress.tls_secret));
+	keep_earlier(
+		in, &first, bundle_expiry(in, span_of(ingress_pem), in->conf.ingress.tls_secret));
 	for (const struct toolkit_security *s = in->securities;
 		s < in->securities + in->n_securities; s++)
 		for (size_t i = 0; i < s->n_issuers; i++)
 			for (size_t k = 0; k < s->issuers[i].n_keys; k++)
-				keep_earlier(
-					&first, (struct expiry){ s->issuers[i].keys[k].not_after,
-							"Security", s->name });
+				keep_earlier(in, &first,
+					(struct expiry){ s->issuers[i].keys[k].not_after,
+						"Security", s->name, false });
 	for (size_t i = 0; i < in->n_certificates; i++) {
 		const struct toolkit_certificate *c = &in->certificates[i];
 
-		keep_earlier(&first, bundle_expiry((struct span){ c->bytes, c->n }, c->name));
+		keep_earlier(
+			in, &first, bundle_expiry(in, (struct span){ c->bytes, c->n }, c->name));
 	}
 	vec_foreach (const char *, pem, &in->client_authorities)
-		keep_earlier(&first, bundle_expiry(span_of(pem), CLIENT_TRUST_SECRET));
+		keep_earlier(in, &first, bundle_expiry(in, span_of(pem), CLIENT_TRUST_SECRET));
 	return first;
 }
 
@@ -158,6 +176,13 @@ static struct check first_expiry_check(const struct inputs *in)
 	 * ignored. */
 	if (e.at_s == 0 || left_s > WARN_S)
 		return check_again(CHECK_NONE, left_s - WARN_S);
+	if (e.is_tolerated)
+		return check_again(
+			check_failed(a, COND_CERTIFICATES_VALID, REASON_CERT_EXPIRES_SOON,
+				PATIENCE_ENDLESS,
+				"a further certificate in the bundle of %s \"%s\" expired at %s; remove or replace it",
+				e.kind, e.name, clock_rfc3339(a, e.at_s * 1000)),
+			DAY_S);
 	if (left_s <= 0)
 		return check_failed(a, COND_CERTIFICATES_VALID, REASON_CERT_EXPIRED, PATIENCE_NONE,
 			"a certificate of %s \"%s\" expired at %s; replace it in its Secret",

@@ -64,10 +64,26 @@ static void every_certificate_of_every_bundle_counts(void **state UNUSED)
 		}
 }
 
+static void only_the_first_certificate_of_a_bundle_stalls_its_api(void **state UNUSED)
+{
+	for (int expiring = 0; expiring < 3; expiring++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		struct served *s = served_new(a);
+
+		served_spec(s, "{'definition':{'endpointCertificates':['backend']}}");
+		bundle_put(s, "backend", "certificate.crt", expiring);
+		s->memory.now_ms += INT64_C(6) * 24 * 3600 * 1000;
+		served_settle(s);
+		served_says(s, "CertificatesValid", "expired at");
+		served_says(s, "Stalled", expiring == 0 ? "True" : "absent");
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(every_certificate_of_every_bundle_counts),
+		cmocka_unit_test(only_the_first_certificate_of_a_bundle_stalls_its_api),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
