@@ -83,6 +83,9 @@ static const char *policy_restrict(
 	if (!s->deny && !s->consumers.valid && !policy.consumers)
 		return NULL;
 	policy.deny = deny_union(a, policy.deny, s->deny);
+	/* Entries that were removed give way, because gateways could not load a longer list. */
+	if (s->deny && strlen(json_text(a, policy.deny)) > DENY_MAX_BYTES + DENY_RESERVE_BYTES)
+		policy.deny = s->deny;
 	if (policy.type == SECURITY_APIKEY && s->type == SECURITY_APIKEY &&
 		(policy.consumers || s->consumers.valid))
 		policy.consumers = consumers_merge(a, policy.consumers, &s->consumers);

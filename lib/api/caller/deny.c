@@ -97,10 +97,13 @@ struct json *deny_decode(struct findings *f, const struct json *spec)
 	bytes = l.json ? strlen(json_text(l.a, l.json)) : 0;
 	if (bytes <= DENY_MAX_BYTES)
 		return l.json;
+	const bool applies = bytes <= DENY_MAX_BYTES + DENY_RESERVE_BYTES;
+
 	finding_add(f, FINDING_INVALID_FIELD, "spec.deny",
-		"has %zu bytes as JSON, the limit is %d; remove the callers whose credentials have expired",
-		bytes, DENY_MAX_BYTES);
-	return NULL;
+		"has %zu bytes as JSON, the limit is %d, and its new entries %s; remove the callers whose credentials have expired",
+		bytes, DENY_MAX_BYTES,
+		applies ? "apply only until a reserve is used up" : "do not apply");
+	return applies ? l.json : NULL;
 }
 
 struct json *deny_union(struct arena *a, const struct json *x, const struct json *y)

@@ -7,6 +7,8 @@
 enum {
 	DENY_MAX_ENTRIES = 1000,
 	DENY_MAX_BYTES = 128 * 1024, /* as JSON; the lists of an API's issuers share one Secret */
+	/* A list that exceeds the limit by no more than this is invalid, but still applies. */
+	DENY_RESERVE_BYTES = 64 * 1024,
 };
 
 extern const struct field deny_fields[2];

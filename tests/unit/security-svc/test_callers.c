@@ -1,7 +1,9 @@
 /* `claims`, `deny` and `consumers`, also while the Security has a mistake. */
+#include "lib/api/caller/deny.h"
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
 #include "lib/base/hash.h"
+#include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
@@ -154,6 +156,23 @@ static void a_broken_consumer_loses_a_key_that_it_no_longer_lists(void **state)
 		HASH(1)));
 }
 
+static void the_denial_that_overfills_the_list_still_applies(void **state)
+{
+	struct arena *a = *state;
+	struct str values;
+
+	str_init(&values, a, DENY_MAX_BYTES + DENY_RESERVE_BYTES);
+	for (int i = 0; values.len < DENY_MAX_BYTES; i++)
+		str_addf(&values, "u%0200d,", i);
+	const char *spec =
+		arena_printf(a, JWT ", deny: [{claim: sub, values: [%s mallory]}]", values.ptr);
+	const char *last = policy_after(a, JWT, NULL);
+
+	assert_contains(policy_after(a, spec, last), "mallory");
+	assert_contains(plan_condition_get(reconciled(a, spec, last), "Accepted")->message,
+		"remove the callers");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -163,6 +182,7 @@ int main(void)
 		WITH_ARENA(a_broken_security_denies_more_callers_and_never_fewer),
 		WITH_ARENA(a_broken_consumer_keeps_no_other_one_in),
 		WITH_ARENA(a_broken_consumer_loses_a_key_that_it_no_longer_lists),
+		WITH_ARENA(the_denial_that_overfills_the_list_still_applies),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
