@@ -10,6 +10,7 @@
 #include "compiler/policy/policy.h"
 #include "gateway/core/contract/contract.h"
 #include "lib/api/apipolicy.h"
+#include "lib/api/derived_name.h"
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -231,6 +232,22 @@ static void check_mountable(
 			s->name, w->system_ns, s->type, in->ns);
 }
 
+/* Adds the Security that was just read, unless the copy of its credentials can have no name. That
+ * name cannot be shortened, because the Security is later found by it. */
+static void security_add(struct inputs *in)
+{
+	const struct toolkit_security *s = &in->securities[in->n_securities];
+	const size_t prefix = strlen(names_credentials(in->arena, in->name, ""));
+
+	check_mountable(in->world, in, s);
+	if (security_has_secrets(s) && prefix + strlen(s->name) > SUBDOMAIN_MAX_CHARS)
+		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_REF_NOT_PERMITTED,
+			"the name of Security \"%s\" is too long for this API; give it at most %zu characters",
+			s->name, SUBDOMAIN_MAX_CHARS - prefix);
+	else
+		in->n_securities++;
+}
+
 static void security_not_ready(
 	struct inputs *in, enum problem_kind kind, const char *name, const char *ns)
 {
@@ -299,7 +316,7 @@ static void read_security(const struct world *w, struct inputs *in, const char *
 		api_policy_security_read(in, name, secret);
 	else if (secret &&
 		 compiled_policy_read(in, name, secret, &in->securities[in->n_securities]))
-		check_mountable(w, in, &in->securities[in->n_securities++]);
+		security_add(in);
 	else if (required || world_get(w, KIND_SECURITY, in->ns, name))
 		missing_security(w, in, name);
 	if (meta_annotation(secret, ANNOTATION_OUTDATED))

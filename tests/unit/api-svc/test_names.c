@@ -117,12 +117,31 @@ static void every_length_of_a_name_gives_valid_children(void **state UNUSED)
 	}
 }
 
+static void a_security_whose_copy_can_have_no_name_is_refused(void **state UNUSED)
+{
+	const size_t longest = 253 - strlen("store-credentials-");
+
+	for (size_t n = longest; n <= longest + 1; n++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		struct served *s = sharing_new(a);
+		const char *name = name_of_length(a, 's', n);
+
+		sharing_put_security(s, name, SHARING_KEYS("p"));
+		served_document(s, "v1", arena_printf(a, "security: [%s: []]", name));
+		sharing_settle(s);
+		vec_foreach (const struct change *, c, &s->memory.store.history[KIND_SECRET])
+			assert_valid_names(c->after);
+		served_says(s, "Ready", n == longest ? "True" : "at most 235 characters");
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(two_apis_of_one_document_have_their_own_text_of_it),
 		cmocka_unit_test(a_container_has_a_name_that_kubernetes_accepts),
 		cmocka_unit_test(every_length_of_a_name_gives_valid_children),
+		cmocka_unit_test(a_security_whose_copy_can_have_no_name_is_refused),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
