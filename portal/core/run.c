@@ -3,6 +3,7 @@
  * handler runs again from the start. */
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
+#include "lib/base/map.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/kube/ops.h"
@@ -25,6 +26,7 @@ struct runner {
 	const struct kube_ops *kube;
 	struct arena *arena; /* the memory of the latest run */
 	struct turn turn;
+	struct vec events; /* of the batches that are written */
 };
 
 static void arena_release(void *arena)
@@ -151,7 +153,8 @@ static void reset_results(struct txn *t)
 	t->changes = (struct vec){ .n = 0 };
 	t->events = t->notices = (struct vec){ .n = 0 };
 	t->json = NULL;
-	t->incomplete = false;
+	t->incomplete = t->has_more = false;
+	t->batch = (struct vec){ .n = 0 };
 }
 
 static void reply_with_error(struct txn *t, const struct err *err)
@@ -208,15 +211,42 @@ static bool runs_repeat(struct runner *r, txn_fn *handler, struct err *err)
 	return false;
 }
 
+/* Keeps the names and events of a written batch, and frees the objects that it has read. */
+static void batch_finish(struct runner *r)
+{
+	struct txn *t = r->t;
+	struct arena *a = t->lasting;
+
+	vec_foreach (const char *, name, &t->batch)
+		map_set(a, &t->finished, span_of(name), t);
+	vec_foreach (const struct txn_event *, e, &t->events) {
+		struct txn_event *copy = arena_alloc(a, sizeof(*copy));
+
+		*copy = (struct txn_event){ arena_dup(a, e->what), arena_dup(a, e->subject),
+			json_dup(a, e->data), arena_dup(a, e->api), e->is_only_logged };
+		vec_add(a, &r->events, copy);
+	}
+	vec_foreach (struct txn_read *, read, &t->reads)
+		read_complete(r, read, NULL);
+	t->reads.n = 0;
+	turn_end(&r->turn);
+}
+
 void txn_run(struct txn *t, txn_fn *handler, const struct kube_ops *kube)
 {
 	struct runner *r = arena_alloc(t->arena, sizeof(*r));
 	struct err err = { .code = ERR_CONFLICT };
+	bool ok;
 
 	*r = (struct runner){ .t = t, .kube = kube, .turn.queue = &t->portal->turns };
 	arena_defer(t->arena, runner_release, r);
 	t->lasting = t->arena;
-	if (!runs_repeat(r, handler, &err))
+	while ((ok = runs_repeat(r, handler, &err)) && t->has_more)
+		batch_finish(r);
+	if (!ok)
 		reply_with_error(t, &err);
+	vec_foreach (struct txn_event *, e, &t->events)
+		vec_add(t->lasting, &r->events, e);
+	t->events = r->events;
 	turn_end(&r->turn);
 }

@@ -17,6 +17,7 @@
 
 #include "lib/api/object.h"
 #include "lib/base/attr.h"
+#include "lib/base/map.h"
 #include "lib/base/vec.h"
 #include "portal/web/request.h"
 
@@ -93,6 +94,12 @@ struct txn {
 	struct vec notices; /* struct json *: see portal/mail/notice.h */
 	struct txn_totals totals;
 	bool incomplete; /* the handler has to run again after a read */
+
+	/* A handler sets has_more if its changes are only one batch of its work. After writing
+	 * them, txn_run forgets what it has read, and runs the handler again. */
+	bool has_more;
+	struct vec batch;    /* const char *: the handler's names for the items of this batch */
+	struct map finished; /* the set of those names from the batches that are written */
 
 	const struct clock_ops *clock;
 	const struct fetch_ops *fetch;

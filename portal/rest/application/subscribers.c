@@ -8,6 +8,10 @@
 #include "portal/core/txn.h"
 #include "portal/rest/application/owned.h"
 
+enum {
+	MAX_BATCH = 200, /* limits the applications that are in memory at once */
+};
+
 void subscription_queue_event(struct txn *t, const struct application *app,
 	const struct subscription *s, const char *what)
 {
@@ -110,19 +114,40 @@ static bool application_change(struct txn *t, struct application *app, const str
 	return true;
 }
 
+/* Adds the next applications that no earlier batch has changed for this entry to *ret. Returns
+ * whether they are the last. */
+static bool batch_take(
+	struct txn *t, const struct vec *applications, const struct entry *e, struct vec *ret)
+{
+	vec_foreach (char *, id, applications) {
+		char *name = arena_printf(t->arena, "%s %s", e->id, id);
+
+		if (map_get(&t->finished, span_of(name)))
+			continue;
+		if (ret->n == MAX_BATCH)
+			return false;
+		vec_add(t->arena, &t->batch, name);
+		vec_add(t->arena, ret, id);
+	}
+	return true;
+}
+
 bool subscriptions_change(struct txn *t, const struct vec *applications, const struct vec *entries,
 	subscription_change_fn *change)
 {
 	struct vec loaded = { 0 };
+	struct vec ids = { 0 };
+	const bool is_last = entries->n == 0 || batch_take(t, applications, entries->at[0], &ids);
 
-	if (!applications_load(t, applications, &loaded))
+	if (!applications_load(t, &ids, &loaded))
 		return false;
 	vec_foreach (struct application *, app, &loaded) {
 		if (!application_change(t, app, entries, change))
 			return false;
 		application_write(t, app);
 	}
-	return true;
+	t->has_more |= !is_last;
+	return is_last;
 }
 
 bool subscribers_change(struct txn *t, const struct entry *e, subscription_change_fn *change)

@@ -19,7 +19,8 @@ struct vec subscribers_of(struct txn *t, const struct entry *e);
 typedef bool subscription_change_fn(struct txn *t, struct application *app, struct subscription *s);
 
 /* Reads the applications with these ids, and changes each of their subscriptions that has an id of
- * one of the entries (const struct entry *). Then queues the writes, beginning with revocations. */
+ * one of the entries (const struct entry *). Then queues the writes, beginning with revocations.
+ * Many applications are changed in batches, and only the last batch returns true. */
 bool subscriptions_change(struct txn *t, const struct vec *applications, const struct vec *entries,
 	subscription_change_fn *change) MUST_CHECK;
 

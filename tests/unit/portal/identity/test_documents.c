@@ -300,6 +300,31 @@ static void damaged_identity_is_an_error_and_opens_nothing(void **state)
 	assert_string_equal(opens(s, ann), "nothing");
 }
 
+static void many_subscribers_lose_their_keys_in_batches(void **state)
+{
+	enum {
+		SUBSCRIBERS = 210
+	};
+	struct scene *s = *state;
+	struct txn t = { .arena = s->a,
+		.portal = &s->portal,
+		.clock = &s->clock,
+		.now_s = s->memory.now_ms / 1000 };
+	const struct json *keys[SUBSCRIBERS];
+
+	documents_write(s, "aA1", false);
+	for (int i = 0; i < SUBSCRIBERS; i++)
+		keys[i] = key_new(
+			s, subscriber_new(s, arena_printf(s->a, "u%d", i), id_at(s, "prod", "/a")));
+	documents_write(s, "aA2", false);
+	document_put(s, "prod", "pay.2", "'title':'A','version':'1','context':'/b'");
+	txn_run(&t, identity_maintain, &s->kube);
+	assert_int_equal(t.response.status, 202);
+	assert_in_range(t.reads.n, 1, SUBSCRIBERS / 2);
+	for (int i = 0; i < SUBSCRIBERS; i++)
+		assert_true(is_revoked(s, keys[i]));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -314,6 +339,7 @@ int main(void)
 		SCENE_TEST(absent_api_is_forgotten_once_nobody_subscribes),
 		SCENE_TEST(subscription_that_ends_while_the_api_is_absent_loses_its_keys),
 		SCENE_TEST(damaged_identity_is_an_error_and_opens_nothing),
+		SCENE_TEST(many_subscribers_lose_their_keys_in_batches),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
