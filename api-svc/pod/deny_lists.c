@@ -6,12 +6,14 @@
 #include "api-svc/inputs/gateways.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/inputs/membership.h"
+#include "api-svc/inputs/portal_status.h"
 #include "api-svc/inputs/securities.h"
 #include "api-svc/inputs/stage_version.h"
 #include "api-svc/names.h"
 #include "api-svc/pod/pod.h"
 #include "compiler/bundle.h"
 #include "lib/api/name.h"
+#include "lib/api/portal.h"
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -136,15 +138,19 @@ static void candidate_entries_add(
 		entry_update(in, stage.securities[i].name, data);
 }
 
-/* Writes the Secret with the deny list of each Security. keeps_unused retains the entries that the
- * API no longer uses, because old pods need them until the rollout ends. */
+/* Writes the Secret with the deny list of each Security, and the portal's blocks. keeps_unused
+ * retains the entries that the API no longer uses, because old pods need them until the rollout
+ * ends. */
 static void secret_apply(struct plan *p, const struct inputs *in, bool keeps_unused)
 {
 	const struct json *last = keeps_unused ? json_get(live_secret(in), "data") : NULL;
 	const struct vec names = last ? deny_lists_securities(in) : (struct vec){ 0 };
 	struct json *data = last ? json_dup(p->arena, last) : json_object(p->arena);
 	const struct vec of_policies = api_policies_objects(in, "security");
+	const char *blocks = portal_status_entry(in, PORTAL_BLOCKS_FILE);
 
+	json_set_str(p->arena, data, PORTAL_BLOCKS_FILE,
+		blocks ? base64_encode(p->arena, blocks, strlen(blocks)) : NULL);
 	vec_foreach (const char *, name, &names)
 		entry_update(in, name, data);
 	/* APIPolicies are enforced even on an invalid API, so their Securities need entries too. */

@@ -1,6 +1,7 @@
 #include "api-svc/portal/live_list.h"
 
 #include "api-svc/inputs/inputs.h"
+#include "api-svc/inputs/portal_status.h"
 #include "api-svc/pod/pod.h"
 #include "api-svc/portal/status.h"
 #include "api-svc/stage/reports.h"

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "api-svc/inputs/inputs.h"
-#include "lib/api/name.h"
+#include "api-svc/inputs/portal_status.h"
 #include "lib/api/portal.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -11,37 +11,13 @@
 #include "lib/plan/plan.h"
 #include "lib/plan/world.h"
 
-/* Finds the name of the portal's ConfigMap about this API. Returns false if the portal writes no
- * such ConfigMaps. */
-static bool source_find(const struct inputs *in, struct ref *ret)
-{
-	const struct json *portal =
-		world_get(in->world, KIND_CONFIG_MAP, in->world->system_ns, PORTAL_CONFIG_MAP);
-	const char *ns = json_get_str(json_get(portal, "data"), PORTAL_STATUS_NAMESPACE);
-
-	if (!ns || !name_is_label(ns) || in->is_shared_gateway)
-		return false;
-	*ret = (struct ref){ KIND_CONFIG_MAP, ns, portal_status_name(in->arena, in->ns, in->name) };
-	return true;
-}
-
 void portal_status_need(const struct inputs *in, struct needs *n)
 {
 	struct ref source;
 
 	/* The right to read it is removed together with the portal. */
-	if (source_find(in, &source))
+	if (portal_status_find(in, &source))
 		need_optional_input(n, source);
-}
-
-const char *portal_status_entry(const struct inputs *in, const char *key)
-{
-	struct ref source;
-
-	if (!source_find(in, &source))
-		return NULL;
-	return json_str(json_path(
-		world_get(in->world, source.kind, source.ns, source.name), "data", key, NULL));
 }
 
 /* Returns the portal's settings for a document, or its spec if nobody has overridden them. */
@@ -76,7 +52,7 @@ void portal_status_set(
 	struct json *documents = json_array(a);
 	struct ref source;
 
-	if (specs->n == 0 || !source_find(in, &source))
+	if (specs->n == 0 || !portal_status_find(in, &source))
 		return;
 	vec_foreach (const struct json *, spec, specs)
 		json_add(documents, document_status(a, spec, settings_find(in, spec)));

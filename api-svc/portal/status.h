@@ -12,9 +12,6 @@ struct vec;
 
 void portal_status_need(const struct inputs *in, struct needs *n);
 
-/* Returns an entry of the portal's ConfigMap about this API, or NULL. */
-const char *portal_status_entry(const struct inputs *in, const char *key);
-
 /* Sets the status from the specs (struct json *) of the PortalAPIs. This does nothing under a
  * portal of an earlier release, whose overrides are unknown. */
 void portal_status_set(struct plan *p, const struct inputs *in, const struct vec *specs,

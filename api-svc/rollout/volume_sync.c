@@ -13,10 +13,12 @@
 #include "api-svc/rollout/rollout.h"
 #include "api-svc/stage/reports.h"
 #include "lib/api/gateway_pod.h"
+#include "lib/api/portal.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/json/merge.h"
 #include "lib/plan/conditions.h"
 #include "lib/plan/orphan.h"
 #include "lib/plan/plan.h"
@@ -64,8 +66,13 @@ void volumes_need(const struct inputs *in, struct needs *n)
  * password. */
 static const char *contents_hash(struct arena *a, const struct json *object, const char *salt)
 {
-	const struct json *contents = json_format(
-		a, "[%s,%j,%j]", salt, json_get(object, "data"), json_get(object, "binaryData"));
+	const struct json *data = json_get(object, "data");
+
+	/* Running pods get blocks from the portal itself, so they need no refresh for them. */
+	if (json_get(data, PORTAL_BLOCKS_FILE))
+		data = json_merge_patch(a, data, json_format(a, "{'" PORTAL_BLOCKS_FILE "':null}"));
+	const struct json *contents =
+		json_format(a, "[%s,%j,%j]", salt, data, json_get(object, "binaryData"));
 
 	return arena_dupn(a, json_sha256(a, contents), HASH_DIGITS);
 }

@@ -30,6 +30,10 @@ char *portal_status_name(struct arena *a, const char *ns, const char *api);
 /* This entry of that ConfigMap is "true" while a namespace publisher blocks a subscription. */
 #define PORTAL_HAS_BLOCKS "hasBlocks"
 
+/* This entry of that ConfigMap has the live list's lines for the API's blocked documents. Pods get
+ * it as a file among their credentials, and use it until they have a list (ADR 162). */
+#define PORTAL_BLOCKS_FILE "blocked-documents"
+
 /* This member of an API's status.portal is true if all its pods can enforce such a block. */
 #define PORTAL_BLOCKS_SUBSCRIPTIONS "blocksSubscriptions"
 

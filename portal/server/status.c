@@ -9,6 +9,7 @@
 #include "portal/core/indexer.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
+#include "portal/token/revocation/live.h"
 
 enum {
 	MAX_WRITES = 12, /* in one transaction; each may conflict once with another replica */
@@ -79,6 +80,16 @@ static void overrides_add(struct statuses *all, const struct entry *e)
 		json_set_str(a, status_data(all, e), "overrides", json_text(a, documents));
 }
 
+static void blocked_document_add(struct statuses *all, struct entry *e)
+{
+	struct arena *a = all->t->arena;
+	struct json *data = status_data(all, e);
+	const char *earlier = json_get_str(data, PORTAL_BLOCKS_FILE);
+
+	json_set_str(a, data, PORTAL_BLOCKS_FILE,
+		arena_printf(a, "%s%s", earlier ? earlier : "", live_document_line(a, e)));
+}
+
 static void blocks_add(void *arg, const struct application *app)
 {
 	struct statuses *all = arg;
@@ -110,6 +121,9 @@ void statuses_publish(struct txn *t)
 	vec_foreach (const struct entry *, e, catalog_entries(p->catalog))
 		if (e->api.name && json_first(e->overrides))
 			overrides_add(&all, e);
+	vec_foreach (struct entry *, e, catalog_documents(p->catalog))
+		if (e->api.name && lifecycle_blocks_calls(e->state))
+			blocked_document_add(&all, e);
 	applications_each(p->applications, NULL, SUBSCRIPTION_KEEPS_CREDENTIALS, blocks_add, &all);
 	indexer_each(p->settings, PORTAL_STATUS_PREFIX, unwanted_delete, &all);
 	json_foreach (data, all.wanted) {

@@ -1,6 +1,7 @@
 #include "gateway/core/auth/reliance.h"
 
 #include "gateway/core/auth/credentials.h"
+#include "gateway/core/auth/revoked.h"
 #include "gateway/core/decision.h"
 #include "lib/base/str.h"
 
@@ -44,4 +45,11 @@ unsigned int reliance_callers(const struct core *core)
 			for (size_t k = 0; k < api->paths[i].n_operations; k++)
 				callers |= operation_callers(core, &api->paths[i].operations[k]);
 	return callers;
+}
+
+void reliance_set_blocks(struct core *core, const struct revoked *blocks)
+{
+	for (size_t i = 0; i < core->contract->n_apis; i++)
+		core->documents[i].is_blocked =
+			revoked_document(blocks, core->contract->apis[i].base_path).is_blocked;
 }

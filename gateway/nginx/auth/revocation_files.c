@@ -2,6 +2,7 @@
 
 #include <sys/stat.h>
 
+#include "gateway/core/auth/reliance.h"
 #include "gateway/core/auth/revoked.h"
 #include "gateway/nginx/auth/first_list.h"
 #include "gateway/nginx/auth/revocation_poll.h"
@@ -10,6 +11,8 @@
 #include "lib/base/map.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+
+#define BLOCKS_FILE "blocked-documents" /* api-svc mounts it among the credentials */
 
 struct list {
 	const char *path;    /* NULL: not configured */
@@ -24,7 +27,8 @@ struct revocations {
 	struct apim *apim;
 	struct list user;
 	struct list live;
-	bool is_known; /* it has read a list of the portal since the gateway became ready */
+	struct list blocks; /* applies while there is no live list */
+	bool is_known;	    /* it has read a list of the portal since the gateway became ready */
 };
 
 static struct revocations *revocations_of(const struct apim *m)
@@ -45,8 +49,12 @@ static const struct revoked *live_view(struct list *l, const char *api)
 
 void revocation_files_apply(const struct apim *m)
 {
-	core_set_revoked(m->core, revocations_of(m)->user.revoked);
-	core_set_live(m->core, live_view(&revocations_of(m)->live, m->contract->object));
+	struct revocations *v = revocations_of(m);
+
+	core_set_revoked(m->core, v->user.revoked);
+	core_set_live(m->core, live_view(&v->live, m->contract->object));
+	if (!v->live.revoked)
+		reliance_set_blocks(m->core, live_view(&v->blocks, m->contract->object));
 }
 
 void revocation_files_describe(struct arena *a, const struct apim *m, struct json *hashes)
@@ -82,7 +90,7 @@ static void list_reload(const struct revocations *v, struct list *l)
 	l->views = (struct map){ 0 };
 	if (l == &v->user)
 		l->hash = arena_printf(a, "%.16s", sha256_hex(a, text, n));
-	l->revoked = l == &v->live ? revoked_read_live(a, text, n, NULL) : revoked_read(a, text, n);
+	l->revoked = l == &v->user ? revoked_read(a, text, n) : revoked_read_live(a, text, n, NULL);
 	for (const struct apim *m = v->apim->next; m; m = m->next) {
 		revocation_files_apply(m);
 		m->member->has_changes |= l == &v->user;
@@ -98,6 +106,8 @@ void revocation_files_poll(const struct apim *m)
 
 	list_reload(v, &v->user);
 	list_reload(v, &v->live);
+	if (!v->live.revoked)
+		list_reload(v, &v->blocks);
 	v->is_known = is_stored && v->live.revoked;
 }
 
@@ -120,6 +130,8 @@ bool revocation_files_start(struct apim *m, ngx_cycle_t *cycle)
 	if (file->len > 0)
 		v->user.path = arena_dupn(m->arena, (const char *)file->data, file->len);
 	v->live.path = revocation_poll_file(m);
+	v->blocks.path =
+		arena_printf(m->arena, "%s/" BLOCKS_FILE, apim_text(m, &m->credentials_dir, ""));
 	m->features[FEATURE_REVOCATION_FILES] = v;
 	if (!v->live.path) /* there is no list to wait for */
 		v->live.revoked = revoked_read(m->arena, "", 0);
@@ -135,5 +147,6 @@ void revocation_files_stop(struct apim *m)
 		return;
 	arena_free(v->user.arena);
 	arena_free(v->live.arena);
+	arena_free(v->blocks.arena);
 	m->features[FEATURE_REVOCATION_FILES] = NULL;
 }

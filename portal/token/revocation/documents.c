@@ -8,6 +8,7 @@
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
 #include "portal/token/revocation/draft.h"
+#include "portal/token/revocation/live.h"
 
 enum {
 	STAGE_VERSION_ALIASES = 6, /* the first gateway images that read a revoked_alias */
@@ -101,6 +102,16 @@ static void documents_add(struct str *text, const struct vec *documents)
 		if (e->is_removed || e->former_context)
 			document_line_add(&lines, e, e->is_removed ? e->context : e->former_context,
 				&no_names);
+}
+
+const char *live_document_line(struct arena *a, struct entry *e)
+{
+	struct str text;
+
+	str_init(&text, a, LIVE_MAX_BYTES);
+	document_line_add(&(struct document_lines){ .arena = a, .text = &text }, e, e->context,
+		&(struct vec){ 0 });
+	return text.ptr;
 }
 
 void draft_add_apis(struct draft *d)

@@ -12,6 +12,8 @@
 #include "lib/base/attr.h"
 #include "portal/token/revocation/version.h"
 
+struct arena;
+struct entry;
 struct portal;
 struct txn;
 
@@ -29,5 +31,8 @@ bool live_share_is_exceeded(const struct portal *p, const char *owner);
 /* Checks that the user may add something that can lengthen the lists. Otherwise sets an error
  * response and returns false. Never call this for a request that takes access away. */
 bool live_require_room(struct txn *t, const char *user) MUST_CHECK;
+
+/* Returns the line with the state of a running document, without its names. */
+const char *live_document_line(struct arena *a, struct entry *e);
 
 #endif

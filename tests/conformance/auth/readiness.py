@@ -6,7 +6,7 @@ import pytest
 from support.pod import Pod
 from support.portal import Portal, a_token, portal_variables
 from support.replicas import Replicas
-from support.shared import SharedPod, api
+from support.shared import SharedPod, Volume, api
 from support.world import CLAIMS, PATIENCE, free_port, get, running, wait
 
 GRACE_S = 10  # for which every pod that accepts the portal's callers waits
@@ -73,3 +73,21 @@ def a_pod_without_a_list_is_unready_while_a_sibling_has_one(world, _):
         wait("pods that do not wait for each other", lambda: [health(g) for g in new] == [200, 200])
     assert [g.metric("gateway_limit_datagrams_refused_total") for g in new] == [0, 0]
     return replicas.end()
+
+
+@pytest.mark.story
+def a_pod_without_a_list_enforces_its_mounted_blocks_until_it_has_one(world, _):
+    port, token, blocks = free_port(), a_token(world, "good"), "api:online/a blocked\n"
+    environment = variables(world, port, "https://portal.test")
+    dedicated = Pod(world, api("/a", world.backend.port, **SECURED), API_NAMESPACE="online", API_NAME="a", **environment).gateway
+    Volume(dedicated.credentials).update({"blocked-documents": blocks})
+    shared = SharedPod(world, **environment)
+    shared.credentials.update({"blocked-documents": blocks})
+    for name in "ab":
+        shared.add(name, api(f"/{name}", **SECURED))
+    gateways = [dedicated.start(), shared.gateway.start()]
+    assert [get(g, "/a/secured", token)[0] for g in gateways] == [401, 401]
+    assert get(shared.gateway, "/b/secured", token)[0] == 200
+    with running(Portal(port)):
+        wait("the end of the block", lambda: [get(g, "/a/secured", token)[0] for g in gateways] == [200, 200])
+    return dedicated

@@ -4,6 +4,7 @@
 #include "lib/base/hash.h"
 #include "lib/json/json.h"
 #include "tests/support/served.h"
+#include "tests/support/sharing.h"
 #include "tests/support/unit.h"
 
 static struct served *pinned_api(struct arena *a)
@@ -100,12 +101,43 @@ static void a_block_that_an_old_image_ignores_is_reported(void **state UNUSED)
 	served_assert_has(s, served_status(s, "portal"), "\"blocksSubscriptions\":true");
 }
 
+static const char *mounted_blocks(struct served *s, bool is_member)
+{
+	const char *secret = is_member ? "team.access-0" : "store-deny-lists";
+
+	return data_entry(s->arena, served_get(s, KIND_SECRET, secret), PORTAL_BLOCKS_FILE, NULL);
+}
+
+static void pods_mount_their_own_blocks_even_while_the_api_is_invalid(void **state UNUSED)
+{
+	for (int is_member = 0; is_member < 2; is_member++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		struct served *s = is_member ? sharing_with_member(a) : sharing_new(a);
+		const char *source = portal_status_name(a, "shop", "store");
+
+		sharing_settle(s);
+		const struct json *volumes = json_dup(a, served_status(s, "volumes"));
+
+		served_spec(s, SHARING_TYPO);
+		served_configure(s, "portal", "{'statusNamespace':'wso2-system'}");
+		served_configure(s, source, "{'" PORTAL_BLOCKS_FILE "':'ours'}");
+		sharing_settle(s);
+		assert_non_null(mounted_blocks(s, is_member));
+		assert_string_equal(mounted_blocks(s, is_member), "ours");
+		assert_true(json_equal(volumes, served_status(s, "volumes")));
+		served_configure(s, source, "{'" PORTAL_BLOCKS_FILE "':null}");
+		sharing_settle(s);
+		assert_null(mounted_blocks(s, is_member));
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_full_old_list_is_reported_while_an_old_image_runs),
 		cmocka_unit_test(only_the_readiness_probe_waits_for_the_list),
 		cmocka_unit_test(a_block_that_an_old_image_ignores_is_reported),
+		cmocka_unit_test(pods_mount_their_own_blocks_even_while_the_api_is_invalid),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -98,12 +98,33 @@ static void log_and_export_name_the_api_after_it_has_left(void **state)
 		ask(s, "GET", "/api/portal/v1/subscriptions.csv", NULL).text, "\"prod\",\"pay\""));
 }
 
+static void only_blocked_and_retired_documents_are_listed_for_new_pods(void **state)
+{
+	static const char *const states[] = { "BLOCKED", "RETIRED", "DEPRECATED", "PUBLISHED" };
+	struct scene *s = *state;
+
+	for (size_t i = 0; i < ARRAY_LEN(states); i++) {
+		struct txn t = { .arena = s->a, .portal = &s->portal, .clock = &s->clock };
+
+		deploy(s, "prod", "v1", arena_printf(s->a, ",'state':'%s'", states[i]));
+		txn_run(&t, statuses_publish, &s->kube);
+		const struct json *stored = memory_get(&s->memory, KIND_CONFIG_MAP, "wso2",
+			portal_status_name(s->a, "prod", "pay"));
+		const char *lines = json_get_str(json_get(stored, "data"), PORTAL_BLOCKS_FILE);
+		const struct revoked *list =
+			lines ? revoked_read_live(s->a, lines, strlen(lines), "prod/pay") : NULL;
+
+		assert_int_equal(revoked_document(list, "/pay").is_blocked, i < 2);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		SCENE_TEST(override_is_reported_with_its_user_until_it_ends),
 		SCENE_TEST(block_by_a_team_needs_a_current_image_and_revokes_nothing),
 		SCENE_TEST(log_and_export_name_the_api_after_it_has_left),
+		SCENE_TEST(only_blocked_and_retired_documents_are_listed_for_new_pods),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
