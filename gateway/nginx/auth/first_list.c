@@ -1,6 +1,6 @@
 #include "gateway/nginx/auth/first_list.h"
 
-#include "gateway/core/auth/reliance.h"
+#include "gateway/core/auth/live/reliance.h"
 #include "gateway/core/replica/share.h"
 #include "gateway/nginx/limit/replicas.h"
 #include "gateway/nginx/telemetry/metrics.h"

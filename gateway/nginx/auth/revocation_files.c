@@ -2,7 +2,7 @@
 
 #include <sys/stat.h>
 
-#include "gateway/core/auth/reliance.h"
+#include "gateway/core/auth/live/reliance.h"
 #include "gateway/core/auth/revoked.h"
 #include "gateway/nginx/auth/first_list.h"
 #include "gateway/nginx/auth/revocation_poll.h"

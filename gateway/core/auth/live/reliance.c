@@ -1,4 +1,4 @@
-#include "gateway/core/auth/reliance.h"
+#include "gateway/core/auth/live/reliance.h"
 
 #include "gateway/core/auth/credentials.h"
 #include "gateway/core/auth/revoked.h"

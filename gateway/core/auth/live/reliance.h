@@ -1,6 +1,6 @@
 /* What a gateway can do before it has the portal's live list. */
-#ifndef GATEWAY_CORE_AUTH_RELIANCE_H
-#define GATEWAY_CORE_AUTH_RELIANCE_H
+#ifndef GATEWAY_CORE_AUTH_LIVE_RELIANCE_H
+#define GATEWAY_CORE_AUTH_LIVE_RELIANCE_H
 
 struct core;
 struct revoked;
