@@ -145,7 +145,7 @@ class History:
                 event = json.dumps({"from": stamp, "to": stamp, "usage": usage[i:i + LINES_PER_EVENT]})
                 assert "error" not in bus.request(f"evt.usage.default.{api}", event, f"ce-subject: default/{api}\r\n")
             self.past.send("aggregate")
-        wait("the totals", lambda: self.past.send("aggregate") or self.programs.usage_is_counted())
+        wait("the totals", lambda: self.past.send("aggregate") or self.programs.usage_backlog() == 0)
 
     def statistics_overflow(self) -> None:
         """Stores daily totals of a busy day's size until the stream has discarded all that it had. Calls go on meanwhile."""

@@ -96,7 +96,7 @@ class Present:
 
     def calls_billed_wrongly(self) -> int:
         """Compares every row of every bill. A month that begins during the run counts towards the previous one."""
-        wait("the totals", self.programs.usage_is_counted)
+        self.programs.totals_await()
         missing = {month: collections.Counter(rows) for month, rows in self.history.bills.items()}
         for month in {*missing, time.strftime("%Y-%m", time.gmtime())}:
             for row in csv.DictReader(self.send(PUBLISHER, f"{SITE}/usage/{month}.csv").splitlines()):

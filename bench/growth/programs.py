@@ -156,9 +156,16 @@ class Programs:
         if statistics_mib:
             Bus(self.bus_port, "watcher").request("$JS.API.STREAM.UPDATE.TOTALS", json.dumps(config | {"max_bytes": statistics_mib << 20}))
 
-    def usage_is_counted(self) -> bool:
+    def usage_backlog(self) -> int:
+        """Returns the number of usage events that the portal has yet to add up."""
         cursor = Bus(self.bus_port, "portal-svc").request("$JS.API.DIRECT.GET.TOTALS", '{"last_by_subj": "totals.cursor"}')
-        return bool(cursor.get("after") == self.stream("USAGE")["state"]["last_seq"])
+        return int(self.stream("USAGE")["state"]["last_seq"] - cursor.get("after", 0))
+
+    def totals_await(self) -> None:
+        """Waits for as long as the portal makes progress. Each total is a write to the disk, so a large backlog takes minutes."""
+        while backlog := self.usage_backlog():
+            print(f"{time.strftime('%T')}: {backlog} usage events are waiting", flush=True)
+            wait("further totals", lambda: self.usage_backlog() != backlog)
 
     @contextlib.contextmanager
     def portal(self, goal_mib: int) -> Iterator[Program]:
