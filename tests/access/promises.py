@@ -137,11 +137,15 @@ class Promises:
 
     def check_other_namespaces(self, namespace, now):
         """Follows a step by the publisher of that namespace. The exception for scopes is in docs/how-to/portal/give-teams-their-apis.md."""
+        own_base_paths = {place[1] for _, place, _ in now.calls if place[0].startswith(f"{namespace}/")}
         restricts_scope = any(d.admins != "all" for api, m in now.manifests.items() if api.startswith(f"{namespace}/") for d in m.documents)
         for (caller, place, operation), result in now.calls.items():
             if restricts_scope and caller.is_opaque and operation == "/admin":
                 continue
             earlier = self.before.calls.get((caller, place, operation))
+            # SOAP names an API only by base path and version, so a namesake can decide which of two refusals comes first.
+            if earlier and caller.is_opaque and {earlier[0], result[0]} == {401, 403} and place[1] in own_base_paths:
+                continue
             if earlier and not place[0].startswith(f"{namespace}/") and not caller.is_short_lived:
                 self.require("of namespaces", result == earlier, f"{caller} gets {result} instead of {earlier} from {place}{operation}")
 
