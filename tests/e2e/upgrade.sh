@@ -137,9 +137,8 @@ is_alone_and_stored() { # API
 
 # ---- the portal and the subscribers of events ----
 
-portal() { curl -skf --max-time 10 --noproxy '*' --resolve "wso2apim:32001:$(node_ip 1)" "${@:2}" "https://wso2apim:32001$1"; }
-rest() { portal "$1" -H "Authorization: Bearer $rest_token" -H 'Content-Type: application/json' "${@:2}"; }
-store() { rest "/api/am/store/v1/$1" "${@:2}"; }
+# shellcheck source=tests/e2e/portal/rest.sh
+. tests/e2e/portal/rest.sh
 token_get() { portal /oauth2/token -u "$client" -d grant_type=client_credentials | jq -er .access_token; }
 key_get() { store "applications/$application/api-keys/PRODUCTION/generate" -d '{}' | jq -er .apikey; }
 calls_counted() { rest "/api/portal/v1/applications/$application/usage" | jq -e '[.rows[].calls.ok] | add // 0'; }
@@ -152,16 +151,6 @@ subscriber_reads() {
 	local url
 	url=tls://$(grep -om1 '127.0.0.1:[0-9]*' "$TMP/forward")
 	env "${subscriber[@]}" NATS_URL="$url" "$B/bin/apictl" events -o json | jq -es "$1"
-}
-
-# portal_login SCOPES: sets $rest_token to a token of the administrator.
-portal_login() {
-	local password program
-	password=$(kubectl get secret wso2apim-admin -n wso2 -o 'jsonpath={.data.password}' | base64 -d)
-	program=$(portal /client-registration/v0.17/register -u "admin:$password" -H 'Content-Type: application/json' -d '{"clientName": "script"}' |
-		jq -er '.clientId + ":" + .clientSecret')
-	rest_token=$(portal /oauth2/token -u "$program" -d grant_type=password -d username=admin --data-urlencode "password=$password" --data-urlencode "scope=$1" |
-		jq -er .access_token)
 }
 
 # application_create API_ID...: subscribes a new application, and sets $application and $client.
