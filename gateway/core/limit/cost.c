@@ -225,6 +225,7 @@ static enum framing framing_of(char first)
 
 void cost_scan_feed(struct cost_scan *s, struct span bytes)
 {
+	s->n_bytes += (int64_t)bytes.n;
 	for (size_t i = 0; i < bytes.n; i++) {
 		if (s->framing == FRAMING_UNKNOWN)
 			s->framing = (unsigned char)framing_of(bytes.at[i]);
@@ -258,6 +259,11 @@ struct cost cost_scan_result(const struct cost_scan *s, bool is_whole, int64_t r
 		return (struct cost){ reported > 0 ? COST_REPORTED : COST_MISSING, reported };
 	if (is_finished && reported > 0 && !s->is_provisional)
 		return (struct cost){ COST_REPORTED, reported };
+	/* A single JSON value has all of its text before the usage, so a caller could stop there.
+	 */
+	if (!s->is_stream && s->n_events <= 1 && reported == 0)
+		return (struct cost){ COST_ESTIMATED,
+			MAX(known + s->n_bytes / BYTES_PER_TOKEN, 1) };
 	return (struct cost){ COST_ESTIMATED, MAX(known + s->n_events, 1) };
 }
 

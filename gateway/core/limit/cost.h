@@ -58,13 +58,14 @@ struct cost_scan {
 	bool is_provisional; /* the last usage was that at the start of a message */
 	int64_t maxima[COST_MEMBERS];
 	int64_t n_events; /* since the usage last grew */
+	int64_t n_bytes;
 };
 
 void cost_scan_feed(struct cost_scan *s, struct span bytes);
 
 /* Returns the cost of the response so far. An unfinished response, or a stream without usage, gets
  * an estimate of at least 1: the reported tokens or else a quarter of request_bytes, plus one for
- * each later event. */
+ * each later event. A response that is no stream adds a quarter of its own bytes instead. */
 struct cost cost_scan_result(const struct cost_scan *s, bool is_whole, int64_t request_bytes);
 
 /* Reads a header's value. The cost is missing unless that is a whole number. */
