@@ -53,7 +53,7 @@ const struct entry *catalog_by_id(struct catalog *c, const char *id);
 /* Works like catalog_by_id, but also finds the absent documents that are not listed. */
 const struct entry *catalog_remembered(struct catalog *c, const char *id);
 
-/* Returns the gateway of catalog_remembered, or NULL if there is none. */
+/* Returns "namespace/name" of the API that serves or last served this ID, or NULL. */
 const char *catalog_gateway(struct catalog *c, const char *id);
 
 /* Returns NULL if the entry names no successor, or one that is not listed. */
