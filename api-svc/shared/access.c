@@ -4,13 +4,12 @@
 
 #include "api-svc/inputs/gateways.h"
 #include "api-svc/inputs/inputs.h"
-#include "api-svc/names.h"
+#include "api-svc/shared/blocks.h"
 #include "api-svc/shared/members.h"
 #include "api-svc/shared/packs.h"
 #include "api-svc/shared/trim.h"
 #include "api-svc/shared/used_securities.h"
 #include "api-svc/stage/release.h"
-#include "lib/api/portal.h"
 #include "lib/base/arena.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
@@ -27,7 +26,6 @@ enum {
 	NEW_CALLERS_MAX_BYTES = 900 * 1024,
 	KNOWN_CALLERS_MAX_BYTES = 920 * 1024,
 	DENY_LISTS_MAX_BYTES = 1020 * 1024,
-	BLOCKS_MAX_BYTES = 64 * 1024, /* about 1,000 documents */
 };
 
 /* A file for the pods. It is in several packs while it moves from one to another. */
@@ -217,28 +215,6 @@ static void items_add(struct packing *g, const struct vec *members, bool is_shar
 			vec_foreach (const struct member *, m, &s->members)
 				item_add(g, s, m->name, wanted);
 	}
-}
-
-/* Joins the members' blocked documents into one file. */
-static void blocks_pack(const struct inputs *in, const struct vec *members, struct pack *pack)
-{
-	struct arena *a = in->arena;
-	struct str text;
-
-	str_init(&text, a, BLOCKS_MAX_BYTES);
-	vec_foreach (struct member *, m, members) {
-		const struct json *secret = NULL;
-
-		member_source(in, m, names_deny_lists(a, m->name), &secret);
-		const char *lines = data_entry(a, secret, PORTAL_BLOCKS_FILE, NULL);
-
-		if (lines)
-			str_add(&text, lines);
-	}
-	if (text.len > 0)
-		json_set_str(
-			a, pack->data, PORTAL_BLOCKS_FILE, base64_encode(a, text.ptr, text.len));
-	pack->bytes += text.len;
 }
 
 const struct json *access_pack(struct plan *p, const struct inputs *in, const struct vec *members,
