@@ -37,7 +37,7 @@ struct search {
 /* ---- the backend's routes ---- */
 
 /* Takes the authority and prefix from the first URL, because all URLs of an endpoint serve the same
- * routes. */
+ * routes. A TargetEndpoint that is not resolved yet is known only by its name. */
 static void route_locate(struct arena *a, const struct model_endpoint *e, struct backend_route *r)
 {
 	const struct model_target *first = e ? e->targets.at[0] : NULL;
@@ -45,7 +45,8 @@ static void route_locate(struct arena *a, const struct model_endpoint *e, struct
 	struct err ignored;
 
 	r->prefix = "";
-	if (!first || !contract_target_parse(a, first->url, &target, &ignored))
+	r->authority = first ? first->name : NULL;
+	if (!first || !first->url || !contract_target_parse(a, first->url, &target, &ignored))
 		return;
 	const char *prefix = model_path_decode(a, target.path);
 
@@ -144,16 +145,11 @@ static bool route_always_reaches(const struct backend_route *own, const struct b
 	return !own->takes_several && reading_may_match(a, route_table_of_paths(a, &path, 1), &any);
 }
 
-/* Returns whether `other` has guards at its document's root that a call of `own` may bypass. A
- * service or a hook may decide by the operation, even within one document. */
-static bool root_is_stricter(const struct model *other, const struct model *own)
+/* Returns whether a service or a hook may treat the document's operations differently, although the
+ * table of guards finds them equal. */
+static bool root_decides_by_operation(const struct model *m)
 {
-	const struct contract_api *api = &other->contract;
-
-	if (api->authorization || other->hooks.request)
-		return true;
-	return other != own &&
-	       (api->source_ranges || api->transport.client_cert == CLIENT_CERT_MANDATORY);
+	return m->contract.authorization || m->hooks.request;
 }
 
 /* Returns whether the calls of `own` that reach `other` must be refused. If all of them do, a guard
@@ -168,7 +164,7 @@ static bool pair_check(
 	const struct guard *lost = guard_find_weakened(&pair);
 
 	if (!route_always_reaches(own, other))
-		return lost || root_is_stricter(other->model, own->model);
+		return lost || root_decides_by_operation(other->model);
 	if (lost)
 		reader_note(&own->model->reader, own->op->place,
 			arena_printf(s->a,

@@ -3,6 +3,7 @@
 #include "compiler/compile/defaults.h"
 #include "compiler/compile/forward_token.h"
 #include "compiler/compile/requirement.h"
+#include "compiler/compile/rivals.h"
 #include "compiler/compile/scripts.h"
 #include "compiler/document/openapi.h"
 #include "compiler/mcp/descriptions.h"
@@ -166,6 +167,8 @@ void toolkit_check_inputs(
 			requirements_check(&m->reader, in, s);
 		forward_token_check(in, m);
 	}
+	if (ret->diagnostics.errors == 0)
+		rivals_find(&whole, &models, &in->settings);
 }
 
 void toolkit_check(struct arena *a, const struct toolkit_document *documents, size_t n,
