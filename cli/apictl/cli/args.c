@@ -97,7 +97,7 @@ static const struct flag_row rows[] = {
 		"start of the period, such as 30m, 1h, 2d or 2026-12-24T18:00:00Z" },
 	{ "follow", 'f', YES(follow), "keep printing what is new" },
 	{ "api", 0, TEXT(api), "NAME", "only events of APIs with this name" },
-	{ "output", 'o', TEXT(output), "FORMAT", "text or json" },
+	{ "output", 'o', TEXT(output), "FORMAT", "text or json; for explain also csv" },
 	{ "namespaces", 0, LIST(namespaces), "A,B",
 		"namespaces whose events may be read; '*': all" },
 	{ "timeout", 0, NUMBER(timeout), DURATION,
