@@ -82,6 +82,10 @@ class Promises:
         is_held = any(shown.subscribers.get(caller.application, "UNBLOCKED") != "UNBLOCKED" for shown in now.documents.values())
         return self.import_has_joined(now) and (is_held or "call" not in now.documents[place].allows("state"))
 
+    def join_brings_subscription(self, now, caller, place):
+        return (self.import_has_joined(now) and caller.application in now.documents[place].subscribers
+                and caller.application not in self.before.documents[place].subscribers)
+
     def check_refusals(self, now):
         for (caller, place, operation), (status, _) in now.calls.items():
             shown = now.documents[place]
@@ -133,7 +137,9 @@ class Promises:
         for (caller, place, operation), result in now.calls.items():
             earlier = self.before.calls.get((caller, place, operation))
             if earlier and earlier[0] == 200 and not caller.is_short_lived and not self.join_may_refuse(now, caller, place):
-                self.require(3, result == earlier, f"{caller} gets {result} instead of {earlier} from {place}{operation}")
+                # A caller that was admitted without a subscription has no plan to keep.
+                gains_plan = result[0] == 200 and not earlier[1] and self.join_brings_subscription(now, caller, place)
+                self.require(3, result == earlier or gains_plan, f"{caller} gets {result} instead of {earlier} from {place}{operation}")
 
     def check_other_namespaces(self, namespace, now):
         """Follows a step by the publisher of that namespace. The exception for scopes is in docs/how-to/portal/give-teams-their-apis.md."""
