@@ -134,12 +134,25 @@ static void number_feed(struct cost_scan *s, char digit)
 	}
 }
 
-static void string_feed(struct cost_json *j, char c)
+/* Returns whether the last string names a member with base64, whose length says nothing about
+ * tokens. */
+static bool member_is_base64(const struct cost_json *j)
 {
+	const struct span name = { j->name, j->name_bytes };
+
+	return span_is(name, "embedding") || span_is(name, "b64_json");
+}
+
+static void string_feed(struct cost_scan *s, char c)
+{
+	struct cost_json *j = &s->json;
+
 	if (c == '"' && !j->is_escaped) {
 		j->is_in_string = false;
 		return;
 	}
+	if (!j->is_base64)
+		s->text_bytes++;
 	j->is_escaped = c == '\\' && !j->is_escaped;
 	if (j->name_bytes < sizeof(j->name))
 		j->name[j->name_bytes++] = c;
@@ -159,6 +172,8 @@ static void punctuation_feed(struct cost_scan *s, char c)
 	} else if ((c == '}' || c == ']') && j->depth > 0) {
 		j->depth--;
 	}
+	if (c != '"')
+		j->is_base64 = c == ':' && member_is_base64(j);
 	j->member = c == ':' ? member_find(j) : NULL;
 	j->number = 0;
 }
@@ -166,7 +181,7 @@ static void punctuation_feed(struct cost_scan *s, char c)
 static void value_feed(struct cost_scan *s, char c)
 {
 	if (s->json.is_in_string)
-		string_feed(&s->json, c);
+		string_feed(s, c);
 	else if (byte_is_digit(c))
 		number_feed(s, c);
 	else if (!byte_is_space(c))
@@ -225,7 +240,6 @@ static enum framing framing_of(char first)
 
 void cost_scan_feed(struct cost_scan *s, struct span bytes)
 {
-	s->n_bytes += (int64_t)bytes.n;
 	for (size_t i = 0; i < bytes.n; i++) {
 		if (s->framing == FRAMING_UNKNOWN)
 			s->framing = (unsigned char)framing_of(bytes.at[i]);
@@ -259,11 +273,10 @@ struct cost cost_scan_result(const struct cost_scan *s, bool is_whole, int64_t r
 		return (struct cost){ reported > 0 ? COST_REPORTED : COST_MISSING, reported };
 	if (is_finished && reported > 0 && !s->is_provisional)
 		return (struct cost){ COST_REPORTED, reported };
-	/* A single JSON value has all of its text before the usage, so a caller could stop there.
-	 */
+	/* A single JSON value has all its text before the usage, so a caller could stop there. */
 	if (!s->is_stream && s->n_events <= 1 && reported == 0)
 		return (struct cost){ COST_ESTIMATED,
-			MAX(known + s->n_bytes / BYTES_PER_TOKEN, 1) };
+			MAX(known + s->text_bytes / BYTES_PER_TOKEN, 1) };
 	return (struct cost){ COST_ESTIMATED, MAX(known + s->n_events, 1) };
 }
 

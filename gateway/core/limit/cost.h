@@ -43,6 +43,7 @@ struct cost_json {
 	size_t name_bytes;
 	bool is_in_string;
 	bool is_escaped;
+	bool is_base64; /* the current member's value */
 };
 
 /* A zeroed struct is ready for use. Only is_stream is public. */
@@ -57,15 +58,15 @@ struct cost_scan {
 	bool is_done;	     /* the stream has announced its end */
 	bool is_provisional; /* the last usage was that at the start of a message */
 	int64_t maxima[COST_MEMBERS];
-	int64_t n_events; /* since the usage last grew */
-	int64_t n_bytes;
+	int64_t n_events;   /* since the usage last grew */
+	int64_t text_bytes; /* in strings, apart from base64 */
 };
 
 void cost_scan_feed(struct cost_scan *s, struct span bytes);
 
 /* Returns the cost of the response so far. An unfinished response, or a stream without usage, gets
  * an estimate of at least 1: the reported tokens or else a quarter of request_bytes, plus one for
- * each later event. A response that is no stream adds a quarter of its own bytes instead. */
+ * each later event. A response that is no stream adds a quarter of its strings' bytes instead. */
 struct cost cost_scan_result(const struct cost_scan *s, bool is_whole, int64_t request_bytes);
 
 /* Reads a header's value. The cost is missing unless that is a whole number. */
