@@ -15,10 +15,17 @@ static struct cost request_estimate(const ngx_http_request_t *r)
 	return cost_scan_result(&(struct cost_scan){ 0 }, false, request_bytes(r));
 }
 
+static bool response_is_stream(const ngx_http_request_t *r)
+{
+	const struct span type = span_of_ngx(&r->headers_out.content_type);
+
+	return span_starts_nocase(type, "text/event-stream") ||
+	       span_starts_nocase(type, "application/x-ndjson");
+}
+
 static void scan_begin(ngx_http_request_t *r, struct ctx *ctx)
 {
 	const ngx_table_elt_t *coding = response_header(r, "content-encoding");
-	const struct span type = span_of_ngx(&r->headers_out.content_type);
 	struct cost_scan *scan;
 
 	if (coding && !span_is_nocase(span_of_ngx(&coding->value), "identity")) {
@@ -26,8 +33,7 @@ static void scan_begin(ngx_http_request_t *r, struct ctx *ctx)
 		return;
 	}
 	scan = ctx_state(ctx, FEATURE_METER, sizeof(*scan), NULL);
-	scan->is_stream = span_starts_nocase(type, "text/event-stream") ||
-			  span_starts_nocase(type, "application/x-ndjson");
+	scan->is_stream = response_is_stream(r);
 	r->filter_need_in_memory = 1;
 }
 
@@ -41,6 +47,8 @@ ngx_int_t meter_begin(ngx_http_request_t *r, struct ctx *ctx)
 		const ngx_table_elt_t *h = response_header(r, api->cost_header);
 
 		ctx->cost = cost_parse(h ? span_of_ngx(&h->value) : span_of(""));
+		if (ctx->cost.source == COST_MISSING && response_is_stream(r))
+			ctx->cost = (struct cost){ COST_ESTIMATED, 1 };
 	} else if (meter_scans_body(&ctx->verdict) &&
 		   r->headers_out.status != NGX_HTTP_NO_CONTENT) {
 		scan_begin(r, ctx);

@@ -57,6 +57,7 @@ def cost_is_reported_or_estimated_and_errors_are_free(world, _, protocol):
         "/a/withheld": (script(USAGE), None, False),
         "/a/down": (script(status=None, end="broken"), None, False),
         "/b/plain": (script(USAGE, headers={"X-Credits": "7"}), 7, False),
+        "/b/silent": (script(WORD, headers=EVENTS), 1, True),
         "/b/negative": (script(headers={"X-Credits": "-7"}), None, False),
         "/b/error": (script(status=500, headers={"X-Credits": "7"}), None, False)}
     with running(backend := ScriptedBackend()):
