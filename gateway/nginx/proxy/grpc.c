@@ -23,15 +23,18 @@ enum {
 static const uint16_t http_statuses[] = { 200, 499, 500, 400, 504, 404, 409, 403, 429, 400, 409,
 	400, 501, 500, 503, 500, 401 };
 
-bool grpc_is_call(ngx_http_request_t *r)
+static bool type_is_grpc(const ngx_table_elt_t *h)
 {
 	static const char type[] = "application/grpc";
 	const size_t n = sizeof(type) - 1;
-	const ngx_table_elt_t *h = r->headers_in.content_type;
 
-	return r->stream && r->method == NGX_HTTP_POST && h && h->value.len >= n &&
-	       strncasecmp((const char *)h->value.data, type, n) == 0 &&
+	return h && h->value.len >= n && strncasecmp((const char *)h->value.data, type, n) == 0 &&
 	       (h->value.len == n || h->value.data[n] == '+' || h->value.data[n] == ';');
+}
+
+bool grpc_is_call(ngx_http_request_t *r)
+{
+	return r->stream && r->method == NGX_HTTP_POST && type_is_grpc(r->headers_in.content_type);
 }
 
 /* grpc-timeout is up to eight digits and a unit. */
@@ -112,6 +115,9 @@ int grpc_code(const struct ctx *ctx)
 		code = code_find(&u->headers_in.headers);
 	if (code >= 0)
 		return code;
+	/* Any caller can claim gRPC, but must not turn an ordinary response into a failure. */
+	if (!type_is_grpc(u->headers_in.content_type))
+		return -1;
 	return r->connection->error || r->connection->timedout ? GRPC_CANCELLED : GRPC_UNKNOWN;
 }
 

@@ -193,6 +193,16 @@ def a_backend_that_fails_in_its_grpc_trailers_is_ejected(world, _):
 
 
 @pytest.mark.story
+def a_caller_cannot_turn_a_success_into_a_failure_by_claiming_grpc(world, _):
+    with running(grpc_backend({"content-type": "application/json"}, None)) as backend:
+        gateway = serve(world, OPEN + ANY, api={"backends": [{"url": url(backend.port)}]})
+        grpc_call(gateway, "/a/x")
+        assert [(line.get("grpc_status"), line["status"]) for line in gateway.logged("/a/x")] == [(None, 200)]
+        assert gateway.metric(r'gateway_backend_requests_total\{[^\n]*status="2xx"\}') == 1
+    return gateway
+
+
+@pytest.mark.story
 def an_upload_that_pauses_gets_its_refusal(world, _):
     def pieces():
         for pause in (6, 0.1, 0.1, 0):  # nginx's default is 5 s
