@@ -10,6 +10,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/reasons.h"
+#include "portal/core/caller.h"
 #include "portal/core/fault.h"
 #include "portal/core/override.h"
 #include "portal/core/override_annotations.h"
@@ -164,7 +165,8 @@ bool record_project(struct txn *t, struct record *r, struct project *ret)
 	const struct json *document;
 	struct err err;
 
-	if (archive) {
+	/* An import joins by title and version, so it may be another team's. */
+	if (archive && caller_publishes_all(&t->caller)) {
 		if (project_read(t->arena, archive, n, ret, &err))
 			return true;
 		fault_reply(t, 500, "ConfigMap %s: %s", project_map_name(t, r->id), err.msg);

@@ -60,6 +60,32 @@ static void import_before_the_deployment_stays_with_its_api(void **state)
 	join_holds(s, id);
 }
 
+static const char *exported_document(struct scene *s)
+{
+	const struct answer zip =
+		ask(s, "GET", "/api/am/admin/v0.16/export/api?name=Payroll&version=v1", NULL);
+	struct project p;
+	struct err err;
+
+	assert_int_equal(zip.status, 200);
+	assert_true(project_read(s->a, zip.text, zip.n, &p, &err));
+	return json_text(s->a, p.document);
+}
+
+static void team_cannot_export_the_import_that_its_namesake_has_joined(void **state)
+{
+	struct scene *s = *state;
+
+	assert_int_equal(
+		import_project(s, "update=false", "Payroll", "v1", "PUBLISHED").status, 200);
+	settle(s);
+	deploy(s, "shop", "v1", "");
+	assert_non_null(strstr(exported_document(s), "http://products"));
+	as("sam", ROLE_SUBSCRIBER);
+	vec_add(s->a, &scene_caller.namespaces, arena_dup(s->a, "shop"));
+	assert_null(strstr(exported_document(s), "http://products"));
+}
+
 static void import_after_the_deployment_stays_with_its_api(void **state)
 {
 	struct scene *s = *state;
@@ -460,6 +486,7 @@ int main(void)
 		SCENE_TEST(api_keeps_its_own_id_and_subscribers_without_the_import),
 		SCENE_TEST(deleting_an_import_keeps_the_restrictions_of_its_api),
 		SCENE_TEST(deleting_a_retired_import_revokes_all_its_keys),
+		SCENE_TEST(team_cannot_export_the_import_that_its_namesake_has_joined),
 		SCENE_TEST(next_import_replaces_the_project_at_its_release),
 		SCENE_TEST(unpublished_next_import_leaves_the_api_published),
 		SCENE_TEST(next_import_with_subscribers_stays_undecided),
