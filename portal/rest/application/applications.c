@@ -6,6 +6,7 @@
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "portal/core/catalog.h"
 #include "portal/core/fault.h"
 #include "portal/core/indexer.h"
 #include "portal/core/owner.h"
@@ -172,6 +173,10 @@ void rest_application_delete(struct txn *t)
 		!blocked_owners_add(t, &app) || !owner_remember(t, app.id, app.owner))
 		return;
 	delete_one(t, &app);
+	vec_foreach (const struct subscription *, s, &app.subscriptions)
+		txn_log(t, "subscription.deleted",
+			arena_printf(t->arena, "%s/%s", app.owner, app.name),
+			catalog_gateway(t->portal->catalog, s->api));
 	application_queue_event(t, &app, "application.deleted");
 	web_reply_json(t->arena, &t->response, 200, json_object(t->arena));
 }

@@ -17,6 +17,7 @@
 #include "portal/rest/application/appview.h"
 #include "portal/rest/application/claim.h"
 #include "portal/rest/application/owned.h"
+#include "portal/rest/application/subscribers.h"
 #include "portal/rest/handlers.h"
 #include "portal/rest/listed.h"
 #include "portal/rest/upload.h"
@@ -169,6 +170,7 @@ static void subscribe_one(
 
 	if (subscription_is_waiting(s))
 		notice_request(t, app, s);
+	subscription_queue_event(t, app, s, "subscription.created");
 }
 
 /* Subscribes the application to the listed APIs, and returns those that had to be skipped. */
@@ -239,13 +241,13 @@ void rest_import_application(struct txn *t)
 	if (!may_act_for(t, owner) || !open_target(t, owner, info, &app) ||
 		!application_parse_fields(t, info, &app))
 		return;
+	if (!app.object) /* it was not stored before */
+		application_queue_event(t, &app, "application.created");
 	if (!upload_option(t, "skipSubscriptions", false))
 		skipped = subscribe_all(t, &app, json_get(upload, "subscribedAPIs"));
 	if (!upload_option(t, "skipApplicationKeys", false))
 		make_keys(t, &app, json_get(upload, "keyTypes"));
 	application_write(t, &app);
-	if (!app.object) /* it was not stored before */
-		application_queue_event(t, &app, "application.created");
 	/* Status 207 (Multi-Status) reports that some subscriptions were skipped. */
 	web_reply_json(t->arena, &t->response, json_len(skipped) > 0 ? 207 : 201, skipped);
 }

@@ -423,6 +423,29 @@ static void application_moves_with_its_subscriptions(void **state)
 	assert_string_equal(text_of(json_first(moved.json), "apiName"), "Gone");
 }
 
+/* Returns the API that the last request's event of that kind names, or "". */
+static const char *event_api(const struct scene *s, const char *what)
+{
+	vec_foreach (const struct txn_event *, e, &s->events)
+		if (str_eq(e->what, what) && e->api)
+			return e->api;
+	return "";
+}
+
+static void import_and_deletion_of_an_application_name_its_apis(void **state)
+{
+	struct scene *s = *state;
+	const char *app = make(s, "mine");
+	struct answer zip;
+
+	subscribe(s, app, put_running(s, "Shop", "v1", ""), "Gold");
+	zip = ask(s, "GET", "/api/am/admin/v0.16/export/applications?appName=mine", NULL);
+	ask(s, "DELETE", arena_printf(s->a, STORE "/applications/%s", app), NULL);
+	assert_string_equal(event_api(s, "subscription.deleted"), "shop/a0");
+	upload(s, "POST", "/api/am/admin/v0.16/import/applications", zip.text, zip.n);
+	assert_string_equal(event_api(s, "subscription.created"), "shop/a0");
+}
+
 static void archive_without_an_application_gets_a_reason(void **state)
 {
 	struct scene *s = *state;
@@ -523,6 +546,7 @@ int main(void)
 		SCENE_TEST(api_keys_end_with_their_subscription_or_application),
 		SCENE_TEST(subscription_to_an_api_that_is_gone_is_not_listed),
 		SCENE_TEST(application_moves_with_its_subscriptions),
+		SCENE_TEST(import_and_deletion_of_an_application_name_its_apis),
 		SCENE_TEST(archive_without_an_application_gets_a_reason),
 		SCENE_TEST(import_into_an_application_keeps_what_it_has),
 		SCENE_TEST(unknown_subscription_is_named_in_the_refusal),
