@@ -244,6 +244,7 @@ const struct refusal_row refusals[REFUSALS] = {
 		.code = 900907,
 		.reason = "API blocked",
 		.rank = RANK_FORBIDDEN,
+		.message = "The requested API is unavailable",
 		.description =
 			"The API is blocked or retired. Use another version, or ask its publisher" },
 	[REFUSAL_DENIED] = { .status = 403,
@@ -387,7 +388,9 @@ const struct refusal_row refusals[REFUSALS] = {
 	[REFUSAL_BACKEND_FAILED] = { .status = 500, .code = 101503, .reason = "backend failed" },
 	[REFUSAL_BACKEND_TIMEOUT] = { .status = 500,
 		.code = 101504,
-		.reason = "backend timed out" },
+		.reason = "backend timed out",
+		.message = "Backend timeout",
+		.description = "The backend did not respond in time" },
 	[REFUSAL_ENDPOINT_TIMEOUT] = { .status = 500,
 		.code = 101503,
 		.reason = "backend timed out" },

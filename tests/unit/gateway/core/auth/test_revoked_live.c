@@ -204,7 +204,7 @@ static void a_blocked_api_answers_only_calls_that_need_no_token(void **state)
 	the_portal_says(*state, core, "api:online/store blocked\n");
 	v = shop_get(*state, core, "/store/either", token);
 	body_is(&v, 401,
-		"{\"fault\":{\"code\":900907, \"message\":\"The requested API is temporarily blocked\", "
+		"{\"fault\":{\"code\":900907, \"message\":\"The requested API is unavailable\", "
 		"\"description\":\"The API is blocked or retired. Use another version, or ask its "
 		"publisher\"}}");
 	v = shop_get(*state, core, "/store/open", NULL);
