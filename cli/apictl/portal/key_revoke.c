@@ -146,7 +146,7 @@ bool key_revoke_run(struct cli *cli, const struct args *args, struct err *err)
 	if (!kid || !str_eq(json_get_str(claims, "aud"), PORTAL_KEY_AUDIENCE)) {
 		edit_print(cli, key, claims);
 		return err_set(err, ERR_INVALID,
-			"nothing was revoked, because this is not an API key of a portal: make the edit above");
+			"nothing was revoked, because this is not an API key of a portal: make the edit above, or find other kinds of credentials in docs/how-to/stop-a-leaked-credential.md");
 	}
 	if (args->environment ? !issuer_check(cli, args, kid, err)
 			      : !issuer_find(cli, &chosen, kid, err))

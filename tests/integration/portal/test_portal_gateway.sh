@@ -140,6 +140,7 @@ test_leaked_key_is_revoked_in_one_step_and_found_in_the_log() {
 	is_refused 'no reachable portal' "$(printf '{"kid":"other"}' | basenc --base64url).${key#*.}"
 	is_refused 'one key' "$key $other"
 	is_refused "$(printf apim_example | sha256sum | cut -c1-64)" apim_example
+	is_refused stop-a-leaked-credential apim_pat_example
 	is_refused '{claim: jti, values: ["P_' "$(token)"
 
 	id=$(apictl key revoke <<<"$key" | sed -n 's/^Revoked key \([^ ]*\) of application "careless".*/\1/p')
