@@ -205,7 +205,9 @@ test_9_nobody_was_refused_anything() {
 		fails grep -E 'Sanitizer|runtime error' "$TMP/$service.log"
 	done
 	# For a moment after a kind was defined, the API server has no storage for it (429).
-	same '' "$(grep '"reconcile failed' "$TMP/api-svc.log" | grep -vF 'storage is (re)initializing')"
+	# A deleted API and its successor both change the record of their base path, so the slower one has to read it again.
+	same '' "$(grep '"reconcile failed' "$TMP/api-svc.log" |
+		grep -v -e 'storage is (re)initializing' -e 'wso2-system/claim-.* code=conflict attempt=1 ')"
 }
 
 install_operator
