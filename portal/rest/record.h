@@ -48,8 +48,9 @@ bool record_open(struct txn *t, const struct entry *e, struct record *ret) MUST_
 bool record_new(
 	struct txn *t, const char *title, const char *version, struct record *ret) MUST_CHECK;
 
-/* Loads the stored project, or builds one from the catalog entry if there is none. Only global
- * publishers get the stored one, so only they may save the result. */
+/* Loads the stored project for a global publisher. For other callers, or if no project is stored,
+ * it builds a project from the catalog entry. Save the result only for a global publisher, because
+ * a built project would overwrite the stored files. */
 bool record_project(struct txn *t, struct record *r, struct project *ret) MUST_CHECK;
 
 /* Replaces the project and the spec that is derived from it. The lifecycle state is unchanged. */
