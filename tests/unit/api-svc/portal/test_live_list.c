@@ -125,7 +125,8 @@ static void pods_mount_their_own_blocks_even_while_the_api_is_invalid(void **sta
 		served_configure(s, source, "{'" PORTAL_BLOCKS_FILE "':'ours'}");
 		sharing_settle(s);
 		assert_non_null(mounted_blocks(s, is_member));
-		assert_true(str_ends(mounted_blocks(s, is_member), "ours"));
+		assert_string_equal(
+			mounted_blocks(s, is_member), is_member ? "# store\nours" : "ours");
 		assert_true(json_equal(volumes, served_status(s, "volumes")));
 		served_configure(s, source, "{'" PORTAL_BLOCKS_FILE "':null}");
 		sharing_settle(s);
