@@ -23,6 +23,8 @@ enum scope {
 	SCOPE_USAGE,
 	SCOPE_METADATA,
 	SCOPE_TIMINGS,
+	SCOPE_RESULTS, /* the array of embeddings or images */
+	SCOPE_RESULT,
 	SCOPE_OTHER,
 };
 
@@ -49,6 +51,7 @@ static const struct cost_member {
 	{ SCOPE_ROOT, "message", .opens = SCOPE_MESSAGE },
 	{ SCOPE_ROOT, "usageMetadata", .opens = SCOPE_METADATA },
 	{ SCOPE_ROOT, "timings", .opens = SCOPE_TIMINGS },
+	{ SCOPE_ROOT, "data", .opens = SCOPE_RESULTS },
 	{ SCOPE_RESPONSE, "usage", .opens = SCOPE_USAGE },
 	{ SCOPE_MESSAGE, "usage", .opens = SCOPE_USAGE },
 	{ SCOPE_USAGE, "total_tokens", .format = FORMAT_OPENAI },
@@ -109,6 +112,10 @@ static void object_open(struct cost_scan *s)
 {
 	struct cost_json *j = &s->json;
 
+	if (scope_of(j) == SCOPE_RESULTS) {
+		scope_open(j, SCOPE_RESULT);
+		return;
+	}
 	if (scope_of(j) != SCOPE_OUTSIDE) {
 		scope_open(j, j->member && j->member->format == FORMAT_NONE ? j->member->opens
 									    : SCOPE_OTHER);
@@ -117,6 +124,16 @@ static void object_open(struct cost_scan *s)
 	scope_open(j, SCOPE_ROOT);
 	if (s->framing == FRAMING_JSON)
 		s->n_events++;
+}
+
+static void array_open(struct cost_json *j)
+{
+	if (j->depth == 0)
+		scope_open(j, SCOPE_OUTSIDE);
+	else if (j->member && j->member->opens == SCOPE_RESULTS)
+		scope_open(j, SCOPE_RESULTS);
+	else
+		scope_open(j, SCOPE_OTHER);
 }
 
 /* Keeps the maximum of each member, because streams repeat running totals. */
@@ -140,7 +157,8 @@ static bool member_is_base64(const struct cost_json *j)
 {
 	const struct span name = { j->name, j->name_bytes };
 
-	return span_is(name, "embedding") || span_is(name, "b64_json");
+	return scope_of(j) == SCOPE_RESULT &&
+	       (span_is(name, "embedding") || span_is(name, "b64_json"));
 }
 
 static void string_feed(struct cost_scan *s, char c)
@@ -168,7 +186,7 @@ static void punctuation_feed(struct cost_scan *s, char c)
 	} else if (c == '{') {
 		object_open(s);
 	} else if (c == '[') {
-		scope_open(j, j->depth == 0 ? SCOPE_OUTSIDE : SCOPE_OTHER);
+		array_open(j);
 	} else if ((c == '}' || c == ']') && j->depth > 0) {
 		j->depth--;
 	}

@@ -28,7 +28,7 @@ struct cost {
 };
 
 enum {
-	COST_MEMBERS = 18,
+	COST_MEMBERS = 19,
 	COST_MAX_DEPTH = 4, /* [{"response": {"usage": { */
 	COST_MAX_NAME = 32,
 };
