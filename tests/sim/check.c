@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "api-svc/follow/breaking.h"
+#include "api-svc/pod/pod.h"
 #include "builder-svc/kaniko/job.h"
 #include "lib/api/build.h"
 #include "lib/api/portal.h"
@@ -137,9 +138,23 @@ static void recorded_uids_add(struct sim *s, const struct change *c)
 	}
 }
 
+/* A restore drops the status, so api-svc finds only the stage that the Deployment still mounts. */
+static void recorded_uids_drop(struct sim *s, const struct change *c)
+{
+	if (c->ref.kind != KIND_SECRET || !object_is_orphan(c->after) ||
+		object_is_orphan(c->before))
+		return;
+	const struct json *deployment = store_get(&s->store,
+		(struct ref){ KIND_DEPLOYMENT, c->ref.ns, meta_label(c->after, LABEL_OWNER) });
+
+	if (!str_eq(pod_stage_secret(json_path(deployment, "spec", "template", NULL)), c->ref.name))
+		json_remove(s->recorded_uids, meta_uid(c->after));
+}
+
 void check_change(struct sim *s, const struct change *c)
 {
 	recorded_uids_add(s, c);
+	recorded_uids_drop(s, c);
 	members_check_change(s, c);
 	if (c->after)
 		check_generations(s, c);
@@ -284,7 +299,8 @@ static bool is_of_build(const struct slot *x)
 
 /* api-svc lists neither Secrets nor ConfigMaps, and finds its children in the status. If it creates
  * a child but fails to write the status, and the next plan does not need that child, the child
- * remains until its API is deleted. That is tolerated only where nothing reads it. */
+ * remains until its API is deleted. After a restore during a rollout, the former stage remains for
+ * good. Both are tolerated only where nothing reads the child. */
 static bool is_forgotten(struct sim *s, const struct slot *x)
 {
 	const struct ref portal = { KIND_CONFIG_MAP, SYSTEM_NS, PORTAL_CONFIG_MAP };

@@ -83,7 +83,7 @@ struct sim {
 	struct vec images;	    /* char *: in the registry */
 	struct vec tasks;	    /* struct task *, a heap by due_us, order */
 	struct vec deletions;	    /* struct task *: those that the user has carried out */
-	struct json *recorded_uids; /* has a key for each child that a status has ever listed */
+	struct json *recorded_uids; /* has a key for each child that api-svc must remember */
 	uint64_t order;
 	struct process *processes[MAX_PROCESSES];
 	size_t n_processes;
