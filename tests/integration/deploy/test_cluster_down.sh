@@ -10,7 +10,7 @@ APISERVER=none # no server is needed
 . "$(dirname "$0")/../support/shell.sh"
 
 mount -t tmpfs none /run && mount -t tmpfs none /sys/fs/cgroup && ip link set lo up || exit 1
-export APIM_STATE=$TMP/state CLUSTER=local
+export APIM_STATE=$TMP/state CLUSTER=local FULL=
 # shellcheck source=deploy/local/env.sh
 . deploy/local/env.sh
 
