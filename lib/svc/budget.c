@@ -38,9 +38,9 @@ static size_t document_bytes(const struct world *w)
 
 /* One counter of struct budget at its three levels: this reconcile, its lane, and all lanes. */
 struct account {
-	size_t *reconcile;
-	size_t *lane;
-	size_t *total;
+	struct reserved *reconcile;
+	struct reserved *lane;
+	struct reserved *total;
 	size_t lane_max;
 };
 
@@ -58,31 +58,39 @@ static struct account account_parsed(struct runtime *rt)
 
 static void account_set(struct account x, size_t bytes)
 {
-	*x.lane = *x.lane - *x.reconcile + bytes;
-	*x.total = *x.total - *x.reconcile + bytes;
-	*x.reconcile = bytes;
+	x.lane->bytes = x.lane->bytes - x.reconcile->bytes + bytes;
+	x.total->bytes = x.total->bytes - x.reconcile->bytes + bytes;
+	x.reconcile->bytes = bytes;
 }
 
-/* Returns whether the bytes fit into the limits. A reconcile that needs more than a lane's limit
- * fits if it is alone in its lane. */
-static bool account_has_room(struct account x, size_t bytes)
+/* Joins the queue, and waits until this reconcile is its first and the bytes fit. Without the
+ * queue, others could take each free byte first, for as long as their namespace is busy. */
+static void room_await(struct runtime *rt, struct reserved *r, size_t bytes, size_t max)
 {
-	if (bytes > x.lane_max)
-		bytes = x.lane_max;
-	return *x.lane + bytes <= x.lane_max && *x.total + bytes <= FULL_LANES * x.lane_max;
-}
+	const uint64_t ticket = r->next_ticket++;
 
-/* Waits until the bytes fit into the limits, and reserves them. */
-static void account_take(struct runtime *rt, struct account x, size_t bytes)
-{
-	/* Release this reservation before waiting, so that two reconciles cannot deadlock. */
-	account_set(x, 0);
-	while (!account_has_room(x, bytes)) {
+	while (ticket != r->current_ticket || r->bytes + bytes > max) {
 		runtime_keep_alive(rt);
 		fiber_wait();
 		rt->admitted_us = rt->clock.monotonic_us(rt->clock.self);
 	}
+}
+
+/* Waits until the bytes fit into the limits, and reserves them. A reconcile that needs more than a
+ * lane's limit fits if it is alone in its lane. */
+static void account_take(struct runtime *rt, struct account x, size_t bytes)
+{
+	const size_t needed = bytes < x.lane_max ? bytes : x.lane_max;
+
+	/* Release this reservation before waiting, so that two reconciles cannot deadlock. */
+	account_set(x, 0);
+	/* It stays the first of its lane while it waits for the total, so the lane's room remains.
+	 */
+	room_await(rt, x.lane, needed, x.lane_max);
+	room_await(rt, x.total, needed, FULL_LANES * x.lane_max);
 	account_set(x, bytes);
+	x.lane->current_ticket++;
+	x.total->current_ticket++;
 }
 
 void budget_wait_to_read(struct runtime *rt)
@@ -99,7 +107,7 @@ void budget_wait_to_parse(struct runtime *rt, const struct world *w)
 		return;
 	/* Reserve again only if the size has more than doubled. Waiting releases the reservation,
 	 * which would admit other reconciles while this one still holds parsed documents. */
-	if (bytes > 2 * rt->budget.parsed) {
+	if (bytes > 2 * rt->budget.parsed.bytes) {
 		account_set(account_read(rt), bytes < READ_RESERVATION ? bytes : READ_RESERVATION);
 		account_take(rt, account_parsed(rt), bytes);
 	}

@@ -25,10 +25,16 @@ struct vec;
 struct msg;
 struct world;
 
-/* Bytes of ConfigMaps. */
+/* Bytes of ConfigMaps, and the queue of reconciles that wait for room. */
+struct reserved {
+	size_t bytes;
+	uint64_t next_ticket;
+	uint64_t current_ticket; /* of the first in the queue */
+};
+
 struct budget {
-	size_t read; /* being read, or waiting to be parsed */
-	size_t parsed;
+	struct reserved read; /* being read, or waiting to be parsed */
+	struct reserved parsed;
 };
 
 struct runtime {

@@ -438,7 +438,7 @@ static void waiting_return_all(struct scheduler *s)
 
 void scheduler_step(struct scheduler *s)
 {
-	const size_t read_before = s->budget.read;
+	const size_t read_before = s->budget.read.bytes;
 	const size_t n_before = s->n_running;
 	struct task *t, *next;
 	bool some_ended;
@@ -456,7 +456,7 @@ void scheduler_step(struct scheduler *s)
 		runtime_keep_alive(&t->rt);
 	/* Do not wait if a task has ended or released memory, because another task may now be able
 	 * to continue. */
-	if (s->running && !some_ended && s->budget.read >= read_before)
+	if (s->running && !some_ended && s->budget.read.bytes >= read_before)
 		s->wait.wait(s->wait.arg, s->has_more && scheduler_fetch_is_due(s) ? 0 : POLL_MS);
 	s->has_more = false;
 }

@@ -433,6 +433,73 @@ static void a_backlog_that_advances_is_left_to_other_replicas(void **state UNUSE
 	end(&f);
 }
 
+/* ---- memory under a steady load ---- */
+
+enum {
+	BUSY_OBJECTS = 12,
+	BUSY_TURNS = 5,
+	STEADY_STEPS = 1000,
+};
+
+static void need_own_document(const struct world *w, struct needs *n)
+{
+	const bool is_healthy = str_eq(w->root_ref.name, "healthy");
+
+	need_input(n, KIND_CONFIG_MAP, w->root_ref.ns, is_healthy ? "large" : "document");
+}
+
+/* Works for some turns, and then asks for another reconcile, as an API with a pending build does.
+ */
+static bool work_and_repeat(struct world *w, struct err *err UNUSED)
+{
+	const struct ref ref = w->root_ref;
+
+	if (str_eq(ref.name, "healthy"))
+		return true;
+	for (int i = 0; i < BUSY_TURNS + ref.name[0] % BUSY_TURNS; i++)
+		fiber_wait();
+	publish(now, arena_printf(now->arena, "cr.%s.%s", ref.ns, ref.name), ref.ns, ref.name);
+	return true;
+}
+
+static const struct service repeating = { "repeating", "test", .needs = need_own_document,
+	.observe = work_and_repeat, .reconcile = count_healthy };
+
+static void busy_namespace_start(struct fixture *f, const char *ns)
+{
+	document_put(f, ns, arena_printf(f->arena, "'data':{'a.yaml':'%200000s'}", ""));
+	for (int i = 0; i < BUSY_OBJECTS; i++) {
+		const char *name = arena_printf(f->arena, "%c", 'a' + i);
+
+		publish(f, arena_printf(f->arena, "cr.%s.%s", ns, name), ns, name);
+	}
+}
+
+/* One busy namespace fills its own lane, and four fill the memory of all lanes. */
+static void a_large_document_gets_its_turn_among_busy_objects(void **state UNUSED)
+{
+	static const char *const busy[][5] = { { "shop" }, { "a", "b", "c", "d" } };
+
+	for (size_t i = 0; i < ARRAY_LEN(busy); i++) {
+		struct fixture f;
+
+		start(&f, &repeating);
+		memory_put(&f.memory,
+			"{'kind':'ConfigMap','metadata':{'namespace':'shop','name':'large'},"
+			"'binaryData':{'a.gz':''}}");
+		for (const char *const *ns = busy[i]; *ns; ns++)
+			busy_namespace_start(&f, *ns);
+		run_for(&f, PROMPT_MS);
+		healthy_done = 0;
+		publish(&f, "cr.healthy", "shop", "healthy");
+		for (int n = 0; n < STEADY_STEPS && healthy_done == 0; n++)
+			step(&f);
+		if (healthy_done == 0)
+			fail_msg("row %zu: the large document was never reconciled", i);
+		end(&f);
+	}
+}
+
 /* ---- what several read ---- */
 
 static unsigned int gets_of_the_shared;
@@ -556,6 +623,7 @@ int main(void)
 		cmocka_unit_test(a_serial_service_waits_only_until_a_reconcile_counts_as_slow),
 		cmocka_unit_test(slow_objects_with_large_documents_leave_memory_for_others),
 		cmocka_unit_test(a_backlog_that_advances_is_left_to_other_replicas),
+		cmocka_unit_test(a_large_document_gets_its_turn_among_busy_objects),
 		cmocka_unit_test(what_several_need_is_read_once),
 		cmocka_unit_test(who_waits_for_a_read_that_fails_reads_for_itself),
 		cmocka_unit_test(waiting_for_anothers_read_is_no_round_of_its_own),
