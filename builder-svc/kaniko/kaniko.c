@@ -328,14 +328,25 @@ static bool message_names_job(const struct world *w)
 	return false;
 }
 
-/* Deletes the API's Jobs that still run for earlier requests or are orphaned, and updates the build
- * queue. */
+/* Returns whether the request forces a new build of the Job's image. The tag then moves, so a later
+ * request must not get the digest of that Job. */
+static bool job_is_superseded(const struct build *b, const struct object *job)
+{
+	const struct build_request *request = &b->record.request;
+
+	return b->record.has_request && !str_empty(build_force(b->arena, request)) &&
+	       str_eq(meta_annotation(job->json, ANNOTATION_IMAGE), request->image);
+}
+
+/* Deletes the API's Jobs that still run for earlier requests, are superseded or are orphaned, and
+ * updates the build queue. */
 static void kaniko_finish(const struct build *b, struct plan *p)
 {
 	const enum attempt_phase phase = b->attempt.phase;
 
 	vec_foreach (const struct object *, job, &job_status_of(b)->others)
-		if (jobs_are_orphans(b) || job_is_unfinished(b->arena, job->json))
+		if (jobs_are_orphans(b) || job_is_unfinished(b->arena, job->json) ||
+			job_is_superseded(b, job))
 			job_delete(p, job);
 	if (jobs_are_orphans(b))
 		plan_requeue(p, DELETION_MS);

@@ -284,6 +284,20 @@ static void removing_override_keeps_the_forced_image(void **state)
 	assert_string_equal(r.digest, forced);
 }
 
+/* Its digest would be taken for the tag's if the result is lost, or if an edit is undone. */
+static void a_forced_build_deletes_the_earlier_job_of_its_image(void **state)
+{
+	struct fixture *f = *state;
+
+	look(f);
+	job_succeeds(f);
+	look(f);
+	assert_non_null(memory_get(&f->memory, KIND_JOB, "shop", "online-store-kaniko"));
+	request(f, HASH_A, true);
+	look(f);
+	assert_null(memory_get(&f->memory, KIND_JOB, "shop", "online-store-kaniko"));
+}
+
 static void an_orphaned_gateway_keeps_the_objects_of_its_namespace(void **state)
 {
 	static const struct ref shared[] = {
@@ -320,6 +334,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		OF_A_BUILD(an_absent_image_gets_one_job),
 		OF_A_BUILD(removing_override_keeps_the_forced_image),
+		OF_A_BUILD(a_forced_build_deletes_the_earlier_job_of_its_image),
 		OF_A_BUILD(an_orphaned_gateway_keeps_the_objects_of_its_namespace),
 		OF_A_BUILD(a_finished_job_makes_the_image_ready),
 		OF_A_BUILD(a_lost_result_message_is_sent_again),
