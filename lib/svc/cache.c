@@ -13,12 +13,13 @@ struct entry {
 	char *text;    /* the object; NULL: it is missing */
 	char *version; /* "" when missing */
 	int64_t read_ms;
-	uint64_t mark; /* of the message that it was read for */
-	bool expected; /* nothing is known yet */
+	uint64_t mark;	       /* of the message that it was read for */
+	uint64_t pending_read; /* the number of the read in progress, or 0 if the object is known */
 };
 
 struct object_cache {
 	struct entry *entries; /* the least recently used first */
+	uint64_t n_reads;
 };
 
 struct object_cache *object_cache_new(void)
@@ -78,7 +79,7 @@ bool object_cache_get(
 	struct entry *e = c ? find(c, a, o->ref) : NULL;
 	struct err err = { .code = ERR_NONE };
 
-	if (!e || e->expected || !is_current(e, &hint))
+	if (!e || e->pending_read != 0 || !is_current(e, &hint))
 		return false;
 	HASH_DEL(c->entries, e);
 	HASH_ADD_KEYPTR(hh, c->entries, e->key, strlen(e->key), e);
@@ -130,14 +131,14 @@ void object_cache_expect(struct object_cache *c, struct arena *a, struct ref ref
 	if (!c)
 		return;
 	object_cache_forget(c, a, ref);
-	add(c, a, ref)->expected = true;
+	add(c, a, ref)->pending_read = ++c->n_reads;
 }
 
-bool object_cache_is_expected(struct object_cache *c, struct arena *a, struct ref ref)
+uint64_t object_cache_pending_read(struct object_cache *c, struct arena *a, struct ref ref)
 {
 	const struct entry *e = c ? find(c, a, ref) : NULL;
 
-	return e && e->expected;
+	return e ? e->pending_read : 0;
 }
 
 void object_cache_put(struct object_cache *c, struct arena *a, const struct object *o,

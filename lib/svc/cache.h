@@ -60,7 +60,9 @@ void object_cache_put(struct object_cache *c, struct arena *a, const struct obje
 /* One of several passes that take turns has asked for it, and object_cache_put or
  * object_cache_forget will follow: the others wait instead of asking as well. */
 void object_cache_expect(struct object_cache *c, struct arena *a, struct ref ref);
-bool object_cache_is_expected(struct object_cache *c, struct arena *a, struct ref ref);
+
+/* Returns a number that identifies the latest such read of the object, or 0 if none is pending. */
+uint64_t object_cache_pending_read(struct object_cache *c, struct arena *a, struct ref ref);
 
 void object_cache_forget(struct object_cache *c, struct arena *a, struct ref ref);
 

@@ -181,6 +181,16 @@ static bool read_batch(struct runtime *rt, struct world *w, const struct needs *
 	return ok;
 }
 
+/* Waits for the read that is pending now, but not for later ones. The cache does not keep a large
+ * object, so other reconciles may read it one after the other without end. */
+static void pending_read_await(struct runtime *rt, struct world *w, struct ref ref)
+{
+	const uint64_t awaited = object_cache_pending_read(rt->cache, w->arena, ref);
+
+	while (awaited != 0 && object_cache_pending_read(rt->cache, w->arena, ref) == awaited)
+		fiber_wait();
+}
+
 /* What another reconcile has asked for is there in a moment; if its read fails, we ask ourselves.
  */
 static bool take_expected(struct runtime *rt, struct world *w, const struct needs *n,
@@ -191,8 +201,7 @@ static bool take_expected(struct runtime *rt, struct world *w, const struct need
 	size_t count = 0;
 
 	for (size_t i = 0; i < n_expected; i++) {
-		while (object_cache_is_expected(rt->cache, w->arena, expected[i]->ref))
-			fiber_wait();
+		pending_read_await(rt, w, expected[i]->ref);
 		if (is_known(rt, w, expected[i], &found[i]))
 			vec_add(w->arena, &w->objects, &found[i]);
 		else
@@ -224,7 +233,7 @@ static bool read_objects(
 			remember(rt, w, n, &known[n_known]);
 			vec_add(w->arena, &w->objects, &known[n_known++]);
 		} else if (need->role == REF_INPUT && fiber_inside() &&
-			   object_cache_is_expected(rt->cache, w->arena, r)) {
+			   object_cache_pending_read(rt->cache, w->arena, r) != 0) {
 			expected[n_expected++] = need;
 		} else {
 			batch[count++].ref = r;

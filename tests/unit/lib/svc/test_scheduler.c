@@ -475,6 +475,15 @@ static void busy_namespace_start(struct fixture *f, const char *ns)
 	}
 }
 
+static bool healthy_gets_its_turn(struct fixture *f)
+{
+	healthy_done = 0;
+	publish(f, "cr.healthy", "shop", "healthy");
+	for (int n = 0; n < STEADY_STEPS && healthy_done == 0; n++)
+		step(f);
+	return healthy_done > 0;
+}
+
 /* One busy namespace fills its own lane, and four fill the memory of all lanes. */
 static void a_large_document_gets_its_turn_among_busy_objects(void **state UNUSED)
 {
@@ -490,11 +499,7 @@ static void a_large_document_gets_its_turn_among_busy_objects(void **state UNUSE
 		for (const char *const *ns = busy[i]; *ns; ns++)
 			busy_namespace_start(&f, *ns);
 		run_for(&f, PROMPT_MS);
-		healthy_done = 0;
-		publish(&f, "cr.healthy", "shop", "healthy");
-		for (int n = 0; n < STEADY_STEPS && healthy_done == 0; n++)
-			step(&f);
-		if (healthy_done == 0)
+		if (!healthy_gets_its_turn(&f))
 			fail_msg("row %zu: the large document was never reconciled", i);
 		end(&f);
 	}
@@ -572,6 +577,38 @@ static void who_waits_for_a_read_that_fails_reads_for_itself(void **state UNUSED
 	end(&f);
 }
 
+/* The healthy object is slow to read, so that younger reconciles overtake its own. */
+static bool slower_get(
+	void *self, struct arena *a, struct object *objects, size_t n, struct err *err)
+{
+	const int turns = str_eq(objects[0].ref.name, "healthy") ? STEADY_STEPS / 4 : BUSY_TURNS;
+
+	for (int i = 0; i < turns; i++)
+		fiber_wait();
+	return slow_get(self, a, objects, n, err);
+}
+
+/* The cache does not keep a large object, so a busy namespace reads it without a pause. */
+static void a_reconcile_waits_only_for_the_read_that_it_found(void **state UNUSED)
+{
+	static const struct service busy_readers = { "busy-readers", "test",
+		.needs = need_the_shared, .observe = work_and_repeat, .reconcile = count_healthy };
+	struct fixture f;
+
+	start(&f, &busy_readers);
+	f.rt.cache = object_cache_new();
+	f.rt.kube.get = slower_get;
+	memory_put(&f.memory,
+		arena_printf(f.arena,
+			"{'kind':'ConfigMap','metadata':{'namespace':'shop','name':'shared'},"
+			"'data':{'a.yaml':'%*s'}}",
+			OBJECT_CACHE_BYTES, ""));
+	busy_namespace_start(&f, "shop");
+	assert_true(healthy_gets_its_turn(&f));
+	object_cache_free(f.rt.cache);
+	end(&f);
+}
+
 enum {
 	STEPS = 6 /* each input names the next one */
 };
@@ -626,6 +663,7 @@ int main(void)
 		cmocka_unit_test(a_large_document_gets_its_turn_among_busy_objects),
 		cmocka_unit_test(what_several_need_is_read_once),
 		cmocka_unit_test(who_waits_for_a_read_that_fails_reads_for_itself),
+		cmocka_unit_test(a_reconcile_waits_only_for_the_read_that_it_found),
 		cmocka_unit_test(waiting_for_anothers_read_is_no_round_of_its_own),
 	};
 
