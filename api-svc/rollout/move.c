@@ -43,6 +43,14 @@ static struct ref pod_child(const struct inputs *in, size_t i)
 	return children[i];
 }
 
+/* A failed attempt may have run an outdated plan, which created them again after the move. */
+static bool member_may_have_pod_children(const struct inputs *in)
+{
+	const bool is_retry = in->world->attempt > 1 && meta_generation(in->world->root) > 1;
+
+	return in->gateways.routed && (in->gateways.has_own_pods || is_retry);
+}
+
 /* An interrupted reconcile may have created a Deployment that the status does not record. A member
  * finds it by its pods, because a Deployment with the API's name may also be the backend. */
 void move_need(const struct inputs *in, struct needs *n)
@@ -59,8 +67,7 @@ void move_need(const struct inputs *in, struct needs *n)
 		need_recent_list(n, KIND_POD, in->ns, selector, NULL);
 	if (pods && pods->items.n > 0)
 		need_child(n, KIND_DEPLOYMENT, in->ns, in->name);
-	for (size_t i = 0; i < POD_CHILDREN && in->gateways.has_own_pods && in->gateways.routed;
-		i++)
+	for (size_t i = 0; i < POD_CHILDREN && member_may_have_pod_children(in); i++)
 		need_child(n, pod_child(in, i).kind, in->ns, pod_child(in, i).name);
 }
 
