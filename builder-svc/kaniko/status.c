@@ -228,9 +228,9 @@ void job_status_need(const struct build *b, struct needs *n)
 	if (build_is_done(b))
 		return;
 	need_child(n, KIND_JOB, ns, s->name);
-	/* The Job of an earlier request may still exist under its own name. In a build namespace,
-	 * it even outlasts the result, which is lost when the API is restored or created again. */
-	if (s->is_read && !s->job && (b->record.has_result || b->config.conf.build_namespace))
+	/* A Job may exist under another name. It even outlasts the result, which is lost when the
+	 * API is restored or created again. */
+	if (s->is_read && !s->job)
 		need_recent_list(n, KIND_JOB, ns, jobs_selector(b), NULL);
 	if (!s->job || s->is_suspended)
 		return;

@@ -175,7 +175,7 @@ static void a_build_costs_few_requests(void **state)
 	f->rt.cache = object_cache_new(); /* it keeps the configuration */
 	f->memory.reads = 0;
 	(void)look(f);
-	assert_true(f->memory.reads <= 9);
+	assert_true(f->memory.reads <= 10);
 	job_succeeds(f);
 	f->memory.reads = 0;
 	(void)look(f);
