@@ -43,7 +43,8 @@ static struct ref pod_child(const struct inputs *in, size_t i)
 	return children[i];
 }
 
-/* A failed attempt may have run an outdated plan, which created them again after the move. */
+/* Returns whether a member may still have children that only its own pods need. After the move, a
+ * failed reconcile may have created them again from an outdated plan. */
 static bool member_may_have_pod_children(const struct inputs *in)
 {
 	const bool is_retry = in->world->attempt > 1 && meta_generation(in->world->root) > 1;

@@ -63,7 +63,7 @@ static void account_set(struct account x, size_t bytes)
 	x.reconcile->bytes = bytes;
 }
 
-/* Joins the queue, and waits until this reconcile is its first and the bytes fit. Without the
+/* Joins the queue, and waits until this reconcile is at its head and the bytes fit. Without the
  * queue, others could take each free byte first, for as long as their namespace is busy. */
 static void room_await(struct runtime *rt, struct reserved *r, size_t bytes, size_t max)
 {
@@ -84,8 +84,8 @@ static void account_take(struct runtime *rt, struct account x, size_t bytes)
 
 	/* Release this reservation before waiting, so that two reconciles cannot deadlock. */
 	account_set(x, 0);
-	/* It stays the first of its lane while it waits for the total, so the lane's room remains.
-	 */
+	/* This reconcile stays first in its lane's queue while it waits for the total, so no other
+	 * takes the lane's room. */
 	room_await(rt, x.lane, needed, x.lane_max);
 	room_await(rt, x.total, needed, FULL_LANES * x.lane_max);
 	account_set(x, bytes);
