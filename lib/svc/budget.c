@@ -56,8 +56,16 @@ static struct account account_parsed(struct runtime *rt)
 		&rt->total_budget->parsed, LANE_PARSED };
 }
 
+static void account_set_backfilled(struct account x, size_t bytes)
+{
+	x.total->backfilled = x.total->backfilled - x.reconcile->backfilled + bytes;
+	x.reconcile->backfilled = bytes;
+}
+
 static void account_set(struct account x, size_t bytes)
 {
+	if (bytes < x.reconcile->backfilled)
+		account_set_backfilled(x, bytes);
 	x.lane->bytes = x.lane->bytes - x.reconcile->bytes + bytes;
 	x.total->bytes = x.total->bytes - x.reconcile->bytes + bytes;
 	x.reconcile->bytes = bytes;
@@ -76,6 +84,16 @@ static void room_await(struct runtime *rt, struct reserved *r, size_t bytes, siz
 	}
 }
 
+/* Returns whether the bytes may be taken ahead of the queue of all lanes, whose head may be waiting
+ * for a reconcile that hangs. Backfilling always leaves room for one full lane, so it cannot starve
+ * that head. */
+static bool account_may_backfill(struct account x, size_t bytes)
+{
+	return x.total->next_ticket != x.total->current_ticket &&
+	       x.total->bytes + bytes <= FULL_LANES * x.lane_max &&
+	       x.total->backfilled + bytes <= (FULL_LANES - 1) * x.lane_max;
+}
+
 /* Waits until the bytes fit into the limits, and reserves them. A reconcile that needs more than a
  * lane's limit fits if it is alone in its lane. */
 static void account_take(struct runtime *rt, struct account x, size_t bytes)
@@ -87,10 +105,14 @@ static void account_take(struct runtime *rt, struct account x, size_t bytes)
 	/* This reconcile stays first in its lane's queue while it waits for the total, so no other
 	 * takes the lane's room. */
 	room_await(rt, x.lane, needed, x.lane_max);
-	room_await(rt, x.total, needed, FULL_LANES * x.lane_max);
+	if (account_may_backfill(x, bytes)) {
+		account_set_backfilled(x, bytes);
+	} else {
+		room_await(rt, x.total, needed, FULL_LANES * x.lane_max);
+		x.total->current_ticket++;
+	}
 	account_set(x, bytes);
 	x.lane->current_ticket++;
-	x.total->current_ticket++;
 }
 
 void budget_wait_to_read(struct runtime *rt)

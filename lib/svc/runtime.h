@@ -28,6 +28,7 @@ struct world;
 /* Bytes of ConfigMaps, and the queue of reconciles that wait for room. */
 struct reserved {
 	size_t bytes;
+	size_t backfilled; /* the part of these bytes that was taken ahead of the queue */
 	uint64_t next_ticket;
 	uint64_t current_ticket; /* of the first in the queue */
 };

@@ -420,6 +420,44 @@ static void slow_objects_with_large_documents_leave_memory_for_others(void **sta
 	end(&f);
 }
 
+/* Two hanging reconciles leave too little memory for the third, but enough for a small one. */
+static void a_large_document_that_waits_for_memory_delays_no_other_namespace(void **state UNUSED)
+{
+	static const char *const hung[] = { "a", "b", "c" };
+	struct fixture f;
+
+	start(&f, &hanging);
+	document_put(&f, "shop", arena_printf(f.arena, "'data':{'a.yaml':'%200000s'}", ""));
+	for (size_t i = 0; i < ARRAY_LEN(hung); i++) {
+		document_put(&f, hung[i], "'binaryData':{'a.gz':''},'data':{'b.yaml':'small'}");
+		slow_objects_change(&f, hung[i], 1);
+	}
+	for (int i = 0; i < MANY; i++)
+		assert_in_range(healthy_ms(&f, "shop"), 0, PROMPT_MS);
+	end(&f);
+}
+
+/* The slow reconciles overlap, and together always hold more than two lanes' memory. */
+static void documents_that_pass_a_large_one_do_not_starve_it(void **state UNUSED)
+{
+	const int overlapping = HANG_MS / PROMPT_MS;
+	struct fixture f;
+
+	start(&f, &hanging);
+	document_put(&f, "shop", "'binaryData':{'a.gz':''}");
+	healthy_done = 0;
+	for (int i = 0; i < 3 * overlapping; i++) {
+		const char *ns = arena_printf(f.arena, "busy-%d", i);
+
+		document_put(&f, ns, arena_printf(f.arena, "'data':{'a.yaml':'%130000s'}", ""));
+		slow_objects_change(&f, ns, 1);
+		if (i == overlapping)
+			publish(&f, "cr.healthy", "shop", "healthy");
+	}
+	assert_int_equal(healthy_done, 1);
+	end(&f);
+}
+
 static void a_backlog_that_advances_is_left_to_other_replicas(void **state UNUSED)
 {
 	struct fixture f;
@@ -659,6 +697,8 @@ int main(void)
 		cmocka_unit_test(objects_that_were_slow_do_not_delay_their_namespace),
 		cmocka_unit_test(a_serial_service_waits_only_until_a_reconcile_counts_as_slow),
 		cmocka_unit_test(slow_objects_with_large_documents_leave_memory_for_others),
+		cmocka_unit_test(a_large_document_that_waits_for_memory_delays_no_other_namespace),
+		cmocka_unit_test(documents_that_pass_a_large_one_do_not_starve_it),
 		cmocka_unit_test(a_backlog_that_advances_is_left_to_other_replicas),
 		cmocka_unit_test(a_large_document_gets_its_turn_among_busy_objects),
 		cmocka_unit_test(what_several_need_is_read_once),
