@@ -1,6 +1,7 @@
 /* An API moves between gateways, and its Service always selects pods that serve it. */
 #include "lib/base/arena.h"
 #include "lib/json/json.h"
+#include "lib/msg/msg.h"
 #include "tests/support/sharing.h"
 #include "tests/support/unit.h"
 
@@ -49,6 +50,24 @@ static void an_api_gives_up_its_own_pods(void **state UNUSED)
 	assert_null(served_get(s, KIND_SECRET, stage));
 	assert_string_equal(meta_uid(served_get(s, KIND_SERVICE, "store")), uid);
 	served_assert_has(s, served_get(s, KIND_SERVICE, "store"), "\"type\":\"ClusterIP\"");
+}
+
+/* A replica that was paused during the move applies its outdated plan, and then fails. */
+static void a_retry_deletes_an_autoscaler_that_returned_after_the_move(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const struct msg retry = { .ref = { KIND_API, "shop", "store" }, .cause = "test" };
+	struct served *s = sharing_new(a);
+
+	sharing_settle(s);
+	const char *autoscaler = json_text(a, served_get(s, KIND_HPA, "store-hpa"));
+
+	move_to(s, "team");
+	move_complete(s);
+	memory_put(&s->memory, autoscaler);
+	assert_non_null(served_get(s, KIND_HPA, "store-hpa"));
+	assert_false(runtime_reconcile(&s->rt, a, &retry, 2).again);
+	assert_null(served_get(s, KIND_HPA, "store-hpa"));
 }
 
 static void a_member_leaves_after_the_idle_connections_of_its_clients(void **state UNUSED)
@@ -285,6 +304,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(an_api_gives_up_its_own_pods),
+		cmocka_unit_test(a_retry_deletes_an_autoscaler_that_returned_after_the_move),
 		cmocka_unit_test(a_member_leaves_after_the_idle_connections_of_its_clients),
 		cmocka_unit_test(a_move_can_be_undone),
 		cmocka_unit_test(own_pods_lose_access_while_the_gateway_refuses_the_api),
