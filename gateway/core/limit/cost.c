@@ -14,18 +14,23 @@ enum framing {
 	FRAMING_EVENTS,
 };
 
-/* The object or array that surrounds a position. */
+/* The object that surrounds a position. */
 enum scope {
-	SCOPE_OUTSIDE, /* also an array around whole responses */
+	SCOPE_OTHER, /* an unknown object, or no object */
 	SCOPE_ROOT,
 	SCOPE_RESPONSE,
 	SCOPE_MESSAGE,
 	SCOPE_USAGE,
 	SCOPE_METADATA,
 	SCOPE_TIMINGS,
-	SCOPE_RESULTS, /* the array of embeddings or images */
-	SCOPE_RESULT,
-	SCOPE_OTHER,
+	SCOPE_RESULT, /* an embedding or an image */
+	SCOPE_OUTPUT,
+	SCOPE_CHOICE,
+	SCOPE_CHOICE_MESSAGE,
+	SCOPE_CANDIDATE,
+	SCOPE_CONTENT,
+	SCOPE_PART,
+	SCOPE_MEDIA,
 };
 
 enum format {
@@ -38,20 +43,22 @@ enum format {
 	FORMATS,
 };
 
-/* A member either opens a scope, or is a number in the sum of its format. Whole paths are matched,
- * because the arguments of a tool may contain "usage" too. */
+/* A member opens a scope, is a number in the sum of its format, or contains base64, whose length is
+ * unrelated to tokens. Whole paths are matched, because the arguments of a tool may have the same
+ * names. */
 static const struct cost_member {
 	enum scope parent;
 	const char *name;
-	enum scope opens;
+	enum scope opens; /* if its value is an object */
+	enum scope items; /* if its value is an array of objects */
 	enum format format;
+	bool is_base64;
 } members[] = {
 	{ SCOPE_ROOT, "usage", .opens = SCOPE_USAGE },
 	{ SCOPE_ROOT, "response", .opens = SCOPE_RESPONSE },
 	{ SCOPE_ROOT, "message", .opens = SCOPE_MESSAGE },
 	{ SCOPE_ROOT, "usageMetadata", .opens = SCOPE_METADATA },
 	{ SCOPE_ROOT, "timings", .opens = SCOPE_TIMINGS },
-	{ SCOPE_ROOT, "data", .opens = SCOPE_RESULTS },
 	{ SCOPE_RESPONSE, "usage", .opens = SCOPE_USAGE },
 	{ SCOPE_MESSAGE, "usage", .opens = SCOPE_USAGE },
 	{ SCOPE_USAGE, "total_tokens", .format = FORMAT_OPENAI },
@@ -65,6 +72,23 @@ static const struct cost_member {
 	{ SCOPE_TIMINGS, "cache_n", .format = FORMAT_LLAMA_CPP },
 	{ SCOPE_TIMINGS, "prompt_n", .format = FORMAT_LLAMA_CPP },
 	{ SCOPE_TIMINGS, "predicted_n", .format = FORMAT_LLAMA_CPP },
+
+	/* OpenAI's embeddings and images */
+	{ SCOPE_ROOT, "data", .items = SCOPE_RESULT },
+	{ SCOPE_RESULT, "embedding", .is_base64 = true },
+	{ SCOPE_RESULT, "b64_json", .is_base64 = true },
+	{ SCOPE_ROOT, "output", .items = SCOPE_OUTPUT },
+	{ SCOPE_OUTPUT, "result", .is_base64 = true },
+
+	/* OpenAI's audio, and Gemini's images and audio */
+	{ SCOPE_ROOT, "choices", .items = SCOPE_CHOICE },
+	{ SCOPE_CHOICE, "message", .opens = SCOPE_CHOICE_MESSAGE },
+	{ SCOPE_CHOICE_MESSAGE, "audio", .opens = SCOPE_MEDIA },
+	{ SCOPE_ROOT, "candidates", .items = SCOPE_CANDIDATE },
+	{ SCOPE_CANDIDATE, "content", .opens = SCOPE_CONTENT },
+	{ SCOPE_CONTENT, "parts", .items = SCOPE_PART },
+	{ SCOPE_PART, "inlineData", .opens = SCOPE_MEDIA },
+	{ SCOPE_MEDIA, "data", .is_base64 = true },
 };
 
 _Static_assert(ARRAY_LEN(members) == COST_MEMBERS, "each member has a maximum");
@@ -86,21 +110,26 @@ static int64_t number_append(int64_t number, char digit)
 
 /* ---- JSON ---- */
 
-static enum scope scope_of(const struct cost_json *j)
+static struct cost_level level_of(const struct cost_json *j)
 {
-	return j->depth <= COST_MAX_DEPTH ? (enum scope)j->scopes[j->depth] : SCOPE_OTHER;
+	if (j->depth == 0)
+		return (struct cost_level){ SCOPE_OTHER, SCOPE_ROOT };
+	if (j->depth > COST_MAX_DEPTH)
+		return (struct cost_level){ SCOPE_OTHER, SCOPE_OTHER };
+	return j->levels[j->depth];
 }
 
-static void scope_open(struct cost_json *j, enum scope scope)
+static void level_open(struct cost_json *j, enum scope scope, enum scope items)
 {
 	if (++j->depth <= COST_MAX_DEPTH)
-		j->scopes[j->depth] = (unsigned char)scope;
+		j->levels[j->depth] =
+			(struct cost_level){ (unsigned char)scope, (unsigned char)items };
 }
 
 static const struct cost_member *member_find(const struct cost_json *j)
 {
 	const struct span name = { j->name, j->name_bytes };
-	const enum scope scope = scope_of(j);
+	const enum scope scope = level_of(j).scope;
 
 	for (size_t i = 0; i < ARRAY_LEN(members); i++)
 		if (members[i].parent == scope && span_is(name, members[i].name))
@@ -111,29 +140,19 @@ static const struct cost_member *member_find(const struct cost_json *j)
 static void object_open(struct cost_scan *s)
 {
 	struct cost_json *j = &s->json;
+	const enum scope scope = j->member ? j->member->opens : level_of(j).items;
 
-	if (scope_of(j) == SCOPE_RESULTS) {
-		scope_open(j, SCOPE_RESULT);
-		return;
-	}
-	if (scope_of(j) != SCOPE_OUTSIDE) {
-		scope_open(j, j->member && j->member->format == FORMAT_NONE ? j->member->opens
-									    : SCOPE_OTHER);
-		return;
-	}
-	scope_open(j, SCOPE_ROOT);
-	if (s->framing == FRAMING_JSON)
+	level_open(j, scope, SCOPE_OTHER);
+	if (scope == SCOPE_ROOT && s->framing == FRAMING_JSON)
 		s->n_events++;
 }
 
 static void array_open(struct cost_json *j)
 {
-	if (j->depth == 0)
-		scope_open(j, SCOPE_OUTSIDE);
-	else if (j->member && j->member->opens == SCOPE_RESULTS)
-		scope_open(j, SCOPE_RESULTS);
+	if (j->depth == 0) /* an array of whole responses */
+		level_open(j, SCOPE_OTHER, SCOPE_ROOT);
 	else
-		scope_open(j, SCOPE_OTHER);
+		level_open(j, SCOPE_OTHER, j->member ? j->member->items : SCOPE_OTHER);
 }
 
 /* Keeps the maximum of each member, because streams repeat running totals. */
@@ -144,21 +163,11 @@ static void number_feed(struct cost_scan *s, char digit)
 	if (!j->member || j->member->format == FORMAT_NONE)
 		return;
 	j->number = number_append(j->number, digit);
-	s->is_provisional = j->scopes[j->depth - 1] == SCOPE_MESSAGE;
+	s->is_provisional = j->levels[j->depth - 1].scope == SCOPE_MESSAGE;
 	if (j->number > s->maxima[j->member - members]) {
 		s->maxima[j->member - members] = j->number;
 		s->n_events = 0;
 	}
-}
-
-/* Returns whether the last string names a member with base64, whose length says nothing about
- * tokens. */
-static bool member_is_base64(const struct cost_json *j)
-{
-	const struct span name = { j->name, j->name_bytes };
-
-	return scope_of(j) == SCOPE_RESULT &&
-	       (span_is(name, "embedding") || span_is(name, "b64_json"));
 }
 
 static void string_feed(struct cost_scan *s, char c)
@@ -182,6 +191,7 @@ static void punctuation_feed(struct cost_scan *s, char c)
 
 	if (c == '"') {
 		j->is_in_string = true;
+		j->is_base64 = j->member && j->member->is_base64;
 		j->name_bytes = 0;
 	} else if (c == '{') {
 		object_open(s);
@@ -190,8 +200,6 @@ static void punctuation_feed(struct cost_scan *s, char c)
 	} else if ((c == '}' || c == ']') && j->depth > 0) {
 		j->depth--;
 	}
-	if (c != '"')
-		j->is_base64 = c == ':' && member_is_base64(j);
 	j->member = c == ':' ? member_find(j) : NULL;
 	j->number = 0;
 }

@@ -28,22 +28,28 @@ struct cost {
 };
 
 enum {
-	COST_MEMBERS = 19,
-	COST_MAX_DEPTH = 4, /* [{"response": {"usage": { */
+	COST_MEMBERS = 31,
+	COST_MAX_DEPTH = 8, /* [{"candidates": [{"content": {"parts": [{"inlineData": { */
 	COST_MAX_NAME = 32,
+};
+
+/* An open object or array. */
+struct cost_level {
+	unsigned char scope; /* of an object */
+	unsigned char items; /* the scope of an array's objects */
 };
 
 /* The position in a JSON value. */
 struct cost_json {
 	size_t depth;
-	unsigned char scopes[COST_MAX_DEPTH + 1]; /* by depth */
+	struct cost_level levels[COST_MAX_DEPTH + 1]; /* by depth */
 	const struct cost_member *member; /* the known member whose value follows, or NULL */
 	int64_t number;
 	char name[COST_MAX_NAME]; /* the beginning of the last string */
 	size_t name_bytes;
 	bool is_in_string;
 	bool is_escaped;
-	bool is_base64; /* the current member's value */
+	bool is_base64; /* the current string */
 };
 
 /* A zeroed struct is ready for use. Only is_stream is public. */

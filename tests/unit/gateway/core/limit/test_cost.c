@@ -177,11 +177,42 @@ static void a_response_without_a_final_usage_is_estimated(void **state UNUSED)
 	}
 }
 
+static void only_text_adds_to_the_estimate_of_a_cut_response(void **state UNUSED)
+{
+	static const struct {
+		const char *start;
+		bool is_text;
+	} rows[] = {
+		{ "{'output':[{'type':'reasoning'},{'result':'", false },
+		{ "{'choices':[{'message':{'audio':{'data':'", false },
+		{ "{'candidates':[{'content':{'parts':[{'text':''},{'inlineData':{'data':'",
+			false },
+		{ "[{'candidates':[{'content':{'parts':[{'inlineData':{'data':'", false },
+		{ "{'output':[{'arguments':{'result':'", true },
+		{ "{'output':[{'result':{'text':'", true },
+		{ "{'output':{'result':'", true },
+		{ "{'choices':[{'message':{'audio':{'data':'','transcript':'", true },
+		{ "{'candidates':[{'content':{'parts':[{'text':'", true },
+		{ "{'candidates':[{'content':{'parts':[{'args':{'inlineData':{'data':'", true },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		const char *longer = arena_printf(a, "%s%04000d", rows[i].start, 0);
+		const int64_t added = cost_of(longer, false, 5, 0).amount -
+				      cost_of(rows[i].start, false, 5, 0).amount;
+
+		if (added != (rows[i].is_text ? 1000 : 0))
+			fail_msg("row %zu: 4,000 bytes add %lld", i, (long long)added);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(the_count_is_the_same_wherever_a_response_is_split),
 		cmocka_unit_test(a_response_without_a_final_usage_is_estimated),
+		cmocka_unit_test(only_text_adds_to_the_estimate_of_a_cut_response),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
