@@ -4,13 +4,16 @@
 set -euo pipefail
 (($# >= 2)) || { sed -n '2,3s/^# //p' "$0" >&2 && exit 2; }
 tree=$(dirname "$(readlink -f "$0")")/../..
+# shellcheck source=deploy/local/env.sh
+. "$tree/deploy/local/env.sh"
+cluster_require_for "$1"
 TMP=$(mktemp -d)
 trap 'jobs -p | xargs -r kill; rm -rf "$TMP"' EXIT
 # shellcheck source=tests/port.sh
 . "$tree/tests/port.sh"
 registry=127.0.0.1:$(free_port)
 base=$registry/gateway:1 root=$TMP/root checkouts=("${@:2}") runs=${RUNS:-5}
-export no_proxy=127.0.0.1${no_proxy:+,$no_proxy} USER=root
+export USER=root
 
 root_prepare() { # CHECKOUT
 	rm -rf "$root"

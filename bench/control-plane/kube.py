@@ -4,12 +4,21 @@ import http.client
 import json
 import os
 import ssl
+import subprocess
+import sys
 import tempfile
 import threading
 import time
 import urllib.parse
 
 import yaml
+
+
+def cluster_require_for(server: str) -> None:
+    """Exits if the server is that of the local cluster, and the cluster is down."""
+    env = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../deploy/local/env.sh")
+    if subprocess.call(["bash", "-c", '. "$1" && cluster_require_for "$2"', sys.argv[0], env, server]) != 0:
+        sys.exit(1)
 
 
 class Kube:
@@ -19,6 +28,7 @@ class Kube:
         context = next(c for c in conf["contexts"] if c["name"] == conf["current-context"])["context"]
         cluster = next(c for c in conf["clusters"] if c["name"] == context["cluster"])["cluster"]
         user = next(u for u in conf["users"] if u["name"] == context["user"])["user"]
+        cluster_require_for(cluster["server"])
         url = urllib.parse.urlparse(cluster["server"])
         self.host, self.port = url.hostname, url.port or 443
         self.ssl = ssl.create_default_context(cadata=base64.b64decode(cluster["certificate-authority-data"]).decode())

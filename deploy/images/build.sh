@@ -14,7 +14,7 @@ shift
 APIM_REGISTRY=$registry
 # shellcheck source=deploy/local/env.sh
 . "$REPO/deploy/local/env.sh"
-[[ $registry != "$HOST_IP":* ]] || cluster_require
+cluster_require_for "$registry"
 B=${B:-$REPO/build/release}
 work=$REPO/build/images
 services=(watcher security-svc ratelimit-svc endpoint-svc api-svc builder-svc)

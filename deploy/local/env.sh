@@ -52,6 +52,9 @@ cluster_require() {
 	exit 1
 }
 
+# cluster_require_for ADDRESS: does the same if that URL or image belongs to the local cluster.
+cluster_require_for() { [[ ${1#*://} != "$HOST_IP":* ]] || cluster_require; }
+
 # No proxy can reach these. Python does not read ranges, so the addresses that it calls are named, too.
 no_proxy=${no_proxy:-${NO_PROXY:-}}
 [[ $no_proxy == '*' || $no_proxy == *$LB_NET* ]] ||

@@ -46,6 +46,17 @@ test_scenarios_and_benchmarks_stop() {
 	for script in tests/e2e/{run,sanitized,schemas}.sh tests/e2e/*/[0-9][0-9]-*.sh bench/control-plane/{builders,compare}.sh; do
 		stops "$script"
 	done
+	stops bench/control-plane/kaniko.sh "docker://$LOCAL_REGISTRY/gateway" .
+}
+
+test_a_benchmark_stops_if_a_reboot_has_left_the_kubeconfig() {
+	cat >"$TMP/kubeconfig" <<-END
+		current-context: local
+		contexts: [{name: local, context: {cluster: local, user: admin}}]
+		clusters: [{name: local, cluster: {server: "$API_SERVER"}}]
+		users: [{name: admin, user: {}}]
+	END
+	KUBECONFIG=$TMP/kubeconfig stops /usr/bin/python3 -B bench/control-plane/run.py
 }
 
 test_down_deletes_the_kubeconfig_even_of_a_cluster_without_its_bridge() {
