@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # run.sh GATEWAYS [COUNTERS [SECONDS [LIMIT_MIB]]]: the shipped bus under that many imitated gateways, three in two namespaces.
-# Prints the figures for bench/results/control-plane.md. LIMIT_MIB sets GOMEMLIMIT as the manifest does.
+# Prints the figures for docs/how-to/scale-the-operator.md. LIMIT_MIB sets GOMEMLIMIT, by default to the gateways' half of the shipped limit.
 set -euo pipefail
 # shellcheck source=tests/integration/support/shell.sh
 . "$(dirname "$0")/../../tests/integration/support/shell.sh"

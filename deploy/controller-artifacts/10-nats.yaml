@@ -473,7 +473,8 @@ spec:
             - {name: data, mountPath: /data}
           resources:
             requests: {cpu: 200m, memory: 64Mi}
-            limits: {memory: 256Mi}
+            # One half is for the gateways' connections, and the other for the indexes of a full volume.
+            limits: {memory: 512Mi}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
