@@ -18,7 +18,13 @@ from support.world import CLAIMS, running, wait
 LLM = {"format": "llm"}
 WORD = 'data: {"choices": [{"delta": {"content": "plum"}}]}\n\n'
 USAGE = '{"usage": {"total_tokens": 60}}'
-DOCUMENT = {"openapi": "3.0.0", "info": {"title": "A", "version": "1"}, "paths": {"/chat": {"post": {}}}}
+# Responses that end where their base64 begins, and the bytes in their strings up to there.
+MEDIA = {
+    "image": ('{"data": [{"b64_json": "', 12),
+    "responses": ('{"output": [{"type": "image_generation_call", "result": "', 37),
+    "audio": ('{"choices": [{"message": {"audio": {"transcript": "a ripe plum", "data": "', 44),
+    "gemini": ('{"candidates": [{"content": {"parts": [{"text": "plum"}, {"inlineData": {"data": "', 44)}
+DOCUMENT = {"openapi": "3.0.0", "info": {"title": "A", "version": "1"}, "paths": {"/**": {"post": {}}}}
 PATHS = """\
 paths:
   /**: {get: {}, post: {}}
@@ -145,13 +151,21 @@ def a_tool_call_has_a_cost_and_a_cached_response_has_none(world, _):
     return gateway
 
 
-@pytest.mark.story
-def a_policy_replaces_the_cost_of_an_api_and_limits_it(world, _):
-    limit = {"type": "advance", "timeUnit": "day", "unitTime": 1, "requestCount": {"limit": 1000}, "cost": {"limit": 100}}
+@pytest.mark.story(variants=PROTOCOLS)
+def a_policy_replaces_and_limits_the_cost_and_cut_images_and_audio_add_nothing(world, _, protocol):
+    estimates = {f"/{name}/{end}": (1000 + text_bytes // 4, True) for name, (_, text_bytes) in MEDIA.items() for end in ("broken", "stalled")}
+    tokens = sum(cost for cost, _ in estimates.values()) + 100
+    limit = {"type": "advance", "timeUnit": "day", "unitTime": 1, "requestCount": {"limit": 1000}, "cost": {"limit": tokens}}
     policy = resource("APIPolicy", "models", {"namespaces": ["*"], "overrides": {"cost": LLM, "rateLimits": ["budget"]}})
     with running(backend := ScriptedBackend()):
         spec = {"cost": {"header": "X-Credits"}, "backends": [{"url": backend.url}]}
         with laptop(world, DOCUMENT, spec, [], [policy, resource("RateLimiting", "budget", limit, namespace="wso2-system")]) as gateway:
+            for path, estimate in estimates.items():
+                name, end = path.split("/")[1:]
+                cut = MEDIA[name][0] + 3000 * "A"
+                with calling(gateway, protocol, path, script(cut, end=end)) as body:
+                    body.read(len(cut) if end == "stalled" else None)
+                assert cost_of(gateway, path) == estimate, path
             for n, status in enumerate((200, 200, 429), 1):
                 assert call(gateway, "/chat", {}, "POST", script(USAGE, headers={"X-Credits": "1"})).status == status
                 gateway.logged("/chat", n)
