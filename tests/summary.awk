@@ -3,6 +3,7 @@
 # Each line of input is a stage: name, exit status, log and command, with tabs between them. In a log, a line
 # "# repeat with T=file" follows a failed test: with that variable, make runs only the test's file.
 # A stage that this machine cannot run has the status "skipped", followed by the reason. With CI=true, it counts as failed.
+# A test that does not apply to this build or cluster prints "skip - name: reason".
 BEGIN { FS = "\t" }
 
 function failure_print(test, command) {
@@ -32,6 +33,8 @@ $2 == "skipped" {
 			tests[++n] = words[4]
 		} else if (sub(/^not ok - /, "", line)) {
 			tests[++n] = line
+		} else if (sub(/^skip - /, "", line)) {
+			skips[++skipped] = "  " line
 		} else if (sub(/^# repeat with/, "", line)) {
 			filters[n] = line
 			has_filter[tests[n]]

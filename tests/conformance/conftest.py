@@ -197,7 +197,7 @@ def pytest_runtest_logreport(report):
     elif report.passed and (report.when == "call" or "afterwards" in properties):
         print(f"ok - {name}", flush=True)
     elif report.skipped:
-        print(f"# {name}: {report.longrepr[2]}", flush=True)
+        print(f"skip - {name}: {report.longrepr[2].removeprefix('Skipped: ')}", flush=True)
     if report.when == "call":
         print(report.capstdout, end="")
         if report.duration >= LONG_TEST_S:

@@ -384,7 +384,7 @@ nodes_add() {
 }
 
 only_locally() {
-	[[ $CLUSTER == local ]] || { echo "# $STORY: skipped, it needs the local cluster: $*"; exit 0; }
+	[[ $CLUSTER == local ]] || { echo "skip - $STORY: it needs the local cluster: $*"; exit 0; }
 }
 
 # Forwards a local port to the present pod of the bus. $TMP/forward names it.

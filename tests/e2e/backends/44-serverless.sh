@@ -8,7 +8,7 @@
 story "a serverless backend is a Knative Service"
 crd=crd/services.serving.knative.dev
 if kubectl get $crd >/dev/null 2>&1; then
-	echo "# 44-serverless: skipped, this cluster has Knative"
+	echo "skip - $STORY: this cluster has Knative"
 	exit 0
 fi
 k apply -f - >/dev/null <<END

@@ -5,7 +5,7 @@
 . "$(dirname "$(readlink -f "$0")")/../lib.sh"
 story "an API found, a key and an answer, on one page"
 only_locally "the portal's node port"
-command -v chromedriver >/dev/null || { echo "# $STORY: skipped: deploy/local/apt.sh chromium-driver python3-selenium" && exit 0; }
+command -v chromedriver >/dev/null || { echo "skip - $STORY: it needs deploy/local/apt.sh chromium-driver python3-selenium" && exit 0; }
 
 # No other API of the cluster has this title.
 TITLE=Fruit-${NS##*-}

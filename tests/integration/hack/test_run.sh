@@ -86,6 +86,15 @@ test_a_machine_that_cannot_run_the_cluster_skips_it_except_in_ci() {
 	FULL=wide fails tests/run.sh
 }
 
+test_skipped_tests_are_listed_and_counted() {
+	tree_make
+	script_write tests/e2e/01-a.sh 'echo "skip - serverless: the cluster has Knative"'
+	CI=true tests/run.sh >out
+	expect '  serverless: the cluster has Knative
+
+11 passed, 0 failed, 1 skipped' sed '1,/^Skipped:/d' out
+}
+
 test_a_filter_that_matches_nothing_is_named() {
 	tree_make
 	fails make unit logs=/dev/null T=tabels
