@@ -27,6 +27,7 @@ enum scope {
 	SCOPE_OUTPUT,
 	SCOPE_CHOICE,
 	SCOPE_CHOICE_MESSAGE,
+	SCOPE_IMAGE,
 	SCOPE_CANDIDATE,
 	SCOPE_CONTENT,
 	SCOPE_PART,
@@ -88,7 +89,13 @@ static const struct cost_member {
 	{ SCOPE_CANDIDATE, "content", .opens = SCOPE_CONTENT },
 	{ SCOPE_CONTENT, "parts", .items = SCOPE_PART },
 	{ SCOPE_PART, "inlineData", .opens = SCOPE_MEDIA },
+	{ SCOPE_PART, "thoughtSignature", .is_base64 = true },
 	{ SCOPE_MEDIA, "data", .is_base64 = true },
+
+	/* OpenRouter's images, as data URLs */
+	{ SCOPE_CHOICE_MESSAGE, "images", .items = SCOPE_IMAGE },
+	{ SCOPE_IMAGE, "image_url", .opens = SCOPE_MEDIA },
+	{ SCOPE_MEDIA, "url", .is_base64 = true },
 };
 
 _Static_assert(ARRAY_LEN(members) == COST_MEMBERS, "each member has a maximum");

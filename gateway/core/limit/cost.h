@@ -28,7 +28,7 @@ struct cost {
 };
 
 enum {
-	COST_MEMBERS = 31,
+	COST_MEMBERS = 35,
 	COST_MAX_DEPTH = 8, /* [{"candidates": [{"content": {"parts": [{"inlineData": { */
 	COST_MAX_NAME = 32,
 };

@@ -23,6 +23,8 @@ MEDIA = {
     "image": ('{"data": [{"b64_json": "', 12),
     "responses": ('{"output": [{"type": "image_generation_call", "result": "', 37),
     "audio": ('{"choices": [{"message": {"audio": {"transcript": "a ripe plum", "data": "', 44),
+    "openrouter": ('{"choices": [{"message": {"images": [{"image_url": {"url": "', 32),
+    "signature": ('{"candidates": [{"content": {"parts": [{"thoughtSignature": "', 38),
     "gemini": ('{"candidates": [{"content": {"parts": [{"text": "plum"}, {"inlineData": {"data": "', 44)}
 DOCUMENT = {"openapi": "3.0.0", "info": {"title": "A", "version": "1"}, "paths": {"/**": {"post": {}}}}
 PATHS = """\
