@@ -196,7 +196,7 @@ spec:
                     headers: {type: array, maxItems: 64, items: {type: string}, description: The request headers to send to the service. Credentials that the gateway checks are never sent.}
                     protocol: {type: string, enum: [opa, forward], description: "How the service is asked. Use forward for oauth2-proxy or Authelia, whose response status is the decision. Defaults to opa."}
                     responseHeaders: {type: array, maxItems: 64, items: {type: string}, description: "With the protocol forward, the headers of the service's response that the backend gets. A caller's own headers of these names are removed."}
-                    signInUrl: {type: string, description: "With the protocol forward, the URL to which a caller is redirected if the service responds with 401. The gateway adds the call's URL as the parameter rd."}
+                    signInUrl: {type: string, description: "With the protocol forward, the URL to which a navigation in a browser is redirected if the service responds with 401. The gateway adds the call's URL as the parameter rd."}
                 cost:
                   type: object
                   description: Measures what each call costs, for limits and bills. Set either format or header.
