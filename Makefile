@@ -221,7 +221,9 @@ down: ## stop the local cluster; installed packages, kernel modules and images a
 	$(Q)deploy/local/down.sh
 
 # ---- benchmarks: bench/README.md ----
-$B/bench/past: $(call obj,bench/growth/past.c tests/access/installation/portal.c $(call src,portal/server)) $(portal_obj) $B/libcore.a $B/libgateway.a
+$B/bench/past: $(call obj,bench/growth/past.c tests/access/installation/portal.c $(call src,portal/server)) $(portal_obj)
+$B/bench/bus-gateway: $(call obj,bench/bus/gateway.c) $(usage_obj)
+$B/bench/past $B/bench/bus-gateway: $B/libcore.a $B/libgateway.a
 	@mkdir -p $(@D)
 	$(Q)$(LINK_TEST) $(filter %.o,$^) $B/libcore.a $B/libgateway.a $B/libcore.a -o $@ $(LDLIBS)
 

@@ -1,6 +1,8 @@
-"""Starts the gateways of run.sh, measures the bus, and compares the stored counts with the calls."""
+"""Starts the gateways of run.sh, reads the portal's reports, measures the bus, and compares the stored counts with the calls."""
+import concurrent.futures
 import hmac
 import importlib
+import json
 import os
 import pathlib
 import re
@@ -10,12 +12,15 @@ import sys
 import time
 from typing import Any
 
+import fill
+
 clients: Any = importlib.import_module("clients")  # of the fleet's test, without annotations
 TMP = pathlib.Path(sys.argv[1])
-PORT, SERVER, SIDECAR, GATEWAYS, NAMESPACES, COUNTERS, SECONDS = map(int, sys.argv[2:])
+PORT, SERVER, SIDECAR, GATEWAYS, NAMESPACES, COUNTERS, SECONDS, LIMIT_MIB = map(int, sys.argv[2:])
+PROGRAM = "build/release/bench/bus-gateway"
 STARTS_PER_S = 10
 SETTLE_S = 10
-USAGE_BYTES, FILLER_BYTES = 64 << 20, 32 << 10
+READER_PAUSE_S = 1
 
 
 def login(role: str, i: int) -> dict[str, str]:
@@ -33,7 +38,7 @@ def start(i: int) -> "subprocess.Popen[bytes]":
             (folder / role / name).write_text(text)
     time.sleep(1 / STARTS_PER_S)
     with open(TMP / "gateways.log", "ab") as log:
-        return subprocess.Popen(["nice", "-19", "setpriv", "--pdeathsig", "KILL", TMP / "gateway", folder, f"team-{i % NAMESPACES}", f"api-{i}", str(COUNTERS)],
+        return subprocess.Popen(["nice", "-19", "setpriv", "--pdeathsig", "KILL", PROGRAM, folder, f"team-{i % NAMESPACES}", f"api-{i}", str(COUNTERS)],
                                 env={"GATEWAY_QUOTAS_URL": f"nats://localhost:{PORT}", "GATEWAY_REPLICAS": f"api-{i}.mgw-replicas",
                                      "SSL_CERT_FILE": os.devnull},
                                 stdout=subprocess.PIPE, stderr=log)
@@ -47,34 +52,47 @@ def memory_mib(pid: int, field: str) -> int:
     return int(re.findall(field + r":\s+(\d+)", pathlib.Path(f"/proc/{pid}/status").read_text())[0]) // 1024
 
 
-def fill_usage() -> None:
-    """Sixty gateways need hours to fill the stream, which then stays full."""
-    user = login("gateway", 0)
-    subprocess.run(["nats", "--no-context", f"--server=localhost:{PORT}", f"--tlsca={TMP}/ca.crt", "--inbox-prefix=_INBOX.gateway",
-                    "request", "--raw", f"--count={USAGE_BYTES // FILLER_BYTES}", "evt.usage.team-0.earlier", "x" * FILLER_BYTES],
-                   env=os.environ | {"NATS_USER": user["username"], "NATS_PASSWORD": user["password"]}, stdout=subprocess.DEVNULL, check=True)
-    assert disk_mib("APIM/streams/USAGE") >= USAGE_BYTES >> 20
+def live_heap_mib() -> int:
+    """Returns the most that any garbage collection has left. The resident size includes garbage, up to GOMEMLIMIT."""
+    return max(map(int, re.findall(r"->(\d+) MB,", (TMP / "nats.log").read_text())))
+
+
+def report_count_rows(path: str) -> int:
+    report = subprocess.check_output(["curl", "-sSf", "-b", TMP / "cookies", f"{os.environ['PORTAL']}/api/portal/v1/{path}"])
+    return len(json.loads(report)["rows"])
+
+
+def report_poll(paths: list[str], min_rows: int) -> int:
+    """Reads the reports in turn for SECONDS, and returns how many it has read."""
+    n, end_s = 0, time.monotonic() + SECONDS
+    while time.monotonic() < end_s:
+        path = paths[n % len(paths)]
+        assert report_count_rows(path) >= min_rows, path
+        n += 1
+        time.sleep(READER_PAUSE_S)
+    return n
+
+
+def reports_read() -> None:
+    """Lets two clients read statistics, and two others bills. One application's statistics are spread over all blocks of the stream."""
+    statistics = [f"applications/{fill.APPLICATION}/usage?days=90"]
+    bills = [f"usage/{month}" for month in fill.months_list()[1:]]  # the portal deletes the oldest to make room
+    with concurrent.futures.ThreadPoolExecutor(4) as pool:
+        of_statistics = [pool.submit(report_poll, statistics, fill.SUBSCRIPTIONS) for _ in range(2)]
+        of_bills = [pool.submit(report_poll, paths, fill.CUSTOMERS * fill.SUBSCRIPTIONS) for paths in (bills, bills[::-1])]
+    print(f"The portal served {sum(f.result() for f in of_statistics)} pages of statistics and {sum(f.result() for f in of_bills)} bills.")
 
 
 def disk_mib(folder: str) -> int:
     return sum(file.stat().st_size for file in TMP.glob(f"bus/jetstream/{folder}/**/*.blk")) >> 20
 
 
-def print_mean(seconds: int) -> None:
-    total = 0
-    for _ in range(seconds):
-        time.sleep(1)
-        total += memory_mib(SERVER, "VmRSS")
-    print(f"NATS had {total / seconds:.0f} MiB in a sixth of the run", flush=True)
-
-
-def main() -> None:
-    fill_usage()
+def main() -> str | None:
     gateways = [start(i) for i in range(GATEWAYS)]
-    before = {pid: cpu_s(pid) for pid in (SERVER, SIDECAR)}
-    for _ in range(6):
-        print_mean(SECONDS // 6)
-    usage = [f"{memory_mib(pid, 'VmHWM')} MiB, {1000 * (cpu_s(pid) - s) / SECONDS:.0f}m" for pid, s in before.items()]
+    before, start_s = {pid: cpu_s(pid) for pid in (SERVER, SIDECAR)}, time.monotonic()
+    reports_read()
+    seconds = time.monotonic() - start_s
+    usage = [f"{memory_mib(pid, 'VmHWM')} MiB, {1000 * (cpu_s(pid) - s) / seconds:.0f}m" for pid, s in before.items()]
     for gateway in gateways:
         gateway.send_signal(signal.SIGUSR1)
     calls = sum(int(gateway.stdout.readline()) for gateway in gateways if gateway.stdout)
@@ -84,9 +102,13 @@ def main() -> None:
     stored = sum(clients.stored_calls(("127.0.0.1", PORT), login("quotas", i), f"api-{i}") for i in range(GATEWAYS))
     disk = disk_mib("QUOTAS")
     failures = (TMP / "gateways.log").read_text().count("cannot store")
-    print("| gateways | namespaces | counters of each | NATS | bus-access | quotas on disk | failed exchanges | lost calls | load |")
-    print("|", " | ".join(map(str, [GATEWAYS, NAMESPACES, COUNTERS, *usage, f"{disk} MiB", failures, calls - stored, f"{os.getloadavg()[0]:.0f}"])), "|")
+    print("| gateways | namespaces | counters of each | live heap of NATS | NATS | bus-access | quotas on disk | failed exchanges | lost calls | load |")
+    print("|", " | ".join(map(str, [GATEWAYS, NAMESPACES, COUNTERS, f"{live_heap_mib()} MiB", *usage,
+                                    f"{disk} MiB", failures, calls - stored, f"{os.getloadavg()[0]:.0f}"])), "|")
+    if memory_mib(SERVER, "VmHWM") > LIMIT_MIB:
+        return f"NATS exceeded its limit of {LIMIT_MIB} MiB"
+    return None if calls == stored else f"the gateways counted {calls} calls, but the bus has {stored}"
 
 
 if __name__ == "__main__":
-    main()
+    sys.exit(main())

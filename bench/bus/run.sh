@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# run.sh GATEWAYS [COUNTERS [SECONDS [LIMIT_MIB]]]: the shipped bus under that many imitated gateways, three in two namespaces.
-# Prints the figures for docs/how-to/scale-the-operator.md. LIMIT_MIB sets GOMEMLIMIT, by default to the gateways' half of the shipped limit.
+# run.sh GATEWAYS [COUNTERS [SECONDS [LIMIT_MIB]]]: measures the shipped bus with full streams, a real portal and simulated gateways.
+# Prints the figures for docs/how-to/scale-the-operator.md. Fails if the bus loses calls or exceeds LIMIT_MIB, by default its shipped limit.
+# BUS_VOLUME_GIB=2 doubles the streams.
 set -euo pipefail
 # shellcheck source=tests/integration/support/shell.sh
 . "$(dirname "$0")/../../tests/integration/support/shell.sh"
@@ -8,24 +9,61 @@ set -euo pipefail
 . tests/integration/support/services.sh
 # shellcheck source=tests/integration/support/bus_pod.sh
 . tests/integration/support/bus_pod.sh
+# shellcheck source=tests/integration/support/portal.sh
+. tests/integration/support/portal.sh
 gateways=${1:?how many gateways}
 namespaces=$((gateways * 2 / 3))
-# shellcheck disable=SC2046 # a list of flags
-cc -std=c17 -D_GNU_SOURCE -O2 -I. bench/bus/gateway.c "$bin"/../obj/gateway/{usage/{login,quota/*},nginx/limit/memory}.o \
-	"$bin"/../lib{core,gateway,core}.a -o "$TMP/gateway" $(pkg-config --libs libnats libssl libcrypto libcjson) -lm
+export PYTHONPATH=tests/e2e/fleet:tests/integration/portal PYTHONDONTWRITEBYTECODE=1 BUS_VOLUME_GIB=${BUS_VOLUME_GIB:-1}
+export APPLICATION=0b6bd3c4-51c1-4d1c-9f0f-8a4d3c9be1aa # whose key is in the usage events of bills.py
 
+server_field() { k get statefulset nats -n wso2-system -o "jsonpath={.spec.template.spec.containers[0].$1}"; }
+
+objects_create() {
+	jq -n --argjson n "$namespaces" '{apiVersion: "v1", kind: "List", items: [range($n) | "team-\(.)" |
+		{apiVersion: "v1", kind: "Namespace", metadata: {name: .}},
+		{apiVersion: "wso2.com/v1alpha1", kind: "API", metadata: {name: "api", namespace: .}, spec: {definition: {configmapName: "none"}}}]}' |
+		k create -f -
+	k create -f - <<-END
+		---
+		{apiVersion: wso2.com/v1alpha1, kind: PortalAPI, metadata: {name: store}, spec: {title: store, version: v1, api: store}}
+		---
+		{apiVersion: wso2.com/v1alpha1, kind: PortalApplication, metadata: {namespace: wso2, name: $APPLICATION}, spec: {name: till, owner: admin}}
+	END
+}
+
+stream_is_full() {
+	nats --no-context -s "nats://$bus" --user backup --password "$BACKUP_PASSWORD" --inbox-prefix _INBOX.backup request --raw "\$JS.API.STREAM.INFO.$1" '' </dev/null |
+		jq -e '.state.bytes > 0.95 * .config.max_bytes' >/dev/null
+}
+
+# Uses a server that does not wait for the disk, because it writes the data of months.
+streams_fill() {
+	local pid name
+	sed '/include \.\./d; s/, sync_interval: always//' "$TMP/nats/nats.conf" >"$TMP/fill.conf"
+	start fill nats-server -c "$TMP/fill.conf"
+	pid=$!
+	start_service watcher
+	eventually test -e "$STORE_DIR/jetstream/APIM/streams/TOTALS"
+	stop $!
+	BUS=$bus python3 bench/bus/fill.py
+	for name in BILLS TOTALS USAGE; do
+		stream_is_full "$name" || { echo "the stream $name is not full: raise the amounts in bench/bus/fill.py" >&2 && exit 1; }
+	done
+	stop "$pid"
+}
+
+make --no-print-directory -s build/release/bench/bus-gateway
 install_bus_pod
-jq -n --argjson n "$namespaces" '{apiVersion: "v1", kind: "List", items: [range($n) | "team-\(.)" |
-	{apiVersion: "v1", kind: "Namespace", metadata: {name: .}},
-	{apiVersion: "wso2.com/v1alpha1", kind: "API", metadata: {name: "api", namespace: .}, spec: {definition: {configmapName: "none"}}}]}' |
-	k create -f - >/dev/null
+sed -i "s/max_file: 900/max_file: $((900 * BUS_VOLUME_GIB))/" "$TMP/nats/nats.conf"
+streams_fill
+objects_create >/dev/null
 ulimit -n $((4 * gateways + 1024))
-GOGC=$(k get statefulset nats -n wso2-system -o 'jsonpath={..env[?(@.name=="GOGC")].value}')
-export GOGC
-GOMEMLIMIT=${4:-256}000000 start_server 2>"$TMP/prepare.log"
+limit_mib=${4:-$(server_field resources.limits.memory | tr -d Mi)}
+GOGC=$(server_field 'env[?(@.name=="GOGC")].value') GOMEMLIMIT=${limit_mib}000000 GODEBUG=gctrace=1 start_server 2>"$TMP/prepare.log"
 start_sidecar
-NATS_CA_PEM=$(<"$TMP/ca.crt") start_service watcher
-eventually test -e "$STORE_DIR/jetstream/APIM/streams/TOTALS" -a -e "$STORE_DIR/jetstream/QUOTAS/streams/QUOTAS"
-kill $!
-KEY=$(entry apim-bus-credentials wso2-system gateway-key) PYTHONPATH=tests/e2e/fleet \
-	python3 bench/bus/measure.py "$TMP" "$port" "$server" "$sidecar" "$gateways" "$namespaces" "${2:-1000}" "${3:-120}"
+eventually test -e "$STORE_DIR/jetstream/QUOTAS/streams/QUOTAS"
+NATS_CA_PEM=$(<"$TMP/ca.crt") start_portal
+ask POST /auth/password -c "$TMP/cookies" -H "Origin: $portal" -d user=admin --data-urlencode "password=$(admin_password)" >/dev/null
+KEY=$(entry apim-bus-credentials wso2-system gateway-key) PORTAL=$portal \
+	python3 bench/bus/measure.py "$TMP" "$port" "$server" "$sidecar" "$gateways" "$namespaces" "${2:-1000}" "${3:-120}" "$limit_mib"
+echo "ok - the bus serves $gateways gateways and the portal's reports within $limit_mib MiB"
