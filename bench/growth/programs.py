@@ -18,6 +18,7 @@ TREE = Path(__file__).resolve().parents[2]
 PATIENCE_S = 120 * int(os.environ.get("PATIENCE_SCALE", "1"))
 PASSWORD = "growth"  # of every user of this bus
 PLANS = ("Gold", "Silver")
+BUS_GOAL_MIB = 512  # the rest of its limit is for gateways, which bench/bus measures
 IS_V2 = Path("/sys/fs/cgroup/cgroup.controllers").exists()
 CGROUPS = Path("/sys/fs/cgroup" if IS_V2 else "/sys/fs/cgroup/memory")
 
@@ -141,7 +142,7 @@ class Programs:
         text = re.sub(r"(?m)^(listen:|http:|\s*include \.\.).*", "", (TREE / "deploy/bus/nats.conf").read_text())
         text = re.sub(r"\$\w+_PASSWORD", PASSWORD, text).replace("store_dir: /data", f"store_dir: {self.folder}/bus")
         conf = self.write("nats.conf", f"listen: 127.0.0.1:{self.bus_port}\n" + (text if syncs else text.replace(", sync_interval: always", "")))
-        mib = shipped_mib("controller-artifacts/10-nats.yaml", "nats")
+        mib = min(BUS_GOAL_MIB, shipped_mib("controller-artifacts/10-nats.yaml", "nats"))
         with self.run("bus", mib, TREE / "build/tools/bin/nats-server", "-c", conf, GOGC=40, GOMEMLIMIT=mib * 10**6) as server:
             wait("the bus", lambda: Bus(self.bus_port, "backup").request("$JS.API.INFO"))
             yield server

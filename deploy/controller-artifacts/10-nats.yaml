@@ -473,8 +473,8 @@ spec:
             - {name: data, mountPath: /data}
           resources:
             requests: {cpu: 200m, memory: 64Mi}
-            # One half is for the gateways' connections, and the other for the indexes of a full volume.
-            limits: {memory: 512Mi}
+            # 256Mi are for the gateways, and 512Mi for the indexes and cached blocks of a full volume.
+            limits: {memory: 768Mi}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

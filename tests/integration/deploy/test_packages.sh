@@ -191,7 +191,7 @@ test_helm_installs_upgrades_and_uninstalls() {
 	fails kubectl get clusterrolebinding apim-binder
 	kubectl get validatingadmissionpolicy apim-binder
 	helm template apim "$chart" --set registry.address=r.example,bus.volumeSize=4Gi,bus.replicas=3 >"$TMP/large.yaml"
-	expect 5 grep -cE 'storage: 4Gi|memory: 1280Mi|max_file: 3600MB|value: "512"' "$TMP/large.yaml"
+	expect 5 grep -cE 'storage: 4Gi|memory: 2304Mi|max_file: 3600MB|value: "512"' "$TMP/large.yaml"
 	grep -A1 BUS_VOLUME_GIB "$TMP/large.yaml" | grep 'value: "4"'
 	expect fast kubectl get statefulset nats -n wso2-system -o 'jsonpath={..storageClassName}'
 	kubectl scale deployment api-svc -n wso2-system --replicas=3

@@ -53,7 +53,7 @@ new_bus() {
 	bus=127.0.0.1:$(free_port)
 	sed "s|^listen:.*|listen: $bus|; /^http:/d; /include \.\./d; s|/data|$(mktemp -dp "$TMP")|; s|, sync_interval: always||
 		s|max_file: 900|max_file: $((900 * ${BUS_VOLUME_GIB:-1}))|" deploy/bus/nats.conf >"$TMP/nats.conf"
-	start nats env GOGC=40 GOMEMLIMIT=512000000 nats-server -c "$TMP/nats.conf"
+	start nats env GOGC=40 nats-server -c "$TMP/nats.conf"
 	bus_pid=$!
 	run_watcher
 }

@@ -41,7 +41,7 @@ start_bus() {
 	export_bus_passwords
 	bus=127.0.0.1:$(free_port)
 	sed "s|^listen:.*|listen: $bus|; /^http:/d; /include \.\./d; s|store_dir: /data|store_dir: $TMP/bus|" deploy/bus/nats.conf >"$TMP/nats.conf"
-	start nats env GOGC=40 GOMEMLIMIT=512000000 nats-server -c "$TMP/nats.conf" # as in the manifest
+	start nats env GOGC=40 nats-server -c "$TMP/nats.conf" # as in the manifest
 }
 
 start_service() {
