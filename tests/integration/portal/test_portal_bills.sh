@@ -63,7 +63,9 @@ new_portal() {
 }
 get() { curl -sSf -b "$TMP/jar" "${@:2}" "$portal/api/portal/v1/$1"; }
 bill() { get "usage/$1" | jq -c "$2"; }
-ann_has() { expect "$1" bill "$month" '[.rows[] | select(.owner == "ann").calls] | add'; }
+calls_of_ann() { bill "$month" '[.rows[] | select(.owner == "ann").calls] | add'; }
+ann_has() { expect "$1" calls_of_ann; }
+ann_has_at_least() { calls_of_ann | jq -e ". >= $1"; }
 rows_and_notes() { bill "$(months_ago "$1")" '[.rows, .missing | length]'; }
 legacy_cursor() { request portal-svc totals.cursor "{\"month\": \"$month\", \"after\": ${1:-0}, \"until\": ${2:-0}}"; }
 
@@ -157,12 +159,15 @@ test_4_a_restore_brings_back_the_bill_of_its_backup() { # full (outages): it wai
 }
 
 test_5_an_hour_of_240_pods_waits_for_the_portal() { # full (outages): it adds up 172,800 events
+	local calls
 	new_bus
 	legacy_cursor
 	bulk events $((240 * 3600 / 5))
 	run_watcher
 	gauge_is usage-events '. > 0.5 and . < 0.8'
 	new_portal
+	# Each step has its own deadline, so that the test does not depend on the machine's speed.
+	for calls in {20000..160000..20000}; do eventually ann_has_at_least "$calls"; done
 	eventually ann_has 172800
 	run_watcher
 	gauge_is usage-events '. == 0'
