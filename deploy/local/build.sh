@@ -33,7 +33,7 @@ inputs() (
 	awk -v group="$1" '$1 == group { print $3 }' programs.txt | while read -r folder; do
 		[[ ! -d $folder ]] || find "$folder" -type f -exec sha256sum {} +
 	done | LC_ALL=C sort -u
-	grep -q "^$1 " conda-forge.txt || { sha256sum go.mod go.sum compile.sh ../../go-build.sh && go env GOVERSION; }
+	grep -q "^$1 " conda-forge.txt || { sha256sum go.mod go.sum compile.sh ../../go-build.sh && grep '^go ' ../../nats/go.mod; }
 )
 declare -A bin
 for group in "${groups[@]}"; do bin[$group]=$CACHE/tools-$group-$(inputs "$group" | sha256sum | cut -c1-16)/bin; done

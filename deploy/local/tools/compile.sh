@@ -8,6 +8,10 @@ shift
 cd "$(dirname "$(readlink -f "$0")")"
 # shellcheck source=deploy/go-build.sh
 . ../../go-build.sh
+# With the toolchain of the shipped programs, the packages that they share with the tools are compiled once.
+cd ../../nats
+go_pin_toolchain
+cd "$OLDPWD"
 
 kubernetes=$(version_of k8s.io/kubernetes)
 minor=${kubernetes#v1.}
