@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # build.sh [GROUP...]: provides the programs of tools/programs.txt, once per machine and version. Without a group, those that the
-# local cluster needs. They come from conda-forge where tools/conda-forge.txt names a package, and are built from pinned Go modules
-# otherwise. They are kept in a cache outside the clone, each group under a key made from all that it depends on; build/tools/bin
+# local cluster needs. etcd comes from Debian, the groups in tools/conda-forge.txt from conda-forge, and the others are built from pinned
+# Go modules. They are kept in a cache outside the clone, each group under a key made from all that it depends on; build/tools/bin
 # has links to them.
 set -euo pipefail
 here=$(dirname "$(readlink -f "$0")")
@@ -20,6 +20,8 @@ done
 
 "$here/go.sh"
 
+is_packaged() { [[ $1 == etcd ]] || grep -q "^$1 " "$here/tools/conda-forge.txt"; }
+
 # inputs GROUP: all that its programs are made from. A test tool's own sources are its main packages.
 inputs() (
 	local folder
@@ -33,7 +35,7 @@ inputs() (
 	awk -v group="$1" '$1 == group { print $3 }' programs.txt | while read -r folder; do
 		[[ ! -d $folder ]] || find "$folder" -type f -exec sha256sum {} +
 	done | LC_ALL=C sort -u
-	grep -q "^$1 " conda-forge.txt || { sha256sum go.mod go.sum compile.sh ../../go-build.sh && grep '^go ' ../../nats/go.mod; }
+	is_packaged "$1" || { sha256sum go.mod go.sum compile.sh ../../go-build.sh && grep '^go ' ../../nats/go.mod; }
 )
 declare -A bin
 for group in "${groups[@]}"; do bin[$group]=$CACHE/tools-$group-$(inputs "$group" | sha256sum | cut -c1-16)/bin; done
@@ -57,11 +59,10 @@ missing_rows() {
 	rows | while read -r group names package; do is_there "$group" "$names" || echo "$group $names $package"; done
 }
 
-# fetch GROUP: unpacks the group's packages of conda-forge.
-fetch() {
+# conda_unpack GROUP: unpacks the group's packages of conda-forge.
+conda_unpack() {
 	local sum file
-	rm -rf "$partial"
-	mkdir -p "$partial" "${bin[$1]}"
+	[[ $(uname -m) == x86_64 ]] || return
 	while read -r sum file; do
 		echo "build: fetching $file"
 		curl -fsS --retry 2 --connect-timeout 10 -o "$partial/$file" "$CONDA_FORGE/$file" || return
@@ -69,6 +70,26 @@ fetch() {
 		python3 -m zipfile -e "$partial/$file" "$partial" || return
 		tar -I zstd -C "$partial" -xf "$partial/pkg-${file%.conda}.tar.zst" bin || return
 	done < <(awk -v group="$1" '$1 == group { print $2, $3 }' "$here/tools/conda-forge.txt")
+}
+
+# Unpacks the etcd of Debian 13, which also runs on Debian 12. That release's own is too old for Kubernetes.
+etcd_unpack() (
+	# shellcheck source=deploy/dist/lib.sh
+	. "$REPO/deploy/dist/lib.sh"
+	echo "build: fetching etcd-server"
+	APT_FOLDER=$partial
+	arch=$(dpkg --print-architecture) && cd "$partial" && mkdir -p {lists,archives}/partial &&
+		debian_sources deb >sources.list &&
+		private_apt "$arch" --error-on=any update &&
+		private_apt "$arch" download etcd-server &&
+		dpkg-deb --fsys-tarfile etcd-server_*.deb | tar -x --strip-components=2 ./usr/bin/etcd &&
+		bin/etcd --version
+)
+
+fetch() { # GROUP
+	rm -rf "$partial"
+	mkdir -p "$partial" "${bin[$1]}"
+	if [[ $1 == etcd ]]; then etcd_unpack; else conda_unpack "$1"; fi || return
 	mv "$partial"/bin/* "${bin[$1]}"
 	rm -r "$partial"
 }
@@ -76,10 +97,9 @@ fetch() {
 # fetch_missing: what cannot be fetched is built, which takes longer.
 fetch_missing() {
 	local group
-	[[ $(uname -m) == x86_64 ]] || return 0
-	missing_rows | cut -d' ' -f1 | uniq |
-		grep -xFf <(awk '!/^#/ { print $1 }' "$here/tools/conda-forge.txt") |
-		while read -r group; do fetch "$group" || echo "build: conda-forge has not answered: building $group instead"; done || true
+	for group in $(missing_rows | cut -d' ' -f1 | uniq); do
+		! is_packaged "$group" || fetch "$group" || echo "build: $group cannot be fetched, so it is built instead"
+	done
 }
 
 # Go names a program after its package's folder, or the one above a version.
