@@ -6,6 +6,7 @@
 #include "api-svc/expose/serving_pods.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/portal/operations.h"
+#include "api-svc/portal/scopes.h"
 #include "compiler/setting/scope_groups.h"
 #include "gateway/core/contract/contract.h"
 #include "lib/api/document/hidden.h"
@@ -75,22 +76,12 @@ static void add_scope(
 	json_add(list, scope);
 }
 
-/* Adds the scopes of an OpenAPI 3 flow or a Swagger 2 scheme. */
-static void add_declared(const struct entry *e, const struct json *flow, struct json *list)
-{
-	json_foreach (s, json_get(flow, "scopes"))
-		add_scope(e, list, json_key(s), json_str(s));
-}
-
 static struct json *scopes_list(const struct entry *e)
 {
 	struct json *list = json_array(e->a);
 
-	json_foreach (scheme, json_path(e->root, "components", "securitySchemes", NULL))
-		json_foreach (flow, json_get(scheme, "flows"))
-			add_declared(e, flow, list);
-	json_foreach (scheme, json_get(e->root, "securityDefinitions"))
-		add_declared(e, scheme, list);
+	json_foreach (scope, scopes_declared(e->a, e->root))
+		add_scope(e, list, json_key(scope), json_str(scope));
 	json_foreach (groups, e->scope_groups)
 		add_scope(e, list, json_key(groups), NULL);
 	if (!e->api)

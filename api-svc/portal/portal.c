@@ -10,6 +10,7 @@
 #include "api-svc/portal/entry.h"
 #include "api-svc/portal/live_list.h"
 #include "api-svc/portal/plans.h"
+#include "api-svc/portal/scopes.h"
 #include "api-svc/portal/status.h"
 #include "lib/api/portal.h"
 #include "lib/base/arena.h"
@@ -198,6 +199,7 @@ static void portal_apis_apply(
 		if (!spec)
 			continue;
 		portal_fields_set(p->arena, spec, &in->api.portal);
+		scopes_restrict(in, spec);
 		set_deprecated(spec, in, i);
 		set_edited(spec, in);
 		plan_apply(p,

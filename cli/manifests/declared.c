@@ -2,11 +2,13 @@
 
 #include "api-svc/image/build.h"
 #include "api-svc/inputs/inputs.h"
+#include "api-svc/inputs/portal_issuer.h"
 #include "api-svc/inputs/securities.h"
 #include "compiler/compile/defaults.h"
 #include "compiler/compile/requirement.h"
 #include "lib/api/apipolicy.h"
 #include "lib/api/limit/policies.h"
+#include "lib/api/portal.h"
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -176,4 +178,49 @@ void declared_complete(const struct inputs *in, struct toolkit_inputs *to, struc
 		json_add_str(a, missing, arena_printf(a, "RateLimiting %s", name));
 	}
 	to->policies = limits;
+}
+
+bool declared_is_default(const struct cluster *c, const struct json *security)
+{
+	return ref_eq(
+		ref_of(security), (struct ref){ KIND_SECURITY, c->system_ns, DEFAULT_SECURITY });
+}
+
+bool declared_names_portal(const struct inputs *in, const struct security_entry *e)
+{
+	const char *const urls[] = { e->issuer, e->jwks_url, e->endpoint, e->introspection_url };
+
+	for (size_t i = 0; i < ARRAY_LEN(urls); i++)
+		if (portal_has_url(portal_issuer_get(in), urls[i]))
+			return true;
+	return false;
+}
+
+static bool security_accepts_portal(
+	const struct cluster *c, const struct inputs *in, const char *name)
+{
+	const struct json *object = declared_security(c, in->ns, name);
+	struct security s = { 0 };
+	struct findings ignored;
+
+	if (!object)
+		return str_eq(name, DEFAULT_SECURITY) ||
+		       str_eq(api_policy_object(name), DEFAULT_SECURITY);
+	findings_init(&ignored, in->arena);
+	security_decode(in->arena, object, &s, &ignored);
+	vec_foreach (const struct security_entry *, e, &s.entries)
+		if (s.type != SECURITY_APIKEY && declared_names_portal(in, e))
+			return true;
+	return s.type == SECURITY_JWT && declared_is_default(c, object);
+}
+
+struct json *declared_portal_securities(
+	const struct cluster *c, const struct inputs *in, const struct toolkit_inputs *declared)
+{
+	struct json *names = json_array(in->arena);
+
+	for (size_t i = 0; i < declared->n_securities; i++)
+		if (security_accepts_portal(c, in, declared->securities[i].name))
+			json_add_str(in->arena, names, declared->securities[i].name);
+	return names;
 }

@@ -7,6 +7,8 @@
 #include "cli/manifests/cluster.h"
 #include "compiler/toolkit.h"
 
+struct security_entry;
+
 /* Returns the first error in the API's documents or policies, or NULL if they exist and are
  * valid. */
 const char *declared_error(const struct inputs *in);
@@ -21,5 +23,17 @@ void declared_complete(const struct inputs *in, struct toolkit_inputs *to, struc
 
 /* Returns the Security that an API of this namespace means by a name, or NULL if it is missing. */
 const struct json *declared_security(const struct cluster *c, const char *ns, const char *name);
+
+/* Returns whether this is the operator's default Security, to which security-svc adds the portal.
+ */
+bool declared_is_default(const struct cluster *c, const struct json *security);
+
+/* Returns whether the issuer or key manager of a Security's entry is the portal. */
+bool declared_names_portal(const struct inputs *in, const struct security_entry *e);
+
+/* Returns the names of the inputs' Securities that accept the portal's tokens, if it is installed.
+ */
+struct json *declared_portal_securities(
+	const struct cluster *c, const struct inputs *in, const struct toolkit_inputs *declared);
 
 #endif

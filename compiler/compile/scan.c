@@ -23,6 +23,8 @@ struct found {
 	struct vec endpoints;
 	struct vec tiers;
 	struct vec rate_limits;
+	struct vec scopes;
+	struct vec rule_scopes;
 };
 
 static void add(struct arena *a, struct vec *list, const char *name)
@@ -51,6 +53,20 @@ static void add_operation(struct arena *a, const struct model_operation *op, str
 			ret->needs_default_security = true;
 		else if (scheme_may_use_default(n))
 			add(a, &f->optional, name);
+	}
+}
+
+static void add_scopes(struct arena *a, const struct vec *operations, struct found *f)
+{
+	vec_foreach (const struct model_operation *, op, operations) {
+		if (op->scopes)
+			vec_foreach (const char *, scope, op->scopes)
+				add(a, &f->scopes, scope);
+		if (op->required_scopes)
+			vec_foreach (const char *, scope, op->required_scopes) {
+				add(a, &f->scopes, scope);
+				add(a, &f->rule_scopes, scope);
+			}
 	}
 }
 
@@ -107,9 +123,12 @@ static void add_model(
 	vec_foreach (const struct model_target *, t, &m->targets)
 		if (t->name)
 			add(a, &f->endpoints, t->name);
-	vec_foreach (const struct model_path *, p, &m->paths)
+	vec_foreach (const struct model_path *, p, &m->paths) {
 		vec_foreach (const struct model_operation *, op, &p->operations)
 			add_operation(a, op, f, ret);
+		add_scopes(a, &p->operations, f);
+		add_scopes(a, &p->hidden_operations, f);
+	}
 }
 
 static struct vec scan(struct arena *a, const struct toolkit_inputs *in, struct toolkit_scan *ret)
@@ -143,6 +162,8 @@ static struct vec scan(struct arena *a, const struct toolkit_inputs *in, struct 
 	ret->endpoints = names(a, &f.endpoints);
 	ret->tiers = names(a, &f.tiers);
 	ret->rate_limits = names(a, &f.rate_limits);
+	ret->scopes = names(a, &f.scopes);
+	ret->rule_scopes = names(a, &f.rule_scopes);
 	return models;
 }
 

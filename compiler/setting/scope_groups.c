@@ -8,14 +8,6 @@
 
 #define BINDINGS "x-scopes-bindings"
 
-static bool groups_include(const struct json *all, const struct json *some)
-{
-	json_foreach (group, some)
-		if (!json_has_str(all, json_str(group)))
-			return false;
-	return true;
-}
-
 static void binding_read(struct reader *r, struct place binding, struct json *all)
 {
 	const struct json *earlier = json_get(all, json_key(binding.at));
@@ -28,7 +20,7 @@ static void binding_read(struct reader *r, struct place binding, struct json *al
 		reader_refuse(r, "InvalidSecurity", binding,
 			"is %.100s, expected groups such as [hr, finance] or \"hr, finance\"",
 			json_text(r->a, binding.at));
-	else if (earlier && !(groups_include(earlier, groups) && groups_include(groups, earlier)))
+	else if (earlier && !groups_are_equal(earlier, groups))
 		reader_refuse(r, "InvalidSecurity", binding,
 			"differs from this scope's other binding, %.100s; name the same groups in both",
 			json_text(r->a, earlier));

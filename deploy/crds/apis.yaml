@@ -521,6 +521,18 @@ spec:
                     approval:
                       type: boolean
                       description: Require a publisher to approve each subscription. Defaults to false.
+                    scopeGroups:
+                      type: object
+                      description: >-
+                        The groups to whose members the portal grants each scope. By default, every subscriber can get every scope.
+                      maxProperties: 200
+                      additionalProperties:
+                        type: array
+                        description: The groups that can get this scope.
+                        minItems: 1
+                        maxItems: 100
+                        x-kubernetes-list-type: atomic
+                        items: {type: string, minLength: 1}
                     plans:
                       type: array
                       description: The plans that subscribers choose from. The first is the default. Without plans, subscriptions have no limit.
@@ -700,6 +712,7 @@ spec:
                     openOperations: {type: integer, description: How many operations need no credentials.}
                     validation: {type: string, description: The request validation modes in use. The value "cluster" means that enableRequestValidation applies.}
                     limits: {type: string, description: The rate limits of the API and of its operations.}
+                    unrestrictedScopes: {type: string, description: The scopes that rules require and that the portal grants to every subscriber.}
                 portal:
                   type: object
                   description: The settings that are in force in the portal, including the overrides of publishers.

@@ -1,5 +1,6 @@
 #include "lib/api/api.h"
 
+#include "lib/api/document/groups.h"
 #include "lib/api/field.h"
 #include "lib/api/finding.h"
 #include "lib/api/name.h"
@@ -112,6 +113,7 @@ const struct spec_field api_fields[] = {
 	SPEC_FIELD("portal.roles", api.portal.roles, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_STRINGS),
 	SPEC_FIELD("portal.approval", api.portal.approval, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_BOOL),
 	SPEC_FIELD("portal.plans", plans, EFFECT_IN_PLACE, TENANTS_ALLOWED, FIELD_LIST),
+	SPEC_FIELD("portal.scopeGroups", api.portal.scope_groups, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_OBJECT),
 	SPEC_FIELD("portal.successor", api.portal.successor, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_STRING, FIELD_NAME),
 	SPEC_FIELD("portal.sunset", api.portal.sunset, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_STRING),
 	SPEC_FIELD("portal.category", api.portal.category, EFFECT_UPDATE, TENANTS_ALLOWED, FIELD_STRING),
@@ -287,6 +289,11 @@ static void check_portal(const struct api_portal *ret, struct findings *f)
 	if (!str_eq(ret->visibility, "roles") && ret->roles.n > 0)
 		finding_add(f, FINDING_UNUSED, "spec.portal.roles",
 			"has an effect only with visibility roles");
+	json_foreach (groups, ret->scope_groups)
+		if (!json_is_array(groups) || json_len(groups_parse(f->arena, groups)) == 0)
+			finding_add(f, FINDING_INVALID_FIELD, "spec.portal.scopeGroups",
+				"scope \"%.100s\" has %.100s, expected a list of groups such as [hr]",
+				json_key(groups), json_text(f->arena, groups));
 }
 
 static void decode_plans(

@@ -45,6 +45,10 @@ struct api_portal {
 	const char *category;	/* its heading in the catalogue; NULL: none */
 	const char *successor;	/* the API of this namespace that replaces it; NULL: none */
 	struct vec plans;	/* struct api_plan *, each name once */
+
+	/* {"<scope>": ["<group>"]}, or NULL. The portal grants these scopes only to those groups.
+	 */
+	const struct json *scope_groups;
 };
 
 /* spec.httpRoute. A member that is NULL or empty comes from ConfigMap gateway-configs. */

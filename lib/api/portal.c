@@ -47,3 +47,21 @@ bool portal_trust_read(
 	*ret = t;
 	return true;
 }
+
+bool portal_has_url(const char *issuer, const char *url)
+{
+	static const char service[] = "://wso2apim", token_path[] = "/oauth2/token";
+	const char *host = url ? strstr(url, "://") : NULL;
+	size_t n;
+
+	if (!host)
+		return false;
+	if (str_starts(host, service) && strcspn(host + strlen(service), ".:/") == 0)
+		return true;
+	if (!issuer || !str_ends(issuer, token_path))
+		return false;
+	n = strlen(issuer) - strlen(token_path);
+	return strncmp(url, issuer, n) == 0 &&
+	       (!url[n] || str_eq(url + n, "/") || str_starts(url + n, "/oauth2/") ||
+		       str_eq(url + n, SECURITY_SOAP_PATH));
+}

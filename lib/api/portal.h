@@ -51,4 +51,12 @@ struct portal_trust {
 bool portal_trust_read(struct arena *a, const struct json *config_map, struct portal_trust *ret,
 	struct err *err) MUST_CHECK;
 
+/* Returns whether a URL in a Security leads to the portal's token service, through the portal's
+ * Service or through the address in its issuer. Both arguments may be NULL. */
+bool portal_has_url(const char *issuer, const char *url);
+
+/* The note about status.summary.unrestrictedScopes, which is its argument. */
+#define PORTAL_UNRESTRICTED_SCOPES                                                                 \
+	"every subscriber can get these scopes from the portal: %s; to restrict them, set spec.portal.scopeGroups"
+
 #endif

@@ -35,3 +35,16 @@ struct json *groups_parse(struct arena *a, const struct json *v)
 			return NULL;
 	return json_dup(a, v);
 }
+
+static bool groups_include(const struct json *all, const struct json *some)
+{
+	json_foreach (group, some)
+		if (!json_has_str(all, json_str(group)))
+			return false;
+	return true;
+}
+
+bool groups_are_equal(const struct json *x, const struct json *y)
+{
+	return groups_include(x, y) && groups_include(y, x);
+}

@@ -84,6 +84,8 @@ static const char *const edits[][3] = {
 	{ "portal.roles", "['b']", "{'portal':{'visibility':'roles','roles':['a']}}" },
 	{ "portal.approval", "true" },
 	{ "portal.plans", "[{'name':'Gold'}]" },
+	{ "portal.scopeGroups", "{'admin':['hr']}",
+		"{'operations':[{'match':'later','optional':true,'scopes':['admin']}]}" },
 	{ "portal.successor", "'store-v2'" },
 	{ "portal.sunset", "'2030-01-01'" },
 	{ "portal.category", "'Shop'" },
