@@ -4,6 +4,7 @@
 
 #include "api-svc/inputs/inputs.h"
 #include "cli/manifests/apis.h"
+#include "cli/manifests/audit.h"
 #include "cli/manifests/declared.h"
 #include "cli/manifests/folder.h"
 #include "cli/manifests/report.h"
@@ -63,8 +64,9 @@ static struct json *inputs_explain(const struct cluster *c, const struct inputs 
 				json_str(object)));
 	scan_note(a, &in->scan, notes);
 	result = toolkit_explain(a, &declared,
-		&(struct explain_question){
-			call->method, call->target, &limits, { variable_get, &in->api } },
+		&(struct explain_question){ call->method, call->target, &limits,
+			{ variable_get, &in->api }, call->is_audit ? audit_extend : NULL,
+			call->is_audit ? audit_new(c, in, &declared) : NULL },
 		&diagnostics);
 	if (!result) {
 		report_print(a, &diagnostics);

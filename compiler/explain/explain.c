@@ -106,8 +106,9 @@ static struct json *securities_list(
 	return names;
 }
 
-static void operation_add(struct explained x, const struct model_operation *op,
-	const struct contract_operation *compiled, struct json *to)
+static void operation_add(const struct explain_question *q, struct explained x,
+	const struct model_operation *op, const struct contract_operation *compiled,
+	struct json *to)
 {
 	struct arena *a = x.m->reader.a;
 	struct json *entry = json_format(a, "{'method':%s,'path':%s}", method_name(op->method),
@@ -119,23 +120,26 @@ static void operation_add(struct explained x, const struct model_operation *op,
 		compiled && !op->secured && compiled->sign_in != SIGN_IN_REQUIRED);
 	json_set(a, entry, "securities", securities_list(a, x.contract, compiled));
 	json_set(a, entry, "settings", explained_lines(&x));
+	if (q->extend)
+		q->extend(q->arg, &x, entry);
 	json_add(to, entry);
 }
 
 /* Explains the call's operation, or all operations if `call` is NULL. vec_foreach declares the
  * indexes p_i and op_i. They also apply to the contract, which keeps the order of its model. */
-static void model_explain(struct explained x, const struct call *call, struct json *to)
+static void model_explain(const struct explain_question *q, struct explained x,
+	const struct call *call, struct json *to)
 {
 	vec_foreach (const struct model_path *, p, &x.m->paths) {
 		const struct contract_path *path = &x.api->paths[p_i];
 
 		vec_foreach (const struct model_operation *, op, &p->operations)
 			if (!call || call->verdict.operation == &path->operations[op_i])
-				operation_add(x, op, &path->operations[op_i], to);
+				operation_add(q, x, op, &path->operations[op_i], to);
 		vec_foreach (const struct model_operation *, op, &p->hidden_operations)
 			if (!call || (call_is_hidden(call) && call->route.path == path &&
 					     call->method == op->method))
-				operation_add(x, op, NULL, to);
+				operation_add(q, x, op, NULL, to);
 	}
 }
 
@@ -188,7 +192,7 @@ struct json *toolkit_explain(struct arena *a, const struct toolkit_inputs *in,
 		 * compiled. */
 		while (!str_eq(x.api->base_path, x.m->base_path))
 			x.api++;
-		model_explain(x, q->method ? &call : NULL, operations);
+		model_explain(q, x, q->method ? &call : NULL, operations);
 		/* An overlay is the reason if it removed the call's method, or all of the path's
 		 * hidden methods. */
 		vec_foreach (const struct model_path *, p, &x.m->paths)

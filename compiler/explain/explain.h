@@ -6,11 +6,16 @@
 #include "compiler/toolkit.h"
 #include "gateway/core/contract/endpoint.h"
 
+struct explained;
+
 struct explain_question {
 	const char *method; /* NULL asks about all operations */
 	const char *target;
 	const struct policies *limits; /* the inputs' rate limits, without placeholders */
 	struct environment variables;
+	/* Adds further members to the result for one operation. It may be NULL. */
+	void (*extend)(void *arg, const struct explained *subject, struct json *operation);
+	void *arg;
 };
 
 /* Returns {operations: [{method, path, open, securities, settings}]}, with the settings of lines.h.

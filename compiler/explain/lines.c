@@ -185,7 +185,7 @@ static void access_add(const struct writer *w)
 	const char *source =
 		op->security ? place_text(w, op->security->place) : "the default Security";
 
-	if (!op->secured) {
+	if (!op->secured || operation_lacks_sign_in(w->subject->api, compiled)) {
 		if (compiled->sign_in == SIGN_IN_REQUIRED)
 			line_add(w, "security",
 				api_uses_forward_auth(w->subject->api)
@@ -365,6 +365,7 @@ static void setting_add(const struct writer *w, const struct setting_row *row)
 	static const char *const shown_elsewhere[] = { "basePath", "publishedVersion", "security",
 		"open", "identifyCallers", "scopes", "hidden", "backends" };
 	const struct contract_operation *compiled = w->subject->compiled;
+	const struct contract_api *api = w->subject->api;
 	struct merged own = { 0 };
 
 	/* Skip settings that other functions show. If the operation has no timeout or retries of
@@ -373,6 +374,8 @@ static void setting_add(const struct writer *w, const struct setting_row *row)
 	if (str_is_among(row->field, shown_elsewhere, ARRAY_LEN(shown_elsewhere)) ||
 		(str_eq(row->field, "timeoutSeconds") && compiled->timeout_ms == 0) ||
 		(str_eq(row->field, "signIn") && compiled->sign_in == SIGN_IN_UNSET) ||
+		(str_eq(row->field, "authorization") &&
+			service_is_skipped(api, compiled, api->authorization)) ||
 		(str_eq(row->field, "retries") && compiled->attempts == 0))
 		return;
 	/* `levels` is a bit mask of where the setting may appear. The operation's value hides the
@@ -385,10 +388,10 @@ static void setting_add(const struct writer *w, const struct setting_row *row)
 	parts_add(w, row->field, "", own, NULL);
 	if (str_eq(row->field, "rateLimits"))
 		tiers_add(w);
-	if (str_eq(row->field, "authorization") && w->subject->api->second_authorization)
+	if (str_eq(row->field, "authorization") && api->second_authorization &&
+		!service_is_skipped(api, compiled, api->second_authorization))
 		line_add(w, row->field,
-			arena_printf(w->a, "second service: %s",
-				w->subject->api->second_authorization->url),
+			arena_printf(w->a, "second service: %s", api->second_authorization->url),
 			place_text(w, setting_source(w->subject->m, NULL, row)));
 	if (str_eq(row->field, "forwardToken") && w->subject->api->forwards_token)
 		withheld_tokens_add(w);

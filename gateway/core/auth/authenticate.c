@@ -329,6 +329,27 @@ static bool requirement_leads(
 	return true;
 }
 
+bool consumer_is_permitted(struct core *core, const struct contract_api *api,
+	const struct contract_operation *op, size_t scheme, const struct token *consumer)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct verdict v = { .operation = op };
+	struct decision d = {
+		.core = core, .a = a, .route.api = api, .key = *consumer, .verdict = &v
+	};
+
+	token_select_values(a, core, &d.key);
+	for (size_t i = 0; i < op->n_requirements; i++) {
+		d.required = &op->requirements[i];
+		if (!requirement_leads(op, d.required))
+			continue;
+		for (const struct contract_requirement *r = NULL; (r = entry_next_key(&d, r));)
+			if (r->schemes[0] == scheme && !key_permission(&d, r).refusal)
+				return true;
+	}
+	return false;
+}
+
 static enum refusal_rank verdict_rank(const struct verdict *v)
 {
 	if (v->kind != VERDICT_WAIT)

@@ -59,6 +59,28 @@ static inline bool api_uses_forward_auth(const struct contract_api *api)
 	       service_is_forward(api->second_authorization);
 }
 
+static inline bool service_is_last(
+	const struct contract_api *api, const struct contract_authorization *service)
+{
+	return !api->second_authorization || service == api->second_authorization;
+}
+
+/* Returns whether `signIn: false` exempts the operation from this service. It never exempts from a
+ * policy's service that precedes the API's own. */
+static inline bool service_is_skipped(const struct contract_api *api,
+	const struct contract_operation *op, const struct contract_authorization *service)
+{
+	return op->sign_in == SIGN_IN_SKIPPED && service_is_forward(service) &&
+	       service_is_last(api, service);
+}
+
+/* Returns whether the operation refuses all calls, because no service can sign its callers in. */
+static inline bool operation_lacks_sign_in(
+	const struct contract_api *api, const struct contract_operation *op)
+{
+	return op->sign_in == SIGN_IN_REQUIRED && !api_uses_forward_auth(api);
+}
+
 /* Returns the header that names a user who has signed in, or NULL if the API has none. */
 const char *api_user_header(const struct contract_api *api);
 

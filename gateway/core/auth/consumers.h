@@ -10,6 +10,9 @@
 
 #include "gateway/core/auth/jwt/token.h"
 
+struct contract_api;
+struct contract_operation;
+struct core;
 struct loader;
 struct map;
 
@@ -20,5 +23,10 @@ bool consumers_read(struct loader *l, const struct json *root, struct map *ret) 
  * has the key. */
 enum refusal_id consumer_find(
 	struct arena *a, const struct map *consumers, struct span key, struct token *ret);
+
+/* Returns whether a consumer of this scheme passes the operation's deny lists, claims and scopes.
+ * The audit uses it, so that it decides as a call would. */
+bool consumer_is_permitted(struct core *core, const struct contract_api *api,
+	const struct contract_operation *op, size_t scheme, const struct token *consumer);
 
 #endif

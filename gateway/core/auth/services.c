@@ -110,12 +110,6 @@ static bool forward_call_describe(struct decision *d, uint32_t ending, struct wa
 
 /* ---- the results ---- */
 
-static bool service_is_last(
-	const struct contract_api *api, const struct contract_authorization *service)
-{
-	return !api->second_authorization || service == api->second_authorization;
-}
-
 static bool result_has_header(const struct authorization *result, const char *name)
 {
 	for (size_t i = 0; i < result->n_headers; i++)
@@ -219,11 +213,10 @@ static void service_skip(struct decision *d, const struct contract_authorization
 bool services_admit_call(struct decision *d)
 {
 	const struct contract_api *api = d->route.api;
-	const bool skips = d->verdict->operation->sign_in == SIGN_IN_SKIPPED;
 	const struct contract_authorization *service;
 
 	for (size_t i = 0; (service = api_service(api, i)); i++)
-		if (skips && service_is_forward(service) && service_is_last(api, service))
+		if (service_is_skipped(api, d->verdict->operation, service))
 			service_skip(d, service);
 		else if (!service_admits(d, service, documented_ending(d)))
 			return false;

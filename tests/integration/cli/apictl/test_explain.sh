@@ -175,6 +175,7 @@ test_a_cluster_gives_the_same_and_says_what_its_pods_serve() {
 	eventually says 'you may not read ConfigMap apim-config' explain orders --kubeconfig "$TMP/author"
 	says 'staff, audience orders' explain orders --kubeconfig "$TMP/author"
 	csv_has_all_operations_and_names_what_it_cannot_read
+	csv_has_only_the_services_and_callers_that_count
 }
 
 csv_has_all_operations_and_names_what_it_cannot_read() {
@@ -184,7 +185,7 @@ csv_has_all_operations_and_names_what_it_cannot_read() {
 {apiVersion: wso2.com/v1alpha1, kind: API, metadata: {name: pay}, spec: {definition: {configmapName: orders}, basePath: /pay,
  backends: [{url: "http://app"}], security: [jobs, absent], operations: [{match: "tag:admin", claims: {"=a": ['b,"c']}}]}}
 ---
-{apiVersion: wso2.com/v1alpha1, kind: Security, metadata: {name: jobs}, spec: {type: apiKey, consumers: [{name: nightly, keySha256: ["$(printf %064d 1)"]}]}}
+{apiVersion: wso2.com/v1alpha1, kind: Security, metadata: {name: jobs}, spec: {type: apiKey, consumers: [{name: nightly, scopes: [write], claims: {"=a": 'b,"c'}, keySha256: ["$(printf %064d 1)"]}]}}
 END
 	"$apictl" explain -A -o csv >"$TMP/csv"
 	says '"default","orders","DELETE","/orders/users/{id}","false","staff, audience orders","i","write","realm_access.roles: admin",""' cat "$TMP/csv"
@@ -197,6 +198,50 @@ END
 	eventually says '"hr","pay","","","","","","","","","","not read: ' explain -A -o csv --kubeconfig "$TMP/author"
 	fails "$apictl" explain -A -o csv --kubeconfig "$TMP/author"
 	says 'needs --output=csv' explain -A
+}
+
+# cell PATH COLUMN: prints one cell of the audit of namespace "audit".
+cell() {
+	"$apictl" explain -n audit -o csv |
+		python3 -c 'import csv, sys; print(*[r[sys.argv[2]] for r in csv.DictReader(sys.stdin) if r["path"] == sys.argv[1]])' "/pay$1" "$2"
+}
+
+csv_has_only_the_services_and_callers_that_count() {
+	local portal=https://wso2apim:32001/oauth2/token note='every subscriber can get these scopes from the portal: admin'
+	cat >"$TMP/audited.yaml" <<END
+{apiVersion: wso2.com/v1alpha1, kind: API, metadata: {name: pay}, spec: {definition: {configmapName: orders}, basePath: /pay, rollbackTo: "",
+ backends: [{url: "http://app"}], security: [jobs, portal], authorization: {url: "http://login/auth", protocol: forward},
+ operations: [{match: GET /status, signIn: false}, {match: GET /users/audit, scopes: [admin], claims: {team: [hr]}}]}}
+---
+{apiVersion: wso2.com/v1alpha1, kind: Security, metadata: {name: portal}, spec: {type: JWT, securityConfig: [{issuer: "$portal", audience: a}]}}
+---
+{apiVersion: wso2.com/v1alpha1, kind: Security, metadata: {name: jobs}, spec: {type: apiKey, deny: [{claim: sub, values: [denied]}], consumers: [
+ {name: both, scopes: [admin], claims: {team: hr}, keySha256: ["$(printf %064d 1)"]},
+ {name: scoped, scopes: [admin], keySha256: ["$(printf %064d 2)"]},
+ {name: member, claims: {team: hr}, keySha256: ["$(printf %064d 3)"]},
+ {name: denied, scopes: [admin], claims: {team: hr}, keySha256: ["$(printf %064d 4)"]}]}}
+END
+	says "$note" echo "$("$apictl" check "$TMP/audited.yaml" "$TMP/api/orders.yaml" 2>&1)"
+	k create namespace audit
+	k create configmap orders -n audit --from-file "$TMP/api/orders.yaml"
+	k apply -n audit -f "$TMP/audited.yaml"
+	k patch api pay -n audit --subresource=status --type=merge -p 'status: {observedGeneration: 1, summary: {unrestrictedScopes: admin},
+  portal: {documents: [{basePath: /pay, state: RETIRED}]},
+  conditions: [{type: Ready, status: "True", reason: Ready, observedGeneration: 1, lastTransitionTime: "2026-01-01T00:00:00Z"}]}'
+	says "$note" echo "$("$apictl" status pay -n audit 2>&1)"
+	expect RETIRED cell /debug state
+	expect '' cell /status notes
+	says http://login/auth cell /debug authorization
+	expect '' cell /status authorization
+	expect 'both; scoped; member' cell /users/export consumers
+	expect both cell /users/audit consumers
+	expect "not needed for $portal" cell /users/export subscription
+	expect "needed for $portal" cell /users/audit subscription
+	says 'grants the scope admin to every subscriber' cell /users/audit notes
+	k patch api pay -n audit --type=merge -p 'spec: {portal: {scopeGroups: {admin: [hr, it]}}}'
+	says 'grants the scope admin to members of hr or it' cell /users/audit notes
+	k patch security portal -n audit --type=json -p '[{op: add, path: /spec/securityConfig/0/validateSubscription, value: true}]'
+	expect "needed for $portal" cell /users/export subscription
 }
 
 test_explain_and_diff_show_the_cost() {
