@@ -5,6 +5,7 @@
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/inputs/portal_status.h"
 #include "lib/api/portal.h"
+#include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -45,6 +46,20 @@ static struct json *document_status(
 		json_get_bool(settings, "approval", false), json_get(settings, "overriddenBy")));
 }
 
+/* Joins the documents' distinct states, because a column of kubectl shows only one value. */
+static const char *states_text(struct arena *a, const struct json *documents)
+{
+	const char *text = "";
+
+	json_foreach (document, documents) {
+		const char *state = json_get_str(document, "state");
+
+		if (state && !strstr(text, state))
+			text = arena_printf(a, "%s%s%s", text, *text ? "," : "", state);
+	}
+	return text;
+}
+
 void portal_status_set(
 	struct plan *p, const struct inputs *in, const struct vec *specs, bool blocks_subscriptions)
 {
@@ -57,6 +72,6 @@ void portal_status_set(
 	vec_foreach (const struct json *, spec, specs)
 		json_add(documents, document_status(a, spec, settings_find(in, spec)));
 	json_set(a, p->status, "portal",
-		json_format(a, "{'documents':%j,%s:%b}", documents, PORTAL_BLOCKS_SUBSCRIPTIONS,
-			blocks_subscriptions));
+		json_format(a, "{'state':%s,'documents':%j,%s:%b}", states_text(a, documents),
+			documents, PORTAL_BLOCKS_SUBSCRIPTIONS, blocks_subscriptions));
 }

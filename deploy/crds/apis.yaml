@@ -37,6 +37,7 @@ spec:
         - {name: Shared-Gateway, type: string, priority: 1, jsonPath: .status.sharedGateway}
         - {name: Age, type: date, jsonPath: .metadata.creationTimestamp}
         - {name: Problem, type: string, jsonPath: .status.problem}
+        - {name: State, type: string, priority: 1, jsonPath: .status.portal.state}
       schema:
         openAPIV3Schema:
           type: object
@@ -717,6 +718,7 @@ spec:
                   type: object
                   description: The settings that are in force in the portal, including the overrides of publishers.
                   properties:
+                    state: {type: string, description: "The lifecycle state that is in force. If the documents differ, their states are separated by commas."}
                     blocksSubscriptions: {type: boolean, description: The gateway's image lets a namespace's publisher block a subscription.}
                     documents:
                       type: array

@@ -46,7 +46,7 @@ spec:
                 description: {type: string, description: The text that introduces the API.}
                 provider: {type: string, description: The user who published the API.}
                 state:
-                  description: The lifecycle state of the API.
+                  description: The declared lifecycle state. The API's status.portal.state also reflects the changes of publishers.
                   type: string
                   enum: [CREATED, PROTOTYPED, PUBLISHED, BLOCKED, DEPRECATED, RETIRED]
                 visibility:

@@ -226,9 +226,10 @@ END
 	k create configmap orders -n audit --from-file "$TMP/api/orders.yaml"
 	k apply -n audit -f "$TMP/audited.yaml"
 	k patch api pay -n audit --subresource=status --type=merge -p 'status: {observedGeneration: 1, summary: {unrestrictedScopes: admin},
-  portal: {documents: [{basePath: /pay, state: RETIRED}]},
+  portal: {state: RETIRED, documents: [{basePath: /pay, state: RETIRED}]},
   conditions: [{type: Ready, status: "True", reason: Ready, observedGeneration: 1, lastTransitionTime: "2026-01-01T00:00:00Z"}]}'
 	says "$note" echo "$("$apictl" status pay -n audit 2>&1)"
+	k get apis -n audit -o wide | grep ' RETIRED$'
 	expect RETIRED cell /debug state
 	expect '' cell /status notes
 	says http://login/auth cell /debug authorization

@@ -193,6 +193,22 @@ static void a_member_keeps_its_blocks_while_its_secret_is_missing(void **state U
 	assert_string_equal(mounted_blocks(s, true), before);
 }
 
+static void the_state_for_kubectl_includes_a_publishers_change(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_new(a);
+
+	served_configure(s, "portal", "{'statusNamespace':'wso2-system'}");
+	served_spec(s, "{'basePath':'/a','portal':{'state':'DEPRECATED'}}");
+	served_settle(s);
+	assert_string_equal(json_get_str(served_status(s, "portal"), "state"), "DEPRECATED");
+	served_configure(s, portal_status_name(a, "shop", "store"),
+		json_text(a, json_format(a, "{'overrides':%s}",
+				     "[{\"basePath\":\"/a\",\"state\":\"RETIRED\"}]")));
+	served_settle(s);
+	assert_string_equal(json_get_str(served_status(s, "portal"), "state"), "RETIRED");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -202,6 +218,7 @@ int main(void)
 		cmocka_unit_test(pods_mount_their_own_blocks_even_while_the_api_is_invalid),
 		cmocka_unit_test(too_many_blocks_of_a_member_open_nothing_and_spare_the_others),
 		cmocka_unit_test(a_member_keeps_its_blocks_while_its_secret_is_missing),
+		cmocka_unit_test(the_state_for_kubectl_includes_a_publishers_change),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
