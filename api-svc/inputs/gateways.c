@@ -93,6 +93,7 @@ struct gateway_state gateways_state(const struct inputs *in, const char *gateway
 		.has_failed = json_get_bool(state, "failed", false),
 		.weakens_limits = json_get_bool(state, "weakensLimits", false),
 		.address = json_get_str(state, "address"),
+		.certificate_host = json_get_str(state, "certificateHost"),
 		.unfit = json_get(state, "unfit"),
 		.unserved = json_get(state, "unserved"),
 	};
@@ -100,11 +101,13 @@ struct gateway_state gateways_state(const struct inputs *in, const char *gateway
 
 const char *gateways_state_text(const struct inputs *in, const struct gateway_state *state)
 {
-	return json_canonical(in->arena,
-		json_format(in->arena,
-			"{'generation':%l,'available':%b,'failed':%b,'weakensLimits':%b,'address':%s,'unfit':%j,'unserved':%j}",
-			state->generation, state->is_available, state->has_failed,
-			state->weakens_limits, state->address, state->unfit, state->unserved));
+	struct json *v = json_format(in->arena,
+		"{'generation':%l,'available':%b,'failed':%b,'weakensLimits':%b,'address':%s,'unfit':%j,'unserved':%j}",
+		state->generation, state->is_available, state->has_failed, state->weakens_limits,
+		state->address, state->unfit, state->unserved);
+
+	json_set_str(in->arena, v, "certificateHost", state->certificate_host);
+	return json_canonical(in->arena, v);
 }
 
 const struct json *gateways_secret(const struct inputs *in, const char *gateway)

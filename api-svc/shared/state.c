@@ -13,6 +13,7 @@
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
+#include "lib/x509/cert.h"
 
 void state_need(const struct inputs *in, struct needs *n)
 {
@@ -35,6 +36,7 @@ static bool pods_weaken_limits(const struct inputs *in)
 void state_apply(struct plan *p, const struct inputs *in, const struct json *unfit)
 {
 	const struct json *service = inputs_own_child(in, KIND_SERVICE);
+	const char *address = service ? child_state(p->arena, KIND_SERVICE, service) : NULL;
 	const bool is_available = gateways_are_available(in);
 	const bool is_starting = inputs_are_valid(in) &&
 				 plan_check_get(p, COND_PROGRAMMED)->state == CHECK_PROGRESSING &&
@@ -44,7 +46,8 @@ void state_apply(struct plan *p, const struct inputs *in, const struct json *unf
 		.is_available = is_available,
 		.has_failed = !is_available && !is_starting,
 		.weakens_limits = pods_weaken_limits(in),
-		.address = service ? child_state(p->arena, KIND_SERVICE, service) : NULL,
+		.address = address,
+		.certificate_host = cert_host_find(p->arena, in->tls_certificate, address),
 		.unfit = unfit,
 		.unserved = pod_reports_list_unserved(p, in),
 	};

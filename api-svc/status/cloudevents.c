@@ -2,6 +2,7 @@
 
 #include "api-svc/expose/httproute.h"
 #include "api-svc/expose/routes.h"
+#include "api-svc/inputs/gateways.h"
 #include "api-svc/inputs/inputs.h"
 #include "gateway/core/contract/contract.h"
 #include "lib/base/arena.h"
@@ -10,6 +11,7 @@
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
+#include "lib/x509/cert.h"
 
 enum {
 	/* Limited, like MAX_PATH, so that `urls` and `clusterUrls` fit into one event. */
@@ -94,12 +96,25 @@ static struct json *list_urls(const struct inputs *in, const struct contract *co
 	return urls;
 }
 
+/* Returns the name that replaces the load balancer's address in URLs, because the gateway's
+ * certificate is not valid for that address. Returns NULL if there is none. */
+static const char *certificate_host(const struct plan *p, const struct inputs *in)
+{
+	const char *host = in->gateways.routed
+				   ? gateways_state(in, in->gateways.routed).certificate_host
+				   : cert_host_find(p->arena, in->tls_certificate,
+					     json_get_str(p->status, "endpoint"));
+
+	return host && condition_is_true(p, COND_EXPOSED) && !route_origin(in) ? host : NULL;
+}
+
 static void add_addresses(struct json *data, const struct plan *p, const struct inputs *in,
 	const struct contract *contract)
 {
 	struct arena *a = p->arena;
 	const char *cluster_host = arena_printf(a, "%s.%s.svc", in->name, in->ns);
 	const char *endpoint = json_get_str(p->status, "endpoint");
+	const char *host = json_get_str(p->status, "certificateHost");
 	const bool current = condition_is_true(p, COND_BUILT);
 	const bool exposed = endpoint && condition_is_true(p, COND_EXPOSED);
 	/* status.endpoint may list several addresses, of which the first is used. */
@@ -114,7 +129,7 @@ static void add_addresses(struct json *data, const struct plan *p, const struct 
 	if (!current) /* the running image may have other base paths than the documents */
 		return;
 	json_set(a, data, "urls",
-		list_urls(in, contract, address, exposed ? route_origin(in) : NULL));
+		list_urls(in, contract, host ? host : address, exposed ? route_origin(in) : NULL));
 	json_set(a, data, "clusterUrls", list_urls(in, contract, cluster_host, NULL));
 }
 
@@ -199,6 +214,7 @@ void cloudevents_publish(struct plan *p, const struct inputs *in, const struct c
 	const char *event_type = rollout_event(p, programmed);
 	struct json *data;
 
+	json_set_str(p->arena, p->status, "certificateHost", certificate_host(p, in));
 	set_status_urls(p, in, contract);
 	if (acceptance_has_changed(p, accepted))
 		plan_cloud_event(p,

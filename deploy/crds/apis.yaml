@@ -797,6 +797,7 @@ spec:
                         x-kubernetes-list-type: atomic
                         items: {type: string}
                 endpoint: {type: string, description: "The external address of the gateway, or <pending>."}
+                certificateHost: {type: string, description: "The DNS name in the gateway's certificate, which replaces the load balancer's address in URLs."}
                 urls:
                   type: array
                   description: >-

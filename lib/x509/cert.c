@@ -5,6 +5,7 @@
 #include <openssl/evp.h>
 #include <openssl/pem.h>
 #include <openssl/x509.h>
+#include <openssl/x509v3.h>
 
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -12,7 +13,8 @@
 #include "lib/base/str.h"
 
 enum {
-	MAX_BYTES = 1024 * 1024
+	MAX_BYTES = 1024 * 1024,
+	MAX_HOST = 253,
 };
 
 static void bio_auto(BIO **b)
@@ -220,4 +222,48 @@ bool cert_read(struct arena *a, const void *bytes, size_t n, struct cert *ret, s
 	if (ok)
 		*ret = c;
 	return ok;
+}
+
+static bool host_is_external(const char *host)
+{
+	return strchr(host, '.') && !host[strspn(host, "abcdefghijklmnopqrstuvwxyz0123456789.-")] &&
+	       !str_ends(host, ".svc") && !str_ends(host, ".cluster.local");
+}
+
+static const char *external_host_find(struct arena *a, const X509 *x)
+{
+	GENERAL_NAMES *names = X509_get_ext_d2i(x, NID_subject_alt_name, NULL, NULL);
+	const char *found = NULL;
+
+	for (int i = 0; !found && i < sk_GENERAL_NAME_num(names); i++) {
+		int type;
+		const ASN1_STRING *value =
+			GENERAL_NAME_get0_value(sk_GENERAL_NAME_value(names, i), &type);
+		const char *host;
+
+		if (type != GEN_DNS || ASN1_STRING_length(value) > MAX_HOST)
+			continue;
+		host = str_lower(a, arena_dupn(a, (const char *)ASN1_STRING_get0_data(value),
+					    (size_t)ASN1_STRING_length(value)));
+		if (host_is_external(host))
+			found = host;
+	}
+	GENERAL_NAMES_free(names);
+	return found;
+}
+
+const char *cert_host_find(struct arena *a, const char *pem, const char *addresses)
+{
+	if (!pem || str_empty(addresses))
+		return NULL;
+	AUTO(bio_auto) BIO *in = BIO_new_mem_buf(pem, -1);
+	AUTO(x509_auto) X509 *x = in ? PEM_read_bio_X509(in, NULL, NULL, NULL) : NULL;
+	const char *address = arena_dupn(a, addresses, strcspn(addresses, ","));
+	const char *host = NULL;
+
+	if (x && X509_check_ip_asc(x, address, 0) != 1 &&
+		X509_check_host(x, address, 0, 0, NULL) != 1)
+		host = external_host_find(a, x);
+	ERR_clear_error();
+	return host;
 }

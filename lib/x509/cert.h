@@ -29,4 +29,10 @@ struct cert {
 bool cert_read(
 	struct arena *a, const void *bytes, size_t n, struct cert *ret, struct err *err) MUST_CHECK;
 
+/* Returns the DNS name with which clients outside the cluster can verify a server's PEM
+ * certificate. Returns NULL if the certificate is valid for the server's address, or has only
+ * wildcards and internal names. `addresses` is a comma-separated list, of which the first counts.
+ */
+const char *cert_host_find(struct arena *a, const char *pem, const char *addresses);
+
 #endif

@@ -40,6 +40,8 @@ struct offer_address offer_address(struct arena *a, const struct portal *p, cons
 	if (str_empty(endpoint) || *endpoint == '<') /* the placeholder "<pending>" */
 		return address;
 	address.host = arena_dupn(a, endpoint, strcspn(endpoint, ",")); /* the first address */
+	if (json_get_str(status, "certificateHost"))
+		address.host = json_get_str(status, "certificateHost");
 	/* Append the gateway's port. An IPv6 address needs brackets for that. */
 	if (!is_routed(status))
 		address.host = arena_printf(a, strchr(address.host, ':') ? "[%s]:%lld" : "%s:%lld",

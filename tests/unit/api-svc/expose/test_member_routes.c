@@ -299,6 +299,40 @@ static void a_route_that_hides_callers_from_a_new_policy_is_withdrawn(void **sta
 	}
 }
 
+static void urls_have_a_host_for_which_the_certificate_is_valid(void **state UNUSED)
+{
+	static const char *const cases[][2] = {
+		{ "DNS:store,DNS:store.shop.svc,DNS:*.example,DNS:Shop.example",
+			"https://shop.example:9095/" },
+		{ "DNS:shop.example,IP:192.0.2.7", "https://192.0.2.7:9095/" },
+		{ "DNS:*.shop.example", "https://192.0.2.7:9095/" },
+	};
+
+	for (int is_member = 0; is_member < 2; is_member++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		struct served *s = is_member ? sharing_with_member(a) : sharing_new(a);
+		const char *name = is_member ? "team" : "store";
+		char *certificate, *key;
+		struct err err;
+
+		mode_set(s, "default");
+		sharing_settle(s);
+		served_put(s, "Service", name,
+			"'status':{'loadBalancer':{'ingress':[{'ip':'192.0.2.7'}]}}");
+		served_put(s, is_member ? "SharedGateway" : "API", name,
+			"'spec':{'tlsSecretName':'own'}");
+		for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+			assert_true(cert_make(a, "store", cases[i][0], &certificate, &key, &err));
+			served_put(s, "Secret", "own",
+				arena_printf(a, "'data':{'tls.crt':'%s','tls.key':'%s'}",
+					base64_encode(a, certificate, strlen(certificate)),
+					base64_encode(a, key, strlen(key))));
+			sharing_settle(s);
+			served_assert_has(s, served_status(s, "urls"), cases[i][1]);
+		}
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -313,6 +347,7 @@ int main(void)
 		cmocka_unit_test(the_portal_lists_a_new_base_path_only_once_it_is_admitted),
 		cmocka_unit_test(a_move_cannot_hide_callers_from_the_ranges_of_a_policy),
 		cmocka_unit_test(a_route_that_hides_callers_from_a_new_policy_is_withdrawn),
+		cmocka_unit_test(urls_have_a_host_for_which_the_certificate_is_valid),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -127,6 +127,20 @@ static void a_member_has_the_certificate_of_its_shared_gateway(void **state)
 	}
 }
 
+static void the_address_has_the_name_in_the_certificate(void **state)
+{
+	struct scene *s = *state;
+	const struct entry e = {
+		.api = { KIND_API, "shop", "a" }, .scheme = "https", .port = 9095, .context = "/a"
+	};
+
+	portal_cache_object(&s->portal, e.api,
+		json_format(s->a,
+			"{'kind':'API','metadata':{'namespace':'shop','name':'a','resourceVersion':'99'},"
+			"'status':{'endpoint':'192.0.2.7','certificateHost':'shop.example'}}"));
+	assert_string_equal(offer_address(s->a, &s->portal, &e).url, "https://shop.example:9095/a");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -138,6 +152,7 @@ int main(void)
 		a_test(a_path_item_behind_a_reference_gets_its_security),
 		a_test(a_webhook_keeps_the_authors_scheme),
 		a_test(a_member_has_the_certificate_of_its_shared_gateway),
+		a_test(the_address_has_the_name_in_the_certificate),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
