@@ -85,6 +85,22 @@ static bool rollback_is_decided(const struct json *api)
 	return rollback_is_served(api) || rollback_is_refused(api);
 }
 
+/* The current documents may need a build, so Built can be pending without a refusal. */
+static bool end_is_refused(const struct json *api)
+{
+	const bool is_blocked =
+		str_eq(json_get_str(api_condition(api, COND_BUILT), "reason"), REASON_BLOCKED);
+
+	return status_is_current(api) && condition_is(api, COND_STALLED, "True") &&
+	       (is_blocked || condition_is(api, COND_BUILT, "False") ||
+		       condition_is(api, COND_PROGRAMMED, "False"));
+}
+
+static bool end_is_decided(const struct json *api)
+{
+	return rollback_is_served(api) || end_is_refused(api);
+}
+
 /* Reads the API until is_done holds or the time is up, and leaves its last state in *ret. */
 static bool api_poll(struct cli *cli, const struct args *args,
 	bool (*is_done)(const struct json *api), const struct json **ret, struct err *err)
@@ -234,11 +250,31 @@ static bool rollback_carry_out(struct cli *cli, const struct args *args, const s
 		       err);
 }
 
-static bool rollback_end(struct cli *cli, const struct json *api, struct err *err)
+/* Waits until the gateway serves the current documents. */
+static bool end_await(struct cli *cli, const struct args *args, struct err *err)
 {
-	if (!set_rollback(cli, api, "", err))
+	const struct json *api = NULL;
+
+	if (!api_poll(cli, args, end_is_decided, &api, err))
+		return err_wrap(err, "spec.rollbackTo is removed, but the result is not known");
+	if (!str_empty(pinned_digest(api)))
+		return err_set(err, ERR_CONFLICT,
+			"spec.rollbackTo of api \"%s\" was set again by someone else; if a GitOps tool manages the API, remove the field in git",
+			args->name);
+	return rollback_is_served(api) ||
+	       verdict_fail(cli, api, end_is_refused(api) ? "refused" : "timeout",
+		       "has ended, but the current documents are not served", err);
+}
+
+static bool rollback_end(
+	struct cli *cli, const struct args *args, const struct json *api, struct err *err)
+{
+	/* Only its sole manager can remove a field, so the first write takes it from kubectl. */
+	if (!set_rollback(cli, api, "", err) || !set_rollback(cli, api, NULL, err))
 		return false;
 	cli_record(cli, ref_of(api), "configured");
+	if (!cli->dry_run && !end_await(cli, args, err))
+		return false;
 	cli_print(cli, "api.wso2.com/%s follows its documents again", ref_of(api).name);
 	return true;
 }
@@ -266,7 +302,7 @@ bool rollback_run(struct cli *cli, const struct args *args, struct err *err)
 	if (!api_name_check(args->name, err) || !publish_get_api(cli, args->name, &api, err))
 		return false;
 	if (args->end)
-		return rollback_end(cli, api, err);
+		return rollback_end(cli, args, api, err);
 	if (!str_empty(json_str(json_path(api, "spec", "image", NULL))))
 		return err_set(err, ERR_INVALID, "api \"%s\" has spec.image: change that instead",
 			args->name);

@@ -203,6 +203,30 @@ static void an_image_that_does_not_start_is_refused(void **state UNUSED)
 	assert_null(pinned());
 }
 
+static bool end_rollback(void)
+{
+	return roll_back_with((struct cli){ .pause = operator_runs }, (struct args){ .end = true });
+}
+
+static void the_end_removes_the_field_and_waits_for_the_current_documents(void **state UNUSED)
+{
+	for (int is_member = 0; is_member < 2; is_member++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+
+		first_release(a, is_member);
+		const char *second = release(REFUND, "{}");
+
+		assert_true(roll_back());
+		assert_true(end_rollback());
+		assert_null(pinned());
+		assert_string_equal(running(), second);
+		assert_true(roll_back());
+		served_put(s, "ConfigMap", "doc", "'data':{'a.yaml':'paths: ['}");
+		assert_false(end_rollback());
+		assert_error("the current documents are not served (InvalidDefinition)");
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -214,6 +238,7 @@ int main(void)
 		cmocka_unit_test(each_run_goes_further_back_and_the_first_undoes_a_refused_edit),
 		cmocka_unit_test(a_rollback_that_is_not_served_in_time_fails),
 		cmocka_unit_test(an_image_that_does_not_start_is_refused),
+		cmocka_unit_test(the_end_removes_the_field_and_waits_for_the_current_documents),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
