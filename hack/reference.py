@@ -8,7 +8,7 @@ from pathlib import Path
 
 # The source, a pattern whose groups form a name, and the pages that may list it.
 TABLES = [
-    ("compiler/setting/extension.c", r'^\t\{ "(x-[^"]+)"', ["openapi", "settings"]),
+    ("compiler/extension.c", r'^\t\{ "(x-[^"]+)"', ["openapi", "settings"]),
     ("lib/plan/reasons.h", r'^#define COND_(?!RECONCILING|STALLED)\w+ "(\w+)"', ["api", "messages/conditions"]),
 ]
 

@@ -1,7 +1,7 @@
 #include "api-svc/follow/response.h"
 
 #include "compiler/bundle.h"
-#include "compiler/setting/extension.h"
+#include "compiler/extension.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"

@@ -15,9 +15,8 @@
 #include "compiler/diff/schema.h"
 #include "compiler/diff/security.h"
 #include "compiler/diff/tools.h"
-#include "compiler/diff/traffic.h"
 #include "compiler/document/openapi.h"
-#include "compiler/setting/extension.h"
+#include "compiler/extension.h"
 #include "compiler/setting/rule.h"
 #include "gateway/core/cors.h"
 #include "lib/base/arena.h"
@@ -30,22 +29,6 @@ enum {
 };
 
 /* ---- operations ---- */
-
-static void backends_compare(
-	struct diff *d, const struct model_operation *old, const struct model_operation *fresh)
-{
-	if (old->is_mocked && (fresh->is_mocked || fresh->production))
-		return;
-	if (fresh->is_mocked)
-		reader_refuse(d->fresh, "BackendRemoved", fresh->place,
-			"is mocked now: examples answer instead of the backend");
-	else if ((old->production || old->is_mocked) && !fresh->production)
-		reader_refuse(d->fresh, "BackendRemoved", fresh->place,
-			"has no production backend any more");
-	else if (old->sandbox && !fresh->sandbox)
-		reader_refuse(d->fresh, "BackendRemoved", fresh->place,
-			"has no sandbox backend any more");
-}
 
 /* Warns of changed settings of an operation, or of the root if old and fresh are NULL. */
 static void settings_compare(
@@ -74,8 +57,9 @@ static void operations_compare(
 	if (!diff_spend(d, 1))
 		return;
 	diff_security(d, old, fresh);
-	backends_compare(d, old, fresh);
-	diff_body_size(d, old, fresh);
+	for (size_t i = 0; i < d->old_model->n_settings; i++)
+		if (d->old_model->settings[i].compare_operations)
+			d->old_model->settings[i].compare_operations(d, old, fresh);
 	settings_compare(d, old, fresh);
 	if (d->old->swagger2 == d->fresh->swagger2)
 		diff_messages(d, old, fresh);
@@ -299,6 +283,22 @@ static void roots_compare(struct diff *d, const struct model *old, struct model 
 			"the API is no longer served over one of http and https");
 }
 
+/* Runs the comparisons that the table of settings names for the whole API. */
+static void rows_compare(struct diff *d)
+{
+	for (size_t i = 0; i < d->old_model->n_settings; i++) {
+		const struct setting_row *row = &d->old_model->settings[i];
+
+		if (row->compare)
+			row->compare(d);
+		if (row->if_turned_off && setting_is_on(d->old_model, row) &&
+			!setting_is_on(d->fresh_model, row))
+			reader_refuse(d->fresh, "ValuesNarrowed",
+				setting_source(d->fresh_model, NULL, row), "%s",
+				row->if_turned_off);
+	}
+}
+
 /* Compares an old path with every path that now receives its calls: its new version, and the added
  * paths that shadow it. */
 static void calls_compare(struct diff *d, const struct model_path *old,
@@ -363,7 +363,7 @@ static void models_compare(
 	diff_complete_cors(a, d.after, fresh);
 	d.walk = arena_alloc(a, sizeof(*d.walk));
 	roots_compare(&d, old, fresh);
-	diff_traffic(&d, old, fresh);
+	rows_compare(&d);
 	diff_schemes(&d, old);
 	/* An error up to here concerns the whole API, and so breaks every operation. */
 	breaks_all = found->errors > errors;

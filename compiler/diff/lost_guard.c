@@ -83,7 +83,7 @@ static bool guard_belongs_to_service(const struct change *c, const struct guard 
 		security_scopes_are_replaced(c->old) || security_scopes_are_replaced(c->fresh) ||
 		c->old->contract.all_scopes != c->fresh->contract.all_scopes;
 
-	if (str_eq(g->field, "scopes") && scopes_are_configured)
+	if ((g->flags & GUARD_IS_SCOPE) && scopes_are_configured)
 		return false;
 	return !security_is_overlaid(c->a, c->before, c->old) &&
 	       !security_is_overlaid(c->a, c->after, c->fresh);

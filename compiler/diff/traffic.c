@@ -1,6 +1,6 @@
 #include "compiler/diff/traffic.h"
 
-#include "compiler/setting/extension.h"
+#include "compiler/setting/setting.h"
 #include "gateway/core/error_body.h"
 #include "gateway/core/http/source_ranges.h"
 #include "lib/base/err.h"
@@ -16,9 +16,10 @@ static bool error_bodies_are_equal(struct arena *a, const char *x, const char *y
 	return json_equal(error_body_parse(a, x, &ignored), error_body_parse(a, y, &ignored));
 }
 
-void diff_traffic(struct diff *d, const struct model *old, struct model *fresh)
+void diff_source_ranges(struct diff *d)
 {
-	const struct contract_api *x = &old->contract, *y = &fresh->contract;
+	struct model *fresh = d->fresh_model;
+	const struct contract_api *x = &d->old_model->contract, *y = &fresh->contract;
 	const struct place ranges = setting_place(fresh, NULL, "x-apim-source-ranges");
 
 	if (!source_ranges_contain(y->source_ranges, x->source_ranges))
@@ -27,6 +28,13 @@ void diff_traffic(struct diff *d, const struct model *old, struct model *fresh)
 	if (!source_ranges_contain(x->source_ranges, y->source_ranges))
 		reader_warn(d->fresh, "OperationOpened", ranges,
 			"more addresses can call the API; check that they may");
+}
+
+void diff_error_format(struct diff *d)
+{
+	struct model *fresh = d->fresh_model;
+	const struct contract_api *x = &d->old_model->contract, *y = &fresh->contract;
+
 	if (!error_bodies_are_equal(d->a, x->error_body, y->error_body))
 		reader_refuse(d->fresh, "ErrorFormatChanged",
 			setting_place(fresh, NULL, "x-apim-error-body"),
@@ -35,11 +43,6 @@ void diff_traffic(struct diff *d, const struct model *old, struct model *fresh)
 		reader_refuse(d->fresh, "ErrorFormatChanged",
 			setting_place(fresh, NULL, "x-apim-errors"),
 			"the gateway's errors have other bodies, and failures of backends other statuses");
-	for (const struct setting_row *row = old->settings; row < old->settings + old->n_settings;
-		row++)
-		if (row->if_turned_off && setting_is_on(old, row) && !setting_is_on(fresh, row))
-			reader_refuse(d->fresh, "ValuesNarrowed", setting_source(fresh, NULL, row),
-				"%s", row->if_turned_off);
 }
 
 void diff_body_size(
@@ -51,4 +54,20 @@ void diff_body_size(
 	if (now > 0 && (before == 0 || now < before) && !has_no_body)
 		reader_refuse(d->fresh, "ValuesNarrowed", fresh->place,
 			"request bodies of more than %lld bytes get 413 now", (long long)now);
+}
+
+void diff_backends(
+	struct diff *d, const struct model_operation *old, const struct model_operation *fresh)
+{
+	if (old->is_mocked && (fresh->is_mocked || fresh->production))
+		return;
+	if (fresh->is_mocked)
+		reader_refuse(d->fresh, "BackendRemoved", fresh->place,
+			"is mocked now: examples answer instead of the backend");
+	else if ((old->production || old->is_mocked) && !fresh->production)
+		reader_refuse(d->fresh, "BackendRemoved", fresh->place,
+			"has no production backend any more");
+	else if (old->sandbox && !fresh->sandbox)
+		reader_refuse(d->fresh, "BackendRemoved", fresh->place,
+			"has no sandbox backend any more");
 }

@@ -1,10 +1,13 @@
-/* The rules of `toolkit diff` for the settings of setting/traffic.h. */
+/* The rules of `toolkit diff` that rows of the table of settings name. */
 #ifndef COMPILER_DIFF_TRAFFIC_H
 #define COMPILER_DIFF_TRAFFIC_H
 
 #include "compiler/diff/parts.h"
 
-void diff_traffic(struct diff *d, const struct model *old, struct model *fresh);
+void diff_source_ranges(struct diff *d);
+void diff_error_format(struct diff *d);
+void diff_backends(
+	struct diff *d, const struct model_operation *old, const struct model_operation *fresh);
 void diff_body_size(
 	struct diff *d, const struct model_operation *old, const struct model_operation *fresh);
 

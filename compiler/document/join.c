@@ -3,8 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "compiler/extension.h"
 #include "compiler/openapi/model.h"
-#include "compiler/setting/extension.h"
 #include "compiler/setting/rule.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"

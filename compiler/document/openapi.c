@@ -3,6 +3,7 @@
 #include <ctype.h>
 
 #include "compiler/document/paths.h"
+#include "compiler/extension.h"
 #include "compiler/lint/guards.h"
 #include "compiler/lint/misplaced.h"
 #include "compiler/lint/security_warning.h"
@@ -19,7 +20,6 @@
 #include "compiler/setting/authorization.h"
 #include "compiler/setting/backend_path.h"
 #include "compiler/setting/backends.h"
-#include "compiler/setting/extension.h"
 #include "compiler/setting/rule.h"
 #include "compiler/setting/scope_groups.h"
 #include "compiler/setting/security.h"

@@ -1,6 +1,7 @@
 #include "compiler/document/paths.h"
 
 #include "compiler/document/join.h"
+#include "compiler/extension.h"
 #include "compiler/lint/misplaced.h"
 #include "compiler/lint/security_warning.h"
 #include "compiler/openapi/endpoint.h"
@@ -13,7 +14,6 @@
 #include "compiler/policy/apply.h"
 #include "compiler/policy/closure.h"
 #include "compiler/setting/backends.h"
-#include "compiler/setting/extension.h"
 #include "compiler/setting/rule.h"
 #include "compiler/setting/security.h"
 #include "compiler/setting/sign_in.h"

@@ -20,7 +20,7 @@
 #include "lib/json/json.h"
 #include "lib/yaml/lines.h"
 
-struct writer {
+struct line_writer {
 	struct arena *a;
 	const struct explained *subject;
 	struct reader *r;
@@ -29,7 +29,7 @@ struct writer {
 };
 
 static void line_add(
-	const struct writer *w, const char *name, const char *value, const char *source)
+	const struct line_writer *w, const char *name, const char *value, const char *source)
 {
 	json_add(w->lines,
 		json_format(w->a, "{'name':%s,'value':%s,'source':%s}", name, value, source));
@@ -64,7 +64,7 @@ static const char *value_text(struct arena *a, const struct json *v)
 
 /* ---- sources ---- */
 
-static const char *place_text(const struct writer *w, struct place p)
+static const char *place_text(const struct line_writer *w, struct place p)
 {
 	const char *file = yaml_source(w->r->lines, p.at);
 
@@ -74,7 +74,7 @@ static const char *place_text(const struct writer *w, struct place p)
 		w->a, "%s:%zu", file ? file : w->r->document, yaml_line(w->r->lines, p.at));
 }
 
-static const char *origin_text(const struct writer *w, const struct setting_origin *o)
+static const char *origin_text(const struct line_writer *w, const struct setting_origin *o)
 {
 	if (o->policy)
 		return arena_printf(w->a, "APIPolicy %s, %s", o->policy,
@@ -87,7 +87,7 @@ static const char *origin_text(const struct writer *w, const struct setting_orig
 
 /* Describes the source with the highest precedence for a setting of op, or of the root if op is
  * NULL. */
-static const char *source_text(const struct writer *w, const struct model_operation *op,
+static const char *source_text(const struct line_writer *w, const struct model_operation *op,
 	const char *extension, const char *otherwise)
 {
 	const struct vec origins =
@@ -117,7 +117,7 @@ static const char *issuer_text(struct arena *a, const struct contract_issuer *is
 }
 
 /* Describes the credentials that the operation accepts, joined by "or" and "and". */
-static const char *security_text(const struct writer *w)
+static const char *security_text(const struct line_writer *w)
 {
 	const struct contract_operation *compiled = w->subject->compiled;
 	const struct contract *c = w->subject->contract;
@@ -155,7 +155,7 @@ static const char *security_text(const struct writer *w)
 
 /* Looks up the key `own` in the operation. If it is absent, looks up the key `inherited`, first in
  * the operation and then in the document's root. */
-static struct place nearest_key(const struct writer *w, const char *own, const char *inherited)
+static struct place nearest_key(const struct line_writer *w, const char *own, const char *inherited)
 {
 	const struct place p = place_get(w->r, w->subject->op->place,
 		json_get(w->subject->op->place.at, own) ? own : inherited);
@@ -163,7 +163,7 @@ static struct place nearest_key(const struct writer *w, const char *own, const c
 	return p.at ? p : place_get(w->r, w->root, inherited);
 }
 
-static void scopes_add(const struct writer *w)
+static void scopes_add(const struct line_writer *w)
 {
 	const struct contract_operation *compiled = w->subject->compiled;
 
@@ -177,7 +177,7 @@ static void scopes_add(const struct writer *w)
 }
 
 /* Adds the lines about the operation's credentials and scopes. */
-static void access_add(const struct writer *w)
+static void access_add(const struct line_writer *w)
 {
 	static const char disable_key[] = "x-wso2-disable-security";
 	const struct contract_operation *compiled = w->subject->compiled;
@@ -221,7 +221,7 @@ static void access_add(const struct writer *w)
 
 /* Describes a rate limit, such as "gold, 100 a minute by address". Returns only the name if the
  * limit's values are unknown. */
-static const char *limit_text(const struct writer *w, enum policy_list list, const char *name)
+static const char *limit_text(const struct line_writer *w, enum policy_list list, const char *name)
 {
 	const struct policy *p = policies_get(w->subject->limits, list, name);
 	const char *text, *unit;
@@ -251,7 +251,7 @@ static const char *limit_text(const struct writer *w, enum policy_list list, con
 
 /* Adds the rate limits that apply besides the field rateLimits: the document's throttling tier and
  * the built-in limit. */
-static void tiers_add(const struct writer *w)
+static void tiers_add(const struct line_writer *w)
 {
 	const struct model_tier *tier =
 		w->subject->m->tier.name ? &w->subject->m->tier : &w->subject->op->tier;
@@ -311,39 +311,39 @@ static struct merged member_of(
  *
  * If v is the value for the whole API, `overriding` may be the operation's own value. The parts
  * that it replaces get no line. */
-static void parts_add(const struct writer *w, const char *field, const char *path, struct merged v,
-	const struct json *overriding)
+static void parts_add(const struct line_writer *w, const struct setting_row *row, const char *path,
+	struct merged v, const struct json *overriding)
 {
-	const bool is_limit = str_eq(field, "rateLimits");
+	const bool is_by_entry = row->describe_entry && json_first(v.value);
 
 	/* Split an object into its members, unless the whole field is {}, which gets a line. */
 	if (json_is_object(v.value) && (*path || json_first(v.value))) {
 		json_foreach (member, v.value)
-			parts_add(w, field, text_join(w->a, path, ".", json_key(member)),
+			parts_add(w, row, text_join(w->a, path, ".", json_key(member)),
 				member_of(w->a, &v, member),
 				json_get(overriding, json_key(member)));
 		return;
 	}
 	if (!v.value || overriding)
 		return;
-	/* Find the first source with the whole value. A list that has none, or a list of rate
-	 * limits, is shown element by element below. */
+	/* Find the first source with the whole value. A list that has none, or whose entries the
+	 * row describes, is shown element by element below. */
 	vec_foreach (const struct setting_origin *, o, &v.origins)
-		if (value_has(o->value, v.value) && !(is_limit && json_first(v.value))) {
+		if (value_has(o->value, v.value) && !is_by_entry) {
 			const char *text = value_text(w->a, v.value);
 
-			line_add(w, field,
-				is_limit ? limit_text(w, POLICY_RESOURCE, text)
-					 : text_join(w->a, path, ": ", text),
+			line_add(w, row->field,
+				row->describe_entry ? row->describe_entry(w, text)
+						    : text_join(w->a, path, ": ", text),
 				origin_text(w, o));
 			return;
 		}
 	json_foreach (element, v.value)
-		parts_add(w, field, path, (struct merged){ element, v.origins }, NULL);
+		parts_add(w, row, path, (struct merged){ element, v.origins }, NULL);
 }
 
 /* Adds a line for each Security whose tokens are not forwarded although forwardToken is set. */
-static void withheld_tokens_add(const struct writer *w)
+static void withheld_tokens_add(const struct line_writer *w)
 {
 	const struct contract_operation *compiled = w->subject->compiled;
 	const char *previous = NULL;
@@ -360,45 +360,77 @@ static void withheld_tokens_add(const struct writer *w)
 	}
 }
 
-static void setting_add(const struct writer *w, const struct setting_row *row)
+void describe_value(const struct line_writer *w, const struct setting_row *row)
 {
-	static const char *const shown_elsewhere[] = { "basePath", "publishedVersion", "security",
-		"open", "identifyCallers", "scopes", "hidden", "backends" };
-	const struct contract_operation *compiled = w->subject->compiled;
-	const struct contract_api *api = w->subject->api;
 	struct merged own = { 0 };
 
-	/* Skip settings that other functions show. If the operation has no timeout or retries of
-	 * its own (0), those of the backend apply, and backends_add shows them. A policy may have
-	 * cancelled signIn. */
-	if (str_is_among(row->field, shown_elsewhere, ARRAY_LEN(shown_elsewhere)) ||
-		(str_eq(row->field, "timeoutSeconds") && compiled->timeout_ms == 0) ||
-		(str_eq(row->field, "signIn") && compiled->sign_in == SIGN_IN_UNSET) ||
-		(str_eq(row->field, "authorization") &&
-			service_is_skipped(api, compiled, api->authorization)) ||
-		(str_eq(row->field, "retries") && compiled->attempts == 0))
-		return;
 	/* `levels` is a bit mask of where the setting may appear. The operation's value hides the
 	 * root's, unless the two are added together. */
 	if (row->levels & 1U << EXTENSION_AT_OPERATION)
 		own = setting_merge(w->subject->m, w->subject->op, row);
 	if (row->levels & 1U << EXTENSION_AT_ROOT)
-		parts_add(w, row->field, "", setting_merge(w->subject->m, NULL, row),
+		parts_add(w, row, "", setting_merge(w->subject->m, NULL, row),
 			row->merge == MERGE_ADDS ? NULL : own.value);
-	parts_add(w, row->field, "", own, NULL);
-	if (str_eq(row->field, "rateLimits"))
-		tiers_add(w);
-	if (str_eq(row->field, "authorization") && api->second_authorization &&
-		!service_is_skipped(api, compiled, api->second_authorization))
-		line_add(w, row->field,
-			arena_printf(w->a, "second service: %s", api->second_authorization->url),
+	parts_add(w, row, "", own, NULL);
+}
+
+void describe_elsewhere(const struct line_writer *w UNUSED, const struct setting_row *row UNUSED)
+{
+}
+
+/* Without a timeout of the operation, the backend's applies, which backends_add shows. */
+void describe_timeout(const struct line_writer *w, const struct setting_row *row)
+{
+	if (w->subject->compiled->timeout_ms > 0)
+		describe_value(w, row);
+}
+
+void describe_retries(const struct line_writer *w, const struct setting_row *row)
+{
+	if (w->subject->compiled->attempts > 0)
+		describe_value(w, row);
+}
+
+void describe_sign_in(const struct line_writer *w, const struct setting_row *row)
+{
+	/* A policy may have cancelled the setting. */
+	if (w->subject->compiled->sign_in != SIGN_IN_UNSET)
+		describe_value(w, row);
+}
+
+const char *describe_limit(const struct line_writer *w, const char *name)
+{
+	return limit_text(w, POLICY_RESOURCE, name);
+}
+
+void describe_limits(const struct line_writer *w, const struct setting_row *row)
+{
+	describe_value(w, row);
+	tiers_add(w);
+}
+
+void describe_authorization(const struct line_writer *w, const struct setting_row *row)
+{
+	const struct contract_api *api = w->subject->api;
+	const struct contract_authorization *second = api->second_authorization;
+
+	if (service_is_skipped(api, w->subject->compiled, api->authorization))
+		return;
+	describe_value(w, row);
+	if (second && !service_is_skipped(api, w->subject->compiled, second))
+		line_add(w, row->field, arena_printf(w->a, "second service: %s", second->url),
 			place_text(w, setting_source(w->subject->m, NULL, row)));
-	if (str_eq(row->field, "forwardToken") && w->subject->api->forwards_token)
+}
+
+void describe_forward_token(const struct line_writer *w, const struct setting_row *row)
+{
+	describe_value(w, row);
+	if (w->subject->api->forwards_token)
 		withheld_tokens_add(w);
 }
 
 /* Adds the settings that do not come from a field of the API. */
-static void others_add(const struct writer *w)
+static void others_add(const struct line_writer *w)
 {
 	static const char *const of_root[] = { "x-wso2-mutual-ssl", "x-wso2-transports",
 		"x-wso2-response-cache" };
@@ -426,7 +458,7 @@ static void others_add(const struct writer *w)
 	}
 }
 
-static void backends_add(const struct writer *w)
+static void backends_add(const struct line_writer *w)
 {
 	const struct contract *c = w->subject->contract;
 	const struct verdict any_call = { .forward = span_of(w->subject->op->template),
@@ -474,7 +506,7 @@ static void backends_add(const struct writer *w)
 struct json *explained_lines(const struct explained *subject)
 {
 	struct reader *r = &subject->m->reader;
-	const struct writer w = { r->a, subject, r, { .path = "", .at = r->root },
+	const struct line_writer w = { r->a, subject, r, { .path = "", .at = r->root },
 		json_array(r->a) };
 
 	line_add(&w, "operation", subject->op->id, place_text(&w, subject->op->place));
@@ -483,9 +515,14 @@ struct json *explained_lines(const struct explained *subject)
 		return w.lines;
 	}
 	access_add(&w);
-	for (size_t i = 0; i < subject->m->n_settings; i++)
-		if (subject->m->settings[i].field)
-			setting_add(&w, &subject->m->settings[i]);
+	for (size_t i = 0; i < subject->m->n_settings; i++) {
+		const struct setting_row *row = &subject->m->settings[i];
+
+		if (row->describe)
+			row->describe(&w, row);
+		else if (row->field)
+			describe_value(&w, row);
+	}
 	others_add(&w);
 	backends_add(&w);
 	return w.lines;

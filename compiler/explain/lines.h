@@ -2,7 +2,7 @@
 #ifndef COMPILER_EXPLAIN_LINES_H
 #define COMPILER_EXPLAIN_LINES_H
 
-#include "compiler/openapi/model.h"
+#include "compiler/setting/row.h"
 
 struct verdict;
 
@@ -19,5 +19,20 @@ struct explained {
 };
 
 struct json *explained_lines(const struct explained *subject);
+
+/* Adds a line for each part of a setting's merged value. This is the default of a row. */
+void describe_value(const struct line_writer *w, const struct setting_row *row);
+
+/* Adds nothing, for a setting that the lines about the route, access or backends show. */
+void describe_elsewhere(const struct line_writer *w, const struct setting_row *row);
+
+/* The rows of single settings name these functions. */
+void describe_timeout(const struct line_writer *w, const struct setting_row *row);
+void describe_retries(const struct line_writer *w, const struct setting_row *row);
+void describe_sign_in(const struct line_writer *w, const struct setting_row *row);
+void describe_authorization(const struct line_writer *w, const struct setting_row *row);
+void describe_forward_token(const struct line_writer *w, const struct setting_row *row);
+void describe_limits(const struct line_writer *w, const struct setting_row *row);
+const char *describe_limit(const struct line_writer *w, const char *name);
 
 #endif

@@ -20,6 +20,7 @@ enum guard_flag {
 	GUARD_WARNS = 1 << 0,
 	GUARD_IN_SECURITY = 1 << 1, /* OpenAPI's `security` can declare it */
 	GUARD_IN_SCHEMA = 1 << 2,   /* it follows from the document's schemas */
+	GUARD_IS_SCOPE = 1 << 3,
 };
 
 struct guard {

@@ -54,35 +54,42 @@ static void loss_warn(struct reader *r, struct place lost, const char *guard, st
 			guard, place_settle(r, by).path);
 }
 
-/* Returns the name of a guard, such as a header rule or a denied range, that `member` has and its
- * replacement lacks. Returns NULL if nothing is lost. */
-static const char *member_lacking(struct arena *a, const char *field, const struct json *member,
-	const struct json *replacement)
+const char *guards_find_lost_header(
+	struct arena *a, const struct json *member, const struct json *replacement)
 {
-	if (str_eq(field, "headers")) {
-		const struct vec kept_headers = policy_header_names(a, replacement);
-		const struct vec lost_headers =
-			policy_header_names(a, policy_headers_without(a, member, &kept_headers));
+	const struct vec kept = policy_header_names(a, replacement);
+	const struct vec lost = policy_header_names(a, policy_headers_without(a, member, &kept));
 
-		return lost_headers.n > 0 ? lost_headers.at[0] : NULL;
-	}
+	return lost.n > 0 ? lost.at[0] : NULL;
+}
+
+const char *guards_find_lost_range(
+	struct arena *a, const struct json *member, const struct json *replacement)
+{
+	if (!str_eq(json_key(member), "deny"))
+		return replacement ? NULL : json_key(member);
 	/* An empty deny list drops the denied ranges on purpose. */
-	if (str_eq(field, "sourceRanges") && str_eq(json_key(member), "deny"))
-		return replacement && !json_first(replacement)
-			       ? NULL
-			       : entry_lacking(a, member, replacement);
+	return replacement && !json_first(replacement) ? NULL
+						       : entry_lacking(a, member, replacement);
+}
+
+/* Returns the name of a guard that `member` has and its replacement lacks, or NULL. */
+static const char *member_lacking(struct arena *a, const struct setting_row *row,
+	const struct json *member, const struct json *replacement)
+{
+	if (row->find_lost_guard)
+		return row->find_lost_guard(a, member, replacement);
 	return replacement ? NULL : json_key(member);
 }
 
 /* Warns of each guard that is lost because the source `strong` replaces the value of `weak`. */
-static void origins_compare(struct reader *r, const char *field, const struct setting_origin *weak,
-	const struct setting_origin *strong)
+static void origins_compare(struct reader *r, const struct setting_row *row,
+	const struct setting_origin *weak, const struct setting_origin *strong)
 {
 	if (json_is_object(weak->place.at))
 		json_foreach (v, weak->place.at)
 			loss_warn(r, place_member(r, weak->place, v),
-				member_lacking(
-					r->a, field, v, json_get(strong->value, json_key(v))),
+				member_lacking(r->a, row, v, json_get(strong->value, json_key(v))),
 				strong->place);
 	/* An override for the same number of operations, or for fewer, is deliberate. */
 	else if (origin_width(strong) > origin_width(weak))
@@ -92,7 +99,7 @@ static void origins_compare(struct reader *r, const char *field, const struct se
 
 /* Warns if a broader source replaces the scopes of the operation's own `security` or x-scope. The
  * document's scopes are still in op->scopes, and their replacement is op->required_scopes. */
-static void declared_scopes_compare(
+void guards_check_declared_scopes(
 	struct reader *r, const struct model_operation *op, const struct setting_origin *strong)
 {
 	const struct place p =
@@ -116,11 +123,11 @@ static void setting_check(
 		if (!json_first(origin->place.at))
 			return; /* an empty value drops all weaker guards on purpose */
 		if (origin != strongest)
-			origins_compare(&m->reader, row->field, origin, strongest);
+			origins_compare(&m->reader, row, origin, strongest);
 	}
-	/* An operation's own x-apim-scopes has already replaced the declared scopes. */
-	if (op && str_eq(row->field, "scopes") && !json_get(op->place.at, row->name))
-		declared_scopes_compare(&m->reader, op, strongest);
+	/* An operation's own extension has already replaced the declared guards. */
+	if (op && row->check_declared_guards && !json_get(op->place.at, row->name))
+		row->check_declared_guards(&m->reader, op, strongest);
 }
 
 /* Checks each setting with guards, for an operation or, if op is NULL, for the document's root. */

@@ -3,7 +3,7 @@
 #ifndef COMPILER_LINT_GUARDS_H
 #define COMPILER_LINT_GUARDS_H
 
-#include "compiler/openapi/model.h"
+#include "compiler/setting/setting.h"
 
 /* Warns if a setting replaces another one as a whole and drops a guard. Call it before
  * access_apply, which replaces the scopes. */
@@ -12,5 +12,13 @@ void guards_check_sources(struct model *m);
 /* Reports a path that ends in a wildcard and lacks a guard of the same path with a parameter. Call
  * it after access_apply. */
 void guards_check_wildcards(struct model *m);
+
+/* The rows of single settings name these functions. */
+const char *guards_find_lost_header(
+	struct arena *a, const struct json *member, const struct json *replacement);
+const char *guards_find_lost_range(
+	struct arena *a, const struct json *member, const struct json *replacement);
+void guards_check_declared_scopes(
+	struct reader *r, const struct model_operation *op, const struct setting_origin *strong);
 
 #endif

@@ -1,8 +1,8 @@
 #include "compiler/lint/misplaced.h"
 
+#include "compiler/extension.h"
 #include "compiler/openapi/model.h"
 #include "compiler/openapi/spelling.h"
-#include "compiler/setting/extension.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 

@@ -7,24 +7,7 @@
 #ifndef COMPILER_POLICY_APPLY_H
 #define COMPILER_POLICY_APPLY_H
 
-#include "compiler/setting/setting.h"
-
-struct model_policy;
-
-struct merged {
-	const struct json *value; /* in the form of a field, or NULL if no source has a value */
-	/* The sources of the value (struct setting_origin *), strongest first. Each member of the
-	 * value comes from the first source that sets it. */
-	struct vec origins;
-};
-
-/* Merges a setting from all its sources, for an operation or, if op is NULL, for the root. The
- * setting must have a field. An operation inherits whatever its own value lacks. */
-struct merged setting_merge(
-	struct model *m, const struct model_operation *op, const struct setting_row *row);
-
-/* Merges the root's `authorization`, with the policy `trial` as enforced unless it is NULL. */
-struct merged policy_merge_authorization(struct model *m, const struct model_policy *trial);
+#include "compiler/policy/precedence.h"
 
 /* Reads m->policies from m->fields and applies them to the root. Call it after the root's own
  * settings are read. */

@@ -7,7 +7,7 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "compiler/setting/extension.h"
+#include "compiler/extension.h"
 #include "compiler/setting/rule.h"
 #include "lib/api/finding.h"
 #include "lib/api/name.h"

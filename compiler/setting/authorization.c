@@ -173,3 +173,17 @@ void authorization_check_jwt(struct model *m, const char *jwt_header)
 				"\"%.60s\" is reserved for the gateway's backend JWT; remove this entry",
 				jwt_header);
 }
+
+const struct json *authorization_remainder(struct arena *a, const struct setting_pair *pair)
+{
+	struct json *rest = json_dup(a, pair->weak);
+
+	json_remove(rest, "protocol");
+	json_remove(rest, "responseHeaders");
+	json_remove(rest, "signInUrl");
+	/* The headers for forward authentication are credentials, which OPA must not get. */
+	if (str_eq(json_get_str(pair->weak, "protocol"), "forward") &&
+		!str_eq(json_get_str(pair->strong, "protocol"), "forward"))
+		json_remove(rest, "headers");
+	return rest;
+}

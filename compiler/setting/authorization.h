@@ -15,4 +15,8 @@ void authorization_check_sign_in(struct model *m);
 /* Refuses a response header that would replace the gateway's backend JWT. */
 void authorization_check_jwt(struct model *m, const char *jwt_header);
 
+/* Returns the members of a weaker `authorization` that also apply to the stronger one's URL. The
+ * protocol is never among them: read as forward authentication, OPA's 200 would admit everybody. */
+const struct json *authorization_remainder(struct arena *a, const struct setting_pair *pair);
+
 #endif

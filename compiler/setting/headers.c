@@ -1,6 +1,7 @@
 #include "compiler/setting/headers.h"
 
 #include "compiler/setting/authorization.h"
+#include "compiler/setting/merge.h"
 #include "compiler/setting/value.h"
 #include "gateway/core/http/header.h"
 #include "gateway/core/http/header_rules.h"
@@ -193,4 +194,38 @@ void headers_check_jwt(struct model *m, const char *jwt_header)
 			place_get(&m->reader, setting_place(m, NULL, "x-apim-headers"), "request"),
 			"\"%.60s\" is reserved for the gateway's backend JWT; remove this entry",
 			jwt_header);
+}
+
+const struct json *headers_remainder(struct arena *a, const struct setting_pair *pair)
+{
+	if (!json_is_object(pair->weak) || !json_is_object(pair->strong))
+		return pair->weak;
+	struct json *rest = json_dup(a, pair->weak);
+
+	json_foreach (rules, pair->strong) {
+		const struct vec names = policy_header_names(a, rules);
+
+		json_set(a, rest, json_key(rules),
+			policy_headers_without(a, json_get(pair->weak, json_key(rules)), &names));
+	}
+	return rest;
+}
+
+/* Copies a value with its scalars as strings, because a document may write a header's value as a
+ * number. */
+static struct json *scalars_as_text(struct reader *r, const struct json *v)
+{
+	struct json *copy;
+
+	if (!json_is_object(v))
+		return reader_text(r, v) ? json_string(r->a, reader_text(r, v)) : json_dup(r->a, v);
+	copy = json_object(r->a);
+	json_foreach (member, v)
+		json_append(r->a, copy, json_key(member), scalars_as_text(r, member));
+	return copy;
+}
+
+struct json *headers_as_field(struct reader *r, struct place p)
+{
+	return scalars_as_text(r, p.at);
 }

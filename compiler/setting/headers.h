@@ -9,4 +9,9 @@ void headers_read(const struct setting *s);
 /* Refuses a rule that sets the header of backend JWTs, whose name is a setting of the gateway. */
 void headers_check_jwt(struct model *m, const char *jwt_header);
 
+/* Drops the weaker rules for every header that a stronger rule names, in any spelling. */
+const struct json *headers_remainder(struct arena *a, const struct setting_pair *pair);
+
+struct json *headers_as_field(struct reader *r, struct place p);
+
 #endif

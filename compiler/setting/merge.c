@@ -63,12 +63,16 @@ struct json *policy_headers_without(
 
 /* ---- merging ---- */
 
-/* Returns whether the lists are joined rather than replaced. A policy's list must not take away a
- * protection that an API has added. */
-static bool lists_are_joined(const char *key, const struct json *x, const struct json *y)
+/* Returns whether the lists of a member are joined rather than replaced. A policy's list must not
+ * take away a protection that an API has added. */
+static bool member_is_joined(const char *key)
 {
-	return (str_eq(key, "remove") || str_eq(key, "deny") || str_eq(key, "rateLimits")) &&
-	       (!x || json_is_array(x)) && (!y || json_is_array(y));
+	return str_eq(key, "remove") || str_eq(key, "deny");
+}
+
+static bool values_are_lists(const struct json *x, const struct json *y)
+{
+	return (!x || json_is_array(x)) && (!y || json_is_array(y));
 }
 
 static struct json *list_without(struct arena *a, const struct json *list, const struct json *other)
@@ -88,11 +92,11 @@ static struct json *list_without(struct arena *a, const struct json *list, const
 
 /* Merges two values recursively. In a conflict, `strong` takes precedence over `weak`. */
 static struct json *values_merge(
-	struct arena *a, const char *key, const struct json *weak, const struct json *strong)
+	struct arena *a, bool joins_lists, const struct json *weak, const struct json *strong)
 {
 	struct json *merged;
 
-	if (lists_are_joined(key, weak, strong)) {
+	if (joins_lists && values_are_lists(weak, strong)) {
 		merged = list_without(a, weak, strong);
 		json_foreach (v, strong)
 			json_add(merged, json_dup(a, v));
@@ -103,62 +107,37 @@ static struct json *values_merge(
 	merged = json_dup(a, weak);
 	json_foreach (v, strong)
 		json_set(a, merged, json_key(v),
-			values_merge(a, json_key(v), json_get(weak, json_key(v)), v));
+			values_merge(
+				a, member_is_joined(json_key(v)), json_get(weak, json_key(v)), v));
 	return merged;
 }
 
-/* Returns the members of a weaker `authorization` that also apply to the stronger one's URL. The
- * protocol is never among them: read as forward authentication, OPA's 200 would admit everybody. */
-static const struct json *authorization_remainder(
-	struct arena *a, const struct json *weak, const struct json *strong)
+static const struct json *pair_merge(
+	struct arena *a, const struct setting_row *row, struct setting_pair pair)
 {
-	struct json *rest = json_dup(a, weak);
-
-	json_remove(rest, "protocol");
-	json_remove(rest, "responseHeaders");
-	json_remove(rest, "signInUrl");
-	/* The headers for forward authentication are credentials, which OPA must not get. */
-	if (str_eq(json_get_str(weak, "protocol"), "forward") &&
-		!str_eq(json_get_str(strong, "protocol"), "forward"))
-		json_remove(rest, "headers");
-	return rest;
+	if (pair.weak && pair.strong && row->remainder)
+		pair.weak = row->remainder(a, &pair);
+	if (!pair.weak || !pair.strong)
+		return pair.weak ? pair.weak : pair.strong;
+	return values_merge(a, row->merge == MERGE_ADDS, pair.weak, pair.strong);
 }
 
-const struct json *policy_merge(
-	struct arena *a, const char *field, const struct json *weak, const struct json *strong)
+const struct json *policy_merge(struct arena *a, const struct setting_row *row,
+	const struct json *weak, const struct json *strong)
 {
-	if (!weak || !strong)
-		return weak ? weak : strong;
-	if (str_eq(field, "cost")) /* its members exclude each other */
-		return strong;
-	if (str_eq(field, "authorization")) /* every valid source has a URL */
-		weak = authorization_remainder(a, weak, strong);
-	if (str_eq(field, "headers") && json_is_object(weak) && json_is_object(strong)) {
-		struct json *rest = json_dup(a, weak);
-
-		/* Drop the weaker rules for every header that a stronger rule names. */
-		json_foreach (rules, strong) {
-			const struct vec names = policy_header_names(a, rules);
-
-			json_set(a, rest, json_key(rules),
-				policy_headers_without(a, json_get(weak, json_key(rules)), &names));
-		}
-		weak = rest;
-	}
-	return values_merge(a, field, weak, strong);
+	return pair_merge(a, row, (struct setting_pair){ weak, strong, .has_two_authors = false });
 }
 
-const struct json *policy_merge_authors(
-	struct arena *a, const char *field, const struct json *weak, const struct json *strong)
+const struct json *policy_merge_authors(struct arena *a, const struct setting_row *row,
+	const struct json *weak, const struct json *strong)
 {
-	if (str_eq(field, "validation") && json_get(strong, "requests") &&
-		str_eq(json_get_str(weak, "readOnly"), "allow")) {
-		struct json *rest = json_dup(a, weak);
+	return pair_merge(a, row, (struct setting_pair){ weak, strong, .has_two_authors = true });
+}
 
-		json_remove(rest, "readOnly");
-		weak = rest;
-	}
-	return policy_merge(a, field, weak, strong);
+const struct json *merge_keep_nothing(
+	struct arena *a UNUSED, const struct setting_pair *pair UNUSED)
+{
+	return NULL;
 }
 
 /* ---- differences ---- */
@@ -200,21 +179,20 @@ static void objects_compare(struct arena *a, const char *path, const struct json
 	if (json_is_object(after))
 		json_foreach (v, after)
 			policy_differences(a, arena_printf(a, "%s.%.128s", path, json_key(v)),
-				json_get(before, json_key(v)), v, ret);
+				member_is_joined(json_key(v)), json_get(before, json_key(v)), v,
+				ret);
 	if (!json_is_object(before))
 		return;
 	json_foreach (v, before)
 		if (!json_get(after, json_key(v)))
-			policy_differences(
-				a, arena_printf(a, "%s.%.128s", path, json_key(v)), v, NULL, ret);
+			policy_differences(a, arena_printf(a, "%s.%.128s", path, json_key(v)),
+				member_is_joined(json_key(v)), v, NULL, ret);
 }
 
-void policy_differences(struct arena *a, const char *path, const struct json *before,
-	const struct json *after, struct vec *ret)
+void policy_differences(struct arena *a, const char *path, bool joins_lists,
+	const struct json *before, const struct json *after, struct vec *ret)
 {
-	const char *dot = strrchr(path, '.');
-	const bool is_nested = dot != NULL;
-	const char *key = dot ? dot + 1 : path;
+	const bool is_nested = strchr(path, '.') != NULL;
 
 	if (before == after || json_equal(before, after))
 		return;
@@ -222,7 +200,7 @@ void policy_differences(struct arena *a, const char *path, const struct json *be
 	 * which is itself a change: `ejection: {}` enables ejection. */
 	if (json_is_object(before) || (json_is_object(after) && (is_nested || json_first(after))))
 		objects_compare(a, path, before, after, ret);
-	else if (lists_are_joined(key, before, after))
+	else if (joins_lists && values_are_lists(before, after))
 		lists_compare(a, path, before, after, ret);
 	else if (!before)
 		difference_add(

@@ -2,18 +2,13 @@
 #ifndef COMPILER_SETTING_MERGE_H
 #define COMPILER_SETTING_MERGE_H
 
-#include <stdbool.h>
+#include "compiler/setting/row.h"
 
-#include "lib/base/vec.h"
-
-struct arena;
-struct json;
-
-/* Merges two values. Maps merge by key, and the lists `remove`, `deny` and `rateLimits` are joined.
- * Any other value of strong replaces that of weak. A header's name is one key for `set`,
- * `fromClaims` and `remove`, in any spelling. Either value may be NULL. */
-const struct json *policy_merge(
-	struct arena *a, const char *field, const struct json *weak, const struct json *strong);
+/* Merges `strong` with the row's remainder of `weak`. Maps merge by key. The lists `remove` and
+ * `deny` are joined, as are those of a MERGE_ADDS setting. Any other value of strong replaces that
+ * of weak. Either value may be NULL. */
+const struct json *policy_merge(struct arena *a, const struct setting_row *row,
+	const struct json *weak, const struct json *strong);
 
 /* Returns the headers (const char *) that `headers.request` or `headers.response` names. */
 struct vec policy_header_names(struct arena *a, const struct json *rules);
@@ -30,13 +25,16 @@ struct policy_difference {
 	bool is_loss;	  /* a part of the earlier value is replaced or dropped */
 };
 
-/* Adds a struct policy_difference for each innermost member that differs. */
-void policy_differences(struct arena *a, const char *path, const struct json *before,
-	const struct json *after, struct vec *ret);
+/* Adds a struct policy_difference for each innermost member that differs. With joins_lists,
+ * two lists at `path` are compared entry by entry. */
+void policy_differences(struct arena *a, const char *path, bool joins_lists,
+	const struct json *before, const struct json *after, struct vec *ret);
 
-/* Merges values of different authors: an API's and a policy's, or those of two policies. The author
- * who sets validation.requests also decides about readOnly, so the weaker "allow" is dropped. */
-const struct json *policy_merge_authors(
-	struct arena *a, const char *field, const struct json *weak, const struct json *strong);
+/* Merges values of different authors: an API's and a policy's, or those of two policies. */
+const struct json *policy_merge_authors(struct arena *a, const struct setting_row *row,
+	const struct json *weak, const struct json *strong);
+
+/* The `remainder` of a setting whose members exclude each other. */
+const struct json *merge_keep_nothing(struct arena *a, const struct setting_pair *pair);
 
 #endif

@@ -115,7 +115,7 @@ const struct json *setting_own_value(
 	const struct json *value = NULL;
 
 	vec_foreach (const struct setting_origin *, o, &origins)
-		value = policy_merge(m->reader.a, row->field, o->value, value);
+		value = policy_merge(m->reader.a, row, o->value, value);
 	return value;
 }
 

@@ -109,6 +109,18 @@ void traffic_read_retries(const struct setting *s)
 	operation_of(s)->attempts = 1 + value_integer(s->r, s->p, 0, CONTRACT_MAX_RETRIES);
 }
 
+void traffic_yield_timeout(struct contract_operation *op, const struct contract_endpoint *backend)
+{
+	if (backend->timeout_ms > 0)
+		op->timeout_ms = 0;
+}
+
+void traffic_yield_retries(struct contract_operation *op, const struct contract_endpoint *backend)
+{
+	if (backend->retries > 0)
+		op->attempts = 0;
+}
+
 /* Parses a whole number with one of Kubernetes' suffixes. Returns 0 for anything else, such as
  * nginx's "10m", which Kubernetes reads as a hundredth of a byte. */
 static int64_t size_parse(const char *text)

@@ -1,5 +1,5 @@
 /* Reads the settings for client address ranges, error format, timeout, retries and body size. The
- * traffic_read functions are called through the table in setting/extension.c. */
+ * traffic_read functions are called through the table in compiler/extension.c. */
 #ifndef COMPILER_SETTING_TRAFFIC_H
 #define COMPILER_SETTING_TRAFFIC_H
 
@@ -13,6 +13,10 @@ void traffic_read_error_body(const struct setting *s);
 void traffic_read_timeout(const struct setting *s);
 void traffic_read_retries(const struct setting *s);
 void traffic_read_body_size(const struct setting *s);
+
+/* See setting_row.yield_to_backend. */
+void traffic_yield_timeout(struct contract_operation *op, const struct contract_endpoint *backend);
+void traffic_yield_retries(struct contract_operation *op, const struct contract_endpoint *backend);
 
 /* Warns of sizes above the gateway's own limit, which still applies. gateway_bytes is -1 if there
  * is none. */

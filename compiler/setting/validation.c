@@ -64,3 +64,13 @@ void validation_check_json_types(const struct setting *f)
 		value_refuse(
 			f->r, f->p, "a list of media types in lower case, such as [text/plain]");
 }
+
+const struct json *validation_remainder(struct arena *a, const struct setting_pair *pair)
+{
+	struct json *rest = json_dup(a, pair->weak);
+
+	if (pair->has_two_authors && json_get(pair->strong, "requests") &&
+		str_eq(json_get_str(rest, "readOnly"), "allow"))
+		json_remove(rest, "readOnly");
+	return rest;
+}

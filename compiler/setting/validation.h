@@ -8,4 +8,8 @@
 void validation_read(const struct setting *f); /* x-apim-validation */
 void validation_check_json_types(const struct setting *f);
 
+/* Drops another author's readOnly: allow, because the author who sets `requests` also decides
+ * about readOnly. */
+const struct json *validation_remainder(struct arena *a, const struct setting_pair *pair);
+
 #endif

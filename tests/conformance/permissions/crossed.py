@@ -50,6 +50,6 @@ def the_table_has_every_kind_of_credential_and_every_guard(*_):
     constants = set(re.findall(r"^\tCREDENTIAL_(\w+),", (ROOT / "gateway/core/auth/permission.h").read_text(), re.M))
     crossed = {kind.constant for kinds in (COMMON_KINDS, *OPAQUE_KINDS.values()) for kind in kinds}
     assert constants - crossed == {"CERTIFICATE", "SESSION"}, "add the kind to permissions/model.py; only certificates and sessions are modes"
-    settings = set(re.findall(r'^\t\{ "(x-[\w-]+)",[^,]*\bGUARDS\b', (ROOT / "compiler/setting/extension.c").read_text(), re.M))
+    settings = set(re.findall(r'^\t\{ "(x-[\w-]+)",[^,]*\bGUARDS\b', (ROOT / "compiler/extension.c").read_text(), re.M))
     used = {name for extensions in (*GUARDS.values(), *MODES.values()) for name in extensions}
     assert settings - used == {"x-apim-headers", "x-apim-rate-limits"}, "add the guard to permissions/table.py if it decides who may call"

@@ -43,7 +43,7 @@ def member_paths(value, path):
 
 @pytest.mark.story
 def every_setting_is_tested_for_transparency(*_):
-    table = (ROOT / "compiler/setting/extension.c").read_text()
+    table = (ROOT / "compiler/extension.c").read_text()
     fields = dict(re.findall(r'^\t\{ "(x-[\w-]+)"(?:.*\.field = "(\w+)")?', table, re.M))
     pages = "".join(page.read_text() for page in (ROOT / "docs/reference").glob("*.md"))
     tables = "".join(re.findall(r"writes the table of: .*\n\n((?:\|.*\n)+)", pages))

@@ -1,7 +1,7 @@
 /* Each extension of an operation, in the check of releases and in that of wildcards. */
 #include "compiler/diff/lost_guard.h"
 #include "compiler/document/overlay.h"
-#include "compiler/setting/extension.h"
+#include "compiler/extension.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"

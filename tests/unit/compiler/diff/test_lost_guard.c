@@ -1,6 +1,6 @@
 /* An operation leaves or enters a rule, for each field that rules can have. */
 #include "compiler/diff/lost_guard.h"
-#include "compiler/setting/extension.h"
+#include "compiler/extension.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"

@@ -2,7 +2,7 @@
 #include "cli/toolkit/show.h"
 #include "compiler/bundle.h"
 #include "compiler/document/overlay.h"
-#include "compiler/setting/extension.h"
+#include "compiler/extension.h"
 #include "gateway/core/contract/load.h"
 #include "gateway/core/core.h"
 #include "lib/base/arena.h"

@@ -1,6 +1,6 @@
 /* The table of settings and the API's CRD: what is generated from them, and that they agree. */
 #include "compiler/conf.h"
-#include "compiler/setting/extension.h"
+#include "compiler/extension.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"

@@ -1,10 +1,14 @@
-#include "compiler/setting/extension.h"
+#include "compiler/extension.h"
 
 #include <strings.h>
 
+#include "compiler/diff/traffic.h"
+#include "compiler/explain/lines.h"
+#include "compiler/lint/guards.h"
 #include "compiler/openapi/cors.h"
 #include "compiler/openapi/model.h"
 #include "compiler/openapi/spelling.h"
+#include "compiler/policy/precedence.h"
 #include "compiler/setting/access.h"
 #include "compiler/setting/auth_header.h"
 #include "compiler/setting/authorization.h"
@@ -13,6 +17,7 @@
 #include "compiler/setting/claims.h"
 #include "compiler/setting/headers.h"
 #include "compiler/setting/mcp.h"
+#include "compiler/setting/merge.h"
 #include "compiler/setting/rate_limits.h"
 #include "compiler/setting/traffic.h"
 #include "compiler/setting/validation.h"
@@ -115,46 +120,67 @@ static void scopes_read(const struct setting *f)
 /* clang-format off */
 static const struct setting_row extensions[] = {
 	{ "x-wso2-scopes", ROOT | OPERATION, DIFF_COMPARES, .since = 1, .read = scopes_read },
-	{ "x-wso2-basePath", ROOT, DIFF_COMPARES, .since = 2, .field = "basePath" },
-	{ "x-apim-published-version", ROOT, DIFF_COMPARES, .since = 2, .field = "publishedVersion" },
-	{ "x-apim-security", ROOT | POLICY | OBJECTS, DIFF_COMPARES, .since = 2, .field = "security", .read = access_read_securities },
-	{ "x-apim-scopes", OPERATION | GUARDS, DIFF_COMPARES, .since = 2, .field = "scopes", .read = access_read_scopes },
+	{ "x-wso2-basePath", ROOT, DIFF_COMPARES, .since = 2, .field = "basePath",
+	  .describe = describe_elsewhere },
+	{ "x-apim-published-version", ROOT, DIFF_COMPARES, .since = 2, .field = "publishedVersion",
+	  .describe = describe_elsewhere },
+	{ "x-apim-security", ROOT | POLICY | OBJECTS, DIFF_COMPARES, .since = 2, .field = "security", .read = access_read_securities,
+	  .describe = describe_elsewhere },
+	{ "x-apim-scopes", OPERATION | GUARDS, DIFF_COMPARES, .since = 2, .field = "scopes", .read = access_read_scopes,
+	  .check_declared_guards = guards_check_declared_scopes, .describe = describe_elsewhere },
 	{ "x-apim-claims", OPERATION | GUARDS, DIFF_COMPARES, .since = 3, .field = "claims", .read = claims_read_setting },
-	{ "x-apim-backends", ROOT, DIFF_COMPARES, .since = 2, .field = "backends", .read = backends_read },
+	{ "x-apim-backends", ROOT, DIFF_COMPARES, .since = 2, .field = "backends", .read = backends_read,
+	  .describe = describe_elsewhere, .compare_operations = diff_backends },
 	{ "x-apim-backend-path", OPERATION, DIFF_WARNS, .since = 7, .field = "backendPath", .read = backend_path_read },
 	{ "x-apim-ejection", ROOT | POLICY, DIFF_IGNORES, .since = 3, .field = "ejection", .read = backends_read_ejection },
-	{ "x-apim-authorization", ROOT | POLICY, DIFF_WARNS, .since = 2, .field = "authorization", .read = authorization_read_setting },
-	{ "x-apim-source-ranges", ROOT | POLICY | GUARDS, DIFF_COMPARES, .since = 2, .field = "sourceRanges", .read = traffic_read_source_ranges },
-	{ "x-apim-cost", ROOT | POLICY, DIFF_WARNS, .since = 7, .field = "cost", .read = rate_limits_read_cost },
-	{ "x-apim-headers", ROOT | POLICY | GUARDS, DIFF_WARNS, .since = 2, .field = "headers", .read = headers_read },
+	{ "x-apim-authorization", ROOT | POLICY, DIFF_WARNS, .since = 2, .field = "authorization", .read = authorization_read_setting,
+	  .remainder = authorization_remainder, .merge_policies = precedence_merge_services,
+	  .find_adding_policy = precedence_find_first_service, .describe = describe_authorization },
+	{ "x-apim-source-ranges", ROOT | POLICY | GUARDS, DIFF_COMPARES, .since = 2, .field = "sourceRanges", .read = traffic_read_source_ranges,
+	  .find_lost_guard = guards_find_lost_range, .compare = diff_source_ranges },
+	{ "x-apim-cost", ROOT | POLICY, DIFF_WARNS, .since = 7, .field = "cost", .read = rate_limits_read_cost,
+	  .remainder = merge_keep_nothing },
+	{ "x-apim-headers", ROOT | POLICY | GUARDS, DIFF_WARNS, .since = 2, .field = "headers", .read = headers_read,
+	  .remainder = headers_remainder, .as_field = headers_as_field, .merge_policies = precedence_merge_headers,
+	  .find_lost_guard = guards_find_lost_header },
 	{ "x-apim-compression", ROOT | POLICY, DIFF_IGNORES, .since = 2, .field = "compression", FLAG(compresses) },
 	{ "x-apim-errors", ROOT | POLICY, DIFF_COMPARES, .since = 2, .field = "errors", .read = traffic_read_errors },
-	{ "x-apim-error-body", ROOT | POLICY, DIFF_COMPARES, .since = 7, .field = "errorBody", .read = traffic_read_error_body },
+	{ "x-apim-error-body", ROOT | POLICY, DIFF_COMPARES, .since = 7, .field = "errorBody", .read = traffic_read_error_body,
+	  .merge_policies = precedence_merge_error_body, .compare = diff_error_format },
 	{ "x-apim-encoded-slashes", ROOT | POLICY, DIFF_COMPARES, .since = 2, .field = "encodedSlashes", FLAG(allows_encoded_slashes),
 	  .if_turned_off = "path parameters with an encoded slash get 400 now" },
 	{ "x-apim-encoded-semicolons", ROOT | POLICY, DIFF_COMPARES, .since = 3, .field = "encodedSemicolons", FLAG(allows_encoded_semicolons),
 	  .if_turned_off = "path parameters with an encoded semicolon get 400 now" },
 	{ "x-apim-preserve-host", ROOT, DIFF_WARNS, .since = 4, .field = "preserveHost", FLAG(preserves_host) },
 	{ "x-apim-rewrite-cookie-paths", ROOT, DIFF_WARNS, .since = 4, .field = "rewriteCookiePaths", FLAG(rewrites_cookie_paths) },
-	{ "x-apim-timeout-seconds", ROOT | OPERATION | POLICY, DIFF_WARNS, .since = 2, .field = "timeoutSeconds", .read = traffic_read_timeout },
-	{ "x-apim-retries", ROOT | OPERATION | POLICY, DIFF_IGNORES, .since = 2, .field = "retries", .read = traffic_read_retries },
-	{ "x-apim-max-body-size", ROOT | OPERATION | POLICY, DIFF_COMPARES, .since = 2, .field = "maxBodySize", .read = traffic_read_body_size },
-	{ "x-apim-hidden", OPERATION, DIFF_COMPARES, .since = 2, .field = "hidden", .read = access_read_hidden },
+	{ "x-apim-timeout-seconds", ROOT | OPERATION | POLICY, DIFF_WARNS, .since = 2, .field = "timeoutSeconds", .read = traffic_read_timeout,
+	  .yield_to_backend = traffic_yield_timeout, .describe = describe_timeout },
+	{ "x-apim-retries", ROOT | OPERATION | POLICY, DIFF_IGNORES, .since = 2, .field = "retries", .read = traffic_read_retries,
+	  .yield_to_backend = traffic_yield_retries, .describe = describe_retries },
+	{ "x-apim-max-body-size", ROOT | OPERATION | POLICY, DIFF_COMPARES, .since = 2, .field = "maxBodySize", .read = traffic_read_body_size,
+	  .compare_operations = diff_body_size },
+	{ "x-apim-hidden", OPERATION, DIFF_COMPARES, .since = 2, .field = "hidden", .read = access_read_hidden,
+	  .describe = describe_elsewhere },
 	{ "x-apim-removed", ROOT, DIFF_COMPARES, .since = 4 },
-	{ "x-apim-rate-limits", ROOT | OPERATION | POLICY | OBJECTS | GUARDS, DIFF_WARNS, .since = 2, .field = "rateLimits", .read = rate_limits_read, .merge = MERGE_ADDS },
+	{ "x-apim-rate-limits", ROOT | OPERATION | POLICY | OBJECTS | GUARDS, DIFF_WARNS, .since = 2, .field = "rateLimits", .read = rate_limits_read, .merge = MERGE_ADDS,
+	  .describe = describe_limits, .describe_entry = describe_limit },
 	{ "x-apim-mcp", ROOT | POLICY, DIFF_COMPARES, .since = 2, .field = "mcp", .read = mcp_read_setting },
 	{ "x-apim-tool", OPERATION, DIFF_COMPARES, .since = 2, .field = "tool", .merge = MERGE_MEMBERS },
 	{ "x-wso2-mode", ROOT, DIFF_IGNORES, .since = 1, .read = mode_check },
 	{ "x-wso2-owner", ROOT, DIFF_IGNORES, .since = 1 },
 	{ "x-wso2-auth-header", ROOT, DIFF_COMPARES, .since = 3, .field = "authHeader", .read = auth_header_read },
 	{ "x-apim-token-from", ROOT, DIFF_COMPARES, .since = 4, .field = "tokenFrom", .read = auth_header_read_token_from },
-	{ "x-apim-forward-token", ROOT | POLICY, DIFF_WARNS, .since = 5, .field = "forwardToken", FLAG(forwards_token) },
+	{ "x-apim-forward-token", ROOT | POLICY, DIFF_WARNS, .since = 5, .field = "forwardToken", FLAG(forwards_token),
+	  .describe = describe_forward_token },
 	{ "x-wso2-endpoints", ROOT, DIFF_IGNORES, .since = 1 },
 	{ "x-wso2-production-endpoints", ROOT | OPERATION, DIFF_COMPARES, .since = 1 },
 	{ "x-wso2-sandbox-endpoints", ROOT | OPERATION, DIFF_COMPARES, .since = 1 },
-	{ "x-wso2-disable-security", ROOT | OPERATION, DIFF_COMPARES, .since = 2, .field = "open" },
-	{ "x-apim-identify-callers", OPERATION, DIFF_COMPARES, .since = 6, .field = "identifyCallers", .read = access_read_identify_callers },
-	{ "x-apim-sign-in", OPERATION, DIFF_COMPARES, .since = 7, .field = "signIn" },
+	{ "x-wso2-disable-security", ROOT | OPERATION, DIFF_COMPARES, .since = 2, .field = "open",
+	  .describe = describe_elsewhere },
+	{ "x-apim-identify-callers", OPERATION, DIFF_COMPARES, .since = 6, .field = "identifyCallers", .read = access_read_identify_callers,
+	  .describe = describe_elsewhere },
+	{ "x-apim-sign-in", OPERATION, DIFF_COMPARES, .since = 7, .field = "signIn",
+	  .describe = describe_sign_in },
 	{ "x-wso2-application-security", ROOT | OPERATION, DIFF_COMPARES, .since = 1 },
 	{ "x-auth-type", OPERATION, DIFF_COMPARES, .since = 1 },
 	{ "x-scope", OPERATION, DIFF_COMPARES, .since = 1 },
@@ -164,9 +190,11 @@ static const struct setting_row extensions[] = {
 	{ "x-wso2-response-interceptor", ROOT | OPERATION, DIFF_IGNORES, .since = 1, .read = interceptor_refuse },
 	{ "x-apim-request-hook", ROOT | OPERATION, DIFF_WARNS, .since = 1 },
 	{ "x-apim-response-hook", ROOT | OPERATION, DIFF_WARNS, .since = 1 },
-	{ "x-apim-validation", ROOT | OPERATION | POLICY, DIFF_WARNS, .since = 2, .field = "validation", .read = validation_read, .merge = MERGE_MEMBERS },
+	{ "x-apim-validation", ROOT | OPERATION | POLICY, DIFF_WARNS, .since = 2, .field = "validation", .read = validation_read, .merge = MERGE_MEMBERS,
+	  .remainder = validation_remainder },
 	{ "x-apim-json-types", OPERATION, DIFF_WARNS, .since = 4, .read = validation_check_json_types },
-	{ "x-wso2-cors", ROOT | POLICY, DIFF_COMPARES, .since = 2, .field = "cors", .read = cors_read, .merge = MERGE_WHOLE_DEFAULT },
+	{ "x-wso2-cors", ROOT | POLICY | SETTING_MERGES_TO_FIELD, DIFF_COMPARES, .since = 2, .field = "cors", .read = cors_read, .merge = MERGE_WHOLE_DEFAULT,
+	  .as_field = cors_as_field },
 	{ "x-wso2-response-cache", ROOT, DIFF_WARNS, .since = 1, .read = cache_read },
 	{ "x-wso2-endpoint-implementation-type", ROOT | OPERATION, DIFF_COMPARES, .since = 1 },
 	{ "x-mediation-script", OPERATION, DIFF_IGNORES, .since = 1, .read = script_warn },

@@ -1,7 +1,7 @@
 /* The table of all settings that OpenAPI extensions (x-wso2-… and x-apim-…) can make, and the
  * functions that read the simpler ones. */
-#ifndef COMPILER_SETTING_EXTENSION_H
-#define COMPILER_SETTING_EXTENSION_H
+#ifndef COMPILER_EXTENSION_H
+#define COMPILER_EXTENSION_H
 
 #include "compiler/setting/setting.h"
 

@@ -1,0 +1,120 @@
+/* A row of the table of settings in compiler/extension.c. */
+#ifndef COMPILER_SETTING_ROW_H
+#define COMPILER_SETTING_ROW_H
+
+#include "compiler/openapi/model.h"
+
+struct diff;
+struct line_writer;
+struct merged;
+struct model_policy;
+struct policy_subject;
+struct setting_origin;
+
+enum extension_level {
+	EXTENSION_AT_ROOT,
+	EXTENSION_AT_PATH,
+	EXTENSION_AT_OPERATION
+};
+
+/* Flags for setting_row.levels, above the three bits of enum extension_level. */
+enum {
+	/* Each entry of the value protects the API: see lint/guards.h. */
+	SETTING_HAS_GUARDS = 1 << 3,
+	/* An APIPolicy may have the field. Its reader may then run twice, and the later value
+	 * counts. */
+	SETTING_IN_POLICY = 1 << 4,
+	/* The value is a list of object names. See API_POLICY_PREFIX. */
+	SETTING_NAMES_OBJECTS = 1 << 5,
+	/* as_field removes unknown members, so a merged value is read as strictly as a field. */
+	SETTING_MERGES_TO_FIELD = 1 << 6,
+};
+
+/* How two sources of a setting are combined. */
+enum merge_rule {
+	MERGE_REPLACES,	     /* the stronger value wins, but a policy's map merges by key */
+	MERGE_WHOLE_DEFAULT, /* like MERGE_REPLACES, but a default is never merged by key */
+	MERGE_MEMBERS,	     /* for each member, the value of the strongest source that has it */
+	/* Like MERGE_REPLACES, but the lists of an operation and of an override are added to the
+	 * API's list. */
+	MERGE_ADDS,
+};
+
+/* What `toolkit diff` does with a changed value. */
+enum diff_rule {
+	DIFF_WARNS,    /* the effect on callers depends on other objects, or on a script */
+	DIFF_COMPARES, /* the row's functions or diff/diff.c compare its effect */
+	DIFF_IGNORES,  /* callers notice nothing */
+};
+
+/* The argument of a setting's reader, with the source that applies. The reader writes into
+ * m->contract, m->inherited or op->contract. */
+struct setting {
+	struct reader *r;
+	struct model *m;
+	struct model_operation *op; /* NULL at the root */
+	struct place p;
+};
+
+/* Two values of a setting that are about to be merged. Neither is NULL. */
+struct setting_pair {
+	const struct json *weak;
+	const struct json *strong;
+	bool has_two_authors; /* an API and a policy, or two policies */
+};
+
+/* One setting. Code that walks the table never compares a row's name: whatever is special about a
+ * setting is one of the functions here. Each of them may be NULL. */
+struct setting_row {
+	const char *name;    /* of the extension */
+	unsigned int levels; /* a bit for each enum extension_level, and SETTING_* */
+	enum diff_rule diff;
+	/* The first version of the gateway's settings format (the "stage") that supports this field
+	 * or x-apim-… extension. For a member that was added later, `read` raises m->need itself.
+	 */
+	int since;
+	void (*read)(const struct setting *s);
+	const char *field; /* the key in spec or in a rule of spec.operations, or NULL */
+	enum merge_rule merge;
+	size_t flag; /* instead of a reader: the offset of a bool in struct contract_api */
+	/* Describes what breaks for callers if the flag is turned off, or NULL. */
+	const char *if_turned_off;
+
+	/* ---- merging ---- */
+
+	/* Returns the part of the weak value that is merged with the strong one, or NULL. */
+	const struct json *(*remainder)(struct arena *a, const struct setting_pair *pair);
+	/* Converts the extension at p to the form of the field. */
+	struct json *(*as_field)(struct reader *r, struct place p);
+	/* Replaces precedence_merge_policies (policy/precedence.h). */
+	void (*merge_policies)(const struct policy_subject *s, const struct model_policy *trial,
+		struct merged *ret);
+	/* Returns the policy whose override names a service in addition to the API's, or NULL. */
+	const struct model_policy *(*find_adding_policy)(
+		struct model *m, const struct model_policy *trial);
+	/* Removes a policy's default from an operation whose backend has its own value. */
+	void (*yield_to_backend)(
+		struct contract_operation *op, const struct contract_endpoint *backend);
+
+	/* ---- lost guards, for a row with SETTING_HAS_GUARDS ---- */
+
+	/* Returns a guard that a member of the value has and its replacement lacks, or NULL. */
+	const char *(*find_lost_guard)(
+		struct arena *a, const struct json *member, const struct json *replacement);
+	/* Warns if the source drops a guard that the operation declares outside the extension. */
+	void (*check_declared_guards)(struct reader *r, const struct model_operation *op,
+		const struct setting_origin *strong);
+
+	/* ---- `explain` and `diff` ---- */
+
+	/* Replaces describe_value (explain/lines.h). */
+	void (*describe)(const struct line_writer *w, const struct setting_row *row);
+	/* Returns the text for one entry of a list, which then gets a line of its own. */
+	const char *(*describe_entry)(const struct line_writer *w, const char *entry);
+	/* Report how a change affects the callers of the whole API, or of one operation. */
+	void (*compare)(struct diff *d);
+	void (*compare_operations)(struct diff *d, const struct model_operation *old,
+		const struct model_operation *fresh);
+};
+
+#endif
