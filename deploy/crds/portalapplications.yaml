@@ -89,7 +89,7 @@ spec:
                       expires: {type: integer, format: int64, description: "When the key expires, or 0 if it never does."}
                       name: {type: string, description: The name that its owner gave it.}
                       suffix: {type: string, description: The last four characters of the key.}
-                      subscriptions: {type: array, x-kubernetes-list-type: atomic, items: {type: string}, description: The ids of the subscriptions that the key covers.}
+                      subscriptions: {type: array, x-kubernetes-list-type: atomic, items: {type: string}, description: "The ids of the subscriptions that the key covers. An item that begins with former- names an API whose subscription the key has outlasted."}
                 subscriptions:
                   description: The APIs that the application subscribes to.
                   type: array

@@ -90,7 +90,7 @@ struct long_key {
 	int64_t expires_s; /* 0 if it never expires */
 	struct key_label label;
 	/* The ids of the subscriptions that the key covers. If this is NULL, the key may cover any
-	 * that existed when it was issued. */
+	 * that existed when it was issued. token/coverage.h describes further items. */
 	const struct json *subscriptions;
 };
 

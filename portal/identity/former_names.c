@@ -5,6 +5,7 @@
 #include "portal/core/catalog.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
+#include "portal/token/coverage.h"
 #include "portal/token/lifetime.h"
 
 enum {
@@ -42,8 +43,10 @@ static struct vec names_prune(struct txn *t, const struct document_identity *d)
 	const struct entry *e = n > MIN_NAMES ? catalog_by_id(t->portal->catalog, d->id) : NULL;
 	struct vec kept = { 0 };
 
-	if (e)
+	if (e) {
 		applications_each_subscribed(t->portal->applications, NULL, e, keys_mark, &u);
+		applications_each_spared(t, e, keys_mark, &u);
+	}
 	for (size_t i = n > MAX_NAMES ? n - MAX_NAMES : 0; i < n; i++) {
 		struct former_name *name = arena_alloc(t->arena, sizeof(*name));
 		bool may_have_tokens;

@@ -17,6 +17,8 @@
 #include "portal/rest/application/owned.h"
 #include "portal/rest/application/subscribers.h"
 #include "portal/rest/record.h"
+#include "portal/token/coverage.h"
+#include "portal/token/spared.h"
 
 enum {
 	/* The APIs or imports in one transaction. Each may conflict once with another replica. */
@@ -73,6 +75,10 @@ static bool lost_names_revoke(struct txn *t, const struct api_identity *api)
 			if (!vec_has_str(&applications, id))
 				vec_add(t->arena, &applications, id);
 	}
+	/* A transaction writes an application only once, so the subscribers wait for a later one.
+	 */
+	if (spared_keys_revoke_at(t, &entries))
+		return false;
 	return subscriptions_change(t, &applications, &entries, credentials_revoke);
 }
 
@@ -100,11 +106,25 @@ static void identity_store(struct txn *t, const struct api_identity *api)
 
 /* ---- absent APIs ---- */
 
+static void application_note(void *arg, const struct application *app UNUSED)
+{
+	*(bool *)arg = true;
+}
+
+static bool document_has_spared_keys(struct txn *t, const struct entry *e)
+{
+	bool is_found = false;
+
+	applications_each_spared(t, e, application_note, &is_found);
+	return is_found;
+}
+
 static bool api_is_referenced(struct txn *t, const struct api_identity *api)
 {
 	vec_foreach (const struct entry *, e, catalog_documents(t->portal->catalog))
 		if (str_eq(e->gateway, api->gateway) &&
-			(e->join == JOIN_DONE || subscribers_of(t, e).n > 0))
+			(e->join == JOIN_DONE || subscribers_of(t, e).n > 0 ||
+				document_has_spared_keys(t, e)))
 			return true;
 	return false;
 }

@@ -35,6 +35,7 @@
 #include "portal/server/totals_reader.h"
 #include "portal/token/revocation/denylist.h"
 #include "portal/token/revocation/live.h"
+#include "portal/token/spared.h"
 #include "portal/token/task.h"
 #include "portal/web/server.h"
 
@@ -250,6 +251,15 @@ static uint64_t synced_catalog_revision(void *arg)
 	return kube_watch_synced(s->watch) ? catalog_revision(s->portal.catalog) : 0;
 }
 
+/* An API's status shows whether its gateway can refuse spared keys. */
+static uint64_t synced_apis_revision(void *arg)
+{
+	const struct serving *s = arg;
+	const uint64_t catalog = synced_catalog_revision(arg);
+
+	return catalog > 0 ? catalog + indexer_changes(s->portal.apis) : 0;
+}
+
 static uint64_t loaded_revision(void *arg)
 {
 	const struct serving *s = arg;
@@ -275,6 +285,8 @@ static void set_tasks(struct serving *s)
 		{ "administrator password", MINUTE_S, people_ensure_local_user, NULL, NULL, NULL },
 		{ "token signing keys", MINUTE_S, token_maintain_keys, NULL, NULL, NULL },
 		{ "API identities", MINUTE_S, identity_maintain, NULL, s, synced_catalog_revision },
+		{ "spared API keys", MINUTE_S, spared_keys_maintain, NULL, s,
+			synced_apis_revision },
 		{ "API statuses", MINUTE_S, statuses_publish, NULL, s, synced_catalog_revision },
 		{ "message bus credentials", MINUTE_S, task_read_bus_secret, use_bus_credentials, s,
 			NULL },

@@ -7,6 +7,7 @@
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "portal/core/catalog.h"
 #include "portal/core/fault.h"
 #include "portal/core/portal.h"
 #include "portal/core/suspension.h"
@@ -15,6 +16,7 @@
 #include "portal/keys/marks.h"
 #include "portal/token/access.h"
 #include "portal/token/claims.h"
+#include "portal/token/coverage.h"
 #include "portal/token/revocation/denylist.h"
 #include "portal/token/revocation/live.h"
 
@@ -195,18 +197,14 @@ const char *long_key_revoke(
 	return long_key_revoke_id(t, app, id, json_get_int(claims, "exp", 0)) ? id : NULL;
 }
 
-static bool long_key_covers(const struct long_key *k, const struct subscription *s)
-{
-	return k->subscriptions ? json_has_str(k->subscriptions, s->id) : k->issued_s >= s->since_s;
-}
-
 bool long_keys_revoke_for(struct txn *t, struct application *app, const struct subscription *s)
 {
+	const struct entry *e = catalog_remembered(t->portal->catalog, s->api);
 	struct vec revoked = { .n = 0 };
 	struct vec kept = { .n = 0 };
 
 	vec_foreach (struct long_key *, k, &app->long_keys)
-		vec_add(t->arena, long_key_covers(k, s) ? &revoked : &kept, k);
+		vec_add(t->arena, long_key_covers(k, s, e) ? &revoked : &kept, k);
 	app->long_keys = kept;
 	return denylist_add_keys(t, app, &revoked);
 }

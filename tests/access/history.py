@@ -105,11 +105,11 @@ class History:
                                           application.owner, self.ids[application], lifetime < DAY, credential.kind == "opaque")
 
     def keep(self, credential):
-        """Adds a credential to those that call after every step. The oldest and the newest ones stay longest."""
+        """Adds a credential to those that call after every step. The oldest, the newest and spared ones stay longest."""
         kept = credential.application.credentials
         kept.append(credential)
         if len(kept) > MAX_CREDENTIALS:
-            del kept[2]
+            kept.remove(next((c for c in kept[2:-2] if c.is_revoked or not c.spared), kept[2]))
 
     def issue_new_credentials(self):
         """Gets a token for each subscriber, and a key if it would differ. Returns the tokens that are not worth keeping."""
@@ -253,9 +253,13 @@ class History:
             expected = {operation: ["no credential", *(model.refusal(c, entry, operation == "/admin") for c in credentials)] for operation in OPERATIONS}
             for operation, refusals in (expected | {"/status": [None] * len(callers)}).items():
                 results = self.call(api, self.cluster.base_path(api, entry.document) + operation, callers)
-                for credential, caller, refusal, (status, _) in zip([None, *credentials], callers, refusals, results, strict=True):
+                for credential, caller, refusal, (status, plan) in zip([None, *credentials], callers, refusals, results, strict=True):
                     if status not in ((401, 403) if refusal else (200,)):
                         raise Failure(f"not refused ({refusal})" if refusal else "locked out", f"{caller} gets {status} from {label(entry)}{operation}")
-                    if operation in OPERATIONS:
+                    if operation in OPERATIONS and not refusal and credential.was_spared_at(entry):
+                        outcomes.append("admitted: spared key with a new subscription")
+                        if self.installation.has_simulated_clock and plan != credential.application.subscription(entry).plan:
+                            raise Failure("wrong plan", f"{caller} has the plan {plan} at {label(entry)}")
+                    elif operation in OPERATIONS:
                         outcomes.append(f"refused: {refusal}" if refusal else f"admitted: {credential.kind} by {model.manifests[api].securities[0]}")
         self.counts.update(outcomes)

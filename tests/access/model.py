@@ -90,6 +90,7 @@ class Subscription:
     is_through_import: bool  # it was made with an import's own ID
     is_approved: bool = False
     keeps_credentials: bool = False  # a namespace's publisher has blocked it
+    plan: str = "Unlimited"
 
 
 @dataclass(eq=False)
@@ -110,9 +111,16 @@ class Credential:
     expires: int
     only: Entry  # the entry that it was limited to, or None
     covers: dict  # for each subscription, the title and version under which it is valid
-    unbound: set  # the titles and versions of the waiting imports among them
+    unbound: dict  # those among them that are to waiting imports
     has_admin: bool
     is_revoked: bool = False
+    spared: dict = field(default_factory=dict)  # like covers, for each entry at which this key has outlasted a subscription
+
+    def was_spared_at(self, entry):
+        return entry in self.spared or entry.imported in self.spared
+
+    def depends_on(self, subscription):
+        return subscription in self.covers or self.was_spared_at(subscription.entry)
 
 
 class Model:
@@ -158,7 +166,7 @@ class Model:
         for s in subscriptions:
             can_open = s.entry.is_running or (not has_admin and (s.entry.api or s.entry.is_waiting))
             covers[s] = s.entry.document.name if can_open else None
-        unbound = {name for s, name in covers.items() if s.entry.is_waiting}
+        unbound = {s: name for s, name in covers.items() if s.entry.is_waiting}
         return Credential(application, kind, self.now + lifetime, only, covers, unbound, has_admin)
 
     def is_denied(self, credential, api):
@@ -192,15 +200,15 @@ class Model:
             return None
 
         if not subscription or subscription.status != "active":
-            return "no active subscription"
+            return "spared, but unsubscribed" if credential.was_spared_at(entry) else "no active subscription"
         if credential.kind == "opaque":
             usable = self.usable_subscriptions(application, credential.only)
             is_covered = subscription in usable
             has_admin = credential.has_admin and self.grants_admin(application, usable)
         else:
-            is_covered = credential.covers.get(subscription) in entry.names
+            is_covered = credential.covers.get(subscription) in entry.names or credential.spared.get(entry) in entry.names
             is_to_import = subscription.is_through_import or (entry.is_edited and not entry.imported)
-            is_covered |= is_to_import and bool(entry.names & credential.unbound)
+            is_covered |= is_to_import and bool(entry.names & set(credential.unbound.values()))
             has_admin = credential.has_admin
         if not is_covered:
             return "not issued for this API"
@@ -231,7 +239,7 @@ class Model:
             return
         subscription.keeps_credentials = False
         for credential in application.credentials:
-            if credential.kind != "key" or subscription in credential.covers:
+            if credential.kind != "key" or credential.depends_on(subscription):
                 credential.is_revoked = True
 
     def approve(self, application, subscription):
@@ -250,6 +258,32 @@ class Model:
     def unsubscribe(self, application, subscription):
         self.revoke_for(application, subscription)
         application.subscriptions.remove(subscription)
+
+    def leave(self, application, subscription):
+        """The owner unsubscribes, which spares the keys that cover another active subscription."""
+        application.subscriptions.remove(subscription)
+        if subscription.status != "active":
+            return
+        for credential in application.credentials:
+            if credential.kind == "key" and not credential.depends_on(subscription):
+                continue
+            if credential.kind == "key" and any(s.status == "active" and credential.depends_on(s) for s in application.subscriptions):
+                name = credential.covers.pop(subscription, None)
+                credential.spared.setdefault(subscription.entry, None if subscription in credential.unbound else name)
+            else:
+                credential.is_revoked = True
+
+    def revoke_spared(self, application, entry):
+        for credential in application.credentials:
+            credential.is_revoked |= credential.was_spared_at(entry)
+
+    def run_old_image(self, api):
+        """Such an image cannot refuse a spared key, so the key is revoked unless it has a subscription again."""
+        for entry in [e for e in self.entries if e.api == api]:
+            for application in self.applications.values():
+                subscription = application.subscription(entry)
+                if not subscription or not (subscription.status == "active" or subscription.keeps_credentials):
+                    self.revoke_spared(application, entry)
 
     def delete_application(self, application):
         for credential in application.credentials:
@@ -304,6 +338,8 @@ class Model:
                 other.names.remove(entry.document.name)
                 for application, subscription in self.subscribers(other):
                     self.revoke_for(application, subscription)
+                for application in self.applications.values():
+                    self.revoke_spared(application, other)
         entry.names.add(entry.document.name)
 
     def delete(self, api):
@@ -368,14 +404,15 @@ class Model:
         entry.imported, entry.has_id_of_import = imported, not self.subscribers(entry)
         reviewed = {owner for owner in self.groups if self.needs_approval(owner, entry) or self.needs_approval(owner, imported)}
         for application, subscription in self.subscribers(imported):
-            if direct := application.subscription(entry):
+            direct = application.subscription(entry)
+            subscription.entry = entry
+            if direct:
                 if direct.status == "active":
                     subscription.status = "merged"
                     for credential in [c for c in application.credentials if subscription in c.covers]:
                         credential.covers.setdefault(direct, None)
                 self.unsubscribe(application, subscription)
                 continue
-            subscription.entry = entry
             lacks_approval = application.owner in reviewed and not subscription.is_approved
             if subscription.status == "active" and (lacks_approval or not self.may_subscribe(application.owner, entry)):
                 self.revoke_for(application, subscription)
@@ -383,10 +420,10 @@ class Model:
 
     def undo_join(self, entry):
         imported = entry.imported
-        entry.imported, entry.has_id_of_import, entry.is_edited = None, False, False
         imported.chosen = {"state": entry.state, "audience": NOBODY, "approval": entry.restrictions.get("approval", False)}
         self.entries.append(imported)
         for application, subscription in self.subscribers(entry):
             if subscription.is_through_import:
                 self.revoke_for(application, subscription)
                 subscription.entry, subscription.is_approved = imported, False
+        entry.imported, entry.has_id_of_import, entry.is_edited = None, False, False

@@ -110,6 +110,10 @@ def subscriptions(model):
     return [f"{name} {label(s.entry)}" for name, application in model.applications.items() for s in application.subscriptions]
 
 
+def former_subscriptions(model):
+    return [f"{name} {label(entry)}" for name, application in model.applications.items() for key in application.credentials for entry in key.spared]
+
+
 def find_entry(h, word):
     """A removed document may share its base path with a running one, which is then preferred."""
     return require(next((entry for entry in h.model.running() + h.model.entries if label(entry) == word), None))
@@ -270,6 +274,20 @@ def deny(h, api, security, person):
         h.cluster.roll_out(other)
 
 
+@step(10, apis)
+def try_old_image(h, api):
+    """Pins an image that reads only the first version of the live list, and then returns to the current one."""
+    manifest = require(h.model.manifests.get(api))
+    require(former_subscriptions(h.model) and h.installation.has_simulated_clock)
+    if not h.cluster.runs_images:
+        return  # a member of a SharedGateway cannot have an old gateway
+    h.model.run_old_image(api)
+    h.cluster.apply_api(api, manifest, image="registry.example/old:1", imageStageVersion=6)
+    for _ in ("the Deployment", "the status"):
+        h.installation.reconcile("API", *api.split("/"))
+    h.cluster.deploy(api, manifest)
+
+
 # ---- the publisher ----
 
 def decide(h, entry, *request, **query):
@@ -368,7 +386,8 @@ def block(h, name, word):
 def change_plan(h, name, word, plan):
     _, subscription = find_subscription(h, name, word)
     require(subscription.entry.is_running)
-    decide(h, subscription.entry, "POST", f"{PUBLISHING}/subscriptions/change-business-plan", subscriptionId=h.ids[subscription], throttlingPolicy=plan)
+    if decide(h, subscription.entry, "POST", f"{PUBLISHING}/subscriptions/change-business-plan", subscriptionId=h.ids[subscription], throttlingPolicy=plan):
+        subscription.plan = plan
 
 
 @step(1, PEOPLE)
@@ -427,13 +446,29 @@ def subscribe(h, name, word):
         h.ids[subscription] = response["subscriptionId"]
 
 
-@step(3, subscriptions)
+@step(14, subscriptions)
 def unsubscribe(h, name, word):
     application, subscription = find_subscription(h, name, word)
     is_allowed = subscription.status != "blocked"
     if is_allowed:
-        h.model.unsubscribe(application, subscription)
+        h.model.leave(application, subscription)
     h.portal.ask(application.owner, "DELETE", f"{STORE}/subscriptions/{h.ids[subscription]}", expect=(200,) if is_allowed else (403,))
+
+
+@step(30, subscriptions, entries)
+def migrate(h, name, old, new):
+    """Subscribes to another API, gets a key for both, and leaves the first."""
+    application, subscription = find_subscription(h, name, old)
+    require(subscription in h.model.usable_subscriptions(application, None) and application.owner not in h.model.suspended)
+    require(h.model.may_subscribe(application.owner, find_entry(h, new)))
+    subscribe(h, name, new)
+    issue(h, application, "key", DAY)
+    unsubscribe(h, name, old)
+
+
+@step(40, former_subscriptions)
+def subscribe_again(h, name, word):
+    subscribe(h, name, word)
 
 
 def issue(h, application, kind, lifetime, only=None):

@@ -29,8 +29,10 @@ static bool subscription_is_needed(const struct core *core, const struct credent
 
 static enum refusal_id subscription_refusal(const struct decision *d, const struct credential *c)
 {
-	if (subscription_is_blocked(d, c->token))
-		return REFUSAL_SUBSCRIPTION_BLOCKED;
+	const enum refusal_id blocked = subscription_block_refusal(d, c->token);
+
+	if (blocked)
+		return blocked;
 	if (!subscription_is_needed(d->core, c) || subscription_is_covered(d, c->token))
 		return REFUSAL_NONE;
 	if (c->kind == CREDENTIAL_PORTAL_KEY)

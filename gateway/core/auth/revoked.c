@@ -362,15 +362,17 @@ bool revoked_is_suspended(const struct revoked *r, struct arena *a, const char *
 	return r && r->has_suspensions && hash_value(r, a, revoked_hash(a, id, "", "", ""));
 }
 
-bool revoked_blocks_subscription(
+enum live_block revoked_subscription_block(
 	const struct revoked *r, struct arena *a, const char *id, const char *key)
 {
 	struct span keys;
 
 	if (!r || !r->api || !r->has_blocks)
-		return false;
+		return LIVE_BLOCKS_NOTHING;
 	keys = record_get(r, live_subscription_hash(a, LIVE_BLOCK, id, r->api, key));
-	return keys.n > 0 && !(span_is(keys, "production") && str_starts(id, "S_"));
+	if (keys.n == 0 || (span_is(keys, "production") && str_starts(id, "S_")))
+		return LIVE_BLOCKS_NOTHING;
+	return span_is(keys, "keys") ? LIVE_BLOCKS_API_KEYS : LIVE_BLOCKS_CLIENT;
 }
 
 bool revoked_is_bound(const struct revoked *r, struct arena *a, const char *id, const char *title,

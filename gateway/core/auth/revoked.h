@@ -61,7 +61,15 @@ struct live_document revoked_document(const struct revoked *r, const char *base_
 const char *revoked_plan(const struct revoked *r, struct arena *a, const char *id,
 	const char *title, const char *version);
 bool revoked_is_suspended(const struct revoked *r, struct arena *a, const char *id);
-bool revoked_blocks_subscription(
+
+enum live_block {
+	LIVE_BLOCKS_NOTHING,
+	LIVE_BLOCKS_API_KEYS,
+	LIVE_BLOCKS_CLIENT,
+};
+
+/* Returns which of the client's credentials the document with that key refuses. */
+enum live_block revoked_subscription_block(
 	const struct revoked *r, struct arena *a, const char *id, const char *key);
 
 /* Returns whether a credential that names no gateway is bound to this API. A portal without

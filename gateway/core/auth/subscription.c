@@ -1,5 +1,6 @@
 #include "gateway/core/auth/subscription.h"
 
+#include "gateway/core/auth/apikey.h"
 #include "gateway/core/auth/revoked.h"
 #include "gateway/core/decision.h"
 #include "lib/base/arena.h"
@@ -64,10 +65,14 @@ bool subscription_is_covered(const struct decision *d, const struct token *t)
 	return revoked_is_bound(core->live, d->a, t->id, api->title, api->version);
 }
 
-bool subscription_is_blocked(const struct decision *d, const struct token *t)
+enum refusal_id subscription_block_refusal(const struct decision *d, const struct token *t)
 {
-	return revoked_blocks_subscription(
+	const enum live_block block = revoked_subscription_block(
 		d->core->live, d->a, client_of(t), decision_document(d)->key.text);
+
+	if (block == LIVE_BLOCKS_API_KEYS && texts_have(t->audience, API_KEY_PORTAL_AUDIENCE))
+		return REFUSAL_KEY_COVERAGE;
+	return block == LIVE_BLOCKS_CLIENT ? REFUSAL_SUBSCRIPTION_BLOCKED : REFUSAL_NONE;
 }
 
 /* Returns NULL if the plan has never changed. */

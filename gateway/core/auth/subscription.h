@@ -5,11 +5,15 @@
 
 #include <stdbool.h>
 
+#include "gateway/core/refusal.h"
+
 struct decision;
 struct token;
 
 bool subscription_is_covered(const struct decision *d, const struct token *t);
-bool subscription_is_blocked(const struct decision *d, const struct token *t);
+
+/* Returns the refusal that a line "block:" has for the credential, or REFUSAL_NONE. */
+enum refusal_id subscription_block_refusal(const struct decision *d, const struct token *t);
 
 /* Returns the current plan of d->token, or "" if it names no subscription. If the token calls the
  * document by another name, that name is recorded in the verdict. */

@@ -24,6 +24,7 @@
 #include "portal/token/longkey.h"
 #include "portal/token/revocation/live.h"
 #include "portal/token/revocation/revoke.h"
+#include "portal/token/spared.h"
 
 #define COUNTER_CONFIG_MAP "portal-numbers"
 
@@ -106,15 +107,24 @@ bool application_revoke(struct txn *t, struct application *app)
 	return revoke_tokens(t, app) && long_keys_revoke_all(t, app);
 }
 
+bool subscription_has_credentials(const struct subscription *s)
+{
+	return subscription_is_active(s, KEY_SANDBOX) || s->keeps_credentials;
+}
+
 bool subscription_revoke(struct txn *t, struct application *app, struct subscription *s)
 {
-	const bool is_active =
-		subscription_is_active(s, KEY_PRODUCTION) || subscription_is_active(s, KEY_SANDBOX);
-
-	if (!is_active && !s->keeps_credentials)
+	if (!subscription_has_credentials(s))
 		return true;
 	s->keeps_credentials = false;
 	return revoke_tokens(t, app) && long_keys_revoke_for(t, app, s);
+}
+
+bool subscription_revoke_sparing(struct txn *t, struct application *app, struct subscription *s)
+{
+	if (sparing_obstacle(t, app, s))
+		return subscription_revoke(t, app, s);
+	return revoke_tokens(t, app) && long_keys_spare_for(t, app, s);
 }
 
 bool key_type_read(struct txn *t, const char *text, enum key_type *ret)

@@ -41,10 +41,17 @@ void application_queue_event(struct txn *t, const struct application *app, const
 /* Revokes all access tokens and API keys of an application that is being deleted. */
 bool application_revoke(struct txn *t, struct application *app) MUST_CHECK;
 
+/* Returns whether the subscription is active for some keys, or its block has kept them. */
+bool subscription_has_credentials(const struct subscription *s);
+
 /* Revokes the credentials for a subscription that is being removed or blocked: all of the
  * application's access tokens, and the API keys that cover the subscription. Does nothing if the
  * subscription is inactive and has kept no credentials. Call application_write afterwards. */
 bool subscription_revoke(struct txn *t, struct application *app, struct subscription *s) MUST_CHECK;
+
+/* Works like subscription_revoke, but spares API keys where it can (token/spared.h). */
+bool subscription_revoke_sparing(
+	struct txn *t, struct application *app, struct subscription *s) MUST_CHECK;
 
 /* Initializes a new application with an id, a number and an owner. */
 bool application_new(struct txn *t, const char *owner, struct application *ret) MUST_CHECK;

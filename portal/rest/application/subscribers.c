@@ -48,6 +48,14 @@ bool subscription_delete(struct txn *t, struct application *app, struct subscrip
 	return true;
 }
 
+bool subscription_leave(struct txn *t, struct application *app, struct subscription *s)
+{
+	if (!subscription_revoke_sparing(t, app, s))
+		return false;
+	subscription_remove(t, app, s);
+	return true;
+}
+
 bool subscription_merge(struct txn *t, struct application *app, struct subscription *s,
 	const struct subscription *kept)
 {

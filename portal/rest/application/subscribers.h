@@ -31,6 +31,9 @@ bool subscribers_change(
 /* Removes a subscription and revokes its credentials. Call application_write afterwards. */
 bool subscription_delete(struct txn *t, struct application *app, struct subscription *s) MUST_CHECK;
 
+/* Works like subscription_delete for the owner, whose API keys may be spared. */
+bool subscription_leave(struct txn *t, struct application *app, struct subscription *s) MUST_CHECK;
+
 /* Removes one of two subscriptions to the same document. If the other is active, no credential is
  * revoked until that one ends. */
 bool subscription_merge(struct txn *t, struct application *app, struct subscription *s,

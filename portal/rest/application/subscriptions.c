@@ -217,7 +217,7 @@ void rest_unsubscribe(struct txn *t)
 	struct application app;
 
 	if (!subscription_load(t, t->params[1], false, &app, &gone) || !may_remove(t, gone) ||
-		!subscription_delete(t, &app, gone))
+		!subscription_leave(t, &app, gone))
 		return;
 	application_write(t, &app);
 	web_reply_json(t->arena, &t->response, 200, json_object(t->arena));
@@ -471,7 +471,7 @@ static bool credentials_stop(struct txn *t, struct application *app, struct subs
 
 	if (caller_publishes_all(&t->caller))
 		return subscription_revoke(t, app, s);
-	if (!subscription_is_active(s, KEY_SANDBOX) && !s->keeps_credentials)
+	if (!subscription_has_credentials(s))
 		return true;
 	if (!gateway_blocks_subscriptions(t, gateway)) {
 		fault_reply(t, 403,

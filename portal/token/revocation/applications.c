@@ -10,6 +10,7 @@
 #include "portal/core/suspension.h"
 #include "portal/core/txn.h"
 #include "portal/token/access.h"
+#include "portal/token/coverage.h"
 #include "portal/token/revocation/draft.h"
 #include "portal/token/revocation/family.h"
 
@@ -163,25 +164,74 @@ static void add_binding(struct draft *d, struct arena *a, const struct applicati
 			subscription_grants(app, s, e, KEY_PRODUCTION) ? "all" : "sandbox");
 }
 
-/* An absent document keeps the line, because its pods may run before the portal lists it again. */
+/* Adds the line that refuses some credentials at a document, unless `blocked` shows that the
+ * application has one. An absent document keeps the line, because its pods may run before the
+ * portal lists it again. */
 static void add_block(struct draft *d, struct arena *a, const struct application *app,
-	const struct subscription *s)
+	const struct entry *e, const char *credentials, struct vec *blocked)
 {
-	const struct entry *e = catalog_remembered(d->t->portal->catalog, s->api);
 	const char *client = client_id(a, app->id, KEY_PRODUCTION);
 
-	if (client && e && e->gateway && !subscription_is_active(s, KEY_PRODUCTION))
-		str_addf(&d->text, "%s %s\n", subscription_word(d, a, LIVE_BLOCK, client, e),
-			subscription_is_active(s, KEY_SANDBOX) ? "production" : "all");
+	if (d->version != LIVE_V2 || !client || !e || !e->gateway || vec_has_str(blocked, e->id))
+		return;
+	vec_add(a, blocked, arena_dup(a, e->id));
+	str_addf(&d->text, "%s %s\n", subscription_word(d, a, LIVE_BLOCK, client, e), credentials);
+}
+
+/* Returns the ids (const char *) of the entries at which unexpired keys were spared. */
+static struct vec spared_entries(struct draft *d, struct arena *a, const struct application *app)
+{
+	struct vec ids = { 0 };
+
+	vec_foreach (const struct long_key *, k, &app->long_keys) {
+		if (expiry_has_passed_everywhere(k->expires_s, d->t->now_s))
+			continue;
+		json_foreach (item, k->subscriptions) {
+			const struct entry *e = former_item_entry(d->t, json_str(item));
+
+			if (e && !vec_has_str(&ids, e->id))
+				vec_add(a, &ids, arena_dup(a, e->id));
+		}
+	}
+	return ids;
+}
+
+/* Refuses the spared keys, or gives them the plan of the application's new subscription. */
+static void add_spared(
+	struct draft *d, struct arena *a, const struct application *app, struct vec *blocked)
+{
+	const struct vec ids = spared_entries(d, a, app);
+
+	vec_foreach (const char *, id, &ids) {
+		const struct entry *e = catalog_remembered(d->t->portal->catalog, id);
+		const struct subscription *s = application_subscription_to(app, e);
+
+		if (!subscription_resumes_keys(s))
+			add_block(d, a, app, e, "keys", blocked);
+		if (s && s->policy_changed_s == 0)
+			add_plan(d, a, app, s);
+	}
+}
+
+static void add_blocked_subscription(struct draft *d, struct arena *a,
+	const struct application *app, const struct subscription *s, struct vec *blocked)
+{
+	const struct entry *e = catalog_remembered(d->t->portal->catalog, s->api);
+
+	add_block(d, a, app, e, subscription_is_active(s, KEY_SANDBOX) ? "production" : "all",
+		blocked);
 }
 
 void draft_add_plans(struct draft *d, struct arena *a, const struct application *app)
 {
+	struct vec blocked = { 0 };
+
 	vec_foreach (const struct subscription *, s, &app->subscriptions) {
 		if (s->policy_changed_s > 0)
 			add_plan(d, a, app, s);
 		add_binding(d, a, app, s);
-		if (s->keeps_credentials && d->version == LIVE_V2)
-			add_block(d, a, app, s);
+		if (s->keeps_credentials && !subscription_is_active(s, KEY_PRODUCTION))
+			add_blocked_subscription(d, a, app, s, &blocked);
 	}
+	add_spared(d, a, app, &blocked);
 }

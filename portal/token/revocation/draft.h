@@ -36,7 +36,7 @@ void draft_block_all(struct draft *d);
 /* Adds an application's revoked tokens and keys. */
 void draft_add_marks(struct draft *d, struct arena *a, const struct marks *marks);
 
-/* Adds an application's changed plans, its bindings, and its blocks at single documents. */
+/* Adds an application's changed plans, its bindings, and its refusals at single documents. */
 void draft_add_plans(struct draft *d, struct arena *a, const struct application *app);
 
 /* Adds the applications of suspended owners. */

@@ -12,6 +12,7 @@
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
 #include "portal/keys/marks.h"
+#include "portal/token/coverage.h"
 #include "portal/token/endpoints.h"
 #include "portal/token/revocation/draft.h"
 
@@ -44,7 +45,7 @@ struct chunk {
 	size_t start; /* in list.lines */
 	size_t n;
 	const char *owner; /* see marks_owner */
-	int64_t expires_s; /* the earliest expiry of its marks, or 0 */
+	int64_t expires_s; /* the earliest expiry of its marks or keys, or 0 */
 };
 
 struct list {
@@ -94,6 +95,12 @@ static struct live_cache *cache_of(struct portal *p)
 typedef void chunk_fn(
 	struct draft *d, struct arena *a, const struct json *object, struct chunk *ret);
 
+static void chunk_limit_expiry(struct chunk *c, int64_t expires_s)
+{
+	if (expires_s > 0 && (c->expires_s == 0 || expires_s < c->expires_s))
+		c->expires_s = expires_s;
+}
+
 static void chunk_of_marks(
 	struct draft *d, struct arena *a, const struct json *object, struct chunk *ret)
 {
@@ -104,8 +111,7 @@ static void chunk_of_marks(
 	draft_add_marks(d, a, &marks);
 	ret->owner = marks.owner ? marks.owner : "";
 	vec_foreach (const struct mark *, m, &marks.list)
-		if (m->expires_s > 0 && (ret->expires_s == 0 || m->expires_s < ret->expires_s))
-			ret->expires_s = m->expires_s;
+		chunk_limit_expiry(ret, m->expires_s);
 }
 
 static void chunk_of_plans(
@@ -116,6 +122,9 @@ static void chunk_of_plans(
 	application_decode(a, object, &app);
 	draft_add_plans(d, a, &app);
 	ret->owner = marks_owner(a, app.owner);
+	vec_foreach (const struct long_key *, k, &app.long_keys)
+		if (!expiry_has_passed_everywhere(k->expires_s, d->t->now_s))
+			chunk_limit_expiry(ret, k->expires_s);
 }
 
 static void share_add(struct list *l, const struct chunk *c)
@@ -167,13 +176,23 @@ static bool add_marks(void *arg, const char *text, size_t n)
 		b, (struct span){ text, n }, chunk_of_marks, &b->previous.marks, &b->list->marks);
 }
 
+/* Returns whether an application's JSON text has anything that needs a line, except a binding. */
+static bool application_may_have_lines(const char *text, size_t n)
+{
+	static const char *const signs[] = { "policyChanged", SUBSCRIPTION_KEEPS_CREDENTIALS,
+		FORMER_PREFIX };
+
+	for (size_t i = 0; i < ARRAY_LEN(signs); i++)
+		if (memmem(text, n, signs[i], strlen(signs[i])))
+			return true;
+	return false;
+}
+
 static bool add_plans(void *arg, const char *text, size_t n)
 {
 	struct builder *b = arg;
 
-	if (b->draft.joined.n == 0 && !memmem(text, n, "policyChanged", strlen("policyChanged")) &&
-		!memmem(text, n, SUBSCRIPTION_KEEPS_CREDENTIALS,
-			strlen(SUBSCRIPTION_KEEPS_CREDENTIALS)))
+	if (b->draft.joined.n == 0 && !application_may_have_lines(text, n))
 		return true;
 	return chunk_add(
 		b, (struct span){ text, n }, chunk_of_plans, &b->previous.plans, &b->list->plans);
@@ -302,6 +321,11 @@ void endpoint_live_v2(struct txn *t)
 
 /* ---- room ---- */
 
+bool live_image_reads_v1(const struct json *image)
+{
+	return image && json_get_int(image, "stageVersion", 1) < STAGE_VERSION_LIVE_V2;
+}
+
 static bool v1_image_find(void *arg, const char *text, size_t n)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -310,7 +334,7 @@ static bool v1_image_find(void *arg, const char *text, size_t n)
 		json_get(json_get(json_parse(a, text, n, &impossible), "status"), "image");
 	bool *is_found = arg;
 
-	*is_found = image && json_get_int(image, "stageVersion", 1) < STAGE_VERSION_LIVE_V2;
+	*is_found = live_image_reads_v1(image);
 	return !*is_found;
 }
 
@@ -351,16 +375,22 @@ bool live_share_is_exceeded(const struct portal *p, const char *owner)
 	return false;
 }
 
+bool live_has_room(struct txn *t, const char *user)
+{
+	return !live_share_is_exceeded(t->portal, marks_owner(t->arena, user)) &&
+	       live_used_ratio(t->portal, LIVE_V2) < 1;
+}
+
 bool live_require_room(struct txn *t, const char *user)
 {
+	if (live_has_room(t, user))
+		return true;
 	if (live_share_is_exceeded(t->portal, marks_owner(t->arena, user))) {
 		fault_reply(t, 429,
 			"the applications of user \"%s\" have too many revocations and changed plans: try again when the revoked tokens and keys have expired, or ask an administrator",
 			user);
 		return false;
 	}
-	if (live_used_ratio(t->portal, LIVE_V2) < 1)
-		return true;
 	fault_reply(t, 503,
 		"the list of revocations and changed plans for gateways is full: ask an administrator to delete unused applications and subscriptions");
 	return false;

@@ -14,6 +14,7 @@
 
 struct arena;
 struct entry;
+struct json;
 struct portal;
 struct txn;
 
@@ -27,6 +28,12 @@ double live_used_ratio(const struct portal *p, enum live_version version);
 
 /* Returns whether room is scarce, and an owner (see marks_owner) has more than a fair share. */
 bool live_share_is_exceeded(const struct portal *p, const char *owner);
+
+/* Returns whether an API's status.image, which may be NULL, reads only version 1. */
+bool live_image_reads_v1(const struct json *image);
+
+/* Returns whether live_require_room would succeed. */
+bool live_has_room(struct txn *t, const char *user);
 
 /* Checks that the user may add something that can lengthen the lists. Otherwise sets an error
  * response and returns false. Never call this for a request that takes access away. */

@@ -8,6 +8,7 @@
 #include "portal/people/people.h"
 #include "portal/server/routes.h"
 #include "portal/server/tasks.h"
+#include "portal/token/spared.h"
 #include "portal/token/task.h"
 #include "tests/access/installation/installation.h"
 
@@ -51,7 +52,7 @@ static void object_deliver(struct installation *in, struct ref ref, const struct
 void portal_start(struct installation *in)
 {
 	static txn_fn *const tasks[] = { task_ensure_certificates, token_maintain_keys,
-		task_announce, people_ensure_local_user, identity_maintain };
+		task_announce, people_ensure_local_user, identity_maintain, spared_keys_maintain };
 
 	portal_init(&in->portal, "wso2", SYSTEM_NAMESPACE, "https://portal.example");
 	for (int kind = 0; kind < KIND_COUNT; kind++)
@@ -71,6 +72,8 @@ void portal_catch_up(struct installation *in)
 		/* The task also meets an edit of several documents that has only partly arrived. */
 		if (c->ref.kind == KIND_PORTAL_API)
 			task_run(in, identity_maintain);
+		if (c->ref.kind == KIND_PORTAL_API || c->ref.kind == KIND_API)
+			task_run(in, spared_keys_maintain);
 	}
 	in->changes.n = 0;
 }

@@ -35,7 +35,7 @@ static void list_check(struct arena *a, const char *word, struct span data)
 		(void)revoked_judge(r, a, ids[i]);
 		(void)revoked_plan(r, a, ids[i], d.key.text, "");
 		(void)revoked_is_bound(r, a, ids[i], d.key.text, "");
-		(void)revoked_blocks_subscription(r, a, ids[i], d.key.text);
+		(void)revoked_subscription_block(r, a, ids[i], d.key.text);
 	}
 	free(text);
 }

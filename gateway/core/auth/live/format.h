@@ -20,8 +20,9 @@
  *   document:<alias> <key> served|blocked [<name>]...
  *                                      the document at a base path. Lines about its subscriptions
  *                                      use the key. Credentials may call it by any of the names
- *   block:<subscription> all|production
- *                                      those credentials are refused at this document only
+ *   block:<subscription> all|production|keys
+ *                                      those credentials are refused at this document only. Images
+ *                                      of stage version 7 read "keys", the API keys, as "all"
  *
  * Anybody can read the list, so it has hashes in place of client ids and of documents' names.
  */

@@ -38,7 +38,8 @@ static bool is_blocked(struct scene *s, const char *id)
 	const char *text = ask(s, "GET", "/gateway/live/v2", NULL).text;
 	const struct revoked *list = revoked_read_live(s->a, text, strlen(text), "prod/pay");
 
-	return revoked_blocks_subscription(list, s->a, id, revoked_document(list, "/pay").key.text);
+	return revoked_subscription_block(list, s->a, id,
+		       revoked_document(list, "/pay").key.text) == LIVE_BLOCKS_CLIENT;
 }
 
 static void override_is_reported_with_its_user_until_it_ends(void **state)
