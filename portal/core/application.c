@@ -415,6 +415,11 @@ void subscription_decide(
 	s->reason = NULL;
 }
 
+bool subscription_has_block(const struct subscription *s)
+{
+	return str_eq(s->status, "BLOCKED") || str_eq(s->status, "PROD_ONLY_BLOCKED");
+}
+
 bool subscription_is_active(const struct subscription *s, enum key_type type)
 {
 	return str_eq(s->status, "UNBLOCKED") ||

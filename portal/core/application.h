@@ -193,6 +193,9 @@ struct json *plan_decision_json(struct arena *a, const struct plan_decision *d);
 /* Returns whether the subscription allows calls with keys of that type. */
 bool subscription_is_active(const struct subscription *s, enum key_type type);
 
+/* Returns whether a publisher has blocked the subscription, even if only for production. */
+bool subscription_has_block(const struct subscription *s);
+
 /* Returns the OAuth client id of an application's key. Its 28 characters encode the application's
  * id and the key type, and are not secret. */
 const char *client_id(struct arena *a, const char *application_id, enum key_type type);

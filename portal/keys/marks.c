@@ -65,12 +65,14 @@ void marks_decode(
 {
 	const struct json *data = json_get(object, "data");
 	char *rest = arena_dup(a, json_get_str(data, entries[type]));
+	const char *deleted = json_get_str(data, "deleted");
 	struct mark m;
 
 	*ret = (struct marks){ .type = type,
 		.name = ref_of(object).name,
 		.object = object,
-		.owner = json_get_str(data, "owner") };
+		.owner = json_get_str(data, "owner"),
+		.deleted_s = deleted ? strtoll(deleted, NULL, 10) : 0 };
 	for (char *line; (line = strsep(&rest, "\n"));)
 		if (read_mark(line, &m))
 			vec_add(a, &ret->list, memcpy(arena_alloc(a, sizeof(m)), &m, sizeof(m)));
@@ -148,6 +150,8 @@ void marks_write(struct txn *t, struct marks *m)
 			(long long)mark->expires_s);
 	json_set_str(a, data, entries[m->type], text.ptr);
 	json_set_str(a, data, "owner", m->owner);
+	if (m->deleted_s > 0)
+		json_set_str(a, data, "deleted", arena_printf(a, "%lld", (long long)m->deleted_s));
 	if (queued)
 		json_set(t->arena, queued, "data", json_dup(t->arena, data));
 	else

@@ -52,6 +52,7 @@ struct marks {
 	const struct json *object; /* the stored ConfigMap, or NULL */
 	const char *owner;	   /* see marks_owner */
 	struct vec list;	   /* struct mark *, of which some may have expired */
+	int64_t deleted_s;	   /* when the application was deleted, or 0 */
 };
 
 /* Returns whether every gateway refuses a token or key with this expiry (0 for never). Until then,

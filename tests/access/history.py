@@ -196,6 +196,9 @@ class History:
         self.promises.check_refusals(self.observe_calls(now, new_tokens))
         self.compare_gateways(new_tokens)
         self.promises.record(step, self.observe_calls(now, []))
+        # A later key can take a forgotten key's number, so nothing more is promised about one that is not revoked.
+        for application in self.model.applications.values():
+            application.credentials = [c for c in application.credentials if c.is_revoked or not c.is_forgotten]
 
     def require_portal_current(self):
         for entry in self.model.running():

@@ -114,6 +114,7 @@ class Credential:
     unbound: dict  # those among them that are to waiting imports
     has_admin: bool
     is_revoked: bool = False
+    is_forgotten: bool = False  # a restore has removed this key from its application
     spared: dict = field(default_factory=dict)  # like covers, for each entry at which this key has outlasted a subscription
 
     def was_spared_at(self, entry):
@@ -194,8 +195,8 @@ class Model:
         if entry.state in ("BLOCKED", "RETIRED"):
             return "the document is blocked"
         subscription = application.subscription(entry)
-        if subscription and subscription.keeps_credentials:
-            return "blocked by the team"
+        if subscription and subscription.status == "blocked":
+            return "blocked by the team" if subscription.keeps_credentials else "blocked"
         if credential.kind == "jwt" and "unsubscribed" in securities and not needs_admin:
             return None
 
@@ -239,7 +240,7 @@ class Model:
             return
         subscription.keeps_credentials = False
         for credential in application.credentials:
-            if credential.kind != "key" or credential.depends_on(subscription):
+            if credential.kind != "key" or (credential.depends_on(subscription) and not credential.is_forgotten):
                 credential.is_revoked = True
 
     def approve(self, application, subscription):

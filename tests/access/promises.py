@@ -89,7 +89,7 @@ class Promises:
     def check_refusals(self, now):
         for (caller, place, operation), (status, _) in now.calls.items():
             shown = now.documents[place]
-            is_blocked = shown.subscribers.get(caller.application) == "BLOCKED" and now.checks_subscriptions(place)
+            is_blocked = shown.subscribers.get(caller.application) == "BLOCKED"
             if is_blocked or "call" not in shown.allows("state") or caller in self.revoked or caller.owner in self.suspended:
                 self.require(1, status in (401, 403), f"{caller} gets {status} from {place}{operation}, which is {shown.settings['state']}")
 

@@ -4,7 +4,7 @@ A step first checks that it is possible, and then changes both the product and t
 """
 from dataclasses import replace
 
-from cluster import DEFAULT_SECURITY, PLANS, SYSTEM, audience_fields
+from cluster import DEFAULT_SECURITY, PLANS, PORTAL, SYSTEM, audience_fields
 from history import DAY, PEOPLE, label
 from model import NOBODY, PUBLISHER, TEAM_PUBLISHER, Document, Manifest
 from portal import PUBLISHING, SITE, STORE
@@ -510,6 +510,26 @@ def sign_in(h, person, groups):
 
 
 # ---- the installation ----
+
+def forget_key(h, application):
+    """Issues a key, and restores the application as it was before."""
+    backup = h.installation.get("PortalApplication", PORTAL, h.ids[application])
+    issue(h, application, "key", DAY)
+    application.credentials[-1].is_forgotten = True
+    h.cluster.apply("PortalApplication", PORTAL, h.ids[application], spec=backup["spec"])
+
+
+@step(3, applications)
+def restore_and_delete(h, name):
+    forget_key(h, find_application(h, name))
+    delete_application(h, name)
+
+
+@step(3, subscriptions)
+def restore_and_block(h, name, word):
+    forget_key(h, find_subscription(h, name, word)[0])
+    block(h, name, word)
+
 
 @step(2)
 def restart_portal(h):

@@ -47,11 +47,6 @@ static void owner_store(struct txn *t, const char *owner, const char *id, bool i
 	txn_put_config_map(t, stored, config_map_ref(t, id).name, data);
 }
 
-bool subscription_has_block(const struct subscription *s)
-{
-	return str_eq(s->status, "BLOCKED") || str_eq(s->status, "PROD_ONLY_BLOCKED");
-}
-
 struct search {
 	const struct entry *entry;
 	bool is_found;

@@ -17,9 +17,6 @@ struct entry;
 struct subscription;
 struct txn;
 
-/* Also returns true if only the production keys are blocked. */
-bool subscription_has_block(const struct subscription *s);
-
 /* May request a read, in which case the handler's results are discarded (see txn.h). */
 bool owner_is_blocked(struct txn *t, const char *owner, const struct entry *e);
 

@@ -22,6 +22,7 @@
 #include "portal/rest/application/claim.h"
 #include "portal/rest/tiers.h"
 #include "portal/token/longkey.h"
+#include "portal/token/revocation/denylist.h"
 #include "portal/token/revocation/live.h"
 #include "portal/token/revocation/revoke.h"
 #include "portal/token/spared.h"
@@ -104,7 +105,8 @@ static bool revoke_tokens(struct txn *t, struct application *app)
 
 bool application_revoke(struct txn *t, struct application *app)
 {
-	return revoke_tokens(t, app) && long_keys_revoke_all(t, app);
+	return revoke_tokens(t, app) && long_keys_revoke_all(t, app) &&
+	       denylist_add_application(t, app);
 }
 
 bool subscription_has_credentials(const struct subscription *s)

@@ -14,6 +14,8 @@
 #include "portal/token/revocation/draft.h"
 #include "portal/token/revocation/family.h"
 
+#define LAST_NUMBER "999999999999" /* the highest that live_number_parse accepts */
+
 /* ---- revocations ---- */
 
 /* Version 1 has no ranges, so each family needs its own line. */
@@ -81,6 +83,17 @@ void draft_add_marks(struct draft *d, struct arena *a, const struct marks *marks
 
 		if (client)
 			add_client_v2(d, a, marks, client);
+	}
+}
+
+void draft_add_deletion(struct draft *d, struct arena *a, const char *application)
+{
+	for (enum key_type type = 0; type < KEY_TYPES; type++) {
+		const char *client = client_id(a, application, type);
+
+		if (client)
+			str_addf(&d->text, "client:%s " LAST_NUMBER " " LAST_NUMBER "\n",
+				live_id_hash(span_of(client)).text);
 	}
 }
 
@@ -213,13 +226,17 @@ static void add_spared(
 	}
 }
 
+/* Even a block that has revoked the credentials gets a line, for those that a restore has made the
+ * application forget. Of two subscriptions to one entry, only the one that publishers see counts.
+ */
 static void add_blocked_subscription(struct draft *d, struct arena *a,
 	const struct application *app, const struct subscription *s, struct vec *blocked)
 {
 	const struct entry *e = catalog_remembered(d->t->portal->catalog, s->api);
 
-	add_block(d, a, app, e, subscription_is_active(s, KEY_SANDBOX) ? "production" : "all",
-		blocked);
+	if (e && s == application_subscription_to(app, e))
+		add_block(d, a, app, e,
+			subscription_is_active(s, KEY_SANDBOX) ? "production" : "all", blocked);
 }
 
 void draft_add_plans(struct draft *d, struct arena *a, const struct application *app)
@@ -230,7 +247,7 @@ void draft_add_plans(struct draft *d, struct arena *a, const struct application 
 		if (s->policy_changed_s > 0)
 			add_plan(d, a, app, s);
 		add_binding(d, a, app, s);
-		if (s->keeps_credentials && !subscription_is_active(s, KEY_PRODUCTION))
+		if (subscription_has_block(s))
 			add_blocked_subscription(d, a, app, s, &blocked);
 	}
 	add_spared(d, a, app, &blocked);

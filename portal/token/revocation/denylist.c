@@ -1,9 +1,11 @@
 #include "portal/token/revocation/denylist.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
+#include "lib/base/map.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "portal/core/indexer.h"
@@ -156,14 +158,54 @@ const char *denylist_next_key_family(
 
 /* ---- deleted applications ---- */
 
+bool denylist_add_application(struct txn *t, const struct application *app)
+{
+	struct marks own;
+
+	if (!marks_edit(t, app, &own))
+		return false;
+	own.deleted_s = t->now_s;
+	marks_write(t, &own);
+	return true;
+}
+
+/* A deleted application of whose marks only that of the deletion is left. */
+struct deletion {
+	const char *application;
+	const char *owner;
+	int64_t time_s;
+	size_t n_later; /* the owner's later deletions */
+};
+
+struct sweep {
+	struct txn *t;
+	struct vec deletions; /* struct deletion * */
+	size_t n_due;	      /* the records to delete, including those of later batches */
+};
+
+static void record_delete(struct sweep *sweep, const char *application, int64_t deleted_s)
+{
+	struct txn *t = sweep->t;
+	struct marks m;
+
+	/* The cache may still lack the marks that were written when the application was deleted. */
+	if (sweep->n_due++ >= SWEEP_BATCH || !marks_open_latest(t, MARK_REVOKED, application, &m))
+		return;
+	marks_drop_expired(&m, t->now_s);
+	if (m.object && m.list.n == 0 && m.deleted_s == deleted_s)
+		txn_delete(t, m.object);
+}
+
 /* The ConfigMap of an existing application is kept even if all its marks have expired. A deletion
  * checks no version, and so could lose a simultaneous revocation. */
 static bool sweep_one(void *arg, const char *text, size_t n)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct txn *t = arg;
+	struct sweep *sweep = arg;
+	struct txn *t = sweep->t;
 	struct err impossible; /* the cache contains only valid JSON */
 	const char *application;
+	struct deletion *d;
 	struct marks m;
 
 	marks_decode(a, json_parse(a, text, n, &impossible), MARK_REVOKED, &m);
@@ -171,17 +213,60 @@ static bool sweep_one(void *arg, const char *text, size_t n)
 	application = m.name + strlen(PORTAL_REVOKED_PREFIX);
 	if (m.list.n > 0 || indexer_get(t->portal->applications, a, t->portal->ns, application))
 		return true;
-	/* The cache may still lack the marks that were written when the application was deleted. */
-	if (!marks_open_latest(t, MARK_REVOKED, application, &m))
+	if (m.deleted_s == 0) {
+		record_delete(sweep, application, 0);
 		return true;
-	marks_drop_expired(&m, t->now_s);
-	if (m.object && m.list.n == 0)
-		txn_delete(t, m.object);
-	return t->changes.n < SWEEP_BATCH;
+	}
+	d = arena_alloc(t->arena, sizeof(*d));
+	*d = (struct deletion){ .application = arena_dup(t->arena, application),
+		.owner = arena_dup(t->arena, m.owner ? m.owner : ""),
+		.time_s = m.deleted_s };
+	vec_add(t->arena, &sweep->deletions, d);
+	return true;
+}
+
+/* Orders deletions by n_later, and then newest first. */
+static int deletions_compare(const void *left, const void *right)
+{
+	const struct deletion *x = *(const struct deletion *const *)left;
+	const struct deletion *y = *(const struct deletion *const *)right;
+
+	if (x->n_later != y->n_later)
+		return x->n_later < y->n_later ? -1 : 1;
+	if (x->time_s != y->time_s)
+		return x->time_s > y->time_s ? -1 : 1;
+	return strcmp(x->application, y->application);
+}
+
+/* Drops the oldest deletions of the owners who have the most, so that one owner cannot displace
+ * those of the others. */
+static void deletions_trim(struct sweep *sweep)
+{
+	const struct vec *all = &sweep->deletions;
+	struct map last_by_owner = { 0 };
+
+	if (all->n <= DENYLIST_MAX_DELETED)
+		return;
+	qsort(all->at, all->n, sizeof(void *), deletions_compare);
+	vec_foreach (struct deletion *, d, all) {
+		const struct deletion *later = map_get(&last_by_owner, span_of(d->owner));
+
+		d->n_later = later ? later->n_later + 1 : 0;
+		map_set(sweep->t->arena, &last_by_owner, span_of(d->owner), d);
+	}
+	qsort(all->at, all->n, sizeof(void *), deletions_compare);
+	for (size_t i = DENYLIST_MAX_DELETED; i < all->n; i++) {
+		const struct deletion *d = all->at[i];
+
+		record_delete(sweep, d->application, d->time_s);
+	}
 }
 
 void denylist_sweep(struct txn *t)
 {
-	indexer_each(t->portal->settings, PORTAL_REVOKED_PREFIX, sweep_one, t);
-	t->response.status = t->changes.n == SWEEP_BATCH ? 202 : 204;
+	struct sweep sweep = { .t = t };
+
+	indexer_each(t->portal->settings, PORTAL_REVOKED_PREFIX, sweep_one, &sweep);
+	deletions_trim(&sweep);
+	t->response.status = sweep.n_due > SWEEP_BATCH ? 202 : 204;
 }

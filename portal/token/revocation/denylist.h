@@ -19,6 +19,9 @@ enum {
 	DENYLIST_MAX_TOKENS = 200,
 	/* The allowance of an owner who takes too much of a nearly full live list. */
 	DENYLIST_MIN_TOKENS = 10,
+	/* The deleted applications that stay marked after all their known credentials have expired.
+	 */
+	DENYLIST_MAX_DELETED = 5000,
 };
 
 /* Sets *ret to whether a jti of the application, or all that a wildcard matches, is revoked. */
@@ -37,8 +40,12 @@ bool denylist_add_keys(
 const char *denylist_next_key_family(
 	struct txn *t, const struct application *app, enum key_type type);
 
+/* Marks an application as deleted, which also revokes the keys that a restore has made it forget.
+ * The mark applies only while the application is absent, because a restore may bring it back. */
+bool denylist_add_application(struct txn *t, const struct application *app) MUST_CHECK;
+
 /* The background task that deletes the ConfigMaps of deleted applications, once all their marks
- * have expired. It needs complete caches. */
+ * have expired, except DENYLIST_MAX_DELETED of them. It needs complete caches. */
 void denylist_sweep(struct txn *t);
 
 #endif

@@ -36,6 +36,9 @@ void draft_block_all(struct draft *d);
 /* Adds an application's revoked tokens and keys. */
 void draft_add_marks(struct draft *d, struct arena *a, const struct marks *marks);
 
+/* Revokes every token and key of a deleted application. Only version 2 can express this. */
+void draft_add_deletion(struct draft *d, struct arena *a, const char *application);
+
 /* Adds an application's changed plans, its bindings, and its refusals at single documents. */
 void draft_add_plans(struct draft *d, struct arena *a, const struct application *app);
 

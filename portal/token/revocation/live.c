@@ -44,8 +44,10 @@ static const unsigned char hash_key[SIPHASH_KEY_BYTES];
 struct chunk {
 	size_t start; /* in list.lines */
 	size_t n;
-	const char *owner; /* see marks_owner */
-	int64_t expires_s; /* the earliest expiry of its marks or keys, or 0 */
+	const char *owner;   /* see marks_owner */
+	int64_t expires_s;   /* the earliest expiry of its marks or keys, or 0 */
+	const char *deleted; /* the id of an application that is marked as deleted, or NULL */
+	bool is_gone;	     /* that application did not exist */
 };
 
 struct list {
@@ -101,6 +103,13 @@ static void chunk_limit_expiry(struct chunk *c, int64_t expires_s)
 		c->expires_s = expires_s;
 }
 
+static bool application_is_gone(const struct draft *d, struct arena *a, const char *id)
+{
+	const struct portal *p = d->t->portal;
+
+	return id && !indexer_get(p->applications, a, p->ns, id);
+}
+
 static void chunk_of_marks(
 	struct draft *d, struct arena *a, const struct json *object, struct chunk *ret)
 {
@@ -108,7 +117,13 @@ static void chunk_of_marks(
 
 	marks_decode(a, object, MARK_REVOKED, &marks);
 	marks_drop_expired(&marks, d->t->now_s);
-	draft_add_marks(d, a, &marks);
+	if (marks.deleted_s > 0 && d->version == LIVE_V2)
+		ret->deleted = marks.name + strlen(PORTAL_REVOKED_PREFIX);
+	ret->is_gone = application_is_gone(d, a, ret->deleted);
+	if (ret->is_gone)
+		draft_add_deletion(d, a, ret->deleted);
+	else
+		draft_add_marks(d, a, &marks);
 	ret->owner = marks.owner ? marks.owner : "";
 	vec_foreach (const struct mark *, m, &marks.list)
 		chunk_limit_expiry(ret, m->expires_s);
@@ -153,7 +168,8 @@ static bool chunk_add(struct builder *b, struct span object, chunk_fn *write,
 
 	siphash(hash_key, object.at, object.n, key);
 	old = map_get(known, MAP_KEY(key));
-	if (old && !expiry_has_passed_everywhere(old->expires_s, b->draft.t->now_s)) {
+	if (old && !expiry_has_passed_everywhere(old->expires_s, b->draft.t->now_s) &&
+		old->is_gone == application_is_gone(&b->draft, a, old->deleted)) {
 		*c = *old;
 		str_addn(text, b->previous.lines.at + old->start, old->n);
 	} else {
@@ -162,6 +178,7 @@ static bool chunk_add(struct builder *b, struct span object, chunk_fn *write,
 	c->start = start;
 	c->n = text->len - start;
 	c->owner = arena_dup(b->list->arena, c->owner);
+	c->deleted = arena_dup(b->list->arena, c->deleted);
 	share_add(b->list, c);
 	if (!text->overflow)
 		map_set(b->list->arena, chunks, MAP_KEY(key), c);
@@ -179,7 +196,7 @@ static bool add_marks(void *arg, const char *text, size_t n)
 /* Returns whether an application's JSON text has anything that needs a line, except a binding. */
 static bool application_may_have_lines(const char *text, size_t n)
 {
-	static const char *const signs[] = { "policyChanged", SUBSCRIPTION_KEEPS_CREDENTIALS,
+	static const char *const signs[] = { "policyChanged", "\"BLOCKED", "PROD_ONLY_BLOCKED",
 		FORMER_PREFIX };
 
 	for (size_t i = 0; i < ARRAY_LEN(signs); i++)

@@ -58,6 +58,22 @@ static bool overflow_is_announced(struct scene *s)
 		PORTAL_LIVE_LIST_FULL);
 }
 
+/* Caches the marks of applications that the owner has deleted just now. */
+static void deletions_put(struct scene *s, const char *owner, int first, int n)
+{
+	for (int i = first; i < first + n; i++) {
+		const struct json *record = json_format(s->a,
+			"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'namespace':'wso2','name':%s,"
+			"'resourceVersion':'1'},'data':{'owner':%s,'deleted':%s}}",
+			arena_printf(
+				s->a, PORTAL_REVOKED_PREFIX "%08x-0000-4000-8000-000000000000", i),
+			marks_owner(s->a, owner),
+			arena_printf(s->a, "%lld", (long long)s->memory.now_ms / 1000));
+
+		portal_cache_object(&s->portal, ref_of(record), record);
+	}
+}
+
 /* ---- tests ---- */
 
 static void rotations_add_nothing_to_the_store_or_the_list(void **state)
@@ -217,22 +233,58 @@ static void full_second_version_refuses_only_new_things(void **state)
 	assert_false(is_revoked(s, token_new(s, ann)));
 }
 
-static void deleted_application_is_forgotten_when_its_credentials_have_expired(void **state)
+static void deleted_application_is_forgotten_after_its_credentials_and_many_later_deletions(
+	void **state)
 {
 	struct scene *s = *state;
+	const struct client bystander = client_new(s, "bob", "earliest");
 	const struct client brief = client_new(s, "ann", "brief");
 	const struct client endless = client_new(s, "ann", "endless");
 	const char *key = api_key_new(s, endless);
 
 	assert_int_equal(api_key_post(s, brief, "generate", "{'validityPeriod':60}").status, 200);
+	as("root", ROLE_ADMIN);
+	application_delete(s, bystander);
+	s->memory.now_ms += 1000;
 	application_delete(s, brief);
 	application_delete(s, endless);
 	task_run(s, denylist_sweep);
 	assert_non_null(record_of(s, brief));
 	s->memory.now_ms += INT64_C(31) * 24 * 3600 * 1000;
+	deletions_put(s, "ann", 1, DENYLIST_MAX_DELETED - 2);
+	task_run(s, denylist_sweep);
+	assert_non_null(record_of(s, brief));
+	deletions_put(s, "ann", 0, 1);
 	task_run(s, denylist_sweep);
 	assert_null(record_of(s, brief));
+	assert_non_null(record_of(s, bystander));
 	assert_true(is_revoked(s, key));
+	assert_in_range(ask(s, "GET", V2, NULL).n, 0, 512 * 1024);
+	assert_in_range(ask(s, "GET", V1, NULL).n, 0, V1_LINE_BYTES);
+}
+
+static void deletion_stops_a_forgotten_key_until_the_application_is_restored(void **state)
+{
+	struct scene *s = *state;
+	const struct client ann = client_new(s, "ann", "shop");
+	struct application app;
+	const char *backup;
+	const char *jti;
+
+	application_decode(s->a,
+		memory_get(&s->memory, KIND_PORTAL_APPLICATION, "wso2", ann.application), &app);
+	backup = json_text(s->a, application_json(s->a, &app, "wso2"));
+	jti = jti_of(s, api_key_new(s, ann));
+	put(s, backup);
+	assert_false(list_refuses(s, list_of(s, V2), jti));
+	application_delete(s, ann);
+	s->memory.now_ms += INT64_C(800) * 24 * 3600 * 1000;
+	task_run(s, denylist_sweep);
+	assert_true(list_refuses(s, list_of(s, V2), jti));
+	assert_string_equal(ask(s, "GET", V1, NULL).text, "");
+	put(s, backup);
+	assert_false(is_revoked(s, api_key_new(s, ann)));
+	assert_false(is_revoked(s, token_new(s, ann)));
 }
 
 static void subscriber_has_at_most_500_applications(void **state)
@@ -264,7 +316,9 @@ int main(void)
 		SCENE_TEST(owner_who_crowds_a_list_can_revoke_but_gets_nothing_new),
 		SCENE_TEST(first_version_fails_closed_while_it_does_not_fit),
 		SCENE_TEST(full_second_version_refuses_only_new_things),
-		SCENE_TEST(deleted_application_is_forgotten_when_its_credentials_have_expired),
+		SCENE_TEST(
+			deleted_application_is_forgotten_after_its_credentials_and_many_later_deletions),
+		SCENE_TEST(deletion_stops_a_forgotten_key_until_the_application_is_restored),
 		SCENE_TEST(subscriber_has_at_most_500_applications),
 	};
 
