@@ -57,6 +57,7 @@ struct decision {
 	struct token_parts parts;
 	struct token user;		      /* a user with a password, or a fresh introspection */
 	struct token key;		      /* the last API key */
+	struct span key_text;		      /* as it was sent */
 	const struct token *token;	      /* in parts, in the cache, user or key */
 	const struct contract_issuer *issuer; /* NULL: not by a token */
 	size_t scheme;			      /* that knows the caller, if issuer is NULL */

@@ -156,7 +156,7 @@ static bool key_is_genuine(struct decision *d, size_t scheme, struct span sent)
 		why = api_key_read(d->a, set, sent, &d->key);
 	if (why)
 		return decision_refuse(d, why);
-	if (d->key.is_consumer)
+	if (d->key.is_consumer || d->key.signer)
 		claims_select(d->a, d->core->contract, &d->key);
 	token_select_values(d->a, d->core, &d->key);
 	cache_put(d->core->keys, &key, &d->key);
@@ -194,6 +194,7 @@ static bool key_is_good(struct decision *d, size_t scheme, struct span sent)
 		return decision_refuse(d, REFUSAL_CREDENTIALS_NOT_LOADED);
 	if (!key_is_genuine(d, scheme, sent))
 		return false;
+	d->key_text = sent;
 	d->verdict->api_key_id = text_copy(d->a, d->key.id);
 	if (!d->token)
 		d->token = &d->key;
@@ -218,6 +219,8 @@ static void caller_describe(struct decision *d)
 	v->backend_jwt = text_copy(d->a, t->backend_jwt);
 	if (d->issuer)
 		v->token = d->credentials;
+	else if (t == &d->key && t->signer)
+		v->token = d->key_text;
 	if (t->is_consumer)
 		v->consumer =
 			(struct span){ arena_dupn(d->a, t->introspected.at, t->introspected.bytes),

@@ -23,10 +23,10 @@ static struct span claims_of(const struct decision *d)
 	const struct token *t = d->token;
 	struct json *claims;
 
-	/* A JWT has its payload, and an opaque token may have an introspection response. For other
-	 * callers, only the subject and the scopes are known. */
-	if (d->issuer)
-		return token_payload_text(d->a, d->credentials);
+	/* A JWT or a key of the portal has its payload, and an opaque token may have an
+	 * introspection response. For other callers, only the subject and the scopes are known. */
+	if (d->verdict->token.n > 0)
+		return token_payload_text(d->a, d->verdict->token);
 	if (t && t->introspected.bytes > 0)
 		return (struct span){ arena_dupn(d->a, t->introspected.at, t->introspected.bytes),
 			t->introspected.bytes };

@@ -11,8 +11,9 @@ from support.consumers import ask_for_key, consumer, consumers
 from support.edits import document as shop_document
 from support.mcp_tools import ISSUER, MCP, failure, names, rpc, use
 from support.pod import Pod, jwt
+from support.portal import Portal, portal_variables
 from support.traffic import CACHED, daily, seen
-from support.world import CLAIMS, api_key, api_keys, basic, get, key_manager, running, users, wait
+from support.world import CLAIMS, api_key, api_keys, basic, free_port, get, key_manager, running, users, wait
 
 ANY = "paths: {/**: {get: {}}}\n"
 
@@ -21,14 +22,14 @@ def issuer(world, name, **more):
     return {"issuer": name, "keys": [{"pem": world.tokens.pem}]} | more
 
 
-def serve(world, text, staff=None, files=None, **conf):
+def serve(world, text, staff=None, files=None, variables=None, **conf):
     """A document at /a. staff: members of that Security."""
     securities = [{"name": "staff", "type": "JWT", "issuers": [issuer(world, "staff")]} | (staff or {}),
                   {"name": "twin", "type": "JWT", "issuers": [issuer(world, "staff"), issuer(world, "partner")]},
                   {"name": "jobs", "type": "apikey", "consumers": True}, {"name": "keys", "type": "apikey"}, {"name": "users", "type": "basic"},
                   {"name": "opaque", "type": "oauth", "endpoint": f"http://127.0.0.1:{world.backend.port}"}]
     contract = compile_documents(world, {"a.yaml": document("A", "/a", text)}, securities, conf)
-    gateway = world.gateway(contract, GATEWAY_WORKERS="1", GATEWAY_CLIENT_BUDGET="0")
+    gateway = world.gateway(contract, GATEWAY_WORKERS="1", GATEWAY_CLIENT_BUDGET="0", **(variables or {}))
     for name, content in ({"opaque": key_manager(), "jobs": consumers()} | (files or {})).items():
         gateway.write_credentials(name, content)
     return gateway.start()
@@ -222,6 +223,33 @@ def callers_that_are_consumers_are_known_by_their_names(world, _):
         assert service.inputs[-1]["claims"] == {"sub": "billing", "org": {"tenant": "red"}}
         expect(gateway, [("/x", {"api_key": "new"}, 200), ("/x", {"api_key": "old"}, 429), ("/x", {"api_key": "other"}, 200)])
     assert {"user": "billing", "application": "billing"}.items() <= gateway.logged("/a/first")[0].items()
+    return gateway
+
+
+@pytest.mark.story
+def callers_with_a_key_of_the_portal_have_its_claims(world, _):
+    def key_of(client):
+        return world.tokens.sign(CLAIMS | {"iss": "portal", "aud": "http://org.wso2.apimgt/apikey", "client_id": client, "jti": client,
+                                           "subscribedAPIs": [{"name": "A", "version": "v1", "subscriptionTier": "Unlimited"}]})
+
+    api = {"rateLimits": ["each"], "headers": {"request": {"fromClaims": {"X-App": "application.name"}}}}
+    text = """x-apim-request-hook: 'request.headers["x-hook"] = request.claims.client_id'
+security: [keys: []]
+components: {securitySchemes: {keys: {type: apiKey, in: cookie, name: key}}}
+"""
+    port = free_port()
+    with running(Service()) as service, running(Portal(port)):
+        gateway = serve(world, service.extension() + text + ANY, files={"keys": api_keys(False)}, api=api,
+                        variables=portal_variables(world, "portal") | {"PORTAL_LIVE_URL": f"http://127.0.0.1:{port}/gateway/live"},
+                        policies={"resourcePolicies": [{"each": daily(2, per={"claim": "client_id"})}]})
+        for client in ("shop", "kiosk"):
+            key = key_of(client)
+            for sent in ({"key": key}, {"Cookie": f"key={key}; theme=dark"}):  # the second time from the cache
+                headers = dict(seen(call(gateway, "/a/x", sent)))
+                assert (headers.get("x-app"), headers.get("x-hook")) == ("app", client), headers
+                assert service.inputs[-1]["claims"]["client_id"] == client
+                assert key not in str([headers, service.inputs])
+            assert call(gateway, "/a/x", {"key": key}).status == 429
     return gateway
 
 
