@@ -133,6 +133,8 @@ static const struct known_fault faults[] = {
 		"a document that the portal has blocked or retired is served until all are" },
 	{ STAGE_VERSION_DOCUMENTS, portal_is_accepted,
 		"the portal's credentials from another title or version are refused" },
+	{ STAGE_VERSION_KEY_MARK, portal_is_accepted,
+		"the portal's signing keys for tokens and API keys are interchangeable" },
 };
 
 static bool contract_is_affected(

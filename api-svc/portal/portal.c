@@ -5,6 +5,7 @@
 
 #include "api-svc/expose/member_routes.h"
 #include "api-svc/inputs/inputs.h"
+#include "api-svc/inputs/stage_version.h"
 #include "api-svc/names.h"
 #include "api-svc/pod/pod.h"
 #include "api-svc/portal/entry.h"
@@ -12,6 +13,7 @@
 #include "api-svc/portal/plans.h"
 #include "api-svc/portal/scopes.h"
 #include "api-svc/portal/status.h"
+#include "gateway/core/auth/jwt/jwks.h"
 #include "lib/api/portal.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -289,6 +291,14 @@ static const char *live_value(const struct inputs *in, const char *name)
 	return NULL;
 }
 
+/* Returns whether the pods' keys lack the mark of the key for API keys, although the portal sets it
+ * and the pods would read it. */
+static bool key_mark_is_missing(const struct inputs *in, const char *live, const char *announced)
+{
+	return (in->is_shared_gateway || in->image_stage_version >= STAGE_VERSION_KEY_MARK) &&
+	       strstr(announced, PORTAL_JWK_API_KEYS) && !strstr(live, PORTAL_JWK_API_KEYS);
+}
+
 /* Returns the portal's public keys for pods that start while the portal is down. Changing this
  * variable restarts the pods, so the Deployment's value is kept as long as it contains the current
  * signing key. */
@@ -301,7 +311,8 @@ static const char *startup_keys(const struct inputs *in, const char *announced)
 		announced ? json_parse(in->arena, announced, strlen(announced), &ignored) : NULL;
 	const char *signing_kid = json_get_str(json_at(json_get(set, "keys"), 0), "kid");
 
-	if (!signing_kid || (live && strstr(live, signing_kid)))
+	if (!announced || !signing_kid ||
+		(live && strstr(live, signing_kid) && !key_mark_is_missing(in, live, announced)))
 		return live;
 	return announced;
 }

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "gateway/core/auth/jwt/jwks.h"
 #include "lib/api/object.h"
 #include "lib/base/arena.h"
 #include "lib/base/attr.h"
@@ -102,6 +103,7 @@ static bool read_keys(struct arena *a, const struct json *secret, struct keyring
 	struct json *list = json_array(a);
 
 	for (int role = 0; role < KEYRING_ROLES; role++) {
+		struct json *jwk;
 		size_t n;
 		const char *pem = data_entry(a, secret, entries[role], &n);
 
@@ -110,7 +112,10 @@ static bool read_keys(struct arena *a, const struct json *secret, struct keyring
 			continue;
 		if (!pem || !signing_key_read(a, pem, n, &k->keys[role]))
 			return false;
-		json_add(list, json_dup(a, k->keys[role].jwk));
+		jwk = json_dup(a, k->keys[role].jwk);
+		if (role == KEYRING_API_KEYS)
+			json_set_bool(a, jwk, PORTAL_JWK_API_KEYS, true);
+		json_add(list, jwk);
 	}
 	k->jwks = json_text(a, json_format(a, "{'keys':%j}", list));
 	return true;

@@ -267,12 +267,16 @@ static uint64_t loaded_revision(void *arg)
 	return !s->portal.is_loading;
 }
 
-/* The announcement reports whether the list for earlier gateway images is full. */
+/* The announcement has the public keys, and reports whether the list for earlier gateway images is
+ * full. */
 static uint64_t announcement_revision(void *arg)
 {
 	const struct serving *s = arg;
 
-	return loaded_revision(arg) + (live_used_ratio(&s->portal, LIVE_V1) > 1);
+	if (s->portal.is_loading)
+		return 0;
+	return 1 + 2 * indexer_changes(s->portal.secrets) +
+	       (live_used_ratio(&s->portal, LIVE_V1) > 1);
 }
 
 static void set_tasks(struct serving *s)

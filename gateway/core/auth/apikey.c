@@ -190,6 +190,10 @@ enum refusal_id portal_key_judge(
 {
 	const struct contract_issuer issuer = { .issuer = portal->issuer,
 		.audience = API_KEY_PORTAL_AUDIENCE };
+	const struct contract_key *expected = jwk_set_api_key_signer(&portal->keys);
+	const enum refusal_id why = token_claims(key, &issuer, skew_s, now_s);
 
-	return token_claims(key, &issuer, skew_s, now_s);
+	/* A pod keeps the portal's keys for tokens after their rotation, so they must not sign API
+	 * keys. The portal of an earlier release marks no key. */
+	return !why && expected && key->signer != expected ? REFUSAL_SIGNATURE : why;
 }

@@ -51,7 +51,7 @@ enum refusal_id api_key_judge(const struct credential_set *set, const struct tok
 bool portal_key_read(struct arena *a, const struct api_key_portal *portal, struct span sent,
 	struct token *ret) MUST_CHECK;
 
-/* Checks the key's issuer, audience and lifetime. */
+/* Checks the key's issuer, audience, lifetime and signer. */
 enum refusal_id portal_key_judge(const struct api_key_portal *portal, const struct token *key,
 	int64_t skew_s, int64_t now_s);
 

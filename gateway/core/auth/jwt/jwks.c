@@ -142,6 +142,7 @@ static bool read_jwk(struct arena *a, const struct json *jwk, struct jwk *ret)
 	if (!verifies)
 		return false;
 	*ret = (struct jwk){ .key.verifies = verifies, .algs = signature_key_algs(verifies) };
+	ret->is_for_api_keys = json_get_bool(jwk, PORTAL_JWK_API_KEYS, false);
 	if (alg)
 		ret->algs &= signature_alg_parse(alg);
 	if (json_get_str(jwk, "kid"))
@@ -180,6 +181,14 @@ const struct contract_key *jwk_set_signer(const struct jwk_set *set, const struc
 		if ((jwk->algs & p->alg) && token_signed_by(p, &jwk->key))
 			return &jwk->key;
 	}
+	return NULL;
+}
+
+const struct contract_key *jwk_set_api_key_signer(const struct jwk_set *set)
+{
+	for (size_t i = 0; i < set->n; i++)
+		if (set->at[i].is_for_api_keys)
+			return &set->at[i].key;
 	return NULL;
 }
 
@@ -287,7 +296,10 @@ bool jwks_may_be_old(const struct jwks *k, size_t issuer, const struct token_par
 const struct contract_key *jwks_signer(
 	const struct jwks *k, size_t issuer, const struct token_parts *p)
 {
-	return jwk_set_signer(&k->issuers[issuer].set, p);
+	const struct jwk_set *set = &k->issuers[issuer].set;
+	const struct contract_key *signer = jwk_set_signer(set, p);
+
+	return signer == jwk_set_api_key_signer(set) ? NULL : signer;
 }
 
 bool jwks_knows(const struct jwks *k, size_t issuer, const struct contract_key *signer)

@@ -17,6 +17,9 @@
 /* Some issuers, such as Kubernetes, serve their keys only with the type of RFC 7517, 8.5. */
 #define JWKS_ACCEPT "Accept: application/jwk-set+json, application/json, */*;q=0.1"
 
+/* A member of the portal's JSON Web Keys, which is true for the key that signs API keys. */
+#define PORTAL_JWK_API_KEYS "apim_api_keys"
+
 struct arena;
 struct contract;
 struct err;
@@ -28,8 +31,9 @@ enum {
 
 struct jwk {
 	struct contract_key key;
-	const char *kid;   /* NULL: none */
-	unsigned int algs; /* enum signature_alg */
+	const char *kid;      /* NULL: none */
+	unsigned int algs;    /* enum signature_alg */
+	bool is_for_api_keys; /* the portal signs only API keys with it */
 };
 
 struct jwk_set {
@@ -44,6 +48,9 @@ bool jwks_read(struct arena *a, const char *text, size_t n, struct jwk_set *ret,
 /* The key that signed, or NULL. A token with a kid is verified with keys of that kid and with those
  * that have none. */
 const struct contract_key *jwk_set_signer(const struct jwk_set *set, const struct token_parts *p);
+
+/* Returns the key that the set marks as the signer of the portal's API keys, or NULL. */
+const struct contract_key *jwk_set_api_key_signer(const struct jwk_set *set);
 
 /* Where a URL leads: the place to connect to, and the path with the query. */
 bool jwks_url_parse(struct arena *a, const char *url, struct contract_target *ret,
@@ -70,6 +77,7 @@ bool jwks_has_keys(const struct jwks *k, size_t issuer);
  * none. */
 bool jwks_may_be_old(const struct jwks *k, size_t issuer, const struct token_parts *p);
 
+/* Returns the key that signed an access token, or NULL. The key for API keys does not count. */
 const struct contract_key *jwks_signer(
 	const struct jwks *k, size_t issuer, const struct token_parts *p);
 

@@ -148,6 +148,11 @@ static void faults_of_access_are_named_until_the_image_is_replaced(void **state 
 		served_says(s, "ImageOutdated", cases[i].expected);
 		served_spec(s, "{'imageStageVersion':7}");
 		served_settle(s);
+		served_says(s, "ImageOutdated",
+			strstr(cases[i].securities, "portal") ? "settings the portal's signing keys"
+							      : NO_FAULT);
+		served_spec(s, "{'imageStageVersion':8}");
+		served_settle(s);
 		served_says(s, "ImageOutdated", NO_FAULT);
 	}
 }
@@ -162,7 +167,7 @@ static void promises_that_an_image_cannot_keep_are_named(void **state UNUSED)
 	served_spec(s, "{'security':['portal'],'operations':[{'match':'*','open':false}]}");
 	served_settle(s);
 	served_says(s, "ImageOutdated",
-		"stageVersion 7, so with this API's settings the portal's credentials from another title");
+		"stageVersion 8, so with this API's settings the portal's credentials from another title");
 	served_put(s, "ConfigMap", "second",
 		"'data':{'a.yaml':'{openapi: 3.0.0, info: {title: u, version: v1}, x-wso2-basePath: /u, "
 		"x-wso2-production-endpoints: {urls: [http://a]}, paths: {/x: {get: {responses: {}}}}}'}");

@@ -103,6 +103,22 @@ static void a_block_that_an_old_image_ignores_is_reported(void **state UNUSED)
 	served_assert_has(s, served_status(s, "portal"), "\"blocksSubscriptions\":true");
 }
 
+static void keys_are_renewed_for_their_mark_only_if_the_image_reads_it(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = pinned_api(a);
+
+	served_configure(s, "portal", "{'jwks':'{\\\"keys\\\":[{\\\"kid\\\":\\\"one\\\"}]}'}");
+	served_settle(s);
+	served_configure(s, "portal",
+		"{'jwks':'{\\\"keys\\\":[{\\\"kid\\\":\\\"one\\\"},{\\\"apim_api_keys\\\":true}]}'}");
+	served_settle(s);
+	assert_null(strstr(json_text(a, served_template(s)), "apim_api_keys"));
+	image_unpin(s);
+	served_settle(s);
+	assert_non_null(strstr(json_text(a, served_template(s)), "apim_api_keys"));
+}
+
 static const char *mounted_blocks(struct served *s, bool is_member)
 {
 	const char *secret = is_member ? "team.access-0" : "store-deny-lists";
@@ -214,6 +230,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_full_old_list_is_reported_while_an_old_image_runs),
 		cmocka_unit_test(only_the_readiness_probe_waits_for_the_list),
+		cmocka_unit_test(keys_are_renewed_for_their_mark_only_if_the_image_reads_it),
 		cmocka_unit_test(a_block_that_an_old_image_ignores_is_reported),
 		cmocka_unit_test(pods_mount_their_own_blocks_even_while_the_api_is_invalid),
 		cmocka_unit_test(too_many_blocks_of_a_member_open_nothing_and_spare_the_others),

@@ -114,6 +114,43 @@ static void gateway_accepts_it_for_subscribed_apis(void **state)
 	assert_string_equal(judged(s, key, "v1.0.0"), "token expired");
 }
 
+static void sign_with_the_key_for_tokens(struct txn *t)
+{
+	const struct keyring *k = keyring_get(t);
+
+	if (k)
+		key = signing_token(t->arena, &k->keys[KEYRING_CURRENT], claims);
+	t->response.status = 200;
+}
+
+static bool is_signed_like_a_token(struct scene *s, const char *text)
+{
+	struct jwks *sets = jwks_new(&(struct contract){ .n_issuers = 1 });
+	const char *keys = scene_get(s, "/oauth2/jwks").text;
+	struct token_parts parts;
+	struct err err;
+	bool is_signed;
+
+	assert_true(jwks_take(sets, 0, keys, strlen(keys), &err));
+	assert_int_equal(token_read(s->a, span_of(text), &parts), REFUSAL_NONE);
+	is_signed = jwks_signer(sets, 0, &parts) != NULL;
+	jwks_free(sets);
+	return is_signed;
+}
+
+static void signing_keys_verify_only_their_own_kind(void **state)
+{
+	struct scene *s = *state;
+
+	validity_s = 60;
+	assert_int_equal(scene_run(s, issue).response.status, 200);
+	assert_null(judged(s, key, "v1.0.0"));
+	assert_false(is_signed_like_a_token(s, key));
+	(void)scene_run(s, sign_with_the_key_for_tokens);
+	assert_string_equal(judged(s, key, "v1.0.0"), refusals[REFUSAL_SIGNATURE].reason);
+	assert_true(is_signed_like_a_token(s, key));
+}
+
 /* Returns the line that revokes the latest key. */
 static const char *line_of_key(struct scene *s)
 {
@@ -203,6 +240,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(key_is_for_the_apis_of_its_application),
 		TEST(gateway_accepts_it_for_subscribed_apis),
+		TEST(signing_keys_verify_only_their_own_kind),
 		TEST(revoked_key_is_in_the_live_text_until_it_would_have_ended),
 		TEST(keys_end_with_the_subscription_that_they_name),
 		TEST(all_keys_of_an_application_are_listed_until_the_last_expires),
