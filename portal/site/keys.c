@@ -3,6 +3,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "portal/core/caller.h"
 #include "portal/core/catalog.h"
 #include "portal/core/fault.h"
 #include "portal/core/plans.h"
@@ -13,17 +14,45 @@
 #include "portal/site/api.h"
 #include "portal/site/handlers.h"
 #include "portal/token/client.h"
+#include "portal/token/coverage.h"
 #include "portal/token/longkey.h"
 #include "portal/token/revocation/live.h"
 #include "portal/token/revocation/revoke.h"
+#include "portal/token/spared.h"
 
 enum {
 	DAY_S = 24 * 3600,
 	MAX_DAYS = 3660,
 };
 
-static struct json *keys_json(struct arena *a, const struct application *app)
+/* Describes an API key, with the APIs that it has an active subscription to. A publisher's view has
+ * only the APIs that this publisher manages. */
+static struct json *api_key_json(
+	struct txn *t, const struct application *app, const struct long_key *k, bool is_publisher)
 {
+	const struct vec covered = long_key_subscriptions(t, app, k);
+	struct arena *a = t->arena;
+	struct json *apis = json_array(a);
+
+	vec_foreach (const struct subscription *, s, &covered) {
+		const struct entry *e = catalog_by_id(t->portal->catalog, s->api);
+
+		if (e && subscription_grants(app, s, e, k->type) &&
+			(!is_publisher || caller_publishes(&t->caller, e->gateway)))
+			json_add(
+				apis, json_format(a,
+					      "{'id':%s,'title':%s,'version':%s,'subscription':%s}",
+					      e->id, e->title, e->version, s->id));
+	}
+	return json_format(a,
+		"{'id':%s,'kind':'apiKey','keyType':%s,'issued':%l,'expires':%l,'name':%s,'suffix':%s,'apis':%j}",
+		k->id, key_type_name(k->type), k->issued_s, k->expires_s, k->label.name,
+		k->label.suffix, apis);
+}
+
+static struct json *keys_json(struct txn *t, const struct application *app)
+{
+	struct arena *a = t->arena;
 	struct json *list = json_array(a);
 
 	for (enum key_type type = 0; type < KEY_TYPES; type++) {
@@ -38,11 +67,7 @@ static struct json *keys_json(struct arena *a, const struct application *app)
 					s->issued_s, s->expires_s, s->label.name, s->label.suffix));
 	}
 	vec_foreach (const struct long_key *, k, &app->long_keys)
-		json_add(list,
-			json_format(a,
-				"{'id':%s,'kind':'apiKey','keyType':%s,'issued':%l,'expires':%l,'name':%s,'suffix':%s}",
-				k->id, key_type_name(k->type), k->issued_s, k->expires_s,
-				k->label.name, k->label.suffix));
+		json_add(list, api_key_json(t, app, k, false));
 	return list;
 }
 
@@ -79,9 +104,49 @@ void site_application(struct txn *t)
 		web_reply_json(t->arena, &t->response, 200,
 			json_format(t->arena,
 				"{'id':%s,'name':%s,'owner':%s,'contact':%s,'keys':%j,'subscriptions':%j,'suspensionReason':%s}",
-				app.id, app.name, app.owner, app.contact, keys_json(t->arena, &app),
+				app.id, app.name, app.owner, app.contact, keys_json(t, &app),
 				subscriptions_json(t, &app),
 				json_get_str(suspension_of(t, app.owner), "reason")));
+}
+
+/* Responds with the API keys that the owner's unsubscription, or else this publisher's block, would
+ * stop. A key that is not revoked stops only at the subscription's API. */
+static void affected_keys_reply(struct txn *t, const char *id, bool is_publisher)
+{
+	struct json *list = json_array(t->arena);
+	const char *obstacle;
+	const struct entry *e;
+	struct subscription *s;
+	struct application app;
+
+	if (!subscription_load(t, id, is_publisher, &app, &s) || !long_keys_forget_revoked(t, &app))
+		return;
+	e = catalog_remembered(t->portal->catalog, s->api);
+	obstacle = is_publisher ? NULL : sparing_obstacle(t, &app, s);
+	vec_foreach (const struct long_key *, k, &app.long_keys) {
+		struct json *key;
+
+		if (!subscription_has_credentials(s) || !long_key_covers(k, s, e))
+			continue;
+		key = api_key_json(t, &app, k, is_publisher);
+		json_set_bool(t->arena, key, "revoked",
+			is_publisher ? caller_publishes_all(&t->caller)
+				     : obstacle || !long_key_has_other_use(t, &app, k, s));
+		json_add(list, key);
+	}
+	web_reply_json(t->arena, &t->response, 200,
+		json_format(t->arena, "{'keys':%j,'hasCredentials':%b,'obstacle':%s}", list,
+			subscription_has_credentials(s), obstacle));
+}
+
+void site_subscription_keys(struct txn *t)
+{
+	affected_keys_reply(t, t->params[0], false);
+}
+
+void site_subscriber_keys(struct txn *t)
+{
+	affected_keys_reply(t, web_get(&t->request->query, "subscriptionId"), true);
 }
 
 /* Refuses unknown fields, because a misspelt one would create a secret for production that never

@@ -26,6 +26,11 @@ bool application_load_owned(struct txn *t, const char *id, struct application *r
 /* Reads an application without checking its owner. This is for publishers. */
 bool application_load_any(struct txn *t, const char *id, struct application *ret) MUST_CHECK;
 
+/* Loads a subscription and its application, whose id is the start of the subscription's id. With
+ * is_publisher, the application may belong to anybody, but the API must be the caller's. */
+bool subscription_load(struct txn *t, const char *id, bool is_publisher, struct application *app,
+	struct subscription **ret) MUST_CHECK;
+
 /* Returns the id of the owner's application with exactly that name, or NULL if there is none. */
 const char *application_named(struct txn *t, const char *owner, const char *name);
 

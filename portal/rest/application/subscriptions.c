@@ -155,10 +155,8 @@ static bool caller_manages(struct txn *t, const struct subscription *s)
 	return caller_publishes(&t->caller, catalog_gateway(t->portal->catalog, s->api));
 }
 
-/* Loads a subscription and its application, whose id is the start of the subscription's id. With
- * is_publisher, the application may belong to anybody, but the API must be the caller's. */
-static bool subscription_load(struct txn *t, const char *id, bool is_publisher,
-	struct application *app, struct subscription **ret)
+bool subscription_load(struct txn *t, const char *id, bool is_publisher, struct application *app,
+	struct subscription **ret)
 {
 	const char *application;
 	bool is_loaded;

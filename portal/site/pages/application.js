@@ -1,7 +1,8 @@
 // One application: its keys, the APIs that it may call, its usage, and its owner.
-import {button, form} from './action.js'
+import {button, confirmation, form} from './action.js'
 import {copyButton, el, facts, select, show, soft, table} from './dom.js'
-import {isLive, isOfConsole, newKey} from './key.js'
+import {apiNames, apisOf, keyEffects, revokedText} from './effects.js'
+import {isLive, isOfConsole, keyName, keyTitle, newKey} from './key.js'
 import {planNamed, planTitle} from './plans.js'
 import {ask, get, person, portal, store} from './server.js'
 import {apiLink, subscriptionsView} from './subscriptions.js'
@@ -22,11 +23,6 @@ const byApi = report => [el('h3', {}, 'By API'), table('Usage by API', ['API', '
 
 // ---- keys ----
 
-function keyName(key) {
-	const name = key.name ?? (key.kind === 'secret' ? `Secret ${key.id.split('.')[1]}` : key.suffix ? 'API key' : `API key with id …${key.id.slice(-4)}`)
-	return key.keyType === 'SANDBOX' ? `${name} (sandbox)` : name
-}
-
 function expiry(key) {
 	if (!key.expires) return 'never'
 	return key.expires > now() + WARN_S ? day(key.expires) : el('span', {class: 'bad'}, isLive(key) ? moment(key.expires) : `expired on ${day(key.expires)}`)
@@ -38,7 +34,13 @@ function lastUsed(key, usage) {
 	return place
 }
 
-function keysView({id, keys: all}, usage, again) {
+function revokeQuestion(key, application) {
+	const apis = apiNames(apisOf(key, application))
+	return `Revoke ${keyTitle(key)}? Programs that use it are refused${apis && ` at ${apis}`} within 5 seconds.`
+}
+
+function keysView(application, usage, again) {
+	const {id, keys: all} = application
 	const nameCell = key => [keyName(key), ' ', key.suffix && el('code', {}, `…${key.suffix}`), key.name && el('div', {class: 'soft'}, key.kind === 'secret' ? 'Secret' : 'API key')]
 	const keys = all.filter(key => !isOfConsole(key))
 	const consumerKey = (name, type) => {
@@ -48,7 +50,7 @@ function keysView({id, keys: all}, usage, again) {
 	if (!keys.length) return soft('It has no key. Add one below.')
 	return [facts(consumerKey('Client ID', 'PRODUCTION'), consumerKey('For the sandbox', 'SANDBOX')),
 		table('Keys', ['Key', 'Created', 'Expires', 'Last used', 'Action'], keys.map(key => [nameCell(key), key.issued ? day(key.issued) : 'not known', expiry(key), lastUsed(key, usage),
-			button('Revoke', () => ask('DELETE', portal(`/applications/${id}/keys/${key.id}`)).then(again), `Revoke ${keyName(key)}? Programs that use it are refused within 5 seconds.`)])),
+			button('Revoke', () => ask('DELETE', portal(`/applications/${id}/keys/${key.id}`)).then(again), revokeQuestion(key, application))])),
 		soft('“Try it” in the reference has short-lived credentials of its own. Its calls count as usage, but not as calls of these keys.')]
 }
 
@@ -71,11 +73,13 @@ function keyForm({id, subscriptions}, again) {
 
 // ---- the page ----
 
-function deleteButton({id, name, subscriptions}) {
+function deleteButton(application) {
+	const {id, name, keys, subscriptions} = application
 	const warnings = subscriptions.filter(({api, policy}) => planNamed(api.plans, policy)?.onePerOwner).map(({api, policy}) =>
 		` A new application may have to wait a whole period of the quota for the plan ${planTitle(api.plans, policy)} of ${api.title}. If you only need a new key, add one here.`)
-	return button('Delete this application', () => ask('DELETE', store(`/applications/${id}`)).then(() => location.assign('/devportal/applications')),
-		[`Delete ${name}? All its keys and tokens are revoked.`, el('strong', {}, warnings)])
+	const question = [el('p', {}, `Delete ${name}? All its keys and tokens are revoked.`, el('strong', {}, warnings)), keyEffects(keys, key => revokedText(apisOf(key, application)))]
+	const remove = () => ask('DELETE', store(`/applications/${id}`)).then(() => location.assign('/devportal/applications'))
+	return button('Delete this application', () => confirmation('Delete this application', question, remove))
 }
 
 export async function applicationPage(main, id) {

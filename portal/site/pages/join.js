@@ -27,7 +27,7 @@ export async function joinView(id) {
 	const {state, gateway, reason, candidates} = await get(path)
 	if (state === 'none') return null
 	const undo = async () => open((await ask('DELETE', path)).import)
-	const question = `Separate the import from ${gateway}? Subscriptions that belong to the import leave with it, and their keys are revoked.`
+	const question = `Separate the import from ${gateway}? Subscriptions that belong to the import leave with it, and their tokens and API keys are revoked, which also stops them at every other API.`
 	return [el('h2', {}, 'Import'),
 		el('p', {class: state === 'undecided' && 'panel warn'}, reason ?? `The import has joined the API ${gateway}.`),
 		gateway ? button('Undo the join', undo, question) : await choiceForm(id, candidates)]

@@ -1,5 +1,5 @@
 // From nothing to a key: application, subscription, secret. Each step is taken only if it is missing.
-import {form, registrationLink} from './action.js'
+import {button, form, registrationLink} from './action.js'
 import {codeBlock} from './code.js'
 import {copyButton, el, facts, select, show, soft} from './dom.js'
 import {hasPlans, planNamed, planSelect, reasonField} from './plans.js'
@@ -17,7 +17,15 @@ const OBSTACLES = {
 
 export const isLive = key => !key.expires || key.expires > now()
 export const isOfConsole = key => key.kind === 'apiKey' && key.expires - key.issued === CONSOLE_S
+export const isInUse = key => isLive(key) && !isOfConsole(key)
 export const takesTokens = ways => ways.includes('jwt') || ways.includes('oauth')
+
+export function keyName(key) {
+	const name = key.name ?? (key.kind === 'secret' ? `Secret ${key.id.split('.')[1]}` : key.suffix ? 'API key' : `API key with id …${key.id.slice(-4)}`)
+	return key.keyType === 'SANDBOX' ? `${name} (sandbox)` : name
+}
+
+export const keyTitle = key => key.suffix ? `${keyName(key)} …${key.suffix}` : keyName(key)
 
 export const tokenCommand = ({url, selfSigned}, scopes) => [`curl${selfSigned ? ' -k' : ''} ${url}`, '-u "$CLIENT_ID:$CLIENT_SECRET"', '-d grant_type=client_credentials',
 	scopes.length > 0 && `-d 'scope=${scopes.join(' ').replaceAll("'", '%27')}'`].filter(Boolean).join(' \\\n  ')
@@ -72,29 +80,53 @@ export class Credentials extends EventTarget {
 }
 
 const kindFor = api => api.takesPortalTokens ? 'secret' : 'apiKey'
-const hasKey = (application, api) => application.keys.some(key => key.kind === kindFor(api) && key.keyType === 'PRODUCTION' && isLive(key) && !isOfConsole(key))
+const keysOf = (application, kind) => application.keys.filter(key => key.kind === kind && key.keyType === 'PRODUCTION' && isInUse(key))
+const covers = (key, api) => key.kind === 'secret' || key.apis.some(({id}) => id === api.id)
+const hasKey = (application, api, kind = kindFor(api)) => keysOf(application, kind).some(key => covers(key, api))
+const newKeyFor = (application, api, kind) => newKey(application.id, {kind, days: DEFAULT_DAYS, keyType: 'PRODUCTION', apiIds: [api.id], scopes: scopesOf(api)})
 const obstacle = status => el('p', {}, OBSTACLES[status] ?? 'A publisher has blocked the subscription. Ask them why.')
 const ready = application => el('p', {}, 'Requests from this page are sent as ', el('a', {href: `/devportal/applications/${application.id}`}, application.name), '.')
 
-// Returns [a sentence, the view of a new key if one was made].
-async function getKey(api, id, choice, credentials) {
-	const application = await get(portal(`/applications/${id}`))
-	const known = application.subscriptions.find(subscription => subscription.api.id === api.id)
+// Returns a sentence if the API accepts API keys, and the application has some, but none for this API.
+function coverageGap(application, api) {
+	const titles = keysOf(application, 'apiKey').map(keyTitle)
+	if (!titles.length || !api.security.includes('apiKey') || hasKey(application, api, 'apiKey')) return null
+	return el('p', {}, `${new Intl.ListFormat('en').format(titles)} ${titles.length > 1 ? 'do' : 'does'} not cover this API, because an API key covers only the APIs that it was created for.`)
+}
+
+// Explains a coverageGap. Where “Get a key” creates a secret, a second button creates the API key, and adds it to newKeys.
+function coverageOffer(application, api, newKeys) {
+	const gap = coverageGap(application, api)
+	if (!gap || kindFor(api) === 'apiKey') return gap
+	const offer = el('div', {}, gap, button('Create an API key for this API', async () => {
+		newKeys.append(...await newKeyFor(application, api, 'apiKey'))
+		offer.remove()
+	}))
+	return offer
+}
+
+// Returns the view of the application's state. If a key is created, newKeys shows it.
+async function getKey(api, id, choice, credentials, newKeys) {
+	const read = () => get(portal(`/applications/${id}`))
+	const known = (await read()).subscriptions.find(subscription => subscription.api.id === api.id)
 	const {status} = known ?? await ask('POST', store('/subscriptions'), {applicationId: id, apiId: api.id, ...choice})
-	if (status !== 'UNBLOCKED') return [obstacle(status)]
-	// An API key opens only the APIs that were subscribed to when it was made.
-	const key = (known || kindFor(api) === 'secret') && hasKey(application, api) ? null : await newKey(id, {kind: kindFor(api), days: DEFAULT_DAYS, keyType: 'PRODUCTION', apiIds: [api.id], scopes: scopesOf(api)})
+	if (status !== 'UNBLOCKED') return obstacle(status)
+	const application = await read() // a key from an earlier subscription covers the new one
+	const hadKey = hasKey(application, api)
+	const noun = kindFor(api) === 'secret' ? 'client secret' : 'key'
+	if (!hadKey) show(newKeys, await newKeyFor(application, api, kindFor(api)))
 	credentials.use(id)
-	return [[ready(application), !key && soft('It has a key already. If you do not have that key, add another on the page of the application.')], key]
+	return [ready(application), hadKey && soft(`It has a ${noun} already. If you do not have that ${noun}, add another on the page of the application.`), coverageOffer(application, api, newKeys)]
 }
 
 // Somebody who comes back can send at once.
-async function resume(api, subscription, credentials) {
+async function resume(api, subscription, credentials, newKeys) {
 	if (subscription.status !== 'UNBLOCKED') return [obstacle(subscription.status), subscription.status === 'REJECTED' && subscription.decision?.reason && el('p', {class: 'lines reason'}, subscription.decision.reason)]
 	const application = await get(portal(`/applications/${subscription.applicationId}`))
-	if (!hasKey(application, api)) return el('p', {}, `${application.name} is subscribed, and has no key yet.`)
+	const offer = coverageOffer(application, api, newKeys)
+	if (!hasKey(application, api)) return [el('p', {}, `${application.name} is subscribed${offer ? '' : ', and has no key yet'}.`), offer]
 	credentials.use(application.id)
-	return ready(application)
+	return [ready(application), offer]
 }
 
 // Null if the API needs no credentials.
@@ -116,8 +148,9 @@ export async function keyPanel(api, credentials) {
 	}
 	const [own, subscriptions] = await Promise.all([getAll(store('/applications?')), getAll(store(`/subscriptions?apiId=${api.id}`))])
 	const known = subscriptions.find(subscription => subscription.status === 'UNBLOCKED') ?? subscriptions[0]
-	const state = el('div', {}, known ? await resume(api, known, credentials) : api.approval && soft('A publisher approves each subscription to this API.'))
-	if (!isOpen) return known && state
+	const secret = el('div', {}) // stays when the button is pressed again
+	const state = el('div', {}, known ? await resume(api, known, credentials, secret) : api.approval && soft('A publisher approves each subscription to this API.'))
+	if (!isOpen) return known && [state, secret]
 
 	const name = el('input', {value: own.length ? '' : DEFAULT_NAME, maxlength: 70, required: true})
 	const fields = ownerFields(await person())
@@ -133,7 +166,6 @@ export async function keyPanel(api, credentials) {
 	}
 	const optionOf = ({applicationId, name, owner}) => [applicationId, groupOf(owner) ? `${name} (${ownerText(owner)})` : name]
 	const choice = select({onchange: showFields}, [...own.map(optionOf), ['', 'A new one']], known?.applicationId)
-	const secret = el('div', {}) // stays when the button is pressed again
 	const summary = el('summary', {})
 	const fold = () => {
 		details.open = !credentials.application
@@ -146,11 +178,10 @@ export async function keyPanel(api, credentials) {
 			choice.parentElement.hidden = false
 			showFields()
 		}
-		const [text, key] = await getKey(api, choice.value, {throttlingPolicy: plan.value, reason: reason.read()}, credentials)
+		const text = await getKey(api, choice.value, {throttlingPolicy: plan.value, reason: reason.read()}, credentials, secret)
 		subscribed.add(choice.value)
 		showFields()
 		show(state, text)
-		if (key) show(secret, key)
 		fold()
 	}, 'row'))
 	plan.addEventListener('change', showFields)

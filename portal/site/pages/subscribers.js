@@ -1,8 +1,9 @@
 // The subscribers of an API, as its publisher sees and changes them.
 import {button, confirmation} from './action.js'
 import {el, soft, table} from './dom.js'
+import {subscriptionEffects} from './effects.js'
 import {choosePlan, hasPlans, planLimit, planSummary, planTitle, reasonField} from './plans.js'
-import {ask, isGlobalPublisher, publisher} from './server.js'
+import {ask, get, isGlobalPublisher, portal, publisher} from './server.js'
 import {mailLink, ownerText} from './team.js'
 import {SUBSCRIPTION_STATES} from './words.js'
 
@@ -24,8 +25,13 @@ function declineButton(question, act) {
 }
 
 const blockEffect = who => isGlobalPublisher(who)
-	? 'Its tokens and API keys for this API are revoked within 5 seconds. To stop all calls of its owner and keep the keys, suspend the customer instead.'
+	? 'All its access tokens, and its API keys that cover this API, are revoked within 5 seconds. To stop all calls of its owner and keep the keys, suspend the customer instead.'
 	: 'This API refuses its tokens and API keys within 5 seconds, until you unblock it. They keep working at other APIs.'
+
+const blockButton = (verb, question, id, act) => button(verb, async () => {
+	const {keys} = await get(portal(`/subscriber-keys?${new URLSearchParams({subscriptionId: id})}`))
+	return confirmation(verb, [el('p', {}, question), subscriptionEffects(keys, id)], act)
+})
 
 // The buttons for a subscription in this state. Moving it to its present plan declines a request.
 export function decisions(plans, {id, name, owner, status, policy, requestedPolicy, keepsCredentials}, again, who) {
@@ -33,10 +39,10 @@ export function decisions(plans, {id, name, owner, status, policy, requestedPoli
 	if (requestedPolicy) {
 		return [button('Approve', () => move(id, requestedPolicy).then(again)), declineButton(`Keep ${name} on ${planTitle(plans, policy)}?`, reason => move(id, policy, reason).then(again))]
 	}
-	if (status === 'UNBLOCKED') return button('Block', decide('block'), `Block ${name} of ${ownerText(owner)}? ${blockEffect(who)}`)
+	if (status === 'UNBLOCKED') return blockButton('Block', `Block ${name} of ${ownerText(owner)}? ${blockEffect(who)}`, id, decide('block'))
 	if (status === 'ON_HOLD') return [button('Approve', decide('unblock')), declineButton(`Decline the subscription of ${name}?`, decide('block'))]
 	return [button(status === 'REJECTED' ? 'Approve' : 'Unblock', decide('unblock')),
-		keepsCredentials && isGlobalPublisher(who) && button('Revoke its keys', decide('block'), blockEffect(who))]
+		keepsCredentials && isGlobalPublisher(who) && blockButton('Revoke its keys', blockEffect(who), id, decide('block'))]
 }
 
 const moveButton = (plans, {id, name, policy}, again) => plans.some(plan => plan.name !== policy) && button('Change plan', () =>

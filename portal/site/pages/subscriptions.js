@@ -1,9 +1,10 @@
 // The subscriptions of an application, with plan and remaining quota.
-import {button} from './action.js'
+import {button, confirmation} from './action.js'
 import {el, soft, table} from './dom.js'
+import {apiNames, subscriptionEffects} from './effects.js'
 import {planSummary} from './plans.js'
 import {quotaView} from './quota.js'
-import {ask, store} from './server.js'
+import {ask, get, portal, store} from './server.js'
 import {changeButton} from './upgrade.js'
 import {stateMark, SUBSCRIPTION_STATES} from './words.js'
 
@@ -14,15 +15,23 @@ const apiCell = api => [['BLOCKED', 'CREATED'].includes(api.state) ? `${api.titl
 
 const rowOf = (rows, {api}) => rows?.find(row => row.api === api.id)
 
+async function unsubscribe({id, api}, again) {
+	const {keys, hasCredentials, obstacle} = await get(portal(`/subscriptions/${id}/keys`))
+	const tokens = hasCredentials ? 'All access tokens of the application are revoked. Its secrets stay valid, so programs can fetch new tokens.' : 'No key or token is revoked.'
+	const stopsOtherApis = keys.some(key => key.apis.some(other => other.subscription !== id))
+	return confirmation('Unsubscribe', [el('p', {}, `Unsubscribe from ${apiNames([api])}? ${tokens}`), subscriptionEffects(keys, id),
+		obstacle && stopsOtherApis && el('p', {class: 'bad'}, `API keys cannot be kept for other APIs, because ${obstacle}. Give your programs a key for those APIs alone first.`)],
+	() => ask('DELETE', store(`/subscriptions/${id}`)).then(again))
+}
+
 // rows: of the usage report; null if it cannot be read.
 export function subscriptionsView({subscriptions, suspensionReason}, rows, again) {
 	if (!subscriptions.length) return soft('It may call no API yet. ', el('a', {href: '/devportal/'}, 'Find one'), ' and press “Get a key”.')
 	return table('Subscriptions', ['API', 'Plan', 'Quota left', 'State', 'Action'], subscriptions.map(subscription => {
-		const {id, api, policy, requestedPolicy, status} = subscription
+		const {api, policy, requestedPolicy, status} = subscription
 		const isEnded = api.state === 'RETIRED'
 		const quota = rows && status === 'UNBLOCKED' && !isEnded && quotaView(subscription, rowOf(rows, subscription))
 		return [apiCell(api), planSummary(api.plans, policy, requestedPolicy), quota || '–', isEnded ? 'Ended' : suspensionReason ? 'Suspended' : SUBSCRIPTION_STATES[status],
-			el('div', {class: 'actions'}, changeButton(subscription, again), button('Unsubscribe', () => ask('DELETE', store(`/subscriptions/${id}`)).then(again),
-				`Unsubscribe from ${api.title}? All tokens of the application are revoked, and its API keys for this API. Its secrets stay.`))]
+			el('div', {class: 'actions'}, changeButton(subscription, again), button('Unsubscribe', () => unsubscribe(subscription, again)))]
 	}))
 }

@@ -124,6 +124,8 @@ static const struct {
 	{ "/api/portal/v1/applications/{application}/keys", ".c..." },
 	{ "/api/portal/v1/applications/{application}/keys/any", "....c" },
 	{ "/api/portal/v1/applications/{application}/usage", "c...." },
+	{ "/api/portal/v1/subscriptions/{subscription}/keys", "c...." },
+	{ "/api/portal/v1/subscriber-keys", "n...." },
 	{ "/api/portal/v1/catalog-info.yaml", "*...." },
 	{ "/llms.txt", "*...." },
 

@@ -129,7 +129,7 @@ static bool has_status_of(struct arena *a, const char *result, struct trial t, e
 
 static bool names_an_api(const char *path)
 {
-	return strstr(path, ID) ||
+	return strstr(path, ID) || str_ends(path, "/subscriber-keys") ||
 	       (str_starts(path, "/api/am/") && !str_ends(path, "/validate-openapi"));
 }
 

@@ -1,0 +1,23 @@
+// The parts of dialogs that name the keys and APIs which an action stops.
+import {el} from './dom.js'
+import {isInUse, keyTitle} from './key.js'
+
+export const apiNames = apis => new Intl.ListFormat('en').format(apis.map(api => `${api.title} ${api.version}`))
+
+// Returns the APIs at which a key of the application works. A secret gets tokens for all active subscriptions.
+export const apisOf = (key, {subscriptions}) => key.apis ?? subscriptions
+	.filter(({status}) => status === 'UNBLOCKED' || (status === 'PROD_ONLY_BLOCKED' && key.keyType === 'SANDBOX')).map(({api}) => api)
+
+export const revokedText = apis => apis.length ? `is revoked, and stops working at ${apiNames(apis)}.` : 'is revoked.'
+
+// Lists the keys that programs may be using. effectOf(key) completes the sentence that begins with the key's name.
+export const keyEffects = (keys, effectOf) => keys.some(isInUse) &&
+	el('ul', {}, keys.filter(isInUse).map(key => el('li', {}, el('strong', {}, keyTitle(key)), ' ', effectOf(key))))
+
+// Lists what the end or block of a subscription does to the keys that the portal has named.
+export const subscriptionEffects = (keys, id) => keyEffects(keys, ({apis, revoked}) => {
+	if (revoked) return revokedText(apis)
+	const here = apiNames(apis.filter(api => api.subscription === id)) || 'this API'
+	const elsewhere = apiNames(apis.filter(api => api.subscription !== id))
+	return elsewhere ? `stops working at ${here}, and keeps working at ${elsewhere}.` : `stops working at ${here} only.`
+})
