@@ -1,0 +1,127 @@
+"""An application moves from v1 to v2, in a real Chromium. A real gateway must do what each dialog has said. keys.sh runs it."""
+import os
+import subprocess
+
+from devportal import PATIENCE_S, Person, curl, run
+from selenium.webdriver.common.by import By
+from selenium.webdriver.common.keys import Keys
+
+
+def expect(person: Person, key: str, *statuses: int) -> None:
+    """Waits until the key gets these statuses from v1 and v2."""
+    def status(version: str) -> int:
+        return int(curl("-o", os.devnull, "-w", "%{http_code}", f"{os.environ['GATEWAY']}/{version}/products", "-H", f"api_key: {key}"))
+    person.wait(f"the statuses {statuses}", lambda _: (status("v1"), status("v2")) == statuses, 0.5)
+
+
+def copy_key(person: Person) -> str:
+    person.driver.execute_script("navigator.clipboard.writeText = async text => { window.copied = text }")
+    person.see("Copy the API key now", "p").find_element(By.XPATH, "following-sibling::dl//button").send_keys(Keys.ENTER)
+    return str(person.wait("the copied key", lambda driver: driver.execute_script("return window.copied")))
+
+
+def open_application(person: Person) -> None:
+    person.go("/devportal/applications")
+    person.click("Till", "a")
+
+
+def add_key(person: Person, name: str) -> str:
+    open_application(person)
+    person.see("Name of the key", "label").find_element(By.TAG_NAME, "input").send_keys(name)
+    person.click("API key", "option")
+    person.click("Add a key", "button")
+    return copy_key(person)
+
+
+def subscribe(person: Person, api: str) -> None:
+    person.go(f"/devportal/apis/{api}")
+    person.click("Get a key", "button")
+    person.see("It has a client secret already")
+
+
+def begin_to_leave_v1(person: Person) -> None:
+    open_application(person)
+    person.click("Unsubscribe", "tr[contains(., 'Store v1')]//button")
+
+
+def pin_image(stage_version: int) -> None:
+    patch = f'{{"spec": {{"image": "registry.example/store:{stage_version}", "imageStageVersion": {stage_version}}}}}'
+    subprocess.run(["kubectl", "patch", "api", "online-store", "--type=merge", "-p", patch], check=True)
+    subprocess.run(["kubectl", "wait", "api/online-store", f"--timeout={PATIENCE_S}s",
+                    "--for=jsonpath={.status.portal.blocksSubscriptions}=" + str(stage_version >= 7).lower()], check=True)
+
+
+def move(person: Person, v1: str, v2: str) -> tuple[str, str]:
+    """Returns a key for v2, and one for both versions."""
+    person.go(f"/devportal/apis/{v1}")
+    person.get_key("Till")
+    person.see("Copy the secret now")
+    old = add_key(person, "<b>old</b>")
+    subscribe(person, v2)
+    person.see(f"<b>old</b> …{old[-4:]} does not cover this API")
+    person.picture("keys-offer")
+    expect(person, old, 200, 403)
+    person.click("Create an API key for this API", "button")
+    new = copy_key(person)
+    expect(person, new, 403, 200)
+
+    both = add_key(person, "both")
+    begin_to_leave_v1(person)
+    person.see(f"<b>old</b> …{old[-4:]} is revoked, and stops working at Store v1.", "dialog")
+    person.see(f"both …{both[-4:]} stops working at Store v1, and keeps working at Store v2.", "dialog")
+    person.picture("keys-unsubscribe")
+    assert f"…{new[-4:]}" not in person.confirm()
+    expect(person, old, 401, 401)
+    expect(person, both, 403, 200)
+    subscribe(person, v1)
+    assert "does not cover" not in person.text()
+    expect(person, both, 200, 200)
+    return new, both
+
+
+def meet_an_old_image(person: Person, v1: str, both: str) -> None:
+    begin_to_leave_v1(person)
+    person.confirm()
+    expect(person, both, 403, 200)
+    pin_image(6)
+    expect(person, both, 401, 401)
+    subscribe(person, v1)
+    later = add_key(person, "later")
+    begin_to_leave_v1(person)
+    person.see(f"later …{later[-4:]} is revoked, and stops working at Store v2 and Store v1.", "dialog")
+    assert "the gateway of this API is too old" in person.confirm()
+    expect(person, later, 401, 401)
+    pin_image(7)
+
+
+def block_and_delete(person: Person, v1: str, new: str) -> None:
+    subscribe(person, v1)
+    last = add_key(person, "last")
+    person.click("Revoke", "tr[contains(., 'last')]//button")
+    person.see("refused at Store v2 and Store v1 within", "dialog")
+    person.go(f"/devportal/publisher/{v1}")
+    person.click("Block", "table[@aria-label='Subscribers']//button")
+    assert f"last …{last[-4:]} is revoked, and stops working at Store v2 and Store v1." in person.confirm()
+    expect(person, last, 401, 401)
+    expect(person, new, 403, 200)
+    open_application(person)
+    person.click("Delete this application", "button")
+    person.see("Secret 1", "dialog")
+    assert f"API key …{new[-4:]} is revoked, and stops working at Store v2." in person.confirm()
+    expect(person, new, 401, 401)
+
+
+def story(person: Person) -> None:
+    person.go("/devportal/applications")
+    person.click("Sign in", "main//a")
+    person.sign_in()
+    person.see("admin", "header//summary")
+    listed = person.driver.execute_async_script("fetch('/api/portal/v1/apis').then(response => response.json()).then(arguments[0])")
+    ids = {api["version"]: api["id"] for api in listed["apis"]}
+    new, both = move(person, ids["v1"], ids["v2"])
+    meet_an_old_image(person, ids["v1"], both)
+    block_and_delete(person, ids["v1"], new)
+
+
+if __name__ == "__main__":
+    run(story)
