@@ -3,6 +3,7 @@
 #include "api-svc/inputs/definitions.h"
 #include "api-svc/inputs/inputs.h"
 #include "cli/manifests/declared.h"
+#include "cli/manifests/lockouts.h"
 #include "cli/manifests/versions.h"
 #include "compiler/openapi/model.h"
 #include "lib/api/object.h"
@@ -56,6 +57,7 @@ static void versions_compare(struct arena *a, const struct version *old,
 	ret->errors += found.errors;
 	ret->warnings += found.warnings;
 	gateways_compare(a, old, fresh, ret);
+	lockouts_warn(a, old, fresh, ret);
 }
 
 void compare_files(struct arena *a, const struct vec *before, const struct vec *after,

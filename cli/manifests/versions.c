@@ -25,16 +25,15 @@ struct vec versions_find(struct arena *a, const struct vec *files, struct toolki
 	struct manifest_set set = { a, .manifests = &manifests };
 
 	vec_foreach (const struct manifest *, m, &manifests) {
-		struct version *v = arena_alloc(a, sizeof(*v));
-		const struct cluster *c;
-		struct inputs in;
-
 		if (!manifest_is_api(m))
 			continue;
-		c = api_resolve(&set, m, &in, ret);
-		*v = (struct version){ ref_of(m->object), m->file, declared_inputs(c, &in),
-			in.api.shared_gateway,
-			in.api.ingress_hostname || in.api.http_route.is_set };
+		struct version *v = arena_alloc(a, sizeof(*v));
+		struct inputs *in = arena_alloc(a, sizeof(*in));
+		const struct cluster *c = api_resolve(&set, m, in, ret);
+
+		*v = (struct version){ ref_of(m->object), m->file, declared_inputs(c, in),
+			in->api.shared_gateway,
+			in->api.ingress_hostname || in->api.http_route.is_set, c, in };
 		vec_add(a, &versions, v);
 	}
 	if (versions.n == 0)

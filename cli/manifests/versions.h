@@ -5,6 +5,9 @@
 #include "compiler/toolkit.h"
 #include "lib/api/object.h"
 
+struct cluster;
+struct inputs;
+
 /* One version of an API, as a set of files defines it. */
 struct version {
 	struct ref ref;	  /* without a name if the files have only documents */
@@ -12,6 +15,11 @@ struct version {
 	struct toolkit_inputs inputs;
 	const char *shared_gateway; /* NULL if it has its own pods */
 	bool has_route;		    /* its manifest asks for an Ingress or an HTTPRoute */
+
+	/* The objects around the API, and api-svc's view of it. Both are NULL without a manifest.
+	 */
+	const struct cluster *cluster;
+	const struct inputs *resolved;
 };
 
 /* Returns a struct version for each API in a list of struct toolkit_document. */

@@ -6,6 +6,7 @@ set -uo pipefail
 # shellcheck source=tests/integration/cli/toolkit/lib.sh
 . "$(dirname "$0")/lib.sh"
 schema_changes=("$PWD/build/tools/validator/bin/python" "$PWD/tests/integration/cli/toolkit/schema_changes.py")
+leak_guide=$PWD/docs/how-to/stop-a-leaked-credential.md
 
 # Each line of the input is a sed script for old.yaml, "|", and the codes that toolkit diff reports.
 edits_have_codes() {
@@ -38,6 +39,98 @@ END
 	fails_with 1 'moves from its own pods to SharedGateway "shop"' toolkit diff new.yaml old.yaml --strict
 	sed -i 's/shop,/& httpRoute: {},/' old.yaml
 	edits_have_codes <<<'s/shop,/market,/|'
+}
+
+# Writes an API with consumers and limits to old.yaml in a new folder.
+stock_write() {
+	cd "$(mktemp -d -p "$TMP")" || return
+	cat >old.yaml <<END
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: doc}
+data: {openapi.yaml: "{openapi: 3.0.0, info: {title: t, version: v1}, paths: {/a: {get: {}}}}"}
+---
+apiVersion: wso2.com/v1alpha1
+kind: API
+metadata: {name: stock}
+spec:
+  definition: {configmapName: doc}
+  basePath: /stock
+  backends: [{url: "http://stock-svc"}]
+  security: [jobs]
+  rateLimits: [per-user]
+  portal: {state: PUBLISHED}
+---
+apiVersion: wso2.com/v1alpha1
+kind: Security
+metadata: {name: jobs}
+spec:
+  type: apiKey
+  consumers:
+    - {name: billing, keySha256: [$(printf 'a%063d' 1)]}
+    - {name: reports, keySha256: [$(printf 'b%063d' 2)]}
+---
+apiVersion: wso2.com/v1alpha1
+kind: RateLimiting
+metadata: {name: per-user}
+spec:
+  type: advance
+  requestCount: {limit: 600}
+  unitTime: 1
+  timeUnit: min
+  per: {claim: sub}
+  overrides: [{value: billing, limit: 900}]
+---
+apiVersion: wso2.com/v1alpha1
+kind: RateLimiting
+metadata: {name: unused}
+spec: {type: advance, requestCount: {limit: 77}, unitTime: 1, timeUnit: day}
+---
+apiVersion: wso2.com/v1alpha1
+kind: RateLimiting
+metadata: {name: plan}
+spec: {type: subscription, requestCount: {limit: 88}, unitTime: 1, timeUnit: day}
+END
+}
+
+test_edits_of_manifests_that_lock_callers_out_are_reported() {
+	stock_write
+	edits_have_codes <<'END'
+s/PUBLISHED/RETIRED/|ApiRetired
+s/PUBLISHED/BLOCKED/|ApiBlocked
+s/PUBLISHED/DEPRECATED/|
+/reports/d|ConsumerRemoved
+/consumers/,/reports/d|ConsumerRemoved
+s/b000/c000/|
+s/600/599/|LimitLowered
+s/600/601/|
+s/: min/: hour/|LimitLowered
+s/: min/: sec/|
+s/: min/: sec/;s/600/10/|LimitLowered
+s/900/899/|LimitLowered
+/overrides/d|LimitLowered
+s/900}/&, {value: reports, limit: 5}/|LimitLowered
+s/900}/&, {value: reports, limit: 700}/|
+/overrides/d;/per:/d;s/600/900/|LimitLowered
+s/77/7/|
+s/88/8/|LimitLowered
+s/600}/5}\n  stopOnQuotaReach: false/|
+END
+	toolkit diff new.yaml old.yaml
+	fails_with 1 'RateLimiting per-user, calls: allows 600 in 1 min instead of any number' toolkit diff new.yaml old.yaml --strict
+}
+
+test_the_guide_for_leaks_lets_only_a_removed_consumer_pass() {
+	local command
+	command=$(grep '^apictl diff' "$leak_guide")
+	stock_write
+	mkdir old new
+	cp old.yaml old/api.yaml
+	sed /reports/d old.yaml >new/api.yaml
+	fails_with 1 'Security jobs, consumer reports: was removed' toolkit diff old new --strict
+	eval "${command/apictl/toolkit}"
+	sed -i s/600/5/ new/api.yaml
+	fails eval "${command/apictl/toolkit}"
 }
 
 test_each_breaking_change_has_its_code() {

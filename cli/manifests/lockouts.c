@@ -1,0 +1,175 @@
+#include "cli/manifests/lockouts.h"
+
+#include "api-svc/inputs/inputs.h"
+#include "cli/manifests/declared.h"
+#include "compiler/compile/requirement.h"
+#include "compiler/openapi/reader.h"
+#include "lib/api/apipolicy.h"
+#include "lib/api/finding.h"
+#include "lib/api/limit/policies.h"
+#include "lib/api/security.h"
+#include "lib/base/arena.h"
+#include "lib/base/map.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+static struct place object_place(
+	struct arena *a, const char *kind, const char *name, const char *part)
+{
+	const char *shared = api_policy_object(name);
+
+	return (struct place){ .path = arena_printf(
+				       a, "%s %s, %s", kind, shared ? shared : name, part) };
+}
+
+static void states_compare(struct reader *r, const struct inputs *old, const struct inputs *fresh)
+{
+	const char *was = old->api.portal.state, *now = fresh->api.portal.state;
+	const struct place p = object_place(r->a, "API", fresh->name, "spec.portal.state");
+
+	if (str_eq(was, now) || str_eq(was, "RETIRED"))
+		return;
+	if (str_eq(now, "RETIRED"))
+		reader_warn(r, "ApiRetired", p,
+			"is RETIRED now, which locks out its callers; use DEPRECATED until they have moved");
+	if (str_eq(now, "BLOCKED"))
+		reader_warn(r, "ApiBlocked", p,
+			"is BLOCKED now, which locks out its callers; check that this is intended");
+}
+
+/* ---- consumers ---- */
+
+static const struct json *consumers_of(
+	struct arena *a, const struct version *v, const char *security)
+{
+	const struct json *object = declared_security(v->cluster, v->resolved->ns, security);
+	struct findings ignored;
+
+	findings_init(&ignored, a);
+	return consumers_decode(&ignored, json_get(object, "spec")).valid;
+}
+
+static void consumers_compare(struct reader *r, const struct version *old,
+	const struct version *fresh, const char *security)
+{
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	const struct json *before = consumers_of(scratch, old, security);
+	const struct json *after = consumers_of(scratch, fresh, security);
+	struct map kept = { 0 };
+
+	json_foreach (consumer, after)
+		map_set(scratch, &kept, span_of(json_get_str(consumer, "name")), &kept);
+	json_foreach (consumer, before) {
+		const struct span name = span_of(json_get_str(consumer, "name"));
+
+		if (!map_get(&kept, name))
+			reader_warn(r, "ConsumerRemoved",
+				object_place(r->a, "Security", security,
+					arena_printf(scratch, "consumer %s", name.at)),
+				"was removed, so its keys get 401; check that it no longer calls");
+	}
+}
+
+/* ---- limits ---- */
+
+/* Two versions of one limit. */
+struct limit_pair {
+	struct reader *r;
+	const struct policy *old;
+	const struct policy *fresh;
+};
+
+/* Warns if an amount allows a smaller burst or a lower rate than before. 0 means no limit. */
+static void amounts_compare(const struct limit_pair *l, const char *what, int64_t was, int64_t now)
+{
+	const int64_t old_s = l->old->unit_time * policy_unit_s(l->old);
+	const int64_t fresh_s = l->fresh->unit_time * policy_unit_s(l->fresh);
+	const bool was_unlimited = was == 0 || l->old->over_quota;
+	const bool is_slower = (double)now * (double)old_s < (double)was * (double)fresh_s;
+
+	if (now == 0 || !(was_unlimited || now < was || is_slower))
+		return;
+	const char *before = was_unlimited
+				     ? "any number"
+				     : arena_printf(l->r->a, "%lld in %lld %s", (long long)was,
+					       (long long)l->old->unit_time, l->old->time_unit);
+
+	reader_warn(l->r, "LimitLowered",
+		object_place(l->r->a, "RateLimiting", l->fresh->name, what),
+		"allows %lld in %lld %s instead of %s; check that callers stay below that",
+		(long long)now, (long long)l->fresh->unit_time, l->fresh->time_unit, before);
+}
+
+/* Returns the amounts for one caller, with or without an override. */
+static struct policy_override allowance_of(const struct policy *p, const char *caller)
+{
+	for (size_t i = 0; i < p->n_overrides; i++) {
+		const struct policy_override *o = &p->overrides[i];
+
+		if (str_eq(o->value, caller))
+			return (struct policy_override){ caller, o->count,
+				o->cost > 0 ? o->cost : p->cost };
+	}
+	return (struct policy_override){ caller, p->count, p->cost };
+}
+
+/* Compares the amounts of each caller that has an override in this version. */
+static void overrides_compare(const struct limit_pair *l, const struct policy *version)
+{
+	for (size_t i = 0; i < version->n_overrides; i++) {
+		const char *caller = version->overrides[i].value;
+		const struct policy_override was = allowance_of(l->old, caller);
+		const struct policy_override now = allowance_of(l->fresh, caller);
+
+		amounts_compare(
+			l, arena_printf(l->r->a, "calls of %s", caller), was.count, now.count);
+		amounts_compare(l, arena_printf(l->r->a, "cost of %s", caller), was.cost, now.cost);
+	}
+}
+
+static void limit_compare(const struct limit_pair *l)
+{
+	if (!l->fresh || l->fresh->over_quota)
+		return;
+	amounts_compare(l, "calls", l->old->count, l->fresh->count);
+	amounts_compare(l, "bytes", l->old->bytes, l->fresh->bytes);
+	amounts_compare(l, "cost", l->old->cost, l->fresh->cost);
+	overrides_compare(l, l->old);
+	overrides_compare(l, l->fresh);
+	if (l->old->per != POLICY_PER_NOTHING && l->fresh->per == POLICY_PER_NOTHING)
+		reader_warn(l->r, "LimitLowered",
+			object_place(l->r->a, "RateLimiting", l->fresh->name, "spec.per"),
+			"was removed, so all callers share one counter; check that they stay below the limit together");
+}
+
+static void limits_compare(struct reader *r, const struct inputs *old, const struct inputs *fresh)
+{
+	struct policies before, after;
+
+	policies_complete(r->a, old->policies, &before);
+	policies_complete(r->a, fresh->policies, &after);
+	/* A token can name any limit of an application or a subscription. */
+	for (enum policy_list list = 0; list < POLICY_LISTS; list++)
+		vec_foreach (const struct policy *, p, &before.lists[list])
+			if (list != POLICY_RESOURCE ||
+				toolkit_names_contain(&fresh->scan.tiers, p->name))
+				limit_compare(&(struct limit_pair){
+					r, p, policies_get(&after, list, p->name) });
+}
+
+void lockouts_warn(struct arena *a, const struct version *old, const struct version *fresh,
+	struct toolkit_diagnostics *ret)
+{
+	struct reader r = { .a = a, .diagnostics = ret, .document = fresh->file };
+
+	if (!old->resolved || !fresh->resolved)
+		return;
+	states_compare(&r, old->resolved, fresh->resolved);
+	for (size_t i = 0; i < old->inputs.n_securities; i++) {
+		const struct toolkit_security *s = &old->inputs.securities[i];
+
+		if (s->has_consumers && security_find(&fresh->inputs, s->name))
+			consumers_compare(&r, old, fresh, s->name);
+	}
+	limits_compare(&r, old->resolved, fresh->resolved);
+}
