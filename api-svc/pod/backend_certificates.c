@@ -14,12 +14,11 @@
 #include "lib/x509/chain.h"
 #include "lib/x509/pair.h"
 
-static const char entry[] = "certificate.crt";
-
 static void read_one(const struct world *w, struct inputs *in, const char *secret)
 {
 	const struct object *o = world_find(w, KIND_SECRET, in->ns, secret);
 	struct toolkit_certificate c = { .name = secret };
+	const char *entry = "certificate.crt";
 	struct err err;
 
 	if (!o)
@@ -33,10 +32,14 @@ static void read_one(const struct world *w, struct inputs *in, const char *secre
 	}
 	c.bytes = data_entry(w->arena, o->json, entry, &c.n);
 	if (!c.bytes) {
+		entry = "ca.crt"; /* as cert-manager names it */
+		c.bytes = data_entry(w->arena, o->json, entry, &c.n);
+	}
+	if (!c.bytes) {
 		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_INVALID_SECRET,
-			"Secret \"%s\" of spec.definition.endpointCertificates has no entry %s, expected a "
-			"certificate there",
-			secret, entry);
+			"Secret \"%s\" of spec.definition.endpointCertificates has no entry certificate.crt or ca.crt, "
+			"expected a certificate there",
+			secret);
 		return;
 	}
 	if (chain_pem(w->arena, c.bytes, c.n, &err))

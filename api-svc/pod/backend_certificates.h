@@ -1,5 +1,6 @@
 /* The certificates of backends that an API names (spec.definition.endpointCertificates): Secrets of
- * its namespace with an entry certificate.crt. They are public and become part of the contract. */
+ * its namespace with an entry certificate.crt or ca.crt. They are public and become part of the
+ * contract. */
 #ifndef API_SVC_POD_BACKEND_CERTIFICATES_H
 #define API_SVC_POD_BACKEND_CERTIFICATES_H
 

@@ -117,7 +117,7 @@ spec:
                       type: array
                       description: >-
                         Secrets with certificates that the gateway trusts when it connects to backends. Each Secret needs the key
-                        certificate.crt.
+                        certificate.crt or ca.crt.
                       x-kubernetes-list-type: atomic
                       items: {type: string}
                 basePath:
