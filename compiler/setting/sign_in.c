@@ -48,5 +48,5 @@ void sign_in_check(struct model *m)
 	if (relies_on_service)
 		reader_note(&m->reader, (struct place){ .path = "authorization", .is_field = true },
 			"open operations rely on forward authentication, and would admit everybody without the service; "
-			"write signIn: true instead of open: true");
+			"write signIn: true instead of open: true, or add signIn: false to make an operation public");
 }
