@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "compiler/mcp/tools.h"
+#include "compiler/policy/attached.h"
 #include "compiler/setting/backends.h"
 #include "compiler/setting/rule.h"
 #include "lib/base/str.h"
@@ -92,7 +93,7 @@ static void check_operations_have_endpoints(struct model *m)
 					remedy);
 		}
 	}
-	if (missing == 0 || has_endpoint_errors(m) || backends_are_given(m))
+	if (missing == 0 || has_endpoint_errors(m) || backends_are_given(m, NULL))
 		return;
 	if (missing == all) {
 		reader_refuse(&m->reader, "NoEndpoint", place_in(m, ""),
@@ -139,4 +140,28 @@ void compile_check_models(struct reader *whole, const struct vec *models)
 		reader_refuse(whole, "LimitExceeded", (struct place){ .path = "" },
 			"%zu operations in all documents, the limit is %d", operations,
 			CONTRACT_MAX_OPERATIONS);
+}
+
+static bool model_has_retries(const struct model *m)
+{
+	vec_foreach (const struct model_path *, p, &m->paths)
+		vec_foreach (const struct model_operation *, op, &p->operations)
+			if (backends_are_retried(op, op->production) ||
+				backends_are_retried(op, op->sandbox))
+				return true;
+	return m->inherited.attempts > 1;
+}
+
+void compile_check_retry_on(const struct vec *models)
+{
+	/* An override that forbids retries must not make the API invalid. */
+	vec_foreach (const struct model *, m, models)
+		if (m->reader.diagnostics->errors > 0 || model_has_retries(m) ||
+			policy_find_override(m, NULL, "retries"))
+			return;
+	vec_foreach (struct model *, m, models)
+		if (m->retry_on.n > 0)
+			reader_refuse(&m->reader, "InvalidSetting",
+				setting_place(m, NULL, "x-apim-retry-on"),
+				"has no effect, because no operation has retries; set spec.retries to 1 or more, or remove this setting");
 }

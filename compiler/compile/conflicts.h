@@ -12,4 +12,8 @@ void compile_check_models(struct reader *whole, const struct vec *models);
 /* Checks the fields of an API against all of its documents. */
 void compile_check_fields(struct reader *whole, const struct vec *models);
 
+/* Refuses retryOn if no operation has retries. Only a scan checks this, because a running gateway
+ * must accept the removal of a policy that has supplied the retries. */
+void compile_check_retry_on(const struct vec *models);
+
 #endif

@@ -150,6 +150,7 @@ static struct vec scan(struct arena *a, const struct toolkit_inputs *in, struct 
 		vec_add(a, &models, m);
 	}
 	compile_check_fields(&whole, &models);
+	compile_check_retry_on(&models);
 	if (models.n > 0 && (ret->needs_default_security || f.optional.n > 0))
 		ret->default_security = policy_apply_default_security(models.at[0]);
 	ret->fields = descriptions_export(

@@ -1,5 +1,7 @@
 #include "compiler/diff/traffic.h"
 
+#include "compiler/openapi/endpoint.h"
+#include "compiler/setting/backends.h"
 #include "compiler/setting/setting.h"
 #include "gateway/core/error_body.h"
 #include "gateway/core/http/source_ranges.h"
@@ -56,6 +58,30 @@ void diff_body_size(
 			"request bodies of more than %lld bytes get 413 now", (long long)now);
 }
 
+/* Warns if `backends` moves single operations, or takes the place of an endpoint that handled
+ * failures. Other weights, and other URLs for the whole API, are ordinary steps of a release. */
+static void routing_compare(
+	struct diff *d, const struct model_operation *old, const struct model_operation *fresh)
+{
+	const struct contract_endpoint *was = &old->production->contract;
+	const struct contract_endpoint *now = &fresh->production->contract;
+	const bool has_own_list =
+		backends_are_given(d->old_model, old) || backends_are_given(d->fresh_model, fresh);
+	const bool is_replaced = d->fresh_model->backends && !d->old_model->backends;
+	const bool loses_own_backend = is_replaced && old->production != d->old_model->production;
+	const bool loses_retries = backends_are_retried(old, old->production) &&
+				   (!backends_are_retried(fresh, fresh->production) ||
+					   now->retry_codes.n < was->retry_codes.n);
+
+	if ((has_own_list || loses_own_backend) &&
+		!endpoints_have_same_targets(old->production, fresh->production))
+		reader_warn(d->fresh, "BehaviorChanged", fresh->place,
+			"goes to other backends now; check that they serve this operation");
+	if (is_replaced && (loses_retries || (was->breaker && !now->breaker)))
+		reader_warn(d->fresh, "BehaviorChanged", fresh->production->place,
+			"replaces a backend that had retries or a circuit breaker; to keep them, set retries, retryOn and circuitBreaker");
+}
+
 void diff_backends(
 	struct diff *d, const struct model_operation *old, const struct model_operation *fresh)
 {
@@ -70,4 +96,6 @@ void diff_backends(
 	else if (old->sandbox && !fresh->sandbox)
 		reader_refuse(d->fresh, "BackendRemoved", fresh->place,
 			"has no sandbox backend any more");
+	else if (old->production && fresh->production)
+		routing_compare(d, old, fresh);
 }

@@ -4,6 +4,7 @@
 
 #include "compiler/document/paths.h"
 #include "compiler/extension.h"
+#include "compiler/lint/dropped_backends.h"
 #include "compiler/lint/guards.h"
 #include "compiler/lint/misplaced.h"
 #include "compiler/lint/security_warning.h"
@@ -307,15 +308,16 @@ struct model *openapi_read(struct arena *a, const struct toolkit_document *d,
 	authorization_check_sign_in(m);
 	security_check_types(r, root);
 	(void)scope_groups_read(r); /* only the portal applies them */
-	if (!backends_are_given(m))
+	if (!backends_are_given(m, NULL))
 		endpoint_read_named(r, m, root);
 	rules_read(m);
 	paths_read(r, m, root);
-	backends_apply_ejection(m);
+	backends_apply_settings(m);
 	if (!m->securities)
 		security_warning_check_document(r, m);
 	guards_check_sources(m);
 	access_apply(m);
+	dropped_backends_warn(m);
 	sign_in_check(m);
 	guards_check_wildcards(m);
 	removed_hide(m);

@@ -54,27 +54,13 @@ static bool key_has_last_slash(const char *key)
 	return n > 1 && key[n - 1] == '/';
 }
 
-/* Operation before path item, an extension before servers. */
-static struct model_endpoint *own_production(
-	struct model *m, struct place item, const struct model_operation *op, const char *owner)
-{
-	struct reader *r = &m->reader;
-	struct model_endpoint *e = endpoint_of_extension(r, m, op->place, KEY_PRODUCTION, owner);
-
-	if (!e && json_get(op->place.at, "servers"))
-		e = endpoint_of_servers(r, m, op->place, owner);
-	if (!e && json_get(item.at, "servers"))
-		e = endpoint_of_servers(r, m, item, owner);
-	return e;
-}
-
-static void choose_endpoints(struct reader *r, struct model *m, struct place item,
-	const struct root *root, struct model_operation *op)
+static void choose_endpoints(
+	struct reader *r, struct model *m, const struct root *root, struct model_operation *op)
 {
 	const char *owner = endpoint_owner_name(r->a, m, op->id);
 
-	if (!root->has_backends)
-		op->production = own_production(m, item, op, owner);
+	if (!root->has_backends && !backends_are_given(m, op))
+		op->production = endpoint_of_operation(m, op);
 	if (!op->production)
 		op->production = root->production;
 	op->sandbox = endpoint_of_extension(r, m, op->place, KEY_SANDBOX, owner);
@@ -206,7 +192,7 @@ static void read_operation(struct reader *r, struct model *m, struct root *root,
 	if (op->is_mocked)
 		mock_read_examples(r, op);
 	else
-		choose_endpoints(r, m, item->place, root, op);
+		choose_endpoints(r, m, root, op);
 	security_check_types(r, p);
 	extensions_read(m, op, p, EXTENSION_AT_OPERATION);
 	policy_apply_to_operation(m, op);
@@ -428,13 +414,8 @@ void paths_read(struct reader *r, struct model *m, struct place root)
 
 	endpoint_check_servers(r, root);
 	inherited.security = security_of(r, root);
-	inherited.has_backends = backends_are_given(m);
-	if (inherited.has_backends)
-		inherited.production = m->backends;
-	else if (json_get(root.at, "x-wso2-production-endpoints"))
-		inherited.production = endpoint_of_extension(r, m, root, KEY_PRODUCTION, owner);
-	else
-		inherited.production = endpoint_of_servers(r, m, root, owner);
+	inherited.has_backends = backends_are_given(m, NULL);
+	inherited.production = inherited.has_backends ? m->backends : endpoint_of_document(m);
 	m->production = inherited.production;
 	inherited.sandbox = endpoint_of_extension(r, m, root, KEY_SANDBOX, owner);
 	if (!has_paths(r, paths))

@@ -7,6 +7,7 @@
 
 #include "compiler/policy/apply.h"
 #include "compiler/policy/closure.h"
+#include "compiler/setting/backends.h"
 #include "compiler/setting/security.h"
 #include "compiler/setting/sign_in.h"
 #include "gateway/core/auth/authorization.h"
@@ -388,6 +389,12 @@ void describe_timeout(const struct line_writer *w, const struct setting_row *row
 void describe_retries(const struct line_writer *w, const struct setting_row *row)
 {
 	if (w->subject->compiled->attempts > 0)
+		describe_value(w, row);
+}
+
+void describe_retry_on(const struct line_writer *w, const struct setting_row *row)
+{
+	if (backends_are_retried(w->subject->op, w->subject->op->production))
 		describe_value(w, row);
 }
 

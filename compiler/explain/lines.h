@@ -29,6 +29,7 @@ void describe_elsewhere(const struct line_writer *w, const struct setting_row *r
 /* The rows of single settings name these functions. */
 void describe_timeout(const struct line_writer *w, const struct setting_row *row);
 void describe_retries(const struct line_writer *w, const struct setting_row *row);
+void describe_retry_on(const struct line_writer *w, const struct setting_row *row);
 void describe_sign_in(const struct line_writer *w, const struct setting_row *row);
 void describe_authorization(const struct line_writer *w, const struct setting_row *row);
 void describe_forward_token(const struct line_writer *w, const struct setting_row *row);

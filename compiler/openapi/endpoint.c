@@ -329,11 +329,12 @@ static void set_name(
 			r->a, "%s_%s", owner, type == KEY_PRODUCTION ? "prod" : "sand");
 }
 
-struct model_endpoint *endpoint_of_root(struct reader *r, struct model *m, struct place p)
+struct model_endpoint *endpoint_of_backends(
+	struct reader *r, struct model *m, struct place p, const char *operation)
 {
 	struct model_endpoint *e = endpoint_new(r, m, p);
 
-	set_name(r, e, KEY_PRODUCTION, endpoint_owner_name(r->a, m, NULL));
+	set_name(r, e, KEY_PRODUCTION, endpoint_owner_name(r->a, m, operation));
 	return e;
 }
 
@@ -447,7 +448,7 @@ static const char *backend_of_servers(struct reader *r, struct place servers)
 	return backend;
 }
 
-struct model_endpoint *endpoint_of_servers(
+static struct model_endpoint *endpoint_of_servers(
 	struct reader *r, struct model *m, struct place p, const char *owner)
 {
 	struct place servers = place_get(r, p, r->swagger2 ? "host" : "servers");
@@ -461,6 +462,49 @@ struct model_endpoint *endpoint_of_servers(
 	e = endpoint_of_text(r, m, servers, url);
 	set_name(r, e, KEY_PRODUCTION, owner);
 	return e;
+}
+
+struct model_endpoint *endpoint_of_document(struct model *m)
+{
+	struct reader *r = &m->reader;
+	const struct place root = { .path = "", .at = r->root };
+	const char *owner = endpoint_owner_name(r->a, m, NULL);
+
+	if (json_get(root.at, "x-wso2-production-endpoints"))
+		return endpoint_of_extension(r, m, root, KEY_PRODUCTION, owner);
+	return endpoint_of_servers(r, m, root, owner);
+}
+
+struct model_endpoint *endpoint_of_operation(struct model *m, const struct model_operation *op)
+{
+	struct reader *r = &m->reader;
+	const char *owner = endpoint_owner_name(r->a, m, op->id);
+	struct model_endpoint *e = endpoint_of_extension(r, m, op->place, KEY_PRODUCTION, owner);
+
+	if (!e && json_get(op->place.at, "servers"))
+		e = endpoint_of_servers(r, m, op->place, owner);
+	if (!e && json_get(op->item.at, "servers"))
+		e = endpoint_of_servers(r, m, op->item, owner);
+	return e;
+}
+
+static bool targets_are_among(const struct model_endpoint *some, const struct model_endpoint *all)
+{
+	vec_foreach (const struct model_target *, wanted, &some->targets) {
+		bool is_found = false;
+
+		vec_foreach (const struct model_target *, t, &all->targets)
+			is_found |= wanted->name ? str_eq(wanted->name, t->name)
+						 : str_eq(wanted->url, t->url);
+		if (!is_found)
+			return false;
+	}
+	return true;
+}
+
+bool endpoints_have_same_targets(const struct model_endpoint *x, const struct model_endpoint *y)
+{
+	return x && y && targets_are_among(x, y) && targets_are_among(y, x);
 }
 
 static void named_endpoint_read(

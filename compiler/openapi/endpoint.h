@@ -17,11 +17,17 @@ char *endpoint_owner_name(struct arena *a, const struct model *m, const char *op
 /* These functions read an endpoint, and return NULL if the place has no usable endpoint. */
 struct model_endpoint *endpoint_of_extension(
 	struct reader *r, struct model *m, struct place p, enum key_type type, const char *owner);
-struct model_endpoint *endpoint_of_servers(
-	struct reader *r, struct model *m, struct place p, const char *owner);
+/* These two read the production endpoint. An extension takes precedence over `servers`, and an
+ * operation over its path item. */
+struct model_endpoint *endpoint_of_document(struct model *m);
+struct model_endpoint *endpoint_of_operation(struct model *m, const struct model_operation *op);
 
-/* Creates the root's production endpoint, without targets yet. */
-struct model_endpoint *endpoint_of_root(struct reader *r, struct model *m, struct place p);
+/* Creates a production endpoint without targets, named as by endpoint_owner_name. */
+struct model_endpoint *endpoint_of_backends(
+	struct reader *r, struct model *m, struct place p, const char *operation);
+
+/* Compares the targets in any order. Returns false if either endpoint is NULL. */
+bool endpoints_have_same_targets(const struct model_endpoint *x, const struct model_endpoint *y);
 
 /* Parses a URL or the name of a TargetEndpoint. Returns NULL after reporting an invalid one. */
 struct model_target *endpoint_target_of(

@@ -180,6 +180,15 @@ static void read_window(struct reader *r, struct place p, struct contract_breake
 			"expected 1 to %d buckets in timeWindowInMillis", CONTRACT_MAX_BUCKETS);
 }
 
+struct contract_breaker endpoint_config_default_breaker(void)
+{
+	return (struct contract_breaker){ .window_ms = DEFAULT_WINDOW_MS,
+		.bucket_ms = DEFAULT_BUCKET_MS,
+		.volume = DEFAULT_VOLUME,
+		.percent = DEFAULT_PERCENT,
+		.reset_ms = DEFAULT_RESET_MS };
+}
+
 static void read_breaker(struct reader *r, struct place p, struct contract_endpoint *ret)
 {
 	static const char *const known[] = { "rollingWindow", "failureThreshold",
@@ -189,8 +198,7 @@ static void read_breaker(struct reader *r, struct place p, struct contract_endpo
 
 	if (!object_in(r, p, "circuitBreaker", &breaker))
 		return;
-	*b = (struct contract_breaker){ DEFAULT_WINDOW_MS, DEFAULT_BUCKET_MS, DEFAULT_VOLUME,
-		DEFAULT_PERCENT, DEFAULT_RESET_MS, { 0 }, 0 };
+	*b = endpoint_config_default_breaker();
 	fields_check(r, breaker, known, ARRAY_LEN(known));
 	read_window(r, breaker, b);
 	read_threshold(r, breaker, b);

@@ -8,4 +8,7 @@ void endpoint_config_read_login(struct reader *r, struct place p, struct contrac
 void endpoint_config_read_resilience(
 	struct reader *r, struct place p, struct contract_endpoint *ret);
 
+/* Returns a circuit breaker that counts no status as a failure. */
+struct contract_breaker endpoint_config_default_breaker(void);
+
 #endif

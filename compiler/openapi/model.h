@@ -110,6 +110,8 @@ struct model_rule {
 	bool is_for_all;	     /* "*" */
 	const struct json *resolved; /* a list: "GET /items/{id}" */
 	struct vec operations;	     /* struct model_operation *: those that it matches */
+
+	struct model_endpoint *backends; /* shared by its operations; NULL until one needs it */
 };
 
 struct model_operation {
@@ -171,6 +173,8 @@ struct model {
 	struct model_endpoint *backends;	 /* x-apim-backends; NULL: none */
 	struct model_endpoint *production;	 /* what operations inherit; may be NULL */
 	struct contract_ejection *ejection;	 /* x-apim-ejection; NULL: none */
+	struct contract_breaker *breaker;	 /* x-apim-circuit-breaker, or NULL */
+	struct contract_codes retry_on;		 /* x-apim-retry-on */
 	struct model_mcp *mcp;			 /* NULL: the API has no MCP endpoint */
 	const char *title;
 	const char *version; /* the published one */

@@ -1,6 +1,7 @@
 #include "compiler/setting/backends.h"
 
 #include "compiler/openapi/endpoint.h"
+#include "compiler/openapi/endpoint_config.h"
 #include "compiler/setting/value.h"
 #include "gateway/core/http/header.h"
 #include "gateway/core/http/header_rules.h"
@@ -13,6 +14,12 @@ enum {
 	DEFAULT_EJECTION_S = 30,
 	/* The first version of the gateway's settings format that supports `when`. */
 	WHEN_STAGE_VERSION = 3,
+	OPERATION_STAGE_VERSION = 8,
+	FIRST_CLIENT_ERROR = 400,
+	FIRST_SERVER_ERROR = 500,
+	LAST_SERVER_ERROR = 599,
+	MAX_FAILURE_PERCENT = 99, /* a circuit opens above the percentage, so never with 100 */
+	MAX_OPEN_S = 3600,
 };
 
 /* Reads a backend that has either a `url`, which must contain "://", or a `targetEndpoint`, which
@@ -114,7 +121,8 @@ static void when_read(const struct setting *s, struct place p, struct model_endp
 	stage_need_raise(&s->m->need, WHEN_STAGE_VERSION, place_settle(s->r, p).path);
 }
 
-void backends_read(const struct setting *s)
+/* Returns the endpoint for a list of backends, or NULL if no entry is valid. */
+static struct model_endpoint *list_read(const struct setting *s, const char *owner)
 {
 	static const char *const known[] = { "url", "targetEndpoint", "weight", "when", NULL };
 	struct model_endpoint *e;
@@ -122,8 +130,8 @@ void backends_read(const struct setting *s)
 	size_t i = 0;
 
 	if (!value_is_list(s->r, s->p, CONTRACT_MAX_TARGETS, "[{url: \"http://orders:8000\"}]"))
-		return;
-	e = endpoint_of_root(s->r, s->m, s->p);
+		return NULL;
+	e = endpoint_of_backends(s->r, s->m, s->p, owner);
 	e->contract.weights =
 		arena_alloc(s->r->a, json_len(s->p.at) * sizeof(*e->contract.weights));
 	e->contract.whens = arena_alloc(s->r->a, json_len(s->p.at) * sizeof(*e->contract.whens));
@@ -150,8 +158,40 @@ void backends_read(const struct setting *s)
 	if (!is_any_used)
 		reader_refuse(s->r, "InvalidEndpoint", s->p,
 			"all weights are 0; give at least one backend a higher weight");
-	if (e->targets.n > 0)
-		s->m->backends = e;
+	return e->targets.n > 0 ? e : NULL;
+}
+
+/* Reads an operation's own list. All operations of a rule share one endpoint, so that its weights
+ * and failure counts apply to their calls together. Its name counts only the rules with backends,
+ * so that other rules do not reset its state. */
+static struct model_endpoint *operation_list_read(const struct setting *s)
+{
+	size_t n_lists = 0;
+
+	vec_foreach (struct model_rule *, rule, &s->m->rules) {
+		const struct json *list = json_get(rule->place.at, "backends");
+
+		n_lists += list != NULL;
+		if (list != s->p.at)
+			continue;
+		if (!rule->backends)
+			rule->backends = list_read(s, arena_printf(s->r->a, "rule%zu", n_lists));
+		return rule->backends;
+	}
+	return list_read(s, s->op->id);
+}
+
+void backends_read(const struct setting *s)
+{
+	if (!s->op) {
+		s->m->backends = list_read(s, NULL);
+		return;
+	}
+	struct model_endpoint *own = operation_list_read(s);
+
+	stage_need_raise(&s->m->need, OPERATION_STAGE_VERSION, place_settle(s->r, s->p).path);
+	if (own && !s->op->is_mocked)
+		s->op->production = own;
 }
 
 void backends_read_ejection(const struct setting *s)
@@ -170,14 +210,63 @@ void backends_read_ejection(const struct setting *s)
 	s->m->ejection = e;
 }
 
-void backends_apply_ejection(struct model *m)
+void backends_read_breaker(const struct setting *s)
 {
-	vec_foreach (struct model_endpoint *, e, &m->endpoints)
-		if (e->targets.n > 1)
-			e->contract.ejection = m->ejection;
+	static const char *const known[] = { "failurePercent", "seconds", NULL };
+	const struct place percent = place_get(s->r, s->p, "failurePercent");
+	const struct place seconds = place_get(s->r, s->p, "seconds");
+	struct contract_breaker *b = arena_alloc(s->r->a, sizeof(*b));
+
+	if (!value_is_object(s->r, s->p, known))
+		return;
+	*b = endpoint_config_default_breaker();
+	if (percent.at)
+		b->percent = value_integer(s->r, percent, 1, MAX_FAILURE_PERCENT);
+	if (seconds.at)
+		b->reset_ms = 1000 * value_integer(s->r, seconds, 1, MAX_OPEN_S);
+	b->codes.n = LAST_SERVER_ERROR - FIRST_SERVER_ERROR + 1;
+	b->codes.at = arena_alloc(s->r->a, b->codes.n * sizeof(*b->codes.at));
+	for (size_t i = 0; i < b->codes.n; i++)
+		b->codes.at[i] = (uint16_t)(FIRST_SERVER_ERROR + i);
+	s->m->breaker = b;
 }
 
-bool backends_are_given(struct model *m)
+void backends_read_retry_on(const struct setting *s)
 {
-	return setting_place(m, NULL, "x-apim-backends").at != NULL;
+	struct contract_codes codes = { 0 };
+
+	if (!value_is_list(s->r, s->p, CONTRACT_MAX_CODES, "[502, 503]"))
+		return;
+	codes.at = arena_alloc(s->r->a, json_len(s->p.at) * sizeof(*codes.at));
+	json_foreach (v, s->p.at) {
+		const struct place at = place_element(s->r, s->p, codes.n, v);
+
+		codes.at[codes.n++] =
+			(uint16_t)value_integer(s->r, at, FIRST_CLIENT_ERROR, LAST_SERVER_ERROR);
+	}
+	s->m->retry_on = codes;
+}
+
+void backends_apply_settings(struct model *m)
+{
+	vec_foreach (struct model_endpoint *, e, &m->endpoints) {
+		if (e->targets.n > 1)
+			e->contract.ejection = m->ejection;
+		if (m->breaker)
+			e->contract.breaker = m->breaker;
+		if (m->retry_on.n > 0)
+			e->contract.retry_codes = m->retry_on;
+	}
+}
+
+bool backends_are_retried(const struct model_operation *op, const struct model_endpoint *e)
+{
+	if (op->contract.attempts > 0)
+		return op->contract.attempts > 1;
+	return e && e->contract.retries > 0;
+}
+
+bool backends_are_given(struct model *m, const struct model_operation *op)
+{
+	return setting_place(m, op, "x-apim-backends").at != NULL;
 }

@@ -160,6 +160,14 @@ spec:
                   properties:
                     failures: {type: integer, minimum: 1, maximum: 1000, description: The number of consecutive failures after which a backend is ejected. A failure is a 5xx status or an attempt without a response. Defaults to 5.}
                     seconds: {type: integer, minimum: 1, maximum: 3600, description: How many seconds an ejected backend is skipped. Defaults to 30.}
+                circuitBreaker:
+                  type: object
+                  description: >-
+                    Refuses calls for a while if too many have failed, so that the backends can recover. Each list of backends has
+                    its own circuit.
+                  properties:
+                    failurePercent: {type: integer, minimum: 1, maximum: 99, description: The circuit opens when more than this percentage of recent calls got a 5xx status or no response. Defaults to 50.}
+                    seconds: {type: integer, minimum: 1, maximum: 3600, description: How many seconds the circuit stays open before a trial call. Defaults to 10.}
                 security:
                   type: array
                   description: >-
@@ -273,6 +281,12 @@ spec:
                 rewriteCookiePaths: {type: boolean, description: Rewrite the Path attribute of the backend's cookies so that it starts with the base path. Defaults to false.}
                 timeoutSeconds: {type: integer, minimum: 1, maximum: 86400, description: How many seconds the gateway waits for the backend between two reads or writes.}
                 retries: {type: integer, minimum: 0, maximum: 10, description: How many times the gateway retries a failed call to the backend.}
+                retryOn:
+                  type: array
+                  description: The statuses of a backend, from 400 to 599, that also cause a retry. Requires retries. By default, no status does.
+                  minItems: 1
+                  maxItems: 100
+                  items: {type: integer, minimum: 400, maximum: 599}
                 maxBodySize: {x-kubernetes-int-or-string: true, description: "The maximum size of a request body, in bytes or as a quantity such as 10Mi."}
                 mcp:
                   type: object
@@ -309,6 +323,26 @@ spec:
                         additionalProperties: {type: array, minItems: 1, items: {x-kubernetes-preserve-unknown-fields: true}}
                       rateLimits: {type: array, maxItems: 4, items: {type: string}, description: RateLimitings that apply in addition to the API's limits. Each operation is counted separately.}
                       hidden: {type: boolean, description: "Hide the operation. Calls to it get 404, and the portal does not show it."}
+                      backends:
+                        type: array
+                        description: The backends of the matching operations, which replace those of the API and of the documents.
+                        minItems: 1
+                        maxItems: 32
+                        items:
+                          type: object
+                          properties:
+                            url: {type: string, description: "The URL of the backend, such as http://orders-svc:8000. Set either url or targetEndpoint."}
+                            targetEndpoint: {type: string, description: "A TargetEndpoint, as name or name.namespace."}
+                            weight: {type: integer, minimum: 0, maximum: 1000000, description: "The backend's relative share of the calls. Defaults to 1, or to 0 if the backend has a \"when\" condition."}
+                            when:
+                              type: object
+                              description: >-
+                                Sends calls that carry a given header to this backend, regardless of the weights. These calls bypass the
+                                response cache.
+                              required: [header]
+                              properties:
+                                header: {type: string, description: "The name of the header, such as X-Canary."}
+                                value: {type: string, description: "The exact value that the header must have. By default, any value matches."}
                       backendPath: {type: string, maxLength: 4096, description: "The operation's path below the backend's URL, such as /orders/by-customer/{id}. The rule must match one operation. Defaults to the caller's path."}
                       timeoutSeconds: {type: integer, minimum: 1, maximum: 86400, description: Overrides the API's value for the matching operations.}
                       retries: {type: integer, minimum: 0, maximum: 10, description: Overrides the API's value for the matching operations.}

@@ -3,7 +3,7 @@
  *
  * Failures have three effects. The balancer briefly avoids a failed address or URL, outlier
  * ejection removes a URL that keeps failing, and the circuit breaker stops all requests to the
- * endpoint. A `when` rule, which routes by a header, bypasses balancing and ejection. */
+ * endpoint. A `when` rule, which routes by a header, bypasses all three. */
 #include "gateway/nginx/proxy/upstream.h"
 
 #include "gateway/core/contract/endpoint.h"
@@ -107,6 +107,7 @@ static void breaker_count(void *peer);
 ngx_int_t upstream_select(ngx_http_request_t *r, struct apim *m, struct ctx *ctx)
 {
 	const struct contract_endpoint *c = ctx->verdict.endpoint;
+	const bool has_breaker = c->breaker && !ctx->verdict.when;
 	struct backend *unresolved = backends_refresh(m, &ctx->verdict);
 	struct peer *p = arena_alloc(ctx->arena, sizeof(*p));
 
@@ -120,11 +121,11 @@ ngx_int_t upstream_select(ngx_http_request_t *r, struct apim *m, struct ctx *ctx
 	p->health =
 		&upstreams_of(m)->endpoints[c - m->contract->endpoints].health[protocol_of(ctx)];
 	p->ejection = ctx->verdict.when ? NULL : p->health->ejection;
-	if (c->breaker && !breaker_allows(p->health->breaker, (int64_t)ngx_current_msec,
-				  &p->is_circuit_trial))
+	if (has_breaker && !breaker_allows(p->health->breaker, (int64_t)ngx_current_msec,
+				   &p->is_circuit_trial))
 		return request_fail(ctx, REFUSAL_CIRCUIT_OPEN);
 	ctx->features[FEATURE_UPSTREAM] = p;
-	if (c->breaker)
+	if (has_breaker)
 		arena_defer(ctx->arena, breaker_count, p);
 	ctx->sent_target = r->unparsed_uri;
 	if (target_pick(p))

@@ -229,9 +229,40 @@ static void an_isolated_tenant_learns_nothing_about_another_namespace(void **sta
 	served_assert_lacks(s, json_get(served_get(s, KIND_API, "store"), "status"), "depot");
 }
 
+static void the_backends_of_a_rule_are_checked_like_those_of_the_api(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_with_services(a);
+
+	backend_set(s, "http://orders");
+	served_spec(s, "{'operations':[{'match':'*','backends':[{'url':'http://orderz'}]}]}");
+	served_settle(s);
+	assert_non_null(strstr(problem(s), "Service \"orderz\" not found"));
+	served_spec(
+		s, "{'operations':[{'match':'*','backends':[{'targetEndpoint':'stock.depot'}]}]}");
+	served_settle(s);
+	assert_non_null(strstr(problem(s), "create a ReferenceGrant"));
+}
+
+static void an_api_that_drops_a_breaker_is_ready_with_a_warning(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_with_services(a);
+
+	served_document(s, "v1",
+		"x-wso2-production-endpoints: {urls: [old], advanceEndpointConfig: {circuitBreaker: {}}}");
+	served_spec(s, "{'backends':[{'url':'http://orders'}]}");
+	served_settle(s);
+	served_says(s, "Ready", "True");
+	assert_non_null(strstr(
+		json_text(a, served_status(s, "conditions")), "circuitBreaker: does not apply"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(the_backends_of_a_rule_are_checked_like_those_of_the_api),
+		cmocka_unit_test(an_api_that_drops_a_breaker_is_ready_with_a_warning),
 		cmocka_unit_test(only_a_missing_service_or_port_is_a_problem),
 		cmocka_unit_test(the_problem_follows_the_service_without_a_rollout),
 		cmocka_unit_test(it_is_named_before_the_image_is_built),

@@ -251,7 +251,7 @@ static const char *required_members(const char *path)
 {
 	if (str_eq(path, "spec.authorization"))
 		return "protocol: forward, ";
-	if (str_eq(path, "spec.backends[0]"))
+	if (str_ends(path, ".backends[0]"))
 		return "url: 'http://b', ";
 	return str_eq(path, "spec.operations[0]") ? "match: '*', " : "";
 }
