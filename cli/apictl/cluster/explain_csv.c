@@ -8,7 +8,7 @@
 
 static const char *const columns[] = { "namespace", "name", "method", "path", "open", "security",
 	"issuers", "scopes", "claims", "consumers", "authorization", "notes", "subscription",
-	"state" };
+	"state", "traffic" };
 
 static void cell_extend(
 	struct arena *a, struct json *row, const char *column, const struct json *texts)
@@ -21,6 +21,24 @@ static void cell_extend(
 	json_foreach (text, texts)
 		str_addf(&cell, "%s%s", cell.len > 0 ? "; " : "", json_str(text));
 	json_set_str(a, row, column, cell.ptr);
+}
+
+/* Returns the settings that decide where the operation's calls go, and which pages can make them.
+ */
+static struct json *traffic_describe(struct arena *a, const struct json *op)
+{
+	static const char *const names[] = { "backend", "retries", "retryOn", "circuitBreaker",
+		"mergeSlashes", "cors" };
+	struct json *texts = json_array(a);
+
+	json_foreach (line, json_get(op, "settings")) {
+		const char *name = json_get_str(line, "name");
+
+		if (str_is_among(name, names, ARRAY_LEN(names)))
+			json_add_str(a, texts,
+				arena_printf(a, "%s %s", name, json_get_str(line, "value")));
+	}
+	return texts;
 }
 
 static void row_print(FILE *out, struct arena *a, struct ref api, struct json *row)
@@ -52,6 +70,7 @@ static void operation_print(const struct view *v, const struct json *op)
 	cell_extend(a, row, "notes", v->notes);
 	json_foreach (list, json_get(op, "audit"))
 		cell_extend(a, row, json_key(list), list);
+	cell_extend(a, row, "traffic", traffic_describe(a, op));
 	row_print(v->cli->out, a, ref_of(v->api), row);
 }
 

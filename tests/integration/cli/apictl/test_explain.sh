@@ -243,6 +243,9 @@ END
 	says 'grants the scope admin to members of hr or it' cell /users/audit notes
 	k patch security portal -n audit --type=json -p '[{op: add, path: /spec/securityConfig/0/validateSubscription, value: true}]'
 	expect "needed for $portal" cell /users/export subscription
+	k patch api pay -n audit --type=merge -p 'spec: {retries: 1, retryOn: [503], circuitBreaker: {seconds: 5},
+  operations: [{match: GET /status, backends: [{url: "http://other"}]}]}'
+	says 'circuitBreaker seconds: 5; retries 1; retryOn 503; backend http://other/status' cell /status traffic
 	k patch api pay -n audit --type=merge -p 'spec: {rollbackTo: abc}'
 	fails "$apictl" rollback pay -n audit --end --timeout=1 # no operator runs here
 	k get api pay -n audit -o json | jq -e '.spec | has("rollbackTo") | not'
