@@ -103,7 +103,7 @@ static bool gateway_hides_callers(const struct inputs *in, const char *gateway, 
 
 static void ranges_check(struct inputs *in, enum kind kind, const struct contract *c)
 {
-	bool has_ranges = false;
+	bool has_ranges = c->n_operation_ranges > 0;
 
 	for (size_t i = 0; i < c->n_apis; i++)
 		has_ranges = has_ranges || c->apis[i].source_ranges;

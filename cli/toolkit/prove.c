@@ -219,7 +219,8 @@ static bool refuses_strangers(const struct gateway *g, const struct contract_api
 
 	if (!ask(g, method, path, &answer, err))
 		return false;
-	if (api->source_ranges && answer_refuses_address(&answer, op->method))
+	if ((api->source_ranges || op->source_ranges) &&
+		answer_refuses_address(&answer, op->method))
 		return true;
 	/* HEAD has no body to look into. */
 	if (answer.status == 401 && (op->method == METHOD_HEAD || strstr(answer.text, fault)))

@@ -6,6 +6,7 @@
 #include "gateway/core/http/backend_path.h"
 #include "gateway/core/http/header_rules.h"
 #include "gateway/core/http/source_ranges.h"
+#include "gateway/core/mock.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
 #include "lib/base/str.h"
@@ -121,6 +122,13 @@ static void show_operation(struct str *s, const struct contract *c, const char *
 	if (op->n_examples > 0)
 		str_add(s, " -> examples");
 	show_tier(s, &op->tier);
+	if (op->fixed_response)
+		str_addf(s, ", responds with %u", op->fixed_response->status);
+	if (op->source_ranges)
+		str_addf(s, ", source ranges: %zu allowed, %zu denied",
+			op->source_ranges->allow.texts.n, op->source_ranges->deny.texts.n);
+	for (size_t i = 0; i < op->n_key_locations; i++)
+		str_addf(s, ", API key also in %s", c->key_locations[op->key_locations[i]].name);
 	if (op->backend_path)
 		str_addf(s, ", backend path %s%s", op->backend_path->template,
 			op->backend_path->has_last_slash ? "/" : "");

@@ -311,6 +311,12 @@ static bool backend_path_is_clear(struct decision *d)
 	return false;
 }
 
+static bool source_may_call_operation(struct decision *d)
+{
+	return operation_admits_source(d->verdict->operation, d->request->client) ||
+	       decision_refuse(d, REFUSAL_SOURCE_ADDRESS);
+}
+
 static bool is_within_limits(struct decision *d)
 {
 	const struct token *t = d->token;
@@ -379,6 +385,10 @@ static void forward(struct decision *d)
 	struct verdict *v = d->verdict;
 	size_t i = v->sandbox ? v->operation->sandbox : v->operation->endpoint;
 
+	if (v->operation->fixed_response) {
+		example_answer(v->operation->fixed_response, v);
+		return;
+	}
 	if (v->operation->n_examples > 0) {
 		mock_answer(v->operation, d->request, d->a, v);
 		return;
@@ -454,6 +464,7 @@ static bool (*const steps[])(struct decision *d) = {
 	path_exists,
 	method_exists,
 	backend_path_is_clear,
+	source_may_call_operation,
 	gateway_has_room,
 	client_is_known,
 	sign_in_is_possible,

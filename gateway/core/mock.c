@@ -145,6 +145,16 @@ static int status_of(const struct contract_example *e, const struct wish *w)
 	return w->code.n > 0 ? (int)number(w->code) : e->status * 100;
 }
 
+void example_answer(const struct contract_example *e, struct verdict *ret)
+{
+	ret->kind = VERDICT_ANSWER;
+	ret->status = e->status;
+	ret->content_type = *e->type ? e->type : NULL;
+	ret->body = span_of(e->body);
+	ret->headers = e->headers;
+	ret->n_headers = e->n_headers;
+}
+
 void mock_answer(const struct contract_operation *op, const struct core_request *r, struct arena *a,
 	struct verdict *ret)
 {
@@ -154,13 +164,9 @@ void mock_answer(const struct contract_operation *op, const struct core_request 
 
 	read_wish(r, &w);
 	e = choose(op, &w, &exists);
-	ret->kind = VERDICT_ANSWER;
 	if (e) {
+		example_answer(e, ret);
 		ret->status = status_of(e, &w);
-		ret->content_type = *e->type ? e->type : NULL;
-		ret->body = (struct span){ e->body, strlen(e->body) };
-		ret->headers = e->headers;
-		ret->n_headers = e->n_headers;
 		return;
 	}
 	fault_set(a, exists ? REFUSAL_NO_ACCEPTED_EXAMPLE : REFUSAL_NO_EXAMPLE, ret);

@@ -36,6 +36,9 @@ struct contract_example {
  * read by and what its body is are the gateway's to say. */
 const char *mock_header_wrong(const char *name, const char *value);
 
+/* Responds with this example, whatever the client prefers. */
+void example_answer(const struct contract_example *e, struct verdict *ret);
+
 void mock_answer(const struct contract_operation *op, const struct core_request *r, struct arena *a,
 	struct verdict *ret);
 

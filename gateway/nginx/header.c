@@ -1,5 +1,6 @@
 #include "gateway/nginx/header.h"
 
+#include "gateway/core/auth/place.h"
 #include "gateway/core/contract/login.h"
 #include "gateway/core/http/header.h"
 #include "gateway/core/http/pair.h"
@@ -70,13 +71,12 @@ static bool name_is_auth_header(struct span name, const struct apim *m)
 
 bool header_name_is_api_key(struct span name, const struct apim *m)
 {
-	for (size_t i = 0; i < m->contract->n_schemes; i++) {
-		const struct contract_scheme *s = &m->contract->schemes[i];
+	struct key_location k;
 
-		if ((s->in == KEY_IN_HEADER || s->in == KEY_IN_COOKIE) &&
-			header_name_is(name, s->name))
+	for (size_t i = 0; contract_key_location(m->contract, i, &k); i++)
+		if ((k.in == KEY_IN_HEADER || k.in == KEY_IN_COOKIE) &&
+			header_name_is(name, k.name))
 			return true;
-	}
 	return false;
 }
 

@@ -124,16 +124,48 @@ static bool header_is_good(struct decision *d)
 /* ---- API keys ---- */
 
 /* How often the key was sent. One that belongs in a cookie may stand in a header of its name. */
-static size_t key_find(const struct decision *d, const struct contract_scheme *s, struct span *ret)
+static size_t key_find_at(const struct decision *d, const struct key_location *k, struct span *ret)
 {
 	struct span cookies;
 
-	if (s->in == KEY_IN_QUERY)
-		return query_find(d->a, d->target.query, s->name, ret);
-	if (s->in == KEY_IN_COOKIE && decision_header(d, "cookie", &cookies) > 0 &&
-		key_cookie_find(cookies, s, ret))
+	if (k->in == KEY_IN_QUERY)
+		return query_find(d->a, d->target.query, k->name, ret);
+	if (k->in == KEY_IN_COOKIE && decision_header(d, "cookie", &cookies) > 0 &&
+		key_cookie_find(cookies, k, ret))
 		return 1;
-	return decision_header(d, s->name, ret);
+	return decision_header(d, k->name, ret);
+}
+
+/* Returns whether the value is a token or a password. Swagger 2 declares bearer tokens as an API
+ * key in Authorization. */
+static bool value_is_other_credential(
+	const struct contract_api *api, const struct key_location *k, struct span value)
+{
+	if (k->in == KEY_IN_QUERY)
+		return str_eq(k->name, api->token_query);
+	if (k->in == KEY_IN_COOKIE)
+		return str_eq(k->cookie ? k->cookie : k->name, api->token_cookie);
+	return str_eq(k->name, api->auth_header) &&
+	       (token_find(api, value, &value) || credentials_by(value, "basic", &value));
+}
+
+/* Looks for a key in the scheme's location, and then in the operation's. Returns how often it was
+ * sent in the first location that has one. */
+static size_t key_find(const struct decision *d, const struct contract_scheme *s, struct span *ret)
+{
+	const struct contract_operation *op = d->verdict->operation;
+	const struct key_location own = scheme_key_location(s);
+	size_t n = key_find_at(d, &own, ret);
+
+	for (size_t i = 0; n == 0 && i < op->n_key_locations; i++) {
+		const struct key_location *k =
+			&d->core->contract->key_locations[op->key_locations[i]];
+
+		n = key_find_at(d, k, ret);
+		if (n > 0 && value_is_other_credential(d->route.api, k, *ret))
+			n = 0;
+	}
+	return n;
 }
 
 static bool key_is_genuine(struct decision *d, size_t scheme, struct span sent)

@@ -157,13 +157,25 @@ static bool scheme_guards(const struct decision *d, size_t scheme, const struct 
 	for (size_t i = 0; i < op->n_schemes; i++)
 		if (op->schemes[i] == scheme)
 			return true;
+	if (op->has_rule_security && !d->core->contract->schemes[scheme].is_only_in_rules)
+		return true;
 	return is_token && op->n_scopes > 0 &&
 	       d->core->contract->schemes[scheme].type == SCHEME_API_KEY;
 }
 
-struct permission deny_lists_match(const struct decision *d, const struct credential *c)
+/* Returns whether an issuer's deny list concerns the operation. */
+static bool issuer_guards(const struct decision *d, size_t issuer)
 {
 	const struct contract_operation *op = d->verdict->operation;
+
+	for (size_t i = 0; i < op->n_issuers; i++)
+		if (op->issuers[i] == issuer)
+			return true;
+	return op->has_rule_security && !d->core->contract->issuers[issuer].is_only_in_rules;
+}
+
+struct permission deny_lists_match(const struct decision *d, const struct credential *c)
+{
 	const struct core *core = d->core;
 	const struct credentials *files = core->credentials;
 	struct permission p = { REFUSAL_NONE, NULL };
@@ -178,15 +190,15 @@ struct permission deny_lists_match(const struct decision *d, const struct creden
 		else
 			p = list_apply(d->a, c, &files->sets[i].deny, s->security);
 	}
-	for (size_t i = 0; !p.refusal && i < op->n_issuers; i++) {
-		const struct contract_issuer *s = &core->contract->issuers[op->issuers[i]];
+	for (size_t i = 0; !p.refusal && i < core->contract->n_issuers; i++) {
+		const struct contract_issuer *s = &core->contract->issuers[i];
 
-		if (!issuer_may_know(s, c))
+		if (!issuer_guards(d, i) || !issuer_may_know(s, c))
 			continue;
-		if (issuer_lacks_list(core, op->issuers[i]))
+		if (issuer_lacks_list(core, i))
 			p.refusal = REFUSAL_CREDENTIALS_NOT_LOADED;
 		else if (files)
-			p = list_apply(d->a, c, &files->issuers[op->issuers[i]].deny, s->security);
+			p = list_apply(d->a, c, &files->issuers[i].deny, s->security);
 	}
 	return p;
 }

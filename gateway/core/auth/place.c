@@ -71,15 +71,15 @@ bool cookie_find(struct span cookies, const char *name, bool is_exact, struct sp
 }
 
 /* Returns the cookie's name as the document spells it. */
-static const char *key_cookie_name(const struct contract_scheme *s)
+static const char *key_cookie_name(const struct key_location *k)
 {
-	return s->cookie ? s->cookie : s->name;
+	return k->cookie ? k->cookie : k->name;
 }
 
-bool key_cookie_find(struct span cookies, const struct contract_scheme *s, struct span *ret)
+bool key_cookie_find(struct span cookies, const struct key_location *k, struct span *ret)
 {
-	return cookie_find(cookies, key_cookie_name(s), true, ret) ||
-	       cookie_find(cookies, s->name, false, ret);
+	return cookie_find(cookies, key_cookie_name(k), true, ret) ||
+	       cookie_find(cookies, k->name, false, ret);
 }
 
 static struct span cookie_without(
@@ -97,18 +97,28 @@ static struct span cookie_without(
 	return (struct span){ s.ptr, s.len };
 }
 
+/* Works like contract_key_location, for one operation. */
+static bool operation_key_location(const struct contract *c, const struct contract_operation *op,
+	size_t i, struct key_location *ret)
+{
+	if (i >= op->n_schemes + op->n_key_locations)
+		return false;
+	*ret = i < op->n_schemes ? scheme_key_location(&c->schemes[op->schemes[i]])
+				 : c->key_locations[op->key_locations[i - op->n_schemes]];
+	return true;
+}
+
 const char *place_name_next(
 	const struct contract *c, struct api_operation o, enum key_place in, size_t *at)
 {
-	while (*at < o.operation->n_schemes) {
-		const struct contract_scheme *s = &c->schemes[o.operation->schemes[(*at)++]];
-
-		if (s->in == in)
-			return s->name;
+	for (struct key_location k; operation_key_location(c, o.operation, *at, &k);) {
+		(*at)++;
+		if (k.in == in)
+			return k.name;
 	}
 	/* After the names of the API keys, return the name of the token's parameter or cookie once.
 	 */
-	if ((*at)++ > o.operation->n_schemes)
+	if ((*at)++ > o.operation->n_schemes + o.operation->n_key_locations)
 		return NULL;
 	return in == KEY_IN_QUERY ? o.api->token_query : o.api->token_cookie;
 }
@@ -121,17 +131,17 @@ static struct span token_strip(
 	return api->token_cookie ? cookie_without(a, text, api->token_cookie, true) : text;
 }
 
-/* Removes the scheme's API key from *text, which is a query or a Cookie header. `sent` is the
+/* Removes an API key from *text, which is a query or a Cookie header. `sent` is the
  * original text. If it has the cookie under its exact name, only that cookie is removed. Otherwise
  * the name is matched in any letter case. */
 static void key_strip(
-	struct arena *a, const struct contract_scheme *s, struct span sent, struct span *text)
+	struct arena *a, const struct key_location *k, struct span sent, struct span *text)
 {
-	const char *cookie = key_cookie_name(s);
+	const char *cookie = key_cookie_name(k);
 	struct span value;
 
-	if (s->in == KEY_IN_QUERY)
-		*text = query_without(a, *text, s->name);
+	if (k->in == KEY_IN_QUERY)
+		*text = query_without(a, *text, k->name);
 	else
 		*text = cookie_without(a, *text, cookie, cookie_find(sent, cookie, true, &value));
 }
@@ -139,15 +149,15 @@ static void key_strip(
 struct span place_strip(struct arena *a, const struct contract *c, const struct verdict *v,
 	enum key_place in, struct span text)
 {
-	const struct contract_operation *op = v->operation;
+	struct key_location k;
 	struct span rest;
 
 	if (text.n == 0)
 		return text;
 	rest = token_strip(a, v->api, in, text);
-	for (size_t i = 0; i < op->n_schemes; i++)
-		if (c->schemes[op->schemes[i]].in == in)
-			key_strip(a, &c->schemes[op->schemes[i]], text, &rest);
+	for (size_t i = 0; operation_key_location(c, v->operation, i, &k); i++)
+		if (k.in == in)
+			key_strip(a, &k, text, &rest);
 	return rest;
 }
 
@@ -155,11 +165,12 @@ struct span place_strip_all(
 	struct arena *a, const struct contract *c, enum key_place in, struct span text)
 {
 	struct span rest = text;
+	struct key_location k;
 
 	for (size_t i = 0; i < c->n_apis; i++)
 		rest = token_strip(a, &c->apis[i], in, rest);
-	for (size_t i = 0; i < c->n_schemes; i++)
-		if (c->schemes[i].in == in)
-			key_strip(a, &c->schemes[i], text, &rest);
+	for (size_t i = 0; contract_key_location(c, i, &k); i++)
+		if (k.in == in)
+			key_strip(a, &k, text, &rest);
 	return rest;
 }

@@ -18,7 +18,19 @@ struct span query_without(struct arena *a, struct span query, const char *name);
 bool cookie_find(struct span cookies, const char *name, bool is_exact, struct span *ret);
 
 /* Finds the cookie with an API key. The document's spelling is preferred to any other. */
-bool key_cookie_find(struct span cookies, const struct contract_scheme *s, struct span *ret);
+bool key_cookie_find(struct span cookies, const struct key_location *k, struct span *ret);
+
+/* Gets location i of those from which any operation reads an API key. A scheme of another type has
+ * KEY_NOWHERE. Returns false after the last. */
+static inline bool contract_key_location(
+	const struct contract *c, size_t i, struct key_location *ret)
+{
+	if (i >= c->n_schemes + c->n_key_locations)
+		return false;
+	*ret = i < c->n_schemes ? scheme_key_location(&c->schemes[i])
+				: c->key_locations[i - c->n_schemes];
+	return true;
+}
 
 /* Iterates over the names of an operation's credentials in the query or in cookies. *at must start
  * at 0. Returns NULL at the end. */

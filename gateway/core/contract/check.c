@@ -14,6 +14,7 @@
 #include "gateway/core/limit/condition.h"
 #include "gateway/core/limit/per.h"
 #include "gateway/core/mcp/tool.h"
+#include "gateway/core/mock.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -59,16 +60,25 @@ static bool key_manager_finish(struct loader *l, struct contract_scheme *s)
 	return true;
 }
 
+bool key_location_finish(struct loader *l, void *object)
+{
+	const struct key_location *k = object;
+
+	if (str_empty(k->name) || (k->in == KEY_IN_HEADER && !header_name_is_lower(k->name)))
+		return field_bad(
+			l, "name", "the name of a parameter, or of a header in lower case");
+	return true;
+}
+
 bool scheme_finish(struct loader *l, void *object)
 {
 	struct contract_scheme *s = object;
+	struct key_location location = scheme_key_location(s);
 
 	if ((s->type == SCHEME_API_KEY) != (s->in != KEY_NOWHERE))
 		return field_bad(l, "in", "header, query or cookie, with type apikey only");
-	if (s->in != KEY_NOWHERE &&
-		(str_empty(s->name) || (s->in == KEY_IN_HEADER && !header_name_is_lower(s->name))))
-		return field_bad(
-			l, "name", "the name of a parameter, or of a header in lower case");
+	if (s->in != KEY_NOWHERE && !key_location_finish(l, &location))
+		return false;
 	return s->type != SCHEME_OAUTH || key_manager_finish(l, s);
 }
 
@@ -195,6 +205,8 @@ bool operation_finish(struct loader *l, void *object)
 			l, "issuers", "at least one, or a scheme, since the operation is secured");
 	if ((op->endpoint == SIZE_MAX && op->sandbox == SIZE_MAX) == (op->n_examples == 0))
 		return field_bad(l, "endpoint", "an endpoint or a sandbox, or examples");
+	if (op->fixed_response && op->fixed_response->status < 200)
+		return field_bad(l, "respond", "a response with a status of at least 200");
 	if (op->secured && op->identifies_callers)
 		return field_bad(l, "identifyCallers", "an operation that is not secured");
 	if (op->claims.n > 0 && (!op->secured || op->optional))

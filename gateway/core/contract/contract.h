@@ -79,6 +79,7 @@ enum {
 	CONTRACT_MAX_SCOPES = 100,	  /* per operation */
 	CONTRACT_MAX_REQUIREMENTS = 1000, /* per operation */
 	CONTRACT_MAX_TEXT = 4096,	  /* any one text but a key */
+	CONTRACT_MAX_KEY_LOCATIONS = 32,  /* per document */
 	CONTRACT_MAX_TRUST = 100,
 	CONTRACT_MAX_TARGETS = 32, /* of one endpoint */
 	CONTRACT_MAX_CODES = 100,  /* statuses of one list */
@@ -114,6 +115,7 @@ struct contract_issuer {
 	struct claim_rules claims;
 	const char *scope_prefix; /* before the scopes that clients should request; NULL: none */
 	bool needs_deny_list;	  /* its tokens are refused while the Security's file is missing */
+	bool is_only_in_rules;	  /* see contract_operation.has_rule_security */
 };
 
 struct contract_words {
@@ -218,10 +220,23 @@ struct contract_scheme {
 	const char *request_target; /* for that URL; filled by the loader */
 	const char *audience;	    /* SCHEME_OAUTH; NULL: not checked */
 	enum key_place in;
-	const char *name;   /* SCHEME_API_KEY: of that header, lower case, or parameter */
-	const char *cookie; /* the document's spelling of a cookie, if it differs from name */
-	bool has_consumers; /* SCHEME_API_KEY: for people and the portal; its file decides */
+	const char *name;      /* SCHEME_API_KEY: of that header, lower case, or parameter */
+	const char *cookie;    /* the document's spelling of a cookie, if it differs from name */
+	bool has_consumers;    /* SCHEME_API_KEY: for people and the portal; its file decides */
+	bool is_only_in_rules; /* see contract_operation.has_rule_security */
 };
+
+/* Where a request has an API key. The members are those of struct contract_scheme. */
+struct key_location {
+	enum key_place in;
+	const char *name;
+	const char *cookie;
+};
+
+static inline struct key_location scheme_key_location(const struct contract_scheme *s)
+{
+	return (struct key_location){ s->in, s->name, s->cookie };
+}
 
 /* "basic" … */
 const char *scheme_type_name(enum scheme_type t);
@@ -320,6 +335,16 @@ struct contract_operation {
 
 	struct backend_path *backend_path; /* NULL if the backend gets the caller's path */
 	struct backend_rivals *rivals; /* the backend's paths that a call must not reach, or NULL */
+
+	/* Indices into contract.key_locations. Each API key may be there, if it is not in the
+	 * location of its scheme. */
+	size_t *key_locations;
+	size_t n_key_locations;
+	const struct source_ranges *source_ranges;     /* in addition to the API's; may be NULL */
+	const struct contract_example *fixed_response; /* replaces the backend's; may be NULL */
+	/* A rule has replaced the API's Securities, whose deny lists still apply. They are the
+	 * issuers and schemes without is_only_in_rules. */
+	bool has_rule_security;
 
 	enum sign_in sign_in;
 	uint32_t ending; /* enum path_ending; 0 unless the API has forward authentication */
@@ -477,6 +502,13 @@ struct contract {
 	size_t n_schemes;
 	struct contract_endpoint *endpoints;
 	size_t n_endpoints;
+	/* Operations refer to the next three lists, because one rule may match thousands. */
+	struct key_location *key_locations;
+	size_t n_key_locations;
+	struct source_ranges *operation_ranges;
+	size_t n_operation_ranges;
+	struct contract_example *fixed_responses;
+	size_t n_fixed_responses;
 	struct contract_schema *schemas; /* of bodies; see body.h */
 	size_t n_schemas;
 	struct limits limits;

@@ -6,8 +6,9 @@
 
 #include "gateway/core/contract/field.h"
 
-bool key_finish(struct loader *l, void *object);	      /* check.c */
-bool issuer_finish(struct loader *l, void *object);	      /* check.c */
+bool key_finish(struct loader *l, void *object);    /* check.c */
+bool issuer_finish(struct loader *l, void *object); /* check.c */
+bool key_location_finish(struct loader *l, void *object);
 bool scheme_finish(struct loader *l, void *object);	      /* check.c */
 bool requirement_finish(struct loader *l, void *object);      /* check.c */
 bool operation_finish(struct loader *l, void *object);	      /* check.c */

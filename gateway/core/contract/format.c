@@ -24,6 +24,7 @@
 enum {
 	MAX_PEM = 16 * 1024,
 	MAX_ENDPOINTS = 2 * CONTRACT_MAX_OPERATIONS,
+	MAX_KEY_LOCATIONS = CONTRACT_MAX_APIS * CONTRACT_MAX_KEY_LOCATIONS,
 	DAY_S = 24 * 3600,
 	DAY_MS = DAY_S * 1000,
 	YEAR_S = 365 * DAY_S,
@@ -178,6 +179,7 @@ static const struct row issuer_rows[] = {
 	{ "claims", ROW_OBJECT, CLAIMS },
 	{ "scopePrefix", ROW_TEXT, ONE(scope_prefix), VALID(text_is_scope, "a word") },
 	{ "deny", ROW_FLAG, ONE(needs_deny_list) },
+	{ "onlyInRules", ROW_FLAG, ONE(is_only_in_rules) },
 	{ 0 } };
 static const struct form issuer_form = { issuer_rows, sizeof(OF), issuer_finish };
 #undef OF
@@ -195,8 +197,18 @@ static const struct row scheme_rows[] = {
 	{ "name", ROW_TEXT, ONE(name), .max = 128 },
 	{ "cookie", ROW_TEXT, ONE(cookie), .max = 128 },
 	{ "consumers", ROW_FLAG, ONE(has_consumers) },
+	{ "onlyInRules", ROW_FLAG, ONE(is_only_in_rules) },
 	{ 0 } };
 static const struct form scheme_form = { scheme_rows, sizeof(OF), scheme_finish };
+#undef OF
+
+#define OF struct key_location
+static const struct row key_location_rows[] = {
+	{ "in", ROW_WORD, ONE(in), REQUIRED, WORDS(key_places, "header, query or cookie") },
+	{ "name", ROW_TEXT, ONE(name), REQUIRED, .max = 128 },
+	{ "cookie", ROW_TEXT, ONE(cookie), .max = 128 },
+	{ 0 } };
+static const struct form key_location_form = { key_location_rows, sizeof(OF), key_location_finish };
 #undef OF
 
 #define OF struct contract_breaker
@@ -465,6 +477,13 @@ static const struct row operation_rows[] = {
 	{ "optional", ROW_FLAG, ONE(optional) },
 	{ "issuers", ROW_INDEX, ISSUERS, REQUIRED },
 	{ "schemes", ROW_INDEX, SCHEMES },
+	{ "ruleSecurity", ROW_FLAG, ONE(has_rule_security) },
+	{ "keyLocations", ROW_INDEX, LIST(key_locations, n_key_locations, CONTRACT_MAX_KEY_LOCATIONS),
+		INDEX(key_locations, n_key_locations, "key location") },
+	{ "sourceRanges", ROW_REFERENCE, ONE(source_ranges),
+		INTO(operation_ranges, n_operation_ranges, "set of ranges") },
+	{ "respond", ROW_REFERENCE, ONE(fixed_response),
+		INTO(fixed_responses, n_fixed_responses, "fixed response") },
 	{ "keyToo", ROW_FLAG, ONE(key_too) },
 	{ "scopes", ROW_TEXT, LIST(scopes, n_scopes, CONTRACT_MAX_SCOPES), REQUIRED,
 		VALID(text_is_scope, "words") },
@@ -665,6 +684,14 @@ static const struct row contract_rows[] = {
 		.form = &scheme_form },
 	{ "endpoints", ROW_OBJECT, LIST(endpoints, n_endpoints, MAX_ENDPOINTS), REQUIRED,
 		.form = &endpoint_form },
+	{ "keyLocations", ROW_OBJECT, LIST(key_locations, n_key_locations, MAX_KEY_LOCATIONS),
+		.form = &key_location_form },
+	{ "operationRanges", ROW_OBJECT,
+		LIST(operation_ranges, n_operation_ranges, CONTRACT_MAX_OPERATIONS),
+		.form = &source_ranges_form },
+	{ "fixedResponses", ROW_OBJECT,
+		LIST(fixed_responses, n_fixed_responses, CONTRACT_MAX_OPERATIONS),
+		.form = &example_form },
 	{ "trust", ROW_TEXT, ALL(trust, CONTRACT_MAX_TRUST), .max = JSON_MAX_TEXT },
 	{ "hooks", ROW_OBJECT, ONE(scripts), .form = &scripts_form,
 		.is_written = contract_has_hooks },

@@ -7,6 +7,7 @@
 #include "gateway/core/contract/stricter.h"
 
 #include "gateway/core/auth/claim_rule.h"
+#include "gateway/core/http/source_ranges.h"
 #include "lib/base/str.h"
 
 #define NO_API_KEY SIZE_MAX
@@ -122,6 +123,7 @@ static bool security_is_stricter(
 		return true;
 	if ((ours->optional && !theirs->optional) ||
 		(theirs->has_rule_scopes && !ours->has_rule_scopes) ||
+		(theirs->has_rule_security && !ours->has_rule_security) ||
 		!claim_rules_imply(&ours->claims, &theirs->claims))
 		return true;
 	/* Each way to authenticate for `ours` must satisfy some requirement of `theirs`. */
@@ -161,7 +163,11 @@ bool access_is_stricter(struct api_operation theirs, struct api_operation ours)
 				       api->transport.client_cert == CLIENT_CERT_MANDATORY ||
 				       operation_checks_credentials(theirs.operation)))
 		return true;
+	if (theirs.operation->fixed_response && !ours.operation->fixed_response)
+		return true;
 	return sign_in_is_stricter(theirs, ours) ||
+	       !source_ranges_contain(
+		       theirs.operation->source_ranges, ours.operation->source_ranges) ||
 	       security_is_stricter(theirs.operation, ours.operation);
 }
 

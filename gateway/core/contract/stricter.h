@@ -15,7 +15,8 @@ struct api_operation {
 bool scopes_imply(const struct contract_words *given, bool all_are_given,
 	const struct contract_words *needed, bool needs_all);
 
-/* Compares credentials, sign-in, scopes, claims, client certificates and source ranges. */
+/* Compares credentials, sign-in, scopes, claims, client certificates, source ranges and fixed
+ * responses. */
 bool access_is_stricter(struct api_operation theirs, struct api_operation ours);
 
 /* Compares the authorization service, hooks, rate limits, validation and the body's size. */

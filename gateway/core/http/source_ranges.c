@@ -223,6 +223,8 @@ bool source_ranges_contain(const struct source_ranges *outer, const struct sourc
 {
 	const struct source_ranges *const both[] = { outer, inner };
 
+	if (!outer || outer == inner)
+		return true;
 	for (size_t i = 0; i < ARRAY_LEN(both); i++)
 		if (both[i] && (list_has_lost_boundary(outer, inner, &both[i]->allow) ||
 				       list_has_lost_boundary(outer, inner, &both[i]->deny)))

@@ -13,6 +13,9 @@
 
 enum {
 	SOURCE_RANGES_MAX = 10000, /* of one list */
+	/* An operation's lists are shorter, because an ambiguous path makes the gateway compare
+	 * them. */
+	SOURCE_RANGES_MAX_OF_OPERATION = 1000,
 };
 
 struct range_list {
@@ -34,6 +37,12 @@ bool source_ranges_index(struct arena *a, struct source_ranges *s, struct err *e
 
 /* Returns whether the address may call the API. An invalid address may not. */
 bool source_ranges_admit(const struct source_ranges *s, struct span address);
+
+/* Applies the operation's own ranges, but not those of its API. */
+static inline bool operation_admits_source(const struct contract_operation *op, struct span address)
+{
+	return !op->source_ranges || source_ranges_admit(op->source_ranges, address);
+}
 
 /* Returns whether every address that passes `inner` also passes `outer`. NULL lets every address
  * pass. */

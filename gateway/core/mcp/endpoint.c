@@ -11,6 +11,7 @@
 #include "gateway/core/decision.h"
 #include "gateway/core/fault.h"
 #include "gateway/core/http/reading.h"
+#include "gateway/core/http/source_ranges.h"
 #include "gateway/core/mcp/metadata.h"
 #include "gateway/core/mcp/result.h"
 #include "lib/base/arena.h"
@@ -120,6 +121,8 @@ static bool caller_may_use(struct decision *d, const struct mcp_tool *tool)
 {
 	d->verdict->path = tool->path;
 	d->verdict->operation = tool->operation;
+	if (!operation_admits_source(tool->operation, d->request->client))
+		return decision_refuse(d, REFUSAL_SOURCE_ADDRESS);
 	return client_is_known(d) && sign_in_is_possible(d) && caller_is_authorized(d);
 }
 
@@ -150,6 +153,9 @@ static void listing_add(struct decision *d, const struct mcp_tool *tool)
 	listing->access[listing->n_checked] = access;
 	listing->has_failed_login |=
 		v->has_wrong_header || rank == RANK_INVALID || rank == RANK_UNAVAILABLE;
+	/* A tool for other addresses is only left out, because no credentials would help. */
+	if (v->refusal == REFUSAL_SOURCE_ADDRESS)
+		return;
 	/* Keep `best` if it identifies the caller, or if this tool is open to everyone. */
 	if (listing->is_known || (!identifies_caller && !v->refusal))
 		return;
@@ -190,12 +196,22 @@ static bool listing_advance(struct decision *d, bool needs_all)
 	return true;
 }
 
+static bool all_tools_refuse_source(const struct contract_mcp *mcp, struct span client)
+{
+	for (size_t i = 0; i < mcp->n_tools; i++)
+		if (operation_admits_source(mcp->tools[i].operation, client))
+			return false;
+	return mcp->n_tools > 0;
+}
+
 /* Returns whether the caller has valid credentials for a tool, or all tools are open. */
 static bool caller_may_list(struct decision *d)
 {
 	const struct mcp_listing *listing = &d->mcp->listing;
 	struct verdict *v = d->verdict;
 
+	if (all_tools_refuse_source(d->mcp->api->mcp, d->request->client))
+		return decision_refuse(d, REFUSAL_SOURCE_ADDRESS);
 	if (!listing_advance(d, d->mcp->message.method == MCP_LIST))
 		return false;
 	decision_forget_refusal(d);

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "gateway/core/auth/authorization.h"
+#include "gateway/core/auth/place.h"
 #include "gateway/core/contract/field.h"
 #include "gateway/core/http/header.h"
 #include "gateway/core/http/header_rules.h"
@@ -112,16 +113,16 @@ bool mcp_parameter_is_reserved(const struct contract *c, const struct contract_a
 	enum parameter_in in, struct span name)
 {
 	const char *token_name = in == PARAMETER_IN_QUERY ? api->token_query : api->token_cookie;
+	struct key_location k;
 	struct span keys;
 
 	if (in != PARAMETER_IN_QUERY && in != PARAMETER_IN_HEADER && in != PARAMETER_IN_COOKIE)
 		return false;
 	/* An API key in the query reserves its name there. Any other API key reserves its name
 	 * among both headers and cookies. */
-	for (const struct contract_scheme *s = c->schemes; s != c->schemes + c->n_schemes; s++)
-		if (s->type == SCHEME_API_KEY &&
-			(s->in == KEY_IN_QUERY) == (in == PARAMETER_IN_QUERY) &&
-			name_may_mean(name, span_of(s->name), &keys))
+	for (size_t i = 0; contract_key_location(c, i, &k); i++)
+		if (k.in != KEY_NOWHERE && (k.in == KEY_IN_QUERY) == (in == PARAMETER_IN_QUERY) &&
+			name_may_mean(name, span_of(k.name), &keys))
 			return true;
 	if (in == PARAMETER_IN_HEADER)
 		return header_is_reserved(c, api, name);
@@ -135,11 +136,16 @@ static bool indices_eq(const size_t *x, size_t n_x, const size_t *y, size_t n_y)
 	return n_x == n_y && (n_x == 0 || memcmp(x, y, n_x * sizeof(*x)) == 0);
 }
 
-/* Returns whether two operations accept the same credentials, ignoring scopes. */
+/* Returns whether two operations accept the same credentials from the same addresses, ignoring
+ * scopes. */
 static bool credentials_eq(const struct contract_operation *x, const struct contract_operation *y)
 {
 	if (x->n_requirements != y->n_requirements || x->optional != y->optional ||
 		x->secured != y->secured || x->sign_in != y->sign_in)
+		return false;
+	if (x->source_ranges != y->source_ranges || x->has_rule_security != y->has_rule_security ||
+		!indices_eq(
+			x->key_locations, x->n_key_locations, y->key_locations, y->n_key_locations))
 		return false;
 	for (size_t i = 0; i < x->n_requirements; i++) {
 		const struct contract_requirement *p = &x->requirements[i];

@@ -240,7 +240,7 @@ static bool unread_body_is_admitted(
 
 size_t body_hooked(const struct core_request *r, const struct verdict *v)
 {
-	if (r->is_stream || v->operation->n_examples > 0)
+	if (r->is_stream || v->operation->n_examples > 0 || v->operation->fixed_response)
 		return 0; /* examples are answers without hooks */
 	return script_least_body(v->api->hooks.request, v->operation->hooks.request);
 }
