@@ -2,6 +2,7 @@
 
 #include <strings.h>
 
+#include "compiler/diff/security.h"
 #include "compiler/diff/traffic.h"
 #include "compiler/explain/lines.h"
 #include "compiler/lint/guards.h"
@@ -19,6 +20,7 @@
 #include "compiler/setting/mcp.h"
 #include "compiler/setting/merge.h"
 #include "compiler/setting/rate_limits.h"
+#include "compiler/setting/respond.h"
 #include "compiler/setting/traffic.h"
 #include "compiler/setting/validation.h"
 #include "gateway/core/cors.h"
@@ -124,8 +126,8 @@ static const struct setting_row extensions[] = {
 	  .describe = describe_elsewhere },
 	{ "x-apim-published-version", ROOT, DIFF_COMPARES, .since = 2, .field = "publishedVersion",
 	  .describe = describe_elsewhere },
-	{ "x-apim-security", ROOT | POLICY | OBJECTS, DIFF_COMPARES, .since = 2, .field = "security", .read = access_read_securities,
-	  .describe = describe_elsewhere },
+	{ "x-apim-security", ROOT | OPERATION | POLICY | OBJECTS, DIFF_COMPARES, .since = 2, .field = "security", .read = access_read_securities,
+	  .in_rules_since = 8, .describe = describe_elsewhere },
 	{ "x-apim-scopes", OPERATION | GUARDS, DIFF_COMPARES, .since = 2, .field = "scopes", .read = access_read_scopes,
 	  .check_declared_guards = guards_check_declared_scopes, .describe = describe_elsewhere },
 	{ "x-apim-claims", OPERATION | GUARDS, DIFF_COMPARES, .since = 3, .field = "claims", .read = claims_read_setting },
@@ -137,8 +139,11 @@ static const struct setting_row extensions[] = {
 	{ "x-apim-authorization", ROOT | POLICY, DIFF_WARNS, .since = 2, .field = "authorization", .read = authorization_read_setting,
 	  .remainder = authorization_remainder, .merge_policies = precedence_merge_services,
 	  .find_adding_policy = precedence_find_first_service, .describe = describe_authorization },
-	{ "x-apim-source-ranges", ROOT | POLICY | GUARDS, DIFF_COMPARES, .since = 2, .field = "sourceRanges", .read = traffic_read_source_ranges,
-	  .find_lost_guard = guards_find_lost_range, .compare = diff_source_ranges },
+	{ "x-apim-source-ranges", ROOT | OPERATION | POLICY | GUARDS, DIFF_COMPARES, .since = 2, .field = "sourceRanges", .read = traffic_read_source_ranges,
+	  .in_rules_since = 8, .merge_policies = precedence_merge_at_root, .find_lost_guard = guards_find_lost_range,
+	  .describe = describe_both_levels, .compare = diff_source_ranges, .compare_operations = diff_operation_ranges },
+	{ "x-apim-respond", OPERATION, DIFF_COMPARES, .since = 8, .field = "respond", .read = respond_read,
+	  .compare_operations = diff_fixed_response },
 	{ "x-apim-cost", ROOT | POLICY, DIFF_WARNS, .since = 7, .field = "cost", .read = rate_limits_read_cost,
 	  .remainder = merge_keep_nothing },
 	{ "x-apim-headers", ROOT | POLICY | GUARDS, DIFF_WARNS, .since = 2, .field = "headers", .read = headers_read,
@@ -232,11 +237,17 @@ bool extension_is_ours(const char *name)
 	       (name_has_our_prefix(name) || extension_find(name, str_eq));
 }
 
+/* Returns the row's levels without those at which only a field can have the setting. */
+static unsigned int levels_in_document(const struct setting_row *row)
+{
+	return row->in_rules_since > 0 ? row->levels & ROOT : row->levels;
+}
+
 const char *extension_levels(const char *name)
 {
 	const struct setting_row *e = extension_find(name, str_eq);
 
-	if (!e || (e->levels & ROOT && e->levels & OPERATION))
+	if (!e || (e->levels & ROOT && levels_in_document(e) & OPERATION))
 		return "root or the operation";
 	return e->levels & ROOT ? "root" : "operation";
 }
@@ -263,7 +274,7 @@ static void extension_read(const struct setting *f, enum extension_level level)
 
 	if (!e)
 		extension_warn_unknown(f->r, f->p);
-	else if (!(e->levels & 1U << level))
+	else if (!(levels_in_document(e) & 1U << level))
 		reader_warn(f->r, "ExtensionIgnored", f->p, "is ignored here; move it to the %s",
 			extension_levels(e->name));
 	else if (setting_source(f->m, f->op, e).at == f->p.at)

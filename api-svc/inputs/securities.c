@@ -266,6 +266,9 @@ static const char *missing_security_remedy(const struct inputs *in, const char *
 {
 	if (str_eq(name, DEFAULT_SECURITY))
 		return " or in the operator's namespace; apply deploy/controller-configs/default_security_cr.yaml";
+	json_foreach (rule, json_get(in->api.settings, "operations"))
+		if (json_has_str(json_get(rule, "security"), name))
+			return "; create it, or correct spec.operations of the API";
 	return api_names_securities(in) ? "; create it, or correct spec.security of the API"
 					: "; create it or correct the document";
 }

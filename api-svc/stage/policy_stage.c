@@ -38,6 +38,16 @@ void policy_stage_need(const struct inputs *in, struct needs *n)
 		need_input(n, KIND_RATE_LIMITING, in->world->system_ns, api_policy_object(name));
 }
 
+/* Appends the Securities that the stage's rules name. */
+static void rule_securities_add(
+	struct arena *a, const struct toolkit_inputs *stage, struct vec *names)
+{
+	json_foreach (rule, json_get(stage->fields, "operations"))
+		json_foreach (name, json_get(rule, "security"))
+			if (json_is_str(name))
+				vec_add(a, names, arena_dup(a, json_str(name)));
+}
+
 void policy_stage_need_securities(
 	const struct inputs *in, const struct json *secret, struct needs *n)
 {
@@ -47,9 +57,12 @@ void policy_stage_need_securities(
 
 	if (!text || !stage_read(in->arena, text, strlen(text), &stage, &ignored))
 		return;
-	json_foreach (name, json_get(stage.fields, "security"))
-		if (json_is_str(name) && name_is_subdomain(json_str(name)))
-			securities_need_policy(in, n, json_str(name));
+	struct vec names = json_texts(in->arena, json_get(stage.fields, "security"));
+
+	rule_securities_add(in->arena, &stage, &names);
+	vec_foreach (const char *, name, &names)
+		if (name_is_subdomain(name))
+			securities_need_policy(in, n, name);
 	if (!json_first(json_get(stage.fields, "security"))) {
 		securities_need_policy(in, n, DEFAULT_SECURITY);
 		need_input(n, KIND_SECURITY, in->ns, DEFAULT_SECURITY);
@@ -131,6 +144,7 @@ static void own_securities_add(const struct inputs *in, struct toolkit_inputs *s
 			uses_policy_default ? defaults.at[0] : DEFAULT_SECURITY;
 		vec_add(in->arena, &names, arena_dup(in->arena, stage->settings.default_security));
 	}
+	rule_securities_add(in->arena, stage, &names);
 	vec_foreach (const char *, name, &names)
 		if (!security_find(stage, name))
 			(void)security_put(in, name, stage);

@@ -7,6 +7,7 @@
 #include "compiler/compile/limit.h"
 #include "compiler/compile/rivals.h"
 #include "compiler/compile/scripts.h"
+#include "compiler/compile/shared_values.h"
 #include "compiler/compile/trust.h"
 #include "compiler/compile/unmet_guards.h"
 #include "compiler/document/openapi.h"
@@ -41,6 +42,7 @@ struct compiler {
 	const char **trust;
 	size_t n_trust;
 	struct bodies *bodies;
+	struct shared_values *shared;
 };
 
 struct toolkit_settings toolkit_settings_default(void)
@@ -295,6 +297,7 @@ static void put_path(struct compiler *k, const struct contract_api *api,
 		struct contract_operation *compiled = &to->operations[to->n_operations++];
 
 		put_operation(k, op, compiled);
+		shared_values_put(k->shared, op, compiled);
 		if (api_uses_forward_auth(api))
 			compiled->ending = operation_ending(op);
 		to->methods |= op->method;
@@ -400,6 +403,7 @@ static struct contract *emit(struct compiler *k)
 	if (k->models.n > 1)
 		qsort(k->models.at, k->models.n, sizeof(void *), by_base_path);
 	rivals_find(&k->whole, &k->models, &k->in->settings);
+	k->shared = shared_values_new(k->a, &k->models, c);
 	c->apis = arena_alloc(k->a, k->models.n * sizeof(*c->apis));
 	vec_foreach (struct model *, m, &k->models) {
 		put_api(k, m, &c->apis[c->n_apis]);

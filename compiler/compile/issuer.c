@@ -1,18 +1,13 @@
 #include "compiler/compile/issuer.h"
 
+#include "compiler/compile/jwt_issuer.h"
 #include "compiler/compile/keymanager.h"
 #include "compiler/compile/requirement.h"
-#include "compiler/setting/claims.h"
 #include "compiler/setting/security.h"
-#include "gateway/core/auth/jwt/discovery.h"
-#include "gateway/core/auth/jwt/jwks.h"
-#include "gateway/core/auth/jwt/signature.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
-#include "lib/x509/cert.h"
-#include "lib/x509/chain.h"
 
 enum {
 	MAX_WEIGHT = 1000 * 1000,
@@ -27,6 +22,7 @@ struct accepted {
 	size_t *schemes; /* numbers of those that are schemes */
 	size_t n_schemes;
 	bool has_stand_in; /* see model_name */
+	bool is_of_rule;
 };
 
 struct issuers {
@@ -110,13 +106,15 @@ static void accept_default(
 			"needs the default Security \"%.100s\", which does not exist", name);
 }
 
-/* A key stands at one place for all documents: where one of them says, else in header api_key. */
-static void note_key(struct issuers *s, struct reader *r, const struct model_name *n)
+/* A key stands at one place for all documents: where one of them says, else in header api_key.
+ * A rule takes the place as it finds it. */
+static void note_key(
+	struct issuers *s, struct reader *r, const struct model_name *n, bool is_of_rule)
 {
 	vec_foreach (const struct model_name *, have, &s->keys) {
 		if (have->security != n->security)
 			continue;
-		if (have->in != n->in || !str_eq(have->place_name, n->place_name))
+		if (!is_of_rule && (have->in != n->in || !str_eq(have->place_name, n->place_name)))
 			reader_refuse(r, "SecurityNotSupported", n->place,
 				"another document expects API key \"%.100s\" in another header, query parameter or cookie; make \"in\" and \"name\" the same",
 				n->name);
@@ -196,14 +194,31 @@ static void check_all_types(struct issuers *s, const struct vec *models)
 	vec_foreach (struct model *, m, models)
 		vec_foreach (const struct model_path *, p, &m->paths)
 			vec_foreach (const struct model_operation *, op, &p->operations)
-				if (model_checks_credentials(op) && !m->securities)
+				if (model_checks_credentials(op) && !model_securities(m, op))
 					check_operation_types(s, &m->reader, op);
+}
+
+static void list_use(
+	struct issuers *s, struct reader *r, struct model_security *security, bool is_of_rule)
+{
+	struct accepted *set = arena_alloc(s->a, sizeof(*set));
+
+	requirements_resolve(r, s->in, security);
+	set->is_of_rule = is_of_rule;
+	set->has_stand_in = security->has_stand_in;
+	vec_foreach (const struct model_name *, n, &security->names) {
+		if (security_is_key(n->security))
+			note_key(s, r, n, is_of_rule);
+		if (n->security)
+			accept(s, r, n->place, set, n->security->name);
+	}
+	security->accepted = set;
+	vec_add(s->a, &s->sets, set);
 }
 
 static void use(struct issuers *s, struct reader *r, const struct model_operation *op)
 {
 	struct model_security *security = op->security;
-	struct accepted *set;
 
 	if (model_checks_credentials(op) && security && s->weight <= MAX_WEIGHT) {
 		s->weight += security->names.n * (security->names.n + op->scopes->n);
@@ -220,141 +235,25 @@ static void use(struct issuers *s, struct reader *r, const struct model_operatio
 		accept_default(s, r, security ? security->place : root, &s->by_default);
 		return;
 	}
-	set = arena_alloc(s->a, sizeof(*set));
-	requirements_resolve(r, s->in, security);
-	set->has_stand_in = security->has_stand_in;
-	vec_foreach (const struct model_name *, n, &security->names) {
-		if (security_is_key(n->security))
-			note_key(s, r, n);
-		if (n->security)
-			accept(s, r, n->place, set, n->security->name);
-	}
-	security->accepted = set;
-	vec_add(s->a, &s->sets, set);
+	list_use(s, r, security, op->securities != NULL);
 }
 
-/* ---- keys ---- */
-
-static bool bad_key(struct issuers *s, const char *security, size_t issuer, const char *why)
+/* Resolves the operations without a rule's `security` first, because they decide where keys are. */
+static void models_use(struct issuers *s, const struct vec *models)
 {
-	struct place p = { .path = arena_printf(s->a, "%s.issuers[%zu].keys", security, issuer) };
-
-	return reader_refuse(s->whole, "InvalidKey", p, "%s", why);
-}
-
-static bool read_key(struct issuers *s, const char *security, size_t issuer,
-	const struct toolkit_key *from, struct contract_key *to)
-{
-	struct cert cert;
-	struct err err;
-
-	if (!cert_read(s->a, from->bytes, from->n, &cert, &err))
-		return bad_key(s, security, issuer, err.msg);
-	if (!signature_key_pem(s->a, cert.public_key_pem, &err))
-		return bad_key(s, security, issuer, err.msg);
-	*to = (struct contract_key){ .id = cert.key_id, .pem = cert.public_key_pem };
-	to->not_before = cert.not_after ? cert.not_before : from->not_before;
-	to->not_after = cert.not_after ? cert.not_after : from->not_after;
-	return true;
-}
-
-static int by_key(const void *x, const void *y)
-{
-	const struct contract_key *a = x;
-	const struct contract_key *b = y;
-	int order = strcmp(a->id, b->id);
-
-	if (order)
-		return order;
-	order = (a->not_before > b->not_before) - (a->not_before < b->not_before);
-	return order ? order : (a->not_after > b->not_after) - (a->not_after < b->not_after);
-}
-
-static void put_jwks_ca(struct issuers *s, const struct toolkit_security *security, size_t number,
-	struct contract_issuer *to)
-{
-	const char *pem = security->issuers[number].jwks_ca;
-	struct err err;
-
-	if (str_empty(pem))
-		return;
-	to->jwks_ca = chain_pem(s->a, pem, strlen(pem), &err);
-	if (!to->jwks_ca)
-		reader_refuse(s->whole, "InvalidCertificate",
-			(struct place){ .path = arena_printf(s->a, "%s.issuers[%zu].jwksCa",
-						security->name, number) },
-			"%s", err.msg);
-}
-
-static void put_jwks(struct issuers *s, const struct toolkit_security *security, size_t number,
-	struct contract_issuer *to)
-{
-	const char *url = security->issuers[number].jwks_url;
-	struct contract_target ignored;
-	const char *path;
-	struct err err;
-
-	if (str_empty(url))
-		return;
-	put_jwks_ca(s, security, number, to);
-	if (jwks_url_parse(s->a, url, &ignored, &path, &err))
-		to->jwks_url = url;
-	else
-		reader_refuse(s->whole, "InvalidKey",
-			(struct place){ .path = arena_printf(
-						s->a, "Security %s, jwksURL", security->name) },
-			"%s", err.msg);
-}
-
-static void put_discovery(struct issuers *s, const struct toolkit_security *security, size_t number,
-	struct contract_issuer *to)
-{
-	struct err err;
-
-	put_jwks_ca(s, security, number, to);
-	to->uses_discovery = true;
-	to->jwks_url = discovery_url(s->a, span_of(to->issuer).at, &err);
-	if (!to->jwks_url)
-		bad_key(s, security->name, number,
-			arena_printf(s->a,
-				"no key to verify tokens with; set certificate or jwksURL, or an issuer for OpenID discovery: %s",
-				err.msg));
-}
-
-static void put_issuer(struct issuers *s, const struct toolkit_security *security, size_t number,
-	struct contract_issuer *to)
-{
-	const struct toolkit_issuer *from = &security->issuers[number];
-	size_t n = 0;
-
-	to->security = security->name;
-	to->issuer = from->issuer;
-	to->audience = str_empty(from->audience) ? NULL : from->audience;
-	to->validate_subscription = from->validate_subscription;
-	to->claims = claim_rules_read(
-		s->whole, (struct place){ .path = arena_printf(s->a, "%s.issuers[%zu].claims",
-						  security->name, number),
-				  .at = from->claims });
-	to->scope_prefix = str_empty(from->scope_prefix) ? NULL : from->scope_prefix;
-	to->needs_deny_list = security->has_deny;
-	to->keys = arena_alloc(s->a, (from->n_keys + 1) * sizeof(*to->keys));
-	if (str_empty(from->issuer))
-		bad_key(s, security->name, number, "the issuer's name is missing");
-	put_jwks(s, security, number, to);
-	if (toolkit_issuer_uses_discovery(from))
-		put_discovery(s, security, number, to);
-	else if (from->n_keys > CONTRACT_MAX_KEYS)
-		bad_key(s, security->name, number, "too many keys, the limit is 20");
-	else
-		for (size_t i = 0; i < from->n_keys; i++)
-			to->n_keys += read_key(
-				s, security->name, number, &from->keys[i], &to->keys[to->n_keys]);
-	if (to->n_keys > 1)
-		qsort(to->keys, to->n_keys, sizeof(*to->keys), by_key);
-	for (size_t i = 0; i < to->n_keys; i++)
-		if (n == 0 || by_key(&to->keys[n - 1], &to->keys[i]) != 0)
-			to->keys[n++] = to->keys[i];
-	to->n_keys = n;
+	vec_foreach (struct model *, m, models)
+		vec_foreach (const struct model_path *, p, &m->paths)
+			vec_foreach (const struct model_operation *, op, &p->operations)
+				if (!op->securities)
+					use(s, &m->reader, op);
+				else if (m->securities && !m->securities->accepted)
+					list_use(s, &m->reader, m->securities,
+						false); /* for deny lists */
+	vec_foreach (struct model *, m, models)
+		vec_foreach (const struct model_path *, p, &m->paths)
+			vec_foreach (const struct model_operation *, op, &p->operations)
+				if (op->securities)
+					use(s, &m->reader, op);
 }
 
 /* ---- numbers ---- */
@@ -374,7 +273,7 @@ static void put_issuers(struct issuers *s)
 	s->list = arena_alloc(s->a, (n + 1) * sizeof(*s->list));
 	for (size_t i = 0; i < s->used.n_securities; i++)
 		for (size_t k = 0; k < s->used.securities[i]->n_issuers; k++)
-			put_issuer(s, s->used.securities[i], k, &s->list[s->n++]);
+			jwt_issuer_put(s->whole, s->used.securities[i], k, &s->list[s->n++]);
 }
 
 static bool bad_scheme(struct issuers *s, const char *security, const char *code, const char *why)
@@ -430,17 +329,14 @@ static void check_one_key_manager(struct issuers *s)
 
 static void put_key_place(struct issuers *s, struct contract_scheme *to)
 {
-	to->name = "api_key";
-	to->in = KEY_IN_HEADER;
-	vec_foreach (const struct model_name *, n, &s->keys) {
-		if (!str_eq(n->security->name, to->security) || str_empty(n->place_name))
-			continue;
-		to->in = n->in;
-		to->name = n->in == KEY_IN_QUERY ? arena_dup(s->a, n->place_name)
-						 : str_lower(s->a, n->place_name);
-		if (n->in == KEY_IN_COOKIE && !str_eq(to->name, n->place_name))
-			to->cookie = arena_dup(s->a, n->place_name);
-	}
+	struct key_location k = security_key_location(s->a, &(struct model_name){ 0 });
+
+	vec_foreach (const struct model_name *, n, &s->keys)
+		if (str_eq(n->security->name, to->security))
+			k = security_key_location(s->a, n);
+	to->in = k.in;
+	to->name = k.name;
+	to->cookie = k.cookie;
 }
 
 static void put_schemes(struct issuers *s)
@@ -474,6 +370,14 @@ static bool has_security(const struct accepted *set, const char *name)
 	return false;
 }
 
+static bool security_is_only_in_rules(const struct issuers *s, const char *name)
+{
+	vec_foreach (const struct accepted *, set, &s->sets)
+		if (!set->is_of_rule && has_security(set, name))
+			return false;
+	return true;
+}
+
 static void put_numbers(struct issuers *s, struct accepted *set)
 {
 	set->schemes = arena_alloc(s->a, (s->n_schemes + 1) * sizeof(*set->schemes));
@@ -493,16 +397,18 @@ struct issuers *issuers_new(struct arena *a, const struct toolkit_inputs *in, st
 
 	*s = (struct issuers){ .a = a, .in = in, .whole = whole };
 	vec_add(a, &s->sets, &s->by_default);
-	vec_foreach (struct model *, m, models)
-		vec_foreach (const struct model_path *, p, &m->paths)
-			vec_foreach (const struct model_operation *, op, &p->operations)
-				use(s, &m->reader, op);
+	models_use(s, models);
 	if (whole->diagnostics->errors == 0) /* else sets may lack what could not be found */
 		check_all_types(s, models);
 	put_issuers(s);
 	put_schemes(s);
 	vec_foreach (struct accepted *, set, &s->sets)
 		put_numbers(s, set);
+	for (size_t i = 0; i < s->n; i++)
+		s->list[i].is_only_in_rules = security_is_only_in_rules(s, s->list[i].security);
+	for (size_t i = 0; i < s->n_schemes; i++)
+		s->schemes[i].is_only_in_rules =
+			security_is_only_in_rules(s, s->schemes[i].security);
 	return s;
 }
 

@@ -34,8 +34,22 @@ static void add(struct arena *a, struct vec *list, const char *name)
 		vec_add(a, list, arena_dup(a, name));
 }
 
-static void add_operation(struct arena *a, const struct model_operation *op, struct found *f,
+static void add_names(struct arena *a, const struct model_security *list, struct found *f,
 	struct toolkit_scan *ret)
+{
+	vec_foreach (const struct model_name *, n, &list->names) {
+		const char *name = n->is_of_policy ? n->name : scheme_object_name(a, n->name);
+
+		add(a, n->scheme ? &f->schemes : &f->securities, name);
+		if (scheme_may_use_default(n) && n->scheme)
+			ret->needs_default_security = true;
+		else if (scheme_may_use_default(n))
+			add(a, &f->optional, name);
+	}
+}
+
+static void add_operation(struct arena *a, const struct model *m, const struct model_operation *op,
+	struct found *f, struct toolkit_scan *ret)
 {
 	if (op->tier.name && !str_eq(op->tier.name, "Unlimited"))
 		add(a, &f->tiers, op->tier.name);
@@ -45,15 +59,9 @@ static void add_operation(struct arena *a, const struct model_operation *op, str
 		ret->needs_default_security = true;
 		return;
 	}
-	vec_foreach (const struct model_name *, n, &op->security->names) {
-		const char *name = n->is_of_policy ? n->name : scheme_object_name(a, n->name);
-
-		add(a, n->scheme ? &f->schemes : &f->securities, name);
-		if (scheme_may_use_default(n) && n->scheme)
-			ret->needs_default_security = true;
-		else if (scheme_may_use_default(n))
-			add(a, &f->optional, name);
-	}
+	add_names(a, op->security, f, ret);
+	if (op->securities && m->securities) /* their deny lists still apply */
+		add_names(a, m->securities, f, ret);
 }
 
 static void add_scopes(struct arena *a, const struct vec *operations, struct found *f)
@@ -125,7 +133,7 @@ static void add_model(
 			add(a, &f->endpoints, t->name);
 	vec_foreach (const struct model_path *, p, &m->paths) {
 		vec_foreach (const struct model_operation *, op, &p->operations)
-			add_operation(a, op, f, ret);
+			add_operation(a, m, op, f, ret);
 		add_scopes(a, &p->operations, f);
 		add_scopes(a, &p->hidden_operations, f);
 	}

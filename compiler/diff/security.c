@@ -5,11 +5,16 @@
 #include "compiler/diff/security.h"
 
 #include "compiler/compile/requirement.h"
+#include "compiler/lint/security_order.h"
 #include "compiler/openapi/cors.h"
 #include "compiler/openapi/reference.h"
+#include "compiler/setting/respond.h"
 #include "compiler/setting/security.h"
 #include "gateway/core/auth/authorization.h"
 #include "gateway/core/auth/claim_rule.h"
+#include "gateway/core/http/source_ranges.h"
+#include "gateway/core/mock.h"
+#include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
@@ -19,34 +24,66 @@ static const struct toolkit_security *security_named(
 	return security_find(in, scheme_object_name(a, n->name));
 }
 
+/* One scheme or Security of an operation. */
+struct accepted_name {
+	const struct model_operation *op;
+	const struct model_name *name;
+};
+
+static bool location_is_accepted(
+	struct arena *a, struct accepted_name by, const struct model_name *scheme)
+{
+	const struct key_location k = security_key_location(a, scheme);
+
+	vec_foreach (const struct model_name *, further, &by.op->key_locations)
+		if (key_locations_are_equal(k, security_key_location(a, further)))
+			return true;
+	return key_locations_are_equal(k, security_key_location(a, by.name));
+}
+
+/* Returns whether y accepts an API key in every location in which x does. */
+static bool locations_are_kept(struct accepted_name x, struct accepted_name y)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+
+	vec_foreach (const struct model_name *, further, &x.op->key_locations)
+		if (!location_is_accepted(a, y, further))
+			return false;
+	return location_is_accepted(a, y, x.name);
+}
+
 /* Returns whether a scheme still takes the same type of credentials in the same location. x is its
  * old version, and y the new one. */
-static bool name_is_kept(struct diff *d, const struct model_name *x, const struct model_name *y)
+static bool name_is_kept(struct diff *d, struct accepted_name x, struct accepted_name y)
 {
-	const struct toolkit_security *old = security_named(d->a, d->before, x);
-	const struct toolkit_security *fresh = security_named(d->a, d->after, y);
-	const bool place_is_kept = x->in == y->in && str_eq(x->place_name, y->place_name);
+	const struct toolkit_security *old = security_named(d->a, d->before, x.name);
+	const struct toolkit_security *fresh = security_named(d->a, d->after, y.name);
 
 	if (old && fresh && !str_eq(old->type, fresh->type))
 		return false;
-	/* Unless x-apim-security names the Securities, the documents' declarations decide. */
-	if (!d->old_model->securities && !d->fresh_model->securities)
-		return str_eq(x->scheme, y->scheme) && place_is_kept;
+	/* Unless the API names the Securities, the documents' declarations decide. */
+	if (!model_securities(d->old_model, x.op) && !model_securities(d->fresh_model, y.op))
+		return str_eq(x.name->scheme, y.name->scheme) && x.name->in == y.name->in &&
+		       str_eq(x.name->place_name, y.name->place_name);
 	/* A changed header or query parameter matters only if the Security accepts API keys. If the
 	 * Security is unknown, assume that it does if the old scheme named such a location. */
-	if (place_is_kept)
-		return true;
-	return fresh ? !security_is_key(fresh) : !x->place_name;
+	const bool takes_keys =
+		fresh ? security_is_key(fresh) : x.name->place_name || x.op->key_locations.n > 0;
+
+	return !takes_keys || (diff_spend(d, x.op->key_locations.n * y.op->key_locations.n) &&
+				      locations_are_kept(x, y));
 }
 
 static bool names_are_kept(
-	struct diff *d, const struct model_security *old, const struct model_security *fresh)
+	struct diff *d, const struct model_operation *old, const struct model_operation *fresh)
 {
-	if (!diff_spend(d, old->names.n * fresh->names.n))
+	if (!diff_spend(d, old->security->names.n * fresh->security->names.n))
 		return false;
-	vec_foreach (const struct model_name *, x, &old->names)
-		vec_foreach (const struct model_name *, y, &fresh->names)
-			if (str_eq(x->name, y->name) && !name_is_kept(d, x, y))
+	vec_foreach (const struct model_name *, x, &old->security->names)
+		vec_foreach (const struct model_name *, y, &fresh->security->names)
+			if (str_eq(x->name, y->name) &&
+				!name_is_kept(d, (struct accepted_name){ old, x },
+					(struct accepted_name){ fresh, y }))
 				return false;
 	return true;
 }
@@ -123,10 +160,11 @@ static bool security_is_kept(
 	json_foreach (entry, before)
 		if (!diff_list_find(d, after, entry))
 			return false;
-	if (before && after && !names_are_kept(d, old->security, fresh->security))
+	if (before && after && !names_are_kept(d, old, fresh))
 		return false;
-	if (!d->fresh_model->securities && !types_are_kept(d, security_types_get(d->old, old),
-						   security_types_get(d->fresh, fresh)))
+	if (!model_securities(d->fresh_model, fresh) &&
+		!types_are_kept(
+			d, security_types_get(d->old, old), security_types_get(d->fresh, fresh)))
 		return false;
 	/* A client certificate was enough, but now credentials are needed. */
 	if (old->optional && fresh->secured && !fresh->optional)
@@ -248,6 +286,46 @@ void diff_security(
 	else if (!claim_rules_imply(&fresh->contract.claims, &old->contract.claims))
 		reader_warn(d->fresh, "OperationOpened", fresh->place,
 			"accepts callers with other claims now; check that they may call it");
+}
+
+/* Returns whether `ranges` admit every address that can call the operation. */
+static bool ranges_admit_callers(
+	const struct source_ranges *ranges, const struct model *m, const struct model_operation *op)
+{
+	return source_ranges_contain(ranges, op->contract.source_ranges) ||
+	       source_ranges_contain(ranges, m->contract.source_ranges);
+}
+
+void diff_operation_ranges(
+	struct diff *d, const struct model_operation *old, const struct model_operation *fresh)
+{
+	if (!ranges_admit_callers(fresh->contract.source_ranges, d->old_model, old))
+		reader_refuse(d->fresh, "SourceRangesNarrowed", fresh->place,
+			"some addresses that could call it get 403 now");
+	if (!ranges_admit_callers(old->contract.source_ranges, d->fresh_model, fresh))
+		reader_warn(d->fresh, "OperationOpened", fresh->place,
+			"more addresses can call it; check that they may");
+}
+
+void diff_fixed_response(
+	struct diff *d, const struct model_operation *old, const struct model_operation *fresh)
+{
+	const struct contract_example *was = old->contract.fixed_response;
+	const struct contract_example *now = fresh->contract.fixed_response;
+
+	if (now && !was)
+		reader_refuse(d->fresh, "BackendRemoved", fresh->place,
+			"gets a fixed response with status %u now, instead of the backend's",
+			now->status);
+	else if (was && !now)
+		reader_warn(d->fresh, "OperationOpened", fresh->place,
+			"has no fixed response any more; check that calls may reach the backend");
+	else if (now &&
+		 !diff_literals_are_equal(d, setting_place(d->old_model, old, EXTENSION_RESPOND).at,
+			 setting_place(d->fresh_model, fresh, EXTENSION_RESPOND).at))
+		reader_warn(d->fresh, "BehaviorChanged",
+			setting_place(d->fresh_model, fresh, EXTENSION_RESPOND),
+			"changed; check that callers can cope with it");
 }
 
 void diff_complete_cors(struct arena *a, const struct toolkit_inputs *in, struct model *m)

@@ -14,4 +14,10 @@ void diff_schemes(struct diff *d, const struct model *old);
  */
 void diff_complete_cors(struct arena *a, const struct toolkit_inputs *in, struct model *m);
 
+/* The rows of sourceRanges and respond name these functions. */
+void diff_operation_ranges(
+	struct diff *d, const struct model_operation *old, const struct model_operation *fresh);
+void diff_fixed_response(
+	struct diff *d, const struct model_operation *old, const struct model_operation *fresh);
+
 #endif

@@ -181,6 +181,7 @@ static void read_operation(struct reader *r, struct model *m, struct root *root,
 	op->security = security_of(r, p);
 	if (!op->security)
 		op->security = root->security;
+	op->declared_security = op->security;
 	op->scopes = security_scopes_of(r, p, op->security);
 	interface_read(r, root, item, op);
 	spanning_mark(m, &op->parameters, item->path);

@@ -210,7 +210,8 @@ static void access_add(const struct line_writer *w)
 				    w->subject->contract->issuers[compiled->issuers[i]].security))
 				source = arena_printf(w->a, "APIPolicy %s, default",
 					policy_of_default_security(w->subject->m));
-	line_add(w, "security", security_text(w), source_text(w, NULL, "x-apim-security", source));
+	line_add(w, "security", security_text(w),
+		source_text(w, op->securities ? op : NULL, "x-apim-security", source));
 	/* The operation is secured. If the API itself does not require that, an APIPolicy has
 	 * closed it. */
 	if (!security_is_required(w->subject->m, op))
@@ -410,6 +411,12 @@ const char *describe_limit(const struct line_writer *w, const char *name)
 	return limit_text(w, POLICY_RESOURCE, name);
 }
 
+void describe_both_levels(const struct line_writer *w, const struct setting_row *row)
+{
+	parts_add(w, row, "", setting_merge(w->subject->m, NULL, row), NULL);
+	parts_add(w, row, "", setting_merge(w->subject->m, w->subject->op, row), NULL);
+}
+
 void describe_limits(const struct line_writer *w, const struct setting_row *row)
 {
 	describe_value(w, row);
@@ -531,6 +538,7 @@ struct json *explained_lines(const struct explained *subject)
 			describe_value(&w, row);
 	}
 	others_add(&w);
-	backends_add(&w);
+	if (!subject->compiled->fixed_response)
+		backends_add(&w);
 	return w.lines;
 }

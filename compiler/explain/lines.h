@@ -26,6 +26,9 @@ void describe_value(const struct line_writer *w, const struct setting_row *row);
 /* Adds nothing, for a setting that the lines about the route, access or backends show. */
 void describe_elsewhere(const struct line_writer *w, const struct setting_row *row);
 
+/* Adds the API's value and the operation's, for a setting of which both apply. */
+void describe_both_levels(const struct line_writer *w, const struct setting_row *row);
+
 /* The rows of single settings name these functions. */
 void describe_timeout(const struct line_writer *w, const struct setting_row *row);
 void describe_retries(const struct line_writer *w, const struct setting_row *row);

@@ -80,8 +80,40 @@ static const char *named_scope_lacking(const struct guard_pair *p)
 	return scope && scopes_lacking(p) ? named(p, "scope", scope) : NULL;
 }
 
+static bool list_has_name(const struct model_security *list, const char *name)
+{
+	vec_foreach (const struct model_name *, n, &list->names)
+		if (str_eq(n->name, name))
+			return true;
+	return false;
+}
+
+/* Compares the credentials if a rule sets those of either operation. */
+static const char *securities_lacking(const struct guard_pair *p)
+{
+	const struct model_security *strict = model_securities(p->strict_model, p->strict);
+	const struct model_security *lax = model_securities(p->lax_model, p->lax);
+
+	if (!both_are_secured(p) || (!p->strict->securities && !p->lax->securities))
+		return NULL;
+	if (!strict || !lax) {
+		/* A hidden operation still has the document's schemes. */
+		const bool is_comparable = !strict || !p->strict->is_hidden;
+
+		return is_comparable && security_implies(p->lax, p->strict, SECURITY_SCHEMES)
+			       ? NULL
+			       : "the Securities";
+	}
+	vec_foreach (const struct model_name *, n, &lax->names)
+		if (!list_has_name(strict, n->name))
+			return "the Securities";
+	return NULL;
+}
+
 static const char *scheme_lacking(const struct guard_pair *p)
 {
+	if (p->strict->securities || p->lax->securities)
+		return NULL; /* securities_lacking compares them */
 	/* The API's Securities have not replaced the schemes of a hidden operation. */
 	if (!both_are_secured(p) || (p->strict->is_hidden && p->strict_model->securities))
 		return NULL;
@@ -125,6 +157,21 @@ static const char *source_ranges_lacking(const struct guard_pair *p)
 		    p->strict_model->contract.source_ranges, p->lax_model->contract.source_ranges))
 		return NULL;
 	return "the source ranges";
+}
+
+static const char *own_ranges_lacking(const struct guard_pair *p)
+{
+	if (source_ranges_contain(
+		    p->strict->contract.source_ranges, p->lax->contract.source_ranges))
+		return NULL;
+	return "the source ranges";
+}
+
+static const char *fixed_response_lacking(const struct guard_pair *p)
+{
+	if (!p->strict->contract.fixed_response || p->lax->contract.fixed_response)
+		return NULL;
+	return "the setting respond";
 }
 
 static const char *certificate_lacking(const struct guard_pair *p)
@@ -297,6 +344,9 @@ static const struct guard guards[] = {
 	{ identification_lacking, "pass credentials on unchecked", .field = "identifyCallers" },
 	{ named_scope_lacking, "lose a required scope", GUARD_WARNS | GUARD_IN_SECURITY | GUARD_IS_SCOPE, .field = "scopes" },
 	{ scopes_lacking, "lose a required scope", GUARD_IN_SECURITY | GUARD_IS_SCOPE, .field = "scopes" },
+	{ securities_lacking, "accept other credentials", GUARD_WARNS, .field = "security" },
+	{ own_ranges_lacking, "admit other addresses", GUARD_WARNS, .field = "sourceRanges" },
+	{ fixed_response_lacking, "lose its fixed response", GUARD_WARNS, .field = "respond" },
 	{ scheme_lacking, "accept other credentials", GUARD_IN_SECURITY, .key = "security" },
 	{ claim_lacking, "admit callers with other claims", GUARD_WARNS, .field = "claims" },
 	{ further_credentials_lacking, "need only a client certificate", .key = "x-wso2-application-security" },

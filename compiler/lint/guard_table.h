@@ -15,8 +15,9 @@ struct guard_pair {
 };
 
 enum guard_flag {
-	/* A wildcard without the guard gets a warning instead of a note. A new row must not have
-	 * this flag, because a warning fails the pipelines that use --strict. */
+	/* A wildcard without the guard gets a warning instead of a note. A new row for a released
+	 * setting must not have this flag, because a warning fails the pipelines that use --strict.
+	 */
 	GUARD_WARNS = 1 << 0,
 	GUARD_IN_SECURITY = 1 << 1, /* OpenAPI's `security` can declare it */
 	GUARD_IN_SCHEMA = 1 << 2,   /* it follows from the document's schemas */

@@ -125,7 +125,7 @@ void security_warning_check(struct model *m, const struct model_operation *op)
 		return;
 	}
 	/* Skip the checks of the document's schemes and scopes if the API replaces them. */
-	if (!m->securities)
+	if (!model_securities(m, op))
 		list_check(r, op);
 	if (op->security && !op->required_scopes)
 		any_scope_check(r, op);

@@ -132,9 +132,15 @@ struct model_operation {
 	bool has_last_slash;		   /* in the document; template lacks it */
 	bool is_hidden;
 	bool secured;
-	bool optional;			   /* a client certificate is enough */
-	struct model_security *security;   /* NULL or without names: the default Security */
-	const struct vec *scopes;	   /* const char * */
+	bool optional;			 /* a client certificate is enough */
+	struct model_security *security; /* NULL or without names: the default Security */
+	const struct vec *scopes;	 /* const char * */
+
+	struct model_security *securities; /* the `security` of a rule, or NULL */
+	/* The document's list, even if Securities have replaced it in `security`. May be NULL. */
+	const struct model_security *declared_security;
+	struct vec key_locations; /* struct model_name *: see document/key_locations.h */
+
 	struct model_endpoint *production; /* NULL: none */
 	struct model_endpoint *sandbox;
 	struct model_tier tier; /* none if the root has one */
@@ -168,14 +174,14 @@ struct model {
 	struct vec policies; /* of policy/apply.c, the weakest first */
 	struct vec changes;  /* struct toolkit_change * */
 	struct stage_need need;
-	struct stage_need policy_need;		 /* if the stage has the policies */
-	const struct model_security *securities; /* x-apim-security; NULL: none */
-	struct model_endpoint *backends;	 /* x-apim-backends; NULL: none */
-	struct model_endpoint *production;	 /* what operations inherit; may be NULL */
-	struct contract_ejection *ejection;	 /* x-apim-ejection; NULL: none */
-	struct contract_breaker *breaker;	 /* x-apim-circuit-breaker, or NULL */
-	struct contract_codes retry_on;		 /* x-apim-retry-on */
-	struct model_mcp *mcp;			 /* NULL: the API has no MCP endpoint */
+	struct stage_need policy_need;	    /* if the stage has the policies */
+	struct model_security *securities;  /* x-apim-security; NULL: none */
+	struct model_endpoint *backends;    /* x-apim-backends; NULL: none */
+	struct model_endpoint *production;  /* what operations inherit; may be NULL */
+	struct contract_ejection *ejection; /* x-apim-ejection; NULL: none */
+	struct contract_breaker *breaker;   /* x-apim-circuit-breaker, or NULL */
+	struct contract_codes retry_on;	    /* x-apim-retry-on */
+	struct model_mcp *mcp;		    /* NULL: the API has no MCP endpoint */
 	const char *title;
 	const char *version; /* the published one */
 	const char *info_version;
@@ -195,6 +201,9 @@ struct model {
 	struct vec paths;     /* struct model_path *, by template */
 	struct vec targets;   /* struct model_target *: every one the document names, used or not */
 	struct vec endpoints; /* struct model_endpoint * */
+
+	/* What readers have made of large values that many operations share, by their JSON. */
+	struct map shared_values;
 };
 
 /* The method for a key of a path item; METHOD_OTHER if the key names no operation. */
@@ -218,6 +227,14 @@ bool model_checks_credentials(const struct model_operation *op);
 /* struct model_security *, each once: those of the operations that check credentials, or of the
  * others. */
 struct vec model_security_lists(struct arena *a, const struct model *m, bool secured);
+
+/* Returns the Securities that replace the operation's schemes: a rule's, or else the API's. Returns
+ * NULL if the document's schemes apply. */
+static inline const struct model_security *model_securities(
+	const struct model *m, const struct model_operation *op)
+{
+	return op->securities ? op->securities : m->securities;
+}
 
 /* The operation has a `security` of its own, and does not inherit the root's. */
 bool model_security_is_own(const struct model_operation *op);

@@ -62,6 +62,9 @@ static void overrides_merge(
 	if (s->row->find_adding_policy && s->row->find_adding_policy(s->m, trial))
 		ret->value = NULL; /* the override adds a service, so the API loses nothing */
 	for (size_t i = s->m->policies.n; (p = policy_next(s->m, trial, &i));) {
+		/* A pinned default overrides the document, but not the API's rules. */
+		if (s->op && str_eq(p->pinned_default, s->row->field))
+			continue;
 		const struct json *weaker = origin_add(s, p, false, ret);
 
 		/* This policy yields to the overrides so far, and the API yields to all of them. */
@@ -150,6 +153,13 @@ struct merged setting_merge(
 	struct model *m, const struct model_operation *op, const struct setting_row *row)
 {
 	return precedence_merge(&(struct policy_subject){ m, op, .row = row }, NULL);
+}
+
+void precedence_merge_at_root(
+	const struct policy_subject *s, const struct model_policy *trial, struct merged *ret)
+{
+	if (!s->op)
+		precedence_merge_policies(s, trial, ret);
 }
 
 /* ---- errorBody ---- */

@@ -72,4 +72,8 @@ void precedence_merge_services(
 const struct model_policy *precedence_find_first_service(
 	struct model *m, const struct model_policy *trial);
 
+/* Merges the policies only into the API's value, because an operation's is a separate check. */
+void precedence_merge_at_root(
+	const struct policy_subject *s, const struct model_policy *trial, struct merged *ret);
+
 #endif

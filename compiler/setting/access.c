@@ -45,7 +45,10 @@ void access_read_securities(const struct setting *s)
 	size_t i = 0;
 
 	list->place = s->p;
-	s->m->securities = list;
+	if (s->op)
+		s->op->securities = list;
+	else
+		s->m->securities = list;
 	if (!json_is_array(s->p.at) || json_len(s->p.at) == 0 ||
 		json_len(s->p.at) > MAX_SECURITIES) {
 		reader_refuse(s->r, "InvalidSecurity", s->p,
@@ -58,6 +61,7 @@ void access_read_securities(const struct setting *s)
 
 		n->place = place_element(s->r, s->p, i++, v);
 		n->name = json_str(v);
+		n->entry = i;
 		n->is_of_policy = s->r->is_after_policies;
 		key_place_read(s->r, n);
 		/* A policy's names were validated before they got API_POLICY_PREFIX. */
@@ -128,13 +132,13 @@ static struct vec entry_scopes(struct arena *a, const struct model_security *s, 
 /* Replaces the document's schemes by the API's Securities, but keeps the scopes: each pair of a
  * Security and an entry of `security` becomes an alternative. Entries without scopes are skipped if
  * another entry has scopes, because they would bypass the scope check. */
-static void securities_put(
-	struct model *m, const struct model_security *declared, struct model_security *to)
+static void securities_put(struct model *m, const struct model_security *securities,
+	const struct model_security *declared, struct model_security *to)
 {
 	struct arena *a = m->reader.a;
-	const struct vec *names = &m->securities->names;
+	const struct vec *names = &securities->names;
 
-	to->place = m->securities->place;
+	to->place = securities->place;
 	for (size_t entry = 1; declared && entry <= json_len(declared->place.at); entry++) {
 		const struct vec scopes = entry_scopes(a, declared, entry);
 
@@ -163,8 +167,9 @@ static void operation_apply(struct model *m, struct model_operation *op)
 	}
 	const bool uses_declared_scopes = declared && op->scopes == &declared->scopes;
 
-	if (m->securities) {
-		securities_put(m, uses_declared_scopes ? declared : NULL, s);
+	if (model_securities(m, op)) {
+		securities_put(
+			m, model_securities(m, op), uses_declared_scopes ? declared : NULL, s);
 	} else if (declared) {
 		s->place = declared->place;
 		names_add(m->reader.a, s, &declared->names, NULL);
@@ -178,6 +183,23 @@ static void operation_apply(struct model *m, struct model_operation *op)
 	s->is_copy = true;
 	s->scoped_operation = op->scopes->n > 0 ? op : NULL;
 	op->security = s;
+}
+
+/* Makes a rule's Securities the only credentials of the operation. */
+static void rule_securities_apply(struct model *m, struct model_operation *op)
+{
+	const bool signs_in = op->contract.sign_in == SIGN_IN_REQUIRED;
+
+	/* op->secured would make the API invalid as soon as a policy stops closing the operation.
+	 */
+	if (!security_is_required(m, op))
+		reader_refuse(&m->reader, "InvalidSecurity",
+			setting_place(m, op, "x-apim-security"),
+			"cannot be checked for %s %.200s, which %s; set %s: false for that operation, or match fewer operations",
+			method_name(op->method), op->template,
+			signs_in ? "needs a sign-in" : "is open", signs_in ? "signIn" : "open");
+	op->optional = false;
+	op->contract.has_rule_security = true;
 }
 
 /* Requires further credentials if the operation has guards that a client certificate cannot meet.
@@ -240,7 +262,10 @@ void access_apply(struct model *m)
 	vec_foreach (struct model_path *, p, &m->paths) {
 		path_hide_operations(m, p);
 		vec_foreach (struct model_operation *, op, &p->operations) {
-			if (model_checks_credentials(op) && (m->securities || op->required_scopes))
+			if (op->securities)
+				rule_securities_apply(m, op);
+			if (model_checks_credentials(op) &&
+				(model_securities(m, op) || op->required_scopes))
 				operation_apply(m, op);
 			certificate_restrict(m, op);
 		}

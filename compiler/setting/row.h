@@ -73,6 +73,10 @@ struct setting_row {
 	 * or x-apim-… extension. For a member that was added later, `read` raises m->need itself.
 	 */
 	int since;
+	/* The first version that supports the field in a rule, if the root had it earlier. Such an
+	 * extension is still ignored at an operation, so that released documents keep their calls.
+	 */
+	int in_rules_since;
 	void (*read)(const struct setting *s);
 	const char *field; /* the key in spec or in a rule of spec.operations, or NULL */
 	enum merge_rule merge;

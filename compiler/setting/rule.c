@@ -96,11 +96,34 @@ static void order_check(struct model *m, const struct model_rule *all)
 					"is replaced by a later rule for \"*\"; move that rule to the top");
 }
 
+/* Refuses a field that replaces credentials if the rule matches by tag. */
+static void tag_refuse(struct reader *r, const struct model_rule *rule, const char *field)
+{
+	const struct place p = place_get(r, rule->place, field);
+
+	if (p.at && rule->tag)
+		reader_refuse(r, "InvalidRule", p,
+			"cannot be used with a tag, because it would change who may call a new operation with that tag, too; "
+			"write one rule for each operation, or match \"*\"");
+}
+
+/* Raises the stage version for the rule's fields. An older gateway refuses an unknown field even in
+ * a rule that matches nothing. */
+static void need_raise(struct model *m, const struct model_rule *rule)
+{
+	for (const struct setting_row *row = m->settings; row < m->settings + m->n_settings; row++)
+		if (row->field && json_get(rule->place.at, row->field))
+			stage_need_raise(&m->need,
+				row->in_rules_since > 0 ? row->in_rules_since : row->since,
+				place_settle(
+					&m->reader, place_get(&m->reader, rule->place, row->field))
+					.path);
+}
+
 static void settings_check(struct model *m, const struct model_rule *rule)
 {
 	struct reader *r = &m->reader;
 	const struct place open = place_get(r, rule->place, "open");
-	const struct place sign_in = place_get(r, rule->place, "signIn");
 	const struct place optional = place_get(r, rule->place, "optional");
 
 	if (optional.at && !json_is_bool(optional.at))
@@ -119,15 +142,14 @@ static void settings_check(struct model *m, const struct model_rule *rule)
 		reader_refuse(r, "InvalidRule", open,
 			"cannot be used with a tag, because a new operation with that tag would be open, too; "
 			"write one rule for each operation, or match \"*\" to open all");
-	if (sign_in.at && rule->tag)
-		reader_refuse(r, "InvalidRule", sign_in,
-			"cannot be used with a tag, because it would change who may call a new operation with that tag, too; "
-			"write one rule for each operation, or match \"*\"");
+	tag_refuse(r, rule, "signIn");
+	tag_refuse(r, rule, "security");
 	if (json_is_true(open.at) && json_len(json_get(rule->place.at, "scopes")) > 0)
 		reader_refuse(r, "InvalidRule", open,
 			"needs no credentials, so the rule's scopes cannot be checked; remove one of them");
 	if (rule->is_for_all)
 		order_check(m, rule);
+	need_raise(m, rule);
 }
 
 void rules_read(struct model *m)
@@ -182,7 +204,8 @@ static bool list_has(const struct json *list, const char *text)
  * gateway's credentials, and the other skips the service. */
 static bool rule_opens(const struct model_rule *rule)
 {
-	return json_is_true(json_get(rule->place.at, "open")) || json_get(rule->place.at, "signIn");
+	return json_is_true(json_get(rule->place.at, "open")) ||
+	       json_get(rule->place.at, "signIn") || json_get(rule->place.at, "security");
 }
 
 /* Links a rule and an operation that it matches. A rule must not open several operations through a

@@ -210,6 +210,24 @@ bool security_key_header_is_invalid(const struct model_name *n)
 	       !header_name_is_valid(span_of(n->place_name));
 }
 
+struct key_location security_key_location(struct arena *a, const struct model_name *n)
+{
+	if (str_empty(n->place_name))
+		return (struct key_location){ KEY_IN_HEADER, .name = "api_key" };
+	struct key_location k = { n->in, .name = n->in == KEY_IN_QUERY
+							 ? arena_dup(a, n->place_name)
+							 : str_lower(a, n->place_name) };
+
+	if (n->in == KEY_IN_COOKIE && !str_eq(k.name, n->place_name))
+		k.cookie = arena_dup(a, n->place_name);
+	return k;
+}
+
+bool key_locations_are_equal(struct key_location x, struct key_location y)
+{
+	return x.in == y.in && str_eq(x.name, y.name) && str_eq(x.cookie, y.cookie);
+}
+
 void security_check_types(struct reader *r, struct place p)
 {
 	static const char *const known[] = { "security-types", "optional" };

@@ -31,4 +31,9 @@ bool security_key_header_is_invalid(const struct model_name *n);
 /* Checks x-wso2-application-security. */
 void security_check_types(struct reader *r, struct place p);
 
+/* Returns where the scheme expects an API key, which is the header api_key if it names no place. */
+struct key_location security_key_location(struct arena *a, const struct model_name *n);
+
+bool key_locations_are_equal(struct key_location x, struct key_location y);
+
 #endif

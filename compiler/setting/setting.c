@@ -75,8 +75,12 @@ static void origin_add(struct arena *a, const struct setting_row *row, struct se
 static struct place extension_place(
 	struct reader *r, const struct model_operation *op, const struct setting_row *row)
 {
-	return place_get(
+	struct place p = place_get(
 		r, op ? op->place : (struct place){ .path = "", .at = r->root }, row->name);
+
+	if (op && row->in_rules_since > 0)
+		p.at = NULL;
+	return p;
 }
 
 struct vec setting_origins(

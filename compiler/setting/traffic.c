@@ -21,11 +21,12 @@ enum {
 
 /* Reads a list of ranges. An empty list is refused, so that a template that yields no ranges cannot
  * open the API. */
-static void range_list_read(struct reader *r, struct place p, struct contract_words *ret)
+static void range_list_read(
+	struct reader *r, struct place p, size_t max, struct contract_words *ret)
 {
 	size_t i = 0;
 
-	if (!value_is_list(r, p, SOURCE_RANGES_MAX, "[10.0.0.0/8]"))
+	if (!value_is_list(r, p, max, "[10.0.0.0/8]"))
 		return;
 	ret->at = arena_alloc(r->a, json_len(p.at) * sizeof(*ret->at));
 	json_foreach (v, p.at) {
@@ -41,7 +42,7 @@ static void range_list_read(struct reader *r, struct place p, struct contract_wo
 	}
 }
 
-void traffic_read_source_ranges(const struct setting *s)
+static struct source_ranges *ranges_read(const struct setting *s, size_t max)
 {
 	static const char *const known[] = { "allow", "deny", NULL };
 	struct source_ranges *ranges = arena_alloc(s->r->a, sizeof(*ranges));
@@ -49,18 +50,34 @@ void traffic_read_source_ranges(const struct setting *s)
 	struct err err;
 
 	if (!value_is_object(s->r, s->p, known))
-		return;
+		return ranges;
 	/* The API server drops `allow: null`, which leaves an empty object. */
 	if (json_len(s->p.at) == 0)
 		reader_refuse(s->r, "InvalidSetting", s->p,
 			"has neither allow nor deny; add one of them, or remove it");
-	range_list_read(s->r, place_get(s->r, s->p, "allow"), &ranges->allow.texts);
+	range_list_read(s->r, place_get(s->r, s->p, "allow"), max, &ranges->allow.texts);
 	/* Unlike `allow`, `deny` may be an empty list. */
 	if (!json_is_array(deny.at) || json_len(deny.at) > 0)
-		range_list_read(s->r, deny, &ranges->deny.texts);
+		range_list_read(s->r, deny, max, &ranges->deny.texts);
 	if (!source_ranges_index(s->r->a, ranges, &err))
 		reader_refuse(s->r, "InvalidSetting", s->p, "%s", err.msg);
-	else if (ranges->allow.texts.n + ranges->deny.texts.n > 0)
+	return ranges;
+}
+
+void traffic_read_source_ranges(const struct setting *s)
+{
+	const uintptr_t key = (uintptr_t)s->p.at;
+	struct source_ranges *ranges = map_get(&s->m->shared_values, MAP_KEY(key));
+
+	if (!ranges) {
+		ranges = ranges_read(s, s->op ? SOURCE_RANGES_MAX_OF_OPERATION : SOURCE_RANGES_MAX);
+		map_set(s->r->a, &s->m->shared_values, MAP_KEY(key), ranges);
+	}
+	if (ranges->allow.texts.n + ranges->deny.texts.n == 0)
+		return;
+	if (s->op)
+		s->op->contract.source_ranges = ranges;
+	else
 		s->m->contract.source_ranges = ranges;
 }
 

@@ -312,6 +312,29 @@ spec:
                       match: {type: string, description: "Selects operations by operationId, by METHOD /path (without the base path) or by tag:NAME. Use * for all operations."}
                       optional: {type: boolean, description: Allow the rule to match no operation. Use this for an operation that exists only in some releases.}
                       open: {type: boolean, description: Allow calls without credentials. Cannot be true in a rule that matches by tag.}
+                      security:
+                        type: array
+                        description: >-
+                          The Securities that authenticate the operation's callers, instead of spec.security. Scopes, claims and
+                          the API's deny lists still apply. Cannot be set in a rule that matches by tag.
+                        minItems: 1
+                        maxItems: 16
+                        items: {type: string}
+                      sourceRanges:
+                        type: object
+                        description: Restricts the operation's callers by address, in addition to spec.sourceRanges. Other callers get 403.
+                        properties:
+                          allow: {type: array, minItems: 1, maxItems: 1000, items: {type: string}, description: The only ranges that may call the operation. Defaults to all addresses.}
+                          deny: {type: array, maxItems: 1000, items: {type: string}, description: "Ranges that may not call the operation, even if the allow list includes them."}
+                      respond:
+                        type: object
+                        description: >-
+                          A fixed response that admitted callers get instead of the backend's. An empty object cancels the response
+                          of an earlier rule.
+                        properties:
+                          status: {type: integer, minimum: 200, maximum: 599, description: The status of the response. A redirect needs the header Location.}
+                          headers: {type: object, maxProperties: 32, additionalProperties: {type: string}, description: "The headers of the response, as a map from header name to value."}
+                          body: {type: string, maxLength: 65536, description: "The body of the response. Content-Type defaults to application/json for a JSON object or array, and otherwise to text/plain."}
                       signIn: {type: boolean, description: "If true, callers must be admitted by forward authentication, which replaces the gateway's credentials. If false, that service is not asked. Cannot be set in a rule that matches by tag."}
                       identifyCallers: {type: boolean, description: "On an open operation, check any credentials that a caller sends, as a secured operation does. Calls without credentials pass as guests."}
                       scopes: {type: array, items: {type: string}, description: "The scopes that a caller needs. All of them are required, and they replace the document's scopes."}

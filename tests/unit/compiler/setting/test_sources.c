@@ -190,7 +190,9 @@ static bool source_set(
 	extensions_attach(&table);
 	const struct setting_row *row = setting_row_get(&table, g->extension);
 	const bool at_root = row->levels & 1U << EXTENSION_AT_ROOT;
-	const bool at_operation = row->levels & 1U << EXTENSION_AT_OPERATION;
+	/* A rule's ranges are a separate check, and no source of the API's. */
+	const bool at_operation =
+		row->in_rules_since == 0 && row->levels & 1U << EXTENSION_AT_OPERATION;
 
 	api->members[s] = arena_printf(
 		a, "%s: %s", s >= ROOT && s <= OVERLAY ? row->name : row->field, value);
