@@ -111,6 +111,11 @@ static bool block_can_be_missed(const struct served_operation *s)
 	return s->contract->n_apis > 1 && !operation_is_open(s->op) && portal_issuer_get(s->in);
 }
 
+static bool key_has_further_location(const struct served_operation *s)
+{
+	return s->op->n_key_locations > 0;
+}
+
 /* Sorted by fixed_in. */
 static const struct known_fault faults[] = {
 	{ STAGE_VERSION_TRANSPARENT, request_is_buffered,
@@ -135,6 +140,8 @@ static const struct known_fault faults[] = {
 		"the portal's credentials from another title or version are refused" },
 	{ STAGE_VERSION_KEY_MARK, portal_is_accepted,
 		"the portal's signing keys for tokens and API keys are interchangeable" },
+	{ STAGE_VERSION_KEY_LOCATIONS, key_has_further_location,
+		"API keys are accepted only in the header api_key" },
 };
 
 static bool contract_is_affected(

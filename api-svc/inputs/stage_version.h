@@ -23,6 +23,7 @@ enum {
 	STAGE_VERSION_SIGN_IN = 7,
 	STAGE_VERSION_DOCUMENTS = 7, /* blocks single documents, and knows their former names */
 	STAGE_VERSION_KEY_MARK = 8,  /* reads PORTAL_JWK_API_KEYS */
+	STAGE_VERSION_KEY_LOCATIONS = 8,
 };
 
 /* Returns the newest version of a stage that the API's image is known to read. is_own_build means

@@ -101,7 +101,19 @@ static struct json *soap_scopes(
 	return json_len(alternatives) > 0 ? alternatives : NULL;
 }
 
-static void set_security(struct arena *a, const struct contract *c,
+/* Describes where callers should send the scheme's key. */
+static struct json *key_json(struct arena *a, const struct operations_source *from,
+	const struct contract_operation *op, const struct contract_scheme *s)
+{
+	const struct key_location k = from->has_key_locations && op->n_key_locations > 0
+					      ? from->contract->key_locations[op->key_locations[0]]
+					      : scheme_key_location(s);
+
+	return json_format(a, "{'name':%s,'in':%s,'required':%b}", k.name,
+		k.in == KEY_IN_QUERY ? "query" : "header", op->key_too);
+}
+
+static void set_security(struct arena *a, const struct operations_source *from,
 	const struct contract_operation *op, struct json *json)
 {
 	static const char *const words[] = {
@@ -112,13 +124,11 @@ static void set_security(struct arena *a, const struct contract *c,
 	if (op->n_issuers > 0)
 		json_add_str(a, auth_types, "jwt");
 	for (size_t i = 0; i < op->n_schemes; i++) {
-		const struct contract_scheme *s = &c->schemes[op->schemes[i]];
+		const struct contract_scheme *s = &from->contract->schemes[op->schemes[i]];
 
 		json_add_str(a, auth_types, words[s->type]);
 		if (s->type == SCHEME_API_KEY)
-			json_set(a, json, "apiKey",
-				json_format(a, "{'name':%s,'in':%s,'required':%b}", s->name,
-					s->in == KEY_IN_QUERY ? "query" : "header", op->key_too));
+			json_set(a, json, "apiKey", key_json(a, from, op, s));
 	}
 	json_set(a, json, "security", auth_types);
 }
@@ -194,7 +204,7 @@ static struct json *operation_json(struct arena *a, const struct operations_sour
 	if (op->sign_in == SIGN_IN_REQUIRED)
 		json_set_bool(a, json, "signIn", true);
 	if (op->secured) {
-		set_security(a, from->contract, op, json);
+		set_security(a, from, op, json);
 		json_set(a, json, "issuers", other_issuers(a, from, op));
 	} else {
 		json_set_bool(a, json, "open", true);

@@ -18,6 +18,7 @@
 #include "compiler/setting/traffic.h"
 #include "gateway/core/auth/authorization.h"
 #include "gateway/core/auth/backend_jwt.h"
+#include "gateway/core/auth/place.h"
 #include "gateway/core/contract/endpoint.h"
 #include "gateway/core/contract/load.h"
 #include "gateway/core/mock.h"
@@ -376,10 +377,12 @@ static void put_endpoints(struct compiler *k, struct contract *c)
 
 static void put_cors_headers(struct arena *a, const struct contract *c, struct contract_api *api)
 {
+	struct key_location k;
+
 	cors_allow_credentials_in(a, api->cors, api->auth_header);
-	for (size_t i = 0; i < c->n_schemes; i++)
-		if (c->schemes[i].in == KEY_IN_HEADER)
-			cors_allow_credentials_in(a, api->cors, c->schemes[i].name);
+	for (size_t i = 0; contract_key_location(c, i, &k); i++)
+		if (k.in == KEY_IN_HEADER)
+			cors_allow_credentials_in(a, api->cors, k.name);
 }
 
 static struct contract *emit(struct compiler *k)
@@ -405,8 +408,10 @@ static struct contract *emit(struct compiler *k)
 	rivals_find(&k->whole, &k->models, &k->in->settings);
 	k->shared = shared_values_new(k->a, &k->models, c);
 	c->apis = arena_alloc(k->a, k->models.n * sizeof(*c->apis));
+	vec_foreach (const struct model *, m, &k->models)
+		put_api(k, m, &c->apis[m_i]);
+	/* CORS and tools need the key locations of all documents. */
 	vec_foreach (struct model *, m, &k->models) {
-		put_api(k, m, &c->apis[c->n_apis]);
 		unmet_guards_warn(k->in, m, c, &c->apis[c->n_apis]);
 		put_cors_headers(k->a, c, &c->apis[c->n_apis]);
 		forward_token_put(k->in, m, c, &c->apis[c->n_apis]);

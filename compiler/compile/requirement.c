@@ -157,7 +157,7 @@ static void type_mismatch_warn(struct reader *r, const struct model_name *n)
 	const char *type = n->security->type;
 	const bool takes_tokens = !security_is_key(n->security) && !str_eq_nocase(type, "basic");
 
-	if (!n->scheme || (n->place_name && str_eq_nocase(n->place_name, "Authorization")))
+	if (!n->scheme || security_scheme_may_be_token(n))
 		return;
 	/* An apiKey or basic scheme needs a Security of the same type. A scheme for tokens needs
 	 * any Security that accepts tokens. */

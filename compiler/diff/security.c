@@ -328,11 +328,29 @@ void diff_fixed_response(
 			"changed; check that callers can cope with it");
 }
 
+/* Allows the further headers in which the operation accepts an API key. */
+static void key_headers_allow(struct arena *a, const struct toolkit_inputs *in,
+	const struct model_operation *op, struct contract_cors *cors)
+{
+	bool takes_keys = false;
+
+	if (!cors || op->key_locations.n == 0)
+		return;
+	vec_foreach (const struct model_name *, n, &op->security->names)
+		takes_keys |= security_is_key(security_named(a, in, n));
+	vec_foreach (const struct model_name *, scheme, &op->key_locations)
+		if (takes_keys && scheme->in == KEY_IN_HEADER)
+			cors_allow_credentials_in(a, cors, scheme->place_name);
+}
+
 void diff_complete_cors(struct arena *a, const struct toolkit_inputs *in, struct model *m)
 {
 	const struct vec lists = model_security_lists(a, m, true);
 
 	cors_allow_credentials_in(a, m->contract.cors, m->contract.auth_header);
+	vec_foreach (const struct model_path *, p, &m->paths)
+		vec_foreach (const struct model_operation *, op, &p->operations)
+			key_headers_allow(a, in, op, m->contract.cors);
 	vec_foreach (const struct model_security *, list, &lists)
 		vec_foreach (const struct model_name *, n, &list->names) {
 			const struct toolkit_security *s = security_named(a, in, n);

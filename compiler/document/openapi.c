@@ -2,6 +2,7 @@
 
 #include <ctype.h>
 
+#include "compiler/document/key_locations.h"
 #include "compiler/document/paths.h"
 #include "compiler/extension.h"
 #include "compiler/lint/dropped_backends.h"
@@ -318,6 +319,7 @@ struct model *openapi_read(struct arena *a, const struct toolkit_document *d,
 	guards_check_sources(m);
 	access_apply(m);
 	dropped_backends_warn(m);
+	key_locations_choose(m);
 	sign_in_check(m);
 	guards_check_wildcards(m);
 	removed_hide(m);

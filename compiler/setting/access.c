@@ -20,7 +20,7 @@ enum {
 };
 
 /* Sets where callers send API keys: as the document declares if it has exactly one apiKey scheme,
- * and otherwise in the default header. */
+ * and otherwise in the default header. document/key_locations.h adds those of each operation. */
 static void key_place_read(struct reader *r, struct model_name *ret)
 {
 	struct model_name key = { 0 };

@@ -223,6 +223,11 @@ struct key_location security_key_location(struct arena *a, const struct model_na
 	return k;
 }
 
+bool security_scheme_may_be_token(const struct model_name *n)
+{
+	return n->place_name && str_eq_nocase(n->place_name, "Authorization");
+}
+
 bool key_locations_are_equal(struct key_location x, struct key_location y)
 {
 	return x.in == y.in && str_eq(x.name, y.name) && str_eq(x.cookie, y.cookie);

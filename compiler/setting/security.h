@@ -36,4 +36,7 @@ struct key_location security_key_location(struct arena *a, const struct model_na
 
 bool key_locations_are_equal(struct key_location x, struct key_location y);
 
+/* Returns whether the scheme is an API key in Authorization, as which Swagger 2 declares tokens. */
+bool security_scheme_may_be_token(const struct model_name *n);
+
 #endif

@@ -1,0 +1,15 @@
+/* Chooses where callers send their API keys if the API's Securities replace the document's schemes.
+ *
+ * A Security has one location: that of the document's only apiKey scheme, or else the header
+ * api_key. Each operation also accepts the locations that it declares, so that a further scheme in
+ * the document locks out no caller. */
+#ifndef COMPILER_DOCUMENT_KEY_LOCATIONS_H
+#define COMPILER_DOCUMENT_KEY_LOCATIONS_H
+
+#include "compiler/openapi/model.h"
+
+/* Sets key_locations of each operation, with the preferred location first. Call it after
+ * access_apply. */
+void key_locations_choose(struct model *m);
+
+#endif
