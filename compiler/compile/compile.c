@@ -10,6 +10,7 @@
 #include "compiler/compile/shared_values.h"
 #include "compiler/compile/trust.h"
 #include "compiler/compile/unmet_guards.h"
+#include "compiler/compile/widened_access.h"
 #include "compiler/document/openapi.h"
 #include "compiler/mcp/tools.h"
 #include "compiler/openapi/cors.h"
@@ -412,6 +413,7 @@ static struct contract *emit(struct compiler *k)
 		put_api(k, m, &c->apis[m_i]);
 	/* CORS and tools need the key locations of all documents. */
 	vec_foreach (struct model *, m, &k->models) {
+		widened_access_warn(k->in, m);
 		unmet_guards_warn(k->in, m, c, &c->apis[c->n_apis]);
 		put_cors_headers(k->a, c, &c->apis[c->n_apis]);
 		forward_token_put(k->in, m, c, &c->apis[c->n_apis]);

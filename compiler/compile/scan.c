@@ -5,6 +5,7 @@
 #include "compiler/compile/requirement.h"
 #include "compiler/compile/rivals.h"
 #include "compiler/compile/scripts.h"
+#include "compiler/compile/widened_access.h"
 #include "compiler/document/openapi.h"
 #include "compiler/mcp/descriptions.h"
 #include "compiler/openapi/model.h"
@@ -195,6 +196,7 @@ void toolkit_check_inputs(
 
 		vec_foreach (const struct model_security *, s, &lists)
 			requirements_check(&m->reader, in, s);
+		widened_access_warn(in, m);
 		forward_token_check(in, m);
 	}
 	if (ret->diagnostics.errors == 0)

@@ -286,6 +286,9 @@ void diff_security(
 	else if (!claim_rules_imply(&fresh->contract.claims, &old->contract.claims))
 		reader_warn(d->fresh, "OperationOpened", fresh->place,
 			"accepts callers with other claims now; check that they may call it");
+	else if (fresh->secured && !security_implies(fresh, old, SECURITY_SCHEMES))
+		reader_warn(d->fresh, "OperationOpened", fresh->place,
+			"accepts further credentials now; check that their holders may call it");
 }
 
 /* Returns whether `ranges` admit every address that can call the operation. */
