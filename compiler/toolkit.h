@@ -252,7 +252,9 @@ struct toolkit_scan {
 					 bearer) means the default Security */
 	bool needs_default_security;  /* an operation names nothing usable; also true while any
 					 scheme stands for it */
-	const char *default_security; /* a policy's, in place of the operator's; NULL: none */
+	bool has_unnamed_security;    /* an operation names no scheme at all */
+	struct toolkit_names defaulted;	   /* all names that the default Security can replace */
+	const char *default_security;	   /* a policy's, in place of the operator's; NULL: none */
 	struct toolkit_names endpoints;	   /* TargetEndpoints, "name" or "name.namespace" */
 	struct toolkit_names tiers;	   /* throttling tiers but "Unlimited" */
 	struct toolkit_names rate_limits;  /* those of them that must exist: of rateLimits */
@@ -271,6 +273,11 @@ struct toolkit_scan {
 /* Reports what can be seen without the named objects; names are as complete as the readable
  * documents allow. Reads the documents, fields and settings of the inputs. */
 void toolkit_scan(struct arena *a, const struct toolkit_inputs *in, struct toolkit_scan *ret);
+
+/* Returns whether an operation falls back to the default Security if only these Securities exist.
+ */
+bool toolkit_uses_default(
+	const struct toolkit_scan *scan, const struct toolkit_security *securities, size_t n);
 
 /* Reports as well what a compilation would refuse whatever objects there are. An API with an image
  * of its own is not compiled, and needs the names only. */

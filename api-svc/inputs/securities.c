@@ -430,7 +430,6 @@ void securities_read(struct inputs *in)
 {
 	const struct world *w = in->world;
 	const struct toolkit_scan *s = &in->scan;
-	bool uses_default = s->needs_default_security;
 
 	in->securities = arena_alloc(
 		w->arena, (s->securities.n + s->schemes.n + 1) * sizeof(*in->securities));
@@ -442,13 +441,16 @@ void securities_read(struct inputs *in)
 			toolkit_names_contain(&s->optional, name) && !scheme_is_bound(in, name);
 
 		read_security(w, in, name, !is_optional);
-		uses_default |= is_optional && !find_policy(w, in->ns, name);
 	}
 	/* A scheme that the document declares needs a Security only if it has had one. */
 	for (size_t i = 0; i < s->schemes.n; i++)
 		read_security(w, in, s->schemes.at[i], scheme_is_bound(in, s->schemes.at[i]));
-	if (uses_default)
-		read_security(w, in, securities_default(in), true);
+	const bool uses_default = toolkit_uses_default(s, in->securities, in->n_securities);
+
+	/* An unused default is still read if it exists, because the stages of running pods have it.
+	 */
+	if (uses_default || s->needs_default_security)
+		read_security(w, in, securities_default(in), uses_default);
 	if (!in->no_credentials)
 		return;
 	for (size_t i = 0; i < in->n_securities; i++)

@@ -149,7 +149,7 @@ void declared_complete(const struct inputs *in, struct toolkit_inputs *to, struc
 	for (size_t i = 0; i < scan->securities.n; i++)
 		if (!toolkit_names_contain(&scan->optional, scan->securities.at[i]))
 			security_add_placeholder(a, scan->securities.at[i], to, missing);
-	if (scan->needs_default_security || scan->optional.n > 0)
+	if (toolkit_uses_default(scan, to->securities, to->n_securities))
 		security_add_placeholder(a, to->settings.default_security, to, missing);
 	for (size_t i = 0; i < scan->endpoints.n; i++) {
 		const char *name = scan->endpoints.at[i];

@@ -21,6 +21,7 @@ struct found {
 	struct vec securities;
 	struct vec schemes;
 	struct vec optional;
+	struct vec defaulted;
 	struct vec endpoints;
 	struct vec tiers;
 	struct vec rate_limits;
@@ -42,6 +43,8 @@ static void add_names(struct arena *a, const struct model_security *list, struct
 		const char *name = n->is_of_policy ? n->name : scheme_object_name(a, n->name);
 
 		add(a, n->scheme ? &f->schemes : &f->securities, name);
+		if (scheme_may_use_default(n))
+			add(a, &f->defaulted, name);
 		if (scheme_may_use_default(n) && n->scheme)
 			ret->needs_default_security = true;
 		else if (scheme_may_use_default(n))
@@ -58,6 +61,7 @@ static void add_operation(struct arena *a, const struct model *m, const struct m
 		return;
 	if (!op->security || op->security->names.n == 0) {
 		ret->needs_default_security = true;
+		ret->has_unnamed_security = true;
 		return;
 	}
 	add_names(a, op->security, f, ret);
@@ -102,6 +106,17 @@ static struct toolkit_names names(struct arena *a, const struct vec *list)
 bool toolkit_names_contain(const struct toolkit_names *list, const char *name)
 {
 	return list->n > 0 && bsearch(&name, list->at, list->n, sizeof(*list->at), by_text);
+}
+
+bool toolkit_uses_default(
+	const struct toolkit_scan *scan, const struct toolkit_security *securities, size_t n)
+{
+	const struct toolkit_inputs in = { .securities = securities, .n_securities = n };
+
+	for (size_t i = 0; i < scan->defaulted.n; i++)
+		if (!security_find(&in, scan->defaulted.at[i]))
+			return true;
+	return scan->has_unnamed_security;
 }
 
 static void add_model(
@@ -169,6 +184,7 @@ static struct vec scan(struct arena *a, const struct toolkit_inputs *in, struct 
 	ret->securities = names(a, &f.securities);
 	ret->schemes = names(a, &f.schemes);
 	ret->optional = names(a, &f.optional);
+	ret->defaulted = names(a, &f.defaulted);
 	ret->endpoints = names(a, &f.endpoints);
 	ret->tiers = names(a, &f.tiers);
 	ret->rate_limits = names(a, &f.rate_limits);
