@@ -76,7 +76,7 @@ FEATURES = BODY_FEATURES | {
 NOT_CROSSED = {
     "no effect on calls": ["x-apim-published-version", "x-wso2-mode", "x-wso2-owner", "x-mediation-script"],
     "refused by the compiler": ["x-wso2-request-interceptor", "x-wso2-response-interceptor"],
-    "the gateway responds itself": ["x-apim-hidden", "x-apim-removed", "x-wso2-endpoint-implementation-type",
+    "the gateway responds itself": ["x-apim-hidden", "x-apim-removed", "x-apim-respond", "x-wso2-endpoint-implementation-type",
                                     "cors.allowMethods", "cors.allowHeaders"],
     "rules out some transports": ["x-wso2-transports", "x-wso2-mutual-ssl"],
     "only for tool calls, which are translated": ["x-apim-tool", "mcp.path", "mcp.outputSchemas", "mcp.maxResultBytes", "mcp.tokenBudget"],

@@ -183,7 +183,8 @@ csv_has_all_operations_and_names_what_it_cannot_read() {
 	k create configmap orders -n hr --from-file "$TMP/api/orders.yaml"
 	k apply -n hr -f - <<END
 {apiVersion: wso2.com/v1alpha1, kind: API, metadata: {name: pay}, spec: {definition: {configmapName: orders}, basePath: /pay,
- backends: [{url: "http://app"}], security: [jobs, absent], operations: [{match: "tag:admin", claims: {"=a": ['b,"c']}}]}}
+ backends: [{url: "http://app"}], security: [jobs, absent], operations: [{match: "tag:admin", claims: {"=a": ['b,"c']}},
+ {match: delete_user, security: [jobs], sourceRanges: {allow: [10.3.0.0/16]}, respond: {status: 410}}]}}
 ---
 {apiVersion: wso2.com/v1alpha1, kind: Security, metadata: {name: jobs}, spec: {type: apiKey, consumers: [{name: nightly, scopes: [write], claims: {"=a": 'b,"c'}, keySha256: ["$(printf %064d 1)"]}]}}
 END
@@ -192,6 +193,9 @@ END
 	says '"/orders/status","true"' cat "$TMP/csv"
 	says '"/orders/debug","false"' cat "$TMP/csv" # the policy has closed it
 	says "\"'"'=a: b,""c","nightly"' cat "$TMP/csv"
+	says '"/pay/users/{id}","false","jobs",' cat "$TMP/csv"
+	says 'sourceRanges.allow: 10.3.0.0/16 (spec.operations[1], delete_user)' cat "$TMP/csv"
+	says 'respond.status: 410' cat "$TMP/csv"
 	says 'cannot read the issuers and consumers of Security absent' cat "$TMP/csv"
 	k create clusterrole lister --verb=list --resource=apis.wso2.com
 	k create clusterrolebinding lister --clusterrole=lister --serviceaccount=default:author
@@ -249,6 +253,15 @@ END
 	k patch api pay -n audit --type=merge -p 'spec: {rollbackTo: abc}'
 	fails "$apictl" rollback pay -n audit --end --timeout=1 # no operator runs here
 	k get api pay -n audit -o json | jq -e '.spec | has("rollbackTo") | not'
+}
+
+test_explain_shows_the_access_of_a_rule() {
+	local edit='/tag:admin/a\    - {match: delete_user, security: [staff], sourceRanges: {deny: [10.3.0.0/16]}, respond: {status: 410}}'
+	says 'security | staff, audience orders | spec.operations[2], delete_user' edited "$edit"
+	says 'sourceRanges | deny: 10.2.0.0/16 | APIPolicy company, override' edited "$edit"
+	says 'sourceRanges | deny: 10.3.0.0/16 | spec.operations[2], delete_user' edited "$edit"
+	says 'respond | status: 410 | spec.operations[2], delete_user' edited "$edit"
+	fails grep '^backend' <(edited "$edit")
 }
 
 test_explain_and_diff_show_the_cost() {

@@ -177,6 +177,10 @@ static void source_ranges_warn_of_an_address_that_is_not_the_callers(void **stat
 		served_settle(s);
 		served_says(s, "UnusedFields", cases[i][3]);
 		served_says(s, "Ready", "True");
+		served_spec(s,
+			"{'sourceRanges':null,'operations':[{'match':'*','sourceRanges':{'allow':['10.0.0.0/8']}}]}");
+		served_settle(s);
+		served_says(s, "UnusedFields", cases[i][3]);
 	}
 }
 

@@ -267,6 +267,25 @@ static void a_lifted_override_does_not_fall_to_the_default_security(void **state
 	served_says(s, "PolicyApplied", "False");
 }
 
+static void a_lifted_override_restores_the_security_of_a_rule(void **state)
+{
+	struct served *s = cluster_new(*state);
+
+	issuer_put(s, "shop", "partner");
+	policy_put(s, STRICT);
+	api_start(s,
+		"{'security':['staff'],'operations':[{'match':'*','open':false,'security':['partner']}]}");
+	converge(s);
+	assert_string_equal(pod.contract->issuers->issuer, "login");
+	served_spec(s, TYPO);
+	memory_delete(&s->memory, KIND_API_POLICY, NULL, "company");
+	policy_put(s, "{'openOperations':[]}");
+	converge(s);
+	assert_string_equal(
+		pod.contract->issuers[*pod.contract->apis->paths->operations->issuers].issuer,
+		"partner");
+}
+
 static void a_followed_service_keeps_the_default_security_after_a_broken_edit(void **state)
 {
 	static const char *const edits[] = {
@@ -443,6 +462,7 @@ int main(void)
 		WITH_ARENA(an_invalid_edit_alone_changes_no_stage),
 		WITH_ARENA(a_closed_operation_gets_its_security_until_the_policy_is_deleted),
 		WITH_ARENA(a_lifted_override_does_not_fall_to_the_default_security),
+		WITH_ARENA(a_lifted_override_restores_the_security_of_a_rule),
 		WITH_ARENA(a_followed_service_keeps_the_default_security_after_a_broken_edit),
 		WITH_ARENA(a_closed_operation_gets_the_security_of_the_accepted_stage),
 		WITH_ARENA(an_unready_default_of_the_team_does_not_hold_back_a_policy),

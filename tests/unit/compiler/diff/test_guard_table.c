@@ -35,6 +35,7 @@ static const struct example {
 	{ "security", "[{o: [], key: []}]", .lax = "[o: []]" },
 	{ "security", "[o: [a], p: [b]]", .lax = "[o: [b], p: [a]]" },
 	{ "x-wso2-application-security", "{optional: false}", .lax = "{optional: true}" },
+	{ "x-apim-respond", "{status: 410}", .warns = true },
 	{ "x-apim-claims", "{role: [a]}", .warns = true },
 	{ "x-apim-tool", "{enabled: false}", .lax = NULL },
 	{ "x-apim-request-hook", "a.lua", .lax = NULL },

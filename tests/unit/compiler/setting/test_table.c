@@ -193,12 +193,15 @@ static void the_manual_has_each_setting(void **state)
 	{
 		assert_in_range(row->since, row->field ? 2 : 1, STAGE_VERSION);
 		if (row->field)
-			str_addf(&s, "| [`%s`](%s) | `%s` | %s | %s | %s | %s | %d |\n", row->field,
-				home_of(homes, spec, row->field), row->name,
+			str_addf(&s, "| [`%s`](%s) | `%s` | %s | %s | %s | %s | %d%s |\n",
+				row->field, home_of(homes, spec, row->field), row->name,
 				json_get(spec, row->field) ? "yes" : "",
 				json_get(rule_properties(spec), row->field) ? "yes" : "",
 				row->levels & SETTING_IN_POLICY ? "yes" : "", merges[row->merge],
-				row->since);
+				row->since,
+				row->in_rules_since > 0 ? arena_printf(*state, ", or %d in a rule",
+								  row->in_rules_since)
+							: "");
 	}
 	golden_file(*state, path, s.ptr);
 }

@@ -1,0 +1,118 @@
+#include "lib/base/arena.h"
+#include "lib/base/hash.h"
+#include "lib/json/json.h"
+#include "tests/support/served.h"
+#include "tests/support/unit.h"
+
+#define JWT "{'type':'jwt','entries':[{'issuer':'idp','jwksURL':'https://keys'}]}"
+#define KEYS "{'type':'apikey','entries':[],'consumers':[]}"
+
+static void security_put(struct served *s, const char *name, const char *policy)
+{
+	struct arena *a = s->arena;
+	const char *text = json_text(a, json_format(a, policy));
+
+	served_put(s, "Security", name, "'spec':{}");
+	served_put(s, "Secret", arena_printf(a, "%s-security", name),
+		arena_printf(
+			a, "'data':{'security.json':'%s'}", base64_encode(a, text, strlen(text))));
+}
+
+static struct served *shop_new(struct arena *a, const char *spec)
+{
+	struct served *s = served_new(a);
+
+	served_configure(s, "portal", "{}");
+	security_put(s, "users", JWT);
+	security_put(s, "jobs", KEYS);
+	served_put(s, "ConfigMap", "doc",
+		"'data':{'a.yaml':'{openapi: 3.0.0, info: {title: Store, version: v1}, servers: [url: http://b/store], "
+		"paths: {/hook: {get: {security: [jobs: []]}}, /orders: {get: {security: [users: []]}}}, "
+		"components: {securitySchemes: {users: {type: http, scheme: bearer}, "
+		"jobs: {type: apiKey, in: header, name: X-Key}, other: {type: apiKey, in: query, name: k}}}}'}");
+	served_spec(s, spec);
+	served_settle(s);
+	return s;
+}
+
+static const struct json *first_operation(struct served *s)
+{
+	return json_first(
+		json_path(served_get(s, KIND_PORTAL_API, "store"), "spec", "operations", NULL));
+}
+
+static void a_rule_ends_the_warning_and_shows_in_the_portal(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = shop_new(a, "{'security':['users','jobs']}");
+	const char *pod = json_canonical(a, served_template(s));
+
+	served_says(s, "Ready", "True");
+	served_says(s, "DocumentWarnings", "GuardDropped");
+	served_spec(s, "{'security':['users'],'operations':[{'match':'GET /hook','security':['jobs']}]}");
+	served_settle(s);
+	served_says(s, "Ready", "True");
+	served_says(s, "DocumentWarnings", "absent");
+	served_assert_has(s, first_operation(s), "\"security\":[\"apiKey\"]");
+	served_assert_has(s, json_next(first_operation(s)), "\"security\":[\"jwt\"]");
+	assert_string_equal(json_canonical(a, served_template(s)), pod);
+	served_spec(s, "{'operations':[{'match':'GET /hook','security':['gone']}]}");
+	served_settle(s);
+	served_says(s, "Ready", "or correct spec.operations");
+}
+
+static void a_released_image_gets_none_of_the_new_rules(void **state UNUSED)
+{
+	static const char *const rules[] = { "'match':'*','security':['users']",
+		"'match':'*','sourceRanges':{'deny':['10.0.0.1']}",
+		"'match':'*','respond':{'status':410}",
+		"'match':'later','optional':true,'respond':{'status':410}" };
+
+	for (size_t i = 0; i < ARRAY_LEN(rules); i++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		struct served *s = shop_new(a,
+			arena_printf(a,
+				"{'image':'registry/store:old','imageStageVersion':7,'operations':[{%s}]}",
+				rules[i]));
+
+		served_says(s, "Ready", "needs an image with stageVersion 8");
+	}
+}
+
+static void the_portal_shows_the_header_that_the_image_reads(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = shop_new(a, "{'security':['jobs']}");
+
+	served_assert_has(s, first_operation(s), "\"name\":\"x-key\"");
+	served_spec(s, "{'image':'registry/store:old','imageStageVersion':7}");
+	served_settle(s);
+	served_says(s, "Ready", "True");
+	served_says(s, "ImageOutdated", "only in the header api_key");
+	served_assert_has(s, first_operation(s), "\"name\":\"api_key\"");
+}
+
+static void only_a_scheme_without_a_security_needs_the_default(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = shop_new(a, "{}");
+
+	served_says(s, "Ready", "True");
+	served_document(s, "v1",
+		"security: [other: []]\ncomponents: {securitySchemes: {other: {type: oauth2}}}");
+	served_spec(s, "{'operations':[{'match':'*','open':false}]}");
+	served_settle(s);
+	served_says(s, "Ready", "Security \"default-security-jwt\" not found");
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_rule_ends_the_warning_and_shows_in_the_portal),
+		cmocka_unit_test(a_released_image_gets_none_of_the_new_rules),
+		cmocka_unit_test(the_portal_shows_the_header_that_the_image_reads),
+		cmocka_unit_test(only_a_scheme_without_a_security_needs_the_default),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
