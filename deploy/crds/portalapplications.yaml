@@ -72,7 +72,7 @@ spec:
                       ownerGroups:
                         type: array
                         description: >-
-                          The owner's groups when the secret was last changed. They determine which restricted scopes are granted.
+                          The group of a team, or the groups of a person whose record has none yet. They determine which restricted scopes are granted.
                         x-kubernetes-list-type: atomic
                         items: {type: string}
                       revokedBefore: {type: integer, format: int64, description: A Unix time that is part of the ids of new tokens. It rises whenever all tokens are revoked.}

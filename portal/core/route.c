@@ -160,6 +160,15 @@ static bool role_check(struct txn *t, const struct route *route)
 	return false;
 }
 
+static bool suspension_check(struct txn *t, const struct route *route)
+{
+	if (route->role == ROLE_CUSTOMER && (route->only_revokes || str_eq(route->method, "GET")))
+		return true;
+	fault_reply(t, 403, "your account is suspended until a publisher resumes it: %s",
+		t->caller.suspension);
+	return false;
+}
+
 static bool authorize(struct txn *t, const struct route *route)
 {
 	if (route->role == ROLE_NONE)
@@ -170,7 +179,7 @@ static bool authorize(struct txn *t, const struct route *route)
 		web_reply_header(t->arena, &t->response, "WWW-Authenticate", "Bearer");
 		return false;
 	}
-	if (!role_check(t, route))
+	if (t->caller.suspension ? !suspension_check(t, route) : !role_check(t, route))
 		return false;
 	if (!has_scope(&t->caller, route->scope)) {
 		fault_reply(t, 403,

@@ -46,6 +46,9 @@ struct route {
 	/* Also admits namespace publishers to a route for ROLE_PUBLISHER. The handler must then
 	 * check each API with caller.h. */
 	bool is_namespaced;
+	/* The route only revokes a key, so it admits a suspended person, who can otherwise only
+	 * read. */
+	bool only_revokes;
 };
 
 struct route_table {

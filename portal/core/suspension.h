@@ -1,5 +1,6 @@
 /* A publisher can suspend an owner of applications (a user or a group). Gateways then refuse that
- * owner's keys and tokens until the suspension is lifted.
+ * owner's keys and tokens until the suspension is lifted. A suspended user also loses their roles
+ * (people/person.h).
  *
  * Each suspension is stored in its own ConfigMap as {owner, reason, user, since}, so deleting the
  * applications does not end it.

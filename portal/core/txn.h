@@ -49,6 +49,10 @@ struct caller {
 	 * limited only by its role. */
 	const char *scope;
 	struct vec namespaces; /* const char *: those of a namespace publisher (caller.h) */
+	/* The OpenID account, as a stored person without its groups (people/person.h). It is NULL
+	 * for the built-in user. */
+	const struct json *account;
+	const char *suspension; /* its reason, or NULL if the caller is not suspended */
 };
 
 enum {

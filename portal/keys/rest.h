@@ -51,8 +51,8 @@ enum rest_refresh {
 enum rest_refresh rest_refresh(struct txn *t, const char *client, const char *token,
 	const char *scope, int64_t life_s, struct rest_tokens *ret) MUST_CHECK;
 
-/* Finds the caller of a REST access token. Returns false if the token is invalid or t->incomplete
- * is set. */
+/* Finds the caller of a REST access token, as they were when it was issued. Returns false if the
+ * token is invalid or t->incomplete is set. */
 bool rest_token_read(struct txn *t, const char *text, struct caller *ret) MUST_CHECK;
 
 enum rest_revocation {

@@ -18,6 +18,7 @@
 #include "portal/core/indexer.h"
 #include "portal/core/plans.h"
 #include "portal/core/portal.h"
+#include "portal/core/suspension.h"
 #include "portal/core/txn.h"
 #include "portal/mail/ledger.h"
 #include "portal/mail/message.h"
@@ -64,18 +65,18 @@ static const char *user_address(const struct composer *c, const char *user)
 	return arena_dup(c->t->arena, binding_address(c, &b));
 }
 
-static bool binding_has_namespace_of(
+static bool person_gets_requests(
 	const struct composer *c, const struct binding *b, const struct entry *e)
 {
 	struct arena *a = c->t->arena;
 	struct caller person = { .user = b->user };
-	struct err ignored; /* a damaged record grants no group */
 
-	if (b->groups)
-		person.groups =
-			json_texts(a, json_parse(a, b->groups, strlen(b->groups), &ignored));
+	vec_add(a, &person.groups, arena_dup(a, b->publisher_group));
+	person.groups = binding_groups(a, b, person.groups);
 	person.namespaces = provider_namespaces(a, &c->provider, &person.groups);
-	return caller_publishes(&person, e->gateway);
+	if (c->mailing->settings.requests_to.n == 0)
+		person.role = provider_role(&c->provider, &person.groups);
+	return caller_publishes(&person, e->gateway) && !suspension_of(c->t, b->user);
 }
 
 /* Returns the recipients of approval requests: the verified addresses of the API's publishers who
@@ -89,9 +90,7 @@ static struct vec publisher_addresses(const struct composer *c, const struct ent
 	vec_foreach (const char *, address, configured)
 		address_add(c->t->arena, &addresses, address);
 	vec_foreach (const struct binding *, b, &bindings)
-		if (binding_has_namespace_of(c, b, e) ||
-			(configured->n == 0 &&
-				provider_group_publishes(&c->provider, b->publisher_group)))
+		if (person_gets_requests(c, b, e))
 			address_add(c->t->arena, &addresses, binding_address(c, b));
 	return addresses;
 }

@@ -56,6 +56,15 @@ struct binding binding_watched(struct txn *t, struct arena *a, const char *user)
 		indexer_get(t->portal->settings, a, t->portal->ns, object_name(a, user)));
 }
 
+struct vec binding_groups(struct arena *a, const struct binding *b, struct vec copy)
+{
+	struct err ignored;
+
+	if (!b->groups)
+		return b->user ? copy : (struct vec){ .n = 0 };
+	return json_texts(a, json_parse(a, b->groups, strlen(b->groups), &ignored));
+}
+
 bool binding_is_for(const struct binding *b, const char *issuer, const char *subject)
 {
 	return b->subject && str_eq(b->issuer, issuer) && str_eq(b->subject, subject);

@@ -5,7 +5,7 @@
  * the entries user, issuer and subject. The local user's binding has neither issuer nor subject.
  * Each sign-in updates three more entries: email is the verified address, publisherGroup is the
  * group that makes the person a publisher or administrator, and groups is a JSON list that decides
- * which scopes the person's applications get.
+ * the person's roles and the scopes of their applications (ADR 193).
  *
  * binding_get and binding_find return false if an object has to be read first (see txn_get).
  */
@@ -45,6 +45,11 @@ bool binding_find(
 
 /* Returns the cached bindings (struct binding *) that have a publisher_group. */
 struct vec bindings_of_publishers(struct txn *t);
+
+/* Returns a person's groups (const char *). A missing or damaged binding grants none. Bindings of
+ * earlier releases lack the entry until the next sign-in, so they yield `copy`, the groups that are
+ * stored with a token or key. */
+struct vec binding_groups(struct arena *a, const struct binding *b, struct vec copy);
 
 bool binding_is_for(const struct binding *b, const char *issuer, const char *subject);
 

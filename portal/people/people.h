@@ -24,7 +24,7 @@ struct route_table;
 #define PEOPLE_ADMIN_SECRET "wso2apim-admin"
 
 /* Implements route_identify_fn. Fills t->caller from the session cookie or from a REST token
- * (SEAL_REST_TOKEN with members user, role, groups, scope). */
+ * (SEAL_REST_TOKEN with members user, account, role, groups, scope). */
 bool people_identify(struct txn *t);
 
 enum {

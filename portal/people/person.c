@@ -9,6 +9,7 @@
 #include "portal/core/indexer.h"
 #include "portal/core/owner.h"
 #include "portal/core/portal.h"
+#include "portal/core/suspension.h"
 #include "portal/people/binding.h"
 #include "portal/people/openid.h"
 #include "portal/people/provider.h"
@@ -103,42 +104,99 @@ struct json *person_json(
 		claims_match(t, p, claims));
 }
 
-const char *person_refusal(struct txn *t, const struct provider *p, const struct json *person)
+/* Returns the name of a required claim that the person's sign-in did not satisfy, or NULL. */
+static const char *unmet_claim(struct txn *t, const struct provider *p, const struct json *person)
 {
 	const struct json *matched = claims_match(t, p, json_get(person, "claims"));
-	const struct vec groups = json_texts(t->arena, json_get(person, "groups"));
 
 	vec_foreach (const struct required_claim *, c, &p->required_claims)
 		if (!json_get(matched, c->name))
-			return arena_printf(t->arena,
-				"Your account may not use this portal: its claim \"%s\" does not match "
-				"requiredClaims in ConfigMap " PROVIDER_SETTINGS ".",
-				c->name);
-	if (provider_role(p, &groups) == ROLE_NONE &&
-		provider_namespaces(t->arena, p, &groups).n == 0)
+			return c->name;
+	return NULL;
+}
+
+/* Sets the roles that the caller's groups grant, and returns whether there is any. */
+static bool roles_assign(struct txn *t, const struct provider *p, struct caller *c)
+{
+	c->role = provider_role(p, &c->groups);
+	c->namespaces = provider_namespaces(t->arena, p, &c->groups);
+	return c->role != ROLE_NONE || c->namespaces.n > 0;
+}
+
+const char *person_refusal(struct txn *t, const struct provider *p, const struct json *person)
+{
+	struct caller c = { .groups = json_texts(t->arena, json_get(person, "groups")) };
+	const char *claim = unmet_claim(t, p, person);
+
+	if (claim)
+		return arena_printf(t->arena,
+			"Your account may not use this portal: its claim \"%s\" does not match "
+			"requiredClaims in ConfigMap " PROVIDER_SETTINGS ".",
+			claim);
+	if (!roles_assign(t, p, &c))
 		return "Your account may not use this portal: it is in no group of customers, subscribers, "
 		       "namespacePublishers, publishers or admins in ConfigMap " PROVIDER_SETTINGS
 		       ".";
 	return NULL;
 }
 
-bool person_read(struct txn *t, const struct json *person, struct caller *ret)
+static bool account_is_valid(struct txn *t, const struct provider *p, const struct binding *b,
+	const struct json *account)
 {
-	const char *user = json_get_str(person, "user");
-	const char *subject = json_get_str(person, "subject");
+	const char *subject = json_get_str(account, "subject");
+
+	/* The REST tokens of earlier releases have only the user name. */
+	if (!account)
+		return !b->user || str_eq(b->issuer, p->issuer);
+	return str_eq(json_get_str(account, "issuer"), p->issuer) && !unmet_claim(t, p, account) &&
+	       (!subject || binding_is_for(b, p->issuer, subject));
+}
+
+/* Takes everything from a suspended caller that reaches beyond their own applications. The router
+ * also refuses their changes. */
+static void suspension_apply(struct txn *t, struct caller *c)
+{
+	const struct json *suspension = suspension_of(t, c->user);
+	const char *reason = json_get_str(suspension, "reason");
+
+	if (!suspension)
+		return;
+	c->suspension = reason ? reason : "";
+	c->groups = c->namespaces = (struct vec){ .n = 0 };
+	if (c->role > ROLE_CUSTOMER)
+		c->role = ROLE_CUSTOMER;
+}
+
+bool person_resolve(struct txn *t, struct caller *c)
+{
+	const enum role issued_role = c->role;
 	struct binding binding;
 	struct provider p;
 
-	if (!provider_get(t, &p) || !p.issuer ||
-		!str_eq(p.issuer, json_get_str(person, "issuer")) || person_refusal(t, &p, person))
+	if (!provider_get(t, &p) || !p.issuer || !binding_get(t, c->user, &binding) ||
+		!account_is_valid(t, &p, &binding, c->account))
 		return false;
-	/* The user name must still be bound to this OpenID account. */
-	if (subject &&
-		(!binding_get(t, user, &binding) || !binding_is_for(&binding, p.issuer, subject)))
+	/* A valid account lacks a binding only if it last signed in before bindings existed. */
+	if ((binding.user || !c->account) && !json_get(c->account, PERSON_WITHOUT_GROUPS))
+		c->groups = binding_groups(t->arena, &binding, c->groups);
+	if (!roles_assign(t, &p, c))
 		return false;
-	*ret = (struct caller){ .user = user,
-		.groups = json_texts(t->arena, json_get(person, "groups")) };
-	ret->role = provider_role(&p, &ret->groups);
-	ret->namespaces = provider_namespaces(t->arena, &p, &ret->groups);
+	/* Without an account, the name may have changed hands, so the token gains no role. */
+	if (!c->account && c->role > issued_role)
+		c->role = issued_role;
+	suspension_apply(t, c);
 	return true;
+}
+
+bool person_read(struct txn *t, const struct json *person, struct caller *ret)
+{
+	struct json *account = json_dup(t->arena, person);
+
+	*ret = (struct caller){ .user = json_get_str(person, "user"),
+		.groups = json_texts(t->arena, json_get(person, "groups")),
+		.account = account };
+	if (!ret->user)
+		return false;
+	json_remove(account, "groups");
+	return person_resolve(t, ret);
 }

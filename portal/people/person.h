@@ -3,7 +3,8 @@
  *
  * `issuer` and `subject` identify the account at the provider. `claims` contains the values that
  * satisfied the setting requiredClaims. If a stored person has no `subject`, personal_renew adds it
- * at the next sign-in. */
+ * at the next sign-in. `groups` is only a copy for binding_groups and for replicas of an earlier
+ * release. A sign-in at which the provider withheld the groups adds PERSON_WITHOUT_GROUPS. */
 #ifndef PORTAL_PEOPLE_PERSON_H
 #define PORTAL_PEOPLE_PERSON_H
 
@@ -18,6 +19,8 @@ struct json;
 struct provider;
 struct txn;
 
+#define PERSON_WITHOUT_GROUPS "withoutGroups"
+
 enum {
 	PERSON_MAX_GROUPS = 2000, /* in bytes, because browsers limit cookies to 4096 */
 };
@@ -30,8 +33,12 @@ struct json *person_json(
 /* Returns a sentence that explains why the settings refuse the person, or NULL if they do not. */
 const char *person_refusal(struct txn *t, const struct provider *p, const struct json *person);
 
-/* Turns a stored person into a caller. Returns false if the provider has changed, the settings
- * refuse the person, the name is no longer bound to the person, or t->incomplete is set. */
+/* Gives a caller with a user name and an account the present groups, roles and suspension. Returns
+ * false if the provider has changed, the settings refuse the person, the name is no longer bound to
+ * the account, or t->incomplete is set. */
+bool person_resolve(struct txn *t, struct caller *c) MUST_CHECK;
+
+/* Turns a stored person into a caller, with the result of person_resolve. */
 bool person_read(struct txn *t, const struct json *person, struct caller *ret) MUST_CHECK;
 
 #endif

@@ -50,7 +50,7 @@ const char *personal_add(struct txn *t, const char *user, const struct json *ses
 
 void personal_remove(struct txn *t, const char *user, const struct vec *all, const char *id);
 
-/* Updates the user's tokens after a sign-in, so that they have the session's groups. Tokens that
+/* Updates the user's tokens after a sign-in, so that they have the session's claims. Tokens that
  * were stored without an OpenID subject get this account's. Tokens of another account that once had
  * this user name are deleted. Returns false if an object has to be read first (see txn_get). */
 bool personal_renew(struct txn *t, const char *user, const struct json *session) MUST_CHECK;

@@ -79,11 +79,11 @@ static void me(struct txn *t)
 		return;
 	web_reply_json(t->arena, &t->response, 200,
 		json_prune(json_format(t->arena,
-			"{'user':%s,'role':%s,'groups':%j,'namespaces':%j,'email':%s}",
+			"{'user':%s,'role':%s,'groups':%j,'namespaces':%j,'email':%s,'suspensionReason':%s}",
 			t->caller.user, role_name(t->caller.role),
 			json_of_texts(t->arena, &t->caller.groups),
 			namespaces->n > 0 ? json_of_texts(t->arena, namespaces) : NULL,
-			binding.email)));
+			binding.email, t->caller.suspension)));
 	web_reply_header(t->arena, &t->response, "Cache-Control", "no-store");
 }
 
@@ -146,7 +146,7 @@ static const struct route routes[] = {
 		.path = "/auth/me",
 		.role = ROLE_CUSTOMER,
 		.summary =
-			"who has signed in: user, role, groups, namespaces, and a verified email",
+			"who has signed in: user, role, groups, namespaces, a verified email, and suspensionReason",
 		.handle = me },
 };
 

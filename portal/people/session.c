@@ -13,7 +13,6 @@
 #include "portal/people/local.h"
 #include "portal/people/people.h"
 #include "portal/people/person.h"
-#include "portal/people/provider.h"
 
 /* ---- the cookie ---- */
 
@@ -133,24 +132,20 @@ static bool identify_session(struct txn *t)
 	return true;
 }
 
-/* A REST token has only the groups, so an edit of namespacePublishers applies to it at once. */
-static bool namespaces_read(struct txn *t, struct caller *c)
+/* Replaces the role and groups that a REST token was issued with by the present ones. */
+static bool token_caller_resolve(struct txn *t, struct caller *c)
 {
-	struct provider p;
+	/* Only the built-in user is an administrator without being in a group. */
+	const bool is_local = !c->account && c->role == ROLE_ADMIN && c->groups.n == 0;
 
-	if (c->groups.n == 0 || c->role >= ROLE_PUBLISHER)
-		return true;
-	if (!provider_get(t, &p))
-		return false;
-	c->namespaces = provider_namespaces(t->arena, &p, &c->groups);
-	return true;
+	return is_local || person_resolve(t, c);
 }
 
 static bool identify_token(struct txn *t, const char *token)
 {
 	struct caller caller;
 
-	if (rest_token_read(t, token, &caller) && namespaces_read(t, &caller)) {
+	if (rest_token_read(t, token, &caller) && token_caller_resolve(t, &caller)) {
 		t->caller = caller;
 		return true;
 	}

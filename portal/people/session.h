@@ -3,7 +3,7 @@
  *
  * The session of the local (built-in) user ends when the password changes. An OpenID user's session
  * ends when the issuer changes, or when the user name is no longer bound to that account
- * (binding.h). The role is computed for each request, from the user's groups at the sign-in.
+ * (binding.h). The role is computed for each request, from the groups in that binding.
  */
 #ifndef PORTAL_PEOPLE_SESSION_H
 #define PORTAL_PEOPLE_SESSION_H

@@ -278,7 +278,7 @@ static void binding_renew(struct txn *t, const struct provider *p, const struct 
 	struct binding b = { .user = json_get_str(person, "user"),
 		.issuer = p->issuer,
 		.subject = json_get_str(claims, "sub"),
-		.groups = bound->groups,
+		.groups = bound->user ? bound->groups : "[]",
 		.object = bound->object };
 
 	if (!groups_are_withheld(t, p, claims))
@@ -302,21 +302,24 @@ static void begin_session(struct txn *t, const struct provider *p, const struct 
 	struct binding bound = { .user = NULL };
 	const char *user = user_resolve(t, p, claims, &bound);
 	const bool is_new = !bound.user;
-	const struct json *person;
+	struct json *person;
 	const char *refusal;
 	bool has_account;
 
 	if (!user)
 		return;
 	person = person_json(t, p, user, claims);
+	/* The binding keeps its groups for running programs, but this sign-in does not prove them.
+	 */
+	if (is_withheld)
+		json_set_bool(t->arena, person, PERSON_WITHOUT_GROUPS, true);
 	refusal = person_refusal(t, p, person);
 	/* A person who is refused at the first sign-in does not reserve a user name. */
 	has_account = !refusal || !is_new;
 	if (has_account)
 		binding_renew(t, p, claims, person, &bound);
 	/* Update the personal tokens even if the person is refused, so that the tokens do not keep
-	 * groups that the person has lost. If the provider withheld the groups, the tokens keep
-	 * theirs. */
+	 * claims that the person has lost. */
 	if (!is_withheld && has_account && !personal_renew(t, user, person))
 		return;
 	if (refusal) {

@@ -104,6 +104,11 @@ void token_page_add(struct txn *t)
 
 	if (!s || !personal_list(t, t->caller.user, &all))
 		return;
+	if (t->caller.suspension) {
+		show(t, 403, &all,
+			"<p role=\"alert\">Your account is suspended, so you can only revoke tokens.</p>\n");
+		return;
+	}
 	error = form_error(t->arena, &all, name, n);
 	if (error) {
 		show(t, 400, &all, arena_printf(t->arena, "<p role=\"alert\">%s</p>\n", error));

@@ -26,17 +26,18 @@
 
 #define ROUTE(method, path, role, scope, body, summary, handler, fields)                           \
 	{                                                                                          \
-		method, path, role, scope, body, false, summary, handler, fields, false            \
+		method, path, role, scope, body, false, summary, handler, fields, false, false     \
 	}
 /* A route for publishers, including those of single namespaces. */
 #define NAMESPACED(method, path, scope, body, summary, handler, fields)                            \
 	{                                                                                          \
-		method, path, ROLE_PUBLISHER, scope, body, false, summary, handler, fields, true   \
+		method, path, ROLE_PUBLISHER, scope, body, false, summary, handler, fields, true,  \
+			false                                                                      \
 	}
 #define MISSING(method, body)                                                                      \
 	{                                                                                          \
 		method, "/api/am/" ROUTE_ALL_BELOW, ROLE_NONE, NULL, body, false, NULL,            \
-			rest_missing, NULL, false                                                  \
+			rest_missing, NULL, false, false                                           \
 	}
 
 static const struct route routes[] = {
@@ -76,10 +77,11 @@ static const struct route routes[] = {
 		"delete an imported API", rest_api_delete, NULL),
 	/* These two routes accept a large body, which ROUTE cannot express. */
 	{ "POST", PUBLISHER_NEW "/apis", ROLE_PUBLISHER, CREATE, BODY_JSON, true, "create an API",
-		rest_api_create, "name! version! context! operations endpointConfig " ACCESS,
+		rest_api_create, "name! version! context! operations endpointConfig " ACCESS, false,
 		false },
 	{ "PUT", PUBLISHER_NEW "/apis/{id}", ROLE_PUBLISHER, CREATE, BODY_JSON, true,
-		"change description, tiers, tags and visibility", rest_api_update, ACCESS, false },
+		"change description, tiers, tags and visibility", rest_api_update, ACCESS, false,
+		false },
 	ROUTE("POST", PUBLISHER_NEW "/apis/import-openapi", ROLE_PUBLISHER, CREATE, BODY_FILE,
 		"create an API from its OpenAPI document", rest_api_import_document,
 		"file! additionalProperties"),
@@ -151,8 +153,9 @@ static const struct route routes[] = {
 	ROUTE("POST", STORE "/applications/{id}/api-keys/{type}/generate", ROLE_CUSTOMER, API_KEY,
 		BODY_JSON, "an API key for the APIs that the application subscribed to",
 		rest_api_key_generate, "validityPeriod name apiIds"),
-	ROUTE("POST", STORE "/applications/{id}/api-keys/{type}/revoke", ROLE_CUSTOMER, API_KEY,
-		BODY_JSON, "end an API key", rest_api_key_revoke, "apikey!"),
+	{ "POST", STORE "/applications/{id}/api-keys/{type}/revoke", ROLE_CUSTOMER, API_KEY,
+		BODY_JSON, false, "end an API key", rest_api_key_revoke, "apikey!",
+		.only_revokes = true },
 	ROUTE("GET", STORE "/subscriptions", ROLE_CUSTOMER, SUBSCRIBE, BODY_NONE,
 		"subscriptions of an application, or to an API", rest_subscriptions,
 		"?applicationId ?apiId " PAGE),

@@ -72,6 +72,7 @@ static const struct route routes[] = {
 		.role = ROLE_CUSTOMER,
 		.scope = "apim:subscribe",
 		.summary = "revoke an API key, or a consumer secret with its tokens",
+		.only_revokes = true,
 		.handle = site_key_revoke },
 	{ .method = "GET",
 		.path = ROOT "/subscriptions/{id}/keys",

@@ -3,10 +3,10 @@
 #include <string.h>
 
 #include "lib/base/arena.h"
-#include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "portal/core/catalog.h"
+#include "portal/core/owner.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
 #include "portal/people/binding.h"
@@ -93,12 +93,11 @@ struct vec claims_apis(struct txn *t, const struct application *app, enum key_ty
 
 struct vec claims_owner_groups(struct txn *t, const struct application *app, enum key_type type)
 {
-	const char *text = binding_watched(t, t->arena, app->owner).groups;
-	struct err ignored; /* a damaged record grants no group */
+	const struct binding b = binding_watched(t, t->arena, app->owner);
 
-	if (!text)
+	if (owner_group(app->owner))
 		return app->keys[type].groups;
-	return json_texts(t->arena, json_parse(t->arena, text, strlen(text), &ignored));
+	return binding_groups(t->arena, &b, app->keys[type].groups);
 }
 
 /* Returns whether one of the groups is in a scope's `roles`. An empty list allows all. */

@@ -26,8 +26,7 @@ struct subscribed {
 struct vec claims_apis(struct txn *t, const struct application *app, enum key_type type,
 	const struct vec *resources);
 
-/* Returns the groups (const char *) that the owner had at the last sign-in. An owner without such a
- * record, such as a team, has the groups that are stored with the key. */
+/* Returns the groups (const char *) in the owner's binding, or the group of a team. */
 struct vec claims_owner_groups(struct txn *t, const struct application *app, enum key_type type);
 
 /* Returns the granted scopes. A requested scope is granted if one of the APIs declares it, and none

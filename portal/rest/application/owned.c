@@ -18,6 +18,7 @@
 #include "portal/core/portal.h"
 #include "portal/core/suspension.h"
 #include "portal/core/txn.h"
+#include "portal/people/binding.h"
 #include "portal/rest/application/blocked_owners.h"
 #include "portal/rest/application/claim.h"
 #include "portal/rest/tiers.h"
@@ -309,12 +310,15 @@ bool application_new(struct txn *t, const char *owner, struct application *ret)
 }
 
 /* Returns the groups that determine which scopes a key may get. The key of a group's application
- * gets only that group, not the other groups of the member who created it. A user's key gets that
- * user's current groups, or keeps `stored` if somebody else sent the request. */
+ * gets only that group, not the other groups of the member who created it. A user's key needs
+ * groups only while their binding has none, and keeps `stored` if somebody else sent the request.
+ */
 static struct vec owner_groups(struct txn *t, const char *owner, struct vec stored)
 {
 	struct vec groups = { .n = 0 };
 
+	if (owner && binding_watched(t, t->arena, owner).groups)
+		return groups;
 	if (!owner_group(owner))
 		return str_eq(owner, t->caller.user) ? t->caller.groups : stored;
 	vec_add(t->arena, &groups, arena_dup(t->arena, owner_group(owner)));

@@ -3,6 +3,7 @@ import {form} from './action.js'
 import {el, show, soft} from './dom.js'
 import {getAll, person, signInLink, store} from './server.js'
 import {createApplication, groupOf, ownerFields} from './team.js'
+import {suspensionNews} from './upgrade.js'
 import {counted} from './words.js'
 
 export async function applicationsPage(main) {
@@ -15,7 +16,7 @@ export async function applicationsPage(main) {
 	const all = await getAll(store('/applications?'))
 	const name = el('input', {required: true, maxlength: 70})
 	const fields = ownerFields(who)
-	show(main, heading,
+	show(main, heading, suspensionNews(who),
 		all.length ? el('ul', {class: 'apis'}, all.map(application => el('li', {},
 			el('h2', {}, el('a', {href: `/devportal/applications/${application.applicationId}`}, application.name)), soft(`Subscribed to ${counted(application.subscriptionCount, 'API')}`),
 			groupOf(application.owner) && el('div', {}, el('span', {class: 'mark'}, `Team ${groupOf(application.owner)}`)))))

@@ -33,6 +33,7 @@ function categoryLinks({categories}, chosen) {
 }
 
 async function empty(who) {
+	if (who?.suspensionReason) return el('p', {class: 'panel warn'}, `Your account is suspended: ${who.suspensionReason}`)
 	if (who?.role === 'customer') return el('p', {class: 'panel'}, 'No API is offered to customers yet.')
 	return el('div', {class: 'panel'},
 		el('p', {}, who ? 'There is no API yet.' : 'No API is public. Sign in to see those that are meant for you.'),

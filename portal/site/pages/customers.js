@@ -30,7 +30,7 @@ function suspensionButton({owner, suspension}, again) {
 	return button('Suspend', () => {
 		const reason = reasonField('Reason, which the customer reads')
 		return confirmation('Suspend', [el('h2', {}, `Suspend ${ownerText(owner)}?`),
-			el('p', {}, 'All APIs refuse their keys and tokens within 5 seconds. The same keys work again when you resume.'), reason.view],
+			el('p', {}, 'All APIs refuse their keys and tokens within 5 seconds, and a person also loses their roles and teams in the portal. Everything works again when you resume.'), reason.view],
 		() => ask('POST', portal('/customers/suspend'), {owner, reason: reason.read()}).then(again))
 	})
 }

@@ -26,7 +26,10 @@ bool inquirer_is_known(struct txn *t)
 		return oauth_client_read(t, &c);
 	switch (people_password(t, name, password, &caller, &wait_s)) {
 	case PEOPLE_OK:
-		return !t->incomplete;
+		if (caller.suspension)
+			oauth_refuse(t, 401, "invalid_client",
+				"the account is suspended: use another user's password");
+		return !t->incomplete && !caller.suspension;
 	case PEOPLE_WRONG:
 		if (!t->incomplete)
 			oauth_refuse(t, 401, "invalid_client", "wrong user name or password");

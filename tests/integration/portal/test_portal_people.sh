@@ -94,6 +94,30 @@ test_personal_token_of_a_namespace_publisher_changes_only_the_own_apis() {
 	grep "outside the user's namespaces" "$TMP/said"
 }
 
+# customers BROWSER ACTION OWNER
+customers() {
+	browse "$1" "$portal/api/portal/v1/customers/$2" -H "Origin: $portal" --json "{\"owner\": \"$3\", \"reason\": \"has left\"}"
+}
+
+test_suspended_person_loses_all_roles_but_the_administrator_does_not() {
+	local token suspended='{"user":"ann","role":"customer","groups":[],"suspensionReason":"has left"}'
+	with_provider
+	browse boss "$portal/auth/password" -H "Origin: $portal" -d user=admin --data-urlencode "password=$(administrator)" -d to=/auth/me
+	sign_in ann ann
+	token=$(personal_token ann)
+	expect '' customers ann suspend admin
+	expect '' customers boss suspend ann
+	expect "$suspended" me ann
+	expect "$suspended" program ann "$token"
+	expect "$suspended" sign_in ann ann
+	browse ann "$portal/auth/token" -H "Origin: $portal" -d name=more -d days=366 | grep 'you can only revoke tokens'
+	browse program "$portal/oauth2/introspect" -u "ann:$token" -d token=any | grep 'is suspended'
+	customers ann resume ann | grep 'is suspended'
+	expect '' customers boss resume admin
+	expect '' customers boss resume ann
+	expect '{"user":"ann","role":"publisher","groups":["api-makers","sales"]}' program ann "$token"
+}
+
 test_host_that_is_not_listed_is_named() {
 	with_provider
 	curl -s --max-time "$PATIENCE" -H 'Host: portal.example.com' "$portal/auth/login" | grep '&quot;portal.example.com&quot; is not a known host name'

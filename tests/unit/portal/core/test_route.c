@@ -16,15 +16,15 @@ static void tell_name(struct txn *t)
 }
 
 static const struct route routes[] = {
-	{ "GET", "/open", ROLE_NONE, NULL, BODY_NONE, false, "", tell, NULL, false },
+	{ "GET", "/open", ROLE_NONE, NULL, BODY_NONE, false, "", tell, NULL, false, false },
 	{ "GET", "/apis/{id}", ROLE_SUBSCRIBER, "apim:subscribe", BODY_NONE, false, "", tell, NULL,
-		false },
+		false, false },
 	{ "DELETE", "/apis/{id}", ROLE_PUBLISHER, "apim:api_delete apim:api_create", BODY_NONE,
-		false, "", tell, NULL, false },
+		false, "", tell, NULL, false, false },
 	{ "POST", "/{version:v0.15|v1}/things", ROLE_NONE, NULL, BODY_JSON, false, "", tell_name,
-		"name! ?limit colour ?kind!", false },
+		"name! ?limit colour ?kind!", false, false },
 	{ "GET", "/apis/" ROUTE_ALL_BELOW, ROLE_NONE, NULL, BODY_NONE, false, NULL, tell, NULL,
-		false },
+		false, false },
 };
 
 static struct caller visitor;

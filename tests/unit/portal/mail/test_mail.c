@@ -275,6 +275,13 @@ static void request_goes_to_the_publishers_of_its_namespace(void **state)
 	requests_add(s, api, "cus", 1);
 	assert_int_equal(compose(s), 2);
 	assert_string_equal(((struct mail *)mailing.mails.at[1])->to, "sam@example.com");
+	as("admin", ROLE_ADMIN);
+	assert_int_equal(ask(s, "POST", "/api/portal/v1/customers/suspend",
+				 "{'owner':'sam','reason':'has left'}")
+				 .status,
+		204);
+	requests_add(s, api, "cus", 1);
+	assert_int_equal(compose(s), 1);
 }
 
 int main(void)

@@ -1,4 +1,5 @@
 /* Which person has a name in the portal, and which people may sign in. */
+#include "portal/keys/rest.h"
 #include "portal/people/personal.h"
 #include "tests/unit/portal/people/provider.h"
 
@@ -250,6 +251,7 @@ static void groups_overage_is_reported_and_leaves_personal_tokens(void **state)
 	assert_int_equal(r.status, 200);
 	assert_non_null(strstr(r.body, "groupsClaim"));
 	assert_true(is_signed_in(s, cookie_of(s, &r)));
+	assert_non_null(strstr(me(s, cookie_of(s, &r)), "\"groups\":[]"));
 	assert_int_equal(role_of(s, token), ROLE_PUBLISHER);
 }
 
@@ -340,6 +342,64 @@ static void namespace_publisher_may_sign_in_without_another_role(void **state)
 	}
 }
 
+static struct rest_tokens rest_tokens;
+
+static void rest_token_grant(struct txn *t)
+{
+	password_check(t);
+	if (!t->incomplete && rest_grant(t, "client", &t->caller, NULL, 0, &rest_tokens))
+		t->response.status = 200;
+}
+
+static enum role role_with(struct scene *s, const char *name, const char *value)
+{
+	s->request = (struct web_request){ .method = "GET", .path = "/auth/me", .body = "" };
+	header(s, name, value);
+	return scene_run(s, router_handle).caller.role;
+}
+
+/* Checks the session, the personal token `password`, and the last REST token. */
+static void assert_role(struct scene *s, const char *cookie, enum role role)
+{
+	assert_int_equal(role_with(s, "Cookie", cookie), role);
+	assert_int_equal(role_of(s, password), role);
+	assert_int_equal(
+		role_with(s, "Authorization", arena_printf(s->a, "Bearer %s", rest_tokens.access)),
+		role);
+}
+
+static void record_edit(struct scene *s, const char *data)
+{
+	const struct ref ref = { KIND_CONFIG_MAP, "wso2", object_of(s, "user", "ann") };
+
+	memory_put(&s->memory,
+		arena_printf(s->a,
+			"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'namespace':'wso2','name':'%s'},'data':%s}",
+			ref.name, data));
+	portal_cache_object(&s->portal, ref, NULL);
+}
+
+static void every_credential_has_the_role_of_the_record(void **state)
+{
+	struct scene *s = *state;
+	const char *cookie = session_of(s, NULL);
+
+	password = personal_token_new(s, cookie);
+	assert_int_equal(scene_run(s, rest_token_grant).response.status, 200);
+	record_edit(s, "{'groups':null}"); /* as in earlier releases */
+	assert_role(s, cookie, ROLE_PUBLISHER);
+	record_edit(s, "{'groups':'[]'}");
+	assert_role(s, cookie, ROLE_SUBSCRIBER);
+	record_edit(s, "{'groups':'damaged'}");
+	assert_role(s, cookie, ROLE_SUBSCRIBER);
+	(void)session_of(s, "{'groups':['/api-admins']}");
+	assert_role(s, cookie, ROLE_ADMIN);
+	configure(s, "'admins':'others'");
+	assert_role(s, cookie, ROLE_SUBSCRIBER);
+	record_edit(s, "{'subject':'another'}");
+	assert_role(s, cookie, ROLE_NONE);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -360,6 +420,7 @@ int main(void)
 		TEST(subscribers_limits_sign_in_to_the_listed_groups),
 		TEST(guesses_from_the_same_address_do_not_delay_a_personal_token),
 		TEST(namespace_publisher_may_sign_in_without_another_role),
+		TEST(every_credential_has_the_role_of_the_record),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

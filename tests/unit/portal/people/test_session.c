@@ -3,6 +3,7 @@
 #include "lib/json/json.h"
 #include "portal/core/route.h"
 #include "portal/keys/rest.h"
+#include "portal/people/binding.h"
 #include "portal/people/people.h"
 #include "portal/people/person.h"
 #include "portal/people/session.h"
@@ -157,11 +158,14 @@ static void request_of_another_site_never_acts_for_a_person(void **state)
 
 static struct rest_tokens tokens;
 
+/* Issues a token without an account, beside a binding without groups, as earlier releases did. */
 static void grant(struct txn *t)
 {
 	struct caller ann = { .user = "ann", .role = ROLE_SUBSCRIBER };
 
 	vec_add(t->arena, &ann.groups, arena_dup(t->arena, "sales"));
+	txn_put_config_map(t, NULL, "portal-people", json_format(t->arena, "{'issuer':'i'}"));
+	binding_write(t, &(struct binding){ .user = "ann", .issuer = "i", .subject = "1" });
 	if (rest_grant(t, "client", &ann, "apim:subscribe", 60, &tokens))
 		t->response.status = 200;
 }

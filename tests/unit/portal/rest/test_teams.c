@@ -1,4 +1,5 @@
 /* Applications that belong to a group. */
+#include "portal/people/binding.h"
 #include "tests/unit/portal/rest/scene.h"
 
 #define ADMIN "/api/am/admin/v0.16"
@@ -150,6 +151,9 @@ static void a_shared_key_has_only_the_scopes_of_its_group(void **state)
 	const char *id;
 
 	as_member(s, "ann", "shop auditors");
+	put(s, arena_printf(s->a,
+		       "{'apiVersion':'v1','kind':'ConfigMap','metadata':{'namespace':'wso2','name':'%s'},'data':{'user':'ann'}}",
+		       binding_object(&(struct txn){ .arena = s->a }, "ann")));
 	id = create(s, "{'name':'till'}");
 	subscribe(s, id, api);
 	below(s, "POST", id, "/generate-keys", "{}");

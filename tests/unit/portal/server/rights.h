@@ -3,6 +3,7 @@
 #define TESTS_UNIT_PORTAL_SERVER_RIGHTS_H
 
 #include "portal/keys/rest.h"
+#include "portal/people/binding.h"
 #include "portal/server/routes.h"
 #include "tests/unit/portal/rest/scene.h"
 
@@ -146,7 +147,8 @@ static inline void grant(struct txn *t)
 		t->response.status = 200;
 }
 
-/* A token as /oauth2/token gives it; NULL for nobody. The user is in the group team-USER. */
+/* A token as /oauth2/token gives it; NULL for nobody. The user is in the group team-USER, and in
+ * one that grants the role. */
 static inline const char *token_of(
 	struct scene *s, const char *user, enum role role, const char *scope)
 {
@@ -157,8 +159,15 @@ static inline const char *token_of(
 
 	if (!user)
 		return NULL;
-	granted = (struct caller){ .user = user, .role = role, .scope = scope };
-	vec_add(s->a, &granted.groups, arena_printf(s->a, "team-%s", user));
+	put(s, "{'apiVersion':'v1','kind':'ConfigMap','metadata':{'namespace':'wso2','name':'portal-people'},'data':{'issuer':'i','clientId':'portal',"
+	       "'customers':'customer','subscribers':'subscriber','publishers':'publisher','admins':'admin'}}");
+	put(s, arena_printf(s->a,
+		       "{'apiVersion':'v1','kind':'ConfigMap','metadata':{'namespace':'wso2','name':'%s'},"
+		       "'data':{'user':'%s','issuer':'i','subject':'%s','groups':'[\\'team-%s\\',\\'%s\\']'}}",
+		       binding_object(&t, user), user, user, user, role_name(role)));
+	granted = (struct caller){ .user = user,
+		.scope = scope,
+		.account = json_format(s->a, "{'issuer':'i','subject':%s}", user) };
 	txn_run(&t, grant, &s->kube);
 	assert_int_equal(t.response.status, 200);
 	return tokens.access;

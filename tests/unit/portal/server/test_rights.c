@@ -209,6 +209,35 @@ static void credentials_that_are_sent_have_to_be_good(void **state)
 	assert_int_equal(status_with(s, "Basic YWRtaW46d3Jvbmc=", "/openapi.json"), 200);
 }
 
+static void suspended_person_only_reads_and_revokes_by_every_route(void **state)
+{
+	struct scene *s = *state;
+	const char *token = token_of(s, "ada", ROLE_ADMIN, all_scopes);
+
+	assert_int_equal(ask(s, "POST", "/api/portal/v1/customers/suspend",
+				 "{'owner':'ada','reason':'has left'}")
+				 .status,
+		204);
+	for (size_t c = 0; c < ARRAY_LEN(rights) * ARRAY_LEN(methods); c++) {
+		const char *method = methods[c % ARRAY_LEN(methods)];
+		const char *path = path_for(s, rights[c / ARRAY_LEN(methods)].path, ID + 1, ID + 1);
+		const char cell = rights[c / ARRAY_LEN(methods)].cells[c % ARRAY_LEN(methods)];
+		const bool is_allowed =
+			cell == 'c' && (str_eq(method, "GET") || str_ends(path, "/revoke") ||
+					       str_ends(path, "/keys/any"));
+
+		if (least(cell) != ROLE_NONE &&
+			(ask_as(s, token, method, path, "{}").status != 403) != is_allowed)
+			fail_msg("%s %s", method, path);
+	}
+	assert_string_equal(ask_as(s, token, "GET", "/auth/me", "{}").text,
+		"{\"user\":\"ada\",\"role\":\"customer\",\"groups\":[],\"suspensionReason\":\"has left\"}");
+	assert_int_equal(
+		ask(s, "POST", "/api/portal/v1/customers/resume", "{'owner':'ada'}").status, 204);
+	assert_string_equal(
+		text_of(ask_as(s, token, "GET", "/auth/me", "{}").json, "role"), "admin");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -218,6 +247,7 @@ int main(void)
 		SCENE_TEST(somebody_elses_application_is_not_found),
 		SCENE_TEST(customer_learns_nothing_of_what_is_not_offered),
 		SCENE_TEST(credentials_that_are_sent_have_to_be_good),
+		SCENE_TEST(suspended_person_only_reads_and_revokes_by_every_route),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -2,6 +2,7 @@
 #include "gateway/core/auth/jwt/jwks.h"
 #include "gateway/core/auth/jwt/signature.h"
 #include "gateway/core/auth/jwt/token.h"
+#include "portal/people/binding.h"
 #include "portal/token/access.h"
 #include "tests/unit/portal/token/scene.h"
 
@@ -111,6 +112,13 @@ static void scope_needs_its_group(void **state)
 		"am_application_scope read");
 	vec_add(s->a, &app.keys[KEY_PRODUCTION].groups, arena_dup(s->a, "staff"));
 	scene_write(s, &app);
+	/* The key's groups count only beside a record of an earlier release, which has none. */
+	assert_string_equal(json_get_str(claims(s, get_token(s, "&scope=read write")), "scope"),
+		"am_application_scope read");
+	scene_put(s,
+		arena_printf(s->a,
+			"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'namespace':'wso2','name':'%s'},'data':{'user':'%s'}}",
+			binding_object(&(struct txn){ .arena = s->a }, app.owner), app.owner));
 	assert_string_equal(json_get_str(claims(s, get_token(s, "&scope=read write")), "scope"),
 		"am_application_scope read write");
 }
