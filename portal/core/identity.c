@@ -69,7 +69,9 @@ void identity_decode(struct arena *a, const struct json *config_map, struct api_
 	struct err ignored;
 	const struct json *list = text ? json_parse(a, text, strlen(text), &ignored) : NULL;
 
-	*ret = (struct api_identity){ .gateway = json_get_str(data, "api"), .stored = text };
+	*ret = (struct api_identity){ .gateway = json_get_str(data, "api"),
+		.uid = json_get_str(data, "uid"),
+		.stored = text };
 	if (declared)
 		ret->declared = json_parse(a, declared, strlen(declared), &ignored);
 	(void)clock_parse(json_get_str(data, "absentSince"), &ret->absent_s);
@@ -109,10 +111,11 @@ static const char *documents_text(struct arena *a, const struct api_identity *ap
 
 struct json *identity_encode(struct arena *a, const struct api_identity *api)
 {
-	return json_prune(json_format(a, "{'api':%s,'documents':%s,'declared':%s,'absentSince':%s}",
-		api->gateway, documents_text(a, api),
-		api->declared ? json_text(a, api->declared) : NULL,
-		api->absent_s > 0 ? clock_rfc3339(a, api->absent_s * MS_PER_S) : NULL));
+	return json_prune(
+		json_format(a, "{'api':%s,'uid':%s,'documents':%s,'declared':%s,'absentSince':%s}",
+			api->gateway, api->uid, documents_text(a, api),
+			api->declared ? json_text(a, api->declared) : NULL,
+			api->absent_s > 0 ? clock_rfc3339(a, api->absent_s * MS_PER_S) : NULL));
 }
 
 /* ---- complete sets of documents ---- */
@@ -212,6 +215,14 @@ static void pairs_match(struct api_identity *api, const struct vec *entries, mat
 	}
 }
 
+/* The uid reveals a deletion that the portal has missed. */
+static bool api_is_recreated(const struct api_identity *api)
+{
+	const char *uid = first_document(api)->api_uid;
+
+	return api->absent_s > 0 || (uid && api->uid && !str_eq(uid, api->uid));
+}
+
 static void complete_set_match(struct api_identity *api, const struct vec *entries)
 {
 	const bool has_only_document =
@@ -221,7 +232,7 @@ static void complete_set_match(struct api_identity *api, const struct vec *entri
 	pairs_match(api, entries, has_returned);
 	pairs_match(api, entries, has_same_name);
 	pairs_match(api, entries, has_same_title);
-	if (has_only_document)
+	if (has_only_document && !api_is_recreated(api))
 		pairs_match(api, entries, is_current);
 }
 
@@ -380,9 +391,11 @@ void identity_match(struct arena *a, struct api_identity *api, const struct map 
 		documents_add(a, api, &entries, taken_ids);
 		documents_update(a, api);
 		api->has_changed = api->absent_s > 0 ||
+				   !str_eq(api->uid, first_document(api)->api_uid) ||
 				   !str_eq(api->stored, documents_text(a, api)) ||
 				   !json_equal(stored_declaration, api->declared);
 		api->absent_s = 0;
+		api->uid = first_document(api)->api_uid;
 	} else if (api->stored) {
 		partial_set_match(api);
 	} else {

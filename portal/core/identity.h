@@ -2,13 +2,13 @@
  *
  * Subscriptions, restrictions and usage belong to a document's id. api-svc names PortalAPIs by
  * position and they are deleted with their API, so the portal stores the ids in one ConfigMap for
- * each API. Recreating an API is therefore no different from editing it.
+ * each API. A recreated API therefore keeps them.
  *
  * A running document gets the id of the stored document that, in this order,
  * 1. has its base path;
  * 2. was removed earlier, and had its base path and title;
  * 3. has its title and version, or else its title, if no other document had or has that;
- * 4. was the API's only document, if the API still has only one.
+ * 4. was the API's only document, if the API still has only one and was not deleted since.
  * Any other document gets a new id.
  */
 #ifndef PORTAL_CORE_IDENTITY_H
@@ -57,6 +57,7 @@ struct document_identity {
 struct api_identity {
 	const char *gateway;  /* "<namespace>/<API>" */
 	struct vec documents; /* struct document_identity * */
+	const char *uid;      /* of the API object, or NULL if it is unknown */
 	int64_t absent_s;     /* when the API was found to be absent, or 0 */
 	const char *stored;   /* the documents as the ConfigMap has them; NULL without one */
 	bool is_unreadable;   /* the ConfigMap is damaged, so no document gets an id */

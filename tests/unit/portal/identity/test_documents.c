@@ -37,10 +37,12 @@ static void documents_write(struct scene *s, const char *documents, bool is_back
 struct history {
 	const char *steps[3];
 	const char *origins; /* for each final document, its first base path, or "+" if it is new */
+	const char *origins_if_recreated;
 };
 
 static void history_check(const struct history *h, bool is_backwards, bool recreates)
 {
+	const char *origins = recreates ? h->origins_if_recreated : h->origins;
 	const char *last = NULL;
 	const char *id_of_a;
 	const char *id_of_b;
@@ -49,6 +51,7 @@ static void history_check(const struct history *h, bool is_backwards, bool recre
 
 	scene_begin(&state);
 	s = state;
+	api_keeps_uid = true;
 	documents_write(s, h->steps[0], is_backwards);
 	id_of_a = id_at(s, "prod", "/a");
 	id_of_b = id_at(s, "prod", "/b");
@@ -60,39 +63,42 @@ static void history_check(const struct history *h, bool is_backwards, bool recre
 		last = h->steps[i];
 		documents_write(s, last, is_backwards);
 	}
-	assert_int_equal(catalog_entries(s->portal.catalog)->n, strlen(h->origins));
-	for (size_t i = 0; last && h->origins[i]; i++) {
+	assert_int_equal(catalog_entries(s->portal.catalog)->n, strlen(origins));
+	for (size_t i = 0; last && origins[i]; i++) {
 		const char *id = id_at(s, "prod", arena_printf(s->a, "/%c", last[4 * i]));
 
-		if (str_eq(id, id_of_a) != (h->origins[i] == 'a') ||
-			str_eq(id, id_of_b) != (h->origins[i] == 'b'))
+		if (str_eq(id, id_of_a) != (origins[i] == 'a') ||
+			str_eq(id, id_of_b) != (origins[i] == 'b'))
 			fail_msg("from %s to %s: document %zu has the wrong id", h->steps[0], last,
 				i);
 	}
+	api_keeps_uid = false;
 	scene_end(&state);
 }
 
 static void documents_are_matched_by_base_path_and_title(void **state UNUSED)
 {
 	static const struct history histories[] = {
-		{ { "aA1", "xX2" }, "a" },
-		{ { "aA1", "bB1 aA1" }, "+a" },
-		{ { "aA1", "xX1 yY1" }, "++" },
-		{ { "aA1 bB1", "bB1" }, "b" },
-		{ { "aA1 bB1", "xX1" }, "+" },
-		{ { "aA1 bB1", "bB1 aA1" }, "ba" },
-		{ { "aA1 bB1", "xB2 aY1" }, "ba" },
-		{ { "aA1 bB1", "aB1 bA1" }, "ab" },
-		{ { "aA1 bB1", "aA1 xX1" }, "a+" },
-		{ { "aA1 bA2", "yA2 xA1" }, "ba" },
-		{ { "aA1 bA2", "bA2 cA3" }, "b+" },
-		{ { "aA1 bA2", "xA2 yA3" }, "b+" },
-		{ { "aA1 bA2", "xA3 yA4" }, "++" },
-		{ { "aA1 bB1", "aA1", "aA1 xX1" }, "a+" },
-		{ { "aA1 bB1", "aA1", "aA1 bX1" }, "a+" },
-		{ { "aA1 bB1", "aA1", "xX1 bB2 aA1" }, "+ba" },
-		{ { "aA1 bB1", "aA1", "bB1" }, "b" },
-		{ { "aA1 bB1", "bB1", "xX1" }, "b" },
+		{ { "aA1", "xX2" }, "a", "+" },
+		{ { "aA1", "xA2" }, "a", "a" },
+		{ { "aA1", "aX2" }, "a", "a" },
+		{ { "aA1", "bB1 aA1" }, "+a", "+a" },
+		{ { "aA1", "xX1 yY1" }, "++", "++" },
+		{ { "aA1 bB1", "bB1" }, "b", "b" },
+		{ { "aA1 bB1", "xX1" }, "+", "+" },
+		{ { "aA1 bB1", "bB1 aA1" }, "ba", "ba" },
+		{ { "aA1 bB1", "xB2 aY1" }, "ba", "ba" },
+		{ { "aA1 bB1", "aB1 bA1" }, "ab", "ab" },
+		{ { "aA1 bB1", "aA1 xX1" }, "a+", "a+" },
+		{ { "aA1 bA2", "yA2 xA1" }, "ba", "ba" },
+		{ { "aA1 bA2", "bA2 cA3" }, "b+", "b+" },
+		{ { "aA1 bA2", "xA2 yA3" }, "b+", "b+" },
+		{ { "aA1 bA2", "xA3 yA4" }, "++", "++" },
+		{ { "aA1 bB1", "aA1", "aA1 xX1" }, "a+", "a+" },
+		{ { "aA1 bB1", "aA1", "aA1 bX1" }, "a+", "a+" },
+		{ { "aA1 bB1", "aA1", "xX1 bB2 aA1" }, "+ba", "+ba" },
+		{ { "aA1 bB1", "aA1", "bB1" }, "b", "b" },
+		{ { "aA1 bB1", "bB1", "xX1" }, "b", "+" },
 	};
 
 	for (size_t i = 0; i < ARRAY_LEN(histories); i++)
@@ -325,6 +331,20 @@ static void many_subscribers_lose_their_keys_in_batches(void **state)
 		assert_true(is_revoked(s, keys[i]));
 }
 
+static void another_api_inherits_nothing_even_if_the_portal_missed_the_deletion(void **state)
+{
+	struct scene *s = *state;
+	const char *id = deploy(s, "prod", "v1", "");
+	const struct subscriber ann = subscriber_new(s, "ann", id);
+
+	assert_int_equal(site(s, "PATCH", id, "/settings", HR_ONLY).status, 200);
+	documents_write(s, "xX1", false);
+	assert_true(outsider_sees(s, id_at(s, "prod", "/x")));
+	assert_string_equal(opens(s, ann), "nothing");
+	assert_false(name_opens(s, "/x", "Payroll", "v1"));
+	assert_string_equal(deploy(s, "prod", "v1", ""), id);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -340,6 +360,7 @@ int main(void)
 		SCENE_TEST(subscription_that_ends_while_the_api_is_absent_loses_its_keys),
 		SCENE_TEST(damaged_identity_is_an_error_and_opens_nothing),
 		SCENE_TEST(many_subscribers_lose_their_keys_in_batches),
+		SCENE_TEST(another_api_inherits_nothing_even_if_the_portal_missed_the_deletion),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -30,7 +30,10 @@ static inline void settle(struct scene *s)
 	assert_int_equal(maintain(s, &s->portal), 204);
 }
 
-/* Writes a PortalAPI of the API "pay". Each write has another owner, as after a recreation. */
+static bool api_keeps_uid;
+
+/* Writes a PortalAPI of the API "pay". Unless api_keeps_uid is set, each write has another owner,
+ * as after a recreation. */
 static inline void document_put(struct scene *s, const char *ns, const char *name, const char *spec)
 {
 	static int uid;
@@ -41,7 +44,7 @@ static inline void document_put(struct scene *s, const char *ns, const char *nam
 	put(s, arena_printf(s->a,
 		       "{'apiVersion':'wso2.com/v1alpha1','kind':'PortalAPI','metadata':{'namespace':'%s',"
 		       "'name':'%s','ownerReferences':[{'uid':'u%d'}]},'spec':{'api':'pay',%s}}",
-		       ns, name, ++uid, spec));
+		       ns, name, api_keeps_uid ? uid : ++uid, spec));
 }
 
 static inline void document_delete(struct scene *s, const char *ns, const char *name)
