@@ -10,6 +10,7 @@
 #include "portal/rest/application/blocked_owners.h"
 #include "portal/rest/application/owned.h"
 #include "portal/rest/application/subscribers.h"
+#include "portal/rest/intake.h"
 #include "portal/rest/record.h"
 
 static void unjoined_write(struct txn *t, struct record *r, enum join join)
@@ -188,6 +189,7 @@ bool join_advance(struct txn *t, const struct entry *e)
 {
 	const struct entry *api;
 	struct vec namesakes;
+	bool is_certain;
 	struct record r;
 
 	if (!e->record)
@@ -202,12 +204,13 @@ bool join_advance(struct txn *t, const struct entry *e)
 	if (namesakes.n == 0)
 		return false;
 	api = namesakes.at[0];
-	if (namesakes.n == 1 && api->join == JOIN_NONE)
+	is_certain = namesakes.n == 1 && intake_may_join(t, e->context, api);
+	if (is_certain && api->join == JOIN_NONE)
 		return join_store(t, e, api) || t->incomplete;
-	if (!record_open(t, e, &r))
+	if (!record_open(t, e, &r) || t->incomplete)
 		return true;
 	/* A replacement ends the import's id, which its subscribers would need. */
-	if (namesakes.n == 1 && r.project_map && subscribers_of(t, e).n == 0) {
+	if (is_certain && r.project_map && subscribers_of(t, e).n == 0) {
 		project_replace(t, &r, api);
 		return true;
 	}

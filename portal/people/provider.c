@@ -226,6 +226,14 @@ bool provider_group_has_namespace(const struct provider *p, const char *group)
 	return false;
 }
 
+bool provider_namespace_has_team(const struct provider *p, const char *ns)
+{
+	vec_foreach (const struct namespace_grant *, grant, &p->namespace_grants)
+		if (str_eq(grant->ns, ns))
+			return true;
+	return false;
+}
+
 struct vec provider_namespaces(struct arena *a, const struct provider *p, const struct vec *groups)
 {
 	struct vec namespaces = { .n = 0 };

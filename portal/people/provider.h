@@ -64,6 +64,9 @@ struct vec provider_namespaces(struct arena *a, const struct provider *p, const 
 
 bool provider_group_has_namespace(const struct provider *p, const char *group);
 
+/* Returns whether namespacePublishers gives the namespace to any group. */
+bool provider_namespace_has_team(const struct provider *p, const char *ns);
+
 /* Returns whether the group's members are global publishers or administrators. */
 bool provider_group_publishes(const struct provider *p, const char *group);
 

@@ -25,7 +25,7 @@ static const char *version_substitute(struct arena *a, const char *path, const c
 
 /* Returns the API's base path. The document takes precedence, because gateways use it, and the
  * context in api.yaml is the fallback. */
-static const char *context_of(struct arena *a, const struct project *p)
+const char *project_context(struct arena *a, const struct project *p)
 {
 	const char *path = json_get_str(p->document, "x-wso2-basePath");
 
@@ -109,7 +109,7 @@ struct json *project_published(struct arena *a, const struct project *p)
 {
 	const struct vec hidden = hidden_find(a, p->document);
 
-	return openapi_published(a, hidden_remove(a, p->document, &hidden), context_of(a, p));
+	return openapi_published(a, hidden_remove(a, p->document, &hidden), project_context(a, p));
 }
 
 /* ---- the listing ---- */
@@ -149,7 +149,7 @@ bool project_check_restrictions(struct arena *a, const struct project *p, struct
 
 struct json *project_listing(struct arena *a, const struct project *p)
 {
-	const char *context = context_of(a, p);
+	const char *context = project_context(a, p);
 	const char *description = json_get_str(p->api, "description");
 	const char *provider = json_get_str(json_get(p->api, "id"), "providerName");
 

@@ -75,4 +75,7 @@ struct json *project_listing(struct arena *a, const struct project *p);
 struct json *project_document(
 	struct arena *a, const char *file, const char *text, size_t n, struct err *err) MUST_CHECK;
 
+/* Returns the base path under which the project is listed. */
+const char *project_context(struct arena *a, const struct project *p);
+
 #endif

@@ -1,5 +1,7 @@
 #include "portal/rest/intake.h"
 
+#include <string.h>
+
 #include "lib/api/name.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -8,6 +10,7 @@
 #include "portal/core/fault.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
+#include "portal/people/provider.h"
 #include "portal/project/project.h"
 #include "portal/rest/apiview.h"
 #include "portal/rest/listed.h"
@@ -112,14 +115,52 @@ static void api_restrict(struct txn *t, struct record *r)
 		record_restrict(t, r, settings);
 }
 
-bool intake(struct txn *t, struct project *p, enum intake how, struct record *ret)
+/* Removes the version from a base path, because WSO2's clients append it by themselves. */
+static const char *context_stem(struct arena *a, const char *context, const char *version)
+{
+	const char *const suffixes[] = { "/", arena_printf(a, "/%s", version) };
+	char *stem = arena_dup(a, context);
+
+	for (size_t i = 0; i < ARRAY_LEN(suffixes); i++)
+		if (str_ends(stem, suffixes[i]))
+			stem[strlen(stem) - strlen(suffixes[i])] = '\0';
+	return stem;
+}
+
+bool intake_may_join(struct txn *t, const char *context, const struct entry *api)
+{
+	struct arena *a = t->arena;
+	const char *stem = context_stem(a, context, api->version);
+	struct provider p;
+
+	if (str_eq(stem, context_stem(a, api->context, api->version)))
+		return true;
+	/* A later version follows the import that has already joined. */
+	if (api->join == JOIN_DONE &&
+		str_eq(stem, context_stem(a, api->record->context, api->record->version)))
+		return true;
+	return provider_get(t, &p) &&
+	       !provider_namespace_has_team(&p, gateway_ref(a, KIND_API, api->gateway).ns);
+}
+
+/* Returns the entry that the project describes, or NULL if it gets its own. */
+static const struct entry *target_find(struct txn *t, const struct project *p)
 {
 	const struct entry *e = api_named(t, project_name(p), project_version(p));
+
+	if (!e || !e->gateway || api_has_import(e, project_name(p), project_version(p)))
+		return e;
+	return intake_may_join(t, project_context(t->arena, p), e) ? e : NULL;
+}
+
+bool intake(struct txn *t, struct project *p, enum intake how, struct record *ret)
+{
+	const struct entry *e = target_find(t, p);
 	enum lifecycle state;
 	const char *id;
 
-	if (!name_and_version_are_valid(t, p) || !exists_as_expected(t, p, e, how) ||
-		!state_after(t, p, e, &state))
+	if (t->incomplete || !name_and_version_are_valid(t, p) ||
+		!exists_as_expected(t, p, e, how) || !state_after(t, p, e, &state))
 		return false;
 	if (!(e ? record_open(t, e, ret)
 		: record_new(t, project_name(p), project_version(p), ret)) ||

@@ -22,6 +22,11 @@ enum intake {
  * must return (see txn.h). */
 bool intake(struct txn *t, struct project *p, enum intake how, struct record *ret) MUST_CHECK;
 
+/* Returns whether an import with this base path may join its namesake without a publisher's choice.
+ * Any team can deploy a title and version, so in a team's namespace the base path must agree, too.
+ * Ignore the result if t->incomplete is set. */
+bool intake_may_join(struct txn *t, const char *context, const struct entry *api);
+
 /* Responds with the API as it will be listed. */
 void intake_reply(struct txn *t, const struct record *r, const struct project *p, int status);
 

@@ -7,6 +7,7 @@
 #include "portal/core/fault.h"
 #include "portal/core/portal.h"
 #include "portal/core/txn.h"
+#include "portal/rest/intake.h"
 #include "portal/rest/listed.h"
 #include "portal/site/handlers.h"
 
@@ -21,8 +22,9 @@ static const char *state_name(const struct entry *e)
 }
 
 /* Explains why an import has no running API. Returns NULL for any other entry. */
-static const char *reason_of(struct arena *a, const struct entry *e, const struct vec *namesakes)
+static const char *reason_of(struct txn *t, const struct entry *e, const struct vec *namesakes)
 {
+	struct arena *a = t->arena;
 	const struct entry *first = namesakes->n > 0 ? namesakes->at[0] : NULL;
 
 	if (e->join == JOIN_NONE || e->api.name)
@@ -36,6 +38,10 @@ static const char *reason_of(struct arena *a, const struct entry *e, const struc
 		return arena_printf(a,
 			"%zu running APIs have this title and version. Choose the one that the import describes.",
 			namesakes->n);
+	if (first && !intake_may_join(t, e->context, first))
+		return arena_printf(a,
+			"The API %s has this title and version, but belongs to a team and has the base path %s instead of %s. Choose the API that the import describes.",
+			first->gateway, first->context, e->context);
 	if (first && first->join == JOIN_DONE)
 		return arena_printf(a,
 			"The API %s has this title and version, but already has an import. To update that import, delete this one and import the project again.",
@@ -62,7 +68,7 @@ void site_join(struct txn *t)
 						     api->id, api->gateway, api->context));
 	web_reply_json(a, &t->response, 200,
 		json_format(a, "{'state':%s,'gateway':%s,'reason':%s,'candidates':%j}",
-			state_name(e), e->gateway, reason_of(a, e, &namesakes), candidates));
+			state_name(e), e->gateway, reason_of(t, e, &namesakes), candidates));
 }
 
 static bool may_join(struct txn *t, const struct entry *import, const struct entry *api)

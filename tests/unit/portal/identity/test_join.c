@@ -471,6 +471,57 @@ static void blocking_production_leaves_only_sandbox_keys_bound(void **state)
 	assert_true(is_bound(s, token_payload(s->a, span_of(sandbox_key)), "prod/pay"));
 }
 
+static void teams_configure(struct scene *s)
+{
+	put(s, "{'apiVersion':'v1','kind':'ConfigMap','metadata':{'namespace':'wso2','name':'portal-people'},"
+	       "'data':{'namespacePublishers':'team=shop'}}");
+}
+
+static void namesake_put(struct scene *s, const char *ns, const char *version, const char *context)
+{
+	document_put(s, ns, "pay",
+		arena_printf(
+			s->a, "'title':'Payroll','version':'%s','context':'%s'", version, context));
+	settle(s);
+}
+
+static void import_joins_a_teams_api_only_at_its_own_base_path(void **state UNUSED)
+{
+	static const char *const cases[][3] = { { "shop", "/other", "undecided" },
+		{ "shop", "/pay", "joined" }, { "shop", "/pay/v1", "joined" },
+		{ "prod", "/other", "joined" } };
+
+	for (size_t i = 0; i < 2 * ARRAY_LEN(cases); i++) {
+		const char *const *c = cases[i / 2];
+		const char *id;
+		void *s;
+
+		scene_begin(&s);
+		teams_configure(s);
+		if (i % 2)
+			namesake_put(s, c[0], "v1", c[1]);
+		id = import(s, "v1", "");
+		namesake_put(s, c[0], "v1", c[1]);
+		assert_string_equal(join_state(s, id), c[2]);
+		scene_end(&s);
+	}
+}
+
+static void later_version_follows_a_publishers_choice_of_a_teams_api(void **state)
+{
+	struct scene *s = *state;
+	const char *id = import(s, "v1", "");
+
+	teams_configure(s);
+	namesake_put(s, "shop", "v1", "/other");
+	assert_non_null(
+		strstr(site(s, "GET", id, "/join", NULL).text, "/other instead of /pay/v1"));
+	assert_int_equal(choose(s, id, id_at(s, "shop", "/other")), 200);
+	import(s, "v2", "");
+	namesake_put(s, "shop", "v2", "/other");
+	assert_int_equal(catalog_entries(s->portal.catalog)->n, 1);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -495,6 +546,8 @@ int main(void)
 		SCENE_TEST(id_of_a_released_import_that_has_moved_is_not_given_out_again),
 		SCENE_TEST(changed_plan_binds_no_key_to_a_namesake),
 		SCENE_TEST(blocking_production_leaves_only_sandbox_keys_bound),
+		SCENE_TEST(import_joins_a_teams_api_only_at_its_own_base_path),
+		SCENE_TEST(later_version_follows_a_publishers_choice_of_a_teams_api),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
