@@ -17,11 +17,11 @@ class Failure(Exception):
         self.kind = kind
 
 
-def openapi(document, base_path):
+def openapi(document, base_path, binds_scope=True):
     """Returns a document whose operation /admin needs the scope admin, whose /me needs none, and whose /status is open."""
     responses = {"200": {"description": "ok", "content": {"application/json": {"example": {}}}}}
     flow = {"tokenUrl": "https://portal.example/token", "scopes": {"admin": "administration"}}
-    if document.admins != "all":
+    if binds_scope and document.admins != "all":
         flow["x-scopes-bindings"] = {"admin": document.admins}
     return json.dumps({
         "openapi": "3.0.3",
@@ -107,7 +107,7 @@ class Cluster:
         for security in manifest.securities:
             if security != DEFAULT_SECURITY and (namespace, security) not in self.securities:
                 self.apply_security(namespace, security, denied=[])
-        documents = [openapi(document, self.base_path(api, document)) for document in manifest.documents]
+        documents = [openapi(document, self.base_path(api, document), not manifest.scope_group) for document in manifest.documents]
         # ConfigMaps are named by their content, as with kustomize, so the API's generation shows each edit.
         texts = {f"{name}-{hashlib.sha256(text.encode()).hexdigest()[:8]}": text for text in documents}
         for config_map, text in texts.items():
@@ -116,6 +116,8 @@ class Cluster:
         # The category tells the test which API an entry of the portal belongs to.
         portal = {"category": api, "state": manifest.state, "approval": manifest.approval, **audience_fields(manifest.audience),
                   "plans": [{"name": plan} for plan in PLANS]}
+        if manifest.scope_group:
+            portal["scopeGroups"] = {"admin": [manifest.scope_group]}
         self.apply("API", namespace, name, spec={
             "replicas": 1, "definition": {"swaggerConfigmapNames": list(texts)}, "security": list(manifest.securities), "portal": portal} | fields)
 

@@ -44,8 +44,8 @@ class History:
         installation.reset()
         self.installation = installation
         self.counts = counts
-        self.model = Model()
         self.cluster = self.cluster_class(installation)
+        self.model = Model(self.cluster.base_path)
         self.portal = Portal(installation)
         self.steps = []
         self.deleted = {}  # the last manifest of each deleted API

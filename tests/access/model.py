@@ -28,6 +28,7 @@ class Manifest:
     audience: str  # public, signedIn or a group
     approval: bool
     state: str = "PUBLISHED"
+    scope_group: str = None  # portal.scopeGroups restricts the scope admin, instead of the documents
 
 
 def stricter(one, other):
@@ -52,6 +53,7 @@ class Entry:
     is_waiting: bool = False  # this import may still join by itself
     is_edited: bool = False  # a publisher has stored a project for this document
     project_settings: tuple = None  # audience and approval, as this document's latest project has them
+    project_path: str = None  # the base path of that project
     chosen: dict = field(default_factory=dict)  # by a publisher, since the manifest's last edit
     restrictions: dict = field(default_factory=dict)
     blocked_owners: set = field(default_factory=set)  # of deleted applications
@@ -125,11 +127,12 @@ class Credential:
 
 
 class Model:
-    def __init__(self):
+    def __init__(self, base_path):
+        self.base_path = base_path  # a function of an API and its document
         self.now = 0
         self.manifests = {}
         self.entries = []
-        self.groups = {}  # each person's, at the last sign-in
+        self.groups = {}  # as each person's record has them
         self.applications = {}  # by name
         self.suspended = set()  # owners
         self.denied = {}  # the application that each (namespace, Security) denies
@@ -142,8 +145,13 @@ class Model:
             return True
         return person is not None and (audience == "signedIn" or audience in self.groups[person])
 
+    def publishes(self, person, entry):
+        return person == PUBLISHER or (entry.is_of_team and "team" in self.groups.get(person, ()) and person not in self.suspended)
+
     def may_see(self, person, entry):
-        if person == PUBLISHER or (person == TEAM_PUBLISHER and entry.is_of_team):
+        if person in self.suspended:
+            return False
+        if self.publishes(person, entry):
             return entry.is_listed
         is_absent = entry.api and not entry.is_running
         return not is_absent and entry.state in ("PUBLISHED", "DEPRECATED") and self.is_in_audience(person, entry)
@@ -303,7 +311,7 @@ class Model:
         present = [e for e in self.entries if e.api == api and not e.is_removed]
         removed = [e for e in self.entries if e.api == api and e.is_removed]
         rules = [(present, lambda d: d.path), (removed, lambda d: (d.path, d.title)), (present, lambda d: d.name), (present, lambda d: d.title)]
-        if len(present) == len(documents) == 1:
+        if len(present) == len(documents) == 1 and api in self.manifests:
             rules.append((present, lambda d: True))
         matches = {}
         for entries, key in rules:
@@ -351,11 +359,17 @@ class Model:
     def namesakes(self, document):
         return [e for e in self.running() if e.document.name == document.name]
 
+    def joins_by_itself(self, document, namesakes):
+        if len(namesakes) != 1:
+            return False
+        entry = namesakes[0]
+        return not entry.is_of_team or document.path in (self.base_path(entry.api, entry.document), entry.has_project and entry.project_path)
+
     def add_import(self, document, audience):
         """Returns the entry that holds the import."""
         namesakes = self.namesakes(document)
         imported = Entry(document, DEFAULTS | {"audience": audience}, is_waiting=not namesakes)
-        if len(namesakes) == 1:
+        if self.joins_by_itself(document, namesakes):
             self.store_project(imported, namesakes[0])
             return namesakes[0]
         self.entries.append(imported)
@@ -364,6 +378,7 @@ class Model:
     def describe(self, entry):
         if not entry.has_project:
             entry.project_settings = entry.setting("audience"), False
+            entry.project_path = self.base_path(entry.api, entry.document)
         entry.is_edited = True
 
     def store_project(self, imported, entry):
@@ -382,6 +397,7 @@ class Model:
                 entry.chosen[name] = stricter(value, entry.setting(name))
                 entry.restrictions[name] = stricter(value, entry.restrictions.get(name, value))
         entry.project_settings = imported.declared["audience"], False
+        entry.project_path = imported.document.path
 
     def delete_import(self, entry):
         for application, subscription in self.subscribers(entry):
@@ -392,9 +408,11 @@ class Model:
         for imported in [e for e in self.entries if e.is_waiting]:
             namesakes = self.namesakes(imported.document)
             imported.is_waiting = not namesakes
-            if len(namesakes) == 1 and not namesakes[0].has_project:
+            if not self.joins_by_itself(imported.document, namesakes):
+                continue
+            if not namesakes[0].has_project:
                 self.join(imported, namesakes[0])
-            elif len(namesakes) == 1 and not self.subscribers(imported):
+            elif not self.subscribers(imported):
                 self.entries.remove(imported)
                 self.store_project(imported, namesakes[0])
 

@@ -10,7 +10,7 @@ GROUPS = {"hr", "sales", "staff"}
 STATE_RIGHTS = {"PUBLISHED": {"call", "find", "subscribe"}, "DEPRECATED": {"call", "find"}, "CREATED": {"call"}, "BLOCKED": set(), "RETIRED": set()}
 SETTINGS = ("state", "audience", "approval")
 PUBLISHER_STEPS = {"change-state": ("state",), "override": ("audience", "approval")}
-RESTRICTING_STEPS = {"block", "suspend", "revoke", "unsubscribe", "delete", "delete-application", "remove-document"}
+RESTRICTING_STEPS = {"block", "suspend", "empty-groups", "revoke", "unsubscribe", "delete", "delete-application", "remove-document"}
 
 
 def rights(setting, value):

@@ -2,6 +2,7 @@
 
 A step first checks that it is possible, and then changes both the product and the model.
 """
+import hashlib
 from dataclasses import replace
 
 from cluster import DEFAULT_SECURITY, PLANS, PORTAL, SYSTEM, audience_fields
@@ -34,7 +35,7 @@ ACTIONS = {  # the states in which each is allowed, and its result
 }
 SHORT_LIFETIME = 210  # it ends between two steps, so the next one falls into the clock skew
 OFFLINE = "offline "  # before one of the EDITS: the portal is down during the step
-EDITS = {"add-document", "remove-document", "replace-document", "retitle", "release", "move", "declare", "declare-state", "declare-and-undo"}
+EDITS = {"add-document", "remove-document", "replace-document", "retitle", "release", "move", "declare", "declare-state", "declare-and-undo", "reuse-name"}
 TEAM = "team "  # before one of the DECISIONS: the publisher of one namespace takes the step
 DECISIONS = {"override", "change-state", "approve", "block", "change-plan"}
 
@@ -137,6 +138,8 @@ def find_subscription(h, name, word):
 # ---- teams and their manifests ----
 
 def apply(h, api, manifest):
+    if manifest.scope_group:
+        manifest = replace(manifest, documents=tuple(replace(d, admins=manifest.scope_group) for d in manifest.documents))
     require(manifest != h.model.manifests.get(api) and manifest.documents)
     require(len({d.path for d in manifest.documents}) == len({d.name for d in manifest.documents}) == len(manifest.documents))
     if h.is_portal_down:
@@ -194,6 +197,18 @@ def recreate(h, api):
     apply(h, api, require(h.deleted.get(api)))
 
 
+@step(8, apis, TITLES, VERSIONS, PATHS)
+def reuse_name(h, api, title, version, path):
+    """Deletes an API, and gives its name to one with a title and a base path that it has never had."""
+    manifest, document = require(h.model.manifests.get(api)), Document(title, version, path)
+    require(not any(served[0] == api and (path in served or title in served) for served in h.served))
+    if h.is_portal_down:
+        h.installation.stop_portal()
+    delete(h, api)
+    apply(h, api, replace(manifest, documents=(document,)))
+    h.promises.newcomer = api, h.cluster.base_path(api, document)
+
+
 @step(14, apis, TITLES, VERSIONS, PATHS, ADMINS)
 def add_document(h, api, title, version, path, admins):
     introduce(h, api, documents_of(h, api), Document(title, version, path, admins.removeprefix("admins=")))
@@ -238,6 +253,12 @@ def move(h, word, path, version):
 @step(2, documents, ADMINS)
 def restrict_scope(h, word, admins):
     edit_document(h, word, admins=admins.removeprefix("admins="))
+
+
+@step(4, apis, ADMINS)
+def declare_scope(h, api, admins):
+    group = admins.removeprefix("admins=")
+    edit_manifest(h, api, scope_group=None if group == "all" else group, documents=tuple(replace(d, admins=group) for d in documents_of(h, api)))
 
 
 @step(5, apis, AUDIENCES, APPROVALS)
@@ -292,14 +313,15 @@ def try_old_image(h, api):
 
 def decide(h, entry, *request, **query):
     """Sends a publisher's request, and returns whether it must have had an effect."""
-    is_allowed = h.publisher == PUBLISHER or entry.is_of_team
+    is_allowed = h.model.publishes(h.publisher, entry)
     h.portal.ask(h.publisher, *request, expect=(200,) if is_allowed else (403, 404), **query)
     return is_allowed
 
 
-@step(6, TITLES, VERSIONS, AUDIENCES)
-def import_api(h, title, version, audience):
-    document = Document(title, version, f"/{title}")
+@step(6, TITLES, VERSIONS, AUDIENCES, PATHS)
+def import_api(h, title, version, audience, path="/a"):
+    document = Document(title, version, h.cluster.base_path("prod/hr", Document(title, version, path)))
+    require(all(e.api or (e.document.path, e.document.version) != (document.path, version) for e in h.model.entries))
     require(all(e.is_running for e in h.model.entries if e.is_listed and e.document.name == document.name))
     may_exist = any(e.has_project for e in h.model.namesakes(document))
     created = h.portal.ask(PUBLISHER, "POST", f"{PUBLISHING}/apis", {
@@ -390,15 +412,16 @@ def change_plan(h, name, word, plan):
         subscription.plan = plan
 
 
-@step(1, PEOPLE)
+@step(3, [*PEOPLE, TEAM_PUBLISHER])
 def suspend(h, person):
-    require(h.model.applications[person].credentials and person not in h.model.suspended)
+    require((person == TEAM_PUBLISHER or h.model.applications[person].credentials) and person not in h.model.suspended)
     h.model.suspended.add(person)
     h.promises.suspended.add(person)
     h.portal.ask(PUBLISHER, "POST", f"{SITE}/customers/suspend", {"owner": person, "reason": "unpaid"})
+    h.portal.send(person, "POST", "/auth/token", form={"name": "script", "days": "366"}, expect=(403,))
 
 
-@step(20, PEOPLE)
+@step(20, [*PEOPLE, TEAM_PUBLISHER])
 def resume(h, person):
     require(person in h.model.suspended)
     h.model.suspended.remove(person)
@@ -441,7 +464,8 @@ def subscribe(h, name, word):
     require(not application.subscription(entry))
     subscription = h.model.subscribe(application, entry)
     fields = {"applicationId": h.ids[application], "apiId": h.ids[entry]}
-    response = h.portal.ask(application.owner, "POST", f"{STORE}/subscriptions", fields, expect=(201,) if subscription else (404, 400))
+    refusals = (403,) if application.owner in h.model.suspended else (404, 400)
+    response = h.portal.ask(application.owner, "POST", f"{STORE}/subscriptions", fields, expect=(201,) if subscription else refusals)
     if subscription:
         h.ids[subscription] = response["subscriptionId"]
 
@@ -449,7 +473,7 @@ def subscribe(h, name, word):
 @step(14, subscriptions)
 def unsubscribe(h, name, word):
     application, subscription = find_subscription(h, name, word)
-    is_allowed = subscription.status != "blocked"
+    is_allowed = subscription.status != "blocked" and application.owner not in h.model.suspended
     if is_allowed:
         h.model.leave(application, subscription)
     h.portal.ask(application.owner, "DELETE", f"{STORE}/subscriptions/{h.ids[subscription]}", expect=(200,) if is_allowed else (403,))
@@ -507,6 +531,39 @@ def revoke(h, name, kind):
 def sign_in(h, person, groups):
     require(h.model.entries)
     h.sign_in(person, groups.removeprefix("groups=").split(","))
+
+
+@step(3, [*PEOPLE, TEAM_PUBLISHER], ["groups=staff", "groups=hr", "groups=team"])
+def sign_in_elsewhere(h, person, groups):
+    """The person goes on using the session from before."""
+    cookies = h.portal.cookies[person]
+    require(person == TEAM_PUBLISHER or groups != "groups=team")
+    sign_in(h, person, groups)
+    h.portal.cookies[person] = cookies
+
+
+def record_name(person):
+    return f"portal-user-{hashlib.sha256(person.encode()).hexdigest()[:32]}"
+
+
+@step(2, [*PEOPLE, TEAM_PUBLISHER])
+def empty_groups(h, person):
+    require(h.model.entries and h.model.groups[person])
+    h.model.groups[person] = []
+    data = h.installation.get("ConfigMap", PORTAL, record_name(person))["data"]
+    h.cluster.apply("ConfigMap", PORTAL, record_name(person), data=data | {"groups": "[]"})
+
+
+@step(2, PEOPLE)
+def delete_record(h, person):
+    """The person's application gets a token while there is no record. Then the person signs in again."""
+    application, groups = h.model.applications[person], h.model.groups[person]
+    require(h.model.usable_subscriptions(application, None) and person not in h.model.suspended)
+    h.model.groups[person] = []
+    h.installation.delete("ConfigMap", PORTAL, record_name(person))
+    h.installation.eventually(lambda: h.portal.send(person, "GET", "/auth/me", expect=(401,)))
+    issue(h, application, "token", DAY)
+    h.sign_in(person, groups)
 
 
 # ---- the installation ----
