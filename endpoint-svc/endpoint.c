@@ -247,7 +247,7 @@ static void run_serverless(
 		plan_check(p,
 			check_again(
 				check_failed(p->arena, COND_PROGRAMMED, REASON_KIND_NOT_SERVED,
-					PATIENCE_ENDLESS,
+					PATIENCE_LATE,
 					"mode serverless needs Knative Serving, which this cluster does not have; install it, or choose "
 					"privateJet or sidecar"),
 				NOT_SERVED_S));

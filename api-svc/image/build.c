@@ -350,6 +350,12 @@ static struct check result_check(const struct plan *p, const struct build_result
 			"the image for this content was built and pushed%s%.16s",
 			r->builder ? " by builder " : "", r->builder ? r->builder : "");
 	case BUILD_QUEUED:
+		/* If a retry counted as progress, each one would restart the grace period. */
+		if (r->attempts > 0)
+			return check_failed(p->arena, COND_BUILT, REASON_BUILD_FAILED,
+				PATIENCE_LATE,
+				"attempt %lld of the build has failed, and the next one has not finished; the API's Events show the cause",
+				(long long)r->attempts);
 		return check_progressing(p->arena, COND_BUILT, REASON_BUILD_PENDING, "%s",
 			r->message ? r->message : "waiting for other builds to finish");
 	case BUILD_WAITING:
@@ -357,7 +363,7 @@ static struct check result_check(const struct plan *p, const struct build_result
 		break;
 	}
 	return check_failed(p->arena, COND_BUILT, r->reason ? r->reason : REASON_BUILD_FAILED,
-		PATIENCE_ENDLESS, "%s", r->message ? r->message : "");
+		PATIENCE_LATE, "%s", r->message ? r->message : "");
 }
 
 static struct check build_one(

@@ -21,8 +21,8 @@ enum check_state {
 enum patience {
 	PATIENCE_NONE = 0,   /* only a change by the user helps */
 	PATIENCE_PRUNE = 15, /* deployment tools prune a conflicting object after applying */
-	PATIENCE_LATE = 300, /* a missing object may be applied a little later */
-	PATIENCE_ENDLESS = INT32_MAX, /* the operator or Kubernetes keeps retrying */
+	PATIENCE_LATE = 300, /* a missing object may still be applied, or a retry may succeed */
+	PATIENCE_ENDLESS = INT32_MAX, /* the check never stalls the object */
 };
 
 struct check {

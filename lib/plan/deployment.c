@@ -249,10 +249,11 @@ static struct check live_rollout_check(const struct world *w, const struct rollo
 	if (is_late && deadline_is_stale(w))
 		return check_progressing(a, COND_PROGRAMMED, REASON_PROGRESSING,
 			"the Deployment is being rolled out");
-	/* A failing pod stalls the object only once the rollout has exceeded its deadline. */
+	/* A rollout's deadline ends the grace period. A pod that fails after the rollout has no
+	 * such deadline. */
 	if (f.reason)
 		return check_failed(a, COND_PROGRAMMED, is_late ? REASON_UNAVAILABLE : f.reason,
-			is_late ? PATIENCE_NONE : PATIENCE_ENDLESS, "%s", f.message);
+			is_late ? PATIENCE_NONE : PATIENCE_LATE, "%s", f.message);
 	if (drain_is_routed(w, &drain))
 		return check_progressing(a, COND_PROGRAMMED, REASON_PROGRESSING,
 			"the new pods are ready; waiting for the Service to stop routing to the old ones");

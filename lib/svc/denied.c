@@ -60,7 +60,7 @@ static struct json *denied_status(struct plan *p, const char *message)
 	if (before)
 		p->status = json_dup(p->arena, before);
 	plan_check(p, check_again(check_failed(p->arena, COND_PROGRAMMED, "Forbidden",
-					  PATIENCE_ENDLESS, "%s", message),
+					  PATIENCE_LATE, "%s", message),
 			      PLAN_POLL_S));
 	plan_readiness(p);
 	status =
@@ -69,7 +69,8 @@ static struct json *denied_status(struct plan *p, const char *message)
 	json_foreach (c, json_get(before, "conditions")) {
 		const char *type = json_get_str(c, "type");
 
-		if (!plan_condition_get(p, type) && !str_eq(type, COND_STALLED))
+		if (!plan_condition_get(p, type) && !str_eq(type, COND_STALLED) &&
+			!str_eq(type, COND_RECONCILING))
 			json_add(conditions, json_dup(p->arena, c));
 	}
 	json_set(p->arena, status, "conditions", conditions);

@@ -51,7 +51,7 @@ static bool report(struct runtime *rt, struct plan *p, const struct json *childr
 static bool report_refusal(struct runtime *rt, const struct world *w, const struct err *why,
 	bool name_is_taken, struct err *err)
 {
-	const enum patience patience = why->code == ERR_INVALID ? PATIENCE_NONE : PATIENCE_ENDLESS;
+	const enum patience patience = why->code == ERR_INVALID ? PATIENCE_NONE : PATIENCE_LATE;
 	struct plan *p = plan_new_refused(w->arena, w,
 		check_failed(w->arena, COND_PROGRAMMED, refusal_reason(why),
 			name_is_taken ? PATIENCE_PRUNE : patience, "%s",

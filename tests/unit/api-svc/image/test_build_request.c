@@ -15,7 +15,9 @@ static bool request_exists(struct served *s)
 static void result_put(struct served *s, enum build_state state, const char *reason)
 {
 	struct arena *a = s->arena;
-	struct build_result result = { .state = state, .reason = reason, .message = "no space" };
+	struct build_result result = {
+		.state = state, .reason = reason, .message = "no space", .attempts = 1
+	};
 	struct build_request request;
 
 	assert_true(build_request_read(
@@ -141,6 +143,25 @@ static void a_provided_image_withdraws_a_finished_request(void **state UNUSED)
 	assert_withdrawn(s);
 }
 
+static void a_failing_build_stalls_after_five_minutes_although_its_retries_queue(
+	void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_failing(a);
+
+	for (int minute = 1; minute < 8; minute++) {
+		result_put(s, BUILD_QUEUED, REASON_BUILD_PENDING);
+		result_put(s, BUILD_FAILED, REASON_BUILD_FAILED);
+		s->memory.published.n = 0;
+		served_reconcile_after(s, 60);
+		served_says(s, "Stalled", minute < 5 ? "absent" : "True BuildFailed: no space");
+		assert_int_equal(memory_published(&s->memory, "build.request."), 1);
+	}
+	served_settle(s);
+	served_says(s, "Stalled", "absent");
+	served_says(s, "Ready", "True");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -151,6 +172,8 @@ int main(void)
 		cmocka_unit_test(a_broken_document_lets_a_running_build_finish),
 		cmocka_unit_test(a_removed_registry_withdraws_a_waiting_build),
 		cmocka_unit_test(a_provided_image_withdraws_a_finished_request),
+		cmocka_unit_test(
+			a_failing_build_stalls_after_five_minutes_although_its_retries_queue),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

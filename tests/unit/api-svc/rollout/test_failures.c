@@ -42,6 +42,17 @@ static void a_crash_is_shown_with_its_last_lines(void **state UNUSED)
 	assert_null(served_status(s, "requeue"));
 }
 
+static void a_crash_stalls_after_five_minutes_even_without_a_deadline(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = with_pod(a, "new", CRASH);
+
+	served_reconcile_after(s, 290);
+	served_says(s, "Stalled", "absent");
+	served_reconcile_after(s, 10);
+	served_says(s, "Stalled", "True ContainerFailed");
+}
+
 static void a_pod_of_the_former_rollout_is_not_blamed(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -222,6 +233,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_crash_is_shown_with_its_last_lines),
+		cmocka_unit_test(a_crash_stalls_after_five_minutes_even_without_a_deadline),
 		cmocka_unit_test(a_pod_of_the_former_rollout_is_not_blamed),
 		cmocka_unit_test(the_registry_is_asked_for_an_image_that_cannot_be_pulled),
 		cmocka_unit_test(the_end_of_a_certificate_is_announced_each_day),

@@ -8,6 +8,7 @@
 #include "lib/plan/readiness.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
+#include "lib/svc/denied.h"
 #include "lib/svc/log.h"
 #include "lib/svc/runtime.h"
 #include "lib/svc/service.h"
@@ -211,6 +212,50 @@ static void a_lasting_refusal_is_requeued_without_further_writes(void **state UN
 	assert_null(json_path(store_get(&memory.store, root), "status", "requeue", NULL));
 }
 
+static void a_forbidden_write_stalls_after_five_minutes_and_is_still_retried(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const struct ref root = { KIND_SECURITY, "shop", "s" };
+
+	start(a);
+	refusal = ERR_DENIED;
+	for (int minute = 0; minute < 8; minute++, memory.now_ms += 60 * 1000) {
+		assert_false(look(&ready, a).again);
+		assert_int_equal(condition(COND_STALLED) != NULL, minute >= 5);
+		assert_int_equal(condition(COND_RECONCILING) != NULL, minute < 5);
+		assert_non_null(
+			json_path(store_get(&memory.store, root), "status", "requeue", NULL));
+	}
+	refusal = ERR_NONE;
+	assert_false(look(&ready, a).again);
+	assert_null(condition(COND_STALLED));
+}
+
+static void missing_rights_stall_after_five_minutes(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const struct err denial = { .code = ERR_DENIED,
+		.msg = "secrets is forbidden: User \"x\" cannot get" };
+	struct world w = { .arena = a,
+		.root_ref = { KIND_SECURITY, "shop", "s" },
+		.system_ns = "wso2-system",
+		.attempt = 10 };
+
+	start(a);
+	struct runtime rt = { .service = &ready,
+		.kube = memory_kube(&memory),
+		.bus = memory_bus(&memory),
+		.clock = memory_clock(&memory) };
+
+	for (int minute = 0; minute < 8; minute++) {
+		w.root = memory_get(&memory, KIND_SECURITY, "shop", "s");
+		w.now_s = memory.now_ms / 1000 + minute * 60;
+		assert_true(denied_show(&rt, &w, &denial));
+		assert_int_equal(condition(COND_STALLED) != NULL, minute >= 5);
+		assert_int_equal(condition(COND_RECONCILING) != NULL, minute < 5);
+	}
+}
+
 static const struct json *status_member(const char *name)
 {
 	return json_path(memory_get(&memory, KIND_SECURITY, "shop", "s"), "status", name, NULL);
@@ -269,6 +314,8 @@ int main(void)
 		cmocka_unit_test(a_refused_write_stalls_and_a_forbidden_one_is_tried_again),
 		cmocka_unit_test(a_service_without_a_status_of_its_own_leaves_an_event),
 		cmocka_unit_test(a_service_shows_a_refused_write_in_its_own_way),
+		cmocka_unit_test(a_forbidden_write_stalls_after_five_minutes_and_is_still_retried),
+		cmocka_unit_test(missing_rights_stall_after_five_minutes),
 		cmocka_unit_test(a_lasting_refusal_is_requeued_without_further_writes),
 		cmocka_unit_test(a_reconcile_that_keeps_failing_says_so_once),
 		cmocka_unit_test(a_slow_failure_is_shown_at_once_and_the_object_stays_ready),
