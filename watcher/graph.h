@@ -112,6 +112,7 @@ struct root {
 		int64_t interval_s;
 		int64_t due_s;	 /* at_s, or the next repetition */
 		int64_t repeats; /* requests so far */
+		uint64_t stall;	 /* fingerprint of what has stalled it, or 0 if it is not Stalled */
 	} requeue;
 	struct {			 /* of an API: key_check.h */
 		struct key_group *group; /* NULL: its keys are not checked */

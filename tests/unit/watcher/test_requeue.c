@@ -74,12 +74,67 @@ static void a_new_failure_goes_before_old_ones(void **state)
 	assert_true(is_requested);
 }
 
+/* Puts an API that has polled every five seconds since at_ms, and has read ConfigMap "document". */
+static void put_stalled(struct scene *s, int64_t at_ms, long document, const char *message)
+{
+	const char *version = text(s, ++s->version);
+
+	index_upsert(s->index, KIND_API,
+		json_format(s->arena,
+			"{'kind':'API','metadata':{'namespace':'shop','name':'store','uid':'1','generation':1,'resourceVersion':%s},"
+			"'status':{'observedGeneration':1,'requeue':{'at':%s,'intervalSeconds':5},"
+			"'conditions':[{'type':'Stalled','status':'True','reason':'Forbidden','message':%s}],"
+			"'dependencies':[{'kind':'ConfigMap','namespace':'shop','name':'document','resourceVersion':%s}]}}",
+			version, clock_rfc3339(s->arena, at_ms), message, text(s, document)),
+		version);
+}
+
+static int seconds_until_requeue(struct scene *s)
+{
+	int seconds = 0;
+
+	for (; !told(s) && seconds < 1000; seconds++)
+		passes(s, 1000);
+	return seconds;
+}
+
+static void a_stalled_object_backs_off_until_an_input_changes(void **state)
+{
+	SCENE;
+	static const int delays_s[] = { 1, 5, 10, 20, 40, 60, 60, 60 };
+	const int64_t at_ms = s->now_us / 1000 + 1000;
+	long document;
+
+	lists_end(s);
+	document = puts_object(s, KIND_CONFIG_MAP, "document", NULL);
+	for (int round = 0; round < 2; round++) {
+		for (size_t i = 0; i < ARRAY_LEN(delays_s); i++) {
+			put_stalled(s, at_ms, document, arena_printf(s->arena, "attempt %zu", i));
+			assert_int_equal(seconds_until_requeue(s), delays_s[i]);
+		}
+		document = puts_object(s, KIND_CONFIG_MAP, "document", NULL);
+		assert_true(names(told(s), KIND_CONFIG_MAP, "document"));
+	}
+}
+
+static void an_object_that_is_not_stalled_keeps_its_interval(void **state)
+{
+	SCENE;
+
+	lists_end(s);
+	put_requeued(s, "store", 5);
+	for (int i = 0; i < 100; i++)
+		assert_int_equal(seconds_until_requeue(s), 5);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		OF_AN_INDEX(a_requeue_is_repeated_until_the_status_changes),
 		OF_AN_INDEX(ten_thousand_requeues_delay_no_edit),
 		OF_AN_INDEX(a_new_failure_goes_before_old_ones),
+		OF_AN_INDEX(a_stalled_object_backs_off_until_an_input_changes),
+		OF_AN_INDEX(an_object_that_is_not_stalled_keeps_its_interval),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
