@@ -29,6 +29,13 @@ enum {
 	KEY_SIZE = 63 + 1 + 253 + 1,
 };
 
+/* What is down because a Deployment has no available pod. */
+enum node_outage {
+	OUTAGE_NONE,
+	OUTAGE_GATEWAY,
+	OUTAGE_PORTAL,
+};
+
 /* An object, existing or recorded as missing. Freed when nothing refers to it. */
 struct node {
 	UT_hash_handle hh;	/* in index.nodes[kind], by key */
@@ -42,7 +49,8 @@ struct node {
 	uint32_t list;	/* number of the list that it was last seen in or since */
 	uint8_t kind;
 	bool present;
-	bool is_short; /* a Deployment that is available, but has fewer pods than it wants */
+	bool is_short;	/* a Deployment that is available, but has fewer pods than it wants */
+	uint8_t outage; /* enum node_outage */
 	uint16_t ns_len;
 	char key[]; /* "ns/name" */
 };
@@ -82,7 +90,8 @@ struct root {
 	bool deleting;
 	bool ready;
 	bool has_problem;
-	bool expires; /* a certificate, soon or already */
+	bool has_failure; /* a problem that is more than a notice */
+	bool expires;	  /* a certificate, soon or already */
 	bool lacks_policy;
 	bool is_unenforced; /* AccessEnforced is False */
 	bool forced;	    /* reconcile even if nothing changed */

@@ -17,6 +17,7 @@
 #include "watcher/compare.h"
 #include "watcher/graph.h"
 #include "watcher/key_check.h"
+#include "watcher/outages.h"
 #include "watcher/requeue.h"
 #include "watcher/upgrade.h"
 
@@ -208,6 +209,7 @@ static void update_root(struct index *ix, struct node *n, const struct json *obj
 	r->deleting = meta_deleting(object);
 	r->ready = status_is_settled(object);
 	r->has_problem = json_path(object, "status", "problem", NULL) != NULL;
+	r->has_failure = r->has_problem && status_has_failure(n->kind, object);
 	r->expires = certificate_expires(object);
 	r->lacks_policy = policy_is_pending(object);
 	r->is_unenforced = str_eq(
@@ -442,6 +444,8 @@ void index_upsert(struct index *ix, enum kind kind, const struct json *object, c
 		n->spec = graph_fingerprint(child_version(ix->scratch, kind, object));
 		n->state = graph_fingerprint(state);
 		n->is_short = str_eq(state, "Available") && deployment_is_short(object);
+		if (kind == KIND_DEPLOYMENT)
+			outages_read_deployment(n, object);
 		if (kind == KIND_JOB)
 			update_job(ix, n, object, state);
 	}

@@ -6,9 +6,10 @@
 #include "lib/kube/kube.h"
 #include "lib/svc/probe.h"
 #include "watcher/index.h"
+#include "watcher/outages.h"
 
 enum {
-	MAX_TEXT = 64 * 1024
+	MAX_TEXT = 16 * 1024 * 1024 /* an outage may add two lines for each API */
 };
 
 static const int64_t bucket_us[METRICS_BUCKETS] = { 1000, 5000, 20000, 100000, 500000, 2000000 };
@@ -86,5 +87,6 @@ void metrics_export(const struct metrics *f, struct probe *p, struct arena *a,
 		add_store(&s, "bills", f->fullness.bills);
 	}
 	kube_metrics_add(k, &s);
+	outages_export(ix, &s);
 	probe_metrics(p, s.ptr, s.len);
 }

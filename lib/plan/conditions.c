@@ -39,9 +39,9 @@ static const struct condition_rule api[] = {
 	{ COND_KEYS_AVAILABLE, REASON_GATEWAY_UNREACHABLE, .role = ROLE_ADVISORY, .flags = SHOW_WARNING,
 	  .failed_status = "Unknown" },
 	{ COND_CERTIFICATES_VALID, REASON_CERT_EXPIRES_SOON, .role = ROLE_ADVISORY, .event = EVENT_ON_MESSAGE,
-	  .flags = SHOW_PROBLEM, .failed_status = "True" },
-	{ COND_ROLLED_BACK, .role = ROLE_ADVISORY, .flags = SHOW_PROBLEM, .failed_status = "True",
-	  .title = "rolled back" },
+	  .flags = SHOW_PROBLEM | SHOW_NO_ALERT, .failed_status = "True" },
+	{ COND_ROLLED_BACK, .role = ROLE_ADVISORY, .flags = SHOW_PROBLEM | SHOW_NO_ALERT,
+	  .failed_status = "True", .title = "rolled back" },
 	/* Advisory, because a required check always fails together with this one. */
 	{ COND_POLICY_APPLIED, .role = ROLE_ADVISORY, .event = EVENT_ON_REASON, .title = "APIPolicy" },
 	/* Advisory, because a host name that matches no Service may still resolve through a DNS
@@ -61,8 +61,8 @@ static const struct condition_rule api[] = {
 	  .failed_status = "True", .title = "old image" },
 	/* No SHOW_WARNING, because users of `apictl wait --strict` may rely on the default
 	 * Security. */
-	{ COND_DEFAULT_SECURITY, .role = ROLE_ADVISORY, .event = EVENT_ON_REASON, .flags = SHOW_PROBLEM,
-	  .failed_status = "True", .title = "default security" },
+	{ COND_DEFAULT_SECURITY, .role = ROLE_ADVISORY, .event = EVENT_ON_REASON,
+	  .flags = SHOW_PROBLEM | SHOW_NO_ALERT, .failed_status = "True", .title = "default security" },
 	/* Advisory, because a canary release of the backend may run two revisions for days. */
 	{ COND_DOCUMENT_FETCHED, REASON_MIXED_REVISIONS, .role = ROLE_ADVISORY, .flags = SHOW_PENDING,
 	  .failed_status = "Unknown", .title = "fetch" },
@@ -80,7 +80,7 @@ static const struct condition_rule api[] = {
 	  .title = "metrics missing" },
 	/* Advisory, because many clusters never assign an external address. */
 	{ COND_EXPOSED, REASON_ADDRESS_PENDING, .role = ROLE_ADVISORY,
-	  .flags = SHOW_PROBLEM | SHOW_PENDING | SHOW_OBSTACLE },
+	  .flags = SHOW_PROBLEM | SHOW_NO_ALERT | SHOW_PENDING | SHOW_OBSTACLE },
 	{ COND_EXPOSED, REASON_NOT_STARTED, .role = ROLE_ADVISORY, .flags = SHOW_OBSTACLE },
 	{ .type = NULL },
 };
@@ -102,11 +102,11 @@ static const struct condition_rule shared_gateway[] = {
 	{ COND_UNUSED_FIELDS, .role = ROLE_ADVISORY, .event = EVENT_ON_REASON, .flags = SHOW_WARNING,
 	  .failed_status = "True", .title = "unused" },
 	{ COND_CERTIFICATES_VALID, REASON_CERT_EXPIRES_SOON, .role = ROLE_ADVISORY, .event = EVENT_ON_MESSAGE,
-	  .flags = SHOW_PROBLEM, .failed_status = "True" },
+	  .flags = SHOW_PROBLEM | SHOW_NO_ALERT, .failed_status = "True" },
 	{ COND_AUTOSCALER_INACTIVE, .role = ROLE_ADVISORY, .failed_status = "True",
 	  .title = "metrics missing" },
 	{ COND_EXPOSED, REASON_ADDRESS_PENDING, .role = ROLE_ADVISORY,
-	  .flags = SHOW_PROBLEM | SHOW_PENDING | SHOW_OBSTACLE },
+	  .flags = SHOW_PROBLEM | SHOW_NO_ALERT | SHOW_PENDING | SHOW_OBSTACLE },
 	{ COND_EXPOSED, REASON_NOT_STARTED, .role = ROLE_ADVISORY, .flags = SHOW_OBSTACLE },
 	{ .type = NULL },
 };
@@ -138,7 +138,7 @@ static const struct condition_rule security[] = {
 	{ COND_CERTIFICATES_VALID, .role = ROLE_ADVISORY, .event = EVENT_ON_REASON,
 	  .flags = SHOW_PROBLEM | SHOW_WARNING },
 	{ COND_CERTIFICATES_VALID, REASON_CERT_EXPIRES_SOON, .role = ROLE_ADVISORY, .event = EVENT_ON_REASON,
-	  .flags = SHOW_PROBLEM, .failed_status = "True" },
+	  .flags = SHOW_PROBLEM | SHOW_NO_ALERT, .failed_status = "True" },
 	{ .type = NULL },
 };
 
@@ -191,6 +191,11 @@ const struct condition_rule *condition_rule(enum kind kind, const char *type, co
 	return general;
 }
 
+bool condition_is_problem(const struct condition_rule *rule)
+{
+	return rule->role != ROLE_ADVISORY || (rule->flags & SHOW_PROBLEM);
+}
+
 const char *condition_status(const struct condition_rule *rule, enum check_state state)
 {
 	if (state != CHECK_FAILED)
@@ -232,4 +237,21 @@ const struct json *status_awaited(const struct json *object)
 bool status_is_settled(const struct json *object)
 {
 	return status_is_true(object, COND_READY) && !status_awaited(object);
+}
+
+bool status_has_failure(enum kind kind, const struct json *object)
+{
+	const char *stalled = json_get_str(status_condition(object, COND_STALLED), "reason");
+	const char *reconciling =
+		json_get_str(status_condition(object, COND_RECONCILING), "reason");
+
+	/* Neither CHECK_LIVE nor a failing reconcile has a condition of its own. A rollback stalls
+	 * an API on purpose. */
+	if ((stalled && !str_eq(stalled, COND_ROLLED_BACK)) || str_eq(reconciling, REASON_RETRYING))
+		return true;
+	for (const struct condition_rule *r = condition_rules(kind); r->type; r++)
+		if (condition_is_problem(r) && !(r->flags & SHOW_NO_ALERT) &&
+			status_check(kind, object, r).state == CHECK_FAILED)
+			return true;
+	return false;
 }

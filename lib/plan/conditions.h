@@ -34,6 +34,7 @@ enum condition_flags {
 	SHOW_WARNING = 1 << 1,	/* apictl wait prints it, and fails with --strict */
 	SHOW_PENDING = 1 << 2,	/* apictl wait --strict waits for it */
 	SHOW_OBSTACLE = 1 << 3, /* apictl status fails, as it does for each required check */
+	SHOW_NO_ALERT = 1 << 4, /* a notice, which a healthy object may have in status.problem */
 };
 
 struct condition_rule {
@@ -55,6 +56,9 @@ const struct condition_rule *condition_rules(enum kind kind);
 /* Returns the rule for a condition and reason, or NULL if the kind has no such condition. */
 const struct condition_rule *condition_rule(enum kind kind, const char *type, const char *reason);
 
+/* Returns whether a failed check of this rule belongs in status.problem. */
+bool condition_is_problem(const struct condition_rule *rule);
+
 /* Returns "True", "False" or "Unknown". */
 const char *condition_status(const struct condition_rule *rule, enum check_state state);
 
@@ -71,5 +75,9 @@ const struct json *status_awaited(const struct json *object);
 
 /* Returns whether the operator has nothing left to do: the object is Ready and not Reconciling. */
 bool status_is_settled(const struct json *object);
+
+/* Returns whether the object has a problem other than a notice. All conditions are considered,
+ * because status.problem shows only the first problem, and that may be a notice. */
+bool status_has_failure(enum kind kind, const struct json *object);
 
 #endif

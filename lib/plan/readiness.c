@@ -156,8 +156,7 @@ static const struct check *problem_find(const struct plan *p, struct cause cause
 	for (const struct condition_rule *r = plan_rules(p); r->type; r++) {
 		const struct check *c = rule_unmet_check(p, r);
 
-		if (c && c->state == CHECK_FAILED &&
-			(r->role != ROLE_ADVISORY || (r->flags & SHOW_PROBLEM)))
+		if (c && c->state == CHECK_FAILED && condition_is_problem(r))
 			return c;
 	}
 	return NULL;

@@ -116,6 +116,7 @@ static void rule_stalls_visibly(enum kind kind, const struct condition_rule *r)
 	const struct plan *p = reconcile(w, &c, 1);
 
 	assert_non_null(plan_condition_get(p, COND_STALLED));
+	assert_true(status_has_failure(kind, w->root));
 	assert_string_equal(json_get_str(p->status, "problem"), reason);
 	assert_int_equal(test_events(p, reason), 1);
 	assert_int_equal(reconcile(w, &c, 1)->events.n, 0);
@@ -146,6 +147,26 @@ static void readers_find_each_failed_check_in_the_stored_status(void **state UNU
 		}
 }
 
+static void a_notice_is_no_failure_and_hides_none(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct check checks[] = {
+		FAILED(COND_ROLLED_BACK, COND_ROLLED_BACK, PATIENCE_NONE),
+		FAILED(CHECK_LIVE, COND_ROLLED_BACK, PATIENCE_NONE),
+		FAILED(COND_EXPOSED, REASON_ADDRESS_PENDING, PATIENCE_NONE),
+		FAILED(COND_DEFAULT_SECURITY, REASON_SECURITY_NOT_SET, PATIENCE_NONE),
+		FAILED(COND_CERTIFICATES_VALID, REASON_CERT_EXPIRES_SOON, PATIENCE_ENDLESS),
+		FAILED(COND_UNUSED_FIELDS, REASON_FIELDS_IGNORED, PATIENCE_NONE),
+		FAILED(COND_BACKEND_UNAVAILABLE, REASON_NO_READY_PODS, PATIENCE_NONE),
+	};
+	struct world *w = world_new(a, KIND_API);
+
+	reconcile(w, checks, ARRAY_LEN(checks) - 1);
+	assert_false(status_has_failure(KIND_API, w->root));
+	reconcile(w, checks, ARRAY_LEN(checks));
+	assert_true(status_has_failure(KIND_API, w->root));
+}
+
 static void becoming_ready_is_one_event_and_progress_is_none(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -164,6 +185,7 @@ int main(void)
 		cmocka_unit_test(patience_ends_with_a_requeue_and_starts_again_with_an_edit),
 		cmocka_unit_test(each_stall_has_a_problem_and_one_event),
 		cmocka_unit_test(readers_find_each_failed_check_in_the_stored_status),
+		cmocka_unit_test(a_notice_is_no_failure_and_hides_none),
 		cmocka_unit_test(becoming_ready_is_one_event_and_progress_is_none),
 	};
 
