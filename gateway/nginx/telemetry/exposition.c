@@ -106,13 +106,20 @@ static void store_full_add(struct out *o, const struct apim *m)
 		sample_add(o, counters_overflow_store(m), NULL);
 }
 
+/* Prometheus' rate() ignores the first value of a series, so an operation's first call also starts
+ * the usual classes at 0. Operations without calls have no series, because an API may have
+ * thousands of them. */
 static void operation_requests_add(struct out *o, const struct contract_api *api,
 	const char *operation, const union series *series)
 {
+	static const bool is_usual[STATUS_CLASSES] = { false, true, false, true, true };
 	const ngx_atomic_t *n = series->operation.requests;
+	bool was_called = false;
 
 	for (size_t i = 0; i < STATUS_CLASSES; i++)
-		if (n[i] > 0)
+		was_called = was_called || n[i] > 0;
+	for (size_t i = 0; i < STATUS_CLASSES; i++)
+		if (n[i] > 0 || (was_called && is_usual[i]))
 			sample_add(o, n[i], "api", api ? api->title : "", "version",
 				api ? api->version : "", "operation", operation, "status",
 				classes[i], NULL);
@@ -148,6 +155,12 @@ static void requests_add(struct out *o, const struct apim *m)
 	operation_requests_add(o, NULL, "", series_of(m)->operations[m->contract->n_operations]);
 }
 
+static void responses_add(struct out *o, const struct apim *m)
+{
+	for (size_t i = 0; i < STATUS_CLASSES; i++)
+		sample_add(o, series_of(m)->member->responses[i], "status", classes[i], NULL);
+}
+
 static void reports_add(struct out *o, const struct apim *m)
 {
 	operations_add(o, m, operation_reports_add);
@@ -178,9 +191,8 @@ static void faults_add(struct out *o, const struct apim *m)
 	const ngx_atomic_t *n = series_of(m)->member->faults;
 
 	for (size_t i = 0; i < n_faults; i++)
-		if (faults[i].description || n[i] > 0)
-			sample_add(o, n[i], "code",
-				arena_printf(o->text.arena, "%d", faults[i].code), NULL);
+		sample_add(
+			o, n[i], "code", arena_printf(o->text.arena, "%d", faults[i].code), NULL);
 }
 
 static void upstream_errors_add(struct out *o, const struct apim *m)
@@ -357,6 +369,8 @@ static const struct family {
 	{ "gateway_requests_total", requests_add,
 		.help = "Requests by operation and status class. Label api is absent if no operation matched.",
 		.is_always_declared = true },
+	{ "gateway_responses_total", responses_add,
+		.help = "Responses of all operations together, by status class. Each class starts at 0." },
 	{ "gateway_request_duration_seconds", durations_add,
 		.help = "Time from the first byte of the request to the last byte of the response." },
 	{ "gateway_faults_total", faults_add,

@@ -23,6 +23,7 @@ enum upstream_error {
 };
 
 struct member_series {
+	ngx_atomic_t responses[STATUS_CLASSES];
 	ngx_atomic_t faults[FAULTS_MAX];
 	ngx_atomic_t over_budget[BUDGET_KINDS];
 	ngx_atomic_t upstream[UPSTREAM_ERRORS];
