@@ -7,6 +7,7 @@
 #include <stdio.h>
 
 #include "bus-access/access.h"
+#include "bus-access/metrics.h"
 #include "bus-access/quota/quota.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
@@ -33,6 +34,7 @@ enum {
 	RESYNC_MS = 30 * 1000,
 	CONNECT_MS = 2000,
 	HEALTH_MS = 1000,
+	METRICS_MS = 5000,
 	CATCH_UP_MS = 45 * 1000, /* less than the liveness probe allows */
 	MAX_HEALTH_BYTES = 64 * 1024,
 };
@@ -56,6 +58,7 @@ struct loop {
 	int64_t due_ms; /* the monotonic time of the next reconcile */
 	int64_t backoff_ms;
 	int64_t last_event_ms;
+	int64_t metrics_due_ms;
 	int64_t ready_at_ms;   /* when to report ready at the latest; 0 while disconnected */
 	int64_t health_due_ms; /* limits health checks, because the server logs each failure */
 };
@@ -304,6 +307,16 @@ static bool server_is_ready(struct loop *l, struct err *err)
 	       err_set(err, ERR_UNAVAILABLE, "the server is catching up: see its log");
 }
 
+/* A server stays ready without a leader or with outdated streams, but it is not healthy then. */
+static void metrics_update(struct loop *l, bool is_ready)
+{
+	if (!l->probe || monotonic_ms() < l->metrics_due_ms)
+		return;
+	pod_metrics_export(
+		l->probe, &l->quotas, is_ready && server_is_healthy(), l->options.store_dir);
+	l->metrics_due_ms = monotonic_ms() + METRICS_MS;
+}
+
 /* Updates the probes on behalf of the server, whose monitoring port the kubelet cannot reach. */
 static void probe_update(struct loop *l)
 {
@@ -312,15 +325,7 @@ static void probe_update(struct loop *l)
 
 	probe_alive(l->probe);
 	probe_ready(l->probe, is_ready, is_ready ? NULL : err.msg);
-}
-
-static void metrics_update(struct loop *l)
-{
-	AUTO(arena_auto) struct arena *a = arena_new();
-	const char *text = arena_printf(a, "apim_store_used_ratio{store=\"quotas\"} %.3f\n",
-		tenants_used_ratio(&l->quotas.tenants));
-
-	probe_metrics(l->probe, text, strlen(text));
+	metrics_update(l, is_ready);
 }
 
 /* Serves quota requests for turn_ms. Returns false if the store is unavailable; the main loop then
@@ -374,7 +379,6 @@ static bool serve(struct loop *l, struct err *err)
 			(kube_watch_synced(watch) || kube_watch_error(watch)))
 			reconcile_and_requeue(l);
 		probe_update(l);
-		metrics_update(l);
 		ok = work_await(l, watch, err);
 	}
 	kube_watch_free(watch);
