@@ -4,7 +4,16 @@ data:
   resource.customizations.health.wso2.com_API: &health |
     -- Health of API, SharedGateway, TargetEndpoint, Security and RateLimiting, from the conditions that each of them has.
     local health = { status = "Progressing", message = "the operator has not looked at it yet" }
-    if obj.status == nil or obj.status.conditions == nil or obj.status.observedGeneration ~= obj.metadata.generation then
+    if obj.status == nil or obj.status.conditions == nil then
+      return health
+    end
+    if obj.status.observedGeneration ~= obj.metadata.generation then
+      -- While a reconcile keeps failing, only this condition is about the current generation.
+      for _, condition in ipairs(obj.status.conditions) do
+        if condition.type == "Reconciling" and condition.reason == "Retrying" then
+          health.message = condition.message
+        end
+      end
       return health
     end
     local reconciling = nil
@@ -26,6 +35,8 @@ data:
         end
       end
     end
+    -- Even a healthy object can have a problem, such as a misspelt backend or a rollback.
+    health.message = obj.status.problem or health.message
     return health
   resource.customizations.health.wso2.com_SharedGateway: *health
   resource.customizations.health.wso2.com_TargetEndpoint: *health

@@ -41,4 +41,12 @@ health "a backend that is ready is healthy" "Healthy: " TargetEndpoint \
 	'{ observedGeneration = 2, conditions = { { type = "Ready", status = "True", message = "" } } }'
 health "a shared gateway whose pods do not start is degraded" "Degraded: no pod" SharedGateway \
 	'{ observedGeneration = 2, conditions = { { type = "Ready", status = "False", message = "" }, { type = "Stalled", status = "True", message = "no pod" } } }'
+health "a healthy object shows its problem" "Healthy: no such Service" API \
+	'{ observedGeneration = 2, problem = "no such Service", conditions = { { type = "Ready", status = "True", message = "" } } }'
+health "so does one that is progressing" "Progressing: no such Service" API \
+	'{ observedGeneration = 2, problem = "no such Service", conditions = { { type = "Ready", status = "Unknown", message = "pods start" } } }'
+health "the problem of an earlier generation is not shown" "Progressing: the operator has not looked at it yet" API \
+	'{ observedGeneration = 1, problem = "no such Service", conditions = { { type = "Ready", status = "True", message = "" } } }'
+health "a reconcile that keeps failing shows its error" "Progressing: timeout" API \
+	'{ observedGeneration = 1, problem = "timeout", conditions = { { type = "Reconciling", status = "True", reason = "Retrying", message = "timeout" } } }'
 exit "$failed"
