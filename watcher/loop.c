@@ -34,7 +34,8 @@ static const struct watch_spec watches[] = {
 	{ .kind = KIND_CONFIG_MAP, .metadata_only = true },
 	{ .kind = KIND_SECRET, .metadata_only = true },
 	{ .kind = KIND_JOB, .selector = OURS },
-	{ .kind = KIND_DEPLOYMENT, .selector = OURS },
+	/* The second value selects those of the installation, to report a portal without pods. */
+	{ .kind = KIND_DEPLOYMENT, .selector = LABEL_PART_OF " in (" PART_OF ",apim-operator)" },
 	{ .kind = KIND_SERVICE }, /* also those of users' backends */
 	{ .kind = KIND_HPA, .selector = OURS },
 	{ .kind = KIND_PDB, .selector = OURS },

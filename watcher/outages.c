@@ -6,6 +6,8 @@
 #include "lib/json/json.h"
 #include "watcher/graph.h"
 
+#define PORTAL_DEPLOYMENT "wso2/wso2apim" /* as in deploy/api-portal/portal.yaml */
+
 void outages_read_deployment(struct node *n, const struct json *deployment)
 {
 	n->outage = OUTAGE_NONE;
@@ -14,8 +16,7 @@ void outages_read_deployment(struct node *n, const struct json *deployment)
 		return;
 	if (meta_label(deployment, LABEL_GATEWAY))
 		n->outage = OUTAGE_GATEWAY;
-	else if (!meta_controller(deployment) && /* a backend inherits its owner's labels */
-		 str_eq(meta_label(deployment, "app.kubernetes.io/name"), "portal-svc"))
+	else if (str_eq(n->key, PORTAL_DEPLOYMENT))
 		n->outage = OUTAGE_PORTAL;
 }
 

@@ -181,23 +181,35 @@ static bool get(void *self, struct arena *a, struct object *objects, size_t n, s
 	return true;
 }
 
+/* Returns whether the text is among the comma-separated values from `at` to `end`. */
+static bool values_contain(const char *at, const char *end, const char *text)
+{
+	for (size_t n; at <= end; at += n + 1) {
+		n = strcspn(at, ",)");
+		if (strlen(text) == n && strncmp(text, at, n) == 0)
+			return true;
+	}
+	return false;
+}
+
 bool store_selects(const char *selector, const struct json *object)
 {
 	const char *term = selector;
 
 	while (term && *term) {
-		size_t n = strcspn(term, ",");
-		size_t key = strcspn(term, "!=,");
+		const size_t key = strcspn(term, "!=, ");
 		const bool negated = term[key] == '!';
-		const size_t value = key + 1 + negated;
+		const bool is_set = term[key] == ' ';
+		const size_t value = key + (is_set ? strlen(" in (") : 1U + negated);
+		const size_t end = strcspn(term, is_set ? ")" : ",");
+		const size_t n = end + is_set;
 		char name[256];
 		const char *have;
 
 		(void)snprintf(name, sizeof(name), "%.*s", (int)key, term);
 		have = meta_label(object, name);
-		if (negated == (have && (key == n || (strlen(have) == n - value &&
-							     strncmp(have, term + value,
-								     n - value) == 0))))
+		if (negated ==
+			(have && (key == n || values_contain(term + value, term + end, have))))
 			return false;
 		term += n + (term[n] == ',');
 	}

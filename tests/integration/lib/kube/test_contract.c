@@ -69,6 +69,8 @@ static const struct step steps[] = {
 	{ SELECT, "x.y/z=1", MAP("}}"), { NULL } },
 	{ SELECT, "x.y/z", MAP("}}"), { NULL } },
 	{ SELECT, "x.y/z=1,w=2", MAP("}}"), { NULL } },
+	{ SELECT, "x.y/z in (0,1)", MAP("}}"), { NULL } },
+	{ SELECT, "x.y/z in (0,11)", MAP("}}"), { NULL } },
 	/* preconditions */
 	{ APPLY, "m1", MAP(",'resourceVersion':'@first'},'data':{'a':'1'}}"), { "data.a" } },
 	{ APPLY, "m1", MAP(",'resourceVersion':'1'},'data':{'a':'1'}}"), { "data.a" } },
