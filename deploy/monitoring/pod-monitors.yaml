@@ -1,4 +1,4 @@
-# For the Prometheus Operator. Dashboards and rules need the labels job, namespace, gateway and component.
+# For the Prometheus Operator. Dashboards and rules need the labels job, namespace, pod, gateway and component.
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:

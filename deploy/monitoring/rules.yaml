@@ -2,6 +2,27 @@
 groups:
   - name: apim-gateways
     rules:
+      - alert: ApiGatewayDown
+        # Prometheus has no target for a pod without a node, so the watcher also reports gateways without an available pod.
+        # The range bridges the moments in which a crashing pod runs.
+        expr: |
+          max_over_time((
+            max by (namespace, gateway) (up{job="apim-gateways"}) == 0
+            or max by (namespace, gateway) (label_join(label_join(apim_watcher_gateway_down, "namespace", "", "object_namespace"), "gateway", "", "name"))
+          )[90s:15s])
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: No pod of gateway {{ $labels.namespace }}/{{ $labels.gateway }} works, or Prometheus cannot reach it.
+          description: Read column PROBLEM of kubectl get apis,sharedgateways -n {{ $labels.namespace }}, and run kubectl describe pods -n {{ $labels.namespace }} -l app={{ $labels.gateway }}.
+      - alert: ApiIssuerDown
+        # A gateway fetches the keys every five minutes, and more often after a failure.
+        expr: max by (namespace, gateway, member) (gateway_issuer_keys_error)
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: API {{ $labels.namespace }}/{{ or $labels.member $labels.gateway }} cannot fetch the keys of a token issuer, so new pods cannot verify its tokens.
+          description: Find the issuer and the cause in kubectl logs -n {{ $labels.namespace }} -l app={{ $labels.gateway }}.
       - alert: ApiErrors
         expr: |
           sum by (namespace, gateway, member) (rate(gateway_requests_total{status="5xx"}[5m]))
@@ -90,9 +111,18 @@ groups:
         annotations:
           summary: A certificate of an API, a Security or the bus expires within 30 days.
           description: Renew the certificate that condition CertificatesValid names in kubectl describe apis,sharedgateways,securities -A.
-      - alert: ApimObjectStalled
+      - alert: ApimObjectFailing
         expr: |
-          max(apim_watcher_problems) > 0
+          max by (kind, namespace, name) (label_join(apim_watcher_object_failing, "namespace", "", "object_namespace"))
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The {{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} has a problem.
+          description: Read its conditions in kubectl describe {{ $labels.kind | toLower }} -n {{ $labels.namespace }} {{ $labels.name }}.
+      - alert: ApimObjectStalled
+        # During an upgrade, an older watcher may not count the notices yet.
+        expr: |
+          max(apim_watcher_problems - apim_watcher_notices or apim_watcher_problems) > 0
         for: 15m
         labels: {severity: warning}
         annotations:
@@ -139,10 +169,32 @@ groups:
         annotations:
           summary: No service can read its queue on the bus. Calls pass, but edits wait.
           description: Run kubectl describe pods -n wso2-system -l app.kubernetes.io/name=nats.
+      - alert: ApimBusCannotWrite
+        # The range bridges the time from a restart of the server to its next failed write.
+        expr: |
+          min by (pod) (min_over_time(apim_bus_server_healthy[2m])) == 0
+          or min by (pod) (apim_bus_volume_free_bytes) < 1024 * 1024
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: The bus server {{ $labels.pod }} cannot store messages.
+          description: Read kubectl logs -n wso2-system {{ $labels.pod }} -c nats. If its volume is full, enlarge the volume.
+      - alert: ApimBusLacksCopy
+        # Each server lists all three, so that the alert can name a pod that does not run.
+        expr: |
+          max by (pod) (label_join(max by (server) (apim_bus_server_expected), "pod", "", "server"))
+          unless on (pod) apim_bus_server_healthy == 1
+          unless on () sum(apim_bus_server_healthy) >= 3
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The bus server {{ $labels.pod }} has no current copy of the streams. The bus needs two of its three servers.
+          description: Run kubectl describe pod -n wso2-system {{ $labels.pod }}, and do not drain the nodes of the other servers.
       - alert: ApimServiceDown
         expr: |
           absent(apim_watcher_leader{job="apim-operator"} == 1)
           or max by (component) (up{job="apim-operator", component!="watcher"}) == 0
+          or label_replace(max(apim_watcher_portal_down) == 1, "component", "portal-svc", "", "")
           or absent(up{job="apim-operator", component="api-svc"})
           or absent(up{job="apim-operator", component="builder-svc"})
           or absent(up{job="apim-operator", component="endpoint-svc"})
@@ -152,4 +204,4 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: No pod of {{ or $labels.component "watcher" }} works, or Prometheus cannot reach it.
-          description: Run kubectl get pods -n wso2-system. Prometheus' namespace needs the label apim.wso2.com/monitoring=true.
+          description: Run kubectl get pods -n {{ if eq $labels.component "portal-svc" }}wso2{{ else }}wso2-system{{ end }}. Prometheus' namespace needs the label apim.wso2.com/monitoring=true.

@@ -60,8 +60,8 @@ def check(url):
     groups = yaml.safe_load((FILES / "rules.yaml").read_text())["groups"]
     text = " ".join(rule["expr"] for group in groups for rule in group["rules"])
     metrics = sorted(set(re.findall(r"\b(?:up\b|(?:gateway|apim|workqueue)_\w+)(?:\{[^}]*\})?", text)))
-    # The scenario has no shared gateway, and needs no portal.
-    absent = re.compile("gateway_member_info|gateway_portal_list_age_seconds")
+    # The scenario has no shared gateway or dead issuer, has one bus server, and needs no portal.
+    absent = re.compile("gateway_member_info|gateway_portal_list_age_seconds|gateway_issuer_keys_error|apim_bus_server_expected")
     empty = [query for query in [*queries(), *metrics] if not absent.search(query) and not has_data(url, query)]
     if empty:
         sys.exit("no data for:\n" + "\n".join(empty))

@@ -18,9 +18,11 @@ backend
 no_limits
 # A Service without pods refuses connections.
 k create service clusterip nobody --tcp=80 >/dev/null
-for name in store dead; do document "$name" /products | give "$name-swagger"; done
+for name in store dead unscheduled unpulled; do document "$name" /products | give "$name-swagger"; done
 api store '{"backends": [{"url": "http://products"}, {"url": "http://nobody"}]}'
 api dead '{"backends": [{"url": "http://nobody"}]}'
+api unscheduled '{"resources": {"requests": {"cpu": "900"}, "limits": {"cpu": "900"}}}'
+api unpulled "{\"image\": \"$REGISTRY/$NS.absent:1\"}"
 within 180 "an API is served" secured 200 store /store/1.0.0/products
 within 180 "an API without a backend fails" secured 500 dead /dead/1.0.0/products
 
@@ -34,4 +36,7 @@ has_alert() { alerts | grep -x "$1"; }
 within 30 "the rule for a dead backend matches" has_alert 'ApiBackendDown dead'
 one_backend_is_down() { secured 200 store /store/1.0.0/products && has_alert 'ApiOneBackendDown store'; }
 within 60 "and so does the rule for one of several backends" one_backend_is_down
+within 120 "the rule for a dead gateway matches one that has no node" has_alert 'ApiGatewayDown unscheduled'
+within 120 "and one that cannot pull its image" has_alert 'ApiGatewayDown unpulled'
+within 150 "but not one that serves" lacks 'ApiGatewayDown store' alerts
 same "the API that serves has no errors" '' "$(has_alert 'ApiErrors store' || true)"

@@ -48,6 +48,18 @@ tests:
           - {labels: '{alertname="ApiLiveListOld", gateway="cut-off"}', value: 1}
           - {labels: '{alertname="ApiQuotaStoreFull", gateway="crowded"}', value: 1}
           - {labels: '{alertname="ApiQuotaStoreDown", gateway="cut-off"}', value: 1}
+  - name: a crashing pod that runs now and then is down, unlike a gateway that restarts or keeps one pod
+    interval: 1m
+    input_series:
+      - {series: 'up{job="apim-gateways", namespace="shop", gateway="crashing"}', values: 1 0 1 0 0 1 0 0 0 0}
+      - {series: 'up{job="apim-gateways", namespace="shop", gateway="restarted"}', values: 1 0 0 1x7}
+      - {series: 'up{job="apim-gateways", namespace="shop", gateway="halved", pod="a"}', values: 0x9}
+      - {series: 'up{job="apim-gateways", namespace="shop", gateway="halved", pod="b"}', values: 1x9}
+    promql_expr_test:
+      - expr: count by (alertname, gateway) (max_over_time(ALERTS{alertstate="firing", gateway!=""}[10m]))
+        eval_time: 9m
+        exp_samples:
+          - {labels: '{alertname="ApiGatewayDown", gateway="crashing"}', value: 1}
   - name: a busy member hides no fault of another, and unknown paths belong to no member
     interval: 1m
     input_series:
