@@ -31,6 +31,7 @@ $B/tests/integration/portal/test_devportal.sh.log: | build/tools/axe build/tools
 $B/tests/integration/cli/toolkit/test_diff.sh.log: | build/tools/validator
 $B/tests/integration/operator/test_modes.sh.log: | build/tools/gateway-api
 $B/tests/integration/deploy/test_alerts.sh.log: | build/tools/promtool
+$B/tests/integration/deploy/test_outages.sh.log: gateway $B/bin/toolkit | build/tools/promtool
 $B/tests/integration/deploy/test_packages.sh.log $B/tests/integration/deploy/test_quickstart.sh.log $B/tests/integration/deploy/test_manual.sh.log: | build/tools/helm
 $B/tests/integration/deploy/test_chart.sh.log: | build/tools/helm build/tools/gateway-api
 $B/tests/integration/operator/test_subscribers.sh.log: build/examples/wait | build/tools/clients
@@ -56,6 +57,11 @@ docs-search: docs ## the search of the manual's site, in Chromium
 .PHONY: versions
 versions: services $B/bin/apictl $B/tests/integration-tests | build/tools/gateway-api ## the services against the oldest and the newest API server
 	$(Q)tests/integration/operator/versions.sh
+
+.PHONY: argocd
+argocd: services $B/bin/apictl ## the Applications of the manual, with Argo CD
+	$(Q)deploy/local/counterparts.sh helm helm3 argocd
+	$(Q)APICTL=$B/bin/apictl tests/integration/deploy/argocd.sh
 
 .PHONY: leaks
 leaks: services ## every service under valgrind

@@ -24,6 +24,7 @@
 #   llm       llama.cpp, a small model, and the SDKs of OpenAI and Anthropic: from conda-forge, Hugging Face and PyPI
 #   applications  Gitea, Prefect and Alertmanager, with their clients: from conda-forge, a Go module, PyPI and Debian
 #   flux      Flux's kustomize-controller, and the CRDs of its sources: from their Go modules
+#   argocd    Argo CD with kustomize and Redis, from conda-forge, and its CRDs, from its Go module
 #   keda      KEDA's three programs, and their manifests: from its Go module
 #   envoy-gateway  a controller of the Gateway API, and its chart: from its Go module
 #   cert-manager  its controllers for certificates and CA issuers, and its CRDs: from its Go module
@@ -90,6 +91,13 @@ FLUX_SOURCE=github.com/fluxcd/source-controller@v1.9.5
 FLUX_SOURCE_SUM=h1:MFPyCodUi9hZIMaKDsC/rYbNoyzpvrAdrPVixj7W9F0=
 FLUX_KUSTOMIZE=github.com/fluxcd/kustomize-controller@v1.9.5
 FLUX_KUSTOMIZE_SUM=h1:/XY2zy3K7fntyppEXIHG7oRMzmfgIt50eJzUfaPX1Kc=
+ARGOCD=argocd-cli-3.4.3-ha770c72_0
+ARGOCD_SHA256=168a21319ac98dd1275f133484d08936e771acf57e2de4f2eea80fae611d4fe4
+ARGOCD_MODULE=github.com/argoproj/argo-cd/v3@v3.4.3
+ARGOCD_MODULE_SUM=h1:JiVWV6WfA0SlLhN+9ppMMutKDBEnf283YLmZEQq1ivc=
+KUSTOMIZE=kustomize-5.8.1-ha8f183a_0
+KUSTOMIZE_SHA256=be2209a7226f840c39efa6a794706dbabcea5638fa4c31c658b513a95d3c8856
+REDIS=redis-server=8.8.0
 KEDA=github.com/kedacore/keda/v2@v2.20.2
 KEDA_SUM=h1:SR60v8uIcelbveS8n/1jcl8tLdBBIbHMxmdOHw8tKqA=
 ENVOY_GATEWAY=github.com/envoyproxy/gateway@v1.8.3
@@ -276,6 +284,14 @@ install_flux() { # FOLDER
 	module_build "$1" config .
 	install -m 644 -t "$1/config/crd/bases" "$(module_fetch "$FLUX_SOURCE" "$FLUX_SOURCE_SUM")"/config/crd/bases/*.yaml
 }
+install_argocd() { # FOLDER
+	local module
+	install_from_conda "$1" "$ARGOCD" "$ARGOCD_SHA256"
+	install_from_conda "$1" "$KUSTOMIZE" "$KUSTOMIZE_SHA256"
+	install_with_micromamba "$1/redis" "$REDIS"
+	module=$(module_fetch "$ARGOCD_MODULE" "$ARGOCD_MODULE_SUM")
+	install -D -m 644 -t "$1/manifests" "$module"/manifests/{crds/{application,appproject}-crd,base/config/argocd-{cm,secret}}.yaml
+}
 install_keda() { # FOLDER
 	module_copy "$1" "$KEDA" "$KEDA_SUM"
 	module_build "$1" config ./cmd/{operator,adapter,webhooks}
@@ -331,6 +347,7 @@ for name in "${names[@]}"; do
 	mux) key=$(key_of "$(cat "$MUX")") ;;
 	applications) key=$(key_of "$GITEA_SHA256" "$GITEA_SDK" "$PREFECT" "$(cat "$GITEA_CLIENT" /etc/debian_version)" "$(python3 -V)") ;;
 	flux) key=$(key_of "$FLUX_SOURCE_SUM" "$FLUX_KUSTOMIZE_SUM") ;;
+	argocd) key=$(key_of "$ARGOCD_SHA256" "$ARGOCD_MODULE_SUM" "$KUSTOMIZE_SHA256" "$REDIS") ;;
 	keda) key=$(key_of "$KEDA_SUM") ;;
 	envoy-gateway) key=$(key_of "$ENVOY_GATEWAY_SUM" optimised) ;;
 	cert-manager) key=$(key_of "$CERT_MANAGER_SUM" "$(cat "$CERT_MANAGER_MAIN")") ;;
