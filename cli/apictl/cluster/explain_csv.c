@@ -27,8 +27,8 @@ static void cell_extend(
  */
 static struct json *traffic_describe(struct arena *a, const struct json *op)
 {
-	static const char *const names[] = { "backend", "retries", "retryOn", "circuitBreaker",
-		"mergeSlashes", "cors" };
+	static const char *const names[] = { "backend", "retries", "retryOn", "sourceRanges",
+		"respond", "circuitBreaker", "mergeSlashes", "cors" };
 	struct json *texts = json_array(a);
 
 	json_foreach (line, json_get(op, "settings")) {
@@ -57,23 +57,6 @@ static void row_print(FILE *out, struct arena *a, struct ref api, struct json *r
 	(void)fputs(line.ptr, out);
 }
 
-/* Returns a note for each part of the restrictions that have no column. */
-static struct json *restrictions_describe(struct arena *a, const struct json *op)
-{
-	struct json *notes = json_array(a);
-
-	json_foreach (line, json_get(op, "settings")) {
-		const char *name = json_get_str(line, "name"), *value = json_get_str(line, "value");
-
-		if (str_eq(name, "sourceRanges") ||
-			(str_eq(name, "respond") && str_starts(value, "status")))
-			json_add_str(a, notes,
-				arena_printf(a, "%s.%s (%s)", name, value,
-					json_get_str(line, "source")));
-	}
-	return notes;
-}
-
 static void operation_print(const struct view *v, const struct json *op)
 {
 	static const char *const settings[] = { "security", "scopes", "claims", "authorization" };
@@ -85,7 +68,6 @@ static void operation_print(const struct view *v, const struct json *op)
 	for (size_t i = 0; i < ARRAY_LEN(settings); i++)
 		json_set_str(a, row, settings[i], explain_values(a, op, settings[i], ""));
 	cell_extend(a, row, "notes", v->notes);
-	cell_extend(a, row, "notes", restrictions_describe(a, op));
 	json_foreach (list, json_get(op, "audit"))
 		cell_extend(a, row, json_key(list), list);
 	cell_extend(a, row, "traffic", traffic_describe(a, op));

@@ -194,8 +194,8 @@ END
 	says '"/orders/debug","false"' cat "$TMP/csv" # the policy has closed it
 	says "\"'"'=a: b,""c","nightly"' cat "$TMP/csv"
 	says '"/pay/users/{id}","false","jobs",' cat "$TMP/csv"
-	says 'sourceRanges.allow: 10.3.0.0/16 (spec.operations[1], delete_user)' cat "$TMP/csv"
-	says 'respond.status: 410' cat "$TMP/csv"
+	says 'sourceRanges allow: 10.3.0.0/16' cat "$TMP/csv"
+	says 'respond status: 410' cat "$TMP/csv"
 	says 'cannot read the issuers and consumers of Security absent' cat "$TMP/csv"
 	k create clusterrole lister --verb=list --resource=apis.wso2.com
 	k create clusterrolebinding lister --clusterrole=lister --serviceaccount=default:author
@@ -249,7 +249,7 @@ END
 	expect "needed for $portal" cell /users/export subscription
 	k patch api pay -n audit --type=merge -p 'spec: {retries: 1, retryOn: [503], circuitBreaker: {seconds: 5},
   operations: [{match: GET /status, backends: [{url: "http://other"}]}]}'
-	says 'circuitBreaker seconds: 5; retries 1; retryOn 503; backend http://other/status' cell /status traffic
+	says 'circuitBreaker seconds: 5; sourceRanges deny: 10.2.0.0/16; retries 1; retryOn 503; backend http://other/status' cell /status traffic
 	k patch api pay -n audit --type=merge -p 'spec: {rollbackTo: abc}'
 	fails "$apictl" rollback pay -n audit --end --timeout=1 # no operator runs here
 	k get api pay -n audit -o json | jq -e '.spec | has("rollbackTo") | not'
