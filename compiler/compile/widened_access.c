@@ -55,18 +55,40 @@ static bool name_is_alone(const struct vec *names, size_t i)
 	return !(previous && previous->entry == own->entry) && !(next && next->entry == own->entry);
 }
 
+/* Returns the kind of a scheme, or of its Security unless that is NULL. Returns 0 if it is unknown.
+ */
+static unsigned int known_kind(const struct model_name *n, const struct toolkit_security *s)
+{
+	const unsigned int kinds = s ? security_kind(s) : scheme_kinds(n);
+
+	if (kinds == (TOKENS | PASSWORDS | KEYS))
+		return 0;
+	return kinds & TOKENS ? TOKENS : kinds; /* a key in Authorization is usually a token */
+}
+
+unsigned int security_sufficient_kinds(
+	const struct toolkit_inputs *in, const struct model_security *list)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	unsigned int kinds = 0;
+
+	if (!list)
+		return 0;
+	vec_foreach (const struct model_name *, n, &list->names)
+		if (name_is_alone(&list->names, n_i))
+			kinds |= known_kind(n, security_of_name(a, in, n));
+	return kinds;
+}
+
 static void declared_add(struct arena *a, const struct toolkit_inputs *in,
 	const struct model_security *list, struct declared *to)
 {
 	vec_foreach (const struct model_name *, n, &list->names) {
 		const struct toolkit_security *s = security_of_name(a, in, n);
-		const unsigned int kinds = s ? security_kind(s) : scheme_kinds(n);
 
-		/* A key in Authorization is usually a token. An unknown scheme proves nothing. */
-		if (kinds != (TOKENS | PASSWORDS | KEYS))
-			to->kinds |= kinds & TOKENS ? TOKENS : kinds;
+		to->kinds |= known_kind(n, s);
 		if (name_is_alone(&list->names, n_i))
-			to->sufficient |= kinds;
+			to->sufficient |= s ? security_kind(s) : scheme_kinds(n);
 		if (s && !vec_has_str(&to->securities, s->name))
 			vec_add(a, &to->securities, arena_dup(a, s->name));
 		to->has_unbound_scheme |= !s;

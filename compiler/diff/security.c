@@ -5,6 +5,7 @@
 #include "compiler/diff/security.h"
 
 #include "compiler/compile/requirement.h"
+#include "compiler/compile/widened_access.h"
 #include "compiler/lint/security_order.h"
 #include "compiler/openapi/cors.h"
 #include "compiler/openapi/reference.h"
@@ -261,6 +262,17 @@ static void sign_in_compare(
 			"a sign-in is enough now; check that all users may call it");
 }
 
+/* Returns whether a further kind of credential is enough now. A further issuer is routine, unless a
+ * rule has kept the operation for certain Securities. */
+static bool credentials_are_widened(const struct diff *d, const struct model_operation *old,
+	const struct model_operation *fresh)
+{
+	if (security_implies(fresh, old, SECURITY_SCHEMES))
+		return false;
+	return old->securities || (security_sufficient_kinds(d->after, fresh->security) &
+					  ~security_sufficient_kinds(d->before, old->security));
+}
+
 void diff_security(
 	struct diff *d, const struct model_operation *old, const struct model_operation *fresh)
 {
@@ -286,7 +298,7 @@ void diff_security(
 	else if (!claim_rules_imply(&fresh->contract.claims, &old->contract.claims))
 		reader_warn(d->fresh, "OperationOpened", fresh->place,
 			"accepts callers with other claims now; check that they may call it");
-	else if (fresh->secured && !security_implies(fresh, old, SECURITY_SCHEMES))
+	else if (fresh->secured && credentials_are_widened(d, old, fresh))
 		reader_warn(d->fresh, "OperationOpened", fresh->place,
 			"accepts further credentials now; check that their holders may call it");
 }

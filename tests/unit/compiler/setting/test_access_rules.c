@@ -16,10 +16,10 @@
 #define BOTH "security: [users, jobs], "
 #define RANGE(range) "sourceRanges: {allow: [" range "]}"
 #define KEY_SCHEME "Key: {type: apiKey, in: header, name: X-Key}, "
-#define SCHEMES                                                                                       \
-	KEY_SCHEME                                                                                    \
-		"Sig: {type: apiKey, in: header, name: X-Sig}, Token: {type: http, scheme: bearer}, " \
-		"Basic: {type: http, scheme: basic}, Old: {type: apiKey, in: header, name: Authorization}"
+#define SCHEMES                                                                                    \
+	KEY_SCHEME                                                                                 \
+	"Sig: {type: apiKey, in: header, name: X-Sig}, Token: {type: http, scheme: bearer}, "      \
+	"Basic: {type: http, scheme: basic}, Old: {type: apiKey, in: header, name: Authorization}"
 
 static struct toolkit_inputs inputs_of(
 	struct arena *a, const char *schemes, const char *paths, const char *fields)
@@ -178,6 +178,9 @@ static void diff_reports_who_gains_and_who_loses_access(void **state UNUSED)
 {
 	static const char *const cases[][3] = {
 		{ USERS, BOTH, "warning: paths./x.get: accepts further credentials" },
+		{ USERS, "security: [users, staff]", "" },
+		{ RULE("security: [staff]"), "security: [users, staff]",
+			"accepts further credentials" },
 		{ USERS, USERS RULE("security: [users, partner]"), "accepts further credentials" },
 		{ BOTH RULE("security: [jobs]"), BOTH, "accepts further credentials" },
 		{ USERS, USERS RULE("security: [partner]"), "needs other credentials" },
