@@ -13,7 +13,7 @@ struct ctx {
 	void *features[FEATURES]; /* each feature's private state; see ctx_state */
 
 	/* The request, as request.c finds it. */
-	struct span id;		   /* X-Request-ID; empty if nginx refused the request itself */
+	struct span id;		   /* X-Request-ID */
 	struct span client;	   /* the client's IP address */
 	struct span forwarded_for; /* X-Forwarded-For as received; set only with a response cache */
 	ngx_uint_t http_version;   /* of the client */

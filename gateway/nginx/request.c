@@ -57,8 +57,7 @@ static struct span random_id(struct arena *a)
 	return (struct span){ id, 32 };
 }
 
-/* The client's X-Request-ID when it is harmless, else 32 random digits. */
-static struct span request_id(ngx_http_request_t *r, struct arena *a)
+struct span request_id(ngx_http_request_t *r, struct arena *a)
 {
 	struct span sent;
 	size_t n;

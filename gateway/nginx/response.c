@@ -21,6 +21,7 @@
 #include "gateway/nginx/proxy/grpc.h"
 #include "gateway/nginx/proxy/response_buffer.h"
 #include "gateway/nginx/proxy/upstream.h"
+#include "gateway/nginx/request.h"
 #include "gateway/nginx/send.h"
 
 enum {
@@ -183,16 +184,31 @@ static ngx_int_t cookies_rewrite(ngx_http_request_t *r, struct ctx *ctx)
 	return NGX_OK;
 }
 
-/* Returns the names of the rate limit headers that a browser's scripts may read. */
+/* Adds X-Request-ID, unless the backend has sent its own. The ID in a cached response is replaced,
+ * because it belongs to an earlier call. */
+static ngx_int_t request_id_add(ngx_http_request_t *r, struct ctx *ctx)
+{
+	header_foreach (h, &r->headers_out.headers) {
+		if (!header_is(h, "x-request-id") || h->hash == 0)
+			continue;
+		if (!r->cached)
+			return NGX_OK;
+		response_header_remove(&r->headers_out, h);
+	}
+	return response_header_push(r, "X-Request-ID", ctx->id) ? NGX_OK : NGX_ERROR;
+}
+
+/* Returns the names of the gateway's own headers that a browser's scripts may read. */
 static struct span cors_exposed(const ngx_http_request_t *r, const struct ctx *ctx)
 {
-	const char *names =
-		r->headers_out.status == NGX_HTTP_TOO_MANY_REQUESTS ? "Retry-After" : "";
+	const char *names = "X-Request-ID";
 
 	if (ctx->verdict.cors.origin.n == 0)
 		return span_of("");
 	if (ctx->has_limit_headers)
-		names = "Retry-After, RateLimit-Limit, RateLimit-Remaining, RateLimit-Reset";
+		names = "X-Request-ID, Retry-After, RateLimit-Limit, RateLimit-Remaining, RateLimit-Reset";
+	else if (r->headers_out.status == NGX_HTTP_TOO_MANY_REQUESTS)
+		names = "X-Request-ID, Retry-After";
 	if (retry_is_futile(ctx))
 		names = arena_printf(ctx->arena, "%s, X-Should-Retry", names);
 	return span_of(names);
@@ -341,6 +357,7 @@ static const struct {
 	{ links_rewrite, BACKENDS },
 	{ cookies_rewrite, BACKENDS },
 	{ buffer_begin, BACKENDS }, /* hooks and validation; may hold the response */
+	{ request_id_add, ALL },
 	{ cors_add, ALL },
 	{ deprecation_add, ALL },
 	{ header_rules_apply, ALL },
@@ -383,6 +400,8 @@ static ngx_int_t response_header_filter(ngx_http_request_t *r)
 
 	if (!ctx)
 		return NGX_ERROR;
+	if (ctx->id.n == 0) /* the request has not reached the steps of request.c */
+		ctx->id = request_id(r, ctx->arena);
 	ctx->response_step = 0;
 	return steps_run(r, ctx);
 }

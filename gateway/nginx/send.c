@@ -68,8 +68,7 @@ bool response_set(ngx_http_request_t *r, struct ctx *ctx, struct verdict *v)
 	for (size_t i = 0; i < v->n_headers; i++)
 		if (!response_header_push(r, v->headers[i].name, span_of(v->headers[i].value)))
 			return false;
-	return response_header_add(r, "Allow", v->allow) &&
-	       (v->fault_code == 0 || response_header_add(r, "X-Request-ID", ctx->id));
+	return response_header_add(r, "Allow", v->allow);
 }
 
 ngx_int_t response_send_body(ngx_http_request_t *r, ngx_int_t rc, struct span body,

@@ -28,7 +28,7 @@ def an_error_body_has_the_values_of_problem_details(world, _, is_member):
         problem, body = json.loads(expected.body), json.loads(response.body)
         assert (response.status, response.headers["Content-Type"]) == (status, "application/json")
         assert body["error"] == {"message": problem["detail"], "all": [status, problem["code"], problem["title"]]}
-        assert body["fixed"] == FIXED and body["id"] and response.headers["X-Request-ID"] in (None, body["id"])
+        assert body["fixed"] == FIXED and body["id"] and response.headers["X-Request-ID"] == body["id"]
         assert response.headers["WWW-Authenticate"] == expected.headers["WWW-Authenticate"]
         over_http2 = subprocess.check_output(["curl", "-sk", "--http2", "-X", method, f"https://127.0.0.1:{gateway.https}{path}"])
         assert json.loads(over_http2)["error"] == body["error"]

@@ -327,7 +327,7 @@ def retry_after_is_that_of_the_reached_limit_that_ends_last(world, _):
     gateway = serve(world, OPEN + ANY, api={"rateLimits": list(policies), "cors": {"allowOrigins": ["https://shop.example"]}},
                     policies={"resourcePolicies": [{name: policy} for name, policy in policies.items()]})
     assert call(gateway, "/a/x").getheader("Retry-After") is None
-    for origin, exposed in (("https://shop.example", "Retry-After, X-Should-Retry"), ("https://other.example", None)):
+    for origin, exposed in (("https://shop.example", "X-Request-ID, Retry-After, X-Should-Retry"), ("https://other.example", None)):
         refused = call(gateway, "/a/x", {"Origin": origin})
         assert 2 * 86400 < int(refused.getheader("Retry-After", "0")) <= 3 * 86400, refused.getheaders()
         assert refused.getheader("Access-Control-Expose-Headers") == exposed

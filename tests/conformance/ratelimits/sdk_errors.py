@@ -16,7 +16,7 @@ def only_a_long_wait_tells_sdks_not_to_retry(world, _):
     assert call(gateway, "/a/long").getheader("X-Should-Retry") is None
     long = call(gateway, "/a/long", {"Origin": "https://shop.test"})
     assert (long.status, long.getheader("X-Should-Retry")) == (429, "false")
-    assert long.getheader("Access-Control-Expose-Headers") == "Retry-After, X-Should-Retry"
+    assert long.getheader("Access-Control-Expose-Headers") == "X-Request-ID, Retry-After, X-Should-Retry"
     short = wait("a refusal", lambda: (response := call(gateway, "/a/short")).status == 429 and response)
     assert short.getheader("Retry-After") and short.getheader("X-Should-Retry") is None
     return gateway

@@ -1,5 +1,7 @@
 """A gateway for one document, and plain calls to it."""
 import http.client
+import io
+import subprocess
 
 from support.compiled import compile_documents, document
 from support.world import CLAIMS, PATIENCE, api_keys, key_manager, users
@@ -14,6 +16,13 @@ def call(gateway, path, headers=None, method="GET", body=None, source="127.0.0.1
     response.body = response.read()
     c.close()
     return response
+
+
+def head_of(gateway, protocol, path, *options):
+    """Calls the TLS port with curl, and returns the status and the headers. `protocol` is an option such as --http2."""
+    command = ["curl", "-ski", "--path-as-is", "-m", str(PATIENCE), protocol, *options, f"https://127.0.0.1:{gateway.https}{path}"]
+    response = io.BytesIO(subprocess.run(command, capture_output=True, check=False).stdout)
+    return int(response.readline().split()[1]), http.client.parse_headers(response)
 
 
 def serve(world, text, backend="", key_manager_port=None, environment=None, **settings):

@@ -50,7 +50,8 @@ def proxy_headers_set(call, request):
         request.set("traceparent", ANY)
 
 
-def server_headers_set(_, response):
+def server_headers_set(call, response):
+    response.set("x-request-id", call.received[0].get("x-request-id") if call.received else ANY)
     response.set("date", ANY)
     response.remove("x-accel-expires")
 
@@ -99,6 +100,7 @@ def cors_apply(call, response):
     if call.request.get("origin"):
         response.set("access-control-allow-origin", call.request.get("origin"))
         response.set("access-control-allow-credentials", "true")
+        response.add("access-control-expose-headers", "X-Request-ID")
 
 
 def request_rules_apply(call, request):
