@@ -493,6 +493,15 @@ void core_decide(
 		mcp_challenge_for_backend(&d);
 }
 
+void core_cors_unrouted(
+	const struct core *core, struct arena *a, const struct core_request *r, struct cors *ret)
+{
+	const struct contract_api *api = route_find_api(a, core->routes, r->target);
+
+	if (api && api->cors)
+		cors_simple(api->cors, r, ret);
+}
+
 const struct deprecation *core_deprecation(const struct core *core, const struct contract_api *api)
 {
 	return revoked_deprecation(core->live, api->base_path);

@@ -72,6 +72,11 @@ bool core_set_portal(
 void core_decide(
 	struct core *core, struct arena *a, const struct core_request *r, struct verdict *ret);
 
+/* Sets the CORS headers for a request that was refused before it was routed. It reads only the
+ * request's target and headers. */
+void core_cors_unrouted(
+	const struct core *core, struct arena *a, const struct core_request *r, struct cors *ret);
+
 /* A Location in which the backend names itself, as a path of the gateway. Others stay as they are.
  */
 struct span core_redirect(

@@ -214,12 +214,24 @@ static struct span cors_exposed(const ngx_http_request_t *r, const struct ctx *c
 	return span_of(names);
 }
 
+static bool refusal_precedes_routing(const struct ctx *ctx)
+{
+	return ctx->refusal && ctx->refusal != REFUSAL_NO_BASE_PATH && !ctx->verdict.api;
+}
+
 /* Adds the CORS headers. They replace the backend's, because browsers reject duplicates. */
 static ngx_int_t cors_add(ngx_http_request_t *r, struct ctx *ctx)
 {
-	const struct cors *c = &ctx->verdict.cors;
+	struct cors *c = &ctx->verdict.cors;
 	bool ok;
 
+	if (refusal_precedes_routing(ctx)) {
+		const struct core_request request = {
+			.target = request_target(r), .header = header_find, .arg = r
+		};
+
+		core_cors_unrouted(ctx->apim->core, ctx->arena, &request, c);
+	}
 	if (!c->is_on)
 		return NGX_OK;
 	header_foreach (h, &r->headers_out.headers)

@@ -81,22 +81,6 @@ void member_table_add(
 		member_table_add_path(a, t, span_of(path), member);
 }
 
-/* Removes the first segment from a path, and decodes it as the router does. A segment that the
- * router refuses is returned empty. */
-static struct span segment_cut_decoded(struct arena *a, struct span *path)
-{
-	const char *slash = path->at;
-	const struct span sent = segment_cut(path);
-	struct target decoded;
-	const char *why;
-
-	if (!memchr(sent.at, '%', sent.n))
-		return sent;
-	if (!target_read(a, (struct span){ slash, sent.n + 1 }, &decoded, &why))
-		return span_of("");
-	return span_from(decoded.path, 1);
-}
-
 /* The rest of the path is not examined, so that its faults get the member's format of errors. */
 void *member_table_find(struct arena *a, const struct member_table *t, struct span target)
 {

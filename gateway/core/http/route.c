@@ -404,6 +404,22 @@ void route_find(const struct route_table *table, const struct target *t, struct 
 		ret->sent = sent_end(t, ret->rest.n);
 }
 
+const struct contract_api *route_find_api(
+	struct arena *a, const struct route_table *table, struct span target)
+{
+	const struct node *node = table->bases;
+	const struct route_base *base = node->here;
+	struct span left;
+
+	if (target.n == 0 || target.at[0] != '/')
+		return NULL;
+	left = span_before(target, '?');
+	while (left.n > 0 && (node = literal(node, segment_cut_decoded(a, &left))))
+		if (node->here)
+			base = node->here;
+	return base ? base->api : NULL;
+}
+
 struct route_capture route_capture(
 	const struct route *route, size_t segment, size_t slot, bool is_greedy)
 {

@@ -44,6 +44,11 @@ struct route {
 
 void route_find(const struct route_table *table, const struct target *t, struct route *ret);
 
+/* Returns the API with the longest base path at the start of a request target, or NULL. The target
+ * is given as it was sent, and its rest may be malformed. */
+const struct contract_api *route_find_api(
+	struct arena *a, const struct route_table *table, struct span target);
+
 /* "/health" and all below it, except a path that a document writes as "/health/…". */
 bool route_is_health(const struct route *route, const struct target *t);
 

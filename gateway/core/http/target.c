@@ -119,3 +119,17 @@ bool target_read(struct arena *a, struct span raw, struct target *ret, const cha
 	*ret = t;
 	return true;
 }
+
+struct span segment_cut_decoded(struct arena *a, struct span *path)
+{
+	const char *slash = path->at;
+	const struct span sent = segment_cut(path);
+	struct target decoded;
+	const char *why;
+
+	if (!memchr(sent.at, '%', sent.n))
+		return sent;
+	if (!target_read(a, (struct span){ slash, sent.n + 1 }, &decoded, &why))
+		return span_of("");
+	return span_from(decoded.path, 1);
+}

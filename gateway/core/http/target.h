@@ -30,4 +30,8 @@ struct span target_with_slashes(struct arena *a, const struct target *t);
 /* Returns whether the path would have a dot segment if it were decoded more than once. */
 bool target_hides_dot_segment(struct arena *a, const struct target *t);
 
+/* Removes the first segment from a path, and decodes it as the router does. A segment that the
+ * router refuses is returned empty. */
+struct span segment_cut_decoded(struct arena *a, struct span *path);
+
 #endif

@@ -3,7 +3,8 @@ import itertools
 
 import pytest
 
-from support.calls import OPEN, bearer, call
+from support.calls import OPEN, bearer, call, head_of
+from support.shared import DEDICATED_AND_MEMBER, api, serve_either, unlimited
 from support.traffic import ANY, say, serve, url
 
 
@@ -47,4 +48,17 @@ def a_preflight_allows_the_headers_of_credentials_by_default(world, _):
     gateway = serve(world, text, documents, api={"authHeader": {"name": "X-Token"}, "apiPolicies": [policy]})
     for base, header in itertools.product(("a", "own", "listed"), ("shop-key", "x-token", "content-type", "x-other")):
         assert allows(base, header) == ((base == "listed") == (header == "x-other")), (base, header)
+    return gateway
+
+
+@pytest.mark.story(variants=DEDICATED_AND_MEMBER)
+def errors_before_routing_have_cors_headers(world, _, is_member):
+    gateway = serve_either(world, is_member, api("/a"), unlimited(cors={"allowOrigins": ["https://shop.test"]}))
+    errors = [("/a/x%2Fy", 400), ("/%61/x%5Cy", 400), ("/a/x;y", 400), ("/a/x/../open", 400), ("/a/open?" + "x" * 9000, 414),
+              ("/a/open", 405, "-X", "TRACE"), ("/a/open", 413, "-H", "Cookie: " + "x" * 33000)]
+    for protocol, (path, status, *options) in itertools.product(("--http1.1", "--http2"), errors):
+        for origin, allowed in (("https://shop.test", ["https://shop.test"]), ("https://other.test", None)):
+            found, headers = head_of(gateway, protocol, path, "-H", f"Origin: {origin}", *options)
+            assert (found, headers.get_all("Access-Control-Allow-Origin")) == (status, allowed), (protocol, path[:20])
+    assert "Access-Control-Allow-Origin" not in call(gateway, "/ab/x%2Fy", {"Origin": "https://shop.test"}).headers
     return gateway
