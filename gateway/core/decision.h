@@ -106,11 +106,15 @@ bool decision_may_log_in(struct decision *d);
 /* The number of headers of that name. *ret is the first, or empty. */
 size_t decision_header(const struct decision *d, const char *name, struct span *ret);
 
-/* The API exists on the listener that the request came to. */
+/* Returns whether the API is served over the request's transport. HTTPS only protects the caller,
+ * and so judges the caller's scheme. HTTP only selects a listener. */
 static inline bool decision_reaches(const struct decision *d, const struct contract_api *api)
 {
-	return !d->request->is_for_key_manager &&
-	       api->transport.only != (d->request->is_tls ? TRANSPORT_HTTP : TRANSPORT_HTTPS);
+	if (d->request->is_for_key_manager)
+		return false;
+	if (api->transport.only == TRANSPORT_HTTPS)
+		return d->request->is_https;
+	return api->transport.only == TRANSPORT_BOTH || !d->request->is_tls;
 }
 
 /* For an endpoint of the gateway within verdict.api. False: the verdict is 405, or the response to

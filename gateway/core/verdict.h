@@ -34,8 +34,9 @@ struct core_request {
 	/* Returns false if the gateway has no room for a call of the operation. May be NULL. */
 	bool (*admit)(void *arg, const struct contract_operation *operation);
 	void *arg;
-	struct span client; /* the client's IP address; see address_of_client */
-	bool is_tls;
+	struct span client;	 /* the client's IP address; see address_of_client */
+	bool is_tls;		 /* the connection to the gateway */
+	bool is_https;		 /* the caller's scheme, which a trusted proxy may have reported */
 	bool is_for_key_manager; /* it arrived on the key manager's listener; see relay.c */
 	bool client_is_verified; /* the client's certificate is signed by a trusted CA */
 	int64_t now_s;

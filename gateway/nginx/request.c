@@ -164,6 +164,7 @@ static struct core_request request_describe(ngx_http_request_t *r, struct ctx *c
 		.admit = request_admit,
 		.arg = r,
 		.is_tls = client_is_tls(r),
+		.is_https = ctx->is_https,
 		.is_for_key_manager = location_of(r)->tokens,
 		.client_is_verified = client_is_verified(r),
 		.client = ctx->client,

@@ -12,7 +12,7 @@ bool client_start(struct apim *m, ngx_cycle_t *cycle);
 struct span client_address(ngx_http_request_t *r, struct arena *a);
 
 /* Returns true if the caller used https, according to a trusted proxy or else to the connection.
- * A check that requires TLS must call client_is_tls instead. */
+ * A check of the connection itself must call client_is_tls instead. */
 bool client_uses_https(ngx_http_request_t *r, struct arena *a);
 
 static inline struct span client_scheme(const struct ctx *ctx)

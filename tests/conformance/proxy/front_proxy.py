@@ -1,4 +1,5 @@
 """A proxy in front of the gateway terminates TLS, and reports the caller's scheme."""
+import itertools
 import json
 import subprocess
 
@@ -7,6 +8,7 @@ import pytest
 from support.backend import Backend, Handler
 from support.calls import OPEN, call
 from support.collector import attributes
+from support.compiled import curl
 from support.grpc_peers import GrpcBackend, call as grpc_call
 from support.traffic import ANY, CACHED, say, seen, serve, url
 from support.world import running, wait
@@ -57,10 +59,23 @@ class Collector(Handler):
 
 
 @pytest.mark.story
-def a_reported_scheme_is_traced_but_does_not_replace_tls(world, _):
+def a_reported_scheme_is_traced(world, _):
     with running(Backend()) as collector:
         collector.RequestHandlerClass, collector.spans = Collector, []
         with running(behind(world, 1, "x-wso2-transports: [https]", {"OTEL_EXPORTER_OTLP_ENDPOINT": url(collector.port)})) as gateway:
-            assert call(gateway, "/a/x", {"X-Forwarded-Proto": "https"}).status == 404
-            span, = wait("the span", lambda: [a for a in map(attributes, collector.spans) if a["url.path"] == "/a/x"])
+            assert call(gateway, "/a/x", {"X-Forwarded-Proto": "https"}).status == 200
+            span, = wait("the span", lambda: [a for a in map(attributes, collector.spans) if a.get("url.path") == "/a/x"])
             assert span["url.scheme"] == "https"
+
+
+@pytest.mark.story
+def only_an_api_for_https_judges_the_reported_scheme(world, _):
+    keys = "components: {securitySchemes: {keys: {type: apiKey, in: header, name: Key}}}\nsecurity: [keys: []]"
+    others = {"plain": OPEN + ANY + "x-wso2-transports: [http]", "keys": ANY + keys}
+    for proxies in (0, 1):
+        with running(behind(world, proxies, "x-wso2-transports: [https]", others=others)) as gateway:
+            for connection, reported in itertools.product(("http", "https"), ("", "http", "https", "https, http")):
+                caller = reported.split()[-1] if proxies and reported else connection
+                found = [curl(gateway, path, "-H", f"X-Forwarded-Proto: {reported}", scheme=connection)[0] for path in ("/a/x", "/plain/x", "/apikey")]
+                expected = [200 if caller == "https" else 404, *((200, 404) if connection == "http" else (404, 401))]
+                assert found == expected, (proxies, connection, reported)
