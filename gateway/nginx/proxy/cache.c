@@ -127,12 +127,14 @@ bool cache_forward_conditions(ngx_http_request_t *r)
 	return !request_is_conditional(r) || compat_upstream_request_rebuild(r);
 }
 
-/* The path below the base path, whatever the query: a change concerns all of them. */
+/* The path below the base path, whatever the query and the last slash: a change concerns all of
+ * them. */
 static ngx_atomic_t *slot_of(const struct apim *m, const struct ctx *ctx)
 {
 	struct changes *changes = zone_of(m)->data;
 	const ngx_str_t path = span_to_ngx(span_before(ctx->verdict.forward, '?'));
-	uint32_t hash = ngx_murmur_hash2(path.data, path.len);
+	const bool has_last_slash = path.len > 0 && path.data[path.len - 1] == '/';
+	uint32_t hash = ngx_murmur_hash2(path.data, path.len - has_last_slash);
 
 	return &changes->n[(hash ^ (size_t)(ctx->verdict.api - m->contract->apis) * 31) % SLOTS];
 }

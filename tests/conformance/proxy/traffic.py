@@ -369,3 +369,18 @@ def after_a_failed_connection_the_retry_takes_the_other_address_family(world, _)
     gateway = serve(world, OPEN + ANY, environment={"GATEWAY_HOSTS": str(hosts)}, api={"backends": [{"url": f"http://both.test:{world.backend.port}"}]})
     assert call(gateway, "/a/x").status == 200
     gateway.stop()  # nginx logs an alert on a machine without IPv6
+
+
+@pytest.mark.story
+def a_write_invalidates_both_spellings_of_its_path(world, _):
+    path, query = say("list", "Cache-Control:max-age=600").split("?")
+    gateway = serve(world, OPEN + CACHED + f"paths: {{/items: {{get: {{x-apim-backend-path: {path}}}, post: {{}}}}}}")
+
+    def cached():
+        return ["Age" in call(gateway, f"/a/items{end}?{query}").headers for end in ("", "/")]
+    assert cached() == [False, False]
+    for end in ("", "/"):
+        assert cached() == [True, True]
+        assert call(gateway, f"/a/items{end}", method="POST").status == 200
+        assert cached() == [False, False], end
+    return gateway
