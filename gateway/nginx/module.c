@@ -7,6 +7,7 @@
 #include "gateway/nginx/body/size_limit.h"
 #include "gateway/nginx/features.h"
 #include "gateway/nginx/health.h"
+#include "gateway/nginx/limit/meter.h"
 #include "gateway/nginx/log.h"
 #include "gateway/nginx/proxy/upstream.h"
 #include "gateway/nginx/request.h"
@@ -247,6 +248,7 @@ static ngx_int_t postconfiguration(ngx_conf_t *cf)
 	mcp_init();
 	response_init();
 	request_validation_init();
+	meter_init();
 	size_limit_init();
 	return NGX_OK;
 }

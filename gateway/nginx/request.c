@@ -16,6 +16,7 @@
 #include "gateway/nginx/header.h"
 #include "gateway/nginx/health.h"
 #include "gateway/nginx/limit/counters.h"
+#include "gateway/nginx/limit/meter.h"
 #include "gateway/nginx/overload/calls.h"
 #include "gateway/nginx/overload/pending.h"
 #include "gateway/nginx/overload/workers.h"
@@ -274,6 +275,7 @@ static const struct {
 	{ request_set_headers, false },
 	{ request_run_hooks, true },
 	{ request_validate_hooked, true },
+	{ meter_measure_request, false },
 	{ upstream_select, false },
 	{ request_choose_location, false },
 };

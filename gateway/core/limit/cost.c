@@ -23,15 +23,6 @@ enum scope {
 	SCOPE_USAGE,
 	SCOPE_METADATA,
 	SCOPE_TIMINGS,
-	SCOPE_RESULT, /* an embedding or an image */
-	SCOPE_OUTPUT,
-	SCOPE_CHOICE,
-	SCOPE_CHOICE_MESSAGE,
-	SCOPE_IMAGE,
-	SCOPE_CANDIDATE,
-	SCOPE_CONTENT,
-	SCOPE_PART,
-	SCOPE_MEDIA,
 };
 
 enum format {
@@ -44,16 +35,14 @@ enum format {
 	FORMATS,
 };
 
-/* A member opens a scope, is a number in the sum of its format, or contains base64, whose length is
- * unrelated to tokens. Whole paths are matched, because the arguments of a tool may have the same
- * names. */
+/* A member opens a scope, or is a number in the sum of its format. Whole paths are matched, because
+ * the arguments of a tool may have the same names. */
 static const struct cost_member {
 	enum scope parent;
 	const char *name;
 	enum scope opens; /* if its value is an object */
 	enum scope items; /* if its value is an array of objects */
 	enum format format;
-	bool is_base64;
 } members[] = {
 	{ SCOPE_ROOT, "usage", .opens = SCOPE_USAGE },
 	{ SCOPE_ROOT, "response", .opens = SCOPE_RESPONSE },
@@ -73,29 +62,6 @@ static const struct cost_member {
 	{ SCOPE_TIMINGS, "cache_n", .format = FORMAT_LLAMA_CPP },
 	{ SCOPE_TIMINGS, "prompt_n", .format = FORMAT_LLAMA_CPP },
 	{ SCOPE_TIMINGS, "predicted_n", .format = FORMAT_LLAMA_CPP },
-
-	/* OpenAI's embeddings and images */
-	{ SCOPE_ROOT, "data", .items = SCOPE_RESULT },
-	{ SCOPE_RESULT, "embedding", .is_base64 = true },
-	{ SCOPE_RESULT, "b64_json", .is_base64 = true },
-	{ SCOPE_ROOT, "output", .items = SCOPE_OUTPUT },
-	{ SCOPE_OUTPUT, "result", .is_base64 = true },
-
-	/* OpenAI's audio, and Gemini's images and audio */
-	{ SCOPE_ROOT, "choices", .items = SCOPE_CHOICE },
-	{ SCOPE_CHOICE, "message", .opens = SCOPE_CHOICE_MESSAGE },
-	{ SCOPE_CHOICE_MESSAGE, "audio", .opens = SCOPE_MEDIA },
-	{ SCOPE_ROOT, "candidates", .items = SCOPE_CANDIDATE },
-	{ SCOPE_CANDIDATE, "content", .opens = SCOPE_CONTENT },
-	{ SCOPE_CONTENT, "parts", .items = SCOPE_PART },
-	{ SCOPE_PART, "inlineData", .opens = SCOPE_MEDIA },
-	{ SCOPE_PART, "thoughtSignature", .is_base64 = true },
-	{ SCOPE_MEDIA, "data", .is_base64 = true },
-
-	/* OpenRouter's images, as data URLs */
-	{ SCOPE_CHOICE_MESSAGE, "images", .items = SCOPE_IMAGE },
-	{ SCOPE_IMAGE, "image_url", .opens = SCOPE_MEDIA },
-	{ SCOPE_MEDIA, "url", .is_base64 = true },
 };
 
 _Static_assert(ARRAY_LEN(members) == COST_MEMBERS, "each member has a maximum");
@@ -185,8 +151,7 @@ static void string_feed(struct cost_scan *s, char c)
 		j->is_in_string = false;
 		return;
 	}
-	if (!j->is_base64)
-		s->text_bytes++;
+	text_size_add(&s->strings, c);
 	j->is_escaped = c == '\\' && !j->is_escaped;
 	if (j->name_bytes < sizeof(j->name))
 		j->name[j->name_bytes++] = c;
@@ -198,7 +163,7 @@ static void punctuation_feed(struct cost_scan *s, char c)
 
 	if (c == '"') {
 		j->is_in_string = true;
-		j->is_base64 = j->member && j->member->is_base64;
+		text_size_begin_string(&s->strings);
 		j->name_bytes = 0;
 	} else if (c == '{') {
 		object_open(s);
@@ -296,6 +261,13 @@ static int64_t tokens_reported(const struct cost_scan *s)
 	return largest;
 }
 
+/* All base64 of a response counts as one file, because a batch of embeddings has thousands of runs.
+ */
+static int64_t strings_bytes(const struct text_size *s)
+{
+	return s->all_bytes - s->base64_bytes + MIN(s->capped_bytes, TEXT_SIZE_MAX_FILE_BYTES);
+}
+
 struct cost cost_scan_result(const struct cost_scan *s, bool is_whole, int64_t request_bytes)
 {
 	const int64_t reported = tokens_reported(s);
@@ -309,7 +281,7 @@ struct cost cost_scan_result(const struct cost_scan *s, bool is_whole, int64_t r
 	/* A single JSON value has all its text before the usage, so a caller could stop there. */
 	if (!s->is_stream && s->n_events <= 1 && reported == 0)
 		return (struct cost){ COST_ESTIMATED,
-			MAX(known + s->text_bytes / BYTES_PER_TOKEN, 1) };
+			MAX(known + strings_bytes(&s->strings) / BYTES_PER_TOKEN, 1) };
 	return (struct cost){ COST_ESTIMATED, MAX(known + s->n_events, 1) };
 }
 
@@ -323,4 +295,24 @@ struct cost cost_parse(struct span value)
 		cost.amount = number_append(cost.amount, value.at[i]);
 	}
 	return cost;
+}
+
+/* ---- the request ---- */
+
+void cost_prompt_feed(struct cost_prompt *p, struct span bytes)
+{
+	/* A multipart body is recognised by its boundary, because backends may ignore the type. */
+	if (p->size.all_bytes == 0 && bytes.n > 0)
+		p->is_upload = bytes.at[0] == '-';
+	for (size_t i = 0; i < bytes.n; i++)
+		text_size_add(&p->size, bytes.at[i]);
+}
+
+int64_t cost_prompt_bytes(const struct cost_prompt *p, int64_t declared_bytes)
+{
+	const int64_t all = MAX(declared_bytes, p->size.all_bytes);
+
+	if (p->is_upload)
+		return MIN(all, TEXT_SIZE_MAX_FILE_BYTES);
+	return all - p->size.base64_bytes + p->size.capped_bytes;
 }

@@ -10,6 +10,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "gateway/core/limit/text_size.h"
 #include "lib/base/span.h"
 
 /* A larger number in a response counts as this one, so that sums cannot overflow. */
@@ -28,7 +29,7 @@ struct cost {
 };
 
 enum {
-	COST_MEMBERS = 35,
+	COST_MEMBERS = 18,
 	COST_MAX_DEPTH = 8, /* [{"candidates": [{"content": {"parts": [{"inlineData": { */
 	COST_MAX_NAME = 32,
 };
@@ -49,7 +50,6 @@ struct cost_json {
 	size_t name_bytes;
 	bool is_in_string;
 	bool is_escaped;
-	bool is_base64; /* the current string */
 };
 
 /* A zeroed struct is ready for use. Only is_stream is public. */
@@ -64,8 +64,8 @@ struct cost_scan {
 	bool is_done;	     /* the stream has announced its end */
 	bool is_provisional; /* the last usage was that at the start of a message */
 	int64_t maxima[COST_MEMBERS];
-	int64_t n_events;   /* since the usage last grew */
-	int64_t text_bytes; /* in strings, apart from base64 */
+	int64_t n_events; /* since the usage last grew */
+	struct text_size strings;
 };
 
 void cost_scan_feed(struct cost_scan *s, struct span bytes);
@@ -77,5 +77,16 @@ struct cost cost_scan_result(const struct cost_scan *s, bool is_whole, int64_t r
 
 /* Reads a header's value. The cost is missing unless that is a whole number. */
 struct cost cost_parse(struct span value);
+
+/* The body of a request. A zeroed struct is ready for use. */
+struct cost_prompt {
+	struct text_size size;
+	bool is_upload; /* a multipart form, which counts as one file */
+};
+
+void cost_prompt_feed(struct cost_prompt *p, struct span bytes);
+
+/* Returns the request_bytes for cost_scan_result. declared_bytes is -1 without a Content-Length. */
+int64_t cost_prompt_bytes(const struct cost_prompt *p, int64_t declared_bytes);
 
 #endif

@@ -3,16 +3,59 @@
 #include "gateway/nginx/compat.h"
 #include "gateway/nginx/send.h"
 
-static int64_t request_bytes(const ngx_http_request_t *r)
+static ngx_http_request_body_filter_pt next_filter;
+
+static struct span buffer_bytes(const ngx_buf_t *b)
 {
-	return r->headers_in.content_length_n >= 0 ? r->headers_in.content_length_n
-						   : r->request_length;
+	if (!ngx_buf_in_memory(b))
+		return span_of("");
+	return (struct span){ (const char *)b->pos, (size_t)(b->last - b->pos) };
 }
 
-/* Returns the estimate for a response of which nothing can be read. */
-static struct cost request_estimate(const ngx_http_request_t *r)
+/* ---- the request ---- */
+
+ngx_int_t meter_measure_request(
+	ngx_http_request_t *r UNUSED, struct apim *m UNUSED, struct ctx *ctx)
 {
-	return cost_scan_result(&(struct cost_scan){ 0 }, false, request_bytes(r));
+	struct cost_prompt *prompt;
+
+	if (!meter_scans_body(&ctx->verdict))
+		return NGX_OK;
+	prompt = ctx_state(ctx, FEATURE_PROMPT, sizeof(*prompt), NULL);
+	if (ctx->is_read)
+		cost_prompt_feed(prompt, ctx->body);
+	return NGX_OK;
+}
+
+/* Measures a body that is streamed to the backend. */
+static ngx_int_t prompt_filter(ngx_http_request_t *r, ngx_chain_t *in)
+{
+	const struct ctx *ctx = ctx_get(r);
+	struct cost_prompt *prompt = ctx ? ctx->features[FEATURE_PROMPT] : NULL;
+
+	for (const ngx_chain_t *c = in; prompt && c; c = c->next)
+		cost_prompt_feed(prompt, buffer_bytes(c->buf));
+	return next_filter(r, in);
+}
+
+void meter_init(void)
+{
+	next_filter = ngx_http_top_request_body_filter;
+	ngx_http_top_request_body_filter = prompt_filter;
+}
+
+static int64_t request_bytes(const struct ctx *ctx)
+{
+	return cost_prompt_bytes(
+		ctx->features[FEATURE_PROMPT], ctx->request->headers_in.content_length_n);
+}
+
+/* ---- the response ---- */
+
+/* Returns the estimate for a response of which nothing can be read. */
+static struct cost request_estimate(const struct ctx *ctx)
+{
+	return cost_scan_result(&(struct cost_scan){ 0 }, false, request_bytes(ctx));
 }
 
 static bool response_is_stream(const ngx_http_request_t *r)
@@ -29,7 +72,7 @@ static void scan_begin(ngx_http_request_t *r, struct ctx *ctx)
 	struct cost_scan *scan;
 
 	if (coding && !span_is_nocase(span_of_ngx(&coding->value), "identity")) {
-		ctx->cost = request_estimate(r);
+		ctx->cost = request_estimate(ctx);
 		return;
 	}
 	scan = ctx_state(ctx, FEATURE_METER, sizeof(*scan), NULL);
@@ -59,10 +102,7 @@ ngx_int_t meter_begin(ngx_http_request_t *r, struct ctx *ctx)
 void meter_feed(struct ctx *ctx, const ngx_chain_t *in)
 {
 	for (; in; in = in->next)
-		if (ngx_buf_in_memory(in->buf))
-			cost_scan_feed(ctx->features[FEATURE_METER],
-				(struct span){ (const char *)in->buf->pos,
-					(size_t)(in->buf->last - in->buf->pos) });
+		cost_scan_feed(ctx->features[FEATURE_METER], buffer_bytes(in->buf));
 }
 
 /* Returns whether the call ended while the backend was working on it. */
@@ -79,9 +119,9 @@ void meter_end(const ngx_http_request_t *r, struct ctx *ctx)
 	if (ctx->refusal)
 		ctx->cost = (struct cost){ COST_FREE, 0 };
 	else if (scan)
-		ctx->cost = cost_scan_result(scan, ctx->has_whole_body, request_bytes(r));
+		ctx->cost = cost_scan_result(scan, ctx->has_whole_body, request_bytes(ctx));
 	else if (call_is_abandoned(r) && meter_scans_body(&ctx->verdict))
-		ctx->cost = request_estimate(r);
+		ctx->cost = request_estimate(ctx);
 	else if (call_is_abandoned(r) && ctx->verdict.api->cost == COST_IN_HEADER)
 		ctx->cost = (struct cost){ COST_ESTIMATED, 1 };
 }

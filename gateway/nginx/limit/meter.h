@@ -13,6 +13,12 @@ static inline bool meter_scans_body(const struct verdict *v)
 	       !(v->operation->method & (METHOD_GET | METHOD_HEAD));
 }
 
+/* Installs the filter for the bodies of requests. */
+void meter_init(void);
+
+/* A step of the request, after its hooks. It begins to measure the body that the backend gets. */
+ngx_int_t meter_measure_request(ngx_http_request_t *r, struct apim *m, struct ctx *ctx);
+
 /* A step for the header of a backend's response. */
 ngx_int_t meter_begin(ngx_http_request_t *r, struct ctx *ctx);
 

@@ -1,11 +1,12 @@
 """The cost of calls in the log, the metrics, limits and usage events. A quarter of a script's bytes is 1,000."""
+import itertools
 import json
 
 import pytest
 
 from support import mcp_tools
 from support.bus import Bus
-from support.calls import OPEN, bearer, call
+from support.calls import OPEN, bearer, call, head_of
 from support.compiled import compile_documents, document
 from support.manifest import laptop, resource
 from support.pod import jwt
@@ -154,8 +155,8 @@ def a_tool_call_has_a_cost_and_a_cached_response_has_none(world, _):
 
 
 @pytest.mark.story(variants=PROTOCOLS)
-def a_policy_replaces_and_limits_the_cost_and_cut_images_and_audio_add_nothing(world, _, protocol):
-    estimates = {f"/{name}/{end}": (1000 + text_bytes // 4, True) for name, (_, text_bytes) in MEDIA.items() for end in ("broken", "stalled")}
+def a_policy_replaces_and_limits_the_cost_and_cut_images_and_audio_are_capped(world, _, protocol):
+    estimates = {f"/{name}/{end}": (3000 + text_bytes // 4, True) for name, (_, text_bytes) in MEDIA.items() for end in ("broken", "stalled")}
     tokens = sum(cost for cost, _ in estimates.values()) + 100
     limit = {"type": "advance", "timeUnit": "day", "unitTime": 1, "requestCount": {"limit": 1000}, "cost": {"limit": tokens}}
     policy = resource("APIPolicy", "models", {"namespaces": ["*"], "overrides": {"cost": LLM, "rateLimits": ["budget"]}})
@@ -164,10 +165,28 @@ def a_policy_replaces_and_limits_the_cost_and_cut_images_and_audio_add_nothing(w
         with laptop(world, DOCUMENT, spec, [], [policy, resource("RateLimiting", "budget", limit, namespace="wso2-system")]) as gateway:
             for path, estimate in estimates.items():
                 name, end = path.split("/")[1:]
-                cut = MEDIA[name][0] + 3000 * "A"
-                with calling(gateway, protocol, path, script(cut, end=end)) as body:
+                cut = MEDIA[name][0] + 30000 * "A"
+                # The script's own run of base64 counts as 4,000 bytes.
+                request = script(MEDIA[name][0], 30000 * "A", end=end).ljust(4000 + 30000)
+                with calling(gateway, protocol, path, request) as body:
                     body.read(len(cut) if end == "stalled" else None)
                 assert cost_of(gateway, path) == estimate, path
             for n, status in enumerate((200, 200, 429), 1):
                 assert call(gateway, "/chat", {}, "POST", script(USAGE, headers={"X-Credits": "1"})).status == status
                 gateway.logged("/chat", n)
+
+
+@pytest.mark.story(variants=PROTOCOLS)
+def the_cost_of_a_photo_is_capped_however_the_request_is_read(world, _, protocol):
+    paths = "paths: {/**: {post: {requestBody: {content: {application/json: {schema: {type: object}}}}}}}"
+    ways = {"streamed": "", "enforced": "x-apim-validation: {requests: enforce}", "reported": "x-apim-validation: {requests: report}",
+            "hooked": 'x-apim-request-hook: "--! body 256 kB\\nrequest.body = request.body"'}
+    documents = {f"{name}.yaml": document(name, f"/{name}", f"x-apim-cost: {LLM}\n{way}\n{OPEN}{paths}") for name, way in ways.items()}
+    gateway = world.gateway(compile_documents(world, documents), GATEWAY_WORKERS="1").start()
+    path, query = say('{"choices": [').split("?")
+    prompts = [('{"url":"data:a/b;base64,' + 25000 * "aZ+/" + '"}', 1007), ('{"text":"' + 25000 * "fig " + '"}', 25003)]
+    for name in ways:
+        for n, ((prompt, cost), framing) in enumerate(itertools.product(prompts, ("", "chunked")), 1):
+            assert head_of(gateway, protocol, f"/{name}{path}?{query}", "--json", prompt, "-H", f"Transfer-Encoding: {framing}")[0] == 200
+            assert gateway.logged(f"/{name}{path}", n)[-1]["cost"] == cost, (name, framing)
+    return gateway

@@ -4,6 +4,7 @@
 #include "gateway/core/limit/cost.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
+#include "tests/support/gateway/gateway.h"
 #include "tests/support/unit.h"
 
 #define WORD "data: {'choices':[{'delta':{'content':'plum'}}],'usage':null}\n\n"
@@ -155,9 +156,9 @@ static void a_response_without_a_final_usage_is_estimated(void **state UNUSED)
 		{ "{'text':'all that the caller wanted','us", false, { COST_ESTIMATED, 108 } },
 		{ "{'embedding':[0.123456789,-0.123456789,0.12", false, { COST_ESTIMATED, 102 } },
 		{ "{'data':[{'embedding': 'AAAAAAAAAAAAAAAAAAAAAAAA','text':'abcd", false,
-			{ COST_ESTIMATED, 105 } },
+			{ COST_ESTIMATED, 111 } },
 		{ "{'data':[{},{'b64_json':'AAAAAAAAAAAAAAAAAAAAAAAA", false,
-			{ COST_ESTIMATED, 103 } },
+			{ COST_ESTIMATED, 109 } },
 		{ "{'content':[{'input':{'embedding':'all that the caller wanted", false,
 			{ COST_ESTIMATED, 111 } },
 		{ "{'input':{'data':[{'b64_json':'all that the caller wanted", false,
@@ -177,37 +178,70 @@ static void a_response_without_a_final_usage_is_estimated(void **state UNUSED)
 	}
 }
 
-static void only_text_adds_to_the_estimate_of_a_cut_response(void **state UNUSED)
+static const char *text_repeat(struct arena *a, const char *start, const char *part, size_t bytes)
+{
+	struct str s;
+
+	str_init(&s, a, 1 << 20);
+	str_add(&s, start);
+	for (size_t n = 0; n < bytes; n += strlen(part))
+		str_add(&s, part);
+	return s.ptr;
+}
+
+static int64_t prompt_bytes(const char *text)
+{
+	struct cost_prompt prompt = { 0 };
+
+	for (; *text; text++)
+		cost_prompt_feed(&prompt, (struct span){ *text == '\'' ? "\"" : text, 1 });
+	return cost_prompt_bytes(&prompt, -1);
+}
+
+static void long_base64_is_capped_in_requests_and_cut_responses(void **state)
 {
 	static const struct {
 		const char *start;
+		const char *part;
 		bool is_text;
 	} rows[] = {
-		{ "{'output':[{'type':'reasoning'},{'result':'", false },
-		{ "{'choices':[{'message':{'audio':{'data':'", false },
-		{ "{'candidates':[{'content':{'parts':[{'text':''},{'inlineData':{'data':'",
-			false },
-		{ "[{'candidates':[{'content':{'parts':[{'inlineData':{'data':'", false },
-		{ "{'candidates':[{'content':{'parts':[{'thoughtSignature':'", false },
-		{ "{'choices':[{'message':{'images':[{'image_url':{'url':'", false },
-		{ "{'choices':[{'message':{'images':[],'content':'", true },
-		{ "{'output':[{'arguments':{'result':'", true },
-		{ "{'output':[{'result':{'text':'", true },
-		{ "{'output':{'result':'", true },
-		{ "{'choices':[{'message':{'audio':{'data':'','transcript':'", true },
-		{ "{'candidates':[{'content':{'parts':[{'text':'", true },
-		{ "{'candidates':[{'content':{'parts':[{'args':{'inlineData':{'data':'", true },
+		{ "{'output':[{'type':'reasoning'},{'result':'", "aZ0+/=", false },
+		{ "[{'candidates':[{'content':{'parts':[{'inlineData':{'data':'", "aZ-_", false },
+		{ "{'images':['a b','", "aZ\\/\\u002B", false },
+		{ "{'url':'data:image\\/png;base64,", "AAAA", false },
+		{ "{'text':'see ;;base64,", "AAAA", false },
+		{ "{'text':'\\\\','data':'", "AAAA", false },
+		{ "{'text':'", "fig ", true },
+		{ "{'text':'", "fig\\n", true },
+		{ "{'text':'", "\\u6841", true },
+		{ "{'text':'", "\346\241\201", true },
+		{ "{'text':'decode ", "AAAA", true },
+		{ "{'text':'\\'", "AAAA", true },
+		{ "{'text':'base64,", "AAAA", true },
 	};
 
 	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
-		AUTO(arena_auto) struct arena *a = arena_new();
-		const char *longer = arena_printf(a, "%s%04000d", rows[i].start, 0);
-		const int64_t added = cost_of(longer, false, 5, 0).amount -
-				      cost_of(rows[i].start, false, 5, 0).amount;
+		const char *start = rows[i].start;
+		const char *longer = text_repeat(*state, start, rows[i].part, 60000);
+		const int64_t expected = rows[i].is_text ? 60000 : 4000;
+		const int64_t bytes = prompt_bytes(longer) - prompt_bytes(start);
+		const int64_t tokens =
+			cost_of(longer, false, 5, 0).amount - cost_of(start, false, 5, 0).amount;
 
-		if (added != (rows[i].is_text ? 1000 : 0))
-			fail_msg("row %zu: 4,000 bytes add %lld", i, (long long)added);
+		if (bytes != expected || tokens != expected / 4)
+			fail_msg("row %zu: %lld bytes, %lld tokens", i, (long long)bytes,
+				(long long)tokens);
 	}
+}
+
+static void each_photo_counts_but_an_upload_or_a_batch_of_embeddings_counts_once(void **state)
+{
+	const char *file = arena_printf(*state, "'%08000d',", 0);
+	const char *files = text_repeat(*state, "[", file, 10 * strlen(file));
+
+	assert_int_equal(prompt_bytes(files), 1 + 10 * 4003);
+	assert_int_equal(cost_of(files, false, 100, 0).amount, 1100);
+	assert_int_equal(prompt_bytes(text_repeat(*state, "--b\r\n\r\n", "\377\1", 60000)), 4000);
 }
 
 int main(void)
@@ -215,7 +249,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(the_count_is_the_same_wherever_a_response_is_split),
 		cmocka_unit_test(a_response_without_a_final_usage_is_estimated),
-		cmocka_unit_test(only_text_adds_to_the_estimate_of_a_cut_response),
+		WITH_ARENA(long_base64_is_capped_in_requests_and_cut_responses),
+		WITH_ARENA(each_photo_counts_but_an_upload_or_a_batch_of_embeddings_counts_once),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
