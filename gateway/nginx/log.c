@@ -185,6 +185,8 @@ static void add_violations(
 
 static void add_cost(struct line *l, struct cost cost)
 {
+	if (cost.source == COST_MISSING)
+		add(l, ",\"cost_missing\":true");
 	if (cost.source != COST_REPORTED && cost.source != COST_ESTIMATED)
 		return;
 	add_number(l, ",\"cost\":", (uint64_t)cost.amount);

@@ -6,23 +6,32 @@
 
 enum {
 	BYTES_PER_TOKEN = 4,
+	FRAME_LENGTH_BYTES = 4,
 };
 
 enum framing {
 	FRAMING_UNKNOWN,
 	FRAMING_JSON,
 	FRAMING_EVENTS,
+	FRAMING_BINARY,
 };
 
 /* The object that surrounds a position. */
 enum scope {
 	SCOPE_OTHER, /* an unknown object, or no object */
 	SCOPE_ROOT,
-	SCOPE_RESPONSE,
+	SCOPE_RESPONSE, /* the object that an event wraps */
 	SCOPE_MESSAGE,
 	SCOPE_USAGE,
 	SCOPE_METADATA,
 	SCOPE_TIMINGS,
+	SCOPE_ITERATION,
+	SCOPE_META,
+	SCOPE_BILLED_UNITS,
+	SCOPE_PREDICTION,
+	SCOPE_EMBEDDINGS,
+	SCOPE_STATISTICS,
+	SCOPE_RESULT,
 };
 
 enum format {
@@ -32,25 +41,39 @@ enum format {
 	FORMAT_GEMINI,
 	FORMAT_OLLAMA,
 	FORMAT_LLAMA_CPP,
+	FORMAT_ANTHROPIC_ITERATIONS,
+	FORMAT_GEMINI_EMBEDDINGS,
+	FORMAT_VERTEX,
+	FORMAT_BEDROCK,
+	FORMAT_BEDROCK_TITAN,
+	FORMAT_BEDROCK_LLAMA,
+	FORMAT_COHERE,
 	FORMATS,
 };
 
-/* A member opens a scope, or is a number in the sum of its format. Whole paths are matched, because
- * the arguments of a tool may have the same names. */
+enum role {
+	ROLE_NONE,
+	ROLE_USAGE,   /* shows that the call had a cost, even if no number in it is known */
+	ROLE_SUMMAND, /* is added up over the items of a list */
+};
+
+/* A member opens a scope, is a number in the sum of its format, or has another role. Whole paths
+ * are matched, because the arguments of a tool may have the same names. */
 static const struct cost_member {
 	enum scope parent;
 	const char *name;
 	enum scope opens; /* if its value is an object */
 	enum scope items; /* if its value is an array of objects */
 	enum format format;
+	enum role role;
 } members[] = {
-	{ SCOPE_ROOT, "usage", .opens = SCOPE_USAGE },
+	{ SCOPE_ROOT, "usage", .opens = SCOPE_USAGE, .role = ROLE_USAGE },
 	{ SCOPE_ROOT, "response", .opens = SCOPE_RESPONSE },
 	{ SCOPE_ROOT, "message", .opens = SCOPE_MESSAGE },
-	{ SCOPE_ROOT, "usageMetadata", .opens = SCOPE_METADATA },
+	{ SCOPE_ROOT, "usageMetadata", .opens = SCOPE_METADATA, .role = ROLE_USAGE },
 	{ SCOPE_ROOT, "timings", .opens = SCOPE_TIMINGS },
-	{ SCOPE_RESPONSE, "usage", .opens = SCOPE_USAGE },
-	{ SCOPE_MESSAGE, "usage", .opens = SCOPE_USAGE },
+	{ SCOPE_RESPONSE, "usage", .opens = SCOPE_USAGE, .role = ROLE_USAGE },
+	{ SCOPE_MESSAGE, "usage", .opens = SCOPE_USAGE, .role = ROLE_USAGE },
 	{ SCOPE_USAGE, "total_tokens", .format = FORMAT_OPENAI },
 	{ SCOPE_USAGE, "input_tokens", .format = FORMAT_ANTHROPIC },
 	{ SCOPE_USAGE, "output_tokens", .format = FORMAT_ANTHROPIC },
@@ -62,6 +85,46 @@ static const struct cost_member {
 	{ SCOPE_TIMINGS, "cache_n", .format = FORMAT_LLAMA_CPP },
 	{ SCOPE_TIMINGS, "prompt_n", .format = FORMAT_LLAMA_CPP },
 	{ SCOPE_TIMINGS, "predicted_n", .format = FORMAT_LLAMA_CPP },
+
+	/* The streams of Groq, Gemini's Interactions and Cohere */
+	{ SCOPE_ROOT, "x_groq", .opens = SCOPE_RESPONSE },
+	{ SCOPE_ROOT, "interaction", .opens = SCOPE_RESPONSE },
+	{ SCOPE_ROOT, "delta", .opens = SCOPE_RESPONSE },
+
+	/* Anthropic's compaction and advisors */
+	{ SCOPE_USAGE, "iterations", .items = SCOPE_ITERATION },
+	{ SCOPE_ITERATION, "input_tokens", .format = FORMAT_ANTHROPIC_ITERATIONS,
+		.role = ROLE_SUMMAND },
+	{ SCOPE_ITERATION, "output_tokens", .format = FORMAT_ANTHROPIC_ITERATIONS,
+		.role = ROLE_SUMMAND },
+	{ SCOPE_ITERATION, "cache_read_input_tokens", .format = FORMAT_ANTHROPIC_ITERATIONS,
+		.role = ROLE_SUMMAND },
+	{ SCOPE_ITERATION, "cache_creation_input_tokens", .format = FORMAT_ANTHROPIC_ITERATIONS,
+		.role = ROLE_SUMMAND },
+
+	/* The embeddings of Gemini and Vertex AI */
+	{ SCOPE_METADATA, "promptTokenCount", .format = FORMAT_GEMINI_EMBEDDINGS },
+	{ SCOPE_ROOT, "predictions", .items = SCOPE_PREDICTION },
+	{ SCOPE_PREDICTION, "embeddings", .opens = SCOPE_EMBEDDINGS },
+	{ SCOPE_EMBEDDINGS, "statistics", .opens = SCOPE_STATISTICS },
+	{ SCOPE_STATISTICS, "token_count", .format = FORMAT_VERTEX, .role = ROLE_SUMMAND },
+
+	/* Bedrock */
+	{ SCOPE_USAGE, "totalTokens", .format = FORMAT_BEDROCK },
+	{ SCOPE_ROOT, "inputTextTokenCount", .format = FORMAT_BEDROCK_TITAN },
+	{ SCOPE_ROOT, "results", .items = SCOPE_RESULT },
+	{ SCOPE_RESULT, "tokenCount", .format = FORMAT_BEDROCK_TITAN, .role = ROLE_SUMMAND },
+	{ SCOPE_ROOT, "prompt_token_count", .format = FORMAT_BEDROCK_LLAMA },
+	{ SCOPE_ROOT, "generation_token_count", .format = FORMAT_BEDROCK_LLAMA },
+
+	/* Cohere */
+	{ SCOPE_ROOT, "meta", .opens = SCOPE_META },
+	{ SCOPE_RESPONSE, "meta", .opens = SCOPE_META },
+	{ SCOPE_META, "billed_units", .opens = SCOPE_BILLED_UNITS, .role = ROLE_USAGE },
+	{ SCOPE_USAGE, "billed_units", .opens = SCOPE_BILLED_UNITS },
+	{ SCOPE_BILLED_UNITS, "input_tokens", .format = FORMAT_COHERE },
+	{ SCOPE_BILLED_UNITS, "output_tokens", .format = FORMAT_COHERE },
+	{ SCOPE_BILLED_UNITS, "image_tokens", .format = FORMAT_COHERE },
 };
 
 _Static_assert(ARRAY_LEN(members) == COST_MEMBERS, "each member has a maximum");
@@ -120,27 +183,46 @@ static void object_open(struct cost_scan *s)
 		s->n_events++;
 }
 
-static void array_open(struct cost_json *j)
+static void array_open(struct cost_scan *s)
 {
-	if (j->depth == 0) /* an array of whole responses */
+	struct cost_json *j = &s->json;
+
+	if (j->depth == 0) { /* an array of whole responses */
 		level_open(j, SCOPE_OTHER, SCOPE_ROOT);
-	else
-		level_open(j, SCOPE_OTHER, j->member ? j->member->items : SCOPE_OTHER);
+		return;
+	}
+	if (j->member && j->member->items != SCOPE_OTHER)
+		memset(s->list_sums, 0, sizeof(s->list_sums));
+	level_open(j, SCOPE_OTHER, j->member ? j->member->items : SCOPE_OTHER);
 }
 
 /* Keeps the maximum of each member, because streams repeat running totals. */
 static void number_feed(struct cost_scan *s, char digit)
 {
 	struct cost_json *j = &s->json;
+	const int64_t before = j->number;
+	int64_t total;
 
 	if (!j->member || j->member->format == FORMAT_NONE)
 		return;
-	j->number = number_append(j->number, digit);
-	s->is_provisional = j->levels[j->depth - 1].scope == SCOPE_MESSAGE;
-	if (j->number > s->maxima[j->member - members]) {
-		s->maxima[j->member - members] = j->number;
+	const ptrdiff_t i = j->member - members;
+
+	total = j->number = number_append(before, digit);
+	if (j->member->role == ROLE_SUMMAND)
+		total = s->list_sums[i] =
+			MIN(s->list_sums[i] - before + j->number, COST_MAX_NUMBER);
+	else
+		s->is_provisional = j->levels[j->depth - 1].scope == SCOPE_MESSAGE;
+	s->has_number = true;
+	if (total > s->maxima[i]) {
+		s->maxima[i] = total;
 		s->n_events = 0;
 	}
+}
+
+static enum role role_of(const struct cost_member *member)
+{
+	return member ? member->role : ROLE_NONE;
 }
 
 static void string_feed(struct cost_scan *s, char c)
@@ -168,11 +250,12 @@ static void punctuation_feed(struct cost_scan *s, char c)
 	} else if (c == '{') {
 		object_open(s);
 	} else if (c == '[') {
-		array_open(j);
+		array_open(s);
 	} else if ((c == '}' || c == ']') && j->depth > 0) {
 		j->depth--;
 	}
 	j->member = c == ':' ? member_find(j) : NULL;
+	s->has_usage |= role_of(j->member) == ROLE_USAGE;
 	j->number = 0;
 }
 
@@ -226,11 +309,26 @@ static void events_feed(struct cost_scan *s, char c)
 	s->is_after_cr = c == '\r';
 }
 
+/* ---- the binary event stream of AWS ---- */
+
+/* Counts the frames, each of which begins with its whole length in network byte order. */
+static void frames_feed(struct cost_scan *s, char c)
+{
+	if (s->frame_bytes++ < FRAME_LENGTH_BYTES) {
+		s->frame_length = s->frame_length << 8 | (unsigned char)c;
+	} else if (s->frame_bytes >= s->frame_length) {
+		s->frame_bytes = s->frame_length = 0;
+		s->n_events++;
+	}
+}
+
 /* ---- the whole response ---- */
 
 /* Skips whitespace and the bytes of a byte order mark. */
-static enum framing framing_of(char first)
+static enum framing framing_of(char first, bool is_stream)
 {
+	if (first == '\0' && is_stream)
+		return FRAMING_BINARY;
 	if (byte_is_space(first) || (unsigned char)first >= 0x80)
 		return FRAMING_UNKNOWN;
 	return first == '{' || first == '[' ? FRAMING_JSON : FRAMING_EVENTS;
@@ -240,11 +338,13 @@ void cost_scan_feed(struct cost_scan *s, struct span bytes)
 {
 	for (size_t i = 0; i < bytes.n; i++) {
 		if (s->framing == FRAMING_UNKNOWN)
-			s->framing = (unsigned char)framing_of(bytes.at[i]);
+			s->framing = (unsigned char)framing_of(bytes.at[i], s->is_stream);
 		if (s->framing == FRAMING_JSON)
 			value_feed(s, bytes.at[i]);
 		else if (s->framing == FRAMING_EVENTS)
 			events_feed(s, bytes.at[i]);
+		else if (s->framing == FRAMING_BINARY)
+			frames_feed(s, bytes.at[i]);
 	}
 }
 
@@ -252,7 +352,7 @@ void cost_scan_feed(struct cost_scan *s, struct span bytes)
 static int64_t tokens_reported(const struct cost_scan *s)
 {
 	int64_t sums[FORMATS] = { 0 };
-	int64_t largest = 0;
+	int64_t largest = s->header_tokens;
 
 	for (size_t i = 0; i < ARRAY_LEN(members); i++) {
 		sums[members[i].format] += s->maxima[i];
@@ -273,8 +373,9 @@ struct cost cost_scan_result(const struct cost_scan *s, bool is_whole, int64_t r
 	const int64_t reported = tokens_reported(s);
 	const int64_t known = reported > 0 ? reported : request_bytes / BYTES_PER_TOKEN;
 	const bool is_finished = s->is_done || (is_whole && s->json.depth == 0);
+	const bool is_unreadable = s->has_usage && !s->has_number && reported == 0;
 
-	if (is_finished && !s->is_stream)
+	if (is_finished && !s->is_stream && !is_unreadable)
 		return (struct cost){ reported > 0 ? COST_REPORTED : COST_MISSING, reported };
 	if (is_finished && reported > 0 && !s->is_provisional)
 		return (struct cost){ COST_REPORTED, reported };

@@ -29,8 +29,8 @@ struct cost {
 };
 
 enum {
-	COST_MEMBERS = 18,
-	COST_MAX_DEPTH = 8, /* [{"candidates": [{"content": {"parts": [{"inlineData": { */
+	COST_MEMBERS = 44,
+	COST_MAX_DEPTH = 6, /* [{"predictions": [{"embeddings": {"statistics": { */
 	COST_MAX_NAME = 32,
 };
 
@@ -52,9 +52,10 @@ struct cost_json {
 	bool is_escaped;
 };
 
-/* A zeroed struct is ready for use. Only is_stream is public. */
+/* A zeroed struct is ready for use. Only the first two members are public. */
 struct cost_scan {
-	bool is_stream; /* set it if the response's type is that of a stream */
+	bool is_stream;	       /* set it if the response's type is that of a stream */
+	int64_t header_tokens; /* set it if the response's headers report tokens */
 	unsigned char framing;
 	struct cost_json json;
 	char line[sizeof("data: [DONE]")]; /* the beginning of the current line of an event */
@@ -63,16 +64,22 @@ struct cost_scan {
 	bool is_after_cr;
 	bool is_done;	     /* the stream has announced its end */
 	bool is_provisional; /* the last usage was that at the start of a message */
+	bool has_usage;
+	bool has_number;       /* of a known format */
+	uint32_t frame_length; /* of the current binary frame */
+	uint32_t frame_bytes;  /* how much of it has been read */
 	int64_t maxima[COST_MEMBERS];
-	int64_t n_events; /* since the usage last grew */
+	int64_t list_sums[COST_MEMBERS]; /* over the current list */
+	int64_t n_events;		 /* since the usage last grew */
 	struct text_size strings;
 };
 
 void cost_scan_feed(struct cost_scan *s, struct span bytes);
 
-/* Returns the cost of the response so far. An unfinished response, or a stream without usage, gets
- * an estimate of at least 1: the reported tokens or else a quarter of request_bytes, plus one for
- * each later event. A response that is no stream adds a quarter of its strings' bytes instead. */
+/* Returns the cost of the response so far. An unfinished response, a stream without usage, or a
+ * usage that cannot be read gets an estimate of at least 1: the reported tokens or else a quarter
+ * of request_bytes, plus one for each later event. A response that is no stream adds a quarter of
+ * its strings' bytes instead. */
 struct cost cost_scan_result(const struct cost_scan *s, bool is_whole, int64_t request_bytes);
 
 /* Reads a header's value. The cost is missing unless that is a whole number. */

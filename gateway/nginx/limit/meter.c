@@ -63,7 +63,16 @@ static bool response_is_stream(const ngx_http_request_t *r)
 	const struct span type = span_of_ngx(&r->headers_out.content_type);
 
 	return span_starts_nocase(type, "text/event-stream") ||
-	       span_starts_nocase(type, "application/x-ndjson");
+	       span_starts_nocase(type, "application/x-ndjson") ||
+	       span_starts_nocase(type, "application/stream+json") ||
+	       span_starts_nocase(type, "application/vnd.amazon.eventstream");
+}
+
+static struct cost header_cost(const ngx_http_request_t *r, const char *name)
+{
+	const ngx_table_elt_t *h = response_header(r, name);
+
+	return cost_parse(h ? span_of_ngx(&h->value) : span_of(""));
 }
 
 static void scan_begin(ngx_http_request_t *r, struct ctx *ctx)
@@ -77,6 +86,9 @@ static void scan_begin(ngx_http_request_t *r, struct ctx *ctx)
 	}
 	scan = ctx_state(ctx, FEATURE_METER, sizeof(*scan), NULL);
 	scan->is_stream = response_is_stream(r);
+	/* Several models of Bedrock's InvokeModel report their tokens only here. */
+	scan->header_tokens = header_cost(r, "x-amzn-bedrock-input-token-count").amount +
+			      header_cost(r, "x-amzn-bedrock-output-token-count").amount;
 	r->filter_need_in_memory = 1;
 }
 
@@ -87,9 +99,7 @@ ngx_int_t meter_begin(ngx_http_request_t *r, struct ctx *ctx)
 	if (api->cost == COST_NOWHERE || r->cached || r->headers_out.status >= NGX_HTTP_BAD_REQUEST)
 		return NGX_OK;
 	if (api->cost == COST_IN_HEADER) {
-		const ngx_table_elt_t *h = response_header(r, api->cost_header);
-
-		ctx->cost = cost_parse(h ? span_of_ngx(&h->value) : span_of(""));
+		ctx->cost = header_cost(r, api->cost_header);
 		if (ctx->cost.source == COST_MISSING && response_is_stream(r))
 			ctx->cost = (struct cost){ COST_ESTIMATED, 1 };
 	} else if (meter_scans_body(&ctx->verdict) &&

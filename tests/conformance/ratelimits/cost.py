@@ -61,6 +61,9 @@ def cost_is_reported_or_estimated_and_errors_are_free(world, _, protocol):
         "/a/silent": (script(WORD, WORD, headers=EVENTS), 1002, True),
         "/a/broken": (script(WORD, headers=EVENTS, end="broken"), 1001, True),
         "/a/compressed": (script("x", headers={"Content-Encoding": "br"}), 1000, True),
+        "/a/background": (script('{"usage": null}'), 1001, True),
+        "/a/frames": (script(*3 * "\0\0\0\x08plum", headers={"Content-Type": "application/vnd.amazon.eventstream"}), 1003, True),
+        "/a/invoke": (script("{}", headers={"X-Amzn-Bedrock-Input-Token-Count": "15", "X-Amzn-Bedrock-Output-Token-Count": "5"}), 20, False),
         "/a/missing": (script("{}"), None, False),
         "/a/error": (script(USAGE, status=400), None, False),
         "/a/withheld": (script(USAGE), None, False),
@@ -77,9 +80,10 @@ def cost_is_reported_or_estimated_and_errors_are_free(world, _, protocol):
             with calling(gateway, protocol, path, request) as body:
                 body.read()
         assert {path: cost_of(gateway, path) for path in calls} == {path: row[1:] for path, row in calls.items()}
-        assert gateway.metric('gateway_cost_total{api="a",version="v1",source="reported"}') == 180
-        assert gateway.metric('gateway_cost_total{api="a",version="v1",source="estimated"}') == 3003
+        assert gateway.metric('gateway_cost_total{api="a",version="v1",source="reported"}') == 200
+        assert gateway.metric('gateway_cost_total{api="a",version="v1",source="estimated"}') == 5007
         assert gateway.metric("gateway_cost_missing_total") == 2
+        assert [path for path in calls if gateway.logged(path)[0].get("cost_missing")] == ["/a/missing", "/b/negative"]
 
         with calling(gateway, protocol, "/a/left", script(WORD, WORD, headers=EVENTS, end="stalled")) as body:
             assert body.read(2 * len(WORD)) == 2 * WORD

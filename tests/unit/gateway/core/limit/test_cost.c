@@ -16,6 +16,7 @@
 enum {
 	REQUEST_BYTES = 400,
 	SEEDS = 2000,
+	FORMATS = 18,
 };
 
 static size_t draw(unsigned int *seed, size_t n)
@@ -40,7 +41,7 @@ static struct cost cost_of(const char *text, bool is_whole, size_t max_piece, un
 	return cost_scan_result(&scan, is_whole, REQUEST_BYTES);
 }
 
-/* Returns members that report input + output tokens, in one of seven formats. */
+/* Returns members that report input + output tokens, in one of FORMATS formats. */
 static const char *usage_make(struct arena *a, size_t format, size_t input, size_t output)
 {
 	switch (format) {
@@ -63,6 +64,45 @@ static const char *usage_make(struct arena *a, size_t format, size_t input, size
 	case 5:
 		return arena_printf(a, "'timings':{'cache_n':3,'prompt_n':%zu,'predicted_n':%zu}",
 			input - 3, output);
+	case 6:
+		return arena_printf(a,
+			"'usage':{'input_tokens':2,'iterations':[{'input_tokens':%zu,'cache_read_input_tokens':1},"
+			"{'input_tokens':2,'output_tokens':%zu}]}",
+			input - 3, output);
+	case 7:
+		return arena_printf(a, "'usageMetadata':{'promptTokenCount':%zu}", input + output);
+	case 8:
+		return arena_printf(a,
+			"'predictions':[{'embeddings':{'statistics':{'token_count':%zu},'values':[1]}},"
+			"{'embeddings':{'statistics':{'token_count':%zu.0}}}]",
+			input, output);
+	case 9:
+		return arena_printf(
+			a, "'interaction':{'usage':{'total_tokens':%zu}}", input + output);
+	case 10:
+		return arena_printf(a, "'x_groq':{'usage':{'total_tokens':%zu}}", input + output);
+	case 11:
+		return arena_printf(
+			a, "'usage':{'inputTokens':1,'totalTokens':%zu}", input + output);
+	case 12:
+		return arena_printf(a, "'inputTextTokenCount':%zu,'results':[{'tokenCount':%zu}]",
+			input, output);
+	case 13:
+		return arena_printf(
+			a, "'prompt_token_count':%zu,'generation_token_count':%zu", input, output);
+	case 14:
+		return arena_printf(a,
+			"'delta':{'usage':{'billed_units':{'input_tokens':%zu,'output_tokens':%zu},"
+			"'tokens':{'input_tokens':9999999}}}",
+			input, output);
+	case 15:
+		return arena_printf(a,
+			"'meta':{'billed_units':{'input_tokens':%zu,'image_tokens':%zu}}", input,
+			output);
+	case 16:
+		return arena_printf(a,
+			"'response':{'meta':{'billed_units':{'input_tokens':%zu,'output_tokens':%zu}}}",
+			input, output);
 	default:
 		return arena_printf(a, "%s,%s", usage_make(a, 0, input, output),
 			usage_make(a, 5, input, output));
@@ -99,7 +139,7 @@ static const char *response_draw(struct arena *a, unsigned int *seed, size_t inp
 		{ "\357\273\277data: ", "", "\r\rdata: {'broken\r\rdata: ", "\r\r" },
 	};
 	const struct framing *f = &framings[draw(seed, ARRAY_LEN(framings))];
-	const size_t format = draw(seed, 7);
+	const size_t format = draw(seed, FORMATS);
 	struct str s;
 
 	str_init(&s, a, 1 << 16);
@@ -164,7 +204,11 @@ static void a_response_without_a_final_usage_is_estimated(void **state UNUSED)
 		{ "{'input':{'data':[{'b64_json':'all that the caller wanted", false,
 			{ COST_ESTIMATED, 110 } },
 		{ "{'input_tokens':50}", true, { COST_MISSING, 0 } },
-		{ "{'usage':{'total_tokens':-5}}", true, { COST_MISSING, 0 } },
+		{ "{'usage':{'total_tokens':-5}}", true, { COST_ESTIMATED, 104 } },
+		{ "{'usage':{'total_tokens':0}}", true, { COST_MISSING, 0 } },
+		{ "{'usage':null}", true, { COST_ESTIMATED, 101 } },
+		{ "{'meta':{'billed_units':{'search_units':1}}}", true, { COST_ESTIMATED, 107 } },
+		{ "{'meta':{'usage':1}}", true, { COST_MISSING, 0 } },
 		{ "{'eval_count':99999999999999999999999}", true,
 			{ COST_REPORTED, COST_MAX_NUMBER } },
 	};
