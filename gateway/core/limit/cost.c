@@ -32,6 +32,9 @@ enum scope {
 	SCOPE_EMBEDDINGS,
 	SCOPE_STATISTICS,
 	SCOPE_RESULT,
+	SCOPE_CANDIDATE,
+	SCOPE_CHOICE,
+	SCOPE_DELTA,
 };
 
 enum format {
@@ -55,6 +58,11 @@ enum role {
 	ROLE_NONE,
 	ROLE_USAGE,   /* shows that the call had a cost, even if no number in it is known */
 	ROLE_SUMMAND, /* is added up over the items of a list */
+	ROLE_TYPE,    /* names the type of the event */
+	ROLE_ERROR,   /* reports an error, if it is an object or a text */
+	ROLE_END,     /* marks the last event, if it is true or a text */
+	ROLE_CHOICES, /* contains all output of the event */
+	ROLE_LABEL,   /* a text in the choices that is not output */
 };
 
 /* A member opens a scope, is a number in the sum of its format, or has another role. Whole paths
@@ -125,9 +133,55 @@ static const struct cost_member {
 	{ SCOPE_BILLED_UNITS, "input_tokens", .format = FORMAT_COHERE },
 	{ SCOPE_BILLED_UNITS, "output_tokens", .format = FORMAT_COHERE },
 	{ SCOPE_BILLED_UNITS, "image_tokens", .format = FORMAT_COHERE },
+
+	/* The meaning of an event */
+	{ SCOPE_ROOT, "type", .role = ROLE_TYPE },
+	{ SCOPE_ROOT, "event_type", .role = ROLE_TYPE },
+	{ SCOPE_ROOT, "error", .role = ROLE_ERROR },
+	{ SCOPE_RESPONSE, "error", .role = ROLE_ERROR },
+	{ SCOPE_ROOT, "done", .role = ROLE_END },
+	{ SCOPE_ROOT, "candidates", .items = SCOPE_CANDIDATE },
+	{ SCOPE_CANDIDATE, "finishReason", .role = ROLE_END },
+	{ SCOPE_ROOT, "choices", .items = SCOPE_CHOICE, .role = ROLE_CHOICES },
+	{ SCOPE_CHOICE, "finish_reason", .role = ROLE_LABEL },
+	{ SCOPE_CHOICE, "delta", .opens = SCOPE_DELTA },
+	{ SCOPE_DELTA, "role", .role = ROLE_LABEL },
 };
 
 _Static_assert(ARRAY_LEN(members) == COST_MEMBERS, "each member has a maximum");
+
+/* The bits of cost_json.event. An event without the first two counts as output. */
+enum {
+	EVENT_IS_QUIET = 1 << 0, /* it has no output, apart from any in its choices */
+	EVENT_IS_ERROR = 1 << 1,
+	EVENT_IS_LAST = 1 << 2,
+};
+
+static const struct {
+	const char *name;
+	unsigned int bits;
+} event_types[] = {
+	{ "ping", EVENT_IS_QUIET },
+	{ "keepalive", EVENT_IS_QUIET },
+	{ "message_start", EVENT_IS_QUIET },
+	{ "message-start", EVENT_IS_QUIET },
+	{ "stream-start", EVENT_IS_QUIET },
+	{ "response.created", EVENT_IS_QUIET },
+	{ "response.queued", EVENT_IS_QUIET },
+	{ "response.in_progress", EVENT_IS_QUIET },
+	{ "error", EVENT_IS_ERROR },
+	{ "message_stop", EVENT_IS_LAST },
+	{ "message-end", EVENT_IS_LAST },
+	{ "stream-end", EVENT_IS_LAST },
+	{ "response.completed", EVENT_IS_LAST },
+	{ "response.incomplete", EVENT_IS_LAST },
+	{ "response.failed", EVENT_IS_LAST },
+	{ "interaction.complete", EVENT_IS_LAST },
+	{ "interaction.completed", EVENT_IS_LAST },
+	{ "image_generation.completed", EVENT_IS_LAST },
+	{ "image_edit.completed", EVENT_IS_LAST },
+	{ "transcript.text.done", EVENT_IS_LAST },
+};
 
 static bool byte_is_digit(char c)
 {
@@ -225,12 +279,67 @@ static enum role role_of(const struct cost_member *member)
 	return member ? member->role : ROLE_NONE;
 }
 
+/* Notes what a member's value, a string that is not empty, shows about the event. */
+static void text_interpret(struct cost_scan *s)
+{
+	struct cost_json *j = &s->json;
+	const enum role role = role_of(j->member);
+
+	if (role == ROLE_ERROR)
+		j->event |= EVENT_IS_ERROR;
+	if (role == ROLE_END)
+		j->event |= EVENT_IS_LAST;
+	if (j->is_in_choices && role != ROLE_LABEL)
+		s->has_output = true;
+	for (size_t i = 0; role == ROLE_TYPE && i < ARRAY_LEN(event_types); i++)
+		if (span_is((struct span){ j->name, j->name_bytes }, event_types[i].name))
+			j->event |= event_types[i].bits;
+}
+
+/* Notes what the first byte of any other value shows about the event. */
+static void value_interpret(struct cost_scan *s, char first)
+{
+	struct cost_json *j = &s->json;
+	const enum role role = role_of(j->member);
+
+	if (role == ROLE_ERROR && first == '{')
+		j->event |= EVENT_IS_ERROR;
+	if (role == ROLE_END && first == 't')
+		j->event |= EVENT_IS_LAST;
+	if (role == ROLE_CHOICES && first == '[') {
+		j->event |= EVENT_IS_QUIET;
+		j->is_in_choices = true;
+	}
+}
+
+static void level_close(struct cost_scan *s)
+{
+	struct cost_json *j = &s->json;
+	const struct cost_level level = level_of(j);
+
+	j->depth--;
+	if (level.items == SCOPE_CHOICE)
+		j->is_in_choices = false;
+	if (level.scope != SCOPE_ROOT)
+		return;
+	if (j->event & EVENT_IS_ERROR)
+		s->has_error = true;
+	else if (!(j->event & EVENT_IS_QUIET))
+		s->has_output = true;
+	if (j->event & EVENT_IS_LAST && s->has_number)
+		s->is_done = true;
+	j->event = 0;
+}
+
 static void string_feed(struct cost_scan *s, char c)
 {
 	struct cost_json *j = &s->json;
 
 	if (c == '"' && !j->is_escaped) {
 		j->is_in_string = false;
+		if (j->is_after_colon && j->name_bytes > 0)
+			text_interpret(s);
+		j->member = NULL;
 		return;
 	}
 	text_size_add(&s->strings, c);
@@ -243,17 +352,22 @@ static void punctuation_feed(struct cost_scan *s, char c)
 {
 	struct cost_json *j = &s->json;
 
+	if (j->depth == 0 && c != '{' && c != '[') /* an event of plain text */
+		s->has_output = true;
 	if (c == '"') {
 		j->is_in_string = true;
 		text_size_begin_string(&s->strings);
 		j->name_bytes = 0;
-	} else if (c == '{') {
-		object_open(s);
-	} else if (c == '[') {
-		array_open(s);
-	} else if ((c == '}' || c == ']') && j->depth > 0) {
-		j->depth--;
+		return;
 	}
+	value_interpret(s, c);
+	if (c == '{')
+		object_open(s);
+	else if (c == '[')
+		array_open(s);
+	else if ((c == '}' || c == ']') && j->depth > 0)
+		level_close(s);
+	j->is_after_colon = c == ':';
 	j->member = c == ':' ? member_find(j) : NULL;
 	s->has_usage |= role_of(j->member) == ROLE_USAGE;
 	j->number = 0;
@@ -375,6 +489,8 @@ struct cost cost_scan_result(const struct cost_scan *s, bool is_whole, int64_t r
 	const bool is_finished = s->is_done || (is_whole && s->json.depth == 0);
 	const bool is_unreadable = s->has_usage && !s->has_number && reported == 0;
 
+	if (s->has_error && !s->has_output && reported == 0)
+		return (struct cost){ COST_FREE, 0 };
 	if (is_finished && !s->is_stream && !is_unreadable)
 		return (struct cost){ reported > 0 ? COST_REPORTED : COST_MISSING, reported };
 	if (is_finished && reported > 0 && !s->is_provisional)

@@ -29,7 +29,7 @@ struct cost {
 };
 
 enum {
-	COST_MEMBERS = 44,
+	COST_MEMBERS = 55,
 	COST_MAX_DEPTH = 6, /* [{"predictions": [{"embeddings": {"statistics": { */
 	COST_MAX_NAME = 32,
 };
@@ -50,6 +50,9 @@ struct cost_json {
 	size_t name_bytes;
 	bool is_in_string;
 	bool is_escaped;
+	bool is_after_colon;
+	bool is_in_choices;
+	unsigned int event; /* what is known about the current event */
 };
 
 /* A zeroed struct is ready for use. Only the first two members are public. */
@@ -64,6 +67,8 @@ struct cost_scan {
 	bool is_after_cr;
 	bool is_done;	     /* the stream has announced its end */
 	bool is_provisional; /* the last usage was that at the start of a message */
+	bool has_error;
+	bool has_output;
 	bool has_usage;
 	bool has_number;       /* of a known format */
 	uint32_t frame_length; /* of the current binary frame */
@@ -79,7 +84,7 @@ void cost_scan_feed(struct cost_scan *s, struct span bytes);
 /* Returns the cost of the response so far. An unfinished response, a stream without usage, or a
  * usage that cannot be read gets an estimate of at least 1: the reported tokens or else a quarter
  * of request_bytes, plus one for each later event. A response that is no stream adds a quarter of
- * its strings' bytes instead. */
+ * its strings' bytes instead. An error without any output or usage is free. */
 struct cost cost_scan_result(const struct cost_scan *s, bool is_whole, int64_t request_bytes);
 
 /* Reads a header's value. The cost is missing unless that is a whole number. */

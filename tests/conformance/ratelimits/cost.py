@@ -66,6 +66,7 @@ def cost_is_reported_or_estimated_and_errors_are_free(world, _, protocol):
         "/a/invoke": (script("{}", headers={"X-Amzn-Bedrock-Input-Token-Count": "15", "X-Amzn-Bedrock-Output-Token-Count": "5"}), 20, False),
         "/a/missing": (script("{}"), None, False),
         "/a/error": (script(USAGE, status=400), None, False),
+        "/a/busy": (script('data: {"error": {"message": "busy"}}\n\n', headers=EVENTS), None, False),
         "/a/withheld": (script(USAGE), None, False),
         "/a/down": (script(status=None, end="broken"), None, False),
         "/b/plain": (script(USAGE, headers={"X-Credits": "7"}), 7, False),
@@ -87,6 +88,10 @@ def cost_is_reported_or_estimated_and_errors_are_free(world, _, protocol):
 
         with calling(gateway, protocol, "/a/left", script(WORD, WORD, headers=EVENTS, end="stalled")) as body:
             assert body.read(2 * len(WORD)) == 2 * WORD
+        last = f'data: {{"type": "response.completed", "response": {USAGE}}}\n\n'
+        with calling(gateway, protocol, "/a/served", script(last, headers=EVENTS, end="stalled")) as body:
+            assert body.read(len(last)) == last
+        assert cost_of(gateway, "/a/served") == (60, False)
         for path in ("/a/early", "/b/early"):
             with calling(gateway, protocol, path, script(status=None, end="stalled")):
                 wait("the request at the backend", lambda path=path: path in backend.paths)

@@ -21,7 +21,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
 		const struct cost y = cost_scan_result(&split, is_whole, 0);
 
 		if (x.source != y.source || x.amount != y.amount ||
-			(x.amount > 0) == (x.source == COST_MISSING))
+			(x.amount > 0) == (x.source == COST_MISSING || x.source == COST_FREE))
 			abort();
 	}
 	if (cost_parse(body).amount > COST_MAX_NUMBER)

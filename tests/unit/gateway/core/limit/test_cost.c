@@ -11,6 +11,9 @@
 #define USAGE "data: {'usage':{'total_tokens':70}}\n\n"
 #define START                                                                                      \
 	"event: message_start\ndata: {'message':{'usage':{'input_tokens':50,'output_tokens':1}}}\n\n"
+#define ERROR "data: {'error':{'message':'busy'}}\n\n"
+#define CREATED "data: {'type':'response.created','response':{'error':null,'usage':null}}\n\n"
+#define COMPLETED "data: {'type':'response.completed','response':{'usage':{'total_tokens':70"
 #define DONE "data: [DONE]\n\n"
 
 enum {
@@ -174,13 +177,26 @@ static void the_count_is_the_same_wherever_a_response_is_split(void **state UNUS
 	}
 }
 
+struct response_row {
+	const char *text;
+	bool is_whole;
+	struct cost cost;
+};
+
+static void assert_costs(const struct response_row *rows, size_t n)
+{
+	for (size_t i = 0; i < n; i++) {
+		const struct cost cost = cost_of(rows[i].text, rows[i].is_whole, 5, 0);
+
+		if (cost.source != rows[i].cost.source || cost.amount != rows[i].cost.amount)
+			fail_msg("row %zu: source %d, amount %lld", i, (int)cost.source,
+				(long long)cost.amount);
+	}
+}
+
 static void a_response_without_a_final_usage_is_estimated(void **state UNUSED)
 {
-	static const struct {
-		const char *text;
-		bool is_whole;
-		struct cost cost;
-	} rows[] = {
+	static const struct response_row rows[] = {
 		{ "", false, { COST_ESTIMATED, 100 } },
 		{ WORD WORD, false, { COST_ESTIMATED, 102 } },
 		{ WORD WORD DONE, true, { COST_ESTIMATED, 102 } },
@@ -213,13 +229,49 @@ static void a_response_without_a_final_usage_is_estimated(void **state UNUSED)
 			{ COST_REPORTED, COST_MAX_NUMBER } },
 	};
 
-	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
-		const struct cost cost = cost_of(rows[i].text, rows[i].is_whole, 5, 0);
+	assert_costs(rows, ARRAY_LEN(rows));
+}
 
-		if (cost.source != rows[i].cost.source || cost.amount != rows[i].cost.amount)
-			fail_msg("row %zu: source %d, amount %lld", i, (int)cost.source,
-				(long long)cost.amount);
-	}
+static void an_error_event_is_free_without_output_and_usage(void **state UNUSED)
+{
+	static const struct response_row rows[] = {
+		{ ERROR, false, { COST_FREE, 0 } },
+		{ ": wait\n\ndata: {'type':'ping'}\n\n" ERROR DONE, true, { COST_FREE, 0 } },
+		{ CREATED "data: {'type':'error','code':'x'}\n\n", true, { COST_FREE, 0 } },
+		{ CREATED "data: {'response':{'error':{}}}\n\n", true, { COST_FREE, 0 } },
+		{ "data: {'choices':[{'delta':{'role':'assistant','content':''}}],'id':'a'}\n\n" ERROR,
+			true, { COST_FREE, 0 } },
+		{ "{'error':'no memory'}\n", false, { COST_FREE, 0 } },
+		{ CREATED, true, { COST_ESTIMATED, 101 } },
+		{ WORD ERROR, true, { COST_ESTIMATED, 102 } },
+		{ ERROR WORD, true, { COST_ESTIMATED, 102 } },
+		{ START ERROR, true, { COST_ESTIMATED, 52 } },
+		{ "data: plum\n\n" ERROR, true, { COST_ESTIMATED, 102 } },
+		{ "data: {'token':'plum'}\n\n" ERROR, true, { COST_ESTIMATED, 102 } },
+		{ "data: {'choices':[{'delta':{'tool_calls':[{'role':'a'}]}}]}\n\n" ERROR, true,
+			{ COST_ESTIMATED, 102 } },
+		{ "data: {'input':{'type':'error','error':{}}}\n\n", true,
+			{ COST_ESTIMATED, 101 } },
+	};
+
+	assert_costs(rows, ARRAY_LEN(rows));
+}
+
+static void a_caller_who_leaves_after_the_last_event_pays_the_reported_cost(void **state UNUSED)
+{
+	static const struct response_row rows[] = {
+		{ COMPLETED "}}}\n\n", false, { COST_REPORTED, 70 } },
+		{ COMPLETED, false, { COST_ESTIMATED, 70 } },
+		{ START "data: {'usage':{'output_tokens':9}}\n\ndata: {'type':'message_stop'}\n\n",
+			false, { COST_REPORTED, 59 } },
+		{ START "data: {'type':'message_stop'}\n\n", false, { COST_ESTIMATED, 52 } },
+		{ "{'done':true,'eval_count':7}\n", false, { COST_REPORTED, 7 } },
+		{ "{'done':false,'eval_count':7}\n", false, { COST_ESTIMATED, 7 } },
+		{ "data: {'candidates':[{'finishReason':'STOP'}],'usageMetadata':{'totalTokenCount':7}}\n\n",
+			false, { COST_REPORTED, 7 } },
+	};
+
+	assert_costs(rows, ARRAY_LEN(rows));
 }
 
 static const char *text_repeat(struct arena *a, const char *start, const char *part, size_t bytes)
@@ -293,6 +345,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(the_count_is_the_same_wherever_a_response_is_split),
 		cmocka_unit_test(a_response_without_a_final_usage_is_estimated),
+		cmocka_unit_test(an_error_event_is_free_without_output_and_usage),
+		cmocka_unit_test(a_caller_who_leaves_after_the_last_event_pays_the_reported_cost),
 		WITH_ARENA(long_base64_is_capped_in_requests_and_cut_responses),
 		WITH_ARENA(each_photo_counts_but_an_upload_or_a_batch_of_embeddings_counts_once),
 	};
