@@ -210,6 +210,9 @@ static void check_other(struct reader *r, struct place p)
 		"$ref" };
 	const char *key = json_key(p.at);
 
+	if (str_eq(key, "x-amazon-apigateway-any-method"))
+		reader_warn(r, "NotSupported", p,
+			"is ignored, so its calls are not routed; write an operation for each method, such as get and post");
 	if (str_is_among(key, known, ARRAY_LEN(known)) || key_is_extension(key) ||
 		misplaced_warn(r, p))
 		return;
@@ -318,6 +321,10 @@ static void read_item(struct reader *r, struct model *m, struct root *root, stru
 		else
 			read_operation(r, m, root, &item, place_member(r, item.place, v), method);
 	}
+	if (strstr(path->template, "+}") && !path->spanning)
+		reader_warn(r, "NotSupported", p,
+			"\"{name+}\" matches only one segment; write {name}, and set " EXTENSION_MULTI_SEGMENT
+			": true in its parameter");
 	extensions_read(m, NULL, item.place, EXTENSION_AT_PATH);
 	endpoint_check_servers(r, item.place);
 	misplaced_check_below(r, item.place);

@@ -53,6 +53,9 @@ static const char *filled(struct reader *r, struct place server, const char *url
 				(int)(name_n < 100 ? name_n : 100), url);
 			return NULL;
 		}
+		/* AWS API Gateway exports "/{basePath}" with a default such as "/prod". */
+		if (*value == '/' && s.len > 0 && s.ptr[s.len - 1] == '/')
+			value++;
 		str_add(&s, value);
 		url += name_n + 1;
 	}
