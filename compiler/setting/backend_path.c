@@ -1,5 +1,7 @@
 #include "compiler/setting/backend_path.h"
 
+#include <ctype.h>
+
 #include "compiler/setting/value.h"
 #include "gateway/core/http/backend_path.h"
 #include "gateway/core/http/segment.h"
@@ -26,6 +28,37 @@ static bool source_add(const struct setting *s, struct span parameter, struct ba
 	return reader_refuse(s->r, "InvalidSetting", s->p,
 		"has the parameter %.100s; use only parameters that are whole segments of %.200s",
 		name, s->op->template);
+}
+
+/* Returns the first text that other gateways read as a parameter, or NULL. OData and FHIR have
+ * segments such as "$count", so "$name" is suspect only if a parameter has been left out. */
+static const char *foreign_parameter_find(const char *path, bool omits_parameter)
+{
+	for (const char *c = path + 1; *c; c++) {
+		const unsigned char next = (unsigned char)c[1];
+
+		if (*c == '$' &&
+			(isdigit(next) || next == '(' || (omits_parameter && isalpha(next))))
+			return c;
+		if ((*c == ':' || *c == '<') && c[-1] == '/' && isalpha(next))
+			return c;
+	}
+	return NULL;
+}
+
+static void syntax_check(const struct setting *s, const char *text, const struct backend_path *p)
+{
+	size_t n_parameters = 0;
+	const char *found;
+
+	for (const char *c = s->op->template; *c; c++)
+		n_parameters += *c == '{';
+	found = foreign_parameter_find(text, p->n_sources < n_parameters);
+	if (found)
+		reader_warn(s->r, "NotSupported", s->p,
+			"\"%.100s\" is sent literally; write a parameter of %.200s as {name}, or %%%02X for a literal \"%c\"",
+			arena_dupn(s->r->a, found, strcspn(found, "/")), s->op->template,
+			(unsigned int)*found, *found);
 }
 
 void backend_path_read(const struct setting *s)
@@ -56,6 +89,7 @@ void backend_path_read(const struct setting *s)
 		if (segment_has_parameter(segment) && !source_add(s, segment, p))
 			return;
 	}
+	syntax_check(s, text, p);
 	s->op->contract.backend_path = p;
 	s->m->has_backend_paths = true;
 }

@@ -34,3 +34,11 @@ def an_export_of_aws_loses_no_route_without_a_warning(world, _):
     assert warnings_of(world, corrected) == []
     with laptop(world, exported(world, corrected), {}, []) as gateway:
         assert json.loads(call(gateway, "/files/a/b").body)["target"] == "/prod/files/a/b"
+
+
+@pytest.mark.story
+def a_backend_path_in_the_syntax_of_another_gateway_gets_a_warning(world, _):
+    foreign = ["$1", "$(uri_captures.id)", ":id", "<id>", "$id"]
+    for segment in [*foreign, "{id}", "{id}/$count", "all:list", "%3Aid"]:
+        found = warnings_of(world, {"/mine/{id}": {"get": {}}}, {"match": "GET /mine/{id}", "backendPath": f"/orders/{segment}"})
+        assert [f'"{segment}" is sent literally' in line for line in found] == [True] * (segment in foreign), (segment, found)
