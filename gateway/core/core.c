@@ -16,6 +16,7 @@
 #include "gateway/core/forward.h"
 #include "gateway/core/http/backend_path.h"
 #include "gateway/core/http/header_rules.h"
+#include "gateway/core/http/public_path.h"
 #include "gateway/core/http/reading.h"
 #include "gateway/core/http/settled.h"
 #include "gateway/core/http/source_ranges.h"
@@ -37,6 +38,7 @@ struct core *core_new(const struct contract *c, const struct core_options *optio
 	core->contract = c;
 	core->arena = arena_new();
 	core->routes = route_table_new(core->arena, c);
+	core->public_paths = public_paths_new(core->arena, c, core->routes);
 	core->documents = arena_alloc(core->arena, c->n_apis * sizeof(*core->documents));
 	if (entries == 0)
 		entries = c->token_cache_entries;

@@ -21,12 +21,14 @@
 struct arena;
 struct credentials;
 struct jwks;
+struct public_paths;
 struct throttle;
 
 struct core {
 	const struct contract *contract;
 	struct arena *arena;
 	struct route_table *routes;
+	struct public_paths *public_paths; /* may be NULL */
 	struct cache *cache;
 	struct jwks *jwks;
 	struct throttle *throttle;

@@ -4,6 +4,7 @@
 #include "gateway/core/decision.h"
 #include "gateway/core/http/backend_path.h"
 #include "gateway/core/http/origin.h"
+#include "gateway/core/http/public_path.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 
@@ -22,7 +23,9 @@ static bool url_skip(struct span *url, const char *prefix)
 	return true;
 }
 
-static bool path_is_documented(const struct core *core, struct arena *a, struct span url)
+/* Returns the document's path for a URL of the gateway, or NULL. */
+static const struct contract_path *documented_path(
+	const struct core *core, struct arena *a, struct span url)
 {
 	struct route route = { 0 };
 	struct target target;
@@ -30,7 +33,7 @@ static bool path_is_documented(const struct core *core, struct arena *a, struct 
 
 	if (target_read(a, span_before(url, '#'), &target, &why))
 		route_find(core->routes, &target, &route);
-	return route.path != NULL;
+	return route.path;
 }
 
 /* A URL in a backend's response. */
@@ -76,18 +79,36 @@ static bool location_names_target(const struct location *l, const struct contrac
 	       (location_has_public_port(l) || origin_has_port(&l->origin, t->port));
 }
 
-/* Undoes `backendPath` in a URL with the path of this very call, such as a link to its next page.
- */
-static struct span caller_path_restore(struct arena *a, const struct verdict *v, struct span url)
+/* Compares two paths without regard to their percent-encoding. */
+static bool paths_are_equal(struct arena *a, struct span x, struct span y)
 {
-	const struct span called = span_before(v->forward, '?');
-	const struct span sent = backend_path_apply(a, v->operation->backend_path, called);
-	const struct span path = span_before(span_before(url, '#'), '?');
-	const struct span rest = span_from(url, path.n);
+	struct target first, second;
+	const char *why;
 
-	if (path.n != sent.n || memcmp(path.at, sent.at, sent.n) != 0)
-		return url;
-	return span_of(arena_printf(a, "%.*s%.*s", (int)called.n, called.at, (int)rest.n, rest.at));
+	return target_read(a, x, &first, &why) && target_read(a, y, &second, &why) &&
+	       first.path.n == second.path.n &&
+	       memcmp(first.path.at, second.path.at, first.path.n) == 0;
+}
+
+/* Undoes `backendPath` in a path below the target. Returns NULL if there is nothing to undo. */
+static const char *caller_path_find(const struct core *core, struct arena *a,
+	const struct verdict *v, const struct contract_target *t, struct span path)
+{
+	const struct backend_path *own = v->operation ? v->operation->backend_path : NULL;
+	const struct span called = span_before(v->forward, '?');
+
+	/* A link to this call's next page keeps its path, even if other operations fit too. */
+	if (own && paths_are_equal(a, path, backend_path_apply(a, own, called)))
+		return arena_dupn(a, called.at, called.n);
+	if (!core->public_paths)
+		return NULL;
+	const char *unchanged = arena_printf(a, "%s%.*s", v->api->base_path, (int)path.n, path.at);
+	const struct contract_operation *op =
+		path_find_get(documented_path(core, a, span_of(unchanged)));
+
+	if (op && !op->backend_path)
+		return NULL; /* the API also publishes the backend's own path */
+	return public_path_find(a, core->public_paths, v->api, t, path);
 }
 
 /* Returns the gateway's URL for a location below the target, or NULL if it must stay unchanged. */
@@ -104,8 +125,13 @@ static const char *location_map(const struct core *core, struct arena *a, const 
 
 	if (!location_names_target(l, t) || !url_skip(&rest, t->path))
 		return NULL;
-	if (v->operation && v->operation->backend_path)
-		rest = caller_path_restore(a, v, rest);
+	const struct span path = span_before(span_before(rest, '#'), '?');
+	const char *moved = caller_path_find(core, a, v, t, path);
+	const struct contract_path *as_sent = is_public ? documented_path(core, a, l->path) : NULL;
+
+	if (moved)
+		rest = span_of(
+			arena_printf(a, "%s%.*s", moved, (int)(rest.n - path.n), rest.at + path.n));
 	/* The result must begin with a slash, even if the API has no base path. */
 	if (!*base && !span_starts_nocase(rest, "/"))
 		base = "/";
@@ -114,8 +140,8 @@ static const char *location_map(const struct core *core, struct arena *a, const 
 	if (rewritten[1] && strchr("/\\\t", rewritten[1]))
 		return NULL;
 	/* Rewrite only to a path of the API, and keep a URL that already works for clients. */
-	if (!path_is_documented(core, a, span_of(rewritten)) ||
-		(is_public && path_is_documented(core, a, l->path)))
+	if (!documented_path(core, a, span_of(rewritten)) ||
+		(as_sent && (!moved || path_find_get(as_sent))))
 		return NULL;
 	/* Keep scheme and host, since the backend may be asking the client to switch to TLS. */
 	if (l->is_https && is_public)

@@ -50,6 +50,47 @@ struct span backend_path_apply(struct arena *a, const struct backend_path *p, st
 	return (struct span){ s.ptr, s.len };
 }
 
+/* Returns the value that the backend's path has for a segment of the caller's path. It is empty
+ * unless there is exactly one. */
+static struct span value_find(const struct backend_path *p, struct span path, uint32_t source)
+{
+	struct span found = span_of("");
+	size_t n_parameters = 0;
+
+	for (struct span left = span_of(p->template); left.n > 0 && path.n > 0;) {
+		const struct span value = segment_cut(&path);
+
+		if (!segment_has_parameter(segment_cut(&left)) ||
+			p->sources[n_parameters++] != source)
+			continue;
+		if (found.n > 0 && (found.n != value.n || memcmp(found.at, value.at, value.n) != 0))
+			return span_of("");
+		found = value;
+	}
+	return found;
+}
+
+const char *backend_path_reverse(
+	struct arena *a, const struct backend_path *p, const char *template, struct span path)
+{
+	struct span left = span_of(template);
+	struct str s;
+
+	str_init(&s, a, MAX_TARGET_BYTES);
+	for (uint32_t number = 1; left.n > 0; number++) {
+		const struct span segment = segment_cut(&left);
+		const struct span text = segment_has_parameter(segment)
+						 ? value_find(p, path, number)
+						 : literal_encode(a, segment);
+
+		if (text.n == 0 && segment.n > 0)
+			return NULL;
+		str_addc(&s, '/');
+		str_addn(&s, text.at, text.n);
+	}
+	return s.ptr;
+}
+
 bool backend_path_reaches_rival(
 	struct arena *a, const struct contract_operation *op, const struct route *route)
 {

@@ -29,6 +29,11 @@ struct backend_rivals {
  * encoding. */
 struct span backend_path_apply(struct arena *a, const struct backend_path *p, struct span forward);
 
+/* Fills the operation's own template with the values in a path that matches p. Returns NULL if that
+ * path lacks a parameter, or has two values for one. */
+const char *backend_path_reverse(
+	struct arena *a, const struct backend_path *p, const char *template, struct span path);
+
 /* Returns whether the backend might route the call to one of op->rivals, which must not be NULL. */
 bool backend_path_reaches_rival(
 	struct arena *a, const struct contract_operation *op, const struct route *route);

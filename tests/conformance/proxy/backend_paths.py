@@ -13,6 +13,7 @@ from support.edits import OPEN
 from support.mcp_tools import failure, use
 from support.shared import DEDICATED_AND_MEMBER, api, serve_either, unlimited
 from support.traffic import CACHED, contract, say, serve, url
+from support.world import running
 
 SEED = int(os.environ.get("SEED") or 1)
 
@@ -112,6 +113,27 @@ def hooks_links_and_the_cache_keep_the_callers_path_beside_a_backend_path(world,
     assert [r.headers["Link"] for r in responses] == [f"</a/news/{tenant}?page=2>; rel=next" for tenant in "xxy"]
     assert ["X-Path", "/a/hooked"] in json.loads(call(gateway, "/a/hooked").body)["headers"]
     return gateway
+
+
+@pytest.mark.story(variants=DEDICATED_AND_MEMBER)
+def a_location_is_mapped_back_if_one_get_operation_has_that_backend_path(world, _, is_member):
+    backend, hidden = url(world.backend.port), {"get": {"x-apim-hidden": True}}
+    elsewhere = {"x-wso2-production-endpoints": {"urls": [backend + "/other"]}}
+    paths = {"/files/*": {"get": OPEN}, "/mine/{id}": moved("/orders/{id}"), "/mine/all": {"get": OPEN}, "/orders/{id}": hidden,
+             "/swap/{x}/{y}": moved("/s/{y}/{x}/{y}"), "/one/{x}": moved("/both/{x}"), "/two/{y}": moved("/both/{y}"),
+             "/news/{tenant}": moved("/feed"), "/far": moved("/distant", **elsewhere), "/alias": moved("/files/x"), "/home": moved("/"),
+             "/write": {"post": moved("/written")["get"]}, "/secret": moved("/concealed", **hidden["get"]), "/own/{x}": moved("/files/special/say")}
+    for base in ("/a", ""):
+        document = api(base or "/", paths=paths, **{"x-wso2-production-endpoints": {"urls": [backend]}})
+        with running(serve_either(world, is_member, document, unlimited())) as gateway:
+            rows = {"/orders/8?x=/#y": "/mine/8?x=/#y", "/%6Frders/a%20b/": "/mine/a%20b", "/s/1/2/1": "/swap/2/1", "/": "/home",
+                    "/files/x": "/files/x", "/orders/all": "/orders/all", "/files/special/s%61y?p=2": "/own/1?p=2"}
+            rows |= dict.fromkeys(("/s/1/2/3", "/both/1", "/feed", "/distant", "/written", "/concealed", "/orders/.."))
+            for sent, path in [*((backend + inside, path) for inside, path in rows.items()), ("/orders/8", "/mine/8")]:
+                query = say("", f"Location:{sent}", f"Link:<{sent}>", status=201).partition("?")[2]
+                headers, expected = call(gateway, f"{base}/own/1?{query}").headers, base + path if path else sent
+                assert (headers["Location"], headers["Link"]) == (expected, f"<{expected}>"), sent
+            assert target(call(gateway, f"{base}/swap/2/1")) == "/s/1/2/1"
 
 
 @pytest.mark.story
