@@ -285,6 +285,8 @@ static const char *reason_describe(struct arena *a, const struct correction *c)
 
 	if (c->kind == CORRECTION_ANY_OF)
 		return "matched several alternatives";
+	if (c->kind == CORRECTION_COMMAS)
+		return "had a list with commas";
 	for (size_t i = 0; i < ARRAY_LEN(words); i++)
 		if (c->values & 1U << i)
 			text = text ? arena_printf(a, "%s or %s", text, words[i]) : words[i];
@@ -328,6 +330,11 @@ static void correction_write(struct writer *w, const struct correction *c, size_
 		break;
 	case CORRECTION_EMPTY_PARAMETER:
 		action_add(w, c->path, "update", json_format(a, "{'allowEmptyValue':true}"));
+		break;
+	case CORRECTION_COMMAS:
+		action_add(w, c->path, "update",
+			json_format(a, w->all->r->swagger2 ? "{'collectionFormat':'csv'}"
+							   : "{'explode':false}"));
 		break;
 	}
 }

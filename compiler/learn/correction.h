@@ -18,6 +18,7 @@ enum correction_kind {
 	CORRECTION_ANY_OF,	    /* oneOf becomes anyOf */
 	CORRECTION_OPTIONAL,	    /* a parameter or body becomes optional */
 	CORRECTION_EMPTY_PARAMETER,
+	CORRECTION_COMMAS, /* a parameter's items are separated by commas */
 };
 
 struct correction {

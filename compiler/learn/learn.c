@@ -196,6 +196,11 @@ static bool cause_correct(const struct learner *l, const struct site *s, const s
 
 	if (str_eq(keyword, "required"))
 		return absence_correct(s, json_get_str(cause, "member"), ret);
+	if (p && str_eq(keyword, "explode")) {
+		ret->kind = CORRECTION_COMMAS;
+		ret->at = p->explode ? p->place.at : NULL;
+		return true;
+	}
 	if (str_eq(keyword, "oneOf") && str_eq(text_get(cause, "got"), "several")) {
 		const bool has_one_of = json_get(s->schema, "oneOf") != NULL;
 		const bool has_any_of = json_get(s->schema, "anyOf") != NULL;
@@ -299,7 +304,8 @@ static void cause_read(
 
 	/* Once the notes are full, skip new causes that cannot lead to a correction. */
 	if (!lesson && l->violations.list.n + l->rules.list.n >= MAX_NOTES &&
-		!json_get(cause, "got") && !str_eq(text_get(cause, "keyword"), "required"))
+		!json_get(cause, "got") && !str_eq(text_get(cause, "keyword"), "required") &&
+		!str_eq(text_get(cause, "keyword"), "explode"))
 		return;
 	if (!lesson) {
 		lesson = lesson_new(l, operation, status, cause);

@@ -239,6 +239,45 @@ static bool absence_is_empty_object(struct decoder *d, const struct contract_par
 	       schema_validate(d->a, p->field.schema, &empty, &options, NULL) == SCHEMA_VALID;
 }
 
+/* Returns whether an exploded list was sent as one item, which may be a list with commas. */
+static bool list_has_one_item(const struct contract_parameter *p, const struct value *v)
+{
+	return p->explode && p->style == STYLE_FORM && p->in != PARAMETER_IN_QUERYSTRING &&
+	       v->type == VALUE_ARRAY && v->n == 1;
+}
+
+/* Validates such a list. If commas explain why its item is invalid, the violation names `explode`,
+ * so that `learn` corrects the style and keeps the checks of the items. */
+static void single_item_validate(
+	struct attempt *t, const struct contract_parameter *p, const struct value *v)
+{
+	struct decoder *d = &t->decoder;
+	struct violations *all = d->violations;
+	struct violations as_item = { 0 }, as_list = { 0 };
+	struct style_field unexploded = p->field;
+	bool is_list = false;
+	struct value list;
+
+	d->violations = &as_item;
+	decoder_validate(d, p->field.schema, v, p->place);
+	d->violations = &as_list;
+	unexploded.explode = false;
+	if (as_item.n > 0 && field_decode(d, t->pairs[p->in], &unexploded, &list) == FIELD_FOUND &&
+		list.type == VALUE_ARRAY && list.n > 1) {
+		decoder_validate(d, p->field.schema, &list, p->place);
+		/* Free text may contain a comma, but numbers and the words of an enum do not. */
+		is_list = as_list.n == 0 || str_eq(as_item.at[0].rule, "type") ||
+			  str_eq(as_item.at[0].rule, "enum");
+	}
+	d->violations = all;
+	d->problem = NULL;
+	if (is_list)
+		violations_add(d->a, all,
+			(struct violation){ p->place, "explode",
+				"must be repeated for each item instead of having commas" });
+	violations_add_all(d->a, all, is_list ? &as_list : &as_item);
+}
+
 static void parameter_validate(struct attempt *t, const struct contract_parameter *p)
 {
 	struct decoder *d = &t->decoder;
@@ -249,7 +288,9 @@ static void parameter_validate(struct attempt *t, const struct contract_paramete
 	state = parameter_decode(t, p, &value);
 	if (state == FIELD_MALFORMED)
 		decoder_report(d, p->place);
-	if (state == FIELD_FOUND || state == FIELD_MISSPELT)
+	if (state == FIELD_FOUND && list_has_one_item(p, &value))
+		single_item_validate(t, p, &value);
+	else if (state == FIELD_FOUND || state == FIELD_MISSPELT)
 		decoder_validate(d, p->field.schema, &value, p->place);
 	/* A misspelt name, such as "Seats" for "seats", is read by some backends and ignored by
 	 * others. Its value must therefore be valid, but does not satisfy `required`. */

@@ -3,7 +3,9 @@ import http.client
 import http.server
 import json
 import re
+import tempfile
 import threading
+from pathlib import Path
 
 import pytest
 
@@ -125,3 +127,44 @@ def a_violation_inside_an_alternative_is_learned_at_its_own_place(world, _):
     assert statuses("enforce", ["learned"], [*sent, {"points": "nonsense"}, {}]) == [200, 200, 400, 400]
     assert statuses("report", ["learned"], [{}]) == [200]
     assert "drops the checks of all alternatives" in learn(world, folder, "unclear")
+
+
+def parameters_learn(world, version, sent, refused):
+    """Learns from the queries in `sent`, enables all suggestions, and returns the overlay. A body shares the parameters' schemas."""
+    def ref(name):
+        return {"$ref": f"#/components/schemas/{name}"}
+    schemas = {"State": {"type": "string", "enum": ["new", "done"], "maxLength": 5}, "States": {"type": "array", "items": ref("State")},
+               "Ids": {"type": "array", "items": {"type": "integer", "maximum": 9}}, "Alias": ref("State"),
+               "Page": {"type": "object", "required": ["size"], "properties": {"size": {"type": "integer"}, "from": {"type": "integer"}}}}
+    members = {"ids": ref("Ids"), "states": ref("States"), "state": {"allOf": [ref("Alias")]}, "page": ref("Page"), "last": ref("State") | {"default": "new"}}
+    post = {"parameters": [{"name": name, "in": "query", "schema": schema, "style": "deepObject" if name == "page" else "form"} for name, schema in members.items()],
+            "requestBody": {"content": {"application/json": {"schema": {"properties": members}}}}}
+    root, bodies = {"components": {"schemas": schemas}}, [{"state": "other"}, {"ids": ["x"]}, {"ids": [10]}, {"page": {}}]
+    if version == "2.0":
+        lists = {"ids": schemas["Ids"], "states": {"type": "array", "items": schemas["State"]}}
+        root, bodies, post = {}, [], {"parameters": [{"name": name, "in": "query", "collectionFormat": "multi"} | s for name, s in lists.items()]}
+    folder = Path(tempfile.mkdtemp(dir=world.folder))
+    (folder / "openapi.json").write_text(json.dumps(document(version) | root | {"paths": {"/runs": {"post": post}}}))
+    spec = {"basePath": "/", "backends": [{"url": f"http://127.0.0.1:{world.backend.port}"}]}
+
+    def expect(status, queries, body=None):
+        for query in queries:
+            assert send(gateway.http, "POST", f"/runs?{query}", body)[0] == status, (version, query, body)
+    with served(world, folder, spec, "report", []) as gateway:
+        expect(200, sent)
+    overlay = learn(world, folder, "learned")
+    (folder / "learned.yaml").write_text(re.sub("(?m)^#", "", overlay))
+    with served(world, folder, spec, "enforce", ["learned"]) as gateway:
+        expect(200, sent)
+        expect(400, refused)
+        for body in bodies:
+            expect(400, [""], body)
+    assert "selects nothing" not in gateway.err_path.read_text()
+    return overlay
+
+
+@pytest.mark.story
+def a_learned_list_with_commas_keeps_the_checks_of_its_items(world, _):
+    for version in ("2.0", "3.1.0"):
+        overlay = parameters_learn(world, version, ["ids=1,2", "states=new%2Cdone", "ids=3"], ["ids=x", "ids=1,10", "states=new,other"])
+        assert overlay.count("had a list with commas") == 2 and "#-" not in overlay, overlay
