@@ -10,6 +10,7 @@
 #include "compiler/bundle.h"
 #include "compiler/learn/correction.h"
 #include "compiler/learn/unknown_call.h"
+#include "compiler/learn/unshare.h"
 #include "gateway/core/refusal.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -21,6 +22,7 @@ enum {
 	/* Each list is limited, because clients can send any number of names and paths. */
 	MAX_NOTES = 10 * 1000,
 	MAX_SHOWN_NOTES = 1000,
+	MAX_COPY_ACTIONS = 10 * 1000,
 };
 
 /* A comment of the overlay. */
@@ -49,6 +51,7 @@ struct learner {
 	struct map lessons;    /* by operation, status and cause */
 	struct map by_place;   /* struct correction * */
 	struct vec corrections;
+	struct json *copies;	 /* the actions of site_unshare, which precede all others */
 	struct notes violations; /* errors without a safe correction */
 	struct notes paths;	 /* calls that match no operation */
 	struct notes rules;	 /* proposed rules for spec.operations */
@@ -63,7 +66,10 @@ struct learner *learner_new(struct model *m)
 	struct learner *l = arena_alloc(m->reader.a, sizeof(*l));
 
 	*l = (struct learner){
-		.a = m->reader.a, .model = m, .resources = resources_index(&m->reader)
+		.a = m->reader.a,
+		.model = m,
+		.resources = resources_index(&m->reader),
+		.copies = json_array(m->reader.a),
 	};
 	vec_foreach (const struct model_path *, p, &m->paths)
 		vec_foreach (struct model_operation *, op, &p->operations)
@@ -258,13 +264,31 @@ static const char *cause_describe(const struct learner *l, const char *operation
 		member ? ", with the member " : "", member ? site_quote(l->a, member) : "");
 }
 
+/* Finds the site of a cause. If the remedy would edit a schema that a parameter may share, the site
+ * is in a copy of that schema, or has no schema if it cannot be copied. */
+static struct site site_prepare(
+	struct learner *l, const struct model_operation *op, int status, const struct json *cause)
+{
+	for (;;) {
+		const struct site s = site_find(l->resources, op, status, cause);
+		struct correction c = { .member = "" };
+
+		if (!s.is_in_parameter ||
+			!site_shares(&s, cause_correct(l, &s, cause, &c) ? c.at : s.schema))
+			return s;
+		if (json_len(l->copies) >= MAX_COPY_ACTIONS ||
+			!site_unshare(l->resources, &s, l->copies))
+			return (struct site){ 0 };
+	}
+}
+
 /* Decides what to do about a cause. A safe correction becomes an action, and anything else a note
  * for review. */
 static struct lesson *lesson_new(
 	struct learner *l, const char *operation, int status, const struct json *cause)
 {
 	const struct model_operation *op = map_get(&l->operations, span_of(operation));
-	const struct site s = op ? site_find(l->resources, op, status, cause) : (struct site){ 0 };
+	const struct site s = op ? site_prepare(l, op, status, cause) : (struct site){ 0 };
 	struct lesson *lesson = arena_alloc(l->a, sizeof(*lesson));
 	struct correction c = { .member = "" };
 	const bool is_known = cause_correct(l, &s, cause, &c);
@@ -394,9 +418,12 @@ const char *learner_overlay(struct learner *l, const char *extends)
 	struct json *overlay =
 		json_format(l->a, "{'overlay':'1.1.0','info':{'title':%s,'version':'1'}}",
 			arena_printf(l->a, "Corrections to %s", l->model->title));
-	const struct json *actions = corrections_write(l->resources, &l->corrections);
+	const struct json *corrections = corrections_write(l->resources, &l->corrections);
+	struct json *actions = json_dup(l->a, l->copies);
 	struct str s;
 
+	json_foreach (action, corrections)
+		json_add(actions, json_dup(l->a, action));
 	json_set_str(l->a, overlay, "extends", extends);
 	str_init(&s, l->a, JSON_MAX_TEXT);
 	str_addf(&s,

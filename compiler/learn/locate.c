@@ -102,10 +102,19 @@ static struct located ref_follow(struct resources *all, struct located s)
 
 /* Skips schemas that have only a $ref. The compiler removes those, so logged locations have no step
  * for them. */
-static struct located aliases_skip(struct resources *all, struct located s)
+static struct located aliases_skip(struct resources *all, struct located s, struct site *site)
 {
-	for (int i = 0; i < SCHEMA_MAX_CHAIN && schema_has_only_ref(all, s); i++)
-		s = ref_follow(all, s);
+	for (int i = 0; i < SCHEMA_MAX_CHAIN && schema_has_only_ref(all, s); i++) {
+		const struct located target = ref_follow(all, s);
+
+		if (!site->schema_is_shared && target.resource &&
+			target.resource->root == s.resource->root) {
+			site->alias = s.place.at;
+			site->aliased = target.place.at;
+		}
+		site->schema_is_shared = true;
+		s = target;
+	}
 	return s;
 }
 
@@ -145,7 +154,7 @@ static void steps_follow(
 	struct located s = resources_locate(all, NULL, (struct place){ .path = "", .at = root });
 	const struct json *use = root;
 
-	s = aliases_skip(all, s);
+	s = aliases_skip(all, s, ret);
 	for (size_t i = 0; i < steps.n && s.place.at;) {
 		const char *keyword = steps.at[i++];
 		/* A keyword with several subschemas is followed by a name or an index, as in
@@ -154,13 +163,16 @@ static void steps_follow(
 							     str_eq(keyword, "discriminator"));
 
 		s = step_take(all, s, keyword, has_name ? steps.at[i++] : NULL);
+		ret->schema_is_shared |=
+			str_eq(keyword, "$ref") || str_eq(keyword, "discriminator");
 		/* A step such as properties/id enters a part of the value, so the error is no
 		 * longer about a parameter as a whole. */
 		if (!str_is_among(keyword, same_value_keywords, ARRAY_LEN(same_value_keywords))) {
 			use = s.place.at;
+			ret->use_is_shared = ret->schema_is_shared;
 			ret->parameter = NULL;
 		}
-		s = aliases_skip(all, s);
+		s = aliases_skip(all, s, ret);
 	}
 	if (json_is_object(s.place.at)) {
 		ret->schema = s.place.at;
@@ -203,6 +215,7 @@ struct site site_find(struct resources *all, const struct model_operation *op, i
 				 ? json_get(dereference(r, json_first(p->content.at)), "schema")
 				 : p->schema.at;
 	site.parameter = p;
+	site.is_in_parameter = p != NULL;
 	if (schema && location)
 		steps_follow(all, schema, steps, &site);
 	return site;

@@ -17,6 +17,15 @@ struct site {
 	 * property "due: {$ref: Date}", `schema` is Date and `use` is {$ref: Date}. Editing `use`
 	 * leaves the shared Date unchanged. */
 	const struct json *use;
+
+	bool is_in_parameter;
+	/* These are true if a reference leads to `schema` or to `use`, so that others may share it.
+	 */
+	bool schema_is_shared;
+	bool use_is_shared;
+	/* The first such reference and its target, if it is a $ref without other keywords. */
+	const struct json *alias;
+	const struct json *aliased;
 };
 
 /* Finds the site of a cause such as

@@ -168,3 +168,9 @@ def a_learned_list_with_commas_keeps_the_checks_of_its_items(world, _):
     for version in ("2.0", "3.1.0"):
         overlay = parameters_learn(world, version, ["ids=1,2", "states=new%2Cdone", "ids=3"], ["ids=x", "ids=1,10", "states=new,other"])
         assert overlay.count("had a list with commas") == 2 and "#-" not in overlay, overlay
+
+
+@pytest.mark.story
+def a_learned_parameter_loosens_no_schema_of_a_body(world, _):
+    parameters_learn(world, "3.0.3", ["ids=x", "state=other", "last=other", "page[from]=1"], ["states=other", "state=longer", "page[from]=x"])
+    parameters_learn(world, "3.1.0", ["ids=1,10", "states=new,other", "last=other"], ["ids=1,x", "state=other", "states=longer"])

@@ -1,0 +1,16 @@
+/* Gives a parameter its own copy of a schema that it refers to, so that a correction of the
+ * parameter does not loosen the bodies that use the same schema. */
+#ifndef COMPILER_LEARN_UNSHARE_H
+#define COMPILER_LEARN_UNSHARE_H
+
+#include "compiler/learn/locate.h"
+
+/* Returns whether `edited` belongs to the site of a parameter, and lies behind a reference. */
+bool site_shares(const struct site *s, const struct json *edited);
+
+/* Appends the overlay actions that replace the site's first reference by a copy of its target. It
+ * makes the same change in the reader's document, so that later actions can select parts of the
+ * copy. Returns false, and changes nothing, if a copy would have another meaning. */
+bool site_unshare(const struct resources *all, const struct site *s, struct json *actions);
+
+#endif
