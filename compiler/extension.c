@@ -157,6 +157,8 @@ static const struct setting_row extensions[] = {
 	  .if_turned_off = "path parameters with an encoded slash get 400 now" },
 	{ "x-apim-encoded-semicolons", ROOT | POLICY, DIFF_COMPARES, .since = 3, .field = "encodedSemicolons", FLAG(allows_encoded_semicolons),
 	  .if_turned_off = "path parameters with an encoded semicolon get 400 now" },
+	{ "x-apim-merge-slashes", ROOT | POLICY, DIFF_COMPARES, .since = 8, .field = "mergeSlashes", FLAG(merges_slashes),
+	  .if_turned_off = "paths with repeated slashes get 404 now" },
 	{ "x-apim-preserve-host", ROOT, DIFF_WARNS, .since = 4, .field = "preserveHost", FLAG(preserves_host) },
 	{ "x-apim-rewrite-cookie-paths", ROOT, DIFF_WARNS, .since = 4, .field = "rewriteCookiePaths", FLAG(rewrites_cookie_paths) },
 	{ "x-apim-timeout-seconds", ROOT | OPERATION | POLICY, DIFF_WARNS, .since = 2, .field = "timeoutSeconds", .read = traffic_read_timeout,

@@ -11,6 +11,7 @@
 #include "gateway/core/core.h"
 #include "gateway/core/forward.h"
 #include "gateway/core/http/route.h"
+#include "gateway/core/http/slashes.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -36,6 +37,7 @@ static void call_route(
 	struct arena *a, struct contract *c, const struct explain_question *q, struct call *ret)
 {
 	struct core *core = core_new(c, NULL);
+	const struct route_table *routes = route_table_new(a, c);
 	struct target target;
 	const char *why;
 
@@ -44,6 +46,8 @@ static void call_route(
 		c->apis[i].source_ranges = NULL;
 		c->apis[i].transport.only = TRANSPORT_BOTH;
 	}
+	if (q->is_member)
+		core_join_gateway(core, NULL);
 	core_decide(core, a,
 		&(struct core_request){ ret->method, span_of(q->method), span_of(q->target),
 			.header = header_is_absent, .client = span_of(""), .is_tls = true },
@@ -52,7 +56,8 @@ static void call_route(
 	/* Look up the route separately, because the verdict does not reveal a hidden path. */
 	if (!target_read(a, span_of(q->target), &target, &why))
 		return;
-	route_find(route_table_new(a, c), &target, &ret->route);
+	route_find(routes, &target, &ret->route);
+	route_merge_slashes(a, routes, q->is_member, &target, &ret->route);
 	if (ret->verdict.operation)
 		verdict_set_forward(a, c, &ret->route, target.query, &ret->verdict);
 }

@@ -11,6 +11,7 @@
 #include "compiler/learn/correction.h"
 #include "compiler/learn/unknown_call.h"
 #include "compiler/learn/unshare.h"
+#include "gateway/core/http/slashes.h"
 #include "gateway/core/refusal.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -361,6 +362,8 @@ static bool refused_path_read(
 	const char *base = l->model->base_path;
 	const char *path = text_get(line, "path");
 
+	if (l->model->contract.merges_slashes)
+		path = path_merge_slashes(scratch, span_of(path)).at;
 	/* The base path must be followed by "/" or the end, which strchr also finds. */
 	if (!str_starts(path, base) || !strchr("/", path[strlen(base)]))
 		return false;

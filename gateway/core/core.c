@@ -19,6 +19,7 @@
 #include "gateway/core/http/public_path.h"
 #include "gateway/core/http/reading.h"
 #include "gateway/core/http/settled.h"
+#include "gateway/core/http/slashes.h"
 #include "gateway/core/http/source_ranges.h"
 #include "gateway/core/limit/throttle.h"
 #include "gateway/core/mcp/endpoint.h"
@@ -158,6 +159,9 @@ static bool target_is_clear(struct decision *d)
 	}
 	if (target_read(d->a, d->request->target, &d->target, &why)) {
 		route_find(d->core->routes, &d->target, &d->route);
+		if (!d->route.path)
+			route_merge_slashes(
+				d->a, d->core->routes, d->core->is_member, &d->target, &d->route);
 		why = route_refusal(
 			d->a, d->core->routes, &d->route, &d->target, d->request->method);
 	}

@@ -468,6 +468,7 @@ struct contract_api {
 	bool compresses;
 	bool allows_encoded_slashes;
 	bool allows_encoded_semicolons;
+	bool merges_slashes;
 	bool preserves_host;
 	bool rewrites_cookie_paths;
 	struct contract_path *paths;

@@ -640,6 +640,7 @@ static const struct row api_rows[] = {
 	{ "compression", ROW_FLAG, ONE(compresses) },
 	{ "encodedSlashes", ROW_FLAG, ONE(allows_encoded_slashes) },
 	{ "encodedSemicolons", ROW_FLAG, ONE(allows_encoded_semicolons) },
+	{ "mergeSlashes", ROW_FLAG, ONE(merges_slashes) },
 	{ "preserveHost", ROW_FLAG, ONE(preserves_host) },
 	{ "rewriteCookiePaths", ROW_FLAG, ONE(rewrites_cookie_paths) },
 	{ "mcp", ROW_POINTER, ONE(mcp), .form = &mcp_form },

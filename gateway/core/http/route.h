@@ -6,7 +6,8 @@
  * reaches the backend through an open one:
  *
  * - 400: "%2f", "%5c", "\", control characters, ";", "#", "." and ".." segments, a broken "%"
- * - 404: empty segments ("//"). One "/" at the end is ignored when matching and forwarded as sent
+ * - 404: empty segments ("//"), unless the API merges slashes. One "/" at the end is ignored when
+ *   matching and forwarded as sent
  * - 414: longer than the contract allows
  *
  * An API may allow "%2f" in parameters. It is forwarded as sent, and separates dot segments.

@@ -4,6 +4,7 @@
 
 #include "gateway/core/auth/jwt/token.h"
 #include "gateway/core/auth/place.h"
+#include "gateway/core/http/slashes.h"
 #include "gateway/nginx/header.h"
 #include "gateway/nginx/send.h"
 
@@ -101,5 +102,7 @@ struct hook_view view_of(struct looked_at *l, const struct contract_script *scri
 	};
 
 	(void)view_cut_query(&view.path);
+	if (v->api->merges_slashes)
+		view.path = path_merge_slashes(l->ctx->arena, view.path);
 	return view;
 }

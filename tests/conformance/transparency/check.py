@@ -133,7 +133,7 @@ class Run:
 
     async def check_case(self, api, client, request, resource):
         """Ann sends the request, and Bob then gets the same URL on the same connection. If that can fill a cache, Ann asks again."""
-        path = f"{api.base_path}/{resource.path}/{next(self.numbers)}{api.settings['suffix']}"
+        path = f"{api.base_path}{api.settings['slash']}{resource.path}/{next(self.numbers)}{api.settings['suffix']}"
         turns = [("ann", request), ("bob", REQUESTS["get"])]
         if api.has("cache"):
             turns.append(("ann", request))

@@ -12,7 +12,7 @@ READS_RESPONSES = ("read-response", "rewrite-response")
 
 
 def base_path_remove(call, request):
-    request.target = request.target.removeprefix(call.api.base_path)
+    request.target = "/" + request.target.removeprefix(call.api.base_path + call.api.settings["slash"])
 
 
 def backend_path_apply(call, request):

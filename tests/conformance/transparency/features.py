@@ -1,7 +1,8 @@
 """The features that the test crosses, and the API that has a set of them.
 
 A feature has extensions for the "root" of the document or for each "operation". It may also set the gateway's "environment", the place of
-the caller's "credential", further "paths", or a "suffix" of the path. Two features that give different values to one member are never paired.
+the caller's "credential", further "paths", the "slash" after the base path, or a "suffix" of the path.
+Two features that give different values to one member are never paired.
 """
 import functools
 
@@ -57,6 +58,7 @@ FEATURES = BODY_FEATURES | {
     "problem-details": {"root": {"x-apim-errors": "problem"}},
     "error-body": {"root": {"x-apim-error-body": '{"error": "$detail"}'}},
     "encoded-paths": {"root": {"x-apim-encoded-slashes": True, "x-apim-encoded-semicolons": True}, "suffix": "%2Fa%3Bb"},
+    "merge-slashes": {"root": {"x-apim-merge-slashes": True}, "slash": "//"},
     "preserve-host": {"root": {"x-apim-preserve-host": True}},
     "backend-path": {"operation": {"x-apim-backend-path": "/moved/{id}/here"}},
     "cookie-paths": {"root": {"x-apim-rewrite-cookie-paths": True}},
@@ -110,7 +112,7 @@ class Api:
     def __init__(self, features):
         self.features = features
         self.base_path = "/" + ("_".join(features) or "plain")
-        defaults = {"root": {}, "operation": {}, "paths": {}, "environment": {}, "credential": "bearer", "suffix": ""}
+        defaults = {"root": {}, "operation": {}, "paths": {}, "environment": {}, "credential": "bearer", "suffix": "", "slash": "/"}
         self.settings = defaults | functools.reduce(merge, (FEATURES[name] for name in features), {})
 
     def has(self, *features):

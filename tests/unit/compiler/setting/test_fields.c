@@ -1,6 +1,8 @@
 /* What the fields of an API report, and which image they need. */
 #include "compiler/bundle.h"
 #include "compiler/diff/diff.h"
+#include "compiler/explain/explain.h"
+#include "lib/api/limit/policies.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -156,6 +158,7 @@ static void diff_reports_the_settings_that_lock_callers_out(void **state)
 		{ "{'authHeader':{'scheme':'token'}}", "{}", "get 401 now" },
 		{ "{}", "{'authHeader':{'name':'X-Token'}}", "another header" },
 		{ "{'encodedSemicolons':true}", "{}", "get 400 now" },
+		{ "{'mergeSlashes':true}", "{}", "get 404 now" },
 		{ "{'forwardToken':true}", "{}", "changed" },
 		{ "{}", MOVED, "changed" },
 		{ "{}", "{" OWN_SERVER "}", NULL },
@@ -179,9 +182,32 @@ static void diff_reports_the_settings_that_lock_callers_out(void **state)
 	}
 }
 
+static const char *variable_is_unset(const void *arg UNUSED, const char *name UNUSED)
+{
+	return NULL;
+}
+
+static void explain_merges_slashes_as_the_gateway_does(void **state)
+{
+	const struct toolkit_inputs in = inputs_of(
+		*state, SERVER, "{'basePath':'/a','mergeSlashes':true,'operations':[" OPEN "]}");
+	const struct policies limits = { 0 };
+	struct explain_question q = { "POST", "//a//add", .limits = &limits,
+		.variables = { variable_is_unset, NULL } };
+	struct toolkit_diagnostics found = { 0 };
+	const char *text = json_text(*state, toolkit_explain(*state, &in, &q, &found));
+
+	assert_non_null(strstr(text, "spec.mergeSlashes"));
+	assert_non_null(strstr(text, "http://t/api/v2/add"));
+	q.is_member = true;
+	text = json_text(*state, toolkit_explain(*state, &in, &q, &found));
+	assert_non_null(strstr(text, "no such base path"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		WITH_ARENA(explain_merges_slashes_as_the_gateway_does),
 		WITH_ARENA(each_refusal_and_warning_names_its_remedy),
 		WITH_ARENA(a_setting_that_released_images_lack_needs_version_3),
 		WITH_ARENA(a_setting_that_is_newer_than_0_5_0_needs_version_7),
