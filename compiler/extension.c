@@ -98,6 +98,10 @@ static void cors_read(const struct setting *f)
 {
 	struct contract_cors *cors = cors_of(f->r, f->p);
 
+	if (cors && cors->exposed.n > 0)
+		stage_need_raise(&f->m->need, 8, "cors.exposeHeaders");
+	if (cors && cors->max_age_s >= 0)
+		stage_need_raise(&f->m->need, 8, "cors.maxAgeSeconds");
 	f->m->contract.cors = cors;
 	for (size_t i = 0; cors && i < cors->origins.n; i++)
 		if (cors_origin_is_wildcard(cors->origins.at[i]))

@@ -215,6 +215,7 @@ static bool cors_is_kept(
 			return false;
 	return words_are_kept(&old->methods, &fresh->methods) &&
 	       words_are_kept(&old->headers, &fresh->headers) &&
+	       words_are_kept(&old->exposed, &fresh->exposed) &&
 	       (fresh->credentials || !old->credentials);
 }
 
@@ -244,6 +245,9 @@ static void roots_compare(struct diff *d, const struct model *old, struct model 
 	if (!cors_is_kept(d->fresh->a, was->cors, now->cors))
 		reader_refuse(d->fresh, "CorsNarrowed", cors,
 			"browsers lose an origin, a method, a header or their credentials");
+	if (was->cors && now->cors && was->cors->max_age_s != now->cors->max_age_s)
+		reader_warn(d->fresh, "BehaviorChanged", cors,
+			"maxAgeSeconds changed; check how long browsers may miss a later edit of cors");
 	if (now->cors && !was->cors)
 		reader_warn(d->fresh, "BehaviorChanged", cors,
 			"is new and replaces the backend's CORS headers; check that it allows what the backend did");

@@ -150,6 +150,14 @@ static enum field field_of(struct place p, const char *key)
 	return f;
 }
 
+static void max_age_read(struct reader *r, struct place p, struct contract_cors *c)
+{
+	if (!json_int(p.at, &c->max_age_s) || c->max_age_s < 0 ||
+		c->max_age_s > CONTRACT_MAX_CORS_AGE_S)
+		reader_refuse(r, "InvalidCors", p, "is %.60s, expected seconds from 0 to %d",
+			json_text(r->a, p.at), CONTRACT_MAX_CORS_AGE_S);
+}
+
 static void read_member(struct reader *r, struct place p, struct contract_cors *c, bool *is_on)
 {
 	const enum field f = field_of(p, json_key(p.at));
@@ -164,6 +172,10 @@ static void read_member(struct reader *r, struct place p, struct contract_cors *
 		c->credentials = read_flag(r, p);
 	else if (f == ENABLED)
 		*is_on = read_flag(r, p);
+	else if (p.is_field && str_eq(json_key(p.at), "exposeHeaders"))
+		read_list(r, p, is_header, &c->exposed);
+	else if (p.is_field && str_eq(json_key(p.at), "maxAgeSeconds"))
+		max_age_read(r, p, c);
 	else
 		field_warn_unknown(r, p);
 }
@@ -211,6 +223,7 @@ struct contract_cors *cors_of(struct reader *r, struct place p)
 	if (p.is_field && !json_get(p.at, origins))
 		reader_refuse(r, "InvalidCors", place_get(r, p, origins),
 			"is missing; list origins such as \"https://shop.example\", or \"*\" for all");
+	c->max_age_s = -1;
 	json_foreach (v, p.at)
 		read_member(r, place_member(r, p, v), c, &is_on);
 	spellings_check(r, p);
@@ -225,6 +238,9 @@ struct contract_cors *cors_of(struct reader *r, struct place p)
 				"credentials for every origin would let any web page act as the user; list the origins "
 				"in %s",
 				origins);
+	if (c->credentials && str_is_among("*", c->exposed.at, c->exposed.n))
+		reader_refuse(r, "InvalidCors", place_get(r, p, "exposeHeaders"),
+			"has \"*\", which browsers ignore in calls with credentials; list each header, or remove allowCredentials");
 	return is_on ? c : NULL;
 }
 

@@ -216,18 +216,39 @@ struct merged policy_merge_authorization(struct model *m, const struct model_pol
 
 /* ---- headers ---- */
 
-/* Drops the response rules for Access-Control-Allow headers. They apply after CORS, and so could
- * undo a policy's override. */
-static const struct json *headers_without_cors(struct arena *a, const struct json *headers)
+static bool cors_member_is_overridden(
+	const struct model *m, const struct model_policy *trial, const char *member)
 {
+	const struct model_policy *p;
+
+	for (size_t i = m->policies.n; (p = policy_next(m, trial, &i));)
+		if (json_path(p->overrides, "cors", member, NULL))
+			return true;
+	return false;
+}
+
+static bool cors_header_is_overridden(
+	const struct model *m, const struct model_policy *trial, const char *name)
+{
+	if (str_eq_nocase(name, "access-control-expose-headers"))
+		return cors_member_is_overridden(m, trial, "exposeHeaders");
+	if (str_eq_nocase(name, "access-control-max-age"))
+		return cors_member_is_overridden(m, trial, "maxAgeSeconds");
+	return strncasecmp(name, "access-control-allow-", strlen("access-control-allow-")) == 0;
+}
+
+/* Drops the response rules that could undo a policy's override, because they apply after CORS. */
+static const struct json *headers_without_cors(
+	const struct model *m, const struct model_policy *trial, const struct json *headers)
+{
+	struct arena *a = m->reader.a;
 	const struct json *rules = json_get(headers, "response");
 	const struct vec names = policy_header_names(a, rules);
 	struct json *copy = json_dup(a, headers);
 	struct vec dropped = { 0 };
 
 	vec_foreach (char *, name, &names)
-		if (strncasecmp(name, "access-control-allow-", strlen("access-control-allow-")) ==
-			0)
+		if (cors_header_is_overridden(m, trial, name))
 			vec_add(a, &dropped, name);
 	if (dropped.n > 0)
 		json_set(a, copy, "response", policy_headers_without(a, rules, &dropped));
@@ -265,8 +286,7 @@ void precedence_merge_headers(
 	const struct model_policy *cors_policy = policy_find_override(s->m, trial, "cors");
 
 	if (cors_policy && ret->value)
-		merged_update(
-			s, cors_policy, headers_without_cors(s->m->reader.a, ret->value), ret);
+		merged_update(s, cors_policy, headers_without_cors(s->m, trial, ret->value), ret);
 	precedence_merge_policies(s, trial, ret);
 	displaced_headers_merge(s, trial, ret);
 }

@@ -149,6 +149,7 @@ spec:
                         is no template.
                     encodedSlashes: {type: boolean, description: "Accept %2F in a path parameter, and forward it unchanged. Defaults to false."}
                     encodedSemicolons: {type: boolean, description: "Accept %3B in a path parameter, and forward it encoded. Defaults to false."}
+                    mergeSlashes: {type: boolean, description: "Treat repeated slashes in a path as one, and forward the merged path. Defaults to false."}
                     timeoutSeconds: {type: integer, minimum: 1, maximum: 86400, description: How many seconds the gateway waits for the backend between two reads or writes.}
                     retries: {type: integer, minimum: 0, maximum: 10, description: How many times the gateway retries a failed call to the backend.}
                     maxBodySize: {x-kubernetes-int-or-string: true, description: "The maximum size of a request body, in bytes or as a quantity such as 10Mi."}
@@ -189,6 +190,8 @@ spec:
                         allowMethods: {type: array, minItems: 1, maxItems: 100, items: {type: string}, description: "The allowed methods. Defaults to GET, PUT, POST, DELETE, PATCH and OPTIONS, plus QUERY in OpenAPI 3.2."}
                         allowHeaders: {type: array, minItems: 1, maxItems: 100, items: {type: string}, description: "The allowed request headers. The default includes Authorization, Content-Type and the headers that carry the API's credentials."}
                         allowCredentials: {type: boolean, description: Allow browsers to send cookies. Cannot be combined with the origin *. Defaults to false.}
+                        exposeHeaders: {type: array, minItems: 1, maxItems: 100, items: {type: string}, description: "Further response headers that a page may read, such as X-Total-Count. Use * for all, unless you allow credentials. By default, there are none."}
+                        maxAgeSeconds: {type: integer, minimum: 0, maximum: 86400, description: "How long a browser may cache the result of a preflight. By default, browsers cache it for 5 seconds."}
                 overrides:
                   type: object
                   description: >-

@@ -262,6 +262,8 @@ spec:
                     allowMethods: {type: array, minItems: 1, maxItems: 100, items: {type: string}, description: "The allowed methods. Defaults to GET, PUT, POST, DELETE, PATCH and OPTIONS, plus QUERY in OpenAPI 3.2."}
                     allowHeaders: {type: array, minItems: 1, maxItems: 100, items: {type: string}, description: "The allowed request headers. The default includes Authorization, Content-Type and the headers that carry the API's credentials."}
                     allowCredentials: {type: boolean, description: Allow browsers to send cookies. Cannot be combined with the origin *. Defaults to false.}
+                    exposeHeaders: {type: array, minItems: 1, maxItems: 100, items: {type: string}, description: "Further response headers that a page may read, such as X-Total-Count. Use * for all, unless you allow credentials. By default, there are none."}
+                    maxAgeSeconds: {type: integer, minimum: 0, maximum: 86400, description: "How long a browser may cache the result of a preflight. By default, browsers cache it for 5 seconds."}
                 compression: {type: boolean, description: Compress responses with gzip for callers that accept it. Defaults to false.}
                 errors:
                   type: string

@@ -14,10 +14,21 @@ enum {
 	MAX_REQUESTED = 4096, /* bytes of Access-Control-Request-Headers */
 };
 
+static struct span joined(struct arena *a, const struct contract_words *list)
+{
+	struct str s;
+
+	str_init(&s, a, (size_t)CONTRACT_MAX_CORS * (MAX_ORIGIN + 2));
+	for (size_t i = 0; i < list->n; i++)
+		str_addf(&s, "%s%s", i ? ", " : "", list->at[i]);
+	return (struct span){ s.ptr, s.len };
+}
+
 bool cors_finish(struct loader *l, void *object)
 {
-	const struct contract_cors *c = object;
+	struct contract_cors *c = object;
 
+	c->exposed_text = joined(l->a, &c->exposed).at;
 	for (size_t i = 0; i < c->origins.n; i++)
 		if (c->credentials && str_eq(c->origins.at[i], "*"))
 			return field_bad(l, "origins", "no \"*\" together with credentials");
@@ -101,6 +112,7 @@ void cors_simple(const struct contract_cors *c, const struct core_request *r, st
 		return;
 	ret->origin = origin;
 	ret->credentials = c->credentials;
+	ret->exposed = c->exposed_text;
 }
 
 /* A proxy may have terminated TLS, so an https page of the same host always counts. A page cannot
@@ -154,16 +166,6 @@ static bool headers_allowed(const struct contract_cors *c, struct span list)
 	return true;
 }
 
-static struct span joined(struct arena *a, const struct contract_words *list)
-{
-	struct str s;
-
-	str_init(&s, a, (size_t)CONTRACT_MAX_CORS * (MAX_ORIGIN + 2));
-	for (size_t i = 0; i < list->n; i++)
-		str_addf(&s, "%s%s", i ? ", " : "", list->at[i]);
-	return (struct span){ s.ptr, s.len };
-}
-
 static bool is_any(const struct contract_words *list)
 {
 	for (size_t i = 0; i < list->n; i++)
@@ -190,4 +192,6 @@ void cors_preflight(struct arena *a, const struct contract_cors *c, unsigned int
 	/* "*" does not cover Authorization in browsers: what was asked for is named instead. */
 	ret->methods = is_any(&c->methods) ? method : joined(a, &c->methods);
 	ret->headers = is_any(&c->headers) ? requested : joined(a, &c->headers);
+	if (c->max_age_s >= 0)
+		ret->max_age = arena_printf(a, "%lld", (long long)c->max_age_s);
 }

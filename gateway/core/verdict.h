@@ -56,6 +56,8 @@ struct cors {
 	bool credentials;
 	struct span methods; /* empty unless the request is a preflight */
 	struct span headers;
+	const char *max_age; /* may be NULL */
+	const char *exposed; /* besides the gateway's own headers; may be NULL */
 };
 
 enum verdict_kind {

@@ -245,6 +245,8 @@ static ngx_int_t cors_add(ngx_http_request_t *r, struct ctx *ctx)
 		     span_of(c->credentials ? "true" : "")) &&
 	     response_header_add(r, "Access-Control-Allow-Methods", c->methods) &&
 	     response_header_add(r, "Access-Control-Allow-Headers", c->headers) &&
+	     response_header_add(r, "Access-Control-Max-Age", span_of(c->max_age)) &&
+	     response_header_add(r, "Access-Control-Expose-Headers", span_of(c->exposed)) &&
 	     response_header_add(r, "Access-Control-Expose-Headers", cors_exposed(r, ctx));
 	return ok ? NGX_OK : NGX_ERROR;
 }

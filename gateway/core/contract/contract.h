@@ -90,6 +90,7 @@ enum {
 	CONTRACT_MAX_BUCKETS = 100, /* of a circuit breaker's window */
 	CONTRACT_MAX_CORS = 100,    /* entries of one list */
 	CONTRACT_MAX_SEGMENTS = 64, /* of a base path or a template */
+	CONTRACT_MAX_CORS_AGE_S = 24 * 3600,
 	CONTRACT_MAX_CACHE_SECONDS = 24 * 3600,
 	CONTRACT_MIN_RSA_BITS = 2048,
 };
@@ -385,6 +386,9 @@ struct contract_cors {
 	struct contract_words origins; /* "https://shop.example", or a wildcard of cors.h */
 	struct contract_words methods;
 	struct contract_words headers; /* of requests; compared without regard to case */
+	struct contract_words exposed; /* the response headers that pages may read */
+	const char *exposed_text;      /* the same as a header's value; filled by the loader */
+	int64_t max_age_s;	       /* of a preflight's result; -1 leaves it to the browser */
 	bool credentials;	       /* never together with the origin "*" */
 	bool has_default_headers;      /* only for the compiler, which adds the API's credentials */
 };

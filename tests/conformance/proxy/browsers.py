@@ -6,6 +6,7 @@ import pytest
 from support.calls import OPEN, bearer, call, head_of
 from support.shared import DEDICATED_AND_MEMBER, api, serve_either, unlimited
 from support.traffic import ANY, say, serve, url
+from support.world import running
 
 
 @pytest.mark.story
@@ -62,3 +63,23 @@ def errors_before_routing_have_cors_headers(world, _, is_member):
             assert (found, headers.get_all("Access-Control-Allow-Origin")) == (status, allowed), (protocol, path[:20])
     assert "Access-Control-Allow-Origin" not in call(gateway, "/ab/x%2Fy", {"Origin": "https://shop.test"}).headers
     return gateway
+
+
+@pytest.mark.story(variants=DEDICATED_AND_MEMBER)
+def cors_exposes_headers_and_lets_browsers_cache_a_preflight(world, _, is_member):
+    document = api("/a", **{"x-wso2-production-endpoints": {"urls": [url(world.backend.port)]}})
+    plain, page = {"allowOrigins": ["https://shop.test"]}, ("-H", "Origin: https://shop.test")
+    cors = plain | {"exposeHeaders": ["X-Total-Count", "ETag"], "maxAgeSeconds": 600}
+    rules = {"response": {"set": {"Access-Control-Max-Age": "9", "Access-Control-Expose-Headers": "X-Rule"}}}
+    overridden = {"headers": rules, "apiPolicies": [{"name": "company", "overrides": {"cors": cors | {"maxAgeSeconds": 0}}}]}
+    for fields, age, exposed in (({"cors": plain}, None, []), ({"cors": cors}, "600", cors["exposeHeaders"]), (overridden, "0", cors["exposeHeaders"])):
+        with running(serve_either(world, is_member, document, unlimited(**fields))) as gateway:
+            for protocol in ("--http1.1", "--http2"):
+                preflight = head_of(gateway, protocol, "/a/secured", *page, "-X", "OPTIONS", "-H", "Access-Control-Request-Method: GET")[1]
+                assert preflight["Access-Control-Max-Age"] == age
+                for path, own in (("/a/files/special/cors", ["X-Own"]), ("/a/secured", [])):
+                    headers = head_of(gateway, protocol, path, *page)[1]
+                    assert set(", ".join(headers.get_all("Access-Control-Expose-Headers")).split(", ")) == {"X-Request-ID", *exposed, *own}
+                    assert "Access-Control-Max-Age" not in headers
+            foreign = call(gateway, "/a/open", {"Origin": "https://other.test", "Access-Control-Request-Method": "GET"}, "OPTIONS")
+            assert not [name for name in foreign.headers if name.startswith("Access-Control-")]

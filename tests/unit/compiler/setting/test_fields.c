@@ -12,6 +12,7 @@
 #define OPEN "{'match':'*','open':true}"
 #define SERVER "servers: [{url: 'http://t/api/v2'}]"
 #define MOVED "{'operations':[{'match':'add','backendPath':'/sum'}]}"
+#define CORS(members) "{'cors':{'allowOrigins':['https://a.test']," members "}}"
 #define OWN_SERVER "'mcp':{'enabled':true,'server':'backend','path':'/add'}"
 
 static struct toolkit_inputs inputs_of(struct arena *a, const char *root, const char *fields)
@@ -77,6 +78,10 @@ static void each_refusal_and_warning_names_its_remedy(void **state)
 		{ "{'tokenFrom':{'cookie':'a=b'}}", "a name such as access_token" },
 		{ "{'tokenFrom':{'query':''}}", "a name such as access_token" },
 		{ "{'validation':{'readOnly':true}}", "is true: use allow or refuse" },
+		{ CORS("'exposeHeaders':['*'],'maxAgeSeconds':0"), NULL },
+		{ CORS("'exposeHeaders':['*'],'allowCredentials':true"), "list each header" },
+		{ CORS("'exposeHeaders':['A, B']"), "not a valid header name" },
+		{ CORS("'maxAgeSeconds':86401"), "is 86401, expected seconds from 0 to 86400" },
 		{ "{'authHeader':{'name':'Host'}}", "choose a name such as" },
 		{ "{'authHeader':{'scheme':'a b'}}", "one word such as token" },
 		{ "{'authHeader':{'scheme':'basic'}}", "needs no setting" },
@@ -148,6 +153,23 @@ static void a_setting_that_is_newer_than_0_5_0_needs_version_7(void **state)
 	}
 }
 
+static void merged_slashes_and_the_newer_members_of_cors_need_version_8(void **state)
+{
+	static const char *const rows[] = { "{'mergeSlashes':true}", CORS("'exposeHeaders':['A']"),
+		CORS("'maxAgeSeconds':0") };
+
+	for (size_t i = 0; i < 2 * ARRAY_LEN(rows); i++) {
+		const char *fields = arena_printf(*state,
+			i % 2 ? "{'apiPolicies':[{'name':'p','overrides':%s}]}" : "%s",
+			rows[i / 2]);
+		const struct toolkit_inputs in = inputs_of(*state, SERVER, fields);
+		struct toolkit_scan scan;
+
+		toolkit_scan(*state, &in, &scan);
+		assert_int_equal(stage_need_of(*state, &in, &scan).version, 8);
+	}
+}
+
 static void diff_reports_the_settings_that_lock_callers_out(void **state)
 {
 	static const char *const rows[][3] = {
@@ -159,6 +181,10 @@ static void diff_reports_the_settings_that_lock_callers_out(void **state)
 		{ "{}", "{'authHeader':{'name':'X-Token'}}", "another header" },
 		{ "{'encodedSemicolons':true}", "{}", "get 400 now" },
 		{ "{'mergeSlashes':true}", "{}", "get 404 now" },
+		{ CORS("'exposeHeaders':['A','B']"), CORS("'exposeHeaders':['A']"),
+			"browsers lose" },
+		{ CORS("'exposeHeaders':['A']"), CORS("'exposeHeaders':['a','B']"), NULL },
+		{ CORS("'maxAgeSeconds':5"), CORS("'maxAgeSeconds':600"), "maxAgeSeconds changed" },
 		{ "{'forwardToken':true}", "{}", "changed" },
 		{ "{}", MOVED, "changed" },
 		{ "{}", "{" OWN_SERVER "}", NULL },
@@ -211,6 +237,7 @@ int main(void)
 		WITH_ARENA(each_refusal_and_warning_names_its_remedy),
 		WITH_ARENA(a_setting_that_released_images_lack_needs_version_3),
 		WITH_ARENA(a_setting_that_is_newer_than_0_5_0_needs_version_7),
+		WITH_ARENA(merged_slashes_and_the_newer_members_of_cors_need_version_8),
 		WITH_ARENA(diff_reports_the_settings_that_lock_callers_out),
 	};
 
