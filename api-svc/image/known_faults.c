@@ -1,5 +1,6 @@
 #include "api-svc/image/known_faults.h"
 
+#include "api-svc/expose/serving_pods.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/inputs/portal_issuer.h"
 #include "api-svc/inputs/stage_version.h"
@@ -116,6 +117,11 @@ static bool key_has_further_location(const struct served_operation *s)
 	return s->op->n_key_locations > 0;
 }
 
+static bool proxy_can_hide_plain_http(const struct served_operation *s)
+{
+	return s->api->transport.only == TRANSPORT_HTTPS && serving_pods(s->in).trusts_proxy;
+}
+
 /* Sorted by fixed_in. */
 static const struct known_fault faults[] = {
 	{ STAGE_VERSION_TRANSPARENT, request_is_buffered,
@@ -142,6 +148,8 @@ static const struct known_fault faults[] = {
 		"the portal's signing keys for tokens and API keys are interchangeable" },
 	{ STAGE_VERSION_KEY_LOCATIONS, key_has_further_location,
 		"API keys are accepted only in the header api_key" },
+	{ STAGE_VERSION_CALLERS_SCHEME, proxy_can_hide_plain_http,
+		"a caller who reaches the proxy over plain HTTP can get in" },
 };
 
 static bool contract_is_affected(

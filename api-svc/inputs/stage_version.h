@@ -24,6 +24,7 @@ enum {
 	STAGE_VERSION_DOCUMENTS = 7, /* blocks single documents, and knows their former names */
 	STAGE_VERSION_KEY_MARK = 8,  /* reads PORTAL_JWK_API_KEYS */
 	STAGE_VERSION_KEY_LOCATIONS = 8,
+	STAGE_VERSION_CALLERS_SCHEME = 8, /* HTTPS only judges the scheme that a proxy reports */
 };
 
 /* Returns the newest version of a stage that the API's image is known to read. is_own_build means

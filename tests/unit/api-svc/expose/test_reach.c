@@ -22,12 +22,12 @@ static void documents_that_the_proxy_cannot_reach_warn(void **state UNUSED)
 		{ "ingress", "{}", "x-wso2-transports: [https]", "absent" },
 		{ "ingress", "{}", "x-wso2-transports: [http]", "calls the https port" },
 		{ "ingress", "{'ingressTransportMode':'http'}", "x-wso2-transports: [https]",
-			"calls the http port" },
+			"absent" },
 		{ "ingress", "{}", "x-wso2-mutual-ssl: mandatory", "ends TLS" },
 		{ "ingress",
 			"{'ingress.properties':'nginx.ingress.kubernetes.io/ssl-passthrough: true'}",
 			"x-wso2-mutual-ssl: mandatory", "absent" },
-		{ "route", "{}", "x-wso2-transports: [https]", "calls the http port" },
+		{ "route", "{}", "x-wso2-transports: [https]", "absent" },
 		{ "istio", "{}", "x-wso2-mutual-ssl: mandatory", "calls the http port" },
 		{ "default", "{}", "x-wso2-mutual-ssl: mandatory", "absent" },
 	};
@@ -39,6 +39,25 @@ static void documents_that_the_proxy_cannot_reach_warn(void **state UNUSED)
 		served_document(s, "v1", cases[i][2]);
 		served_settle(s);
 		served_says(s, "UnusedFields", cases[i][3]);
+	}
+}
+
+static void https_only_behind_the_http_port_needs_a_trusted_proxy_and_a_new_image(
+	void **state UNUSED)
+{
+	static const char *const specs[] = {
+		"{'environmentVariables':['GATEWAY_TRUSTED_PROXIES=0']}",
+		"{'image':'registry/store:old','imageStageVersion':7}"
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(specs); i++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+		struct served *s = exposed(a, "ingress", "{'ingressTransportMode':'http'}");
+
+		served_document(s, "v1", "x-wso2-transports: [https]");
+		served_spec(s, specs[i]);
+		served_settle(s);
+		served_says(s, "UnusedFields", "calls the http port");
 	}
 }
 
@@ -188,6 +207,8 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(documents_that_the_proxy_cannot_reach_warn),
+		cmocka_unit_test(
+			https_only_behind_the_http_port_needs_a_trusted_proxy_and_a_new_image),
 		cmocka_unit_test(proxies_are_configured_for_the_port_that_they_call),
 		cmocka_unit_test(urls_can_be_called_as_they_are),
 		cmocka_unit_test(a_damaged_certificate_of_the_ingress_is_reported),
