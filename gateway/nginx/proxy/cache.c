@@ -193,7 +193,8 @@ void cache_changed(struct apim *m, const struct ctx *ctx, ngx_uint_t status)
 {
 	const ngx_uint_t safe = NGX_HTTP_GET | NGX_HTTP_HEAD | NGX_HTTP_OPTIONS;
 
-	if (zone_of(m) && ctx && ctx->verdict.kind == VERDICT_FORWARD &&
+	/* If nginx has refused the request itself, the verdict is empty. */
+	if (zone_of(m) && ctx && ctx->verdict.operation && ctx->verdict.kind == VERDICT_FORWARD &&
 		ctx->verdict.api->cache_s > 0 && !(ctx->request->method & safe) &&
 		ctx->verdict.operation->method != METHOD_QUERY && status < NGX_HTTP_BAD_REQUEST)
 		(void)ngx_atomic_fetch_add(slot_of(m, ctx), 1);
