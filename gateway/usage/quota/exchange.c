@@ -1,6 +1,7 @@
 #include "gateway/usage/quota/exchange.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #include "gateway/usage/quota/ledger.h"
 #include "lib/base/arena.h"
@@ -44,6 +45,31 @@ static int64_t now_s(void)
 	return clock.now_ms(clock.self) / 1000;
 }
 
+static void unconfirmed_settle(struct quota_exchange *x, bool is_stored)
+{
+	if (is_stored)
+		ledger_redo(x->ledger);
+	x->unconfirmed.n = 0;
+}
+
+/* Settles the unconfirmed batch if the log has grown beyond its place. If the log has even dropped
+ * that place, the batch counts as stored, so that any error favours the caller. */
+static void unconfirmed_look_up(struct quota_exchange *x, const struct vec *batches)
+{
+	const struct span own = x->unconfirmed;
+	bool is_found = false;
+	int n_later = 0;
+
+	vec_foreach (const struct bus_record *, r, batches) {
+		if (r->sequence <= x->unconfirmed_after)
+			continue;
+		n_later++;
+		is_found = is_found || (r->n == own.n && memcmp(r->text, own.at, own.n) == 0);
+	}
+	if (n_later > 0)
+		unconfirmed_settle(x, is_found || n_later >= BUS_QUOTA_BATCHES);
+}
+
 static bool log_read(struct quota_exchange *x, struct bus *bus, struct err *err)
 {
 	bool has_more = true;
@@ -61,6 +87,8 @@ static bool log_read(struct quota_exchange *x, struct bus *bus, struct err *err)
 
 		if (!bus_read(bus, a, &range, &batches, &has_more, err))
 			return false;
+		if (x->unconfirmed.n > 0)
+			unconfirmed_look_up(x, &batches);
 		vec_foreach (const struct bus_record *, r, &batches) {
 			ledger_append(x->ledger, (struct span){ r->text, r->n });
 			x->sequence = r->sequence;
@@ -71,21 +99,53 @@ static bool log_read(struct quota_exchange *x, struct bus *bus, struct err *err)
 	return true;
 }
 
+/* Appends a batch to the log and to the ledger, unless another batch has followed the last read. */
+static bool batch_write(
+	struct quota_exchange *x, struct bus *bus, struct span batch, struct err *err)
+{
+	struct bus_record r = { .subject = x->subject,
+		.text = batch.at,
+		.n = batch.n,
+		.is_binary = true,
+		.sequence = x->sequence };
+
+	if (!bus_write_one(bus, &r, err))
+		return false;
+	x->sequence = r.sequence;
+	ledger_append(x->ledger, batch);
+	return true;
+}
+
+/* Repeats the unconfirmed write. Both name the same predecessor, so the bus stores at most one. The
+ * batch is given up if the bus has lost that predecessor, or if its calls have left this pod. */
+static bool unconfirmed_write(struct quota_exchange *x, struct bus *bus, struct err *err)
+{
+	const bool is_valid = x->sequence == x->unconfirmed_after && ledger_can_redo(x->ledger);
+
+	if (is_valid && !batch_write(x, bus, x->unconfirmed, err))
+		return false;
+	unconfirmed_settle(x, is_valid);
+	ledger_merge(x->ledger, now_s());
+	return true;
+}
+
 static bool log_write(struct quota_exchange *x, struct bus *bus, struct err *err)
 {
-	struct span batch;
+	const struct clock_ops clock = clock_real();
 
-	while ((batch = ledger_take(x->ledger, now_s())).n > 0) {
-		struct bus_record r = { .subject = x->subject,
-			.text = batch.at,
-			.n = batch.n,
-			.is_binary = true,
-			.sequence = x->sequence };
+	if (x->unconfirmed.n > 0 && !unconfirmed_write(x, bus, err))
+		return false;
+	while (ledger_take(x->ledger, now_s()).n > 0) {
+		const struct span batch = ledger_add_nonce(x->ledger, clock.random(clock.self));
 
-		if (!bus_write_one(bus, &r, err))
+		if (!batch_write(x, bus, batch, err)) {
+			ledger_undo(x->ledger);
+			if (err->code != ERR_CONFLICT && err->code != ERR_LIMIT) {
+				x->unconfirmed = batch;
+				x->unconfirmed_after = x->sequence;
+			}
 			return false;
-		x->sequence = r.sequence;
-		ledger_append(x->ledger, batch);
+		}
 		ledger_merge(x->ledger, now_s());
 	}
 	return true;
@@ -99,10 +159,6 @@ bool quota_exchange_run(struct quota_exchange *x, struct bus *bus, struct err *e
 			return false;
 		if (log_write(x, bus, err))
 			return true;
-		/* Undo only if the write was refused. After other errors, it may have been stored.
-		 */
-		if (err->code == ERR_CONFLICT || err->code == ERR_LIMIT)
-			ledger_undo(x->ledger);
 		if (err->code != ERR_CONFLICT)
 			return false;
 	}

@@ -37,7 +37,7 @@ struct batch {
 	struct record *records;
 };
 
-/* The result of the last ledger_take, kept for ledger_undo. */
+/* The result of the last ledger_take, kept for ledger_undo and ledger_redo. */
 struct draft {
 	size_t n;
 	struct record records[BATCH_RECORDS];
@@ -378,17 +378,30 @@ struct span ledger_take(struct ledger *l, int64_t now_s)
 	return batch_encode(l->taken);
 }
 
+struct span ledger_add_nonce(struct ledger *l, uint64_t nonce)
+{
+	if (l->taken->n < BATCH_RECORDS)
+		l->taken->records[l->taken->n++] = (struct record){ .key = { nonce, nonce } };
+	return batch_encode(l->taken);
+}
+
+/* Returns the counter of the draft's record i, or NULL if it has been evicted or has begun a new
+ * window. The caller must hold the lock. */
+static struct window_entry *taken_entry(struct ledger *l, size_t i)
+{
+	const struct record *r = &l->taken->records[i];
+	struct window_entry *e = window_find(l->counters.table, &r->key);
+
+	return e && e->end_s == r->end_s ? e : NULL;
+}
+
 void ledger_undo(struct ledger *l)
 {
 	l->counters.lock(l->counters.arg);
 	for (size_t i = 0; i < l->taken->n; i++) {
-		const struct record *r = &l->taken->records[i];
-		struct window_entry *e = window_find(l->counters.table, &r->key);
+		struct window_entry *e = taken_entry(l, i);
 
-		/* Skip a counter that has been evicted, or has begun a new window. */
-		if (!e || e->end_s != r->end_s)
-			continue;
-		for (size_t m = 0; m < WINDOW_MEASURES; m++) {
+		for (size_t m = 0; e && m < WINDOW_MEASURES; m++) {
 			/* Skip a count that has meanwhile moved to another replica. */
 			if (e->saved[m] < l->taken->added[i][m])
 				continue;
@@ -397,8 +410,40 @@ void ledger_undo(struct ledger *l)
 		}
 	}
 	l->counters.unlock(l->counters.arg);
-	l->taken->n = 0;
 	l->cursor = l->taken->from;
+}
+
+bool ledger_can_redo(struct ledger *l)
+{
+	bool can_redo = true;
+
+	l->counters.lock(l->counters.arg);
+	for (size_t i = 0; i < l->taken->n; i++) {
+		struct window_entry *e = taken_entry(l, i);
+
+		for (enum window_measure m = 0; e && m < WINDOW_MEASURES; m++)
+			if (entry_unsaved(e, m) < l->taken->added[i][m])
+				can_redo = false;
+	}
+	l->counters.unlock(l->counters.arg);
+	return can_redo;
+}
+
+void ledger_redo(struct ledger *l)
+{
+	l->counters.lock(l->counters.arg);
+	for (size_t i = 0; i < l->taken->n; i++) {
+		const struct record *r = &l->taken->records[i];
+		struct window_entry *e = taken_entry(l, i);
+
+		for (enum window_measure m = 0; e && m < WINDOW_MEASURES; m++) {
+			if (entry_unsaved(e, m) >= l->taken->added[i][m])
+				e->saved[m] += l->taken->added[i][m];
+			if (e->stored[m] < r->total[m])
+				e->stored[m] = r->total[m];
+		}
+	}
+	l->counters.unlock(l->counters.arg);
 }
 
 bool ledger_has_overflowed(struct ledger *l)

@@ -9,7 +9,8 @@
  * no longer repeated.
  *
  * A batch is "APQ1" followed by records: the key (16 bytes), then the window's end, calls and bytes
- * (6 bytes each). Numbers are big-endian.
+ * (6 bytes each). Numbers are big-endian. The last record may be a nonce: a random key whose window
+ * ends at 0, so that the pods of all releases skip it.
  */
 #ifndef GATEWAY_USAGE_QUOTA_LEDGER_H
 #define GATEWAY_USAGE_QUOTA_LEDGER_H
@@ -44,9 +45,19 @@ void ledger_rewind(struct ledger *l);
  * on. If the write is lost, a later batch repeats the totals. */
 struct span ledger_take(struct ledger *l, int64_t now_s);
 
-/* Reverts the last ledger_take after the bus has rejected its batch, for example because another
- * pod wrote first. */
+/* Appends a nonce to the batch of the last ledger_take, unless it is full, and returns the batch.
+ * The nonce lets a pod recognise its batch, even if another pod has counted the same calls. */
+struct span ledger_add_nonce(struct ledger *l, uint64_t nonce);
+
+/* Reverts the last ledger_take after the bus has rejected its batch or has not confirmed it. */
 void ledger_undo(struct ledger *l);
+
+/* Returns whether the calls of the reverted batch are still this pod's to write. A terminating pod
+ * hands them to another one. */
+bool ledger_can_redo(struct ledger *l);
+
+/* Marks the calls of the reverted batch as saved, because the bus has stored it after all. */
+void ledger_redo(struct ledger *l);
 
 /* Returns whether a counter has not fit into the log since the last call. */
 bool ledger_has_overflowed(struct ledger *l);

@@ -117,6 +117,28 @@ def a_gateway_counts_quotas_without_the_bus_and_merges_later(world, _):  # full 
 
 
 @pytest.mark.story
+def quotas_count_each_call_once_after_writes_without_a_confirmation(world, _):  # full (wide): it waits for a timeout
+    """Reads work and writes fail, as on a bus without a leader. The pods count the same calls, so their batches have the same totals."""
+    with running(Store(world).start()) as store:
+        r = Replicas(world, 2, quota(world, 1000), **store.environment)
+        config = store.api("INFO", {})["config"]
+
+        def store_is(up):
+            return all(g.metric("gateway_quota_store_up") == up for g in r.all)
+
+        wait("the store", lambda: store_is(1))
+        for fault, calls in ({"max_msg_size": 1}, 12), ({"no_ack": True}, 24):
+            store.api("UPDATE", config | fault)
+            assert [passed(g, PATH, 1)[0] for g in r.all] == [1, 1]
+            wait("failed writes", lambda: store_is(0))
+            assert [passed(g, PATH, 5)[0] for g in r.all] == [5, 5]
+            store.api("UPDATE", config)
+            wait("the store", lambda: store_is(1))
+            assert store.calls() == calls
+        return r.end()
+
+
+@pytest.mark.story
 def ten_thousand_quotas_survive_a_kill(world, _):  # full (wide): it takes seconds of CPU
     with running(Store(world).start()) as store:
         c = json.loads(quota(world, 1))

@@ -114,6 +114,35 @@ static void calls_count_once_after_a_refused_or_lost_write(void **state UNUSED)
 	assert_int_equal(pod_call(pod_start(), &daily, 1, 0), 965);
 }
 
+static void calls_count_once_if_a_reverted_batch_was_stored(void **state UNUSED)
+{
+	struct pod *p = pod_start();
+	struct span batch;
+
+	pod_call(p, &daily, 1, 10);
+	(void)ledger_take(p->ledger, bus.now_s);
+	batch = ledger_add_nonce(p->ledger, 77);
+	batch.at = memcpy(arena_alloc(bus.arena, batch.n), batch.at, batch.n);
+	bus.log[bus.written++] = batch;
+	ledger_undo(p->ledger);
+	pod_call(p, &daily, 1, 5);
+	assert_true(ledger_can_redo(p->ledger));
+	ledger_redo(p->ledger);
+	pod_sync(p);
+	assert_int_equal(pod_call(pod_start(), &daily, 1, 0), 985);
+}
+
+static void a_reverted_batch_is_not_repeated_after_a_handover(void **state UNUSED)
+{
+	struct pod *p = pod_start();
+
+	pod_call(p, &daily, 1, 10);
+	(void)ledger_take(p->ledger, bus.now_s);
+	ledger_undo(p->ledger);
+	*window_own(window_find(p->table, &(struct window_key){ 1, 1 }), WINDOW_CALLS) = 0;
+	assert_false(ledger_can_redo(p->ledger));
+}
+
 static void one_pass_stores_all_calls_after_a_pass_that_failed(void **state UNUSED)
 {
 	struct pod *p = pod_start();
@@ -256,6 +285,8 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		ON_A_BUS(calls_count_once_after_a_refused_or_lost_write),
+		ON_A_BUS(calls_count_once_if_a_reverted_batch_was_stored),
+		ON_A_BUS(a_reverted_batch_is_not_repeated_after_a_handover),
 		ON_A_BUS(one_pass_stores_all_calls_after_a_pass_that_failed),
 		ON_A_BUS(idle_counters_outlast_the_batches_of_a_busy_one),
 		ON_A_BUS(only_changed_quotas_are_written),
