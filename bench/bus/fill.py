@@ -8,7 +8,6 @@ import hashlib
 import importlib
 import itertools
 import os
-import time
 import uuid
 from collections.abc import Iterator
 from typing import Any
@@ -18,7 +17,7 @@ VOLUME_GIB = int(os.environ["BUS_VOLUME_GIB"])
 CUSTOMERS, APIS, SUBSCRIPTIONS = 10_000 * VOLUME_GIB, 600, 5
 APPLICATION = os.environ["APPLICATION"]
 MONTH_SHARDS = 64
-DEDUPLICATION_S = 120  # lib/bus/topology.c
+RECENT_EVENTS = 400 * 900 // 5  # of 400 gateways, within the duplicate window of lib/bus/topology.c
 DAYS, MONTHS, EVENTS = 9, 9, 250_000 * VOLUME_GIB  # run.sh checks that these fill the streams
 HEADERS = {"Nats-Expected-Last-Subject-Sequence": 0}
 Record = tuple[str, dict[str, int], dict[str, Any]]
@@ -65,5 +64,5 @@ def records_generate() -> Iterator[Record]:
 
 if __name__ == "__main__":
     bills.publish("portal-svc", records_generate())
-    bills.events(EVENTS)
-    time.sleep(DEDUPLICATION_S)  # or the bus would keep the IDs of hours of events in memory
+    bills.events(EVENTS - RECENT_EVENTS, id_header="Past-Msg-Id")  # or the bus would keep the IDs of hours of events in memory
+    bills.events(RECENT_EVENTS)

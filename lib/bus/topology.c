@@ -13,6 +13,8 @@
 #define NS_PER_S INT64_C(1000000000)
 #define DAY_S INT64_C(86400)
 #define DEDUPLICATION_S INT64_C(120)
+/* A gateway repeats a usage event until it is acknowledged, so its id must outlast an outage. */
+#define USAGE_DEDUPLICATION_S INT64_C(900)
 #define MIB INT64_C(1048576)
 
 enum {
@@ -68,6 +70,9 @@ static const char *string_list(struct arena *a, const char *const *texts)
 
 static const char *stream_config(struct arena *a, const struct stream *s, struct bus_size size)
 {
+	const int64_t deduplication_s =
+		str_eq(s->name, BUS_STREAM_USAGE) ? USAGE_DEDUPLICATION_S : DEDUPLICATION_S;
+
 	return arena_printf(a,
 		"{\"name\":\"%s\",\"subjects\":[%s],\"retention\":\"limits\",\"storage\":\"file\","
 		"\"discard\":\"%s\",\"max_msgs_per_subject\":%" PRId64 ",\"max_bytes\":%" PRId64 ","
@@ -75,7 +80,7 @@ static const char *stream_config(struct arena *a, const struct stream *s, struct
 		"\"num_replicas\":%d,\"allow_direct\":true}",
 		s->name, string_list(a, s->subjects), s->discard, s->per_subject,
 		s->max_bytes * size.volume_gib, s->max_age_s * NS_PER_S, BUS_MAX_MESSAGE,
-		DEDUPLICATION_S * NS_PER_S, size.replicas);
+		deduplication_s * NS_PER_S, size.replicas);
 }
 
 /* A WORK that was created anew counts from 1. */

@@ -59,7 +59,14 @@ def statistics(n):
     publish("portal-svc", ((f"totals.api.{i}.day", {}, " " * 1000) for i in range(int(n))))
 
 
-def events(n, api="store"):
+def days(application, n):
+    """Stores a daily total with one call for each of the last n days."""
+    dates = [time.strftime("%F", time.gmtime(time.time() - age * 86400)) for age in reversed(range(int(n)))]
+    publish("portal-svc", ((f"totals.api.{application}.{day}", {}, {"api": "api", "application": application, "day": day, "hours": {"00": {"ok": 1}}})
+                           for day in dates))
+
+
+def events(n, api="store", id_header="Nats-Msg-Id"):
     """Reports n calls, each in an event with the headers and fields of a real one."""
     now, pod = time.strftime("%FT%TZ", time.gmtime()), uuid.uuid4().hex[:16]
     line = {"api": api, "version": "v1", "method": "GET", "path": "/orders/{id}", "operation": "getOrder", "keyType": "PRODUCTION",
@@ -68,8 +75,8 @@ def events(n, api="store"):
     body = {"gateway": f"{api}-5d78c9869d-abcde", "from": now, "to": now, "lost": 0, "usage": [line]}
     headers = {"ce-type": "com.wso2.apim.usage", "ce-source": "/apim.wso2.com/gateway", "content-type": "application/json",
                "ce-specversion": "1.0", "ce-time": now, "ce-subject": f"default/{api}", "ce-datacontenttype": "application/json"}
-    publish("gateway", ((f"evt.usage.default.{api}", headers | {"Nats-Msg-Id": f"{pod}-{i}", "ce-id": f"{pod}-{i}"}, body) for i in range(int(n))))
+    publish("gateway", ((f"evt.usage.default.{api}", headers | {id_header: f"{pod}-{i}", "ce-id": f"{pod}-{i}"}, body) for i in range(int(n))))
 
 
 if __name__ == "__main__":
-    {"legacy": legacy, "statistics": statistics, "events": events}[sys.argv[1]](*sys.argv[2:])
+    {"legacy": legacy, "statistics": statistics, "days": days, "events": events}[sys.argv[1]](*sys.argv[2:])

@@ -77,6 +77,10 @@ static void topology_can_be_ensured_again_and_puts_changes_right(void **state)
 	assert_int_equal(json_get_int(json_get(info, "config"), "max_msgs", 0), -1);
 	assert_int_equal(json_get_int(json_get(info, "config"), "max_age", 0),
 		INT64_C(7) * 86400 * 1000000000);
+	/* An event that a gateway repeats after an outage of ten minutes is not billed again. */
+	info = asks_api(admin, a, "$JS.API.STREAM.INFO.USAGE", NULL);
+	assert_true(json_get_int(json_get(info, "config"), "duplicate_window", 0) >
+		    INT64_C(600) * 1000000000);
 }
 
 /* As a version may leave it that cuts the streams in another way. */
