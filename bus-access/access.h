@@ -96,6 +96,10 @@ bool subscriber_delete_stream(
  * subscribers that no longer exist and of namespaces without APIs. */
 bool store_prepare(const struct access *x, struct err *err) MUST_CHECK;
 
+/* Deletes the streams that a single server has left on the volume, if store_dir is the folder of
+ * one of three servers. Returns whether there were any. */
+bool store_remove_single_server(const char *store_dir);
+
 /* Reports whether the volume still has a quota stream that an earlier release created for the
  * namespace. */
 bool store_has_earlier_quotas(const struct access *x, const char *ns);

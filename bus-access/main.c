@@ -9,6 +9,7 @@
 #include "bus-access/access.h"
 #include "bus-access/metrics.h"
 #include "bus-access/quota/quota.h"
+#include "bus-access/recovery.h"
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
 #include "lib/base/err.h"
@@ -55,6 +56,7 @@ struct loop {
 	struct bus *system;   /* the connection to the system account */
 	struct access loaded; /* the last configuration that the server has loaded */
 	struct quota_store quotas;
+	struct recovery recovery;
 	int64_t due_ms; /* the monotonic time of the next reconcile */
 	int64_t backoff_ms;
 	int64_t last_event_ms;
@@ -282,8 +284,8 @@ static bool server_is_healthy(void)
 /* Returns whether the NATS server is ready. In a cluster of three, it must first catch up with the
  * others.
  *
- * After that it counts as ready for as long as it is connected, so that a leader election cannot
- * remove all three servers from the Service.
+ * After that it counts as ready for as long as it is connected and needs no restart, so that a
+ * leader election cannot remove all three servers from the Service.
  *
  * The wait ends after CATCH_UP_MS, because it could otherwise last forever: a stream may be
  * damaged, and a new cluster has no leader until the rollout reaches its third server.
@@ -296,6 +298,8 @@ static bool server_is_ready(struct loop *l, struct err *err)
 		l->ready_at_ms = 0;
 		return false;
 	}
+	if (!recovery_check(&l->recovery, l->system, l->options.store_dir, err))
+		return false;
 	if (l->ready_at_ms == 0)
 		l->ready_at_ms = now_ms + (str_eq(l->options.bus_replicas, "3") ? CATCH_UP_MS : 0);
 	if (now_ms < l->ready_at_ms && now_ms >= l->health_due_ms) {

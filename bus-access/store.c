@@ -14,6 +14,7 @@
 #include "lib/svc/options.h"
 
 #define GLOBAL_ACCOUNT "$G"
+#define CLUSTER_FOLDER "/cluster" /* as in deploy/bus/three/cluster.conf */
 
 enum {
 	OPEN_FOLDERS = 8,
@@ -64,6 +65,15 @@ static void folders_remove_unused(const struct access *x, const char *pattern)
 				(void)nftw(found.gl_pathv[i], remove_entry, OPEN_FOLDERS,
 					FTW_DEPTH | FTW_PHYS);
 	globfree(&found);
+}
+
+bool store_remove_single_server(const char *store_dir)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const char *folder = arena_printf(a, "%s/../jetstream", store_dir);
+
+	return str_ends(store_dir, CLUSTER_FOLDER) &&
+	       nftw(folder, remove_entry, OPEN_FOLDERS, FTW_DEPTH | FTW_PHYS) == 0;
 }
 
 bool store_has_earlier_quotas(const struct access *x, const char *ns)

@@ -199,7 +199,7 @@ data:
           { user: portal-svc, password: $PORTAL_SVC_PASSWORD, permissions: {
               publish: [
                 "evt.portal.>", "totals.>", "bills.>",
-                "$JS.API.DIRECT.GET.USAGE", "$JS.API.STREAM.INFO.USAGE", "$JS.API.DIRECT.GET.TOTALS",
+                "$JS.API.DIRECT.GET.USAGE", "$JS.API.STREAM.INFO.USAGE", "$JS.API.DIRECT.GET.TOTALS", "$JS.API.STREAM.INFO.TOTALS",
                 "$JS.API.DIRECT.GET.BILLS", "$JS.API.STREAM.INFO.BILLS", "$JS.API.STREAM.PURGE.BILLS"
               ]
               subscribe: ["_INBOX.portal-svc.>"]
@@ -254,7 +254,7 @@ data:
       SYSTEM {
         users: [
           { user: bus-access, password: $BUS_ACCESS_PASSWORD, permissions: {
-              publish: ["$SYS.REQ.SERVER.*.RELOAD"]
+              publish: ["$SYS.REQ.SERVER.*.RELOAD", "$SYS.REQ.SERVER.*.HEALTHZ"]
               subscribe: ["_INBOX.bus-access.>"]
           } }
         ]
@@ -349,7 +349,7 @@ spec:
       annotations:
         kubectl.kubernetes.io/default-container: nats
         # The server reads its configuration when it starts: a change has to restart it.
-        apim.wso2.com/config-hash: "e09c62134d591917"
+        apim.wso2.com/config-hash: "656c08cf8f2a5c8c"
     spec:
       serviceAccountName: nats
       automountServiceAccountToken: false
@@ -456,7 +456,7 @@ spec:
           ports:
             - {name: client, containerPort: 4222}
             - {name: monitor, containerPort: 8222}
-          # The monitoring port is closed to the kubelet, too. bus-access answers whether it is connected to this server.
+          # The monitoring port is closed to the kubelet, too. bus-access answers whether this server is reachable and can write.
           readinessProbe:
             timeoutSeconds: 10
             httpGet: {path: /readyz, port: 8080}

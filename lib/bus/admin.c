@@ -18,21 +18,39 @@ enum {
 	STREAM_UNKNOWN = 10059,
 };
 
-bool bus_reload(struct bus *b, struct err *err)
+/* Sends a system request to the server that the connection leads to. */
+static bool server_ask(struct bus *b, struct arena *a, const char *verb, const char *request,
+	const struct json **ret, struct err *err)
 {
-	AUTO(arena_auto) struct arena *a = arena_new();
 	char id[MAX_SERVER_ID] = "";
-	const struct json *reply;
 	int64_t code;
 
 	if (!link_up(b, err))
 		return false;
 	(void)natsConnection_GetConnectedServerId(b->connection, id, sizeof(id));
+	return link_ask_api(
+		b, a, arena_printf(a, "$SYS.REQ.SERVER.%s.%s", id, verb), request, ret, &code, err);
+}
+
+bool bus_reload(struct bus *b, struct err *err)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const struct json *reply;
+
 	/* The service imports of a new account work only after a second reload (NATS 2.15). */
 	for (int i = 0; i < 2; i++)
-		if (!link_ask_api(b, a, arena_printf(a, "$SYS.REQ.SERVER.%s.RELOAD", id), "",
-			    &reply, &code, err))
+		if (!server_ask(b, a, "RELOAD", "", &reply, err))
 			return false;
+	return true;
+}
+
+bool bus_health_problems(struct bus *b, struct arena *a, const struct json **ret, struct err *err)
+{
+	const struct json *reply = NULL;
+
+	if (!server_ask(b, a, "HEALTHZ", "{\"details\":true}", &reply, err))
+		return false;
+	*ret = json_path(reply, "data", "errors", NULL);
 	return true;
 }
 

@@ -10,6 +10,11 @@
 /* Makes the NATS server reload its configuration. The user must belong to the system account. */
 bool bus_reload(struct bus *b, struct err *err) MUST_CHECK;
 
+/* Runs the server's health check, and sets *ret to a list of {type, error}, or to NULL if the
+ * server is healthy. The user must belong to the system account. */
+bool bus_health_problems(
+	struct bus *b, struct arena *a, const struct json **ret, struct err *err) MUST_CHECK;
+
 /* Makes the stream EVT of the user's account a mirror of the operator's stream, limited to the
  * subjects in `filters`. `deliver` is the imported prefix on which events arrive. The server cannot
  * change filters, so a stream with different filters is replaced. Fails with ERR_UNAVAILABLE until
