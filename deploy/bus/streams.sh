@@ -1,20 +1,26 @@
 #!/usr/bin/env bash
 # streams.sh backup|restore FOLDER, or streams.sh info STREAM: the events, usage and quotas on the bus. It needs kubectl, jq and nats.
-# restore replaces the streams, with a copy on each server, and restarts the bus.
+# backup replaces the archives in FOLDER once all new ones are complete. restore replaces the streams, with a copy on each server, and restarts the bus.
 set -euo pipefail
 if (($# != 2)) || [[ ! $1 =~ ^(backup|restore|info)$ ]]; then
 	sed -n '2,3s/^# //p' "$0" >&2
 	exit 2
 fi
-# Calls go on during a backup. In this order, it has every event that its totals have counted, and the portal adds the others.
-streams=(EVT TOTALS BILLS USAGE QUOTAS)
 tmp=$(mktemp -d)
+partial='' watchers=''
+fail() { echo "error: $*" >&2; exit 1; }
 k() { kubectl -n wso2-system "$@"; }
 secret() { k get secret "$1" -o "jsonpath={.data.$2}" | base64 -d; }
 
+clean_up() {
+	kill "$forward" 2>/dev/null || true
+	rm -rf "$tmp" ${partial:+"$partial"}
+	[[ -z $watchers ]] || k scale deployment/watcher --replicas="$watchers"
+}
+
 kubectl -n wso2-system port-forward "${POD:-service/nats}" :4222 >"$tmp/forward" &
 forward=$!
-trap 'kill "$forward" 2>/dev/null; rm -rf "$tmp"' EXIT
+trap clean_up EXIT
 until address=$(grep -om1 '127.0.0.1:[0-9]*' "$tmp/forward"); do
 	kill -0 "$forward"
 	sleep 0.1
@@ -27,38 +33,62 @@ bus() { # STREAM ARGUMENT...
 	[[ $1 != QUOTAS ]] || user=backup-quotas
 	NATS_USER=$user nats --no-context --server "$address" --tlsca "$tmp/ca.crt" --inbox-prefix _INBOX.backup "${@:2}"
 }
+info() { bus "$1" request --raw "\$JS.API.STREAM.INFO.$1" ''; }
 
-case $1 in
-info) bus "$2" request --raw "\$JS.API.STREAM.INFO.$2" '' ;;
-backup)
-	mkdir -p "$2"
+archive_is_whole() { # FOLDER STREAM
+	[[ $(jq -r .config.name "$1/$2/backup.json") == "$2" ]] && bus "$2" backup validate --no-progress "$1/$2" >/dev/null
+}
+
+backup() { # FOLDER
+	# Calls go on during a backup. In this order, it has every event that its totals have counted, and the portal adds the others.
+	local streams=(EVT TOTALS BILLS USAGE QUOTAS) names stream
+	mkdir -p "$1"
+	partial=$(mktemp -d "$1/.partial.XXXXXX")
 	names=$(bus BILLS request --raw "\$JS.API.STREAM.NAMES" '{}' | jq -ce .streams)
 	[[ $names == *'"BILLS"'* ]] || streams=(EVT TOTALS USAGE QUOTAS) # the bus of an earlier release
-	for stream in "${streams[@]}"; do bus "$stream" backup stream --no-progress --no-consumers --chunk-size 32KB "$stream" "$2/$stream"; done
-	;;
-restore)
-	streams=(EVT TOTALS USAGE)
-	for stream in BILLS QUOTAS; do # the backups of earlier releases lack these
-		[[ ! -e $2/$stream ]] || streams+=("$stream")
-	done
 	for stream in "${streams[@]}"; do
-		jq -e .config.name "$2/$stream/backup.json" >/dev/null
+		bus "$stream" backup stream --no-progress --no-consumers --chunk-size 32KB "$stream" "$partial/$stream"
+		archive_is_whole "$partial" "$stream" || fail "the new archive of $stream is damaged, so $1 is unchanged; run this command again"
+	done
+	trap '' HUP INT TERM # or the folder could have the archives of two backups
+	for stream in BILLS "${streams[@]}"; do
+		[[ ! -e $1/$stream ]] || mv "$1/$stream" "$partial/former-$stream"
+	done
+	for stream in "${streams[@]}"; do mv "$partial/$stream" "$1/"; done
+}
+
+restore() { # FOLDER
+	local streams=(TOTALS USAGE) stream replicas saved present
+	for stream in BILLS QUOTAS; do # the backups of earlier releases lack these
+		[[ ! -e $1/$stream ]] || streams+=("$stream")
+	done
+	for stream in EVT "${streams[@]}"; do
+		archive_is_whole "$1" "$stream" || fail "the archive $1/$stream is missing or damaged, so nothing was changed; use another backup"
 	done
 	replicas=$(k get statefulset nats -o 'jsonpath={.spec.replicas}')
 	# The watcher would create a deleted stream again.
 	watchers=$(k get deployment watcher -o 'jsonpath={.spec.replicas}')
-	trap 'k scale deployment/watcher --replicas="$watchers"; kill "$forward" 2>/dev/null; rm -rf "$tmp"' EXIT
 	k scale deployment/watcher --replicas=0
 	k wait --for=delete pod -l app.kubernetes.io/name=watcher --timeout=2m
+	# A subscriber's mirror skips the sequence numbers that it has seen, so EVT must never go back (ADR 194). Error 10059 is "not found".
+	saved=$(jq .state.last_seq "$1/EVT/backup.json")
+	present=$(info EVT | jq 'if .error.err_code == 10059 then -1 else .state.last_seq // empty end')
+	[[ -n $present ]] || fail "the bus does not report the state of EVT, so nothing was changed; wait until its pods are ready"
+	if ((present < saved)); then
+		streams=(EVT "${streams[@]}")
+	else
+		echo "keeping the stream EVT, because it has reached event $present and the backup ends at event $saved"
+	fi
 	# All are deleted first, so that the portal never mixes present and restored data. It rebuilds a missing BILLS from TOTALS.
 	for stream in BILLS "${streams[@]}"; do
 		bus "$stream" request --raw "\$JS.API.STREAM.DELETE.$stream" '' >/dev/null
 	done
 	for stream in "${streams[@]}"; do
-		bus "$stream" backup restore stream --no-progress --replicas "$replicas" "$2/$stream"
+		bus "$stream" backup restore stream --no-progress --replicas "$replicas" "$1/$stream"
 	done
 	# Gateways and bus-access read the quotas again when they reconnect.
 	k rollout restart statefulset/nats
 	k rollout status statefulset/nats --timeout=10m
-	;;
-esac
+}
+
+"$1" "$2"
