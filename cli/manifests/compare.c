@@ -156,10 +156,19 @@ static const struct json *callers_sum(
 	return sums;
 }
 
+/* Names the period that the usage covers. Earlier portals do not report it, and read 30 days. */
+static const char *period_text(struct arena *a, const struct json *usage)
+{
+	const int days = (int)json_get_int(usage, "days", 30);
+
+	return days == 1 ? "today" : arena_printf(a, "in the last %d days", days);
+}
+
 void compare_name_callers(struct arena *a, const struct broken_document *broken,
 	const struct json *usage, struct toolkit_diagnostics *ret)
 {
 	struct reader r = { .a = a, .diagnostics = ret, .document = "" };
+	const char *period = period_text(a, usage);
 
 	vec_foreach (const struct model_operation *, op, &broken->operations) {
 		const char *call = arena_printf(a, "%s %s", method_name(op->method), op->template);
@@ -169,12 +178,11 @@ void compare_name_callers(struct arena *a, const struct broken_document *broken,
 			reader_refuse(&r, "CallerBroken",
 				(struct place){ .path = arena_printf(a, "%s, called by %s", call,
 							json_key(sum)) },
-				"%s call%s in the last 30 days", json_text(a, sum),
-				json_get_int(sums, json_key(sum), 0) == 1 ? "" : "s");
+				"%s call%s %s", json_text(a, sum),
+				json_get_int(sums, json_key(sum), 0) == 1 ? "" : "s", period);
 		if (!json_first(sums))
 			vec_add(a, &ret->notes,
-				arena_printf(a,
-					"the portal knows of no call of %s in the last 30 days",
-					call));
+				arena_printf(
+					a, "the portal knows of no call of %s %s", call, period));
 	}
 }

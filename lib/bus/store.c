@@ -235,12 +235,11 @@ static struct bus_stream_state stream_state_decode(struct arena *a, const struct
 		.max_bytes = json_get_int(config, "max_bytes", 0),
 		.last_sequence = json_get_int(state, "last_seq", 0),
 		.max_age_s = json_get_int(config, "max_age", 0) / NS_PER_S };
-	int64_t first_s;
 	int64_t now_s;
 
-	if (s.messages > 0 && time_parse(a, json_get_str(state, "first_ts"), &first_s) &&
+	if (s.messages > 0 && time_parse(a, json_get_str(state, "first_ts"), &s.first_s) &&
 		time_parse(a, json_get_str(info, "ts"), &now_s))
-		s.age_s = now_s - first_s;
+		s.age_s = now_s - s.first_s;
 	return s;
 }
 

@@ -61,6 +61,7 @@ struct bus_stream_state {
 	int64_t bytes;
 	int64_t max_bytes;
 	int64_t last_sequence; /* the highest number that the stream has assigned */
+	int64_t first_s;       /* the Unix time of the oldest message, or 0 */
 	int64_t age_s;	       /* of the oldest message */
 	int64_t max_age_s;     /* 0 if there is no limit */
 };

@@ -69,11 +69,14 @@ struct txn_totals {
 	bool done;
 	const char *failure; /* an error message for the user, or NULL on success */
 	struct vec texts;    /* const char *, sorted by subject */
+	/* The start of the first day that the daily totals cover. It is 0 if they reach back
+	 * beyond since_s, and INT64_MAX if there are none. */
+	int64_t first_day_s;
 };
 
 struct totals_ops {
 	void *self;
-	/* Fills failure or texts. */
+	/* Fills failure, or texts and first_day_s. */
 	void (*read)(void *self, struct arena *a, struct txn_totals *wanted);
 };
 

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "lib/base/arena.h"
+#include "lib/base/clock.h"
 #include "lib/base/err.h"
 #include "lib/base/fiber.h"
 #include "lib/base/str.h"
@@ -11,6 +12,7 @@
 #include "lib/bus/topology.h"
 #include "lib/json/json.h"
 #include "portal/usage/month.h"
+#include "portal/usage/total.h"
 
 enum {
 	REPORT_BYTES = 16 * 1024 * 1024,
@@ -36,10 +38,56 @@ static const char *failure_of(struct arena *a, const struct err *err)
 		err->msg);
 }
 
+/* Returns the start of the earliest day among these daily totals, but at most latest_s. */
+static int64_t earliest_day(const struct vec *records, int64_t latest_s)
+{
+	vec_foreach (const struct bus_record *, r, records) {
+		const char *dot = strrchr(r->subject, '.');
+		int64_t day_s;
+
+		if (dot && clock_parse(dot + 1, &day_s) && day_s < latest_s)
+			latest_s = day_s;
+	}
+	return latest_s;
+}
+
+/* Sets wanted->first_day_s. The statistics begin later than the query if the stream is new, or if
+ * it is full and evicts its oldest records. `found` has the records that match the query. */
+static bool first_day_read(struct bus *b, struct arena *a, struct txn_totals *wanted,
+	const struct vec *found, struct err *err)
+{
+	const struct bus_range range = {
+		.stream = BUS_STREAM_TOTALS, .filter = total_filter(a, "*", "*"), .max_bytes = 1
+	};
+	struct bus_stream_state s;
+	struct vec oldest = { 0 };
+	int64_t day_s;
+	bool more;
+
+	if (!bus_stream_state(b, BUS_STREAM_TOTALS, &s, err))
+		return false;
+	if (s.messages == 0) {
+		wanted->first_day_s = INT64_MAX;
+		return true;
+	}
+	/* To return an older record, the server would load a block that the query does not need. */
+	if (s.first_s < wanted->since_s)
+		return true;
+	if (!bus_read(b, a, &range, &oldest, &more, err))
+		return false;
+	/* The totals of late events belong to an earlier day than that of their write. */
+	day_s = earliest_day(&oldest, s.first_s - s.first_s % TOTAL_DAY_S);
+	if (s.max_bytes > 0 && s.bytes + BUS_MAX_MESSAGE > s.max_bytes)
+		wanted->first_day_s = day_s + TOTAL_DAY_S; /* a part of that day has been evicted */
+	else
+		wanted->first_day_s = earliest_day(found, day_s);
+	return true;
+}
+
 /* Reads daily totals once fewer than MAX_READERS fibers are reading. Returns an error message, or
  * NULL on success. */
 static const char *days_read(
-	struct totals_reader *x, struct arena *a, const struct txn_totals *wanted, struct vec *ret)
+	struct totals_reader *x, struct arena *a, struct txn_totals *wanted, struct vec *ret)
 {
 	const struct bus_range range = { .stream = BUS_STREAM_TOTALS,
 		.filter = wanted->filter,
@@ -56,7 +104,8 @@ static const char *days_read(
 		fiber_wait();
 	x->waiting--;
 	x->readers++;
-	ok = bus_read(x->bus, a, &range, ret, &more, &err);
+	ok = bus_read(x->bus, a, &range, ret, &more, &err) &&
+	     first_day_read(x->bus, a, wanted, ret, &err);
 	x->readers--;
 	if (!ok)
 		return failure_of(a, &err);

@@ -40,7 +40,7 @@ static struct json *read_report(
 		t, total_filter(t->arena, api, application), report_since(t->now_s, days));
 	if (t->totals.failure)
 		fault_reply(t, 503, "%s", t->totals.failure);
-	return totals ? report_make(t->arena, totals, t->now_s, days) : NULL;
+	return totals ? report_make(t->arena, totals, t->now_s, days, t->totals.first_day_s) : NULL;
 }
 
 /* Copies a row and adds the current names. A deleted API keeps its recorded name, and a deleted
@@ -176,7 +176,8 @@ void site_clients(struct txn *t)
 			json_add(list, json_format(a, "{'method':%s,'path':%s,'clients':%j}",
 					       method, path, clients));
 	}
-	web_reply_json(a, &t->response, 200, json_format(a, "{'operations':%j}", list));
+	web_reply_json(a, &t->response, 200,
+		json_format(a, "{'days':%j,'operations':%j}", json_get(report, "days"), list));
 }
 
 /* Compares path templates without their parameter names, so "/a/{id}" equals "/a/{key}". */
@@ -250,6 +251,7 @@ void site_impact(struct txn *t)
 					callers_of(t->arena, report,
 						arena_printf(t->arena, "%s %s", method, path))));
 	}
-	web_reply_json(
-		t->arena, &t->response, 200, json_format(t->arena, "{'removed':%j}", removed));
+	web_reply_json(t->arena, &t->response, 200,
+		json_format(
+			t->arena, "{'days':%j,'removed':%j}", json_get(report, "days"), removed));
 }

@@ -143,7 +143,7 @@ static void add_total(struct report *r, const char *text)
 		const struct json *calls =
 			json_path(total, "hours", arena_printf(a, "%02d", hour), NULL);
 		/* A long report has a point for each day, and a short one for each hour. */
-		uint64_t *point = r->series[r->days > MAX_HOURLY_DAYS ? day : day * HOURS + hour];
+		uint64_t *point = r->series[r->step_s == TOTAL_DAY_S ? day : day * HOURS + hour];
 
 		for (int i = 0; i < OUTCOMES; i++)
 			point[i] += (uint64_t)json_get_int(calls, outcomes[i], 0);
@@ -176,12 +176,23 @@ static struct json *series_json(const struct report *r)
 	return list;
 }
 
-struct json *report_make(struct arena *a, const struct vec *totals, int64_t now_s, int64_t days)
+static int64_t days_covered(int64_t now_s, int64_t days, int64_t first_day_s)
+{
+	const int64_t stored = now_s / TOTAL_DAY_S - first_day_s / TOTAL_DAY_S + 1;
+
+	if (stored < 1)
+		return 1;
+	return stored < days ? stored : days;
+}
+
+struct json *report_make(
+	struct arena *a, const struct vec *totals, int64_t now_s, int64_t days, int64_t first_day_s)
 {
 	AUTO(arena_auto) struct arena *row_arena = arena_new();
+	const int64_t covered = days_covered(now_s, days, first_day_s);
 	struct report r = { .arena = a,
-		.since_s = report_since(now_s, days),
-		.days = days,
+		.since_s = report_since(now_s, covered),
+		.days = covered,
 		.step_s = days > MAX_HOURLY_DAYS ? TOTAL_DAY_S : TOTAL_DAY_S / HOURS,
 		.keys = json_object(a),
 		.rows = json_array(a),
@@ -191,6 +202,7 @@ struct json *report_make(struct arena *a, const struct vec *totals, int64_t now_
 	vec_foreach (const char *, text, totals)
 		add_total(&r, text);
 	row_end(&r);
+	json_set_int(a, report, "days", covered);
 	json_set(a, report, "series", series_json(&r));
 	json_set(a, report, "keys", r.keys);
 	json_set(a, report, "rows", r.rows);

@@ -258,7 +258,7 @@ const struct command commands[] = {
 		.about = "name the changes that break callers",
 		.more = "OLD and NEW are documents, manifests, or folders. FORMAT is text, json, sarif or github.\n"
 			"With NAME, it compares FILE with what that API serves, under the API's settings.\n"
-			"With -e, it asks the portal which clients called each broken operation in the last 30 days.",
+			"With -e, it asks the portal which clients called each broken operation in up to 30 days of statistics.",
 	},
 	{
 		.verb = "overlay",

@@ -4,14 +4,15 @@ import {copyButton, el, facts, select, show, soft, table} from './dom.js'
 import {apiNames, apisOf, keyEffects, revokedText} from './effects.js'
 import {isLive, isOfConsole, keyName, keyTitle, newKey} from './key.js'
 import {planNamed, planTitle} from './plans.js'
+import {quotaDays} from './quota.js'
 import {ask, get, person, portal, store} from './server.js'
 import {apiLink, subscriptionsView} from './subscriptions.js'
 import {contactForm, ownerView} from './team.js'
 import {PLAN_LIMIT_REACHED, planNews, suspensionNews, upgradeView} from './upgrade.js'
-import {callsOf, fittingDays, readUsage, share, usageView} from './usage.js'
+import {callsOf, MAX_DAYS, periodOf, readUsage, share, usageView} from './usage.js'
 import {day, DAY_S, moment, now} from './words.js'
 
-const DAYS = 90
+const DAYS = 7
 const WARN_S = 30 * DAY_S
 
 // ---- usage ----
@@ -21,6 +22,19 @@ const apiName = row => row.api ? apiLink({...row, id: row.api}) : `${row.title} 
 const byApi = report => [el('h3', {}, 'By API'), table('Usage by API', ['API', 'Calls', 'Errors', 'Lowest quota left'], report.rows.map(row =>
 	[apiName(row), callsOf(row.calls), callsOf(row.calls) - row.calls.ok, row.lowest ? `${share(row.lowest.remaining, row.lowest.limit)} on ${day(row.lowest.time ?? row.lowest.resets - 1)}` : '–']))]
 
+// Returns how many days the keys and quotas need. A long report is expensive for the bus, so only those without a recent call extend it.
+function daysNeeded({keys, subscriptions}, recent) {
+	const ageOf = key => Math.floor(now() / DAY_S) - Math.floor((key.issued ?? 0) / DAY_S) + 1
+	const idleKeys = keys.filter(key => !isOfConsole(key) && !recent.keys[key.id])
+	const idleSubscriptions = subscriptions.filter(({api, status}) => status === 'UNBLOCKED' && !recent.rows.some(row => row.api === api.id))
+	return Math.min(Math.max(DAYS, ...idleKeys.map(ageOf), ...idleSubscriptions.map(({api, policy}) => quotaDays(api.plans, policy))), MAX_DAYS)
+}
+
+function lookBack(path, application, recent) {
+	const days = daysNeeded(application, recent)
+	return days > DAYS && recent.days === DAYS ? readUsage(path, days) : recent
+}
+
 // ---- keys ----
 
 function expiry(key) {
@@ -28,10 +42,10 @@ function expiry(key) {
 	return key.expires > now() + WARN_S ? day(key.expires) : el('span', {class: 'bad'}, isLive(key) ? moment(key.expires) : `expired on ${day(key.expires)}`)
 }
 
-function lastUsed(key, usage) {
-	const place = el('span', {}, '…')
-	usage.then(({keys}) => show(place, keys[key.id] ? moment(keys[key.id]) : key.issued > now() - DAYS * DAY_S ? 'no program yet' : `not in ${DAYS} days`), () => show(place, 'not known'))
-	return place
+function lastUsed(key, report) {
+	if (!report) return 'not known'
+	if (report.keys[key.id]) return moment(report.keys[key.id])
+	return key.issued >= report.series[0].from ? 'no program yet' : `not ${periodOf(report)}`
 }
 
 function revokeQuestion(key, application) {
@@ -39,7 +53,7 @@ function revokeQuestion(key, application) {
 	return `Revoke ${keyTitle(key)}? Programs that use it are refused${apis && ` at ${apis}`} within 5 seconds.`
 }
 
-function keysView(application, usage, again) {
+function keysView(application, report, again) {
 	const {id, keys: all} = application
 	const nameCell = key => [keyName(key), ' ', key.suffix && el('code', {}, `…${key.suffix}`), key.name && el('div', {class: 'soft'}, key.kind === 'secret' ? 'Secret' : 'API key')]
 	const keys = all.filter(key => !isOfConsole(key))
@@ -49,7 +63,7 @@ function keysView(application, usage, again) {
 	}
 	if (!keys.length) return soft('It has no key. Add one below.')
 	return [facts(consumerKey('Client ID', 'PRODUCTION'), consumerKey('For the sandbox', 'SANDBOX')),
-		table('Keys', ['Key', 'Created', 'Expires', 'Last used', 'Action'], keys.map(key => [nameCell(key), key.issued ? day(key.issued) : 'not known', expiry(key), lastUsed(key, usage),
+		table('Keys', ['Key', 'Created', 'Expires', 'Last used', 'Action'], keys.map(key => [nameCell(key), key.issued ? day(key.issued) : 'not known', expiry(key), lastUsed(key, report),
 			button('Revoke', () => ask('DELETE', portal(`/applications/${id}/keys/${key.id}`)).then(again), revokeQuestion(key, application))])),
 		soft('“Try it” in the reference has short-lived credentials of its own. Its calls count as usage, but not as calls of these keys.')]
 }
@@ -86,7 +100,7 @@ export async function applicationPage(main, id) {
 	const path = `/applications/${id}`
 	const [application, who] = await Promise.all([get(portal(path)), person()])
 	const usage = readUsage(path, DAYS)
-	const report = await usage.catch(() => null)
+	const report = await usage.then(recent => lookBack(path, application, recent)).catch(() => null)
 	const owner = el('div', {})
 	const keys = el('div', {})
 	const subscriptions = el('div', {})
@@ -106,18 +120,17 @@ export async function applicationPage(main, id) {
 		shown = current
 		upgrades.forEach(showUpgrade)
 		show(news, suspensionNews(current), current.subscriptions.map(planNews))
-		show(keys, keysView(current, usage, again))
+		show(keys, keysView(current, report, again))
 		show(subscriptions, subscriptionsView(current, report?.rows, again))
 		show(foot, deleteButton(current))
 		show(owner, ownerView(current, who, again))
 	}
 	fill(application)
-	const days = report ? fittingDays(report) : 7
 	show(main, el('h1', {}, application.name), news,
 		el('h2', {}, 'Keys'), soft('To replace a key without an outage: add a second one, give it to your program, and revoke the first when it makes no more calls.'),
 		keys, keyForm(application, again),
 		el('h2', {}, 'Subscriptions'), subscriptions,
-		usageView({path, days, first: readUsage(path, days), column: 'API', nameOf: apiName, details: byApi, action, empty: 'No calls in this period. A call is counted within half a minute.'}),
+		usageView({path, days: DAYS, first: usage, column: 'API', nameOf: apiName, details: byApi, action, empty: 'No calls in this period. A call is counted within half a minute.'}),
 		el('h2', {}, 'Owner and contact'), owner, contactForm(application),
 		foot)
 	return application.name

@@ -5,7 +5,7 @@ import {ask, get, getAll, portal, publisher, store} from './server.js'
 import {callerName} from './subscribers.js'
 import {apiLink} from './subscriptions.js'
 import {mailLink} from './team.js'
-import {callsOf, readUsage} from './usage.js'
+import {callsOf, periodOf, readUsage} from './usage.js'
 import {counted, day, DAY_S, newestFirst, now} from './words.js'
 
 const DAYS = 7
@@ -34,12 +34,13 @@ function contactsView(api, subscribers) {
 // The subscribers, and other callers of the last days.
 async function affectedView(api, all) {
 	const subscribers = all.filter(({status}) => status !== 'REJECTED')
-	const rows = (await readUsage(`/apis/${api.id}`, DAYS).catch(() => null))?.rows
+	const report = await readUsage(`/apis/${api.id}`, DAYS).catch(() => ({days: DAYS}))
+	const {rows} = report
 	const calls = new Map(rows?.map(row => [row.application, callsOf(row.calls)]))
 	const others = rows?.filter(row => !subscribers.some(({applicationId}) => applicationId === row.application)) ?? []
 	const lines = [...subscribers, ...others].map(caller => [callerName(caller), mailLink(caller.contact) ?? '–', rows ? calls.get(caller.applicationId ?? caller.application) ?? 0 : 'not known'])
-	if (!lines.length) return soft(rows ? `It has no subscribers, and had no calls in ${DAYS} days.` : 'It has no subscribers. Its usage cannot be read now.')
-	return [table('Affected callers', ['Caller', 'Contact', `Calls in ${DAYS} days`], lines.sort((x, y) => y[2] - x[2] || 0).slice(0, MAX_ROWS)),
+	if (!lines.length) return soft(rows ? `It has no subscribers, and had no calls ${periodOf(report)}.` : 'It has no subscribers. Its usage cannot be read now.')
+	return [table('Affected callers', ['Caller', 'Contact', `Calls ${periodOf(report)}`], lines.sort((x, y) => y[2] - x[2] || 0).slice(0, MAX_ROWS)),
 		lines.length > MAX_ROWS && soft(`And ${lines.length - MAX_ROWS} more.`), contactsView(api, subscribers)]
 }
 

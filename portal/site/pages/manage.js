@@ -6,7 +6,7 @@ import {stateView} from './lifecycle.js'
 import {requirePublisher} from './publisher.js'
 import {ask, get, getAll, isGlobalPublisher, portal, publisher} from './server.js'
 import {callerName, plansView, subscriberOf, subscribersView} from './subscribers.js'
-import {callsOf, readUsage, sum, usageView} from './usage.js'
+import {callsOf, periodOf, readUsage, sum, usageView} from './usage.js'
 import {apiHeading, counted, operationName} from './words.js'
 
 const DAYS = 7
@@ -46,9 +46,9 @@ function impactForm(id) {
 	return form(el('label', {}, 'New OpenAPI document', file), 'Compare', async () => {
 		const body = new FormData()
 		body.append('file', file.files[0])
-		const {removed} = await ask('POST', portal(`/apis/${id}/impact?days=${DAYS}`), body)
+		const {days, removed} = await ask('POST', portal(`/apis/${id}/impact?days=${DAYS}`), body)
 		if (!removed.length) return el('p', {}, 'It removes no operation.')
-		return [el('p', {}, `It removes ${counted(removed.length, 'operation')}.`), table('Removed operations', ['Operation', 'Called by', 'Yesterday', `In ${DAYS} days`], removed.flatMap(operation =>
+		return [el('p', {}, `It removes ${counted(removed.length, 'operation')}.`), table('Removed operations', ['Operation', 'Called by', 'Yesterday', `Calls ${periodOf({days})}`], removed.flatMap(operation =>
 			operation.callers.length ? operation.callers.map(caller => [operationName(operation), callerName(caller), caller.yesterday, caller.calls]) : [[operationName(operation), 'nobody', 0, 0]]))]
 	}, 'row')
 }

@@ -1,8 +1,8 @@
 // The quota that remains.
 import {el} from './dom.js'
 import {planNamed} from './plans.js'
-import {quotaText, share} from './usage.js'
-import {now} from './words.js'
+import {MAX_DAYS, quotaText, share} from './usage.js'
+import {DAY_S, now} from './words.js'
 
 // Those that gateways have reported, the latest first. Older totals have only planQuota.
 const seenQuotas = row => [...Object.values(row?.planQuotas ?? {}), row?.planQuota].filter(Boolean).sort((x, y) => (y.time ?? 0) - (x.time ?? 0))
@@ -35,6 +35,9 @@ function costView(plan, plans, seen) {
 	if (plan?.limit?.cost) return costMeter(currentQuota(plan.limit, 'cost', plans, seen ? [seen] : []), plan.limit.cost)
 	return seen && !plans.some(({limit}) => limit?.cost === seen.limit) ? costMeter(seen, seen.limit) : null
 }
+
+// Returns how many days of usage cover the window of a plan's quota.
+export const quotaDays = (plans, policy) => Math.min(Math.ceil((planNamed(plans, policy)?.limit?.seconds ?? 0) / DAY_S) + 1, MAX_DAYS)
 
 // Without a limit of the plan, it shows the nearest other limit. row: of a usage report, or nothing without calls.
 export function quotaView({api: {plans}, policy}, row) {

@@ -8,9 +8,14 @@ import {counted, day, DAY_S, moment, now} from './words.js'
 const OUTCOMES = {ok: 'Succeeded', request: 'Your request', gateway: 'Gateway', backend: 'Backend'}
 const PERIODS = [[2, 'Yesterday and today'], [7, '7 days'], [30, '30 days'], [90, '90 days']]
 
+export const MAX_DAYS = 90
+
 export const sum = numbers => numbers.reduce((all, n) => all + n, 0)
 export const callsOf = counts => sum(Object.keys(OUTCOMES).map(outcome => counts[outcome]))
 export const readUsage = (path, days) => get(portal(`${path}/usage?days=${days}`))
+
+// Names the period of a report, which is shorter than requested if the statistics do not reach back so far.
+export const periodOf = ({days}) => days === 1 ? 'today' : `in ${days} days`
 
 export const share = (remaining, limit) => `${remaining.toLocaleString('en')} of ${limit.toLocaleString('en')}`
 
@@ -19,14 +24,8 @@ export function quotaText(quota) {
 	return quota.resets > now() ? `${share(quota.remaining, quota.limit)} until ${moment(quota.resets)}` : share(quota.limit, quota.limit)
 }
 
-// The shortest period that has all calls of a longer report, but at most 30 days.
-export function fittingDays({series}) {
-	const first = series.findIndex(callsOf)
-	return PERIODS.find(([days]) => days >= Math.min(30, first < 0 ? 7 : series.length - first))[0]
-}
-
 function chart(series, names) {
-	const when = series[1].from - series[0].from < DAY_S ? moment : day
+	const when = series.length > 1 && series[1].from - series[0].from < DAY_S ? moment : day
 	const most = Math.max(...series.map(callsOf))
 	const part = (point, outcome) => {
 		const element = el('div', {class: outcome})
@@ -70,14 +69,15 @@ function tools(rows, column, nameOf) {
 export function usageView({path, days, first, column, nameOf, details, action, empty, request = OUTCOMES.request}) {
 	const names = {...OUTCOMES, request}
 	const place = el('div', {})
-	const fill = promise => {
+	const fill = (promise, requested) => {
 		const own = el('div', {}, soft('Loading…'))
 		show(place, own)
-		promise.then(report => show(own, report.rows.length ? [chart(report.series, names), details(report), tools(report.rows, column, nameOf), errors(report.rows, names, column, nameOf, action),
+		promise.then(report => show(own, report.days < requested && soft(`The statistics reach back only to ${day(report.series[0].from)}.`),
+			report.rows.length ? [chart(report.series, names), details(report), tools(report.rows, column, nameOf), errors(report.rows, names, column, nameOf, action),
 			recentErrors(report.rows, column, nameOf)] : soft(empty)),
 			error => show(own, failure(error)))
 	}
-	fill(first)
+	fill(first, days)
 	return el('section', {'aria-label': 'Usage'},
-		el('div', {class: 'heading'}, el('h2', {}, 'Usage'), select({'aria-label': 'Period', onchange: event => fill(readUsage(path, event.target.value))}, PERIODS, days)), place)
+		el('div', {class: 'heading'}, el('h2', {}, 'Usage'), select({'aria-label': 'Period', onchange: event => fill(readUsage(path, event.target.value), Number(event.target.value))}, PERIODS, days)), place)
 }

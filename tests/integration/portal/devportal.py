@@ -2,6 +2,7 @@
 import json
 import os
 import pathlib
+import re
 import subprocess
 import sys
 import tempfile
@@ -212,6 +213,32 @@ def find(person: Person) -> None:
     addresses(person)
 
 
+def days_read(person: Person) -> list[int]:
+    """Loads an application's page again, and returns the periods of its usage reports."""
+    person.driver.refresh()
+    person.see("Usage", "section[not(contains(., 'Loading'))]")
+    urls = person.driver.execute_script("return performance.getEntriesByType('resource').map(entry => entry.name)")
+    return [int(url.rsplit("=", 1)[1]) for url in urls if "/usage?days=" in url]
+
+
+def idle_key_extends_the_report(person: Person) -> None:
+    """Secret 1 has a recent call, and Secret 2 has none."""
+    application = person.driver.current_url.rsplit("/", 1)[1]
+
+    def backdate(secret: int) -> None:
+        patch = [{"op": "replace", "path": f"/spec/keys/0/secrets/{secret}/issued", "value": 946684800 + secret * 86400}]
+        subprocess.run(["kubectl", "patch", "-n", "wso2", "portalapplication", application, "--type=json", "-p", json.dumps(patch)], check=True)
+        person.wait("the key's date", lambda _: days_read(person) and f"{secret + 1} Jan 2000" in person.text())
+
+    person.see("The statistics reach back only to")
+    subprocess.run([sys.executable, "-B", "tests/integration/portal/bills.py", "days", application, "25"], check=True)
+    backdate(0)
+    assert days_read(person) == [7]
+    backdate(1)
+    assert days_read(person) == [7, 90]
+    assert re.search("not in 2[56] days", person.see("Secret 2", "tr").text)  # midnight may have passed
+
+
 def keys_and_usage(person: Person) -> None:
     person.go("/devportal")
     person.see("Online-Store", "a")
@@ -245,6 +272,7 @@ def keys_and_usage(person: Person) -> None:
     person.click("Add a key", "button")
     person.see("already has two valid secrets")
     person.see("Copy the secret now")
+    idle_key_extends_the_report(person)
     assert is_accepted(first) and is_accepted(second)
     person.click("Revoke", "tr[contains(., 'Secret 1')]//button")
     person.confirm()

@@ -99,7 +99,7 @@ trap 'kill "$gateway" "$nginx_pid"; wait "$gateway"; rm -rf "$TMP"' EXIT
 eventually admin_password
 
 # browser TEST: see devportal.py.
-export TMP PORTAL=https://127.0.0.1:$front GATEWAY=http://127.0.0.1:$http SHOTS=${SHOTS:-$bin/../screenshots}
+export TMP BUS=$bus PORTAL=https://127.0.0.1:$front GATEWAY=http://127.0.0.1:$http SHOTS=${SHOTS:-$bin/../screenshots}
 mkdir -p "$SHOTS"
 browser() { PASSWORD=$(admin_password) timeout "$(patience_for 400)" /usr/bin/python3 tests/integration/portal/devportal.py "$1"; }
 

@@ -12,15 +12,16 @@ set -uo pipefail
 # All calls must be in one month.
 while [[ $(date -ud '-2 minutes' +%m) != "$(date -ud '+5 minutes' +%m)" ]]; do sleep 10; done
 month=$(date -u +%Y-%m)
+application=0b6bd3c4-51c1-4d1c-9f0f-8a4d3c9be1aa
 months_ago() { date -ud "$month-01 -$1 months" +%Y-%m; }
 
-k apply -f - >/dev/null <<'END' || exit 1
+k apply -f - >/dev/null <<END || exit 1
 ---
 {apiVersion: wso2.com/v1alpha1, kind: PortalAPI, metadata: {name: store}, spec: {title: store, version: v1, api: store}}
 ---
 {apiVersion: wso2.com/v1alpha1, kind: PortalAPI, metadata: {name: news}, spec: {title: news, version: v1, api: news}}
 ---
-{apiVersion: wso2.com/v1alpha1, kind: PortalApplication, metadata: {namespace: wso2, name: 0b6bd3c4-51c1-4d1c-9f0f-8a4d3c9be1aa},
+{apiVersion: wso2.com/v1alpha1, kind: PortalApplication, metadata: {namespace: wso2, name: $application},
  spec: {name: till, owner: ann}}
 END
 export_bus_passwords
@@ -118,7 +119,7 @@ test_3_no_bill_is_sent_while_an_earlier_release_counts() { # full (outages): it 
 	eventually expect '[5,0]' rows_and_notes 0
 }
 
-# Runs deploy/bus/streams.sh against this test's bus, which has neither TLS nor quotas.
+# Runs deploy/bus/streams.sh against this test's bus, which has no TLS.
 streams() (
 	kubectl() {
 		case $3 in
@@ -126,13 +127,14 @@ streams() (
 		get) if [[ $4 == secret ]]; then printf %s "$BACKUP_PASSWORD" | base64; else echo 1; fi ;;
 		esac
 	}
-	nats() { [[ $NATS_USER != backup ]] || command nats "${@:1:3}" "${@:6}"; }
+	nats() { command nats "${@:1:3}" "${@:6}"; }
 	export -f kubectl nats
 	bus=$bus deploy/bus/streams.sh "$@" </dev/null
 )
 
 test_4_a_restore_brings_back_the_bill_of_its_backup() { # full (outages): it waits for leases
 	new_bus
+	nats --no-context -s "nats://$bus" --user quota-store --password "$BUS_ACCESS_PASSWORD" stream add QUOTAS --subjects 'quotas.>' --defaults
 	# An earlier release saved USAGE first, so its cursor is ahead of the saved events, which it has counted.
 	bulk legacy "$month" 3
 	bulk events 10
@@ -203,6 +205,20 @@ test_7_the_streams_grow_with_the_volume() { # full (outages): it starts another 
 	BUS_VOLUME_GIB=2 new_bus
 	expect 256 stream BILLS '.config.max_bytes / 1048576'
 	expect 384 stream USAGE '.config.max_bytes / 1048576'
+}
+
+test_8_a_report_covers_only_the_days_that_the_bus_still_has() {
+	period() { get "applications/$application/usage?days=$1" | jq -c '[.days, (.series | length), (.series | map(.ok) | add)]'; }
+	new_bus
+	new_portal
+	while [[ $(date -u +%H%M) == 2359 ]]; do sleep 1; done # the test needs one day
+	expect '[1,1,0]' period 90
+	bulk days "$application" 40
+	expect '[40,40,40]' period 90
+	expect '[7,7,7]' period 7
+	# Half of the days remain, and the oldest of them may be incomplete.
+	limit TOTALS '.state.bytes / 2'
+	expect '[19,19,19]' period 90
 }
 
 run_tests

@@ -1,15 +1,14 @@
 // The caller's own access, beside each view: the key, the plan, the remaining quota, and the calls of this operation.
 import {el, facts, show} from '../dom.js'
 import {keyPanel} from '../key.js'
-import {hasPlans, planNamed, planSummary} from '../plans.js'
-import {quotaView} from '../quota.js'
+import {hasPlans, planSummary} from '../plans.js'
+import {quotaDays, quotaView} from '../quota.js'
 import {get, portal} from '../server.js'
 import {planNews, suspensionNews} from '../upgrade.js'
-import {callsOf, readUsage} from '../usage.js'
-import {counted, DAY_S} from '../words.js'
+import {callsOf, periodOf, readUsage} from '../usage.js'
+import {counted} from '../words.js'
 
 const DAYS = 7
-const MAX_DAYS = 90
 const COUNTED_MS = 35000 // until a call is in the usage
 
 async function readSubscription(api, id) {
@@ -17,12 +16,14 @@ async function readSubscription(api, id) {
 	return {application, subscription: application.subscriptions.find(subscription => subscription.api.id === api.id)}
 }
 
-// {application, subscription, row, quotaRow}. The last call of a long quota window may be older than DAYS.
+// {application, subscription, report, row, quotaRow}. The last call of a long quota window may be older than DAYS.
 async function readAccess(api, id) {
-	const rowOf = async days => (await readUsage(`/applications/${id}`, days)).rows.find(row => row.api === api.id) ?? null
-	const [{application, subscription}, row] = await Promise.all([readSubscription(api, id), rowOf(DAYS).catch(() => undefined)])
-	const days = Math.ceil(planNamed(api.plans, subscription?.policy)?.limit?.seconds / DAY_S) + 1
-	return {application, subscription, row, quotaRow: row === null && days > DAYS ? await rowOf(Math.min(days, MAX_DAYS)) : row}
+	const read = days => readUsage(`/applications/${id}`, days)
+	const rowOf = ({rows}) => rows.find(row => row.api === api.id) ?? null
+	const [{application, subscription}, report] = await Promise.all([readSubscription(api, id), read(DAYS).catch(() => undefined)])
+	const row = report && rowOf(report)
+	const days = quotaDays(api.plans, subscription?.policy)
+	return {application, subscription, report, row, quotaRow: row === null && days > DAYS ? rowOf(await read(days)) : row}
 }
 
 // {view(operation), refresh(), subscription()}. There is one card, so a new secret stays visible from one view to the next.
@@ -36,11 +37,11 @@ export function accessCard(api, credentials) {
 	let operation
 
 	function showUsage() {
-		const {application, subscription, row, quotaRow} = access
+		const {application, subscription, report, row, quotaRow} = access
 		const calls = operation ? row?.operations[`${operation.method} ${operation.enforced.path}`] ?? 0 : row ? callsOf(row.calls) : 0
 		show(usage, subscription && facts(['Plan', hasPlans(api.plans) && planSummary(api.plans, subscription.policy, subscription.requestedPolicy)],
 			['Quota left', row !== undefined && quotaView(subscription, quotaRow)],
-			['Your usage', row !== undefined && `${counted(calls, 'call')} of this ${operation ? 'operation' : 'API'} in ${DAYS} days`]))
+			['Your usage', row !== undefined && `${counted(calls, 'call')} of this ${operation ? 'operation' : 'API'} ${periodOf(report)}`]))
 		show(news, subscription && [suspensionNews(application), planNews(subscription)])
 	}
 

@@ -58,15 +58,16 @@ test_each_broken_operation_has_its_callers() {
 	apictl add-env -e k8s --apim="$portal"
 	eventually admin_password
 	admin_password | apictl login k8s -u admin --password-stdin
+	while [[ $(date -u +%H%M) == 2359 ]]; do sleep 1; done # the test needs one day
 	eventually nats --no-context -s "nats://$bus" --user gateway --password "$GATEWAY_PASSWORD" --inbox-prefix _INBOX.gateway \
-		request evt.usage.default.orders -H ce-subject:default/orders "$(jq -nc '{to: (now | todate), usage: [
+		request evt.usage.default.orders -H ce-subject:default/orders "$(jq -nc '{to: (now - 86400 * 4 | todate), usage: [
 		["POST", "/orders", "till"], ["PUT", "/orders/{id}", "billing"], ["PUT", "/orders/{n}", "billing"], ["GET", "/orders/{id}", "reader"] |
 		{api: "Orders", version: "v1", method: .[0], path: .[1], application: .[2], status: 200, count: 3}]}')"
 	eventually says 'called by till' callers
 	eventually says 'called by billing' callers
-	expect 'POST /orders, called by till: 3 calls in the last 30 days
-PUT /orders/{id}, called by billing: 6 calls in the last 30 days' callers
-	says 'no call of GET /status' edited /status/d -e k8s
+	expect 'POST /orders, called by till: 3 calls in the last 5 days
+PUT /orders/{id}, called by billing: 6 calls in the last 5 days' callers
+	says 'no call of GET /status in the last 5 days' edited /status/d -e k8s
 }
 
 test_a_document_that_is_not_rolled_out_is_not_the_old_one() {

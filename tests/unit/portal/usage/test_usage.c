@@ -199,7 +199,7 @@ static void removed_operation_names_its_callers(void **state)
 	store(s, YESTERDAY, "{" KEY ",'count':3,'method':'GET','path':'/b'}");
 	store(s, TODAY, "{" KEY ",'count':4,'method':'GET','path':'/b'}");
 	assert_json(s, upload(s, "POST", impact, document, strlen(document)).json,
-		"{'removed':[{'method':'GET','path':'/b','callers':"
+		"{'days':7,'removed':[{'method':'GET','path':'/b','callers':"
 		"[{'application':'" APPLICATION
 		"','name':'till','owner':'ann','calls':7,'yesterday':3}]}]}");
 	assert_int_equal(upload(s, "POST", impact, "[", 1).status, 400);
@@ -219,7 +219,7 @@ static void operations_name_their_clients_of_30_days(void **state)
 		"{'application':'job','count':8," GET_B "},{'application':'','count':16," GET_B
 		"}");
 	assert_json(s, ask(s, "GET", path, NULL).json,
-		"{'operations':[{" GET_B ",'clients':["
+		"{'days':30,'operations':[{" GET_B ",'clients':["
 		"{'kind':'application','name':'till','owner':'ann','calls':1},"
 		"{'kind':'client','name':'job','calls':12},{'kind':'others','name':'others','calls':16}]}]}");
 }
