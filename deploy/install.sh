@@ -56,7 +56,7 @@ if [[ -n ${NO_BINDER:-} || ( -n $binder && $binder != *clusterrolebinding* ) ]];
 	echo "install: administrators create the RoleBindings of the services. See docs/rights.md"
 fi
 if [[ $("$kubectl" get --raw /apis/admissionregistration.k8s.io/v1) == *validatingadmissionpolicies* ]]; then
-	"$kubectl" apply -f "$HERE/admission" | sed '/unchanged$/d'
+	apply admission
 else
 	echo "install: before Kubernetes 1.30, no policy limits the RoleBindings that the watcher can create. See docs/rights.md"
 fi

@@ -37,7 +37,7 @@ if [[ -n ${DOCKER_USERNAME:-} ]]; then
 	echo "s|^  password: \"\"|  password: $(printf %s "${DOCKER_PASSWORD:-}" | base64 -w0)|" >>"$script"
 fi
 
-for folder in crds controller-artifacts controller-configs api-portal; do
+for folder in crds admission controller-artifacts controller-configs api-portal; do
 	mkdir -p "$out/$folder"
 	rm -f "$out/$folder"/*.yaml
 	for file in "$HERE/$folder"/*.yaml; do

@@ -343,7 +343,7 @@ test_render_names_the_users_registry_and_fills_in_the_two_values() {
 	grep -q 'image: registry.example/apim/operator@sha256:0$' "$TMP/rendered/controller-artifacts/api-svc.yaml"
 	grep -q 'image: registry.example/apim/nats:latest$' "$TMP/rendered/controller-artifacts/10-nats.yaml"
 	grep -q 'value: registry.example/apim/gateway:latest$' "$TMP/rendered/controller-artifacts/api-svc.yaml"
-	k apply --dry-run=server -f "$TMP/rendered/controller-configs/" >/dev/null
+	k apply --dry-run=server -f "$TMP/rendered/admission/" -f "$TMP/rendered/controller-configs/" >/dev/null
 	k create --dry-run=client -o json -f "$TMP/rendered/controller-configs/docker_secret_template.yaml" |
 		jq -e '.data | map_values(@base64d) == {username: "u&|/", password: "p"}'
 	k create --dry-run=client -o json -f "$TMP/rendered/controller-configs/controller_conf.yaml" |
