@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # run.sh GATEWAYS [COUNTERS [SECONDS [LIMIT_MIB]]]: measures the shipped bus with full streams, a real portal and simulated gateways.
 # Prints the figures for docs/how-to/scale-the-operator.md. Fails if the bus loses calls or exceeds LIMIT_MIB, by default its shipped limit.
-# BUS_VOLUME_GIB=2 doubles the streams.
+# It also fails if the idle bus exceeds its memory request. BUS_VOLUME_GIB=2 doubles the streams.
 set -euo pipefail
 # shellcheck source=tests/integration/support/shell.sh
 . "$(dirname "$0")/../../tests/integration/support/shell.sh"
@@ -52,6 +52,14 @@ streams_fill() {
 	stop "$pid"
 }
 
+request_check() {
+	local request_mib idle_mib
+	request_mib=$(($(server_field resources.requests.memory | tr -d Mi) * BUS_VOLUME_GIB))
+	idle_mib=$(awk '/VmRSS/ { print int($2 / 1024) }' "/proc/$server/status")
+	echo "With full streams and no gateway, NATS uses $idle_mib MiB, and requests $request_mib MiB."
+	((idle_mib <= request_mib))
+}
+
 make --no-print-directory -s build/release/bench/bus-gateway
 install_bus_pod
 sed -i "s/max_file: 900/max_file: $((900 * BUS_VOLUME_GIB))/" "$TMP/nats/nats.conf"
@@ -62,6 +70,7 @@ limit_mib=${4:-$(server_field resources.limits.memory | tr -d Mi)}
 GOGC=$(server_field 'env[?(@.name=="GOGC")].value') GOMEMLIMIT=${limit_mib}000000 GODEBUG=gctrace=1 start_server 2>"$TMP/prepare.log"
 start_sidecar
 eventually test -e "$STORE_DIR/jetstream/QUOTAS/streams/QUOTAS"
+request_check
 NATS_CA_PEM=$(<"$TMP/ca.crt") start_portal
 ask POST /auth/password -c "$TMP/cookies" -H "Origin: $portal" -d user=admin --data-urlencode "password=$(admin_password)" >/dev/null
 KEY=$(entry apim-bus-credentials wso2-system gateway-key) PORTAL=$portal \

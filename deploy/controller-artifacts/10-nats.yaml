@@ -472,7 +472,8 @@ spec:
             - {name: access, mountPath: /etc/nats-access, readOnly: true}
             - {name: data, mountPath: /data}
           resources:
-            requests: {cpu: 200m, memory: 64Mi}
+            # The indexes of full streams take this memory, even while the bus is idle.
+            requests: {cpu: 200m, memory: 320Mi}
             # 256Mi are for the gateways, and 512Mi for the indexes and cached blocks of a full volume.
             limits: {memory: 768Mi}
           securityContext:

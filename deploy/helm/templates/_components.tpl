@@ -28,6 +28,13 @@
   {{- end }}
 {{- end }}
 
+{{- /* Prints the bytes of a quantity of memory. */}}
+{{- define "apim.bytes" }}
+  {{- $unit := regexFind "[kKMGT]i?$" (toString .) }}
+  {{- $factors := dict "" 1 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 "Ti" 1099511627776 }}
+  {{- mulf (toString . | trimSuffix $unit) (get $factors $unit) | int64 }}
+{{- end }}
+
 {{- /* Applies .settings to the Deployment or StatefulSet .object. */}}
 {{- define "apim.workload" }}
   {{- $s := .settings }}
@@ -38,6 +45,11 @@
   {{- include "apim.add" (dict "object" $pod "members" (pick $s "nodeSelector" "tolerations" "affinity" "volumes")) }}
   {{- range $key, $value := pick $s "priorityClassName" "topologySpreadConstraints" }}
     {{- if $value }}{{ $_ := set $pod $key $value }}{{ end }}
+  {{- end }}
+  {{- /* Kubernetes refuses a request above the limit, so a low limit also lowers the default request. */}}
+  {{- $requests := (first $pod.containers).resources.requests }}
+  {{- with (($s.resources).limits).memory }}
+    {{- if lt (include "apim.bytes" . | int64) (include "apim.bytes" $requests.memory | int64) }}{{ $_ := set $requests "memory" . }}{{ end }}
   {{- end }}
   {{- include "apim.add" (dict "object" (first $pod.containers) "members" (pick $s "resources" "volumeMounts")) }}
   {{- include "apim.setEnv" (dict "container" (first $pod.containers) "env" $s.env) }}

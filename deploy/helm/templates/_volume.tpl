@@ -13,6 +13,7 @@
     {{- $_ := set (first $o.spec.volumeClaimTemplates).spec.resources.requests "storage" (printf "%dGi" $gi) }}
     {{- /* The server indexes the portal's totals in memory, and caches them while they are read. */}}
     {{- $_ := set (first $o.spec.template.spec.containers).resources.limits "memory" (printf "%dMi" (add 256 (mul 512 $gi))) }}
+    {{- $_ := set (first $o.spec.template.spec.containers).resources.requests "memory" (printf "%dMi" (mul 320 $gi)) }}
     {{- $size := dict "name" "QUOTA_STORE_MIB" "value" (mul 128 $gi | toString) }}
     {{- include "apim.setEnv" (dict "container" (last $o.spec.template.spec.containers) "env" (list $size)) }}
   {{- end }}

@@ -13,6 +13,7 @@ set -uo pipefail
 plain_manifests() {
 	for name in "${images[@]}"; do echo "$name=registry.example/apim/$name@$digest"; done >"$TMP/images.env"
 	deploy/render.sh registry.example/apim "$TMP/images.env" "$TMP/plain" >&2
+	rm -r "$TMP/plain/admission" # only for Kubernetes 1.30 or later
 	awk 'FNR == 1 { print "---" } 1' "$TMP"/plain/*/*.yaml | normalize
 }
 
@@ -23,6 +24,12 @@ test_the_chart_has_the_plain_manifests() {
 			| (.[] | select(.kind == "ConfigMap").data) |= with_entries(select(.key == "operatorMode" or (.value | IN("", "default") | not)))
 			| del(.. | objects | select(.name | IN("BUILD_PARALLELISM", "INITIAL_SECURITY")))' | jq -S 'sort_by(.kind, .metadata.namespace, .metadata.name)' |
 		diff "$TMP/wanted" -
+}
+
+test_the_memory_request_of_the_bus_follows_its_volume_and_fits_its_limit() {
+	request() { render --set "bus.volumeSize=4Gi,components.nats.resources.limits.memory=$1" | jq -r '.[] | select(.kind == "StatefulSet").spec.template.spec.containers[0].resources.requests.memory'; }
+	expect 1280Mi request 1.5Gi
+	expect 1G request 1G
 }
 
 # Helm skips a hook after a failed wait, and Argo CD deletes and creates its object at every sync.
