@@ -34,6 +34,8 @@ def generated_for($owners; $lost_claims):
 	| select($wanted[.metadata | .ownerReferences[0].uid // .namespace])
 	| select(any(.metadata.labels[$lost_claims[] | claim_label]; . != null) | not);
 
+def has_credentials: .kind == "Secret" and (.metadata.name | test("-credentials-|(-security|\\.access-[0-9]+)$"));
+
 def with_new_uids($owners):
 	.metadata.namespace as $namespace | select(.metadata.ownerReferences)
 	| .metadata.ownerReferences |= map(.uid = $owners[{apiVersion, kind, metadata: {name, namespace: $namespace}} | key].metadata.uid | select(.uid));

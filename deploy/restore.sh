@@ -1,12 +1,13 @@
 #!/usr/bin/env bash
-# restore.sh BACKUP [NAMESPACE...]: restores the output of backup.sh, or only these namespaces of it. See docs/backup.md.
-# It replaces existing objects, deletes none, and can be run again after a failure. It needs kubectl and jq.
 # shellcheck disable=SC2016 # the variables in single quotes are jq's
+# restore.sh [OPTION...] BACKUP [NAMESPACE...]: restores the output of backup.sh, or only these namespaces of it. See docs/backup.md.
+# It deletes no object, and can be run again after a failure. It needs kubectl and jq.
+#
+#   --missing       only create the missing objects, and list those that differ; use this in a cluster that is in use
+#   --dry-run       print the changes without making them
+#   --context NAME  use this context of kubectl instead of the current one
+#   --force         restore even if the cluster has APIs and other keys than the backup
 set -euo pipefail
-if (($# == 0)) || [[ $1 == -* ]]; then
-	sed -n '2,3s/^# //p' "$0" >&2
-	exit 2
-fi
 here=$(dirname "$(readlink -f "$0")")
 tmp=$(mktemp -d)
 trap 'rm -rf "$tmp"' EXIT
@@ -14,7 +15,36 @@ ATTEMPTS=5
 MANAGER=apim-restore # as in restore.jq
 
 fail() { echo "error: $*" >&2; exit 1; }
-query() { jq -c -L "$here" "include \"restore\"; $1" "${@:2}"; } # FILTER ARGUMENT...
+query() { jq -c -L "$here" "include \"restore\"; include \"restore-plan\"; $1" "${@:2}"; } # FILTER ARGUMENT...
+kubectl() { command kubectl ${context:+"--context=$context"} "$@"; }
+
+usage() { # [ERROR]
+	(($# == 0)) || echo "error: $1" >&2
+	sed -n '3,/^set/s/^# \{0,1\}//p' "$0" >&2
+	exit 2
+}
+
+arguments_parse() {
+	context='' is_missing_only=false is_dry_run=false is_forced=false operands=()
+	while (($# > 0)); do
+		case $1 in
+		--missing) is_missing_only=true ;;
+		--dry-run) is_dry_run=true ;;
+		--force) is_forced=true ;;
+		--context=?*) context=${1#*=} ;;
+		--context | --context=)
+			[[ $1 == --context && ${2:-} == [^-]* ]] || usage "--context needs a name from \"kubectl config get-contexts\""
+			context=$2
+			shift
+			;;
+		-h | --help) usage ;;
+		-*) usage "there is no option $1" ;;
+		*) operands+=("$1") ;;
+		esac
+		shift
+	done
+	((${#operands[@]} > 0)) || usage
+}
 
 # A set is a file in $tmp with one saved object on each line.
 
@@ -25,13 +55,17 @@ compare() {
 		query "(\$live | by_key) as \$live | inputs | {saved: ., live: \$live[key]} | $2" -n --slurpfile live "$tmp/live" "$tmp/$1"
 }
 
-# write SET FILTER VERB [FLAG...]: sends the objects that the filter prints. A running controller can cause conflicts, so it retries.
+# write SET FILTER VERB [FLAG...]: sends the objects that the filter prints. A running controller can cause conflicts, so it retries
+# the objects that failed. Sending the others again would make the controller write them again, too.
 write() {
 	local attempt
+	cp "$tmp/$1" "$tmp/pending"
 	for ((attempt = 1; attempt <= ATTEMPTS; attempt++)); do
-		compare "$1" "changes($2)" >"$tmp/changes" || return 1
+		compare pending "changes($2)" >"$tmp/changes" || return 1
 		[[ -s $tmp/changes ]] || return 0
-		kubectl "${@:3}" --field-manager="$MANAGER" --validate=false -f "$tmp/changes" >/dev/null 2>"$tmp/errors" && return
+		kubectl "${@:3}" --field-manager="$MANAGER" --validate=false -f "$tmp/changes" -o json >"$tmp/written" 2>"$tmp/errors" && return
+		query '($written | by_key) as $written | inputs | select($written[key] | not)' -n --slurpfile written "$tmp/written" "$tmp/pending" >"$tmp/failed"
+		mv "$tmp/failed" "$tmp/pending"
 		sleep "$attempt"
 	done
 	cat "$tmp/errors" >&2
@@ -39,7 +73,7 @@ write() {
 }
 
 contents_restore() {
-	write "$1" 'select(.live) | replacement' replace
+	$is_missing_only || write "$1" 'select(.live) | replacement' replace
 	write "$1" 'select(.live | not) | .saved | manifest' create
 }
 
@@ -56,16 +90,54 @@ managers_restore() {
 
 backup_read() { # BACKUP [NAMESPACE...]
 	local namespace
-	if ! jq -c 'select(.kind == "List" and (.items | length > 0))' "$1" >"$tmp/backup" || [[ ! -s $tmp/backup ]]; then
+	if ! jq -c 'select(.kind == "List" and any(.items[]; .kind == "Namespace" or (.apiVersion | startswith("wso2.com/"))))' "$1" >"$tmp/backup" || [[ ! -s $tmp/backup ]]; then
 		fail "$1 is not a backup; pass a file that backup.sh wrote"
 	fi
 	query saved_items "$tmp/backup" >"$tmp/all"
-	query 'select(home | is_chosen)' "$tmp/all" --args "${@:2}" >"$tmp/items"
+	query 'select(is_wanted)' "$tmp/all" --args "${@:2}" >"$tmp/items"
 	for namespace in "${@:2}"; do
 		[[ -n $(query 'select(home == $name).kind' --arg name "$namespace" "$tmp/items") ]] ||
 			fail "$1 has no namespace \"$namespace\"; it has $(query 'map(home // empty) | unique | join(", ")' -rs "$tmp/all")"
 	done
-	query 'select(is_reconciled | not)' "$tmp/items" >"$tmp/inputs"
+}
+
+# Prints the context, and keeps it for all later requests, even if another terminal changes the current one.
+cluster_open() {
+	[[ -n $context ]] || context=$(kubectl config current-context 2>/dev/null) || true
+	echo "context: ${context:-(none)}"
+	{
+		kubectl get crds -o 'jsonpath={range .items[?(@.spec.group=="wso2.com")]}{.spec.names.kind}{"\n"}{end}'
+		kubectl get --raw /apis/admissionregistration.k8s.io/v1 | jq -r '.resources[].kind'
+		printf '%s\n' Namespace ConfigMap Secret NetworkPolicy
+	} | jq -R . >"$tmp/kinds"
+}
+
+# Each installation generates its own apim-api-keys. A cluster without that Secret may need it from this backup.
+cluster_check() {
+	local live saved apis
+	grep -qx '"API"' "$tmp/kinds" || return 0
+	live=$(kubectl get secret apim-api-keys -n wso2-system --ignore-not-found -o json | jq -cS .data)
+	saved=$(query 'select(key == "v1/Secret/wso2-system/apim-api-keys").data' -S "$tmp/all")
+	[[ -n $live && $live != "$saved" ]] || return 0
+	apis=$(kubectl get apis.wso2.com --all-namespaces -o name)
+	[[ -z $apis ]] || fail "this cluster has APIs, and its Secret wso2-system/apim-api-keys differs from the backup," \
+		"so it may be another installation; choose the cluster with --context, or add --force"
+}
+
+# Compares the chosen objects with the cluster, prints what will happen, and sorts those to write into `inputs`, `claims` and `owners`.
+plan_make() { # [NAMESPACE...]
+	local kinds=(--slurpfile kinds "$tmp/kinds")
+	query 'select(is_claim | not)' "$tmp/items" | cat - "$tmp/claims" >"$tmp/chosen"
+	query 'select(.kind | IN($kinds[]))' "${kinds[@]}" "$tmp/chosen" >"$tmp/served"
+	query 'select(.kind | IN($kinds[]) | not)' "${kinds[@]}" "$tmp/chosen" >"$tmp/unserved"
+	query 'select(is_admission_policy) | "warning: \(title) is left out, because it needs Kubernetes 1.30; see docs/rights.md"' -r "$tmp/unserved" >&2
+	compare served . >"$tmp/pairs"
+	query 'select(is_admission_policy | not) | {saved: .}' "$tmp/unserved" >>"$tmp/pairs"
+	query "plan($is_missing_only)" -s "$tmp/pairs" --args "$@" >"$tmp/plan"
+	query plan_line -r "$tmp/plan"
+	query 'select(.action != "keep").saved' "$tmp/plan" >"$tmp/items"
+	query 'select(is_reconciled or is_claim | not)' "$tmp/items" >"$tmp/inputs"
+	query 'select(is_claim)' "$tmp/items" >"$tmp/claims"
 	query 'select(is_reconciled)' "$tmp/items" >"$tmp/owners"
 }
 
@@ -86,9 +158,9 @@ definitions_restore() {
 # Sorts the records of the chosen namespaces' base paths into `claims`, and `lost-claims` for those that others have taken since.
 claims_choose() { # [NAMESPACE...]
 	echo '{"items": []}' >"$tmp/holders"
-	(($# == 0)) || kubectl get configmaps -n wso2-system -l apim.wso2.com/holder -o json >"$tmp/holders"
+	if (($# > 0)) || $is_missing_only; then kubectl get configmaps -n wso2-system -l apim.wso2.com/holder -o json >"$tmp/holders"; fi
 	query 'map(select(is_claim)) | (($holders[0].items | map(.data)) - map(.data)) as $newer
-		| .[] | select(.data.namespace | is_chosen) | {record: ., is_lost: (.data | overlaps($newer[]))}' \
+		| .[] | select(any(home, .data.namespace; is_chosen)) | {record: ., is_lost: (.data | overlaps($newer[]))}' \
 		-s --slurpfile holders "$tmp/holders" "$tmp/all" --args "$@" >"$tmp/verdicts"
 	query 'select(.is_lost | not).record' "$tmp/verdicts" >"$tmp/claims"
 	query 'select(.is_lost).record' "$tmp/verdicts" >"$tmp/lost-claims"
@@ -97,8 +169,10 @@ claims_choose() { # [NAMESPACE...]
 }
 
 # Generated objects come before their owners, so that a running operator finds them and does not start from nothing.
+# With --missing, the gateways wait for the operator to write their credentials, because the saved ones may have been revoked.
 generated_restore() {
-	query 'generated_for($owners; $lost)' --slurpfile owners "$tmp/lost-owners" --slurpfile lost "$tmp/lost-claims" "$tmp/backup" >"$tmp/generated"
+	query 'generated_for($owners; $lost) | select($is_missing_only and has_credentials | not)' --argjson is_missing_only "$is_missing_only" \
+		--slurpfile owners "$tmp/lost-owners" --slurpfile lost "$tmp/lost-claims" "$tmp/backup" >"$tmp/generated"
 	write generated 'select(.live | not) | .saved | manifest | orphan' create || is_complete=false
 	write generated 'select(.live | is_unfinished) | with_managers' replace
 }
@@ -109,11 +183,21 @@ owner_references_restore() {
 	write children with_owner replace
 }
 
+arguments_parse "$@"
+set -- "${operands[@]}"
 backup_read "$@"
+cluster_open
+$is_forced || cluster_check
+claims_choose "${@:2}"
+plan_make "${@:2}"
+if $is_dry_run; then
+	echo "this was a dry run, so nothing was changed"
+	exit
+fi
+
 is_complete=true
 trap '(($? == 0)) || echo "error: the restore is incomplete; correct the error above, and run this command again" >&2; rm -rf "$tmp"' EXIT
 definitions_restore
-claims_choose "${@:2}"
 contents_restore inputs
 contents_restore claims
 managers_restore inputs

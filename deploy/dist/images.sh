@@ -64,7 +64,7 @@ for name in operator portal toolkit gateway nats kaniko products samples; do
 	sbom_write "$name" "${digest#sha256:}" <"$work/components" >"$layout/apim-image-$name-$version.spdx.json"
 done
 echo "$version" >"$layout/VERSION"
-cp -r deploy/dist/push.sh deploy/{backup.sh,restore.sh,restore.jq,crds} deploy/bus/streams.sh LICENSE NOTICE "$layout"
+cp -r deploy/dist/push.sh deploy/{backup.sh,restore.sh,restore.jq,restore-plan.jq,crds} deploy/bus/streams.sh LICENSE NOTICE "$layout"
 cp deploy/quickstart/registry.yaml "$layout/trial-registry.yaml"
 install -m 755 deploy/quickstart/quickstart.sh "$out"
 mkdir "$layout/sample"

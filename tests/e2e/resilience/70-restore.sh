@@ -43,12 +43,13 @@ before="$(digest pets) $(digest store)"
 deploy/backup.sh | jq --arg ns "$NS" '.items |= map(select(.metadata | .namespace // .name | startswith("e2e-") and . != $ns | not))' >"$TMP/backup.json"
 
 empty_the_cluster() {
-	kubectl delete namespace "$NS" wso2 "$SYSTEM" --timeout=3m && kubectl delete -f deploy/crds/ &&
+	kubectl delete namespace "$NS" wso2 "$SYSTEM" --timeout=3m && kubectl delete -f deploy/crds/ -f deploy/admission/ &&
 		rm -rf "${NATS_VOLUME:?}"/* && kubectl patch pv nats-data --type=json -p '[{"op": "remove", "path": "/spec/claimRef"}]'
 }
-restore() { awk -v RS='```' '/controller-artifacts/' docs/backup.md | sed "1d; s|backup.json|$TMP/&|; s|-f deploy/|-f build/deploy/|g" | bash -ex; }
+restore() { awk -v RS='```' '/controller-artifacts/' docs/backup.md | sed "1d; s|backup.json|$TMP/&|" | bash -ex; }
 now "the cluster is emptied" empty_the_cluster
 now "the commands of the manual restore it" restore
+now "with its protections" kubectl get -f deploy/admission/ -f deploy/controller-configs/network_policy.yaml
 restore_streams() { awk -v RS='```' '/restore streams/' docs/backup.md | sed "1d; s| streams\$| $TMP/streams|" | bash -ex; }
 now "and the streams" restore_streams
 now "the usage totals are back" has_messages TOTALS

@@ -151,6 +151,16 @@ test_3_the_script_restores_it_beside_the_operator_and_after_a_failure() {
 	property_holds
 }
 
+test_3b_deleted_apis_return_without_a_key_that_was_revoked_since() {
+	lose '.metadata.namespace == "prod" and (.kind == "API" or .metadata.ownerReferences[0].kind == "API" or .metadata.name == "broken")'
+	deploy/restore.sh --missing "$backup" prod >"$TMP/said"
+	grep 'keep Security prod/keys, which differs' "$TMP/said"
+	k get secrets -n prod -o json | jq -e 'all(.items[].data[]? | @base64d; contains("contractor") | not)'
+	start_operator
+	eventually shows prod/{pay,broken}'-credentials-keys has the key of billing' 'broken Accepted=False' "$(grep 'back runs' "$TMP/at-backup")" 'common serves.*/member'
+	fails grep contractor "$TMP/state"
+}
+
 # velero CONDITION: creates those objects in a random order, without uids, owners, status and addresses, and gives git its fields again.
 velero() {
 	local object

@@ -1,0 +1,61 @@
+# Decides which objects restore.sh creates, replaces and keeps. $ARGS.positional has the chosen namespaces.
+include "restore";
+
+def title: "\(.kind) \([.metadata | .namespace // empty, .name] | join("/"))";
+
+# ---- the objects of the chosen namespaces ----
+
+def applies_to($namespace):
+	def matches: any(.[]; sub("\\*"; ".*") as $pattern | $namespace | test("^\($pattern)$"));
+	.spec | (.namespaces // ["*"] | matches) and (.exceptNamespaces // [] | matches | not);
+
+def is_admission_policy: .kind | startswith("ValidatingAdmissionPolicy");
+
+def is_wanted:
+	(home | is_chosen)
+	or (.kind == "APIPolicy" and any(applies_to($ARGS.positional[]); .))
+	or (is_admission_policy and ("wso2-system" | is_chosen));
+
+# ---- Secrets and ConfigMaps that are in use ----
+
+# Returns the keys of those that the object names. Its status adds those that its documents and policies name.
+def references:
+	.metadata.namespace as $namespace
+	| def keys_of($kind): .. | strings | "v1/\($kind)/\($namespace)/\(.)";
+	(.spec | .project, (.definition | .configmapName, .swaggerConfigmapNames, .overlays, .hooks) | keys_of("ConfigMap")),
+	(.spec | .tlsSecretName, .backendSecrets, .definition.endpointCertificates, (., .securityConfig[]? | .certificate, .credentials) | keys_of("Secret")),
+	(.status.dependencies[]? | "v1/\(.kind)/\(.namespace // $namespace)/\(.name)");
+
+# The operator and the portal know their own objects by name.
+def is_of_installation:
+	.metadata | (.namespace | IN("wso2-system", "wso2"))
+	and ((.labels["app.kubernetes.io/part-of"] | IN("apim-operator", "apim.wso2.com"))
+		or (.name | test("^(apim-|portal|wso2|claim-|docker-)|^(analytics|bus|controller)-config$|-configs$")));
+
+# ---- the plan ----
+
+# Ignores what only the live object has in its metadata, because other controllers add labels and annotations.
+def differs:
+	def contents: del(.metadata, .status, .spec.override, .spec.updateTimeStamp);
+	def marks: del(last_applied).metadata | {labels: (.labels // {}), annotations: (.annotations // {})};
+	(.saved | contents) != (.live | contents) or (.live | marks) * (.saved | marks) != (.live | marks);
+
+def is_replaceable($references):
+	if .kind == "NetworkPolicy" or is_admission_policy then false
+	elif $ARGS.positional == [] then true
+	elif .kind | IN("Secret", "ConfigMap") then $references[key] or is_of_installation
+	else .kind != "APIPolicy" end;
+
+# Adds `action` to each {saved, live} of an array. An object needs "finish" if an interrupted restore has created it.
+def plan($is_missing_only):
+	INDEX(.[].saved | select(.apiVersion | startswith("wso2.com/")) | references; .) as $references
+	| .[] | .action = (
+		if .live == null then "create"
+		elif ($is_missing_only | not) and (.saved | is_replaceable($references)) then "replace"
+		elif (.live | is_unfinished) and (differs | not) then "finish"
+		else "keep" end);
+
+def plan_line:
+	if .action == "create" or (.action == "replace" and replacement != .live) then "\(.action) \(.saved | title)"
+	elif .action == "keep" and differs then "keep \(.saved | title), which differs from the backup"
+	else empty end;

@@ -1,0 +1,121 @@
+#!/usr/bin/env bash
+# test_restore_live.sh: a restore harms nothing else in a cluster that is in use, and drops no protection. No operator runs. Tests run in order.
+# full (outages): it restores several times
+# shellcheck disable=SC2317 # tests are called by name
+set -uo pipefail
+# shellcheck source=tests/integration/support/shell.sh
+. "$(dirname "$0")/../support/shell.sh"
+backup=$TMP/backup.json
+
+k() { kubectl "$@"; }
+restore() { deploy/restore.sh "$backup" "$@" | tee "$TMP/said"; }
+said() { same "$(printf '%s\n' "$@" | sort)" "$(sed '1d; $d' "$TMP/said" | sort)"; }
+versions() { k get apis,securities,apipolicies,secrets,configmaps,networkpolicies -A -o json | jq -c '.items[].metadata | [.name, .resourceVersion]'; }
+values() { k get -n shop "$@" -o 'jsonpath={.items[*].data.day}'; }
+custom() { printf -- '---\n{apiVersion: wso2.com/v1alpha1, kind: %s, metadata: {%s}, spec: {%s}}\n' "$@"; }
+data() { printf -- '---\n{apiVersion: v1, kind: %s, metadata: {namespace: %s, name: %s}, data: {day: %s}}\n' "$@"; }
+
+# Sets everything that changes after the backup. DAY is also valid base64.
+objects_apply() { # DAY NUMBER
+	local name
+	{
+		for name in orders login; do data Secret shop "$name" "$1"; done
+		for name in orders login hook; do data ConfigMap shop "$name" "$1"; done
+		data ConfigMap wso2-system controller-config "$1"
+		data ConfigMap wso2-system istio-ca-root-cert "$1"
+		custom Security 'namespace: shop, name: staff' 'type: basic, securityConfig: [{credentials: login}]'
+		custom Security 'namespace: shop, name: keys' "type: apiKey, consumers: [{name: a, keySha256: ['$(printf %064d "$2")']}]"
+		custom APIPolicy 'name: company' "overrides: {sourceRanges: {allow: [10.$2.0.0/16]}}"
+		printf -- '---\n{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {namespace: shop, name: port}, spec: {ingress: [ports: [port: %s]]}}\n' "$2"
+	} | k apply --validate=false -f -
+}
+
+test_1_a_failed_backup_keeps_the_earlier_one() {
+	deploy/backup.sh "$backup"
+	expect 600 stat -c %a "$backup"
+	cp "$backup" "$TMP/earlier"
+	sed '/client-certificate-data/d; s|client-key-data:.*|token: expired|' "$KUBECONFIG" >"$TMP/expired"
+	KUBECONFIG=$TMP/expired fails deploy/backup.sh "$backup"
+	cmp "$backup" "$TMP/earlier"
+	expect "$backup" compgen -G "$backup*"
+}
+
+test_2_a_dry_run_prints_the_changes_and_makes_none() {
+	objects_apply tues 2
+	k delete api/orders apipolicy/{shops,labs,others} networkpolicy/team-ingress -n shop
+	versions >"$TMP/before"
+	restore --dry-run shop wso2-system
+	expect "context: $(k config current-context)" head -n 1 "$TMP/said"
+	said 'create '{'API shop/orders','APIPolicy shops','NetworkPolicy shop/team-ingress'} \
+		'replace '{'ConfigMap '{shop/orders,shop/hook,wso2-system/controller-config},'Secret shop/login','Security shop/keys'} \
+		'keep '{'ConfigMap '{shop/login,wso2-system/istio-ca-root-cert},'Secret shop/orders','APIPolicy company','NetworkPolicy shop/port'}', which differs from the backup'
+	versions | diff "$TMP/before" -
+}
+
+test_3_missing_changes_no_existing_object() {
+	restore --missing shop
+	grep -x 'keep Security shop/keys, which differs from the backup' "$TMP/said"
+	same '>orders >shops >team-ingress' "$(versions | diff "$TMP/before" - | sed -nE 's/^([<>]) ."([^"]*).*/\1\2/p' | xargs)"
+}
+
+test_4_a_namespace_gets_back_only_what_its_objects_name() {
+	restore shop
+	expect 'mond mond mond' values configmap/{orders,hook} secret/login
+	expect 'tues tues' values configmap/login secret/orders
+	expect 10.2.0.0/16 k get apipolicy company -o 'jsonpath={..allow[0]}'
+	expect 2 k get networkpolicy port -n shop -o 'jsonpath={.spec..port}'
+}
+
+test_5_another_installation_needs_force() {
+	local context
+	data Secret wso2-system apim-api-keys tues | k apply -f -
+	versions >"$TMP/before"
+	fails restore 2>"$TMP/error"
+	fails restore --missing shop 2>>"$TMP/error"
+	expect 2 grep -c 'apim-api-keys differs from the backup' "$TMP/error"
+	versions | diff "$TMP/before" -
+
+	# Without --context, this configuration reaches no cluster.
+	context=$(k config current-context)
+	k config view --raw -o json | jq '.["current-context"] = "gone"' >"$TMP/kubeconfig"
+	KUBECONFIG=$TMP/kubeconfig restore --force --context "$context"
+	grep -x 'replace Secret wso2-system/apim-api-keys' "$TMP/said"
+	expect 'mond mond' values configmap/login secret/orders
+}
+
+test_6_the_operators_namespace_returns_with_its_protections() {
+	local protections=(-f deploy/admission -f deploy/controller-configs/network_policy.yaml)
+	k delete "${protections[@]}"
+	k delete secret apim-api-keys -n wso2-system
+	restore --missing wso2-system
+	k diff "${protections[@]}"
+	k get secret apim-api-keys -n wso2-system
+}
+
+test_7_wrong_arguments_are_refused() {
+	fails restore --replace 2>"$TMP/error"
+	grep 'there is no option --replace' "$TMP/error"
+	fails restore --context --force 2>"$TMP/error"
+	grep 'context needs a name' "$TMP/error"
+	k get configmaps -n shop -o json >"$TMP/list.json"
+	expect_failure 1 "error: $TMP/list.json is not a backup; pass a file that backup.sh wrote" deploy/restore.sh "$TMP/list.json"
+}
+
+set_up() {
+	k create -f deploy/crds
+	k wait --for=condition=Established --timeout="${PATIENCE}s" crd --all
+	for name in wso2-system shop; do k create namespace "$name"; done
+	k apply -f deploy/admission -f deploy/controller-configs/network_policy.yaml
+	k apply -n shop -f deploy/team/network-policies.yaml
+	objects_apply mond 1
+	{
+		data Secret wso2-system apim-api-keys mond
+		custom API 'namespace: shop, name: orders' 'definition: {configmapName: orders}'
+		custom APIPolicy 'name: shops' 'namespaces: ["sh*"], defaults: {retries: 1}'
+		custom APIPolicy 'name: labs' 'namespaces: [lab], defaults: {retries: 1}'
+		custom APIPolicy 'name: others' 'exceptNamespaces: [shop, "wso2*"], defaults: {retries: 1}'
+	} | k apply -f -
+	k patch api orders -n shop --subresource=status --type=merge -p 'status: {dependencies: [{kind: ConfigMap, namespace: shop, name: hook}]}'
+}
+set_up >/dev/null || exit 1
+run_tests
