@@ -36,17 +36,37 @@ static bool sees_cluster(const struct txn *t, const struct entry *e)
 	return caller_publishes(&t->caller, e->gateway);
 }
 
+const char *site_qualifier(const struct txn *t, const struct entry *e)
+{
+	const char *qualifier = NULL;
+
+	vec_foreach (const struct entry *, other, catalog_entries(t->portal->catalog)) {
+		if (other == e || !entries_are_namesakes(other, e) ||
+			!people_may_open(&t->caller, other))
+			continue;
+		if (!e->api.name)
+			return "imported";
+		if (other->api.name && str_eq(other->api.ns, e->api.ns))
+			return e->gateway;
+		qualifier = e->api.ns;
+	}
+	return qualifier;
+}
+
 struct json *site_api_summary(struct txn *t, const struct entry *e)
 {
+	const char *qualifier = site_qualifier(t, e);
 	struct arena *a = t->arena;
 
 	return json_format(a,
 		"{'id':%s,'title':%s,'version':%s,'context':%s,'description':%s,'state':%s,'category':%s,"
-		"'provider':%s,'namespace':%s,'hasGateway':%b,'tags':%j,'deprecated':%l,'sunset':%l}",
+		"'provider':%s,'namespace':%s,'hasGateway':%b,'tags':%j,'deprecated':%l,'sunset':%l,'qualifier':%s}",
 		e->id, e->title, e->version, e->context,
 		arena_printf(a, "%.*s", MAX_DESCRIPTION, e->description), lifecycle_name(e->state),
-		e->category, e->provider, e->api.name && sees_cluster(t, e) ? e->api.ns : NULL,
-		e->api.name != NULL, json_of_texts(a, &e->tags), e->deprecated_s, e->sunset_s);
+		e->category, e->provider,
+		e->api.name && (qualifier || sees_cluster(t, e)) ? e->api.ns : NULL,
+		e->api.name != NULL, json_of_texts(a, &e->tags), e->deprecated_s, e->sunset_s,
+		qualifier);
 }
 
 struct json *site_operation(struct arena *a, const struct json *operation)
@@ -65,8 +85,8 @@ struct json *site_successor(struct txn *t, const struct entry *e)
 
 	if (!next || !people_may_open(&t->caller, next))
 		return NULL;
-	return json_format(t->arena, "{'id':%s,'title':%s,'version':%s}", next->id, next->title,
-		next->version);
+	return json_format(t->arena, "{'id':%s,'title':%s,'version':%s,'qualifier':%s}", next->id,
+		next->title, next->version, site_qualifier(t, next));
 }
 
 static struct json *versions_of(struct txn *t, const struct entry *api)
@@ -75,8 +95,10 @@ static struct json *versions_of(struct txn *t, const struct entry *api)
 
 	vec_foreach (const struct entry *, e, catalog_entries(t->portal->catalog))
 		if (e == api || (str_eq(e->title, api->title) && site_lists(t, e)))
-			json_add(list, json_format(t->arena, "{'id':%s,'version':%s,'state':%s}",
-					       e->id, e->version, lifecycle_name(e->state)));
+			json_add(list, json_format(t->arena,
+					       "{'id':%s,'version':%s,'state':%s,'qualifier':%s}",
+					       e->id, e->version, lifecycle_name(e->state),
+					       site_qualifier(t, e)));
 	return list;
 }
 

@@ -20,6 +20,7 @@
 #include "portal/rest/application/owned.h"
 #include "portal/rest/listed.h"
 #include "portal/rest/page.h"
+#include "portal/site/api.h"
 #include "portal/site/handlers.h"
 #include "portal/usage/bill.h"
 #include "portal/usage/month.h"
@@ -123,6 +124,7 @@ static void subscriptions_add(void *arg, const struct application *app)
 			"{'application':%s,'api':%s,'title':%s,'version':%s,'plan':%s,'planTitle':%s,'status':%s}",
 			app->name, e->id, e->title, e->version, s->policy,
 			json_get_str(plans_find(e->plans, s->policy), "title"), s->status);
+		json_set_str(all->t->arena, view, "qualifier", site_qualifier(all->t, e));
 		if (all->t->caller.role == ROLE_ADMIN)
 			json_set_str(all->t->arena, view, "applicationId", app->id);
 		json_add(all->list, view);

@@ -39,10 +39,10 @@ static struct json *api_key_json(
 
 		if (e && subscription_grants(app, s, e, k->type) &&
 			(!is_publisher || caller_publishes(&t->caller, e->gateway)))
-			json_add(
-				apis, json_format(a,
-					      "{'id':%s,'title':%s,'version':%s,'subscription':%s}",
-					      e->id, e->title, e->version, s->id));
+			json_add(apis,
+				json_format(a,
+					"{'id':%s,'title':%s,'version':%s,'subscription':%s,'qualifier':%s}",
+					e->id, e->title, e->version, s->id, site_qualifier(t, e)));
 	}
 	return json_format(a,
 		"{'id':%s,'kind':'apiKey','keyType':%s,'issued':%l,'expires':%l,'name':%s,'suffix':%s,'apis':%j}",
@@ -84,14 +84,14 @@ static struct json *subscriptions_json(struct txn *t, const struct application *
 					"{'id':%s,'status':%s,'policy':%s,'requestedPolicy':%s,'policyChanged':%l,'since':%l,"
 					"'formerPolicy':%s,'reason':%s,'decision':%j,"
 					"'api':{'id':%s,'title':%s,'version':%s,'state':%s,'sunset':%l,'security':%j,"
-					"'plans':%j,'successor':%j}}",
+					"'plans':%j,'successor':%j,'qualifier':%s}}",
 					s->id, s->status, s->policy, s->requested_policy,
 					s->policy_changed_s, s->since_s, s->former_policy,
 					s->reason, plan_decision_json(t->arena, &s->decision),
 					e->id, e->title, e->version, lifecycle_name(e->state),
 					e->sunset_s, json_of_texts(t->arena, &e->security),
 					plans_offered(t->arena, e, &t->caller),
-					site_successor(t, e)));
+					site_successor(t, e), site_qualifier(t, e)));
 	}
 	return list;
 }

@@ -17,6 +17,7 @@
 #include "portal/people/people.h"
 #include "portal/rest/listed.h"
 #include "portal/rest/record.h"
+#include "portal/site/api.h"
 #include "portal/site/handlers.h"
 
 enum {
@@ -182,11 +183,12 @@ static bool add_requests(void *arg, const char *text, size_t n)
 				json_format(a,
 					"{'id':%s,'name':%s,'owner':%s,'contact':%s,'since':%l,'policy':%s,"
 					"'requested':%l,'reason':%s,"
-					"'requestedPolicy':%s,'api':{'id':%s,'title':%s,'version':%s,'plans':%j}}",
+					"'requestedPolicy':%s,'api':{'id':%s,'title':%s,'version':%s,'plans':%j,'qualifier':%s}}",
 					s->id, app.name, app.owner, app.contact, s->since_s,
 					s->policy, s->requested_s > 0 ? s->requested_s : s->since_s,
 					s->reason, s->requested_policy, e->id, e->title, e->version,
-					plans_offered(a, e, &all->t->caller)));
+					plans_offered(a, e, &all->t->caller),
+					site_qualifier(all->t, e)));
 	}
 	return json_len(all->list) < MAX_REQUESTS;
 }

@@ -9,6 +9,7 @@
 #include "portal/core/txn.h"
 #include "portal/people/people.h"
 #include "portal/rest/record.h"
+#include "portal/site/api.h"
 #include "portal/site/handlers.h"
 
 enum {
@@ -32,6 +33,14 @@ static const char *document_url(const struct txn *t, const struct entry *e)
 	return arena_printf(t->arena, "%s/api/am/store/v1/apis/%s/swagger", t->portal->url, e->id);
 }
 
+static const char *version_text(struct txn *t, const struct entry *e)
+{
+	const char *qualifier = site_qualifier(t, e);
+
+	return markdown_safe(t->arena,
+		qualifier ? arena_printf(t->arena, "%s (%s)", e->version, qualifier) : e->version);
+}
+
 void site_llms(struct txn *t)
 {
 	struct str text;
@@ -44,9 +53,8 @@ void site_llms(struct txn *t)
 	vec_foreach (const struct entry *, e, catalog_entries(t->portal->catalog))
 		if (people_may_see(&t->caller, e))
 			str_addf(&text, "- [%s %s](%s/api/portal/v1/apis/%s/markdown): %s\n",
-				markdown_safe(t->arena, e->title),
-				markdown_safe(t->arena, e->version), t->portal->url, e->id,
-				markdown_safe(t->arena, e->description));
+				markdown_safe(t->arena, e->title), version_text(t, e),
+				t->portal->url, e->id, markdown_safe(t->arena, e->description));
 	web_reply_text(&t->response, 200, "text/markdown; charset=utf-8", text.ptr);
 }
 
@@ -157,7 +165,7 @@ void site_markdown(struct txn *t)
 	str_init(&text, t->arena, MAX_TEXT);
 	str_addf(&text,
 		"# %s %s%s\n\n%s\n\nBase path: `%s`. OpenAPI document: %s\n\n## Operations\n\n",
-		markdown_safe(t->arena, e->title), markdown_safe(t->arena, e->version),
+		markdown_safe(t->arena, e->title), version_text(t, e),
 		entry_is_deprecated(e) ? " (deprecated)" : "",
 		markdown_safe(t->arena, e->description), e->context, document_url(t, e));
 	json_foreach (o, e->operations) {

@@ -13,6 +13,7 @@
 #include "portal/rest/application/owned.h"
 #include "portal/rest/listed.h"
 #include "portal/rest/upload.h"
+#include "portal/site/api.h"
 #include "portal/site/handlers.h"
 #include "portal/usage/report.h"
 #include "portal/usage/total.h"
@@ -60,6 +61,7 @@ static struct json *row_with_names(struct txn *t, const struct json *row, const 
 	if (e) {
 		json_set_str(t->arena, named, "title", e->title);
 		json_set_str(t->arena, named, "version", e->version);
+		json_set_str(t->arena, named, "qualifier", site_qualifier(t, e));
 	}
 	return named;
 }

@@ -10,7 +10,7 @@ import {apiLink, subscriptionsView} from './subscriptions.js'
 import {contactForm, ownerView} from './team.js'
 import {PLAN_LIMIT_REACHED, planNews, suspensionNews, upgradeView} from './upgrade.js'
 import {callsOf, MAX_DAYS, periodOf, readUsage, share, usageView} from './usage.js'
-import {day, DAY_S, moment, now} from './words.js'
+import {apiText, day, DAY_S, moment, now} from './words.js'
 
 const DAYS = 7
 const WARN_S = 30 * DAY_S
@@ -71,7 +71,7 @@ function keysView(application, report, again) {
 function keyForm({id, subscriptions}, again) {
 	const takesApiKeys = subscriptions.some(({api}) => api.security.includes('apiKey'))
 	const name = el('input', {maxlength: 50, placeholder: 'Where it is used'})
-	const apis = select({multiple: true}, subscriptions.filter(({status}) => status === 'UNBLOCKED').map(({api}) => [api.id, `${api.title} ${api.version}`]))
+	const apis = select({multiple: true}, subscriptions.filter(({status}) => status === 'UNBLOCKED').map(({api}) => [api.id, apiText(api)]))
 	const apisField = el('label', {hidden: true}, 'Only for these APIs (optional)', apis)
 	const kind = select({onchange: () => { apisField.hidden = kind.value !== 'apiKey' || apis.length < 2 }}, [['secret', 'Secret, to fetch tokens'], ['apiKey', 'API key']])
 	const type = select({}, [['PRODUCTION', 'Production'], ['SANDBOX', 'Sandbox']])

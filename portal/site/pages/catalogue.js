@@ -5,7 +5,7 @@ import {el, show} from './dom.js'
 import {lead, markdown} from './markdown.js'
 import {countText, resultsView, searchBox} from './search.js'
 import {person, signInLink} from './server.js'
-import {newestFirst, stateMark} from './words.js'
+import {newestFirst, stateMark, versionText} from './words.js'
 
 const WELCOME = '# Find an API\nRead its reference, get a key, and send your first request from the page.'
 
@@ -16,7 +16,7 @@ function card(versions, level) {
 		el(level, {}, el('a', {href: `/devportal/apis/${api.id}`}, api.title)),
 		el('p', {class: 'soft'}, lead(api.description)),
 		el('ul', {class: 'versions', 'aria-label': 'Versions'}, versions.map(version =>
-			el('li', {}, el('a', {class: 'mark', href: `/devportal/apis/${version.id}`}, version.version.replace(/^\d+$/, 'Version $&') || 'no version'), ' ', stateMark(version)))))
+			el('li', {}, el('a', {class: 'mark', href: `/devportal/apis/${version.id}`}, versionText(version).replace(/^\d+(?=$| \()/, 'Version $&') || 'no version'), ' ', stateMark(version)))))
 }
 
 function cards(apis) {

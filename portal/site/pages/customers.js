@@ -6,7 +6,7 @@ import {requirePublisher} from './publisher.js'
 import {ask, get, isGlobalPublisher, portal} from './server.js'
 import {applicationLink, ownerCell, reasonView} from './subscribers.js'
 import {ownerText} from './team.js'
-import {day, SUBSCRIPTION_STATES} from './words.js'
+import {apiText, day, SUBSCRIPTION_STATES} from './words.js'
 
 const PAGE_ROWS = 50
 const MONTHS = 14 // the open one, and 13 closed ones
@@ -18,8 +18,8 @@ function monthOption(monthsAgo) {
 	return [first.toISOString().slice(0, 7), first.toLocaleDateString('en-GB', {month: 'long', year: 'numeric', timeZone: 'UTC'})]
 }
 
-const plansCell = subscriptions => subscriptions.length ? el('ul', {}, subscriptions.map(({api, title, version, plan, planTitle, application, applicationId, status}) =>
-	el('li', {}, el('a', {href: `/devportal/publisher/${api}`}, `${title} ${version}`), `: ${planTitle ?? plan}`,
+const plansCell = subscriptions => subscriptions.length ? el('ul', {}, subscriptions.map(({api, title, version, qualifier, plan, planTitle, application, applicationId, status}) =>
+	el('li', {}, el('a', {href: `/devportal/publisher/${api}`}, apiText({title, version, qualifier})), `: ${planTitle ?? plan}`,
 		el('div', {class: 'soft'}, applicationLink(application, applicationId), status !== 'UNBLOCKED' && ` (${SUBSCRIPTION_STATES[status]})`)))) : '–'
 
 const stateCell = suspension => suspension ? [el('span', {class: 'mark warn'}, 'Suspended'),

@@ -1,8 +1,9 @@
 // The parts of dialogs that name the keys and APIs which an action stops.
 import {el} from './dom.js'
 import {isInUse, keyTitle} from './key.js'
+import {apiText} from './words.js'
 
-export const apiNames = apis => new Intl.ListFormat('en').format(apis.map(api => `${api.title} ${api.version}`))
+export const apiNames = apis => new Intl.ListFormat('en').format(apis.map(apiText))
 
 // Returns the APIs at which a key of the application works. A secret gets tokens for all active subscriptions.
 export const apisOf = (key, {subscriptions}) => key.apis ?? subscriptions

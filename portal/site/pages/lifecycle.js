@@ -6,7 +6,7 @@ import {callerName} from './subscribers.js'
 import {apiLink} from './subscriptions.js'
 import {mailLink} from './team.js'
 import {callsOf, periodOf, readUsage} from './usage.js'
-import {counted, day, DAY_S, newestFirst, now} from './words.js'
+import {apiText, counted, day, DAY_S, newestFirst, now} from './words.js'
 
 const DAYS = 7
 const MAX_ROWS = 10
@@ -26,7 +26,7 @@ const STATES = {
 function contactsView(api, subscribers) {
 	const addresses = [...new Set(subscribers.map(({contact}) => contact).filter(Boolean))]
 	const missing = subscribers.filter(({contact}) => !contact).length
-	const href = `mailto:?bcc=${addresses.map(encodeURIComponent).join(',')}&subject=${encodeURIComponent(`${api.title} ${api.version}`)}`
+	const href = `mailto:?bcc=${addresses.map(encodeURIComponent).join(',')}&subject=${encodeURIComponent(apiText(api))}`
 	return el('p', {}, addresses.length > 0 && [el('a', {href}, `Write to ${counted(addresses.length, 'contact')}`), ' ', copyButton(() => addresses.join(', ')), ' '],
 		missing > 0 && el('span', {class: 'soft'}, `${counted(missing, 'subscriber')} gave no address.`))
 }
@@ -49,8 +49,7 @@ async function affectedView(api, all) {
 // APIs of the same title and version differ by their objects in the cluster.
 async function optionOf({id, name, version}, all) {
 	if (!all.some(other => other.id !== id && other.name === name && other.version === version)) return [id, `${name} ${version}`]
-	const {namespace, object} = await get(portal(`/apis/${id}`))
-	return [id, `${name} ${version} (${object ? `${namespace}/${object}` : 'imported'})`]
+	return [id, apiText(await get(portal(`/apis/${id}`)))]
 }
 
 // {fields, save()}. Other versions of the API come first, and a new deprecation suggests the newest.
@@ -73,7 +72,7 @@ async function deprecationFields(api) {
 function deprecationView(api, again) {
 	const change = async () => {
 		const {fields, save} = await deprecationFields(api)
-		return confirmation('Save', [el('h2', {}, `Deprecation of ${api.title} ${api.version}`), fields], () => save().then(again))
+		return confirmation('Save', [el('h2', {}, `Deprecation of ${apiText(api)}`), fields], () => save().then(again))
 	}
 	return [facts(['End date', api.sunset ? day(api.sunset) : 'none'], ['Successor', api.successor ? apiLink(api.successor) : 'none']), button('Change date or successor', change)]
 }
@@ -90,7 +89,7 @@ export function stateView(api, {availableTransitions}, subscribers, again) {
 		const act = () => ask('POST', publisher(`/apis/change-lifecycle?apiId=${api.id}&action=${encodeURIComponent(event)}`), {}).then(again)
 		if (!['DEPRECATED', 'BLOCKED', 'RETIRED'].includes(targetState)) return act()
 		const [affected, deprecation] = await Promise.all([affectedView(api, subscribers), targetState === 'DEPRECATED' ? deprecationFields(api) : null])
-		return confirmation(verb, [el('h2', {}, `${verb} ${api.title} ${api.version}?`), el('p', {}, meaning), imageWarning(api), deprecation?.fields, affected], async () => {
+		return confirmation(verb, [el('h2', {}, `${verb} ${apiText(api)}?`), el('p', {}, meaning), imageWarning(api), deprecation?.fields, affected], async () => {
 			await deprecation?.save()
 			await act()
 		})

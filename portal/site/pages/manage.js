@@ -7,7 +7,7 @@ import {requirePublisher} from './publisher.js'
 import {ask, get, getAll, isGlobalPublisher, portal, publisher} from './server.js'
 import {callerName, plansView, subscriberOf, subscribersView} from './subscribers.js'
 import {callsOf, periodOf, readUsage, sum, usageView} from './usage.js'
-import {apiHeading, counted, operationName} from './words.js'
+import {apiHeading, apiText, counted, operationName} from './words.js'
 
 const DAYS = 7
 
@@ -76,5 +76,5 @@ export async function managePage(main, id) {
 		usageView({path, days: DAYS, first: readUsage(path, DAYS), column: 'Application', nameOf: callerName, details: report => [byApplication(report), byClient(report)], request: 'Request', empty: 'No calls in this period.'}),
 		api.operations.length > 0 && [el('h2', {}, 'Before you change it'),
 			soft('See which operations a new document removes, and which applications call them. Base path, parameters and schemas are not compared. Nothing is changed.'), impactForm(id)])
-	return `Manage ${api.title} ${api.version}`
+	return `Manage ${apiText(api)}`
 }

@@ -6,7 +6,7 @@ import {planTitle} from './plans.js'
 import {ask, get, isPublisher, person, portal, Refusal} from './server.js'
 import {decisions, ownerCell, reasonView} from './subscribers.js'
 import {ownerText} from './team.js'
-import {counted, moment, stateMark} from './words.js'
+import {apiText, counted, moment, stateMark} from './words.js'
 
 export async function requirePublisher() {
 	if (!await isPublisher()) throw new Refusal(await person() ? 403 : 401, 'This page is for publishers. Ask the administrator of the portal for that role.')
@@ -26,7 +26,7 @@ function apisView(apis, requests, text) {
 	const waiting = Map.groupBy(requests, request => request.api.id)
 	const row = api => {
 		const [namespace, name] = api.gateway?.split('/') ?? ['–', 'Imported']
-		return [el('a', {href: `/devportal/publisher/${api.id}`}, `${api.title} ${api.version}`), namespace, name,
+		return [el('a', {href: `/devportal/publisher/${api.id}`}, apiText(api)), namespace, name,
 			stateMark(api) ?? 'Published', api.subscribers, waiting.get(api.id)?.length ?? 0]
 	}
 	return [soft(shown.length < apis.length && `${shown.length} of `, counted(apis.length, 'API')),
@@ -52,7 +52,7 @@ export async function publisherPage(main) {
 		filter.oninput = () => show(list, apisView(apis, requests, filter.value))
 		filter.oninput()
 		show(waiting, undecidedImports.map(undecidedView), requests.length ? table('Subscriptions that wait for approval', ['Application', 'Owner', 'API', 'Asks for', 'Action'], requests.map(request =>
-			[request.name, ownerCell(request), el('a', {href: `/devportal/publisher/${request.api.id}`}, `${request.api.title} ${request.api.version}`), requestCell(request),
+			[request.name, ownerCell(request), el('a', {href: `/devportal/publisher/${request.api.id}`}, apiText(request.api)), requestCell(request),
 				el('div', {class: 'actions'}, decisions(request.api.plans, {...request, status: 'ON_HOLD'}, fill))]))
 			: soft('No subscription waits for approval.'))
 	}

@@ -3,7 +3,7 @@ import {button} from './action.js'
 import {dialog, el, show} from './dom.js'
 import {findGuides} from './guide.js'
 import {get, person, portal} from './server.js'
-import {counted, operationKey, operationName, stateMark} from './words.js'
+import {counted, operationKey, operationName, stateMark, versionText} from './words.js'
 
 const WAIT_MS = 120 // while somebody types
 
@@ -23,7 +23,7 @@ function apiItem(api, q) {
 		list.children[api.operations.length]?.firstChild.focus()
 		show(more, all.matches > all.operations.length && `${all.matches - all.operations.length} more. Add a word to narrow the list.`)
 	}))
-	return el('li', {}, el('h2', {}, el('a', {href: `/devportal/apis/${api.id}`}, api.title), ' ', el('span', {class: 'soft'}, api.version), ' ', stateMark(api)), list, more)
+	return el('li', {}, el('h2', {}, el('a', {href: `/devportal/apis/${api.id}`}, api.title), ' ', el('span', {class: 'soft'}, versionText(api)), ' ', stateMark(api)), list, more)
 }
 
 const guideItem = ({title, url, places}) => el('li', {}, el('h2', {}, el('a', {href: url}, title), ' ', el('span', {class: 'soft'}, 'Guide')),

@@ -6,11 +6,11 @@ import {planSummary} from './plans.js'
 import {quotaView} from './quota.js'
 import {ask, get, portal, store} from './server.js'
 import {changeButton} from './upgrade.js'
-import {stateMark, SUBSCRIPTION_STATES} from './words.js'
+import {apiText, stateMark, SUBSCRIPTION_STATES} from './words.js'
 
-export const apiLink = api => el('a', {href: `/devportal/apis/${api.id}`}, `${api.title} ${api.version}`)
+export const apiLink = api => el('a', {href: `/devportal/apis/${api.id}`}, apiText(api))
 
-const apiCell = api => [['BLOCKED', 'CREATED'].includes(api.state) ? `${api.title} ${api.version}` : apiLink(api), ' ', stateMark(api),
+const apiCell = api => [['BLOCKED', 'CREATED'].includes(api.state) ? apiText(api) : apiLink(api), ' ', stateMark(api),
 	api.successor && el('div', {class: 'soft'}, 'Successor: ', apiLink(api.successor))]
 
 const rowOf = (rows, {api}) => rows?.find(row => row.api === api.id)

@@ -3,7 +3,7 @@ import {button} from './action.js'
 import {el} from './dom.js'
 import {choosePlan, planNamed, planTitle} from './plans.js'
 import {ask, store} from './server.js'
-import {day, DAY_S, now} from './words.js'
+import {apiText, day, DAY_S, now} from './words.js'
 
 const DECISION_S = 14 * DAY_S // how long a decision is shown
 
@@ -14,7 +14,7 @@ const allowsMore = (limit, than, measure) => !limit[measure] || limit[measure] >
 const isLarger = ({limit}, than) => !limit || ['count', 'cost'].some(measure => than[measure] && allowsMore(limit, than, measure))
 
 function planDialog({id, api, policy}, verb, chosen, again) {
-	return choosePlan({heading: `Plan for ${api.title} ${api.version}`, verb, plans: api.plans, current: policy, chosen, marksApproval: true,
+	return choosePlan({heading: `Plan for ${apiText(api)}`, verb, plans: api.plans, current: policy, chosen, marksApproval: true,
 		text: 'Your keys and tokens get the new plan within 5 seconds. Until an approval, the present plan stays.'},
 	(name, reason) => ask('PUT', store(`/subscriptions/${id}`), {throttlingPolicy: name, reason}).then(again))
 }
@@ -34,7 +34,7 @@ export function upgradeView(subscription, again) {
 // The last decision, if it is recent.
 export function planNews({api, decision, policyChanged}) {
 	return decision?.time > now() - DECISION_S && decision.time >= policyChanged && el('div', {class: decision.approved ? 'panel news' : 'panel news warn'},
-		el('p', {}, el('strong', {}, `${planTitle(api.plans, decision.policy)} was ${decision.approved ? 'approved' : 'declined'}`), ` for ${api.title} ${api.version} on ${day(decision.time)}.`),
+		el('p', {}, el('strong', {}, `${planTitle(api.plans, decision.policy)} was ${decision.approved ? 'approved' : 'declined'}`), ` for ${apiText(api)} on ${day(decision.time)}.`),
 		decision.reason && el('p', {class: 'lines reason'}, decision.reason))
 }
 

@@ -41,7 +41,10 @@ export function stateMark({state, sunset}) {
 	return words[state] && el('span', {class: state === 'PROTOTYPED' ? 'mark' : 'mark warn'}, words[state])
 }
 
-export const apiHeading = api => el('h1', {}, api.title, ' ', el('span', {class: 'soft'}, api.version), ' ', stateMark(api))
+// An API has a qualifier, usually its namespace, if another one has the same title and version.
+export const versionText = ({version, qualifier}) => qualifier ? `${version} (${qualifier})` : version
+export const apiText = api => `${api.title} ${versionText(api)}`
+export const apiHeading = api => el('h1', {}, api.title, ' ', el('span', {class: 'soft'}, versionText(api)), ' ', stateMark(api))
 export const newestFirst = (x, y) => y.version.localeCompare(x.version, 'en', {numeric: true})
 export const methodMark = method => el('span', {class: 'method', 'data-method': method}, method)
 export const statusMark = status => el('span', {class: 'status', 'data-class': String(status)[0]}, String(status))

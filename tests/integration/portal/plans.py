@@ -198,6 +198,17 @@ def team_manages_only_its_apis(person: Person, client: str) -> None:
     assert "its state in the portal is BLOCKED" in status_for_author()
 
 
+def developer_tells_staging_from_production(person: Person) -> None:
+    spec = {"title": "Stock 2", "version": "v1", "context": "/2", "api": "staged"}
+    staged = {"apiVersion": "wso2.com/v1alpha1", "kind": "PortalAPI", "metadata": {"namespace": "team-1", "name": "staged"}, "spec": spec}
+    subprocess.run(["kubectl", "create", "-f", "-"], input=json.dumps(staged), text=True, check=True)
+    sign_in(person, "cat", "/devportal/")
+    person.see("v1 (team-1)", "a")
+    person.click("v1 (team-2)", "a")
+    person.see("v1 (team-2)", "h1")
+    person.see("v1 (team-1)", "select")
+
+
 def main() -> None:
     person = Person()
     try:
@@ -208,6 +219,7 @@ def main() -> None:
         publisher_deprecates_and_undoes_it(person, api)
         publisher_joins_an_import_and_undoes_it(person)
         team_manages_only_its_apis(person, client)
+        developer_tells_staging_from_production(person)
         errors = [entry for entry in person.driver.get_log("browser") if entry["level"] == "SEVERE" and entry["source"] != "network"]
         assert not errors, errors
     finally:

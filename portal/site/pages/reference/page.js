@@ -3,7 +3,7 @@ import {failure} from '../action.js'
 import {el, show} from '../dom.js'
 import {Credentials, takesTokens} from '../key.js'
 import {get, portal, store} from '../server.js'
-import {day, operationKey} from '../words.js'
+import {apiText, day, operationKey} from '../words.js'
 import {accessCard} from './access.js'
 import {object, outlineOf} from './document.js'
 import {modelView, operationView} from './operation.js'
@@ -18,7 +18,7 @@ function notice(api) {
 	}[api.state]
 	const {successor} = api
 	return text && el('p', {class: 'panel warn'}, text, ' ', successor
-		? ['Its successor is ', el('a', {href: `/devportal/apis/${successor.id}`}, `${successor.title} ${successor.version}`), '.']
+		? ['Its successor is ', el('a', {href: `/devportal/apis/${successor.id}`}, apiText(successor)), '.']
 		: el('a', {href: `/devportal/?q=${encodeURIComponent(api.title)}`}, 'Find other versions'))
 }
 
@@ -47,7 +47,7 @@ async function load(id, base) {
 function viewAt(context, url) {
 	const {api, outline: {operations, groups, schemas}} = context
 	const at = items => items.find(item => item.url === url)
-	const name = `${api.title} ${api.version}`
+	const name = apiText(api)
 	const order = [...new Set(groups.flatMap(group => group.operations))]
 	if (at(operations)) return [`${at(operations).title} · ${name}`, [operationView(context, at(operations)), pager(order, at(operations))]]
 	if (at(groups)) return [`${at(groups).title} · ${name}`, tagView(at(groups))]

@@ -1,7 +1,7 @@
 // The contents of an API: its tags in the document's order, then its schemas, with a filter.
 import {el, select, show} from '../dom.js'
 import {markdown} from '../markdown.js'
-import {counted, methodMark, newestFirst} from '../words.js'
+import {counted, methodMark, newestFirst, versionText} from '../words.js'
 
 function itemOf(entry, group) {
 	const link = el('a', {href: entry.url, class: entry.written?.deprecated === true && 'deprecated'}, el('span', {}, entry.title), entry.method && methodMark(entry.enforced ? entry.method : 'HOOK'))
@@ -18,7 +18,7 @@ function groupOf({title, section, url, tag, operations}, isSmall) {
 function versionChoice({id, version, versions}) {
 	if (versions.length < 2) return el('span', {class: 'soft'}, version)
 	return select({'aria-label': 'Version', onchange: event => location.assign(`/devportal/apis/${event.target.value}`)},
-		versions.sort(newestFirst).map(other => [other.id, other.state === 'DEPRECATED' ? `${other.version} (deprecated)` : other.version]), id)
+		versions.sort(newestFirst).map(other => [other.id, other.state === 'DEPRECATED' ? `${versionText(other)} (deprecated)` : versionText(other)]), id)
 }
 
 // {element, mark(url)}: mark shows which view is open.

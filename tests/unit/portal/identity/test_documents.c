@@ -345,6 +345,27 @@ static void another_api_inherits_nothing_even_if_the_portal_missed_the_deletion(
 	assert_string_equal(deploy(s, "prod", "v1", ""), id);
 }
 
+static void namespace_is_shown_only_beside_a_visible_namesake(void **state)
+{
+	struct scene *s = *state;
+	const char *prod = deploy(s, "prod", "v1", "");
+	const struct subscriber ann = subscriber_new(s, "ann", prod);
+	const char *const paths[] = { "apis", arena_printf(s->a, "apis/%s", prod),
+		arena_printf(s->a, "applications/%s", ann.application) };
+
+	as("ann", ROLE_SUBSCRIBER);
+	for (int is_visible = 0; is_visible < 2; is_visible++) {
+		deploy(s, "staging", "v1", is_visible ? "" : ",'visibility':'roles'");
+		for (size_t i = 0; i < ARRAY_LEN(paths); i++) {
+			const char *text = ask(
+				s, "GET", arena_printf(s->a, "/api/portal/v1/%s", paths[i]), NULL)
+						   .text;
+
+			assert_int_equal(strstr(text, "\"prod\"") != NULL, is_visible);
+		}
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -361,6 +382,7 @@ int main(void)
 		SCENE_TEST(damaged_identity_is_an_error_and_opens_nothing),
 		SCENE_TEST(many_subscribers_lose_their_keys_in_batches),
 		SCENE_TEST(another_api_inherits_nothing_even_if_the_portal_missed_the_deletion),
+		SCENE_TEST(namespace_is_shown_only_beside_a_visible_namesake),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
