@@ -12,7 +12,6 @@
 enum {
 	MAX_PROXY_RESPONSE = 16 * 1024,
 	POOL_BYTES = 1024,
-	LOOKUP_TIMEOUT_MS = 3000,
 	/* The connect timeout for each address but the last; it allows for one retransmitted
 	 * SYN. */
 	CONNECT_MS = 1500,
@@ -43,7 +42,7 @@ static void address_try_next(struct connector *c);
 static void address_failed(struct connector *c, const char *why)
 {
 	close_peer(c);
-	if (c->n_tried < c->n_addresses)
+	if (c->n_tried < c->found.n)
 		address_try_next(c);
 	else
 		c->done(c->arg, NULL, why);
@@ -215,7 +214,7 @@ static void on_connected(ngx_event_t *ev)
 
 static void address_try_next(struct connector *c)
 {
-	struct address *address = &c->addresses[c->n_tried++];
+	struct address *address = &c->found.addresses[c->n_tried++];
 	ngx_connection_t *peer;
 	ngx_int_t rc;
 
@@ -241,21 +240,23 @@ static void address_try_next(struct connector *c)
 	peer->write->handler = on_connected;
 	if (rc == NGX_OK)
 		on_connected(peer->write);
-	else if (c->n_tried < c->n_addresses)
+	else if (c->n_tried < c->found.n)
 		ngx_add_timer(peer->write, CONNECT_MS);
 }
 
 static void on_lookup(void *arg, const struct lookup_result *found)
 {
 	struct connector *c = arg;
-	const size_t bytes = found->n * sizeof(*c->addresses);
+	const size_t bytes = found->n * sizeof(*found->addresses);
 
 	if (found->n == 0) {
 		c->done(c->arg, NULL, "DNS lookup failed");
 		return;
 	}
-	c->addresses = memcpy(arena_alloc(c->arena, bytes), found->addresses, bytes);
-	c->n_addresses = found->n;
+	struct address *copy = memcpy(arena_alloc(c->arena, bytes), found->addresses, bytes);
+
+	c->found = *found;
+	c->found.addresses = copy;
 	address_try_next(c);
 }
 
@@ -274,5 +275,8 @@ void connector_start(struct connector *c)
 		.port = first_hop->port };
 	c->n_tried = 0;
 	lookup_init(&c->lookup, c->arena, c->apim, first_hop->host);
-	lookup_start(&c->lookup);
+	if (c->found.n > 0)
+		on_lookup(c, &c->found);
+	else
+		lookup_start(&c->lookup);
 }

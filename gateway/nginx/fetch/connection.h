@@ -34,8 +34,8 @@ struct connector {
 
 	struct lookup lookup; /* of the proxy, if there is one */
 	struct str proxy_response;
-	struct address *addresses;
-	size_t n_addresses;
+	/* The result of that lookup. If the caller sets it, the host is not looked up. */
+	struct lookup_result found;
 	size_t n_tried;
 	ngx_peer_connection_t peer;
 	ngx_str_t peer_name;

@@ -7,6 +7,7 @@ enum {
 	SOON_MS = 1,
 	IDLE_MS = 30 * 1000,
 	MAX_SERVERS = 256, /* more are kept only while they have calls */
+	MAX_KEPT_ADDRESSES = 8,
 	MAX_HEAD_BYTES = 64 * 1024,
 	SESSION_S = 3600, /* then a full handshake checks the certificate again */
 };
@@ -23,6 +24,13 @@ struct server {
 	SSL_SESSION *session;
 	time_t verified_s; /* of the last full handshake */
 	size_t n_calls;
+
+	/* A Service gets a new connection each second. So that steady calls do not depend on DNS
+	 * that often, its addresses are kept, and refreshed in the background. */
+	struct lookup lookup;
+	struct address addresses[MAX_KEPT_ADDRESSES];
+	size_t n_addresses;
+	ngx_msec_t connected_ms; /* when the last connection was opened */
 };
 
 struct fetch {
@@ -43,8 +51,25 @@ struct fetch {
 
 /* ---- servers ---- */
 
+static void server_on_lookup(void *server, const struct lookup_result *found)
+{
+	struct server *s = server;
+
+	if (found->n == 0)
+		return;
+	s->idle.is_short_lived = found->is_service;
+	s->n_addresses = ngx_min(found->n, ARRAY_LEN(s->addresses));
+	memcpy(s->addresses, found->addresses, s->n_addresses * sizeof(*s->addresses));
+}
+
+static bool server_has_recent_addresses(const struct server *s)
+{
+	return s->idle.is_short_lived && ngx_current_msec - s->connected_ms <= LOOKUP_GRACE_MS;
+}
+
 static void server_free(struct server *s)
 {
+	lookup_cancel(&s->lookup);
 	idle_prune(&s->idle, NULL, 0);
 	SSL_SESSION_free(s->session);
 	arena_free(s->arena);
@@ -85,7 +110,12 @@ static struct server *server_ensure(struct apim *m, const struct connection_to *
 		.host = arena_dup(a, t->host),
 		.port = t->port,
 		.is_tls = t->tls,
-		.trust = to->trust };
+		.trust = to->trust,
+		.lookup = { .done = server_on_lookup,
+			.arg = s,
+			.timeout_ms = LOOKUP_TIMEOUT_MS,
+			.port = t->port } };
+	lookup_init(&s->lookup, a, m, s->host);
 	idle_init(&s->idle, IDLE_MS);
 	m->features[FEATURE_FETCH] = s;
 	return s;
@@ -170,7 +200,7 @@ static void fetch_succeed(struct fetch *f, const struct answer *response)
 	if (c->ssl && !f->is_reused)
 		server_save_session(f->server, c->ssl->connection);
 	if (response->keeps_connection && f->sent == f->request.len &&
-		idle_put(&f->server->idle, c, NULL))
+		idle_put(&f->server->idle, c, NULL, (ngx_uint_t)response->status))
 		f->connection = NULL;
 	fetch_disconnect(f);
 	f->done(f->arg, response, NULL);
@@ -283,10 +313,16 @@ static void request_format(struct fetch *f, const struct fetch_request *r)
 
 static void fetch_on_connected(void *fetch, ngx_connection_t *c, const char *why)
 {
-	if (c)
-		request_send(fetch, c, false);
-	else
-		fetch_fail(fetch, why);
+	struct fetch *f = fetch;
+
+	if (!c) {
+		fetch_fail(f, why);
+		return;
+	}
+	if (!f->connector.to.proxy && !server_has_recent_addresses(f->server))
+		server_on_lookup(f->server, &f->connector.found);
+	f->server->connected_ms = ngx_current_msec;
+	request_send(f, c, false);
 }
 
 static void session_free(void *session)
@@ -296,8 +332,15 @@ static void session_free(void *session)
 
 static void fetch_connect(struct fetch *f)
 {
-	const struct server *s = f->server;
+	struct server *s = f->server;
 
+	if (!f->connector.to.proxy && server_has_recent_addresses(s)) {
+		if (!s->lookup.running)
+			lookup_start(&s->lookup);
+		f->connector.found = (struct lookup_result){
+			.addresses = s->addresses, .n = s->n_addresses, .is_service = true
+		};
+	}
 	if (s->session && ngx_time() - s->verified_s < SESSION_S) {
 		f->connector.session = SSL_SESSION_dup(s->session);
 		arena_defer(f->arena, session_free, f->connector.session);

@@ -2,9 +2,13 @@
 
 enum {
 	MAX_IDLE = 100, /* connections of one pool */
-	/* Older connections are not reused, so that new replicas behind a Service get traffic
+	/* Older connections are not reused, so that new servers behind a load balancer get traffic
 	 * too. */
 	MAX_AGE_MS = 60000,
+	SHORT_AGE_MS = 1000,
+	/* These take 1,200 of a pod's 28,000 ports for each worker. Resets would take none, but
+	 * some servers log each of them as an error. */
+	MAX_ORDERLY_CLOSES_PER_S = 20,
 };
 
 /* An idle connection's entry in an idle_pool. It is allocated from the connection's own memory. */
@@ -14,6 +18,20 @@ struct idle {
 	struct idle_pool *pool;
 	struct remote remote;
 };
+
+void connection_prepare_close(const ngx_connection_t *c)
+{
+	static const struct linger reset = { .l_onoff = 1, .l_linger = 0 };
+	static time_t second;
+	static size_t n_closed;
+
+	if (second != ngx_time()) {
+		second = ngx_time();
+		n_closed = 0;
+	}
+	if (++n_closed > MAX_ORDERLY_CLOSES_PER_S)
+		(void)setsockopt(c->fd, SOL_SOCKET, SO_LINGER, &reset, sizeof(reset));
+}
 
 void connection_close(ngx_connection_t *c)
 {
@@ -46,6 +64,8 @@ static void idle_remove(struct idle *i)
 static void idle_close(struct idle *i)
 {
 	idle_remove(i);
+	if (i->pool->is_short_lived)
+		connection_prepare_close(i->connection);
 	connection_close(i->connection);
 }
 
@@ -82,7 +102,6 @@ static bool connection_is_reusable(ngx_connection_t *c)
 {
 	return !c->read->eof && !c->read->error && !c->read->timedout && !c->write->error &&
 	       !c->write->timedout && !ngx_terminate && !ngx_exiting &&
-	       ngx_current_msec - c->start_time < MAX_AGE_MS &&
 	       ngx_handle_read_event(c->read, 0) == NGX_OK;
 }
 
@@ -111,12 +130,31 @@ static struct idle *idle_of(
 	return i;
 }
 
-bool idle_put(struct idle_pool *pool, ngx_connection_t *c, const struct remote *remote)
+/* Returns for how long the connection may still get requests. A pod that fails thus gets one call
+ * for each connection, and a healthy pod all calls of a second. */
+static ngx_msec_t connection_remaining_ms(
+	const struct idle_pool *pool, const ngx_connection_t *c, ngx_uint_t status)
 {
-	struct idle *i = connection_is_reusable(c) ? idle_of(c, pool, remote) : NULL;
+	const ngx_msec_t max_age_ms = pool->is_short_lived ? SHORT_AGE_MS : MAX_AGE_MS;
+	const ngx_msec_t age_ms = ngx_current_msec - c->start_time;
 
-	if (!i)
+	if (pool->is_short_lived && status >= NGX_HTTP_INTERNAL_SERVER_ERROR)
+		return 0;
+	return age_ms < max_age_ms ? max_age_ms - age_ms : 0;
+}
+
+bool idle_put(
+	struct idle_pool *pool, ngx_connection_t *c, const struct remote *remote, ngx_uint_t status)
+{
+	const ngx_msec_t remaining_ms = connection_remaining_ms(pool, c, status);
+	struct idle *i =
+		remaining_ms > 0 && connection_is_reusable(c) ? idle_of(c, pool, remote) : NULL;
+
+	if (!i) {
+		if (pool->is_short_lived)
+			connection_prepare_close(c);
 		return false;
+	}
 	/* Disable Nagle's algorithm, or a request after a large body can wait 40 ms for the ACK of
 	 * that body. */
 	(void)ngx_tcp_nodelay(c);
@@ -127,7 +165,7 @@ bool idle_put(struct idle_pool *pool, ngx_connection_t *c, const struct remote *
 	if (c->write->timer_set)
 		ngx_del_timer(c->write);
 	c->read->delayed = 0;
-	ngx_add_timer(c->read, pool->timeout_ms);
+	ngx_add_timer(c->read, ngx_min(pool->timeout_ms, remaining_ms));
 	c->write->handler = idle_on_write;
 	c->read->handler = idle_on_read;
 	c->data = i;
@@ -138,6 +176,13 @@ bool idle_put(struct idle_pool *pool, ngx_connection_t *c, const struct remote *
 	return true;
 }
 
+/* The age is checked again, because a busy worker handles requests before its overdue timers. */
+static bool idle_can_serve(const struct idle *i, const struct remote *remote)
+{
+	return (!remote || address_eq(&i->remote.address, &remote->address)) &&
+	       connection_remaining_ms(i->pool, i->connection, NGX_HTTP_OK) > 0;
+}
+
 ngx_connection_t *idle_take(struct idle_pool *pool, ngx_log_t *log, struct remote *remote)
 {
 	struct idle *i = (struct idle *)ngx_queue_head(&pool->connections);
@@ -145,8 +190,7 @@ ngx_connection_t *idle_take(struct idle_pool *pool, ngx_log_t *log, struct remot
 
 	/* Find the most recently used connection to the remote's address, or to any if it is NULL.
 	 */
-	while (&i->queue != &pool->connections && remote &&
-		!address_eq(&i->remote.address, &remote->address))
+	while (&i->queue != &pool->connections && !idle_can_serve(i, remote))
 		i = (struct idle *)i->queue.next;
 	if (&i->queue == &pool->connections)
 		return NULL;

@@ -71,6 +71,7 @@ void lookup_init(struct lookup *l, struct arena *a, const struct apim *m, const 
 		l->is_literal ? arena_printf(a, "%s %s", l->host, l->host) : config->hosts_text,
 		l->host);
 	l->names = resolv_candidates(a, &config->resolv, l->host);
+	l->resolv = &config->resolv;
 	l->resolver = config->resolver;
 }
 
@@ -101,8 +102,9 @@ static void name_failed(struct lookup *l, ngx_int_t state)
 static void name_on_answer(ngx_resolver_ctx_t *answer)
 {
 	struct address addresses[MAX_ADDRESSES];
-	struct lookup_result r = { answer->state, addresses, 0, answer->valid - ngx_time() };
 	struct lookup *l = answer->data;
+	struct lookup_result r = { answer->state, addresses, 0, answer->valid - ngx_time(),
+		resolv_name_is_service(l->resolv, l->names[l->asked]) };
 
 	while (r.state == NGX_OK && r.n < answer->naddrs && r.n < MAX_ADDRESSES)
 		result_add(&r, answer->addrs[r.n].sockaddr, answer->addrs[r.n].socklen, l->port);
@@ -132,7 +134,8 @@ static void name_resolve(struct lookup *l)
 void lookup_start(struct lookup *l)
 {
 	struct address addresses[MAX_ADDRESSES];
-	struct lookup_result r = { NGX_OK, addresses, 0, KNOWN_TTL_S };
+	struct lookup_result r = { NGX_OK, addresses, 0, KNOWN_TTL_S,
+		resolv_name_is_service(l->resolv, l->host) };
 
 	for (const char **text = l->known; *text; text++) {
 		struct sockaddr_in v4 = { .sin_family = AF_INET };

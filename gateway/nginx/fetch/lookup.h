@@ -5,6 +5,13 @@
 
 #include "gateway/nginx/apim.h"
 
+enum {
+	/* For this long, calls may use expired addresses while the name is looked up again. Older
+	 * addresses may belong to other pods by now. */
+	LOOKUP_GRACE_MS = 5000,
+	LOOKUP_TIMEOUT_MS = 3000, /* for each name of the search list */
+};
+
 struct address {
 	ngx_sockaddr_t socket;
 	socklen_t len;
@@ -20,6 +27,7 @@ struct lookup_result {
 	struct address *addresses;
 	size_t n;
 	time_t ttl_s;
+	bool is_service; /* the name that resolved is that of a Service of the cluster */
 };
 
 struct lookup {
@@ -36,6 +44,7 @@ struct lookup {
 	const char **names; /* the names to query, built from the search list */
 	size_t asked;	    /* an index into names; the last successful one is tried first */
 	ngx_int_t failure;  /* the state to report if no name resolves */
+	const struct resolv *resolv;
 	ngx_resolver_t *resolver;
 	ngx_resolver_ctx_t *running;
 };

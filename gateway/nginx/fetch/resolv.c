@@ -7,6 +7,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/file.h"
+#include "lib/base/span.h"
 
 static const char blank[] = " \t\r";
 
@@ -91,6 +92,28 @@ const char **resolv_candidates(struct arena *a, const struct resolv *r, const ch
 	if (dots < r->ndots)
 		names[count++] = arena_dup(a, host);
 	return names;
+}
+
+static bool name_is_in_domain(const char *name, const char *domain)
+{
+	const size_t n = strlen(name), n_domain = strlen(domain);
+
+	return n >= n_domain && strcasecmp(name + n - n_domain, domain) == 0 &&
+	       (n == n_domain || name[n - n_domain - 1] == '.');
+}
+
+bool resolv_name_is_service(const struct resolv *r, const char *name)
+{
+	const char *first_dot = strchr(name, '.');
+	const char *second_dot = first_dot ? strchr(first_dot + 1, '.') : NULL;
+	const char *domain = second_dot ? second_dot + 1 : "";
+
+	if (!span_is_nocase(span_before(span_of(domain), '.'), "svc"))
+		return false;
+	for (size_t i = 0; i < r->n_search; i++)
+		if (name_is_in_domain(r->search[i], domain))
+			return true;
+	return !strchr(domain, '.') || name_is_in_domain(domain, "local");
 }
 
 const char **resolv_hosts(struct arena *a, const char *text, const char *host)

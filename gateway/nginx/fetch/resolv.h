@@ -35,6 +35,10 @@ void resolv_parse(struct arena *a, const char *text, struct resolv *ret);
  * the search list first, a host that ends with a dot is asked for as it is. All are copies. */
 const char **resolv_candidates(struct arena *a, const struct resolv *r, const char *host);
 
+/* Returns whether a full name is that of a Service of the cluster: NAME.NAMESPACE.svc, followed by
+ * a local domain or by the cluster's domain from the search list. */
+bool resolv_name_is_service(const struct resolv *r, const char *name);
+
 /* The addresses that a hosts file gives a name, NULL at the end. */
 const char **resolv_hosts(struct arena *a, const char *text, const char *host);
 

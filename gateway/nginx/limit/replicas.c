@@ -13,7 +13,7 @@ enum {
 	TICK_MS = 100,
 	HANDOVER_TICK_MS = 10,
 	LOOKUP_EVERY_MS = TICK_IDLE_MS - TICK_MS / 2, /* the last tick may have been late */
-	LOOKUP_TIMEOUT_MS = 1500,		      /* per name */
+	PEERS_LOOKUP_TIMEOUT_MS = 1500,		      /* per name */
 	WAIT_LOOK_MS = 1,	 /* whether another worker heard what requests wait for */
 	WAIT_MOST_LOOKS = 20,	 /* after so many they try again in any case */
 	DATAGRAMS_PER_TURN = 16, /* of the event loop: a flood must not keep requests waiting */
@@ -535,7 +535,7 @@ bool replicas_start(struct apim *m, ngx_cycle_t *cycle)
 	ngx_queue_init(&p->waiting); /* a macro of several statements */
 	p->lookup.done = members_on_lookup;
 	p->lookup.arg = p;
-	p->lookup.timeout_ms = LOOKUP_TIMEOUT_MS;
+	p->lookup.timeout_ms = PEERS_LOOKUP_TIMEOUT_MS;
 	p->sending = event_of(p, send_all, cycle->log);
 	p->tick = event_of(p, on_tick, cycle->log);
 	p->wait_timer = event_of(p, look_after_waiting, cycle->log);

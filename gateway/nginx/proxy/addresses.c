@@ -39,6 +39,12 @@ void addresses_clear(struct addresses *list)
 	*list = (struct addresses){ 0 };
 }
 
+bool addresses_are_of_one_host(const struct addresses *list)
+{
+	return list->n < 2 || (list->n == 2 && list->at[0].socket.sockaddr.sa_family !=
+						       list->at[1].socket.sockaddr.sa_family);
+}
+
 /* Ranks an address for the next attempt; lower is better. `before` is the address of the previous
  * attempt. The other IP family comes first (0), because a whole family may be unreachable. Then
  * come the same family (1), `before` itself (2), and addresses that are down (3, or 4 for

@@ -26,6 +26,10 @@ void addresses_set(
 	struct addresses *list, const struct address *at, size_t n, const struct addresses *known);
 void addresses_clear(struct addresses *list);
 
+/* Returns whether the list has at most one address of each IP family, as an ordinary Service has.
+ */
+bool addresses_are_of_one_host(const struct addresses *list);
+
 /* Picks the next address from a list, which must not be empty. `before` is the address of the
  * request's previous attempt, or zeroed. */
 const struct address *addresses_pick(

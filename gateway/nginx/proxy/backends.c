@@ -9,15 +9,23 @@
 #include "lib/base/map.h"
 
 enum {
-	LOOKUP_TIMEOUT_MS = 3000,
 	LOOKUP_RETRY_MS = 1000,
 	MAX_TTL_S = 300,
 	IDLE_MS = 4000, /* below the idle time-out of common servers (5 s and up) */
 };
 
-/* Closes idle connections to addresses that the backend no longer has. */
-static void backend_prune(struct backend *b)
+static ngx_msec_int_t ms_since(ngx_msec_t time_ms)
 {
+	return (ngx_msec_int_t)(ngx_current_msec - time_ms);
+}
+
+/* Adapts the idle pools to new addresses. Closes idle connections to addresses that the backend no
+ * longer has. */
+static void backend_update_pools(struct backend *b)
+{
+	/* With the pods' own addresses, the gateway chooses the pod itself. */
+	b->idle.is_short_lived = b->is_service && addresses_are_of_one_host(&b->addresses);
+	b->idle_grpc.is_short_lived = b->idle.is_short_lived;
 	idle_prune(&b->idle, b->addresses.at, b->addresses.n);
 	idle_prune(&b->idle_grpc, b->addresses.at, b->addresses.n);
 }
@@ -26,20 +34,32 @@ static void backend_on_lookup(void *arg, const struct lookup_result *found)
 {
 	struct backend *b = arg;
 
+	b->lookup_at =
+		ngx_current_msec +
+		(ngx_msec_t)ngx_max(ngx_min(found->ttl_s, MAX_TTL_S) * 1000, LOOKUP_RETRY_MS);
 	b->has_failed = found->n == 0;
 	if (b->has_failed) {
 		ngx_log_error(NGX_LOG_WARN, ngx_cycle->log, 0,
 			"DNS lookup for backend \"%s\" failed: %s%s", b->lookup.host,
 			ngx_resolver_strerror(found->state), b->member->log_suffix);
+		/* DNS works, and the Service is gone or has no ready pod. */
+		if (b->is_service && found->state == NGX_RESOLVE_NXDOMAIN &&
+			ms_since(b->expires_at) > LOOKUP_GRACE_MS)
+			addresses_clear(&b->addresses);
 	} else {
 		/* The last argument lets addresses that were already known keep their state. */
 		addresses_set(&b->addresses, found->addresses, found->n, &b->addresses);
-		backend_prune(b);
+		b->expires_at = b->lookup_at;
+		b->is_service = found->is_service;
 	}
-	b->lookup_at =
-		ngx_current_msec +
-		(ngx_msec_t)ngx_max(ngx_min(found->ttl_s, MAX_TTL_S) * 1000, LOOKUP_RETRY_MS);
+	backend_update_pools(b);
 	request_resume_all(&b->waiting);
+}
+
+void backend_expire(struct backend *b)
+{
+	if (!b->has_failed && ms_since(b->lookup_at) < 0)
+		b->lookup_at = ngx_current_msec;
 }
 
 /* Starts the DNS lookups that are due for the request's endpoint. Returns a backend whose lookup
@@ -57,18 +77,19 @@ struct backend *backends_refresh(struct apim *m, const struct verdict *v)
 		 * the calls are used. */
 		if (v->when ? i != v->when->url : !endpoint_url_has_share(e, i))
 			continue; /* an unused backend's name may no longer exist */
-		if (!b->lookup.running && (ngx_msec_int_t)(ngx_current_msec - b->lookup_at) >= 0)
+		if (!b->lookup.running && ms_since(b->lookup_at) >= 0)
 			lookup_start(&b->lookup);
 		is_any_known |= b->addresses.n > 0;
-		if (b->addresses.n > 0 || !b->lookup.running)
+		if (!b->lookup.running ||
+			(b->addresses.n > 0 && ms_since(b->lookup_at) <= LOOKUP_GRACE_MS))
 			continue;
-		if (b->has_failed)
+		if (b->has_failed && b->addresses.n == 0)
 			retrying = b;
 		else
 			resolving = b;
 	}
-	/* The request waits for a backend's first lookup. It waits for the retry of a failed lookup
-	 * only if no backend has an address. */
+	/* The request waits for a backend's first lookup, and for the first after a quiet time. It
+	 * waits for the retry of a failed lookup only if no backend has an address. */
 	if (resolving)
 		return resolving;
 	return is_any_known ? NULL : retrying;
@@ -98,7 +119,7 @@ static void backend_unload(void *backend)
 
 	lookup_cancel(&b->lookup);
 	addresses_clear(&b->addresses);
-	backend_prune(b);
+	backend_update_pools(b);
 }
 
 bool backends_load(struct apim *m, struct err *err)
@@ -210,6 +231,11 @@ void backends_replace(struct apim *m, struct apim *old)
 		addresses_set(
 			&to->addresses, from->addresses.at, from->addresses.n, &from->addresses);
 		to->has_failed = from->has_failed;
+		to->is_service = from->is_service;
+		to->expires_at = from->expires_at;
+		if (ms_since(from->lookup_at) > 0)
+			to->lookup_at = from->lookup_at;
+		backend_update_pools(to);
 		idle_prune(&from->idle, NULL, 0);
 		idle_prune(&from->idle_grpc, NULL, 0);
 	}

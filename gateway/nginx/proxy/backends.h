@@ -4,7 +4,8 @@
  *   ejection. Failures are counted per protocol, except those that a client may have caused.
  * - A backend is the state of one target: its IP addresses and idle connections.
  *
- * The first request after the DNS TTL starts a new lookup, but still uses the old addresses.
+ * The first request after the DNS TTL starts a new lookup, but still uses the old addresses,
+ * unless they expired more than LOOKUP_GRACE_MS ago.
  * Backends never share connections, so a connection that was verified for one host never serves
  * another.
  */
@@ -34,9 +35,11 @@ struct backend {
 	const struct apim_member *member;
 	struct lookup lookup;
 	struct addresses addresses;
-	ngx_msec_t lookup_at; /* when the next lookup is due */
-	bool has_failed;      /* the last lookup has failed */
-	ngx_queue_t waiting;  /* requests that need the first addresses */
+	ngx_msec_t lookup_at;  /* when the next lookup is due */
+	ngx_msec_t expires_at; /* the end of the addresses' TTL */
+	bool is_service;       /* the addresses are those of a Service of the cluster */
+	bool has_failed;       /* the last lookup has failed */
+	ngx_queue_t waiting;   /* requests that need current addresses */
 	struct idle_pool idle, idle_grpc;
 	struct client_certificate *certificate; /* optional */
 };
@@ -57,9 +60,12 @@ bool backends_load(struct apim *m, struct err *err);
  * because the trusted CAs may have changed. */
 void backends_replace(struct apim *m, struct apim *old);
 
-/* Starts the lookups that are due. Returns a backend to wait for: one whose first lookup is under
- * way, or one that failed before if no other has an address. Returns NULL if the request need not
- * wait. */
+/* Has the next request look the name up again, because an address may be out of date. */
+void backend_expire(struct backend *b);
+
+/* Starts the lookups that are due. Returns a backend to wait for: one whose addresses are unknown
+ * or long expired, or one that failed before if no other has an address. Returns NULL if the
+ * request need not wait. */
 struct backend *backends_refresh(struct apim *m, const struct verdict *v);
 
 /* Writes the change of a target's ejection to the log and the metrics. */

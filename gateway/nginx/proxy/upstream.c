@@ -284,9 +284,7 @@ static void address_fail(struct peer *p, ngx_peer_connection_t *pc)
 	const struct verdict *v = &p->ctx->verdict;
 	bool has_other_address;
 
-	/* Have the name looked up again, because the address may be out of date. */
-	if (!p->backend->has_failed)
-		p->backend->lookup_at = ngx_current_msec;
+	backend_expire(p->backend);
 	has_other_address =
 		addresses_failed(&p->backend->addresses, protocol_of(p->ctx), &p->remote.address);
 	if (!has_other_address) {
@@ -304,6 +302,25 @@ static void address_fail(struct peer *p, ngx_peer_connection_t *pc)
 	/* Give this attempt back, so that a dead address does not use up another target's try. */
 	if (pc->tries < p->contract->n_urls)
 		pc->tries++;
+}
+
+/* Moves a reusable connection to the pool. Clearing the pointer keeps nginx from closing it. */
+static void connection_release(const struct peer *p, ngx_peer_connection_t *pc, ngx_uint_t state)
+{
+	const ngx_http_upstream_t *u = p->ctx->request->upstream;
+	ngx_uint_t status = u->headers_in.status_n;
+
+	if (state & NGX_PEER_FAILED) {
+		if (p->has_bad_status) /* nginx closes the connection before it retries */
+			connection_prepare_close(pc->connection);
+		return;
+	}
+	if (!u->keepalive || !u->request_body_sent)
+		return;
+	if (p->ctx->is_grpc)
+		status = grpc_http_status(p->ctx, status);
+	if (idle_put(peer_pool(p), pc->connection, &p->remote, status))
+		pc->connection = NULL;
 }
 
 /* Runs when nginx ends an attempt. It records the outcome, adjusts the remaining tries, and keeps a
@@ -339,11 +356,8 @@ static void peer_free(ngx_peer_connection_t *pc, void *data, ngx_uint_t state)
 	}
 	if (endpoint_is_metered(p->contract))
 		attempt_count(p, pc, state);
-	/* Move a reusable connection to the pool. Clearing the pointer keeps nginx from closing it.
-	 */
-	if (c && !(state & NGX_PEER_FAILED) && u->keepalive && u->request_body_sent &&
-		idle_put(peer_pool(p), c, &p->remote))
-		pc->connection = NULL;
+	if (c)
+		connection_release(p, pc, state);
 }
 
 /* Sets the client certificate and the verification of the backend. It is installed as set_session,

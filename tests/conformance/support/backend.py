@@ -292,11 +292,11 @@ class Backend(http.server.ThreadingHTTPServer):
 
 
 class NameServer(socketserver.ThreadingUDPServer):
-    """Knows the A records in `names`; everything else does not exist."""
+    """Knows the A records in `names`; everything else does not exist. The names in `failing` get SERVFAIL."""
     daemon_threads = True
 
     def __init__(self, names, address="127.0.0.1"):
-        self.names = names
+        self.names, self.failing, self.ttls = names, set(), {}
         self.asked = []
         super().__init__((address, 0), None)
         threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()
@@ -316,9 +316,9 @@ class NameServer(socketserver.ThreadingUDPServer):
         if kind == 1:
             self.asked.append(name)
         addresses = self.names.get(name)
-        if addresses is None:
-            sock.sendto(data[:2] + struct.pack(">HHHHH", 0x8183, 1, 0, 0, 0) + question, client_address)
+        if addresses is None or name in self.failing:
+            sock.sendto(data[:2] + struct.pack(">HHHHH", 0x8182 if name in self.failing else 0x8183, 1, 0, 0, 0) + question, client_address)
             return
         answers = addresses if kind == 1 else []
-        records = b"".join(b"\xc0\x0c" + struct.pack(">HHIH", 1, 1, 1, 4) + socket.inet_aton(a) for a in answers)
+        records = b"".join(b"\xc0\x0c" + struct.pack(">HHIH", 1, 1, self.ttls.get(name, 1), 4) + socket.inet_aton(a) for a in answers)
         sock.sendto(data[:2] + struct.pack(">HHHHH", 0x8180, 1, len(answers), 0, 0) + question + records, client_address)

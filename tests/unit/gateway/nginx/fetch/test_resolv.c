@@ -147,9 +147,25 @@ static void a_link_local_address_is_no_ipv6(void **state UNUSED)
 	assert_true(resolv_has_ipv6(a, arena_printf(a, "%s%s", local, unique)));
 }
 
+static void only_names_in_the_clusters_domain_are_services(void **state UNUSED)
+{
+	static const char *const services[] = { "stock.shop.svc", "stock.depot.SVC.corp.example",
+		"stock.shop.svc.cluster.local", "stock.shop.svc.clusterset.local" };
+	static const char *const others[] = { "", "stock", "stock.shop", "10.96.0.7",
+		"index.svc.vendor.example", "index.eu.svc.vendor.example",
+		"stock.shop.svcs.corp.example", "pod-0.stock.shop.svc.corp.example" };
+	const struct resolv r = { .search = { "shop.svc.corp.example" }, .n_search = 1 };
+
+	for (size_t i = 0; i < ARRAY_LEN(services); i++)
+		assert_true(resolv_name_is_service(&r, services[i]));
+	for (size_t i = 0; i < ARRAY_LEN(others); i++)
+		assert_false(resolv_name_is_service(&r, others[i]));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(only_names_in_the_clusters_domain_are_services),
 		cmocka_unit_test_setup_teardown(a_link_local_address_is_no_ipv6, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(the_file_of_a_pod_is_read, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(
