@@ -16,6 +16,9 @@
 enum {
 	/* The first version of the gateway's settings format with logins other than passwords. */
 	HEADER_AND_TLS_STAGE_VERSION = 3,
+	/* Older images send a login only if it lists all URLs of an endpoint. */
+	EACH_BACKEND_STAGE_VERSION = 8,
+	MAX_URLS_BYTES = 300,
 	HASH_DIGITS = 16,
 };
 
@@ -142,37 +145,121 @@ struct named_login {
 	struct login login;
 };
 
-/* Returns the last Secret that applies to the endpoint and sets the same credential as `rival`, or
- * NULL. The last such Secret is the one that the gateway uses. */
-static const struct named_login *winner_find(struct arena *a, const struct vec *logins,
-	const struct contract_endpoint *e, const struct login *rival)
+/* A member is served by the shared gateway's image, and not by its own. */
+static bool image_decides_for_each_backend(const struct inputs *in)
+{
+	return in->api.shared_gateway || in->image_stage_version >= EACH_BACKEND_STAGE_VERSION;
+}
+
+/* Returns whether the API's gateway applies the login to any URL of the endpoint. */
+static bool login_is_for(
+	const struct inputs *in, const struct login *l, const struct contract_endpoint *e)
+{
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+
+	return login_count_urls(scratch, l, e) >=
+	       (image_decides_for_each_backend(in) ? 1 : e->n_urls);
+}
+
+/* Returns the last Secret that applies to this URL of the endpoint and sets the same credential as
+ * `rival`, or NULL. The last such Secret is the one that the gateway uses. */
+static const struct named_login *winner_find(const struct inputs *in, const struct vec *logins,
+	const struct contract_endpoint *e, const char *url, const struct login *rival)
 {
 	const struct named_login *last = NULL;
 
 	vec_foreach (const struct named_login *, l, logins)
-		if (logins_overlap(rival, &l->login) && login_is_for(a, &l->login, e))
+		if (logins_overlap(rival, &l->login) &&
+			login_lists_url(in->arena, &l->login, url) &&
+			login_is_for(in, &l->login, e))
 			last = l;
 	return last;
+}
+
+/* Returns the Secret that the backends of l get for its credential: l itself if it wins at any of
+ * them, or NULL if it applies to none. */
+static const struct named_login *secret_find_effective(const struct inputs *in,
+	const struct vec *logins, const struct named_login *l, const struct contract *c)
+{
+	const struct named_login *winner = NULL;
+
+	for (const struct contract_endpoint *e = c->endpoints; e < c->endpoints + c->n_endpoints;
+		e++) {
+		if (!login_is_for(in, &l->login, e))
+			continue;
+		for (size_t i = 0; i < e->n_urls && winner != l; i++)
+			if (login_lists_url(in->arena, &l->login, e->urls[i]))
+				winner = winner_find(in, logins, e, e->urls[i], &l->login);
+	}
+	return winner;
+}
+
+/* Returns whether a Secret lists this URL but not the whole endpoint, so that the backend has
+ * evidently been given credentials of its own. */
+static bool url_has_own_secret(struct arena *a, const struct vec *logins,
+	const struct contract_endpoint *e, const char *url)
+{
+	vec_foreach (const struct named_login *, l, logins)
+		if (login_lists_url(a, &l->login, url) &&
+			login_count_urls(a, &l->login, e) < e->n_urls)
+			return true;
+	return false;
+}
+
+/* Lists the backends that go without the Secret, as its entry `backends` would name them. For a
+ * Secret that is used, only the endpoints that use it count. */
+static const char *unlisted_backends(const struct inputs *in, const struct vec *logins,
+	const struct login *l, const struct contract *c, bool is_used)
+{
+	struct arena *a = in->arena;
+	struct json *origins = json_object(a);
+	struct str text;
+
+	for (const struct contract_endpoint *e = c->endpoints; e < c->endpoints + c->n_endpoints;
+		e++) {
+		if (e->key_manager || (is_used && !login_is_for(in, l, e)))
+			continue;
+		for (size_t i = 0; i < e->n_urls; i++) {
+			struct contract_target t;
+			struct err ignored;
+
+			if (!winner_find(in, logins, e, e->urls[i], l) &&
+				!url_has_own_secret(a, logins, e, e->urls[i]) &&
+				contract_target_parse(a, e->urls[i], &t, &ignored))
+				json_set_bool(a, origins,
+					arena_printf(a, "%s://%s", t.tls ? "https" : "http",
+						t.authority),
+					true);
+		}
+	}
+	str_init(&text, a, MAX_URLS_BYTES);
+	json_foreach (origin, origins)
+		str_addf(&text, "%s%s", text.len > 0 ? ", " : "", json_key(origin));
+	return text.ptr;
 }
 
 static void secret_note_unused(struct inputs *in, const struct vec *logins,
 	const struct named_login *l, const struct contract *c)
 {
-	const char *winner = NULL;
+	const struct named_login *winner = secret_find_effective(in, logins, l, c);
+	const char *unlisted = unlisted_backends(in, logins, &l->login, c, winner != NULL);
 
-	/* Stop at the first endpoint where this Secret wins. `winner` remains NULL if the Secret
-	 * applies to no endpoint. */
-	for (size_t i = 0; i < c->n_endpoints && !str_eq(winner, l->name); i++)
-		if (login_is_for(in->arena, &l->login, &c->endpoints[i]))
-			winner = winner_find(in->arena, logins, &c->endpoints[i], &l->login)->name;
-	if (!winner)
+	if (!winner && !image_decides_for_each_backend(in))
 		finding_add(&in->findings, FINDING_UNUSED, "spec.backendSecrets",
 			"no backend gets Secret \"%s\": list all URLs of an endpoint in its entry backends",
 			l->name);
-	else if (!str_eq(winner, l->name))
+	else if (!winner)
+		finding_add(&in->findings, FINDING_UNUSED, "spec.backendSecrets",
+			"no backend gets Secret \"%s\": its entry backends does not list %s; correct the entry, or remove the Secret",
+			l->name, *unlisted ? unlisted : "any backend of the API");
+	else if (winner != l)
 		finding_add(&in->findings, FINDING_UNUSED, "spec.backendSecrets",
 			"Secret \"%s\" replaces Secret \"%s\", because it lists the same backends; remove one of them",
-			winner, l->name);
+			winner->name, l->name);
+	else if (*unlisted)
+		finding_add(&in->findings, FINDING_UNUSED, "spec.backendSecrets",
+			"calls to %s go without Secret \"%s\"; add each backend that needs it to its entry backends",
+			unlisted, l->name);
 }
 
 /* Returns false if a mount or "$(NAME)" may supply a password that is not known here. */
@@ -188,12 +275,12 @@ static bool variables_are_known(const struct inputs *in)
 }
 
 /* Warns if a Secret replaces the endpoint's own user name or password, or if its password is
- * missing. */
-static void endpoint_note_login(
-	struct inputs *in, const struct vec *logins, const struct contract_endpoint *e)
+ * missing at this URL. Returns whether it has warned. */
+static bool url_note_login(struct inputs *in, const struct vec *logins,
+	const struct contract_endpoint *e, const char *url)
 {
 	const struct named_login *secret =
-		winner_find(in->arena, logins, e, &(struct login){ .header = "Authorization" });
+		winner_find(in, logins, e, url, &(struct login){ .header = "Authorization" });
 
 	if (secret &&
 		(e->password || (e->username && !str_eq(e->username, secret->login.username))))
@@ -204,6 +291,9 @@ static void endpoint_note_login(
 		finding_add(&in->findings, FINDING_ADJUSTED, "spec.backendSecrets",
 			"endpoint %.100s has a user name but no password, so an empty one is sent; add a Secret for it",
 			e->name);
+	else
+		return false;
+	return true;
 }
 
 void logins_note_unused(struct inputs *in, const struct contract *contract)
@@ -221,7 +311,10 @@ void logins_note_unused(struct inputs *in, const struct contract *contract)
 	vec_foreach (const struct named_login *, l, &logins)
 		secret_note_unused(in, &logins, l, contract);
 	for (size_t i = 0; i < contract->n_endpoints; i++)
-		endpoint_note_login(in, &logins, &contract->endpoints[i]);
+		for (size_t k = 0; k < contract->endpoints[i].n_urls; k++)
+			if (url_note_login(in, &logins, &contract->endpoints[i],
+				    contract->endpoints[i].urls[k]))
+				break;
 }
 
 /* Describes the source of the endpoint's Authorization header, or returns NULL if it has none. */
@@ -231,7 +324,7 @@ static const char *authorization_source(const struct inputs *in, const struct co
 	struct err ignored;
 
 	vec_foreach (const char *, name, &in->api.backend_secrets)
-		if (login_of(in, name, &login, &ignored) && login_is_for(in->arena, &login, e) &&
+		if (login_of(in, name, &login, &ignored) && login_is_for(in, &login, e) &&
 			login_sets_header(&login, span_of("authorization")))
 			return arena_printf(
 				in->arena, "Secret \"%s\" of spec.backendSecrets", name);

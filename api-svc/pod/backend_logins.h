@@ -20,8 +20,9 @@ void logins_read(struct inputs *in);
 void logins_need(const struct inputs *in, struct needs *n);
 void logins_fill(const struct inputs *in, struct pod *pod);
 
-/* Adds a finding for each Secret that no endpoint gets, and each login that is replaced or
- * incomplete. The URLs of the contract must be final. */
+/* Adds a finding for each Secret that no backend gets, each backend that goes without the Secret of
+ * the others in its list, and each login that is replaced or incomplete. The URLs of the contract
+ * must be final. */
 void logins_note_unused(struct inputs *in, const struct contract *contract);
 
 /* Returns false, and adds a problem, if a Secret or a variable sets Authorization for a backend

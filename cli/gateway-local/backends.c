@@ -1,8 +1,9 @@
 #include "cli/gateway-local/backends.h"
 
+#include <stdio.h>
 #include <string.h>
 
-#include "gateway/core/contract/contract.h"
+#include "gateway/core/contract/login.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -37,6 +38,30 @@ static size_t endpoint_redirect(struct arena *a, const struct contract *c,
 	return n;
 }
 
+/* Warns of each Secret that lists a redirected backend, but not its new address. */
+static void logins_warn(struct arena *a, const struct contract *c, const char *name,
+	const struct contract_target *to, const struct json *env)
+{
+	for (size_t n = 0; json_get(env, login_variable(a, n, "backends")); n++) {
+		const char *entries[LOGIN_ENTRIES];
+		bool was_listed = false;
+		struct err ignored;
+		struct login l;
+
+		for (size_t i = 0; i < LOGIN_ENTRIES; i++)
+			entries[i] = json_get_str(env, login_variable(a, n, login_entry_names[i]));
+		if (!login_read(a, entries, &l, &ignored) || login_lists_url(a, &l, to->url))
+			continue;
+		for (size_t i = 0; i < c->n_targets; i++)
+			was_listed |= target_has_name(a, &c->targets[i], name) &&
+				      login_lists_url(a, &l, c->targets[i].url);
+		if (was_listed)
+			(void)fprintf(stderr,
+				"gateway: warning: --backend: calls to %s go without the Secret of spec.backendSecrets[%zu]; add that backend to its entry backends\n",
+				to->url, n);
+	}
+}
+
 static const char *hosts_text(struct arena *a, const struct contract *c)
 {
 	const char *text = NULL;
@@ -66,6 +91,7 @@ bool backends_redirect(struct arena *a, const struct vec *flags, const struct co
 			return err_set(err, ERR_INVALID,
 				"--backend %.100s: no backend has that host; the backends are: %.300s",
 				flag, hosts_text(a, c));
+		logins_warn(a, c, name, &to, env);
 	}
 	return true;
 }

@@ -8,6 +8,8 @@
 #include "api-svc/image/build.h"
 #include "api-svc/inputs/diagnostics.h"
 #include "api-svc/inputs/inputs.h"
+#include "api-svc/inputs/stage_version.h"
+#include "api-svc/pod/variables.h"
 #include "api-svc/portal/scopes.h"
 #include "api-svc/validate/member.h"
 #include "cli/manifests/configmaps.h"
@@ -150,9 +152,27 @@ static bool securities_are_all_jwt(const struct toolkit_inputs *in)
 	return true;
 }
 
-/* Warns of guards that a kind of credentials cannot meet, notes the scopes that stop no subscriber,
- * and refuses the features that a member cannot have. Only a full compilation finds them. Its other
- * diagnostics are dropped, because they may concern the placeholders for missing objects. */
+/* Repeats the operator's warnings about the Secrets of spec.backendSecrets. It works on a copy of
+ * the inputs, because the other results of variables_check are reported elsewhere. */
+static void backend_secrets_check(struct api_checker *k, const struct contract *contract)
+{
+	struct inputs in = k->in;
+
+	in.problems = in.service_calls = (struct vec){ 0 };
+	findings_init(&in.findings, in.arena);
+	/* The files cannot tell the version of an image unless they state it. */
+	in.image_stage_version = stage_version_of_image(&in, in.api.image_stage_version == 0);
+	(void)variables_check(&in, contract);
+	vec_foreach (const struct finding *, f, &in.findings.all)
+		if (f->kind == FINDING_UNUSED && str_eq(f->path, "spec.backendSecrets"))
+			reader_warn(
+				&k->r, "FieldIgnored", field_place(k, f->path), "%s", f->message);
+}
+
+/* Warns of guards that a kind of credentials cannot meet and of backends without their Secret,
+ * notes the scopes that stop no subscriber, and refuses the features that a member cannot have.
+ * Only a full compilation finds them. Its other diagnostics are dropped, because they may concern
+ * the placeholders for missing objects. */
 static void contract_check(struct api_checker *k, const struct cluster *c, struct toolkit_inputs in,
 	struct toolkit_diagnostics *ret)
 {
@@ -163,7 +183,7 @@ static void contract_check(struct api_checker *k, const struct cluster *c, struc
 	const char *scopes;
 
 	if (securities_are_all_jwt(&in) && !k->in.api.shared_gateway &&
-		k->in.scan.rule_scopes.n == 0)
+		k->in.api.backend_secrets.n == 0 && k->in.scan.rule_scopes.n == 0)
 		return; /* a JWT can have any claim and scope */
 	declared_complete(&k->in, &in, json_array(k->in.arena));
 	contract = toolkit_compile(scratch, &in, &found);
@@ -171,6 +191,9 @@ static void contract_check(struct api_checker *k, const struct cluster *c, struc
 		return;
 	if (k->in.api.shared_gateway)
 		member_validate_features(&k->in, contract);
+	/* The URL of a TargetEndpoint that the files lack is only a placeholder. */
+	if (k->in.api.backend_secrets.n > 0 && in.n_endpoints == k->in.n_endpoints)
+		backend_secrets_check(k, contract);
 	scopes = scopes_unrestricted(&k->in, contract, declared_portal_securities(c, &k->in, &in));
 	if (scopes)
 		vec_add(r.a, &ret->notes, arena_printf(r.a, PORTAL_UNRESTRICTED_SCOPES, scopes));

@@ -182,6 +182,11 @@ static bool header_has_other_name(const void *name, ngx_table_elt_t *h)
 	return !header_name_is(span_of_ngx(&h->key), name);
 }
 
+bool headers_remove(ngx_http_request_t *r, const char *name)
+{
+	return headers_filter(r, header_has_other_name, name);
+}
+
 bool headers_join(ngx_http_request_t *r, struct arena *a, const char *name)
 {
 	const char *separator = str_eq(name, "cookie") ? "; " : ", ";
@@ -197,6 +202,6 @@ bool headers_join(ngx_http_request_t *r, struct arena *a, const char *name)
 		str_add(&all, n++ > 0 ? separator : "");
 		str_addn(&all, h->value.data, h->value.len);
 	}
-	return is_plain || (headers_filter(r, header_has_other_name, name) &&
+	return is_plain || (headers_remove(r, name) &&
 				   header_push(&r->headers_in.headers, name, span_of(all.ptr)));
 }

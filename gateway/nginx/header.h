@@ -26,6 +26,9 @@ bool header_add(ngx_list_t *list, const char *name, struct span value);
 bool headers_filter(
 	ngx_http_request_t *r, bool (*stays)(const void *arg, ngx_table_elt_t *h), const void *arg);
 
+/* Removes all headers that a backend might take for this name. */
+bool headers_remove(ngx_http_request_t *r, const char *name);
+
 /* Removes the headers that Connection names (RFC 9110, section 7.6.1). */
 bool headers_drop_hop_by_hop(ngx_http_request_t *r, struct arena *a);
 

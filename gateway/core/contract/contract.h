@@ -193,8 +193,8 @@ struct contract_endpoint {
 	const char *password;			   /* NULL: given at run time */
 	const struct contract_scheme *key_manager; /* whose /token and so on this is; NULL: it is a
 						      backend. One has one URL */
-	struct vec header_logins; /* struct login *, each with another header. Never written */
-	size_t *targets;	  /* filled by the loader: indices into contract.targets, by url */
+	struct vec logins; /* struct login *: those that list one of its URLs. Never written */
+	size_t *targets;   /* filled by the loader: indices into contract.targets, by url */
 };
 
 /* A Security of another type than JWT. What proves its users is no part of a contract: see

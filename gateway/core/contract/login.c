@@ -8,6 +8,7 @@
 #include "gateway/core/http/header_rules.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
+#include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/x509/pair.h"
 
@@ -22,6 +23,13 @@ char *login_variable(struct arena *a, size_t number, const char *entry_name)
 {
 	return endpoint_variable_for_shells(
 		a, arena_printf(a, LOGIN_VARIABLE "%zu_%s", number, entry_name));
+}
+
+const char *login_basic_header(struct arena *a, const char *username, const char *password)
+{
+	const char *pair = arena_printf(a, "%s:%s", username, span_of(password).at);
+
+	return arena_printf(a, "Basic %s", base64_encode(a, pair, strlen(pair)));
 }
 
 /* ---- reading ---- */
@@ -123,6 +131,8 @@ bool login_read(struct arena *a, const char *const entries[LOGIN_ENTRIES], struc
 	if (!ret->username && !ret->header && !ret->certificate)
 		return err_set(err, ERR_INVALID,
 			"username, header or tls.crt is missing; add username and password, header and value, or tls.crt and tls.key");
+	if (ret->username)
+		ret->basic = login_basic_header(a, ret->username, ret->password);
 	/* Basic authentication ends the user name at a colon, so the name must have none. */
 	return login_ok(&l, "username", ret->username, ":") &&
 	       login_ok(&l, "password", ret->password, "") &&
@@ -140,17 +150,22 @@ static bool login_lists_backend(const struct login *l, const struct contract_tar
 	return false;
 }
 
-bool login_is_for(struct arena *a, const struct login *l, const struct contract_endpoint *e)
+bool login_lists_url(struct arena *a, const struct login *l, const char *url)
 {
 	struct contract_target t;
 	struct err ignored;
 
-	for (size_t i = 0; i < e->n_urls; i++)
-		if (!contract_target_parse(a, e->urls[i], &t, &ignored) ||
-			!login_lists_backend(l, &t))
-			return false;
+	return contract_target_parse(a, url, &t, &ignored) && login_lists_backend(l, &t);
+}
+
+size_t login_count_urls(struct arena *a, const struct login *l, const struct contract_endpoint *e)
+{
+	size_t n = 0;
+
 	/* A key manager's endpoint is not a backend, even if it has the same address. */
-	return !e->key_manager;
+	for (size_t i = 0; !e->key_manager && i < e->n_urls; i++)
+		n += login_lists_url(a, l, e->urls[i]);
+	return n;
 }
 
 bool login_sets_header(const struct login *l, struct span name)
@@ -166,34 +181,34 @@ bool logins_overlap(const struct login *x, const struct login *y)
 	       (x->header && login_sets_header(y, span_of(x->header)));
 }
 
+const struct login *endpoint_find_login(
+	const struct contract_endpoint *e, const struct contract_target *t, struct span name)
+{
+	const struct login *last = NULL;
+
+	vec_foreach (const struct login *, l, &e->logins)
+		if (login_sets_header(l, name) && login_lists_backend(l, t))
+			last = l;
+	return last;
+}
+
 bool endpoint_has_secret_header(const struct contract_endpoint *e, struct span name)
 {
-	vec_foreach (const struct login *, l, &e->header_logins)
-		if (header_names_match(span_of(l->header), name))
+	vec_foreach (const struct login *, l, &e->logins)
+		if (login_sets_header(l, name))
 			return true;
 	return false;
 }
 
-/* Gives the endpoint the backend credentials in l. They replace earlier credentials that use the
- * same header, and a client certificate replaces an earlier certificate. */
+/* Adds the login to the endpoint. Its client certificate replaces an earlier one at the targets
+ * that it lists. */
 static void login_assign(
 	struct arena *a, struct login *l, struct contract *c, struct contract_endpoint *e)
 {
-	struct vec kept = { 0 };
-
-	vec_foreach (struct login *, earlier, &e->header_logins)
-		if (!login_sets_header(l, span_of(earlier->header)))
-			vec_add(a, &kept, earlier);
-	if (l->header)
-		vec_add(a, &kept, l);
-	e->header_logins = kept;
-	/* If l sets Authorization through `header`, this clears an earlier password. */
-	if (login_sets_header(l, span_of("authorization"))) {
-		e->username = l->username;
-		e->password = l->password;
-	}
+	vec_add(a, &e->logins, l);
 	for (size_t i = 0; l->certificate && i < e->n_urls; i++)
-		c->targets[e->targets[i]].client = l;
+		if (login_lists_backend(l, &c->targets[e->targets[i]]))
+			c->targets[e->targets[i]].client = l;
 }
 
 bool logins_assign(
@@ -209,7 +224,7 @@ bool logins_assign(
 		if (!login_read(a, entries, l, err))
 			return err_wrap(err, "%s", login_variable(a, n, "*"));
 		for (size_t i = 0; i < c->n_endpoints; i++)
-			if (login_is_for(a, l, &c->endpoints[i]))
+			if (login_count_urls(a, l, &c->endpoints[i]) > 0)
 				login_assign(a, l, c, &c->endpoints[i]);
 	}
 	return true;

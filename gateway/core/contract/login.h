@@ -10,7 +10,7 @@
  *   GATEWAY_LOGIN_0_header, GATEWAY_LOGIN_0_value
  *   GATEWAY_LOGIN_0_tls_crt, GATEWAY_LOGIN_0_tls_key
  *
- * An endpoint (a group of backend URLs) uses every login that lists all of its URLs. If two logins
+ * Each backend gets every login that lists it, whatever other URLs its endpoint has. If two logins
  * set the same header, or both have a certificate, the one with the higher number supplies that
  * header or certificate.
  */
@@ -43,6 +43,7 @@ struct login {
 	const char *username, *password;
 	const char *header, *value;
 	const char *certificate, *key; /* PEM; the chain follows the certificate */
+	const char *basic;	       /* the Authorization header for the user name and password */
 };
 
 char *login_variable(struct arena *a, size_t number, const char *entry_name);
@@ -52,9 +53,14 @@ char *login_variable(struct arena *a, size_t number, const char *entry_name);
 bool login_read(struct arena *a, const char *const entries[LOGIN_ENTRIES], struct login *ret,
 	struct err *err) MUST_CHECK;
 
-/* Returns whether the login applies to the endpoint: each of the endpoint's URLs must match one of
- * the login's backends in scheme, host and port. */
-bool login_is_for(struct arena *a, const struct login *l, const struct contract_endpoint *e);
+/* Returns the value of Authorization for basic authentication. The password may be NULL. */
+const char *login_basic_header(struct arena *a, const char *username, const char *password);
+
+/* Returns whether the URL matches one of the login's backends in scheme, host and port. */
+bool login_lists_url(struct arena *a, const struct login *l, const char *url);
+
+/* Returns how many of the endpoint's URLs the login lists. */
+size_t login_count_urls(struct arena *a, const struct login *l, const struct contract_endpoint *e);
 
 /* Returns whether the login sets this header, in any spelling that backends treat as the same. */
 bool login_sets_header(const struct login *l, struct span name);
@@ -62,7 +68,11 @@ bool login_sets_header(const struct login *l, struct span name);
 /* Returns whether both logins set the same header, or both have a certificate. */
 bool logins_overlap(const struct login *x, const struct login *y);
 
-/* Returns whether a login of the endpoint names this header in its `header` entry. */
+/* Returns the login that supplies this header to one target of the endpoint, or NULL. */
+const struct login *endpoint_find_login(
+	const struct contract_endpoint *e, const struct contract_target *t, struct span name);
+
+/* Returns whether a login sets this header for any of the endpoint's targets. */
 bool endpoint_has_secret_header(const struct contract_endpoint *e, struct span name);
 
 /* Reads the logins from the environment, and assigns them to their endpoints. Call it after the

@@ -4,8 +4,8 @@
 #include "gateway/nginx/proxy/backends.h"
 
 #include "gateway/core/contract/endpoint.h"
+#include "gateway/core/contract/login.h"
 #include "gateway/nginx/telemetry/metrics.h"
-#include "lib/base/hash.h"
 #include "lib/base/map.h"
 
 enum {
@@ -105,12 +105,8 @@ static void endpoint_start(struct arena *a, struct endpoint *e, const struct con
 			breaker_init(h->breaker, c->breaker);
 		}
 	}
-	if (c->username) {
-		const char *pair = arena_printf(a, "%s:%s", c->username, span_of(c->password).at);
-
-		e->login =
-			span_of(arena_printf(a, "Basic %s", base64_encode(a, pair, strlen(pair))));
-	}
+	if (c->username)
+		e->login = span_of(login_basic_header(a, c->username, c->password));
 }
 
 static void backend_unload(void *backend)

@@ -28,7 +28,7 @@ struct health {
 
 struct endpoint {
 	struct health health[PROTOCOLS];
-	struct span login; /* the Authorization header for its backends, or empty */
+	struct span login; /* the Authorization header from a document or variable, or empty */
 };
 
 struct backend {

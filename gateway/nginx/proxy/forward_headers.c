@@ -4,13 +4,12 @@
 #include "gateway/nginx/proxy/forward_headers.h"
 
 #include "gateway/core/auth/place.h"
-#include "gateway/core/contract/login.h"
 #include "gateway/core/http/header_rules.h"
 #include "gateway/core/validate/body.h"
 #include "gateway/nginx/body/hook.h"
 #include "gateway/nginx/header.h"
 #include "gateway/nginx/limit/meter.h"
-#include "gateway/nginx/proxy/upstream.h"
+#include "gateway/nginx/proxy/backend_login.h"
 #include "gateway/nginx/telemetry/trace.h"
 
 /* Returns whether validation or a hook may read the body of the response. */
@@ -19,12 +18,12 @@ static bool response_is_inspected(const struct verdict *v)
 	return v->operation && (v->operation->n_answers > 0 || hook_asks_for_answer(v) > 0);
 }
 
-/* Returns whether the client's Authorization header must be dropped, because the gateway sends the
- * backend's own credentials in it, or only a token that it has verified. */
+/* Returns whether the client's Authorization header must be dropped, because the gateway sends
+ * only a token that it has verified. */
 static bool authorization_is_reserved(const struct verdict *v)
 {
-	return v->endpoint->username || (v->api && v->api->forwards_token && v->operation &&
-						operation_checks_credentials(v->operation));
+	return v->api && v->api->forwards_token && v->operation &&
+	       operation_checks_credentials(v->operation);
 }
 
 /* Returns whether the header could cause a partial or compressed response, which validation or a
@@ -104,28 +103,6 @@ static bool header_rules_add(ngx_list_t *list, const struct verdict *v)
 	return true;
 }
 
-static bool header_is_no_secret(const void *endpoint, ngx_table_elt_t *h)
-{
-	return !endpoint_has_secret_header(endpoint, span_of_ngx(&h->key));
-}
-
-/* Adds the headers from the backend's Secrets. They replace headers of the same name from the
- * client or from header rules. */
-static bool secret_headers_set(ngx_http_request_t *r, const struct contract_endpoint *e)
-{
-	if (e->header_logins.n > 0 && !headers_filter(r, header_is_no_secret, e))
-		return false;
-	vec_foreach (const struct login *, l, &e->header_logins)
-		if (!header_push(&r->headers_in.headers, l->header, span_of(l->value)))
-			return false;
-	return true;
-}
-
-static bool header_is_no_accept_encoding(const void *arg UNUSED, ngx_table_elt_t *h)
-{
-	return !header_name_is(span_of_ngx(&h->key), "accept-encoding");
-}
-
 bool headers_strip(ngx_http_request_t *r, const struct apim *m, const struct ctx *ctx)
 {
 	const struct stripping s = { m, ctx };
@@ -134,13 +111,12 @@ bool headers_strip(ngx_http_request_t *r, const struct apim *m, const struct ctx
 	const bool is_scanned = meter_scans_body(&ctx->verdict);
 	const bool needs_identity = is_scanned || response_is_inspected(&ctx->verdict);
 
-	if (is_scanned && !headers_filter(r, header_is_no_accept_encoding, NULL))
+	if (is_scanned && !headers_remove(r, "accept-encoding"))
 		return false;
 	return headers_filter(r, header_is_kept, &s) && header_rules_add(list, &ctx->verdict) &&
 	       (!needs_identity || identity_coding_add(list, &ctx->verdict)) &&
-	       secret_headers_set(r, ctx->verdict.endpoint) &&
-	       header_add(
-		       list, "Authorization", bearer ? span_of(bearer) : upstream_login(m, ctx)) &&
+	       backend_login_reserve(r, ctx->verdict.endpoint) &&
+	       header_add(list, "Authorization", span_of(bearer)) &&
 	       header_add(list, m->contract->jwt_header, ctx->verdict.backend_jwt) &&
 	       header_add(list, "traceparent", trace_of_backend(ctx));
 }

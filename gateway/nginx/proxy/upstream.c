@@ -12,6 +12,7 @@
 #include "gateway/nginx/compat.h"
 #include "gateway/nginx/fetch/trust.h"
 #include "gateway/nginx/overload/sockets.h"
+#include "gateway/nginx/proxy/backend_login.h"
 #include "gateway/nginx/proxy/backends.h"
 #include "gateway/nginx/proxy/cache.h"
 #include "gateway/nginx/proxy/grpc.h"
@@ -37,6 +38,7 @@ struct peer {
 	const struct contract_endpoint *contract;
 	struct health *health;
 	struct ejection *ejection; /* NULL without ejection, or if a `when` chose the target */
+	struct vec login_names;	   /* the secret headers, which depend on the target */
 	struct backend *backend;
 	size_t target;		/* an index into the endpoint's targets */
 	uint32_t retries;	/* the operation's, or else the endpoint's */
@@ -128,15 +130,12 @@ ngx_int_t upstream_select(ngx_http_request_t *r, struct apim *m, struct ctx *ctx
 	if (has_breaker)
 		arena_defer(ctx->arena, breaker_count, p);
 	ctx->sent_target = r->unparsed_uri;
+	p->login_names = backend_login_names(ctx);
 	if (target_pick(p))
-		return NGX_OK;
+		return backend_login_set(ctx, &p->login_names) ? NGX_OK
+							       : NGX_HTTP_INTERNAL_SERVER_ERROR;
 	metrics_upstream_error(m, UPSTREAM_NAME);
 	return request_fail(ctx, REFUSAL_BACKEND_NOT_RESOLVED);
-}
-
-struct span upstream_login(const struct apim *m, const struct ctx *ctx)
-{
-	return upstreams_of(m)->endpoints[ctx->verdict.endpoint - m->contract->endpoints].login;
 }
 
 static bool refusal_blames_backend(enum refusal_id r)
@@ -182,8 +181,10 @@ static bool peer_take_next(struct peer *p)
 		p->tried = 0; /* all targets were tried, so start over */
 		(void)target_pick(p);
 	}
-	/* Another backend needs a new request, because its host and path may differ. */
-	return p->backend == before || compat_upstream_request_rebuild(r);
+	/* Another backend needs a new request, because its host, path and credentials may differ.
+	 */
+	return p->backend == before ||
+	       (backend_login_set(p->ctx, &p->login_names) && compat_upstream_request_rebuild(r));
 }
 
 /* Chooses the target and address when nginx begins an attempt. Returns NGX_DONE if an idle

@@ -1,8 +1,8 @@
 /* The load balancer for nginx's upstream module. A peer holds the state of one request's attempts.
  *
- * After a failure, the request is rebuilt with the next target's Host, path and scheme. A POST or
- * PATCH that a backend may have read is never retried, nor is a request whose body is no longer
- * fully buffered.
+ * After a failure, the request is rebuilt with the next target's Host, path, scheme and
+ * credentials. A POST or PATCH that a backend may have read is never retried, nor is a request
+ * whose body is no longer fully buffered.
  */
 #ifndef GATEWAY_NGINX_PROXY_UPSTREAM_H
 #define GATEWAY_NGINX_PROXY_UPSTREAM_H
@@ -14,9 +14,6 @@ char *upstream_directive(ngx_conf_t *cf, ngx_command_t *cmd, void *conf); /* api
 
 /* A step of request.c. It chooses ctx->target, and waits for DNS if necessary. */
 ngx_int_t upstream_select(ngx_http_request_t *r, struct apim *m, struct ctx *ctx);
-
-/* Returns the Authorization header for the endpoint, or an empty span. */
-struct span upstream_login(const struct apim *m, const struct ctx *ctx);
 
 /* Counts an error in the metrics, unless the client may have caused it. */
 void upstream_count_error(const struct ctx *ctx, enum upstream_error error);

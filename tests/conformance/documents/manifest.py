@@ -1,9 +1,11 @@
 """What real applications need from a manifest: exceptions, large bodies, credentials for backends, and remedies."""
 import contextlib
 import gzip
+import itertools
 import json
 import socket
 import ssl
+import subprocess
 import tempfile
 import urllib.parse
 from pathlib import Path
@@ -11,7 +13,8 @@ from pathlib import Path
 import pytest
 
 from support.backend import Backend
-from support.manifest import DOCUMENT, OPEN, connect, fields, laptop, post, secret
+from support.laptop import serve
+from support.manifest import DOCUMENT, OPEN, connect, fields, laptop, post, resource, secret
 from support.pod import Pod
 from support.world import PATIENCE, get, openssl, running, wait
 
@@ -219,6 +222,58 @@ def a_secrets_header_reaches_only_its_backend(world, _):
         assert "sesame" not in str(seen(gateway, "/other", sent))
 
 
+def credentials_seen(gateway, headers):
+    status, body = get(gateway, "/count", headers=headers | {"Authorization": "mine", "X_Token": "mine"})
+    assert status == 200, body
+    found = json.loads(body)
+    return found["port"], sorted(value for name, value in found["headers"] if name.lower() in ("authorization", "x-token", "x_token"))
+
+
+@pytest.mark.story
+def each_backend_of_a_list_gets_only_its_own_credentials_even_in_a_retry(world, _):
+    with running(Backend(), Backend(), Backend()) as backends:
+        stable, canary, partner = urls = [f"http://127.0.0.1:{backend.port}" for backend in backends]
+        secrets = [secret("stable", stable, {"username": "u", "password": "p", "header": "X-Token", "value": "sesame-1"}),
+                   secret("partner", partner, {"header": "Authorization", "value": "sesame-2"})]
+        expected = dict(zip((backend.port for backend in backends), (["Basic dTpw", "sesame-1"], [], ["sesame-2"]), strict=True))
+        with laptop(world, DOCUMENT, {"backends": [{"url": url} for url in urls]}, secrets) as gateway:
+            assert dict(credentials_seen(gateway, {}) for _ in range(6)) == expected  # one of two workers gets three calls
+            assert f'calls to {canary} go without Secret "stable"' in gateway.err_path.read_text()
+        for first, second in itertools.permutations(range(3), 2):
+            endpoint = {"urls": [urls[first], urls[second], urls[3 - first - second]], "type": "failover"}
+            with laptop(world, DOCUMENT | {"x-wso2-production-endpoints": endpoint}, {}, secrets) as gateway:
+                backends[first].told = [503]
+                assert credentials_seen(gateway, {}) == (backends[second].port, expected[backends[second].port])
+
+
+@pytest.mark.story
+def a_hook_can_replace_or_remove_a_secrets_header(world, _):
+    own = f"http://127.0.0.1:{world.backend.port}"
+    document = DOCUMENT | {"servers": [{"url": own}], "x-apim-request-hook": 'request.headers["X-Token"] = request.headers["X-Wish"]'}
+    with laptop(world, document, {}, [secret("login", own, {"username": "u", "password": "p", "header": "X-Token", "value": "sesame"})]) as gateway:
+        assert credentials_seen(gateway, {"X-Wish": "hooked"})[1] == ["Basic dTpw", "hooked"]
+        assert credentials_seen(gateway, {})[1] == ["Basic dTpw"]
+
+
+@pytest.mark.story
+def check_and_the_laptop_name_a_backend_that_has_moved_away_from_its_secret(world, _):
+    folder = Path(tempfile.mkdtemp(dir=world.folder))
+    (folder / "openapi.json").write_text(json.dumps(DOCUMENT))
+    (folder / "secret.json").write_text(json.dumps(secret("login", "http://orders", {"header": "X-Token", "value": "sesame"})))
+
+    def check(url, **more):
+        spec = fields(world, backends=[{"url": url}], backendSecrets=["login"], definition={"configmapName": "openapi"}, **more)
+        (folder / "api.json").write_text(json.dumps(resource("API", "notes", spec)))
+        return subprocess.check_output([world.build / "bin/toolkit", "check", folder], stderr=subprocess.STDOUT, text=True)
+    warning = 'no backend gets Secret "login": its entry backends does not list '
+    assert check("https://orders/v1").count(warning + "https://orders;") == 1
+    assert warning + "https://orders;" in check("https://orders", security=["only-in-the-cluster"], operations=[OPEN | {"match": "count"}])
+    assert "backendSecrets" not in check("https://orders", environmentVariables=["Notes_1_prod_endpoint_0=http://orders"])
+    assert "backendSecrets" not in check("http://orders")
+    with running(serve(world, folder)) as gateway:
+        assert f"calls to http://127.0.0.1:{world.backend.port} go without" in gateway.err_path.read_text()
+
+
 def certificate_issue(folder, name, issuer, extension):
     (folder / "ext").write_text(extension)
     request = openssl("req", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", f"/CN={name}", "-keyout", folder / f"{name}.key")
@@ -244,3 +299,6 @@ def a_secrets_client_certificate_reaches_only_its_backend(world, _):
             assert [get(gateway, path)[0] for path in ("/count", "/other", "/count")] == [200, 500, 200]
             backends[1].context.verify_mode = ssl.CERT_NONE
             assert get(gateway, "/other")[0] == 200
+        backends[1].context.verify_mode = ssl.CERT_REQUIRED
+        with laptop(world, DOCUMENT, spec | {"backends": [{"url": own}, {"url": other, "when": {"header": "X-Canary"}}]}, secrets, [trust]) as gateway:
+            assert [get(gateway, "/count", headers=headers)[0] for headers in ({}, {"X-Canary": "1"})] == [200, 500]

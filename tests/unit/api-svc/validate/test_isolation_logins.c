@@ -114,6 +114,22 @@ static void a_secret_that_a_variable_or_another_secret_displaces_is_reported(voi
 	served_says(s, "UnusedFields", "Secret \"later\" replaces");
 }
 
+static void a_canary_without_the_secret_is_named_as_the_image_treats_it(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_new(a);
+
+	served_spec(s,
+		"{'backends':[{'url':'http://products'},{'url':'http://next:81/v2','weight':0}]}");
+	use_login(s, "store", "http://products, http://next:81", "x");
+	served_says(s, "UnusedFields", "absent");
+	use_login(s, "store", "http://products", "x");
+	served_says(s, "UnusedFields", "calls to http://next:81 go without Secret \"login\"");
+	served_spec(s, "{'image':'other:1','imageStageVersion':7}");
+	served_settle(s);
+	served_says(s, "UnusedFields", "no backend gets Secret \"login\": list all URLs");
+}
+
 static void a_user_name_that_is_replaced_or_lacks_its_password_is_reported(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -163,6 +179,7 @@ static void a_secrets_header_is_only_referred_to_and_needs_a_new_image(void **st
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_canary_without_the_secret_is_named_as_the_image_treats_it),
 		cmocka_unit_test(passwords_outside_a_backend_secret_are_refused),
 		cmocka_unit_test(many_warnings_do_not_hide_a_password_in_a_document),
 		cmocka_unit_test(a_backend_secret_is_only_referred_to_and_its_edit_rolls_the_pods),

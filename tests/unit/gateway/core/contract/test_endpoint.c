@@ -173,7 +173,12 @@ static const char *password_sent(struct arena *a, const char *backends, const ch
 	struct err err;
 
 	assert_true(contract_override(a, c, &(struct environment){ listed, variables }, &err));
-	return c->endpoints[0].password;
+	const struct contract_endpoint *e = &c->endpoints[0];
+	const struct span name = span_of("Authorization");
+	const struct login *second = endpoint_find_login(e, &c->targets[e->targets[1]], name);
+
+	assert_non_null(endpoint_find_login(e, &c->targets[e->targets[0]], name));
+	return second ? second->password : NULL;
 }
 
 static void a_login_goes_only_to_its_backends(void **state UNUSED)
