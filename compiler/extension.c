@@ -11,6 +11,7 @@
 #include "compiler/openapi/spelling.h"
 #include "compiler/policy/precedence.h"
 #include "compiler/setting/access.h"
+#include "compiler/setting/affinity.h"
 #include "compiler/setting/auth_header.h"
 #include "compiler/setting/authorization.h"
 #include "compiler/setting/backend_path.h"
@@ -140,6 +141,7 @@ static const struct setting_row extensions[] = {
 	{ "x-apim-backend-path", OPERATION, DIFF_WARNS, .since = 7, .field = "backendPath", .read = backend_path_read },
 	{ "x-apim-ejection", ROOT | POLICY, DIFF_IGNORES, .since = 3, .field = "ejection", .read = backends_read_ejection },
 	{ "x-apim-circuit-breaker", ROOT, DIFF_WARNS, .since = 8, .field = "circuitBreaker", .read = backends_read_breaker },
+	{ "x-apim-session-affinity", ROOT, DIFF_WARNS, .since = 8, .field = "sessionAffinity", .read = affinity_read_setting },
 	{ "x-apim-authorization", ROOT | POLICY, DIFF_WARNS, .since = 2, .field = "authorization", .read = authorization_read_setting,
 	  .remainder = authorization_remainder, .merge_policies = precedence_merge_services,
 	  .find_adding_policy = precedence_find_first_service, .describe = describe_authorization },

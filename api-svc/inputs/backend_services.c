@@ -102,15 +102,53 @@ static void call_add(struct inputs *in, const char *url)
 		vec_add(in->arena, &in->service_calls, call);
 }
 
+/* Returns whether the Service is known to have a cluster IP, as that of a TargetEndpoint has. */
+static bool service_hides_pods(const struct inputs *in, struct ref ref)
+{
+	const struct json *spec =
+		json_get(world_get(in->world, ref.kind, ref.ns, ref.name), "spec");
+
+	vec_foreach (const struct backend *, b, &in->backends)
+		if (b->has_workload && str_eq(b->ref.ns, ref.ns) && str_eq(b->ref.name, ref.name))
+			return true;
+	return spec && !service_is_gateway(in, ref) &&
+	       !str_eq(json_get_str(spec, "clusterIP"), "None") &&
+	       !str_eq(json_get_str(spec, "type"), "ExternalName");
+}
+
+/* Warns once for each Service. `reported` has their names as keys. */
+static void affinity_check(struct inputs *in, const char *url, struct json *reported)
+{
+	struct contract_target target;
+	struct service_host h;
+	struct err ignored;
+
+	if (!contract_target_parse(in->arena, url, &target, &ignored) ||
+		!host_parse(in, str_lower(in->arena, target.host), &h) ||
+		!service_hides_pods(in, h.ref) || json_get(reported, h.ref.name))
+		return;
+	json_set_bool(in->arena, reported, h.ref.name, true);
+	finding_add(&in->findings, FINDING_UNUSED, "spec.sessionAffinity",
+		"Service \"%s\" hides its pods behind a cluster IP, so a session stays on that Service, but not on one pod; "
+		"if the pods keep sessions, add a headless Service (clusterIP: None), and use its name and the container's port in the backend's URL",
+		h.ref.name);
+}
+
 void backend_services_collect(struct inputs *in, const struct contract *c)
 {
+	struct json *reported = json_object(in->arena);
+
 	if (!in->conf.deploy)
 		return;
 	for (const struct contract_endpoint *e = c->endpoints; e < c->endpoints + c->n_endpoints;
 		e++)
-		for (size_t i = 0; i < e->n_urls; i++)
-			if (!e->key_manager && !endpoint_url_is_drained(e, i))
-				call_add(in, e->urls[i]);
+		for (size_t i = 0; i < e->n_urls; i++) {
+			if (e->key_manager || endpoint_url_is_drained(e, i))
+				continue;
+			call_add(in, e->urls[i]);
+			if (e->affinity)
+				affinity_check(in, e->urls[i], reported);
+		}
 }
 
 /* Returns the backends' hosts without duplicates, or NULL if there are none. */

@@ -19,7 +19,8 @@ struct needs;
 struct plan;
 
 /* Fills in->service_calls with the backends' hosts and ports, which are copied from the contract
- * (the compiled gateway configuration). */
+ * (the compiled gateway configuration). Adds a finding if a Service hides its pods from session
+ * affinity. */
 void backend_services_collect(struct inputs *in, const struct contract *c);
 
 void backend_services_need(const struct inputs *in, struct needs *n);

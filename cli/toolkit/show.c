@@ -105,6 +105,9 @@ static void show_endpoint(struct str *s, const char *lead, const struct contract
 	if (e->ejection)
 		str_addf(s, ", ejected for %u s after %u failures", e->ejection->seconds,
 			e->ejection->failures);
+	if (e->affinity)
+		str_addf(s, ", session affinity by %s",
+			e->affinity->name ? e->affinity->name : "address");
 	if (!str_empty(e->name))
 		str_addf(s, " (%s)", e->name);
 }

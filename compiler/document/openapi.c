@@ -19,6 +19,7 @@
 #include "compiler/overlay/removed.h"
 #include "compiler/policy/apply.h"
 #include "compiler/setting/access.h"
+#include "compiler/setting/affinity.h"
 #include "compiler/setting/authorization.h"
 #include "compiler/setting/backend_path.h"
 #include "compiler/setting/backends.h"
@@ -314,6 +315,7 @@ struct model *openapi_read(struct arena *a, const struct toolkit_document *d,
 	rules_read(m);
 	paths_read(r, m, root);
 	backends_apply_settings(m);
+	affinity_apply(m);
 	if (!m->securities)
 		security_warning_check_document(r, m);
 	guards_check_sources(m);

@@ -152,6 +152,16 @@ spec:
                         properties:
                           header: {type: string, description: "The name of the header, such as X-Canary."}
                           value: {type: string, description: "The exact value that the header must have. By default, any value matches."}
+                sessionAffinity:
+                  type: object
+                  description: >-
+                    Keeps each caller on one backend, and on one pod of a headless Service. Set exactly one of cookie, header,
+                    claim and address.
+                  properties:
+                    cookie: {type: string, description: "The name of a cookie in which the gateway records its choice, such as route. Choose a name that the backend does not use."}
+                    header: {type: string, description: "A request header whose value selects the backend, such as X-Tenant."}
+                    claim: {type: string, description: "A claim of the caller whose value selects the backend, such as sub."}
+                    address: {type: boolean, description: "If true, the client's IP address selects the backend."}
                 ejection:
                   type: object
                   description: >-

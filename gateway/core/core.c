@@ -24,6 +24,7 @@
 #include "gateway/core/limit/throttle.h"
 #include "gateway/core/mcp/endpoint.h"
 #include "gateway/core/mock.h"
+#include "gateway/core/upstream/affinity.h"
 #include "gateway/core/validate/body.h"
 #include "gateway/core/validate/parameter.h"
 #include "lib/base/arena.h"
@@ -408,6 +409,8 @@ static void forward(struct decision *d)
 	v->kind = VERDICT_FORWARD;
 	v->endpoint = &c->endpoints[i];
 	v->when = when_find(d, v->endpoint);
+	if (v->endpoint->affinity)
+		v->session = affinity_value(d->a, v->endpoint->affinity, d->request, d->token);
 	verdict_set_forward(d->a, c, &d->route, d->target.query, v);
 	if (v->api->forwards_token)
 		v->bearer = bearer_for_backend(d);

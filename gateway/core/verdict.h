@@ -111,6 +111,7 @@ struct verdict {
 	const struct contract_endpoint *endpoint;
 	/* The endpoint's matching rule, or NULL to use its weights. */
 	const struct contract_when *when;
+	struct span session; /* see affinity_value; empty if the request has none */
 	struct span forward; /* request target below the target's own path, query kept as sent */
 	struct span host;    /* the caller's Host to forward; if empty, the backend's own is sent */
 	bool is_base_path;   /* the client sent only the base path, and we added the "/" */

@@ -428,6 +428,21 @@ void compat_upstream_header_unsend(ngx_http_request_t *r)
 	r->upstream->header_sent = 0;
 }
 
+/* This queue has the names that are answered. ngx_resolve_name_locked asks again once `valid` has
+ * passed. */
+void compat_resolver_forget(ngx_resolver_t *resolver, const char *name)
+{
+	if (!resolver)
+		return;
+	for (ngx_queue_t *q = resolver->name_expire_queue.next; q != &resolver->name_expire_queue;
+		q = q->next) {
+		ngx_resolver_node_t *node = ngx_queue_data(q, ngx_resolver_node_t, queue);
+
+		if (span_is_nocase((struct span){ (const char *)node->name, node->nlen }, name))
+			node->valid = 0;
+	}
+}
+
 /* ---- responses ---- */
 
 bool compat_http09_undo(ngx_http_request_t *r, ngx_uint_t version)

@@ -149,6 +149,9 @@ void compat_upstream_on_end(
 	ngx_http_request_t *r, void (*ended)(ngx_http_request_t *r, ngx_int_t rc));
 void compat_upstream_header_unsend(ngx_http_request_t *r);
 
+/* Makes the resolver, which may be NULL, ignore its cached answer for a name. */
+void compat_resolver_forget(ngx_resolver_t *resolver, const char *name);
+
 /* ---- responses, in a header filter ---- */
 
 /* nginx takes a backend's response that is not HTTP for HTTP/0.9, and changes the request's

@@ -377,6 +377,7 @@ static const struct {
 	{ header_rules_apply, ALL },
 	{ authorization_add_cookies,
 		ALL }, /* after the cache and the hooks, which must not see them */
+	{ upstream_add_cookie, ALL },
 	{ compression_choose, ALL },
 	{ revision_add, ALL },
 	{ grpc_answer, ALL },

@@ -165,6 +165,13 @@ struct contract_ejection {
 	uint32_t seconds;
 };
 
+/* See upstream/affinity.h. */
+struct contract_affinity {
+	enum limit_per per; /* the value that is hashed, or LIMIT_PER_NOTHING for a cookie */
+	const char *name;   /* the cookie, the claim, or the header in lower case */
+	const char *list;   /* identifies the endpoint within its API, across edits */
+};
+
 /* Requests with this header go to one URL of an endpoint, whatever the weights. */
 struct contract_when {
 	uint32_t url;	    /* index into the endpoint's */
@@ -189,6 +196,7 @@ struct contract_endpoint {
 	struct contract_codes retry_codes;
 	struct contract_breaker *breaker;	   /* NULL: none */
 	struct contract_ejection *ejection;	   /* NULL: none */
+	struct contract_affinity *affinity;	   /* NULL: none */
 	const char *username;			   /* NULL: the backend asks for no credentials */
 	const char *password;			   /* NULL: given at run time */
 	const struct contract_scheme *key_manager; /* whose /token and so on this is; NULL: it is a

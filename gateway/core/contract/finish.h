@@ -17,6 +17,7 @@ bool api_finish(struct loader *l, void *object);	      /* check.c */
 bool contract_finish(struct loader *l, void *object);	      /* check.c */
 bool breaker_finish(struct loader *l, void *object);	      /* endpoint.c */
 bool endpoint_finish(struct loader *l, void *object);	      /* endpoint.c */
+bool affinity_finish(struct loader *l, void *object);	      /* affinity.c */
 bool scripts_finish(struct loader *l, void *object);	      /* check.c */
 bool limit_finish(struct loader *l, void *object);	      /* check.c */
 bool limits_finish(struct loader *l, void *object);	      /* check.c */

@@ -231,6 +231,15 @@ static const struct row ejection_rows[] = {
 static const struct form ejection_form = { ejection_rows, sizeof(OF), NULL };
 #undef OF
 
+#define OF struct contract_affinity
+static const struct row affinity_rows[] = {
+	{ "per", ROW_WORD, ONE(per), WORDS(limit_pers, "claim, header or address") },
+	{ "name", ROW_TEXT, ONE(name) },
+	{ "list", ROW_TEXT, ONE(list), REQUIRED },
+	{ 0 } };
+static const struct form affinity_form = { affinity_rows, sizeof(OF), affinity_finish };
+#undef OF
+
 #define OF struct contract_when
 static const struct row when_rows[] = {
 	{ "url", ROW_NUMBER, ONE(url), REQUIRED, RANGE(0, CONTRACT_MAX_TARGETS - 1) },
@@ -254,6 +263,7 @@ static const struct row endpoint_rows[] = {
 	{ "retryCodes", ROW_NUMBER, ALL(retry_codes, CONTRACT_MAX_CODES), RANGE(100, 599) },
 	{ "breaker", ROW_POINTER, ONE(breaker), .form = &breaker_form },
 	{ "ejection", ROW_POINTER, ONE(ejection), .form = &ejection_form },
+	{ "affinity", ROW_POINTER, ONE(affinity), .form = &affinity_form },
 	{ "username", ROW_TEXT, ONE(username) },
 	{ "password", ROW_TEXT, ONE(password) },
 	{ "scheme", ROW_REFERENCE, ONE(key_manager), INTO(schemes, n_schemes, "scheme") },

@@ -1,8 +1,6 @@
 #include "gateway/nginx/proxy/addresses.h"
 
 enum {
-	/* Below the size of the idle pool, so that each address can keep a connection. */
-	MAX_ADDRESSES = 64,
 	DOWN_MS = 10000,
 };
 
@@ -11,12 +9,13 @@ struct address_state {
 	 * next. A rotating index would not work, because name servers shuffle their lists. */
 	uint64_t turn;
 	ngx_msec_t down_until_ms[PROTOCOLS]; /* 0 unless it has failed since its last response */
+	bool was_connected[PROTOCOLS];	     /* in that failure */
 };
 
 void addresses_set(
 	struct addresses *list, const struct address *at, size_t n, const struct addresses *known)
 {
-	struct addresses fresh = { .n = ngx_min(n, MAX_ADDRESSES) };
+	struct addresses fresh = { .n = n };
 
 	fresh.at = calloc(fresh.n + 1, sizeof(*fresh.at));
 	fresh.states = calloc(fresh.n + 1, sizeof(*fresh.states));
@@ -76,9 +75,23 @@ const struct address *addresses_pick(
 		}
 	}
 	best->turn = ++turns;
-	if (best->down_until_ms[protocol] != 0) /* let only one call test if it has recovered */
-		best->down_until_ms[protocol] = ngx_current_msec + DOWN_MS;
-	return &list->at[best - list->states];
+	return addresses_use(list, protocol, (size_t)(best - list->states));
+}
+
+const struct address *addresses_use(struct addresses *list, enum protocol protocol, size_t i)
+{
+	ngx_msec_t *down_until_ms = &list->states[i].down_until_ms[protocol];
+
+	if (*down_until_ms != 0) /* let only one call test if it has recovered */
+		*down_until_ms = ngx_current_msec + DOWN_MS;
+	return &list->at[i];
+}
+
+bool addresses_can_reach(const struct addresses *list, enum protocol protocol, size_t i)
+{
+	const struct address_state *s = &list->states[i];
+
+	return s->was_connected[protocol] || s->down_until_ms[protocol] <= ngx_current_msec;
 }
 
 void addresses_worked(struct addresses *list, enum protocol protocol, const struct address *a)
@@ -88,14 +101,20 @@ void addresses_worked(struct addresses *list, enum protocol protocol, const stru
 			list->states[i].down_until_ms[protocol] = 0;
 }
 
-bool addresses_failed(struct addresses *list, enum protocol protocol, const struct address *a)
+bool addresses_failed(
+	struct addresses *list, enum protocol protocol, const struct address *a, bool was_connected)
 {
 	bool has_other = false;
 
-	for (size_t i = 0; i < list->n; i++)
-		if (address_eq(&list->at[i], a))
-			list->states[i].down_until_ms[protocol] = ngx_current_msec + DOWN_MS;
-		else
-			has_other |= list->states[i].down_until_ms[protocol] <= ngx_current_msec;
+	for (size_t i = 0; i < list->n; i++) {
+		struct address_state *s = &list->states[i];
+
+		if (address_eq(&list->at[i], a)) {
+			s->down_until_ms[protocol] = ngx_current_msec + DOWN_MS;
+			s->was_connected[protocol] = was_connected;
+		} else {
+			has_other |= s->down_until_ms[protocol] <= ngx_current_msec;
+		}
+	}
 	return has_other;
 }

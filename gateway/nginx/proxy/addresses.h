@@ -35,9 +35,17 @@ bool addresses_are_of_one_host(const struct addresses *list);
 const struct address *addresses_pick(
 	struct addresses *list, enum protocol protocol, const struct address *before);
 
+/* Uses address i for an attempt, and returns it. Unlike addresses_pick, it takes no turn of the
+ * round robin. */
+const struct address *addresses_use(struct addresses *list, enum protocol protocol, size_t i);
+
+/* Returns false while address i is skipped because it has not accepted a connection. */
+bool addresses_can_reach(const struct addresses *list, enum protocol protocol, size_t i);
+
 void addresses_worked(struct addresses *list, enum protocol protocol, const struct address *a);
 
 /* Marks an address as failed. Returns whether another address is still usable. */
-bool addresses_failed(struct addresses *list, enum protocol protocol, const struct address *a);
+bool addresses_failed(struct addresses *list, enum protocol protocol, const struct address *a,
+	bool was_connected);
 
 #endif

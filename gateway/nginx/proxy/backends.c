@@ -5,11 +5,15 @@
 
 #include "gateway/core/contract/endpoint.h"
 #include "gateway/core/contract/login.h"
+#include "gateway/nginx/compat.h"
 #include "gateway/nginx/telemetry/metrics.h"
 #include "lib/base/map.h"
 
 enum {
 	LOOKUP_RETRY_MS = 1000,
+	RECHECK_PAUSE_MS = 100, /* limits the lookups that callers can cause */
+	/* Below the size of the idle pool, so that each address can keep a connection. */
+	MAX_BALANCED_ADDRESSES = 64,
 	MAX_TTL_S = 300,
 	IDLE_MS = 4000, /* below the idle time-out of common servers (5 s and up) */
 };
@@ -37,6 +41,9 @@ static void backend_on_lookup(void *arg, const struct lookup_result *found)
 	b->lookup_at =
 		ngx_current_msec +
 		(ngx_msec_t)ngx_max(ngx_min(found->ttl_s, MAX_TTL_S) * 1000, LOOKUP_RETRY_MS);
+	if (b->is_rechecking)
+		b->checked_at = ngx_current_msec;
+	b->is_rechecking = false;
 	b->has_failed = found->n == 0;
 	if (b->has_failed) {
 		ngx_log_error(NGX_LOG_WARN, ngx_cycle->log, 0,
@@ -47,8 +54,12 @@ static void backend_on_lookup(void *arg, const struct lookup_result *found)
 			ms_since(b->expires_at) > LOOKUP_GRACE_MS)
 			addresses_clear(&b->addresses);
 	} else {
+		/* Sessions need all addresses, because name servers shuffle them. */
+		const size_t n =
+			b->has_sessions ? found->n : ngx_min(found->n, MAX_BALANCED_ADDRESSES);
+
 		/* The last argument lets addresses that were already known keep their state. */
-		addresses_set(&b->addresses, found->addresses, found->n, &b->addresses);
+		addresses_set(&b->addresses, found->addresses, n, &b->addresses);
 		b->expires_at = b->lookup_at;
 		b->is_service = found->is_service;
 	}
@@ -60,6 +71,18 @@ void backend_expire(struct backend *b)
 {
 	if (!b->has_failed && ms_since(b->lookup_at) < 0)
 		b->lookup_at = ngx_current_msec;
+}
+
+bool backend_recheck(struct backend *b)
+{
+	if (b->has_failed || ms_since(b->checked_at) < RECHECK_PAUSE_MS)
+		return false;
+	b->is_rechecking = true;
+	if (!b->lookup.running) {
+		compat_resolver_forget(b->lookup.resolver, b->lookup.names[b->lookup.asked]);
+		lookup_start(&b->lookup);
+	}
+	return b->lookup.running != NULL;
 }
 
 /* Starts the DNS lookups that are due for the request's endpoint. Returns a backend whose lookup
@@ -127,8 +150,13 @@ bool backends_load(struct apim *m, struct err *err)
 		arena_alloc(m->arena, (c->n_endpoints + 1) * sizeof(*upstreams_of(m)->endpoints));
 	upstreams_of(m)->backends =
 		arena_alloc(m->arena, (c->n_targets + 1) * sizeof(*upstreams_of(m)->backends));
-	for (size_t i = 0; i < c->n_endpoints; i++)
-		endpoint_start(m->arena, &upstreams_of(m)->endpoints[i], &c->endpoints[i]);
+	for (size_t i = 0; i < c->n_endpoints; i++) {
+		const struct contract_endpoint *e = &c->endpoints[i];
+
+		endpoint_start(m->arena, &upstreams_of(m)->endpoints[i], e);
+		for (size_t k = 0; e->affinity && k < e->n_urls; k++)
+			upstreams_of(m)->backends[e->targets[k]].has_sessions = true;
+	}
 	for (size_t i = 0; i < c->n_targets; i++) {
 		struct backend *b = &upstreams_of(m)->backends[i];
 

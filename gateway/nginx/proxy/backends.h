@@ -37,9 +37,12 @@ struct backend {
 	struct addresses addresses;
 	ngx_msec_t lookup_at;  /* when the next lookup is due */
 	ngx_msec_t expires_at; /* the end of the addresses' TTL */
-	bool is_service;       /* the addresses are those of a Service of the cluster */
-	bool has_failed;       /* the last lookup has failed */
-	ngx_queue_t waiting;   /* requests that need current addresses */
+	ngx_msec_t checked_at; /* when the last lookup of backend_recheck ended */
+	bool is_rechecking;
+	bool has_sessions;   /* an endpoint with session affinity uses it */
+	bool is_service;     /* the addresses are those of a Service of the cluster */
+	bool has_failed;     /* the last lookup has failed */
+	ngx_queue_t waiting; /* requests that need current addresses */
 	struct idle_pool idle, idle_grpc;
 	struct client_certificate *certificate; /* optional */
 };
@@ -62,6 +65,10 @@ void backends_replace(struct apim *m, struct apim *old);
 
 /* Has the next request look the name up again, because an address may be out of date. */
 void backend_expire(struct backend *b);
+
+/* Asks the name server again even within the TTL, unless that has just been done or DNS is down.
+ * Returns whether there is a lookup to wait for. */
+bool backend_recheck(struct backend *b);
 
 /* Starts the lookups that are due. Returns a backend to wait for: one whose addresses are unknown
  * or long expired, or one that failed before if no other has an address. Returns NULL if the

@@ -16,6 +16,7 @@
 #include "gateway/nginx/proxy/backends.h"
 #include "gateway/nginx/proxy/cache.h"
 #include "gateway/nginx/proxy/grpc.h"
+#include "gateway/nginx/proxy/session.h"
 #include "gateway/nginx/send.h"
 #include "gateway/nginx/telemetry/metrics.h"
 #include "gateway/nginx/telemetry/trace.h"
@@ -38,6 +39,7 @@ struct peer {
 	const struct contract_endpoint *contract;
 	struct health *health;
 	struct ejection *ejection; /* NULL without ejection, or if a `when` chose the target */
+	struct session *session;   /* NULL without session affinity */
 	struct vec login_names;	   /* the secret headers, which depend on the target */
 	struct backend *backend;
 	size_t target;		/* an index into the endpoint's targets */
@@ -73,6 +75,15 @@ static void target_set(struct peer *p, size_t i)
 		ctx->request, verdict_backend_target(ctx->arena, &ctx->verdict, t));
 }
 
+static size_t target_balance(const struct peer *p, uint32_t excluded)
+{
+	const size_t i = p->session ? session_pick_target(p->session, excluded) : SIZE_MAX;
+
+	return i != SIZE_MAX
+		       ? i
+		       : balance_pick(&p->health->balance, excluded, (int64_t)ngx_current_msec);
+}
+
 /* Picks a target that has an address and has not been tried. A matching `when` rule allows only its
  * own target. Ejected targets are the last resort. Returns false if none is left. */
 static bool target_pick(struct peer *p)
@@ -89,9 +100,9 @@ static bool target_pick(struct peer *p)
 	if (when)
 		i = (excluded & (UINT32_C(1) << when->url)) ? SIZE_MAX : when->url;
 	else
-		i = balance_pick(&p->health->balance, excluded | ejected, now_ms);
+		i = target_balance(p, excluded | ejected);
 	if (i == SIZE_MAX && ejected)
-		i = balance_pick(&p->health->balance, excluded, now_ms);
+		i = target_balance(p, excluded);
 	if (i != SIZE_MAX)
 		target_set(p, i);
 	return i != SIZE_MAX;
@@ -113,6 +124,9 @@ ngx_int_t upstream_select(ngx_http_request_t *r, struct apim *m, struct ctx *ctx
 	struct backend *unresolved = backends_refresh(m, &ctx->verdict);
 	struct peer *p = arena_alloc(ctx->arena, sizeof(*p));
 
+	p->session = session_new(ctx, protocol_of(ctx));
+	if (p->session && !unresolved)
+		unresolved = session_refresh(p->session);
 	if (unresolved) {
 		request_wait(ctx, &unresolved->waiting);
 		return NGX_AGAIN;
@@ -136,6 +150,16 @@ ngx_int_t upstream_select(ngx_http_request_t *r, struct apim *m, struct ctx *ctx
 							       : NGX_HTTP_INTERNAL_SERVER_ERROR;
 	metrics_upstream_error(m, UPSTREAM_NAME);
 	return request_fail(ctx, REFUSAL_BACKEND_NOT_RESOLVED);
+}
+
+ngx_int_t upstream_add_cookie(ngx_http_request_t *r, struct ctx *ctx)
+{
+	const struct peer *p = peer_of(ctx);
+
+	if (!p || !p->session)
+		return NGX_OK;
+	return response_header_add(r, "Set-Cookie", session_cookie(p->session)) ? NGX_OK
+										: NGX_ERROR;
 }
 
 static bool refusal_blames_backend(enum refusal_id r)
@@ -197,6 +221,8 @@ static ngx_int_t peer_get(ngx_peer_connection_t *pc, void *data)
 	pc->connection = NULL;
 	if (p->needs_next_target && !peer_take_next(p))
 		return NGX_BUSY;
+	if (p->backend->addresses.n == 0) /* its Service has vanished since the target was chosen */
+		return NGX_BUSY;
 	/* A retry takes another target, unless peer_free finds that this one is not to blame. */
 	p->needs_next_target = true;
 	p->has_bad_status = false;
@@ -207,7 +233,12 @@ static ngx_int_t peer_get(ngx_peer_connection_t *pc, void *data)
 	}
 	compat_upstream_tls_set(p->ctx->request, p->ctx->target->tls);
 	trace_backend_begins(p->ctx);
-	to->address = *addresses_pick(&p->backend->addresses, protocol_of(p->ctx), &to->address);
+	if (p->session)
+		to->address =
+			*session_pick_address(p->session, &p->backend->addresses, &to->address);
+	else
+		to->address =
+			*addresses_pick(&p->backend->addresses, protocol_of(p->ctx), &to->address);
 	pc->connection = idle_take(peer_pool(p), pc->log, to);
 	pc->cached = pc->connection != NULL;
 	if (!pc->cached)
@@ -283,11 +314,15 @@ static void attempt_count(struct peer *p, const ngx_peer_connection_t *pc, ngx_u
 static void address_fail(struct peer *p, ngx_peer_connection_t *pc)
 {
 	const struct verdict *v = &p->ctx->verdict;
+	const ngx_connection_t *c = pc->connection;
+	const bool was_connected = c && p->ctx->request->upstream->request_sent;
 	bool has_other_address;
 
+	if (p->session)
+		session_fail(p->session, was_connected && p->ctx->backend_has_timed_out);
 	backend_expire(p->backend);
-	has_other_address =
-		addresses_failed(&p->backend->addresses, protocol_of(p->ctx), &p->remote.address);
+	has_other_address = addresses_failed(
+		&p->backend->addresses, protocol_of(p->ctx), &p->remote.address, was_connected);
 	if (!has_other_address) {
 		balance_failed(&p->health->balance, p->target, (int64_t)ngx_current_msec);
 		return;
@@ -344,6 +379,8 @@ static void peer_free(ngx_peer_connection_t *pc, void *data, ngx_uint_t state)
 	if (has_timed_out && u->request_sent && p->retries == 0 && !p->contract->failover)
 		pc->tries = 0;
 	if (p->has_bad_status) {
+		if (p->session && (state & NGX_PEER_FAILED))
+			session_fail(p->session, false);
 		if (!p->is_inconclusive)
 			balance_failed(&p->health->balance, p->target, (int64_t)ngx_current_msec);
 	} else if (!(state & NGX_PEER_FAILED)) {

@@ -128,6 +128,11 @@ def service_cookies_add(call, response):
         response.add("set-cookie", f"renewed={call.request.get('x-call')}; Path=/")
 
 
+def affinity_cookie_add(call, response):
+    if call.api.has("affinity-cookie") and call.received:
+        response.add("set-cookie", ANY)
+
+
 def compression_apply(call, response):
     is_text = response.get("content-type") == "application/json" or response.status == 304
     if not call.api.has("compression") or not is_text or response.get("content-digest"):
@@ -156,6 +161,7 @@ EXCEPTIONS = {
     "CORS": (None, cors_apply),
     "Header rules": (request_rules_apply, response_rules_apply),
     "Authorization service": (service_headers_apply, service_cookies_add),
+    "Session affinity": (None, affinity_cookie_add),
     "Compression": (None, compression_apply),
 }
 

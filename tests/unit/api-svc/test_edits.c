@@ -29,6 +29,7 @@ static const char *const edits[][3] = {
 	{ "backends", "[{'url':'http://a'},{'targetEndpoint':'pets','weight':9}]" },
 	{ "ejection", "{'failures':3}" },
 	{ "circuitBreaker", "{'seconds':3}" },
+	{ "sessionAffinity", "{'cookie':'route'}" },
 	{ "security", "['staff']" },
 	{ "authHeader", "{'scheme':'token'}" },
 	{ "tokenFrom", "{'cookie':'session'}" },

@@ -258,11 +258,34 @@ static void an_api_that_drops_a_breaker_is_ready_with_a_warning(void **state UNU
 		json_text(a, served_status(s, "conditions")), "circuitBreaker: does not apply"));
 }
 
+static void a_service_that_hides_its_pods_from_affinity_is_named(void **state UNUSED)
+{
+	static const char *const others[] = { "http://headless:8000", "http://alias",
+		"https://example.com" };
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_with_services(a);
+
+	backend_set(s, "http://orders");
+	served_says(s, "UnusedFields", "absent");
+	served_spec(s, "{'sessionAffinity':{'cookie':'route'}}");
+	served_settle(s);
+	served_says(s, "UnusedFields", "Service \"orders\" hides its pods");
+	served_says(s, "UnusedFields", "clusterIP: None");
+	for (size_t i = 0; i < ARRAY_LEN(others); i++) {
+		backend_set(s, others[i]);
+		served_says(s, "UnusedFields", "absent");
+	}
+	served_spec(s, "{'image':'other:1','imageStageVersion':7}");
+	served_settle(s);
+	served_says(s, "Accepted", "spec.sessionAffinity needs an image with stageVersion 8");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(the_backends_of_a_rule_are_checked_like_those_of_the_api),
 		cmocka_unit_test(an_api_that_drops_a_breaker_is_ready_with_a_warning),
+		cmocka_unit_test(a_service_that_hides_its_pods_from_affinity_is_named),
 		cmocka_unit_test(only_a_missing_service_or_port_is_a_problem),
 		cmocka_unit_test(the_problem_follows_the_service_without_a_rollout),
 		cmocka_unit_test(it_is_named_before_the_image_is_built),
