@@ -33,6 +33,7 @@
 #   traefik   a controller and proxy of the Gateway API: from conda-forge
 #   gateway-api  the standard CRDs of the Gateway API: from its Go module
 #   streams   grpcio and websockets, for tests/e2e/streams.py: from PyPI
+#   socket-io  the server and client of Socket.IO, and a Node.js that can be copied into an image: from npm and conda-forge
 #   prometheus  from conda-forge, because Debian's cannot discover pods
 #   promtool  tests alert rules: from Debian's package, unpacked so that no service starts
 # They are kept where build.sh keeps what it makes, under a hash of what they come from; build/tools/<name> leads there.
@@ -112,6 +113,7 @@ TRAEFIK_SHA256=3b807f754028a8c3df7e3f3abc88c441b33dc6d85601ec14faaca91b106a448a
 PROMETHEUS=prometheus-2.34.0-ha8f183a_0
 PROMETHEUS_SHA256=8fa3d0b91d722c2e98ce9f74f497f9e5a7134f60cd9454766a84bd887b948954
 STREAMS=(grpcio==1.86.1 websockets==17.4)
+SOCKET_IO=(socket.io@4.8.4 socket.io-client@4.8.4)
 GATEWAY_API=sigs.k8s.io/gateway-api@v1.5.1
 GATEWAY_API_SUM=h1:RqVRIlkhLhUO8wOHKTLnTJA6o/1un4po4/6M1nRzdd0=
 
@@ -238,6 +240,12 @@ install_mcp() { # FOLDER
 	install_with_micromamba "$1/node" "$MCP_NODEJS"
 	npm install --silent --no-audit --ignore-scripts --save-exact --prefix "$1" "${MCP_NODE[@]}"
 }
+install_socket-io() { # FOLDER
+	program npm npm
+	mkdir -p "$1"
+	install_with_micromamba "$1/node" "$MCP_NODEJS"
+	npm install --silent --no-audit --ignore-scripts --save-exact --prefix "$1" "${SOCKET_IO[@]}"
+}
 install_applications() { # FOLDER
 	install_from_pypi "$1" --no-compile "$PREFECT"
 	install_from_conda "$1" "$GITEA" "$GITEA_SHA256"
@@ -335,6 +343,7 @@ for name in "${names[@]}"; do
 	traefik) key=$(key_of "$TRAEFIK_SHA256") ;;
 	gateway-api) key=$(key_of "$GATEWAY_API_SUM") ;;
 	streams) key=$(key_of "${STREAMS[@]}" "$(python3 -V)") ;;
+	socket-io) key=$(key_of "$MCP_NODEJS" "${SOCKET_IO[@]}") ;;
 	prometheus) key=$(key_of "$PROMETHEUS_SHA256") ;;
 	promtool) key=$(key_of "$(cat /etc/debian_version)") ;;
 	cosign) key=$(key_of "$COSIGN_SHA256") ;;
