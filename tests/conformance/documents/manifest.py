@@ -12,10 +12,12 @@ from pathlib import Path
 
 import pytest
 
+from support import grpc_peers
 from support.backend import Backend
 from support.laptop import serve
 from support.manifest import DOCUMENT, OPEN, connect, fields, laptop, post, resource, secret
 from support.pod import Pod
+from support.shared import SharedPod
 from support.world import PATIENCE, get, openssl, running, wait
 
 MIB = 1024 * 1024
@@ -244,6 +246,21 @@ def each_backend_of_a_list_gets_only_its_own_credentials_even_in_a_retry(world, 
             with laptop(world, DOCUMENT | {"x-wso2-production-endpoints": endpoint}, {}, secrets) as gateway:
                 backends[first].told = [503]
                 assert credentials_seen(gateway, {}) == (backends[second].port, expected[backends[second].port])
+
+
+@pytest.mark.story
+def the_backends_of_a_members_rule_get_their_own_credentials_with_http_and_grpc(world, _):
+    with running(Backend()) as backend:
+        for port, is_grpc in ((backend.port, False), (grpc_peers.GrpcBackend(world, backend).port, True)):
+            dead, alive = f"http://127.0.0.1:{world.refused}", f"http://127.0.0.1:{port}"
+            logins = [{"backends": dead, "header": "X-Dead", "value": "sesame-1"}, {"backends": alive, "header": "X-Alive", "value": "sesame-2"}]
+            rules = [OPEN, {"match": "add", "backends": [{"url": dead}, {"url": alive}]}]
+            pod = SharedPod(world, GATEWAY_WORKERS="1")
+            pod.add("a", DOCUMENT, {"version": 8, "api": fields(world, basePath="/a", operations=rules)},
+                    environment={f"GATEWAY_LOGIN_{i}_{key}": value for i, login in enumerate(logins) for key, value in login.items()})
+            with running(pod.gateway.start()) as gateway:
+                body = grpc_peers.call(gateway, "/a/add", "-H", "x-dead: sesame-0")[2] if is_grpc else post(gateway, "/a/add", "{}", {"X-Dead": "sesame-0"})[1]
+                assert [value for _, value in json.loads(body)["headers"] if "sesame" in value] == ["sesame-2"]
 
 
 @pytest.mark.story
