@@ -6,6 +6,9 @@ enum {
 	 * too. */
 	MAX_AGE_MS = 60000,
 	SHORT_AGE_MS = 1000,
+	/* A connection lasts at least this many times as long as its TLS handshake took. Otherwise,
+	 * an overloaded gateway or backend would end up doing nothing but handshakes. */
+	MIN_AGE_IN_HANDSHAKES = 4,
 	/* These take 1,200 of a pod's 28,000 ports for each worker. Resets would take none, but
 	 * some servers log each of them as an error. */
 	MAX_ORDERLY_CLOSES_PER_S = 20,
@@ -130,27 +133,29 @@ static struct idle *idle_of(
 	return i;
 }
 
-/* Returns for how long the connection may still get requests. A pod that fails thus gets one call
- * for each connection, and a healthy pod all calls of a second. */
-static ngx_msec_t connection_remaining_ms(
-	const struct idle_pool *pool, const ngx_connection_t *c, ngx_uint_t status)
+/* Returns for how long the connection may still get requests. */
+static ngx_msec_t idle_remaining_ms(const struct idle *i)
 {
-	const ngx_msec_t max_age_ms = pool->is_short_lived ? SHORT_AGE_MS : MAX_AGE_MS;
-	const ngx_msec_t age_ms = ngx_current_msec - c->start_time;
+	const ngx_msec_t short_ms =
+		ngx_max(SHORT_AGE_MS, MIN_AGE_IN_HANDSHAKES * i->remote.handshake_ms);
+	const ngx_msec_t max_age_ms = i->pool->is_short_lived ? short_ms : MAX_AGE_MS;
+	const ngx_msec_t age_ms = ngx_current_msec - i->connection->start_time;
 
-	if (pool->is_short_lived && status >= NGX_HTTP_INTERNAL_SERVER_ERROR)
-		return 0;
 	return age_ms < max_age_ms ? max_age_ms - age_ms : 0;
 }
 
 bool idle_put(
 	struct idle_pool *pool, ngx_connection_t *c, const struct remote *remote, ngx_uint_t status)
 {
-	const ngx_msec_t remaining_ms = connection_remaining_ms(pool, c, status);
+	/* A pod that fails gets one call for each connection, and a healthy pod those of a second.
+	 */
+	const bool pod_has_failed =
+		pool->is_short_lived && status >= NGX_HTTP_INTERNAL_SERVER_ERROR;
 	struct idle *i =
-		remaining_ms > 0 && connection_is_reusable(c) ? idle_of(c, pool, remote) : NULL;
+		!pod_has_failed && connection_is_reusable(c) ? idle_of(c, pool, remote) : NULL;
+	const ngx_msec_t remaining_ms = i ? idle_remaining_ms(i) : 0;
 
-	if (!i) {
+	if (!i || remaining_ms == 0) {
 		if (pool->is_short_lived)
 			connection_prepare_close(c);
 		return false;
@@ -180,7 +185,7 @@ bool idle_put(
 static bool idle_can_serve(const struct idle *i, const struct remote *remote)
 {
 	return (!remote || address_eq(&i->remote.address, &remote->address)) &&
-	       connection_remaining_ms(i->pool, i->connection, NGX_HTTP_OK) > 0;
+	       idle_remaining_ms(i) > 0;
 }
 
 ngx_connection_t *idle_take(struct idle_pool *pool, ngx_log_t *log, struct remote *remote)

@@ -20,6 +20,7 @@ struct idle_pool {
 /* The other end of a connection. */
 struct remote {
 	struct address address;
+	ngx_msec_t handshake_ms; /* how long it took to connect with TLS, or 0 */
 	size_t text_len;
 	u_char text[NGX_INET6_ADDRSTRLEN + sizeof("[]:65535")]; /* for nginx's messages */
 };

@@ -341,7 +341,7 @@ static void address_fail(struct peer *p, ngx_peer_connection_t *pc)
 }
 
 /* Moves a reusable connection to the pool. Clearing the pointer keeps nginx from closing it. */
-static void connection_release(const struct peer *p, ngx_peer_connection_t *pc, ngx_uint_t state)
+static void connection_release(struct peer *p, ngx_peer_connection_t *pc, ngx_uint_t state)
 {
 	const ngx_http_upstream_t *u = p->ctx->request->upstream;
 	ngx_uint_t status = u->headers_in.status_n;
@@ -355,6 +355,8 @@ static void connection_release(const struct peer *p, ngx_peer_connection_t *pc, 
 		return;
 	if (p->ctx->is_grpc)
 		status = grpc_http_status(p->ctx, status);
+	if (!pc->cached)
+		p->remote.handshake_ms = pc->connection->ssl ? u->state->connect_time : 0;
 	if (idle_put(peer_pool(p), pc->connection, &p->remote, status))
 		pc->connection = NULL;
 }

@@ -79,6 +79,16 @@ def a_grpc_status_that_means_a_server_error_ends_the_connection(world, _):
 
 
 @pytest.mark.story
+def a_connection_with_a_slow_tls_handshake_is_still_reused(world, _):
+    with running(Backend(world.folder / "server.crt", world.folder / "server.key")) as backend:
+        backend.context.sni_callback = lambda *_: time.sleep(2)
+        gateway = serve(world, OPEN + ANY, api={"backends": [{"url": f"https://products:{backend.port}"}]}, settings={"verifyHostname": False})
+        assert [call(gateway, "/a/x").status for _ in range(2)] == [200, 200]
+        assert backend.connections == 1
+    return gateway
+
+
+@pytest.mark.story
 def a_flood_of_server_errors_blocks_few_ports(world, _):
     with running(Backend()) as backend:
         backend.always = 500
