@@ -3,7 +3,9 @@
 # full (outages): it mounts a small volume, and restarts the bus
 # shellcheck disable=SC2317,SC2119 # tests are called by name; one replica of the portal
 set -uo pipefail
-[[ -n ${OWN_MOUNTS:-} ]] || OWN_MOUNTS=1 exec unshare --map-root-user --mount "$0"
+# bus-access asks the monitoring port of a pod, so the test also gets its own network.
+[[ -n ${OWN_NETWORK:-} ]] || OWN_NETWORK=1 exec unshare --map-root-user --mount --net "$0"
+ip link set lo up
 # shellcheck source=tests/integration/support/shell.sh
 . "$(dirname "$0")/../support/shell.sh"
 # shellcheck source=tests/integration/support/services.sh
