@@ -49,7 +49,8 @@ static void a_rule_ends_the_warning_and_shows_in_the_portal(void **state UNUSED)
 
 	served_says(s, "Ready", "True");
 	served_says(s, "DocumentWarnings", "GuardDropped");
-	served_spec(s, "{'security':['users'],'operations':[{'match':'GET /hook','security':['jobs']}]}");
+	served_spec(s,
+		"{'security':['users'],'operations':[{'match':'GET /hook','security':['jobs']}]}");
 	served_settle(s);
 	served_says(s, "Ready", "True");
 	served_says(s, "DocumentWarnings", "absent");
