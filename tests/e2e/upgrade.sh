@@ -12,10 +12,13 @@ in_release() { (cd "$old" && env -u MAKEFLAGS -u MAKELEVEL -u BUILD HOME="$OWN_H
 
 # release_build IMAGE...: its programs, and these images in $TMP/images.env. The other images are those of this tree.
 release_build() {
+	local formats=(tests/released/*/) flags=()
+	# Most users upgrade from the previous release, so only that one is worth the time of optimising.
+	[[ $(printf '%s\n' "${formats[@]}" | sort -V | tail -n 1) == *-${release:0:7}/ ]] || flags=('CFLAGS=-O0 -g0 -U_FORTIFY_SOURCE')
 	[[ -e $old/Makefile ]] || { mkdir -p "$old" && git archive "$release" | tar -x -C "$old"; }
 	# What earlier releases need beyond our packages. Their own apt.sh would remove Docker.
 	deploy/local/apt.sh g++ libvalijson-dev rapidjson-dev libre2-dev &&
-		in_release make --no-print-directory -j2 all &&
+		in_release "${flags[@]}" make --no-print-directory -j2 all &&
 		in_release deploy/images/build.sh "$LOCAL_REGISTRY/$release" "$@" &&
 		sed '/^nats=/d; /^kaniko=/d' "$old/build/release/images.env" >"$TMP/images.env" &&
 		grep -E '^(nats|kaniko)=' "$B/images.env" >>"$TMP/images.env"
