@@ -17,12 +17,19 @@ ADDED_C  := $(strip $(call added,'*.c'))
 ADDED_H  := $(strip $(call added,'*.h'))
 ADDED_PY := $(strip $(call added,'*.py'))
 
+# The linters' successes are shared by all clones: see hack/remember.sh. "make lint LINT_CACHE=" ignores them.
+ifeq ($(origin LINT_CACHE),undefined)
+LINT_CACHE := $(shell . deploy/local/env.sh && echo "$$CACHE/lint")
+endif
+export LINT_CACHE
+
 HEADER_LOGS := $(HEADERS:%=$B/headers/%.log)
 SCRIPT_LOGS := $(SCRIPTS:%=$B/shellcheck/%.log)
+FORMAT_LOGS := $(patsubst %/,$B/clang-format/%.log,$(sort $(dir $(SOURCES))))
 TIDY_LOGS   := $(ADDED_C:%.c=$B/clang-tidy/%.log)
 MYPY_LOGS   := $(patsubst %/,$B/mypy/%.log,$(sort $(dir $(filter-out tests/%,$(ADDED_PY)))))
 PYTHON_LOGS := $(if $(ADDED_PY),$B/ruff.log) $(MYPY_LOGS)
-RULE_LOGS   := $B/layers.log $B/circles.log $B/links.log $B/pure.log $B/messages.log $B/reference.log $B/clang-format.log $(HEADER_LOGS) $(SCRIPT_LOGS) $(TIDY_LOGS) $(PYTHON_LOGS)
+RULE_LOGS   := $B/layers.log $B/circles.log $B/links.log $B/pure.log $B/messages.log $B/reference.log $B/eslint.log $(FORMAT_LOGS) $(HEADER_LOGS) $(SCRIPT_LOGS) $(TIDY_LOGS) $(PYTHON_LOGS)
 
 $(HEADER_LOGS): $B/headers/%.log: %
 	@mkdir -p $(@D)
@@ -41,18 +48,16 @@ $B/messages.log: hack/messages.py $(SOURCES) docs/reference/messages/conditions.
 	@hack/check.sh $@ $< --check
 $B/reference.log: hack/reference.py $(SOURCES) $(call files,docs/reference)
 	@hack/check.sh $@ $<
-$B/clang-format.log: .clang-format $(SOURCES)
-	@hack/check.sh $@ clang-format --dry-run -Werror $(if $(filter $<,$?),$(SOURCES),$?)
 # A script is checked again when one that it sources has changed.
-$(SCRIPT_LOGS): $B/shellcheck/%.log: %
+SHELLCHECK_CONFIG := $(call files,'*shellcheckrc')
+$(SCRIPT_LOGS): $B/shellcheck/%.log: % $(SHELLCHECK_CONFIG)
 	@mkdir -p $(@D)
-	@sed -n 's|^\s*# shellcheck source=\(\S*\).*|$@: $$(wildcard \1 $(<D)/\1 deploy/local/\1)|p' $< >$@.d
-	@hack/check.sh $@ shellcheck -x -P SCRIPTDIR:deploy/local $<
-# In tests the static analyzer does not see that a failed assertion ends the test.
-# Elsewhere it has the budget of its shallow mode for each function: the default takes three times as long.
-$(TIDY_LOGS): $B/clang-tidy/%.log: $B/obj/%.o .clang-tidy
-	@hack/check.sh $@ clang-tidy --quiet --header-filter='/($(subst $(space),|,$(ADDED_H)))$$' $(if $(filter tests/%,$*),--checks='-clang-analyzer-*') \
-		$*.c -- -Xclang -analyzer-config -Xclang max-nodes=75000 $(STD) -I. -I$B/gen $(call pkg_of,$*) $(TEST_CFLAGS) $(NGINX_INC)
+	@inputs=$$(hack/sourced.sh $<) && echo "$@: \$$(wildcard $$inputs)" >$@.d && \
+		hack/check.sh $@ hack/remember.sh $(SHELLCHECK_CONFIG) $$inputs -- shellcheck -x -P SCRIPTDIR:deploy/local $<
+$(TIDY_LOGS): $B/clang-tidy/%.log: $B/obj/%.o .clang-tidy hack/tidy.sh
+	@ADDED_H='$(ADDED_H)' hack/check.sh $@ hack/tidy.sh $*.c $(STD) -I. -I$B/gen $(call pkg_of,$*) $(TEST_CFLAGS) $(NGINX_INC)
+$B/eslint.log: $(call files,'*.js' '*.[cm]js') | build/tools/eslint
+	@hack/check.sh $@ hack/remember.sh hack/eslint.config.cjs $^ -- build/tools/eslint/node_modules/.bin/eslint --max-warnings 0 -c hack/eslint.config.cjs $^
 # Not in make check: its first run compiles Kaniko's libraries.
 lint: $B/go-vet.log
 $B/go-vet.log: hack/go-check.sh $(wildcard builder-svc/assemble/*)
@@ -63,19 +68,28 @@ $B/site.log: mkdocs.yml $(call files,docs hack/site) | build/tools/mkdocs
 $B/ruff.log: $(ADDED_PY) | build/tools/linters
 	@hack/check.sh $@ build/tools/linters/bin/ruff check --no-cache --select E9,F,B $^
 # One run for each folder: scripts of different folders have the same names. Runs in parallel cannot share a cache.
+MYPY_INPUTS := $(call files,'*.py' '*mypy.ini' pyproject.toml setup.cfg ':!tests')
 .SECONDEXPANSION:
 $(MYPY_LOGS): $B/mypy/%.log: $$(filter $$(wildcard $$*/*.py),$(ADDED_PY)) | build/tools/linters
-	@hack/check.sh $@ build/tools/linters/bin/mypy --ignore-missing-imports --follow-imports=silent --cache-dir=$@.cache $^
+	@hack/check.sh $@ hack/remember.sh $(MYPY_INPUTS) -- build/tools/linters/bin/mypy --ignore-missing-imports --follow-imports=silent --cache-dir=$@.cache $^
+$(FORMAT_LOGS): $B/clang-format/%.log: .clang-format $$(filter $$(wildcard $$*/*.[ch]),$(SOURCES))
+	@hack/check.sh $@ hack/remember.sh $^ -- clang-format --dry-run -Werror $(filter-out $<,$^)
 
-.PHONY: check-headers check-layers check-links check-pure check-messages check-reference check-format check-python check-shell
+# Builds what the checks read, and runs none of them.
+.PHONY: check-objects
+check-objects: $(call obj,$(ADDED_C)) $(service_obj)
+
+.PHONY: check-headers check-layers check-links check-pure check-messages check-reference check-format check-tidy check-javascript check-python check-shell
 check-headers: $(HEADER_LOGS)
 check-layers: $B/layers.log $B/circles.log
 check-links: $B/links.log
 check-pure: $B/pure.log
 check-messages: $B/messages.log
 check-reference: $B/reference.log
-check-format: $B/clang-format.log
+check-format: $(FORMAT_LOGS)
+check-tidy: $(TIDY_LOGS)
+check-javascript: $B/eslint.log
 check-python: $(PYTHON_LOGS)
 check-shell: $(SCRIPT_LOGS)
-check-headers check-layers check-links check-pure check-messages check-reference check-format check-python check-shell:
+check-headers check-layers check-links check-pure check-messages check-reference check-format check-tidy check-javascript check-python check-shell:
 	$(Q)awk -f hack/count.awk $^

@@ -23,9 +23,10 @@ $B/tests/integration/builder-svc/test_proof_pipe.sh.log $B/tests/integration/cli
 $B/tests/integration/cli/toolkit/test_pipelines.sh.log $B/tests/integration/cli/toolkit/test_diff.sh.log $B/tests/integration/hack/test_try.sh.log $B/tests/integration/portal/test_portal_gateway.sh.log $B/tests/integration/portal/test_portal_billing.sh.log $B/tests/integration/portal/test_devportal.sh.log: gateway $B/bin/toolkit
 
 # What tests use that others wrote.
-build/tools/moto build/tools/keycloak build/tools/smtp build/tools/axe build/tools/markdown-it build/tools/generator build/tools/linters build/tools/mkdocs build/tools/helm build/tools/opa build/tools/oauth2-proxy build/tools/clients build/tools/validator build/tools/gateway-api build/tools/promtool build/tools/schemathesis: build/tools/%:
+build/tools/moto build/tools/keycloak build/tools/smtp build/tools/axe build/tools/markdown-it build/tools/generator build/tools/linters build/tools/eslint build/tools/mkdocs build/tools/helm build/tools/opa build/tools/oauth2-proxy build/tools/clients build/tools/validator build/tools/gateway-api build/tools/promtool build/tools/schemathesis: build/tools/%:
 	$(Q)deploy/local/counterparts.sh $*
 $B/tests/integration/builder-svc/registry/test_client.c.log: | build/tools/moto
+$B/tests/integration/hack/test_rules.sh.log: | build/tools/eslint
 $B/tests/integration/portal/test_portal_mail.sh.log: | build/tools/smtp
 $B/tests/integration/portal/test_devportal.sh.log: | build/tools/axe build/tools/markdown-it
 $B/tests/integration/cli/toolkit/test_diff.sh.log: | build/tools/validator
@@ -118,9 +119,10 @@ $(SIM): $(call obj,$(wildcard tests/sim/*.c)) $(call obj,tests/support/store.c t
 	@mkdir -p $(@D)
 	$(Q)$(LINK_TEST) $(filter %.o,$^) $B/libcore.a $B/libgateway.a $B/libcore.a -o $@ $(LDLIBS)
 
-.PHONY: sim soak
+.PHONY: sim-program sim soak
+sim-program: $(SIM)
 sim: $(SIM) ## the operator in memory: crashes, lost messages, failing calls (SEED=n: one of them, told)
-	$(Q)$(if $(SEED),$< --seed $(SEED) --trace,$< --named tests/sim/seeds && $< --seeds $(SEEDS) --from $(FROM))
+	$(Q)$(if $(SEED),$< --seed $(SEED) $(SCRIPT:%=--script %) --trace,$< --named tests/sim/seeds && $< --seeds $(SEEDS) --from $(FROM))
 soak: $(SIM) ## the same with 200 APIs, for one in 500 of SEEDS=n seeds from FROM=n
 	$(Q)$< --seeds $$((($(SEEDS) + 499) / 500)) --from $(FROM) --apis 200 --edits 400 --pace-ms 500
 

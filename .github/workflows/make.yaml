@@ -42,7 +42,7 @@ jobs:
       - name: make ${{ matrix.target }}
         run: |
           read -ra arguments <<<"$TARGET"
-          if [[ $TARGET == lint || $TARGET == sanitize ]]; then
+          if [[ $TARGET == lint* || $TARGET == sanitize ]]; then
             docker exec debian deploy/local/apt.sh
             arguments+=(-j "$(nproc)")
           fi

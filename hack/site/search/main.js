@@ -1,4 +1,5 @@
 // Replaces the script of MkDocs' search, which needs a web server and reads a question's punctuation as query syntax.
+/* global lunr, searchIndex -- other scripts of the page define them */
 const MAX_RESULTS = 20;
 const EXCERPT_CHARACTERS = 280;
 

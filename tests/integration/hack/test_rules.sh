@@ -6,13 +6,14 @@ set -uo pipefail
 APISERVER=none # no server is needed
 # shellcheck source=tests/integration/support/shell.sh
 . "$(dirname "$0")/../support/shell.sh"
-unset MAKEFLAGS MAKELEVEL
+unset MAKEFLAGS MAKELEVEL LINT_CACHE
+export APIM_CACHE=$TMP/cache
 
 repository() {
 	mkdir "$TMP/$1" && cd "$TMP/$1"
 	git init -q
-	(cd "$TREE" && tar c Makefile .clang-format hack tests/tests.mk gateway/nginx/module.mk) | tar x
-	printf '/build/\n/hack/\n' >.gitignore
+	(cd "$TREE" && tar c Makefile .clang-{format,tidy} proto deploy/local/env.sh hack tests/tests.mk gateway/nginx/module.mk) | tar x
+	printf '/build/\n/hack/\n/deploy/local/\n' >.gitignore
 	git -C "$TREE" ls-files -z | xargs -0 dirname | sort -u | xargs -d '\n' mkdir -p
 	echo 'int a;' >lib/base/a.h
 	printf '#!/bin/bash\necho "%s"\n' one >deploy/one.sh
@@ -37,6 +38,66 @@ test_only_what_changed_is_checked_again() {
 	make -s check-shell
 	touch deploy/one.sh
 	same "deploy/one.sh deploy/user.sh" "$(make -n check-shell | grep -o 'shellcheck -x.*' | sed 's/.* //' | sort | xargs)"
+}
+
+# linter_wrap NAME: from here on, that linter logs its runs, and its version includes $PATCH.
+linter_wrap() {
+	mkdir -p "$TMP/$1"
+	printf '#!/bin/bash\nif [[ $1 == --version ]]; then echo "$PATCH"; else echo >>%q; fi\nexec %q "$@"\n' "$TMP/runs" "$(command -v "$1")" >"$TMP/$1/$1"
+	chmod +x "$TMP/$1/$1"
+	PATH=$TMP/$1:$PATH
+}
+
+# runs_in_a_clone ARGUMENT...: runs make in a new copy of the repository, and prints its status and how often the linter ran.
+runs_in_a_clone() {
+	local clone status=0
+	clone=$(mktemp -d -p "$TMP")
+	: >"$TMP/runs"
+	cp -r . "$clone"
+	make -s -C "$clone" "$@" >"$TMP/out" 2>&1 || status=$?
+	echo "status $status, runs $(wc -l <"$TMP/runs")"
+}
+
+test_clang_tidy_runs_again_only_for_another_header_flag_configuration_or_version() {
+	repository tidy
+	linter_wrap clang-tidy
+	printf '#include "lib/base/c.h"\nint half(int n);\n' >lib/base/b.h
+	echo '#define PARTS 2' >lib/base/c.h
+	printf '#include "lib/base/b.h"\nint half(int n) { return n / PARTS; }\n' >lib/base/b.c
+	expect 'status 0, runs 1' runs_in_a_clone check-tidy
+	echo 'int unrelated;' >lib/base/d.h
+	expect 'status 0, runs 0' runs_in_a_clone check-tidy
+	expect 'status 0, runs 1' runs_in_a_clone check-tidy LINT_CACHE=
+	expect 'status 0, runs 1' runs_in_a_clone check-tidy STD=-std=c11
+	PATCH=1 expect 'status 0, runs 1' runs_in_a_clone check-tidy
+	sed -i 's/value: 80/value: 70/' .clang-tidy
+	expect 'status 0, runs 1' runs_in_a_clone check-tidy
+	echo 'int _Reserved(void);' >>lib/base/c.h
+	expect 'status 2, runs 1' runs_in_a_clone check-tidy
+	expect 'status 2, runs 1' runs_in_a_clone check-tidy
+	grep 'c.h:.*bugprone-reserved-identifier' "$TMP/out"
+}
+
+test_shellcheck_runs_again_for_a_file_that_is_sourced_indirectly() {
+	repository sourced
+	linter_wrap shellcheck
+	printf '#!/bin/bash\n. deploy/middle.sh\necho "$word"\n' >deploy/top.sh
+	printf '#!/bin/bash\n. "$HERE/bottom.sh"\n' >deploy/middle.sh
+	printf '#!/bin/bash\nexport word=1\n' >deploy/bottom.sh
+	expect 'status 0, runs 4' runs_in_a_clone check-shell
+	expect 'status 0, runs 0' runs_in_a_clone check-shell
+	sed -i s/word/other/ deploy/bottom.sh
+	expect 'status 2, runs 3' runs_in_a_clone check-shell
+}
+
+test_a_fault_in_javascript_is_found() {
+	repository javascript
+	mkdir build && ln -s "$TREE/build/tools" build/tools
+	echo 'document.title = "a";' >portal/site/pages/a.js
+	make -s check-javascript
+	echo 'document.title = titel;' >portal/site/pages/b.js
+	fails make -s check-javascript >"$TMP/out"
+	grep no-undef "$TMP/out"
 }
 
 test_a_reason_or_code_that_the_manual_lacks_is_found() {
