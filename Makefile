@@ -176,7 +176,8 @@ $(GOLDEN_LOGS): $(shell find $(wildcard tests/golden/*-svc))
 $(UNIT_LOGS) $(GOLDEN_LOGS): $B/%$(some).log: $B/tests/unit-tests
 	@hack/check.sh $@ $(EMULATOR) $< $* $T
 
-.PHONY: unit golden golden-update $(if $T,$(UNIT_LOGS) $(GOLDEN_LOGS))
+.PHONY: unit-program unit golden golden-update $(if $T,$(UNIT_LOGS) $(GOLDEN_LOGS))
+unit-program: $B/tests/unit-tests
 # The longest test starts first, so that the others run beside it.
 unit: $(filter %/released/test_cluster.c.log,$(UNIT_LOGS)) $(UNIT_LOGS) ## unit tests; all run again after an edit of linked code (T=text: only those whose file or name has the text)
 golden: $(GOLDEN_LOGS) ## what the services decide, compared with tests/golden/<service>/<case>
@@ -207,7 +208,7 @@ lint: $(RULE_LOGS) ## rules and linters alone
 	$(Q)$(no_history) awk -f hack/count.awk $^
 sanitize: ## unit and golden tests with AddressSanitizer and UndefinedBehaviorSanitizer
 	$(Q)$(MAKE) --no-print-directory SAN=address,undefined unit golden
-test: ## unit and golden tests, the simulation, real servers, a cluster (FULL=part: see HACKING.md)
+test: ## unit and golden tests, the simulation, real servers, a cluster (FULL="parts", RESUME=1: see HACKING.md)
 	$(Q)tests/run.sh
 try: ## a first look without a cluster: the gateway with a sample API on this machine (API=FOLDER: with your manifests)
 	$(Q)B=$B hack/try.sh

@@ -8,7 +8,7 @@ log=$1
 shift
 name=${log#*/*/}
 name=${name%.log}
-if [[ -n ${JOB_TOKENS:-} ]]; then
+if [[ -n ${JOB_SLOTS:-} ]]; then
 	echo "  RUN  $name" # make test shows a stage's last line as its progress
 	# shellcheck source=tests/jobs.sh
 	. tests/jobs.sh && job_run "$0" "$log" "$@"
@@ -17,12 +17,21 @@ fi
 result='^(\[ +OK \]|\[  FAILED  \]|ok - |not ok - )'
 
 mkdir -p "${log%/*}"
+stored=
+if [[ -n ${RESULT_SCOPE:-} ]]; then
+	# shellcheck source=tests/results.sh
+	. tests/results.sh
+	stored=$(result_path "$name" "$@")
+	result_replay "$stored" >"$log.new" && exec mv "$log.new" "$log"
+	unset RESULT_SCOPE
+fi
 start=$(date +%s.%N)
 TIMEFORMAT="# $name: %0Rs, CPU %1U+%1Ss"
 { time "$@"; } >"$log.new" 2>&1
 status=$?
 if ((status == 0)); then
 	grep -qE "$result" "$log.new" || echo "ok - $name" >>"$log.new"
+	[[ -z $stored ]] || result_store "$stored" "$name" "$log.new"
 	touch -d "@$start" "$log.new" # what was edited meanwhile is checked again
 	exec mv "$log.new" "$log"
 fi

@@ -13,7 +13,7 @@ function filter(file) {
 		print
 }
 
-all && /^# .*: [0-9]+s(, CPU .*)?$/
+all && /^# .*: [0-9]+s(, CPU .*)?$|^earlier - /
 
 # cmocka names what failed twice: when it happens, and at the end after "[  FAILED  ] 1 test(s), listed below:".
 /^\[  FAILED  \] / && !/listed below:$/ && !((FILENAME, $4) in seen) {

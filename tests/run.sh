@@ -3,9 +3,11 @@
 # A failed stage stops only the stages that need it. "run.sh --parts" lists the parts.
 #
 #   FULL=PART   instead, one part of the tests that find faults by length or rarity; tests/parts.txt defines the parts
+#   FULL="A B"  several parts
 #   FULL=1      what every change must pass, and then all parts
+#   RESUME=1    in the parts, leaves out what has passed with the same sources
 #   CI=true     a stage that this machine cannot run fails, instead of being skipped
-#   TEST_JOBS=N how many test files and scenarios run at once, in all stages together
+#   TEST_JOBS=N how many test files and scenarios run at once, in all runs on this machine together
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
 # shellcheck source=tests/parts.sh
@@ -16,10 +18,14 @@ case ${FULL:-} in
 '') parts=() STAGES=11 ;;
 1) parts=("${all_parts[@]}") ;;
 *)
-	parts=("$FULL")
-	[[ " ${all_parts[*]} " == *" $FULL "* ]] || { echo "FULL is \"$FULL\": use 1, or one of: ${all_parts[*]}" >&2 && exit 2; }
+	read -ra parts <<<"$FULL"
+	for part in "${parts[@]:-}"; do
+		[[ " ${all_parts[*]} " == *" $part "* ]] || { echo "FULL has \"$part\": use 1, or some of: ${all_parts[*]}" >&2 && exit 2; }
+	done
+	mapfile -t parts < <(parts_list | grep -xF "${parts[@]/#/-e}") # some parts depend on the table's order
 	;;
 esac
+[[ ${RESUME:-1} == 1 ]] || { echo "RESUME is \"$RESUME\": use 1, or leave it out" >&2 && exit 2; }
 
 # The default tests do without the cluster where it cannot run. Most of the other parts need its privileges.
 cluster_obstacle=
@@ -41,7 +47,11 @@ rm -rf "$STAGE_LOGS"
 . tests/poll.sh # refuses a wrong PATIENCE_SCALE before any test does
 # shellcheck source=tests/jobs.sh
 . tests/jobs.sh
-jobs_share "$STAGE_LOGS/.jobs"
+jobs_share
+# shellcheck source=tests/results.sh
+. tests/results.sh
+export RESULT_SCOPE=''
+[[ -z ${FULL:-} ]] || results_open "$CACHE/results"
 set +e # a stage that needs another one follows it with && or "|| return"
 
 export GNUMAKEFLAGS='--no-print-directory --keep-going'
@@ -49,10 +59,13 @@ cores=$(((TEST_JOBS + 2) / 3))
 programs="Kubernetes and other programs"
 cluster="cluster and operator"
 declare -A statuses
+current_part=
 
 stage_ended() {
+	local command=$3 wrapper
 	statuses[$1]=$2
-	printf '%s\t%s\t%s\t%s\n' "$1" "$2" "$(stage_log "$1")" "${3#job_run }" >>"$STAGE_LOGS/stages"
+	for wrapper in resumable idle_run job_run; do command=${command#"$wrapper "}; done
+	printf '%s\t%s\t%s\t%s\t%s\n' "$1" "$2" "$(stage_log "$1")" "$command" "$current_part" >>"$STAGE_LOGS/stages"
 	[[ $2 == 0 ]]
 }
 
@@ -119,8 +132,29 @@ scenarios_run() { # PART
 
 sanitized_scenarios_run() { cluster_start && stage "scenarios with sanitized services" tests/e2e/sanitized.sh; }
 
+# resumable COMMAND...: runs the command of the stage $RESULT_SCOPE, unless RESUME=1 finds its result.
+resumable() {
+	local stored
+	stored=$(result_path stage "$@")
+	result_replay "$stored" || { "$@" && result_store "$stored" "$RESULT_SCOPE" "$(stage_log "$RESULT_SCOPE")"; }
+}
+
+# row_begin "NAME: COMMAND" [WRAPPER...]
+row_begin() {
+	local command=()
+	eval "command=(${1#*: })"
+	RESULT_SCOPE=${1%%: *} stage_begin "${1%%: *}" "${@:2}" "${command[@]}"
+}
+
+idle_rows_begin() { # PART
+	local rows row
+	mapfile -t rows < <(part_rows "$1" | sed -n 's/^idle //p')
+	for row in "${rows[@]}"; do row_begin "$row" resumable idle_run; done
+}
+
+# Fails if the part could not run all of its stages.
 part_run() { # PART
-	local tools rows row kind text command=()
+	local tools rows row kind text is_complete=true
 	mapfile -t tools < <(parts_words tools "$1")
 	((${#tools[@]} == 0)) || stage "tools: $1" deploy/local/counterparts.sh "${tools[@]}" || return
 	programs_wait || return
@@ -128,16 +162,18 @@ part_run() { # PART
 	for row in "${rows[@]}"; do
 		read -r kind text <<<"$row"
 		case $kind in
-		programs | tools | packages) ;;
-		run) "$text" "$1" ;;
-		stage | prepare)
-			eval "command=(${text#*: })"
-			stage "${text%%: *}" "${command[@]}" || [[ $kind == stage ]] || return
-			;;
+		programs | tools | packages | build) ;;
+		run) RESULT_SCOPE=$1 "$text" "$1" || [[ ${statuses[$cluster]:-0} == 0 ]] || is_complete=false ;;
+		prepare) row_begin "$text" && stage_join "${text%%: *}" || return ;;
+		stage) row_begin "$text" resumable && stage_join "${text%%: *}" ;;
+		idle) stage_join "${text%%: *}" ;;
 		*) echo "tests/parts.txt: part $1 has the unknown row \"$kind\": see the top of that file" >&2 && exit 2 ;;
 		esac
 	done
+	$is_complete
 }
+
+part_counts() { awk -F '\t' -v part="$1" '$5 == part' "$STAGE_LOGS/stages" | awk -f tests/summary.awk | tail -n 1; }
 
 packages_install() {
 	local packages=(--tests)
@@ -154,15 +190,22 @@ programs_begin() {
 }
 
 parts_run() {
-	local part
+	local part targets remark
 	packages_install || return
 	programs_begin
-	stage "build" make -j"$cores" all || return
+	mapfile -t targets < <(parts_words build "${parts[@]}")
+	stage "build" make -j"$cores" all "${targets[@]}" || return
+	for part in "${parts[@]}"; do idle_rows_begin "$part"; done
 	[[ ${FULL:-1} != 1 ]] || every_change_run
-	for part in "${parts[@]}"; do part_run "$part"; done
+	for current_part in "${parts[@]}"; do
+		remark=
+		part_run "$current_part" || remark='; some stages did not run'
+		results_store_part "$current_part" "$(part_counts "$current_part")$remark"
+	done
 	programs_wait
 }
 
 parts_run
 printf '  %-50s %5s\n' "in all" "$(minutes $((SECONDS - stages_started)))"
+[[ -z ${FULL:-} ]] || results_table "${all_parts[@]}"
 awk -f tests/summary.awk "$STAGE_LOGS/stages"

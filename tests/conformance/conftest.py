@@ -3,11 +3,13 @@
 A test is a function (world, gateway) with the marker "story". Each file has its own world and gateway. That gateway's logs are checked
 at the end of the file, and those of a gateway that a test returns after the test.
 """
+import collections
 import inspect
 import os
 import re
 import shutil
 import signal
+import subprocess
 import tempfile
 import textwrap
 import threading
@@ -52,14 +54,12 @@ def pytest_configure(config):
 
 @pytest.fixture(scope="module")
 def job():
-    """See tests/jobs.sh."""
-    if not os.environ.get("JOB_TOKENS"):
+    """Holds a slot of tests/jobs.sh, by a job that lasts until it has read a line."""
+    with subprocess.Popen(["bash", "-c", ". tests/jobs.sh && job_run sh -c 'echo; read line'"],
+                          stdin=subprocess.PIPE, stdout=subprocess.PIPE) as holder:
+        assert holder.stdout.readline()
         yield
-        return
-    with open(os.environ["JOB_TOKENS"], "r+b", buffering=0) as pipe:
-        token = pipe.read(1)
-        yield
-        pipe.write(token)
+        holder.stdin.write(b"\n")
 
 
 @pytest.fixture(scope="session")
@@ -169,13 +169,37 @@ def pytest_pycollect_makemodule(module_path, parent):
 
 
 def pytest_collection_modifyitems(session, config, items):
-    if not items and not session.testsfailed:
+    if not items and not session.testsfailed and not config.getoption("ignore"):
         raise pytest.UsageError(f'conformance: no test matches "{config.getoption("cases")}"; '
                                 "use words from the name of a test, with spaces or underscores")
     items.sort(key=lambda item: item.path.stem not in LONG_FILES)
 
 
 # ---- results, in the lines that tests/summary.awk reads ----
+
+file_results = collections.defaultdict(list)
+
+
+def result_print(file, text):
+    print(text, flush=True)
+    file_results[file].append(text)
+
+
+def file_results_store(file):
+    """See tests/results.sh."""
+    name = f"tests/conformance/{file}"
+    paths = dict(line.split(" ", 1) for line in os.environ.get("RESULT_PATHS", "").splitlines())
+    if name in paths:
+        with tempfile.NamedTemporaryFile("w", errors="replace") as log:
+            print(*file_results[file], sep="\n", file=log, flush=True)
+            subprocess.run(["bash", "-c", '. tests/results.sh && result_store "$@"', "bash", paths[name], name, log.name], check=True)
+
+
+def pytest_sessionfinish(session, exitstatus):
+    """No test is left if all files have passed earlier."""
+    if exitstatus == pytest.ExitCode.NO_TESTS_COLLECTED and session.config.getoption("ignore"):
+        session.exitstatus = pytest.ExitCode.OK
+
 
 @pytest.hookimpl(hookwrapper=True)
 def pytest_report_teststatus():
@@ -193,11 +217,13 @@ def pytest_runtest_logreport(report):
     properties = dict(report.user_properties)
     if report.failed:
         reason = textwrap.indent(f"{report.longreprtext}\nlogs: {properties.get('logs', 'none')}", "    ")
-        print(f"not ok - {name}\n{reason}\n# repeat with CASES={Path(file).name}", flush=True)
+        result_print(file, f"not ok - {name}\n{reason}\n# repeat with CASES={Path(file).name}")
     elif report.passed and (report.when == "call" or "afterwards" in properties):
-        print(f"ok - {name}", flush=True)
+        result_print(file, f"ok - {name}")
     elif report.skipped:
-        print(f"skip - {name}: {report.longrepr[2].removeprefix('Skipped: ')}", flush=True)
+        result_print(file, f"skip - {name}: {report.longrepr[2].removeprefix('Skipped: ')}")
+    if report.when == "teardown" and report.nodeid.endswith(FILE_END):
+        file_results_store(file)
     if report.when == "call":
         print(report.capstdout, end="")
         if report.duration >= LONG_TEST_S:

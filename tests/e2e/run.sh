@@ -14,6 +14,8 @@ here=$(dirname "$(readlink -f "$0")")
 . "$here/../jobs.sh"
 # shellcheck source=tests/parts.sh
 . "$here/../parts.sh"
+# shellcheck source=tests/results.sh
+. "$here/../results.sh"
 pattern=${1:-}
 export B=${B:-build/release}
 lanes=${LANES:-3}
@@ -22,21 +24,34 @@ trap 'rm -rf "$out"' EXIT
 
 # The lines of a scenario are printed together, when it has ended.
 run_scenario() {
-	local name since=$SECONDS log status=0
+	local name since=$SECONDS log stored='' status=0
 	name=$(basename "$1" .sh)${2:-}
 	log=$out/$name.log
-	"$1" >"$log" 2>&1 </dev/null || status=$?
+	[[ -n ${2:-} ]] || stored=$(result_path "$(realpath --relative-to=. "$1")")
+	if result_replay "$stored" >"$log"; then
+		flock "$out" cat "$log"
+		return
+	fi
+	RESULT_SCOPE='' "$1" >"$log" 2>&1 </dev/null || status=$?
 	if ((status != 0)) && ! grep -q '^not ok - ' "$log"; then
 		echo "not ok - $name ended with status $status" >>"$log"
 	fi
 	((status == 0)) || [[ -n ${2:-} ]] || echo "# repeat with E2E=$name" >>"$log"
+	[[ -n ${2:-} ]] || echo "$name $stored" >>"$out/unchecked"
 	printf '# %s: %ds\n\n' "$name" $((SECONDS - since)) >>"$log"
 	flock "$out" cat "$log"
 }
 
 # Often, because some scenarios wipe the bus. Release 687bd54 has fewer members in its events.
+# A scenario's result is stored only once its events have passed, too.
 check_events() { # AFTER
+	local name stored
+	[[ -f $out/unchecked ]] || return 0
 	[[ $1 == *-687bd54 ]] || run_scenario "$here/schemas.sh" "-after-$1"
+	if ! grep -qs '^not ok - ' "$out/schemas-after-$1.log"; then
+		while read -r name stored; do result_store "$stored" "$name" "$out/$name.log"; done <"$out/unchecked"
+	fi
+	rm "$out/unchecked"
 	SINCE=$(date -u +%FT%TZ)
 }
 

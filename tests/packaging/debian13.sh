@@ -10,7 +10,7 @@ root=$PWD/build/debian13
 inside() {
 	# shellcheck disable=SC2016 # the inner shell expands them
 	unshare --mount --pid --fork --kill-child sh -ec 'mount --rbind /dev "$0/dev"; mount -t proc proc "$0/proc"
-		exec chroot "$0" env -u MAKEFLAGS -u JOB_TOKENS -u APIM_CACHE -C /src PATH=/usr/sbin:/usr/bin HOME=/root sh -ec "$1"' "$root" "$1"
+		exec chroot "$0" env -u MAKEFLAGS -u JOB_SLOTS -u RESULT_SCOPE -u APIM_CACHE -C /src PATH=/usr/sbin:/usr/bin HOME=/root sh -ec "$1"' "$root" "$1"
 }
 
 # check SENTENCE COMMAND

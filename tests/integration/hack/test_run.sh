@@ -6,7 +6,7 @@ set -uo pipefail
 APISERVER=none # no server is needed
 # shellcheck source=tests/integration/support/shell.sh
 . "$(dirname "$0")/../support/shell.sh"
-unset MAKEFLAGS MAKELEVEL FULL T E2E LANES CI
+unset MAKEFLAGS MAKELEVEL FULL T E2E LANES CI RESUME
 export CLUSTER_LOCK=$TMP/cluster TEST_JOBS=3
 
 script_write() { mkdir -p "${1%/*}" && printf '#!/bin/bash\n%s\n' "$2" >"$1" && chmod +x "$1"; }
@@ -14,9 +14,9 @@ script_write() { mkdir -p "${1%/*}" && printf '#!/bin/bash\n%s\n' "$2" >"$1" && 
 tree_make() {
 	local file
 	cd "$(mktemp -d -p "$TMP")"
-	tar c -C "$TREE" tests/{run.sh,parts.sh,parts.txt,jobs.sh,poll.sh,summary.awk,e2e/run.sh} deploy/stage.sh hack/{check.sh,count.awk} | tar x
+	tar c -C "$TREE" tests/{run.sh,parts.sh,parts.txt,jobs.sh,results.sh,poll.sh,summary.awk,e2e/run.sh} deploy/stage.sh hack/{check.sh,count.awk} | tar x
 	for file in deploy/local/{preflight,apt,build,counterparts}.sh hack/up.sh tests/e2e/schemas.sh; do script_write "$file" :; done
-	script_write deploy/local/env.sh 'cluster_require() { :; }'
+	script_write deploy/local/env.sh 'CACHE=$PWD/build/cache; cluster_require() { :; }'
 	for file in tests/{unit,golden,conformance,sim,integration,e2e}/0{1,2}-a.sh; do
 		script_write "$file" 'echo 1 >>load; sleep 0.2; echo -1 >>load; echo "ok - $0"'
 	done
@@ -28,14 +28,84 @@ tree_make() {
 		.SECONDEXPANSION:
 		unit golden conformance sim integration: $$(logs) ; @awk -f hack/count.awk -v all=1 $^
 	END
+	printf '%s\n' /build /load /out /ran /broken >.gitignore
+	git init -q && git -c user.name=test -c user.email=test@example.com commit -q --allow-empty -m test
 }
 
 failures() { fails tests/run.sh >out 2>&1 && sed '1,/^Failed:/d' out; }
 
+most_jobs() { awk '(now += $1) > most { most = now } END { print most }' load; }
+
 test_all_stages_share_the_budget() {
 	tree_make
 	same '12 passed, 0 failed' "$(TEST_JOBS=1 tests/run.sh | tail -n 1)"
-	same 1 "$(awk '(now += $1) > most { most = now } END { print most }' load)"
+	same 1 "$(most_jobs)"
+}
+
+test_the_runs_of_two_clones_share_the_budget() {
+	local first
+	tree_make
+	TEST_JOBS=1 tests/run.sh &
+	first=$!
+	tree_make
+	ln -s "$OLDPWD/load" load
+	TEST_JOBS=1 tests/run.sh
+	wait "$first"
+	same '1 48' "$(most_jobs) $(wc -l <load)"
+}
+
+test_a_killed_job_frees_its_slot() {
+	tree_make
+	TEST_JOBS=1 fails bash -c '. tests/jobs.sh; jobs_share; job_run kill -KILL $$'
+	TEST_JOBS=1 timeout "$PATIENCE" bash -c '. tests/jobs.sh; jobs_share; job_run true'
+}
+
+test_idle_work_runs_beside_the_other_parts() {
+	tree_make
+	script_write ./waits '. tests/poll.sh; poll $PATIENCE /dev/null grep SCHED_IDLE ran && echo "ok - waited"'
+	script_write ./computes 'chrt -p $$ >ran; echo "ok - computed"'
+	printf '%s\n' a $'\tstage a: ./waits' b $'\tstage b: false' c $'\tidle c: ./computes' >tests/parts.txt
+	same '2 passed, 0 failed' "$(FULL='c a' tests/run.sh | tail -n 1)"
+	FULL='a d' expect_failure 2 'FULL has "d": use 1, or some of: a b c' tests/run.sh
+}
+
+# Runs tests/run.sh, and prints the tests that really ran.
+tests_ran() {
+	: >ran
+	rm -rf build/release
+	tests/run.sh >out 2>&1 || true
+	sort ran | xargs
+}
+
+test_a_resumed_part_repeats_only_what_has_failed_or_changed() {
+	local name all='11-x 12-y stage test_x test_y'
+	tree_make
+	rm tests/integration/*
+	for name in e2e/{11-x,12-y} integration/test_{x,y} stage; do
+		script_write "tests/$name.sh" $'# full '$'(own): why\n'"echo ${name#*/} >>ran; ! grep -qsx ${name#*/} broken && echo 'ok - $name'"
+	done
+	printf '%s\n' own $'\t'{'run servers_run','stage whole: tests/stage.sh'} >tests/parts.txt
+	export FULL=own RESUME=1
+	printf '%s\n' 12-y test_y >broken
+	expect "$all" tests_ran
+	rm broken
+	expect '12-y test_y' tests_ran
+	same 3 "$(sed '1,/^Passed earlier:/d' out | grep -cE '(11-x|test_x.sh|whole), at ')"
+	grep -x '| own | [0-9a-f]* | this | 5 passed, 0 failed |' out
+	expect '' tests_ran
+
+	echo '# an edit' | tee -a tests/e2e/11-x.sh README.md
+	expect '11-x stage' tests_ran
+	echo 'kind: API' >deploy/manifest.yaml
+	expect "$all" tests_ran
+	SAN=address expect "$all" tests_ran
+	CI=true expect "$all" tests_ran
+	FULL='' tests_ran
+	FULL='' expect 'test_x test_y' tests_ran
+
+	echo 11-x >broken
+	RESUME='' expect "$all" tests_ran
+	expect 11-x tests_ran
 }
 
 test_stages_run_side_by_side() {
