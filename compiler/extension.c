@@ -137,7 +137,7 @@ static const struct setting_row extensions[] = {
 	  .check_declared_guards = guards_check_declared_scopes, .describe = describe_elsewhere },
 	{ "x-apim-claims", OPERATION | GUARDS, DIFF_COMPARES, .since = 3, .field = "claims", .read = claims_read_setting },
 	{ "x-apim-backends", ROOT | OPERATION, DIFF_COMPARES, .since = 2, .field = "backends", .read = backends_read,
-	  .describe = describe_elsewhere, .compare_operations = diff_backends },
+	  .in_rules_since = 8, .describe = describe_elsewhere, .compare_operations = diff_backends },
 	{ "x-apim-backend-path", OPERATION, DIFF_WARNS, .since = 7, .field = "backendPath", .read = backend_path_read },
 	{ "x-apim-ejection", ROOT | POLICY, DIFF_IGNORES, .since = 3, .field = "ejection", .read = backends_read_ejection },
 	{ "x-apim-circuit-breaker", ROOT, DIFF_WARNS, .since = 8, .field = "circuitBreaker", .read = backends_read_breaker },

@@ -40,7 +40,7 @@ static void operation_check(struct model *m, const struct model_operation *op,
 	const bool is_elsewhere = own && !endpoints_have_same_targets(own, root) &&
 				  !endpoints_have_same_targets(own, m->backends);
 
-	if (is_elsewhere || json_get(op->place.at, "x-apim-backends"))
+	if (is_elsewhere)
 		reader_warn(&m->reader, "BackendDropped", op->place,
 			"has its own backend, but its calls go to spec.backends; choose its backend with a rule such as {match: \"%s %.200s\", backends: [{url: URL}]}",
 			method_name(op->method), op->template);

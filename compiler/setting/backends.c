@@ -14,7 +14,6 @@ enum {
 	DEFAULT_EJECTION_S = 30,
 	/* The first version of the gateway's settings format that supports `when`. */
 	WHEN_STAGE_VERSION = 3,
-	OPERATION_STAGE_VERSION = 8,
 	FIRST_CLIENT_ERROR = 400,
 	FIRST_SERVER_ERROR = 500,
 	LAST_SERVER_ERROR = 599,
@@ -189,7 +188,6 @@ void backends_read(const struct setting *s)
 	}
 	struct model_endpoint *own = operation_list_read(s);
 
-	stage_need_raise(&s->m->need, OPERATION_STAGE_VERSION, place_settle(s->r, s->p).path);
 	if (own && !s->op->is_mocked)
 		s->op->production = own;
 }

@@ -64,7 +64,7 @@ FEATURES = BODY_FEATURES | {
     "cookie-paths": {"root": {"x-apim-rewrite-cookie-paths": True}},
     "backends": {"root": {"x-apim-backends": [{"url": URL, "weight": 2}, {"url": f"{URL}/", "when": {"header": "X-Canary", "value": "1"}}],
                           "x-apim-ejection": {"failures": 5, "seconds": 30}}},
-    "operation-backends": {"operation": {"x-apim-backends": [{"url": URL}]}},
+    "operation-backends": {"operation": {"x-wso2-production-endpoints": {"urls": [URL]}}},
     "retry-on": {"root": {"x-apim-retries": 2, "x-apim-retry-on": [599], "x-apim-circuit-breaker": {"failurePercent": 99, "seconds": 1}}},
     "affinity-cookie": {"root": {"x-apim-session-affinity": {"cookie": "route"}}, "affinity": "cookie"},
     "affinity-header": {"root": {"x-apim-session-affinity": {"header": "X-Call"}}, "affinity": "header"},
