@@ -231,6 +231,10 @@ class Tasks(Shop):
         assert [self.seen("/orders")["port"] for _ in range(20)].count(self.canary.port) == 2
         assert self.seen("/orders", {"X-Canary": "1"})["port"] == self.canary.port
 
+    def keep_a_caller_on_one_backend_sticky_sessions(self):
+        cookie = self.call("/orders").headers["Set-Cookie"].split(";")[0]
+        assert len({self.seen("/orders", {"Cookie": cookie})["port"] for _ in range(20)}) == 1
+
     def keep_websockets_and_server_sent_events_open(self):
         assert self.status("/files/special/websocket", {"Connection": "Upgrade", "Upgrade": "websocket", "Sec-WebSocket-Key": "a2V5"}) == 101
 
