@@ -28,8 +28,8 @@ def references_find(spec):
     """Yields the path and target of each reference, including the shorthands and rules that repeat its field."""
     fields = [(path, next(filter(None, reversed(path))), text) for path, text in fields_walk(spec, []) if "Not supported" not in text]
     matches = [REFERENCE.match(text.replace("Securities", "Security")) for _, _, text in fields]
-    by_name = {name: match[1] for (_, name, _), match in zip(fields, matches) if match and name != "name"}
-    for (path, name, _), match in zip(fields, matches):
+    by_name = {name: match[1] for (_, name, _), match in zip(fields, matches, strict=True) if match and name != "name"}
+    for (path, name, _), match in zip(fields, matches, strict=True):
         if match or name in by_name:
             yield path, match[1] if match else by_name[name]
 
