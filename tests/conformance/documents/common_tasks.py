@@ -231,7 +231,7 @@ class Tasks(Shop):
         assert [self.seen("/orders")["port"] for _ in range(20)].count(self.canary.port) == 2
         assert self.seen("/orders", {"X-Canary": "1"})["port"] == self.canary.port
 
-    def keep_a_caller_on_one_backend_sticky_sessions(self):
+    def keep_a_caller_on_one_backend_with_sticky_sessions(self):
         cookie = self.call("/orders").headers["Set-Cookie"].split(";")[0]
         assert len({self.seen("/orders", {"Cookie": cookie})["port"] for _ in range(20)}) == 1
 
