@@ -2,7 +2,6 @@
 
 #include "compiler/openapi/endpoint.h"
 #include "compiler/setting/backends.h"
-#include "lib/json/json.h"
 
 static void member_warn(struct reader *r, const struct model_endpoint *declared, const char *member,
 	const char *fields)
