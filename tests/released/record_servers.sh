@@ -38,7 +38,7 @@ k patch secret wso2apim-keys -n wso2 -p '{"stringData": {"master": "test-value-o
 k patch secret wso2apim-admin -n wso2 -p '{"stringData": {"password": "test-value-of-no-admin"}}'
 k create secret generic portal-people -n wso2 --from-literal='clientSecret=s&cret'
 connect "issuer=https://127.0.0.1:$provider_port" clientId=portal "ca.crt=$(cat "$PROVIDER_CA")" publishers=api-makers \
-	subscribers=sales defaultRole=customer
+	subscribers=sales namespacePublishers=team-shop=default defaultRole=customer
 k apply -f - <<END
 apiVersion: wso2.com/v1alpha1
 kind: PortalAPI
@@ -64,10 +64,19 @@ jq -n --arg password "$BUS_ACCESS_PASSWORD" --argjson subscriber "$(k get events
 
 signed_in() { sign_in bob bob | grep subscriber; }
 eventually signed_in
-personal=$(personal_token bob)
 json=(-H 'Content-Type: application/json')
-program=$(ask POST /client-registration/v0.17/register -u "bob:$personal" "${json[@]}" -d '{"clientName": "script"}' | jq -er '.clientId + ":" + .clientSecret')
-rest=$(ask POST /oauth2/token -u "$program" -d grant_type=password -d username=bob -d "password=$personal" -d scope=apim:subscribe | jq -er .access_token)
+program_register() { # USER PERSONAL_TOKEN
+	ask POST /client-registration/v0.17/register -u "$1:$2" "${json[@]}" -d '{"clientName": "script"}' | jq -er '.clientId + ":" + .clientSecret'
+}
+# rest_token USER SCOPES [PERSONAL_TOKEN PROGRAM]
+rest_token() {
+	local password=${3:-$(personal_token "$1")}
+	ask POST /oauth2/token -u "${4:-$(program_register "$1" "$password")}" -d grant_type=password -d "username=$1" -d "password=$password" -d "scope=$2" |
+		jq -er .access_token
+}
+personal=$(personal_token bob)
+program=$(program_register bob "$personal")
+rest=$(rest_token bob apim:subscribe "$personal" "$program")
 store() { ask POST "/api/am/store/v1/$1" -H "Authorization: Bearer $rest" "${json[@]}" -d "$2"; }
 api_id() { ask GET /api/am/store/v1/apis -H "Authorization: Bearer $rest" | jq -er --arg name "$1" '.list[] | select(.name == $name).id'; }
 api=$(api_id Store)
@@ -102,19 +111,14 @@ ask PUT "/api/am/store/v1/subscriptions/$subscription" -H "Authorization: Bearer
 # ---- a customer, whose plan allows one subscription ----
 
 sign_in dan dan | grep customer
-password=$(personal_token dan)
-script=$(ask POST /client-registration/v0.17/register -u "dan:$password" "${json[@]}" -d '{"clientName": "script"}' | jq -er '.clientId + ":" + .clientSecret')
-customer=$(ask POST /oauth2/token -u "$script" -d grant_type=password -d username=dan -d "password=$password" -d scope=apim:subscribe | jq -er .access_token)
+customer=$(rest_token dan apim:subscribe)
 trial=$(rest=$customer store applications '{"name": "trial"}' | jq -er .applicationId)
 rest=$customer store subscriptions '{"applicationId": "'"$trial"'", "apiId": "'"$orders"'", "throttlingPolicy": "trial"}' | jq -e .subscriptionId
 
 # ---- a publisher, who suspends the customer ----
 
 sign_in ann ann | grep publisher
-password=$(personal_token ann)
-script=$(ask POST /client-registration/v0.17/register -u "ann:$password" "${json[@]}" -d '{"clientName": "script"}' | jq -er '.clientId + ":" + .clientSecret')
-publisher=$(ask POST /oauth2/token -u "$script" -d grant_type=password -d username=ann -d "password=$password" -d 'scope=apim:api_view apim:api_publish apim:api_create' |
-	jq -er .access_token)
+publisher=$(rest_token ann 'apim:api_view apim:api_publish apim:api_create')
 publisher_get() { ask GET "/api/portal/v1/$1" -H "Authorization: Bearer $publisher"; }
 rest=$customer store "applications/$trial/api-keys/PRODUCTION/generate" '{}' | jq -e .apikey
 owner=$(k get portalapplications --all-namespaces -o json | jq -e '.items[].spec | select(.name == "trial").owner')
@@ -163,7 +167,7 @@ subscribe "$(api_id Kitchen)"
 office_token=$(client=$office_client token)
 application=$office api_key >/dev/null
 
-# ---- overrides: one that applies, and one that an edit of the manifest has ended ----
+# ---- overrides: one that applies, and one whose restriction outlasts an edit of the manifest ----
 
 state_is() { publisher_get apis | jq -e --arg title "$1" --arg state "$2" '.apis[] | select(.title == $title).state == $state'; }
 for title in Blocked Reopened; do
@@ -173,7 +177,7 @@ for title in Blocked Reopened; do
 	publish POST "/api/am/publisher/v1/apis/change-lifecycle?apiId=$id&action=Block" '{}' | jq -e .lifecycleState
 done
 k patch portalapi reopened -n default --type=merge -p '{"spec": {"state": "DEPRECATED"}}'
-eventually state_is Reopened DEPRECATED
+eventually state_is Reopened BLOCKED
 
 # ---- an application that has lost a key with the end of a subscription ----
 
@@ -183,6 +187,21 @@ office=$kiosk subscribe "$api"
 application=$kiosk api_key >/dev/null
 ask DELETE "/api/am/store/v1/subscriptions/$ended" -H "Authorization: Bearer $rest"
 application=$kiosk api_key >/dev/null
+
+# ---- a team's block, which revokes no key ----
+
+k apply -f - <<END
+apiVersion: wso2.com/v1alpha1
+kind: API
+metadata: {name: stock, namespace: default}
+spec: {definition: {configmapName: stock}}
+END
+k patch api stock -n default --subresource=status --type=merge -p '{"status": {"image": {"stageVersion": 7}, "portal": {"blocksSubscriptions": true}}}'
+deploy stock Stock
+blocked=$(office=$kiosk subscribe "$(api_id Stock)")
+application=$kiosk api_key >/dev/null
+sign_in sam sam
+publisher=$(rest_token sam apim:api_publish) publish POST "/api/am/publisher/v1/subscriptions/block-subscription?subscriptionId=$blocked" '{}' | grep BLOCKED
 
 # ---- usage ----
 
@@ -205,14 +224,14 @@ totals() {
 	done | jq -s .
 }
 
-# Prints every record of the stream, with its subject. These include the month's totals and the cursor.
+# records STREAM: prints every record, with its subject.
 records() {
 	local sequence
 	for sequence in {1..60}; do
 		nats --no-context -s "nats://$bus" --user portal-svc --password "$PORTAL_SVC_PASSWORD" --inbox-prefix _INBOX.portal-svc \
-			request '$JS.API.DIRECT.GET.TOTALS' "{\"seq\": $sequence}" 2>&1 |
+			request "\$JS.API.DIRECT.GET.$1" "{\"seq\": $sequence}" 2>&1 |
 			jq -Rsc 'capture("Nats-Subject: (?<subject>\\S+)") + capture("\n(?<text>[{].*)")'
-	done | jq -se 'select(any(.subject | startswith("totals.month.")))'
+	done
 }
 
 # ---- requests that a later portal must answer alike ----
@@ -251,6 +270,8 @@ dialogs() {
 	dialog "its CSV" . GET "/api/portal/v1/usage/$(date -u +%Y-%m).csv" "Bearer $publisher"
 	dialog "the suspension" fromjson GET /api/portal/v1/customers "Bearer $publisher"
 	dialog "the list for gateways" . GET /gateway/live ""
+	dialog "its second version" . GET /gateway/live/v2 ""
+	dialog "a team's block" fromjson GET "/api/am/store/v1/subscriptions?applicationId=$kiosk" "Bearer $rest"
 	dialog "a valid token" fromjson POST /oauth2/introspect "$(basic "$client")" "token=$valid"
 	dialog "a revoked token" fromjson POST /oauth2/introspect "$(basic "$client")" "token=$revoked"
 	dialog "an opaque token" fromjson POST /oauth2/introspect "$(basic "$opaque_client")" "token=$opaque"
@@ -261,13 +282,14 @@ dialogs() {
 # Private keys stay out of the repository: the test makes new ones, and signs the recorded claims again.
 # The portal lists applications in the order in which it has learned of them.
 objects() {
-	{ k get portalapis,portalapplications --all-namespaces -o json && k get configmaps,secrets -n wso2 -o json; } | jq -s '[.[].items[] |
+	{ k get apis,portalapis,portalapplications --all-namespaces -o json && k get configmaps,secrets -n wso2 -o json; } | jq -s '[.[].items[] |
 		del(.metadata.managedFields, .metadata.annotations."kubectl.kubernetes.io/last-applied-configuration") |
 		select(.type != "kubernetes.io/tls") | if .data then .data |= with_entries(select(.key | test("\\.(pem|key)$") | not)) else . end] |
 		sort_by(.metadata.resourceVersion | tonumber)'
 }
 jq -n --arg url "$portal" --argjson objects "$(objects)" --argjson totals "$(totals)" --argjson dialogs "$(dialogs | jq -s .)" \
-	--argjson records "$(records)" '{now: (now | floor), $url, $objects, $totals, $records, $dialogs}' >"$out/portal.json"
+	--argjson records "$({ records TOTALS && records BILLS; } | jq -s 'select(any(.subject | startswith("bills.")))')" \
+	'{now: (now | floor), $url, $objects, $totals, $records, $dialogs}' >"$out/portal.json"
 
 # shellcheck source=tests/released/record_quotas.sh
 . tests/released/record_quotas.sh
@@ -276,7 +298,7 @@ jq -n --arg url "$portal" --argjson objects "$(objects)" --argjson totals "$(tot
 
 k create namespace market
 k apply --server-side --field-manager=pipeline -f tests/released/shared.yaml
-deploy/backup.sh | jq '.items |= map(select(.type != "kubernetes.io/tls") |
+deploy/backup.sh | jq '(.items, (.restore[] | arrays)) |= map(select(.type != "kubernetes.io/tls") |
 	if .kind == "Secret" and .data then .data |= with_entries(select(.value | @base64d | contains("PRIVATE KEY") | not)) else . end |
-	if .metadata.name | IN("mgw-replicas", "apim-bus-credentials", "apim-bus-portal") then
+	if .data and (.metadata.name | IN("mgw-replicas", "apim-bus-credentials", "apim-bus-portal") or endswith("-usage")) then
 		.data |= with_entries(if .key | IN("ca.crt", "username") then . else .value = ("test-value-of-no-bus-or-gateway-" | @base64) end) else . end)' >"$out/backup.json"

@@ -54,3 +54,15 @@ spec:
   # So does forward authentication. This API has its own pods.
   authorization: {url: "http://sign-in/oauth2/auth", protocol: forward, headers: [Cookie]}
   operations: [{match: GET /offers, open: true}]
+---
+apiVersion: wso2.com/v1alpha1
+kind: API
+metadata: {name: auction, namespace: market}
+spec:
+  definition: {configmapName: stall-openapi}
+  basePath: /auction
+  security: [traders]
+  # These settings need a stage of version 7.
+  errorBody: '{"error": {"message": "$detail", "code": "$code"}}'
+  authorization: {url: "http://sign-in/oauth2/auth", protocol: forward, headers: [Cookie]}
+  operations: [{match: GET /offers, signIn: true}]

@@ -4,7 +4,7 @@
 # alone: it replaces the operator
 # shellcheck source=tests/e2e/lib.sh
 . "$(dirname "$(readlink -f "$0")")/../lib.sh"
-release=d613bc64
+release=${1:-d613bc64}
 # shellcheck source=tests/e2e/upgrade.sh
 . tests/e2e/upgrade.sh
 # shellcheck source=tests/e2e/shared/members.sh

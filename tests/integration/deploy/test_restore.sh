@@ -204,8 +204,8 @@ test_6_the_commands_of_earlier_releases_accept_the_backup() {
 	eventually shows 'lab/pay .* is taken' 'prod/.*pay routes' 'prod/.*cart routes' 'lab/.*shop routes'
 }
 
-test_7_the_script_restores_the_backup_of_a_release() {
-	local released=tests/released/7-d613bc6/backup.json contents='.items[] | {kind, name: .metadata.name, data: (.data // {}), binaryData, spec}'
+released_backup_check() { # FILE
+	local released=$1 contents='.items[] | {kind, name: .metadata.name, data: (.data // {}), binaryData, spec}'
 	lose
 	k delete -f deploy/crds
 	deploy/restore.sh "$released"
@@ -213,6 +213,11 @@ test_7_the_script_restores_the_backup_of_a_release() {
 	jq '.items[] | select(.kind == "Security" and .metadata.name == "partners")' "$released" | git_apply
 	sync team Security partners "$(consumers billing)"
 	expect billing k get security partners -n team -o 'jsonpath={.spec.consumers[*].name}'
+}
+
+test_7_the_script_restores_the_backup_of_each_release() {
+	local file
+	for file in tests/released/*/backup.json; do released_backup_check "$file"; done
 }
 
 test_8_a_wrong_file_or_namespace_is_refused() {

@@ -79,7 +79,7 @@ static void objects_load(struct replay *r)
 	}
 }
 
-/* Returns the recorded monthly totals as the migration stores them. */
+/* Returns the recorded monthly totals as the stream BILLS has them after the migration. */
 static struct json *bills_convert(const struct replay *r, struct arena *a)
 {
 	struct json *bills = json_object(a);
@@ -87,6 +87,8 @@ static struct json *bills_convert(const struct replay *r, struct arena *a)
 	json_foreach (record, json_get(r->file, "records")) {
 		const char *subject = json_get_str(record, "subject");
 
+		if (str_starts(subject, MONTH_PREFIX))
+			json_set_str(a, bills, subject, json_get_str(record, "text"));
 		if (str_starts(subject, MONTH_LEGACY_PREFIX))
 			json_foreach (m, month_convert(a, subject, json_get_str(record, "text")))
 				json_set_str(a, bills, json_key(m), month_merge(a, NULL, m));
