@@ -1,5 +1,6 @@
-/* Only pairs in which at least one operation has a backendPath are compared, because the gateway's
- * own routing keeps all other pairs apart. */
+/* An operation is moved if it has a backendPath, or if its rule's backends have another prefix than
+ * the API's. Only pairs with a moved operation are compared, because the gateway's own routing
+ * keeps the others apart. */
 #include "compiler/compile/rivals.h"
 
 #include "compiler/lint/guard_table.h"
@@ -22,15 +23,16 @@ struct backend_route {
 	const char *authority;
 	const char *prefix;
 	struct contract_path path; /* begins with the prefix, and is in lower case */
-	bool takes_several;	   /* it has a wildcard or a multi-segment parameter */
-	bool may_shift;		   /* with "%2F" or ";", a value can add or remove segments */
+	bool is_moved;
+	bool takes_several; /* it has a wildcard or a multi-segment parameter */
+	bool may_shift;	    /* with "%2F" or ";", a value can add or remove segments */
 };
 
 struct search {
 	struct arena *a;
 	const struct toolkit_settings *settings;
-	struct vec all;	  /* struct backend_route * */
-	struct vec moved; /* those with a backendPath */
+	struct vec all; /* struct backend_route * */
+	struct vec moved;
 	size_t n_overlaps;
 };
 
@@ -53,6 +55,19 @@ static void route_locate(struct arena *a, const struct model_endpoint *e, struct
 	r->authority = str_lower(a, target.authority);
 	if (prefix && !strchr(prefix, '*') && contract_base_path_ok(prefix, &ignored))
 		r->prefix = prefix;
+}
+
+static bool rule_changes_prefix(struct arena *a, const struct backend_route *r)
+{
+	vec_foreach (const struct model_rule *, rule, &r->op->rules) {
+		struct backend_route root;
+
+		if (!rule->backends)
+			continue;
+		route_locate(a, r->model->production, &root);
+		return !str_eq(root.prefix, r->prefix);
+	}
+	return false;
 }
 
 static void route_add(
@@ -78,7 +93,8 @@ static void route_add(
 	r->may_shift = p->matrix || m->contract.allows_encoded_slashes ||
 		       m->contract.allows_encoded_semicolons;
 	vec_add(s->a, &s->all, r);
-	if (moved)
+	r->is_moved = moved || (op && rule_changes_prefix(s->a, r));
+	if (r->is_moved)
 		vec_add(s->a, &s->moved, r);
 }
 
@@ -109,6 +125,11 @@ static bool stems_are_equal(struct span x, struct span y)
 	return x.n == y.n && memcmp(x.at, y.at, x.n) == 0;
 }
 
+static bool route_has_backend_path(const struct backend_route *r)
+{
+	return r->op && r->op->contract.backend_path;
+}
+
 /* Returns false only if no call of `own` can reach `other`. This merely keeps the contract small,
  * because the gateway matches each call exactly. */
 static bool route_may_reach(const struct backend_route *own, const struct backend_route *other)
@@ -120,6 +141,9 @@ static bool route_may_reach(const struct backend_route *own, const struct backen
 	if (own == other || !(own->methods & other->methods))
 		return false;
 	if (own->model != other->model && !str_eq(own->authority, other->authority))
+		return false;
+	if (!route_has_backend_path(own) && !route_has_backend_path(other) &&
+		str_eq(own->prefix, other->prefix))
 		return false;
 	while (x.n > 0 && y.n > 0) {
 		const struct span s = segment_cut(&x), t = segment_cut(&y);
@@ -177,7 +201,7 @@ static bool pair_check(
 /* Returns the rivals of a route, or NULL if it has none. */
 static struct backend_rivals *rivals_of(struct search *s, const struct backend_route *own)
 {
-	const struct vec *others = own->op->contract.backend_path ? &s->all : &s->moved;
+	const struct vec *others = own->is_moved ? &s->all : &s->moved;
 	struct vec found = { 0 };
 
 	vec_foreach (struct backend_route *, other, others) {
@@ -199,6 +223,14 @@ static struct backend_rivals *rivals_of(struct search *s, const struct backend_r
 	return rivals;
 }
 
+static bool model_may_move_operations(const struct model *m)
+{
+	vec_foreach (const struct model_rule *, rule, &m->rules)
+		if (rule->backends)
+			return true;
+	return m->has_backend_paths;
+}
+
 void rivals_find(
 	struct reader *whole, const struct vec *models, const struct toolkit_settings *settings)
 {
@@ -207,7 +239,7 @@ void rivals_find(
 	bool is_needed = false;
 
 	vec_foreach (const struct model *, m, models)
-		is_needed |= m->has_backend_paths;
+		is_needed |= model_may_move_operations(m);
 	if (!is_needed)
 		return;
 	vec_foreach (struct model *, m, models)

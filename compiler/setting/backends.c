@@ -177,7 +177,7 @@ static struct model_endpoint *operation_list_read(const struct setting *s)
 			rule->backends = list_read(s, arena_printf(s->r->a, "rule%zu", n_lists));
 		return rule->backends;
 	}
-	return list_read(s, s->op->id);
+	return NULL;
 }
 
 void backends_read(const struct setting *s)

@@ -170,6 +170,19 @@ def no_other_path_and_no_tool_bypasses_a_rule(world, _, variant):
     return gateway
 
 
+@pytest.mark.story(variants=DEDICATED_AND_MEMBER)
+def a_path_in_the_backends_of_a_rule_bypasses_no_other_rule(world, _, is_member):
+    def below(prefix):
+        return [{"url": url(world.backend.port) + prefix}]
+    gateway = serve(world, document(world, "/{id}", "/o/export", "/f/*", "/admin/status"), is_member, operations=[
+        rule("/{id}", backends=below("/o")), rule("/o/export", security=["partner"]),
+        rule("/admin/status", backends=below("/f"), sourceRanges=OFFICE)])
+    ann = token(world)
+    expect(gateway, [("/7", ann, 200), ("/o/export", ann, 401), ("/o/export", PASSWORD, 200), ("/export", ann, 400),
+                     ("/f/a", ann, 200), ("/admin/status", ann, 403), ("/f/admin/status", ann, 400)])
+    return gateway
+
+
 @pytest.mark.story
 def an_address_sees_only_the_tools_that_it_may_call(world, _):
     openapi = document(world, paths={"/admin": {"operationId": "admin"}, "/feed": {"operationId": "feed"}})
