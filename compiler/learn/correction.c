@@ -306,6 +306,9 @@ static void correction_write(struct writer *w, const struct correction *c, size_
 			!c->in_response ? "request"
 			: c->in_request ? "request or response"
 					: "response");
+	if (c->n_calls > 0 && c->kind == CORRECTION_COMMAS)
+		w->description =
+			arena_printf(a, "%s; a repeated parameter becomes invalid", w->description);
 	switch (c->kind) {
 	case CORRECTION_VALUES:
 		values_admit(w, c->path, c->at, c->values);
