@@ -203,8 +203,9 @@ static bool object_is_stale(struct indexer *x, const struct item *it, const stru
 	       version_before(meta_version(object), meta_version(parse(x->scratch, it)));
 }
 
-/* Stores the object as JSON text, without the large fields that the cache does not need. */
-static void set_text(struct indexer *x, struct item *it, const struct json *object)
+/* Stores the object as JSON text, without the large fields that the cache does not need.
+ * Returns false if the item already has that text. */
+static bool set_text(struct indexer *x, struct item *it, const struct json *object)
 {
 	struct json *kept = json_dup(x->scratch, object);
 	const char *text;
@@ -214,10 +215,13 @@ static void set_text(struct indexer *x, struct item *it, const struct json *obje
 	if (x->options.leave_out)
 		json_remove(json_sub(x->scratch, kept, "spec"), x->options.leave_out);
 	text = json_text(x->scratch, kept);
+	if (str_eq(it->text, text))
+		return false;
 	it->n = strlen(text);
 	free(it->text);
 	it->text = allocate(it->n + 1);
 	memcpy(it->text, text, it->n + 1);
+	return true;
 }
 
 static uint64_t tag_hash(const char *tag)
@@ -259,9 +263,9 @@ void indexer_put(struct indexer *x, const struct json *object)
 	it = find(x, r.ns ? r.ns : "", r.name);
 	it = it ? it : add(x, r.ns ? r.ns : "", r.name);
 	it->list_number = x->list_number;
-	if (!object_is_stale(x, it, object)) {
+	/* Every read puts its object. If that counted as a change, a task could trigger itself. */
+	if (!object_is_stale(x, it, object) && set_text(x, it, object)) {
 		regroup(x, it, object);
-		set_text(x, it, object);
 		set_tags(x, it, object);
 		x->changes++;
 		if (it->group)
