@@ -58,6 +58,15 @@ test_3_missing_changes_no_existing_object() {
 	same '>orders >shops >team-ingress' "$(versions | diff "$TMP/before" - | sed -nE 's/^([<>]) ."([^"]*).*/\1\2/p' | xargs)"
 }
 
+test_3b_missing_does_not_bring_back_personal_tokens() {
+	local backup=$TMP/with-portal.json
+	jq '.items += [{apiVersion: "v1", kind: "Namespace", metadata: {name: "wso2"}},
+		{apiVersion: "v1", kind: "ConfigMap", metadata: {namespace: "wso2", name: ("portal-tokens-1", "portal-user-1", "portal-people")}}]
+		| .items |= unique_by([.kind, .metadata.namespace, .metadata.name])' "$TMP/backup.json" >"$backup"
+	restore --missing --dry-run wso2
+	same 'create people skip tokens skip user' "$(sed -nE 's|^(\w+) ConfigMap wso2/portal-([a-z]+).*|\1 \2|p' "$TMP/said" | sort | xargs)"
+}
+
 test_4_a_namespace_gets_back_only_what_its_objects_name() {
 	restore shop
 	expect 'mond mond mond' values configmap/{orders,hook} secret/login
