@@ -72,7 +72,7 @@ static void the_field_warns_of_each_loss_until_it_is_replaced(void **state)
 		{ "", OWN, FIELD, "paths./a.get: has its own backend" },
 		{ "", "servers: [{url: 'http://other'}]", FIELD, "has its own backend" },
 		{ "", "x-wso2-production-endpoints: missing", FIELD, "has its own backend" },
-		{ "", "x-apim-backends: [{url: 'http://other'}]", "", "ExtensionIgnored" },
+		{ "", "x-apim-backends: [{url: 'http://other'}]", "", "is ignored here" },
 		{ "", "servers: [{url: 'http://old'}]", FIELD, NULL },
 		{ "", "servers: [{url: 'http://new'}]", FIELD, NULL },
 		{ "", "x-wso2-production-endpoints: 7", FIELD, NULL },
