@@ -107,7 +107,7 @@ static struct located aliases_skip(struct resources *all, struct located s, stru
 	for (int i = 0; i < SCHEMA_MAX_CHAIN && schema_has_only_ref(all, s); i++) {
 		const struct located target = ref_follow(all, s);
 
-		if (!site->schema_is_shared && target.resource &&
+		if (!site->schema_is_shared && target.resource && s.resource &&
 			target.resource->root == s.resource->root) {
 			site->alias = s.place.at;
 			site->aliased = target.place.at;
