@@ -195,13 +195,6 @@ static const struct json *input_get(struct sim *s, struct ref ref)
 			&(struct kube_query){ .kind = KIND_API, .ns = ref.ns }, &apis, &ignored);
 		return members_json(s->arena, &apis);
 	}
-	if (ref.kind == KIND_API_POLICY) {
-		struct vec policies = { 0 };
-
-		(void)!k.list(k.self, s->arena, &(struct kube_query){ .kind = ref.kind }, &policies,
-			&ignored);
-		return collection_json(s->arena, &policies);
-	}
 	if (ref.kind != KIND_ENDPOINT_SLICE && ref.kind != KIND_READY_ENDPOINTS)
 		return store_get(&s->store, ref);
 	(void)!k.list(k.self, s->arena, &(struct kube_query){ .kind = KIND_ENDPOINT_SLICE },
@@ -378,9 +371,6 @@ static struct json *plain_metadata(struct arena *a, const struct json *object)
 	json_remove(notes, "apim.wso2.com/build-result");
 	/* So does the release with which a fetched document was compared. */
 	json_remove(notes, ANNOTATION_COMPARISON);
-	json_foreach (note, json_path(object, "metadata", "annotations", NULL))
-		if (str_starts(json_key(note), "apim.wso2.com/claim-"))
-			json_set_str(a, notes, json_key(note), "a time");
 	return meta;
 }
 
@@ -416,18 +406,7 @@ static struct json *without(struct arena *a, const struct json *list, const char
 	return out;
 }
 
-/* An adoption keeps all annotations with a foreign prefix, because a user may have set them. So the
- * one for Contour can outlast the API's Ingress. It still describes the Service's port correctly.
- */
-static bool may_keep_ingress_annotation(struct sim *s, struct ref ref)
-{
-	const struct json *api = store_get(&s->store, (struct ref){ KIND_API, ref.ns, ref.name });
-
-	return ref.kind == KIND_SERVICE && str_eq(ref.ns, s->restored_ns) &&
-	       !json_path(api, "spec", "ingressHostname", NULL);
-}
-
-static struct json *plain(struct sim *s, struct arena *a, const struct slot *x)
+static struct json *plain(struct arena *a, const struct slot *x)
 {
 	struct json *o = json_dup(a, x->json);
 	struct json *status = json_sub(a, o, "status");
@@ -441,11 +420,6 @@ static struct json *plain(struct sim *s, struct arena *a, const struct slot *x)
 	if (x->ref.kind == KIND_SERVICE)
 		json_set(a, json_sub(a, o, "spec"), "ports",
 			without(a, json_path(o, "spec", "ports", NULL), "name"));
-	if (may_keep_ingress_annotation(s, x->ref))
-		json_remove(json_sub(a, json_sub(a, o, "metadata"), "annotations"),
-			"projectcontour.io/upstream-protocol.tls");
-	if (json_path(o, "data", "since", NULL)) /* in the record of a claim */
-		json_set_str(a, json_sub(a, o, "data"), "since", "a time");
 	if (!kind_is_ours(x->ref.kind))
 		return o;
 	json_set(a, status, "conditions", plain_conditions(a, x->json));
@@ -477,7 +451,7 @@ char *check_dump(struct sim *s, struct arena *a)
 			if (x->json && is_judged(kind) && !depends_on_the_past(s, x))
 				vec_add(a, &lines,
 					arena_printf(a, "%s %s", ref_text(a, x->ref),
-						json_canonical(a, plain(s, a, x))));
+						json_canonical(a, plain(a, x))));
 	qsort(lines.at, lines.n, sizeof(*lines.at), by_text);
 	str_init(&text, a, 64 * 1024 * 1024);
 	vec_foreach (const char *, line, &lines)

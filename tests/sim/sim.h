@@ -84,7 +84,6 @@ struct sim {
 	struct vec tasks;	    /* struct task *, a heap by due_us, order */
 	struct vec deletions;	    /* struct task *: those that the user has carried out */
 	struct json *recorded_uids; /* has a key for each child that api-svc must remember */
-	const char *restored_ns;    /* NULL until the user restores a namespace */
 	uint64_t order;
 	struct process *processes[MAX_PROCESSES];
 	size_t n_processes;
