@@ -6,6 +6,7 @@
 #include "compiler/document/paths.h"
 #include "compiler/extension.h"
 #include "compiler/lint/dropped_backends.h"
+#include "compiler/lint/grpc.h"
 #include "compiler/lint/guards.h"
 #include "compiler/lint/misplaced.h"
 #include "compiler/lint/security_warning.h"
@@ -326,6 +327,7 @@ struct model *openapi_read(struct arena *a, const struct toolkit_document *d,
 	guards_check_wildcards(m);
 	removed_hide(m);
 	backend_paths_check(m);
+	grpc_check_base_path(m);
 	policy_lock_headers(m);
 	tools_read(m);
 	references_check(resources_index(r), NULL, root.at);
