@@ -108,7 +108,7 @@ static void look(lua_State *L, lua_Debug *unused)
 	if (!is_late(h))
 		return;
 	h->outcome = HOOK_TOO_LONG;
-	(void)luaL_error(L, "takes too long");
+	(void)luaL_error(L, "takes too long; hookMilliseconds limits its time and its steps");
 }
 
 /* ---- compiling ---- */
