@@ -177,6 +177,17 @@ static void issuer_add(
 	json_add_str(a, to->subscription, arena_printf(a, "%s for %s", need, issuer));
 }
 
+/* Adds a certificate that the default Security trusts beside the portal's keys, under the same
+ * issuer. Its tokens have their own rule, so the cell names the certificate. */
+static void namesake_add(
+	struct arena *a, const struct security_entry *e, const char *need, const struct cells *to)
+{
+	json_add_str(a, to->issuers, e->issuer);
+	json_add_str(a, to->subscription,
+		arena_printf(
+			a, "%s for tokens that the certificate %s verifies", need, e->certificate));
+}
+
 static void issuers_add(const struct audit *audit, const struct contract_operation *op,
 	const struct audited_security *s, const struct cells *to)
 {
@@ -188,12 +199,15 @@ static void issuers_add(const struct audit *audit, const struct contract_operati
 		/* The portal's scopes count only at the APIs that a token is subscribed to. */
 		const bool is_needed =
 			e->validate_subscription || (is_portal && tokens_need_scopes(op));
+		const char *need = is_needed ? "needed" : "not needed";
 
 		if (s->spec.type == SECURITY_OAUTH)
 			issuer_add(a, e->introspection_url ? e->introspection_url : e->endpoint,
 				is_portal ? "needed" : "left to the key manager", to);
+		else if (s->is_default && is_portal && e->issuer && e->certificate)
+			namesake_add(a, e, need, to);
 		else if (s->spec.type == SECURITY_JWT)
-			issuer_add(a, e->issuer, is_needed ? "needed" : "not needed", to);
+			issuer_add(a, e->issuer, need, to);
 	}
 	if (s->spec.type == SECURITY_JWT && s->is_default)
 		issuer_add(a, portal ? portal : "the portal, if it is installed", "needed", to);

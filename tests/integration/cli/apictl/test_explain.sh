@@ -247,6 +247,10 @@ END
 	says 'grants the scope admin to members of hr or it' cell /users/audit notes
 	k patch security portal -n audit --type=json -p '[{op: add, path: /spec/securityConfig/0/validateSubscription, value: true}]'
 	expect "needed for $portal" cell /users/export subscription
+	k apply -n wso2-system -f - <<<"{apiVersion: wso2.com/v1alpha1, kind: Security, metadata: {name: default-security-jwt},
+  spec: {type: JWT, issuer: '$portal', audience: a, certificate: own}}"
+	k patch api pay -n audit --type=merge -p 'spec: {security: [default-security-jwt]}'
+	says 'not needed for tokens that the certificate own verifies; needed for ' cell /users/export subscription
 	k patch api pay -n audit --type=merge -p 'spec: {retries: 1, retryOn: [503], circuitBreaker: {seconds: 5},
   operations: [{match: GET /status, backends: [{url: "http://other"}]}]}'
 	says 'circuitBreaker seconds: 5; sourceRanges deny: 10.2.0.0/16; retries 1; retryOn 503; backend http://other/status' cell /status traffic
