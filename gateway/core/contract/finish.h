@@ -1,14 +1,14 @@
 /* Cross-field validation of the contract, the gateway's compiled configuration. The tables in
- * format.c call each function after reading its object. The comments name the file that defines the
- * function. */
+ * format*.c call each function after reading its object. The comments name the file that defines
+ * the function. */
 #ifndef GATEWAY_CORE_CONTRACT_FINISH_H
 #define GATEWAY_CORE_CONTRACT_FINISH_H
 
 #include "gateway/core/contract/field.h"
 
-bool key_finish(struct loader *l, void *object);    /* check.c */
-bool issuer_finish(struct loader *l, void *object); /* check.c */
-bool key_location_finish(struct loader *l, void *object);
+bool key_finish(struct loader *l, void *object);	      /* check.c */
+bool issuer_finish(struct loader *l, void *object);	      /* check.c */
+bool key_location_finish(struct loader *l, void *object);     /* check.c */
 bool scheme_finish(struct loader *l, void *object);	      /* check.c */
 bool requirement_finish(struct loader *l, void *object);      /* check.c */
 bool operation_finish(struct loader *l, void *object);	      /* check.c */

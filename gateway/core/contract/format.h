@@ -1,4 +1,4 @@
-/* The JSON format of the contract, the gateway's compiled configuration. format.c has one row for
+/* The JSON format of the contract, the gateway's compiled configuration. format*.c have one row for
  * each field, for reading and for writing. finish.h has the rules that concern several fields. */
 #ifndef GATEWAY_CORE_CONTRACT_FORMAT_H
 #define GATEWAY_CORE_CONTRACT_FORMAT_H
