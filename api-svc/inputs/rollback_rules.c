@@ -61,7 +61,7 @@ void rollback_rules_excuse(struct arena *a, const struct inputs *in, struct tool
 	struct toolkit_diagnostics objections = { 0 };
 	struct toolkit_inputs newest = *target;
 
-	if (!in->rollback || !scan_has_unmatched_rule(scan) ||
+	if (!in->rollback || !json_get(in->api.settings, "operations") ||
 		!newest_documents_read(a, in, &newest))
 		return;
 	const struct json *fields = rollback_excuse_rules(a, target, &newest, &objections);
@@ -70,6 +70,8 @@ void rollback_rules_excuse(struct arena *a, const struct inputs *in, struct tool
 		scan->diagnostics = objections;
 		return;
 	}
+	if (!scan_has_unmatched_rule(scan))
+		return;
 	target->fields = fields;
 	toolkit_scan(a, target, scan);
 }

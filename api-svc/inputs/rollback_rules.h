@@ -12,7 +12,8 @@ struct toolkit_scan;
 void rollback_rules_need(const struct inputs *in, struct needs *n);
 
 /* If the scan of a rollback's documents has found such rules, makes them optional in target->fields
- * and scans again. If that is not safe, the reason replaces the scan's errors. */
+ * and scans again. If that is not safe, or the rollback would bypass a rule, the reason replaces
+ * the scan's errors. */
 void rollback_rules_excuse(struct arena *a, const struct inputs *in, struct toolkit_inputs *target,
 	struct toolkit_scan *scan);
 

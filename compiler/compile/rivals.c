@@ -3,6 +3,7 @@
  * keeps the others apart. */
 #include "compiler/compile/rivals.h"
 
+#include "compiler/lint/bypass.h"
 #include "compiler/lint/guard_table.h"
 #include "gateway/core/http/backend_path.h"
 #include "gateway/core/http/reading.h"
@@ -176,8 +177,32 @@ static bool root_decides_by_operation(const struct model *m)
 	return m->contract.authorization || m->hooks.request;
 }
 
-/* Returns whether the calls of `own` that reach `other` must be refused. If all of them do, a guard
- * that they bypass only gets a note. */
+/* Reports a guard that all calls of `own` bypass. An operation that is not moved has its declared
+ * path, and another host may be another service, so those only get a note. */
+static void certain_loss_report(const struct backend_route *own, const struct backend_route *other,
+	const struct guard_pair *pair, const struct guard *lost)
+{
+	struct reader *r = &own->model->reader;
+	const char *route = arena_printf(
+		r->a, "%s %.200s", method_name(other->op->method), other->op->template);
+	struct bypass b;
+
+	if (own->is_moved && str_eq(own->authority, other->authority) && bypass_find(pair, &b))
+		reader_refuse(r, "GuardDropped", own->op->place,
+			"would bypass %s of %s, whose path it has at the backend; %s", b.guard,
+			route, b.remedy);
+	else
+		reader_note(r, own->op->place,
+			arena_printf(r->a,
+				"lacks %s of %s, and has a matching path at the backend; check %s",
+				lost->find_lacking(pair), route,
+				route_has_backend_path(own) || route_has_backend_path(other)
+					? "backendPath"
+					: "the paths in their backends' URLs"));
+}
+
+/* Returns whether the gateway must refuse the calls of `own` that reach `other`. It does not if all
+ * of them do. */
 static bool pair_check(
 	const struct search *s, const struct backend_route *own, const struct backend_route *other)
 {
@@ -190,11 +215,7 @@ static bool pair_check(
 	if (!route_always_reaches(own, other))
 		return lost || root_decides_by_operation(other->model);
 	if (lost)
-		reader_note(&own->model->reader, own->op->place,
-			arena_printf(s->a,
-				"lacks %s of %s %.200s, and has a matching path at the backend; check backendPath",
-				lost->find_lacking(&pair), method_name(other->op->method),
-				other->op->template));
+		certain_loss_report(own, other, &pair, lost);
 	return false;
 }
 

@@ -6,8 +6,8 @@
 
 #include "compiler/openapi/model.h"
 
-/* Sets contract.rivals of the models' operations, and adds a note for each backendPath that always
- * bypasses a guard. The rivals are complete only if the URLs of all backends are resolved. */
+/* Sets contract.rivals of the models' operations, and reports each path that always bypasses a
+ * guard. The rivals are complete only if the URLs of all backends are resolved. */
 void rivals_find(
 	struct reader *whole, const struct vec *models, const struct toolkit_settings *settings);
 

@@ -91,18 +91,6 @@ static bool guard_belongs_to_service(const struct change *c, const struct guard 
 
 /* ---- the comparison ---- */
 
-/* Returns the operation's last rule that sets the guard's field, or NULL. */
-static const struct model_rule *deciding_rule(
-	const struct model_operation *op, const struct guard *g)
-{
-	const struct model_rule *last = NULL;
-
-	vec_foreach (const struct model_rule *, rule, &op->rules)
-		if (g->field && json_path(rule->place.at, g->field, g->member, NULL))
-			last = rule;
-	return last;
-}
-
 static bool operation_has_rule(const struct model_operation *op, const struct model_rule *wanted)
 {
 	vec_foreach (const struct model_rule *, rule, &op->rules)
@@ -114,8 +102,8 @@ static bool operation_has_rule(const struct model_operation *op, const struct mo
 /* Names the rule that the operation has left or entered. Returns "" if an overlay is the cause. */
 static const char *cause_text(const struct change *c, const struct guard *g)
 {
-	const struct model_rule *old = deciding_rule(c->old, g),
-				*fresh = deciding_rule(c->fresh, g);
+	const struct model_rule *old = guard_find_rule(c->old, g->field, g->member);
+	const struct model_rule *fresh = guard_find_rule(c->fresh, g->field, g->member);
 
 	if (old && !operation_has_rule(c->fresh, old))
 		return arena_printf(c->a, ", because the rule for \"%.100s\" no longer matches it",
@@ -162,7 +150,7 @@ static void guards_compare(const struct change *c, struct reader *report)
 		&c->after->in->settings };
 
 	for (const struct guard *g = NULL; (g = guard_next_weakened(&pair, g));) {
-		const struct model_rule *rule = deciding_rule(c->fresh, g);
+		const struct model_rule *rule = guard_find_rule(c->fresh, g->field, g->member);
 		const bool is_accepted = rule && rule->shape;
 
 		if (is_accepted || guard_belongs_to_service(c, g))

@@ -4,6 +4,7 @@
 
 #include "compiler/compile/defaults.h"
 #include "compiler/document/openapi.h"
+#include "compiler/lint/bypass.h"
 #include "compiler/lint/guard_table.h"
 #include "gateway/core/http/segment.h"
 #include "lib/base/arena.h"
@@ -168,6 +169,12 @@ static const char *routing_objection(
 	return NULL;
 }
 
+static struct guard_pair pair_of(const struct routed_operation *fresh,
+	const struct routed_operation *old, const struct toolkit_settings *settings)
+{
+	return (struct guard_pair){ fresh->model, old->model, fresh->op, old->op, settings };
+}
+
 /* Describes an operation of the target that the newest release lacks or guards more strictly, or
  * returns NULL. */
 static const char *guard_objection(struct arena *a, const struct release *target,
@@ -182,12 +189,8 @@ static const char *guard_objection(struct arena *a, const struct release *target
 			return arena_printf(a,
 				"%s is not in the newest image, so the rule may be meant for it",
 				old->name);
-		const struct guard *lost =
-			guard_find_weakened(&(struct guard_pair){ .strict_model = fresh->model,
-				.lax_model = old->model,
-				.strict = fresh->op,
-				.lax = old->op,
-				.settings = settings });
+		const struct guard_pair pair = pair_of(fresh, old, settings);
+		const struct guard *lost = guard_find_weakened(&pair);
 
 		if (lost)
 			return arena_printf(a, "%s would %s", old->name, lost->effect);
@@ -207,6 +210,42 @@ static void objection_report(const struct release *target, size_t i, const char 
 		"\"%.100s\" matches no operation of the earlier image, whose %s; "
 		"give that operation the rule it needs, and set optional: true in this one",
 		json_str(match.at), objection);
+}
+
+/* Reports an error and returns false if `old` would bypass a rule of `fresh`. */
+static bool rule_is_kept(const struct routed_operation *fresh, const struct routed_operation *old,
+	const struct toolkit_settings *settings, struct toolkit_diagnostics *ret)
+{
+	const struct guard_pair pair = pair_of(fresh, old, settings);
+	struct reader report = { .a = old->model->reader.a, .diagnostics = ret, .document = "" };
+	struct bypass b;
+
+	return !bypass_find(&pair, &b) ||
+	       reader_refuse(&report, "GuardDropped", (struct place){ .path = "spec.rollbackTo" },
+		       "%s of the earlier image would bypass %s of %s; %s", old->name, b.guard,
+		       fresh->name, b.remedy);
+}
+
+/* Checks the operations that would get the calls of the newest release's. A rule can match in both
+ * releases and still lose some of them, because tags differ or an operation is new. */
+static bool rules_are_kept(const struct release *target, const struct release *newest,
+	const struct toolkit_settings *settings, struct toolkit_diagnostics *ret)
+{
+	vec_foreach (const struct routed_operation *, fresh, &newest->operations) {
+		const struct routed_operation *same = map_get(&target->by_key, fresh->key);
+
+		if (fresh->op->rules.n == 0)
+			continue;
+		if (same && !rule_is_kept(fresh, same, settings, ret))
+			return false;
+		if (same && same->spanning == fresh->spanning)
+			continue;
+		vec_foreach (const struct routed_operation *, old, &target->operations)
+			if (operation_may_take_calls(old, fresh) &&
+				!rule_is_kept(fresh, old, settings, ret))
+				return false;
+	}
+	return true;
 }
 
 const struct json *rollback_excuse_rules(struct arena *a, const struct toolkit_inputs *target,
@@ -238,5 +277,5 @@ const struct json *rollback_excuse_rules(struct arena *a, const struct toolkit_i
 		i++;
 	}
 	json_set(a, fields, "operations", rules);
-	return fields;
+	return rules_are_kept(&old, &fresh, &target->settings, ret) ? fields : NULL;
 }

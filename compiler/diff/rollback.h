@@ -12,7 +12,8 @@
  *
  * Returns NULL and reports an error if ignoring such a rule could admit a call that `newest`
  * refuses: the target would route a call of the rule's operations, or it has an operation that
- * `newest` lacks or guards more strictly. */
+ * `newest` lacks or guards more strictly. It does the same if the target would bypass the security,
+ * sourceRanges or respond of any rule. */
 const struct json *rollback_excuse_rules(struct arena *a, const struct toolkit_inputs *target,
 	const struct toolkit_inputs *newest, struct toolkit_diagnostics *ret);
 

@@ -338,18 +338,18 @@ static const char *body_schema_lacking(const struct guard_pair *p)
 /* clang-format off */
 static const struct guard guards[] = {
 	{ hiding_lacking, "no longer be hidden", GUARD_WARNS, .field = "hidden" },
-	{ credentials_lacking, "need no credentials", GUARD_WARNS, .field = "open" },
-	{ credentials_replaced, "accept a sign-in instead of credentials", .field = "signIn" },
+	{ credentials_lacking, "need no credentials", GUARD_WARNS, .field = "open", .binding = "security" },
+	{ credentials_replaced, "accept a sign-in instead of credentials", .field = "signIn", .binding = "security" },
 	{ sign_in_lacking, "no longer require a sign-in", .field = "signIn" },
 	{ identification_lacking, "pass credentials on unchecked", .field = "identifyCallers" },
 	{ named_scope_lacking, "lose a required scope", GUARD_WARNS | GUARD_IN_SECURITY | GUARD_IS_SCOPE, .field = "scopes" },
 	{ scopes_lacking, "lose a required scope", GUARD_IN_SECURITY | GUARD_IS_SCOPE, .field = "scopes" },
-	{ securities_lacking, "accept other credentials", GUARD_WARNS, .field = "security" },
-	{ own_ranges_lacking, "admit other addresses", GUARD_WARNS, .field = "sourceRanges" },
-	{ fixed_response_lacking, "lose its fixed response", GUARD_WARNS, .field = "respond" },
+	{ securities_lacking, "accept other credentials", GUARD_WARNS, .field = "security", .binding = "security" },
+	{ own_ranges_lacking, "admit other addresses", GUARD_WARNS, .field = "sourceRanges", .binding = "sourceRanges" },
+	{ fixed_response_lacking, "lose its fixed response", GUARD_WARNS, .field = "respond", .binding = "respond" },
 	{ scheme_lacking, "accept other credentials", GUARD_IN_SECURITY, .key = "security" },
 	{ claim_lacking, "admit callers with other claims", GUARD_WARNS, .field = "claims" },
-	{ further_credentials_lacking, "need only a client certificate", .key = "x-wso2-application-security" },
+	{ further_credentials_lacking, "need only a client certificate", .key = "x-wso2-application-security", .binding = "security" },
 	{ tool_exclusion_lacking, "become an MCP tool", .field = "tool", .member = "enabled" },
 	{ request_hook_lacking, "lose its request hook", .key = "x-apim-request-hook" },
 	{ response_hook_lacking, "lose its response hook", .key = "x-apim-response-hook" },
@@ -381,4 +381,15 @@ const struct guard *guard_next_weakened(const struct guard_pair *pair, const str
 const struct guard *guard_find_weakened(const struct guard_pair *pair)
 {
 	return guard_next_weakened(pair, NULL);
+}
+
+const struct model_rule *guard_find_rule(
+	const struct model_operation *op, const char *field, const char *member)
+{
+	const struct model_rule *last = NULL;
+
+	vec_foreach (const struct model_rule *, rule, &op->rules)
+		if (field && json_path(rule->place.at, field, member, NULL))
+			last = rule;
+	return last;
 }

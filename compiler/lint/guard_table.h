@@ -32,6 +32,8 @@ struct guard {
 	const char *field;  /* the field of a rule that sets the guard, or NULL */
 	const char *member; /* of that field, or NULL if the field applies as a whole */
 	const char *key;    /* if there is no field: the operation's key in the document */
+	/* The field of a rule that makes the guard an error to bypass (lint/bypass.h), or NULL. */
+	const char *binding;
 };
 
 /* Returns the first guard of `strict` that `lax` lacks or has in a weaker form, or NULL. */
@@ -40,5 +42,10 @@ const struct guard *guard_find_weakened(const struct guard_pair *pair);
 /* Works like guard_find_weakened, but continues after `previous` unless that is NULL. */
 const struct guard *guard_next_weakened(
 	const struct guard_pair *pair, const struct guard *previous);
+
+/* Returns the operation's last rule that sets the field, or its member if that is not NULL. Returns
+ * NULL if there is no such rule. */
+const struct model_rule *guard_find_rule(
+	const struct model_operation *op, const char *field, const char *member);
 
 #endif

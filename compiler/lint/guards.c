@@ -10,6 +10,7 @@
 
 #include <string.h>
 
+#include "compiler/lint/bypass.h"
 #include "compiler/lint/guard_table.h"
 #include "compiler/lint/security_order.h"
 #include "compiler/setting/merge.h"
@@ -159,11 +160,19 @@ void guards_check_sources(struct model *m)
 /* ---- wildcards ---- */
 
 /* Reports each guard of the sibling (pair->strict) that the wildcard lacks, up to the first that
- * deserves a warning. */
+ * deserves an error or a warning. */
 static void wildcard_check(const struct guard_pair *pair)
 {
 	struct reader *r = &pair->lax_model->reader;
+	struct bypass b;
 
+	if (bypass_find(pair, &b)) {
+		reader_refuse(r, "GuardDropped", pair->lax->place,
+			"would bypass %s of %s %.200s, whose calls with more segments it takes; %s",
+			b.guard, method_name(pair->strict->method), pair->strict->template,
+			b.remedy);
+		return;
+	}
 	for (const struct guard *g = NULL; (g = guard_next_weakened(pair, g));) {
 		const char *text = arena_printf(r->a,
 			"lacks %s of %s %.200s, and takes its calls that have more segments; give both the same guards, or replace the wildcard by " EXTENSION_MULTI_SEGMENT,

@@ -108,18 +108,62 @@ static void invalid_rules_are_refused_with_a_remedy(void **state UNUSED)
 
 static void a_wildcard_needs_the_rules_of_its_sibling(void **state UNUSED)
 {
-	static const char *const settings[] = { "security: [jobs]", RANGE("10.0.0.0/8"),
-		"respond: {status: 410}" };
-	static const char paths[] = "'/f/{p}': {get: {}}, /f/*: {get: {}}";
+	static const char paths[] =
+		"'/f/{p}': {get: {}}, /f/*: {get: {tags: [t]}}, /y: {get: {tags: [t]}}";
+	static const char refused[] = "d:1: paths./f/*.get: would bypass";
+	static const char warned[] = "warning: paths./f/*.get: lacks";
+	/* The settings of the sibling, a further rule, and the result. */
+	static const char *const cases[][3] = {
+		{ "security: [jobs]", "", refused },
+		{ "security: [jobs]", "{match: GET /f/*, open: false}", refused },
+		{ "security: [jobs]", "{match: GET /f/*, security: [jobs]}", "" },
+		{ "security: [jobs]", "{match: GET /f/*, security: [users]}", warned },
+		{ "security: [jobs]", "{match: GET /f/*, open: true}", warned },
+		{ "security: [jobs]", "{match: GET /f/*, respond: {status: 404}}", warned },
+		{ "retries: 0", "{match: GET /f/*, security: [jobs]}", warned },
+		{ RANGE("10.0.0.0/8"), "", refused },
+		{ RANGE("10.0.0.0/8"), "{match: GET /f/*, open: true}", refused },
+		{ RANGE("10.0.0.0/8"), "{match: 'tag:t', " RANGE("10.0.0.0/9") "}", "" },
+		{ RANGE("10.0.0.0/8"), "{match: 'tag:t', " RANGE("10.0.0.0/7") "}", refused },
+		{ RANGE("10.0.0.0/8"), "{match: GET /f/*, " RANGE("10.0.0.0/7") "}", warned },
+		{ "respond: {status: 410}", "", refused },
+		{ "respond: {status: 410}", "{match: GET /f/*, respond: {}}", warned },
+		{ "respond: {status: 410}, hidden: true", "", warned },
+	};
 	AUTO(arena_auto) struct arena *a = arena_new();
 
-	for (size_t i = 0; i < ARRAY_LEN(settings); i++) {
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		assert_check(paths,
-			arena_printf(a, "operations: [{match: 'GET /f/{p}', %s}]", settings[i]),
-			"warning: paths./f/*.get: lacks");
+			arena_printf(a, USERS "operations: [{match: 'GET /f/{p}', %s}, %s]",
+				cases[i][0], cases[i][1]),
+			cases[i][2]);
 		assert_check(
-			paths, arena_printf(a, "operations: [{match: '*', %s}]", settings[i]), "");
+			paths, arena_printf(a, "operations: [{match: '*', %s}]", cases[i][0]), "");
 	}
+	assert_check(paths,
+		USERS
+		"operations: [{match: '*', open: true}, {match: 'GET /f/{p}', open: false, security: [jobs]}]",
+		"set open: true");
+}
+
+static void only_the_operation_that_moves_to_a_guarded_path_is_refused(void **state UNUSED)
+{
+	static const char paths[] = "/x: {get: {}}, /api/x: {get: {}}";
+	static const char refused[] =
+		"d:1: paths./x.get: would bypass the source ranges of GET /api/x";
+#define GUARDED(path) "{match: GET " path ", " RANGE("10.0.0.0/8") "}"
+	static const char *const cases[][2] = {
+		{ GUARDED("/api/x") ", {match: GET /x, backendPath: /api/x}", refused },
+		{ GUARDED("/api/x") ", {match: GET /x, backends: [url: 'http://t/t/api']}",
+			refused },
+		{ GUARDED("/api/x") ", {match: GET /x, backends: [url: 'http://other/t/api']}",
+			"" },
+		{ GUARDED("/x") ", {match: GET /x, backendPath: /api/x}", "" },
+	};
+	AUTO(arena_auto) struct arena *a = arena_new();
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++)
+		assert_check(paths, arena_printf(a, "operations: [%s]", cases[i][0]), cases[i][1]);
 }
 
 static void a_contract_has_the_values_of_a_rule_once(void **state UNUSED)
@@ -223,6 +267,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(invalid_rules_are_refused_with_a_remedy),
 		cmocka_unit_test(a_wildcard_needs_the_rules_of_its_sibling),
+		cmocka_unit_test(only_the_operation_that_moves_to_a_guarded_path_is_refused),
 		cmocka_unit_test(a_contract_has_the_values_of_a_rule_once),
 		cmocka_unit_test(only_a_lost_distinction_of_the_document_gets_a_warning),
 		cmocka_unit_test(diff_reports_who_gains_and_who_loses_access),

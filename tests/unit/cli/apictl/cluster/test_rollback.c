@@ -2,6 +2,7 @@
 #include "cli/apictl/cli/commands.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
+#include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "tests/support/sharing.h"
 #include "tests/support/unit.h"
@@ -121,6 +122,42 @@ static void a_refused_rollback_changes_nothing_however_often_it_runs(void **stat
 	}
 }
 
+static void no_rollback_takes_a_rule_of_access_from_some_of_its_operations(void **state UNUSED)
+{
+#define ADMIN ", /admin: {get: {tags: [admin]}}"
+#define RANGES(match, range) "{'match':'" match "','sourceRanges':{'allow':['" range "']}}"
+#define OFFICE RANGES("tag:admin", "10.0.0.0/8")
+	static const struct {
+		const char *paths;
+		const char *rules;
+		const char *bypassed; /* NULL if the rollback is safe */
+	} cases[] = {
+		{ "\"/orders/{id}\": {get: {tags: [admin]}}, /new: {get: {}}" ADMIN, OFFICE,
+			"the source ranges of GET /t/orders/{id}" },
+		{ ORDERS ADMIN ", /orders/export: {get: {tags: [admin]}}", OFFICE,
+			"the source ranges of GET /t/orders/export" },
+		{ EXPORT ADMIN, "{'match':'new','optional':true,'respond':{'status':410}}",
+			"the setting respond of GET /t/orders/export" },
+		{ ORDERS ADMIN ", /refunds: {get: {tags: [admin]}}", OFFICE, NULL },
+		{ ORDERS ADMIN ", /orders/export: {get: {tags: [admin]}}",
+			OFFICE "," RANGES("GET /orders/{id}", "0.0.0.0/0"), NULL },
+	};
+
+	for (size_t i = 0; i < 2 * ARRAY_LEN(cases); i++) {
+		AUTO(arena_auto) struct arena *a = arena_new();
+
+		first_release(a, i % 2);
+		const char *old = release(ORDERS ADMIN, "{}");
+
+		release(cases[i / 2].paths,
+			arena_printf(a, "{'operations':[%s]}", cases[i / 2].rules));
+		assert_int_equal(roll_back(), !cases[i / 2].bypassed);
+		assert_int_equal(str_eq(running(), old), !cases[i / 2].bypassed);
+		if (cases[i / 2].bypassed)
+			assert_error(cases[i / 2].bypassed);
+	}
+}
+
 static void a_dry_run_finds_rules_that_do_not_fit(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -232,6 +269,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_release_that_adds_an_operation_and_its_rule_is_rolled_back),
 		cmocka_unit_test(a_refused_rollback_changes_nothing_however_often_it_runs),
+		cmocka_unit_test(no_rollback_takes_a_rule_of_access_from_some_of_its_operations),
 		cmocka_unit_test(a_dry_run_finds_rules_that_do_not_fit),
 		cmocka_unit_test(a_refused_second_step_keeps_the_first),
 		cmocka_unit_test(a_refused_rollback_of_kubectl_is_not_replaced_by_a_newer_image),
