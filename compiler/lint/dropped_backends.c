@@ -30,6 +30,17 @@ static void config_check(
 		member_warn(r, declared, "circuitBreaker", "spec.circuitBreaker");
 }
 
+/* Checks the endpoint's password and failover. No setting shows that they are replaced. */
+static void endpoint_check(struct reader *r, const struct model_endpoint *declared)
+{
+	if (declared->contract.username)
+		reader_warn(r, "BackendDropped", place_get(r, declared->place, "securityConfig"),
+			"does not apply, because spec.backends replaces this backend; give the credentials with spec.backendSecrets, and remove them here or with an overlay");
+	if (declared->contract.failover)
+		reader_warn(r, "BackendDropped", place_get(r, declared->place, "type"),
+			"the failover order does not apply, because spec.backends shares the calls by weight; omit that field to keep the order, or remove the type here or with an overlay");
+}
+
 /* Checks one operation, given the document's endpoints for it and for the root. Both may be NULL.
  */
 static void operation_check(struct model *m, const struct model_operation *op,
@@ -43,8 +54,10 @@ static void operation_check(struct model *m, const struct model_operation *op,
 		reader_warn(&m->reader, "BackendDropped", op->place,
 			"has its own backend, but its calls go to spec.backends; choose its backend with a rule such as {match: \"%s %.200s\", backends: [{url: URL}]}",
 			method_name(op->method), op->template);
-	if (declared)
-		config_check(m, op, declared);
+	if (!declared)
+		return;
+	endpoint_check(&m->reader, declared);
+	config_check(m, op, declared);
 }
 
 void dropped_backends_warn(struct model *m)

@@ -4,8 +4,9 @@
 
 #include "compiler/openapi/model.h"
 
-/* Warns of an operation's own backend, and of each timeout, retry and circuit breaker, that the
- * field drops and no other setting replaces. Call it after hidden operations are taken out. */
+/* Warns of an operation's own backend, and of each password, failover, timeout, retry and circuit
+ * breaker, that the field drops and no other setting replaces. Call it after hidden operations are
+ * taken out. */
 void dropped_backends_warn(struct model *m);
 
 #endif

@@ -16,6 +16,9 @@
 #define OWN "x-wso2-production-endpoints: 'http://other'"
 #define RETRIES "retryConfig: {count: 1, statusCodes: [503]}"
 #define BREAKER "circuitBreaker: {}"
+#define OWN_WITH(members)                                                                          \
+	"x-wso2-production-endpoints: {urls: ['http://new', 'http://new'], " members "}"
+#define LOGIN OWN_WITH("securityConfig: {type: basic, username: shop}")
 
 struct example {
 	const char *config;    /* the root's advanceEndpointConfig */
@@ -87,6 +90,12 @@ static void the_field_warns_of_each_loss_until_it_is_replaced(void **state)
 		{ BREAKER, "", FIELD, "circuitBreaker: does not apply" },
 		{ BREAKER, "", FIELD BREAKER, NULL },
 		{ BREAKER, "", FIELD MOVED, NULL },
+		{ "", LOGIN, FIELD, "securityConfig: does not apply" },
+		{ "", LOGIN, FIELD MOVED, NULL },
+		{ "", OWN_WITH("type: failover"), FIELD,
+			"type: the failover order does not apply" },
+		{ "", OWN_WITH("type: failover"), "", NULL },
+		{ "", OWN_WITH("type: load_balance"), FIELD, NULL },
 		{ "timeoutInMillis: 90000", "", FIELD, "spec.timeoutSeconds" },
 		{ "timeoutInMillis: 90000", "", FIELD "timeoutSeconds: 90", NULL },
 	};
