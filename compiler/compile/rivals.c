@@ -1,4 +1,4 @@
-/* An operation is moved if it has a backendPath, or if its rule's backends have another prefix than
+/* An operation is moved if it has a backendPath, or if its own backends have another prefix than
  * the API's. Only pairs with a moved operation are compared, because the gateway's own routing
  * keeps the others apart. */
 #include "compiler/compile/rivals.h"
@@ -16,6 +16,12 @@ enum {
 	MAX_BACKEND_PATHS = 1000, /* each is compared with all operations */
 };
 
+enum move {
+	MOVE_NONE,
+	MOVE_BY_SETTING,  /* a backendPath, or the backends of a rule */
+	MOVE_BY_DOCUMENT, /* its own endpoint in the document, which no limit counts */
+};
+
 /* An operation as its backend routes it. */
 struct backend_route {
 	struct model *model;
@@ -24,7 +30,7 @@ struct backend_route {
 	const char *authority;
 	const char *prefix;
 	struct contract_path path; /* begins with the prefix, and is in lower case */
-	bool is_moved;
+	enum move move;
 	bool takes_several; /* it has a wildcard or a multi-segment parameter */
 	bool may_shift;	    /* with "%2F" or ";", a value can add or remove segments */
 };
@@ -58,19 +64,6 @@ static void route_locate(struct arena *a, const struct model_endpoint *e, struct
 		r->prefix = prefix;
 }
 
-static bool rule_changes_prefix(struct arena *a, const struct backend_route *r)
-{
-	vec_foreach (const struct model_rule *, rule, &r->op->rules) {
-		struct backend_route root;
-
-		if (!rule->backends)
-			continue;
-		route_locate(a, r->model->production, &root);
-		return !str_eq(root.prefix, r->prefix);
-	}
-	return false;
-}
-
 static void route_add(
 	struct search *s, struct model *m, const struct model_path *p, struct model_operation *op)
 {
@@ -94,9 +87,6 @@ static void route_add(
 	r->may_shift = p->matrix || m->contract.allows_encoded_slashes ||
 		       m->contract.allows_encoded_semicolons;
 	vec_add(s->a, &s->all, r);
-	r->is_moved = moved || (op && rule_changes_prefix(s->a, r));
-	if (r->is_moved)
-		vec_add(s->a, &s->moved, r);
 }
 
 static void routes_add(struct search *s, struct model *m)
@@ -109,6 +99,51 @@ static void routes_add(struct search *s, struct model *m)
 		if (p->removed)
 			route_add(s, m, p, NULL);
 	}
+}
+
+static bool route_has_backend_path(const struct backend_route *r)
+{
+	return r->op && r->op->contract.backend_path;
+}
+
+/* `mixed` has the authorities that are called with several prefixes. Many documents give each
+ * operation an endpoint, and this spares them the comparison of all pairs. */
+static enum move route_move(struct arena *a, const struct backend_route *r, const struct map *mixed)
+{
+	struct backend_route root;
+
+	if (route_has_backend_path(r))
+		return MOVE_BY_SETTING;
+	if (!r->op || !r->op->production || r->op->production == r->model->production)
+		return MOVE_NONE;
+	route_locate(a, r->model->production, &root);
+	if (guard_find_rule(r->op, "backends", NULL))
+		return str_eq(root.prefix, r->prefix) ? MOVE_NONE : MOVE_BY_SETTING;
+	if (str_eq(root.prefix, r->prefix) && str_eq(root.authority, r->authority))
+		return MOVE_NONE;
+	return map_get(mixed, span_of(r->authority)) ? MOVE_BY_DOCUMENT : MOVE_NONE;
+}
+
+/* Fills s->moved, and returns how many of these routes a setting has moved. */
+static size_t routes_mark_moved(struct search *s)
+{
+	struct map last = { 0 }, mixed = { 0 }; /* struct backend_route *, by authority */
+	size_t n_by_setting = 0;
+
+	vec_foreach (struct backend_route *, r, &s->all) {
+		const struct backend_route *earlier = map_get(&last, span_of(r->authority));
+
+		if (earlier && !str_eq(earlier->prefix, r->prefix))
+			map_set(s->a, &mixed, span_of(r->authority), r);
+		map_set(s->a, &last, span_of(r->authority), r);
+	}
+	vec_foreach (struct backend_route *, r, &s->all) {
+		r->move = route_move(s->a, r, &mixed);
+		n_by_setting += r->move == MOVE_BY_SETTING;
+		if (r->move != MOVE_NONE)
+			vec_add(s->a, &s->moved, r);
+	}
+	return n_by_setting;
 }
 
 /* ---- pairs ---- */
@@ -126,26 +161,25 @@ static bool stems_are_equal(struct span x, struct span y)
 	return x.n == y.n && memcmp(x.at, y.at, x.n) == 0;
 }
 
-static bool route_has_backend_path(const struct backend_route *r)
-{
-	return r->op && r->op->contract.backend_path;
-}
-
 /* Returns false only if no call of `own` can reach `other`. This merely keeps the contract small,
  * because the gateway matches each call exactly. */
 static bool route_may_reach(const struct backend_route *own, const struct backend_route *other)
 {
-	struct span x = span_of(own->path.template), y = span_of(other->path.template);
 	const bool has_fixed_length =
 		!own->may_shift && !own->takes_several && !other->takes_several;
+	/* A setting may name the same service by another host. */
+	const bool ignores_host = own->model == other->model &&
+				  (own->move == MOVE_BY_SETTING || other->move == MOVE_BY_SETTING);
 
 	if (own == other || !(own->methods & other->methods))
 		return false;
-	if (own->model != other->model && !str_eq(own->authority, other->authority))
+	if (!ignores_host && !str_eq(own->authority, other->authority))
 		return false;
 	if (!route_has_backend_path(own) && !route_has_backend_path(other) &&
 		str_eq(own->prefix, other->prefix))
 		return false;
+	struct span x = span_of(own->path.template), y = span_of(other->path.template);
+
 	while (x.n > 0 && y.n > 0) {
 		const struct span s = segment_cut(&x), t = segment_cut(&y);
 		const bool is_variable = segment_is_variable(s) || segment_is_variable(t);
@@ -158,16 +192,35 @@ static bool route_may_reach(const struct backend_route *own, const struct backen
 	return !has_fixed_length || (x.n == 0 && y.n == 0);
 }
 
+static bool route_takes_rest(const struct backend_route *r)
+{
+	return r->takes_several && contract_template_takes_rest(r->path.template, r->path.spanning);
+}
+
+/* Returns the shape of the part that all calls of the route begin with. It ends before a wildcard,
+ * or with the first segment of a multi-segment parameter. */
+static struct span route_fixed_shape(struct arena *a, const struct backend_route *r)
+{
+	const struct span shape = span_of(contract_template_shape(a, r->path.template));
+	struct span left = shape;
+
+	if (!r->path.spanning)
+		return (struct span){ shape.at, shape.n - (r->takes_several ? strlen("/*") : 0) };
+	for (uint32_t i = 0; i < r->path.spanning; i++)
+		(void)segment_cut(&left);
+	return (struct span){ shape.at, shape.n - left.n };
+}
+
 /* Returns whether all calls of `own` reach `other`. The author has then chosen that path, and no
  * value is to blame. */
 static bool route_always_reaches(const struct backend_route *own, const struct backend_route *other)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
-	const struct target any = { .path = span_of(
-					    contract_template_shape(a, own->path.template)) };
+	const struct target any = { .path = route_fixed_shape(a, own) };
 	struct contract_path path = other->path;
 
-	return !own->takes_several && reading_may_match(a, route_table_of_paths(a, &path, 1), &any);
+	return (!own->takes_several || route_takes_rest(other)) &&
+	       reading_may_match(a, route_table_of_paths(a, &path, 1), &any);
 }
 
 /* Returns whether a service or a hook may treat the document's operations differently, although the
@@ -187,7 +240,8 @@ static void certain_loss_report(const struct backend_route *own, const struct ba
 		r->a, "%s %.200s", method_name(other->op->method), other->op->template);
 	struct bypass b;
 
-	if (own->is_moved && str_eq(own->authority, other->authority) && bypass_find(pair, &b))
+	if (own->move != MOVE_NONE && str_eq(own->authority, other->authority) &&
+		bypass_find(pair, &b))
 		reader_refuse(r, "GuardDropped", own->op->place,
 			"would bypass %s of %s, whose path it has at the backend; %s", b.guard,
 			route, b.remedy);
@@ -222,7 +276,7 @@ static bool pair_check(
 /* Returns the rivals of a route, or NULL if it has none. */
 static struct backend_rivals *rivals_of(struct search *s, const struct backend_route *own)
 {
-	const struct vec *others = own->is_moved ? &s->all : &s->moved;
+	const struct vec *others = own->move != MOVE_NONE ? &s->all : &s->moved;
 	struct vec found = { 0 };
 
 	vec_foreach (struct backend_route *, other, others) {
@@ -246,16 +300,21 @@ static struct backend_rivals *rivals_of(struct search *s, const struct backend_r
 
 static bool model_may_move_operations(const struct model *m)
 {
-	vec_foreach (const struct model_rule *, rule, &m->rules)
-		if (rule->backends)
-			return true;
+	vec_foreach (const struct model_path *, p, &m->paths) {
+		vec_foreach (const struct model_operation *, op, &p->operations)
+			if (op->production != m->production)
+				return true;
+		vec_foreach (const struct model_operation *, op, &p->hidden_operations)
+			if (op->production != m->production)
+				return true;
+	}
 	return m->has_backend_paths;
 }
 
 void rivals_find(
 	struct reader *whole, const struct vec *models, const struct toolkit_settings *settings)
 {
-	const struct place place = { .path = "backendPath" };
+	const struct place place = { .path = "paths at the backend" };
 	struct search s = { .a = whole->a, .settings = settings };
 	bool is_needed = false;
 
@@ -265,10 +324,12 @@ void rivals_find(
 		return;
 	vec_foreach (struct model *, m, models)
 		routes_add(&s, m);
-	if (s.moved.n > MAX_BACKEND_PATHS) {
+	const size_t n_moved = routes_mark_moved(&s);
+
+	if (n_moved > MAX_BACKEND_PATHS) {
 		reader_refuse(whole, "LimitExceeded", place,
-			"is set for %zu operations, the limit is %d; split the API", s.moved.n,
-			MAX_BACKEND_PATHS);
+			"%zu operations have a backendPath, or a rule whose backends have another path than the API's, the limit is %d; split the API",
+			n_moved, MAX_BACKEND_PATHS);
 		return;
 	}
 	vec_foreach (const struct backend_route *, r, &s.all)
@@ -276,6 +337,6 @@ void rivals_find(
 			r->op->contract.rivals = rivals_of(&s, r);
 	if (s.n_overlaps > BACKEND_MAX_RIVALS)
 		reader_refuse(whole, "LimitExceeded", place,
-			"makes more than %d pairs of operations overlap at the backend; set it for fewer operations",
+			"more than %d pairs of operations overlap; give fewer operations a backendPath, or a backend URL with its own path",
 			BACKEND_MAX_RIVALS);
 }

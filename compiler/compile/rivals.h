@@ -1,6 +1,6 @@
-/* Keeps `backendPath`, and a path in a rule's backends, from bypassing guards (ADR 187). A rival of
- * an operation is a hidden or stricter one whose path at the backend it reaches with some values of
- * its parameters. */
+/* Keeps `backendPath`, and a path in an operation's backends, from bypassing guards (ADR 187). A
+ * rival of an operation is a hidden or stricter one whose path at the backend it reaches with some
+ * values of its parameters. */
 #ifndef COMPILER_COMPILE_RIVALS_H
 #define COMPILER_COMPILE_RIVALS_H
 

@@ -5,13 +5,14 @@ import random
 
 import pytest
 
-from support.calls import bearer, call, expect
+from support.backend import Backend
+from support.calls import bearer, call, expect, head_of
 from support.compiled import compile_documents, curl
 from support.consumers import consumer, consumers
 from support.mcp_tools import failure, names, rpc
 from support.shared import DEDICATED_AND_MEMBER, SharedPod, api, unlimited
 from support.traffic import say, seen, url
-from support.world import basic, users
+from support.world import basic, running, users
 
 OFFICE = {"allow": ["127.0.0.2/31"], "deny": ["127.0.0.3"]}
 CLOSED = {"status": 503, "headers": {"Retry-After": "600"}, "body": '{"back": "$soon \xe9"}'}
@@ -61,6 +62,12 @@ def token(world, audience="staff", sub="ann", **claims):
 
 def rule(path, **settings):
     return {"match": f"GET {path}"} | settings
+
+
+def expect_on_both_protocols(gateway, rows):
+    expect(gateway, rows)
+    for path, headers, status in rows:
+        assert head_of(gateway, "--http2", "/a" + path, *(f"-H{name}: {value}" for name, value in headers.items()))[0] == status, path
 
 
 @pytest.mark.story(variants=DEDICATED_AND_MEMBER)
@@ -174,12 +181,60 @@ def no_other_path_and_no_tool_bypasses_a_rule(world, _, variant):
 def a_path_in_the_backends_of_a_rule_bypasses_no_other_rule(world, _, is_member):
     def below(prefix):
         return [{"url": url(world.backend.port) + prefix}]
-    gateway = serve(world, document(world, "/{id}", "/o/export", "/f/*", "/admin/status"), is_member, operations=[
+    policy = {"name": "p", "overrides": {"mergeSlashes": True, "sourceRanges": {"allow": ["127.0.0.0/8"]}}}
+    gateway = serve(world, document(world, "/{id}", "/o/export", "/f/*", "/admin/status"), is_member, apiPolicies=[policy], operations=[
         rule("/{id}", backends=below("/o")), rule("/o/export", security=["partner"]),
         rule("/admin/status", backends=below("/f"), sourceRanges=OFFICE)])
     ann = token(world)
-    expect(gateway, [("/7", ann, 200), ("/o/export", ann, 401), ("/o/export", PASSWORD, 200), ("/export", ann, 400),
-                     ("/f/a", ann, 200), ("/admin/status", ann, 403), ("/f/admin/status", ann, 400)])
+    expect_on_both_protocols(gateway, [
+        ("/7", ann, 200), ("/o/export", ann, 401), ("/o/export", PASSWORD, 200), ("/export", ann, 400), ("//export", ann, 400),
+        ("/f/a", ann, 200), ("/admin/status", ann, 403), ("/f/admin/status", ann, 400), ("/f/admin//status", ann, 400)])
+    return gateway
+
+
+@pytest.mark.story(variants=DEDICATED_AND_MEMBER)
+def a_path_in_the_endpoint_of_an_operation_bypasses_no_guard(world, _, is_member):
+    def own(backend):
+        return {"x-wso2-production-endpoints": {"urls": [backend]}}
+    with running(Backend()) as elsewhere:
+        openapi = document(world, "/o/export", "/f/*", paths={
+            "/{id}": own(url(world.backend.port) + "/o"), "/admin/status": own(url(world.backend.port) + "/f") | {"x-apim-scopes": ["admin"]},
+            "/o/far/export": {"x-apim-hidden": True}, "/far/{id}": own(url(elsewhere.port) + "/o")})
+        gateway = serve(world, openapi, is_member, security=None, apiPolicies=[{"name": "p", "overrides": {"security": ["company"]}}],
+                        operations=[rule("/o/export", sourceRanges=OFFICE)])
+        ann = token(world, "policy_company")
+        expect_on_both_protocols(gateway, [
+            ("/7", ann, 200), ("/o/export", ann, 403), ("/export", ann, 400), ("/far/export", ann, 200),
+            ("/f/a", ann, 200), ("/admin/status", ann, 403), ("/f/admin/status", ann, 400)])
+    return gateway
+
+
+@pytest.mark.story
+def a_guarded_catch_all_closes_no_wildcard_below_another_path(world, _):
+    public = {"servers": [{"url": url(world.backend.port) + "/public"}], "x-wso2-disable-security": True}
+    spanning = {"parameters": [{"name": "p", "in": "path", "required": True, "x-apim-multi-segment": True}]}
+    gateway = serve(world, document(world, "/*", "/img/*", "/public/css/private", paths={"/css/*": public, "/js/{p}": public | spanning}),
+                    operations=[rule("/img/*", open=True, backends=public["servers"])])
+    expect(gateway, [("/x", {}, 401), ("/css/a/b", {}, 200), ("/js/a/b", {}, 200), ("/img/a/b", {}, 200), ("/css/private", {}, 400)])
+    return gateway
+
+
+@pytest.mark.story(variants=[("{name}: security", ({"security": ["partner"]}, {"security": ["staff"]}, 401)),
+                             ("{name}: ranges", ({"sourceRanges": OFFICE}, {"sourceRanges": {"allow": ["0.0.0.0/0"]}}, 403)),
+                             ("{name}: respond", ({"respond": CLOSED}, {"respond": {}}, 503))])
+def a_wildcard_or_an_alias_gets_past_a_rule_only_with_its_own_setting(world, _, variant):
+    guard, exception, status = variant
+    pod, ann = SharedPod(world, **ENVIRONMENT), token(world)
+    gateway = pod.gateway.start()
+    for other, settings, path in ("/f/*", {"retries": 0}, "/f/a/b"), ("/alias/{id}", {"backendPath": "/f/{id}"}, "/alias/a"):
+        openapi = document(world, "/f/{name}", other)
+        rules = [rule("/f/{name}", **guard), rule(other, **settings)]
+        pod.add("a", openapi, stage(world, operations=[*rules, rule(other, **guard)]), CREDENTIALS)
+        refusal = pod.refusal("a", pod.offer("a", openapi, stage(world, operations=rules), CREDENTIALS))
+        expect_on_both_protocols(gateway, [("/f/a", ann, status), (path, ann, status)])
+        assert "would bypass" in json.dumps(refusal)
+        pod.add("a", openapi, stage(world, operations=[*rules, rule(other, **exception)]), CREDENTIALS)
+        expect_on_both_protocols(gateway, [("/f/a", ann, status), (path, ann, 200)])
     return gateway
 
 
