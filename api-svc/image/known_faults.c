@@ -122,6 +122,27 @@ static bool proxy_can_hide_plain_http(const struct served_operation *s)
 	return s->api->transport.only == TRANSPORT_HTTPS && serving_pods(s->in).trusts_proxy;
 }
 
+static bool api_has_cache(const struct served_operation *s)
+{
+	return s->api->cache_s > 0;
+}
+
+static bool contract_has_backend_path(const struct contract *c)
+{
+	for (const struct contract_api *api = c->apis; api < c->apis + c->n_apis; api++)
+		for (size_t i = 0; i < api->n_paths; i++)
+			for (size_t k = 0; k < api->paths[i].n_operations; k++)
+				if (api->paths[i].operations[k].backend_path)
+					return true;
+	return false;
+}
+
+/* Older images know only the rivals that a backendPath causes. */
+static bool endpoint_can_bypass_guard(const struct served_operation *s)
+{
+	return s->op->rivals && !contract_has_backend_path(s->contract);
+}
+
 /* Sorted by fixed_in. */
 static const struct known_fault faults[] = {
 	{ STAGE_VERSION_TRANSPARENT, request_is_buffered,
@@ -150,6 +171,10 @@ static const struct known_fault faults[] = {
 		"API keys are accepted only in the header api_key" },
 	{ STAGE_VERSION_CALLERS_SCHEME, proxy_can_hide_plain_http,
 		"a caller who reaches the proxy over plain HTTP can get in" },
+	{ STAGE_VERSION_EARLY_REFUSALS, api_has_cache,
+		"a malformed request or TRACE can crash a worker" },
+	{ STAGE_VERSION_ENDPOINT_PATHS, endpoint_can_bypass_guard,
+		"the path in an operation's own endpoint can bypass another operation's guard" },
 };
 
 static bool contract_is_affected(

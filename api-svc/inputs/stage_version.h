@@ -25,6 +25,8 @@ enum {
 	STAGE_VERSION_KEY_MARK = 8,  /* reads PORTAL_JWK_API_KEYS */
 	STAGE_VERSION_KEY_LOCATIONS = 8,
 	STAGE_VERSION_CALLERS_SCHEME = 8, /* HTTPS only judges the scheme that a proxy reports */
+	STAGE_VERSION_EARLY_REFUSALS = 8, /* survives them beside a response cache */
+	STAGE_VERSION_ENDPOINT_PATHS = 8, /* finds the rivals of an operation's own endpoint */
 };
 
 /* Returns the newest version of a stage that the API's image is known to read. is_own_build means

@@ -32,7 +32,8 @@ static void only_the_faults_that_the_settings_expose_are_named(void **state UNUS
 {
 	static const char framing[] =
 		"settings an HTTP/2 body can reach the backend as an unchecked request;";
-	static const char vary[] = "settings the cache can give one caller another's response;";
+	static const char vary[] =
+		"settings the cache can give one caller another's response, and a malformed";
 	static const struct {
 		const char *extensions;
 		const char *spec;
@@ -51,7 +52,9 @@ static void only_the_faults_that_the_settings_expose_are_named(void **state UNUS
 		{ CACHE, "{}", vary },
 		{ CACHE, "{'validation':{'responses':'enforce'}}", ", and a range request" },
 		{ CACHE, "{'imageStageVersion':null}", vary },
-		{ CACHE, "{'imageStageVersion':5}", NO_FAULT },
+		{ CACHE, "{'imageStageVersion':5}",
+			"settings a malformed request or TRACE can crash a worker;" },
+		{ CACHE, "{'imageStageVersion':8}", NO_FAULT },
 		{ CACHE, "{'image':null,'imageStageVersion':null}", "absent" },
 	};
 
@@ -182,6 +185,22 @@ static void promises_that_an_image_cannot_keep_are_named(void **state UNUSED)
 	served_says(s, "ImageOutdated", "blocked or retired is served until all are;");
 }
 
+static void an_old_image_reports_a_guard_that_the_path_of_an_endpoint_bypasses(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_pinned(a, "", "{'imageStageVersion':7}");
+
+	served_put(s, "ConfigMap", "doc",
+		"'data':{'a.yaml':'{openapi: 3.0.0, info: {title: t, version: v1}, servers: [url: http://a/t], "
+		"x-wso2-disable-security: true, paths: {/o/export: {get: {x-apim-hidden: true}}, /*: {get: {servers: [url: http://a/t/o]}}}}'}");
+	served_settle(s);
+	served_says(s, "Ready", "True");
+	served_says(s, "ImageOutdated", "settings the path in an operation's own endpoint");
+	served_spec(s, "{'imageStageVersion':8}");
+	served_settle(s);
+	served_says(s, "ImageOutdated", NO_FAULT);
+}
+
 static void the_condition_fails_no_strict_pipeline(void **state UNUSED)
 {
 	const struct condition_rule *rule =
@@ -198,6 +217,8 @@ int main(void)
 		cmocka_unit_test(only_the_faults_that_the_settings_expose_are_named),
 		cmocka_unit_test(faults_of_access_are_named_until_the_image_is_replaced),
 		cmocka_unit_test(promises_that_an_image_cannot_keep_are_named),
+		cmocka_unit_test(
+			an_old_image_reports_a_guard_that_the_path_of_an_endpoint_bypasses),
 		cmocka_unit_test(the_condition_fails_no_strict_pipeline),
 	};
 
