@@ -107,12 +107,16 @@ class Run:
     def encode(self, value):
         return json.dumps(value).replace("@STRICT@", self.backend.address)
 
+    def conf(self, apis):
+        rules = [rule for api in apis for rule in api.rules()]
+        return CONF | ({"api": {"operations": json.loads(self.encode(rules))}} if rules else {})
+
     def environment(self, api):
         return {"GATEWAY_CLIENT_BUDGET": "0"} | json.loads(self.encode(api.settings["environment"]))
 
     def start_gateway(self, apis):
         documents = {f"{i}.json": self.encode(api.document()) for i, api in enumerate(apis)}
-        contract = compile_documents(self.world, documents, securities_of(self.world.tokens.pem), CONF)
+        contract = compile_documents(self.world, documents, securities_of(self.world.tokens.pem), self.conf(apis))
         gateway = self.world.gateway(contract, **self.environment(apis[0]))
         gateway.write_credentials("users", users_with("secret"))
         return gateway.start()

@@ -1,7 +1,8 @@
 """The features that the test crosses, and the API that has a set of them.
 
-A feature has extensions for the "root" of the document or for each "operation". It may also set the gateway's "environment", the place of
-the caller's "credential", further "paths", the "slash" after the base path, or a "suffix" of the path.
+A feature has extensions for the "root" of the document or for each "operation", or the settings of a "rule" for all operations.
+It may also set the gateway's "environment", the place of the caller's "credential", further "paths", the "slash" after the base path,
+or a "suffix" of the path.
 Two features that give different values to one member are never paired.
 """
 import functools
@@ -65,6 +66,11 @@ FEATURES = BODY_FEATURES | {
     "backends": {"root": {"x-apim-backends": [{"url": URL, "weight": 2}, {"url": f"{URL}/", "when": {"header": "X-Canary", "value": "1"}}],
                           "x-apim-ejection": {"failures": 5, "seconds": 30}}},
     "operation-backends": {"operation": {"x-wso2-production-endpoints": {"urls": [URL]}}},
+    "rule-backends": {"operation": {"x-wso2-production-endpoints": {"urls": [f"{URL}/replaced"]}},
+                      "rule": {"backends": [{"url": URL, "weight": 2}, {"url": f"{URL}/"}]}},
+    "rule-ranges": {"rule": {"sourceRanges": {"allow": ["127.0.0.0/8", "192.0.2.0/24"]}}},
+    "rule-security": {"root": {"x-apim-security": ["default-security-jwt"]}, "operation": {"x-wso2-disable-security": False},
+                      "rule": {"security": ["users"]}, "credential": "password"},
     "retry-on": {"root": {"x-apim-retries": 2, "x-apim-retry-on": [599], "x-apim-circuit-breaker": {"failurePercent": 99, "seconds": 1}}},
     "affinity-cookie": {"root": {"x-apim-session-affinity": {"cookie": "route"}}, "affinity": "cookie"},
     "affinity-header": {"root": {"x-apim-session-affinity": {"header": "X-Call"}}, "affinity": "header"},
@@ -117,7 +123,7 @@ class Api:
     def __init__(self, features):
         self.features = features
         self.base_path = "/" + ("_".join(features) or "plain")
-        defaults = {"root": {}, "operation": {}, "paths": {}, "environment": {}, "credential": "bearer", "suffix": "", "slash": "/"}
+        defaults = {"root": {}, "operation": {}, "rule": {}, "paths": {}, "environment": {}, "credential": "bearer", "suffix": "", "slash": "/"}
         self.settings = defaults | functools.reduce(merge, (FEATURES[name] for name in features), {})
 
     def has(self, *features):
@@ -129,6 +135,11 @@ class Api:
                 "x-wso2-production-endpoints": {"urls": [URL]}, **self.settings["root"],
                 "paths": {"/data/{id}": self.operations("application/json"), "/files/{id}": self.operations("application/octet-stream"),
                           **self.settings["paths"]}}
+
+    def rules(self):
+        """Returns spec.operations as api-svc resolves it, so that the rule applies to no other document of the gateway."""
+        routes = [f"{method.upper()} {path}" for path, item in self.document()["paths"].items() for method in item]
+        return [{"match": {self.base_path: routes}} | self.settings["rule"]] if self.settings["rule"] else []
 
     def operations(self, response_type):
         binary = {"type": "string", "format": "binary"}

@@ -8,7 +8,7 @@ from support.shared import SharedPod
 from support.twins import other_pem
 from support.world import CLAIMS, basic, get
 
-from .check import CONF, PLENTY, Run, securities_of, users_with
+from .check import PLENTY, Run, securities_of, users_with
 from .features import Api
 
 # A twin admits one call before its member's calls and one after them, unless those count for it too.
@@ -30,9 +30,9 @@ class MemberRun(Run):
 
     def start_gateway(self, apis):
         pod = SharedPod(self.world, **self.environment(apis[0]))
-        conf = CONF | {"securities": securities_of(self.world.tokens.pem)}
+        securities = {"securities": securities_of(self.world.tokens.pem)}
         for i, api in enumerate(apis):
-            pod.put(f"api-{i}", {"api.json": self.encode(api.document())}, conf, {"users": users_with("secret")})
+            pod.put(f"api-{i}", {"api.json": self.encode(api.document())}, self.conf([api]) | securities, {"users": users_with("secret")})
             pod.put(f"twin-{i}", twin_document(api), self.twin_conf, {"users": users_with("other")})
         pod.mount()
         return pod.gateway.start()
