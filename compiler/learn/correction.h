@@ -28,7 +28,8 @@ struct correction {
 	const char *member;    /* the name for CORRECTION_OPTIONAL_MEMBER, and otherwise "" */
 	unsigned int values;   /* the set of values to admit */
 	size_t n_calls;	       /* the logged calls that need this correction */
-	size_t last_call; /* the log line of the last one, so that a call is counted only once */
+	size_t last_call;   /* the log line of the last one, so that a call is counted only once */
+	size_t n_repeating; /* the calls that repeated the parameter of CORRECTION_COMMAS */
 	bool in_request;
 	bool in_response;
 };

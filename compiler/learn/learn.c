@@ -80,7 +80,7 @@ struct learner *learner_new(struct model *m)
 
 /* ---- comments ---- */
 
-static void note_add(struct arena *a, struct notes *to, struct proposal p)
+static void note_add_calls(struct arena *a, struct notes *to, struct proposal p, size_t n_calls)
 {
 	struct note *n = map_get(&to->by_text, span_of(p.text));
 
@@ -92,7 +92,12 @@ static void note_add(struct arena *a, struct notes *to, struct proposal p)
 		vec_add(a, &to->list, n);
 	}
 	if (n)
-		n->n_calls++;
+		n->n_calls += n_calls;
+}
+
+static void note_add(struct arena *a, struct notes *to, struct proposal p)
+{
+	note_add_calls(a, to, p, 1);
 }
 
 static int notes_compare(const void *x, const void *y)
@@ -316,26 +321,37 @@ static struct lesson *lesson_new(
 	return lesson;
 }
 
-/* Counts one cause of a violation. The decision for it is cached, because a log repeats few causes
- * many times. */
-static void cause_read(
+/* Returns the decision for a cause, or NULL if there is no room for it. Decisions are cached,
+ * because a log repeats few causes many times. */
+static const struct lesson *lesson_get(
 	struct learner *l, const char *operation, int status, const struct json *cause)
 {
 	AUTO(arena_auto) struct arena *scratch = arena_new();
 	const struct span key = span_of(
 		arena_printf(scratch, "%s %d %s", operation, status, json_text(scratch, cause)));
 	struct lesson *lesson = map_get(&l->lessons, key);
-	struct correction *c;
 
 	/* Once the notes are full, skip new causes that cannot lead to a correction. */
 	if (!lesson && l->violations.list.n + l->rules.list.n >= MAX_NOTES &&
 		!json_get(cause, "got") && !str_eq(text_get(cause, "keyword"), "required") &&
 		!str_eq(text_get(cause, "keyword"), "explode"))
-		return;
+		return NULL;
 	if (!lesson) {
 		lesson = lesson_new(l, operation, status, cause);
 		map_set(l->a, &l->lessons, key, lesson);
 	}
+	return lesson;
+}
+
+/* Counts one cause of a violation. */
+static void cause_read(
+	struct learner *l, const char *operation, int status, const struct json *cause)
+{
+	const struct lesson *lesson = lesson_get(l, operation, status, cause);
+	struct correction *c;
+
+	if (!lesson)
+		return;
 	if (lesson->note.text)
 		note_add(l->a, lesson->note.is_rule ? &l->rules : &l->violations, lesson->note);
 	c = lesson->correction;
@@ -349,6 +365,48 @@ static void cause_read(
 		c->in_request = true;
 	else
 		c->in_response = true;
+}
+
+/* ---- lists that callers send in both styles ---- */
+
+/* Counts a call that has repeated a parameter, and that `explode: false` would therefore refuse. */
+static void repeated_list_read(struct learner *l, const char *operation, const char *name)
+{
+	AUTO(arena_auto) struct arena *scratch = arena_new();
+	const struct lesson *lesson = lesson_get(
+		l, operation, 0, json_format(scratch, "{'request':%s,'keyword':'explode'}", name));
+
+	if (lesson && lesson->correction)
+		lesson->correction->n_repeating++;
+}
+
+/* Adds a note instead of the correction, because no style admits both commas and repetition. */
+static void both_styles_note(struct learner *l, const struct correction *c)
+{
+	struct correction proposed = { .kind = c->kind, .at = c->at, .path = c->path };
+	struct vec only_correction = { .at = (void *[]){ &proposed }, .n = 1 };
+	const struct proposal p = {
+		.text = arena_printf(l->a,
+			"%s had a list with commas, but %zu call%s repeated it, and no style admits both",
+			c->path, c->n_repeating, c->n_repeating == 1 ? "" : "s"),
+		.otherwise = "Once all callers send commas",
+		.alternative = json_first(corrections_write(l->resources, &only_correction)),
+	};
+
+	note_add_calls(l->a, &l->violations, p, c->n_calls);
+}
+
+/* Returns the corrections that a call needs, and that refuse no call which was valid. */
+static struct vec corrections_select(struct learner *l)
+{
+	struct vec selected = { 0 };
+
+	vec_foreach (struct correction *, c, &l->corrections)
+		if (c->n_repeating == 0)
+			vec_add(l->a, &selected, c);
+		else if (c->n_calls > 0)
+			both_styles_note(l, c);
+	return selected;
 }
 
 /* ---- lines ---- */
@@ -413,6 +471,11 @@ bool learner_read(struct learner *l, const struct json *line)
 		else
 			is_ignored = true;
 	l->n_ignored += is_ignored;
+	/* A response from the cache or a redirect also shows that the caller works today. */
+	if (status < 400)
+		json_foreach (name, json_get(line, "repeated_lists"))
+			repeated_list_read(
+				l, text_get(line, "operation"), span_of(json_str(name)).at);
 	return true;
 }
 
@@ -421,7 +484,8 @@ const char *learner_overlay(struct learner *l, const char *extends)
 	struct json *overlay =
 		json_format(l->a, "{'overlay':'1.1.0','info':{'title':%s,'version':'1'}}",
 			arena_printf(l->a, "Corrections to %s", l->model->title));
-	const struct json *corrections = corrections_write(l->resources, &l->corrections);
+	struct vec selected = corrections_select(l);
+	const struct json *corrections = corrections_write(l->resources, &selected);
 	struct json *actions = json_dup(l->a, l->copies);
 	struct str s;
 

@@ -12,6 +12,7 @@
 #include "gateway/core/wait.h"
 #include "gateway/schema/violation.h"
 #include "lib/base/span.h"
+#include "lib/base/vec.h"
 
 struct arena;
 struct pairs;
@@ -143,6 +144,7 @@ struct verdict {
 	struct span consumer; /* the caller's claims as JSON, if it is a declared consumer */
 	struct violations violations; /* how the request violates the OpenAPI document */
 	bool is_only_reported;	      /* the request passed despite its violations */
+	struct vec repeated_lists;    /* their names, such as "query ids"; empty under `enforce` */
 	const struct authorization *authorization; /* NULL if no service was asked */
 	bool has_caller; /* a token, a password or an API key has identified the caller */
 	bool sandbox;

@@ -230,6 +230,18 @@ static void add_verdict(struct line *l, const struct ctx *ctx)
 	add_text(l, ",\"request_id\":", ctx->id);
 }
 
+/* Adds the keys for `learn`, and leaves room for the end of the line. */
+static void add_causes(struct line *l, const struct ctx *ctx)
+{
+	const struct verdict *v = &ctx->verdict;
+	const char *end = l->end - sizeof(",\"tls\":true}\n");
+
+	if (v->repeated_lists.n > 0)
+		l->at = repeated_lists_write(l->at, end, &v->repeated_lists);
+	if (v->violations.n + ctx->response_violations.n > 0)
+		l->at = causes_write(l->at, end, &v->violations, &ctx->response_violations);
+}
+
 static void add_request(struct line *l, ngx_http_request_t *r)
 {
 	struct span method = { (const char *)r->method_name.data, r->method_name.len };
@@ -282,9 +294,8 @@ static size_t format(ngx_http_request_t *r, const struct ctx *ctx, char *to, siz
 		add_text(&l, ",\"traceparent\":", trace_of_log(ctx));
 	else if (header_find(r, "traceparent", &trace, &n) && is_traceparent(trace))
 		add_text(&l, ",\"traceparent\":", trace);
-	if (ctx && ctx->verdict.violations.n + ctx->response_violations.n > 0)
-		l.at = causes_write(l.at, l.end - sizeof(",\"tls\":true}\n"),
-			&ctx->verdict.violations, &ctx->response_violations);
+	if (ctx)
+		add_causes(&l, ctx);
 	add(&l, r->connection->ssl || r->http_version == NGX_HTTP_VERSION_20 ? ",\"tls\":true}\n"
 									     : "}\n");
 	return (size_t)(l.at - to);

@@ -60,6 +60,7 @@ struct attempt {
 	unsigned int parsed;	 /* a bit for each entry of `pairs` that is filled */
 	bool is_greedy;		 /* "{name}.{ext}" splits "a.b.c" at the last dot, not the first */
 	bool has_shared_segment; /* a segment has several parameters, so is_greedy matters */
+	struct vec repeated_lists; /* for the verdict */
 };
 
 static struct pairs headers_parse(const struct decision *decision)
@@ -239,15 +240,17 @@ static bool absence_is_empty_object(struct decoder *d, const struct contract_par
 	       schema_validate(d->a, p->field.schema, &empty, &options, NULL) == SCHEMA_VALID;
 }
 
-/* Returns whether an exploded list was sent as one item, which may be a list with commas. */
-static bool list_has_one_item(const struct contract_parameter *p, const struct value *v)
+/* Returns how many items of a list such as "ids=1&ids=2" were sent, or 0 for any other value. */
+static size_t exploded_items_count(const struct contract_parameter *p, const struct value *v)
 {
-	return p->explode && p->style == STYLE_FORM && p->in != PARAMETER_IN_QUERYSTRING &&
-	       v->type == VALUE_ARRAY && v->n == 1;
+	const bool is_exploded =
+		p->explode && p->style == STYLE_FORM && p->in != PARAMETER_IN_QUERYSTRING;
+
+	return is_exploded && v->type == VALUE_ARRAY ? v->n : 0;
 }
 
-/* Validates such a list. If commas explain why its item is invalid, the violation names `explode`,
- * so that `learn` corrects the style and keeps the checks of the items. */
+/* Validates an exploded list with one item. If commas explain why the item is invalid, the
+ * violation names `explode`, so that `learn` corrects the style and keeps the items' checks. */
 static void single_item_validate(
 	struct attempt *t, const struct contract_parameter *p, const struct value *v)
 {
@@ -283,12 +286,16 @@ static void parameter_validate(struct attempt *t, const struct contract_paramete
 	struct decoder *d = &t->decoder;
 	enum field_state state;
 	struct value value;
+	size_t n_items;
 
 	d->place = p->place;
 	state = parameter_decode(t, p, &value);
 	if (state == FIELD_MALFORMED)
 		decoder_report(d, p->place);
-	if (state == FIELD_FOUND && list_has_one_item(p, &value))
+	n_items = state == FIELD_FOUND ? exploded_items_count(p, &value) : 0;
+	if (n_items > 1)
+		vec_add(d->a, &t->repeated_lists, arena_dup(d->a, p->place));
+	if (n_items == 1)
 		single_item_validate(t, p, &value);
 	else if (state == FIELD_FOUND || state == FIELD_MISSPELT)
 		decoder_validate(d, p->field.schema, &value, p->place);
@@ -347,18 +354,19 @@ static struct violations variants_validate(struct attempt *t, const struct contr
  * in several ways, so a greedy split is tried if the first attempt fails. */
 static struct violations parameters_validate(const struct decision *decision)
 {
-	const bool allows_read_only =
-		read_only_is_allowed(decision->verdict->api, decision->verdict->operation);
+	struct verdict *v = decision->verdict;
+	const bool allows_read_only = read_only_is_allowed(v->api, v->operation);
 	struct attempt t = { .decision = decision,
 		.decoder = { .a = decision->a,
 			.steps = MAX_STEPS,
 			.is_parameter = true,
 			.allows_read_only = allows_read_only } };
-	const struct violations found = variants_validate(&t, decision->verdict->operation);
+	const struct violations found = variants_validate(&t, v->operation);
 
+	if (validation_of(v->api, v->operation).requests != VALIDATION_ENFORCE)
+		v->repeated_lists = t.repeated_lists;
 	t.is_greedy = true;
-	if (found.n > 0 && t.has_shared_segment &&
-		variants_validate(&t, decision->verdict->operation).n == 0)
+	if (found.n > 0 && t.has_shared_segment && variants_validate(&t, v->operation).n == 0)
 		return (struct violations){ 0 };
 	return found;
 }

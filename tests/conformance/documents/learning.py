@@ -129,8 +129,8 @@ def a_violation_inside_an_alternative_is_learned_at_its_own_place(world, _):
     assert "drops the checks of all alternatives" in learn(world, folder, "unclear")
 
 
-def parameters_learn(world, version, sent, refused):
-    """Learns from the queries in `sent`, enables all suggestions, and returns the overlay. A body shares the parameters' schemas."""
+def parameters_learn(world, version, sent, refused, unlearned=()):
+    """Learns from the queries in `sent` and `unlearned`, enables all suggestions, and returns the overlay. A body shares the parameters' schemas."""
     def ref(name):
         return {"$ref": f"#/components/schemas/{name}"}
     schemas = {"State": {"type": "string", "enum": ["new", "done"], "maxLength": 5}, "States": {"type": "array", "items": ref("State")},
@@ -151,7 +151,7 @@ def parameters_learn(world, version, sent, refused):
         for query in queries:
             assert send(gateway.http, "POST", f"/runs?{query}", body)[0] == status, (version, query, body)
     with served(world, folder, spec, "report", []) as gateway:
-        expect(200, sent)
+        expect(200, [*sent, *unlearned])
     overlay = learn(world, folder, "learned")
     (folder / "learned.yaml").write_text(re.sub("(?m)^#", "", overlay))
     with served(world, folder, spec, "enforce", ["learned"]) as gateway:
@@ -168,6 +168,14 @@ def a_learned_list_with_commas_keeps_the_checks_of_its_items(world, _):
     for version in ("2.0", "3.1.0"):
         overlay = parameters_learn(world, version, ["ids=1,2", "states=new%2Cdone", "ids=3"], ["ids=x", "ids=1,10", "states=new,other"])
         assert overlay.count("had a list with commas") == 2 and "#-" not in overlay, overlay
+
+
+@pytest.mark.story
+def learn_keeps_the_style_of_a_list_that_other_callers_repeat(world, _):
+    for version in ("2.0", "3.1.0"):
+        sent, commas = ["ids=1&ids=2", "states=new,done", "ids=3&ids=4"], ["ids=1,2"]
+        overlay = parameters_learn(world, version, sent, [*commas, "ids=x", "states=new,other"], unlearned=commas)
+        assert re.search(r"(?m)^##   1 call: .*'ids'.* had a list with commas, but 2 calls repeated it", overlay), overlay
 
 
 @pytest.mark.story
