@@ -279,11 +279,19 @@ static struct site site_prepare(
 		const struct site s = site_find(l->resources, op, status, cause);
 		struct correction c = { .member = "" };
 
-		if (!s.is_in_parameter ||
-			!site_shares(&s, cause_correct(l, &s, cause, &c) ? c.at : s.schema))
+		if (!s.owner)
 			return s;
-		if (json_len(l->copies) >= MAX_COPY_ACTIONS ||
-			!site_unshare(l->resources, &s, l->copies))
+		const struct json *edited = cause_correct(l, &s, cause, &c) ? c.at : s.schema;
+
+		if (!edited || edited == s.owner)
+			return s;
+		if (json_len(l->copies) >= MAX_COPY_ACTIONS)
+			return (struct site){ 0 };
+		if (!site_shares(&s, edited))
+			return site_detach_referrers(l->resources, &s, l->copies)
+				       ? s
+				       : (struct site){ 0 };
+		if (!site_unshare(l->resources, &s, l->copies))
 			return (struct site){ 0 };
 	}
 }

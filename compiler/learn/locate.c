@@ -215,7 +215,7 @@ struct site site_find(struct resources *all, const struct model_operation *op, i
 				 ? json_get(dereference(r, json_first(p->content.at)), "schema")
 				 : p->schema.at;
 	site.parameter = p;
-	site.is_in_parameter = p != NULL;
+	site.owner = p ? p->place.at : NULL;
 	if (schema && location)
 		steps_follow(all, schema, steps, &site);
 	return site;

@@ -18,9 +18,8 @@ struct site {
 	 * leaves the shared Date unchanged. */
 	const struct json *use;
 
-	bool is_in_parameter;
-	/* These are true if a reference leads to `schema` or to `use`, so that others may share it.
-	 */
+	const struct json *owner; /* the parameter that is invalid as a whole or in a part */
+	/* These are true if a reference leads to `schema` or `use`, so others may share it. */
 	bool schema_is_shared;
 	bool use_is_shared;
 	/* The first such reference and its target, if it is a $ref without other keywords. */

@@ -1,12 +1,14 @@
 #include "compiler/learn/unshare.h"
 
+#include "compiler/openapi/reference.h"
+#include "compiler/schema/lower.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
 bool site_shares(const struct site *s, const struct json *edited)
 {
-	if (!s->is_in_parameter || !edited)
+	if (!s->owner || !edited)
 		return false;
 	return edited == s->use ? s->use_is_shared : edited == s->schema && s->schema_is_shared;
 }
@@ -24,18 +26,21 @@ static bool schema_has_identity(const struct json *schema)
 	return false;
 }
 
-bool site_unshare(const struct resources *all, const struct site *s, struct json *actions)
+/* Replaces a schema that has only a $ref by a copy of its target, in the actions and the document.
+ */
+static bool reference_replace(const struct resources *all, const struct json *reference,
+	const struct json *target, struct json *actions)
 {
-	static const char description[] = "the parameter gets its own copy of a shared schema";
-	struct json *alias = (struct json *)(uintptr_t)s->alias;
+	static const char description[] = "a parameter gets a schema that nothing else shares";
+	struct json *alias = (struct json *)(uintptr_t)reference;
 	const struct reader *r = all->r;
 	struct arena *a = r->a;
 
-	if (!json_is_object(s->aliased) || schema_has_identity(s->aliased))
+	if (!json_is_object(target) || schema_has_identity(target))
 		return false;
 	const char *path = site_path(a, r->root, alias);
 	const struct json *former = json_dup(a, alias);
-	const struct json *copy = json_dup(a, s->aliased);
+	const struct json *copy = json_dup(a, target);
 
 	/* Annotations beside the $ref are kept, unless the copy has its own. Before 3.1, all
 	 * keywords there are ignored, and must not take effect now. */
@@ -49,8 +54,57 @@ bool site_unshare(const struct resources *all, const struct site *s, struct json
 		json_remove(alias, json_key(v));
 	}
 	json_add(actions, json_format(a, "{'target':%s,'description':%s,'copy':%s}", path,
-				  description, site_path(a, r->root, s->aliased)));
+				  description, site_path(a, r->root, target)));
 	json_foreach (v, copy)
 		json_set(a, alias, json_key(v), json_dup(a, v));
+	return true;
+}
+
+bool site_unshare(const struct resources *all, const struct site *s, struct json *actions)
+{
+	return reference_replace(all, s->alias, s->aliased, actions);
+}
+
+static bool value_is_below(const struct json *v, const struct json *ancestor)
+{
+	json_foreach (child, ancestor)
+		if (child == v || value_is_below(v, child))
+			return true;
+	return false;
+}
+
+static const struct json *target_of(struct reader *r, const struct json *v)
+{
+	const char *ref = json_get_str(v, "$ref");
+
+	return ref ? reference_target(r, ref) : NULL;
+}
+
+/* Collects the objects in v that refer to an object inside the parameter. */
+static void referrers_collect(
+	struct reader *r, const struct json *v, const struct json *parameter, struct vec *ret)
+{
+	const struct json *target = target_of(r, v);
+
+	if (json_is_object(target) && value_is_below(target, parameter))
+		vec_add(r->a, ret, (void *)(uintptr_t)v);
+	json_foreach (child, v)
+		referrers_collect(r, child, parameter, ret);
+}
+
+bool site_detach_referrers(const struct resources *all, const struct site *s, struct json *actions)
+{
+	struct vec referrers = { 0 };
+
+	referrers_collect(all->r, all->r->root, s->owner, &referrers);
+	/* A copy of a recursive schema would still refer to the parameter. */
+	vec_foreach (const struct json *, v, &referrers)
+		if (value_is_below(v, s->owner) ||
+			!schema_has_only_ref(all,
+				resources_locate(all, NULL, (struct place){ .path = "", .at = v })))
+			return false;
+	vec_foreach (const struct json *, v, &referrers)
+		if (!reference_replace(all, v, target_of(all->r, v), actions))
+			return false;
 	return true;
 }

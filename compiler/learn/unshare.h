@@ -1,5 +1,5 @@
-/* Gives a parameter its own copy of a schema that it refers to, so that a correction of the
- * parameter does not loosen the bodies that use the same schema. */
+/* Separates a parameter's schema from all other uses of it, so that a correction of the parameter
+ * does not loosen the bodies that use the same schema. */
 #ifndef COMPILER_LEARN_UNSHARE_H
 #define COMPILER_LEARN_UNSHARE_H
 
@@ -12,5 +12,9 @@ bool site_shares(const struct site *s, const struct json *edited);
  * makes the same change in the reader's document, so that later actions can select parts of the
  * copy. Returns false, and changes nothing, if a copy would have another meaning. */
 bool site_unshare(const struct resources *all, const struct site *s, struct json *actions);
+
+/* Works like site_unshare for the references that lead into the site's parameter. Bundlers write
+ * them, because they keep a schema at its first use. Returns false if one cannot be replaced. */
+bool site_detach_referrers(const struct resources *all, const struct site *s, struct json *actions);
 
 #endif

@@ -129,7 +129,7 @@ def a_violation_inside_an_alternative_is_learned_at_its_own_place(world, _):
     assert "drops the checks of all alternatives" in learn(world, folder, "unclear")
 
 
-def parameters_learn(world, version, sent, refused, unlearned=()):
+def parameters_learn(world, version, sent, refused, unlearned=(), is_bundled=False):
     """Learns from the queries in `sent` and `unlearned`, enables all suggestions, and returns the overlay. A body shares the parameters' schemas."""
     def ref(name):
         return {"$ref": f"#/components/schemas/{name}"}
@@ -140,6 +140,10 @@ def parameters_learn(world, version, sent, refused, unlearned=()):
     post = {"parameters": [{"name": name, "in": "query", "schema": schema, "style": "deepObject" if name == "page" else "form"} for name, schema in members.items()],
             "requestBody": {"content": {"application/json": {"schema": {"properties": members}}}}}
     root, bodies = {"components": {"schemas": schemas}}, [{"state": "other"}, {"ids": ["x"]}, {"ids": [10]}, {"page": {}}]
+    if is_bundled:  # A bundler writes a schema at its first use, and refers to that place.
+        for i, (name, schema) in enumerate((("ids", "Ids"), ("state", "State"))):
+            post["parameters"][2 * i]["schema"] = schemas[schema]
+            members[name] = {"$ref": f"#/paths/~1runs/post/parameters/{2 * i}/schema"}
     if version == "2.0":
         lists = {"ids": schemas["Ids"], "states": {"type": "array", "items": schemas["State"]}}
         root, bodies, post = {}, [], {"parameters": [{"name": name, "in": "query", "collectionFormat": "multi"} | s for name, s in lists.items()]}
@@ -182,3 +186,4 @@ def learn_keeps_the_style_of_a_list_that_other_callers_repeat(world, _):
 def a_learned_parameter_loosens_no_schema_of_a_body(world, _):
     parameters_learn(world, "3.0.3", ["ids=x", "state=other", "last=other", "page[from]=1"], ["states=other", "state=longer", "page[from]=x"])
     parameters_learn(world, "3.1.0", ["ids=1,10", "states=new,other", "last=other"], ["ids=1,x", "state=other", "states=longer"])
+    parameters_learn(world, "3.0.3", ["ids=x", "ids=10", "state=other"], ["state=longer"], is_bundled=True)
