@@ -475,8 +475,8 @@ static int64_t tokens_reported(const struct cost_scan *s)
 	return largest;
 }
 
-/* All base64 of a response counts as one file, because a batch of embeddings has thousands of runs.
- */
+/* Returns the size of a response's strings. All of its base64 counts as one file, because a batch
+ * of embeddings has thousands of runs. */
 static int64_t strings_bytes(const struct text_size *s)
 {
 	return s->all_bytes - s->base64_bytes + MIN(s->capped_bytes, TEXT_SIZE_MAX_FILE_BYTES);
