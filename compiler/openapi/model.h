@@ -175,10 +175,10 @@ struct model {
 	struct vec changes;  /* struct toolkit_change * */
 	struct stage_need need;
 	struct stage_need policy_need;	    /* if the stage has the policies */
-	struct model_security *securities;  /* x-apim-security; NULL: none */
+	struct model_security *securities;  /* x-apim-security, or NULL */
 	struct model_endpoint *backends;    /* x-apim-backends; NULL: none */
 	struct model_endpoint *production;  /* what operations inherit; may be NULL */
-	struct contract_affinity *affinity; /* x-apim-session-affinity; NULL: none */
+	struct contract_affinity *affinity; /* x-apim-session-affinity, or NULL */
 	struct contract_ejection *ejection; /* x-apim-ejection; NULL: none */
 	struct contract_breaker *breaker;   /* x-apim-circuit-breaker, or NULL */
 	struct contract_codes retry_on;	    /* x-apim-retry-on */

@@ -196,7 +196,7 @@ struct contract_endpoint {
 	struct contract_codes retry_codes;
 	struct contract_breaker *breaker;	   /* NULL: none */
 	struct contract_ejection *ejection;	   /* NULL: none */
-	struct contract_affinity *affinity;	   /* NULL: none */
+	struct contract_affinity *affinity;	   /* NULL if sessions are not sticky */
 	const char *username;			   /* NULL: the backend asks for no credentials */
 	const char *password;			   /* NULL: given at run time */
 	const struct contract_scheme *key_manager; /* whose /token and so on this is; NULL: it is a
