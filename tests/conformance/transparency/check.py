@@ -87,11 +87,11 @@ class Run:
 
     async def check_all(self, plan):
         """The plan has each API's cases. A case is the names of a transport, a request and a resource."""
-        by_environment = collections.defaultdict(list)
+        groups = collections.defaultdict(list)  # the APIs of one gateway share its environment and its rule
         for api in plan:
-            by_environment[json.dumps(api.settings["environment"])].append(api)
+            groups[json.dumps([api.settings["environment"], api.settings["rule"]])].append(api)
         async with await self.backend.start():
-            for apis in by_environment.values():
+            for apis in groups.values():
                 for first in range(0, len(apis), APIS_AT_ONCE):
                     await self.check_gateway({api: plan[api] for api in apis[first:first + APIS_AT_ONCE]})
         self.failures += [(fault, "at the backend") for fault in self.backend.faults]
@@ -107,16 +107,16 @@ class Run:
     def encode(self, value):
         return json.dumps(value).replace("@STRICT@", self.backend.address)
 
-    def conf(self, apis):
-        rules = [rule for api in apis for rule in api.rules()]
-        return CONF | ({"api": {"operations": json.loads(self.encode(rules))}} if rules else {})
+    def conf(self, api):
+        rule = json.loads(self.encode(api.settings["rule"]))
+        return CONF | ({"api": {"operations": [{"match": "*"} | rule]}} if rule else {})
 
     def environment(self, api):
         return {"GATEWAY_CLIENT_BUDGET": "0"} | json.loads(self.encode(api.settings["environment"]))
 
     def start_gateway(self, apis):
         documents = {f"{i}.json": self.encode(api.document()) for i, api in enumerate(apis)}
-        contract = compile_documents(self.world, documents, securities_of(self.world.tokens.pem), self.conf(apis))
+        contract = compile_documents(self.world, documents, securities_of(self.world.tokens.pem), self.conf(apis[0]))
         gateway = self.world.gateway(contract, **self.environment(apis[0]))
         gateway.write_credentials("users", users_with("secret"))
         return gateway.start()

@@ -136,11 +136,6 @@ class Api:
                 "paths": {"/data/{id}": self.operations("application/json"), "/files/{id}": self.operations("application/octet-stream"),
                           **self.settings["paths"]}}
 
-    def rules(self):
-        """Returns spec.operations as api-svc resolves it, so that the rule applies to no other document of the gateway."""
-        routes = [f"{method.upper()} {path}" for path, item in self.document()["paths"].items() for method in item]
-        return [{"match": {self.base_path: routes}} | self.settings["rule"]] if self.settings["rule"] else []
-
     def operations(self, response_type):
         binary = {"type": "string", "format": "binary"}
         record = {"type": "object", "required": ["text"], "properties": {"text": {"type": "string"}, "file": binary}}

@@ -32,7 +32,7 @@ class MemberRun(Run):
         pod = SharedPod(self.world, **self.environment(apis[0]))
         securities = {"securities": securities_of(self.world.tokens.pem)}
         for i, api in enumerate(apis):
-            pod.put(f"api-{i}", {"api.json": self.encode(api.document())}, self.conf([api]) | securities, {"users": users_with("secret")})
+            pod.put(f"api-{i}", {"api.json": self.encode(api.document())}, self.conf(api) | securities, {"users": users_with("secret")})
             pod.put(f"twin-{i}", twin_document(api), self.twin_conf, {"users": users_with("other")})
         pod.mount()
         return pod.gateway.start()
