@@ -8,9 +8,10 @@ data:
       return health
     end
     if obj.status.observedGeneration ~= obj.metadata.generation then
-      -- While a reconcile keeps failing, only this condition is about the current generation.
+      -- While a reconcile keeps failing, only Reconciling or Stalled is about the current generation.
       for _, condition in ipairs(obj.status.conditions) do
-        if condition.type == "Reconciling" and condition.reason == "Retrying" then
+        if condition.reason == "Retrying" and condition.observedGeneration == obj.metadata.generation then
+          health.status = condition.type == "Stalled" and "Degraded" or "Progressing"
           health.message = condition.message
         end
       end

@@ -149,11 +149,18 @@ static struct outcome not_done(
 }
 
 /* Conflicts are the normal case among replicas, and missing rights have their own message. */
-static bool failure_lasts(const struct err *err, unsigned int attempt, int64_t took_us)
+static bool failure_lasts(const struct world *w, const struct err *err, int64_t took_us)
 {
+	const struct json *shown = status_condition(w->root, COND_RECONCILING);
+
 	if (err->code == ERR_CONFLICT || err->code == ERR_DENIED || err->code == ERR_ENDING)
 		return false;
-	return attempt >= LASTING_ATTEMPTS || took_us >= LASTING_US;
+	/* After these errors, the next attempt is minutes away. */
+	if (err->code == ERR_INVALID || err->code == ERR_LIMIT || err->code == ERR_BUG)
+		return true;
+	/* A requeue restarts the count of attempts, so the stored reason counts, too. */
+	return w->attempt >= LASTING_ATTEMPTS || took_us >= LASTING_US ||
+	       str_eq(json_get_str(shown, "reason"), REASON_RETRYING);
 }
 
 static void success_log(
@@ -192,8 +199,7 @@ struct outcome runtime_reconcile(
 	} else {
 		o = not_done(rt, msg, &err, attempt);
 		if (!result.is_stored && !rt->service->show_refusal &&
-			failure_lasts(
-				&err, attempt, rt->clock.monotonic_us(rt->clock.self) - start))
+			failure_lasts(&w, &err, rt->clock.monotonic_us(rt->clock.self) - start))
 			runtime_status_retrying(rt, &w, &err);
 	}
 	log_context(NULL, NULL);

@@ -95,8 +95,9 @@ MUST_CHECK bool runtime_status(
 MUST_CHECK bool runtime_status_write(
 	struct runtime *rt, const struct plan *p, const struct json *status, struct err *err);
 
-/* Adds Reconciling with the failure to the stored status. It writes once, because the API server
- * may be overloaded. If that fails too, the next attempt repeats it. */
+/* Adds Reconciling with the failure to the stored status, and replaces it with Stalled after five
+ * minutes. It writes each only once, because the API server may be overloaded. If that write fails
+ * too, the next attempt repeats it. */
 void runtime_status_retrying(struct runtime *rt, const struct world *w, const struct err *failure);
 
 /* Publishes before the status is written: after a crash in between, the messages are

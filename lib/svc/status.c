@@ -1,7 +1,9 @@
 #include "lib/base/arena.h"
+#include "lib/base/clock.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "lib/plan/check.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/readiness.h"
 #include "lib/plan/reasons.h"
@@ -87,25 +89,53 @@ bool runtime_status(
 	       runtime_status_write(rt, p, plan_status_json(p, dependencies(p), children), err);
 }
 
-/* Ready and observedGeneration stay: what runs keeps running, and the edit is still to be done. */
-static struct json *retrying_status(struct plan *p, const char *message)
+/* Returns the stored condition of that type if it is about the object's current generation. */
+static const struct json *current_condition(const struct world *w, const char *type)
 {
-	const struct json *before = json_get(p->world->root, "status");
+	const struct json *c = status_condition(w->root, type);
+
+	return c && json_get_int(c, "observedGeneration", 0) == meta_generation(w->root) ? c : NULL;
+}
+
+/* Returns the type of the condition that must now show a failing reconcile, or NULL if the stored
+ * status is up to date. */
+static const char *retrying_type(const struct world *w)
+{
+	const struct json *shown = current_condition(w, COND_RECONCILING);
+	int64_t since_s;
+
+	if (current_condition(w, COND_STALLED))
+		return NULL;
+	if (!str_eq(json_get_str(shown, "reason"), REASON_RETRYING) ||
+		!clock_parse(json_get_str(shown, "lastTransitionTime"), &since_s))
+		return COND_RECONCILING;
+	return w->now_s - since_s >= PATIENCE_LATE ? COND_STALLED : NULL;
+}
+
+/* Ready and observedGeneration stay: what runs keeps running, and the edit is still to be done. */
+static struct json *retrying_status(struct plan *p, const char *type, const char *message)
+{
+	const struct world *w = p->world;
+	const struct json *before = json_get(w->root, "status");
 	struct arena *a = p->arena;
-	struct json *conditions;
+	struct json *conditions = json_array(a);
+	struct json *retrying;
 	struct json *status;
 
 	if (before)
 		p->status = json_dup(a, before);
-	plan_condition_set(
-		p, (struct condition){ COND_RECONCILING, "True", REASON_RETRYING, message });
+	plan_condition_set(p, (struct condition){ type, "True", REASON_RETRYING, message });
 	plan_problem(p, REASON_RETRYING, message);
 	plan_requeue(p, LOST_MESSAGE_MS);
 	status =
 		plan_status_json(p, json_get(before, "dependencies"), json_get(before, "children"));
-	conditions = json_dup(a, json_get(status, "conditions"));
+	/* The grace period begins now, even if a long rollout has already set Reconciling. */
+	retrying = json_dup(a, json_first(json_get(status, "conditions")));
+	json_set_str(a, retrying, "lastTransitionTime", clock_rfc3339(a, w->now_s * 1000));
+	json_add(conditions, retrying);
 	json_foreach (c, json_get(before, "conditions"))
-		if (!str_eq(json_get_str(c, "type"), COND_RECONCILING))
+		if (!str_eq(json_get_str(c, "type"), COND_RECONCILING) &&
+			!str_eq(json_get_str(c, "type"), COND_STALLED))
 			json_add(conditions, json_dup(a, c));
 	json_set(a, status, "conditions", conditions);
 	json_set(a, status, "observedGeneration",
@@ -115,14 +145,13 @@ static struct json *retrying_status(struct plan *p, const char *message)
 
 void runtime_status_retrying(struct runtime *rt, const struct world *w, const struct err *failure)
 {
-	const struct json *shown = status_condition(w->root, COND_RECONCILING);
+	const char *type = retrying_type(w);
 	struct plan *p = plan_new(w->arena, w);
 	const char *message = arena_printf(w->arena, "%s keeps failing, and tries again: %s",
 		rt->service->name, utf8_repair(w->arena, failure->msg));
 	struct err ignored;
 
-	if (plan_has_status(p) && !status_condition(w->root, COND_STALLED) &&
-		!str_eq(json_get_str(shown, "reason"), REASON_RETRYING) &&
-		runtime_status_write(rt, p, retrying_status(p, message), &ignored))
+	if (plan_has_status(p) && type &&
+		runtime_status_write(rt, p, retrying_status(p, type, message), &ignored))
 		(void)!runtime_publish(rt, p, &ignored); /* last: the bus may be what fails */
 }

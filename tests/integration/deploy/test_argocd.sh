@@ -48,5 +48,9 @@ health "so does one that is progressing" "Progressing: no such Service" API \
 health "the problem of an earlier generation is not shown" "Progressing: the operator has not looked at it yet" API \
 	'{ observedGeneration = 1, problem = "no such Service", conditions = { { type = "Ready", status = "True", message = "" } } }'
 health "a reconcile that keeps failing shows its error" "Progressing: timeout" API \
-	'{ observedGeneration = 1, problem = "timeout", conditions = { { type = "Reconciling", status = "True", reason = "Retrying", message = "timeout" } } }'
+	'{ observedGeneration = 1, problem = "timeout", conditions = { { type = "Reconciling", status = "True", reason = "Retrying", message = "timeout", observedGeneration = 2 } } }'
+health "and is degraded once it has stalled the object" "Degraded: timeout" API \
+	'{ observedGeneration = 1, problem = "timeout", conditions = { { type = "Stalled", status = "True", reason = "Retrying", message = "timeout", observedGeneration = 2 } } }'
+health "the stall of an earlier generation does not fail an edit" "Progressing: the operator has not looked at it yet" API \
+	'{ observedGeneration = 1, problem = "timeout", conditions = { { type = "Stalled", status = "True", reason = "Retrying", message = "timeout", observedGeneration = 1 } } }'
 exit "$failed"

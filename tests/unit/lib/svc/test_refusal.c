@@ -287,6 +287,68 @@ static void a_reconcile_that_keeps_failing_says_so_once(void **state UNUSED)
 	assert_null(status_member("requeue"));
 }
 
+static bool has_a_bug(const struct world *w UNUSED, struct plan *p UNUSED, struct err *err)
+{
+	return err_set(err, ERR_BUG, "this cannot happen");
+}
+
+/* A service's name is its field manager, so it must equal that of the other services of a test. */
+static const struct service buggy = { "ready", "test", .needs = needs, .reconcile = has_a_bug };
+
+/* Reconciles once a minute. Each reconcile is a first attempt, as after a requeue. */
+static void assert_stalls_after_five_minutes(const struct service *s, struct arena *a)
+{
+	unsigned int writes = memory.writes;
+
+	for (int minute = 1; minute < 8; minute++) {
+		memory.now_ms += 60 * 1000;
+		assert_true(look(s, a).again);
+		assert_int_equal(condition(COND_STALLED) != NULL, minute >= 5);
+		assert_int_equal(condition(COND_RECONCILING) != NULL, minute < 5);
+		assert_int_equal(memory.writes > writes, minute == 5);
+		writes = memory.writes;
+	}
+	assert_string_equal(json_get_str(condition(COND_STALLED), "reason"), "Retrying");
+}
+
+static void a_failing_reconcile_stalls_five_minutes_after_it_began_to_fail(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const struct service slow = { "ready", "test", .needs = needs,
+		.reconcile = is_progressing };
+
+	start(a);
+	refusal = ERR_UNAVAILABLE;
+	assert_true(attempt(&ready, a, 4).again);
+	assert_stalls_after_five_minutes(&ready, a);
+
+	/* The time of a long rollout does not count. */
+	refusal = ERR_NONE;
+	assert_false(look(&slow, a).again);
+	assert_null(condition(COND_STALLED));
+	memory.now_ms += 600 * 1000;
+	assert_true(look(&buggy, a).again);
+	assert_stalls_after_five_minutes(&buggy, a);
+}
+
+static void the_failing_edit_of_a_stalled_object_stalls_it_again(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+
+	start(a);
+	refusal = ERR_INVALID;
+	assert_false(look(&ready, a).again);
+	assert_true(look(&buggy, a).again);
+	assert_string_equal(json_get_str(condition(COND_STALLED), "reason"), "Rejected");
+
+	memory_put(&memory,
+		"{'kind':'Security','metadata':{'namespace':'shop','name':'s'},'spec':{'type':'jwt'}}");
+	assert_non_null(condition(COND_STALLED));
+	assert_true(look(&buggy, a).again);
+	assert_stalls_after_five_minutes(&buggy, a);
+	assert_int_equal(json_get_int(condition(COND_STALLED), "observedGeneration", 0), 2);
+}
+
 static bool times_out(const struct world *w UNUSED, struct plan *p UNUSED, struct err *err)
 {
 	memory.now_ms += 35000;
@@ -318,6 +380,8 @@ int main(void)
 		cmocka_unit_test(missing_rights_stall_after_five_minutes),
 		cmocka_unit_test(a_lasting_refusal_is_requeued_without_further_writes),
 		cmocka_unit_test(a_reconcile_that_keeps_failing_says_so_once),
+		cmocka_unit_test(a_failing_reconcile_stalls_five_minutes_after_it_began_to_fail),
+		cmocka_unit_test(the_failing_edit_of_a_stalled_object_stalls_it_again),
 		cmocka_unit_test(a_slow_failure_is_shown_at_once_and_the_object_stays_ready),
 	};
 
