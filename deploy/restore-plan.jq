@@ -46,21 +46,25 @@ def is_replaceable($references):
 	elif .kind | IN("Secret", "ConfigMap") then $references[key] or is_of_installation
 	else .kind != "APIPolicy" end;
 
-# Deleting these ConfigMaps revokes a person's tokens and groups. A person who still has access can sign in and get both again.
-def is_revoked_by_deletion: .kind == "ConfigMap" and is_of_installation and (.metadata.name | test("^portal-(tokens|user)-"));
+# The portal revokes access by deleting its records, such as an application or a person's tokens, and that looks like an accident.
+def is_portal_record:
+	.metadata.namespace == "wso2" and ((.kind | startswith("Portal")) or .metadata.labels["app.kubernetes.io/part-of"] == "apim.wso2.com");
+
+# Tests an array of {saved, live} for a record of the portal that exists, other than those of an interrupted restore.
+def portal_has_data: any(.[].live // empty; is_portal_record and (is_unfinished | not));
 
 # Adds `action` to each {saved, live} of an array. An object needs "finish" if an interrupted restore has created it.
 def plan($is_missing_only):
 	INDEX(.[].saved | select(.apiVersion | startswith("wso2.com/")) | references; .) as $references
+	| ($is_missing_only and portal_has_data) as $skips_portal_records
 	| .[] | .action = (
-		if .live == null then (if $is_missing_only and (.saved | is_revoked_by_deletion) then "keep" else "create" end)
+		if .live == null then (if $skips_portal_records and (.saved | is_portal_record) then "skip" else "create" end)
 		elif ($is_missing_only | not) and (.saved | is_replaceable($references)) then "replace"
 		elif (.live | is_unfinished) and (differs | not) then "finish"
 		else "keep" end);
 
 def plan_line:
-	if .action == "keep" and .live == null then "skip \(.saved | title), because its deletion has revoked a person's access"
-	elif .action == "create" and .saved.kind == "PortalApplication" then .saved | "create \(title), \(.spec.name | tojson) of \(.spec.owner | tojson)"
+	if .action == "skip" then "skip \(.saved | title), which the portal may have deleted on purpose"
 	elif .action == "create" or (.action == "replace" and replacement != .live) then "\(.action) \(.saved | title)"
 	elif .action == "keep" and differs then "keep \(.saved | title), which differs from the backup"
 	else empty end;

@@ -135,7 +135,7 @@ plan_make() { # [NAMESPACE...]
 	query 'select(is_admission_policy | not) | {saved: .}' "$tmp/unserved" >>"$tmp/pairs"
 	query "plan($is_missing_only)" -s "$tmp/pairs" --args "$@" >"$tmp/plan"
 	query plan_line -r "$tmp/plan"
-	query 'select(.action != "keep").saved' "$tmp/plan" >"$tmp/items"
+	query 'select(.action | IN("keep", "skip") | not).saved' "$tmp/plan" >"$tmp/items"
 	query 'select(is_reconciled or is_claim | not)' "$tmp/items" >"$tmp/inputs"
 	query 'select(is_claim)' "$tmp/items" >"$tmp/claims"
 	query 'select(is_reconciled)' "$tmp/items" >"$tmp/owners"

@@ -58,15 +58,6 @@ test_3_missing_changes_no_existing_object() {
 	same '>orders >shops >team-ingress' "$(versions | diff "$TMP/before" - | sed -nE 's/^([<>]) ."([^"]*).*/\1\2/p' | xargs)"
 }
 
-test_3b_missing_does_not_bring_back_personal_tokens() {
-	local backup=$TMP/with-portal.json
-	jq '.items += [{apiVersion: "v1", kind: "Namespace", metadata: {name: "wso2"}},
-		{apiVersion: "v1", kind: "ConfigMap", metadata: {namespace: "wso2", name: ("portal-tokens-1", "portal-user-1", "portal-people")}}]
-		| .items |= unique_by([.kind, .metadata.namespace, .metadata.name])' "$TMP/backup.json" >"$backup"
-	restore --missing --dry-run wso2
-	same 'create people skip tokens skip user' "$(sed -nE 's|^(\w+) ConfigMap wso2/portal-([a-z]+).*|\1 \2|p' "$TMP/said" | sort | xargs)"
-}
-
 test_4_a_namespace_gets_back_only_what_its_objects_name() {
 	restore shop
 	expect 'mond mond mond' values configmap/{orders,hook} secret/login
@@ -108,6 +99,33 @@ test_7_wrong_arguments_are_refused() {
 	grep 'context needs a name' "$TMP/error"
 	k get configmaps -n shop -o json >"$TMP/list.json"
 	expect_failure 1 "error: $TMP/list.json is not a backup; pass a file that backup.sh wrote" deploy/restore.sh "$TMP/list.json"
+}
+
+# This backup has every kind of record that a real portal writes, and the settings of its sign-in, which an administrator has created.
+released=tests/released/8-c9b1f21/backup.json
+portal_restore() { deploy/restore.sh --force --missing "$1" wso2 | tee "$TMP/said"; } # BACKUP
+portal_objects() { k get portalapis,portalapplications,configmaps,secrets -n wso2 -o name | sort; }
+
+test_8_missing_restores_a_lost_portal_even_after_a_failure() {
+	jq 'first(.items[] | select(.kind == "PortalApplication")).metadata.labels["not a label"] = ""' "$released" >"$TMP/damaged.json"
+	fails portal_restore "$TMP/damaged.json"
+	k get secret wso2apim-keys -n wso2
+	portal_restore "$released"
+	expect "$(jq '[.items[] | select(.metadata.namespace == "wso2")] | length' "$TMP/damaged.json")" grep -c '' <(portal_objects)
+}
+
+test_9_missing_brings_back_no_record_of_a_portal_that_has_data() {
+	local kept deleted
+	portal_objects >"$TMP/all"
+	kept=$(grep -m1 ^portalapplication "$TMP/all")
+	mapfile -t deleted < <(grep -vxF "$kept" "$TMP/all")
+	k delete -n wso2 --wait=false "${deleted[@]}"
+	portal_restore "$released"
+	expect "$(printf '%s\n' {configmap,secret}/portal-people "$kept" | sort)" portal_objects
+	expect "$((${#deleted[@]} - 2))" grep -c '^skip ' "$TMP/said"
+
+	deploy/restore.sh --force "$released" wso2
+	portal_objects | diff "$TMP/all" -
 }
 
 set_up() {
