@@ -30,6 +30,7 @@ struct backend_route {
 	const char *authority;
 	const char *prefix;
 	struct contract_path path; /* begins with the prefix, and is in lower case */
+	struct vec stems;	   /* for each segment of the path: see stem_intern */
 	enum move move;
 	bool takes_several; /* it has a wildcard or a multi-segment parameter */
 	bool may_shift;	    /* with "%2F" or ";", a value can add or remove segments */
@@ -40,6 +41,7 @@ struct search {
 	const struct toolkit_settings *settings;
 	struct vec all; /* struct backend_route * */
 	struct vec moved;
+	struct map stems; /* char *, by their text */
 	size_t n_overlaps;
 };
 
@@ -64,6 +66,22 @@ static void route_locate(struct arena *a, const struct model_endpoint *e, struct
 		r->prefix = prefix;
 }
 
+/* Returns the one copy of a literal segment without its suffix, which some backends drop. Returns
+ * NULL for a variable segment. */
+static char *stem_intern(struct search *s, struct span segment)
+{
+	if (segment_has_parameter(segment) || span_is(segment, "*"))
+		return NULL;
+	const struct span stem = span_before(segment, '.');
+	char *copy = map_get(&s->stems, stem);
+
+	if (!copy) {
+		copy = arena_dupn(s->a, stem.at, stem.n);
+		map_set(s->a, &s->stems, stem, copy);
+	}
+	return copy;
+}
+
 static void route_add(
 	struct search *s, struct model *m, const struct model_path *p, struct model_operation *op)
 {
@@ -80,6 +98,8 @@ static void route_add(
 	if (*r->prefix && str_eq(template, "/"))
 		template = "";
 	r->path.template = str_lower(s->a, arena_printf(s->a, "%s%s", r->prefix, template));
+	for (struct span left = span_of(r->path.template); left.n > 0;)
+		vec_add(s->a, &r->stems, stem_intern(s, segment_cut(&left)));
 	if (p->spanning && !moved)
 		r->path.spanning =
 			p->spanning + contract_template_segment(r->prefix, strchr(r->prefix, '\0'));
@@ -148,48 +168,40 @@ static size_t routes_mark_moved(struct search *s)
 
 /* ---- pairs ---- */
 
-static bool segment_is_variable(struct span segment)
+/* Returns false only if no call of `own` matches the path of `other`. It may run for millions of
+ * pairs, and so compares no text. */
+static bool paths_may_overlap(const struct backend_route *own, const struct backend_route *other)
 {
-	return segment_has_parameter(segment) || span_is(segment, "*");
-}
+	const bool has_fixed_length =
+		!own->may_shift && !own->takes_several && !other->takes_several;
 
-/* Compares two literal segments without their suffixes, which some backends drop. */
-static bool stems_are_equal(struct span x, struct span y)
-{
-	x = span_before(x, '.');
-	y = span_before(y, '.');
-	return x.n == y.n && memcmp(x.at, y.at, x.n) == 0;
+	if (has_fixed_length && own->stems.n != other->stems.n)
+		return false;
+	for (size_t i = 0; i < own->stems.n && i < other->stems.n; i++) {
+		const bool is_variable = !own->stems.at[i] || !other->stems.at[i];
+
+		if (is_variable && !has_fixed_length)
+			return true;
+		if (!is_variable && own->stems.at[i] != other->stems.at[i])
+			return false;
+	}
+	return true;
 }
 
 /* Returns false only if no call of `own` can reach `other`. This merely keeps the contract small,
  * because the gateway matches each call exactly. */
 static bool route_may_reach(const struct backend_route *own, const struct backend_route *other)
 {
-	const bool has_fixed_length =
-		!own->may_shift && !own->takes_several && !other->takes_several;
 	/* A setting may name the same service by another host. */
 	const bool ignores_host = own->model == other->model &&
 				  (own->move == MOVE_BY_SETTING || other->move == MOVE_BY_SETTING);
 
-	if (own == other || !(own->methods & other->methods))
+	if (own == other || !(own->methods & other->methods) || !paths_may_overlap(own, other))
 		return false;
 	if (!ignores_host && !str_eq(own->authority, other->authority))
 		return false;
-	if (!route_has_backend_path(own) && !route_has_backend_path(other) &&
-		str_eq(own->prefix, other->prefix))
-		return false;
-	struct span x = span_of(own->path.template), y = span_of(other->path.template);
-
-	while (x.n > 0 && y.n > 0) {
-		const struct span s = segment_cut(&x), t = segment_cut(&y);
-		const bool is_variable = segment_is_variable(s) || segment_is_variable(t);
-
-		if (is_variable && !has_fixed_length)
-			return true;
-		if (!is_variable && !stems_are_equal(s, t))
-			return false;
-	}
-	return !has_fixed_length || (x.n == 0 && y.n == 0);
+	return route_has_backend_path(own) || route_has_backend_path(other) ||
+	       !str_eq(own->prefix, other->prefix);
 }
 
 static bool route_takes_rest(const struct backend_route *r)
