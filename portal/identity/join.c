@@ -136,6 +136,11 @@ static bool import_copy(struct txn *t, struct record *from, struct record *ret)
 	return record_set_project(t, ret, &p);
 }
 
+struct vec join_subscribers(struct txn *t, const struct entry *e)
+{
+	return e->other_id ? subscribers_of(t, e->record) : (struct vec){ 0 };
+}
+
 bool join_undo(struct txn *t, const struct entry *e, const char **ret_id)
 {
 	struct record joined;

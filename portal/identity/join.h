@@ -6,6 +6,7 @@
 #include <stdbool.h>
 
 #include "lib/base/attr.h"
+#include "lib/base/vec.h"
 
 struct entry;
 struct txn;
@@ -13,6 +14,10 @@ struct txn;
 /* Stores the join of an import that has no API with a running document that has no import. The
  * joined entry keeps the restrictions of both. */
 bool join_store(struct txn *t, const struct entry *import, const struct entry *api) MUST_CHECK;
+
+/* Returns the ids (const char *) of the applications whose subscriptions join_undo would move from
+ * the API to the import. */
+struct vec join_subscribers(struct txn *t, const struct entry *e);
 
 /* Separates a joined import from its API, and sets *ret_id to the id of the import. The API keeps
  * its state and settings, and the import is hidden until a publisher decides about it. */

@@ -27,6 +27,7 @@ void site_backstage(struct txn *t);
 void site_application(struct txn *t);
 void site_subscription_keys(struct txn *t);
 void site_subscriber_keys(struct txn *t);
+void site_join_keys(struct txn *t);
 void site_secret_add(struct txn *t);
 void site_key_revoke(struct txn *t);
 void site_leaked_key_revoke(struct txn *t);

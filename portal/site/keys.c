@@ -6,11 +6,14 @@
 #include "portal/core/caller.h"
 #include "portal/core/catalog.h"
 #include "portal/core/fault.h"
+#include "portal/core/indexer.h"
 #include "portal/core/plans.h"
 #include "portal/core/portal.h"
 #include "portal/core/suspension.h"
 #include "portal/core/txn.h"
+#include "portal/identity/join.h"
 #include "portal/rest/application/owned.h"
+#include "portal/rest/listed.h"
 #include "portal/site/api.h"
 #include "portal/site/handlers.h"
 #include "portal/token/client.h"
@@ -23,6 +26,7 @@
 enum {
 	DAY_S = 24 * 3600,
 	MAX_DAYS = 3660,
+	MAX_APPLICATIONS = 50, /* in one dialog */
 };
 
 /* Describes an API key, with the APIs that it has an active subscription to. A publisher's view has
@@ -41,8 +45,9 @@ static struct json *api_key_json(
 			(!is_publisher || caller_publishes(&t->caller, e->gateway)))
 			json_add(apis,
 				json_format(a,
-					"{'id':%s,'title':%s,'version':%s,'subscription':%s,'qualifier':%s}",
-					e->id, e->title, e->version, s->id, site_qualifier(t, e)));
+					"{'id':%s,'title':%s,'version':%s,'state':%s,'subscription':%s,'qualifier':%s}",
+					e->id, e->title, e->version, lifecycle_name(e->state),
+					s->id, site_qualifier(t, e)));
 	}
 	return json_format(a,
 		"{'id':%s,'kind':'apiKey','keyType':%s,'issued':%l,'expires':%l,'name':%s,'suffix':%s,'apis':%j}",
@@ -109,34 +114,41 @@ void site_application(struct txn *t)
 				json_get_str(suspension_of(t, app.owner), "reason")));
 }
 
-/* Responds with the API keys that the owner's unsubscription, or else this publisher's block, would
+/* Returns the API keys that the owner's unsubscription, or else this publisher's action, would
  * stop. A key that is not revoked stops only at the subscription's API. */
+static struct json *affected_keys_json(struct txn *t, const struct application *app,
+	const struct subscription *s, bool is_publisher)
+{
+	const struct entry *e = catalog_remembered(t->portal->catalog, s->api);
+	const bool revokes_all = is_publisher ? caller_publishes_all(&t->caller)
+					      : sparing_obstacle(t, app, s) != NULL;
+	struct json *list = json_array(t->arena);
+
+	vec_foreach (const struct long_key *, k, &app->long_keys) {
+		struct json *key;
+
+		if (!subscription_has_credentials(s) || !long_key_covers(k, s, e))
+			continue;
+		key = api_key_json(t, app, k, is_publisher);
+		json_set_bool(t->arena, key, "revoked",
+			revokes_all || (!is_publisher && !long_key_has_other_use(t, app, k, s)));
+		json_add(list, key);
+	}
+	return list;
+}
+
 static void affected_keys_reply(struct txn *t, const char *id, bool is_publisher)
 {
-	struct json *list = json_array(t->arena);
-	const char *obstacle;
-	const struct entry *e;
 	struct subscription *s;
 	struct application app;
 
 	if (!subscription_load(t, id, is_publisher, &app, &s) || !long_keys_forget_revoked(t, &app))
 		return;
-	e = catalog_remembered(t->portal->catalog, s->api);
-	obstacle = is_publisher ? NULL : sparing_obstacle(t, &app, s);
-	vec_foreach (const struct long_key *, k, &app.long_keys) {
-		struct json *key;
-
-		if (!subscription_has_credentials(s) || !long_key_covers(k, s, e))
-			continue;
-		key = api_key_json(t, &app, k, is_publisher);
-		json_set_bool(t->arena, key, "revoked",
-			is_publisher ? caller_publishes_all(&t->caller)
-				     : obstacle || !long_key_has_other_use(t, &app, k, s));
-		json_add(list, key);
-	}
 	web_reply_json(t->arena, &t->response, 200,
-		json_format(t->arena, "{'keys':%j,'hasCredentials':%b,'obstacle':%s}", list,
-			subscription_has_credentials(s), obstacle));
+		json_format(t->arena, "{'keys':%j,'hasCredentials':%b,'obstacle':%s}",
+			affected_keys_json(t, &app, s, is_publisher),
+			subscription_has_credentials(s),
+			is_publisher ? NULL : sparing_obstacle(t, &app, s)));
 }
 
 void site_subscription_keys(struct txn *t)
@@ -147,6 +159,32 @@ void site_subscription_keys(struct txn *t)
 void site_subscriber_keys(struct txn *t)
 {
 	affected_keys_reply(t, web_get(&t->request->query, "subscriptionId"), true);
+}
+
+void site_join_keys(struct txn *t)
+{
+	struct arena *a = t->arena;
+	const struct entry *e = api_listed(t, t->params[0]);
+	struct json *list = json_array(a);
+	struct vec ids;
+
+	if (!e)
+		return;
+	ids = join_subscribers(t, e);
+	for (size_t i = 0; i < ids.n && i < MAX_APPLICATIONS; i++) {
+		struct application app;
+
+		application_decode(
+			a, indexer_get(t->portal->applications, a, t->portal->ns, ids.at[i]), &app);
+		if (!long_keys_forget_revoked(t, &app))
+			return;
+		json_add(list,
+			json_format(a, "{'name':%s,'owner':%s,'keys':%j}", app.name, app.owner,
+				affected_keys_json(t, &app,
+					application_subscription_to(&app, e->record), true)));
+	}
+	web_reply_json(a, &t->response, 200,
+		json_format(a, "{'applications':%j,'total':%l}", list, (int64_t)ids.n));
 }
 
 /* Refuses unknown fields, because a misspelt one would create a secret for production that never

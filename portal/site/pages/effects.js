@@ -19,6 +19,6 @@ export const keyEffects = (keys, effectOf) => keys.some(isInUse) &&
 export const subscriptionEffects = (keys, id) => keyEffects(keys, ({apis, revoked}) => {
 	if (revoked) return revokedText(apis)
 	const here = apiNames(apis.filter(api => api.subscription === id)) || 'this API'
-	const elsewhere = apiNames(apis.filter(api => api.subscription !== id))
+	const elsewhere = apiNames(apis.filter(api => api.subscription !== id && api.state !== 'RETIRED'))
 	return elsewhere ? `stops working at ${here}, and keeps working at ${elsewhere}.` : `stops working at ${here} only.`
 })

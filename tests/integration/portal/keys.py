@@ -111,6 +111,29 @@ def block_and_delete(person: Person, v1: str, new: str) -> None:
     expect(person, new, 401, 401)
 
 
+def undo_a_join(person: Person, v2: str) -> None:
+    """An import joins v2 while that has no subscribers, so later subscriptions belong to the import."""
+    def send(method: str, path: str, body: dict) -> dict:
+        return dict(person.driver.execute_async_script("""
+            const [method, path, body, done] = arguments
+            const headers = {'Content-Type': 'application/json', 'X-Requested-With': 'test'}
+            fetch(path, {method, headers, body: JSON.stringify(body)}).then(response => response.json()).then(done)""", method, path, body))
+    made = send("POST", "/api/am/publisher/v1/apis", {"name": "Draft", "version": "v1", "context": "/draft"})["id"]
+    assert send("PUT", f"/api/portal/v1/apis/{made}/join", {"api": v2})["state"] == "joined"
+    send("POST", f"/api/am/publisher/v1/apis/change-lifecycle?apiId={made}&action=Publish", {})
+    person.go(f"/devportal/apis/{made}")
+    person.get_key("Till")
+    person.see("Copy the secret now")
+    key = add_key(person, "joined")
+    expect(person, key, 403, 200)
+    person.go(f"/devportal/publisher/{made}")
+    person.click("Undo the join", "button")
+    person.see("Till of admin", "dialog")
+    person.picture("keys-undo-join")
+    assert f"joined …{key[-4:]} is revoked, and stops working at Store v2." in person.confirm()
+    expect(person, key, 401, 401)
+
+
 def story(person: Person) -> None:
     person.go("/devportal/applications")
     person.click("Sign in", "main//a")
@@ -121,6 +144,7 @@ def story(person: Person) -> None:
     new, both = move(person, ids["v1"], ids["v2"])
     meet_an_old_image(person, ids["v1"], both)
     block_and_delete(person, ids["v1"], new)
+    undo_a_join(person, ids["v2"])
 
 
 if __name__ == "__main__":

@@ -251,15 +251,44 @@ static void undoing_a_join_ends_its_access_and_keeps_the_restrictions(void **sta
 	assert_string_equal(status_of(s, hr), "ON_HOLD");
 }
 
+static void keys_that_undoing_a_join_revokes_are_named_before(void **state)
+{
+	struct scene *s = *state;
+	const char *other = put_running(s, "Menu", "v1", "");
+	const char *id = import(s, "v1", "");
+	const struct subscriber ann = subscriber_new(s, "ann", other);
+	const struct json *bystander = key_new(s, ann);
+	const struct json *named;
+	const struct json *key;
+
+	deploy(s, "prod", "v1", "");
+	subscription_make(s, ann.application, id);
+	key = key_new(s, ann);
+	for (int i = 0; i < 50; i++)
+		subscriber_new(s, "ann", id);
+	named = site(s, "GET", id, "/join/keys", NULL).json;
+	assert_int_equal(json_get_int(named, "total", 0), 51);
+	assert_int_equal(json_len(json_get(named, "applications")), 50);
+	named = json_get(json_first(json_get(named, "applications")), "keys");
+	assert_int_equal(json_len(named), 1);
+	assert_string_equal(text_of(json_first(named), "id"), text_of(key, "jti"));
+	assert_int_equal(json_len(json_get(json_first(named), "apis")), 2);
+	assert_int_equal(site(s, "DELETE", id, "/join", NULL).status, 200);
+	assert_true(is_revoked(s, key));
+	assert_false(is_revoked(s, bystander));
+}
+
 static void api_keeps_its_own_id_and_subscribers_without_the_import(void **state)
 {
 	struct scene *s = *state;
 	const char *id = deploy(s, "prod", "v1", "");
 	const struct subscriber ann =
 		subscriber_new(s, "ann", import(s, "v1", ",'description':'Wages'"));
+	const struct json *named = site(s, "GET", id, "/join/keys", NULL).json;
 	const char *undone = text_of(site(s, "DELETE", id, "/join", NULL).json, "import");
 
 	settle(s);
+	assert_int_equal(json_get_int(named, "total", -1), 0);
 	assert_string_equal(join_state(s, id), "none");
 	assert_string_equal(opens(s, ann), "prod/pay");
 	assert_string_equal(join_state(s, undone), "undecided");
@@ -534,6 +563,7 @@ int main(void)
 		SCENE_TEST(joining_lifts_no_block),
 		SCENE_TEST(publisher_chooses_among_namesakes),
 		SCENE_TEST(undoing_a_join_ends_its_access_and_keeps_the_restrictions),
+		SCENE_TEST(keys_that_undoing_a_join_revokes_are_named_before),
 		SCENE_TEST(api_keeps_its_own_id_and_subscribers_without_the_import),
 		SCENE_TEST(deleting_an_import_keeps_the_restrictions_of_its_api),
 		SCENE_TEST(deleting_a_retired_import_revokes_all_its_keys),
