@@ -7,6 +7,7 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "portal/core/fault.h"
+#include "portal/core/portal.h"
 
 enum {
 	MAX_SEGMENT = 512,
@@ -228,6 +229,12 @@ void router_handle(struct txn *t)
 	}
 	if (!route) {
 		fault_reply(t, 404, "path %s not found", t->request->path);
+		return;
+	}
+	/* An incomplete cache may lack a suspension, a revocation or a restriction. The readiness
+	 * probe is no protection, because nginx keeps its connections while portal-svc restarts. */
+	if (t->portal->is_loading) {
+		fault_reply(t, 503, "the portal is still loading its data: try again");
 		return;
 	}
 	if (t->router->identify && !t->router->identify(t))

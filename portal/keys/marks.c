@@ -128,7 +128,7 @@ static bool marks_load(
 
 bool marks_open(struct txn *t, enum mark_type type, const char *subject, struct marks *ret)
 {
-	return marks_load(t, type, subject, !t->portal->is_loading, ret);
+	return marks_load(t, type, subject, true, ret);
 }
 
 bool marks_open_latest(struct txn *t, enum mark_type type, const char *subject, struct marks *ret)

@@ -292,10 +292,6 @@ static const struct list *list_get(struct txn *t, enum live_version version)
 	struct list *l = &cache_of(t->portal)->lists[version];
 	const struct vec *shared;
 
-	if (t->portal->is_loading) {
-		fault_reply(t, 503, "the portal is still loading its data: try again");
-		return NULL;
-	}
 	if (l->text && l->changes == changes_of(t->portal) &&
 		l->catalog_revision == catalog_revision(t->portal->catalog) &&
 		t->now_s < l->made_s + REFRESH_S)

@@ -2,6 +2,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "portal/core/portal.h"
 #include "portal/core/route.h"
 #include "tests/support/unit.h"
 
@@ -43,7 +44,8 @@ static struct web_response ask(
 	struct arena *a, const char *method, const char *path, const char *body)
 {
 	struct web_request request = { .method = method, .path = path, .body = body };
-	struct txn t = { .arena = a, .router = &router, .request = &request };
+	struct portal portal = { .is_loading = false };
+	struct txn t = { .arena = a, .portal = &portal, .router = &router, .request = &request };
 
 	request.body_n = strlen(body);
 	router_handle(&t);

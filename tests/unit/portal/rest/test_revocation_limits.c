@@ -166,6 +166,16 @@ static void replica_sends_no_list_before_its_caches_are_complete(void **state)
 	assert_int_equal(ask(s, "GET", V2, NULL).status, 503);
 }
 
+static void replica_changes_nothing_before_it_knows_all_suspensions(void **state)
+{
+	struct scene *s = *state;
+
+	s->portal.is_loading = true;
+	assert_int_equal(ask(s, "POST", APPLICATIONS, "{'name':'till'}").status, 503);
+	s->portal.is_loading = false;
+	assert_int_equal(ask(s, "POST", APPLICATIONS, "{'name':'till'}").status, 201);
+}
+
 static void owner_who_crowds_a_list_can_revoke_but_gets_nothing_new(void **state)
 {
 	struct scene *s = *state;
@@ -313,6 +323,7 @@ int main(void)
 		SCENE_TEST(client_beyond_its_allowance_loses_only_its_own_tokens),
 		SCENE_TEST(replica_with_a_stale_cache_issues_a_valid_key_and_loses_no_revocation),
 		SCENE_TEST(replica_sends_no_list_before_its_caches_are_complete),
+		SCENE_TEST(replica_changes_nothing_before_it_knows_all_suspensions),
 		SCENE_TEST(owner_who_crowds_a_list_can_revoke_but_gets_nothing_new),
 		SCENE_TEST(first_version_fails_closed_while_it_does_not_fit),
 		SCENE_TEST(full_second_version_refuses_only_new_things),
