@@ -132,6 +132,20 @@ static void last_secret_ends_the_tokens_of_earlier_ones(void **state)
 	assert_false(is_active(s, add(s, app, "{}").json, token));
 }
 
+static void last_secret_ends_the_tokens_that_a_person_got_without_one(void **state)
+{
+	struct scene *s = *state;
+	const char *app = new_application(s);
+	const struct json *secret = add(s, app, "{}").json;
+	const char *path = arena_printf(
+		s->a, "/api/am/store/v1/applications/%s/keys/PRODUCTION/generate-token", app);
+	const char *token = text_of(ask(s, "POST", path, "{}").json, "accessToken");
+
+	assert_true(is_active(s, secret, token));
+	assert_int_equal(revoke_key(s, app, secret), 204);
+	assert_false(is_active(s, add(s, app, "{}").json, token));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -140,6 +154,7 @@ int main(void)
 		SCENE_TEST(expired_secret_is_refused_and_makes_room),
 		SCENE_TEST(keys_are_listed_without_secrets_and_revoked_by_id),
 		SCENE_TEST(last_secret_ends_the_tokens_of_earlier_ones),
+		SCENE_TEST(last_secret_ends_the_tokens_that_a_person_got_without_one),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
