@@ -31,7 +31,7 @@ enum {
 
 struct jwk {
 	struct contract_key key;
-	const char *kid;      /* NULL: none */
+	const char *kid;      /* NULL if the key has no id */
 	unsigned int algs;    /* enum signature_alg */
 	bool is_for_api_keys; /* the portal signs only API keys with it */
 };
