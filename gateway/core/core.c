@@ -324,6 +324,23 @@ static bool source_may_call_operation(struct decision *d)
 	       decision_refuse(d, REFUSAL_SOURCE_ADDRESS);
 }
 
+/* Returns the index of the endpoint for the caller's type of key, or SIZE_MAX if there is none. */
+static size_t endpoint_index(const struct verdict *v)
+{
+	return v->sandbox ? v->operation->sandbox : v->operation->endpoint;
+}
+
+static bool key_type_is_served(struct decision *d)
+{
+	const struct verdict *v = d->verdict;
+
+	if (v->operation->fixed_response || v->operation->n_examples > 0 ||
+		endpoint_index(v) != SIZE_MAX)
+		return true;
+	return decision_refuse(
+		d, v->sandbox ? REFUSAL_NO_SANDBOX_ENDPOINT : REFUSAL_NO_PRODUCTION_ENDPOINT);
+}
+
 static bool is_within_limits(struct decision *d)
 {
 	const struct token *t = d->token;
@@ -390,7 +407,6 @@ static void forward(struct decision *d)
 {
 	const struct contract *c = d->core->contract;
 	struct verdict *v = d->verdict;
-	size_t i = v->sandbox ? v->operation->sandbox : v->operation->endpoint;
 
 	if (v->operation->fixed_response) {
 		example_answer(v->operation->fixed_response, v);
@@ -400,14 +416,8 @@ static void forward(struct decision *d)
 		mock_answer(v->operation, d->request, d->a, v);
 		return;
 	}
-	if (i == SIZE_MAX) {
-		fault_set(d->a,
-			v->sandbox ? REFUSAL_NO_SANDBOX_ENDPOINT : REFUSAL_NO_PRODUCTION_ENDPOINT,
-			v);
-		return;
-	}
 	v->kind = VERDICT_FORWARD;
-	v->endpoint = &c->endpoints[i];
+	v->endpoint = &c->endpoints[endpoint_index(v)];
 	v->when = when_find(d, v->endpoint);
 	if (v->endpoint->affinity)
 		v->session = affinity_value(d->a, v->endpoint->affinity, d->request, d->token);
@@ -480,6 +490,7 @@ static bool (*const steps[])(struct decision *d) = {
 	caller_is_admitted,
 	declared_length_fits,
 	request_is_valid,
+	key_type_is_served,
 	is_within_limits,
 };
 

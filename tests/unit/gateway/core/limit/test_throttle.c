@@ -518,6 +518,20 @@ static void the_client_is_as_far_from_the_end_as_there_are_proxies(void **state 
 			clients[i]));
 }
 
+static void a_call_without_a_backend_uses_no_quota(void **state UNUSED)
+{
+	struct core *core = gateway(a);
+
+	for (int i = 0; i < 3; i++)
+		assert_int_equal(get_as(core, "/plain/secured",
+					 "{\"iss\":\"iss\",\"sub\":\"me\",\"keytype\":\"SANDBOX\","
+					 "\"application\":{\"id\":1,\"tier\":\"small\"}}"),
+			900901);
+	passes(core, "/plain/secured",
+		"{\"iss\":\"iss\",\"sub\":\"me\",\"application\":{\"id\":1,\"tier\":\"small\"}}", 2,
+		900803);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -546,6 +560,7 @@ int main(void)
 		TEST(a_limit_for_addresses_is_for_those),
 		TEST(what_requests_move_counts),
 		cmocka_unit_test(the_client_is_as_far_from_the_end_as_there_are_proxies),
+		TEST(a_call_without_a_backend_uses_no_quota),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
