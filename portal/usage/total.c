@@ -8,6 +8,7 @@
 #include "lib/base/arena.h"
 #include "lib/base/clock.h"
 #include "lib/base/err.h"
+#include "lib/base/map.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "portal/core/application.h"
@@ -302,19 +303,60 @@ static void add_calls(struct arena *a, struct json *total, const struct usage_li
 		json_set_int(a, keys, name_or_others(keys, l->key), l->time_s);
 }
 
+/* A candidate for a list of recent errors. */
+struct recent_error {
+	const struct json *json;
+	bool is_latest_of_kind; /* no later error has the same status and fault */
+	bool is_kept;
+};
+
+/* Appends a struct recent_error * for each error of the list. `kinds` has those seen so far. */
+static void recent_errors_read(
+	struct arena *a, const struct json *list, struct map *kinds, struct vec *ret)
+{
+	json_foreach (error, list) {
+		const struct span kind = span_of(
+			arena_printf(a, "%lld %lld", (long long)json_get_int(error, "status", 0),
+				(long long)json_get_int(error, "fault", 0)));
+		struct recent_error *e = arena_alloc(a, sizeof(*e));
+
+		*e = (struct recent_error){ .json = error,
+			.is_latest_of_kind = !map_get(kinds, kind) };
+		map_set(a, kinds, kind, e);
+		vec_add(a, ret, e);
+	}
+}
+
+/* Keeps the error if it fits into *room bytes, which are then reduced. Returns whether it fits. */
+static bool recent_error_keep(struct arena *a, struct recent_error *e, size_t *room)
+{
+	const size_t bytes = strlen(json_text(a, e->json)) + 1;
+
+	e->is_kept = bytes <= *room;
+	if (e->is_kept)
+		*room -= bytes;
+	return e->is_kept;
+}
+
 struct json *total_recent_join(struct arena *a, const struct json *newer, const struct json *older)
 {
-	const struct json *const lists[] = { newer, older };
+	AUTO(arena_auto) struct arena *scratch = arena_new();
 	struct json *kept = json_array(a);
-	size_t bytes = 0;
+	size_t room = MAX_RECENT_BYTES;
+	struct vec errors = { 0 };
+	struct map kinds = { 0 };
 
-	for (size_t i = 0; i < ARRAY_LEN(lists); i++)
-		json_foreach (error, lists[i]) {
-			bytes += strlen(json_text(a, error)) + 1;
-			if (bytes > MAX_RECENT_BYTES)
-				return kept;
-			json_add(kept, json_dup(a, error));
-		}
+	recent_errors_read(scratch, newer, &kinds, &errors);
+	recent_errors_read(scratch, older, &kinds, &errors);
+	vec_foreach (struct recent_error *, e, &errors)
+		if (e->is_latest_of_kind)
+			recent_error_keep(scratch, e, &room);
+	vec_foreach (struct recent_error *, e, &errors)
+		if (!e->is_latest_of_kind && !recent_error_keep(scratch, e, &room))
+			break;
+	vec_foreach (const struct recent_error *, e, &errors)
+		if (e->is_kept)
+			json_add(kept, json_dup(a, e->json));
 	return kept;
 }
 

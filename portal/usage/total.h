@@ -78,7 +78,8 @@ struct json *total_quota_alert(struct arena *a, const char *stored, const struct
 /* Returns the subject filter for the totals of an API and an application. Either may be "*". */
 const char *total_filter(struct arena *a, const char *api, const char *application);
 
-/* Concatenates two lists of recent errors, the newer one first, up to the size limit. */
+/* Concatenates two lists of recent errors, the newer one first, up to the size limit. The latest
+ * error of each status and fault gets its room first, so that a frequent error hides no other. */
 struct json *total_recent_join(struct arena *a, const struct json *newer, const struct json *older);
 
 /* Adds n to a member of an object. */

@@ -7,6 +7,7 @@ import {counted, day, DAY_S, moment, now} from './words.js'
 
 const OUTCOMES = {ok: 'Succeeded', request: 'Your request', gateway: 'Gateway', backend: 'Backend'}
 const PERIODS = [[2, 'Yesterday and today'], [7, '7 days'], [30, '30 days'], [90, '90 days']]
+const LATEST_ERRORS = 20
 
 export const MAX_DAYS = 90
 
@@ -54,8 +55,11 @@ function errors(rows, names, column, nameOf, action) {
 }
 
 // The gateway sends the id of one call for each operation, status and period.
+// Beyond the latest errors, each row keeps the latest one of each kind, so that a frequent error hides no other.
 function recentErrors(rows, column, nameOf) {
-	const all = rows.flatMap(row => (row.recent ?? []).map(error => ({...error, row}))).sort((x, y) => y.time - x.time).slice(0, 20)
+	const isLatestOfKind = (error, {recent}) => error === recent.find(({status, fault}) => status === error.status && fault === error.fault)
+	const all = rows.flatMap(row => (row.recent ?? []).map(error => ({...error, row, isLatestOfKind: isLatestOfKind(error, row)})))
+		.sort((x, y) => y.time - x.time).filter((error, i) => i < LATEST_ERRORS || error.isLatestOfKind).slice(0, 100)
 	return all.length > 0 && [el('h3', {}, 'Recent errors'), table('Recent errors', ['Time', column, 'Operation', 'Status', 'Calls', 'Request id of one'], all.map(({row, time, operation, status, fault, calls, requestId}) =>
 		[moment(time), nameOf(row), operation ?? '–', fault ? `${status}, code ${fault}` : String(status), calls, requestId ? el('code', {}, requestId) : '–']))]
 }

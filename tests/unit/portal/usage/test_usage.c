@@ -343,6 +343,36 @@ static void an_event_that_spans_midnight_counts_for_its_first_day(void **state)
 		assert_non_null(strstr(l->subject, ".2026-11"));
 }
 
+static void repeated_errors_leave_the_latest_of_each_other_kind(void **state)
+{
+	struct scene *s = *state;
+	const char *total;
+	const struct json *recent;
+	size_t n;
+
+	put_both(s);
+	store(s, YESTERDAY, "{" KEY ",'count':1,'status':404,'requestId':'yesterday'}");
+	total = total_add(s->a, NULL,
+		lines_of(s, 1, TODAY,
+			"{" KEY ",'count':1,'status':500,'requestId':'first'},"
+			"{" KEY ",'count':1,'status':500,'requestId':'second'}"));
+	for (int i = 2; i <= 100; i++)
+		total = total_add(s->a, total,
+			lines_of(s, i, TODAY,
+				arena_printf(s->a,
+					"{" KEY
+					",'count':9,'status':429,'fault':900804,'requestId':'limit%d'}",
+					i)));
+	vec_add(s->a, &s->totals, arena_dup(s->a, total));
+	recent = of_first_row(ask(s, "GET", USAGE, NULL), "recent");
+	n = json_len(recent);
+	assert_in_range(n, 10, 40);
+	assert_string_equal(text_of(json_at(recent, 0), "requestId"), "limit100");
+	assert_string_equal(text_of(json_at(recent, 1), "requestId"), "limit99");
+	assert_string_equal(text_of(json_at(recent, n - 2), "requestId"), "second");
+	assert_string_equal(text_of(json_at(recent, n - 1), "requestId"), "yesterday");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -362,6 +392,7 @@ int main(void)
 		SCENE_TEST(total_always_fits_into_a_message),
 		SCENE_TEST(removed_operation_names_its_callers),
 		SCENE_TEST(an_event_that_spans_midnight_counts_for_its_first_day),
+		SCENE_TEST(repeated_errors_leave_the_latest_of_each_other_kind),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
