@@ -1,6 +1,6 @@
 // Plans: their numbers, and the choice among them.
 import {confirmation} from './action.js'
-import {el, select, soft} from './dom.js'
+import {el, select, show, soft} from './dom.js'
 import {markdown} from './markdown.js'
 import {limitText} from './words.js'
 
@@ -33,14 +33,21 @@ export function reasonField(label) {
 }
 
 // A dialog with one radio button for each plan. act gets the chosen name, and the reason for a plan that needs approval.
-export function choosePlan({heading, text, verb, plans, current, chosen = current, marksApproval}, act) {
+// warningOf(name) returns a sentence about the change to another plan, or null.
+export function choosePlan({heading, text, verb, plans, current, chosen = current, marksApproval, warningOf}, act) {
 	const option = (name, content) => el('label', {}, el('input', {type: 'radio', name: 'plan', value: name, checked: name === chosen}), el('div', {}, content))
 	const reason = reasonField('Why do you need it? The publisher reads this.')
 	const name = () => options.querySelector(':checked').value
-	const showReason = () => { reason.view.hidden = !marksApproval || name() === current || !planNamed(plans, name())?.approval }
-	const options = el('fieldset', {class: 'plans', onchange: showReason}, el('legend', {}, 'Plan'),
+	const wayBack = marksApproval && planNamed(plans, current)?.approval && `To return to ${planTitle(plans, current)}, you will need a publisher’s approval.`
+	const warnings = el('div', {'aria-live': 'polite'})
+	function showEffects() {
+		const isChange = name() !== current
+		reason.view.hidden = !marksApproval || !isChange || !planNamed(plans, name())?.approval
+		show(warnings, isChange && [warningOf(name()), wayBack].filter(Boolean).map(warning => el('p', {class: 'bad'}, warning)))
+	}
+	const options = el('fieldset', {class: 'plans', onchange: showEffects}, el('legend', {}, 'Plan'),
 		!planNamed(plans, current) && option(current, [el('strong', {}, current), el('span', {class: 'soft'}, 'The present plan. It is not offered any more, so there is no way back.')]),
-		plans.map(plan => option(plan.name, planView(plan, marksApproval && plan.name !== current))))
-	showReason()
-	return confirmation(verb, [el('h2', {}, heading), options, reason.view, soft(text)], () => act(name(), reason.read()))
+		plans.map(plan => option(plan.name, planView(plan, Boolean(marksApproval)))))
+	showEffects()
+	return confirmation(verb, [el('h2', {}, heading), options, warnings, reason.view, soft(text)], () => act(name(), reason.read()))
 }

@@ -1,8 +1,8 @@
 // The quota that remains.
 import {el} from './dom.js'
-import {planNamed} from './plans.js'
+import {planNamed, planTitle} from './plans.js'
 import {MAX_DAYS, quotaText, share} from './usage.js'
-import {DAY_S, now} from './words.js'
+import {DAY_S, moment, now} from './words.js'
 
 // Those that gateways have reported, the latest first. Older totals have only planQuota.
 const seenQuotas = row => [...Object.values(row?.planQuotas ?? {}), row?.planQuota].filter(Boolean).sort((x, y) => (y.time ?? 0) - (x.time ?? 0))
@@ -34,6 +34,18 @@ function costView(plan, plans, seen) {
 	const costMeter = (quota, limit) => meter(quota, limit, 'Cost units left', 'Cost units: ')
 	if (plan?.limit?.cost) return costMeter(currentQuota(plan.limit, 'cost', plans, seen ? [seen] : []), plan.limit.cost)
 	return seen && !plans.some(({limit}) => limit?.cost === seen.limit) ? costMeter(seen, seen.limit) : null
+}
+
+// Returns a sentence if the calls already made exceed the quota of the plan `name`, or may do so. row: of a usage report, if there is one.
+export function quotaWarning(plans, current, name, row) {
+	const limit = planNamed(plans, name)?.limit
+	if (!limit || limit.soft) return null
+	const quotas = [currentQuota(limit, 'count', plans, seenQuotas(row)), limit.cost && row?.costQuota && currentQuota(limit, 'cost', plans, [row.costQuota])]
+	const usedUp = quotas.find(quota => quota?.remaining === 0)
+	if (usedUp) return `The calls already made use up the quota of ${planTitle(plans, name)}, so all calls will get status 429 until ${moment(usedUp.resets)}.`
+	const present = planNamed(plans, current)?.limit
+	const isSmaller = sharesCounter(limit, present) && (present.soft || ['count', 'cost', 'bytes'].some(measure => limit[measure] < (present[measure] ?? Infinity)))
+	return isSmaller ? `The calls already made in this period count towards ${planTitle(plans, name)}. If they exceed its quota, all calls will get status 429 until the period ends.` : null
 }
 
 // Returns how many days of usage cover the window of a plan's quota.

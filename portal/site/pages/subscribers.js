@@ -3,6 +3,7 @@ import {button, confirmation} from './action.js'
 import {el, soft, table} from './dom.js'
 import {subscriptionEffects} from './effects.js'
 import {choosePlan, hasPlans, planLimit, planSummary, planTitle, reasonField} from './plans.js'
+import {quotaWarning} from './quota.js'
 import {ask, get, isGlobalPublisher, portal, publisher} from './server.js'
 import {mailLink, ownerText} from './team.js'
 import {SUBSCRIPTION_STATES} from './words.js'
@@ -46,7 +47,7 @@ export function decisions(plans, {id, name, owner, status, policy, requestedPoli
 }
 
 const moveButton = (plans, {id, name, policy}, again) => plans.some(plan => plan.name !== policy) && button('Change plan', () =>
-	choosePlan({heading: `Plan of ${name}`, verb: 'Change plan', plans, current: policy,
+	choosePlan({heading: `Plan of ${name}`, verb: 'Change plan', plans, current: policy, warningOf: plan => quotaWarning(plans, policy, plan),
 		text: 'Its keys and tokens get the plan within 5 seconds.'},
 	plan => move(id, plan).then(again)))
 

@@ -32,6 +32,6 @@ export function subscriptionsView({subscriptions, suspensionReason}, rows, again
 		const isEnded = api.state === 'RETIRED'
 		const quota = rows && status === 'UNBLOCKED' && !isEnded && quotaView(subscription, rowOf(rows, subscription))
 		return [apiCell(api), planSummary(api.plans, policy, requestedPolicy), quota || '–', isEnded ? 'Ended' : suspensionReason ? 'Suspended' : SUBSCRIPTION_STATES[status],
-			el('div', {class: 'actions'}, changeButton(subscription, again), button('Unsubscribe', () => unsubscribe(subscription, again)))]
+			el('div', {class: 'actions'}, changeButton(subscription, rowOf(rows, subscription), again), button('Unsubscribe', () => unsubscribe(subscription, again)))]
 	}))
 }

@@ -2,6 +2,7 @@
 import {button} from './action.js'
 import {el} from './dom.js'
 import {choosePlan, planNamed, planTitle} from './plans.js'
+import {quotaWarning} from './quota.js'
 import {ask, store} from './server.js'
 import {apiText, day, DAY_S, now} from './words.js'
 
@@ -13,14 +14,16 @@ const canChange = ({status, api}) => status === 'UNBLOCKED' && ['PUBLISHED', 'PR
 const allowsMore = (limit, than, measure) => !limit[measure] || limit[measure] > than[measure] || limit[measure] / limit.seconds > than[measure] / than.seconds
 const isLarger = ({limit}, than) => !limit || ['count', 'cost'].some(measure => than[measure] && allowsMore(limit, than, measure))
 
-function planDialog({id, api, policy}, verb, chosen, again) {
+function planDialog({id, api, policy}, verb, chosen, again, row) {
 	return choosePlan({heading: `Plan for ${apiText(api)}`, verb, plans: api.plans, current: policy, chosen, marksApproval: true,
+		warningOf: name => quotaWarning(api.plans, policy, name, row),
 		text: 'Your keys and tokens get the new plan within 5 seconds. Until an approval, the present plan stays.'},
 	(name, reason) => ask('PUT', store(`/subscriptions/${id}`), {throttlingPolicy: name, reason}).then(again))
 }
 
-export const changeButton = (subscription, again) => canChange(subscription) && subscription.api.plans.some(plan => plan.name !== subscription.policy)
-	&& button('Change plan', () => planDialog(subscription, 'Change plan', subscription.requestedPolicy ?? subscription.policy, again))
+// row: of a usage report, or nothing without calls.
+export const changeButton = (subscription, row, again) => canChange(subscription) && subscription.api.plans.some(plan => plan.name !== subscription.policy)
+	&& button('Change plan', () => planDialog(subscription, 'Change plan', subscription.requestedPolicy ?? subscription.policy, again, row))
 
 // Null if there is no larger plan.
 export function upgradeView(subscription, again) {

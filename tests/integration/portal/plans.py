@@ -98,7 +98,24 @@ def team_keeps_the_application(person: Person, api: str, client: str) -> None:
     person.picture("quota")
 
 
-def publisher_changes_the_plan(person: Person, client: str) -> None:
+def subscriber_is_warned_of_a_smaller_plan(person: Person, application: str) -> None:
+    sign_in(person, "cat", application)
+    person.click("Change plan", "button")
+    person.see("Needs approval", "dialog//label[contains(., 'business')]")
+    assert "To return" not in person.see("Cancel", "dialog").text
+    person.click("Gold", "dialog//label")
+    assert "429" not in person.see("To return to business, you will need a publisher’s approval.", "dialog").text
+    person.click("starter", "dialog//label")
+    person.see("use up the quota of starter, so all calls will get status 429 until", "dialog")
+    person.check("smaller-plan")
+    # Without figures, the rule is stated for a smaller plan with the same counter.
+    smaller, larger = person.driver.execute_async_script("""
+        const plans = [5, 50].map(count => ({name: `p${count}`, limit: {count, seconds: 86400}}))
+        import('/devportal/quota.js').then(({quotaWarning}) => [quotaWarning(plans, 'p50', 'p5'), quotaWarning(plans, 'p5', 'p50')]).then(arguments[0])""")
+    assert "count towards p5" in smaller and larger is None, (smaller, larger)
+
+
+def publisher_changes_the_plan(person: Person, client: str, application: str) -> None:
     before = token_get(client)
     sign_in(person, "ann", "/devportal/publisher")
     assert CONTACT in person.see("Plan business instead of starter", "tr").text
@@ -106,7 +123,9 @@ def publisher_changes_the_plan(person: Person, client: str) -> None:
     person.click("Approve", "button")
     person.see("No subscription waits")
     person.wait("the larger plan", lambda _: statuses(before, 1) == [200])
+    subscriber_is_warned_of_a_smaller_plan(person, application)
 
+    sign_in(person, "ann", "/devportal/publisher")
     person.click("v1", "a")
     person.click("Change plan", "button")
     person.click("starter", "dialog//label")
@@ -214,8 +233,9 @@ def main() -> None:
     try:
         api = visitor_compares_plans(person)
         client = subscriber_reaches_the_limit(person, api)
+        application = person.driver.current_url.removeprefix(PORTAL)
         team_keeps_the_application(person, api, client)
-        publisher_changes_the_plan(person, client)
+        publisher_changes_the_plan(person, client, application)
         publisher_deprecates_and_undoes_it(person, api)
         publisher_joins_an_import_and_undoes_it(person)
         team_manages_only_its_apis(person, client)
