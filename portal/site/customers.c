@@ -83,8 +83,8 @@ static struct vec owners_list(struct txn *t)
 	return owners;
 }
 
-/* Returns the owners whose name or address contains the text. A user without an application is
- * found by the whole name, and can then be suspended. */
+/* Returns the owners whose name or address contains the text, beginning with the one of exactly
+ * that name. A user without an application is found only by the whole name. */
 static struct vec owners_search(struct txn *t, const char *text)
 {
 	const bool sees_all = caller_publishes_all(&t->caller);
@@ -93,12 +93,14 @@ static struct vec owners_search(struct txn *t, const char *text)
 
 	if (!text || !*text)
 		return owners;
-	if (sees_all && !vec_has_str(&owners, text) && binding_watched(t, t->arena, text).user)
+	if (vec_has_str(&owners, text) || (sees_all && binding_watched(t, t->arena, text).user))
 		vec_add(t->arena, &found, arena_dup(t->arena, text));
 	vec_foreach (char *, owner, &owners) {
 		AUTO(arena_auto) struct arena *scratch = arena_new();
 		const char *email = binding_watched(t, scratch, owner).email;
 
+		if (str_eq(owner, text))
+			continue;
 		if (strcasestr(owner, text) || (email && strcasestr(email, text)))
 			vec_add(t->arena, &found, owner);
 	}

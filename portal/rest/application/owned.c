@@ -325,14 +325,15 @@ static struct vec owner_groups(struct txn *t, const char *owner, struct vec stor
 	return groups;
 }
 
-static bool name_is_free(struct txn *t, const struct application *app)
+/* If the owner has another application of that name, responds with 409 and the remedy. */
+static bool name_is_free(struct txn *t, const struct application *app, const char *remedy)
 {
 	const char *existing_id = application_named(t, app->owner, app->name);
 
 	if (!existing_id || str_eq(existing_id, app->id))
 		return true;
-	fault_reply(t, 409, "%s already has an application \"%s\": use that one, or another name",
-		app->owner, app->name);
+	fault_reply(
+		t, 409, "%s already has an application \"%s\": %s", app->owner, app->name, remedy);
 	return false;
 }
 
@@ -367,8 +368,41 @@ static bool subscriptions_may_move(struct txn *t, const struct application *app)
 	return true;
 }
 
+/* Returns whether the user, who may be NULL, is that owner or a member of that group. */
+static bool user_is_of_owner(struct txn *t, const char *user, const char *owner)
+{
+	struct binding b;
+	struct vec groups;
+
+	if (str_eq(user, t->caller.user))
+		return owner_includes(owner, &t->caller);
+	if (!user || !owner_group(owner))
+		return str_eq(user, owner);
+	b = binding_watched(t, t->arena, user);
+	groups = binding_groups(t->arena, &b, (struct vec){ .n = 0 });
+	return vec_has_str(&groups, owner_group(owner));
+}
+
+/* Stops mail to the people who lose access to the application. The new owner replaces them, unless
+ * that is a group, which has no address. */
+static void recipients_transfer(struct txn *t, struct application *app, const char *owner)
+{
+	const char *former_address = binding_watched(t, t->arena, app->owner).email;
+
+	if (app->contact && str_eq_nocase(app->contact, former_address) &&
+		!user_is_of_owner(t, app->owner, owner))
+		app->contact = binding_watched(t, t->arena, owner).email;
+	vec_foreach (struct subscription *, s, &app->subscriptions)
+		if (!user_is_of_owner(t, s->user, owner))
+			s->user = owner_group(owner) ? NULL : owner;
+}
+
 bool application_transfer(struct txn *t, struct application *app, const char *owner)
 {
+	const char *remedy = arena_printf(t->arena,
+		"delete that one, or rename this one by sending {\"name\": \"NEW\"} to PUT /api/am/store/v1/applications/%s",
+		app->id);
+
 	if (owner_group(app->owner) && t->caller.role != ROLE_ADMIN) {
 		fault_reply(t, 403,
 			"application \"%s\" belongs to group \"%s\": ask an administrator to change its owner",
@@ -378,11 +412,14 @@ bool application_transfer(struct txn *t, struct application *app, const char *ow
 	/* An owner must not escape a suspension by giving the application away. */
 	if (t->caller.role != ROLE_ADMIN && !suspension_require_none(t, app->owner))
 		return false;
+	if (!owner_is_allowed(t, owner))
+		return false;
+	recipients_transfer(t, app, owner);
 	/* The keys must not keep the former owner's groups, so owner_groups gets an empty list. */
 	app->owner = owner;
 	for (int type = 0; type < KEY_TYPES; type++)
 		app->keys[type].groups = owner_groups(t, owner, (struct vec){ .n = 0 });
-	return owner_is_allowed(t, owner) && name_is_free(t, app) && owner_has_room(t, owner) &&
+	return name_is_free(t, app, remedy) && owner_has_room(t, owner) &&
 	       (t->caller.role == ROLE_ADMIN ||
 		       (subscriptions_may_move(t, app) && plans_claim_all(t, app)));
 }
@@ -502,7 +539,7 @@ static bool read_name(struct txn *t, const struct json *from, struct application
 		fault_reply(t, 400, "name: expected 1 to 200 bytes without control characters");
 		return false;
 	}
-	return name_is_free(t, app);
+	return name_is_free(t, app, "use that one, or another name");
 }
 
 static bool read_contact(struct txn *t, const struct json *from, struct application *app)

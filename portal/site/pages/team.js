@@ -1,7 +1,7 @@
 // The owner of an application, a person or a group, and its contact address.
 import {confirmation, form} from './action.js'
 import {el, facts, select, soft} from './dom.js'
-import {ask, store} from './server.js'
+import {ask, get, portal, store} from './server.js'
 
 const GROUP = 'group:'
 
@@ -22,16 +22,32 @@ export function ownerFields(who) {
 		read: () => ({owner: owner.value, contact: contact.value.trim()})}
 }
 
-// Administrators may name any user or group.
+// Returns whether the owner has signed in or has an application. Throws for an unknown user, because nobody would see the application any more.
+// The REST API accepts any name, so that scripts can prepare for people who have not signed in yet.
+async function ownerIsKnown(owner) {
+	const {customers: [first]} = await get(portal(`/customers?${new URLSearchParams({q: owner, limit: 1})}`))
+	if (first?.owner === owner) return true
+	if (groupOf(owner)) return false
+	const remedy = first?.email?.toLowerCase() === owner.toLowerCase() ? `That is the address of the user “${first.owner}”, so enter this name.` : 'Check the user name, or ask the person to sign in first.'
+	throw new Error(`Nobody has signed in as “${owner}”. ${remedy}`)
+}
+
+// Administrators may name any group, and any user whom the portal knows.
 function transferForm({id, name, owner: present}, who, again) {
 	const isAdmin = who.role === 'admin'
 	if (!isAdmin && (groupOf(present) || !teamsOf(who).length)) return null
-	const owner = isAdmin ? el('input', {required: true, placeholder: 'ann, or group:payments'}) : select({}, groupOptions(who))
-	return form(el('label', {}, 'New owner', owner), 'Transfer', () => confirmation('Transfer', [
-		el('h2', {}, `Give ${name} to ${ownerText(owner.value)}?`),
-		el('p', {}, 'Its keys stay valid. The new owner can read its usage, replace its keys and delete it. Only an administrator can undo this.'),
-		groupOf(owner.value) && el('p', {}, 'New tokens get a scope that needs a group only if it is this group.'),
-	], () => ask('POST', `/api/am/admin/v0.16/applications/${id}/change-owner?owner=${encodeURIComponent(owner.value.trim())}`).then(again)), 'row')
+	const input = isAdmin ? el('input', {required: true, placeholder: 'ann, or group:payments'}) : select({}, groupOptions(who))
+	return form(el('label', {}, 'New owner', input), 'Transfer', async () => {
+		const owner = input.value.trim()
+		const isKnown = teamsOf(who).includes(groupOf(owner)) || await ownerIsKnown(owner)
+		return confirmation('Transfer', [
+			el('h2', {}, `Give ${name} to ${ownerText(owner)}?`),
+			!isKnown && el('p', {class: 'bad'}, 'This team has no application yet. Check its name, because only its members and administrators will see the application.'),
+			el('p', {}, 'Its keys stay valid. The new owner can read its usage, replace its keys and delete it. Only an administrator can undo this.'),
+			groupOf(owner) && el('p', {}, 'New tokens get a scope that needs a group only if it is this group.'),
+			el('p', {}, 'Check its contact afterwards: the portal replaces only the verified address of an owner who loses access.'),
+		], () => ask('POST', `/api/am/admin/v0.16/applications/${id}/change-owner?owner=${encodeURIComponent(owner)}`).then(again))
+	}, 'row')
 }
 
 export const ownerView = (application, who, again) => [

@@ -1,4 +1,5 @@
 /* Applications that belong to a group. */
+#include "portal/core/application.h"
 #include "portal/people/binding.h"
 #include "tests/unit/portal/rest/scene.h"
 
@@ -187,6 +188,87 @@ static void publishers_see_the_contact_address(void **state)
 	assert_null(strstr(ask(s, "GET", subscribers, NULL).text, "contact"));
 }
 
+/* Stores the binding of a user who has signed in, and is in one group. */
+static void user_put(struct scene *s, const char *user, const char *group)
+{
+	put(s, arena_printf(s->a,
+		       "{'apiVersion':'v1','kind':'ConfigMap','metadata':{'namespace':'wso2','name':'%s'},"
+		       "'data':{'user':'%s','email':'%s@example.com','groups':'[\\\"%s\\\"]'}}",
+		       binding_object(&(struct txn){ .arena = s->a }, user), user, user, group));
+}
+
+static void a_transfer_replaces_the_former_owners_address(void **state)
+{
+	static const struct {
+		const char *contact;
+		const char *owner;
+		const char *new_contact;
+		const char *recipient; /* of mail, whenever a group owns the application */
+	} cases[] = {
+		{ "ann@example.com", "bob", "bob@example.com", "bob" },
+		{ "Ann@Example.com", "newcomer", NULL, "newcomer" },
+		{ "ann@example.com", "group:lab", NULL, NULL },
+		{ "ann@example.com", "group:shop", "ann@example.com", "ann" },
+		{ "till@example.com", "bob", "till@example.com", "bob" },
+		{ "", "bob", NULL, "bob" },
+	};
+	struct scene *s = *state;
+	const char *api = put_running(s, "Shop", "v1", "");
+
+	user_put(s, "ann", "shop");
+	user_put(s, "bob", "lab");
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		const struct subscription *subscription;
+		struct application app;
+		const char *id;
+
+		as_member(s, "ann", "shop");
+		id = create(s, arena_printf(s->a, "{'name':'till%zu','contact':'%s'}", i,
+				       cases[i].contact));
+		subscribe(s, id, api);
+		as("admin", ROLE_ADMIN);
+		assert_int_equal(transfer(s, id, cases[i].owner).status, 200);
+		application_decode(
+			s->a, indexer_get(s->portal.applications, s->a, "wso2", id), &app);
+		subscription = app.subscriptions.at[0];
+		assert_true(str_eq(app.contact, cases[i].new_contact));
+		assert_true(str_eq(subscription->user, cases[i].recipient));
+	}
+}
+
+static void a_transfer_with_a_taken_name_names_a_remedy_that_works(void **state)
+{
+	struct scene *s = *state;
+	struct answer refusal;
+	const char *id;
+
+	as_member(s, "ann", "shop");
+	create(s, "{'name':'till','owner':'group:shop'}");
+	id = create(s, "{'name':'till'}");
+	refusal = transfer(s, id, "group:shop");
+	assert_int_equal(refusal.status, 409);
+	assert_non_null(
+		strstr(refusal.text, arena_printf(s->a, "PUT " STORE "/applications/%s", id)));
+	assert_int_equal(below(s, "PUT", id, "", "{'name':'second till'}").status, 200);
+	assert_int_equal(transfer(s, id, "group:shop").status, 200);
+}
+
+/* The page asks for one result to learn whether a new owner exists. */
+static void a_search_of_owners_begins_with_the_exact_name(void **state)
+{
+	struct scene *s = *state;
+	const struct json *found;
+
+	as_member(s, "hanna", "");
+	create(s, "{'name':'till'}");
+	as_member(s, "na", "");
+	create(s, "{'name':'till'}");
+	as("admin", ROLE_ADMIN);
+	found = ask(s, "GET", SITE "/customers?q=na&limit=1", NULL).json;
+	assert_string_equal(text_of(json_first(json_get(found, "customers")), "owner"), "na");
+	assert_int_equal(json_get_int(found, "total", 0), 2);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -196,6 +278,9 @@ int main(void)
 		SCENE_TEST(a_transfer_keeps_the_keys_and_only_administrators_undo_it),
 		SCENE_TEST(a_shared_key_has_only_the_scopes_of_its_group),
 		SCENE_TEST(publishers_see_the_contact_address),
+		SCENE_TEST(a_transfer_replaces_the_former_owners_address),
+		SCENE_TEST(a_transfer_with_a_taken_name_names_a_remedy_that_works),
+		SCENE_TEST(a_search_of_owners_begins_with_the_exact_name),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
