@@ -201,6 +201,8 @@ static struct json *operation_json(struct arena *a, const struct operations_sour
 	json_set_str(a, json, "tool", tool_name(from->api, op));
 	if (op->n_examples > 0)
 		json_set_bool(a, json, "mock", true);
+	if (op->sandbox != SIZE_MAX)
+		json_set_bool(a, json, "sandbox", true);
 	if (op->sign_in == SIGN_IN_REQUIRED)
 		json_set_bool(a, json, "signIn", true);
 	if (op->secured) {

@@ -137,6 +137,7 @@ spec:
                       tags: {type: array, x-kubernetes-list-type: atomic, items: {type: string}, description: The operation's tags in the document.}
                       fields: {type: string, description: "The names of parameters and properties, separated by spaces and used for searching."}
                       mock: {type: boolean, description: The gateway responds with an example of the document.}
+                      sandbox: {type: boolean, description: The operation has a backend for sandbox keys.}
                       tool: {type: string, description: "The operation's name as an MCP tool, if it is one."}
                       issuers: {type: array, x-kubernetes-list-type: atomic, items: {type: string}, description: "The issuers whose JWTs the operation accepts, if the portal is not among them."}
                       scopes: {type: array, x-kubernetes-list-type: atomic, items: {type: string}, description: "The operation's scopes. A caller needs one of them, unless allScopes is true."}

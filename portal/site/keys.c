@@ -29,8 +29,14 @@ enum {
 	MAX_APPLICATIONS = 50, /* in one dialog */
 };
 
-/* Describes an API key, with the APIs that it has an active subscription to. A publisher's view has
- * only the APIs that this publisher manages. */
+/* Returns whether the API is known to accept only other credentials. */
+static bool api_refuses_keys(const struct entry *e)
+{
+	return e->security.n > 0 && !vec_has_str(&e->security, "apiKey");
+}
+
+/* Describes an API key, with the APIs that accept it through an active subscription. A publisher's
+ * view has only the APIs that this publisher manages. */
 static struct json *api_key_json(
 	struct txn *t, const struct application *app, const struct long_key *k, bool is_publisher)
 {
@@ -41,7 +47,7 @@ static struct json *api_key_json(
 	vec_foreach (const struct subscription *, s, &covered) {
 		const struct entry *e = catalog_by_id(t->portal->catalog, s->api);
 
-		if (e && subscription_grants(app, s, e, k->type) &&
+		if (e && !api_refuses_keys(e) && subscription_grants(app, s, e, k->type) &&
 			(!is_publisher || caller_publishes(&t->caller, e->gateway)))
 			json_add(apis,
 				json_format(a,
@@ -76,6 +82,16 @@ static struct json *keys_json(struct txn *t, const struct application *app)
 	return list;
 }
 
+/* Returns whether the API is known to refuse every sandbox key. A mock answers any type of key. */
+static bool api_lacks_sandbox(const struct entry *e)
+{
+	json_foreach (operation, e->operations)
+		if (json_get_bool(operation, "sandbox", false) ||
+			json_get_bool(operation, "mock", false))
+			return false;
+	return e->api.name && e->operations;
+}
+
 static struct json *subscriptions_json(struct txn *t, const struct application *app)
 {
 	struct json *list = json_array(t->arena);
@@ -89,14 +105,15 @@ static struct json *subscriptions_json(struct txn *t, const struct application *
 					"{'id':%s,'status':%s,'policy':%s,'requestedPolicy':%s,'policyChanged':%l,'since':%l,"
 					"'formerPolicy':%s,'reason':%s,'decision':%j,"
 					"'api':{'id':%s,'title':%s,'version':%s,'state':%s,'sunset':%l,'security':%j,"
-					"'plans':%j,'successor':%j,'qualifier':%s}}",
+					"'plans':%j,'successor':%j,'qualifier':%s,'lacksSandbox':%b}}",
 					s->id, s->status, s->policy, s->requested_policy,
 					s->policy_changed_s, s->since_s, s->former_policy,
 					s->reason, plan_decision_json(t->arena, &s->decision),
 					e->id, e->title, e->version, lifecycle_name(e->state),
 					e->sunset_s, json_of_texts(t->arena, &e->security),
 					plans_offered(t->arena, e, &t->caller),
-					site_successor(t, e), site_qualifier(t, e)));
+					site_successor(t, e), site_qualifier(t, e),
+					api_lacks_sandbox(e)));
 	}
 	return list;
 }

@@ -68,13 +68,24 @@ function keysView(application, report, again) {
 		soft('“Try it” in the reference has short-lived credentials of its own. Its calls count as usage, but not as calls of these keys.')]
 }
 
+// {type, note}: the choice between production and sandbox, and a note about the APIs that have no sandbox.
+function keyTypeField(subscriptions) {
+	const without = subscriptions.map(({api}) => api).filter(api => api.lacksSandbox)
+	const isUseless = without.length > 0 && without.length === subscriptions.length
+	const note = el('div', {'aria-live': 'polite'})
+	const showNote = () => show(note, type.value === 'SANDBOX' && without.length > 0 && soft(`A sandbox key gets status 403 from APIs that have no sandbox: ${apiNames(without)}.`))
+	const type = el('select', {onchange: showNote}, el('option', {value: 'PRODUCTION'}, 'Production'),
+		el('option', {value: 'SANDBOX', disabled: isUseless}, isUseless ? 'Sandbox (its APIs have none)' : 'Sandbox'))
+	return {type, note}
+}
+
 function keyForm({id, subscriptions}, again) {
 	const takesApiKeys = subscriptions.some(({api}) => api.security.includes('apiKey'))
 	const name = el('input', {maxlength: 50, placeholder: 'Where it is used'})
-	const apis = select({multiple: true}, subscriptions.filter(({status}) => status === 'UNBLOCKED').map(({api}) => [api.id, apiText(api)]))
+	const apis = select({multiple: true}, subscriptions.filter(({api, status}) => status === 'UNBLOCKED' && api.security.includes('apiKey')).map(({api}) => [api.id, apiText(api)]))
 	const apisField = el('label', {hidden: true}, 'Only for these APIs (optional)', apis)
 	const kind = select({onchange: () => { apisField.hidden = kind.value !== 'apiKey' || apis.length < 2 }}, [['secret', 'Secret, to fetch tokens'], ['apiKey', 'API key']])
-	const type = select({}, [['PRODUCTION', 'Production'], ['SANDBOX', 'Sandbox']])
+	const {type, note} = keyTypeField(subscriptions)
 	const days = select({}, [[30, 'In 30 days'], [90, 'In 90 days'], [365, 'In a year'], [0, 'Never']], 365)
 	const shown = el('div', {'aria-live': 'polite'}) // stays when the button is pressed again
 	return [form([el('label', {}, 'Name of the key', name), takesApiKeys && el('label', {}, 'Kind', kind), el('label', {}, 'Backend', type), el('label', {}, 'Expires', days), apisField], 'Add a key', async () => {
@@ -82,7 +93,7 @@ function keyForm({id, subscriptions}, again) {
 		shown.prepend(el('div', {class: 'panel'}, await newKey(id, {kind: kind.value, days: Number(days.value), keyType: type.value, apiIds, name: name.value.trim() || undefined})))
 		name.value = ''
 		await again()
-	}, 'row'), shown]
+	}, 'row'), note, shown]
 }
 
 // ---- the page ----
@@ -123,7 +134,7 @@ export async function applicationPage(main, id) {
 		show(keys, keysView(current, report, again))
 		show(subscriptions, subscriptionsView(current, report?.rows, again))
 		show(foot, deleteButton(current))
-		show(owner, ownerView(current, who, again))
+		show(owner, ownerView(current, who, again), contactForm(current))
 	}
 	fill(application)
 	show(main, el('h1', {}, application.name), news,
@@ -131,7 +142,7 @@ export async function applicationPage(main, id) {
 		keys, keyForm(application, again),
 		el('h2', {}, 'Subscriptions'), subscriptions,
 		usageView({path, days: DAYS, first: usage, column: 'API', nameOf: apiName, details: byApi, action, empty: 'No calls in this period. A call is counted within half a minute.'}),
-		el('h2', {}, 'Owner and contact'), owner, contactForm(application),
+		el('h2', {}, 'Owner and contact'), owner,
 		foot)
 	return application.name
 }

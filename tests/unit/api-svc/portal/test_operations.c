@@ -102,6 +102,24 @@ static void the_scopes_for_soap_are_listed_apart_from_other_alternatives(void **
 		"\"soapScopes\":[[\"read\",\"write\"],[\"admin\"]]");
 }
 
+static void a_sandbox_backend_is_listed(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_new(a);
+	const struct json *operations;
+
+	served_configure(s, "portal", "{}");
+	served_put(s, "ConfigMap", "doc",
+		"'data':{'a.yaml':'{openapi: 3.0.0, info: {title: Store, version: v1}, x-wso2-disable-security: true, "
+		"x-wso2-basePath: /store, x-wso2-production-endpoints: {urls: [http://b]}, paths: {"
+		"/a: {get: {x-wso2-sandbox-endpoints: {urls: [http://c]}}}, /b: {get: {summary: Other}}}}'}");
+	served_settle(s);
+	operations = json_path(served_get(s, KIND_PORTAL_API, "store"), "spec", "operations", NULL);
+	assert_int_equal(json_len(operations), 2);
+	assert_true(json_get_bool(json_at(operations, 0), "sandbox", false));
+	assert_null(json_get(json_at(operations, 1), "sandbox"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -109,6 +127,7 @@ int main(void)
 		cmocka_unit_test(all_scopes_of_a_rule_are_listed_as_required),
 		cmocka_unit_test(a_limit_is_listed_with_what_it_counts_by),
 		cmocka_unit_test(the_scopes_for_soap_are_listed_apart_from_other_alternatives),
+		cmocka_unit_test(a_sandbox_backend_is_listed),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
