@@ -68,13 +68,16 @@ export async function customersPage(main) {
 		show(list, customers.length ? table('Customers', ['Customer', 'Plans', 'Calls', 'Succeeded', 'State', ...maySuspend ? ['Action'] : []], customers.map(customer =>
 			[ownerCell({...customer, contact: customer.email}), plansCell(customer.subscriptions), customer.calls ?? '–', customer.succeeded ?? '–',
 				stateCell(customer.suspension), ...maySuspend ? [suspensionButton(customer, () => read(offset))] : []]))
-			: soft('No customer was found.', maySuspend && ' To find a person without an application, enter the whole user name.'),
+			: soft('No customer was found.'),
 		pager(total))
 	}
 
 	await read(0)
 	show(main, el('h1', {}, 'Customers'),
-		el('form', {class: 'row', onsubmit: event => event.preventDefault()}, el('label', {}, 'Name or address', search), el('label', {}, 'Calls in', month), download), notes, list,
+		el('form', {class: 'row', onsubmit: event => event.preventDefault()}, el('label', {}, 'Name or address', search), el('label', {}, 'Calls in', month), download),
+		soft(maySuspend ? 'This list has the owners who have an application now, or are suspended. To find another person, enter the whole user name.' : 'This list has the owners who subscribe to your APIs now.',
+			' The CSV has all calls of the month, including those of former customers.'),
+		notes, list,
 		el('p', {}, el('a', {href: portal('/subscriptions.csv'), download: 'subscriptions.csv'}, 'Export all subscriptions')))
 	return 'Customers'
 }
