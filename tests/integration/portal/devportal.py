@@ -1,4 +1,5 @@
 """What people do at the portal's pages, in a real Chromium: devportal.py TEST. test_devportal.sh runs it."""
+import hashlib
 import json
 import os
 import pathlib
@@ -239,6 +240,18 @@ def idle_key_extends_the_report(person: Person) -> None:
     assert re.search("not in 2[56] days", person.see("Secret 2", "tr").text)  # midnight may have passed
 
 
+def frequent_error_hides_no_other(person: Person) -> None:
+    """The page joins the errors of several APIs. Two of them have many 429s, and one has an earlier 500."""
+    limited = [{"time": 100 - i, "status": 429, "fault": 900804, "calls": 1} for i in range(12)]
+    failed = {"time": 1, "status": 500, "fault": 0, "calls": 1, "requestId": "id-of-the-500"}
+    report = {"days": 1, "series": [{"from": 0, "ok": 0, "request": 24, "gateway": 0, "backend": 1}],
+              "rows": [{"errors": {}, "recent": limited}, {"errors": {}, "recent": [*limited, failed]}]}
+    person.driver.execute_script("""
+        import(new URL('usage.js', document.querySelector('script[type=module]').src)).then(({usageView}) =>
+            document.body.append(usageView({days: 1, first: Promise.resolve(arguments[0]), column: 'API', nameOf: () => '', details: () => null})))""", report)
+    assert person.see("id-of-the-500", "table").text.count("429") == 20
+
+
 def keys_and_usage(person: Person) -> None:
     person.go("/devportal")
     person.see("Online-Store", "a")
@@ -282,6 +295,33 @@ def keys_and_usage(person: Person) -> None:
     person.click("Applications", "a")
     person.see("Subscribed to 1 API")
     person.check("applications")
+    frequent_error_hides_no_other(person)
+
+
+def key_is_not_named_at_an_api_for_tokens(person: Person) -> None:
+    """Begins on the page of an application that subscribes to Stock. Online-Store accepts only tokens, and has a mock."""
+    application = person.driver.current_url.removeprefix(PORTAL)
+    person.go("/devportal")
+    person.click("Online-Store", "a")
+    panel = person.see("Get a key", "section[@aria-label='Your access']//details[not(.//details)]")
+    if not panel.get_attribute("open"):
+        panel.find_element(By.TAG_NAME, "summary").click()
+    person.click("Scanner", "option")
+    person.click("Get a key", "button")
+    person.see("Copy the secret now")
+    person.go(application)
+    person.click("Sandbox", "option")
+    person.see("APIs that have no sandbox: Stock v1.")
+    person.click("Production", "option")
+    person.write("input[placeholder='Where it is used']", "Shelf")
+    person.click("API key", "option")
+    person.click("Add a key", "button")
+    person.click("Revoke", "tr[contains(., 'Secret 1')]//button")
+    assert "refused at Online-Store v1.0.0 within" in person.confirm()
+    person.click("Unsubscribe", "tr[contains(., 'Online-Store')]//button")
+    assert "stops working" not in person.confirm()
+    person.click("Revoke", "tr[contains(., 'Shelf')]//button")
+    assert "refused at Stock v1 within" in person.confirm()
 
 
 def publisher(person: Person) -> None:
@@ -315,6 +355,8 @@ def publisher(person: Person) -> None:
     person.see("It has a key already")
     person.click("Scanner", "a")
     assert person.see("API key", "table").text.count("Revoke") == 1
+    assert not person.see("Sandbox (its APIs have none)", "option").is_enabled()
+    key_is_not_named_at_an_api_for_tokens(person)
 
     person.go(f"/publisher/apis/{api}/overview")
     person.see_in_usage("Scanner (admin)")
@@ -334,6 +376,7 @@ def publisher(person: Person) -> None:
     person.go(f"/devportal/apis/{api}")
     person.see("ends on 1 Jan 2099")
     leaked_key(person, api, key)
+    transfer(person)
 
 
 def leaked_key(person: Person, api: str, key: str) -> None:
@@ -348,6 +391,38 @@ def leaked_key(person: Person, api: str, key: str) -> None:
     person.click("Scanner", "table[@aria-label='Customers']//a")
     person.see("Scanner", "h1")
     assert not person.driver.find_elements(By.XPATH, "//button[.='Revoke']")
+
+
+def transfer(person: Person) -> None:
+    """Begins on the page of an application."""
+    def begin(owner: str) -> None:
+        person.see("New owner", "label").find_element(By.TAG_NAME, "input").send_keys(Keys.CONTROL, "a", Keys.NULL, owner, Keys.ENTER)
+
+    def save_contact(address: str) -> None:
+        person.write("input[type=email]", address + Keys.ENTER)
+        person.see("Saved.")
+
+    for user in ("ann", "bob"):
+        name = "portal-user-" + hashlib.sha256(user.encode()).hexdigest()[:32]
+        binding = {"apiVersion": "v1", "kind": "ConfigMap", "data": {"user": user, "email": f"{user}@example.com"},
+                   "metadata": {"namespace": "wso2", "name": name, "labels": {"app.kubernetes.io/part-of": "apim.wso2.com"}}}
+        subprocess.run(["kubectl", "create", "-f", "-"], input=json.dumps(binding), text=True, check=True)
+    begin("an")
+    person.see("Nobody has signed in as “an”. Check the user name")
+    begin("group:typo")
+    person.see("This team has no application yet", "dialog")
+    person.click("Cancel", "button")
+    save_contact("ann@example.com")
+    begin("ann")
+    assert "Give Scanner to ann?" in person.confirm()
+    begin("ann@example.com")
+    person.see("That is the address of the user “ann”")
+    begin("bob")
+    person.confirm()
+    assert person.driver.find_element(By.CSS_SELECTOR, "input[type=email]").get_attribute("value") == "bob@example.com"
+    person.click("Customers", "nav/a")
+    person.see("the owners who have an application now")
+    assert "ann@" not in person.see("bob", "table").text
 
 
 def assert_no_errors(person: Person) -> None:
