@@ -202,3 +202,11 @@ void compare_root(struct index *ix, struct root *r)
 	if (compare_is_settled(ix, r))
 		r->trace[0] = r->trace[1] = 0;
 }
+
+void compare_users(struct index *ix, const struct node *n)
+{
+	struct edge *e;
+
+	LIST_FOREACH(e, &n->users, user)
+	compare_root(ix, e->root);
+}

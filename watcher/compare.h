@@ -45,6 +45,9 @@ uint64_t compare_knowledge(const struct edge *e);
 /* Puts the root into the queue or takes it out, as it deserves. */
 void compare_root(struct index *ix, struct root *r);
 
+/* Calls compare_root for each root whose status records the node. */
+void compare_users(struct index *ix, const struct node *n);
+
 /* Nothing differs and the object says that it is Ready. */
 bool compare_is_settled(const struct index *ix, const struct root *r);
 

@@ -1,7 +1,9 @@
 #include "watcher/graph.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
+#include "lib/api/object.h"
 #include "lib/base/attr.h"
 #include "lib/base/clock.h"
 
@@ -319,6 +321,27 @@ void graph_free(struct index *ix)
 			graph_release(ix, n);
 		}
 	}
+}
+
+bool graph_is_watched(const struct index *ix, enum kind kind)
+{
+	if (kind == KIND_READY_ENDPOINTS)
+		kind = KIND_ENDPOINT_SLICE;
+	return kind > KIND_NONE && kind < KIND_COUNT && (ix->kinds & KIND_BIT(kind));
+}
+
+uint64_t graph_version_parse(const char *version)
+{
+	char *end = NULL;
+	uint64_t n = version ? strtoull(version, &end, 10) : 0;
+
+	return end && *end == '\0' ? n : 0;
+}
+
+void graph_uid_copy(char uid[UID_SIZE], const struct json *object)
+{
+	(void)snprintf(
+		uid, UID_SIZE, "%.*s", UID_SIZE - 1, meta_uid(object) ? meta_uid(object) : "");
 }
 
 /* FNV-1a, 64 bits. */

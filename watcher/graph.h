@@ -18,6 +18,7 @@
 
 struct arena;
 struct clock_ops;
+struct json;
 struct root;
 
 LIST_HEAD(edge_list, edge);
@@ -250,6 +251,9 @@ void graph_leave_group(struct index *ix, struct root *r);
 
 void graph_bury_root(struct index *ix, struct root *r);
 
+bool graph_is_watched(const struct index *ix, enum kind kind);
+uint64_t graph_version_parse(const char *version); /* returns 0 unless it is a decimal number */
+void graph_uid_copy(char uid[UID_SIZE], const struct json *object);
 uint64_t graph_fingerprint(const char *text);
 int64_t graph_now_us(const struct index *ix);
 void graph_free(struct index *ix);
