@@ -20,7 +20,7 @@ effects=(
 	builder-svc/registry/{session,client,append,ecr} # HTTP to the registry, and to Amazon for a token
 )
 # The watcher has another shape than a service: only these files of it decide.
-watcher_files='collections|compare|graph|index|jobs|key_check|lease|message|outages|requeue|roots|schedule|upgrade'
+watcher_files='collections|compare|graph|index|jobs|key_check|lease|message|outages|requeue|roots|schedule|strays|upgrade'
 
 # A few pure files may use further symbols. Other pure code cannot call the functions in impure_exports.
 exceptions=(

@@ -15,6 +15,8 @@ enum {
 	 * Security, so that one rollout covers both changes, and lets the portal restore a
 	 * ConfigMap that was deleted by mistake. */
 	INDEX_PORTAL_FIRST_MS = 5000,
+	/* The interval between two searches for objects that no status records. */
+	INDEX_STRAYS_MS = 5000,
 	INDEX_TOMBSTONE_MS = 60 * 1000, /* How long a standby replica remembers deleted objects. */
 };
 

@@ -68,6 +68,7 @@ struct node *graph_node(struct index *ix, enum kind kind, const char *ns, const 
 		return n;
 	n = allocate(ix, node_size(len));
 	LIST_INIT(&n->users);
+	LIST_INIT(&n->linked);
 	n->kind = (uint8_t)kind;
 	n->ns_len = (uint16_t)ns_len;
 	memcpy(n->key, key, len + 1);
@@ -77,10 +78,30 @@ struct node *graph_node(struct index *ix, enum kind kind, const char *ns, const 
 
 void graph_release(struct index *ix, struct node *n)
 {
-	if (n->present || n->root || n->job || n->owned || !LIST_EMPTY(&n->users))
+	if (n->present || n->root || n->job || n->owned || !LIST_EMPTY(&n->users) ||
+		!LIST_EMPTY(&n->linked))
 		return;
 	HASH_DEL(ix->nodes[n->kind], n);
 	release(ix, n, node_size(strlen(n->key)));
+}
+
+void graph_link(struct index *ix, struct node *n, struct node *owner)
+{
+	struct link *before = n->link;
+
+	if (before && before->owner == owner)
+		return;
+	n->link = NULL;
+	if (owner) {
+		n->link = allocate(ix, sizeof(*n->link));
+		*n->link = (struct link){ .node = n, .owner = owner };
+		LIST_INSERT_HEAD(&owner->linked, n->link, entry);
+	}
+	if (before) {
+		LIST_REMOVE(before, entry);
+		graph_release(ix, before->owner);
+		release(ix, before, sizeof(*before));
+	}
 }
 
 const char *node_name(const struct node *n)
@@ -310,6 +331,7 @@ void graph_free(struct index *ix)
 				graph_drop_root(ix, n->root);
 			if (n->job)
 				graph_drop_job(ix, n->job);
+			graph_link(ix, n, NULL);
 		}
 	}
 	for (size_t kind = 0; kind < KIND_COUNT; kind++) {

@@ -22,6 +22,7 @@ struct json;
 struct root;
 
 LIST_HEAD(edge_list, edge);
+LIST_HEAD(link_list, link);
 TAILQ_HEAD(root_list, root);
 TAILQ_HEAD(job_list, job);
 
@@ -39,10 +40,12 @@ enum node_outage {
 
 /* An object, existing or recorded as missing. Freed when nothing refers to it. */
 struct node {
-	UT_hash_handle hh;	/* in index.nodes[kind], by key */
-	struct edge_list users; /* records of it */
-	struct root *root;	/* of our own kinds */
-	struct job *job;	/* of Jobs */
+	UT_hash_handle hh;	 /* in index.nodes[kind], by key */
+	struct edge_list users;	 /* records of it */
+	struct root *root;	 /* of our own kinds */
+	struct job *job;	 /* of Jobs */
+	struct link *link;	 /* to the root that must record it, or NULL */
+	struct link_list linked; /* from the objects that it must record */
 	uint64_t version; /* resourceVersion as last seen, its deletion included; 0: never seen */
 	uint64_t spec;	  /* fingerprint of child_version, of kinds that are watched whole */
 	uint64_t state; /* of child_state; for endpoints, ready slices; for an API, members_part */
@@ -70,6 +73,15 @@ struct edge {
 	uint64_t state;	   /* fingerprint of child_state, of the same kinds as the node's */
 	uint64_t told;	   /* compare_knowledge() that was told last; 0: none */
 	enum edge_role role;
+};
+
+/* From an existing object to the root that its annotation names (lib/plan/stray.h). */
+struct link {
+	LIST_ENTRY(link) entry; /* in owner->linked */
+	struct node *node;
+	struct node *owner;
+	uint64_t told;	/* the owner's version when this was last reported as a stray, or 0 */
+	uint8_t misses; /* consecutive searches that found it unrecorded */
 };
 
 /* The APIs of a namespace that fetch the keys of the same issuers. It has at least one. */
@@ -177,6 +189,10 @@ struct index {
 		struct root_list delayed; /* the earliest first */
 		int64_t ticked_s;
 	} keys;
+	struct {
+		bool are_possible; /* false saves the search */
+		int64_t due_us;
+	} strays;
 	int64_t portal_us;    /* not before then another API is told of the portal */
 	int64_t requeue_s;    /* no requeue is requested before then */
 	uint64_t system_mark; /* lib/plan/mark.h */
@@ -212,6 +228,9 @@ struct node *graph_node(struct index *ix, enum kind kind, const char *ns, const 
 
 /* Frees it if nothing is known of it and nothing refers to it. */
 void graph_release(struct index *ix, struct node *n);
+
+/* Replaces the node's link. An owner of NULL only removes it. */
+void graph_link(struct index *ix, struct node *n, struct node *owner);
 
 const char *node_name(const struct node *n);
 

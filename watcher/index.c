@@ -18,6 +18,7 @@
 #include "watcher/jobs.h"
 #include "watcher/outages.h"
 #include "watcher/roots.h"
+#include "watcher/strays.h"
 
 enum {
 	US_PER_MS = 1000,
@@ -134,6 +135,7 @@ void index_upsert(struct index *ix, enum kind kind, const struct json *object, c
 	n->present = true;
 	n->version = v;
 	mark_change(ix, n);
+	strays_read(ix, n, object);
 	if (compare_is_collected(kind))
 		collections_toggle(ix, n);
 	if (kind == KIND_ENDPOINT_SLICE)
@@ -175,6 +177,7 @@ static void gone(struct index *ix, struct node *n, uint64_t version)
 		collections_set_slice_ready(ix, n, false);
 	if (n->kind == KIND_API)
 		collections_set_membership(ix, n, 0);
+	graph_link(ix, n, NULL);
 	if (n->root)
 		graph_bury_root(ix, n->root);
 	if (n->job)

@@ -8,6 +8,7 @@
  *   - an input has a newer version than the recorded one, exists although it was recorded as
  * missing, or the reverse;
  *   - a child is not as it was recorded (spec or readiness);
+ *   - an object was written for it that its status does not record (strays.h);
  *   - its gateway has had fewer pods than the Deployment wants for some seconds;
  *   - ConfigMap `portal` of the operator's namespace changed: one API at a time;
  *   - it was reconciled with other images of the operator than the present ones (upgrade.h);

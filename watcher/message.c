@@ -6,6 +6,7 @@
 #include "watcher/compare.h"
 #include "watcher/graph.h"
 #include "watcher/index.h"
+#include "watcher/strays.h"
 
 /* What a message is about: behind struct index_message.about. */
 struct about {
@@ -74,8 +75,14 @@ static const char *edge_words(struct arena *a, const struct edge *e, size_t othe
 	return arena_printf(a, "%s %s %s", kind_info(n->kind)->kind, node_name(n), what);
 }
 
+static const char *stray_words(struct arena *a, const struct ref *stray)
+{
+	return arena_printf(
+		a, "%s %s is not in the status", kind_info(stray->kind)->kind, stray->name);
+}
+
 static const char *cause(
-	struct arena *a, const struct root *r, const struct edge *first, size_t moved)
+	struct arena *a, const struct root *r, const struct edge *first, const struct vec *moved)
 {
 	if (r->gone)
 		return "deleted";
@@ -86,7 +93,9 @@ static const char *cause(
 	if (r->labels.live != r->labels.observed)
 		return "labels changed";
 	if (first)
-		return edge_words(a, first, moved - 1);
+		return edge_words(a, first, moved->n - 1);
+	if (moved->n > 0)
+		return stray_words(a, moved->at[0]);
 	if (r->upgrade.is_outdated)
 		return "the operator's images changed";
 	if (r->requeue.repeats > 0)
@@ -113,6 +122,7 @@ static bool only_keys_are_due(const struct index *ix, const struct root *r)
 static void about_root(struct index *ix, struct arena *a, struct root *r, struct index_message *ret)
 {
 	const struct node *n = r->node;
+	const struct vec strays = strays_of(a, r);
 	const struct edge *first = NULL;
 	struct msg *w = &ret->msg;
 	uint64_t moved = (uint64_t)r->requeue.repeats + ((uint64_t)r->keys.requests << 32);
@@ -129,11 +139,15 @@ static void about_root(struct index *ix, struct arena *a, struct root *r, struct
 		moved = mix(mix(mix(moved, (uint64_t)(uintptr_t)e->node), e->node->version),
 			compare_knowledge(e));
 	}
+	vec_foreach (const struct node *, stray, &strays) {
+		vec_add(a, &w->moved, node_ref(a, stray));
+		moved = mix(moved, stray->version);
+	}
 	w->uid = arena_dup(a, r->uid);
 	w->generation = r->generation;
 	w->resource_version = version_text(a, n);
-	w->cause = cause(a, r, first, w->moved.n);
-	w->is_key_check = only_keys_are_due(ix, r);
+	w->cause = cause(a, r, first, &w->moved);
+	w->is_key_check = strays.n == 0 && only_keys_are_due(ix, r);
 	w->traceparent = trace(ix, a, r);
 	w->system_mark = ix->system_mark;
 	ret->since_us = r->since_us;

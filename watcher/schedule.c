@@ -15,6 +15,7 @@
 #include "watcher/index.h"
 #include "watcher/key_check.h"
 #include "watcher/requeue.h"
+#include "watcher/strays.h"
 #include "watcher/upgrade.h"
 
 enum {
@@ -53,6 +54,7 @@ static void resync_root(struct index *ix, struct root *r)
 	if (r->gone)
 		return;
 	forget_published(r);
+	strays_forget_published(ix, r);
 	/* Look for a dependency or child whose difference needs no immediate reconcile: either the
 	 * object's status may be about to catch up (UNSURE), or the change is published to one API
 	 * after the other (IN_TURN). */
@@ -210,6 +212,7 @@ int index_tick(struct index *ix, int most)
 		portal_change_publish_next(ix, now);
 		requeue_tick(ix);
 		key_check_tick(ix);
+		strays_tick(ix);
 	}
 	if (compare_is_active(ix) && ix->n_due > 0)
 		return 0;

@@ -8,6 +8,7 @@
 #include "lib/json/json.h"
 #include "lib/plan/orphan.h"
 #include "lib/plan/plan.h"
+#include "lib/plan/stray.h"
 #include "lib/plan/world.h"
 
 #define RECORD_PREFIX "claim-"
@@ -120,15 +121,16 @@ void claim_record_write(struct plan *p, struct claim c, int64_t since_s)
 
 	if (plan_apply_find(p, KIND_CONFIG_MAP, record_name(a, c)))
 		return;
-	plan_apply(p,
-		json_format(a,
-			"{'apiVersion':'v1','kind':'ConfigMap',"
-			"'metadata':{'name':%s,'namespace':%s,'labels':{'" LABEL_HOLDER "':%s}},"
-			"'data':{'kind':%s,'host':%s,'path':%s,'namespace':%s,'api':%s,'since':%s}}",
-			record_name(a, c), p->world->system_ns, pair_hash(a, api.ns, api.name),
-			kind_info(c.kind)->kind, c.host, c.path, api.ns, api.name,
-			clock_rfc3339(a, since_s * 1000)),
-		PLAN_UNOWNED | PLAN_UNRECORDED | PLAN_FIRST);
+	struct json *record = json_format(a,
+		"{'apiVersion':'v1','kind':'ConfigMap',"
+		"'metadata':{'name':%s,'namespace':%s,'labels':{'" LABEL_HOLDER "':%s}},"
+		"'data':{'kind':%s,'host':%s,'path':%s,'namespace':%s,'api':%s,'since':%s}}",
+		record_name(a, c), p->world->system_ns, pair_hash(a, api.ns, api.name),
+		kind_info(c.kind)->kind, c.host, c.path, api.ns, api.name,
+		clock_rfc3339(a, since_s * 1000));
+
+	stray_annotate(a, record, api);
+	plan_apply(p, record, PLAN_UNOWNED | PLAN_UNRECORDED | PLAN_FIRST);
 }
 
 void claim_record_delete(struct plan *p, const struct claim_record *r)
@@ -172,6 +174,14 @@ bool claim_records_were_read(const struct world *w)
 	json_foreach (d, json_path(w->root, "status", "dependencies", NULL))
 		if (str_eq(json_get_str(d, "namespace"), w->system_ns) &&
 			str_starts(json_get_str(d, "name"), RECORD_PREFIX))
+			return true;
+	return false;
+}
+
+bool claim_records_have_moved(const struct world *w)
+{
+	vec_foreach (const struct ref *, r, &w->moved)
+		if (str_eq(r->ns, w->system_ns) && str_starts(r->name, RECORD_PREFIX))
 			return true;
 	return false;
 }

@@ -53,6 +53,9 @@ struct vec claim_records_own(const struct world *w);
 /* Returns whether the API's last reconcile read any record, which earlier releases did not. */
 bool claim_records_were_read(const struct world *w);
 
+/* Returns whether the change event names a record. It may be a stray (lib/plan/stray.h). */
+bool claim_records_have_moved(const struct world *w);
+
 /* Release the claims of a deleted API, except those of a route that it has left as an orphan. */
 void claim_records_need_deleted(const struct world *w, struct needs *n);
 void claim_records_release_deleted(struct plan *p);

@@ -76,6 +76,7 @@ void expose_need(const struct inputs *in, struct needs *n)
 	}
 	/* A new API inherits the records of a namesake whose deletion was never reconciled. */
 	if (routes_are_wanted(in) || claim_records_were_read(in->world) ||
+		claim_records_have_moved(in->world) ||
 		!status_condition(in->world->root, COND_ACCEPTED))
 		claim_records_need_own(in->world, n);
 	serving_pods_need(in, n);

@@ -26,14 +26,13 @@ bool object_is_orphan_of(const struct json *object, struct ref owner)
 	       str_eq(meta_label(object, LABEL_OWNER), label);
 }
 
-void orphan_record(struct world *w, const struct json *object)
+void child_record(struct world *w, const struct json *object)
 {
 	const struct ref ref = ref_of(object);
 	struct arena *a = w->arena;
 	struct child recorded;
 
-	if (!w->root || !object_is_orphan_of(object, w->root_ref) ||
-		world_child(w, ref.kind, ref.name, &recorded))
+	if (world_child(w, ref.kind, ref.name, &recorded))
 		return;
 	struct json *root = json_dup(a, w->root);
 	const struct json *before = json_path(root, "status", "children", NULL);
@@ -45,6 +44,12 @@ void orphan_record(struct world *w, const struct json *object)
 			child_state(a, ref.kind, object)));
 	json_set(a, json_sub(a, root, "status"), "children", children);
 	w->root = root;
+}
+
+void orphan_record(struct world *w, const struct json *object)
+{
+	if (w->root && object_is_orphan_of(object, w->root_ref))
+		child_record(w, object);
 }
 
 /* ---- the replacement ---- */

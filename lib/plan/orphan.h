@@ -16,9 +16,11 @@ struct world;
 bool object_is_orphan(const struct json *object);
 bool object_is_orphan_of(const struct json *object, struct ref owner);
 
-/* Adds the root's orphan to status.children of w->root, with an empty hash, unless it is listed
- * there. Services then treat it like any child that has to be written again. Any other object is
- * ignored. */
+/* Adds an object to status.children of w->root, with an empty hash, unless it is listed there.
+ * Services then treat it like any child that has to be written again. */
+void child_record(struct world *w, const struct json *object);
+
+/* Calls child_record for the root's orphan. Any other object is ignored. */
 void orphan_record(struct world *w, const struct json *object);
 
 /* Returns the object that replaces an orphan: `wanted`, with the few fields of the orphan that

@@ -13,6 +13,7 @@
 #include "lib/plan/orphan.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/reasons.h"
+#include "lib/plan/stray.h"
 #include "lib/plan/world.h"
 #include "lib/svc/adopt.h"
 #include "lib/svc/cache.h"
@@ -240,6 +241,8 @@ static bool prepare(struct runtime *rt, struct plan *p, struct item *it, struct 
 		 * anew. */
 		json_set_str(p->arena, meta, "uid", meta_uid(it->live));
 	}
+	if (plan_has_status(p) && !(it->plan->flags & (PLAN_FOREIGN | PLAN_UNOWNED | PLAN_CREATE)))
+		stray_annotate(p->arena, body, p->world->root_ref);
 	/* The first time nothing is forced: an object of somebody else answers with a conflict
 	 * instead of being taken over. */
 	it->apply = (struct kube_apply){

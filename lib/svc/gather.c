@@ -8,6 +8,7 @@
 #include "lib/plan/mark.h"
 #include "lib/plan/members.h"
 #include "lib/plan/orphan.h"
+#include "lib/plan/stray.h"
 #include "lib/plan/world.h"
 #include "lib/svc/cache.h"
 #include "lib/svc/denied.h"
@@ -278,6 +279,39 @@ static void need_moved_children(const struct world *w, struct needs *n)
 			need_child(n, r->kind, r->ns, r->name);
 }
 
+/* Returns the strays (struct ref *) that the message names: what the status of the same version
+ * does not record. If the status has changed since, the watcher reports them again. No status
+ * records a Job. */
+static struct vec strays_reported(const struct world *w, const struct msg *msg)
+{
+	struct vec strays = { 0 };
+	struct child c;
+
+	if (!w->root || !str_eq(meta_version(w->root), msg->resource_version))
+		return strays;
+	vec_foreach (struct ref *, r, &w->moved)
+		if (r->kind != KIND_JOB && str_eq(r->ns, w->root_ref.ns) &&
+			!world_child(w, r->kind, r->name, &c) && !world_dependency(w, *r))
+			vec_add(w->arena, &strays, r);
+	return strays;
+}
+
+/* Adds the reported strays to the root's children, before the service decides what to read. */
+static bool strays_record(
+	struct runtime *rt, const struct msg *msg, struct world *w, struct err *err)
+{
+	const struct vec strays = strays_reported(w, msg);
+	struct object *batch = arena_alloc(w->arena, strays.n * sizeof(*batch) + 1);
+
+	vec_foreach (const struct ref *, r, &strays)
+		batch[r_i].ref = *r;
+	if (!get(rt, w, batch, strays.n, err))
+		return false;
+	for (size_t i = 0; i < strays.n; i++)
+		stray_record(w, batch[i].json);
+	return true;
+}
+
 static void orphans_record(struct world *w)
 {
 	vec_foreach (const struct need *, need, &w->needed)
@@ -348,6 +382,8 @@ bool runtime_gather(struct runtime *rt, const struct msg *msg, struct world *w, 
 	w->context = arena_alloc(w->arena, sizeof(*w->context));
 	w->context->arena = w->arena;
 	budget_wait_to_read(rt);
+	if (!strays_record(rt, msg, w, err))
+		return false;
 	for (int round = 0; round < MAX_ROUNDS; round++) {
 		struct needs n = { .arena = w->arena };
 		bool grew = false;

@@ -16,6 +16,9 @@ identities() { children "$1" | jq -c '.items[] | select(.metadata.name | test("-
 	| [.metadata.name, .metadata.uid, .spec.clusterIP, .spec.ports[0].nodePort, .spec.replicas]'; }
 credentials() { k get secret store-credentials-users -n "$1" -o 'jsonpath={.data}'; }
 credentials_differ() { [[ $(credentials "$1") != "$2" ]]; }
+late_objects() { k get ingresses,configmaps -A -o json | jq '[.items[] | select((.data.host // .spec.rules[0].host) == "late.example")]'; }
+late_count() { late_objects | jq length; }
+late_route_is_forgotten() { same false "$(k get api store -n late -o json | jq '.status | tojson | test("claim-|ingress-")')"; }
 
 # restore NAMESPACE FILE [FILTER]: creates the objects of a backup as Velero does, without uids, owners, status and allocated addresses.
 restore() {
@@ -110,6 +113,24 @@ test_6_the_debug_level_logs_each_write_without_its_contents() {
 
 install_operator
 k create configmap controller-config -n wso2-system --from-literal=imagesWithCredentials=registry.example/store >/dev/null || exit 1
+# A paused replica may write children for a spec that has since changed, and can then not record them.
+test_7_a_route_and_a_claim_that_no_status_records_are_deleted() { # full (features): it waits for two searches of the watcher
+	k create namespace late
+	k create configmap store -n late --from-literal=api.yaml='{openapi: 3.0.0, info: {title: t, version: v1}, x-wso2-basePath: /t, x-wso2-disable-security: true,
+  x-wso2-production-endpoints: {urls: ["http://192.0.2.1"]}, paths: {/x: {get: {}}}}'
+	k apply -n late -f - <<-END
+		{apiVersion: wso2.com/v1alpha1, kind: API, metadata: {name: store}, spec: {definition: {configmapName: store}, ingressHostname: late.example,
+		  image: "registry.example/store:1", imageStageVersion: 5}}
+	END
+	eventually expect 2 late_count
+	late_objects >"$TMP/late"
+	k patch api store -n late --type=merge -p '{"spec": {"ingressHostname": null}}'
+	eventually expect 0 late_count
+	eventually late_route_is_forgotten
+	jq '.[] | del(.metadata.uid, .metadata.resourceVersion)' "$TMP/late" | k create -f -
+	eventually expect 0 late_count
+}
+
 start_bus
 start_service endpoint-svc
 for service in api-svc security-svc watcher; do LOG_LEVEL=debug start_service "$service"; done
