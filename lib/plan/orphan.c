@@ -2,10 +2,14 @@
 
 #include <string.h>
 
+#include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/world.h"
+
+#define OWN_PREFIX "apim.wso2.com/"
+#define ANNOTATION_APPLIED OWN_PREFIX "applied-annotations" /* a JSON list of keys */
 
 enum {
 	MAX_LABEL = 63,
@@ -54,6 +58,33 @@ void orphan_record(struct world *w, const struct json *object)
 
 /* ---- the replacement ---- */
 
+/* The annotations of these two kinds are routing rules, such as rewrites and mirrors. */
+static bool adoption_keeps_annotations(enum kind kind)
+{
+	return kind != KIND_INGRESS && kind != KIND_ROUTE;
+}
+
+void orphan_list_annotations(struct arena *a, struct json *body)
+{
+	struct json *annotations = json_sub(a, json_sub(a, body, "metadata"), "annotations");
+	struct json *keys = json_array(a);
+
+	json_foreach (entry, annotations)
+		if (!str_starts(json_key(entry), OWN_PREFIX))
+			json_add_str(a, keys, json_key(entry));
+	if (json_len(keys) > 0 && adoption_keeps_annotations(ref_of(body).kind))
+		json_set_str(a, annotations, ANNOTATION_APPLIED, json_text(a, keys));
+}
+
+/* Returns the keys (const char *) that orphan_list_annotations has stored. */
+static struct vec applied_annotations(struct arena *a, const struct json *orphan)
+{
+	const char *text = meta_annotation(orphan, ANNOTATION_APPLIED);
+	struct err ignored;
+
+	return json_texts(a, text ? json_parse(a, text, strlen(text), &ignored) : NULL);
+}
+
 static void member_keep(struct arena *a, struct json *to, const struct json *member)
 {
 	if (member && !json_get(to, json_key(member)))
@@ -61,11 +92,12 @@ static void member_keep(struct arena *a, struct json *to, const struct json *mem
 }
 
 /* Keeps the labels or annotations of other controllers and tools. */
-static void metadata_keep(
-	struct arena *a, struct json *next, const struct json *orphan, const char *map)
+static void metadata_keep(struct arena *a, struct json *next, const struct json *orphan,
+	const char *map, struct vec own_keys)
 {
 	json_foreach (entry, json_path(orphan, "metadata", map, NULL))
-		if (!str_starts(json_key(entry), "apim.wso2.com/"))
+		if (!str_starts(json_key(entry), OWN_PREFIX) &&
+			!vec_has_str(&own_keys, json_key(entry)))
 			member_keep(a, json_sub(a, json_sub(a, next, "metadata"), map), entry);
 }
 
@@ -87,10 +119,9 @@ struct json *orphan_replacement(
 	const enum kind kind = ref_of(wanted).kind;
 	struct json *next = json_dup(a, wanted);
 
-	metadata_keep(a, next, orphan, "labels");
-	/* The annotations of these two kinds are routing rules, such as rewrites and mirrors. */
-	if (kind != KIND_INGRESS && kind != KIND_ROUTE)
-		metadata_keep(a, next, orphan, "annotations");
+	metadata_keep(a, next, orphan, "labels", (struct vec){ 0 });
+	if (adoption_keeps_annotations(kind))
+		metadata_keep(a, next, orphan, "annotations", applied_annotations(a, orphan));
 	if (kind == KIND_SERVICE)
 		addresses_keep(a, json_sub(a, next, "spec"), json_get(orphan, "spec"));
 	return next;

@@ -23,6 +23,10 @@ void child_record(struct world *w, const struct json *object);
 /* Calls child_record for the root's orphan. Any other object is ignored. */
 void orphan_record(struct world *w, const struct json *object);
 
+/* Lists a manifest's annotations with a foreign prefix in a further annotation. A restore loses the
+ * field managers, so an adoption could not otherwise tell them from those of other tools. */
+void orphan_list_annotations(struct arena *a, struct json *body);
+
 /* Returns the object that replaces an orphan: `wanted`, with the few fields of the orphan that
  * belong to the cluster, such as a Service's addresses. */
 struct json *orphan_replacement(

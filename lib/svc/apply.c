@@ -241,8 +241,11 @@ static bool prepare(struct runtime *rt, struct plan *p, struct item *it, struct 
 		 * anew. */
 		json_set_str(p->arena, meta, "uid", meta_uid(it->live));
 	}
-	if (plan_has_status(p) && !(it->plan->flags & (PLAN_FOREIGN | PLAN_UNOWNED | PLAN_CREATE)))
+	if (plan_has_status(p) &&
+		!(it->plan->flags & (PLAN_FOREIGN | PLAN_UNOWNED | PLAN_CREATE))) {
 		stray_annotate(p->arena, body, p->world->root_ref);
+		orphan_list_annotations(p->arena, body);
+	}
 	/* The first time nothing is forced: an object of somebody else answers with a conflict
 	 * instead of being taken over. */
 	it->apply = (struct kube_apply){

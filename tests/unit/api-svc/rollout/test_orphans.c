@@ -64,6 +64,27 @@ static void children_that_the_new_api_does_not_need_are_deleted(void **state UNU
 		assert_null(store_get(&s->memory.store, unneeded[i]));
 }
 
+static void a_service_keeps_only_the_annotations_of_others(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = restored(a,
+		"{'ingressHostname':'a.example','service':{'annotations':{'example.com/old':'1'}}}");
+
+	assert_non_null(meta_annotation(
+		served_get(s, KIND_SERVICE, "store"), "projectcontour.io/upstream-protocol.tls"));
+	memory_put(&s->memory,
+		"{'kind':'Service','metadata':{'namespace':'shop','name':'store','annotations':{'example.com/other':'1'}}}");
+	memory_delete(&s->memory, KIND_API, "shop", "store");
+	served_spec(s, "{'definition':{'configmapName':'doc'}}");
+	served_settle(s);
+	const struct json *service = served_get(s, KIND_SERVICE, "store");
+
+	assert_false(object_is_orphan(service));
+	served_assert_has(s, service, "example.com/other");
+	served_assert_lacks(s, service, "example.com/old");
+	served_assert_lacks(s, service, "projectcontour.io");
+}
+
 static void the_stage_of_an_orphan_is_not_kept_for_new_pods(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -139,6 +160,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(every_child_is_adopted_without_new_pods),
 		cmocka_unit_test(children_that_the_new_api_does_not_need_are_deleted),
+		cmocka_unit_test(a_service_keeps_only_the_annotations_of_others),
 		cmocka_unit_test(the_stage_of_an_orphan_is_not_kept_for_new_pods),
 		cmocka_unit_test(objects_of_others_stay_untouched),
 		cmocka_unit_test(an_api_that_is_being_deleted_adopts_nothing),
