@@ -260,7 +260,7 @@ struct json *claims_add(struct plan *p, const struct inputs *in, const struct ro
 		const char *since = meta_annotation(live, label);
 
 		/* An earlier release reads this time, during an upgrade or after a downgrade. */
-		if (live && !meta_label(live, label))
+		if (!meta_label(live, label))
 			since = clock_rfc3339(a, p->world->now_s * 1000);
 		json_set_str(a, json_sub(a, meta, "labels"), label, "true");
 		if (since)
