@@ -4,6 +4,7 @@
 #include "lib/plan/orphan.h"
 #include "lib/plan/reasons.h"
 #include "lib/plan/route_status.h"
+#include "lib/plan/stray.h"
 #include "lib/plan/world.h"
 
 enum {
@@ -30,6 +31,7 @@ const char *child_version(struct arena *a, enum kind kind, const struct json *ob
 	/* Losing the owner is a change, which the watcher has to report. */
 	if (object_is_orphan(object))
 		json_set_bool(a, spec, "orphan", true);
+	json_set_str(a, spec, ANNOTATION_APPLIED, meta_annotation(object, ANNOTATION_APPLIED));
 	return arena_dupn(a, json_sha256(a, spec), VERSION_DIGITS);
 }
 

@@ -9,7 +9,7 @@
 #include "lib/plan/world.h"
 
 #define OWN_PREFIX "apim.wso2.com/"
-#define ANNOTATION_APPLIED OWN_PREFIX "applied-annotations" /* a JSON list of keys */
+#define ANNOTATION_KEYS OWN_PREFIX "applied-annotations" /* a JSON list of keys */
 
 enum {
 	MAX_LABEL = 63,
@@ -73,13 +73,13 @@ void orphan_list_annotations(struct arena *a, struct json *body)
 		if (!str_starts(json_key(entry), OWN_PREFIX))
 			json_add_str(a, keys, json_key(entry));
 	if (json_len(keys) > 0 && adoption_keeps_annotations(ref_of(body).kind))
-		json_set_str(a, annotations, ANNOTATION_APPLIED, json_text(a, keys));
+		json_set_str(a, annotations, ANNOTATION_KEYS, json_text(a, keys));
 }
 
 /* Returns the keys (const char *) that orphan_list_annotations has stored. */
 static struct vec applied_annotations(struct arena *a, const struct json *orphan)
 {
-	const char *text = meta_annotation(orphan, ANNOTATION_APPLIED);
+	const char *text = meta_annotation(orphan, ANNOTATION_KEYS);
 	struct err ignored;
 
 	return json_texts(a, text ? json_parse(a, text, strlen(text), &ignored) : NULL);

@@ -9,6 +9,10 @@
 
 #include "lib/api/object.h"
 
+/* The hash of what was last applied to a child with a spec. It is part of child_version, so that
+ * the watcher notices an unrecorded write even if that has changed only labels or annotations. */
+#define ANNOTATION_APPLIED "apim.wso2.com/applied"
+
 struct world;
 
 /* Annotates a manifest as one that the root's status must record. The annotation also has the

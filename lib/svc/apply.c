@@ -225,6 +225,20 @@ static const char *manager_of(struct runtime *rt, struct plan *p, const struct i
 					       : rt->service->name;
 }
 
+/* Adds what a later reconcile needs if the status of this one is not written, or is lost. */
+static void child_annotate(struct plan *p, const struct item *it)
+{
+	struct arena *a = p->arena;
+	struct json *body = it->plan->body;
+
+	stray_annotate(a, body, p->world->root_ref);
+	orphan_list_annotations(a, body);
+	/* Released versions of apictl compute a Deployment's version from its spec alone. */
+	if (json_get(body, "spec") && it->ref.kind != KIND_DEPLOYMENT)
+		json_set_str(a, json_sub(a, json_sub(a, body, "metadata"), "annotations"),
+			ANNOTATION_APPLIED, it->hash);
+}
+
 static bool prepare(struct runtime *rt, struct plan *p, struct item *it, struct err *err)
 {
 	struct json *body = it->plan->body;
@@ -241,11 +255,8 @@ static bool prepare(struct runtime *rt, struct plan *p, struct item *it, struct 
 		 * anew. */
 		json_set_str(p->arena, meta, "uid", meta_uid(it->live));
 	}
-	if (plan_has_status(p) &&
-		!(it->plan->flags & (PLAN_FOREIGN | PLAN_UNOWNED | PLAN_CREATE))) {
-		stray_annotate(p->arena, body, p->world->root_ref);
-		orphan_list_annotations(p->arena, body);
-	}
+	if (plan_has_status(p) && !(it->plan->flags & (PLAN_FOREIGN | PLAN_UNOWNED | PLAN_CREATE)))
+		child_annotate(p, it);
 	/* The first time nothing is forced: an object of somebody else answers with a conflict
 	 * instead of being taken over. */
 	it->apply = (struct kube_apply){

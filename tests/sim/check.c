@@ -16,6 +16,7 @@
 #include "lib/plan/members.h"
 #include "lib/plan/orphan.h"
 #include "lib/plan/reasons.h"
+#include "lib/plan/stray.h"
 #include "lib/plan/world.h"
 #include "tests/sim/gateways.h"
 #include "tests/sim/members.h"
@@ -367,6 +368,7 @@ static struct json *plain_metadata(struct arena *a, const struct json *object)
 	json_remove(meta, "generation");
 	json_remove(notes, ANNOTATION_TRACE);
 	json_remove(notes, ANNOTATION_GENERATION);
+	json_remove(notes, ANNOTATION_APPLIED); /* a hash of the rest, as in status.children */
 	/* How the image came to be depends on what happened before. */
 	json_remove(notes, "apim.wso2.com/build-result");
 	/* So does the release with which a fetched document was compared. */

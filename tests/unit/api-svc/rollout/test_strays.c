@@ -6,6 +6,7 @@
 #include "lib/json/json.h"
 #include "lib/msg/msg.h"
 #include "lib/plan/stray.h"
+#include "lib/plan/world.h"
 #include "tests/support/served.h"
 #include "tests/support/unit.h"
 
@@ -95,6 +96,20 @@ static void a_stray_copy_of_credentials_is_deleted(void **state UNUSED)
 	assert_null(get(s, copy));
 }
 
+static void an_unrecorded_edit_of_annotations_is_noticed_and_undone(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const struct ref service = { KIND_SERVICE, "shop", "store" };
+	struct served *s = served_new(a);
+
+	served_settle(s);
+	const char *recorded = child_version(a, KIND_SERVICE, get(s, service));
+
+	edit_is_interrupted(s, "{'service':{'annotations':{'example.com/internal':'false'}}}");
+	served_assert_lacks(s, get(s, service), "example.com/internal");
+	assert_string_equal(child_version(a, KIND_SERVICE, get(s, service)), recorded);
+}
+
 static void a_renamed_copy_of_a_child_stays(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -127,6 +142,7 @@ int main(void)
 		cmocka_unit_test(a_stray_ingress_is_deleted),
 		cmocka_unit_test(a_stray_claim_is_released),
 		cmocka_unit_test(a_stray_copy_of_credentials_is_deleted),
+		cmocka_unit_test(an_unrecorded_edit_of_annotations_is_noticed_and_undone),
 		cmocka_unit_test(a_renamed_copy_of_a_child_stays),
 		cmocka_unit_test(an_object_of_another_controller_stays),
 	};
