@@ -136,7 +136,7 @@ static const struct aspect aspects[] = {
 	{ OF_ALL, .need = rollout_need },
 	{ OF_ALL, .need = unpulled_need, .check = unpulled_check },
 	{ OF_API, .need = stage_secret_need, .finish = stage_secret_delete_unused },
-	{ OF_API, .need = policy_update_need },
+	{ OF_API, .need = policy_update_need, .finish = policy_update_finish },
 	{ OF_API, .need = refresh_need },
 	{ OF_API, .read = member_routes_read, .need = expose_need, .check = reach_policy_check, .finish = expose_update_claims },
 	{ OF_API, .need = health_check_need, .apply = health_check_apply },

@@ -194,8 +194,10 @@ static void delete_the_rest(
 
 		if (live && !is_wanted(p, ref) && !is_former_host(in, wanted, live) &&
 			!is_not_replaced_yet(p, in, wanted, live) &&
-			(rolled_out || !is_former_path(in, live)))
+			(rolled_out || !is_former_path(in, live))) {
 			plan_delete(p, ref, meta_uid(live));
+			plan_requeue(p, 1); /* to drop the dependencies of that route */
+		}
 	}
 }
 

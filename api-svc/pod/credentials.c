@@ -104,13 +104,15 @@ void credentials_apply(struct plan *p, const struct inputs *in, bool rolled_out)
 	vec_foreach (const char *, security, &copies) {
 		if (vec_has_str(&used, security))
 			continue;
-		if (rolled_out)
-			plan_delete(p,
-				(struct ref){ KIND_SECRET, in->ns,
-					names_credentials(p->arena, in->name, security) },
-				NULL);
-		else
+		if (!rolled_out) {
 			copy(p, in, security);
+			continue;
+		}
+		plan_delete(p,
+			(struct ref){ KIND_SECRET, in->ns,
+				names_credentials(p->arena, in->name, security) },
+			NULL);
+		plan_requeue(p, 1); /* to drop the dependency on that Security */
 	}
 }
 

@@ -124,6 +124,47 @@ void policy_update_apply(struct plan *p, const struct inputs *in)
 	}
 }
 
+/* ---- dependencies ---- */
+
+/* Returns a Secret as it is once the plan is carried out, or NULL. */
+static const struct json *resulting_secret(
+	const struct plan *p, const struct inputs *in, const char *name)
+{
+	const struct plan_apply *written = plan_apply_find(p, KIND_SECRET, name);
+
+	vec_foreach (const struct plan_delete *, d, &p->deletes)
+		if (ref_eq(d->ref, (struct ref){ KIND_SECRET, in->ns, name }))
+			return NULL;
+	return written ? written->body : secret_get(in, name);
+}
+
+static bool needs_eq(const struct needs *x, const struct needs *y)
+{
+	if (x->refs.n != y->refs.n)
+		return false;
+	vec_foreach (const struct need *, need, &x->refs)
+		if (!ref_eq(need->ref, ((const struct need *)y->refs.at[need_i])->ref))
+			return false;
+	return true;
+}
+
+void policy_update_finish(struct plan *p, const struct inputs *in, bool rolled_out)
+{
+	const struct vec names = stage_secret_names(in);
+	struct needs before = { .arena = p->arena };
+	struct needs after = { .arena = p->arena };
+
+	if (!rolled_out || !api_policies_govern(in))
+		return;
+	vec_foreach (const char *, name, &names) {
+		policy_stage_need_securities(in, secret_get(in, name), &before);
+		if (api_policies_names(in) || json_get(p->status, STATUS_POLICY_HASH))
+			policy_stage_need_securities(in, resulting_secret(p, in, name), &after);
+	}
+	if (!needs_eq(&before, &after))
+		plan_requeue(p, 1);
+}
+
 /* ---- condition PolicyApplied ---- */
 
 bool pod_weakens_limits(const struct inputs *in, const struct json *pod)

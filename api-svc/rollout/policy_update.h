@@ -35,4 +35,8 @@ struct check policy_update_check(const struct plan *p, const struct inputs *in);
 /* Returns whether the pod has a variable that the policies correct, which takes a rollout. */
 bool pod_weakens_limits(const struct inputs *in, const struct json *pod);
 
+/* Requests another reconcile if the end of a rollout changes the Securities of the accepted stages,
+ * or removes their last policy. Under a policy, the status lists those as dependencies. */
+void policy_update_finish(struct plan *p, const struct inputs *in, bool rolled_out);
+
 #endif
