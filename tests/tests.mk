@@ -122,7 +122,7 @@ $(SIM): $(call obj,$(wildcard tests/sim/*.c)) $(call obj,tests/support/store.c t
 .PHONY: sim-program sim soak
 sim-program: $(SIM)
 sim: $(SIM) ## the operator in memory: crashes, lost messages, failing calls (SEED=n: one of them, told)
-	$(Q)$(if $(SEED),$< --seed $(SEED) --trace,$< --named tests/sim/seeds && $< --seeds $(SEEDS) --from $(FROM))
+	$(Q)$(if $(SEED),$< --seed $(SEED) $(SCRIPT:%=--script %) --trace,$< --named tests/sim/seeds && $< --seeds $(SEEDS) --from $(FROM))
 soak: $(SIM) ## the same with 200 APIs, for one in 500 of SEEDS=n seeds from FROM=n
 	$(Q)$< --seeds $$((($(SEEDS) + 499) / 500)) --from $(FROM) --apis 200 --edits 400 --pace-ms 500
 

@@ -4,10 +4,8 @@
 #include <string.h>
 
 #include "api-svc/follow/breaking.h"
-#include "api-svc/pod/pod.h"
 #include "builder-svc/kaniko/job.h"
 #include "lib/api/build.h"
-#include "lib/api/portal.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -127,35 +125,8 @@ static bool orphan_is_needed(struct sim *s, struct ref ref)
 	       (ref.kind == KIND_DEPLOYMENT && !json_path(api, "spec", "sharedGateway", NULL));
 }
 
-static void recorded_uids_add(struct sim *s, const struct change *c)
-{
-	json_foreach (child, json_path(c->after, "status", "children", NULL)) {
-		const struct ref ref = { kind_by_name(json_get_str(child, "kind")), c->ref.ns,
-			json_get_str(child, "name") };
-		const struct json *live = store_get(&s->store, ref);
-
-		if (live)
-			(void)json_sub(s->arena, s->recorded_uids, meta_uid(live));
-	}
-}
-
-/* A restore drops the status, so api-svc finds only the stage that the Deployment still mounts. */
-static void recorded_uids_drop(struct sim *s, const struct change *c)
-{
-	if (c->ref.kind != KIND_SECRET || !object_is_orphan(c->after) ||
-		object_is_orphan(c->before))
-		return;
-	const struct json *deployment = store_get(&s->store,
-		(struct ref){ KIND_DEPLOYMENT, c->ref.ns, meta_label(c->after, LABEL_OWNER) });
-
-	if (!str_eq(pod_stage_secret(json_path(deployment, "spec", "template", NULL)), c->ref.name))
-		json_remove(s->recorded_uids, meta_uid(c->after));
-}
-
 void check_change(struct sim *s, const struct change *c)
 {
-	recorded_uids_add(s, c);
-	recorded_uids_drop(s, c);
 	members_check_change(s, c);
 	if (c->after)
 		check_generations(s, c);
@@ -195,6 +166,13 @@ static const struct json *input_get(struct sim *s, struct ref ref)
 		(void)!k.list(k.self, s->arena,
 			&(struct kube_query){ .kind = KIND_API, .ns = ref.ns }, &apis, &ignored);
 		return members_json(s->arena, &apis);
+	}
+	if (ref.kind == KIND_API_POLICY) {
+		struct vec policies = { 0 };
+
+		(void)!k.list(k.self, s->arena, &(struct kube_query){ .kind = ref.kind }, &policies,
+			&ignored);
+		return collection_json(s->arena, &policies);
 	}
 	if (ref.kind != KIND_ENDPOINT_SLICE && ref.kind != KIND_READY_ENDPOINTS)
 		return store_get(&s->store, ref);
@@ -287,6 +265,8 @@ static bool is_recorded(const struct json *root, struct ref ref)
 	return false;
 }
 
+/* Saved documents are listed in status.history, and not as children. Those of a reconcile that has
+ * lost its status remain until their API is deleted, and nothing reads them. */
 static bool is_earlier_document(const struct slot *x)
 {
 	return x->ref.kind == KIND_CONFIG_MAP && strstr(x->ref.name, "-history-");
@@ -296,23 +276,6 @@ static bool is_earlier_document(const struct slot *x)
 static bool is_of_build(const struct slot *x)
 {
 	return x->ref.kind == KIND_JOB || str_eq(x->ref.ns, BUILD_NS);
-}
-
-/* api-svc lists neither Secrets nor ConfigMaps, and finds its children in the status. If it creates
- * a child but fails to write the status, and the next plan does not need that child, the child
- * remains until its API is deleted. After a restore during a rollout, the former stage remains for
- * good. Both are tolerated only where nothing reads the child. */
-static bool is_forgotten(struct sim *s, const struct slot *x)
-{
-	const struct ref portal = { KIND_CONFIG_MAP, SYSTEM_NS, PORTAL_CONFIG_MAP };
-
-	if (json_get(s->recorded_uids, meta_uid(x->json)))
-		return false;
-	if (x->ref.kind == KIND_PORTAL_API)
-		return !store_get(&s->store, portal);
-	if (x->ref.kind == KIND_SECRET)
-		return strstr(x->ref.name, "-stage-") != NULL;
-	return is_earlier_document(x);
 }
 
 static void check_child(struct sim *s, const struct slot *x)
@@ -327,7 +290,7 @@ static void check_child(struct sim *s, const struct slot *x)
 		if (!str_eq(meta_uid(root), json_get_str(o, "uid")))
 			sim_violated(s, "%s has outlived %s", ref_text(s->arena, x->ref),
 				ref_text(s->arena, r));
-		else if (!is_recorded(root, x->ref) && !is_of_build(x) && !is_forgotten(s, x))
+		else if (!is_recorded(root, x->ref) && !is_of_build(x) && !is_earlier_document(x))
 			sim_violated(s, "%s is no recorded child of %s", ref_text(s->arena, x->ref),
 				ref_text(s->arena, r));
 	}
@@ -373,6 +336,9 @@ static struct json *plain_metadata(struct arena *a, const struct json *object)
 	json_remove(notes, "apim.wso2.com/build-result");
 	/* So does the release with which a fetched document was compared. */
 	json_remove(notes, ANNOTATION_COMPARISON);
+	json_foreach (note, json_path(object, "metadata", "annotations", NULL))
+		if (str_starts(json_key(note), "apim.wso2.com/claim-"))
+			json_set_str(a, notes, json_key(note), "a time");
 	return meta;
 }
 
@@ -422,6 +388,8 @@ static struct json *plain(struct arena *a, const struct slot *x)
 	if (x->ref.kind == KIND_SERVICE)
 		json_set(a, json_sub(a, o, "spec"), "ports",
 			without(a, json_path(o, "spec", "ports", NULL), "name"));
+	if (json_path(o, "data", "since", NULL)) /* in the record of a claim */
+		json_set_str(a, json_sub(a, o, "data"), "since", "a time");
 	if (!kind_is_ours(x->ref.kind))
 		return o;
 	json_set(a, status, "conditions", plain_conditions(a, x->json));
@@ -433,9 +401,9 @@ static struct json *plain(struct arena *a, const struct slot *x)
 	return o;
 }
 
-static bool depends_on_the_past(struct sim *s, const struct slot *x)
+static bool depends_on_the_past(const struct slot *x)
 {
-	return is_of_build(x) || is_earlier_document(x) || is_forgotten(s, x);
+	return is_of_build(x) || is_earlier_document(x);
 }
 
 static int by_text(const void *x, const void *y)
@@ -450,7 +418,7 @@ char *check_dump(struct sim *s, struct arena *a)
 
 	for (enum kind kind = KIND_API; kind < KIND_COUNT; kind++)
 		vec_foreach (const struct slot *, x, &s->store.slots[kind])
-			if (x->json && is_judged(kind) && !depends_on_the_past(s, x))
+			if (x->json && is_judged(kind) && !depends_on_the_past(x))
 				vec_add(a, &lines,
 					arena_printf(a, "%s %s", ref_text(a, x->ref),
 						json_canonical(a, plain(a, x))));

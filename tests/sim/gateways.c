@@ -179,13 +179,11 @@ void gateways_create(struct sim *s, const struct json *deployment)
 		(void)!k.create(k.self, s->arena,
 			json_format(s->arena,
 				"{'apiVersion':'v1','kind':'Pod','metadata':{'name':%s,'namespace':%s,'labels':%j,"
-				"'ownerReferences':[{'kind':'Deployment','name':%s,'uid':%s}]},'spec':{'volumes':[%j]}}",
+				"'ownerReferences':[{'kind':'Deployment','name':%s,'uid':%s}]},'spec':{'volumes':%j}}",
 				arena_printf(s->arena, "%s-%s-%d", prefix, meta_uid(deployment), i),
 				owner.ns, json_path(template, "metadata", "labels", NULL),
 				owner.name, meta_uid(deployment),
-				pod_member(template, "volumes",
-					pod_packs(template) ? POD_MEMBERS_VOLUME
-							    : POD_STAGE_VOLUME)),
+				json_path(template, "spec", "volumes", NULL)),
 			kubelet, NULL, &ignored);
 }
 

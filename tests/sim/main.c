@@ -4,8 +4,9 @@
  *   sim --seeds N [--from N] [--workers N] [--apis N] [--edits N] [--pace-ms N]
  *   sim --seed N --trace                   one, told line by line
  *   sim --seed N --trace --calm            the same for its run without faults
+ *   sim --seed N --trace --script N        the same with the script of a recorded seed
  *   sim --named FILE                       those that once failed: lines of
- *                                          "seed apis edits pace-ms sentence"
+ *                                          "seed script apis edits pace-ms sentence"
  */
 #include <getopt.h>
 #include <stdio.h>
@@ -23,7 +24,8 @@
 #include "tests/sim/script.h"
 
 enum {
-	SCRIPTS = 32,
+	SEEDS_PER_SCRIPT = 16,
+	SCRIPTS = 32, /* so many take turns, so that even a short run has every kind of script */
 	AFTERMATH_US = 20 * US_PER_S, /* of trouble when users are done */
 	SETTLE_US = 700 * US_PER_S,   /* the longest back-off, and relists */
 	BUILD_US = 5 * US_PER_S,      /* of an API among many that are built a few at a time */
@@ -33,6 +35,7 @@ enum {
 struct options {
 	uint64_t from;
 	uint64_t seeds;
+	int64_t script; /* -1 for the script of each seed */
 	long workers;
 	bool trace;
 	bool traces_calm; /* the run without faults instead */
@@ -131,7 +134,18 @@ static void run(
 
 /* ---- against the run without trouble ---- */
 
-static char *expected[SCRIPTS];
+static struct expectation {
+	uint64_t script;
+	char *dump;
+} expectations[SCRIPTS];
+
+static uint64_t script_of(const struct options *o, uint64_t seed)
+{
+	if (o->script >= 0)
+		return (uint64_t)o->script;
+	return SCRIPT_FIRST_WITH_PLATFORM + seed / SCRIPTS / SEEDS_PER_SCRIPT * SCRIPTS +
+	       seed % SCRIPTS;
+}
 
 static int shown_length(const char *line)
 {
@@ -158,10 +172,11 @@ static void describe_difference(const char *have, const char *want, char *why, s
 
 static bool run_seed(const struct options *o, uint64_t seed, struct result *ret)
 {
-	uint64_t script = seed % SCRIPTS;
+	const uint64_t script = script_of(o, seed);
+	struct expectation *expected = &expectations[script % SCRIPTS];
 	struct result calm_run;
 
-	if (!expected[script]) {
+	if (!expected->dump || expected->script != script) {
 		run(o, script, script, false, &calm_run);
 		if (!calm_run.ok) {
 			*ret = calm_run;
@@ -169,12 +184,13 @@ static bool run_seed(const struct options *o, uint64_t seed, struct result *ret)
 				calm_run.why);
 			return false;
 		}
-		expected[script] = calm_run.dump;
+		free(expected->dump);
+		*expected = (struct expectation){ script, calm_run.dump };
 	}
 	run(o, script, seed, true, ret);
-	if (ret->ok && !str_eq(ret->dump, expected[script])) {
+	if (ret->ok && !str_eq(ret->dump, expected->dump)) {
 		ret->ok = false;
-		describe_difference(ret->dump, expected[script], ret->why, sizeof(ret->why));
+		describe_difference(ret->dump, expected->dump, ret->why, sizeof(ret->why));
 	}
 	free(ret->dump);
 	return ret->ok;
@@ -195,7 +211,8 @@ static int run_share(const struct options *o, long worker)
 		if (run_seed(o, seed, &r))
 			continue;
 		failed++;
-		printf("[  FAILED  ] seed %llu: %s\n", (unsigned long long)seed, r.why);
+		printf("[  FAILED  ] seed %llu, script %llu: %s\n", (unsigned long long)seed,
+			(unsigned long long)script_of(o, seed), r.why);
 		(void)fflush(stdout);
 	}
 	return failed;
@@ -229,8 +246,8 @@ static int run_all(const struct options *o)
 static void forget_expected(void)
 {
 	for (size_t i = 0; i < SCRIPTS; i++) {
-		free(expected[i]);
-		expected[i] = NULL;
+		free(expectations[i].dump);
+		expectations[i].dump = NULL;
 	}
 }
 
@@ -239,7 +256,7 @@ static int run_named(const struct options *o)
 	struct options own = *o;
 	FILE *f = fopen(o->named, "r");
 	unsigned long long seed;
-	long long pace_ms;
+	long long script, pace_ms;
 	char sentence[200];
 	int failed = 0;
 
@@ -247,11 +264,12 @@ static int run_named(const struct options *o)
 		perror(o->named);
 		return 2;
 	}
-	while (fscanf(f, "%llu %zu %zu %lld %199s", &seed, &own.size.apis, &own.size.edits,
-		       &pace_ms, sentence) == 5) {
+	while (fscanf(f, "%llu %lld %zu %zu %lld %199s", &seed, &script, &own.size.apis,
+		       &own.size.edits, &pace_ms, sentence) == 6) {
 		struct result r;
 		bool ok;
 
+		own.script = script;
 		own.size.pace_us = pace_ms * US_PER_MS;
 		forget_expected(); /* it was of another size */
 		ok = run_seed(&own, seed, &r);
@@ -291,9 +309,10 @@ int main(int argc, char **argv)
 	static const struct option known[] = { { "seeds", 1, NULL, 'n' }, { "from", 1, NULL, 'f' },
 		{ "seed", 1, NULL, 's' }, { "workers", 1, NULL, 'w' }, { "trace", 0, NULL, 't' },
 		{ "named", 1, NULL, 'l' }, { "apis", 1, NULL, 'a' }, { "edits", 1, NULL, 'e' },
-		{ "pace-ms", 1, NULL, 'p' }, { "calm", 0, NULL, 'c' }, { NULL, 0, NULL, 0 } };
+		{ "pace-ms", 1, NULL, 'p' }, { "calm", 0, NULL, 'c' }, { "script", 1, NULL, 'h' },
+		{ NULL, 0, NULL, 0 } };
 	AUTO(arena_auto) struct arena *a = arena_new();
-	struct options o = { .from = 1, .workers = sysconf(_SC_NPROCESSORS_ONLN) };
+	struct options o = { .from = 1, .script = -1, .workers = sysconf(_SC_NPROCESSORS_ONLN) };
 	int c;
 
 	o.size = (struct script_size){ .apis = 2, .edits = 12, .pace_us = 4 * US_PER_S };
@@ -307,6 +326,9 @@ int main(int argc, char **argv)
 		case 'f':
 		case 's':
 			o.from = n;
+			break;
+		case 'h':
+			o.script = (int64_t)n;
 			break;
 		case 'w':
 			o.workers = (long)n;

@@ -46,7 +46,6 @@ struct sim *sim_new(uint64_t script, uint64_t seed, const struct trouble *t, boo
 	if (!s)
 		abort();
 	s->arena = arena_new();
-	s->recorded_uids = json_object(s->arena);
 	s->seed = seed;
 	s->script = script;
 	s->trace = trace;

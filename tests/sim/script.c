@@ -1,14 +1,16 @@
 #include "tests/sim/script.h"
 
 #include "api-svc/shared/packs.h"
+#include "compiler/conf.h"
 #include "lib/api/portal.h"
 #include "lib/base/arena.h"
-#include "lib/base/err.h"
 #include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
+#include "tests/sim/platform.h"
 #include "tests/sim/releases.h"
 #include "tests/sim/sim.h"
+#include "tests/sim/user.h"
 
 enum {
 	SECURITIES = 2,
@@ -47,35 +49,6 @@ struct user {
 };
 
 /* ---- deeds ---- */
-
-static void put(struct sim *s, struct task *t)
-{
-	struct kube_apply x = {
-		.body = json_dup(s->arena, t->data), .manager = "kubectl", .force = true
-	};
-	struct vec taken = { .n = 0 };
-	struct err err = { .code = ERR_NONE };
-	const char *before = meta_version(store_get(&s->store, t->ref));
-
-	if (!store_apply_one(&s->store, &x, &taken, &err))
-		sim_violated(
-			s, "the user cannot apply %s: %s", ref_text(s->arena, t->ref), err.msg);
-	else if (!str_eq(before, meta_version(x.live)))
-		sim_trace(s, "user", "applies %s, version %s", ref_text(s->arena, t->ref),
-			meta_version(x.live));
-}
-
-static void removal(struct sim *s, struct task *t)
-{
-	struct kube_ops k = store_ops(&s->store);
-	struct err err = { .code = ERR_NONE };
-
-	if (!store_get(&s->store, t->ref))
-		return;
-	sim_trace(s, "user", "deletes %s", ref_text(s->arena, t->ref));
-	vec_add(s->arena, &s->deletions, t);
-	(void)!k.remove(k.self, s->arena, t->ref, NULL, &err);
-}
 
 /* An edit by hand of something that the operator made. */
 static void spoil(struct sim *s, struct task *t)
@@ -117,12 +90,12 @@ static void plan(struct user *u, void (*run)(struct sim *, struct task *), struc
 
 static void plan_put(struct user *u, const struct json *object)
 {
-	plan(u, put, ref_of(object), object);
+	plan(u, user_applies, ref_of(object), object);
 }
 
 static void plan_removal(struct user *u, enum kind kind, const char *ns, const char *name)
 {
-	plan(u, removal, (struct ref){ kind, ns, name }, NULL);
+	plan(u, user_deletes, (struct ref){ kind, ns, name }, NULL);
 }
 
 static const char *numbered(struct user *u, const char *prefix, size_t i)
@@ -216,6 +189,10 @@ static void put_api(struct user *u, struct entry *e)
 	else if (e->timeout_s > 0)
 		json_set_int(
 			u->arena, json_sub(u->arena, api, "spec"), "timeoutSeconds", e->timeout_s);
+	/* A policy applies only to an image that is known to enforce it. */
+	if (e->image && u->sim->script >= SCRIPT_FIRST_WITH_PLATFORM)
+		json_set_int(u->arena, json_sub(u->arena, api, "spec"), "imageStageVersion",
+			STAGE_VERSION);
 	e->exists = true;
 	plan_put(u, api);
 }
@@ -377,7 +354,7 @@ static void meddle(struct user *u, const struct entry *e)
 	if (r.kind == KIND_JOB && script_build_namespace(u))
 		r = (struct ref){ KIND_JOB, BUILD_NS,
 			arena_printf(u->arena, "%s.%s", r.ns, r.name) };
-	plan(u, r.kind == KIND_JOB || any(u, 2) == 0 ? removal : spoil, r, NULL);
+	plan(u, r.kind == KIND_JOB || any(u, 2) == 0 ? user_deletes : spoil, r, NULL);
 }
 
 static void edit(struct user *u)
@@ -512,6 +489,18 @@ static void mend(struct user *u)
 			put_document(u, &u->apis[i], true);
 }
 
+static int64_t plan_platform(const struct user *u)
+{
+	struct ref *refs = arena_alloc(u->arena, u->n * sizeof(*refs));
+	struct vec apis = { 0 };
+
+	for (size_t i = 0; i < u->n; i++) {
+		refs[i] = (struct ref){ KIND_API, u->apis[i].ns, u->apis[i].name };
+		vec_add(u->arena, &apis, &refs[i]);
+	}
+	return platform_plan(u->sim, &apis, u->now_us);
+}
+
 int64_t script_plan(struct sim *s, const struct script_size *size)
 {
 	struct user u = { .sim = s,
@@ -555,5 +544,5 @@ int64_t script_plan(struct sim *s, const struct script_size *size)
 	}
 	if (s->script % 3 == 1)
 		releases_plan(s, u.now_us);
-	return u.now_us;
+	return s->script >= SCRIPT_FIRST_WITH_PLATFORM ? plan_platform(&u) : u.now_us;
 }

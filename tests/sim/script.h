@@ -11,6 +11,11 @@ struct sim;
 
 #define SCRIPT_SERVICE "products"
 
+enum {
+	/* Earlier scripts lack the edits of platform.h. Recorded seeds depend on them. */
+	SCRIPT_FIRST_WITH_PLATFORM = 32,
+};
+
 struct script_size {
 	size_t apis;
 	size_t edits;

@@ -80,10 +80,9 @@ struct sim {
 	int64_t now_us;
 	struct store store;
 	struct jetstream bus;
-	struct vec images;	    /* char *: in the registry */
-	struct vec tasks;	    /* struct task *, a heap by due_us, order */
-	struct vec deletions;	    /* struct task *: those that the user has carried out */
-	struct json *recorded_uids; /* has a key for each child that api-svc must remember */
+	struct vec images;    /* char *: in the registry */
+	struct vec tasks;     /* struct task *, a heap by due_us, order */
+	struct vec deletions; /* struct task *: those that the user has carried out */
 	uint64_t order;
 	struct process *processes[MAX_PROCESSES];
 	size_t n_processes;
