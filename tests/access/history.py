@@ -193,7 +193,8 @@ class History:
             self.compare_gateways([])
             now = self.installation.eventually(check)
         new_tokens = self.issue_new_credentials()
-        self.promises.check_refusals(self.observe_calls(now, new_tokens))
+        # A block may be the only reason to refuse a new token, and it reaches a real gateway in the background.
+        self.installation.eventually(lambda: self.promises.check_refusals(self.observe_calls(now, new_tokens)))
         self.compare_gateways(new_tokens)
         self.promises.record(step, self.observe_calls(now, []))
         # A later key can take a forgotten key's number, so nothing more is promised about one that is not revoked.
