@@ -120,6 +120,7 @@ test_4_a_refused_write_does_not_block_the_revocation_of_a_key() {
 
 test_5_self_healing_finds_nothing_that_the_operator_has_changed() {
 	is_synced apim "$TMP/git/platform.git"
+	k get application apim -n argocd -o json | jq '.status | {syncs: [.history[].deployedAt], last: .operationState.operation}'
 	reports apim '(.history | length) == 1 and .operationState.operation.sync.autoHealAttemptsCount == null'
 }
 
