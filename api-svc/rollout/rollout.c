@@ -224,6 +224,22 @@ static bool image_has_other_documents(const struct inputs *in)
 	       str_eq(f.container, names_gateway_container(in->arena, in->name));
 }
 
+/* Returns the stored refusal of a Service or route that this plan leaves out for the sake of the
+ * build, or CHECK_NONE. Keeping it lets its grace period run from the first refusal. */
+static struct check postponed_refusal_check(const struct plan *p, const struct inputs *in)
+{
+	const struct json *root = in->world->root;
+	const struct json *stored = status_condition(root, COND_PROGRAMMED);
+
+	if (gateways_have_started(in) || !preparation_was_refused(in) ||
+		plan_apply_find(p, KIND_SERVICE, in->name) ||
+		!str_eq(json_get_str(stored, "status"), "False") ||
+		json_get_int(stored, "observedGeneration", 0) != meta_generation(root))
+		return CHECK_NONE;
+	return check_failed(p->arena, COND_PROGRAMMED, json_get_str(stored, "reason"),
+		PATIENCE_LATE, "%s", json_get_str(stored, "message"));
+}
+
 static struct check programmed_check(const struct plan *p, const struct inputs *in)
 {
 	struct arena *a = p->arena;
@@ -336,6 +352,8 @@ void rollout_add_checks(struct plan *p, const struct inputs *in, struct check st
 	const struct check followed = stage_secret_follow(p, in);
 	struct check exposed;
 
+	if (!plan_check_get(p, COND_PROGRAMMED))
+		plan_check(p, postponed_refusal_check(p, in));
 	if (!plan_check_get(p, COND_PROGRAMMED)) /* it may wait for a backend */
 		plan_check(p, check_worse(programmed_check(p, in),
 				      wanted(p) || staged.type ? staged : followed));

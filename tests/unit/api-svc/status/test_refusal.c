@@ -110,6 +110,7 @@ static void a_refused_service_or_route_does_not_hold_up_the_first_build(void **s
 		served_says(s, "Programmed", "False Forbidden");
 		served_reconcile_after(s, 5);
 		assert_int_equal(memory_published(&s->memory, "build.request."), 1);
+		served_says(s, "Programmed", "False Forbidden");
 		served_settle(s);
 		served_says(s, "Built", "True");
 		served_says(s, "Programmed", "False Forbidden");
