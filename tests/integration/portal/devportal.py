@@ -95,7 +95,13 @@ class Person:
     def text(self) -> str:
         return str(self.driver.find_element(By.TAG_NAME, "body").text)
 
+    def wait_for_last_action(self) -> None:
+        """An action replaces parts of the page when it ends. A control that has opened a dialog stays busy, so then only the dialog counts."""
+        script = "return !(document.querySelector('dialog') ?? document).querySelector('[aria-busy]')"
+        self.wait("the end of the last action", lambda driver: driver.execute_script(script))
+
     def click(self, text: str, kind: str) -> None:
+        self.wait_for_last_action()
         element = self.see(text, kind)
         self.driver.execute_script("arguments[0].scrollIntoView({block: 'nearest'})", element)  # WebDriver leaves it below the header
         element.click()
