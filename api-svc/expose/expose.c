@@ -185,6 +185,13 @@ static bool is_not_replaced_yet(const struct plan *p, const struct inputs *in,
 	return false;
 }
 
+static bool must_stay(const struct plan *p, const struct inputs *in, const struct vec *wanted,
+	const struct json *live, bool rolled_out)
+{
+	return is_former_host(in, wanted, live) || is_not_replaced_yet(p, in, wanted, live) ||
+	       (!rolled_out && is_former_path(in, live));
+}
+
 static void delete_the_rest(
 	struct plan *p, const struct inputs *in, const struct vec *wanted, bool rolled_out)
 {
@@ -192,12 +199,13 @@ static void delete_the_rest(
 		const struct ref ref = child_route(in, c);
 		const struct json *live = child_route_get(in, c);
 
-		if (live && !is_wanted(p, ref) && !is_former_host(in, wanted, live) &&
-			!is_not_replaced_yet(p, in, wanted, live) &&
-			(rolled_out || !is_former_path(in, live))) {
+		if (ref.kind == KIND_NONE || is_wanted(p, ref) ||
+			(live && must_stay(p, in, wanted, live, rolled_out)))
+			continue;
+		if (live)
 			plan_delete(p, ref, meta_uid(live));
-			plan_requeue(p, 1); /* to drop the dependencies of that route */
-		}
+		/* Drops the route's dependencies, also if an earlier attempt has deleted it. */
+		plan_requeue(p, 1);
 	}
 }
 

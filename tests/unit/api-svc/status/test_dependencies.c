@@ -61,6 +61,20 @@ static void a_deleted_route_leaves_no_dependency(void **state UNUSED)
 		"{'ingressHostname':null}", "ingress-configs");
 }
 
+static void a_route_that_a_failed_attempt_deleted_leaves_no_dependency(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = served_new(a);
+	struct ref route;
+
+	served_spec(s, "{'ingressHostname':'a.example'}");
+	served_settle(s);
+	route = ref_of(served_get(s, KIND_INGRESS, "api-operator-ingress-store"));
+	served_spec(s, "{'ingressHostname':null}");
+	memory_delete(&s->memory, route.kind, route.ns, route.name);
+	assert_is_dropped(s, "ingress-configs");
+}
+
 static void a_deleted_copy_of_credentials_leaves_no_dependency(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -100,6 +114,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_deleted_route_leaves_no_dependency),
+		cmocka_unit_test(a_route_that_a_failed_attempt_deleted_leaves_no_dependency),
 		cmocka_unit_test(a_deleted_copy_of_credentials_leaves_no_dependency),
 		cmocka_unit_test(a_former_stage_leaves_no_dependency_under_a_policy),
 		cmocka_unit_test(a_deleted_policy_leaves_no_dependency),
