@@ -49,6 +49,22 @@ static const char *ignored_objects(struct arena *a, const struct inputs *in)
 	return left_out > 0 ? arena_printf(a, "%s and %zu more", s.ptr, left_out) : s.ptr;
 }
 
+/* The compiler gets rules whose matches are resolved, so only the scan can warn about a match. */
+static struct toolkit_diagnostics with_match_warnings(const struct inputs *in)
+{
+	struct toolkit_diagnostics all = { .warnings = in->diagnostics.warnings };
+
+	vec_foreach (struct toolkit_diagnostic *, d, &in->scan.diagnostics.list)
+		if (d->severity == TOOLKIT_WARNING && str_eq(d->code, "InvalidRule") &&
+			str_ends(d->path, ".match")) {
+			vec_add(in->arena, &all.list, d);
+			all.warnings++;
+		}
+	vec_foreach (struct toolkit_diagnostic *, d, &in->diagnostics.list)
+		vec_add(in->arena, &all.list, d);
+	return all;
+}
+
 /* Returns the condition DocumentWarnings. If this reconcile compiled nothing, the previous warnings
  * are kept, unless the reason is a spec.image that does not match the documents. */
 struct check warnings_check(const struct inputs *in)
@@ -58,7 +74,9 @@ struct check warnings_check(const struct inputs *in)
 	const char *text = json_get_str(before, "message");
 
 	if (in->compiled) {
-		text = diagnostics_warnings(in->arena, &in->diagnostics, &code);
+		const struct toolkit_diagnostics all = with_match_warnings(in);
+
+		text = diagnostics_warnings(in->arena, &all, &code);
 	} else if (in->api.image && in->scanned && !in->rollback) {
 		code = REASON_OBJECTS_IGNORED;
 		text = arena_printf(in->arena,

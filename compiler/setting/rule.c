@@ -373,6 +373,20 @@ static void backend_path_check_match(const struct vec *models, size_t i)
 			"needs a rule for exactly one operation; match a \"METHOD /path\" or an operationId that no other operation has");
 }
 
+/* Reports a match with a star, whose author expects it to select operations by a prefix.
+ * Even an optional rule is reported, because the operations that it means are not protected. */
+static void pattern_report(struct reader *r, struct place match, bool is_optional)
+{
+	const char *text = arena_printf(r->a,
+		"\"%.200s\" matches no operation, because * is not a pattern here; give the operations a tag and write \"tag:NAME\", or write a rule for each",
+		json_str(match.at));
+
+	if (is_optional)
+		reader_warn(r, "InvalidRule", match, "%s", text);
+	else
+		reader_refuse(r, "OperationNotFound", match, "%s", text);
+}
+
 void rules_check_matches(const struct vec *models)
 {
 	struct model *first = models->n > 0 ? models->at[0] : NULL;
@@ -382,14 +396,20 @@ void rules_check_matches(const struct vec *models)
 	for (size_t i = 0; first && i < first->rules.n; i++) {
 		const struct model_rule *rule = first->rules.at[i];
 		const struct place match = place_get(&first->reader, rule->place, "match");
+		const bool is_optional = json_get_bool(rule->place.at, "optional", false);
 		size_t n_matches = 0;
 
 		opening_note(models, i);
 		backend_path_check_match(models, i);
 		vec_foreach (const struct model *, m, models)
 			n_matches += ((const struct model_rule *)m->rules.at[i])->operations.n;
-		if (n_matches > 0 || str_empty(json_str(match.at)) ||
-			json_get_bool(rule->place.at, "optional", false))
+		if (n_matches > 0 || str_empty(json_str(match.at)))
+			continue;
+		if (!rule->is_for_all && strchr(json_str(match.at), '*')) {
+			pattern_report(&first->reader, match, is_optional);
+			continue;
+		}
+		if (is_optional)
 			continue;
 		/* A suggestion costs a pass over all operations, so only the first rule gets one.
 		 */

@@ -62,6 +62,28 @@ static void a_rule_ends_the_warning_and_shows_in_the_portal(void **state UNUSED)
 	served_says(s, "Ready", "or correct spec.operations");
 }
 
+static void a_pattern_in_a_match_is_reported_even_if_the_rule_is_optional(void **state UNUSED)
+{
+	static const char *const patterns[] = { "GET /ho*", "GET /hook/*", "* /hook", "tag:a*" };
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = shop_new(a, "{}");
+
+	for (size_t i = 0; i < ARRAY_LEN(patterns); i++) {
+		const char *rule = arena_printf(a, "'match':'%s','hidden':true", patterns[i]);
+
+		served_spec(s, arena_printf(a, "{'operations':[{%s}]}", rule));
+		served_settle(s);
+		served_says(s, "Accepted", "* is not a pattern here");
+		served_spec(s, arena_printf(a, "{'operations':[{%s,'optional':true}]}", rule));
+		served_settle(s);
+		served_says(s, "Ready", "True");
+		served_says(s, "DocumentWarnings", "* is not a pattern here");
+	}
+	served_spec(s, "{'operations':[{'match':'GET /later','hidden':true,'optional':true}]}");
+	served_settle(s);
+	served_says(s, "DocumentWarnings", "absent");
+}
+
 static void a_released_image_gets_none_of_the_new_rules(void **state UNUSED)
 {
 	static const char *const rules[] = { "'match':'*','security':['users']",
@@ -110,6 +132,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_rule_ends_the_warning_and_shows_in_the_portal),
+		cmocka_unit_test(a_pattern_in_a_match_is_reported_even_if_the_rule_is_optional),
 		cmocka_unit_test(a_released_image_gets_none_of_the_new_rules),
 		cmocka_unit_test(the_portal_shows_the_header_that_the_image_reads),
 		cmocka_unit_test(only_a_scheme_without_a_security_needs_the_default),
