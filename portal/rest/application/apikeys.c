@@ -23,9 +23,18 @@ static bool open_application(struct txn *t, struct application *app, enum key_ty
 /* Reads validityPeriod in seconds. The default is -1, for a key that never expires. */
 static bool read_validity(struct txn *t, int64_t *ret)
 {
+	/* Other routes have these names. Ignoring them would issue a key that never expires. */
+	static const char *const other_names[] = { "validityDays", "validityTime" };
 	const struct json *v = json_get(t->json, "validityPeriod");
 
 	*ret = -1;
+	for (size_t i = 0; !v && i < ARRAY_LEN(other_names); i++)
+		if (json_get(t->json, other_names[i])) {
+			fault_reply(t, 400,
+				"%s: API keys do not have this field: send their lifetime in seconds as validityPeriod",
+				other_names[i]);
+			return false;
+		}
 	if (!v || json_is_null(v) ||
 		(json_int(v, ret) && *ret >= -1 && *ret != 0 && *ret <= MAX_VALIDITY_S))
 		return true;

@@ -287,7 +287,8 @@ static void keys_are_made_read_and_renewed(void **state)
 static void api_keys_are_made_and_revoked(void **state)
 {
 	static const char *const refused[] = { "{'validityPeriod':0}", "{'validityPeriod':'60'}",
-		"{'validityPeriod':1e12}", "{'additionalProperties':{'permittedIP':'10.0.0.1'}}" };
+		"{'validityPeriod':1e12}", "{'validityDays':1}", "{'validityTime':60}",
+		"{'additionalProperties':{'permittedIP':'10.0.0.1'}}" };
 	struct scene *s = *state;
 	const char *path = arena_printf(s->a, STORE "/applications/%s/api-keys/", make(s, "mine"));
 	const char *generate = arena_printf(s->a, "%sPRODUCTION/generate", path);
