@@ -116,7 +116,16 @@ async function getKey(api, id, choice, credentials, newKeys) {
 	const noun = kindFor(api) === 'secret' ? 'client secret' : 'key'
 	if (!hadKey) show(newKeys, await newKeyFor(application, api, kindFor(api)))
 	credentials.use(id)
+	localStorage.setItem(choiceName(api), id)
 	return [ready(application), hadKey && soft(`It has a ${noun} already. If you do not have that ${noun}, add another on the page of the application.`), coverageOffer(application, api, newKeys)]
+}
+
+const choiceName = api => `application-for-${api.id}`
+
+// Prefers the application that was last chosen in this browser, so that a reload never moves requests to another one.
+function chosenSubscription(api, subscriptions) {
+	const chosen = localStorage.getItem(choiceName(api))
+	return subscriptions.find(({applicationId}) => applicationId === chosen) ?? subscriptions.find(({status}) => status === 'UNBLOCKED') ?? subscriptions[0]
 }
 
 // Somebody who comes back can send at once.
@@ -147,10 +156,10 @@ export async function keyPanel(api, credentials) {
 		return el('div', {class: 'heading'}, el('p', {}, 'Sign in to send requests from this page. ', isOpen && await registrationLink()), link)
 	}
 	const [own, subscriptions] = await Promise.all([getAll(store('/applications?')), getAll(store(`/subscriptions?apiId=${api.id}`))])
-	const known = subscriptions.find(subscription => subscription.status === 'UNBLOCKED') ?? subscriptions[0]
+	const known = chosenSubscription(api, subscriptions)
 	const secret = el('div', {}) // stays when the button is pressed again
 	const state = el('div', {}, known ? await resume(api, known, credentials, secret) : api.approval && soft('A publisher approves each subscription to this API.'))
-	if (!isOpen) return known && [state, secret]
+	if (!isOpen && subscriptions.length < 2) return known && [state, secret]
 
 	const name = el('input', {value: own.length ? '' : DEFAULT_NAME, maxlength: 70, required: true})
 	const fields = ownerFields(await person())
@@ -165,7 +174,8 @@ export async function keyPanel(api, credentials) {
 		reason.view.hidden = !planNamed(api.plans, plan.value)?.approval || subscribed.has(choice.value)
 	}
 	const optionOf = ({applicationId, name, owner}) => [applicationId, groupOf(owner) ? `${name} (${ownerText(owner)})` : name]
-	const choice = select({onchange: showFields}, [...own.map(optionOf), ['', 'A new one']], known?.applicationId)
+	const options = isOpen ? [...own.map(optionOf), ['', 'A new one']] : own.filter(({applicationId}) => subscribed.has(applicationId)).map(optionOf)
+	const choice = select({onchange: showFields}, options, known?.applicationId)
 	const summary = el('summary', {})
 	const fold = () => {
 		details.open = !credentials.application

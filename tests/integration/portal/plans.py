@@ -153,6 +153,32 @@ def publisher_deprecates_and_undoes_it(person: Person, api: str) -> None:
     person.wait("no header Deprecation", lambda _: "Deprecation" not in curl("-i", PRODUCTS))
 
 
+def developer_keeps_the_chosen_application(person: Person, api: str) -> None:
+    """The choice survives a reload, and can still be changed while the API is deprecated."""
+    def choose(application: str) -> None:
+        sign_in(person, "cat", f"/devportal/apis/{api}")
+        person.click("Use another application", "summary")
+        person.click(application, "option")
+        person.click("Get a key", "button")
+        person.see(f"are sent as {application}.")
+        person.driver.refresh()
+        assert f"are sent as {application}." in person.see("are sent as", "p").text
+
+    choose("Scanner")
+    sign_in(person, "ann", f"/devportal/publisher/{api}")
+    person.click("Deprecate", "button")
+    person.confirm()
+    choose("Till")
+    assert not person.driver.find_elements(By.XPATH, "//option[.='A new one']")
+    person.click("Applications", "a")
+    person.click("Scanner", "a")
+    person.click("Unsubscribe", "button")
+    person.confirm()
+    sign_in(person, "ann", f"/devportal/publisher/{api}")
+    person.click("Undo the deprecation", "button")
+    person.see("It is published")
+
+
 def publisher_joins_an_import_and_undoes_it(person: Person) -> None:
     made = person.driver.execute_async_script("""
         const headers = {'Content-Type': 'application/json', 'X-Requested-With': 'test'}
@@ -237,6 +263,7 @@ def main() -> None:
         team_keeps_the_application(person, api, client)
         publisher_changes_the_plan(person, client, application)
         publisher_deprecates_and_undoes_it(person, api)
+        developer_keeps_the_chosen_application(person, api)
         publisher_joins_an_import_and_undoes_it(person)
         team_manages_only_its_apis(person, client)
         developer_tells_staging_from_production(person)
