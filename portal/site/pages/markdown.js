@@ -11,7 +11,7 @@ const anchorOf = text => `h-${text.toLowerCase().replace(/[^\p{L}\p{N}]+/gu, '-'
 // Relative links would lead into the portal, which their author did not mean.
 export function link(href, ...children) {
 	if (/^(https?:\/\/|mailto:)/i.test(href)) return el('a', {href, rel: 'noreferrer'}, children)
-	if (/^\/devportal\/[\w/?=&-]*$/.test(href)) return el('a', {href}, children)
+	if (/^\/devportal\/[\w/?=&-]*(#[\w-]+)?$/.test(href)) return el('a', {href}, children)
 	return /^#[\w-]+$/.test(href) ? el('a', {href: `#${anchorOf(href)}`}, children) : el('span', {}, children)
 }
 
@@ -23,8 +23,16 @@ function heading(token, {level, open}) {
 	return el(`h${Math.min(6, level + open.push(depth) - 1)}`)
 }
 
+// Returns the portal's URL for a link to another file, or to one of its headings. Other links stay as they are.
+function linkTarget(href, options) {
+	const [file, fragment] = href.split('#')
+	const page = options.link?.(file)
+	if (!page) return href
+	return fragment ? `${page}#${anchorOf(fragment)}` : page
+}
+
 function container(token, options) {
-	if (token.type === 'link_open') return link(options.link?.(token.attrGet('href')) || token.attrGet('href'))
+	if (token.type === 'link_open') return link(linkTarget(token.attrGet('href'), options))
 	if (token.type === 'heading_open') return heading(token, options)
 	if (token.hidden) return el('span') // the paragraph of a tight list
 	return el(token.tag, {start: token.attrGet('start'), tabindex: token.tag === 'table' && 0})

@@ -183,7 +183,8 @@ def read_brand(person: Person) -> None:
     logo = f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 9 9" onload="{OWN}"><circle r="9"/><script>{OWN}</script></svg>'
     create("ConfigMap", "portal-brand", data={
         "name": "Ferry <b>Lines</b>", "color": "#ffee00", "headerColor": "#14213d", "logo.svg": logo, "icon.svg": logo,
-        "links": f"Support: https://help.example\nBad: javascript:{OWN}", "welcome.md": "# Ahoy\nRead [this](1-start.md).", "1-start.md": f"# Start\n{HOSTILE}"})
+        "links": f"Support: https://help.example\nBad: javascript:{OWN}", "welcome.md": "# Ahoy\nRead [this](1-start.md), or [its end](1-start.md#The-end).",
+        "1-start.md": f"# Start\n{HOSTILE}\n\n## The end"})
     for path, text in (("", "Ahoy"), ("/style.css", "ffee00")):
         person.wait("the brand is served", lambda _, path=path, text=text: text in curl(f"{PORTAL}/api/portal/v1/brand{path}"))
     person.go("/devportal/")
@@ -193,8 +194,10 @@ def read_brand(person: Person) -> None:
     assert person.driver.find_element(By.TAG_NAME, "header").value_of_css_property("background-color") == "rgba(20, 33, 61, 1)"
     assert person.driver.find_element(By.CSS_SELECTOR, "link[rel=icon]").get_attribute("href").endswith("/brand/files/icon.svg")
     assert texts(person, "body > footer a") == ["Support"]
+    section = person.see("its end", "a").get_attribute("href")
     person.click("this", "a")
     person.see("Start", "h1")
+    assert section == f"{person.driver.current_url}#{person.see('The end', '*[@id]').get_attribute('id')}"
     assert_inert(person)
     person.check("guide")
     assert_no_errors(person)
