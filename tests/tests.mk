@@ -19,7 +19,7 @@ $(integration_sh): $B/%.log: services $B/bin/apictl
 $B/tests/integration/deploy/test_kstatus.sh.log $B/tests/integration/operator/test_modes.sh.log: $B/tests/integration-tests
 $B/tests/integration/portal/test_portal_growth.sh.log: gateway $B/bin/toolkit $B/bench/past
 $B/tests/integration/builder-svc/test_direct.sh.log: $B/bin/toolkit
-$B/tests/integration/builder-svc/test_proof_pipe.sh.log $B/tests/integration/cli/apictl/test_top.sh.log $B/tests/integration/deploy/test_alerts.sh.log: gateway
+$B/tests/integration/builder-svc/test_proof_pipe.sh.log $B/tests/integration/hack/test_run.sh.log $B/tests/integration/cli/apictl/test_top.sh.log $B/tests/integration/deploy/test_alerts.sh.log: gateway
 $B/tests/integration/cli/toolkit/test_pipelines.sh.log $B/tests/integration/cli/toolkit/test_diff.sh.log $B/tests/integration/hack/test_try.sh.log $B/tests/integration/portal/test_portal_gateway.sh.log $B/tests/integration/portal/test_portal_billing.sh.log $B/tests/integration/portal/test_devportal.sh.log: gateway $B/bin/toolkit
 
 # What tests use that others wrote.

@@ -108,6 +108,35 @@ test_a_resumed_part_repeats_only_what_has_failed_or_changed() {
 	expect 11-x tests_ran
 }
 
+test_a_resumed_part_repeats_only_the_conformance_files_that_have_failed_or_changed() {
+	local name build
+	build=$(cd "$TREE" && readlink -f "$(dirname "$APICTL")/..")
+	tree_make
+	cp "$TREE"/tests/conformance/{run.sh,conftest.py,pytest.ini} tests/conformance
+	ln -s "$TREE"/tests/conformance/{support,contract.json} tests/conformance
+	for name in first second; do
+		cat >"tests/conformance/$name.py" <<-END
+			import pathlib, pytest
+			@pytest.mark.story
+			def $name(world, gateway):
+			    print("$name", file=open("ran", "a"))
+			    assert "$name" not in pathlib.Path("broken").read_text()
+		END
+	done
+	printf '%s\n' own $'\t'"stage files: tests/conformance/run.sh $build" >tests/parts.txt
+	export FULL=own RESUME=1
+	echo second >broken
+	expect 'first second' tests_ran
+	: >broken
+	expect second tests_ran
+	grep -x '| own | [0-9a-f]* | this | 4 passed, 0 failed |' out
+	echo '# an edit' >>tests/conformance/first.py
+	expect first tests_ran
+	echo 'An edit.' >README.md
+	expect '' tests_ran
+	grep -x '| own | [0-9a-f]* | this | 4 passed, 0 failed |' out
+}
+
 test_stages_run_side_by_side() {
 	tree_make
 	script_write tests/e2e/01-a.sh '. tests/poll.sh; touch one; poll $PATIENCE /dev/null test -e other'
