@@ -49,7 +49,7 @@ void jobs_update(struct index *ix, struct node *n, const struct json *object, co
 			graph_node(ix, KIND_API, owner_ns ? owner_ns : ref_of(object).ns, owner));
 	if (j->state == before || j->state == JOB_RUNNING || !compare_is_active(ix))
 		return;
-	/* Whoever was told that its pod has ended looks until there is a result. */
+	/* The builder already knows that the pod has ended, and polls for the result. */
 	if (j->state == JOB_COMPLETE && j->pod_told)
 		return;
 	j->since_us = graph_now_us(ix);
