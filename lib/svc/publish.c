@@ -7,6 +7,7 @@
 #include "lib/msg/msg.h"
 #include "lib/plan/plan.h"
 #include "lib/plan/world.h"
+#include "lib/svc/denied.h"
 #include "lib/svc/log.h"
 #include "lib/svc/runtime.h"
 #include "lib/svc/service.h"
@@ -99,7 +100,14 @@ void runtime_events(struct runtime *rt, const struct plan *p)
 			.body = event_json(rt, p, e), .manager = rt->service->name, .force = true
 		};
 	runtime_keep_alive(rt);
-	if (!rt->kube.apply(rt->kube.self, p->arena, batch, n, &err) && err.code != ERR_ENDING)
+	if (rt->kube.apply(rt->kube.self, p->arena, batch, n, &err) || err.code == ERR_ENDING)
+		return;
+	/* The deletion of a namespace can remove the RoleBinding in the middle of a reconcile. If
+	 * the object stays, the next reconcile reports the missing rights. */
+	if (denied_by_role(&err))
+		log_info("cannot write Kubernetes events, ignored", kv_int("n", (int64_t)n),
+			kv_str("err", err.msg));
+	else
 		log_error("cannot write Kubernetes events, ignored", kv_int("n", (int64_t)n),
 			kv_str("err", err.msg));
 }

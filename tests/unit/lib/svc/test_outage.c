@@ -1,4 +1,5 @@
-/* What a service says and does while the message bus is away, or refuses its password. */
+/* What a service says and does while the message bus is away, or refuses its password, and
+ * while it cannot write Events. */
 #include <arpa/inet.h>
 #include <errno.h>
 #include <poll.h>
@@ -7,13 +8,18 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "lib/base/arena.h"
 #include "lib/base/clock.h"
 #include "lib/base/err.h"
 #include "lib/bus/bus.h"
+#include "lib/json/json.h"
 #include "lib/plan/plan.h"
+#include "lib/plan/world.h"
 #include "lib/svc/log.h"
 #include "lib/svc/outage.h"
+#include "lib/svc/runtime.h"
 #include "lib/svc/service.h"
+#include "tests/support/memory.h"
 #include "tests/support/unit.h"
 
 enum {
@@ -66,6 +72,38 @@ static void an_outage_is_one_error_line_and_its_end_another(void **state UNUSED)
 	for (int i = 200; i < 210; i++)
 		assert_true(outage_goes_on(&o, "connection refused", false, i * S));
 	assert_int_equal(lines_with("level=error"), 2);
+}
+
+static const char *denial;
+
+static bool deny(void *self UNUSED, struct arena *a UNUSED, struct kube_apply *applies UNUSED,
+	size_t n UNUSED, struct err *err)
+{
+	return err_set(err, ERR_DENIED, "%s", denial);
+}
+
+static void a_lost_event_is_an_error_unless_the_role_binding_is_gone(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const struct world w = { .arena = a,
+		.root_ref = { KIND_API, "shop", "store" },
+		.root = json_format(a, "{'metadata':{'uid':'1','resourceVersion':'1'}}") };
+	struct plan *p = plan_new(a, &w);
+	struct memory memory;
+
+	memory_init(&memory, a);
+	struct runtime rt = { .service = &(struct service){ .name = "test" },
+		.kube = { .apply = deny },
+		.clock = memory_clock(&memory) };
+
+	plan_event(p, "Warning", "Failed", "a pod has ended");
+	denial = "events is forbidden: User \"x\" cannot patch resource";
+	runtime_events(&rt, p);
+	assert_int_equal(lines_with("level=error"), 0);
+	denial = "events is forbidden: exceeded quota";
+	runtime_events(&rt, p);
+	assert_int_equal(lines_with("level=error"), 1);
+	assert_int_equal(lines_with("cannot write Kubernetes events"), 2);
 }
 
 static void only_a_password_that_stays_refused_ends_the_process(void **state UNUSED)
@@ -152,6 +190,7 @@ int main(void)
 #define WITH_LINES(test) cmocka_unit_test_setup_teardown(test, catch_lines, release_lines)
 	const struct CMUnitTest tests[] = {
 		WITH_LINES(an_outage_is_one_error_line_and_its_end_another),
+		WITH_LINES(a_lost_event_is_an_error_unless_the_role_binding_is_gone),
 		WITH_LINES(only_a_password_that_stays_refused_ends_the_process),
 		cmocka_unit_test(a_refused_password_is_told_from_a_bus_that_is_away),
 	};
