@@ -52,8 +52,12 @@ now "the fifth gets 429, 900804" fault 429 900804 petstore-rate /petstore-rate/v
 now "a tier that does not exist: 500, 900809" fault 500 900809 petstore-rate /petstore-rate/v1/store/inventory -H "Authorization: Bearer $(of 9 huge Unlimited)"
 
 # An edit reaches what uses the policy, and touches nothing else.
-other_is() { k get api other -o jsonpath='{.metadata.resourceVersion}'; jobs_of other; rollout_of other; }
-before=$(other_is)
+# The log shows that, and the resource version does not: an autoscaler's first metrics also change the API's status.
+reconciles_for_limits() { # API
+	ks logs -l app.kubernetes.io/name=api-svc --tail=-1 | grep -F "$NS/$1\\\"" | grep -cE 'cause="[^"]*(RateLimiting|policy-configmap)' || true
+}
+other_is() { reconciles_for_limits other; jobs_of other; rollout_of other; }
+before=$(other_is) reconciles=$(reconciles_for_limits petstore-rate)
 first=$(revision petstore-rate) pods=$(pods_of petstore-rate)
 k patch ratelimiting fivereqpolicy --type=merge -p '{"spec":{"requestCount":{"limit":7}}}' >/dev/null
 within 120 "an edited limit is served" revised petstore-rate "$first"
@@ -62,6 +66,7 @@ same "by the same pod" "$pods" "$(pods_of petstore-rate)"
 new_minute() { [[ $(date +%M) != "$minute" ]] && young 30; }
 within 70 "a new minute is young" new_minute
 now "in the next minute calls pass again, seven by now" passing 7
+now "the log shows the reconcile of the API that names it" test "$(reconciles_for_limits petstore-rate)" -gt "$reconciles"
 same "an API that does not name it was not even looked at" "$before" "$(other_is)"
 
 # A tier without a policy.
