@@ -204,7 +204,7 @@ static void delete_the_rest(
 			continue;
 		if (live)
 			plan_delete(p, ref, meta_uid(live));
-		/* Drops the route's dependencies, also if an earlier attempt has deleted it. */
+		/* The next reconcile drops the route's dependencies, whoever has deleted it. */
 		plan_requeue(p, 1);
 	}
 }
