@@ -109,20 +109,28 @@ static bool has_required_group(const struct vec *groups, const struct json *role
 	return json_len(roles) == 0;
 }
 
-/* A token has one list of scopes for all its APIs, so each API that knows the name must agree. */
-static bool scope_is_allowed(const struct vec *groups, const struct vec *apis, const char *word)
+enum scope_access {
+	SCOPE_UNDECLARED,
+	SCOPE_ALLOWED,
+	SCOPE_DENIED,
+};
+
+/* Returns whether a member of these groups may have the scope. A token has one list of scopes for
+ * all its APIs, so each API that declares the name must allow it. */
+static enum scope_access scope_check(
+	const struct vec *groups, const struct vec *apis, const char *word)
 {
-	bool is_declared = false;
+	enum scope_access access = SCOPE_UNDECLARED;
 
 	vec_foreach (const struct subscribed *, s, apis)
 		json_foreach (scope, s->api->scopes) {
 			if (!str_eq(json_get_str(scope, "name"), word))
 				continue;
 			if (!has_required_group(groups, json_get(scope, "roles")))
-				return false;
-			is_declared = true;
+				return SCOPE_DENIED;
+			access = SCOPE_ALLOWED;
 		}
-	return is_declared;
+	return access;
 }
 
 const char *claims_scope(struct txn *t, const struct application *app, enum key_type type,
@@ -136,9 +144,10 @@ const char *claims_scope(struct txn *t, const struct application *app, enum key_
 	str_init(&granted, t->arena, strlen(rest) + sizeof(APPLICATION_SCOPE " default"));
 	str_add(&granted, APPLICATION_SCOPE);
 	while ((word = strsep(&rest, " ")))
-		if (*word && scope_is_allowed(&groups, apis, word))
+		if (*word && scope_check(&groups, apis, word) == SCOPE_ALLOWED)
 			str_addf(&granted, " %s", word);
-	if (str_eq(granted.ptr, APPLICATION_SCOPE))
+	if (str_eq(granted.ptr, APPLICATION_SCOPE) &&
+		scope_check(&groups, apis, "default") != SCOPE_DENIED)
 		str_add(&granted, " default");
 	return granted.ptr;
 }
@@ -147,7 +156,7 @@ struct vec claims_apis_with_scope(struct txn *t, const struct vec *apis, const c
 {
 	struct vec known = { .n = 0 };
 
-	if (str_eq(granted, APPLICATION_SCOPE " default"))
+	if (str_eq(granted, APPLICATION_SCOPE) || str_eq(granted, APPLICATION_SCOPE " default"))
 		return *apis;
 	vec_foreach (struct subscribed *, s, apis)
 		if (s->api->api.name || s->api->scopes)
@@ -157,8 +166,9 @@ struct vec claims_apis_with_scope(struct txn *t, const struct vec *apis, const c
 
 const char *claims_response_scope(struct txn *t, const char *granted, const char *requested)
 {
-	/* `granted` begins with APPLICATION_SCOPE. Omit it if only other scopes were requested. */
-	if (str_empty(requested) ||
+	/* `granted` begins with APPLICATION_SCOPE. Omit it if only other scopes were requested,
+	 * unless that would leave the list empty. */
+	if (str_empty(requested) || str_eq(granted, APPLICATION_SCOPE) ||
 		strstr(arena_printf(t->arena, " %s ", requested), " " APPLICATION_SCOPE " "))
 		return granted;
 	return granted + strlen(APPLICATION_SCOPE " ");

@@ -30,7 +30,8 @@ struct vec claims_apis(struct txn *t, const struct application *app, enum key_ty
 struct vec claims_owner_groups(struct txn *t, const struct application *app, enum key_type type);
 
 /* Returns the granted scopes. A requested scope is granted if one of the APIs declares it, and none
- * restricts it to groups that the owner is not in. Every token also gets "am_application_scope". */
+ * restricts it to groups that the owner is not in. Every token also gets "am_application_scope".
+ * A token without another scope gets "default", unless an API restricts that name, too. */
 const char *claims_scope(struct txn *t, const struct application *app, enum key_type type,
 	const struct vec *apis, const char *scope);
 

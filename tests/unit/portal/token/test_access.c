@@ -143,6 +143,41 @@ static void scope_of_one_api_does_not_lift_the_restriction_of_another(void **sta
 		"am_application_scope write");
 }
 
+static void default_scope_can_be_restricted_like_any_other(void **state)
+{
+	static const char *const requests[] = { "", "&scope=default", "&scope=unknown" };
+	static const char *const token_types[] = { "JWT", "OAUTH" };
+	struct scene *s = *state;
+
+	scene_put(s, "{'kind':'PortalAPI','metadata':{'namespace':'shop','name':'online-store'},"
+		     "'spec':{'context':'/store/v1.0.0','api':'online-store',"
+		     "'scopes':[{'name':'default','roles':['staff']}]}}");
+	for (size_t k = 0; k < ARRAY_LEN(token_types); k++) {
+		struct application app = scene_application(s);
+
+		app.token_type = token_types[k];
+		scene_write(s, &app);
+		for (size_t i = 0; i < ARRAY_LEN(requests); i++) {
+			const struct answer a = scene_post(s, "/oauth2/token",
+				scene_client(s, APPLICATION),
+				arena_printf(s->a, "grant_type=client_credentials%s", requests[i]));
+
+			assert_string_equal(text_of(a, "scope"), "am_application_scope");
+		}
+	}
+	scene_put(s,
+		arena_printf(s->a,
+			"{'apiVersion':'v1','kind':'ConfigMap','metadata':{'namespace':'wso2','name':'%s'},'data':{'user':'ann'}}",
+			binding_object(&(struct txn){ .arena = s->a }, "ann")));
+	struct application member = scene_application(s);
+
+	member.token_type = "JWT";
+	vec_add(s->a, &member.keys[KEY_PRODUCTION].groups, arena_dup(s->a, "staff"));
+	scene_write(s, &member);
+	assert_string_equal(
+		json_get_str(claims(s, get_token(s, "")), "scope"), "am_application_scope default");
+}
+
 static void blocked_subscription_is_not_in_the_token(void **state)
 {
 	struct scene *s = *state;
@@ -260,6 +295,7 @@ int main(void)
 		TEST(token_has_the_claims_of_the_manual),
 		TEST(token_id_is_used_once),
 		TEST(scope_needs_its_group),
+		TEST(default_scope_can_be_restricted_like_any_other),
 		TEST(scope_of_one_api_does_not_lift_the_restriction_of_another),
 		TEST(blocked_subscription_is_not_in_the_token),
 		TEST(token_of_many_subscriptions_stays_small_and_has_the_newest),
