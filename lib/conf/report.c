@@ -5,6 +5,8 @@
 #include "lib/conf/read.h"
 #include "lib/json/json.h"
 
+#define TRAEFIK_TLS "traefik.ingress.kubernetes.io/router.tls"
+
 enum {
 	SHIPPED_CACHE_MS = 60 * 1000,
 	MAX_REPORT = 256 * 1024,
@@ -87,6 +89,16 @@ static bool gives_all_images_credentials(const struct conf *c)
 	return vec_has_str(&c->registry.images_with_credentials, "*");
 }
 
+/* Returns whether the Ingresses are meant for Traefik, which ignores the annotations of httpsOnly.
+ * Adding its own annotation automatically would break installations that end TLS before Traefik. */
+static bool traefik_lacks_tls(const struct conf *c)
+{
+	const char *class = json_get_str(c->ingress.annotations, "kubernetes.io/ingress.class");
+
+	return class && strstr(class, "traefik") &&
+	       !str_eq(json_get_str(c->ingress.annotations, TRAEFIK_TLS), "true");
+}
+
 /* Keys that an upgrade leaves weaker than a new installation has them, and a public registry. */
 static const char *secure_defaults(struct arena *a, const struct conf *c)
 {
@@ -111,6 +123,9 @@ static const char *secure_defaults(struct arena *a, const struct conf *c)
 			"each API gets a repository on Docker Hub, which is public by default, and its image has the API's documents; name one private repository and set it to \"true\" (docs/registries.md#docker-hub)" },
 		{ !c->https_only, "apim-config.httpsOnly",
 			"gateways accept passwords and tokens without TLS; set it to \"true\"" },
+		{ c->https_only && traefik_lacks_tls(c), "ingress-configs.ingress.properties",
+			"Traefik may serve the APIs without TLS despite httpsOnly; add the line " TRAEFIK_TLS
+			": true" },
 		{ !c->verify_hostname, "apim-config.verifyHostname",
 			"any trusted certificate passes for any backend; set it to \"true\"" },
 		{ c->api_key_max_s == 0, "apim-config.apiKeyMaxSeconds",

@@ -113,6 +113,30 @@ static void new_repositories_on_docker_hub_get_a_warning(void **state UNUSED)
 	assert_false(repository_gets_warning("registry.example/me", "false"));
 }
 
+static bool ingress_gets_warning(const char *https_only, const char *class, const char *more)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const struct conf_input in = {
+		.objects[CONF_APIM] = json_format(a, "{'data':{'httpsOnly':%s}}", https_only),
+		.objects[CONF_INGRESS] = json_format(a, "{'data':{'ingress.properties':%s}}",
+			arena_printf(a, "kubernetes.io/ingress.class: %s\n%s", class, more)),
+	};
+
+	return strstr(json_get_str(conf_report(a, &in), "SecureDefaults"), "router.tls");
+}
+
+static void traefik_without_its_annotation_for_tls_gets_a_warning(void **state UNUSED)
+{
+	assert_true(ingress_gets_warning("true", "traefik", ""));
+	assert_true(ingress_gets_warning("true", "public-traefik", ""));
+	assert_true(ingress_gets_warning(
+		"true", "traefik", "traefik.ingress.kubernetes.io/router.tls: false"));
+	assert_false(ingress_gets_warning(
+		"true", "traefik", "traefik.ingress.kubernetes.io/router.tls: \"true\""));
+	assert_false(ingress_gets_warning("true", "contour", ""));
+	assert_false(ingress_gets_warning("false", "traefik", ""));
+}
+
 static void a_new_installation_gets_none(void **state UNUSED)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
@@ -135,6 +159,7 @@ int main(void)
 		cmocka_unit_test(without_the_keys_every_host_is_allowed),
 		cmocka_unit_test(an_upgraded_installation_gets_a_notice),
 		cmocka_unit_test(new_repositories_on_docker_hub_get_a_warning),
+		cmocka_unit_test(traefik_without_its_annotation_for_tls_gets_a_warning),
 		cmocka_unit_test(a_new_installation_gets_none),
 	};
 
