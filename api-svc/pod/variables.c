@@ -87,6 +87,30 @@ static void mount_check(struct inputs *in, const struct conf_mount *m)
 	}
 }
 
+/* Returns whether the API or a mount sets the variable. */
+static bool variable_is_set(const struct inputs *in, const char *name)
+{
+	vec_foreach (const struct conf_mount *, m, &in->conf.mounts)
+		if (json_get(variables_of_mount(in, m), name))
+			return true;
+	return api_sets_variable(&in->api, name);
+}
+
+/* Warns of OpenTelemetry's variables if the gateway has no collector to send traces to. */
+static void tracing_note_unused(struct inputs *in)
+{
+	if (in->conf.tracing.endpoint || variable_is_set(in, "OTEL_EXPORTER_OTLP_ENDPOINT") ||
+		variable_is_set(in, "OTEL_EXPORTER_OTLP_TRACES_ENDPOINT"))
+		return;
+	vec_foreach (const struct api_env *, e, &in->api.env)
+		if (str_starts(e->name, "OTEL_")) {
+			finding_add(&in->findings, FINDING_UNUSED, "spec.environmentVariables",
+				"%.100s has no effect, because tracing is off; ask an administrator to set tracingEnabled and tracingEndpoint in ConfigMap apim-config",
+				e->name);
+			return;
+		}
+}
+
 void variables_read(struct inputs *in)
 {
 	struct err err;
@@ -100,6 +124,7 @@ void variables_read(struct inputs *in)
 			err.msg);
 	vec_foreach (const struct conf_mount *, m, &in->conf.mounts)
 		mount_check(in, m);
+	tracing_note_unused(in);
 }
 
 static bool urls_are_known(const struct inputs *in)

@@ -14,7 +14,8 @@ struct json;
  * none. */
 const struct json *variables_of_mount(const struct inputs *in, const struct conf_mount *m);
 
-/* Refuses values, of the API or of a mount, with which the gateway would not start. */
+/* Refuses values, of the API or of a mount, with which the gateway would not start. Warns of
+ * variables for traces while tracing is off. */
 void variables_read(struct inputs *in);
 
 /* Adds a finding for each variable and each Secret of spec.backendSecrets that has no effect.

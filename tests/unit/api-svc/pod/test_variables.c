@@ -123,6 +123,29 @@ static void a_mounted_variable_is_checked_and_not_quoted(void **state UNUSED)
 	served_says(s, "Ready", "True");
 }
 
+static void a_variable_for_traces_is_reported_until_there_is_a_collector(void **state UNUSED)
+{
+	static const char *const collectors[][2] = {
+		{ "apim-config", "{'tracingEnabled':'true','tracingEndpoint':'http://otel:4318'}" },
+		{ "mgw-deployment-configs", "{'mgwConfigMaps':'[{name: otel, asEnvVar: true}]'}" },
+	};
+	AUTO(arena_auto) struct arena *a = arena_new();
+
+	for (size_t i = 0; i < ARRAY_LEN(collectors); i++) {
+		struct served *s = served_new(a);
+
+		served_configure(s, "otel", "{'OTEL_EXPORTER_OTLP_ENDPOINT':'http://otel:4318'}");
+		served_variable(s, "OTEL_EXPORTER_OTLP_TRACES_ENDPOINT=http://otel:4318/v1/traces");
+		served_says(s, "UnusedFields", "absent");
+		served_variable(s, "OTEL_SERVICE_NAME=shop");
+		served_says(s, "Ready", "True");
+		served_says(s, "UnusedFields", "OTEL_SERVICE_NAME has no effect");
+		served_configure(s, collectors[i][0], collectors[i][1]);
+		served_settle(s);
+		served_says(s, "UnusedFields", "absent");
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -132,6 +155,7 @@ int main(void)
 		cmocka_unit_test(a_setting_that_the_launcher_refuses_is_refused),
 		cmocka_unit_test(texts_and_addresses_are_checked_too),
 		cmocka_unit_test(a_mounted_variable_is_checked_and_not_quoted),
+		cmocka_unit_test(a_variable_for_traces_is_reported_until_there_is_a_collector),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -118,6 +118,8 @@ static void only_listed_variables_are_accepted(void **state UNUSED)
 		served_says(s, "Accepted", "is not among the variables that an API may set");
 		assert_null(served_template(s));
 	}
+	served_configure(
+		s, "apim-config", "{'tracingEnabled':'true','tracingEndpoint':'http://otel:4318'}");
 	for (size_t i = 0; i < ARRAY_LEN(accepted); i++) {
 		served_variable(s, accepted[i]);
 		served_says(s, "Accepted", "True Valid");
