@@ -24,20 +24,6 @@ static void name_check(
 		reader_refuse(r, "InvalidSetting", p, "\"%.60s\" %s", name, why);
 }
 
-static bool list_has_header(const struct answer_header *list, size_t n, const char *name)
-{
-	for (size_t i = 0; i < n; i++)
-		if (header_names_match(span_of(list[i].name), span_of(name)))
-			return true;
-	return false;
-}
-
-static bool rules_set_header(const struct header_rules *rules, const char *name)
-{
-	return list_has_header(rules->set, rules->n_set, name) ||
-	       list_has_header(rules->from_claims, rules->n_from_claims, name);
-}
-
 /* Validates a map and allocates an array for its entries, or returns NULL. Errors quote no value,
  * because it may be a secret. */
 static struct answer_header *map_begin(struct reader *r, struct place p, const char *example)
@@ -61,7 +47,7 @@ static const char *key_read(struct reader *r, struct place p, const struct heade
 	const char *name = json_key(p.at);
 
 	name_check(r, p, name, action);
-	if (rules_set_header(rules, name))
+	if (header_rules_set(rules, name))
 		reader_refuse(r, "InvalidSetting", p,
 			"names a header that is already set; remove one of the entries");
 	return name;
@@ -178,8 +164,7 @@ void headers_read(const struct setting *s)
 	s->m->contract.request_headers = rules_read(s->r, place_get(s->r, s->p, "request"), true);
 	s->m->contract.response_headers =
 		rules_read(s->r, place_get(s->r, s->p, "response"), false);
-	if (s->m->contract.request_headers &&
-		rules_set_header(s->m->contract.request_headers, "X-Forwarded-Prefix"))
+	if (header_rules_set(s->m->contract.request_headers, "X-Forwarded-Prefix"))
 		stage_need_raise(&s->m->need, PREFIX_STAGE_VERSION,
 			"a rule for the header X-Forwarded-Prefix");
 }
@@ -189,7 +174,7 @@ void headers_check_jwt(struct model *m, const char *jwt_header)
 	const struct header_rules *rules = m->contract.request_headers;
 
 	authorization_check_jwt(m, jwt_header);
-	if (rules && rules_set_header(rules, jwt_header))
+	if (header_rules_set(rules, jwt_header))
 		reader_refuse(&m->reader, "InvalidSetting",
 			place_get(&m->reader, setting_place(m, NULL, "x-apim-headers"), "request"),
 			"\"%.60s\" is reserved for the gateway's backend JWT; remove this entry",

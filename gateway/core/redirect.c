@@ -3,6 +3,7 @@
 #include "gateway/core/core.h"
 #include "gateway/core/decision.h"
 #include "gateway/core/http/backend_path.h"
+#include "gateway/core/http/header_rules.h"
 #include "gateway/core/http/origin.h"
 #include "gateway/core/http/public_path.h"
 #include "lib/base/arena.h"
@@ -193,6 +194,26 @@ struct span core_redirect_links(
 	return s.overflow ? links : (struct span){ s.ptr, s.len };
 }
 
+/* Returns whether the path begins with these segments. Like a browser, it distinguishes case. */
+static bool path_has_prefix(struct span path, const char *prefix)
+{
+	struct span rest = path;
+
+	return url_skip(&rest, prefix) && memcmp(path.at, prefix, strlen(prefix)) == 0;
+}
+
+/* Returns whether the backend has already put the base path into a cookie's Path. That is assumed
+ * only if the API sends X-Forwarded-Prefix, because a backend's own paths may begin the same way.
+ */
+static bool cookie_path_is_public(
+	const struct contract_api *api, struct span path, const char *backend_path)
+{
+	/* With the base path /shop and the backend /shop/v1, Path=/shop/v1 is the backend's own. */
+	return header_rules_set(api->request_headers, "X-Forwarded-Prefix") &&
+	       path_has_prefix(path, api->base_path) &&
+	       path_has_prefix(span_of(api->base_path), backend_path);
+}
+
 /* Translates a cookie's Path attribute from the backend's path to the API's base path. A cookie
  * that covers the backend's whole path covers the whole API. Returns NULL if the cookie is for an
  * unrelated path. */
@@ -228,7 +249,8 @@ struct span core_redirect_cookie(struct arena *a, const struct contract_api *api
 	}
 	rewritten = cookie_path_map(a, path, t->path, api->base_path);
 	/* Browsers require Path=/ for cookies with the prefix __Host-. */
-	if (!rewritten || span_starts_nocase(cookie, "__Host-"))
+	if (!rewritten || span_starts_nocase(cookie, "__Host-") ||
+		cookie_path_is_public(api, path, t->path))
 		return cookie;
 	rest = span_from(cookie, (size_t)(path.at - cookie.at) + path.n);
 	return span_of(arena_printf(a, "%.*s%s%.*s", (int)(path.at - cookie.at), cookie.at,

@@ -141,6 +141,20 @@ bool header_rules_replace(const struct header_rules *rules, struct span name)
 	return false;
 }
 
+static bool list_has_header(const struct answer_header *list, size_t n, const char *name)
+{
+	for (size_t i = 0; i < n; i++)
+		if (header_names_match(span_of(list[i].name), span_of(name)))
+			return true;
+	return false;
+}
+
+bool header_rules_set(const struct header_rules *rules, const char *name)
+{
+	return rules && (list_has_header(rules->set, rules->n_set, name) ||
+				list_has_header(rules->from_claims, rules->n_from_claims, name));
+}
+
 bool header_rules_lock(const struct header_rules *rules, const char *name)
 {
 	for (size_t i = 0; rules && i < rules->locked.n; i++)

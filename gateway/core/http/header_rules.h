@@ -38,6 +38,9 @@ const char *header_rule_value_error(const char *value);
  * treat as the same. */
 bool header_rules_replace(const struct header_rules *rules, struct span name);
 
+/* Returns whether the rules set this header to a fixed value or a claim. `rules` may be NULL. */
+bool header_rules_set(const struct header_rules *rules, const char *name);
+
 /* Returns whether an APIPolicy has locked this header. `rules` may be NULL. */
 bool header_rules_lock(const struct header_rules *rules, const char *name);
 

@@ -10,7 +10,7 @@ import pytest
 
 from support import streams
 from support.backend import Backend, Handler
-from support.calls import OPEN, bearer, call, expect
+from support.calls import OPEN, bearer, call, expect, head_of
 from support.consumers import consumer, consumers
 from support.grpc_peers import call as grpc_call, grpc_backend
 from support.limits import passed
@@ -294,6 +294,26 @@ def the_paths_of_cookies_move_below_the_base_path(world, _):
     path = say("", *("Set-Cookie:" + cookie for cookie in rows)).removeprefix("/files")
     assert call(gateway, "/a" + path).headers.get_all("Set-Cookie") == [outside or cookie for cookie, outside in rows.items()]
     assert call(gateway, "/b" + path).headers.get_all("Set-Cookie") == list(rows)
+    return gateway
+
+
+@pytest.mark.story
+def a_backend_that_is_told_the_base_path_can_use_it_in_cookies(world, _):
+    """The APIs at /a and /files send X-Forwarded-Prefix, and the one at /b does not. The backend of /files has a longer path."""
+    def telling(prefix):
+        return OPEN + f"x-apim-headers: {{request: {{set: {{x-forwarded-prefix: {prefix}}}}}}}\npaths: {{/**: {{get: {{}}}}, {prefix}: {{get: {{}}}}}}\n"
+
+    api = {"rewriteCookiePaths": True, "apiPolicies": [{"name": "company", "defaults": {"errors": "problem"}}]}
+    with running(serve(world, OPEN + ANY, {"files": telling("/files")}, api={**api, "backends": [{"url": url(world.backend.port) + "/files/special"}]})) as gateway:
+        path = say("", "Set-Cookie:id=1; Path=/files/special/cart").replace("/special", "", 1)
+        assert call(gateway, path).headers["Set-Cookie"] == "id=1; Path=/files/cart"
+
+    gateway = serve(world, telling("/a"), {"b": OPEN + ANY}, api={**api, "backends": [{"url": url(world.backend.port)}]})
+    rows = [("/a", "/a", "/a"), ("/a", "/a/", "/a/"), ("/a", "/a/cart", "/a/cart"), ("/a", "/admin", "/a/admin"), ("/a", "/A", "/a/A"), ("/a", "/", "/a"),
+            ("/b", "/b/cart", "/b/b/cart")]
+    for protocol, (base, sent, expected) in itertools.product(("--http1.1", "--http2"), rows):
+        status, headers = head_of(gateway, protocol, base + say("", f"Set-Cookie:id=1; Path={sent}"))
+        assert (status, headers["Set-Cookie"]) == (200, f"id=1; Path={expected}"), (protocol, base, sent)
     return gateway
 
 
