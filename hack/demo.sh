@@ -64,6 +64,8 @@ add_by_apictl() {
 	if kubectl get api online-store >/dev/null 2>&1; then
 		"$apictl" update api -n online-store --from-file=deploy/samples/scenario-1/products_swagger.yaml
 	else
+		# The document of an earlier demo remains if its API was deleted together with the operator.
+		kubectl delete configmap online-store-swagger --ignore-not-found
 		"$apictl" add api -n online-store --from-file=deploy/samples/scenario-1/products_swagger.yaml
 	fi
 }
