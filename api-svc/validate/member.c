@@ -9,6 +9,7 @@
 #include "api-svc/stage/release.h"
 #include "gateway/core/contract/contract.h"
 #include "lib/api/security.h"
+#include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/plan/reasons.h"
 
@@ -17,7 +18,10 @@
 void member_validate(struct inputs *in)
 {
 	vec_foreach (const struct api_env *, e, &in->api.env) {
-		if (!variable_is_for_backend(e->name))
+		if (str_eq(e->name, "OTEL_SERVICE_NAME"))
+			finding_add(&in->findings, FINDING_INVALID_ENV, "spec.environmentVariables",
+				"OTEL_SERVICE_NAME cannot be set, because a member's traces have the API's name; remove the variable, " REMEDY);
+		else if (!variable_is_for_backend(e->name))
 			finding_add(&in->findings, FINDING_INVALID_ENV, "spec.environmentVariables",
 				"%.100s would apply to all members of the gateway; set it in SharedGateway \"%s\", " REMEDY,
 				e->name, in->api.shared_gateway);

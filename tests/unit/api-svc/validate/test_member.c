@@ -10,6 +10,8 @@ static void the_refusal_names_the_field_and_the_remedy(void **state UNUSED)
 	static const char *const cases[][3] = {
 		{ "{'replicas':2}", "", "spec.replicas" },
 		{ "{'environmentVariables':['GATEWAY_WORKERS=1']}", "", "GATEWAY_WORKERS" },
+		{ "{'environmentVariables':['OTEL_SERVICE_NAME=x']}", "",
+			"OTEL_SERVICE_NAME cannot be set" },
 		{ "{'environmentVariables':['t_v1_prod_endpoint_0=$(A)']}", "",
 			"t_v1_prod_endpoint_0" },
 		{ "{'mode':'sidecar'}", "x-wso2-production-endpoints: {urls: [pets]}",
