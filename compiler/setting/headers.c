@@ -3,7 +3,6 @@
 #include "compiler/setting/authorization.h"
 #include "compiler/setting/merge.h"
 #include "compiler/setting/value.h"
-#include "gateway/core/http/header.h"
 #include "gateway/core/http/header_rules.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
