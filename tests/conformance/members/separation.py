@@ -46,11 +46,14 @@ def a_security_of_a_member_admits_callers_only_by_its_own_file(world, _, securit
 
     def both():
         return statuses(gateway, "/a/secured", "/b/secured", headers=headers)
+
+    def file_is_reported():
+        return f"{security}.json" in json.dumps(pod.report("b"))
     assert both() == [200, refusal], both()
     pod.write_credentials("b", security, admitting)
-    wait("the new file", lambda: both() == [200, 200])
+    wait("the new file", lambda: both() == [200, 200] and file_is_reported())
     pod.credentials.update({f"b_{security}.json": None, f"{security}.json": admitting})
-    wait("a report without the file", lambda: security not in json.dumps(pod.report("b")))
+    wait("a report without the file", lambda: not file_is_reported())
     assert both() == [200, 500]
     revision = pod.offer("c", api("/c"), conf, {security: None})
     assert pod.refusal("c", revision)["reason"] == "CredentialsUnavailable"
