@@ -215,6 +215,6 @@ struct check move_check(const struct plan *p, const struct inputs *in)
 	if (former.n == 0 || !move_has_switched(p, in))
 		return CHECK_NONE;
 	return check_progressing(p->arena, CHECK_LIVE, REASON_MOVING,
-		"the API has moved; until %s, its former gateway still serves the version from before the move, also to new calls at its own address",
+		"the API has moved; until %s, calls to its former gateway's own address still get the version from before the move",
 		clock_rfc3339(p->arena, leave_due_s(in, former.at[former.n - 1]) * 1000));
 }
