@@ -323,6 +323,9 @@ no_request_failed() {
 	now "$1" none_of_the_load_failed
 }
 
+# prints PATTERN COMMAND…: the command succeeds, and a line of its output matches.
+prints() { "${@:2}" | tee /dev/stderr | grep -E -- "$1"; }
+
 # lacks PATTERN COMMAND…: the command succeeds, and no line of its output matches. "! COMMAND | grep" also passes if it fails.
 lacks() {
 	local output

@@ -17,7 +17,6 @@ limit() { ks patch ratelimiting per-user --type=merge -p "spec: {requestCount: {
 author() { KUBECONFIG=$TMP/author "$@"; }
 apictl() { author "$B/bin/apictl" "$@"; }
 settled() { apictl wait "api/$1" -n "$NS" --timeout="$((2 * PATIENCE))" "${@:2}"; }
-prints() { "${@:2}" | tee /dev/stderr | grep -E -- "$1"; } # PATTERN COMMAND…
 
 base64url() { basenc --base64url -w0 | tr -d =; }
 token() { # API USER [ROLE]

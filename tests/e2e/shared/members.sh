@@ -2,7 +2,6 @@
 # Helpers for the scenarios of shared gateways. Source this file after ../lib.sh.
 
 apictl() { "$B/bin/apictl" "$@" --namespace "$NS"; }
-prints() { "${@:2}" | tee /dev/stderr | grep -E -- "$1"; } # PATTERN COMMAND…
 
 # resource KIND NAME SPEC: applies one of the operator's objects. The spec is YAML.
 resource() { k apply -f - >/dev/null <<<"{apiVersion: wso2.com/v1alpha1, kind: $1, metadata: {name: $2}, spec: $3}"; }
