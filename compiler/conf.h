@@ -86,7 +86,7 @@ struct toolkit_inputs;
 enum {
 	/* The newest version of this file that the gateway reads. A stage has version 1 unless one
 	 * of its settings needs more (ADR 75). */
-	STAGE_VERSION = 8,
+	STAGE_VERSION = 9,
 };
 
 /* Fills settings, securities, endpoints and policies of *ret, not its documents. err names line or
