@@ -19,6 +19,11 @@ char *names_gateway_conf(struct arena *a, const char *api)
 	return arena_printf(a, "%s-mgw-conf", api);
 }
 
+char *names_stub(struct arena *a, const char *api)
+{
+	return arena_printf(a, "%s-stub", api);
+}
+
 static bool is_named_after(const char *definition, const char *api)
 {
 	const char *rest = definition + strlen(api);

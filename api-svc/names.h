@@ -33,6 +33,10 @@ struct arena;
 char *names_dockerfile(struct arena *a, const char *api);   /* ConfigMap <api>-dockerfile */
 char *names_gateway_conf(struct arena *a, const char *api); /* Secret <api>-mgw-conf */
 
+/* Returns the name that stands for a ConfigMap in an API without a document. Only its copy for the
+ * build exists. */
+char *names_stub(struct arena *a, const char *api);
+
 /* ConfigMap <cm>-mgw where the document's ConfigMap is called after the API, as apictl calls it;
  * else <api>-mgw-<cm>, since other APIs may be made from it, too. */
 char *names_processed(struct arena *a, const char *api, const char *definition);

@@ -4,6 +4,7 @@
 
 #include "compiler/diff/security.h"
 #include "compiler/diff/traffic.h"
+#include "compiler/document/stub.h"
 #include "compiler/explain/lines.h"
 #include "compiler/lint/guards.h"
 #include "compiler/openapi/cors.h"
@@ -178,6 +179,7 @@ static const struct setting_row extensions[] = {
 	{ "x-apim-hidden", OPERATION, DIFF_COMPARES, .since = 2, .field = "hidden", .read = access_read_hidden,
 	  .describe = describe_elsewhere },
 	{ "x-apim-removed", ROOT, DIFF_COMPARES, .since = 4 },
+	{ "x-apim-stub", ROOT, DIFF_COMPARES, .since = 9, .read = stub_read },
 	{ "x-apim-rate-limits", ROOT | OPERATION | POLICY | OBJECTS | GUARDS, DIFF_WARNS, .since = 2, .field = "rateLimits", .read = rate_limits_read, .merge = MERGE_ADDS,
 	  .describe = describe_limits, .describe_entry = describe_limit },
 	{ "x-apim-mcp", ROOT | POLICY, DIFF_COMPARES, .since = 2, .field = "mcp", .read = mcp_read_setting },

@@ -198,9 +198,11 @@ static struct check claim_check(const struct inputs *in, const struct route *r, 
 					c->host, c->path, api.name, api.ns),
 				RESERVATION_POLL_S);
 		return check_failed(in->arena, COND_EXPOSED, REASON_BASE_PATH_CONFLICT,
-			PATIENCE_PRUNE,
-			"%s%s is taken by API \"%s\" of namespace \"%s\"; give one of them another base path or host",
-			c->host, c->path, api.name, api.ns);
+			PATIENCE_PRUNE, "%s%s is taken by API \"%s\" of namespace \"%s\"; %s",
+			c->host, c->path, api.name, api.ns,
+			str_eq(c->path, "/") || str_empty(c->path)
+				? "set spec.basePath, or give this API its own host name in spec.ingressHostname or spec.httpRoute.hostnames"
+				: "give one of them another base path or host");
 	}
 	return CHECK_NONE;
 }

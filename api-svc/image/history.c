@@ -50,6 +50,7 @@ void history_read(struct inputs *in)
 	vec_foreach (char *, map, &in->api.overlays)
 		vec_add(in->arena, &in->sources, map);
 	if (in->rollback) {
+		in->api.has_only_routes = false; /* a stub is saved like any other document */
 		in->api.overlays.n = 0; /* the saved documents already include the overlays */
 		in->api.definitions = json_texts(in->arena, json_get(in->rollback, "documents"));
 	} else if (in->api.rollback_to && !in->api.image) {

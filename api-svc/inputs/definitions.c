@@ -13,6 +13,7 @@
 #include "compiler/bundle.h"
 #include "compiler/diff/lost_guard.h"
 #include "compiler/document/overlay.h"
+#include "compiler/document/stub.h"
 #include "compiler/merge/configmap.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -69,6 +70,15 @@ static void find_document(struct inputs *in, const char *map)
 	else
 		inputs_problem(in, PROBLEM_INVALID, REASON_INVALID_DEFINITION,
 			"ConfigMap \"%s\": its entry is not valid base64", map);
+}
+
+/* Adds the stub to in->definitions, as if a ConfigMap held it. */
+static void stub_add(struct inputs *in)
+{
+	const char *text = stub_text(in->arena, in->name);
+
+	in->definitions[in->n_documents++] = (struct definition){ names_stub(in->arena, in->name),
+		MERGED_ENTRY, text, strlen(text) };
 }
 
 static bool overlays_are_found(struct inputs *in)
@@ -228,11 +238,13 @@ static void scan_documents(struct inputs *in)
 
 void definitions_read(struct inputs *in)
 {
-	const size_t n = in->api.definitions.n;
+	const size_t n = api_document_count(&in->api);
 
 	in->definitions = arena_alloc(in->arena, (n + 1) * sizeof(*in->definitions));
 	vec_foreach (const char *, map, &in->api.definitions)
 		find_document(in, map);
+	if (in->api.has_only_routes)
+		stub_add(in);
 	if (overlays_are_found(in) && n > 0 && in->n_documents == n)
 		scan_documents(in);
 	in->mode = api_effective_mode(&in->api,
@@ -325,21 +337,28 @@ static bool copy_is_recorded(const struct inputs *in, const char *name)
 	return world_child(in->world, KIND_CONFIG_MAP, name, &c);
 }
 
+/* Before the first copy of a document is written, finds out whether another API owns its name. */
+static void copy_need(const struct inputs *in, const char *map, struct needs *n)
+{
+	const char *usual_name = names_processed(in->arena, in->name, map);
+	const char *long_name = names_processed_long(in->arena, in->name, map);
+
+	if (!in->api.image && !in->rollback && !str_eq(usual_name, long_name) &&
+		!copy_is_recorded(in, usual_name) && !copy_is_recorded(in, long_name))
+		need_child(n, KIND_CONFIG_MAP, in->ns, usual_name);
+}
+
 void definitions_need(const struct inputs *in, struct needs *n)
 {
 	rollback_rules_need(in, n);
 	vec_foreach (const char *, map, &in->api.overlays)
 		need_input(n, KIND_CONFIG_MAP, in->ns, map);
 	vec_foreach (const char *, map, &in->api.definitions) {
-		const char *usual_name = names_processed(in->arena, in->name, map);
-		const char *long_name = names_processed_long(in->arena, in->name, map);
-
 		need_input(n, KIND_CONFIG_MAP, in->ns, map);
-		/* Before the first copy is written, find out whether another API owns its name. */
-		if (!in->api.image && !in->rollback && !str_eq(usual_name, long_name) &&
-			!copy_is_recorded(in, usual_name) && !copy_is_recorded(in, long_name))
-			need_child(n, KIND_CONFIG_MAP, in->ns, usual_name);
+		copy_need(in, map, n);
 	}
+	if (in->api.has_only_routes)
+		copy_need(in, names_stub(in->arena, in->name), n);
 }
 
 const char *definitions_copy_name(const struct inputs *in, const char *config_map)

@@ -24,7 +24,8 @@ static bool is_copy_of_definition(const struct inputs *in, const char *copy)
 	vec_foreach (const char *, map, &in->api.definitions)
 		if (str_eq(copy, definitions_copy_name(in, map)))
 			return true;
-	return false;
+	return in->api.has_only_routes &&
+	       str_eq(copy, definitions_copy_name(in, names_stub(in->arena, in->name)));
 }
 
 /* Returns the ConfigMap that a recorded child was copied from, if the API no longer names it.

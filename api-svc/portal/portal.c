@@ -48,7 +48,7 @@ void portal_need(const struct inputs *in, struct needs *n)
 	json_foreach (c, json_path(in->world->root, "status", "children", NULL))
 		if (kind_by_name(json_get_str(c, "kind")) == KIND_PORTAL_API)
 			need_kept_child(n, KIND_PORTAL_API, in->ns, json_get_str(c, "name"));
-	for (size_t i = 0; portal_config(in) && i < in->api.definitions.n; i++)
+	for (size_t i = 0; portal_config(in) && i < api_document_count(&in->api); i++)
 		need_kept_child(n, KIND_PORTAL_API, in->ns, portal_api_name(in, i));
 }
 
@@ -181,7 +181,7 @@ static struct json *desired_spec(
  * must still reach them. */
 static size_t listed_count(const struct inputs *in, const struct portal_stage *stage)
 {
-	size_t n = in->api.definitions.n;
+	size_t n = api_document_count(&in->api);
 
 	while (!is_released(in, stage) &&
 		world_get(in->world, KIND_PORTAL_API, in->ns, portal_api_name(in, n)))
@@ -229,7 +229,7 @@ static void listed_report(struct plan *p, const struct inputs *in)
 /* Deletes the PortalAPIs of removed documents, or all of them if the portal is gone. */
 static void delete_others(struct plan *p, const struct inputs *in)
 {
-	size_t n_wanted = portal_config(in) ? in->api.definitions.n : 0;
+	size_t n_wanted = portal_config(in) ? api_document_count(&in->api) : 0;
 
 	json_foreach (c, json_path(in->world->root, "status", "children", NULL)) {
 		const char *name = json_get_str(c, "name");

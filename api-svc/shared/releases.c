@@ -84,8 +84,11 @@ static bool path_is_free(const struct packing *g, struct offer *o, const char *p
 			continue;
 		o->reason = REASON_BASE_PATH_TAKEN;
 		o->message = arena_printf(g->in->arena,
-			"base path %.200s overlaps %.200s of API \"%s\" in SharedGateway \"%s\"; change spec.basePath or spec.sharedGateway",
-			path, held, other->member->name, g->in->name);
+			"base path %.200s overlaps %.200s of API \"%s\" in SharedGateway \"%s\"; %s",
+			path, held, other->member->name, g->in->name,
+			str_eq(path, "/") || str_eq(held, "/")
+				? API_ROOT_MEMBER_REMEDY
+				: "change spec.basePath or spec.sharedGateway");
 		return false;
 	}
 	return true;

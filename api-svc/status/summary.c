@@ -53,9 +53,9 @@ static void operation_add(
 	s->n_open += operation_is_open(op);
 	if (op->request || op->n_parameters > 0)
 		name_add(s->a, s->modes, modes[validation_of(api, op).requests]);
-	if (!api->replaces_default_limits && operation_checks_credentials(op))
+	if (api_limits_callers(api) && operation_checks_credentials(op))
 		name_add(s->a, s->limits, POLICY_DEFAULT);
-	if (!api->replaces_default_limits && !op->secured)
+	if (api_limits_addresses(api) && !op->secured)
 		name_add(s->a, s->limits, POLICY_UNAUTHENTICATED);
 	limits_add(s, op->tier, &op->rate_limits);
 }

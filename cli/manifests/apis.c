@@ -313,8 +313,11 @@ static void member_path_check(struct api_checker *k, const char *path, struct ve
 		if (ref_eq(other->gateway, own->gateway) && !str_eq(other->api, own->api) &&
 			base_paths_overlap(other->path, path))
 			reader_refuse(&k->r, "InvalidObject", field_place(k, "spec.sharedGateway"),
-				"base path %.200s/ overlaps %.200s/ of the member \"%s\"; give one of them another base path or gateway",
-				path, other->path, other->api);
+				"base path %.200s/ overlaps %.200s/ of the member \"%s\"; %s", path,
+				other->path, other->api,
+				*path && *other->path
+					? "give one of them another base path or gateway"
+					: API_ROOT_MEMBER_REMEDY);
 	vec_add(k->r.a, taken, own);
 }
 

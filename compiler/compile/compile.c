@@ -326,8 +326,7 @@ static void put_api(struct compiler *k, const struct model *from, struct contrac
 {
 	*to = from->contract;
 	to->validation = bodies_levels(from->contract.validation);
-	if (from->has_default_limits) /* a default never ends a limit that a team has set */
-		to->replaces_default_limits = limits_are_built_in(k->a, k->in->policies);
+	limits_drop_built_in(k->a, k->in->policies, from, to);
 	to->title = from->title;
 	to->version = from->version;
 	to->base_path = from->base_path;

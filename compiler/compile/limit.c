@@ -187,18 +187,28 @@ void limits_resolve(const struct limits *l, struct tiers *list)
 		list->at[i].limit = limits_find(l, LIMIT_RESOURCE, list->at[i].name);
 }
 
-bool limits_are_built_in(struct arena *a, const struct policies *p)
+/* Returns whether the namespace has left this subscription tier as it is built in. */
+static bool tier_is_built_in(struct arena *a, const struct policies *p, const char *name)
 {
-	static const char *const names[] = { POLICY_DEFAULT, POLICY_UNAUTHENTICATED };
 	struct policies all, built_in;
 
 	policies_complete(a, p, &all);
 	policies_defaults(a, &built_in);
-	for (size_t i = 0; i < ARRAY_LEN(names); i++)
-		if (!json_equal(
-			    policy_limit_json(a, policies_get(&all, POLICY_SUBSCRIPTION, names[i])),
-			    policy_limit_json(
-				    a, policies_get(&built_in, POLICY_SUBSCRIPTION, names[i]))))
-			return false;
-	return true;
+	return json_equal(policy_limit_json(a, policies_get(&all, POLICY_SUBSCRIPTION, name)),
+		policy_limit_json(a, policies_get(&built_in, POLICY_SUBSCRIPTION, name)));
+}
+
+void limits_drop_built_in(
+	struct arena *a, const struct policies *p, const struct model *m, struct contract_api *api)
+{
+	if (!m->has_default_limits && !m->is_stub)
+		return;
+	const bool is_caller_limit_built_in = tier_is_built_in(a, p, POLICY_DEFAULT);
+	const bool is_address_limit_built_in = tier_is_built_in(a, p, POLICY_UNAUTHENTICATED);
+
+	if (m->has_default_limits)
+		api->replaces_default_limits =
+			is_caller_limit_built_in && is_address_limit_built_in;
+	api->skips_caller_limit = m->is_stub && is_caller_limit_built_in;
+	api->skips_address_limit = m->is_stub && is_address_limit_built_in;
 }

@@ -5,6 +5,8 @@
 #include "gateway/core/contract/limits.h"
 
 struct arena;
+struct contract_api;
+struct model;
 struct model_tier;
 struct policies;
 struct vec;
@@ -21,7 +23,9 @@ struct tier limits_tier(const struct limits *l, const struct model_tier *t);
 /* Sets the policy of each name. */
 void limits_resolve(const struct limits *l, struct tiers *list);
 
-/* The namespace has changed neither the tier Default nor Unauthenticated. */
-bool limits_are_built_in(struct arena *a, const struct policies *p);
+/* Turns off the tiers Default and Unauthenticated if the API has no document, or has a policy's
+ * default for rateLimits. Neither of these ends a limit that the namespace has set itself. */
+void limits_drop_built_in(
+	struct arena *a, const struct policies *p, const struct model *m, struct contract_api *api);
 
 #endif

@@ -426,7 +426,7 @@ void paths_read(struct reader *r, struct model *m, struct place root)
 	inherited.production = inherited.has_backends ? m->backends : endpoint_of_document(m);
 	m->production = inherited.production;
 	inherited.sandbox = endpoint_of_extension(r, m, root, KEY_SANDBOX, owner);
-	if (!has_paths(r, paths))
+	if (!m->is_stub && !has_paths(r, paths))
 		return;
 	json_foreach (v, paths.at)
 		if (!str_starts(json_key(v), "x-"))
@@ -434,8 +434,10 @@ void paths_read(struct reader *r, struct model *m, struct place root)
 		else
 			(void)misplaced_warn(r, place_member(r, paths, v));
 	if (m->paths.n == 0 && r->diagnostics->errors == errors)
-		reader_refuse(
-			r, "NoPaths", paths, "no path has an operation; add one, such as get");
+		reader_refuse(r, "NoPaths", paths, "%s",
+			m->is_stub
+				? "this image was built for an API without a document; add spec.routes"
+				: "no path has an operation; add one, such as get");
 	if (m->paths.n > 1)
 		qsort(m->paths.at, m->paths.n, sizeof(void *), by_template);
 	join_paths(r, m);

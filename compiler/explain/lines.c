@@ -264,14 +264,12 @@ static void tiers_add(const struct line_writer *w)
 	if (tier->name)
 		line_add(w, "rateLimits", limit_text(w, POLICY_RESOURCE, tier->name),
 			place_text(w, tier->place));
-	if (w->subject->api->replaces_default_limits)
-		return;
-	if (model_checks_credentials(w->subject->op))
+	if (api_limits_callers(w->subject->api) && model_checks_credentials(w->subject->op))
 		line_add(w, "rateLimits",
 			text_join(w->a, limit_text(w, POLICY_SUBSCRIPTION, POLICY_DEFAULT), " by ",
 				"caller"),
 			"built in, unless the caller has a plan");
-	if (!w->subject->op->secured)
+	if (api_limits_addresses(w->subject->api) && !w->subject->op->secured)
 		line_add(w, "rateLimits",
 			text_join(w->a, limit_text(w, POLICY_SUBSCRIPTION, POLICY_UNAUTHENTICATED),
 				" by ", user_header ? user_header : "address"),

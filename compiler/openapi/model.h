@@ -193,6 +193,7 @@ struct model {
 	struct model_hooks hooks;
 	struct contract_api contract;	     /* what extension.c reads */
 	struct contract_operation inherited; /* what operations begin with */
+	bool is_stub; /* the API has no document of its own: see document/stub.h */
 	bool has_interceptors;
 	bool has_backend_paths;
 	bool forwards_shared_tokens; /* a policy sets forwardToken */

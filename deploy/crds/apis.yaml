@@ -1,4 +1,4 @@
-# API: an OpenAPI document that is to be served by a gateway.
+# API: OpenAPI documents or routes that a gateway serves.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -42,8 +42,8 @@ spec:
         openAPIV3Schema:
           type: object
           description: >-
-            An API serves one or more OpenAPI documents through a gateway. The operator compiles the documents into an
-            image, runs the image, and reports its progress in the status.
+            An API serves OpenAPI documents, a list of routes or both through a gateway. The operator builds an image for
+            it, runs the image, and reports its progress in the status.
           required: [spec]
           properties:
             apiVersion: {type: string, description: wso2.com/v1alpha1}
@@ -52,16 +52,22 @@ spec:
             spec:
               type: object
               description: The desired state. The operator never changes it.
-              required: [definition]
+              anyOf:
+                - required: [definition]
+                  properties:
+                    definition:
+                      # Which of the first two forms is used depends on the release that an object was written for.
+                      anyOf:
+                        - required: [configmapName]
+                        - required: [swaggerConfigmapNames]
+                        - required: [fromService]
+                - required: [routes]
               properties:
                 definition:
                   type: object
-                  description: The source of the OpenAPI documents.
-                  # Which of the first two forms is used depends on the release that an object was written for.
-                  anyOf:
-                    - required: [configmapName]
-                    - required: [swaggerConfigmapNames]
-                    - required: [fromService]
+                  description: >-
+                    The source of the OpenAPI documents. Set configmapName, swaggerConfigmapNames or fromService. An API with
+                    routes needs none of them.
                   properties:
                     configmapName:
                       type: string

@@ -130,9 +130,26 @@ const struct resources api_resource_paths = { "spec.resources.requests.cpu",
 	"spec.resources.requests.memory", "spec.resources.limits.cpu",
 	"spec.resources.limits.memory" };
 
-static void decode_definitions(struct arena *a, const struct json *definition,
-	const struct written *w, struct api *ret, struct findings *f)
+static void check_without_document(const struct json *spec, struct api *ret, struct findings *f)
 {
+	ret->has_only_routes = json_len(json_get(spec, "routes")) > 0;
+	if (!ret->has_only_routes)
+		finding_add(f, FINDING_INVALID_FIELD, "spec.definition",
+			"names no ConfigMap, expected swaggerConfigmapNames, configmapName or fromService; an API without a document needs spec.routes");
+	else if (ret->overlays.n > 0 || ret->hooks.n > 0)
+		finding_add(f, FINDING_INVALID_FIELD,
+			ret->overlays.n > 0 ? "spec.definition.overlays" : "spec.definition.hooks",
+			"applies to a document, and this API has only routes; remove it, or set spec.definition.configmapName");
+	else if (ret->version)
+		finding_add(f, FINDING_UNUSED, "spec.version",
+			"is ignored in an API without a document; use spec.publishedVersion");
+}
+
+static void decode_definitions(struct arena *a, const struct json *spec, const struct written *w,
+	struct api *ret, struct findings *f)
+{
+	const struct json *definition = json_get(spec, "definition");
+
 	vec_foreach (char *, name, &w->configmaps) {
 		if (!vec_has_str(&ret->definitions, name))
 			vec_add(a, &ret->definitions, name);
@@ -142,14 +159,18 @@ static void decode_definitions(struct arena *a, const struct json *definition,
 			vec_add(a, &ret->definitions, arena_dup(a, w->configmap));
 		else if (!field_given(definition, "configmapName") &&
 			 !field_given(definition, "fromService"))
-			finding_add(f, FINDING_INVALID_FIELD, "spec.definition",
-				"names no ConfigMap, expected swaggerConfigmapNames, configmapName or fromService");
+			check_without_document(spec, ret, f);
 	} else if (w->configmap) {
 		finding_add(f, FINDING_UNUSED, "spec.definition.configmapName",
 			"is ignored, because swaggerConfigmapNames is set");
 	}
 	if (w->type && !str_eq_nocase(w->type, "swagger"))
 		finding_add(f, FINDING_UNUSED, "spec.definition.type", "has no effect");
+}
+
+size_t api_document_count(const struct api *api)
+{
+	return api->has_only_routes ? 1 : api->definitions.n;
 }
 
 char *api_fetched_name(struct arena *a, const char *api)
@@ -459,7 +480,6 @@ void shared_gateway_decode(
 void api_decode(struct arena *a, const struct json *object, struct api *ret, struct findings *f)
 {
 	const struct json *spec = json_get(object, "spec");
-	const struct json *definition = json_get(spec, "definition");
 	struct written w = { .api = { .replicas = 1,
 				     .portal = {
 					     .state = "PUBLISHED", .visibility = "signedIn" } } };
@@ -468,7 +488,7 @@ void api_decode(struct arena *a, const struct json *object, struct api *ret, str
 	*ret = w.api;
 	if (w.interceptor)
 		vec_add(a, &ret->ballerina, arena_dup(a, w.interceptor));
-	decode_definitions(a, definition, &w, ret, f);
+	decode_definitions(a, spec, &w, ret, f);
 	ret->settings = settings_decode(a, spec);
 	if (ret->from_service)
 		from_service_decode(a, object, ret, f);

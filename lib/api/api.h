@@ -72,6 +72,7 @@ struct api {
 	enum mode mode; /* of spec; MODE_UNSET: not said */
 	int64_t replicas;
 	bool override;
+	bool has_only_routes; /* `definitions` is empty, and a generated stub is the document */
 	struct vec backend_secrets; /* const char *: Secrets with credentials for backends */
 	struct vec env;		    /* struct api_env *, each name once */
 	struct api_portal portal;
@@ -114,6 +115,13 @@ bool api_sets_variable(const void *api, const char *name);
 /* The entry of the API's status.history with this digest prefix; "sha256:" is optional.
  * Returns NULL unless exactly one entry matches. */
 const struct json *api_history_find(const struct json *object, const char *digest);
+
+/* Ends a message about a member of a SharedGateway whose base path is "/". */
+#define API_ROOT_MEMBER_REMEDY                                                                     \
+	"a member at / leaves no room for others, so set its spec.basePath, or give it its own gateway and host name"
+
+/* Returns the number of documents in the API's image. A stub counts as one. */
+size_t api_document_count(const struct api *api);
 
 /* The ConfigMap in which api-svc stores the document of spec.definition.fromService. */
 char *api_fetched_name(struct arena *a, const char *api);

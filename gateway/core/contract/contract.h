@@ -466,6 +466,9 @@ struct contract_api {
 	struct tier tier;	      /* for all operations together */
 	struct tiers rate_limits;     /* the same */
 	bool replaces_default_limits; /* the tiers Default and Unauthenticated do not apply */
+	bool skips_caller_limit;      /* only Default does not */
+	bool skips_address_limit;     /* only Unauthenticated does not */
+	bool has_only_routes;	      /* the API has no document */
 	struct contract_hooks hooks;  /* of all operations */
 	uint32_t cache_s;	      /* how long answers may be kept at most; 0: not at all */
 	struct source_ranges *source_ranges;  /* NULL: every address may call */
@@ -486,6 +489,18 @@ struct contract_api {
 	struct contract_path *paths;
 	size_t n_paths;
 };
+
+/* Returns whether the tier Default applies to callers without a plan. */
+static inline bool api_limits_callers(const struct contract_api *api)
+{
+	return !api->replaces_default_limits && !api->skips_caller_limit;
+}
+
+/* Returns whether the tier Unauthenticated applies to anonymous callers. */
+static inline bool api_limits_addresses(const struct contract_api *api)
+{
+	return !api->replaces_default_limits && !api->skips_address_limit;
+}
 
 static inline struct contract_validation validation_of(
 	const struct contract_api *api, const struct contract_operation *op)

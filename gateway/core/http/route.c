@@ -269,10 +269,14 @@ bool route_is_health(const struct route *route, const struct target *t)
 	static const char health[] = "/health";
 	const size_t n = sizeof(health) - 1;
 
-	if (route->path && t->path.n > n + 1 && str_starts(route->path->template, "/health/"))
+	if (t->path.n < n || memcmp(t->path.at, health, n) != 0 ||
+		(t->path.n > n && t->path.at[n] != '/'))
 		return false;
-	return t->path.n >= n && memcmp(t->path.at, health, n) == 0 &&
-	       (t->path.n == n || t->path.at[n] == '/');
+	if (t->path.n <= n + 1)
+		return true;
+	if (route->api && route->api->has_only_routes)
+		return false;
+	return !route->path || !str_starts(route->path->template, "/health/");
 }
 
 static bool spans_eq_nocase(struct span x, struct span y)

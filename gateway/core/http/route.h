@@ -50,7 +50,8 @@ void route_find(const struct route_table *table, const struct target *t, struct 
 const struct contract_api *route_find_api(
 	struct arena *a, const struct route_table *table, struct span target);
 
-/* "/health" and all below it, except a path that a document writes as "/health/…". */
+/* Returns whether the gateway answers the request itself: "/health" and the paths below it. A path
+ * below it belongs to the API if the API names it as "/health/…", or has no document. */
 bool route_is_health(const struct route *route, const struct target *t);
 
 struct route_capture {

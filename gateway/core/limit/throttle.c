@@ -337,7 +337,7 @@ static bool add_caller(
 		add_api(limit, l);
 	}
 	if (!is_unlimited(who->subscription_tier) &&
-		!(v->api->replaces_default_limits && str_eq(who->subscription_tier, "Default"))) {
+		(api_limits_callers(v->api) || !str_eq(who->subscription_tier, "Default"))) {
 		limit = limits_find(limits, LIMIT_SUBSCRIPTION, who->subscription_tier);
 		if (!limit)
 			return tier_is_missing(l, who->subscription_tier);
@@ -370,11 +370,11 @@ static struct span signed_in_user(const struct verdict *v)
 
 static bool add_address(struct throttle *t, const struct verdict *v, struct levels *l)
 {
-	const struct limit *limit =
-		limits_find(&t->contract->limits, LIMIT_SUBSCRIPTION, "Unauthenticated");
+	const struct limit *limit;
 
-	if (v->api->replaces_default_limits)
+	if (!api_limits_addresses(v->api))
 		return true;
+	limit = limits_find(&t->contract->limits, LIMIT_SUBSCRIPTION, "Unauthenticated");
 	if (!limit)
 		return tier_is_missing(l, "Unauthenticated");
 	if (!condition_holds(limit, &l->facts))

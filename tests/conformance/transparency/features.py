@@ -91,6 +91,7 @@ NOT_CROSSED = {
     "the gateway responds itself": ["x-apim-hidden", "x-apim-removed", "x-apim-respond", "x-wso2-endpoint-implementation-type",
                                     "cors.allowMethods", "cors.allowHeaders", "cors.maxAgeSeconds"],
     "has no extension; see proxy/browsers.py": ["cors.exposeHeaders"],
+    "only sets the defaults of other settings": ["x-apim-stub"],
     "rules out some transports": ["x-wso2-transports", "x-wso2-mutual-ssl"],
     "only for tool calls, which are translated": ["x-apim-tool", "mcp.path", "mcp.outputSchemas", "mcp.maxResultBytes", "mcp.tokenBudget"],
     "another way to write a crossed setting": ["x-wso2-endpoints", "x-wso2-sandbox-endpoints", "backends[].targetEndpoint", "x-auth-type",
