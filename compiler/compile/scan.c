@@ -2,6 +2,7 @@
 #include "compiler/compile/conflicts.h"
 #include "compiler/compile/defaults.h"
 #include "compiler/compile/forward_token.h"
+#include "compiler/compile/key_notes.h"
 #include "compiler/compile/requirement.h"
 #include "compiler/compile/rivals.h"
 #include "compiler/compile/scripts.h"
@@ -213,6 +214,7 @@ void toolkit_check_inputs(
 		vec_foreach (const struct model_security *, s, &lists)
 			requirements_check(&m->reader, in, s);
 		widened_access_warn(in, m);
+		key_notes_add(in, m);
 		forward_token_check(in, m);
 	}
 	if (ret->diagnostics.errors == 0)

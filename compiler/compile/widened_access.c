@@ -45,16 +45,6 @@ static unsigned int scheme_kinds(const struct model_name *n)
 	return scheme_may_use_default(n) ? TOKENS : TOKENS | PASSWORDS | KEYS;
 }
 
-/* Returns whether name i is the only one of its entry. The names of an entry are adjacent. */
-static bool name_is_alone(const struct vec *names, size_t i)
-{
-	const struct model_name *own = names->at[i];
-	const struct model_name *previous = i > 0 ? names->at[i - 1] : NULL;
-	const struct model_name *next = i + 1 < names->n ? names->at[i + 1] : NULL;
-
-	return !(previous && previous->entry == own->entry) && !(next && next->entry == own->entry);
-}
-
 /* Returns the kind of a scheme, or of its Security unless that is NULL. Returns 0 if it is unknown.
  */
 static unsigned int known_kind(const struct model_name *n, const struct toolkit_security *s)
@@ -75,7 +65,7 @@ unsigned int security_sufficient_kinds(
 	if (!list)
 		return 0;
 	vec_foreach (const struct model_name *, n, &list->names)
-		if (name_is_alone(&list->names, n_i))
+		if (security_name_is_alone(list, n_i))
 			kinds |= known_kind(n, security_of_name(a, in, n));
 	return kinds;
 }
@@ -87,7 +77,7 @@ static void declared_add(struct arena *a, const struct toolkit_inputs *in,
 		const struct toolkit_security *s = security_of_name(a, in, n);
 
 		to->kinds |= known_kind(n, s);
-		if (name_is_alone(&list->names, n_i))
+		if (security_name_is_alone(list, n_i))
 			to->sufficient |= s ? security_kind(s) : scheme_kinds(n);
 		if (s && !vec_has_str(&to->securities, s->name))
 			vec_add(a, &to->securities, arena_dup(a, s->name));

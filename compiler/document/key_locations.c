@@ -17,6 +17,7 @@ struct key_scheme {
 	size_t n_uses;	/* by ordinary operations */
 	bool is_named;	/* by any operation */
 	bool is_chosen; /* for an ordinary operation */
+	bool is_paired; /* with a token, by any operation */
 };
 
 struct key_schemes {
@@ -60,6 +61,30 @@ static bool operation_is_ordinary(const struct model_operation *op)
 	return model_checks_credentials(op) && !op->securities && !op->is_hidden;
 }
 
+/* Returns whether the scheme is declared for the caller's token or password. */
+static bool scheme_is_token(const struct model_name *n)
+{
+	if (str_eq(n->scheme, "apiKey"))
+		return security_scheme_may_be_token(n);
+	return n->scheme && !str_eq(n->scheme, "mutualTLS");
+}
+
+/* Returns whether an entry of the operation's `security` pairs the scheme with a token. Such a
+ * scheme is usually meant for the backend, like the header that names a tenant. */
+static bool operation_pairs_with_token(const struct model_operation *op, const struct key_scheme *s)
+{
+	if (!op->declared_security || scheme_is_token(&s->declared))
+		return false;
+	vec_foreach (const struct model_name *, own, &op->declared_security->names) {
+		if (!str_eq(own->name, s->declared.name))
+			continue;
+		vec_foreach (const struct model_name *, other, &op->declared_security->names)
+			if (other->entry == own->entry && scheme_is_token(other))
+				return true;
+	}
+	return false;
+}
+
 static void uses_count(const struct key_schemes *all, const struct vec *operations)
 {
 	vec_foreach (const struct model_operation *, op, operations) {
@@ -71,6 +96,7 @@ static void uses_count(const struct key_schemes *all, const struct vec *operatio
 			if (!s)
 				continue;
 			s->is_named = true;
+			s->is_paired = s->is_paired || operation_pairs_with_token(op, s);
 			s->n_uses += operation_is_ordinary(op);
 		}
 	}
@@ -95,6 +121,16 @@ static int schemes_compare(const void *x, const void *y)
 	return strcmp(a->declared.name, b->declared.name);
 }
 
+/* Returns whether name i of the operation's `security`, which names the scheme s, may be a key. A
+ * scheme that accompanies a token elsewhere is one only if it is the whole credential here. */
+static bool name_may_be_key(const struct model_operation *op, size_t i, const struct key_scheme *s)
+{
+	if (!s->is_paired)
+		return true;
+	return op->secured && security_name_is_alone(op->declared_security, i) &&
+	       !operation_pairs_with_token(op, s);
+}
+
 /* Gives the operation the highest ranked scheme of each entry of its `security`. */
 static void declared_locations_add(
 	struct arena *a, const struct key_schemes *all, struct model_operation *op)
@@ -107,7 +143,8 @@ static void declared_locations_add(
 		bool is_chosen = false;
 
 		vec_foreach (const struct model_name *, n, &list->names)
-			if (!has_location[n->entry] && str_eq(n->name, s->declared.name))
+			if (!has_location[n->entry] && str_eq(n->name, s->declared.name) &&
+				name_may_be_key(op, n_i, s))
 				is_chosen = has_location[n->entry] = true;
 		if (is_chosen)
 			vec_add(a, &op->key_locations, &s->declared);
@@ -126,7 +163,8 @@ static void common_locations_add(
 		return;
 	op->key_locations.n = 0;
 	vec_foreach (struct key_scheme *, s, &all->ranked)
-		if (s->is_chosen || !s->is_named || &s->declared == own)
+		if ((s->is_chosen || !s->is_named || &s->declared == own) &&
+			!operation_pairs_with_token(op, s))
 			vec_add(a, &op->key_locations, &s->declared);
 }
 
@@ -135,7 +173,8 @@ void key_locations_choose(struct model *m)
 	struct arena *a = m->reader.a;
 	struct key_schemes all = schemes_read(&m->reader);
 
-	if (all.ranked.n == 0)
+	/* After an error, a `security` list may be too long to compare its names in pairs. */
+	if (all.ranked.n == 0 || m->reader.diagnostics->errors > 0)
 		return;
 	vec_foreach (const struct model_path *, p, &m->paths) {
 		uses_count(&all, &p->operations);

@@ -2,7 +2,7 @@
  *
  * A Security has one location: that of the document's only apiKey scheme, or else the header
  * api_key. Each operation also accepts the locations that it declares, so that a further scheme in
- * the document locks out no caller. */
+ * the document locks out no caller. The exception is a scheme that an entry pairs with a token. */
 #ifndef COMPILER_DOCUMENT_KEY_LOCATIONS_H
 #define COMPILER_DOCUMENT_KEY_LOCATIONS_H
 

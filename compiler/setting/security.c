@@ -158,6 +158,17 @@ struct model_security *security_of(struct reader *r, struct place p)
 	return s;
 }
 
+/* The names of an entry are adjacent. */
+bool security_name_is_alone(const struct model_security *list, size_t i)
+{
+	const struct vec *names = &list->names;
+	const struct model_name *own = names->at[i];
+	const struct model_name *previous = i > 0 ? names->at[i - 1] : NULL;
+	const struct model_name *next = i + 1 < names->n ? names->at[i + 1] : NULL;
+
+	return !(previous && previous->entry == own->entry) && !(next && next->entry == own->entry);
+}
+
 const struct vec *security_scopes_of(
 	struct reader *r, struct place operation, const struct model_security *s)
 {

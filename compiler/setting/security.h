@@ -8,6 +8,9 @@
 /* Returns NULL if the place has no `security`. */
 struct model_security *security_of(struct reader *r, struct place p);
 
+/* Returns whether name i of the list is the only one of its entry. */
+bool security_name_is_alone(const struct model_security *list, size_t i);
+
 bool security_is_required(struct model *m, const struct model_operation *op);
 
 /* Sets scheme, in and place_name from a declared scheme, which may be NULL. */

@@ -286,6 +286,21 @@ def an_operation_accepts_keys_in_its_declared_location_and_in_the_default_header
     return gateway
 
 
+@pytest.mark.story(variants=DEDICATED_AND_MEMBER)
+def a_header_that_accompanies_a_token_reaches_the_backend(world, _, is_member):
+    schemes = SCHEMES | {"Tenant": {"type": "apiKey", "in": "header", "name": "X-Tenant-Id"}, "Token": {"type": "http", "scheme": "bearer"}}
+    paths = {"/old": needs("Bearer", "Tenant"), "/plain": {}, "/feed": needs("Token", "Tenant"),
+             "/both": {"security": [{"Token": [], "Tenant": []}, {"Key": [], "Tenant": []}]}}
+    gateway = serve(world, document(world, paths=paths, components={"securitySchemes": schemes}), is_member, security=["staff", "jobs"],
+                    operations=[rule("/feed", open=True, identifyCallers=True)])
+    tenant = {"X-Tenant-Id": "7"}
+    for path in paths:
+        for credentials in token(world), {"api_key": KEY}, {"X-API-Key": KEY}:
+            assert ("x-tenant-id", "7") in seen(call(gateway, "/a" + path, credentials | tenant)), (path, credentials)
+    expect(gateway, [("/feed", tenant, 200), ("/both", {"X-Tenant-Id": KEY}, 401)])
+    return gateway
+
+
 @pytest.mark.story
 def a_key_in_either_header_keeps_a_response_out_of_the_cache(world, _):
     openapi = document(world, "/files/*", paths={"/x": needs("Key")}, components={"securitySchemes": SCHEMES}, **{"x-wso2-response-cache": {"enabled": True}})

@@ -1,12 +1,10 @@
 /* What `check` and `diff` report about security, sourceRanges and respond in rules, and about the
  * access that spec.security drops. */
-#include "compiler/bundle.h"
 #include "compiler/diff/diff.h"
 #include "gateway/core/contract/contract.h"
 #include "lib/base/arena.h"
-#include "lib/base/err.h"
 #include "lib/base/str.h"
-#include "lib/yaml/yaml.h"
+#include "tests/support/reports.h"
 #include "tests/support/unit.h"
 
 #define PLAIN "/x: {get: {tags: [t]}}"
@@ -20,44 +18,6 @@
 	KEY_SCHEME                                                                                 \
 	"Sig: {type: apiKey, in: header, name: X-Sig}, Token: {type: http, scheme: bearer}, "      \
 	"Basic: {type: http, scheme: basic}, Old: {type: apiKey, in: header, name: Authorization}"
-
-static struct toolkit_inputs inputs_of(
-	struct arena *a, const char *schemes, const char *paths, const char *fields)
-{
-	static const char conf[] =
-		"{securities: [{name: users, type: JWT, issuers: [issuer: 'https://u']}, "
-		"{name: staff, type: JWT, issuers: [issuer: 'https://s']}, {name: partner, type: basic}, "
-		"{name: jobs, type: apikey, consumers: true}]}";
-	const char *text = arena_printf(a, "{%s}", fields);
-	struct toolkit_document *d = arena_alloc(a, sizeof(*d));
-	struct toolkit_inputs in = { 0 };
-	struct err err;
-
-	d->name = "d";
-	d->text = arena_printf(a,
-		"{openapi: 3.0.0, info: {title: t, version: v1}, servers: [url: 'http://t/t'], "
-		"components: {securitySchemes: {%s}}, paths: {%s}}",
-		schemes, paths);
-	d->n = strlen(d->text);
-	assert_true(stage_read(a, conf, strlen(conf), &in, &err));
-	in.documents = d;
-	in.n_documents = 1;
-	in.fields = yaml_parse(a, text, strlen(text), NULL, &err);
-	assert_non_null(in.fields);
-	return in;
-}
-
-/* An empty `expected` means that nothing may be reported. */
-static void assert_reported(struct arena *a, const struct toolkit_diagnostics *found,
-	const char *fields, const char *expected)
-{
-	const char *text = "";
-
-	vec_foreach (const struct toolkit_diagnostic *, d, &found->list)
-		text = arena_printf(a, "%s%s\n", text, toolkit_diagnostic_text(a, d));
-	if (*expected ? !strstr(text, expected) : *text != '\0')
-		fail_msg("%s: expected \"%s\" in: %s", fields, expected, text);
-}
 
 static void assert_check(const char *paths, const char *fields, const char *expected)
 {
