@@ -27,6 +27,7 @@ struct contract_assertion;
 struct err;
 struct json;
 struct policies;
+struct scope_sets;
 struct yaml_lines;
 
 enum {
@@ -137,6 +138,8 @@ struct toolkit_security {
 	bool is_own_default; /* the default Security is the namespace's, so an API may forward its
 				tokens */
 	const struct json *deny; /* the deny list, only for warnings; NULL if it is not known */
+	/* The scopes of all its users or consumers, only for warnings; NULL if none is known. */
+	const struct scope_sets *scope_sets;
 };
 
 /* A TargetEndpoint by the name documents use, "products" or "products.backends", and where it is.

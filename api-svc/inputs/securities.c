@@ -10,6 +10,7 @@
 #include "compiler/policy/policy.h"
 #include "gateway/core/contract/contract.h"
 #include "lib/api/apipolicy.h"
+#include "lib/api/caller/scope_sets.h"
 #include "lib/api/derived_name.h"
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
@@ -85,8 +86,9 @@ static const struct json *find_policy(const struct world *w, const char *ns, con
 }
 
 /* Reads a policy with an empty list in place of its consumers. They can take several megabytes in
- * each reconcile, and only their presence matters here. */
-static bool policy_parse(struct arena *a, const struct json *secret, struct security_policy *ret)
+ * each reconcile, and only their presence and their scopes matter here. ret_scopes may be NULL. */
+static bool policy_parse(struct arena *a, const struct json *secret, struct security_policy *ret,
+	struct scope_sets *ret_scopes)
 {
 	AUTO(arena_auto) struct arena *scratch = arena_new();
 	size_t n = 0;
@@ -96,6 +98,8 @@ static bool policy_parse(struct arena *a, const struct json *secret, struct secu
 
 	if (!policy)
 		return false;
+	if (ret_scopes)
+		scope_sets_add_consumers(a, ret_scopes, json_get(policy, "consumers"));
 	if (json_get(policy, "consumers")) {
 		json_set(scratch, policy, "consumers", json_array(scratch));
 		text = json_text(scratch, policy);
@@ -105,7 +109,7 @@ static bool policy_parse(struct arena *a, const struct json *secret, struct secu
 
 bool securities_policy_get(const struct inputs *in, const char *name, struct security_policy *ret)
 {
-	return policy_parse(in->arena, find_policy(in->world, in->ns, name), ret);
+	return policy_parse(in->arena, find_policy(in->world, in->ns, name), ret, NULL);
 }
 
 static void fill_issuer(
@@ -170,14 +174,19 @@ static struct toolkit_security security_of_policy(
 static bool compiled_policy_read(struct inputs *in, const char *name, const struct json *secret,
 	struct toolkit_security *ret)
 {
+	struct scope_sets *scopes = arena_alloc(in->arena, sizeof(*scopes));
 	struct security_policy policy;
 
-	if (!policy_parse(in->arena, secret, &policy))
+	if (!policy_parse(in->arena, secret, &policy, scopes))
 		return false;
+	vec_foreach (const struct security_policy_entry *, e, &policy.entries)
+		if (policy.type == SECURITY_BASIC)
+			scope_sets_add_user(in->arena, scopes, e->scopes);
 	if (policy_trusts_sample(&policy))
 		vec_add(in->arena, &in->compromised, arena_dup(in->arena, name));
 	*ret = security_of_policy(in, name, &policy);
 	ret->is_own_default = securities_is_own_default(in, name, ref_of(secret).ns);
+	ret->scope_sets = scopes->texts.n > 0 ? scopes : NULL;
 	return true;
 }
 
@@ -207,7 +216,7 @@ bool securities_get_public(const struct inputs *in, const char *name, struct too
 	const struct json *secret = find_policy(in->world, in->ns, name);
 	struct security_policy policy;
 
-	if (!policy_parse(in->arena, secret, &policy))
+	if (!policy_parse(in->arena, secret, &policy, NULL))
 		return false;
 	*ret = security_of_policy(in, name, &policy);
 	ret->is_own_default = security_is_team_default(in, name, ref_of(secret).ns);

@@ -49,12 +49,16 @@ const struct json *declared_security(const struct cluster *c, const char *ns, co
 	return object;
 }
 
-/* Adds the Security `name` to the compiler's inputs, if it exists. Only its spec is read, so a
- * placeholder URL replaces its keys and endpoints. */
+/* Adds the Security `name` to the compiler's inputs, if it exists. Its Secrets may be missing, so
+ * a placeholder URL replaces its keys and endpoints. */
 static void security_add_from_spec(const struct cluster *c, const struct inputs *in,
 	const char *name, struct toolkit_inputs *to)
 {
 	const struct json *object = declared_security(c, in->ns, name);
+	const struct toolkit_security *compiled =
+		security_find(&(struct toolkit_inputs){ .securities = in->securities,
+				      .n_securities = in->n_securities },
+			name);
 	struct toolkit_security ret = { .name = name, .endpoint = PLACEHOLDER_URL };
 	struct toolkit_issuer *issuers;
 	struct security s = { 0 };
@@ -68,6 +72,7 @@ static void security_add_from_spec(const struct cluster *c, const struct inputs 
 	ret.is_own_default = securities_is_own_default(in, name, ref_of(object).ns);
 	ret.has_consumers = s.consumers.valid != NULL;
 	ret.deny = s.deny;
+	ret.scope_sets = compiled ? compiled->scope_sets : NULL;
 	if (security_uses_soap(&s))
 		ret.endpoint = PLACEHOLDER_URL SECURITY_SOAP_PATH;
 	ret.issuers = issuers = arena_alloc(in->arena, (s.entries.n + 1) * sizeof(*issuers));

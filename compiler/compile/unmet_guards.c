@@ -3,6 +3,7 @@
 #include "compiler/compile/requirement.h"
 #include "gateway/core/auth/claim_rule.h"
 #include "gateway/core/auth/soap.h"
+#include "lib/api/caller/scope_sets.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -125,8 +126,59 @@ static const char *combination_problem(const struct combination *c)
 	return NULL;
 }
 
+/* Returns whether the callers of a requirement are known, and all of them lack its scopes. */
+static bool requirement_is_unmet(const struct combination *c, const struct contract_requirement *r)
+{
+	if (r->scopes.n == 0 || r->n_schemes == 0)
+		return false;
+	const struct scope_sets *sets =
+		security_find(c->in, c->contract->schemes[r->schemes[0]].security)->scope_sets;
+
+	return sets && !scope_sets_suffice(sets, r->scopes.at, r->scopes.n, c->op->all_scopes);
+}
+
+/* Returns the operation's first unmet requirement if each entry of its `security` has one, and
+ * otherwise NULL. The requirements of an entry are adjacent. */
+static const struct contract_requirement *unmet_requirement_find(const struct combination *c)
+{
+	const struct contract_requirement *first = NULL;
+	const struct contract_requirement *all = c->op->requirements;
+	bool entry_is_unmet = false;
+
+	for (size_t i = 0; i < c->op->n_requirements; i++) {
+		if (requirement_is_unmet(c, &all[i])) {
+			first = first ? first : &all[i];
+			entry_is_unmet = true;
+		}
+		if (i + 1 < c->op->n_requirements && all[i + 1].entry == all[i].entry)
+			continue;
+		if (!entry_is_unmet)
+			return NULL;
+		entry_is_unmet = false;
+	}
+	return first;
+}
+
+/* Warns of an operation that nobody can call, because all users and consumers lack its scopes. */
+static void scopes_check(struct reader *r, const struct combination *c, const char *path)
+{
+	const struct contract_requirement *unmet =
+		c->op->secured && !c->op->optional ? unmet_requirement_find(c) : NULL;
+
+	if (!unmet)
+		return;
+	const char *route = arena_printf(c->a, "%s %.200s", method_name(c->op->method), path);
+
+	reader_warn(r, "GuardCannotBeMet", (struct place){ .path = route },
+		"refuses every caller, because no user or consumer of Security \"%s\" has its scopes (\"%.100s\"%s); "
+		"give them the scopes, or give the operation a rule with scopes: []",
+		c->contract->schemes[unmet->schemes[0]].security, unmet->scopes.at[0],
+		unmet->scopes.n > 1 ? " and others" : "");
+}
+
 static void operation_check(struct reader *r, struct combination c, const char *path)
 {
+	scopes_check(r, &c, path);
 	for (size_t i = 0; i < c.op->n_schemes; i++) {
 		const char *problem;
 

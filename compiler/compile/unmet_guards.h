@@ -5,7 +5,8 @@
 
 #include "compiler/openapi/model.h"
 
-/* Checks the operations of `api`, which was compiled from m. Each Security is reported once. */
+/* Checks the operations of `api`, which was compiled from m. Each Security is reported once, and so
+ * is each operation whose scopes none of its known callers has. */
 void unmet_guards_warn(const struct toolkit_inputs *in, struct model *m, const struct contract *c,
 	const struct contract_api *api);
 

@@ -1,5 +1,6 @@
 #include "compiler/bundle.h"
 #include "gateway/core/contract/contract.h"
+#include "lib/api/caller/scope_sets.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -8,13 +9,21 @@
 
 #define CERTIFICATE "x-wso2-application-security: {optional: true}, "
 #define ROLE "x-apim-claims: {role: [boss]}"
+#define NOBODY "GET /a: refuses every caller, because no user or consumer of Security "
 #define SCOPE "x-apim-scopes: [admin]"
 
-/* Compiles one operation, and returns its warning or "". The JWT Security denies a group. */
+/* Compiles one operation, and returns its warning or "". The JWT Security denies a group. Only the
+ * callers of "partners" and "robots" are known. */
 static const char *warning_of(struct arena *a, const char *operation)
 {
 	const struct toolkit_issuer issuer = { .issuer = "idp", .jwks_url = "https://keys" };
+	struct scope_sets partners = { 0 }, robots = { 0 };
 	const struct toolkit_security securities[] = {
+		{ .name = "partners", .type = "basic", .scope_sets = &partners },
+		{ .name = "robots",
+			.type = "apikey",
+			.has_consumers = true,
+			.scope_sets = &robots },
 		{ .name = "jwt",
 			.type = "jwt",
 			.issuers = &issuer,
@@ -36,6 +45,10 @@ static const char *warning_of(struct arena *a, const char *operation)
 		.settings = toolkit_settings_default() };
 	struct toolkit_diagnostics diagnostics = { 0 };
 
+	scope_sets_add_user(a, &partners, NULL);
+	scope_sets_add_user(a, &partners, "orders.read,pay");
+	scope_sets_add_consumers(
+		a, &robots, json_format(a, "[{'scopes':['a']},{'scopes':['b','c']},{}]"));
 	in.settings.default_security = "keys";
 	d.text = arena_printf(a,
 		"openapi: 3.0.0\ninfo: {title: T, version: v1}\nx-wso2-basePath: /t\n"
@@ -72,6 +85,19 @@ static void only_a_guard_that_a_credential_can_never_meet_gets_a_warning(void **
 		{ "security: [soap: []], " ROLE, "\"role\", which only the portal reveals" },
 		{ "security: [soap: [], jwt: []]", "a deny list for the claim \"groups\"" },
 		{ SCOPE, "needs scopes, which issued API keys" },
+		{ "security: [partners: [pay]]", "" },
+		{ "security: [partners: [orders]]",
+			NOBODY "\"partners\" has its scopes (\"orders\")" },
+		{ "security: [partners: [orders]], x-apim-scopes: []", "" },
+		{ "security: [partners: [], robots: []], " SCOPE, NOBODY },
+		{ "security: [partners: [], robots: []], x-apim-scopes: [a]", "" },
+		{ "security: [partners: [], jwt: []], " SCOPE, "" },
+		{ "security: [partners: [], jobs: []], " SCOPE, "" },
+		{ "security: [robots: [a, b]]", "" },
+		{ "security: [robots: []], x-apim-scopes: [a, b]", NOBODY "\"robots\"" },
+		{ "security: [robots: []], x-apim-scopes: [b, c]", "" },
+		{ "security: [{jwt: [], robots: [d]}]", NOBODY "\"robots\"" },
+		{ CERTIFICATE "security: [robots: [d]]", "" },
 	};
 
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
