@@ -12,6 +12,7 @@
 #include "compiler/compile/unmet_guards.h"
 #include "compiler/compile/widened_access.h"
 #include "compiler/document/openapi.h"
+#include "compiler/lint/head.h"
 #include "compiler/mcp/tools.h"
 #include "compiler/openapi/cors.h"
 #include "compiler/openapi/model.h"
@@ -413,6 +414,7 @@ static struct contract *emit(struct compiler *k)
 	/* CORS and tools need the key locations of all documents. */
 	vec_foreach (struct model *, m, &k->models) {
 		widened_access_warn(k->in, m);
+		head_check_guards(m);
 		unmet_guards_warn(k->in, m, c, &c->apis[c->n_apis]);
 		put_cors_headers(k->a, c, &c->apis[c->n_apis]);
 		forward_token_put(k->in, m, c, &c->apis[c->n_apis]);

@@ -8,6 +8,7 @@
 #include "compiler/compile/scripts.h"
 #include "compiler/compile/widened_access.h"
 #include "compiler/document/openapi.h"
+#include "compiler/lint/head.h"
 #include "compiler/mcp/descriptions.h"
 #include "compiler/openapi/model.h"
 #include "compiler/policy/apply.h"
@@ -217,8 +218,11 @@ void toolkit_check_inputs(
 		key_notes_add(in, m);
 		forward_token_check(in, m);
 	}
-	if (ret->diagnostics.errors == 0)
-		rivals_find(&whole, &models, &in->settings);
+	if (ret->diagnostics.errors > 0)
+		return;
+	rivals_find(&whole, &models, &in->settings);
+	vec_foreach (struct model *, m, &models)
+		head_check_guards(m);
 }
 
 void toolkit_check(struct arena *a, const struct toolkit_document *documents, size_t n,

@@ -88,12 +88,12 @@ static void implied_compare(
 {
 	const struct model_operation *head = path_operation(fresh, METHOD_HEAD);
 	const struct model_operation *options = path_operation(fresh, METHOD_OPTIONS);
-	const struct model_operation *get = path_operation(old, METHOD_GET);
+	const struct model_operation *get = model_path_find_operation(old, METHOD_GET);
 
 	if (d->only)
 		return;
-	if (head && get && !path_operation(old, METHOD_HEAD))
-		diff_security(d, get, head);
+	if (head && get && !model_path_find_operation(old, METHOD_HEAD))
+		diff_new_head(d, get, head);
 	if (options && !path_operation(old, METHOD_OPTIONS))
 		diff_security(d, &(struct model_operation){ .secured = false }, options);
 }

@@ -25,17 +25,6 @@ struct change {
 	const struct model_operation *fresh;
 };
 
-static const struct model_operation *operation_find(const struct model_path *p, enum method method)
-{
-	vec_foreach (const struct model_operation *, op, &p->operations)
-		if (op->method == method)
-			return op;
-	vec_foreach (const struct model_operation *, op, &p->hidden_operations)
-		if (op->method == method)
-			return op;
-	return NULL;
-}
-
 /* Reads a release. Errors are ignored, because the API's fields may be meant for the other one. */
 static struct release release_read(struct arena *a, const struct toolkit_inputs *in)
 {
@@ -66,7 +55,8 @@ static bool security_is_overlaid(
 		return false;
 	const struct model_path *path =
 		map_get(&r->original_paths, span_of(contract_template_shape(a, op->template)));
-	const struct model_operation *original = path ? operation_find(path, op->method) : NULL;
+	const struct model_operation *original =
+		path ? model_path_find_operation(path, op->method) : NULL;
 	const struct json *declared = original ? security_written(r->original, original) : NULL;
 	const struct json *applied = security_written(r->model, op);
 
@@ -105,6 +95,8 @@ static const char *cause_text(const struct change *c, const struct guard *g)
 	const struct model_rule *old = guard_find_rule(c->old, g->field, g->member);
 	const struct model_rule *fresh = guard_find_rule(c->fresh, g->field, g->member);
 
+	if (c->old->method != c->fresh->method)
+		return ", because it is declared now, and no longer has the guards of GET";
 	if (old && !operation_has_rule(c->fresh, old))
 		return arena_printf(c->a, ", because the rule for \"%.100s\" no longer matches it",
 			json_get_str(old->place.at, "match"));
@@ -119,6 +111,8 @@ static const char *new_match_text(const struct change *c)
 {
 	const char *tag = json_str(json_first(c->fresh->tags));
 
+	if (c->old->method != c->fresh->method)
+		return "the new HEAD";
 	if (tag && !json_has_str(c->old->tags, tag))
 		return arena_printf(c->a, "the new tag \"%.100s\"", tag);
 	return "its new tag or operationId";
@@ -128,6 +122,10 @@ static const char *new_match_text(const struct change *c)
  * action that treats both alike accepts the change. */
 static const char *remedy_text(const struct change *c, const struct guard *g, const char *route)
 {
+	if (g->field && c->old->method != c->fresh->method)
+		return arena_printf(c->a,
+			"at the end of spec.operations, add an optional rule that sets %s%s%s for \"%s\"",
+			g->field, g->member ? "." : "", g->member ? g->member : "", route);
 	if (g->field)
 		return arena_printf(c->a,
 			"at the end of spec.operations, add a rule for %s, "
@@ -164,16 +162,27 @@ static void guards_compare(const struct change *c, struct reader *report)
 	}
 }
 
+/* Returns the method of the operation that gets such calls. GET serves HEAD unless the path has
+ * its own. */
+static enum method serving_method(const struct model_path *p, enum method method)
+{
+	const bool has_head =
+		(p->removed & METHOD_HEAD) || model_path_find_operation(p, METHOD_HEAD);
+
+	return method == METHOD_HEAD && !has_head ? METHOD_GET : method;
+}
+
 static void paths_compare(struct change c, const struct model_path *old,
 	const struct model_path *fresh, struct reader *report)
 {
 	vec_foreach (const struct model_operation *, op, &fresh->operations) {
+		const enum method method = serving_method(old, op->method);
 		/* An operation that an overlay removed has no model. It counts as hidden. */
 		struct model_operation removed = *op;
 
 		removed.is_hidden = true;
 		c.fresh = op;
-		c.old = old->removed & op->method ? &removed : operation_find(old, op->method);
+		c.old = old->removed & method ? &removed : model_path_find_operation(old, method);
 		if (c.old)
 			guards_compare(&c, report);
 	}

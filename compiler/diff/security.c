@@ -6,6 +6,7 @@
 
 #include "compiler/compile/requirement.h"
 #include "compiler/compile/widened_access.h"
+#include "compiler/lint/guard_table.h"
 #include "compiler/lint/security_order.h"
 #include "compiler/openapi/cors.h"
 #include "compiler/openapi/reference.h"
@@ -263,14 +264,15 @@ static void sign_in_compare(
 }
 
 /* Returns whether a further kind of credential is enough now. A further issuer is routine, unless a
- * rule has kept the operation for certain Securities. */
+ * rule names the Securities of the operation, before or after the change. */
 static bool credentials_are_widened(const struct diff *d, const struct model_operation *old,
 	const struct model_operation *fresh)
 {
 	if (security_implies(fresh, old, SECURITY_SCHEMES))
 		return false;
-	return old->securities || (security_sufficient_kinds(d->after, fresh->security) &
-					  ~security_sufficient_kinds(d->before, old->security));
+	return old->securities || fresh->securities ||
+	       (security_sufficient_kinds(d->after, fresh->security) &
+		       ~security_sufficient_kinds(d->before, old->security));
 }
 
 void diff_security(
@@ -301,6 +303,21 @@ void diff_security(
 	else if (fresh->secured && credentials_are_widened(d, old, fresh))
 		reader_warn(d->fresh, "OperationOpened", fresh->place,
 			"accepts further credentials now; check that their holders may call it");
+}
+
+void diff_new_head(
+	struct diff *d, const struct model_operation *get, const struct model_operation *head)
+{
+	const struct guard_pair pair = { d->old_model, d->fresh_model, get, head,
+		&d->after->settings };
+	const struct guard *g = guard_find_weakened(&pair);
+
+	if (!get->is_hidden)
+		diff_security(d, get, head);
+	if (g)
+		reader_warn(d->fresh, "OperationOpened", head->place,
+			"lacks %s of GET %.200s, which has served its calls so far; give both the same guards",
+			g->find_lacking(&pair), get->template);
 }
 
 /* Returns whether `ranges` admit every address that can call the operation. */

@@ -7,6 +7,10 @@
 void diff_security(
 	struct diff *d, const struct model_operation *old, const struct model_operation *fresh);
 
+/* Compares a newly declared HEAD with the old GET, which has served its calls. */
+void diff_new_head(
+	struct diff *d, const struct model_operation *get, const struct model_operation *head);
+
 /* Compares the flows and token URLs of the schemes that the old operations name. */
 void diff_schemes(struct diff *d, const struct model *old);
 

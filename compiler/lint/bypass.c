@@ -15,7 +15,7 @@ static const struct json *own_value(const struct model_operation *op, const char
 	return json_get(rule->place.at, field);
 }
 
-static bool operation_is_exception(const struct model_operation *op, const char *field)
+bool bypass_is_exception(const struct model_operation *op, const char *field)
 {
 	if (own_value(op, field))
 		return true;
@@ -39,7 +39,7 @@ bool bypass_find(const struct guard_pair *pair, struct bypass *ret)
 		return false;
 	for (const struct guard *g = NULL; (g = guard_next_weakened(pair, g));) {
 		if (!g->binding || !guard_find_rule(pair->strict, g->binding, NULL) ||
-			operation_is_exception(pair->lax, g->binding))
+			bypass_is_exception(pair->lax, g->binding))
 			continue;
 		ret->guard = g->find_lacking(pair);
 		ret->remedy = arena_printf(pair->lax_model->reader.a,

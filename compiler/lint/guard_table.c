@@ -355,11 +355,11 @@ static const struct guard guards[] = {
 	{ response_hook_lacking, "lose its response hook", .key = "x-apim-response-hook" },
 	{ limit_lacking, "lose a rate limit", GUARD_WARNS, .field = "rateLimits" },
 	{ tier_lacking, "lose its throttling tier", .key = "x-wso2-throttling-tier" },
-	{ body_size_lacking, "accept larger bodies", GUARD_WARNS, .field = "maxBodySize" },
+	{ body_size_lacking, "accept larger bodies", GUARD_WARNS | GUARD_OF_BODY, .field = "maxBodySize" },
 	{ request_validation_lacking, "accept invalid requests", .field = "validation", .member = "requests" },
-	{ response_validation_lacking, "return invalid responses", .field = "validation", .member = "responses" },
-	{ read_only_lacking, "accept read-only properties", .field = "validation", .member = "readOnly" },
-	{ body_schema_lacking, "accept any body", GUARD_WARNS | GUARD_IN_SCHEMA, .key = "requestBody" },
+	{ response_validation_lacking, "return invalid responses", GUARD_OF_BODY, .field = "validation", .member = "responses" },
+	{ read_only_lacking, "accept read-only properties", GUARD_OF_BODY, .field = "validation", .member = "readOnly" },
+	{ body_schema_lacking, "accept any body", GUARD_WARNS | GUARD_IN_SCHEMA | GUARD_OF_BODY, .key = "requestBody" },
 	{ source_ranges_lacking, "admit other addresses", .key = "x-apim-source-ranges" },
 	{ certificate_lacking, "need no client certificate", .key = "x-wso2-mutual-ssl" },
 	{ service_lacking, "lose its authorization service", .key = "x-apim-authorization" },
@@ -369,11 +369,14 @@ static const struct guard guards[] = {
 
 const struct guard *guard_next_weakened(const struct guard_pair *pair, const struct guard *previous)
 {
+	const bool is_head_of_get =
+		pair->lax->method == METHOD_HEAD && pair->strict->method == METHOD_GET;
+
 	if (pair->lax->is_hidden)
 		return NULL;
 	for (const struct guard *g = previous ? previous + 1 : guards;
 		g < guards + ARRAY_LEN(guards); g++)
-		if (g->find_lacking(pair))
+		if (!(is_head_of_get && (g->flags & GUARD_OF_BODY)) && g->find_lacking(pair))
 			return g;
 	return NULL;
 }

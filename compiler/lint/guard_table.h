@@ -22,6 +22,7 @@ enum guard_flag {
 	GUARD_IN_SECURITY = 1 << 1, /* OpenAPI's `security` can declare it */
 	GUARD_IN_SCHEMA = 1 << 2,   /* it follows from the document's schemas */
 	GUARD_IS_SCOPE = 1 << 3,
+	GUARD_OF_BODY = 1 << 4, /* a HEAD, which has no bodies, does not need that of its GET */
 };
 
 struct guard {

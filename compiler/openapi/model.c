@@ -98,6 +98,18 @@ struct vec model_security_lists(struct arena *a, const struct model *m, bool sec
 	return lists;
 }
 
+const struct model_operation *model_path_find_operation(
+	const struct model_path *p, enum method method)
+{
+	vec_foreach (const struct model_operation *, op, &p->operations)
+		if (op->method == method)
+			return op;
+	vec_foreach (const struct model_operation *, op, &p->hidden_operations)
+		if (op->method == method)
+			return op;
+	return NULL;
+}
+
 struct map model_paths_by_shape(struct arena *a, const struct model *m)
 {
 	struct map paths = { 0 };

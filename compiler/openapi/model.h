@@ -220,6 +220,10 @@ char *model_path_template(struct arena *a, const char *key);
 /* Returns the paths (struct model_path *) by their contract_template_shape. */
 struct map model_paths_by_shape(struct arena *a, const struct model *m);
 
+/* Returns the path's operation with this method, even if it is hidden, or NULL. */
+const struct model_operation *model_path_find_operation(
+	const struct model_path *p, enum method method);
+
 /* For a key of `responses`: "200" → 200, "2XX" → 2, "default" → 0. False for any other key. */
 bool model_status_parse(const char *key, uint16_t *ret);
 

@@ -186,6 +186,7 @@ static void diff_reports_who_gains_and_who_loses_access(void **state UNUSED)
 		{ RULE("security: [staff]"), "security: [users, staff]",
 			"accepts further credentials" },
 		{ USERS, USERS RULE("security: [users, partner]"), "accepts further credentials" },
+		{ USERS, USERS RULE("security: [users, staff]"), "accepts further credentials" },
 		{ BOTH RULE("security: [jobs]"), BOTH, "accepts further credentials" },
 		{ USERS, USERS RULE("security: [partner]"), "needs other credentials" },
 		{ BOTH, USERS RULE("security: [jobs, users]"), "" },
