@@ -47,14 +47,26 @@ static bool is_plain(struct span s)
 	return s.n > 0 && s.n <= MAX_ID;
 }
 
+/* Turns the low four bits of each byte into a hexadecimal digit, for eight bytes at once. */
+static uint64_t word_to_hex(uint64_t x)
+{
+	const uint64_t ones = UINT64_C(0x0101010101010101);
+	const uint64_t values = x & ones * 15;
+	const uint64_t letters = (values + ones * 6) >> 4 & ones; /* 1 for each value above 9 */
+
+	return values + ones * '0' + letters * ('a' - '9' - 1);
+}
+
 static struct span random_id(struct arena *a)
 {
-	static const char digits[] = "0123456789abcdef";
 	char *id = arena_alloc(a, 32 + 1);
 
-	for (size_t i = 0; i < 32;)
-		for (uint64_t x = request_random(), k = 0; k < 16; k++, x >>= 4)
-			id[i++] = digits[x & 15];
+	for (char *half = id; half < id + 32; half += 16) {
+		const uint64_t x = request_random();
+		const uint64_t digits[] = { word_to_hex(x), word_to_hex(x >> 4) };
+
+		memcpy(half, digits, sizeof(digits));
+	}
 	return (struct span){ id, 32 };
 }
 

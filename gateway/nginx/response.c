@@ -392,10 +392,13 @@ static ngx_int_t steps_run(ngx_http_request_t *r, struct ctx *ctx)
 	const bool is_from_backend = ctx->verdict.kind == VERDICT_FORWARD && r->upstream &&
 				     r->err_status == 0 && r->headers_out.status >= NGX_HTTP_OK;
 
-	while (ctx->response_step < ARRAY_LEN(steps)) {
-		const size_t i = ctx->response_step++;
-		const ngx_int_t rc =
-			is_from_backend || steps[i].scope == ALL ? steps[i].run(r, ctx) : NGX_OK;
+	/* Unrolled, the loop calls each step directly. */
+#pragma GCC unroll 64
+	for (size_t i = 0; i < ARRAY_LEN(steps); i++) {
+		if (i < ctx->response_step || (!is_from_backend && steps[i].scope == BACKENDS))
+			continue;
+		ctx->response_step = i + 1;
+		const ngx_int_t rc = steps[i].run(r, ctx);
 
 		/* NGX_DONE means that the step holds the response back, which is not an error. */
 		if (rc != NGX_OK)

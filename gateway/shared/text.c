@@ -15,13 +15,15 @@ static char *add(char *at, const char *end, const char *bytes, size_t n)
 
 char *text_number(char *at, const char *end, uint64_t n)
 {
-	char digits[20];
-	size_t i = sizeof(digits);
+	size_t length = 1;
 
-	do
-		digits[--i] = (char)('0' + n % 10);
-	while ((n /= 10) > 0);
-	return add(at, end, digits + i, sizeof(digits) - i);
+	for (uint64_t rest = n; rest >= 10; rest /= 10)
+		length++;
+	if ((size_t)(end - at) < length)
+		return at;
+	for (size_t i = length; i-- > 0; n /= 10)
+		at[i] = (char)('0' + n % 10);
+	return at + length;
 }
 
 static char *add_control(char *at, const char *end, unsigned char c)
@@ -68,7 +70,8 @@ static char *add_plain(char *at, const char *end, struct span s)
 	return add(at, end, s.at, s.n < room ? s.n : room);
 }
 
-char *text_json(char *at, const char *end, struct span s)
+/* Not inlined, so that the usual text in text_json needs no stack frame. */
+__attribute__((noinline)) static char *add_escaped(char *at, const char *end, struct span s)
 {
 	for (size_t i = 0; i < s.n;) {
 		const unsigned char *p = (const unsigned char *)s.at + i;
@@ -92,6 +95,13 @@ char *text_json(char *at, const char *end, struct span s)
 		i += n > 0 ? n : 1;
 	}
 	return at;
+}
+
+char *text_json(char *at, const char *end, struct span s)
+{
+	if (s.n == 0 || s.n > (size_t)(end - at) || plain(s, 0, ' ').n < s.n)
+		return add_escaped(at, end, s);
+	return mempcpy(at, s.at, s.n);
 }
 
 char *text_path(char *at, const char *end, struct span s)

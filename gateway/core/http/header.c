@@ -78,8 +78,12 @@ bool header_names_match(struct span x, struct span y)
 
 bool header_is_denied(struct span name, enum header_author author)
 {
+	/* This runs for every header. Unrolled, it compares the length and the first letter with
+	 * constants. */
+#pragma GCC unroll 64
 	for (size_t i = 0; i < ARRAY_LEN(rules); i++)
 		if (rules[i].n == name.n && (rules[i].denied & author) &&
+			(name.at[0] | 0x20) == rules[i].name[0] &&
 			header_names_match(name, (struct span){ rules[i].name, rules[i].n }))
 			return true;
 	/* An example must not override CORS, or control nginx through X-Accel headers. */
@@ -87,10 +91,17 @@ bool header_is_denied(struct span name, enum header_author author)
 						      span_starts_nocase(name, "x-accel-"));
 }
 
+static bool is_letter(char c)
+{
+	return (unsigned int)((c | 0x20) - 'a') <= 'z' - 'a';
+}
+
+/* Returns whether the name has only letters, digits, "-" and this further punctuation. */
 static bool name_consists_of(struct span name, struct span punctuation)
 {
 	for (size_t i = 0; i < name.n; i++)
-		if (!isalnum((unsigned char)name.at[i]) &&
+		if (!is_letter(name.at[i]) && name.at[i] != '-' &&
+			!isdigit((unsigned char)name.at[i]) &&
 			!memchr(punctuation.at, name.at[i], punctuation.n))
 			return false;
 	return name.n > 0;
@@ -98,12 +109,12 @@ static bool name_consists_of(struct span name, struct span punctuation)
 
 bool header_name_is_valid(struct span name)
 {
-	return name_consists_of(name, span_of("-!#$%&'*+.^_`|~"));
+	return name_consists_of(name, span_of("!#$%&'*+.^_`|~"));
 }
 
 bool header_name_is_usual(struct span name)
 {
-	return name_consists_of(name, span_of("-_"));
+	return name_consists_of(name, span_of("_"));
 }
 
 bool header_name_is_lower(const char *name)

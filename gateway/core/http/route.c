@@ -532,10 +532,10 @@ bool route_has_rival(const struct route_table *table, const struct route *route,
 /* Characters that stand for themselves in a path: RFC 3986, pchar and "/". */
 static bool stands_for_itself(unsigned char c)
 {
-	/* One bit for each of 0x20 to 0x3f, 0x40 to 0x5f, 0x60 to 0x7f. */
-	static const uint32_t bits[] = { 0x2fffffd2, 0x87ffffff, 0x47fffffe };
+	/* One bit for each character. Those from 0x20 to 0x7f are in the second to fourth word. */
+	static const uint32_t bits[256 / 32] = { 0, 0x2fffffd2, 0x87ffffff, 0x47fffffe };
 
-	return c >= 0x20 && c < 0x80 && (bits[c / 32 - 1] >> c % 32 & 1);
+	return bits[c / 32] >> c % 32 & 1;
 }
 
 /* RFC 3986, 2.2: "%2C" and "," differ where a comma separates values. */
@@ -555,7 +555,10 @@ struct span route_forward(struct arena *a, const struct route *route, struct spa
 	char *out = arena_alloc(a, 3 * rest.n + query.n + 1);
 	size_t n = 0, segment = 0;
 
-	for (size_t i = 0; i < rest.n; i++) {
+	/* A path without escapes is usually forwarded as it is. */
+	for (; !sent && n < rest.n && stands_for_itself((unsigned char)rest.at[n]); n++)
+		out[n] = rest.at[n];
+	for (size_t i = n; i < rest.n; i++) {
 		unsigned char c = (unsigned char)rest.at[i];
 		bool escaped = sent && *sent == '%';
 

@@ -17,6 +17,12 @@ static const char *refused(unsigned char c, bool encoded)
 	return c == '#' && !encoded ? "fragment in the path" : NULL;
 }
 
+/* Returns whether a character of a path needs neither decoding nor a check, as most do. */
+static bool is_ordinary(unsigned char c)
+{
+	return c > '%' && c != '\\' && c != 0x7f;
+}
+
 /* Decodes t->sent into t->path. Returns why the path is refused, or NULL on success. */
 static const char *decode(struct arena *a, struct target *t)
 {
@@ -29,6 +35,10 @@ static const char *decode(struct arena *a, struct target *t)
 		bool encoded = c == '%';
 		const char *why;
 
+		if (is_ordinary(c)) {
+			out[n++] = (char)c;
+			continue;
+		}
 		if (encoded) {
 			int high = i + 2 < sent.n ? hex_digit(sent.at[i + 1]) : -1;
 			int low = i + 2 < sent.n ? hex_digit(sent.at[i + 2]) : -1;
@@ -67,6 +77,8 @@ struct span target_with_slashes(struct arena *a, const struct target *t)
 /* Returns whether a segment is "." or "..". Servlet containers ignore everything after a ";". */
 static bool has_dot_segment(struct span path)
 {
+	if (!memchr(path.at, '.', path.n))
+		return false;
 	while (path.n > 0) {
 		struct span s = span_before(segment_cut(&path), ';');
 
@@ -110,7 +122,8 @@ bool target_read(struct arena *a, struct span raw, struct target *ret, const cha
 	else
 		*ret_why = decode(a, &t);
 	for (size_t i = 0; !*ret_why && i < t.query.n; i++)
-		if ((unsigned char)t.query.at[i] <= ' ' || strchr("#\x7f", t.query.at[i]))
+		if ((unsigned char)t.query.at[i] <= ' ' || t.query.at[i] == '#' ||
+			t.query.at[i] == 0x7f)
 			*ret_why = "fragment or control character in the query";
 	if (!*ret_why && has_dot_segment(target_with_slashes(a, &t)))
 		*ret_why = "dot segment in the path";

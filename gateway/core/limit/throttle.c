@@ -536,9 +536,18 @@ static void refusal_name_limit(const struct levels *l, size_t refused, struct ve
 	ret->limit_key = value.n > 0 ? arena_dupn(l->a, value.at, value.n) : NULL;
 }
 
+/* Returns whether add_all would find no limit for an anonymous call, as for most open routes. */
+static bool anonymous_call_is_unlimited(const struct verdict *v)
+{
+	return !api_limits_addresses(v->api) && !v->api->tier.name && !v->operation->tier.name &&
+	       v->api->rate_limits.n == 0 && v->operation->rate_limits.n == 0;
+}
+
 bool throttle_admit(struct throttle *t, struct arena *a, const struct core_request *r,
 	const struct caller *who, struct verdict *ret)
 {
+	if (!t->contract->limits.given || (!who->is_known && anonymous_call_is_unlimited(ret)))
+		return true;
 	struct levels l = { .throttle = t,
 		.a = a,
 		.document = t->documents[ret->api - t->contract->apis],
@@ -547,8 +556,6 @@ bool throttle_admit(struct throttle *t, struct arena *a, const struct core_reque
 		.verdict = ret };
 	size_t refused;
 
-	if (!t->contract->limits.given)
-		return true;
 	if (!add_all(t, &l)) {
 		fault_set(a, REFUSAL_NO_POLICY, ret);
 		ret->limit_name = arena_dup(a, l.missing);
