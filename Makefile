@@ -13,6 +13,17 @@ BUILD   ?= build
 VARIANT := $(if $(SAN),san-$(subst $(comma),-,$(SAN)),$(or $(MODE),release))$(if $(findstring clang,$(CC)),-clang)
 B       := $(BUILD)/$(VARIANT)
 Q       := $(if $(V),,@)
+define newline
+
+
+endef
+
+# Linux limits a command to 128 KiB, so a list of files that grows with the tree is passed in a file.
+# $(call listed,WORDS[,SUFFIX]) writes each word on a line of a file for the current target, and expands to that file's name.
+listed  = $(shell mkdir -p $B/lists)$(file >$(list)$2,$(subst $(space),$(newline),$(strip $1)))$(list)$2
+list    = $B/lists/$(subst /,-,$(@:$B/%=%))
+objects = @$(call listed,$(filter %.o,$^))
+count   = awk -f hack/listed.awk -f hack/count.awk -v list=$(call listed,$(filter %.log,$^))
 
 # Other names of apictl: as plugins of kubectl, and that of the first original client.
 PLUGINS  := kubectl-apim kubectl-add kubectl-update apimcli
@@ -82,9 +93,9 @@ tools: $B/bin/apictl $(PLUGINS:%=$B/bin/%) $B/man/apictl.1 $B/bin/toolkit gatewa
 .PHONY: services tools gateway
 
 $B/libcore.a: $(lib_obj)
-	$(Q)rm -f $@ && $(AR) rcs $@ $^
+	$(Q)rm -f $@ && $(AR) rcs $@ $(objects)
 $B/libgateway.a: $(pure_obj)
-	$(Q)rm -f $@ && $(AR) rcs $@ $^
+	$(Q)rm -f $@ && $(AR) rcs $@ $(objects)
 
 $B/obj/%.o: %.c | $B/gen/proto/bus.pb-c.h
 	@mkdir -p $(@D)
@@ -102,7 +113,7 @@ define program
 $B/bin/$1: $B/obj/$2/main.o $$(call obj,$$(call src,$2)) $B/libcore.a $B/libgateway.a
 	@mkdir -p $$(@D)
 	@echo "  LD   $$@"
-	$$(Q)$$(CC) $$(ALL_LDFLAGS) $$(filter %.o,$$^) $B/libcore.a $B/libgateway.a $B/libcore.a -o $$@ $$(LDLIBS)
+	$$(Q)$$(CC) $$(ALL_LDFLAGS) $$(objects) $B/libcore.a $B/libgateway.a $B/libcore.a -o $$@ $$(LDLIBS)
 endef
 $(foreach p,$(SERVICES) bus-access,$(eval $(call program,$p,$p)))
 $(eval $(call program,portal-svc,portal/server))
@@ -114,7 +125,7 @@ STATIC_WRAPPED := SSL_set_fd SSL_read SSL_write SSL_get_error
 $B/static/apictl: $(call obj,$(call below,cli/apictl,*.c) deploy/dist/static.c) $B/libcore.a $B/libgateway.a $(STATIC_LIBRARIES)
 	@mkdir -p $(@D)
 	@echo "  LD   $@"
-	$(Q)$(CC) -static -s $(filter %.o,$^) $B/libcore.a $B/libgateway.a $B/libcore.a -o $@ $(STATIC_LIBRARIES) \
+	$(Q)$(CC) -static -s $(objects) $B/libcore.a $B/libgateway.a $B/libcore.a -o $@ $(STATIC_LIBRARIES) \
 		$(STATIC_WRAPPED:%=-Wl,--wrap=%) -lssl -lcrypto -lz -lzstd -lyaml -llua5.4 -lprotobuf-c -lexpat -lpcre2-8 -lm
 
 $(PLUGINS:%=$B/bin/%): $B/bin/apictl
@@ -126,14 +137,14 @@ $B/man/apictl.1: $B/bin/apictl
 $B/bin/toolkit: $(call obj,$(call below,cli/toolkit,*.c)) $(check_obj) $(decision_obj) $B/libgateway.a
 	@mkdir -p $(@D)
 	@echo "  LD   $@"
-	$(Q)$(CC) $(ALL_LDFLAGS) $^ -o $@ $(CORE_LDLIBS) -lprotobuf-c
+	$(Q)$(CC) $(ALL_LDFLAGS) $(objects) $B/libgateway.a -o $@ $(CORE_LDLIBS) -lprotobuf-c
 
 include gateway/nginx/module.mk
 
 $B/bin/gateway-local: $(call obj,$(call below,cli/gateway-local,*.c) gateway/launcher/settings.c) $(check_obj) $(decision_obj) $B/libgateway.a
 	@mkdir -p $(@D)
 	@echo "  LD   $@"
-	$(Q)$(CC) $(ALL_LDFLAGS) $^ -o $@ $(CORE_LDLIBS) -lprotobuf-c
+	$(Q)$(CC) $(ALL_LDFLAGS) $(objects) $B/libgateway.a -o $@ $(CORE_LDLIBS) -lprotobuf-c
 
 # ---- tests: tests/unit mirrors the tree ----
 # One program has all test files of a kind; each file runs in a process of its own (tests/runner.c).
@@ -157,10 +168,11 @@ $B/tests/unit-tests $B/tests/integration-tests: $B/obj/tests/runner.o $(support_
 	@mkdir -p $(@D)
 	@echo "  LD   $@"
 	$(Q)$(LINK_TEST) -Wl,--export-dynamic-symbol='tests_*',--export-dynamic-symbol=watcher_main \
-		$(filter %.o,$^) $B/libcore.a $B/libgateway.a $B/libcore.a -o $@ $(LDLIBS) -lcmocka
+		$(objects) $B/libcore.a $B/libgateway.a $B/libcore.a -o $@ $(LDLIBS) -lcmocka
 
 # A log is the result of a check: see hack/check.sh. With T=text only those tests run whose file or name has the text.
-matching = $(if $T,$(shell { printf '%s\n' $1 | grep -F -e '$T'; grep -lE '^static void \w*$T\w*.(void \*\*|$$)' $1; } | sort -u),$1)
+with_matching_test := $(if $T,$(shell grep -rlE --include='*.c' '^static void \w*$T\w*.(void \*\*|$$)' tests))
+matching = $(if $T,$(sort $(foreach f,$1,$(if $(findstring $T,$f),$f)) $(filter $(with_matching_test),$1)),$1)
 some := $(if $T,.some)
 UNIT_LOGS   := $(patsubst %,$B/%$(some).log,$(call matching,$(UNIT)))
 GOLDEN_LOGS := $(GOLDEN:%=$B/%$(some).log)
@@ -182,9 +194,9 @@ unit-program: $B/tests/unit-tests
 unit: $(filter %/released/test_cluster.c.log,$(UNIT_LOGS)) $(UNIT_LOGS) ## unit tests; all run again after an edit of linked code (T=text: only those whose file or name has the text)
 golden: $(GOLDEN_LOGS) ## what the services decide, compared with tests/golden/<service>/<case>
 unit golden:
-	$(Q)awk -f hack/count.awk -v all=1 $^ /dev/null
+	$(Q)$(count) -v all=1
 golden-update: $B/tests/unit-tests ## write what they and the toolkit make of it to tests/golden and docs/reference: review it like code
-	$(Q)for test in $(GOLDEN) $$(grep -l golden_file $(UNIT)); do \
+	$(Q)for test in $(GOLDEN) $$(grep -rl --include='*.c' golden_file tests/unit | sort); do \
 		GOLDEN_UPDATE=1 $< $$test >$B/golden-update.log || { cat $B/golden-update.log; exit 1; }; done
 
 include tests/tests.mk
@@ -203,9 +215,9 @@ endif
 # ---- what people call ----
 .PHONY: check lint sanitize test try try-stop demo up down
 check: all $(UNIT_LOGS) $(GOLDEN_LOGS) $(RULE_LOGS) ## what to run every few minutes: unit and golden tests, rules, linters; only for what changed
-	$(Q)$(no_history) awk -f hack/count.awk $(filter %.log,$^)
+	$(Q)$(no_history) $(count)
 lint: $(RULE_LOGS) ## rules and linters alone
-	$(Q)$(no_history) awk -f hack/count.awk $^
+	$(Q)$(no_history) $(count)
 sanitize: ## unit and golden tests with AddressSanitizer and UndefinedBehaviorSanitizer
 	$(Q)$(MAKE) --no-print-directory SAN=address,undefined unit golden
 test: ## unit and golden tests, the simulation, real servers, a cluster (FULL="parts", RESUME=1: see HACKING.md)
@@ -226,7 +238,7 @@ $B/bench/past: $(call obj,bench/growth/past.c tests/access/installation/portal.c
 $B/bench/bus-gateway: $(call obj,bench/bus/gateway.c) $(usage_obj)
 $B/bench/past $B/bench/bus-gateway: $B/libcore.a $B/libgateway.a
 	@mkdir -p $(@D)
-	$(Q)$(LINK_TEST) $(filter %.o,$^) $B/libcore.a $B/libgateway.a $B/libcore.a -o $@ $(LDLIBS)
+	$(Q)$(LINK_TEST) $(objects) $B/libcore.a $B/libgateway.a $B/libcore.a -o $@ $(LDLIBS)
 
 .PHONY: bench bench-prepare
 bench: ## measure the published tables, in about an hour (SECTIONS=names: only those; OLD=checkout: beside an earlier version)

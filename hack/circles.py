@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Fails if C files, or the product's sibling folders, include each other in a circle. x.c and x.h count as one file.
 
-usage: circles.py FILE...
+usage: circles.py LIST, where LIST has the path of a source file on each line
 """
 import graphlib
 import itertools
@@ -70,4 +70,4 @@ def main(paths: list[str]) -> int:
 
 
 if __name__ == "__main__":
-    sys.exit(main(sys.argv[1:]))
+    sys.exit(main(Path(sys.argv[1]).read_text().split()))

@@ -1,4 +1,4 @@
-# Which folder may include which: awk -f hack/layers.awk $(git ls-files '*.c' '*.h')
+# Which folder may include which: make check-layers
 #
 # A folder is a layer. It may include itself and what stands behind it in `may`; foreign headers belong to the folders
 # named in `foreign`, and a header in `internal` is for its own folder only. Includes are written from the root, so that

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""links.py PAGE...: fails if a relative link of a Markdown page names a missing file or heading."""
+"""links.py LIST: fails if a relative link of a listed Markdown page names a missing file or heading."""
 
 import functools
 import re
@@ -49,7 +49,7 @@ def page_errors(page: Path) -> Iterator[str]:
 
 
 def main() -> int:
-    errors = [error for page in sys.argv[1:] for error in page_errors(Path(page))]
+    errors = [error for page in Path(sys.argv[1]).read_text().split() for error in page_errors(Path(page))]
     for error in errors:
         print(error, file=sys.stderr)
     return 1 if errors else 0

@@ -53,7 +53,7 @@ pure_files() {
 
 mapfile -t files < <(pure_files "$@")
 cd "$build/obj"
-nm --extern-only --print-file-name --portability "${files[@]/%/.o}" |
+printf '%s.o\n' "${files[@]}" | xargs nm --extern-only --print-file-name --portability |
 	awk -v foreign="^($(IFS='|' && echo "${foreign[*]}"))$" -v foreign_io="$foreign_io" \
 		-v impure_exports="^($impure_exports)$" -v exceptions=" ${exceptions[*]} " '
 	$3 != "U" && $2 !~ impure_exports { is_pure[$2] }

@@ -17,79 +17,68 @@ ADDED_C  := $(strip $(call added,'*.c'))
 ADDED_H  := $(strip $(call added,'*.h'))
 ADDED_PY := $(strip $(call added,'*.py'))
 
-# The linters' successes are shared by all clones: see hack/remember.sh. "make lint LINT_CACHE=" ignores them.
+# The linters' successes are shared by all clones: see hack/lint/run.py. "make lint LINT_CACHE=" ignores them.
 ifeq ($(origin LINT_CACHE),undefined)
 LINT_CACHE := $(shell . deploy/local/env.sh && echo "$$CACHE/lint")
 endif
 export LINT_CACHE
 
-HEADER_LOGS := $(HEADERS:%=$B/headers/%.log)
-SCRIPT_LOGS := $(SCRIPTS:%=$B/shellcheck/%.log)
-FORMAT_LOGS := $(patsubst %/,$B/clang-format/%.log,$(sort $(dir $(SOURCES))))
-TIDY_LOGS   := $(ADDED_C:%.c=$B/clang-tidy/%.log)
-MYPY_LOGS   := $(patsubst %/,$B/mypy/%.log,$(sort $(dir $(filter-out tests/%,$(ADDED_PY)))))
-PYTHON_LOGS := $(if $(ADDED_PY),$B/ruff.log) $(MYPY_LOGS)
-RULE_LOGS   := $B/layers.log $B/circles.log $B/links.log $B/pure.log $B/messages.log $B/reference.log $B/eslint.log $(FORMAT_LOGS) $(HEADER_LOGS) $(SCRIPT_LOGS) $(TIDY_LOGS) $(PYTHON_LOGS)
+# $(call linter,FILES,RELATED FILES) ARGUMENT...: runs the linter after which the log is named. See hack/lint/linters.py.
+linter = hack/check.sh $@ hack/lint/run.py $(basename $(@F)) $(call listed,$1) $(call listed,$2,.related)
+LINTER_LOGS := $(patsubst %,$B/%.log,clang-tidy headers shellcheck clang-format eslint ruff mypy)
+RULE_LOGS   := $(LINTER_LOGS) $(patsubst %,$B/%.log,layers circles links pure messages reference)
+# Not in make check: the first run of go vet compiles Kaniko's libraries.
+SLOW_LOGS   := $B/go-vet.log $B/site.log
+lint: $(SLOW_LOGS)
+# The cache decides which linters run. Links are always checked, because one also breaks when its target is deleted.
+.PHONY: $(LINTER_LOGS) $(SLOW_LOGS) $B/links.log
 
-$(HEADER_LOGS): $B/headers/%.log: %
-	@mkdir -p $(@D)
-	@hack/check.sh $@ $(CC) $(STD) $(WARN) $(WERROR) -I. $(call pc,libcrypto lua5.4) -MMD -MP -MF $@.d -MT $@ -include stddef.h -fsyntax-only -xc $<
+$B/headers.log:
+	@$(call linter,$(HEADERS)) $(CC) $(STD) $(WARN) $(WERROR) -I. $(call pc,libcrypto lua5.4)
+with_own_flags = $(subst $(space),$(comma),$(strip $1 $(call pkg_of,$1)))
+$B/clang-tidy.log: | $B/gen/proto/bus.pb-c.h $(if $(filter gateway/nginx/%,$(ADDED_C)),$(NGINX_TREE)/objs/ngx_auto_config.h)
+	@$(call linter,$(foreach f,$(ADDED_C),$(call with_own_flags,$f)),$(ADDED_H)) $(STD) -I. -I$B/gen $(TEST_CFLAGS) $(NGINX_INC)
+$B/clang-format.log:
+	@$(call linter,$(SOURCES),.clang-format) clang-format --dry-run -Werror
+$B/shellcheck.log:
+	@$(call linter,$(SCRIPTS),$(call files,'*shellcheckrc'))
+$B/eslint.log: | build/tools/eslint
+	@$(call linter,$(call files,'*.js' '*.[cm]js'),hack/eslint.config.cjs) build/tools/eslint/node_modules/.bin/eslint --max-warnings 0 -c hack/eslint.config.cjs
+$B/ruff.log: | build/tools/linters
+	@$(call linter,$(ADDED_PY)) build/tools/linters/bin/ruff check --no-cache --select E9,F,B
+# Runs in parallel cannot share mypy's own cache.
+$B/mypy.log: | build/tools/linters
+	@$(call linter,$(filter-out tests/%,$(ADDED_PY)),$(call files,'*.py' '*mypy.ini' pyproject.toml setup.cfg ':!tests')) \
+		build/tools/linters/bin/mypy --ignore-missing-imports --follow-imports=silent --cache-dir=/dev/null
+$B/go-vet.log:
+	@$(call linter,$(call files,builder-svc/assemble hack/go-check.sh deploy/go-build.sh)) hack/go-check.sh lint
+$B/site.log: | build/tools/mkdocs
+	@$(call linter,$(call files,mkdocs.yml docs hack/site deploy/local/counterparts.sh)) $(BUILD_SITE)
+
 $B/layers.log: hack/layers.awk $(SOURCES)
-	@hack/check.sh $@ awk -f $^
+	@hack/check.sh $@ awk -f hack/listed.awk -f $< -v list=$(call listed,$(SOURCES))
 $B/circles.log: hack/circles.py $(SOURCES)
-	@hack/check.sh $@ $^
-# Always run: a link also breaks when its target is deleted.
-.PHONY: $B/links.log
+	@hack/check.sh $@ $< $(call listed,$(SOURCES))
 $B/links.log:
-	@hack/check.sh $@ hack/links.py $(call files,'*.md')
-$B/pure.log: hack/pure.sh $(service_obj) $B/libcore.a $B/libgateway.a
+	@hack/check.sh $@ hack/links.py $(call listed,$(call files,'*.md'))
+$B/pure.log: hack/pure.sh $(call obj,$(call src,$(SERVICES))) $B/libcore.a $B/libgateway.a
 	@hack/check.sh $@ $< $B $(SERVICES)
 $B/messages.log: hack/messages.py $(SOURCES) docs/reference/messages/conditions.md docs/reference/messages/documents.md
 	@hack/check.sh $@ $< --check
 $B/reference.log: hack/reference.py $(SOURCES) $(call files,docs/reference)
 	@hack/check.sh $@ $<
-# A script is checked again when one that it sources has changed.
-SHELLCHECK_CONFIG := $(call files,'*shellcheckrc')
-$(SCRIPT_LOGS): $B/shellcheck/%.log: % $(SHELLCHECK_CONFIG)
-	@mkdir -p $(@D)
-	@inputs=$$(hack/sourced.sh $<) && echo "$@: \$$(wildcard $$inputs)" >$@.d && \
-		hack/check.sh $@ hack/remember.sh $(SHELLCHECK_CONFIG) $$inputs -- shellcheck -x -P SCRIPTDIR:deploy/local $<
-$(TIDY_LOGS): $B/clang-tidy/%.log: $B/obj/%.o .clang-tidy hack/tidy.sh
-	@ADDED_H='$(ADDED_H)' hack/check.sh $@ hack/tidy.sh $*.c $(STD) -I. -I$B/gen $(call pkg_of,$*) $(TEST_CFLAGS) $(NGINX_INC)
-$B/eslint.log: $(call files,'*.js' '*.[cm]js') | build/tools/eslint
-	@hack/check.sh $@ hack/remember.sh hack/eslint.config.cjs $^ -- build/tools/eslint/node_modules/.bin/eslint --max-warnings 0 -c hack/eslint.config.cjs $^
-# Not in make check: its first run compiles Kaniko's libraries.
-lint: $B/go-vet.log
-$B/go-vet.log: hack/go-check.sh $(wildcard builder-svc/assemble/*)
-	@hack/check.sh $@ $< lint
-lint: $B/site.log
-$B/site.log: mkdocs.yml $(call files,docs hack/site) | build/tools/mkdocs
-	@hack/check.sh $@ $(BUILD_SITE)
-$B/ruff.log: $(ADDED_PY) | build/tools/linters
-	@hack/check.sh $@ build/tools/linters/bin/ruff check --no-cache --select E9,F,B $^
-# One run for each folder: scripts of different folders have the same names. Runs in parallel cannot share a cache.
-MYPY_INPUTS := $(call files,'*.py' '*mypy.ini' pyproject.toml setup.cfg ':!tests')
-.SECONDEXPANSION:
-$(MYPY_LOGS): $B/mypy/%.log: $$(filter $$(wildcard $$*/*.py),$(ADDED_PY)) | build/tools/linters
-	@hack/check.sh $@ hack/remember.sh $(MYPY_INPUTS) -- build/tools/linters/bin/mypy --ignore-missing-imports --follow-imports=silent --cache-dir=$@.cache $^
-$(FORMAT_LOGS): $B/clang-format/%.log: .clang-format $$(filter $$(wildcard $$*/*.[ch]),$(SOURCES))
-	@hack/check.sh $@ hack/remember.sh $^ -- clang-format --dry-run -Werror $(filter-out $<,$^)
-
-# Builds what the checks read, and runs none of them.
-.PHONY: check-objects
-check-objects: $(call obj,$(ADDED_C)) $(service_obj)
 
 .PHONY: check-headers check-layers check-links check-pure check-messages check-reference check-format check-tidy check-javascript check-python check-shell
-check-headers: $(HEADER_LOGS)
+check-headers: $B/headers.log
 check-layers: $B/layers.log $B/circles.log
 check-links: $B/links.log
 check-pure: $B/pure.log
 check-messages: $B/messages.log
 check-reference: $B/reference.log
-check-format: $(FORMAT_LOGS)
-check-tidy: $(TIDY_LOGS)
+check-format: $B/clang-format.log
+check-tidy: $B/clang-tidy.log
 check-javascript: $B/eslint.log
-check-python: $(PYTHON_LOGS)
-check-shell: $(SCRIPT_LOGS)
+check-python: $B/ruff.log $B/mypy.log
+check-shell: $B/shellcheck.log
 check-headers check-layers check-links check-pure check-messages check-reference check-format check-tidy check-javascript check-python check-shell:
-	$(Q)awk -f hack/count.awk $^
+	$(Q)$(count)

@@ -2,13 +2,13 @@
 # Every test file has servers of its own, so any number of them can run at once.
 # PART=name: only the tests with a comment "full (name): why"; PART=every-change: the others.
 # On a line of its own, the comment marks its whole file, apart from the functions that have their own.
-of_part = $(if $(PART),$(shell grep -E $(if $(filter every-change,$(PART)),-L '^..? full [(].*[)]:',-l ' full [(]$(PART)[)]:') $1),$1)
+of_part = $(if $(PART),$(filter $(shell grep -rE $(if $(filter every-change,$(PART)),-L '^..? full [(].*[)]:',-l ' full [(]$(PART)[)]:') tests/integration),$1),$1)
 integration_c  := $(patsubst %,$B/%.log,$(call matching,$(call of_part,$(INTEGRATION))))
 # make try runs the ordinary build only, and sanitized programs exceed the limits of memory.
 integration_sh := $(patsubst %,$B/%.log,$(call matching,$(filter-out $(if $(SAN),%/test_try.sh %/test_portal_growth.sh),$(call of_part,$(call below,tests/integration,test_*.sh)))))
 .PHONY: integration $(integration_c) $(integration_sh)
 integration: $(integration_sh) $(integration_c) ## tests against a real API server and message bus (T=text: as for unit)
-	$(Q)awk -f hack/count.awk -v all=1 $^ /dev/null
+	$(Q)$(count) -v all=1
 $B/tests/integration/lib/kube/%: servers := apiserver
 $B/tests/integration/lib/bus/%: servers := nats
 $B/tests/integration/watcher/%: servers := apiserver nats
@@ -46,7 +46,7 @@ sign-in: services | build/tools/keycloak ## people of two realms of Keycloak at 
 portal_browser := $(patsubst %,$B/%.log,$(call matching,$(patsubst %,tests/integration/portal/%.sh,visitor plans keys clients customers)))
 .PHONY: portal-browser $(portal_browser)
 portal-browser: $(portal_browser) ## the portal in Chromium: visitor, plans and teams, keys, customers, samples and a generated client (T=text)
-	$(Q)awk -f hack/count.awk -v all=1 $^ /dev/null
+	$(Q)$(count) -v all=1
 $B/tests/integration/portal/customers.sh.log: | build/tools/keycloak build/tools/smtp
 $(portal_browser): $B/%.log: services gateway $B/bin/toolkit $B/bin/apictl | build/tools/axe build/tools/markdown-it build/tools/generator
 	@deploy/local/go.sh && . deploy/local/env.sh && PATH=$$(go env GOROOT)/bin:$$PATH GOCACHE=$$(go env GOCACHE) hack/check.sh $@ env APICTL=$B/bin/apictl $*
@@ -88,7 +88,7 @@ $(FUZZ:%=fuzz-%): fuzz-%: fuzz-build
 
 $(foreach s,$(FUZZ_SOURCES),$(eval $(BUILD)/$(basename $(notdir $s)): $(call obj,$s)))
 $(FUZZERS:%=$(BUILD)/fuzz_%): $(service_obj) $B/libcore.a $B/libgateway.a
-	$(Q)$(LINK_TEST) -fsanitize=fuzzer $(filter %.o,$^) $B/libcore.a $B/libgateway.a $B/libcore.a -o $@ $(LDLIBS)
+	$(Q)$(LINK_TEST) -fsanitize=fuzzer $(objects) $B/libcore.a $B/libgateway.a $B/libcore.a -o $@ $(LDLIBS)
 
 # Those who compare with somebody else's opinion. libjansson has functions of the same names as lib/json.
 $(BUILD)/fuzz_signature: LDLIBS += -lcjose -ljansson -Wl,--exclude-libs,ALL
@@ -117,7 +117,7 @@ SIM   := $B/tests/sim/sim
 $(SIM): LINK_TEST += -Wl,--wrap=PEM_read_bio_PUBKEY
 $(SIM): $(call obj,$(wildcard tests/sim/*.c)) $(call obj,tests/support/store.c tests/support/fields.c) $(service_obj) $B/libcore.a $B/libgateway.a
 	@mkdir -p $(@D)
-	$(Q)$(LINK_TEST) $(filter %.o,$^) $B/libcore.a $B/libgateway.a $B/libcore.a -o $@ $(LDLIBS)
+	$(Q)$(LINK_TEST) $(objects) $B/libcore.a $B/libgateway.a $B/libcore.a -o $@ $(LDLIBS)
 
 .PHONY: sim-program sim soak
 sim-program: $(SIM)
@@ -131,7 +131,7 @@ ACCESS := $B/tests/access/installation
 $(ACCESS): $(call obj,$(wildcard tests/access/installation/*.c) $(addprefix tests/support/,memory.c store.c fields.c) \
 		$(call src,api-svc security-svc portal/server)) $(portal_obj) $B/libcore.a $B/libgateway.a
 	@mkdir -p $(@D)
-	$(Q)$(LINK_TEST) $(filter %.o,$^) $B/libcore.a $B/libgateway.a $B/libcore.a -o $@ $(LDLIBS)
+	$(Q)$(LINK_TEST) $(objects) $B/libcore.a $B/libgateway.a $B/libcore.a -o $@ $(LDLIBS)
 
 .PHONY: access access-servers
 access: $(ACCESS) ## who may see and call an API after HISTORIES=n generated histories, from seed FROM=n

@@ -39,7 +39,7 @@ $(GATEWAY_MODULE): $B/gateway/modules.o $(module_obj) $B/libgateway.a gateway/ng
 	@mkdir -p $(@D)
 	@echo "  LD   $@"
 	$(Q)$(CC) -shared $(filter-out -pie,$(ALL_LDFLAGS)) -Wl,--version-script=gateway/nginx/module.map -Wl,-Bsymbolic \
-		$(filter %.o %.a,$^) -o $@ $(CORE_LDLIBS)
+		$(objects) $B/libgateway.a -o $@ $(CORE_LDLIBS)
 
 PKG_gateway/launcher := $(call pc,libcrypto)
 $B/obj/gateway/launcher/template.o: gateway/launcher/nginx.conf.in
@@ -48,13 +48,13 @@ $B/obj/gateway/launcher/template.o: private CCACHE :=
 $B/bin/gateway: $(launcher_obj) $B/libgateway.a
 	@mkdir -p $(@D)
 	@echo "  LD   $@"
-	$(Q)$(CC) $(ALL_LDFLAGS) $^ -o $@ $(CORE_LDLIBS)
+	$(Q)$(CC) $(ALL_LDFLAGS) $(objects) $B/libgateway.a -o $@ $(CORE_LDLIBS)
 # Beside nginx, for usage and stored quotas: the only part of a gateway that knows the bus.
 usage_obj := $(call obj,$(call src,gateway/usage gateway/shared))
 $B/bin/gateway-usage: $B/obj/gateway/usage/main.o $(usage_obj) $B/libcore.a $B/libgateway.a
 	@mkdir -p $(@D)
 	@echo "  LD   $@"
-	$(Q)$(CC) $(ALL_LDFLAGS) $(filter %.o,$^) $B/libcore.a $B/libgateway.a $B/libcore.a -o $@ $(LDLIBS)
+	$(Q)$(CC) $(ALL_LDFLAGS) $(objects) $B/libcore.a $B/libgateway.a $B/libcore.a -o $@ $(LDLIBS)
 
 # The build stage of images calls it by this name.
 $B/bin/build-gateway: $B/bin/gateway

@@ -31,21 +31,24 @@ test_a_fault_in_a_file_that_git_does_not_know_is_found() {
 	grep -F 'lib/base/b.h:1:' "$TMP/out"
 }
 
+# linter_wrap NAME: from here on, that linter logs its runs, and its version includes $PATCH.
+linter_wrap() {
+	mkdir -p "$TMP/$1"
+	printf '#!/bin/bash\nif [[ $1 == --version ]]; then echo "$PATCH"; else echo "$*" >>%q; fi\nexec %q "$@"\n' "$TMP/runs" "$(command -v "$1")" >"$TMP/$1/$1"
+	chmod +x "$TMP/$1/$1"
+	PATH=$TMP/$1:$PATH
+}
+
 test_only_what_changed_is_checked_again() {
 	repository changed
 	printf '#!/bin/bash\n# shellcheck source=deploy/one.sh\n. deploy/one.sh\n' >deploy/user.sh
 	printf '#!/bin/bash\necho two\n' >deploy/two.sh
+	linter_wrap shellcheck
 	make -s check-shell
-	touch deploy/one.sh
-	same "deploy/one.sh deploy/user.sh" "$(make -n check-shell | grep -o 'shellcheck -x.*' | sed 's/.* //' | sort | xargs)"
-}
-
-# linter_wrap NAME: from here on, that linter logs its runs, and its version includes $PATCH.
-linter_wrap() {
-	mkdir -p "$TMP/$1"
-	printf '#!/bin/bash\nif [[ $1 == --version ]]; then echo "$PATCH"; else echo >>%q; fi\nexec %q "$@"\n' "$TMP/runs" "$(command -v "$1")" >"$TMP/$1/$1"
-	chmod +x "$TMP/$1/$1"
-	PATH=$TMP/$1:$PATH
+	: >"$TMP/runs"
+	echo 'echo again' >>deploy/one.sh
+	make -s check-shell
+	same "deploy/one.sh deploy/user.sh" "$(sed 's/.* //' "$TMP/runs" | sort | xargs)"
 }
 
 # runs_in_a_clone ARGUMENT...: runs make in a new copy of the repository, and prints its status and how often the linter ran.
@@ -137,6 +140,13 @@ test_a_circle_between_files_is_found() {
 	echo '#include "lib/base/a.h"' >lib/base/b.c
 	fails make -s check-layers >"$TMP/out"
 	grep -F 'lib/base/b.c includes lib/base/a.h' "$TMP/out"
+}
+
+# Linux refuses a command of more than 128 KiB. Any list of the tree's files exceeds this test's much lower limit.
+test_no_command_of_make_lists_the_files_of_the_tree() {
+	make -n -C "$TREE" BUILD="$TMP/build" all check lint unit golden golden-update integration sim access >"$TMP/commands"
+	grep -q 'count\.awk' "$TMP/commands"
+	same '' "$(awk 'length > 2048 { print substr($0, 1, 200) }' "$TMP/commands")"
 }
 
 run_tests
