@@ -20,7 +20,7 @@ jobs:
       contents: write
       packages: write
     runs-on: ubuntu-24.04
-    container: debian:13
+    container: debian:12
     defaults:
       run:
         shell: bash
@@ -61,7 +61,7 @@ jobs:
       id-token: write
     environment: github-pages
     runs-on: ubuntu-24.04
-    container: debian:13
+    container: debian:12
     steps:
       - name: Install git and make
         run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make python3-venv

@@ -8,12 +8,7 @@ on:
 permissions:
   contents: read
 jobs:
-  lint:
-    uses: ./.github/workflows/make.yaml
-    with:
-      targets: '["lint"]'
-      image: debian:12 # the sources follow its versions of clang-format, clang-tidy and shellcheck
   test:
     uses: ./.github/workflows/make.yaml
     with:
-      targets: '["sanitize", "test", "test FULL=wide", "test FULL=features", "test FULL=outages", "demo"]'
+      targets: '["lint", "sanitize", "test", "test FULL=wide", "test FULL=features", "test FULL=outages", "demo"]'

@@ -1,4 +1,4 @@
-# Runs each part of the full run and the linters without their cache, and looks for known vulnerabilities in the shipped Go programs.
+# Runs each part of the full run and the linters without caches, and looks for known vulnerabilities in the shipped Go programs.
 name: weekly
 on:
   schedule:
@@ -23,11 +23,12 @@ jobs:
     uses: ./.github/workflows/make.yaml
     with:
       targets: ${{ needs.parts.outputs.targets }}
+      cache: false
   lint:
     uses: ./.github/workflows/make.yaml
     with:
-      targets: '["lint LINT_CACHE="]'
-      image: debian:12
+      targets: '["lint"]'
+      cache: false
   vulnerabilities:
     runs-on: ubuntu-24.04
     steps:
