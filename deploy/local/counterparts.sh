@@ -200,9 +200,9 @@ install_prometheus() { # FOLDER
 install_promtool() { # FOLDER
 	mkdir -p "$1"
 	cd "$1"
-	apt-get download prometheus
-	dpkg-deb --fsys-tarfile prometheus_*.deb | tar -x --strip-components=2 ./usr/bin/promtool
-	rm prometheus_*.deb
+	apt-get download promtool || apt-get download prometheus # Debian 12 has no separate package
+	dpkg-deb --fsys-tarfile ./*.deb | tar -x --strip-components=2 ./usr/bin/promtool
+	rm ./*.deb
 }
 install_cosign() { install_from_conda "$1" "$COSIGN" "$COSIGN_SHA256"; }
 install_syft() { install_from_conda "$1" "$SYFT" "$SYFT_SHA256"; }

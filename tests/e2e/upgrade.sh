@@ -15,6 +15,8 @@ release_build() {
 	local formats=(tests/released/*/) flags=()
 	# Most users upgrade from the previous release, so only that one is worth the time of optimising.
 	[[ $(printf '%s\n' "${formats[@]}" | sort -V | tail -n 1) == *-${release:0:7}/ ]] || flags=('CFLAGS=-O0 -g0 -U_FORTIFY_SOURCE')
+	# The first two releases do not know these folders of nginx 1.26.
+	flags+=(C_INCLUDE_PATH=build/nginx/src/event/quic:build/nginx/src/http/v3)
 	[[ -e $old/Makefile ]] || { mkdir -p "$old" && git archive "$release" | tar -x -C "$old"; }
 	# What earlier releases need beyond our packages. Their own apt.sh would remove Docker.
 	deploy/local/apt.sh g++ libvalijson-dev rapidjson-dev libre2-dev &&

@@ -37,7 +37,7 @@ sign() {
 
 make_pki() {
 	new_key ca
-	openssl req -x509 -new -key "$DIR/ca.key" -subj /CN=test-ca -days 2 -out "$DIR/ca.crt"
+	openssl req -x509 -new -key "$DIR/ca.key" -subj /CN=test-ca -addext keyUsage=critical,keyCertSign -days 2 -out "$DIR/ca.crt"
 	sign server /CN=kube-apiserver $'subjectAltName=IP:127.0.0.1,DNS:localhost\nextendedKeyUsage=serverAuth'
 	sign admin /O=system:masters/CN=admin extendedKeyUsage=clientAuth
 	new_key accounts
