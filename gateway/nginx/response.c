@@ -207,7 +207,8 @@ static struct span cors_exposed(const ngx_http_request_t *r, const struct ctx *c
 		return span_of("");
 	if (ctx->has_limit_headers)
 		names = "X-Request-ID, Retry-After, RateLimit-Limit, RateLimit-Remaining, RateLimit-Reset";
-	else if (r->headers_out.status == NGX_HTTP_TOO_MANY_REQUESTS)
+	else if (r->headers_out.status == NGX_HTTP_TOO_MANY_REQUESTS ||
+		 ctx->refusal == REFUSAL_CIRCUIT_OPEN)
 		names = "X-Request-ID, Retry-After";
 	if (retry_is_futile(ctx))
 		names = arena_printf(ctx->arena, "%s, X-Should-Retry", names);
@@ -363,6 +364,7 @@ static const struct {
 	{ http09_refuse, ALL },
 	{ error_replace, ALL },
 	{ limit_headers_add, ALL },
+	{ upstream_complete_refusal, ALL },
 	{ upload_finish, BACKENDS },
 	{ meter_begin, BACKENDS },
 	{ cache_apply, BACKENDS },

@@ -33,6 +33,16 @@ bool breaker_allows(struct breaker *b, int64_t now_ms, bool *ret_is_trial)
 	return true;
 }
 
+uint32_t breaker_retry_after_s(const struct breaker *b, int64_t now_ms)
+{
+	const int64_t left_ms = b->opened_ms + b->contract->reset_ms - now_ms;
+
+	/* A trial that is under way may close the circuit at any moment. */
+	if (b->state != BREAKER_OPEN || left_ms <= 0)
+		return 1;
+	return (uint32_t)((left_ms + 999) / 1000);
+}
+
 static void count(struct breaker *b, bool failed, int64_t now_ms)
 {
 	int64_t number = now_ms / b->contract->bucket_ms;

@@ -43,6 +43,8 @@ void breaker_init(struct breaker *b, const struct contract_breaker *contract);
 void breaker_inherit(struct breaker *b, const struct breaker *old); /* of an earlier revision */
 bool breaker_refuses(const struct breaker *b, int64_t now_ms);	    /* begins no trial */
 bool breaker_allows(struct breaker *b, int64_t now_ms, bool *ret_is_trial);
+/* Returns the seconds until the next trial, rounded up, and at least 1. */
+uint32_t breaker_retry_after_s(const struct breaker *b, int64_t now_ms);
 void breaker_tell(struct breaker *b, enum breaker_outcome outcome, bool is_trial, int64_t now_ms);
 
 #endif

@@ -3,7 +3,8 @@
  *
  * Failures have three effects. The balancer briefly avoids a failed address or URL, outlier
  * ejection removes a URL that keeps failing, and the circuit breaker stops all requests to the
- * endpoint. A `when` rule, which routes by a header, bypasses all three. */
+ * endpoint. outcome.c counts for the last two. A `when` rule, which routes by a header, bypasses
+ * all three. */
 #include "gateway/nginx/proxy/upstream.h"
 
 #include "gateway/core/contract/endpoint.h"
@@ -16,6 +17,7 @@
 #include "gateway/nginx/proxy/backends.h"
 #include "gateway/nginx/proxy/cache.h"
 #include "gateway/nginx/proxy/grpc.h"
+#include "gateway/nginx/proxy/outcome.h"
 #include "gateway/nginx/proxy/session.h"
 #include "gateway/nginx/send.h"
 #include "gateway/nginx/telemetry/metrics.h"
@@ -38,21 +40,19 @@ struct peer {
 	struct apim *apim;
 	const struct contract_endpoint *contract;
 	struct health *health;
-	struct ejection *ejection; /* NULL without ejection, or if a `when` chose the target */
-	struct session *session;   /* NULL without session affinity */
-	struct vec login_names;	   /* the secret headers, which depend on the target */
+	struct outcome outcome;
+	struct session *session; /* NULL without session affinity */
+	struct vec login_names;	 /* the secret headers, which depend on the target */
 	struct backend *backend;
-	size_t target;		/* an index into the endpoint's targets */
-	uint32_t retries;	/* the operation's, or else the endpoint's */
-	uint32_t tried;		/* a bit for each target */
-	bool needs_next_target; /* the next attempt takes another target */
-	bool has_bad_status;	/* the response counts as a failure */
-	bool is_circuit_trial;	/* this request tests a half-open circuit */
-	bool awaits_count;	/* this attempt has not yet been passed to ejection_count */
-	bool is_target_trial;	/* this attempt tests an ejected target */
-	bool is_inconclusive;	/* the client may have caused the last attempt's outcome */
-	struct remote remote;	/* the address of this attempt */
-	ngx_str_t name;		/* that address as text, for nginx's log */
+	size_t target;		 /* an index into the endpoint's targets */
+	uint32_t retries;	 /* the operation's, or else the endpoint's */
+	uint32_t tried;		 /* a bit for each target */
+	bool needs_next_target;	 /* the next attempt takes another target */
+	bool has_bad_status;	 /* the response's status calls for a retry */
+	bool awaits_miss;	 /* the call is admitted only if the cache has no response */
+	bool restores_keepalive; /* nginx has turned it off for a refusal after a cache miss */
+	struct remote remote;	 /* the address of this attempt */
+	ngx_str_t name;		 /* that address as text, for nginx's log */
 };
 
 static struct peer *peer_of(const struct ctx *ctx)
@@ -68,7 +68,6 @@ static void target_set(struct peer *p, size_t i)
 	struct ctx *ctx = p->ctx;
 
 	p->target = i;
-	p->tried |= UINT32_C(1) << i;
 	p->backend = &upstreams_of(p->apim)->backends[p->contract->targets[i]];
 	ctx->target = t;
 	compat_request_target_set(
@@ -90,7 +89,8 @@ static bool target_pick(struct peer *p)
 {
 	const struct contract_when *when = p->ctx->verdict.when;
 	const int64_t now_ms = (int64_t)ngx_current_msec;
-	const uint32_t ejected = p->ejection ? ejection_skipped(p->ejection, now_ms) : 0;
+	const struct ejection *ejection = p->outcome.ejection;
+	const uint32_t ejected = ejection ? ejection_skipped(ejection, now_ms) : 0;
 	uint32_t excluded = p->tried;
 	size_t i;
 
@@ -103,9 +103,11 @@ static bool target_pick(struct peer *p)
 		i = target_balance(p, excluded | ejected);
 	if (i == SIZE_MAX && ejected)
 		i = target_balance(p, excluded);
-	if (i != SIZE_MAX)
-		target_set(p, i);
-	return i != SIZE_MAX;
+	if (i == SIZE_MAX)
+		return false;
+	p->tried |= UINT32_C(1) << i;
+	target_set(p, i);
+	return true;
 }
 
 static enum protocol protocol_of(const struct ctx *ctx)
@@ -115,14 +117,35 @@ static enum protocol protocol_of(const struct ctx *ctx)
 	return ctx->is_websocket ? PROTOCOL_WEBSOCKET : PROTOCOL_HTTP;
 }
 
-static void breaker_count(void *peer);
+/* Asks the circuit breaker, and picks the first target. Returns the refusal if there is none. */
+static enum refusal_id peer_admit(struct peer *p)
+{
+	if (!outcome_begin_call(&p->outcome))
+		return REFUSAL_CIRCUIT_OPEN;
+	if (target_pick(p))
+		return REFUSAL_NONE;
+	metrics_upstream_error(p->apim, UPSTREAM_NAME);
+	return REFUSAL_BACKEND_NOT_RESOLVED;
+}
+
+/* A cached response needs no backend, so it must neither be refused by the breaker nor take a turn
+ * of the balancer. nginx needs a target before it asks the cache, and gets a provisional one. */
+static void peer_await_miss(struct peer *p)
+{
+	size_t i = 0;
+
+	while (i + 1 < p->contract->n_urls && !endpoint_url_has_share(p->contract, i))
+		i++;
+	p->awaits_miss = true;
+	target_set(p, i);
+}
 
 ngx_int_t upstream_select(ngx_http_request_t *r, struct apim *m, struct ctx *ctx)
 {
 	const struct contract_endpoint *c = ctx->verdict.endpoint;
-	const bool has_breaker = c->breaker && !ctx->verdict.when;
 	struct backend *unresolved = backends_refresh(m, &ctx->verdict);
 	struct peer *p = arena_alloc(ctx->arena, sizeof(*p));
+	enum refusal_id refusal = REFUSAL_NONE;
 
 	p->session = session_new(ctx, protocol_of(ctx));
 	if (p->session && !unresolved)
@@ -136,20 +159,34 @@ ngx_int_t upstream_select(ngx_http_request_t *r, struct apim *m, struct ctx *ctx
 	p->contract = c;
 	p->health =
 		&upstreams_of(m)->endpoints[c - m->contract->endpoints].health[protocol_of(ctx)];
-	p->ejection = ctx->verdict.when ? NULL : p->health->ejection;
-	if (has_breaker && !breaker_allows(p->health->breaker, (int64_t)ngx_current_msec,
-				   &p->is_circuit_trial))
-		return request_fail(ctx, REFUSAL_CIRCUIT_OPEN);
+	outcome_init(&p->outcome, ctx, p->health);
 	ctx->features[FEATURE_UPSTREAM] = p;
-	if (has_breaker)
-		arena_defer(ctx->arena, breaker_count, p);
 	ctx->sent_target = r->unparsed_uri;
 	p->login_names = backend_login_names(ctx);
-	if (target_pick(p))
-		return backend_login_set(ctx, &p->login_names) ? NGX_OK
-							       : NGX_HTTP_INTERNAL_SERVER_ERROR;
-	metrics_upstream_error(m, UPSTREAM_NAME);
-	return request_fail(ctx, REFUSAL_BACKEND_NOT_RESOLVED);
+	if (ctx->verdict.kind == VERDICT_FORWARD && cache_has(ctx))
+		peer_await_miss(p);
+	else
+		refusal = peer_admit(p);
+	if (refusal)
+		return request_fail(ctx, refusal);
+	return backend_login_set(ctx, &p->login_names) ? NGX_OK : NGX_HTTP_INTERNAL_SERVER_ERROR;
+}
+
+ngx_int_t upstream_complete_refusal(ngx_http_request_t *r, struct ctx *ctx)
+{
+	struct peer *p = peer_of(ctx);
+
+	if (!p || !ctx->refusal)
+		return NGX_OK;
+	outcome_end_call(&p->outcome);
+	if (p->restores_keepalive)
+		r->keepalive = 1;
+	if (ctx->refusal != REFUSAL_CIRCUIT_OPEN)
+		return NGX_OK;
+	const char *wait_s = arena_printf(ctx->arena, "%u",
+		breaker_retry_after_s(p->outcome.breaker, (int64_t)ngx_current_msec));
+
+	return response_header_add(r, "Retry-After", span_of(wait_s)) ? NGX_OK : NGX_ERROR;
 }
 
 ngx_int_t upstream_add_cookie(ngx_http_request_t *r, struct ctx *ctx)
@@ -162,31 +199,10 @@ ngx_int_t upstream_add_cookie(ngx_http_request_t *r, struct ctx *ctx)
 										: NGX_ERROR;
 }
 
-static bool refusal_blames_backend(enum refusal_id r)
-{
-	return r == REFUSAL_BACKEND_NOT_RESOLVED || r == REFUSAL_BACKEND_FAILED ||
-	       r == REFUSAL_BACKEND_TIMEOUT || r == REFUSAL_ENDPOINT_TIMEOUT;
-}
-
 void upstream_count_error(const struct ctx *ctx, enum upstream_error error)
 {
-	if (!peer_of(ctx)->is_inconclusive)
+	if (!peer_of(ctx)->outcome.is_inconclusive)
 		metrics_upstream_error(peer_of(ctx)->apim, error);
-}
-
-/* Reports the outcome of a finished request to the circuit breaker. */
-static void breaker_count(void *peer)
-{
-	const struct peer *p = peer;
-	const struct ctx *ctx = p->ctx;
-	const ngx_http_upstream_t *u = ctx->request->cached ? NULL : ctx->request->upstream;
-	const ngx_uint_t status = u ? u->headers_in.status_n : 0;
-	enum breaker_outcome outcome = status == 0 ? BREAKER_NOTHING : BREAKER_SUCCESS;
-
-	if (refusal_blames_backend(ctx->refusal) ||
-		contract_codes_have(&p->contract->breaker->codes, status))
-		outcome = p->is_inconclusive ? BREAKER_NOTHING : BREAKER_FAILURE;
-	breaker_tell(p->health->breaker, outcome, p->is_circuit_trial, (int64_t)ngx_current_msec);
 }
 
 /* ---- the interface of nginx' upstream ---- */
@@ -196,19 +212,37 @@ static struct idle_pool *peer_pool(const struct peer *p)
 	return p->ctx->is_grpc ? &p->backend->idle_grpc : &p->backend->idle;
 }
 
+/* Writes the request anew if its backend has changed, because the host, path and credentials may
+ * differ. */
+static bool request_follow_target(struct peer *p, const struct backend *before)
+{
+	return p->backend == before || (backend_login_set(p->ctx, &p->login_names) &&
+					       compat_upstream_request_rebuild(p->ctx->request));
+}
+
 static bool peer_take_next(struct peer *p)
 {
-	ngx_http_request_t *r = p->ctx->request;
 	const struct backend *before = p->backend;
 
 	if (!target_pick(p)) {
 		p->tried = 0; /* all targets were tried, so start over */
 		(void)target_pick(p);
 	}
-	/* Another backend needs a new request, because its host, path and credentials may differ.
-	 */
-	return p->backend == before ||
-	       (backend_login_set(p->ctx, &p->login_names) && compat_upstream_request_rebuild(r));
+	return request_follow_target(p, before);
+}
+
+/* Admits a call for which the cache has no response. Returns false if it must fail. */
+static bool peer_admit_miss(struct peer *p)
+{
+	const struct backend *provisional = p->backend;
+	struct ctx *ctx = p->ctx;
+
+	ctx->error = peer_admit(p);
+	if (!ctx->error)
+		return request_follow_target(p, provisional);
+	ctx->target = NULL;
+	p->restores_keepalive = ctx->request->keepalive;
+	return false;
 }
 
 /* Chooses the target and address when nginx begins an attempt. Returns NGX_DONE if an idle
@@ -226,11 +260,7 @@ static ngx_int_t peer_get(ngx_peer_connection_t *pc, void *data)
 	/* A retry takes another target, unless peer_free finds that this one is not to blame. */
 	p->needs_next_target = true;
 	p->has_bad_status = false;
-	if (p->ejection) {
-		p->awaits_count = true;
-		p->is_target_trial =
-			ejection_attempt(p->ejection, p->target, (int64_t)ngx_current_msec);
-	}
+	outcome_begin_attempt(&p->outcome, p->target);
 	compat_upstream_tls_set(p->ctx->request, p->ctx->target->tls);
 	trace_backend_begins(p->ctx);
 	if (p->session)
@@ -249,63 +279,6 @@ static ngx_int_t peer_get(ngx_peer_connection_t *pc, void *data)
 	pc->socklen = to->address.len;
 	pc->name = &p->name;
 	return pc->cached ? NGX_DONE : NGX_OK;
-}
-
-/* Returns whether the client may have caused the attempt's outcome. A backend may give up on a body
- * that comes too slowly or is too large for it, and on a call whose deadline has passed. A backend
- * that stops reading has failed. */
-static bool attempt_is_inconclusive(const struct ctx *ctx, const ngx_connection_t *c)
-{
-	const ngx_http_request_t *r = ctx->request;
-	const bool has_body = r->headers_in.content_length_n > 0 || r->headers_in.chunked;
-
-	if (!c || !r->upstream->request_sent || c->write->timedout)
-		return false;
-	return (has_body && !r->upstream->request_body_sent) ||
-	       (ctx->is_grpc && grpc_deadline_has_passed(ctx->request));
-}
-
-static void ejection_record(struct peer *p, enum breaker_outcome outcome)
-{
-	const enum ejection_change change = ejection_count(
-		p->ejection, p->target, outcome, p->is_target_trial, (int64_t)ngx_current_msec);
-
-	p->awaits_count = false;
-	if (change == EJECTION_UNCHANGED)
-		return;
-	if (change != EJECTION_ENDED)
-		p->ctx->ejected = p->ctx->target->url;
-	backends_report(p->apim, p->contract, p->target, change);
-}
-
-static enum breaker_outcome response_outcome(const struct ctx *ctx, ngx_uint_t status)
-{
-	if (status > 0 && status < NGX_HTTP_INTERNAL_SERVER_ERROR)
-		return BREAKER_SUCCESS;
-	return attempt_is_inconclusive(ctx, ctx->request->upstream->peer.connection)
-		       ? BREAKER_NOTHING
-		       : BREAKER_FAILURE;
-}
-
-/* Records an attempt for ejection and metrics. Each attempt counts, so that a retry does not hide a
- * failing backend. */
-static void attempt_count(struct peer *p, const ngx_peer_connection_t *pc, ngx_uint_t state)
-{
-	const ngx_http_upstream_t *u = p->ctx->request->upstream;
-	const bool has_failed = (state & NGX_PEER_FAILED) && !p->has_bad_status;
-	/* A reused connection that fails without a timeout was probably closed while it was idle.
-	 */
-	const bool was_stale = pc->cached && pc->connection && !pc->connection->read->timedout;
-	ngx_uint_t status = has_failed ? 0 : u->headers_in.status_n;
-	/* Count each response, and each failure for which the backend is to blame. */
-	const bool counts = has_failed ? !p->is_inconclusive && !was_stale : status != 0;
-
-	if (status != 0 && p->ctx->is_grpc)
-		status = grpc_http_status(p->ctx, status);
-	if (p->awaits_count)
-		ejection_record(p, counts ? response_outcome(p->ctx, status) : BREAKER_NOTHING);
-	if (counts)
-		metrics_backend(p->apim, p->ctx->target, status, ngx_current_msec - u->start_time);
 }
 
 /* Marks the attempt's address as failed. The target itself fails only when it has no other address.
@@ -329,8 +302,7 @@ static void address_fail(struct peer *p, ngx_peer_connection_t *pc)
 	}
 	if (p->ctx->request->upstream->request_sent)
 		return;
-	if (p->awaits_count)
-		ejection_record(p, BREAKER_NOTHING);
+	outcome_excuse_attempt(&p->outcome);
 	if ((v->operation && v->operation->attempts > 0) ||
 		ngx_current_msec - pc->start_time >= SEARCH_MS)
 		return;
@@ -370,20 +342,20 @@ static void peer_free(ngx_peer_connection_t *pc, void *data, ngx_uint_t state)
 	ngx_connection_t *c = pc->connection;
 	const ngx_connection_t *client = p->ctx->request->connection;
 	const bool has_timed_out = c && (c->read->timedout || c->write->timedout);
+	const bool is_inconclusive = outcome_is_inconclusive(&p->outcome);
 
 	trace_backend_ends(p->ctx);
 	p->ctx->backend_has_timed_out = has_timed_out;
 	p->ctx->client_was_connected = !client->error && !client->timedout;
 	if (pc->tries > 0)
 		pc->tries--;
-	p->is_inconclusive = attempt_is_inconclusive(p->ctx, c);
 	/* The backend may still be processing the request, so retry only if that is configured. */
 	if (has_timed_out && u->request_sent && p->retries == 0 && !p->contract->failover)
 		pc->tries = 0;
 	if (p->has_bad_status) {
 		if (p->session && (state & NGX_PEER_FAILED))
 			session_fail(p->session, false);
-		if (!p->is_inconclusive)
+		if (!is_inconclusive)
 			balance_failed(&p->health->balance, p->target, (int64_t)ngx_current_msec);
 	} else if (!(state & NGX_PEER_FAILED)) {
 		if (u->headers_in.status_n != 0) /* else the client went away */
@@ -391,11 +363,10 @@ static void peer_free(ngx_peer_connection_t *pc, void *data, ngx_uint_t state)
 	} else if (pc->cached && !has_timed_out) {
 		/* A closed idle connection does not mean that the target has failed. */
 		p->needs_next_target = false;
-	} else if (!p->is_inconclusive) {
+	} else if (!is_inconclusive) {
 		address_fail(p, pc);
 	}
-	if (endpoint_is_metered(p->contract))
-		attempt_count(p, pc, state);
+	outcome_end_attempt(&p->outcome, (state & NGX_PEER_FAILED) && !p->has_bad_status);
 	if (c)
 		connection_release(p, pc, state);
 }
@@ -422,6 +393,17 @@ static void peer_save_session(ngx_peer_connection_t *pc, void *data)
 	(void)data;
 }
 
+static bool status_can_be_retried(const struct peer *p)
+{
+	const ngx_http_request_t *r = p->ctx->request;
+
+	/* A bad status is not retried if the method is not idempotent, or the body was streamed. */
+	if ((r->method & (NGX_HTTP_POST | NGX_HTTP_PATCH)) || r->request_body_no_buffering)
+		return false;
+	/* The last attempt's response is passed on despite its status, except with failover. */
+	return r->upstream->peer.tries > 1 || p->contract->failover;
+}
+
 /* Returns whether the response goes to the client. If not, nginx tries the next target, or responds
  * with 502 if there is none. */
 static bool response_is_accepted(ngx_http_request_t *r)
@@ -433,18 +415,12 @@ static bool response_is_accepted(ngx_http_request_t *r)
 	if (!r->upstream->peer.cached)
 		socket_limit_receive_buffer(r->upstream->peer.connection->fd);
 	addresses_worked(&p->backend->addresses, protocol_of(p->ctx), &p->remote.address);
-	/* Count the outcome now, because a stream may last for hours. gRPC has to wait, since its
-	 * status comes at the end. */
-	if (p->awaits_count && !p->ctx->is_grpc)
-		ejection_record(p, response_outcome(p->ctx, status));
 	p->has_bad_status = (c->failover && status >= 501 && status <= 504) ||
 			    (p->retries > 0 && contract_codes_have(&c->retry_codes, status));
-	/* A bad status is not retried if the method is not idempotent, or the body was streamed. */
-	if (!p->has_bad_status || (r->method & (NGX_HTTP_POST | NGX_HTTP_PATCH)) ||
-		r->request_body_no_buffering)
-		return true;
-	/* The last attempt's response is passed on despite its status, except with failover. */
-	return r->upstream->peer.tries <= 1 && !c->failover;
+	const bool is_accepted = !p->has_bad_status || !status_can_be_retried(p);
+
+	outcome_begin_response(&p->outcome, is_accepted);
+	return is_accepted;
 }
 
 /* Returns a larger size for the buffer of response headers, or 0 if it cannot grow. It reserves
@@ -491,7 +467,8 @@ static ngx_int_t peer_init(ngx_http_request_t *r, ngx_http_upstream_srv_conf_t *
 	ngx_http_upstream_t *u = r->upstream;
 
 	(void)us;
-	if (!p || (r->cache && !cache_forward_conditions(r)))
+	if (!p || (p->awaits_miss && !peer_admit_miss(p)) ||
+		(r->cache && !cache_forward_conditions(r)))
 		return NGX_ERROR;
 	compat_upstream_intercept(r, response_is_accepted, head_grow);
 	u->peer.data = p;

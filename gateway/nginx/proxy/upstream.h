@@ -15,6 +15,10 @@ char *upstream_directive(ngx_conf_t *cf, ngx_command_t *cmd, void *conf); /* api
 /* A step of request.c. It chooses ctx->target, and waits for DNS if necessary. */
 ngx_int_t upstream_select(ngx_http_request_t *r, struct apim *m, struct ctx *ctx);
 
+/* A step of response.c. It reports the gateway's own error response to the circuit breaker, and
+ * adds Retry-After if the circuit is open. */
+ngx_int_t upstream_complete_refusal(ngx_http_request_t *r, struct ctx *ctx);
+
 /* A step of response.c. It sets the cookie of session affinity if the session has a new backend. */
 ngx_int_t upstream_add_cookie(ngx_http_request_t *r, struct ctx *ctx);
 
