@@ -151,9 +151,9 @@ static bool attempt_is_at_pin(const struct session *s)
 	return s->pin && s->pin->url == s->attempt.url && s->pin->address == s->attempt.address;
 }
 
-void session_fail(struct session *s, bool was_slow)
+void session_fail(struct session *s, bool keeps_backend)
 {
-	s->keeps_cookie |= was_slow && attempt_is_at_pin(s);
+	s->keeps_cookie |= keeps_backend && attempt_is_at_pin(s);
 	s->has_failed = true;
 	s->has_left_pin = true;
 }

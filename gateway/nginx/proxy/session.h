@@ -2,7 +2,7 @@
  *
  * A cookie's backend is tried even if other calls have failed there, because a session that moves
  * never returns. Hashed callers do return, so they skip an address that accepts no connection. A
- * slow call moves neither of them. */
+ * slow call or a retried status moves neither of them. */
 #ifndef GATEWAY_NGINX_PROXY_SESSION_H
 #define GATEWAY_NGINX_PROXY_SESSION_H
 
@@ -24,9 +24,9 @@ size_t session_pick_target(const struct session *s, uint32_t excluded);
 const struct address *session_pick_address(
 	struct session *s, struct addresses *list, const struct address *before);
 
-/* Records that the attempt has failed. `was_slow` means that a backend got the call, but did not
- * respond in time. */
-void session_fail(struct session *s, bool was_slow);
+/* Records that the attempt has failed. `keeps_backend` means that the failure concerns only this
+ * call, as a timeout or a status in retryOn does, so that the session stays on its backend. */
+void session_fail(struct session *s, bool keeps_backend);
 
 /* Returns the Set-Cookie header for the response, or an empty span if the cookie is unchanged. */
 struct span session_cookie(const struct session *s);

@@ -47,6 +47,7 @@ struct peer {
 	size_t target;		 /* an index into the endpoint's targets */
 	uint32_t retries;	 /* the operation's, or else the endpoint's */
 	uint32_t tried;		 /* a bit for each target */
+	bool is_retry;		 /* the first target has failed */
 	bool needs_next_target;	 /* the next attempt takes another target */
 	bool has_bad_status;	 /* the response's status calls for a retry */
 	bool awaits_miss;	 /* the call is admitted only if the cache has no response */
@@ -77,10 +78,12 @@ static void target_set(struct peer *p, size_t i)
 static size_t target_balance(const struct peer *p, uint32_t excluded)
 {
 	const size_t i = p->session ? session_pick_target(p->session, excluded) : SIZE_MAX;
+	struct balance *balance = &p->health->balance;
 
-	return i != SIZE_MAX
-		       ? i
-		       : balance_pick(&p->health->balance, excluded, (int64_t)ngx_current_msec);
+	if (i != SIZE_MAX)
+		return i;
+	return p->is_retry ? balance_pick_retry(balance, excluded, (int64_t)ngx_current_msec)
+			   : balance_pick(balance, excluded, (int64_t)ngx_current_msec);
 }
 
 /* Picks a target that has an address and has not been tried. A matching `when` rule allows only its
@@ -224,6 +227,7 @@ static bool peer_take_next(struct peer *p)
 {
 	const struct backend *before = p->backend;
 
+	p->is_retry = true;
 	if (!target_pick(p)) {
 		p->tried = 0; /* all targets were tried, so start over */
 		(void)target_pick(p);
@@ -342,6 +346,7 @@ static void peer_free(ngx_peer_connection_t *pc, void *data, ngx_uint_t state)
 	ngx_connection_t *c = pc->connection;
 	const ngx_connection_t *client = p->ctx->request->connection;
 	const bool has_timed_out = c && (c->read->timedout || c->write->timedout);
+	const bool has_failed = (state & NGX_PEER_FAILED) && !p->has_bad_status;
 	const bool is_inconclusive = outcome_is_inconclusive(&p->outcome);
 
 	trace_backend_ends(p->ctx);
@@ -352,12 +357,11 @@ static void peer_free(ngx_peer_connection_t *pc, void *data, ngx_uint_t state)
 	/* The backend may still be processing the request, so retry only if that is configured. */
 	if (has_timed_out && u->request_sent && p->retries == 0 && !p->contract->failover)
 		pc->tries = 0;
-	if (p->has_bad_status) {
-		if (p->session && (state & NGX_PEER_FAILED))
-			session_fail(p->session, false);
+	/* A bad status concerns only its own call, except with failover. */
+	if (p->has_bad_status && p->contract->failover) {
 		if (!is_inconclusive)
 			balance_failed(&p->health->balance, p->target, (int64_t)ngx_current_msec);
-	} else if (!(state & NGX_PEER_FAILED)) {
+	} else if (!has_failed) {
 		if (u->headers_in.status_n != 0) /* else the client went away */
 			balance_worked(&p->health->balance, p->target);
 	} else if (pc->cached && !has_timed_out) {
@@ -366,7 +370,7 @@ static void peer_free(ngx_peer_connection_t *pc, void *data, ngx_uint_t state)
 	} else if (!is_inconclusive) {
 		address_fail(p, pc);
 	}
-	outcome_end_attempt(&p->outcome, (state & NGX_PEER_FAILED) && !p->has_bad_status);
+	outcome_end_attempt(&p->outcome, has_failed);
 	if (c)
 		connection_release(p, pc, state);
 }
@@ -419,6 +423,8 @@ static bool response_is_accepted(ngx_http_request_t *r)
 			    (p->retries > 0 && contract_codes_have(&c->retry_codes, status));
 	const bool is_accepted = !p->has_bad_status || !status_can_be_retried(p);
 
+	if (p->has_bad_status && p->session)
+		session_fail(p->session, !c->failover);
 	outcome_begin_response(&p->outcome, is_accepted);
 	return is_accepted;
 }

@@ -102,6 +102,19 @@ static void a_drained_target_is_not_even_the_last_resort(void **state UNUSED)
 	assert_int_equal(balance_pick(&b, 1 << 1 | 1 << 2, 1000), SIZE_MAX);
 }
 
+static void retries_do_not_change_the_order_of_first_attempts(void **state UNUSED)
+{
+	uint32_t weights[] = { 5, 1, 1 };
+	struct balance weighted = of_weights(weights, 3), in_turn = of_three(false);
+
+	for (size_t i = 0; i < 21; i++) {
+		assert_int_equal('a' + balance_pick(&weighted, 0, 1000), "aabacaa"[i % 7]);
+		assert_int_equal(balance_pick_retry(&weighted, 1 << 0, 1000), 1 + i % 2);
+		assert_int_equal(balance_pick(&in_turn, 0, 1000), i % 3);
+		assert_int_equal(balance_pick_retry(&in_turn, 1 << 0, 1000), 1 + i % 2);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -112,6 +125,7 @@ int main(void)
 		cmocka_unit_test(failover_stays_with_what_works),
 		cmocka_unit_test(weights_are_spread_evenly),
 		cmocka_unit_test(a_drained_target_is_not_even_the_last_resort),
+		cmocka_unit_test(retries_do_not_change_the_order_of_first_attempts),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
