@@ -36,7 +36,8 @@ struct body_block {
 
 struct body_state {
 	struct body_buffer request_body;
-	size_t held; /* bytes outside of blocks */
+	size_t max_bytes; /* of the request's body */
+	size_t held;	  /* bytes outside of blocks */
 	ngx_event_t *progress;
 	size_t progress_bytes; /* at its last check */
 
@@ -461,8 +462,8 @@ static void read_more(ngx_http_request_t *r)
 			ngx_http_test_reading(r); /* the client may have left already */
 			return;
 		}
-		if (!body_take(ctx, &state_of(ctx)->request_body, in,
-			    ctx->verdict.wait.body.max_bytes, &status)) {
+		if (!body_take(ctx, &state_of(ctx)->request_body, in, state_of(ctx)->max_bytes,
+			    &status)) {
 			body_drop(&state_of(ctx)->request_body);
 			ngx_http_finalize_request(r, (ngx_int_t)status);
 			return;
@@ -512,18 +513,36 @@ static void begin(ngx_http_request_t *r)
 	read_more(r);
 }
 
-ngx_int_t body_wait(struct ctx *ctx, const struct wait *w)
+static ngx_int_t body_read(struct ctx *ctx, size_t max_bytes)
 {
 	ngx_http_request_t *r = ctx->request;
 	ngx_int_t rc;
 
-	if (r->headers_in.content_length_n > (off_t)w->body.max_bytes)
-		return NGX_HTTP_REQUEST_ENTITY_TOO_LARGE;
-	body_expect(ctx, &state_of(ctx)->request_body, w->body.max_bytes);
+	state_of(ctx)->max_bytes = max_bytes;
 	r->request_body_no_buffering = 1;
 	rc = ngx_http_read_client_request_body(r, begin);
 	if (rc >= NGX_HTTP_SPECIAL_RESPONSE)
 		return rc;
 	ngx_http_finalize_request(r, NGX_DONE);
 	return NGX_DONE;
+}
+
+ngx_int_t body_wait(struct ctx *ctx, const struct wait *w)
+{
+	if (ctx->request->headers_in.content_length_n > (off_t)w->body.max_bytes)
+		return NGX_HTTP_REQUEST_ENTITY_TOO_LARGE;
+	body_expect(ctx, &state_of(ctx)->request_body, w->body.max_bytes);
+	return body_read(ctx, w->body.max_bytes);
+}
+
+ngx_int_t body_wait_if_room(struct ctx *ctx)
+{
+	const size_t n = (size_t)ctx->request->headers_in.content_length_n;
+	struct body_buffer *b = &state_of(ctx)->request_body;
+
+	body_expect(ctx, b, n);
+	/* Bodies that cannot be streamed, and already wait for memory, go first. */
+	if ((n > UNCOUNTED_BYTES && !ngx_queue_empty(&paused)) || !buffer_reserve(ctx, b, n))
+		return NGX_OK;
+	return body_read(ctx, n);
 }

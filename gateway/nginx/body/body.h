@@ -1,5 +1,5 @@
-/* Holds bodies in memory. A request's body is read in full before the decision if it is validated
- * or a hook needs it. All other bodies are streamed. */
+/* Holds bodies in memory. A request's body is read in full if it is validated, if a hook needs it,
+ * or if it is small and its call may be retried. All other bodies are streamed. */
 #ifndef GATEWAY_NGINX_BODY_BODY_H
 #define GATEWAY_NGINX_BODY_BODY_H
 
@@ -21,6 +21,10 @@ struct body_buffer {
 /* Implements WAIT_BODY: reads the whole body into ctx->body, and resumes the request. Reading
  * pauses while memory is short, and ends with 503 if that lasts too long. */
 ngx_int_t body_wait(struct ctx *ctx, const struct wait *w);
+
+/* Works like body_wait for a body of declared length, but reserves all of its memory first. Returns
+ * NGX_OK and leaves the body unread if there is no room. */
+ngx_int_t body_wait_if_room(struct ctx *ctx);
 
 /* Appends a chain's bytes to the buffer, up to `most` bytes in total. On failure, *ret_status is
  * the HTTP status to respond with. */

@@ -28,6 +28,7 @@ enum {
 	MIN_TRIES = 2, /* attempts at the addresses of a single target */
 	MAX_TRIES = 3,
 	MAX_HEAD_BYTES = 64 * 1024, /* the maximum size of a response's headers */
+	MAX_REPEATED_BODY_BYTES = 64 * 1024,
 	CONNECT_MS = 5000,
 	/* The time to find an address that accepts a connection. */
 	SEARCH_MS = MAX_TRIES * CONNECT_MS,
@@ -59,6 +60,32 @@ struct peer {
 static struct peer *peer_of(const struct ctx *ctx)
 {
 	return ctx->features[FEATURE_UPSTREAM];
+}
+
+/* ---- what can be retried ---- */
+
+static uint32_t retries_of(const struct verdict *v)
+{
+	const uint32_t attempts = v->operation ? v->operation->attempts : 0;
+
+	return attempts > 0 ? attempts - 1 : v->endpoint->retries;
+}
+
+/* nginx applies the same rule after a failed connection. */
+static bool method_may_be_repeated(const ngx_http_request_t *r)
+{
+	return !(r->method & (NGX_HTTP_POST | NGX_HTTP_PATCH | NGX_HTTP_LOCK));
+}
+
+ngx_int_t upstream_await_body(ngx_http_request_t *r, struct apim *m UNUSED, struct ctx *ctx)
+{
+	const struct verdict *v = &ctx->verdict;
+	const off_t declared = r->headers_in.content_length_n;
+
+	if (declared < 0 || declared > MAX_REPEATED_BODY_BYTES || ctx->is_read ||
+		!method_may_be_repeated(r) || (retries_of(v) == 0 && !v->endpoint->failover))
+		return NGX_OK;
+	return body_wait_if_room(ctx);
 }
 
 /* ---- a request's target ---- */
@@ -401,8 +428,8 @@ static bool status_can_be_retried(const struct peer *p)
 {
 	const ngx_http_request_t *r = p->ctx->request;
 
-	/* A bad status is not retried if the method is not idempotent, or the body was streamed. */
-	if ((r->method & (NGX_HTTP_POST | NGX_HTTP_PATCH)) || r->request_body_no_buffering)
+	/* A body that was streamed is no longer available. */
+	if (!method_may_be_repeated(r) || r->request_body_no_buffering)
 		return false;
 	/* The last attempt's response is passed on despite its status, except with failover. */
 	return r->upstream->peer.tries > 1 || p->contract->failover;
@@ -448,7 +475,7 @@ static void peer_configure(struct peer *p, ngx_http_upstream_t *u)
 	const size_t n_targets = p->ctx->verdict.when ? 1 : c->n_urls;
 	ngx_http_upstream_conf_t *conf;
 
-	p->retries = attempts > 0 ? attempts - 1 : c->retries;
+	p->retries = retries_of(&p->ctx->verdict);
 	u->peer.tries = attempts > 0 ? attempts : n_targets + c->retries;
 	/* A single target without retries gets one try for each address, within fixed bounds. */
 	if (u->peer.tries == 1 && attempts == 0)

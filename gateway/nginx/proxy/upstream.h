@@ -12,6 +12,10 @@
 
 char *upstream_directive(ngx_conf_t *cf, ngx_command_t *cmd, void *conf); /* apim_balancer */
 
+/* A step of request.c. It reads a small body of declared length before the first attempt if the
+ * call may be retried, because a streamed body cannot be sent again. */
+ngx_int_t upstream_await_body(ngx_http_request_t *r, struct apim *m, struct ctx *ctx);
+
 /* A step of request.c. It chooses ctx->target, and waits for DNS if necessary. */
 ngx_int_t upstream_select(ngx_http_request_t *r, struct apim *m, struct ctx *ctx);
 
