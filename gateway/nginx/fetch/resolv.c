@@ -72,6 +72,21 @@ void resolv_parse(struct arena *a, const char *text, struct resolv *ret)
 	}
 }
 
+/* Moves the first name of a Service to the front. Istio's name server answers for NAME.NAMESPACE
+ * under the pod's own search domain, where the name would not be recognised as a Service. */
+static void service_move_first(const struct resolv *r, const char **names)
+{
+	for (size_t i = 0; names[i]; i++) {
+		const char *name = names[i];
+
+		if (!resolv_name_is_service(r, name))
+			continue;
+		memmove(names + 1, names, i * sizeof(*names));
+		names[0] = name;
+		return;
+	}
+}
+
 const char **resolv_candidates(struct arena *a, const struct resolv *r, const char *host)
 {
 	const char **names = arena_alloc(a, (r->n_search + 2) * sizeof(*names));
@@ -91,6 +106,7 @@ const char **resolv_candidates(struct arena *a, const struct resolv *r, const ch
 		names[count++] = arena_printf(a, "%s.%s", host, r->search[i]);
 	if (dots < r->ndots)
 		names[count++] = arena_dup(a, host);
+	service_move_first(r, dots < r->ndots ? names : names + 1);
 	return names;
 }
 

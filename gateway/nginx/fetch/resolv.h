@@ -32,7 +32,8 @@ struct resolv {
 void resolv_parse(struct arena *a, const char *text, struct resolv *ret);
 
 /* The names to ask for, in order, NULL at the end: a host with fewer than ndots dots goes through
- * the search list first, a host that ends with a dot is asked for as it is. All are copies. */
+ * the search list first, a host that ends with a dot is asked for as it is. The full name of a
+ * Service precedes the rest of the search list. All are copies. */
 const char **resolv_candidates(struct arena *a, const struct resolv *r, const char *host);
 
 /* Returns whether a full name is that of a Service of the cluster: NAME.NAMESPACE.svc, followed by

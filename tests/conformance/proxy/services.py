@@ -40,6 +40,17 @@ def a_connection_to_a_service_gets_calls_for_a_second(world, _):
     return gateway
 
 
+@pytest.mark.story
+def a_service_is_recognised_although_a_mesh_answers_under_the_first_search_domain(world, _):
+    world.names.names |= {name: ["127.0.0.1"] for name in ("stock.shop" + DOMAIN, "stock.shop.svc.cluster.local")}
+    with running(Backend()) as backend:
+        backend.always = 500
+        gateway = serve(world, OPEN + ANY, api=backends("stock.shop", backend.port))
+        assert [call(gateway, "/a/x").status for _ in range(5)] == [500] * 5
+        assert backend.connections == 5, "a server error ends a connection only if it leads to a Service"
+    return gateway
+
+
 @pytest.mark.story(variants=[("{name} with opa", "opa"), ("{name} with forward authentication", "forward")])
 def an_authorization_service_gets_short_connections_even_while_dns_is_down(world, _, protocol):
     world.names.names[protocol + DOMAIN] = ["127.0.0.1"]

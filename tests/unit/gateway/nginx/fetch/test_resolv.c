@@ -103,6 +103,25 @@ static void a_name_with_enough_dots_is_asked_for_first(void **state)
 	assert_null(names[2]);
 }
 
+static void the_full_name_of_a_service_precedes_the_search_list(void **state UNUSED)
+{
+	static const char *const hosts[] = { "stock.shop", "stock.shop.svc",
+		"stock.shop.svc.k8s.test" };
+	struct resolv r;
+
+	resolv_parse(a, "search team.svc.k8s.test svc.k8s.test k8s.test\noptions ndots:5", &r);
+	for (size_t i = 0; i < ARRAY_LEN(hosts); i++) {
+		const char **names = resolv_candidates(a, &r, hosts[i]);
+
+		assert_string_equal(names[0], "stock.shop.svc.k8s.test");
+		assert_string_equal(names[1], arena_printf(a, "%s.team.svc.k8s.test", hosts[i]));
+		assert_non_null(names[3]);
+		assert_null(names[4]);
+	}
+	r.ndots = 1;
+	assert_string_equal(resolv_candidates(a, &r, "partner.example")[0], "partner.example");
+}
+
 static void a_name_with_a_dot_at_the_end_is_complete(void **state)
 {
 	struct resolv r;
@@ -165,6 +184,8 @@ static void only_names_in_the_clusters_domain_are_services(void **state UNUSED)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test_setup_teardown(
+			the_full_name_of_a_service_precedes_the_search_list, set_up, tear_down),
 		cmocka_unit_test(only_names_in_the_clusters_domain_are_services),
 		cmocka_unit_test_setup_teardown(a_link_local_address_is_no_ipv6, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(the_file_of_a_pod_is_read, set_up, tear_down),
