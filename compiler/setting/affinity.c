@@ -1,10 +1,13 @@
 #include "compiler/setting/affinity.h"
 
+#include <inttypes.h>
+
 #include "compiler/openapi/endpoint.h"
 #include "compiler/setting/value.h"
 #include "gateway/core/http/header.h"
 #include "gateway/core/http/header_rules.h"
 #include "lib/base/arena.h"
+#include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
@@ -78,6 +81,28 @@ void affinity_read_setting(const struct setting *s)
 	s->m->affinity = affinity;
 }
 
+/* Returns a digest of the operations that use the endpoint, in any order. A gateway never sees a
+ * rule's `match` as it was written, so the operations stand for it. */
+static const char *operations_digest(const struct model *m, const struct model_endpoint *e)
+{
+	uint64_t sum = 0;
+
+	vec_foreach (const struct model_path *, p, &m->paths)
+		vec_foreach (const struct model_operation *, op, &p->operations) {
+			const unsigned char key[SIPHASH_KEY_BYTES] = { 0 };
+			uint64_t hash[2];
+
+			if (op->production != e)
+				continue;
+			const char *route = arena_printf(
+				m->reader.a, "%s %s", method_name(op->method), op->template);
+
+			siphash(key, route, strlen(route), hash);
+			sum += hash[0];
+		}
+	return arena_printf(m->reader.a, "%016" PRIx64, sum);
+}
+
 void affinity_apply(struct model *m)
 {
 	struct arena *a = m->reader.a;
@@ -93,6 +118,11 @@ void affinity_apply(struct model *m)
 		*affinity = *m->affinity;
 		/* The title and version are left out, so that sessions outlast a new version. */
 		affinity->list = str_starts(name, document) ? name + strlen(document) : name;
+		/* The lists of rules are named by their position, which an inserted rule changes.
+		 */
+		if (affinity->per == LIMIT_PER_NOTHING && e->contract.n_weights > 0 &&
+			e != m->backends)
+			affinity->alias = operations_digest(m, e);
 		e->contract.affinity = affinity;
 	}
 }

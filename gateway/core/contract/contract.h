@@ -170,6 +170,7 @@ struct contract_affinity {
 	enum limit_per per; /* the value that is hashed, or LIMIT_PER_NOTHING for a cookie */
 	const char *name;   /* the cookie, the claim, or the header in lower case */
 	const char *list;   /* identifies the endpoint within its API, across edits */
+	const char *alias;  /* optional: a second identity, for a `list` that is a position */
 };
 
 /* Requests with this header go to one URL of an endpoint, whatever the weights. */

@@ -43,6 +43,7 @@ static const struct row affinity_rows[] = {
 	{ "per", ROW_WORD, ONE(per), WORDS(limit_pers, "claim, header or address") },
 	{ "name", ROW_TEXT, ONE(name) },
 	{ "list", ROW_TEXT, ONE(list), REQUIRED },
+	{ "alias", ROW_TEXT, ONE(alias) },
 	{ 0 } };
 static const struct form affinity_form = { affinity_rows, sizeof(OF), affinity_finish };
 #undef OF

@@ -150,24 +150,32 @@ const struct pin *pins_find(const struct pins *pins, uint32_t list)
 	return NULL;
 }
 
-static void pin_append(struct str *s, const struct pin *pin)
+void pins_remove(struct pins *pins, uint32_t list)
 {
-	str_addf(s, "%s%08" PRIx32 "%08" PRIx32 "%08" PRIx32, s->len > 0 ? "." : "", pin->list,
-		pin->url, pin->address);
+	size_t n_kept = 0;
+
+	for (size_t i = 0; i < pins->n; i++)
+		if (pins->at[i].list != list)
+			pins->at[n_kept++] = pins->at[i];
+	pins->n = n_kept;
 }
 
-const char *pins_format(
-	struct arena *a, const struct pins *pins, uint32_t list, const struct pin *pin)
+void pins_set(struct pins *pins, struct pin pin)
 {
-	const bool is_full = pins->n == AFFINITY_MAX_PINS && !pins_find(pins, list);
+	pins_remove(pins, pin.list);
+	if (pins->n == AFFINITY_MAX_PINS)
+		pins_remove(pins, pins->at[0].list);
+	pins->at[pins->n++] = pin;
+}
+
+const char *pins_format(struct arena *a, const struct pins *pins)
+{
 	struct str s;
 
 	str_init(&s, a, MAX_COOKIE_BYTES);
-	for (size_t i = pin && is_full ? 1 : 0; i < pins->n; i++)
-		if (pins->at[i].list != list)
-			pin_append(&s, &pins->at[i]);
-	if (pin)
-		pin_append(&s, pin);
+	for (const struct pin *pin = pins->at; pin < pins->at + pins->n; pin++)
+		str_addf(&s, "%s%08" PRIx32 "%08" PRIx32 "%08" PRIx32, s.len > 0 ? "." : "",
+			pin->list, pin->url, pin->address);
 	return s.ptr;
 }
 

@@ -4,7 +4,10 @@
  * A header, a claim or the client's address is mapped by weighted rendezvous hashing.
  *
  * A cookie records the balancer's first choice as a "pin". It has a pin for each endpoint that the
- * caller uses. Pins are only compared with known backends, so they need no signature. */
+ * caller uses. Pins are only compared with known backends, so they need no signature.
+ *
+ * The endpoint of a rule has two pins: one under its position among the rules, and one under its
+ * operations. An inserted rule changes only the first, and a new operation only the second. */
 #ifndef GATEWAY_CORE_UPSTREAM_AFFINITY_H
 #define GATEWAY_CORE_UPSTREAM_AFFINITY_H
 
@@ -13,7 +16,7 @@
 struct token;
 
 enum {
-	AFFINITY_MAX_PINS = 16,
+	AFFINITY_MAX_PINS = 32,
 };
 
 /* The members are results of affinity_digest. */
@@ -55,10 +58,10 @@ size_t affinity_pinned_target(
 void pins_parse(struct span value, struct pins *ret);
 const struct pin *pins_find(const struct pins *pins, uint32_t list); /* NULL if it has none */
 
-/* Returns the cookie's value with the pin of one list replaced, or removed if `pin` is NULL. In a
- * full cookie, the oldest pin makes room. */
-const char *pins_format(
-	struct arena *a, const struct pins *pins, uint32_t list, const struct pin *pin);
+void pins_remove(struct pins *pins, uint32_t list);
+/* Replaces the pin of its list. In a full cookie, the oldest pin makes room. */
+void pins_set(struct pins *pins, struct pin pin);
+const char *pins_format(struct arena *a, const struct pins *pins); /* the cookie's value */
 
 /* Returns the Set-Cookie header with that value for the request's API. */
 struct span affinity_set_cookie(

@@ -8,6 +8,8 @@ struct session {
 	enum protocol protocol;
 	uint32_t caller;       /* the digest of a hashed value */
 	struct pins pins;      /* of the request's cookie */
+	uint32_t list;	       /* the endpoint's identity in the cookie */
+	uint32_t alias;	       /* its second identity, or `list` again */
 	const struct pin *pin; /* the one for this endpoint, or NULL */
 	struct pin attempt;    /* the backend of the last attempt */
 	bool has_attempt;      /* false for a cached response */
@@ -41,10 +43,14 @@ struct session *session_new(struct ctx *ctx, enum protocol protocol)
 		return s;
 	}
 	/* A `when` has its own pin, so that it does not move the caller's other requests. */
-	s->attempt.list = affinity_digest(
+	s->list = affinity_digest(
 		span_of(v->when ? v->endpoint->urls[v->when->url] : affinity->list));
+	s->alias =
+		affinity->alias && !v->when ? affinity_digest(span_of(affinity->alias)) : s->list;
 	pins_parse(v->session, &s->pins);
-	s->pin = pins_find(&s->pins, s->attempt.list);
+	s->pin = pins_find(&s->pins, s->alias);
+	if (!s->pin)
+		s->pin = pins_find(&s->pins, s->list);
 	return s;
 }
 
@@ -146,29 +152,42 @@ const struct address *session_pick_address(
 	return address;
 }
 
-static bool attempt_is_at_pin(const struct session *s)
+static bool attempt_is_at(const struct session *s, const struct pin *pin)
 {
-	return s->pin && s->pin->url == s->attempt.url && s->pin->address == s->attempt.address;
+	return pin && pin->url == s->attempt.url && pin->address == s->attempt.address;
 }
 
 void session_fail(struct session *s, bool keeps_backend)
 {
-	s->keeps_cookie |= keeps_backend && attempt_is_at_pin(s);
+	s->keeps_cookie |= keeps_backend && attempt_is_at(s, s->pin);
 	s->has_failed = true;
 	s->has_left_pin = true;
+}
+
+static bool cookie_is_current(const struct session *s)
+{
+	if (s->has_failed)
+		return !s->pin;
+	return attempt_is_at(s, pins_find(&s->pins, s->list)) &&
+	       attempt_is_at(s, pins_find(&s->pins, s->alias));
 }
 
 struct span session_cookie(const struct session *s)
 {
 	const struct ctx *ctx = s->ctx;
-	/* After a failure, the pin is removed, so that the next call is balanced. */
-	const bool has_changed = s->has_failed ? s->pin != NULL : !attempt_is_at_pin(s);
 
 	if (!affinity_uses_cookie(s->endpoint->affinity) || !s->has_attempt || s->keeps_cookie ||
-		!has_changed)
+		cookie_is_current(s))
 		return span_of("");
-	const char *value = pins_format(
-		ctx->arena, &s->pins, s->attempt.list, s->has_failed ? NULL : &s->attempt);
+	struct pins pins = s->pins;
 
-	return affinity_set_cookie(ctx->arena, &ctx->verdict, value, ctx->is_https);
+	if (s->has_failed) { /* without a pin, the next call is balanced */
+		pins_remove(&pins, s->list);
+		pins_remove(&pins, s->alias);
+	} else {
+		pins_set(&pins, (struct pin){ s->list, s->attempt.url, s->attempt.address });
+		pins_set(&pins, (struct pin){ s->alias, s->attempt.url, s->attempt.address });
+	}
+	return affinity_set_cookie(
+		ctx->arena, &ctx->verdict, pins_format(ctx->arena, &pins), ctx->is_https);
 }

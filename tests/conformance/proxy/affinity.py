@@ -97,6 +97,46 @@ def one_cookie_serves_several_lists_of_backends(world, _):
     return gateway
 
 
+@pytest.mark.story
+def a_rules_sessions_outlast_other_rules_and_further_operations(world, _):
+    with running(Backend(), Backend()) as (first, second):
+        def rule(routes, *weights):
+            return {"match": {"/a": routes}, "backends": [{"url": url(b.port), "weight": w} for b, w in zip((first, second), weights, strict=True)]}
+
+        def api(*rules):
+            return COOKIE | {"backends": [{"url": url(first.port)}], "operations": rules}
+        own, inserted = rule(["GET /other"], 1, 1), rule(["GET /x"], 1, 0)
+        pod = Pod(world, DOCUMENT, {"version": 8, "api": api(own)}, GATEWAY_WORKERS="1")
+        gateway, browsers = pod.gateway.start(), [Browser() for _ in range(4)]
+        chosen = visit(browsers, gateway, "/a/other")
+        assert len(set(chosen)) == 2
+        for browser in browsers:  # version 0.7.0 wrote only the first pin, which it identified by these digits
+            browser.cookie = "route=9179580a" + browser.cookie[len("route=") + 8:].split(".")[0]
+        own, wider = rule(["GET /other"], 99, 1), rule(["GET /other", "GET /same"], 99, 1)
+        for rules in [own], [inserted, own], [inserted, wider], [wider], [wider, rule(["GET /same"], 1, 0)]:
+            pod.edit(api=api(*rules))
+            assert {port for port, _ in visit(browsers, gateway)} == {first.port}
+            assert visit(browsers, gateway, "/a/other") == chosen, rules
+    return gateway
+
+
+@pytest.mark.story(variants=[("{name}, with a cookie", {"cookie": "route"}), ("{name}, with a header", {"header": "X-Tenant"})])
+def a_retried_status_moves_no_session(world, _, affinity):
+    with running(Backend(), Backend()) as backends:
+        gateway = serve_either(world, False, DOCUMENT, {"api": {"sessionAffinity": affinity, "retries": 1, "retryOn": [503],
+                                                                "backends": [{"url": url(backend.port)} for backend in backends]}})
+        browser, tenant = Browser(), {"X-Tenant": "acme"}
+        own, other = backends if pod_of(browser.call(gateway, headers=tenant))[0] == backends[0].port else reversed(backends)
+        own.told = [503]
+        assert [port for port, _ in visit([browser] * 3, gateway, headers=tenant)] == [other.port, own.port, own.port]
+        own.always = other.always = 503
+        newcomer = Browser()
+        assert [caller.call(gateway, headers=tenant).status for caller in (browser, newcomer)] == [503, 503]
+        own.always = other.always = None
+        assert pod_of(browser.call(gateway, headers=tenant))[0] == own.port and newcomer.n_changes == 0
+    return gateway
+
+
 @pytest.mark.story(variants=[("{name}, with a cookie", {"cookie": "route"}), ("{name}, with a header", {"header": "X-Tenant"})])
 def a_failed_connection_moves_a_session_but_a_slow_call_does_not(world, _, affinity):
     with running(Backend(), Backend()) as backends:

@@ -48,13 +48,12 @@ static void a_full_cookie_loses_its_oldest_pin(void **state UNUSED)
 	struct pins pins = { 0 };
 
 	for (uint32_t list = 0; list <= AFFINITY_MAX_PINS; list++)
-		pins_parse(
-			span_of(pins_format(a, &pins, list, &(struct pin){ list, UINT32_MAX, 7 })),
-			&pins);
+		pins_set(&pins, (struct pin){ list, UINT32_MAX, 7 });
+	pins_parse(span_of(pins_format(a, &pins)), &pins);
 	assert_int_equal(pins.n, AFFINITY_MAX_PINS);
 	assert_null(pins_find(&pins, 0));
 	assert_int_equal(pins.at[0].url, UINT32_MAX);
-	pins_parse(span_of(pins_format(a, &pins, 5, NULL)), &pins);
+	pins_remove(&pins, 5);
 	assert_int_equal(pins.n, AFFINITY_MAX_PINS - 1);
 	assert_null(pins_find(&pins, 5));
 }
@@ -65,7 +64,7 @@ static void only_pins_are_copied_from_a_cookie(void **state UNUSED)
 	struct pins pins;
 
 	pins_parse(span_of("x..-00000010000000200000003.000000010000000200000003.00"), &pins);
-	assert_string_equal(pins_format(a, &pins, 9, NULL), "000000010000000200000003");
+	assert_string_equal(pins_format(a, &pins), "000000010000000200000003");
 }
 
 static void the_cookies_path_is_the_encoded_base_path(void **state UNUSED)
