@@ -195,6 +195,10 @@ struct span affinity_set_cookie(
 		else
 			str_addf(&s, "%%%02X", c);
 	}
-	str_addf(&s, "; HttpOnly; SameSite=Lax%s", is_https ? "; Secure" : "");
+	/* Browsers accept SameSite=None only with Secure. The cookie grants no access. */
+	const bool is_for_other_sites = is_https && v->api->cors && v->api->cors->credentials;
+
+	str_addf(&s, "; HttpOnly; SameSite=%s%s", is_for_other_sites ? "None" : "Lax",
+		is_https ? "; Secure" : "");
 	return (struct span){ s.ptr, s.len };
 }

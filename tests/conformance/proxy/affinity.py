@@ -6,7 +6,7 @@ import pytest
 
 from support import grpc_peers
 from support.backend import Backend
-from support.calls import OPEN, bearer, call
+from support.calls import OPEN, bearer, call, head_of
 from support.pod import Pod
 from support.shared import DEDICATED_AND_MEMBER, serve_either
 from support.streams import StreamBackend
@@ -198,6 +198,18 @@ def the_cookie_is_never_cached_and_leaves_the_backends_own(world, _):
     assert re.fullmatch("route=[0-9a-f]{24}; Path=/a; HttpOnly; SameSite=Lax", fresh.getheader("Set-Cookie"))
     assert cached.getheader("Age") and not cached.getheader("Set-Cookie")
     assert call(gateway, "/a" + say("", "Set-Cookie:own=1")).headers.get_all("Set-Cookie") == ["own=1", fresh.getheader("Set-Cookie")]
+    return gateway
+
+
+@pytest.mark.story
+def pages_of_other_sites_can_send_the_cookie_if_cors_allows_credentials(world, _):
+    pod = Pod(world, DOCUMENT, {"version": 8, "api": {"backends": [{"url": url(world.backend.port)}]}}, GATEWAY_WORKERS="1")
+    gateway = pod.gateway.start()
+    for allows, same_site in (True, "None"), (False, "Lax"):
+        pod.edit(api=pod.base["api"] | COOKIE | {"cors": {"allowOrigins": ["https://pages.example"], "allowCredentials": allows}})
+        for protocol in "--http1.1", "--http2":
+            assert head_of(gateway, protocol, "/a/x")[1]["Set-Cookie"].endswith(f"; SameSite={same_site}; Secure")
+        assert call(gateway, "/a/x").getheader("Set-Cookie").endswith("; SameSite=Lax"), "a browser would drop None without Secure"
     return gateway
 
 
