@@ -21,9 +21,10 @@ def prose_lines(page: Path) -> Iterator[tuple[int, str]]:
 
 @functools.cache
 def page_anchors(page: Path) -> set[str]:
-    """The anchors that GitHub gives to headings; a repeated one gets -1, -2 and so on."""
+    """The anchors that GitHub gives to headings, and those that remain of moved sections. A repeated heading gets -1, -2 and so on."""
     anchors: set[str] = set()
     for _, line in prose_lines(page):
+        anchors.update(re.findall(r'<a id="([^"]+)">', line))
         if heading := re.match(r"#+ +(.*)", line):
             text = re.sub(r"\]\([^)]*\)", "", heading[1].strip().lower())
             anchor = base = re.sub(r"[^\w -]", "", text).replace(" ", "-")

@@ -12,7 +12,7 @@ PATIENCE_S = 120 * int(os.environ.get("PATIENCE_SCALE") or 1)
 ANSWERS = {
     "why did this call get 403?": "how-to/troubleshoot.html#a-call-gets-403-forbidden",
     "can I downgrade?": "STATUS.html#compatibility-and-downgrades",
-    "errors: problem": "reference/traffic.html#errors",  # in lunr's own syntax, the colon names a field
+    "errors: problem": "reference/errors.html#errors",  # in lunr's own syntax, the colon names a field
     "GATEWAY_WORKERS": "reference/variables.html",
 }
 

@@ -23,6 +23,6 @@ def openais_sdk_prints_the_text_only_with_the_template(world, _):
         gateway = serve(world, ANY, api=fields)
         return subprocess.check_output([ROOT / "build/tools/llm/bin/python", "-c", CLIENT, url(gateway.http) + "/a"], text=True, timeout=PATIENCE)
 
-    template = re.search(r"errorBody: '(.*)'", (ROOT / "docs/reference/traffic.md").read_text())[1]
+    template = re.search(r"errorBody: '(.*)'", (ROOT / "docs/reference/errors.md").read_text())[1]
     assert re.match("900901 .*Invalid Credentials", printed(errorBody=template))
     assert "Invalid Credentials" not in printed(errors="problem")

@@ -175,8 +175,9 @@ static const char *home_of(const struct json *homes, const struct json *spec, co
 static void the_manual_has_each_setting(void **state)
 {
 	static const char path[] = "docs/reference/settings.md";
-	static const char *const pages[] = { "api.md", "authorization.md", "cost.md", "mcp.md",
-		"operations.md", "traffic.md", "validation.md" };
+	static const char *const pages[] = { "api.md", "authorization.md", "backends.md", "cost.md",
+		"errors.md", "failures.md", "mcp.md", "operations.md", "paths.md", "traffic.md",
+		"validation.md" };
 	static const char *const merges[] = { [MERGE_REPLACES] = "replaces",
 		[MERGE_WHOLE_DEFAULT] = "whole default",
 		[MERGE_MEMBERS] = "by member",
