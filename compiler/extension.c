@@ -7,6 +7,7 @@
 #include "compiler/document/stub.h"
 #include "compiler/explain/lines.h"
 #include "compiler/lint/guards.h"
+#include "compiler/lint/obstacle.h"
 #include "compiler/openapi/cors.h"
 #include "compiler/openapi/model.h"
 #include "compiler/openapi/spelling.h"
@@ -37,6 +38,7 @@ enum {
 	POLICY = SETTING_IN_POLICY,
 	OBJECTS = SETTING_NAMES_OBJECTS,
 	GUARDS = SETTING_HAS_GUARDS,
+	IF_HIDDEN = SETTING_APPLIES_IF_HIDDEN,
 };
 
 static void interceptor_refuse(const struct setting *f)
@@ -137,9 +139,11 @@ static const struct setting_row extensions[] = {
 	{ "x-apim-scopes", OPERATION | GUARDS, DIFF_COMPARES, .since = 2, .field = "scopes", .read = access_read_scopes,
 	  .check_declared_guards = guards_check_declared_scopes, .describe = describe_elsewhere },
 	{ "x-apim-claims", OPERATION | GUARDS, DIFF_COMPARES, .since = 3, .field = "claims", .read = claims_read_setting },
-	{ "x-apim-backends", ROOT | OPERATION, DIFF_COMPARES, .since = 2, .field = "backends", .read = backends_read,
-	  .in_rules_since = 8, .describe = describe_elsewhere, .compare_operations = diff_backends },
-	{ "x-apim-backend-path", OPERATION, DIFF_WARNS, .since = 7, .field = "backendPath", .read = backend_path_read },
+	{ "x-apim-backends", ROOT | OPERATION | IF_HIDDEN, DIFF_COMPARES, .since = 2, .field = "backends", .read = backends_read,
+	  .in_rules_since = 8, .describe = describe_elsewhere, .compare_operations = diff_backends,
+	  .find_obstacle = obstacle_of_backend_setting },
+	{ "x-apim-backend-path", OPERATION | IF_HIDDEN, DIFF_WARNS, .since = 7, .field = "backendPath", .read = backend_path_read,
+	  .find_obstacle = obstacle_of_backend_setting },
 	{ "x-apim-ejection", ROOT | POLICY, DIFF_IGNORES, .since = 3, .field = "ejection", .read = backends_read_ejection },
 	{ "x-apim-circuit-breaker", ROOT, DIFF_WARNS, .since = 8, .field = "circuitBreaker", .read = backends_read_breaker },
 	{ "x-apim-session-affinity", ROOT, DIFF_WARNS, .since = 8, .field = "sessionAffinity", .read = affinity_read_setting },
@@ -148,7 +152,8 @@ static const struct setting_row extensions[] = {
 	  .find_adding_policy = precedence_find_first_service, .describe = describe_authorization },
 	{ "x-apim-source-ranges", ROOT | OPERATION | POLICY | GUARDS, DIFF_COMPARES, .since = 2, .field = "sourceRanges", .read = traffic_read_source_ranges,
 	  .in_rules_since = 8, .merge_policies = precedence_merge_at_root, .find_lost_guard = guards_find_lost_range,
-	  .describe = describe_both_levels, .compare = diff_source_ranges, .compare_operations = diff_operation_ranges },
+	  .describe = describe_both_levels, .compare = diff_source_ranges, .compare_operations = diff_operation_ranges,
+	  .find_obstacle = obstacle_of_ranges },
 	{ "x-apim-respond", OPERATION, DIFF_COMPARES, .since = 8, .field = "respond", .read = respond_read,
 	  .compare_operations = diff_fixed_response },
 	{ "x-apim-cost", ROOT | POLICY, DIFF_WARNS, .since = 7, .field = "cost", .read = rate_limits_read_cost,
@@ -169,9 +174,9 @@ static const struct setting_row extensions[] = {
 	{ "x-apim-preserve-host", ROOT, DIFF_WARNS, .since = 4, .field = "preserveHost", FLAG(preserves_host) },
 	{ "x-apim-rewrite-cookie-paths", ROOT, DIFF_WARNS, .since = 4, .field = "rewriteCookiePaths", FLAG(rewrites_cookie_paths) },
 	{ "x-apim-timeout-seconds", ROOT | OPERATION | POLICY, DIFF_WARNS, .since = 2, .field = "timeoutSeconds", .read = traffic_read_timeout,
-	  .yield_to_backend = traffic_yield_timeout, .describe = describe_timeout },
+	  .yield_to_backend = traffic_yield_timeout, .describe = describe_timeout, .find_obstacle = obstacle_of_backend_setting },
 	{ "x-apim-retries", ROOT | OPERATION | POLICY, DIFF_IGNORES, .since = 2, .field = "retries", .read = traffic_read_retries,
-	  .yield_to_backend = traffic_yield_retries, .describe = describe_retries },
+	  .yield_to_backend = traffic_yield_retries, .describe = describe_retries, .find_obstacle = obstacle_of_backend_setting },
 	{ "x-apim-retry-on", ROOT, DIFF_WARNS, .since = 8, .field = "retryOn", .read = backends_read_retry_on,
 	  .describe = describe_retry_on },
 	{ "x-apim-max-body-size", ROOT | OPERATION | POLICY, DIFF_COMPARES, .since = 2, .field = "maxBodySize", .read = traffic_read_body_size,
@@ -181,9 +186,10 @@ static const struct setting_row extensions[] = {
 	{ "x-apim-removed", ROOT, DIFF_COMPARES, .since = 4 },
 	{ "x-apim-stub", ROOT, DIFF_COMPARES, .since = 9, .read = stub_read },
 	{ "x-apim-rate-limits", ROOT | OPERATION | POLICY | OBJECTS | GUARDS, DIFF_WARNS, .since = 2, .field = "rateLimits", .read = rate_limits_read, .merge = MERGE_ADDS,
-	  .describe = describe_limits, .describe_entry = describe_limit },
+	  .describe = describe_limits, .describe_entry = describe_limit, .find_obstacle = obstacle_of_limits },
 	{ "x-apim-mcp", ROOT | POLICY, DIFF_COMPARES, .since = 2, .field = "mcp", .read = mcp_read_setting },
-	{ "x-apim-tool", OPERATION, DIFF_COMPARES, .since = 2, .field = "tool", .merge = MERGE_MEMBERS },
+	{ "x-apim-tool", OPERATION, DIFF_COMPARES, .since = 2, .field = "tool", .merge = MERGE_MEMBERS,
+	  .find_obstacle = obstacle_of_tool },
 	{ "x-wso2-mode", ROOT, DIFF_IGNORES, .since = 1, .read = mode_check },
 	{ "x-wso2-owner", ROOT, DIFF_IGNORES, .since = 1 },
 	{ "x-wso2-auth-header", ROOT, DIFF_COMPARES, .since = 3, .field = "authHeader", .read = auth_header_read },
@@ -196,7 +202,7 @@ static const struct setting_row extensions[] = {
 	{ "x-wso2-disable-security", ROOT | OPERATION, DIFF_COMPARES, .since = 2, .field = "open",
 	  .describe = describe_elsewhere },
 	{ "x-apim-identify-callers", OPERATION, DIFF_COMPARES, .since = 6, .field = "identifyCallers", .read = access_read_identify_callers,
-	  .describe = describe_elsewhere },
+	  .describe = describe_elsewhere, .find_obstacle = obstacle_of_identification },
 	{ "x-apim-sign-in", OPERATION, DIFF_COMPARES, .since = 7, .field = "signIn",
 	  .describe = describe_sign_in },
 	{ "x-wso2-application-security", ROOT | OPERATION, DIFF_COMPARES, .since = 1 },

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "compiler/lint/rule_effects.h"
 #include "compiler/mcp/tools.h"
 #include "compiler/policy/attached.h"
 #include "compiler/setting/backends.h"
@@ -115,6 +116,8 @@ void compile_check_fields(struct reader *whole, const struct vec *models)
 	/* An operation with errors may be missing from its model. */
 	if (whole->diagnostics->errors == 0)
 		rules_check_matches(models);
+	if (whole->diagnostics->errors == 0)
+		rule_effects_check(models);
 	if (models->n > 1 && first->base_path_place.is_field)
 		reader_refuse(whole, "DuplicateBasePath", first->base_path_place,
 			"would be the base path of %zu documents; make an API for each document, or remove the field and set x-wso2-basePath in each",

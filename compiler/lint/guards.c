@@ -110,6 +110,14 @@ void guards_check_declared_scopes(
 		loss_warn(r, p, security_scope_lacking(op, op->required_scopes), strong->place);
 }
 
+bool guards_are_declared(const struct model_operation *op, const struct setting_row *row)
+{
+	if (!row->check_declared_guards)
+		return false;
+	return json_get(op->place.at, "x-scope") ||
+	       (json_get(op->place.at, "security") && op->declared_security->scopes.n > 0);
+}
+
 /* Compares the strongest source of a setting with each weaker one. */
 static void setting_check(
 	struct model *m, const struct model_operation *op, const struct setting_row *row)

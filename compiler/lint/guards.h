@@ -13,6 +13,9 @@ void guards_check_sources(struct model *m);
  * it after access_apply. */
 void guards_check_wildcards(struct model *m);
 
+/* Returns whether the operation itself declares guards of the setting outside its extension. */
+bool guards_are_declared(const struct model_operation *op, const struct setting_row *row);
+
 /* The rows of single settings name these functions. */
 const char *guards_find_lost_header(
 	struct arena *a, const struct json *member, const struct json *replacement);

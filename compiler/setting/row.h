@@ -9,6 +9,7 @@ struct line_writer;
 struct merged;
 struct model_policy;
 struct policy_subject;
+struct rule_use;
 struct setting_origin;
 
 enum extension_level {
@@ -28,6 +29,9 @@ enum {
 	SETTING_NAMES_OBJECTS = 1 << 5,
 	/* as_field removes unknown members, so a merged value is read as strictly as a field. */
 	SETTING_MERGES_TO_FIELD = 1 << 6,
+	/* The setting matters even for a hidden operation, because it locates that operation at the
+	 * backend, where other calls must not reach it. */
+	SETTING_APPLIES_IF_HIDDEN = 1 << 7,
 };
 
 /* How two sources of a setting are combined. */
@@ -108,6 +112,11 @@ struct setting_row {
 	/* Warns if the source drops a guard that the operation declares outside the extension. */
 	void (*check_declared_guards)(struct reader *r, const struct model_operation *op,
 		const struct setting_origin *strong);
+
+	/* ---- rules without an effect ---- */
+
+	/* Returns why a rule's value has no effect on an operation (lint/obstacle.h), or NULL. */
+	const char *(*find_obstacle)(const struct rule_use *use);
 
 	/* ---- `explain` and `diff` ---- */
 

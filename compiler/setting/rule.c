@@ -71,31 +71,6 @@ static bool member_is_setting(const struct json *member)
 	return !str_eq(json_key(member), "match") && !str_eq(json_key(member), "optional");
 }
 
-/* Returns whether the later value changes any part of the earlier one. `tool` and `validation`
- * apply member by member. */
-static bool value_replaces(const struct json *later, const struct json *earlier)
-{
-	if (!json_is_object(later))
-		return earlier && !json_equal(later, earlier);
-	json_foreach (member, later)
-		if (value_replaces(member, json_get(earlier, json_key(member))))
-			return true;
-	return false;
-}
-
-/* Warns if a rule for "*" overrides an earlier rule. Users who expect the most specific rule to win
- * could leave an operation open. */
-static void order_check(struct model *m, const struct model_rule *all)
-{
-	vec_foreach (const struct model_rule *, rule, &m->rules)
-		json_foreach (v, all->place.at)
-			if (member_is_setting(v) &&
-				value_replaces(v, json_get(rule->place.at, json_key(v))))
-				reader_warn(&m->reader, "InvalidRule",
-					place_get(&m->reader, rule->place, json_key(v)),
-					"is replaced by a later rule for \"*\"; move that rule to the top");
-}
-
 /* Refuses a field that replaces credentials if the rule matches by tag. */
 static void tag_refuse(struct reader *r, const struct model_rule *rule, const char *field)
 {
@@ -147,8 +122,6 @@ static void settings_check(struct model *m, const struct model_rule *rule)
 	if (json_is_true(open.at) && json_len(json_get(rule->place.at, "scopes")) > 0)
 		reader_refuse(r, "InvalidRule", open,
 			"needs no credentials, so the rule's scopes cannot be checked; remove one of them");
-	if (rule->is_for_all)
-		order_check(m, rule);
 	need_raise(m, rule);
 }
 

@@ -84,6 +84,34 @@ static void a_pattern_in_a_match_is_reported_even_if_the_rule_is_optional(void *
 	served_says(s, "DocumentWarnings", "absent");
 }
 
+static void the_status_names_a_rule_without_an_effect(void **state UNUSED)
+{
+	static const char *const cases[][2] = {
+		{ "{'match':'GET /hook','retries':1},{'match':'GET /hook','retries':2}",
+			"spec.operations[0].retries: has no effect" },
+		{ "{'match':'GET /hook','rateLimits':[]}", "the API's limit still applies" },
+		{ "{'match':'GET /hook','security':['robots'],'scopes':['write']}",
+			"GET /hook: refuses every caller" },
+		{ "{'match':'GET /hook','security':['robots'],'scopes':['read']}", "absent" },
+		{ "{'match':'GET /hook','security':['partner'],'scopes':['read']}",
+			"GET /hook: refuses every caller" },
+		{ "{'match':'GET /hook','security':['partner'],'scopes':['write']}", "absent" },
+	};
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = shop_new(a, "{}");
+
+	security_put(s, "robots",
+		"{'type':'apikey','entries':[],'consumers':[{'name':'r','keySha256':[],'scopes':['read']}]}");
+	security_put(s, "partner",
+		"{'type':'basic','entries':[{'username':'p','password':'hash','scopes':'pay,write'}]}");
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		served_spec(s, arena_printf(a, "{'operations':[%s]}", cases[i][0]));
+		served_settle(s);
+		served_says(s, "Ready", "True");
+		served_says(s, "DocumentWarnings", cases[i][1]);
+	}
+}
+
 static void a_released_image_gets_none_of_the_new_rules(void **state UNUSED)
 {
 	static const char *const rules[] = { "'match':'*','security':['users']",
@@ -133,6 +161,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_rule_ends_the_warning_and_shows_in_the_portal),
 		cmocka_unit_test(a_pattern_in_a_match_is_reported_even_if_the_rule_is_optional),
+		cmocka_unit_test(the_status_names_a_rule_without_an_effect),
 		cmocka_unit_test(a_released_image_gets_none_of_the_new_rules),
 		cmocka_unit_test(the_portal_shows_the_header_that_the_image_reads),
 		cmocka_unit_test(only_a_scheme_without_a_security_needs_the_default),

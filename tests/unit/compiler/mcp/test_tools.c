@@ -75,9 +75,11 @@ static void a_rule_with_only_a_description_enables_no_tool(void **state)
 	in.fields = json_format(*state, "{'operations':[{'match':'tag:t','tool':{'enabled':false}},"
 					"{'match':'a','tool':{'description':'A'}}]}");
 	toolkit_scan(*state, &in, &scan);
-	assert_int_equal(scan.diagnostics.list.n, 1);
+	assert_int_equal(scan.diagnostics.list.n, 2);
 	assert_string_equal(
 		((struct toolkit_diagnostic *)scan.diagnostics.list.at[0])->code, "NoTools");
+	assert_non_null(strstr(((struct toolkit_diagnostic *)scan.diagnostics.list.at[1])->message,
+		"GET /a is not a tool"));
 }
 
 static void diff_reports_what_breaks_a_tool(void **state)

@@ -1,0 +1,144 @@
+#include "compiler/lint/obstacle.h"
+
+#include "compiler/lint/bypass.h"
+#include "compiler/setting/mcp.h"
+#include "compiler/setting/security.h"
+#include "gateway/core/http/source_ranges.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+/* Returns the text after the name of the operation. */
+static const char *operation_text(const struct rule_use *use, const char *text)
+{
+	return arena_printf(use->m->reader.a, "%s %.200s %s", method_name(use->op->method),
+		use->op->template, text);
+}
+
+/* A rule that hides the operation itself keeps its other settings for the day of publication. */
+static const char *hiding_find(const struct rule_use *use)
+{
+	if (!use->op->is_hidden || json_get(use->rule->place.at, "hidden") ||
+		(use->row->levels & SETTING_APPLIES_IF_HIDDEN))
+		return NULL;
+	return operation_text(use,
+		"is hidden; remove the setting, or add hidden: true to this rule to keep it for later");
+}
+
+const char *obstacle_find(const struct rule_use *use)
+{
+	if (use->op->is_hidden)
+		return hiding_find(use);
+	if (use->row->merge == MERGE_MEMBERS && !json_first(use->value))
+		return "its members apply one by one, and it has none; set each member that should differ";
+	return use->row->find_obstacle ? use->row->find_obstacle(use) : NULL;
+}
+
+const char *obstacle_of_backend_setting(const struct rule_use *use)
+{
+	const struct model_rule *responding = guard_find_rule(use->op, "respond", NULL);
+
+	if (use->op->is_mocked)
+		return operation_text(use,
+			"is mocked; set x-wso2-endpoint-implementation-type: ENDPOINT for that operation, or remove the setting");
+	/* A response for "*" usually announces maintenance, after which the setting applies again.
+	 */
+	if (!use->op->contract.fixed_response || (responding && responding->is_for_all))
+		return NULL;
+	return operation_text(
+		use, "has a fixed response, and calls no backend; remove respond or this setting");
+}
+
+const char *obstacle_of_cache(const struct rule_use *use)
+{
+	if (json_get_int(use->value, "maxSeconds", 1) == 0)
+		return NULL;
+	if (use->op->method != METHOD_GET && use->op->method != METHOD_HEAD)
+		return "only responses to GET and HEAD are cached; match such an operation, or remove the setting";
+	return obstacle_of_backend_setting(use);
+}
+
+const char *obstacle_of_forward_token(const struct rule_use *use)
+{
+	if (!security_is_required(use->m, use->op) && !model_checks_credentials(use->op))
+		return operation_text(use,
+			"checks no token, and passes the caller's Authorization header on; set identifyCallers: true, or remove the setting");
+	return obstacle_of_backend_setting(use);
+}
+
+const char *obstacle_of_headers(const struct rule_use *use)
+{
+	if (!json_first(use->value))
+		return "the headers of a rule add to those of the API; list a header under remove to drop it";
+	return json_get(use->value, "response") ? NULL : obstacle_of_backend_setting(use);
+}
+
+const char *obstacle_of_identification(const struct rule_use *use)
+{
+	/* An operation that a policy has closed gets its own warning. */
+	if (!json_is_true(use->value) || !security_is_required(use->m, use->op))
+		return NULL;
+	return operation_text(use,
+		"needs credentials anyway; add open: true to admit guests, or remove the setting");
+}
+
+/* Returns whether the operation is a HEAD whose GET has limits of its own. An empty list then
+ * states the exception that lint/head.h asks for. */
+static bool head_is_exempted(const struct rule_use *use)
+{
+	if (use->op->method != METHOD_HEAD)
+		return false;
+	vec_foreach (const struct model_path *, p, &use->m->paths) {
+		const struct model_operation *get = model_path_find_operation(p, METHOD_GET);
+
+		if (get && model_path_find_operation(p, METHOD_HEAD) == use->op)
+			return get->contract.rate_limits.n > 0;
+	}
+	return false;
+}
+
+const char *obstacle_of_limits(const struct rule_use *use)
+{
+	json_foreach (name, use->value)
+		if (!str_eq(json_str(name), "Unlimited"))
+			return NULL;
+	if (use->replaces_value || head_is_exempted(use))
+		return NULL;
+	return "it clears no limit of an earlier rule, and the API's limit still applies; "
+	       "to exempt an operation, set spec.rateLimits: [] and move the limit to a first rule for \"*\", "
+	       "but note that limits in rules count each operation separately";
+}
+
+/* Returns whether the rule's ranges may state an exception from those of another rule, as
+ * lint/bypass.h asks for. */
+static bool ranges_are_exception(const struct rule_use *use)
+{
+	vec_foreach (const struct model_rule *, other, &use->m->rules)
+		if (other != use->rule && json_get(other->place.at, use->row->field))
+			return bypass_is_exception(use->op, use->row->field);
+	return false;
+}
+
+const char *obstacle_of_ranges(const struct rule_use *use)
+{
+	const struct source_ranges *own = use->op->contract.source_ranges;
+	const struct source_ranges *api = use->m->contract.source_ranges;
+	const bool is_wider = source_ranges_contain(own, api) && !source_ranges_contain(api, own);
+
+	if (!is_wider || use->replaces_value || !setting_source(use->m, NULL, use->row).at ||
+		ranges_are_exception(use))
+		return NULL;
+	return "the API's ranges are narrower, and still apply; "
+	       "to admit more addresses to an operation, move those ranges to a first rule for \"*\"";
+}
+
+const char *obstacle_of_tool(const struct rule_use *use)
+{
+	if (json_len(use->value) == 1 && !json_get_bool(use->value, "enabled", true))
+		return NULL;
+	if (!use->m->mcp)
+		return "the API has no MCP endpoint; set spec.mcp.enabled, or remove the setting";
+	if (tool_is_enabled(use->m, use->op) || json_get(use->value, "enabled"))
+		return NULL;
+	return operation_text(use, "is not a tool; add enabled: true, or remove the setting");
+}

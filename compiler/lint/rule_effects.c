@@ -1,0 +1,210 @@
+/* A "use" is one setting of one rule at one operation. Each model has its own copy of the API's
+ * rules, so a rule is identified by its JSON. */
+#include "compiler/lint/rule_effects.h"
+
+#include "compiler/lint/guards.h"
+#include "compiler/lint/obstacle.h"
+#include "compiler/setting/merge.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+/* The sources of one setting at one operation. */
+struct sources {
+	struct vec origins;	   /* struct setting_origin *, the strongest first */
+	const struct json *merged; /* their result */
+};
+
+/* The check of one row of the table of settings. */
+struct row_check {
+	struct arena *a;
+	const struct vec *models;
+	const struct setting_row *row;
+	struct map sources; /* struct sources *, by operation */
+};
+
+/* What has become of a value, or of a member of it, at one operation. */
+struct outcome {
+	const struct json *remainder; /* the part that no stronger source replaces, or NULL */
+	const struct json *merged;    /* the value that applies there, or NULL */
+};
+
+/* What has become of a rule's setting at all of its operations. */
+struct fate {
+	struct vec outcomes;  /* struct outcome *, for each operation without an obstacle */
+	const char *obstacle; /* the first one, or NULL */
+	const struct model_rule *winner; /* a rule that replaces the value, or NULL */
+};
+
+static const struct sources *sources_get(
+	struct row_check *c, struct model *m, const struct model_operation *op)
+{
+	const uintptr_t key = (uintptr_t)op;
+	struct sources *s = map_get(&c->sources, MAP_KEY(key));
+
+	if (s)
+		return s;
+	s = arena_alloc(c->a, sizeof(*s));
+	s->origins = setting_origins(m, op, c->row);
+	s->merged = setting_own_value(m, op, c->row);
+	map_set(c->a, &c->sources, MAP_KEY(key), s);
+	return s;
+}
+
+/* ---- the comparison ---- */
+
+static bool value_is_empty(const struct json *v)
+{
+	return (json_is_object(v) || json_is_array(v)) && !json_first(v);
+}
+
+/* Returns whether the value that applies has all that the rule's value has. */
+static bool value_is_kept(const struct json *v, const struct json *merged)
+{
+	if (!json_is_object(v) || value_is_empty(v))
+		return merged && json_equal(v, merged);
+	json_foreach (member, v)
+		if (!value_is_kept(member, json_get(merged, json_key(member))))
+			return false;
+	return true;
+}
+
+static bool value_is_replaced(const struct json *v, const struct vec *outcomes)
+{
+	vec_foreach (const struct outcome *, o, outcomes)
+		if (o->remainder || value_is_kept(v, o->merged))
+			return false;
+	return true;
+}
+
+static void outcome_add(struct arena *a, struct vec *to, struct outcome outcome)
+{
+	struct outcome *copy = arena_alloc(a, sizeof(*copy));
+
+	*copy = outcome;
+	vec_add(a, to, copy);
+}
+
+/* Returns the place of the value at p if it is replaced in all outcomes, or else that of its first
+ * such member. The result has no value if there is none. */
+static struct place replaced_part_find(struct reader *r, struct place p, const struct vec *outcomes)
+{
+	if (value_is_replaced(p.at, outcomes))
+		return p;
+	if (!json_is_object(p.at))
+		return (struct place){ 0 };
+	json_foreach (member, p.at) {
+		struct vec inner = { 0 };
+
+		vec_foreach (const struct outcome *, o, outcomes)
+			outcome_add(r->a, &inner,
+				(struct outcome){ json_get(o->remainder, json_key(member)),
+					json_get(o->merged, json_key(member)) });
+		const struct place part = replaced_part_find(r, place_member(r, p, member), &inner);
+
+		if (part.at)
+			return part;
+	}
+	return (struct place){ 0 };
+}
+
+/* ---- one setting of one rule ---- */
+
+/* Returns the strongest rule above `own` that sets a member of its value. If there is none, the
+ * strongest rule has replaced the value as a whole. */
+static const struct model_rule *winner_find(
+	const struct sources *s, const struct setting_origin *own)
+{
+	const struct setting_origin *strongest = s->origins.at[0];
+
+	vec_foreach (const struct setting_origin *, o, &s->origins) {
+		if (o == own)
+			break;
+		json_foreach (member, own->place.at)
+			if (json_key(member) && json_get(o->place.at, json_key(member)))
+				return o->rule;
+	}
+	return strongest->rule;
+}
+
+/* Adds what becomes of the rule's value at one operation. Returns false if all of it has an effect
+ * there, so that no other operation needs a look. */
+static bool fate_add(struct row_check *c, struct rule_use use, struct fate *fate)
+{
+	const struct sources *s = sources_get(c, use.m, use.op);
+	const struct setting_origin *own = NULL;
+
+	vec_foreach (const struct setting_origin *, o, &s->origins) {
+		use.replaces_value |= own && !value_is_empty(o->place.at);
+		own = o->rule == use.rule ? o : own;
+	}
+	if (!own)
+		return true;
+	/* An empty value is the way to drop a guard on purpose, even before a later rule. */
+	if ((c->row->levels & SETTING_HAS_GUARDS) && value_is_empty(use.value) &&
+		(use.replaces_value || guards_are_declared(use.op, c->row)))
+		return false;
+	const struct json *remainder = own->value;
+	const char *obstacle = remainder ? obstacle_find(&use) : NULL;
+
+	if (obstacle) {
+		fate->obstacle = fate->obstacle ? fate->obstacle : obstacle;
+		return true;
+	}
+	if (remainder == use.value)
+		return false;
+	outcome_add(c->a, &fate->outcomes, (struct outcome){ remainder, s->merged });
+	fate->winner = fate->winner ? fate->winner : winner_find(s, own);
+	return true;
+}
+
+static void replacement_warn(struct reader *r, struct place p, const struct model_rule *winner)
+{
+	if (winner->is_for_all)
+		reader_warn(r, "InvalidRule", p,
+			"is replaced by a later rule for \"*\"; move that rule to the top");
+	else
+		reader_warn(r, "InvalidRule", p,
+			"has no effect, because later rules such as %s replace it for every operation that it matches; "
+			"move this rule below them, or remove the setting",
+			winner->place.path);
+}
+
+/* Checks the row's setting in rule i. */
+static void setting_check(struct row_check *c, size_t i)
+{
+	struct model *first = c->models->at[0];
+	struct reader *r = &first->reader;
+	const struct place p =
+		place_get(r, ((const struct model_rule *)first->rules.at[i])->place, c->row->field);
+	struct fate fate = { 0 };
+
+	if (!p.at)
+		return;
+	vec_foreach (struct model *, m, c->models) {
+		const struct model_rule *rule = m->rules.at[i];
+
+		vec_foreach (const struct model_operation *, op, &rule->operations)
+			if (!fate_add(c, (struct rule_use){ m, op, rule, c->row, p.at, false },
+				    &fate))
+				return;
+	}
+	const struct place replaced = replaced_part_find(r, p, &fate.outcomes);
+
+	if (fate.obstacle && replaced.at == p.at)
+		reader_warn(r, "InvalidRule", p, "has no effect, because %s", fate.obstacle);
+	else if (fate.winner && replaced.at)
+		replacement_warn(r, replaced, fate.winner);
+}
+
+void rule_effects_check(const struct vec *models)
+{
+	const struct model *first = models->n > 0 ? models->at[0] : NULL;
+
+	for (size_t k = 0; first && k < first->n_settings; k++) {
+		struct row_check c = { first->reader.a, models, .row = &first->settings[k] };
+
+		for (size_t i = 0; c.row->field && i < first->rules.n; i++)
+			setting_check(&c, i);
+	}
+}
