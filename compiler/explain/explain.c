@@ -11,7 +11,6 @@
 #include "gateway/core/core.h"
 #include "gateway/core/forward.h"
 #include "gateway/core/http/route.h"
-#include "gateway/core/http/slashes.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -38,6 +37,7 @@ static void call_route(
 {
 	struct core *core = core_new(c, NULL);
 	const struct route_table *routes = route_table_new(a, c);
+	const char *query = strchrnul(q->target, '?');
 	struct target target;
 	const char *why;
 
@@ -54,12 +54,11 @@ static void call_route(
 		&ret->verdict);
 	core_free(core);
 	/* Look up the route separately, because the verdict does not reveal a hidden path. */
-	if (!target_read(a, span_of(q->target), &target, &why))
+	if (!target_read(a, ret->verdict.routed_path, &target, &why))
 		return;
 	route_find(routes, &target, &ret->route);
-	route_merge_slashes(a, routes, q->is_member, &target, &ret->route);
 	if (ret->verdict.operation)
-		verdict_set_forward(a, c, &ret->route, target.query, &ret->verdict);
+		verdict_set_forward(a, c, &ret->route, span_of(query), &ret->verdict);
 }
 
 /* Returns whether the gateway answers "no such path" even though a path matches. */

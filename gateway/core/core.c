@@ -163,6 +163,7 @@ static bool target_is_clear(struct decision *d)
 		if (!d->route.path)
 			route_merge_slashes(
 				d->a, d->core->routes, d->core->is_member, &d->target, &d->route);
+		d->verdict->routed_path = d->target.sent;
 		why = route_refusal(
 			d->a, d->core->routes, &d->route, &d->target, d->request->method);
 	}

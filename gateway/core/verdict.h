@@ -127,6 +127,10 @@ struct verdict {
 
 	struct mcp_exchange *mcp; /* NULL unless the request is for an MCP endpoint */
 
+	/* The path as it was routed: not decoded, but with merged slashes if the API merges them.
+	 * It is empty if the target could not be parsed. */
+	struct span routed_path;
+
 	/* For logs and metrics. Fields that are not known are NULL or 0. */
 	const struct contract_api *api;
 	const struct contract_path *path;

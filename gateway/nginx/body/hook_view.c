@@ -4,7 +4,6 @@
 
 #include "gateway/core/auth/jwt/token.h"
 #include "gateway/core/auth/place.h"
-#include "gateway/core/http/slashes.h"
 #include "gateway/nginx/header.h"
 #include "gateway/nginx/send.h"
 
@@ -77,9 +76,10 @@ static const char not_asked_for[] = "the script does not begin with --! body";
 struct hook_view view_of(struct looked_at *l, const struct contract_script *script)
 {
 	const struct verdict *v = &l->ctx->verdict;
-	struct hook_view view = {
+
+	return (struct hook_view){
 		.method = { (const char *)l->r->method_name.data, l->r->method_name.len },
-		.path = request_target(l->r),
+		.path = v->routed_path,
 		.query = shown_query(l),
 		.client = l->ctx->client,
 		.id = l->ctx->id,
@@ -100,9 +100,4 @@ struct hook_view view_of(struct looked_at *l, const struct contract_script *scri
 		.is_reserved = is_reserved,
 		.arg = l,
 	};
-
-	(void)view_cut_query(&view.path);
-	if (v->api->merges_slashes)
-		view.path = path_merge_slashes(l->ctx->arena, view.path);
-	return view;
 }
