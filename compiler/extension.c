@@ -95,7 +95,7 @@ static void cache_read(const struct setting *f)
 	if (seconds.at && (!json_int(seconds.at, &n) || n < 1 || n > CONTRACT_MAX_CACHE_SECONDS))
 		reader_refuse(f->r, "InvalidDocument", seconds, "expected seconds from 1 to %d",
 			CONTRACT_MAX_CACHE_SECONDS);
-	f->m->contract.cache_s = (uint32_t)n;
+	f->m->contract.traffic.cache_s = (uint32_t)n;
 }
 
 static void cors_read(const struct setting *f)
@@ -124,6 +124,7 @@ static void scopes_read(const struct setting *f)
 }
 
 #define FLAG(member) .flag = offsetof(struct contract_api, member)
+#define TRAFFIC_FLAG(member) .traffic_flag = offsetof(struct contract_traffic, member)
 
 /* Those without a reader depend on each other and are read with their subject, or have no meaning
  * for the gateway. */
@@ -161,7 +162,7 @@ static const struct setting_row extensions[] = {
 	{ "x-apim-headers", ROOT | POLICY | GUARDS, DIFF_WARNS, .since = 2, .field = "headers", .read = headers_read,
 	  .remainder = headers_remainder, .as_field = headers_as_field, .merge_policies = precedence_merge_headers,
 	  .find_lost_guard = guards_find_lost_header },
-	{ "x-apim-compression", ROOT | POLICY, DIFF_IGNORES, .since = 2, .field = "compression", FLAG(compresses) },
+	{ "x-apim-compression", ROOT | POLICY, DIFF_IGNORES, .since = 2, .field = "compression", TRAFFIC_FLAG(compresses) },
 	{ "x-apim-errors", ROOT | POLICY, DIFF_COMPARES, .since = 2, .field = "errors", .read = traffic_read_errors },
 	{ "x-apim-error-body", ROOT | POLICY, DIFF_COMPARES, .since = 7, .field = "errorBody", .read = traffic_read_error_body,
 	  .merge_policies = precedence_merge_error_body, .compare = diff_error_format },
@@ -171,8 +172,8 @@ static const struct setting_row extensions[] = {
 	  .if_turned_off = "path parameters with an encoded semicolon get 400 now" },
 	{ "x-apim-merge-slashes", ROOT | POLICY, DIFF_COMPARES, .since = 8, .field = "mergeSlashes", FLAG(merges_slashes),
 	  .if_turned_off = "paths with repeated slashes get 404 now" },
-	{ "x-apim-preserve-host", ROOT, DIFF_WARNS, .since = 4, .field = "preserveHost", FLAG(preserves_host) },
-	{ "x-apim-rewrite-cookie-paths", ROOT, DIFF_WARNS, .since = 4, .field = "rewriteCookiePaths", FLAG(rewrites_cookie_paths) },
+	{ "x-apim-preserve-host", ROOT, DIFF_WARNS, .since = 4, .field = "preserveHost", TRAFFIC_FLAG(preserves_host) },
+	{ "x-apim-rewrite-cookie-paths", ROOT, DIFF_WARNS, .since = 4, .field = "rewriteCookiePaths", TRAFFIC_FLAG(rewrites_cookie_paths) },
 	{ "x-apim-timeout-seconds", ROOT | OPERATION | POLICY, DIFF_WARNS, .since = 2, .field = "timeoutSeconds", .read = traffic_read_timeout,
 	  .yield_to_backend = traffic_yield_timeout, .describe = describe_timeout, .find_obstacle = obstacle_of_backend_setting },
 	{ "x-apim-retries", ROOT | OPERATION | POLICY, DIFF_IGNORES, .since = 2, .field = "retries", .read = traffic_read_retries,
@@ -194,7 +195,7 @@ static const struct setting_row extensions[] = {
 	{ "x-wso2-owner", ROOT, DIFF_IGNORES, .since = 1 },
 	{ "x-wso2-auth-header", ROOT, DIFF_COMPARES, .since = 3, .field = "authHeader", .read = auth_header_read },
 	{ "x-apim-token-from", ROOT, DIFF_COMPARES, .since = 4, .field = "tokenFrom", .read = auth_header_read_token_from },
-	{ "x-apim-forward-token", ROOT | POLICY, DIFF_WARNS, .since = 5, .field = "forwardToken", FLAG(forwards_token),
+	{ "x-apim-forward-token", ROOT | POLICY, DIFF_WARNS, .since = 5, .field = "forwardToken", TRAFFIC_FLAG(forwards_token),
 	  .describe = describe_forward_token },
 	{ "x-wso2-endpoints", ROOT, DIFF_IGNORES, .since = 1 },
 	{ "x-wso2-production-endpoints", ROOT | OPERATION, DIFF_COMPARES, .since = 1 },
@@ -240,6 +241,7 @@ void extensions_attach(struct model *m)
 {
 	m->settings = extensions;
 	m->n_settings = ARRAY_LEN(extensions);
+	m->inherited.traffic = &m->contract.traffic;
 }
 
 static bool name_has_our_prefix(const char *name)

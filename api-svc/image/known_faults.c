@@ -42,7 +42,7 @@ static bool hook_reads_body(const struct contract_script *script)
  * length, so it is not affected. */
 static bool request_is_buffered(const struct served_operation *s)
 {
-	return (s->op->request && validation_of(s->api, s->op).requests != VALIDATION_REPORT) ||
+	return (s->op->request && s->op->applied_validation.requests != VALIDATION_REPORT) ||
 	       hook_reads_body(s->api->hooks.request) || hook_reads_body(s->op->hooks.request);
 }
 
@@ -54,7 +54,7 @@ static bool forward_service_is_asked(const struct served_operation *s)
 
 static bool response_is_cached(const struct served_operation *s)
 {
-	return s->api->cache_s > 0 && s->op->method == METHOD_GET;
+	return s->op->traffic->cache_s > 0 && s->op->method == METHOD_GET;
 }
 
 static bool cached_response_is_inspected(const struct served_operation *s)
@@ -124,7 +124,7 @@ static bool proxy_can_hide_plain_http(const struct served_operation *s)
 
 static bool api_has_cache(const struct served_operation *s)
 {
-	return s->api->cache_s > 0;
+	return s->op->traffic->cache_s > 0;
 }
 
 static bool contract_has_backend_path(const struct contract *c)

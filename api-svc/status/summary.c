@@ -52,7 +52,7 @@ static void operation_add(
 
 	s->n_open += operation_is_open(op);
 	if (op->request || op->n_parameters > 0)
-		name_add(s->a, s->modes, modes[validation_of(api, op).requests]);
+		name_add(s->a, s->modes, modes[op->applied_validation.requests]);
 	if (api_limits_callers(api) && operation_checks_credentials(op))
 		name_add(s->a, s->limits, POLICY_DEFAULT);
 	if (api_limits_addresses(api) && !op->secured)

@@ -42,7 +42,7 @@ void member_validate_features(struct inputs *in, const struct contract *c)
 		if (api->transport.client_cert != CLIENT_CERT_NONE)
 			inputs_problem(in, PROBLEM_INVALID, REASON_INVALID_DEFINITION,
 				"x-wso2-mutual-ssl: client certificates need the API's own pods; remove the extension, " REMEDY);
-		if (api->cache_s > 0)
+		if (api->traffic.cache_s > 0)
 			inputs_problem(in, PROBLEM_INVALID, REASON_INVALID_DEFINITION,
 				"x-wso2-response-cache: the response cache needs the API's own pods; remove the extension, " REMEDY);
 	}

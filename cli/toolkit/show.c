@@ -244,9 +244,9 @@ static void show_traffic(struct str *s, const struct contract_api *api)
 		str_addf(s, "    %s by %s, timeout %u ms\n",
 			service_is_forward(service) ? "forward authentication" : "authorization",
 			service->url, service->timeout_ms);
-	show_headers(s, "request", api->request_headers);
-	show_headers(s, "response", api->response_headers);
-	str_add(s, api->compresses ? "    responses compressed\n" : "");
+	show_headers(s, "request", api->traffic.request_headers);
+	show_headers(s, "response", api->traffic.response_headers);
+	str_add(s, api->traffic.compresses ? "    responses compressed\n" : "");
 	if (api->error_body)
 		str_add(s, "    errors from a template\n");
 	else if (api->errors == ERRORS_PROBLEM)
@@ -270,8 +270,8 @@ char *toolkit_show(struct arena *a, const struct contract *c)
 		show_transport(&s, &api->transport);
 		show_cors(&s, api->cors);
 		show_traffic(&s, api);
-		if (api->cache_s > 0)
-			str_addf(&s, "    responses cached, at most %u s\n", api->cache_s);
+		if (api->traffic.cache_s > 0)
+			str_addf(&s, "    responses cached, at most %u s\n", api->traffic.cache_s);
 		for (size_t p = 0; p < api->n_paths; p++)
 			show_path(&s, c, &api->paths[p]);
 	}

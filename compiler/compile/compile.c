@@ -300,7 +300,8 @@ static void put_path(struct compiler *k, const struct contract_api *api,
 		struct contract_operation *compiled = &to->operations[to->n_operations++];
 
 		put_operation(k, op, compiled);
-		shared_values_put(k->shared, op, compiled);
+		shared_values_put(k->shared, api, op, compiled);
+		operation_inherit(api, compiled);
 		if (api_uses_forward_auth(api))
 			compiled->ending = operation_ending(op);
 		to->methods |= op->method;

@@ -48,7 +48,7 @@ static bool model_accepts(
 
 void forward_token_check(const struct toolkit_inputs *in, struct model *m)
 {
-	for (size_t i = 0; m->contract.forwards_token && i < in->n_securities; i++) {
+	for (size_t i = 0; m->contract.traffic.forwards_token && i < in->n_securities; i++) {
 		const struct toolkit_security *s = &in->securities[i];
 
 		if (!security_is_key(s) && tokens_are_withheld(m, s) && model_accepts(in, m, s))
@@ -70,7 +70,7 @@ static void security_forward(
 void forward_token_put(const struct toolkit_inputs *in, struct model *m, const struct contract *c,
 	struct contract_api *api)
 {
-	if (!api->forwards_token)
+	if (!api->traffic.forwards_token)
 		return;
 	forward_token_check(in, m);
 	api->forwarded.at = arena_alloc(m->reader.a, (in->n_securities + 1) * sizeof(char *));

@@ -3,16 +3,30 @@
 #include <string.h>
 
 #include "compiler/setting/security.h"
+#include "gateway/core/contract/format.h"
 #include "gateway/core/http/source_ranges.h"
 #include "gateway/core/mock.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
+#include "lib/json/json.h"
 
 struct shared_values {
 	struct arena *a;
 	struct contract *c;
 	struct map copies; /* the elements of the contract's lists, by their originals' addresses */
+	struct map traffic; /* the elements of c->operation_traffic, by their traffic_text */
 };
+
+static size_t own_traffic_count(const struct vec *models)
+{
+	size_t n = 0;
+
+	vec_foreach (const struct model *, m, models)
+		vec_foreach (const struct model_path *, p, &m->paths)
+			vec_foreach (const struct model_operation *, op, &p->operations)
+				n += op->contract.own_traffic != NULL;
+	return n;
+}
 
 struct shared_values *shared_values_new(
 	struct arena *a, const struct vec *models, struct contract *c)
@@ -25,6 +39,8 @@ struct shared_values *shared_values_new(
 		max += m->shared_values.n;
 	c->operation_ranges = arena_alloc(a, max * sizeof(*c->operation_ranges));
 	c->fixed_responses = arena_alloc(a, max * sizeof(*c->fixed_responses));
+	c->operation_traffic =
+		arena_alloc(a, (own_traffic_count(models) + 1) * sizeof(*c->operation_traffic));
 	c->key_locations =
 		arena_alloc(a, models->n * CONTRACT_MAX_KEY_LOCATIONS * sizeof(*c->key_locations));
 	return s;
@@ -41,6 +57,35 @@ static const void *value_intern(
 		copy = memcpy((char *)list + *n * size, value, size);
 		(*n)++;
 		map_set(s->a, &s->copies, MAP_KEY(key), copy);
+	}
+	return copy;
+}
+
+/* Returns a text that is the same for equal settings. */
+static const char *traffic_text(
+	struct arena *a, const struct contract *c, const struct contract_traffic *t)
+{
+	return arena_printf(a, "%d%s", t->forwards_by_default,
+		json_canonical(a, form_write(a, c, &traffic_form, t)));
+}
+
+/* Returns the equal element of the contract's list, and appends it on first use. Returns NULL if
+ * the operation has no settings that differ from its API's. */
+static struct contract_traffic *traffic_intern(
+	struct shared_values *s, const struct contract_api *api, const struct contract_traffic *own)
+{
+	if (!own)
+		return NULL;
+	AUTO(arena_auto) struct arena *tmp = arena_new();
+	const char *text = traffic_text(tmp, s->c, own);
+	struct contract_traffic *copy = map_get(&s->traffic, span_of(text));
+
+	if (str_eq(text, traffic_text(tmp, s->c, &api->traffic)))
+		return NULL;
+	if (!copy) {
+		copy = &s->c->operation_traffic[s->c->n_operation_traffic++];
+		*copy = *own;
+		map_set(s->a, &s->traffic, span_of(arena_dup(s->a, text)), copy);
 	}
 	return copy;
 }
@@ -69,8 +114,8 @@ static bool location_is_needed(
 	return false;
 }
 
-void shared_values_put(
-	struct shared_values *s, const struct model_operation *op, struct contract_operation *to)
+void shared_values_put(struct shared_values *s, const struct contract_api *api,
+	const struct model_operation *op, struct contract_operation *to)
 {
 	struct contract *c = s->c;
 
@@ -78,6 +123,7 @@ void shared_values_put(
 		sizeof(*c->operation_ranges), c->operation_ranges, &c->n_operation_ranges);
 	to->fixed_response = value_intern(s, op->contract.fixed_response,
 		sizeof(*c->fixed_responses), c->fixed_responses, &c->n_fixed_responses);
+	to->own_traffic = traffic_intern(s, api, op->contract.own_traffic);
 	to->key_locations =
 		arena_alloc(s->a, (op->key_locations.n + 1) * sizeof(*to->key_locations));
 	vec_foreach (const struct model_name *, scheme, &op->key_locations) {

@@ -1,5 +1,5 @@
-/* Fills the contract's lists of the values that operations share: source ranges, fixed responses
- * and locations of API keys. */
+/* Fills the contract's lists of the values that operations share: source ranges, fixed responses,
+ * traffic settings and locations of API keys. */
 #ifndef COMPILER_COMPILE_SHARED_VALUES_H
 #define COMPILER_COMPILE_SHARED_VALUES_H
 
@@ -13,7 +13,7 @@ struct shared_values *shared_values_new(
 
 /* Adds the operation's values to the lists, unless they are there, and lets `to` refer to them. The
  * schemes of `to` and of the contract must be set. */
-void shared_values_put(
-	struct shared_values *s, const struct model_operation *op, struct contract_operation *to);
+void shared_values_put(struct shared_values *s, const struct contract_api *api,
+	const struct model_operation *op, struct contract_operation *to);
 
 #endif

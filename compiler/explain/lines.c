@@ -437,7 +437,7 @@ void describe_authorization(const struct line_writer *w, const struct setting_ro
 void describe_forward_token(const struct line_writer *w, const struct setting_row *row)
 {
 	describe_value(w, row);
-	if (w->subject->api->forwards_token)
+	if (w->subject->compiled->traffic->forwards_token)
 		withheld_tokens_add(w);
 }
 

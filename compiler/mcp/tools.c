@@ -212,7 +212,8 @@ static void tool_put(struct arena *a, const struct model_tool *from, const struc
 	for (size_t i = 0; i < from->contract.n_arguments; i++) {
 		const struct mcp_argument *arg = &from->contract.arguments[i];
 
-		if (mcp_parameter_is_reserved(c, api, arg->in, span_of(arg->name))) {
+		if (mcp_parameter_is_reserved(
+			    c, api, &from->op->contract, arg->in, span_of(arg->name))) {
 			json_remove(json_sub(a, input, "properties"), arg->key);
 			continue;
 		}

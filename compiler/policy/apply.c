@@ -92,7 +92,7 @@ static void forward_token_apply_policies(struct model *m)
 	const struct model_policy *p;
 	const struct model_policy *deciding = policy_find_override(m, NULL, row->field);
 
-	m->contract.forwards_by_default = !deciding && !is_set_by_api;
+	m->contract.traffic.forwards_by_default = !deciding && !is_set_by_api;
 	/* Without an override, the strongest default decides. */
 	for (size_t i = m->policies.n; !deciding && (p = policy_next(m, NULL, &i));) {
 		if (!json_get_bool(p->defaults, row->field, true))
@@ -114,7 +114,7 @@ void policy_apply_to_root(struct model *m)
 	for (size_t i = 0; m->policies.n > 0 && i < m->n_settings; i++)
 		if (m->settings[i].levels & SETTING_IN_POLICY)
 			setting_apply_policies(m, NULL, &m->settings[i], m->settings[i].field);
-	if (m->contract.forwards_token)
+	if (m->contract.traffic.forwards_token)
 		forward_token_apply_policies(m);
 }
 
@@ -207,7 +207,7 @@ static struct vec request_headers_of(struct arena *a, const struct json *headers
 
 void policy_lock_headers(struct model *m)
 {
-	struct header_rules *rules = m->contract.request_headers;
+	struct header_rules *rules = m->contract.traffic.request_headers;
 	const bool has_own_service =
 		m->contract.second_authorization ||
 		(m->contract.authorization && !policy_find_override(m, NULL, "authorization"));

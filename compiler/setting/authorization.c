@@ -137,7 +137,7 @@ void authorization_read_setting(const struct setting *s)
 
 static void cookies_check(struct model *m, const struct contract_authorization *service)
 {
-	const struct header_rules *rules = m->contract.request_headers;
+	const struct header_rules *rules = m->contract.traffic.request_headers;
 	const char *remedy;
 
 	if (!service->sign_in_url)

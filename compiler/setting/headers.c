@@ -160,17 +160,18 @@ void headers_read(const struct setting *s)
 
 	if (!value_is_object(s->r, s->p, known))
 		return;
-	s->m->contract.request_headers = rules_read(s->r, place_get(s->r, s->p, "request"), true);
-	s->m->contract.response_headers =
+	s->m->contract.traffic.request_headers =
+		rules_read(s->r, place_get(s->r, s->p, "request"), true);
+	s->m->contract.traffic.response_headers =
 		rules_read(s->r, place_get(s->r, s->p, "response"), false);
-	if (header_rules_set(s->m->contract.request_headers, "X-Forwarded-Prefix"))
+	if (header_rules_set(s->m->contract.traffic.request_headers, "X-Forwarded-Prefix"))
 		stage_need_raise(&s->m->need, PREFIX_STAGE_VERSION,
 			"a rule for the header X-Forwarded-Prefix");
 }
 
 void headers_check_jwt(struct model *m, const char *jwt_header)
 {
-	const struct header_rules *rules = m->contract.request_headers;
+	const struct header_rules *rules = m->contract.traffic.request_headers;
 
 	authorization_check_jwt(m, jwt_header);
 	if (header_rules_set(rules, jwt_header))

@@ -52,7 +52,7 @@ enum diff_rule {
 };
 
 /* The argument of a setting's reader, with the source that applies. The reader writes into
- * m->contract, m->inherited or op->contract. */
+ * m->contract, m->inherited, op->contract or the result of setting_traffic. */
 struct setting {
 	struct reader *r;
 	struct model *m;
@@ -84,7 +84,8 @@ struct setting_row {
 	void (*read)(const struct setting *s);
 	const char *field; /* the key in spec or in a rule of spec.operations, or NULL */
 	enum merge_rule merge;
-	size_t flag; /* instead of a reader: the offset of a bool in struct contract_api */
+	size_t flag;	     /* instead of a reader: the offset of a bool in struct contract_api */
+	size_t traffic_flag; /* the same in struct contract_traffic */
 	/* Describes what breaks for callers if the flag is turned off, or NULL. */
 	const char *if_turned_off;
 

@@ -19,14 +19,32 @@ enum {
 	MERGING_STAGE_VERSION = 4,
 };
 
+struct contract_traffic *operation_own_traffic(struct arena *a, struct model_operation *op)
+{
+	struct contract_operation *c = &op->contract;
+
+	if (!c->own_traffic) {
+		c->own_traffic = arena_alloc(a, sizeof(*c->own_traffic));
+		*c->own_traffic = *c->traffic;
+		c->traffic = c->own_traffic;
+	}
+	return c->own_traffic;
+}
+
+struct contract_traffic *setting_traffic(const struct setting *s)
+{
+	return s->op ? operation_own_traffic(s->r->a, s->op) : &s->m->contract.traffic;
+}
+
 void setting_read(const struct setting_row *row, const struct setting *s)
 {
 	if (row->since > s->m->need.version && (s->p.is_field || str_starts(row->name, "x-apim-")))
 		stage_need_raise(&s->m->need, row->since,
 			s->p.is_field ? place_settle(s->r, s->p).path : row->name);
-	/* row->flag is the offset of a bool in the contract. */
 	if (row->flag > 0)
 		*(bool *)((char *)&s->m->contract + row->flag) = value_flag(s->r, s->p);
+	else if (row->traffic_flag > 0)
+		*(bool *)((char *)setting_traffic(s) + row->traffic_flag) = value_flag(s->r, s->p);
 	else if (row->read)
 		row->read(s);
 }

@@ -10,6 +10,13 @@
 
 #include "compiler/setting/row.h"
 
+/* Returns the operation's settings for writing. The first call copies them from the API's, which
+ * are complete before any operation is read. Read them through op->contract.traffic. */
+struct contract_traffic *operation_own_traffic(struct arena *a, struct model_operation *op);
+
+/* Returns the settings into which a reader writes: the root's, or the operation's own. */
+struct contract_traffic *setting_traffic(const struct setting *s);
+
 /* Runs the row's reader, and raises the stage version that the model needs. */
 void setting_read(const struct setting_row *row, const struct setting *s);
 

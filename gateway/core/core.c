@@ -389,6 +389,7 @@ static const char *bearer_for_backend(const struct decision *d)
 {
 	const struct span name = span_of("authorization");
 	const struct verdict *v = d->verdict;
+	const struct header_rules *rules = v->operation->traffic->request_headers;
 	const char *security;
 
 	if (d->mcp || (!d->issuer && !d->is_opaque))
@@ -399,7 +400,7 @@ static const char *bearer_for_backend(const struct decision *d)
 		return NULL;
 	if (v->endpoint->username || endpoint_has_secret_header(v->endpoint, name))
 		return NULL;
-	if (v->api->request_headers && header_rules_replace(v->api->request_headers, name))
+	if (rules && header_rules_replace(rules, name))
 		return NULL;
 	return arena_printf(d->a, "Bearer %.*s", (int)d->credentials.n, d->credentials.at);
 }
@@ -423,9 +424,9 @@ static void forward(struct decision *d)
 	if (v->endpoint->affinity)
 		v->session = affinity_value(d->a, v->endpoint->affinity, d->request, d->token);
 	verdict_set_forward(d->a, c, &d->route, d->target.query, v);
-	if (v->api->forwards_token)
+	if (v->operation->traffic->forwards_token)
 		v->bearer = bearer_for_backend(d);
-	if (v->api->preserves_host)
+	if (v->operation->traffic->preserves_host)
 		(void)decision_header(d, "host", &v->host);
 }
 
@@ -451,7 +452,7 @@ static bool caller_is_admitted(struct decision *d)
 
 	if (!caller_is_authorized(d))
 		return false;
-	if (api->request_headers || api->authorization)
+	if (d->verdict->operation->traffic->request_headers || api->authorization)
 		d->request = request_settle(d->a, d->request, d->token, d->verdict);
 	return !api->authorization || services_admit_call(d);
 }

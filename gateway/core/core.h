@@ -87,7 +87,7 @@ struct span core_redirect_links(
 	const struct core *core, struct arena *a, const struct verdict *v, struct span links);
 
 /* A Set-Cookie of that backend, with the Path that callers see. */
-struct span core_redirect_cookie(struct arena *a, const struct contract_api *api,
+struct span core_redirect_cookie(struct arena *a, const struct verdict *v,
 	const struct contract_target *t, struct span cookie);
 
 /* Keeps what a key manager said, for the next time it would be asked. Failures are not kept. */

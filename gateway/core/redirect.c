@@ -206,12 +206,12 @@ static bool path_has_prefix(struct span path, const char *prefix)
  * only if the API sends X-Forwarded-Prefix, because a backend's own paths may begin the same way.
  */
 static bool cookie_path_is_public(
-	const struct contract_api *api, struct span path, const char *backend_path)
+	const struct verdict *v, struct span path, const char *backend_path)
 {
 	/* With the base path /shop and the backend /shop/v1, Path=/shop/v1 is the backend's own. */
-	return header_rules_set(api->request_headers, "X-Forwarded-Prefix") &&
-	       path_has_prefix(path, api->base_path) &&
-	       path_has_prefix(span_of(api->base_path), backend_path);
+	return header_rules_set(verdict_traffic(v)->request_headers, "X-Forwarded-Prefix") &&
+	       path_has_prefix(path, v->api->base_path) &&
+	       path_has_prefix(span_of(v->api->base_path), backend_path);
 }
 
 /* Translates a cookie's Path attribute from the backend's path to the API's base path. A cookie
@@ -234,7 +234,7 @@ static const char *cookie_path_map(
 					     : NULL;
 }
 
-struct span core_redirect_cookie(struct arena *a, const struct contract_api *api,
+struct span core_redirect_cookie(struct arena *a, const struct verdict *v,
 	const struct contract_target *t, struct span cookie)
 {
 	struct span rest = span_from(cookie, span_before(cookie, ';').n);
@@ -247,10 +247,10 @@ struct span core_redirect_cookie(struct arena *a, const struct contract_api *api
 		if (span_is_nocase(span_trim(name), "path")) /* the last one counts */
 			path = span_trim(span_from(attribute, name.n + 1));
 	}
-	rewritten = cookie_path_map(a, path, t->path, api->base_path);
+	rewritten = cookie_path_map(a, path, t->path, v->api->base_path);
 	/* Browsers require Path=/ for cookies with the prefix __Host-. */
 	if (!rewritten || span_starts_nocase(cookie, "__Host-") ||
-		cookie_path_is_public(api, path, t->path))
+		cookie_path_is_public(v, path, t->path))
 		return cookie;
 	rest = span_from(cookie, (size_t)(path.at - cookie.at) + path.n);
 	return span_of(arena_printf(a, "%.*s%s%.*s", (int)(path.at - cookie.at), cookie.at,

@@ -118,7 +118,7 @@ struct verdict {
 	bool is_base_path;   /* the client sent only the base path, and we added the "/" */
 	bool strip_auth;     /* remove the credentials header */
 	const char *bearer;  /* the Authorization header for `forwardToken`, or NULL */
-	/* One value for each entry of api->request_headers->from_claims, or NULL. */
+	/* One value for each entry of the request headers' from_claims, or NULL. */
 	const struct span *claim_values;
 
 	struct cors cors; /* for every kind of verdict */
@@ -168,6 +168,17 @@ struct verdict {
 	bool has_wrong_header;
 	bool token_cached; /* signature was not verified again */
 };
+
+/* Returns the settings of the call's operation, or else those of its API. All of them are off for a
+ * call without an API. */
+static inline const struct contract_traffic *verdict_traffic(const struct verdict *v)
+{
+	static const struct contract_traffic none;
+
+	if (v->operation)
+		return v->operation->traffic;
+	return v->api ? &v->api->traffic : &none;
+}
 
 /* Polls for the result of a wait. Returns true if it is available in *w. Otherwise it sets *v to
  * VERDICT_WAIT and returns false. */

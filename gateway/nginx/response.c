@@ -175,12 +175,12 @@ static ngx_int_t links_rewrite(ngx_http_request_t *r, struct ctx *ctx)
 
 static ngx_int_t cookies_rewrite(ngx_http_request_t *r, struct ctx *ctx)
 {
-	if (!ctx->verdict.api->rewrites_cookie_paths)
+	if (!verdict_traffic(&ctx->verdict)->rewrites_cookie_paths)
 		return NGX_OK;
 	header_foreach (h, &r->headers_out.headers)
 		if (h->hash != 0 && header_is(h, "set-cookie"))
 			h->value = span_to_ngx(core_redirect_cookie(
-				ctx->arena, ctx->verdict.api, ctx->target, span_of_ngx(&h->value)));
+				ctx->arena, &ctx->verdict, ctx->target, span_of_ngx(&h->value)));
 	return NGX_OK;
 }
 
@@ -273,12 +273,16 @@ static ngx_int_t deprecation_add(ngx_http_request_t *r, struct ctx *ctx)
 	return response_header_add(r, "Sunset", span_of(text)) ? NGX_OK : NGX_ERROR;
 }
 
-/* Applies the API's rules for response headers. It runs after the cache and the hooks, which see
+/* Applies the rules for response headers. It runs after the cache and the hooks, which see
  * the backend's own headers. */
 static ngx_int_t header_rules_apply(ngx_http_request_t *r, struct ctx *ctx)
 {
 	const struct contract_api *api = ctx_response_api(ctx);
-	const struct header_rules *rules = api ? api->response_headers : NULL;
+	const struct contract_operation *op = ctx->verdict.operation;
+
+	if (!api)
+		return NGX_OK;
+	const struct header_rules *rules = (op ? op->traffic : &api->traffic)->response_headers;
 
 	if (!rules)
 		return NGX_OK;

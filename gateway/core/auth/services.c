@@ -126,7 +126,7 @@ static void result_add(struct decision *d, const struct contract_authorization *
 	static const struct authorization none = { .is_skipped = true };
 	struct verdict *v = d->verdict;
 	const struct authorization *earlier = v->authorization ? v->authorization : &none;
-	const struct header_rules *rules = v->api->request_headers;
+	const struct header_rules *rules = verdict_traffic(v)->request_headers;
 	const bool has_locks = rules && rules->locks_service && service_is_last(v->api, service);
 	struct authorization *sum = arena_alloc(d->a, sizeof(*sum));
 
@@ -197,7 +197,7 @@ static bool service_admits(
  * rule may still set them, for example from a token's claims. */
 static void service_skip(struct decision *d, const struct contract_authorization *service)
 {
-	const struct header_rules *rules = d->verdict->api->request_headers;
+	const struct header_rules *rules = verdict_traffic(d->verdict)->request_headers;
 	const struct contract_words *names = &service->response_headers;
 	struct authorization result = { .outcome = AUTHORIZATION_ALLOWED,
 		.is_skipped = true,

@@ -196,6 +196,15 @@ static bool tiers_finish(struct loader *l, struct tiers *list)
 	return true;
 }
 
+bool traffic_finish(struct loader *l, void *object)
+{
+	const struct contract_traffic *t = object;
+
+	l->c->compresses |= t->compresses;
+	l->c->caches_responses |= t->cache_s > 0;
+	return true;
+}
+
 bool operation_finish(struct loader *l, void *object)
 {
 	struct contract_operation *op = object;
@@ -266,8 +275,9 @@ bool api_finish(struct loader *l, void *object)
 	struct contract_api *api = object;
 
 	l->c->asks_for_certificates |= api->transport.client_cert != CLIENT_CERT_NONE;
-	l->c->compresses |= api->compresses;
-	l->c->caches_responses |= api->cache_s > 0;
+	for (size_t i = 0; i < api->n_paths; i++)
+		for (size_t k = 0; k < api->paths[i].n_operations; k++)
+			operation_inherit(api, &api->paths[i].operations[k]);
 	if (api->transport.client_cert == CLIENT_CERT_MANDATORY &&
 		api->transport.only == TRANSPORT_HTTP)
 		return field_bad(l, "mutualSsl", "https among the transports");
@@ -282,8 +292,9 @@ bool api_finish(struct loader *l, void *object)
 		if (!api->error_template)
 			return err_wrap(l->err, "errorBody");
 	}
-	return tier_finish(l, &api->tier) && tiers_finish(l, &api->rate_limits) &&
-	       paths_differ(l, api) && (!api->mcp || mcp_finish(l, api));
+	return traffic_finish(l, &api->traffic) && tier_finish(l, &api->tier) &&
+	       tiers_finish(l, &api->rate_limits) && paths_differ(l, api) &&
+	       (!api->mcp || mcp_finish(l, api));
 }
 
 /* ---- the whole ---- */
@@ -293,7 +304,8 @@ static const struct contract_api *common_api_find(const struct contract *c)
 	for (size_t i = 1; i < c->n_apis; i++)
 		if (c->apis[i].errors != c->apis[0].errors ||
 			!str_eq(c->apis[i].error_body, c->apis[0].error_body) ||
-			!header_rules_eq(c->apis[i].response_headers, c->apis[0].response_headers))
+			!header_rules_eq(c->apis[i].traffic.response_headers,
+				c->apis[0].traffic.response_headers))
 			return NULL;
 	return c->n_apis > 0 ? &c->apis[0] : NULL;
 }

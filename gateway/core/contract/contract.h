@@ -301,6 +301,20 @@ enum sign_in {
 	SIGN_IN_SKIPPED,  /* the forward service that no policy enforces is not asked */
 };
 
+/* The settings that apply once a call is routed, and that a rule may change. The compiler resolves
+ * them, so an operation has either its API's struct or a complete one of its own. */
+struct contract_traffic {
+	struct header_rules *request_headers; /* NULL if no header is changed */
+	struct header_rules *response_headers;
+	uint32_t cache_s; /* the longest time for which a response is cached; 0 turns the cache off
+			   */
+	bool compresses;
+	bool forwards_token;	  /* Authorization is reserved for the caller's verified token */
+	bool forwards_by_default; /* only a policy's default asks for that. Never written */
+	bool preserves_host;
+	bool rewrites_cookie_paths;
+};
+
 struct contract_operation {
 	enum method method;
 	const char *id; /* operationId or "<METHOD> <path>" */
@@ -358,6 +372,12 @@ struct contract_operation {
 
 	enum sign_in sign_in;
 	uint32_t ending; /* enum path_ending; 0 unless the API has forward authentication */
+
+	struct contract_traffic *own_traffic; /* NULL unless it differs from the API's */
+
+	/* What applies to a call. operation_inherit sets these members, which are never written. */
+	const struct contract_traffic *traffic;
+	struct contract_validation applied_validation;
 };
 
 static inline bool operation_checks_credentials(const struct contract_operation *op)
@@ -455,8 +475,6 @@ struct contract_api {
 	const char *auth_scheme;
 	const char *token_cookie; /* further places of a token; NULL: none */
 	const char *token_query;
-	bool forwards_token;	  /* Authorization is reserved for the caller's verified token */
-	bool forwards_by_default; /* only a policy's default asks for that. Never written */
 	struct contract_words forwarded; /* the Securities whose tokens the backend gets */
 	struct contract_transport transport;
 	struct contract_authorization *authorization; /* NULL: no service is asked */
@@ -471,22 +489,17 @@ struct contract_api {
 	bool skips_address_limit;     /* only Unauthenticated does not */
 	bool has_only_routes;	      /* the API has no document */
 	struct contract_hooks hooks;  /* of all operations */
-	uint32_t cache_s;	      /* how long answers may be kept at most; 0: not at all */
-	struct source_ranges *source_ranges;  /* NULL: every address may call */
-	struct header_rules *request_headers; /* NULL: no changes */
-	struct header_rules *response_headers;
-	struct contract_mcp *mcp; /* NULL: it has no MCP endpoint */
-	const char *cost_header;  /* in lower case; only for COST_IN_HEADER */
+	struct source_ranges *source_ranges; /* NULL: every address may call */
+	struct contract_traffic traffic;     /* also for the calls that match no operation */
+	struct contract_mcp *mcp;	     /* NULL: it has no MCP endpoint */
+	const char *cost_header;	     /* in lower case; only for COST_IN_HEADER */
 	enum cost_place cost;
 	enum error_format errors;
 	const char *error_body;		   /* a template that replaces that format, or NULL */
 	const struct json *error_template; /* the same, parsed by the loader */
-	bool compresses;
 	bool allows_encoded_slashes;
 	bool allows_encoded_semicolons;
 	bool merges_slashes;
-	bool preserves_host;
-	bool rewrites_cookie_paths;
 	struct contract_path *paths;
 	size_t n_paths;
 };
@@ -515,10 +528,16 @@ static inline struct contract_validation validation_of(
 	};
 }
 
-static inline bool read_only_is_allowed(
-	const struct contract_api *api, const struct contract_operation *op)
+/* Resolves what the operation inherits from its API, so that no call has to merge settings. */
+static inline void operation_inherit(const struct contract_api *api, struct contract_operation *op)
 {
-	return validation_of(api, op).read_only == READ_ONLY_ALLOW;
+	op->traffic = op->own_traffic ? op->own_traffic : &api->traffic;
+	op->applied_validation = validation_of(api, op);
+}
+
+static inline bool read_only_is_allowed(const struct contract_operation *op)
+{
+	return op->applied_validation.read_only == READ_ONLY_ALLOW;
 }
 
 struct contract {
@@ -531,13 +550,15 @@ struct contract {
 	size_t n_schemes;
 	struct contract_endpoint *endpoints;
 	size_t n_endpoints;
-	/* Operations refer to the next three lists, because one rule may match thousands. */
+	/* Operations refer to the next four lists, because one rule may match thousands. */
 	struct key_location *key_locations;
 	size_t n_key_locations;
 	struct source_ranges *operation_ranges;
 	size_t n_operation_ranges;
 	struct contract_example *fixed_responses;
 	size_t n_fixed_responses;
+	struct contract_traffic *operation_traffic;
+	size_t n_operation_traffic;
 	struct contract_schema *schemas; /* of bodies; see body.h */
 	size_t n_schemas;
 	struct limits limits;

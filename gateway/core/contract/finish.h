@@ -12,6 +12,7 @@ bool key_location_finish(struct loader *l, void *object);     /* check.c */
 bool scheme_finish(struct loader *l, void *object);	      /* check.c */
 bool requirement_finish(struct loader *l, void *object);      /* check.c */
 bool operation_finish(struct loader *l, void *object);	      /* check.c */
+bool traffic_finish(struct loader *l, void *object);	      /* check.c */
 bool path_finish(struct loader *l, void *object);	      /* check.c */
 bool api_finish(struct loader *l, void *object);	      /* check.c */
 bool contract_finish(struct loader *l, void *object);	      /* check.c */

@@ -17,7 +17,7 @@ const char *contract_listener_text(struct arena *a, const struct contract *c)
 	 * does not store them. */
 	for (size_t i = 0; i < c->n_apis; i++) {
 		asks_for_certificates |= c->apis[i].transport.client_cert != CLIENT_CERT_NONE;
-		caches |= c->apis[i].cache_s > 0;
+		caches |= c->apis[i].traffic.cache_s > 0;
 	}
 	return arena_printf(a,
 		"ports %u %u %u %u, HTTP/2 %s, sizes %u %u %lld, client certificates %s, cache %s",

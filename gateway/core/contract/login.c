@@ -240,13 +240,14 @@ bool api_forwards_tokens_of(const struct contract_api *api, const char *security
 	return false;
 }
 
-static bool api_has_secured_calls_to(const struct contract_api *api, size_t endpoint)
+static bool api_sends_tokens_to(const struct contract_api *api, size_t endpoint)
 {
 	for (size_t i = 0; i < api->n_paths; i++)
 		for (size_t k = 0; k < api->paths[i].n_operations; k++) {
 			const struct contract_operation *op = &api->paths[i].operations[k];
 
-			if (operation_checks_credentials(op) &&
+			if (operation_checks_credentials(op) && op->traffic->forwards_token &&
+				!op->traffic->forwards_by_default &&
 				(op->endpoint == endpoint || op->sandbox == endpoint))
 				return true;
 		}
@@ -256,8 +257,7 @@ static bool api_has_secured_calls_to(const struct contract_api *api, size_t endp
 bool endpoint_needs_token(const struct contract *c, size_t endpoint)
 {
 	for (const struct contract_api *api = c->apis; api < c->apis + c->n_apis; api++)
-		if (api->forwarded.n > 0 && !api->forwards_by_default &&
-			api_has_secured_calls_to(api, endpoint))
+		if (api->forwarded.n > 0 && api_sends_tokens_to(api, endpoint))
 			return true;
 	return false;
 }

@@ -186,7 +186,7 @@ static bool body_limit_is_stricter(int64_t theirs, int64_t ours)
 
 static bool validation_is_enforced(struct api_operation o)
 {
-	const enum validation_level level = validation_of(o.api, o.operation).requests;
+	const enum validation_level level = o.operation->applied_validation.requests;
 
 	/* Invalid parameters are refused only at the level `enforce`. An invalid body may also be
 	 * refused at the default level, if the operation has rules for it in `request`. */

@@ -17,7 +17,7 @@ struct settled {
 
 static size_t supplied_count(const struct verdict *v)
 {
-	const struct header_rules *rules = v->api->request_headers;
+	const struct header_rules *rules = verdict_traffic(v)->request_headers;
 
 	return (v->authorization ? v->authorization->n_headers : 0) +
 	       (rules ? rules->n_set + rules->n_from_claims : 0);
@@ -32,7 +32,7 @@ static struct pair pair_unless_empty(struct span name, struct span value)
  * override those of rules. */
 static struct pair supplied_at(const struct verdict *v, size_t i)
 {
-	const struct header_rules *rules = v->api->request_headers;
+	const struct header_rules *rules = verdict_traffic(v)->request_headers;
 	const struct authorization *service = v->authorization;
 
 	if (service && i < service->n_headers)
@@ -64,7 +64,7 @@ bool header_is_supplied(const struct verdict *v, struct span name, struct span *
 
 const char *header_claim(const struct verdict *v, struct span name)
 {
-	const struct header_rules *rules = v->api->request_headers;
+	const struct header_rules *rules = verdict_traffic(v)->request_headers;
 	const size_t i = supplied_find(v, name);
 	/* The headers from claims are the last of the supplied headers. */
 	const size_t first = supplied_count(v) - (rules ? rules->n_from_claims : 0);
@@ -118,7 +118,7 @@ static bool settled_poll(void *arg, struct wait *w)
 const struct core_request *request_settle(
 	struct arena *a, const struct core_request *r, const struct token *t, struct verdict *v)
 {
-	const struct header_rules *rules = v->api->request_headers;
+	const struct header_rules *rules = verdict_traffic(v)->request_headers;
 	struct settled *s = arena_alloc(a, sizeof(*s));
 
 	if (rules && rules->n_from_claims > 0)

@@ -215,7 +215,7 @@ static bool name_is_taken(const struct encoder *e, struct span name)
 			name_may_mean(name, span_of(other->name), &keys))
 			return true;
 	}
-	return mcp_parameter_is_reserved(e->contract, e->api, in, name);
+	return mcp_parameter_is_reserved(e->contract, e->api, e->tool->operation, in, name);
 }
 
 /* Appends name=1&name=2 for a list, and name[key]=1 for an object. */

@@ -91,8 +91,8 @@ static bool service_uses_header(const struct contract_authorization *service, st
 
 /* Returns whether the gateway sets, removes or relies on the header. That includes the headers that
  * it exchanges with an authorization service. */
-static bool header_is_reserved(
-	const struct contract *c, const struct contract_api *api, struct span name)
+static bool header_is_reserved(const struct contract *c, const struct contract_api *api,
+	const struct header_rules *rules, struct span name)
 {
 	static const char *const names[] = { "accept", "accept-encoding", "authorization",
 		"content-type", "cookie", "origin", "range", "traceparent", "tracestate" };
@@ -106,11 +106,11 @@ static bool header_is_reserved(
 	return !header_name_is_usual(name) || span_starts_nocase(name, "mcp-") ||
 	       header_is_denied(name, HEADER_BY_CLIENT | HEADER_BY_HOOK) ||
 	       header_is(name, api->auth_header) || header_is(name, c->jwt_header) ||
-	       (api->request_headers && header_has_rule(api->request_headers, name));
+	       (rules && header_has_rule(rules, name));
 }
 
 bool mcp_parameter_is_reserved(const struct contract *c, const struct contract_api *api,
-	enum parameter_in in, struct span name)
+	const struct contract_operation *op, enum parameter_in in, struct span name)
 {
 	const char *token_name = in == PARAMETER_IN_QUERY ? api->token_query : api->token_cookie;
 	struct key_location k;
@@ -125,7 +125,7 @@ bool mcp_parameter_is_reserved(const struct contract *c, const struct contract_a
 			name_may_mean(name, span_of(k.name), &keys))
 			return true;
 	if (in == PARAMETER_IN_HEADER)
-		return header_is_reserved(c, api, name);
+		return header_is_reserved(c, api, op->traffic->request_headers, name);
 	return token_name && name_may_mean(name, span_of(token_name), &keys);
 }
 
@@ -193,7 +193,7 @@ static bool tool_finish(struct loader *l, const struct contract_api *api, const 
 	for (size_t i = 0; i < t->n_arguments; i++) {
 		const struct mcp_argument *arg = &t->arguments[i];
 
-		if (mcp_parameter_is_reserved(l->c, api, arg->in, span_of(arg->name)))
+		if (mcp_parameter_is_reserved(l->c, api, t->operation, arg->in, span_of(arg->name)))
 			return field_bad(l, "arguments", "no credential and no reserved header");
 		/* Form fields and bodies need a Content-Type. */
 		if (arg->in >= PARAMETER_IN_FORM && !t->body_type)

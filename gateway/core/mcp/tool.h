@@ -82,7 +82,7 @@ const struct mcp_tool *mcp_tool_find(const struct contract_mcp *mcp, struct span
 /* Returns whether a parameter name is reserved for a credential, HTTP, MCP or the gateway. No
  * argument may set such a parameter. */
 bool mcp_parameter_is_reserved(const struct contract *c, const struct contract_api *api,
-	enum parameter_in in, struct span name);
+	const struct contract_operation *op, enum parameter_in in, struct span name);
 
 /* Checks the API's tools and links them to its operations. The loader calls it after reading the
  * API's paths. */

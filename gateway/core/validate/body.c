@@ -95,7 +95,7 @@ static struct body_check check_of_type(
 
 static enum validation_level request_level(const struct verdict *v)
 {
-	return validation_of(v->api, v->operation).requests;
+	return v->operation->applied_validation.requests;
 }
 
 static size_t header_get(const struct core_request *r, const char *name, struct span *ret)
@@ -133,7 +133,7 @@ static struct body_check request_check(
 	if (header_get(r, "content-type", &type) == 1)
 		check = check_of_type(c, v->operation->request, type);
 	check.level = request_level(v);
-	check.allows_read_only = read_only_is_allowed(v->api, v->operation);
+	check.allows_read_only = read_only_is_allowed(v->operation);
 	/* Released gateways did not validate forms. */
 	if (check.schema && check.format != MEDIA_JSON && check.level == VALIDATION_COMPATIBLE)
 		check.level = VALIDATION_REPORT;
@@ -334,7 +334,7 @@ struct body_check body_response_check(
 	if (check.format != MEDIA_JSON)
 		check.schema = NULL;
 	check.max_bytes = check_max_bytes(op, &check);
-	check.level = validation_of(v->api, op).responses;
+	check.level = op->applied_validation.responses;
 	check.is_response = true;
 	return check;
 }

@@ -355,7 +355,7 @@ static struct violations variants_validate(struct attempt *t, const struct contr
 static struct violations parameters_validate(const struct decision *decision)
 {
 	struct verdict *v = decision->verdict;
-	const bool allows_read_only = read_only_is_allowed(v->api, v->operation);
+	const bool allows_read_only = read_only_is_allowed(v->operation);
 	struct attempt t = { .decision = decision,
 		.decoder = { .a = decision->a,
 			.steps = MAX_STEPS,
@@ -363,7 +363,7 @@ static struct violations parameters_validate(const struct decision *decision)
 			.allows_read_only = allows_read_only } };
 	const struct violations found = variants_validate(&t, v->operation);
 
-	if (validation_of(v->api, v->operation).requests != VALIDATION_ENFORCE)
+	if (v->operation->applied_validation.requests != VALIDATION_ENFORCE)
 		v->repeated_lists = t.repeated_lists;
 	t.is_greedy = true;
 	if (found.n > 0 && t.has_shared_segment && variants_validate(&t, v->operation).n == 0)
@@ -378,7 +378,7 @@ bool parameters_are_admitted(struct decision *decision)
 
 	if (found.n == 0)
 		return true;
-	if (validation_of(v->api, v->operation).requests != VALIDATION_ENFORCE) {
+	if (v->operation->applied_validation.requests != VALIDATION_ENFORCE) {
 		violations_add_all(decision->a, &v->violations, &found);
 		v->is_only_reported = v->refusal == REFUSAL_NONE;
 		return true;

@@ -112,7 +112,7 @@ static const char *forwarded_header_text(
 	const struct ctx *ctx, const struct wait *w, const char *name)
 {
 	const struct verdict *v = &ctx->verdict;
-	const struct header_rules *rules = v->api->request_headers;
+	const struct header_rules *rules = verdict_traffic(v)->request_headers;
 	struct span value;
 	const bool is_removed = rules && header_rules_replace(rules, span_of(name)) &&
 				!header_is_supplied(v, span_of(name), &value);

@@ -94,7 +94,7 @@ static bool response_has_digest(const ngx_http_request_t *r)
  * the response that it confirms. */
 static bool response_is_compressible(const ngx_http_request_t *r, const struct ctx *ctx)
 {
-	if (!ctx->verdict.api || !ctx->verdict.api->compresses || ctx->is_grpc)
+	if (!verdict_traffic(&ctx->verdict)->compresses || ctx->is_grpc)
 		return false;
 	return (r->headers_out.status == NGX_HTTP_NOT_MODIFIED ||
 		       media_type_is_compressible(span_of_ngx(&r->headers_out.content_type))) &&

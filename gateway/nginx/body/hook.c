@@ -220,7 +220,7 @@ static void locked_headers_keep(const struct header_rules *rules, struct hook_ch
 static bool change_request(
 	ngx_http_request_t *r, const struct apim *m, struct ctx *ctx, struct hook_changes *c)
 {
-	locked_headers_keep(ctx->verdict.api->request_headers, c);
+	locked_headers_keep(verdict_traffic(&ctx->verdict)->request_headers, c);
 	change_query(ctx, c);
 	if (m->contract->caches_responses)
 		ctx->hooked = digits_of(ctx->arena, c);

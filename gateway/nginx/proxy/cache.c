@@ -81,7 +81,8 @@ bool cache_has(const struct ctx *ctx)
 {
 	const ngx_http_request_t *r = ctx->request;
 
-	return ctx->verdict.api->cache_s > 0 && (r->method & (NGX_HTTP_GET | NGX_HTTP_HEAD)) &&
+	return verdict_traffic(&ctx->verdict)->cache_s > 0 &&
+	       (r->method & (NGX_HTTP_GET | NGX_HTTP_HEAD)) &&
 	       r->headers_in.content_length_n <= 0 && !r->headers_in.chunked &&
 	       !ctx->is_websocket && !ctx->is_grpc && !ctx->verdict.when &&
 	       !range_has_unknown_unit(request_header(r, "range")) &&
@@ -165,7 +166,8 @@ static struct span key_build(const struct apim *m, const struct ctx *ctx)
 		if (parts[i].n > 0)
 			str_addn(&key, parts[i].at, parts[i].n);
 	}
-	for (size_t i = 0; v->claim_values && i < v->api->request_headers->n_from_claims; i++)
+	for (size_t i = 0;
+		v->claim_values && i < verdict_traffic(v)->request_headers->n_from_claims; i++)
 		str_addf(&key, "\r%.*s", (int)v->claim_values[i].n, v->claim_values[i].at);
 	if (v->has_caller && v->operation->identifies_callers)
 		str_add(&key, "\ridentified"); /* never the response for a guest */
@@ -195,7 +197,7 @@ void cache_changed(struct apim *m, const struct ctx *ctx, ngx_uint_t status)
 
 	/* If nginx has refused the request itself, the verdict is empty. */
 	if (zone_of(m) && ctx && ctx->verdict.operation && ctx->verdict.kind == VERDICT_FORWARD &&
-		ctx->verdict.api->cache_s > 0 && !(ctx->request->method & safe) &&
+		m->contract->caches_responses && !(ctx->request->method & safe) &&
 		ctx->verdict.operation->method != METHOD_QUERY && status < NGX_HTTP_BAD_REQUEST)
 		(void)ngx_atomic_fetch_add(slot_of(m, ctx), 1);
 }
@@ -334,7 +336,7 @@ static void limit(ngx_http_request_t *r, const struct ctx *ctx)
 			       variant_select(r, ctx->arena);
 
 	compat_cache_restrict(r, may_store, age_of(response_header(r, "age")),
-		ngx_time() + (time_t)ctx->verdict.api->cache_s);
+		ngx_time() + (time_t)verdict_traffic(&ctx->verdict)->cache_s);
 }
 
 /* For a response that it might store, nginx replaces Accept-Ranges, whatever its value, by its own

@@ -22,7 +22,7 @@ static bool response_is_inspected(const struct verdict *v)
  * only a token that it has verified. */
 static bool authorization_is_reserved(const struct verdict *v)
 {
-	return v->api && v->api->forwards_token && v->operation &&
+	return v->operation && v->operation->traffic->forwards_token &&
 	       operation_checks_credentials(v->operation);
 }
 
@@ -39,7 +39,7 @@ static bool header_hinders_inspection(const struct verdict *v, struct span name)
  * Accept-Encoding would allow any coding (RFC 9110, 12.5.3). */
 static bool identity_coding_add(ngx_list_t *list, const struct verdict *v)
 {
-	const struct header_rules *rules = v->api->request_headers;
+	const struct header_rules *rules = verdict_traffic(v)->request_headers;
 
 	return (rules && header_rules_replace(rules, span_of("accept-encoding"))) ||
 	       header_push(list, "Accept-Encoding", span_of("identity"));
@@ -50,12 +50,12 @@ static bool header_goes_to_backend(
 {
 	const struct span name = span_of_ngx(&h->key);
 	const struct verdict *v = &ctx->verdict;
+	const struct header_rules *rules = verdict_traffic(v)->request_headers;
 
 	if (v->strip_auth &&
 		(header_name_is(name, v->api->auth_header) || header_name_is_api_key(name, m)))
 		return false;
-	if (v->api && v->api->request_headers &&
-		header_rules_replace(v->api->request_headers, name))
+	if (rules && header_rules_replace(rules, name))
 		return false;
 	if (header_name_is(name, "authorization") && authorization_is_reserved(v))
 		return false;
@@ -92,7 +92,7 @@ static bool header_is_kept(const void *arg, ngx_table_elt_t *h)
 
 static bool header_rules_add(ngx_list_t *list, const struct verdict *v)
 {
-	const struct header_rules *rules = v->api ? v->api->request_headers : NULL;
+	const struct header_rules *rules = verdict_traffic(v)->request_headers;
 
 	for (size_t i = 0; rules && i < rules->n_set; i++)
 		if (!header_push(list, rules->set[i].name, span_of(rules->set[i].value)))

@@ -186,7 +186,7 @@ static void a_header_is_one_key_in_all_rules_and_spellings(void **state)
 		"{p: {defaults: {headers: {request: {remove: [x-mine, Via]}}},"
 		" overrides: {headers: {request: {set: {X-Team: a, X-Tier: b}, fromClaims: {X-User: sub}, remove: [x-debug]}}}}}");
 
-	assert_string_equal(rules_text(*state, r.contract->apis[0].request_headers),
+	assert_string_equal(rules_text(*state, r.contract->apis[0].traffic.request_headers),
 		"X-Mine=own X-Team=a X-Tier=b X-Version=1.10 X-User<sub -Via -Cookie -x-debug ");
 }
 
@@ -212,7 +212,7 @@ static void cors_merges_with_the_extension_and_no_header_rule_undoes_it(void **s
 
 	assert_string_equal(r.contract->apis[0].cors->origins.at[0], "https://a.example");
 	assert_string_equal(r.contract->apis[0].cors->headers.at[0], "X-Mine");
-	assert_string_equal(rules_text(a, r.contract->apis[0].response_headers), "X-A=b ");
+	assert_string_equal(rules_text(a, r.contract->apis[0].traffic.response_headers), "X-A=b ");
 	assert_null(
 		governed(a, off, NULL, arena_printf(a, policy, "defaults")).contract->apis[0].cors);
 	assert_non_null(governed(a, off, NULL, arena_printf(a, policy, "overrides"))
@@ -296,7 +296,7 @@ static void a_hook_needs_the_policy_although_the_rules_agree(void **state)
 	const struct header_rules *rules = governed(
 		*state, "paths: {/a: {get: {x-apim-request-hook: return}}}", fields, policy)
 						   .contract->apis[0]
-						   .request_headers;
+						   .traffic.request_headers;
 
 	assert_true(header_rules_lock(rules, "x_team"));
 	assert_false(header_rules_lock(rules, "X-Mine"));
@@ -311,11 +311,11 @@ static void only_the_policys_own_service_may_set_its_headers(void **state)
 	assert_true(governed(
 		*state, text, NULL, "{p: {overrides: {headers: {request: {remove: [X-Role]}}}}}")
 			    .contract->apis[0]
-			    .request_headers->locks_service);
+			    .traffic.request_headers->locks_service);
 	assert_false(governed(*state, text, NULL,
 		"{p: {overrides: {authorization: {url: 'http://opa'}, headers: {request: {remove: [X-Role]}}}}}")
 			     .contract->apis[0]
-			     .request_headers->locks_service);
+			     .traffic.request_headers->locks_service);
 }
 
 static void a_pattern_selects_namespaces(void **state)

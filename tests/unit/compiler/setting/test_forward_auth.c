@@ -35,7 +35,7 @@ static const struct json *value_make(struct arena *a, unsigned int i)
 /* Checks that the backend loses no protection with a source that is displaced. */
 static void displaced_check(const struct model *m, const struct json *const v[SOURCES])
 {
-	const struct header_rules *rules = m->contract.request_headers;
+	const struct header_rules *rules = m->contract.traffic.request_headers;
 	const struct model_path *path = m->paths.at[0];
 	const struct model_operation *op = path->operations.at[0];
 	const struct json *by_default = v[1] ? v[1] : v[0];

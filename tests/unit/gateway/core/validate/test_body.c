@@ -249,6 +249,8 @@ static void the_level_decides_which_violations_refuse_a_request(void **state UNU
 		struct verdict v;
 
 		contract->apis->validation.requests = levels[i];
+		for (size_t k = 0; k < contract->apis->n_paths; k++)
+			operation_inherit(contract->apis, contract->apis->paths[k].operations);
 		v = admit(json, "{\"n\":1,\"mail\":\"x\"}");
 		assert_int_equal(v.status, levels[i] == VALIDATION_ENFORCE ? 400 : 0);
 		assert_int_equal(v.is_only_reported, v.status == 0);
