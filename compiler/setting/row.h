@@ -89,6 +89,15 @@ struct setting_row {
 	/* Describes what breaks for callers if the flag is turned off, or NULL. */
 	const char *if_turned_off;
 
+	/* ---- why a level is missing ---- */
+
+	/* Each text continues "because". A row without a field has no_field, and any other row has
+	 * a text for each level that its field lacks. */
+	const char *not_in_api;
+	const char *not_in_rule;
+	const char *not_in_policy;
+	const char *no_field;
+
 	/* ---- merging ---- */
 
 	/* Returns the part of the weak value that is merged with the strong one, or NULL. */

@@ -78,6 +78,26 @@ static void the_crd_of_policies_has_the_schemas_of_the_api(void **state)
 	golden_file(*state, path, s.ptr);
 }
 
+static void a_row_gives_the_reason_for_each_level_that_it_lacks(void **state)
+{
+	const struct json *spec = spec_properties(*state);
+
+	rows_foreach(row)
+	{
+		const bool has_field = row->field != NULL;
+		const bool is_in_api = has_field && json_get(spec, row->field);
+		const bool is_in_rule = has_field && row->levels & 1U << EXTENSION_AT_OPERATION;
+		const bool is_in_policy = row->levels & SETTING_IN_POLICY;
+
+		if ((row->no_field != NULL) == has_field ||
+			(row->not_in_api != NULL) != (has_field && !is_in_api) ||
+			(row->not_in_rule != NULL) != (has_field && !is_in_rule) ||
+			(row->not_in_policy != NULL) != (has_field && !is_in_policy))
+			fail_msg("%s needs a reason for each level that it lacks, and for no other",
+				row->name);
+	}
+}
+
 /* ---- the manual ---- */
 
 static void values_add(struct str *s, const struct json *schema)
@@ -289,6 +309,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		WITH_ARENA(the_crd_of_policies_has_the_schemas_of_the_api),
+		WITH_ARENA(a_row_gives_the_reason_for_each_level_that_it_lacks),
 		WITH_ARENA(the_manual_has_each_setting),
 		WITH_ARENA(the_crd_has_the_bounds_of_the_readers),
 	};
