@@ -321,8 +321,8 @@ spec:
                 operations:
                   type: array
                   description: >-
-                    Rules for individual operations. All matching rules apply in order. If two rules have the same setting, the
-                    later one wins.
+                    Rules for individual operations. All matching rules apply in order. A setting in a rule takes precedence over
+                    the API's, and over that of an earlier rule.
                   maxItems: 256
                   items:
                     type: object
@@ -365,9 +365,22 @@ spec:
                         additionalProperties: {type: array, minItems: 1, items: {x-kubernetes-preserve-unknown-fields: true}}
                       rateLimits: {type: array, maxItems: 4, items: {type: string}, description: RateLimitings that apply in addition to the API's limits. Each operation is counted separately.}
                       hidden: {type: boolean, description: "Hide the operation. Calls to it get 404, and the portal does not show it."}
+                      backendPath: {type: string, maxLength: 4096, description: "The operation's path below the backend's URL, such as /orders/by-customer/{id}. The rule must match one operation. Defaults to the caller's path."}
+                      tool:
+                        type: object
+                        description: >-
+                          Configures the operation as an MCP tool (see spec.mcp). A rule that matches tag:NAME or * can only
+                          disable tools.
+                        properties:
+                          enabled: {type: boolean, description: "Whether the operation is a tool. Defaults to true for GET, and to false for other methods."}
+                          name: {type: string, pattern: "^[A-Za-z0-9_.-]{1,128}$", description: The name of the tool. Defaults to the operationId.}
+                          description: {type: string, description: The description of the tool. Defaults to the operation's summary and description.}
+                      # make golden-update copies the other settings from the API's fields.
                       backends:
                         type: array
-                        description: The backends of the matching operations, which replace those of the API and of the documents.
+                        description: >-
+                          The backends that receive the calls, in proportion to their weights. They replace all production backends in
+                          the documents.
                         minItems: 1
                         maxItems: 32
                         items:
@@ -385,26 +398,18 @@ spec:
                               properties:
                                 header: {type: string, description: "The name of the header, such as X-Canary."}
                                 value: {type: string, description: "The exact value that the header must have. By default, any value matches."}
-                      backendPath: {type: string, maxLength: 4096, description: "The operation's path below the backend's URL, such as /orders/by-customer/{id}. The rule must match one operation. Defaults to the caller's path."}
-                      timeoutSeconds: {type: integer, minimum: 1, maximum: 86400, description: Overrides the API's value for the matching operations.}
-                      retries: {type: integer, minimum: 0, maximum: 10, description: Overrides the API's value for the matching operations.}
-                      maxBodySize: {x-kubernetes-int-or-string: true, description: Overrides the API's value for the matching operations.}
+                      timeoutSeconds: {type: integer, minimum: 1, maximum: 86400, description: How many seconds the gateway waits for the backend between two reads or writes.}
+                      retries: {type: integer, minimum: 0, maximum: 10, description: How many times the gateway retries a failed call to the backend.}
+                      maxBodySize: {x-kubernetes-int-or-string: true, description: "The maximum size of a request body, in bytes or as a quantity such as 10Mi."}
                       validation:
                         type: object
-                        description: Overrides individual fields of spec.validation for the matching operations.
-                        properties:
-                          requests: {type: string, enum: [none, report, enforce], description: Defaults to the value in spec.validation.}
-                          responses: {type: string, enum: [none, report, enforce], description: Defaults to the value in spec.validation.}
-                          readOnly: {type: string, enum: [refuse, allow], description: Defaults to the value in spec.validation.}
-                      tool:
-                        type: object
                         description: >-
-                          Configures the operation as an MCP tool (see spec.mcp). A rule that matches tag:NAME or * can only
-                          disable tools.
+                          Validates calls against the documents' schemas. In report mode, a violation is logged and counted, but the
+                          call is allowed.
                         properties:
-                          enabled: {type: boolean, description: "Whether the operation is a tool. Defaults to true for GET, and to false for other methods."}
-                          name: {type: string, pattern: "^[A-Za-z0-9_.-]{1,128}$", description: The name of the tool. Defaults to the operationId.}
-                          description: {type: string, description: The description of the tool. Defaults to the operation's summary and description.}
+                          requests: {type: string, enum: [none, report, enforce], description: The validation mode. The default comes from the operator's configuration.}
+                          responses: {type: string, enum: [none, report, enforce], description: The validation mode. The default comes from the operator's configuration.}
+                          readOnly: {type: string, enum: [refuse, allow], description: Whether a request may contain read-only properties. Defaults to refuse.}
                 interceptorConfName:
                   type: string
                   description: A legacy field that names a ConfigMap with Ballerina interceptors. Not supported.

@@ -12,9 +12,12 @@
 
 #define API_CRD "deploy/crds/apis.yaml"
 #define TABLE_MARK "<!-- make golden-update writes the table of: "
+#define COPY_MARK "# make golden-update copies the other settings from "
 
 enum {
 	SPEC_INDENT = 16,
+	POLICY_INDENT = 20,
+	RULE_INDENT = 22,
 	MANY = 20000, /* more entries than any list may have */
 };
 
@@ -51,17 +54,66 @@ static struct str head_of(struct arena *a, const char *path, const char *mark)
 	return s;
 }
 
-static void schema_copy(struct str *to, const char *crd, const char *field)
-{
-	const char *line = strstr(crd, arena_printf(to->arena, "\n%*s%s:", SPEC_INDENT, "", field));
+/* ---- the generated schemas ---- */
 
-	assert_non_null(line);
+/* Returns the key of a property in the text of a schema, or NULL if there is none. */
+static const char *property_find(struct arena *a, const char *text, int indent, const char *name)
+{
+	return strstr(text, arena_printf(a, "\n%*s%s:", indent, "", name));
+}
+
+/* Copies a property from the text of a schema, and moves it from one indentation to another. */
+static void property_copy(
+	struct str *to, int to_indent, const char *text, int indent, const char *name)
+{
+	const char *line = property_find(to->arena, text, indent, name);
+
+	if (!line)
+		fail_msg(API_CRD " lacks the schema of %s", name);
 	do {
 		const int n = (int)strcspn(++line, "\n");
 
-		str_addf(to, "    %.*s\n", n, line);
+		str_addf(to, "%*s%.*s\n", to_indent - indent, "", n, line);
 		line += n;
-	} while (strspn(line + 1, " ") > SPEC_INDENT);
+	} while ((int)strspn(line + 1, " ") > indent);
+}
+
+/* Returns the first line from here on that is no longer among the properties of a list's items. */
+static const char *items_skip(const char *line)
+{
+	while (strspn(line, " ") >= RULE_INDENT)
+		line = strchr(line, '\n') + 1;
+	return line;
+}
+
+/* Returns the CRD with a list of `spec` whose items have all settings of a rule. The properties
+ * above COPY_MARK are written by hand. The others are copied from `source`, where they have the
+ * given indentation. */
+static const char *items_generate(
+	struct arena *a, const char *crd, const char *list, const char *source, int indent)
+{
+	const char *begin = property_find(a, crd, SPEC_INDENT, list);
+	const char *generated = strchr(strstr(begin, COPY_MARK), '\n') + 1;
+	const char *by_hand = arena_dupn(a, begin, (size_t)(generated - begin));
+	struct str s;
+
+	str_init(&s, a, JSON_MAX_TEXT);
+	str_addn(&s, crd, (size_t)(generated - crd));
+	rows_foreach(row)
+	{
+		if (row->field && row->levels & 1U << EXTENSION_AT_OPERATION &&
+			!property_find(a, by_hand, RULE_INDENT, row->field))
+			property_copy(&s, RULE_INDENT, source, indent, row->field);
+	}
+	str_add(&s, items_skip(generated));
+	return s.ptr;
+}
+
+static void a_rule_has_the_schemas_of_the_api(void **state)
+{
+	const char *crd = test_file(*state, API_CRD, NULL);
+
+	golden_file(*state, API_CRD, items_generate(*state, crd, "operations", crd, SPEC_INDENT));
 }
 
 static void the_crd_of_policies_has_the_schemas_of_the_api(void **state)
@@ -72,7 +124,8 @@ static void the_crd_of_policies_has_the_schemas_of_the_api(void **state)
 	rows_foreach(row)
 	{
 		if (row->levels & SETTING_IN_POLICY)
-			schema_copy(&s, test_file(*state, API_CRD, NULL), row->field);
+			property_copy(&s, POLICY_INDENT, test_file(*state, API_CRD, NULL),
+				SPEC_INDENT, row->field);
 	}
 	str_add(&s, strstr(test_file(*state, path, NULL), "                overrides:"));
 	golden_file(*state, path, s.ptr);
@@ -117,10 +170,16 @@ static void values_add(struct str *s, const struct json *schema)
 		str_addf(s, " of %d to %d", (int)json_get_int(schema, "minItems", 0), (int)most);
 }
 
-static void members_add(struct str *s, const char *path, const struct json *schema)
+/* Adds a row for a field and for each of its members. A copy of one of the API's fields, which are
+ * in `spec`, gets none, because that field has its own table. */
+static void members_add(
+	struct str *s, const char *path, const struct json *schema, const struct json *spec)
 {
+	const struct json *original = json_get(spec, json_key(schema));
 	const struct json *items = json_get(schema, "items");
 
+	if (original != schema && json_equal(original, schema))
+		return;
 	str_addf(s, "| `%s` | ", path);
 	values_add(s, schema);
 	str_add(s, " | ");
@@ -131,7 +190,7 @@ static void members_add(struct str *s, const char *path, const struct json *sche
 		members_add(s,
 			arena_printf(
 				s->arena, "%s%s.%s", path, items ? "[]" : "", json_key(member)),
-			member);
+			member, spec);
 }
 
 /* Returns the anchor of the last heading in a text. */
@@ -170,7 +229,7 @@ static void page_tables_write(
 				fail_msg("%s: %s is unknown, or already has a table", path, field);
 			json_set_str(a, homes, field,
 				arena_printf(a, "%s#%s", page, last_anchor(a, s.ptr)));
-			members_add(&s, field, json_get(spec, field));
+			members_add(&s, field, json_get(spec, field), spec);
 		}
 		rest = end + strspn(end, "\n");
 		while (*rest == '|') {
@@ -308,6 +367,7 @@ static void the_crd_has_the_bounds_of_the_readers(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		WITH_ARENA(a_rule_has_the_schemas_of_the_api),
 		WITH_ARENA(the_crd_of_policies_has_the_schemas_of_the_api),
 		WITH_ARENA(a_row_gives_the_reason_for_each_level_that_it_lacks),
 		WITH_ARENA(the_manual_has_each_setting),
