@@ -203,6 +203,21 @@ application=$kiosk api_key >/dev/null
 sign_in sam sam
 publisher=$(rest_token sam apim:api_publish) publish POST "/api/am/publisher/v1/subscriptions/block-subscription?subscriptionId=$blocked" '{}' | grep BLOCKED
 
+# ---- a key that is spared when its application leaves one of two APIs ----
+
+mover=$(store applications '{"name": "mover"}' | jq -er .applicationId)
+left=$(office=$mover subscribe "$(api_id Stock)")
+office=$mover subscribe "$api"
+application=$mover api_key >/dev/null
+ask DELETE "/api/am/store/v1/subscriptions/$left" -H "Authorization: Bearer $rest"
+ask GET "/api/portal/v1/applications/$mover" -H "Authorization: Bearer $rest" | jq -e '.keys | length == 1'
+
+# ---- a deleted application, whose mark is all that is left of it ----
+
+gone=$(store applications '{"name": "gone"}' | jq -er .applicationId)
+office=$gone subscribe "$api"
+ask DELETE "/api/am/store/v1/applications/$gone" -H "Authorization: Bearer $rest"
+
 # ---- usage ----
 
 as_user() { nats --no-context -s "nats://$bus" --user "$1" --password "$2" --inbox-prefix "_INBOX.$1" request --raw "${@:3}"; }
@@ -264,6 +279,7 @@ dialogs() {
 	dialog "a token from before the join" fromjson POST /oauth2/introspect "$(basic "$office_client")" "token=$early_token"
 	dialog "a token from after the join" fromjson POST /oauth2/introspect "$(basic "$office_client")" "token=$office_token"
 	dialog "the key that is left" fromjson GET "/api/portal/v1/applications/$kiosk" "Bearer $rest"
+	dialog "a spared key" fromjson GET "/api/portal/v1/applications/$mover" "Bearer $rest"
 	dialog "usage" fromjson GET "$usage" "Bearer $rest"
 	dialog "usage by client" fromjson GET "/api/portal/v1/apis/$api/clients" "Bearer $publisher"
 	dialog "the month's bill" fromjson GET "/api/portal/v1/usage/$(date -u +%Y-%m)" "Bearer $publisher"
@@ -289,7 +305,7 @@ objects() {
 }
 jq -n --arg url "$portal" --argjson objects "$(objects)" --argjson totals "$(totals)" --argjson dialogs "$(dialogs | jq -s .)" \
 	--argjson records "$({ records TOTALS && records BILLS; } | jq -s 'select(any(.subject | startswith("bills.")))')" \
-	'{now: (now | floor), $url, $objects, $totals, $records, $dialogs}' >"$out/portal.json"
+	--argjson firstDay "$(date -u -d '3 days ago 00:00' +%s)" '{now: (now | floor), $firstDay, $url, $objects, $totals, $records, $dialogs}' >"$out/portal.json"
 
 # shellcheck source=tests/released/record_quotas.sh
 . tests/released/record_quotas.sh

@@ -66,3 +66,33 @@ spec:
   errorBody: '{"error": {"message": "$detail", "code": "$code"}}'
   authorization: {url: "http://sign-in/oauth2/auth", protocol: forward, headers: [Cookie]}
   operations: [{match: GET /offers, signIn: true}]
+---
+apiVersion: wso2.com/v1alpha1
+kind: API
+metadata: {name: exchange, namespace: market}
+spec:
+  definition: {configmapName: exchange-openapi}
+  basePath: /exchange
+  security: [default-security-jwt]
+  # These settings need a stage of version 8.
+  backends: [{url: "http://exchange-1:8080"}, {url: "http://exchange-2:8080"}]
+  retries: 1
+  retryOn: [503]
+  circuitBreaker: {failurePercent: 40, seconds: 5}
+  sessionAffinity: {cookie: route}
+  mergeSlashes: true
+  operations:
+    - {match: GET /offers, security: [traders], backends: [{url: "http://offers:8080"}]}
+    - {match: GET /rates, respond: {status: 308, headers: {Location: /exchange/offers}}}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: exchange-openapi, namespace: market}
+data:
+  openapi.yaml: |
+    openapi: 3.0.3
+    info: {title: Exchange, version: v1}
+    paths:
+      /offers: {get: {responses: {"200": {description: fine}}}}
+      /orders: {get: {responses: {"200": {description: fine}}}}
+      /rates: {get: {responses: {"200": {description: fine}}}}

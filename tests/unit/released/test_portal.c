@@ -101,6 +101,7 @@ static void totals_read(void *self, struct arena *a, struct txn_totals *wanted)
 	const struct replay *r = self;
 
 	stored_bills_read(bills_convert(r, a), a, wanted);
+	wanted->first_day_s = json_get_int(r->file, "firstDay", 0);
 	json_foreach (total, json_get(r->file, "totals")) {
 		const char *subject = arena_printf(a, "totals.%s.%s.day",
 			json_get_str(total, "api"), json_get_str(total, "application"));
