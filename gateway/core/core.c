@@ -150,6 +150,16 @@ static bool api_admits_source(const struct contract_api *api, const struct core_
 	return !api->source_ranges || source_ranges_admit(api->source_ranges, r->client);
 }
 
+/* The API's `cors` decides about these, not an operation of the document: browsers send no
+ * credentials with them. */
+static bool is_preflight(const struct decision *d)
+{
+	struct span value;
+
+	return d->request->method == METHOD_OPTIONS && d->route.api->cors &&
+	       decision_header(d, "access-control-request-method", &value) > 0;
+}
+
 static bool target_is_clear(struct decision *d)
 {
 	const char *why, *remedy;
@@ -164,6 +174,9 @@ static bool target_is_clear(struct decision *d)
 			route_merge_slashes(
 				d->a, d->core->routes, d->core->is_member, &d->target, &d->route);
 		d->verdict->routed_path = d->target.sent;
+		if (d->route.path && d->route.path->is_route && !is_preflight(d))
+			route_fall_through(
+				d->core->routes, &d->target, d->request->method, &d->route);
 		why = route_refusal(
 			d->a, d->core->routes, &d->route, &d->target, d->request->method);
 	}
@@ -216,16 +229,6 @@ static bool source_is_allowed(struct decision *d)
 	if (api && api->cors)
 		cors_simple(api->cors, d->request, &d->verdict->cors);
 	return decision_refuse(d, REFUSAL_SOURCE_ADDRESS);
-}
-
-/* The API's `cors` decides about these, not an operation of the document: browsers send no
- * credentials with them. */
-static bool is_preflight(const struct decision *d)
-{
-	struct span value;
-
-	return d->request->method == METHOD_OPTIONS && d->route.api->cors &&
-	       decision_header(d, "access-control-request-method", &value) > 0;
 }
 
 /* The path stays in the route table, so that "/{id}" does not take the call. */
@@ -288,7 +291,6 @@ static bool method_exists(struct decision *d)
 	const struct contract_path *p = d->route.path;
 	enum method method = d->request->method;
 	bool preflight = is_preflight(d);
-	const unsigned int methods = p->methods | (p->methods & METHOD_GET ? METHOD_HEAD : 0);
 
 	if (method == METHOD_HEAD && !(p->methods & METHOD_HEAD))
 		method = METHOD_GET;
@@ -297,6 +299,8 @@ static bool method_exists(struct decision *d)
 			d->verdict->operation = &p->operations[i];
 	if (d->verdict->operation)
 		return true;
+	const unsigned int methods = route_methods(d->core->routes, &d->target);
+
 	if (method != METHOD_OPTIONS)
 		fault_set(d->a, REFUSAL_NO_METHOD, d->verdict);
 	else

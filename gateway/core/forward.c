@@ -26,7 +26,12 @@ struct span verdict_backend_target(
 
 	if (v->operation && v->operation->backend_path) {
 		rest = backend_path_apply(a, v->operation->backend_path, v->forward);
-		return span_of(arena_printf(a, "%s%.*s", t->path, (int)rest.n, rest.at));
+		/* An empty path stands for the backend's URL as it is written. */
+		const bool needs_slash =
+			span_before(rest, '?').n == 0 && (!*t->path || str_ends(t->url, "/"));
+
+		return span_of(arena_printf(
+			a, "%s%s%.*s", t->path, needs_slash ? "/" : "", (int)rest.n, rest.at));
 	}
 	if (!*t->path)
 		return v->forward;

@@ -24,6 +24,14 @@ static bool url_skip(struct span *url, const char *prefix)
 	return true;
 }
 
+/* Returns whether the path begins with these segments. Like a browser, it distinguishes case. */
+static bool path_has_prefix(struct span path, const char *prefix)
+{
+	struct span rest = path;
+
+	return url_skip(&rest, prefix) && memcmp(path.at, prefix, strlen(prefix)) == 0;
+}
+
 /* Returns the document's path for a URL of the gateway, or NULL. */
 static const struct contract_path *documented_path(
 	const struct core *core, struct arena *a, struct span url)
@@ -32,8 +40,10 @@ static const struct contract_path *documented_path(
 	struct target target;
 	const char *why;
 
-	if (target_read(a, span_before(url, '#'), &target, &why))
-		route_find(core->routes, &target, &route);
+	if (!target_read(a, span_before(url, '#'), &target, &why))
+		return NULL;
+	route_find(core->routes, &target, &route);
+	route_fall_through(core->routes, &target, METHOD_GET, &route);
 	return route.path;
 }
 
@@ -91,6 +101,34 @@ static bool paths_are_equal(struct arena *a, struct span x, struct span y)
 	       memcmp(first.path.at, second.path.at, first.path.n) == 0;
 }
 
+static bool operation_has_target(const struct contract *c, const struct contract_operation *op,
+	const struct contract_target *t)
+{
+	const size_t endpoints[] = { op->endpoint, op->sandbox };
+
+	for (size_t i = 0; i < ARRAY_LEN(endpoints); i++)
+		for (size_t k = 0;
+			endpoints[i] != SIZE_MAX && k < c->endpoints[endpoints[i]].n_urls; k++)
+			if (&c->targets[c->endpoints[endpoints[i]].targets[k]] == t)
+				return true;
+	return false;
+}
+
+/* Undoes the prefix that the call's own operation has replaced, or returns NULL. This comes first,
+ * because several routes may lead to one path of the backend. */
+static const char *own_prefix_undo(const struct core *core, struct arena *a,
+	const struct verdict *v, const struct contract_target *t, struct span path)
+{
+	const struct contract_operation *get = path_find_get(v->path);
+	struct path_prefixes prefixes;
+
+	if (!get || !operation_has_target(core->contract, get, t) ||
+		!backend_path_prefixes(a, get->backend_path, v->forward, &prefixes) ||
+		!path_has_prefix(path, prefixes.backend))
+		return NULL;
+	return public_path_through(a, core->public_paths, v->api, v->path, path);
+}
+
 /* Undoes `backendPath` in a path below the target. Returns NULL if there is nothing to undo. */
 static const char *caller_path_find(const struct core *core, struct arena *a,
 	const struct verdict *v, const struct contract_target *t, struct span path)
@@ -103,11 +141,15 @@ static const char *caller_path_find(const struct core *core, struct arena *a,
 		return arena_dupn(a, called.at, called.n);
 	if (!core->public_paths)
 		return NULL;
+	const char *undone = own_prefix_undo(core, a, v, t, path);
+
+	if (undone)
+		return undone;
 	const char *unchanged = arena_printf(a, "%s%.*s", v->api->base_path, (int)path.n, path.at);
 	const struct contract_operation *op =
 		path_find_get(documented_path(core, a, span_of(unchanged)));
 
-	if (op && !op->backend_path)
+	if (op && !op->backend_path && (!op->route || operation_has_target(core->contract, op, t)))
 		return NULL; /* the API also publishes the backend's own path */
 	return public_path_find(a, core->public_paths, v->api, t, path);
 }
@@ -194,24 +236,16 @@ struct span core_redirect_links(
 	return s.overflow ? links : (struct span){ s.ptr, s.len };
 }
 
-/* Returns whether the path begins with these segments. Like a browser, it distinguishes case. */
-static bool path_has_prefix(struct span path, const char *prefix)
-{
-	struct span rest = path;
-
-	return url_skip(&rest, prefix) && memcmp(path.at, prefix, strlen(prefix)) == 0;
-}
-
 /* Returns whether the backend has already put the base path into a cookie's Path. That is assumed
  * only if the API sends X-Forwarded-Prefix, because a backend's own paths may begin the same way.
  */
 static bool cookie_path_is_public(
-	const struct verdict *v, struct span path, const char *backend_path)
+	const struct verdict *v, struct span path, struct path_prefixes prefixes)
 {
 	/* With the base path /shop and the backend /shop/v1, Path=/shop/v1 is the backend's own. */
 	return header_rules_set(verdict_traffic(v)->request_headers, "X-Forwarded-Prefix") &&
-	       path_has_prefix(path, v->api->base_path) &&
-	       path_has_prefix(span_of(v->api->base_path), backend_path);
+	       path_has_prefix(path, prefixes.caller) &&
+	       path_has_prefix(span_of(prefixes.caller), prefixes.backend);
 }
 
 /* Translates a cookie's Path attribute from the backend's path to the API's base path. A cookie
@@ -234,6 +268,24 @@ static const char *cookie_path_map(
 					     : NULL;
 }
 
+/* Returns the whole prefixes between which a cookie's Path is translated. They include those that
+ * the operation has replaced, unless the cookie is for more than that operation's paths. */
+static struct path_prefixes cookie_prefixes(
+	struct arena *a, const struct verdict *v, const struct contract_target *t, struct span path)
+{
+	struct path_prefixes own;
+
+	if (v->operation &&
+		backend_path_prefixes(a, v->operation->backend_path, v->forward, &own)) {
+		own.caller = arena_printf(a, "%s%s", v->api->base_path, own.caller);
+		own.backend = arena_printf(a, "%s%s", t->path, own.backend);
+		/* A semicolon from the caller's path would begin another attribute. */
+		if (path_has_prefix(path, own.backend) && !strchr(own.caller, ';'))
+			return own;
+	}
+	return (struct path_prefixes){ v->api->base_path, t->path };
+}
+
 struct span core_redirect_cookie(struct arena *a, const struct verdict *v,
 	const struct contract_target *t, struct span cookie)
 {
@@ -247,10 +299,12 @@ struct span core_redirect_cookie(struct arena *a, const struct verdict *v,
 		if (span_is_nocase(span_trim(name), "path")) /* the last one counts */
 			path = span_trim(span_from(attribute, name.n + 1));
 	}
-	rewritten = cookie_path_map(a, path, t->path, v->api->base_path);
+	const struct path_prefixes prefixes = cookie_prefixes(a, v, t, path);
+
+	rewritten = cookie_path_map(a, path, prefixes.backend, prefixes.caller);
 	/* Browsers require Path=/ for cookies with the prefix __Host-. */
 	if (!rewritten || span_starts_nocase(cookie, "__Host-") ||
-		cookie_path_is_public(v, path, t->path))
+		cookie_path_is_public(v, path, prefixes))
 		return cookie;
 	rest = span_from(cookie, (size_t)(path.at - cookie.at) + path.n);
 	return span_of(arena_printf(a, "%.*s%s%.*s", (int)(path.at - cookie.at), cookie.at,

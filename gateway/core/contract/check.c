@@ -212,7 +212,8 @@ bool operation_finish(struct loader *l, void *object)
 	if (operation_checks_credentials(op) && op->n_issuers + op->n_schemes == 0)
 		return field_bad(
 			l, "issuers", "at least one, or a scheme, since the operation is secured");
-	if ((op->endpoint == SIZE_MAX && op->sandbox == SIZE_MAX) == (op->n_examples == 0))
+	if ((op->endpoint == SIZE_MAX && op->sandbox == SIZE_MAX) == (op->n_examples == 0) &&
+		!(op->route && op->fixed_response))
 		return field_bad(l, "endpoint", "an endpoint or a sandbox, or examples");
 	if (op->fixed_response && op->fixed_response->status < 200)
 		return field_bad(l, "respond", "a response with a status of at least 200");

@@ -73,6 +73,7 @@ struct contract_key {
 enum {
 	CONTRACT_MAX_APIS = 1000,
 	CONTRACT_MAX_OPERATIONS = 10000,
+	CONTRACT_MAX_ROUTES = 128,
 	CONTRACT_MAX_ISSUERS = 100,
 	CONTRACT_MAX_SCHEMES = 100,
 	CONTRACT_MAX_KEYS = 20,		  /* per issuer */
@@ -318,7 +319,11 @@ struct contract_traffic {
 struct contract_operation {
 	enum method method;
 	const char *id; /* operationId or "<METHOD> <path>" */
-	size_t number;	/* filled by the loader: among all of the contract */
+	/* The name of its entry in spec.routes, or NULL if the operation is documented. */
+	const char *route;
+	/* The "host:port" of each backend. Empty unless the API has routes. */
+	struct contract_words backends;
+	size_t number; /* filled by the loader: among all of the contract */
 	bool secured;
 	bool identifies_callers; /* it is open, but checks the credentials that are sent */
 	bool optional;		 /* a verified client certificate is enough */
@@ -397,7 +402,13 @@ enum path_ending {
 	PATH_ENDS_IN_SLASH = 1 << 1,
 };
 
-/* One path template of one document. */
+/* A wider route that may take the calls whose method a narrower route lacks. */
+struct contract_fallback {
+	uint32_t path;	  /* index into the API's paths */
+	uint32_t methods; /* those for which its guards are no weaker */
+};
+
+/* One path template of one document, or of routes. */
 struct contract_path {
 	const char *template; /* below the base path: "/products/{id}"; a last segment "*" is any
 				 rest */
@@ -408,6 +419,11 @@ struct contract_path {
 	uint32_t ending;      /* enum path_ending; 0 if no "*" could take the other one */
 	unsigned int methods; /* union of enum method of the operations */
 	uint32_t hidden;      /* the same of hidden operations, which are not among them */
+	bool is_route;
+	struct contract_fallback *fallbacks;
+	size_t n_fallbacks;
+	/* Those of all operations, including hidden ones. Empty if one of them has none. */
+	struct contract_words backends;
 };
 
 /* Which web pages may read an API's answers. "*" in a list is everything. */

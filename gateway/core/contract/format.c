@@ -94,6 +94,8 @@ static const struct form scripts_form = { scripts_rows, sizeof(OF), scripts_fini
 static const struct row operation_rows[] = {
 	{ "method", ROW_WORD, ONE(method), REQUIRED, WORDS(methods, "the name of an HTTP method") },
 	{ "id", ROW_TEXT, ONE(id), REQUIRED },
+	{ "route", ROW_TEXT, ONE(route) },
+	{ "backends", ROW_TEXT, ALL(backends, 2 * CONTRACT_MAX_TARGETS) },
 	{ "secured", ROW_FLAG, ONE(secured), REQUIRED },
 	{ "identifyCallers", ROW_FLAG, ONE(identifies_callers) },
 	{ "signIn", ROW_WORD, ONE(sign_in), WORDS(sign_ins, "required or skipped") },
@@ -146,6 +148,14 @@ static const struct row operation_rows[] = {
 static const struct form operation_form = { operation_rows, sizeof(OF), operation_finish };
 #undef OF
 
+#define OF struct contract_fallback
+static const struct row fallback_rows[] = {
+	{ "path", ROW_NUMBER, ONE(path), REQUIRED, RANGE(0, UINT32_MAX) },
+	{ "methods", ROW_NUMBER, ONE(methods), REQUIRED, RANGE(1, METHOD_OTHER - 1) },
+	{ 0 } };
+static const struct form fallback_form = { fallback_rows, sizeof(OF), NULL };
+#undef OF
+
 #define OF struct contract_path
 static const struct row path_rows[] = {
 	{ "template", ROW_TEXT, ONE(template), REQUIRED },
@@ -155,6 +165,9 @@ static const struct row path_rows[] = {
 	{ "operations", ROW_OBJECT, LIST(operations, n_operations, CONTRACT_MAX_OPERATIONS),
 		REQUIRED, .form = &operation_form },
 	{ "hidden", ROW_NUMBER, ONE(hidden), RANGE(1, METHOD_OTHER - 1) },
+	{ "route", ROW_FLAG, ONE(is_route) },
+	{ "fallbacks", ROW_OBJECT, LIST(fallbacks, n_fallbacks, CONTRACT_MAX_ROUTES), .form = &fallback_form },
+	{ "backends", ROW_TEXT, ALL(backends, MAX_ENDPOINTS) },
 	{ 0 } };
 static const struct form path_form = { path_rows, sizeof(OF), path_finish };
 #undef OF

@@ -22,6 +22,19 @@ static struct span segment_at(struct span path, uint32_t number)
 	return segment;
 }
 
+static struct span segments_skip(struct span path, uint32_t n)
+{
+	for (; n > 0 && path.n > 0; n--)
+		(void)segment_cut(&path);
+	return path;
+}
+
+/* Returns the end of the caller's path that a final "*" stands for, with its first slash. */
+static struct span rest_of(const struct backend_path *p, struct span path)
+{
+	return segments_skip(path, p->sources[p->n_sources - 1] - 1);
+}
+
 static struct span literal_encode(struct arena *a, struct span text)
 {
 	return route_forward(a, &(struct route){ .rest = text }, span_of(""));
@@ -37,6 +50,13 @@ struct span backend_path_apply(struct arena *a, const struct backend_path *p, st
 	str_init(&s, a, MAX_TARGET_BYTES);
 	for (struct span left = span_of(p->template); left.n > 0;) {
 		const struct span segment = segment_cut(&left);
+
+		if (span_is(segment, "*")) {
+			const struct span rest = rest_of(p, path);
+
+			str_addn(&s, rest.at, rest.n);
+			break;
+		}
 		const struct span text = segment_has_parameter(segment)
 						 ? segment_at(path, p->sources[n_parameters++])
 						 : literal_encode(a, segment);
@@ -48,6 +68,20 @@ struct span backend_path_apply(struct arena *a, const struct backend_path *p, st
 		str_addc(&s, '/');
 	str_addn(&s, query.at, query.n);
 	return (struct span){ s.ptr, s.len };
+}
+
+bool backend_path_prefixes(struct arena *a, const struct backend_path *p, struct span forward,
+	struct path_prefixes *ret)
+{
+	if (!p || !str_ends(p->template, "/*"))
+		return false;
+	const struct span path = span_before(forward, '?');
+	const struct span called = { path.at, path.n - rest_of(p, path).n };
+	const struct span sent = backend_path_apply(a, p, called);
+
+	*ret = (struct path_prefixes){ arena_dupn(a, called.at, called.n),
+		arena_dupn(a, sent.at, sent.n) };
+	return true;
 }
 
 /* Returns the value that the backend's path has for a segment of the caller's path. It is empty
@@ -79,6 +113,15 @@ const char *backend_path_reverse(
 	str_init(&s, a, MAX_TARGET_BYTES);
 	for (uint32_t number = 1; left.n > 0; number++) {
 		const struct span segment = segment_cut(&left);
+
+		if (span_is(segment, "*")) {
+			const struct span rest = segments_skip(path,
+				contract_template_segment(p->template, strchr(p->template, '\0')) -
+					1);
+
+			str_addn(&s, rest.at, rest.n);
+			break;
+		}
 		const struct span text = segment_has_parameter(segment)
 						 ? value_find(p, path, number)
 						 : literal_encode(a, segment);
@@ -88,7 +131,7 @@ const char *backend_path_reverse(
 		str_addc(&s, '/');
 		str_addn(&s, text.at, text.n);
 	}
-	return s.ptr;
+	return s.len > 0 ? s.ptr : "/";
 }
 
 bool backend_path_reaches_rival(
@@ -100,7 +143,7 @@ bool backend_path_reaches_rival(
 
 	if (op->backend_path)
 		sent = backend_path_apply(a, op->backend_path, sent);
-	if (!target_read(a, sent, &t, &why))
+	if (!target_read(a, sent.n > 0 ? sent : span_of("/"), &t, &why))
 		return true;
 	t.path = span_of(arena_printf(a, "%s%.*s", op->rivals->prefix, (int)t.path.n, t.path.at));
 	return reading_may_match(a, op->rivals->table, &t);
@@ -117,6 +160,7 @@ bool backend_path_finish(struct loader *l, void *object)
 		return err_wrap(l->err, "template");
 	for (struct span left = span_of(p->template); left.n > 0;)
 		n_parameters += segment_has_parameter(segment_cut(&left));
+	n_parameters += str_ends(p->template, "/*");
 	return n_parameters == p->n_sources ||
 	       field_bad(l, "sources", "a segment for each parameter");
 }

@@ -10,8 +10,9 @@ enum {
 };
 
 struct backend_path {
-	const char *template; /* decoded, and without a last slash; each parameter is a whole
-				 segment */
+	/* Decoded, and without a last slash. Each parameter is a whole segment. A final "*" counts
+	 * as a parameter, and stands for all of the caller's path from its source on. */
+	const char *template;
 	bool has_last_slash;
 	uint32_t *sources; /* for each parameter, its segment in the caller's path, from 1 */
 	size_t n_sources;
@@ -26,8 +27,19 @@ struct backend_rivals {
 };
 
 /* Translates a result of route_forward into the backend's path and query. Values keep their
- * encoding. */
+ * encoding. The path is empty if the template is a lone "*" that stands for nothing. */
 struct span backend_path_apply(struct arena *a, const struct backend_path *p, struct span forward);
+
+/* The parts of one call's two paths before the rest that "*" stands for. Both are encoded. */
+struct path_prefixes {
+	const char *caller;
+	const char *backend;
+};
+
+/* Finds the prefixes, below the base path and the backend's URL, for a result of route_forward.
+ * Returns false if p is NULL or has no "*". */
+bool backend_path_prefixes(struct arena *a, const struct backend_path *p, struct span forward,
+	struct path_prefixes *ret);
 
 /* Fills the operation's own template with the values in a path that matches p. Returns NULL if that
  * path lacks a parameter, or has two values for one. */

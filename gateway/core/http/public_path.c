@@ -102,9 +102,21 @@ static bool path_reaches(struct arena *a, const struct public_paths *all,
 	if (!target_read(a, url, &target, &why))
 		return false;
 	route_find(all->routes, &target, &route);
+	route_fall_through(all->routes, &target, METHOD_GET, &route);
 	return path_find_get(route.path) == op &&
 	       !route_refusal(a, all->routes, &route, &target, METHOD_GET) &&
 	       !(op->rivals && backend_path_reaches_rival(a, op, &route));
+}
+
+const char *public_path_through(struct arena *a, const struct public_paths *all,
+	const struct contract_api *api, const struct contract_path *published, struct span path)
+{
+	const struct contract_operation *op = path_find_get(published);
+	const char *rest = op && op->backend_path ? backend_path_reverse(a, op->backend_path,
+							    published->template, path)
+						  : NULL;
+
+	return rest && path_reaches(a, all, api, rest, op) ? rest : NULL;
 }
 
 const char *public_path_find(struct arena *a, const struct public_paths *all,
@@ -120,11 +132,6 @@ const char *public_path_find(struct arena *a, const struct public_paths *all,
 		route_find(all->table, &target, &route);
 	const struct entry *e =
 		route.path ? map_get(&all->by_key, span_of(route.path->template)) : NULL;
-	const struct contract_operation *op = e ? path_find_get(e->published) : NULL;
 
-	if (!op)
-		return NULL;
-	const char *rest = backend_path_reverse(a, op->backend_path, e->published->template, path);
-
-	return rest && path_reaches(a, all, api, rest, op) ? rest : NULL;
+	return e ? public_path_through(a, all, api, e->published, path) : NULL;
 }

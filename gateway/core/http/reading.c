@@ -37,6 +37,37 @@ enum compared_rules {
 	ACCESS_RULES, /* without rate limits, hooks and validation */
 };
 
+/* Returns whether a path of spec.routes that lacks the request's method would refuse the request
+ * rather than leave it to the gateway's route. */
+static bool route_withholds_method(const struct reading *r, const struct route *other)
+{
+	const struct api_operation ours = operation_find(r->route, r->method);
+	const struct contract_path *p = other->path;
+
+	if (path_falls_to(p, r->route, r->method))
+		return false;
+	for (size_t i = 0; i < p->n_operations; i++)
+		if (access_is_stricter(
+			    (struct api_operation){ other->api, &p->operations[i] }, ours))
+			return true;
+	return p->hidden != 0;
+}
+
+/* Returns whether the gateway's route has no backend in common with the other one, so that a
+ * backend's view of suffixes and slashes is irrelevant. Two documented paths are never apart. */
+static bool route_is_apart(const struct reading *r, const struct route *other)
+{
+	const struct contract_operation *ours = operation_find(r->route, r->method).operation;
+	const struct contract_words *theirs = &other->path->backends;
+
+	if (!ours || (!ours->route && !other->path->is_route) || theirs->n == 0)
+		return false;
+	for (size_t i = 0; i < ours->backends.n; i++)
+		if (str_is_among(ours->backends.at[i], theirs->at, theirs->n))
+			return false;
+	return true;
+}
+
 /* Returns whether the other route hides the request's method, or has stricter rules for it than the
  * gateway's route. */
 static bool route_is_stricter(
@@ -49,11 +80,27 @@ static bool route_is_stricter(
 		return false;
 	if (other->path->hidden & r->method)
 		return true;
+	if (other->path->is_route && !path_has_method(other->path, r->method))
+		return route_withholds_method(r, other);
 	/* Backends serve HEAD with the handler of GET, so a hidden GET hides HEAD too. */
 	if (!theirs.operation)
 		return r->method == METHOD_HEAD && (other->path->hidden & METHOD_GET);
 	return access_is_stricter(theirs, ours) ||
 	       (compared == ALL_RULES && checks_are_stricter(theirs, ours));
+}
+
+/* A test for the rivals that match a path without its suffix. */
+struct suffix_test {
+	const struct reading *r;
+	bool (*accepts)(const void *arg, const struct route *rival);
+	const void *arg;
+};
+
+static bool rival_ignores_suffix(const void *test, const struct route *rival)
+{
+	const struct suffix_test *t = test;
+
+	return !(t->r->route && route_is_apart(t->r, rival)) && t->accepts(t->arg, rival);
 }
 
 /* Returns whether the path, in any letter case and with or without its suffix, matches a rival for
@@ -67,12 +114,16 @@ static bool spelling_has_rival(const struct reading *r, const struct route *exac
 	const char *slash = strrchr(lower, '/');
 	/* Skip the last segment's first character, because ".well-known" has no suffix. */
 	const char *name = slash && slash[1] ? slash + 2 : "";
-	/* For "/a.tar.gz", try the whole path, "/a.tar" and "/a". */
-	const char *const ends[] = { lower + n, strrchr(name, '.'), strchr(name, '.') };
+	/* For "/a.tar.gz", also try "/a.tar" and "/a". */
+	const char *const ends[] = { strrchr(name, '.'), strchr(name, '.') };
+	const struct suffix_test test = { r, accepts, arg };
 
+	if (route_has_rival(r->table, exact, (struct span){ lower, n }, accepts, arg))
+		return true;
 	for (size_t i = 0; i < ARRAY_LEN(ends) && ends[i]; i++)
 		if (route_has_rival(r->table, exact,
-			    (struct span){ lower, (size_t)(ends[i] - lower) }, accepts, arg))
+			    (struct span){ lower, (size_t)(ends[i] - lower) }, rival_ignores_suffix,
+			    &test))
 			return true;
 	return false;
 }
@@ -110,6 +161,8 @@ static bool catch_all_is_bypassed(const void *reading, const struct route *rival
 {
 	const struct reading *r = reading;
 
+	if (route_is_apart(r, rival))
+		return false;
 	/* A multi-segment parameter is a catch-all only at the end of its path. */
 	if (rival->path->spanning)
 		return contract_template_takes_rest(rival->path->template, rival->path->spanning) &&
@@ -161,6 +214,7 @@ static bool reading_bypasses(
 	struct route other;
 
 	route_find(r->table, &bare, &other);
+	route_fall_through(r->table, &bare, r->method, &other);
 	if (other.api != r->route->api || route_is_stricter(r, &other, compared))
 		return true;
 	/* If this path lacks the method, a backend would try the next matching path. */

@@ -310,6 +310,11 @@ static bool template_precedes(
 	return y.n > 0;
 }
 
+bool route_template_precedes(const char *x, const char *y)
+{
+	return template_precedes(span_of(x), span_of(y), 0, 0);
+}
+
 /* Of several, the one with the most segments. */
 static const struct contract_path *tails_match(const struct node *node, struct span left)
 {
@@ -324,15 +329,46 @@ static const struct contract_path *tails_match(const struct node *node, struct s
 	return best ? best->path : NULL;
 }
 
-/* Each node of the trie is visited at most once, since only one path leads to it. */
-static const struct contract_path *match(const struct node *node, struct span left)
+/* A search that skips the routes without a method. */
+struct fall {
+	enum method method;
+	const struct contract_path *skipped[CONTRACT_MAX_ROUTES];
+	size_t n_skipped;
+};
+
+static unsigned int method_with_fallback(enum method method)
+{
+	return method == METHOD_HEAD ? METHOD_HEAD | METHOD_GET : method;
+}
+
+bool path_has_method(const struct contract_path *p, enum method method)
+{
+	return (p->methods | p->hidden) & method_with_fallback(method);
+}
+
+/* Returns the path, or NULL if the search skips it. */
+static const struct contract_path *candidate(const struct contract_path *p, struct fall *fall)
+{
+	if (!fall || !p || !p->is_route || path_has_method(p, fall->method) ||
+		fall->n_skipped == ARRAY_LEN(fall->skipped))
+		return p;
+	fall->skipped[fall->n_skipped++] = p;
+	return NULL;
+}
+
+/* Each node of the trie is visited at most once, since only one path leads to it. `fall` may be
+ * NULL. */
+static const struct contract_path *match(
+	const struct node *node, struct span left, struct fall *fall)
 {
 	const struct contract_path *found = NULL;
 	struct span below = left;
 	struct span segment;
 
-	if (left.n == 0)
-		return node->here ? node->here : node->rest;
+	if (left.n == 0) {
+		found = candidate(node->here, fall);
+		return found ? found : candidate(node->rest, fall);
+	}
 	segment = segment_cut(&below);
 	if (segment.n > 0) {
 		const struct node *child = literal(node, segment);
@@ -340,20 +376,20 @@ static const struct contract_path *match(const struct node *node, struct span le
 		/* Servlets read "admin;x" as "admin": no parameter may take that. */
 		const bool hides = bare.n < segment.n && literal(node, bare);
 
-		found = child ? match(child, below) : NULL;
+		found = child ? match(child, below, fall) : NULL;
 		for (size_t i = 0; !found && i < node->partly.n; i++) {
 			const struct node *partly = node->partly.at[i];
 
 			if ((!hides || span_before(partly->segment, '{').n == bare.n) &&
 				segment_matches(partly->segment, segment))
-				found = match(partly, below);
+				found = match(partly, below, fall);
 		}
 		if (!found && node->any && !hides)
-			found = match(node->any, below);
+			found = match(node->any, below, fall);
 		if (!found && !hides)
 			found = tails_match(node, left);
 	}
-	return found ? found : node->rest;
+	return found ? found : candidate(node->rest, fall);
 }
 
 static bool has_empty_segment(struct span path)
@@ -377,7 +413,8 @@ static const char *sent_end(const struct target *t, size_t n)
 	return sent_skip(t->sent.at, t->path.n - n);
 }
 
-void route_find(const struct route_table *table, const struct target *t, struct route *ret)
+static void route_search(const struct route_table *table, const struct target *t, struct fall *fall,
+	struct route *ret)
 {
 	const struct node *node = table->bases;
 	const struct route_base *base = node->here;
@@ -399,13 +436,60 @@ void route_find(const struct route_table *table, const struct target *t, struct 
 	if (rest.n > 0 && rest.at[rest.n - 1] == '/')
 		rest.n--;
 	if (!has_empty_segment(rest))
-		ret->path = match(base->paths, rest);
+		ret->path = match(base->paths, rest, fall);
 	if (ret->path && ret->path->spanning)
 		ret->n_surplus =
 			segments_count(rest) - segments_count(span_of(ret->path->template));
 	ret->may_have_rival = !ret->path || base->may_have_rival[ret->path - base->api->paths];
 	if (ret->path && !ret->is_base_path && t->sent.at)
 		ret->sent = sent_end(t, ret->rest.n);
+}
+
+void route_find(const struct route_table *table, const struct target *t, struct route *ret)
+{
+	route_search(table, t, NULL, ret);
+}
+
+bool path_falls_to(const struct contract_path *p, const struct route *wider, enum method method)
+{
+	for (size_t i = 0; i < p->n_fallbacks; i++)
+		if (p->fallbacks[i].path == (size_t)(wider->path - wider->api->paths))
+			return p->fallbacks[i].methods & method_with_fallback(method);
+	return false;
+}
+
+void route_fall_through(const struct route_table *table, const struct target *t, enum method method,
+	struct route *route)
+{
+	struct fall fall;
+	struct route wider;
+
+	if (!route->path || route->path->n_fallbacks == 0 || path_has_method(route->path, method))
+		return;
+	fall.method = method;
+	fall.n_skipped = 0;
+	route_search(table, t, &fall, &wider);
+	if (!wider.path)
+		return;
+	for (size_t i = 0; i < fall.n_skipped; i++)
+		if (!path_falls_to(fall.skipped[i], &wider, method))
+			return;
+	*route = wider;
+}
+
+unsigned int route_methods(const struct route_table *table, const struct target *t)
+{
+	unsigned int methods = 0;
+	struct route first;
+
+	route_find(table, t, &first);
+	for (unsigned int m = METHOD_GET; first.path && m < METHOD_OTHER; m <<= 1) {
+		struct route route = first;
+
+		route_fall_through(table, t, (enum method)m, &route);
+		methods |= route.path->methods & m;
+	}
+	return methods & METHOD_GET ? methods | METHOD_HEAD : methods;
 }
 
 const struct contract_api *route_find_api(

@@ -15,6 +15,9 @@
  * The longest base path wins; below it a literal segment goes before "{x}.json", that before
  * "{x}", that before a parameter that takes several segments, that before "*". "*" matches any
  * rest, also none.
+ *
+ * A path of spec.routes that lacks a call's method may leave the call to a wider one: see
+ * route_fall_through.
  */
 #ifndef GATEWAY_CORE_HTTP_ROUTE_H
 #define GATEWAY_CORE_HTTP_ROUTE_H
@@ -44,6 +47,24 @@ struct route {
 };
 
 void route_find(const struct route_table *table, const struct target *t, struct route *ret);
+
+/* Returns whether the path has an operation for the method, which may be hidden. */
+bool path_has_method(const struct contract_path *p, enum method method);
+
+/* Returns whether the narrower path of a route lets the path of `wider` take calls with this
+ * method. */
+bool path_falls_to(const struct contract_path *p, const struct route *wider, enum method method);
+
+/* Changes a result of route_find that is a route without this method to the next wider route that
+ * has it. Changes nothing unless all routes in between allow that. */
+void route_fall_through(const struct route_table *table, const struct target *t, enum method method,
+	struct route *route);
+
+/* Returns the methods that a target's path has, or for which it falls through. */
+unsigned int route_methods(const struct route_table *table, const struct target *t);
+
+/* Returns whether x gets the calls that match both templates. Neither has a spanning segment. */
+bool route_template_precedes(const char *x, const char *y);
 
 /* Returns the API with the longest base path at the start of a request target, or NULL. The target
  * is given as it was sent, and its rest may be malformed. */

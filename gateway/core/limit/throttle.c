@@ -303,6 +303,12 @@ static bool tier_is_missing(struct levels *l, const char *name)
 	return false;
 }
 
+/* Returns the text that separates the counters of one path. A route has one for all its methods. */
+static const char *counted_method(const struct contract_operation *op)
+{
+	return op->route ? op->route : method_name(op->method);
+}
+
 static bool add_documented(const struct verdict *v, struct levels *l)
 {
 	const struct tier *api = &v->api->tier;
@@ -320,7 +326,7 @@ static bool add_documented(const struct verdict *v, struct levels *l)
 		add_listed(&v->api->rate_limits, "", "", l);
 	if (v->operation->rate_limits.n > 0)
 		add_listed(&v->operation->rate_limits, v->path->template,
-			method_name(v->operation->method), l);
+			counted_method(v->operation), l);
 	return true;
 }
 
