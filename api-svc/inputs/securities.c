@@ -278,6 +278,9 @@ static const char *missing_security_remedy(const struct inputs *in, const char *
 	json_foreach (rule, json_get(in->api.settings, "operations"))
 		if (json_has_str(json_get(rule, "security"), name))
 			return "; create it, or correct spec.operations of the API";
+	json_foreach (route, json_get(in->api.settings, "routes"))
+		if (json_has_str(json_get(route, "security"), name))
+			return "; create it, or correct spec.routes of the API";
 	return api_names_securities(in) ? "; create it, or correct spec.security of the API"
 					: "; create it or correct the document";
 }

@@ -38,14 +38,17 @@ void policy_stage_need(const struct inputs *in, struct needs *n)
 		need_input(n, KIND_RATE_LIMITING, in->world->system_ns, api_policy_object(name));
 }
 
-/* Appends the Securities that the stage's rules name. */
+/* Appends the Securities that the stage's routes and rules name. */
 static void rule_securities_add(
 	struct arena *a, const struct toolkit_inputs *stage, struct vec *names)
 {
-	json_foreach (rule, json_get(stage->fields, "operations"))
-		json_foreach (name, json_get(rule, "security"))
-			if (json_is_str(name))
-				vec_add(a, names, arena_dup(a, json_str(name)));
+	static const char *const lists[] = { "routes", "operations" };
+
+	for (size_t i = 0; i < ARRAY_LEN(lists); i++)
+		json_foreach (rule, json_get(stage->fields, lists[i]))
+			json_foreach (name, json_get(rule, "security"))
+				if (json_is_str(name))
+					vec_add(a, names, arena_dup(a, json_str(name)));
 }
 
 void policy_stage_need_securities(

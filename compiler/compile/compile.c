@@ -16,6 +16,8 @@
 #include "compiler/mcp/tools.h"
 #include "compiler/openapi/cors.h"
 #include "compiler/openapi/model.h"
+#include "compiler/route/check.h"
+#include "compiler/route/put.h"
 #include "compiler/setting/headers.h"
 #include "compiler/setting/traffic.h"
 #include "gateway/core/auth/authorization.h"
@@ -258,6 +260,7 @@ static void put_operation(
 	*to = from->contract;
 	to->method = from->method;
 	to->id = from->id;
+	to->route = from->route ? from->route->name : NULL;
 	to->secured = from->secured;
 	to->optional = from->optional;
 	to->endpoint = from->production ? from->production->number : SIZE_MAX;
@@ -294,6 +297,7 @@ static void put_path(struct compiler *k, const struct contract_api *api,
 	to->spanning = from->spanning;
 	to->matrix = from->matrix;
 	to->hidden = from->hidden;
+	to->is_route = from->is_route;
 	to->template = from->template;
 	to->operations = arena_alloc(k->a, from->operations.n * sizeof(*to->operations));
 	vec_foreach (const struct model_operation *, op, &from->operations) {
@@ -324,7 +328,7 @@ static void put_endings(const struct model *from, struct contract_api *to)
 	}
 }
 
-static void put_api(struct compiler *k, const struct model *from, struct contract_api *to)
+static void put_api(struct compiler *k, struct model *from, struct contract_api *to)
 {
 	*to = from->contract;
 	to->validation = bodies_levels(from->contract.validation);
@@ -341,6 +345,7 @@ static void put_api(struct compiler *k, const struct model *from, struct contrac
 	vec_foreach (const struct model_path *, p, &from->paths)
 		put_path(k, to, p, &to->paths[to->n_paths++]);
 	put_endings(from, to);
+	routes_put(from, to);
 }
 
 /* Others are not built anew when the setting changes. */
@@ -407,10 +412,11 @@ static struct contract *emit(struct compiler *k)
 	put_endpoints(k, c);
 	if (k->models.n > 1)
 		qsort(k->models.at, k->models.n, sizeof(void *), by_base_path);
+	routes_check(&k->models);
 	rivals_find(&k->whole, &k->models, &k->in->settings);
 	k->shared = shared_values_new(k->a, &k->models, c);
 	c->apis = arena_alloc(k->a, k->models.n * sizeof(*c->apis));
-	vec_foreach (const struct model *, m, &k->models)
+	vec_foreach (struct model *, m, &k->models)
 		put_api(k, m, &c->apis[m_i]);
 	/* CORS and tools need the key locations of all documents. */
 	vec_foreach (struct model *, m, &k->models) {

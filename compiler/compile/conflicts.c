@@ -77,6 +77,14 @@ static bool has_endpoint_errors(const struct model *m)
 	return false;
 }
 
+static void route_check_endpoint(struct model *m, const struct model_operation *op)
+{
+	if (!op->production && !op->sandbox && !op->contract.fixed_response &&
+		m->reader.diagnostics->errors == 0)
+		reader_refuse(&m->reader, "NoEndpoint", op->place,
+			"has no backend; add backends: [{url: \"http://HOST:PORT\"}] to this route, or set spec.backends for all routes");
+}
+
 /* Reports the operations that have no backend, with a single error if that is true of all. */
 static void check_operations_have_endpoints(struct model *m)
 {
@@ -86,6 +94,10 @@ static void check_operations_have_endpoints(struct model *m)
 
 	vec_foreach (const struct model_path *, p, &m->paths) {
 		vec_foreach (const struct model_operation *, op, &p->operations) {
+			if (op->route) {
+				route_check_endpoint(m, op);
+				continue;
+			}
 			all++;
 			missing += !op->production && !op->sandbox && !op->is_mocked;
 			if (!op->secured && !op->production && op->sandbox && !op->is_mocked)
@@ -104,7 +116,7 @@ static void check_operations_have_endpoints(struct model *m)
 	}
 	vec_foreach (const struct model_path *, p, &m->paths)
 		vec_foreach (const struct model_operation *, op, &p->operations)
-			if (!op->production && !op->sandbox && !op->is_mocked)
+			if (!op->route && !op->production && !op->sandbox && !op->is_mocked)
 				reader_refuse(&m->reader, "NoEndpoint", op->place,
 					"no endpoint; %s here or at the root", remedy);
 }
@@ -118,6 +130,10 @@ void compile_check_fields(struct reader *whole, const struct vec *models)
 		rules_check_matches(models);
 	if (whole->diagnostics->errors == 0)
 		rule_effects_check(models);
+	if (models->n > 1 && first->routes.n > 0)
+		reader_refuse(whole, "InvalidRoute", place_get(whole, first->fields, "routes"),
+			"cannot be combined with %zu documents; make an API for each document, or a separate API for the routes",
+			models->n);
 	if (models->n > 1 && first->base_path_place.is_field)
 		reader_refuse(whole, "DuplicateBasePath", first->base_path_place,
 			"would be the base path of %zu documents; make an API for each document, or remove the field and set x-wso2-basePath in each",

@@ -5,6 +5,9 @@
 
 #include "compiler/lint/bypass.h"
 #include "compiler/lint/guard_table.h"
+#include "compiler/openapi/backend_key.h"
+#include "compiler/openapi/template.h"
+#include "compiler/route/loss.h"
 #include "gateway/core/http/backend_path.h"
 #include "gateway/core/http/reading.h"
 #include "gateway/core/http/segment.h"
@@ -27,6 +30,10 @@ struct backend_route {
 	struct model *model;
 	struct model_operation *op; /* NULL if an overlay has removed it */
 	unsigned int methods;
+	/* For an entry of spec.routes: the methods that its path does not send here. A call with
+	 * one of them must not get here past the entry's guards either. */
+	unsigned int withheld;
+	struct vec keys; /* of operation_backend_keys, if the API has spec.routes */
 	const char *authority;
 	const char *prefix;
 	struct contract_path path; /* begins with the prefix, and is in lower case */
@@ -82,6 +89,28 @@ static char *stem_intern(struct search *s, struct span segment)
 	return copy;
 }
 
+static const char *backend_template(const struct model_operation *op)
+{
+	return op->contract.backend_path ? op->contract.backend_path->template : op->template;
+}
+
+static unsigned int methods_withheld(
+	const struct model *m, const struct model_path *p, const struct model_operation *op)
+{
+	unsigned int methods = 0;
+
+	for (unsigned int method = METHOD_GET; method < METHOD_OTHER; method <<= 1) {
+		const struct model_operation *other =
+			model_path_find_operation(p, (enum method)method);
+
+		if (method != METHOD_HEAD &&
+			(!other || !str_eq(backend_template(other), backend_template(op)) ||
+				!operations_share_backend(m, op, other)))
+			methods |= method;
+	}
+	return methods;
+}
+
 static void route_add(
 	struct search *s, struct model *m, const struct model_path *p, struct model_operation *op)
 {
@@ -94,6 +123,11 @@ static void route_add(
 	r->methods = op ? op->method : p->removed;
 	if (r->methods & METHOD_GET)
 		r->methods |= METHOD_HEAD;
+	if (op && op->route)
+		r->withheld = methods_withheld(m, p, op);
+	if (m->routes.n > 0)
+		r->keys = operation_backend_keys(
+			m, op ? op : &(struct model_operation){ .production = m->production });
 	route_locate(s->a, op && op->production ? op->production : m->production, r);
 	if (*r->prefix && str_eq(template, "/"))
 		template = "";
@@ -188,17 +222,30 @@ static bool paths_may_overlap(const struct backend_route *own, const struct back
 	return true;
 }
 
+static bool pair_has_listed_route(
+	const struct backend_route *own, const struct backend_route *other)
+{
+	return own->op->route || (other->op && other->op->route);
+}
+
+/* A hidden route without backends may be meant for any of them. */
+static bool pair_shares_backend(const struct backend_route *own, const struct backend_route *other)
+{
+	if (pair_has_listed_route(own, other))
+		return backend_keys_overlap(&own->keys, &other->keys) ||
+		       (other->keys.n == 0 && (!other->op || other->op->is_hidden));
+	/* A setting may name the same service by another host. */
+	return str_eq(own->authority, other->authority) ||
+	       (own->model == other->model &&
+		       (own->move == MOVE_BY_SETTING || other->move == MOVE_BY_SETTING));
+}
+
 /* Returns false only if no call of `own` can reach `other`. This merely keeps the contract small,
  * because the gateway matches each call exactly. */
 static bool route_may_reach(const struct backend_route *own, const struct backend_route *other)
 {
-	/* A setting may name the same service by another host. */
-	const bool ignores_host = own->model == other->model &&
-				  (own->move == MOVE_BY_SETTING || other->move == MOVE_BY_SETTING);
-
-	if (own == other || !(own->methods & other->methods) || !paths_may_overlap(own, other))
-		return false;
-	if (!ignores_host && !str_eq(own->authority, other->authority))
+	if (own == other || !(own->methods & (other->methods | other->withheld)) ||
+		!paths_may_overlap(own, other) || !pair_shares_backend(own, other))
 		return false;
 	return route_has_backend_path(own) || route_has_backend_path(other) ||
 	       !str_eq(own->prefix, other->prefix);
@@ -285,6 +332,58 @@ static bool pair_check(
 	return false;
 }
 
+/* Returns whether a third path at the backend lies between the two. Only the next wider one counts,
+ * as for the callers' paths. */
+static bool pair_is_separated(
+	const struct search *s, const struct backend_route *own, const struct backend_route *other)
+{
+	const char *narrow = own->path.template, *wide = other->path.template;
+
+	vec_foreach (const struct backend_route *, r, &s->all)
+		if (r->methods & own->methods && template_covers(r->path.template, narrow) &&
+			template_covers(wide, r->path.template) &&
+			!template_covers(narrow, r->path.template) &&
+			!template_covers(r->path.template, wide) &&
+			backend_keys_overlap(&r->keys, &own->keys) &&
+			backend_keys_overlap(&r->keys, &other->keys))
+			return true;
+	return false;
+}
+
+/* Works like pair_check if one of the two is an entry of spec.routes. */
+static bool listed_pair_check(
+	const struct search *s, const struct backend_route *own, const struct backend_route *other)
+{
+	if (own->op->contract.fixed_response)
+		return false;
+	const struct model_operation *strict =
+		other->op ? other->op
+			  : operation_removed(own->model, own->op->method, other->path.template);
+	const struct guard_pair pair = { other->model, own->model, strict, own->op, s->settings };
+	const bool has_method = own->methods & other->methods;
+
+	if (!route_always_reaches(own, other)) {
+		if (loss_find(&pair) || (has_method && root_decides_by_operation(other->model)))
+			return true;
+		if (own->op->route && has_method &&
+			templates_overlap(own->path.template, other->path.template))
+			loss_warn(&pair, "whose path at the backend some of its calls reach");
+	} else if (has_method && !own->op->route) {
+		return pair_check(s, own, other);
+	} else if (has_method && !pair_is_separated(s, own, other)) {
+		loss_report(&pair, "whose path at the backend all its calls reach");
+	}
+	return false;
+}
+
+static bool paths_contain(const struct vec *paths, const struct contract_path *wanted)
+{
+	vec_foreach (const struct contract_path *, p, paths)
+		if (p->spanning == wanted->spanning && str_eq(p->template, wanted->template))
+			return true;
+	return false;
+}
+
 /* Returns the rivals of a route, or NULL if it has none. */
 static struct backend_rivals *rivals_of(struct search *s, const struct backend_route *own)
 {
@@ -294,9 +393,15 @@ static struct backend_rivals *rivals_of(struct search *s, const struct backend_r
 	vec_foreach (struct backend_route *, other, others) {
 		if (!route_may_reach(own, other))
 			continue;
+		const bool is_listed = pair_has_listed_route(own, other);
+
+		/* Routes have their own limit, so only their rivals count. */
+		if (is_listed &&
+			(paths_contain(&found, &other->path) || !listed_pair_check(s, own, other)))
+			continue;
 		if (++s->n_overlaps > BACKEND_MAX_RIVALS)
 			return NULL;
-		if (pair_check(s, own, other))
+		if (is_listed || pair_check(s, own, other))
 			vec_add(s->a, &found, &other->path);
 	}
 	if (found.n == 0)

@@ -204,7 +204,7 @@ void toolkit_find_lost_guards(struct arena *a, const struct toolkit_inputs *befo
 		const struct model_path *old =
 			map_get(&old_paths, span_of(contract_template_shape(a, fresh->template)));
 
-		if (old)
+		if (old && !old->is_route && !fresh->is_route)
 			paths_compare(c, old, fresh, &report);
 	}
 }

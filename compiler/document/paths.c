@@ -13,6 +13,7 @@
 #include "compiler/openapi/transport.h"
 #include "compiler/policy/apply.h"
 #include "compiler/policy/closure.h"
+#include "compiler/route/read.h"
 #include "compiler/setting/backends.h"
 #include "compiler/setting/rule.h"
 #include "compiler/setting/security.h"
@@ -64,7 +65,8 @@ static void choose_endpoints(
 	if (!op->production)
 		op->production = root->production;
 	op->sandbox = endpoint_of_extension(r, m, op->place, KEY_SANDBOX, owner);
-	if (!op->sandbox)
+	/* A route with its own backends is not served by the document's service. */
+	if (!op->sandbox && !(op->route && backends_are_given(m, op)))
 		op->sandbox = root->sandbox;
 }
 
@@ -147,6 +149,42 @@ static void operation_check_fields(struct reader *r, struct place p)
 	misplaced_check_below(r, p);
 }
 
+/* Reads the settings of an operation whose place, method and template are set. */
+static void operation_complete(
+	struct model *m, struct root *root, const struct item *item, struct model_operation *op)
+{
+	struct reader *r = &m->reader;
+	const struct place p = op->place;
+
+	rules_match(m, op);
+	op->contract = m->inherited;
+	op->contract.sign_in = sign_in_read(m, op);
+	op->secured = security_is_required(m, op) || policy_closes(m, op);
+	op->optional = op->secured && transport_certificate_suffices(r, root->place, p);
+	op->security = security_of(r, p);
+	if (!op->security)
+		op->security = root->security;
+	op->declared_security = op->security;
+	op->scopes = security_scopes_of(r, p, op->security);
+	interface_read(r, root, item, op);
+	spanning_mark(m, &op->parameters, item->path);
+	endpoint_check_servers(r, p);
+	op->tier = extension_tier_of(r, m, p);
+	op->hooks = extension_hooks_of(r, p);
+	op->item = item->place;
+	op->is_mocked = !op->route && mock_is_asked(r, root->place, p);
+	if (op->is_mocked)
+		mock_read_examples(r, op);
+	else
+		choose_endpoints(r, m, root, op);
+	security_check_types(r, p);
+	extensions_read(m, op, p, EXTENSION_AT_OPERATION);
+	policy_apply_to_operation(m, op);
+	if (op->contract.sign_in == SIGN_IN_SKIPPED)
+		policy_restrict_skip(m, op);
+	vec_add(r->a, &item->path->operations, op);
+}
+
 static void read_operation(struct reader *r, struct model *m, struct root *root,
 	const struct item *item, struct place p, enum method method)
 {
@@ -173,35 +211,9 @@ static void read_operation(struct reader *r, struct model *m, struct root *root,
 	op->has_last_slash = key_has_last_slash(json_key(item->path->place.at));
 	op->operation_id = json_get_str(p.at, "operationId");
 	op->tags = json_get(p.at, "tags");
-	rules_match(m, op);
-	op->contract = m->inherited;
-	op->contract.sign_in = sign_in_read(m, op);
-	op->secured = security_is_required(m, op) || policy_closes(m, op);
-	op->optional = op->secured && transport_certificate_suffices(r, root->place, p);
-	op->security = security_of(r, p);
-	if (!op->security)
-		op->security = root->security;
-	op->declared_security = op->security;
-	op->scopes = security_scopes_of(r, p, op->security);
-	interface_read(r, root, item, op);
-	spanning_mark(m, &op->parameters, item->path);
-	endpoint_check_servers(r, p);
-	op->tier = extension_tier_of(r, m, p);
-	op->hooks = extension_hooks_of(r, p);
-	op->item = item->place;
-	op->is_mocked = mock_is_asked(r, root->place, p);
-	if (op->is_mocked)
-		mock_read_examples(r, op);
-	else
-		choose_endpoints(r, m, root, op);
-	security_check_types(r, p);
-	extensions_read(m, op, p, EXTENSION_AT_OPERATION);
-	policy_apply_to_operation(m, op);
-	if (op->contract.sign_in == SIGN_IN_SKIPPED)
-		policy_restrict_skip(m, op);
+	operation_complete(m, root, item, op);
 	security_warning_check(m, op);
 	operation_check_fields(r, p);
-	vec_add(r->a, &item->path->operations, op);
 }
 
 static void check_other(struct reader *r, struct place p)
@@ -333,6 +345,29 @@ static void read_item(struct reader *r, struct model *m, struct root *root, stru
 	vec_add(r->a, &m->paths, path);
 }
 
+/* ---- routes ---- */
+
+/* Adds a path with an operation for each of the route's methods. */
+static void route_add(struct model *m, struct root *root, struct model_route *route)
+{
+	struct arena *a = m->reader.a;
+	struct model_path *path = arena_alloc(a, sizeof(*path));
+	const struct place place = { .path = route->rule.place.path, .is_field = true };
+
+	*path = (struct model_path){ place, route->template, .is_route = true,
+		.ending = route->has_last_slash ? PATH_ENDS_IN_SLASH : PATH_ENDS_BARE };
+	for (unsigned int method = METHOD_GET; method < METHOD_OTHER; method <<= 1) {
+		if (!(route->methods & method))
+			continue;
+		struct model_operation *op = arena_alloc(a, sizeof(*op));
+
+		*op = (struct model_operation){ place, (enum method)method, route->template,
+			.route = route, .has_last_slash = route->has_last_slash };
+		operation_complete(m, root, &(struct item){ place, .path = path }, op);
+	}
+	vec_add(a, &m->paths, path);
+}
+
 /* ---- all ---- */
 
 struct named {
@@ -433,6 +468,9 @@ void paths_read(struct reader *r, struct model *m, struct place root)
 			read_item(r, m, &inherited, place_member(r, paths, v));
 		else
 			(void)misplaced_warn(r, place_member(r, paths, v));
+	route_list_parse(m);
+	vec_foreach (struct model_route *, route, &m->routes)
+		route_add(m, &inherited, route);
 	if (m->paths.n == 0 && r->diagnostics->errors == errors)
 		reader_refuse(r, "NoPaths", paths, "%s",
 			m->is_stub

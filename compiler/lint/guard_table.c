@@ -3,6 +3,7 @@
 #include "compiler/lint/security_order.h"
 #include "compiler/setting/mcp.h"
 #include "compiler/setting/rate_limits.h"
+#include "compiler/setting/setting.h"
 #include "compiler/setting/sign_in.h"
 #include "gateway/core/auth/authorization.h"
 #include "gateway/core/auth/claim_rule.h"
@@ -392,7 +393,8 @@ const struct model_rule *guard_find_rule(
 	const struct model_rule *last = NULL;
 
 	vec_foreach (const struct model_rule *, rule, &op->rules)
-		if (field && json_path(rule->place.at, field, member, NULL))
+		if (field && json_path(rule->place.at, field, member, NULL) &&
+			setting_rule_rank(op, rule, field) == RULE_IN_ORDER)
 			last = rule;
 	return last;
 }

@@ -226,7 +226,7 @@ void guards_check_wildcards(struct model *m)
 		const struct model_path *wildcard =
 			map_get(&wildcards, span_of(contract_template_shape(a, p->template)));
 
-		if (wildcard) {
+		if (wildcard && !wildcard->is_route && !p->is_route) {
 			siblings_compare(m, &p->operations, wildcard);
 			siblings_compare(m, &p->hidden_operations, wildcard);
 		}

@@ -10,7 +10,7 @@
 void guards_check_sources(struct model *m);
 
 /* Reports a path that ends in a wildcard and lacks a guard of the same path with a parameter. Call
- * it after access_apply. */
+ * it after access_apply. route/check.h does this for routes. */
 void guards_check_wildcards(struct model *m);
 
 /* Returns whether the operation itself declares guards of the setting outside its extension. */

@@ -28,6 +28,7 @@ struct model_target {
 	struct place place;
 	const char *url;  /* an absolute URL, or NULL: */
 	const char *name; /* a TargetEndpoint */
+	const char *key;  /* cached by backend_key.c, or NULL */
 };
 
 /* A backend, with all that the contract says of it but the URLs of TargetEndpoints. */
@@ -112,6 +113,17 @@ struct model_rule {
 	struct vec operations;	     /* struct model_operation *: those that it matches */
 
 	struct model_endpoint *backends; /* shared by its operations; NULL until one needs it */
+	bool is_route; /* it is part of a struct model_route, and has no `match` */
+};
+
+/* One entry of spec.routes. It has an operation for each of its methods. */
+struct model_route {
+	struct model_rule rule; /* its settings, without `path` and `methods` */
+	const char *name;	/* the template, after the methods if it lists any: "GET,PUT /x" */
+	const char *template;	/* decoded */
+	unsigned int methods;	/* without HEAD, and without those of another route for this path */
+	bool lists_methods;
+	bool has_last_slash;
 };
 
 struct model_operation {
@@ -119,6 +131,9 @@ struct model_operation {
 	enum method method;
 	const char *template; /* decoded; a joined operation keeps its own names of parameters */
 	const char *id;	      /* unique: operation_id, or else "GET /path" */
+	/* NULL if the operation is documented. Otherwise the route is its first rule, and `place`
+	 * is the route's, without a value. */
+	struct model_route *route;
 	const char *operation_id;  /* as written; NULL: none */
 	const struct json *tags;   /* a list; NULL: none. A bundle has no tags */
 	struct vec parameters;	   /* struct model_parameter *: its own, then those of its path item
@@ -163,6 +178,7 @@ struct model_path {
 	uint32_t hidden;	      /* as in the contract */
 	uint32_t removed;	      /* those of them that an overlay has removed */
 	struct vec hidden_operations; /* struct model_operation *: the others */
+	bool is_route;		      /* routes and documented operations never share a path */
 };
 
 struct model {
@@ -171,6 +187,7 @@ struct model {
 	size_t n_settings;
 	struct place fields; /* of the API */
 	struct vec rules;    /* struct model_rule * */
+	struct vec routes;   /* struct model_route * */
 	struct vec policies; /* of policy/apply.c, the weakest first */
 	struct vec changes;  /* struct toolkit_change * */
 	struct stage_need need;

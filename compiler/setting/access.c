@@ -220,7 +220,8 @@ static void certificate_restrict(struct model *m, struct model_operation *op)
 
 static void hidden_add(struct model *m, const struct json *v)
 {
-	vec_add(m->reader.a, &m->hidden, (void *)(uintptr_t)v);
+	if (v) /* a route is not part of the document */
+		vec_add(m->reader.a, &m->hidden, (void *)(uintptr_t)v);
 }
 
 static void path_hide_operations(struct model *m, struct model_path *p)

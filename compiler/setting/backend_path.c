@@ -10,6 +10,10 @@
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
+enum {
+	REST_STAGE_VERSION = 9,
+};
+
 /* Records which segment of the operation's path supplies the parameter. */
 static bool source_add(const struct setting *s, struct span parameter, struct backend_path *to)
 {
@@ -61,6 +65,25 @@ static void syntax_check(const struct setting *s, const char *text, const struct
 			(unsigned int)*found, *found);
 }
 
+/* Checks that the backend's path ends with "*" if, and only if, the operation's does. */
+static bool rest_read(const struct setting *s, struct backend_path *p)
+{
+	const char *own = s->op->template;
+
+	if (str_ends(own, "/*") && !str_ends(p->template, "/*"))
+		return reader_refuse(s->r, "InvalidSetting", s->p,
+			"would drop the rest of %.200s, which takes any number of segments; write %.200s/*",
+			own, str_eq(p->template, "/") ? "" : p->template);
+	if (!str_ends(p->template, "/*"))
+		return true;
+	if (!str_ends(own, "/*") || p->has_last_slash)
+		return reader_refuse(s->r, "InvalidSetting", s->p,
+			"may have a * only at its end, and only for a path that ends with /*; remove it");
+	p->sources[p->n_sources++] = contract_template_segment(own, strchr(own, '\0'));
+	stage_need_raise(&s->m->need, REST_STAGE_VERSION, "a * in backendPath");
+	return true;
+}
+
 void backend_path_read(const struct setting *s)
 {
 	struct arena *a = s->r->a;
@@ -69,9 +92,8 @@ void backend_path_read(const struct setting *s)
 	struct backend_path *p = arena_alloc(a, sizeof(*p));
 	struct err err;
 
-	if (!template || *template != '/' || strpbrk(template, "*?") || strstr(template, "//")) {
-		value_refuse(
-			s->r, s->p, "a path such as /orders/{id}, without a query or a wildcard");
+	if (!template || *template != '/' || strchr(template, '?') || strstr(template, "//")) {
+		value_refuse(s->r, s->p, "a path such as /orders/{id} or /v1/*, without a query");
 		return;
 	}
 	p->has_last_slash = template[1] && str_ends(template, "/");
@@ -90,6 +112,8 @@ void backend_path_read(const struct setting *s)
 			return;
 	}
 	syntax_check(s, text, p);
+	if (!rest_read(s, p))
+		return;
 	s->op->contract.backend_path = p;
 	s->m->has_backend_paths = true;
 }
@@ -98,8 +122,7 @@ void backend_paths_check(struct model *m)
 {
 	vec_foreach (const struct model_path *, p, &m->paths)
 		vec_foreach (const struct model_operation *, op, &p->operations)
-			if (op->contract.backend_path &&
-				(p->spanning || str_ends(p->template, "/*")))
+			if (op->contract.backend_path && p->spanning)
 				reader_refuse(&m->reader, "InvalidSetting",
 					setting_place(m, op, "x-apim-backend-path"),
 					"cannot be used for %.200s, which takes any number of segments; put a prefix into the backend's URL instead",

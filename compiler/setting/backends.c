@@ -6,6 +6,7 @@
 #include "gateway/core/http/header.h"
 #include "gateway/core/http/header_rules.h"
 #include "lib/base/arena.h"
+#include "lib/base/hash.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
@@ -148,7 +149,8 @@ static struct model_endpoint *list_read(const struct setting *s, const char *own
 		if (!t)
 			continue;
 		vec_add(s->r->a, &e->targets, t);
-		path_check(s, t);
+		if (!s->op || !s->op->route) /* a route's paths are not the document's */
+			path_check(s, t);
 		e->contract.weights[e->contract.n_weights++] =
 			weight.at ? value_integer(s->r, weight, 0, CONTRACT_MAX_WEIGHT)
 				  : default_weight;
@@ -160,6 +162,17 @@ static struct model_endpoint *list_read(const struct setting *s, const char *own
 	return e->targets.n > 0 ? e : NULL;
 }
 
+/* Reads a route's list. Its name depends only on the route's, so that other routes do not reset its
+ * state. */
+static struct model_endpoint *route_list_read(const struct setting *s, struct model_route *route)
+{
+	const char *hash = sha256_hex(s->r->a, route->name, strlen(route->name));
+
+	if (!route->rule.backends)
+		route->rule.backends = list_read(s, arena_printf(s->r->a, "route_%.8s", hash));
+	return route->rule.backends;
+}
+
 /* Reads an operation's own list. All operations of a rule share one endpoint, so that its weights
  * and failure counts apply to their calls together. Its name counts only the rules with backends,
  * so that other rules do not reset its state. */
@@ -167,6 +180,8 @@ static struct model_endpoint *operation_list_read(const struct setting *s)
 {
 	size_t n_lists = 0;
 
+	if (s->op->route && json_get(s->op->route->rule.place.at, "backends") == s->p.at)
+		return route_list_read(s, s->op->route);
 	vec_foreach (struct model_rule *, rule, &s->m->rules) {
 		const struct json *list = json_get(rule->place.at, "backends");
 

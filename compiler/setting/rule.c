@@ -95,7 +95,7 @@ static void need_raise(struct model *m, const struct model_rule *rule)
 					.path);
 }
 
-static void settings_check(struct model *m, const struct model_rule *rule)
+void rule_check_settings(struct model *m, const struct model_rule *rule)
 {
 	struct reader *r = &m->reader;
 	const struct place open = place_get(r, rule->place, "open");
@@ -110,7 +110,7 @@ static void settings_check(struct model *m, const struct model_rule *rule)
 			reader_refuse(r, "InvalidRule", place_member(r, rule->place, v),
 				"is not a setting of operations; check its spelling with kubectl explain api.spec.operations");
 	/* A rule needs at least one member besides `match` and `optional`. */
-	if (json_len(rule->place.at) < (optional.at ? 3 : 2))
+	if (!rule->is_route && json_len(rule->place.at) < (optional.at ? 3 : 2))
 		reader_warn(r, "InvalidRule", rule->place,
 			"has no setting, and so no effect; add one such as scopes, or remove the rule");
 	if (json_is_true(open.at) && rule->tag)
@@ -146,7 +146,7 @@ void rules_read(struct model *m)
 				"%s, expected a rule such as {match: GET /status, open: true}",
 				json_type_name(v));
 		else if (match_read(m, rule))
-			settings_check(m, rule);
+			rule_check_settings(m, rule);
 	}
 }
 
@@ -213,6 +213,8 @@ void rules_match(struct model *m, struct model_operation *op)
 {
 	struct arena *a = m->reader.a;
 
+	if (op->route)
+		rule_add_operation(&m->reader, &op->route->rule, op);
 	if (m->rules.n == 0)
 		return;
 	const char *route = route_of(a, op->method, op->template);

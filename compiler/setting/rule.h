@@ -17,6 +17,9 @@ enum {
  * not a method and a path. */
 char *rule_route_shape(struct arena *a, const char *text);
 
+/* Checks the names and the combination of the settings of a rule or a route. */
+void rule_check_settings(struct model *m, const struct model_rule *rule);
+
 /* Sets m->rules from m->fields. */
 void rules_read(struct model *m);
 

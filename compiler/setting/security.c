@@ -204,7 +204,7 @@ static int disabled(struct model *m, const struct model_operation *op)
 bool security_is_required(struct model *m, const struct model_operation *op)
 {
 	int here = disabled(m, op);
-	int above = disabled(m, NULL);
+	int above = op->route ? -1 : disabled(m, NULL); /* a document opens only its own paths */
 
 	if (op->contract.sign_in == SIGN_IN_REQUIRED)
 		return false;

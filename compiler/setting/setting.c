@@ -10,6 +10,7 @@
 
 #include "compiler/setting/merge.h"
 #include "compiler/setting/value.h"
+#include "lib/api/api.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -101,6 +102,47 @@ static struct place extension_place(
 	return p;
 }
 
+/* Returns whether the route, or else a later rule that is not for "*", opens the operation. */
+static bool route_is_opened(const struct model_operation *op)
+{
+	bool is_open = false;
+
+	vec_foreach (const struct model_rule *, rule, &op->rules)
+		if (!rule->is_for_all)
+			is_open = json_get_bool(rule->place.at, "open", is_open);
+	return is_open;
+}
+
+enum rule_rank setting_rule_rank(
+	const struct model_operation *op, const struct model_rule *rule, const char *field)
+{
+	static const char *const need_credentials[] = { "security", "scopes", "claims" };
+
+	if (!op->route || !rule->is_for_all || str_eq(field, "respond") || str_eq(field, "hidden"))
+		return RULE_IN_ORDER;
+	const struct json *own = op->route->rule.place.at;
+
+	for (size_t i = 0; i < ARRAY_LEN(need_credentials); i++)
+		if ((str_eq(field, need_credentials[i]) && route_is_opened(op)) ||
+			(str_eq(field, "open") && json_first(json_get(own, need_credentials[i]))))
+			return RULE_IGNORED;
+	return json_get(own, field) ? RULE_BELOW_ROUTE : RULE_IN_ORDER;
+}
+
+/* Adds the operation's rules of one rank, backwards because the last one takes precedence. */
+static void rule_origins_add(struct reader *r, const struct model_operation *op,
+	const struct setting_row *row, enum rule_rank rank, struct vec *origins)
+{
+	for (size_t i = op && row->field ? op->rules.n : 0; i-- > 0;) {
+		const struct model_rule *rule = op->rules.at[i];
+		const struct place p = place_get(r, rule->place, row->field);
+
+		if (p.at && setting_rule_rank(op, rule, row->field) == rank)
+			origin_add(r->a, row, (struct setting_origin){ p, p.at, .rule = rule },
+				origins);
+	}
+}
+
 struct vec setting_origins(
 	struct model *m, const struct model_operation *op, const struct setting_row *row)
 {
@@ -110,16 +152,11 @@ struct vec setting_origins(
 	const struct place extension = extension_place(r, op, row);
 	/* The API's field replaces the extension, unless an operation's list is added to it. */
 	const struct json *replacing = op && row->merge == MERGE_ADDS ? NULL : field.at;
-	const size_t n_rules = op && row->field ? op->rules.n : 0;
 	struct vec origins = { 0 };
 
-	/* Visit the operation's rules backwards, because the last one takes precedence. */
-	for (size_t i = n_rules; i-- > 0;) {
-		const struct model_rule *rule = op->rules.at[i];
-		const struct place p = place_get(r, rule->place, row->field);
-
-		origin_add(r->a, row, (struct setting_origin){ p, p.at, .rule = rule }, &origins);
-	}
+	rule_origins_add(r, op, row, RULE_IN_ORDER, &origins);
+	if (op && op->route)
+		rule_origins_add(r, op, row, RULE_BELOW_ROUTE, &origins);
 	if (!op)
 		origin_add(
 			r->a, row, (struct setting_origin){ field, .value = field.at }, &origins);
@@ -214,7 +251,8 @@ void settings_read_fields(struct model *m, struct model_operation *op)
 	if (op)
 		return; /* unknown fields are reported once, for the root */
 	json_foreach (v, m->fields.at)
-		if (!str_eq(json_key(v), "operations") &&
+		if (!str_eq(json_key(v), "operations") && !str_eq(json_key(v), "routes") &&
+			!str_eq(json_key(v), API_SETTING_NAMESPACE) &&
 			!str_eq(json_key(v), FIELD_DESCRIPTIONS) &&
 			!str_eq(json_key(v), FIELD_API_POLICIES) &&
 			!setting_has_field(m, json_key(v), level))

@@ -23,6 +23,16 @@ void setting_read(const struct setting_row *row, const struct setting *s);
 /* Returns the value of a row's flag. */
 bool setting_is_on(const struct model *m, const struct setting_row *row);
 
+/* How one field of a rule applies to an operation that the rule matches. */
+enum rule_rank {
+	RULE_IN_ORDER,	  /* it beats the operation's route and the earlier rules */
+	RULE_BELOW_ROUTE, /* the route has the same field, and beats this rule for "*" */
+	RULE_IGNORED,	  /* this rule for "*" contradicts the route about credentials */
+};
+
+enum rule_rank setting_rule_rank(
+	const struct model_operation *op, const struct model_rule *rule, const char *field);
+
 struct setting_origin {
 	struct place place;
 	/* The part that the API's stronger sources do not replace, or NULL. */

@@ -318,6 +318,89 @@ spec:
                     outputSchemas: {type: boolean, description: Whether the tool list includes the schemas of results. Defaults to true.}
                     maxResultBytes: {type: integer, minimum: 1024, maximum: 1048576, description: "The maximum size of a tool's result. If a response is larger, the agent gets an error. Defaults to 102400."}
                     tokenBudget: {type: integer, minimum: 1, maximum: 2147483647, description: "The size of the tool list, in model tokens, above which the API gets a warning. Defaults to 10000."}
+                routes:
+                  type: array
+                  description: >-
+                    Paths that the gateway serves without a document. The most specific route takes a call, whatever their order.
+                    A route inherits from the API, and never from another route.
+                  maxItems: 128
+                  items:
+                    type: object
+                    required: [path]
+                    properties:
+                      path: {type: string, maxLength: 1024, description: "The path below the base path, such as /api/* for a prefix. It may have parameters, as in /users/{id}. A path without a final /* needs methods."}
+                      methods: {type: array, minItems: 1, items: {type: string}, description: "The methods that the route takes. Defaults to GET, POST, PUT, PATCH, DELETE and OPTIONS. GET always includes HEAD."}
+                      open: {type: boolean, description: Allow calls without credentials.}
+                      rateLimits: {type: array, maxItems: 4, items: {type: string}, description: RateLimitings that apply in addition to the API's limits. All calls of the route count together.}
+                      hidden: {type: boolean, description: Answer the route's calls with 404.}
+                      backendPath: {type: string, maxLength: 4096, description: "The path below the backend's URL, such as /v1/*. A final * stands for the rest of the caller's path."}
+                      # make golden-update copies the other settings from the rules.
+                      security:
+                        type: array
+                        description: >-
+                          The Securities that authenticate the operation's callers, instead of spec.security. Scopes, claims and
+                          the API's deny lists still apply. Cannot be set in a rule that matches by tag.
+                        minItems: 1
+                        maxItems: 16
+                        items: {type: string}
+                      scopes: {type: array, items: {type: string}, description: "The scopes that a caller needs. All of them are required, and they replace the document's scopes."}
+                      claims:
+                        type: object
+                        description: >-
+                          The claims that a caller needs, each with its accepted values, as in {realm_access.roles: [admin]}.
+                          Other callers get 403.
+                        additionalProperties: {type: array, minItems: 1, items: {x-kubernetes-preserve-unknown-fields: true}}
+                      backends:
+                        type: array
+                        description: >-
+                          The backends that receive the calls, in proportion to their weights. They replace all production backends in
+                          the documents.
+                        minItems: 1
+                        maxItems: 32
+                        items:
+                          type: object
+                          properties:
+                            url: {type: string, description: "The URL of the backend, such as http://orders-svc:8000. Set either url or targetEndpoint."}
+                            targetEndpoint: {type: string, description: "A TargetEndpoint, as name or name.namespace."}
+                            weight: {type: integer, minimum: 0, maximum: 1000000, description: "The backend's relative share of the calls. Defaults to 1, or to 0 if the backend has a \"when\" condition."}
+                            when:
+                              type: object
+                              description: >-
+                                Sends calls that carry a given header to this backend, regardless of the weights. These calls bypass the
+                                response cache.
+                              required: [header]
+                              properties:
+                                header: {type: string, description: "The name of the header, such as X-Canary."}
+                                value: {type: string, description: "The exact value that the header must have. By default, any value matches."}
+                      sourceRanges:
+                        type: object
+                        description: Restricts the operation's callers by address, in addition to spec.sourceRanges. Other callers get 403.
+                        properties:
+                          allow: {type: array, minItems: 1, maxItems: 1000, items: {type: string}, description: The only ranges that may call the operation. Defaults to all addresses.}
+                          deny: {type: array, maxItems: 1000, items: {type: string}, description: "Ranges that may not call the operation, even if the allow list includes them."}
+                      respond:
+                        type: object
+                        description: >-
+                          A fixed response that admitted callers get instead of the backend's. An empty object cancels the response
+                          of an earlier rule.
+                        properties:
+                          status: {type: integer, minimum: 200, maximum: 599, description: The status of the response. A redirect needs the header Location.}
+                          headers: {type: object, maxProperties: 32, additionalProperties: {type: string}, description: "The headers of the response, as a map from header name to value."}
+                          body: {type: string, maxLength: 65536, description: "The body of the response. Content-Type defaults to application/json for a JSON object or array, and otherwise to text/plain."}
+                      timeoutSeconds: {type: integer, minimum: 1, maximum: 86400, description: How many seconds the gateway waits for the backend between two reads or writes.}
+                      retries: {type: integer, minimum: 0, maximum: 10, description: How many times the gateway retries a failed call to the backend.}
+                      maxBodySize: {x-kubernetes-int-or-string: true, description: "The maximum size of a request body, in bytes or as a quantity such as 10Mi."}
+                      identifyCallers: {type: boolean, description: "On an open operation, check any credentials that a caller sends, as a secured operation does. Calls without credentials pass as guests."}
+                      signIn: {type: boolean, description: "If true, callers must be admitted by forward authentication, which replaces the gateway's credentials. If false, that service is not asked. Cannot be set in a rule that matches by tag."}
+                      validation:
+                        type: object
+                        description: >-
+                          Validates calls against the documents' schemas. In report mode, a violation is logged and counted, but the
+                          call is allowed.
+                        properties:
+                          requests: {type: string, enum: [none, report, enforce], description: The validation mode. The default comes from the operator's configuration.}
+                          responses: {type: string, enum: [none, report, enforce], description: The validation mode. The default comes from the operator's configuration.}
+                          readOnly: {type: string, enum: [refuse, allow], description: Whether a request may contain read-only properties. Defaults to refuse.}
                 operations:
                   type: array
                   description: >-

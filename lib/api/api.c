@@ -96,6 +96,7 @@ const struct spec_field api_fields[] = {
 	SPEC_SETTING("retryOn", TENANTS_ALLOWED, FIELD_LIST),
 	SPEC_SETTING("maxBodySize", TENANTS_ALLOWED, FIELD_QUANTITY),
 	SPEC_SETTING("mcp", TENANTS_ALLOWED, FIELD_OBJECT),
+	SPEC_SETTING("routes", TENANTS_ALLOWED, FIELD_LIST),
 	SPEC_SETTING("operations", TENANTS_ALLOWED, FIELD_LIST),
 	SPEC_FIELD("mode", mode, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_STRING),
 	SPEC_FIELD("version", api.version, EFFECT_BUILD, TENANTS_ALLOWED, FIELD_STRING),
@@ -206,23 +207,28 @@ static void from_service_decode(
 	ret->from_service = NULL;
 }
 
-/* A template that has no rules writes an empty list, which must not rule out older images. */
+/* A template that has no rules or routes writes an empty list, which must not rule out older
+ * images. */
 static bool setting_is_given(const struct json *spec, const char *key)
 {
 	const struct json *v = json_get(spec, key);
+	const bool may_be_empty = str_eq(key, "operations") || str_eq(key, "routes");
 
-	return field_given(spec, key) &&
-	       !(str_eq(key, "operations") && json_is_array(v) && json_len(v) == 0);
+	return field_given(spec, key) && !(may_be_empty && json_is_array(v) && json_len(v) == 0);
 }
 
-static const struct json *settings_decode(struct arena *a, const struct json *spec)
+static const struct json *settings_decode(struct arena *a, const struct json *object)
 {
+	const struct json *spec = json_get(object, "spec");
 	struct json *settings = json_object(a);
 
 	for (const struct spec_field *row = api_fields; row->field.key; row++)
 		if (row->field.flags & FIELD_SETTING && setting_is_given(spec, row->field.key))
 			json_set(a, settings, row->field.key,
 				json_dup(a, json_get(spec, row->field.key)));
+	if (json_get(settings, "routes"))
+		json_set_str(a, settings, API_SETTING_NAMESPACE,
+			json_get_str(json_get(object, "metadata"), "namespace"));
 	return json_len(settings) > 0 ? json_prune(settings) : NULL;
 }
 
@@ -489,7 +495,7 @@ void api_decode(struct arena *a, const struct json *object, struct api *ret, str
 	if (w.interceptor)
 		vec_add(a, &ret->ballerina, arena_dup(a, w.interceptor));
 	decode_definitions(a, spec, &w, ret, f);
-	ret->settings = settings_decode(a, spec);
+	ret->settings = settings_decode(a, object);
 	if (ret->from_service)
 		from_service_decode(a, object, ret, f);
 	ret->http_route.is_set = json_is_object(json_get(spec, "httpRoute"));

@@ -21,6 +21,10 @@ struct json;
  * other, and a headless Service by which they find each other. */
 #define API_REPLICAS "mgw-replicas"
 
+/* A member that is added to the settings of an API with routes. With the API's namespace, the
+ * compiler can tell which host names mean the same Service. */
+#define API_SETTING_NAMESPACE "namespace"
+
 struct api_env {
 	const char *name;
 	const char *value; /* "" when nothing follows the = */

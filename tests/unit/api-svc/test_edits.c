@@ -47,6 +47,7 @@ static const char *const edits[][3] = {
 	{ "retryOn", "[503]", "{'retries':1}" },
 	{ "maxBodySize", "'1Mi'" },
 	{ "mcp", "{'enabled':true}" },
+	{ "routes", "[{'path':'/docs/*','open':true}]" },
 	{ "operations", "[{'match':'GET /x','hidden':true}]" },
 	{ "mode", "'sidecar'" },
 	{ "version", "'v9'", "{'definition':{'swaggerConfigmapNames':['doc','other']}}" },

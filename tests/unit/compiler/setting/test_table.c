@@ -102,18 +102,22 @@ static const char *items_generate(
 	rows_foreach(row)
 	{
 		if (row->field && row->levels & 1U << EXTENSION_AT_OPERATION &&
-			!property_find(a, by_hand, RULE_INDENT, row->field))
+			!property_find(a, by_hand, RULE_INDENT, row->field) &&
+			!str_eq(row->field, "tool")) /* routes are never tools */
 			property_copy(&s, RULE_INDENT, source, indent, row->field);
 	}
 	str_add(&s, items_skip(generated));
 	return s.ptr;
 }
 
-static void a_rule_has_the_schemas_of_the_api(void **state)
+static void rules_and_routes_have_the_schemas_of_the_api(void **state)
 {
 	const char *crd = test_file(*state, API_CRD, NULL);
 
-	golden_file(*state, API_CRD, items_generate(*state, crd, "operations", crd, SPEC_INDENT));
+	crd = items_generate(*state, crd, "operations", crd, SPEC_INDENT);
+	golden_file(*state, API_CRD,
+		items_generate(*state, crd, "routes",
+			property_find(*state, crd, SPEC_INDENT, "operations"), RULE_INDENT));
 }
 
 static void the_crd_of_policies_has_the_schemas_of_the_api(void **state)
@@ -367,7 +371,7 @@ static void the_crd_has_the_bounds_of_the_readers(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		WITH_ARENA(a_rule_has_the_schemas_of_the_api),
+		WITH_ARENA(rules_and_routes_have_the_schemas_of_the_api),
 		WITH_ARENA(the_crd_of_policies_has_the_schemas_of_the_api),
 		WITH_ARENA(a_row_gives_the_reason_for_each_level_that_it_lacks),
 		WITH_ARENA(the_manual_has_each_setting),

@@ -1,0 +1,17 @@
+/* Writes into the contract what the gateway needs in order to route beside routes without comparing
+ * guards for each call: where a call may fall through, and which paths share a backend. */
+#ifndef COMPILER_ROUTE_PUT_H
+#define COMPILER_ROUTE_PUT_H
+
+#include "compiler/openapi/model.h"
+
+/* Returns the methods (enum method) that `narrow` lacks, and that `wide` has with guards that are
+ * no weaker than any of `narrow`. */
+unsigned int route_fallback_methods(
+	struct model *m, const struct model_path *narrow, const struct model_path *wide);
+
+/* `api` must have the model's paths and operations, in the same order. Does nothing if the model
+ * has no routes. */
+void routes_put(struct model *m, struct contract_api *api);
+
+#endif

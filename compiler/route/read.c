@@ -1,0 +1,200 @@
+#include "compiler/route/read.h"
+
+#include <string.h>
+
+#include "compiler/setting/rule.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+
+enum {
+	ROUTES_STAGE_VERSION = 9,
+	MAX_PATH_BYTES = 1024,
+	DEFAULT_METHODS = METHOD_GET | METHOD_POST | METHOD_PUT | METHOD_PATCH | METHOD_DELETE |
+			  METHOD_OPTIONS,
+};
+
+/* Returns the path as a prefix, without the patterns with which other gateways end one. */
+static const char *prefix_suggest(struct arena *a, const char *path)
+{
+	size_t n = strcspn(path, "*(?#");
+
+	while (n > 0 && strchr("/.{", path[n - 1]))
+		n--;
+	return arena_printf(a, "%s%.*s/*", n > 0 && *path != '/' ? "/" : "", (int)n, path);
+}
+
+static bool path_read(struct reader *r, struct place p, struct model_route *route)
+{
+	const char *text = json_str(p.at);
+	struct err err = { .msg = "it has a query, an invalid escape or an encoded slash" };
+
+	if (str_empty(text) || strlen(text) > MAX_PATH_BYTES)
+		return reader_refuse(r, "InvalidRoute", p,
+			"expected a path of at most %d bytes, such as /api/*", MAX_PATH_BYTES);
+	route->template = strpbrk(text, "?#") ? NULL : model_path_template(r->a, text);
+	if (!route->template || !contract_template_ok(route->template, &err))
+		return reader_refuse(r, "InvalidRoute", p,
+			"is \"%.200s\": %s; write a path such as %.200s", text, err.msg,
+			strstr(text, "//") || strpbrk(text, "%;\\") ? "/api/*"
+								    : prefix_suggest(r->a, text));
+	/* These would match literally, and so leave the intended calls to a wider route. */
+	if (strstr(text, "/:") || strstr(text, "+}"))
+		return reader_refuse(r, "InvalidRoute", p,
+			"is \"%.200s\"; write {name} for one segment, and a final /* for the rest of the path",
+			text);
+	route->has_last_slash = text[1] && str_ends(text, "/");
+	return true;
+}
+
+static bool methods_read(struct reader *r, struct place p, struct model_route *route)
+{
+	size_t i = 0;
+
+	route->lists_methods = p.at != NULL;
+	route->methods = p.at ? 0 : DEFAULT_METHODS;
+	if (p.at && (!json_is_array(p.at) || json_len(p.at) == 0))
+		return reader_refuse(r, "InvalidRoute", p,
+			"is %.60s; write a list such as [GET, POST], or remove the field",
+			json_text(r->a, p.at));
+	json_foreach (v, p.at) {
+		const struct place element = place_element(r, p, i++, v);
+		const struct span name = span_of(json_str(v));
+		const enum method method = method_parse(name.at, name.n);
+
+		if (method == METHOD_OTHER)
+			return reader_refuse(r, "InvalidRoute", element,
+				"is %.60s, expected GET, POST, PUT, PATCH, DELETE, OPTIONS or QUERY",
+				json_text(r->a, v));
+		route->methods |= method;
+	}
+	if ((route->methods & (METHOD_GET | METHOD_HEAD)) == METHOD_HEAD)
+		return reader_refuse(r, "InvalidRoute", p,
+			"has HEAD without GET; write GET, which includes HEAD");
+	route->methods &= ~(unsigned int)METHOD_HEAD;
+	return true;
+}
+
+static const char *name_of(struct arena *a, const struct model_route *route)
+{
+	const char *name = route->template;
+	char separator = ' ';
+
+	for (unsigned int m = METHOD_QUERY; route->lists_methods && m > 0; m >>= 1)
+		if (route->methods & m) {
+			name = arena_printf(
+				a, "%s%c%s", method_name((enum method)m), separator, name);
+			separator = ',';
+		}
+	return name;
+}
+
+/* Makes the route's settings a rule, and checks them. */
+static void settings_read(struct model *m, struct place p, struct model_route *route)
+{
+	static const char *const only_in_rules[] = { "match", "optional", "tool" };
+	struct reader *r = &m->reader;
+	struct json *settings = json_dup(r->a, p.at);
+
+	json_remove(settings, "path");
+	json_remove(settings, "methods");
+	for (size_t i = 0; i < ARRAY_LEN(only_in_rules); i++)
+		if (json_get(settings, only_in_rules[i])) {
+			reader_refuse(r, "InvalidRoute", place_get(r, p, only_in_rules[i]),
+				"is not a field of routes; remove it, or move it to a rule in spec.operations");
+			json_remove(settings, only_in_rules[i]);
+		}
+	route->rule = (struct model_rule){ p, .is_route = true };
+	route->rule.place.at = settings;
+	rule_check_settings(m, &route->rule);
+}
+
+/* Returns the route, or NULL if its path or its methods are invalid. */
+static struct model_route *route_read(struct model *m, struct place p)
+{
+	struct reader *r = &m->reader;
+	struct model_route *route = arena_alloc(r->a, sizeof(*route));
+
+	if (!json_is_object(p.at)) {
+		reader_refuse(r, "InvalidRoute", p, "%s, expected a route such as {path: /api/*}",
+			json_type_name(p.at));
+		return NULL;
+	}
+	if (!path_read(r, place_get(r, p, "path"), route) ||
+		!methods_read(r, place_get(r, p, "methods"), route))
+		return NULL;
+	if (!route->lists_methods && !str_ends(route->template, "/*")) {
+		reader_refuse(r, "InvalidRoute", p,
+			"%.200s would match only that path, and none below it; write path: %.200s/* for a prefix, or add methods: [GET] for just that path",
+			route->template, str_eq(route->template, "/") ? "" : route->template);
+		return NULL;
+	}
+	route->name = name_of(r->a, route);
+	settings_read(m, p, route);
+	return route;
+}
+
+/* Divides the methods between two routes for one path: the one that lists a method gets it. */
+static bool methods_divide(struct reader *r, struct model_route *earlier, struct model_route *later)
+{
+	if (earlier->lists_methods != later->lists_methods) {
+		struct model_route *general = earlier->lists_methods ? later : earlier;
+
+		general->methods &= ~(earlier->lists_methods ? earlier : later)->methods;
+		return general->methods != 0 ||
+		       reader_refuse(r, "InvalidRoute", general->rule.place,
+			       "gets no calls, because other routes for %.200s list all its methods; remove it",
+			       general->template);
+	}
+	return !(earlier->methods & later->methods) ||
+	       reader_refuse(r, "InvalidRoute", later->rule.place,
+		       "takes the same calls as %s (%.200s); merge the two routes, or give them different methods",
+		       earlier->rule.place.path, earlier->name);
+}
+
+static bool route_is_distinct(
+	struct model *m, const struct map *documented, struct model_route *route)
+{
+	struct reader *r = &m->reader;
+	const char *shape = contract_template_shape(r->a, route->template);
+	const struct model_path *same = map_get(documented, span_of(shape));
+
+	if (same)
+		return reader_refuse(r, "InvalidRoute", route->rule.place,
+			"the document has the path %.200s, too; remove this route, and write a rule such as {match: \"%s %.200s\"} in spec.operations",
+			same->template,
+			method_name(
+				((const struct model_operation *)same->operations.at[0])->method),
+			same->template);
+	vec_foreach (struct model_route *, earlier, &m->routes)
+		if (str_eq(contract_template_shape(r->a, earlier->template), shape) &&
+			!methods_divide(r, earlier, route))
+			return false;
+	return true;
+}
+
+void route_list_parse(struct model *m)
+{
+	struct reader *r = &m->reader;
+	const struct place list = place_get(r, m->fields, "routes");
+	size_t i = 0;
+
+	if (!list.at)
+		return;
+	if (!json_is_array(list.at) || json_len(list.at) > CONTRACT_MAX_ROUTES) {
+		reader_refuse(r, "InvalidRoute", list,
+			"expected a list of at most %d routes; use wider prefixes, or split the API",
+			CONTRACT_MAX_ROUTES);
+		return;
+	}
+	const struct map documented = model_paths_by_shape(r->a, m);
+
+	stage_need_raise(&m->need, ROUTES_STAGE_VERSION, "spec.routes");
+	json_foreach (v, list.at) {
+		struct model_route *route = route_read(m, place_element(r, list, i++, v));
+
+		if (route && route_is_distinct(m, &documented, route))
+			vec_add(r->a, &m->routes, route);
+	}
+}

@@ -1,0 +1,212 @@
+/* The lists of routes that the compiler refuses or warns of, and its one message for each. */
+#include "compiler/document/stub.h"
+#include "compiler/toolkit.h"
+#include "lib/base/arena.h"
+#include "lib/base/err.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "lib/yaml/yaml.h"
+#include "tests/support/unit.h"
+
+#define OFFICE "sourceRanges: {allow: [10.0.0.0/8]}"
+#define ANYWHERE "sourceRanges: {allow: [0.0.0.0/0, '::/0']}"
+#define WEB "backends: [{url: 'http://web'}]"
+#define ORDERS                                                                                                     \
+	"{openapi: 3.0.0, info: {title: T, version: v1}, x-wso2-basePath: /, x-apim-removed: ['GET /internal/*']," \
+	"paths: {/admin/users: {get: {}}, '/orders/{id}': {get: {security: [{login: [read]}]}}}}"
+
+/* The columns of an example. */
+enum {
+	ROUTES,
+	MESSAGE, /* the only diagnostic has this text; NULL if there is none */
+	RULES,
+	N_COLUMNS,
+};
+
+/* Returns the diagnostics of an API with these fields. `document` may be NULL. */
+static struct toolkit_diagnostics compile(struct arena *a, const char *document, const char *fields)
+{
+	static const struct toolkit_security securities[] = { { "login", .type = "basic" },
+		{ "other", .type = "basic" } };
+	static const struct toolkit_endpoint_ref endpoint = { "app", "http://app.shop:80" };
+	const char *text = document ? document : stub_text(a, "shop");
+	const char *yaml = arena_printf(a,
+		"{namespace: shop, security: [login], backends: [{url: 'http://app'}], %s}",
+		fields);
+	struct toolkit_diagnostics found = { 0 };
+	struct yaml_lines *lines;
+	struct err err;
+	const struct toolkit_inputs in = {
+		.documents = &(struct toolkit_document){ "doc", text, .n = strlen(text) },
+		.n_documents = 1,
+		.fields = yaml_parse(a, yaml, strlen(yaml), &lines, &err),
+		.securities = securities,
+		.n_securities = ARRAY_LEN(securities),
+		.endpoints = &endpoint,
+		.n_endpoints = 1,
+		.settings = toolkit_settings_default(),
+	};
+
+	assert_non_null(in.fields);
+	const struct contract *c = toolkit_compile(a, &in, &found);
+
+	assert_int_equal(c == NULL, found.errors > 0);
+	return found;
+}
+
+static void examples_check(const char *document, const char *const examples[][N_COLUMNS], size_t n)
+{
+	for (size_t i = 0; i < n; i++) {
+		const char *const *e = examples[i];
+		AUTO(arena_auto) struct arena *a = arena_new();
+		const struct toolkit_diagnostics found = compile(a, document,
+			arena_printf(a, "routes: [%s], operations: [%s]", e[ROUTES],
+				e[RULES] ? e[RULES] : ""));
+		const char *all = "";
+
+		vec_foreach (const struct toolkit_diagnostic *, d, &found.list)
+			all = arena_printf(a, "%s%s\n", all, toolkit_diagnostic_text(a, d));
+		if (found.list.n != (e[MESSAGE] ? 1 : 0) ||
+			(e[MESSAGE] && !strstr(all, e[MESSAGE])))
+			fail_msg("%s\ngot: %sexpected: %s", e[ROUTES], all,
+				e[MESSAGE] ? e[MESSAGE] : "nothing");
+	}
+}
+
+/* clang-format off */
+static void an_invalid_route_gets_one_message_with_the_line_to_write(void **state UNUSED)
+{
+	static const char *const examples[][N_COLUMNS] = {
+		{ "{path: /admin}", "spec.routes[0]: /admin would match only that path, and none below it; write path: /admin/* for a prefix, or add methods: [GET]" },
+		{ "{path: /}", "write path: /* for" },
+		{ "{path: /admin/}", "write path: /admin/* for" },
+		{ "{path: /admin, methods: [GET, HEAD]}" },
+		{ "{path: '/api*'}", "write a path such as /api/*" },
+		{ "{path: '/v1/(.*)'}", "write a path such as /v1/*" },
+		{ "{path: '/v1/{**rest}'}", "write a path such as /v1/*" },
+		{ "{path: 'v1/*'}", "write a path such as /v1/*" },
+		{ "{path: '/users/:id/*'}", "write {name} for one segment" },
+		{ "{methods: [GET]}", "spec.routes[0].path: expected a path" },
+		{ "/api/*", "spec.routes[0]: string, expected a route" },
+		{ "{path: /*, methods: []}", "write a list such as [GET, POST]" },
+		{ "{path: /*, methods: [GET, get]}", "methods[1]: is \"get\", expected GET" },
+		{ "{path: /*, methods: [HEAD]}", "write GET, which includes HEAD" },
+		{ "{path: /*, match: x}", "match: is not a field of routes" },
+		{ "{path: /*, backend: x}", "spec.routes[0].backend: " },
+		{ "{path: /a/*}, {path: /a/**}", "spec.routes[1]: takes the same calls as spec.routes[0]" },
+		{ "{path: '/{a}', methods: [GET, PUT]}, {path: '/{b}', methods: [PUT]}", "spec.routes[1]: takes the same calls" },
+		{ "{path: /a/*, backendPath: /v1}", "write /v1/*" },
+		{ "{path: /a, methods: [GET], backendPath: /v1/*}", "only for a path that ends with /*" },
+	};
+
+	examples_check(NULL, examples, ARRAY_LEN(examples));
+}
+
+static void a_narrower_route_keeps_each_guard_or_states_its_exception(void **state UNUSED)
+{
+	static const char *const examples[][N_COLUMNS] = {
+		{ "{path: /a/*, scopes: [x], " OFFICE "}, {path: /a/b/*, maxBodySize: 1Mi}",
+		  "spec.routes[1]: lacks the scope \"x\" and the source ranges of the route /a/*, whose calls it takes; "
+		  "add scopes: [\"x\"], sourceRanges: {\"allow\":[\"10.0.0.0/8\"]} to this route, or make it an exception with scopes: [], sourceRanges: {allow: [0.0.0.0/0, \"::/0\"]}" },
+		{ "{path: /a/*, scopes: [x], " OFFICE "}, {path: /a/b/*, scopes: [], " ANYWHERE "}" },
+		{ "{path: /a/*, scopes: [x], claims: {sub: [ann]}}, {path: /a/b/*, open: true}" },
+		{ "{path: /a/*, " OFFICE "}, {path: /a/b/*, open: true}", "lacks the source ranges" },
+		{ "{path: /a/*, " OFFICE "}, {path: /A/b/*}", "lacks the source ranges" },
+		{ "{path: /a/*, " OFFICE "}, {path: /a/*, methods: [POST]}", "spec.routes[1]: lacks the source ranges" },
+		{ "{path: /a/*, " OFFICE "}, {path: /a/b/*, respond: {status: 410}}" },
+		{ "{path: /a/*, claims: {sub: [ann]}}, {path: /a/b/*}", "lacks the claim \"sub\"" },
+		{ "{path: /a/*, security: [other]}, {path: /a/b/*}", "add security: [\"other\"]" },
+		{ "{path: /a/*, hidden: true}, {path: /a/b/*, open: true}", "exception with hidden: false" },
+		{ "{path: /a/*, respond: {status: 410}}, {path: /a/b/*}", "exception with respond: {}" },
+		{ "{path: /a/*, open: false}, {path: /a/b/*}", "lacks the credentials", "{match: '*', open: true}" },
+		/* Only the next wider route of the same backend counts. */
+		{ "{path: /a/*, " OFFICE "}, {path: /a/b/*, " ANYWHERE "}, {path: /a/b/c/*}" },
+		{ "{path: /a/*, " OFFICE "}, {path: /a/b/*, " WEB "}" },
+		{ "{path: /a/*, " OFFICE "}, {path: /a/b/*, " WEB "}, {path: /a/b/c/*}", "spec.routes[2]: lacks" },
+		{ "{path: '/{t}/admin/*', " OFFICE "}, {path: /acme/*}", "spec.routes[1]: lacks" },
+		{ "{path: '/{t}/admin/*', " OFFICE "}, {path: /acme/*}, {path: /acme/admin/*, " OFFICE "}" },
+		{ "{path: '/o/{id}', methods: [GET], " OFFICE "}, {path: /o/*}", "spec.routes[1]: lacks the source ranges of the route GET /o/{id}, whose calls with more" },
+		{ "{path: '/o/{id}', methods: [GET], scopes: [x]}, {path: /o/*}", "warning: spec.routes[1].path: lacks the scope" },
+		{ "{path: '/o/{id}', methods: [GET], " OFFICE "}, {path: /o/*, " WEB "}" },
+		{ "{path: '/{code}', methods: [GET]}, {path: /*, open: true}" },
+	};
+
+	examples_check(NULL, examples, ARRAY_LEN(examples));
+}
+
+static void a_backend_is_recognized_by_each_of_its_names(void **state UNUSED)
+{
+#define BELOW(backend) "{path: /a/*, " OFFICE "}, {path: /a/b/*, backends: [" backend "]}"
+	static const char *const examples[][N_COLUMNS] = {
+		{ BELOW("{url: 'http://APP:80'}"), "lacks" },
+		{ BELOW("{url: 'http://app.shop'}"), "lacks" },
+		{ BELOW("{url: 'http://app.shop.svc.cluster.local.'}"), "lacks" },
+		{ BELOW("{url: 'http://web'}, {url: 'http://app.shop.svc'}"), "lacks" },
+		{ BELOW("{targetEndpoint: app}"), "lacks" },
+		{ BELOW("{url: 'http://app:81'}") },
+		{ BELOW("{url: 'http://app.other.svc'}") },
+		{ BELOW("{url: 'http://app.example.com'}") },
+	};
+
+	examples_check(NULL, examples, ARRAY_LEN(examples));
+}
+
+static void a_route_whose_calls_all_reach_a_stricter_backend_path_is_refused(void **state UNUSED)
+{
+	static const char *const examples[][N_COLUMNS] = {
+		{ "{path: /a/*, " OFFICE "}, {path: /b/*, backendPath: /a/x/*}", "spec.routes[1]: lacks the source ranges of the route /a/*, whose path at the backend all its calls reach" },
+		{ "{path: /a/*, " OFFICE "}, {path: /b/*, backends: [{url: 'http://app/a'}], backendPath: /*}", "spec.routes[1]: lacks" },
+		{ "{path: /a/*, hidden: true}, {path: /b, methods: [GET], backendPath: /a/x}", "hidden: false" },
+		{ "{path: /a/*, " OFFICE "}, {path: /b/*, backendPath: /a/x/*, " ANYWHERE "}" },
+		{ "{path: /a/*, " OFFICE "}, {path: /b/*, backendPath: /a/x/*, " WEB "}" },
+		{ "{path: /a/*, " OFFICE "}, {path: /a/x/*, " ANYWHERE "}, {path: /b/*, backendPath: /a/x/y/*}" },
+		{ "{path: /a/*, " OFFICE "}, {path: /b/*, backendPath: /*}" },
+		{ "{path: /api/*, backendPath: /v1/*}, {path: /api/p/*, methods: [GET], open: true, backendPath: /v1/p/*}" },
+	};
+
+	examples_check(NULL, examples, ARRAY_LEN(examples));
+}
+
+static void a_route_neither_covers_a_document_nor_takes_its_guarded_calls(void **state UNUSED)
+{
+	static const char *const examples[][N_COLUMNS] = {
+		{ "{path: /docs/*, open: true}, {path: /*, open: true, " WEB "}" },
+		{ "{path: /*, open: true}", "spec.routes[0]: /* covers the documented path /admin/users and has the same backend" },
+		{ "{path: /admin/*, hidden: true}", "{match: \"/admin/*\"}" },
+		{ "{path: '/orders/{n}', methods: [POST], " WEB "}", "the document has the path /orders/{id}, too" },
+		{ "{path: /orders/export, methods: [GET]}", "lacks the scope \"read\" of GET /orders/{id}" },
+		{ "{path: /orders/export, methods: [GET], scopes: [read]}" },
+		{ "{path: /internal/status, methods: [GET]}", "lacks the setting hidden of GET /internal/*" },
+		{ "{path: /all/*, backendPath: /orders/7/*, open: true}" },
+	};
+
+	examples_check(ORDERS, examples, ARRAY_LEN(examples));
+}
+/* clang-format on */
+
+static void an_api_has_at_most_128_routes(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	const char *routes = "{path: /*, open: true}";
+
+	for (int i = 1; i < 128; i++)
+		routes = arena_printf(a, "%s, {path: /r%d/*, backendPath: /v1/*}", routes, i);
+	examples_check(NULL,
+		(const char *const[][N_COLUMNS]){ { routes },
+			{ arena_printf(a, "%s, {path: /more/*}", routes), "at most 128 routes" } },
+		2);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(an_invalid_route_gets_one_message_with_the_line_to_write),
+		cmocka_unit_test(a_narrower_route_keeps_each_guard_or_states_its_exception),
+		cmocka_unit_test(a_backend_is_recognized_by_each_of_its_names),
+		cmocka_unit_test(a_route_whose_calls_all_reach_a_stricter_backend_path_is_refused),
+		cmocka_unit_test(a_route_neither_covers_a_document_nor_takes_its_guarded_calls),
+		cmocka_unit_test(an_api_has_at_most_128_routes),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
