@@ -378,6 +378,15 @@ static const char *limit_of_version_7(struct arena *a, const struct toolkit_inpu
 	return NULL;
 }
 
+static const char *security_of_version_9(struct arena *a, const struct toolkit_inputs *in)
+{
+	for (size_t i = 0; i < in->n_securities; i++)
+		if (toolkit_security_has_shared_key(&in->securities[i]))
+			return arena_printf(
+				a, "sharedKey of Security \"%s\"", in->securities[i].name);
+	return NULL;
+}
+
 struct stage_need stage_need_of(
 	struct arena *a, const struct toolkit_inputs *in, const struct toolkit_scan *scan)
 {
@@ -389,6 +398,7 @@ struct stage_need stage_need_of(
 	/* The scan has recorded what individual settings need, which covers the other versions. */
 	stage_need_raise(&need, scan->need.version, scan->need.setting);
 	stage_need_raise(&need, 7, limit_of_version_7(a, in));
+	stage_need_raise(&need, 9, security_of_version_9(a, in));
 	return need;
 }
 

@@ -113,6 +113,7 @@ static const struct field issuer_fields[] = {
 	{ "jwksCa", FIELD_TEXT, offsetof(struct toolkit_issuer, jwks_ca) },
 	{ "claims", FIELD_JSON, offsetof(struct toolkit_issuer, claims) },
 	{ "scopePrefix", FIELD_TEXT, offsetof(struct toolkit_issuer, scope_prefix) },
+	{ "sharedKey", FIELD_TEXT, offsetof(struct toolkit_issuer, shared_key) },
 };
 
 static bool read_issuer(struct conf *c, const char *path, const struct json *v, void *ret)
@@ -126,7 +127,7 @@ static bool read_issuer(struct conf *c, const char *path, const struct json *v, 
 			sizeof(*issuer->keys), read_key, &keys, &issuer->n_keys))
 		return false;
 	issuer->keys = keys;
-	return issuer->issuer || conf_expected(c, path, "issuer", "a text");
+	return issuer->issuer || issuer->shared_key || conf_expected(c, path, "issuer", "a text");
 }
 
 static const struct field security_fields[] = {

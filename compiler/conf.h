@@ -37,6 +37,7 @@
  *           audience: http://org.wso2.apimgt/gateway      # absent or "": not checked
  *           claims: {client_id: [shop, kiosk]}
  *           scopePrefix: api://shop/
+ *           sharedKey: shop-env/JWT_SECRET                 # a name in its file, instead of keys
  *           validateSubscription: false
  *           keys:
  *             # A certificate or public key; or `der:` with base64 of a DER certificate.

@@ -105,7 +105,7 @@ struct toolkit_key {
 };
 
 struct toolkit_issuer {
-	const char *issuer;
+	const char *issuer;   /* optional with a shared key */
 	const char *audience; /* NULL or "": not checked */
 	bool validate_subscription;
 	const struct toolkit_key *keys;
@@ -114,12 +114,14 @@ struct toolkit_issuer {
 	const char *jwks_ca;  /* PEM: the authority of the server there; NULL: as of backends */
 	const struct json *claims; /* see lib/api/caller/claims.h; NULL: none */
 	const char *scope_prefix;  /* optional */
+	const char *shared_key; /* its name among the pod's credentials, never the key; or NULL */
 };
 
 /* Its keys are found by OpenID discovery. */
 static inline bool toolkit_issuer_uses_discovery(const struct toolkit_issuer *issuer)
 {
-	return issuer->n_keys == 0 && (!issuer->jwks_url || !*issuer->jwks_url);
+	return issuer->n_keys == 0 && !issuer->shared_key &&
+	       (!issuer->jwks_url || !*issuer->jwks_url);
 }
 
 struct toolkit_security {
@@ -141,6 +143,14 @@ struct toolkit_security {
 	/* The scopes of all its users or consumers, only for warnings; NULL if none is known. */
 	const struct scope_sets *scope_sets;
 };
+
+static inline bool toolkit_security_has_shared_key(const struct toolkit_security *s)
+{
+	for (size_t i = 0; i < s->n_issuers; i++)
+		if (s->issuers[i].shared_key)
+			return true;
+	return false;
+}
 
 /* A TargetEndpoint by the name documents use, "products" or "products.backends", and where it is.
  */

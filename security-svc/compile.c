@@ -13,6 +13,7 @@
 #include "lib/x509/cert.h"
 #include "security-svc/announcement.h"
 #include "security-svc/operator.h"
+#include "security-svc/shared_key.h"
 
 enum {
 	MAX_PROBLEMS = 2048, /* characters */
@@ -189,6 +190,27 @@ static void add_credentials(struct compiler *c, const char *name, struct securit
 			"entry \"username\" has a \":\", which basic authentication does not allow");
 }
 
+static void add_shared_key(
+	struct compiler *c, const struct security_entry *from, struct security_policy_entry *e)
+{
+	const struct shared_key_ref *ref = from->shared_key;
+	const struct json *secret = secret_json(c, ref->secret);
+	struct span stored, key;
+	const char *why;
+
+	e->shared_key = shared_key_name(c->arena, ref);
+	if (!secret)
+		return;
+	c->out->credentials = secret;
+	stored.at = data_entry(c->arena, secret, ref->entry, &stored.n);
+	why = stored.at ? shared_key_convert(from, stored, c->findings, &key)
+			: arena_printf(c->arena, "has no entry \"%s\"", ref->entry);
+	if (why)
+		problem(c, REASON_INVALID_SECRET, ref->secret, why);
+	else
+		e->key = base64_encode(c->arena, key.at, key.n);
+}
+
 /* ---- API keys ---- */
 
 /* NULL: told. */
@@ -223,7 +245,8 @@ static const struct json *entry_claims(const struct security_entry *e)
 
 static bool same_issuer(const struct security_policy_entry *x, const struct security_entry *y)
 {
-	return str_eq(x->issuer, y->issuer) && str_eq(x->audience, y->audience) &&
+	return !x->shared_key && !y->shared_key && str_eq(x->issuer, y->issuer) &&
+	       str_eq(x->audience, y->audience) &&
 	       (x->claims ? json_equal(x->claims, y->claims) : !entry_claims(y)) &&
 	       str_eq(x->scope_prefix, y->scope_prefix) &&
 	       x->validate_subscription == y->validate_subscription &&
@@ -231,7 +254,8 @@ static bool same_issuer(const struct security_policy_entry *x, const struct secu
 	       (!x->jwks_url || !y->jwks_url || str_eq(x->jwks_url, y->jwks_url));
 }
 
-/* Several entries of one issuer are one issuer with several keys: that is how keys are rotated. */
+/* Several entries of one issuer are one issuer with several keys: that is how keys are rotated.
+ * Each shared key keeps its own entry. */
 static struct security_policy_entry *entry_for(
 	struct compiler *c, const struct security *s, const struct security_entry *e)
 {
@@ -287,6 +311,8 @@ static void add_entry(struct compiler *c, const struct security *s, const struct
 	}
 	if (e->certificate && (s->type == SECURITY_JWT || s->type == SECURITY_OAUTH))
 		add_key(c, e, to);
+	if (e->shared_key)
+		add_shared_key(c, e, to);
 	if (e->credentials && s->type != SECURITY_JWT)
 		add_credentials(c, e->credentials, to);
 }

@@ -30,8 +30,9 @@ struct compiled {
 	const char *problem;		   /* NULL, or what is wrong with the Secrets, all of it */
 	const char *reason;		   /* of the first problem */
 	const char *ignored; /* the Secret with the sample certificate, if that is not trusted */
-	const struct json *credentials; /* one of the Secrets with passwords; NULL: none */
-	bool has_certificates;		/* any, with dates or without */
+	const struct json
+		*credentials;  /* one of the Secrets with passwords or shared keys; NULL: none */
+	bool has_certificates; /* any, with dates or without */
 };
 
 /* Everything is in the world. Adds findings only for what has no effect. */

@@ -19,6 +19,7 @@
 #include "security-svc/compromised.h"
 #include "security-svc/operator.h"
 #include "security-svc/outdated.h"
+#include "security-svc/shared_key.h"
 
 enum {
 	MAX_NAME = 244, /* so that <name>-security is a name, too */
@@ -58,6 +59,8 @@ void security_needs(const struct world *w, struct needs *n)
 			need_input(n, KIND_SECRET, w->root_ref.ns, e->certificate);
 		if (uses_credentials(&s, e))
 			need_input(n, KIND_SECRET, w->root_ref.ns, e->credentials);
+		if (e->shared_key && e->shared_key->secret)
+			need_input(n, KIND_SECRET, w->root_ref.ns, e->shared_key->secret);
 	}
 }
 
@@ -197,6 +200,8 @@ bool security_reconcile(const struct world *w, struct plan *p, struct err *err)
 	findings_init(&f, p->arena);
 	security_decode(p->arena, w->root, &s, &f);
 	check_name(w, &f);
+	if (str_eq(w->root_ref.ns, w->system_ns))
+		shared_keys_refuse(&s, &f);
 	if (!findings_fatal(&f))
 		compile(p->arena, w, &s, &f, &c);
 	bus_certificates_add(w, &c);

@@ -129,7 +129,8 @@ static void fill_issuer(
 		.jwks_url = e->uses_discovery ? NULL : e->jwks_url,
 		.jwks_ca = e->jwks_ca,
 		.claims = e->claims,
-		.scope_prefix = e->scope_prefix };
+		.scope_prefix = e->scope_prefix,
+		.shared_key = e->shared_key };
 }
 
 /* Returns whether the Security trusts the sample certificate, whose private key is public. */
@@ -211,6 +212,19 @@ static bool policy_admits_portal_keys(
 	       !policy_has_callers(policy) && (defaults.n == 0 || !str_eq(name, defaults.at[0]));
 }
 
+/* Returns whether public keys are all that a gateway needs for the Security. */
+static bool security_is_public(const struct toolkit_security *s)
+{
+	return str_eq(s->type, security_type_name(SECURITY_JWT)) &&
+	       !toolkit_security_has_shared_key(s);
+}
+
+/* Returns the type for a message, such as "basic" or "jwt with a sharedKey". */
+static const char *type_describe(const struct toolkit_security *s)
+{
+	return toolkit_security_has_shared_key(s) ? "jwt with a sharedKey" : s->type;
+}
+
 bool securities_get_public(const struct inputs *in, const char *name, struct toolkit_security *ret)
 {
 	const struct json *secret = find_policy(in->world, in->ns, name);
@@ -220,12 +234,12 @@ bool securities_get_public(const struct inputs *in, const char *name, struct too
 		return false;
 	*ret = security_of_policy(in, name, &policy);
 	ret->is_own_default = security_is_team_default(in, name, ref_of(secret).ns);
-	return policy.type == SECURITY_JWT || policy_admits_portal_keys(in, name, &policy);
+	return security_is_public(ret) || policy_admits_portal_keys(in, name, &policy);
 }
 
 bool security_has_secrets(const struct toolkit_security *s)
 {
-	return !str_eq(s->type, security_type_name(SECURITY_JWT)) && !api_policy_object(s->name);
+	return !security_is_public(s) && !api_policy_object(s->name);
 }
 
 /* Refuses credentials from another namespace, because a pod can only mount Secrets of its own
@@ -233,12 +247,11 @@ bool security_has_secrets(const struct toolkit_security *s)
 static void check_mountable(
 	const struct world *w, struct inputs *in, const struct toolkit_security *s)
 {
-	if (!str_eq(s->type, security_type_name(SECURITY_JWT)) &&
-		!world_get(w, KIND_SECRET, in->ns, policy_secret(w, s->name)))
+	if (!security_is_public(s) && !world_get(w, KIND_SECRET, in->ns, policy_secret(w, s->name)))
 		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_REF_NOT_PERMITTED,
 			"Security \"%s\" of namespace \"%s\" is of type %s: credentials cannot be used from "
 			"another namespace; create the Security in namespace \"%s\"",
-			s->name, w->system_ns, s->type, in->ns);
+			s->name, w->system_ns, type_describe(s), in->ns);
 }
 
 /* Adds the Security that was just read, unless the copy of its credentials can have no name. That
@@ -312,8 +325,8 @@ static void api_policy_security_read(struct inputs *in, const char *name, const 
 			object, ns);
 	else if (!securities_get_public(in, name, s))
 		inputs_problem(in, PROBLEM_UNRESOLVED, REASON_INVALID_API_POLICY,
-			"an APIPolicy names Security \"%s\" of namespace \"%s\", which is of type %s; ask an administrator to name one of type JWT, or in overrides one of type apiKey without credentials and consumers",
-			object, ns, s->type);
+			"an APIPolicy names Security \"%s\" of namespace \"%s\", which is of type %s; ask an administrator to name one of type JWT with public keys, or in overrides one of type apiKey without credentials and consumers",
+			object, ns, type_describe(s));
 	else
 		in->n_securities++;
 }

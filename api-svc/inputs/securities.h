@@ -44,9 +44,9 @@ struct check securities_default_check(const struct inputs *in, const struct cont
  * Security. */
 void securities_record(struct plan *p, const struct inputs *in, bool rolled_out);
 
-/* Looks up a Security that a gateway can verify with public keys alone. This is true of type JWT,
- * and of an APIPolicy's Security of type apiKey, which accepts the portal's signed keys. Returns
- * false for any other Security, or if it is missing. */
+/* Looks up a Security that a gateway can verify with public keys alone. This is true of type JWT
+ * without a shared key, and of an APIPolicy's Security of type apiKey, which accepts the portal's
+ * signed keys. Returns false for any other Security, or if it is missing. */
 bool securities_get_public(const struct inputs *in, const char *name, struct toolkit_security *ret);
 
 /* Returns whether the pods must mount credentials for an element of in->securities. */

@@ -1,6 +1,6 @@
 /* Copies of the credentials that an API's gateways check callers against.
  *
- * The keys of a JWT Security are in the stage; those of the other types are in the Security's
+ * Public keys are in the stage. Shared keys and all other credentials are in the Security's
  * Secret, which goes with the Security. A gateway mounts a copy that is the API's, so what is in
  * use may be deleted: new pods start, and go on with what was last known. A copy follows its
  * Security whatever else is wrong with the API: a password that leaked is not to wait for a

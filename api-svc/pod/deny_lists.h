@@ -1,9 +1,9 @@
 /* Maintains the Secret that passes deny lists (spec.deny of a Security) to an API's gateway (ADR
  * 106).
  *
- * The Secret has an entry <security>.json for each JWT Security, even if that Security denies
- * nobody. Pods mount the whole Secret, so a new list reaches them without a restart, even while the
- * API is invalid.
+ * The Secret has an entry <security>.json for each Security with public keys, even if that Security
+ * denies nobody. Pods mount the whole Secret, so a new list reaches them without a restart, even
+ * while the API is invalid.
  *
  * An APIPolicy's Security that accepts the portal's API keys also gets an entry.
  */

@@ -144,9 +144,10 @@ static struct security_file present_file(const struct inputs *in, const struct u
 	const struct object *policy = s->copier ? policy_find(in, s) : NULL;
 	struct arena *a = in->arena;
 	struct security_policy parsed;
+	struct toolkit_security ignored;
 
 	if (policy && policy->json && securities_policy_get(in, s->name, &parsed) &&
-		parsed.type != SECURITY_JWT)
+		!securities_get_public(in, s->name, &ignored))
 		return (struct security_file){ json_path(policy->json, "data", SECURITY_POLICY_KEY,
 						       NULL),
 			json_string(a, credentials_version(a, policy->json)) };

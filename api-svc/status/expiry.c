@@ -155,11 +155,12 @@ static struct check all_not_before_check(const struct inputs *in)
 	for (const struct toolkit_security *s = in->securities;
 		s < in->securities + in->n_securities; s++)
 		for (size_t i = 0; i < s->n_issuers; i++)
-			c = check_worse(
-				c, not_before_check(in, issuer_start_s(&s->issuers[i]),
-					   arena_printf(a, "issuer %.200s in Security \"%s\"",
-						   s->issuers[i].issuer, s->name),
-					   "its tokens get 401"));
+			if (s->issuers[i].n_keys > 0)
+				c = check_worse(c,
+					not_before_check(in, issuer_start_s(&s->issuers[i]),
+						arena_printf(a, "issuer %.200s in Security \"%s\"",
+							s->issuers[i].issuer, s->name),
+						"its tokens get 401"));
 	return c;
 }
 

@@ -206,6 +206,11 @@ static void issuers_add(const struct audit *audit, const struct contract_operati
 				is_portal ? "needed" : "left to the key manager", to);
 		else if (s->is_default && is_portal && e->issuer && e->certificate)
 			namesake_add(a, e, need, to);
+		else if (e->shared_key && !e->issuer)
+			issuer_add(a,
+				arena_printf(
+					a, "the shared key %s", shared_key_name(a, e->shared_key)),
+				need, to);
 		else if (s->spec.type == SECURITY_JWT)
 			issuer_add(a, e->issuer, need, to);
 	}

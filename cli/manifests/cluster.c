@@ -10,7 +10,6 @@
 #include "api-svc/inputs/diagnostics.h"
 #include "api-svc/inputs/inputs.h"
 #include "api-svc/reconcile.h"
-#include "cli/manifests/manifest.h"
 #include "lib/api/security.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"

@@ -3,6 +3,7 @@
 #ifndef CLI_MANIFESTS_CLUSTER_H
 #define CLI_MANIFESTS_CLUSTER_H
 
+#include "cli/manifests/manifest.h"
 #include "lib/api/object.h"
 #include "lib/base/vec.h"
 
@@ -10,8 +11,6 @@ struct arena;
 struct inputs;
 struct json;
 struct preview;
-
-#define CLUSTER_SYSTEM_NAMESPACE "wso2-system"
 
 struct cluster {
 	struct arena *arena;

@@ -49,6 +49,22 @@ const struct json *declared_security(const struct cluster *c, const char *ns, co
 	return object;
 }
 
+static struct toolkit_issuer issuer_of_entry(
+	const struct inputs *in, const char *name, const struct security_entry *e)
+{
+	struct toolkit_issuer issuer = { .issuer = e->issuer,
+		.audience = securities_audience(in, name, e->audience),
+		.claims = e->claims };
+
+	if (e->shared_key && e->shared_key->secret && e->shared_key->entry) {
+		issuer.shared_key = shared_key_name(in->arena, e->shared_key);
+		return issuer;
+	}
+	issuer.issuer = e->issuer ? e->issuer : PLACEHOLDER_URL;
+	issuer.jwks_url = PLACEHOLDER_URL;
+	return issuer;
+}
+
 /* Adds the Security `name` to the compiler's inputs, if it exists. Its Secrets may be missing, so
  * a placeholder URL replaces its keys and endpoints. */
 static void security_add_from_spec(const struct cluster *c, const struct inputs *in,
@@ -78,12 +94,7 @@ static void security_add_from_spec(const struct cluster *c, const struct inputs 
 	ret.issuers = issuers = arena_alloc(in->arena, (s.entries.n + 1) * sizeof(*issuers));
 	vec_foreach (const struct security_entry *, e, &s.entries)
 		if (s.type == SECURITY_JWT)
-			issuers[ret.n_issuers++] =
-				(struct toolkit_issuer){ .issuer = e->issuer ? e->issuer
-									     : PLACEHOLDER_URL,
-					.audience = securities_audience(in, name, e->audience),
-					.jwks_url = PLACEHOLDER_URL,
-					.claims = e->claims };
+			issuers[ret.n_issuers++] = issuer_of_entry(in, name, e);
 	/* The default Security may list no issuer, and trust only the portal. A placeholder takes
 	 * the place of the portal's issuer. */
 	if (s.type == SECURITY_JWT && ret.n_issuers == 0)

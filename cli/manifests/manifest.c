@@ -5,12 +5,16 @@
 #include "compiler/openapi/spelling.h"
 #include "compiler/policy/policy.h"
 #include "lib/api/api.h"
+#include "lib/api/field.h"
+#include "lib/api/finding.h"
 #include "lib/api/object.h"
+#include "lib/api/security.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 #include "lib/yaml/yaml.h"
+#include "security-svc/shared_key.h"
 
 static void objects_add(struct arena *a, const char *file, const struct json *list, struct vec *to)
 {
@@ -230,6 +234,53 @@ static void duplicate_check(struct reader *r, const struct vec *manifests, const
 	}
 }
 
+/* Returns an entry of a Secret among the manifests, or a span without an address if the Secret is
+ * missing, lacks the entry, or is encrypted with SOPS. */
+static struct span secret_entry_find(struct arena *a, const struct vec *manifests, const char *ns,
+	const struct shared_key_ref *ref)
+{
+	const struct json *secret = NULL;
+	struct span found = { 0 };
+
+	vec_foreach (const struct manifest *, m, manifests)
+		if (manifest_is(m, "Secret", ref->secret, ns))
+			secret = m->object;
+	if (!secret || !ref->entry || json_get(secret, "sops"))
+		return found;
+	const char *text = json_get_str(json_get(secret, "stringData"), ref->entry);
+
+	if (text)
+		return span_of(text);
+	found.at = data_entry(a, secret, ref->entry, &found.n);
+	return found;
+}
+
+/* Checks a Security's shared keys as security-svc does, as far as the manifests contain them. */
+static void shared_keys_check(
+	struct reader *r, const struct vec *manifests, const struct manifest *m)
+{
+	const char *ns = manifest_meta(m, "namespace");
+	struct security security;
+	struct findings f;
+
+	findings_init(&f, r->a);
+	security_decode(r->a, m->object, &security, &f);
+	findings_init(&f, r->a); /* spec_check reports those of the decoder */
+	if (str_eq(ns, CLUSTER_SYSTEM_NAMESPACE))
+		shared_keys_refuse(&security, &f);
+	vec_foreach (const struct security_entry *, e, &security.entries) {
+		if (!e->shared_key || !e->shared_key->secret)
+			continue;
+		struct span key = secret_entry_find(r->a, manifests, ns, e->shared_key);
+		const char *why = key.at ? shared_key_convert(e, key, &f, &key) : NULL;
+
+		if (why)
+			finding_add(&f, FINDING_INVALID_FIELD, field_path(&f, e->path, "sharedKey"),
+				"Secret \"%s\" %s", e->shared_key->secret, why);
+	}
+	findings_report(r, manifest_place(r->a, m), &f);
+}
+
 void manifests_check(struct arena *a, const struct vec *manifests, enum toolkit_severity unknown,
 	struct toolkit_diagnostics *ret)
 {
@@ -241,6 +292,8 @@ void manifests_check(struct arena *a, const struct vec *manifests, enum toolkit_
 			continue;
 		spec_check(&r, manifest_place(a, m), kind, unknown);
 		duplicate_check(&r, manifests, m);
+		if (kind == KIND_SECURITY)
+			shared_keys_check(&r, manifests, m);
 		if (kind == KIND_API && !manifest_is_api(m))
 			reader_warn(&r, "NotChecked", manifest_place(a, m),
 				"is not checked with its documents; add metadata.name");

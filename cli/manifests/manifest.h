@@ -5,6 +5,8 @@
 #include "compiler/openapi/reader.h"
 #include "lib/api/object.h"
 
+#define CLUSTER_SYSTEM_NAMESPACE "wso2-system"
+
 struct api;
 
 struct manifest {

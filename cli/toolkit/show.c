@@ -161,13 +161,16 @@ static void show_path(struct str *s, const struct contract *c, const struct cont
 
 static void show_issuer(struct arena *a, struct str *s, const struct contract_issuer *issuer)
 {
-	str_addf(s, "  %s: %s", issuer->security, issuer->issuer);
+	str_addf(s, "  %s: %s", issuer->security,
+		issuer->ignores_iss ? "any issuer" : issuer->issuer);
 	if (issuer->audience)
 		str_addf(s, " audience %s", issuer->audience);
 	show_claims(s, &issuer->claims);
 	if (issuer->validate_subscription)
 		str_add(s, ", subscriptions checked");
 	str_addc(s, '\n');
+	if (issuer->shared_key)
+		str_addf(s, "    shared key %s\n", issuer->shared_key);
 	if (issuer->jwks_url)
 		str_addf(s, "    keys %s %s\n", issuer->uses_discovery ? "by discovery at" : "at",
 			issuer->jwks_url);

@@ -106,7 +106,9 @@ void jwt_issuer_put(struct reader *r, const struct toolkit_security *security, s
 	size_t n = 0;
 
 	to->security = security->name;
-	to->issuer = from->issuer;
+	to->shared_key = from->shared_key;
+	to->ignores_iss = from->shared_key && str_empty(from->issuer);
+	to->issuer = to->ignores_iss ? security->name : from->issuer;
 	to->audience = str_empty(from->audience) ? NULL : from->audience;
 	to->validate_subscription = from->validate_subscription;
 	to->claims = claim_rules_read(
@@ -116,7 +118,7 @@ void jwt_issuer_put(struct reader *r, const struct toolkit_security *security, s
 	to->scope_prefix = str_empty(from->scope_prefix) ? NULL : from->scope_prefix;
 	to->needs_deny_list = security->has_deny;
 	to->keys = arena_alloc(r->a, (from->n_keys + 1) * sizeof(*to->keys));
-	if (str_empty(from->issuer))
+	if (str_empty(to->issuer))
 		bad_key(r, security->name, number, "the issuer's name is missing");
 	put_jwks(r, security, number, to);
 	if (toolkit_issuer_uses_discovery(from))

@@ -91,8 +91,8 @@ spec:
                       issuer:
                         type: string
                         description: >-
-                          The iss claim that tokens must carry. Applies to types JWT and apiKey. If neither certificate nor
-                          jwksURL is set, a JWT issuer's keys are found by OpenID discovery.
+                          The iss claim that tokens must carry. Applies to types JWT and apiKey. It is optional with sharedKey.
+                          Without certificate, jwksURL and sharedKey, a JWT issuer's keys are found by OpenID discovery.
                       audience:
                         type: string
                         description: >-
@@ -108,6 +108,18 @@ spec:
                         type: string
                         description: >-
                           The URL at which the issuer publishes its keys. Applies to type JWT, as an alternative to certificate.
+                      sharedKey:
+                        type: object
+                        description: >-
+                          The key with which an application signs its tokens (HS256, HS384 or HS512). Applies to type JWT, as an
+                          alternative to certificate and jwksURL.
+                        required: [secret, entry]
+                        properties:
+                          secret: {type: string, description: The name of a Secret in this namespace.}
+                          entry: {type: string, description: "The Secret's entry with the key, which must have at least 32 bytes."}
+                          base64:
+                            type: boolean
+                            description: Set this to true if the application decodes the entry from base64. By default, its exact bytes are the key.
                       claims:
                         type: object
                         description: >-
@@ -143,6 +155,16 @@ spec:
                 jwksURL:
                   type: string
                   description: Shorthand for the same field in a single securityConfig entry.
+                sharedKey:
+                  type: object
+                  description: Shorthand for the same field in a single securityConfig entry.
+                  required: [secret, entry]
+                  properties:
+                    secret: {type: string, description: The name of a Secret in this namespace.}
+                    entry: {type: string, description: "The Secret's entry with the key, which must have at least 32 bytes."}
+                    base64:
+                      type: boolean
+                      description: Set this to true if the application decodes the entry from base64. By default, its exact bytes are the key.
                 validateSubscription:
                   type: boolean
                   description: Shorthand for the same field in a single securityConfig entry.

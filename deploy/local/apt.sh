@@ -17,7 +17,7 @@ operator=(
 	iproute2 util-linux procps openssl jq zstd python3 python3-yaml git
 )
 cluster=(containernetworking-plugins docker-registry buildah apache2-utils iptables conntrack busybox-static python3-pip)
-tests=(mold libcmocka-dev lua5.4 python3-pytest python3-pytest-xdist python3-hpack python3-jsonschema)
+tests=(mold libcmocka-dev lua5.4 python3-pytest python3-pytest-xdist python3-hpack python3-jsonschema python3-jwt)
 development=(
 	clang clang-format clang-tidy llvm libclang-rt-dev shellcheck
 	libcjose-dev libjansson-dev valgrind wrk nghttp2-client libnghttp2-dev python3-venv

@@ -7,6 +7,7 @@
 #   markdown-it  parses Markdown in the portal's pages, and is part of its image: from npm
 #   generator  openapi-python-client and requests, for the portal's document and samples: from PyPI
 #   linters   ruff and mypy, which check Python files: from PyPI
+#   jsonwebtoken  signs tokens as Node.js applications do: from npm
 #   eslint    checks JavaScript files: from npm
 #   mkdocs    builds the manual's site: from PyPI
 #   helm      packages and installs the chart: from conda-forge
@@ -56,6 +57,7 @@ MARKDOWN_IT_SHA256=98a7453983ab0e268c17dbd5260bf7190ba46b4cca912327fc1c1a2578e4b
 GENERATOR=(openapi-python-client==0.29.1 requests==2.34.2)
 LINTERS=(ruff==0.17.5 mypy==2.4.1)
 ESLINT=(eslint@9.39.5 @eslint/js@9.39.5 globals@17.15.1) # the last major version for the Node.js of Debian 12
+JSONWEBTOKEN=jsonwebtoken@9.0.3
 MKDOCS=(mkdocs==1.6.1 markdown==3.11.3)
 VALIDATOR=jsonschema==4.26.0
 SCHEMATHESIS=schemathesis==4.32.5
@@ -167,6 +169,7 @@ install_markdown-it() {
 install_generator() { install_from_pypi "$1" "${GENERATOR[@]}"; }
 install_linters() { install_from_pypi "$1" "${LINTERS[@]}"; }
 install_eslint() { program npm npm && npm install --silent --no-audit --ignore-scripts --save-exact --prefix "$1" "${ESLINT[@]}"; }
+install_jsonwebtoken() { program npm npm && npm install --silent --no-audit --ignore-scripts --save-exact --prefix "$1" "$JSONWEBTOKEN"; }
 install_mkdocs() { install_from_pypi "$1" "${MKDOCS[@]}"; }
 install_validator() { install_from_pypi "$1" "$VALIDATOR"; }
 install_schemathesis() { install_from_pypi "$1" "$SCHEMATHESIS"; }
@@ -337,6 +340,7 @@ for name in "${names[@]}"; do
 	generator) key=$(key_of "${GENERATOR[@]}" "$(python3 -V)") ;;
 	linters) key=$(key_of "${LINTERS[@]}" "$(python3 -V)") ;;
 	eslint) key=$(key_of "${ESLINT[@]}") ;;
+	jsonwebtoken) key=$(key_of "$JSONWEBTOKEN") ;;
 	mkdocs) key=$(key_of "${MKDOCS[@]}" "$(python3 -V)") ;;
 	validator) key=$(key_of "$VALIDATOR" "$(python3 -V)") ;;
 	schemathesis) key=$(key_of "$SCHEMATHESIS" "$(python3 -V)") ;;

@@ -57,8 +57,8 @@ struct decision {
 	const struct contract_requirement *required; /* that is being tried */
 	struct span credentials;
 	struct token_parts parts;
-	struct token user;		      /* a user with a password, or a fresh introspection */
-	struct token key;		      /* the last API key */
+	struct token user; /* a user with a password, a fresh introspection, or a copy of a token */
+	struct token key;  /* the last API key */
 	struct span key_text;		      /* as it was sent */
 	const struct token *token;	      /* in parts, in the cache, user or key */
 	const struct contract_issuer *issuer; /* NULL: not by a token */

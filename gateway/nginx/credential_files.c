@@ -24,7 +24,7 @@ struct contents {
 	size_t n_users;
 	unsigned char digest[SHA256_BYTES];
 	struct file_version version; /* of the last file that had this text */
-	const char *sha256;	     /* NULL for the file of a scheme, which has passwords */
+	const char *sha256;	     /* NULL if the file has passwords or shared keys */
 	struct credential_set set;   /* of a Security */
 	struct span key;	     /* of backend JWTs, as PEM */
 };
@@ -88,9 +88,14 @@ static bool contents_parse(struct watched_file *f, const char *text, size_t n, s
 			c->sha256 = sha256_hex(c->arena, text, n);
 		return true;
 	}
+	if (f->kind == FILE_OF_ISSUER) {
+		if (!credential_set_read_jwt(c->arena, text, n, &c->set, &f->err))
+			return false;
+		if (c->set.shared_keys.n == 0)
+			c->sha256 = sha256_hex(c->arena, text, n);
+		return true;
+	}
 	c->sha256 = sha256_hex(c->arena, text, n);
-	if (f->kind == FILE_OF_ISSUER)
-		return credential_set_read_jwt(c->arena, text, n, &c->set, &f->err);
 	c->key = (struct span){ arena_dupn(c->arena, text, n), n };
 	return key_is_valid(c->key, &f->err);
 }
@@ -370,6 +375,13 @@ static bool file_is_used(const struct watched_file *f, const struct apim *m)
 	return false;
 }
 
+/* Returns whether the file at index i of used_files.at is that of an issuer with a shared key. */
+static bool file_needs_shared_key(const struct apim *m, size_t i)
+{
+	return used_by(m)->at[i]->kind == FILE_OF_ISSUER &&
+	       m->contract->issuers[i - m->contract->n_schemes].shared_key;
+}
+
 /* i: an index of used_files.at. */
 static bool file_is_lacking(const struct apim *m, size_t i)
 {
@@ -377,7 +389,7 @@ static bool file_is_lacking(const struct apim *m, size_t i)
 
 	if (f->contents)
 		return false;
-	if (!file_is_optional(f))
+	if (!file_is_optional(f) || file_needs_shared_key(m, i))
 		return !m->member->current || !file_is_used(f, m->member->current);
 	return f->is_invalid || m->contract->issuers[i - m->contract->n_schemes].needs_deny_list;
 }
@@ -400,10 +412,10 @@ void credential_files_describe(
 	for (size_t i = 0; i < used_by(m)->n; i++) {
 		const struct watched_file *f = used_by(m)->at[i];
 
-		if (f->contents && f->contents->sha256)
+		if (f->contents && f->contents->sha256 && !file_needs_shared_key(m, i))
 			json_set_str(
 				a, hashes, f->path, arena_printf(a, "%.16s", f->contents->sha256));
-		else if (f->kind != FILE_OF_ISSUER)
+		else if (f->kind != FILE_OF_ISSUER || file_needs_shared_key(m, i))
 			json_set_str(a, labels, f->name, f->contents ? f->label : NULL);
 	}
 }

@@ -12,6 +12,7 @@
 enum {
 	MAX_ENTRIES = 64,
 	MAX_SCOPE_PREFIX = 256,
+	MAX_SECRET_ENTRY = 253,
 	JWT = 1 << SECURITY_JWT,
 	OAUTH = 1 << SECURITY_OAUTH,
 	BASIC = 1 << SECURITY_BASIC,
@@ -47,6 +48,13 @@ static const struct field entry_fields[] = {
 		0, 0, 0 },
 };
 
+static const struct field shared_key_fields[] = {
+	{ "secret", offsetof(struct shared_key_ref, secret), FIELD_STRING,
+		FIELD_REQUIRED | FIELD_NAME, 0, 0 },
+	{ "entry", offsetof(struct shared_key_ref, entry), FIELD_STRING, FIELD_REQUIRED, 0, 0 },
+	{ "base64", offsetof(struct shared_key_ref, is_base64), FIELD_BOOL, 0, 0, 0 },
+};
+
 struct written {
 	const char *type;
 };
@@ -55,7 +63,9 @@ struct written {
 const struct spec_field security_fields[] = {
 	SPEC_FIELD("type", type, EFFECT_ROLLOUT, TENANTS_ALLOWED, FIELD_STRING, FIELD_REQUIRED),
 	SPEC_GROUP("securityConfig[].", EFFECT_IN_PLACE, TENANTS_ALLOWED, entry_fields),
+	SPEC_GROUP("securityConfig[].sharedKey.", EFFECT_ROLLOUT, TENANTS_ALLOWED, shared_key_fields),
 	SPEC_GROUP("", EFFECT_IN_PLACE, TENANTS_ALLOWED, entry_fields),
+	SPEC_GROUP("sharedKey.", EFFECT_ROLLOUT, TENANTS_ALLOWED, shared_key_fields),
 	SPEC_GROUP("deny[].", EFFECT_IN_PLACE, TENANTS_ALLOWED, deny_fields),
 	SPEC_GROUP("consumers[].", EFFECT_IN_PLACE, TENANTS_ALLOWED, consumer_fields),
 	{ .field.key = NULL },
@@ -76,6 +86,7 @@ static const struct use {
 	{ "issuer", JWT | APIKEY },
 	{ "audience", JWT | OAUTH | APIKEY },
 	{ "jwksURL", JWT },
+	{ "sharedKey", JWT },
 	{ "scopePrefix", JWT },
 	{ "validateSubscription", JWT },
 	{ "validateAllowedAPIs", APIKEY },
@@ -119,8 +130,45 @@ static void need(const struct security_entry *e, const char *value, const char *
 
 bool security_entry_uses_discovery(enum security_type type, const struct security_entry *e)
 {
-	return type == SECURITY_JWT && !e->certificate && !e->jwks_url && e->issuer &&
-	       security_is_url(e->issuer) && !strpbrk(e->issuer, "?#");
+	return type == SECURITY_JWT && !e->certificate && !e->jwks_url && !e->shared_key &&
+	       e->issuer && security_is_url(e->issuer) && !strpbrk(e->issuer, "?#");
+}
+
+const char *shared_key_name(struct arena *a, const struct shared_key_ref *ref)
+{
+	return arena_printf(
+		a, "%s/%s%s", ref->secret, ref->entry, ref->is_base64 ? " (base64)" : "");
+}
+
+static bool text_is_secret_entry(const char *text)
+{
+	static const char allowed[] =
+		"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._";
+
+	return strlen(text) <= MAX_SECRET_ENTRY && text[strspn(text, allowed)] == '\0';
+}
+
+/* Its messages quote no value, because a user may have written the key itself. */
+static void shared_key_decode(const struct json *v, struct security_entry *e, struct findings *f)
+{
+	struct shared_key_ref *ref = arena_alloc(f->arena, sizeof(*ref));
+	const char *path = field_path(f, e->path, "sharedKey");
+
+	e->shared_key = ref;
+	if (!json_is_object(v)) {
+		finding_add(f, FINDING_INVALID_FIELD, path,
+			"is a %s; store the key in a Secret, and write {secret: NAME, entry: ENTRY}",
+			json_type_name(v));
+		return;
+	}
+	fields_read(f, path, v, shared_key_fields, ARRAY_LEN(shared_key_fields), ref);
+	if (ref->entry && !text_is_secret_entry(ref->entry))
+		finding_add(f, FINDING_INVALID_FIELD, field_path(f, path, "entry"),
+			"is not the name of a Secret's entry, expected letters, digits, \"-\", \"_\" and \".\", as in JWT_SECRET");
+	if (e->certificate || e->jwks_url)
+		finding_add(f, FINDING_INVALID_FIELD, path,
+			"cannot be combined with %s; remove one of them, or give each its own entry of securityConfig",
+			e->certificate ? "certificate" : "jwksURL");
 }
 
 static void check_introspection_url(const struct security_entry *e, struct findings *f)
@@ -143,11 +191,11 @@ static void check_entry(enum security_type type, const struct security_entry *e,
 {
 	const char *secret = "the name of a Secret with username and password";
 
-	if (type == SECURITY_JWT) {
+	if (type == SECURITY_JWT && !e->shared_key) {
 		need(e, e->issuer, "issuer", "the issuer of the tokens", f);
 		if (!e->jwks_url && !security_entry_uses_discovery(type, e))
 			need(e, e->certificate, "certificate",
-				"the name of a Secret with the issuer's certificate; or set jwksURL, or an issuer that is a URL for OpenID discovery",
+				"the name of a Secret with the issuer's certificate; or set jwksURL, sharedKey, or an issuer that is a URL for OpenID discovery",
 				f);
 	} else if (type == SECURITY_OAUTH) {
 		if (e->introspection_url)
@@ -244,6 +292,8 @@ static void add_entry(struct arena *a, const struct json *object, const char *pa
 	vec_add(a, &ret->entries, e);
 	if (ret->type == SECURITY_UNKNOWN)
 		return;
+	if (ret->type == SECURITY_JWT && field_given(object, "sharedKey"))
+		shared_key_decode(json_get(object, "sharedKey"), e, f);
 	check_entry(ret->type, e, f);
 	check_urls(e, f);
 	check_external(object, e, f);

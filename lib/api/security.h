@@ -28,6 +28,17 @@ enum security_type {
 
 const char *security_type_name(enum security_type type); /* "jwt", "oauth", "basic", "apikey" */
 
+/* The field sharedKey: the entry of a Secret with which an application signs its tokens. */
+struct shared_key_ref {
+	const char *secret;
+	const char *entry;
+	bool is_base64; /* the application decodes the entry */
+};
+
+/* Returns the name by which a gateway's settings refer to the key in its credentials, such as
+ * "shop-env/JWT_SECRET". The two files change separately, so a position would not do. */
+const char *shared_key_name(struct arena *a, const struct shared_key_ref *ref);
+
 /* One issuer, key manager or set of users. NULL: not said. */
 struct security_entry {
 	const char *path;	 /* "spec" or "spec.securityConfig[2]" */
@@ -40,7 +51,8 @@ struct security_entry {
 	const char *issuer;
 	const char *audience;
 	const char *jwks_url;
-	const struct json *claims; /* that its tokens need: see caller/claims.h */
+	const struct shared_key_ref *shared_key; /* only of type JWT */
+	const struct json *claims;		 /* that its tokens need: see caller/claims.h */
 	const char *scope_prefix;
 	bool validate_subscription;
 	bool validate_allowed_apis;
@@ -57,8 +69,8 @@ struct security {
 void security_decode(
 	struct arena *a, const struct json *object, struct security *ret, struct findings *f);
 
-/* A JWT entry with neither certificate nor jwksURL, whose issuer is a URL without a query. Its keys
- * are found by OpenID discovery. */
+/* A JWT entry without certificate, jwksURL and sharedKey, whose issuer is a URL without a query.
+ * Its keys are found by OpenID discovery. */
 bool security_entry_uses_discovery(enum security_type type, const struct security_entry *e);
 
 /* An absolute one, http or https. */
@@ -95,7 +107,8 @@ struct security_key {
 
 /* What a gateway needs of one entry; which members are set depends on the type:
  *   jwt     issuer, audience?, validate_subscription, keys, jwks_url (keys or a URL), jwks_ca?,
- *           uses_discovery, claims?, scope_prefix?
+ *           uses_discovery, claims?, scope_prefix?; or shared_key and key in place of keys and URL,
+ *           and then the issuer is optional
  *   apikey  issuer?, audience?, alias?, validate_allowed_apis, key; username and password (a hash)
  *           of who may have keys, if anybody
  *   oauth   endpoint, username, password, keys (the key manager's, may be empty)
@@ -110,7 +123,9 @@ struct security_policy_entry {
 	const char *jwks_ca; /* PEM: what the certificate at that URL has to lead to */
 	const char *username;
 	const char *password;
-	const char *key;    /* 64 hex digits: MACs API keys */
+	const char *shared_key; /* see shared_key_name */
+	const char *key;    /* apikey: 64 hex digits, for the MACs of keys; jwt: the shared key in
+			       base64 */
 	const char *scopes; /* of the user: "read,write" */
 	const struct json *claims;
 	const char *scope_prefix;

@@ -24,6 +24,7 @@ static const struct field entry_fields[] = {
 	{ "jwksCA", offsetof(struct security_policy_entry, jwks_ca), FIELD_STRING, 0, 0, 0 },
 	{ "username", offsetof(struct security_policy_entry, username), FIELD_STRING, 0, 0, 0 },
 	{ "password", offsetof(struct security_policy_entry, password), FIELD_STRING, 0, 0, 0 },
+	{ "sharedKey", offsetof(struct security_policy_entry, shared_key), FIELD_STRING, 0, 0, 0 },
 	{ "key", offsetof(struct security_policy_entry, key), FIELD_STRING, 0, 0, 0 },
 	{ "scopes", offsetof(struct security_policy_entry, scopes), FIELD_STRING, 0, 0, 0 },
 	{ "claims", offsetof(struct security_policy_entry, claims), FIELD_OBJECT, 0, 0, 0 },
@@ -92,18 +93,16 @@ static struct json *entry_json(
 		e->has_exact_endpoint ? arena_printf(a, "%s" EXACT_MARK, e->endpoint) : e->endpoint;
 	struct json *v = json_prune(json_format(a,
 		"{'issuer':%s,'audience':%s,'alias':%s,'endpoint':%s,'username':%s,'password':%s,"
-		"'scopes':%s,'jwksURL':%s,'jwksCA':%s,'claims':%j,'scopePrefix':%s}",
+		"'scopes':%s,'jwksURL':%s,'jwksCA':%s,'claims':%j,'scopePrefix':%s,'sharedKey':%s,'key':%s}",
 		e->issuer, e->audience, e->alias, endpoint, e->username, e->password, e->scopes,
-		e->jwks_url, e->jwks_ca, e->claims, e->scope_prefix));
+		e->jwks_url, e->jwks_ca, e->claims, e->scope_prefix, e->shared_key, e->key));
 
 	if (type == SECURITY_JWT)
 		json_set_bool(a, v, "validateSubscription", e->validate_subscription);
 	if (e->uses_discovery)
 		json_set_bool(a, v, "discovery", true);
-	if (type == SECURITY_APIKEY) {
-		json_set_str(a, v, "key", e->key);
+	if (type == SECURITY_APIKEY)
 		json_set_bool(a, v, "validateAllowedAPIs", e->validate_allowed_apis);
-	}
 	if (type == SECURITY_JWT || type == SECURITY_OAUTH)
 		json_set(a, v, "keys", keys_json(a, &e->keys));
 	return v;
@@ -143,7 +142,8 @@ static void read_entry(struct arena *a, const struct json *v, const char *path,
 			ARRAY_LEN(key_fields), k);
 		vec_add(a, &e->keys, k);
 	}
-	if (ret->type == SECURITY_JWT && (!e->issuer || (e->keys.n == 0 && !e->jwks_url)))
+	if (ret->type == SECURITY_JWT &&
+		(e->shared_key ? !e->key : !e->issuer || (e->keys.n == 0 && !e->jwks_url)))
 		finding_add(f, FINDING_INVALID_FIELD, path, "has no issuer or no key");
 	vec_add(a, &ret->entries, e);
 }

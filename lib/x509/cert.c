@@ -267,3 +267,18 @@ const char *cert_host_find(struct arena *a, const char *pem, const char *address
 	ERR_clear_error();
 	return host;
 }
+
+bool der_has_public_key(const void *bytes, size_t n)
+{
+	const unsigned char *as_cert = bytes, *as_key = bytes, *as_rsa = bytes;
+	X509 *cert = d2i_X509(NULL, &as_cert, (long)n);
+	EVP_PKEY *key = d2i_PUBKEY(NULL, &as_key, (long)n);
+	EVP_PKEY *rsa = d2i_PublicKey(EVP_PKEY_RSA, NULL, &as_rsa, (long)n); /* PKCS #1 */
+	const bool found = cert || key || rsa;
+
+	X509_free(cert);
+	EVP_PKEY_free(key);
+	EVP_PKEY_free(rsa);
+	ERR_clear_error();
+	return found;
+}

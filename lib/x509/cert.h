@@ -29,6 +29,9 @@ struct cert {
 bool cert_read(
 	struct arena *a, const void *bytes, size_t n, struct cert *ret, struct err *err) MUST_CHECK;
 
+/* Returns whether the bytes are a certificate or a public key in DER. */
+bool der_has_public_key(const void *bytes, size_t n);
+
 /* Returns the DNS name with which clients outside the cluster can verify a server's PEM
  * certificate. Returns NULL if the certificate is valid for the server's address, or has only
  * wildcards and internal names. `addresses` is a comma-separated list, of which the first counts.

@@ -1,6 +1,7 @@
 /* Tokens in the header: those that say themselves what they are, and those that a key manager
  * knows. */
 #include "gateway/core/auth/claim_rule.h"
+#include "gateway/core/auth/credentials.h"
 #include "gateway/core/auth/introspection.h"
 #include "gateway/core/auth/jwt/claims.h"
 #include "gateway/core/auth/jwt/jwks.h"
@@ -162,10 +163,33 @@ static enum refusal_id signature_verify(
 	return s->jwks_url ? jwks_verify(d, s, p) : REFUSAL_SIGNATURE;
 }
 
+/* Checks the HMAC of a token, or for a cached token that the issuer has the key that verified it.
+ */
+static enum refusal_id mac_verify(const struct decision *d, size_t issuer, const struct token *t,
+	struct token_parts *unverified)
+{
+	const struct credentials *files = d->core->credentials;
+	struct shared_key *key = credentials_shared_key(files, d->core->contract, issuer);
+
+	if (!files || !files->issuers[issuer].is_loaded)
+		return REFUSAL_CREDENTIALS_NOT_LOADED;
+	if (!key)
+		return REFUSAL_SIGNATURE;
+	if (!unverified)
+		return shared_key_has_digest(key, t->mac_key) ? REFUSAL_NONE : REFUSAL_SIGNATURE;
+	if (!shared_key_verify(key, t->mac, unverified->signed_bytes, unverified->signature))
+		return REFUSAL_SIGNATURE;
+	unverified->token.mac_key = shared_key_digest(key);
+	unverified->has_valid_mac = true;
+	return REFUSAL_NONE;
+}
+
 /* Returns whether a token that was refused for its claims has a valid signature, so that the log
  * may name its client. No keys are fetched for this. */
 static bool refused_token_is_genuine(const struct decision *d, struct token_parts *p)
 {
+	if (p->token.mac)
+		return p->has_valid_mac;
 	for (size_t i = 0; i < d->required->n_issuers && !p->token.signer; i++) {
 		const size_t number = d->required->issuers[i];
 		const struct contract_issuer *s = &d->core->contract->issuers[number];
@@ -191,6 +215,41 @@ static bool signer_is_trusted(const struct decision *d, const struct contract_is
 	       jwks_knows(d->core->jwks, (size_t)(s - d->core->contract->issuers), signer);
 }
 
+/* Checks a token's standard claims and its signature or HMAC. The kind of the issuer's key decides
+ * which of the two it verifies. `unverified` is NULL for a cached token. */
+static enum refusal_id issuer_verify(
+	struct decision *d, size_t issuer, const struct token *t, struct token_parts *unverified)
+{
+	const struct contract *c = d->core->contract;
+	const struct contract_issuer *s = &c->issuers[issuer];
+	const enum refusal_id why = token_claims(t, s, c->clock_skew_s, d->request->now_s);
+
+	if (why == REFUSAL_ISSUER || !t->mac != !s->shared_key)
+		return REFUSAL_ISSUER;
+	if (t->mac) {
+		/* Only the key shows whose token this is, so it is checked before the claims. */
+		const enum refusal_id mac = mac_verify(d, issuer, t, unverified);
+
+		return mac ? mac : why;
+	}
+	if (why)
+		return why;
+	if (unverified)
+		return signature_verify(d, s, unverified);
+	return signer_is_trusted(d, s, t->signer) ? REFUSAL_NONE : REFUSAL_SIGNATURE;
+}
+
+/* Returns whether an entry that refuses the token for `why` came closer to accepting it than an
+ * earlier one. */
+static bool refusal_is_closer(const struct token *t, enum refusal_id why, enum refusal_id earlier)
+{
+	if (t->mac && why == REFUSAL_SIGNATURE)
+		return earlier == REFUSAL_ISSUER;
+	/* An entry that refuses only a claim came closer than one for another audience. */
+	return refusals[why].rank >= refusals[earlier].rank &&
+	       (earlier != REFUSAL_ISSUER_CLAIM || why != REFUSAL_AUDIENCE);
+}
+
 /* Sets d->issuer to the first issuer of the requirement that accepts the token. `unverified` is
  * NULL for a cached token. */
 static enum refusal_id issuer_find(
@@ -201,12 +260,8 @@ static enum refusal_id issuer_find(
 
 	for (size_t i = 0; i < d->required->n_issuers; i++) {
 		const struct contract_issuer *s = &c->issuers[d->required->issuers[i]];
-		enum refusal_id why = token_claims(t, s, c->clock_skew_s, d->request->now_s);
+		enum refusal_id why = issuer_verify(d, d->required->issuers[i], t, unverified);
 
-		if (!why && unverified)
-			why = signature_verify(d, s, unverified);
-		else if (!why && !signer_is_trusted(d, s, t->signer))
-			why = REFUSAL_SIGNATURE;
 		if (!why && unverified)
 			token_select_values(d->a, d->core, &unverified->token);
 		if (!why && s->claims.n > 0 && claim_rules_find_unmet(&s->claims, t))
@@ -217,9 +272,7 @@ static enum refusal_id issuer_find(
 				VERDICT_FORWARD; /* no wait for an earlier issuer's keys */
 			return REFUSAL_NONE;
 		}
-		/* An entry that refuses only a claim came closer than one for another audience. */
-		if (refusals[why].rank >= refusals[closest].rank &&
-			(closest != REFUSAL_ISSUER_CLAIM || why != REFUSAL_AUDIENCE))
+		if (refusal_is_closer(t, why, closest))
 			closest = why;
 	}
 	return closest;
@@ -238,7 +291,7 @@ static bool token_refuse(struct decision *d, const struct token *t, enum refusal
 		const struct contract_issuer *s = &d->core->contract->issuers[r->issuers[i]];
 		const struct claim_rule *unmet = claim_rules_find_unmet(&s->claims, t);
 
-		if (!str_eq(s->issuer, t->issuer))
+		if (s->ignores_iss ? !t->mac : !str_eq(s->issuer, t->issuer))
 			continue;
 		if (s->audience && !texts_have(t->audience, s->audience))
 			audiences.at[audiences.n++] = s->audience;
@@ -247,6 +300,16 @@ static bool token_refuse(struct decision *d, const struct token *t, enum refusal
 	}
 	return why == REFUSAL_AUDIENCE ? decision_refuse_audience(d, t, &audiences)
 				       : decision_refuse(d, why);
+}
+
+static bool operation_has_shared_key(const struct decision *d)
+{
+	const struct contract_operation *op = d->verdict->operation;
+
+	for (size_t i = 0; i < op->n_issuers; i++)
+		if (d->core->contract->issuers[op->issuers[i]].shared_key)
+			return true;
+	return false;
 }
 
 static bool token_is_good(struct decision *d)
@@ -267,7 +330,8 @@ static bool token_is_good(struct decision *d)
 	if (!decision_may_log_in(d))
 		return false;
 	d->core->misses++;
-	why = token_read(d->a, d->credentials, &d->parts);
+	why = operation_has_shared_key(d) ? token_read_any(d->a, d->credentials, &d->parts)
+					  : token_read(d->a, d->credentials, &d->parts);
 	if (why)
 		return decision_refuse(d, why);
 	why = issuer_find(d, &d->parts.token, &d->parts);
@@ -285,14 +349,26 @@ static bool token_is_good(struct decision *d)
 	return true;
 }
 
+/* Replaces an unchecked "iss" by the Security's name. Otherwise, a token could pose as one of
+ * another issuer, and use up the limits of that issuer's users. */
+static void token_name_issuer(struct decision *d)
+{
+	d->user = *d->token;
+	d->user.issuer = d->issuer->issuer;
+	d->token = &d->user;
+}
+
 /* A token that no issuer accepts may still be one that the key manager knows. */
 bool bearer_is_good(struct decision *d)
 {
 	bool by_issuer = d->required->n_issuers > 0;
 	size_t scheme;
 
-	if (by_issuer && token_is_good(d))
+	if (by_issuer && token_is_good(d)) {
+		if (d->issuer->ignores_iss)
+			token_name_issuer(d);
 		return token_is_not_revoked(d, d->token); /* whatever a key manager says */
+	}
 	if (d->verdict->kind == VERDICT_WAIT || !decision_accepts(d, SCHEME_OAUTH, &scheme))
 		return by_issuer ? false : decision_refuse(d, REFUSAL_TOKEN_NOT_ACCEPTED);
 	decision_forget_refusal(d);

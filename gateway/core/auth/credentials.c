@@ -7,6 +7,7 @@
 
 #include "gateway/core/auth/claim_rule.h"
 #include "gateway/core/auth/consumers.h"
+#include "gateway/core/auth/jwt/shared_key.h"
 #include "gateway/core/contract/field.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
@@ -235,6 +236,45 @@ static bool read_rules(struct loader *l, const struct json *root, struct credent
 	return true;
 }
 
+/* ---- shared keys ---- */
+
+static bool read_shared_key(struct loader *l, const struct json *v, struct credential_set *set)
+{
+	const struct span text = span_of(json_get_str(v, "key"));
+	const char *name;
+	struct span key;
+
+	if (!field_text(l, v, "sharedKey", &name))
+		return false;
+	key.at = base64_decode(l->tmp, text.at, text.n, &key.n);
+	if (!key.at || key.n < SHARED_KEY_MIN_BYTES)
+		return field_bad(l, "key", "at least 32 bytes in base64");
+	map_set(l->a, &set->shared_keys, span_of(name), shared_key_new(l->a, key));
+	return true;
+}
+
+static bool read_shared_keys(struct loader *l, const struct json *root, struct credential_set *set)
+{
+	size_t i = 0;
+
+	json_foreach (v, json_get(root, "entries")) {
+		if (json_get(v, "sharedKey") && !read_shared_key(l, v, set))
+			return field_within(l->err, "entries", i);
+		i++;
+	}
+	return true;
+}
+
+struct shared_key *credentials_shared_key(
+	const struct credentials *credentials, const struct contract *c, size_t issuer)
+{
+	const char *name = c->issuers[issuer].shared_key;
+
+	if (!credentials || !name)
+		return NULL;
+	return map_get(&credentials->issuers[issuer].shared_keys, span_of(name));
+}
+
 /* ---- files ---- */
 
 typedef bool entries_read_fn(struct loader *l, const struct json *root, struct credential_set *set);
@@ -260,7 +300,6 @@ static bool read_deny(struct loader *l, const struct json *root, struct claim_ru
 	return true;
 }
 
-/* read NULL: the entries are not needed. */
 static bool read_file(struct arena *a, const char *type, entries_read_fn *read, struct span text,
 	struct credential_set *ret, struct err *err)
 {
@@ -278,7 +317,7 @@ static bool read_file(struct arena *a, const char *type, entries_read_fn *read, 
 		return false;
 	if (!str_eq(json_get_str(root, "type"), type))
 		return err_set(err, ERR_INVALID, "type: expected \"%s\"", type);
-	if (!read_deny(&l, root, &set.deny) || (read && !read(&l, root, &set)))
+	if (!read_deny(&l, root, &set.deny) || !read(&l, root, &set))
 		return false;
 	*ret = set;
 	return true;
@@ -294,5 +333,5 @@ bool credential_set_read(struct arena *a, enum scheme_type scheme, const char *t
 bool credential_set_read_jwt(
 	struct arena *a, const char *text, size_t n, struct credential_set *ret, struct err *err)
 {
-	return read_file(a, "jwt", NULL, (struct span){ text, n }, ret, err);
+	return read_file(a, "jwt", read_shared_keys, (struct span){ text, n }, ret, err);
 }

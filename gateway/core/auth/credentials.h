@@ -2,7 +2,7 @@
  *
  * One file per Security, <security>.json, as security-svc writes it: {"type": …, "entries": […]}.
  * It may also have "deny" (claim_rule.h), and for API keys "consumers" (consumers.h). Of type jwt,
- * only "deny" is read: the contract has the issuers.
+ * only "deny" and the shared keys are read: the contract has the issuers.
  * They are mounted into the gateway's pod and read again when they change, so a new password needs
  * no build. Passwords are hashes in the forms users of the original know: 40 hex digits (SHA-1),
  * "@sha256:{hex}", "@sha384:{hex}", "@sha512:{hex}". What the gateway says itself, to a key
@@ -26,6 +26,7 @@ struct contract;
 struct contract_requirement;
 struct err;
 struct evp_pkey_st;
+struct shared_key;
 
 enum {
 	CREDENTIALS_MAX_BYTES = 1024 * 1024, /* a Secret holds no more */
@@ -57,6 +58,8 @@ struct credential_set {
 	bool is_invalid; /* not loaded, although its file exists */
 	bool is_missing; /* a member's file, so all callers that it may concern are refused */
 	struct claim_rules deny; /* a caller that matches any of them */
+
+	struct map shared_keys; /* jwt: struct shared_key *, by contract_issuer.shared_key */
 
 	/* basic: who may call; apikey: who may have keys */
 	struct user *users; /* by name; two entries of one name are two passwords */
@@ -94,7 +97,12 @@ bool credential_set_read(struct arena *a, enum scheme_type scheme, const char *t
 bool credential_set_read_jwt(struct arena *a, const char *text, size_t n,
 	struct credential_set *ret, struct err *err) MUST_CHECK;
 
-/* The same for those who want an API key: by any scheme of type apikey, which is *ret_scheme. */
+/* Returns the shared key of the contract's issuer with that number, or NULL if it has none or the
+ * key is not loaded. `credentials` may be NULL. */
+struct shared_key *credentials_shared_key(
+	const struct credentials *credentials, const struct contract *c, size_t issuer);
+
+/* Works like basic_check for those who want an API key, with any scheme of type apikey. */
 enum refusal_id api_key_user_check(struct arena *a, const struct contract *c,
 	const struct credentials *credentials, struct span sent, const struct user **ret,
 	size_t *ret_scheme) MUST_CHECK;

@@ -114,9 +114,20 @@ static struct permission list_apply(struct arena *a, const struct credential *c,
 	return (struct permission){ REFUSAL_NONE, NULL };
 }
 
-/* An opaque token whose key manager names no issuer could be from any. */
-static bool issuer_may_know(const struct contract_issuer *s, const struct credential *c)
+/* An opaque token whose key manager names no issuer could be from any. Securities with the same
+ * shared key know the same users, whatever they call the issuer. */
+static bool issuer_may_know(const struct core *core, size_t issuer, const struct credential *c)
 {
+	const struct contract_issuer *s = &core->contract->issuers[issuer];
+
+	if (c->token->mac && s->shared_key) {
+		const struct shared_key *key =
+			credentials_shared_key(core->credentials, core->contract, issuer);
+
+		if (key ? shared_key_has_digest(key, c->token->mac_key)
+			: issuer_lacks_list(core, issuer))
+			return true;
+	}
 	return str_eq(s->issuer, c->token->issuer) ||
 	       (c->kind == CREDENTIAL_OPAQUE_TOKEN && str_empty(c->token->issuer));
 }
@@ -193,7 +204,7 @@ struct permission deny_lists_match(const struct decision *d, const struct creden
 	for (size_t i = 0; !p.refusal && i < core->contract->n_issuers; i++) {
 		const struct contract_issuer *s = &core->contract->issuers[i];
 
-		if (!issuer_guards(d, i) || !issuer_may_know(s, c))
+		if (!issuer_guards(d, i) || !issuer_may_know(core, i, c))
 			continue;
 		if (issuer_lacks_list(core, i))
 			p.refusal = REFUSAL_CREDENTIALS_NOT_LOADED;

@@ -39,6 +39,11 @@ bool issuer_finish(struct loader *l, void *object)
 
 	if (str_empty(s->issuer))
 		return field_bad(l, "issuer", "a non-empty string");
+	if (s->shared_key)
+		return (s->n_keys == 0 && !s->jwks_url) ||
+		       field_bad(l, "sharedKey", "neither keys nor jwksUrl beside it");
+	if (s->ignores_iss)
+		return field_bad(l, "ignoreIss", "sharedKey beside it");
 	if (!s->jwks_url)
 		return s->n_keys > 0 || field_bad(l, "keys", "at least one key, or jwksUrl");
 	return jwks_url_parse(l->tmp, s->jwks_url, &target, &path, l->err) ||

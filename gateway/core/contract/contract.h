@@ -108,12 +108,14 @@ struct contract_issuer {
 	const char *issuer;
 	const char *audience; /* NULL: not checked */
 	bool validate_subscription;
-	struct contract_key *keys; /* at least one, unless there is a URL */
+	struct contract_key *keys; /* at least one, unless there is a URL or a shared key */
 	size_t n_keys;
-	const char *jwks_url; /* where further keys are published; NULL: nowhere */
-	bool uses_discovery;  /* that URL is the OpenID configuration, which names the real one */
-	const char *jwks_ca;  /* PEM: what the certificate there has to lead to; NULL: to what a
-				 backend's may */
+	const char *jwks_url;	/* where further keys are published; NULL: nowhere */
+	bool uses_discovery;	/* that URL is the OpenID configuration, which names the real one */
+	const char *jwks_ca;	/* PEM: what the certificate there has to lead to; NULL: to what a
+				   backend's may */
+	const char *shared_key; /* its name in the Security's file; NULL: the keys are public */
+	bool ignores_iss;	/* only with a shared key. `issuer` is the Security's name then */
 	struct claim_rules claims;
 	const char *scope_prefix; /* before the scopes that clients should request; NULL: none */
 	bool needs_deny_list;	  /* its tokens are refused while the Security's file is missing */

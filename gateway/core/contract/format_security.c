@@ -54,6 +54,8 @@ static const struct row issuer_rows[] = {
 	{ "jwksUrl", ROW_TEXT, ONE(jwks_url) },
 	{ "discovery", ROW_FLAG, ONE(uses_discovery) },
 	{ "jwksCa", ROW_TEXT, ONE(jwks_ca), .max = MAX_PEM },
+	{ "sharedKey", ROW_TEXT, ONE(shared_key) },
+	{ "ignoreIss", ROW_FLAG, ONE(ignores_iss) },
 	{ "claims", ROW_OBJECT, CLAIMS },
 	{ "scopePrefix", ROW_TEXT, ONE(scope_prefix), VALID(text_is_scope, "a word") },
 	{ "deny", ROW_FLAG, ONE(needs_deny_list) },

@@ -48,10 +48,14 @@ static bool cut_in_three(struct span sent, struct span part[3])
 	return true;
 }
 
-static enum refusal_id read_header(const struct json *header, struct token_parts *p)
+static enum refusal_id read_header(
+	const struct json *header, bool accepts_mac, struct token_parts *p)
 {
-	p->alg = signature_alg_parse(json_get_str(header, "alg"));
-	if (!p->alg)
+	const char *alg = json_get_str(header, "alg");
+
+	p->token.mac = accepts_mac ? mac_alg_parse(alg) : MAC_NONE;
+	p->alg = p->token.mac ? 0 : signature_alg_parse(alg);
+	if (!p->alg && !p->token.mac)
 		return REFUSAL_ALGORITHM;
 	p->kid = json_get_str(header, "kid");
 	/* "crit" names extensions that a verifier must understand; we know none. */
@@ -173,9 +177,11 @@ const char *token_backend_jwt(const char *text)
 
 static enum refusal_id read_claims(struct arena *a, const struct json *claims, struct token *t)
 {
-	t->issuer = json_get_str(claims, "iss");
-	if (!t->issuer)
+	const char *issuer = json_get_str(claims, "iss");
+
+	if (!issuer && !t->mac)
 		return REFUSAL_NO_ISSUER;
+	t->issuer = or_empty(issuer);
 	if (!token_read_time(claims, "exp", &t->has_exp, &t->exp) ||
 		!token_read_time(claims, "nbf", &t->has_nbf, &t->nbf))
 		return REFUSAL_TIME_NOT_A_NUMBER;
@@ -192,7 +198,8 @@ static enum refusal_id read_claims(struct arena *a, const struct json *claims, s
 	return REFUSAL_NONE;
 }
 
-enum refusal_id token_read(struct arena *a, struct span sent, struct token_parts *ret)
+static enum refusal_id parts_read(
+	struct arena *a, struct span sent, bool accepts_mac, struct token_parts *ret)
 {
 	struct token_parts p = { 0 };
 	const struct json *header;
@@ -210,12 +217,22 @@ enum refusal_id token_read(struct arena *a, struct span sent, struct token_parts
 	claims = json_part(a, part[1]);
 	if (!p.signature.at || !header || !claims)
 		return REFUSAL_MALFORMED_TOKEN;
-	why = read_header(header, &p);
+	why = read_header(header, accepts_mac, &p);
 	if (!why)
 		why = read_claims(a, claims, &p.token);
 	if (!why)
 		*ret = p;
 	return why;
+}
+
+enum refusal_id token_read(struct arena *a, struct span sent, struct token_parts *ret)
+{
+	return parts_read(a, sent, false, ret);
+}
+
+enum refusal_id token_read_any(struct arena *a, struct span sent, struct token_parts *ret)
+{
+	return parts_read(a, sent, true, ret);
 }
 
 const struct json *token_payload(struct arena *a, struct span verified)
@@ -262,7 +279,7 @@ bool texts_have(struct texts list, const char *text)
 enum refusal_id token_claims(
 	const struct token *t, const struct contract_issuer *s, int64_t skew_s, int64_t now_s)
 {
-	if (strcmp(t->issuer, s->issuer) != 0)
+	if (!s->ignores_iss && strcmp(t->issuer, s->issuer) != 0)
 		return REFUSAL_ISSUER;
 	if (s->audience && !texts_have(t->audience, s->audience))
 		return REFUSAL_AUDIENCE;

@@ -1,8 +1,8 @@
 /* JSON Web Tokens (RFC 7519).
  *
  * The algorithm comes from the key: the header's "alg" must be one of those the key may be used
- * with (signature.h). Three parts of base64url, padding allowed, strict JSON, no "crit". The
- * signature covers the bytes as sent.
+ * with (signature.h, shared_key.h). Three parts of base64url, padding allowed, strict JSON, no
+ * "crit". The signature covers the bytes as sent.
  */
 #ifndef GATEWAY_CORE_AUTH_JWT_TOKEN_H
 #define GATEWAY_CORE_AUTH_JWT_TOKEN_H
@@ -11,6 +11,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "gateway/core/auth/jwt/shared_key.h"
 #include "gateway/core/auth/jwt/signature.h"
 #include "gateway/core/verdict.h"
 
@@ -60,6 +61,8 @@ struct token {
 	bool is_judged; /* whoever vouches for it looked at the operation, scopes included */
 	int refused;	/* the fault that a key manager named; 0: it named none */
 	const struct contract_key *signer; /* verified the signature; NULL: nobody yet */
+	enum mac_alg mac; /* unless it is MAC_NONE, the token has an HMAC and never a signer */
+	struct key_digest mac_key; /* of the shared key that verified the HMAC */
 };
 
 /* Says nothing; for callers that are known in another way. */
@@ -70,7 +73,8 @@ struct token_parts {
 	struct span signed_bytes; /* header.payload as sent */
 	struct span signature;	  /* decoded */
 	enum signature_alg alg;
-	const char *kid; /* NULL: none */
+	const char *kid;    /* NULL: none */
+	bool has_valid_mac; /* a shared key has verified it since it was read */
 	struct token token;
 };
 
@@ -94,6 +98,9 @@ void token_read_application(struct arena *a, const struct json *claims,
 const char *token_backend_jwt(const char *text);
 
 enum refusal_id token_read(struct arena *a, struct span sent, struct token_parts *ret);
+
+/* Works like token_read, but also accepts a token with an HMAC. Such a token may lack "iss". */
+enum refusal_id token_read_any(struct arena *a, struct span sent, struct token_parts *ret);
 
 /* All claims of a token that has been verified; NULL when it is none. */
 const struct json *token_payload(struct arena *a, struct span verified);

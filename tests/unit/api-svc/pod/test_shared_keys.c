@@ -1,0 +1,115 @@
+/* A shared key reaches pods as a password does, and never leaves its namespace. */
+#include <string.h>
+
+#include "lib/base/arena.h"
+#include "lib/base/hash.h"
+#include "lib/json/json.h"
+#include "lib/plan/world.h"
+#include "tests/support/gateway/gateway.h"
+#include "tests/support/sharing.h"
+#include "tests/support/unit.h"
+
+#define FIRST "Zmlyc3Qta2V5LTAxMjM0NTY3ODktMDEyMzQ1Njc4OS0w"
+#define SECOND "c2Vjb25kLWtleS0wMTIzNDU2Nzg5LTAxMjM0NTY3ODkt"
+#define SHARED(key) "{'type':'jwt','entries':[{'sharedKey':'env/KEY','key':'" key "'}]}"
+
+static void protect(struct served *s)
+{
+	sharing_put_security(s, "login", SHARED(FIRST));
+	served_document(s, "v1", "x-wso2-disable-security: false");
+	served_spec(s, "{'security':['login']}");
+}
+
+static bool copy_has(struct served *s, const char *key)
+{
+	const char *text = data_entry(s->arena,
+		served_get(s, KIND_SECRET, "store-credentials-login"), "security.json", NULL);
+
+	return text && strstr(text, key);
+}
+
+static void a_key_is_replaced_in_place_even_during_an_invalid_edit(void **state)
+{
+	struct served *s = served_new(*state);
+
+	protect(s);
+	served_settle(s);
+	served_says(s, "Ready", "True");
+	served_assert_has(s, served_template(s), "store-credentials-login");
+	assert_true(copy_has(s, FIRST));
+	assert_non_null(strstr(served_stage(s), "env/KEY"));
+	assert_null(strstr(served_stage(s), FIRST));
+	const char *template = json_canonical(s->arena, served_template(s));
+
+	served_spec(s, SHARING_TYPO);
+	sharing_put_security(s, "login", SHARED(SECOND));
+	served_reconcile(s);
+	assert_true(copy_has(s, SECOND));
+	assert_string_equal(json_canonical(s->arena, served_template(s)), template);
+}
+
+static void a_members_key_is_packed_and_replaced(void **state)
+{
+	struct served *s = sharing_with_member(*state);
+
+	protect(s);
+	sharing_settle(s);
+	served_says(s, "Ready", "True");
+	sharing_assert_file(s, "team", "store_login.json", FIRST);
+	served_spec(s, SHARING_TYPO);
+	sharing_put_security(s, "login", SHARED(SECOND));
+	sharing_settle(s);
+	sharing_assert_file(s, "team", "store_login.json", SECOND);
+}
+
+static void an_image_below_version_9_refuses_the_security(void **state)
+{
+	struct served *s = served_new(*state);
+
+	protect(s);
+	served_spec(s, "{'image':'reg:5000/gw/old:1','imageStageVersion':8}");
+	served_reconcile(s);
+	served_says(
+		s, "Ready", "sharedKey of Security \"login\" needs an image with stageVersion 9");
+}
+
+/* security-svc never writes such a Secret, so this is the second line of defence. */
+static struct served *with_operators_key(struct arena *a, const char *security)
+{
+	struct served *s = served_new(a);
+	const char *text = json_text(a, json_format(a, SHARED(FIRST)));
+
+	memory_put(&s->memory,
+		arena_printf(a,
+			"{'kind':'Secret','metadata':{'namespace':'wso2-system','name':'%s-security'},'data':{'security.json':'%s'}}",
+			security, base64_encode(a, text, strlen(text))));
+	served_document(s, "v1", "x-wso2-disable-security: false");
+	return s;
+}
+
+static void no_key_of_the_operators_namespace_is_used(void **state)
+{
+	struct served *s = with_operators_key(*state, "default-security-jwt");
+
+	served_reconcile(s);
+	served_says(s, "Ready",
+		"jwt with a sharedKey: credentials cannot be used from another namespace");
+	assert_null(served_get(s, KIND_SECRET, "store-credentials-default-security-jwt"));
+
+	s = with_operators_key(*state, "company");
+	sharing_put_policy(s, "{'overrides':{'security':['company']}}");
+	served_reconcile(s);
+	served_says(s, "Ready", "which is of type jwt with a sharedKey");
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		WITH_ARENA(a_key_is_replaced_in_place_even_during_an_invalid_edit),
+		WITH_ARENA(a_members_key_is_packed_and_replaced),
+		WITH_ARENA(an_image_below_version_9_refuses_the_security),
+		WITH_ARENA(no_key_of_the_operators_namespace_is_used),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
