@@ -6,6 +6,7 @@
 #include "compiler/diff/traffic.h"
 #include "compiler/document/stub.h"
 #include "compiler/explain/lines.h"
+#include "compiler/levels.h"
 #include "compiler/lint/guards.h"
 #include "compiler/lint/obstacle.h"
 #include "compiler/openapi/cors.h"
@@ -292,19 +293,11 @@ bool extension_is_ours(const char *name)
 	       (name_has_our_prefix(name) || extension_find(name, str_eq));
 }
 
-/* Returns the row's levels without those at which only a field can have the setting. */
-static unsigned int levels_in_document(const struct setting_row *row)
-{
-	return row->in_rules_since > 0 ? row->levels & ROOT : row->levels;
-}
-
-const char *extension_levels(const char *name)
+const char *extension_locate(struct arena *a, const char *name)
 {
 	const struct setting_row *e = extension_find(name, str_eq);
 
-	if (!e || (e->levels & ROOT && levels_in_document(e) & OPERATION))
-		return "root or the operation";
-	return e->levels & ROOT ? "root" : "operation";
+	return e ? levels_locate_extension(a, e, NULL) : "move it to the root or the operation";
 }
 
 static void extension_warn_unknown(struct reader *r, struct place p)
@@ -329,9 +322,9 @@ static void extension_read(const struct setting *f, enum extension_level level)
 
 	if (!e)
 		extension_warn_unknown(f->r, f->p);
-	else if (!(levels_in_document(e) & 1U << level))
-		reader_warn(f->r, "ExtensionIgnored", f->p, "is ignored here; move it to the %s",
-			extension_levels(e->name));
+	else if (!levels_allow_extension(e, level))
+		reader_warn(f->r, "ExtensionIgnored", f->p, "is ignored here; %s",
+			levels_locate_extension(f->r->a, e, f->op));
 	else if (setting_source(f->m, f->op, e).at == f->p.at)
 		setting_read(e, f);
 }

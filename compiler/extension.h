@@ -15,8 +15,8 @@ void extensions_read(
 
 bool extension_is_ours(const char *name);
 
-/* Describes where an extension is allowed, such as "root or the operation". */
-const char *extension_levels(const char *name);
+/* Returns the remedy for a misplaced extension, such as "move it to the root". */
+const char *extension_locate(struct arena *a, const char *name);
 
 /* Returns whether two operations have the same values for all extensions of the table. */
 bool extensions_are_equal(const struct json *x, const struct json *y);

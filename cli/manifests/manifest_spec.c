@@ -1,5 +1,7 @@
 #include "cli/manifests/manifest_spec.h"
 
+#include "compiler/extension.h"
+#include "compiler/levels.h"
 #include "compiler/openapi/spelling.h"
 #include "compiler/policy/policy.h"
 #include "gateway/core/auth/jwt/discovery.h"
@@ -102,24 +104,50 @@ static const struct json *tree_of(struct arena *a, const struct spec_field *row)
 	return tree;
 }
 
-static void unknown_field_report(struct reader *r, struct place p, const char *key,
-	const struct json *known, enum toolkit_severity severity)
+/* The search for unknown fields in the spec of one object. */
+struct field_check {
+	struct reader *r;
+	enum kind kind;
+	const struct json *top; /* the tree of the spec's known fields */
+	enum toolkit_severity severity;
+};
+
+/* Returns where a setting of the gateway works, or NULL if the key is none. */
+static const char *setting_remedy(const struct field_check *c, const char *key)
 {
-	const char *remedy = "check its spelling";
+	struct model m = { .reader = *c->r };
+
+	extensions_attach(&m);
+	const char *remedy = levels_locate_field(&m, key);
+	const bool fits_policy = remedy && !levels_explain_field(&m, key, FIELD_IN_POLICY);
+
+	if (c->kind == KIND_API_POLICY && fits_policy)
+		return "move it below spec.defaults or spec.overrides";
+	return remedy;
+}
+
+static void unknown_field_report(
+	const struct field_check *c, struct place p, const struct json *known)
+{
+	const char *key = json_key(p.at);
+	const char *remedy = key ? setting_remedy(c, key) : NULL;
+	/* Outside the API's own spec, a similar field is more likely meant than a setting. */
+	const bool is_certain = remedy && c->kind == KIND_API && known == c->top;
 
 	json_foreach (field, known)
-		if (word_is_close(key, json_key(field)))
-			remedy = arena_printf(r->a, "did you mean %s?", json_key(field));
-	if (severity == TOOLKIT_ERROR)
-		reader_refuse(r, "UnknownField", p, "unknown field; %s", remedy);
+		if (!is_certain && word_is_close(key, json_key(field)))
+			remedy = arena_printf(c->r->a, "did you mean %s?", json_key(field));
+	remedy = remedy ? remedy : "check its spelling";
+	if (c->severity == TOOLKIT_ERROR)
+		reader_refuse(c->r, "UnknownField", p, "unknown field; %s", remedy);
 	else
-		reader_warn(r, "UnknownField", p, "unknown field, ignored; %s", remedy);
+		reader_warn(c->r, "UnknownField", p, "unknown field, ignored; %s", remedy);
 }
 
 /* Recursively reports the fields at `p` that are not in the tree of known fields. Anything is
  * allowed below a leaf of the tree. */
 static void unknown_fields_check(
-	struct reader *r, struct place p, const struct json *tree, enum toolkit_severity severity)
+	const struct field_check *c, struct place p, const struct json *tree)
 {
 	size_t i = 0;
 
@@ -127,12 +155,12 @@ static void unknown_fields_check(
 		return;
 	json_foreach (v, p.at)
 		if (json_is_array(p.at))
-			unknown_fields_check(r, place_element(r, p, i++, v), tree, severity);
+			unknown_fields_check(c, place_element(c->r, p, i++, v), tree);
 		else if (json_get(tree, json_key(v)))
 			unknown_fields_check(
-				r, place_member(r, p, v), json_get(tree, json_key(v)), severity);
+				c, place_member(c->r, p, v), json_get(tree, json_key(v)));
 		else
-			unknown_field_report(r, place_member(r, p, v), json_key(v), tree, severity);
+			unknown_field_report(c, place_member(c->r, p, v), tree);
 }
 
 /* Checks an APIPolicy's settings, and adds the file name that their diagnostics lack. */
@@ -161,7 +189,9 @@ void spec_check(
 	findings_init(&f, r->a);
 	fields = object_decode(object.at, kind, &f);
 	findings_report(r, object, &f);
-	unknown_fields_check(r, spec, tree_of(r->a, fields), unknown);
+	const struct field_check c = { r, kind, tree_of(r->a, fields), unknown };
+
+	unknown_fields_check(&c, spec, c.top);
 	if (kind == KIND_API_POLICY)
 		policy_settings_check(r, object, spec.path);
 }

@@ -331,6 +331,7 @@ struct model *openapi_read(struct arena *a, const struct toolkit_document *d,
 	policy_lock_headers(m);
 	tools_read(m);
 	references_check(resources_index(r), NULL, root.at);
+	misplaced_check_fields(m, root);
 	root_check_fields(r, root);
 	return m;
 }

@@ -213,6 +213,7 @@ static void read_operation(struct reader *r, struct model *m, struct root *root,
 	op->tags = json_get(p.at, "tags");
 	operation_complete(m, root, item, op);
 	security_warning_check(m, op);
+	misplaced_check_fields(m, p);
 	operation_check_fields(r, p);
 }
 

@@ -1,7 +1,7 @@
 #include "compiler/lint/misplaced.h"
 
 #include "compiler/extension.h"
-#include "compiler/openapi/model.h"
+#include "compiler/levels.h"
 #include "compiler/openapi/spelling.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -49,8 +49,8 @@ bool misplaced_warn(struct reader *r, struct place p)
 		return false;
 	if (!reader_has_reported_at(r, "ExtensionIgnored", key))
 		reader_warn(r, "ExtensionIgnored", p,
-			"is ignored here; check its indentation, and move it to the %s",
-			extension_levels(key));
+			"is ignored here; check its indentation, and %s",
+			extension_locate(r->a, key));
 	return true;
 }
 
@@ -74,4 +74,22 @@ static void children_check(struct reader *r, struct place p, bool allows_setting
 void misplaced_check_below(struct reader *r, struct place p)
 {
 	children_check(r, p, true);
+}
+
+void misplaced_check_fields(struct model *m, struct place p)
+{
+	static const char *const of_openapi[] = { "security", "basePath" };
+
+	json_foreach (v, p.at) {
+		const char *key = json_key(v);
+
+		if (key_is_extension(key) || str_is_among(key, of_openapi, ARRAY_LEN(of_openapi)))
+			continue;
+		const char *remedy = levels_locate_field(m, key);
+
+		if (remedy)
+			reader_warn(&m->reader, "UnknownField", place_member(&m->reader, p, v),
+				"is a field of the API's manifest, and is ignored in a document; %s",
+				remedy);
+	}
 }

@@ -1,13 +1,18 @@
-/* Warns of settings that are ignored because they are indented too deeply. */
+/* Warns of settings that a document ignores, because they are indented too deeply or are written as
+ * fields of the API. */
 #ifndef COMPILER_LINT_MISPLACED_H
 #define COMPILER_LINT_MISPLACED_H
 
-#include "compiler/openapi/reader.h"
+#include "compiler/openapi/model.h"
 
 /* Warns and returns true if the member is a setting. */
 bool misplaced_warn(struct reader *r, struct place p);
 
 /* Warns of settings inside the members of the root, a path item or an operation. */
 void misplaced_check_below(struct reader *r, struct place p);
+
+/* Warns of the API's fields among the members of the root or an operation. Call it before the check
+ * for unknown fields, whose message it replaces. */
+void misplaced_check_fields(struct model *m, struct place p);
 
 #endif

@@ -8,6 +8,7 @@
 #include <sys/param.h>
 
 #include "compiler/extension.h"
+#include "compiler/levels.h"
 #include "compiler/setting/rule.h"
 #include "lib/api/finding.h"
 #include "lib/api/name.h"
@@ -62,6 +63,16 @@ static void names_check(struct reader *r, struct place list)
 	}
 }
 
+static void member_refuse(struct model *m, struct place p)
+{
+	struct reader *r = &m->reader;
+	const char *text = levels_explain_field(m, json_key(p.at), FIELD_IN_POLICY);
+
+	reader_refuse(r, "InvalidSetting", p, "is not a setting of policies%s",
+		text ? text
+		     : arena_printf(r->a, "; remove it, or write one of %s", rows_text(r->a, m)));
+}
+
 /* Checks defaults or overrides by reading them into a throwaway model. Returns the lowest stage
  * version that supports them. */
 static int settings_check(struct reader *r, struct place p)
@@ -80,9 +91,7 @@ static int settings_check(struct reader *r, struct place p)
 			setting_read(
 				row, &(struct setting){ r, &scratch, NULL, place_member(r, p, v) });
 		else
-			reader_refuse(r, "InvalidSetting", place_member(r, p, v),
-				"is not a setting of policies; remove it, or write one of %s",
-				rows_text(r->a, &scratch));
+			member_refuse(&scratch, place_member(r, p, v));
 	}
 	return scratch.need.version;
 }

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "compiler/levels.h"
 #include "compiler/openapi/spelling.h"
 #include "compiler/setting/setting.h"
 #include "lib/base/arena.h"
@@ -82,6 +83,14 @@ static void tag_refuse(struct reader *r, const struct model_rule *rule, const ch
 			"write one rule for each operation, or match \"*\"");
 }
 
+static void member_refuse(struct model *m, struct place p)
+{
+	const char *text = levels_explain_field(m, json_key(p.at), FIELD_IN_RULE);
+
+	reader_refuse(&m->reader, "InvalidRule", p, "is not a setting of operations%s",
+		text ? text : "; check its spelling with kubectl explain api.spec.operations");
+}
+
 /* Raises the stage version for the rule's fields. An older gateway refuses an unknown field even in
  * a rule that matches nothing. */
 static void need_raise(struct model *m, const struct model_rule *rule)
@@ -107,8 +116,7 @@ void rule_check_settings(struct model *m, const struct model_rule *rule)
 	json_foreach (v, rule->place.at)
 		if (member_is_setting(v) &&
 			!setting_has_field(m, json_key(v), EXTENSION_AT_OPERATION))
-			reader_refuse(r, "InvalidRule", place_member(r, rule->place, v),
-				"is not a setting of operations; check its spelling with kubectl explain api.spec.operations");
+			member_refuse(m, place_member(r, rule->place, v));
 	/* A rule needs at least one member besides `match` and `optional`. */
 	if (!rule->is_route && json_len(rule->place.at) < (optional.at ? 3 : 2))
 		reader_warn(r, "InvalidRule", rule->place,

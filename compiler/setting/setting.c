@@ -8,6 +8,7 @@
 
 #include <stdlib.h>
 
+#include "compiler/levels.h"
 #include "compiler/setting/merge.h"
 #include "compiler/setting/value.h"
 #include "lib/api/api.h"
@@ -240,6 +241,18 @@ static void origins_read(struct model *m, struct model_operation *op, const stru
 	}
 }
 
+static void field_refuse(struct model *m, struct place p)
+{
+	const char *text = levels_explain_field(m, json_key(p.at), FIELD_IN_API);
+
+	if (text)
+		reader_refuse(
+			&m->reader, "UnknownField", p, "is not a setting of the whole API%s", text);
+	else
+		reader_refuse(&m->reader, "UnknownField", p,
+			"is not a setting of the gateway; check its spelling, or remove it");
+}
+
 void settings_read_fields(struct model *m, struct model_operation *op)
 {
 	const enum extension_level level = op ? EXTENSION_AT_OPERATION : EXTENSION_AT_ROOT;
@@ -256,6 +269,5 @@ void settings_read_fields(struct model *m, struct model_operation *op)
 			!str_eq(json_key(v), FIELD_DESCRIPTIONS) &&
 			!str_eq(json_key(v), FIELD_API_POLICIES) &&
 			!setting_has_field(m, json_key(v), level))
-			reader_refuse(r, "UnknownField", place_member(r, m->fields, v),
-				"is not a setting of the gateway; check its spelling, or remove it");
+			field_refuse(m, place_member(r, m->fields, v));
 }

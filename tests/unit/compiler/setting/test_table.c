@@ -1,6 +1,7 @@
 /* The table of settings and the API's CRD: what is generated from them, and that they agree. */
 #include "compiler/conf.h"
 #include "compiler/extension.h"
+#include "compiler/levels.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -255,6 +256,13 @@ static const char *home_of(const struct json *homes, const struct json *spec, co
 	return home;
 }
 
+static const char *extension_places(const struct setting_row *row)
+{
+	if (!levels_allow_extension(row, EXTENSION_AT_ROOT))
+		return "operation";
+	return levels_allow_extension(row, EXTENSION_AT_OPERATION) ? "root, operation" : "root";
+}
+
 static void the_manual_has_each_setting(void **state)
 {
 	static const char path[] = "docs/reference/settings.md";
@@ -272,14 +280,14 @@ static void the_manual_has_each_setting(void **state)
 	for (size_t i = 0; i < ARRAY_LEN(pages); i++)
 		page_tables_write(*state, pages[i], spec, homes);
 	str_add(&s,
-		"| Field | Extension | API | Rule | Policy | Merge | `stageVersion` |\n|---|---|---|---|---|---|---|\n");
+		"| Field | Extension | Extension's place | API | Rule | Policy | Merge | `stageVersion` |\n|---|---|---|---|---|---|---|---|\n");
 	rows_foreach(row)
 	{
 		assert_in_range(row->since, row->field ? 2 : 1, STAGE_VERSION);
 		if (row->field)
-			str_addf(&s, "| [`%s`](%s) | `%s` | %s | %s | %s | %s | %d%s |\n",
+			str_addf(&s, "| [`%s`](%s) | `%s` | %s | %s | %s | %s | %s | %d%s |\n",
 				row->field, home_of(homes, spec, row->field), row->name,
-				json_get(spec, row->field) ? "yes" : "",
+				extension_places(row), json_get(spec, row->field) ? "yes" : "",
 				json_get(rule_properties(spec), row->field) ? "yes" : "",
 				row->levels & SETTING_IN_POLICY ? "yes" : "", merges[row->merge],
 				row->since,
