@@ -222,11 +222,13 @@ class Outage:
         return call, arrivals, is_balanced
 
     def check_shares(self, calls):
-        """Smooth weighted round robin is never off by more calls than there are backends."""
-        firsts = collections.Counter(arrivals[0].node for _, arrivals, is_balanced in calls if arrivals and is_balanced)
-        for node, weight in enumerate(self.weights or []):
-            expected = firsts.total() * weight / sum(self.weights)
-            assert abs(firsts[node] - expected) <= len(self.nodes), f"backend {node} got {firsts[node]} of {firsts.total()} first attempts"
+        """Smooth weighted round robin is never off by more calls than there are backends. WebSockets have a balancer of their own."""
+        for is_socket in (False, True):
+            firsts = collections.Counter(arrivals[0].node for call, arrivals, is_balanced in calls
+                                         if arrivals and is_balanced and (call.kind == "socket") == is_socket)
+            for node, weight in enumerate(self.weights or []):
+                expected = firsts.total() * weight / sum(self.weights)
+                assert abs(firsts[node] - expected) <= len(self.nodes), f"backend {node} got {firsts[node]} of {firsts.total()} first attempts"
 
     def check_retries(self, calls):
         for call, arrivals, _ in calls:
