@@ -143,6 +143,20 @@ static bool endpoint_can_bypass_guard(const struct served_operation *s)
 	return s->op->rivals && !contract_has_backend_path(s->contract);
 }
 
+/* Returns whether the operation retries a status among backends that share its calls by weight. */
+static bool status_can_flood_canary(const struct served_operation *s)
+{
+	size_t n_balanced = 0;
+
+	if (s->op->endpoint == SIZE_MAX)
+		return false;
+	const struct contract_endpoint *e = &s->contract->endpoints[s->op->endpoint];
+
+	for (size_t i = 0; i < e->n_weights; i++)
+		n_balanced += e->weights[i] > 0;
+	return n_balanced > 1 && e->retry_codes.n > 0 && s->op->attempts > 1;
+}
+
 /* Sorted by fixed_in. */
 static const struct known_fault faults[] = {
 	{ STAGE_VERSION_TRANSPARENT, request_is_buffered,
@@ -175,6 +189,8 @@ static const struct known_fault faults[] = {
 		"a malformed request or TRACE can crash a worker" },
 	{ STAGE_VERSION_ENDPOINT_PATHS, endpoint_can_bypass_guard,
 		"the path in an operation's own endpoint can bypass another operation's guard" },
+	{ STAGE_VERSION_RETRIED_STATUS, status_can_flood_canary,
+		"one status in retryOn sends all calls to the other backends for five seconds" },
 };
 
 static bool contract_is_affected(

@@ -1,5 +1,5 @@
-/* Warns about an API that is pinned to an older image, if its settings expose it to a security
- * fault that later gateways have fixed. */
+/* Warns about an API that is pinned to an older image, if its settings expose it to a fault
+ * that later gateways have fixed, and that affects security or can cause an outage. */
 #ifndef API_SVC_IMAGE_KNOWN_FAULTS_H
 #define API_SVC_IMAGE_KNOWN_FAULTS_H
 

@@ -201,6 +201,23 @@ static void an_old_image_reports_a_guard_that_the_path_of_an_endpoint_bypasses(v
 	served_says(s, "ImageOutdated", NO_FAULT);
 }
 
+static void an_old_image_reports_that_retry_on_can_flood_a_canary(void **state UNUSED)
+{
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s =
+		served_pinned(a, "", "{'imageStageVersion':8,'retries':1,'retryOn':[503]}");
+
+	served_says(s, "ImageOutdated", NO_FAULT);
+	served_spec(
+		s, "{'backends':[{'url':'http://a','weight':99},{'url':'http://b','weight':1}]}");
+	served_settle(s);
+	served_says(s, "Ready", "True");
+	served_says(s, "ImageOutdated", "settings one status in retryOn sends all calls");
+	served_spec(s, "{'imageStageVersion':9}");
+	served_settle(s);
+	served_says(s, "ImageOutdated", NO_FAULT);
+}
+
 static void the_condition_fails_no_strict_pipeline(void **state UNUSED)
 {
 	const struct condition_rule *rule =
@@ -219,6 +236,7 @@ int main(void)
 		cmocka_unit_test(promises_that_an_image_cannot_keep_are_named),
 		cmocka_unit_test(
 			an_old_image_reports_a_guard_that_the_path_of_an_endpoint_bypasses),
+		cmocka_unit_test(an_old_image_reports_that_retry_on_can_flood_a_canary),
 		cmocka_unit_test(the_condition_fails_no_strict_pipeline),
 	};
 
