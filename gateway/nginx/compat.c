@@ -292,8 +292,11 @@ static ngx_int_t upstream_process_header(ngx_http_request_t *r)
 	u->process_header = upstream_process_header;
 	if (rc != NGX_OK)
 		return rc;
-	if (!h->accepts(r))
+	if (!h->accepts(r)) {
+		if (r->cache) /* the next attempt's response would inherit this one's lifetime */
+			r->cache->valid_sec = 0;
 		return NGX_HTTP_UPSTREAM_INVALID_HEADER;
+	}
 	/* nginx would apply conditions and ranges even to a response without a lifetime. */
 	if (r->cache && r->cache->valid_sec == 0)
 		u->cacheable = 0;

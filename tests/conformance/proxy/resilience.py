@@ -8,17 +8,19 @@ import time
 import pytest
 
 from support import grpc_peers, streams
-from support.backend import Backend
+from support.backend import Backend, Handler
 from support.calls import call, head_of
 from support.compiled import curl
+from support.manifest import connect, laptop, secret
 from support.pod import Pod
 from support.shared import DEDICATED_AND_MEMBER, SharedPod, serve_either
 from support.traffic import say
-from support.world import PATIENCE, running, wait
+from support.world import PATIENCE, get, running, wait
 
 FORM = {"requestBody": {"content": {"multipart/form-data": {"schema": {"type": "object", "required": ["note"]}}}}}
 DOCUMENT = {"openapi": "3.0.0", "info": {"title": "Shop", "version": "1"}, "x-wso2-basePath": "/shop", "x-wso2-disable-security": True,
             "paths": {"/orders": {"get": {}, "post": {}, "patch": {}, "delete": {}, "put": FORM}, "/invoices": {"get": {}}, "/credits": {"get": {}}}}
+CACHE = {"x-wso2-response-cache": {"enabled": True}}
 BILLING = {"/shop": ["GET /credits", "GET /invoices"]}  # a tag, as api-svc resolves it
 
 
@@ -109,7 +111,7 @@ def a_grpc_call_counts_by_its_status_or_as_a_success_while_it_stays_open(world, 
 
 @pytest.mark.story
 def an_open_circuit_names_its_pause_and_still_serves_cached_responses(world, _):
-    document = DOCUMENT | {"x-wso2-response-cache": {"enabled": True}, "paths": {"/**": {"get": {}, "post": {}}}}
+    document = DOCUMENT | CACHE | {"paths": {"/**": {"get": {}, "post": {}}}}
     cached, page = "/shop" + say("", "Cache-Control:max-age=3600"), {"Origin": "https://pages.example"}
     with running(Backend()) as backend:
         gateway = serve_either(world, False, document, {"api": {
@@ -174,3 +176,28 @@ def a_put_is_streamed_without_a_retry_if_the_budget_for_bodies_is_used_up(world,
             client.sendall(b"x" * 32768)
             assert (client.recv(12), orders.requests) == (b"HTTP/1.1 503", n_requests)
     return gateway
+
+
+@pytest.mark.story
+def the_lifetime_of_a_retried_response_does_not_pass_to_the_next(world, _):
+    class Cacheable(Handler):
+        def reply(self, status, body, kind, _headers=()):
+            super().reply(status, body, kind, [("Cache-Control", "max-age=3600")] if status == 404 else [])
+    with running(Backend()) as backend:
+        backend.RequestHandlerClass, backend.told = Cacheable, [404]
+        gateway = serve_either(world, False, DOCUMENT | CACHE, {"api": {"backends": [entry(backend)], "retries": 1, "retryOn": [404]}})
+        assert ([call(gateway, "/shop/orders").status for _ in range(2)], backend.requests) == ([200, 200], 3)
+    return gateway
+
+
+@pytest.mark.story
+def after_a_cache_miss_each_backend_gets_its_own_host_path_and_credentials(world, _):
+    with running(Backend(), Backend()) as (stable, canary):
+        first, second = entry(stable)["url"] + "/v1", f"http://localhost:{canary.port}/v2"
+        login = secret("stable", entry(stable)["url"], {"header": "X-Token", "value": "of-the-stable-one"})
+        document = DOCUMENT | CACHE | {"paths": {"/**": {"get": {}}}}
+        with laptop(world, document, {"backends": [{"url": first}, {"url": second}]}, [login]) as gateway:
+            with contextlib.closing(connect(gateway)) as connection:  # stays with one worker
+                seen = [json.loads(get(gateway, "/orders", connection=connection)[1]) for _ in range(4)]
+    assert [(s["target"], dict(s["headers"])["Host"], dict(s["headers"]).get("X-Token")) for s in seen] == [
+        ("/v1/orders", f"127.0.0.1:{stable.port}", "of-the-stable-one"), ("/v2/orders", f"localhost:{canary.port}", None)] * 2
