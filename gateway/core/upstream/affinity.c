@@ -179,6 +179,12 @@ const char *pins_format(struct arena *a, const struct pins *pins)
 	return s.ptr;
 }
 
+/* Browsers accept SameSite=None only with Secure. The cookie grants no access. */
+bool affinity_serves_other_sites(const struct verdict *v, bool is_https)
+{
+	return is_https && v->api->cors && v->api->cors->credentials;
+}
+
 struct span affinity_set_cookie(
 	struct arena *a, const struct verdict *v, const char *value, bool is_https)
 {
@@ -195,10 +201,8 @@ struct span affinity_set_cookie(
 		else
 			str_addf(&s, "%%%02X", c);
 	}
-	/* Browsers accept SameSite=None only with Secure. The cookie grants no access. */
-	const bool is_for_other_sites = is_https && v->api->cors && v->api->cors->credentials;
-
-	str_addf(&s, "; HttpOnly; SameSite=%s%s", is_for_other_sites ? "None" : "Lax",
+	str_addf(&s, "; HttpOnly; SameSite=%s%s",
+		affinity_serves_other_sites(v, is_https) ? "None" : "Lax",
 		is_https ? "; Secure" : "");
 	return (struct span){ s.ptr, s.len };
 }

@@ -63,6 +63,9 @@ void pins_remove(struct pins *pins, uint32_t list);
 void pins_set(struct pins *pins, struct pin pin);
 const char *pins_format(struct arena *a, const struct pins *pins); /* the cookie's value */
 
+/* Returns whether pages of other sites may send the cookie of the request's API. */
+bool affinity_serves_other_sites(const struct verdict *v, bool is_https);
+
 /* Returns the Set-Cookie header with that value for the request's API. */
 struct span affinity_set_cookie(
 	struct arena *a, const struct verdict *v, const char *value, bool is_https);

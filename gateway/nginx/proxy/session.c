@@ -1,6 +1,7 @@
 #include "gateway/nginx/proxy/session.h"
 
 #include "gateway/core/upstream/affinity.h"
+#include "gateway/nginx/send.h"
 
 struct session {
 	struct ctx *ctx;
@@ -172,13 +173,25 @@ static bool cookie_is_current(const struct session *s)
 	       attempt_is_at(s, pins_find(&s->pins, s->alias));
 }
 
-struct span session_cookie(const struct session *s)
+/* A browser that blocks third-party cookies accepts only a partitioned one. That cookie does not
+ * replace an ordinary one of the same name, which would then be outdated, so both are set. */
+static bool cookie_add(const struct ctx *ctx, const char *value)
 {
-	const struct ctx *ctx = s->ctx;
+	const struct span line =
+		affinity_set_cookie(ctx->arena, &ctx->verdict, value, ctx->is_https);
 
+	if (!response_header_add(ctx->request, "Set-Cookie", line))
+		return false;
+	return !affinity_serves_other_sites(&ctx->verdict, ctx->is_https) ||
+	       response_header_add(ctx->request, "Set-Cookie",
+		       span_of(arena_printf(ctx->arena, "%s; Partitioned", line.at)));
+}
+
+bool session_add_cookie(const struct session *s)
+{
 	if (!affinity_uses_cookie(s->endpoint->affinity) || !s->has_attempt || s->keeps_cookie ||
 		cookie_is_current(s))
-		return span_of("");
+		return true;
 	struct pins pins = s->pins;
 
 	if (s->has_failed) { /* without a pin, the next call is balanced */
@@ -188,6 +201,5 @@ struct span session_cookie(const struct session *s)
 		pins_set(&pins, (struct pin){ s->list, s->attempt.url, s->attempt.address });
 		pins_set(&pins, (struct pin){ s->alias, s->attempt.url, s->attempt.address });
 	}
-	return affinity_set_cookie(
-		ctx->arena, &ctx->verdict, pins_format(ctx->arena, &pins), ctx->is_https);
+	return cookie_add(s->ctx, pins_format(s->ctx->arena, &pins));
 }

@@ -28,7 +28,7 @@ const struct address *session_pick_address(
  * call, as a timeout or a status in retryOn does, so that the session stays on its backend. */
 void session_fail(struct session *s, bool keeps_backend);
 
-/* Returns the Set-Cookie header for the response, or an empty span if the cookie is unchanged. */
-struct span session_cookie(const struct session *s);
+/* Adds Set-Cookie to the response if the cookie has changed. Returns false if memory is short. */
+bool session_add_cookie(const struct session *s);
 
 #endif

@@ -219,14 +219,11 @@ ngx_int_t upstream_complete_refusal(ngx_http_request_t *r, struct ctx *ctx)
 	return response_header_add(r, "Retry-After", span_of(wait_s)) ? NGX_OK : NGX_ERROR;
 }
 
-ngx_int_t upstream_add_cookie(ngx_http_request_t *r, struct ctx *ctx)
+ngx_int_t upstream_add_cookie(ngx_http_request_t *r UNUSED, struct ctx *ctx)
 {
 	const struct peer *p = peer_of(ctx);
 
-	if (!p || !p->session)
-		return NGX_OK;
-	return response_header_add(r, "Set-Cookie", session_cookie(p->session)) ? NGX_OK
-										: NGX_ERROR;
+	return !p || !p->session || session_add_cookie(p->session) ? NGX_OK : NGX_ERROR;
 }
 
 void upstream_count_error(const struct ctx *ctx, enum upstream_error error)

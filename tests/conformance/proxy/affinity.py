@@ -205,10 +205,10 @@ def the_cookie_is_never_cached_and_leaves_the_backends_own(world, _):
 def pages_of_other_sites_can_send_the_cookie_if_cors_allows_credentials(world, _):
     pod = Pod(world, DOCUMENT, {"version": 8, "api": {"backends": [{"url": url(world.backend.port)}]}}, GATEWAY_WORKERS="1")
     gateway = pod.gateway.start()
-    for allows, same_site in (True, "None"), (False, "Lax"):
+    for allows, endings in (True, ["None; Secure", "None; Secure; Partitioned"]), (False, ["Lax; Secure"]):
         pod.edit(api=pod.base["api"] | COOKIE | {"cors": {"allowOrigins": ["https://pages.example"], "allowCredentials": allows}})
         for protocol in "--http1.1", "--http2":
-            assert head_of(gateway, protocol, "/a/x")[1]["Set-Cookie"].endswith(f"; SameSite={same_site}; Secure")
+            assert [line.split("; SameSite=")[1] for line in head_of(gateway, protocol, "/a/x")[1].get_all("Set-Cookie")] == endings
         assert call(gateway, "/a/x").getheader("Set-Cookie").endswith("; SameSite=Lax"), "a browser would drop None without Secure"
     return gateway
 
