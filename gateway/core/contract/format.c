@@ -185,15 +185,19 @@ static const struct row cors_rows[] = {
 static const struct form cors_form = { cors_rows, sizeof(OF), cors_finish };
 #undef OF
 
+/* An API has these rows among its own, so `in` leads to its struct contract_traffic. */
+#define TRAFFIC_ROWS(in) \
+	{ "requestHeaders", ROW_POINTER, ONE(in request_headers), .form = &request_headers_form }, \
+	{ "responseHeaders", ROW_POINTER, ONE(in response_headers), .form = &response_headers_form }, \
+	{ "cacheSeconds", ROW_NUMBER, ONE(in cache_s), RANGE(1, CONTRACT_MAX_CACHE_SECONDS) }, \
+	{ "compression", ROW_FLAG, ONE(in compresses) }, \
+	{ "forwardToken", ROW_FLAG, ONE(in forwards_token) }, \
+	{ "preserveHost", ROW_FLAG, ONE(in preserves_host) }, \
+	{ "rewriteCookiePaths", ROW_FLAG, ONE(in rewrites_cookie_paths) }
+
 #define OF struct contract_traffic
 static const struct row traffic_rows[] = {
-	{ "requestHeaders", ROW_POINTER, ONE(request_headers), .form = &request_headers_form },
-	{ "responseHeaders", ROW_POINTER, ONE(response_headers), .form = &response_headers_form },
-	{ "cacheSeconds", ROW_NUMBER, ONE(cache_s), RANGE(1, CONTRACT_MAX_CACHE_SECONDS) },
-	{ "compression", ROW_FLAG, ONE(compresses) },
-	{ "forwardToken", ROW_FLAG, ONE(forwards_token) },
-	{ "preserveHost", ROW_FLAG, ONE(preserves_host) },
-	{ "rewriteCookiePaths", ROW_FLAG, ONE(rewrites_cookie_paths) },
+	TRAFFIC_ROWS(),
 	{ 0 } };
 const struct form traffic_form = { traffic_rows, sizeof(OF), traffic_finish };
 #undef OF
@@ -207,7 +211,6 @@ static const struct row api_rows[] = {
 	{ "authScheme", ROW_TEXT, ONE(auth_scheme), .max = 128 },
 	{ "tokenCookie", ROW_TEXT, ONE(token_cookie), .max = 128 },
 	{ "tokenQuery", ROW_TEXT, ONE(token_query), .max = 128 },
-	{ "forwardToken", ROW_FLAG, ONE(traffic.forwards_token) },
 	{ "forwarded", ROW_TEXT, ALL(forwarded, CONTRACT_MAX_ISSUERS + CONTRACT_MAX_SCHEMES) },
 	{ "authorization", ROW_POINTER, ONE(authorization), .form = &authorization_form },
 	{ "secondAuthorization", ROW_POINTER, ONE(second_authorization), .form = &authorization_form },
@@ -231,18 +234,13 @@ static const struct row api_rows[] = {
 		WORDS(validation_levels, "report or enforce") },
 	{ "readOnly", ROW_WORD, ONE(validation.read_only),
 		WORDS(read_only_modes, "refuse or allow") },
-	{ "cacheSeconds", ROW_NUMBER, ONE(traffic.cache_s), RANGE(1, CONTRACT_MAX_CACHE_SECONDS) },
 	{ "sourceRanges", ROW_POINTER, ONE(source_ranges), .form = &source_ranges_form },
-	{ "requestHeaders", ROW_POINTER, ONE(traffic.request_headers), .form = &request_headers_form },
-	{ "responseHeaders", ROW_POINTER, ONE(traffic.response_headers), .form = &response_headers_form },
 	{ "errors", ROW_WORD, ONE(errors), WORDS(error_formats, "problem") },
 	{ "errorBody", ROW_TEXT, ONE(error_body) },
-	{ "compression", ROW_FLAG, ONE(traffic.compresses) },
 	{ "encodedSlashes", ROW_FLAG, ONE(allows_encoded_slashes) },
 	{ "encodedSemicolons", ROW_FLAG, ONE(allows_encoded_semicolons) },
 	{ "mergeSlashes", ROW_FLAG, ONE(merges_slashes) },
-	{ "preserveHost", ROW_FLAG, ONE(traffic.preserves_host) },
-	{ "rewriteCookiePaths", ROW_FLAG, ONE(traffic.rewrites_cookie_paths) },
+	TRAFFIC_ROWS(traffic.),
 	{ "mcp", ROW_POINTER, ONE(mcp), .form = &mcp_form },
 	{ "paths", ROW_OBJECT, LIST(paths, n_paths, CONTRACT_MAX_OPERATIONS), NOT_EMPTY,
 		.form = &path_form },
