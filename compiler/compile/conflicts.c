@@ -161,26 +161,67 @@ void compile_check_models(struct reader *whole, const struct vec *models)
 			CONTRACT_MAX_OPERATIONS);
 }
 
+static bool any_has_retries(const struct vec *operations)
+{
+	vec_foreach (const struct model_operation *, op, operations)
+		if (backends_are_retried(op, op->production) ||
+			backends_are_retried(op, op->sandbox))
+			return true;
+	return false;
+}
+
 static bool model_has_retries(const struct model *m)
 {
 	vec_foreach (const struct model_path *, p, &m->paths)
-		vec_foreach (const struct model_operation *, op, &p->operations)
-			if (backends_are_retried(op, op->production) ||
-				backends_are_retried(op, op->sandbox))
-				return true;
+		if (any_has_retries(&p->operations))
+			return true;
 	return m->inherited.attempts > 1;
+}
+
+static void root_check_retry_on(const struct vec *models)
+{
+	vec_foreach (const struct model *, m, models)
+		if (model_has_retries(m))
+			return;
+	vec_foreach (struct model *, m, models) {
+		/* A policy's retryOn has no place, and is meant for the APIs that have retries. */
+		const struct place own = setting_place(m, NULL, "x-apim-retry-on");
+
+		if (own.at)
+			reader_refuse(&m->reader, "InvalidSetting", own,
+				"has no effect, because no operation has retries; set spec.retries to 1 or more, or remove this setting");
+	}
+}
+
+/* Checks rule i, of which each model has a copy. */
+static void rule_check_retry_on(const struct vec *models, size_t i)
+{
+	struct model *first = models->at[0];
+	const struct model_rule *rule = first->rules.at[i];
+	const struct place p = place_get(&first->reader, rule->place, "retryOn");
+	size_t n_matches = 0;
+
+	vec_foreach (const struct model *, m, models) {
+		const struct model_rule *own = m->rules.at[i];
+
+		if (!p.at || any_has_retries(&own->operations))
+			return;
+		n_matches += own->operations.n;
+	}
+	if (n_matches > 0)
+		reader_refuse(&first->reader, "InvalidSetting", p,
+			"has no effect, because none of the rule's operations has retries; set retries to 1 or more, or remove this setting");
 }
 
 void compile_check_retry_on(const struct vec *models)
 {
+	const struct model *first = models->n > 0 ? models->at[0] : NULL;
+
 	/* An override that forbids retries must not make the API invalid. */
-	vec_foreach (const struct model *, m, models)
-		if (m->reader.diagnostics->errors > 0 || model_has_retries(m) ||
-			policy_find_override(m, NULL, "retries"))
-			return;
-	vec_foreach (struct model *, m, models)
-		if (m->retry_on.n > 0)
-			reader_refuse(&m->reader, "InvalidSetting",
-				setting_place(m, NULL, "x-apim-retry-on"),
-				"has no effect, because no operation has retries; set spec.retries to 1 or more, or remove this setting");
+	if (!first || first->reader.diagnostics->errors > 0 ||
+		policy_find_override(first, NULL, "retries"))
+		return;
+	root_check_retry_on(models);
+	for (size_t i = 0; i < first->rules.n; i++)
+		rule_check_retry_on(models, i);
 }

@@ -35,29 +35,39 @@ static bool operation_accepts(struct arena *a, const struct toolkit_inputs *in,
 	return false;
 }
 
-static bool model_accepts(
-	const struct toolkit_inputs *in, const struct model *m, const struct toolkit_security *s)
+static void operation_check(
+	const struct toolkit_inputs *in, struct model *m, const struct model_operation *op)
 {
-	vec_foreach (const struct model_path *, p, &m->paths)
-		vec_foreach (const struct model_operation *, op, &p->operations)
-			if (model_checks_credentials(op) &&
-				operation_accepts(m->reader.a, in, op, s))
-				return true;
-	return false;
-}
+	static const char name[] = "x-apim-forward-token";
 
-void forward_token_check(const struct toolkit_inputs *in, struct model *m)
-{
-	for (size_t i = 0; m->contract.traffic.forwards_token && i < in->n_securities; i++) {
+	for (size_t i = 0; i < in->n_securities; i++) {
 		const struct toolkit_security *s = &in->securities[i];
 
-		if (!security_is_key(s) && tokens_are_withheld(m, s) && model_accepts(in, m, s))
+		if (!security_is_key(s) && tokens_are_withheld(m, s) &&
+			operation_accepts(m->reader.a, in, op, s))
 			reader_warn(&m->reader, "TokenNotForwarded",
-				setting_place(m, NULL, "x-apim-forward-token"),
+				setting_nearest_place(m, op, name),
 				"does not apply to the shared Security \"%.253s\", whose tokens may be valid at other APIs; "
 				"use a Security of your own, or ask an administrator to set forwardToken in an APIPolicy",
 				s->name);
 	}
+}
+
+void forward_token_check(const struct toolkit_inputs *in, struct model *m)
+{
+	vec_foreach (const struct model_path *, p, &m->paths)
+		vec_foreach (const struct model_operation *, op, &p->operations)
+			if (op->contract.traffic->forwards_token && model_checks_credentials(op))
+				operation_check(in, m, op);
+}
+
+bool forward_token_is_used(const struct model *m)
+{
+	vec_foreach (const struct model_path *, p, &m->paths)
+		vec_foreach (const struct model_operation *, op, &p->operations)
+			if (op->contract.traffic->forwards_token)
+				return true;
+	return m->contract.traffic.forwards_token;
 }
 
 static void security_forward(
@@ -70,7 +80,7 @@ static void security_forward(
 void forward_token_put(const struct toolkit_inputs *in, struct model *m, const struct contract *c,
 	struct contract_api *api)
 {
-	if (!api->traffic.forwards_token)
+	if (!forward_token_is_used(m))
 		return;
 	forward_token_check(in, m);
 	api->forwarded.at = arena_alloc(m->reader.a, (in->n_securities + 1) * sizeof(char *));

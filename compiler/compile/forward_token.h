@@ -11,6 +11,9 @@
 
 #include "compiler/openapi/model.h"
 
+/* Returns whether the API or one of its operations has `forwardToken`. */
+bool forward_token_is_used(const struct model *m);
+
 /* Warns of each shared Security that the document accepts, but whose tokens it cannot forward. */
 void forward_token_check(const struct toolkit_inputs *in, struct model *m);
 

@@ -136,7 +136,7 @@ static void add_model(
 		.hidden = m->hidden,
 	};
 	stage_need_raise(&ret->need, m->need.version, m->need.setting);
-	ret->forwards_token |= m->contract.traffic.forwards_token;
+	ret->forwards_token |= forward_token_is_used(m);
 	ret->n_with_cost += m->contract.cost != COST_NOWHERE;
 	ret->has_interceptors = ret->has_interceptors || m->has_interceptors;
 	if (m->contract.transport.client_cert != CLIENT_CERT_NONE)

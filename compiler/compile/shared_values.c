@@ -85,7 +85,7 @@ static struct contract_traffic *traffic_intern(
 	if (!copy) {
 		copy = &s->c->operation_traffic[s->c->n_operation_traffic++];
 		*copy = *own;
-		map_set(s->a, &s->traffic, span_of(arena_dup(s->a, text)), copy);
+		map_set(s->a, &s->traffic, span_of(text), copy);
 	}
 	return copy;
 }

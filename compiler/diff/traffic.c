@@ -71,7 +71,8 @@ static void routing_compare(
 	const bool loses_own_backend = is_replaced && old->production != d->old_model->production;
 	const bool loses_retries = backends_are_retried(old, old->production) &&
 				   (!backends_are_retried(fresh, fresh->production) ||
-					   now->retry_codes.n < was->retry_codes.n);
+					   retry_codes_of(fresh->contract.traffic, now)->n <
+						   retry_codes_of(old->contract.traffic, was)->n);
 
 	if ((has_own_list || loses_own_backend) &&
 		!endpoints_have_same_targets(old->production, fresh->production))

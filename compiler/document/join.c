@@ -6,6 +6,7 @@
 #include "compiler/extension.h"
 #include "compiler/openapi/model.h"
 #include "compiler/setting/rule.h"
+#include "gateway/core/http/header_rules.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
@@ -39,6 +40,18 @@ static bool members_are_equal(struct place x, struct place y, const char *key)
 	       json_equal(json_get(x.at, key), json_get(y.at, key));
 }
 
+static bool header_rules_agree(const struct header_rules *x, const struct header_rules *y)
+{
+	return !header_rules_find_lacking(x, y) && !header_rules_find_lacking(y, x);
+}
+
+/* The headers of all rules add up, so equal last rules are not enough. */
+static bool headers_are_equal(const struct contract_traffic *x, const struct contract_traffic *y)
+{
+	return header_rules_agree(x->request_headers, y->request_headers) &&
+	       header_rules_agree(x->response_headers, y->response_headers);
+}
+
 /* Names the setting in which two operations differ for the gateway, or returns NULL. */
 static const char *operations_difference(
 	const struct model_operation *x, const struct model_operation *y)
@@ -50,7 +63,7 @@ static const char *operations_difference(
 	if (!members_are_equal(x->place, y->place, "servers") ||
 		!members_are_equal(x->item, y->item, "servers"))
 		return "servers";
-	if (!rules_are_equal(x, y))
+	if (!rules_are_equal(x, y) || !headers_are_equal(x->contract.traffic, y->contract.traffic))
 		return "rules in spec.operations";
 	return extensions_are_equal(x->place.at, y->place.at) ? NULL : "extensions";
 }

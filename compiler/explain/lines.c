@@ -14,6 +14,7 @@
 #include "gateway/core/auth/claim_rule.h"
 #include "gateway/core/contract/login.h"
 #include "gateway/core/forward.h"
+#include "gateway/core/http/header_rules.h"
 #include "lib/api/apipolicy.h"
 #include "lib/api/limit/policies.h"
 #include "lib/base/arena.h"
@@ -393,7 +394,21 @@ void describe_retries(const struct line_writer *w, const struct setting_row *row
 
 void describe_retry_on(const struct line_writer *w, const struct setting_row *row)
 {
-	if (backends_are_retried(w->subject->op, w->subject->op->production))
+	const struct model_operation *op = w->subject->op;
+	const bool backend_has_its_own =
+		op->contract.traffic->retry_codes.n == 0 && op->production &&
+		op->production->contract.retry_codes.at != w->subject->m->retry_on.at;
+
+	if (backends_are_retried(op, op->production) && !backend_has_its_own)
+		describe_value(w, row);
+}
+
+void describe_breaker(const struct line_writer *w, const struct setting_row *row)
+{
+	const struct model_endpoint *e = w->subject->op->production;
+
+	/* A policy's default may have yielded to the backend's own breaker. */
+	if (!e || e->contract.breaker == w->subject->m->breaker)
 		describe_value(w, row);
 }
 
@@ -413,6 +428,18 @@ void describe_both_levels(const struct line_writer *w, const struct setting_row 
 {
 	parts_add(w, row, "", setting_merge(w->subject->m, NULL, row), NULL);
 	parts_add(w, row, "", setting_merge(w->subject->m, w->subject->op, row), NULL);
+}
+
+void describe_headers(const struct line_writer *w, const struct setting_row *row)
+{
+	const struct header_rules *rules = w->subject->compiled->traffic->request_headers;
+
+	/* An operation's merged value includes the root's. */
+	parts_add(w, row, "", setting_merge(w->subject->m, w->subject->op, row), NULL);
+	for (size_t i = 0; rules && i < rules->withheld.n; i++)
+		line_add(w, row->field,
+			arena_printf(w->a, "request.remove: %s", rules->withheld.at[i]),
+			"taken from a claim on another operation of the backend");
 }
 
 void describe_limits(const struct line_writer *w, const struct setting_row *row)

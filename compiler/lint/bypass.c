@@ -6,21 +6,22 @@
 
 /* Returns the field's value if the rule that decides it matches only this operation, or NULL. It
  * counts the matches, because a gateway gets every `match` as a list of routes. */
-static const struct json *own_value(const struct model_operation *op, const char *field)
+static const struct json *own_value(
+	const struct model_operation *op, const char *field, const char *member)
 {
-	const struct model_rule *rule = guard_find_rule(op, field, NULL);
+	const struct model_rule *rule = guard_find_rule(op, field, member);
 
 	if (!rule || rule->is_for_all || rule->operations.n > 1 + op->twins.n)
 		return NULL;
 	return json_get(rule->place.at, field);
 }
 
-bool bypass_is_exception(const struct model_operation *op, const char *field)
+bool bypass_is_exception(const struct model_operation *op, const char *field, const char *member)
 {
-	if (own_value(op, field))
+	if (own_value(op, field, member))
 		return true;
-	return str_eq(field, "security") &&
-	       (json_is_true(own_value(op, "open")) || json_is_true(own_value(op, "signIn")));
+	return str_eq(field, "security") && (json_is_true(own_value(op, "open", NULL)) ||
+						    json_is_true(own_value(op, "signIn", NULL)));
 }
 
 /* Names the setting that makes the operation an exception. */
@@ -28,6 +29,8 @@ static const char *exception_text(const struct model_operation *op, const char *
 {
 	if (str_eq(field, "respond"))
 		return "respond: {}";
+	if (str_eq(field, "headers"))
+		return "headers: {request: {}}";
 	if (!str_eq(field, "security") || op->secured)
 		return field;
 	return op->contract.sign_in == SIGN_IN_REQUIRED ? "signIn: true" : "open: true";
@@ -38,8 +41,8 @@ bool bypass_find(const struct guard_pair *pair, struct bypass *ret)
 	if (pair->strict->is_hidden || pair->lax->contract.fixed_response)
 		return false;
 	for (const struct guard *g = NULL; (g = guard_next_weakened(pair, g));) {
-		if (!g->binding || !guard_find_rule(pair->strict, g->binding, NULL) ||
-			bypass_is_exception(pair->lax, g->binding))
+		if (!g->binding || !guard_find_rule(pair->strict, g->binding, g->member) ||
+			bypass_is_exception(pair->lax, g->binding, g->member))
 			continue;
 		ret->guard = g->find_lacking(pair);
 		ret->remedy = arena_printf(pair->lax_model->reader.a,

@@ -15,6 +15,6 @@ struct bypass {
 bool bypass_find(const struct guard_pair *pair, struct bypass *ret);
 
 /* Returns whether a rule for this operation alone decides the field. */
-bool bypass_is_exception(const struct model_operation *op, const char *field);
+bool bypass_is_exception(const struct model_operation *op, const char *field, const char *member);
 
 #endif

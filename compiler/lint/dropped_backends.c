@@ -18,11 +18,12 @@ static void config_check(
 	struct model *m, const struct model_operation *op, const struct model_endpoint *declared)
 {
 	const struct contract_endpoint *c = &declared->contract;
+	const bool has_retry_on = m->retry_on.n > 0 || op->contract.traffic->retry_codes.n > 0;
 	struct reader *r = &m->reader;
 
 	if (c->timeout_ms > 0 && op->contract.timeout_ms == 0)
 		member_warn(r, declared, "timeoutInMillis", "spec.timeoutSeconds");
-	if (c->retry_codes.n > 0 && m->retry_on.n == 0 && backends_are_retried(op, declared))
+	if (c->retry_codes.n > 0 && !has_retry_on && backends_are_retried(op, declared))
 		member_warn(r, declared, "retryConfig", "spec.retries and spec.retryOn");
 	else if (c->retries > 0 && op->contract.attempts == 0)
 		member_warn(r, declared, "retryConfig", "spec.retries");

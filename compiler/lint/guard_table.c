@@ -1,12 +1,14 @@
 #include "compiler/lint/guard_table.h"
 
 #include "compiler/lint/security_order.h"
+#include "compiler/setting/headers.h"
 #include "compiler/setting/mcp.h"
 #include "compiler/setting/rate_limits.h"
 #include "compiler/setting/setting.h"
 #include "compiler/setting/sign_in.h"
 #include "gateway/core/auth/authorization.h"
 #include "gateway/core/auth/claim_rule.h"
+#include "gateway/core/http/header_rules.h"
 #include "gateway/core/http/source_ranges.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -264,6 +266,18 @@ static const char *tier_lacking(const struct guard_pair *p)
 	return named(p, "throttling tier", tier);
 }
 
+/* Compares the request headers if a rule changes those of either operation. */
+static const char *request_header_lacking(const struct guard_pair *p)
+{
+	if (!headers_are_changed_by_rule(p->strict_model, p->strict) &&
+		!headers_are_changed_by_rule(p->lax_model, p->lax))
+		return NULL;
+	const char *name = header_rules_find_lacking(p->strict->contract.traffic->request_headers,
+		p->lax->contract.traffic->request_headers);
+
+	return name ? named(p, "rule for the request header", name) : NULL;
+}
+
 static const char *body_size_lacking(const struct guard_pair *p)
 {
 	/* A size of 0 means that the operation sets no limit. */
@@ -348,6 +362,7 @@ static const struct guard guards[] = {
 	{ securities_lacking, "accept other credentials", GUARD_WARNS, .field = "security", .binding = "security" },
 	{ own_ranges_lacking, "admit other addresses", GUARD_WARNS, .field = "sourceRanges", .binding = "sourceRanges" },
 	{ fixed_response_lacking, "lose its fixed response", GUARD_WARNS, .field = "respond", .binding = "respond" },
+	{ request_header_lacking, "lose a rule for a request header", GUARD_WARNS, .field = "headers", .member = "request", .binding = "headers" },
 	{ scheme_lacking, "accept other credentials", GUARD_IN_SECURITY, .key = "security" },
 	{ claim_lacking, "admit callers with other claims", GUARD_WARNS, .field = "claims" },
 	{ further_credentials_lacking, "need only a client certificate", .key = "x-wso2-application-security", .binding = "security" },

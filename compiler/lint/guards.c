@@ -149,7 +149,8 @@ static void level_check(struct model *m, const struct model_operation *op)
 		const bool has_guards = row->levels & SETTING_HAS_GUARDS;
 		const bool applies_at_level = row->levels & (1U << level);
 
-		if (has_guards && applies_at_level)
+		/* A rule that adds entries by name drops no others. */
+		if (has_guards && applies_at_level && !(op && row->merge == MERGE_BY_NAME))
 			setting_check(m, op, row);
 	}
 }

@@ -18,7 +18,7 @@ static void pair_check(const struct guard_pair *pair)
 		if (!g->field)
 			reader_note(r, head->place,
 				arena_printf(r->a, "%s; give both the same %s", problem, g->key));
-		else if (!bypass_is_exception(head, g->field))
+		else if (!bypass_is_exception(head, g->field, g->member))
 			reader_warn(r, "GuardDropped", head->place,
 				"%s; set %s in a rule for \"HEAD %.200s\", to guard it or to make an exception",
 				problem, g->field, head->template);

@@ -115,7 +115,7 @@ static bool ranges_are_exception(const struct rule_use *use)
 {
 	vec_foreach (const struct model_rule *, other, &use->m->rules)
 		if (other != use->rule && json_get(other->place.at, use->row->field))
-			return bypass_is_exception(use->op, use->row->field);
+			return bypass_is_exception(use->op, use->row->field, NULL);
 	return false;
 }
 

@@ -199,7 +199,9 @@ struct model {
 	struct contract_ejection *ejection; /* x-apim-ejection; NULL: none */
 	struct contract_breaker *breaker;   /* x-apim-circuit-breaker, or NULL */
 	struct contract_codes retry_on;	    /* x-apim-retry-on */
-	struct model_mcp *mcp;		    /* NULL: the API has no MCP endpoint */
+	bool has_default_breaker;  /* a policy's default, which yields to an endpoint's own */
+	bool has_default_retry_on; /* the same */
+	struct model_mcp *mcp;	   /* NULL: the API has no MCP endpoint */
 	const char *title;
 	const char *version; /* the published one */
 	const char *info_version;

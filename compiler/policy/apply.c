@@ -24,20 +24,22 @@ static void value_read(struct model *m, struct model_operation *op, const struct
 	const struct json *value)
 {
 	const bool is_valid_so_far = m->reader.diagnostics->errors == 0;
+	const bool is_default =
+		!setting_source(m, op, row).at && !policy_find_override(m, NULL, row->field);
 	struct toolkit_diagnostics found = { 0 };
 	struct reader r = m->reader;
 
 	r.diagnostics = &found;
 	r.is_after_policies = true;
-	if (row->levels & SETTING_NAMES_OBJECTS)
-		stage_need_raise(&m->need, EXTENDED_POLICIES_VERSION,
-			arena_printf(r.a, "%s of an APIPolicy", row->field));
+	stage_need_raise(&m->need, row->in_policies_since,
+		arena_printf(r.a, "%s of an APIPolicy", row->field));
 	/* An unknown member is an error in a field, but must remain a warning if it came from a
 	 * document. */
 	setting_read(row, &(struct setting){ &r, m, op,
 				  { .path = arena_printf(r.a, "spec.%s", row->field),
 					  .at = value,
-					  .is_field = row->levels & SETTING_MERGES_TO_FIELD } });
+					  .is_field = row->levels & SETTING_MERGES_TO_FIELD },
+				  is_default });
 	vec_foreach (const struct toolkit_diagnostic *, d, &found.list)
 		if (is_valid_so_far && d->severity == TOOLKIT_ERROR)
 			reader_refuse(&m->reader, "PolicyConflict",
@@ -85,14 +87,18 @@ static void own_service_keep(struct model *m)
 
 /* Applies the policies to forwardToken. Only a policy can forward the tokens of a shared Security.
  * So its `forwardToken: true` is a change even for an API that has the same value. */
-static void forward_token_apply_policies(struct model *m)
+static void forward_token_apply_policies(
+	struct model *m, const struct model_operation *op, struct contract_traffic *traffic)
 {
 	const struct setting_row *row = setting_row_get(m, "x-apim-forward-token");
-	const bool is_set_by_api = json_is_true(setting_own_value(m, NULL, row));
+	const struct json *own = setting_own_value(m, op, row);
+	const bool is_set_by_api = json_is_true(own);
 	const struct model_policy *p;
 	const struct model_policy *deciding = policy_find_override(m, NULL, row->field);
 
-	m->contract.traffic.forwards_by_default = !deciding && !is_set_by_api;
+	if (!traffic->forwards_token || (op && !own))
+		return;
+	traffic->forwards_by_default = !deciding && !is_set_by_api;
 	/* Without an override, the strongest default decides. */
 	for (size_t i = m->policies.n; !deciding && (p = policy_next(m, NULL, &i));) {
 		if (!json_get_bool(p->defaults, row->field, true))
@@ -114,8 +120,7 @@ void policy_apply_to_root(struct model *m)
 	for (size_t i = 0; m->policies.n > 0 && i < m->n_settings; i++)
 		if (m->settings[i].levels & SETTING_IN_POLICY)
 			setting_apply_policies(m, NULL, &m->settings[i], m->settings[i].field);
-	if (m->contract.traffic.forwards_token)
-		forward_token_apply_policies(m);
+	forward_token_apply_policies(m, NULL, &m->contract.traffic);
 }
 
 /* ---- operations ---- */
@@ -148,6 +153,8 @@ void policy_apply_to_operation(struct model *m, struct model_operation *op)
 		if ((row->levels & SETTING_IN_POLICY) && applies_to_operations)
 			operation_apply_policies(m, op, row);
 	}
+	if (op->contract.own_traffic)
+		forward_token_apply_policies(m, op, op->contract.own_traffic);
 	/* A client certificate must not bypass the policy's Security. */
 	if (policy_find_override(m, NULL, "security"))
 		op->optional = false;
@@ -205,9 +212,16 @@ static struct vec request_headers_of(struct arena *a, const struct json *headers
 	return policy_header_names(a, json_get(headers, "request"));
 }
 
+static void rules_lock(struct header_rules *rules, struct contract_words names, bool locks_service)
+{
+	if (!rules)
+		return;
+	rules->locked = names;
+	rules->locks_service = locks_service;
+}
+
 void policy_lock_headers(struct model *m)
 {
-	struct header_rules *rules = m->contract.traffic.request_headers;
 	const bool has_own_service =
 		m->contract.second_authorization ||
 		(m->contract.authorization && !policy_find_override(m, NULL, "authorization"));
@@ -232,12 +246,16 @@ void policy_lock_headers(struct model *m)
 				a, setting_row_get(m, "x-apim-headers"), overrides, headers);
 	}
 	names = request_headers_of(a, overrides);
-	if (!rules || names.n == 0)
+	if (names.n == 0)
 		return;
-	rules->locks_service = has_own_service;
-	rules->locked.at = arena_alloc(a, names.n * sizeof(*rules->locked.at));
+	const struct contract_words locked = { arena_alloc(a, names.n * sizeof(char *)), names.n };
+
 	vec_foreach (const char *, name, &names)
-		rules->locked.at[rules->locked.n++] = name;
+		locked.at[name_i] = name;
+	rules_lock(m->contract.traffic.request_headers, locked, has_own_service);
+	vec_foreach (const struct model_path *, p, &m->paths)
+		vec_foreach (const struct model_operation *, op, &p->operations)
+			rules_lock(op->contract.traffic->request_headers, locked, has_own_service);
 }
 
 /* ---- for the stage ---- */

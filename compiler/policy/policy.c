@@ -19,7 +19,6 @@
 /* The stage version that a gateway must support for each feature of policies. */
 enum {
 	SINCE_POLICIES = 3,
-	SINCE_OBJECTS = 4,  /* `security` and `rateLimits` in a policy */
 	SINCE_SETTLING = 5, /* the gateway itself drops defaults that conflict with the API */
 };
 
@@ -83,15 +82,14 @@ static int settings_check(struct reader *r, struct place p)
 	json_foreach (v, p.at) {
 		const struct setting_row *row = row_find(&scratch, json_key(v));
 
-		if (row && row->levels & SETTING_NAMES_OBJECTS) {
-			names_check(r, place_member(r, p, v));
-			stage_need_raise(&scratch.need, SINCE_OBJECTS, row->field);
-		}
-		if (row)
-			setting_read(
-				row, &(struct setting){ r, &scratch, NULL, place_member(r, p, v) });
-		else
+		if (!row) {
 			member_refuse(&scratch, place_member(r, p, v));
+			continue;
+		}
+		if (row->levels & SETTING_NAMES_OBJECTS)
+			names_check(r, place_member(r, p, v));
+		stage_need_raise(&scratch.need, row->in_policies_since, row->field);
+		setting_read(row, &(struct setting){ r, &scratch, .p = place_member(r, p, v) });
 	}
 	return scratch.need.version;
 }

@@ -280,6 +280,20 @@ static void displaced_headers_merge(
 	merged_update(s, cause, policy_merge(a, s->row, rules, ret->value), ret);
 }
 
+/* Adds the root's headers to those of an operation's rules. The root's include the overrides, so
+ * only a conflict between an override and a rule is recorded as a change. */
+static void rule_headers_merge(
+	const struct policy_subject *s, const struct model_policy *trial, struct merged *ret)
+{
+	const struct merged root =
+		precedence_merge(&(struct policy_subject){ s->m, .row = s->row }, trial);
+
+	ret->value = policy_merge(s->m->reader.a, s->row, root.value, ret->value);
+	precedence_merge_policies(s, trial, ret);
+	vec_foreach (struct setting_origin *, o, &root.origins)
+		vec_add(s->m->reader.a, &ret->origins, o);
+}
+
 void precedence_merge_headers(
 	const struct policy_subject *s, const struct model_policy *trial, struct merged *ret)
 {
@@ -287,6 +301,10 @@ void precedence_merge_headers(
 
 	if (cors_policy && ret->value)
 		merged_update(s, cors_policy, headers_without_cors(s->m, trial, ret->value), ret);
+	if (s->op) {
+		rule_headers_merge(s, trial, ret);
+		return;
+	}
 	precedence_merge_policies(s, trial, ret);
 	displaced_headers_merge(s, trial, ret);
 }

@@ -39,7 +39,8 @@ const struct model_operation *operation_removed(
 		.template = template,
 		.is_hidden = true,
 		.scopes = &no_scopes,
-		.production = m->production };
+		.production = m->production,
+		.contract.traffic = &m->contract.traffic };
 	return op;
 }
 

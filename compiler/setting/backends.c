@@ -242,6 +242,7 @@ void backends_read_breaker(const struct setting *s)
 	for (size_t i = 0; i < b->codes.n; i++)
 		b->codes.at[i] = (uint16_t)(FIRST_SERVER_ERROR + i);
 	s->m->breaker = b;
+	s->m->has_default_breaker = s->is_default;
 }
 
 void backends_read_retry_on(const struct setting *s)
@@ -257,7 +258,12 @@ void backends_read_retry_on(const struct setting *s)
 		codes.at[codes.n++] =
 			(uint16_t)value_integer(s->r, at, FIRST_CLIENT_ERROR, LAST_SERVER_ERROR);
 	}
+	if (s->op) {
+		setting_traffic(s)->retry_codes = codes;
+		return;
+	}
 	s->m->retry_on = codes;
+	s->m->has_default_retry_on = s->is_default;
 }
 
 void backends_apply_settings(struct model *m)
@@ -265,9 +271,10 @@ void backends_apply_settings(struct model *m)
 	vec_foreach (struct model_endpoint *, e, &m->endpoints) {
 		if (e->targets.n > 1)
 			e->contract.ejection = m->ejection;
-		if (m->breaker)
+		if (m->breaker && !(m->has_default_breaker && e->contract.breaker))
 			e->contract.breaker = m->breaker;
-		if (m->retry_on.n > 0)
+		if (m->retry_on.n > 0 &&
+			!(m->has_default_retry_on && e->contract.retry_codes.n > 0))
 			e->contract.retry_codes = m->retry_on;
 	}
 }

@@ -1,5 +1,7 @@
 #include "compiler/setting/headers.h"
 
+#include <sys/param.h>
+
 #include "compiler/setting/authorization.h"
 #include "compiler/setting/merge.h"
 #include "compiler/setting/value.h"
@@ -129,8 +131,7 @@ static int headers_compare(const void *x, const void *y)
 		((const struct answer_header *)x)->name, ((const struct answer_header *)y)->name);
 }
 
-/* Reads the rules of one direction, or returns NULL if there are none. They are sorted, because
- * Kubernetes does not keep the order of a map. */
+/* Reads the rules of one direction, or returns NULL if there are none. */
 static struct header_rules *rules_read(struct reader *r, struct place p, bool is_request)
 {
 	static const char *const of_request[] = { "set", "fromClaims", "remove", NULL };
@@ -146,12 +147,73 @@ static struct header_rules *rules_read(struct reader *r, struct place p, bool is
 	remove_read(r, place_get(r, p, "remove"),
 		is_request ? HEADER_REMOVE_FROM_REQUEST : HEADER_CHANGE_IN_RESPONSE,
 		&rules->remove);
+	return rules->n_set + rules->n_from_claims + rules->remove.n > 0 ? rules : NULL;
+}
+
+/* Extends a list of `own` by the inherited entries for the headers that `own` does not name. */
+static void entries_inherit(struct arena *a, const struct header_rules *own,
+	const struct answer_header *inherited, size_t n, struct answer_header **list,
+	size_t *n_list)
+{
+	struct answer_header *all = arena_alloc(a, (*n_list + n + 1) * sizeof(*all));
+
+	for (size_t i = 0; i < *n_list; i++)
+		all[i] = (*list)[i];
+	for (size_t i = 0; i < n; i++)
+		if (!header_rules_name(own, span_of(inherited[i].name)))
+			all[(*n_list)++] = inherited[i];
+	*list = all;
+}
+
+/* Adds the inherited rules for all headers that `rules` does not name. */
+static void rules_inherit(
+	struct arena *a, const struct header_rules *inherited, struct header_rules *rules)
+{
+	const struct header_rules own = *rules;
+
+	entries_inherit(a, &own, inherited->set, inherited->n_set, &rules->set, &rules->n_set);
+	entries_inherit(a, &own, inherited->from_claims, inherited->n_from_claims,
+		&rules->from_claims, &rules->n_from_claims);
+	rules->remove.at =
+		arena_alloc(a, (own.remove.n + inherited->remove.n + 1) * sizeof(char *));
+	for (size_t i = 0; i < own.remove.n; i++)
+		rules->remove.at[i] = own.remove.at[i];
+	for (size_t i = 0; i < inherited->remove.n; i++)
+		if (!header_rules_name(&own, span_of(inherited->remove.at[i])))
+			rules->remove.at[rules->remove.n++] = inherited->remove.at[i];
+}
+
+/* Returns the rules of one direction, added to the inherited ones, which may be NULL. They are
+ * sorted, because Kubernetes does not keep the order of a map. */
+static struct header_rules *direction_read(
+	const struct setting *s, const char *direction, struct header_rules *inherited)
+{
+	const struct place p = place_get(s->r, s->p, direction);
+	struct header_rules *rules = rules_read(s->r, p, str_eq(direction, "request"));
+
+	if (!rules)
+		return inherited;
+	if (inherited)
+		rules_inherit(s->r->a, inherited, rules);
+	if (MAX(rules->n_set, MAX(rules->n_from_claims, rules->remove.n)) > HEADER_RULES_MAX)
+		reader_refuse(s->r, "LimitExceeded", p,
+			"has more than %d headers in one list, together with the API's and those of other rules; remove some",
+			HEADER_RULES_MAX);
 	if (rules->n_set > 1)
 		qsort(rules->set, rules->n_set, sizeof(*rules->set), headers_compare);
 	if (rules->n_from_claims > 1)
 		qsort(rules->from_claims, rules->n_from_claims, sizeof(*rules->from_claims),
 			headers_compare);
-	return rules->n_set + rules->n_from_claims + rules->remove.n > 0 ? rules : NULL;
+	return rules;
+}
+
+/* Returns the settings to whose headers the value is added. An operation's value after the policies
+ * already has the headers of all its rules. */
+static struct contract_traffic inherited_traffic(const struct setting *s)
+{
+	if (!s->op)
+		return (struct contract_traffic){ 0 };
+	return s->r->is_after_policies ? s->m->contract.traffic : *s->op->contract.traffic;
 }
 
 void headers_read(const struct setting *s)
@@ -160,25 +222,52 @@ void headers_read(const struct setting *s)
 
 	if (!value_is_object(s->r, s->p, known))
 		return;
-	s->m->contract.traffic.request_headers =
-		rules_read(s->r, place_get(s->r, s->p, "request"), true);
-	s->m->contract.traffic.response_headers =
-		rules_read(s->r, place_get(s->r, s->p, "response"), false);
-	if (header_rules_set(s->m->contract.traffic.request_headers, "X-Forwarded-Prefix"))
+	const struct contract_traffic inherited = inherited_traffic(s);
+	struct contract_traffic *to = setting_traffic(s);
+
+	to->request_headers = direction_read(s, "request", inherited.request_headers);
+	to->response_headers = direction_read(s, "response", inherited.response_headers);
+	if (header_rules_set(to->request_headers, "X-Forwarded-Prefix"))
 		stage_need_raise(&s->m->need, PREFIX_STAGE_VERSION,
 			"a rule for the header X-Forwarded-Prefix");
 }
 
+static void jwt_header_refuse(struct model *m, struct place headers, const char *jwt_header)
+{
+	reader_refuse(&m->reader, "InvalidSetting", place_get(&m->reader, headers, "request"),
+		"\"%.60s\" is reserved for the gateway's backend JWT; remove this entry",
+		jwt_header);
+}
+
+/* Refuses the operation's last rule that names the header. */
+static void operation_refuse_jwt(
+	struct model *m, const struct model_operation *op, const char *jwt_header)
+{
+	const struct vec origins = setting_origins(m, op, setting_row_get(m, "x-apim-headers"));
+
+	vec_foreach (const struct setting_origin *, o, &origins) {
+		const struct vec names =
+			policy_header_names(m->reader.a, json_get(o->value, "request"));
+
+		if (policy_header_is_among(&names, jwt_header))
+			jwt_header_refuse(m, o->place, jwt_header);
+	}
+}
+
 void headers_check_jwt(struct model *m, const char *jwt_header)
 {
-	const struct header_rules *rules = m->contract.traffic.request_headers;
-
 	authorization_check_jwt(m, jwt_header);
-	if (header_rules_set(rules, jwt_header))
-		reader_refuse(&m->reader, "InvalidSetting",
-			place_get(&m->reader, setting_place(m, NULL, "x-apim-headers"), "request"),
-			"\"%.60s\" is reserved for the gateway's backend JWT; remove this entry",
-			jwt_header);
+	if (header_rules_set(m->contract.traffic.request_headers, jwt_header))
+		jwt_header_refuse(m, setting_place(m, NULL, "x-apim-headers"), jwt_header);
+	vec_foreach (const struct model_path *, p, &m->paths)
+		vec_foreach (const struct model_operation *, op, &p->operations)
+			if (header_rules_set(op->contract.traffic->request_headers, jwt_header))
+				operation_refuse_jwt(m, op, jwt_header);
+}
+
+bool headers_are_changed_by_rule(const struct model *m, const struct model_operation *op)
+{
+	return op->contract.traffic->request_headers != m->contract.traffic.request_headers;
 }
 
 const struct json *headers_remainder(struct arena *a, const struct setting_pair *pair)

@@ -42,6 +42,9 @@ enum merge_rule {
 	/* Like MERGE_REPLACES, but the lists of an operation and of an override are added to the
 	 * API's list. */
 	MERGE_ADDS,
+	/* Like MERGE_REPLACES, but a rule replaces only the entries that it names. The row's
+	 * `remainder` returns the others. */
+	MERGE_BY_NAME,
 };
 
 /* What `toolkit diff` does with a changed value. */
@@ -58,6 +61,7 @@ struct setting {
 	struct model *m;
 	struct model_operation *op; /* NULL at the root */
 	struct place p;
+	bool is_default; /* only the defaults of APIPolicies have given the value */
 };
 
 /* Two values of a setting that are about to be merged. Neither is NULL. */
@@ -81,6 +85,7 @@ struct setting_row {
 	 * extension is still ignored at an operation, so that released documents keep their calls.
 	 */
 	int in_rules_since;
+	int in_policies_since; /* the same for an APIPolicy */
 	void (*read)(const struct setting *s);
 	const char *field; /* the key in spec or in a rule of spec.operations, or NULL */
 	enum merge_rule merge;

@@ -78,6 +78,26 @@ static const struct json *value_remainder(struct arena *a, const struct setting_
 	return json_len(rest) == json_len(weak) ? weak : rest;
 }
 
+static bool value_has_entries(const struct json *v)
+{
+	json_foreach (member, v)
+		if (value_has_entries(member))
+			return true;
+	return v && !json_is_object(v) && !json_is_array(v);
+}
+
+/* Works like value_remainder for two rules with a MERGE_BY_NAME setting. */
+static const struct json *entries_remainder(struct arena *a, const struct setting_row *row,
+	const struct json *weak, const struct json *strong)
+{
+	if (!strong || !value_has_entries(weak))
+		return weak;
+	const struct json *rest =
+		row->remainder(a, &(struct setting_pair){ weak, .strong = strong });
+
+	return value_has_entries(rest) ? rest : NULL;
+}
+
 static void origin_add(struct arena *a, const struct setting_row *row, struct setting_origin weak,
 	struct vec *origins)
 {
@@ -88,7 +108,9 @@ static void origin_add(struct arena *a, const struct setting_row *row, struct se
 	o = arena_alloc(a, sizeof(*o));
 	*o = weak;
 	vec_foreach (const struct setting_origin *, strong, origins)
-		o->value = value_remainder(a, row, o->value, strong->value);
+		o->value = o->rule && row->merge == MERGE_BY_NAME
+				   ? entries_remainder(a, row, o->value, strong->value)
+				   : value_remainder(a, row, o->value, strong->value);
 	vec_add(a, origins, o);
 }
 
@@ -210,6 +232,14 @@ struct place setting_place(struct model *m, const struct model_operation *op, co
 	return setting_source(m, op, setting_row_get(m, name));
 }
 
+struct place setting_nearest_place(
+	struct model *m, const struct model_operation *op, const char *name)
+{
+	const struct place own = setting_place(m, op, name);
+
+	return own.at ? own : setting_place(m, NULL, name);
+}
+
 bool setting_has_field(const struct model *m, const char *field, enum extension_level level)
 {
 	for (size_t i = 0; i < m->n_settings; i++)
@@ -232,7 +262,7 @@ static void origins_read(struct model *m, struct model_operation *op, const stru
 		p.at = o->value;
 		if (!p.at || (!p.is_field && !is_merged))
 			continue;
-		setting_read(row, &(struct setting){ &m->reader, m, op, p });
+		setting_read(row, &(struct setting){ &m->reader, m, op, .p = p });
 		/* Older gateways would ignore an extension beside a field. */
 		if (!p.is_field)
 			stage_need_raise(&m->need, MERGING_STAGE_VERSION,

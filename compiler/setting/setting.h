@@ -62,6 +62,10 @@ struct place setting_source(
 /* Works like setting_source, but takes the name of an extension. */
 struct place setting_place(struct model *m, const struct model_operation *op, const char *name);
 
+/* Works like setting_place, but returns the root's source if the operation has none. */
+struct place setting_nearest_place(
+	struct model *m, const struct model_operation *op, const char *name);
+
 bool setting_has_field(const struct model *m, const char *field, enum extension_level level);
 
 /* Calls the readers of the API's fields (op is NULL), or of the operation's rules. Also reads the

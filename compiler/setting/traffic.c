@@ -171,10 +171,7 @@ void traffic_read_body_size(const struct setting *s)
 
 static struct place body_size_place(struct model *m, const struct model_operation *op)
 {
-	static const char name[] = "x-apim-max-body-size";
-	const struct place own = setting_place(m, op, name);
-
-	return own.at ? own : setting_place(m, NULL, name);
+	return setting_nearest_place(m, op, "x-apim-max-body-size");
 }
 
 void traffic_check_body_sizes(struct model *m, int64_t gateway_bytes)

@@ -90,6 +90,14 @@ spec:
                       properties:
                         failures: {type: integer, minimum: 1, maximum: 1000, description: The number of consecutive failures after which a backend is ejected. A failure is a 5xx status or an attempt without a response. Defaults to 5.}
                         seconds: {type: integer, minimum: 1, maximum: 3600, description: How many seconds an ejected backend is skipped. Defaults to 30.}
+                    circuitBreaker:
+                      type: object
+                      description: >-
+                        Refuses calls for a while if too many have failed, so that the backends can recover. Each list of backends has
+                        its own circuit.
+                      properties:
+                        failurePercent: {type: integer, minimum: 1, maximum: 99, description: The circuit opens when more than this percentage of recent calls got a 5xx status or no response. Defaults to 50.}
+                        seconds: {type: integer, minimum: 1, maximum: 3600, description: How many seconds the circuit stays open before a trial call. Defaults to 10.}
                     authorization:
                       type: object
                       description: >-
@@ -152,6 +160,12 @@ spec:
                     mergeSlashes: {type: boolean, description: "Treat repeated slashes in a path as one, and forward the merged path. Defaults to false."}
                     timeoutSeconds: {type: integer, minimum: 1, maximum: 86400, description: How many seconds the gateway waits for the backend between two reads or writes.}
                     retries: {type: integer, minimum: 0, maximum: 10, description: How many times the gateway retries a failed call to the backend.}
+                    retryOn:
+                      type: array
+                      description: The statuses of a backend, from 400 to 599, that also cause a retry. Requires retries. By default, no status does.
+                      minItems: 1
+                      maxItems: 100
+                      items: {type: integer, minimum: 400, maximum: 599}
                     maxBodySize: {x-kubernetes-int-or-string: true, description: "The maximum size of a request body, in bytes or as a quantity such as 10Mi."}
                     rateLimits:
                       type: array

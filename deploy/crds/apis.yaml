@@ -387,9 +387,36 @@ spec:
                           status: {type: integer, minimum: 200, maximum: 599, description: The status of the response. A redirect needs the header Location.}
                           headers: {type: object, maxProperties: 32, additionalProperties: {type: string}, description: "The headers of the response, as a map from header name to value."}
                           body: {type: string, maxLength: 65536, description: "The body of the response. Content-Type defaults to application/json for a JSON object or array, and otherwise to text/plain."}
+                      headers:
+                        type: object
+                        description: Headers that the gateway sets or removes. Do not put secrets in their values.
+                        properties:
+                          request:
+                            type: object
+                            description: Header rules for requests to the backend.
+                            properties:
+                              set: {type: object, maxProperties: 64, additionalProperties: {type: string}, description: "The headers to set, as a map from header name to value."}
+                              fromClaims: {type: object, maxProperties: 64, additionalProperties: {type: string}, description: "The headers to set from the caller's token, as a map from header name to claim name."}
+                              remove: {type: array, maxItems: 64, items: {type: string}, description: The names of the headers to remove.}
+                          response:
+                            type: object
+                            description: Header rules for responses, including the gateway's own error responses.
+                            properties:
+                              set: {type: object, maxProperties: 64, additionalProperties: {type: string}, description: "The headers to set, as a map from header name to value."}
+                              remove: {type: array, maxItems: 64, items: {type: string}, description: The names of the headers to remove.}
+                      compression: {type: boolean, description: Compress responses with gzip for callers that accept it. Defaults to false.}
+                      preserveHost: {type: boolean, description: Send the caller's Host header to the backend instead of the backend's own host name. Defaults to false.}
+                      rewriteCookiePaths: {type: boolean, description: Rewrite the Path attribute of the backend's cookies so that it starts with the base path. Defaults to false.}
                       timeoutSeconds: {type: integer, minimum: 1, maximum: 86400, description: How many seconds the gateway waits for the backend between two reads or writes.}
                       retries: {type: integer, minimum: 0, maximum: 10, description: How many times the gateway retries a failed call to the backend.}
+                      retryOn:
+                        type: array
+                        description: The statuses of a backend, from 400 to 599, that also cause a retry. Requires retries. By default, no status does.
+                        minItems: 1
+                        maxItems: 100
+                        items: {type: integer, minimum: 400, maximum: 599}
                       maxBodySize: {x-kubernetes-int-or-string: true, description: "The maximum size of a request body, in bytes or as a quantity such as 10Mi."}
+                      forwardToken: {type: boolean, description: "Send the caller's verified token to the backend in the Authorization header. If the Security is in the operator's namespace or is assigned by an APIPolicy, only an APIPolicy can enable this. Defaults to false."}
                       identifyCallers: {type: boolean, description: "On an open operation, check any credentials that a caller sends, as a secured operation does. Calls without credentials pass as guests."}
                       signIn: {type: boolean, description: "If true, callers must be admitted by forward authentication, which replaces the gateway's credentials. If false, that service is not asked. Cannot be set in a rule that matches by tag."}
                       validation:
@@ -481,9 +508,36 @@ spec:
                               properties:
                                 header: {type: string, description: "The name of the header, such as X-Canary."}
                                 value: {type: string, description: "The exact value that the header must have. By default, any value matches."}
+                      headers:
+                        type: object
+                        description: Headers that the gateway sets or removes. Do not put secrets in their values.
+                        properties:
+                          request:
+                            type: object
+                            description: Header rules for requests to the backend.
+                            properties:
+                              set: {type: object, maxProperties: 64, additionalProperties: {type: string}, description: "The headers to set, as a map from header name to value."}
+                              fromClaims: {type: object, maxProperties: 64, additionalProperties: {type: string}, description: "The headers to set from the caller's token, as a map from header name to claim name."}
+                              remove: {type: array, maxItems: 64, items: {type: string}, description: The names of the headers to remove.}
+                          response:
+                            type: object
+                            description: Header rules for responses, including the gateway's own error responses.
+                            properties:
+                              set: {type: object, maxProperties: 64, additionalProperties: {type: string}, description: "The headers to set, as a map from header name to value."}
+                              remove: {type: array, maxItems: 64, items: {type: string}, description: The names of the headers to remove.}
+                      compression: {type: boolean, description: Compress responses with gzip for callers that accept it. Defaults to false.}
+                      preserveHost: {type: boolean, description: Send the caller's Host header to the backend instead of the backend's own host name. Defaults to false.}
+                      rewriteCookiePaths: {type: boolean, description: Rewrite the Path attribute of the backend's cookies so that it starts with the base path. Defaults to false.}
                       timeoutSeconds: {type: integer, minimum: 1, maximum: 86400, description: How many seconds the gateway waits for the backend between two reads or writes.}
                       retries: {type: integer, minimum: 0, maximum: 10, description: How many times the gateway retries a failed call to the backend.}
+                      retryOn:
+                        type: array
+                        description: The statuses of a backend, from 400 to 599, that also cause a retry. Requires retries. By default, no status does.
+                        minItems: 1
+                        maxItems: 100
+                        items: {type: integer, minimum: 400, maximum: 599}
                       maxBodySize: {x-kubernetes-int-or-string: true, description: "The maximum size of a request body, in bytes or as a quantity such as 10Mi."}
+                      forwardToken: {type: boolean, description: "Send the caller's verified token to the backend in the Authorization header. If the Security is in the operator's namespace or is assigned by an APIPolicy, only an APIPolicy can enable this. Defaults to false."}
                       validation:
                         type: object
                         description: >-

@@ -23,12 +23,13 @@ static void cell_extend(
 	json_set_str(a, row, column, cell.ptr);
 }
 
-/* Returns the settings that decide where the operation's calls go, and which pages can make them.
- */
+/* Returns the settings that decide where and how the operation's calls are sent, and which pages
+ * can make them. */
 static struct json *traffic_describe(struct arena *a, const struct json *op)
 {
 	static const char *const names[] = { "backend", "retries", "retryOn", "sourceRanges",
-		"respond", "circuitBreaker", "mergeSlashes", "cors" };
+		"respond", "circuitBreaker", "mergeSlashes", "cors", "headers", "compression",
+		"forwardToken", "preserveHost", "rewriteCookiePaths" };
 	struct json *texts = json_array(a);
 
 	json_foreach (line, json_get(op, "settings")) {

@@ -311,6 +311,7 @@ struct contract_traffic {
 	struct header_rules *response_headers;
 	uint32_t cache_s; /* the longest time for which a response is cached; 0 turns the cache off
 			   */
+	struct contract_codes retry_codes; /* from a rule; the API's are in its endpoints */
 	bool compresses;
 	bool forwards_token;	  /* Authorization is reserved for the caller's verified token */
 	bool forwards_by_default; /* only a policy's default asks for that. Never written */
@@ -396,6 +397,13 @@ static inline bool operation_checks_credentials(const struct contract_operation 
 static inline bool operation_is_open(const struct contract_operation *op)
 {
 	return !op->secured && op->sign_in != SIGN_IN_REQUIRED;
+}
+
+/* Returns the statuses after which a call with these settings to the endpoint is retried. */
+static inline const struct contract_codes *retry_codes_of(
+	const struct contract_traffic *t, const struct contract_endpoint *e)
+{
+	return t->retry_codes.n > 0 ? &t->retry_codes : &e->retry_codes;
 }
 
 /* How a document writes a path. Joined paths may have both bits. */

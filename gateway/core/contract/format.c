@@ -198,6 +198,7 @@ static const struct form cors_form = { cors_rows, sizeof(OF), cors_finish };
 #define OF struct contract_traffic
 static const struct row traffic_rows[] = {
 	TRAFFIC_ROWS(),
+	{ "retryCodes", ROW_NUMBER, ALL(retry_codes, CONTRACT_MAX_CODES), RANGE(100, 599) },
 	{ 0 } };
 const struct form traffic_form = { traffic_rows, sizeof(OF), traffic_finish };
 #undef OF

@@ -91,7 +91,8 @@ static const struct row header_rules_rows[] = {
 	{ "fromClaims", ROW_OBJECT, LIST(from_claims, n_from_claims, HEADER_RULES_MAX),
 		.form = &header_form },
 	{ "remove", ROW_TEXT, ALL(remove, HEADER_RULES_MAX) },
-	/* A locked name may come from any of the three lists above. */
+	{ "withheld", ROW_TEXT, ALL(withheld, HEADER_RULES_MAX_WITHHELD) },
+	/* A locked name may come from set, fromClaims or remove. */
 	{ "locked", ROW_TEXT, ALL(locked, 3 * (size_t)HEADER_RULES_MAX) },
 	{ "locksService", ROW_FLAG, ONE(locks_service) },
 	{ 0 } };

@@ -7,6 +7,7 @@
 #include "gateway/core/contract/stricter.h"
 
 #include "gateway/core/auth/claim_rule.h"
+#include "gateway/core/http/header_rules.h"
 #include "gateway/core/http/source_ranges.h"
 #include "lib/base/str.h"
 
@@ -169,6 +170,13 @@ bool access_is_stricter(struct api_operation theirs, struct api_operation ours)
 	       !source_ranges_contain(
 		       theirs.operation->source_ranges, ours.operation->source_ranges) ||
 	       security_is_stricter(theirs.operation, ours.operation);
+}
+
+bool headers_are_stricter(struct api_operation theirs, struct api_operation ours)
+{
+	return (theirs.operation->own_traffic || ours.operation->own_traffic) &&
+	       header_rules_find_lacking(theirs.operation->traffic->request_headers,
+		       ours.operation->traffic->request_headers);
 }
 
 static bool hooks_are_stricter(

@@ -19,6 +19,9 @@ bool scopes_imply(const struct contract_words *given, bool all_are_given,
  * responses. */
 bool access_is_stricter(struct api_operation theirs, struct api_operation ours);
 
+/* Compares the rules for request headers, if either operation has settings of its own. */
+bool headers_are_stricter(struct api_operation theirs, struct api_operation ours);
+
 /* Compares the authorization service, hooks, rate limits, validation and the body's size. */
 bool checks_are_stricter(struct api_operation theirs, struct api_operation ours);
 

@@ -84,9 +84,9 @@ static bool claim_header_register(struct loader *l, const struct answer_header *
 static bool rules_finish(struct loader *l, struct header_rules *rules,
 	enum header_action set_action, enum header_action remove_action)
 {
-	rules->names =
-		arena_alloc(l->a, (rules->n_set + rules->n_from_claims + rules->remove.n + 1) *
-					  sizeof(*rules->names));
+	rules->names = arena_alloc(l->a,
+		(rules->n_set + rules->n_from_claims + rules->withheld.n + rules->remove.n + 1) *
+			sizeof(*rules->names));
 	for (size_t i = 0; i < rules->n_set; i++) {
 		if (!name_add(l, rules, rules->set[i].name, set_action))
 			return false;
@@ -96,6 +96,9 @@ static bool rules_finish(struct loader *l, struct header_rules *rules,
 	for (size_t i = 0; i < rules->n_from_claims; i++)
 		if (!name_add(l, rules, rules->from_claims[i].name, set_action) ||
 			!claim_header_register(l, &rules->from_claims[i]))
+			return false;
+	for (size_t i = 0; i < rules->withheld.n; i++)
+		if (!name_add(l, rules, rules->withheld.at[i], set_action))
 			return false;
 	for (size_t i = 0; i < rules->remove.n; i++)
 		if (!name_add(l, rules, rules->remove.at[i], remove_action))
@@ -141,26 +144,78 @@ bool header_rules_replace(const struct header_rules *rules, struct span name)
 	return false;
 }
 
-static bool list_has_header(const struct answer_header *list, size_t n, const char *name)
+static const struct answer_header *entry_find(
+	const struct answer_header *list, size_t n, struct span name)
 {
 	for (size_t i = 0; i < n; i++)
-		if (header_names_match(span_of(list[i].name), span_of(name)))
+		if (name_is(name, list[i].name))
+			return &list[i];
+	return NULL;
+}
+
+static bool words_have_header(const struct contract_words *names, struct span name)
+{
+	for (size_t i = 0; i < names->n; i++)
+		if (name_is(name, names->at[i]))
 			return true;
 	return false;
 }
 
 bool header_rules_set(const struct header_rules *rules, const char *name)
 {
-	return rules && (list_has_header(rules->set, rules->n_set, name) ||
-				list_has_header(rules->from_claims, rules->n_from_claims, name));
+	return rules &&
+	       (entry_find(rules->set, rules->n_set, span_of(name)) ||
+		       entry_find(rules->from_claims, rules->n_from_claims, span_of(name)));
+}
+
+static bool rules_drop(const struct header_rules *rules, struct span name)
+{
+	return words_have_header(&rules->remove, name) || words_have_header(&rules->withheld, name);
+}
+
+bool header_rules_name(const struct header_rules *rules, struct span name)
+{
+	return rules && (entry_find(rules->set, rules->n_set, name) ||
+				entry_find(rules->from_claims, rules->n_from_claims, name) ||
+				rules_drop(rules, name));
+}
+
+static const char *entry_find_lacking(const struct answer_header *needed, size_t n_needed,
+	const struct answer_header *given, size_t n_given)
+{
+	for (size_t i = 0; i < n_needed; i++) {
+		const struct answer_header *same =
+			entry_find(given, n_given, span_of(needed[i].name));
+
+		if (!same || !str_eq(needed[i].value, same->value))
+			return needed[i].name;
+	}
+	return NULL;
+}
+
+const char *header_rules_find_lacking(
+	const struct header_rules *needed, const struct header_rules *given)
+{
+	static const struct header_rules none;
+	const char *name;
+
+	if (!needed || needed == given)
+		return NULL;
+	if (!given)
+		given = &none;
+	name = entry_find_lacking(needed->set, needed->n_set, given->set, given->n_set);
+	if (!name)
+		name = entry_find_lacking(needed->from_claims, needed->n_from_claims,
+			given->from_claims, given->n_from_claims);
+	for (size_t i = 0; !name && i < needed->remove.n; i++)
+		if (!rules_drop(given, span_of(needed->remove.at[i])))
+			name = needed->remove.at[i];
+	return name;
 }
 
 bool header_rules_lock(const struct header_rules *rules, const char *name)
 {
-	for (size_t i = 0; rules && i < rules->locked.n; i++)
-		if (name_is(span_of(name), rules->locked.at[i]))
-			return true;
-	return false;
+	return rules && words_have_header(&rules->locked, span_of(name));
 }
 
 struct span *header_rules_claims(

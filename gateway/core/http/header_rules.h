@@ -8,6 +8,7 @@ struct token;
 
 enum {
 	HEADER_RULES_MAX = 64, /* entries of one list */
+	HEADER_RULES_MAX_WITHHELD = 256,
 	HEADER_RULES_MAX_NAME = 128,
 };
 
@@ -23,10 +24,13 @@ struct header_rules {
 	struct answer_header *from_claims; /* the value is the claim's name; only in requests */
 	size_t n_from_claims;
 	struct contract_words remove;
+	/* Only in requests: names that another operation of the backend takes from claims. The
+	 * gateway supplies them without a value, so that no check sees the caller's either. */
+	struct contract_words withheld;
 	/* Only in requests: names that an APIPolicy has decided, and hooks cannot change. */
 	struct contract_words locked;
 	bool locks_service; /* the authorization service cannot change them either */
-	struct span *names; /* the names in set, from_claims and remove; filled by the loader */
+	struct span *names; /* set, from_claims, withheld and remove; filled by the loader */
 	size_t n_names;
 };
 
@@ -40,6 +44,14 @@ bool header_rules_replace(const struct header_rules *rules, struct span name);
 
 /* Returns whether the rules set this header to a fixed value or a claim. `rules` may be NULL. */
 bool header_rules_set(const struct header_rules *rules, const char *name);
+
+/* Works like header_rules_replace, but also before the rules are loaded. `rules` may be NULL. */
+bool header_rules_name(const struct header_rules *rules, struct span name);
+
+/* Returns a header that `needed` sets or removes, and that `given` does not treat in the same way.
+ * Returns NULL if there is none. Both may be NULL. */
+const char *header_rules_find_lacking(
+	const struct header_rules *needed, const struct header_rules *given);
 
 /* Returns whether an APIPolicy has locked this header. `rules` may be NULL. */
 bool header_rules_lock(const struct header_rules *rules, const char *name);

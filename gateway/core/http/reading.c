@@ -85,7 +85,7 @@ static bool route_is_stricter(
 	/* Backends serve HEAD with the handler of GET, so a hidden GET hides HEAD too. */
 	if (!theirs.operation)
 		return r->method == METHOD_HEAD && (other->path->hidden & METHOD_GET);
-	return access_is_stricter(theirs, ours) ||
+	return access_is_stricter(theirs, ours) || headers_are_stricter(theirs, ours) ||
 	       (compared == ALL_RULES && checks_are_stricter(theirs, ours));
 }
 

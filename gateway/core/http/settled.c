@@ -20,7 +20,7 @@ static size_t supplied_count(const struct verdict *v)
 	const struct header_rules *rules = verdict_traffic(v)->request_headers;
 
 	return (v->authorization ? v->authorization->n_headers : 0) +
-	       (rules ? rules->n_set + rules->n_from_claims : 0);
+	       (rules ? rules->n_set + rules->n_from_claims + rules->withheld.n : 0);
 }
 
 static struct pair pair_unless_empty(struct span name, struct span value)
@@ -42,6 +42,8 @@ static struct pair supplied_at(const struct verdict *v, size_t i)
 	if (i < rules->n_set)
 		return (struct pair){ .name = rules->names[i],
 			.value = span_of(rules->set[i].value) };
+	if (i >= rules->n_set + rules->n_from_claims)
+		return (struct pair){ .name = rules->names[i] }; /* it is withheld */
 	return pair_unless_empty(rules->names[i], v->claim_values[i - rules->n_set]);
 }
 
@@ -66,10 +68,13 @@ const char *header_claim(const struct verdict *v, struct span name)
 {
 	const struct header_rules *rules = verdict_traffic(v)->request_headers;
 	const size_t i = supplied_find(v, name);
-	/* The headers from claims are the last of the supplied headers. */
-	const size_t first = supplied_count(v) - (rules ? rules->n_from_claims : 0);
+	/* The headers from claims follow those of the service and the fixed ones. */
+	const size_t first =
+		(v->authorization ? v->authorization->n_headers : 0) + (rules ? rules->n_set : 0);
 
-	return rules && i != SIZE_MAX && i >= first ? rules->from_claims[i - first].value : NULL;
+	if (!rules || i < first || i - first >= rules->n_from_claims)
+		return NULL;
+	return rules->from_claims[i - first].value;
 }
 
 static bool settled_header(void *arg, const char *name, struct span *ret, size_t *ret_n)

@@ -64,20 +64,6 @@ static bool header_is(struct span name, const char *other)
 	return header_names_match(name, span_of(other));
 }
 
-static bool header_has_rule(const struct header_rules *rules, struct span name)
-{
-	for (size_t i = 0; i < rules->n_set; i++)
-		if (header_is(name, rules->set[i].name))
-			return true;
-	for (size_t i = 0; i < rules->n_from_claims; i++)
-		if (header_is(name, rules->from_claims[i].name))
-			return true;
-	for (size_t i = 0; i < rules->remove.n; i++)
-		if (header_is(name, rules->remove.at[i]))
-			return true;
-	return false;
-}
-
 static bool service_uses_header(const struct contract_authorization *service, struct span name)
 {
 	for (size_t i = 0; i < service->headers.n; i++)
@@ -106,7 +92,7 @@ static bool header_is_reserved(const struct contract *c, const struct contract_a
 	return !header_name_is_usual(name) || span_starts_nocase(name, "mcp-") ||
 	       header_is_denied(name, HEADER_BY_CLIENT | HEADER_BY_HOOK) ||
 	       header_is(name, api->auth_header) || header_is(name, c->jwt_header) ||
-	       (rules && header_has_rule(rules, name));
+	       header_rules_name(rules, name);
 }
 
 bool mcp_parameter_is_reserved(const struct contract *c, const struct contract_api *api,

@@ -443,8 +443,11 @@ static bool response_is_accepted(ngx_http_request_t *r)
 	if (!r->upstream->peer.cached)
 		socket_limit_receive_buffer(r->upstream->peer.connection->fd);
 	addresses_worked(&p->backend->addresses, protocol_of(p->ctx), &p->remote.address);
-	p->has_bad_status = (c->failover && status >= 501 && status <= 504) ||
-			    (p->retries > 0 && contract_codes_have(&c->retry_codes, status));
+	p->has_bad_status =
+		(c->failover && status >= 501 && status <= 504) ||
+		(p->retries > 0 &&
+			contract_codes_have(
+				retry_codes_of(verdict_traffic(&p->ctx->verdict), c), status));
 	const bool is_accepted = !p->has_bad_status || !status_can_be_retried(p);
 
 	if (p->has_bad_status && p->session)

@@ -64,6 +64,12 @@ static const char *const values[][4] = {
 	{ "respond", "{status: 410}", "{status: 503}", "" },
 	{ "timeoutSeconds", "1", "2", "" },
 	{ "retries", "1", "2", "" },
+	{ "retryOn", "[502]", "[503]", "" },
+	{ "headers", "{request: {set: {A: a}}}", "{request: {set: {A: b}}}", "" },
+	{ "compression", "true", "false", "" },
+	{ "forwardToken", "true", "false", "" },
+	{ "preserveHost", "true", "false", "" },
+	{ "rewriteCookiePaths", "true", "false", "" },
 	{ "maxBodySize", "1Ki", "2Ki", "" },
 	{ "hidden", "true", "false", "" },
 	{ "rateLimits", "[a]", "[b]", "" },
@@ -76,8 +82,9 @@ static const char *const values[][4] = {
 
 static void a_setting_that_later_rules_replace_gets_a_warning(void **state UNUSED)
 {
-	static const char format[] = "mcp: {enabled: true}, operations: [{match: GET /x, %s: %s}, "
-				     "{match: GET %s, %s: %s, %s}]";
+	static const char format[] =
+		"mcp: {enabled: true}, retries: 1, operations: [{match: GET /x, %s: %s}, "
+		"{match: GET %s, %s: %s, %s}]";
 	AUTO(arena_auto) struct arena *a = arena_new();
 
 	for (size_t i = 0; i < ARRAY_LEN(values); i++) {

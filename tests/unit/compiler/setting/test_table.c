@@ -263,6 +263,11 @@ static const char *extension_places(const struct setting_row *row)
 	return levels_allow_extension(row, EXTENSION_AT_OPERATION) ? "root, operation" : "root";
 }
 
+static const char *later_version(struct arena *a, int version, const char *level)
+{
+	return version > 0 ? arena_printf(a, ", %d in a %s", version, level) : "";
+}
+
 static void the_manual_has_each_setting(void **state)
 {
 	static const char path[] = "docs/reference/settings.md";
@@ -272,7 +277,8 @@ static void the_manual_has_each_setting(void **state)
 	static const char *const merges[] = { [MERGE_REPLACES] = "replaces",
 		[MERGE_WHOLE_DEFAULT] = "whole default",
 		[MERGE_MEMBERS] = "by member",
-		[MERGE_ADDS] = "adds" };
+		[MERGE_ADDS] = "adds",
+		[MERGE_BY_NAME] = "by name" };
 	const struct json *spec = spec_properties(*state);
 	struct str s = head_of(*state, path, "\n## All settings\n\n");
 	struct json *homes = json_object(*state);
@@ -285,15 +291,13 @@ static void the_manual_has_each_setting(void **state)
 	{
 		assert_in_range(row->since, row->field ? 2 : 1, STAGE_VERSION);
 		if (row->field)
-			str_addf(&s, "| [`%s`](%s) | `%s` | %s | %s | %s | %s | %s | %d%s |\n",
+			str_addf(&s, "| [`%s`](%s) | `%s` | %s | %s | %s | %s | %s | %d%s%s |\n",
 				row->field, home_of(homes, spec, row->field), row->name,
 				extension_places(row), json_get(spec, row->field) ? "yes" : "",
 				json_get(rule_properties(spec), row->field) ? "yes" : "",
 				row->levels & SETTING_IN_POLICY ? "yes" : "", merges[row->merge],
-				row->since,
-				row->in_rules_since > 0 ? arena_printf(*state, ", or %d in a rule",
-								  row->in_rules_since)
-							: "");
+				row->since, later_version(*state, row->in_rules_since, "rule"),
+				later_version(*state, row->in_policies_since, "policy"));
 	}
 	golden_file(*state, path, s.ptr);
 }

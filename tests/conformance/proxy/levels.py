@@ -1,0 +1,154 @@
+"""Settings of the API in a rule and in a policy. Each is added in place, to a dedicated gateway and to a member."""
+import json
+
+import pytest
+
+from support.backend import Backend
+from support.calls import call, head_of
+from support.edits import OPEN
+from support.pod import Pod
+from support.shared import DEDICATED_AND_MEMBER, SharedPod
+from support.world import running
+
+PROTOCOLS = "--http1.1", "--http2"
+TENANT = {"name": "X-Tenant", "in": "header", "schema": {"type": "string"}}
+DOCUMENT = {"openapi": "3.0.0", "info": {"title": "Shop", "version": "1"}, "x-wso2-basePath": "/shop",
+            "paths": {"/mine": {"get": {"operationId": "mine", "parameters": [TENANT]}},
+                      "/other": {"get": {"operationId": "other", "parameters": [TENANT]}},
+                      "/open": {"get": OPEN}, "/far": {"get": OPEN}, "/by/{name}": {"get": OPEN},
+                      "/files/special/say": {"get": OPEN, "post": OPEN}, "/files/special/{name}": {"get": OPEN}}}
+SAY = "/shop/files/special/say"
+
+
+def backends(backend):
+    return [{"url": f"http://127.0.0.1:{backend.port}"}]
+
+
+def policy(**parts):
+    return {"apiPolicies": [{"name": "company"} | parts]}
+
+
+def serve(world, is_member, backend=None):
+    """Returns a gateway with one worker, and a function that replaces the API's further fields."""
+    def conf(fields):
+        return {"version": 9, "api": {"backends": backends(backend or world.backend), "errors": "problem", "rateLimits": []} | fields}
+    if is_member:
+        shared = SharedPod(world, GATEWAY_WORKERS="1")
+        shared.add("shop", DOCUMENT, conf({}))
+        return shared.gateway.start(), lambda **fields: shared.add("shop", DOCUMENT, conf(fields))
+    pod = Pod(world, DOCUMENT, conf({}), GATEWAY_WORKERS="1")
+    return pod.gateway.start(), lambda **fields: pod.edit(**conf(fields))
+
+
+def signed(world):
+    return {"Authorization": "Bearer " + world.tokens.get("")}
+
+
+def received(gateway, path, headers=None):
+    """Returns the headers that the backend got, with names in lower case."""
+    response = call(gateway, "/shop" + path, headers)
+    assert response.status == 200, (path, response.status, response.body)
+    return {name.lower(): value for name, value in json.loads(response.body)["headers"]}
+
+
+@pytest.mark.story(variants=DEDICATED_AND_MEMBER)
+def switches_of_a_rule_change_only_its_operations(world, _, is_member):
+    def effects(name, protocol):
+        query = "?type=text/plain&body={k}&h=Set-Cookie:a=1;Path=/"
+        headers = head_of(gateway, protocol, f"/shop/files/special/{name}{query}", "-g", "-HAccept-Encoding: gzip")[1]
+        return headers["Content-Encoding"], headers["Set-Cookie"]
+
+    gateway, edit = serve(world, is_member)
+    caller = signed(world) | {"Host": "shop.test"}
+    allowed = policy(defaults={"forwardToken": True})  # only a policy can forward the tokens of the default Security
+    for is_on in True, False:
+        to_backend = {"preserveHost": is_on, "forwardToken": is_on}
+        to_caller = {"compression": is_on, "rewriteCookiePaths": is_on}
+        opposite = {name: not is_on for name in to_backend | to_caller}
+        edit(operations=[{"match": "mine"} | to_backend, {"match": "GET /files/special/say"} | to_caller], **opposite, **allowed)
+        for path, has_them in ("/mine", is_on), ("/other", not is_on):
+            headers = received(gateway, path, caller)
+            assert (headers["host"] == "shop.test", headers.get("authorization") == caller["Authorization"]) == (has_them, has_them), path
+        for protocol in PROTOCOLS:
+            assert effects("say", protocol) == (("gzip", "a=1;Path=/shop") if is_on else (None, "a=1;Path=/"))
+    rule = [{"match": "mine", "forwardToken": True}]
+    for policies in {}, policy(overrides={"forwardToken": False}):
+        edit(operations=rule, **policies)
+        assert "authorization" not in received(gateway, "/mine", caller)
+    return gateway
+
+
+@pytest.mark.story(variants=DEDICATED_AND_MEMBER)
+def a_rule_and_a_policy_choose_the_retried_statuses(world, _, is_member):
+    with running(Backend()) as backend:
+        gateway, edit = serve(world, is_member, backend)
+
+        def retried(path):
+            found = []
+            for status in 500, 502, 503:
+                backend.told = [status]
+                found += [status] * (head_of(gateway, PROTOCOLS[status % 2], "/shop" + path)[0] == 200)
+            return found
+        rule = [{"match": "GET /open", "retryOn": [500]}]
+        edit(retries=1, retryOn=[503], operations=rule)
+        assert (retried("/open"), retried("/far")) == ([500], [503])
+        edit(retries=1, operations=rule, **policy(defaults={"retryOn": [502]}))
+        assert (retried("/open"), retried("/far")) == ([500], [502])
+        edit(retries=1, retryOn=[503], operations=rule, **policy(overrides={"retryOn": [502]}))
+        assert (retried("/open"), retried("/far")) == ([502], [502])
+        edit(**policy(overrides={"retryOn": [502]}))
+        assert retried("/open") == []
+    return gateway
+
+
+@pytest.mark.story(variants=DEDICATED_AND_MEMBER)
+def a_policy_gives_an_api_a_circuit_breaker(world, _, is_member):
+    with running(Backend()) as backend:
+        gateway, edit = serve(world, is_member, backend)
+        edit(**policy(defaults={"circuitBreaker": {"seconds": 3600}}))
+        backend.always = 500
+        statuses = [call(gateway, "/shop/open").status for _ in range(30)]
+        assert (statuses[0], statuses[-1]) == (500, 503) and backend.requests == statuses.count(500)
+    return gateway
+
+
+@pytest.mark.story(variants=DEDICATED_AND_MEMBER)
+def headers_of_rules_add_to_those_of_the_api(world, _, is_member):
+    def marks(path, protocol):
+        status, headers = head_of(gateway, protocol, "/shop" + path)
+        return status, *(headers.get_all(name) for name in ("X-Frame-Options", "Cache-Control", "X-Mark"))
+
+    gateway, edit = serve(world, is_member)
+    headers = {"request": {"set": {"X-Team": "shop", "X-Role": "user"}, "remove": ["X-Debug"]},
+               "response": {"set": {"X-Frame-Options": "DENY", "Cache-Control": "private"}}}
+    rules = [{"match": "*", "headers": {"response": {"set": {"X-Mark": "all"}}}},
+             {"match": "mine", "headers": {"request": {"set": {"x-role": "admin", "X-Debug": "on"}, "remove": ["X-Old"]},
+                                           "response": {"set": {"cache-control": "no-store"}}}},
+             {"match": "GET /far", "headers": {"response": {"remove": ["X-Frame-Options"]}}}]
+    caller = signed(world) | {"X-Role": "root", "X-Debug": "mine", "X-Old": "1"}
+    names = "x-team", "x-role", "x-debug", "x-old"
+    edit(headers=headers, operations=rules)
+    assert [*map(received(gateway, "/mine", caller).get, names)] == ["shop", "admin", "on", None]
+    assert [*map(received(gateway, "/other", caller).get, names)] == ["shop", "user", None, "1"]
+    for protocol in PROTOCOLS:
+        assert marks("/open", protocol) == (200, ["DENY"], ["private"], ["all"])
+        assert marks("/mine", protocol) == (401, ["DENY"], ["no-store"], ["all"])
+        assert marks("/far", protocol) == (200, None, ["private"], ["all"])
+        assert marks("/missing", protocol) == (404, ["DENY"], ["private"], None)
+    overrides = {"headers": {"request": {"remove": ["X-Role"]}, "response": {"set": {"X-Frame-Options": "SAMEORIGIN"}}}}
+    edit(headers=headers, operations=rules, **policy(overrides=overrides))
+    assert [*map(received(gateway, "/mine", caller).get, names)] == ["shop", None, "on", None]
+    assert marks("/far", "--http2") == (200, ["SAMEORIGIN"], ["private"], ["all"])
+    return gateway
+
+
+@pytest.mark.story(variants=DEDICATED_AND_MEMBER)
+def no_other_path_avoids_the_request_headers_of_a_rule(world, _, is_member):
+    gateway, edit = serve(world, is_member)
+    moved = {"match": "GET /by/{name}", "backendPath": "/{name}"}
+    paths = "/shop/by/open", "/shop/files/special/SAY", "/shop/files/special/say.json", "/shop/by/x"
+    for direction, expected in ("response", [200] * 4), ("request", [400, 400, 400, 200]):
+        edit(operations=[moved, *({"match": match, "headers": {direction: {"set": {"X-Role": "guest"}}}}
+                                  for match in ("GET /open", "GET /files/special/say"))])
+        assert [call(gateway, path).status for path in paths] == expected, direction
+    return gateway

@@ -1,0 +1,261 @@
+/* Settings of the API in a rule and in a policy: what the compiler stores, reports and explains. */
+#include "compiler/diff/diff.h"
+#include "compiler/explain/explain.h"
+#include "gateway/core/contract/contract.h"
+#include "lib/api/limit/policies.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+#include "lib/json/json.h"
+#include "tests/support/gateway/gateway.h"
+#include "tests/support/reports.h"
+#include "tests/support/unit.h"
+
+#define PATHS "/x: {get: {tags: [t]}}, /y: {get: {tags: [t]}}, /z: {get: {}}"
+#define RULE(settings) "operations: [{match: GET /x, " settings "}], "
+#define POLICY(part, settings) "apiPolicies: [{name: p, " part ": {" settings "}}], "
+#define SETS(direction, headers) "headers: {" direction ": {set: {" headers "}}}"
+#define WITH_CONFIG(config)                                                                            \
+	"/x: {get: {x-wso2-production-endpoints: {urls: ['http://x'], advanceEndpointConfig: {" config \
+	"}}}}"
+
+static struct toolkit_inputs api_of(struct arena *a, const char *paths, const char *fields)
+{
+	return inputs_of(a, "", paths, arena_printf(a, "security: [users], %s", fields));
+}
+
+static struct toolkit_scan assert_check(
+	struct arena *a, const char *paths, const char *fields, const char *expected)
+{
+	const struct toolkit_inputs in = api_of(a, paths, fields);
+	struct toolkit_scan scan;
+
+	toolkit_check_inputs(a, &in, &scan);
+	assert_reported(a, &scan.diagnostics, fields, expected);
+	return scan;
+}
+
+static const struct contract *compiled(struct arena *a, const char *paths, const char *fields)
+{
+	const struct toolkit_inputs in = api_of(a, paths, fields);
+	struct toolkit_diagnostics found = { 0 };
+	const struct contract *c = toolkit_compile(a, &in, &found);
+
+	if (!c)
+		assert_reported(a, &found, fields, "");
+	return c;
+}
+
+static const char *variable_is_unset(const void *self UNUSED, const char *name UNUSED)
+{
+	return NULL;
+}
+
+/* Returns the values and sources that `explain` shows for one setting of GET /x. */
+static const char *explained(
+	struct arena *a, const char *paths, const char *fields, const char *name)
+{
+	static const struct policies no_limits;
+	const struct toolkit_inputs in = api_of(a, paths, fields);
+	const struct explain_question all = { .limits = &no_limits,
+		.variables.get = variable_is_unset };
+	const struct json *answer =
+		toolkit_explain(a, &in, &all, &(struct toolkit_diagnostics){ 0 });
+	const char *text = "";
+
+	assert_non_null(answer);
+	json_foreach (line, json_get(json_first(json_get(answer, "operations")), "settings"))
+		if (str_eq(json_get_str(line, "name"), name))
+			text = arena_printf(a, "%s%s (%s)\n", text, json_get_str(line, "value"),
+				json_get_str(line, "source"));
+	return text;
+}
+
+static void a_setting_in_a_rule_needs_stage_9_and_shows_in_explain_and_diff(void **state)
+{
+	/* The field, its value, the value in `explain`, and what `diff` reports. */
+	static const char *const cases[][4] = {
+		{ "preserveHost", "true", "true", "[0].preserveHost: changed" },
+		{ "rewriteCookiePaths", "true", "true", "[0].rewriteCookiePaths: changed" },
+		{ "forwardToken", "true", "true", "[0].forwardToken: changed" },
+		{ "compression", "true", "true", "" },
+		{ "retryOn", "[503]", "503", "[0].retryOn: changed" },
+		{ "headers", "{request: {set: {A: b}}}", "request.set.A: b",
+			"[0].headers: changed" },
+	};
+	struct arena *a = *state;
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		const char *const *c = cases[i];
+		const char *fields = arena_printf(a, "retries: 1, " RULE("%s: %s"), c[0], c[1]);
+		const struct toolkit_inputs old = api_of(a, PATHS, "retries: 1");
+		const struct toolkit_inputs fresh = api_of(a, PATHS, fields);
+		struct toolkit_diagnostics found = { 0 };
+
+		assert_int_equal(assert_check(a, PATHS, fields, "").need.version, 9);
+		assert_string_equal(explained(a, PATHS, fields, c[0]),
+			arena_printf(a, "%s (spec.operations[0], GET /x)\n", c[2]));
+		toolkit_diff(a, &old, &fresh, &found, NULL);
+		assert_reported(a, &found, fields, c[3]);
+	}
+}
+
+static void equal_settings_are_stored_once(void **state)
+{
+	const struct contract *c = compiled(*state, PATHS,
+		"operations: [{match: GET /x, compression: true, preserveHost: true}, "
+		"{match: GET /y, preserveHost: true}, {match: 'tag:t', compression: true}, "
+		"{match: GET /z, compression: false}]");
+
+	assert_int_equal(c->n_operation_traffic, 1);
+	assert_ptr_equal(c->apis->paths[0].operations->traffic, c->operation_traffic);
+	assert_ptr_equal(c->apis->paths[1].operations->traffic, c->operation_traffic);
+	assert_ptr_equal(c->apis->paths[2].operations->traffic, &c->apis->traffic);
+}
+
+static void mistakes_are_reported_at_the_rule(void **state)
+{
+	static const char *const cases[][2] = {
+		{ RULE("preserveHost: 1"), "spec.operations[0].preserveHost: " },
+		{ RULE("retryOn: [503]"),
+			"[0].retryOn: has no effect, because none of the rule's" },
+		{ RULE("retryOn: [503]") POLICY("overrides", "retries: 0"), "" },
+		{ RULE(SETS("request", "Host: a")),
+			"[0].headers.request.set.Host: \"Host\" is reserved" },
+		{ RULE(SETS("request", "A: b")) POLICY("overrides", SETS("request", "A: c")),
+			"GET /x, headers.request.set.A: c instead of b" },
+		{ RULE(SETS("request", "A: b")) POLICY("overrides", SETS("request", "B: c")), "" },
+		{ RULE(SETS("response", "Access-Control-Allow-Origin: '*'"))
+				POLICY("overrides", "cors: {allowOrigins: ['https://a']}"),
+			"Access-Control-Allow-Origin: dropped" },
+		{ "operations: [{match: GET /x, " SETS("request", "A: b") "}, {match: '*', " SETS(
+			  "request", "B: b") "}]",
+			"" },
+		{ "operations: [{match: GET /x, " SETS("request", "A: b") "}, {match: '*', " SETS(
+			  "request", "a: c") "}]",
+			"[0].headers: is replaced by a later rule" },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++)
+		assert_check(*state, PATHS, cases[i][0], cases[i][1]);
+}
+
+static void the_limits_of_headers_apply_to_their_sum(void **state)
+{
+	struct arena *a = *state;
+	struct toolkit_inputs in = api_of(a, PATHS, RULE(SETS("request", "X-JWT-Assertion: a")));
+	struct toolkit_diagnostics found = { 0 };
+	const char *many = "";
+
+	assert_null(toolkit_compile(a, &in, &found));
+	assert_reported(a, &found, "", "spec.operations[0].headers.request: \"X-JWT-Assertion\"");
+	for (int i = 0; i < 64; i++)
+		many = arena_printf(a, "%sH%d: v, ", many, i);
+	assert_check(a, PATHS,
+		arena_printf(a, RULE(SETS("response", "H0: w")) SETS("response", "%s"), many), "");
+	assert_check(a, PATHS,
+		arena_printf(a, RULE(SETS("response", "A: w")) SETS("response", "%s"), many),
+		"spec.operations[0].headers.response: has more than 64 headers");
+}
+
+static void explain_names_the_source_of_each_header(void **state)
+{
+	assert_string_equal(
+		explained(*state, PATHS,
+			RULE("headers: {response: {set: {b: rule, D: rule}, remove: [E]}}") POLICY(
+				"overrides",
+				SETS("response",
+					"D: policy")) "headers: {response: {set: {A: api, B: api}, remove: [C]}}",
+			"headers"),
+		"response.remove: C (spec.headers)\n"
+		"response.remove: E (spec.operations[0], GET /x)\n"
+		"response.set.A: api (spec.headers)\n"
+		"response.set.b: rule (spec.operations[0], GET /x)\n"
+		"response.set.D: policy (APIPolicy p, override)\n");
+}
+
+static void a_wildcard_needs_the_request_headers_of_its_sibling(void **state)
+{
+	static const char paths[] = "'/f/{p}': {get: {}}, /f/*: {get: {}}";
+	static const char refused[] = "would bypass the rule for the request header \"A\"";
+	/* The headers of the sibling, those of the wildcard, and the result. */
+	static const char *const cases[][3] = {
+		{ SETS("request", "A: b"), "retries: 1", refused },
+		{ "headers: {request: {remove: [A]}}", "retries: 1", refused },
+		{ "headers: {request: {fromClaims: {A: sub}}}", SETS("response", "A: b"), refused },
+		{ SETS("request", "A: b"), SETS("request", "a: b"), "" },
+		{ SETS("request", "A: b"), "headers: {request: {}}",
+			"warning: paths./f/*.get: lacks" },
+		{ SETS("response", "A: b"), "retries: 1", "" },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++)
+		assert_check(*state, paths,
+			arena_printf(*state,
+				"operations: [{match: 'GET /f/{p}', %s}, {match: GET /f/*, %s}]",
+				cases[i][0], cases[i][1]),
+			cases[i][2]);
+}
+
+static void joined_operations_need_the_same_headers(void **state)
+{
+	assert_check(*state, "/x: {get: {tags: [t]}}, /x/: {get: {}}",
+		"operations: [{match: 'tag:t', " SETS("request", "A: b") "}, {match: '*', " SETS(
+			"request", "B: b") "}]",
+		"differs in its rules");
+}
+
+#define FAILURES "retryOn: [502], circuitBreaker: {seconds: 7}"
+
+static void a_default_for_failures_yields_to_the_backends_own_value(void **state)
+{
+	static const char own[] = WITH_CONFIG(
+		"retryConfig: {count: 1, statusCodes: [503]}, circuitBreaker: {resetTimeInMillis: 1000}");
+	static const char none[] = WITH_CONFIG("retryConfig: {count: 1}");
+	static const struct {
+		const char *paths;
+		const char *policy;
+		bool applies;
+	} cases[] = {
+		{ own, POLICY("defaults", FAILURES), false },
+		{ own, POLICY("overrides", FAILURES), true },
+		{ none, POLICY("defaults", FAILURES), true },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		const char *paths = cases[i].paths, *policy = cases[i].policy;
+		const struct contract_endpoint *e = compiled(*state, paths, policy)->endpoints;
+		const bool applies = cases[i].applies;
+
+		assert_int_equal(e->retry_codes.at[0], applies ? 502 : 503);
+		assert_int_equal(e->breaker->reset_ms, applies ? 7000 : 1000);
+		assert_int_equal(*explained(*state, paths, policy, "retryOn") != '\0', applies);
+		assert_int_equal(
+			*explained(*state, paths, policy, "circuitBreaker") != '\0', applies);
+	}
+}
+
+static void a_policy_for_failures_needs_stage_9_and_no_retries(void **state)
+{
+	static const char *const policies[] = { POLICY("defaults", "retryOn: [502]"),
+		POLICY("overrides", "retryOn: [502]"), POLICY("defaults", "circuitBreaker: {}") };
+
+	for (size_t i = 0; i < ARRAY_LEN(policies); i++)
+		assert_int_equal(assert_check(*state, PATHS, policies[i], "").need.version, 9);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		WITH_ARENA(a_setting_in_a_rule_needs_stage_9_and_shows_in_explain_and_diff),
+		WITH_ARENA(equal_settings_are_stored_once),
+		WITH_ARENA(mistakes_are_reported_at_the_rule),
+		WITH_ARENA(the_limits_of_headers_apply_to_their_sum),
+		WITH_ARENA(explain_names_the_source_of_each_header),
+		WITH_ARENA(a_wildcard_needs_the_request_headers_of_its_sibling),
+		WITH_ARENA(joined_operations_need_the_same_headers),
+		WITH_ARENA(a_default_for_failures_yields_to_the_backends_own_value),
+		WITH_ARENA(a_policy_for_failures_needs_stage_9_and_no_retries),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
