@@ -1,6 +1,7 @@
 #include "compiler/compile/compile.h"
 
 #include "compiler/compile/body.h"
+#include "compiler/compile/claim_headers.h"
 #include "compiler/compile/conflicts.h"
 #include "compiler/compile/forward_token.h"
 #include "compiler/compile/issuer.h"
@@ -414,6 +415,7 @@ static struct contract *emit(struct compiler *k)
 		qsort(k->models.at, k->models.n, sizeof(void *), by_base_path);
 	routes_check(&k->models);
 	rivals_find(&k->whole, &k->models, &k->in->settings);
+	claim_headers_withhold(&k->whole, &k->models);
 	k->shared = shared_values_new(k->a, &k->models, c);
 	c->apis = arena_alloc(k->a, k->models.n * sizeof(*c->apis));
 	vec_foreach (struct model *, m, &k->models)

@@ -6,9 +6,10 @@ import pytest
 from support.backend import Backend
 from support.calls import call, head_of
 from support.edits import OPEN
+from support.mcp_tools import rpc, use
 from support.pod import Pod
 from support.shared import DEDICATED_AND_MEMBER, SharedPod
-from support.world import running
+from support.world import CLAIMS, running
 
 PROTOCOLS = "--http1.1", "--http2"
 TENANT = {"name": "X-Tenant", "in": "header", "schema": {"type": "string"}}
@@ -151,4 +152,29 @@ def no_other_path_avoids_the_request_headers_of_a_rule(world, _, is_member):
         edit(operations=[moved, *({"match": match, "headers": {direction: {"set": {"X-Role": "guest"}}}}
                                   for match in ("GET /open", "GET /files/special/say"))])
         assert [call(gateway, path).status for path in paths] == expected, direction
+    return gateway
+
+
+@pytest.mark.story(variants=DEDICATED_AND_MEMBER)
+def a_caller_cannot_supply_a_header_that_another_operation_takes_from_a_claim(world, _, is_member):
+    def tenant_of_tool(name):
+        return json.loads(use(gateway, name, {}, caller, "/shop/mcp")["content"][0]["text"])["headers"]
+
+    with running(Backend()) as second:
+        gateway, edit = serve(world, is_member)
+        caller = signed(world) | {"X-Tenant": "forged", "X_Tenant": "forged"}
+        claims = {"request": {"fromClaims": {"X-Tenant": "sub"}}}
+        canary = backends(world.backend) + [backends(second)[0] | {"when": {"header": "X-Tenant", "value": "forged"}}]
+        edit(mcp={"enabled": True}, operations=[{"match": "mine", "headers": claims}, {"match": "GET /far", "backends": backends(second)},
+                                                {"match": "GET /open", "backends": canary}])
+        assert received(gateway, "/mine", caller)["x-tenant"] == CLAIMS["sub"]
+        for path in "/mine", "/other", "/open", "/by/x":
+            assert "forged" not in received(gateway, path, caller).values(), path
+        assert second.requests == 0
+        assert received(gateway, "/far", caller)["x-tenant"] == "forged"
+        tools = rpc(gateway, "tools/list", headers=caller, path="/shop/mcp").json["result"]["tools"]
+        assert tools and "X-Tenant" not in json.dumps(tools)
+        assert ["X-Tenant", CLAIMS["sub"]] in tenant_of_tool("mine") and "forged" not in json.dumps(tenant_of_tool("other"))
+        edit(headers=claims, operations=[{"match": "GET /open", "backends": canary, "headers": {"request": {"remove": ["X-Tenant"]}}}])
+        assert "x-tenant" not in received(gateway, "/open", caller) and second.requests == 1
     return gateway

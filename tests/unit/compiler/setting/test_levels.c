@@ -173,6 +173,20 @@ static void explain_names_the_source_of_each_header(void **state)
 		"response.set.D: policy (APIPolicy p, override)\n");
 }
 
+static void explain_shows_a_header_that_is_withheld(void **state)
+{
+	static const char format[] =
+		"backends: [url: 'http://orders.shop.svc:80/'], operations: [{match: GET /y, "
+		"backends: [url: '%s'], headers: {request: {fromClaims: {X-User: sub}}}}]";
+	struct arena *a = *state;
+
+	assert_string_equal(
+		explained(a, PATHS, arena_printf(a, format, "http://orders/"), "headers"),
+		"request.remove: X-User (taken from a claim on another operation of the backend)\n");
+	assert_string_equal(
+		explained(a, PATHS, arena_printf(a, format, "http://orders:81/"), "headers"), "");
+}
+
 static void a_wildcard_needs_the_request_headers_of_its_sibling(void **state)
 {
 	static const char paths[] = "'/f/{p}': {get: {}}, /f/*: {get: {}}";
@@ -251,6 +265,7 @@ int main(void)
 		WITH_ARENA(mistakes_are_reported_at_the_rule),
 		WITH_ARENA(the_limits_of_headers_apply_to_their_sum),
 		WITH_ARENA(explain_names_the_source_of_each_header),
+		WITH_ARENA(explain_shows_a_header_that_is_withheld),
 		WITH_ARENA(a_wildcard_needs_the_request_headers_of_its_sibling),
 		WITH_ARENA(joined_operations_need_the_same_headers),
 		WITH_ARENA(a_default_for_failures_yields_to_the_backends_own_value),

@@ -1,0 +1,122 @@
+#include "compiler/compile/claim_headers.h"
+
+#include "compiler/openapi/backend_key.h"
+#include "compiler/setting/headers.h"
+#include "compiler/setting/merge.h"
+#include "gateway/core/http/header_rules.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+
+/* The headers (const char *) that one backend gets from claims. */
+struct trusted {
+	struct vec all;
+	struct vec of_rules; /* those of the operations whose request headers a rule has changed */
+};
+
+static bool any_rule_changes_headers(const struct vec *models)
+{
+	vec_foreach (const struct model *, m, models)
+		vec_foreach (const struct model_path *, p, &m->paths)
+			vec_foreach (const struct model_operation *, op, &p->operations)
+				if (headers_are_changed_by_rule(m, op))
+					return true;
+	return false;
+}
+
+/* Adds a name unless the list has it in some spelling. */
+static void name_add(struct arena *a, struct vec *names, const char *name)
+{
+	if (!policy_header_is_among(names, name))
+		vec_add(a, names, arena_dup(a, name));
+}
+
+/* Records the operation's headers from claims in `backends` (struct trusted *, by backend_key). */
+static void operation_collect(
+	const struct model *m, const struct model_operation *op, struct map *backends)
+{
+	const struct header_rules *rules = op->contract.traffic->request_headers;
+	struct arena *a = m->reader.a;
+
+	if (!rules || rules->n_from_claims == 0)
+		return;
+	const struct vec keys = operation_backend_keys(m, op);
+
+	vec_foreach (const char *, key, &keys) {
+		struct trusted *t = map_get(backends, span_of(key));
+
+		if (!t) {
+			t = arena_alloc(a, sizeof(*t));
+			map_set(a, backends, span_of(key), t);
+		}
+		for (size_t i = 0; i < rules->n_from_claims; i++) {
+			name_add(a, &t->all, rules->from_claims[i].name);
+			if (headers_are_changed_by_rule(m, op))
+				name_add(a, &t->of_rules, rules->from_claims[i].name);
+		}
+	}
+}
+
+/* Returns the headers that the operation's backends trust, and that it does not set itself. */
+static struct vec withheld_find(
+	const struct model *m, const struct model_operation *op, const struct map *backends)
+{
+	const struct vec keys = operation_backend_keys(m, op);
+	struct vec withheld = { 0 };
+
+	vec_foreach (const char *, key, &keys) {
+		const struct trusted *t = map_get(backends, span_of(key));
+
+		if (!t)
+			continue;
+		const struct vec *names =
+			headers_are_changed_by_rule(m, op) ? &t->all : &t->of_rules;
+
+		vec_foreach (const char *, name, names)
+			if (!header_rules_set(op->contract.traffic->request_headers, name))
+				name_add(m->reader.a, &withheld, name);
+	}
+	return withheld;
+}
+
+/* Gives the operation its own copy of the request headers, with these names withheld. */
+static void operation_withhold(struct arena *a, struct model_operation *op, const struct vec *names)
+{
+	struct header_rules *rules = arena_alloc(a, sizeof(*rules));
+
+	if (op->contract.traffic->request_headers)
+		*rules = *op->contract.traffic->request_headers;
+	rules->withheld.at = arena_alloc(a, names->n * sizeof(*rules->withheld.at));
+	vec_foreach (const char *, name, names)
+		rules->withheld.at[rules->withheld.n++] = name;
+	operation_own_traffic(a, op)->request_headers = rules;
+}
+
+static void model_withhold(struct reader *whole, const struct model *m, const struct map *backends)
+{
+	vec_foreach (const struct model_path *, p, &m->paths)
+		vec_foreach (struct model_operation *, op, &p->operations) {
+			const struct vec names = withheld_find(m, op, backends);
+
+			if (names.n > HEADER_RULES_MAX_WITHHELD)
+				reader_refuse(whole, "LimitExceeded",
+					(struct place){ .path = "fromClaims" },
+					"one backend gets more than %d different headers from claims; use fewer",
+					HEADER_RULES_MAX_WITHHELD);
+			else if (names.n > 0)
+				operation_withhold(whole->a, op, &names);
+		}
+}
+
+void claim_headers_withhold(struct reader *whole, const struct vec *models)
+{
+	struct map backends = { 0 };
+
+	if (!any_rule_changes_headers(models))
+		return;
+	vec_foreach (const struct model *, m, models)
+		vec_foreach (const struct model_path *, p, &m->paths)
+			vec_foreach (const struct model_operation *, op, &p->operations)
+				operation_collect(m, op, &backends);
+	vec_foreach (const struct model *, m, models)
+		model_withhold(whole, m, &backends);
+}

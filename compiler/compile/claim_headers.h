@@ -1,0 +1,15 @@
+/* Keeps callers from supplying a header that their backend trusts.
+ *
+ * A backend that gets a header from a claim on one operation may read it on any other. So the
+ * gateway withholds that header from the backend's other operations, unless they set it, too.
+ * APIs without request headers in rules keep their calls, even if their documents differ. */
+#ifndef COMPILER_COMPILE_CLAIM_HEADERS_H
+#define COMPILER_COMPILE_CLAIM_HEADERS_H
+
+#include "compiler/openapi/model.h"
+
+/* Sets `withheld` in the request headers of the operations of all models (struct model *). The
+ * TargetEndpoints must be resolved. */
+void claim_headers_withhold(struct reader *whole, const struct vec *models);
+
+#endif
