@@ -18,6 +18,7 @@
 #include "compiler/openapi/cors.h"
 #include "compiler/openapi/model.h"
 #include "compiler/route/check.h"
+#include "compiler/route/prefix.h"
 #include "compiler/route/put.h"
 #include "compiler/setting/headers.h"
 #include "compiler/setting/traffic.h"
@@ -414,6 +415,7 @@ static struct contract *emit(struct compiler *k)
 	if (k->models.n > 1)
 		qsort(k->models.at, k->models.n, sizeof(void *), by_base_path);
 	routes_check(&k->models);
+	prefixes_check(&k->models);
 	rivals_find(&k->whole, &k->models, &k->in->settings);
 	claim_headers_withhold(&k->whole, &k->models);
 	k->shared = shared_values_new(k->a, &k->models, c);

@@ -13,6 +13,7 @@
 #include "compiler/openapi/model.h"
 #include "compiler/policy/apply.h"
 #include "compiler/route/check.h"
+#include "compiler/route/prefix.h"
 #include "compiler/setting/mcp.h"
 #include "compiler/setting/rule.h"
 #include "gateway/core/contract/endpoint.h"
@@ -222,6 +223,7 @@ void toolkit_check_inputs(
 	if (ret->diagnostics.errors > 0)
 		return;
 	routes_check(&models);
+	prefixes_check(&models);
 	rivals_find(&whole, &models, &in->settings);
 	vec_foreach (struct model *, m, &models)
 		head_check_guards(m);

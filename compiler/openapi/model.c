@@ -110,6 +110,12 @@ const struct model_operation *model_path_find_operation(
 	return NULL;
 }
 
+const char *operation_describe(struct arena *a, const struct model_operation *op)
+{
+	return op->route ? arena_printf(a, "the route %.200s", op->route->name)
+			 : arena_printf(a, "%s %.200s", method_name(op->method), op->template);
+}
+
 struct map model_paths_by_shape(struct arena *a, const struct model *m)
 {
 	struct map paths = { 0 };

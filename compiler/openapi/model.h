@@ -108,6 +108,8 @@ struct model_rule {
 	const char *operation_id;
 	const char *shape; /* "GET /items/{}" */
 	const char *tag;
+	const char *prefix; /* a template that ends with a wildcard; may stand beside `resolved` */
+	bool is_optional;
 	bool is_for_all;	     /* "*" */
 	const struct json *resolved; /* a list: "GET /items/{id}" */
 	struct vec operations;	     /* struct model_operation *: those that it matches */
@@ -242,6 +244,9 @@ struct map model_paths_by_shape(struct arena *a, const struct model *m);
 /* Returns the path's operation with this method, even if it is hidden, or NULL. */
 const struct model_operation *model_path_find_operation(
 	const struct model_path *p, enum method method);
+
+/* Returns "the route GET /login" or "GET /orders", for messages. */
+const char *operation_describe(struct arena *a, const struct model_operation *op);
 
 /* For a key of `responses`: "200" → 200, "2XX" → 2, "default" → 0. False for any other key. */
 bool model_status_parse(const char *key, uint16_t *ret);

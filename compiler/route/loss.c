@@ -23,12 +23,6 @@ static const struct guard_field guard_fields[] = {
 	{ "respond", "{status: STATUS}", "{}" },
 };
 
-const char *operation_describe(struct arena *a, const struct model_operation *op)
-{
-	return op->route ? arena_printf(a, "the route %.200s", op->route->name)
-			 : arena_printf(a, "%s %.200s", method_name(op->method), op->template);
-}
-
 const struct model_operation *operation_removed(
 	const struct model *m, enum method method, const char *template)
 {

@@ -6,9 +6,6 @@
 
 #include "compiler/lint/guard_table.h"
 
-/* Returns "the route GET /login" or "GET /orders", for messages. */
-const char *operation_describe(struct arena *a, const struct model_operation *op);
-
 /* Returns a hidden operation of the API's backend, in place of one that an overlay has removed. */
 const struct model_operation *operation_removed(
 	const struct model *m, enum method method, const char *template);

@@ -1,5 +1,6 @@
 #include "compiler/setting/mcp.h"
 
+#include "compiler/setting/rule.h"
 #include "compiler/setting/value.h"
 #include "gateway/core/mcp/tool.h"
 #include "lib/base/arena.h"
@@ -102,17 +103,16 @@ void tool_rules_check(struct model *m)
 
 	vec_foreach (const struct model_rule *, rule, &m->rules) {
 		const struct place p = place_get(r, rule->place, "tool");
-		const struct tool_setting t = source_read(r, p);
-		const bool only_disables =
-			!json_is_true(t.enabled.at) && !t.name.at && !t.description.at;
+		const char *kind = rule_group_kind(rule);
 
 		source_check(r, p);
-		if (only_disables)
+		if (!rule_configures_tool(rule))
 			continue;
-		if (rule->tag)
+		if (kind)
 			reader_refuse(r, "InvalidRule", p,
-				"can only be {enabled: false} with a tag, because a new operation with that tag would be a tool, too; "
-				"write one rule for each operation");
+				"can only be {enabled: false} with a %s, because a new operation with that %s would be a tool, too; "
+				"write one rule for each operation",
+				kind, kind);
 		else if (rule->is_for_all)
 			reader_refuse(r, "InvalidRule", p,
 				"can only be {enabled: false} with \"*\", because each new operation would be a tool, too; "

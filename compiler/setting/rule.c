@@ -4,13 +4,16 @@
 
 #include "compiler/levels.h"
 #include "compiler/openapi/spelling.h"
+#include "compiler/openapi/template.h"
 #include "compiler/setting/setting.h"
 #include "lib/base/arena.h"
+#include "lib/base/err.h"
 #include "lib/base/str.h"
 #include "lib/json/json.h"
 
 #define TAG_PREFIX "tag:"
 #define MATCH_ALL "*"
+#define MATCH_FORMS "an operationId, \"GET /path\", \"/prefix/*\", \"tag:NAME\" or \"*\""
 
 enum {
 	/* The first version of the gateway's settings format that supports MATCH_ALL. */
@@ -35,6 +38,38 @@ char *rule_route_shape(struct arena *a, const char *text)
 	return arena_printf(a, "%.*s %s", (int)n, text, contract_template_shape(a, path));
 }
 
+/* Returns the template of a match that is a path with a final wildcard, or NULL. */
+static const char *prefix_parse(struct arena *a, const char *text)
+{
+	const char *template = text && *text == '/' ? model_path_template(a, text) : NULL;
+	struct err ignored;
+
+	return template && str_ends(template, "/*") && contract_template_ok(template, &ignored)
+		       ? template
+		       : NULL;
+}
+
+bool rule_configures_tool(const struct model_rule *rule)
+{
+	const struct json *tool = json_get(rule->place.at, "tool");
+
+	return json_is_true(json_get(tool, "enabled")) || json_get(tool, "name") ||
+	       json_get(tool, "description");
+}
+
+/* Returns a field of the rule that only a rule for single operations may have, or NULL. */
+static const char *rule_find_narrow_field(const struct model_rule *rule)
+{
+	static const char *const fields[] = { "security", "signIn", "backendPath" };
+
+	if (json_is_true(json_get(rule->place.at, "open")))
+		return "open";
+	for (size_t i = 0; i < ARRAY_LEN(fields); i++)
+		if (json_get(rule->place.at, fields[i]))
+			return fields[i];
+	return rule_configures_tool(rule) ? "tool" : NULL;
+}
+
 /* Reads which operations a rule selects. Users write a string. An object comes from rules_resolve,
  * and lists the matched routes by base path. */
 static bool match_read(struct model *m, struct model_rule *rule)
@@ -43,13 +78,15 @@ static bool match_read(struct model *m, struct model_rule *rule)
 	const struct place match = place_get(r, rule->place, "match");
 	const char *text = json_str(match.at);
 
+	rule->is_optional = json_get_bool(rule->place.at, "optional", false);
 	if (json_is_object(match.at)) {
 		rule->resolved = m->base_path ? json_get(match.at, m->base_path) : NULL;
+		rule->prefix = prefix_parse(r->a, json_get_str(match.at, "prefix"));
+		rule->is_optional = json_get_bool(match.at, "optional", false);
 		return true;
 	}
 	if (str_empty(text))
-		return reader_refuse(r, "InvalidRule", match,
-			"is missing; write an operationId, \"GET /path\", \"tag:NAME\" or \"*\"");
+		return reader_refuse(r, "InvalidRule", match, "is missing; write " MATCH_FORMS);
 	if (str_eq(text, MATCH_ALL)) {
 		rule->is_for_all = true;
 		stage_need_raise(&m->need, MATCH_ALL_STAGE_VERSION,
@@ -60,6 +97,12 @@ static bool match_read(struct model *m, struct model_rule *rule)
 		rule->tag = text + strlen(TAG_PREFIX);
 		return true;
 	}
+	/* Earlier releases accepted an optional rule with any fields for a prefix, and ignored it.
+	 * If a prefix cannot have them, the rule must neither apply nor make the API invalid. */
+	if (!rule->is_optional || !rule_find_narrow_field(rule))
+		rule->prefix = prefix_parse(r->a, text);
+	if (rule->prefix)
+		return true;
 	/* The text is a route if it has a shape, and otherwise an operationId. */
 	rule->operation_id = text;
 	rule->shape = rule_route_shape(r->a, text);
@@ -72,15 +115,35 @@ static bool member_is_setting(const struct json *member)
 	return !str_eq(json_key(member), "match") && !str_eq(json_key(member), "optional");
 }
 
-/* Refuses a field that replaces credentials if the rule matches by tag. */
-static void tag_refuse(struct reader *r, const struct model_rule *rule, const char *field)
+const char *rule_group_kind(const struct model_rule *rule)
 {
-	const struct place p = place_get(r, rule->place, field);
+	if (rule->tag)
+		return "tag";
+	return rule->prefix ? "prefix" : NULL;
+}
 
-	if (p.at && rule->tag)
-		reader_refuse(r, "InvalidRule", p,
-			"cannot be used with a tag, because it would change who may call a new operation with that tag, too; "
-			"write one rule for each operation, or match \"*\"");
+/* Refuses the fields that replace credentials if the rule matches by tag or by prefix. */
+static void group_check(struct reader *r, const struct model_rule *rule)
+{
+	static const char *const fields[] = { "signIn", "security" };
+	const struct place open = place_get(r, rule->place, "open");
+	const char *kind = rule_group_kind(rule);
+	const char *remedy = rule->prefix ? "set it in a route, write one rule for each operation"
+					  : "write one rule for each operation";
+
+	if (!kind)
+		return;
+	if (json_is_true(open.at))
+		reader_refuse(r, "InvalidRule", open,
+			"cannot be used with a %s, because a new operation with that %s would be open, too; "
+			"%s, or match \"*\" to open all",
+			kind, kind, remedy);
+	for (size_t i = 0; i < ARRAY_LEN(fields); i++)
+		if (json_get(rule->place.at, fields[i]))
+			reader_refuse(r, "InvalidRule", place_get(r, rule->place, fields[i]),
+				"cannot be used with a %s, because it would change who may call a new operation with that %s, too; "
+				"%s, or match \"*\"",
+				kind, kind, remedy);
 }
 
 static void member_refuse(struct model *m, struct place p)
@@ -121,12 +184,7 @@ void rule_check_settings(struct model *m, const struct model_rule *rule)
 	if (!rule->is_route && json_len(rule->place.at) < (optional.at ? 3 : 2))
 		reader_warn(r, "InvalidRule", rule->place,
 			"has no setting, and so no effect; add one such as scopes, or remove the rule");
-	if (json_is_true(open.at) && rule->tag)
-		reader_refuse(r, "InvalidRule", open,
-			"cannot be used with a tag, because a new operation with that tag would be open, too; "
-			"write one rule for each operation, or match \"*\" to open all");
-	tag_refuse(r, rule, "signIn");
-	tag_refuse(r, rule, "security");
+	group_check(r, rule);
 	if (json_is_true(open.at) && json_len(json_get(rule->place.at, "scopes")) > 0)
 		reader_refuse(r, "InvalidRule", open,
 			"needs no credentials, so the rule's scopes cannot be checked; remove one of them");
@@ -212,6 +270,8 @@ static bool rule_selects(const struct model_rule *rule, const struct model_opera
 {
 	if (rule->is_for_all || list_has(rule->resolved, route) || list_has(op->tags, rule->tag))
 		return true;
+	if (rule->prefix)
+		return template_covers(rule->prefix, op->template);
 	if (rule->shape)
 		return str_eq(rule->shape, shape);
 	return op->operation_id && str_eq(rule->operation_id, op->operation_id);
@@ -294,6 +354,10 @@ static const char *operation_suggestion(
 
 static const char *match_remedy(struct arena *a, const struct vec *models, const char *match)
 {
+	if (prefix_parse(a, match))
+		return arena_printf(a,
+			"leave out the base path, or add a route with path: %.200s to take those calls from a wider path.",
+			match);
 	vec_foreach (const struct model *, m, models)
 		vec_foreach (const struct model_path *, p, &m->paths)
 			vec_foreach (const struct model_operation *, op, &p->operations) {
@@ -302,7 +366,7 @@ static const char *match_remedy(struct arena *a, const struct vec *models, const
 				if (meant)
 					return arena_printf(a, "did you mean \"%.200s\"?", meant);
 			}
-	return "write an operationId, \"GET /path\" without the base path, \"tag:NAME\" or \"*\".";
+	return "write " MATCH_FORMS ", and leave out the base path.";
 }
 
 /* Adds a note if rule i opens operations of several documents. A `match` has no base path, so its
@@ -351,20 +415,27 @@ static void backend_path_check_match(const struct vec *models, size_t i)
 		vec_foreach (const struct model_operation *, op, &own->operations)
 			n_twins += op->twins.n;
 	}
-	if (rule->tag || rule->is_for_all || n_matches > 1 + n_twins)
+	if (rule_group_kind(rule) || rule->is_for_all || n_matches > 1 + n_twins)
 		reader_refuse(&first->reader, "InvalidRule", p,
 			"needs a rule for exactly one operation; match a \"METHOD /path\" or an operationId that no other operation has");
 }
 
-/* Reports a match with a star, whose author expects it to select operations by a prefix.
- * Even an optional rule is reported, because the operations that it means are not protected. */
-static void pattern_report(struct reader *r, struct place match, bool is_optional)
+/* Reports a match with a star that is no prefix, and whose author expects it to be a pattern. Even
+ * an optional rule is reported, because the operations that it means are not protected. */
+static void pattern_report(struct reader *r, const struct model_rule *rule)
 {
+	const struct place match = place_get(r, rule->place, "match");
+	const char *remedy =
+		prefix_parse(r->a, json_str(match.at))
+			? arena_printf(r->a,
+				  "a rule for a prefix cannot set %s, so write a route, or a rule for each operation",
+				  rule_find_narrow_field(rule))
+			: "write a prefix such as \"/admin/*\" without a method, or give the operations a tag and write \"tag:NAME\"";
 	const char *text = arena_printf(r->a,
-		"\"%.200s\" matches no operation, because * is not a pattern here; give the operations a tag and write \"tag:NAME\", or write a rule for each",
-		json_str(match.at));
+		"\"%.200s\" matches no operation, because * is not a pattern here; %s",
+		json_str(match.at), remedy);
 
-	if (is_optional)
+	if (rule->is_optional)
 		reader_warn(r, "InvalidRule", match, "%s", text);
 	else
 		reader_refuse(r, "OperationNotFound", match, "%s", text);
@@ -379,7 +450,6 @@ void rules_check_matches(const struct vec *models)
 	for (size_t i = 0; first && i < first->rules.n; i++) {
 		const struct model_rule *rule = first->rules.at[i];
 		const struct place match = place_get(&first->reader, rule->place, "match");
-		const bool is_optional = json_get_bool(rule->place.at, "optional", false);
 		size_t n_matches = 0;
 
 		opening_note(models, i);
@@ -388,11 +458,11 @@ void rules_check_matches(const struct vec *models)
 			n_matches += ((const struct model_rule *)m->rules.at[i])->operations.n;
 		if (n_matches > 0 || str_empty(json_str(match.at)))
 			continue;
-		if (!rule->is_for_all && strchr(json_str(match.at), '*')) {
-			pattern_report(&first->reader, match, is_optional);
+		if (!rule->is_for_all && !rule->prefix && strchr(json_str(match.at), '*')) {
+			pattern_report(&first->reader, rule);
 			continue;
 		}
-		if (is_optional)
+		if (rule->is_optional)
 			continue;
 		/* A suggestion costs a pass over all operations, so only the first rule gets one.
 		 */
@@ -409,11 +479,24 @@ static int routes_compare(const void *x, const void *y)
 	return strcmp(*(const char *const *)x, *(const char *const *)y);
 }
 
+/* Returns the rule's prefix as its author wrote it, even if the match is resolved already. */
+static const char *prefix_text(const struct model_rule *rule)
+{
+	const struct json *match = json_get(rule->place.at, "match");
+
+	return json_is_str(match) ? json_str(match) : json_get_str(match, "prefix");
+}
+
 /* Returns the routes that rule i matches, by base path. They are sorted, so that the order of a
  * document's paths causes no rollout. */
 static struct json *match_resolve(struct arena *a, const struct vec *models, size_t i)
 {
-	struct json *match = json_object(a);
+	const struct model_rule *first = ((const struct model *)models->at[0])->rules.at[i];
+	/* route/prefix.h needs the prefix after the backends are resolved. Older gateways read only
+	 * the members for their base paths. */
+	struct json *match = first->prefix ? json_format(a, "{'prefix':%s,'optional':%b}",
+						     prefix_text(first), first->is_optional)
+					   : json_object(a);
 
 	vec_foreach (const struct model *, m, models) {
 		const struct model_rule *rule = m->rules.at[i];

@@ -1,8 +1,9 @@
 /* Matches the rules of an API's spec.operations to the operations of its documents.
  *
- * Users write `match` as an operationId, "METHOD /path", "tag:NAME" or "*". The documents in a
- * gateway's image have no tags, so every match except "*" is resolved before it is sent to the
- * gateway, to the form {"/base/path": ["GET /status"]}.
+ * Users write `match` as an operationId, "METHOD /path", a path with a final wildcard (a
+ * "prefix"), "tag:NAME" or "*". The documents in a gateway's image have no tags, so every match
+ * except "*" is resolved before it is sent to the gateway, to the form
+ * {"/base/path": ["GET /status"]}.
  */
 #ifndef COMPILER_SETTING_RULE_H
 #define COMPILER_SETTING_RULE_H
@@ -19,6 +20,13 @@ char *rule_route_shape(struct arena *a, const char *text);
 
 /* Checks the names and the combination of the settings of a rule or a route. */
 void rule_check_settings(struct model *m, const struct model_rule *rule);
+
+/* Returns "tag" or "prefix" if the rule matches by one, and otherwise NULL. A later release of a
+ * document may add operations to such a group. */
+const char *rule_group_kind(const struct model_rule *rule);
+
+/* Returns whether the rule's field `tool` does more than disable tools. */
+bool rule_configures_tool(const struct model_rule *rule);
 
 /* Sets m->rules from m->fields. */
 void rules_read(struct model *m);

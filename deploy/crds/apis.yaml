@@ -339,7 +339,7 @@ spec:
                         type: array
                         description: >-
                           The Securities that authenticate the operation's callers, instead of spec.security. Scopes, claims and
-                          the API's deny lists still apply. Cannot be set in a rule that matches by tag.
+                          the API's deny lists still apply. Cannot be set in a rule that matches by tag or prefix.
                         minItems: 1
                         maxItems: 16
                         items: {type: string}
@@ -418,7 +418,7 @@ spec:
                       maxBodySize: {x-kubernetes-int-or-string: true, description: "The maximum size of a request body, in bytes or as a quantity such as 10Mi."}
                       forwardToken: {type: boolean, description: "Send the caller's verified token to the backend in the Authorization header. If the Security is in the operator's namespace or is assigned by an APIPolicy, only an APIPolicy can enable this. Defaults to false."}
                       identifyCallers: {type: boolean, description: "On an open operation, check any credentials that a caller sends, as a secured operation does. Calls without credentials pass as guests."}
-                      signIn: {type: boolean, description: "If true, callers must be admitted by forward authentication, which replaces the gateway's credentials. If false, that service is not asked. Cannot be set in a rule that matches by tag."}
+                      signIn: {type: boolean, description: "If true, callers must be admitted by forward authentication, which replaces the gateway's credentials. If false, that service is not asked. Cannot be set in a rule that matches by tag or prefix."}
                       validation:
                         type: object
                         description: >-
@@ -438,14 +438,14 @@ spec:
                     type: object
                     required: [match]
                     properties:
-                      match: {type: string, description: "Selects operations by operationId, by METHOD /path (without the base path) or by tag:NAME. Use * for all operations."}
+                      match: {type: string, description: "Selects operations by operationId, by METHOD /path, by a prefix such as /admin/* or by tag:NAME. Paths omit the base path. Use * for all operations."}
                       optional: {type: boolean, description: Allow the rule to match no operation. Use this for an operation that exists only in some releases.}
-                      open: {type: boolean, description: Allow calls without credentials. Cannot be true in a rule that matches by tag.}
+                      open: {type: boolean, description: Allow calls without credentials. Cannot be true in a rule that matches by tag or prefix.}
                       security:
                         type: array
                         description: >-
                           The Securities that authenticate the operation's callers, instead of spec.security. Scopes, claims and
-                          the API's deny lists still apply. Cannot be set in a rule that matches by tag.
+                          the API's deny lists still apply. Cannot be set in a rule that matches by tag or prefix.
                         minItems: 1
                         maxItems: 16
                         items: {type: string}
@@ -464,7 +464,7 @@ spec:
                           status: {type: integer, minimum: 200, maximum: 599, description: The status of the response. A redirect needs the header Location.}
                           headers: {type: object, maxProperties: 32, additionalProperties: {type: string}, description: "The headers of the response, as a map from header name to value."}
                           body: {type: string, maxLength: 65536, description: "The body of the response. Content-Type defaults to application/json for a JSON object or array, and otherwise to text/plain."}
-                      signIn: {type: boolean, description: "If true, callers must be admitted by forward authentication, which replaces the gateway's credentials. If false, that service is not asked. Cannot be set in a rule that matches by tag."}
+                      signIn: {type: boolean, description: "If true, callers must be admitted by forward authentication, which replaces the gateway's credentials. If false, that service is not asked. Cannot be set in a rule that matches by tag or prefix."}
                       identifyCallers: {type: boolean, description: "On an open operation, check any credentials that a caller sends, as a secured operation does. Calls without credentials pass as guests."}
                       scopes: {type: array, items: {type: string}, description: "The scopes that a caller needs. All of them are required, and they replace the document's scopes."}
                       claims:
@@ -479,7 +479,7 @@ spec:
                       tool:
                         type: object
                         description: >-
-                          Configures the operation as an MCP tool (see spec.mcp). A rule that matches tag:NAME or * can only
+                          Configures the operation as an MCP tool (see spec.mcp). A rule that matches a tag, a prefix or * can only
                           disable tools.
                         properties:
                           enabled: {type: boolean, description: "Whether the operation is a tool. Defaults to true for GET, and to false for other methods."}

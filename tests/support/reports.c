@@ -1,6 +1,7 @@
 #include "tests/support/reports.h"
 
 #include "compiler/bundle.h"
+#include "compiler/document/stub.h"
 #include "lib/base/arena.h"
 #include "lib/base/err.h"
 #include "lib/base/str.h"
@@ -15,16 +16,19 @@ struct toolkit_inputs inputs_of(
 		"{name: staff, type: JWT, issuers: [issuer: 'https://s']}, {name: partner, type: basic}, "
 		"{name: jobs, type: apikey, consumers: true}, "
 		"{name: policy_keys, type: apikey, consumers: true}]}";
-	const char *text = arena_printf(a, "{%s}", fields);
+	const char *text =
+		arena_printf(a, "{%s%s}", paths ? "" : "backends: [url: 'http://t'], ", fields);
 	struct toolkit_document *d = arena_alloc(a, sizeof(*d));
 	struct toolkit_inputs in = { 0 };
 	struct err err;
 
 	d->name = "d";
-	d->text = arena_printf(a,
-		"{openapi: 3.0.0, info: {title: t, version: v1}, servers: [url: 'http://t/t'], "
-		"components: {securitySchemes: {%s}}, paths: {%s}}",
-		schemes, paths);
+	d->text =
+		!paths ? stub_text(a, "t")
+		       : arena_printf(a,
+				 "{openapi: 3.0.0, info: {title: t, version: v1}, servers: [url: 'http://t/t'], "
+				 "components: {securitySchemes: {%s}}, paths: {%s}}",
+				 schemes, paths);
 	d->n = strlen(d->text);
 	assert_true(stage_read(a, conf, strlen(conf), &in, &err));
 	in.documents = d;

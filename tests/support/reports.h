@@ -7,7 +7,7 @@
 /* Returns the inputs of a document "d" with these security schemes and paths, and of an API with
  * these fields. Each text has the members of a map in YAML's flow style. The Securities are "users"
  * and "staff" for tokens, "partner" for passwords, and "jobs" for the keys of consumers. A
- * policy can name "keys". */
+ * policy can name "keys". If `paths` is NULL, the API has no document, and the backend http://t. */
 struct toolkit_inputs inputs_of(
 	struct arena *a, const char *schemes, const char *paths, const char *fields);
 

@@ -249,6 +249,21 @@ def an_address_sees_only_the_tools_that_it_may_call(world, _):
     return gateway
 
 
+@pytest.mark.story(variants=DEDICATED_AND_MEMBER)
+def a_rule_for_a_prefix_guards_the_operations_and_routes_below_it(world, _, is_member):
+    with running(Backend()) as web:
+        elsewhere = [{"url": url(web.port)}]
+        routes = [{"path": "/admin/ui/*", "backends": elsewhere}, {"path": "/site/*", "backends": elsewhere}]
+        openapi = document(world, "/admin", "/admin/users/{id}", "/administrators", "/orders")
+        gateway = serve(world, openapi, is_member, routes=routes, operations=[{"match": "/admin/*", "scopes": ["manage"]}],
+                        apiPolicies=[{"name": "company", "defaults": {"timeoutSeconds": 5}}])
+        user, manager = token(world), token(world, scope="manage")
+        below, beside = ("/admin", "/admin/users/7", "/admin/ui", "/admin/ui/a/b"), ("/administrators", "/orders", "/site/admin")
+        expect_on_both_protocols(gateway, [(path, user, 403) for path in below] + [(path, manager, 200) for path in below] +
+                                 [(path, user, 200) for path in beside] + [("/admin/other", manager, 404)])
+    return gateway
+
+
 # ---- the locations of API keys ----
 
 SCHEMES = {name: {"type": "apiKey", "in": place, "name": key} for name, place, key in [

@@ -112,6 +112,21 @@ static void the_status_names_a_rule_without_an_effect(void **state UNUSED)
 	}
 }
 
+static void a_prefix_beside_a_wider_route_is_refused(void **state UNUSED)
+{
+	static const char spec[] =
+		"{'security':['users'],'routes':[{'path':'/web/*','backends':[{'url':'http://web'}]},"
+		"{'path':'/web/admin/users/*','backends':[{'url':'%s'}]}],"
+		"'operations':[{'match':'/web/admin/*','scopes':['admin']}]}";
+	AUTO(arena_auto) struct arena *a = arena_new();
+	struct served *s = shop_new(a, arena_printf(a, spec, "http://admin"));
+
+	served_says(s, "Ready", "True");
+	served_spec(s, arena_printf(a, spec, "http://web.shop.svc:80"));
+	served_settle(s);
+	served_says(s, "Accepted", "add a route with path: /web/admin/*");
+}
+
 static void a_released_image_gets_none_of_the_new_rules(void **state UNUSED)
 {
 	static const char *const rules[] = { "'match':'*','security':['users']",
@@ -162,6 +177,7 @@ int main(void)
 		cmocka_unit_test(a_rule_ends_the_warning_and_shows_in_the_portal),
 		cmocka_unit_test(a_pattern_in_a_match_is_reported_even_if_the_rule_is_optional),
 		cmocka_unit_test(the_status_names_a_rule_without_an_effect),
+		cmocka_unit_test(a_prefix_beside_a_wider_route_is_refused),
 		cmocka_unit_test(a_released_image_gets_none_of_the_new_rules),
 		cmocka_unit_test(the_portal_shows_the_header_that_the_image_reads),
 		cmocka_unit_test(only_a_scheme_without_a_security_needs_the_default),

@@ -1,0 +1,163 @@
+#include "compiler/route/prefix.h"
+
+#include <string.h>
+
+#include "compiler/openapi/backend_key.h"
+#include "compiler/openapi/template.h"
+#include "compiler/route/put.h"
+#include "gateway/core/http/route.h"
+#include "lib/base/arena.h"
+#include "lib/base/str.h"
+
+/* One rule for a prefix. All templates are results of template_comparable. */
+struct check {
+	const char *prefix;
+	bool selects_any; /* operation of any document */
+	struct vec keys;  /* of the backends of those operations */
+
+	/* The document that is being checked. */
+	struct model *m;
+	const struct model_rule *rule;
+	const char **templates; /* of its paths */
+};
+
+static size_t template_count_segments(const char *template)
+{
+	return contract_template_segment(template, strchr(template, '\0'));
+}
+
+/* Returns whether path i is a wildcard that is not selected, and is at least as wide as the prefix.
+ */
+static bool path_is_wider(const struct check *c, size_t i)
+{
+	const struct model_path *p = c->m->paths.at[i];
+	const char *template = c->templates[i];
+
+	return str_ends(template, "/*") && !template_covers(c->rule->prefix, p->template) &&
+	       templates_overlap(template, c->prefix) &&
+	       template_count_segments(template) <= template_count_segments(c->prefix);
+}
+
+/* Returns the methods for which calls below the prefix get to path i, past all narrower paths. */
+static unsigned int methods_reaching(const struct check *c, size_t i)
+{
+	const struct model_path *wide = c->m->paths.at[i];
+	const char *common = templates_intersect(c->m->reader.a, c->prefix, c->templates[i]);
+	unsigned int methods = ~0U;
+
+	vec_foreach (const struct model_path *, p, &c->m->paths) {
+		const char *template = c->templates[p_i];
+		/* A path with segments after its multi-segment parameter takes only some calls. */
+		const bool takes_all = template_covers(template, common) &&
+				       contract_template_takes_rest(p->template, p->spanning);
+
+		if (takes_all && route_template_precedes(template, c->templates[i]))
+			methods &= p->is_route && wide->is_route
+					   ? route_fallback_methods(c->m, p, wide)
+					   : 0;
+	}
+	return methods;
+}
+
+static bool operation_has_same_backend(const struct check *c, const struct model_operation *op)
+{
+	const struct model *m = c->m;
+	const struct vec keys = operation_backend_keys(m, op);
+
+	if (c->selects_any)
+		return backend_keys_overlap(&keys, &c->keys);
+	/* The rule is meant for later operations of the document, and so for the API's backend.
+	 * Without either of them, it can only be meant for the wildcard. */
+	return m->is_stub || !m->production ||
+	       operations_share_backend(
+		       m, op, &(struct model_operation){ .production = m->production });
+}
+
+/* Returns an operation of a wider path that takes calls below the prefix to the same backend, or
+ * NULL. */
+static const struct model_operation *wider_operation_find(const struct check *c)
+{
+	vec_foreach (const struct model_path *, p, &c->m->paths) {
+		const unsigned int methods = path_is_wider(c, p_i) ? methods_reaching(c, p_i) : 0;
+
+		vec_foreach (const struct model_operation *, op, &p->operations)
+			if ((op->method & methods) && !op->contract.fixed_response &&
+				operation_has_same_backend(c, op))
+				return op;
+	}
+	return NULL;
+}
+
+static void wider_report(const struct check *c, const struct model_operation *wider)
+{
+	struct reader *r = &c->m->reader;
+	const struct place match = place_get(r, c->rule->place, "match");
+	const char *text = arena_printf(r->a,
+		"\"%.200s\" does not apply to the calls below it that %s takes to the same backend; "
+		"add a route with path: %.200s%s",
+		c->rule->prefix, operation_describe(r->a, wider), c->rule->prefix,
+		c->m->is_stub
+			? ""
+			: ", or declare that path in the document if it has operations there");
+
+	if (c->rule->is_optional && !wider->route)
+		reader_warn(r, "InvalidRule", match, "%s", text);
+	else
+		reader_refuse(r, "InvalidRule", match, "%s", text);
+}
+
+static void selection_add(struct check *c, const struct model *m, const struct model_rule *rule)
+{
+	vec_foreach (const struct model_operation *, op, &rule->operations) {
+		const struct vec keys = operation_backend_keys(m, op);
+
+		c->selects_any = true;
+		vec_foreach (void *, key, &keys)
+			if (!vec_has_str(&c->keys, key))
+				vec_add(m->reader.a, &c->keys, key);
+	}
+}
+
+static const char **templates_of(const struct model *m)
+{
+	const char **templates = arena_alloc(m->reader.a, (m->paths.n + 1) * sizeof(*templates));
+
+	vec_foreach (const struct model_path *, p, &m->paths)
+		templates[p_i] = template_comparable(m->reader.a, p);
+	return templates;
+}
+
+/* Checks rule i. `templates` has the result of templates_of for each model. */
+static void rule_check(const struct vec *models, const struct vec *templates, size_t i)
+{
+	struct check c = { 0 };
+
+	vec_foreach (const struct model *, m, models)
+		selection_add(&c, m, m->rules.at[i]);
+	vec_foreach (struct model *, m, models) {
+		c.m = m;
+		c.rule = m->rules.at[i];
+		c.prefix = str_lower(m->reader.a, c.rule->prefix);
+		c.templates = templates->at[m_i];
+		const struct model_operation *wider = wider_operation_find(&c);
+
+		if (wider)
+			wider_report(&c, wider);
+	}
+}
+
+void prefixes_check(const struct vec *models)
+{
+	const struct model *first = models->n > 0 ? models->at[0] : NULL;
+	struct vec templates = { 0 };
+
+	/* Each model has its own copy of the API's rules, in the same order. */
+	for (size_t i = 0; first && i < first->rules.n; i++) {
+		if (!((const struct model_rule *)first->rules.at[i])->prefix)
+			continue;
+		while (templates.n < models->n)
+			vec_add(first->reader.a, &templates,
+				(void *)templates_of(models->at[templates.n]));
+		rule_check(models, &templates, i);
+	}
+}

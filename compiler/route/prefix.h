@@ -1,0 +1,13 @@
+/* A rule for a prefix selects the operations and routes below a path. Its author expects it to hold
+ * for every call below that path, which is untrue if a wider wildcard takes some of those calls to
+ * the same backend. */
+#ifndef COMPILER_ROUTE_PREFIX_H
+#define COMPILER_ROUTE_PREFIX_H
+
+#include "compiler/openapi/model.h"
+
+/* Refuses each such rule. An optional rule beside a documented wildcard only gets a warning,
+ * because earlier releases accepted it. The requirements are those of routes_check. */
+void prefixes_check(const struct vec *models);
+
+#endif
