@@ -128,8 +128,6 @@ void compile_check_fields(struct reader *whole, const struct vec *models)
 	/* An operation with errors may be missing from its model. */
 	if (whole->diagnostics->errors == 0)
 		rules_check_matches(models);
-	if (whole->diagnostics->errors == 0)
-		rule_effects_check(models);
 	if (models->n > 1 && first->routes.n > 0)
 		reader_refuse(whole, "InvalidRoute", place_get(whole, first->fields, "routes"),
 			"cannot be combined with %zu documents; make an API for each document, or a separate API for the routes",
@@ -138,6 +136,8 @@ void compile_check_fields(struct reader *whole, const struct vec *models)
 		reader_refuse(whole, "DuplicateBasePath", first->base_path_place,
 			"would be the base path of %zu documents; make an API for each document, or remove the field and set x-wso2-basePath in each",
 			models->n);
+	if (whole->diagnostics->errors == 0)
+		rule_effects_check(models);
 }
 
 void compile_check_models(struct reader *whole, const struct vec *models)

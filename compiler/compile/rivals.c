@@ -8,6 +8,7 @@
 #include "compiler/openapi/backend_key.h"
 #include "compiler/openapi/template.h"
 #include "compiler/route/loss.h"
+#include "compiler/setting/backend_path.h"
 #include "gateway/core/http/backend_path.h"
 #include "gateway/core/http/reading.h"
 #include "gateway/core/http/segment.h"
@@ -87,11 +88,6 @@ static char *stem_intern(struct search *s, struct span segment)
 		map_set(s->a, &s->stems, stem, copy);
 	}
 	return copy;
-}
-
-static const char *backend_template(const struct model_operation *op)
-{
-	return op->contract.backend_path ? op->contract.backend_path->template : op->template;
 }
 
 static unsigned int methods_withheld(

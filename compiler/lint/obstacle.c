@@ -1,8 +1,11 @@
 #include "compiler/lint/obstacle.h"
 
 #include "compiler/lint/bypass.h"
+#include "compiler/openapi/template.h"
+#include "compiler/setting/backend_path.h"
 #include "compiler/setting/mcp.h"
 #include "compiler/setting/security.h"
+#include "gateway/core/http/route.h"
 #include "gateway/core/http/source_ranges.h"
 #include "lib/base/arena.h"
 #include "lib/base/str.h"
@@ -11,8 +14,9 @@
 /* Returns the text after the name of the operation. */
 static const char *operation_text(const struct rule_use *use, const char *text)
 {
-	return arena_printf(use->m->reader.a, "%s %.200s %s", method_name(use->op->method),
-		use->op->template, text);
+	struct arena *a = use->m->reader.a;
+
+	return arena_printf(a, "%s %s", operation_describe(a, use->op), text);
 }
 
 /* A rule that hides the operation itself keeps its other settings for the day of publication. */
@@ -22,7 +26,7 @@ static const char *hiding_find(const struct rule_use *use)
 		(use->row->levels & SETTING_APPLIES_IF_HIDDEN))
 		return NULL;
 	return operation_text(use,
-		"is hidden; remove the setting, or add hidden: true to this rule to keep it for later");
+		"is hidden; remove the setting, or add hidden: true beside it to keep it for later");
 }
 
 const char *obstacle_find(const struct rule_use *use)
@@ -34,16 +38,55 @@ const char *obstacle_find(const struct rule_use *use)
 	return use->row->find_obstacle ? use->row->find_obstacle(use) : NULL;
 }
 
+bool operation_is_in_maintenance(const struct model_operation *op)
+{
+	const struct model_rule *rule = guard_find_rule(op, "respond", NULL);
+
+	return op->contract.fixed_response && rule && rule->is_for_all;
+}
+
+/* Returns whether a check asks `op` to repeat the guards of `other`, or to state an exception. That
+ * is so for a HEAD and its GET, and for a route and the paths whose calls it may take. */
+static bool operation_is_compared(
+	const struct model_operation *op, const struct model_operation *other)
+{
+	if (!op->route)
+		return op->method == METHOD_HEAD && other->method == METHOD_GET &&
+		       str_eq(op->template, other->template);
+	if (op->contract.backend_path || other->contract.backend_path)
+		if (templates_overlap(backend_template(op), backend_template(other)))
+			return true;
+	return templates_overlap(op->template, other->template) &&
+	       !route_template_precedes(other->template, op->template);
+}
+
+/* Returns whether the value may state an exception from the setting of another operation. */
+static bool use_states_exception(const struct rule_use *use)
+{
+	if (!use->op->route && use->op->method != METHOD_HEAD)
+		return false;
+	vec_foreach (const struct model_path *, p, &use->m->paths)
+		vec_foreach (const struct model_operation *, other, &p->operations) {
+			if (!operation_is_compared(use->op, other))
+				continue;
+			const struct json *value = setting_source(use->m, other, use->row).at;
+
+			if (value != use->value && json_first(value))
+				return true;
+		}
+	return false;
+}
+
 const char *obstacle_of_backend_setting(const struct rule_use *use)
 {
-	const struct model_rule *responding = guard_find_rule(use->op, "respond", NULL);
+	/* A route's backend also decides with which other routes its guards are compared. */
+	const bool locates_route = use->op->route && (use->row->levels & SETTING_APPLIES_IF_HIDDEN);
 
 	if (use->op->is_mocked)
 		return operation_text(use,
 			"is mocked; set x-wso2-endpoint-implementation-type: ENDPOINT for that operation, or remove the setting");
-	/* A response for "*" usually announces maintenance, after which the setting applies again.
-	 */
-	if (!use->op->contract.fixed_response || (responding && responding->is_for_all))
+	if (!use->op->contract.fixed_response || operation_is_in_maintenance(use->op) ||
+		locates_route)
 		return NULL;
 	return operation_text(
 		use, "has a fixed response, and calls no backend; remove respond or this setting");
@@ -82,27 +125,12 @@ const char *obstacle_of_identification(const struct rule_use *use)
 		"needs credentials anyway; add open: true to admit guests, or remove the setting");
 }
 
-/* Returns whether the operation is a HEAD whose GET has limits of its own. An empty list then
- * states the exception that lint/head.h asks for. */
-static bool head_is_exempted(const struct rule_use *use)
-{
-	if (use->op->method != METHOD_HEAD)
-		return false;
-	vec_foreach (const struct model_path *, p, &use->m->paths) {
-		const struct model_operation *get = model_path_find_operation(p, METHOD_GET);
-
-		if (get && model_path_find_operation(p, METHOD_HEAD) == use->op)
-			return get->contract.rate_limits.n > 0;
-	}
-	return false;
-}
-
 const char *obstacle_of_limits(const struct rule_use *use)
 {
 	json_foreach (name, use->value)
 		if (!str_eq(json_str(name), "Unlimited"))
 			return NULL;
-	if (use->replaces_value || head_is_exempted(use))
+	if (use->replaces_value || use_states_exception(use))
 		return NULL;
 	return "it clears no limit of an earlier rule, and the API's limit still applies; "
 	       "to exempt an operation, set spec.rateLimits: [] and move the limit to a first rule for \"*\", "
@@ -126,7 +154,7 @@ const char *obstacle_of_ranges(const struct rule_use *use)
 	const bool is_wider = source_ranges_contain(own, api) && !source_ranges_contain(api, own);
 
 	if (!is_wider || use->replaces_value || !setting_source(use->m, NULL, use->row).at ||
-		ranges_are_exception(use))
+		ranges_are_exception(use) || use_states_exception(use))
 		return NULL;
 	return "the API's ranges are narrower, and still apply; "
 	       "to admit more addresses to an operation, move those ranges to a first rule for \"*\"";
@@ -136,9 +164,25 @@ const char *obstacle_of_tool(const struct rule_use *use)
 {
 	if (json_len(use->value) == 1 && !json_get_bool(use->value, "enabled", true))
 		return NULL;
+	if (use->op->route)
+		return operation_text(
+			use, "cannot be a tool; describe the operation in a document");
 	if (!use->m->mcp)
 		return "the API has no MCP endpoint; set spec.mcp.enabled, or remove the setting";
 	if (tool_is_enabled(use->m, use->op) || json_get(use->value, "enabled"))
 		return NULL;
 	return operation_text(use, "is not a tool; add enabled: true, or remove the setting");
+}
+
+const char *obstacle_of_validation(const struct rule_use *use)
+{
+	bool asks_for_checks = false;
+
+	json_foreach (mode, use->value)
+		asks_for_checks |=
+			!str_eq(json_str(mode), "none") && !str_eq(json_str(mode), "allow");
+	if (!use->op->route || !asks_for_checks)
+		return NULL;
+	return operation_text(use,
+		"has no schemas; describe its operations in a document, or remove the setting");
 }

@@ -18,6 +18,10 @@ struct rule_use {
 /* Looks for the obstacles of all settings, and for those of the setting's row. */
 const char *obstacle_find(const struct rule_use *use);
 
+/* Returns whether a rule for "*" gives the operation a fixed response. That usually announces
+ * maintenance, after which the other settings apply again. */
+bool operation_is_in_maintenance(const struct model_operation *op);
+
 /* The rows of single settings name these functions. */
 const char *obstacle_of_backend_setting(const struct rule_use *use);
 const char *obstacle_of_cache(const struct rule_use *use);
@@ -27,5 +31,6 @@ const char *obstacle_of_identification(const struct rule_use *use);
 const char *obstacle_of_limits(const struct rule_use *use);
 const char *obstacle_of_ranges(const struct rule_use *use);
 const char *obstacle_of_tool(const struct rule_use *use);
+const char *obstacle_of_validation(const struct rule_use *use);
 
 #endif

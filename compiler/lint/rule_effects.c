@@ -1,5 +1,5 @@
 /* A "use" is one setting of one rule at one operation. Each model has its own copy of the API's
- * rules, so a rule is identified by its JSON. */
+ * rules, in the same order. The settings of a route count as a rule. */
 #include "compiler/lint/rule_effects.h"
 
 #include "compiler/lint/guards.h"
@@ -138,8 +138,13 @@ static bool fate_add(struct row_check *c, struct rule_use use, struct fate *fate
 		use.replaces_value |= own && !value_is_empty(o->place.at);
 		own = o->rule == use.rule ? o : own;
 	}
-	if (!own)
+	if (use.rule->is_route && operation_is_in_maintenance(use.op))
+		return false;
+	if (!own) {
+		fate->obstacle =
+			"the routes decide about their credentials themselves; remove the setting, or theirs";
 		return true;
+	}
 	/* An empty value is the way to drop a guard on purpose, even before a later rule. */
 	if ((c->row->levels & SETTING_HAS_GUARDS) && value_is_empty(use.value) &&
 		(use.replaces_value || guards_are_declared(use.op, c->row)))
@@ -158,9 +163,18 @@ static bool fate_add(struct row_check *c, struct rule_use use, struct fate *fate
 	return true;
 }
 
-static void replacement_warn(struct reader *r, struct place p, const struct model_rule *winner)
+static void replacement_warn(struct reader *r, const struct model_rule *rule, struct place p,
+	const struct model_rule *winner)
 {
-	if (winner->is_for_all)
+	if (winner->is_route)
+		reader_warn(r, "InvalidRule", p,
+			"has no effect, because the own fields of routes such as %s beat a rule for \"*\"; remove the setting, or theirs",
+			winner->place.path);
+	else if (rule->is_route)
+		reader_warn(r, "InvalidRule", p,
+			"has no effect, because the rule %s replaces it; remove one of the two settings",
+			winner->place.path);
+	else if (winner->is_for_all)
 		reader_warn(r, "InvalidRule", p,
 			"is replaced by a later rule for \"*\"; move that rule to the top");
 	else
@@ -170,19 +184,25 @@ static void replacement_warn(struct reader *r, struct place p, const struct mode
 			winner->place.path);
 }
 
+/* Returns rule i. The routes continue the list of rules. */
+static const struct model_rule *rule_at(const struct model *m, size_t i)
+{
+	return i < m->rules.n ? m->rules.at[i]
+			      : &((const struct model_route *)m->routes.at[i - m->rules.n])->rule;
+}
+
 /* Checks the row's setting in rule i. */
 static void setting_check(struct row_check *c, size_t i)
 {
 	struct model *first = c->models->at[0];
 	struct reader *r = &first->reader;
-	const struct place p =
-		place_get(r, ((const struct model_rule *)first->rules.at[i])->place, c->row->field);
+	const struct place p = place_get(r, rule_at(first, i)->place, c->row->field);
 	struct fate fate = { 0 };
 
 	if (!p.at)
 		return;
 	vec_foreach (struct model *, m, c->models) {
-		const struct model_rule *rule = m->rules.at[i];
+		const struct model_rule *rule = rule_at(m, i);
 
 		vec_foreach (const struct model_operation *, op, &rule->operations)
 			if (!fate_add(c, (struct rule_use){ m, op, rule, c->row, p.at, false },
@@ -194,7 +214,7 @@ static void setting_check(struct row_check *c, size_t i)
 	if (fate.obstacle && replaced.at == p.at)
 		reader_warn(r, "InvalidRule", p, "has no effect, because %s", fate.obstacle);
 	else if (fate.winner && replaced.at)
-		replacement_warn(r, replaced, fate.winner);
+		replacement_warn(r, rule_at(first, i), replaced, fate.winner);
 }
 
 void rule_effects_check(const struct vec *models)
@@ -204,7 +224,7 @@ void rule_effects_check(const struct vec *models)
 	for (size_t k = 0; first && k < first->n_settings; k++) {
 		struct row_check c = { first->reader.a, models, .row = &first->settings[k] };
 
-		for (size_t i = 0; c.row->field && i < first->rules.n; i++)
+		for (size_t i = 0; c.row->field && i < first->rules.n + first->routes.n; i++)
 			setting_check(&c, i);
 	}
 }

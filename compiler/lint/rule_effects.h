@@ -1,4 +1,4 @@
-/* Warns of the settings in rules that have no effect on any operation that the rule matches.
+/* Warns of the settings in rules and routes that have no effect on any of their operations.
  *
  * A setting has no effect if stronger sources replace it, or if it meets an obstacle
  * (lint/obstacle.h). A setting whose value applies anyway gets no warning, because its author gets

@@ -128,3 +128,8 @@ void backend_paths_check(struct model *m)
 					"cannot be used for %.200s, which takes any number of segments; put a prefix into the backend's URL instead",
 					op->template);
 }
+
+const char *backend_template(const struct model_operation *op)
+{
+	return op->contract.backend_path ? op->contract.backend_path->template : op->template;
+}

@@ -10,4 +10,7 @@ void backend_path_read(const struct setting *s);
  * complete. */
 void backend_paths_check(struct model *m);
 
+/* Returns the operation's backendPath, or else its own template. */
+const char *backend_template(const struct model_operation *op);
+
 #endif

@@ -26,9 +26,10 @@ static const char *warnings_text(struct arena *a, const struct toolkit_diagnosti
 	return text;
 }
 
-/* Expects exactly one warning that begins with "spec.operations" and `expected`, or none if that is
+/* Expects exactly one warning that begins with `prefix` and `expected`, or none if that is
  * empty. The status must have the same, although its compiler gets the resolved rules. */
-static void assert_warns(const char *paths, const char *fields, const char *expected)
+static void assert_warning_at(
+	const char *paths, const char *fields, const char *prefix, const char *expected)
 {
 	AUTO(arena_auto) struct arena *a = arena_new();
 	struct toolkit_inputs in =
@@ -41,7 +42,7 @@ static void assert_warns(const char *paths, const char *fields, const char *expe
 		assert_reported(a, &scan.diagnostics, fields, "");
 	const char *text = warnings_text(a, &scan.diagnostics);
 	const bool is_right =
-		*expected ? str_starts(text, arena_printf(a, "spec.operations%s", expected)) &&
+		*expected ? str_starts(text, arena_printf(a, "%s%s", prefix, expected)) &&
 				    !strchr(text, '\n')[1]
 			  : !*text;
 
@@ -51,6 +52,11 @@ static void assert_warns(const char *paths, const char *fields, const char *expe
 	/* The inputs have no RateLimitings. */
 	assert_true(toolkit_compile(a, &in, &compiled) || strstr(fields, "rateLimits"));
 	assert_string_equal(warnings_text(a, &compiled), text);
+}
+
+static void assert_warns(const char *paths, const char *fields, const char *expected)
+{
+	assert_warning_at(paths, fields, "spec.operations", expected);
 }
 
 /* Two values of each field of a rule, and what the field needs beside it. */
@@ -200,6 +206,41 @@ static void the_idioms_of_the_manual_get_no_warning(void **state UNUSED)
 		assert_warns(cases[i][0], cases[i][1], "");
 }
 
+static void the_fields_of_routes_are_checked_like_rules(void **state UNUSED)
+{
+#define ROUTES(routes) "routes: [" routes "], "
+#define A(settings) "{path: /a/*, " settings "}, "
+#define B(settings) "{path: /b/*, " settings "}, "
+#define BELOW_A(settings) "{path: /a/b/*, " settings "}, "
+	static const char *const cases[][2] = {
+		{ ROUTES(A("") B("open: false")) RULES(ALL("open: true")), "" },
+		{ ROUTES(A("open: true") B("scopes: [a]")) RULES(ALL("open: true")), "" },
+		{ ROUTES(A("retries: 1") B("")) RULES(ALL("retries: 2")), "" },
+		{ ROUTES(A("respond: {status: 410}")) RULES(ALL("respond: {status: 503}")), "" },
+		{ ROUTES(A("respond: {status: 410}, " BACKENDS)), "" },
+		{ ROUTES(A("rateLimits: [a]") BELOW_A("rateLimits: []")), "" },
+		{ ROUTES(A("rateLimits: [a]") B("rateLimits: [], backendPath: /a/b/*")), "" },
+		{ ROUTES(A("validation: {requests: none}")), "" },
+		{ ROUTES(A("retries: 1")) RULES(ALL("retries: 2")),
+			"operations[0].retries: has no effect, because the own fields of routes" },
+		{ ROUTES(A("scopes: [a]")) RULES(ALL("open: true")),
+			"operations[0].open: has no effect, because the routes decide" },
+		{ ROUTES(A("retries: 1")) RULES("{match: /a/*, retries: 2}"),
+			"routes[0].retries: has no effect, because the rule spec.operations[0] " },
+		{ ROUTES(A("hidden: true") B("")) RULES(ALL("hidden: false")),
+			"routes[0].hidden: " },
+		{ ROUTES(A("rateLimits: []") BELOW_A("rateLimits: [a]")),
+			"routes[0].rateLimits: " },
+		{ ROUTES(A("rateLimits: [a]") B("rateLimits: []")), "routes[1].rateLimits: " },
+		{ ROUTES(A("respond: {status: 410}, retries: 1")),
+			"routes[0].retries: has no effect, because the route /a/* has a fixed" },
+		{ ROUTES(A("validation: {requests: enforce}")), "routes[0].validation: " },
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++)
+		assert_warning_at(NULL, cases[i][0], "spec.", cases[i][1]);
+}
+
 static void an_effect_in_any_document_counts(void **state UNUSED)
 {
 	static const char other[] = "{openapi: 3.0.0, info: {title: u, version: v1}, "
@@ -224,6 +265,7 @@ int main(void)
 		cmocka_unit_test(a_setting_needs_only_one_operation_on_which_it_has_an_effect),
 		cmocka_unit_test(a_setting_that_meets_an_obstacle_gets_a_warning),
 		cmocka_unit_test(the_idioms_of_the_manual_get_no_warning),
+		cmocka_unit_test(the_fields_of_routes_are_checked_like_rules),
 		cmocka_unit_test(an_effect_in_any_document_counts),
 	};
 
