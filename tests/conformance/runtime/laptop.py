@@ -49,25 +49,34 @@ def manifests(world, name):
 
 
 @pytest.mark.story
-def the_example_of_the_readme_needs_only_a_service_and_an_issuer(world, _):
-    example = pathlib.Path("README.md").read_text().split("```yaml\n")[1].split("```")[0]
+def the_examples_of_the_readme_need_only_services_and_an_issuer(world, _):
+    example = "---\n".join(block.split("```")[0] for block in pathlib.Path("README.md").read_text().split("```yaml\n")[1:])
     folder = world.folder / "readme"
     folder.mkdir()
     (folder / "openapi.json").write_text(json.dumps({"openapi": "3.1.0", "info": {"title": "FastAPI", "version": "0.1.0"}, "paths": {
         "/items/{id}": {"get": {"parameters": [{"name": "id", "in": "path", "required": True, "schema": {"type": "integer"}}]}}}}))
-    with running(Issuer()) as issuer:
+    with running(Issuer()) as issuer, running(Backend()) as web:
         name = f"http://127.0.0.1:{issuer.port}"
         issuer.configuration = {"issuer": name, "jwks_uri": name + "/certs"}
         issuer.keys = [algorithms.jwk(world.tokens.kinds["P-256"], "P-256", kid="k")]
-        for theirs, ours in ("https://login.example/realms/shop", name), ("http://orders-app:8000", "http://orders.shop:8000"):
+        for theirs, ours in (("https://login.example/realms/shop", name), ("http://orders-app:8000", "http://orders.shop:8000"),
+                             ("http://web:3000", f"http://127.0.0.1:{web.port}")):
             assert theirs in example
             example = example.replace(theirs, ours)
-        (folder / "orders.yaml").write_text(example)
+        (folder / "manifests.yaml").write_text(example)
         subprocess.run([world.build / "bin/toolkit", "check", "--strict", folder], check=True)
-        gateway = serve(world, folder)
+
+        def status(gateway, path, audience=None):
+            return get(gateway, path, audience and token(world, "P-256", "ES256", "k", iss=name, aud=audience))[0]
+
+        gateway = serve(world, folder, "--api", "shop")
+        calls = ("/cart", None), ("/api/products/7", None), ("/api/orders", None), ("/api/orders", "other"), ("/api/orders", "orders")
+        assert [status(gateway, *call) for call in calls] == [200, 200, 401, 401, 200]
+        assert web.requests == 1
+        gateway.stop()
+        gateway = serve(world, folder, "--api", "orders")
         calls = ("7", "orders"), ("seven", "orders"), ("7", "other")
-        assert [get(gateway, f"/orders/v1/items/{item}", headers={"Authorization": "Bearer " + token(world, "P-256", "ES256", "k", iss=name, aud=audience)})[0]
-                for item, audience in calls] == [200, 400, 401]
+        assert [status(gateway, f"/orders/v1/items/{item}", audience) for item, audience in calls] == [200, 400, 401]
         gateway.stop()
 
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# test_manual.sh: the manual's commands and values for Helm, and the README's example, against a real API server. Tests run in order.
+# test_manual.sh: the manual's commands and values for Helm, and the README's examples, against a real API server. Tests run in order.
 # full (features): it installs the chart several times
 # shellcheck disable=SC2317 # tests are called by name
 set -uo pipefail
@@ -18,10 +18,11 @@ test_1_the_values_for_production_render() {
 		and any(.kind == "StatefulSet" and .spec.replicas == 3)'
 }
 
-test_2_the_example_of_the_readme_applies() {
+test_2_the_examples_of_the_readme_apply() {
 	helm install apim "$chart" --set registry.address=r.example,config.hpaMaxReplicas=7
 	kubectl wait --for=condition=Established --timeout="${PATIENCE}s" crd --all
-	block README.md 'kind: API' >"$TMP/orders.yaml"
+	block README.md 'routes:' | kubectl apply -f -
+	block README.md 'definition:' >"$TMP/orders.yaml"
 	echo '{}' >"$TMP/openapi.json"
 	(cd "$TMP" && block README.md 'apply -f orders.yaml' | grep ^kubectl | bash -ex)
 }
